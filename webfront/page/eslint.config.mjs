@@ -23,5 +23,14 @@ export default [
   { files: ["client/**", "console/**"], languageOptions: { ecmaVersion: 2022, globals: globals.browser } },
   { files: ["client/**"], rules: { "no-restricted-syntax": ["error", ...unfitForBundle], "no-var": "error" } },
   { ignores: ["client/**", "console/**"], languageOptions: { globals: globals.node } },
-  { ignores: exempt, rules: { curly: "error", eqeqeq: "error", "no-var": "error", "prefer-const": "error", "require-unicode-regexp": "error" } },
+  {
+    ignores: exempt,
+    rules: {
+      curly: "error",
+      eqeqeq: "error",
+      "no-var": "error",
+      "prefer-const": "error",
+      "require-unicode-regexp": "error",
+    },
+  },
 ];

@@ -55,7 +55,7 @@ func TestWords(t *testing.T) {
 	all, _ := load()
 	for name, f := range all {
 		if strings.HasSuffix(name, ".js") {
-			for _, m := range regexp.MustCompile(`\bsay\("([^"]*)"`).FindAllSubmatch(f.plain, -1) {
+			for _, m := range regexp.MustCompile(`\bsay\(\s*"([^"]*)"`).FindAllSubmatch(f.plain, -1) {
 				said[string(m[1])] = true
 			}
 		}

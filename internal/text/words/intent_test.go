@@ -34,7 +34,7 @@ func TestWebClientKnowsEachExplanation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	parts := regexp.MustCompile(`\["([^"]+)",`).FindAllStringSubmatch(string(script), -1)
+	parts := regexp.MustCompile(`\[\s*"([^"]+)",`).FindAllStringSubmatch(string(script), -1)
 	explanations := []string{errCapitals.Error()}
 	for typed := range badQueries {
 		_, err := Parse(typed, Inside)

@@ -19,12 +19,17 @@ import { compare, say } from "./words.js";
  */
 
 /** @param {string} id of a room @param {string} [find] a part of a name @returns {Promise<About | null>} */
-export const aboutRoom = (id, find = "") => ask("GET", roomPath(id) + "/members?" + new URLSearchParams({ find })).catch(() => null);
+export const aboutRoom = (id, find = "") =>
+  ask("GET", roomPath(id) + "/members?" + new URLSearchParams({ find })).catch(() => null);
 
 /** @param {Member} p @param {Room} room */
 function row(p, room) {
   const role = p.manager ? say("Manager") : p.presenter && say("Presenter");
-  const name = el("button", { type: "button", class: "plain cut", dir: "auto", title: p.address, "data-person": p.address }, p.name);
+  const name = el(
+    "button",
+    { type: "button", class: "plain cut", dir: "auto", title: p.address, "data-person": p.address },
+    p.name,
+  );
   if (hasLeft(room, p)) {
     return el("li", {}, initials(p, "small"), name, leftBadge());
   }
@@ -42,7 +47,12 @@ function participants(room, me) {
 
 /** @param {string} title @param {string | undefined} text @param {import("./api.js").Span[]} [spans] */
 const passage = (title, text, spans) =>
-  text ? [el("h3", {}, title), el("p", { dir: "auto" }, ...drawn(/** @type {import("./api.js").Message} */ ({ text, spans })))] : [];
+  text
+    ? [
+        el("h3", {}, title),
+        el("p", { dir: "auto" }, ...drawn(/** @type {import("./api.js").Message} */ ({ text, spans }))),
+      ]
+    : [];
 
 /**
  * @param {import("./state.js").State} state @param {Room} room @param {SetUp} setUp @param {MemberCounts} counts
@@ -50,19 +60,31 @@ const passage = (title, text, spans) =>
  */
 function open(state, room, setUp, counts) {
   const [texts, people] = [el("div"), el("div")];
-  const box = el("input", { "aria-label": say("Find a member"), placeholder: say("Find a member"), autocomplete: "off", dir: "auto", hidden: true });
+  const box = el("input", {
+    "aria-label": say("Find a member"),
+    placeholder: say("Find a member"),
+    autocomplete: "off",
+    dir: "auto",
+    hidden: true,
+  });
   /** @type {About | null} */
   let about = null;
   let asked = "";
   let timer = 0;
   const draw = () => {
-    const spans = (/** @type {"topic" | "description"} */ of) => (about && about.room[of] === room[of] ? about[of] : undefined);
+    const spans = (/** @type {"topic" | "description"} */ of) =>
+      about && about.room[of] === room[of] ? about[of] : undefined;
     const kind = room.direct ? say("Only these people take part.") : roomKind(room) + " · " + room.category;
-    const said = [...passage(say("Topic"), room.topic, spans("topic")), ...passage(say("Description"), room.description, spans("description"))];
+    const said = [
+      ...passage(say("Topic"), room.topic, spans("topic")),
+      ...passage(say("Description"), room.description, spans("description")),
+    ];
     const members = about?.members ?? [];
     const heading = room.may_enter || room.manager ? say("Members: {0}", about?.total ?? 0) : say("Managers");
     const title = about && !room.direct && el("h3", {}, heading);
-    const kept = room.archived ? [el("p", { class: "dim" }, say("What is said here is archived. Deleting a message does not change that."))] : [];
+    const kept = room.archived
+      ? [el("p", { class: "dim" }, say("What is said here is archived. Deleting a message does not change that."))]
+      : [];
     const setup = [setupButtons(room, setUp) ?? []].flat();
     renew(texts, el("p", { class: "dim" }, kind), ...kept, ...said, ...setup, ...(title ? [title] : []));
     if (room.direct) {
@@ -73,7 +95,9 @@ function open(state, room, setUp, counts) {
     const others = box.value ? [] : [...here.values()].filter((p) => !members.some((m) => m.address === p.address));
     const parts = [
       el("ul", { class: "rows" }, ...members.map((p) => row(p, room))),
-      about && about.total > members.length && el("p", { class: "dim" }, say("Not shown: {0}", about.total - members.length)),
+      about &&
+        about.total > members.length &&
+        el("p", { class: "dim" }, say("Not shown: {0}", about.total - members.length)),
       about?.everybody && el("p", { class: "dim" }, say("Everybody in the organisation is a member too.")),
       others.length > 0 && el("h3", {}, say("Also here")),
       el("ul", { class: "rows" }, ...others.sort((a, b) => compare(a.name, b.name)).map((p) => row(p, room))),

@@ -34,7 +34,10 @@ export function form(title, body, save) {
       said.scrollIntoView({ block: "nearest" });
     }
   };
-  const buttons = [button(say("Cancel"), () => view.close()), el("button", { type: "submit", class: "main" }, say("Save"))];
+  const buttons = [
+    button(say("Cancel"), () => view.close()),
+    el("button", { type: "submit", class: "main" }, say("Save")),
+  ];
   const view = dialog(title, [...body, said], buttons, { onsubmit });
   careful(view);
 }
@@ -75,7 +78,12 @@ function appearance({ state }) {
   const { theme = "", language = "" } = state.me.preferences ?? {};
   const usual = say("As this device");
   const themes = choices(say("Theme"), "theme", { "": usual, light: say("Light"), dark: say("Dark") }, theme);
-  const languages = choices(say("Language"), "language", { "": usual, en: "English", de: "Deutsch", ar: "العربية" }, language);
+  const languages = choices(
+    say("Language"),
+    "language",
+    { "": usual, en: "English", de: "Deutsch", ar: "العربية" },
+    language,
+  );
   languages.view.querySelectorAll("input").forEach((i) => i.value && i.parentElement?.setAttribute("lang", i.value));
   form(say("Theme and language"), [themes.view, languages.view], async () => {
     await prefer(state, { theme: themes.value(), language: languages.value() });
@@ -89,18 +97,28 @@ function appearance({ state }) {
 /** @param {Chat} chat */
 function changePassword(chat) {
   const { me } = chat.state;
-  const elsewhere = me.directory && say("You sign in with the password of the directory {0}. Change it on your computer.", me.directory);
+  const elsewhere =
+    me.directory &&
+    say("You sign in with the password of the directory {0}. Change it on your computer.", me.directory);
   if (!me.password) {
-    const text = elsewhere || say("Your account has no password here. An administrator can send you a link to choose one.");
+    const text =
+      elsewhere || say("Your account has no password here. An administrator can send you a link to choose one.");
     const view = dialog(say("Change password"), [el("p", {}, text)], [button(say("Close"), () => view.close())]);
     return;
   }
   const labels = [say("Current password"), say("New password"), say("Repeat the password")];
   const inputs = labels.map((_, i) =>
-    el("input", { id: "password" + i, type: "password", required: true, minlength: i && 8, autocomplete: i ? "new-password" : "current-password" }),
+    el("input", {
+      id: "password" + i,
+      type: "password",
+      required: true,
+      minlength: i && 8,
+      autocomplete: i ? "new-password" : "current-password",
+    }),
   );
   const body = [
-    elsewhere && el("p", { class: "banner" }, elsewhere, " ", say("This form changes the separate password that you have here.")),
+    elsewhere &&
+      el("p", { class: "banner" }, elsewhere, " ", say("This form changes the separate password that you have here.")),
     el("input", { hidden: true, autocomplete: "username", value: me.address }), // for password managers
     ...inputs.map((input, i) => el("div", { class: "field" }, el("label", { for: input.id }, labels[i]), input)),
     el("p", { class: "dim" }, say("Your other devices are signed out, and the tokens of your bots end.")),
@@ -125,7 +143,10 @@ function changePassword(chat) {
  */
 function client(agent) {
   const first = (/** @type {string} */ all) => all.split(" ").find((pair) => agent.includes(pair.split("=")[0]));
-  const names = ["Edg=Edge OPR=Opera Firefox FxiOS=Firefox CriOS=Chrome Chrome Safari", "Android iPhone iPad Windows Mac=macOS CrOS=ChromeOS Linux"];
+  const names = [
+    "Edg=Edge OPR=Opera Firefox FxiOS=Firefox CriOS=Chrome Chrome Safari",
+    "Android iPhone iPad Windows Mac=macOS CrOS=ChromeOS Linux",
+  ];
   const known = agent.startsWith("Mozilla/") ? names.flatMap((all) => first(all)?.split("=").at(-1) ?? []) : [];
   return known.join(", ") || agent;
 }
@@ -152,7 +173,13 @@ function signIns() {
   const row = (/** @type {SignIn} */ s) => {
     const name = s.door === "bot" ? say("Bot in {0}", s.room ?? "?") : client(s.client ?? "") || say("Unknown program");
     const since = new Date(s.since).toLocaleString(locales, { dateStyle: "medium", timeStyle: "short" });
-    const more = el("small", { id: "since" + s.id }, el("bdi", {}, since), s.address && " · ", el("bdi", {}, s.address));
+    const more = el(
+      "small",
+      { id: "since" + s.id },
+      el("bdi", {}, since),
+      s.address && " · ",
+      el("bdi", {}, s.address),
+    );
     const action = s.current
       ? el("span", { class: "badge main" }, say("This browser"))
       : button(say("End"), () => end([s]), { "aria-label": say("End") + ": " + name, "aria-describedby": more.id });

@@ -8,7 +8,13 @@ import { say } from "./words.js";
 /** @typedef {import("./api.js").Room} Room */
 
 /** @returns {import("./panel.js").Tab} */
-export const addInTab = () => ({ icon: "addin", name: say("Add-in"), eager: true, offered: (room) => room.add_in_url, open });
+export const addInTab = () => ({
+  icon: "addin",
+  name: say("Add-in"),
+  eager: true,
+  offered: (room) => room.add_in_url,
+  open,
+});
 
 /** @param {Room} first */
 function open(first) {
@@ -31,12 +37,26 @@ function framed(name, href) {
     return [empty("addin", name, say("This add-in cannot be shown here."))];
   }
   const apart = { href, target: "_blank", rel: "noopener noreferrer", title: say("Open in a new tab") };
-  const source = el("p", {}, el("strong", { class: "cut", dir: "auto" }, name), el("a", { ...apart, class: "cut" }, url.host, " ", icon("open")));
+  const source = el(
+    "p",
+    {},
+    el("strong", { class: "cut", dir: "auto" }, name),
+    el("a", { ...apart, class: "cut" }, url.host, " ", icon("open")),
+  );
   if (url.protocol === "http:" && location.protocol === "https:") {
-    return [source, empty("addin", say("This add-in cannot be shown here."), say("Its address is not encrypted. Open it in a new tab."))];
+    return [
+      source,
+      empty(
+        "addin",
+        say("This add-in cannot be shown here."),
+        say("Its address is not encrypted. Open it in a new tab."),
+      ),
+    ];
   }
   // It keeps its own cookies and storage, unless these are the page's. It can never lead the window elsewhere.
-  const sandbox = "allow-scripts allow-forms allow-popups allow-downloads" + (url.origin === location.origin ? "" : " allow-same-origin");
+  const sandbox =
+    "allow-scripts allow-forms allow-popups allow-downloads" +
+    (url.origin === location.origin ? "" : " allow-same-origin");
   return [source, el("iframe", { sandbox, referrerpolicy: "no-referrer", title: name, src: href })];
 }
 

@@ -26,7 +26,9 @@ export function browseView(chat) {
   let timer = 0;
   const look = async (/** @type {number} */ skip) => {
     const mine = ++turn;
-    const found = await ask("GET", "/rooms?" + new URLSearchParams({ find: box.value, skip: String(skip) })).catch((e) => e);
+    const found = await ask("GET", "/rooms?" + new URLSearchParams({ find: box.value, skip: String(skip) })).catch(
+      (e) => e,
+    );
     if (mine !== turn) {
       return;
     }
@@ -37,7 +39,12 @@ export function browseView(chat) {
     }
     rooms = [...rooms.slice(0, skip), ...found.rooms];
     fill(rows, ...[...rows.children].slice(0, skip), ...found.rooms.map((/** @type {Room} */ r) => row(chat, r)));
-    fill(status, found.total ? say("Rooms found: {0}", found.total) : say("No room matches. Secret rooms are found only by their members."));
+    fill(
+      status,
+      found.total
+        ? say("Rooms found: {0}", found.total)
+        : say("No room matches. Secret rooms are found only by their members."),
+    );
     more.hidden = !found.more;
     if (skip > 0) {
       rows.children[skip]?.querySelector("a")?.focus();
@@ -79,7 +86,12 @@ function row(chat, first) {
     action.setAttribute("aria-label", r.visitor ? say("Join {0}", r.name) : say("Leave {0}", r.name));
   };
   show();
-  const facts = [roomKind(r), r.disabled && say("Disabled"), r.category, r.people > 0 && say("{0} here", r.people)].filter(Boolean);
+  const facts = [
+    roomKind(r),
+    r.disabled && say("Disabled"),
+    r.category,
+    r.people > 0 && say("{0} here", r.people),
+  ].filter(Boolean);
   const about = el(
     "div",
     { class: "grow" },
@@ -101,7 +113,11 @@ export function mentionsView(state) {
       }
       return item;
     });
-    const none = empty("at", say("No mentions yet"), say("When somebody writes @ and your name, you find the message here."));
+    const none = empty(
+      "at",
+      say("No mentions yet"),
+      say("When somebody writes @ and your name, you find the message here."),
+    );
     fill(view, items.length > 0 ? el("ul", { class: "hits" }, ...items) : none);
   };
   const fail = (/** @type {unknown} */ e) => {

@@ -98,10 +98,15 @@ export class Chat {
       back: () => this.backToList(),
       settings: () => this.edit(this.state.current),
     });
-    this.frame = new Frame(this.state, offer, this.list, this.conversation, this.listeners.signal, () => this.signOut());
+    this.frame = new Frame(this.state, offer, this.list, this.conversation, this.listeners.signal, () =>
+      this.signOut(),
+    );
     this.frame.views.search = (text) => new Search(this.state, text);
     this.conversation.panel.tabs.pins = pinsTab(this.state, this.conversation);
-    this.frame.account.push(() => [{ name: say("Notifications"), icon: "bell", run: () => chooseNotifications(this) }, ...accountItems(this)]);
+    this.frame.account.push(() => [
+      { name: say("Notifications"), icon: "bell", run: () => chooseNotifications(this) },
+      ...accountItems(this),
+    ]);
     this.frame.account.push(() => [{ name: say("Keyboard shortcuts"), icon: "info", run: showShortcuts }]);
     this.frame.foot.prepend(offerNotifications(this));
     this.conversation.header.items.push((room) => [
@@ -122,7 +127,9 @@ export class Chat {
     this.frame.views.browse = () => browseView(this);
     this.frame.views.unread = () => new UnreadView(this);
     this.frame.views.mentions = () => mentionsView(this.state);
-    this.compose = iconButton("compose", say("New message"), () => newMessage(me, (r) => this.took(r, true)), { hidden: !me.direct });
+    this.compose = iconButton("compose", say("New message"), () => newMessage(me, (r) => this.took(r, true)), {
+      hidden: !me.direct,
+    });
     this.frame.tools.append(this.compose);
     /** @type {(why: string) => void} */
     this.end = () => {};
@@ -180,7 +187,9 @@ export class Chat {
     addEventListener("keydown", (e) => this.list.step(e), { signal, capture: true });
     keepBoxReady(signal);
     pollLinkedMessages(this.state, signal);
-    addEventListener("beforeunload", (e) => this.outbox.files.some((f) => f.uploading) && e.preventDefault(), { signal });
+    addEventListener("beforeunload", (e) => this.outbox.files.some((f) => f.uploading) && e.preventDefault(), {
+      signal,
+    });
     addEventListener("storage", (e) => this.stored(e), { signal });
     addEventListener("focus", () => this.outbox.restore(), { signal });
     this.view.addEventListener("click", clicked);
@@ -194,7 +203,11 @@ export class Chat {
       status: (connected) => this.connected(connected),
       signedOut: async () => {
         await this.renewing;
-        this.end(this.drafts.any() ? say("You have been signed out. What you typed is kept.") : say("You have been signed out."));
+        this.end(
+          this.drafts.any()
+            ? say("You have been signed out. What you typed is kept.")
+            : say("You have been signed out."),
+        );
       },
     });
     this.notices.start().catch(() => {}); // the next load tries again
@@ -288,7 +301,12 @@ export class Chat {
   }
 
   async signOut() {
-    if (this.drafts.any() && !(await sure(say("Some messages are not sent yet and will be lost. Sign out?"), say("Sign out"), { danger: true }))) {
+    if (
+      this.drafts.any() &&
+      !(await sure(say("Some messages are not sent yet and will be lost. Sign out?"), say("Sign out"), {
+        danger: true,
+      }))
+    ) {
       return;
     }
     await this.marks.flush();
@@ -531,7 +549,10 @@ export class Chat {
         return;
       }
       // Without a connection the next one enters the room again.
-      setTimeout(() => this.connection.connected && id === this.state.current && this.enter(id, this.conversation.sought), retryAfter);
+      setTimeout(
+        () => this.connection.connected && id === this.state.current && this.enter(id, this.conversation.sought),
+        retryAfter,
+      );
     }
     this.list.show();
     this.showRoom(id);

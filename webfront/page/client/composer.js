@@ -44,7 +44,13 @@ export class Composer {
     this.attachments = attachments;
     this.on = on;
     const name = thread ? say("Reply in the thread") : say("Message");
-    this.box = el("textarea", { "aria-label": name, rows: "1", dir: "auto", placeholder: name, oninput: () => this.#typed() });
+    this.box = el("textarea", {
+      "aria-label": name,
+      rows: "1",
+      dir: "auto",
+      placeholder: name,
+      oninput: () => this.#typed(),
+    });
     this.suggestions = new Suggestions(this.box, state, (warning) => on.tell(warning));
     this.undo = new Undo(this.box);
     this.paste = new Paste(this.box, state, {
@@ -64,7 +70,10 @@ export class Composer {
       this.#typed();
       (this.extras.story && !this.extras.title.value ? this.extras.title : this).focus();
     });
-    this.extras.title.addEventListener("keydown", (e) => e.key === "Enter" && !e.isComposing && (e.preventDefault(), this.focus()));
+    this.extras.title.addEventListener(
+      "keydown",
+      (e) => e.key === "Enter" && !e.isComposing && (e.preventDefault(), this.focus()),
+    );
     this.box.addEventListener("keydown", (e) => this.suggestions.key(e) || this.#key(e));
     this.box.addEventListener("compositionend", (e) => this.#composed(e));
     const pick = el("input", { type: "file", multiple: true, hidden: true });
@@ -77,7 +86,12 @@ export class Composer {
     this.moreButton = menuButton("plus", say("Add to the message"), () => this.#moreItems());
     const formatButton = menuButton("letters", say("Formatting"), () => formats(this.box));
     this.tools = [formatButton, this.emojiButton];
-    this.sendButton = el("button", { type: "submit", class: "main" }, icon("send"), el("span", { class: "unseen" }, say("Send")));
+    this.sendButton = el(
+      "button",
+      { type: "submit", class: "main" },
+      icon("send"),
+      el("span", { class: "unseen" }, say("Send")),
+    );
     this.sendButton.addEventListener("mousedown", (e) => e.preventDefault()); // the focus, and a phone's keyboard, stay with the box
     const cancel = button(say("Cancel"), () => this.#endEdit());
     this.editBar = el("p", { class: "editing", hidden: true }, el("span", {}, say("Edit your message")), cancel);
@@ -194,7 +208,10 @@ export class Composer {
 
   /** mayDiscard asks if the correction that the user is writing has changes. */
   async #mayDiscard() {
-    return this.edit?.text === this.edit?.was || sure(say("Discard what you have entered?"), say("Discard"), { danger: true });
+    return (
+      this.edit?.text === this.edit?.was ||
+      sure(say("Discard what you have entered?"), say("Discard"), { danger: true })
+    );
   }
 
   /**
@@ -349,12 +366,18 @@ export class Composer {
       return;
     }
     if (this.edit || !room.files) {
-      this.on.tell(this.edit ? say("Files cannot be added to a message that was sent.") : say("Files cannot be shared in this room."));
+      this.on.tell(
+        this.edit
+          ? say("Files cannot be added to a message that was sent.")
+          : say("Files cannot be shared in this room."),
+      );
       return;
     }
     const large = files.find((f) => f.size > me.file_bytes);
     const small = files.filter((f) => f.size <= me.file_bytes);
-    this.on.tell(large ? say("{0} is too large: {1}, at most {2}.", large.name, bytes(large.size), bytes(me.file_bytes)) : "");
+    this.on.tell(
+      large ? say("{0} is too large: {1}, at most {2}.", large.name, bytes(large.size), bytes(me.file_bytes)) : "",
+    );
     this.attachments.add(this.draftKey, small);
     this.focus();
   }

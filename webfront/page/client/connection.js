@@ -43,7 +43,10 @@ export class Connection {
     this.timer = 0;
     this.listeners = new AbortController();
     // After a sleep the connection may look alive for minutes.
-    this.watch = setInterval(() => this.source && this.connected && Date.now() - this.last > 40_000 && this.again(), 5000);
+    this.watch = setInterval(
+      () => this.source && this.connected && Date.now() - this.last > 40_000 && this.again(),
+      5000,
+    );
     this.connected = false;
     this.resting = false; // another tab listens for this one
     this.id = Math.random();

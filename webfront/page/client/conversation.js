@@ -215,7 +215,12 @@ export class Conversation {
       this.header.showInstead(say("Choose a room"));
       renew(
         this.instead,
-        empty("chat", say("Welcome, {0}", this.state.me.name), say("Rooms keep what is said, so you can catch up at any time."), browse),
+        empty(
+          "chat",
+          say("Welcome, {0}", this.state.me.name),
+          say("Rooms keep what is said, so you can catch up at any time."),
+          browse,
+        ),
       );
     } else if (people.has(current)) {
       fill(this.instead);
@@ -433,7 +438,8 @@ export class Conversation {
     const detail = this.state.room?.archived
       ? say("Others will no longer see it here. The archive of your organisation keeps it.")
       : say("Others will no longer see it here. Administrators can still read it.");
-    const agreed = (await sure(say("Delete this message?"), say("Delete"), { detail, danger: true })) && room === this.state.current;
+    const agreed =
+      (await sure(say("Delete this message?"), say("Delete"), { detail, danger: true })) && room === this.state.current;
     if (agreed) {
       this.#send({ text: m.text, files: m.files ?? [], replaces: m.id, withdraws: true, version: m.version ?? m.id });
     }
@@ -459,7 +465,10 @@ export class Conversation {
     if (!d.replaces) {
       this.composer.takeBack(this.state.current ?? "", d);
     } else if (
-      !(await this.composer.beginEdit(this.state.line?.find(d.replaces) ?? { id: d.replaces, version: d.version, text: "", files }, d.text))
+      !(await this.composer.beginEdit(
+        this.state.line?.find(d.replaces) ?? { id: d.replaces, version: d.version, text: "", files },
+        d.text,
+      ))
     ) {
       return;
     }

@@ -83,7 +83,11 @@ export class Device {
     if (old && String(new Uint8Array(old.options.applicationServerKey ?? [])) !== String(bytes)) {
       await old.unsubscribe(); // the pool has another key
     }
-    await ask("PUT", "/me/push", pick((await push.subscribe({ userVisibleOnly: true, applicationServerKey: bytes })).toJSON()));
+    await ask(
+      "PUT",
+      "/me/push",
+      pick((await push.subscribe({ userVisibleOnly: true, applicationServerKey: bytes })).toJSON()),
+    );
     return true;
   }
 

@@ -39,8 +39,17 @@ export function newMessage(me, open) {
       fill(people.said, e instanceof Error ? e.message : "");
     }
   };
-  const note = el("p", { class: "dim" }, say("Only these people take part."), " ", me.archived && say("Conversations are archived."));
-  const buttons = [button(say("Cancel"), () => view.close()), el("button", { type: "submit", class: "main" }, say("Open conversation"))];
+  const note = el(
+    "p",
+    { class: "dim" },
+    say("Only these people take part."),
+    " ",
+    me.archived && say("Conversations are archived."),
+  );
+  const buttons = [
+    button(say("Cancel"), () => view.close()),
+    el("button", { type: "submit", class: "main" }, say("Open conversation")),
+  ];
   const view = dialog(say("New message"), [people.view, note], buttons, { onsubmit });
 }
 
@@ -55,6 +64,10 @@ export function personCard(name, me, write) {
     write([p.address]);
   };
   const status = p.address.includes("@") && presenceDot(p.address, "labelled");
-  const action = me.direct && p.address !== me.address && p.address.includes("@") && button(say("Send a message"), send, { class: "main" });
+  const action =
+    me.direct &&
+    p.address !== me.address &&
+    p.address.includes("@") &&
+    button(say("Send a message"), send, { class: "main" });
   const view = popup(name, p.name, personSummary(p, status, action));
 }

@@ -150,7 +150,10 @@ export class Drafts {
    * @param {string} room @param {import("./timeline.js").Draft} d
    */
   keep(room, { key, text, files, replaces, withdraws, version, at, reply_to, alert, title }) {
-    this.write("unsent " + key, JSON.stringify({ room, key, text, files, replaces, withdraws, version, at, reply_to, alert, title }));
+    this.write(
+      "unsent " + key,
+      JSON.stringify({ room, key, text, files, replaces, withdraws, version, at, reply_to, alert, title }),
+    );
     this.write("name " + room, this.name(room));
     if (files.length > 0) {
       this.tidy();
@@ -181,7 +184,12 @@ export class Drafts {
    * @returns {Map<string, string>}
    */
   rooms() {
-    const ids = [...this.begun("draft "), ...this.begun("edit "), ...this.begun("files "), ...this.unsent().map((m) => m.room)];
+    const ids = [
+      ...this.begun("draft "),
+      ...this.begun("edit "),
+      ...this.begun("files "),
+      ...this.unsent().map((m) => m.room),
+    ];
     return new Map(ids.map(roomOf).map((id) => [id, this.read("name " + id) ?? id]));
   }
 

@@ -34,7 +34,8 @@ export function loadEmoji() {
  */
 export function findEmoji(text) {
   const sought = text.toLowerCase().replaceAll(":", "").trim().replaceAll(" ", "_");
-  const rank = (/** @type {string} */ name) => [name === sought, name.startsWith(sought), name.includes(sought), true].indexOf(true);
+  const rank = (/** @type {string} */ name) =>
+    [name === sought, name.startsWith(sought), name.includes(sought), true].indexOf(true);
   const ranked = categories.flat().map((e) => ({ e, rank: e.emoji === sought ? 0 : Math.min(...e.names.map(rank)) }));
   return ranked
     .filter((x) => x.rank < 3)
@@ -81,7 +82,8 @@ function withArrows(row, width) {
   row.addEventListener("keydown", (e) => {
     const all = [...row.querySelectorAll("button")];
     const next = document.documentElement.dir === "rtl" ? -1 : 1;
-    const step = e instanceof KeyboardEvent && { ArrowRight: next, ArrowLeft: -next, ArrowDown: width, ArrowUp: -width }[e.key];
+    const step =
+      e instanceof KeyboardEvent && { ArrowRight: next, ArrowLeft: -next, ArrowDown: width, ArrowUp: -width }[e.key];
     const to = step && all[all.findIndex((b) => b === e.target) + step];
     if (to) {
       e.preventDefault();
@@ -112,9 +114,14 @@ export function pickEmoji(anchor) {
   ];
   let chosen = 0;
   const choice = (/** @type {Emoji} */ e, /** @type {number} */ i) =>
-    button(e.emoji, () => view.close(e.emoji), { class: "plain", tabindex: i ? "-1" : "0", title: e.names[0] && ":" + e.names[0] + ":" });
+    button(e.emoji, () => view.close(e.emoji), {
+      class: "plain",
+      tabindex: i ? "-1" : "0",
+      title: e.names[0] && ":" + e.names[0] + ":",
+    });
   const show = () => {
-    const often = () => recent().map((emoji) => categories.flat().find((e) => e.emoji === emoji) ?? { emoji, names: [] });
+    const often = () =>
+      recent().map((emoji) => categories.flat().find((e) => e.emoji === emoji) ?? { emoji, names: [] });
     const list = box.value ? findEmoji(box.value).slice(0, 200) : chosen ? (categories[chosen - 1] ?? []) : often();
     fill(title, box.value ? (list.length > 0 ? say("Results") : say("No emoji has this name.")) : tabs[chosen][1]);
     fill(grid, ...list.map(choice));
@@ -128,14 +135,23 @@ export function pickEmoji(anchor) {
     }
   };
   const name = say("Find an emoji by its English name");
-  const box = el("input", { "aria-label": name, placeholder: name, autofocus: !matchMedia("(pointer: coarse)").matches, oninput: show, onkeydown });
+  const box = el("input", {
+    "aria-label": name,
+    placeholder: name,
+    autofocus: !matchMedia("(pointer: coarse)").matches,
+    oninput: show,
+    onkeydown,
+  });
   const choose = (/** @type {number} */ i) => () => {
     [chosen, box.value] = [i, ""];
     show();
   };
   const tab = (/** @type {string[]} */ [sign, label], /** @type {number} */ i) =>
     button(sign, choose(i), { class: "icon", "aria-label": label, title: label, tabindex: i ? "-1" : "0" });
-  const bar = withArrows(el("div", { class: "kinds", role: "toolbar", "aria-label": say("Kinds of emoji") }, ...tabs.map(tab)), 1);
+  const bar = withArrows(
+    el("div", { class: "kinds", role: "toolbar", "aria-label": say("Kinds of emoji") }, ...tabs.map(tab)),
+    1,
+  );
   const title = el("p", { class: "dim", role: "status" });
   const grid = withArrows(el("div", { class: "choice" }), perRow);
   const view = popup(anchor, say("Emoji"), el("div", { class: "emoji" }, box, bar, title, grid));

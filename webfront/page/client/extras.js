@@ -27,9 +27,22 @@ export class Extras {
     };
     this.quoted = el("span", { class: "cut grow", id: "answered" + ++boxes });
     const cancel = press(() => ({ reply_to: undefined }));
-    this.replyBar = el("p", { class: "editing", hidden: true }, icon("reply"), this.quoted, iconButton("close", say("Cancel reply"), cancel));
+    this.replyBar = el(
+      "p",
+      { class: "editing", hidden: true },
+      icon("reply"),
+      this.quoted,
+      iconButton("close", say("Cancel reply"), cancel),
+    );
     const name = say("Title of the story");
-    this.title = el("input", { class: "title", "aria-label": name, placeholder: name, dir: "auto", maxlength: 256, hidden: true });
+    this.title = el("input", {
+      class: "title",
+      "aria-label": name,
+      placeholder: name,
+      dir: "auto",
+      maxlength: 256,
+      hidden: true,
+    });
     this.title.addEventListener("input", () => this.set({ title: this.title.value }));
     const alert = press(() => ({ alert: !this.value.alert || undefined }));
     const story = press(() => ({ title: this.story ? undefined : this.title.value }));

@@ -18,7 +18,8 @@ const day = new Intl.DateTimeFormat(locales, { dateStyle: "medium" });
  * @param {Shared[] | undefined} files @param {Failed} failed
  */
 export function shared(files, failed) {
-  const view = (/** @type {Shared} */ f) => (f.id && f.width ? el("li", {}, link(f, failed, picture(f, f.width))) : card(f, failed));
+  const view = (/** @type {Shared} */ f) =>
+    f.id && f.width ? el("li", {}, link(f, failed, picture(f, f.width))) : card(f, failed);
   return files?.length ? el("ul", { class: "files" }, ...files.map(view)) : null;
 }
 
@@ -92,13 +93,17 @@ class RoomFiles {
     fill(this.#end, el("p", { class: "dim" }, say("Searching…")));
     try {
       /** @type {{hits: import("./search.js").Hit[], before?: number, incomplete?: string}} */
-      const found = await ask("GET", "/messages?" + new URLSearchParams({ text: "has:file", room: this.room, before: String(this.#before) }));
+      const found = await ask(
+        "GET",
+        "/messages?" + new URLSearchParams({ text: "has:file", room: this.room, before: String(this.#before) }),
+      );
       found.hits.forEach((h) => this.#messages.set(h.message.id, h.message));
       this.#before = found.before ?? 0;
       this.#oldest = this.#before ? Math.min(this.#oldest, ...found.hits.map((h) => Date.parse(h.message.at))) : 0;
       fill(
         this.#end,
-        found.incomplete === "index_behind" && el("p", { class: "dim" }, say("The search is still catching up. Newer messages may be missing.")),
+        found.incomplete === "index_behind" &&
+          el("p", { class: "dim" }, say("The search is still catching up. Newer messages may be missing.")),
         this.#before > 0
           ? button(say("More"), () => this.#ask())
           : empty("files", say("No files yet"), say("Files that are shared in this room appear here.")),
@@ -117,7 +122,9 @@ class RoomFiles {
   /** @param {string} room @param {number[]} messages @param {string} [text] undefined: they are gone */
   changed(room, messages, text) {
     if (room === this.room && text === undefined) {
-      this.#messages.forEach((m, id) => (messages.includes(id) || messages.includes(m.version ?? 0)) && this.#messages.delete(id));
+      this.#messages.forEach(
+        (m, id) => (messages.includes(id) || messages.includes(m.version ?? 0)) && this.#messages.delete(id),
+      );
       this.update();
     }
   }
@@ -137,7 +144,13 @@ class RoomFiles {
   /** @param {Message} m */
   #cardsOf(m) {
     const place = () =>
-      el("a", { href: `#${this.room}/${m.id}`, title: say("Link to this message") }, el("bdi", {}, m.by.name), ", ", day.format(new Date(m.at)));
+      el(
+        "a",
+        { href: `#${this.room}/${m.id}`, title: say("Link to this message") },
+        el("bdi", {}, m.by.name),
+        ", ",
+        day.format(new Date(m.at)),
+      );
     const cards = this.#cards.get(m) ?? (m.files ?? []).map((f) => card(f, this.failed, " · ", place()));
     this.#cards.set(m, cards);
     return cards;

@@ -69,7 +69,9 @@ export function soughtWords(text) {
  * @param {Query} query
  */
 export const written = ({ words, filters }) =>
-  [...filters.map(([operator, value]) => operator + ":" + (/\s|^["“„«]|^$/u.test(value) ? `"${value}"` : value)), words].join(" ").trim();
+  [...filters.map(([operator, value]) => operator + ":" + (/\s|^["“„«]|^$/u.test(value) ? `"${value}"` : value)), words]
+    .join(" ")
+    .trim();
 
 /**
  * filterBar shows the filters of a search, and buttons for more.
@@ -80,13 +82,20 @@ export function filterBar(filters, state, change) {
   const names = { from: say("From"), in: say("In"), after: say("After"), before: say("Before"), on: say("Day") };
   const active = filters.map((filter) => {
     const [operator, value] = filter;
-    const text = /^has,file$/iu.test(String(filter)) ? say("With a file") : (names[operator] ?? operator) + ": " + value;
+    const text = /^has,file$/iu.test(String(filter))
+      ? say("With a file")
+      : (names[operator] ?? operator) + ": " + value;
     const remove = iconButton("close", say("Remove {0}", text), () => change(filters.filter((f) => f !== filter)));
     return el("li", { class: "on" }, el("bdi", {}, text), remove);
   });
   /** @param {string} operator @param {import("./icons.js").Icon} sign @param {(chosen: (value: string) => void) => Element} content */
   const adder = (operator, sign, content) => {
-    const view = el("button", { type: "button", class: "chip", "aria-haspopup": "dialog" }, icon(sign), names[operator]);
+    const view = el(
+      "button",
+      { type: "button", class: "chip", "aria-haspopup": "dialog" },
+      icon(sign),
+      names[operator],
+    );
     view.addEventListener("click", () => {
       const chosen = (/** @type {string} */ value) => {
         opened.close();
@@ -122,14 +131,18 @@ async function people(state, text) {
   const authors = [...state.timelines.values()].flatMap((line) => line.visible.map((m) => m.by));
   const known = new Map([state.me, ...authors.reverse()].map((p) => [p.address, p]));
   /** @type {import("./api.js").Person[]} */
-  const found = text ? await ask("GET", "/people?find=" + encodeURIComponent(text)).catch(() => []) : [...known.values()];
+  const found = text
+    ? await ask("GET", "/people?find=" + encodeURIComponent(text)).catch(() => [])
+    : [...known.values()];
   return found.slice(0, offered).map((p) => ({ value: p.address, name: p.name, sign: initials(p, "small") }));
 }
 
 /** @param {import("./state.js").State} state @param {string} text @returns {Choice[]} */
 function rooms(state, text) {
   const wanted = fold(text);
-  const found = [...state.rooms.values()].filter((r) => r.history && fold(r.name).includes(wanted)).sort((a, b) => compare(a.name, b.name));
+  const found = [...state.rooms.values()]
+    .filter((r) => r.history && fold(r.name).includes(wanted))
+    .sort((a, b) => compare(a.name, b.name));
   return found.slice(0, offered).map((r) => ({ value: r.name, name: r.name, sign: roomIcon(r) }));
 }
 
@@ -145,7 +158,12 @@ function picker(label, find, chosen) {
     const found = await find(text);
     if (text === box.value.trim()) {
       const line = (/** @type {Choice} */ c) =>
-        el("button", { type: "button", class: "entry", title: c.value, onclick: () => chosen(c.value) }, c.sign, el("bdi", { class: "cut" }, c.name));
+        el(
+          "button",
+          { type: "button", class: "entry", title: c.value, onclick: () => chosen(c.value) },
+          c.sign,
+          el("bdi", { class: "cut" }, c.name),
+        );
       fill(list, ...found.map(line));
     }
     return found[0]?.value ?? text;
@@ -163,7 +181,13 @@ function picker(label, find, chosen) {
 
 /** @param {(value: string) => void} chosen */
 function dayPicker(chosen) {
-  const day = el("input", { type: "date", required: true, min: "1970-01-02", max: "2200-01-01", "aria-label": say("Day") });
+  const day = el("input", {
+    type: "date",
+    required: true,
+    min: "1970-01-02",
+    max: "2200-01-01",
+    "aria-label": say("Day"),
+  });
   const onsubmit = (/** @type {Event} */ e) => {
     e.preventDefault();
     chosen(day.value);

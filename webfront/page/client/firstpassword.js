@@ -56,7 +56,13 @@ function choose(link, user, why) {
         go.disabled = false;
       });
     };
-    const address = el("input", { id: "address", value: user.address, readonly: true, autocomplete: "username", dir: "ltr" });
+    const address = el("input", {
+      id: "address",
+      value: user.address,
+      readonly: true,
+      autocomplete: "username",
+      dir: "ltr",
+    });
     const form = el(
       "form",
       { onsubmit },

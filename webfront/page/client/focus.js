@@ -75,7 +75,8 @@ export function keepBoxReady(signal) {
   const returnFocus = () => {
     const focused = document.activeElement ?? document.body;
     const lost = focused === document.body;
-    const clicked = device === "mouse" && focused.matches(":is(main, aside article, .composer) :is(button, a), article");
+    const clicked =
+      device === "mouse" && focused.matches(":is(main, aside article, .composer) :is(button, a), article");
     // On a touch screen the focus would open the keyboard.
     if ((lost || clicked) && ["mouse", "keyboard"].includes(device) && !inDialog()) {
       nearestBox()?.focus({ preventScroll: true });

@@ -51,7 +51,10 @@ function around(box, open, close = open) {
 /** @param {HTMLTextAreaElement} box @returns the lines that the selection touches, which it then has whole */
 function wholeLines(box) {
   const { value, selectionStart, selectionEnd } = box;
-  box.setSelectionRange(value.slice(0, selectionStart).lastIndexOf("\n") + 1, (value + "\n").indexOf("\n", selectionEnd));
+  box.setSelectionRange(
+    value.slice(0, selectionStart).lastIndexOf("\n") + 1,
+    (value + "\n").indexOf("\n", selectionEnd),
+  );
   return value.slice(box.selectionStart, box.selectionEnd).split("\n");
 }
 

@@ -61,18 +61,33 @@ export class Frame {
     this.organisation = offer.organisation || offer.domain;
     const { me } = state;
     /** @returns {import("./parts.js").Item[]} */
-    const items = () => [...this.account.flatMap((part) => part()), "-", { name: say("Sign out"), icon: "leave", run: signOut }];
+    const items = () => [
+      ...this.account.flatMap((part) => part()),
+      "-",
+      { name: say("Sign out"), icon: "leave", run: signOut },
+    ];
     const account = el(
       "div",
       { class: "entry account" },
       avatar(me),
-      el("span", { class: "grow" }, el("strong", { class: "cut", dir: "auto" }, me.name), el("small", { class: "cut" }, me.address)),
+      el(
+        "span",
+        { class: "grow" },
+        el("strong", { class: "cut", dir: "auto" }, me.name),
+        el("small", { class: "cut" }, me.address),
+      ),
       menuButton("up", say("Account"), items),
     );
     const side = el(
       "nav",
       { class: "side", "aria-label": say("Rooms") },
-      el("header", {}, el("span", { class: "logo" }), el("strong", { class: "cut", dir: "auto" }, this.organisation), this.tools),
+      el(
+        "header",
+        {},
+        el("span", { class: "logo" }),
+        el("strong", { class: "cut", dir: "auto" }, this.organisation),
+        this.tools,
+      ),
       el("div", { class: "finder" }, icon("search"), list.box, el("kbd", { "aria-hidden": true }, say("Ctrl K"))),
       list.view,
       this.foot,
@@ -193,7 +208,9 @@ let marked = 0;
 /** @param {number | "•"} unread for the icon of the tab and that of the installed page */
 function mark(unread) {
   if (!unread !== !marked) {
-    document.querySelector("link[rel=icon]")?.setAttribute("href", new URL(unread ? "icon-unread.svg" : "icon.svg", import.meta.url).href);
+    document
+      .querySelector("link[rel=icon]")
+      ?.setAttribute("href", new URL(unread ? "icon-unread.svg" : "icon.svg", import.meta.url).href);
   }
   if (unread !== marked) {
     /** @type {any} */ (navigator).setAppBadge?.(unread === "•" ? undefined : unread).catch(() => {});

@@ -73,7 +73,11 @@ export class Header {
     this.about.textContent = this.about.title = partner?.address ?? room.topic ?? room.description ?? "";
     this.settings.hidden = !room.manager;
     const focused = [...this.tools.children].findIndex((b) => b === document.activeElement);
-    renew(this.tools, ...this.buttons.flatMap((make) => make(room) || []), ...this.panel.of(room).map((key) => this.#tab(key, room)));
+    renew(
+      this.tools,
+      ...this.buttons.flatMap((make) => make(room) || []),
+      ...this.panel.of(room).map((key) => this.#tab(key, room)),
+    );
     /** @type {HTMLElement | undefined} */ (this.tools.children[focused])?.focus(); // a button that has changed is another element
     for (const b of this.tools.querySelectorAll("[data-tab]")) {
       b.setAttribute("aria-pressed", String(b.getAttribute("data-tab") === this.panel.key));
@@ -86,7 +90,8 @@ export class Header {
   /** @param {string} key @param {Room} room */
   #tab(key, room) {
     const tab = this.panel.tabs[key];
-    const view = this.#tabs.get(key) ?? iconButton(tab.icon, tab.name, () => this.panel.toggle(key), { "data-tab": key });
+    const view =
+      this.#tabs.get(key) ?? iconButton(tab.icon, tab.name, () => this.panel.toggle(key), { "data-tab": key });
     this.#tabs.set(key, view);
     view.dataset.count = String(tab.count?.(room) || "");
     return view;
@@ -101,7 +106,11 @@ export class Header {
     const items = room.gone ? [] : this.items.flatMap((part) => part(room)).filter(Boolean);
     // A phone has no space for the buttons of the tabs. For a room that the user has lost, they are all that is left.
     const keys = panel.of(room).filter((key) => items.length === 0 || !this.#tabs.get(key)?.offsetWidth);
-    const tabs = keys.map((key) => ({ name: panel.tabs[key].name, icon: panel.tabs[key].icon, run: () => panel.toggle(key) }));
+    const tabs = keys.map((key) => ({
+      name: panel.tabs[key].name,
+      icon: panel.tabs[key].icon,
+      run: () => panel.toggle(key),
+    }));
     return /** @type {Item[]} */ ([...tabs, "-", ...items]);
   }
 

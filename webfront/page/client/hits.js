@@ -95,6 +95,8 @@ export function whyGone(m) {
  */
 function foldedPassage(m, words) {
   const parts = passage(m, words);
-  const drawn = parts.map(([text, kind]) => (kind === "found" ? el("mark", {}, text) : el("span", { class: kind }, text)));
+  const drawn = parts.map(([text, kind]) =>
+    kind === "found" ? el("mark", {}, text) : el("span", { class: kind }, text),
+  );
   return parts[0][0] === "…" ? el("div", { class: "passage", dir: "auto" }, ...drawn) : "";
 }

@@ -28,7 +28,9 @@ export function passage(message, wanted) {
   /** @type {[string, string?][]} */
   const parts = from > 0 ? [["…"]] : [];
   let end = from;
-  for (const [a, b, kind] of [...found, ...mentions.filter((m) => !found.some((f) => f[0] < m[1] && f[1] > m[0]))].sort((x, y) => x[0] - y[0])) {
+  for (const [a, b, kind] of [...found, ...mentions.filter((m) => !found.some((f) => f[0] < m[1] && f[1] > m[0]))].sort(
+    (x, y) => x[0] - y[0],
+  )) {
     if (a >= end && b <= to) {
       parts.push([text.slice(end, a)], [text.slice(a, b), kind]);
       end = b;
@@ -65,7 +67,9 @@ export function places(text, wanted) {
         all.push(i);
       }
       const begin = all.filter((i) => !/[\p{L}\p{N}]$/u.test(folded.slice(Math.max(0, i - 2), i)));
-      return (begin.length > 0 ? begin : all).map((i) => /** @type {[number, number]} */ ([at[i], at[i + word.length]]));
+      return (begin.length > 0 ? begin : all).map(
+        (i) => /** @type {[number, number]} */ ([at[i], at[i + word.length]]),
+      );
     })
     .sort((a, b) => a[0] - b[0]);
 }

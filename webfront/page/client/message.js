@@ -46,9 +46,12 @@ export const mayCorrect = (m, room, me) =>
 export function messageView(m, room, me, on, look, withActions = true) {
   const at = new Date(m.at);
   const own = m.by.address === me.address;
-  const classes = Object.entries({ ...look, own, alert: m.alert, me: !own && names(m, me.address, !room.no_group_mentions) }).flatMap(([name, is]) =>
-    is ? name : [],
-  );
+  const classes = Object.entries({
+    ...look,
+    own,
+    alert: m.alert,
+    me: !own && names(m, me.address, !room.no_group_mentions),
+  }).flatMap(([name, is]) => (is ? name : []));
   const imported = m.importer && say("imported by {0}", m.importer.name);
   const time = el("time", { datetime: m.at, title: moment.format(at) }, clock.format(at));
   const header = el(
@@ -81,7 +84,12 @@ export function messageView(m, room, me, on, look, withActions = true) {
 }
 
 /** @param {Person} by */
-const author = (by) => el("button", { type: "button", class: "author cut", dir: "auto", title: by.address, "data-person": by.address }, by.name);
+const author = (by) =>
+  el(
+    "button",
+    { type: "button", class: "author cut", dir: "auto", title: by.address, "data-person": by.address },
+    by.name,
+  );
 
 /**
  * addActions puts the buttons into the bar of a message's view.
@@ -148,7 +156,10 @@ export function unsentView(d, line, me, on) {
   const lost = attached(d).some((f) => f.lost);
   const again = !d.changed ? say("Try again") : d.withdraws ? say("Delete") : say("Save");
   const choices = [
-    failed && (tooLate ? button(say("Send as a new message"), () => on.sendAnew(d)) : !lost && button(again, () => on.retry(d))),
+    failed &&
+      (tooLate
+        ? button(say("Send as a new message"), () => on.sendAnew(d))
+        : !lost && button(again, () => on.retry(d))),
     !tooLate && !d.withdraws && (!d.replaces || line.room.corrections) && button(say("Edit"), () => on.rewrite(d)),
     button(d.replaces ? say("Cancel") : say("Delete"), () => on.discard(d)),
   ];
@@ -171,5 +182,8 @@ function progress(d) {
     return (d.withdraws ? say("Not deleted.") : say("Not sent.")) + " " + d.why;
   }
   const waits = d.why || attached(d).find((f) => f.waits)?.waits;
-  return waits || (d.withdraws ? say("Deleting…") : uploads(d) ? say("Uploading. The message is sent after that.") : say("Sending…"));
+  return (
+    waits ||
+    (d.withdraws ? say("Deleting…") : uploads(d) ? say("Uploading. The message is sent after that.") : say("Sending…"))
+  );
 }

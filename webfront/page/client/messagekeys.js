@@ -53,7 +53,9 @@ export class MessageKeys {
       const all = [...this.view.querySelectorAll("article")];
       const i = all.findIndex((a) => a.contains(document.activeElement));
       const now = all[i]?.getBoundingClientRect();
-      const more = now && (up ? now.top < view.top - 1 && now.bottom > view.top : now.bottom > view.bottom + 1 && now.top < view.bottom);
+      const more =
+        now &&
+        (up ? now.top < view.top - 1 && now.bottom > view.top : now.bottom > view.bottom + 1 && now.top < view.bottom);
       const to = i < 0 ? all.filter((a) => a.getBoundingClientRect().top < view.bottom).at(-1) : all[i + (up ? -1 : 1)];
       if (more || !to) {
         return; // the rest of a long message scrolls into view
@@ -76,10 +78,14 @@ function revealByTap(list) {
   /** @type {string[] | null} ids of the messages whose buttons were visible when a finger touched the list */
   let visible = null;
   const touched = (/** @type {PointerEvent} */ e) => {
-    visible = e.pointerType === "touch" ? [...list.querySelectorAll("article:is(:hover, :focus-within)")].map((a) => a.id) : null;
+    visible =
+      e.pointerType === "touch"
+        ? [...list.querySelectorAll("article:is(:hover, :focus-within)")].map((a) => a.id)
+        : null;
   };
   const clicked = (/** @type {MouseEvent} */ e) => {
-    const control = e.target instanceof Element && e.target.closest("article > .actions button, article.follows > header a");
+    const control =
+      e.target instanceof Element && e.target.closest("article > .actions button, article.follows > header a");
     if (control && visible && !visible.includes(control.closest("article")?.id ?? "")) {
       e.preventDefault();
       e.stopPropagation();
@@ -95,5 +101,7 @@ function revealByTap(list) {
  * @param {Element | null} message @param {boolean} yes
  */
 function reach(message, yes) {
-  message?.querySelectorAll("a, button").forEach((link) => (yes ? link.removeAttribute("tabindex") : link.setAttribute("tabindex", "-1")));
+  message
+    ?.querySelectorAll("a, button")
+    .forEach((link) => (yes ? link.removeAttribute("tabindex") : link.setAttribute("tabindex", "-1")));
 }

@@ -39,7 +39,13 @@ export class MessageList {
    */
   constructor(on) {
     this.on = on;
-    this.view = el("section", { "aria-label": say("Messages"), role: "region", tabindex: "0", class: "messages", onscroll: on.scrolled });
+    this.view = el("section", {
+      "aria-label": say("Messages"),
+      role: "region",
+      tabindex: "0",
+      class: "messages",
+      onscroll: on.scrolled,
+    });
     this.viewport = new Viewport(this.view);
     this.keys = new MessageKeys(this.viewport, on.leave);
     this.newLine = new NewLine(on.markAsRead);
@@ -86,7 +92,14 @@ export class MessageList {
       }
       if (m.importer && m.importer.address !== importer) {
         importer = m.importer.address;
-        all.push(el("p", { class: "imported" }, icon("archive"), say("Messages with this sign were imported by {0}.", m.importer.name)));
+        all.push(
+          el(
+            "p",
+            { class: "imported" },
+            icon("archive"),
+            say("Messages with this sign were imported by {0}.", m.importer.name),
+          ),
+        );
         before = null;
       }
       if (!marked && m.id > newAfter && !m.importer && m.by.address !== me.address) {
@@ -97,7 +110,10 @@ export class MessageList {
       }
       const d = waiting.get(m.id);
       waiting.delete(m.id);
-      all.push(...(!d || d.changed ? [this.#article(scene, m, before)] : []), ...(d ? [unsentView(d, line, me, this.on)] : []));
+      all.push(
+        ...(!d || d.changed ? [this.#article(scene, m, before)] : []),
+        ...(d ? [unsentView(d, line, me, this.on)] : []),
+      );
       before = m;
     }
     const rest = line.unsent.filter((d) => !d.replaces || waiting.has(d.replaces));
@@ -119,7 +135,11 @@ export class MessageList {
    */
   #article({ line, me, target, editing }, m, before) {
     const known = this.#views.get(m);
-    const group = before && before.by.address === m.by.address && before.importer?.address === m.importer?.address && this.#views.get(before);
+    const group =
+      before &&
+      before.by.address === m.by.address &&
+      before.importer?.address === m.importer?.address &&
+      this.#views.get(before);
     const at = new Date(m.at).getTime();
     const begins = m.title || m.alert || m.reply_to || m.id === target || known?.nth === 0; // a group that has begun stays, when older messages come
     const joined = group && !begins && at - group.since < together && group.nth + 1 < inOneGroup ? group : null;

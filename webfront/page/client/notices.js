@@ -60,7 +60,11 @@ export class Notices {
   /** @param {Told} t says that the user wants to be told of a message */
   notify({ room, messages: [message], people: [by], reason }) {
     const { state } = this.chat;
-    if (!this.on || (!document.hidden && document.hasFocus() && room === state.current) || this.#last.get(room)?.message === message) {
+    if (
+      !this.on ||
+      (!document.hidden && document.hasFocus() && room === state.current) ||
+      this.#last.get(room)?.message === message
+    ) {
       return;
     }
     this.#last.set(room, { message, by: by.name });
@@ -88,7 +92,8 @@ export class Notices {
    * @param {string} room @param {number[]} [messages] undefined: all of the room @param {string} [text] undefined: there is none
    */
   changed(room, messages, text) {
-    const concerns = (/** @type {Notification} */ n) => n.data.room === room && (messages?.includes(n.data.message) ?? true);
+    const concerns = (/** @type {Notification} */ n) =>
+      n.data.room === room && (messages?.includes(n.data.message) ?? true);
     const by = this.#last.get(room)?.by;
     if (!text || !by) {
       this.#close(concerns);
@@ -129,7 +134,11 @@ export class Notices {
       return "";
     }
     if (!globalThis.Notification) {
-      throw new Error(say("This browser cannot show notifications of this page. On an iPhone, add the page to the home screen first."));
+      throw new Error(
+        say(
+          "This browser cannot show notifications of this page. On an iPhone, add the page to the home screen first.",
+        ),
+      );
     }
     if ((await Notification.requestPermission()) !== "granted") {
       throw new Error(say("The browser does not allow notifications from this page. Change that in its settings."));

@@ -30,9 +30,21 @@ export function chooseNotifications(chat) {
   const now = chat.state.me.preferences ?? {};
   const here = inBrowser(chat);
   const level = choices(say("In my rooms, tell me of"), "level", levels(), now.notify ?? "mentions");
-  const words = el("input", { id: "words", dir: "auto", value: now.words?.join(", ") ?? "", autocomplete: "off", "aria-describedby": "wordhint" });
-  const hint = el("small", { id: "wordhint" }, say("Whole words or phrases, separated by commas. They count in all your rooms that are not muted."));
-  const note = say("This holds on all your devices. Direct conversations tell of every message, and each room can have its own choice.");
+  const words = el("input", {
+    id: "words",
+    dir: "auto",
+    value: now.words?.join(", ") ?? "",
+    autocomplete: "off",
+    "aria-describedby": "wordhint",
+  });
+  const hint = el(
+    "small",
+    { id: "wordhint" },
+    say("Whole words or phrases, separated by commas. They count in all your rooms that are not muted."),
+  );
+  const note = say(
+    "This holds on all your devices. Direct conversations tell of every message, and each room can have its own choice.",
+  );
   const field = el("div", { class: "field" }, el("label", { for: "words" }, say("My words")), words, hint);
   form(say("Notifications"), [here.view, level.view, field, el("p", { class: "dim" }, note)], () =>
     Promise.all([here.save(), prefer(chat.state, { notify: level.value(), words: words.value.split(/[,،、，]/u) })]),
@@ -42,9 +54,16 @@ export function chooseNotifications(chat) {
 /** @param {Chat} chat @param {import("./api.js").Room} room */
 export function roomNotifications(chat, room) {
   const usual = /** @type {"all"} */ (room.direct ? "all" : (chat.state.me.preferences?.notify ?? "mentions"));
-  const level = choices(say("In this room, tell me of"), "level", { "": say("As usual: {0}", levels()[usual]), ...levels() }, room.notify ?? "");
+  const level = choices(
+    say("In this room, tell me of"),
+    "level",
+    { "": say("As usual: {0}", levels()[usual]), ...levels() },
+    room.notify ?? "",
+  );
   const here = chat.notices.on ? null : inBrowser(chat);
-  form(say("Notifications"), [level.view, here?.view], () => Promise.all([here?.save(), chat.marks.set(room.id, { notify: level.value() })]));
+  form(say("Notifications"), [level.view, here?.view], () =>
+    Promise.all([here?.save(), chat.marks.set(room.id, { notify: level.value() })]),
+  );
 }
 
 const unasked = () => permission() !== "denied" && !localStorage.getItem("parley offered");

@@ -88,7 +88,9 @@ export class Outbox {
    * @param {Timeline} line @param {Content} what
    */
   add(line, what) {
-    line.unsent.filter((d) => d.replaces && d.replaces === what.replaces && d.state === "failed").forEach((d) => this.drop(d));
+    line.unsent
+      .filter((d) => d.replaces && d.replaces === what.replaces && d.state === "failed")
+      .forEach((d) => this.drop(d));
     /** @type {Draft} */
     const d = { key: newKey(), state: "sending", why: "", at: Date.now(), ...what };
     this.drafts.keep(line.room.id, d);
@@ -173,7 +175,11 @@ export class Outbox {
         if (!(e instanceof Refusal) || !e.again) {
           d.state = "failed";
           d.changed = e instanceof Refusal && e.rule === "R13";
-          d.why = d.changed ? say("You have changed this message on another device.") : e instanceof Error ? e.message : String(e);
+          d.why = d.changed
+            ? say("You have changed this message on another device.")
+            : e instanceof Error
+              ? e.message
+              : String(e);
           return;
         }
         if (Date.now() - begun > lateAfter) {
@@ -203,7 +209,9 @@ export class Outbox {
     }
     const { address, name } = this.state.me;
     const files = /** @type {import("./api.js").Shared[]} */ (d.files);
-    const shows = d.withdraws ? { text: "", withdrawn: true } : { text: d.text, files, reply_to: d.reply_to, alert: d.alert, title: d.title };
+    const shows = d.withdraws
+      ? { text: "", withdrawn: true }
+      : { text: d.text, files, reply_to: d.reply_to, alert: d.alert, title: d.title };
     if (!line.heard({ ...done, by: { address, name }, replaces: d.replaces, ...shows })) {
       this.on.refill(line.room.id);
     }
@@ -235,7 +243,10 @@ export class Outbox {
       const line = this.state.rooms.has(room) ? this.state.timeline(room) : null;
       if (line && !line.unsent.some(({ key }) => key === d.key)) {
         const files = (d.files ?? []).map((f) => ("key" in f ? this.attachments.restore(room, f) : f));
-        const why = Date.now() - d.at > remembered ? say("It has waited too long. Check whether it was sent before you try again.") : "";
+        const why =
+          Date.now() - d.at > remembered
+            ? say("It has waited too long. Check whether it was sent before you try again.")
+            : "";
         line.unsent.push({ ...d, files, why, state: why ? "failed" : "sending" });
         this.on.changed(room);
       }

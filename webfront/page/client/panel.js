@@ -41,7 +41,10 @@ export class Panel {
   constructor(chosen) {
     this.chosen = chosen;
     // A link to a message of the room would lead behind the panel.
-    this.view.addEventListener("click", (e) => covers() && e.target instanceof Element && e.target.closest("a[href^='#']") && this.toggle(this.key));
+    this.view.addEventListener(
+      "click",
+      (e) => covers() && e.target instanceof Element && e.target.closest("a[href^='#']") && this.toggle(this.key),
+    );
   }
 
   /** covering reports whether the panel lies over the conversation, as on a phone or a tablet. */

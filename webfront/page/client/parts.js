@@ -15,7 +15,18 @@ import { say } from "./words.js";
  * @param {Record<string, any>} [attributes]
  */
 export const iconButton = (sign, name, onclick, attributes = {}) =>
-  el("button", { type: "button", "aria-label": name, title: name, ...attributes, class: "icon " + (attributes.class ?? ""), onclick }, icon(sign));
+  el(
+    "button",
+    {
+      type: "button",
+      "aria-label": name,
+      title: name,
+      ...attributes,
+      class: "icon " + (attributes.class ?? ""),
+      onclick,
+    },
+    icon(sign),
+  );
 
 /**
  * letters returns the first letters of the first and the last word of a name, without what stands in brackets. Scripts without
@@ -24,7 +35,9 @@ export const iconButton = (sign, name, onclick, attributes = {}) =>
  */
 export function letters(name) {
   const words = name.replace(/(?<=\S)\s*[([@].*/su, "").match(/[\p{L}\p{N}][\p{L}\p{N}\p{M}'’-]*/gu) ?? [name];
-  const [first, last] = [words[0], words.length > 1 ? words[words.length - 1] : ""].map((w) => [...w][0]?.toUpperCase() ?? "");
+  const [first, last] = [words[0], words.length > 1 ? words[words.length - 1] : ""].map(
+    (w) => [...w][0]?.toUpperCase() ?? "",
+  );
   return /^[\p{Lu}\p{N}]+$/u.test(first + last) ? first + last : first;
 }
 
@@ -34,7 +47,12 @@ export function letters(name) {
  */
 export function initials({ address, name }, size = "") {
   const hash = [...address].reduce((h, c) => Math.imul(h ^ c.charCodeAt(0), 16777619), 2166136261);
-  return el("span", { class: "initials " + size, "aria-hidden": true, "data-letters": letters(name || address), "data-colour": (hash >>> 12) % 8 });
+  return el("span", {
+    class: "initials " + size,
+    "aria-hidden": true,
+    "data-letters": letters(name || address),
+    "data-colour": (hash >>> 12) % 8,
+  });
 }
 
 /**
@@ -82,7 +100,11 @@ export function dialog(title, body, buttons, options = {}) {
     e.preventDefault();
     options.onsubmit?.(e);
   };
-  const parts = [el("h1", {}, title), el("div", { class: "body" }, ...body), el("footer", { class: "choices" }, ...buttons)];
+  const parts = [
+    el("h1", {}, title),
+    el("div", { class: "body" }, ...body),
+    el("footer", { class: "choices" }, ...buttons),
+  ];
   return modal({ class: "framed " + (options.class ?? ""), "aria-label": title }, el("form", { onsubmit }, ...parts));
 }
 
@@ -96,7 +118,9 @@ export function sure(question, yes, { detail, danger } = {}) {
   return new Promise((done) => {
     const agree = el("button", { type: "submit", class: danger ? "danger" : "main", autofocus: true }, yes);
     const cancel = button(say("Cancel"), () => view.close());
-    const view = dialog(question, [detail ? el("p", { class: "dim" }, detail) : null], [cancel, agree], { onsubmit: () => view.close("yes") });
+    const view = dialog(question, [detail ? el("p", { class: "dim" }, detail) : null], [cancel, agree], {
+      onsubmit: () => view.close("yes"),
+    });
     view.addEventListener("close", () => done(view.returnValue === "yes"));
   });
 }
@@ -109,9 +133,13 @@ export function popup(anchor, label, ...children) {
   const at = anchor.getBoundingClientRect();
   const view = modal({ class: "popup", "aria-label": label }, el("div", {}, ...children));
   const { width, height } = view.getBoundingClientRect();
-  const within = (/** @type {number} */ from, /** @type {number} */ most) => Math.max(8, Math.min(from, most - 8)) + "px";
+  const within = (/** @type {number} */ from, /** @type {number} */ most) =>
+    Math.max(8, Math.min(from, most - 8)) + "px";
   view.style.left = within(at.left + at.right < innerWidth ? at.left : at.right - width, innerWidth - width);
-  view.style.top = within(at.bottom + height + 12 > innerHeight ? at.top - height - 4 : at.bottom + 4, innerHeight - height);
+  view.style.top = within(
+    at.bottom + height + 12 > innerHeight ? at.top - height - 4 : at.bottom + 4,
+    innerHeight - height,
+  );
   view.addEventListener("click", (e) => e.target === view && view.close());
   anchor.setAttribute("aria-expanded", "true");
   view.addEventListener("close", () => anchor.setAttribute("aria-expanded", "false"));
@@ -123,7 +151,9 @@ export function popup(anchor, label, ...children) {
  * @param {Element} anchor @param {Item[]} items
  */
 export function menu(anchor, items) {
-  const shown = items.flatMap((item) => item || []).filter((item, i, all) => item !== "-" || (i > 0 && (all[i + 1] ?? "-") !== "-"));
+  const shown = items
+    .flatMap((item) => item || [])
+    .filter((item, i, all) => item !== "-" || (i > 0 && (all[i + 1] ?? "-") !== "-"));
   const lines = shown.map((item) => (item === "-" ? el("hr") : menuLine(item, () => view.close())));
   const buttons = lines.filter((line) => line.matches("button"));
   const onkeydown = (/** @type {KeyboardEvent} */ e) => {
@@ -141,7 +171,8 @@ export function menu(anchor, items) {
 
 /** @param {Extract<Item, object>} item @param {() => void} close */
 function menuLine({ name, icon: sign, run, checked, danger }, close) {
-  const role = checked === undefined ? { role: "menuitem" } : { role: "menuitemcheckbox", "aria-checked": String(checked) };
+  const role =
+    checked === undefined ? { role: "menuitem" } : { role: "menuitemcheckbox", "aria-checked": String(checked) };
   const onclick = () => {
     close();
     run();

@@ -32,11 +32,30 @@ export class People {
     this.suggestions = el("ul", { id: this.id, role: "listbox", "aria-label": say("Suggestions"), hidden: true });
     this.suggestions.addEventListener("mousedown", (e) => e.preventDefault()); // the box keeps the focus
     this.said = el("p", { role: "alert", class: "said" });
-    const combobox = { role: "combobox", "aria-controls": this.id, "aria-autocomplete": "list", "aria-expanded": "false" };
-    this.box = el("input", { ...combobox, "aria-label": label, placeholder: say("Name or address"), autocomplete: "off", dir: "auto" });
+    const combobox = {
+      role: "combobox",
+      "aria-controls": this.id,
+      "aria-autocomplete": "list",
+      "aria-expanded": "false",
+    };
+    this.box = el("input", {
+      ...combobox,
+      "aria-label": label,
+      placeholder: say("Name or address"),
+      autocomplete: "off",
+      dir: "auto",
+    });
     this.box.addEventListener("input", () => this.#typed());
     this.box.addEventListener("keydown", (e) => e.isComposing || this.#key(e));
-    this.view = el("fieldset", { class: "people" }, el("legend", {}, title), this.chips, this.box, this.suggestions, this.said);
+    this.view = el(
+      "fieldset",
+      { class: "people" },
+      el("legend", {}, title),
+      this.chips,
+      this.box,
+      this.suggestions,
+      this.said,
+    );
     this.#show();
   }
 
@@ -73,9 +92,20 @@ export class People {
     this.#chosen = (chosen + found.length) % found.length;
     const options = found.map((p, i) => {
       const group = !p.address.includes("@");
-      const attributes = { id: this.id + "-" + i, role: "option", "aria-selected": String(i === this.#chosen), onclick: () => this.#take(p) };
+      const attributes = {
+        id: this.id + "-" + i,
+        role: "option",
+        "aria-selected": String(i === this.#chosen),
+        onclick: () => this.#take(p),
+      };
       const sign = group ? icon("users") : initials(p, "small");
-      return el("li", attributes, sign, el("bdi", { class: "cut" }, p.name), el("small", { class: "cut dim" }, group ? say("Group") : p.address));
+      return el(
+        "li",
+        attributes,
+        sign,
+        el("bdi", { class: "cut" }, p.name),
+        el("small", { class: "cut dim" }, group ? say("Group") : p.address),
+      );
     });
     fill(this.suggestions, ...options);
     this.suggestions.hidden = found.length === 0;
@@ -105,7 +135,9 @@ export class People {
   async #resolve() {
     const text = this.#text;
     const found = await this.#find(text);
-    const same = found.filter((p) => [p.name, p.address, p.address.split("@")[0]].some((name) => fold(name) === fold(text)));
+    const same = found.filter((p) =>
+      [p.name, p.address, p.address.split("@")[0]].some((name) => fold(name) === fold(text)),
+    );
     if (same.length === 1 || (found.length === 0 && /[@:=*]/u.test(text))) {
       this.#take(same[0] ?? { address: text, name: text }, text); // the server knows other forms too, such as domain:NAME
       return true;

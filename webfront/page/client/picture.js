@@ -31,7 +31,10 @@ export function enlarge(name, href, failed) {
     stage.classList.toggle("zoomed", scale > fitting());
     size.value = percent.format(scale);
     const now = img.getBoundingClientRect();
-    stage.scrollBy(now.x + ((at.x - before.x) * now.width) / before.width - at.x, now.y + ((at.y - before.y) * now.height) / before.height - at.y);
+    stage.scrollBy(
+      now.x + ((at.x - before.x) * now.width) / before.width - at.x,
+      now.y + ((at.y - before.y) * now.height) / before.height - at.y,
+    );
   };
 
   const onkeydown = (/** @type {KeyboardEvent} */ e) => {
@@ -47,7 +50,11 @@ export function enlarge(name, href, failed) {
     iconButton("zoomOut", say("Zoom out"), () => zoom(scale / step)),
     size,
     iconButton("zoomIn", say("Zoom in"), () => zoom(scale * step)),
-    el("a", { class: "button icon", href, download: name, "aria-label": say("Download"), title: say("Download") }, icon("download")),
+    el(
+      "a",
+      { class: "button icon", href, download: name, "aria-label": say("Download"), title: say("Download") },
+      icon("download"),
+    ),
     iconButton("close", say("Close"), () => dialog.close()),
   );
   const dialog = modal({ class: "picture side", "aria-label": name, onkeydown }, header, stage);

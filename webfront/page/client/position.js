@@ -45,7 +45,9 @@ export class ReadPosition {
     if (!line || !this.placed) {
       return { ids: [], live: false };
     }
-    const ids = line.visible.filter((m) => m.id > this.shownUpTo && !m.importer && m.by.address !== this.user).map((m) => m.id);
+    const ids = line.visible
+      .filter((m) => m.id > this.shownUpTo && !m.importer && m.by.address !== this.user)
+      .map((m) => m.id);
     return { ids, live: ids.length > 0 && ids.length <= line.live && ids[ids.length - 1] <= line.newest };
   }
 
@@ -124,7 +126,9 @@ export class ReadPosition {
     if (m && !m.hidden) {
       return id;
     }
-    return m?.replaces ?? line.visible.find((x) => x.id < id && (x.version ?? 0) >= id && names(x, this.user))?.id ?? id;
+    return (
+      m?.replaces ?? line.visible.find((x) => x.id < id && (x.version ?? 0) >= id && names(x, this.user))?.id ?? id
+    );
   }
 
   /**
@@ -137,7 +141,10 @@ export class ReadPosition {
       const place = this.placeOf(line, id);
       return { id, place, side: side(place) ?? (line.above(place) ? "above" : "below") };
     });
-    return { seen: all.filter((m) => m.side === "in").map((m) => m.id), above: all.filter((m) => m.side === "above").map((m) => m.place) };
+    return {
+      seen: all.filter((m) => m.side === "in").map((m) => m.id),
+      above: all.filter((m) => m.side === "above").map((m) => m.place),
+    };
   }
 
   /**

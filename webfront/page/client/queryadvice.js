@@ -20,7 +20,10 @@ export function queryAdvice(explanation) {
     ["needs a word", say("A word is missing beside {0}.", operator)],
     ["invisible character", say("Type a space before and after AND, OR and NOT.")],
     ["only in capitals", say("AND, OR and NOT are operators only in capitals.")],
-    ["searched for as text", say("Signs such as - and * are searched for as text. Combine words with AND, OR and NOT.")],
+    [
+      "searched for as text",
+      say("Signs such as - and * are searched for as text. Combine words with AND, OR and NOT."),
+    ],
   ];
   return known.find(([part]) => explanation.includes(part))?.[1] ?? explanation;
 }

@@ -74,7 +74,14 @@ export function replyButtons(m, room, on) {
 /** @param {Message} m @param {Room} room @param {Actions} on @returns {import("./parts.js").Item} */
 export function pinItem(m, room, on) {
   const pinned = room.pins?.includes(m.id);
-  return stands(m) && room.may_pin && { name: pinned ? say("Unpin") : say("Pin"), icon: "pin", run: () => set(!pinned, pin(room, m.id), on) };
+  return (
+    stands(m) &&
+    room.may_pin && {
+      name: pinned ? say("Unpin") : say("Pin"),
+      icon: "pin",
+      run: () => set(!pinned, pin(room, m.id), on),
+    }
+  );
 }
 
 /** @param {Message} m @returns a button whose click the ThreadPanel takes */
@@ -108,10 +115,23 @@ export function quoteView(line, id) {
   const m = line.related.message(id);
   const head = el("span", { class: "unseen" }, say("Reply to") + " ");
   if (!m) {
-    return el("div", { class: "quote" }, head, el("i", { class: "cut" }, m === null ? say("A message that is not available") : "…"));
+    return el(
+      "div",
+      { class: "quote" },
+      head,
+      el("i", { class: "cut" }, m === null ? say("A message that is not available") : "…"),
+    );
   }
   const text = el(stands(m) ? "bdi" : "i", { class: "cut" }, firstWords(m));
-  return el("a", { class: "quote", href: `#${line.room.id}/${m.id}` }, head, initials(m.by, "small"), el("bdi", {}, m.by.name), " ", text);
+  return el(
+    "a",
+    { class: "quote", href: `#${line.room.id}/${m.id}` },
+    head,
+    initials(m.by, "small"),
+    el("bdi", {}, m.by.name),
+    " ",
+    text,
+  );
 }
 
 /** @type {WeakMap<Element, unknown[]>} what the view of a message shows of this */
@@ -177,7 +197,8 @@ function showReplies(view, m, replies) {
 function showReactions(view, m, { room, related }, on) {
   const all = stands(m) ? related.reactions(m.id) : undefined;
   const [list, mine] = [all?.list ?? [], all?.mine ?? []];
-  const row = view.querySelector(":scope > .reactions") ?? el("ul", { class: "chips reactions", "aria-label": say("Reactions") });
+  const row =
+    view.querySelector(":scope > .reactions") ?? el("ul", { class: "chips reactions", "aria-label": say("Reactions") });
   const chips = [...row.querySelectorAll("button")].filter((chip) => chip.value);
   const old = new Map(chips.map((chip) => [chip.value, chip]));
   if (list.length > 0 && room.may_react && !row.querySelector(".add")) {
@@ -186,7 +207,9 @@ function showReactions(view, m, { room, related }, on) {
   for (const { emoji, count, people = [] } of list) {
     const toggle = () => react(m, room, on, emoji, chip.ariaPressed !== "true");
     /** @type {HTMLButtonElement} */
-    const chip = old.get(emoji) ?? el("button", { type: "button", class: "chip", value: emoji, disabled: !room.may_react, onclick: toggle });
+    const chip =
+      old.get(emoji) ??
+      el("button", { type: "button", class: "chip", value: emoji, disabled: !room.may_react, onclick: toggle });
     if (!old.delete(emoji)) {
       row.insertBefore(el("li", {}, chip), row.querySelector(".add"));
     }
@@ -241,7 +264,10 @@ export function pinsTab(state, on) {
         return row;
       });
       const how = room.may_pin && say("Pin what everybody should find again. The menu of a message does it.");
-      fill(view, pins.length > 0 ? el("ul", { class: "hits removable" }, ...rows) : empty("pin", say("Nothing is pinned"), how));
+      fill(
+        view,
+        pins.length > 0 ? el("ul", { class: "hits removable" }, ...rows) : empty("pin", say("Nothing is pinned"), how),
+      );
       if (focused) {
         view.parentElement?.focus();
       }
@@ -249,5 +275,11 @@ export function pinsTab(state, on) {
     update(first);
     return { view, update };
   };
-  return { icon: "pin", name: say("Pins"), offered: (room) => room.may_react || room.frozen, count: (room) => room.pins?.length ?? 0, open };
+  return {
+    icon: "pin",
+    name: say("Pins"),
+    offered: (room) => room.may_react || room.frozen,
+    count: (room) => room.pins?.length ?? 0,
+    open,
+  };
 }

@@ -24,7 +24,12 @@ const firstMessagesWithin = 500; // milliseconds that a long list waits for the 
 
 /** @param {import("./icons.js").Icon} sign @param {string} name @param {Record<string, any>} attributes */
 const entry = (sign, name, attributes) =>
-  el(attributes.href ? "a" : "button", { class: "entry", ...attributes }, icon(sign), el("span", { class: "name cut" }, name));
+  el(
+    attributes.href ? "a" : "button",
+    { class: "entry", ...attributes },
+    icon(sign),
+    el("span", { class: "name cut" }, name),
+  );
 
 /** @param {number} n */
 const count = (n) => el("span", { class: "count", "data-count": n > 99 ? "99+" : n, hidden: n === 0 });
@@ -258,7 +263,9 @@ export class RoomList {
       left: allHaveLeft(r),
       personal: Boolean(r.invited_by_name) && this.#namesInvitations,
     };
-    const says = [r.name, r.description, r.privacy, r.auditorium, r.notify, r.disabled, ...Object.values(has)].join("\n");
+    const says = [r.name, r.description, r.privacy, r.auditorium, r.notify, r.disabled, ...Object.values(has)].join(
+      "\n",
+    );
     let line = this.#lines.get(r);
     if (line?.says !== says) {
       line = { says, item: el("li", { onclick: () => this.chat.state.know(r) }, link(r, has)) };
@@ -284,7 +291,9 @@ export class RoomList {
   #go(by, onlyUnread) {
     const all = by > 0 ? this.mine : this.mine.reverse();
     const at = all.findIndex((r) => r.id === this.chat.state.current);
-    const next = [...all.slice(at + 1), ...all.slice(0, Math.max(at, 0))].find((r) => !onlyUnread || this.#weight(r) > 0);
+    const next = [...all.slice(at + 1), ...all.slice(0, Math.max(at, 0))].find(
+      (r) => !onlyUnread || this.#weight(r) > 0,
+    );
     if (next) {
       this.chat.open(next.id);
     } else if (onlyUnread) {

@@ -10,7 +10,10 @@ import { say } from "./words.js";
 /** @param {Marks} marks @param {Room} room */
 export function listButton(marks, room) {
   if (room.visitor) {
-    return (room.may_enter || Boolean(room.manager)) && button(say("Join"), () => marks.set(room.id, { joined: true }), { class: "main" });
+    return (
+      (room.may_enter || Boolean(room.manager)) &&
+      button(say("Join"), () => marks.set(room.id, { joined: true }), { class: "main" })
+    );
   }
   const toggle = () => marks.set(room.id, { favourite: !room.followed });
   return iconButton("star", say("Favourite"), toggle, { class: "favourite", "aria-pressed": String(room.followed) });
@@ -22,10 +25,24 @@ export function listItems(marks, room) {
     return [];
   }
   return [
-    { name: say("Favourite"), icon: "star", checked: room.followed, run: () => marks.set(room.id, { favourite: !room.followed }) },
-    { name: say("Mute"), icon: "muted", checked: muted(room), run: () => marks.set(room.id, { notify: muted(room) ? "" : "none" }) },
+    {
+      name: say("Favourite"),
+      icon: "star",
+      checked: room.followed,
+      run: () => marks.set(room.id, { favourite: !room.followed }),
+    },
+    {
+      name: say("Mute"),
+      icon: "muted",
+      checked: muted(room),
+      run: () => marks.set(room.id, { notify: muted(room) ? "" : "none" }),
+    },
     { name: say("Mark as read"), icon: "check", run: () => marks.readAll([room]) },
-    { name: room.direct ? say("Close conversation") : say("Leave room"), icon: "leave", run: () => marks.leave(room.id) },
+    {
+      name: room.direct ? say("Close conversation") : say("Leave room"),
+      icon: "leave",
+      run: () => marks.leave(room.id),
+    },
   ];
 }
 

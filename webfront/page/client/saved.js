@@ -79,7 +79,13 @@ export function savedView(state) {
   state.linked.forgetUnlisted();
   show();
   const view = el("div", { class: "found" }, list, more, none);
-  return { title: say("Saved messages"), icon: "bookmark", view, listChanged: show, resume: () => state.linked.forgetUnlisted() };
+  return {
+    title: say("Saved messages"),
+    icon: "bookmark",
+    view,
+    listChanged: show,
+    resume: () => state.linked.forgetUnlisted(),
+  };
 }
 
 /** @param {State} state @param {string} room @param {number} id @param {Message | null | undefined} message */

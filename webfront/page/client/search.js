@@ -13,14 +13,20 @@ import { say } from "./words.js";
 /** @typedef {import("./hits.js").Hit} Hit */
 
 /** @param {string} text */
-const address = (text) => "#/search/" + new URLSearchParams({ text }).toString().slice("text=".length).replaceAll("+", "%20");
+const address = (text) =>
+  "#/search/" + new URLSearchParams({ text }).toString().slice("text=".length).replaceAll("+", "%20");
 
 /**
  * searchEntry is the line of the side bar that leads to the search.
  * @param {string} text
  */
 export const searchEntry = (text) =>
-  el("a", { class: "entry", href: address(text) }, icon("search"), el("span", { class: "cut" }, say("Search messages for “{0}”", text)));
+  el(
+    "a",
+    { class: "entry", href: address(text) },
+    icon("search"),
+    el("span", { class: "cut" }, say("Search messages for “{0}”", text)),
+  );
 
 /** Search asks once for each address, and not while the user types: each search is recorded. */
 export class Search {
@@ -41,7 +47,13 @@ export class Search {
     this.state = state;
     this.text = text.trim();
     const { words, filters } = parse(this.text);
-    const box = el("input", { class: "grow", "aria-label": say("Words"), placeholder: say("Words"), dir: "auto", enterkeyhint: "search" });
+    const box = el("input", {
+      class: "grow",
+      "aria-label": say("Words"),
+      placeholder: say("Words"),
+      dir: "auto",
+      enterkeyhint: "search",
+    });
     box.value = words;
     const go = (/** @type {import("./filters.js").Filter[]} */ chosen) => {
       const to = written({ words: box.value, filters: chosen });
@@ -58,7 +70,12 @@ export class Search {
     this.view = el(
       "div",
       { class: "found" },
-      el("form", { class: "choices", role: "search", onsubmit }, box, el("button", { type: "submit", class: "main" }, say("Search"))),
+      el(
+        "form",
+        { class: "choices", role: "search", onsubmit },
+        box,
+        el("button", { type: "submit", class: "main" }, say("Search")),
+      ),
       filterBar(filters, state, go),
       el("section", { "aria-label": say("Search results") }, this.#status, this.#list, this.#end),
     );
@@ -72,7 +89,14 @@ export class Search {
   async #ask(before) {
     const { words, filters } = parse(this.text);
     if (!words && filters.every(([operator]) => operator === "in")) {
-      fill(this.#end, empty("search", say("Search for one or a few words."), say("It finds messages and files in all rooms that you may read.")));
+      fill(
+        this.#end,
+        empty(
+          "search",
+          say("Search for one or a few words."),
+          say("It finds messages and files in all rooms that you may read."),
+        ),
+      );
       return;
     }
     // The offset serves if the server does not know the zone's name. It has the summer time of the first day.
@@ -109,7 +133,9 @@ export class Search {
    * @param {string} room @param {number[]} messages @param {string} [text]
    */
   changed(room, messages, text) {
-    const hits = this.#hits.filter((h) => h.room === room && (messages.includes(h.message.id) || messages.includes(h.message.version ?? 0)));
+    const hits = this.#hits.filter(
+      (h) => h.room === room && (messages.includes(h.message.id) || messages.includes(h.message.version ?? 0)),
+    );
     if (hits.length > 0) {
       for (const { message } of hits) {
         const correction = this.state.timelines.get(room)?.corrections.get(message.id);
@@ -125,7 +151,10 @@ export class Search {
     const n = this.#hits.length;
     const none = n === 0 && !this.#incomplete;
     const count = this.#doubt() || say("Messages found: {0}", this.#before ? n + "+" : n);
-    fill(this.#status, none ? this.#whyPlain || say("No messages found.") : [count, this.#whyPlain].filter(Boolean).join(" · "));
+    fill(
+      this.#status,
+      none ? this.#whyPlain || say("No messages found.") : [count, this.#whyPlain].filter(Boolean).join(" · "),
+    );
     this.#status.classList.toggle("unseen", none);
     const { rooms, me } = this.state;
     const words = this.#whyPlain ? this.text.toLowerCase() : this.text; // in lower case, operators are marked as words
@@ -143,7 +172,10 @@ export class Search {
     if (this.#incomplete === "index_behind") {
       return say("The search is still catching up. Newer messages may be missing.");
     }
-    return this.#incomplete && say("The search took too long. Older messages may be missing: choose More, or add a word, a person or a room.");
+    return (
+      this.#incomplete &&
+      say("The search took too long. Older messages may be missing: choose More, or add a word, a person or a room.")
+    );
   }
 }
 

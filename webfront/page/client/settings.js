@@ -17,7 +17,8 @@ import { say } from "./words.js";
 const label = (text, field) => el("div", { class: "field" }, el("label", { for: field.id }, text), field);
 
 /** @param {HTMLElement} box @param {string} text @param {string} [hint] */
-const check = (box, text, hint) => el("label", { class: "check" }, box, el("span", {}, text, hint && el("small", {}, hint)));
+const check = (box, text, hint) =>
+  el("label", { class: "check" }, box, el("span", {}, text, hint && el("small", {}, hint)));
 
 /** @param {boolean | undefined} checked */
 const checkbox = (checked) => el("input", { type: "checkbox", checked });
@@ -46,7 +47,14 @@ function person({ principal, name }) {
  * @param {Me} me @param {{id: string, name: string}[]} places @param {Details | null} old
  */
 function fields(me, places, old) {
-  const name = el("input", { id: "room-name", required: true, maxlength: 256, dir: "auto", autocomplete: "off", value: old?.name });
+  const name = el("input", {
+    id: "room-name",
+    required: true,
+    maxlength: 256,
+    dir: "auto",
+    autocomplete: "off",
+    value: old?.name,
+  });
   const about = el("textarea", { id: "room-about", rows: 2, maxlength: 256, dir: "auto" }, old?.description);
   const topic = el("input", { id: "room-topic", maxlength: 250, dir: "auto", autocomplete: "off", value: old?.topic });
   const place = el(
@@ -78,7 +86,12 @@ function fields(me, places, old) {
     check(groups, say("Allow @here and mentions of groups")),
     old && check(disabled, say("Disabled: nobody can use the room, its messages are kept")),
   ];
-  const rest = el("details", { open: Boolean(old) }, el("summary", {}, say("More options")), el("div", { class: "options" }, ...more));
+  const rest = el(
+    "details",
+    { open: Boolean(old) },
+    el("summary", {}, say("More options")),
+    el("div", { class: "options" }, ...more),
+  );
   const read = async () =>
     (await managers.settle()) && (!auditorium.checked || (await presenters.settle())) && (await members.settle())
       ? {
@@ -138,7 +151,10 @@ export async function editRoom(me, id, field) {
       button(say("Cancel"), () => view.close()),
       el("button", { type: "submit", class: "main" }, old ? say("Save") : say("Create")),
     ];
-    const view = dialog(old ? say("Settings of {0}", old.name) : say("Create a room"), body, buttons, { onsubmit, class: "roomform" });
+    const view = dialog(old ? say("Settings of {0}", old.name) : say("Create a room"), body, buttons, {
+      onsubmit,
+      class: "roomform",
+    });
     view.addEventListener("close", () => done(null));
     careful(view);
     if (field) {
@@ -172,12 +188,16 @@ function refused(e, me) {
     R21: say("A room needs a manager. Add another one first."),
     W3: who && !who.includes(":") ? say("An information barrier keeps {0} out of this room.", who) : e.message,
   };
-  return reasons[/** @type {"R1"} */ (e.rule)] ?? (who && !/^[RV]/u.test(e.rule) ? say("Nobody is called {0}.", who) : e.message);
+  return (
+    reasons[/** @type {"R1"} */ (e.rule)] ??
+    (who && !/^[RV]/u.test(e.rule) ? say("Nobody is called {0}.", who) : e.message)
+  );
 }
 
 /** @param {HTMLElement} view */
 function content(view) {
-  const value = (/** @type {any} */ e) => (e.matches("li") ? e.title : e.matches("[type=checkbox], [type=radio]") ? e.checked : e.value);
+  const value = (/** @type {any} */ e) =>
+    e.matches("li") ? e.title : e.matches("[type=checkbox], [type=radio]") ? e.checked : e.value;
   return [...view.querySelectorAll("input, select, textarea, .chips > li")].map(value).join("\n");
 }
 

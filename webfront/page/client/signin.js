@@ -28,7 +28,10 @@ export async function offer() {
     try {
       return await ask("GET", "/session");
     } catch {
-      fill(document.body, el("p", { role: "status", class: "notice" }, say("The server cannot be reached. Trying again…")));
+      fill(
+        document.body,
+        el("p", { role: "status", class: "notice" }, say("The server cannot be reached. Trying again…")),
+      );
       await new Promise((r) => setTimeout(r, pause));
     }
   }
@@ -57,7 +60,12 @@ export function signIn(offer, why = "", unasked = false, what = say("Sign in to 
       required: true,
       placeholder: offer.domain ? "name@" + offer.domain : "",
     });
-    const password = el("input", { id: "password", name: "password", type: "password", autocomplete: "current-password" });
+    const password = el("input", {
+      id: "password",
+      name: "password",
+      type: "password",
+      autocomplete: "current-password",
+    });
     const button = el("button", { type: "submit", class: "main" }, say("Sign in"));
     /** @param {string} user @param {string} secret */
     const attempt = async (user, secret) => {
@@ -95,7 +103,10 @@ export function signIn(offer, why = "", unasked = false, what = say("Sign in to 
         "a",
         {
           class: "button",
-          href: (offer.public_url ?? "") + "/chat/v1/provider?to=" + encodeURIComponent(location.pathname + location.search + location.hash),
+          href:
+            (offer.public_url ?? "") +
+            "/chat/v1/provider?to=" +
+            encodeURIComponent(location.pathname + location.search + location.hash),
         },
         say("Sign in with {0}", offer.provider),
       );
@@ -179,7 +190,9 @@ export function signIn(offer, why = "", unasked = false, what = say("Sign in to 
       showSecondStep(offer.challenge);
     } else if (offer.kerberos && unasked) {
       // Away from the office a browser can look for a controller for a long time.
-      Promise.race([ticket(offer.said ?? ""), new Promise((late) => setTimeout(late, 3000))]).then((signedIn) => signedIn || show());
+      Promise.race([ticket(offer.said ?? ""), new Promise((late) => setTimeout(late, 3000))]).then(
+        (signedIn) => signedIn || show(),
+      );
     } else {
       show();
     }

@@ -48,7 +48,8 @@ function link(url, attributes, text) {
 }
 
 /** @param {string} url @returns where a link with a label leads: the host as the browser reads it, or else the whole address */
-const destination = (url) => el("bdi", { class: "leads", dir: "ltr" }, " (" + (el("a", { href: url }).host || url) + ")");
+const destination = (url) =>
+  el("bdi", { class: "leads", dir: "ltr" }, " (" + (el("a", { href: url }).host || url) + ")");
 
 /** @param {Span} s @param {Reader} reader */
 function chip(s, { me, groups = true }) {
@@ -97,7 +98,11 @@ function codeBlock(open, code) {
       () => {}, // without a connection the code stays plain
     );
   }
-  const parts = [language !== "" && el("small", {}, language), iconButton("copy", say("Copy"), copy), el("pre", { tabindex: "0" }, code)];
+  const parts = [
+    language !== "" && el("small", {}, language),
+    iconButton("copy", say("Copy"), copy),
+    el("pre", { tabindex: "0" }, code),
+  ];
   return el("div", { class: "code", dir: "ltr" }, ...parts);
 }
 
@@ -145,7 +150,9 @@ function blocks(m, reader) {
     if (!top.matches("div, blockquote, ul, ol, li")) {
       return top;
     }
-    return top.lastElementChild?.matches("p") ? top.lastElementChild : top.appendChild(el("p", { dir: top === root && "auto" }));
+    return top.lastElementChild?.matches("p")
+      ? top.lastElementChild
+      : top.appendChild(el("p", { dir: top === root && "auto" }));
   };
   all.forEach((s, i) => {
     const style = s.style ?? "";
@@ -249,4 +256,5 @@ export const excerpt = (m) => [...plain(m).join("").replace(/\s+/gu, " ").trim()
  * names reports whether a message mentions a user, by name or with `@here`.
  * @param {Written} m @param {string} address @param {boolean} [groups] they can be mentioned in the room
  */
-export const names = (m, address, groups = true) => (m.spans ?? []).some((s) => s.address === address || (groups && s.address === "here"));
+export const names = (m, address, groups = true) =>
+  (m.spans ?? []).some((s) => s.address === address || (groups && s.address === "here"));

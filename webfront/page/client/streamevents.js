@@ -139,7 +139,16 @@ function applyState(chat, t) {
   for (const [id, name] of chat.drafts.rooms()) {
     if (!chat.state.rooms.has(id)) {
       // It is removed, or the user had found it by a search: to enter it or to send there tells.
-      const empty = { category: "", privacy: "", people: 0, last: 0, last_new: 0, read: 0, followed: false, history: false };
+      const empty = {
+        category: "",
+        privacy: "",
+        people: 0,
+        last: 0,
+        last_new: 0,
+        read: 0,
+        followed: false,
+        history: false,
+      };
       chat.state.rooms.set(id, { id, name, ...empty, may_post: true, may_enter: true, gone: true });
     }
   }
@@ -200,7 +209,9 @@ function applyMessage(chat, t) {
   const { by, text, files, replaces, withdrawn } = t.message;
   chat.notices.heard(t);
   if (t.room === chat.state.current) {
-    const change = withdrawn ? say("{0} deleted a message.", by.name) : say("{0} edited a message:", by.name) + " " + text;
+    const change = withdrawn
+      ? say("{0} deleted a message.", by.name)
+      : say("{0} edited a message:", by.name) + " " + text;
     fill(chat.spoken, replaces ? change : [by.name + ":", text, ...(files ?? []).map((f) => f.name)].join(" "));
   }
 }

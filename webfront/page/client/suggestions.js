@@ -21,7 +21,8 @@ const most = 8;
 let lists = 0; // for ids of elements
 
 /** @param {string} name @param {string} text */
-const fits = (name, text) => (" " + fold(name).replace(/[-_]/gu, " ")).includes(" " + fold(text).replace(/[-_]/gu, " "));
+const fits = (name, text) =>
+  (" " + fold(name).replace(/[-_]/gu, " ")).includes(" " + fold(text).replace(/[-_]/gu, " "));
 
 /**
  * mentionOf writes a name that means this person and no namesake: without the domain only if that is the user's own.
@@ -35,7 +36,12 @@ function mentionOf(p, me) {
 /** @param {Named} p @param {State} state @returns {Option} */
 function person(p, { me }) {
   if (p.group) {
-    return { text: "@" + p.address, sign: icon("users"), name: "@" + p.address, hint: p.name ? say("Group") : say("Everybody in this room") };
+    return {
+      text: "@" + p.address,
+      sign: icon("users"),
+      name: "@" + p.address,
+      hint: p.name ? say("Group") : say("Everybody in this room"),
+    };
   }
   const text = mentionOf(p, me);
   const warning = p.outside ? say("{0} cannot read this room, and is not told.", p.name) : undefined;
@@ -53,18 +59,27 @@ const rooms = (all, text) =>
 const emoji = (text) =>
   findEmoji(text)
     .slice(0, most)
-    .map((e) => ({ text: e.emoji, sign: e.emoji, name: ":" + (e.names.find((n) => n.includes(text)) ?? e.names[0]) + ":" }));
+    .map((e) => ({
+      text: e.emoji,
+      sign: e.emoji,
+      name: ":" + (e.names.find((n) => n.includes(text)) ?? e.names[0]) + ":",
+    }));
 
 /** @type {Source[]} */
 const sources = [
   {
     begun: /(?<![\p{LC}\p{N}][_+-]?|[@＠/])[@＠](?:[^\s@＠,;、，]+[@＠])?[^\s@＠,;、，]*$/u, // not inside of an e-mail address or a path
     known: (text, state) =>
-      [...(state.line?.visible ?? []).flatMap((m) => (m.importer ? [] : m.by)).reverse(), ...(state.people.get(state.current ?? "")?.values() ?? [])]
+      [
+        ...(state.line?.visible ?? []).flatMap((m) => (m.importer ? [] : m.by)).reverse(),
+        ...(state.people.get(state.current ?? "")?.values() ?? []),
+      ]
         .filter((p) => (text ? p.address.startsWith(text) || fits(p.name, text) : p.address !== state.me.address))
         .map((p) => person(p, state)),
     ask: async (text, state) =>
-      (await ask("GET", roomPath(state.current ?? "") + "/names?find=" + encodeURIComponent(text))).map((/** @type {Named} */ p) => person(p, state)),
+      (await ask("GET", roomPath(state.current ?? "") + "/names?find=" + encodeURIComponent(text))).map(
+        (/** @type {Named} */ p) => person(p, state),
+      ),
   },
   {
     begun: /(?<![^\s(])#\p{L}[^\s#]*$/u,
@@ -115,7 +130,9 @@ export class Suggestions {
   /** begun is what the user has begun before the cursor, with its sign. */
   get #begun() {
     const before = this.box.value.slice(0, this.box.selectionStart);
-    const found = inCode(before) ? [] : sources.map((source) => ({ source, text: source.begun.exec(before.slice(-300))?.[0] ?? "" }));
+    const found = inCode(before)
+      ? []
+      : sources.map((source) => ({ source, text: source.begun.exec(before.slice(-300))?.[0] ?? "" }));
     return found.find(({ text }) => text);
   }
 
@@ -129,7 +146,9 @@ export class Suggestions {
     const text = usual(begun.text.slice(1));
     const known = begun.source.known(text, this.state);
     // Until the answer is here, Enter must not take a name that the user has typed past.
-    const still = this.#options.filter((o) => o.text[0] === usual(begun.text[0]) && (fits(o.text.slice(1), text) || fits(o.name, text)));
+    const still = this.#options.filter(
+      (o) => o.text[0] === usual(begun.text[0]) && (fits(o.text.slice(1), text) || fits(o.name, text)),
+    );
     this.#offer([...known, ...still], false);
     const more = await begun.source.ask(text, this.state).catch(() => known);
     if (turn === this.#turn) {
@@ -175,7 +194,8 @@ export class Suggestions {
   key(e) {
     const n = this.#options.length;
     const typed = usual(this.#begun?.text ?? "");
-    const whole = (/** @type {Option} */ o) => usual(o.text) === typed || usual(o.text + "@" + this.state.me.address.split("@")[1]) === typed;
+    const whole = (/** @type {Option} */ o) =>
+      usual(o.text) === typed || usual(o.text + "@" + this.state.me.address.split("@")[1]) === typed;
     if (e.isComposing || n === 0) {
       return false;
     }

@@ -32,7 +32,14 @@ export class Switcher {
     this.view = el("div", {}, this.#heading, this.results);
     this.view.addEventListener("mousedown", (e) => e.preventDefault()); // without the focus, recent rooms would go
     const name = say("Search");
-    this.box = el("input", { type: "search", "aria-label": name, "aria-controls": "switcher", placeholder: name, autocomplete: "off", dir: "auto" });
+    this.box = el("input", {
+      type: "search",
+      "aria-label": name,
+      "aria-controls": "switcher",
+      placeholder: name,
+      autocomplete: "off",
+      dir: "auto",
+    });
     this.box.addEventListener("input", () => this.#typed());
     this.box.addEventListener("keydown", (e) => e.isComposing || this.#key(e));
     this.box.addEventListener("blur", () => this.#offersRecent && !this.text && this.#clear());
@@ -118,7 +125,12 @@ export class Switcher {
 
   /** @param {Person} p */
   #person(p) {
-    const attributes = { type: "button", class: "entry", title: p.address, onclick: () => this.chat.direct([p.address]) };
+    const attributes = {
+      type: "button",
+      class: "entry",
+      title: p.address,
+      onclick: () => this.chat.direct([p.address]),
+    };
     return el("li", {}, el("button", attributes, avatar(p, "small"), el("bdi", { class: "name cut" }, p.name)));
   }
 
@@ -136,8 +148,12 @@ export class Switcher {
   async #look() {
     clearTimeout(this.#timer);
     const { text } = this;
-    const find = (/** @type {string} */ path) => ask("GET", path + encodeURIComponent(text.replace(/^[#@]/u, ""))).catch(() => null);
-    const [rooms, people] = await Promise.all([find("/rooms?find="), this.chat.state.me.direct ? find("/people?find=") : null]);
+    const find = (/** @type {string} */ path) =>
+      ask("GET", path + encodeURIComponent(text.replace(/^[#@]/u, ""))).catch(() => null);
+    const [rooms, people] = await Promise.all([
+      find("/rooms?find="),
+      this.chat.state.me.direct ? find("/people?find=") : null,
+    ]);
     if (text === this.text) {
       const moved = this.#chosen > 0 && this.results.children[this.#chosen];
       this.#found = { rooms: rooms?.rooms ?? [], people: people ?? [], text };

@@ -25,10 +25,15 @@ async function show(data) {
     return registration.showNotification(shown.title, { body: shown.body, tag, data: shown.data }); // an open page was faster
   }
   const path = "/rooms/" + encodeURIComponent(data.room);
-  const [read, about] = await Promise.all([`${path}/posts?ids=${data.message}`, `${path}/members?find=~`].map((p) => get(p).catch(() => null)));
+  const [read, about] = await Promise.all(
+    [`${path}/posts?ids=${data.message}`, `${path}/members?find=~`].map((p) => get(p).catch(() => null)),
+  );
   const m = read?.messages[0];
-  const text = m && [m.title, m.text, ...(m.files ?? []).map((/** @type {{name: string}} */ f) => f.name)].join(" ").trim();
-  const body = text ? m.by.name + ": " + [...text].slice(0, 300).join("") : new URLSearchParams(location.search).get("text");
+  const text =
+    m && [m.title, m.text, ...(m.files ?? []).map((/** @type {{name: string}} */ f) => f.name)].join(" ").trim();
+  const body = text
+    ? m.by.name + ": " + [...text].slice(0, 300).join("")
+    : new URLSearchParams(location.search).get("text");
   return registration.showNotification(about?.room.name ?? location.hostname, { body, tag, data, renotify: true });
 }
 

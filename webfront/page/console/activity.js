@@ -46,7 +46,14 @@ function show({ main, query, signal }) {
     remember(["activity"], v);
     return list;
   });
-  const filters = form({ fields: fields(), values: valuesOf(fields(), query), submit: "Show", inline: true, label: "Filters", run });
+  const filters = form({
+    fields: fields(),
+    values: valuesOf(fields(), query),
+    submit: "Show",
+    inline: true,
+    label: "Filters",
+    run,
+  });
   const hint = "What people with a role did, newest first. It comes from the audit log, which nobody can edit.";
   main.append(heading("Activity", hint), purposeLine(), filters, results);
   filters.requestSubmit();
@@ -86,7 +93,10 @@ const columns = [
         ? link(d.room_name, ["search", "room", d.room_id], { id: d.message_id, file: d.event.file })
         : el("bdi", {}, d.room_name),
   },
-  { title: "", cell: (d) => action("Details", () => details(d), { class: "plain", "aria-label": "Details of event " + d.offset }) },
+  {
+    title: "",
+    cell: (d) => action("Details", () => details(d), { class: "plain", "aria-label": "Details of event " + d.offset }),
+  },
 ];
 
 /**
@@ -94,7 +104,8 @@ const columns = [
  * @param {Record<string, any>} question @param {AbortSignal} signal @param {boolean} [alone] all rows are one person's
  */
 export async function deeds(question, signal, alone = false) {
-  const page = (/** @type {number | ""} */ before) => look("/activity", { ...question, before, result_size: 50 }, signal);
+  const page = (/** @type {number | ""} */ before) =>
+    look("/activity", { ...question, before, result_size: 50 }, signal);
   const draw = (/** @type {any[]} */ rows) =>
     table(
       "Activity",
@@ -117,6 +128,7 @@ export async function deeds(question, signal, alone = false) {
     { class: "stack" },
     ...leftOut(first.warning),
     view,
-    rows.length > 0 && el("div", { class: "choices" }, more, el("span", { class: "grow" }), csvButton("/activity", question)),
+    rows.length > 0 &&
+      el("div", { class: "choices" }, more, el("span", { class: "grow" }), csvButton("/activity", question)),
   );
 }

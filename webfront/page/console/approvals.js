@@ -30,8 +30,13 @@ second.waits = async (problem) => {
   const secret = problem.cause === "password_link" ? problem.subject : undefined;
   await inform(
     "Your request waits",
-    el("p", {}, problem.message.replace(/takes effect with `.*?`, or/u, "can be approved").replace(/Keep the link .*/u, "")),
-    secret && el("p", {}, "Keep this link. It works after the approval, and is shown only now: ", el("code", {}, secret)),
+    el(
+      "p",
+      {},
+      problem.message.replace(/takes effect with `.*?`, or/u, "can be approved").replace(/Keep the link .*/u, ""),
+    ),
+    secret &&
+      el("p", {}, "Keep this link. It works after the approval, and is shown only now: ", el("code", {}, secret)),
   );
   if (location.hash === href(["approvals"])) {
     reload();
@@ -50,7 +55,12 @@ const everything = ({ events }) =>
     ...events
       .filter((/** @type {any} */ e) => !/^(?:approval_|texts_erased|reason_given|parted)/u.test(e.kind))
       .map((/** @type {any} */ e) =>
-        facts(Object.entries(e).map(([name, v]) => [name.replaceAll("_", " "), el("bdi", {}, typeof v === "string" ? v : JSON.stringify(v))])),
+        facts(
+          Object.entries(e).map(([name, v]) => [
+            name.replaceAll("_", " "),
+            el("bdi", {}, typeof v === "string" ? v : JSON.stringify(v)),
+          ]),
+        ),
       ),
   );
 
@@ -71,10 +81,20 @@ function request(r) {
   const drop = async () => {
     const [verb, said] = own ? ["Withdraw", "Withdrawn."] : ["Decline", "Declined."];
     const fields = [{ name: "reason", help: "The audit log keeps it, with your name." }];
-    finish(await formDialog(verb + " the request?", { fields, submit: verb, run: (v) => send("DELETE", path, undefined, v) }), said);
+    finish(
+      await formDialog(verb + " the request?", {
+        fields,
+        submit: verb,
+        run: (v) => send("DELETE", path, undefined, v),
+      }),
+      said,
+    );
   };
-  const read = (/** @type {string} */ label, /** @type {number | undefined} */ id) => link(label, ["search", "room", r.room_id], { id });
-  const messages = r.message_ids?.flatMap((/** @type {number} */ id) => [read(String(id), id), " "]) ?? [read("Read the room", undefined)];
+  const read = (/** @type {string} */ label, /** @type {number | undefined} */ id) =>
+    link(label, ["search", "room", r.room_id], { id });
+  const messages = r.message_ids?.flatMap((/** @type {number} */ id) => [read(String(id), id), " "]) ?? [
+    read("Read the room", undefined),
+  ];
   return card(
     "Request " + r.approval,
     el("p", {}, el("strong", {}, sentence(r.what))),
@@ -106,13 +126,21 @@ const guarded =
 function theRule(rule) {
   const people = `Each of these counts as a person: ${names(rule.administrators)}.`;
   const turn = async () => {
-    const [method, body, title] = rule.on ? ["DELETE", undefined, "Turn approvals off?"] : ["POST", {}, "Turn approvals on?"];
-    const note = !rule.on && `${people} Check that nobody has the credentials of two of them. Turning approvals off will need an approval too.`;
+    const [method, body, title] = rule.on
+      ? ["DELETE", undefined, "Turn approvals off?"]
+      : ["POST", {}, "Turn approvals on?"];
+    const note =
+      !rule.on &&
+      `${people} Check that nobody has the credentials of two of them. Turning approvals off will need an approval too.`;
     finish(await change({ method, path: "/approval-rule", body, title, verb: "Turn on", note }), "Approvals are on.");
   };
   return card(
     rule.on ? "Approvals are on" : "Approvals are off",
-    el("p", {}, guarded + (rule.on ? " need a reason and a second administrator. " : " need only one administrator. ") + people),
+    el(
+      "p",
+      {},
+      guarded + (rule.on ? " need a reason and a second administrator. " : " need only one administrator. ") + people,
+    ),
     rule.on && facts([["Turned on by", el("span", {}, person(rule.by), ", ", when(rule.since))]]),
     may("admin.change") && el("div", {}, action(rule.on ? "Turn off" : "Turn on", turn)),
   );

@@ -10,11 +10,17 @@ import { purpose, purposeField } from "./purpose.js";
 import { at, get, lines, Problem, send, some } from "./request.js";
 
 /** @param {string} time the end of a lock, which is midnight in UTC */
-export const lockDate = (time) => new Date(time).toLocaleDateString("en-GB", { dateStyle: "medium", timeZone: "UTC" }) + " (UTC)";
+export const lockDate = (time) =>
+  new Date(time).toLocaleDateString("en-GB", { dateStyle: "medium", timeZone: "UTC" }) + " (UTC)";
 
 /** @param {string[]} buckets @param {string[]} added adapters of a firm's own build @returns {import("./fields.js").Field[]} */
 const settings = (buckets, added) => [
-  { name: "name", label: "Name", required: true, help: "Of the feed, and of its folder in the bucket: letters, digits, dots and hyphens." },
+  {
+    name: "name",
+    label: "Name",
+    required: true,
+    help: "Of the feed, and of its folder in the bucket: letters, digits, dots and hyphens.",
+  },
   { name: "bucket", label: "Bucket", kind: "choice", choices: buckets.map((b) => [b, b]) },
   {
     name: "adapter",
@@ -29,7 +35,13 @@ const settings = (buckets, added) => [
       ...added.map((name) => /** @type {[string, string]} */ ([name, name])),
     ],
   },
-  { name: "lock", label: "Lock for", required: true, placeholder: "Such as: 6 years, 90 days", help: "Counted from each delivery." },
+  {
+    name: "lock",
+    label: "Lock for",
+    required: true,
+    placeholder: "Such as: 6 years, 90 days",
+    help: "Counted from each delivery.",
+  },
   {
     name: "lock_mode",
     label: "Lock mode",
@@ -71,12 +83,17 @@ export async function newLockedFeed() {
   const buckets = await get("/locked-buckets");
   const title = "New locked archive";
   if (buckets.length === 0) {
-    const how = "The pool knows no bucket with Object Lock. Whoever runs its servers adds one to their configuration, under “locked_buckets”.";
+    const how =
+      "The pool knows no bucket with Object Lock. Whoever runs its servers adds one to their configuration, under “locked_buckets”.";
     return inform(title, el("p", {}, how));
   }
   const run = async (/** @type {Record<string, any>} */ v) => {
     const { name, bucket, lock, lock_mode: mode, folder, files, ...rest } = v;
-    const body = { ...rest, create: true, options: { bucket, lock, lock_mode: mode, folder, files: files ? "true" : "" } };
+    const body = {
+      ...rest,
+      create: true,
+      options: { bucket, lock, lock_mode: mode, folder, files: files ? "true" : "" },
+    };
     const set = (/** @type {boolean} */ whatIf) => send("PUT", at`/feeds/${name}`, body, { what_if: whatIf || null });
     const notes = coverageNotes(await set(true));
     const effect =
@@ -110,7 +127,8 @@ export function deliveries(f) {
       { title: "Version", cell: (d) => el("small", {}, d.version ?? "") },
     );
   }
-  const load = (/** @type {number} */ skip, /** @type {number} */ size) => some(at`/feeds/${f.feed}/deliveries`, { skip, result_size: size });
+  const load = (/** @type {number} */ skip, /** @type {number} */ size) =>
+    some(at`/feeds/${f.feed}/deliveries`, { skip, result_size: size });
   return inform(
     `Deliveries of the feed ${f.feed}`,
     el("div", { class: "deliveries" }, paged("Deliveries", columns, load, "It has delivered nothing yet.")),
@@ -128,13 +146,19 @@ export async function checkBucket(name, period) {
   };
   const what = el("p", {}, "Each file is read back. Its version, content and lock are compared with the audit log.");
   /** @type {any[] | undefined} */
-  const all = await formDialog(`Check the bucket of ${name}`, { fields: [...period, purposeField()], submit: "Check", run }, what);
+  const all = await formDialog(
+    `Check the bucket of ${name}`,
+    { fields: [...period, purposeField()], submit: "Check", run },
+    what,
+  );
   if (!all) {
     return;
   }
   const faults = all.flatMap((line) => line.fault ?? []);
   const read = count(all.filter((line) => line.delivery?.folder).length, "delivery");
-  const columns = [{ title: "Finding", cell: (/** @type {any} */ x) => el("span", {}, el("bdi", {}, x.name), " ", x.text) }];
+  const columns = [
+    { title: "Finding", cell: (/** @type {any} */ x) => el("span", {}, el("bdi", {}, x.name), " ", x.text) },
+  ];
   await inform(
     `The bucket of ${name}`,
     faults.length === 0

@@ -60,7 +60,13 @@ function show({ main, query, signal }) {
         kind: "switch",
         help: "Also what others wrote to these people in direct conversations.",
       },
-      { name: "room", label: "Rooms", kind: "list", suggest: "rooms", help: "All rooms that have or had these names. Empty: all rooms." },
+      {
+        name: "room",
+        label: "Rooms",
+        kind: "list",
+        suggest: "rooms",
+        help: "All rooms that have or had these names. Empty: all rooms.",
+      },
       {
         name: "withhold_room",
         label: "Withhold rooms",
@@ -69,7 +75,13 @@ function show({ main, query, signal }) {
         help: "Such as privileged conversations. The export counts their messages, and has neither their names nor their content.",
       },
       ...dayFields("since", "until", [since, until]),
-      { name: "format", label: "Format of the records", kind: "choice", choices: formats, help: "They are in the folder proof of the zip file." },
+      {
+        name: "format",
+        label: "Format of the records",
+        kind: "choice",
+        choices: formats,
+        help: "They are in the folder proof of the zip file.",
+      },
       {
         name: "purpose",
         label: "Purpose",
@@ -150,7 +162,10 @@ const counted = (n, asked) => [
       ]),
   !asked.selected_only &&
     (asked.user || asked.room || asked.withhold_room) &&
-    banner("", "To prove that nothing is missing, it also tells who did what and when in all other rooms, and who their members are."),
+    banner(
+      "",
+      "To prove that nothing is missing, it also tells who did what and when in all other rooms, and who their members are.",
+    ),
   el("div", { class: "choices" }, downloadButton(address("/case/zip", { ...asked, version }))),
   el("p", { class: "dim" }, "Unpack it and open index.html. The audit log records the download with your purpose."),
 ];
@@ -185,7 +200,11 @@ async function key(signal) {
       { class: "choices" },
       el(
         "a",
-        { class: "button", href: "data:application/octet-stream," + encodeURIComponent(signs + "\n"), download: "pool.vkey" },
+        {
+          class: "button",
+          href: "data:application/octet-stream," + encodeURIComponent(signs + "\n"),
+          download: "pool.vkey",
+        },
         "Download the key",
       ),
     ),

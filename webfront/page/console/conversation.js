@@ -68,7 +68,12 @@ const removal = (r) =>
 
 /** @param {{emoji: string, by: string[]}} r */
 const reaction = ({ emoji, by }) =>
-  el("li", {}, el("bdi", {}, emoji), el("small", {}, by.slice(0, 5).map(plain).join(", "), by.length > 5 && ` and ${number(by.length - 5)} more`));
+  el(
+    "li",
+    {},
+    el("bdi", {}, emoji),
+    el("small", {}, by.slice(0, 5).map(plain).join(", "), by.length > 5 && ` and ${number(by.length - 5)} more`),
+  );
 
 /**
  * said draws a message with its versions.
@@ -80,7 +85,13 @@ export function said(room, m, words, ...leads) {
     el(
       "li",
       {},
-      el("p", { class: "about" }, v.withdrawn ? badge("Withdrawn by its author", "warn") : badge("Version " + (i + 1)), stamp(v.at), numbered(v)),
+      el(
+        "p",
+        { class: "about" },
+        v.withdrawn ? badge("Withdrawn by its author", "warn") : badge("Version " + (i + 1)),
+        stamp(v.at),
+        numbered(v),
+      ),
       content(room, v, words),
     );
   return el(
@@ -98,9 +109,13 @@ export function said(room, m, words, ...leads) {
         all.length === 1 && numbered(m),
         ...marks(m),
         m.pinned && badge("Pinned"),
-        m.reply_to && m.thread && m.reply_to !== m.thread ? el("small", { class: "dim" }, "Answers message " + m.reply_to) : null,
+        m.reply_to && m.thread && m.reply_to !== m.thread
+          ? el("small", { class: "dim" }, "Answers message " + m.reply_to)
+          : null,
       ),
-      all.length > 1 ? el("ol", { class: "versions", "aria-label": "Versions" }, ...all.map(version)) : content(room, m, words),
+      all.length > 1
+        ? el("ol", { class: "versions", "aria-label": "Versions" }, ...all.map(version))
+        : content(room, m, words),
       m.reactions && el("ul", { class: "chips", "aria-label": "Reactions" }, ...m.reactions.map(reaction)),
       m.removal && removal(m.removal),
       leads.some(Boolean) && el("p", { class: "leads" }, ...leads),
@@ -125,7 +140,8 @@ export async function showConversation(view) {
       return said(room.id, m, words);
     }
     const first = versionsOf(m)[0];
-    const remove = async () => (await removeOne(room, m.message_id, el("ol", { class: "talk" }, said(room.id, m, "")))) && reload();
+    const remove = async () =>
+      (await removeOne(room, m.message_id, el("ol", { class: "talk" }, said(room.id, m, "")))) && reload();
     const drawn = said(
       room.id,
       m,
@@ -152,7 +168,13 @@ export async function showConversation(view) {
     main.append(banner("warn", text, linkButton("Back to today", here, { id: id || "", thread })));
   }
   if (thread) {
-    main.append(banner("", "This is one thread of the room.", linkButton("Show in the conversation", here, { id: thread, at: moment, words })));
+    main.append(
+      banner(
+        "",
+        "This is one thread of the room.",
+        linkButton("Show in the conversation", here, { id: thread, at: moment, words }),
+      ),
+    );
   }
   const past = moment && may("log.read") && card("The room then", later(settings(room, moment, signal)));
   const entries = await part(thread ? {} : { id: id || "", file });
@@ -160,7 +182,11 @@ export async function showConversation(view) {
   const items = new Map(entries.map((m) => [m, item(m)]));
   const itemOf = (/** @type {Said} */ m) => /** @type {HTMLElement} */ (items.get(m));
   const list = el("ol", { class: "talk whole", "aria-label": thread ? "Thread" : "Conversation" });
-  const draw = () => fill(list, ...inThreads(entries).map((e) => (Array.isArray(e) ? replyList(e[0].thread, e.map(itemOf)) : itemOf(e))));
+  const draw = () =>
+    fill(
+      list,
+      ...inThreads(entries).map((e) => (Array.isArray(e) ? replyList(e[0].thread, e.map(itemOf)) : itemOf(e))),
+    );
   draw();
   const turn = (/** @type {string} */ label, /** @type {boolean} */ back) =>
     further(label, async () => {
@@ -170,7 +196,10 @@ export async function showConversation(view) {
       back ? all.unshift(...more) : all.push(...more);
       back ? entries.unshift(...page) : entries.push(...page);
       draw();
-      return { first: itemOf(page.at(back ? -1 : 0) ?? entries[back ? 0 : entries.length - 1]), more: more.length === size };
+      return {
+        first: itemOf(page.at(back ? -1 : 0) ?? entries[back ? 0 : entries.length - 1]),
+        more: more.length === size,
+      };
     });
   const [earlier, newer] = [turn("Earlier messages", true), turn("Later messages", false)];
   const chosen = all.findIndex((m) => has(m, id) || versionsOf(m).some((v) => v.files?.some((f) => f.id === file)));
@@ -207,16 +236,31 @@ async function settings(room, moment, signal) {
     return el("p", { class: "dim" }, "The room did not exist in this pool yet.");
   }
   const entry = (/** @type {any} */ l) =>
-    l.kind === "user" ? actor({ by: l.principal, name: l.name }) : el("bdi", {}, l.kind === "everyone" ? "Everyone" : `${l.name} (${l.kind})`);
-  const having = (/** @type {string} */ role) => names(then.lists.filter((/** @type {any} */ l) => l.roles.includes(role)).map(entry));
-  const privacy = { open: "Open to all in its category", closed: "Members only", secret: "Members only, and secret" }[String(then.privacy)];
+    l.kind === "user"
+      ? actor({ by: l.principal, name: l.name })
+      : el("bdi", {}, l.kind === "everyone" ? "Everyone" : `${l.name} (${l.kind})`);
+  const having = (/** @type {string} */ role) =>
+    names(then.lists.filter((/** @type {any} */ l) => l.roles.includes(role)).map(entry));
+  const privacy = { open: "Open to all in its category", closed: "Members only", secret: "Members only, and secret" }[
+    String(then.privacy)
+  ];
   return facts([
     ["Name", el("bdi", {}, then.name)],
     ["Topic", then.topic && el("bdi", {}, then.topic)],
     ["Description", then.description && el("bdi", {}, then.description)],
     ["Category", then.category],
-    ["Access", privacy + (then.type === "auditorium" ? "; only presenters post" : "") + (then.disabled ? "; disabled" : "")],
-    ["History", !then.chat_history ? "Off" : then.retention_days ? "Kept for " + count(then.retention_days, "day") : "Kept for ever"],
+    [
+      "Access",
+      privacy + (then.type === "auditorium" ? "; only presenters post" : "") + (then.disabled ? "; disabled" : ""),
+    ],
+    [
+      "History",
+      !then.chat_history
+        ? "Off"
+        : then.retention_days
+          ? "Kept for " + count(then.retention_days, "day")
+          : "Kept for ever",
+    ],
     ["Managers", having("manager") || "None"],
     ["Members", having("member") || "None"],
     ["Presenters", having("presenter")],

@@ -61,7 +61,10 @@ export function crossingsTable(all) {
   const columns = [
     { title: "Person", cell: (c) => el("strong", {}, person(c.user, c.name)) },
     { title: "Room", cell: (c) => link(c.room_name, ["rooms", c.room_id]) },
-    { title: "Reason", cell: (c) => el("div", {}, el("bdi", {}, c.reason), el("small", {}, "Applied for by ", admin(c.asked_by))) },
+    {
+      title: "Reason",
+      cell: (c) => el("div", {}, el("bdi", {}, c.reason), el("small", {}, "Applied for by ", admin(c.asked_by))),
+    },
     { title: "Until", cell: (c) => stamp(c.until) },
     {
       title: "State",
@@ -70,7 +73,9 @@ export function crossingsTable(all) {
           ? el("div", {}, badge("Waits", "warn"), el("small", {}, "for a second administrator"))
           : el("div", {}, badge("Approved", "good"), el("small", {}, "by ", admin(c.approved_by))),
     },
-    ...(may("wall.change") ? [{ title: "", cell: (/** @type {any} */ c) => el("span", { class: "marks" }, ...decisions(c)) }] : []),
+    ...(may("wall.change")
+      ? [{ title: "", cell: (/** @type {any} */ c) => el("span", { class: "marks" }, ...decisions(c)) }]
+      : []),
   ];
   return table("Wall crossings", columns, all, "Nobody crosses an information barrier, and no application waits.");
 }

@@ -33,7 +33,10 @@ export const endOf = (day) => (isDay(day) ? day + lastMoment : (day ?? ""));
  * @param {string} [start] @param {string} [end] in RFC 3339
  * @returns {[string, string]}
  */
-export const periodOf = (start = "", end = "") => [start.replace(/T00:00:00(?:\.0+)?Z$/u, ""), end.replace(lastMoment, "")];
+export const periodOf = (start = "", end = "") => [
+  start.replace(/T00:00:00(?:\.0+)?Z$/u, ""),
+  end.replace(lastMoment, ""),
+];
 
 /**
  * dayFields are the two fields of a period. A field asks for a time if its value is one.
@@ -42,5 +45,7 @@ export const periodOf = (start = "", end = "") => [start.replace(/T00:00:00(?:\.
  */
 export const dayFields = (since, until, ends = []) => [
   { name: since, label: "From", kind: isTime(ends[0]) ? "time" : "date" },
-  isTime(ends[1]) ? { name: until, label: "To", kind: "time" } : { name: until, label: "To", kind: "date", help: "This day included." },
+  isTime(ends[1])
+    ? { name: until, label: "To", kind: "time" }
+    : { name: until, label: "To", kind: "date", help: "This day included." },
 ];

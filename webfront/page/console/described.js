@@ -34,12 +34,20 @@ const properties = (content) => api.components.schemas[nameOf(content?.["applica
 const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** @param {string} name in the API */
-export const labelOf = (name) => capital(name.replaceAll("_", " ").replace(/\b(id|url|uri|sip|kb|oidc|dn|ca)\b/gu, (word) => word.toUpperCase()));
+export const labelOf = (name) =>
+  capital(name.replaceAll("_", " ").replace(/\b(id|url|uri|sip|kb|oidc|dn|ca)\b/gu, (word) => word.toUpperCase()));
 
 /** @param {string} name @param {any} schema @param {string} [doc] @returns {Field} */
 function fieldOf(name, schema, doc = schema.description ?? "") {
   /** @type {Record<string, Field["kind"]>} */
-  const kinds = { boolean: "switch", integer: "number", number: "number", array: "list", "date-time": "time", ListChange: "edits" };
+  const kinds = {
+    boolean: "switch",
+    integer: "number",
+    number: "number",
+    array: "list",
+    "date-time": "time",
+    ListChange: "edits",
+  };
   const help = doc.replace(/; required( in a new .*)?$/u, "");
   return {
     name,
@@ -62,9 +70,13 @@ export function fieldsOf(method, path, hints = {}) {
   /** @type {Field[]} */
   const all =
     method === "GET"
-      ? (op.parameters ?? []).flatMap((/** @type {any} */ p) => (p.in === "query" ? fieldOf(p.name, p.schema, p.description) : []))
+      ? (op.parameters ?? []).flatMap((/** @type {any} */ p) =>
+          p.in === "query" ? fieldOf(p.name, p.schema, p.description) : [],
+        )
       : Object.entries(properties(op.requestBody?.content)).map(([name, schema]) => fieldOf(name, schema));
-  const named = Object.entries(hints).flatMap(([name, hint]) => (hint ? { ...all.find((f) => f.name === name), name, ...hint } : []));
+  const named = Object.entries(hints).flatMap(([name, hint]) =>
+    hint ? { ...all.find((f) => f.name === name), name, ...hint } : [],
+  );
   const others = all.filter((f) => !(f.name in hints) && !technical.includes(f.name));
   return [...named, ...others.map((f) => ({ ...f, more: true }))];
 }

@@ -61,7 +61,8 @@ export const withRooms = {
  * warningText returns a warning of the server as a sentence, with the console's switch in the place of an option.
  * @param {string} text
  */
-export const warningText = (text) => text[0].toUpperCase() + text.slice(1).replace(/add --with-rooms, .*? API/u, `turn on “${withRooms.label}”.`);
+export const warningText = (text) =>
+  text[0].toUpperCase() + text.slice(1).replace(/add --with-rooms, .*? API/u, `turn on “${withRooms.label}”.`);
 
 /** @param {string} time in RFC 3339 */
 export const stamp = (time) => el("time", { datetime: new Date(time).toISOString(), title: time }, spoken(time));
@@ -90,7 +91,8 @@ export function download(path, query, attributes, ...children) {
 }
 
 /** @param {string} path @param {Record<string, any>} query */
-export const csvButton = (path, query) => download(path, { ...query, csv: true }, { class: "button" }, icon("download"), "Download as CSV");
+export const csvButton = (path, query) =>
+  download(path, { ...query, csv: true }, { class: "button" }, icon("download"), "Download as CSV");
 
 /** @param {string} text @param {string} words are marked */
 function marked(text, words) {
@@ -119,14 +121,18 @@ export function content(room, v, words = "") {
         ? download(at`/rooms/${room}/file`, { file: f.id, name: f.name }, { dir: "auto" }, ...marked(f.name, words))
         : el("bdi", {}, ...marked(f.name, words)),
       el("small", { class: "dim" }, f.id ? bytes(f.size) : "not in this pool"),
-      f.id && may("log.read") && el("small", {}, link("Who got this file?", ["search", "readers", room], { file: f.id, id: v.message_id })),
+      f.id &&
+        may("log.read") &&
+        el("small", {}, link("Who got this file?", ["search", "readers", room], { file: f.id, id: v.message_id })),
     );
   return el(
     "div",
     { class: "content" },
     v.title && el("p", { class: "written", dir: "auto" }, el("strong", {}, ...marked(v.title, words))),
     v.text && el("p", { class: "written", dir: "auto" }, ...marked(v.text, words)),
-    ...(v.more ?? []).map((text) => el("p", { class: "written" }, badge("Also in it", "warn"), " ", el("bdi", {}, ...marked(text, words)))),
+    ...(v.more ?? []).map((text) =>
+      el("p", { class: "written" }, badge("Also in it", "warn"), " ", el("bdi", {}, ...marked(text, words))),
+    ),
     v.files && el("ul", { class: "attached" }, ...v.files.map(file)),
   );
 }
@@ -171,7 +177,11 @@ export function further(label, load) {
  * @returns {Record<string, any>}
  */
 export const valuesOf = (fields, query) =>
-  Object.fromEntries(fields.filter((f) => query.has(f.name)).map((f) => [f.name, f.kind === "list" ? query.getAll(f.name) : query.get(f.name)]));
+  Object.fromEntries(
+    fields
+      .filter((f) => query.has(f.name))
+      .map((f) => [f.name, f.kind === "list" ? query.getAll(f.name) : query.get(f.name)]),
+  );
 
 /**
  * answered makes a form's answers appear in a place. An answer that a later question has overtaken is dropped.

@@ -9,15 +9,17 @@ import { ask, finish } from "./resource.js";
 
 /** @param {any} d */
 export const directoryState = (d) =>
-  ({ ok: badge("Up to date", "good"), failing: badge("Failing", "bad"), stopped: badge("Waits for you", "warn") })[String(d.state)] ??
-  badge("No sync yet");
+  ({ ok: badge("Up to date", "good"), failing: badge("Failing", "bad"), stopped: badge("Waits for you", "warn") })[
+    String(d.state)
+  ] ?? badge("No sync yet");
 
 /** @param {any} d */
 async function sync(d) {
   const run = async (/** @type {object} */ body, what_if = false) =>
     (await lines(at`/directories/${d.directory}/sync`, { what_if }, { method: "POST", body })).pop();
   const foreseen = await run({}, true);
-  const list = (/** @type {string[]} */ texts) => el("ul", { class: "lines" }, ...texts.map((text) => el("li", {}, text)));
+  const list = (/** @type {string[]} */ texts) =>
+    el("ul", { class: "lines" }, ...texts.map((text) => el("li", {}, text)));
   const warnings = [...(foreseen.walls ?? []), ...(foreseen.coverage ?? [])];
   const lists = [foreseen.questions, warnings, foreseen.changes].filter((texts) => texts?.length > 0);
   if (foreseen.questions?.length > 0 || warnings.length > 0 || foreseen.disabled + foreseen.left > 0) {
@@ -44,7 +46,8 @@ function edit(d) {
     filter: { help: "Only these people get accounts, such as (department=Sales). Empty: everybody." },
     ca: { label: "Certificates to trust", kind: "long", more: true },
   });
-  const run = (/** @type {any} */ _, /** @type {any} */ { directory = d?.directory, ...body }) => send("PUT", at`/directories/${directory}`, body);
+  const run = (/** @type {any} */ _, /** @type {any} */ { directory = d?.directory, ...body }) =>
+    send("PUT", at`/directories/${directory}`, body);
   return ask(d ? "Change " + d.directory : "New directory", { fields, values: d, submit: "Save", run }, "Saved.");
 }
 
@@ -76,7 +79,13 @@ function directory(d) {
   const remove = async () => {
     const note = "Its accounts and groups stay, and are no longer kept up to date. Its passwords no longer work here.";
     finish(
-      await change({ method: "DELETE", path: at`/directories/${d.directory}`, title: `Remove ${d.directory}?`, verb: "Remove", note }),
+      await change({
+        method: "DELETE",
+        path: at`/directories/${d.directory}`,
+        title: `Remove ${d.directory}?`,
+        verb: "Remove",
+        note,
+      }),
       "Removed.",
     );
   };
@@ -98,7 +107,10 @@ function directory(d) {
       ["Base", d.base],
       ["Filter", d.filter],
       ["Last good sync", when(d.last_good_run)],
-      ["It has", d.last_good_run && [count(d.accounts, "account"), count(d.groups, "group"), count(d.units, "unit")].join(", ")],
+      [
+        "It has",
+        d.last_good_run && [count(d.accounts, "account"), count(d.groups, "group"), count(d.units, "unit")].join(", "),
+      ],
       ["Entries", totalsText(d.entries)],
       ["Not counted", d.uncounted],
       ["Members of groups", totalsText(d.members)],
@@ -129,7 +141,11 @@ export const directories = {
     const add = may("directory.change") && action("New directory", () => edit(), { class: "main" });
     fill(
       main,
-      heading("Directories", "Active Directory or another LDAP server, from which accounts, groups and units are kept up to date.", add),
+      heading(
+        "Directories",
+        "Active Directory or another LDAP server, from which accounts, groups and units are kept up to date.",
+        add,
+      ),
       ...all.map(directory),
       all.length === 0 && el("p", { class: "none" }, "There is none. Accounts are kept in the pool itself."),
     );

@@ -97,7 +97,10 @@ function span(seconds) {
 
 /** @param {string} text such as "1h30m0s" */
 const secondsOf = (text) =>
-  [...text.matchAll(/([\d.]+)([hms])/gu)].reduce((sum, [, n, unit]) => sum + Number(n) * ({ h: 3600, m: 60 }[unit] ?? 1), 0);
+  [...text.matchAll(/([\d.]+)([hms])/gu)].reduce(
+    (sum, [, n, unit]) => sum + Number(n) * ({ h: 3600, m: 60 }[unit] ?? 1),
+    0,
+  );
 
 /** @param {any} f */
 function feed(f) {
@@ -112,10 +115,15 @@ function feed(f) {
     "It delivers nothing until it is resumed, and then all that it has missed." +
     (isArchive(f) ? " Meanwhile nothing is erased, and a category that waits for its archive may block posts." : "");
   const pause = () =>
-    formDialog(`Pause the feed ${f.feed}?`, { fields: [reason], submit: "Pause", run: (v) => change("pause", v) }, el("p", {}, effect));
-  const limited = [f.rooms?.length > 0 && count(f.rooms.length, "room"), f.categories?.length > 0 && count(f.categories.length, "category")].filter(
-    Boolean,
-  );
+    formDialog(
+      `Pause the feed ${f.feed}?`,
+      { fields: [reason], submit: "Pause", run: (v) => change("pause", v) },
+      el("p", {}, effect),
+    );
+  const limited = [
+    f.rooms?.length > 0 && count(f.rooms.length, "room"),
+    f.categories?.length > 0 && count(f.categories.length, "category"),
+  ].filter(Boolean);
   const covers = isArchive(f) ? limited.join(" and ") || "All rooms" : "Security events, without messages";
   return el(
     "section",
@@ -126,7 +134,8 @@ function feed(f) {
       el("h2", {}, el("bdi", {}, f.feed)),
       badge(word, tone),
       el("span", { class: "grow" }),
-      may("feed.pause") && (paused ? action("Resume", () => change("resume", {}), { class: "main" }) : action("Pause…", pause)),
+      may("feed.pause") &&
+        (paused ? action("Resume", () => change("resume", {}), { class: "main" }) : action("Pause…", pause)),
       isArchive(f) && action("Deliveries", () => deliveries(f)),
       may("feed.prove") && f.folder && action("Check the bucket…", () => checkBucket(f.feed, period())),
       isArchive(f) && may("log.read") && action("Replay…", () => take(f.feed, "replay")),
@@ -144,11 +153,18 @@ function feed(f) {
       ["Delivers", f.every && (secondsOf(f.every) > 0 ? "Every " + span(secondsOf(f.every)) : "At once")],
       ["Last delivery", f.last_at ? stamp(f.last_at) : "None yet"],
       ["Bucket", f.folder ?? f.options?.bucket],
-      ["Lock", f.options?.lock && `${f.options.lock} from each delivery, in ${f.options.lock_mode?.toLowerCase() ?? "compliance"} mode`],
+      [
+        "Lock",
+        f.options?.lock &&
+          `${f.options.lock} from each delivery, in ${f.options.lock_mode?.toLowerCase() ?? "compliance"} mode`,
+      ],
       ["Last lock ends", f.locked_until && lockDate(f.locked_until)],
       ["Legal holds", f.legal_holds && `${holdStates[f.legal_holds]}; ${count(f.held_files ?? 0, "file")} held`],
       ["Last version", f.last_version],
-      ["Waiting", f.backlog > 0 ? `${count(f.backlog, "event")}, the oldest for ${span(f.oldest_age_seconds)}` : "Nothing"],
+      [
+        "Waiting",
+        f.backlog > 0 ? `${count(f.backlog, "event")}, the oldest for ${span(f.oldest_age_seconds)}` : "Nothing",
+      ],
       ["Node", f.owner],
     ]),
   );
@@ -185,6 +201,15 @@ function take(name, what) {
     setTimeout(() => URL.revokeObjectURL(file), 60_000);
   };
   const [verb, text] = zips[what];
-  const hint = el("p", {}, text, " The zip has whole deliveries, so it may begin earlier and end later than the period.");
-  return formDialog(`${verb} the feed ${name}`, { fields: [...period(), purposeField()], submit: "Download", run }, hint);
+  const hint = el(
+    "p",
+    {},
+    text,
+    " The zip has whole deliveries, so it may begin earlier and end later than the period.",
+  );
+  return formDialog(
+    `${verb} the feed ${name}`,
+    { fields: [...period(), purposeField()], submit: "Download", run },
+    hint,
+  );
 }

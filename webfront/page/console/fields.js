@@ -58,8 +58,15 @@ function chips(field, start, attributes) {
     fill(list, ...all.map((o) => el("li", { title: o.detail }, el("bdi", {}, o.label), remove(o))));
     list.hidden = all.length === 0;
   };
-  const typed = () => entries(input.value).map((t) => ({ value: field.suggest === "principals" && /^everyone$/iu.test(t) ? "*" : t, label: t }));
-  const plus = (/** @type {typeof all} */ more) => [...all, ...more.filter((o) => !all.some((old) => plain(old.value) === plain(o.value)))];
+  const typed = () =>
+    entries(input.value).map((t) => ({
+      value: field.suggest === "principals" && /^everyone$/iu.test(t) ? "*" : t,
+      label: t,
+    }));
+  const plus = (/** @type {typeof all} */ more) => [
+    ...all,
+    ...more.filter((o) => !all.some((old) => plain(old.value) === plain(o.value))),
+  ];
   const add = (/** @type {typeof all} */ more) => {
     all = plus(more);
     input.value = "";
@@ -100,7 +107,11 @@ function forInput(time) {
 
 /** @param {Field} field @param {any} start @param {Record<string, any>} attributes @returns {Widget} */
 function widget(field, start, attributes) {
-  const one = (/** @type {Widget["input"]} */ input, /** @type {() => any} */ value) => ({ input, parts: [input], value });
+  const one = (/** @type {Widget["input"]} */ input, /** @type {() => any} */ value) => ({
+    input,
+    parts: [input],
+    value,
+  });
   switch (field.kind) {
     case "list":
     case "edits":
@@ -110,7 +121,9 @@ function widget(field, start, attributes) {
       return one(box, () => box.checked);
     }
     case "choice": {
-      const options = (field.choices ?? []).map(([value, label]) => el("option", { value, selected: value === String(start) }, label));
+      const options = (field.choices ?? []).map(([value, label]) =>
+        el("option", { value, selected: value === String(start) }, label),
+      );
       const select = el("select", attributes, ...options);
       return one(select, () => select.value);
     }
@@ -124,11 +137,20 @@ function widget(field, start, attributes) {
     }
     case "time": {
       const input = el("input", { ...attributes, type: "datetime-local", step: "any", value: forInput(start ?? "") });
-      return one(input, () => (input.value === forInput(start ?? "") ? (start ?? "") : input.value && new Date(input.value + "Z").toISOString()));
+      return one(input, () =>
+        input.value === forInput(start ?? "")
+          ? (start ?? "")
+          : input.value && new Date(input.value + "Z").toISOString(),
+      );
     }
     case "date":
     case "password": {
-      const input = el("input", { ...attributes, type: field.kind, value: start, autocomplete: field.kind === "password" ? "new-password" : "off" });
+      const input = el("input", {
+        ...attributes,
+        type: field.kind,
+        value: start,
+        autocomplete: field.kind === "password" ? "new-password" : "off",
+      });
       return one(input, () => input.value);
     }
     default: {
@@ -137,7 +159,11 @@ function widget(field, start, attributes) {
         input.value = o.value;
         input.dispatchEvent(new Event("change", { bubbles: true }));
       };
-      return { input, parts: [input, ...(field.suggest ? [suggest(input, field.suggest, take)] : [])], value: () => input.value.trim() };
+      return {
+        input,
+        parts: [input, ...(field.suggest ? [suggest(input, field.suggest, take)] : [])],
+        value: () => input.value.trim(),
+      };
     }
   }
 }

@@ -58,7 +58,9 @@ function keep(key, signal, unsaved) {
     wanted = false;
     reload();
   };
-  return named() ? [banner("warn", `You have changed this, and not saved it: ${named()}.`, button("Discard", discard))] : [];
+  return named()
+    ? [banner("warn", `You have changed this, and not saved it: ${named()}.`, button("Discard", discard))]
+    : [];
 }
 
 /** @param {Options} options */
@@ -66,7 +68,9 @@ function prepare({ fields, values = {}, submit, run, inline, danger, draft }) {
   const key = draft ? self.admin + " " + draft.of : "";
   const fresh = fields.map((f) => (f instanceof Element ? f : control(f, values[f.name])));
   const start = fresh.flatMap((c) => (c instanceof Element ? [] : [JSON.stringify(c.value())]));
-  const items = fresh.map((c) => (c instanceof Element ? c : (drafts.get(key)?.find((old) => old.field.name === c.field.name) ?? c)));
+  const items = fresh.map((c) =>
+    c instanceof Element ? c : (drafts.get(key)?.find((old) => old.field.name === c.field.name) ?? c),
+  );
   const controls = items.flatMap((c) => (c instanceof Element ? [] : c));
   const rare = controls.filter((c) => c.field.more);
   const more = el(
@@ -134,10 +138,20 @@ function prepare({ fields, values = {}, submit, run, inline, danger, draft }) {
     common.unshift(...keep(key, draft.signal, unsaved));
     controls.forEach((c, i) => {
       began.set(c, began.has(c) ? began.get(c) : start[i]);
-      c.say(began.get(c) === start[i] ? "" : `This was changed meanwhile, to ${start[i] ?? "nothing"}. Saving replaces that.`);
+      c.say(
+        began.get(c) === start[i]
+          ? ""
+          : `This was changed meanwhile, to ${start[i] ?? "nothing"}. Saving replaces that.`,
+      );
     });
   }
-  return { common, more: rare.length > 0 && more, said, go, attempt: async () => !go.hasAttribute("aria-busy") && attempt() };
+  return {
+    common,
+    more: rare.length > 0 && more,
+    said,
+    go,
+    attempt: async () => !go.hasAttribute("aria-busy") && attempt(),
+  };
 }
 
 /** @param {Options} options */
@@ -150,7 +164,12 @@ export function form(options) {
   };
   go.hidden = Boolean(live || readonly);
   const fields = el("fieldset", { class: "fields", disabled: readonly }, ...common, inline && go, more);
-  const view = el("form", { class: inline ? "inline" : "stacked", "aria-label": options.label, novalidate: true, onsubmit }, fields, said);
+  const view = el(
+    "form",
+    { class: inline ? "inline" : "stacked", "aria-label": options.label, novalidate: true, onsubmit },
+    fields,
+    said,
+  );
   if (readonly) {
     view.prepend(el("p", { class: "dim" }, "Your role can see these settings, and cannot change them."));
   }
@@ -188,7 +207,9 @@ export function formDialog(title, options, ...intro) {
         view.close();
       }
     };
-    const view = dialog(title, [...intro, ...common, more, said], [button("Cancel", () => view.close()), go], { onsubmit });
+    const view = dialog(title, [...intro, ...common, more, said], [button("Cancel", () => view.close()), go], {
+      onsubmit,
+    });
     view.querySelector("form")?.setAttribute("novalidate", "");
     view.addEventListener("close", () => done(result));
   });

@@ -57,7 +57,8 @@ function currentAddress() {
 
 /** @param {string} label @param {Page[]} pages */
 function navigation(label, pages) {
-  const entry = (/** @type {Page} */ p) => el("a", { class: "entry", href: href([p.path]) }, icon(p.icon ?? icons[p.path] ?? "file"), p.title);
+  const entry = (/** @type {Page} */ p) =>
+    el("a", { class: "entry", href: href([p.path]) }, icon(p.icon ?? icons[p.path] ?? "file"), p.title);
   const sections = [...new Set(pages.map((p) => p.section))];
   const lines = sections.flatMap((s) => [s && el("h2", {}, s), ...pages.filter((p) => p.section === s).map(entry)]);
   return pages.length > 0 && el("nav", { "aria-label": label }, ...lines);
@@ -84,7 +85,9 @@ export function run(pages, me, organisation) {
     { class: "icon", "aria-label": "Sign out", title: "Sign out" },
   );
   const main = el("main", { tabindex: -1 });
-  const opener = iconButton("menu", "Menu", () => opener.setAttribute("aria-expanded", String(side.classList.toggle("open"))));
+  const opener = iconButton("menu", "Menu", () =>
+    opener.setAttribute("aria-expanded", String(side.classList.toggle("open"))),
+  );
   const skip = action("Skip to the page", () => main.focus(), { class: "skip" });
   const help = el("a", { class: "entry", target: "_blank" }, icon("info"), "Help for this page");
   const side = el(
@@ -115,7 +118,12 @@ export function run(pages, me, organisation) {
       "div",
       { class: "me" },
       initials(me),
-      el("div", { class: "grow" }, el("strong", { class: "cut" }, me.name), el("small", { class: "cut" }, self.roles.join(", "))),
+      el(
+        "div",
+        { class: "grow" },
+        el("strong", { class: "cut" }, me.name),
+        el("small", { class: "cut" }, self.roles.join(", ")),
+      ),
       iconButton("key", "Second factor", manageFactors),
       signOut,
     ),
@@ -134,7 +142,9 @@ export function run(pages, me, organisation) {
     side.classList.remove("open");
     opener.setAttribute("aria-expanded", "false");
     for (const a of side.querySelectorAll("nav a")) {
-      page && a.getAttribute("href") === href([page.path]) ? a.setAttribute("aria-current", "page") : a.removeAttribute("aria-current");
+      page && a.getAttribute("href") === href([page.path])
+        ? a.setAttribute("aria-current", "page")
+        : a.removeAttribute("aria-current");
     }
     const [top, first] = [last === parts.join("/") ? main.scrollTop : 0, main.childElementCount === 0];
     last = parts.join("/");
@@ -148,7 +158,10 @@ export function run(pages, me, organisation) {
         const hint = "The console is for people with a role. An administrator can give you one.";
         view.append(heading("Console"), empty("shield", "You have no role here", hint));
       } else if (!page || !may(page.right)) {
-        view.append(heading(page?.title ?? "Not found"), empty("info", page ? "Your role does not allow this page" : "There is no such page"));
+        view.append(
+          heading(page?.title ?? "Not found"),
+          empty("info", page ? "Your role does not allow this page" : "There is no such page"),
+        );
       } else {
         await page.show({ main: view, parts: parts.slice(1), query, signal });
       }

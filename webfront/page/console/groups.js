@@ -68,7 +68,10 @@ export const units = resource(
       { title: "People", cell: (u) => number(u.users), number: true },
     ],
     filters: find,
-    fields: { ...named, parent: { label: "In the unit", suggest: "units", help: "Empty: at the top. A change moves everything in it." } },
+    fields: {
+      ...named,
+      parent: { label: "In the unit", suggest: "units", help: "Empty: at the top. A change moves everything in it." },
+    },
     labels: { unit: null, users: null, walls: null },
     notices: (u) => [sideNotice(u)],
     summary: (u) => everybodyIn(u.distinguished_name, u.users),

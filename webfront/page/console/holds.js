@@ -52,7 +52,9 @@ export const holds = {
     }
     return main.append(await list(signal));
   },
-  about: { users: (user) => may("hold.change") && linkButton("Put on hold", ["holds", "new"], { user_uri: plain(user.user) }) },
+  about: {
+    users: (user) => may("hold.change") && linkButton("Put on hold", ["holds", "new"], { user_uri: plain(user.user) }),
+  },
 };
 
 /**
@@ -69,17 +71,25 @@ const named = (kind, ids) =>
   );
 
 /** @param {string[]} all @param {number} total */
-const listed = (all, total = all.length) => all.join(", ") + (total > all.length ? ` and ${total - all.length} more` : "");
+const listed = (all, total = all.length) =>
+  all.join(", ") + (total > all.length ? ` and ${total - all.length} more` : "");
 
 /** @param {Scope} h @param {number} most names that are looked up */
 async function where({ rooms = [], categories = [] }, most) {
-  const [r, c] = await Promise.all([named("rooms", rooms.slice(0, most)), named("categories", categories.slice(0, most))]);
+  const [r, c] = await Promise.all([
+    named("rooms", rooms.slice(0, most)),
+    named("categories", categories.slice(0, most)),
+  ]);
   const names = (/** @type {typeof r} */ some, /** @type {string[]} */ all) =>
     listed(
       some.map((x) => x.name),
       all.length,
     );
-  return [r.length > 0 && names(r, rooms), c.length > 0 && "all rooms of " + names(c, categories)].filter(Boolean).join("; ") || "All rooms";
+  return (
+    [r.length > 0 && names(r, rooms), c.length > 0 && "all rooms of " + names(c, categories)]
+      .filter(Boolean)
+      .join("; ") || "All rooms"
+  );
 }
 
 /** @param {Scope} h */
@@ -111,7 +121,8 @@ function nameOf(h, custodian) {
  * stored hold names is qualified with the hold, which also knows the former ones.
  * @param {Scope} h
  */
-const peopleOf = ({ hold, user_uri = [], groups = [] }) => user_uri.map((u) => (groups.some((g) => g.group === u) ? `hold:${hold}/${u}` : plain(u)));
+const peopleOf = ({ hold, user_uri = [], groups = [] }) =>
+  user_uri.map((u) => (groups.some((g) => g.group === u) ? `hold:${hold}/${u}` : plain(u)));
 
 /** @param {Scope} h */
 function custodians(h) {
@@ -151,14 +162,23 @@ async function list(signal) {
     );
   }
   const places = (/** @type {any} */ h) =>
-    [h.rooms.length > 0 && count(h.rooms.length, "room"), h.categories.length > 0 && count(h.categories.length, "category")]
+    [
+      h.rooms.length > 0 && count(h.rooms.length, "room"),
+      h.categories.length > 0 && count(h.categories.length, "category"),
+    ]
       .filter(Boolean)
       .join(", ");
   /** @type {import("./parts.js").Column[]} */
   const columns = [
     {
       title: "Hold",
-      cell: (h) => el("div", {}, el("strong", {}, link(h.hold, ["holds", "hold", h.hold])), el("small", {}, el("bdi", {}, h.reason))),
+      cell: (h) =>
+        el(
+          "div",
+          {},
+          el("strong", {}, link(h.hold, ["holds", "hold", h.hold])),
+          el("small", {}, el("bdi", {}, h.reason)),
+        ),
     },
     { title: "Custodians", cell: custodians },
     { title: "Where", cell: (h) => places(h) || "All rooms" },
@@ -274,7 +294,8 @@ const remark = { name: "remark", label: "Why it changes", help: "Needed if the h
  * @param {Scope} old @param {Scope} next @param {(lost: Scope) => Promise<string>} placesOf
  */
 export async function narrowed(old, next, placesOf) {
-  const same = (/** @type {string} */ a, /** @type {string} */ b) => (plain(a) + "@").toLowerCase().startsWith((plain(b) + "@").toLowerCase());
+  const same = (/** @type {string} */ a, /** @type {string} */ b) =>
+    (plain(a) + "@").toLowerCase().startsWith((plain(b) + "@").toLowerCase());
   const [leaving, rooms, categories] = /** @type {const} */ (["user_uri", "rooms", "categories"]).map((list) =>
     (old[list] ?? []).filter((x) => !next[list]?.some((y) => same(x, y))),
   );
@@ -289,7 +310,8 @@ export async function narrowed(old, next, placesOf) {
     next.user_uri?.length && (old.user_uri?.length ? leavers : "all other people"),
     next.user_uri?.length && old.with_rooms && !next.with_rooms && "what they received in rooms",
     next.user_uri?.length && keepsDirect(old) && !keepsDirect(next) && "what others wrote to them",
-    placed(next) && (placed(old) ? placed({ rooms, categories }) && (await placesOf({ rooms, categories })) : "all other rooms"),
+    placed(next) &&
+      (placed(old) ? placed({ rooms, categories }) && (await placesOf({ rooms, categories })) : "all other rooms"),
     start(next) > start(old) && "what is before its new start",
     end(next) < end(old) && "what is after its new end",
   ]
@@ -297,7 +319,8 @@ export async function narrowed(old, next, placesOf) {
     .join("; ");
 }
 
-const unheld = "Unless another hold keeps them, they can be removed again, and those past their retention are erased within minutes.";
+const unheld =
+  "Unless another hold keeps them, they can be removed again, and those past their retention are erased within minutes.";
 
 /** @param {string} group as in user_uri: by its id or its name */
 async function groupOf(group) {
@@ -329,7 +352,11 @@ async function preview(name, h, old, lost, notes) {
     ["Where", await where(h, 10)],
     ["Written", period(h)],
   ]);
-  const effect = el("p", { class: "dim" }, "Nobody can remove these messages or their files, and they do not expire. The people are not told.");
+  const effect = el(
+    "p",
+    { class: "dim" },
+    "Nobody can remove these messages or their files, and they do not expire. The people are not told.",
+  );
   return formDialog(
     `${old ? "Change" : "Set"} the hold ${name}?`,
     { fields: [], submit: old ? "Change the hold" : "Set the hold", run: () => true, danger: Boolean(lost) },

@@ -23,7 +23,9 @@ const columns = [
       el(
         "div",
         {},
-        r.what === "could_read" ? badge("Could read", r.through === "crossing" ? "warn" : "") : (words[r.what] ?? r.what),
+        r.what === "could_read"
+          ? badge("Could read", r.through === "crossing" ? "warn" : "")
+          : (words[r.what] ?? r.what),
         r.perhaps && " ",
         r.perhaps && badge("Possibly", "warn"),
         r.times > 1 && el("small", {}, count(r.times, "time")),
@@ -77,7 +79,13 @@ export function showInsiders({ main, query, signal }, address) {
       card("Each period and access", list, foot),
     );
   };
-  const view = form({ fields: [...fields, purposeField()], values: valuesOf(fields, query), submit: "Make the list", label: "Insider list", run });
+  const view = form({
+    fields: [...fields, purposeField()],
+    values: valuesOf(fields, query),
+    submit: "Make the list",
+    label: "Insider list",
+    run,
+  });
   view.classList.add("asking", "card");
   main.append(view, result);
 }

@@ -142,7 +142,12 @@ function plots(minutes) {
       of("posts"),
       (n) => number(n) + " a minute",
     ),
-    plot("Longest wait of a post, last 5 minutes", recent.length > 0 ? wait(Math.max(...recent.map((m) => m.wait_ms))) : "–", of("wait_ms"), wait),
+    plot(
+      "Longest wait of a post, last 5 minutes",
+      recent.length > 0 ? wait(Math.max(...recent.map((m) => m.wait_ms))) : "–",
+      of("wait_ms"),
+      wait,
+    ),
   );
 }
 
@@ -211,21 +216,46 @@ function findings(all) {
 function upkeep([last, machines, directories]) {
   const seconds = (/** @type {number} */ s) => new Date(s * 1000).toISOString();
   const scheduled = machines.find((m) => m.backup)?.backup;
-  const begun = (/** @type {string} */ at, /** @type {string} */ by) => at && el("span", {}, when(at), ", begun by " + plain(by));
+  const begun = (/** @type {string} */ at, /** @type {string} */ by) =>
+    at && el("span", {}, when(at), ", begun by " + plain(by));
   const expiry = (/** @type {string} */ name) => {
     const first = Math.min(...machines.map((m) => m[name] || Infinity));
     const days = Math.floor((first * 1000 - Date.now()) / 86_400_000);
-    return first < Infinity && el("span", {}, "Valid until ", when(seconds(first)), " ", days < 60 && badge(count(Math.max(days, 0), "day"), "warn"));
+    return (
+      first < Infinity &&
+      el(
+        "span",
+        {},
+        "Valid until ",
+        when(seconds(first)),
+        " ",
+        days < 60 && badge(count(Math.max(days, 0), "day"), "warn"),
+      )
+    );
   };
   return facts([
     [
       "Scheduled backup",
-      scheduled && el("span", {}, scheduled.last ? when(seconds(scheduled.last)) : "None yet", " ", scheduled.failing && badge("Failing", "bad")),
+      scheduled &&
+        el(
+          "span",
+          {},
+          scheduled.last ? when(seconds(scheduled.last)) : "None yet",
+          " ",
+          scheduled.failing && badge("Failing", "bad"),
+        ),
     ],
-    [scheduled ? "Backup by hand" : "Last backup", begun(last.backup_at, last.backup_by) || (!scheduled && badge("None in 90 days", "warn"))],
+    [
+      scheduled ? "Backup by hand" : "Last backup",
+      begun(last.backup_at, last.backup_by) || (!scheduled && badge("None in 90 days", "warn")),
+    ],
     ["Last drill", begun(last.drill_at, last.drill_by) || "None on this pool in 90 days"],
     ...directories.map(
-      (d) => /** @type {[string, Element]} */ (["Directory " + d.directory, el("span", {}, when(d.last_run), " ", directoryState(d))]),
+      (d) =>
+        /** @type {[string, Element]} */ ([
+          "Directory " + d.directory,
+          el("span", {}, when(d.last_run), " ", directoryState(d)),
+        ]),
     ),
     ["Directory", may("user.read") && directories.length === 0 && "None is connected"],
     ["Certificates of nodes", expiry("certificate_not_after")],

@@ -16,7 +16,10 @@ import { may, Problem } from "./request.js";
  * @param {string} text
  */
 export const literal = (text) =>
-  text.replace(/(?![\t\n\r])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, (c) => `[U+${c.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0")}]`);
+  text.replace(
+    /(?![\t\n\r])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu,
+    (c) => `[U+${c.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0")}]`,
+  );
 
 /** @param {string} title @param {Child} [hint] @param {...Child} actions */
 export function heading(title, hint, ...actions) {
@@ -30,15 +33,20 @@ export function heading(title, hint, ...actions) {
 }
 
 /** @param {string} title @param {...Child} children */
-export const card = (title, ...children) => el("section", { class: "card", "aria-label": title }, el("h2", {}, title), ...children);
+export const card = (title, ...children) =>
+  el("section", { class: "card", "aria-label": title }, el("h2", {}, title), ...children);
 
 /** @param {string} label @param {Column[]} columns @param {any[]} rows @param {string} [none] is said if there are no rows */
 export function table(label, columns, rows, none = "There is nothing here.") {
   if (rows.length === 0) {
     return el("p", { class: "none" }, none);
   }
-  const head = columns.map((c) => el("th", { scope: "col", class: c.number && "number" }, c.title || el("span", { class: "unseen" }, "Actions")));
-  const body = rows.map((row) => el("tr", {}, ...columns.map((c) => el("td", { class: (c.number || !c.title) && "number" }, c.cell(row)))));
+  const head = columns.map((c) =>
+    el("th", { scope: "col", class: c.number && "number" }, c.title || el("span", { class: "unseen" }, "Actions")),
+  );
+  const body = rows.map((row) =>
+    el("tr", {}, ...columns.map((c) => el("td", { class: (c.number || !c.title) && "number" }, c.cell(row)))),
+  );
   return el(
     "div",
     { class: "scrolls", role: "group", "aria-label": label, tabindex: 0 },
@@ -67,12 +75,20 @@ export function paged(label, columns, load, none) {
       const pressed = document.activeElement;
       skip = to;
       fill(rows, table(label, columns, page.rows, none));
-      fill(place, page.total > pageSize && `${number(skip + 1)} to ${number(skip + page.rows.length)} of ${number(page.total)}`);
+      fill(
+        place,
+        page.total > pageSize && `${number(skip + 1)} to ${number(skip + page.rows.length)} of ${number(page.total)}`,
+      );
       previous.hidden = next.hidden = page.total <= pageSize && skip === 0;
       previous.disabled = skip === 0;
       next.disabled = skip + pageSize >= page.total;
       if (pressed === previous || pressed === next) {
-        (pressed.matches(":disabled") ? (pressed === next ? previous : next) : /** @type {HTMLElement} */ (pressed)).focus({ preventScroll: true });
+        (pressed.matches(":disabled")
+          ? pressed === next
+            ? previous
+            : next
+          : /** @type {HTMLElement} */ (pressed)
+        ).focus({ preventScroll: true });
         view.scrollIntoView({ block: "start" });
       }
     } catch (e) {
@@ -93,7 +109,11 @@ export const pagesOf = (label, columns, rows, none) =>
 
 /** @param {[string, Child][]} pairs those without a value are left out */
 export const facts = (pairs) =>
-  el("dl", { class: "facts" }, ...pairs.flatMap(([label, value]) => (value || value === 0 ? [el("dt", {}, label), el("dd", {}, value)] : [])));
+  el(
+    "dl",
+    { class: "facts" },
+    ...pairs.flatMap(([label, value]) => (value || value === 0 ? [el("dt", {}, label), el("dd", {}, value)] : [])),
+  );
 
 const tones = { good: "good", warn: "note", bad: "warn", "": "" };
 
@@ -138,7 +158,9 @@ export const count = (n, noun, plural = noun === "person" ? "people" : noun.repl
 /** @param {number} n */
 export function bytes(n) {
   const power = Math.min(4, Math.floor(Math.log10(Math.max(n, 1)) / 3));
-  return power === 0 ? count(n, "byte") : number(Number((n / 1000 ** power).toPrecision(3))) + " " + " kMGT"[power] + "B";
+  return power === 0
+    ? count(n, "byte")
+    : number(Number((n / 1000 ** power).toPrecision(3))) + " " + " kMGT"[power] + "B";
 }
 
 /** @param {string} principal */
@@ -150,7 +172,11 @@ export const link = (label, parts, query) => el("a", { href: href(parts, query),
 /** @param {string} principal @param {string} [name] */
 export const person = (principal, name) =>
   may("user.read") && principal.startsWith("sip:")
-    ? el("a", { href: href(["users", plain(principal)]), title: name && plain(principal), dir: "auto" }, name || plain(principal))
+    ? el(
+        "a",
+        { href: href(["users", plain(principal)]), title: name && plain(principal), dir: "auto" },
+        name || plain(principal),
+      )
     : el("bdi", {}, name || plain(principal));
 
 /** @param {string} label @param {[string, string, boolean][]} all title, address, and whether it is shown */
@@ -171,7 +197,12 @@ export function refusal(error) {
     "div",
     { class: "banner warn", role: "alert" },
     icon("alert"),
-    el("div", { class: "grow" }, error instanceof Error ? error.message : String(error), ...rows.map((row) => el("p", {}, row.error))),
+    el(
+      "div",
+      { class: "grow" },
+      error instanceof Error ? error.message : String(error),
+      ...rows.map((row) => el("p", {}, row.error)),
+    ),
   );
 }
 
@@ -180,7 +211,9 @@ export const done = toast;
 
 /** @param {string} title @param {...Child} children */
 export function inform(title, ...children) {
-  const view = dialog(title, children, [el("button", { type: "submit", class: "main" }, "Close")], { onsubmit: () => view.close() });
+  const view = dialog(title, children, [el("button", { type: "submit", class: "main" }, "Close")], {
+    onsubmit: () => view.close(),
+  });
   return new Promise((closed) => view.addEventListener("close", closed));
 }
 
@@ -227,10 +260,19 @@ export function later(promise) {
  * @param {string} title @param {string} label @param {string} value @param {Child} hint
  */
 export function secret(title, label, value, hint) {
-  const box = el("textarea", { id: "secret", readonly: true, rows: 3, spellcheck: "false", onfocus: () => box.select() }, value);
+  const box = el(
+    "textarea",
+    { id: "secret", readonly: true, rows: 3, spellcheck: "false", onfocus: () => box.select() },
+    value,
+  );
   const copy = action("Copy", async () => {
     await navigator.clipboard.writeText(value);
     fill(copy, "Copied");
   });
-  return inform(title, el("p", {}, hint), el("div", { class: "field" }, el("label", { for: "secret" }, label), box), el("div", {}, copy));
+  return inform(
+    title,
+    el("p", {}, hint),
+    el("div", { class: "field" }, el("label", { for: "secret" }, label), box),
+    el("div", {}, copy),
+  );
 }

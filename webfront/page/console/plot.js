@@ -36,9 +36,20 @@ export function plot(title, figure, points, words) {
     el("p", { class: "figure" }, figure),
     svg(
       "svg",
-      { viewBox: `0 0 ${minutes} ${height}`, preserveAspectRatio: "none", role: "img", "aria-label": `Each minute of the last hour; ${peak}` },
+      {
+        viewBox: `0 0 ${minutes} ${height}`,
+        preserveAspectRatio: "none",
+        role: "img",
+        "aria-label": `Each minute of the last hour; ${peak}`,
+      },
       ...bars,
     ),
-    el("p", { class: "axis", "aria-hidden": true }, el("small", {}, "1 h ago"), el("small", {}, peak), el("small", {}, "now")),
+    el(
+      "p",
+      { class: "axis", "aria-hidden": true },
+      el("small", {}, "1 h ago"),
+      el("small", {}, peak),
+      el("small", {}, "now"),
+    ),
   );
 }

@@ -9,41 +9,73 @@ import { ask, finish, resource } from "./resource.js";
 /** @param {string} scope */
 export function policyName(scope) {
   const [kind, ...name] = scope.split(":");
-  return { global: "Global", user: name.join(":"), site: "Site " + name.join(":"), pool: "Pool " + name.join(":") }[kind] ?? scope;
+  return (
+    { global: "Global", user: name.join(":"), site: "Site " + name.join(":"), pool: "Pool " + name.join(":") }[kind] ??
+    scope
+  );
 }
 
 /** @param {any} p */
 const forUsers = (p) => p.identity.startsWith("user:");
 
 /** @param {any} p */
-const effect = (p) => (p.revision === 0 ? badge("Not set") : p.enable_persistent_chat ? badge("Allows chat", "good") : badge("Forbids chat", "bad"));
+const effect = (p) =>
+  p.revision === 0
+    ? badge("Not set")
+    : p.enable_persistent_chat
+      ? badge("Allows chat", "good")
+      : badge("Forbids chat", "bad");
 
 /** @param {any} p @param {AbortSignal} signal */
 function granted(p, signal) {
   const grant = (/** @type {string[]} */ users, /** @type {string | null} */ policy) =>
-    change({ method: "POST", path: "/policies/grant", body: { users, policy }, title: "Change their policy?", verb: "Change anyway" });
+    change({
+      method: "POST",
+      path: "/policies/grant",
+      body: { users, policy },
+      title: "Change their policy?",
+      verb: "Change anyway",
+    });
   const add = () =>
     ask(
       "Grant " + policyName(p.identity),
       {
-        fields: [{ name: "users", label: "People", kind: "list", suggest: "users", required: true, help: "It replaces the policy that they have." }],
+        fields: [
+          {
+            name: "users",
+            label: "People",
+            kind: "list",
+            suggest: "users",
+            required: true,
+            help: "It replaces the policy that they have.",
+          },
+        ],
         submit: "Grant",
         run: ({ users }) => grant(users, p.identity),
       },
       "Granted.",
     );
-  const revoke = (/** @type {any} */ u) => action("Revoke", async () => finish(await grant([u.user], null), "Revoked."));
+  const revoke = (/** @type {any} */ u) =>
+    action("Revoke", async () => finish(await grant([u.user], null), "Revoked."));
   const columns = [
     { title: "Name", cell: (/** @type {any} */ u) => person(u.user, u.display_name) },
     { title: "Address", cell: (/** @type {any} */ u) => plain(u.user) },
     ...(may("policy.grant") ? [{ title: "", cell: revoke }] : []),
   ];
-  const load = (/** @type {number} */ skip, /** @type {number} */ size) => some("/users", { policy: p.identity, skip, result_size: size }, signal);
-  return card("Granted to", paged("People", columns, load, "Nobody yet."), may("policy.grant") && el("div", {}, action("Grant to people", add)));
+  const load = (/** @type {number} */ skip, /** @type {number} */ size) =>
+    some("/users", { policy: p.identity, skip, result_size: size }, signal);
+  return card(
+    "Granted to",
+    paged("People", columns, load, "Nobody yet."),
+    may("policy.grant") && el("div", {}, action("Grant to people", add)),
+  );
 }
 
 /** @type {import("./described.js").Hints} */
-const rule = { enable_persistent_chat: { label: "Allows chat", help: "Without this, the policy keeps people out." }, description: {} };
+const rule = {
+  enable_persistent_chat: { label: "Allows chat", help: "Without this, the policy keeps people out." },
+  description: {},
+};
 
 export const policies = resource(
   { path: "policies", title: "Policies", right: "policy.read", section: "Chat", icon: "shield" },
@@ -55,7 +87,10 @@ export const policies = resource(
     name: (p) => policyName(p.identity),
     columns: [
       { title: "Effect", cell: effect },
-      { title: "Applies to", cell: (p) => (forUsers(p) ? count(p.granted, "person") : "Everybody without a nearer policy") },
+      {
+        title: "Applies to",
+        cell: (p) => (forUsers(p) ? count(p.granted, "person") : "Everybody without a nearer policy"),
+      },
       { title: "Description", cell: (p) => p.description },
     ],
     fresh: {
@@ -72,7 +107,8 @@ export const policies = resource(
     values: (p) => ({ enable_persistent_chat: p.enable_persistent_chat || p.revision === 0 }),
     complete: (p) => p.revision === 0,
     warning: ({ enable_persistent_chat: allows = true }, p) =>
-      p.revision === 0 && `This policy is not set so far. Saving sets it, and it then ${allows ? "allows" : "forbids"} chat.`,
+      p.revision === 0 &&
+      `This policy is not set so far. Saving sets it, and it then ${allows ? "allows" : "forbids"} chat.`,
     labels: { identity: null, granted: null },
     summary: effect,
     cards: (p, signal) => [forUsers(p) && granted(p, signal)],
@@ -96,7 +132,10 @@ export const addIns = resource(
       { title: "Address", cell: (a) => a.url },
       { title: "Rooms", cell: (a) => number(a.rooms), number: true },
     ],
-    fields: { name: { help: "", required: true }, url: { label: "Web address", help: "", placeholder: "https://", required: true } },
+    fields: {
+      name: { help: "", required: true },
+      url: { label: "Web address", help: "", placeholder: "https://", required: true },
+    },
     values: (a) => ({ name: a.add_in }),
     labels: { add_in: null, rooms: null },
     summary: (a) => link("Used by " + count(a.rooms, "room"), ["rooms"], { add_in: a.add_in }),
@@ -136,6 +175,7 @@ export const limits = resource(
     fields: { ...sizes, identity: null },
     labels: { identity: null, effective: null },
     summary: inForce,
-    removal: (c) => (c.identity === "global" ? "The global limits go back to their defaults." : "The next wider set then applies."),
+    removal: (c) =>
+      c.identity === "global" ? "The global limits go back to their defaults." : "The next wider set then applies.",
   },
 );

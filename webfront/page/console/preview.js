@@ -13,18 +13,24 @@ import { self, send } from "./request.js";
  * @returns {Promise<boolean>}
  */
 export function confirm(title, verb, ...children) {
-  const buttons = [button("Cancel", () => view.close(), { autofocus: true }), el("button", { type: "submit", class: "danger" }, verb)];
+  const buttons = [
+    button("Cancel", () => view.close(), { autofocus: true }),
+    el("button", { type: "submit", class: "danger" }, verb),
+  ];
   const view = dialog(title, children, buttons, { onsubmit: () => view.close("yes"), class: "preview" });
   return new Promise((done) => view.addEventListener("close", () => done(view.returnValue === "yes")));
 }
 
 /** @param {string[]} names @param {number} [total] */
 const some = (names, total = names.length) =>
-  names.slice(0, 8).join(", ") + (total > Math.min(names.length, 8) ? ` and ${number(total - Math.min(names.length, 8))} more` : "");
+  names.slice(0, 8).join(", ") +
+  (total > Math.min(names.length, 8) ? ` and ${number(total - Math.min(names.length, 8))} more` : "");
 
 /** @param {{chat: boolean, categories?: string[], rooms?: string[], room_count: number}} loss */
 const lost = ({ chat, categories = [], rooms = [], room_count }) =>
-  chat ? "The whole chat" : [some(rooms, room_count), categories.length > 0 && "the category " + some(categories)].filter(Boolean).join("; ");
+  chat
+    ? "The whole chat"
+    : [some(rooms, room_count), categories.length > 0 && "the category " + some(categories)].filter(Boolean).join("; ");
 
 /**
  * @typedef {object} Gain what a change opens to one person
@@ -83,18 +89,30 @@ export function consequences({ events = [], losing, opening }) {
   if (losing) {
     const { users, more } = losing;
     const columns = [
-      { title: "Person", cell: (/** @type {any} */ u) => el("div", {}, el("bdi", {}, u.name), " ", el("small", { class: "dim" }, plain(u.user))) },
+      {
+        title: "Person",
+        cell: (/** @type {any} */ u) =>
+          el("div", {}, el("bdi", {}, u.name), " ", el("small", { class: "dim" }, plain(u.user))),
+      },
       { title: "Loses", cell: lost },
     ];
     if (users.some((u) => u.chat && u.user === self.admin)) {
       out.push(banner("bad", "This shuts you out too, also from the console."));
     }
     if (users.length > 0) {
-      out.push(el("p", {}, el("strong", {}, count(users.length, "person") + (users.length === 1 ? " loses" : " lose") + " access.")));
+      out.push(
+        el(
+          "p",
+          {},
+          el("strong", {}, count(users.length, "person") + (users.length === 1 ? " loses" : " lose") + " access."),
+        ),
+      );
       out.push(table("Who loses access", columns, users));
     }
     if (more > 0) {
-      out.push(el("p", {}, el("strong", {}, `Up to ${number(more)} ${users.length > 0 ? "more" : "people"} may lose access.`)));
+      out.push(
+        el("p", {}, el("strong", {}, `Up to ${number(more)} ${users.length > 0 ? "more" : "people"} may lose access.`)),
+      );
     }
   }
   const present = those("parted", "by");
@@ -137,7 +155,9 @@ export function coverageNotes({ lowers_coverage: losses = [], short_locks: locks
  */
 export async function change({ method, path, body, query, title, verb, always, note, reason, describe }) {
   const foreseen = await send(method, path, body, { ...query, what_if: true });
-  const harm = [note && el("p", {}, note), ...(describe ? [describe(foreseen)] : consequences(foreseen))].filter(Boolean);
+  const harm = [note && el("p", {}, note), ...(describe ? [describe(foreseen)] : consequences(foreseen))].filter(
+    Boolean,
+  );
   harm.push(...coverageNotes(describe ? { ...foreseen, effect: undefined } : foreseen));
   if (foreseen.needs_approval) {
     harm.push(banner("", "It needs a second administrator. Nothing is changed until one approves it."));

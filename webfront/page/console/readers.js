@@ -35,7 +35,12 @@ const columns = [
         r.versions && el("small", {}, (r.versions.length > 1 ? "Versions " : "Version ") + r.versions.join(", ")),
         r.purpose && el("small", {}, "Purpose: ", el("bdi", {}, r.purpose)),
         r.erased &&
-          el("small", {}, "A removal has erased the question and any purpose." + (r.perhaps ? " It may have been about other messages." : "")),
+          el(
+            "small",
+            {},
+            "A removal has erased the question and any purpose." +
+              (r.perhaps ? " It may have been about other messages." : ""),
+          ),
         r.way === "administrator" && !r.purpose && !r.erased && el("small", {}, "Without a purpose"),
       ),
   },
@@ -71,15 +76,25 @@ export async function showReaders(view) {
     );
   } else {
     const run = (/** @type {Record<string, any>} */ v) => go(["search", "readers", room.id], v);
-    main.append(form({ fields: days, values: valuesOf(days, query), submit: "Show", inline: true, label: "Period", run }));
+    main.append(
+      form({ fields: days, values: valuesOf(days, query), submit: "Show", inline: true, label: "Period", run }),
+    );
   }
   const path = at`/rooms/${room.id}/readers`;
-  const subject = file ? { file } : { id: id || "", since: startOf(query.get("since")), until: endOf(query.get("until")) };
+  const subject = file
+    ? { file }
+    : { id: id || "", since: startOf(query.get("since")), until: endOf(query.get("until")) };
   const list = paged(
     "Who saw it",
     columns,
     (skip, result_size) => look(path, { ...subject, skip, result_size }, signal),
     "The audit log names nobody.",
   );
-  main.append(card("Who saw " + what, list, el("div", { class: "choices" }, el("small", { class: "dim grow" }, meaning), csvButton(path, subject))));
+  main.append(
+    card(
+      "Who saw " + what,
+      list,
+      el("div", { class: "choices" }, el("small", { class: "dim grow" }, meaning), csvButton(path, subject)),
+    ),
+  );
 }

@@ -51,7 +51,11 @@ export function needsSecond() {
 }
 
 /** @param {Values} v */
-const replacement = (v) => ({ hide: v.hide, replace_message: v.replace_message || undefined, remove: !v.hide && !v.replace_message });
+const replacement = (v) => ({
+  hide: v.hide,
+  replace_message: v.replace_message || undefined,
+  remove: !v.hide && !v.replace_message,
+});
 
 /**
  * remove sends a removal. If the messages have to be kept, the refusal says until when, and what can be done on this page.
@@ -95,7 +99,10 @@ export async function removeOne(room, id, preview) {
 const going = [
   { title: "When", cell: (m) => stamp(m.at) },
   { title: "Written by", cell: (m) => plain(m.by) },
-  { title: "Text", cell: (m) => el("p", { class: "written", dir: "auto" }, m.text.length > 300 ? m.text.slice(0, 300) + "…" : m.text) },
+  {
+    title: "Text",
+    cell: (m) => el("p", { class: "written", dir: "auto" }, m.text.length > 300 ? m.text.slice(0, 300) + "…" : m.text),
+  },
 ];
 
 /**
@@ -126,12 +133,25 @@ async function removeMany(v) {
     }
     // The log lists the answer of this route, so it still says what was shown when the words are erased.
     const purpose = "Preview of a removal: " + v.reason.slice(0, 200);
-    const first = await look("/messages/page", { ...which, room: v.room, oldest_first: true, result_size: 20, purpose });
+    const first = await look("/messages/page", {
+      ...which,
+      room: v.room,
+      oldest_first: true,
+      result_size: 20,
+      purpose,
+    });
     const shown = first.rows.filter((m) => ids.includes(m.message_id));
-    const rest = ids.length > shown.length && el("p", {}, `And ${number(ids.length - shown.length)} more, or other versions of these.`);
+    const rest =
+      ids.length > shown.length &&
+      el("p", {}, `And ${number(ids.length - shown.length)} more, or other versions of these.`);
     const parts = [
       agreed && el("p", {}, el("strong", {}, "The room has changed meanwhile.")),
-      table("Messages that would be " + (v.hide ? "hidden" : "removed"), going, shown, "Their texts cannot be shown here."),
+      table(
+        "Messages that would be " + (v.hide ? "hidden" : "removed"),
+        going,
+        shown,
+        "Their texts cannot be shown here.",
+      ),
       rest,
     ];
     if (
@@ -157,7 +177,11 @@ function removalView() {
   /** @type {Field[]} */
   const fields = [
     { name: "room", label: "Room", suggest: "rooms", required: true },
-    { name: "filter", label: "Words", help: "Only messages with all of them. AND, OR and NOT are words here, not operators." },
+    {
+      name: "filter",
+      label: "Words",
+      help: "Only messages with all of them. AND, OR and NOT are words here, not operators.",
+    },
     { name: "user_uri", label: "Written by", kind: "list", suggest: "users", placeholder: "Anybody" },
     ...dayFields("start_date", "end_date"),
     ...how("Show what would be hidden"),

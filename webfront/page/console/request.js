@@ -42,7 +42,10 @@ export class Problem extends Error {
     const text = detail
       .replace(/ \((?:rule \w+|--reason)\)|; an administrator can change that with `.*/gu, "")
       .replace(/\bsip:(?=[^\s@]+@)(?!NAME@)/gu, "");
-    super((/^\S*[@_]/u.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1)) + (/[.!?]$/u.test(text) ? "" : "."));
+    super(
+      (/^\S*[@_]/u.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1)) +
+        (/[.!?]$/u.test(text) ? "" : "."),
+    );
     this.status = status;
     this.code = code;
     this.rule = rule;
@@ -73,7 +76,9 @@ export const at = (parts, ...names) => parts.reduce((path, part, i) => path + en
 /** @param {Query} [query] @returns {string} with its question mark, or empty */
 export function queryText(query = {}) {
   const pairs = query instanceof URLSearchParams ? [...query] : Object.entries(query);
-  const all = pairs.flatMap(([name, value]) => [value ?? ""].flat().flatMap((v) => (v === "" ? [] : [[name, String(v)]])));
+  const all = pairs.flatMap(([name, value]) =>
+    [value ?? ""].flat().flatMap((v) => (v === "" ? [] : [[name, String(v)]])),
+  );
   return all.length > 0 ? "?" + new URLSearchParams(all) : "";
 }
 
@@ -187,7 +192,11 @@ export const get = async (path, query, signal) => (await ask("GET", path, { quer
 export async function some(path, query, signal) {
   const r = await ask("GET", path, { query, signal });
   const rows = await r.json();
-  return { rows, total: Number(r.headers.get("Parley-Total") ?? rows.length), warning: r.headers.get("Parley-Warning") };
+  return {
+    rows,
+    total: Number(r.headers.get("Parley-Total") ?? rows.length),
+    warning: r.headers.get("Parley-Warning"),
+  };
 }
 
 /** Waits ends what the user was doing, without a word: they know that the change waits for a second administrator. */
@@ -216,7 +225,12 @@ export async function send(method, path, body, query) {
       throw new Waits();
     }
     // The form of a hold has its reason.
-    const reason = e instanceof Problem && e.rule === "A2" && e.code === "invalid" && !path.startsWith("/holds/") && (await second.reason(e));
+    const reason =
+      e instanceof Problem &&
+      e.rule === "A2" &&
+      e.code === "invalid" &&
+      !path.startsWith("/holds/") &&
+      (await second.reason(e));
     return reason ? send(method, path, body, { ...query, reason }) : Promise.reject(e);
   }
 }

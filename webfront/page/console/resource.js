@@ -59,7 +59,8 @@ export function whoLink(who) {
  * @param {import("./fields.js").Who[]} all @param {number} [most]
  */
 export const whoList = (all, most = 3) =>
-  all.length > 0 && el("span", {}, ...all.slice(0, most).flatMap((who, i) => [i > 0 && ", ", whoLink(who)]), all.length > most && ", …");
+  all.length > 0 &&
+  el("span", {}, ...all.slice(0, most).flatMap((who, i) => [i > 0 && ", ", whoLink(who)]), all.length > most && ", …");
 
 /** @param {string} name @param {any} value @returns {Child} */
 function shown(name, value) {
@@ -72,7 +73,9 @@ function shown(name, value) {
     case "number":
       return name.endsWith("_bytes") ? bytes(value) : number(value);
     case "string":
-      return value && (name.endsWith("_at") ? when(value) : name.endsWith("_by") ? person(value) : el("bdi", {}, value));
+      return (
+        value && (name.endsWith("_at") ? when(value) : name.endsWith("_by") ? person(value) : el("bdi", {}, value))
+      );
     default:
       return value && JSON.stringify(value);
   }
@@ -90,7 +93,8 @@ export function resource(page, r) {
   const valuesOf = (/** @type {any} */ o) => ({ ...o, ...r.values?.(o) });
 
   async function create() {
-    const run = (/** @type {object} */ body) => change({ method: "POST", path: all, body, title: `Create this ${r.noun}?`, verb: "Create" });
+    const run = (/** @type {object} */ body) =>
+      change({ method: "POST", path: all, body, title: `Create this ${r.noun}?`, verb: "Create" });
     const fields = fieldsOf("POST", all, r.fresh ?? r.fields);
     const made = await formDialog("New " + r.noun, { fields, values: r.defaults, submit: "Create", run });
     if (made) {
@@ -102,14 +106,22 @@ export function resource(page, r) {
   /** @param {import("./frame.js").View} view */
   function list({ main, query, signal }) {
     const results = el("div");
-    const columns = [{ title: "Name", cell: (/** @type {any} */ o) => link(r.name(o), [page.path, r.id(o)]) }, ...r.columns];
+    const columns = [
+      { title: "Name", cell: (/** @type {any} */ o) => link(r.name(o), [page.path, r.id(o)]) },
+      ...r.columns,
+    ];
     const find = (/** @type {Record<string, any>} */ filters) => {
       const load = (/** @type {number} */ skip, /** @type {number} */ size) =>
         some(all, { ...r.listed, ...filters, ...detail(4), skip, result_size: size }, signal);
-      fill(results, paged(page.title, columns, load, Object.keys(filters).length > 0 ? "Nothing matches." : "There is none yet."));
+      fill(
+        results,
+        paged(page.title, columns, load, Object.keys(filters).length > 0 ? "Nothing matches." : "There is none yet."),
+      );
     };
     const run = (/** @type {Record<string, any>} */ values) => {
-      const filters = Object.fromEntries(Object.entries(values).filter(([name, v]) => v !== false && v !== r.listed?.[name]));
+      const filters = Object.fromEntries(
+        Object.entries(values).filter(([name, v]) => v !== false && v !== r.listed?.[name]),
+      );
       remember([page.path], filters);
       find(filters);
     };
@@ -133,7 +145,9 @@ export function resource(page, r) {
     const now = await get(pathOf(r.id(old)), detail(listSize));
     const [a, b] = [valuesOf(old), valuesOf(now)];
     const text = (/** @type {string} */ name) => el("span", {}, shown(name, b[name]) || "empty").textContent;
-    const what = fields.filter((f) => JSON.stringify(a[f.name]) !== JSON.stringify(b[f.name])).map((f) => `${f.label} is now “${text(f.name)}”. `);
+    const what = fields
+      .filter((f) => JSON.stringify(a[f.name]) !== JSON.stringify(b[f.name]))
+      .map((f) => `${f.label} is now “${text(f.name)}”. `);
     const problem = new Problem({ rule: "R13" });
     problem.message = `Somebody else has changed this ${r.noun} meanwhile. ${what.join("")}Nothing was saved. Save again to add your changes to theirs.`;
     return { now, problem };
@@ -142,7 +156,9 @@ export function resource(page, r) {
   /** @param {any} o @param {AbortSignal} signal */
   function settings(o, signal) {
     const cut = (/** @type {import("./fields.js").Field} */ f) =>
-      o[f.name]?.length === listSize && f.kind === "edits" ? { ...f, help: `Only the first ${listSize} are shown. The others stay as they are.` } : f;
+      o[f.name]?.length === listSize && f.kind === "edits"
+        ? { ...f, help: `Only the first ${listSize} are shown. The others stay as they are.` }
+        : f;
     const fields = fieldsOf("PATCH", r.route, r.fields).map(cut);
     let seen = o;
     const run = async (/** @type {Record<string, any>} */ values, /** @type {Record<string, any>} */ changed) => {
@@ -177,7 +193,9 @@ export function resource(page, r) {
         throw problem;
       }
     };
-    const rest = Object.keys(o).filter((name) => !fields.some((f) => f.name === name) && name !== "revision" && r.labels?.[name] !== null);
+    const rest = Object.keys(o).filter(
+      (name) => !fields.some((f) => f.name === name) && name !== "revision" && r.labels?.[name] !== null,
+    );
     const draft = { of: pathOf(r.id(o)), signal };
     const readonly = !allowed("PATCH", r.route) || r.readonly?.(o);
     return {
@@ -209,7 +227,9 @@ export function resource(page, r) {
   async function one({ main, parts, signal }) {
     const o = await get(pathOf(parts[0]), detail(listSize), signal);
     const { edit, details } = settings(o, signal);
-    const cards = [...(r.cards?.(o, signal) ?? []), details.childElementCount > 0 && card("Details", details)].filter(Boolean);
+    const cards = [...(r.cards?.(o, signal) ?? []), details.childElementCount > 0 && card("Details", details)].filter(
+      Boolean,
+    );
     const removable = allowed("DELETE", r.route) && !r.readonly?.(o);
     const removal = removable && action("Remove", () => remove(o), { class: "warns" });
     fill(
@@ -217,7 +237,12 @@ export function resource(page, r) {
       el("a", { class: "back", href: href([page.path]) }, icon("back"), "All " + page.title.toLowerCase()),
       heading(r.name(o), r.summary?.(o), ...offered(page.path, o), ...(r.actions?.(o) ?? []), removal),
       ...(r.notices?.(o) ?? []),
-      el("div", { class: "columns" }, el("div", { class: "stack" }, edit, ...cards.slice(3)), el("div", { class: "stack" }, ...cards.slice(0, 3))),
+      el(
+        "div",
+        { class: "columns" },
+        el("div", { class: "stack" }, edit, ...cards.slice(3)),
+        el("div", { class: "stack" }, ...cards.slice(0, 3)),
+      ),
     );
   }
 

@@ -37,7 +37,11 @@ export function editRoles(admin, has) {
     return send("PATCH", at`/admins/${who}`, { roles: { add: those(true), remove: those(false) } });
   };
   const values = Object.fromEntries(has.map((name) => [name, true]));
-  return ask(admin ? "Roles of " + plain(admin) : "Give a role", { fields, values, submit: "Save", run }, "Saved. It counts at once.");
+  return ask(
+    admin ? "Roles of " + plain(admin) : "Give a role",
+    { fields, values, submit: "Save", run },
+    "Saved. It counts at once.",
+  );
 }
 
 /** @param {any[]} admins */
@@ -52,7 +56,8 @@ async function issue(admins) {
       { name: "expires", kind: "time", help: "Empty: never." },
     ],
     submit: "Create",
-    run: (values) => send("POST", "/admin-tokens", { ...values, sha256 }).catch((e) => (e instanceof Waits ? e : Promise.reject(e))),
+    run: (values) =>
+      send("POST", "/admin-tokens", { ...values, sha256 }).catch((e) => (e instanceof Waits ? e : Promise.reject(e))),
   });
   if (made) {
     const hint = "It is shown only now. Save it in a file, and give that to parley with --credentials.";
@@ -65,7 +70,18 @@ async function issue(admins) {
 const revoke = (path, query) =>
   action("Revoke", async () => {
     const note = "Programs that use it stop working at once.";
-    finish(await change({ method: "DELETE", path, query, title: "Revoke this token?", verb: "Revoke", note, describe: () => "" }), "Revoked.");
+    finish(
+      await change({
+        method: "DELETE",
+        path,
+        query,
+        title: "Revoke this token?",
+        verb: "Revoke",
+        note,
+        describe: () => "",
+      }),
+      "Revoked.",
+    );
   });
 
 /** @type {import("./frame.js").Page} */
@@ -80,9 +96,18 @@ export const roles = {
     const changes = may("admin.change");
     /** @type {import("./parts.js").Column[]} */
     const ofAdmins = [
-      { title: "Who", cell: (a) => el("span", {}, person(a.admin), " ", a.configured && badge("In the configuration")) },
+      {
+        title: "Who",
+        cell: (a) => el("span", {}, person(a.admin), " ", a.configured && badge("In the configuration")),
+      },
       { title: "Roles", cell: (a) => roleNames(a.roles) || "None" },
-      { title: "", cell: (a) => action("Change", () => editRoles(a.admin, a.roles), { "aria-label": "Change the roles of " + plain(a.admin) }) },
+      {
+        title: "",
+        cell: (a) =>
+          action("Change", () => editRoles(a.admin, a.roles), {
+            "aria-label": "Change the roles of " + plain(a.admin),
+          }),
+      },
     ];
     /** @type {import("./parts.js").Column[]} */
     const ofTokens = [
@@ -95,7 +120,11 @@ export const roles = {
     const mine = (/** @type {import("./parts.js").Column[]} */ columns) => columns.filter((c) => c.title || changes);
     fill(
       main,
-      heading("Roles", "Who may use this console and the admin API.", changes && action("Give a role", () => editRoles("", []), { class: "main" })),
+      heading(
+        "Roles",
+        "Who may use this console and the admin API.",
+        changes && action("Give a role", () => editRoles("", []), { class: "main" }),
+      ),
       table("Administrators", mine(ofAdmins), admins),
       await get("/second-factor", {}, signal).then(factorRule, refusal),
       card(
@@ -126,19 +155,32 @@ export const botTokens = {
       { title: "Room", cell: (t) => (t.room ? link(t.room, ["rooms", t.room_id]) : badge("Removed")) },
       { title: "Since", cell: (t) => when(t.since) },
       { title: "Asked for from", cell: (t) => [t.address, t.client].filter(Boolean).join(", ") },
-      ...(may("user.change") ? [{ title: "", cell: (/** @type {any} */ t) => revoke(at`/users/${t.user}/sign-ins`, { id: t.id }) }] : []),
+      ...(may("user.change")
+        ? [{ title: "", cell: (/** @type {any} */ t) => revoke(at`/users/${t.user}/sign-ins`, { id: t.id }) }]
+        : []),
     ];
     const results = el("div");
     const run = (/** @type {Record<string, string>} */ { filter }) => {
       remember(["bot-tokens"], { filter });
-      const load = (/** @type {number} */ skip, /** @type {number} */ size) => some("/bot-tokens", { filter, skip, result_size: size }, signal);
+      const load = (/** @type {number} */ skip, /** @type {number} */ size) =>
+        some("/bot-tokens", { filter, skip, result_size: size }, signal);
       fill(results, paged("Bot tokens", columns, load, filter ? "Nothing matches." : "No bot has a token."));
     };
     const values = Object.fromEntries(query);
     fill(
       main,
-      heading("Bot tokens", "Each lets a program use one room in the name of a user. Only that user can ask for one, with their password."),
-      form({ fields: [{ name: "filter", label: "Find", placeholder: "User or room" }], values, submit: "Find", run, inline: true, live: true }),
+      heading(
+        "Bot tokens",
+        "Each lets a program use one room in the name of a user. Only that user can ask for one, with their password.",
+      ),
+      form({
+        fields: [{ name: "filter", label: "Find", placeholder: "User or room" }],
+        values,
+        submit: "Find",
+        run,
+        inline: true,
+        live: true,
+      }),
       results,
     );
     run(values);

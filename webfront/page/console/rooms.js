@@ -32,7 +32,9 @@ async function moving({ category }, r) {
   if (!category || !may("category.read")) {
     return "";
   }
-  const [from, to] = await Promise.all([r.category_id, category].map((c) => get(at`/categories/${c}`, { list_size: 1 })));
+  const [from, to] = await Promise.all(
+    [r.category_id, category].map((c) => get(at`/categories/${c}`, { list_size: 1 })),
+  );
   return promised(from, to.keep_at_least_days);
 }
 
@@ -72,7 +74,8 @@ export const categories = resource(
     labels: { category: null, rooms: null, silenced: null, file_bytes: "Size of its files" },
     notices: (c) => [
       c.silenced && banner("bad", "Nobody can write: " + c.silenced),
-      c.allowed_members.length === 0 && banner("warn", "Nobody is allowed yet, so nobody can use the rooms of this category."),
+      c.allowed_members.length === 0 &&
+        banner("warn", "Nobody is allowed yet, so nobody can use the rooms of this category."),
     ],
     cards: (c, signal) => {
       const load = (/** @type {number} */ skip, /** @type {number} */ size) =>
@@ -111,7 +114,12 @@ const takeOver = (r) =>
     {
       fields: [
         { name: "manager", label: "New manager", suggest: "users", required: true },
-        { name: "member", label: "Also a member", kind: "switch", help: "A manager who is no member cannot read a closed or secret room." },
+        {
+          name: "member",
+          label: "Also a member",
+          kind: "switch",
+          help: "A manager who is no member cannot read a closed or secret room.",
+        },
       ],
       values: { manager: plain(self.admin) },
       submit: "Take over",
@@ -155,7 +163,12 @@ export const rooms = resource(
       filter: { label: "Find", help: "", placeholder: "Name" },
       category: { help: "", suggest: "categories" },
       managed: { label: "Manager", ...either("Has a manager", "Has no manager") },
-      member: { label: "With the member", help: "Named in the list itself, not through a group.", suggest: "members", more: true },
+      member: {
+        label: "With the member",
+        help: "Named in the list itself, not through a group.",
+        suggest: "members",
+        more: true,
+      },
       manager: { label: "With the manager", help: "", suggest: "members", more: true },
       disabled: { label: "State", ...either("Disabled", "Enabled"), more: true },
       direct: {
@@ -224,7 +237,9 @@ export const rooms = resource(
         !r.direct &&
         banner(
           "warn",
-          r.managers.length > 0 ? "None of its managers can manage this room: they are disabled or shut out." : "This room has no manager.",
+          r.managers.length > 0
+            ? "None of its managers can manage this room: they are disabled or shut out."
+            : "This room has no manager.",
           may("room.change") && action("Take over", () => takeOver(r)),
         ),
     ],

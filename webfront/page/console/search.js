@@ -72,7 +72,11 @@ export const messages = (total) => counting(total, "message");
 
 /** @type {() => import("./fields.js").Field[]} */
 const fields = () => [
-  { name: "filter", label: "Words", help: "Combine words and “phrases” with AND, OR, NOT and brackets. Empty: all messages." },
+  {
+    name: "filter",
+    label: "Words",
+    help: "Combine words and “phrases” with AND, OR, NOT and brackets. Empty: all messages.",
+  },
   {
     name: "match_clause",
     label: "Match",
@@ -137,7 +141,17 @@ function advice(words) {
  * @param {Record<string, any>} values of the form @param {AbortSignal} signal
  */
 async function hits(values, signal) {
-  const { order, filter = "", match_clause, user_uri, with_rooms, with_conversations, room, start_date, end_date } = values;
+  const {
+    order,
+    filter = "",
+    match_clause,
+    user_uri,
+    with_rooms,
+    with_conversations,
+    room,
+    start_date,
+    end_date,
+  } = values;
   const question = {
     all_texts: true,
     with_rooms: (with_rooms && user_uri?.length > 0) || "",
@@ -161,12 +175,20 @@ async function hits(values, signal) {
   if (total === 0) {
     status.className = "unseen";
     const none = plainWords
-      ? empty("search", "Check the query", "It was not understood as a query with operators, and no message has all its words.")
+      ? empty(
+          "search",
+          "Check the query",
+          "It was not understood as a query with operators, and no message has all its words.",
+        )
       : empty("search", "Nothing was found", advice(filter));
     return el("div", {}, status, ...leftOut(warning), none);
   }
   const marked = match_clause || plainWords ? filter.toLowerCase() : filter; // in lower case, operators are words
-  const list = el("ol", { class: "talk found", "aria-label": "Messages that were found" }, ...rows.map((h) => hit(h, marked)));
+  const list = el(
+    "ol",
+    { class: "talk found", "aria-label": "Messages that were found" },
+    ...rows.map((h) => hit(h, marked)),
+  );
   let last = rows.at(-1);
   const more = further("Show more", async () => {
     const page = await look("/messages/page", { ...question, after: last.offset }, signal);
@@ -253,7 +275,13 @@ function choosePerson({ main }) {
   };
   const view = form({
     fields: [
-      { name: "person", label: "Person", suggest: "users", required: true, help: "A name or an address, also of somebody who has left." },
+      {
+        name: "person",
+        label: "Person",
+        suggest: "users",
+        required: true,
+        help: "A name or an address, also of somebody who has left.",
+      },
       purposeField(),
     ],
     submit: "Show what they wrote and read",
@@ -277,7 +305,14 @@ async function showPerson({ main, parts: [, who], query, signal }) {
       : hits({ ...v, user_uri: [who] }, signal);
   });
   const days = dayFields("start_date", "end_date");
-  const period = form({ fields: days, values: valuesOf(days, query), submit: "Show", inline: true, label: "Period", run });
+  const period = form({
+    fields: days,
+    values: valuesOf(days, query),
+    submit: "Show",
+    inline: true,
+    label: "Period",
+    run,
+  });
   main.append(
     heading(account?.display_name || who, account ? plain(account.user) : "This address has no account now."),
     purposeLine(),

@@ -24,9 +24,18 @@ const source =
     return all.filter((o) => filters || o.label.toLowerCase().includes(text.toLowerCase())).slice(0, most);
   };
 
-const users = source("user.read", "/users", (u) => ({ value: plain(u.user), label: u.display_name || plain(u.user), detail: plain(u.user) }));
+const users = source("user.read", "/users", (u) => ({
+  value: plain(u.user),
+  label: u.display_name || plain(u.user),
+  detail: plain(u.user),
+}));
 const groups = source("user.read", "/groups", (g) => ({ value: g.name, id: g.group, label: g.name, detail: "Group" }));
-const units = source("user.read", "/units", (u) => ({ value: u.distinguished_name, id: u.unit, label: u.name, detail: u.distinguished_name }));
+const units = source("user.read", "/units", (u) => ({
+  value: u.distinguished_name,
+  id: u.unit,
+  label: u.name,
+  detail: u.distinguished_name,
+}));
 
 const sources = {
   users,
@@ -47,7 +56,13 @@ const sources = {
  * @param {HTMLInputElement} input @param {Source} from @param {(option: Option) => void} take
  */
 export function suggest(input, from, take) {
-  const list = el("ul", { id: input.id + "-options", class: "options", role: "listbox", "aria-label": "Suggestions", hidden: true });
+  const list = el("ul", {
+    id: input.id + "-options",
+    class: "options",
+    role: "listbox",
+    "aria-label": "Suggestions",
+    hidden: true,
+  });
   /** @type {Option[]} */
   let options = [];
   let chosen = -1;
@@ -92,7 +107,12 @@ export function suggest(input, from, take) {
       show(found);
     }
   };
-  for (const [name, value] of Object.entries({ role: "combobox", "aria-autocomplete": "list", "aria-controls": list.id, "aria-expanded": "false" })) {
+  for (const [name, value] of Object.entries({
+    role: "combobox",
+    "aria-autocomplete": "list",
+    "aria-controls": list.id,
+    "aria-expanded": "false",
+  })) {
     input.setAttribute(name, value);
   }
   input.addEventListener("input", () => {

@@ -20,7 +20,9 @@ export function threadLink(room, m, kept) {
   if (isReply(m)) {
     return link("Reply in a thread", ["search", "room", room], to);
   }
-  return m.thread ? link(m.replies ? "Thread with " + count(m.replies, "reply") : "Thread", ["search", "room", room], to) : null;
+  return m.thread
+    ? link(m.replies ? "Thread with " + count(m.replies, "reply") : "Thread", ["search", "room", room], to)
+    : null;
 }
 
 /**

@@ -107,7 +107,8 @@ function today(t, body, onSaved) {
       go(["walls", "wall", wall.id]);
     }
   };
-  const gets = (/** @type {any} */ s) => `${s.name}, with ${count(s.people, "person")}, gets ${count(s.rooms, "room")}.`;
+  const gets = (/** @type {any} */ s) =>
+    `${s.name}, with ${count(s.people, "person")}, gets ${count(s.rooms, "room")}.`;
   /** @type {Column[]} */
   const rooms = [
     { title: "Room", cell: (r) => link(r.name, ["rooms", r.id]) },
@@ -128,7 +129,11 @@ function today(t, body, onSaved) {
 function past(p) {
   /** @type {Column[]} */
   const rooms = [
-    { title: "Room", cell: (r) => (r.removed ? el("span", {}, el("bdi", {}, r.name), " ", badge("Removed")) : link(r.name, ["rooms", r.id])) },
+    {
+      title: "Room",
+      cell: (r) =>
+        r.removed ? el("span", {}, el("bdi", {}, r.name), " ", badge("Removed")) : link(r.name, ["rooms", r.id]),
+    },
     { title: "Since", cell: (r) => stamp(r.since) },
     { title: "Who came first", cell: (r) => r.first || "Both at once" },
     { title: "Refused", cell: (r) => number(r.refused), number: true },
@@ -138,11 +143,19 @@ function past(p) {
     { title: "Posted", cell: (m) => stamp(m.at) },
     { title: "Room", cell: (m) => el("bdi", {}, m.room_name) },
     { title: "Author", cell: (m) => person(m.user, m.name) },
-    { title: "Message", cell: (m) => link(String(m.message_id), ["search", "room", m.room_id], { id: m.message_id }), number: true },
+    {
+      title: "Message",
+      cell: (m) => link(String(m.message_id), ["search", "room", m.room_id], { id: m.message_id }),
+      number: true,
+    },
   ];
   return card(
     "If it had been there since " + spoken(p.since),
-    el("p", {}, `Posted since then: ${count(p.messages, "message")}. People who were on no side then count for the one that they came to later.`),
+    el(
+      "p",
+      {},
+      `Posted since then: ${count(p.messages, "message")}. People who were on no side then count for the one that they came to later.`,
+    ),
     ...part("Rooms that have had both sides", p.room_count, rooms, p.rooms),
     ...part("People who entered a room and would have been kept out", p.put_out_count, people, p.put_out),
     ...part("Messages that would have been refused", p.refused_count, messages, p.refused),

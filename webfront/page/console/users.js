@@ -28,13 +28,26 @@ function state(u) {
   if (u.may_chat) {
     return badge("Can chat", "good");
   }
-  return badge(u.disabled_in_directory ? "Disabled in the directory" : u.enable_persistent_chat ? "Kept out by a policy" : "Disabled", "bad");
+  return badge(
+    u.disabled_in_directory
+      ? "Disabled in the directory"
+      : u.enable_persistent_chat
+        ? "Kept out by a policy"
+        : "Disabled",
+    "bad",
+  );
 }
 
 /** @param {any} u */
 async function passwordLink(u) {
   const made = await send("POST", at`/users/${u.user}/password-link`, {});
-  const hint = el("span", {}, `Hand this link to ${nameOf(u)}, who chooses a password with it. It works once, until `, when(made.expires), ".");
+  const hint = el(
+    "span",
+    {},
+    `Hand this link to ${nameOf(u)}, who chooses a password with it. It works once, until `,
+    when(made.expires),
+    ".",
+  );
   await secret("Link to set the password", "Link", made.link, hint);
   reload();
 }
@@ -57,17 +70,33 @@ const setPassword = (u) =>
  * @param {string} agent
  */
 function device(agent) {
-  const first = (/** @type {Record<string, string>} */ names) => Object.entries(names).find(([word]) => agent.includes(word))?.[1];
+  const first = (/** @type {Record<string, string>} */ names) =>
+    Object.entries(names).find(([word]) => agent.includes(word))?.[1];
   const browser = first({ "Edg/": "Edge", "Firefox/": "Firefox", "Chrome/": "Chrome", "Safari/": "Safari" });
-  const system = first({ Windows: "Windows", Android: "Android", iPhone: "iPhone", iPad: "iPad", Macintosh: "Mac", Linux: "Linux" });
+  const system = first({
+    Windows: "Windows",
+    Android: "Android",
+    iPhone: "iPhone",
+    iPad: "iPad",
+    Macintosh: "Mac",
+    Linux: "Linux",
+  });
   return browser ? browser + (system ? " on " + system : "") : agent;
 }
 
 /** @param {any} s a sign-in */
 function signInName(s) {
   /** @type {Record<string, string>} */
-  const kinds = { page: "Browser", provider: "Browser", sip: "SIP client", bot: "Bot in " + s.room, admin: "Token for the admin API" };
-  return s.door === "link" ? "Link to set the password" : [kinds[s.door] ?? s.door, device(s.client)].filter(Boolean).join(": ");
+  const kinds = {
+    page: "Browser",
+    provider: "Browser",
+    sip: "SIP client",
+    bot: "Bot in " + s.room,
+    admin: "Token for the admin API",
+  };
+  return s.door === "link"
+    ? "Link to set the password"
+    : [kinds[s.door] ?? s.door, device(s.client)].filter(Boolean).join(": ");
 }
 
 /** @param {any} u @param {any} [s] one sign-in; default: all */
@@ -76,7 +105,17 @@ async function signOut(u, s) {
     ? `${signInName(s)} ends at once, on all nodes. Whoever knows the password can sign in again: if a device is lost, set a new password too.`
     : "All their browsers, clients, tokens and links end at once. Whoever knows the password can sign in again: if a device is lost, set a new password too.";
   const title = `Sign ${nameOf(u)} out ${s ? "there" : "everywhere"}?`;
-  finish(await change({ method: "DELETE", path: at`/users/${u.user}/sign-ins`, query: { id: s?.id }, title, verb: "Sign out", note }), "Signed out.");
+  finish(
+    await change({
+      method: "DELETE",
+      path: at`/users/${u.user}/sign-ins`,
+      query: { id: s?.id },
+      title,
+      verb: "Sign out",
+      note,
+    }),
+    "Signed out.",
+  );
 }
 
 /** @param {any} u @param {AbortSignal} signal */
@@ -84,7 +123,10 @@ async function signIns(u, signal) {
   const all = await get(at`/users/${u.user}/sign-ins`, {}, signal);
   const ends = mayChange(u);
   const columns = [
-    { title: "Device", cell: (/** @type {any} */ s) => el("div", { title: s.client }, signInName(s), el("small", {}, s.address)) },
+    {
+      title: "Device",
+      cell: (/** @type {any} */ s) => el("div", { title: s.client }, signInName(s), el("small", {}, s.address)),
+    },
     { title: "Since", cell: (/** @type {any} */ s) => when(s.since) },
     ...(ends ? [{ title: "", cell: (/** @type {any} */ s) => action("Sign out", () => signOut(u, s)) }] : []),
   ];
@@ -103,11 +145,28 @@ async function signIns(u, signal) {
 function password(u) {
   const unbind = async () => {
     const note = "Their sign-ins through the service end. The next one binds the account again.";
-    finish(await change({ method: "DELETE", path: at`/users/${u.user}/binding`, title: "Undo the binding?", verb: "Unbind", note }), "Unbound.");
+    finish(
+      await change({
+        method: "DELETE",
+        path: at`/users/${u.user}/binding`,
+        title: "Undo the binding?",
+        verb: "Unbind",
+        note,
+      }),
+      "Unbound.",
+    );
   };
   return card(
     "Password",
-    el("p", {}, u.password_set ? "A password is set." : u.directory ? `The directory ${u.directory} checks the password.` : "No password is set."),
+    el(
+      "p",
+      {},
+      u.password_set
+        ? "A password is set."
+        : u.directory
+          ? `The directory ${u.directory} checks the password.`
+          : "No password is set.",
+    ),
     u.oidc_issuer && facts([["Signs in with", `${u.oidc_issuer}, as ${u.oidc_subject}`]]),
     mayChange(u) &&
       el(
@@ -123,16 +182,30 @@ function password(u) {
 /** @param {any} u */
 function memberships(u) {
   const edit = (/** @type {string} */ group, /** @type {object} */ members) =>
-    change({ method: "PATCH", path: at`/groups/${group}`, body: { members }, title: `Change the groups of ${nameOf(u)}?`, verb: "Change anyway" });
-  const leave = (/** @type {import("./fields.js").Who} */ g) =>
-    action(icon("close"), async () => finish(await edit(g.principal, { remove: [u.user] }), `No longer in ${g.name}.`), {
-      class: "icon",
-      "aria-label": "Remove from " + g.name,
+    change({
+      method: "PATCH",
+      path: at`/groups/${group}`,
+      body: { members },
+      title: `Change the groups of ${nameOf(u)}?`,
+      verb: "Change anyway",
     });
+  const leave = (/** @type {import("./fields.js").Who} */ g) =>
+    action(
+      icon("close"),
+      async () => finish(await edit(g.principal, { remove: [u.user] }), `No longer in ${g.name}.`),
+      {
+        class: "icon",
+        "aria-label": "Remove from " + g.name,
+      },
+    );
   const join = () =>
     ask(
       `Add ${nameOf(u)} to a group`,
-      { fields: [{ name: "group", suggest: "groups", required: true }], submit: "Add", run: ({ group }) => edit(group, { add: [u.user] }) },
+      {
+        fields: [{ name: "group", suggest: "groups", required: true }],
+        submit: "Add",
+        run: ({ group }) => edit(group, { add: [u.user] }),
+      },
       "Added.",
     );
   const chips = u.member_of.map((/** @type {any} */ g) => el("li", {}, whoLink(g), may("user.change") && leave(g)));
@@ -152,7 +225,13 @@ async function grant(u) {
   /** @type {import("./fields.js").Field} */
   const field = { name: "policy", kind: "choice", choices: [["", "None: that of the pool applies"], ...own] };
   const run = (/** @type {any} */ { policy = null }) =>
-    change({ method: "POST", path: "/policies/grant", body: { users: [u.user], policy }, title: "Change the policy?", verb: "Change anyway" });
+    change({
+      method: "POST",
+      path: "/policies/grant",
+      body: { users: [u.user], policy },
+      title: "Change the policy?",
+      verb: "Change anyway",
+    });
   await ask("Policy of " + nameOf(u), { fields: [field], values: u, submit: "Save", run }, "Saved.");
 }
 
@@ -168,7 +247,13 @@ async function rights(u, signal) {
       ["Roles", admins && (roleNames(has) || "None")],
       [
         "Rooms",
-        el("span", {}, link("As a member", ["rooms"], { member: plain(u.user) }), " · ", link("As a manager", ["rooms"], { manager: plain(u.user) })),
+        el(
+          "span",
+          {},
+          link("As a member", ["rooms"], { member: plain(u.user) }),
+          " · ",
+          link("As a manager", ["rooms"], { manager: plain(u.user) }),
+        ),
       ],
     ]),
     el(
@@ -230,9 +315,17 @@ export const users = resource(
       member_of: { label: "In the group", help: "", suggest: "groups" },
     },
     fresh: {
-      user: { label: "Address", help: "With which they sign in. A name without @ is in the domain of the pool.", required: true },
+      user: {
+        label: "Address",
+        help: "With which they sign in. A name without @ is in the domain of the pool.",
+        required: true,
+      },
       ...names,
-      password: { kind: "password", help: "Or leave it empty, and hand them a link with which they choose one.", more: true },
+      password: {
+        kind: "password",
+        help: "Or leave it empty, and hand them a link with which they choose one.",
+        more: true,
+      },
       address: null,
     },
     defaults: { enable_persistent_chat: true },
@@ -243,7 +336,8 @@ export const users = resource(
       password: null,
     },
     values: (u) => ({ address: plain(u.user) }),
-    warning: (changed) => "address" in changed && "With a new address they are signed out, and must sign in with that one.",
+    warning: (changed) =>
+      "address" in changed && "With a new address they are signed out, and must sign in with that one.",
     labels: {
       user: null,
       may_chat: null,
@@ -258,7 +352,8 @@ export const users = resource(
     readonly: (u) => !mayChange(u),
     summary: (u) => el("span", {}, plain(u.user), " ", state(u)),
     notices: (u) => [
-      u.directory && banner("", `The directory ${u.directory} keeps this account up to date. Change names and groups there.`),
+      u.directory &&
+        banner("", `The directory ${u.directory} keeps this account up to date. Change names and groups there.`),
       may("user.change") && !mayChange(u) && banner("", "This user has a role. Only an administrator can change them."),
       mayChange(u) &&
         u.may_chat &&

@@ -8,7 +8,23 @@ import { download, linkButton, stamp } from "./deskparts.js";
 import { form } from "./form.js";
 import { showInsiders } from "./insiders.js";
 import { go, href } from "./links.js";
-import { action, badge, banner, card, count, done, facts, heading, link, number, pagesOf, person, plain, table, tabs } from "./parts.js";
+import {
+  action,
+  badge,
+  banner,
+  card,
+  count,
+  done,
+  facts,
+  heading,
+  link,
+  number,
+  pagesOf,
+  person,
+  plain,
+  table,
+  tabs,
+} from "./parts.js";
 import { change } from "./preview.js";
 import { purposeField } from "./purpose.js";
 import { at, get, may, Problem, self } from "./request.js";
@@ -54,7 +70,11 @@ export const walls = {
       const who = "Administrators and compliance officers put up barriers and approve wall crossings.";
       main.append(banner("", `As ${self.roles.join(" and ")} you can look but not change. ${who}`));
     }
-    return main.append(what === "crossings" ? crossings(await get("/crossings", {}, signal)) : list(await get("/walls", { list_size: 1 }, signal)));
+    return main.append(
+      what === "crossings"
+        ? crossings(await get("/crossings", {}, signal))
+        : list(await get("/walls", { list_size: 1 }, signal)),
+    );
   },
   about: { rooms: (room) => linkButton("Insider list", ["walls", "insiders"], { room: room.name }) },
 };
@@ -64,7 +84,13 @@ const crossings = (all) => card("Wall crossings", crossingsTable(all), el("div",
 
 /** @param {Side} s */
 const side = (s) =>
-  el("div", {}, el("bdi", {}, s.name), " ", el("small", { class: "dim" }, `${count(s.people, "person")}, ${count(s.rooms, "room")}`));
+  el(
+    "div",
+    {},
+    el("bdi", {}, s.name),
+    " ",
+    el("small", { class: "dim" }, `${count(s.people, "person")}, ${count(s.rooms, "room")}`),
+  );
 
 /** @param {any} w */
 function toDo(w) {
@@ -124,7 +150,12 @@ function showWall({ main, signal }, w) {
       ]),
       above(w.readers),
     ),
-    w.both_count > 0 && card("People on both sides", el("p", {}, both), pagesOf("People on both sides", [{ title: "Person", cell: named }], w.both)),
+    w.both_count > 0 &&
+      card(
+        "People on both sides",
+        el("p", {}, both),
+        pagesOf("People on both sides", [{ title: "Person", cell: named }], w.both),
+      ),
     w.frozen_count > 0 && frozen(w),
     crossings(w.crossings),
     exempt(w),
@@ -146,9 +177,18 @@ function frozen(w) {
       const other = [w.and, w.between][i].name;
       const note = `${to.name} can then read all that ${other} has written there, and ${other} stays out. This cannot be taken back.`;
       const body = { side: to.principal, rooms: rooms.map((r) => r.id) };
-      const request = { method: "POST", path: at`/walls/${w.id}/choose`, body, title: `Give ${what} to ${to.name}?`, verb: "Give", note };
+      const request = {
+        method: "POST",
+        path: at`/walls/${w.id}/choose`,
+        body,
+        title: `Give ${what} to ${to.name}?`,
+        verb: "Give",
+        note,
+      };
       const give = async () => finish(await change(request), `${to.name} has ${what}.`);
-      return all ? action(`Give all to ${to.name}`, give) : action(`Give to ${to.name}`, give, { "aria-label": `Give to ${to.name}: ${what}` });
+      return all
+        ? action(`Give all to ${to.name}`, give)
+        : action(`Give to ${to.name}`, give, { "aria-label": `Give to ${to.name}: ${what}` });
     });
   /** @param {RoomName} room */
   const exemptButton = (room) => {
@@ -168,7 +208,11 @@ function frozen(w) {
   ];
   return card(
     "Frozen rooms",
-    el("p", {}, "They have had both sides. Neither can enter, and nobody can write, until a room is given to one side or is exempt."),
+    el(
+      "p",
+      {},
+      "They have had both sides. Neither can enter, and nobody can write, until a room is given to one side or is exempt.",
+    ),
     pagesOf("Frozen rooms", columns, w.frozen),
     may("wall.change") && w.frozen.length > 1 && el("div", { class: "choices" }, ...buttons(w.frozen, true)),
   );
@@ -185,13 +229,32 @@ function exempt(w) {
         edits.add.length > 0 && "Both sides can read the whole history of an exempt room.",
         edits.remove.length > 0 && "A room that is no longer exempt is frozen.",
       ];
-      const request = { method: "PATCH", path: at`/walls/${w.id}`, body: { exempt: edits }, title: "Change the exempt rooms?", verb: "Change" };
+      const request = {
+        method: "PATCH",
+        path: at`/walls/${w.id}`,
+        body: { exempt: edits },
+        title: "Change the exempt rooms?",
+        verb: "Change",
+      };
       finish(await change({ ...request, note: note.filter(Boolean).join(" ") }), "The exempt rooms are saved.");
     }
   };
-  const values = { exempt: w.exempt.map((/** @type {RoomName} */ r) => ({ principal: r.id, kind: "room", name: r.name, exists: true })) };
+  const values = {
+    exempt: w.exempt.map((/** @type {RoomName} */ r) => ({
+      principal: r.id,
+      kind: "room",
+      name: r.name,
+      exists: true,
+    })),
+  };
   /** @type {import("./fields.js").Field} */
-  const field = { name: "exempt", label: "Rooms", kind: "edits", suggest: "rooms", help: "Both sides may use them, such as announcements to all." };
+  const field = {
+    name: "exempt",
+    label: "Rooms",
+    kind: "edits",
+    suggest: "rooms",
+    help: "Both sides may use them, such as announcements to all.",
+  };
   return card("Exempt rooms", form({ fields: [field], values, submit: "Save", label: "Exemptions", run }));
 }
 
@@ -203,7 +266,12 @@ function proof(w) {
     }
     download(at`/walls/${w.id}/proof`, { since: startOf(v.since), until: endOf(v.until), version: 2 }, {}).click();
   };
-  const view = form({ fields: [...dayFields("since", "until"), purposeField()], submit: "Download the proof", label: "Proof", run });
+  const view = form({
+    fields: [...dayFields("since", "until"), purposeField()],
+    submit: "Download the proof",
+    label: "Proof",
+    run,
+  });
   view.classList.add("asking");
   return card(
     "Proof that it held",

@@ -57,7 +57,9 @@ export class Browser {
         url: new URL(path, "https://parley.test"),
         body: typeof body === "string" ? JSON.parse(body) : body,
         answer: (json, status = 200) =>
-          end(() => done({ ok: status < 300, status, statusText: "", json: async () => JSON.parse(JSON.stringify(json)) })),
+          end(() =>
+            done({ ok: status < 300, status, statusText: "", json: async () => JSON.parse(JSON.stringify(json)) }),
+          ),
         fail: () => end(() => failed(new TypeError("no answer"))),
       };
       this.requests.push(request);
@@ -105,7 +107,15 @@ export const alice = { address: "alice@contoso.test", name: "Alice" };
 export const bob = { address: "bob@contoso.test", name: "Bob" };
 
 /** room returns a room with a history. */
-export const room = (fields) => ({ id: "lobby", name: "Lobby", history: true, last: 0, last_new: fields?.last ?? 0, read: 0, ...fields });
+export const room = (fields) => ({
+  id: "lobby",
+  name: "Lobby",
+  history: true,
+  last: 0,
+  last_new: fields?.last ?? 0,
+  read: 0,
+  ...fields,
+});
 
 /** message returns a message of Bob. */
 export const message = (id, fields) => ({ id, at: "2026-01-01T00:00:00Z", by: bob, text: "text " + id, ...fields });

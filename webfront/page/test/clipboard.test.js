@@ -57,8 +57,16 @@ test("text that is no rectangle of cells stays", () => {
 test("a table within a page keeps its merged cells, its links and the text around it", () => {
   const html = `<style>td { x: "<a>" }</style><p>Hosts:</p><table><tr><th colspan=2>Name<th>State
     <tr><td rowspan="2"><p>db</p><td><a href="https://x.test/1">one</a><td>up<tr><td>two<td>down</table><p>End</p>`;
-  const rows = ["| Name |  | State |", "| --- | --- | --- |", "| db | [one](https://x.test/1) | up |", "|  | two | down |"];
-  assert.equal(written("Hosts:\nName\tState\ndb\n\none\tup\ntwo\tdown\nEnd", html), lines("Hosts:", "", ...rows, "", "End"));
+  const rows = [
+    "| Name |  | State |",
+    "| --- | --- | --- |",
+    "| db | [one](https://x.test/1) | up |",
+    "|  | two | down |",
+  ];
+  assert.equal(
+    written("Hosts:\nName\tState\ndb\n\none\tup\ntwo\tdown\nEnd", html),
+    lines("Hosts:", "", ...rows, "", "End"),
+  );
 });
 
 test("a table does not swallow words that only the plain text has", () => {
@@ -67,7 +75,11 @@ test("a table does not swallow words that only the plain text has", () => {
 
 test("links keep their address", () => {
   const cases = [
-    ["here, not here", 'here, not <a href="https://x.test/?a=1&amp;b">here</a>', "here, not [here](https://x.test/?a=1&b)"],
+    [
+      "here, not here",
+      'here, not <a href="https://x.test/?a=1&amp;b">here</a>',
+      "here, not [here](https://x.test/?a=1&b)",
+    ],
     ["1. the plan", "<ol><li><A title='>' HREF=https://x.test>the\n<b>plan</b></A>", "1. [the plan](https://x.test)"],
     ["R&D é", '<a href="https://x.test/a b|c)">R&amp;D &#xe9;</a>', "[R&D é](https://x.test/a%20b%7Cc%29)"],
     ["Go", '<a href="https://x.test/Go_(game)">Go</a>', "[Go](https://x.test/Go_(game))"],
@@ -107,7 +119,17 @@ test("a block has lines of its own", () => {
 
 function pasteLargeContent() {
   const many = (part) => part.repeat(200_000 / part.length);
-  const parts = ["<", "<a ", "<a '\"", "<!--", "<table>", "<style>", "&#", "<a href=https://x.test>y", "<td colspan=99>x"];
+  const parts = [
+    "<",
+    "<a ",
+    "<a '\"",
+    "<!--",
+    "<table>",
+    "<style>",
+    "&#",
+    "<a href=https://x.test>y",
+    "<td colspan=99>x",
+  ];
   for (const part of parts) {
     assert.ok(written(many("x "), "<table>" + many(part)).length < 1_000_000, part);
   }

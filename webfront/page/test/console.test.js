@@ -32,7 +32,12 @@ test("a new property appears in the form by itself", async () => {
   const post = { requestBody: { content: { "application/json": { schema: ref("RoomChange") } } } };
   await learn({ paths: { "/rooms": { post } }, components: { schemas: { RoomChange: { properties } } } });
   assert.deepEqual(
-    fieldsOf("POST", "/rooms", { name: { required: true }, hidden: null }).map((f) => [f.label, f.help, f.kind, Boolean(f.more)]),
+    fieldsOf("POST", "/rooms", { name: { required: true }, hidden: null }).map((f) => [
+      f.label,
+      f.help,
+      f.kind,
+      Boolean(f.more),
+    ]),
     [
       ["Name", "Unique.", "text", false],
       ["Cost centre", "Who pays.", "text", true],
@@ -54,9 +59,24 @@ test("a refusal is about the field that it names, or whose value it names", () =
   for (const [field, problem] of [
     ["category", { detail: 'there is no category "Dealz"' }],
     ["name", { detail: 'cannot create room "bob": a room has this name', rule: "R12" }],
-    ["members", { detail: 'there is no user sip:alice@contoso.test and no group "alice"', principal: "sip:alice@contoso.test" }],
-    ["managers", { detail: 'cannot create room "bob": sip:bob@contoso.test cannot be a manager (rule R1)', principal: "sip:bob@contoso.test" }],
-    ["members", { detail: 'cannot set the roles of room "bob": category "Dealz" does not allow group "alice"', principal: "group:1" }],
+    [
+      "members",
+      { detail: 'there is no user sip:alice@contoso.test and no group "alice"', principal: "sip:alice@contoso.test" },
+    ],
+    [
+      "managers",
+      {
+        detail: 'cannot create room "bob": sip:bob@contoso.test cannot be a manager (rule R1)',
+        principal: "sip:bob@contoso.test",
+      },
+    ],
+    [
+      "members",
+      {
+        detail: 'cannot set the roles of room "bob": category "Dealz" does not allow group "alice"',
+        principal: "group:1",
+      },
+    ],
     ["file_quota", { detail: "cannot set it: FileQuota is 5" }],
     ["file_quota", { detail: 'file_quota: "lots" is no size' }],
     ["", { detail: "the pool has no leader for this name", code: "unavailable" }],
@@ -83,13 +103,22 @@ test("nothing in a text can change the order of what an officer reads", () => {
 });
 
 test("a change of a hold says what it lets go of", async () => {
-  const two = { user_uri: ["sip:alice@x.test", "sip:bob@x.test"], rooms: ["r1", "r2"], categories: [], start_date: "2026-02-01T00:00:00Z" };
+  const two = {
+    user_uri: ["sip:alice@x.test", "sip:bob@x.test"],
+    rooms: ["r1", "r2"],
+    categories: [],
+    start_date: "2026-02-01T00:00:00Z",
+  };
   for (const [old, change, lost] of [
     [two, { user_uri: ["Alice"] }, "bob@x.test"],
     [two, { user_uri: [], rooms: [], start_date: "" }, ""],
     [two, { user_uri: [...two.user_uri, "carol"], start_date: "2026-01-01T00:00:00Z" }, ""],
     [two, { rooms: ["r2"], start_date: "2026-03-01T00:00:00Z" }, "r1; what is before its new start"],
-    [{}, { user_uri: ["bob"], categories: ["c"], end_date: "2026-03-01T00:00:00Z" }, "all other people; all other rooms; what is after its new end"],
+    [
+      {},
+      { user_uri: ["bob"], categories: ["c"], end_date: "2026-03-01T00:00:00Z" },
+      "all other people; all other rooms; what is after its new end",
+    ],
   ]) {
     assert.equal(await narrowed(old, { ...old, ...change }, async (h) => String(h.rooms)), lost);
   }
@@ -114,7 +143,14 @@ test("any name survives an address", () => {
 
 test("people can chat if a leader has a majority, and a node serves them", () => {
   const pool = (...states) =>
-    verdict(states.map((state, i) => ({ node: "n" + i, state, vote: state === "standby" ? "no" : "yes", ready: state !== "down" })));
+    verdict(
+      states.map((state, i) => ({
+        node: "n" + i,
+        state,
+        vote: state === "standby" ? "no" : "yes",
+        ready: state !== "down",
+      })),
+    );
   assert.match(pool("leader", "voter", "voter", "standby").text, /3 of 3\. The pool can lose 1 voter/u);
   assert.deepEqual(
     [
@@ -166,7 +202,11 @@ test("a problem has its cause, also from an older node", () => {
   for (const [refusal, cause, subject] of [
     [{ detail: "any words", cause: "password_link", subject: link }, "password_link", link],
     [{ detail: `request 7 waits. Keep the link ${link} until then` }, "password_link", link],
-    [{ detail: "this needs a reason and a second administrator: remove it. Repeat it with a reason (--reason)" }, "needs_reason", "remove it"],
+    [
+      { detail: "this needs a reason and a second administrator: remove it. Repeat it with a reason (--reason)" },
+      "needs_reason",
+      "remove it",
+    ],
     [{ detail: 'there is no room "Lobby"' }, "", ""],
   ]) {
     const problem = new Problem(refusal);

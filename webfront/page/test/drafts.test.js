@@ -19,7 +19,10 @@ test("the next page of the user has the texts, and the names of their rooms", ()
   first.keep("d", unsent("second", 2));
   first.keep("d", unsent("first", 1));
   const next = open();
-  assert.deepEqual([next.get("a"), next.edits.get("b").text, next.files().get("c")[0].name], ["half a sen", "new", "plan.txt"]);
+  assert.deepEqual(
+    [next.get("a"), next.edits.get("b").text, next.files().get("c")[0].name],
+    ["half a sen", "new", "plan.txt"],
+  );
   assert.deepEqual(
     next.unsent().map((m) => m.key),
     ["first", "second"],

@@ -29,17 +29,27 @@ class Server {
 
   load(from, n) {
     this.room.imports.push([this.room.last + 1, this.room.last + n]);
-    range(1, n).forEach((i) => this.add(1e12 + (from + i) * 250, { importer: { address: "admin:root", name: "root" } }));
+    range(1, n).forEach((i) =>
+      this.add(1e12 + (from + i) * 250, { importer: { address: "admin:root", name: "root" } }),
+    );
   }
 
   history(url) {
-    const [limit, before, after, around] = ["limit", "before", "after", "around"].map((name) => Number(url.searchParams.get(name)));
+    const [limit, before, after, around] = ["limit", "before", "after", "around"].map((name) =>
+      Number(url.searchParams.get(name)),
+    );
     const at = (id) => this.all.findIndex((m) => m.id === id);
     const first = after ? at(after) + 1 : around ? Math.max(at(around) - (limit >> 1), 0) : null;
     const end = first !== null ? first + limit : before && at(before) >= 0 ? at(before) : this.all.length;
     const messages = this.all.slice(first ?? Math.max(end - limit, 0), end);
-    const reach = end >= this.all.length ? this.room.last : Math.max(0, ...messages.filter((m) => !m.importer).map((m) => m.id));
-    return { messages, first: messages[0]?.id ?? 0, last: messages.at(-1)?.id ?? 0, by_time: { whole: messages[0] === this.all[0], reach } };
+    const reach =
+      end >= this.all.length ? this.room.last : Math.max(0, ...messages.filter((m) => !m.importer).map((m) => m.id));
+    return {
+      messages,
+      first: messages[0]?.id ?? 0,
+      last: messages.at(-1)?.id ?? 0,
+      by_time: { whole: messages[0] === this.all[0], reach },
+    };
   }
 
   /** serve answers all requests of some work. */

@@ -17,7 +17,12 @@ function android(registration) {
     }
   }
   Object.assign(globalThis, { Notification, document: { hidden: true } });
-  navigator.serviceWorker = registration && { register: async () => {}, ready: registration, addEventListener() {}, startMessages() {} };
+  navigator.serviceWorker = registration && {
+    register: async () => {},
+    ready: registration,
+    addEventListener() {},
+    startMessages() {},
+  };
   const state = { me: bob, rooms: new Map([["lobby", room()]]), mentions: new Map() };
   const notices = new Notices({ state, drafts: { read: () => null, write() {} } }, new AbortController().signal);
   const notify = (id) => notices.notify({ room: "lobby", messages: [id], people: [bob], reason: "word" });
@@ -72,7 +77,10 @@ test("a subscription for another key is replaced", async () => {
   const done = [];
   const subscription = { endpoint: "https://push.contoso.test/a", keys: { auth: "a", p256dh: "b" } };
   const pushManager = {
-    getSubscription: async () => ({ options: { applicationServerKey: Uint8Array.of(1).buffer }, unsubscribe: () => done.push("ended") }),
+    getSubscription: async () => ({
+      options: { applicationServerKey: Uint8Array.of(1).buffer },
+      unsubscribe: () => done.push("ended"),
+    }),
     subscribe: async ({ applicationServerKey }) =>
       done.push(...applicationServerKey) && { toJSON: () => ({ ...subscription, expirationTime: null }) },
   };

@@ -41,7 +41,8 @@ function tab() {
 }
 
 const done = (id) => ({ id, at: "2026-01-01T00:00:00Z" });
-const asked = (browser) => browser.requests.map((r) => `${r.method} ${r.url.pathname.replace("/chat/v1/rooms/", "")}${r.url.search}`);
+const asked = (browser) =>
+  browser.requests.map((r) => `${r.method} ${r.url.pathname.replace("/chat/v1/rooms/", "")}${r.url.search}`);
 
 test("a refusal stops one message, and the user can try it again", async () => {
   const browser = new Browser();
@@ -87,7 +88,8 @@ test("texts overtake an upload, and messages with files keep their order", async
   add("small", { files: [file("lobby", { key: "b", name: "b.txt", size: 1 })] });
   add("text");
   await settle();
-  const upload = (key) => browser.requests.find((r) => r.url.pathname.endsWith("/files/" + key)).answer({ received: 1, file: { id: key } });
+  const upload = (key) =>
+    browser.requests.find((r) => r.url.pathname.endsWith("/files/" + key)).answer({ received: 1, file: { id: key } });
   await upload("b");
   const posted = [];
   for (const next of [() => upload("a"), settle, settle]) {

@@ -9,7 +9,8 @@ const thumbs = (offset, count, mine) => ({ offset, list: [{ emoji: "👍", count
 
 test("reactions end as the newest ones, in whichever order the stream and the answers come", () => {
   const told = [thumbs(5, 1, []), thumbs(7, 2, ["👍"]), thumbs(7, 2), thumbs(9, 3)];
-  const orders = (all) => (all.length === 0 ? [[]] : all.flatMap((x) => orders(all.filter((y) => y !== x)).map((rest) => [x, ...rest])));
+  const orders = (all) =>
+    all.length === 0 ? [[]] : all.flatMap((x) => orders(all.filter((y) => y !== x)).map((rest) => [x, ...rest]));
   for (const order of orders(told)) {
     const { related } = new Timeline(room());
     order.forEach((r) => related.reacted(1, r));
@@ -26,7 +27,10 @@ test("a quote outside of the timeline is read once, and again after whatever may
     const fetched = line.related.fetch();
     await settle();
     await browser.requests[0].answer({ messages: [message(1, { text })] });
-    assert.deepEqual([await fetched, line.related.message(1).text, line.related.message(2), await line.related.fetch()], [true, text, null, false]);
+    assert.deepEqual(
+      [await fetched, line.related.message(1).text, line.related.message(2), await line.related.fetch()],
+      [true, text, null, false],
+    );
   };
   await reads("first");
   line.heard(message(101, { replaces: 1 }));

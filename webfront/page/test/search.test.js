@@ -55,7 +55,8 @@ test("a refused search shows the reason", () => {
 
 test("a hit shows mentions by name, and begins near the first", () => {
   const nina = { type: "mention", text: "@nina", address: "nina@contoso.test", name: "Nina New" };
-  const hit = (before, wanted) => passage({ text: before + "@nina", spans: [{ type: "text", text: before }, nina] }, wanted).join("|");
+  const hit = (before, wanted) =>
+    passage({ text: before + "@nina", spans: [{ type: "text", text: before }, nina] }, wanted).join("|");
   assert.equal(hit("hello ", ""), "hello |@Nina New,mention|");
   assert.equal(hit("hello ", "nina"), "hello @|Nina,found| New");
   assert.equal(hit("x".repeat(500), ""), `…|${"x".repeat(80)}|@Nina New,mention|`);
@@ -76,7 +77,10 @@ test("a blank may follow an operator", () => {
 test("a search keeps its filters, whatever the words are", () =>
   seeds(200, async (draw) => {
     const some = (parts) => Array.from({ length: 1 + draw(4) }, () => parts[draw(parts.length)]).join("");
-    const filters = Array.from({ length: draw(3) }, () => [draw(2) ? "in" : "from", some(["a", " ", "é", "in:", "@", "#"])]);
+    const filters = Array.from({ length: draw(3) }, () => [
+      draw(2) ? "in" : "from",
+      some(["a", " ", "é", "in:", "@", "#"]),
+    ]);
     assert.deepEqual(parse(written({ words: some(['"', "x", " ", "„", "»"]), filters })).filters, filters);
   }));
 

@@ -30,7 +30,9 @@ class Server {
 
   /** remove takes the text of all versions of a message away, or replaces it. It returns their ids. */
   remove(id, text) {
-    return this.versions(id).map((m) => Object.assign(m, { text: text ?? "", erased: !text, by_admin: Boolean(text) }).id);
+    return this.versions(id).map(
+      (m) => Object.assign(m, { text: text ?? "", erased: !text, by_admin: Boolean(text) }).id,
+    );
   }
 
   /** shown returns a message as the history has it: the newest version stands in the place of the first one. */
@@ -39,7 +41,9 @@ class Server {
     if (newest === m) {
       return { ...m };
     }
-    return m.replaces ? message(m.id, { text: "", hidden: true }) : { ...newest, id: m.id, replaces: undefined, version: newest.id };
+    return m.replaces
+      ? message(m.id, { text: "", hidden: true })
+      : { ...newest, id: m.id, replaces: undefined, version: newest.id };
   }
 
   history(url) {
@@ -47,7 +51,9 @@ class Server {
     const end = this.log.length;
     const first = Math.max(1, before ? before - limit : after ? after + 1 : end - limit + 1);
     const last = Math.min(end, before ? before - 1 : after ? after + limit : end);
-    return first > last ? { messages: [], first: 0, last: 0 } : { messages: this.log.slice(first - 1, last).map((m) => this.shown(m)), first, last };
+    return first > last
+      ? { messages: [], first: 0, last: 0 }
+      : { messages: this.log.slice(first - 1, last).map((m) => this.shown(m)), first, last };
   }
 
   /** serve answers all requests, also those that follow from the answers. */
@@ -60,7 +66,8 @@ class Server {
   }
 }
 
-const reads = (m) => `${m.id} ${m.erased ? "removed" : m.withdrawn ? "deleted" : m.text}${m.by_admin ? " (replaced)" : ""}`;
+const reads = (m) =>
+  `${m.id} ${m.erased ? "removed" : m.withdrawn ? "deleted" : m.text}${m.by_admin ? " (replaced)" : ""}`;
 const texts = (line) => line.visible.map(reads);
 const ids = (line) => line.messages.map((m) => m.id);
 const range = (first, last) => Array.from({ length: last - first + 1 }, (_, i) => first + i);

@@ -13,16 +13,27 @@ test("the count is that of the ids that nothing sets aside, however the ranges o
   const below = (n) => (seed = (seed * 48271) % 2147483647) % n;
   const range = () => [1 + below(40), 1 + below(40)].sort((a, b) => a - b);
   for (let i = 0; i < 2000; i++) {
-    const r = mine({ read: below(30), last: below(40), imports: [range()], removed: [range(), range()], aside: [below(45), below(45), below(45)] });
+    const r = mine({
+      read: below(30),
+      last: below(40),
+      imports: [range()],
+      removed: [range(), range()],
+      aside: [below(45), below(45), below(45)],
+    });
     const ids = Array.from({ length: r.last }, (_, k) => k + 1);
-    const plain = ids.filter((id) => id > r.read && !r.aside.includes(id) && ![...r.imports, ...r.removed].some(([a, b]) => a <= id && id <= b));
+    const plain = ids.filter(
+      (id) =>
+        id > r.read && !r.aside.includes(id) && ![...r.imports, ...r.removed].some(([a, b]) => a <= id && id <= b),
+    );
     assert.equal(unread(r), plain.length, JSON.stringify(r));
     assert.deepEqual(firstUnreadIds(r, 5), plain.slice(0, 5), JSON.stringify(r));
   }
 });
 
 test("in a muted room, and in one that is not the user's, only mentions count", () => {
-  const counted = [{}, { notify: "none" }, { visitor: true }].map((fields) => weight(mine({ read: 1, last: 6, ...fields }), 2));
+  const counted = [{}, { notify: "none" }, { visitor: true }].map((fields) =>
+    weight(mine({ read: 1, last: 6, ...fields }), 2),
+  );
   assert.deepEqual(counted, [5, 2, 2]);
 });
 
