@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"parley/internal/auditindex"
 	"parley/internal/logreplay"
@@ -199,18 +200,33 @@ func TestTenTimesTheMessages(t *testing.T) {
 	}
 }
 
+// joinedOpenRoom returns a new open room that has one person in it.
+func (f *firm) joinedOpenRoom(user event.Principal) event.RoomID {
+	id := f.closedRoom(user)
+	room, _ := f.pool.State().Room(id)
+	room.Info.Privacy = event.PrivacyOpen
+	f.pool.Must(f.t, administrator, &chat.ChangeRoom{ID: id, Info: room.Info})
+	f.pool.Must(f.t, f.device(user), &chat.Join{Rooms: []event.RoomID{id}})
+	return id
+}
+
+func (f *firm) reply(by event.Principal, room event.RoomID, to uint64) {
+	f.pool.Must(f.t, f.device(by), &chat.Post{Room: room, Text: "text", Traits: event.Traits{ReplyTo: to}})
+}
+
+// replyAndLeave lets somebody enter a room only for one reply.
+func (f *firm) replyAndLeave(by event.Principal, room event.RoomID, to uint64) {
+	f.pool.Must(f.t, f.device(by), &chat.Join{Rooms: []event.RoomID{room}})
+	f.reply(by, room, to)
+	f.pool.Must(f.t, f.device(by), &chat.Part{Rooms: []event.RoomID{room}, Reason: event.PartAsked})
+}
+
 // A reply notifies those who have written in its thread, even if they have left the open room.
 func TestRepliesInOwnThreadsCount(t *testing.T) {
 	f := newFirm(t, newPool(t, false), 1)
 	ann, bea := f.people[0], f.people[2]
-	id := f.closedRoom(ann)
-	room, _ := f.pool.State().Room(id)
-	room.Info.Privacy = event.PrivacyOpen
-	f.pool.Must(t, administrator, &chat.ChangeRoom{ID: id, Info: room.Info})
-	f.pool.Must(t, f.device(ann), &chat.Join{Rooms: []event.RoomID{id}})
-	reply := func(by event.Principal, to uint64) {
-		f.pool.Must(t, f.device(by), &chat.Post{Room: id, Text: "text", Traits: event.Traits{ReplyTo: to}})
-	}
+	id := f.joinedOpenRoom(ann)
+	reply := func(by event.Principal, to uint64) { f.reply(by, id, to) }
 	reply(ann, 0) // 1: begins the thread
 	reply(ann, 1) // 2: before bea takes part
 	f.pool.Must(t, f.device(bea), &chat.Join{Rooms: []event.RoomID{id}})
@@ -239,5 +255,56 @@ func TestRepliesInOwnThreadsCount(t *testing.T) {
 				t.Errorf("from event %d on: got %v, want %s: %v", first, ids, want, err)
 			}
 		}
+	}
+}
+
+// Two of the people have written in a thread under the same address, and only the second can still read the room.
+func TestReplyToTheSecondOwnerOfAnAddress(t *testing.T) {
+	const former = "sip:former@" + domain
+	f := newFirm(t, newPool(t, false), 1)
+	ann, bea, zoe := f.people[0], f.people[2], f.people[5]
+	room := f.joinedOpenRoom(ann)
+	f.reply(ann, room, 0)
+	f.replyAndLeave(bea, room, 1)
+	f.pool.Advance(time.Hour)
+	f.pool.Must(t, administrator, &chat.ChangeUser{User: bea, To: former})
+	f.pool.Advance(time.Hour)
+	f.pool.Must(t, administrator, &chat.ChangeUser{User: zoe, To: bea, Info: event.UserInfo{Enabled: true}})
+	f.pool.Advance(time.Hour)
+	f.replyAndLeave(bea, room, 1)
+	f.reply(ann, room, 1)
+
+	s := f.pool.State()
+	found, err := f.finder().Find(t.Context(), recipients.Query{People: s.People().Find(former, bea), Last: s.Offset()})
+	if err != nil || !found.Has(room, s.Offset()) {
+		t.Errorf("the last reply, event %d, is not in %v: %v", s.Offset(), found, err)
+	}
+}
+
+// A hold asks about the new events again and again. That reads no old replies of a room without new ones.
+func TestOldRepliesAreNotReadAgain(t *testing.T) {
+	eventsRead := func(oldReplies int) int {
+		f := newFirm(t, newPool(t, false), 1)
+		ann, bea := f.people[0], f.people[2]
+		quiet, busy := f.joinedOpenRoom(ann), f.joinedOpenRoom(ann)
+		f.replyAndLeave(bea, quiet, 0)
+		for range oldReplies {
+			f.reply(ann, quiet, 1)
+		}
+		first := f.pool.State().Offset() + 1
+		f.reply(ann, busy, 0)
+		for range 20 {
+			f.reply(ann, busy, 1)
+		}
+		s, log := f.pool.State(), &countingLog{Source: f.pool.Log}
+		finder := recipients.Finder{Log: log, Index: f.finder().Index}
+		q := recipients.Query{People: s.People().Find(bea), First: first, Last: s.Offset()}
+		if found, err := finder.Find(t.Context(), q); err != nil || len(found) > 0 {
+			t.Fatalf("found %v: %v", found, err)
+		}
+		return log.events
+	}
+	if few, many := eventsRead(40), eventsRead(400); many > 2*few {
+		t.Errorf("Find reads %d events with 40 old replies, and %d with 400", few, many)
 	}
 }

@@ -17,6 +17,7 @@ import (
 type author struct {
 	address event.Principal
 	at      event.Time
+	person  event.Principal // the address that means them at the end of the query
 }
 
 // addReplies adds the replies that were addressed to the people of a tracker, and that it has not found yet. open has
@@ -55,28 +56,44 @@ func (f Finder) addReplies(ctx context.Context, t *tracker, open map[event.RoomI
 	return nil
 }
 
-// roomsWithThreads returns the open rooms in which the people may have missed a reply, ascending. It looks at their
-// messages or at the replies of the query, whichever are fewer.
+// roomsWithThreads returns the open rooms in which the people have written, and in which the query has a reply that is
+// not among the received messages, ascending.
 func (f Finder) roomsWithThreads(ctx context.Context, t *tracker, open map[event.RoomID]bool, received Received,
 ) ([]event.RoomID, error) {
 	q := t.query
-	written, asked := writtenBy(q.People), auditindex.Rooms(q.Rooms...)
-	own := f.Index.Find(1, q.Last, slices.Concat(written, auditindex.All{asked}))
-	replies := f.Index.Find(max(q.First, 1), q.Last, auditindex.All{auditindex.Replies(), asked})
-	byReplies, fewer := replies.Len() < own.Len(), own
-	if byReplies {
-		fewer = replies
+	writtenIn := func(rooms ...event.RoomID) auditindex.Candidates {
+		return f.Index.Find(1, q.Last, append(writtenBy(q.People), auditindex.Rooms(rooms...)))
 	}
+	repliesIn := func(rooms []event.RoomID) auditindex.Candidates {
+		return f.Index.Find(max(q.First, 1), q.Last, auditindex.All{auditindex.Replies(), auditindex.Rooms(rooms...)})
+	}
+	inOpenRoom := func(e *event.Envelope) bool { return open[e.Room] && t.wants(e.Room) }
+	own, replies := writtenIn(q.Rooms...), repliesIn(q.Rooms)
+	if own.Len() <= replies.Len() { // then it pays to find the people's rooms first
+		rooms, err := f.roomsOf(ctx, own, inOpenRoom)
+		if err != nil || len(rooms) == 0 {
+			return nil, err
+		}
+		replies = repliesIn(rooms)
+	}
+	rooms, err := f.roomsOf(ctx, replies, func(e *event.Envelope) bool {
+		m, _ := event.MessageOf(e)
+		return m.ReplyTo != 0 && inOpenRoom(e) && !received.Has(e.Room, e.Offset)
+	})
+	return slices.DeleteFunc(rooms, func(room event.RoomID) bool { return writtenIn(room).Len() == 0 }), err
+}
+
+// roomsOf returns the rooms of those candidates that meet a condition, ascending.
+func (f Finder) roomsOf(ctx context.Context, candidates auditindex.Candidates, counts func(*event.Envelope) bool,
+) ([]event.RoomID, error) {
 	rooms := map[event.RoomID]bool{}
-	err := fewer.Each(ctx, f.Log, func(e *event.Envelope) error {
-		if open[e.Room] && t.wants(e.Room) && (!byReplies || !received.Has(e.Room, e.Offset)) {
+	err := candidates.Each(ctx, f.Log, func(e *event.Envelope) error {
+		if counts(e) {
 			rooms[e.Room] = true
 		}
 		return nil
 	})
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(rooms)), func(room event.RoomID) bool {
-		return f.Index.Find(1, q.Last, slices.Concat(written, auditindex.All{auditindex.Rooms(room)})).Len() == 0
-	}), err
+	return slices.Sorted(maps.Keys(rooms)), err
 }
 
 func writtenBy(people event.Tenures) auditindex.All {
@@ -111,9 +128,13 @@ func (f Finder) repliesToPeople(ctx context.Context, t *tracker, rooms []event.R
 		if notifies && !received.Has(e.Room, e.Offset) {
 			addressees[e.Offset] = writers[thread]
 		}
-		known := func(a author) bool { return a.address == m.By }
-		if t.tenures[m.By].Has(m.By, m.At) && !slices.ContainsFunc(writers[thread], known) {
-			writers[thread] = append(slices.Clip(writers[thread]), author{m.By, m.At})
+		if !t.tenures[m.By].Has(m.By, m.At) {
+			return nil
+		}
+		person, _ := t.state.Author(m.By, m.At) // an address can pass from one of the people to another
+		known := func(a author) bool { return a.address == m.By && a.person == person }
+		if !slices.ContainsFunc(writers[thread], known) {
+			writers[thread] = append(slices.Clip(writers[thread]), author{m.By, m.At, person})
 		}
 		return nil
 	})
