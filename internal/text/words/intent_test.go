@@ -14,7 +14,8 @@ func TestIntentOf(t *testing.T) {
 		"words": {"merger", `5" disk`, "thanks :)", "sad :(", "1) first", "SERVER DOWN"},
 		"doubt": {`5 " disk`, `"next year`, "(see above", "make && make install", "ps | grep", "merger NEAR takeover",
 			"DO NOT MERGE", "404 NOT FOUND", "NOT NULL", "NOT working", "Portland OR", "AND", "NEAR AND FAR"},
-		"boolean": {"merger OR takeover", "IBM OR HP", "ibm NOT HP", "(IBM OR HP) NOT DELL", "東京 NOT 会議", "1 NOT 2"},
+		"boolean": {"merger OR takeover", "IBM OR HP", "ibm NOT HP", "(IBM OR HP) NOT DELL",
+			"東京 NOT 会議", "1 NOT 2"},
 		"refused": {"(merger OR takeover", "a OR OR b", "a OR NOT b", "a OR b NEAR c", `a OR "next year`},
 	} {
 		for _, text := range texts {
@@ -35,7 +36,7 @@ func TestWebClientKnowsEachExplanation(t *testing.T) {
 		t.Fatal(err)
 	}
 	parts := regexp.MustCompile(`\[\s*"([^"]+)",`).FindAllStringSubmatch(string(script), -1)
-	explanations := []string{errCapitals.Error()}
+	explanations := []string{errCapitals.Error(), Hint(`"merg* Friday"`)}
 	for typed := range badQueries {
 		_, err := Parse(typed, Inside)
 		explanations = append(explanations, fmt.Sprint(err))

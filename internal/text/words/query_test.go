@@ -225,7 +225,8 @@ func TestNoInvisibleCharacterHidesAWord(t *testing.T) {
 				{`"the merger closes"`, "|the|mer|ger|closes|"},
 				{"m|erge|r", "the merger"}, {"mer|ger|closes", "merger closes"}, {"merger|friday", "merger on Friday"},
 				{`|"the|mer|ger"`, "t|he merger"}, {"C++ e-mail 1.5", "C|+|+ e|-|mail 1|.|5"}, {"東京", "東|京"},
-				{"東京|会議", "会議は東京"}, {"мой", "мои|\u0306"}, {"한글", "\u1112|\u1161|\u11ab|글"}, {"ガス", "ｶ|ﾞ|ｽ"},
+				{"東京|会議", "会議は東京"}, {"мой", "мои|\u0306"},
+				{"한글", "\u1112|\u1161|\u11ab|글"}, {"ガス", "ｶ|ﾞ|ｽ"},
 			} {
 				typed, text := strings.ReplaceAll(c[0], "|", string(r)), strings.ReplaceAll(c[1], "|", string(r))
 				if q, err := Parse(typed, Whole); err != nil || !finds(q, text) {

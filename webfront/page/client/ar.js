@@ -330,6 +330,8 @@ export const words = {
   "Filters such as from: apply to the whole search. Use them without OR, NOT or brackets.": "تنطبق عوامل التصفية مثل from: على البحث كله. استخدمها دون OR أو NOT أو أقواس.",
   "AND, OR and NOT work once an administrator has finished the upgrade.": "تعمل AND وOR وNOT بعد أن يُكمل المسؤول الترقية.",
   "This search is too long, or has too many brackets.": "هذا البحث طويل جدًا أو فيه أقواس كثيرة.",
+  "Only round brackets group words.": "لا تُجمَع الكلمات إلا بالأقواس الهلالية.",
+  "A phrase has no wildcards. Write its words in full.": "لا تقبل العبارة أحرف البدل. اكتب كلماتها كاملة.",
   "A bracket is missing, or has no word in it.": "هناك قوس ناقص أو بلا كلمة.",
   "A quotation mark is missing.": "هناك علامة اقتباس ناقصة.",
   "{0} is not an operator. Use AND, OR or NOT.": "{0} ليس عامل بحث. استخدم AND أو OR أو NOT.",

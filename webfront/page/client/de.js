@@ -330,6 +330,8 @@ export const words = {
   "Filters such as from: apply to the whole search. Use them without OR, NOT or brackets.": "Filter wie from: gelten für die ganze Suche. Verwenden Sie sie ohne OR, NOT und Klammern.",
   "AND, OR and NOT work once an administrator has finished the upgrade.": "AND, OR und NOT wirken erst, wenn ein Administrator das Upgrade abgeschlossen hat.",
   "This search is too long, or has too many brackets.": "Diese Suche ist zu lang oder hat zu viele Klammern.",
+  "Only round brackets group words.": "Nur runde Klammern gruppieren Wörter.",
+  "A phrase has no wildcards. Write its words in full.": "Eine Wendung hat keine Platzhalter. Schreiben Sie die Wörter aus.",
   "A bracket is missing, or has no word in it.": "Eine Klammer fehlt oder enthält kein Wort.",
   "A quotation mark is missing.": "Ein Anführungszeichen fehlt.",
   "{0} is not an operator. Use AND, OR or NOT.": "{0} ist kein Operator. Verwenden Sie AND, OR oder NOT.",
