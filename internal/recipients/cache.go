@@ -93,13 +93,8 @@ func (c *Cache) Find(ctx context.Context, f Finder, q Query) (Received, error) {
 	return received, err
 }
 
-// FindQuickly is Find with little time and memory, and returns ErrTooCostly if these are not enough. lastHit, unless 0,
-// is the last hit of the previous page of a search. An earlier answer that includes this event will do then. An older
-// one is not from that search, whose previous page another node may have answered.
-func (c *Cache) FindQuickly(ctx context.Context, f Finder, q Query, lastHit event.Offset) (Received, error) {
-	if earlier, found := c.get(q); found && lastHit != 0 && lastHit <= earlier.last {
-		return earlier.received, nil
-	}
+// FindQuickly is Find with little time and memory, and returns ErrTooCostly if these are not enough.
+func (c *Cache) FindQuickly(ctx context.Context, f Finder, q Query) (Received, error) {
 	select {
 	case c.running <- struct{}{}:
 		defer func() { <-c.running }()

@@ -108,7 +108,7 @@ func TestSearchCountsWhatItLeavesOut(t *testing.T) {
 	}
 }
 
-// In a large pool only a search with rooms replays the log, and only for its first page.
+// In a large pool only a search with rooms replays the log, and only if there may be something new.
 func TestSearchWithRoomsInALargePool(t *testing.T) {
 	f, _ := receivingAlice(t)
 	admin.SetQuickEvents(f.api, 3)
@@ -117,7 +117,6 @@ func TestSearchWithRoomsInALargePool(t *testing.T) {
 		t.Errorf("a plain search warns %q", got)
 	}
 	first := want[[]desk.SearchHit](f, 200, "GET", path+"&with_rooms=true", "")
-	f.write(f.openRoom("Busy"), "bob", "meanwhile")
 	for range 2 { // all places for replays
 		done, err := admin.Rebuild(f.api)
 		if err != nil {
@@ -153,4 +152,15 @@ func TestFurtherPageOfASearchWithRoomsOnAnotherNode(t *testing.T) {
 	newest := streamed[admin.Message](f, fmt.Sprint("/rooms/Team/messages?id=", room.LastMessage))[0]
 	next := want[[]desk.SearchHit](f, 200, "GET", fmt.Sprint("/messages/page?", query, "&after=", newest.Offset), "")
 	f.same("the second page", joined(next, hitText), "news one")
+}
+
+// The answer to the older search includes the last hit of the first page, but not what follows it.
+func TestFurtherPageOfASearchWithRoomsHasWhatArrivedSinceAnOlderSearch(t *testing.T) {
+	f, team := receivingAlice(t)
+	const path = "/messages/page?filter=deal&user_uri=alice&with_rooms=true&oldest_first=true"
+	older := want[[]desk.SearchHit](f, 200, "GET", path, "")
+	want[any](f, 200, "PATCH", "/rooms/Team", `{"members":{"add":["alice"]}}`)
+	f.write(team, "bob", "deal since")
+	next := want[[]desk.SearchHit](f, 200, "GET", fmt.Sprint(path, "&after=", older[len(older)-1].Offset), "")
+	f.same("the second page", joined(next, hitText), "deal since")
 }

@@ -44,7 +44,7 @@ func (a *Server) ByOthers(r *http.Request, of Audience) (recipients.Received, er
 	if err != nil {
 		return nil, a.NameNodeIn(err)
 	}
-	received, err := a.Received.FindQuickly(r.Context(), a.Recipients(), q, of.After)
+	received, err := a.Received.FindQuickly(r.Context(), a.Recipients(), q)
 	if errors.Is(err, recipients.ErrTooCostly) {
 		received, err = a.replayReceived(r.Context(), q)
 	}
@@ -103,7 +103,7 @@ func (a *Server) receivedBeyond(ctx context.Context, of Audience) (recipients.Re
 	if err != nil {
 		return nil, err
 	}
-	received, err := a.Received.FindQuickly(ctx, a.Recipients(), q, 0)
+	received, err := a.Received.FindQuickly(ctx, a.Recipients(), q)
 	if err != nil {
 		return nil, err
 	}
