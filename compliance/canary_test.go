@@ -239,6 +239,7 @@ func newMarked(t *testing.T) *marked {
 	admin(&chat.ReleaseHold{Hold: matter})
 	node(&chat.PauseDeletion{Cause: event.PausedByClock, Detail: x()})
 	admin(&chat.ResumePool{Seen: m.Head()})
+	admin(&chat.StartTrace{Address: "192.0.2.7", Seconds: 60})
 	admin(&chat.RotateSigningKey{Rotation: rotation(t, x())})
 
 	admin(&chat.SetFeed{Feed: "mail", Info: event.FeedInfo{Adapter: "smtp", Options: []event.FeedOption{{Name: x(), Value: x()}}, Template: x()}})

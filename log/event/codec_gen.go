@@ -105,6 +105,7 @@ const (
 	KindApprovalAsked         Kind = 176
 	KindApprovalGiven         Kind = 177
 	KindApprovalDropped       Kind = 178
+	KindTraceStarted          Kind = 187
 	KindFactorAdded           Kind = 205
 	KindFactorRemoved         Kind = 206
 	KindFactorUsed            Kind = 207
@@ -218,6 +219,7 @@ var declaredKinds = []row{
 	rowOf[ApprovalAsked](),
 	rowOf[ApprovalGiven](),
 	rowOf[ApprovalDropped](),
+	rowOf[TraceStarted](),
 	rowOf[FactorAdded](),
 	rowOf[FactorRemoved](),
 	rowOf[FactorUsed](),
@@ -523,6 +525,9 @@ func (*ApprovalGiven) Kind() Kind { return KindApprovalGiven }
 
 // Kind implements Event.
 func (*ApprovalDropped) Kind() Kind { return KindApprovalDropped }
+
+// Kind implements Event.
+func (*TraceStarted) Kind() Kind { return KindTraceStarted }
 
 // Kind implements Event.
 func (*FactorAdded) Kind() Kind { return KindFactorAdded }
@@ -1487,6 +1492,12 @@ func (m *TokenIssued) code(c *wire.Coder) {
 
 func (m *TokenRevoked) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Token)
+}
+
+func (m *TraceStarted) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.Address)
+	wire.Uint(c, 3, &m.Seconds)
 }
 
 func (m *Traits) code(c *wire.Coder) {

@@ -27,6 +27,7 @@ var commands = []row{
 	command(11, admins(roles.PoolItself), pool.Decider.StartNode),
 	command(12, admins(roles.PoolItself), pool.Decider.LoseNode),
 	command(235, admins(roles.PoolItself), pool.Decider.RecordSettings),
+	command(187, admins(roles.SIPTrace), pool.Decider.StartTrace),
 
 	command(20, admins(roles.CategoryChange), rooms.Decider.CreateCategory),
 	command(21, admins(roles.CategoryChange), rooms.Decider.ChangeCategory),
@@ -154,6 +155,9 @@ type ChangeAddIn = pool.ChangeAddIn
 
 // RemoveAddIn removes an add-in that no room uses.
 type RemoveAddIn = pool.RemoveAddIn
+
+// StartTrace records that an administrator traces the SIP messages of one user or one IP address.
+type StartTrace = pool.StartTrace
 
 // RenewCommandKey sets the key for the ids of commands, if one is due (State.CommandKeyDue).
 type RenewCommandKey = pool.RenewCommandKey

@@ -85,7 +85,8 @@ const (
 	BackupRun   Action = "backup.run"   // create; a backup has all content
 	BackupApply Action = "backup.apply" // restore
 	DrillRun    Action = "drill.run"
-	TestRun     Action = "test.run" // the synthetic transaction
+	TestRun     Action = "test.run"  // the synthetic transaction
+	SIPTrace    Action = "sip.trace" // the SIP messages of a user or an address, without texts and names
 
 	RoomRead       Action = "room.read" // fields and roles, no messages
 	RoomCreate     Action = "room.create"
@@ -140,7 +141,7 @@ const (
 // granted lists the roles that may do an action, besides Administrator and ComplianceOfficer.
 var granted = map[Action][]Role{
 	PoolRead: {Auditor, Operator}, PoolChange: {Operator}, KeyRotate: nil, PoolItself: nil, BackupRun: {Auditor}, BackupApply: nil,
-	DrillRun: {Operator}, TestRun: {Operator}, PoolResume: nil,
+	DrillRun: {Operator}, TestRun: {Operator}, PoolResume: nil, SIPTrace: {Operator},
 
 	RoomRead: {Auditor, UserAdministrator}, RoomCreate: nil, RoomChange: nil, RoomRemove: nil,
 	CategoryRead: {Auditor, UserAdministrator}, CategoryChange: nil, AddInRead: {Auditor}, AddInChange: nil,
@@ -215,7 +216,7 @@ var words = map[Action]string{
 	PoolRead: "see the state of the pool", PoolChange: "change the pool and its nodes", KeyRotate: "replace the key that signs the log",
 	PoolItself: "do this", BackupRun: "make backups", BackupApply: "restore backups",
 	DrillRun: "run drills", TestRun: "test the pool with simulated users",
-	PoolResume: "resume automatic deletion or open a closed pool",
+	PoolResume: "resume automatic deletion or open a closed pool", SIPTrace: "trace SIP messages",
 
 	RoomRead: "see the settings of rooms", RoomCreate: "create rooms", RoomChange: "change rooms", RoomRemove: "remove rooms",
 	CategoryRead: "see categories", CategoryChange: "create, change or remove categories",

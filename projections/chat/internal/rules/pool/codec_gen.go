@@ -220,3 +220,10 @@ func (m *ShrinkCut) Code(c *wire.Coder) {
 func (m *StartNode) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Version)
 }
+
+// Code reads or writes the fields in the wire format.
+func (m *StartTrace) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.Address)
+	wire.Uint(c, 3, &m.Seconds)
+}
