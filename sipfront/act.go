@@ -3,12 +3,13 @@ package sipfront
 import (
 	"sync"
 
-	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"
 	"parley/sipfront/blocks"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/display"
+	"parley/sipfront/internal/references"
 	"parley/sipfront/xccos"
 )
 
@@ -24,17 +25,19 @@ type run struct {
 type act struct {
 	notices.Notice
 	before, after *chat.State
-	env           uint64 // id of its envelope
-	site          blocks.Site
-	quoted        func() *gate.Quoted // the message that it refers to; nil: there is none
-	forms         [2]form
-	lines         [2]line
+	env           uint64 // id of its first envelope; it may have two
+	front         *Front
+	refers        *references.Live
+	whole         *notices.Notice // in the first part of a notice: all of it
+	forms         [2][2]form      // for other clients and for pidgin-sipe; each without and with a quote
+	lines         [2]line         // without and with a quote
 }
 
-// form is an INFO for other clients (0) or for pidgin-sipe (1). For an act with a quote, 1 is for those who have heard that message.
+// form is an act for XCCOS clients.
 type form struct {
-	once sync.Once
-	p    *flow.Payload
+	once         sync.Once
+	announcement *flow.Payload // the server's words about it; nil: there are none
+	p            *flow.Payload
 }
 
 // line is the text for ordinary SIP clients.
@@ -48,21 +51,20 @@ type line struct {
 const contentType = "text/plain; charset=UTF-8"
 
 // newRun prepares the notices for a run of events.
-func newRun(node event.NodeID, site blocks.Site, look lookUp, batch []event.Envelope, before, after *chat.State) *run {
+func (f *Front) newRun(batch []event.Envelope, before, after *chat.State) *run {
 	return &run{last: batch[len(batch)-1].Offset, after: after, acts: sync.OnceValue(func() (acts []*act) {
-		for _, n := range notices.Of(node, batch, before, after) {
-			if untold(&n, after) {
+		finder := references.NewFinder(f.backend)
+		all := notices.Of(f.cfg.Node, batch, before, after)
+		for i := range all {
+			whole := &all[i]
+			if display.Omitted(after, whole) {
 				continue
 			}
-			var quoted func() *gate.Quoted
-			if room, id := n.Room, refersTo(&n); id != 0 {
-				quoted = sync.OnceValue(func() *gate.Quoted { return new(look(room, id)) })
-			}
-			for n, more := fitting(n); ; n, more = fitting(*more) {
-				acts = append(acts, &act{Notice: n, before: before, after: after, site: site, quoted: quoted, env: envAt(batch[0].Offset, uint64(len(acts))+1)})
-				if more == nil {
-					break
-				}
+			for rest := whole; rest != nil; whole = nil {
+				a := &act{before: before, after: after, front: f, refers: finder.Of(rest), whole: whole,
+					env: envAt(batch[0].Offset, 2*uint64(len(acts))+1)}
+				a.Notice, rest = fitting(*rest)
+				acts = append(acts, a)
 			}
 		}
 		return acts
@@ -91,24 +93,60 @@ func (a *act) posted() *notices.Posted {
 	return p
 }
 
-// payload returns the INFO for a dialog.
-func (a *act) payload(d *dialog) *flow.Payload {
-	v := 0
-	if a.heardBy(d) {
-		v = 1
-	} else if _, expelled := a.News.(*notices.Expelled); expelled && d.sipe { // the others are the same for all
-		v = 1
+// heardBy reports whether a dialog has got the message that the act refers to, and so may get its words again.
+func (a *act) heardBy(d *dialog) bool {
+	return a.refers.HeardBy(a.after, a.Room, notices.Session{User: d.user, Endpoint: d.endpoint}, a.front.cfg.Node)
+}
+
+func (a *act) context(heard bool) *display.Context {
+	return &display.Context{Site: string(blocks.SiteOf(a.front.cfg.RoomPages)), References: a.refers.For(heard)}
+}
+
+// message returns the act as a message, nil if clients get it as a notice. heard is the result of heardBy.
+func (a *act) message(heard, sipe bool) *xccos.Post {
+	p := a.context(heard).Live(a.after, &a.Notice)
+	if p != nil && sipe {
+		display.MarkImportant(p)
 	}
-	f := &a.forms[v]
+	return p
+}
+
+// announcement returns what the server says about the act, if anything.
+func (a *act) announcement() string {
+	if a.whole == nil {
+		return ""
+	}
+	return a.context(false).Announcement(a.before, a.after, a.whole)
+}
+
+func index(second bool) int {
+	if second {
+		return 1
+	}
+	return 0
+}
+
+// send passes the INFOs of the act for a dialog to post. pidgin-sipe ignores most notices, so it gets them in words
+// too. So do all clients for ntc:chatmodify, whose content is our guess.
+func (a *act) send(d *dialog, post func(*dialog, *flow.Payload)) {
+	heard := a.heardBy(d)
+	f := &a.forms[index(d.sipe)][index(heard)]
 	f.once.Do(func() {
-		if p := a.message(v == 1); p != nil {
+		if p := a.message(heard, d.sipe); p != nil {
 			f.p = a.post(p, nil)
 			return
 		}
-		id, data := a.notice(v == 1)
-		f.p = flow.NewPayload(contentType, xccos.AppendNotice(nil, a.env, id, data))
+		id, data := a.notice(d.sipe)
+		f.p = flow.NewPayload(contentType, xccos.AppendNotice(nil, a.env+1, id, data))
+		if text := a.announcement(); text != "" && (d.sipe || id == xccos.NtcChatModify) {
+			server := event.Principal(a.front.chatURI(a.after))
+			f.announcement = a.post(display.Remark(a.after, a.Room, server, a.At, text), nil)
+		}
 	})
-	return f.p
+	if f.announcement != nil {
+		post(d, f.announcement)
+	}
+	post(d, f.p)
 }
 
 // post returns the INFO with a message. The dialog that sent the message gets it with a reference to its command.
@@ -150,23 +188,16 @@ func (a *act) expelled(n *notices.Expelled, sipe bool) (id string, data *xccos.D
 	return xccos.NtcKick, blocks.Left(a.after, a.Room, a.End.User)
 }
 
-// text returns the line for ordinary SIP clients; they get messages, and are told when they were removed from a room, and when it is frozen.
-func (a *act) text(d *dialog) (string, bool) {
-	switch n := a.News.(type) {
-	case *notices.Posted, *notices.Reacted, *notices.Pinned:
-		l, heard := &a.lines[0], a.heardBy(d)
-		if heard {
-			l = &a.lines[1]
+// text returns the act for ordinary SIP clients; "" if they are not told.
+func (a *act) text(d *dialog) string {
+	heard := a.heardBy(d)
+	l := &a.lines[index(heard)]
+	l.once.Do(func() {
+		if p := a.message(heard, false); p != nil {
+			l.text = display.Line(p)
+		} else {
+			l.text = display.Lines(a.announcement())
 		}
-		l.once.Do(func() { l.text = blocks.Line(a.message(heard)) })
-		return l.text, true
-	case *notices.Expelled:
-		return "You are no longer in this room.", true
-	case *notices.Frozen:
-		if n.Is {
-			return "An information barrier has frozen this room. Nobody can write here until compliance has decided.", true
-		}
-		return "This room is no longer frozen.", true
-	}
-	return "", false
+	})
+	return l.text
 }

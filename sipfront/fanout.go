@@ -6,7 +6,6 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/sipfront/blocks"
 )
 
 // Applied must be called with each run of events that this node's state has folded, in log order, with the states
@@ -16,7 +15,7 @@ func (f *Front) Applied(batch []event.Envelope, before, after *chat.State) {
 	if len(batch) == 0 {
 		return
 	}
-	r := newRun(f.cfg.Node, blocks.SiteOf(f.cfg.RoomPages), f.quoting(), batch, before, after)
+	r := f.newRun(batch, before, after)
 	lost := false
 	for i := range batch {
 		e := &batch[i]

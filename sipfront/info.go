@@ -13,6 +13,7 @@ import (
 	"parley/sipfront/blocks"
 	"parley/sipfront/commands"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/display"
 	"parley/sipfront/xccos"
 )
 
@@ -184,6 +185,9 @@ func (k *call) send(s *shard, data *xccos.Data, refusal *chat.Refusal) {
 	if refusal != nil {
 		code, text = xccos.Resp(refusal)
 		data = nil
+	}
+	if k.d.sipe {
+		display.MarkAllImportant(data)
 	}
 	if listsUsers(data) {
 		s.updateRoster(k.d)

@@ -17,6 +17,7 @@ import (
 	"parley/sipfront/commands"
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/bodies"
+	"parley/sipfront/internal/display"
 	"parley/sipfront/xccos"
 )
 
@@ -103,7 +104,7 @@ func (c *client) plainDialog(m *flow.Message, user event.Principal, room *chat.R
 		}
 	}
 	d := &dialog{client: c, in: c.in, user: user, endpoint: event.Endpoint(strings.Clone(string(c.endpointOf(m)))), callID: newTag(), tag: newTag(), plain: true,
-		udp: c.byDatagrams(m)}
+		partSize: display.PartSize(string(m.Get(flow.UserAgent)), own, c.byDatagrams(m))}
 	d.from = []byte("<" + string(user) + ">")
 	d.touch()
 	d.interval.Store(int64(plainInterval))
@@ -179,18 +180,18 @@ func (t *typing) accept() { t.c.send(t.c.front.finalAnswer(t.echo, nil)) }
 
 // take executes a message. It waits until the sender is in the room, so that the messages keep their order.
 func (t *typing) take(text string) {
-	word, n := typed(text)
+	word, n := display.Command(text)
 	switch {
 	case text == "":
 		t.accept()
 	case t.room == "":
 		t.accept()
-		t.ask(xccos.CmdChanSrch, &xccos.Data{Search: &xccos.QIB{Type: xccos.SearchByName}}, roomsText)
+		t.ask(xccos.CmdChanSrch, &xccos.Data{Search: &xccos.QIB{Type: xccos.SearchByName}}, display.Rooms)
 	case word == "leave":
 		t.c.inTurn(job{do: func(error) { t.leave() }})
 	case word == "help":
 		t.accept()
-		t.say(help)
+		t.say(display.Help)
 	default:
 		if err := t.enter(); err != nil {
 			t.answer(err)
@@ -210,10 +211,10 @@ func (t *typing) inside(word string, n int, text string) {
 	room := []xccos.ChanIB{{URI: chat.RoomURI(t.c.front.backend.State().Domain(), t.room)}}
 	switch word {
 	case "join", "who":
-		t.ask(xccos.CmdGetPL, &xccos.Data{Chans: room}, func(_ *chat.State, d *xccos.Data) string { return whoText(d) })
+		t.ask(xccos.CmdGetPL, &xccos.Data{Chans: room}, func(_ *chat.State, d *xccos.Data) string { return display.Who(d) })
 	case "last":
 		t.ask(xccos.CmdBCContext, &xccos.Data{Chans: room, Context: &xccos.BCQ{Last: &xccos.Count{N: uint32(n)}}},
-			func(_ *chat.State, d *xccos.Data) string { return lastText(d) })
+			func(_ *chat.State, d *xccos.Data) string { return display.Last(d) })
 	}
 }
 

@@ -169,7 +169,7 @@ func TestOrdinaryClient(t *testing.T) {
 	secret.write(room, "join")
 	secret.hear() // who is there
 	s.changeRoom(lobby, func(i *event.RoomInfo) { i.Disabled = true })
-	expect(secret, from+"You are no longer in this room.")
+	expect(secret, from+"You are no longer in this room. It was disabled.")
 
 	posts := 0
 	for _, e := range s.ofKind(event.KindPosted) {
@@ -318,7 +318,7 @@ func TestOrdinaryLines(t *testing.T) {
 	expect(bobs + "a\n  | b\n  | " + forged)
 	post(&chat.Post{Story: true, Title: "t", Text: strings.Repeat("x", 16<<10-30) + " " + forged[22:] + strings.Repeat("x", 100)})
 	alice.hear()
-	if got := alice.hear(); !strings.HasPrefix(got, from+"  | ") {
+	if got := alice.hear(); !strings.HasPrefix(got, from+"(2/2)   | ") {
 		t.Errorf("the second part of a long text: %q", got)
 	}
 	alice.write(poolURI, "rooms")

@@ -1,6 +1,7 @@
 package sipfront_test
 
 import (
+	"cmp"
 	"context"
 	"crypto/md5"
 	"crypto/sha256"
@@ -329,8 +330,13 @@ func (p *pool) commit(at event.Time, drafts []event.Draft) []event.Envelope {
 		}
 		switch ev := e.Event.(type) {
 		case *event.Posted:
+			for i := range p.messages[e.Room] {
+				if m := &p.messages[e.Room][i]; cmp.Or(m.Replaces.Original(), m.ID) == ev.Replaces.Original() {
+					m.Newest = ev.MessageID
+				}
+			}
 			if !ev.Unlogged {
-				p.messages[e.Room] = append(p.messages[e.Room], history.Message{ID: ev.MessageID, Offset: e.Offset, At: e.At, By: e.By, Text: ev.Text, RTF: ev.RTF, Alert: ev.Alert, Story: ev.Story, Title: ev.Title, Traits: ev.Traits})
+				p.messages[e.Room] = append(p.messages[e.Room], history.Of(&e))
 			}
 		case *event.MessageImported:
 			p.messages[e.Room] = append(p.messages[e.Room], history.Message{ID: ev.MessageID, Offset: e.Offset, At: ev.PostedAt, By: ev.Author, Text: ev.Text})
@@ -340,6 +346,14 @@ func (p *pool) commit(at event.Time, drafts []event.Draft) []event.Envelope {
 		p.events = append(p.events, e)
 	}
 	return all
+}
+
+// AuthorAt implements references.Authors.
+func (p *pool) AuthorAt(o event.Offset) (event.Principal, event.Time, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	m, _ := event.MessageOf(&p.events[o-1])
+	return m.By, m.At, nil
 }
 
 // remove removes messages from the history.

@@ -52,7 +52,7 @@ func TestRepliesInWords(t *testing.T) {
 		}
 	}
 	for _, p := range late.WaitPosts(4) {
-		if !regexp.MustCompile(`the message of Carol from \d{4}-\d\d-\d\d \d\d:\d\d UTC`).MatchString(p.Text) {
+		if !regexp.MustCompile(`the message of Carol from \d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC`).MatchString(p.Text) {
 			t.Errorf("somebody who came later gets %q", p.Text)
 		}
 	}

@@ -247,8 +247,8 @@ func (s *shard) carryOut(a *act, after *chat.State) (delivered int) {
 			s.updateRoster(d)
 		}
 		if !d.plain {
-			post(d, a.payload(d))
-		} else if text, ok := a.text(d); ok {
+			a.send(d, post)
+		} else if text := a.text(d); text != "" {
 			s.say(d, text, post)
 		} else {
 			return
@@ -278,7 +278,7 @@ func (s *shard) carryOut(a *act, after *chat.State) (delivered int) {
 				if ref := d.sent.take(after.CommandOf(news.Event)); ref != nil && d.plain {
 					continue // it shows what it sent by itself
 				} else if ref != nil {
-					s.post(d, a.post(a.message(false), ref))
+					s.post(d, a.post(a.message(false, d.sipe), ref))
 					delivered++
 					continue
 				}

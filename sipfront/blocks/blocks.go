@@ -6,13 +6,12 @@ package blocks
 import (
 	"cmp"
 	"strconv"
-	"strings"
 
-	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/history"
+	"parley/sipfront/internal/display"
 	"parley/sipfront/xccos"
-	"parley/sipfront/xccos/content"
 )
 
 // displayName is how a user is shown, empty if only the address is known.
@@ -227,62 +226,28 @@ func Info(st *chat.State, displayName, roomPages string, now event.Time) *xccos.
 	return &xccos.Data{Server: s}
 }
 
-// Withdrawn is what SIP clients show in place of a message that its author has withdrawn. They do not know corrections, so each new
-// version is a message of its own.
+// Withdrawn is what releases up to 0.4 showed for a message that its author has withdrawn. The text now names the
+// message.
 const Withdrawn = "An earlier message was deleted by its author."
-
-// markReplaced returns an administrator's replacement text as SIP clients get it. XCCOS has no field for the mark, and
-// clients show the text under the name of the message's author.
-func markReplaced(text string) string {
-	if text == chat.DefaultReplacement { // it says so itself
-		return text
-	}
-	return "[Replaced by an administrator] " + text
-}
-
-// told is the text of a message on the wire: a story begins with its title.
-func told(story bool, title, text string, replaces event.Replaced) string {
-	if replaces.Withdrawn {
-		return Withdrawn
-	}
-	if story {
-		return content.Join(title, text)
-	}
-	return text
-}
 
 // Post is a message that was posted, as everybody in the room gets it.
 func (s Site) Post(st *chat.State, e *event.Envelope, p *event.Posted) *xccos.Post {
-	return &xccos.Post{ChanURI: chat.RoomURI(st.Domain(), e.Room), Author: string(e.By), Display: displayName(st, e.By), Alert: p.Alert,
-		ChatID: p.MessageID, TS: xccos.FormatTime(e.At), Text: s.with(told(p.Story, p.Title, p.Text, p.Replaces), p.Links, e.Room, p.MessageID), RTF: p.RTF}
+	posted := *e
+	posted.Event = p
+	return new(s.Record(st, chat.RoomURI(st.Domain(), e.Room), e.Room, new(history.Of(&posted))))
 }
 
 // Further is at the start of each line of a message but the first, so that none can pass for a line of another author
 // or of the server. It is not only blanks, because clients trim them.
-const Further = "  | "
+const Further = display.Further
 
 // Name returns the name of a person or room as a part of a line for ordinary SIP clients. It is quoted if it could
 // be read as more than a name.
-func Name(name string) string {
-	if strings.ContainsAny(name, `:,[|"`) || strings.ContainsFunc(name, plain.Steers) {
-		return plain.Quote(name)
-	}
-	return name
-}
+func Name(name string) string { return display.Name(name) }
 
 // Line is a message as ordinary SIP clients show it: the author's name before the text. Characters that steer a terminal
 // or the direction of text are escaped.
-func Line(p *xccos.Post) string {
-	name := p.Display
-	if name == "" {
-		name = event.Principal(p.Author).Address()
-	}
-	text := p.Text
-	if title, body := content.Split(text); title != "" && body != "" {
-		text = title + "\n" + body
-	}
-	return Name(name) + ": " + plain.Indent(text, "\n"+Further)
-}
+func Line(p *xccos.Post) string { return display.Line(p) }
 
 // Came tells that a user came into a room.
 func Came(st *chat.State, room event.RoomID, p event.Principal, sipe bool) *xccos.Data {

@@ -31,7 +31,7 @@ func (p *Page) AddByTime(room *xccos.ChanIB, st *chat.State, read []history.Mess
 		return 0
 	}
 	current := history.Current(slices.Clone(page))
-	shown := p.fit(current, budget)
+	shown := p.fit(st, current, budget)
 	cut := len(shown) < len(current)
 	if cut {
 		page = shown

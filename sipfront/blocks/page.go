@@ -7,6 +7,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/sipfront/internal/display"
 	"parley/sipfront/xccos"
 )
 
@@ -24,9 +25,10 @@ type Page struct {
 	Read    chat.ReadHistory // the command
 	URI     string           // of the room, as it was asked for: clients drop a reply that spells it in another way
 	Site    Site
-	back    bool   // from the newest to the oldest, so that a limit leaves out the oldest
-	reverse bool   // shown newest first
-	first   uint64 // what was asked for: ids, for all but cmd:bccontext
+	Context *display.Context // of the messages; nil: only Site is known
+	back    bool             // from the newest to the oldest, so that a limit leaves out the oldest
+	reverse bool             // shown newest first
+	first   uint64           // what was asked for: ids, for all but cmd:bccontext
 	last    uint64
 	Part    int    // of the answer for a room, from 0: a period can have several ranges of ids
 	rest    uint64 // where the next part begins, if the answer does not have it; 0: there is none
@@ -106,7 +108,7 @@ func (p Page) among(q *xccos.BCQ, first, last, limit uint64) Page {
 // of bytes goes. Oldest first unless it was asked for otherwise: clients print in document order. next is the message with
 // which the next request must begin, 0 if there are no more.
 func (p *Page) Add(room *xccos.ChanIB, st *chat.State, first, last uint64, messages []history.Message, budget *int) (next uint64) {
-	shown := p.fit(messages, budget)
+	shown := p.fit(st, messages, budget)
 	switch left := len(messages) - len(shown); {
 	case left > 0 && p.back:
 		first = messages[left-1].ID + 1
@@ -148,7 +150,7 @@ func (p *Page) posts(st *chat.State, shown []history.Message) (posts []xccos.Pos
 		if m.Erased {
 			continue
 		}
-		posts = append(posts, p.Site.Record(st, p.URI, p.Read.Room, m))
+		posts = append(posts, p.post(st, m))
 	}
 	if p.reverse {
 		slices.Reverse(posts)
@@ -156,15 +158,21 @@ func (p *Page) posts(st *chat.State, shown []history.Message) (posts []xccos.Pos
 	return posts
 }
 
+// post returns a message of the page.
+func (p *Page) post(st *chat.State, m *history.Message) xccos.Post {
+	if p.Context == nil {
+		return p.Site.Record(st, p.URI, p.Read.Room, m)
+	}
+	post := p.Context.Post(st, p.Read.Room, m)
+	post.ChanURI = p.URI
+	return post
+}
+
 // Record is a message of the history.
 func (s Site) Record(st *chat.State, uri string, room event.RoomID, m *history.Message) xccos.Post {
-	author, name := st.Author(m.By, m.At)
-	text := told(m.Story, m.Title, m.Text, m.Replaces)
-	if m.ByAdmin {
-		text = markReplaced(text)
-	}
-	return xccos.Post{ChanURI: uri, Author: string(author), Display: name, Alert: m.Alert,
-		ChatID: m.ID, TS: xccos.FormatTime(m.At), Text: s.with(text, m.Links, room, m.ID), RTF: m.RTF}
+	post := (&display.Context{Site: string(s)}).Post(st, room, m)
+	post.ChanURI = uri
+	return post
 }
 
 // Pages is the reply to a question for the history of rooms. next, the message with which the next request begins, is for
@@ -199,13 +207,13 @@ func Fits(m *history.Message, budget *int) bool {
 }
 
 // fit leaves out what would make the answer too long, at the end that was asked for last.
-func (p *Page) fit(all []history.Message, budget *int) []history.Message {
+func (p *Page) fit(st *chat.State, all []history.Message, budget *int) []history.Message {
 	for n := range all {
 		i := n
 		if p.back {
 			i = len(all) - 1 - n
 		}
-		if Fits(&all[i], budget) {
+		if post := p.post(st, &all[i]); Fits(&history.Message{Text: post.Text, RTF: post.RTF}, budget) {
 			continue
 		}
 		if p.back {

@@ -9,6 +9,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/invites"
+	"parley/sipfront/internal/display"
 	"parley/sipfront/xccos"
 )
 
@@ -247,7 +248,7 @@ func Disabled(before *chat.State, room event.RoomID) *xccos.Data {
 func Removed(st *chat.State, room event.RoomID, ids []event.MessageRef, replacement string, at event.Time) *xccos.Data {
 	c := xccos.ChanIB{URI: chat.RoomURI(st.Domain(), room)}
 	if replacement != "" {
-		replacement = markReplaced(replacement)
+		replacement = display.Replaced(replacement)
 	}
 	for _, m := range ids {
 		c.Posts = append(c.Posts, xccos.Post{ChanURI: c.URI, ChatID: m.MessageID, TS: xccos.FormatTime(at), Text: replacement})

@@ -204,7 +204,11 @@ func (d *Desk) byDate(k *Call) {
 // there are new posts.
 func (d *Desk) pages(k *Call, pages []blocks.Page) {
 	for i := range pages {
-		pages[i].Site = blocks.SiteOf(d.RoomPages)
+		if p := &pages[i]; p.ByTime() && p.Part > 0 { // the first part shows the messages of all
+			p.Context = pages[i-p.Part].Context
+		} else {
+			p.Context = d.newContext()
+		}
 	}
 	var (
 		mu      sync.Mutex
@@ -244,7 +248,7 @@ func (d *Desk) load(k *Call, at event.Offset, pages []blocks.Page, reads []gate.
 		for i := range pages {
 			list, err := reads[i].Messages(ctx)
 			if err == nil {
-				err = d.inWords(ctx, pages[i].Read.Room, &reads[i], list)
+				err = d.addContext(ctx, pages[i].Context, pages[i].Read.Room, &reads[i], list)
 			}
 			if err != nil {
 				d.broken(k, "history", err)

@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -13,6 +14,8 @@ import (
 	"parley/projections/chat/match"
 	"parley/projections/history"
 	"parley/sipfront/blocks"
+	"parley/sipfront/internal/display"
+	"parley/sipfront/internal/references"
 	"parley/sipfront/xccos"
 	"parley/sipfront/xccos/content"
 )
@@ -51,7 +54,6 @@ type searching struct {
 	limit  int
 	hits   *gate.Search
 	found  []foundIn
-	site   blocks.Site
 }
 
 type foundIn struct {
@@ -59,12 +61,13 @@ type foundIn struct {
 	more     bool
 	timeOver bool
 	byTime   bool // the room has imported messages
+	context  *display.Context
 }
 
 // searchMessages searches messages by words and authors. The query and the shown messages are an event, and the reply
 // waits for it, so that auditors see every search. A search that a client repeats is a new one with new results.
 func (d *Desk) searchMessages(k *Call) {
-	s := searching{q: k.data().Context, hits: gate.For(d.Pool, k.Origin).Search(), site: blocks.SiteOf(d.RoomPages)}
+	s := searching{q: k.data().Context, hits: gate.For(d.Pool, k.Origin).Search()}
 	var refusal *chat.Refusal
 	if s.rooms, refusal = d.roomsOf(k); refusal == nil {
 		refusal = s.read()
@@ -148,13 +151,18 @@ func (d *Desk) find(ctx context.Context, s *searching, room event.RoomID, budget
 		ask.From = max(s.q.MsgID.ID, 1)
 	}
 	ask.Now, s.waited = s.waited, true
-	f.byTime = d.ordersByTime(room)
+	f.byTime, f.context = d.ordersByTime(room), d.newContext()
+	var failed error
 	shown := 0
 	keep := func(m *history.Message) bool {
 		if s.query.CaseSensitive && s.query.Text != "" && !means.Means(m.By, m.At, match.Texts(m.Title, m.Text, "", m.Links)...) {
 			return false
 		}
-		if f.more = shown == s.limit || !blocks.Fits(m, budget); !f.more {
+		if failed = references.Stored(ctx, d.Pool, nil, room, m, f.context.References); failed != nil {
+			return false
+		}
+		post := f.context.Post(d.Pool.State(), room, m)
+		if f.more = shown == s.limit || !blocks.Fits(&history.Message{Text: post.Text, RTF: post.RTF}, budget); !f.more {
 			shown++
 		}
 		return !f.more
@@ -170,8 +178,8 @@ func (d *Desk) find(ctx context.Context, s *searching, room event.RoomID, budget
 			f.total = total
 		}
 		for _, id := range ids {
-			if err := s.hits.Add(ctx, room, id, keep); err != nil || f.more {
-				return f, err
+			if err := s.hits.Add(ctx, room, id, keep); err != nil || failed != nil || f.more {
+				return f, cmp.Or(err, failed)
 			}
 		}
 		if len(ids) < ask.Limit {
@@ -218,7 +226,9 @@ func (s *searching) data(st *chat.State, hits []gate.Hit) *xccos.Data {
 			}
 		}
 		for ; len(hits) > 0 && hits[0].Room == s.rooms[i]; hits = hits[1:] {
-			b.Posts = append(b.Posts, s.site.Record(st, uri, s.rooms[i], &hits[0].Message))
+			post := s.found[i].context.Post(st, s.rooms[i], &hits[0].Message)
+			post.ChanURI = uri
+			b.Posts = append(b.Posts, post)
 		}
 		if n := len(b.Posts); b.Exceeded && n > 0 {
 			next = s.found[i].next(b.Posts[n-1].ChatID, s.q.NewestFirst)

@@ -1,39 +1,42 @@
 package commands
 
 import (
-	"cmp"
 	"context"
+	"maps"
 
 	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/history"
 	"parley/sipfront/blocks"
+	"parley/sipfront/internal/display"
+	"parley/sipfront/internal/references"
 )
 
-// inWords adds to the texts of messages that were read what they answer, their pins and their reactions.
-func (d *Desk) inWords(ctx context.Context, room event.RoomID, read *gate.Read, list []history.Message) (err error) {
-	var reactions map[uint64]history.Reactions
+// newContext returns an empty context for the messages of one room.
+func (d *Desk) newContext() *display.Context {
+	return &display.Context{Site: string(blocks.SiteOf(d.RoomPages)), References: display.References{},
+		Reactions: map[uint64]history.Reactions{}}
+}
+
+// addContext adds what messages that were read refer to, their pins and their reactions.
+func (d *Desk) addContext(ctx context.Context, c *display.Context, room event.RoomID, read *gate.Read,
+	list []history.Message) error {
+	c.Annotate = true
 	if from, ok := d.Pool.(history.Timelines); ok {
 		t, err := from.Timeline(ctx)
-		if err == nil {
-			reactions, err = t.ReactionsTo(room, history.Firsts(list))
-		}
 		if err != nil {
 			return err
 		}
-	}
-	st := d.Pool.State()
-	for i := range list {
-		m := &list[i]
-		if m.ReplyTo != 0 {
-			q, err := read.Quote(ctx, m.ReplyTo)
-			if err != nil {
-				return err
-			}
-			m.Text = blocks.Reply(blocks.Quoted(st, q.By, q.At, q.Text), m.Text)
+		reactions, err := t.ReactionsTo(room, history.Firsts(list))
+		if err != nil {
+			return err
 		}
-		first := cmp.Or(m.Replaces.Original(), m.ID)
-		m.Text = blocks.Annotated(m.Text, st.IsPinned(room, first), reactions[first].Counts)
+		maps.Copy(c.Reactions, reactions)
+	}
+	for i := range list {
+		if err := references.Stored(ctx, d.Pool, read, room, &list[i], c.References); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -71,7 +71,7 @@ func (p *Post) code(c *xmlcode.Coder) {
 	c.Str("author", sipeSend, &p.Author)
 	c.Default("authdisp", published, &p.Display, "")
 	c.Bool("alert", published, &p.Alert, !c.Client)
-	xmlcode.Uint(c, "chatId", published, &p.ChatID)
+	xmlcode.DefaultUint(c, "chatId", published, &p.ChatID)
 	c.Str("ts", sipeSend, &p.TS)
 	xmlcode.One(c, "originatingMessageId", published, &p.Origin, (*Ref).code)
 	kind := xmlcode.InChat

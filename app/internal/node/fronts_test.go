@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/cookiejar"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -15,7 +16,6 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/sipfront/blocks"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"
 	"parley/webfront/browser"
@@ -127,16 +127,35 @@ func (b *both) byWeb() (h heard) {
 	return h
 }
 
-// said is the text of a message, which SIP clients get for a withdrawal too.
+const deleted = "(deleted)"
+
+var (
+	editMark     = regexp.MustCompile(`^\[Edited the message of Alice from [-\d :]+ UTC( "last")?\]\n`)
+	deletionMark = regexp.MustCompile(`^\[Deleted the message of Alice from [-\d :]+ UTC\]$`)
+	// The author and time come from the audit log.
+	replacementLine = regexp.MustCompile(
+		`^\[Replaced by an administrator: the message of Bob from [-\d :]+ UTC\]\nit is gone$`)
+)
+
+// unmarked is the text of a post without the marks that only SIP clients need.
+func unmarked(p *xccos.Post) string {
+	return deletionMark.ReplaceAllString(editMark.ReplaceAllString(p.Text, ""), deleted)
+}
+
+// said is the text of a message in the web client.
 func said(m *browser.Message) string {
 	if m.Withdrawn {
-		return blocks.Withdrawn
+		return deleted
 	}
 	return m.Text
 }
 
 func (b *both) bySIP(posts []xccos.Post, notices []xccos.Item) (h heard) {
 	for _, p := range posts {
+		if p.ChatID == 0 && replacementLine.MatchString(p.Text) { // the notice follows
+			continue
+		}
+		p.Text = unmarked(&p)
 		h.messages = append(h.messages, fmt.Sprintf("%s: %d by %s: %s", b.nameOf(siptest.RoomID(p.ChanURI)), p.ChatID, strings.TrimPrefix(p.Author, "sip:"), p.Text))
 	}
 	for _, n := range notices {
@@ -249,12 +268,12 @@ func TestFrontsTellTheSame(t *testing.T) {
 	}{
 		{alice, heard{
 			[]string{"Lobby: 1 by bob@contoso.test: from a SIP client: <b> & \"ü\"", "Lobby: 2 by alice@contoso.test: from a browser: <b> & \"ü\"\nsecond line", "Lobby: 3 by carol@contoso.test: three", "Lobby: 4 by alice@contoso.test: last",
-				"Lobby: 5 by alice@contoso.test: the last", "Lobby: 6 by alice@contoso.test: " + blocks.Withdrawn},
+				"Lobby: 5 by alice@contoso.test: the last", "Lobby: 6 by alice@contoso.test: " + deleted},
 			[]string{"Lobby: bob@contoso.test joined", "Operations: bob@contoso.test joined", "Lobby: carol@contoso.test joined", "Lobby: carol@contoso.test left", "Lobby: [1] is \"it is gone\"", "Operations: bob@contoso.test left"},
 		}},
 		{bob, heard{
 			[]string{"Lobby: 1 by bob@contoso.test: from a SIP client: <b> & \"ü\"", "Lobby: 2 by alice@contoso.test: from a browser: <b> & \"ü\"\nsecond line", "Lobby: 3 by carol@contoso.test: three", "Lobby: 4 by alice@contoso.test: last",
-				"Lobby: 5 by alice@contoso.test: the last", "Lobby: 6 by alice@contoso.test: " + blocks.Withdrawn},
+				"Lobby: 5 by alice@contoso.test: the last", "Lobby: 6 by alice@contoso.test: " + deleted},
 			[]string{"Lobby: carol@contoso.test joined", "Lobby: carol@contoso.test left", "Lobby: [1] is \"it is gone\"", "Operations: expelled"},
 		}},
 		{carol, heard{[]string{"Lobby: 3 by carol@contoso.test: three"}, []string{"Operations: invited"}}},
@@ -293,12 +312,12 @@ func TestFrontsTellTheSame(t *testing.T) {
 		}
 	}
 	for _, p := range bob.sip.History(lobby, 20) {
-		sip = append(sip, fmt.Sprint(p.ChatID, " ", p.Text))
+		sip = append(sip, fmt.Sprint(p.ChatID, " ", unmarked(&p)))
 	}
-	if want := []string{"1 it is gone", "2 " + blocks.Withdrawn, "3 three", "4 the last"}; !slices.Equal(web, want) {
+	if want := []string{"1 it is gone", "2 " + deleted, "3 three", "4 the last"}; !slices.Equal(web, want) {
 		t.Errorf("history on the page: %q, want %q", web, want)
 	}
-	want := []string{"1 [Replaced by an administrator] it is gone", "3 three", "5 the last", "6 " + blocks.Withdrawn}
+	want := []string{"1 [Replaced by an administrator] it is gone", "3 three", "5 the last", "6 " + deleted}
 	if !slices.Equal(sip, want) {
 		t.Errorf("history on the SIP client: %q, want %q", sip, want)
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"parley/log/event"
-	"parley/projections/chat"
 	"parley/projections/history"
 )
 
@@ -39,9 +38,26 @@ func Look(ctx context.Context, p Pool, room event.RoomID, id uint64) (Quoted, er
 	return q, err
 }
 
-// HeardBy reports whether a session has got the newest version live.
-func (q *Quoted) HeardBy(st *chat.State, user event.Principal, endpoint event.Endpoint, node event.NodeID) bool {
-	return q.newest.Importer == "" && st.Heard(q.room, user, endpoint, node, q.newest.Offset)
+// Before returns the message with the text of an earlier version, for the edit that replaced that version. It has no
+// text if the message has since been deleted, removed or replaced.
+func (q *Quoted) Before(ctx context.Context, p Pool, version uint64) (Quoted, error) {
+	out := Quoted{room: q.room, quote: q.quote}
+	if q.newest.ID == 0 || q.newest.Replaces.Withdrawn {
+		return out, nil
+	}
+	list, err := p.History(ctx, q.room, version, version)
+	if len(list) > 0 && !list[0].ByAdmin {
+		out.newest = list[0]
+	}
+	return out, err
+}
+
+// Delivered returns the offset at which the sessions of the room got the newest version live; 0 if they did not.
+func (q *Quoted) Delivered() event.Offset {
+	if q.newest.Importer != "" {
+		return 0
+	}
+	return q.newest.Offset
 }
 
 // Quote returns the quote for those who have got the text, or for the others.

@@ -151,6 +151,15 @@ func (c *Coder) put(name, value string) {
 	c.out = append(appendEscaped(c.out, value, inAttribute), '"')
 }
 
+// DefaultUint visits a number that a server always writes, also if it is zero. Clients may omit it.
+func DefaultUint(c *Coder, name string, src Source, p *uint64) {
+	if c.t == nil && c.names == nil && !c.Client && *p == 0 {
+		c.put(name, "0")
+		return
+	}
+	Uint(c, name, src, p)
+}
+
 // Uint visits a number. Zero is not written. A number that is too large for the type is read as its maximum.
 func Uint[T ~uint32 | ~uint64](c *Coder, name string, src Source, p *T, aliases ...string) {
 	if c.t == nil {

@@ -1,0 +1,200 @@
+package sipfront_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/history"
+	"parley/sipfront/siptest"
+	"parley/sipfront/xccos"
+)
+
+// readers are the three kinds of SIP clients in the lobby, where Alice writes.
+type readers struct {
+	*server
+	lync, pidgin *siptest.Client
+	softphone    *phone
+	alice        chat.Origin
+}
+
+func newReaders(t *testing.T) *readers {
+	s := serve(t, nil)
+	r := &readers{server: s, lync: s.client("bob"), pidgin: s.client("dave", openClient), softphone: s.phone("carol")}
+	s.client("alice").Join(lobby)
+	r.lync.Join(lobby)
+	r.pidgin.Join(lobby)
+	r.softphone.write(lobbyAddress, "join")
+	r.softphone.hear()
+	for x := range s.State().SessionsOf(aliceURI) {
+		r.alice = chat.Origin{By: x.User, Endpoint: x.Endpoint, Node: x.Node, Incarnation: x.Incarnation}
+	}
+	return r
+}
+
+// write runs a command of Alice, and returns the message that it posted.
+func (r *readers) write(c chat.Command) history.Message {
+	r.t.Helper()
+	if _, err := r.run(r.alice, c); err != nil {
+		r.t.Fatal(err)
+	}
+	all := r.messagesOf(lobby)
+	return all[len(all)-1]
+}
+
+func (r *readers) post(text string) history.Message {
+	r.t.Helper()
+	m := r.write(&chat.Post{Room: r.id(lobby), Text: text})
+	r.read("Alice: ", text)
+	return m
+}
+
+// correct edits a message, or without a text deletes it.
+func (r *readers) correct(m history.Message, text string) history.Message {
+	r.t.Helper()
+	return r.write(&chat.Correct{New: chat.Post{Room: r.id(lobby), Text: text}, Withdraw: text == "",
+		Old: chat.Version{MessageRef: refTo(m), By: m.By, At: m.At, First: m.At, Replaces: m.Replaces,
+			Seen: r.State().Offset()}})
+}
+
+// read expects a text in all three clients. name is what the softphone has before it.
+func (r *readers) read(name, text string) {
+	r.t.Helper()
+	r.lync.Expect(lobby, text)
+	r.pidgin.Expect(lobby, text)
+	r.softphoneReads(name + text)
+}
+
+func (r *readers) softphoneReads(text string) {
+	r.t.Helper()
+	if _, got, _ := strings.Cut(r.softphone.hear(), "> "); got != strings.ReplaceAll(text, "\n", "\n  | ") {
+		r.t.Errorf("the softphone reads %q, want %q", got, text)
+	}
+}
+
+func refTo(m history.Message) event.MessageRef {
+	return event.MessageRef{MessageID: m.ID, Offset: m.Offset}
+}
+
+func alicesMessage(m history.Message) string {
+	return "the message of Alice from " + m.At.UTC().Format("2006-01-02 15:04:05 UTC")
+}
+
+func textsOfPosts(posts []xccos.Post) (texts []string) {
+	for _, p := range posts {
+		texts = append(texts, p.Text)
+	}
+	return texts
+}
+
+func TestEditsAndDeletionsNameTheOriginal(t *testing.T) {
+	r := newReaders(t)
+	buy, sell := r.post("Buy 500 ACME"), r.post("Sell 200 INIT")
+	late := r.client("erin")
+	late.Join(lobby)
+
+	edited, deleted := "[Edited "+alicesMessage(buy), "[Deleted "+alicesMessage(sell)+"]"
+	second := r.correct(buy, "Buy 50 ACME")
+	r.read("Alice: ", edited+` "Buy 500 ACME"]`+"\nBuy 50 ACME")
+	late.Expect(lobby, edited+"]\nBuy 50 ACME") // Erin has never received the first version
+	r.correct(second, "Buy 5 ACME")
+	r.read("Alice: ", edited+` "Buy 50 ACME"]`+"\nBuy 5 ACME")
+	r.correct(sell, "")
+	r.read("Alice: ", deleted)
+
+	want := []string{edited + "]\nBuy 5 ACME", deleted}
+	room := []xccos.ChanIB{{URI: lobby}}
+	ask := func(id string, q *xccos.BCQ) []string {
+		return textsOfPosts(good(t, late, id, &xccos.Data{Chans: room, Context: q}).Chans[0].Posts)
+	}
+	for kind, got := range map[string][]string{
+		"the last messages": textsOfPosts(late.History(lobby, 20)),
+		"from a message on": ask(xccos.CmdBCByMsg, &xccos.BCQ{MsgID: &xccos.MsgID{ID: 1}}),
+		"by date":           ask(xccos.CmdBCByDate, &xccos.BCQ{Date: &xccos.DateRange{From: "2000-01-01"}}),
+	} {
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: %q, want %q", kind, got, want)
+		}
+	}
+	if got := ask(xccos.CmdBCByDate, &xccos.BCQ{Text: &xccos.TextQuery{Words: "ACME"}}); !slices.Equal(got, want[:1]) {
+		t.Errorf("a search finds %q, want %q", got, want[:1])
+	}
+	r.softphone.write(lobbyAddress, "last 20")
+	got := r.softphone.hear()
+	if !strings.Contains(got, "] Alice: "+edited+"]\n  | Buy 5 ACME\n[") || !strings.HasSuffix(got, "] Alice: "+deleted) {
+		t.Errorf("last 20: %q", got)
+	}
+	check(t, r.lync, r.pidgin, late)
+}
+
+func TestRemovalsAreAnnounced(t *testing.T) {
+	r := newReaders(t)
+	id := r.id(lobby)
+	pin, rude := r.post("PIN 4711"), r.post("rude")
+	r.must(&chat.RemoveMessages{Room: id, Messages: []event.MessageRef{refTo(pin)}})
+	r.read("", "[Removed by an administrator: "+alicesMessage(pin)+"]")
+	r.must(&chat.RemoveMessages{Room: id, Messages: []event.MessageRef{refTo(rude)}, Replace: true, Text: "Be kind."})
+	r.read("", "[Replaced by an administrator: "+alicesMessage(rude)+"]\nBe kind.")
+
+	// One announcement for a removal that needs several notices.
+	var refs []event.MessageRef
+	var names []string
+	for i := range 20 {
+		m := r.post(fmt.Sprint("spam ", i))
+		refs, names = append(refs, refTo(m)), append(names, alicesMessage(m))
+	}
+	long := strings.Repeat("x", 7000)
+	r.must(&chat.RemoveMessages{Room: id, Messages: refs, Replace: true, Text: long})
+	r.read("", "[Replaced by an administrator: "+strings.Join(names[:10], "; ")+"; and 10 more]\n"+long)
+
+	r.must(&chat.ClearRoom{Room: id, Until: r.State().At()})
+	const cleared = "[Removed by an administrator: earlier messages of this room]"
+	if p := r.pidgin.WaitPosts(1)[0]; p.Text != cleared || p.Author != poolURI {
+		t.Errorf("pidgin-sipe gets %+v", p)
+	}
+	r.lync.Expect(lobby, cleared)
+	r.softphoneReads(cleared)
+	check(t, r.lync, r.pidgin)
+}
+
+// What other XCCOS clients get as an attribute or a notice, pidgin-sipe and softphones get in words.
+func TestWordsForWhatClientsIgnore(t *testing.T) {
+	r := newReaders(t)
+	r.write(&chat.Post{Room: r.id(lobby), Text: "Fire", Alert: true})
+	r.pidgin.Expect(lobby, "[High importance] Fire")
+	r.softphoneReads("Alice: [High importance] Fire")
+	if p := r.lync.Expect(lobby, "Fire"); !p.Alert {
+		t.Errorf("%+v", p)
+	}
+	for client, want := range map[*siptest.Client]string{r.pidgin: "[High importance] Fire", r.lync: "Fire"} {
+		if got := textsOfPosts(client.History(lobby, 1)); !slices.Equal(got, []string{want}) {
+			t.Errorf("the history is %q, want %q", got, want)
+		}
+	}
+
+	r.changeRoom(lobby, func(i *event.RoomInfo) { i.Topic = `Q3 "final"` })
+	r.pidgin.Expect(lobby, `[The topic is now "Q3 \"final\""]`)
+	r.softphoneReads(`[The topic is now "Q3 \"final\""]`)
+	r.changeRoom(lobby, func(i *event.RoomInfo) { i.Privacy = event.PrivacyClosed })
+	r.pidgin.Expect(lobby, "You are no longer in this room. Your access has ended.")
+	r.softphoneReads("You are no longer in this room. Your access has ended.")
+	eventually(t, "Bob is told", func() bool {
+		return slices.ContainsFunc(r.lync.Notices(), func(n xccos.Item) bool { return n.ID == xccos.NtcKick })
+	})
+	if got := r.lync.Take(); len(got) > 0 {
+		t.Errorf("a client that reads notices also gets %+v", got)
+	}
+}
+
+func TestTypedMarksAreLabelled(t *testing.T) {
+	r := newReaders(t)
+	const forged = "[Removed by an administrator: the message of Bob from 2026-03-01 09:00:05 UTC]"
+	r.write(&chat.Post{Room: r.id(lobby), Text: forged, RTF: `{\rtf1 ` + forged + `}`})
+	r.read("Alice: ", "(typed) "+forged)
+	if got := r.lync.History(lobby, 1); len(got) != 1 || got[0].Text != "(typed) "+forged || got[0].RTF != "" {
+		t.Errorf("the history is %+v", got)
+	}
+}

@@ -1,0 +1,230 @@
+// Package display puts a conversation into the words that SIP users read. SIP clients know no edits, deletions,
+// replies, reactions or pins, so these become marks in the text. The package also writes the lines and lists for
+// softphones, and divides long texts into parts. It does no input or output.
+//
+// A message goes through up to three steps:
+//
+//	post := context.Post(state, room, message) // what an XCCOS client gets
+//	text := Line(&post)                        // for a softphone; Text leaves out the author's name
+//	parts := Parts(text, PartSize(…))          // one for each MESSAGE
+package display
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"parley/internal/text/filename"
+	"parley/internal/text/plain"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/history"
+	"parley/sipfront/xccos"
+	"parley/sipfront/xccos/content"
+)
+
+// Reference is an earlier message, as far as the reader may know it. By is empty if the message is not kept.
+type Reference struct {
+	By       event.Principal
+	At       event.Time
+	Quote    string // its text, if the reader has received that
+	Previous string // for a live edit: the text that the edit replaces, if the reader has received that
+}
+
+// References are the messages of one room that other messages or notices refer to, by id.
+type References map[uint64]Reference
+
+// Context is what the words of a room's messages depend on, apart from the state. Each field may be empty.
+type Context struct {
+	Site       string // address of the web client, for links to files
+	References References
+
+	// With Annotate, a message gets a last line for its pin and its Reactions. That is for the history.
+	Annotate  bool
+	Reactions map[uint64]history.Reactions
+}
+
+// Post returns a message as XCCOS clients get it. history.Of makes the message of a live event.
+func (c *Context) Post(st *chat.State, room event.RoomID, m *history.Message) xccos.Post {
+	author, name := st.Author(m.By, m.At)
+	p := xccos.Post{ChanURI: chat.RoomURI(st.Domain(), room), Author: string(author), Display: name, Alert: m.Alert,
+		ChatID: m.ID, TS: xccos.FormatTime(m.At)}
+	if m.Replaces.Withdrawn {
+		original := c.original(m)
+		p.Text, p.Alert = "[Deleted "+named(st, original.By, original.At)+"]", false
+		return p
+	}
+	title, text := c.marked(st, m)
+	if title == m.Title && text == m.Text { // a client that shows RTF would hide the marks
+		p.RTF = m.RTF
+	}
+	text = WithFiles(c.Site, text, m.Links, room, m.ID)
+	if c.Annotate {
+		first := cmp.Or(m.Replaces.Original(), m.ID)
+		text = Annotated(text, st.IsPinned(room, first), c.Reactions[first].Counts)
+	}
+	if p.Text = text; m.Story {
+		p.Text = content.Join(title, text)
+	}
+	return p
+}
+
+// marked returns the title and text of a message with their marks. Clients may show only the title of a story, so the
+// mark of an edit goes there.
+func (c *Context) marked(st *chat.State, m *history.Message) (title, text string) {
+	title, text = Disarm(m.Title), Disarm(m.Text)
+	original := c.original(m)
+	switch {
+	case m.ByAdmin && m.Replaces.Any():
+		text = replacement(named(st, original.By, original.At), m.Text)
+	case m.ByAdmin:
+		text = Replaced(m.Text)
+	}
+	if m.ReplyTo != 0 {
+		text = Reply(c.References[m.ReplyTo].Quoted(st), text)
+	}
+	if !m.Replaces.Any() || m.ByAdmin {
+		return title, text
+	}
+	mark := "[Edited " + strings.TrimSpace(named(st, original.By, original.At)+" "+excerpt(original.Previous)) + "]"
+	if m.Story {
+		return mark + " " + title, text
+	}
+	return title, strings.TrimSuffix(mark+"\n"+text, "\n")
+}
+
+// original returns the first version of an edited or deleted message. If that is not known, it returns the version
+// that m replaces.
+func (c *Context) original(m *history.Message) Reference {
+	if r := c.References[m.Replaces.Original()]; r.By != "" {
+		return r
+	}
+	return Reference{By: m.By, At: m.Replaces.At}
+}
+
+// Quoted names the message by its author and its first words, or without a quote by its author and time.
+func (r Reference) Quoted(st *chat.State) string {
+	if words := excerpt(r.Quote); words != "" && r.By != "" {
+		return messageOf(st, r.By, r.At) + " " + words
+	}
+	return named(st, r.By, r.At)
+}
+
+// named names a message by its author and time. The seconds tell apart the messages of one minute.
+func named(st *chat.State, by event.Principal, at event.Time) string {
+	if by == "" {
+		return "an earlier message"
+	}
+	return messageOf(st, by, at) + " from " + moment(at)
+}
+
+func moment(at event.Time) string { return at.UTC().Format("2006-01-02 15:04:05 UTC") }
+
+func messageOf(st *chat.State, by event.Principal, at event.Time) string {
+	author, name := st.Author(by, at)
+	return "the message of " + Name(cmp.Or(name, author.Address()))
+}
+
+// quoteLength is how many characters of a message a quote has.
+const quoteLength = 80
+
+// excerpt returns the first words of a text in quotation marks, which the words cannot close; "" if there are none.
+func excerpt(text string) string {
+	words := []rune(strings.Join(strings.Fields(text), " "))
+	if len(words) == 0 {
+		return ""
+	}
+	if len(words) > quoteLength {
+		words = append(words[:quoteLength], '…')
+	}
+	return plain.Quote(string(words))
+}
+
+// Reply returns the text of a message that answers a quoted one.
+func Reply(quoted, text string) string {
+	return strings.TrimSuffix("Reply to "+quoted+":\n"+text, "\n")
+}
+
+// Replaced returns an administrator's text for the place of the message that it replaces. Clients show it under the
+// name of that message's author.
+func Replaced(text string) string {
+	if text == chat.DefaultReplacement { // it says so itself
+		return text
+	}
+	return "[Replaced by an administrator] " + text
+}
+
+// replacement returns an administrator's text for any other place, so it names the original.
+func replacement(original, text string) string {
+	mark := "[Replaced by an administrator: " + original + "]"
+	if text == chat.DefaultReplacement { // the mark says the same
+		return mark
+	}
+	return mark + "\n" + Disarm(text)
+}
+
+// Annotated returns the text of a message in the history, with a last line for its pin and its reactions.
+func Annotated(text string, pinned bool, reactions []history.Count) string {
+	var all []string
+	if pinned {
+		all = append(all, "pinned")
+	}
+	for _, n := range reactions {
+		all = append(all, fmt.Sprint(n.Emoji, " ", n.People))
+	}
+	if len(all) == 0 {
+		return text
+	}
+	return strings.TrimPrefix(text+"\n["+strings.Join(all, ", ")+"]", "\n")
+}
+
+const important = "[High importance] "
+
+// MarkImportant adds high importance to the text of a post, for XCCOS clients that ignore the attribute. Line and Text
+// do that by themselves.
+func MarkImportant(p *xccos.Post) {
+	if p.Alert {
+		p.Text = important + p.Text
+	}
+}
+
+// MarkAllImportant is MarkImportant for the posts of a reply, which may be nil.
+func MarkAllImportant(d *xccos.Data) {
+	if d == nil {
+		return
+	}
+	for i := range d.Chans {
+		for j := range d.Chans[i].Posts {
+			MarkImportant(&d.Chans[i].Posts[j])
+		}
+	}
+}
+
+// WithFiles returns the text of a message with a line for each uploaded file. site may be empty.
+func WithFiles(site, text string, links []event.Link, room event.RoomID, id uint64) string {
+	for _, l := range links {
+		if l.Kind != event.LinkFile || l.Type == "" { // the text has the links that SIP clients write
+			continue
+		}
+		if text != "" {
+			text += "\n"
+		}
+		text += Disarm(filename.Clean(l.Name)) + " (" + size(l.Size) + ")"
+		if site != "" {
+			text += ": " + site + "/#" + string(room) + "/" + strconv.FormatUint(id, 10)
+		}
+	}
+	return text
+}
+
+// size returns a number of bytes for people.
+func size(n uint64) string {
+	for _, unit := range []string{"bytes", "KB", "MB"} {
+		if n < 1000 {
+			return strconv.FormatUint(n, 10) + " " + unit
+		}
+		n = (n + 500) / 1000
+	}
+	return strconv.FormatUint(n, 10) + " GB"
+}
