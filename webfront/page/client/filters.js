@@ -17,8 +17,8 @@ import { compare, fold, say } from "./words.js";
 const typed = /(from|in|before|after|on|has):\s*(?:["“„«]([^"“”»]*)["“”»]|(\S+))|\(*["“„«][^"“”»]*["“”»]\)*|\S+/giu;
 
 /**
- * parse takes the filters out of a text. One that is combined with AND, OR or NOT stays among the words, because moving it would change
- * the meaning; the server reads it there, or explains why it cannot.
+ * parse takes the filters out of a text. One that is combined with AND, OR or NOT stays among the words, because
+ * moving it would change the meaning; the server reads it there, or explains why it cannot.
  * @param {string} text @returns {Query}
  */
 export function parse(text) {
@@ -39,7 +39,8 @@ export function parse(text) {
 const queryPart = /(?:AND|OR|NOT)(?=[\s("“„«]|$)|[()]|["“„«][^"“”»]*["“”»]|(?:[^\s()]|\([^\s()]*\))+/gu;
 
 /**
- * soughtWords returns the words and phrases that a search looks for: not its filters, its operators, or what NOT excludes.
+ * soughtWords returns the words and phrases that a search looks for: not its filters, its operators, or what NOT
+ * excludes.
  * @param {string} text
  */
 export function soughtWords(text) {

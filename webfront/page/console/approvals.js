@@ -131,7 +131,8 @@ function theRule(rule) {
       : ["POST", {}, "Turn approvals on?"];
     const note =
       !rule.on &&
-      `${people} Check that nobody has the credentials of two of them. Turning approvals off will need an approval too.`;
+      `${people} Check that nobody has the credentials of two of them. ` +
+        "Turning approvals off will need an approval too.";
     finish(await change({ method, path: "/approval-rule", body, title, verb: "Turn on", note }), "Approvals are on.");
   };
   return card(

@@ -84,7 +84,8 @@ export async function newLockedFeed() {
   const title = "New locked archive";
   if (buckets.length === 0) {
     const how =
-      "The pool knows no bucket with Object Lock. Whoever runs its servers adds one to their configuration, under “locked_buckets”.";
+      "The pool knows no bucket with Object Lock. " +
+      "Whoever runs its servers adds one to their configuration, under “locked_buckets”.";
     return inform(title, el("p", {}, how));
   }
   const run = async (/** @type {Record<string, any>} */ v) => {

@@ -72,7 +72,9 @@ function show({ main, query, signal }) {
         label: "Withhold rooms",
         kind: "list",
         suggest: "rooms",
-        help: "Such as privileged conversations. The export counts their messages, and has neither their names nor their content.",
+        help:
+          "Such as privileged conversations. " +
+          "The export counts their messages, and has neither their names nor their content.",
       },
       ...dayFields("since", "until", [since, until]),
       {
@@ -145,7 +147,8 @@ function show({ main, query, signal }) {
 const downloadButton = (href) => el("a", { class: "button main", href, download: "" }, "Download");
 
 /**
- * @param {{messages: number, rooms: number, people: number, files: number, file_bytes: number, withheld?: number, notes?: string}} n
+ * @param {{messages: number, rooms: number, people: number, files: number, file_bytes: number, withheld?: number,
+ *   notes?: string}} n
  * @param {Record<string, any>} asked
  */
 const counted = (n, asked) => [
@@ -164,7 +167,8 @@ const counted = (n, asked) => [
     (asked.user || asked.room || asked.withhold_room) &&
     banner(
       "",
-      "To prove that nothing is missing, it also tells who did what and when in all other rooms, and who their members are.",
+      "To prove that nothing is missing, it also tells who did what and when in all other rooms, " +
+        "and who their members are.",
     ),
   el("div", { class: "choices" }, downloadButton(address("/case/zip", { ...asked, version }))),
   el("p", { class: "dim" }, "Unpack it and open index.html. The audit log records the download with your purpose."),

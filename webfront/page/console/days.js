@@ -1,5 +1,5 @@
-// Times and periods. The API has moments, and people choose days. All of them are in UTC, as on the command line, so that
-// the same dates select the same messages for everybody.
+// Times and periods. The API has moments, and people choose days. All of them are in UTC, as on the command line,
+// so that the same dates select the same messages for everybody.
 
 /** @param {string} time in RFC 3339 */
 export const spoken = (time) =>
@@ -22,7 +22,10 @@ const isDay = (text) => /^\d{4}-\d\d-\d\d$/u.test(text ?? "");
 /** @param {string} [text] */
 const isTime = (text) => Boolean(text) && !isDay(text);
 
-/** @param {string | null} [day] @returns {string} what is no day stays as it is: a time, or a mistake for the server to refuse */
+/**
+ * @param {string | null} [day]
+ * @returns {string} what is no day stays as it is: a time, or a mistake for the server to refuse
+ */
 export const startOf = (day) => (isDay(day) ? day + firstMoment : (day ?? ""));
 
 /** @param {string | null} [day] @returns {string} what is no day stays as it is */

@@ -320,7 +320,8 @@ export async function narrowed(old, next, placesOf) {
 }
 
 const unheld =
-  "Unless another hold keeps them, they can be removed again, and those past their retention are erased within minutes.";
+  "Unless another hold keeps them, they can be removed again, " +
+  "and those past their retention are erased within minutes.";
 
 /** @param {string} group as in user_uri: by its id or its name */
 async function groupOf(group) {

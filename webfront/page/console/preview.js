@@ -128,7 +128,8 @@ export function consequences({ events = [], losing, opening }) {
 
 /**
  * coverageNotes says which coverage a change would lower, and what its approver will see.
- * @param {{lowers_coverage?: string[], short_locks?: string[], effect?: {summary?: string[]}}} foreseen an answer to what_if
+ * @param {{lowers_coverage?: string[], short_locks?: string[], effect?: {summary?: string[]}}} foreseen
+ *   an answer to what_if
  * @returns {Element[]}
  */
 export function coverageNotes({ lowers_coverage: losses = [], short_locks: locks = [], effect }) {

@@ -26,7 +26,8 @@ export function threadLink(room, m, kept) {
 }
 
 /**
- * inThreads puts the replies of each thread together: behind its first message, or else in the place of the first of them.
+ * inThreads puts the replies of each thread together: behind its first message, or else in the place of the first
+ * of them.
  * @template {Message} M
  * @param {M[]} entries in the order of posting
  * @returns {(M | M[])[]}

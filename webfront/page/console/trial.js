@@ -154,7 +154,8 @@ function past(p) {
     el(
       "p",
       {},
-      `Posted since then: ${count(p.messages, "message")}. People who were on no side then count for the one that they came to later.`,
+      `Posted since then: ${count(p.messages, "message")}. ` +
+        "People who were on no side then count for the one that they came to later.",
     ),
     ...part("Rooms that have had both sides", p.room_count, rooms, p.rooms),
     ...part("People who entered a room and would have been kept out", p.put_out_count, people, p.put_out),

@@ -211,7 +211,8 @@ function frozen(w) {
     el(
       "p",
       {},
-      "They have had both sides. Neither can enter, and nobody can write, until a room is given to one side or is exempt.",
+      "They have had both sides. " +
+        "Neither can enter, and nobody can write, until a room is given to one side or is exempt.",
     ),
     pagesOf("Frozen rooms", columns, w.frozen),
     may("wall.change") && w.frozen.length > 1 && el("div", { class: "choices" }, ...buttons(w.frozen, true)),
