@@ -163,6 +163,7 @@ func everyKind() []event.Event {
 		&event.FeedHoldChanged{Feed: "vault", Step: event.FeedHoldSet, First: 70, Last: 91, Files: 4,
 			Exceptions: []event.FeedHoldException{{Position: 70, Missing: 1}}},
 		&event.TraceStarted{User: "sip:bob@contoso.test", Seconds: 600},
+		&event.Delivered{Endpoint: "phone", ForRoom: room, UpTo: 42},
 	}
 }
 

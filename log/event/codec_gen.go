@@ -105,6 +105,7 @@ const (
 	KindApprovalAsked         Kind = 176
 	KindApprovalGiven         Kind = 177
 	KindApprovalDropped       Kind = 178
+	KindDelivered             Kind = 180
 	KindTraceStarted          Kind = 187
 	KindFactorAdded           Kind = 205
 	KindFactorRemoved         Kind = 206
@@ -219,6 +220,7 @@ var declaredKinds = []row{
 	rowOf[ApprovalAsked](),
 	rowOf[ApprovalGiven](),
 	rowOf[ApprovalDropped](),
+	rowOf[Delivered](),
 	rowOf[TraceStarted](),
 	rowOf[FactorAdded](),
 	rowOf[FactorRemoved](),
@@ -527,6 +529,9 @@ func (*ApprovalGiven) Kind() Kind { return KindApprovalGiven }
 func (*ApprovalDropped) Kind() Kind { return KindApprovalDropped }
 
 // Kind implements Event.
+func (*Delivered) Kind() Kind { return KindDelivered }
+
+// Kind implements Event.
 func (*TraceStarted) Kind() Kind { return KindTraceStarted }
 
 // Kind implements Event.
@@ -788,6 +793,12 @@ func (m *CrossingEnded) code(c *wire.Coder) {
 func (m *DeletionPaused) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Cause)
 	wire.Str(c, 2, &m.Detail)
+}
+
+func (m *Delivered) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Endpoint)
+	wire.Str(c, 2, &m.ForRoom)
+	wire.Uint(c, 3, &m.UpTo)
 }
 
 // Code reads or writes the fields in the wire format.

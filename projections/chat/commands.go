@@ -131,6 +131,7 @@ var commands = []row{
 	command(148, users(roles.ActAsUser), rooms.Decider.SetPreferences),
 	command(149, users(roles.ActAsUser), rooms.Decider.MarkAllRead),
 	command(150, users(roles.ActAsUser), rooms.Decider.OpenDirect),
+	command(180, users(roles.ActAsUser), rooms.Decider.ConfirmDelivery),
 
 	command(140, admins(roles.DirectoryChange), accounts.Decider.SetDirectory),
 	command(141, admins(roles.DirectoryChange), accounts.Decider.RemoveDirectory),

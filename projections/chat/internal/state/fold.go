@@ -154,6 +154,8 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return nil
 	case *event.Marked:
 		return s.marked(e, v, save)
+	case *event.Delivered:
+		return s.delivered(e, v, save)
 	case *event.PreferencesSet:
 		return s.preferencesSet(e, v, save)
 	case *event.SettingPublished, *event.SettingRemoved:

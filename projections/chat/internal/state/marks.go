@@ -36,9 +36,11 @@ type Mark struct {
 	Notify   event.Notify    `wire:"10"`
 	Followed bool            `wire:"7"`
 	Opened   bool            `wire:"8"`
+
+	Deliveries []Delivery `wire:"13"` // from event.Delivered, oldest first; shared too
 }
 
-func (m *Mark) empty() bool { return !m.Followed && !m.Opened && m.Notify == "" }
+func (m *Mark) empty() bool { return !m.Followed && !m.Opened && m.Notify == "" && len(m.Deliveries) == 0 }
 
 func MarkReadsAs(m *Mark, o *Mark) bool {
 	return m.Opened == o.Opened && m.Read == o.Read && slices.Equal(m.Skipped, o.Skipped)

@@ -41,6 +41,12 @@ func (m *ClearRoom) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *ConfirmDelivery) Code(c *wire.Coder) {
+	wire.Strs(c, 1, &m.Rooms)
+	wire.Uints(c, 2, &m.UpTo)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *Correct) Code(c *wire.Coder) {
 	c.Sub(1, m.New.Code)
 	c.Bool(2, &m.Withdraw)

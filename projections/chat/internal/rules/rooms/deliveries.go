@@ -1,0 +1,35 @@
+package rooms
+
+import (
+	"parley/log/event"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
+)
+
+// ConfirmDelivery says that the device of the origin has acknowledged the instant messages of at most MaxJoinRooms
+// direct conversations, each up to its id in UpTo. It skips rooms that are no direct conversations of By, and never
+// moves a position back.
+type ConfirmDelivery struct {
+	Rooms []event.RoomID `wire:"1"`
+	UpTo  []uint64       `wire:"2"`
+}
+
+func (d Decider) ConfirmDelivery(c *ConfirmDelivery) (out rules.Decision, err error) {
+	if _, err := d.Actor(); err != nil {
+		return out, err
+	}
+	if len(c.Rooms) > MaxJoinRooms || len(c.Rooms) != len(c.UpTo) || len(state.Sorted(c.Rooms)) != len(c.Rooms) {
+		return out, refusal.Refuse(refusal.CodeInvalid,
+			"cannot confirm the delivery: name at most %d rooms, each once and with a message", MaxJoinRooms)
+	}
+	for i, id := range c.Rooms {
+		room, _ := d.State.Room(id)
+		mark, upTo := d.State.Mark(d.By, id), min(c.UpTo[i], room.LastMessage)
+		if room.Info.Direct == 0 || d.State.Role(id, d.By) == 0 || upTo <= mark.DeliveryTo(d.Endpoint).UpTo {
+			continue
+		}
+		out.Events = append(out.Events, d.Draft("", &event.Delivered{Endpoint: d.Endpoint, ForRoom: id, UpTo: upTo}))
+	}
+	return out, nil
+}
