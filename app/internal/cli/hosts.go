@@ -55,7 +55,8 @@ func (a *app) poolDNSCmd() *cobra.Command {
 		Use:   "dns --dir DIR",
 		Short: "Print the DNS records by which clients find the pool",
 		Long: "Print the DNS records by which clients find the pool, as lines of a zone file. Microsoft's clients and\n" +
-			"pidgin-sipe look for _sipinternaltls._tcp and _sip._tls, other SIP clients for _sips._tcp and _sip._tcp.",
+			"pidgin-sipe look for _sipinternaltls._tcp and _sip._tls, other SIP clients for _sips._tcp and _sip._tcp.\n" +
+			"Warnings and comments say what may keep Microsoft's clients from using the records.",
 		Args: cobra.NoArgs,
 	}
 	cmd.RunE = func(*cobra.Command, []string) error {
@@ -67,6 +68,11 @@ func (a *app) poolDNSCmd() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("pool dns: %w", err)
 		}
+		warnings, notes, err := p.DNSAdvice(time.Now())
+		if err != nil {
+			return fmt.Errorf("pool dns: %w", err)
+		}
+		a.Warn(warnings...)
 		if a.JSON {
 			for _, r := range records {
 				if err := a.Emit(map[string]string{"record": r}); err != nil {
@@ -79,6 +85,9 @@ func (a *app) poolDNSCmd() *cobra.Command {
 			return fmt.Errorf("pool dns: the nodes in %s can only be reached from their own machine; `parley pool init --host` creates a pool that other machines can reach", p.Dir)
 		}
 		a.printDNS(records)
+		for _, note := range notes {
+			a.Say("; %s", note)
+		}
 		return nil
 	}
 	return cmd

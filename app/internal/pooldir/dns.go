@@ -1,12 +1,16 @@
 package pooldir
 
 import (
+	"crypto/x509"
 	"fmt"
 	"net"
 	"net/netip"
 	"slices"
+	"strings"
+	"time"
 
 	"parley/app/internal/config"
+	"parley/app/internal/pki"
 )
 
 // service is a DNS name at which clients look for the servers of a domain.
@@ -32,13 +36,11 @@ func (p *Pool) DNS() ([]string, error) {
 			if s.tls {
 				listener = c.Listen.SIPS
 			}
-			_, port, err := net.SplitHostPort(listener)
-			if err != nil || c.Host == "" || config.IsLoopback(c.Reached(listener)) {
+			target, port, ok := srvTarget(&c, listener)
+			if !ok {
 				continue
 			}
-			target := c.Host
 			if ip, err := netip.ParseAddr(c.Host); err == nil {
-				target = c.Node + "." + c.Domain
 				kind := "A"
 				if ip.Is6() {
 					kind = "AAAA"
@@ -51,4 +53,80 @@ func (p *Pool) DNS() ([]string, error) {
 		}
 	}
 	return append(srv, hosts...), nil
+}
+
+// srvTarget returns the name and port of a listener in an SRV record. ok is false if other machines cannot reach it.
+func srvTarget(c *config.Config, listener string) (target, port string, ok bool) {
+	_, port, err := net.SplitHostPort(listener)
+	if err != nil || c.Host == "" || config.IsLoopback(c.Reached(listener)) {
+		return "", "", false
+	}
+	if _, err := netip.ParseAddr(c.Host); err == nil {
+		return c.Node + "." + c.Domain, port, true
+	}
+	return c.Host, port, true
+}
+
+// DNSAdvice says what may keep Microsoft's clients from using the records for TLS. A warning is about a rule of
+// [MS-CONMGMT] that the pool breaks; a note is about what cannot be checked here, or may not matter.
+func (p *Pool) DNSAdvice(now time.Time) (warnings, notes []string, err error) {
+	for _, n := range p.Nodes {
+		c, err := n.Load(nil)
+		if err != nil {
+			return nil, nil, err
+		}
+		target, _, ok := srvTarget(&c, c.Listen.SIPS)
+		if !ok {
+			continue
+		}
+		if !strings.HasSuffix("."+strings.ToLower(target), "."+c.Domain) {
+			warnings = append(warnings, fmt.Sprintf("%s is not in the domain %s, so Microsoft's clients are "+
+				"specified to skip its records for TLS, and may use _sip._tcp without encryption; "+
+				"give the node a name in the domain, or set the server in the clients", target, c.Domain))
+		}
+		discovery := fmt.Sprintf("Microsoft's clients are documented to prefer lyncdiscoverinternal.%s and "+
+			"lyncdiscover.%[1]s to these records. parley serves neither name.", c.Domain)
+		for _, note := range []string{discovery, certificateNote(&c.TLS, target, now)} {
+			if note != "" && !slices.Contains(notes, note) {
+				notes = append(notes, note)
+			}
+		}
+	}
+	return warnings, notes, nil
+}
+
+// certificateNote says why Microsoft's clients may refuse the certificate that they get at target, or returns "".
+func certificateNote(t *config.TLS, target string, now time.Time) string {
+	const mayRefuse = "Microsoft's clients may refuse "
+	if t.PublicCert == "" {
+		if slices.Contains(t.ACME.Names, target) {
+			return "The certificate from ACME was not checked for Microsoft's clients."
+		}
+		return mayRefuse + "node certificates, which have no host name as subject and no CRL distribution point; " +
+			"set tls.public_cert."
+	}
+	certFile, keyFile := t.PublicFiles()
+	public, err := pki.ReadPublic(certFile, keyFile, now)
+	if err != nil {
+		return fmt.Sprintf("The public certificate for %s was not checked: %v", target, err)
+	}
+	if lacks := lackedByCertificate(public.Leaf, target); lacks != "" {
+		return fmt.Sprintf("%s%s: tls.public_cert lacks %s.", mayRefuse, target, lacks)
+	}
+	return ""
+}
+
+// lackedByCertificate returns what Microsoft asks of the certificate of a server and does not find in leaf.
+func lackedByCertificate(leaf *x509.Certificate, host string) string {
+	var lacks []string
+	switch {
+	case leaf.VerifyHostname(host) != nil:
+		lacks = append(lacks, "that name")
+	case !strings.EqualFold(leaf.Subject.CommonName, host):
+		lacks = append(lacks, "that name as its subject")
+	}
+	if len(leaf.CRLDistributionPoints) == 0 {
+		lacks = append(lacks, "a CRL distribution point")
+	}
+	return strings.Join(lacks, " and ")
 }
