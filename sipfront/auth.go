@@ -41,21 +41,24 @@ func (c *client) authenticate(m *flow.Message, st *chat.State, user event.Princi
 		return false
 	}
 	c.placeGuesses(remote, behind)
+	c.holdForRenewal(r)
 	a := c.front.signin.Authenticate(&c.signin, r)
 	if a.Proven() {
 		c.failures = 0
-		signer := c.signin.Signer()
-		c.keys.Store(&signer)
+		c.useNewKeys()
 		return true
 	}
 	if cause := a.Refusal(); cause != "" {
 		c.front.cfg.SignIns.Refused(event.DoorSIP, cause, user, remote)
 	}
 	if ignored != "" {
-		c.front.warnAboutPeer(&c.front.warnings.assertion, "P-Asserted-Identity is ignored",
-			c.conn.Remote().String(), ignored)
+		what := "P-Asserted-Identity is ignored"
+		if !m.Has(flow.PAssertedIdentity) {
+			what = "From is not trusted"
+		}
+		c.front.warnAboutPeer(&c.front.warnings.assertion, what, c.conn.Remote().String(), ignored)
 		if a.Code == 0 {
-			a.Code, a.Text = 4015, "P-Asserted-Identity is ignored: "+ignored
+			a.Code, a.Text = 4015, what+": "+ignored
 		}
 	}
 	c.deny(m, &a)
@@ -106,7 +109,7 @@ func (c *client) deny(m *flow.Message, a *signin.Answer) {
 	if a.Cause != "" {
 		f.metrics.rejected.WithLabelValues(a.Cause).Inc()
 	}
-	headers := a.Headers
+	headers := a.Headers + serverLine(m)
 	if a.Code != 0 {
 		headers += f.diagnostics(a.Code, a.Text)
 	}

@@ -134,7 +134,7 @@ func (c *client) signer() flow.Signer {
 func (c *client) answer(b []byte) { c.conn.Answer(flow.Signed(b, c.signer())) }
 
 // send sends complete messages to the client.
-func (c *client) send(b []byte) { c.conn.Send(flow.Signed(b, c.signer())) }
+func (c *client) send(b []byte) { c.conn.SendSigned(b, c.signer()) }
 
 // acquire waits for a free slot for a command. Meanwhile the flow is not read, unless it is shared.
 func (c *client) acquire() {

@@ -83,8 +83,11 @@ func (c *client) whose(m *flow.Message) *client {
 		theirs, ours = ours, theirs
 	}
 	w := c.crowd.Load()
+	if w != nil && w.link != nil {
+		m.PassedBy(w.link.Servers)
+	}
 	within := !m.Request() || ofDialog(m)
-	if w == nil && within {
+	if w == nil && (within || m.Is("NEGOTIATE")) { // that is about the connection, and its From is no user
 		return c
 	}
 	who := principalOf(m.Get(theirs))

@@ -84,7 +84,7 @@ func (c *client) invite(m *flow.Message, req *sip.Request) {
 		c.busy(m, cause)
 		return
 	}
-	if !f.serves(st, m.URI) || !f.serves(st, flow.Addr(m.Get(flow.To))) {
+	if !c.callsService(st, m) {
 		c.refuse(m, 404, "Not Found", "no_such_uri", f.diagnostics(1003, "No such chat service"))
 		return
 	}
@@ -128,7 +128,7 @@ func (c *client) checkTimer(m *flow.Message) bool {
 // added, the URI that cmd:requri returns, or the default name that first-generation clients use
 // (docs/reference/protocol.md, Around it: SIP).
 func (f *Front) serves(st *chat.State, uri []byte) bool {
-	p := userOf(uri)
+	p := withoutPort(userOf(uri))
 	if _, ok := st.Endpoint(p); ok {
 		return true
 	}

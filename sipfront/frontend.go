@@ -16,6 +16,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"parley/log/event"
+	"parley/projections/chat"
 	"parley/sipfront/flow"
 )
 
@@ -26,6 +27,9 @@ type FrontEnd struct {
 	Roots   func() (*x509.CertPool, error) // the authorities of its certificate; called for each connection
 	Address string                         // host:port at which it accepts TLS; empty: it is never called
 	Asserts []string                       // domains for whose users it may vouch
+
+	TrustFrom bool           // without P-Asserted-Identity it vouches for the user in From
+	Servers   []netip.Prefix // its machines, which may pass a request to each other before one passes it to this node
 }
 
 // named reports whether a certificate has the front end's name: as a SIP URI or, if it has none, as a DNS name. A wildcard
@@ -140,14 +144,14 @@ func (f *Front) call(k *link) {
 	f.flows.Adopt(nc.(*tls.Conn), k)
 }
 
-// asserted returns the user for whom a front end vouches in P-Asserted-Identity (RFC 3325, RFC 5876), or else why that header
-// is ignored, if the request has it.
+// asserted returns the user for whom a front end vouches in P-Asserted-Identity (RFC 3325, RFC 5876) or, with
+// TrustFrom, in From. Otherwise it returns why that header is ignored, unless nobody would expect it to count.
 func (c *client) asserted(m *flow.Message) (user event.Principal, ignored string) {
-	if !m.Has(flow.PAssertedIdentity) {
-		return "", ""
-	}
 	k := c.link()
-	if k == nil {
+	switch {
+	case !m.Has(flow.PAssertedIdentity):
+		return k.trustedFrom(m)
+	case k == nil:
 		return "", "its sender has shown no certificate of sip.front_ends"
 	}
 	var users []event.Principal
@@ -159,10 +163,45 @@ func (c *client) asserted(m *flow.Message) (user event.Principal, ignored string
 	if len(users) != 1 { // of two, one may be the client's own
 		return "", "it must have exactly one SIP address"
 	}
-	if address := users[0].Address(); !slices.Contains(k.Asserts, address[strings.LastIndexByte(address, '@')+1:]) {
+	return k.vouchedFor(users[0])
+}
+
+// trustedFrom is asserted for a request without P-Asserted-Identity. k may be nil.
+func (k *link) trustedFrom(m *flow.Message) (user event.Principal, ignored string) {
+	if k == nil {
+		return "", ""
+	}
+	user, ignored = k.vouchedFor(principalOf(m.Get(flow.From)))
+	switch {
+	case k.TrustFrom:
+		return user, ignored
+	case user != "":
+		return "", "the request has no P-Asserted-Identity, and trust_from is not set for " + k.Name
+	}
+	return "", ""
+}
+
+// vouchedFor returns a user if the front end may vouch for that user, or else the reason.
+func (k *link) vouchedFor(user event.Principal) (_ event.Principal, ignored string) {
+	address := user.Address()
+	if at := strings.LastIndexByte(address, '@'); at < 0 || !slices.Contains(k.Asserts, address[at+1:]) {
 		return "", "the user's domain is not among the asserts of " + k.Name
 	}
-	return users[0], ""
+	return user, ""
+}
+
+// callsService reports whether a request is for the chat service. A proxy may have put the name of a server into the
+// Request-URI, so then only To tells.
+func (c *client) callsService(st *chat.State, m *flow.Message) bool {
+	return c.front.serves(st, flow.Addr(m.Get(flow.To))) && (m.Proxied() || c.link() != nil || c.front.serves(st, m.URI))
+}
+
+// withoutPort returns an address without the port of its URI.
+func withoutPort(p event.Principal) event.Principal {
+	if host := strings.TrimRight(string(p), "0123456789"); strings.Contains(host, "@") && strings.HasSuffix(host, ":") {
+		return event.Principal(strings.TrimSuffix(host, ":"))
+	}
+	return p
 }
 
 // claimed returns the user in whose name a request is made: that of From. A front end may register a user for whom it vouches

@@ -66,6 +66,10 @@ func issue(t *testing.T, by tls.Certificate, change func(*x509.Certificate)) tls
 }
 
 func withFrontEnd(t *testing.T, asserts ...string) *fronted {
+	return withChangedFrontEnd(t, func(e *sipfront.FrontEnd) { e.Asserts = asserts })
+}
+
+func withChangedFrontEnd(t *testing.T, change func(*sipfront.FrontEnd)) *fronted {
 	s := new(fronted)
 	var theirs *x509.CertPool
 	var err error
@@ -83,7 +87,9 @@ func withFrontEnd(t *testing.T, asserts ...string) *fronted {
 		c.Listeners = append(c.Listeners, sipfront.Listener{Network: "tls", Addr: "127.0.0.1:0",
 			TLS: &tls.Config{GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return conf, nil }}},
 			sipfront.Listener{Network: "tcp", Addr: "127.0.0.1:0"})
-		c.FrontEnds = []sipfront.FrontEnd{{Name: frontName, Address: s.calls.Addr().String(), Asserts: asserts, Roots: func() (*x509.CertPool, error) { return theirs, nil }}}
+		c.FrontEnds = []sipfront.FrontEnd{{Name: frontName, Address: s.calls.Addr().String(),
+			Roots: func() (*x509.CertPool, error) { return theirs, nil }}}
+		change(&c.FrontEnds[0])
 		c.Certificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &cert, nil }
 	})
 	return s

@@ -88,11 +88,11 @@ func (c *client) register(m *flow.Message, req *sip.Request) {
 	}
 	c.respond(m, 200, "OK", contact,
 		"Expires: "+exp+"\r\n",
-		"Allow-Events: "+eventProvisioning+","+eventContacts+","+eventSelf+"\r\n",
+		allowEvents,
 		"Supported: msrtc-event-categories\r\n",
 		"Supported: adhoclist\r\n",
 		"ms-keep-alive: UAS; tcp=no; hop-hop=yes; end-end=no; timeout="+strconv.Itoa(int(c.front.cfg.KeepAlive.Seconds()))+"\r\n",
-		"Server: parley\r\n",
+		serverLine(m),
 		"Date: "+time.Now().UTC().Format("Mon, 02 Jan 2006 15:04:05")+" GMT\r\n")
 }
 

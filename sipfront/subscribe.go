@@ -2,7 +2,6 @@ package sipfront
 
 import (
 	"bytes"
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,7 +29,7 @@ func (c *client) subscribe(m *flow.Message) {
 	switch name {
 	case eventProvisioning, eventSelf, eventContacts, "presence", "registration", "presence.wpending", "vnd-microsoft-roaming-ACL":
 	default:
-		c.refuse(m, 489, "Bad Event", "event", "Allow-Events: "+eventProvisioning+","+eventContacts+","+eventSelf+"\r\n")
+		c.refuse(m, 489, "Bad Event", "event", allowEvents)
 		return
 	}
 	user := c.admit(m, st)
@@ -50,7 +49,7 @@ func (c *client) subscribe(m *flow.Message) {
 		}
 		expires = min(n, expires)
 	}
-	docType, doc := c.front.document(st, name, user)
+	docType, doc := c.front.document(st, name, user, m.Body)
 	if name == "presence" {
 		if batch := presence.Batch(m.Body); len(batch) > 0 {
 			docType, doc = presence.TypeList, presence.List(user, batch)
@@ -152,10 +151,10 @@ func (c *client) notify(m *flow.Message, event string, sub *subscription, expire
 }
 
 // document returns the document for a subscription to an event package.
-func (f *Front) document(st *chat.State, name string, user event.Principal) (contentType string, doc []byte) {
+func (f *Front) document(st *chat.State, name string, user event.Principal, request []byte) (string, []byte) {
 	switch name {
 	case eventProvisioning:
-		return presence.TypeProvisioning, presence.ProvisioningAmong(f.cfg.OtherPools, st.Enabled(user), st.PoolURI(), cmp.Or(st.Limits().RoomManagementURL, f.cfg.RoomPages))
+		return presence.TypeProvisioning, f.provision(st, user, request)
 	case eventContacts:
 		return presence.TypeContacts, []byte(presence.Contacts)
 	case "presence":

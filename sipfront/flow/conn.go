@@ -84,6 +84,7 @@ type Conn struct {
 	tryErr   error
 	tryFn    func(fd uintptr) bool
 	datagram func(*Conn, []byte) // sends messages as datagrams; nil on streams
+	holds    map[Signer]*hold    // see Hold
 }
 
 // Remote returns the address of the peer.
@@ -219,6 +220,7 @@ func (c *Conn) closeLocked(reason string) {
 func (c *Conn) Finish(reason string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.releaseAllLocked()
 	if c.state != open {
 		return
 	}

@@ -24,7 +24,7 @@ type kind uint8
 const (
 	posted kind = iota // messages about posts and actions of others
 	asked              // answers and replies to the client, and probes
-	owed               // what SendAll has queued
+	owed               // what SendAll and Release have queued
 	kinds
 )
 
@@ -62,6 +62,7 @@ const (
 type Payload struct {
 	method []byte
 	tail   []byte
+	signer Signer // of complete messages that are signed when they are sent; may be nil
 }
 
 var info = []byte("INFO")
@@ -162,7 +163,7 @@ func (e *entry) size() int {
 // render appends the message of an entry that leaves the queue.
 func (e *entry) render(b []byte, s *Signer) []byte {
 	if e.dest == nil {
-		return append(b, e.pay.tail...)
+		return append(b, Signed(e.pay.tail, e.pay.signer)...)
 	}
 	e.dest.queued -= int32(len(e.pay.tail))
 	b = e.dest.appendHead(b, e.pay.method, e.seq)
@@ -222,11 +223,13 @@ func (c *Conn) Ask(dest *Dest, pay *Payload) bool {
 }
 
 // Send queues the bytes of a complete message and sends the queue. It keeps b.
-func (c *Conn) Send(b []byte) bool {
-	b = c.signed(b)
+func (c *Conn) Send(b []byte) bool { return c.SendSigned(c.signed(b), nil) }
+
+// SendSigned is Send for complete messages that s signs when they leave the queue. s may be nil.
+func (c *Conn) SendSigned(b []byte, s Signer) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.state != open || !c.pushLocked(entry{pay: &Payload{tail: b}, at: c.age(), kind: asked}) {
+	if c.state != open || !c.pushLocked(entry{pay: &Payload{tail: b, signer: s}, at: c.age(), kind: asked}) {
 		return false
 	}
 	c.flushLocked()
@@ -247,6 +250,9 @@ func (c *Conn) SendAll(all [][]byte) {
 }
 
 func (c *Conn) pushLocked(e entry) bool {
+	if c.keptBackLocked(e) {
+		return c.state == open
+	}
 	if c.queued[e.kind].full(e.kind, max(1, c.users)) {
 		c.closeLocked(ClosedOverflow)
 		return false

@@ -36,6 +36,8 @@ type Message struct {
 	ticket int // Limits.Ticket; it stays for all messages of a connection
 	beyond int // bytes of it that this message uses
 	length int // of a message that is refused for its size, if its end is known; otherwise 0
+
+	ownHops int // number of Via values that a front end has written about itself, see PassedBy
 }
 
 // Error says why a message is refused. The scanned fields of the message are still valid, so that the answer can copy them.

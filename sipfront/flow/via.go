@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"hash/maphash"
 	"net/netip"
+	"slices"
 	"strconv"
 )
 
@@ -120,30 +121,59 @@ func (m *Message) Proxied() bool {
 }
 
 // Hop returns the protocol and address in the first Via of a request: the name that its last sender has given itself.
+// After PassedBy it has no port, which may be that of the connection.
 func (m *Message) Hop() string {
 	for hop := range m.hops {
-		return string(bytes.ToLower(bytes.TrimSpace(hop[:paramEnd(hop, 0)])))
+		name := bytes.ToLower(bytes.TrimSpace(hop[:paramEnd(hop, 0)]))
+		if host := bytes.TrimRight(name, "0123456789"); m.ownHops > 0 && bytes.HasSuffix(host, []byte{':'}) {
+			name = host[:len(host)-1]
+		}
+		return string(name)
 	}
 	return ""
 }
 
-// Behind returns the address from which the last proxy has got a request. It is in the second Via, to which the proxy adds
-// received if the sender has written another one (RFC 3261 section 18.2.1). It is invalid if there is none.
+// PassedBy says that a front end of proven identity has passed the request on, and that these addresses are further
+// servers of it. Way and Behind then skip the Via values of all of them, which say nothing about the client, and
+// change with each connection. Each skipped server vouches for the address in the next Via.
+func (m *Message) PassedBy(servers []netip.Prefix) {
+	m.ownHops = 0
+	for hop := range m.hops {
+		if m.ownHops > 0 && !containsHop(servers, hop) {
+			return
+		}
+		m.ownHops++
+	}
+	m.ownHops = max(1, m.ownHops-1) // the last Via is that of the request's sender
+}
+
+func containsHop(servers []netip.Prefix, hop []byte) bool {
+	return slices.ContainsFunc(servers, func(p netip.Prefix) bool { return p.Contains(receivedFrom(hop)) })
+}
+
+// Behind returns the address from which the last proxy has got a request, or the first of the servers of PassedBy. It
+// is invalid if there is no Via for that.
 func (m *Message) Behind() (from netip.Addr) {
 	n := 0
 	for hop := range m.hops {
-		if n++; n < 2 {
-			continue
+		if n++; n > max(1, m.ownHops) {
+			return receivedFrom(hop)
 		}
-		from = sentBy(hop)
-		for end := paramEnd(hop, 0); end < len(hop); {
-			next := paramEnd(hop, end+1)
-			if name, value, _ := bytes.Cut(hop[end+1:next], []byte{'='}); equalFold(bytes.TrimSpace(name), "received") {
-				from, _ = netip.ParseAddr(string(bytes.Trim(value, " \t[]")))
-			}
-			end = next
+	}
+	return netip.Addr{}
+}
+
+// receivedFrom returns the address in a Via that a proxy has passed on. The proxy adds received if the sender has
+// written another address (RFC 3261 section 18.2.1).
+func receivedFrom(hop []byte) netip.Addr {
+	from := sentBy(hop)
+	for end := paramEnd(hop, 0); end < len(hop); {
+		next := paramEnd(hop, end+1)
+		name, value, _ := bytes.Cut(hop[end+1:next], []byte{'='})
+		if equalFold(bytes.TrimSpace(name), "received") {
+			from, _ = netip.ParseAddr(string(bytes.Trim(value, " \t[]")))
 		}
-		break
+		end = next
 	}
 	return from.Unmap().WithZone("")
 }
@@ -164,18 +194,22 @@ func (m *Message) FromUDP() bool {
 var waySeed = maphash.MakeSeed()
 
 // Way returns a number that is the same for requests that came from the same address through the same proxies, as far
-// as Via tells. The sender writes its own Via, but not the received and rport that a proxy adds to it.
+// as Via tells. The sender writes its own Via, but not the address and port that a proxy adds to it.
 func (m *Message) Way() uint64 {
 	var h maphash.Hash
 	h.SetSeed(waySeed)
+	n := 0
 	for hop := range m.hops {
+		if n++; n <= m.ownHops {
+			continue
+		}
 		end := paramEnd(hop, 0)
 		sent := bytes.TrimSpace(hop[:end])
 		h.Write(bytes.TrimSuffix(sent[bytes.LastIndexAny(sent, " \t")+1:], []byte(":5060")))
 		for end < len(hop) {
 			next := paramEnd(hop, end+1)
 			name, value, _ := bytes.Cut(hop[end+1:next], []byte{'='})
-			if name = bytes.TrimSpace(name); len(value) > 0 && (equalFold(name, "received") || equalFold(name, "rport")) {
+			if len(value) > 0 && addedByProxy(bytes.TrimSpace(name)) {
 				h.Write(hop[end:next])
 			}
 			end = next
@@ -183,4 +217,9 @@ func (m *Message) Way() uint64 {
 		h.WriteByte(',')
 	}
 	return h.Sum64()
+}
+
+// addedByProxy reports whether a Via parameter says where a request has come from. The last one is Microsoft's rport.
+func addedByProxy(name []byte) bool {
+	return equalFold(name, "received") || equalFold(name, "rport") || equalFold(name, "ms-received-port")
 }

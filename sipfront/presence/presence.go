@@ -15,6 +15,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/sipfront/internal/provisioning"
 )
 
 // Kept reports whether publications of a category are stored. These are the ones for persistent chat ([MS-PRES]
@@ -48,35 +49,15 @@ const (
 const Contacts = `<contactList deltaNum="1"><group id="1" name="~" externalURI=""/></contactList>`
 
 // Provisioning returns the document that makes a client start persistent chat (docs/reference/protocol.md, Around it:
-// SIP). EnablePersistentChat must be in lower case (seen of pidgin-sipe). ServerConfiguration is omitted, because
-// clients would use it to look for services that do not exist here.
+// SIP).
 func Provisioning(enabled bool, poolURI, roomManagementURL string) []byte {
 	return ProvisioningAmong(nil, enabled, poolURI, roomManagementURL)
 }
 
 // ProvisioningAmong is Provisioning in an organisation that has other pools too ([MS-SIPREGE] section 2.2.2.5.11).
 func ProvisioningAmong(others []string, enabled bool, poolURI, roomManagementURL string) []byte {
-	var b bytes.Buffer
-	property := func(name, value string) {
-		b.WriteString(`<property name="` + name + `">`)
-		escape(&b, value)
-		b.WriteString(`</property>`)
-	}
-	b.WriteString(`<provisionGroupList xmlns="http://schemas.microsoft.com/2006/09/sip/provisiongrouplist-notification">` +
-		`<provisionGroup name="persistentChatConfiguration"><propertyEntryList>`)
-	if enabled {
-		property("EnablePersistentChat", "true")
-		property("DefaultPersistentChatPoolUri", poolURI)
-		property("PersistentChatPoolUris", strings.Join(append([]string{poolURI}, others...), " "))
-		if roomManagementURL != "" {
-			property("PersistentChatWebManagerUriInt", roomManagementURL)
-			property("PersistentChatWebManagerUriExt", roomManagementURL)
-		}
-	} else {
-		property("EnablePersistentChat", "false")
-	}
-	b.WriteString(`</propertyEntryList></provisionGroup></provisionGroupList>`)
-	return b.Bytes()
+	return provisioning.Document(nil, provisioning.Chat{Enabled: enabled, PoolURI: poolURI, OtherPools: others,
+		RoomPages: roomManagementURL})
 }
 
 // RoamingSelf returns what the user has published (docs/reference/protocol.md, Around it: SIP).

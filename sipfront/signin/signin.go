@@ -75,6 +75,8 @@ type Flow struct {
 	proof       string // stored secret of the account's password at the sign-in; if it changes, the association ends
 	scheme      string // of the last proof
 	md5         bool   // the last proof was Digest with MD5
+	signer      *newestKeys
+	renewal     renewal
 
 	question *ntlm.Challenge // challenge that waits for its response
 	opaque   string          // opaque parameter of the challenge
@@ -181,16 +183,25 @@ func dateLine(now time.Time) string {
 func (f *Flow) Asked() bool { return f.question != nil }
 
 // Signed checks the signature of a message on a connection whose client signs. A REGISTER that starts a new sign-in
-// has no signature.
+// has no signature, and neither have the answers of pidgin-sipe until that sign-in is complete.
 func (f *Flow) Signed(m *flow.Message) bool {
 	if f.association == nil {
 		return true
 	}
 	cred, ok := sipae.Parse(m, "NTLM", "Kerberos")
-	if m.Is("REGISTER") && (!ok || cred.Handshake) {
+	unsigned := !ok || cred.Handshake
+	switch {
+	case unsigned && m.Is("REGISTER"):
 		return true // Authenticate decides
+	case unsigned && !m.Request() && f.renewal.underWay(time.Now()):
+		return true
+	case !ok:
+		return false
+	case f.association.VerifyWith(m, &cred):
+		return true
 	}
-	return ok && f.association.VerifyWith(m, &cred)
+	previous := f.renewal.previousKeys(time.Now())
+	return previous != nil && previous.VerifyWith(m, &cred)
 }
 
 // Holds reports whether a message names the keys of this sign-in. It does not check the signature.
@@ -199,7 +210,8 @@ func (f *Flow) Holds(m *flow.Message) bool {
 		return false
 	}
 	cred, ok := sipae.Parse(m, "NTLM", "Kerberos")
-	return ok && f.association.Is(&cred)
+	previous := f.renewal.previousKeys(time.Now())
+	return ok && (f.association.Is(&cred) || previous != nil && previous.Is(&cred))
 }
 
 // Scheme returns the scheme of the last proof, or "" if there was none.
@@ -212,6 +224,7 @@ func (f *Flow) Until() (end time.Time, ok bool) { return f.until, f.association 
 // without a signature. number is the new, unused value of Digest.Flow.
 func (f *Flow) End(number uint64) {
 	f.Digest, f.until = digest.State{Flow: number, Remote: f.Digest.Remote}, time.Time{}
+	f.renewal = renewal{}
 }
 
 // Associated reports whether a correctly signed request is from a user whose sign-in is still valid.
@@ -226,12 +239,13 @@ func (f *Flow) Associated(r *Request) bool {
 // proofOf returns a value that changes with the password of an account.
 func proofOf(s *event.Secret) string { return string(s.Sealed) + string(s.HA1SHA256) }
 
-// Signer returns the signer for messages to the client, or nil if they are not signed.
+// Signer returns the signer for messages to the client, or nil if they are not signed. It stays the same when the
+// keys are renewed.
 func (f *Flow) Signer() flow.Signer {
 	if f.association == nil {
 		return nil
 	}
-	return f.association
+	return f.signer
 }
 
 // Authenticate checks the credentials of a request.
@@ -411,6 +425,11 @@ func refused(cause, why string) Answer {
 
 // associate makes further messages signed: those to the client, and those from it, which are verified.
 func (f *Flow) associate(a *sipae.Association, scheme string, r *Request) {
+	f.keepPreviousKeys(r)
+	if f.signer == nil {
+		f.signer = new(newestKeys)
+	}
+	f.signer.Store(a)
 	f.scheme = scheme
 	f.association, f.user, f.until, f.proof = a, r.User, r.Now.Add(associationLife), proofOf(r.Secret)
 }

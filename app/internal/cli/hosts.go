@@ -55,8 +55,8 @@ func (a *app) poolDNSCmd() *cobra.Command {
 		Use:   "dns --dir DIR",
 		Short: "Print the DNS records by which clients find the pool",
 		Long: "Print the DNS records by which clients find the pool, as lines of a zone file. Microsoft's clients and\n" +
-			"pidgin-sipe look for _sipinternaltls._tcp and _sip._tls, other SIP clients for _sips._tcp and _sip._tcp.\n" +
-			"Warnings and comments say what may keep Microsoft's clients from using the records.",
+			"pidgin-sipe look for _sipinternaltls._tcp and _sip._tls, other SIP clients for _sips._tcp and _sip._tcp." +
+			"\nWarnings and comments say what may keep Microsoft's clients from using the records.",
 		Args: cobra.NoArgs,
 	}
 	cmd.RunE = func(*cobra.Command, []string) error {

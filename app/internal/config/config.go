@@ -295,6 +295,12 @@ type FrontEnd struct {
 	Address string `koanf:"address" scope:"presence"`
 	// Domains whose users it may vouch for in P-Asserted-Identity. They need no password here. Empty: it is a plain proxy.
 	Asserts []string `koanf:"asserts" scope:"pool"`
+	// Without P-Asserted-Identity, it vouches for the user in From, in the domains of asserts. Set this only if it
+	// authenticates the From of every request, as Microsoft's Front End should.
+	TrustFrom bool `koanf:"trust_from" scope:"pool"`
+	// Addresses or networks of its machines, if they pass requests to each other. The client's address is the first one
+	// in Via that is not among them.
+	Servers []string `koanf:"servers" scope:"pool"`
 }
 
 // Admin says who may use the admin API.

@@ -271,8 +271,11 @@ func TestCheck(t *testing.T) {
 		}, "syslog_servers[1].address syslog_servers[1].ca_file syslog_servers[1].key_file"},
 		"front ends": {func(c *config.Config) {
 			c.SIP.FrontEnds = []config.FrontEnd{{Name: "front.test", CAFile: c.TLS.CA, Address: "front.test:5061", Asserts: []string{"contoso.test"}},
-				{Name: "front.test", CAFile: c.TLS.Key, Address: "front.test", Asserts: []string{"*"}}, {Name: "192.0.2.1"}}
-		}, "sip.front_ends[1].name sip.front_ends[1].ca_file sip.front_ends[1].address sip.front_ends[1].asserts[0] sip.front_ends[2].name sip.front_ends[2].ca_file"},
+				{Name: "front.test", CAFile: c.TLS.Key, Address: "front.test", Asserts: []string{"*"}},
+				{Name: "192.0.2.1", TrustFrom: true, Servers: []string{"192.0.2.0/24", "fe1.test"}}}
+		}, "sip.front_ends[1].name sip.front_ends[1].ca_file sip.front_ends[1].address" +
+			" sip.front_ends[1].asserts[0] sip.front_ends[2].name sip.front_ends[2].ca_file" +
+			" sip.front_ends[2].trust_from sip.front_ends[2].servers[1]"},
 		"mail password, no TLS": {func(c *config.Config) {
 			c.MailServers = []config.MailServer{{Name: "relay", Address: "mx.test:25", NoTLS: true, User: "u", PasswordFile: c.TLS.Key}}
 		}, "mail_servers[0].user"},

@@ -35,5 +35,16 @@ func (c *Config) checkFrontEnds(k *checker) {
 				k.add(fmt.Sprintf("%s.asserts[%d]", key, j), "%q is not a lower-case domain such as %s", domain, c.Domain)
 			}
 		}
+		if e.TrustFrom && len(e.Asserts) == 0 {
+			k.add(key+".trust_from", "it counts only for the domains in asserts; add `asserts: [%s]`", c.Domain)
+		}
+		for j, text := range e.Servers {
+			if _, err := parseNetwork(text); err != nil {
+				k.add(fmt.Sprintf("%s.servers[%d]", key, j), "%v", err)
+			}
+		}
 	}
 }
+
+// Networks returns the networks of servers, without those that Check refuses.
+func (e *FrontEnd) Networks() []netip.Prefix { return parseNetworks(e.Servers) }

@@ -28,8 +28,10 @@ func (c *Config) PublicHost() string {
 }
 
 // Proxies returns the networks of trusted_proxies, without those that Check refuses.
-func (c *Config) Proxies() (out []netip.Prefix) {
-	for _, text := range c.TrustedProxies {
+func (c *Config) Proxies() []netip.Prefix { return parseNetworks(c.TrustedProxies) }
+
+func parseNetworks(texts []string) (out []netip.Prefix) {
+	for _, text := range texts {
 		if network, err := parseNetwork(text); err == nil {
 			out = append(out, network)
 		}

@@ -49,6 +49,7 @@ func (n *Node) openFront() error {
 	c.Certificate = n.identity.PeerClient("").GetClientCertificate
 	for _, e := range n.cfg.SIP.FrontEnds {
 		c.FrontEnds = append(c.FrontEnds, sipfront.FrontEnd{Name: e.Name, Address: e.Address, Asserts: e.Asserts,
+			TrustFrom: e.TrustFrom, Servers: e.Networks(),
 			Roots: func() (*x509.CertPool, error) { return pki.LoadPool(e.CAFile) }})
 	}
 	for _, p := range n.cfg.OtherPools {
