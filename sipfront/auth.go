@@ -10,6 +10,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/refusals"
 	"parley/sipfront/signin"
 )
 
@@ -89,6 +90,7 @@ func (c *client) signed(m *flow.Message) bool {
 		return true
 	}
 	c.front.metrics.rejected.WithLabelValues("bad_signature").Inc()
+	c.front.report.Dropped(c.conn, m, "bad_signature")
 	if m.Request() && !m.Is("ACK") && !m.Is("CANCEL") { // [MS-SIPAE] section 3.3.5.1
 		a := c.front.signin.Challenge(&c.signin, c.asked(m, c.front.backend.State(), ""), false)
 		c.deny(m, &a)
@@ -120,7 +122,7 @@ func (c *client) deny(m *flow.Message, a *signin.Answer) {
 	default:
 		a.Status, a.Reason = sipStatus(chat.CodeTooFast)
 	}
-	c.respond(m, a.Status, a.Reason, headers)
+	c.answerBecause(refusals.SignInFailed, a.Cause, response(m, a.Status, a.Reason, "", nil, headers))
 	if !a.Wrong {
 		return
 	}

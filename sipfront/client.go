@@ -14,6 +14,7 @@ import (
 	"parley/sipfront/commands"
 	"parley/sipfront/digest"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/refusals"
 	"parley/sipfront/signin"
 )
 
@@ -66,6 +67,7 @@ func (h *handler) Opened(c *flow.Conn) {
 		k = f.linkOf(c, l)
 	}
 	c.App = f.newClient(c, l)
+	c.Watch(f.report.Tracer)
 	if k != nil {
 		f.join(c, k)
 	}
@@ -92,6 +94,7 @@ func (h *handler) Closed(c *flow.Conn, reason string) {
 	f := (*Front)(h)
 	f.metrics.closed.WithLabelValues(reason).Inc()
 	first := c.App.(*client)
+	f.report.Closed(c, first.name, reason)
 	f.farewells.keep(first)
 	for _, cl := range first.all() {
 		if n := f.ledger.seatsOf(cl.allDialogs()); n > 0 && !f.draining.Load() { // thousands of connections can end at once
@@ -131,10 +134,19 @@ func (c *client) signer() flow.Signer {
 }
 
 // answer queues the answer to the current request. Only the reader goroutine may call it.
-func (c *client) answer(b []byte) { c.conn.Answer(flow.Signed(b, c.signer())) }
+func (c *client) answer(b []byte) { c.answerBecause(refusals.RequestRefused, "", b) }
+
+// answerBecause is answer with the message and the cause for the server log, if the answer is an error.
+func (c *client) answerBecause(logMessage, cause string, b []byte) {
+	c.reportErrors(b, logMessage, cause)
+	c.conn.Answer(flow.Signed(b, c.signer()))
+}
 
 // send sends complete messages to the client.
-func (c *client) send(b []byte) { c.conn.SendSigned(b, c.signer()) }
+func (c *client) send(b []byte) {
+	c.reportErrors(b, refusals.RequestRefused, "")
+	c.conn.SendSigned(b, c.signer())
+}
 
 // acquire waits for a free slot for a command. Meanwhile the flow is not read, unless it is shared.
 func (c *client) acquire() {

@@ -34,6 +34,7 @@ import (
 	"parley/projections/chat"
 	"parley/sipfront/commands"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/refusals"
 	"parley/sipfront/signin"
 	"parley/sipfront/udp"
 )
@@ -42,7 +43,6 @@ import (
 const (
 	keyListener = "listener"
 	keyPeer     = "peer"
-	keyCommand  = "command"
 	keyReason   = "reason"
 	keyError    = "error"
 )
@@ -55,6 +55,7 @@ type Front struct {
 	flows   *flow.Server
 	parser  *sip.Parser
 	metrics *metrics
+	report  *refusals.Reporter
 	signin  *signin.Server
 	load    *load
 
@@ -100,6 +101,7 @@ func New(cfg Config, b Backend) (*Front, error) {
 	f := &Front{cfg: cfg, backend: b, log: cfg.Logger, parser: sip.NewParser(), metrics: newMetrics(),
 		answers: newMailbox[answer](), reader: readers{max: cfg.HistoryConcurrency}, stop: make(chan struct{})}
 	f.ctx, f.cancel = context.WithCancel(context.Background())
+	f.report = f.newReporter()
 	f.parser.MaxMessageLength = flow.MaxMessage
 	var err error
 	if f.signin, err = signin.New(signin.Config{Schemes: cfg.Authentication, Host: cfg.Host, Vault: cfg.Vault, Guard: cfg.Guard, Tickets: cfg.Tickets, MD5: cfg.MD5, Logger: cfg.Logger}); err != nil {
@@ -245,6 +247,7 @@ func (f *Front) Serve(ctx context.Context) error {
 	}
 	f.backlogs.Wait()
 	f.reader.wait()
+	f.report.Flush(time.Now())
 	if all != nil {
 		return fmt.Errorf("cannot go on serving SIP clients: %w", all)
 	}
@@ -275,7 +278,8 @@ func (f *Front) conns() []*flow.Conn {
 
 func (f *Front) serveUDP(l *listener) error {
 	flows := flow.NewDatagrams(f.cfg.Limits, (*handler)(f))
-	s := udp.New(udp.Config{Conn: l.udp, App: l, Flows: flows, Patience: f.cfg.AnswerTimeout, Refused: (*handler)(f).Refused})
+	s := udp.New(udp.Config{Conn: l.udp, App: l, Flows: flows, Patience: f.cfg.AnswerTimeout,
+		Refused: (*handler)(f).Refused, Explain: (*handler)(f)})
 	f.udpMu.Lock()
 	f.udp = append(f.udp, s)
 	f.udpMu.Unlock()
@@ -367,6 +371,7 @@ func (f *Front) sweep(now time.Time) {
 	f.sweepDialogs(now)
 	f.farewells.sweep(now)
 	f.ledger.retry()
+	f.report.Tick(now)
 }
 
 // Sessions returns the number of signed-in devices.

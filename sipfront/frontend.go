@@ -97,6 +97,7 @@ func (f *Front) join(c *flow.Conn, k *link) {
 		first := f.newClient(trunk, k.listener)
 		first.crowd.Store(&crowd{clients: map[event.Principal][]*client{}, room: crowdSweep, most: max(most, maxCrowd), link: k})
 		trunk.App = first
+		trunk.Watch(f.report.Tracer)
 	})
 }
 

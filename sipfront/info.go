@@ -3,7 +3,6 @@ package sipfront
 import (
 	"crypto/sha256"
 	"errors"
-	"log/slog"
 	"strings"
 	"sync"
 
@@ -183,7 +182,7 @@ func (k *call) reply(at event.Offset, settle func(*shard), make func(s *shard) (
 func (k *call) send(s *shard, data *xccos.Data, refusal *chat.Refusal) {
 	code, text := 200, xccos.Success
 	if refusal != nil {
-		code, text = xccos.Resp(refusal)
+		code, text = k.refusal(refusal)
 		data = nil
 	}
 	if k.d.sipe {
@@ -203,7 +202,7 @@ func (k *call) fail(r *chat.Refusal) {
 // fault answers a command that is unknown or incomplete.
 func (k *call) fault(r *chat.Refusal) {
 	k.d.complete(k.slot, 0, nil, func(s *shard) {
-		code, text := xccos.Resp(r)
+		code, text := k.refusal(r)
 		s.reply(k.d, flow.NewPayload(contentType, xccos.AppendError(nil, s.nextEnv(), k.env, k.it, code, text)))
 	})
 }
@@ -230,7 +229,6 @@ func (c *client) command(k *call, refusal error) {
 		c.part(k)
 	default:
 		if !f.desk.Answer(k.call()) {
-			f.log.Info("a client sent a command that is not supported", slog.String(keyCommand, k.it.ID))
 			k.fault(chat.Refuse(chat.CodeUnsupported, "this command is not supported"))
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"parley/projections/chat"
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/bodies"
+	"parley/sipfront/internal/refusals"
 )
 
 // allow lists the supported methods.
@@ -24,19 +25,23 @@ func (h *handler) Message(c *flow.Conn, m *flow.Message) {
 	first := c.App.(*client)
 	f := first.front
 	cl := first.whose(m)
+	f.report.Tracer.Received(c, m)
 	f.farewells.deliver(first, m)
 	if cl == nil {
 		if m.Request() && !m.Is("ACK") {
 			f.metrics.rejected.WithLabelValues("too_many_users").Inc()
 			b := m.AppendEcho(flow.AppendStatus(nil, 486, "Too Many Devices"), newTag())
 			b = append(b, retryAfter()+f.diagnostics(20000, fmt.Sprintf("A connection carries at most %d devices, %d of one user", first.crowd.Load().most, maxDevices))...)
-			c.Answer(flow.AppendBody(b, "", nil))
+			b = flow.AppendBody(b, "", nil)
+			first.reportErrors(b, refusals.RequestRefused, "too_many_users")
+			c.Answer(b)
 		}
 		return
 	}
 	if !m.Request() {
 		if m.Err != nil { // a malformed response is dropped, as in RFC 3261 section 16.7
 			f.metrics.rejected.WithLabelValues("malformed_answer").Inc()
+			f.report.Dropped(c, m, "malformed")
 			return
 		}
 		if m.Status >= 300 || cl.signed(m) { // a proxy that cannot reach the client has no keys, and a failure proves nobody
@@ -49,6 +54,8 @@ func (h *handler) Message(c *flow.Conn, m *flow.Message) {
 	if m.Err != nil {
 		if method != "ACK" { // never answered (RFC 3261 section 17)
 			cl.refuse(m, m.Err.Status, m.Err.Reason, "malformed", f.limitsFor(m.Err))
+		} else {
+			f.report.Dropped(c, m, "malformed")
 		}
 		return
 	}
@@ -171,19 +178,24 @@ func (c *client) respond(m *flow.Message, status int, reason string, headers ...
 }
 
 func (c *client) respondBody(m *flow.Message, status int, reason, contentType string, body []byte, headers ...string) {
+	c.answer(response(m, status, reason, contentType, body, headers...))
+}
+
+func response(m *flow.Message, status int, reason, contentType string, body []byte, headers ...string) []byte {
 	b := make([]byte, 0, 512+len(body))
 	b = flow.AppendStatus(b, status, reason)
 	b = m.AppendEcho(b, newTag())
 	for _, h := range headers {
 		b = append(b, h...)
 	}
-	c.answer(flow.AppendBody(b, contentType, body))
+	return flow.AppendBody(b, contentType, body)
 }
 
-// refuse answers a request with an error and counts it. cause is a metric label, so it must be one of a few constant words.
+// refuse answers a request with an error, counts and logs it. cause is a metric label, so it must be one of a few
+// constant words.
 func (c *client) refuse(m *flow.Message, status int, reason, cause string, headers ...string) {
 	c.front.metrics.rejected.WithLabelValues(cause).Inc()
-	c.respond(m, status, reason, headers...)
+	c.answerBecause(refusals.RequestRefused, cause, response(m, status, reason, "", nil, headers...))
 }
 
 // busy refuses new work temporarily. The delay is random, so that refused clients do not all return at the same time.

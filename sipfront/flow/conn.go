@@ -83,6 +83,7 @@ type Conn struct {
 	tryN     int
 	tryErr   error
 	tryFn    func(fd uintptr) bool
+	watcher  Watcher             // nil: none
 	datagram func(*Conn, []byte) // sends messages as datagrams; nil on streams
 	holds    map[Signer]*hold    // see Hold
 }
@@ -172,6 +173,7 @@ func (c *Conn) flushAnswers() {
 	if c.state == open {
 		b := c.answers
 		if c.raw != nil && !c.writing && c.head == len(c.queue) && len(c.rest) == 0 {
+			c.sentLocked(b)
 			n, err := c.tryWrite(b)
 			if err != nil {
 				c.closeLocked(ClosedWrite)

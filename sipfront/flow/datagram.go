@@ -64,6 +64,7 @@ func (d *Datagrams) flow(local, remote net.Addr, app any, send func(*Conn, []byt
 		return f
 	}
 	if reason := d.account.open(remote); reason != "" {
+		explain(d.handler, remote, "UDP", reason, nil)
 		d.handler.Refused(reason)
 		return nil
 	}

@@ -324,7 +324,9 @@ func (c *Conn) renderLocked(b []byte) []byte {
 		if len(b) > 0 && len(b)+e.size() > writeChunk {
 			break
 		}
+		before := len(b)
 		b = e.render(b, signer)
+		c.sentLocked(b[before:])
 		c.queued[e.kind].add(-1, -e.size())
 		*e = entry{}
 		c.head++
@@ -435,7 +437,9 @@ func (c *Conn) Last(dest *Dest, pay *Payload) []byte {
 func (c *Conn) flushDatagrams() {
 	for c.head < len(c.queue) {
 		e := &c.queue[c.head]
-		c.datagram(c, e.render(make([]byte, 0, e.size()), c.signer.Load()))
+		b := e.render(make([]byte, 0, e.size()), c.signer.Load())
+		c.sentLocked(b)
+		c.datagram(c, b)
 		*e = entry{}
 		c.head++
 	}

@@ -119,6 +119,7 @@ func (s *Server) accept(nc net.Conn, conf *tls.Config, app any) { s.start(newCon
 func (s *Server) start(c *Conn, app any) {
 	c.account, c.App = s.account, app
 	if reason := s.admitInTurn(c); reason != "" {
+		explain(s.handler, c.remote, c.Transport(), reason, nil)
 		s.handler.Refused(reason) // counted before the client can notice
 		c.tcp.Close()             //nolint:errcheck // nothing was written to it
 		return
@@ -129,6 +130,7 @@ func (s *Server) start(c *Conn, app any) {
 		if c.secure {
 			if h, ok := s.handler.(interface{ Handshake() bool }); ok && !h.Handshake() {
 				c.Close(ClosedHandshake)
+				explain(s.handler, c.remote, c.Transport(), "overload", nil)
 				s.handler.Refused("overload")
 				return
 			}
@@ -138,6 +140,9 @@ func (s *Server) start(c *Conn, app any) {
 			cancel()
 			if err != nil {
 				c.Close(ClosedHandshake)
+				if !isProbe(c.nc.(*tls.Conn), err) {
+					explain(s.handler, c.remote, c.Transport(), ClosedHandshake, err)
+				}
 				s.handler.Refused(ClosedHandshake)
 				return
 			}

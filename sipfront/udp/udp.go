@@ -58,6 +58,7 @@ type Config struct {
 	Flows    *flow.Datagrams
 	Patience time.Duration       // how long to wait for the answer to one of our requests
 	Refused  func(reason string) // called for each dropped datagram
+	Explain  flow.Explainer      // is told the sender of a datagram that is dropped; nil: nobody is
 }
 
 // peer is the state of one address. It is guarded by the server's lock.
@@ -189,6 +190,9 @@ func (s *Server) take(remote *net.UDPAddr, m *flow.Message, raw []byte) {
 		it.exchange = x
 	}
 	if m.Request() && (len(p.in) >= maxPending || !p.working && s.working >= maxWorkers) {
+		if s.Explain != nil {
+			s.Explain.RefusedPeer(remote, "UDP", "udp_busy", nil)
+		}
 		s.Refused("udp_busy")
 		return
 	}

@@ -67,7 +67,7 @@ func (a *API) routes() []core.Route {
 		serve(a, objects.Configurations()), serve(a, objects.Compliances()), serve(a, objects.Endpoints()),
 		a.adminRoutes(), a.tokenRoutes(), a.logRoutes(), a.keyRoutes(), a.dataRoutes(), a.backupRoutes(),
 		a.approvalRoutes(), a.consoleRoutes(), a.factorRoutes(), a.overviewRoutes(), a.whyRoutes(), a.upgradeRoutes(),
-		a.nameRoutes(), a.resumeRoutes(),
+		a.nameRoutes(), a.resumeRoutes(), a.traceRoutes(),
 	)
 }
 

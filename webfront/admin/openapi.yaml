@@ -2540,6 +2540,22 @@ components:
         node:
           type: string
       type: object
+    NodeRequest:
+      properties:
+        address:
+          description: IP address of the client, instead of user
+          type: string
+        key:
+          contentEncoding: base64
+          description: random key of the pseudonyms
+          type: string
+        seconds:
+          description: 'duration, at most 3600; default: 600'
+          type: integer
+        user:
+          description: address of the user, who needs no account
+          type: string
+      type: object
     NodeStatus:
       properties:
         api:
@@ -2951,6 +2967,37 @@ components:
           description: 'wrote, uploaded; live: was in the room when it was posted; history, search, download; administrator: by the admin API or the console'
           type: string
       type: object
+    Record:
+      properties:
+        anonymous:
+          description: the connection named no user, so it may be anybody's
+          type: boolean
+        at:
+          description: by the node's clock
+          type: string
+        count:
+          description: number of dropped records
+          type: integer
+        ignored:
+          description: the parts of a received message that parley does not read
+          items:
+            type: string
+          type: array
+        kind:
+          description: 'such as received, sent, refused or closed; alive: nothing happened'
+          type: string
+        node:
+          type: string
+        peer:
+          description: pseudonym of the peer's IP address, and its port
+          type: string
+        text:
+          description: the redacted message, or a cause
+          type: string
+        transport:
+          description: TCP, TLS or UDP
+          type: string
+      type: object
     RefusedMessage:
       properties:
         at:
@@ -3066,6 +3113,18 @@ components:
             $ref: '#/components/schemas/SharedRoom'
           type: array
         since:
+          type: string
+      type: object
+    Request:
+      properties:
+        address:
+          description: IP address of the client, instead of user
+          type: string
+        seconds:
+          description: 'duration, at most 3600; default: 600'
+          type: integer
+        user:
+          description: address of the user, who needs no account
           type: string
       type: object
     Result:
@@ -8223,6 +8282,29 @@ paths:
         - auditor
         - operator
         - compliance-officer
+  /node/sip-trace:
+    post:
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/NodeRequest'
+        required: true
+      responses:
+        "200":
+          content:
+            application/x-ndjson:
+              schema:
+                $ref: '#/components/schemas/Record'
+          description: one JSON object per line
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: The part of a SIP trace that the node which answers sees; only for the node that recorded it
+      x-nodes: other nodes may ask with their certificate
+      x-right: pool.itself
+      x-roles: []
   /openapi.json:
     get:
       responses:
@@ -9548,6 +9630,30 @@ paths:
       x-right: admin.change
       x-roles:
         - administrator
+  /sip/trace:
+    post:
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/Request'
+        required: true
+      responses:
+        "200":
+          content:
+            application/x-ndjson:
+              schema:
+                $ref: '#/components/schemas/Record'
+          description: one JSON object per line
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: The SIP messages of a user or an IP address on all nodes, without credentials, names and texts
+      x-right: sip.trace
+      x-roles:
+        - administrator
+        - operator
   /status:
     get:
       responses:

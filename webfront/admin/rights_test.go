@@ -49,6 +49,10 @@ func TestRights(t *testing.T) {
 		if freeForAll[name] {
 			continue
 		}
+		if rt.Nodes && rt.Right == roles.PoolItself {
+			f.refused(403, chat.CodeForbidden, rt.Method, rt.Path, "{}", as(tokens[roles.Administrator])...)
+			continue
+		}
 		if !rt.Right.Known() || len(roles.For(rt.Right)) == 0 {
 			t.Errorf("%s: right %q is not one that an administrator may have", name, rt.Right)
 			continue

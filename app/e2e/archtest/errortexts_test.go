@@ -36,6 +36,7 @@ var readsErrorText = map[string]string{
 	"proof.isAmbiguousKey":      ofLibrary,
 	"raftnode.lacksProtocol":    ofLibrary,
 	"raftnode.noteCertificate":  ofLibrary,
+	"refusals.describe":         ofLibrary,
 	"store.IsNotFound":          ofLibrary,
 
 	"commands.Plain":            toReword,

@@ -13,6 +13,7 @@ import (
 	"parley/app/internal/node/health"
 	"parley/app/internal/node/members"
 	"parley/internal/adminapi"
+	"parley/internal/siptrace"
 	"parley/internal/version"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -112,6 +113,7 @@ func (n *Node) adminOptions() admin.Options {
 		Visitor: n.visitor, Relay: n.relay, PageURL: n.pageURL, Examine: examine, Minutes: n.lastHour.Minutes,
 		SignInOf: browser.SignInOf,
 		Deletion: deletionView{n},
+		Trace:    n.traceSIP, RemoteTrace: n.nodes.Trace,
 	}
 	if n.cfg.SigningKey != "" { // config.Check has verified that it can be read
 		o.Prover, o.Keys = n.prover, n.prover.Keys
@@ -123,6 +125,15 @@ func (n *Node) adminOptions() admin.Options {
 		o.Credentials = append(o.Credentials, admin.Credential{Name: c.Name, SHA256: c.SHA256})
 	}
 	return o
+}
+
+// traceSIP is admin.Options.Trace.
+func (n *Node) traceSIP(ctx context.Context, r siptrace.NodeRequest, emit func(siptrace.Record) error) error {
+	f := n.front.Load()
+	if f == nil {
+		return chat.Refuse(chat.CodeUnavailable, "it does not serve SIP clients now")
+	}
+	return f.Trace(ctx, r, emit)
 }
 
 // spool keeps imports on the data's disk. The one for temporary files is often small, or in memory.

@@ -67,6 +67,7 @@ var adminBlanks = `
 	/directories GET; /directories/{directory} GET PUT DELETE; /directories/{directory}/sync POST; /node/directories GET;
 	/node/attempts GET; /node/adapters GET; /names GET;
 	/node GET; /node/digest GET; /node/feeds GET; /node/guesses GET; /node/keys GET; /node/machine GET; /openapi.yaml GET;
+	/sip/trace POST; /node/sip-trace POST;
 	/policies GET POST; /policies/{scope} GET PATCH DELETE; /policies/grant POST; /pool GET PATCH; /projections GET; /projections/{projection}/rebuild POST;
 	/rooms GET POST; /rooms/{room} GET PATCH DELETE; /rooms/{room}/clear POST; /rooms/{room}/messages/remove POST; /self GET; /status GET;
 	/units GET POST; /units/{unit} GET PATCH DELETE; /users GET POST; /users/{user} GET PATCH DELETE; /users/{user}/sign-ins GET DELETE;

@@ -13,7 +13,7 @@ var sections = []struct{ title, commands string }{
 	{"Rooms and messages", "room category message addin eligible"},
 	{"Users and access", "user group ou directory policy admin second-factor"},
 	{"Compliance", "hold case feed wall approval log compliance"},
-	{"Running servers", "serve doctor pool config backup destination data endpoint projection drill test"},
+	{"Running servers", "serve doctor pool config backup destination data endpoint sip projection drill test"},
 	{"About the program", "version help man completion"},
 }
 

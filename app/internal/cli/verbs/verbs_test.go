@@ -65,6 +65,9 @@ var inPath = regexp.MustCompile(`\{\w+\}`)
 var elsewhere = map[string]string{
 	"get /node/attempts": "none: nodes ask each other",
 
+	"post /sip/trace":      "sip trace",
+	"post /node/sip-trace": "none: nodes ask each other",
+
 	"get /deletion":    "pool resume",
 	"post /resume":     "pool resume",
 	"post /backup/now": "backup now",

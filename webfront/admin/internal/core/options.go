@@ -14,6 +14,7 @@ import (
 	"parley/internal/erasure/traces"
 	"parley/internal/locked"
 	"parley/internal/objects"
+	"parley/internal/siptrace"
 	"parley/internal/threads"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -164,6 +165,10 @@ type Options struct {
 	PageURL func() string
 	// Examine returns the findings of `parley doctor`; nil: there are none.
 	Examine func([]adminapi.NodeStatus, []adminapi.Machine, []adminapi.FeedStatus) []adminapi.Finding
+	// Trace traces the SIP messages of this node; nil: it cannot be traced.
+	Trace siptrace.Source
+	// RemoteTrace is Trace for another node; see Nodes. nil: other nodes cannot be traced.
+	RemoteTrace func(context.Context, adminapi.Member, siptrace.NodeRequest, func(siptrace.Record) error) error
 	// Minutes returns what this node has seen in the last hour; nil: nothing.
 	Minutes func() []adminapi.Minute
 }
