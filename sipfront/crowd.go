@@ -96,7 +96,7 @@ func (c *client) whose(m *flow.Message) *client {
 	}
 	if within {
 		for _, each := range w.clients[who] {
-			if each.dialogOf(m, ours) != nil {
+			if each.dialogOf(m, ours) != nil || each.device().Awaits(m) {
 				return each
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/notices"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/im"
 )
 
 // maxDialogs is the maximum number of dialogs of a device. pidgin-sipe briefly has two.
@@ -32,6 +33,7 @@ type dialog struct {
 	sipe     bool
 	plain    bool // a dialog of an ordinary client, without an INVITE: there is one for each room, and its messages are plain text
 	partSize int  // of a plain dialog: how many bytes of text its client shows in one message
+	deaf     bool // a plain dialog that only holds the sessions of instant messages
 	dest     *flow.Dest
 	inviteID uint32 // CSeq of the INVITE
 
@@ -43,6 +45,7 @@ type dialog struct {
 
 	until   atomic.Int64 // Unix nanoseconds at which target is not known to be the client's any more; 0: never
 	ended   atomic.Bool
+	failed  atomic.Bool   // the client has refused a message
 	touched atomic.Int64  // Unix nanoseconds of the last message from the client
 	last    atomic.Uint64 // last request of the client: CSeq << 32 | status of the answer, which is 0 before the answer
 
@@ -78,6 +81,10 @@ func (c *client) invite(m *flow.Message, req *sip.Request) {
 	st := f.backend.State()
 	user := c.admit(m, st)
 	if user == "" {
+		return
+	}
+	if !f.serves(st, flow.Addr(m.Get(flow.To))) {
+		c.inviteDirect(m, st, user)
 		return
 	}
 	if cause := f.closedTo(st); cause != "" {
@@ -237,6 +244,10 @@ func (c *client) sessionTimer(m *flow.Message, d *dialog) string {
 // it and returns nil.
 func (c *client) inDialog(m *flow.Message) *dialog {
 	d := c.dialogOf(m, flow.To)
+	if d == nil && im.InSession(m) {
+		c.inSession(m)
+		return nil
+	}
 	if d == nil || d.plain || d.hungUp || d.in.ended.Load() || !bytes.Equal(flow.Param(m.Get(flow.From), "tag"), flow.Param(d.from, "tag")) {
 		c.refuse(m, 481, "Call/Transaction Does Not Exist", "no_dialog")
 		return nil
@@ -314,15 +325,18 @@ func (c *client) cancel(m *flow.Message) {
 // answered handles the answer to one of our requests. After a failure the client has missed something, so the dialog
 // ends and the log says that the client has left (docs/reference/protocol.md, Around it: SIP).
 func (c *client) answered(m *flow.Message) {
-	if m.Status < 200 {
+	if m.Status < 200 || c.device().Answered(m) {
 		return
 	}
 	d := c.dialogOf(m, flow.From)
+	probe := string(m.SeqMethod) == "OPTIONS" || string(m.SeqMethod) == "UPDATE"
+	if d != nil && m.Status >= 300 && !probe { // before the request stops waiting, see acceptedAll
+		d.failed.Store(true)
+	}
 	if d == nil || !c.conn.Answered(d.dest, m.Seq) {
 		c.front.metrics.rejected.WithLabelValues("stray_answer").Inc()
 		return
 	}
-	probe := string(m.SeqMethod) == "OPTIONS" || string(m.SeqMethod) == "UPDATE"
 	switch status := m.Status; {
 	case status < 300, probe && (status == 405 || status == 501 || status == 491): // the client itself has declined a probe
 		d.touch()

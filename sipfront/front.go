@@ -68,6 +68,7 @@ type Front struct {
 	warnings  struct{ certificate, assertion, call rate.Sometimes }
 	reader    readers
 	desk      commands.Desk
+	instant   *instantConfig
 
 	sweeping sync.Mutex
 	udpMu    sync.Mutex
@@ -109,6 +110,7 @@ func New(cfg Config, b Backend) (*Front, error) {
 	}
 	f.flows = flow.NewServer(cfg.Limits, (*handler)(f))
 	f.ledger = newLedger(f)
+	f.instant = f.newInstantConfig()
 	f.farewells.waiting, f.farewells.newest = map[proxyName]farewell{}, map[proxyName]*flow.Conn{}
 	f.desk = commands.Desk{Pool: b, Files: cfg.Files, DisplayName: cfg.DisplayName, RoomPages: cfg.RoomPages, ChatURI: f.chatURI, Logger: f.log, Context: f.ctx,
 		Read: f.reader.run}

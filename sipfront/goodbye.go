@@ -16,6 +16,9 @@ var (
 
 // goodbye closes the sending half of a dialog, and returns the request that tells its client.
 func (d *dialog) goodbye() []byte {
+	if d.deaf {
+		return d.client.conn.Last(d.dest, leftRooms)
+	}
 	if d.plain {
 		return d.client.conn.Last(d.dest, leftRoom)
 	}

@@ -2,6 +2,7 @@ package sipfront
 
 import (
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -9,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/access/apart"
 	"parley/internal/admission"
 	"parley/internal/text/plain"
 	"parley/log/event"
@@ -18,6 +18,7 @@ import (
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/bodies"
 	"parley/sipfront/internal/display"
+	"parley/sipfront/internal/im"
 	"parley/sipfront/xccos"
 )
 
@@ -26,7 +27,8 @@ const plainInterval = 4 * time.Minute
 
 // message handles a MESSAGE (RFC 3428), which every SIP client can send. A message to the address of a room is a
 // post, or one of a few typed commands; a sender who is not in the room enters it. A message to the address of the
-// service lists the rooms. The rules, the events and the archive are the same as for all clients.
+// service lists the rooms, and one to a person is a direct message. The rules, the events and the archive are the same
+// as for all clients.
 func (c *client) message(m *flow.Message) {
 	f := c.front
 	st := f.backend.State()
@@ -34,11 +36,12 @@ func (c *client) message(m *flow.Message) {
 	if user == "" {
 		return
 	}
-	room, ok := st.RoomAt(userOf(m.URI))
-	if r := st.Rights(room.ID, user); room.Info.Privacy == event.PrivacySecret && !r.Member && !r.Manager || apart.KeptOut(st, room.ID, user) { // whatever comes from a room has its name
-		room, ok = chat.Room{}, false
-	}
-	if !ok && !f.serves(st, m.URI) {
+	to := userOf(m.URI)
+	room, ok := im.RoomAt(st, user, to)
+	direct := !ok && !f.serves(st, m.URI)
+	if im.InSession(m) { // its Request-URI is our Contact
+		to, direct = principalOf(m.Get(flow.To)), true
+	} else if direct && !im.IsForPerson(st, to) {
 		c.refuse(m, 404, "Not Found", "no_such_uri", f.diagnostics(1003, "No such room"))
 		return
 	}
@@ -50,8 +53,16 @@ func (c *client) message(m *flow.Message) {
 		c.busy(m, "overload")
 		return
 	}
-	text, ok := c.textOf(m, user)
+	read := bodies.Read
+	if direct {
+		read = im.ReadBody
+	}
+	text, ok := c.textOf(m, user, read)
 	if !ok {
+		return
+	}
+	if direct {
+		c.postDirect(m, to, text, nil)
 		return
 	}
 	post, most := commands.PostOf(room.ID, &xccos.Post{Text: text}), st.Limits().MessageSizeLimit
@@ -74,8 +85,9 @@ func (c *client) message(m *flow.Message) {
 }
 
 // textOf returns what the user has written in a MESSAGE. If that cannot be read, it answers the request.
-func (c *client) textOf(m *flow.Message, user event.Principal) (text string, ok bool) {
-	body, err := bodies.Read(string(m.Get(flow.ContentType)), m.Body)
+func (c *client) textOf(m *flow.Message, user event.Principal,
+	read func(contentType string, content []byte) (bodies.Body, error)) (text string, ok bool) {
+	body, err := read(string(m.Get(flow.ContentType)), m.Body)
 	switch {
 	case errors.Is(err, bodies.ErrType):
 		c.refuse(m, 415, "Unsupported Media Type", "media_type", "Accept: "+bodies.Types+"\r\n", c.front.diagnostics(20001, err.Error()))
@@ -251,6 +263,15 @@ func (t *typing) ask(id string, data *xccos.Data, show func(*chat.State, *xccos.
 
 // enter makes the sender enter the room, and waits for the result.
 func (t *typing) enter() error {
+	err := t.await(t.c.front.ctx)
+	if err == nil {
+		t.c.front.follow(t.d, t.room, t.own)
+	}
+	return err
+}
+
+// await is join for a caller that can wait.
+func (t *typing) await(ctx context.Context) error {
 	if f := t.c.front; !f.ledger.inside(t.d, t.room) {
 		if err := f.cfg.Admission.Hurry(admission.Join); err != nil {
 			return err
@@ -260,12 +281,9 @@ func (t *typing) enter() error {
 	t.join(func(err error) { done <- err })
 	select {
 	case err := <-done:
-		if err == nil {
-			t.c.front.follow(t.d, t.room, t.own)
-		}
 		return err
-	case <-t.c.front.stop:
-		return chat.Refuse(chat.CodeUnavailable, "the node is stopping")
+	case <-ctx.Done():
+		return chat.Refuse(chat.CodeUnavailable, "the sign-in has ended, or the node is stopping")
 	}
 }
 
@@ -285,7 +303,8 @@ func (t *typing) join(done func(error)) {
 				return
 			}
 			f.ledger.settle(t.d, t.room, h, joins, o.Offset, false)
-			if f.ledger.stageOf(h) == inside && s.state.Joined(t.room, t.d.user, t.d.endpoint, f.cfg.Node) {
+			joined := f.ledger.stageOf(h) == inside && s.state.Joined(t.room, t.d.user, t.d.endpoint, f.cfg.Node)
+			if joined && !t.d.deaf {
 				s.subscribe(t.d, t.room)
 			}
 			done(nil)

@@ -157,7 +157,7 @@ func TestOrdinaryClient(t *testing.T) {
 	// The same rules are valid as for all clients.
 	dave := s.phone("dave")
 	for to, want := range map[string]int{chat.RoomAddress(domain, s.id(ops)): 403, chat.RoomAddress(domain, s.id(board)): 404,
-		chat.RoomAddress(domain, "00000000-0000-4000-8000-00000000dead"): 404, "sip:bob@contoso.test": 404, "sip:room-lobby@other.test": 404} {
+		chat.RoomAddress(domain, "00000000-0000-4000-8000-00000000dead"): 404, "sip:room-lobby@other.test": 404} {
 		if got := dave.write(to, "let me in"); got != want {
 			t.Errorf("dave writes to %s: %d, want %d", to, got, want)
 		}

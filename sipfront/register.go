@@ -73,6 +73,9 @@ func (c *client) register(m *flow.Message, req *sip.Request) {
 	if len(wanted) > 0 && ordinary(m) { // without a contact it is only a query
 		c.comeBack(m, st, user)
 	}
+	if len(wanted) > 0 {
+		c.bindMessenger(m)
+	}
 	exp := strconv.FormatUint(expires, 10)
 	contact := ""
 	for i := range c.contacts {

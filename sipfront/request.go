@@ -120,6 +120,8 @@ func (c *client) cold(m *flow.Message, method string) {
 		c.service(m)
 	case "MESSAGE":
 		c.message(m)
+	case "REFER":
+		c.refer(m)
 	case "INVITE":
 		c.invite(m, req)
 	case "UPDATE":

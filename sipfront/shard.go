@@ -9,6 +9,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/notices"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/im"
 )
 
 // shard owns the way from the log to some of the flows. Only its goroutine touches audiences and the reply order of
@@ -26,6 +27,7 @@ type shard struct {
 	state   *chat.State  // at applied
 	rooms   map[event.RoomID][]*dialog
 	users   map[event.Principal]map[*dialog]struct{}
+	devices im.Router   // that get instant messages
 	waiting []task      // for offsets beyond applied, in no order
 	dirty   []*client   // flows with something queued since the last flush
 	posted  []time.Time // of the chat messages among that
@@ -216,6 +218,7 @@ func (s *shard) fanOut(r *run) {
 				s.posted, posts = append(s.posted, a.At.UTC()), posts+n
 			}
 		}
+		s.devices.Route(&a.Notice, r.after)
 	}
 	s.applied, s.state, s.replied = r.last, r.after, 0
 	for _, d := range due {

@@ -28,6 +28,8 @@ type signIn struct {
 	sipe  atomic.Bool  // the client is pidgin-sipe
 	ended atomic.Bool
 
+	messenger atomic.Pointer[messenger] // nil: it has neither registered nor sent an instant message
+
 	due       atomic.Bool // the log lacks it, and no command is on its way
 	mu        sync.Mutex  // orders the commands that record its start and its end
 	endpoint  event.Endpoint
@@ -178,6 +180,7 @@ func (f *Front) retire(in *signIn) bool {
 	if !f.signIns.remove(in) {
 		return false
 	}
+	in.closeMessenger()
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if in.submitted {

@@ -106,7 +106,7 @@ func TestTorture(t *testing.T) {
 		{"own", "REFER", request("REFER", poolURI, 1, ""), 405, false},
 		{"own", "unknown event", request("SUBSCRIBE", aliceURI, 1, "", "Event: conference"), 489, false},
 		{"own", "no event", request("SUBSCRIBE", aliceURI, 1, ""), 489, false},
-		{"own", "INVITE to somebody else", request("INVITE", "sip:bob@contoso.test", 1, ""), 404, false},
+		{"own", "INVITE to somebody else", request("INVITE", "sip:eve@contoso.test", 1, ""), 404, false},
 		{"own", "first-generation name", request("INVITE", "sip:ocschat@contoso.test", 1, ""), 200, false},
 		{"own", "session interval too small", request("INVITE", poolURI, 1, "", "Session-Expires: 20"), 422, false},
 		{"own", "star with Expires", change(request("REGISTER", "sip:contoso.test", 1, "", "Contact: *", "Expires: 60"), "To", "To: <sip:alice@contoso.test>"), 400, false},

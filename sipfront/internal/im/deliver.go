@@ -1,0 +1,183 @@
+package im
+
+import (
+	"context"
+	"errors"
+
+	"parley/internal/access/gate"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/history"
+	"parley/projections/notices"
+	"parley/sipfront/internal/display"
+	"parley/sipfront/internal/references"
+	"parley/sipfront/xccos"
+)
+
+// readAhead is how many waiting messages of a conversation one record of a read covers.
+const readAhead = 20
+
+// storedItem returns the item for a message of the history. One that was missed is shown with its time.
+func (d *Device) storedItem(room event.RoomID, id uint64, missed bool) item {
+	return item{message: id, stored: true, send: func(ctx context.Context) error {
+		m, err := d.read(ctx, room, id)
+		if m == nil {
+			return err
+		}
+		words := display.Context{Site: d.cfg.Site, References: display.References{}}
+		if err := d.quote(ctx, room, m.ReplyTo, words.References); err != nil {
+			return err
+		}
+		if err := references.Stored(ctx, d.cfg.Pool, nil, room, m, words.References); err != nil {
+			return err
+		}
+		// The read may be old. An edit or a replacement since then has its own item.
+		now, err := d.gate().About(ctx, room, id)
+		if now == nil || now.Erased || now.Newest != 0 || now.ByAdmin != m.ByAdmin {
+			return err
+		}
+		return d.sendPost(ctx, room, new(words.Post(d.cfg.Pool.State(), room, m)), missed)
+	}}
+}
+
+// read returns a message after its read was recorded, together with that of the next waiting ones. It returns nil if
+// users no longer see the message.
+func (d *Device) read(ctx context.Context, room event.RoomID, id uint64) (*history.Message, error) {
+	d.mu.Lock()
+	q, ids := d.queueLocked(room), []uint64{id}
+	for _, next := range q.items[:min(len(q.items), readAhead)] {
+		if next.stored {
+			ids = append(ids, next.message)
+		}
+	}
+	d.mu.Unlock()
+	if _, recorded := q.read[id]; !recorded {
+		list, err := d.gate().Some(ctx, room, ids)
+		if err != nil {
+			return nil, err
+		}
+		q.read = map[uint64]history.Message{}
+		for _, m := range list {
+			q.read[m.ID] = m
+		}
+	}
+	if m, ok := q.read[id]; ok {
+		return &m, nil
+	}
+	return nil, nil
+}
+
+// quote adds the message that a reply, a reaction or a pin refers to. Its text is a read of its own.
+func (d *Device) quote(ctx context.Context, room event.RoomID, id uint64, into display.References) error {
+	if id == 0 {
+		return nil
+	}
+	first, err := d.gate().About(ctx, room, id)
+	if first == nil {
+		return err
+	}
+	newest, err := d.gate().Some(ctx, room, []uint64{max(id, first.Newest)})
+	reference := display.Reference{By: first.By, At: first.At}
+	if len(newest) > 0 && !newest[0].ByAdmin && newest[0].Newest == 0 {
+		if reference.Quote = newest[0].Text; newest[0].Story {
+			reference.Quote = newest[0].Title
+		}
+	}
+	into[id] = reference
+	return err
+}
+
+// sendNotice sends what the history does not have as a message: a reaction, a pin, a removal, or a message of a
+// conversation without a history. heard says that the device had a session in the room, which is a record too.
+func (d *Device) sendNotice(ctx context.Context, n *notices.Notice, heard bool) error {
+	words := display.Context{Site: d.cfg.Site, References: display.References{}}
+	var about uint64
+	switch news := n.News.(type) {
+	case *notices.Posted:
+		if !heard {
+			return d.sendUnheard(ctx, n.Room, news.Event)
+		}
+	case *notices.Reacted:
+		about = news.MessageID
+	case *notices.Pinned:
+		about = news.MessageID
+	default:
+		return d.sendRemoval(ctx, n)
+	}
+	if err := d.quote(ctx, n.Room, about, words.References); err != nil {
+		return err
+	}
+	st := d.cfg.Pool.State()
+	if recorded := words.References[about].By != "" && st.ShowsHistory(n.Room); !recorded && !heard {
+		return nil
+	}
+	return d.sendPost(ctx, n.Room, words.Live(st, n), false)
+}
+
+// sendUnheard says that a message cannot be shown, and joins the conversation so that the next ones can.
+func (d *Device) sendUnheard(ctx context.Context, room event.RoomID, e *event.Envelope) error {
+	if err := d.link.Join(ctx, room); err != nil {
+		return err
+	}
+	return d.sendIn(ctx, room, func(st *chat.State, _ *chat.Room) string { return unheard(st, e.By) })
+}
+
+// sendRemoval says that an administrator has removed or replaced messages.
+func (d *Device) sendRemoval(ctx context.Context, n *notices.Notice) error {
+	if news, ok := n.News.(*notices.MessagesRemoved); ok && news.Text != "" && len(news.Messages) > 0 {
+		// The new text is that of each message, so one read is its record.
+		if list, err := d.gate().Some(ctx, n.Room, []uint64{news.Messages[0].MessageID}); len(list) == 0 {
+			return err
+		}
+	}
+	words := display.Context{References: references.NewFinder(d.cfg.Pool).Of(n).For(false)}
+	return d.sendIn(ctx, n.Room, func(st *chat.State, room *chat.Room) string {
+		return audience(st, room, d.user) + display.Lines(words.Announcement(st, st, n))
+	})
+}
+
+func (d *Device) sendPost(ctx context.Context, id event.RoomID, p *xccos.Post, missed bool) error {
+	return d.sendIn(ctx, id, func(st *chat.State, room *chat.Room) string {
+		return postText(st, room, d.user, p, missed)
+	})
+}
+
+// sendIn sends a text from the address of a conversation, if the user may read that conversation at this moment.
+func (d *Device) sendIn(ctx context.Context, id event.RoomID, text func(*chat.State, *chat.Room) string) error {
+	st := d.cfg.Pool.State()
+	if refusal := gate.May(st, id, d.user); refusal != nil {
+		return refusal
+	}
+	room, _ := st.Room(id)
+	from := d.senderOf(st, &room)
+	err := d.say(ctx, from, text(st, &room))
+	if status, ok := errors.AsType[refused](err); ok && status.forContent() { // a repetition would block the others
+		return d.say(ctx, from, notShown(d.cfg.Site, id))
+	}
+	return err
+}
+
+// senderOf returns the address from which the messages of a conversation come. An answer goes to that address, so it is
+// a person's only if the conversation has two people, and no room or service has the same address.
+func (d *Device) senderOf(st *chat.State, room *chat.Room) sender {
+	partners := gate.Partners(st, room, d.user)
+	from := sender{address: conversationAddress(st, room.ID), name: names(partners)}
+	if room.Info.Direct != 2 || len(partners) != 1 || partners[0].Left {
+		return from
+	}
+	person := partners[0].User
+	if _, isRoom := RoomAt(st, d.user, person); !isRoom && !d.cfg.IsService(st, []byte(person)) {
+		from.address = person
+	}
+	return from
+}
+
+// service returns the sender of hints. pidgin-sipe would end its group chat with a window that has the address of the
+// service, so clients with chat rooms get another spelling.
+func (d *Device) service() sender {
+	from := sender{address: event.Principal(d.cfg.ServiceURI(d.cfg.Pool.State()))}
+	if !d.bound().Softphone {
+		from.address += ";opaque=app:notices"
+	}
+	return from
+}
