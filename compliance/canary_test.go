@@ -176,6 +176,11 @@ func newMarked(t *testing.T) *marked {
 	admin(&chat.ImportMessages{Room: board, Source: "old.test", Messages: []chat.ImportedMessage{{ID: 99, Author: mallory, PostedAt: 1, Story: true, Title: x(), Text: x(), RTF: `{\rtf1 ` + x() + `}`, Links: links(), Traits: m.traits()}}})
 	setting := event.Setting{Category: x(), Instance: 1, ExpireType: "static", Content: x()}
 	m.do(mallory, &chat.SetPreferences{Fields: []string{"words"}, To: event.Preferences{Words: []string{x()}}})
+	m.do(mallory, &chat.ChangeContacts{Change: event.ContactChange{
+		Groups:   []event.ContactGroup{{Name: x(), ExternalURI: x()}},
+		Contacts: []event.Contact{{Address: event.UserPrincipal(x() + "@a.test"), Name: x(), ExternalURI: x()}}}})
+	m.do(mallory, &chat.SignIn{ID: "00000000000000c1", Door: event.DoorSIP})
+	m.do(mallory, &chat.PublishStatus{SignIn: "00000000000000c1", Status: event.DeviceStatus{Chosen: "busy"}})
 	m.do(mallory, &chat.PublishSetting{Setting: setting})
 	m.do(mallory, &chat.RemoveSetting{Category: setting.Category, Instance: 1})
 	m.do(mallory, &chat.SignIn{ID: "0123456789abcdef", Door: event.DoorProvider, SHA256: bytes.Repeat([]byte{2}, 32), Expires: 1 << 62, Address: x(), Client: x(), Issuer: "https://" + x(), Subject: x()})

@@ -163,6 +163,9 @@ func everyKind() []event.Event {
 		&event.FeedHoldChanged{Feed: "vault", Step: event.FeedHoldSet, First: 70, Last: 91, Files: 4,
 			Exceptions: []event.FeedHoldException{{Position: 70, Missing: 1}}},
 		&event.TraceStarted{User: "sip:bob@contoso.test", Seconds: 600},
+		&event.ContactsChanged{Change: event.ContactChange{Groups: []event.ContactGroup{{ID: 2, Name: "Desk"}},
+			Contacts: []event.Contact{{Address: "sip:bob@contoso.test", Name: "Bob", Groups: []uint64{2}}}}},
+		&event.StatusPublished{SignIn: "00000000000000a2", Status: event.DeviceStatus{Chosen: event.AvailabilityBusy}},
 		&event.Delivered{Endpoint: "phone", ForRoom: room, UpTo: 42},
 	}
 }

@@ -106,6 +106,8 @@ const (
 	KindApprovalGiven         Kind = 177
 	KindApprovalDropped       Kind = 178
 	KindDelivered             Kind = 180
+	KindContactsChanged       Kind = 183
+	KindStatusPublished       Kind = 184
 	KindTraceStarted          Kind = 187
 	KindFactorAdded           Kind = 205
 	KindFactorRemoved         Kind = 206
@@ -221,6 +223,8 @@ var declaredKinds = []row{
 	rowOf[ApprovalGiven](),
 	rowOf[ApprovalDropped](),
 	rowOf[Delivered](),
+	rowOf[ContactsChanged](),
+	rowOf[StatusPublished](),
 	rowOf[TraceStarted](),
 	rowOf[FactorAdded](),
 	rowOf[FactorRemoved](),
@@ -532,6 +536,12 @@ func (*ApprovalDropped) Kind() Kind { return KindApprovalDropped }
 func (*Delivered) Kind() Kind { return KindDelivered }
 
 // Kind implements Event.
+func (*ContactsChanged) Kind() Kind { return KindContactsChanged }
+
+// Kind implements Event.
+func (*StatusPublished) Kind() Kind { return KindStatusPublished }
+
+// Kind implements Event.
 func (*TraceStarted) Kind() Kind { return KindTraceStarted }
 
 // Kind implements Event.
@@ -773,6 +783,35 @@ func (m *ConfigurationSet) code(c *wire.Coder) {
 	c.Sub(2, m.Info.Code)
 }
 
+// Code reads or writes the fields in the wire format.
+func (m *Contact) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Address)
+	wire.Str(c, 2, &m.Name)
+	wire.Uints(c, 3, &m.Groups)
+	c.Bool(4, &m.Unsubscribed)
+	wire.Str(c, 5, &m.ExternalURI)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *ContactChange) Code(c *wire.Coder) {
+	c.Bool(1, &m.Clear)
+	wire.Uints(c, 2, &m.RemovedGroups)
+	wire.Strs(c, 3, &m.Removed)
+	wire.Subs(c, 4, &m.Groups, (*ContactGroup).Code)
+	wire.Subs(c, 5, &m.Contacts, (*Contact).Code)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *ContactGroup) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.ID)
+	wire.Str(c, 2, &m.Name)
+	wire.Str(c, 3, &m.ExternalURI)
+}
+
+func (m *ContactsChanged) code(c *wire.Coder) {
+	c.Sub(1, m.Change.Code)
+}
+
 func (m *CrossingApproved) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.User)
 	c.Bool(2, &m.GivesRole)
@@ -799,6 +838,12 @@ func (m *Delivered) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Endpoint)
 	wire.Str(c, 2, &m.ForRoom)
 	wire.Uint(c, 3, &m.UpTo)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *DeviceStatus) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Chosen)
+	wire.Str(c, 2, &m.Detected)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -1476,6 +1521,11 @@ func (m *SigningKeyRotated) code(c *wire.Coder) {
 	wire.Uint(c, 3, &m.RevokedFrom)
 	wire.Str(c, 4, &m.Reason)
 	wire.Str(c, 5, &m.Signatures)
+}
+
+func (m *StatusPublished) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.SignIn)
+	c.Sub(2, m.Status.Code)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -125,6 +125,9 @@ var commands = []row{
 
 	command(211, users(roles.ActAsUser), accounts.Decider.SubscribePush),
 
+	command(183, users(roles.ActAsUser), accounts.Decider.ChangeContacts),
+	command(184, users(roles.ActAsUser), accounts.Decider.PublishStatus),
+
 	command(110, admins(roles.DataImport), accounts.Decider.ImportFormerAddresses),
 
 	command(130, users(roles.ActAsUser), rooms.Decider.ChangeMark),

@@ -133,7 +133,7 @@ func TestPreferences(t *testing.T) {
 		t.Errorf("after a change of the address: %s", got)
 	}
 	s.must(admin, &RemoveUser{User: user("ann")})
-	if s.checkRows(); s.s.state.PreferenceTable.Len() != 0 {
+	if s.checkRows(); s.s.state.Personal.Len() != 0 {
 		t.Error("they outlive the account")
 	}
 }

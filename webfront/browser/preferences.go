@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"parley/internal/answer"
+	"parley/internal/presence"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/internal/presence"
 )
 
 // setPreferences changes those that the request has.

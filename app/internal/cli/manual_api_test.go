@@ -194,7 +194,8 @@ var pageExamples = []example{
 		"instead of `joined` and `left`"},
 	{route: "PUT /chat/v1/presence", query: "?tab=1&person=bob@contoso.test",
 		purpose: "Name up to 100 people for the stream with that `tab`. Its events `presence` then have their " +
-			"[status](web-client.md#presence): `connected`, `do_not_disturb`, `offline`, or empty if it is not known"},
+			"[status](web-client.md#presence): `connected`, `away`, `busy`, `do_not_disturb`, `offline`, " +
+			"or empty if it is not known"},
 	{route: "POST /chat/v1/rooms/{room}/enter", purpose: "Enter a room"},
 	{route: "PUT /chat/v1/rooms/{room}/follow", purpose: "Follow a room, or stop that", body: `{"follow":true}`},
 	{route: "PUT /chat/v1/rooms/{room}/mark",

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"parley/internal/access/apart"
+	"parley/internal/presence"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/internal/presence"
 )
 
 // PresenceDue says that the presence of the people whom a tab observes may have changed. The listener reads it from the

@@ -3,10 +3,10 @@
 package notify
 
 import (
+	"parley/internal/presence"
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/internal/presence"
 )
 
 // Reason says why a user is told of a message.

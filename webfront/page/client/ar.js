@@ -213,6 +213,8 @@ export const words = {
   "Writing": "الكتابة",
   "Show only unread rooms": "عرض الغرف غير المقروءة فقط",
   "Connected": "متصل",
+  "Away": "غائب",
+  "Busy": "مشغول",
   "Do not disturb": "عدم الإزعاج",
   "Offline": "غير متصل",
   "Has left": "غادر",

@@ -213,6 +213,8 @@ export const words = {
   "Writing": "Schreiben",
   "Show only unread rooms": "Nur ungelesene Räume zeigen",
   "Connected": "Verbunden",
+  "Away": "Abwesend",
+  "Busy": "Beschäftigt",
   "Do not disturb": "Nicht stören",
   "Offline": "Offline",
   "Has left": "Ausgeschieden",

@@ -20,7 +20,13 @@ const personOf = (dot) => dot.getAttribute("data-address") ?? "";
 /** @param {Element} dot gets the status of its person. Without one it is invisible, but has a place on the screen. */
 function paint(dot) {
   const status = statuses.get(personOf(dot)) ?? "";
-  const label = { connected: say("Connected"), do_not_disturb: say("Do not disturb"), offline: say("Offline") }[status];
+  const label = {
+    connected: say("Connected"),
+    away: say("Away"),
+    busy: say("Busy"),
+    do_not_disturb: say("Do not disturb"),
+    offline: say("Offline"),
+  }[status];
   dot.setAttribute("data-status", label ? status : "");
   dot.setAttribute("aria-hidden", String(!label));
   dot.setAttribute("aria-label", label ?? "");

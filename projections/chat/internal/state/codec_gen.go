@@ -206,11 +206,6 @@ func (m *pinboard) code(c *wire.Coder) {
 	wire.Subs(c, 2, &m.pins, (*Pin).code)
 }
 
-func (m *preferences) code(c *wire.Coder) {
-	wire.Str(c, 1, &m.user)
-	c.Sub(2, m.Preferences.Code)
-}
-
 func (m *promises) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.room)
 	wire.Subs(c, 2, &m.periods, (*Period).code)

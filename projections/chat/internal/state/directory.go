@@ -165,7 +165,7 @@ func (s *State) userRemoved(e *event.Envelope, v *event.UserRemoved, save Saver)
 	for _, p := range slices.Collect(s.Settings(v.User)) {
 		s.SettingTable.Drop(save, &p)
 	}
-	s.PreferenceTable.Remove(save, v.User)
+	s.Personal.Forget(save, v.User)
 	s.moveCrossings(save, v.User, "")
 	s.Book.Forget(save, v.User)
 	s.Reg.Forget(save, v.User)

@@ -156,8 +156,10 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.marked(e, v, save)
 	case *event.Delivered:
 		return s.delivered(e, v, save)
-	case *event.PreferencesSet:
-		return s.preferencesSet(e, v, save)
+	case *event.PreferencesSet, *event.ContactsChanged:
+		return s.foldPersonal(e, save)
+	case *event.StatusPublished:
+		return s.foldSignIn(e, save)
 	case *event.SettingPublished, *event.SettingRemoved:
 		return s.foldSetting(e, save)
 	case *event.SignedIn, *event.SignedOut, *event.SignInsRefused, *event.AccountBound, *event.AccountUnbound, *event.PasswordLinkIssued:

@@ -76,7 +76,7 @@ func (s *State) userRenamed(e *event.Envelope, v *event.UserRenamed, save Saver)
 		m.User = to
 		s.putMark(save, &m)
 	}
-	s.movePreferences(save, v.User, to)
+	s.Personal.Rename(save, v.User, to)
 	s.moveSides(save, v.User, to)
 	s.moveCrossings(save, v.User, to)
 	s.Book.Rename(save, v.User, to)

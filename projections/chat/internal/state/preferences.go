@@ -6,32 +6,18 @@ import (
 	"parley/log/event"
 )
 
-// preferences is the row of a user who has chosen something.
-type preferences struct {
-	user              event.Principal `wire:"1"`
-	event.Preferences `wire:"2"`
-}
-
-func (s *State) preferencesSet(e *event.Envelope, v *event.PreferencesSet, save Saver) error {
+func (s *State) foldPersonal(e *event.Envelope, save Saver) error {
 	u := s.Dir.User(e.By)
 	if u == nil {
 		return contradiction("there is no user %s", e.By)
 	}
-	s.PreferenceTable.Put(save, &preferences{u.URI, event.Preferences(*v)})
+	s.Personal.Fold(save, u.URI, e.Event)
 	return nil
-}
-
-func (s *State) movePreferences(save Saver, from, to event.Principal) {
-	if p := s.PreferenceTable.Get(from); p != nil {
-		s.PreferenceTable.Remove(save, from)
-		s.PreferenceTable.Put(save, &preferences{to, p.Preferences})
-	}
 }
 
 // Preferences returns what a user has chosen. The caller must not change the lists.
 func (s *State) Preferences(user event.Principal) event.Preferences {
-	p, _ := s.PreferenceTable.Value(user)
-	return p.Preferences
+	return s.Personal.Preferences(user)
 }
 
 // Notify returns of which messages of a room a user wants to be told. It is never empty.

@@ -31,6 +31,8 @@ type SignedIn struct {
 	SecondFactor bool
 	// Push is the Web Push subscription of the sign-in, if it has one. Read it with State.PushSubscriptions.
 	Push string `json:"-"`
+	// Status is what a SIP device has published.
+	Status event.DeviceStatus `json:"-"`
 }
 
 // Expired reports whether the sign-in is too old at a time.
@@ -53,6 +55,8 @@ func (x *SignedIn) code(c *wire.Coder) {
 	wire.Str(c, 14, &x.Proof)
 	c.Bool(15, &x.SecondFactor)
 	wire.Str(c, 16, &x.Push)
+	wire.Str(c, 17, &x.Status.Chosen)
+	wire.Str(c, 18, &x.Status.Detected)
 }
 
 func (x *SignedIn) hint() uint64 { return table.Hint(string(x.User), skipScheme) }
@@ -123,6 +127,11 @@ func (s *State) foldSignIn(e *event.Envelope, save Saver) error {
 	case *event.SignedOut:
 		if x := s.FindSignIn(v.User, v.SignIn); x != nil {
 			s.signIns.Drop(save, x)
+		}
+	case *event.StatusPublished:
+		if in, ok := s.SignIn(e.By, v.SignIn); ok {
+			in.Status = v.Status
+			s.signIns.Put(save, &in)
 		}
 	case *event.PasswordLinkIssued:
 		return s.foldPasswordLink(e, v, save)

@@ -5,6 +5,7 @@ import (
 	"parley/projections/chat/directory"
 	"parley/projections/chat/feeds"
 	"parley/projections/chat/holds"
+	"parley/projections/chat/internal/personal"
 	"parley/projections/chat/invites"
 	"parley/projections/chat/keys"
 	"parley/projections/chat/memory"
@@ -46,9 +47,9 @@ type State struct {
 	HoldTable     holds.Holds // legal holds, and what they need to know of messages
 	promises      table.Keyed[event.RoomID, promises]
 
-	PreferenceTable table.Keyed[event.Principal, preferences]
-	Enrolments      table.Keyed[event.Principal, Enrolment]
-	factorRule      table.Keyed[string, factorRule] // one row, or none
+	Personal   personal.Book // preferences and contact lists
+	Enrolments table.Keyed[event.Principal, Enrolment]
+	factorRule table.Keyed[string, factorRule] // one row, or none
 
 	ApprovalRuleTable table.Keyed[string, ApprovalRule] // one row, or none
 	ApprovalTable     table.Keyed[string, Approval]
@@ -124,8 +125,7 @@ func NewState() *State {
 		endings:   table.NewKeyed(RowEnding, skipScheme, func(e *ending) event.Principal { return e.user }, (*ending).code),
 		Bindings:  table.NewKeyed(rowBinding, skipScheme, func(b *Binding) event.Principal { return b.User }, (*Binding).code),
 
-		PreferenceTable: table.NewKeyed(rowPreferences, skipScheme,
-			func(p *preferences) event.Principal { return p.user }, (*preferences).code),
+		Personal: personal.New(rowPreferences, rowContacts),
 
 		ApprovalRuleTable: table.NewKeyed(RowApprovalRule, 0, func(*ApprovalRule) string { return "" },
 			(*ApprovalRule).code),
@@ -185,7 +185,7 @@ func (s *State) CopyTo(c *State) {
 	c.SettingTable, c.SettingsIn = s.SettingTable.Copy(), s.SettingsIn.Copy()
 	c.MarkTable, c.MarksIn, c.MarkCounts = s.MarkTable.Copy(), s.MarksIn.Copy(), s.MarkCounts.Copy()
 	c.signIns, c.endings, c.Bindings = s.signIns.Copy(), s.endings.Copy(), s.Bindings.Copy()
-	c.PreferenceTable = s.PreferenceTable.Copy()
+	c.Personal = s.Personal.Copy()
 	c.Enrolments, c.factorRule = s.Enrolments.Copy(), s.factorRule.Copy()
 	c.ApprovalRuleTable, c.ApprovalTable = s.ApprovalRuleTable.Copy(), s.ApprovalTable.Copy()
 	c.WallTable, c.crossings = s.WallTable.Copy(), s.crossings.Copy()

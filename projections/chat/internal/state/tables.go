@@ -84,7 +84,9 @@ const (
 	RowApprovalRule byte = 69
 	RowApproval     byte = 70
 
-	rowLast = RowApproval
+	rowContacts byte = 75
+
+	rowLast = rowContacts
 )
 
 var (
@@ -112,7 +114,7 @@ func (s *State) tables() map[byte]table.Rows {
 	all[rowPins] = s.pinboards
 	all[rowWall], all[rowCrossers] = s.WallTable, s.crossings
 	all[rowPromises] = s.promises
-	all[rowPreferences] = s.PreferenceTable
+	all[rowPreferences], all[rowContacts] = s.Personal.Rows()
 	all[rowEnrolment], all[rowFactorRule] = s.Enrolments, s.factorRule
 	all[RowOwner] = s.PeopleTable.Rows()
 	all[RowApprovalRule], all[RowApproval] = s.ApprovalRuleTable, s.ApprovalTable

@@ -11,6 +11,7 @@ import (
 	"context"
 	"log/slog"
 
+	"parley/internal/presence"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -18,7 +19,6 @@ import (
 	"parley/webfront/browser/internal/commands"
 	"parley/webfront/browser/internal/view"
 	"parley/webfront/internal/hub"
-	"parley/webfront/internal/presence"
 )
 
 // Told is an event of the stream. Which fields it has depends on its type.
@@ -59,7 +59,8 @@ type Told struct {
 	// Replies come with mention, mentions and state: those of the mentions that are replies in a thread.
 	Replies map[event.RoomID][]uint64 `json:"replies,omitempty"`
 
-	// Presence has a status by address: connected, do_not_disturb, offline, or the empty text if it is not known.
+	// Presence has a status by address: connected, away, busy, do_not_disturb, offline, or the empty text if it is
+	// not known.
 	Presence map[string]string `json:"presence,omitempty"`
 
 	// IDFloor comes with state. It changes when the pool is restored or recovered: what the client has may be gone.

@@ -23,6 +23,11 @@ func (m *ChangeAdmin) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *ChangeContacts) Code(c *wire.Coder) {
+	c.Sub(1, m.Change.Code)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *ChangeGroup) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.ID)
 	c.Sub(2, m.Info.Code)
@@ -91,6 +96,14 @@ func (m *IssueToken) Code(c *wire.Coder) {
 	wire.Int(c, 4, &m.Expires)
 	wire.Str(c, 5, &m.Description)
 	wire.Uint(c, 6, &m.Roles)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *PublishStatus) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.SignIn)
+	c.Sub(2, m.Status.Code)
+	c.Bool(3, &m.KeepChoice)
+	c.Bool(4, &m.Overrule)
 }
 
 // Code reads or writes the fields in the wire format.

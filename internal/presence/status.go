@@ -1,7 +1,8 @@
-// Package presence derives from the pool's state whether a person is connected or does not want to be disturbed.
+// Package presence derives from the pool's state the status of a person that the web client and SIP clients show.
 package presence
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -18,6 +19,8 @@ const (
 	Unknown   Status = "" // there is no enabled account, or an information barrier hides it
 	Offline   Status = "offline"
 	Connected Status = "connected"
+	Away      Status = "away"
+	Busy      Status = "busy"
 	Quiet     Status = "do_not_disturb" // whether connected or not
 )
 
@@ -28,29 +31,45 @@ func StatusOf(st *chat.State, person event.Principal, now time.Time) Status {
 		return Unknown
 	case DoNotDisturb(st.Preferences(person), now):
 		return Quiet
-	case connected(st, person):
-		return Connected
 	}
-	return Offline
+	return ofDevices(st, person)
 }
 
-// connected reports whether a SIP device of a person is signed in, or a client that is no bot is in a room.
-func connected(st *chat.State, person event.Principal) bool {
-	var bots []event.Endpoint
+// strength orders the statuses of devices. The strongest one counts.
+var strength = []Status{Offline, Away, Connected, Busy, Quiet}
+
+// ofDevices returns what the user has chosen on a SIP device. Without a choice it returns the strongest status of the
+// SIP devices and of the web clients that are in a room. Bots do not count.
+func ofDevices(st *chat.State, person event.Principal) Status {
+	status := Offline
+	var accounted []event.Endpoint // their sessions say nothing more
 	for in := range st.SignIns(person) {
+		if in.Status.Chosen != "" { // a choice ends those on other devices
+			return Status(in.Status.Chosen)
+		}
 		if in.Door == event.DoorSIP {
-			return true
+			status = stronger(status, cmp.Or(Status(in.Status.Detected), Connected))
 		}
-		if in.Door == event.DoorBot {
-			bots = append(bots, in.Endpoint)
+		if in.Door == event.DoorSIP || in.Door == event.DoorBot {
+			accounted = append(accounted, in.Endpoint)
 		}
+	}
+	if stronger(status, Connected) == status {
+		return status
 	}
 	for session := range st.SessionsOf(person) {
-		if !slices.Contains(bots, session.Endpoint) {
-			return true
+		if !slices.Contains(accounted, session.Endpoint) {
+			return Connected
 		}
 	}
-	return false
+	return status
+}
+
+func stronger(a, b Status) Status {
+	if slices.Index(strength, b) > slices.Index(strength, a) {
+		return b
+	}
+	return a
 }
 
 // SeenBy returns the presence of people as a user may know it, in their order.
@@ -68,7 +87,7 @@ func SeenBy(st *chat.State, user event.Principal, people []event.Principal, now 
 // AffectedBy says whose presence an event may change, or who may see it: that of one person, of anybody, or of nobody.
 func AffectedBy(st *chat.State, e *event.Envelope) (person event.Principal, anybody bool) {
 	switch ev := e.Event.(type) {
-	case *event.Joined, *event.Parted, *event.SignedIn, *event.PreferencesSet:
+	case *event.Joined, *event.Parted, *event.SignedIn, *event.PreferencesSet, *event.StatusPublished:
 		return e.By, false
 	case *event.UserCreated:
 		return ev.User, false

@@ -1,0 +1,26 @@
+package chat
+
+import (
+	"parley/log/event"
+	"parley/projections/chat/internal/personal"
+	"parley/projections/chat/internal/rules/accounts"
+)
+
+// Limits of one contact list.
+const (
+	MaxContacts      = accounts.MaxContacts
+	MaxContactGroups = accounts.MaxContactGroups
+)
+
+// ContactList is the contact list of one user. It cannot be changed, and equal lists are ==.
+type ContactList = personal.ContactList
+
+// Contacts returns the contact list of a user.
+func (s *State) Contacts(user event.Principal) ContactList { return s.state.Personal.Contacts(user) }
+
+// ChangeContacts changes the contact list of By, or with Change.Clear replaces it. A group with the id 0 is new and
+// gets a free id, unless the list has a group of that name.
+type ChangeContacts = accounts.ChangeContacts
+
+// PublishStatus sets the status of a SIP sign-in of By.
+type PublishStatus = accounts.PublishStatus
