@@ -39,7 +39,6 @@ type client struct {
 	trust    trust
 	endpoint event.Endpoint           // from REGISTER
 	contacts []contact                // contacts of its registration
-	subs     []subscription           // subscriptions to events
 	plain    map[event.RoomID]*dialog // dialogs of an ordinary client, by room
 	signin   signin.Flow
 	failures int           // number of wrong passwords

@@ -328,6 +328,10 @@ func (c *client) answered(m *flow.Message) {
 	if m.Status < 200 || c.device().Answered(m) {
 		return
 	}
+	if string(m.SeqMethod) == "NOTIFY" {
+		c.notifyAnswered(m)
+		return
+	}
 	d := c.dialogOf(m, flow.From)
 	probe := string(m.SeqMethod) == "OPTIONS" || string(m.SeqMethod) == "UPDATE"
 	if d != nil && m.Status >= 300 && !probe { // before the request stops waiting, see acceptedAll

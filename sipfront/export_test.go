@@ -8,6 +8,9 @@ import (
 // SweepAt runs the sweep for a given time.
 func (f *Front) SweepAt(now time.Time) { f.sweep(now) }
 
+// SweepPresenceAt lets only subscriptions and publications expire.
+func (f *Front) SweepPresenceAt(now time.Time) { f.sweepPresence(now) }
+
 // HeardFrom returns when the last data arrived from a peer.
 func (f *Front) HeardFrom(peer net.Addr) time.Time {
 	for _, c := range f.conns() {

@@ -32,6 +32,7 @@ func (f *Front) Applied(batch []event.Envelope, before, after *chat.State) {
 		}
 	}
 	f.turnOut(batch, after)
+	f.notifier.Applied(batch, before, after)
 	for _, s := range f.shards {
 		select {
 		case s.slots <- struct{}{}:

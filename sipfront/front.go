@@ -34,6 +34,7 @@ import (
 	"parley/projections/chat"
 	"parley/sipfront/commands"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/notifier"
 	"parley/sipfront/internal/refusals"
 	"parley/sipfront/signin"
 	"parley/sipfront/udp"
@@ -63,6 +64,7 @@ type Front struct {
 	shards    []*shard
 	answers   *mailbox[answer] // final answers to posts, which are not sent on the backend's goroutine
 	ledger    *ledger
+	notifier  *notifier.Notifier
 	signIns   signIns
 	farewells farewells
 	warnings  struct{ certificate, assertion, call rate.Sometimes }
@@ -111,6 +113,7 @@ func New(cfg Config, b Backend) (*Front, error) {
 	f.flows = flow.NewServer(cfg.Limits, (*handler)(f))
 	f.ledger = newLedger(f)
 	f.instant = f.newInstantConfig()
+	f.notifier = notifier.New(notifier.Config{State: b.State, Window: cfg.PresenceWindow, Busy: cfg.Admission.Busy})
 	f.farewells.waiting, f.farewells.newest = map[proxyName]farewell{}, map[proxyName]*flow.Conn{}
 	f.desk = commands.Desk{Pool: b, Files: cfg.Files, DisplayName: cfg.DisplayName, RoomPages: cfg.RoomPages, ChatURI: f.chatURI, Logger: f.log, Context: f.ctx,
 		Read: f.reader.run}
@@ -137,6 +140,7 @@ func New(cfg Config, b Backend) (*Front, error) {
 	}
 	go f.answerPosts()
 	go f.tick()
+	f.wg.Go(func() { f.notifier.Run(f.stop) })
 	return f, nil
 }
 
@@ -371,6 +375,7 @@ func (f *Front) sweep(now time.Time) {
 	f.sweepLinks(now)
 	f.sweepSignIns(now)
 	f.sweepDialogs(now)
+	f.sweepPresence(now)
 	f.farewells.sweep(now)
 	f.ledger.retry()
 	f.report.Tick(now)

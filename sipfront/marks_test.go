@@ -3,12 +3,14 @@ package sipfront_test
 import (
 	"encoding/xml"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"parley/internal/text/roomxml"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/sipfront/presence"
 	"parley/sipfront/siptest"
 )
 
@@ -30,7 +32,7 @@ func self(t *testing.T, c *siptest.Client) ([]publication, int) {
 	if err := xml.Unmarshal(m.Body, &doc); err != nil {
 		t.Fatal(err)
 	}
-	return doc.All, len(m.Body)
+	return slices.DeleteFunc(doc.All, func(p publication) bool { return !presence.Kept(p.Name) }), len(m.Body)
 }
 
 func (p publication) publish(t *testing.T, c *siptest.Client, more string, status int) string {

@@ -36,7 +36,8 @@ func TestFollowedRooms(t *testing.T) {
 	}
 	b := s.client("alice", epid("e2"))
 	got := read(b)
-	if !strings.Contains(got, `<category name="roomSetting" instance="7"`) || !strings.Contains(got, `container="1" version="1" expireType="static">`+followed+`</category>`) || strings.Contains(got, "state") {
+	if !strings.Contains(got, `<category name="roomSetting" instance="7"`) ||
+		!strings.Contains(got, `container="1" version="1" expireType="static">`+followed+`</category>`) {
 		t.Errorf("%s", got)
 	}
 	m := service(b, publish(7, 0, followed, ""))
@@ -62,9 +63,6 @@ func TestFollowedRooms(t *testing.T) {
 		}
 	}
 	if m := service(a, publish(8, 0, "<x>"+strings.Repeat("y", 20000)+"</x>", "")); m == nil || m.Status() != 413 {
-		t.Errorf("%v", m)
-	}
-	if m := a.Do(siptest.Request{Method: "SERVICE", Headers: []string{"Content-Type: application/msrtc-setcontainermembers+xml"}, Body: []byte("<x/>")}); m == nil || m.Status() != 200 {
 		t.Errorf("%v", m)
 	}
 	long := "<x>" + strings.Repeat("y", 16<<10-7) + "</x>"
@@ -170,7 +168,7 @@ func TestSignInSettingsAreNotPublications(t *testing.T) {
 	for _, body := range []string{publish(8, 0, cookie.AsSetting("forged").Setting.Content, ""), publish(7, 0, "x", ""), publish(7, 1, "", ` expires="0"`)} {
 		m := a.Do(siptest.Request{Method: "SERVICE", Headers: []string{"Content-Type: application/msrtc-category-publish+xml"},
 			Body: []byte(strings.ReplaceAll(body, "roomSetting", chat.SignInSetting))})
-		if m == nil || m.Status() != 200 || len(m.Body) != 0 {
+		if m == nil || m.Status() != 200 || strings.Contains(string(m.Body), chat.SignInSetting) {
 			t.Errorf("%v", m)
 		}
 	}

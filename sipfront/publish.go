@@ -6,107 +6,168 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"time"
 
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/commands"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/contacts"
+	"parley/sipfront/internal/notifier"
+	"parley/sipfront/internal/presdoc"
 	"parley/sipfront/presence"
 )
 
-// Limits for stored settings in bytes. They are sent in one answer.
-const (
-	maxSetting  = 16 << 10  // one setting
-	maxSettings = 256 << 10 // all settings of a user but marks; concurrent requests may exceed it a little
-)
+// admitOwner is admit for a request that changes something of the user's own.
+func (c *client) admitOwner(m *flow.Message, st *chat.State) event.Principal {
+	user := c.admit(m, st)
+	if user != "" && principalOf(m.Get(flow.To)) != user {
+		c.refuse(m, 403, "Publication for Another User", "wrong_to")
+		return ""
+	}
+	return user
+}
 
-// service answers a SERVICE request to the user's own address: category publications (docs/reference/protocol.md,
-// Around it: SIP), and others that only need a 200.
+// service answers SERVICE (docs/reference/protocol.md, Contacts and presence). It refuses what it cannot honour.
 func (c *client) service(m *flow.Message) {
 	st := c.front.backend.State()
-	user := c.admit(m, st)
+	user := c.admitOwner(m, st)
 	if user == "" {
 		return
 	}
-	if principalOf(m.Get(flow.To)) != user {
-		c.refuse(m, 403, "Publication for Another User", "wrong_to")
-		return
-	}
-	if !isType(m.Get(flow.ContentType), "application/msrtc-category-publish+xml") {
+	var err error
+	switch contentType := m.Get(flow.ContentType); {
+	case isType(contentType, "application/msrtc-category-publish+xml"):
+		err = c.publishCategories(m, st, user)
+	case isType(contentType, contacts.TypeSOAP):
+		err = c.changeContacts(m, st, user)
+	case isType(contentType, contacts.TypeContainerMembers):
+		if err = contacts.CheckContainers(m.Body); err == nil {
+			c.respond(m, 200, "OK")
+		} else { // pidgin-sipe ignores the refusal, and would go on showing a contact as blocked
+			in := c.in
+			defer c.after(func() { c.front.notifier.Remind(in) })
+		}
+	case len(m.Body) == 0:
 		c.respond(m, 200, "OK")
-		return
+	default:
+		err = contacts.ErrUnsupported
 	}
-	all, err := presence.ParsePublish(m.Body)
 	if err != nil {
-		c.refuse(m, 400, "Malformed Publication", "malformed_publication")
+		c.refuseFor(m, err)
+	}
+}
+
+func (c *client) changeContacts(m *flow.Message, st *chat.State, user event.Principal) error {
+	change, err := contacts.Parse(m.Body)
+	if err == nil {
+		err = st.CheckFormat(&event.ContactsChanged{}) // an older leader does not know the command
+	}
+	if err == nil {
+		c.submitAll(m, &publishing{others: []chat.Command{&chat.ChangeContacts{Change: change}},
+			body: func(st *chat.State) (string, []byte) { return contacts.Answer(&change, st.Contacts(user)) }})
+	}
+	return err
+}
+
+// publishCategories answers with the publications that the server has. A client may mix them with categories that it
+// does not keep, and would lose its status by a refusal. The answer then names these, and does not list them.
+func (c *client) publishCategories(m *flow.Message, st *chat.State, user event.Principal) error {
+	request, err := presdoc.ParsePublish(m.Body)
+	if err != nil {
+		return err
+	}
+	if err := presdoc.CheckSettings(st, user, request.Stored); err != nil {
+		return err
+	}
+	f, in := c.front, c.in
+	status, err := f.notifier.Publish(in, request.OfDevice)
+	if err != nil {
+		return err
+	}
+	p := &publishing{settings: request.Stored, body: func(st *chat.State) (string, []byte) {
+		return presence.TypeSelf, f.notifier.OwnData(in, st, len(request.Stored) > 0)
+	}}
+	if len(request.LeftOut) > 0 {
+		f.metrics.rejected.WithLabelValues("category").Inc()
+		p.headers = f.diagnostics(20001, presdoc.NotKept(request.LeftOut))
+	}
+	c.submitAll(m, p.with(status, in))
+	return nil
+}
+
+// publish answers PUBLISH, with which softphones set their status (RFC 3903).
+func (c *client) publish(m *flow.Message) {
+	if eventName(m.Get(flow.Event)) != notifier.EventPresence {
+		c.refuse(m, 489, "Bad Event", "event", "Allow-Events: presence\r\n")
 		return
 	}
-	var kept []presence.Publication
-	for i := range all {
-		if p := &all[i]; presence.Kept(p.Setting.Category) {
-			if len(p.Setting.Content) > maxSetting {
-				c.refuse(m, 413, "Setting Too Large", "setting_size", c.front.diagnostics(20001, "A setting has at most "+strconv.Itoa(maxSetting)+" bytes"))
-				return
-			}
-			kept = append(kept, *p)
+	if c.admitOwner(m, c.front.backend.State()) == "" {
+		return
+	}
+	if len(m.Body) > 0 && !isType(m.Get(flow.ContentType), presdoc.TypePIDF) {
+		c.refuse(m, 415, "Unsupported Media Type", "content_type", "Accept: "+presdoc.TypePIDF+"\r\n")
+		return
+	}
+	expires, ok := c.expiresOf(m)
+	if !ok {
+		return
+	}
+	tag, status, err := c.front.notifier.PublishPIDF(c.in, headerNamed(m, "SIP-If-Match"), expires, m.Body)
+	if err != nil {
+		c.refuseFor(m, err)
+		return
+	}
+	p := &publishing{headers: "SIP-ETag: " + tag + "\r\nExpires: " + strconv.Itoa(int(expires.Seconds())) + "\r\n",
+		body: func(*chat.State) (string, []byte) { return "", nil }}
+	c.submitAll(m, p.with(status, c.in))
+}
+
+// sweepPresence ends the subscriptions and publications whose time has passed.
+func (f *Front) sweepPresence(now time.Time) {
+	for _, peer := range f.notifier.Sweep(now) {
+		if in, ok := peer.(*signIn); ok && f.unavailable() == "" {
+			r := chat.Request{Origin: f.originOf(in, in.endpoint), Command: &chat.PublishStatus{SignIn: in.id}}
+			f.backend.Submit(r, func(_ chat.Outcome, err error) {
+				if err == nil { // otherwise the next sweep tries again
+					in.client.shard.after(0, func(*shard) { f.notifier.Withdrawn(in) })
+				}
+			})
 		}
 	}
-	if len(kept) == 0 {
-		c.respond(m, 200, "OK")
+}
+
+// submitAll gives the commands of a request to the pool. The last outcome answers the request.
+func (c *client) submitAll(m *flow.Message, p *publishing) {
+	f := c.front
+	if p.left = len(p.settings) + len(p.others); p.left == 0 {
+		contentType, body := p.body(f.backend.State())
+		c.respondBody(m, 200, "OK", contentType, body, p.headers)
 		return
 	}
-	if cause := c.front.unavailable(); cause != "" {
+	if cause := f.unavailable(); cause != "" {
 		c.busy(m, cause)
 		return
 	}
-	if grown(st, user, kept) > maxSettings {
-		c.refuse(m, 413, "Too Many Settings", "settings_size", c.front.diagnostics(20001, "The settings of a user have at most "+strconv.Itoa(maxSettings)+" bytes"))
-		return
-	}
-	p := &publishing{c: c, user: user, left: len(kept), echo: m.AppendEcho(make([]byte, 0, 384), newTag())}
-	o := c.front.originOf(c.in, c.endpointOf(m))
+	p.c, p.user, p.echo = c, c.in.user, m.AppendEcho(make([]byte, 0, 384), newTag())
+	st, o := f.backend.State(), f.originOf(c.in, c.endpointOf(m))
 	body, call := sha256.Sum256(m.Body), string(m.Get(flow.CallID))
+	submit := func(k presence.Publication, command chat.Command) {
+		c.acquire()
+		f.backend.Submit(chat.Request{Origin: o, Command: command}, func(out chat.Outcome, err error) {
+			c.release()
+			p.done(k, out, err)
+		})
+	}
 	c.after(func() {
-		for i := range kept {
-			k := kept[i]
-			o.ID = publicationID(user, o.Endpoint, call, k.Index, body)
-			c.acquire()
-			c.front.backend.Submit(chat.Request{Origin: o, Command: k.Command(st, user)}, func(out chat.Outcome, err error) {
-				c.release()
-				p.done(k, out, err)
-			})
+		for _, command := range p.others { // they need no id: a second time they change nothing
+			submit(presence.Publication{}, command)
+		}
+		for _, k := range p.settings {
+			o.ID = publicationID(p.user, o.Endpoint, call, k.Index, body)
+			submit(k, k.Command(st, p.user))
 		}
 	})
-}
-
-// grown returns the total size of a user's settings after the publications, or 0 if it does not grow.
-func grown(st *chat.State, user event.Principal, all []presence.Publication) (total int) {
-	type place struct {
-		category string
-		instance uint64
-	}
-	replaced := map[place]bool{}
-	more := 0
-	for i := range all {
-		if p := &all[i]; !replaced[place{p.Setting.Category, p.Setting.Instance}] {
-			replaced[place{p.Setting.Category, p.Setting.Instance}] = true
-			if !p.Remove && !presence.IsMark(&p.Setting) {
-				more += len(p.Setting.Content)
-			}
-		}
-	}
-	for s := range presence.Settings(st.Settings(user)) {
-		if presence.IsMark(&s.Setting) {
-			continue
-		}
-		if total += len(s.Content); replaced[place{s.Category, s.Instance}] {
-			more -= len(s.Content)
-		}
-	}
-	if more <= 0 {
-		return 0
-	}
-	return total + more
 }
 
 // publicationID returns the identity of one publication of a SERVICE request, which is the same for a retry. The
@@ -118,8 +179,13 @@ func publicationID(user event.Principal, endpoint event.Endpoint, call string, i
 	return commands.Identity(body, "SERVICE", string(user), string(endpoint), call, strconv.Itoa(index))
 }
 
-// publishing is a SERVICE whose commands are pending.
+// publishing is a SERVICE or a PUBLISH whose commands are pending.
 type publishing struct {
+	settings []presence.Publication
+	others   []chat.Command
+	headers  string                                              // of the 200
+	body     func(*chat.State) (contentType string, body []byte) // of the 200
+
 	c    *client
 	user event.Principal
 	echo []byte
@@ -131,11 +197,20 @@ type publishing struct {
 	outdated []presence.Publication
 }
 
+// with adds the command for the status of a device, unless it is nil.
+func (p *publishing) with(status *chat.PublishStatus, in *signIn) *publishing {
+	if status != nil {
+		status.SignIn = in.id
+		p.others = append(p.others, status)
+	}
+	return p
+}
+
 func (p *publishing) done(k presence.Publication, o chat.Outcome, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
-	case errors.Is(err, chat.ErrConflict):
+	case errors.Is(err, chat.ErrConflict) && k.Index > 0:
 		p.outdated = append(p.outdated, k)
 	case err != nil && k.Remove && errors.Is(err, chat.ErrNotFound): // it does not exist any more, which is the wanted result
 	case err != nil && p.err == nil:
@@ -159,7 +234,8 @@ func (p *publishing) done(k presence.Publication, o chat.Outcome, err error) {
 			b = flow.AppendBody(b, presence.TypeFault, presence.Faults(slices.Values(presence.All(s.state, p.user)), p.outdated))
 		} else {
 			b = append(flow.AppendStatus(b, 200, "OK"), p.echo...)
-			b = flow.AppendBody(b, presence.TypeSelf, presence.RoamingSelf(p.user, presence.Shown(s.state, p.user)))
+			contentType, body := p.body(s.state)
+			b = flow.AppendBody(append(b, p.headers...), contentType, body)
 		}
 		f.answers.put(answer{p.c, b})
 	})

@@ -18,7 +18,8 @@ import (
 )
 
 // allow lists the supported methods.
-const allow = "Allow: INVITE, ACK, BYE, CANCEL, INFO, UPDATE, OPTIONS, REGISTER, SUBSCRIBE, SERVICE, MESSAGE\r\n"
+const allow = "Allow: INVITE, ACK, BYE, CANCEL, INFO, UPDATE, OPTIONS, REGISTER, SUBSCRIBE, SERVICE, " +
+	"MESSAGE, PUBLISH\r\n"
 
 // Message handles one message of a flow, on its reader goroutine.
 func (h *handler) Message(c *flow.Conn, m *flow.Message) {
@@ -118,6 +119,8 @@ func (c *client) cold(m *flow.Message, method string) {
 		c.subscribe(m)
 	case "SERVICE":
 		c.service(m)
+	case "PUBLISH":
+		c.publish(m)
 	case "MESSAGE":
 		c.message(m)
 	case "REFER":

@@ -123,7 +123,7 @@ func (in *signIn) over(now time.Time) bool {
 // signedIn reports whether the client has a sign-in, and forgets what belonged to one that has ended.
 func (c *client) signedIn() bool {
 	if c.in != nil && c.in.ended.Load() {
-		c.in, c.endpoint, c.contacts, c.subs, c.plain, c.trust = nil, "", nil, nil, nil, trustNone
+		c.in, c.endpoint, c.contacts, c.plain, c.trust = nil, "", nil, nil, trustNone
 		c.signin.End(c.front.nextFlow.Add(1))
 	}
 	return c.in != nil
@@ -181,6 +181,7 @@ func (f *Front) retire(in *signIn) bool {
 		return false
 	}
 	in.closeMessenger()
+	f.notifier.Drop(in)
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if in.submitted {

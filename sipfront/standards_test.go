@@ -110,6 +110,8 @@ func TestIdleClient(t *testing.T) {
 // Notifications belong to the dialog of their SUBSCRIBE, also after it is refreshed. Every subscription has its own dialog.
 func TestNotifications(t *testing.T) {
 	s := serve(t, nil)
+	s.client("alice")
+	s.awaitStatus(aliceURI, "connected")
 	w := s.wire()
 	for i, c := range []struct{ event, body, want string }{
 		{"presence", "", `<basic>open</basic>`},
@@ -203,7 +205,7 @@ func TestChatCategories(t *testing.T) {
 	}
 	m := a.Do(siptest.Request{Method: "SUBSCRIBE", Headers: []string{"Event: vnd-microsoft-roaming-self", "Supported: ms-piggyback-first-notify"}})
 	check(t, a)
-	if n := strings.Count(string(m.Body), `version="1"`); n != 4 {
+	if n := strings.Count(string(m.Body), followed); n != 4 {
 		t.Errorf("%d are read back: %s", n, m)
 	}
 }

@@ -2,7 +2,8 @@ package sipfront
 
 import (
 	"bytes"
-	"slices"
+	"cmp"
+	"errors"
 	"strconv"
 	"strings"
 	"time"
@@ -10,24 +11,27 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/fault"
+	"parley/sipfront/internal/notifier"
+	"parley/sipfront/internal/presdoc"
 	"parley/sipfront/presence"
 )
 
-// The supported event packages.
+// The event packages about the user's own account.
 const (
 	eventProvisioning = "vnd-microsoft-provisioning-v2"
-	eventSelf         = "vnd-microsoft-roaming-self"
-	eventContacts     = "vnd-microsoft-roaming-contacts"
+	eventSelf         = notifier.EventSelf
+	eventContacts     = notifier.EventContacts
 )
 
-// subscribe answers SUBSCRIBE with the document. The document is in the answer for clients that send
-// ms-piggyback-first-notify, and otherwise in a following NOTIFY or BENOTIFY. The documents do not change while a
-// client is signed in, so there is no further notification until the subscription is refreshed.
+// subscribe answers SUBSCRIBE. The first document is in the answer for clients that send ms-piggyback-first-notify, and
+// otherwise in a following NOTIFY or BENOTIFY.
 func (c *client) subscribe(m *flow.Message) {
 	st := c.front.backend.State()
 	name := eventName(m.Get(flow.Event))
 	switch name {
-	case eventProvisioning, eventSelf, eventContacts, "presence", "registration", "presence.wpending", "vnd-microsoft-roaming-ACL":
+	case eventProvisioning, eventSelf, eventContacts, notifier.EventPresence:
+	case "registration", "presence.wpending", "vnd-microsoft-roaming-ACL": // there is never anything to tell
 	default:
 		c.refuse(m, 489, "Bad Event", "event", allowEvents)
 		return
@@ -36,77 +40,100 @@ func (c *client) subscribe(m *flow.Message) {
 	if user == "" {
 		return
 	}
-	if principalOf(m.Get(flow.To)) != user { // users may only read their own documents
+	to := principalOf(m.Get(flow.To))
+	if to != user && (name != notifier.EventPresence || to == "") { // users may only read their own documents
 		c.refuse(m, 403, "Subscription to Another User", "wrong_to")
 		return
 	}
-	expires := uint64(c.front.cfg.RegisterExpires / time.Second)
-	if v := m.Get(flow.Expires); v != nil {
-		n, ok := flow.Number(v, 1<<32-1)
-		if !ok {
-			c.refuse(m, 400, "Malformed Expires", "malformed")
-			return
-		}
-		expires = min(n, expires)
+	expires, ok := c.expiresOf(m)
+	if !ok {
+		return
 	}
-	docType, doc := c.front.document(st, name, user, m.Body)
-	if name == "presence" {
-		if batch := presence.Batch(m.Body); len(batch) > 0 {
-			docType, doc = presence.TypeList, presence.List(user, batch)
-		}
+	r := c.subscriptionOf(m, name, expires)
+	var err error
+	if name == eventProvisioning {
+		r.Fixed.Type, r.Fixed.Body = presence.TypeProvisioning, c.front.provision(st, user, m.Body)
+	} else if name == notifier.EventPresence && len(m.Body) > 0 {
+		r.Batch, err = presdoc.ParseBatch(m.Body)
 	}
-	exp := strconv.FormatUint(expires, 10)
-	headers := "Expires: " + exp + "\r\nEvent: " + name + "\r\nsubscription-state: active;expires=" + exp + "\r\n"
-	headers += c.ownContact(m) + string(m.AppendRecordRoute(nil))
-	piggyback := supports(m, "ms-piggyback-first-notify")
+	var a notifier.Answer
+	if err == nil {
+		a, err = c.front.notifier.Subscribe(c.in, r)
+	}
+	if err != nil {
+		c.refuseFor(m, err)
+		return
+	}
+	exp := strconv.Itoa(int(expires.Seconds()))
+	b := m.AppendEcho(flow.AppendStatus(make([]byte, 0, 768+len(a.Body)), 200, "OK"), r.Tag)
+	b = append(b, "Expires: "+exp+"\r\nEvent: "+name+"\r\nsubscription-state: active;expires="+exp+"\r\n"...)
+	b = m.AppendRecordRoute(append(b, c.ownContact(m)...))
+	if a.Body != nil {
+		b = append(b, "ms-piggyback-cseq: "+strconv.Itoa(int(a.Seq))+
+			"\r\nSupported: ms-benotify\r\nSupported: ms-piggyback-first-notify\r\n"...)
+	}
+	c.answer(flow.AppendBody(b, a.Type, a.Body))
+	c.after(a.Sent)
+}
+
+// expiresOf returns for how long a subscription or a publication is granted, or refuses the request.
+func (c *client) expiresOf(m *flow.Message) (time.Duration, bool) {
+	v := m.Get(flow.Expires)
+	if v == nil {
+		return c.front.cfg.RegisterExpires, true
+	}
+	n, ok := flow.Number(v, 1<<32-1)
+	if !ok {
+		c.refuse(m, 400, "Malformed Expires", "malformed")
+	}
+	return min(time.Duration(n)*time.Second, c.front.cfg.RegisterExpires), ok
+}
+
+// subscriptionOf returns what the headers of a SUBSCRIBE say.
+func (c *client) subscriptionOf(m *flow.Message, name string, expires time.Duration) *notifier.Request {
+	tag, own := string(flow.Param(m.Get(flow.To), "tag")), flow.Addr(m.Get(flow.To))
+	r := &notifier.Request{Event: name, Expires: expires, Refresh: tag != "", Sipe: isSipe(m),
+		Piggyback: supports(m, "ms-piggyback-first-notify"), Person: userOf(own),
+		Accept: strings.ToLower(headerNamed(m, "Accept"))}
 	// At the end of a subscription pidgin-sipe stops listening, so it gets no last notification.
-	ending := expires == 0 && flow.Param(m.Get(flow.To), "tag") != nil
-	if piggyback && (doc == nil || ending) || ending && isSipe(m) {
-		c.respond(m, 200, "OK", headers)
-		return
+	r.Silent = expires == 0 && r.Refresh && (r.Piggyback || r.Sipe)
+	r.CallID, r.Tag, r.BestEffort = string(m.Get(flow.CallID)), cmp.Or(tag, newTag()), supports(m, "ms-benotify")
+	r.Routes = routesOf(m, flow.RecordRoute)
+	r.Headers = "From: <" + string(own) + ">;tag=" + r.Tag + "\r\nTo: " + string(m.Get(flow.From)) +
+		"\r\nCall-ID: " + r.CallID + "\r\n" + c.ownContact(m)
+	target := flow.Addr(m.Get(flow.Contact))
+	if !plainURI(target) {
+		target = flow.Addr(m.Get(flow.From))
 	}
-	if piggyback {
-		c.respondBody(m, 200, "OK", docType, doc, headers, "ms-piggyback-cseq: 1\r\nSupported: ms-benotify\r\nSupported: ms-piggyback-first-notify\r\n")
-		return
+	if plainURI(target) && plainURI(own) {
+		r.Head = func(routes string) string { return c.dialogHead(m, string(target), routes, newTag()) }
 	}
-	sub := c.subscription(m)
-	b := flow.AppendStatus(make([]byte, 0, 512), 200, "OK")
-	b = append(m.AppendEcho(b, sub.tag), headers...)
-	c.answer(flow.AppendBody(b, "", nil))
-	sub.seq++
-	if n := c.notify(m, name, sub, exp, docType, doc); n != nil {
-		c.after(func() { c.send(n) })
+	return r
+}
+
+// notifyAnswered ends a subscription that its client no longer knows.
+func (c *client) notifyAnswered(m *flow.Message) {
+	if m.Status >= 300 && c.in != nil {
+		c.front.notifier.Refused(c.in, string(m.Get(flow.CallID)), string(flow.Param(m.Get(flow.From), "tag")))
 	}
 }
 
-// subscription is the dialog of a SUBSCRIBE. All its notifications have our tag and increasing numbers, even after it
-// was refreshed (RFC 6665 section 4.4.1).
-type subscription struct {
-	callID, tag string
-	routes      string // see routesOf
-	seq         uint32 // number of the last notification
+// refuseFor refuses a request about contacts or presence for an error of the packages that handle these.
+func (c *client) refuseFor(m *flow.Message, err error) {
+	status, reason, cause := 400, "Bad Request", "malformed"
+	if r, ok := errors.AsType[*fault.Refusal](err); ok {
+		status, reason, cause = r.Status, r.Reason, r.Cause
+	} else if r, ok := errors.AsType[*chat.Refusal](err); ok {
+		status, reason = sipStatus(r.Code)
+		cause = "post_" + string(r.Code)
+	}
+	c.refuse(m, status, reason, cause, c.front.diagnostics(20001, err.Error()))
 }
 
-// maxSubscriptions is how many subscriptions of one flow are remembered. An older one that is refreshed gets a new dialog.
-const maxSubscriptions = 32
-
-// subscription returns the dialog of a request, and creates it if necessary.
-func (c *client) subscription(m *flow.Message) *subscription {
-	id, tag := string(m.Get(flow.CallID)), string(flow.Param(m.Get(flow.To), "tag"))
-	for i := range c.subs {
-		if c.subs[i].callID == id && c.subs[i].tag == tag {
-			return &c.subs[i]
-		}
-	}
-	if tag == "" {
-		tag = newTag()
-	}
-	if len(c.subs) == maxSubscriptions {
-		c.subs = slices.Delete(c.subs, 0, 1)
-	}
-	c.subs = append(c.subs, subscription{callID: id, tag: tag, routes: routesOf(m, flow.RecordRoute)})
-	return &c.subs[len(c.subs)-1]
-}
+// User, Send and Ended make a sign-in a notifier.Peer.
+func (in *signIn) User() event.Principal { return in.user }
+func (in *signIn) Send(message []byte)   { in.client.send(message) }
+func (in *signIn) Ended() bool           { return in.ended.Load() }
 
 // eventName returns the event package without parameters.
 func eventName(v []byte) string {
@@ -123,44 +150,13 @@ func supports(m *flow.Message, tag string) bool {
 	return false
 }
 
-// notify returns the request with the document, for a client that does not accept it in the answer.
-func (c *client) notify(m *flow.Message, event string, sub *subscription, expires, docType string, doc []byte) []byte {
-	method := "NOTIFY"
-	if supports(m, "ms-benotify") {
-		method = "BENOTIFY"
+// headerNamed returns the values of a header that has no flow.HeaderID, separated by commas.
+func headerNamed(m *flow.Message, name string) string {
+	var values []string
+	for _, h := range m.Headers {
+		if found, _, _ := bytes.Cut(h.Line, []byte{':'}); bytes.EqualFold(bytes.TrimSpace(found), []byte(name)) {
+			values = append(values, string(h.Value))
+		}
 	}
-	target := flow.Addr(m.Get(flow.Contact))
-	if !plainURI(target) {
-		target = flow.Addr(m.Get(flow.From))
-	}
-	own := flow.Addr(m.Get(flow.To))
-	if !plainURI(target) || !plainURI(own) {
-		return nil
-	}
-	state := "active;expires=" + expires
-	if expires == "0" {
-		state = "terminated;reason=timeout" // this is a fetch (RFC 6665 section 4.4.3)
-	}
-	b := []byte(method + c.dialogHead(m, string(target), sub.routes, newTag()) + "0\r\nMax-Forwards: 70\r\nFrom: <" + string(own) + ">;tag=" + sub.tag + "\r\nTo: " +
-		string(m.Get(flow.From)) + "\r\nCall-ID: " + string(m.Get(flow.CallID)) + "\r\nCSeq: " + strconv.FormatUint(uint64(sub.seq), 10) + " " + method + "\r\nEvent: " + event +
-		"\r\nSubscription-State: " + state + "\r\n" + c.ownContact(m))
-	if docType == presence.TypeList {
-		b = append(b, "Require: eventlist\r\n"...)
-	}
-	return flow.AppendBody(b, docType, doc)
-}
-
-// document returns the document for a subscription to an event package.
-func (f *Front) document(st *chat.State, name string, user event.Principal, request []byte) (string, []byte) {
-	switch name {
-	case eventProvisioning:
-		return presence.TypeProvisioning, f.provision(st, user, request)
-	case eventContacts:
-		return presence.TypeContacts, []byte(presence.Contacts)
-	case "presence":
-		return presence.TypePresence, presence.Online(user)
-	case eventSelf:
-		return presence.TypeSelf, presence.RoamingSelf(user, presence.Shown(st, user))
-	}
-	return "", nil
+	return strings.Join(values, ",")
 }

@@ -145,8 +145,8 @@ func TestMessageSize(t *testing.T) {
 	s := serve(t, nil)
 	w := s.wire()
 	size := func(n int) string {
-		head := len(request("PUBLISH", poolURI, 1, strings.Repeat("x", n-400), "Content-Type: text/plain")) - (n - 400)
-		return request("PUBLISH", poolURI, 1, strings.Repeat("x", n-head), "Content-Type: text/plain")
+		head := len(request("REFER", poolURI, 1, strings.Repeat("x", n-400), "Content-Type: text/plain")) - (n - 400)
+		return request("REFER", poolURI, 1, strings.Repeat("x", n-head), "Content-Type: text/plain")
 	}
 	if n := len(size(256 << 10)); n != 256<<10 {
 		t.Fatalf("%d bytes", n)

@@ -23,7 +23,8 @@ func (h *handler) Handshake() bool {
 func (c *client) maySignIn(m *flow.Message, method string) bool {
 	var err error
 	switch q := c.front.cfg.Admission; {
-	case method != "REGISTER" && method != "INVITE" && method != "SUBSCRIBE" && method != "SERVICE" && method != "MESSAGE":
+	case method != "REGISTER" && method != "INVITE" && method != "SUBSCRIBE" && method != "SERVICE" &&
+		method != "MESSAGE" && method != "PUBLISH":
 	case c.in != nil:
 		if method != "MESSAGE" {
 			_ = q.Hurry(admission.SignIn)

@@ -274,7 +274,8 @@ func TestSegmentation(t *testing.T) {
 	s := serve(t, nil)
 	folded := strings.Replace(request("OPTIONS", poolURI, 3, ""), "Max-Forwards: 70", "Subject: folded\r\n \t line\r\nMax-Forwards: 70", 1)
 	script := "\r\n" + request("OPTIONS", poolURI, 1, "") + "\r\n\r\n" + folded + "\r\n\r\n\r\n" +
-		request("PUBLISH", poolURI, 4, "hello", "Content-Type: text/plain") + change(request("OPTIONS", poolURI, 5, ""), "To", "") +
+		request("REFER", poolURI, 4, "hello", "Content-Type: text/plain") +
+		change(request("OPTIONS", poolURI, 5, ""), "To", "") +
 		request("REGISTER", "sip:contoso.test", 6, "", "Expires: 0") + change(request("OPTIONS", poolURI, 7, ""), "Content-Length", "Content-Length: x")
 	run := func(cut int) string {
 		w := s.wire()
@@ -291,7 +292,7 @@ func TestSegmentation(t *testing.T) {
 		return b.String()
 	}
 	want := run(0)
-	expected := "SIP/2.0 200 OK 1 OPTIONS\nSIP/2.0 200 OK 3 OPTIONS\nSIP/2.0 405 Method Not Allowed 4 PUBLISH\n" +
+	expected := "SIP/2.0 200 OK 1 OPTIONS\nSIP/2.0 200 OK 3 OPTIONS\nSIP/2.0 405 Method Not Allowed 4 REFER\n" +
 		"SIP/2.0 400 Missing To 5 OPTIONS\nSIP/2.0 403 Third-Party Registration 6 REGISTER\nSIP/2.0 400 Malformed Content-Length 7 OPTIONS\n2 pongs\n"
 	if want != expected {
 		t.Fatalf("got\n%swant\n%s", want, expected)

@@ -1,7 +1,6 @@
 // Package presence creates and parses the presence documents that chat clients need. The provisioning document tells a
 // client whether it may use persistent chat, and at which address. Other documents contain settings that clients
-// publish and read again, such as the rooms that a user follows. The server does not track whether users are available.
-// The package does no input or output.
+// publish and read again, such as the rooms that a user follows. The package does no input or output.
 package presence
 
 import (
@@ -45,7 +44,7 @@ const (
 	TypePresence     = "application/pidf+xml"
 )
 
-// Contacts is the contact list of every user: it is empty.
+// Contacts is the contact list of a new account.
 const Contacts = `<contactList deltaNum="1"><group id="1" name="~" externalURI=""/></contactList>`
 
 // Provisioning returns the document that makes a client start persistent chat (docs/reference/protocol.md, Around it:
@@ -62,6 +61,13 @@ func ProvisioningAmong(others []string, enabled bool, poolURI, roomManagementURL
 
 // RoamingSelf returns what the user has published (docs/reference/protocol.md, Around it: SIP).
 func RoamingSelf(user event.Principal, settings iter.Seq[chat.PublishedSetting]) []byte {
+	return RoamingData(user, settings, nil,
+		`<containers xmlns="http://schemas.microsoft.com/2006/09/sip/container-management"/>`)
+}
+
+// RoamingData is RoamingSelf with the elements for categories that have become empty, and with the element containers.
+func RoamingData(user event.Principal, settings iter.Seq[chat.PublishedSetting], emptied []string,
+	containers string) []byte {
 	var b bytes.Buffer
 	b.WriteString(`<roamingData xmlns="http://schemas.microsoft.com/2006/09/sip/roaming-self">` +
 		`<categories xmlns="http://schemas.microsoft.com/2006/09/sip/categories" uri="`)
@@ -76,7 +82,7 @@ func RoamingSelf(user event.Principal, settings iter.Seq[chat.PublishedSetting])
 		escape(&b, s.ExpireType)
 		b.WriteString(`">` + s.Content + `</category>`) // it was checked to be well-formed when it was published
 	}
-	b.WriteString(`</categories><containers xmlns="http://schemas.microsoft.com/2006/09/sip/container-management"/>` +
+	b.WriteString(strings.Join(emptied, "") + `</categories>` + containers +
 		`<subscribers xmlns="http://schemas.microsoft.com/2006/09/sip/presence-subscribers"/></roamingData>`)
 	return b.Bytes()
 }
@@ -119,7 +125,7 @@ const boundary = "'parley'"
 const TypeList = `multipart/related; type="application/rlmi+xml"; start="<list@parley>"; boundary="` + boundary + `"`
 
 // List returns the first notification of a batch subscription (RFC 4662 section 5). It lists all users, without
-// presence, which the server does not have.
+// their presence.
 func List(user event.Principal, all []string) []byte {
 	var list, parts bytes.Buffer
 	list.WriteString("--" + boundary + "\r\nContent-ID: <list@parley>\r\nContent-Type: application/rlmi+xml\r\n\r\n" +

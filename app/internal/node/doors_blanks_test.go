@@ -99,7 +99,8 @@ var xccosBlanks = []string{xccos.CmdReqURI, xccos.CmdGetServerInfo, xccos.CmdGet
 var typedBlanks = []string{"help", "who", "leave"}
 
 // sipBlanks are sent to the address of a room. INFO and MESSAGE carry the commands of doors too.
-var sipBlanks = []string{"OPTIONS", "SUBSCRIBE", "SERVICE", "INVITE", "INFO", "UPDATE", "CANCEL", "BYE", "REGISTER", "MESSAGE", "ACK"}
+var sipBlanks = []string{"OPTIONS", "SUBSCRIBE", "SERVICE", "INVITE", "INFO", "UPDATE", "CANCEL", "BYE",
+	"REGISTER", "MESSAGE", "ACK", "PUBLISH"}
 
 // blanks asks everything that is no door, as a manager of a room and as an administrator. Then it looks for what neither table has.
 func (h *doorHouse) blanks(t *testing.T) {

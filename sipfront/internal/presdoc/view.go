@@ -1,0 +1,143 @@
+// Package presdoc reads and writes presence documents: the categories and batch subscriptions of [MS-PRES], and PIDF
+// (RFC 3863) with the activities of RFC 4480. It does no input or output.
+package presdoc
+
+import (
+	"encoding/xml"
+	"strconv"
+	"strings"
+	"time"
+
+	"parley/internal/presence"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// The content types of the documents.
+const (
+	TypeCategories = "application/msrtc-event-categories+xml"
+	TypePIDF       = "application/pidf+xml"
+	TypeList       = `multipart/related; type="application/rlmi+xml"; start="<list@parley>"; ` +
+		`boundary="` + boundary + `"`
+)
+
+// boundary separates the parts of a list. Escaped text never has an apostrophe.
+const boundary = "'parley'"
+
+// View is what a watcher is shown of a person. That of an unknown, disabled or barred person has only the address.
+type View struct {
+	Person event.Principal
+	Status presence.Status
+	Name   string
+}
+
+// ViewOf returns the view of a person for a watcher whom no information barrier keeps from it.
+func ViewOf(st *chat.State, person event.Principal, now time.Time) View {
+	v := View{Person: person, Status: presence.StatusOf(st, person, now)}
+	if u, _ := st.User(person); v.Status != presence.Unknown {
+		v.Name = u.Info.DisplayName
+	}
+	return v
+}
+
+// forms has each status as the availability of [MS-PRES], and as the basic status and the activity of PIDF.
+var forms = map[presence.Status]struct{ availability, basic, activity string }{
+	presence.Unknown:   {"0", "closed", ""},
+	presence.Connected: {"3500", "open", ""},
+	presence.Busy:      {"6500", "open", "busy"},
+	presence.Quiet:     {"9500", "open", "busy"},
+	presence.Away:      {"15500", "open", "away"},
+	presence.Offline:   {"18500", "closed", ""},
+}
+
+// Categories returns the view for Microsoft's clients. They order the versions of a category by publishTime. That is
+// the time of rendering, because the time of the last change would tell more than the web client does.
+func (v View) Categories(now time.Time) string {
+	published := `" instance="0" publishTime="` + now.UTC().Format("2006-01-02T15:04:05.000") + `">`
+	card := `<category name="contactCard"/>`
+	if v.Status != presence.Unknown {
+		card = `<category name="contactCard` + published + v.card() + `</category>`
+	}
+	return `<categories xmlns="http://schemas.microsoft.com/2006/09/sip/categories" uri="` + escape(string(v.Person)) +
+		`"><category name="state` + published + v.aggregateState() + `</category>` + card + `</categories>`
+}
+
+func (v View) aggregateState() string {
+	return `<state xmlns="http://schemas.microsoft.com/2006/09/sip/state" ` +
+		`xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:type="aggregateState"><availability>` +
+		forms[v.Status].availability + `</availability></state>`
+}
+
+func (v View) card() string {
+	return `<contactCard xmlns="http://schemas.microsoft.com/2006/09/sip/contactcard"><identity><name><displayName>` +
+		escape(v.Name) + `</displayName></name></identity></contactCard>`
+}
+
+// PIDF returns the view for other clients. baresip finds an activity only with the prefix rpid.
+func (v View) PIDF() string {
+	form, person := forms[v.Status], ""
+	if form.activity != "" {
+		person = `<rpid:activities><rpid:` + form.activity + `/></rpid:activities>`
+	}
+	if v.Name != "" {
+		person += `<c:display-name>` + escape(v.Name) + `</c:display-name>`
+	}
+	if v.Status == presence.Quiet {
+		person += `<dm:note>Do not disturb</dm:note>`
+	}
+	if person != "" {
+		person = `<dm:person id="p">` + person + `</dm:person>`
+	}
+	address := escape(string(v.Person))
+	return `<?xml version="1.0" encoding="UTF-8"?><presence xmlns="urn:ietf:params:xml:ns:pidf" ` +
+		`xmlns:dm="urn:ietf:params:xml:ns:pidf:data-model" xmlns:rpid="urn:ietf:params:xml:ns:pidf:rpid" ` +
+		`xmlns:c="urn:ietf:params:xml:ns:pidf:cipid" entity="` + address + `"><tuple id="parley"><status><basic>` +
+		form.basic + `</basic></status><contact>` + address + `</contact></tuple>` + person + `</presence>`
+}
+
+// Resource is one person in a list, with the result of View.Categories.
+type Resource struct {
+	Person     event.Principal
+	Categories string
+}
+
+// List returns a notification of a batch subscription (RFC 4662 section 5). full says that it has all its people.
+func List(watcher event.Principal, version uint32, full bool, all []Resource) []byte {
+	size := 400
+	for _, r := range all {
+		size += len(r.Person) + len(r.Categories) + 180
+	}
+	b := appendAll(make([]byte, 0, size), "--"+boundary+"\r\nContent-ID: <list@parley>\r\n"+
+		"Content-Type: application/rlmi+xml\r\n\r\n"+`<list xmlns="urn:ietf:params:xml:ns:rlmi" version="`,
+		strconv.FormatUint(uint64(version), 10), `" fullState="`, strconv.FormatBool(full),
+		`" uri="`, escape(string(watcher)), `">`)
+	for i, r := range all {
+		b = appendAll(b, `<resource uri="`, escape(string(r.Person)), `"><instance id="0" state="active" cid="r`,
+			strconv.Itoa(i), `@parley"/></resource>`)
+	}
+	b = append(b, "</list>\r\n"...)
+	for i, r := range all {
+		b = appendAll(b, "--"+boundary+"\r\nContent-ID: <r", strconv.Itoa(i),
+			"@parley>\r\nContent-Type: "+TypeCategories+"\r\n\r\n", r.Categories, "\r\n")
+	}
+	return append(b, "--"+boundary+"--\r\n"...)
+}
+
+func appendAll(b []byte, texts ...string) []byte {
+	for _, text := range texts {
+		b = append(b, text...)
+	}
+	return b
+}
+
+func escape(text string) string {
+	special := func(r rune) bool {
+		return r < ' ' || r > '~' || r == '<' || r == '>' || r == '&' || r == '"' || r == '\''
+	}
+	if !strings.ContainsFunc(text, special) {
+		return text
+	}
+	var b strings.Builder
+	_ = xml.EscapeText(&b, []byte(text)) //nolint:errcheck // writing to a builder cannot fail
+	return b.String()
+}
