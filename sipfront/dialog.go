@@ -32,6 +32,7 @@ type dialog struct {
 	from     []byte // the client's From value, with its tag
 	sipe     bool
 	plain    bool // a dialog of an ordinary client, without an INVITE: there is one for each room, and its messages are plain text
+	udp      bool // it uses UDP, to this node or to its proxy
 	partSize int  // of a plain dialog: how many bytes of text its client shows in one message
 	deaf     bool // a plain dialog that only holds the sessions of instant messages
 	dest     *flow.Dest

@@ -5,10 +5,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/sipfront"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"
 )
@@ -46,6 +48,13 @@ func (r *readers) write(c chat.Command) history.Message {
 }
 
 func (r *readers) post(text string) history.Message {
+	r.t.Helper()
+	r.clock.Store(r.State().At().UTC().Truncate(time.Second).Add(time.Second).UnixNano())
+	return r.postAtOnce(text)
+}
+
+// postAtOnce posts in the same second as the last post.
+func (r *readers) postAtOnce(text string) history.Message {
 	r.t.Helper()
 	m := r.write(&chat.Post{Room: r.id(lobby), Text: text})
 	r.read("Alice: ", text)
@@ -128,6 +137,66 @@ func TestEditsAndDeletionsNameTheOriginal(t *testing.T) {
 		t.Errorf("last 20: %q", got)
 	}
 	check(t, r.lync, r.pidgin, late)
+}
+
+func TestMessagesOfOneSecondAreToldApart(t *testing.T) {
+	r := newReaders(t)
+	first := r.post("one")
+	r.lync.Post(lobby, "of another author")
+	r.read("Bob: ", "of another author")
+	second, third, fourth := r.postAtOnce("two"), r.postAtOnce("three"), r.postAtOnce("four")
+	the := func(rank string) string {
+		at := first.At.UTC()
+		return "the message of Alice from " + at.Format(time.DateOnly) + ", the " + rank + at.Format(" at 15:04:05 UTC")
+	}
+	r.correct(first, "")
+	r.read("Alice: ", "[Deleted "+the("1st")+"]")
+	r.correct(second, "")
+	r.read("Alice: ", "[Deleted "+the("2nd")+"]")
+	if got := r.lync.History(lobby, 1); len(got) != 1 || got[0].Text != "[Deleted "+the("2nd")+"]" {
+		t.Errorf("the history is %+v", got)
+	}
+	r.must(&chat.RemoveMessages{Room: r.id(lobby), Messages: []event.MessageRef{refTo(third), refTo(fourth)}})
+	r.read("", "[Removed by an administrator: "+the("3rd")+"; "+the("4th")+"]")
+}
+
+// A long story has hundreds of parts. Over UDP each fits a datagram, although the room has a long name.
+func TestLongStoryOverUDP(t *testing.T) {
+	for agent, most := range map[string]int{"baresip v1.0.0": 450, "Linphonec/5.1": 700} {
+		s, dial := peers(t, func(*sipfront.Config) {})
+		s.changeRoom(lobby, func(i *event.RoomInfo) { i.Name = strings.Repeat("n", 256) })
+		u, over := dial()
+		register := request("REGISTER", "sip:contoso.test", 1, "", "Contact: <sip:alice@127.0.0.1:5999>")
+		u.send(over(change(register, "To", "To: <"+aliceURI+">")))
+		u.next("SIP/2.0 200")
+		u.send(over(request("MESSAGE", chat.RoomAddress(domain, s.id(lobby)), 2, "join", "Content-Type: text/plain",
+			"User-Agent: "+agent)))
+		u.send(answerTo(u.next("MESSAGE ")))
+		bob := s.client("bob")
+		bob.Join(lobby)
+		const lines = 21_000
+		if status := bob.Post(lobby, "[STORY]title"+strings.Repeat("\nx", lines)); status != 200 {
+			t.Fatal(status)
+		}
+		got := 0
+		for next, total := 1, 1; next <= total; {
+			m := u.next("MESSAGE ")
+			u.send(answerTo(m))
+			_, text, _ := strings.Cut(m, "\r\n\r\n")
+			var number int
+			if _, err := fmt.Sscanf(text, "(%d/%d)", &number, &total); err != nil || number < next {
+				continue // it was sent again
+			}
+			if number > next || len(m) > 1300 || len(text) > most {
+				t.Fatalf("%s: part %d has %d bytes:\n%s", agent, next, len(m), m)
+			}
+			got += strings.Count(text, "x")
+			next++
+		}
+		if got != lines {
+			t.Errorf("%s gets %d of %d lines", agent, got, lines)
+		}
+	}
 }
 
 func TestRemovalsAreAnnounced(t *testing.T) {

@@ -116,7 +116,7 @@ func (c *client) plainDialog(m *flow.Message, user event.Principal, room *chat.R
 		}
 	}
 	d := &dialog{client: c, in: c.in, user: user, endpoint: event.Endpoint(strings.Clone(string(c.endpointOf(m)))), callID: newTag(), tag: newTag(), plain: true,
-		partSize: display.PartSize(string(m.Get(flow.UserAgent)), own, c.byDatagrams(m))}
+		udp: c.byDatagrams(m), partSize: display.PartSize(string(m.Get(flow.UserAgent)), own, c.byDatagrams(m))}
 	d.from = []byte("<" + string(user) + ">")
 	d.touch()
 	d.interval.Store(int64(plainInterval))

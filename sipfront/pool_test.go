@@ -54,6 +54,7 @@ type pool struct {
 	hidden atomic.Bool  // Available returns false
 	gate   sync.RWMutex // while a test has locked it, nothing is decided
 	seen   atomic.Int64 // number of requests
+	clock  atomic.Int64 // not 0: the time of the next events
 
 	refused atomic.Pointer[func(chat.Command) bool] // not nil: like down, for these commands
 
@@ -258,7 +259,7 @@ func (p *pool) decide(batch []queued) {
 			after = append(after, func() { q.done(chat.Outcome{}, chat.Refuse(chat.CodeUnavailable, "no leader")) })
 			continue
 		}
-		at := event.Time(time.Now().UnixNano())
+		at := cmp.Or(event.Time(p.clock.Load()), event.Time(time.Now().UnixNano()))
 		if last := p.own.At(); at <= last {
 			at = last + 1
 		}

@@ -126,6 +126,13 @@ func (c *Conn) Retarget(dest *Dest, before string) {
 	dest.before = []byte(before)
 }
 
+// HeadSize returns an upper bound for the bytes of an unsigned request of dest, without its Payload.
+func (c *Conn) HeadSize(dest *Dest) int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return (&entry{dest: dest, pay: new(Payload)}).size()
+}
+
 // ownCallID returns the Call-ID of a request of a series.
 func (d *Dest) ownCallID(seq uint32) string {
 	return d.series + "." + strconv.FormatUint(uint64(seq), 10)

@@ -36,7 +36,7 @@ const (
 	maxWorkers    = 4096 // peers whose messages are being handled; datagrams of others are dropped, and their senders repeat them
 	maxPending    = 64   // requests of one peer that wait for earlier ones
 	maxRemembered = 32   // newest requests of one peer that are remembered, to detect repetitions; the application detects older ones
-	maxWaiting    = 256  // requests that wait to be sent to one peer; the same number as package flow queues for a connection
+	maxWaiting    = 1024 // requests that wait to be sent to one peer; as many as package flow queues replies
 )
 
 // Server is one UDP listener.

@@ -71,6 +71,15 @@ func (q *Quoted) Quote(got bool) Quote {
 	return out
 }
 
+// Headers returns the messages first..last of a room that are kept, without their bodies. Like Look, it is no read.
+func Headers(ctx context.Context, p Pool, room event.RoomID, first, last uint64) ([]history.Message, error) {
+	list, err := p.History(ctx, room, first, last)
+	for i := range list {
+		list[i].DropBody()
+	}
+	return list, err
+}
+
 // Quote returns the quote of a message for an answer with this read.
 func (r *Read) Quote(ctx context.Context, id uint64) (Quote, error) {
 	q, err := Look(ctx, r.gate.pool, r.ask.Room, id)

@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"parley/internal/text/filename"
 	"parley/internal/text/plain"
@@ -28,6 +29,7 @@ import (
 type Reference struct {
 	By       event.Principal
 	At       event.Time
+	Rank     int    // from 1, among several messages of its author in that second; otherwise 0
 	Quote    string // its text, if the reader has received that
 	Previous string // for a live edit: the text that the edit replaces, if the reader has received that
 }
@@ -52,7 +54,7 @@ func (c *Context) Post(st *chat.State, room event.RoomID, m *history.Message) xc
 		ChatID: m.ID, TS: xccos.FormatTime(m.At)}
 	if m.Replaces.Withdrawn {
 		original := c.original(m)
-		p.Text, p.Alert = "[Deleted "+named(st, original.By, original.At)+"]", false
+		p.Text, p.Alert = "[Deleted "+original.named(st)+"]", false
 		return p
 	}
 	title, text := c.marked(st, m)
@@ -77,7 +79,7 @@ func (c *Context) marked(st *chat.State, m *history.Message) (title, text string
 	original := c.original(m)
 	switch {
 	case m.ByAdmin && m.Replaces.Any():
-		text = replacement(named(st, original.By, original.At), m.Text)
+		text = replacement(original.named(st), m.Text)
 	case m.ByAdmin:
 		text = Replaced(m.Text)
 	}
@@ -87,7 +89,7 @@ func (c *Context) marked(st *chat.State, m *history.Message) (title, text string
 	if !m.Replaces.Any() || m.ByAdmin {
 		return title, text
 	}
-	mark := "[Edited " + strings.TrimSpace(named(st, original.By, original.At)+" "+excerpt(original.Previous)) + "]"
+	mark := "[Edited " + strings.TrimSpace(original.named(st)+" "+excerpt(original.Previous)) + "]"
 	if m.Story {
 		return mark + " " + title, text
 	}
@@ -108,18 +110,27 @@ func (r Reference) Quoted(st *chat.State) string {
 	if words := excerpt(r.Quote); words != "" && r.By != "" {
 		return messageOf(st, r.By, r.At) + " " + words
 	}
-	return named(st, r.By, r.At)
+	return r.named(st)
 }
 
-// named names a message by its author and time. The seconds tell apart the messages of one minute.
-func named(st *chat.State, by event.Principal, at event.Time) string {
-	if by == "" {
+// named names the message by its author and time.
+func (r Reference) named(st *chat.State) string {
+	if r.By == "" {
 		return "an earlier message"
 	}
-	return messageOf(st, by, at) + " from " + moment(at)
+	day, clock := r.At.UTC().Format(time.DateOnly), r.At.UTC().Format(time.TimeOnly)
+	if r.Rank > 0 {
+		day += ", the " + ordinal(r.Rank) + " at"
+	}
+	return messageOf(st, r.By, r.At) + " from " + day + " " + clock + " UTC"
 }
 
-func moment(at event.Time) string { return at.UTC().Format("2006-01-02 15:04:05 UTC") }
+func ordinal(n int) string {
+	if last := n % 10; 1 <= last && last <= 3 && n%100/10 != 1 {
+		return strconv.Itoa(n) + [...]string{"st", "nd", "rd"}[last-1]
+	}
+	return strconv.Itoa(n) + "th"
+}
 
 func messageOf(st *chat.State, by event.Principal, at event.Time) string {
 	author, name := st.Author(by, at)

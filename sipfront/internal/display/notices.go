@@ -93,8 +93,7 @@ const MaxListed = 10
 func (c *Context) listed(st *chat.State, messages []event.MessageRef) string {
 	var names []string
 	for _, m := range messages[:min(len(messages), MaxListed)] {
-		r := c.References[m.MessageID]
-		names = append(names, named(st, r.By, r.At))
+		names = append(names, c.References[m.MessageID].named(st))
 	}
 	if more := len(messages) - len(names); more > 0 {
 		names = append(names, fmt.Sprintf("and %d more", more))

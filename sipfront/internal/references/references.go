@@ -18,7 +18,8 @@ import (
 // Stored adds what a stored message answers, edits or deletes. It quotes only texts of the read, which may be nil.
 func Stored(ctx context.Context, pool gate.Pool, read *gate.Read, room event.RoomID, m *history.Message,
 	into display.References) error {
-	for _, id := range [...]uint64{m.ReplyTo, m.Replaces.First} { // an edit of the first version has that one's time
+	original := m.Replaces.Original()
+	for _, id := range [...]uint64{m.ReplyTo, original} {
 		if _, known := into[id]; known || id == 0 {
 			continue
 		}
@@ -27,6 +28,13 @@ func Stored(ctx context.Context, pool gate.Pool, read *gate.Read, room event.Roo
 			return err
 		}
 		into[id] = display.Reference{By: quote.By, At: quote.At, Quote: quote.Text}
+	}
+	if r := into[original]; r.By != "" {
+		var err error
+		if r.Rank, err = rank(ctx, pool, room, original, into); err != nil {
+			return err
+		}
+		into[original] = r
 	}
 	return nil
 }
@@ -85,7 +93,7 @@ func (f Finder) Of(n *notices.Notice) *Live {
 	case *notices.Pinned:
 		return f.quote(room, news.MessageID)
 	case *notices.MessagesRemoved:
-		return f.later(func(context.Context) *found { return f.removed(news.Messages) })
+		return f.later(func(ctx context.Context) *found { return f.removed(ctx, room, news.Messages) })
 	}
 	return nil
 }
@@ -125,11 +133,9 @@ func (f Finder) correction(ctx context.Context, room event.RoomID, m *event.Post
 	id := m.Replaces.Original()
 	previous, _ := f.look(ctx, room, id).Before(ctx, f.pool, m.Replaces.MessageID) // after an error it has no text
 	q := previous.Quote(true)
-	out := &found{
-		named:  display.References{id: {By: q.By, At: q.At}},
-		quoted: display.References{id: {By: q.By, At: q.At, Previous: q.Text}},
-		posted: previous.Delivered(),
-	}
+	out := &found{named: display.References{id: {By: q.By, At: q.At}}, posted: previous.Delivered()}
+	f.addRanks(ctx, room, out.named)
+	out.quoted = display.References{id: {By: q.By, At: q.At, Rank: out.named[id].Rank, Previous: q.Text}}
 	if m.ReplyTo != 0 {
 		answered := f.look(ctx, room, m.ReplyTo).Quote(false)
 		out.named[m.ReplyTo] = display.Reference{By: answered.By, At: answered.At}
@@ -139,7 +145,7 @@ func (f Finder) correction(ctx context.Context, room event.RoomID, m *event.Post
 }
 
 // removed is for messages that the history may no longer have.
-func (f Finder) removed(messages []event.MessageRef) *found {
+func (f Finder) removed(ctx context.Context, room event.RoomID, messages []event.MessageRef) *found {
 	out := &found{named: display.References{}}
 	authors, ok := f.pool.(Authors)
 	if !ok {
@@ -150,7 +156,15 @@ func (f Finder) removed(messages []event.MessageRef) *found {
 			out.named[m.MessageID] = display.Reference{By: by, At: at}
 		}
 	}
+	f.addRanks(ctx, room, out.named)
 	return out
+}
+
+func (f Finder) addRanks(ctx context.Context, room event.RoomID, all display.References) {
+	for id, r := range all {
+		r.Rank, _ = rank(ctx, f.pool, room, id, all) // after an error it has none
+		all[id] = r
+	}
 }
 
 // HeardBy reports whether a session in the room has received the text that a quote would repeat.
