@@ -40,7 +40,9 @@ type Mark struct {
 	Deliveries []Delivery `wire:"13"` // from event.Delivered, oldest first; shared too
 }
 
-func (m *Mark) empty() bool { return !m.Followed && !m.Opened && m.Notify == "" && len(m.Deliveries) == 0 }
+func (m *Mark) empty() bool {
+	return !m.Followed && !m.Opened && m.Notify == "" && len(m.Deliveries) == 0
+}
 
 func MarkReadsAs(m *Mark, o *Mark) bool {
 	return m.Opened == o.Opened && m.Read == o.Read && slices.Equal(m.Skipped, o.Skipped)

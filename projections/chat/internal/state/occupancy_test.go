@@ -15,7 +15,7 @@ func TestOccupancyIsLikeAMap(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	beginnings := []string{"sip:", "sip:a", "sip:a.long.name", "sip:\u00e9", "node:", "si", "tel:"}
 	keys := func(o occupancy) (out []string) {
-		for x := range o.all() {
+		for x := range o.All() {
 			out = append(out, fmt.Sprint(string(x.key()), " ", x.Since))
 		}
 		return out
@@ -27,10 +27,12 @@ func TestOccupancyIsLikeAMap(t *testing.T) {
 		user := fmt.Sprint(beginnings[rng.IntN(len(beginnings))], rng.IntN(20))
 		x := &Session{User: event.Principal(user), Endpoint: event.Endpoint(fmt.Sprint(rng.IntN(2))), Since: step}
 		x.Node = event.NodeID(fmt.Sprint("n", rng.IntN(2)))
-		ended := rng.IntN(3) == 0
-		now, model[string(x.key())] = now.with(x, ended), step
-		if ended {
+		if rng.IntN(3) == 0 {
+			now = now.Without(occupantOf(x))
 			delete(model, string(x.key()))
+		} else {
+			now = now.With(occupantOf(x))
+			model[string(x.key())] = step
 		}
 		if step%7 != 0 {
 			continue

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/log/event"
+	"parley/projections/chat/internal/sortedset"
 	"parley/projections/chat/table"
 )
 
@@ -116,8 +117,7 @@ func (s *State) linkSessions() {
 	})
 	for room, occupants := range inRoom {
 		if t := s.Tallies.Get(room); t != nil { // in place: the state is not shared while it loads
-			slices.SortFunc(occupants, compareOccupants)
-			t.sessions = occupancy{sorted: slices.Clone(occupants)}
+			t.sessions = sortedset.Of(occupants)
 		}
 	}
 }

@@ -44,7 +44,7 @@ func (s *State) joined(e *event.Envelope, v *event.Joined, save Saver) error {
 		}
 		participates = true
 	}
-	t.sessions = t.sessions.with(x, false)
+	t.sessions = t.sessions.With(occupantOf(x))
 	if participates {
 		s.Tallies.Put(nil, t)
 	} else {
@@ -149,7 +149,7 @@ func (s *State) dropSession(save Saver, x *Session) {
 	}
 	if old := s.Tallies.Get(x.Room); old != nil { // remains can outlast their room
 		t := *old
-		t.sessions = t.sessions.with(x, true)
+		t.sessions = t.sessions.Without(occupantOf(x))
 		s.Tallies.Put(nil, &t)
 	}
 }
@@ -200,7 +200,7 @@ func (s *State) OpenIn(t *tally) iter.Seq[*Session] {
 		if t == nil {
 			return
 		}
-		for x := range t.sessions.all() {
+		for x := range t.sessions.All() {
 			if !s.Over(x.Session) && !yield(x.Session) {
 				return
 			}

@@ -117,7 +117,8 @@ func numberGroups(kept, changed []event.ContactGroup) ([]event.ContactGroup, err
 		case namesake >= 0 && g.ID == 0:
 			g.ID = kept[namesake].ID
 		case namesake >= 0 && g.ID != kept[namesake].ID:
-			return nil, refusal.Refuse(refusal.CodeConflict, "the contact list has a group of this name; choose another")
+			return nil, refusal.Refuse(refusal.CodeConflict,
+				"the contact list has a group of this name; choose another")
 		case g.ID == 0:
 			for g.ID = 1; hasGroup(kept, g.ID) || hasGroup(changed, g.ID); {
 				g.ID++
