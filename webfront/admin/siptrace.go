@@ -116,7 +116,10 @@ func (a *API) writeTrace(r *http.Request, stream *answer.Stream, records <-chan 
 			return err
 		}
 	}
-	return r.Context().Err()
+	if r.Context().Err() != nil { // or the caller has gone, and reads nothing
+		return chat.Refuse(chat.CodeUnavailable, "%s, which collects the trace, has stopped; start a new trace", a.Node)
+	}
+	return nil
 }
 
 // followTrace passes on the records of one node until the time is over. It reports when the node does not trace, and

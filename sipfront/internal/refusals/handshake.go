@@ -38,8 +38,12 @@ func describe(err error) string {
 	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "local error" {
 		err = op.Err
 	}
-	if match := fixedPart.FindStringSubmatch(err.Error()); match != nil {
-		return match[1]
+	match := fixedPart.FindStringSubmatch(err.Error())
+	switch {
+	case match == nil:
+		return "an error outside of TLS, such as a missing certificate"
+	case match[1] == "bad record MAC": // what Go makes of the alert of an OpenSSL client in TLS 1.3
+		return "bad record MAC; the client may not trust the certificate"
 	}
-	return "an error outside of TLS, such as a missing certificate"
+	return match[1]
 }

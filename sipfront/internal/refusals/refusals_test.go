@@ -51,6 +51,7 @@ func TestNoiseHidesNoOtherPeerOrCause(t *testing.T) {
 func TestHandshakeHasNoTextOfThePeer(t *testing.T) {
 	for err, want := range map[error]string{
 		io.EOF: "tls_closed",
+		&net.OpError{Op: "local error", Err: tls.AlertError(20)}:                    "may not trust",
 		&net.OpError{Op: "remote error", Err: tls.AlertError(48)}:                   "unknown certificate authority",
 		errors.New("tls: client offered only unsupported versions: [302 301]"):      "versions: [302 301]",
 		errors.New(`tls: client requested unsupported protocols (["Zanzibar"])`):    "unsupported protocols",

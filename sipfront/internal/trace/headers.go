@@ -21,7 +21,7 @@ var (
 	wordHeaders = set(`accept accept-encoding allow allow-events compression content-type content-encoding
 		content-disposition content-transfer-encoding event require proxy-require supported unsupported
 		subscription-state priority ms-keep-alive ms-text-format ms-im-format ms-user-logon-data ms-source-type
-		ms-subnet presence-state ms-edge-proxy-message-trust triggeredinvite`)
+		presence-state ms-edge-proxy-message-trust triggeredinvite`)
 	idHeaders = set(`call-id content-id conversation-id message-id sip-etag sip-if-match`)
 )
 
