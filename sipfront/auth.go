@@ -193,9 +193,10 @@ func (c *client) admit(m *flow.Message, st *chat.State) event.Principal {
 	if c.signedIn() {
 		c.front.record(c.in)
 	}
-	if !c.unchallenged() && !c.trusted(m) && !c.authenticate(m, st, from) || !c.enabled(m, st, from) || !c.withinShare(m) {
+	if !c.unchallenged() && !c.trusted(m) && !c.authenticate(m, st, from) || !c.enabled(m, st, from) {
 		return ""
 	}
+	c.chargeProven()
 	if c.in == nil {
 		if _, err := st.Displaced(from, event.DoorSIP, st.At()); err != nil {
 			c.refuse(m, 403, "Too Many Devices", "too_many_devices", c.front.diagnostics(4014, chat.AsRefusal(err).Text))

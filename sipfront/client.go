@@ -14,6 +14,7 @@ import (
 	"parley/sipfront/commands"
 	"parley/sipfront/digest"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/pacing"
 	"parley/sipfront/internal/refusals"
 	"parley/sipfront/signin"
 )
@@ -43,7 +44,7 @@ type client struct {
 	signin   signin.Flow
 	failures int           // number of wrong passwords
 	bucket   *rate.Limiter // for its requests before it has signed in
-	share    *rate.Limiter // for those of its user
+	share    *pacing.Queue // for those of its user; any goroutine may call Slowed
 	work     *readers      // see after
 	proxy    *proxyName    // of the flow, in its first client; nil: it has shown none
 
@@ -78,11 +79,13 @@ func (f *Front) newClient(c *flow.Conn, l *listener) *client {
 	cl := &client{front: f, conn: c, listener: l, born: time.Now(), shard: f.shards[n%uint64(len(f.shards))],
 		inflight: make(chan struct{}, f.cfg.InFlight), dialogs: map[string]*dialog{}}
 	cl.signin = signin.Flow{Digest: digest.State{Flow: n, Remote: c.Remote().String()}, Datagrams: cl.overUDP()}
-	cl.bucket, cl.share = newBucket(f.cfg.FlowRate, f.cfg.FlowBurst), newBucket(f.cfg.UserRate, f.cfg.UserBurst)
+	flowRate, flowBurst, userRate, userBurst := f.cfg.FlowRate, f.cfg.FlowBurst, f.cfg.UserRate, f.cfg.UserBurst
 	if f.cfg.Limits.Exempts(c.Remote()) {
-		cl.bucket = newBucket(f.cfg.LoopbackFlowRate, f.cfg.LoopbackFlowBurst)
-		cl.share = cl.bucket
+		flowRate, flowBurst = f.cfg.LoopbackFlowRate, f.cfg.LoopbackFlowBurst
+		userRate, userBurst = flowRate, flowBurst
 	}
+	cl.bucket = rate.NewLimiter(rate.Limit(flowRate), max(1, int(flowBurst)))
+	cl.share = pacing.New(c, &f.waiting, userRate, userBurst)
 	return cl
 }
 
@@ -149,10 +152,17 @@ func (c *client) send(b []byte) {
 
 // acquire waits for a free slot for a command. Meanwhile the flow is not read, unless it is shared.
 func (c *client) acquire() {
-	select {
-	case c.inflight <- struct{}{}:
-	case <-c.front.stop: // no slots are released any more
+	wait := func() {
+		select {
+		case c.inflight <- struct{}{}:
+		case <-c.front.stop: // no slots are released any more
+		}
 	}
+	if c.shared() || len(c.inflight) < cap(c.inflight) {
+		wait()
+		return
+	}
+	c.conn.Stall(wait)
 }
 
 func (c *client) release() {

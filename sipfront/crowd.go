@@ -54,19 +54,6 @@ func (c *client) after(fn func()) {
 	})
 }
 
-// withinShare refuses a request on a shared flow if its user sends too fast, or its device has too much work waiting. The
-// request must be proven, or anybody could use up the rate of others. An unproven one costs no more than its refusal would.
-func (c *client) withinShare(m *flow.Message) bool {
-	if !c.shared() || m.Is("BYE") {
-		return true
-	}
-	if (c.work == nil || c.work.waiting() < 2*c.front.cfg.InFlight) && c.share.Allow() { // a refusal is not charged
-		return true
-	}
-	c.tooMuch(m, "flow_rate", "Too many requests")
-	return false
-}
-
 // signedOn notes that a user has signed in on the flow.
 func (w *crowd) signedOn(user event.Principal) {
 	if w.someone == "" {

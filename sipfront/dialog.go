@@ -257,9 +257,10 @@ func (c *client) inDialog(m *flow.Message) *dialog {
 		c.refuse(m, 403, "From Is Not the User of This Dialog", "wrong_from")
 		return nil
 	}
-	if !c.admitTo(d, m) || !c.withinShare(m) {
+	if !c.admitTo(d, m) {
 		return nil
 	}
+	c.chargeProven()
 	c.front.record(d.in)
 	switch last := d.last.Load(); {
 	case m.Seq < uint32(last>>32): // RFC 3261 section 12.2.2
@@ -422,7 +423,7 @@ func (f *Front) sweepDialogs(now time.Time) {
 			continue
 		}
 		alone := !c.shared()
-		if c.conn.Unanswered(d.dest) > f.cfg.AnswerTimeout {
+		if c.conn.Unanswered(d.dest) > f.cfg.AnswerTimeout && !c.conn.Stalled(now) {
 			if alone {
 				c.conn.Close(flow.ClosedUnanswered)
 			} else {
@@ -430,7 +431,7 @@ func (f *Front) sweepDialogs(now time.Time) {
 			}
 			continue
 		}
-		if until := d.until.Load(); until != 0 && now.UnixNano() > until {
+		if until := d.until.Load(); until != 0 && now.UnixNano() > until && !c.slowed(now) {
 			f.dismiss(d, event.PartExpired, "expired")
 			continue
 		}
@@ -438,7 +439,7 @@ func (f *Front) sweepDialogs(now time.Time) {
 			d.refreshed.Store(now.UnixNano())
 			c.conn.Ask(d.dest, r)
 		}
-		if now.UnixNano()-d.touched.Load() <= d.interval.Load() {
+		if now.UnixNano()-d.touched.Load() <= d.interval.Load() || c.slowed(now) {
 			continue
 		}
 		if d.sipe && alone {

@@ -16,7 +16,6 @@ import (
 )
 
 const (
-	lyncAgent = "UCCAPI/15.0.5023.1000 OC/15.0.5023.1000"
 	sipeAgent = "Purple/2.14.12 Sipe/1.25.0"
 	textOffer = "v=0\r\nm=message 5060 sip null\r\na=accept-types:text/plain\r\n"
 )

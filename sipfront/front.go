@@ -35,6 +35,7 @@ import (
 	"parley/sipfront/commands"
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/notifier"
+	"parley/sipfront/internal/pacing"
 	"parley/sipfront/internal/refusals"
 	"parley/sipfront/signin"
 	"parley/sipfront/udp"
@@ -59,6 +60,7 @@ type Front struct {
 	report  *refusals.Reporter
 	signin  *signin.Server
 	load    *load
+	waiting pacing.Budget // of the requests that are slowed down
 
 	listeners []*listener
 	shards    []*shard

@@ -14,6 +14,7 @@ type metrics struct {
 	authFailures prometheus.Counter
 	deliveries   prometheus.Counter
 	deliver      prometheus.Histogram
+	slowed       prometheus.Counter
 	probes       prometheus.Counter
 	dialogsEnded *prometheus.CounterVec
 	all          []prometheus.Collector
@@ -45,6 +46,7 @@ func newMetrics() *metrics {
 	m.challenges = counter("challenges_total", "Digest challenges sent.")
 	m.authFailures = counter("auth_failures_total", "Wrong Digest credentials.")
 	m.deliveries = counter("deliveries_total", "Messages and notices queued for clients.")
+	m.slowed = counter("slowed_total", "Requests of signed-in users that were above their rate.")
 	m.probes = counter("probes_total", "Requests sent to silent UDP clients to see whether they are still there.")
 	m.dialogsEnded = vec("dialogs_ended_total", "Dialogs ended, by reason.", "reason")
 	m.deliver = prometheus.NewHistogram(prometheus.HistogramOpts{Name: "parley_sip_deliver_seconds",

@@ -7,8 +7,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/time/rate"
-
 	"parley/sipfront/flow"
 	"parley/sipfront/xccos"
 )
@@ -102,36 +100,4 @@ func onlyParts(body []byte) bool {
 	}
 	env, err := xccos.Decode(body)
 	return err == nil && !slices.ContainsFunc(env.Items, func(it xccos.Item) bool { return it.Kind != xccos.Cmd || it.ID != xccos.CmdPart })
-}
-
-// newBucket returns a token bucket for the requests of one user on one flow.
-func newBucket(perSecond, burst float64) *rate.Limiter {
-	return rate.NewLimiter(rate.Limit(perSecond), max(1, int(burst)))
-}
-
-// pace limits the rate of a flow's requests. Above the limit requests are answered with 503. Far above it the flow is
-// not read for a while, so that TCP slows down the sender. Over UDP such requests are dropped instead. ACK and BYE
-// are never refused. It is not for shared flows: see withinShare.
-func (c *client) pace(m *flow.Message, method string) bool {
-	now := time.Now()
-	bucket := c.bucket
-	if c.signedIn() {
-		bucket = c.share
-	}
-	charge := bucket.ReserveN(now, 1)
-	left := bucket.TokensAt(now) // negative above the limit
-	if left >= 0 || method == "ACK" || method == "BYE" || method == "CANCEL" {
-		return true
-	}
-	if over := -left - 2*float64(bucket.Burst()); over > 0 {
-		if c.overUDP() {
-			charge.CancelAt(now) // so that dropped requests do not block the sender longer than necessary
-			c.conn.Drop()
-			return false
-		}
-		// The pause is limited, because this is the flow's own goroutine and must notice when the flow is closed.
-		time.Sleep(min(time.Duration(over/float64(bucket.Limit())*float64(time.Second)), time.Second))
-	}
-	c.busy(m, "flow_rate")
-	return false
 }

@@ -140,9 +140,10 @@ func TestProxyLimits(t *testing.T) {
 
 	// The pool decides nothing, so the work of bob piles up.
 	s.gate.Lock()
-	for i := range 200 {
+	bulk := strings.Repeat("x", 7000)
+	for i := range 500 {
 		bob.seq++
-		w.send("%s", change(change(change(inDialog(his("", "").to, "INFO", bob.seq, postBody(i+2, lobby, "sip:bob@"+domain, "x")),
+		w.send("%s", change(change(change(inDialog(his("", "").to, "INFO", bob.seq, postBody(i+2, lobby, "sip:bob@"+domain, bulk)),
 			"From", "From: "+bob.from), "Call-ID", fmt.Sprint("Call-ID: c", bob.call)), "Via", "Via: "+bob.via))
 	}
 	alice.seq++
@@ -191,19 +192,19 @@ func TestProxyTimeout(t *testing.T) {
 	d.until("BYE sip:alice1@")
 }
 
-// Only a user's own requests use up that user's rate, and the refusal does not make the proxy avoid the node.
+// Only a user's own requests use up that user's rate.
 func TestProxyRate(t *testing.T) {
 	s := serve(t, func(c *sipfront.Config) { challenged(c); c.LoopbackFlowRate, c.LoopbackFlowBurst = 1e-6, 3 })
 	w := s.wire()
 	alice, forger := w.proxied("alice", 1), w.proxied("alice", 2)
 	for range 20 {
-		forger.challenged([]wish{outside[4]})
+		forger.challenged([]wish{outside[3]})
 	}
 	for range 3 {
-		alice.do(outside[4])
+		alice.do(outside[3])
 	}
-	if m := alice.try(outside[4], digestOf(alice.try(outside[4]), "SHA-256", "SERVICE", aliceURI, "00000001")); m.Status() != 486 {
-		t.Errorf("%s", m)
+	if n := metric(t, s.front, "parley_sip_slowed_total"); n != 0 {
+		t.Errorf("%v requests have waited", n)
 	}
 }
 

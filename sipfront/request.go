@@ -60,16 +60,23 @@ func (h *handler) Message(c *flow.Conn, m *flow.Message) {
 		}
 		return
 	}
-	if !cl.shared() && !cl.pace(m, method) || !cl.signed(m) {
-		return
+	if cl.pace(m, method) {
+		cl.dispatch(m, method)
+	}
+}
+
+// dispatch handles a request whose turn has come.
+func (c *client) dispatch(m *flow.Message, method string) {
+	if !c.shared() && c.in != nil {
+		c.share.Charge()
 	}
 	switch method {
 	case "INFO":
-		cl.info(m)
+		c.info(m)
 	case "ACK":
-		cl.ack(m)
+		c.ack(m)
 	default:
-		cl.cold(m, method)
+		c.cold(m, method)
 	}
 }
 

@@ -193,7 +193,7 @@ func TestOverload(t *testing.T) {
 	})
 }
 
-// A flow above its rate gets a refusal, and one far above it is slowed down.
+// A client that has not signed in and is above its rate gets a refusal.
 func TestFlowRate(t *testing.T) {
 	s := serve(t, func(c *sipfront.Config) { c.LoopbackFlowRate, c.LoopbackFlowBurst = 100, 10 })
 	w := s.wire()

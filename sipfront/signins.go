@@ -112,8 +112,14 @@ func (in *signIn) dialogs() (all []*dialog) {
 // (seen of pidgin-sipe).
 const sipeGrace = 30 * time.Second
 
+// slowedGrace is how long a sign-in outlasts its time while the request that renews it may be waiting.
+const slowedGrace = 5 * time.Minute
+
 // over reports whether the time of a sign-in has passed.
 func (in *signIn) over(now time.Time) bool {
+	if in.client.slowed(now) {
+		now = now.Add(-slowedGrace)
+	}
 	if in.sipe.Load() {
 		now = now.Add(-sipeGrace)
 	}

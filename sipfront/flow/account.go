@@ -3,7 +3,9 @@ package flow
 import (
 	"net"
 	"net/netip"
+	"slices"
 	"sync"
+	"time"
 )
 
 // account counts all flows. It also counts those whose user is not known yet, because everyone can open such a flow.
@@ -15,25 +17,92 @@ type account struct {
 	all     int
 	unknown int
 	perHost map[netip.Addr]int // flows without a known user, except those of exempt hosts
+
+	queues map[netip.Addr][]chan struct{} // connections that wait for a place of their host, oldest first
+	queued int                            // their number; they count only in all
 }
 
-// tooManyUnknown is the reason for a refusal at Limits.Unknown.
-const tooManyUnknown = "too_many_unknown"
+// The reasons for refusals at Limits.Unknown and Limits.UnknownPerHost.
+const (
+	tooManyUnknown = "too_many_unknown"
+	tooManyOfHost  = "too_many_of_host"
+)
 
-func newAccount(l *Limits) *account { return &account{limits: l, perHost: map[netip.Addr]int{}} }
+func newAccount(l *Limits) *account {
+	return &account{limits: l, perHost: map[netip.Addr]int{}, queues: map[netip.Addr][]chan struct{}{}}
+}
 
 // open counts a new flow without a known user. It returns a reason if a limit is reached.
 func (a *account) open(remote net.Addr) (refused string) {
-	host, exempt := sourceOf(remote).Addr().Unmap(), a.limits.Exempts(remote)
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	return a.openLocked(remote)
+}
+
+// openOrQueue is open for a connection. One above the limit of its host gets a channel that is closed when its turn has
+// come, because a whole office may connect from one address at once. At most a quarter of Limits.Conns wait.
+func (a *account) openOrQueue(remote net.Addr) (turn chan struct{}, refused string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if refused = a.openLocked(remote); refused != tooManyOfHost || a.queued >= a.limits.Conns/4 {
+		return nil, refused
+	}
+	host, turn := hostOf(remote), make(chan struct{})
+	a.queues[host] = append(a.queues[host], turn)
+	a.queued++
+	a.all++
+	return turn, ""
+}
+
+// leaveQueue removes a connection that waits. It returns false if its turn has come meanwhile.
+func (a *account) leaveQueue(remote net.Addr, turn chan struct{}) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	host := hostOf(remote)
+	i := slices.Index(a.queues[host], turn)
+	if i >= 0 {
+		a.dequeueLocked(host, i)
+	}
+	return i >= 0
+}
+
+func (a *account) dequeueLocked(host netip.Addr, i int) {
+	a.queued--
+	a.queues[host] = slices.Delete(a.queues[host], i, i+1)
+	if len(a.queues[host]) == 0 {
+		delete(a.queues, host)
+	}
+}
+
+// awaitTurn waits until the connection has a place of its host. It returns false if the connection is closed before,
+// as it is after Limits.First.
+func (c *Conn) awaitTurn() bool {
+	if c.turn == nil {
+		return true
+	}
+	for c.Open() {
+		select {
+		case <-c.turn:
+			c.Probed() // its wait does not count against Limits.First
+			return true
+		case <-time.After(500 * time.Millisecond):
+		}
+	}
+	if c.account.leaveQueue(c.remote, c.turn) {
+		c.known.Store(true) // it has no place to give back
+	}
+	return false
+}
+
+func (a *account) openLocked(remote net.Addr) (refused string) {
+	host, exempt := hostOf(remote), a.limits.Exempts(remote)
 	switch {
 	case a.all >= a.limits.Conns:
 		return "too_many"
 	case a.unknown >= a.limits.Unknown:
 		return tooManyUnknown
 	case !exempt && a.perHost[host] >= a.limits.UnknownPerHost:
-		return "too_many_of_host"
+		return tooManyOfHost
 	}
 	a.all++
 	a.unknown++
@@ -46,9 +115,14 @@ func (a *account) open(remote net.Addr) (refused string) {
 // known removes a flow from the count of those without a known user. It must be called once for each flow, at the
 // latest when it ends.
 func (a *account) known(remote net.Addr) {
-	host, exempt := sourceOf(remote).Addr().Unmap(), a.limits.Exempts(remote)
+	host, exempt := hostOf(remote), a.limits.Exempts(remote)
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if queue := a.queues[host]; len(queue) > 0 { // the next connection takes over the place
+		close(queue[0])
+		a.dequeueLocked(host, 0)
+		return
+	}
 	a.unknown--
 	if exempt {
 		return
@@ -75,4 +149,6 @@ func sourceOf(a net.Addr) netip.AddrPort {
 }
 
 // isLoopback reports whether an address is in 127.0.0.0/8, or is ::1.
-func isLoopback(a net.Addr) bool { return sourceOf(a).Addr().Unmap().IsLoopback() }
+func isLoopback(a net.Addr) bool { return hostOf(a).IsLoopback() }
+
+func hostOf(a net.Addr) netip.Addr { return sourceOf(a).Addr().Unmap() }

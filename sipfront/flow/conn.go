@@ -55,6 +55,7 @@ type Conn struct {
 	local   net.Addr
 	opened  time.Time
 	account *account
+	turn    chan struct{}        // see account.openOrQueue
 	trunk   *trunk               // nil: it is none
 	lineOf  atomic.Pointer[Conn] // the trunk that gets its messages
 
@@ -64,6 +65,11 @@ type Conn struct {
 	known     atomic.Bool  // the application knows the user
 	shared    atomic.Bool  // Carry was called
 	signer    atomic.Pointer[Signer]
+
+	stalling  atomic.Bool  // Stall is running
+	stalledAt atomic.Int64 // Unix nanoseconds at which it last ended
+
+	reading sync.Mutex // its holder counts as the reader goroutine
 
 	// only used by the reader goroutine
 	answers []byte
@@ -283,7 +289,9 @@ func (c *Conn) read(h Handler) {
 			c.lastRead.Store(now)
 			buf = buf[:len(buf)+n]
 			full := len(buf) == cap(buf)
+			c.reading.Lock()
 			used := c.handle(h, &f, &m, buf)
+			c.reading.Unlock()
 			buf = refit(buf, used, f.need, full)
 			if !f.partial() {
 				c.halfSince.Store(0)
@@ -301,6 +309,8 @@ func (c *Conn) read(h Handler) {
 	c.closeLocked(ClosedByPeer)
 	reason := c.reason
 	c.mu.Unlock()
+	c.reading.Lock()
+	defer c.reading.Unlock()
 	h.Closed(c, reason)
 }
 

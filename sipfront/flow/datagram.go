@@ -20,7 +20,6 @@ type Datagrams struct {
 }
 
 type datagramFlow struct {
-	mu   sync.Mutex // ensures that only one message is handled at a time, like the reader goroutine of a connection
 	conn *Conn
 	msg  Message
 	gone atomic.Bool // Closed was called or will be called
@@ -42,8 +41,8 @@ func (d *Datagrams) Receive(local, remote net.Addr, app any, raw []byte, send fu
 	if f == nil {
 		return false
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
+	f.conn.reading.Lock()
+	defer f.conn.reading.Unlock()
 	if f.gone.Load() || !f.conn.Open() {
 		return false
 	}
@@ -131,8 +130,8 @@ func (d *Datagrams) Sweep(now time.Time) {
 		d.account.end()
 		f.gone.Store(true)
 		d.closing.Go(func() {
-			f.mu.Lock()
-			defer f.mu.Unlock()
+			f.conn.reading.Lock()
+			defer f.conn.reading.Unlock()
 			d.handler.Closed(f.conn, f.conn.closeReason())
 		})
 	}

@@ -16,7 +16,7 @@ import (
 type Limits struct {
 	Conns          int           // open flows; default 30000
 	Unknown        int           // open flows without a known user; further connections wait; default 2000
-	UnknownPerHost int           // the same from one host that is not exempt; default 64
+	UnknownPerHost int           // the same from one host that is not exempt; further ones wait; default 64
 	Idle           time.Duration // time without any data from the peer, keep-alives included; default 300 s
 	Half           time.Duration // time in which a message must be complete; default 30 s
 	First          time.Duration // time until the application must know the user; default 30 s
@@ -127,6 +127,11 @@ func (s *Server) start(c *Conn, app any) {
 	go func() {
 		defer s.wg.Done()
 		defer s.forget(c)
+		if !c.awaitTurn() {
+			c.Close(ClosedSilent)
+			s.handler.Refused(tooManyOfHost)
+			return
+		}
 		if c.secure {
 			if h, ok := s.handler.(interface{ Handshake() bool }); ok && !h.Handshake() {
 				c.Close(ClosedHandshake)
@@ -199,9 +204,11 @@ func (s *Server) admit(c *Conn) string {
 	if s.stopped {
 		return "stopped"
 	}
-	if reason := s.account.open(c.remote); reason != "" {
+	turn, reason := s.account.openOrQueue(c.remote)
+	if reason != "" {
 		return reason
 	}
+	c.turn = turn
 	s.conns[c] = struct{}{}
 	s.wg.Add(1)
 	return ""
@@ -258,6 +265,7 @@ func (c *Conn) overdue(now time.Time, l *Limits) string {
 	nanos := now.UnixNano()
 	half := c.halfSince.Load()
 	switch {
+	case c.Stalled(now): // the peer may have sent more
 	case nanos-c.lastRead.Load() > int64(l.Idle) && !(c.tcp != nil && c.shared.Load() && c.known.Load()): // a proxy passes no keep-alives on
 		return ClosedIdle
 	case half != 0 && nanos-half > int64(l.Half):

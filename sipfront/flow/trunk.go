@@ -5,7 +5,6 @@ import (
 	"crypto/x509"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 )
 
@@ -13,8 +12,7 @@ import (
 // does in RFC 3261. It sends on the newest line, and keeps its queue while there is none. What was on its way when a line
 // broke stays unanswered.
 type trunk struct {
-	reading sync.Mutex    // its holder is the flow's reader goroutine
-	done    chan struct{} // closed with the flow
+	done chan struct{} // closed with the flow
 
 	// guarded by the flow's lock
 	lines []*Conn
@@ -61,8 +59,8 @@ func (s *Server) Join(c *Conn, name string, opened func(*Conn)) {
 	s.trunks[name] = t
 	s.wg.Go(func() {
 		<-t.trunk.done
-		t.trunk.reading.Lock()
-		defer t.trunk.reading.Unlock()
+		t.reading.Lock()
+		defer t.reading.Unlock()
 		s.handler.Closed(t, t.closeReason())
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -152,8 +150,8 @@ func (c *Conn) pass(h Handler, m *Message) {
 		h.Message(c, m)
 		return
 	}
-	t.trunk.reading.Lock()
-	defer t.trunk.reading.Unlock()
+	t.reading.Lock()
+	defer t.reading.Unlock()
 	t.mu.Lock()
 	state, outlet := t.state, t.outletLocked()
 	t.mu.Unlock()

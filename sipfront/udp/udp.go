@@ -36,6 +36,7 @@ const (
 	maxWorkers    = 4096 // peers whose messages are being handled; datagrams of others are dropped, and their senders repeat them
 	maxPending    = 64   // requests of one peer that wait for earlier ones
 	maxRemembered = 32   // newest requests of one peer that are remembered, to detect repetitions; the application detects older ones
+	maxUnanswered = 4096 // further ones that are remembered while the application keeps them waiting
 	maxWaiting    = 1024 // requests that wait to be sent to one peer; as many as package flow queues replies
 )
 
@@ -244,10 +245,16 @@ func (p *peer) leave() {
 
 // remember stores a request, to detect repetitions.
 func (p *peer) remember(x *exchange) {
-	if p.past = append(p.past, x); len(p.past) > maxRemembered {
-		p.past[0].settle()
-		p.past = append(p.past[:0], p.past[1:]...)
-	}
+	p.past = append(p.past, x)
+	excess := len(p.past) - maxRemembered
+	p.past = slices.DeleteFunc(p.past, func(old *exchange) bool {
+		if excess <= 0 || old.answer == nil && excess <= maxUnanswered {
+			return false
+		}
+		old.settle()
+		excess--
+		return true
+	})
 	if p.forget == nil {
 		p.forget = time.AfterFunc(timerJ, p.forgetOld)
 	}

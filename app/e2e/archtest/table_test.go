@@ -305,6 +305,7 @@ var table = []row{
 
 	{pkg: "sipfront",
 		may: []string{"internal/siptrace", "sipfront/internal/refusals", "sipfront/internal/trace",
+			"sipfront/internal/pacing",
 			"internal/access/apart", "internal/delivery", "internal/admission", "internal/access/gate",
 			"internal/access/signins", "sipfront/blocks", "sipfront/commands", "sipfront/xccos", "sipfront/flow",
 			"sipfront/udp", "sipfront/digest", "sipfront/signin", "sipfront/kerberos", "sipfront/internal/bodies",
@@ -374,6 +375,7 @@ var table = []row{
 		never: []ban{{"projections", "it signs messages; who signs is known above it"}, noRaft}},
 	{pkg: "sipfront/siptest", may: []string{"sipfront/xccos", "log/event"}, libs: []string{sipgo},
 		never: []ban{{"sipfront/flow", "a judge that shares code with the server shares its mistakes"}, noRaft}},
+	{pkg: "sipfront/internal/pacing", may: []string{"sipfront/flow"}},
 	{pkg: "sipfront/udp", may: []string{"sipfront/flow"},
 		never: []ban{{"projections", "a flow carries messages and does not know what they say"}, noRaft}},
 	{pkg: "sipfront/xccos", pure: true,

@@ -253,9 +253,9 @@ type SIP struct {
 	LoopbackWithoutChallenge bool `koanf:"loopback_without_challenge" scope:"pool"`
 	// Maximum number of SIP connections to this node.
 	MaxConnections int `koanf:"max_connections" scope:"local"`
-	// Maximum number of SIP connections from one address that have not signed in.
+	// Maximum number of SIP connections from one address that have not signed in. Further ones wait.
 	MaxConnectionsPerSource int `koanf:"max_connections_per_source" scope:"pool"`
-	// Requests a second of a signed-in user on one connection, after the burst.
+	// Requests a second of a signed-in user on one connection, after the burst. Further requests wait.
 	RequestsPerSecond int `koanf:"requests_per_second" scope:"pool"`
 	// Requests that a signed-in user may send at once on one connection. A sign-in needs up to three for each room,
 	// and two for each contact.

@@ -64,8 +64,9 @@ func (g *Guard) Pause(user event.Principal, source string, now time.Time) time.D
 	user, source = Shorten(user), Shorten(source)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	wrong, all, known := 0, 0, false
-	var last, lastOfAll event.Time
+	wrong, known := 0, false
+	var last event.Time
+	var origins []*origin
 	look := func(l ledger) {
 		o := l[source]
 		if o == nil {
@@ -76,8 +77,7 @@ func (g *Guard) Pause(user event.Principal, source string, now time.Time) time.D
 		if old(o.last, now) {
 			return
 		}
-		all += o.wrong
-		lastOfAll = max(lastOfAll, o.last)
+		origins = append(origins, o)
 		if !old(v.Last, now) {
 			wrong += v.Wrong
 			last = max(last, v.Last)
@@ -89,9 +89,37 @@ func (g *Guard) Pause(user event.Principal, source string, now time.Time) time.D
 	}
 	pause := left(wrong-freeGuesses, last, now)
 	if !known {
-		pause = max(pause, left(all-sourceGuesses, lastOfAll, now))
+		pause = max(pause, sourcePause(origins, now))
 	}
 	return pause
+}
+
+// sourcePause returns the pause of a source as a whole, from what each node knows of it. An account counts with at most
+// its free guesses, and only while they are remembered. Otherwise one device with an old password, or the typing errors
+// of a day, would keep out a whole office.
+func sourcePause(origins []*origin, now time.Time) time.Duration {
+	all := 0
+	var last event.Time
+	for _, o := range origins {
+		all += o.wrong
+		last = max(last, o.last)
+	}
+	if left(all-sourceGuesses, last, now) == 0 { // the exact count is not higher
+		return 0
+	}
+	accounts := map[event.Principal]int{}
+	for _, o := range origins {
+		for user, v := range o.users {
+			if v.Wrong > 0 && !old(v.Last, now) {
+				accounts[user] += v.Wrong
+			}
+		}
+	}
+	all = 0
+	for _, wrong := range accounts {
+		all += min(wrong, freeGuesses)
+	}
+	return left(all-sourceGuesses, last, now)
 }
 
 // left returns the rest of a pause. Pauses double with each wrong password above the free ones.
