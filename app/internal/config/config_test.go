@@ -288,6 +288,15 @@ func TestCheck(t *testing.T) {
 		"service without a client": {func(c *config.Config) {
 			c.OIDC = config.OIDC{Issuer: "https://login.test", ClientSecretFile: c.TLS.Cert, CAFile: "/nowhere"}
 		}, "oidc.client_id oidc.claim oidc.scopes oidc.client_secret_file oidc.ca_file"},
+		"no SIP rate": {func(c *config.Config) {
+			c.SIP.RequestsPerSecond = 0
+		}, "sip.requests_per_second"},
+		"no SIP burst": {func(c *config.Config) {
+			c.SIP.RequestBurst = -1
+		}, "sip.request_burst"},
+		"no sign-in fits": {func(c *config.Config) {
+			c.SIP.AnonymousRequestBurst = 2
+		}, "sip.anonymous_request_burst"},
 		"service without TLS": {func(c *config.Config) { c.OIDC.Issuer, c.OIDC.ClientID = "http://login.test", "parley" }, "oidc.issuer"},
 		"push to anywhere": {func(c *config.Config) {
 			c.Push = config.Push{Services: []string{"https://*.test", "https://*.push.contoso.test"}}
