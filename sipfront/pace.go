@@ -30,6 +30,7 @@ func (c *client) pace(m *flow.Message, method string) bool {
 	case method == "BYE": // it reduces the load
 		return true
 	case c.overUDP(): // the client repeats it
+		c.front.report.Dropped(c.conn, m, "flow_rate")
 		c.conn.Drop()
 	default: // to stop reading would hold up other users
 		c.tooMuch(m, "flow_rate", "Too many requests (sip.requests_per_second)")
