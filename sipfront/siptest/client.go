@@ -53,6 +53,8 @@ type Options struct {
 	OnPost func(p *xccos.Post)
 	// OnInfo is called on the client's goroutine with the body of every INFO that arrives.
 	OnInfo func(body []byte)
+	// OnNotify is called on the client's goroutine with every NOTIFY and BENOTIFY. These are not stored then.
+	OnNotify func(*Message)
 	// NoNotices answers notices without reading them, which would cost more time than the server needs to send them.
 	NoNotices bool
 	// Hasty spares the machine of a benchmark what clients do on their own: it neither checks the signatures of the

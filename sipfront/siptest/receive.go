@@ -99,6 +99,10 @@ func (c *Client) request(m *Message, more bool) {
 	if !c.o.Silent && m.Method() != "ACK" && m.Method() != "BENOTIFY" {
 		c.answer(m, 200, "OK", more)
 	}
+	if c.o.OnNotify != nil && (m.Method() == "NOTIFY" || m.Method() == "BENOTIFY") {
+		c.o.OnNotify(m)
+		return
+	}
 	if m.Method() != "INFO" {
 		c.mu.Lock()
 		c.others = append(c.others, m)

@@ -61,6 +61,8 @@ type order struct {
 	Pool   string    // save: directory of the pool
 	At     time.Time // company play: when the day begins
 	Day    day       // company prepare
+
+	Contacts int // company make: of each SIP user
 }
 
 // answer is what the child sends after its start and after each command.

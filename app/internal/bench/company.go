@@ -61,14 +61,28 @@ type firm struct {
 	pool          string // directory
 	nodes, crowds []*process
 	used          [companyNodes]answer // by processes of the nodes that were killed
+
+	label    string        // begins the names of its figures
+	spent    time.Duration // processor time of all nodes in the last phase
+	times    nodeTimes
+	notified int // changes of presence that SIP clients were told of
 }
 
-// companyBench builds a company, signs its people in, and plays its day.
-func companyBench(ctx context.Context, o *options, r *report) error {
+// newFirm returns a company whose SIP users have a number of contacts each.
+func newFirm(o *options, contacts int) *firm {
 	m := company.New(o.percent, companySeed)
 	f := &firm{options: o, model: m, pool: filepath.Join(o.dir, "company")}
 	f.plan = company.Plan{Percent: o.percent, Seed: companySeed, CA: filepath.Join(f.pool, pooldir.CAFile),
 		Stay: m.Connected > (companyNodes-1)*nodeConnections, Parts: max(2, (m.Connected+crowdConnections-1)/crowdConnections)}
+	if contacts > 0 {
+		f.plan.Contacts, f.label = contacts, fmt.Sprintf("with %d contacts, ", contacts)
+	}
+	return f
+}
+
+// run builds the company, signs its people in, and plays its day.
+func (f *firm) run(ctx context.Context, r *report) error {
+	o, m := f.options, f.model
 	defer func() {
 		for _, p := range slices.Concat(f.crowds, f.nodes) {
 			if p != nil {
@@ -82,9 +96,11 @@ func companyBench(ctx context.Context, o *options, r *report) error {
 	if err := f.cost(r, fmt.Sprintf("making %d accounts and %d rooms", m.Accounts, len(m.Rooms)), func() error { return f.furnish(ctx) }); err != nil {
 		return err
 	}
+	f.times.making = f.spent
 	if _, err := f.phase(ctx, r, day{name: fmt.Sprintf("signing %d people in", m.Connected)}); err != nil {
 		return err
 	}
+	f.times.signIn = f.spent
 	if err := f.preferClients(); err != nil {
 		return err
 	}
@@ -104,6 +120,9 @@ func companyBench(ctx context.Context, o *options, r *report) error {
 		default:
 			missed = rate
 		}
+		if i == 0 {
+			f.times.day = f.spent
+		}
 	}
 	if !o.kill {
 		return nil
@@ -120,6 +139,9 @@ func (f *firm) phase(ctx context.Context, r *report, d day) (holds bool, err err
 			_, err = orderAll(f.crowds, order{Do: "company enter"})
 		} else {
 			killed, err = f.play(ctx, d)
+		}
+		if err == nil {
+			_, err = orderAll(f.crowds, order{Do: "company presence"})
 		}
 		return err
 	}); err != nil {
@@ -170,7 +192,7 @@ func (f *firm) preferClients() error {
 
 // furnish makes the company, and waits for the feed: its people do not come while it is being imported.
 func (f *firm) furnish(ctx context.Context) error {
-	if _, err := f.nodes[0].do(order{Do: "company make", N: f.percent}); err != nil {
+	if _, err := f.nodes[0].do(order{Do: "company make", N: f.percent, Contacts: f.plan.Contacts}); err != nil {
 		return err
 	}
 	_, err := orderAll(f.nodes, order{Do: "company see"})
@@ -236,6 +258,7 @@ func (f *firm) status() ([]answer, error) {
 
 // cost runs a phase, and reports its time and that of the processors.
 func (f *firm) cost(r *report, name string, do func() error) error {
+	name, f.spent = f.label+name, 0
 	f.progress("company: %s", name)
 	before, err := f.status()
 	if err != nil {
@@ -256,6 +279,7 @@ func (f *firm) cost(r *report, name string, do func() error) error {
 		if used := after[i].CPU - before[i].CPU; i >= companyNodes {
 			clients += used
 		} else {
+			f.spent += used
 			errs = append(errs, r.state(fmt.Sprintf("%s: processor time of n%d", name, i+1), used.Seconds(), "s", nil))
 		}
 	}
@@ -279,7 +303,7 @@ func (f *firm) sumUp(r *report, d day, killed time.Time) (holds bool, err error)
 	}
 	var errs []error
 	state := func(name string, v float64, unit string, t *target) {
-		errs = append(errs, r.state(d.name+": "+name, v, unit, t))
+		errs = append(errs, r.state(f.label+d.name+": "+name, v, unit, t))
 	}
 	holds = true
 	spread := func(name string, waits []time.Duration, p99 *target) {
@@ -311,6 +335,9 @@ func (f *firm) sumUp(r *report, d day, killed time.Time) (holds bool, err error)
 	}
 	for _, step := range []company.Step{company.SignIn, company.Join, company.History, company.Searching} {
 		spread(string(step), t.Waits[step], nil)
+	}
+	if f.notified += t.Notified; f.plan.Contacts > 0 {
+		state("changes of presence that arrived; every list is right", float64(t.Notified), "changes", nil)
 	}
 	state("refused because the pool was busy", float64(t.Refused), "requests", nil)
 	state("lost by their clients", float64(t.Dropped), "connections", nil)
@@ -358,7 +385,7 @@ func together(n int, f func(i int) error) error {
 func (c *child) companyWork(ctx context.Context, work string, o order, a *answer) (err error) {
 	switch work {
 	case "make":
-		return c.makeCompany(ctx, o.N)
+		return c.makeCompany(ctx, o.N, o.Contacts)
 	case "talk":
 		return c.talk(ctx, o.N)
 	case "see": // this node must know the company before its people come
@@ -383,6 +410,8 @@ func (c *child) companyWork(ctx context.Context, work string, o order, a *answer
 		return c.crowd.Play(ctx, o.At)
 	case "rest":
 		return c.crowd.Rest(ctx)
+	case "presence":
+		return c.crowd.AwaitPresence(ctx)
 	case "tally":
 		a.Tally = c.crowd.Tally()
 		return nil
@@ -390,15 +419,20 @@ func (c *child) companyWork(ctx context.Context, work string, o order, a *answer
 	return fmt.Errorf("unknown work %q", work)
 }
 
-func (c *child) makeCompany(ctx context.Context, percent int) error {
+func (c *child) makeCompany(ctx context.Context, percent, contacts int) error {
 	var reqs []chat.Request
-	for i, cmd := range company.New(percent, companySeed).Commands() {
+	model := company.New(percent, companySeed)
+	for i, cmd := range model.Commands() {
 		r := chat.Request{Origin: trusted, Command: cmd}
 		r.ID = chat.HashID("company", strconv.Itoa(i))
 		reqs = append(reqs, r)
 	}
 	if err := giveSecrets(&c.settings, reqs, company.Password); err != nil {
 		return err
+	}
+	for i, r := range model.ContactLists(contacts) {
+		r.ID = chat.HashID("contacts", strconv.Itoa(i))
+		reqs = append(reqs, r)
 	}
 	for part := range slices.Chunk(reqs, 1024) {
 		if err := insist(ctx, func() error { return c.submit(part) }); err != nil {

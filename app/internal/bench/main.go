@@ -36,6 +36,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"parley/projections/chat"
 )
 
 // Exit codes, the same as those of parley.
@@ -68,6 +70,8 @@ type options struct {
 	day     time.Duration // company: how long it is played
 	rates   []float64     // company: multiples of the model's posts, a day for each
 	kill    bool          // company: the leader is killed in one more day
+
+	contacts int // company: of each SIP user, in a second run
 
 	text  string // search: file with a message in each line; empty: made-up messages
 	dir   string // parent directory for data
@@ -137,6 +141,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	o.rates = []float64{1}
 	fs.Func("rate", "company: `MULTIPLES` of the model's posts, such as 1,4,8,0.5 (default 1). The first is that of the day; each other one is played for a tenth of it if it is above those that met the targets and below those that missed them", o.setRates)
 	fs.BoolVar(&o.kill, "kill", false, "company: in the end play half a day more, and kill the leader early in it")
+	fs.IntVar(&o.contacts, "contacts", 0,
+		"company: play it again with `N` contacts for each SIP user (the model has 80), and compare the processor time")
 	var names []string
 	for rest := args; ; { // options may be before and after the name
 		if err := fs.Parse(rest); errors.Is(err, flag.ErrHelp) {
@@ -159,6 +165,10 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	if ofCompany := map[string]bench{"company": {"company", companyBench}, "console": {"console", consoleBench}}; len(names) == 1 && ofCompany[names[0]].run != nil {
 		if o.percent < 1 || o.percent > 100 || o.day <= 0 || slices.Max(o.rates)*o.day.Hours() > mostHours {
 			fmt.Fprintf(stderr, "parley-bench: --scale must be 1 to 100, and --for times --rate above 0 and at most %d hours\n", mostHours)
+			return exitUsage
+		}
+		if o.contacts < 0 || o.contacts > chat.MaxContacts {
+			fmt.Fprintf(stderr, "parley-bench: --contacts must be 0 to %d\n", chat.MaxContacts)
 			return exitUsage
 		}
 		chosen = []bench{ofCompany[names[0]]}

@@ -33,6 +33,7 @@ type Plan struct {
 	Nodes       []Node
 	CA          string // file with the pool's authority
 	Stay        bool   // people wait for their node when it is gone, because the others have no room for them
+	Contacts    int    // of each SIP user
 	Part, Parts int
 }
 

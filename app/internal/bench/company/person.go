@@ -77,7 +77,9 @@ type line struct {
 func newPerson(c *Crowd, n int) *person {
 	p := &person{crowd: c, number: n, rooms: c.model.RoomsOf(n), node: n / 2 % len(c.plan.Nodes), wake: make(chan struct{}, 1)}
 	p.seats = make([]seat, len(p.rooms))
-	if p.device = (&phone{user: User(n), tls: c.tls}); n%2 == 1 {
+	if usesSIP(n) {
+		p.device = newPhone(c, n)
+	} else {
 		p.device = newWeb(c.model, n, c.tls)
 	}
 	return p

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"runtime"
 	"sync/atomic"
 
 	"parley/log/event"
@@ -19,18 +20,40 @@ type phone struct {
 	conn    *siptest.Client
 	pings   int
 	refusal atomic.Pointer[busy] // of the present request
+	local   string               // its own address; empty: any
+	buddies *buddyList           // nil: it has no contacts
+}
+
+func newPhone(c *Crowd, person int) *phone {
+	p := &phone{user: User(person), tls: c.tls}
+	if runtime.GOOS == "linux" { // other systems have only one loopback address
+		p.local = fmt.Sprintf("127.%d.%d.%d", 1+person>>15, person>>7&255, 1+person&127)
+	}
+	if c.plan.Contacts > 0 {
+		p.buddies = &buddyList{crowd: c, contacts: c.model.contactsOf(person, c.plan.Contacts)}
+	}
+	return p
 }
 
 func roomURI(room int) string { return chat.RoomURI(Domain, RoomID(room)) }
 
 func (p *phone) signIn(_ context.Context, at Node, heard func(message), lost func()) error {
+	var notified func(*siptest.Message)
+	if p.buddies != nil {
+		notified = p.buddies.reset()
+	}
 	p.conn = siptest.Dial(siptest.Options{Addr: at.SIPS, TLS: p.tls, User: p.user.Address(), Password: Password, NTLM: true, Timeout: answerWithin,
 		OnPost:    func(m *xccos.Post) { heard(message{roomOf(m.ChanURI), m.ChatID, m.Text}) },
+		OnNotify:  notified,
+		Local:     p.local,
 		NoNotices: true,
 		Hasty:     true,
 		OnBusy:    func(retryAfter string) { p.refusal.Store(new(busyFor(retryAfter))) },
 		OnEnd:     lost})
 	p.conn.SignIn()
+	if p.buddies != nil && p.conn.Err() == nil {
+		p.buddies.subscribe(p.conn)
+	}
 	return p.outcome()
 }
 

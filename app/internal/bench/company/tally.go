@@ -70,6 +70,8 @@ type Tally struct {
 	Dropped int   // connections that their clients did not end
 	Back    int64 // when the last person was back after that
 	Faults  []string
+
+	Notified int // changes of a contact's presence that arrived in notifications
 }
 
 func newTally(day []Act) *Tally {
@@ -121,6 +123,7 @@ func (m *Model) Sum(day []Act, parts []*Tally) (*Tally, error) {
 		for step, waits := range part.Waits {
 			t.Waits[step] = append(t.Waits[step], waits...)
 		}
+		t.Notified += part.Notified
 		t.Refused, t.Dropped, t.Back = t.Refused+part.Refused, t.Dropped+part.Dropped, max(t.Back, part.Back)
 	}
 	for n, a := range day {
