@@ -24,10 +24,11 @@ func TestSlowedClientIsNotRefused(t *testing.T) {
 	s := serve(t, limited(perSecond, burst))
 	w := s.wire()
 	to := w.open()
+	padding := strings.Repeat("Subject: "+strings.Repeat("x", 4000)+"\r\n", 3) + "Max-Forwards: 70"
 	var all strings.Builder
 	for i := range commands {
 		r := inDialog(to, "INFO", 2+i, command(1+i, "cmd:requri", ""))
-		all.WriteString(change(r, "Max-Forwards", strings.Repeat("Subject: "+strings.Repeat("x", 4000)+"\r\n", 3)+"A: b"))
+		all.WriteString(change(r, "Max-Forwards", padding))
 	}
 	start := time.Now()
 	w.send("%s", all.String())

@@ -142,9 +142,7 @@ func TestProxyLimits(t *testing.T) {
 	s.gate.Lock()
 	bulk := strings.Repeat("x", 7000)
 	for i := range 500 {
-		bob.seq++
-		w.send("%s", change(change(change(inDialog(his("", "").to, "INFO", bob.seq, postBody(i+2, lobby, "sip:bob@"+domain, bulk)),
-			"From", "From: "+bob.from), "Call-ID", fmt.Sprint("Call-ID: c", bob.call)), "Via", "Via: "+bob.via))
+		w.send("%s", bob.inDialog(his("INFO", postBody(i+2, lobby, "sip:bob@"+domain, bulk))))
 	}
 	alice.seq++
 	w.send("%s", change(change(inDialog(hers("", "").to, "UPDATE", alice.seq, ""), "From", "From: "+alice.from), "Call-ID", fmt.Sprint("Call-ID: c", alice.call)))

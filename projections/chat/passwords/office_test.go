@@ -12,7 +12,9 @@ import (
 func TestOfficeIsNotLockedOut(t *testing.T) {
 	for name, wrong := range map[string]func(minute int) event.Principal{
 		"a phone with an old password": func(int) event.Principal { return "sip:phone@example.com" },
-		"mistyped names":               func(n int) event.Principal { return event.Principal(fmt.Sprint("sip:", n, "@x")) },
+		"mistyped names": func(n int) event.Principal {
+			return event.Principal(fmt.Sprint("sip:", n, "@example.com"))
+		},
 	} {
 		var g Guard
 		now := time.Unix(1e9, 0)

@@ -112,7 +112,7 @@ func (b *buddyList) check() error {
 	return nil
 }
 
-// AwaitPresence waits until every SIP client shows the true presence of all its contacts. Call it while all crowds rest.
+// AwaitPresence waits until every SIP client shows the true presence of its contacts. Call it while all crowds rest.
 func (c *Crowd) AwaitPresence(ctx context.Context) error {
 	for _, p := range c.people {
 		client, ok := p.device.(*phone)
