@@ -25,8 +25,9 @@ func addressOf(name string) string { return "sip:" + name + "@" + domain }
 func principal(name string) event.Principal { return event.Principal(addressOf(name)) }
 
 // serveDirect returns a server whose category allows direct conversations.
-func serveDirect(t *testing.T, history bool) *server {
-	s := serve(t, nil)
+func serveDirect(t *testing.T, history bool) *server { return allowDirect(serve(t, nil), history) }
+
+func allowDirect(s *server, history bool) *server {
 	s.must(&chat.ChangeCategory{ID: "00000000-0000-4000-8000-000000000001", Info: event.CategoryInfo{Name: "General",
 		Allowed: []event.Principal{"*"}, Invitations: true, ChatHistory: history, Direct: true}})
 	return s
@@ -486,4 +487,36 @@ func TestHints(t *testing.T) {
 	s.writeByWeb("alice", closed, "@dave is not to be disturbed")
 	phone.write(addressOf("nobody"), "hello")
 	phone.expect(addressOf("nobody"), "[parley] Not delivered…")
+}
+
+func TestDirectMessagesOnASharedConnection(t *testing.T) {
+	s := serveDirect(t, true)
+	proxy := s.messenger("carol", "phone", "")
+	alice := &messenger{wire: proxy.wire, user: "alice", from: "From: <sip:alice@contoso.test>;tag=a"}
+	alice.ask("REGISTER", addressOf("alice"), "", `Contact: <sip:alice@192.0.2.7>;+sip.instance="<phone>"`,
+		"Path: <sip:proxy.contoso.test;lr>")
+	room := s.conversation("bob", "alice")
+	s.writeByWeb("bob", room, "through the proxy")
+	m := alice.next("MESSAGE")
+	if m.Start != "MESSAGE sip:alice@192.0.2.7 SIP/2.0" || m.Header("Route") != "<sip:proxy.contoso.test;lr>" {
+		t.Fatal(m)
+	}
+	alice.reply(m, 200)
+	s.awaitDelivery("alice", "phone", room, 1)
+}
+
+// Until the upgrade is finished, messages are delivered live, and nothing new is stored.
+func TestDirectMessagesBeforeTheUpgrade(t *testing.T) {
+	p := formed(t, true)
+	p.must(&chat.StartNode{Version: "0.5.0"})
+	p.must(&chat.RaiseFormat{Members: []event.NodeID{node}})
+	s := allowDirect(p.serve(node, nil), true)
+	room := s.conversation("bob", "alice")
+	s.writeByWeb("bob", room, "missed")
+	phone := s.messenger("alice", "phone", "")
+	s.writeByWeb("bob", room, "one", "two")
+	phone.expect(addressOf("bob"), "one", "two")
+	if s.State().Uses(event.Format05) || len(s.ofKind(event.KindDelivered)) > 0 {
+		t.Error("the pool has written the new format")
+	}
 }
