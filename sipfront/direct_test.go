@@ -73,7 +73,7 @@ func (s *server) awaitDelivery(name, device string, room event.RoomID, id uint64
 	s.t.Helper()
 	eventually(s.t, "the delivery is stored", func() bool {
 		mark := s.State().Mark(principal(name), room)
-		return mark.DeliveryTo(event.Endpoint(device)).UpTo == id
+		return chat.DeliveryTo(mark, event.Endpoint(device)).UpTo == id
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"iter"
 
 	"parley/log/event"
+	"parley/projections/chat/internal/deliveries"
 	"parley/projections/chat/internal/rules/rooms"
 	"parley/projections/chat/internal/state"
 )
@@ -13,11 +14,28 @@ import (
 type ConfirmDelivery = rooms.ConfirmDelivery
 
 // Delivery says how far one SIP device has acknowledged the instant messages of a direct conversation.
-type Delivery = state.Delivery
+type Delivery = deliveries.Delivery
 
-// DirectConversations returns the direct conversations of which a user is a member, by id. It checks no rights.
+// DeliveryTo returns the Delivery of a device in a mark. It is zero if the device has acknowledged nothing.
+func DeliveryTo(m Mark, endpoint event.Endpoint) Delivery {
+	return deliveries.To(m.Deliveries, endpoint)
+}
+
+// DirectConversations returns the direct conversations of which a user is a member, by id. It checks no rights. Only
+// people are members of those, so it does not look at the rooms of the user's groups.
 func (s *State) DirectConversations(user event.Principal) iter.Seq[Room] {
-	return s.state.DirectConversations(user)
+	return func(yield func(Room) bool) {
+		s.state.GrantsOf.From(&state.Grant{Principal: user}, func(g *state.Grant) bool {
+			if g.Principal != user {
+				return false
+			}
+			if s.state.RoomTable.Get(g.Room).Info.Direct == 0 {
+				return true
+			}
+			room, _ := s.Room(g.Room)
+			return yield(room)
+		})
+	}
 }
 
 // FirstOfNewest returns the first id of a room's newest messages, of which there are count at most.

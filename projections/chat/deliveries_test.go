@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"parley/log/event"
-	"parley/projections/chat/internal/state"
+	"parley/projections/chat/internal/deliveries"
 )
 
 func TestConfirmDelivery(t *testing.T) {
@@ -37,18 +37,18 @@ func TestConfirmDelivery(t *testing.T) {
 	s.must(as("alice"), &ChangeMark{Room: talk, Change: MarkForget})
 	loaded := s.loaded()
 	mark := loaded.Mark(user("alice"), talk)
-	if phone, pc := mark.DeliveryTo("phone").UpTo, mark.DeliveryTo("pc").UpTo; phone != 2 || pc != 3 {
+	if phone, pc := DeliveryTo(mark, "phone").UpTo, DeliveryTo(mark, "pc").UpTo; phone != 2 || pc != 3 {
 		t.Errorf("the devices are at %d and %d, want 2 and 3", phone, pc)
 	}
 	rooms := slices.Collect(loaded.DirectConversations(user("alice")))
 	if len(rooms) != 1 || loaded.ReadUpTo(&rooms[0], user("alice")) != 0 {
 		t.Errorf("alice must have one conversation, with nothing read: %+v", rooms)
 	}
-	for i := range state.MaxDeliveries - 1 {
+	for i := range deliveries.MaxDevices - 1 {
 		confirm("alice", event.Endpoint(fmt.Sprint("new", i)), talk, 3)
 	}
 	mark = s.s.Mark(user("alice"), talk)
-	if mark.DeliveryTo("phone").UpTo != 0 || mark.DeliveryTo("pc").UpTo != 3 {
+	if DeliveryTo(mark, "phone").UpTo != 0 || DeliveryTo(mark, "pc").UpTo != 3 {
 		t.Errorf("only the oldest device must be forgotten: %+v", mark.Deliveries)
 	}
 }

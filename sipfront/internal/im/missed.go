@@ -36,7 +36,7 @@ func backlogs(st *chat.State, user event.Principal, device event.Endpoint) (all 
 	known := st.At()
 	for room := range st.DirectConversations(user) {
 		mark := st.Mark(user, room.ID)
-		own := mark.DeliveryTo(device)
+		own := chat.DeliveryTo(mark, device)
 		known = min(known, cmp.Or(own.First, known))
 		if max(own.UpTo, mark.Read) >= room.LastMessage || !st.ShowsHistory(room.ID) {
 			continue
@@ -50,7 +50,7 @@ func backlogs(st *chat.State, user event.Principal, device event.Endpoint) (all 
 	horizon = known - event.Time(newDeviceOverlap)
 	for i := range all {
 		b := &all[i]
-		if b.mark.DeliveryTo(device).UpTo != 0 {
+		if chat.DeliveryTo(b.mark, device).UpTo != 0 {
 			continue
 		}
 		for _, other := range b.mark.Deliveries {

@@ -4,6 +4,7 @@ package state
 
 import (
 	"parley/log/wire"
+	"parley/projections/chat/internal/deliveries"
 )
 
 func (m *Approval) code(c *wire.Coder) {
@@ -48,13 +49,6 @@ func (m *DeletionPause) code(c *wire.Coder) {
 	wire.Int(c, 4, &m.Since)
 }
 
-func (m *Delivery) code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Endpoint)
-	wire.Uint(c, 2, &m.UpTo)
-	wire.Int(c, 3, &m.First)
-	wire.Int(c, 4, &m.Last)
-}
-
 // Code reads or writes the fields in the wire format.
 func (m *Enrolment) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.user)
@@ -92,7 +86,7 @@ func (m *Mark) code(c *wire.Coder) {
 	wire.Str(c, 10, &m.Notify)
 	wire.Uint(c, 11, &m.Rewinds)
 	wire.Uints(c, 12, &m.Seen)
-	wire.Subs(c, 13, &m.Deliveries, (*Delivery).code)
+	wire.Subs(c, 13, &m.Deliveries, (*deliveries.Delivery).Code)
 }
 
 func (m *Node) code(c *wire.Coder) {

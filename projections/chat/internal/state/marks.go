@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"parley/log/event"
+	"parley/projections/chat/internal/deliveries"
 	"parley/projections/chat/table"
 )
 
@@ -37,7 +38,7 @@ type Mark struct {
 	Followed bool            `wire:"7"`
 	Opened   bool            `wire:"8"`
 
-	Deliveries []Delivery `wire:"13"` // from event.Delivered, oldest first; shared too
+	Deliveries []deliveries.Delivery `wire:"13"` // from event.Delivered, oldest first; shared too
 }
 
 func (m *Mark) empty() bool {
@@ -105,6 +106,16 @@ func (s *State) marked(e *event.Envelope, v *event.Marked, save Saver) error {
 	if !MarkReadsAs(&m, &old) {
 		m.Version = max(m.Version, s.outdateSettings(save, &m)) + 1
 	}
+	s.putMark(save, &m)
+	return nil
+}
+
+func (s *State) delivered(e *event.Envelope, v *event.Delivered, save Saver) error {
+	if s.Dir.User(e.By) == nil || s.RoomTable.Get(v.ForRoom) == nil {
+		return contradiction("there is no user %s or no room %s", e.By, v.ForRoom)
+	}
+	m := s.Mark(e.By, v.ForRoom)
+	m.Deliveries, m.At = deliveries.With(m.Deliveries, v, e.At), cmp.Or(m.At, e.At)
 	s.putMark(save, &m)
 	return nil
 }

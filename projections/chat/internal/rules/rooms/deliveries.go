@@ -2,6 +2,7 @@ package rooms
 
 import (
 	"parley/log/event"
+	"parley/projections/chat/internal/deliveries"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
 	"parley/projections/chat/internal/state"
@@ -25,8 +26,9 @@ func (d Decider) ConfirmDelivery(c *ConfirmDelivery) (out rules.Decision, err er
 	}
 	for i, id := range c.Rooms {
 		room, _ := d.State.Room(id)
-		mark, upTo := d.State.Mark(d.By, id), min(c.UpTo[i], room.LastMessage)
-		if room.Info.Direct == 0 || d.State.Role(id, d.By) == 0 || upTo <= mark.DeliveryTo(d.Endpoint).UpTo {
+		stored := deliveries.To(d.State.Mark(d.By, id).Deliveries, d.Endpoint)
+		upTo := min(c.UpTo[i], room.LastMessage)
+		if room.Info.Direct == 0 || d.State.Role(id, d.By) == 0 || upTo <= stored.UpTo {
 			continue
 		}
 		out.Events = append(out.Events, d.Draft("", &event.Delivered{Endpoint: d.Endpoint, ForRoom: id, UpTo: upTo}))
