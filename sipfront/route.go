@@ -25,7 +25,10 @@ func (c *client) requestHead(target, routes, tag string) string {
 	if routes != "" {
 		routes = "Route: " + routes + "\r\n"
 	}
-	return " " + target + " SIP/2.0\r\n" + routes + "Via: SIP/2.0/" + c.conn.Transport() + " " + c.conn.Local().String() + ";branch=z9hG4bK" + tag + "."
+	// Without rport (RFC 3581), Linphone answers to the port in the Via. Behind a load balancer that is not the port of
+	// its connection, so it opens another one, on which nobody waits for the answer.
+	via := "Via: SIP/2.0/" + c.conn.Transport() + " " + c.conn.Local().String() + ";rport;branch=z9hG4bK" + tag + "."
+	return " " + target + " SIP/2.0\r\n" + routes + via
 }
 
 // loose reports whether the URI of a proxy has the parameter lr.
