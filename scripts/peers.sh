@@ -22,10 +22,11 @@ need_softphones() {
   have baresip linphonec || apt_install baresip linphone-cli
 }
 
-# baresip and linphonec talk with pidgin-sipe.
+# baresip and linphonec talk with pidgin-sipe, and all three with Chromium.
 step_softphones() {
   need_softphones
-  run_tests ./sipfront/realclient TestPeers -peers -v
+  have chromium chromedriver || apt_install chromium chromium-driver
+  run_tests ./sipfront/realclient 'TestPeers|TestClientTypes' -peers -timeout 30m -v
 }
 
 step_kamailio() {

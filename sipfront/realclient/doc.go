@@ -2,6 +2,9 @@
 // controlled by a script (client/purplechat.c, see README.md). The tests use only the parley program and none of its Go
 // packages: they build cmd/parley, start the sandbox and connect to its ports.
 //
+// TestClientTypes adds baresip, Linphone and Chromium. Its table says what each client shows of each thing that a
+// person can send. Only the check that this table is complete reads the server's types.
+//
 // The tests with Samba's Active Directory are here too, because it is provisioned only once: Kerberos for this client and for
 // Chromium, passwords by a bind, and what the reading of a directory does to open rooms.
 //

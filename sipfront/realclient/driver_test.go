@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -87,15 +88,16 @@ func (p *pool) word() string {
 
 // tail keeps the end of a process's output.
 type tail struct {
-	mu  sync.Mutex
-	buf []byte
+	mu    sync.Mutex
+	buf   []byte
+	whole bool // nothing is dropped
 }
 
 func (t *tail) Write(p []byte) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.buf = append(t.buf, p...)
-	if over := len(t.buf) - 32<<10; over > 0 {
+	if over := len(t.buf) - 32<<10; over > 0 && !t.whole {
 		t.buf = append(t.buf[:0], t.buf[over:]...)
 	}
 	return len(p), nil
@@ -482,14 +484,14 @@ func (c *Client) Quit() {
 	}
 }
 
-// fields returns the unescaped fields of all lines of a kind, starting at position from.
-func (c *Client) fields(from int, kind string) (rows [][]string) {
+// fields returns the unescaped fields of all lines of some kinds, starting at position from.
+func (c *Client) fields(from int, kinds ...string) (rows [][]string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	unescape := strings.NewReplacer(`\t`, "\t", `\r`, "\r", `\n`, "\n", `\\`, `\`)
 	for _, line := range c.all[from:] {
 		f := strings.Split(line, "\t")
-		if f[0] != kind {
+		if !slices.Contains(kinds, f[0]) {
 			continue
 		}
 		for i := range f {

@@ -204,16 +204,20 @@ func (p *pool) sipeOn(t *testing.T, host string, front node, transport string) *
 			defer c.mu.Unlock()
 			return strings.Join(c.all, "\n")
 		},
-		comeBack: func() { // as Pidgin does by itself: it connects again after each network error, and only then
-			for end := time.Now().Add(waitTime); time.Now().Before(end); time.Sleep(time.Second) {
-				c.mark()
-				c.Send("connect")
-				if c.Expect(`^(signed-on$|error\tconnection\tnetwork\t)`) == "signed-on" {
-					return
-				}
-			}
-			t.Fatalf("%s is refused again and again", host)
-		}}
+		comeBack: c.connectAgain}
+}
+
+// connectAgain does what Pidgin does by itself: it connects again after each network error, and only then.
+func (c *Client) connectAgain() {
+	c.t.Helper()
+	for end := time.Now().Add(waitTime); time.Now().Before(end); time.Sleep(time.Second) {
+		c.mark()
+		c.Send("connect")
+		if c.Expect(`^(signed-on$|error\tconnection\tnetwork\t)`) == "signed-on" {
+			return
+		}
+	}
+	c.t.Fatalf("%s is refused again and again", c.name)
 }
 
 // phone brings an ordinary client into the room.

@@ -1,6 +1,7 @@
 package realclient
 
 import (
+	"bufio"
 	"flag"
 	"fmt"
 	"io"
@@ -40,7 +41,7 @@ func launch(t *testing.T, files map[string]string, name string, args ...string) 
 	}
 	cmd := exec.Command(name, args...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "HOME="+dir, "TERM=dumb")
-	p := &peer{t: t, name: name, out: new(tail)}
+	p := &peer{t: t, name: name, out: &tail{whole: true}}
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("%s wrote:\n%s", name, p.out)
@@ -90,33 +91,57 @@ func freePort(t *testing.T) int {
 	return l.Addr().(*net.TCPAddr).Port
 }
 
-// baresipSays sends a message to baresip's only contact. Its terminal accepts single keys, its control port accepts commands.
-func baresipSays(t *testing.T, port int, text string) {
+// baresipDoes gives baresip a command, and returns its answer. Its terminal accepts only single keys.
+func baresipDoes(t *testing.T, port int, command, params string) string {
 	t.Helper()
 	c, err := net.DialTimeout("tcp", fmt.Sprintf("127.0.0.1:%d", port), waitTime)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	cmd := fmt.Sprintf(`{"command":"message","params":%q,"token":"t"}`, text)
-	fmt.Fprintf(c, "%d:%s,", len(cmd), cmd)
-	if _, err := c.Read(make([]byte, 1)); err != nil {
-		t.Fatal(err)
+	request := fmt.Sprintf(`{"command":%q,"params":%q,"token":"t"}`, command, params)
+	fmt.Fprintf(c, "%d:%s,", len(request), request)
+	for in := bufio.NewReader(c); ; { // events come on the same connection
+		var size int
+		if _, err := fmt.Fscanf(in, "%d:", &size); err != nil {
+			t.Fatal(err)
+		}
+		answer := make([]byte, size+len(","))
+		if _, err := io.ReadFull(in, answer); err != nil {
+			t.Fatal(err)
+		}
+		if strings.Contains(string(answer), `"response":true`) {
+			return string(answer)
+		}
 	}
 }
 
-// startBaresip signs a user in. says writes to the room, which is its only contact. It shows messages only with a user interface.
+// startBaresip signs a user in. says writes to the room, which is its only contact.
 func startBaresip(t *testing.T, user, password, server, room string) (b *peer, says func(string)) {
 	t.Helper()
-	control := freePort(t)
+	b, control := launchBaresip(t, user, password, server, room)
+	return b, func(text string) { baresipDoes(t, control, "message", text) }
+}
+
+func baresipAccount(user, password, server string) string {
+	return fmt.Sprintf(`<sip:%s@contoso.test;transport=tcp>;auth_pass=%s;outbound="sip:%s;transport=tcp";regint=600`,
+		user, password, server)
+}
+
+// launchBaresip signs a user with some contacts in. baresip shows messages only if it has a user interface.
+func launchBaresip(t *testing.T, user, password, server string, contacts ...string) (b *peer, control int) {
+	t.Helper()
+	const config = "module_path /usr/lib/baresip/modules\nnet_interface 127.0.0.1\nsip_listen 127.0.0.1:%d\n" +
+		"module stdio.so\nmodule_tmp uuid.so\nmodule_tmp account.so\nmodule_app menu.so\nmodule_app contact.so\n" +
+		"module ctrl_tcp.so\nctrl_tcp_listen 127.0.0.1:%d\n"
+	control = freePort(t)
 	b = launch(t, map[string]string{
-		"accounts": fmt.Sprintf("<sip:%s@contoso.test;transport=tcp>;auth_pass=%s;outbound=\"sip:%s;transport=tcp\";regint=600\n", user, password, server),
-		"contacts": fmt.Sprintf("\"Hall\" <%s>\n", room),
-		"config": fmt.Sprintf("module_path /usr/lib/baresip/modules\nsip_listen 127.0.0.1:%d\nmodule stdio.so\nmodule_tmp uuid.so\nmodule_tmp account.so\n"+
-			"module_app menu.so\nmodule_app contact.so\nmodule ctrl_tcp.so\nctrl_tcp_listen 127.0.0.1:%d\n", freePort(t), control),
+		"accounts": baresipAccount(user, password, server) + "\n",
+		"contacts": "<" + strings.Join(contacts, ">\n<") + ">\n",
+		"config":   fmt.Sprintf(config, freePort(t), control),
 	}, "baresip", "-f", ".")
 	b.expect("200 OK")
-	return b, func(text string) { baresipSays(t, control, text) }
+	return b, control
 }
 
 // startLinphone signs a user in. linphonec does not create the directory for its database, and cannot send without the database.

@@ -6,17 +6,16 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"parley/internal/testutil/binaries"
 	"parley/internal/testutil/freeport"
+	"parley/internal/testutil/webdriver"
 )
 
 //suite:slow it starts pools and browsers
@@ -91,25 +90,11 @@ var stopDriver = func() {}
 
 // sharedDriver starts the browser driver for the first test that needs it, and returns its URL.
 var sharedDriver = sync.OnceValues(func() (string, error) {
-	driver := exec.Command("chromedriver", "--port=0")
-	out, err := driver.StdoutPipe()
-	if err != nil {
-		return "", err
+	url, stop, err := webdriver.Start()
+	if err == nil {
+		stopDriver = stop
 	}
-	if err := driver.Start(); err != nil {
-		return "", err
-	}
-	stopDriver = func() {
-		_ = driver.Process.Kill() // each test has closed its browsers
-		_ = driver.Wait()
-	}
-	for lines := bufio.NewScanner(out); lines.Scan(); {
-		if _, port, ok := strings.Cut(lines.Text(), "started successfully on port "); ok {
-			go func() { _, _ = io.Copy(io.Discard, out) }() // until it ends
-			return "http://127.0.0.1:" + strings.TrimSuffix(port, "."), nil
-		}
-	}
-	return "", errors.New("chromedriver has ended before it was ready")
+	return url, err
 })
 
 // output collects what a program says, for a failed test.

@@ -1,20 +1,16 @@
 package realbrowser
 
 import (
-	"bytes"
-	"encoding/json"
-	"fmt"
-	"io"
-	"net/http"
-	"os"
 	"strings"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/webdriver"
 )
 
 const (
 	patience   = 30 * time.Second // until the page shows what it must; a busy machine is slow
-	elementKey = "element-6066-11e4-a52e-4f735466cecf"
+	elementKey = webdriver.ElementKey
 )
 
 // browser is a browser of its own, with its own cookies.
@@ -29,17 +25,8 @@ type browser struct {
 func open(t *testing.T, driver, page, language string) *browser {
 	t.Helper()
 	b := &browser{t: t, session: driver + "/session"}
-	args := []string{"--headless=new", "--window-size=1280,800", "--disable-background-networking", "--disable-component-update", "--disable-sync",
-		"--no-first-run", "--disable-dev-shm-usage"}
-	if os.Geteuid() == 0 {
-		args = append(args, "--no-sandbox")
-	}
 	var s struct{ SessionID string }
-	b.call("POST", "", map[string]any{"capabilities": map[string]any{"alwaysMatch": map[string]any{
-		"browserName": "chrome", "acceptInsecureCerts": true, // nobody has installed the pool's ca.pem
-		"goog:chromeOptions": map[string]any{"args": args, "prefs": map[string]string{"intl.accept_languages": language}},
-		"goog:loggingPrefs":  map[string]string{"browser": "ALL"},
-	}}}, &s)
+	b.call("POST", "", webdriver.Chromium(language), &s)
 	b.session += "/" + s.SessionID
 	t.Cleanup(func() {
 		if !b.quiet {
@@ -56,40 +43,7 @@ func (b *browser) try(method, command string, body, out any) error {
 	if b.send != nil {
 		return b.send(command, body, out)
 	}
-	var r io.Reader
-	if method == http.MethodPost {
-		if body == nil {
-			body = struct{}{}
-		}
-		text, err := json.Marshal(body)
-		if err != nil {
-			return err
-		}
-		r = bytes.NewReader(text)
-	}
-	req, err := http.NewRequestWithContext(b.t.Context(), method, b.session+command, r)
-	if b.t.Context().Err() != nil { // in a cleanup
-		req, err = http.NewRequest(method, b.session+command, r) //nolint:noctx // the test's context has ended
-	}
-	if err != nil {
-		return err
-	}
-	res, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = res.Body.Close() }()
-	var answer struct{ Value json.RawMessage }
-	if err := json.NewDecoder(res.Body).Decode(&answer); err != nil {
-		return fmt.Errorf("%s %s: %w", method, command, err)
-	}
-	if res.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s %s: %.300s", method, command, answer.Value)
-	}
-	if out == nil {
-		return nil
-	}
-	return json.Unmarshal(answer.Value, out)
+	return webdriver.Send(b.t.Context(), method, b.session, command, body, out)
 }
 
 func (b *browser) call(method, command string, body, out any) {

@@ -79,6 +79,7 @@ var testOnly = map[string][]string{
 	"internal/testutil/binaries":                nil,
 	"internal/testutil/suite":                   {"log/logtest"},
 	"internal/testutil/traits":                  nil,
+	"internal/testutil/webdriver":               nil,
 	"sipfront/siptest": {
 		"app/internal/cli", "app/internal/bench", "app/internal/bench/company", "app/internal/ops/*",
 	},
