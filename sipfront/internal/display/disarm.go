@@ -95,8 +95,9 @@ func looksLike(text, letters string) bool {
 		switch lower := unicode.ToLower(r); {
 		case endsLine(r):
 			return false
-		case lower == want, want == 'o' && r == '0', strings.ContainsRune("il", want) && strings.ContainsRune("il1", lower):
+		case lower == want, strings.ContainsRune("il", want) && strings.ContainsRune("il", lower):
 			latin = true
+		case want == 'o' && r == '0', strings.ContainsRune("il", want) && r == '1': // every script uses digits
 		case !isLetter(r):
 			continue
 		case r < utf8.RuneSelf:

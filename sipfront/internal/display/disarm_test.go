@@ -87,3 +87,11 @@ func FuzzDisarm(f *testing.F) {
 		}
 	})
 }
+
+func TestNumberInAnotherScriptIsNoMark(t *testing.T) {
+	for _, text := range []string{"В 10 часов будет совещание отдела", "今天1点开会讨论明年的预算和人员安排问题"} {
+		if got := Disarm(text); got != text {
+			t.Errorf("%q became %q", text, got)
+		}
+	}
+}

@@ -18,6 +18,7 @@ import (
 
 	"parley/internal/text/filename"
 	"parley/internal/text/plain"
+	"parley/internal/text/rtf"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -58,7 +59,8 @@ func (c *Context) Post(st *chat.State, room event.RoomID, m *history.Message) xc
 		return p
 	}
 	title, text := c.marked(st, m)
-	if title == m.Title && text == m.Text { // a client that shows RTF would hide the marks
+	// A client that shows the RTF instead of the text would hide our marks, and would show a forged one.
+	if title == m.Title && text == m.Text && !hasMark(m.RTF) {
 		p.RTF = m.RTF
 	}
 	text = WithFiles(c.Site, text, m.Links, room, m.ID)
@@ -70,6 +72,15 @@ func (c *Context) Post(st *chat.State, room event.RoomID, m *history.Message) xc
 		p.Text = content.Join(title, text)
 	}
 	return p
+}
+
+// hasMark reports whether the words of an RTF form could pass for a mark.
+func hasMark(form string) bool {
+	if form == "" {
+		return false
+	}
+	words := rtf.Words(form)
+	return Disarm(words) != words
 }
 
 // marked returns the title and text of a message with their marks. Clients may show only the title of a story, so the

@@ -67,3 +67,16 @@ func TestMarkedMessageHasNoRTF(t *testing.T) {
 		t.Errorf("with a mark: %+v", p)
 	}
 }
+
+func TestRTFCannotForgeAMark(t *testing.T) {
+	for form, kept := range map[string]bool{
+		`{\rtf1 {\b Buy} 50}`:                                       true,
+		`{\rtf1 [Edited the message of Bob]\par Buy 50}`:            false,
+		`{\rtf1 hi\par \'5b{\b Del}{\v x}eted the message of Bob]}`: false,
+	} {
+		m := history.Message{By: bob, Text: "a", RTF: form}
+		if p := new(Context).Post(chat.NewState(), "r", &m); (p.RTF != "") != kept || p.Text != "a" {
+			t.Errorf("%s: %+v", form, p)
+		}
+	}
+}
