@@ -2540,22 +2540,6 @@ components:
         node:
           type: string
       type: object
-    NodeRequest:
-      properties:
-        address:
-          description: IP address of the client, instead of user
-          type: string
-        key:
-          contentEncoding: base64
-          description: random key of the pseudonyms
-          type: string
-        seconds:
-          description: 'duration, at most 3600; default: 600'
-          type: integer
-        user:
-          description: address of the user, who needs no account
-          type: string
-      type: object
     NodeStatus:
       properties:
         api:
@@ -2967,37 +2951,6 @@ components:
           description: 'wrote, uploaded; live: was in the room when it was posted; history, search, download; administrator: by the admin API or the console'
           type: string
       type: object
-    Record:
-      properties:
-        anonymous:
-          description: the connection named no user, so it may be anybody's
-          type: boolean
-        at:
-          description: by the node's clock
-          type: string
-        count:
-          description: number of dropped records
-          type: integer
-        ignored:
-          description: the parts of a received message that parley does not read
-          items:
-            type: string
-          type: array
-        kind:
-          description: 'such as received, sent, refused or closed; alive: nothing happened'
-          type: string
-        node:
-          type: string
-        peer:
-          description: pseudonym of the peer's IP address, and its port
-          type: string
-        text:
-          description: the redacted message, or a cause
-          type: string
-        transport:
-          description: TCP, TLS or UDP
-          type: string
-      type: object
     RefusedMessage:
       properties:
         at:
@@ -3113,18 +3066,6 @@ components:
             $ref: '#/components/schemas/SharedRoom'
           type: array
         since:
-          type: string
-      type: object
-    Request:
-      properties:
-        address:
-          description: IP address of the client, instead of user
-          type: string
-        seconds:
-          description: 'duration, at most 3600; default: 600'
-          type: integer
-        user:
-          description: address of the user, who needs no account
           type: string
       type: object
     Result:
@@ -3462,6 +3403,65 @@ components:
         revoked_from:
           description: 'size of the first checkpoint that is not valid; default: the present size of the log'
           type: integer
+      type: object
+    SIPTraceNodeRequest:
+      properties:
+        address:
+          description: IP address of the client, instead of user
+          type: string
+        key:
+          contentEncoding: base64
+          description: random key of the pseudonyms
+          type: string
+        seconds:
+          description: 'duration, at most 3600; default: 600'
+          type: integer
+        user:
+          description: address of the user, who needs no account
+          type: string
+      type: object
+    SIPTraceRecord:
+      properties:
+        anonymous:
+          description: the connection named no user, so it may be anybody's
+          type: boolean
+        at:
+          description: by the node's clock
+          type: string
+        count:
+          description: number of dropped records
+          type: integer
+        ignored:
+          description: the parts of a received message that parley does not read
+          items:
+            type: string
+          type: array
+        kind:
+          description: 'such as received, sent, refused or closed; alive: nothing happened'
+          type: string
+        node:
+          type: string
+        peer:
+          description: pseudonym of the peer's IP address, and its port
+          type: string
+        text:
+          description: the redacted message, or a cause
+          type: string
+        transport:
+          description: TCP, TLS or UDP
+          type: string
+      type: object
+    SIPTraceRequest:
+      properties:
+        address:
+          description: IP address of the client, instead of user
+          type: string
+        seconds:
+          description: 'duration, at most 3600; default: 600'
+          type: integer
+        user:
+          description: address of the user, who needs no account
+          type: string
       type: object
     Said:
       properties:
@@ -8290,14 +8290,14 @@ paths:
         content:
           application/json:
             schema:
-              $ref: '#/components/schemas/NodeRequest'
+              $ref: '#/components/schemas/SIPTraceNodeRequest'
         required: true
       responses:
         "200":
           content:
             application/x-ndjson:
               schema:
-                $ref: '#/components/schemas/Record'
+                $ref: '#/components/schemas/SIPTraceRecord'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
@@ -9638,14 +9638,14 @@ paths:
         content:
           application/json:
             schema:
-              $ref: '#/components/schemas/Request'
+              $ref: '#/components/schemas/SIPTraceRequest'
         required: true
       responses:
         "200":
           content:
             application/x-ndjson:
               schema:
-                $ref: '#/components/schemas/Record'
+                $ref: '#/components/schemas/SIPTraceRecord'
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'

@@ -69,12 +69,16 @@ func (s schemas) of(t reflect.Type) any {
 	default:
 		panic(fmt.Sprintf("what is a %s?", t))
 	}
-	if s[t.Name()] == nil {
+	name := t.Name()
+	if t.PkgPath() == "parley/internal/siptrace" { // its names say nothing without the package
+		name = "SIPTrace" + name
+	}
+	if s[name] == nil {
 		properties := map[string]any{}
-		s[t.Name()] = map[string]any{"type": "object", "properties": properties}
+		s[name] = map[string]any{"type": "object", "properties": properties}
 		s.fields(t, properties)
 	}
-	return map[string]any{"$ref": "#/components/schemas/" + t.Name()}
+	return map[string]any{"$ref": "#/components/schemas/" + name}
 }
 
 func (s schemas) fields(t reflect.Type, properties map[string]any) {
