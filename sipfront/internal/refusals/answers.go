@@ -28,7 +28,7 @@ func mayHaveError(messages []byte) bool {
 
 // Errors returns the answers among complete messages that refuse a request. cause is the caller's reason, or empty.
 // A challenge without a cause is a step of a sign-in, as is one for an old nonce. A 503 to an OPTIONS is the answer to
-// the probe of a load balancer.
+// the probe of a load balancer, and a 501 to a NEGOTIATE only declines compression.
 func Errors(messages []byte, cause string) []*flow.Message {
 	if !mayHaveError(messages) {
 		return nil
@@ -37,7 +37,8 @@ func Errors(messages []byte, cause string) []*flow.Message {
 	for m := range each(messages) {
 		isChallenge := (m.Status == 401 || m.Status == 407) && (cause == "" || cause == "stale")
 		isProbe := m.Status == 503 && string(m.SeqMethod) == "OPTIONS"
-		if m.Status >= 400 && !isChallenge && !isProbe {
+		declinesCompression := m.Status == 501 && string(m.SeqMethod) == "NEGOTIATE"
+		if m.Status >= 400 && !isChallenge && !isProbe && !declinesCompression {
 			all = append(all, m)
 		}
 	}

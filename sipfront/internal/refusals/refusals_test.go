@@ -72,7 +72,7 @@ func TestErrorsAmongAnswers(t *testing.T) {
 	}
 	all := answer("200 OK", "INFO") + answer("401 Unauthorized", "REGISTER") + answer("403 Not Joined", "INFO") +
 		answer("503 Service Unavailable", "OPTIONS") + answer("400 Malformed XCCOS: Zanzibar", "INFO") +
-		answer("403 The User Name Is zanzibar", "REGISTER")
+		answer("403 The User Name Is zanzibar", "REGISTER") + answer("501 Not Implemented", "NEGOTIATE")
 	var got []string
 	for _, m := range Errors([]byte(all), "") {
 		got = append(got, Status(m))

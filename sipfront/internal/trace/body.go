@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"mime"
 	"strings"
+
+	"parley/sipfront/internal/presdoc"
 )
 
 // maxNesting is how deep multipart and CPIM bodies are taken apart.
@@ -14,18 +16,27 @@ func mediaType(contentType string) string {
 	return strings.ToLower(strings.TrimSpace(media))
 }
 
+const typePublish = "application/msrtc-category-publish+xml"
+
 // readBodies has the types of the bodies that parley reads, by method. That of an INFO is read whatever its type is.
 var readBodies = map[string]map[string]bool{
 	"INVITE":  set(`application/sdp`),
 	"MESSAGE": set(`text/plain text/html text/rtf message/cpim multipart/alternative`),
-	"SERVICE": set(`application/msrtc-category-publish+xml application/soap+xml
-		application/msrtc-setcontainermembers+xml`),
+	"SERVICE": set(typePublish + ` application/soap+xml application/msrtc-setcontainermembers+xml`),
 	"PUBLISH": set(`application/pidf+xml`),
-	"SUBSCRIBE": set(`application/msrtc-adrl-categorylist+xml
+	"SUBSCRIBE": set(`application/msrtc-adrl-categorylist+xml application/adrl+xml
 		application/vnd-microsoft-roaming-provisioning-v2+xml`),
 }
 
 func readsBody(method, media string) bool { return method == "INFO" || readBodies[method][media] }
+
+// markCategories marks the published categories that parley does not keep.
+func (r *redactor) markCategories(body string) {
+	request, _ := presdoc.ParsePublish([]byte(body)) // a refused request has them too, and a malformed one has none
+	for _, category := range request.LeftOut {
+		r.ignore("category " + r.word(category))
+	}
+}
 
 // opaque writes what stands for a body that is not shown.
 func (r *redactor) opaque(body string) { fmt.Fprintf(&r.out, "[%d bytes]\n", len(body)) }

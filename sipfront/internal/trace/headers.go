@@ -43,7 +43,7 @@ func (r *redactor) headerValue(name, value string) string {
 	case wordHeaders[name]:
 		return list(value, func(item string) string { return r.withParams(item, r.word) })
 	case idHeaders[name]:
-		return r.pseudonym("id", value)
+		return r.pseudonym("id", strings.Trim(value, "<>")) // a list names its parts without the brackets
 	case name == "via":
 		return list(value, func(hop string) string { return r.withParams(hop, r.sentBy) })
 	case name == "cseq":

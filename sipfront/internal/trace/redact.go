@@ -50,6 +50,8 @@ func Redact(key []byte, m Message) (text string, ignored []string) {
 	contentType := fields["content-type"]
 	if m.Malformed || !readsBody(r.method, mediaType(contentType)) {
 		r.ignore("body")
+	} else if r.method == "SERVICE" && mediaType(contentType) == typePublish {
+		r.markCategories(body)
 	}
 	if m.Malformed {
 		r.opaque(body)

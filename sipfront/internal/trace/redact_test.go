@@ -90,6 +90,9 @@ var bodyForms = map[string][]string{
 			`</state></publication></publish>`},
 	"application/vnd-microsoft-roaming-contacts+xml": {`<contactList><group id="§" name="§"/>` +
 		`<contact uri="§@§" name="§" groups="§"/></contactList>`},
+	"application/vnd-microsoft-roaming-self+xml": {`<roamingData><categories uri="sip:§@§"><category name="§">` +
+		`<contactCard><identity><name><displayName>§</displayName></name><email>§</email></identity></contactCard>` +
+		`<note><body type="§">§</body></note></category></categories></roamingData>`},
 	"application/octet-stream": {"\x1f\x8b\x08\x00§\x00"},
 }
 

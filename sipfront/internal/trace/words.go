@@ -104,7 +104,8 @@ availability activity token custom manual machineState userState aggregateState 
 endpointLocation timeZoneBias lastActive minAvailability maxAvailability startTime endTime capabilities
 preferredEndpointId capture machineName timezone personal OOF lines line telephonyMode company title office delimiter
 entity tuple status open closed person activities rpid cipid dm model away busy display parley Faultcode BadCall
-WrongDelta details operation index curVersion KeyboardActivity idle contenttype refresh
+WrongDelta details operation index curVersion KeyboardActivity idle contenttype refresh rich create remove on working
+looking meeting appointment presentation performance steering other unknown vacation meal
 `
 
 // phraseWords are in the reason phrases of responses.
@@ -112,8 +113,8 @@ const phraseWords = `
 Acceptable Accepted Address Allowed Ambiguous Another Anywhere Archive Bad Bare Behind Being Blocking Brief Bytes
 Character Conditional Conflict Conflicting Control Decline Detected Devices Differs Directory's Disabled Does Empty
 Everywhere Exist Extension Failed for Forbidden Found Gateway Gone Head Headers Here Hops Implemented Incomplete
-Internal Interval Is Joined Large LF Long Longer Loop Malformed Many Method Missing More Moved Name Not of Offered OK or
-Order Out over Party Password Permanently Progress Repeated Request Requests Ringing Room Scheme Sessions Setting
-Settings Shorter Sign Small Subscriptions Temporarily Than the Third This Too Transaction Trying Unauthorized
-Unavailable Work
+Internal Interval Is Joined Kept Large LF Long Longer Loop Malformed Many Method Missing More Moved Name Not of Offered
+OK Only or Order Out over Party Password Permanently Progress Repeated Request Requests Ringing Room Scheme Sessions
+Setting Settings Shorter Sign Small Subscriptions Such Temporarily Than the Third This Too Transaction Trying
+Unauthorized Unavailable Work
 `

@@ -55,9 +55,9 @@ func (e *element) content() string { return strings.TrimSpace(string(e.text)) }
 // Elements by what they contain, in lower case.
 var (
 	// textElements contain what users write. Markup in them is a part of the text.
-	textElements = set(`chat rtf text note html displayname description topic subject title story`)
-	// storedElements contain documents that a client composes and the server only stores.
-	storedElements = set(`publication category pref presence`)
+	textElements = set(`chat rtf text note html displayname description topic subject title story address`)
+	// storedElements contain what a user or a client composes, and the server only stores.
+	storedElements = set(`publication category pref presence name externaluri`)
 	// postElements are messages. An unknown child is probably one more form of the text.
 	postElements = set(`grpchat msg`)
 	// wordElements contain enumerated values, and numberElements harmless numbers.
@@ -71,13 +71,13 @@ var (
 		company email fileurl`)
 	numberAttributes = set(`ver version curversion seqid envid code cnt chatid container instance index expires deltanum
 		maxresult maxresults total revision inviteid infotype searchlimit messagesizelimit storysizelimit defined
-		inherited inheriting permissions`)
+		inherited inheriting permissions prevdeltanum`)
 	wordAttributes = set(`type qtype op behavior visibility role state expiretype categoryname action status id key`)
-	idAttributes   = set(`name uname label value domain cid guid groups uri entity author chanuri parent siopid`)
+	idAttributes   = set(`name uname label value domain cid guid uri entity author chanuri parent siopid`)
 	// namedByWords are the elements whose attribute "name" is an enumerated value, and not somebody's name.
 	namedByWords = set(`category categoryex provisiongroup provisioninggroup property`)
 	// keyedByNumbers are the elements whose attributes "id", "key" and "type" are numbers that a program has chosen.
-	keyedByNumbers = set(`aib uib chanid group container instance`)
+	keyedByNumbers = set(`aib uib chanid group addedgroup modifiedgroup deletedgroup container instance`)
 )
 
 var (
@@ -107,6 +107,9 @@ type scope struct {
 // xml writes a document. If root is not empty, a document with another root is only counted.
 func (r *redactor) xml(body, root string) {
 	e := parseXML(body)
+	if e != nil && r.method == "INFO" && e.name.Local != "xccos" { // such as a typing notice
+		r.ignore("body")
+	}
 	if e == nil || root != "" && e.name.Local != root {
 		r.opaque(body)
 		return
@@ -205,6 +208,8 @@ func (r *redactor) attribute(element, name, value string, at scope) string {
 		return hiddenText
 	case numberAttributes[name], isKey && isNumber(value), element == "cnt" && name == "value":
 		return r.number(value)
+	case name == "groups":
+		return r.numbers(value)
 	case name == "id" && at.newNames && at.depth == 1 && newCommand.MatchString(value):
 		return value
 	case wordAttributes[name] || name == "name" && namedByWords[element]:
@@ -227,10 +232,21 @@ func (r *redactor) leaf(element, text string, at scope) string {
 	switch {
 	case numberElements[element]:
 		return r.number(text)
+	case element == "groups":
+		return r.numbers(text)
 	case (wordElements[element] || at.settings) && known(text):
 		return text
 	}
 	return r.otherValue(text)
+}
+
+// numbers redacts a list with spaces, such as the ids of a contact's groups.
+func (r *redactor) numbers(value string) string {
+	fields := strings.Fields(value)
+	for i, field := range fields {
+		fields[i] = r.number(field)
+	}
+	return strings.Join(fields, " ")
 }
 
 // otherValue redacts a value of unknown meaning. Only its form is shown.
