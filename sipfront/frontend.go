@@ -1,6 +1,7 @@
 package sipfront
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -172,8 +173,11 @@ func (k *link) trustedFrom(m *flow.Message) (user event.Principal, ignored strin
 	if k == nil {
 		return "", ""
 	}
-	user, ignored = k.vouchedFor(principalOf(m.Get(flow.From)))
+	from := flow.Addr(m.Get(flow.From))
+	user, ignored = k.vouchedFor(userOf(from))
 	switch {
+	case k.TrustFrom && bytes.Count(from, []byte("@")) > 1: // the front end may have read another domain in it
+		return "", "its address has more than one @"
 	case k.TrustFrom:
 		return user, ignored
 	case user != "":

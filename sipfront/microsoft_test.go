@@ -145,6 +145,8 @@ func TestTrustFrom(t *testing.T) {
 	federated := w.proxied("alice", 3)
 	federated.from = "<sip:alice@fabrikam.test>;tag=f"
 	refused(federated, 401, "not among the asserts")
+	federated.from = "<" + aliceURI + ";x@fabrikam.test>;tag=f"
+	refused(federated, 401, "more than one @")
 	for identity, status := range map[string]int{"bob@" + domain: 403, "alice@fabrikam.test": 401} {
 		d := w.proxied("alice", 4) // an identity takes precedence over From, even if it is ignored
 		d.more = append(d.more, "P-Asserted-Identity: <sip:"+identity+">")
