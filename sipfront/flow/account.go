@@ -40,11 +40,13 @@ func (a *account) open(remote net.Addr) (refused string) {
 }
 
 // openOrQueue is open for a connection. One above the limit of its host gets a channel that is closed when its turn has
-// come, because a whole office may connect from one address at once. At most a quarter of Limits.Conns wait.
+// come, because a whole office may connect from one address at once. At most a quarter of Limits.Conns wait, and none
+// gets a place of the last quarter, so that a single host cannot fill a busy server.
 func (a *account) openOrQueue(remote net.Addr) (turn chan struct{}, refused string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if refused = a.openLocked(remote); refused != tooManyOfHost || a.queued >= a.limits.Conns/4 {
+	quarter := a.limits.Conns / 4
+	if refused = a.openLocked(remote); refused != tooManyOfHost || a.queued >= quarter || a.all >= 3*quarter {
 		return nil, refused
 	}
 	host, turn := hostOf(remote), make(chan struct{})

@@ -3,6 +3,7 @@ package flow
 import (
 	"io"
 	"net"
+	"slices"
 	"testing"
 	"time"
 )
@@ -45,11 +46,41 @@ func TestOfficeBehindOneAddress(t *testing.T) {
 	}
 	eventually(t, "one waits", counts(3, 1, 1))
 
-	e.server.Sweep(time.Now().Add(time.Minute))
+	later := time.Now().Add(time.Minute)
+	(<-e.seen).probed.Store(later.UnixNano()) // the second keeps its place
+	e.server.Sweep(later)
 	if _, err := third.Read(make([]byte, 1)); err != io.EOF {
 		t.Fatal(err)
 	}
-	eventually(t, "only the first is left", counts(1, 0, 0))
+	eventually(t, "none waits", counts(2, 1, 0))
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if !slices.Equal(e.explained, []string{tooManyOfHost, tooManyOfHost}) {
+		t.Errorf("the refusal and the end of the wait are explained as %q", e.explained)
+	}
+}
+
+func (e *echoer) RefusedPeer(_ net.Addr, _, reason string, _ error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.explained = append(e.explained, reason)
+}
+
+// The waiting connections of one host leave a busy server room for other hosts.
+func TestOneHostCannotFillServer(t *testing.T) {
+	a := newAccount(&Limits{Conns: 100, Unknown: 10, UnknownPerHost: 1})
+	user, flood := &net.TCPAddr{IP: net.IPv4(192, 0, 2, 1)}, &net.TCPAddr{IP: net.IPv4(192, 0, 2, 2)}
+	for i := range 99 {
+		if _, refused := a.openOrQueue(user); refused != "" {
+			t.Fatalf("user %d: %s", i, refused)
+		}
+		a.known(user)
+		for i == 80 {
+			if _, refused := a.openOrQueue(flood); refused != "" {
+				break
+			}
+		}
+	}
 }
 
 func TestLoopbackIsExemptByDefault(t *testing.T) {

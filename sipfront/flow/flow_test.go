@@ -313,6 +313,8 @@ type echoer struct {
 	closed []string
 	seen   chan *Conn
 	server *Server // server of pair
+
+	explained []string // the reasons of RefusedPeer
 }
 
 func (e *echoer) Opened(c *Conn) {

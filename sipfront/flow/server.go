@@ -129,6 +129,7 @@ func (s *Server) start(c *Conn, app any) {
 		defer s.forget(c)
 		if !c.awaitTurn() {
 			c.Close(ClosedSilent)
+			explain(s.handler, c.remote, c.Transport(), tooManyOfHost, nil)
 			s.handler.Refused(tooManyOfHost)
 			return
 		}
