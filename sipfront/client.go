@@ -158,7 +158,17 @@ func (c *client) acquire() {
 		case <-c.front.stop: // no slots are released any more
 		}
 	}
-	if c.shared() || len(c.inflight) < cap(c.inflight) {
+	if len(c.inflight) < cap(c.inflight) {
+		wait()
+		return
+	}
+	c.stall(wait)
+}
+
+// stall runs work of after that waits for the pool. Meanwhile the client's answers are not read, unless the flow is
+// shared, so they must not count as late.
+func (c *client) stall(wait func()) {
+	if c.shared() {
 		wait()
 		return
 	}

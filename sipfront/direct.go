@@ -25,7 +25,7 @@ func (c *client) postDirect(m *flow.Message, to event.Principal, text string, ac
 	c.after(func() {
 		var err error
 		if text != "" {
-			err = g.Post(to, commands.PostOf("", &xccos.Post{Text: text}), id)
+			c.stall(func() { err = g.Post(to, commands.PostOf("", &xccos.Post{Text: text}), id) })
 			g.leave()
 		}
 		if err == nil && accepted != nil {

@@ -101,6 +101,8 @@ func (g *messenger) Head(target, routes, branch string) string {
 	return g.in.client.requestHead(target, routes, branch)
 }
 
+func (g *messenger) Stalled() bool { return g.in.client.conn.Stalled(time.Now()) }
+
 func (g *messenger) Overflow() { g.in.client.front.revoke(g.in, flow.ClosedOverflow) }
 
 func (g *messenger) Join(ctx context.Context, room event.RoomID) error {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/suite"
 	"parley/sipfront"
 )
 
@@ -132,6 +133,39 @@ func TestAnswerTimeoutSparesUnreadClient(t *testing.T) {
 	if !s.front.Stalled(time.Now()) {
 		t.Error("the connection was closed")
 	}
+}
+
+// The answer to an instant message lies unread while the device's own message waits for the pool.
+func TestInstantMessageSparesUnreadDevice(t *testing.T) {
+	suite.Long(t)
+	const timeout = 3 * time.Second
+	s := allowDirect(serve(t, func(c *sipfront.Config) { c.AnswerTimeout = timeout }), true)
+	alice, room := s.messenger("alice", "phone", ""), s.conversation("bob", "alice")
+	s.writeByWeb("bob", room, "question")
+	question := alice.next("MESSAGE")
+	func() {
+		s.gate.Lock()
+		defer s.gate.Unlock()
+		alice.send("%s", change(request("MESSAGE", addressOf("bob"), 2, "hello", "Content-Type: text/plain"),
+			"From", alice.from))
+		eventually(t, "the reader waits", func() bool { return s.front.Stalled(time.Now().Add(time.Hour)) })
+		alice.reply(question, 200)
+		time.Sleep(timeout + time.Second)
+	}()
+	if m := alice.read(); m == nil || m.Status() != 200 {
+		t.Fatalf("instead of the answer: %s", m)
+	}
+	s.awaitDelivery("alice", "phone", room, 2) // her own message needs no delivery
+}
+
+// Requests that never wait, such as ACK, do not make later ones wait longer than for the next turn.
+func TestPassingRequestsLeaveNoDebt(t *testing.T) {
+	s := serve(t, limited(5, 2))
+	w := s.wire()
+	to := w.open()
+	w.send("%s", strings.Repeat(inDialog(to, "ACK", 1, ""), 3000)) // ten minutes of the rate
+	w.send("%s", inDialog(to, "UPDATE", 2, ""))
+	w.want(200)
 }
 
 // inDialog returns a request of the device's dialog, for sending it without waiting for its answer.

@@ -43,6 +43,8 @@ type Link interface {
 	// ChatIn returns nil unless the device has the room open as a chat room. Its result waits until the device has
 	// answered all that the room has sent, and reports whether it has accepted that. Only Router.Route calls ChatIn.
 	ChatIn(room event.RoomID) func(context.Context) bool
+	// Stalled reports whether an answer of the device may be unread, because the node has paused its connection.
+	Stalled() bool
 	// Overflow ends the sign-in of a device that has too many messages waiting.
 	Overflow()
 }

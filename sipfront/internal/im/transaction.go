@@ -136,24 +136,32 @@ func (d *Device) exchange(ctx context.Context, l *leg, r *request) (response, er
 	d.mu.Unlock()
 	r.branch = token()
 	d.write(l, r)
-	timeout := time.NewTimer(d.cfg.Timeout)
-	defer timeout.Stop()
-	var answer response
-	select {
-	case answer = <-t.done:
-	case <-timeout.C:
-		return response{}, unanswered
-	case <-ctx.Done():
-		select {
-		case answer = <-t.done: // the device has answered, and then signed out
-		default:
-			return response{}, ctx.Err()
-		}
-	}
+	answer, err := d.await(ctx, t)
 	if answer.status >= 300 {
 		return answer, refused(answer.status)
 	}
-	return answer, nil
+	return answer, err
+}
+
+// await waits for the final response of a transaction. It waits longer while the response may be unread.
+func (d *Device) await(ctx context.Context, t *transaction) (response, error) {
+	for {
+		select {
+		case answer := <-t.done:
+			return answer, nil
+		case <-time.After(d.cfg.Timeout):
+			if !d.link.Stalled() {
+				return response{}, unanswered
+			}
+		case <-ctx.Done():
+			select {
+			case answer := <-t.done: // the device has answered, and then signed out
+				return answer, nil
+			default:
+				return response{}, ctx.Err()
+			}
+		}
+	}
 }
 
 // say sends a text in the form that the device shows, and waits until it has accepted all parts.

@@ -73,8 +73,9 @@ func New(conn *flow.Conn, budget *Budget, perSecond, burst float64) *Queue {
 }
 
 // Charge counts a request against the rate. It is separate from Open, so that a request on a shared flow can count
-// only after its sender is proven.
-func (q *Queue) Charge() { q.limiter.Reserve() }
+// only after its sender is proven. A request that has passed the queue leaves no debt: timers spare a client whose
+// requests wait, so it must not be able to make them wait for hours.
+func (q *Queue) Charge() { q.limiter.Allow() }
 
 // Slowed reports whether requests are waiting.
 func (q *Queue) Slowed() bool { return q.slowed.Load() }
