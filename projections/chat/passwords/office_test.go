@@ -43,3 +43,23 @@ func TestGuessesFromLoopback(t *testing.T) {
 		}
 	}
 }
+
+// However a source spreads its guesses over accounts, it gets about seven a minute, and one for each account.
+func TestGuessesOfOneSource(t *testing.T) {
+	const minutes = 120
+	for _, accounts := range []int{1, 5, 6, 7, 8, 30, 1000} {
+		var g Guard
+		now, guesses := time.Unix(1e9, 0), 0
+		for range minutes * 60 {
+			now = now.Add(time.Second)
+			user := event.Principal(fmt.Sprint("sip:", guesses%accounts, "@example.com"))
+			if g.Pause(user, "192.0.2.1", now) == 0 {
+				g.Wrong(user, "192.0.2.1", now)
+				guesses++
+			}
+		}
+		if most := min(accounts, 7) * (minutes + 2*freeGuesses); guesses > most {
+			t.Errorf("%d accounts: %d guesses in %d minutes, want at most %d", accounts, guesses, minutes, most)
+		}
+	}
+}
