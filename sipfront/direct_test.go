@@ -149,6 +149,10 @@ func (c *messenger) next(method string) *siptest.Message {
 }
 
 func (c *messenger) reply(m *siptest.Message, status int, lines ...string) {
+	c.send("%s", responseTo(m, status, lines...))
+}
+
+func responseTo(m *siptest.Message, status int, lines ...string) string {
 	for _, name := range []string{"Via", "From", "To", "Call-ID", "CSeq"} {
 		line := name + ": " + m.Header(name)
 		if name == "To" && !strings.Contains(line, "tag=") {
@@ -156,7 +160,7 @@ func (c *messenger) reply(m *siptest.Message, status int, lines ...string) {
 		}
 		lines = append(lines, line)
 	}
-	c.send("SIP/2.0 %d Status\r\n%s\r\nContent-Length: 0\r\n\r\n", status, strings.Join(lines, "\r\n"))
+	return fmt.Sprintf("SIP/2.0 %d Status\r\n%s\r\nContent-Length: 0\r\n\r\n", status, strings.Join(lines, "\r\n"))
 }
 
 func senderOf(m *siptest.Message) string {
@@ -271,6 +275,9 @@ func TestRightsHoldAtDelivery(t *testing.T) {
 			secret := s.messagesOf(chat.RoomURI(domain, room))[1]
 			listed := []event.MessageRef{{Offset: secret.Offset, MessageID: 2}}
 			s.must(&chat.RemoveMessages{Room: room, Messages: listed})
+		},
+		"barrier": func(s *server, _ event.RoomID) {
+			s.must(&chat.SetWall{Info: event.WallInfo{Name: "Deals", A: principal("alice"), B: principal("bob")}})
 		},
 		"removed member": func(s *server, room event.RoomID) {
 			r, _ := s.State().Room(room)

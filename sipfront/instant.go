@@ -85,7 +85,8 @@ func (c *client) bindMessenger(m *flow.Message) {
 	g.mu.Unlock()
 	if !g.routed { // before the answer, so that whatever is posted after it comes live
 		g.routed = true
-		c.shard.after(0, func(s *shard) { s.devices.Add(g.Device, s.state) })
+		// The shard may lag behind the node. Its state would lack what the user has just received or read.
+		c.shard.after(c.front.backend.State().Offset(), func(s *shard) { s.devices.Add(g.Device, s.state) })
 	}
 	c.conn.After(func() { g.Bind(b) })
 }
@@ -144,6 +145,9 @@ func (g *messenger) ChatIn(room event.RoomID) func(context.Context) bool {
 // acceptedAll waits until a dialog has no request without an answer, and reports whether the client has accepted all.
 func (d *dialog) acceptedAll(ctx context.Context) bool {
 	for pause := time.Millisecond; d.client.conn.Unanswered(d.dest) > 0; pause = min(2*pause, time.Second) {
+		if d.ended.Load() { // one that was too far behind counts as unanswered for ever
+			return false
+		}
 		select {
 		case <-time.After(pause):
 		case <-ctx.Done():

@@ -5,9 +5,6 @@ import (
 	"parley/sipfront/internal/display"
 )
 
-// maxUDP is the size of a request over UDP, less the headers that describe its body (RFC 3428 section 8).
-const maxUDP = 1300 - 80
-
 // manyParts is the number of parts from which a text is queued like a reply. The queue for posts is shorter than the
 // longest story, and a client whose queue overflows is disconnected.
 const manyParts = 16
@@ -15,8 +12,8 @@ const manyParts = 16
 // say sends a text to an ordinary client, in several messages if it is too long for one.
 func (s *shard) say(d *dialog, text string, send func(*dialog, *flow.Payload)) {
 	size := d.partSize
-	if d.udp { // names of rooms and routes can be long
-		size = min(size, maxUDP-d.client.conn.HeadSize(d.dest))
+	if d.udp {
+		size = display.FitDatagram(size, d.client.conn.HeadSize(d.dest))
 	}
 	parts := display.Parts(text, size)
 	if len(parts) >= manyParts {

@@ -13,6 +13,8 @@ const (
 	maxPart = 16 << 10
 	// Over UDP, a request with its headers must fit into 1,300 bytes (RFC 3428 section 8).
 	maxPartUDP = 700
+	// maxRequestUDP is those 1,300 bytes less the headers that describe the body.
+	maxRequestUDP = 1300 - 80
 	// baresip formats the sender's address, the text and 6 more characters into a buffer of 512 bytes, and prints
 	// nothing if they do not fit (ui_output in its ui.c).
 	maxBaresip = 500
@@ -30,6 +32,10 @@ func PartSize(userAgent, from string, udp bool) int {
 	}
 	return maxPart
 }
+
+// FitDatagram reduces a PartSize to what fits into a datagram after headSize bytes of request line and headers. Names,
+// addresses and routes can be long, and a request that does not fit ends the client's flow.
+func FitDatagram(size, headSize int) int { return min(size, maxRequestUDP-headSize) }
 
 // Parts divides a text into parts of at most size bytes, which begin with "(1/3) " and so on. A text that fits is
 // returned as it is, and an empty text has no parts.

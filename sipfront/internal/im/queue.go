@@ -89,7 +89,7 @@ func (d *Device) startLocked() {
 
 func (d *Device) work() {
 	d.queueMissed()
-	for {
+	for d.ctx.Err() == nil {
 		q, first, wait := d.next()
 		switch {
 		case q == nil:
@@ -104,6 +104,13 @@ func (d *Device) work() {
 			d.settle(q, first, first.send(d.ctx))
 		}
 	}
+	// The sign-in has ended. working stays true, so no other goroutine starts.
+	d.mu.Lock()
+	queues := slices.Clone(d.queues)
+	d.mu.Unlock()
+	for _, q := range queues {
+		d.confirmQueue(q)
+	}
 }
 
 // next returns the queue whose turn comes first, its first item, and the time until then. If it returns nil, the
@@ -116,11 +123,11 @@ func (d *Device) next() (next *queue, first item, wait time.Duration) {
 			next = q
 		}
 	}
-	if d.signedIn != nil && d.ctx.Err() == nil { // it has registered just now, and what it has missed comes first
+	if d.signedIn != nil { // it has registered just now, and what it has missed comes first
 		d.cfg.Go(d.work)
 		return nil, item{}, 0
 	}
-	if next == nil || d.ctx.Err() != nil {
+	if next == nil {
 		d.working = false
 		return nil, item{}, 0
 	}
@@ -156,7 +163,14 @@ func (d *Device) settle(q *queue, first item, err error) {
 		q.delivered = first.message
 		q.unconfirmed++
 	}
-	if q.unconfirmed >= confirmEvery || q.unconfirmed > 0 && (empty || err != nil || d.ctx.Err() != nil) {
+	if q.unconfirmed >= confirmEvery || empty || err != nil {
+		d.confirmQueue(q)
+	}
+}
+
+// confirmQueue stores the position in a queue's conversation, if it has moved.
+func (d *Device) confirmQueue(q *queue) {
+	if q.unconfirmed > 0 {
 		q.unconfirmed = 0
 		d.confirm([]event.RoomID{q.room}, []uint64{q.delivered})
 	}

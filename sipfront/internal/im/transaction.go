@@ -58,10 +58,14 @@ type request struct {
 	contentType, body       string
 }
 
-func (d *Device) write(l *leg, r *request) {
-	head := fmt.Sprintf("%s%s\r\nMax-Forwards: 70\r\nFrom: %s\r\nTo: %s\r\nCall-ID: %s\r\nCSeq: %d %s\r\n%s", r.method,
+// head returns the request line, and the headers except those that describe the body.
+func (d *Device) head(l *leg, r *request) string {
+	return fmt.Sprintf("%s%s\r\nMax-Forwards: 70\r\nFrom: %s\r\nTo: %s\r\nCall-ID: %s\r\nCSeq: %d %s\r\n%s", r.method,
 		d.link.Head(l.target, l.routes, r.branch), l.local, l.remote, l.callID, l.seq, r.method, r.headers)
-	d.link.Send(flow.AppendBody([]byte(head), r.contentType, []byte(r.body)))
+}
+
+func (d *Device) write(l *leg, r *request) {
+	d.link.Send(flow.AppendBody([]byte(d.head(l, r)), r.contentType, []byte(r.body)))
 }
 
 // transaction is the request that waits for its final response. A device has one at a time.
@@ -167,7 +171,12 @@ func (d *Device) await(ctx context.Context, t *transaction) (response, error) {
 // say sends a text in the form that the device shows, and waits until it has accepted all parts.
 func (d *Device) say(ctx context.Context, from sender, text string) error {
 	binding := d.bound()
-	for _, part := range display.Parts(text, display.PartSize(binding.UserAgent, string(from.address), binding.UDP)) {
+	size := display.PartSize(binding.UserAgent, string(from.address), binding.UDP)
+	if binding.UDP { // the heads of all parts have the same size
+		head := d.head(new(d.newLeg(from, token(), &binding)), &request{method: "MESSAGE", branch: token()})
+		size = display.FitDatagram(size, len(head))
+	}
+	for _, part := range display.Parts(text, size) {
 		var err error
 		if binding.needsSession() {
 			err = d.sayInSession(ctx, from, part, &binding)
