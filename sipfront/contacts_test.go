@@ -115,8 +115,11 @@ func TestWhatIsNotHonouredIsRefused(t *testing.T) {
 
 	const note = `<publication categoryName="note" instance="0" container="200"><note>Sell</note></publication>`
 	wantBody(t, publishCategories(a, note), 403, "does not keep or show: note")
+	const emptied = `<category name="note" container="200"/>`
+	wantBody(t, a.ExpectRequest("BENOTIFY"), 0, emptied)
 	mixed := publishCategories(a, note, stateOf("userState", 6500))
-	if wantBody(t, mixed, 200, "does not keep or show: note", ">6500<"); strings.Contains(string(mixed.Body), "Sell") {
+	wantBody(t, mixed, 200, "does not keep or show: note", ">6500<", emptied)
+	if strings.Contains(string(mixed.Body), "Sell") {
 		t.Errorf("the answer lists the note: %s", mixed)
 	}
 }

@@ -45,8 +45,7 @@ func (c *client) service(m *flow.Message) {
 		if err = contacts.CheckContainers(m.Body); err == nil {
 			c.respond(m, 200, "OK")
 		} else { // pidgin-sipe ignores the refusal, and would go on showing a contact as blocked
-			in := c.in
-			defer c.after(func() { c.front.notifier.Remind(in) })
+			c.remind(nil)
 		}
 	case len(m.Body) == 0:
 		c.respond(m, 200, "OK")
@@ -56,6 +55,12 @@ func (c *client) service(m *flow.Message) {
 	if err != nil {
 		c.refuseFor(m, err)
 	}
+}
+
+// remind sends the device its own data after the answer to the current request.
+func (c *client) remind(emptied []string) {
+	in := c.in
+	c.after(func() { c.front.notifier.Remind(in, emptied) })
 }
 
 func (c *client) changeContacts(m *flow.Message, st *chat.State, user event.Principal) error {
@@ -71,10 +76,13 @@ func (c *client) changeContacts(m *flow.Message, st *chat.State, user event.Prin
 }
 
 // publishCategories answers with the publications that the server has. A client may mix them with categories that it
-// does not keep, and would lose its status by a refusal. The answer then names these, and does not list them.
+// does not keep, and would lose its status by a refusal. The answer then names these, and lists a note as empty.
 func (c *client) publishCategories(m *flow.Message, st *chat.State, user event.Principal) error {
 	request, err := presdoc.ParsePublish(m.Body)
 	if err != nil {
+		if len(request.Emptied) > 0 {
+			c.remind(request.Emptied)
+		}
 		return err
 	}
 	if err := presdoc.CheckSettings(st, user, request.Stored); err != nil {
@@ -86,7 +94,7 @@ func (c *client) publishCategories(m *flow.Message, st *chat.State, user event.P
 		return err
 	}
 	p := &publishing{settings: request.Stored, body: func(st *chat.State) (string, []byte) {
-		return presence.TypeSelf, f.notifier.OwnData(in, st, len(request.Stored) > 0)
+		return presence.TypeSelf, f.notifier.OwnData(in, st, &request)
 	}}
 	if len(request.LeftOut) > 0 {
 		f.metrics.rejected.WithLabelValues("category").Inc()

@@ -24,8 +24,11 @@ func TestBuddyList(t *testing.T) {
 	first.WaitBuddy("quinn", "Quinn Quay", "available")
 	for _, status := range []string{"busy", "away", "do-not-disturb", "available"} {
 		quinn.SetStatus(status, "a note")
+		quinn.Expect(`^own-status\t` + status + `\t$`) // nobody sees the note, so Pidgin takes it back
 		first.WaitBuddy("quinn", "Quinn Quay", status)
 	}
+	quinn.SetStatus("available", "only a note")
+	quinn.Expect(`^own-status\tavailable\t$`)
 
 	second := p.signIn(t, "paula", p.nodes[2], "tcp")
 	second.WaitBuddy("quinn", "Quinn Quay", "available")

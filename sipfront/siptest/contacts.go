@@ -3,7 +3,6 @@ package siptest
 import (
 	"fmt"
 	"html"
-	"regexp"
 	"strings"
 )
 
@@ -52,15 +51,22 @@ func BatchSub(action string, users ...string) []byte {
 		`<category name="state"/><category name="contactCard"/></categoryList></action></batchSub>`...)
 }
 
-var availability = regexp.MustCompile(`<categories [^>]*uri="sip:([^"]*)">.*?<availability>(\d+)<`)
-
 // Availabilities returns the availability numbers in an answer or a notification, by user@domain.
 func Availabilities(m *Message) map[string]string {
 	all := map[string]string{}
-	if m != nil {
-		for _, match := range availability.FindAllSubmatch(m.Body, -1) {
-			all[string(match[1])] = string(match[2])
+	if m == nil {
+		return all
+	}
+	for _, categories := range strings.Split(string(m.Body), "<categories ")[1:] {
+		if number := textBetween(categories, "<availability>", "<"); number != "" {
+			all[strings.Clone(textBetween(categories, `uri="sip:`, `"`))] = strings.Clone(number)
 		}
 	}
 	return all
+}
+
+func textBetween(text, start, end string) string {
+	_, text, _ = strings.Cut(text, start)
+	text, _, _ = strings.Cut(text, end)
+	return text
 }

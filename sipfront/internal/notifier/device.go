@@ -38,7 +38,8 @@ func (n *Notifier) deviceOf(peer Peer) *device {
 	if d == nil {
 		d = &device{peer: peer, user: peer.User()}
 		n.devices[peer], n.users[d.user] = d, append(n.users[d.user], d)
-		if n.used.Store(true); peer.Ended() { // its Drop may have come too early
+		n.used.Store(true)
+		if peer.Ended() { // its Drop may have come too early
 			n.Drop(peer)
 		}
 	}
@@ -145,25 +146,26 @@ func (n *Notifier) Withdrawn(peer Peer) {
 	}
 }
 
-// OwnData returns the answer to a publication, with the stored settings or without.
-func (n *Notifier) OwnData(peer Peer, st *chat.State, stored bool) []byte {
+// OwnData returns the answer to a publication. It has the stored settings only if the request has some.
+func (n *Notifier) OwnData(peer Peer, st *chat.State, request *presdoc.Publish) []byte {
 	n.mu.Lock()
 	d := n.deviceOf(peer)
 	all := d.ownCategories(st)
 	n.mu.Unlock()
-	if stored {
+	if len(request.Stored) > 0 {
 		all = slices.AppendSeq(all, settings.Shown(st, d.user))
 	}
-	return settings.RoamingData(d.user, slices.Values(all), nil, contacts.Containers)
+	return settings.RoamingData(d.user, slices.Values(all), request.Emptied, contacts.Containers)
 }
 
-// Remind sends a device its own data again, so that it undoes what it has changed in spite of a refusal.
-func (n *Notifier) Remind(peer Peer) {
+// Remind sends a device its own data again, so that it undoes what it has changed in spite of a refusal. emptied
+// is as in presdoc.Publish.
+func (n *Notifier) Remind(peer Peer, emptied []string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, s := range n.deviceOf(peer).subscriptions {
 		if s.event == EventSelf {
-			s.due = true
+			s.due, s.emptied = true, emptied
 			n.notify(s)
 		}
 	}

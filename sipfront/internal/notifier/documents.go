@@ -60,7 +60,8 @@ func (s *subscription) ownData(st *chat.State, whole bool) Document {
 		sum := s.categories[p.Category].sum + maphash.Comparable(seed, p.Setting)
 		s.categories[p.Category] = digest{sum, p.Container}
 	}
-	var emptied []string
+	emptied := slices.Clone(s.emptied)
+	s.emptied = nil
 	for name, old := range before {
 		if _, stays := s.categories[name]; !stays {
 			emptied = append(emptied, fmt.Sprintf(`<category name="%s" container="%d"/>`, name, old.container))

@@ -2,9 +2,9 @@
 // other people (RFC 3856, [MS-PRES]), and of the user's contact list and own data. It also keeps what a device has
 // published about itself (RFC 3903). All of that ends with the device's sign-in.
 //
-// Watchers are indexed by the person whom they watch, and the documents about a person are rendered once for all of
-// them. A change gives their devices a turn in a delivery.Pacer. At its turn a device gets what differs from what it
-// was last told, by the newest state and its information barriers.
+// Watchers are indexed by the person whom they watch, whose status is derived once for all of them. A change gives
+// their devices a turn in a delivery.Pacer. At its turn a device gets what differs from what it was last told, by the
+// newest state and its information barriers.
 package notifier
 
 import (

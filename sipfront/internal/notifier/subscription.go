@@ -88,6 +88,7 @@ type subscription struct {
 	fixed      Document
 	contacts   chat.ContactList  // as last sent
 	categories map[string]digest // of the own data, as last sent
+	emptied    []string          // elements that the next own data has too; see Remind
 	format     format
 	watches    []watch
 	lists      uint32 // how many lists were sent
@@ -111,7 +112,8 @@ func (n *Notifier) Subscribe(peer Peer, r *Request) (Answer, error) {
 	if err != nil {
 		return Answer{}, err
 	}
-	if s.fixed = r.Fixed; r.Head != nil {
+	s.fixed = r.Fixed
+	if r.Head != nil {
 		s.head = r.Head(s.Routes)
 	}
 	s.until, s.last = time.Now().Add(r.Expires), r.Expires == 0
@@ -120,7 +122,8 @@ func (n *Notifier) Subscribe(peer Peer, r *Request) (Answer, error) {
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		s.held--
-		if n.notify(s); s.last && s.held == 0 {
+		n.notify(s)
+		if s.last && s.held == 0 {
 			n.remove(s)
 		}
 	}}

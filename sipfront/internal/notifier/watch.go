@@ -13,35 +13,14 @@ import (
 
 // person is an address that somebody watches. It need not have an account.
 type person struct {
-	shown    *rendering
+	shown    *presdoc.View // replaced when it changes
 	watchers []*subscription
-}
-
-// rendering is a view with its documents, each made when it is first needed.
-type rendering struct {
-	presdoc.View
-	categories, pidf string
-	second           int64 // in which categories was made: it has the time, which must not tell how old a status is
-}
-
-func (r *rendering) asCategories(now time.Time) string {
-	if r.second != now.Unix() {
-		r.categories, r.second = r.Categories(now.Truncate(time.Second)), now.Unix()
-	}
-	return r.categories
-}
-
-func (r *rendering) asPIDF() string {
-	if r.pidf == "" {
-		r.pidf = r.PIDF()
-	}
-	return r.pidf
 }
 
 // watch is one person of a subscription.
 type watch struct {
 	person *person
-	told   *rendering // nil: nothing, or the client has asked again
+	told   *presdoc.View // nil: nothing, or the client has asked again
 }
 
 // format is the form in which a subscription gets presence.
@@ -152,7 +131,7 @@ func (d *device) watched() (total int) {
 func (n *Notifier) personAt(address event.Principal, st *chat.State, now time.Time) *person {
 	p := n.people[address]
 	if p == nil {
-		p = &person{shown: &rendering{View: presdoc.ViewOf(st, address, now)}}
+		p = &person{shown: new(presdoc.ViewOf(st, address, now))}
 		n.people[address] = p
 	}
 	return p
@@ -170,10 +149,10 @@ func (n *Notifier) unwatch(s *subscription, p *person) {
 // refresh brings the view of a person up to date. If it changes, the watchers get a turn.
 func (n *Notifier) refresh(p *person, st *chat.State, now time.Time) {
 	v := presdoc.ViewOf(st, p.shown.Person, now)
-	if v == p.shown.View {
+	if v == *p.shown {
 		return
 	}
-	p.shown = &rendering{View: v}
+	p.shown = &v
 	for _, s := range p.watchers {
 		n.pace(s.device)
 	}
@@ -181,18 +160,18 @@ func (n *Notifier) refresh(p *person, st *chat.State, now time.Time) {
 
 // presence returns the document about all people of a subscription, or about those who differ from what it was told.
 func (s *subscription) presence(st *chat.State, whole bool) Document {
-	visible, now := apart.Listable(st, s.device.user, ""), time.Now()
-	var news []*rendering
+	visible := apart.Listable(st, s.device.user, "")
+	var news []presdoc.View
 	asked := whole
 	for i := range s.watches {
 		w := &s.watches[i]
 		shown := w.person.shown
 		// An account that was disabled a moment ago may not be refreshed yet.
 		if address := shown.Person; !visible(address) || shown != w.told && !st.Enabled(address) {
-			shown = &rendering{View: presdoc.View{Person: address}}
+			shown = &presdoc.View{Person: address}
 		}
-		if whole || w.told == nil || w.told != shown && w.told.View != shown.View {
-			news, asked = append(news, shown), asked || w.told == nil
+		if whole || w.told == nil || w.told != shown && *w.told != *shown {
+			news, asked = append(news, *shown), asked || w.told == nil
 		}
 		w.told = shown
 	}
@@ -200,14 +179,11 @@ func (s *subscription) presence(st *chat.State, whole bool) Document {
 	case len(news) == 0 && !whole:
 		return Document{}
 	case s.format == formatPIDF:
-		return Document{presdoc.TypePIDF, []byte(news[0].asPIDF())}
+		return Document{presdoc.TypePIDF, []byte(news[0].PIDF())}
 	case s.format == formatCategories, s.format == formatBatch && len(news) == 1 && !asked:
-		return Document{presdoc.TypeCategories, []byte(news[0].asCategories(now))}
-	}
-	all := make([]presdoc.Resource, len(news))
-	for i, r := range news {
-		all[i] = presdoc.Resource{Person: r.Person, Categories: r.asCategories(now)}
+		return Document{presdoc.TypeCategories, news[0].Categories(time.Now())}
 	}
 	s.lists++
-	return Document{presdoc.TypeList, presdoc.List(s.device.user, s.lists-1, len(all) == len(s.watches), all)}
+	full := len(news) == len(s.watches)
+	return Document{presdoc.TypeList, presdoc.List(s.device.user, s.lists-1, full, news, time.Now())}
 }

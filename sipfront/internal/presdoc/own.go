@@ -107,13 +107,13 @@ func (h Held) Own(v View, aggregate bool, at event.Time) []chat.PublishedSetting
 			Container: container, Version: 1, ExpireType: "static", Content: content}}
 	}
 	all := []chat.PublishedSetting{
-		fromServer("contactCard", 0, 0, v.card()),
+		fromServer("contactCard", 0, 0, string(v.appendCard(nil))),
 		fromServer("userProperties", 0, 1,
 			`<userProperties xmlns="http://schemas.microsoft.com/2006/09/sip/categories">`+
 				`<lines/><telephonyMode>None</telephonyMode></userProperties>`),
 	}
 	if aggregate {
-		all = append(all, fromServer("state", 1, 2, v.aggregateState()))
+		all = append(all, fromServer("state", 1, 2, string(v.appendAggregateState(nil))))
 	}
 	for _, p := range h {
 		all = append(all, p.PublishedSetting)

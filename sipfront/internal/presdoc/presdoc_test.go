@@ -57,10 +57,10 @@ func FuzzBatch(f *testing.F) {
 		if err != nil {
 			return
 		}
-		var all []Resource
+		var all []View
 		for _, person := range batch.Add {
 			v := View{Person: person, Status: "busy", Name: string(person)}
-			all = append(all, Resource{person, v.Categories(time.Unix(1, 0))})
+			all = append(all, v)
 			if status, err := ParsePIDF([]byte(v.PIDF())); err != nil || status.Chosen != "busy" {
 				t.Errorf("%s: %v", v.PIDF(), err)
 			}
@@ -69,7 +69,11 @@ func FuzzBatch(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		parts := multipart.NewReader(bytes.NewReader(List("sip:a@b", 0, true, all)), parameters["boundary"])
+		list := List("sip:a@b", 0, true, all, time.Unix(1, 0))
+		if n := bytes.Count(list, []byte(">\r\n\r\n--"+boundary)); n != len(all)+1 {
+			t.Errorf("only %d parts end as libpurple needs it: %s", n, list)
+		}
+		parts := multipart.NewReader(bytes.NewReader(list), parameters["boundary"])
 		for n := 0; ; n++ {
 			part, err := parts.NextPart()
 			if errors.Is(err, io.EOF) && n == len(all)+1 {

@@ -22,9 +22,13 @@ type Publish struct {
 	Stored   []presence.Publication // in the pool, for all devices
 	OfDevice []presence.Publication // as long as the sign-in of the device
 	LeftOut  []string               // the other categories, such as note and calendarData
+	// Emptied has the elements which say that the containers of its notes are empty. A client then takes the note off
+	// its own screen, which pidgin-sipe does not do for a refusal.
+	Emptied []string
 }
 
-// ParsePublish reads a request that publishes categories. It refuses one of which nothing would be kept.
+// ParsePublish reads a request that publishes categories. It refuses one of which nothing would be kept; the
+// result then still has Emptied.
 func ParsePublish(body []byte) (request Publish, err error) {
 	all, err := presence.ParsePublish(body)
 	if err != nil {
@@ -36,14 +40,23 @@ func ParsePublish(body []byte) (request Publish, err error) {
 			request.Stored = append(request.Stored, p)
 		case category == "state" || category == "device":
 			request.OfDevice = append(request.OfDevice, p)
-		case !p.Remove && !slices.Contains(request.LeftOut, category):
-			request.LeftOut = append(request.LeftOut, category)
+		case !p.Remove:
+			request.leaveOut(&p.Setting)
 		}
 	}
 	if len(request.LeftOut) > 0 && len(request.Stored)+len(request.OfDevice) == 0 {
 		return request, fault.New(403, "Category Is Not Kept", "category", NotKept(request.LeftOut))
 	}
 	return request, nil
+}
+
+func (r *Publish) leaveOut(s *event.Setting) {
+	if !slices.Contains(r.LeftOut, s.Category) {
+		r.LeftOut = append(r.LeftOut, s.Category)
+	}
+	if s.Category == "note" {
+		r.Emptied = append(r.Emptied, fmt.Sprintf(`<category name="note" container="%d"/>`, s.Container))
+	}
 }
 
 // NotKept tells a client which of its categories were left out.

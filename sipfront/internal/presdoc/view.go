@@ -24,6 +24,9 @@ const (
 // boundary separates the parts of a list. Escaped text never has an apostrophe.
 const boundary = "'parley'"
 
+// endOfPart has a line break more than RFC 2046 needs, because libpurple cuts the last four bytes off each part.
+const endOfPart = "\r\n\r\n"
+
 // View is what a watcher is shown of a person. That of an unknown, disabled or barred person has only the address.
 type View struct {
 	Person event.Principal
@@ -50,27 +53,33 @@ var forms = map[presence.Status]struct{ availability, basic, activity string }{
 	presence.Offline:   {"18500", "closed", ""},
 }
 
-// Categories returns the view for Microsoft's clients. They order the versions of a category by publishTime. That is
-// the time of rendering, because the time of the last change would tell more than the web client does.
-func (v View) Categories(now time.Time) string {
-	published := `" instance="0" publishTime="` + now.UTC().Format("2006-01-02T15:04:05.000") + `">`
-	card := `<category name="contactCard"/>`
-	if v.Status != presence.Unknown {
-		card = `<category name="contactCard` + published + v.card() + `</category>`
+// Categories returns the view for Microsoft's clients.
+func (v View) Categories(now time.Time) []byte { return v.appendCategories(nil, publishTime(now)) }
+
+// publishTime is what clients order the versions of a category by. It is the time of rendering, because the time of the
+// last change would tell more than the web client does.
+func publishTime(now time.Time) string { return now.UTC().Format("2006-01-02T15:04:05.000") }
+
+func (v View) appendCategories(b []byte, published string) []byte {
+	b = appendAll(b, `<categories xmlns="http://schemas.microsoft.com/2006/09/sip/categories" uri="`,
+		escape(string(v.Person)), `"><category name="state" instance="0" publishTime="`, published, `">`)
+	b = v.appendAggregateState(b)
+	if v.Status == presence.Unknown {
+		return append(b, `</category><category name="contactCard"/></categories>`...)
 	}
-	return `<categories xmlns="http://schemas.microsoft.com/2006/09/sip/categories" uri="` + escape(string(v.Person)) +
-		`"><category name="state` + published + v.aggregateState() + `</category>` + card + `</categories>`
+	b = appendAll(b, `</category><category name="contactCard" instance="0" publishTime="`, published, `">`)
+	return append(v.appendCard(b), `</category></categories>`...)
 }
 
-func (v View) aggregateState() string {
-	return `<state xmlns="http://schemas.microsoft.com/2006/09/sip/state" ` +
-		`xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:type="aggregateState"><availability>` +
-		forms[v.Status].availability + `</availability></state>`
+func (v View) appendAggregateState(b []byte) []byte {
+	return appendAll(b, `<state xmlns="http://schemas.microsoft.com/2006/09/sip/state" `+
+		`xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:type="aggregateState"><availability>`,
+		forms[v.Status].availability, `</availability></state>`)
 }
 
-func (v View) card() string {
-	return `<contactCard xmlns="http://schemas.microsoft.com/2006/09/sip/contactcard"><identity><name><displayName>` +
-		escape(v.Name) + `</displayName></name></identity></contactCard>`
+func (v View) appendCard(b []byte) []byte {
+	return appendAll(b, `<contactCard xmlns="http://schemas.microsoft.com/2006/09/sip/contactcard">`+
+		`<identity><name><displayName>`, escape(v.Name), `</displayName></name></identity></contactCard>`)
 }
 
 // PIDF returns the view for other clients. baresip finds an activity only with the prefix rpid.
@@ -95,30 +104,29 @@ func (v View) PIDF() string {
 		form.basic + `</basic></status><contact>` + address + `</contact></tuple>` + person + `</presence>`
 }
 
-// Resource is one person in a list, with the result of View.Categories.
-type Resource struct {
-	Person     event.Principal
-	Categories string
-}
+// markupOfPerson is a little more than the bytes that a person takes in a list, without the address and the name.
+const markupOfPerson = 800
 
 // List returns a notification of a batch subscription (RFC 4662 section 5). full says that it has all its people.
-func List(watcher event.Principal, version uint32, full bool, all []Resource) []byte {
+func List(watcher event.Principal, version uint32, full bool, all []View, now time.Time) []byte {
 	size := 400
-	for _, r := range all {
-		size += len(r.Person) + len(r.Categories) + 180
+	for _, v := range all {
+		size += markupOfPerson + 2*len(v.Person) + len(v.Name)
 	}
 	b := appendAll(make([]byte, 0, size), "--"+boundary+"\r\nContent-ID: <list@parley>\r\n"+
 		"Content-Type: application/rlmi+xml\r\n\r\n"+`<list xmlns="urn:ietf:params:xml:ns:rlmi" version="`,
 		strconv.FormatUint(uint64(version), 10), `" fullState="`, strconv.FormatBool(full),
 		`" uri="`, escape(string(watcher)), `">`)
-	for i, r := range all {
-		b = appendAll(b, `<resource uri="`, escape(string(r.Person)), `"><instance id="0" state="active" cid="r`,
+	for i, v := range all {
+		b = appendAll(b, `<resource uri="`, escape(string(v.Person)), `"><instance id="0" state="active" cid="r`,
 			strconv.Itoa(i), `@parley"/></resource>`)
 	}
-	b = append(b, "</list>\r\n"...)
-	for i, r := range all {
+	b = append(b, "</list>"+endOfPart...)
+	published := publishTime(now)
+	for i, v := range all {
 		b = appendAll(b, "--"+boundary+"\r\nContent-ID: <r", strconv.Itoa(i),
-			"@parley>\r\nContent-Type: "+TypeCategories+"\r\n\r\n", r.Categories, "\r\n")
+			"@parley>\r\nContent-Type: "+TypeCategories+"\r\n\r\n")
+		b = append(v.appendCategories(b, published), endOfPart...)
 	}
 	return append(b, "--"+boundary+"--\r\n"...)
 }

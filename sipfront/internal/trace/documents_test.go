@@ -28,8 +28,7 @@ func publication(category, content string) string {
 func TestContactsPresenceAndInstantMessages(t *testing.T) {
 	view := presdoc.View{Person: "sip:§@§", Status: presence.Quiet, Name: "Placeholder"}
 	named := strings.NewReplacer("Placeholder", "§")
-	list := presdoc.List("sip:§@§", 1, true,
-		[]presdoc.Resource{{Person: view.Person, Categories: view.Categories(time.Unix(0, 0))}})
+	list := presdoc.List("sip:§@§", 1, true, []presdoc.View{view}, time.Unix(0, 0))
 	for _, c := range []struct {
 		method, contentType, body, header string
 		sent                              bool
