@@ -22,7 +22,7 @@ var (
 		content-disposition content-transfer-encoding event require proxy-require supported unsupported
 		subscription-state priority ms-keep-alive ms-text-format ms-im-format ms-user-logon-data ms-source-type
 		presence-state ms-edge-proxy-message-trust triggeredinvite`)
-	idHeaders = set(`call-id content-id conversation-id message-id sip-etag sip-if-match`)
+	idHeaders = set(`call-id content-id conversation-id ms-conversation-id message-id sip-etag sip-if-match`)
 )
 
 // readByName are the headers that parley reads, besides those that package flow knows.

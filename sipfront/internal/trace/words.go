@@ -105,7 +105,8 @@ endpointLocation timeZoneBias lastActive minAvailability maxAvailability startTi
 preferredEndpointId capture machineName timezone personal OOF lines line telephonyMode company title office delimiter
 entity tuple status open closed person activities rpid cipid dm model away busy display parley Faultcode BadCall
 WrongDelta details operation index curVersion KeyboardActivity idle contenttype refresh rich create remove on working
-looking meeting appointment presentation performance steering other unknown vacation meal
+looking meeting appointment presentation performance steering other unknown vacation meal gifInk isfInk voice
+contentPowerPoint msmsgsinvite
 `
 
 // phraseWords are in the reason phrases of responses.

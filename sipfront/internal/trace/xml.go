@@ -75,7 +75,7 @@ var (
 	wordAttributes = set(`type qtype op behavior visibility role state expiretype categoryname action status id key`)
 	idAttributes   = set(`name uname label value domain cid guid uri entity author chanuri parent siopid`)
 	// namedByWords are the elements whose attribute "name" is an enumerated value, and not somebody's name.
-	namedByWords = set(`category categoryex provisiongroup provisioninggroup property`)
+	namedByWords = set(`category categoryex provisiongroup provisioninggroup property action`)
 	// keyedByNumbers are the elements whose attributes "id", "key" and "type" are numbers that a program has chosen.
 	keyedByNumbers = set(`aib uib chanid group addedgroup modifiedgroup deletedgroup container instance`)
 )
