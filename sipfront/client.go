@@ -145,8 +145,11 @@ func (c *client) answerBecause(logMessage, cause string, b []byte) {
 }
 
 // send sends complete messages to the client.
-func (c *client) send(b []byte) {
-	c.reportErrors(b, refusals.RequestRefused, "")
+func (c *client) send(b []byte) { c.sendBecause("", b) }
+
+// sendBecause is send with the cause for the server log, if the message is an error.
+func (c *client) sendBecause(cause string, b []byte) {
+	c.reportErrors(b, refusals.RequestRefused, cause)
 	c.conn.SendSigned(b, c.signer())
 }
 

@@ -33,12 +33,16 @@ func (c *client) postDirect(m *flow.Message, to event.Principal, text string, ac
 			return
 		}
 		answer := c.front.finalAnswer(echo, err)
-		if err != nil && sipe { // for most other statuses it says that the person is offline
+		if err == nil {
+			c.send(answer)
+			return
+		}
+		if sipe { // for most other statuses it says that the person is offline
 			answer = append(flow.AppendStatus(nil, 603, "Decline"), answer[bytes.IndexByte(answer, '\n')+1:]...)
 		}
-		if c.send(answer); err != nil {
-			g.ExplainRefusal(to, chat.AsRefusal(err))
-		}
+		refusal := chat.AsRefusal(err)
+		c.sendBecause("post_"+string(refusal.Code), answer) // its text can name people and barriers
+		g.ExplainRefusal(to, refusal)
 	})
 }
 

@@ -53,10 +53,13 @@ func (h *handler) Message(c *flow.Conn, m *flow.Message) {
 	method := f.methodClass(m.Method)
 	f.metrics.requests[method].Inc()
 	if m.Err != nil {
-		if method != "ACK" { // never answered (RFC 3261 section 17)
-			cl.refuse(m, m.Err.Status, m.Err.Reason, "malformed", f.limitsFor(m.Err))
-		} else {
+		switch {
+		case method == "ACK": // never answered (RFC 3261 section 17)
 			f.report.Dropped(c, m, "malformed")
+		case m.Err.Reason == flow.ReasonTLS:
+			cl.refuse(m, m.Err.Status, m.Err.Reason, "unexpected_tls")
+		default:
+			cl.refuse(m, m.Err.Status, m.Err.Reason, "malformed", f.limitsFor(m.Err))
 		}
 		return
 	}

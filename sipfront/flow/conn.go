@@ -318,7 +318,7 @@ func (c *Conn) read(h Handler) {
 func (c *Conn) handle(h Handler, f *framer, m *Message, b []byte) int {
 	used := 0
 	for {
-		f.shared = c.shared.Load()
+		f.shared, m.signedIn = c.shared.Load(), c.known.Load()
 		kind, n := f.cut(b[used:], m)
 		used += n
 		switch kind {

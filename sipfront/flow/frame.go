@@ -34,6 +34,8 @@ func (f *framer) cut(b []byte, m *Message) (frame, int) {
 		n := min(f.skip, len(b))
 		f.skip -= n
 		return gotNoise, n
+	case len(b) > 1 && b[0] == 22 && b[1] == 3: // a handshake record (RFC 8446 section 5.1)
+		return broken(nil, len(b), m, fatal(400, ReasonTLS))
 	case f.need == 0 && f.seen == 0 && b[0] == '\r':
 		if n := min(len(b), 4); string(b[:n]) == "\r\n\r\n"[:n] {
 			if n == 4 {
@@ -55,7 +57,7 @@ func (f *framer) cut(b []byte, m *Message) (frame, int) {
 		head = b[:end]
 	}
 	most := MaxHead + m.ticket
-	if f.shared {
+	if f.shared || m.signedIn && bytes.HasPrefix(b, []byte("INVITE ")) {
 		most = MaxMessage
 	}
 	head = head[:min(len(head), most)]
@@ -87,7 +89,7 @@ func (f *framer) cut(b []byte, m *Message) (frame, int) {
 	switch {
 	case m.Err != nil && m.Err.Fatal:
 		return gotMsg, len(b)
-	case end-m.beyond > MaxHead:
+	case end-m.beyond-m.firstText > MaxHead:
 		m.Err, m.length = overLimit(fatal(400, "Message Head Too Long")), total
 		return gotMsg, len(b)
 	case total > MaxMessage:

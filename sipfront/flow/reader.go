@@ -8,20 +8,21 @@ import (
 
 // Stored is a copy of a well-formed message, for handling it later.
 type Stored struct {
-	raw    []byte
-	source netip.AddrPort
-	ticket int
+	raw      []byte
+	source   netip.AddrPort
+	ticket   int
+	signedIn bool
 }
 
 // Store returns a copy of the message that stays valid after Handler.Message has returned.
-func (m *Message) Store() Stored { return Stored{bytes.Clone(m.Raw), m.Source, m.ticket} }
+func (m *Message) Store() Stored { return Stored{bytes.Clone(m.Raw), m.Source, m.ticket, m.signedIn} }
 
 // Size returns the number of bytes of the message.
 func (s Stored) Size() int { return len(s.raw) }
 
 // Scan returns the message.
 func (s Stored) Scan() *Message {
-	m := &Message{Source: s.source, ticket: s.ticket}
+	m := &Message{Source: s.source, ticket: s.ticket, signedIn: s.signedIn}
 	m.ScanDatagram(s.raw)
 	return m
 }

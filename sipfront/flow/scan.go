@@ -37,6 +37,9 @@ type Message struct {
 	beyond int // bytes of it that this message uses
 	length int // of a message that is refused for its size, if its end is known; otherwise 0
 
+	signedIn  bool // the connection has a known user, so the first text of an INVITE may exceed MaxLine and MaxHead
+	firstText int  // bytes of the lines that do so
+
 	ownHops int // number of Via values that a front end has written about itself, see PassedBy
 }
 
@@ -49,6 +52,9 @@ type Error struct {
 }
 
 func (e *Error) Error() string { return strconv.Itoa(e.Status) + " " + e.Reason }
+
+// ReasonTLS is the Reason for a peer that begins a TLS handshake where a message should begin.
+const ReasonTLS = "TLS on Plain Port"
 
 func malformed(reason string) *Error { return &Error{Status: 400, Reason: reason} }
 
@@ -126,7 +132,7 @@ func (m *Message) Has(id HeaderID) bool { return m.last[id] != 0 }
 func (m *Message) scanHead(head []byte) {
 	m.Raw, m.Body, m.Method, m.URI, m.SeqMethod = head, nil, nil, nil, nil
 	m.Status, m.Seq, m.ContentLen, m.Err = 0, 0, -1, nil
-	m.beyond, m.length = 0, 0
+	m.beyond, m.firstText, m.length = 0, 0, 0
 	m.Headers = m.Headers[:0]
 	m.last = [headerIDs]int16{}
 	unfold(head)
@@ -238,6 +244,8 @@ func (m *Message) headerLine(line []byte) HeaderID {
 	case len(line) <= MaxLine:
 	case len(line) <= m.ticket && m.beyond == 0 && hasCredentials(line):
 		m.beyond = len(line)
+	case m.signedIn && m.Is("INVITE") && hasFirstText(line):
+		m.firstText += len(line)
 	default:
 		m.fail(overLimit(malformed("Header Line Too Long")))
 		line = line[:MaxLine]
@@ -279,6 +287,13 @@ func hasCredentials(line []byte) bool {
 	name, _, _ := bytes.Cut(line, []byte{':'})
 	id := headerID(bytes.TrimRight(name, " \t"))
 	return id == Authorization || id == ProxyAuthorization
+}
+
+// hasFirstText reports whether a header line is one in which an INVITE carries an instant message.
+func hasFirstText(line []byte) bool {
+	name, _, _ := bytes.Cut(line, []byte{':'})
+	name = bytes.TrimRight(name, " \t")
+	return bytes.EqualFold(name, []byte("ms-text-format")) || bytes.EqualFold(name, []byte("ms-im-format"))
 }
 
 // maxSkipped is the size of the largest body that a shared connection passes over.

@@ -49,7 +49,6 @@ type row struct {
 	send   func(sender, message)
 	sip    string // the message that pidgin-sipe, baresip and Linphone show
 	pidgin string // instead, in pidgin-sipe, for a room
-	direct string // instead, for a direct conversation
 	page   string // the messages that Chromium ends with, one a line. For another room: what its list of rooms says
 	covers string // the names in the code that the row tries: see TestEveryKindOfMessageHasARow
 }
@@ -81,7 +80,6 @@ var table = []row{
 		covers: "Posted.ReplyTo"},
 	{thing: "edit", from: fromHTTP, in: inAll, after: "post", send: edit,
 		sip:    `[Edited the message of {author} from * UTC "{text}"]` + "\n{new}",
-		direct: "[Edited the message of {author} from * UTC]\n{new}",
 		page:   `{new} | edited *`,
 		covers: "Posted.Replaces"},
 	{thing: "deletion", from: fromHTTP, in: inAll, after: "post", send: withdraw,
@@ -179,9 +177,7 @@ func (r *reader) expects(steps []row, c conversation) (texts []string) {
 	}
 	for _, step := range steps {
 		text := step.sip
-		if c.place&(inDirect|inGroup) != 0 {
-			text = cmp.Or(step.direct, text)
-		} else if r.kind == fromPidgin {
+		if r.kind == fromPidgin && c.place&(inDirect|inGroup) == 0 {
 			text = cmp.Or(step.pidgin, text)
 		}
 		texts = append(texts, text)

@@ -29,7 +29,7 @@ var (
 
 // Body is what a body says.
 type Body struct {
-	Text string // with LF as its line end, trimmed; empty for a notice of typing or of delivery in CPIM
+	Text string // with LF as its line end, trimmed; empty for a notice of typing or of delivery
 	From string // user@host that CPIM names as the author; empty if it names nobody
 }
 
@@ -79,8 +79,8 @@ func (b *Body) read(p part, depth int) (string, error) {
 		return b.read(inner, depth+1)
 	case kind == "multipart/alternative":
 		return b.choose(multipart.NewReader(bytes.NewReader(content), params["boundary"]), depth+1)
-	case depth > 0 && (kind == "application/im-iscomposing+xml" || kind == "message/imdn+xml"):
-		return "", nil // a refusal would tell the client that CPIM is not understood
+	case kind == "application/im-iscomposing+xml", kind == "message/imdn+xml": // RFC 3994 and RFC 5438
+		return "", nil
 	}
 	return "", fmt.Errorf("%w, not %.64q", ErrType, kind)
 }

@@ -36,7 +36,8 @@ var examples = []struct{ kind, body, want string }{
 	{alternative, "--x\r\nContent-Type: text/rtf\r\n\r\n{}\r\n--x\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n=C3=BC\r\n--x--", "ü"},
 	{alternative, "--x\r\nContent-Type: text/rtf\r\n\r\n{}\r\n--x--", "only text can be posted, and no part is text"},
 	{alternative, "--x\r\n\r\ncut off", "the parts of the body are damaged"},
-	{"application/im-iscomposing+xml", "<isComposing/>", `only text can be posted, not "application/im-iscomposing+xml"`},
+	{"application/im-iscomposing+xml", "<isComposing/>", ""},
+	{"application/xml", "<a/>", `only text can be posted, not "application/xml"`},
 }
 
 func TestRead(t *testing.T) {

@@ -16,10 +16,7 @@ import (
 // notification (RFC 5438).
 func ReadBody(contentType string, content []byte) (bodies.Body, error) {
 	mediaType, _, _ := strings.Cut(contentType, ";")
-	switch strings.ToLower(strings.TrimSpace(mediaType)) {
-	case "application/im-iscomposing+xml", "message/imdn+xml":
-		return bodies.Body{}, nil
-	case "text/rtf":
+	if strings.EqualFold(strings.TrimSpace(mediaType), "text/rtf") {
 		return bodies.Read("text/plain", []byte(rtf.Words(string(content))))
 	}
 	return bodies.Read(contentType, content)

@@ -3,6 +3,7 @@ package im
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"parley/internal/access/gate"
 	"parley/log/event"
@@ -31,13 +32,47 @@ func (d *Device) storedItem(room event.RoomID, id uint64, missed bool) item {
 		if err := references.Stored(ctx, d.cfg.Pool, nil, room, m, words.References); err != nil {
 			return err
 		}
+		if err := d.quotePrevious(ctx, room, m, words.References); err != nil {
+			return err
+		}
 		// The read may be old. An edit or a replacement since then has its own item.
 		now, err := d.gate().About(ctx, room, id)
 		if now == nil || now.Erased || now.Newest != 0 || now.ByAdmin != m.ByAdmin {
 			return err
 		}
-		return d.sendPost(ctx, room, new(words.Post(d.cfg.Pool.State(), room, m)), missed)
+		if err := d.sendPost(ctx, room, new(words.Post(d.cfg.Pool.State(), room, m)), missed); err != nil {
+			return err
+		}
+		d.received = append(d.received[max(0, len(d.received)+1-maxReceived):], messageKey{room, id})
+		return nil
 	}}
+}
+
+// maxReceived is of how many messages a device remembers that it has received them.
+const maxReceived = 1000
+
+type messageKey struct {
+	room event.RoomID
+	id   uint64
+}
+
+// quotePrevious adds the text that an edit replaces. As in a room, the device must have received that text, and the
+// message must not have been deleted or removed since.
+func (d *Device) quotePrevious(ctx context.Context, room event.RoomID, m *history.Message,
+	into display.References) error {
+	if !slices.Contains(d.received, messageKey{room, m.Replaces.MessageID}) {
+		return nil
+	}
+	id := m.Replaces.Original()
+	original, err := gate.Look(ctx, d.cfg.Pool, room, id)
+	if err != nil {
+		return err
+	}
+	previous, err := original.Before(ctx, d.cfg.Pool, m.Replaces.MessageID)
+	reference := into[id]
+	reference.Previous = previous.Quote(true).Text
+	into[id] = reference
+	return err
 }
 
 // read returns a message after its read was recorded, together with that of the next waiting ones. It returns nil if

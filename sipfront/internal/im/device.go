@@ -74,6 +74,8 @@ type Device struct {
 	cancel context.CancelFunc
 	wake   chan struct{}
 
+	received []messageKey // the newest of this sign-in; only used by the goroutine that sends
+
 	mu          sync.Mutex
 	binding     Binding
 	queues      []*queue    // in the order in which they are served
@@ -84,6 +86,7 @@ type Device struct {
 	sessions    map[event.Principal]*session // by the address of the other side
 	hinted      map[event.RoomID]event.Time  // the last hint of a mention
 	explained   allowance
+	unexplained pendingExplanations
 }
 
 // NewDevice returns a device that can post. It gets messages after Bind and Router.Add, until ctx ends or Close.

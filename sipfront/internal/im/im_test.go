@@ -109,7 +109,7 @@ func TestOldMessagesAreOnlyCounted(t *testing.T) {
 	}
 }
 
-func TestExplanationsCannotLoop(t *testing.T) {
+func TestExplanationsCannotFlood(t *testing.T) {
 	var a allowance
 	now, taken := time.Now(), 0
 	for range 100 {
@@ -119,5 +119,21 @@ func TestExplanationsCannotLoop(t *testing.T) {
 	}
 	if taken != explanationBurst || !a.take(now.Add(explanationEvery)) {
 		t.Errorf("%d explanations at once, want %d and a further one later", taken, explanationBurst)
+	}
+}
+
+func TestEachRefusalIsCountedInBoundedMemory(t *testing.T) {
+	var pending pendingExplanations
+	for i := range 200 {
+		pending.add(event.UserPrincipal(strings.Repeat("a", 1+i/2)+"@x"), "Not delivered: no")
+	}
+	if len(pending) != maxUnexplained+1 {
+		t.Fatalf("%d explanations wait", len(pending))
+	}
+	got := []string{pending[0].String(), pending[maxUnexplained].String()}
+	want := []string{"2 of your messages were refused. The last one: Not delivered: no",
+		"Not delivered: 160 of your messages to other addresses."}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
 	}
 }

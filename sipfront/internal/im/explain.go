@@ -1,0 +1,112 @@
+package im
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// ExplainRefusal is Explain for the error of Post.
+func (d *Device) ExplainRefusal(to event.Principal, r *chat.Refusal) {
+	if r.Code == chat.CodeUnavailable { // the outcome is unknown
+		d.Explain(to, "Your message may not have been delivered, because the server is busy. Send it again.")
+		return
+	}
+	d.Explain(to, "Not delivered: "+r.Text)
+}
+
+// Explain tells the user why a request to an address was refused, in the window of that address. Most clients do not
+// show the reason of a SIP error, and some do not even show the error.
+func (d *Device) Explain(to event.Principal, text string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.binding.Contact == "" || !plainURI(string(to)) {
+		return
+	}
+	timerRuns := len(d.unexplained) > 0
+	d.unexplained.add(to, text)
+	if !timerRuns {
+		d.explainLocked()
+	}
+}
+
+// explainLocked queues the explanations that the allowance permits, and starts a timer for the others.
+func (d *Device) explainLocked() {
+	for len(d.unexplained) > 0 && d.explained.take(time.Now()) {
+		first := d.unexplained[0]
+		d.unexplained = slices.Delete(d.unexplained, 0, 1)
+		d.addLocked("", item{optional: true, send: func(ctx context.Context) error {
+			from := sender{address: first.to}
+			if first.to == "" {
+				from = d.service()
+			}
+			return d.say(ctx, from, notice(first.String()))
+		}})
+	}
+	if len(d.unexplained) > 0 && d.ctx.Err() == nil {
+		time.AfterFunc(explanationEvery, func() {
+			d.mu.Lock()
+			defer d.mu.Unlock()
+			d.explainLocked()
+		})
+	}
+}
+
+// explanation is one line about the refused requests to an address. Without an address, it is about several.
+type explanation struct {
+	to    event.Principal
+	count int
+	last  string
+}
+
+func (e explanation) String() string {
+	switch {
+	case e.to == "":
+		return fmt.Sprintf("Not delivered: %d of your messages to other addresses.", e.count)
+	case e.count > 1:
+		return fmt.Sprintf("%d of your messages were refused. The last one: %s", e.count, e.last)
+	}
+	return e.last
+}
+
+// maxUnexplained is for how many addresses refusals are counted separately.
+const maxUnexplained = 20
+
+// pendingExplanations are those that wait for the allowance, oldest first.
+type pendingExplanations []explanation
+
+func (p *pendingExplanations) add(to event.Principal, text string) {
+	i := slices.IndexFunc(*p, func(e explanation) bool { return e.to == to })
+	switch {
+	case i >= 0:
+		(*p)[i].count++
+		(*p)[i].last = text
+	case len(*p) >= maxUnexplained && to != "":
+		p.add("", "")
+	default:
+		*p = append(*p, explanation{to: to, count: 1, last: text})
+	}
+}
+
+// allowance limits explanations, so that a program which answers each message cannot cause a flood.
+type allowance struct{ full time.Time }
+
+const (
+	explanationBurst = 10
+	explanationEvery = 5 * time.Second
+)
+
+func (a *allowance) take(now time.Time) bool {
+	if a.full.Before(now) {
+		a.full = now
+	}
+	if a.full.Sub(now) >= explanationBurst*explanationEvery {
+		return false
+	}
+	a.full = a.full.Add(explanationEvery)
+	return true
+}
