@@ -47,7 +47,7 @@ var unwritten = map[string]string{
 	"preferences_set.Theme": "a fixed list", "preferences_set.Language": "the tag of a language",
 	".QuietHours.From": "a time of day", ".QuietHours.To": "a time of day", ".QuietHours.Zone": "a fixed list",
 	"format_raised.Oldest": "the program", "approval_asked.Right": "the program",
-	"approval_asked.Action": "the program",
+	"approval_asked.Action": "the program", "trace_started.Address": "an IP address",
 }
 
 // marked is a pool with marked texts. Those with "canary" are in other rooms or in none. Those with "sibling" are in the lobby,

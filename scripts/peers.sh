@@ -26,7 +26,7 @@ need_softphones() {
 step_softphones() {
   need_softphones
   have chromium chromedriver || apt_install chromium chromium-driver
-  run_tests ./sipfront/realclient 'TestPeers|TestClientTypes' -peers -timeout 30m -v
+  run_tests ./sipfront/realclient 'TestPeers|TestClientTypes|TestPresenceOfSoftphones' -peers -timeout 30m -v
 }
 
 step_kamailio() {
