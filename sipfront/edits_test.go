@@ -133,7 +133,8 @@ func TestEditsAndDeletionsNameTheOriginal(t *testing.T) {
 	}
 	r.softphone.write(lobbyAddress, "last 20")
 	got := r.softphone.hear()
-	if !strings.Contains(got, "] Alice: "+edited+"]\n  | Buy 5 ACME\n[") || !strings.HasSuffix(got, "] Alice: "+deleted) {
+	if !strings.Contains(got, "] Alice: "+edited+"]\n  | Buy 5 ACME\n[") ||
+		!strings.HasSuffix(got, "] Alice: "+deleted) {
 		t.Errorf("last 20: %q", got)
 	}
 	check(t, r.lync, r.pidgin, late)

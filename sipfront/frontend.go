@@ -198,7 +198,8 @@ func (k *link) vouchedFor(user event.Principal) (_ event.Principal, ignored stri
 // callsService reports whether a request is for the chat service. A proxy may have put the name of a server into the
 // Request-URI, so then only To tells.
 func (c *client) callsService(st *chat.State, m *flow.Message) bool {
-	return c.front.serves(st, flow.Addr(m.Get(flow.To))) && (m.Proxied() || c.link() != nil || c.front.serves(st, m.URI))
+	return c.front.serves(st, flow.Addr(m.Get(flow.To))) &&
+		(m.Proxied() || c.link() != nil || c.front.serves(st, m.URI))
 }
 
 // withoutPort returns an address without the port of its URI.

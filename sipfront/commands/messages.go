@@ -162,7 +162,8 @@ func (d *Desk) find(ctx context.Context, s *searching, room event.RoomID, budget
 			return false
 		}
 		post := f.context.Post(d.Pool.State(), room, m)
-		if f.more = shown == s.limit || !blocks.Fits(&history.Message{Text: post.Text, RTF: post.RTF}, budget); !f.more {
+		f.more = shown == s.limit || !blocks.Fits(&history.Message{Text: post.Text, RTF: post.RTF}, budget)
+		if !f.more {
 			shown++
 		}
 		return !f.more

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"errors"
 	"io"
 	"net"
 	"slices"
@@ -32,7 +33,7 @@ func TestOfficeBehindOneAddress(t *testing.T) {
 		return c
 	}
 	second, third, fourth := dial(), dial(), dial()
-	if _, err := fourth.Read(make([]byte, 1)); err != io.EOF || e.reasons() != "refused too_many_of_host" {
+	if _, err := fourth.Read(make([]byte, 1)); !errors.Is(err, io.EOF) || e.reasons() != "refused too_many_of_host" {
 		t.Fatalf("a connection above a quarter of all: %v, %q", err, e.reasons())
 	}
 	eventually(t, "two wait", counts(3, 1, 2))
@@ -49,7 +50,7 @@ func TestOfficeBehindOneAddress(t *testing.T) {
 	later := time.Now().Add(time.Minute)
 	(<-e.seen).probed.Store(later.UnixNano()) // the second keeps its place
 	e.server.Sweep(later)
-	if _, err := third.Read(make([]byte, 1)); err != io.EOF {
+	if _, err := third.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
 		t.Fatal(err)
 	}
 	eventually(t, "none waits", counts(2, 1, 0))

@@ -95,7 +95,7 @@ func writeElement(b *bytes.Buffer, name string, attributes ...string) {
 	b.WriteString("<" + name)
 	for i := 0; i < len(attributes); i += 2 {
 		b.WriteString(" " + attributes[i] + `="`)
-		_ = xml.EscapeText(b, []byte(attributes[i+1])) //nolint:errcheck // writing to a buffer cannot fail
+		_ = xml.EscapeText(b, []byte(attributes[i+1])) // writing to a buffer cannot fail
 		b.WriteByte('"')
 	}
 	b.WriteString("/>")

@@ -18,7 +18,8 @@ const Further = "  | "
 
 // Name returns the name of a person or room as a part of a line. It is quoted if it could be read as more than a name.
 func Name(name string) string {
-	if strings.ContainsAny(name, `:;,[]|"`) || strings.HasPrefix(name, "(") || strings.ContainsFunc(name, plain.Steers) {
+	if strings.ContainsAny(name, `:;,[]|"`) || strings.HasPrefix(name, "(") ||
+		strings.ContainsFunc(name, plain.Steers) {
 		return plain.Quote(name)
 	}
 	return name

@@ -146,6 +146,6 @@ func escape(text string) string {
 		return text
 	}
 	var b strings.Builder
-	_ = xml.EscapeText(&b, []byte(text)) //nolint:errcheck // writing to a builder cannot fail
+	_ = xml.EscapeText(&b, []byte(text)) // writing to a builder cannot fail
 	return b.String()
 }
