@@ -59,6 +59,12 @@ func TestRefusedMailDelaysOnlyItsOwnErasure(t *testing.T) {
 	}
 	onlyLeft := func(fields ...string) {
 		t.Helper()
+		defer func() {
+			if t.Failed() {
+				t.Logf("left: %v; head %d, delivered %d, erased %d",
+					c.where(), c.n.log.Head().Offset, c.n.archives.Delivered(), c.n.log.Erased())
+			}
+		}()
 		until(t, fmt.Sprintf("only %v are left", fields), func() bool {
 			if _, err := c.n.files.Clean(t.Context(), time.Now().Add(time.Hour), c.n.log.Head().Offset); err != nil {
 				t.Fatal(err)
