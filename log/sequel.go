@@ -16,6 +16,8 @@ type sequel struct {
 	head Head // the committed mark
 	at   Head // after the previous entry
 	it   *pebble.Iterator
+	// generation is that of the cache before the iterator was made. The iterator does not see later erasures.
+	generation uint64
 	*scratch
 }
 
@@ -51,13 +53,12 @@ func (s *sequel) next() (*entry, error) {
 		i := s.at.Index + 1
 		e := s.l.entries.get(i)
 		if e == nil {
-			gen := s.l.entries.generation()
 			var err error
 			if e, err = s.read(i); err != nil {
 				return nil, fmt.Errorf("entry %d: %w", i, err)
 			}
 			if e != nil {
-				s.l.entries.put(e, gen)
+				s.l.entries.put(e, s.generation)
 			}
 		}
 		s.at.Index = i
@@ -93,6 +94,7 @@ func (s *sequel) skip() error {
 // read decodes the entry at an index, nil if it is not a command.
 func (s *sequel) read(i event.Index) (e *entry, err error) {
 	if s.it == nil {
+		s.generation = s.l.entries.generation()
 		if s.it, err = s.l.rows().NewIter(&pebble.IterOptions{LowerBound: entryKey(i, partEntry), UpperBound: entryKey(s.head.Index+1, partEntry)}); err != nil {
 			return nil, classify(err)
 		}

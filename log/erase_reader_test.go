@@ -1,0 +1,46 @@
+package log
+
+import (
+	"testing"
+	"time"
+)
+
+// A reader of many entries sees the store as it was at its first entry. It must not put into the cache what was erased
+// since then.
+func TestReaderFromBeforeAnErasureCachesNoText(t *testing.T) {
+	w := &talk{t: t, l: memLog(t, Options{})}
+	for _, text := range []string{"a", "b", "c"} {
+		w.post("r", text)
+	}
+	w.remove("r", 3)
+	w.l.entries = newEntryCache(1 << 20)
+	first, err := w.l.holding(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	reader := w.l.after(first, w.l.Head())
+	if _, err := reader.next(); err != nil {
+		t.Fatal(err)
+	}
+
+	before, erased := w.l.entries.generation(), make(chan error)
+	go func() { // it may wait for the reader
+		_, err := w.l.Erase(t.Context(), w.l.Head().Offset)
+		erased <- err
+	}()
+	for w.l.entries.generation() == before {
+		time.Sleep(time.Millisecond)
+	}
+	if _, err := reader.next(); err != nil {
+		t.Error(err)
+	}
+	if err := reader.close(); err != nil {
+		t.Error(err)
+	}
+	if err := <-erased; err != nil {
+		t.Fatal(err)
+	}
+	if got := w.texts(); got != "a b -" {
+		t.Errorf("after the erasure, the log has %q", got)
+	}
+}
