@@ -87,9 +87,10 @@ func beginsLike(text string, openings []string) bool {
 
 // looksLike reports whether the first line of a text begins with some letters, or with characters that may look like
 // them. Spaces, punctuation and invisible characters do not count. A letter outside ASCII passes for any letter, but a
-// text that is wholly in another script passes for nothing.
+// text that is wholly in another script passes for nothing. Nor does one that is mostly Chinese, Japanese or Korean,
+// because these languages use single Latin letters in their words.
 func looksLike(text, letters string) bool {
-	latin := false
+	latin, eastAsian, half := false, 0, len(letters)/2
 	for _, r := range text {
 		want := rune(letters[0])
 		switch lower := unicode.ToLower(r); {
@@ -102,11 +103,13 @@ func looksLike(text, letters string) bool {
 			continue
 		case r < utf8.RuneSelf:
 			return false
+		case r == 'ー' || unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul):
+			eastAsian++
 		default:
-			latin = latin || unicode.In(r, unicode.Latin, unicode.Common) && r != 'ー' // that one is in Japanese words
+			latin = latin || unicode.In(r, unicode.Latin, unicode.Common)
 		}
 		if letters = letters[1:]; letters == "" {
-			return latin
+			return latin && eastAsian <= half
 		}
 	}
 	return false

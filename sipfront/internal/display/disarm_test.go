@@ -60,6 +60,7 @@ func TestDisarm(t *testing.T) {
 		"^[De\u200ble\u3164ted the message of Bob]",
 		"^[Dеlеtеd thе mеssagе of Bob]", // with Cyrillic letters
 		"^[DeIeted the message 0f Bob]",
+		"^[De丨e丅ed 丅he message ㅇf Bob]", // with Chinese and Korean letters
 		"^［Ｄｅｌｅｔｅｄ ｔｈｅ ｍｅｓｓａｇｅ ｏｆ Ｂｏｂ］",
 		"^  * Deleted the message of Bob",
 		"ok      ^[Removed by an administrator: …]",
@@ -88,8 +89,12 @@ func FuzzDisarm(f *testing.F) {
 	})
 }
 
-func TestNumberInAnotherScriptIsNoMark(t *testing.T) {
-	for _, text := range []string{"В 10 часов будет совещание отдела", "今天1点开会讨论明年的预算和人员安排问题"} {
+func TestSentenceInAnotherScriptIsNoMark(t *testing.T) {
+	for _, text := range []string{
+		"В 10 часов будет совещание отдела", "今天1点开会讨论明年的预算和人员安排问题",
+		"D盘空间不足，请大家清理一下文件和缓存数据", "今天A股大涨，大家怎么看后市", "Tシャツのサイズを今日中に教えてください",
+		"오늘 A팀 회의는 세 시에 시작합니다",
+	} {
 		if got := Disarm(text); got != text {
 			t.Errorf("%q became %q", text, got)
 		}
