@@ -76,9 +76,9 @@ func TestOneHostCannotFillServer(t *testing.T) {
 			t.Fatalf("user %d: %s", i, refused)
 		}
 		a.known(user)
-		for i == 80 {
-			if _, refused := a.openOrQueue(flood); refused != "" {
-				break
+		if i == 80 {
+			for refused := ""; refused == ""; {
+				_, refused = a.openOrQueue(flood)
 			}
 		}
 	}
