@@ -124,6 +124,24 @@ func TestWhatIsNotHonouredIsRefused(t *testing.T) {
 	}
 }
 
+// pidgin-sipe publishes its calendar in one request with the status that follows from it.
+func TestCalendarDataIsKept(t *testing.T) {
+	a := serve(t, nil).client("alice")
+	const calendar = `<publication categoryName="calendarData" instance="%d" container="%d" expireType="static">` +
+		`<calendarData><freeBusy>AAAA</freeBusy></calendarData></publication>`
+	all := []string{stateOf("calendarState", 6500)}
+	for _, container := range []int{1, 100, 200, 300, 400, 32000} {
+		all = append(all, fmt.Sprintf(calendar, 0, container), fmt.Sprintf(calendar, 7, container))
+	}
+	const kept = `expireType="endpoint"><calendarData><freeBusy>AAAA<`
+	for _, m := range []*siptest.Message{publishCategories(a, all...), a.Subscribe(selfEvent, nil)} {
+		wantBody(t, m, 200, ">6500<")
+		if strings.Count(string(m.Body), kept) != 12 || m.Header("ms-diagnostics") != "" {
+			t.Errorf("%s", m)
+		}
+	}
+}
+
 func TestContactsAndStatusWaitForTheUpgrade(t *testing.T) {
 	a := formed(t, true).serve(node, nil).client("alice")
 	wantBody(t, a.ChangeContacts("setContact", "URI", bobURI), 501, "parley pool upgrade finish")

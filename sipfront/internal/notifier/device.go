@@ -67,7 +67,7 @@ func without[T comparable](all []T, one T) []T {
 	return slices.DeleteFunc(all, func(other T) bool { return other == one })
 }
 
-// Publish takes publications of the categories state and device. It returns the command that gives the pool the
+// Publish takes the publications that last as long as a device. It returns the command that gives the pool the
 // device's status, or nil if none is needed.
 func (n *Notifier) Publish(peer Peer, request []settings.Publication) (*chat.PublishStatus, error) {
 	n.mu.Lock()

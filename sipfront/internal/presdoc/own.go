@@ -12,13 +12,13 @@ import (
 
 // Limits of the publications that last as long as their device.
 const (
-	maxHeld      = 32
+	maxHeld      = 64
 	maxHeldBytes = 4 << 10 // of one
 )
 
 // ErrTooMuch refuses publications above these limits.
 var ErrTooMuch = fault.New(413, "Publication Too Large", "setting_size",
-	"A device has at most 32 publications of state and device, of 4096 bytes each")
+	"A device has at most 64 publications of state, device and calendarData, of 4096 bytes each")
 
 // Held are the publications of one device. Only that device changes them, so versions cannot conflict.
 type Held []publication

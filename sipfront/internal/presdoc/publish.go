@@ -21,7 +21,7 @@ const (
 type Publish struct {
 	Stored   []presence.Publication // in the pool, for all devices
 	OfDevice []presence.Publication // as long as the sign-in of the device
-	LeftOut  []string               // the other categories, such as note and calendarData
+	LeftOut  []string               // the other categories, such as note
 	// Emptied has the elements which say that the containers of its notes are empty. A client then takes the note off
 	// its own screen, which pidgin-sipe does not do for a refusal.
 	Emptied []string
@@ -39,6 +39,9 @@ func ParsePublish(body []byte) (request Publish, err error) {
 		case presence.Kept(category):
 			request.Stored = append(request.Stored, p)
 		case category == "state" || category == "device":
+			request.OfDevice = append(request.OfDevice, p)
+		case category == "calendarData":
+			p.Setting.ExpireType = "endpoint" // the answer says how long it lasts, whatever the client has asked for
 			request.OfDevice = append(request.OfDevice, p)
 		case !p.Remove:
 			request.leaveOut(&p.Setting)
