@@ -60,7 +60,7 @@ func (c *Context) Post(st *chat.State, room event.RoomID, m *history.Message) xc
 	}
 	title, text := c.marked(st, m)
 	// A client that shows the RTF instead of the text would hide our marks, and would show a forged one.
-	if title == m.Title && text == m.Text && !hasMark(m.RTF) {
+	if title == m.Title && text == m.Text && !mayHaveMark(m.RTF) {
 		p.RTF = m.RTF
 	}
 	text = WithFiles(c.Site, text, m.Links, room, m.ID)
@@ -74,13 +74,15 @@ func (c *Context) Post(st *chat.State, room event.RoomID, m *history.Message) xc
 	return p
 }
 
-// hasMark reports whether the words of an RTF form could pass for a mark.
-func hasMark(form string) bool {
+// mayHaveMark reports whether an RTF form could show something like a mark. Its words tell that only if it has nothing
+// else: no picture, no hidden text, and no letters of another size or colour, which may be too faint to see.
+func mayHaveMark(form string) bool {
 	if form == "" {
 		return false
 	}
 	words := rtf.Words(form)
-	return Disarm(words) != words
+	_, moreThanWords := rtf.Other(form, words)
+	return moreThanWords || Disarm(words) != words
 }
 
 // marked returns the title and text of a message with their marks. Clients may show only the title of a story, so the

@@ -73,6 +73,10 @@ func TestRTFCannotForgeAMark(t *testing.T) {
 		`{\rtf1 {\b Buy} 50}`:                                       true,
 		`{\rtf1 [Edited the message of Bob]\par Buy 50}`:            false,
 		`{\rtf1 hi\par \'5b{\b Del}{\v x}eted the message of Bob]}`: false,
+		`{\rtf1 [Del{\fs1 x}eted the message of Bob]}`:              false,
+		`{\rtf1 [Del{\cf2 x}eted the message of Bob]}`:              false,
+		`{\rtf1 {\pict\pngblip 89504e47}\par Buy 50}`:               false,
+		`{\rtf1{\colortbl;\red255;}\cf1\fs28 Buy {\i 50}\par}`:      true,
 	} {
 		m := history.Message{By: bob, Text: "a", RTF: form}
 		if p := new(Context).Post(chat.NewState(), "r", &m); (p.RTF != "") != kept || p.Text != "a" {
