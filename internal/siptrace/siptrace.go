@@ -48,6 +48,7 @@ const (
 	Untraced Kind = "untraced" // the node does not trace; Text says why
 	Ended    Kind = "ended"    // the node has traced until the end
 	Full     Kind = "full"     // the trace ends, because it has MaxBytes
+	Warning  Kind = "warning"  // the trace runs, but may not be the one that was meant; Text says why
 	Alive    Kind = "alive"    // nothing has happened
 	Dropped  Kind = "dropped"  // Count records are missing; Text says why
 	Received Kind = "received" // Text is a message of the client

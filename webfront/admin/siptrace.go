@@ -83,7 +83,12 @@ func (a *API) traceSIP(w http.ResponseWriter, r *http.Request, o chat.Origin, in
 	_, _ = rand.Read(ofNodes.Key) // never fails since Go 1.24
 
 	ctx, cancel := context.WithCancel(r.Context())
-	records := make(chan siptrace.Record)
+	records := make(chan siptrace.Record, 1)
+	if _, known := a.Pool.State().User(start.User); start.User != "" && !known {
+		records <- siptrace.Record{At: siptrace.Time(time.Now()), Node: a.Node, Kind: siptrace.Warning,
+			Text: "no account has this address, so only a client that tries to sign in with it is traced; " +
+				"check the spelling"}
+	}
 	var nodes sync.WaitGroup
 	for _, m := range a.Pool.Members() {
 		nodes.Go(func() { a.followTrace(ctx, m.ID, ofNodes, records) })

@@ -94,3 +94,20 @@ func TestTraceEndsWithTheRight(t *testing.T) {
 		t.Error(body)
 	}
 }
+
+func TestTraceWarnsOfAnAddressWithoutAccount(t *testing.T) {
+	f := tracing(t, func(_ siptrace.NodeRequest, emit func(siptrace.Record) error) error {
+		return emit(siptrace.Record{Node: "n1", Kind: siptrace.Ended})
+	})
+	if w := f.do("POST", "/users", `{"user":"zora@contoso.test"}`); w.Code >= 300 {
+		t.Fatalf("%d %s", w.Code, w.Body)
+	}
+	warns := map[string]bool{`{"user":"zorra"}`: true, `{"user":"Zora"}`: false, `{"address":"::1"}`: false}
+	for request, want := range warns {
+		body := f.do("POST", "/sip/trace", request).Body.String()
+		if strings.Contains(body, `"kind":"warning"`) != want || !strings.Contains(body, `"kind":"ended"`) ||
+			strings.Contains(body, "zor") {
+			t.Errorf("%s: %s", request, body)
+		}
+	}
+}

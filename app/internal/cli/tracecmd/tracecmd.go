@@ -127,6 +127,8 @@ func (t *recording) line(line []byte) error {
 		t.sh.Hint("%s is tracing", r.Node)
 	case siptrace.Untraced:
 		t.sh.Warn(fmt.Sprintf("%s is not traced: %s", r.Node, r.Text))
+	case siptrace.Warning:
+		t.sh.Warn(r.Text)
 	case siptrace.Full:
 		t.sh.Warn("the trace ends early: " + r.Text)
 	}
