@@ -44,6 +44,7 @@ type client struct {
 	signin   signin.Flow
 	failures int           // number of wrong passwords
 	bucket   *rate.Limiter // for its requests before it has signed in
+	renewals *rate.Limiter // see renewalPasses
 	share    *pacing.Queue // for those of its user; any goroutine may call Slowed
 	work     *readers      // see after
 	proxy    *proxyName    // of the flow, in its first client; nil: it has shown none

@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"
@@ -39,6 +41,19 @@ func (c *client) holdForRenewal(r *signin.Request) {
 	if c.in != nil && c.signin.BeginRenewal(r) {
 		c.conn.Hold(c.signer(), renewalHold)
 	}
+}
+
+// renewalPasses reports whether a request is a step of a renewal of the keys that may pass the waiting requests.
+// pidgin-sipe has dropped its keys already, so its answers count only once the renewal has begun. A step proves nobody,
+// so these have a rate of their own.
+func (c *client) renewalPasses(m *flow.Message) bool {
+	if c.in == nil || !c.signin.Renews(m) {
+		return false
+	}
+	if c.renewals == nil {
+		c.renewals = rate.NewLimiter(1, 8) // a renewal has up to three steps
+	}
+	return c.renewals.Allow()
 }
 
 // useNewKeys signs with the keys of the last proof. What was kept back follows the answer to the current request.

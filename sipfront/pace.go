@@ -18,7 +18,7 @@ func (c *client) pace(m *flow.Message, method string) bool {
 		}
 		return false
 	}
-	if method == "ACK" || method == "CANCEL" || c.share.Open(c.backedUp()) {
+	if method == "ACK" || method == "CANCEL" || c.share.Open(c.backedUp()) || c.renewalPasses(m) {
 		return true
 	}
 	c.front.metrics.slowed.Inc()
@@ -26,7 +26,8 @@ func (c *client) pace(m *flow.Message, method string) bool {
 	switch {
 	case !c.blind():
 		c.share.AddOrWait(from, m)
-	case c.share.Add(from, m):
+	case c.shared() && c.share.AddShared(from, m):
+	case !c.shared() && c.share.Add(from, m):
 	case method == "BYE": // it reduces the load
 		return true
 	case c.overUDP(): // the client repeats it
@@ -47,8 +48,10 @@ type delayed struct {
 	hadKeys       bool // the signature of the request has been checked
 }
 
-// Busy implements pacing.Sender.
-func (d *delayed) Busy() bool { return d.client.backedUp() }
+// Busy implements pacing.Sender. Requests wait for a renewal of the keys, because a hold does not keep back answers.
+func (d *delayed) Busy() bool {
+	return d.client.backedUp() || d.client.signin.RenewingFor(renewalHold, time.Now())
+}
 
 // Resume implements pacing.Sender. Meanwhile the device may have got keys, or have been forgotten.
 func (d *delayed) Resume(m *flow.Message) {

@@ -184,8 +184,9 @@ func TestSlowedUserHoldsUpNobody(t *testing.T) {
 	for range 3 {
 		bob.do(his("UPDATE", ""))
 	}
-	for range 64 {
-		w.send("%s", bob.inDialog(his("UPDATE", "")))
+	padding := "Subject: " + strings.Repeat("x", 3000) + "\r\nMax-Forwards: 70"
+	for range 1000 { // more than a sign-in with 200 rooms and 80 contacts
+		w.send("%s", change(bob.inDialog(his("UPDATE", "")), "Max-Forwards", padding))
 	}
 	m := alice.do(hers("INFO", postBody(2, lobby, aliceURI, "still here")))
 	if !strings.Contains(m.Header("From"), "alice") {

@@ -141,7 +141,7 @@ func TestProxyLimits(t *testing.T) {
 	// The pool decides nothing, so the work of bob piles up.
 	s.gate.Lock()
 	bulk := strings.Repeat("x", 7000)
-	for i := range 500 {
+	for i := range 800 { // more than its queue takes
 		w.send("%s", bob.inDialog(his("INFO", postBody(i+2, lobby, "sip:bob@"+domain, bulk))))
 	}
 	alice.seq++

@@ -37,6 +37,20 @@ func (f *Flow) BeginRenewal(r *Request) bool {
 	return true
 }
 
+// Renews reports whether a request is a step of a renewal of the keys. It proves nothing.
+func (f *Flow) Renews(m *flow.Message) bool {
+	if f.association == nil || !m.Is("REGISTER") {
+		return false
+	}
+	cred, ok := sipae.Parse(m, "NTLM", "Kerberos")
+	return !ok || cred.Handshake
+}
+
+// RenewingFor reports whether a renewal has begun less than limit ago, and has not succeeded yet.
+func (f *Flow) RenewingFor(limit time.Duration, now time.Time) bool {
+	return f.association != nil && now.Before(f.renewal.began.Add(limit))
+}
+
 // underWay reports whether a renewal has begun and may still succeed.
 func (r *renewal) underWay(now time.Time) bool { return now.Before(r.began.Add(renewalTime)) }
 

@@ -16,17 +16,30 @@ import (
 
 const (
 	// A queue has at most the requests of this time, because a client gives a request up after 32 s (RFC 3261 section
-	// 17.1.2.2), but room for minRequests.
+	// 17.1.2.2), but room for capacity.minRequests.
 	longestWait = 30 * time.Second
-	minRequests = 64
 
-	maxQueueBytes = 2 << 20   // of one queue
-	maxNodeBytes  = 128 << 20 // of all queues
-	overhead      = 128       // bytes that a waiting request needs besides its text
+	maxNodeBytes = 128 << 20 // of all queues
+	overhead     = 128       // bytes that a waiting request needs besides its text
 
 	// The time between two looks at a queue. The longest one limits how long a closed flow keeps its memory.
 	shortestStep = 10 * time.Millisecond
 	longestStep  = 250 * time.Millisecond
+)
+
+// capacity says when a queue is full.
+type capacity struct {
+	minRequests, queueBytes int
+	nodeBytes               int // of all queues
+}
+
+var (
+	// A queue that can stop its reader leaves half of the budget to the others.
+	ofConnection = capacity{minRequests: 64, queueBytes: 2 << 20, nodeBytes: maxNodeBytes / 2}
+	ofDatagrams  = capacity{minRequests: 64, queueBytes: 2 << 20, nodeBytes: maxNodeBytes}
+	// What a shared flow cannot keep is refused. So it takes a whole sign-in at any rate: 200 rooms and 80 contacts
+	// need about 600 requests.
+	ofSharedFlow = capacity{minRequests: 1000, queueBytes: 4 << 20, nodeBytes: maxNodeBytes}
 )
 
 // Budget is the memory of all queues of a node.
@@ -42,7 +55,7 @@ func (b *Budget) take(bytes, limit int) bool {
 
 // Sender is the device that has sent a request. Its methods are called as the reader of the flow.
 type Sender interface {
-	// Busy reports whether so much work of the device is unfinished that its requests must wait.
+	// Busy reports whether the requests of the device must wait, whatever the rate allows.
 	Busy() bool
 	// Resume handles a request that has waited.
 	Resume(*flow.Message)
@@ -89,12 +102,15 @@ func (q *Queue) Open(busy bool) bool { return q.Empty() && q.due(busy) }
 func (q *Queue) due(busy bool) bool { return !busy && q.limiter.Tokens() >= 1 }
 
 // Add keeps a copy of a request, and resumes it in its turn. It returns false if the queue is full.
-func (q *Queue) Add(s Sender, m *flow.Message) bool { return q.add(s, m, maxNodeBytes) }
+func (q *Queue) Add(s Sender, m *flow.Message) bool { return q.add(s, m, ofDatagrams) }
+
+// AddShared is Add for a connection of several users.
+func (q *Queue) AddShared(s Sender, m *flow.Message) bool { return q.add(s, m, ofSharedFlow) }
 
 // AddOrWait is Add for a connection of one client. While the queue is full it blocks, so that TCP slows the client
-// down. Such queues leave half of the budget to those that cannot wait.
+// down.
 func (q *Queue) AddOrWait(s Sender, m *flow.Message) {
-	for q.conn.Open() && !q.add(s, m, maxNodeBytes/2) {
+	for q.conn.Open() && !q.add(s, m, ofConnection) {
 		q.conn.Pause(q.step())
 		q.resume()
 		if q.conn.Open() && q.Open(s.Busy()) { // other queues have the budget
@@ -104,10 +120,10 @@ func (q *Queue) AddOrWait(s Sender, m *flow.Message) {
 	}
 }
 
-func (q *Queue) add(s Sender, m *flow.Message, nodeBytes int) bool {
-	most := max(minRequests, int(float64(q.limiter.Limit())*longestWait.Seconds()))
+func (q *Queue) add(s Sender, m *flow.Message, c capacity) bool {
+	most := max(c.minRequests, int(float64(q.limiter.Limit())*longestWait.Seconds()))
 	size := len(m.Raw) + overhead
-	if len(q.waiting) >= most || q.bytes+size > maxQueueBytes || !q.budget.take(size, nodeBytes) {
+	if len(q.waiting) >= most || q.bytes+size > c.queueBytes || !q.budget.take(size, c.nodeBytes) {
 		return false
 	}
 	q.waiting = append(q.waiting, request{s, m.Store()})
