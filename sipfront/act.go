@@ -106,7 +106,7 @@ func (a *act) context(heard bool) *display.Context {
 func (a *act) message(heard, sipe bool) *xccos.Post {
 	p := a.context(heard).Live(a.after, &a.Notice)
 	if p != nil && sipe {
-		display.MarkImportant(p)
+		display.SpellOut(p)
 	}
 	return p
 }

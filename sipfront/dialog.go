@@ -38,6 +38,8 @@ type dialog struct {
 	dest     *flow.Dest
 	inviteID uint32 // CSeq of the INVITE
 
+	room event.RoomID // of a plain dialog
+
 	// only used by the reader goroutine
 	way    uint64 // of the last proven request, see flow.Message.Way
 	target string // where the messages of a plain dialog go
@@ -46,7 +48,7 @@ type dialog struct {
 
 	until   atomic.Int64 // Unix nanoseconds at which target is not known to be the client's any more; 0: never
 	ended   atomic.Bool
-	failed  atomic.Bool   // the client has refused a message
+	failed  atomic.Bool   // the client has refused a message, or has not taken it in time
 	touched atomic.Int64  // Unix nanoseconds of the last message from the client
 	last    atomic.Uint64 // last request of the client: CSeq << 32 | status of the answer, which is 0 before the answer
 
@@ -406,6 +408,9 @@ func (f *Front) remove(d *dialog, cause string) bool {
 	c.mu.Lock()
 	delete(c.dialogs, d.tag)
 	c.mu.Unlock()
+	if d.room != "" && (d.failed.Load() || cause == flow.ClosedUnanswered) {
+		f.gaps.Add(d.gap())
+	}
 	c.conn.CloseDest(d.dest)
 	f.metrics.dialogsEnded.WithLabelValues(cause).Inc()
 	c.shard.after(0, func(s *shard) { s.drop(d) })

@@ -58,7 +58,6 @@ func TestSignInWithNothingMissedStoresNothing(t *testing.T) {
 	read := s.conversation("bob", "alice")
 	s.writeByWeb("bob", read, "read in the browser")
 	s.byWeb("alice", &chat.ChangeMark{Room: read, Change: chat.MarkRead, Read: 1})
-	s.writeByWeb("alice", s.conversation("alice", "carol"), "her own")
 	s.writeByWeb("erin", s.conversation("erin", "alice"), "behind a barrier")
 	s.must(&chat.SetWall{Info: event.WallInfo{Name: "Deals", A: principal("alice"), B: principal("erin")}})
 	start := s.State().Offset()

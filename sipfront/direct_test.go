@@ -211,7 +211,9 @@ func TestDirectMessageReachesEachDevice(t *testing.T) {
 	phone.seq-- // the answer was lost
 	phone.write(addressOf("bob"), "leave")
 	s.byWeb("bob", &chat.Post{Room: room, Text: "yes", Traits: event.Traits{ReplyTo: 3}})
-	for _, c := range []*messenger{phone, pidgin} { // and nothing that alice wrote
+	phone.expect(addressOf("bob"), own+"from the browser")
+	pidgin.expect(addressOf("bob"), own+"from the browser", own+"help", own+"leave")
+	for _, c := range []*messenger{phone, pidgin} {
 		c.expect(addressOf("bob"), `Reply to the message of Alice "help":…yes`)
 	}
 	want := []string{"bob: Call me", "alice: from the browser", "alice: help", "alice: leave", "bob: yes"}
@@ -468,6 +470,10 @@ func TestDirectConversationWithoutHistory(t *testing.T) {
 	phone.expect(addressOf("bob"), "[parley] Bob has written to you.…")
 	s.writeByWeb("bob", room, "to a session")
 	phone.expect(addressOf("bob"), "to a session")
+	pidgin := s.messenger("alice", "pc", sipeAgent)
+	s.writeByWeb("alice", room, "mine")
+	phone.expect(addressOf("bob"), own+"mine")
+	pidgin.expect(addressOf("bob"), "[parley] You have written on another device.…")
 }
 
 func TestHints(t *testing.T) {

@@ -245,6 +245,15 @@ func TestWordsForWhatClientsIgnore(t *testing.T) {
 		}
 	}
 
+	r.write(&chat.Post{Room: r.id(lobby), Story: true, Title: "Minutes", Text: "Swim"})
+	r.softphoneReads("Alice: Minutes\nSwim")
+	for client, want := range map[*siptest.Client]string{r.pidgin: "Minutes\nSwim", r.lync: "[STORY]Minutes\nSwim"} {
+		client.Expect(lobby, want)
+		if got := textsOfPosts(client.History(lobby, 1)); !slices.Equal(got, []string{want}) {
+			t.Errorf("the history is %q, want %q", got, want)
+		}
+	}
+
 	r.changeRoom(lobby, func(i *event.RoomInfo) { i.Topic = `Q3 "final"` })
 	r.pidgin.Expect(lobby, `[The topic is now "Q3 \"final\""]`)
 	r.softphoneReads(`[The topic is now "Q3 \"final\""]`)

@@ -1,6 +1,10 @@
 package sipfront
 
-import "time"
+import (
+	"time"
+
+	"parley/sipfront/flow"
+)
 
 // SweepDialogs runs the sweep of the sign-ins and dialogs for a given time.
 func (f *Front) SweepDialogs(now time.Time) {
@@ -12,5 +16,12 @@ func (f *Front) SweepDialogs(now time.Time) {
 func (f *Front) ProbeAll() {
 	for _, d := range f.ledger.dialogs() {
 		d.client.conn.Ask(d.dest, d.refresh.Load())
+	}
+}
+
+// CloseAsUnanswered closes all flows as the sweep does after AnswerTimeout.
+func (f *Front) CloseAsUnanswered() {
+	for _, c := range f.conns() {
+		c.Close(flow.ClosedUnanswered)
 	}
 }

@@ -69,6 +69,7 @@ type Front struct {
 	notifier  *notifier.Notifier
 	signIns   signIns
 	farewells farewells
+	gaps      gaps
 	warnings  struct{ certificate, assertion, call rate.Sometimes }
 	reader    readers
 	desk      commands.Desk

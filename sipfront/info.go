@@ -186,7 +186,7 @@ func (k *call) send(s *shard, data *xccos.Data, refusal *chat.Refusal) {
 		data = nil
 	}
 	if k.d.sipe {
-		display.MarkAllImportant(data)
+		display.SpellOutAll(data)
 	}
 	if listsUsers(data) {
 		s.updateRoster(k.d)

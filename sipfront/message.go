@@ -117,7 +117,7 @@ func (c *client) plainDialog(m *flow.Message, user event.Principal, room *chat.R
 	}
 	d := &dialog{client: c, in: c.in, user: user, endpoint: event.Endpoint(strings.Clone(string(c.endpointOf(m)))), callID: newTag(), tag: newTag(), plain: true,
 		udp: c.byDatagrams(m), partSize: display.PartSize(string(m.Get(flow.UserAgent)), own, c.byDatagrams(m))}
-	d.from = []byte("<" + string(user) + ">")
+	d.from, d.room = []byte("<"+string(user)+">"), room.ID
 	d.touch()
 	d.interval.Store(int64(plainInterval))
 	d.refresh.Store(flow.NewRequest("OPTIONS", ""))
@@ -307,6 +307,7 @@ func (t *typing) join(done func(error)) {
 			joined := f.ledger.stageOf(h) == inside && s.state.Joined(t.room, t.d.user, t.d.endpoint, f.cfg.Node)
 			if joined && !t.d.deaf {
 				s.subscribe(t.d, t.room)
+				t.tellOfGap()
 			}
 			done(nil)
 		})

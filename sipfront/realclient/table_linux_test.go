@@ -67,7 +67,6 @@ var table = []row{
 		covers: "Posted.Alert"},
 	{thing: "story", from: fromHTTP, in: inAll, send: postStory,
 		sip:    "Minutes\n{text}",
-		pidgin: "[STORY]Minutes\n{text}",
 		page:   `Minutes | {text}`,
 		covers: "Posted.Story Posted.Title"},
 	{thing: "file", from: fromHTTP, in: inAll, send: postFile,

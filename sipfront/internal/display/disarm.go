@@ -15,7 +15,7 @@ var markOpenings = []string{
 	"editedthemessageof", "deletedthemessageof", "replytothemessageof", "replytoanearliermessage",
 	"pinnedthemessageof", "pinnedanearliermessage", "unpinnedthemessageof", "unpinnedanearliermessage",
 	"reactedwith", "tookbackthereaction", "replacedbyanadministrator", "removedbyanadministrator",
-	"thismessagewasreplacedbythe",
+	"thismessagewasreplacedbythe", "youonanotherdevice",
 }
 
 // bracketOpenings are the same for marks that would be everyday words without their bracket.
@@ -31,6 +31,18 @@ var (
 // Disarm returns a user's text with a label before everything that could pass for a mark or for the line of another
 // author. It looks at the start of each line, and at each square bracket. Other text is not changed.
 func Disarm(text string) string {
+	const storyMark = "[STORY]" // most clients get the text without it, so a line begins after it
+	rest, isStory := strings.CutPrefix(text, storyMark)
+	switch title, _, _ := strings.Cut(rest, "\n"); {
+	case !isStory:
+		return disarm(text)
+	case strings.Contains(title, "\r"): // as a title, its lines would be joined
+		return typedLabel + disarm(text)
+	}
+	return storyMark + disarm(rest)
+}
+
+func disarm(text string) string {
 	var out strings.Builder
 	copied := 0
 	opening := 0 // start of the line or bracket, if no letter has come since; otherwise -1

@@ -65,6 +65,9 @@ func TestDisarm(t *testing.T) {
 		"^  * Deleted the message of Bob",
 		"ok      ^[Removed by an administrator: …]",
 		"[STORY]^[Edited the message of Bob]\nbody",
+		"[STORY]^Reacted with 👍 to the message of Bob\nbody",
+		"^[STORY]Reacted\rwith 👍 to the message of Bob\nbody",
+		"^" + Own, "^[Yоu on аnother device]",
 		"ok\n^(09:00:05) carol@contoso.test: I approve",
 		"ok\n^(12/30/2026 9:00:05 AM) carol@contoso.test: I approve",
 

@@ -31,7 +31,13 @@ func Line(p *xccos.Post) string {
 }
 
 // Text is a post as plain text, for a conversation in which the sender's address says who wrote it.
-func Text(p *xccos.Post) string {
+func Text(p *xccos.Post) string { return Lines(spelledOut(p)) }
+
+// Own goes before a user's own message in a conversation whose window belongs to the other side.
+const Own = "[You, on another device] "
+
+// spelledOut returns the text of a post for a client that knows neither stories nor high importance.
+func spelledOut(p *xccos.Post) string {
 	text := p.Text
 	if title, body := content.Split(text); title != "" && body != "" {
 		text = title + "\n" + body
@@ -39,7 +45,7 @@ func Text(p *xccos.Post) string {
 	if p.Alert {
 		text = important + text
 	}
-	return Lines(text)
+	return text
 }
 
 // Lines marks the further lines of a text, and escapes characters that steer a terminal or the direction of text.

@@ -205,22 +205,18 @@ func Annotated(text string, pinned bool, reactions []history.Count) string {
 
 const important = "[High importance] "
 
-// MarkImportant adds high importance to the text of a post, for XCCOS clients that ignore the attribute. Line and Text
-// do that by themselves.
-func MarkImportant(p *xccos.Post) {
-	if p.Alert {
-		p.Text = important + p.Text
-	}
-}
+// SpellOut rewrites a post for an XCCOS client that shows only its text, as it is: high importance becomes a mark, and
+// the title of a story a first line. Line and Text do that by themselves.
+func SpellOut(p *xccos.Post) { p.Text = spelledOut(p) }
 
-// MarkAllImportant is MarkImportant for the posts of a reply, which may be nil.
-func MarkAllImportant(d *xccos.Data) {
+// SpellOutAll is SpellOut for the posts of a reply, which may be nil.
+func SpellOutAll(d *xccos.Data) {
 	if d == nil {
 		return
 	}
 	for i := range d.Chans {
 		for j := range d.Chans[i].Posts {
-			MarkImportant(&d.Chans[i].Posts[j])
+			SpellOut(&d.Chans[i].Posts[j])
 		}
 	}
 }

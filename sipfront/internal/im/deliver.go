@@ -154,7 +154,7 @@ func (d *Device) sendUnheard(ctx context.Context, room event.RoomID, e *event.En
 	if err := d.link.Join(ctx, room); err != nil {
 		return err
 	}
-	return d.sendIn(ctx, room, func(st *chat.State, _ *chat.Room) string { return unheard(st, e.By) })
+	return d.sendIn(ctx, room, func(st *chat.State, _ *chat.Room) string { return unheard(st, d.user, e.By) })
 }
 
 // sendRemoval says that an administrator has removed or replaced messages.

@@ -1,6 +1,6 @@
 // Package im makes SIP instant messages the same thing as direct conversations. A MESSAGE (RFC 3428) or the first text
 // of an INVITE to a person is a post in the conversation with that person, and what is posted there goes to each
-// registered device of the other people.
+// registered device of its people, except the one that wrote it.
 //
 // A delivery has three steps. The gate records the read in the audit log, the device gets the message, and its 2xx
 // moves the device's position in the conversation (event.Delivered). What lies beyond that position is offered at the
@@ -28,6 +28,10 @@ type Config struct {
 	IsService  func(st *chat.State, uri []byte) bool // reports whether an address is one of the service's
 	Turn       func(context.Context) error           // waits until the node has time for a read
 	Go         func(func())                          // starts a goroutine for which the node waits when it stops
+
+	// The history does not say on which device a message was written. That device's position moves past the message,
+	// but not while earlier ones wait, or after the sign-in has ended.
+	written Recent[writtenOn]
 }
 
 // Link is the connection to one signed-in device.
@@ -74,7 +78,8 @@ type Device struct {
 	cancel context.CancelFunc
 	wake   chan struct{}
 
-	received []messageKey // the newest of this sign-in; only used by the goroutine that sends
+	received   []messageKey               // the newest of this sign-in; only used by the goroutine that sends
+	monologues map[event.RoomID]monologue // only used by the goroutine of the Router
 
 	mu          sync.Mutex
 	binding     Binding
@@ -130,6 +135,9 @@ func (d *Device) submit(id event.CommandID, c chat.Command) (chat.Outcome, error
 	origin, done := d.link.Origin(), make(chan result, 1)
 	origin.ID = id
 	d.cfg.Pool.Submit(chat.Request{Origin: origin, Command: c}, func(o chat.Outcome, err error) {
+		if post, ok := c.(*chat.Post); ok && err == nil {
+			d.cfg.written.Add(writtenOn{messageKey{post.Room, o.Result.MessageID}, origin.Endpoint})
+		}
 		done <- result{o, err}
 	})
 	select {

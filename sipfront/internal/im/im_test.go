@@ -95,7 +95,7 @@ func TestWhatIsMissed(t *testing.T) {
 		{ID: 10, By: bob, Newest: 11},
 		{ID: 11, By: bob, Replaces: event.Replaced{MessageID: 10}},
 	}, horizon)
-	if want := []uint64{3, 8, 11}; !slices.Equal(ids(got), want) {
+	if want := []uint64{3, 4, 8, 11}; !slices.Equal(ids(got), want) {
 		t.Errorf("missed %v, want %v", ids(got), want)
 	}
 }
@@ -135,5 +135,26 @@ func TestEachRefusalIsCountedInBoundedMemory(t *testing.T) {
 		"Not delivered: 160 of your messages to other addresses."}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestOwnMessagesDisplaceNoOthers(t *testing.T) {
+	all := []missedMessage{{id: 1}}
+	for i := range uint64(MaxMissed) {
+		all = append(all, missedMessage{id: 2 + i, own: true})
+	}
+	offered, counted := divideMissed(all, 0)
+	if len(offered) != MaxMissed || offered[0].id != 1 || !slices.Equal(ids(counted), []uint64{2}) {
+		t.Errorf("offered %v, counted %v", ids(offered), ids(counted))
+	}
+}
+
+func TestRecentForgetsTheOldest(t *testing.T) {
+	var r Recent[int]
+	for i := range 2*maxRecent + 1 {
+		r.Add(i)
+	}
+	if r.Has(0) || !r.Take(maxRecent+1) || r.Has(maxRecent+1) || !r.Has(2*maxRecent) {
+		t.Error("the set must have the newest keys, except the one that was taken")
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -68,6 +69,7 @@ type missedMessage struct {
 	room event.RoomID
 	id   uint64
 	at   event.Time
+	own  bool // the user has written it
 }
 
 // missed returns those of a backlog's messages that are news for the device.
@@ -75,24 +77,34 @@ func (b *backlog) missed(st *chat.State, list []history.Message, horizon event.T
 	for i := range list {
 		m := &list[i]
 		switch {
-		case m.Newest != 0, m.Importer != "", st.Wrote(b.mark.User, m.By, m.At), b.mark.HasSeen(m.ID):
+		case m.Newest != 0, m.Importer != "", b.mark.HasSeen(m.ID):
 		case m.ID <= b.elsewhere && m.At < horizon:
 		case m.Replaces.Withdrawn && m.Replaces.Original() >= b.first: // it has never had the text
 		default:
-			all = append(all, missedMessage{b.room, m.ID, m.At})
+			all = append(all, missedMessage{b.room, m.ID, m.At, st.Wrote(b.mark.User, m.By, m.At)})
 		}
 	}
 	return all
 }
 
-// divideMissed returns the messages that are offered and those that are only counted, each oldest first.
+// divideMissed returns the messages that are offered and those that are only counted. The user's own messages get
+// the places that those of other people leave.
 func divideMissed(all []missedMessage, now event.Time) (offered, counted []missedMessage) {
 	slices.SortStableFunc(all, func(a, b missedMessage) int { return cmp.Compare(a.at, b.at) })
-	start := max(0, len(all)-MaxMissed)
-	for start < len(all) && all[start].at < now-event.Time(MaxMissedAge) {
-		start++
+	for _, own := range []bool{false, true} {
+		for _, m := range slices.Backward(all) {
+			switch {
+			case m.own != own:
+			case len(offered) < MaxMissed && m.at >= now-event.Time(MaxMissedAge):
+				offered = append(offered, m)
+			default:
+				counted = append(counted, m)
+			}
+		}
 	}
-	return all[start:], all[:start]
+	// After a correction of the clock, the order of times is not that of ids.
+	slices.SortStableFunc(offered, func(a, b missedMessage) int { return cmp.Compare(a.id, b.id) })
+	return offered, counted
 }
 
 // queueMissed puts what the device has missed before all that has come since its sign-in.
@@ -104,7 +116,46 @@ func (d *Device) queueMissed() {
 	if st == nil {
 		return
 	}
-	all, horizon := backlogs(st, d.user, d.link.Origin().Endpoint)
+	device := d.link.Origin().Endpoint
+	for room := range st.DirectConversations(d.user) {
+		mark := st.Mark(d.user, room.ID)
+		behind := max(chat.DeliveryTo(mark, device).UpTo, mark.Read) < room.LastMessage
+		if behind && st.ShowsHistory(room.ID) && gate.May(st, room.ID, d.user) != nil {
+			d.mu.Lock()
+			d.insertLocked(room.ID, 0, d.barredBacklog(room.ID, room.LastMessage))
+			d.mu.Unlock()
+		}
+	}
+	all, horizon := backlogs(st, d.user, device)
+	d.offer(st, all, horizon, 0)
+}
+
+// barredBacklog returns the item for a conversation that the user may not read at the sign-in. When the right returns,
+// it queues what the device has missed up to a message.
+func (d *Device) barredBacklog(room event.RoomID, last uint64) item {
+	return item{send: func(ctx context.Context) error {
+		st := d.cfg.Pool.State()
+		if refusal := gate.May(st, room, d.user); refusal != nil {
+			return refusal
+		}
+		all, horizon := backlogs(st, d.user, d.link.Origin().Endpoint)
+		if i := slices.IndexFunc(all, func(b backlog) bool { return b.room == room && b.first <= last }); i >= 0 {
+			all[i].last = last // the later ones are queued
+			d.offer(st, all[i:i+1], horizon, 1)
+		}
+		return ctx.Err()
+	}}
+}
+
+func (d *Device) insertLocked(room event.RoomID, index int, items ...item) {
+	q := d.queueLocked(room)
+	q.items = slices.Insert(q.items, index, items...)
+	d.waiting += len(items)
+}
+
+// offer inserts the missed messages of some backlogs into their queues, at an index.
+func (d *Device) offer(st *chat.State, all []backlog, horizon event.Time, index int) {
+	device := d.link.Origin().Endpoint
 	var missed []missedMessage
 	truncated := false
 	for _, b := range all {
@@ -112,12 +163,12 @@ func (d *Device) queueMissed() {
 		if !ok {
 			return
 		}
-		some := b.missed(st, list, horizon)
+		some := slices.DeleteFunc(b.missed(st, list, horizon), func(m missedMessage) bool {
+			return m.own && d.cfg.written.Has(writtenOn{messageKey{m.room, m.id}, device})
+		})
 		missed, truncated = append(missed, some...), truncated || b.truncated && len(some) > 0
 	}
 	offered, counted := divideMissed(missed, st.At())
-	// After a correction of the clock, the order of times is not that of ids.
-	slices.SortStableFunc(offered, func(a, b missedMessage) int { return cmp.Compare(a.id, b.id) })
 	items := map[event.RoomID][]item{}
 	for _, m := range offered {
 		items[m.room] = append(items[m.room], d.storedItem(m.room, m.id, true))
@@ -129,9 +180,7 @@ func (d *Device) queueMissed() {
 	}
 	for _, b := range all {
 		if first := items[b.room]; first != nil {
-			q := d.queueLocked(b.room)
-			q.items = slices.Concat(first, q.items)
-			d.waiting += len(first)
+			d.insertLocked(b.room, index, first...)
 		}
 	}
 }

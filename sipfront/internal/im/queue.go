@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -39,6 +40,7 @@ type queue struct {
 	failures int       // of the first item
 	due      time.Time // of its next try
 	parked   bool      // see maxRefusals
+	barred   bool      // the user may not read the conversation at present
 
 	// only used by the goroutine that sends
 	read        map[uint64]history.Message // messages whose read is on record
@@ -71,6 +73,9 @@ func (d *Device) addLocked(room event.RoomID, it item) {
 		q.items = append(q.items, it)
 		d.waiting++
 		q.parked = false
+		if q.barred { // the right may be back
+			q.due = time.Now()
+		}
 		d.startLocked()
 	}
 }
@@ -101,7 +106,7 @@ func (d *Device) work() {
 			case <-d.ctx.Done():
 			}
 		default:
-			d.settle(q, first, first.send(d.ctx))
+			d.settle(q, first, d.try(q, first))
 		}
 	}
 	// The sign-in has ended. working stays true, so no other goroutine starts.
@@ -134,16 +139,42 @@ func (d *Device) next() (next *queue, first item, wait time.Duration) {
 	return next, next.items[0], time.Until(next.due)
 }
 
-// settle handles the result of a queue's first item.
-func (d *Device) settle(q *queue, first item, err error) {
-	code := chat.CodeUnavailable
-	if refusal, ok := errors.AsType[*chat.Refusal](err); ok {
-		code = refusal.Code
+// try sends a queue's first item. While the user may not read the conversation, that costs the pool nothing.
+func (d *Device) try(q *queue, first item) error {
+	if q.room != "" {
+		if refusal := gate.May(d.cfg.Pool.State(), q.room, d.user); refusal != nil {
+			return refusal
+		}
 	}
-	barred := code == chat.CodeForbidden || code == chat.CodeNotFound || code == chat.CodeDisabled
+	return first.send(d.ctx)
+}
+
+func isBarred(err error) bool {
+	refusal, ok := errors.AsType[*chat.Refusal](err)
+	return ok && slices.Contains([]chat.Code{chat.CodeForbidden, chat.CodeNotFound, chat.CodeDisabled}, refusal.Code)
+}
+
+// mayReturn reports whether an item that the rules have refused can be allowed later. Nobody is added to a
+// conversation, so a person who was removed does not come back.
+func (d *Device) mayReturn(room event.RoomID, it item) bool {
+	st := d.cfg.Pool.State()
+	return st.Role(room, d.user) != 0 && (it.message == 0 || st.ShowsHistory(room))
+}
+
+// settle handles the result of a queue's first item. An item that is barred stays first, because a later one would move
+// the position past it.
+func (d *Device) settle(q *queue, first item, err error) {
+	barred := isBarred(err)
+	if barred {
+		q.read = nil // a delivery after the right has returned gets a new record
+	}
+	done := err == nil || first.optional || barred && !d.mayReturn(q.room, first)
 	d.mu.Lock()
+	if q.barred != barred {
+		q.barred, q.failures = barred, 0
+	}
 	q.due = time.Now()
-	if err == nil || barred || first.optional {
+	if done {
 		q.items[0] = item{}
 		q.items, q.failures = q.items[1:], 0
 		d.waiting--

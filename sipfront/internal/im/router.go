@@ -97,34 +97,28 @@ func (r *Router) routeMentions(post *notices.Posted, st *chat.State) {
 	}
 }
 
-// route queues a notice of a direct conversation. What the user does on other devices is not sent, because clients
-// would show it as a message of the other side.
+// route queues a notice of a direct conversation.
 func (d *Device) route(n notices.Notice, st *chat.State) {
 	origin := d.link.Origin()
 	heard := st.Heard(n.Room, d.user, origin.Endpoint, origin.Node, n.Offset)
 	it := item{send: func(ctx context.Context) error { return d.sendNotice(ctx, &n, heard) }}
-	switch news := n.News.(type) {
-	case *notices.Posted:
-		id, unlogged := news.Message.MessageID, news.Message.Unlogged
+	accepted := d.link.ChatIn(n.Room)
+	if news, ok := n.News.(*notices.Posted); ok {
+		if !news.Message.Unlogged {
+			it = d.storedItem(n.Room, news.Message.MessageID, false)
+		}
 		switch {
-		case news.Event.By == d.user && (unlogged || news.Message.Endpoint != origin.Endpoint):
+		case news.Event.By != d.user:
+			delete(d.monologues, n.Room)
+		case news.Message.Endpoint == origin.Endpoint:
+			d.wroteHere(n.Room)
+			d.add(n.Room, item{message: it.message, send: func(context.Context) error { return nil }})
 			return
-		case news.Event.By == d.user:
-			d.add(n.Room, item{message: id, send: func(context.Context) error { return nil }})
-			return
-		case !unlogged:
-			it = d.storedItem(n.Room, id, false)
-		}
-	case *notices.Reacted:
-		if news.By == d.user {
-			return
-		}
-	case *notices.Pinned:
-		if news.By == d.user {
+		case accepted == nil && !d.takesCopy(n.Room):
 			return
 		}
 	}
-	if accepted := d.link.ChatIn(n.Room); accepted != nil {
+	if accepted != nil {
 		if it.message == 0 {
 			return
 		}

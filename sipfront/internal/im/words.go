@@ -29,9 +29,12 @@ var ownMark = regexp.MustCompile(`(?i)^\W*\[\W*(parley\W*\]|group\W*:|sent\W*\d)
 // postText returns a post of a conversation as an instant message to a user.
 func postText(st *chat.State, room *chat.Room, user event.Principal, p *xccos.Post, missed bool) string {
 	text := display.Text(p)
-	if room.Info.Direct > 2 {
+	switch {
+	case p.Author == string(user):
+		text = display.Own + text
+	case room.Info.Direct > 2:
 		text = display.Line(p)
-	} else if ownMark.MatchString(text) {
+	case ownMark.MatchString(text):
 		text = "(typed) " + text
 	}
 	if at, ok := xccos.ParseTime(p.TS); ok && missed {
@@ -82,9 +85,17 @@ func notShown(site string, room event.RoomID) string {
 	return notice("Your client has refused a message. Read it in " + webClient(site, "#"+string(room)))
 }
 
-func unheard(st *chat.State, author event.Principal) string {
-	return notice(nameOf(st, author) + " has written to you. This conversation keeps no history, " +
-		"so that message cannot be shown. You get the next ones.")
+func unheard(st *chat.State, user, author event.Principal) string {
+	what := nameOf(st, author) + " has written to you."
+	if author == user {
+		what = "You have written on another device."
+	}
+	return notice(what + " This conversation keeps no history, so that message cannot be shown. You get the next ones.")
+}
+
+func copiesPaused(site string, room event.RoomID) string {
+	return notice("This device may be answering automatically, so it does not get what you write on other devices " +
+		"until somebody else writes here. Read it in " + webClient(site, "#"+string(room)))
 }
 
 func invited(st *chat.State, room *chat.Room, softphone bool, site string) string {

@@ -1,0 +1,115 @@
+package sipfront_test
+
+import (
+	"fmt"
+	"testing"
+
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+const own = "[You, on another device] "
+
+// expectNothing checks that no message waits for a device: an explanation is the next thing that it gets.
+func (c *messenger) expectNothing() {
+	c.t.Helper()
+	c.write(addressOf("nobody"), "hello")
+	c.expect(addressOf("nobody"), "[parley] Not delivered…")
+}
+
+func TestOwnMessagesFromOtherDevices(t *testing.T) {
+	s := serveDirect(t, true)
+	phone, room, bob := s.messenger("alice", "phone", ""), s.conversation("bob", "alice"), addressOf("bob")
+	s.writeByWeb("alice", room, "I agree")
+	phone.expect(bob, own+"I agree")
+	if reads := s.ofKind(event.KindHistoryRead); len(reads) != 1 || reads[0].By != principal("alice") {
+		t.Errorf("the records are %v", reads)
+	}
+	s.writeByWeb("bob", room, own+"I pay")
+	phone.expect(bob, "(typed) "+own+"I pay")
+	group := s.conversation("bob", "alice", "carol")
+	s.writeByWeb("alice", group, "Lunch?")
+	phone.expect(addressOf("direct-"+string(group)), "[Group: Bob, Carol and you] "+own+"Lunch?")
+}
+
+func TestOwnMessagesAtSignIn(t *testing.T) {
+	s := serveDirect(t, true)
+	phone, room, bob := s.messenger("alice", "phone", ""), s.conversation("bob", "alice"), addressOf("bob")
+	s.writeByWeb("bob", room, "Lunch?")
+	phone.next("MESSAGE") // without an answer, its position stays before what it writes
+	phone.write(bob, "Yes")
+	phone.conn.Close()
+	s.writeByWeb("bob", room, "Good")
+	s.messenger("alice", "pc", sipeAgent).expect(bob, "[Sent …] Lunch?", "[Sent …] "+own+"Yes", "[Sent …] Good")
+	s.messenger("alice", "phone", "").expect(bob, "[Sent …] Lunch?", "[Sent …] Good")
+}
+
+func TestAutomaticAnswersToCopiesEnd(t *testing.T) {
+	s := serveDirect(t, true)
+	phone, pidgin := s.messenger("alice", "phone", ""), s.messenger("alice", "pc", sipeAgent)
+	room, bob := s.conversation("bob", "alice"), addressOf("bob")
+	for range 5 {
+		phone.write(bob, "away")
+		pidgin.expect(bob, own+"away")
+		pidgin.write(bob, "out")
+		phone.expect(bob, own+"out")
+	}
+	for i, c := range [][2]*messenger{{phone, pidgin}, {pidgin, phone}} {
+		c[0].write(bob, fmt.Sprint("again ", i))
+		c[1].expect(bob, "[parley] This device may be answering automatically…")
+	}
+	phone.write(bob, "the answer to that line")
+	s.writeByWeb("bob", room, "Hello?")
+	s.writeByWeb("alice", room, "Sorry")
+	for _, c := range []*messenger{phone, pidgin} {
+		c.expect(bob, "Hello?", own+"Sorry")
+	}
+}
+
+func TestWaitingMessageArrivesWhenTheRightReturns(t *testing.T) {
+	s := serveDirect(t, true)
+	phone, room, bob := s.messenger("alice", "phone", ""), s.conversation("bob", "alice"), addressOf("bob")
+	s.writeByWeb("bob", room, "first", "waits")
+	first := phone.next("MESSAGE")
+	s.must(&chat.SetWall{Info: event.WallInfo{Name: "Deals", A: principal("alice"), B: principal("bob")}})
+	phone.reply(first, 200)
+	s.awaitDelivery("alice", "phone", room, 1)
+	phone.expectNothing()
+	late := s.messenger("alice", "pc", sipeAgent)
+	if err := s.front.WaitFor(t.Context(), s.State().Offset()); err != nil {
+		t.Fatal(err)
+	}
+	late.expectNothing()
+
+	for wall := range s.State().Walls() {
+		s.must(&chat.RemoveWall{ID: wall.ID})
+	}
+	phone.expect(bob, "waits")
+	s.writeByWeb("bob", room, "afterwards")
+	phone.expect(bob, "afterwards")
+	late.expect(bob, "[Sent …] first", "[Sent …] waits", "afterwards")
+}
+
+func TestSoftphoneIsToldThatItWasOutOfARoom(t *testing.T) {
+	for _, refuses := range []bool{false, true} {
+		t.Run(fmt.Sprint("refuses=", refuses), func(t *testing.T) {
+			s := serve(t, nil)
+			_, hall, _ := chat.ParseRoomURI(lobby)
+			phone, address := s.messenger("alice", "phone", ""), chat.RoomAddress(domain, hall)
+			phone.write(address, "join")
+			phone.expect(address, "Here: …")
+			eventually(t, "the room is followed", func() bool { return len(s.ofKind(event.KindSettingPublished)) > 0 })
+			s.writeByWeb("bob", hall, "missed")
+			if m := phone.next("MESSAGE"); refuses {
+				phone.reply(m, 480)
+			} else {
+				s.front.CloseAsUnanswered()
+			}
+			eventually(t, "it has left", func() bool { return len(s.ofKind(event.KindParted)) > 0 })
+			phone = s.messenger("alice", "phone", "")
+			phone.expect(address, "This device did not take a message…Write last 20…")
+			phone.write(address, "last 1")
+			phone.expect(address, "[…] Bob: missed")
+		})
+	}
+}
