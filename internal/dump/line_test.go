@@ -167,6 +167,8 @@ func everyKind() []event.Event {
 			Contacts: []event.Contact{{Address: "sip:bob@contoso.test", Name: "Bob", Groups: []uint64{2}}}}},
 		&event.StatusPublished{SignIn: "00000000000000a2", Status: event.DeviceStatus{Chosen: event.AvailabilityBusy}},
 		&event.Delivered{Endpoint: "phone", ForRoom: room, UpTo: 42},
+		&event.IndexMarked{Version: 1},
+		&event.IndexCommitted{Marker: 7, Root: []byte{0xab, 0xcd}, Version: 1},
 	}
 }
 

@@ -109,6 +109,8 @@ const (
 	KindContactsChanged       Kind = 183
 	KindStatusPublished       Kind = 184
 	KindTraceStarted          Kind = 187
+	KindIndexMarked           Kind = 188
+	KindIndexCommitted        Kind = 189
 	KindFactorAdded           Kind = 205
 	KindFactorRemoved         Kind = 206
 	KindFactorUsed            Kind = 207
@@ -226,6 +228,8 @@ var declaredKinds = []row{
 	rowOf[ContactsChanged](),
 	rowOf[StatusPublished](),
 	rowOf[TraceStarted](),
+	rowOf[IndexMarked](),
+	rowOf[IndexCommitted](),
 	rowOf[FactorAdded](),
 	rowOf[FactorRemoved](),
 	rowOf[FactorUsed](),
@@ -543,6 +547,12 @@ func (*StatusPublished) Kind() Kind { return KindStatusPublished }
 
 // Kind implements Event.
 func (*TraceStarted) Kind() Kind { return KindTraceStarted }
+
+// Kind implements Event.
+func (*IndexMarked) Kind() Kind { return KindIndexMarked }
+
+// Kind implements Event.
+func (*IndexCommitted) Kind() Kind { return KindIndexCommitted }
 
 // Kind implements Event.
 func (*FactorAdded) Kind() Kind { return KindFactorAdded }
@@ -1152,6 +1162,16 @@ func (m *HoldResolved) code(c *wire.Coder) {
 func (m *HoldSet) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Hold)
 	c.Sub(2, m.Info.Code)
+}
+
+func (m *IndexCommitted) code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.Marker)
+	c.Bytes(2, &m.Root)
+	wire.Uint(c, 3, &m.Version)
+}
+
+func (m *IndexMarked) code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.Version)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -28,6 +28,8 @@ var commands = []row{
 	command(12, admins(roles.PoolItself), pool.Decider.LoseNode),
 	command(235, admins(roles.PoolItself), pool.Decider.RecordSettings),
 	command(187, admins(roles.SIPTrace), pool.Decider.StartTrace),
+	command(188, admins(roles.PoolItself), pool.Decider.MarkIndex),
+	command(189, admins(roles.PoolItself), pool.Decider.CommitIndex),
 
 	command(20, admins(roles.CategoryChange), rooms.Decider.CreateCategory),
 	command(21, admins(roles.CategoryChange), rooms.Decider.ChangeCategory),

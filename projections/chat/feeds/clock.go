@@ -89,6 +89,8 @@ func Housekeeping(e event.Event) bool {
 		return true
 	case *event.TimeSkipped: // it comes with a start
 		return true
+	case *event.IndexMarked, *event.IndexCommitted: // they come daily
+		return true
 	}
 	return false
 }

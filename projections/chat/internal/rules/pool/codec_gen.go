@@ -32,6 +32,13 @@ func (m *ClaimFeed) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *CommitIndex) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.Marker)
+	c.Fixed(2, m.Root[:])
+	wire.Uint(c, 3, &m.Version)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *CreateAddIn) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.ID)
 	c.Sub(2, m.Info.Code)
@@ -69,6 +76,11 @@ func (m *LoseNode) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Node)
 	wire.Uint(c, 2, &m.Incarnation)
 	wire.Str(c, 3, &m.Reason)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *MarkIndex) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.Version)
 }
 
 // Code reads or writes the fields in the wire format.
