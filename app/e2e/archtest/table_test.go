@@ -228,6 +228,7 @@ var table = []row{
 	{pkg: "internal/admission/admissiontest", may: []string{"internal/admission"}},
 	{pkg: "internal/answer", may: []string{"internal/dump", "log/event", "projections/chat",
 		"projections/chat/named"}, never: []ban{noRaft}},
+	{pkg: "internal/eventindex", may: []string{"projections", "log/event"}, never: []ban{noRaft}},
 	{pkg: "internal/auditindex",
 		may: []string{"projections", "projections/chat", "projections/chat/named", "log/event",
 			"internal/text/spans"},

@@ -1,0 +1,157 @@
+package eventindex
+
+import (
+	"slices"
+
+	"parley/log/event"
+)
+
+// store has the rows to which blocks are added. It reads its own writes.
+type store interface {
+	Set(key, value []byte) error
+	// Update replaces the value of a row, which is nil if there is none.
+	Update(key []byte, change func(old []byte) ([]byte, error)) error
+	Scan(first, end []byte, visit func(key, value []byte) bool) error
+}
+
+// block collects consecutive events, so that the head of a subject is read and written once for many of them. The zero
+// value is empty.
+type block struct {
+	records  []pendingRecord
+	subjects map[Subject]*pendingSubject
+	order    []*pendingSubject // by first appearance
+}
+
+type pendingRecord struct {
+	record
+	room *pendingSubject // nil: none
+}
+
+type pendingSubject struct {
+	Subject
+	lists  [maxLists][]uint32 // positions in records
+	direct *conversation      // the first that the block creates in this room
+	facts  *roomFacts         // of a room, once its head was read
+}
+
+func (b *block) subject(s Subject) *pendingSubject {
+	p := b.subjects[s]
+	if p == nil {
+		if b.subjects == nil {
+			b.subjects = map[Subject]*pendingSubject{}
+		}
+		p = &pendingSubject{Subject: s}
+		b.subjects[s], b.order = p, append(b.order, p)
+	}
+	return p
+}
+
+func (b *block) add(e *event.Envelope) {
+	position, r := uint32(len(b.records)), pendingRecord{record: recordOf(e)}
+	eachList(e, func(s Subject, list List) {
+		p := b.subject(s)
+		p.lists[s.slot(list)] = append(p.lists[s.slot(list)], position)
+		if s.Type == TypeRoom {
+			r.room = p
+		}
+	})
+	if address := introduced(e); address != "" {
+		b.subject(Address(address))
+	}
+	if direct := conversationOf(e); direct != nil && r.room.direct == nil {
+		r.room.direct = direct
+	}
+	b.records = append(b.records, r)
+}
+
+// flush adds the events to the rows, and empties the block, even after an error.
+func (b *block) flush(rows store) error {
+	defer func() { *b = block{} }()
+	// Rooms come first: the other lists need their secrets, and the members of direct conversations.
+	for _, p := range b.order {
+		if p.Type != TypeRoom {
+			continue
+		}
+		if err := b.extend(rows, p); err != nil {
+			return err
+		}
+	}
+	for _, p := range b.order {
+		if p.Type == TypeRoom {
+			continue
+		}
+		if p.Type == TypeAddress {
+			slices.Sort(p.lists[p.slot(DirectContent)])
+		}
+		if err := b.extend(rows, p); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// extend appends the items of one subject to its lists.
+func (b *block) extend(rows store, p *pendingSubject) error {
+	return rows.Update(headKey(p.Subject), func(old []byte) ([]byte, error) {
+		var h head
+		if old != nil {
+			if err := h.decode(p.Subject, old); err != nil {
+				return nil, err
+			}
+		}
+		if p.Type == TypeRoom {
+			b.prepareRoom(p, &h, old == nil)
+		}
+		for slot, list := range p.Subject.lists() {
+			if err := b.extendList(rows, p, list, &h.lists[slot]); err != nil {
+				return nil, err
+			}
+		}
+		return h.encode(p.Subject), nil
+	})
+}
+
+func (b *block) extendList(rows store, p *pendingSubject, list List, l *listHead) error {
+	for _, position := range p.lists[p.slot(list)] {
+		r := &b.records[position]
+		var room *roomFacts
+		if r.room != nil {
+			room = r.room.facts
+		}
+		leaf := newItem(&r.record, p.Name, list, l.size, room)
+		full := l.push(&leaf.node)
+		if full == nil {
+			continue
+		}
+		if err := rows.Set(chunkKey(p.Name, list, l.size/chunkSize-1), full.encode()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// prepareRoom completes the head of a room, and gives the content of a direct conversation to its members.
+func (b *block) prepareRoom(p *pendingSubject, h *head, isNew bool) {
+	content, other := p.lists[p.slot(RoomContent)], p.lists[p.slot(RoomOther)]
+	if isNew {
+		first := slices.Min(slices.Concat(content, other))
+		h.secret = roomSecret(&b.records[first].chain)
+	}
+	if h.direct == nil {
+		h.direct = p.direct
+	}
+	p.facts = h.facts()
+	if h.direct == nil {
+		return
+	}
+	for len(content) > 0 && b.records[content[0]].offset < h.direct.offset {
+		content = content[1:]
+	}
+	if len(content) == 0 && h.direct != p.direct {
+		return // the members exist already
+	}
+	for _, member := range h.direct.members {
+		m := b.subject(Address(member))
+		m.lists[m.slot(DirectContent)] = append(m.lists[m.slot(DirectContent)], content...)
+	}
+}

@@ -1,0 +1,101 @@
+package eventindex
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"fmt"
+
+	"parley/log/event"
+)
+
+// Commit is an IndexCommitted. The zero value is none.
+type Commit struct {
+	Offset event.Offset
+	Marker event.Offset
+	At     event.Time
+	Node   event.NodeID
+}
+
+// Checks is the result of comparing the committed roots with the computed ones.
+type Checks struct {
+	Roots     uint64 // that were compared
+	Wrong     uint64 // those of them that differ
+	Last      Commit
+	LastWrong Commit
+}
+
+// note compares a committed root. computed is nil if the event names no marker.
+func (c *Checks) note(e *event.Envelope, committed *event.IndexCommitted, computed []byte) {
+	c.Roots++
+	c.Last = Commit{Offset: e.Offset, Marker: committed.Marker, At: e.At, Node: e.Node}
+	if computed == nil || committed.Version != Version || !bytes.Equal(committed.Root, computed) {
+		c.Wrong++
+		c.LastWrong = c.Last
+	}
+}
+
+// Disputed reports whether the last committed root differs from the computed one.
+func (c Checks) Disputed() bool { return c.Wrong > 0 && c.Last == c.LastWrong }
+
+func (c *Checks) encode() []byte {
+	b := binary.AppendUvarint(binary.AppendUvarint(nil, c.Roots), c.Wrong)
+	for _, commit := range []Commit{c.Last, c.LastWrong} {
+		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(commit.Offset)), uint64(commit.Marker))
+		b = binary.AppendVarint(b, int64(commit.At))
+		b = append(binary.AppendUvarint(b, uint64(len(commit.Node))), commit.Node...)
+	}
+	return b
+}
+
+func (c *Checks) decode(row []byte) error {
+	d := decoder{rest: row}
+	c.Roots, c.Wrong = d.uvarint(), d.uvarint()
+	for _, commit := range []*Commit{&c.Last, &c.LastWrong} {
+		commit.Offset, commit.Marker = event.Offset(d.uvarint()), event.Offset(d.uvarint())
+		commit.At = event.Time(d.varint())
+		commit.Node = event.NodeID(d.bytes(d.uvarint()))
+	}
+	return d.finish("the committed roots")
+}
+
+// Verify computes the index from the events 1..last of a log, without the projection, and compares each committed root
+// from the event first on. It returns their number. A root that differs is an error of class event.ErrCorrupt.
+// progress gets the number of events that were read. Memory grows with the subjects, not with the events.
+func Verify(ctx context.Context, log Log, first, last event.Offset, progress func(event.Offset)) (uint64, error) {
+	rows := &memoryRows{heads: map[string][]byte{}}
+	roots := map[event.Offset][]byte{}
+	var pending block
+	var checks Checks
+	err := eachEvent(ctx, log, 1, last, func(e *event.Envelope) error {
+		if e.Offset%eventsPerRead == 0 || e.Offset == last {
+			progress(e.Offset)
+		}
+		pending.add(e)
+		switch v := e.Event.(type) {
+		case *event.IndexMarked:
+			if err := pending.flush(rows); err != nil {
+				return err
+			}
+			s, err := takeSnapshot(rows, e)
+			if err != nil {
+				return err
+			}
+			roots[e.Offset] = s.Committed().Root
+		case *event.IndexCommitted:
+			if e.Offset >= first {
+				checks.note(e, v, roots[v.Marker])
+			}
+		}
+		if len(pending.records) < Block {
+			return nil
+		}
+		return pending.flush(rows)
+	})
+	if wrong := checks.LastWrong; err == nil && checks.Wrong > 0 {
+		err = fmt.Errorf("%d of %d roots of the verifiable index do not follow from the events; node %s recorded the "+
+			"last of them in event %d. Exports that rest on these roots may be incomplete: %w",
+			checks.Wrong, checks.Roots, wrong.Node, wrong.Offset, event.ErrCorrupt)
+	}
+	return checks.Roots, err
+}

@@ -1,0 +1,149 @@
+package eventindex
+
+import (
+	"slices"
+
+	"parley/log/event"
+)
+
+// SubjectType says what a subject is.
+type SubjectType uint8
+
+// The types of subjects.
+const (
+	TypePool SubjectType = iota + 1
+	TypeRoom
+	TypeAddress
+)
+
+// Subject is what has lists in the index.
+type Subject struct {
+	Type SubjectType
+	Name string
+}
+
+// Pool returns the subject with the lists of the whole pool.
+func Pool() Subject { return Subject{Type: TypePool} }
+
+// Room returns the subject of a room.
+func Room(id event.RoomID) Subject { return Subject{Type: TypeRoom, Name: string(id)} }
+
+// Address returns the subject of a principal.
+func Address(p event.Principal) Subject { return Subject{Type: TypeAddress, Name: string(p)} }
+
+// String names the subject in an error.
+func (s Subject) String() string {
+	switch s.Type {
+	case TypePool:
+		return "the pool"
+	case TypeRoom:
+		return "room " + s.Name
+	}
+	return s.Name
+}
+
+// List is the number of a list.
+type List uint8
+
+// The lists.
+const (
+	AllEvents     List = iota + 1 // of the pool
+	NodeEvents                    // of the pool: node_started and node_lost
+	RoomContent                   // of a room: see IsContent
+	RoomOther                     // of a room: its other events
+	Acts                          // of an address: the events with it as Meta.By
+	Authored                      // of an address: the imported messages with it as author
+	DirectContent                 // of an address: the content of its direct conversations
+)
+
+// maxLists is the highest number of lists that a subject has.
+const maxLists = 3
+
+var listsByType = [...][]List{
+	TypePool:    {AllEvents, NodeEvents},
+	TypeRoom:    {RoomContent, RoomOther},
+	TypeAddress: {Acts, Authored, DirectContent},
+}
+
+// lists returns the lists of the subject, ascending.
+func (s Subject) lists() []List { return listsByType[s.Type] }
+
+// slot returns the position of one of the subject's lists among them.
+func (s Subject) slot(list List) int { return int(list - s.lists()[0]) }
+
+// IsContent reports whether events of a kind are in the lists RoomContent and DirectContent.
+func IsContent(kind event.Kind) bool {
+	switch kind {
+	case event.KindPosted, event.KindMessageImported, event.KindFileUploaded, event.KindReacted, event.KindPinned:
+		return true
+	}
+	return false
+}
+
+// RoomOf returns the room in whose lists an event is, or nothing.
+func RoomOf(e *event.Envelope) event.RoomID {
+	search, ok := e.Event.(*event.MessageSearched)
+	switch {
+	case !ok:
+		return e.Room
+	case len(search.Rooms) == 1 && !search.Everywhere:
+		return search.Rooms[0]
+	}
+	return ""
+}
+
+// eachList calls add for the lists of an event, except for DirectContent, which depends on earlier events.
+func eachList(e *event.Envelope, add func(Subject, List)) {
+	add(Pool(), AllEvents)
+	if kind := e.Kind(); kind == event.KindNodeStarted || kind == event.KindNodeLost {
+		add(Pool(), NodeEvents)
+	}
+	if room := RoomOf(e); room != "" && IsContent(e.Kind()) {
+		add(Room(room), RoomContent)
+	} else if room != "" {
+		add(Room(room), RoomOther)
+	}
+	if e.By != "" {
+		add(Address(e.By), Acts)
+	}
+	if imported, ok := e.Event.(*event.MessageImported); ok && imported.Author != "" {
+		add(Address(imported.Author), Authored)
+	}
+}
+
+// introduced returns the address that exists from an event on, even without an item, or nothing.
+func introduced(e *event.Envelope) event.Principal {
+	switch v := e.Event.(type) {
+	case *event.UserCreated:
+		return v.User
+	case *event.UserRenamed:
+		return v.To
+	case *event.FormerAddressImported:
+		return v.User
+	}
+	return ""
+}
+
+// conversation says from which event on a room is a direct conversation, and whose.
+type conversation struct {
+	offset  event.Offset
+	start   event.Time
+	members []event.Principal // ascending
+}
+
+// conversationOf returns the direct conversation that an event creates, or nil.
+func conversationOf(e *event.Envelope) *conversation {
+	created, ok := e.Event.(*event.RoomCreated)
+	if !ok || created.Info.Direct == 0 || e.Room == "" {
+		return nil
+	}
+	c := &conversation{offset: e.Offset, start: e.At}
+	for _, access := range created.Access {
+		if access.Principal != "" {
+			c.members = append(c.members, access.Principal)
+		}
+	}
+	slices.Sort(c.members)
+	c.members = slices.Compact(c.members)
+	return c
+}
