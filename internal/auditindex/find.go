@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
@@ -34,6 +35,22 @@ func Range(first, last event.Offset) Candidates {
 
 // Len returns how many there are.
 func (c Candidates) Len() uint64 { return c.offsets.GetCardinality() }
+
+// Of returns some events.
+func Of(offsets ...event.Offset) Candidates {
+	c := Candidates{roaring64.New()}
+	for _, o := range offsets {
+		c.offsets.Add(uint64(o))
+	}
+	return c
+}
+
+// Between returns those from first to last.
+func (c Candidates) Between(first, last event.Offset) Candidates {
+	between := Range(first, last)
+	between.Keep(c)
+	return between
+}
 
 // Add adds others.
 func (c Candidates) Add(others Candidates) { c.offsets.Or(others.offsets) }
@@ -91,18 +108,30 @@ const (
 
 // Each visits the events in order, until visit returns an error. The log must have them.
 func (c Candidates) Each(ctx context.Context, log Source, visit func(*event.Envelope) error) error {
-	page := make([]event.Offset, 0, pageEvents)
-	for it := c.offsets.Iterator(); it.HasNext(); {
-		first := it.PeekNext()
-		page = page[:0]
-		for last := first; it.HasNext() && it.PeekNext() <= min(last+maxGap+1, first+pageEvents-1); page = append(page, event.Offset(last)) {
-			last = it.Next()
-		}
+	for page := range c.pages() {
 		if err := read(ctx, log, page, visit); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// pages yields the events in groups that are close to each other. A group is valid until the next one.
+func (c Candidates) pages() iter.Seq[[]event.Offset] {
+	return func(yield func([]event.Offset) bool) {
+		var page []event.Offset
+		for it := c.offsets.Iterator(); it.HasNext(); {
+			first := it.Next()
+			page = append(page[:0], event.Offset(first))
+			for last := first; it.HasNext() && it.PeekNext() <= min(last+maxGap+1, first+pageEvents-1); {
+				last = it.Next()
+				page = append(page, event.Offset(last))
+			}
+			if !yield(page) {
+				return
+			}
+		}
+	}
 }
 
 // read visits events that are close to each other.
@@ -158,6 +187,36 @@ func (x *Index) Find(first, last event.Offset, questions ...All) Candidates {
 		return Range(first, last)
 	}
 	return out
+}
+
+// Few reports whether some events cost no more to read than the block that any question may have to read.
+func (x *Index) Few(c Candidates) bool { return x != nil && c.Len() <= uint64(x.block) }
+
+// Erasures returns the candidates up to last for the TextsErased events that name one of some events.
+func (x *Index) Erasures(of Candidates, last event.Offset) Candidates {
+	if of.Len() == 0 {
+		return Of()
+	}
+	first := event.Offset(of.offsets.Minimum())
+	rows, end := x.end()
+	found := Range(max(end, first)+1, last)
+	if end <= first {
+		return found
+	}
+	var offsets []uint64
+	var bad error
+	from, to := rowKey(erasedKey(first), 0), rowKey(erasedKey(event.Offset(of.offsets.Maximum()))+1, 0)
+	err := rows.Scan(from, to, func(k, v []byte) bool {
+		offsets, bad = x.offsetsOf(k, v, offsets[:0])
+		if bad == nil && of.offsets.Contains(binary.BigEndian.Uint64(k)-uint64(tagErased)) {
+			found.offsets.AddMany(offsets)
+		}
+		return bad == nil
+	})
+	if _, still := x.end(); err != nil || bad != nil || still < end {
+		return Range(first+1, last)
+	}
+	return found.Between(first+1, last)
 }
 
 // end returns the rows and their last event. That is 0 if they are of another log, which their runner may not have noticed yet.

@@ -8,8 +8,10 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"parley/internal/text/roomxml"
 	"parley/internal/text/spans"
 	"parley/log/event"
+	"parley/projections/chat"
 )
 
 // A key is a tag in the highest byte, and a number or the hash of a name. Names with the same hash only add candidates.
@@ -28,6 +30,9 @@ const (
 	tagMention                    // see mentionKey
 	tagReplies                    // messages that answer another one
 	tagAccount                    // hash of the principal: see AccountOf
+	tagMarked                     // hash of the id of a room: see MarkedRoom
+	tagErased                     // the offset of an event whose body a TextsErased erases
+	tagGranted                    // hash of a principal whose role in a room an event sets
 )
 
 func hashed[T ~string](tag key, name T) key { return tag | key(xxhash.Sum64String(string(name))>>8) }
@@ -75,7 +80,23 @@ func keysOf(e *event.Envelope, visit func(key)) {
 	if strings.HasPrefix(string(e.By), "admin:") {
 		visit(tagAdmins)
 	}
+	if id := MarkedRoom(e.Event); id != "" {
+		visit(hashed(tagMarked, id))
+	}
+	grants := func(access []event.Access) {
+		for _, grant := range access {
+			visit(hashed(tagGranted, grant.Principal))
+		}
+	}
 	switch v := e.Event.(type) {
+	case *event.RoomCreated:
+		grants(v.Access)
+	case *event.RoomChanged:
+		grants(v.Access)
+	case *event.TextsErased:
+		for _, erased := range v.Events {
+			visit(erasedKey(erased))
+		}
 	case *event.Posted:
 		if v.ReplyTo != 0 {
 			visit(tagReplies)
@@ -106,6 +127,25 @@ func keysOf(e *event.Envelope, visit func(key)) {
 			room(id)
 		}
 	}
+}
+
+func erasedKey(o event.Offset) key { return tagErased | key(min(o, 1<<56-1)) }
+
+// MarkedRoom returns the room that a mark names, also if a SIP client publishes it as a setting; "" for other events.
+func MarkedRoom(e event.Event) event.RoomID {
+	switch v := e.(type) {
+	case *event.Marked:
+		return v.ForRoom
+	case *event.SettingPublished:
+		if v.Setting.Category != roomxml.Follow && v.Setting.Category != roomxml.Read {
+			return ""
+		}
+		content, _ := roomxml.Parse(v.Setting.Content)
+		if _, id, err := chat.ParseRoomURI(content.Get("url")); err == nil {
+			return id
+		}
+	}
+	return ""
 }
 
 // WalledRooms returns the rooms that an event exempts from a wall, gives to a side, or freezes. Rooms holds for it.
@@ -160,6 +200,11 @@ func Accounts(list ...event.Principal) Any {
 	return anyOf(list, func(p event.Principal) key { return hashed(tagAccount, p) })
 }
 
+// Granted holds for the events that create or change a room, and set the role of one of some principals in it.
+func Granted(list ...event.Principal) Any {
+	return anyOf(list, func(p event.Principal) key { return hashed(tagGranted, p) })
+}
+
 // MayMention holds for the posts that mention one of some addresses, and for some others that mention anybody.
 func MayMention(addresses ...event.Principal) Any {
 	buckets := map[key]bool{}
@@ -183,6 +228,23 @@ func Admins() Any { return Any{{tagAdmins, tagAdmins}} }
 // Rooms holds for the events in rooms, and for searches in them.
 func Rooms(list ...event.RoomID) Any {
 	return anyOf(list, func(id event.RoomID) key { return hashed(tagRoom, id) })
+}
+
+// Marks holds for the events whose MarkedRoom is one of some rooms.
+func Marks(list ...event.RoomID) Any {
+	return anyOf(list, func(id event.RoomID) key { return hashed(tagMarked, id) })
+}
+
+// KindsExcept holds for the events of all kinds but some, so also for kinds that this version does not know.
+func KindsExcept(list ...event.Kind) (others Any) {
+	next := tagKind
+	for _, k := range slices.Sorted(slices.Values(list)) {
+		if except := tagKind | key(k); except > next {
+			others = append(others, keys{next, except - 1})
+		}
+		next = tagKind | key(k) + 1
+	}
+	return append(others, keys{next, tagKind | (1<<56 - 1)})
 }
 
 // Kinds holds for the events of some kinds.

@@ -93,18 +93,6 @@ func (p *provable) ReadHashes(indexes []int64) (hashes []tlog.Hash, _ error) {
 
 func (p *provable) Tree(context.Context, int64) (tlog.HashReader, error) { return p, nil }
 
-func (p *provable) Entry(o event.Offset) (*event.Entry, error) {
-	record, err := p.Record(p.events[o-1].Index)
-	if err != nil {
-		return nil, err
-	}
-	head, bodies, err := event.Split(record.Data)
-	if err != nil {
-		return nil, err
-	}
-	return event.ParseEntry(head, bodies)
-}
-
 // export writes a case up to the end of the log, verifies it, and returns what it says was received.
 func (p *provable) export(t *testing.T, now *chat.State, asked compliance.Asked) recipients.Received {
 	must := func(err error) {

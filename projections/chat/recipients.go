@@ -48,3 +48,7 @@ func (s *State) MentionedOutsiders(e *event.Envelope) []event.Principal {
 // only who belongs to which room. That state needs all events that change rights and all that start or end a node,
 // and for the people of interest all joins, parts, marks and settings. It needs no messages.
 func (s *State) FoldSparse(e *event.Envelope) error { return audience.FoldSparse(&s.state, e) }
+
+// FoldAfterGap is FoldSparse for a state that also gets the corrections of the clock, and the messages of the rooms
+// whose marks it needs. What follows from the applied events alone is then exactly as Fold makes it.
+func (s *State) FoldAfterGap(e *event.Envelope) error { return audience.FoldAfterGap(&s.state, e) }

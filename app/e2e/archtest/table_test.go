@@ -231,7 +231,7 @@ var table = []row{
 	{pkg: "internal/eventindex", may: []string{"projections", "log/event"}, never: []ban{noRaft}},
 	{pkg: "internal/auditindex",
 		may: []string{"projections", "projections/chat", "projections/chat/named", "log/event",
-			"internal/text/spans"},
+			"internal/text/roomxml", "internal/text/spans"},
 		never: []ban{noRaft}},
 	{pkg: "internal/base/*"},
 	{pkg: "internal/base/ldapconn", may: []string{"internal/base/class"}},

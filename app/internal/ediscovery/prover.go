@@ -268,28 +268,7 @@ func (p *Prover) Texts(ctx context.Context, feed string, r adminapi.ProvenRange,
 func (p *Prover) WaitFor(ctx context.Context, at event.Offset) error { return p.Log.WaitFor(ctx, at) }
 
 // Entry implements disclosure.Log.
-func (p *Prover) Entry(o event.Offset) (*event.Entry, error) {
-	run, err := p.Log.Read(o, 1)
-	if err == nil && len(run) == 0 {
-		err = errors.New("this node does not have it yet; try again")
-	}
-	if err != nil {
-		return nil, err
-	}
-	record, err := p.Log.Record(run[0].Index)
-	if err != nil {
-		return nil, fmt.Errorf("read entry %d: %w", run[0].Index, err)
-	}
-	head, bodies, err := event.Split(record.Data)
-	if err != nil {
-		return nil, fmt.Errorf("entry %d: %w", run[0].Index, err)
-	}
-	e, err := event.ParseEntry(head, bodies)
-	if err != nil {
-		return nil, fmt.Errorf("entry %d: %w", run[0].Index, err)
-	}
-	return e, nil
-}
+func (p *Prover) Entry(o event.Offset) (*event.Entry, error) { return p.Log.Entry(o) }
 
 // stored returns the time and the stored bytes of one event.
 func (p *Prover) stored(ctx context.Context, o event.Offset) (at event.Time, stored []byte, err error) {
