@@ -111,7 +111,8 @@ func TestRefusalsAreLogged(t *testing.T) {
 	alice := s.client("alice", byNTLM)
 	eventually(t, "the probes have ended", func() bool {
 		open, _ := s.front.Connections()
-		return open == 1 && metric(t, s.front, "parley_sip_flows_refused_total") == 1
+		refused, _ := findMetric(t, s.front, "parley_sip_flows_refused_total")
+		return open == 1 && refused == 1
 	})
 	log.lacks("peer=")
 

@@ -244,6 +244,16 @@ func TestNoLeader(t *testing.T) {
 // metric returns the value of a metric without labels.
 func metric(t testing.TB, f *sipfront.Front, name string) float64 {
 	t.Helper()
+	value, found := findMetric(t, f, name)
+	if !found {
+		t.Fatalf("no metric %s", name)
+	}
+	return value
+}
+
+// findMetric does not find a metric with labels before it has counted anything.
+func findMetric(t testing.TB, f *sipfront.Front, name string) (value float64, found bool) {
+	t.Helper()
 	r := prometheus.NewPedanticRegistry()
 	r.MustRegister(f.Collectors()...)
 	all, err := r.Gather()
@@ -252,11 +262,10 @@ func metric(t testing.TB, f *sipfront.Front, name string) float64 {
 	}
 	for _, m := range all {
 		if m.GetName() == name {
-			return m.GetMetric()[0].GetGauge().GetValue() + m.GetMetric()[0].GetCounter().GetValue()
+			return m.GetMetric()[0].GetGauge().GetValue() + m.GetMetric()[0].GetCounter().GetValue(), true
 		}
 	}
-	t.Fatalf("no metric %s", name)
-	return 0
+	return 0, false
 }
 
 // All collectors can be in one registry, and count.

@@ -13,35 +13,35 @@ import (
 func TestBuddyList(t *testing.T) {
 	suite.Long(t)
 	p := sandbox(t)
-	p.admin(t, "user", "new", "paula", "--display-name", "Paula Park")
-	p.admin(t, "user", "new", "quinn", "--display-name", "Quinn Quay")
-	first := p.signIn(t, "paula", p.nodes[0], "tcp")
+	paulaName := p.newUser(t, "paula", "Paula Park")
+	quinnName := p.newUser(t, "quinn", "Quinn Quay")
+	first := p.signIn(t, paulaName, p.nodes[0], "tcp")
 	first.rooms() // by then it has its list
-	first.AddBuddy("quinn", "Desk")
-	first.WaitBuddy("quinn", "Quinn Quay", "offline")
+	first.AddBuddy(quinnName, "Desk")
+	first.WaitBuddy(quinnName, "Quinn Quay", "offline")
 
-	quinn := p.signIn(t, "quinn", p.nodes[1], "tcp")
-	first.WaitBuddy("quinn", "Quinn Quay", "available")
+	quinn := p.signIn(t, quinnName, p.nodes[1], "tcp")
+	first.WaitBuddy(quinnName, "Quinn Quay", "available")
 	for _, status := range []string{"busy", "away", "do-not-disturb", "available"} {
 		quinn.SetStatus(status, "a note")
 		quinn.Expect(`^own-status\t` + status + `\t$`) // nobody sees the note, so Pidgin takes it back
-		first.WaitBuddy("quinn", "Quinn Quay", status)
+		first.WaitBuddy(quinnName, "Quinn Quay", status)
 	}
 	quinn.SetStatus("available", "only a note")
 	quinn.Expect(`^own-status\tavailable\t$`)
 
-	second := p.signIn(t, "paula", p.nodes[2], "tcp")
-	second.WaitBuddy("quinn", "Quinn Quay", "available")
-	want := []Buddy{{URI: sipURI("quinn"), Alias: "Quinn Quay", Group: "Desk", Status: "available"}}
+	second := p.signIn(t, paulaName, p.nodes[2], "tcp")
+	second.WaitBuddy(quinnName, "Quinn Quay", "available")
+	want := []Buddy{{URI: sipURI(quinnName), Alias: "Quinn Quay", Group: "Desk", Status: "available"}}
 	if got := second.Buddies(); !slices.Equal(got, want) {
 		t.Errorf("on another node the list is %+v", got)
 	}
 	quinn.SetStatus("invisible", "")
-	second.WaitBuddy("quinn", "Quinn Quay", "offline")
+	second.WaitBuddy(quinnName, "Quinn Quay", "offline")
 
 	second.AddBuddy("nobody", "Far")
 	first.Do(`wait-buddy ^` + sipURI("nobody") + `\t[^\t]*\tFar\toffline`)
-	second.RemoveBuddy("quinn", "Desk")
+	second.RemoveBuddy(quinnName, "Desk")
 	await(t, "the other device drops the buddy", func() bool { return len(first.Buddies()) == 1 })
 	for _, c := range []*Client{first, second, quinn} {
 		c.Quit()

@@ -86,6 +86,14 @@ func (p *pool) word() string {
 	return fmt.Sprintf("w%d", p.words)
 }
 
+// newUser creates an account whose name begins with prefix, and which no earlier run of a test has used.
+func (p *pool) newUser(t *testing.T, prefix, displayName string) string {
+	t.Helper()
+	name := prefix + p.word()
+	p.admin(t, "user", "new", name, "--display-name", displayName)
+	return name
+}
+
 // tail keeps the end of a process's output.
 type tail struct {
 	mu    sync.Mutex

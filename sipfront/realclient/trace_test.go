@@ -15,10 +15,10 @@ import (
 func TestTraceOfPidginIsReadable(t *testing.T) {
 	suite.Long(t)
 	p := sandbox(t)
-	p.admin(t, "user", "new", "ulrike", "--display-name", "Ulrike Zanzibar")
-	p.admin(t, "user", "new", "viktor", "--display-name", "Viktor Zanzibar")
+	ulrikeName := p.newUser(t, "ulrike", "Ulrike Zanzibar")
+	viktorName := p.newUser(t, "viktor", "Viktor Zanzibar")
 	file := filepath.Join(t.TempDir(), "ulrike.trace")
-	trace := p.command(p.parley, "sip", "trace", "--dir", p.dir, "--user", "ulrike", "--out", file)
+	trace := p.command(p.parley, "sip", "trace", "--dir", p.dir, "--user", ulrikeName, "--out", file)
 	if err := trace.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -37,16 +37,16 @@ func TestTraceOfPidginIsReadable(t *testing.T) {
 	}
 	await(" started\n", len(p.nodes))
 
-	ulrike := p.signIn(t, "ulrike", p.nodes[2], "tcp")
+	ulrike := p.signIn(t, ulrikeName, p.nodes[2], "tcp")
 	ulrike.rooms() // by then it has its list
-	ulrike.AddBuddy("viktor", "Zanzibar")
+	ulrike.AddBuddy(viktorName, "Zanzibar")
 	ulrike.SetStatus("busy", "zanzibar")
 	ulrike.IM("nobody", "zanzibar")
 	ulrike.WaitUndelivered("nobody")
 	ulrike.Join("Lobby")
 	ulrike.Send("say zanzibar " + p.word())
 	ulrike.Do("wait-msg ^zanzibar")
-	ulrike.RemoveBuddy("viktor", "Zanzibar")
+	ulrike.RemoveBuddy(viktorName, "Zanzibar")
 	ulrike.rooms()
 	ulrike.Quit()
 	await(p.nodes[2].Node+" closed TCP", 1)
