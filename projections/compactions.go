@@ -17,19 +17,14 @@ const mostFlushesBehind = 6
 // compactionPacer slows compactions down. Rows change all over the store, so a compaction rewrites most of it, and
 // would keep a processor from the users for seconds.
 type compactionPacer struct {
-	stop    <-chan struct{} // closed when the store closes
-	flushes atomic.Int32    // whose tables no compaction has taken yet
-	purges  atomic.Int32    // that wait for compactions
+	urgency wait.Urgency // raised by the calls that wait for compactions: Purge and Close
+	flushes atomic.Int32 // whose tables no compaction has taken yet
 }
 
 func (p *compactionPacer) begin(compaction pebble.CompactionInfo) {
 	if len(compaction.Input) > 0 && compaction.Input[0].Level == 0 {
 		p.flushes.Store(0)
 	}
-}
-
-func (p *compactionPacer) urgent() bool {
-	return p.purges.Load() > 0 || p.flushes.Load() >= mostFlushesBehind
 }
 
 // pacedFS pauses between the writes of compactions.
@@ -44,7 +39,7 @@ func (fs pacedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File,
 	if err != nil || category != guard.CompactionWrites {
 		return file, err
 	}
-	return &pacedFile{File: file, pacer: fs.pacer, pace: wait.NewSlowPace(fs.pacer.stop)}, nil
+	return &pacedFile{File: file, pacer: fs.pacer, pace: wait.NewSlowPace(nil, &fs.pacer.urgency)}, nil
 }
 
 type pacedFile struct {
@@ -54,7 +49,7 @@ type pacedFile struct {
 }
 
 func (f *pacedFile) Write(b []byte) (int, error) {
-	if !f.pacer.urgent() {
+	if f.pacer.flushes.Load() < mostFlushesBehind {
 		f.pace.Step()
 	}
 	return f.File.Write(b)

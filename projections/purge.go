@@ -35,8 +35,7 @@ func (s *Store) Purge(ctx context.Context) (err error) {
 		return err
 	}
 	defer s.leave()
-	s.compactions.purges.Add(1)
-	defer s.compactions.purges.Add(-1)
+	defer s.compactions.urgency.Raise()()
 	if err := cmp.Or(s.saveAll(), s.failure()); err != nil {
 		return err
 	}

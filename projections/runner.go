@@ -73,7 +73,8 @@ type Runner struct {
 	foreign  bool             // guarded by applying: the sink belongs to another log and is to be reset
 
 	rebuilding atomic.Bool
-	imports    importWatch // only for the goroutine
+	imports    importWatch  // only for the goroutine
+	urgency    wait.Urgency // see Hurry
 
 	mu      sync.Mutex // guards the fields below
 	waiters waiters
@@ -251,8 +252,8 @@ func (r *Runner) advance() {
 func (r *Runner) follow(ctx context.Context) error {
 	for {
 		err := r.await(ctx)
-		for err == nil && r.o.AfterImports && r.imports.outruns(time.Now(), r.src.Head().Offset, r.Lag()) {
-			err = wait.Sleep(ctx, importRest)
+		for err == nil && r.waitsForImport() {
+			err = r.rest(ctx, importRest)
 		}
 		if err == nil {
 			err = r.yieldingStep(ctx)
@@ -339,8 +340,23 @@ func (r *Runner) yieldingStep(ctx context.Context) error {
 	if r.o.YieldTo == nil || r.Lag() < uint64(r.o.MaxRun) || !r.o.YieldTo.Busy() {
 		return nil
 	}
-	return wait.Sleep(ctx, min(restPerWork*time.Since(began), longestRest))
+	return r.rest(ctx, min(restPerWork*time.Since(began), longestRest))
 }
+
+// waitsForImport reports whether the runner should rest because of AfterImports.
+func (r *Runner) waitsForImport() bool {
+	return r.o.AfterImports && !r.urgency.Raised() && r.imports.outruns(time.Now(), r.src.Head().Offset, r.Lag())
+}
+
+// rest leaves the processors to others, unless somebody has called Hurry.
+func (r *Runner) rest(ctx context.Context, d time.Duration) error {
+	r.urgency.Pause(ctx.Done(), d)
+	return ctx.Err()
+}
+
+// Hurry suspends the pauses of YieldTo and AfterImports until done is called. It is for callers that wait for the
+// runner without a time limit, as an erasure does.
+func (r *Runner) Hurry() (done func()) { return r.urgency.Raise() }
 
 // step applies what one read returns.
 func (r *Runner) step(ctx context.Context) error {

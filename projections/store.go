@@ -19,6 +19,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/internal/base/shortage"
+	"parley/log/compaction"
 	"parley/log/guard"
 )
 
@@ -69,7 +70,6 @@ func OpenStore(dir string, o Options) (*Store, error) {
 		o.SyncEvery = time.Second
 	}
 	s := &Store{dir: dir, o: o, dirty: make(chan struct{}, 1), stop: make(chan struct{})}
-	s.compactions.stop = s.stop
 	err := s.open()
 	if damaged(err) {
 		o.Logger.Warn("the views are damaged, and are rebuilt from the log", attrDir, dir, attrErr, err)
@@ -154,6 +154,10 @@ func (s *Store) open() (err error) {
 	for i := range p.Levels {
 		p.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 	}
+	// pebble.Open waits for the compactions that it starts, so none may start before it has returned. guardFS slows
+	// down those that fail.
+	scheduler := compaction.New(func() bool { return false })
+	p.Experimental.CompactionScheduler = scheduler
 	db, err := pebble.Open(s.dir, p)
 	if err != nil {
 		return err
@@ -162,6 +166,7 @@ func (s *Store) open() (err error) {
 	if err := s.failure(); err != nil {
 		return errors.Join(err, db.Close()) // an error of the disk, not of its contents
 	}
+	scheduler.Opened()
 	return nil
 }
 
@@ -376,6 +381,7 @@ func (s *Store) Close() error {
 	}
 	s.closed = true
 	s.mu.Unlock()
+	defer s.compactions.urgency.Raise()()
 	s.inUse.Lock() // no Run can begin any more, and one in progress has added its runner
 	runners := s.Runners()
 	s.inUse.Unlock()

@@ -48,3 +48,22 @@ func TestCatchingUpYieldsToABusyNode(t *testing.T) {
 		})
 	}
 }
+
+func TestHurriedRunnerDoesNotYield(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := projectionstest.NewLog(t)
+		l.Add(posts(100)...)
+		began := time.Now()
+		options := projections.RunnerOptions{Name: "slow", MaxRun: 10, YieldTo: fixedLoad(true)}
+		runner := projections.Follow(t.Context(), l, new(slowSink), options)
+		time.Sleep(15 * time.Millisecond) // in the first pause
+		defer runner.Hurry()()
+		projectionstest.Wait(t, runner, 100)
+		if took, want := time.Since(began), 105*time.Millisecond; took != want {
+			t.Errorf("ten runs took %v, want %v", took, want)
+		}
+		if err := runner.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+}

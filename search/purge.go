@@ -42,7 +42,10 @@ func (s *Search) Purge(ctx context.Context, to event.Offset) error {
 }
 
 func (i *index) purgeAt(ctx context.Context, run *projections.Runner, to event.Offset) error {
-	if err := run.WaitFor(ctx, to); err != nil {
+	done := run.Hurry()
+	err := run.WaitFor(ctx, to)
+	done()
+	if err != nil {
 		return err
 	}
 	for !run.Alone() { // a rebuild may have read the texts before they were erased, and a copy may have them

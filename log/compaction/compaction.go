@@ -1,6 +1,6 @@
-// Package compaction prevents a crash of the process when the store of the log cannot be opened. The store is a Pebble
-// database. Pebble's own scheduler may start a compaction while the database is still being opened. If opening the
-// database then fails, Pebble closes files that the compaction still reads, and the process crashes.
+// Package compaction keeps compactions out of the opening of a Pebble database, such as the store of the log. Pebble's
+// own scheduler may start a compaction while the database is still being opened. Opening then waits for the compaction.
+// If opening fails, Pebble closes files that the compaction still reads, and the process crashes.
 //
 // The Scheduler of this package starts compactions one at a time, and only while the store is open and has not failed.
 package compaction

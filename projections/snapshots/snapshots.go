@@ -26,7 +26,6 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"parley/internal/base/shortage"
@@ -81,8 +80,8 @@ type Store struct {
 	o    Options
 	work chan *chat.State
 
-	writing         sync.Mutex   // locked while Run or Rewrite writes and deletes files
-	waitingRewrites atomic.Int32 // calls of Rewrite that wait for that lock
+	writing sync.Mutex   // locked while Run or Rewrite writes and deletes files
+	urgency wait.Urgency // raised while Rewrite waits for that lock
 
 	mu   sync.Mutex
 	next event.Offset   // offset of the next snapshot
@@ -180,13 +179,7 @@ func (s *Store) takeDue(ctx context.Context, now *chat.State) {
 	if now.Offset() < s.due() {
 		return // offered while the previous one was written
 	}
-	pause := wait.Slowly(ctx.Done())
-	step := func() {
-		if s.waitingRewrites.Load() == 0 { // no pauses while an erasure waits
-			pause()
-		}
-	}
-	if err := s.take(now, step); err != nil {
+	if err := s.take(now, wait.Slowly(ctx.Done(), &s.urgency)); err != nil {
 		s.o.Logger.Warn("a snapshot of the room state could not be written", keyOffset, now.Offset(), keyError, err)
 	}
 	s.prune()
@@ -195,9 +188,9 @@ func (s *Store) takeDue(ctx context.Context, now *chat.State) {
 // Rewrite takes erased texts out of the snapshots before an offset, and no more of these are written. clean changes a state,
 // and reports whether it did. A snapshot that cannot be written again is deleted.
 func (s *Store) Rewrite(ctx context.Context, before event.Offset, clean func(*chat.State) (bool, error)) error {
-	s.waitingRewrites.Add(1)
+	lower := s.urgency.Raise()
 	s.writing.Lock()
-	s.waitingRewrites.Add(-1)
+	lower()
 	defer s.writing.Unlock()
 	s.mu.Lock()
 	s.next = max(s.next, before)

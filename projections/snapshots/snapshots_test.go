@@ -310,7 +310,7 @@ func TestSnapshotIsHurriedForAnErasure(t *testing.T) {
 	rewritten := make(chan error, 1)
 	beginErasure := func() {
 		go func() { rewritten <- s.Rewrite(t.Context(), 5, leaveUnchanged) }()
-		for tries := 0; s.waitingRewrites.Load() == 0 && tries < 10_000; tries++ {
+		for tries := 0; !s.urgency.Raised() && tries < 10_000; tries++ {
 			time.Sleep(time.Millisecond)
 		}
 	}

@@ -109,8 +109,8 @@ var table = []row{
 	{pkg: "log/wire", pure: true, poolsBuffers: true, libs: []string{protobuf},
 		never: []ban{{"", "it knows how bytes stand and not what they mean: all of ours may import it"}}},
 
-	{pkg: "projections", may: []string{"log", "log/event", "log/guard", "log/wire"}, libs: []string{pebble},
-		never: []ban{noRaft, {"search", "an index is one projection of many"}}},
+	{pkg: "projections", may: []string{"log", "log/compaction", "log/event", "log/guard", "log/wire"},
+		libs: []string{pebble}, never: []ban{noRaft, {"search", "an index is one projection of many"}}},
 	{pkg: "projections/chat", pure: true,
 		may: []string{"internal/text/roomxml", "log/event", "log/wire", "internal/text/spans",
 			"projections/chat/...", "projections/internal/..."}, libs: []string{humanize, semver}},

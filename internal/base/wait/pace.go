@@ -12,14 +12,16 @@ const workBetweenPauses = 2 * time.Millisecond
 type Pace struct {
 	rest    float64 // length of a pause, as a multiple of the work before it
 	hurry   <-chan struct{}
+	urgency *Urgency
 	resumed time.Time
 }
 
-// NewSlowPace returns the pace for work that nobody waits for. It takes a fortieth of the processors. There are no more
-// pauses once hurry is closed.
-func NewSlowPace(hurry <-chan struct{}) *Pace {
+// NewSlowPace returns a pace that takes a fortieth of the processors. There are no more pauses once hurry is closed,
+// and none while the urgency is raised. Whoever waits for such work must raise it.
+func NewSlowPace(hurry <-chan struct{}, urgency *Urgency) *Pace {
 	const share = 40
-	return &Pace{rest: share/float64(runtime.GOMAXPROCS(0)) - 1, hurry: hurry, resumed: time.Now()}
+	rest := share/float64(runtime.GOMAXPROCS(0)) - 1
+	return &Pace{rest: rest, hurry: hurry, urgency: urgency, resumed: time.Now()}
 }
 
 // Step pauses if enough work was done since the last pause.
@@ -29,10 +31,7 @@ func (p *Pace) Step() {
 	if worked <= workBetweenPauses {
 		return
 	}
-	select {
-	case <-time.After(min(time.Duration(p.rest*float64(worked)), longestPause)):
-	case <-p.hurry:
-	}
+	p.urgency.Pause(p.hurry, min(time.Duration(p.rest*float64(worked)), longestPause))
 	p.resumed = time.Now()
 }
 
@@ -56,6 +55,6 @@ func Gently(hurry <-chan struct{}) (step func()) {
 }
 
 // Slowly is Gently at the pace of NewSlowPace, for up to five minutes.
-func Slowly(hurry <-chan struct{}) (step func()) {
-	return NewSlowPace(hurry).forSmallSteps(5 * time.Minute)
+func Slowly(hurry <-chan struct{}, urgency *Urgency) (step func()) {
+	return NewSlowPace(hurry, urgency).forSmallSteps(5 * time.Minute)
 }

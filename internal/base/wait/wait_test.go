@@ -32,7 +32,7 @@ func TestSlowPaceTakesAFortiethOfTheProcessors(t *testing.T) {
 	for processors, want := range map[int]time.Duration{2: 20 * time.Second, 8: 5 * time.Second, 64: time.Second} {
 		runtime.GOMAXPROCS(processors)
 		synctest.Test(t, func(t *testing.T) {
-			began, pace := time.Now(), NewSlowPace(nil)
+			began, pace := time.Now(), NewSlowPace(nil, nil)
 			for range 200 {
 				time.Sleep(5 * time.Millisecond)
 				pace.Step()
@@ -42,4 +42,26 @@ func TestSlowPaceTakesAFortiethOfTheProcessors(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestUrgencyEndsPausesWhileAnybodyWaits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var urgency Urgency
+		expectPause := func(when string, want time.Duration) {
+			began := time.Now()
+			urgency.Pause(nil, time.Minute)
+			if paused := time.Since(began); paused != want {
+				t.Errorf("%s: a pause of %v, want %v", when, paused, want)
+			}
+		}
+		expectPause("nobody waits", time.Minute)
+		first := make(chan func(), 1)
+		time.AfterFunc(time.Second, func() { first <- urgency.Raise() })
+		expectPause("somebody begins to wait", time.Second)
+		lowerSecond := urgency.Raise()
+		(<-first)()
+		expectPause("one of two still waits", 0)
+		lowerSecond()
+		expectPause("both have left", time.Minute)
+	})
 }
