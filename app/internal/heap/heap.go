@@ -20,24 +20,87 @@ const (
 	mostPercent    = 400
 )
 
+// A small heap gives its headroom back to the system while the node is quiet. Go itself would keep it for ever.
+const (
+	quietRate    = 2 << 20 // bytes that a quiet node allocates in a second, at most
+	quietSeconds = 5       // how long it must do so
+	quietPercent = 25
+	worthFreeing = 64 << 20  // bytes of garbage and free memory
+	needsHuge    = 256 << 20 // a heap of this size has huge pages even after the node was quiet
+)
+
 // Tune asks for huge pages, and adapts how often garbage is collected until ctx ends. Call it once, before the node is
-// opened. If the environment has GOGC, that stays in effect.
+// opened. If the environment has GOGC, that stays in effect, and Go alone decides when memory is given back.
 func Tune(ctx context.Context) {
 	memory := usableMemory()
-	askForHugePages(min(memory, debug.SetMemoryLimit(-1)))
+	pages := askForHugePages(min(memory, debug.SetMemoryLimit(-1)))
 	if os.Getenv("GOGC") != "" {
 		return
 	}
 	go func() {
-		live, now := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}, defaultPercent
+		policy, current := policy{memory: memory}, defaultPercent
 		for range wait.Ticks(ctx, time.Second) {
-			metrics.Read(live)
-			if percent := gcPercent(int64(live[0].Value.Uint64()), memory); percent != now {
-				now = percent
+			now := readUsage()
+			percent, free := policy.next(now)
+			if percent != current {
+				current = percent
 				debug.SetGCPercent(percent)
+			}
+			if now.live >= needsHuge {
+				pages.use(true)
+			} else if free {
+				pages.use(false) // Linux would fill the gaps that are freed within a huge page again
+			}
+			if free {
+				debug.FreeOSMemory()
 			}
 		}
 	}()
+}
+
+// usage describes the heap, in bytes.
+type usage struct {
+	live      int64 // after the last collection
+	held      int64 // live objects, garbage, and free memory that was not given back
+	allocated int64 // since the start
+}
+
+func readUsage() usage {
+	samples := []metrics.Sample{
+		{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"},
+		{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/free:bytes"},
+	}
+	metrics.Read(samples)
+	value := func(i int) int64 { return int64(samples[i].Value.Uint64()) }
+	return usage{live: value(0), allocated: value(1), held: value(2) + value(3)}
+}
+
+// policy decides how much memory the heap keeps.
+type policy struct {
+	memory    int64 // that the process may use
+	allocated int64 // a second ago
+	quietFor  int   // seconds
+	worked    int64 // bytes allocated in seconds that were not quiet, since memory was last given back
+}
+
+// next is called each second. It returns the value for GOGC, and whether to give memory back now.
+func (p *policy) next(now usage) (percent int, free bool) {
+	p.quietFor++
+	if rate := now.allocated - p.allocated; rate > quietRate {
+		p.quietFor = 0
+		p.worked += rate
+	}
+	p.allocated = now.allocated
+	if p.quietFor < quietSeconds || now.live >= mostHeadroom {
+		return gcPercent(now.live, p.memory), false
+	}
+	// What was live at the last collection may be garbage now that the work has ended.
+	afterWork := p.worked > now.held && now.held > worthFreeing
+	free = afterWork || now.held-now.live > max(worthFreeing, now.live/2)
+	if free {
+		p.worked = 0
+	}
+	return quietPercent, free
 }
 
 // gcPercent returns by how many per cent a heap may grow before its garbage is collected.

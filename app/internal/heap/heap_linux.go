@@ -46,19 +46,34 @@ func limited(memory int64, root fs.FS) int64 {
 
 // adviseHeap makes the heap grow by addresses that are never touched, and so take no memory, and marks them with
 // MADV_HUGEPAGE. Go reuses them for all later objects, and the mark stays.
-func adviseHeap(size int) bool {
+func adviseHeap(size int) hugePages {
 	var addresses unix.Rlimit
 	if unix.Getrlimit(unix.RLIMIT_AS, &addresses) != nil || addresses.Cur != unix.RLIM_INFINITY {
-		return false
+		return hugePages{}
 	}
 	// Go would end the program if the system refused the addresses, as it does on a machine with less memory.
 	for ; size >= 64<<20; size /= 2 {
 		trial, err := unix.Mmap(-1, 0, size+size/4, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_PRIVATE|unix.MAP_ANON)
 		if err == nil && unix.Munmap(trial) == nil {
-			return unix.Madvise(allocateUnwritten(size), unix.MADV_HUGEPAGE) == nil
+			memory := allocateUnwritten(size)
+			if unix.Madvise(memory, unix.MADV_HUGEPAGE) != nil {
+				break
+			}
+			start := uintptr(unsafe.Pointer(unsafe.SliceData(memory))) // #nosec G103 -- only for madvise
+			return hugePages{start: start, size: uintptr(size)}
 		}
 	}
-	return false
+	return hugePages{}
+}
+
+// advise changes the mark of the addresses, and reports whether it did. Go never unmaps a part of its heap.
+func (h *hugePages) advise(huge bool) bool {
+	advice := unix.MADV_NOHUGEPAGE
+	if huge {
+		advice = unix.MADV_HUGEPAGE
+	}
+	_, _, errno := unix.Syscall(unix.SYS_MADVISE, h.start, h.size, uintptr(advice))
+	return errno == 0
 }
 
 // allocateUnwritten returns memory of the heap that was not written. With make, Go would fill all of it with zeros if a

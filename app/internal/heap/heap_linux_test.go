@@ -2,7 +2,11 @@ package heap
 
 import (
 	"bytes"
+	"fmt"
+	"os"
 	"runtime"
+	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -39,10 +43,41 @@ func TestAdvisedHeapTakesNoMemory(t *testing.T) {
 	used := bytes.Repeat([]byte{1}, 32<<20) // the end of the heap, where the next large object begins
 	runtime.KeepAlive(used)
 	runtime.GC()
-	if !adviseHeap(512 << 20) {
+	if adviseHeap(512<<20).size == 0 {
 		t.Skip("this system gives no huge pages")
 	}
 	if grown := peakMiB() - before; grown > 200 {
 		t.Errorf("the process has grown by %d MiB", grown)
+	}
+}
+
+// flagsAt returns the flags of the mapping that contains an address.
+func flagsAt(t *testing.T, address uintptr) []string {
+	mappings, err := os.ReadFile("/proc/self/smaps")
+	if err != nil {
+		t.Skip(err)
+	}
+	contains := false
+	for line := range strings.Lines(string(mappings)) {
+		var from, to uintptr
+		if _, err := fmt.Sscanf(line, "%x-%x ", &from, &to); err == nil {
+			contains = from <= address && address < to
+		} else if flags, ok := strings.CutPrefix(line, "VmFlags:"); ok && contains {
+			return strings.Fields(flags)
+		}
+	}
+	return nil
+}
+
+func TestHugePagesAreSwitchedOffAndOn(t *testing.T) {
+	pages := adviseHeap(64 << 20)
+	if pages.size == 0 {
+		t.Skip("this system gives no huge pages")
+	}
+	for _, on := range []bool{true, false, false, true} {
+		pages.use(on)
+		if flags := flagsAt(t, pages.start); slices.Contains(flags, "hg") != on {
+			t.Errorf("after use(%v), the heap has the flags %v", on, flags)
+		}
 	}
 }

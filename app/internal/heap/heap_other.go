@@ -2,6 +2,8 @@
 
 package heap
 
-func adviseHeap(int) bool { return false }
+func adviseHeap(int) hugePages { return hugePages{} }
+
+func (*hugePages) advise(bool) bool { return false }
 
 func usableMemory() int64 { return 0 }

@@ -31,3 +31,39 @@ func TestMayAskForHugePages(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyASmallQuietHeapGivesMemoryBack(t *testing.T) {
+	const mib = 1 << 20
+	type phase struct {
+		name             string
+		seconds          int
+		live, held, rate int64 // MiB, and MiB a second
+		percent, frees   int
+	}
+	p, allocated := policy{memory: 24 << 30}, int64(0)
+	for _, c := range []phase{
+		{"a small pool starts", 10, 10, 20, 1, quietPercent, 0},
+		{"a rebuild", 20, 128, 700, 200, 400, 0},
+		{"a short rest", quietSeconds - 1, 128, 700, 0, 400, 0},
+		{"an export", 20, 256, 300, 200, 200, 0},
+		{"the work is done, and its data was live at the last collection", quietSeconds, 256, 300, 0, quietPercent, 1},
+		{"people chat", 600, 100, 125, 1, quietPercent, 0},
+		{"one large request", 1, 100, 130, 10, 400, 0},
+		{"which left little", 60, 100, 130, 0, quietPercent, 0},
+		{"a cache is dropped", 1, 30, 130, 0, quietPercent, 1},
+		{"a large pool by day", 60, 1500, 3000, 50, 100, 0},
+		{"a large pool at night", 600, 1500, 3000, 0, 100, 0},
+	} {
+		percent, frees := 0, 0
+		for range c.seconds {
+			allocated += c.rate * mib
+			var free bool
+			if percent, free = p.next(usage{live: c.live * mib, held: c.held * mib, allocated: allocated}); free {
+				frees++
+			}
+		}
+		if percent != c.percent || frees != c.frees {
+			t.Errorf("%s: %d %% and %d times freed, want %d and %d", c.name, percent, frees, c.percent, c.frees)
+		}
+	}
+}
