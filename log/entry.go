@@ -95,6 +95,7 @@ func (l *Log) entry(r pebble.Reader, i event.Index) (*entry, error) {
 	if row.kind != typeCommand {
 		return nil, nil
 	}
+	l.metrics.decodedEntries.Inc()
 	e, err := decodeEntry(i, row.head, bodies)
 	if err != nil {
 		return nil, fmt.Errorf("entry %d: %w", i, err)
@@ -103,7 +104,7 @@ func (l *Log) entry(r pebble.Reader, i event.Index) (*entry, error) {
 }
 
 // entryCache has the most recently used decoded entries, up to about a number of bytes. Most readers want the same few
-// entries at the end of the log.
+// entries at the end of the log. Projections that catch up stay so close together that they share entries too.
 type entryCache struct {
 	mu    sync.Mutex
 	limit int
@@ -128,6 +129,18 @@ func (c *entryCache) get(i event.Index) *entry {
 		return nil
 	}
 	c.byAge.MoveToFront(el)
+	return el.Value.(*entry)
+}
+
+// peek is get for a reader that passes through the log. It does not renew the entry, so the entries that such readers
+// have passed are dropped before those that the slowest of them has yet to read.
+func (c *entryCache) peek(i event.Index) *entry {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	el, ok := c.at[i]
+	if !ok {
+		return nil
+	}
 	return el.Value.(*entry)
 }
 

@@ -59,9 +59,9 @@ func (c classed) Unwrap() error { return c.class }
 type Options struct {
 	FS            vfs.FS       // nil: the disk
 	Logger        *slog.Logger // nil: no log
-	CacheBytes    int64        // block cache; 0: 64 MiB
+	CacheBytes    int64        // block cache, including the memtables; 0: 32 MiB
 	MemTableBytes uint64       // 0: 8 MiB; measured best for a log between 8 and 16 MiB
-	EntryBytes    int          // approximate memory for decoded entries; 0: 8 MiB
+	EntryBytes    int          // approximate memory for decoded entries; 0: 16 MiB
 	ReadOnly      bool         // never write into the directory; for the logs of stopped nodes
 	Damaged       bool         // with ReadOnly: show what stands before the damage in a write-ahead log
 }
@@ -134,13 +134,13 @@ func Open(dir string, o Options) (*Log, error) {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	if o.CacheBytes <= 0 {
-		o.CacheBytes = 64 << 20
+		o.CacheBytes = 32 << 20 // blocks are not compressed, so the system's cache of files is nearly as fast
 	}
 	if o.MemTableBytes == 0 {
 		o.MemTableBytes = 8 << 20
 	}
 	if o.EntryBytes <= 0 {
-		o.EntryBytes = 8 << 20
+		o.EntryBytes = 16 << 20
 	}
 	l := &Log{
 		dir:      dir,

@@ -8,11 +8,12 @@ import (
 
 // Metrics has the collectors of a log, which cmd registers. A process with several nodes adds a label for each.
 type Metrics struct {
-	appends       prometheus.Counter
-	appendSeconds prometheus.Histogram
-	appendBytes   prometheus.Counter
-	erasedBodies  prometheus.Counter
-	all           []prometheus.Collector
+	appends        prometheus.Counter
+	appendSeconds  prometheus.Histogram
+	appendBytes    prometheus.Counter
+	erasedBodies   prometheus.Counter
+	decodedEntries prometheus.Counter
+	all            []prometheus.Collector
 }
 
 func newMetrics(l *Log) *Metrics {
@@ -27,10 +28,12 @@ func newMetrics(l *Log) *Metrics {
 	}
 	m.erasedBodies = prometheus.NewCounter(prometheus.CounterOpts{Name: "parley_log_erased_bodies_total",
 		Help: "Bodies erased by removals since the start."})
+	m.decodedEntries = prometheus.NewCounter(prometheus.CounterOpts{Name: "parley_log_decoded_entries_total",
+		Help: "Entries that a reader did not find in memory, so that they were decoded and verified again."})
 	gauge := func(name, help string, value func() float64) prometheus.Collector {
 		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, value)
 	}
-	m.all = []prometheus.Collector{m.appends, m.appendSeconds, m.appendBytes, m.erasedBodies,
+	m.all = []prometheus.Collector{m.appends, m.appendSeconds, m.appendBytes, m.erasedBodies, m.decodedEntries,
 		gauge("parley_log_last_index", "Raft index of the last entry.", func() float64 { return float64(l.LastIndex()) }),
 		gauge("parley_log_committed_index", "Raft index of the committed mark.", func() float64 { return float64(l.Head().Index) }),
 		gauge("parley_log_committed_offset", "Offset of the last committed event.", func() float64 { return float64(l.Head().Offset) }),

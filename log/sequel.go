@@ -51,7 +51,7 @@ func (s *sequel) close() error {
 func (s *sequel) next() (*entry, error) {
 	for s.at.Index < s.head.Index {
 		i := s.at.Index + 1
-		e := s.l.entries.get(i)
+		e := s.l.entries.peek(i)
 		if e == nil {
 			var err error
 			if e, err = s.read(i); err != nil {
@@ -124,6 +124,7 @@ func (s *sequel) read(i event.Index) (e *entry, err error) {
 		}
 	}
 	if row.kind == typeCommand {
+		s.l.metrics.decodedEntries.Inc()
 		if e, err = newEntry(&s.auditor, i, row.head, bodies); err != nil {
 			return nil, err
 		}

@@ -2,6 +2,7 @@ package projections
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"runtime"
 	"sync/atomic"
@@ -101,7 +102,7 @@ func TestNobodyWaitsForAPacedCompaction(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
 	for name, call := range map[string]func(*Store) error{
 		"Close": (*Store).Close,
-		"Purge": func(s *Store) error { return s.Purge(t.Context()) },
+		"Purge": func(s *Store) error { return s.Purge(context.Background()) },
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			disk, began := slowCompactions{overdueCompaction(t), new(atomic.Int64)}, time.Now()

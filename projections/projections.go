@@ -5,8 +5,8 @@
 // Derived data can always be rebuilt. If it may be damaged, it is deleted and derived again from the log.
 //
 // A Runner reads the log: in large batches to catch up, then entry by entry. A rebuild writes new rows while readers
-// still see the old ones. A Sink stores the rows: the type Store is the Sink for Pebble (the "views" store), and
-// package search provides a Sink for Bleve.
+// still see the old ones. Runners can share the decoding of the log: see ShareReading. A Sink stores the rows: the type
+// Store is the Sink for Pebble (the "views" store), and package search provides a Sink for Bleve.
 //
 // A Sink writes the rows and their checkpoint atomically, but does not sync each write. So after a power cut both may
 // revert to an earlier state, and the Runner reads some events again.

@@ -52,6 +52,14 @@ const adoptWait = time.Minute
 
 // approach applies most of the log to a sink while the runner continues. The rest is short enough to stop the runner.
 func (r *Runner) approach(ctx context.Context, beside Sink, progress func(done, total event.Offset)) error {
+	member := r.joinForRebuild(beside.Checkpoint().Offset)
+	defer member.leave()
+	var buffer runBuffer
+	read := r.src.Read
+	if _, isRows := beside.(*rows); isRows || r.o.ReuseRuns { // the rows of a rebuild have no observers
+		read = buffer.reader(r.src)
+	}
+	read = member.inTurn(ctx, read)
 	for {
 		goal := r.Offset()
 		if err := r.src.WaitFor(ctx, goal); err != nil {
@@ -62,9 +70,11 @@ func (r *Runner) approach(ctx context.Context, beside Sink, progress func(done, 
 		if goal <= at+event.Offset(r.o.MaxRun) {
 			return nil
 		}
-		if err := r.extend(ctx, beside, at+event.Offset(r.o.MaxRun)); err != nil {
+		member.awaitTurn(ctx, at, goal)
+		if err := r.extend(ctx, read, beside, at+event.Offset(r.o.MaxRun)); err != nil {
 			return err
 		}
+		buffer.clear()
 	}
 }
 
@@ -119,7 +129,7 @@ func (r *Runner) swap(ctx context.Context, beside Sink, mayBeAhead bool) (swappe
 	r.applying.Lock()
 	defer r.applying.Unlock()
 	goal := r.sink.Checkpoint().Offset
-	if err := r.extend(ctx, beside, goal); err != nil {
+	if err := r.extend(ctx, r.src.Read, beside, goal); err != nil {
 		return false, err
 	}
 	if beside.Checkpoint().Offset != goal && !mayBeAhead {
@@ -142,12 +152,12 @@ func (r *Runner) swap(ctx context.Context, beside Sink, mayBeAhead bool) (swappe
 }
 
 // extend applies the log to sink up to an offset.
-func (r *Runner) extend(ctx context.Context, sink Sink, to event.Offset) error {
+func (r *Runner) extend(ctx context.Context, read readFunc, sink Sink, to event.Offset) error {
 	for at := sink.Checkpoint().Offset; at < to; at = sink.Checkpoint().Offset {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		run, err := r.read(at+1, min(r.o.MaxRun, int(to-at)))
+		run, err := r.readWith(read, at+1, min(r.o.MaxRun, int(to-at)))
 		if err != nil {
 			return err
 		}

@@ -67,10 +67,13 @@ type Runner struct {
 	// settled is true once the sink has reached the end of the log.
 	settled atomic.Bool
 
-	applying sync.Mutex       // locked during each change of the sink
-	verified bool             // guarded by applying: the sink's chain value was found in the log
-	buffer   []event.Envelope // guarded by applying: see ReuseRuns
-	foreign  bool             // guarded by applying: the sink belongs to another log and is to be reset
+	applying sync.Mutex // locked during each change of the sink
+	verified bool       // guarded by applying: the sink's chain value was found in the log
+	buffer   runBuffer  // guarded by applying
+	foreign  bool       // guarded by applying: the sink belongs to another log and is to be reset
+
+	membership atomic.Pointer[membership] // nil: it reads alone
+	member     *member                    // only for the goroutine; nil unless it is catching up in a convoy
 
 	rebuilding atomic.Bool
 	imports    importWatch  // only for the goroutine
@@ -79,7 +82,7 @@ type Runner struct {
 	mu      sync.Mutex // guards the fields below
 	waiters waiters
 	wake    context.CancelFunc // ends the current wait for the log
-	hurry   context.CancelFunc // ends the current linger
+	hurry   context.CancelFunc // ends the current linger, or the wait for other runners
 	err     error              // why it stopped, or why it does not get on
 	ended   bool
 }
@@ -250,12 +253,14 @@ func (r *Runner) advance() {
 
 // follow waits for the log and applies what is new, in a loop.
 func (r *Runner) follow(ctx context.Context) error {
+	defer r.leaveConvoy()
 	for {
 		err := r.await(ctx)
 		for err == nil && r.waitsForImport() {
 			err = r.rest(ctx, importRest)
 		}
 		if err == nil {
+			r.awaitTurn(ctx)
 			err = r.yieldingStep(ctx)
 		}
 		var again *RetryError
@@ -263,6 +268,7 @@ func (r *Runner) follow(ctx context.Context) error {
 		case err == nil:
 			r.getsOn()
 		case errors.As(err, &again) && ctx.Err() == nil:
+			r.leaveConvoy()
 			r.hold(ctx, again, err)
 		default:
 			return err
@@ -311,23 +317,26 @@ func (r *Runner) linger(ctx context.Context, goal event.Offset) error {
 		return nil
 	}
 	full := goal + event.Offset(r.o.MaxRun) - 1
-	wait, cancel := context.WithTimeout(ctx, r.o.Linger)
+	unawaited, done := r.untilAwaited(ctx)
+	defer done()
+	wait, cancel := context.WithTimeout(unawaited, r.o.Linger)
 	defer cancel()
-	r.mu.Lock()
-	if len(r.waiters) > 0 {
-		r.mu.Unlock()
-		return nil
-	}
-	r.hurry = cancel
-	r.mu.Unlock()
-	err := r.src.WaitFor(wait, full)
-	r.mu.Lock()
-	r.hurry = nil
-	r.mu.Unlock()
-	if err != nil && wait.Err() == nil {
+	if err := r.src.WaitFor(wait, full); err != nil && wait.Err() == nil {
 		return fmt.Errorf("stopped waiting for event %d: %w", full, err)
 	}
 	return ctx.Err()
+}
+
+// untilAwaited returns a context that ends as soon as somebody waits for the runner. It is only for the goroutine.
+func (r *Runner) untilAwaited(ctx context.Context) (_ context.Context, done func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.hurry = cancel
+	if len(r.waiters) > 0 {
+		cancel()
+	}
+	return ctx, cancel
 }
 
 // yieldingStep is step, followed by a pause if there is much more to do and the node is busy.
@@ -350,6 +359,7 @@ func (r *Runner) waitsForImport() bool {
 
 // rest leaves the processors to others, unless somebody has called Hurry.
 func (r *Runner) rest(ctx context.Context, d time.Duration) error {
+	r.leaveConvoy()
 	r.urgency.Pause(ctx.Done(), d)
 	return ctx.Err()
 }
@@ -370,14 +380,11 @@ func (r *Runner) step(ctx context.Context) error {
 		r.verified = true
 	}
 	read := r.src.Read
-	if src, ok := r.src.(*log.Log); ok && r.o.ReuseRuns { // a Source that embeds one may have its own Read
-		read = func(from event.Offset, n int) (_ []event.Envelope, err error) {
-			r.buffer, err = src.ReadInto(r.buffer, from, n)
-			return r.buffer, err
-		}
-		defer func() { clear(r.buffer) }() // it must not keep events in memory
+	if r.o.ReuseRuns {
+		read = r.buffer.reader(r.src)
+		defer r.buffer.clear()
 	}
-	run, err := r.readWith(read, cp.Offset+1, r.o.MaxRun)
+	run, err := r.readWith(r.member.inTurn(ctx, read), cp.Offset+1, r.o.MaxRun)
 	if err != nil || len(run) == 0 {
 		return err
 	}
@@ -402,6 +409,24 @@ func (r *Runner) step(ctx context.Context) error {
 	}
 	return nil
 }
+
+// runBuffer is memory for one run after the other.
+type runBuffer []event.Envelope
+
+// reader returns a read whose result is valid until the next one.
+func (b *runBuffer) reader(src Source) readFunc {
+	l, ok := src.(*log.Log)
+	if !ok { // a Source that embeds one may have its own Read
+		return src.Read
+	}
+	return func(from event.Offset, maxEvents int) (_ []event.Envelope, err error) {
+		*b, err = l.ReadInto(*b, from, maxEvents)
+		return *b, err
+	}
+}
+
+// clear drops the events, whose texts may be erased later.
+func (b *runBuffer) clear() { clear(*b) }
 
 // ofSessions reports whether an event is one of those that come in floods while people sign in. Entries that follow
 // each other with such events are applied together, because each Apply has a fixed cost. Sessionless projections never
@@ -456,9 +481,7 @@ func (r *Runner) read(from event.Offset, n int) ([]event.Envelope, error) {
 	return r.readWith(r.src.Read, from, n)
 }
 
-func (r *Runner) readWith(
-	read func(event.Offset, int) ([]event.Envelope, error), from event.Offset, n int,
-) ([]event.Envelope, error) {
+func (r *Runner) readWith(read readFunc, from event.Offset, n int) ([]event.Envelope, error) {
 	head := r.src.Head().Offset // before the read, because the log may grow meanwhile, and then an empty result is right
 	run, err := read(from, n)
 	if shortage.Is(err) {

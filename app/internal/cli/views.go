@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -32,18 +33,60 @@ func (a *app) projectionCmd() *cobra.Command {
 }
 
 func (a *app) projectionRebuildCmd() *cobra.Command {
-	cmd := &cobra.Command{Use: "rebuild PROJECTION", Short: "Rebuild a projection of one node from the log", Args: cobra.ExactArgs(1),
+	var all bool
+	cmd := &cobra.Command{Use: "rebuild [PROJECTION]", Args: cobra.MaximumNArgs(1),
+		Short: "Rebuild a projection of one node from the log",
 		Long: "Rebuild a projection of one node from the log; `parley projection list` shows the names of the projections.\n" +
 			"People can keep chatting: the node uses the old data until the new data is complete.\n" +
 			"Choose the node with --server. If you also give --dir, --server accepts the node's name.",
 		Example: "  parley projection rebuild history --dir pool --server n2"}
+	cmd.Flags().BoolVar(&all, "all", false, "rebuild all projections together, which reads the log only once")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		r := apiclient.Request{Method: http.MethodPost, Path: []string{"projections", args[0], "rebuild"}, Slow: true}
-		return call(a, cmd.Context(), "projection rebuild", r, func(p adminapi.ProjectionStatus) {
-			a.Say("%s of node %s was rebuilt, up to event %d", p.Projection, p.Node, p.Offset)
-		})
+		if all == (len(args) == 1) {
+			return shell.Usagef("projection rebuild: give either the name of a projection or --all")
+		}
+		if all {
+			return a.rebuildAllProjections(cmd.Context())
+		}
+		return call(a, cmd.Context(), "projection rebuild", rebuildRequest(args[0]), a.sayRebuilt)
 	}
 	return cmd
+}
+
+func rebuildRequest(name string) apiclient.Request {
+	return apiclient.Request{Method: http.MethodPost, Path: []string{"projections", name, "rebuild"}, Slow: true}
+}
+
+func (a *app) sayRebuilt(p adminapi.ProjectionStatus) {
+	a.Say("%s of node %s was rebuilt, up to event %d", p.Projection, p.Node, p.Offset)
+}
+
+// rebuildAllProjections asks for all rebuilds at the same time, so that the node shares the reading among them.
+func (a *app) rebuildAllProjections(ctx context.Context) error {
+	pool := a.Pool()
+	var all []adminapi.ProjectionStatus
+	if err := pool.Do(ctx, apiclient.Get(nil, "projections"), &all); err != nil {
+		return shell.Failed("projection rebuild", err)
+	}
+	errs := make([]error, len(all))
+	var requests sync.WaitGroup
+	for i, p := range all {
+		requests.Go(func() {
+			if err := pool.Do(ctx, rebuildRequest(p.Projection), &all[i]); err != nil {
+				errs[i] = shell.Failed("projection rebuild "+p.Projection, err)
+			}
+		})
+	}
+	requests.Wait()
+	for i, p := range all {
+		if errs[i] == nil && !a.JSON && !a.Quiet {
+			a.sayRebuilt(p)
+		}
+	}
+	if err := cmp.Or(errs...); err != nil || !a.JSON {
+		return err
+	}
+	return a.Emit(all)
 }
 
 func (a *app) projectionWaitCmd() *cobra.Command {

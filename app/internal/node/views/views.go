@@ -89,6 +89,9 @@ func (v *Views) open(ctx context.Context, data string, load projections.BusyRepo
 	if v.Search, err = search.New(ctx, filepath.Join(data, datadir.Search), v.log, options); err != nil {
 		return fmt.Errorf("open the search indexes: %w", err)
 	}
+	first := v.with(awaited)
+	others := slices.DeleteFunc(v.Runners(), func(r *projections.Runner) bool { return slices.Contains(first, r) })
+	projections.ShareReading(first, others)
 	return nil
 }
 
