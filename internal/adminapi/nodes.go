@@ -16,6 +16,9 @@ type Digest struct {
 	Version string       `json:"version" doc:"version of the program; states are compared only between equal versions"`
 	Chain   string       `json:"chain" doc:"of the log, in hex"`
 	State   string       `json:"state" doc:"hexadecimal hash of the room state; empty: only the log can be compared"`
+
+	IndexMarker event.Offset `json:"index_marker,omitempty" doc:"the last marker of the verifiable index on this node"`
+	IndexRoot   string       `json:"index_root,omitempty" doc:"the root that this node has computed there, in hex"`
 }
 
 // Member is a node as Raft knows it.

@@ -75,6 +75,8 @@ type VerifyResult struct {
 	Trees []Tree       `json:"trees,omitempty" doc:"for each requested size"`
 	// Restored tells a pool that was made from a backup from the one that was backed up: up to there they have the same events.
 	Restored bool `json:"restored,omitempty" doc:"a new pool began after the last event, with this log from a backup"`
+	// IndexRoots is 0 if the verification began after event 1, because every root depends on all earlier events.
+	IndexRoots uint64 `json:"index_roots,omitempty" doc:"roots of the verifiable index that were computed again"`
 }
 
 // VerifyProgress is the progress of a verification.

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"parley/internal/base/class"
 	"parley/log/event"
 )
 
@@ -23,6 +24,9 @@ type Checks struct {
 	Wrong     uint64 // those of them that differ
 	Last      Commit
 	LastWrong Commit
+
+	Marker event.Offset // the last one
+	Root   Hash         // that the projection has computed there
 }
 
 // note compares a committed root. computed is nil if the event names no marker.
@@ -45,7 +49,7 @@ func (c *Checks) encode() []byte {
 		b = binary.AppendVarint(b, int64(commit.At))
 		b = append(binary.AppendUvarint(b, uint64(len(commit.Node))), commit.Node...)
 	}
-	return b
+	return append(binary.AppendUvarint(b, uint64(c.Marker)), c.Root[:]...)
 }
 
 func (c *Checks) decode(row []byte) error {
@@ -56,13 +60,18 @@ func (c *Checks) decode(row []byte) error {
 		commit.At = event.Time(d.varint())
 		commit.Node = event.NodeID(d.bytes(d.uvarint()))
 	}
+	c.Marker = event.Offset(d.uvarint())
+	copy(c.Root[:], d.bytes(uint64(len(c.Root))))
 	return d.finish("the committed roots")
 }
 
-// Verify computes the index from the events 1..last of a log, without the projection, and compares each committed root
-// from the event first on. It returns their number. A root that differs is an error of class event.ErrCorrupt.
+// ErrWrongRoot is the class of the error about a committed root that does not follow from the events.
+var ErrWrongRoot = fmt.Errorf("a root of the verifiable index is wrong: %w", event.ErrCorrupt)
+
+// Verify computes the index from the events 1..last of a log, without the projection, and compares each committed root.
+// It returns their number. A root that differs is an error of class ErrWrongRoot.
 // progress gets the number of events that were read. Memory grows with the subjects, not with the events.
-func Verify(ctx context.Context, log Log, first, last event.Offset, progress func(event.Offset)) (uint64, error) {
+func Verify(ctx context.Context, log Log, last event.Offset, progress func(event.Offset)) (uint64, error) {
 	rows := &memoryRows{heads: map[string][]byte{}}
 	roots := map[event.Offset][]byte{}
 	var pending block
@@ -83,9 +92,7 @@ func Verify(ctx context.Context, log Log, first, last event.Offset, progress fun
 			}
 			roots[e.Offset] = s.Committed().Root
 		case *event.IndexCommitted:
-			if e.Offset >= first {
-				checks.note(e, v, roots[v.Marker])
-			}
+			checks.note(e, v, roots[v.Marker])
 		}
 		if len(pending.records) < Block {
 			return nil
@@ -93,9 +100,9 @@ func Verify(ctx context.Context, log Log, first, last event.Offset, progress fun
 		return pending.flush(rows)
 	})
 	if wrong := checks.LastWrong; err == nil && checks.Wrong > 0 {
-		err = fmt.Errorf("%d of %d roots of the verifiable index do not follow from the events; node %s recorded the "+
-			"last of them in event %d. Exports that rest on these roots may be incomplete: %w",
-			checks.Wrong, checks.Roots, wrong.Node, wrong.Offset, event.ErrCorrupt)
+		err = class.Errorf(ErrWrongRoot, "%d of %d roots of the verifiable index do not follow from the events, and %s "+
+			"recorded the last wrong one in event %d ('parley manual reference/recovery#a-wrong-root-of-the-index')",
+			checks.Wrong, checks.Roots, wrong.Node, wrong.Offset)
 	}
 	return checks.Roots, err
 }

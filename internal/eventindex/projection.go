@@ -163,7 +163,8 @@ func (x *Index) mark(rows store, marker *event.Envelope) error {
 	}
 	s.rows, s.log = x.rows, x.log
 	x.applied.snapshot = s
-	return rows.Set(rootKey(s.Marker), s.Root[:])
+	x.applied.checks.Marker, x.applied.checks.Root = s.Marker, s.Root
+	return errors.Join(rows.Set(rootKey(s.Marker), s.Root[:]), rows.Set([]byte{rowChecks}, x.applied.checks.encode()))
 }
 
 func (x *Index) check(rows writer, e *event.Envelope, committed *event.IndexCommitted) error {

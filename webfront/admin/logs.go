@@ -11,6 +11,7 @@ import (
 
 	"parley/internal/answer"
 	"parley/internal/dump"
+	"parley/internal/eventindex"
 	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -188,11 +189,29 @@ func (a *API) logVerify(w http.ResponseWriter, r *http.Request) error {
 	if err == nil {
 		return s.Object(res)
 	}
+	if errors.Is(err, eventindex.ErrWrongRoot) { // every node has the same roots, so this one is not damaged
+		return s.End(err)
+	}
 	return s.End(a.core.NameNodeIn(err))
 }
 
+// verifyIndex compares the roots of the verifiable index in the events 1..last, which are verified already.
+func verifyIndex(ctx context.Context, l Log, last event.Offset, progress func(done, total event.Offset),
+) (roots uint64, err error) {
+	roots, err = eventindex.Verify(ctx, l, last, func(done event.Offset) {
+		if progress != nil {
+			progress(done, last)
+		}
+	})
+	if errors.Is(err, eventindex.ErrWrongRoot) {
+		err = fmt.Errorf("events 1 to %d are as they were written, but %w", last, err)
+	}
+	return roots, err
+}
+
 // Verify verifies the events from..to of a log whose committed head is head. With from 0 and to 0 it verifies
-// everything, including uncommitted entries. It is also used for stopped directories.
+// everything, including uncommitted entries. From event 1 on, it also computes the roots of the verifiable index
+// again. It is also used for stopped directories.
 func Verify(ctx context.Context, l Log, head, from, to event.Offset, progress func(done, total event.Offset)) (VerifyResult, error) {
 	if err := core.CheckRange(from, to, head); err != nil {
 		return VerifyResult{}, err
@@ -214,6 +233,11 @@ func Verify(ctx context.Context, l Log, head, from, to event.Offset, progress fu
 		return VerifyResult{}, fmt.Errorf("event %d is missing at the end of the log: %w", to, event.ErrCorrupt)
 	}
 	out := VerifyResult{OK: true, First: max(from, 1), Last: to, Chain: last[0].Chain.String()}
+	if from <= 1 {
+		if out.IndexRoots, err = verifyIndex(ctx, l, to, progress); err != nil {
+			return VerifyResult{}, err
+		}
+	}
 	if next, err := l.Read(to+1, 1); err == nil && len(next) > 0 { // damage after the verified events does not concern them
 		r, ok := next[0].Event.(*event.PoolRecovered)
 		out.Restored = ok && r.NewPool()

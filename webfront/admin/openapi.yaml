@@ -915,6 +915,12 @@ components:
         chain:
           description: of the log, in hex
           type: string
+        index_marker:
+          description: the last marker of the verifiable index on this node
+          type: integer
+        index_root:
+          description: the root that this node has computed there, in hex
+          type: string
         node:
           type: string
         offset:
@@ -4111,6 +4117,9 @@ components:
           type: string
         first:
           description: '0: the log was empty'
+          type: integer
+        index_roots:
+          description: roots of the verifiable index that were computed again
           type: integer
         last:
           type: integer

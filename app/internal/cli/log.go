@@ -17,6 +17,7 @@ import (
 	"parley/app/internal/datadir/stopped"
 	"parley/app/internal/ediscovery"
 	"parley/internal/dump"
+	"parley/internal/eventindex"
 	"parley/internal/objects"
 	"parley/internal/text/userinput"
 	"parley/log"
@@ -205,7 +206,8 @@ func (a *app) withLog(dirs []string, what string, use func(*log.Log, *stopped.Ex
 		}
 		return nil
 	})
-	advised := errors.Is(err, raftnode.ErrShortLog) || errors.Is(err, raftnode.ErrOtherLog)
+	advised := errors.Is(err, raftnode.ErrShortLog) || errors.Is(err, raftnode.ErrOtherLog) ||
+		errors.Is(err, eventindex.ErrWrongRoot)
 	switch {
 	case errors.Is(err, event.ErrCorrupt) && !advised:
 		return fmt.Errorf("%s: the log in %s is damaged (what to do: "+
@@ -224,6 +226,7 @@ func (a *app) logVerifyCmd() *cobra.Command {
 		Short: "Check every event and the hash chain that links them; exit code 4 if anything was altered",
 		Args:  cobra.NoArgs,
 		Long: "Check every event and the hash chain that links them; exit code 4 if anything was altered.\n\n" +
+			"Unless --from is after event 1, it also computes every root of the verifiable index from the events.\n\n" +
 			"To detect a log that was truncated or rolled back, you need a checkpoint that was kept elsewhere\n" +
 			"(`parley log checkpoint > FILE`). With --checkpoint the log must begin with exactly the events that were signed then.",
 	}
@@ -279,6 +282,9 @@ func (a *app) logVerifyCmd() *cobra.Command {
 			return nil
 		}
 		a.Say("events %d to %d are as they were written; chain %s", res.First, res.Last, res.Chain)
+		if res.IndexRoots > 0 {
+			a.Say("the verifiable index follows from these events (roots checked: %d)", res.IndexRoots)
+		}
 		for _, k := range kept {
 			a.Say("the log continues %s, a checkpoint of %d events", k.File, k.Size)
 		}

@@ -72,6 +72,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "deletion", Warn: true, Run: quick(n.deletion.Check)},
 		{Name: "signing-key", Warn: true, Run: quick(n.prover.KeyMissing)}, // clients need no signatures
 		{Name: "nodes-agree", Warn: true, Logged: true, Run: given(n.comparer.Compared, "the node was not compared with another one lately", quick(n.comparer.Differing))},
+		{Name: "proof-index", Warn: true, Run: quick(n.agent.IndexProblem)},
 		{Name: "settings", Warn: true, Run: quick(n.settingsProblem)},
 		{Name: "restart", Warn: true, Run: quick(n.restartProblem)},
 		{Name: "nodes", Warn: true, Logged: true, Run: undisputed(settled(quick(n.members.Absent)))},
@@ -170,6 +171,9 @@ func (n *Node) registerMetrics(openApprovals func() int) {
 			func() float64 { return float64(n.router.Waiting()) }),
 		gauge("parley_approvals_waiting", "Requests that wait for a second administrator, and have not lapsed.",
 			func() float64 { return float64(openApprovals()) }),
+		gauge("parley_proof_index_wrong_roots",
+			"Roots of the verifiable index in the audit log that differ from this node's.",
+			func() float64 { return float64(n.views.ProofIndex.Rows.Checks().Wrong) }),
 		gauge("parley_certificate_not_after_seconds", "When the certificate of this node expires, as a Unix time.",
 			func() float64 { return float64(n.identity.NotAfter().Unix()) }),
 		gauge("parley_upgrade_unfinished", "1 while the pool uses an older format than this program's newest.",

@@ -54,6 +54,7 @@ func (n *Node) start(ctx context.Context) error {
 	n.vital(n.erase)
 	n.background(func(ctx context.Context) { n.agent.EraseLeftovers(ctx, n.deletion.Check) })
 	n.background(n.agent.WatchClock)
+	n.background(func(ctx context.Context) { n.agent.KeepIndex(ctx, n.comparer.ConfirmsIndex) })
 	n.background(n.directories.Run)
 	n.background(n.agent.PauseAfterUpgrade)
 	n.wg.Go(func() { n.files.Keep(ctx, n.agent, n.archives.Delivered) })

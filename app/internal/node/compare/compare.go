@@ -1,5 +1,5 @@
-// Package compare compares the log and the room state of a node with those of the others. A node that differs from most of them
-// goes into quarantine.
+// Package compare compares the log, the room state and the verifiable index of a node with those of the others. A node
+// that differs from most of them goes into quarantine.
 package compare
 
 import (
@@ -41,6 +41,7 @@ type Comparer struct {
 	differing atomic.Pointer[[]event.NodeID] // nodes that differed from this one; nil: nodes are not compared
 	rounds    rounds
 	compared  atomic.Bool
+	confirmed atomic.Uint64 // Verdict.confirmedMarker of the last comparison
 }
 
 // ahead is how far in the future the compared offset is on a busy pool: all nodes must get the question before they reach it.
@@ -68,6 +69,7 @@ func (c *Comparer) Run(ctx context.Context, every time.Duration, r prometheus.Re
 			continue
 		}
 		compared.Add(float64(len(v.Answers)))
+		c.confirmed.Store(uint64(v.confirmedMarker))
 		now := remember(known, v.differ, v.Answers)
 		known = now
 		c.differing.Store(&now)
@@ -85,10 +87,17 @@ func (c *Comparer) Run(ctx context.Context, every time.Duration, r prometheus.Re
 // Compared reports whether the last attempt has compared this node with another one.
 func (c *Comparer) Compared() bool { return c.compared.Load() }
 
+// ConfirmsIndex reports whether the last comparison found this node's verifiable index on the other nodes, at a marker
+// or a later one. A node without others has nobody to differ from.
+func (c *Comparer) ConfirmsIndex(marker event.Offset) bool {
+	return len(c.Others()) == 0 || c.confirmed.Load() >= uint64(marker)
+}
+
 // Differing names the nodes that differed from this one.
 func (c *Comparer) Differing() error {
 	if d := c.differing.Load(); d != nil && len(*d) > 0 {
-		return fmt.Errorf("the log or the room state of %s differed from that of %s when they were last compared: look at the log messages of these nodes", event.And(*d), c.Node)
+		return fmt.Errorf("the log, the room state or the verifiable index of %s differed from that of %s when they "+
+			"were last compared: look at the log messages of these nodes", event.And(*d), c.Node)
 	}
 	return nil
 }
@@ -153,7 +162,12 @@ func (c *Comparer) at(ctx context.Context, at event.Offset) (_ Verdict, err erro
 // reach the offset in time, the digest is that of the end of its log. That reveals a node whose log differs: no new
 // batch continues its log, so it never reaches the offset.
 func (c *Comparer) Digest(ctx context.Context, at event.Offset) (adminapi.Digest, error) {
-	return c.rounds.once(at, c.Views.State().Offset(), func() (adminapi.Digest, error) { return c.digest(ctx, at) })
+	d, err := c.rounds.once(at, c.Views.State().Offset(), func() (adminapi.Digest, error) { return c.digest(ctx, at) })
+	// The index is not part of the round's digest: it follows the log later than the room state.
+	if own := c.Views.ProofIndex.Rows.Checks(); own.Marker != 0 {
+		d.IndexMarker, d.IndexRoot = own.Marker, fmt.Sprintf("%x", own.Root)
+	}
+	return d, err
 }
 
 func (c *Comparer) digest(ctx context.Context, at event.Offset) (adminapi.Digest, error) {

@@ -15,6 +15,8 @@ type Verdict struct {
 	Err      error             // nil: all agree
 	differ   []event.NodeID    // nodes with another digest than this one
 	outvoted bool              // more nodes agree on another digest than on this node's
+
+	confirmedMarker event.Offset // at which other nodes have this node's root of the verifiable index, and none another
 }
 
 // align makes the digest of another node comparable with mine if they are of different offsets, because one of the two has not
@@ -41,8 +43,27 @@ func judge(mine adminapi.Digest, others []adminapi.Digest) Verdict {
 	if v.Err != nil {
 		return v
 	}
-	others = slices.DeleteFunc(slices.Clone(others), func(d adminapi.Digest) bool { return d.Version != mine.Version || d.State == "" })
-	return count("room state", mine, others, func(d adminapi.Digest) string { return d.State })
+	withState := slices.DeleteFunc(slices.Clone(others), func(d adminapi.Digest) bool {
+		return d.Version != mine.Version || d.State == "" || mine.State == ""
+	})
+	if v = count("room state", mine, withState, func(d adminapi.Digest) string { return d.State }); v.Err != nil {
+		return v
+	}
+	return judgeIndex(mine, others)
+}
+
+// judgeIndex compares the roots of the verifiable index with those of the nodes that are at the same marker. The root
+// is the same in every version.
+func judgeIndex(mine adminapi.Digest, others []adminapi.Digest) Verdict {
+	others = slices.DeleteFunc(slices.Clone(others), func(d adminapi.Digest) bool {
+		return d.IndexMarker != mine.IndexMarker
+	})
+	mine.Offset = mine.IndexMarker
+	v := count("verifiable index", mine, others, func(d adminapi.Digest) string { return d.IndexRoot })
+	if v.Err == nil && len(others) > 0 {
+		v.confirmedMarker = mine.IndexMarker
+	}
+	return v
 }
 
 // count compares one value of the digests.

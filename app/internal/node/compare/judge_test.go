@@ -106,3 +106,33 @@ func TestANodeThatIsBehindDoesNotDiffer(t *testing.T) {
 		}
 	}
 }
+
+// A node whose state had passed the offset has no hash of it, and so does not differ.
+func TestJudgeWithoutOwnState(t *testing.T) {
+	other := adminapi.Digest{Offset: 7, Chain: "c", State: "s"}
+	if v := judge(adminapi.Digest{Offset: 7, Chain: "c"}, []adminapi.Digest{other, other}); v.Err != nil {
+		t.Error(v.Err)
+	}
+}
+
+func TestJudgeIndex(t *testing.T) {
+	at := func(marker event.Offset, root string) adminapi.Digest {
+		return adminapi.Digest{Offset: 9, Chain: "c", State: "s", IndexMarker: marker, IndexRoot: root}
+	}
+	for name, c := range map[string]struct {
+		others            []adminapi.Digest
+		differs, outvoted bool
+		confirmed         event.Offset
+	}{
+		"equal":           {others: []adminapi.Digest{at(7, "a"), at(7, "a")}, confirmed: 7},
+		"other markers":   {others: []adminapi.Digest{at(5, "b"), at(0, "")}},
+		"one differs":     {others: []adminapi.Digest{at(7, "a"), at(7, "b")}, differs: true},
+		"no majority":     {others: []adminapi.Digest{at(7, "b"), at(5, "b")}, differs: true},
+		"the others, too": {others: []adminapi.Digest{at(7, "b"), at(7, "b")}, differs: true, outvoted: true},
+	} {
+		v := judge(at(7, "a"), c.others)
+		if (v.Err != nil) != c.differs || v.outvoted != c.outvoted || v.confirmedMarker != c.confirmed {
+			t.Errorf("%s: %+v", name, v)
+		}
+	}
+}

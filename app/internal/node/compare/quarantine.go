@@ -22,7 +22,8 @@ func Quarantined(data string) error {
 	if err != nil {
 		return err
 	}
-	return fmt.Errorf("this node is in quarantine, so it does not start: %s. Keep a copy of %s for the analysis. If the room state differs, remove %s and "+
+	return fmt.Errorf("this node is in quarantine, so it does not start: %s. "+
+		"Keep a copy of %s for the analysis. If the room state or the verifiable index differs, remove %s and "+
 		"the directories views and search, which are rebuilt from the log. If the log differs, move the data directory away and "+
 		"start the node with an empty one", why, data, name)
 }

@@ -3,6 +3,7 @@ package views
 import (
 	"parley/internal/auditindex"
 	"parley/internal/erasure/traces"
+	"parley/internal/eventindex"
 	"parley/internal/threads"
 	"parley/projections"
 	"parley/projections/files"
@@ -25,6 +26,8 @@ type Table struct {
 	Postings *View[*auditindex.Index]
 	Replies  *View[*threads.Index]
 
+	ProofIndex *View[*eventindex.Index]
+
 	rows []row
 }
 
@@ -40,6 +43,7 @@ func newTable(log auditindex.Source) (t Table) {
 	t.Traces = enter(&t, new(traces.Index), texts)
 	t.Postings = enter(&t, auditindex.New(log, auditindex.Block), 0)
 	t.Replies = enter(&t, new(threads.Index), 0)
+	t.ProofIndex = enter(&t, eventindex.New(log, eventindex.Block), 0) // never copied: nodes check each other by it
 	return t
 }
 

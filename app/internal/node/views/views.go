@@ -117,6 +117,9 @@ func (v *Views) ChainAt(o event.Offset) (event.Chain, error) {
 	return run[0].Chain, nil
 }
 
+// TimeOf returns the time of an event of the log.
+func (v *Views) TimeOf(o event.Offset) (event.Time, error) { return v.log.TimeOf(o) }
+
 // CatchUp waits until the projections that people need to chat have the event at o. The log must have everything that was
 // committed before the node started.
 func (v *Views) CatchUp(ctx context.Context, o event.Offset) error {
