@@ -143,11 +143,10 @@ func (l *listReader) item(number uint64) (*eventItem, error) {
 	if *cached != nil {
 		return *cached, nil
 	}
-	run, err := readEvents(l.prover.snapshot.log, l.open.offsets[number%chunkSize], 1)
+	e, err := l.prover.events.read(l.open.offsets[number%chunkSize])
 	if err != nil {
 		return nil, err
 	}
-	e := &run[0]
 	room, err := l.prover.roomOf(e)
 	if err != nil {
 		return nil, err

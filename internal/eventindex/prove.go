@@ -32,8 +32,8 @@ type Query struct {
 	// Wanted reports whether events within some bounds may matter to the reader. Other nodes are pruned. It is also
 	// asked for single items.
 	Wanted func(Bounds) bool
-	// Open is called for each wanted item, in the order of the audit log. It must not change the event. start is that
-	// of the direct conversation, and is set only in DirectContent.
+	// Open is called for each wanted item, in the order of the audit log. It must not change the event, which may
+	// lack its label and body. start is that of the direct conversation, and is set only in DirectContent.
 	Open func(e *event.Envelope, start event.Time) (Opening, error)
 }
 
@@ -49,11 +49,13 @@ type Prover struct {
 	snapshot *Snapshot
 	levels   [][]Hash
 	rooms    map[event.RoomID]*roomFacts
+	events   scatteredReader
 }
 
 // Prover returns a new prover.
 func (s *Snapshot) Prover() *Prover {
-	return &Prover{snapshot: s, levels: s.levels(), rooms: map[event.RoomID]*roomFacts{}}
+	return &Prover{snapshot: s, levels: s.levels(), rooms: map[event.RoomID]*roomFacts{},
+		events: scatteredReader{log: s.log}}
 }
 
 // The first byte of a list or a secret in a proof, and of a step of a path.
