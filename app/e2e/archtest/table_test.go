@@ -72,7 +72,7 @@ var testOnly = map[string][]string{
 	"webfront/files/s3/s3test":                  {},
 	"internal/s3/s3test":                        nil,
 	"app/internal/importer/convert/converttest": nil,
-	"app/internal/importer/mgc/mgctest":         {"app/internal/bench"},
+	"app/internal/importer/mgc/mgctest":         {"app/internal/bench", "app/internal/bench/age"},
 	"app/internal/importer/ldapread/ldaptest":   {"app/internal/bench"},
 	"internal/testutil/freeport":                nil,
 	"internal/testutil/released":                nil,
@@ -81,7 +81,7 @@ var testOnly = map[string][]string{
 	"internal/testutil/traits":                  nil,
 	"internal/testutil/webdriver":               nil,
 	"sipfront/siptest": {
-		"app/internal/cli", "app/internal/bench", "app/internal/bench/company", "app/internal/ops/*",
+		"app/internal/cli", "app/internal/bench", "app/internal/bench/*", "app/internal/ops/*",
 	},
 }
 

@@ -340,9 +340,17 @@ func (c *child) close() error {
 // newNode creates the directory of a pool with one node.
 func newNode(dir string) error { return newPool(dir, 1) }
 
-// newPool creates the directory of a pool on free ports. It starts its search at a random port, because
-// other processes may be searching too.
+// newPool creates the directory of a pool on free ports.
 func newPool(dir string, nodes int) error {
+	base, err := freeBasePort(nodes)
+	if err == nil {
+		_, err = pooldir.Init(dir, pooldir.Options{Nodes: nodes, Domain: domain, BasePort: base}, time.Now())
+	}
+	return err
+}
+
+// freeBasePort finds ports for a pool. It starts at a random port, because other processes may be searching too.
+func freeBasePort(nodes int) (int, error) {
 	const from, to = 20000, 25500 // below the ports that systems give to clients, and apart from those of other tests
 	step := 10 * (nodes + 1)
 	start := rand.IntN((to - from) / step)
@@ -353,16 +361,15 @@ func newPool(dir string, nodes int) error {
 			ln, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 			if free = err == nil; free {
 				if err := ln.Close(); err != nil {
-					return err
+					return 0, err
 				}
 			}
 		}
 		if free {
-			_, err := pooldir.Init(dir, pooldir.Options{Nodes: nodes, Domain: domain, BasePort: base}, time.Now())
-			return err
+			return base, nil
 		}
 	}
-	return errors.New("no free ports on 127.0.0.1")
+	return 0, errors.New("no free ports on 127.0.0.1")
 }
 
 // roomURI returns the URI of a room.

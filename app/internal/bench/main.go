@@ -19,6 +19,7 @@
 //	parley-bench all         all of these
 //	parley-bench company     a day of Microsoft's user model on four nodes: waits, CPU time and memory; it has no baseline
 //	parley-bench console     time for the requests of each page of the console, in that company; baseline: a request that reads nothing
+//	parley-bench age         exports, rebuilds, restores and new nodes in an old pool; baseline: an earlier release
 //	parley-bench peer        CPU time for sign-ins, returns and deliveries; baseline: Debian's ejabberd
 //
 // Servers whose CPU time or memory is measured run in a separate process: another instance of this program.
@@ -37,6 +38,7 @@ import (
 	"syscall"
 	"time"
 
+	"parley/app/internal/bench/age"
 	"parley/projections/chat"
 )
 
@@ -73,6 +75,8 @@ type options struct {
 
 	contacts int // company: of each SIP user, in a second run
 
+	age age.Options
+
 	text  string // search: file with a message in each line; empty: made-up messages
 	dir   string // parent directory for data
 	json  bool
@@ -105,7 +109,7 @@ func Main() int {
 
 const usage = `usage: parley-bench BENCHMARK [--short] [--json] [--write FILE] [options]
 
-BENCHMARK is company, console, peer, or all. That runs the following, each of which can be named too:
+BENCHMARK is age, company, console, peer, or all. That runs the following, each of which can be named too:
 commit posts fanout signing rejoin memory stall compliance backup search newnode movein ldap failover
 
 `
@@ -119,7 +123,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	short := fs.Bool("short", false, "smaller sizes and shorter rounds: minutes instead of half an hour")
 	fs.BoolVar(&o.json, "json", false, "print one JSON object per figure")
 	fs.StringVar(&o.write, "write", "", "put the table into `FILE`, between its bench:begin and bench:end markers")
-	fs.StringVar(&o.dir, "dir", "", "`directory` on the disk to measure; a new one in the temporary directory otherwise")
+	fs.StringVar(&o.dir, "dir", "", "`directory` on the disk to measure, in which age keeps its pools for later runs; "+
+		"a new one in the temporary directory otherwise")
+	o.addAgeFlags(fs)
 	profile := fs.String("cpuprofile", "", "write a CPU profile of this process to `FILE`; the servers that fanout, rejoin, memory and stall measure are other processes and not in it")
 	fs.IntVar(&o.rounds, "rounds", 0, "rounds for each side of a comparison; use at least 3 for reliable figures")
 	fs.DurationVar(&o.period, "period", 0, "duration of a round of commit and of posts")
@@ -137,7 +143,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	fs.StringVar(&o.text, "text", "",
 		"search and movein: `FILE` with real text, a message in each line; made-up messages otherwise")
 	fs.IntVar(&o.percent, "scale", 10, "company and console: size in `PERCENT` of the model, 1 to 100")
-	fs.DurationVar(&o.day, "for", time.Minute, "company: how long its day is played")
+	fs.DurationVar(&o.day, "for", time.Minute,
+		"company: how long its day is played; age: how long a node rests before its memory is read")
 	o.rates = []float64{1}
 	fs.Func("rate", "company: `MULTIPLES` of the model's posts, such as 1,4,8,0.5 (default 1). The first is that of the day; each other one is played for a tenth of it if it is above those that met the targets and below those that missed them", o.setRates)
 	fs.BoolVar(&o.kill, "kill", false, "company: in the end play half a day more, and kill the leader early in it")
@@ -175,6 +182,13 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	}
 	if slices.Equal(names, []string{"peer"}) {
 		chosen = []bench{{"peer", peerBench}}
+	}
+	if slices.Equal(names, []string{"age"}) {
+		o.age.Store, o.age.Rest, chosen = o.dir, o.day, []bench{{"age", ageBench}}
+		if err := o.age.Check(); err != nil {
+			fmt.Fprintln(stderr, "parley-bench:", err)
+			return exitUsage
+		}
 	}
 	if len(chosen) == 0 {
 		fs.Usage()

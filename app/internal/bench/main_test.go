@@ -116,6 +116,13 @@ func TestUsage(t *testing.T) {
 			t.Errorf("%v: exit %d, stderr %q, stdout %q", args, code, errs.String(), out.String())
 		}
 	}
+	for _, option := range []string{"--tasks=export,nonsense", "--people=3", "--days=0"} {
+		var errs bytes.Buffer
+		code := run(t.Context(), []string{"age", option}, io.Discard, &errs)
+		if code != exitUsage || strings.Count(errs.String(), "\n") != 1 {
+			t.Errorf("age %s: exit %d, %q", option, code, &errs)
+		}
+	}
 	var out, errs bytes.Buffer
 	if code := run(t.Context(), []string{"memory", "--write", filepath.Join(t.TempDir(), "absent.md")}, &out, &errs); code != exitFailed || out.Len() > 0 {
 		t.Errorf("a missing document: exit %d, %q", code, errs.String())

@@ -1,0 +1,236 @@
+package age
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"parley/app/internal/bench/company"
+	"parley/app/internal/bench/consolepages"
+	"parley/app/internal/datadir"
+	"parley/app/internal/importer/mgc/mgctest"
+	"parley/app/internal/pooldir"
+	"parley/internal/base/wait"
+	"parley/internal/text/sampletext"
+)
+
+const workingDaysPerYear = 250
+
+// tasks run in this order on one copy of the pool, so those that change it much come last.
+var tasks = []struct {
+	name        string
+	run         func(*trial, context.Context) error
+	presentOnly bool // release 0.4 cannot do it, or is not its baseline
+}{
+	{"disk", (*trial).reportDisk, false},
+	{"selected", (*trial).exportSelected, false},
+	{"rebuild", (*trial).rebuild, false},
+	{"export", (*trial).exportAll, false},
+	{"memory", (*trial).reportMemory, false},
+	{"search", (*trial).searchWithRooms, true},
+	{"barrier", (*trial).proveBarrier, false},
+	{"console", (*trial).openConsole, true},
+	{"growth", (*trial).exportFromLargerPools, true},
+	{"restore", (*trial).restore, false},
+	{"newnode", (*trial).addNode, false},
+	{"import", (*trial).restartAfterImport, false},
+}
+
+func (t *trial) reportDisk(ctx context.Context) error {
+	if err := t.settle(ctx); err != nil { // the program may have other projections than the one that made the pool
+		return err
+	}
+	if err := t.stopFirstNode(); err != nil {
+		return err
+	}
+	t.add(Figure{Name: "events of " + t.Size.String(), Value: float64(t.Events), Unit: "events"})
+	for _, part := range []string{datadir.Log, datadir.Views, datadir.Search} {
+		if err := t.reportYearlyDisk(part, filepath.Join(t.pool, firstNode, "data", part)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *trial) reportYearlyDisk(name, dir string) error {
+	bytes, err := diskBytes(dir)
+	if err != nil {
+		return err
+	}
+	yearly := bytes / float64(t.People*t.Days) * workingDaysPerYear
+	t.add(Figure{Name: "disk for a person and year: " + name, Value: yearly / megabyte, Unit: "MB"})
+	return nil
+}
+
+func (t *trial) rebuild(ctx context.Context) error {
+	data := filepath.Join(t.pool, firstNode, "data")
+	err := errors.Join(t.stopFirstNode(),
+		os.RemoveAll(filepath.Join(data, datadir.Views)), os.RemoveAll(filepath.Join(data, datadir.Search)))
+	if err != nil {
+		return err
+	}
+	c, err := t.measure(ctx, func() error {
+		if err := t.startFirstNode(ctx); err != nil {
+			return err
+		}
+		return t.node.awaitProjections(ctx)
+	})
+	if err != nil {
+		return err
+	}
+	wall, cpu, peak := c.figures("rebuilding all projections")
+	cpu.RatioAtMost = 1.0 / 2
+	t.add(wall, cpu, peak)
+	return nil
+}
+
+func (t *trial) reportMemory(ctx context.Context) error {
+	if err := errors.Join(t.settle(ctx), wait.Sleep(ctx, t.options.Rest)); err != nil {
+		return err
+	}
+	_, resident := t.node.usage()
+	if resident == 0 {
+		return errors.Join(errors.New("the node has ended"), t.node.wait())
+	}
+	const name = "memory of the node when the work is done"
+	t.add(Figure{Name: name, Value: float64(resident) / mebibyte, Unit: "MiB", AtMost: 300})
+	return nil
+}
+
+func (t *trial) searchWithRooms(ctx context.Context) error {
+	c, err := t.measureSettled(ctx, func() error {
+		person := company.User(0).Address()
+		return t.parley(ctx, "message", "search", consolepages.RareWord, "--user", person, "--with-rooms")
+	})
+	if err == nil {
+		t.add(c.figures("search in all that a person received"))
+	}
+	return err
+}
+
+func (t *trial) openConsole(ctx context.Context) error {
+	if err := t.settle(ctx); err != nil {
+		return err
+	}
+	room := company.RoomID(exportedRoom)
+	messages := min(roomSize, t.People/2) * t.Days * visitsPerDay * postsPerVisit / roomsPerPerson
+	pool := consolepages.Pool{Accounts: t.People, LargeGroup: everybodyGroup, LargeRoom: room, BusyRoom: room,
+		Message: max(messages/2, 1), Author: company.User(0)}
+	var all cost
+	for _, page := range consolepages.All(pool) {
+		c, err := t.measure(ctx, func() error {
+			_, err := consolepages.Time(ctx, t.node.api, page.Requests...)
+			return err
+		})
+		if err != nil {
+			return fmt.Errorf("%s: %w", page.Name, err)
+		}
+		t.add(Figure{Name: "console, " + page.Name + ": time", Value: 1000 * c.wall.Seconds(), Unit: "ms", AtMost: 1000,
+			Baseline: 1000 * c.cpu.Seconds(), Against: "ms of processor time, in steps of 10"})
+		all = all.plus(c)
+	}
+	t.add(all.figures("console, all pages"))
+	return nil
+}
+
+func (t *trial) restore(ctx context.Context) error {
+	backup, restored := t.path("backup"), t.path("restored")
+	c, err := t.measureSettled(ctx, func() error { return t.parley(ctx, "backup", "create", backup) })
+	if err != nil {
+		return err
+	}
+	t.add(c.figures("full backup"))
+	if err := errors.Join(t.reportYearlyDisk("backup", backup), t.stopFirstNode()); err != nil {
+		return err
+	}
+	var n *node
+	c, err = t.measure(ctx, func() error {
+		err := t.run(ctx, t.program, "backup", "restore", backup, "--dir", restored, "--nodes", "1",
+			"--base-port", fmt.Sprint(t.options.BasePort), "--signing-key", filepath.Join(t.pool, pooldir.SignFile))
+		if err == nil {
+			n, err = t.startAndChat(ctx, restored, firstNode)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	wall, cpu, peak := c.figures("restoring until chat is served")
+	cpu.RatioAtMost = 1.0 / 3
+	t.add(wall, cpu, peak)
+	if err := t.reportCatchUp(ctx, n, "restoring", c); err != nil {
+		return err
+	}
+	return errors.Join(n.stop(), os.RemoveAll(backup), os.RemoveAll(restored))
+}
+
+func (t *trial) startAndChat(ctx context.Context, pool, name string) (*node, error) {
+	n, err := startNode(ctx, &t.processes, t.program, pool, name)
+	if err != nil {
+		return nil, err
+	}
+	return n, n.chat()
+}
+
+// reportCatchUp reports a task again, with the work that a node has put off until it serves clients.
+func (t *trial) reportCatchUp(ctx context.Context, n *node, task string, first cost) error {
+	rest, err := t.measure(ctx, func() error { return n.awaitProjections(ctx) })
+	if err == nil {
+		t.add(first.plus(rest).figures(task + " until all projections are complete"))
+	}
+	return err
+}
+
+func (t *trial) addNode(ctx context.Context) error {
+	const name = "n2"
+	var n *node
+	c, err := t.measureSettled(ctx, func() error {
+		err := t.parley(ctx, "pool", "add", name, "--force")
+		if err == nil {
+			n, err = t.startAndChat(ctx, t.pool, name)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	wall, cpu, peak := c.figures("a new node until it is ready")
+	wall.AtMost = 5 * 60
+	t.add(wall, cpu, peak)
+	if err := errors.Join(t.reportCatchUp(ctx, n, "a new node", c), n.stop()); err != nil {
+		return err
+	}
+	return errors.Join(t.parley(ctx, "pool", "remove", name, "--force"), os.RemoveAll(n.settings.Data))
+}
+
+func (t *trial) restartAfterImport(ctx context.Context) error {
+	dump, file := t.path("dump"), t.path("history.jsonl")
+	size := mgctest.Size{Seed: 1, Users: 300, Rooms: 30, Messages: t.options.Imported}
+	size.Text = sampletext.NewText(2).Message
+	if err := mgctest.Write(dump, size); err != nil {
+		return err
+	}
+	err := t.run(ctx, t.program, "data", "convert", dump, "--from", "persistent-chat", "--domain", company.Domain,
+		"--out", file)
+	if err := errors.Join(err, t.settle(ctx)); err != nil {
+		return err
+	}
+	if err := t.parley(ctx, "data", "import", file, "--force"); err != nil {
+		return err
+	}
+	c, err := t.measure(ctx, func() error {
+		if err := t.stopFirstNode(); err != nil {
+			return err
+		}
+		return t.startFirstNode(ctx)
+	})
+	if err != nil {
+		return err
+	}
+	wall, cpu, peak := c.figures(fmt.Sprintf("restart after importing %d messages", size.Messages))
+	wall.AtMost = 3
+	t.add(wall, cpu, peak)
+	return t.node.chat()
+}

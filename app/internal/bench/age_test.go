@@ -1,0 +1,63 @@
+package bench
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"os"
+	"strings"
+	"testing"
+
+	"parley/internal/testutil/binaries"
+	"parley/internal/testutil/suite"
+)
+
+// TestAge runs all tasks on a tiny pool, and one of them again on the stored pool, beside a pool of format 0.4.
+func TestAge(t *testing.T) {
+	suite.Long(t)
+	program, store := binaries.Parley(t), t.TempDir()
+	measure := func(options ...string) (figures map[string]figure, progress string) {
+		var out, log bytes.Buffer
+		args := strings.Fields("age --people 10 --days 2 --imported 500 --for 0s --json")
+		args = append(append(args, "--parley", program, "--dir", store), options...)
+		if code := run(t.Context(), args, &out, io.MultiWriter(&log, testLog{t})); code != exitDone {
+			t.Fatalf("exit %d", code)
+		}
+		figures = map[string]figure{}
+		for line := range bytes.Lines(out.Bytes()) {
+			var f figure
+			if err := json.Unmarshal(line, &f); err != nil {
+				t.Fatal(err)
+			}
+			figures[f.Name] = f
+		}
+		return figures, log.String()
+	}
+
+	figures, _ := measure()
+	for _, name := range []string{
+		"disk for a person and year: backup", "export of a room with --selected-only: size",
+		"complete export of a room: processor time", "the same at ten times the age: size",
+		"rebuilding all projections: peak memory", "restoring until chat is served: time",
+		"a new node until it is ready: time", "console, Activity: time", "restart after importing 500 messages: time",
+		"memory of the node when the work is done", "proof of a barrier for the last days: size",
+		"search in all that a person received: time",
+	} {
+		if figures[name].Value <= 0 {
+			t.Errorf("%s: %+v", name, figures[name])
+		}
+	}
+
+	figures, progress := measure("--tasks", "export", "--earlier", program)
+	if made := strings.Count(progress, "making a pool"); made != 1 || len(figures) == 0 {
+		t.Errorf("%d figures, and %d new pools; only that of format 0.4 was missing", len(figures), made)
+	}
+	for name, f := range figures {
+		if !strings.HasPrefix(name, "complete export of a room:") || f.Ratio <= 0 {
+			t.Errorf("in the second run: %+v", f)
+		}
+	}
+	if kept, err := os.ReadDir(store); len(kept) != 4 || err != nil {
+		t.Errorf("the directory should keep four pools: %v, %v", kept, err)
+	}
+}
