@@ -126,7 +126,8 @@ type Machine struct {
 	PublicCertificate int64        `json:"public_certificate_not_after,omitempty" doc:"the same of its certificate for browsers and SIP clients, if it has one"`
 	DiskFree          uint64       `json:"disk_free" doc:"bytes that it may still write to its data disk"`
 	DiskSize          uint64       `json:"disk_size" doc:"bytes; 0: not known"`
-	GrowthPerDay      uint64       `json:"growth_per_day" doc:"bytes by which log and derived data grew a day in the last week, as an estimate; without shared files"`
+	GrowthPerDay      uint64       `json:"growth_per_day" doc:"bytes by which its data disk fills in a day"`
+	GrowthDays        int          `json:"growth_days,omitempty" doc:"days of readings; a forecast needs 8"`
 	SpareVoters       int          `json:"spare_voters" doc:"how many more voters the pool can lose; less than 0: it has no majority"`
 	Unusual           []string     `json:"unusual,omitempty" doc:"settings that are unusual, and what they mean"`
 

@@ -2303,8 +2303,11 @@ components:
         error:
           description: why the rest is not known
           type: string
+        growth_days:
+          description: days of readings; a forecast needs 8
+          type: integer
         growth_per_day:
-          description: bytes by which log and derived data grew a day in the last week, as an estimate; without shared files
+          description: bytes by which its data disk fills in a day
           type: integer
         last_backup:
           allOf:

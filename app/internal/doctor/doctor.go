@@ -20,8 +20,6 @@ import (
 const (
 	// clockOff is how far a clock may be off. The pool's log has one order of time, so the fastest clock of a leader stays.
 	clockOff = time.Second
-	// roomFor is for how long a disk should have room.
-	roomFor = 30
 	// late is how old a daily backup, or what a daily feed has to archive, may be.
 	late = 26 * time.Hour
 )
@@ -300,37 +298,6 @@ func certificates(f Facts, out *findings) {
 	out.ok("certificates", "the one for browsers and SIP clients expires on %s, on %s; `parley test message --tls --target NAME:PORT` tries it as a client does",
 		time.Unix(first.PublicCertificate, 0).UTC().Format(time.DateOnly), first.Node)
 }
-
-func disks(f Facts, out *findings) {
-	before, least := out.bads(), adminapi.Machine{}
-	for _, m := range f.known() {
-		if m.DiskSize == 0 {
-			continue
-		}
-		if days := daysLeft(m); days < roomFor {
-			within := fmt.Sprintf("%d days", days)
-			if days <= 1 {
-				within = "a day"
-			}
-			out.bad("disks", m.Node, "%s are free, and log and derived data grow by %s a day: "+
-				"enlarge the disk within %s", size(m.DiskFree), size(m.GrowthPerDay), within)
-		}
-		if least.Node == "" || m.DiskFree < least.DiskFree {
-			least = m
-		}
-	}
-	switch {
-	case out.bads() > before || f.reported("disk") || len(f.known()) == 0:
-	case least.Node == "":
-		out.unknown("disks", "", "the systems of the nodes do not tell the free space")
-	default:
-		out.ok("disks", "%s has the least room: %s of %s; log and derived data grow by %s a day%s", least.Node, size(least.DiskFree), size(least.DiskSize), size(least.GrowthPerDay),
-			f.but(func(m adminapi.Machine) bool { return m.DiskSize > 0 }))
-	}
-}
-
-// daysLeft returns for how many days a disk has room.
-func daysLeft(m adminapi.Machine) uint64 { return m.DiskFree / max(m.GrowthPerDay, 1) }
 
 func size(n uint64) string {
 	for _, u := range []struct {

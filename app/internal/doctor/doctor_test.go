@@ -18,6 +18,7 @@ func healthy() Facts {
 	f := Facts{Now: now, Within: 20 * time.Millisecond, Feeds: []adminapi.FeedStatus{{Feed: "archive", Owner: "n1", State: "waiting"}}, Backup: &Backup{Dir: "b", Last: now.Add(-time.Hour)}}
 	for _, id := range []event.NodeID{"n1", "n2", "n3"} {
 		m := adminapi.Machine{Node: id, AskedMS: now.UnixMilli(), ClockMS: now.UnixMilli() + 3, Certificate: now.AddDate(1, 0, 0).Unix(), DiskFree: 50e9, DiskSize: 100e9, GrowthPerDay: 1e8, SpareVoters: 1}
+		m.GrowthDays = forecastAfter
 		n := adminapi.NodeStatus{Node: id, State: adminapi.StateVoter, Version: "1.0", Ready: true}
 		f.Nodes, f.Machines = append(f.Nodes, n), append(f.Machines, m)
 	}

@@ -10,7 +10,6 @@ import (
 
 	"parley/app/internal/datadir/disk"
 	"parley/app/internal/demo"
-	"parley/app/internal/node/health"
 	"parley/app/internal/node/members"
 	"parley/internal/adminapi"
 	"parley/internal/siptrace"
@@ -166,7 +165,7 @@ func (n *Node) machine(ctx context.Context, m adminapi.Member) (adminapi.Machine
 	if r, err := disk.Of(n.cfg.Data); err == nil {
 		out.DiskFree, out.DiskSize = r.Free, r.Total
 	}
-	growth, err := health.Disk(n.cfg.Data).Growth(n.log)
-	out.GrowthPerDay, out.ClockMS = growth, time.Now().UnixMilli()
-	return out, err
+	out.GrowthPerDay, out.GrowthDays = n.growth.PerDay()
+	out.ClockMS = time.Now().UnixMilli()
+	return out, nil
 }

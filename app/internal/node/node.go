@@ -68,6 +68,8 @@ type Node struct {
 	admission *admission.Queue
 	newest    atomic.Pointer[submitted] // the last request that was submitted
 
+	growth health.Growth // of the data disk
+
 	parts
 	ports
 	service

@@ -56,6 +56,7 @@ func (n *Node) start(ctx context.Context) error {
 	n.background(n.agent.WatchClock)
 	n.background(func(ctx context.Context) { n.agent.KeepIndex(ctx, n.comparer.ConfirmsIndex) })
 	n.background(n.directories.Run)
+	n.background(func(ctx context.Context) { n.growth.Watch(ctx, n.cfg.Data, n.kept, n.logger) })
 	n.background(n.agent.PauseAfterUpgrade)
 	n.wg.Go(func() { n.files.Keep(ctx, n.agent, n.archives.Delivered) })
 	n.wg.Go(func() { n.members.HearOfGuesses(ctx, n.nodes, &n.guard) })

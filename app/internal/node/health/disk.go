@@ -3,17 +3,11 @@ package health
 import (
 	"errors"
 	"fmt"
-	"io/fs"
-	"path/filepath"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"parley/app/internal/datadir"
 	"parley/app/internal/datadir/disk"
 	"parley/internal/base/shortage"
-	"parley/log"
-	"parley/log/event"
 	"parley/webfront/ops"
 )
 
@@ -90,47 +84,4 @@ func (d Disk) Collect(ch chan<- prometheus.Metric) {
 		ch <- prometheus.MustNewConstMetric(diskFreeDesc, prometheus.GaugeValue, float64(r.Free))
 		ch <- prometheus.MustNewConstMetric(diskSizeDesc, prometheus.GaugeValue, float64(r.Total))
 	}
-}
-
-// Growth estimates how many bytes the log and the derived data grow a day: the events of the last week have the size of all
-// others.
-func (d Disk) Growth(l *log.Log) (uint64, error) {
-	now := time.Now()
-	all := l.Head().Offset
-	old, err := l.At(event.Time(now.Add(-week).UnixNano()))
-	if err != nil || all == 0 {
-		return 0, err
-	}
-	first, err := l.Read(1, 1)
-	if err != nil || len(first) == 0 {
-		return 0, err
-	}
-	size := 0.0
-	for _, dir := range []string{datadir.Log, datadir.Views, datadir.Search} {
-		err := filepath.WalkDir(filepath.Join(string(d), dir), func(_ string, f fs.DirEntry, err error) error {
-			if err == nil && f.Type().IsRegular() {
-				var info fs.FileInfo
-				if info, err = f.Info(); err == nil {
-					size += float64(info.Size())
-				}
-			}
-			if errors.Is(err, fs.ErrNotExist) { // the stores remove files while they are read
-				return nil
-			}
-			return err
-		})
-		if err != nil {
-			return 0, err
-		}
-	}
-	return perDay(size*float64(all-old)/float64(all), now.Sub(time.Unix(0, int64(first[0].At)))), nil
-}
-
-const week = 7 * 24 * time.Hour
-
-// perDay returns the growth a day, if a pool of this age has grown by size in its last week. The first day counts as a whole
-// one, because a pool often begins with an import.
-func perDay(size float64, age time.Duration) uint64 {
-	const day = 24 * time.Hour
-	return uint64(size * float64(day) / float64(min(max(age, day), week)))
 }

@@ -71,18 +71,6 @@ func TestDiskProblem(t *testing.T) {
 	}
 }
 
-func TestGrowthPerDay(t *testing.T) {
-	const day = 24 * time.Hour
-	for _, c := range []struct {
-		age  time.Duration
-		want uint64
-	}{{time.Hour, 4200}, {day, 4200}, {2 * day, 2100}, {7 * day, 600}, {700 * day, 600}} {
-		if got := perDay(4200, c.age); got != c.want {
-			t.Errorf("a pool of %v that grew by 4200 in its last week: %d a day, want %d", c.age, got, c.want)
-		}
-	}
-}
-
 func TestPulse(t *testing.T) {
 	var p Pulse
 	for i, c := range []struct {

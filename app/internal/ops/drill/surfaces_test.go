@@ -188,12 +188,11 @@ func (s *scene) statusShows(asked, at event.NodeID, says string) (string, error)
 	return lineWith(problems.String(), says)
 }
 
-// toDo returns the findings that need action, a line for each. It leaves out the forecast for the small disks of this
-// test, which depends on how much was posted.
+// toDo returns the findings that need action, a line for each.
 func toDo(findings []adminapi.Finding) string {
 	var lines strings.Builder
 	for _, x := range findings {
-		if !x.OK && !x.Skipped && !strings.Contains(x.Text, "enlarge the disk within") {
+		if !x.OK && !x.Skipped {
 			fmt.Fprintf(&lines, "%s %s: %s\n", x.Check, x.Nodes, x.Text)
 		}
 	}
