@@ -15,9 +15,17 @@ import (
 
 // run is a run of events, prepared for the shards.
 type run struct {
-	acts  func() []*act // the first shard makes them: that can take a pass over all rooms, and the room state must not wait for it
+	// The first shard makes the steps: that can take a pass over all rooms, and the room state must not wait for it.
+	steps func() []step
 	last  event.Offset
 	after *chat.State
+}
+
+// step is a notice of a run: either a change of a roster or an act.
+type step struct {
+	offset event.Offset
+	change *rosterChange
+	act    *act
 }
 
 // act is a notice for the clients of this node in the forms of the wire. The shards share it: the first one that needs a form
@@ -52,22 +60,27 @@ const contentType = "text/plain; charset=UTF-8"
 
 // newRun prepares the notices for a run of events.
 func (f *Front) newRun(batch []event.Envelope, before, after *chat.State) *run {
-	return &run{last: batch[len(batch)-1].Offset, after: after, acts: sync.OnceValue(func() (acts []*act) {
+	return &run{last: batch[len(batch)-1].Offset, after: after, steps: sync.OnceValue(func() []step {
 		finder := references.NewFinder(f.backend)
 		all := notices.Of(f.cfg.Node, batch, before, after)
+		steps := make([]step, 0, len(all))
 		for i := range all {
 			whole := &all[i]
+			if whole.Presence() {
+				steps = append(steps, step{offset: whole.Offset, change: rosterChangeOf(whole, after)})
+				continue
+			}
 			if display.Omitted(after, whole) {
 				continue
 			}
 			for rest := whole; rest != nil; whole = nil {
 				a := &act{before: before, after: after, front: f, refers: finder.Of(rest), whole: whole,
-					env: envAt(batch[0].Offset, 2*uint64(len(acts))+1)}
+					env: envAt(batch[0].Offset, 2*uint64(len(steps))+1)}
 				a.Notice, rest = fitting(*rest)
-				acts = append(acts, a)
+				steps = append(steps, step{offset: a.Offset, act: a})
 			}
 		}
-		return acts
+		return steps
 	})}
 }
 

@@ -11,7 +11,6 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/notices"
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/im"
 )
@@ -66,7 +65,7 @@ type dialog struct {
 	// only used by the shard's goroutine
 	rooms     map[event.RoomID]int // rooms whose messages it gets, with its index in the audience
 	replies   []*reply
-	collected []*notices.Notice // of who has come and gone since its last update
+	collected []*rosterChange // who has come and gone since its last update
 }
 
 func (d *dialog) touch() { d.touched.Store(time.Now().UnixNano()) }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/log/event"
+	"parley/projections/chat"
 	"parley/projections/notices"
 	"parley/sipfront/blocks"
 	"parley/sipfront/xccos"
@@ -17,16 +18,33 @@ const (
 	mostCollected  = 1024 // notices for one dialog; then it gets its update, whatever the time
 )
 
+// rosterChange says that a user has come into a room, or that users have left it. While a large company signs in,
+// nearly a million changes wait for the turns of their dialogs. So a change is small, and all shards share it.
+type rosterChange struct {
+	room event.RoomID
+	user event.Principal // who has come or left, and is not told; empty if several have left
+	left *notices.Left   // nil: the user has come
+}
+
+// rosterChangeOf returns the change of a notice about presence.
+func rosterChangeOf(n *notices.Notice, st *chat.State) *rosterChange {
+	m := &rosterChange{room: n.Room, user: n.Except}
+	if room, ok := st.Room(n.Room); ok {
+		m.room = room.ID // each event has a copy of its own
+	}
+	m.left, _ = n.News.(*notices.Left)
+	return m
+}
+
 // collect notes a change for the dialogs in its room, and adds those to due that get it at once. They do if the pool is
 // quiet, unless the user has only lost the connection and may be back in a moment.
-func (s *shard) collect(due []*dialog, notice notices.Notice, quiet func() bool) []*dialog {
-	left, isLeft := notice.News.(*notices.Left)
-	lost := isLeft && left.Lost
-	for _, d := range s.rooms[notice.Room] {
-		if d.plain || d.user == notice.Except {
+func (s *shard) collect(due []*dialog, m *rosterChange, quiet func() bool) []*dialog {
+	lost := m.left != nil && m.left.Lost
+	for _, d := range s.rooms[m.room] {
+		if d.plain || d.user == m.user {
 			continue
 		}
-		d.collected = append(d.collected, &notice)
+		d.collected = append(d.collected, m)
 		switch {
 		case quiet() && !lost, len(d.collected) == mostCollected:
 			due = append(due, d)
@@ -62,11 +80,11 @@ func (s *shard) updateRoster(d *dialog) {
 
 // dropCollected forgets the changes of a room that the dialog has left.
 func (d *dialog) dropCollected(room event.RoomID) {
-	d.collected = slices.DeleteFunc(d.collected, func(n *notices.Notice) bool { return n.Room == room })
+	d.collected = slices.DeleteFunc(d.collected, func(m *rosterChange) bool { return m.room == room })
 }
 
 // netMoves returns who is in a room after some notices and was not before, and the opposite.
-func netMoves(collected []*notices.Notice) (came, left []blocks.Move) {
+func netMoves(collected []*rosterChange) (came, left []blocks.Move) {
 	type ends struct{ firstCame, lastCame bool }
 	order := make([]blocks.Move, 0, len(collected))
 	moves := make(map[blocks.Move]ends, len(collected))
@@ -78,14 +96,13 @@ func netMoves(collected []*notices.Notice) (came, left []blocks.Move) {
 		e.lastCame = came
 		moves[m] = e
 	}
-	for _, n := range collected {
-		switch news := n.News.(type) {
-		case *notices.Joined:
-			note(blocks.Move{Room: n.Room, User: news.User}, true)
-		case *notices.Left:
-			for _, user := range news.Users {
-				note(blocks.Move{Room: n.Room, User: user}, false)
-			}
+	for _, m := range collected {
+		if m.left == nil {
+			note(blocks.Move{Room: m.room, User: m.user}, true)
+			continue
+		}
+		for _, user := range m.left.Users {
+			note(blocks.Move{Room: m.room, User: user}, false)
 		}
 	}
 	for _, m := range order {

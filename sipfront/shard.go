@@ -205,14 +205,15 @@ func (s *shard) fanOut(r *run) {
 	delivered, posts := 0, 0
 	var due []*dialog // for an update of their rosters
 	quiet := sync.OnceValue(s.presence.NoteChange)
-	for _, a := range r.acts() {
-		if a.Offset <= s.applied {
+	for _, next := range r.steps() {
+		if next.offset <= s.applied {
 			continue
 		}
-		if a.Presence() {
-			due = s.collect(due, a.Notice, quiet)
+		if next.change != nil {
+			due = s.collect(due, next.change, quiet)
 			continue
 		}
+		a := next.act
 		if n := s.carryOut(a, r.after); n > 0 {
 			if delivered += n; a.posted() != nil {
 				s.posted, posts = append(s.posted, a.At.UTC()), posts+n
