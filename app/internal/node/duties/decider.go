@@ -22,6 +22,9 @@ type decider struct {
 	rooms *state.Rooms
 	since event.Offset // at which state was cloned from rooms
 
+	// recent has the last events that state has folded, while state waits to be replaced.
+	recent []event.Envelope
+
 	node   event.NodeID
 	dating chat.Dating  // of the entry that is being decided
 	leapt  func(string) // gets a leap that the format of the log cannot record
@@ -47,11 +50,7 @@ func takesMessageID(e event.Draft) bool {
 }
 
 func (d *decider) Decide(r chat.Request, at event.Time) ([]event.Draft, chat.Result, error) {
-	if now := d.state.Offset(); now > d.since+chat.ShareAfter && d.rooms.Current().Offset() == now { // nothing is in flight
-		if s := d.rooms.Clone(); s.Offset() == now {
-			d.state, d.since = s, now
-		}
-	}
+	d.shareMemory()
 	if chat.IsQuery(r.Command) && d.state.Uses(event.Format03) {
 		if err := d.rates.TakeQuery(&r.Origin, uptime()); err != nil {
 			return nil, chat.Result{}, err
@@ -79,7 +78,43 @@ func Patient(r chat.Request) bool {
 	return false
 }
 
-func (d *decider) Fold(e event.Envelope) error { return d.state.Fold(e, nil) }
+func (d *decider) Fold(e event.Envelope) error {
+	if err := d.state.Fold(e, nil); err != nil {
+		return err
+	}
+	if e.Offset > d.since+chat.ShareAfter {
+		if len(d.recent) == mostRecent {
+			d.recent = nil
+		}
+		d.recent = append(d.recent, e)
+	}
+	return nil
+}
+
+// mostRecent limits the events that shareMemory folds again, while commands wait.
+const mostRecent = 8192
+
+// shareMemory replaces the scratch state by a clone of the node's state now and then, because the two share less memory
+// with each event. A busy leader always has events in flight, so the clone gets those too.
+func (d *decider) shareMemory() {
+	now := d.state.Offset()
+	inReach := func(s *chat.State) bool { return s.Offset() <= now && now-s.Offset() <= event.Offset(len(d.recent)) }
+	if now <= d.since+chat.ShareAfter || !inReach(d.rooms.Current()) {
+		return
+	}
+	clone := d.rooms.Clone()
+	if !inReach(clone) {
+		return
+	}
+	inFlight := d.recent[len(d.recent)-int(now-clone.Offset()):]
+	d.since, d.recent = now, nil
+	for _, e := range inFlight {
+		if clone.Fold(e, nil) != nil { // the log has another leader's events, so nothing decided here takes effect
+			return
+		}
+	}
+	d.state = clone
+}
 
 // Scratch returns a scratch state at the head of the committed log. The sequencer calls it after the barrier of
 // its term, so no other node writes and the head does not change.

@@ -1,0 +1,61 @@
+package duties
+
+import (
+	"fmt"
+	"testing"
+
+	"parley/log/event"
+	"parley/projections"
+	"parley/projections/chat"
+	"parley/projections/state"
+)
+
+type discardingWriter struct{ projections.Writer }
+
+func (discardingWriter) Set(_, _ []byte) error { return nil }
+func (discardingWriter) Delete([]byte) error   { return nil }
+
+// While a company signs in, the node's state never reaches the scratch state. Without a new clone, the leader would
+// have every session twice in memory.
+func TestBusyLeaderSharesItsScratchState(t *testing.T) {
+	const events = 2*chat.ShareAfter + 5000
+	for _, c := range []struct{ inFlight, clones int }{{0, 2}, {300, 2}, {mostRecent + 1, 0}} {
+		rooms := state.New()
+		d := &decider{state: rooms.Clone(), rooms: rooms}
+		all := []event.Envelope{{Offset: 1, Event: &event.PoolFormed{Domain: "a.test"}}}
+		for len(all) < events {
+			e := event.Envelope{Offset: event.Offset(len(all) + 1), Event: &event.ActiveServersSet{}}
+			if len(all)%100 == 0 {
+				e.Event = &event.UserCreated{User: event.UserPrincipal(fmt.Sprintf("user%d@a.test", len(all)))}
+			}
+			all = append(all, e)
+		}
+		clones := 0
+		for i, e := range all {
+			earlier := d.state
+			d.shareMemory()
+			if d.state != earlier {
+				clones++
+				if d.state.Hash() != earlier.Hash() {
+					t.Fatalf("%d in flight: the clone differs at event %d", c.inFlight, e.Offset)
+				}
+			}
+			if err := d.Fold(e); err != nil {
+				t.Fatal(err)
+			}
+			if i < c.inFlight {
+				continue
+			}
+			if err := rooms.Apply(discardingWriter{}, all[i-c.inFlight]); err != nil {
+				t.Fatal(err)
+			}
+			if i%50 == 0 {
+				rooms.Applied(nil)
+			}
+		}
+		if clones != c.clones || len(d.recent) > mostRecent {
+			t.Errorf("%d in flight: %d clones, want %d; %d events are kept",
+				c.inFlight, clones, c.clones, len(d.recent))
+		}
+	}
+}
