@@ -446,6 +446,7 @@ var table = []row{
 	{pkg: "app/e2e/..."},
 	{pkg: "app/internal/...", may: []string{"all"}, never: []ban{noNode, noOps, noImporter}},
 	{pkg: "app/internal/bench", may: []string{"all"}, libs: []string{pebble, raft, raftBolt, bbolt, sipgo, bleve}},
+	{pkg: "app/internal/bench/company", may: []string{"all"}, libs: []string{pebble}, never: []ban{noNode}},
 	{pkg: "app/internal/bench/*", may: []string{"all"}, never: []ban{noNode}},
 	{pkg: "app/internal/cli", may: []string{"all"}},
 	{pkg: "app/internal/cli/*", may: []string{"all"}, never: []ban{noNode}},

@@ -46,6 +46,7 @@ type childConfig struct {
 	// Passwords: clients must sign in with a password. Otherwise they need none.
 	Passwords bool
 	Feed      bool          // the pool writes a compliance feed
+	StandIns  bool          // the other nodes of the pool are stand-ins
 	Crowd     *company.Plan // clients to run
 	Memory    int           // GOMEMLIMIT in MiB; 0: none
 }
@@ -80,6 +81,7 @@ type answer struct {
 	Took             time.Duration
 	Leads            bool           // company status
 	Term             uint64         // company status
+	Live             uint64         // company status: bytes of the heap that the last garbage collection has kept
 	Tally            *company.Tally `json:",omitempty"`
 }
 
@@ -121,7 +123,7 @@ func serveChild(cfg childConfig, in *json.Decoder, out *json.Encoder) (err error
 		hello.SIP, hello.SIPS, hello.HTTPS, hello.Ops = at.SIP, at.SIPS, at.HTTPS, at.Ops
 	}
 	if cfg.Crowd != nil {
-		if c.crowd, err = company.NewCrowd(*cfg.Crowd); err != nil {
+		if c.crowd, err = company.NewCrowd(context.Background(), *cfg.Crowd); err != nil {
 			return err
 		}
 		hello.Ops = httptest.NewServer(ops.Handler(prometheus.NewRegistry(), nil)).Listener.Addr().String()
@@ -165,6 +167,9 @@ func (c *child) start() error {
 	cfg.Limits.ExemptLoopback = false // clients on this machine meet the same limits as those on others
 	if c.cfg.Feed {
 		cfg.Feeds = []config.Feed{{Name: "archive", Adapter: "lyncxml", Dir: filepath.Join(c.cfg.Dir, "compliance"), Every: 5 * time.Second}}
+	}
+	if c.cfg.StandIns {
+		cfg.Peers = company.OnlyFirstVotes(cfg.Peers)
 	}
 	c.settings = cfg
 	if err := cfg.Check(time.Now()); err != nil {

@@ -8,6 +8,7 @@ import (
 	"math"
 	"path/filepath"
 	"runtime"
+	"runtime/metrics"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,7 +23,7 @@ import (
 )
 
 const (
-	companyNodes = 4
+	companyNodes = company.Nodes
 	companySeed  = 1
 	mostHours    = 24 // of the model's rates in one run: each process of clients has all acts in memory
 	// Connections of one process, which may have 20,000 open files.
@@ -39,6 +40,7 @@ type day struct {
 	Rate   float64 // multiple of the model's posts
 	name   string
 	kill   bool
+	within *target // for the time that it takes
 }
 
 func (o *options) setRates(list string) error {
@@ -61,6 +63,7 @@ type firm struct {
 	pool          string // directory
 	nodes, crowds []*process
 	used          [companyNodes]answer // by processes of the nodes that were killed
+	abort         context.CancelFunc   // kills the processes, also those that are still starting
 
 	label    string        // begins the names of its figures
 	spent    time.Duration // processor time of all nodes in the last phase
@@ -74,6 +77,9 @@ func newFirm(o *options, contacts int) *firm {
 	f := &firm{options: o, model: m, pool: filepath.Join(o.dir, "company")}
 	f.plan = company.Plan{Percent: o.percent, Seed: companySeed, CA: filepath.Join(f.pool, pooldir.CAFile),
 		Stay: m.Connected > (companyNodes-1)*nodeConnections, Parts: max(2, (m.Connected+crowdConnections-1)/crowdConnections)}
+	if o.oneNode {
+		m.OneNode, f.plan.StandInsOf, f.plan.Parts = true, f.pool, companyNodes-1
+	}
 	if contacts > 0 {
 		f.plan.Contacts, f.label = contacts, fmt.Sprintf("with %d contacts, ", contacts)
 	}
@@ -82,25 +88,41 @@ func newFirm(o *options, contacts int) *firm {
 
 // run builds the company, signs its people in, and plays its day.
 func (f *firm) run(ctx context.Context, r *report) error {
-	o, m := f.options, f.model
-	defer func() {
-		for _, p := range slices.Concat(f.crowds, f.nodes) {
-			if p != nil {
-				p.kill()
-			}
+	defer f.end()
+	if err := f.open(ctx, r, nil); err != nil {
+		return err
+	}
+	return f.playDays(ctx, r)
+}
+
+// end kills the processes.
+func (f *firm) end() {
+	for _, p := range slices.Concat(f.crowds, f.nodes) {
+		if p != nil {
+			p.kill()
 		}
-	}()
+	}
+}
+
+// open builds the company, and signs its people in. within is the target for the time of the sign-in, or nil.
+func (f *firm) open(ctx context.Context, r *report, within *target) error {
+	m := f.model
 	if err := f.start(ctx); err != nil {
 		return err
 	}
-	if err := f.cost(r, fmt.Sprintf("making %d accounts and %d rooms", m.Accounts, len(m.Rooms)), func() error { return f.furnish(ctx) }); err != nil {
+	making := fmt.Sprintf("making %d accounts and %d rooms", m.Accounts, len(m.Rooms))
+	if err := f.cost(r, making, nil, func() error { return f.furnish(ctx) }); err != nil {
 		return err
 	}
 	f.times.making = f.spent
-	if _, err := f.phase(ctx, r, day{name: fmt.Sprintf("signing %d people in", m.Connected)}); err != nil {
-		return err
-	}
+	_, err := f.phase(ctx, r, day{name: fmt.Sprintf("signing %d people in", m.Connected), within: within})
 	f.times.signIn = f.spent
+	return err
+}
+
+// playDays plays a day for each rate, and one in which the leader is killed if that is asked for.
+func (f *firm) playDays(ctx context.Context, r *report) error {
+	o := f.options
 	if err := f.preferClients(); err != nil {
 		return err
 	}
@@ -134,7 +156,7 @@ func (f *firm) run(ctx context.Context, r *report) error {
 // phase plays a day, or signs the people in if it has no period. It reports, and returns whether the waits met their targets.
 func (f *firm) phase(ctx context.Context, r *report, d day) (holds bool, err error) {
 	var killed time.Time
-	if err := f.cost(r, d.name, func() (err error) {
+	if err := f.cost(r, d.name, d.within, func() (err error) {
 		if d.Period == 0 {
 			_, err = orderAll(f.crowds, order{Do: "company enter"})
 		} else {
@@ -155,27 +177,51 @@ func (f *firm) start(ctx context.Context) error {
 	if err := newPool(f.pool, companyNodes); err != nil {
 		return err
 	}
-	f.nodes, f.crowds = make([]*process, companyNodes), make([]*process, f.plan.Parts)
-	if err := together(companyNodes, func(i int) error { return f.startNode(ctx, i) }); err != nil {
+	pool, err := pooldir.Open(f.pool)
+	if err != nil {
 		return err
 	}
-	for i, n := range f.nodes {
-		f.plan.Nodes = append(f.plan.Nodes, company.Node{SIPS: n.hello.SIPS, HTTPS: n.hello.HTTPS})
-		f.progress("company: profiles of n%d are at http://%s/debug/pprof/", i+1, n.hello.Ops)
+	running := pool.Nodes
+	if f.oneNode {
+		running = running[:1]
 	}
-	return together(f.plan.Parts, func(i int) (err error) {
-		plan := f.plan
-		plan.Part = i
-		memory := min(clientsMemory/plan.Parts, f.model.Connected/plan.Parts/5+100) // 200 KiB a person are plenty
-		if f.crowds[i], err = spawn(ctx, childConfig{Crowd: &plan, Memory: memory}, f.log); err == nil {
-			f.progress("company: profiles of crowd %d are at http://%s/debug/pprof/", i+1, f.crowds[i].hello.Ops)
+	for _, n := range running {
+		cfg, err := n.Load(nil)
+		if err != nil {
+			return err
+		}
+		f.plan.Nodes = append(f.plan.Nodes, company.Node{SIPS: cfg.Listen.SIPS, HTTPS: cfg.Listen.HTTPS})
+	}
+	f.nodes, f.crowds = make([]*process, len(running)), make([]*process, f.plan.Parts)
+	ctx, f.abort = context.WithCancel(ctx)
+	return together(len(f.nodes)+len(f.crowds), func(i int) (err error) { // stand-ins are founders of the pool too
+		if i < len(f.nodes) {
+			err = f.startNode(ctx, i)
+		} else {
+			err = f.startCrowd(ctx, i-len(f.nodes))
+		}
+		if err != nil { // the others would wait for it
+			f.abort()
 		}
 		return err
 	})
 }
 
 func (f *firm) startNode(ctx context.Context, i int) (err error) {
-	f.nodes[i], err = spawn(ctx, childConfig{Dir: f.pool, Node: i, Passwords: true, Feed: true, Memory: nodeMemory}, f.log)
+	cfg := childConfig{Dir: f.pool, Node: i, Passwords: true, Feed: true, StandIns: f.oneNode, Memory: nodeMemory}
+	if f.nodes[i], err = spawn(ctx, cfg, f.log); err == nil {
+		f.progress("company: profiles of n%d are at http://%s/debug/pprof/", i+1, f.nodes[i].hello.Ops)
+	}
+	return err
+}
+
+func (f *firm) startCrowd(ctx context.Context, i int) (err error) {
+	plan := f.plan
+	plan.Part = i
+	memory := min(clientsMemory/plan.Parts, f.model.Connected/plan.Parts/5+100) // 200 KiB a person are plenty
+	if f.crowds[i], err = spawn(ctx, childConfig{Crowd: &plan, Memory: memory}, f.log); err == nil {
+		f.progress("company: profiles of crowd %d are at http://%s/debug/pprof/", i+1, f.crowds[i].hello.Ops)
+	}
 	return err
 }
 
@@ -250,14 +296,14 @@ func (f *firm) killLeader(ctx context.Context) (time.Time, error) {
 // status returns what each node has used, and then each crowd.
 func (f *firm) status() ([]answer, error) {
 	all, err := orderAll(slices.Concat(f.nodes, f.crowds), order{Do: "company status"})
-	for i, before := range f.used {
+	for i, before := range f.used[:len(f.nodes)] {
 		all[i].CPU, all[i].Peak = all[i].CPU+before.CPU, max(all[i].Peak, before.Peak)
 	}
 	return all, err
 }
 
 // cost runs a phase, and reports its time and that of the processors.
-func (f *firm) cost(r *report, name string, do func() error) error {
+func (f *firm) cost(r *report, name string, within *target, do func() error) error {
 	name, f.spent = f.label+name, 0
 	f.progress("company: %s", name)
 	before, err := f.status()
@@ -268,7 +314,7 @@ func (f *firm) cost(r *report, name string, do func() error) error {
 	if err := do(); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	errs := []error{r.state(name, time.Since(began).Seconds(), "s", nil)}
+	errs := []error{r.state(name, time.Since(began).Seconds(), "s", within)}
 	after, err := f.status()
 	term := func(all []answer) uint64 {
 		return slices.MaxFunc(all, func(a, b answer) int { return cmp.Compare(a.Term, b.Term) }).Term
@@ -276,7 +322,7 @@ func (f *firm) cost(r *report, name string, do func() error) error {
 	errs = append(errs, r.state(name+": elections", float64(term(after)-term(before)), "", nil))
 	var clients time.Duration
 	for i := range after {
-		if used := after[i].CPU - before[i].CPU; i >= companyNodes {
+		if used := after[i].CPU - before[i].CPU; i >= len(f.nodes) {
 			clients += used
 		} else {
 			f.spent += used
@@ -349,10 +395,11 @@ func (f *firm) sumUp(r *report, d day, killed time.Time) (holds bool, err error)
 	all, err := f.status()
 	var clients int64
 	for i, a := range all {
-		if i >= companyNodes {
+		if i >= len(f.nodes) {
 			clients += a.Peak
 		} else {
 			state(fmt.Sprintf("peak memory of n%d", i+1), float64(a.Peak)/(1<<20), "MiB", atMost("value", 3<<10))
+			state(fmt.Sprintf("heap and stacks in use on n%d", i+1), float64(a.Live+a.Stack)/(1<<20), "MiB", nil)
 		}
 	}
 	state("peak memory of the clients", float64(clients)/(1<<20), "MiB", nil)
@@ -396,6 +443,9 @@ func (c *child) companyWork(ctx context.Context, work string, o order, a *answer
 		if c.node != nil {
 			a.Leads, a.Term = c.node.Leader() == c.settings.Node, c.node.Term()
 		}
+		live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+		metrics.Read(live)
+		a.Live = live[0].Value.Uint64()
 		a.Peak, err = processStatus("VmHWM:")
 		return err
 	case "yield":

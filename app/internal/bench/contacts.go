@@ -13,6 +13,9 @@ type nodeTimes struct{ making, signIn, day time.Duration }
 
 // companyBench plays the company. With contacts it plays it twice, each time on a new pool, and compares the two.
 func companyBench(ctx context.Context, o *options, r *report) error {
+	if o.oneNode {
+		return oneNodeBench(ctx, o, r)
+	}
 	without := newFirm(o, 0)
 	if err := without.run(ctx, r); err != nil || o.contacts == 0 {
 		return err

@@ -72,6 +72,7 @@ type options struct {
 	day     time.Duration // company: how long it is played
 	rates   []float64     // company: multiples of the model's posts, a day for each
 	kill    bool          // company: the leader is killed in one more day
+	oneNode bool          // company: stand-ins replace all nodes but the first
 
 	contacts int // company: of each SIP user, in a second run
 
@@ -148,6 +149,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	o.rates = []float64{1}
 	fs.Func("rate", "company: `MULTIPLES` of the model's posts, such as 1,4,8,0.5 (default 1). The first is that of the day; each other one is played for a tenth of it if it is above those that met the targets and below those that missed them", o.setRates)
 	fs.BoolVar(&o.kill, "kill", false, "company: in the end play half a day more, and kill the leader early in it")
+	fs.BoolVar(&o.oneNode, "one-node", false,
+		"company: run one real node with a quarter of the clients; stand-ins forward the commands of the other people")
 	fs.IntVar(&o.contacts, "contacts", 0,
 		"company: play it again with `N` contacts for each SIP user (the model has 80), and compare the processor time")
 	var names []string
@@ -176,6 +179,10 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		}
 		if o.contacts < 0 || o.contacts > chat.MaxContacts {
 			fmt.Fprintf(stderr, "parley-bench: --contacts must be 0 to %d\n", chat.MaxContacts)
+			return exitUsage
+		}
+		if o.oneNode && (o.kill || o.contacts > 0) {
+			fmt.Fprintln(stderr, "parley-bench: --kill and --contacts need four real nodes; leave out --one-node")
 			return exitUsage
 		}
 		chosen = []bench{ofCompany[names[0]]}

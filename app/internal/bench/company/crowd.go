@@ -35,6 +35,10 @@ type Plan struct {
 	Stay        bool   // people wait for their node when it is gone, because the others have no room for them
 	Contacts    int    // of each SIP user
 	Part, Parts int
+
+	// StandInsOf is the directory of a pool of which only the first node runs; empty: all run. Each crowd then has the
+	// stand-in for another node, so Parts must be Nodes-1.
+	StandInsOf string
 }
 
 // Crowd is a part of the connected people, as many as one process can have. Half of them use SIP with NTLM, the others a
@@ -47,6 +51,9 @@ type Crowd struct {
 	tls    *tls.Config
 	people map[int]*person
 
+	standIn *standIn        // nil: all nodes run
+	posted  []atomic.Uint64 // by room: posts whose time has come
+
 	owed atomic.Int64 // sign-ins, acts and deliveries that are still to come
 
 	mu      sync.Mutex
@@ -55,18 +62,33 @@ type Crowd struct {
 }
 
 // NewCrowd returns a crowd that is not connected yet.
-func NewCrowd(p Plan) (*Crowd, error) {
+func NewCrowd(ctx context.Context, p Plan) (*Crowd, error) {
 	roots, err := pki.LoadPool(p.CA)
 	if err != nil {
 		return nil, err
 	}
 	m := New(p.Percent, p.Seed)
 	c := &Crowd{plan: p, model: m, tls: trusting(roots), people: map[int]*person{}}
-	c.tally = newTally(c.day)
-	for n := m.Connected * p.Part / p.Parts; n < m.Connected*(p.Part+1)/p.Parts; n++ {
-		c.people[n] = newPerson(c, n)
+	c.tally, c.posted = newTally(c.day), make([]atomic.Uint64, len(m.Rooms))
+	m.OneNode = p.StandInsOf != ""
+	for n := range m.Connected {
+		if c.has(n) {
+			c.people[n] = newPerson(c, n)
+		}
 	}
-	return c, nil
+	if m.OneNode {
+		c.standIn, err = startStandIn(ctx, p.StandInsOf, p.Part+1)
+	}
+	return c, err
+}
+
+// has reports whether a person belongs to this crowd. People with and without clients share a crowd's queue for signing
+// in. So the rooms fill evenly from all nodes, and the clients are told of as many arrivals as with four nodes.
+func (c *Crowd) has(person int) bool {
+	if c.model.isRemote(person) {
+		return homeOf(person) == c.plan.Part+1
+	}
+	return person*c.plan.Parts/c.model.Connected == c.plan.Part
 }
 
 // trusting returns the TLS settings of a crowd. It accepts every node of the pool's authority, at any address, and
@@ -117,6 +139,9 @@ func (c *Crowd) Prepare(period time.Duration, multiple float64) {
 	}
 	for _, p := range c.people {
 		c.owed.Add(int64(len(p.acts)))
+		if c.model.isRemote(p.number) {
+			continue
+		}
 		for _, room := range p.rooms {
 			c.owed.Add(posts[room])
 		}
@@ -128,6 +153,9 @@ func (c *Crowd) Play(ctx context.Context, from time.Time) error {
 	for _, a := range c.day {
 		if err := wait.Sleep(ctx, time.Until(from.Add(a.At))); err != nil {
 			return err
+		}
+		if a.Kind == Post {
+			c.posted[a.Room].Add(1)
 		}
 		if p := c.people[a.Person]; p != nil {
 			p.prompt()

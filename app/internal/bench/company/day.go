@@ -62,7 +62,7 @@ func (m *Model) Day(period time.Duration, multiple float64) (day []Act) {
 			room := rooms[size][rng.IntN(len(rooms[size]))]
 			authors := m.Rooms[room].officers()
 			if !m.Rooms[room].Auditorium {
-				authors = m.readers(room)
+				authors = m.present(m.Rooms[room].People())
 			}
 			return Act{Kind: Post, Person: authors[rng.IntN(len(authors))], Room: room, Text: text.Message()}
 		})

@@ -20,6 +20,9 @@ const (
 	Password = "a day in the company"
 )
 
+// Nodes is the size of the pool.
+const Nodes = 4
+
 // Numbers of people for one per cent of the model.
 const (
 	accounts = 1500
@@ -88,6 +91,7 @@ func peopleOf(teams ...int) (people []int) {
 type Model struct {
 	Percent, Accounts, Connected int
 	Rooms                        []Room
+	OneNode                      bool // only the people of the first node have clients
 
 	seed    uint64
 	roomsOf [][]int // by team
@@ -135,8 +139,16 @@ func deal(rng *rand.Rand, n, times, size int) [][]int {
 // RoomsOf returns the numbers of an active person's rooms, the small ones first.
 func (m *Model) RoomsOf(person int) []int { return m.roomsOf[person/teamSize] }
 
-// readers returns the connected people of a room.
-func (m *Model) readers(room int) []int { return m.present(m.Rooms[room].People()) }
+// homeOf returns the index of the node at which a person signs in. Each node gets both kinds of clients.
+func homeOf(person int) int { return person / 2 % Nodes }
+
+// isRemote reports whether a stand-in gives the commands of a person.
+func (m *Model) isRemote(person int) bool { return m.OneNode && homeOf(person) != 0 }
+
+// readers returns the people of a room whose clients get its messages.
+func (m *Model) readers(room int) []int {
+	return slices.DeleteFunc(m.present(m.Rooms[room].People()), m.isRemote)
+}
 
 func (m *Model) present(people []int) []int {
 	return slices.DeleteFunc(people, func(p int) bool { return p >= m.Connected })

@@ -75,11 +75,14 @@ type line struct {
 }
 
 func newPerson(c *Crowd, n int) *person {
-	p := &person{crowd: c, number: n, rooms: c.model.RoomsOf(n), node: n / 2 % len(c.plan.Nodes), wake: make(chan struct{}, 1)}
-	p.seats = make([]seat, len(p.rooms))
-	if usesSIP(n) {
+	p := &person{crowd: c, number: n, rooms: c.model.RoomsOf(n), wake: make(chan struct{}, 1)}
+	p.node, p.seats = homeOf(n)%len(c.plan.Nodes), make([]seat, len(p.rooms))
+	switch {
+	case c.model.isRemote(n):
+		p.device = &remote{crowd: c, person: n}
+	case usesSIP(n):
 		p.device = newPhone(c, n)
-	} else {
+	default:
 		p.device = newWeb(c.model, n, c.tls)
 	}
 	return p
@@ -167,8 +170,12 @@ func (p *person) act(ctx context.Context, n int, again bool) error {
 	}
 }
 
-// insist repeats a request after each pause that the pool asks for. It notes the wait if the step has a name.
+// insist repeats a request after each pause that the pool asks for. It notes the wait if the step has a name,
+// and the person has a real client.
 func (p *person) insist(ctx context.Context, step Step, request func() error) error {
+	if p.crowd.model.isRemote(p.number) {
+		step = ""
+	}
 	for began := time.Now(); ; {
 		err := request()
 		var pause busy
