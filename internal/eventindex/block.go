@@ -55,8 +55,10 @@ func (b *block) add(e *event.Envelope) {
 			r.room = p
 		}
 	})
-	if address := introduced(e); address != "" {
-		b.subject(Address(address))
+	for _, address := range introduced(e) {
+		if address != "" {
+			b.subject(Address(address))
+		}
 	}
 	if direct := conversationOf(e); direct != nil && r.room.direct == nil {
 		r.room.direct = direct

@@ -111,17 +111,21 @@ func eachList(e *event.Envelope, add func(Subject, List)) {
 	}
 }
 
-// introduced returns the address that exists from an event on, even without an item, or nothing.
-func introduced(e *event.Envelope) event.Principal {
+// introduced returns the addresses that exist from an event on, even without an item. An export can name each of them.
+func introduced(e *event.Envelope) [2]event.Principal {
 	switch v := e.Event.(type) {
 	case *event.UserCreated:
-		return v.User
+		return [2]event.Principal{v.User}
 	case *event.UserRenamed:
-		return v.To
+		return [2]event.Principal{v.To}
 	case *event.FormerAddressImported:
-		return v.User
+		return [2]event.Principal{v.User, v.User.Unparked()}
+	case *event.AdminChanged:
+		return [2]event.Principal{v.Admin}
+	case *event.TokenIssued:
+		return [2]event.Principal{v.Admin}
 	}
-	return ""
+	return [2]event.Principal{}
 }
 
 // conversation says from which event on a room is a direct conversation, and whose.

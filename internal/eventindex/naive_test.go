@@ -103,6 +103,11 @@ func (x *naiveIndex) note(e *event.Envelope) {
 		add(3, string(v.User), onlyNamed)
 	case *event.FormerAddressImported:
 		add(3, string(v.User), onlyNamed)
+		add(3, string(v.User.Unparked()), onlyNamed)
+	case *event.AdminChanged:
+		add(3, string(v.Admin), onlyNamed)
+	case *event.TokenIssued:
+		add(3, string(v.Admin), onlyNamed)
 	case *event.UserRenamed:
 		add(3, string(v.To), onlyNamed)
 	case *event.RoomCreated:
