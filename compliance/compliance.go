@@ -290,7 +290,7 @@ func (c Cut) Covers(room event.RoomID) bool {
 func (c Cut) Present(room event.RoomID) iter.Seq[chat.Session] {
 	return func(yield func(chat.Session) bool) {
 		for s := range c.dir.state.SessionsIn(room) {
-			if c.filter.knows(s) && !yield(s) {
+			if c.filter.knows(s, c.dir.state.At()) && !yield(s) {
 				return
 			}
 		}
@@ -300,7 +300,7 @@ func (c Cut) Present(room event.RoomID) iter.Seq[chat.Session] {
 func impliedParts(before *chat.State, e event.Envelope, f *Filter) []event.Envelope {
 	var out []event.Envelope
 	for s := range logreplay.EndedWithNode(before, &e) {
-		if f.knows(s) {
+		if f.knows(s, e.At) {
 			out = append(out, logreplay.ImpliedPart(&e, s))
 		}
 	}

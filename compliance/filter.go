@@ -101,12 +101,13 @@ func (f *Filter) shown(e event.Envelope) event.Envelope {
 	return e
 }
 
-// knows reports whether the output may tell of a session.
-func (f *Filter) knows(s chat.Session) bool {
+// knows reports whether the output may tell of a session that is open at a time. Somebody else may have had its address
+// then.
+func (f *Filter) knows(s chat.Session, at event.Time) bool {
 	if f.withholdsRoom(s.Room) {
 		return false
 	}
-	return !f.alone() || s.Since >= f.from && (f.anybody() || f.people[s.User])
+	return !f.alone() || s.Since >= f.from && (f.anybody() || f.people[s.User] && f.during.Allows(s.User, at))
 }
 
 func (f *Filter) anybody() bool { return f == nil || len(f.people) == 0 }
