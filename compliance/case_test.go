@@ -104,6 +104,9 @@ func (l *ledger) write(t *testing.T, k *compliance.Kind, options []event.FeedOpt
 			return nil
 		}}
 	d.Knows05, d.RSMFLimits = l.knows05, l.limits
+	if c.Asked().SelectedOnly {
+		d.Index = l.index
+	}
 	if k == rsmfKind {
 		d.Files, d.Accounts = extensionFiles{l}, l.State()
 	}

@@ -46,6 +46,7 @@ type ledger struct {
 	knows05    bool   // and the additions of version 0.5
 	limits     rsmf.Limits
 	files      compliance.SharedFiles
+	index      *disclosure.CommittedIndex // for its selections
 }
 
 func newLedger(t *testing.T, w *adaptertest.World, erased event.Offset) *ledger {

@@ -63,7 +63,7 @@ func loadSamples(t testing.TB) (all []sample) {
 	for _, s := range [][2]string{{"v1", "v1"}, {"v2", "v2"}, {"v3", "v3"}, {"wall1.zip", "wall1"},
 		{"v0.3.0-case.zip", "v0.3.0"}, {"v0.3.0-selection.zip", "v0.3.0"},
 		{"page2.zip", "page2"}, {"page2-selection.zip", "page2"}, {"wall2.zip", "wall1"},
-		{"page3-rsmf.zip", "page3"}, {"page3-eml.zip", "page3"}} {
+		{"page3-rsmf.zip", "page3"}, {"page3-eml.zip", "page3"}, {"selection4.zip", "selection4"}} {
 		all = append(all, loadSample(t, "testdata/"+s[0], "testdata/"+s[1]+".vkey"))
 	}
 	release := released.UnpackAll(t, "0.3.0")

@@ -70,7 +70,9 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	since := flags.String("since", "", "`FILE` with an earlier checkpoint that you kept: the proof must show that the log continues it")
 	from := flags.String("from", "", "the proof must begin at `WHEN` or earlier: an event's offset, a date or a time (RFC 3339)")
 	to := flags.String("to", "", "the proof must end at `WHEN` or later: an event's offset, a date (to the end of the day) or a time")
-	complete := flags.Bool("complete", false, "exit with 1 also if only a part can be proven, as for files that a template or a program wrote, texts that were erased after their delivery, or a case of only the selected events")
+	complete := flags.Bool("complete", false, "exit with 1 also if only a part can be proven, as for files that a "+
+		"template or a program wrote, texts that were erased after their delivery, or a case of only the selected "+
+		"events in its earlier form")
 	quiet := flags.Bool("quiet", false, "print only what is wrong")
 	if code, done := parse(flags, args); done {
 		return code

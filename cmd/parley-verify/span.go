@@ -76,7 +76,7 @@ func (s span) missing(r *proof.Report) (out []proof.Finding) {
 	find := func(format string, args ...any) {
 		out = append(out, proof.Finding{Where: proof.FileProof, What: fmt.Sprintf(format, args...)})
 	}
-	if r.Selection != nil && (s.from.text != "" || s.to.text != "") {
+	if r.Selection != nil && !isIndexed(r) && (s.from.text != "" || s.to.text != "") {
 		find("is of a case with only the selected events, so it can lack events of any time")
 		return out
 	}
@@ -87,6 +87,18 @@ func (s span) missing(r *proof.Report) (out []proof.Finding) {
 		if t := s.to; c.Until != 0 && max(t.at, s.from.at) > c.Until {
 			find("has the messages that were posted until %s, so it can lack later ones", c.Until)
 		}
+	}
+	if isIndexed(r) { // it has no events at the ends of its range, but the times of those before and after
+		if f := s.from; f.offset != 0 && r.First > f.offset || f.at != 0 && r.First > 1 && r.Before >= f.at {
+			find("begins with event %d, after %s, so it can lack events since %s", r.First, r.Before, f.text)
+		}
+		for _, b := range []bound{s.to, s.from} {
+			if b.offset > r.Last || b.at != 0 && r.After <= b.at {
+				find("ends with event %d, before %s, so it can lack events until %s", r.Last, r.After, b.text)
+				break
+			}
+		}
+		return out
 	}
 	if f := s.from; f.offset != 0 && r.First > f.offset || f.at != 0 && r.First > 1 && r.From >= f.at && (r.Before == 0 || r.Before >= f.at) {
 		find("begins with event %d, at %s, so it can lack events since %s", r.First, r.From, f.text)

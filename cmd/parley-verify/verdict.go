@@ -34,7 +34,7 @@ func gaps(r *proof.Report) (out []string) {
 		return out
 	}
 	said := &r.Said
-	if r.Selection != nil {
+	if r.Selection != nil && !isIndexed(r) {
 		out = append(out, "it has only the selected events, so it proves what it has, and not that this is all")
 	}
 	if !said.Compared {
@@ -134,6 +134,9 @@ func inLines(r *proof.Report) string {
 // paged reports whether a case has a page.
 func paged(r *proof.Report) bool { return r.Case != nil && r.Case.Page != "" }
 
+// isIndexed reports whether a case of only the selected events shows by the pool's index that they are all.
+func isIndexed(r *proof.Report) bool { return r.Selection != nil && r.Selection.Indexed }
+
 // state says what is proven, and what the feed was to archive.
 func state(r *proof.Report) statement {
 	s := statement{word: "proven", what: "feed " + r.Feed, but: gaps(r)}
@@ -149,6 +152,8 @@ func state(r *proof.Report) statement {
 	switch x := r.Selection; {
 	case x == nil:
 		s.when = fmt.Sprintf("events %d to %d, %s to %s", r.First, r.Last, r.From, r.To)
+	case x.Indexed:
+		s.when = fmt.Sprintf("%d of the events %d to %d, %s", x.Events, r.First, r.Last, coveredTime(r))
 	case x.Events == 0:
 		s.when = "no events"
 	default:
@@ -181,6 +186,9 @@ func state(r *proof.Report) statement {
 	}
 	s.proven = "nothing added, " + texts + ", order exact"
 	switch {
+	case isIndexed(r):
+		s.proven = missing + ", " + s.proven
+		s.notes = slices.Concat(indexNotes(r), lacks, others(r), unshared(r), around(r))
 	case r.Selection != nil:
 		s.notes = slices.Concat(notes{vouched(r.Selection)}, lacks, others(r), unshared(r))
 	case len(s.but) > 0:
@@ -303,17 +311,53 @@ func others(r *proof.Report) (out notes) {
 	return out
 }
 
+// coveredTime says of which time a case with an index has all selected events.
+func coveredTime(r *proof.Report) string {
+	from, until := "from the start of the log", "before "+r.After.String()
+	if r.Case.Since != 0 {
+		from = "from " + r.Case.Since.String()
+	}
+	if r.Case.Until != 0 && r.Case.Until < r.After {
+		until = r.Case.Until.String()
+	}
+	return from + " to " + until
+}
+
+// indexNotes says what the receiver of a case with an index relies on.
+func indexNotes(r *proof.Report) notes {
+	out := notes{fmt.Sprintf("that nothing is missing rests on the index of the log that the pool committed in event "+
+		"%d, which `parley log verify` checks", r.Selection.Committed)}
+	out.count(r.Selection.WithoutPath, "so does the content of %d messages, whose paths in the signed tree would give "+
+		"events from before format 0.3 away")
+	if len(r.Case.Rooms) > 0 {
+		out = append(out, "not covered: searches in several rooms at once")
+	} else if len(r.Case.Withheld) > 0 {
+		out = append(out, "not covered: searches, because any of them can also have been in a withheld room")
+	}
+	if r.Case.WithConversations {
+		out = append(out, "only the pool's signature says that no imported direct conversation is missing")
+	}
+	return append(out, vouched(r.Selection))
+}
+
 // vouched says what rests only on the signature of a case that has nothing but the selected events.
 func vouched(x *proof.Selection) string {
 	const names = "only the pool's signature of the case vouches for names, and for which texts and files were removed"
 	if x.Vouched == 0 {
 		return names
 	}
+	if x.Indexed {
+		return names + fmt.Sprintf(", and for the content of %d events from before format 0.3, of which the index "+
+			"proves the place, time, kind, room and author", x.Vouched)
+	}
 	return names + fmt.Sprintf(", and that %d of the events are in the log: their paths in the signed tree would give events from before format 0.3 away", x.Vouched)
 }
 
 // revealed says what the directory tells of events that are not in its files.
 func revealed(r *proof.Report) string {
+	if isIndexed(r) {
+		return "how many there were, and a few offsets and times, but no other room, person or text"
+	}
 	if r.Selection != nil {
 		return "none. Offsets and ids of messages show how many there were"
 	}
@@ -347,7 +391,7 @@ func around(r *proof.Report) (out notes) {
 		if c.Until != 0 {
 			period += ", until " + c.Until.String()
 		}
-		if out = append(out, period); int64(r.Last) < r.Checkpoint.Size {
+		if out = append(out, period); int64(r.Last) < r.Checkpoint.Size && !isIndexed(r) {
 			out = append(out, fmt.Sprintf("only the pool's signature says that none of them was imported after event %d", r.Last))
 		}
 	} else if l := c.Later; l != nil {

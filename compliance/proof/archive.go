@@ -26,7 +26,7 @@ func (v *verifier) archive() error {
 	want := map[string]bool{FileProof: true, FileCheckpoint: true, FileEntries: true, FileKeys: true}
 	if v.proof.Format != FormatFiles {
 		want[FileContext], want[FileTexts], want[FileTree] = true, true, v.vouched != nil
-		want[FileRecipients] = hasRecipients(v.proof.Format)
+		want[FileRecipients], want[FileIndex] = hasRecipients(v.proof.Format), v.indexed != nil
 	}
 	next := r.First
 	for _, x := range v.files {

@@ -30,7 +30,7 @@ func (p *Proof) RaiseCaseFormat() {
 
 // fitsCaseFormat reports whether the format of a case has all its fields.
 func (p *Proof) fitsCaseFormat() bool {
-	if p.Format == FormatCase4 || p.Format == FormatSelection3 {
+	if p.Format == FormatCase4 || p.Format == FormatSelection3 || p.Format == FormatSelection4 {
 		return true
 	}
 	withCustodians := p.Format == FormatCaseWithCustodians || p.Format == FormatSelectionWithCustodians
@@ -38,5 +38,6 @@ func (p *Proof) fitsCaseFormat() bool {
 }
 
 func isSelectionFormat(format string) bool {
-	return format == FormatSelection || format == FormatSelectionWithCustodians || format == FormatSelection3
+	return format == FormatSelection || format == FormatSelectionWithCustodians || format == FormatSelection3 ||
+		format == FormatSelection4
 }

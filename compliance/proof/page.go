@@ -143,7 +143,8 @@ func (v *verifier) draw(put func(name string, b []byte) error, share func(name s
 		facts.Unshown += n
 	}
 	if r.Selection != nil {
-		facts.Vouched = r.Selection.Vouched
+		facts.Vouched, facts.Indexed = r.Selection.Vouched, r.Selection.Indexed
+		facts.WithoutPath = r.Selection.WithoutPath
 	}
 	if about.Later != nil {
 		facts.ImportedLater = about.Later.Messages

@@ -76,7 +76,8 @@ const (
 	// Cases and selections with the additions of version 0.5. They may have Custodians.
 	FormatCase4      = "parley-case/4"
 	FormatSelection3 = "parley-selection/3"
-	FormatRecipients = "parley-proof/4" // of a feed, with FileRecipients
+	FormatRecipients = "parley-proof/4"     // of a feed, with FileRecipients
+	FormatSelection4 = "parley-selection/4" // with FileIndex, which shows that no selected event is missing
 )
 
 // formatWall1 is the format in which version 0.3 wrote the proof of an information barrier.
@@ -85,7 +86,7 @@ const formatWall1 = "parley-wall/1"
 // formats are the names that this version knows.
 var formats = []string{FormatFiles, Format, FormatSalted, FormatCase, FormatSaltedCase, FormatSelection, formatWall,
 	formatWall1, FormatCaseWithCustodians, FormatSelectionWithCustodians, FormatCase4, FormatSelection3,
-	FormatRecipients}
+	FormatRecipients, FormatSelection4}
 
 // maxProof is the maximum size of proof.json in bytes. It has at most a few hundred hashes, and some lines for each
 // part of a case and for each range of received messages.

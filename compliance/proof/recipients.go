@@ -29,7 +29,8 @@ type Addressed struct {
 
 // hasRecipients reports whether a format can have FileRecipients.
 func hasRecipients(format string) bool {
-	return format == FormatRecipients || format == FormatCase4 || format == FormatSelection3
+	return format == FormatRecipients || format == FormatCase4 || format == FormatSelection3 ||
+		format == FormatSelection4
 }
 
 // settings returns the adapter of a case with its options and rooms.

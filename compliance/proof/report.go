@@ -24,7 +24,7 @@ type Report struct {
 	TooOld      bool       // a later version has written the directory; the only finding says so
 	Said        Said       // what the files say
 	Case        *Case      // nil: the proof is of a feed
-	Selection   *Selection // not nil: the case has only the selected events, so it does not show that they are all
+	Selection   *Selection // not nil: the case has only the selected events, and may not show that they are all
 	Unsalted    int        // events in the directory from before format 0.3, whose stored bytes give texts away
 	Refused     []Refused  // what the target never took, although the feed delivered it
 
@@ -50,6 +50,15 @@ type Report struct {
 type Selection struct {
 	Events  int
 	Vouched int // of them: only the signature of the case shows that they are in the log
+
+	// Indexed says that the pool's index of its log shows that no selected event is missing. The following fields
+	// need it.
+	Indexed bool
+	// Committed is the event with the root of that index.
+	Committed event.Offset
+	// WithoutPath counts the messages that only the index shows to be in the log. Vouched is then the number of events
+	// from before format 0.3, whose content the index does not cover.
+	WithoutPath int
 }
 
 // Room is a room with events in the range.

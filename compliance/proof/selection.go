@@ -136,28 +136,44 @@ func split(leaves int64) int64 { return 1 << (bits.Len64(uint64(leaves-1)) - 1) 
 // WriteTree writes the file tree for selected events, ascending, under a checkpoint of a size. All events from the offset salted on
 // have a salt. It returns the number of selected events that only the signature of the case vouches for.
 func WriteTree(ctx context.Context, w io.Writer, src Source, selected []event.Offset, salted event.Offset, size int64) (vouched int, err error) {
+	return treeWriter{disclosed: selected, paths: selected, salted: salted}.write(ctx, w, src, size)
+}
+
+// treeWriter says which subtrees the file tree has. The offsets ascend.
+type treeWriter struct {
+	disclosed []event.Offset // the events whose stored bytes the reader gets
+	paths     []event.Offset // those of them that get their paths, unless these would confirm a guess
+	always    event.Offset   // one of paths that gets its path in any case; 0: none
+	salted    event.Offset   // the first event with a salt
+}
+
+// within returns how many of the leaves lo..hi-1 are among some events.
+func within(events []event.Offset, lo, hi int64) int64 {
+	from, _ := slices.BinarySearch(events, event.Offset(lo+1))
+	to, _ := slices.BinarySearch(events, event.Offset(hi+1))
+	return int64(to - from)
+}
+
+// write writes the file, and returns the number of events in paths that have not got one.
+func (t treeWriter) write(ctx context.Context, w io.Writer, src Source, size int64) (vouched int, err error) {
 	tree, err := src.Tree(ctx, size)
 	if err != nil {
 		return 0, err
 	}
-	within := func(lo, hi int64) int64 { // how many of the leaves lo..hi-1 are selected
-		from, _ := slices.BinarySearch(selected, event.Offset(lo+1))
-		to, _ := slices.BinarySearch(selected, event.Offset(hi+1))
-		return int64(to - from)
-	}
-	known := func(lo, hi int64) bool { return lo >= int64(salted)-1 && within(lo, hi) == hi-lo }
+	firstSalted := int64(t.salted) - 1
 	safe := func(lo, hi int64) bool {
-		from := min(max(lo, int64(salted)-1), hi)
-		return known(lo, hi) || within(from, hi) < hi-from
+		from := min(firstSalted, hi)
+		return lo >= firstSalted || within(t.disclosed, from, hi) < hi-from
 	}
 	var walk func(lo, hi int64) error
 	walk = func(lo, hi int64) error {
-		if known(lo, hi) {
+		n := within(t.paths, lo, hi)
+		if lo >= firstSalted && n == hi-lo {
 			return nil
 		}
-		n := within(lo, hi)
 		if n > 0 && hi-lo > 1 {
-			if middle := lo + split(hi-lo); safe(lo, middle) && safe(middle, hi) {
+			needed := lo < int64(t.always) && int64(t.always) <= hi
+			if middle := lo + split(hi-lo); needed || safe(lo, middle) && safe(middle, hi) {
 				if err := walk(lo, middle); err != nil {
 					return err
 				}
@@ -229,6 +245,13 @@ func (v *verifier) selected() (err error) {
 		}
 		v.see(e)
 	}}
+	if x := v.indexed; x != nil {
+		t.events, t.see = x.followedByCommit(events), func(e event.Head, proven bool) {
+			if x.follow(&e, proven, v.report.Selection) {
+				v.see(e)
+			}
+		}
+	}
 	if err := t.check(v.report.Checkpoint); err != nil {
 		v.find(FileEntries, "the events and the file %s are not of the log that the pool signed: %v", FileTree, err)
 	}

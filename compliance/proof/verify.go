@@ -60,6 +60,7 @@ type verifier struct {
 	before     []event.Head // from the file context
 	opened     opened
 	vouched    *Vouched    // not nil: the proof is a selection
+	indexed    *indexCheck // not nil: that selection has FileIndex
 	newer      *event.Head // the first event that this version does not know in full
 	needsNewer bool        // such an event is selected
 	feed       feedState
@@ -174,6 +175,9 @@ func (v *verifier) check(since []byte, keys []note.Verifier) error {
 	context, entries := v.context, v.entries
 	if p.IsSelection() {
 		context, entries, r.Selection = v.vouchedFor, v.selected, new(Selection)
+		if p.Format == FormatSelection4 {
+			entries = v.indexedEvents
+		}
 	} else if bare {
 		v.find(FileKeys, "does not show that the changes of the key are in the log")
 		return nil

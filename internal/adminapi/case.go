@@ -77,6 +77,10 @@ const CaseVersionCustodians = 3
 // CaseVersion05 is the CaseQuery.Version of callers who can read the additions of version 0.5, such as withheld rooms.
 const CaseVersion05 = 4
 
+// CaseVersionIndex is the CaseQuery.Version of callers who can check that a case of only the selected events is
+// complete, by the pool's index.
+const CaseVersionIndex = 5
+
 // CaseFormatRSMF is the format for review tools. Only cases have it, and no feeds.
 const CaseFormatRSMF = "rsmf"
 

@@ -43,6 +43,10 @@ type Case struct {
 	// Knows05 says that the reader knows the additions of version 0.5, so that the case may use them unasked.
 	Knows05 bool
 
+	// Index, unless nil, lets a case of only the selected events prove that they are all. Its marker is after Last,
+	// and the checkpoint has its commit.
+	Index *CommittedIndex
+
 	Checkpoint []byte // signed by Key
 	Size       int64
 	Key        note.Signer

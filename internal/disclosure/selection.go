@@ -17,7 +17,7 @@ import (
 
 // selection writes a case that has only the selected events.
 func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
-	var selected []event.Offset
+	var selected, messages []event.Offset
 	names := &vouching{settings: &w.Settings, people: map[event.Principal]proof.VouchedPerson{}, rooms: map[event.RoomID]proof.VouchedRoom{}}
 	if _, err := w.files(ctx, w.Last, func(cut compliance.Cut, e *event.Envelope) error {
 		s, withBody, err := w.parts(w.Settings.Adapter, e)
@@ -30,6 +30,9 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 		}
 		names.tell(cut, e, people, append(rooms, w.learnNames(cut, e)...), w.retold)
 		selected = append(selected, e.Offset)
+		if _, isMessage := event.MessageOf(e); isMessage {
+			messages = append(messages, e.Offset)
+		}
 		return proof.WriteSelected(w.entries, e.Offset, s.at, s.bytes, withBody)
 	}); err != nil {
 		return nil, err
@@ -52,13 +55,19 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 	}
 	tree := w.file(proof.FileTree)
 	w.signed[proof.FileTree] = tree.to.hash
-	if w.Vouched, err = proof.WriteTree(ctx, tree, w.Log, selected, salted, w.Size); err != nil {
-		return nil, err
-	}
 	w.describePeople(true)
 	w.describeOmissions()
 	made := proof.SelectionProof(&w.about, w.Settings.Adapter, w.Asked().First, w.Last, w.Size)
 	made.RaiseCaseFormat()
+	if w.Index == nil {
+		w.Vouched, err = proof.WriteTree(ctx, tree, w.Log, selected, salted, w.Size)
+	} else {
+		w.Vouched, _ = slices.BinarySearch(selected, salted)
+		err = errors.Join(w.writeIndex(ctx, tree, selected, messages, salted), made.UseIndex(w.Log))
+	}
+	if err != nil {
+		return nil, err
+	}
 	return made, tree.end()
 }
 

@@ -23,7 +23,7 @@ func (w *writing) describeOmissions() {
 			}
 		}
 	}
-	if w.Page != "" && (len(w.Withheld) > 0 || w.about.FilesElsewhere > 0 || hasPlaceholders) {
+	if w.Page != "" && (len(w.Withheld) > 0 || w.about.FilesElsewhere > 0 || hasPlaceholders || w.Index != nil) {
 		w.about.Page = proof.PageFormat3
 	}
 }

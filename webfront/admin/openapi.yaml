@@ -5140,12 +5140,12 @@ paths:
           name: earlier
           schema:
             type: integer
-        - description: tell nothing of other events; such a case does not prove that nothing is missing
+        - description: tell nothing of other rooms and people; such a case proves that nothing is missing only with version 5
           in: query
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
           in: query
           name: version
           schema:
@@ -5217,12 +5217,12 @@ paths:
           schema:
             format: date-time
             type: string
-        - description: tell nothing of other events; such a case does not prove that nothing is missing
+        - description: tell nothing of other rooms and people; such a case proves that nothing is missing only with version 5
           in: query
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
           in: query
           name: version
           schema:
@@ -5311,12 +5311,12 @@ paths:
           name: earlier
           schema:
             type: integer
-        - description: tell nothing of other events; such a case does not prove that nothing is missing
+        - description: tell nothing of other rooms and people; such a case proves that nothing is missing only with version 5
           in: query
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
           in: query
           name: version
           schema:

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -28,7 +29,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 	var options []string
 	var format, out, earlier string
 	var groups, withhold []string
-	var only, withConversations, withRooms bool
+	var only, earlierForm, withConversations, withRooms bool
 	cmd := &cobra.Command{Use: "export", Short: "Write what selected people did in selected rooms, with a proof that nothing is missing", Args: cobra.NoArgs,
 		Long: `Export what selected people did, wrote and imported in selected rooms. You can also select rooms and people that have been removed or renamed.
 
@@ -75,8 +76,10 @@ An endpoint is the id of a device. For a SIP device that gives none (no epid, no
 Events from before format 0.3 tell more: names, topics, descriptions, reasons and replacement texts as plain text, and unsalted hashes
 that confirm a guess of a message, also of an erased one. The command says how many such events the directory has.
 
-With --selected-only the directory tells nothing of other events, old ones included, except that offsets and ids of messages show
-how many there were. Such a case proves what it has, but not that this is all.`,
+With --selected-only the export has no other events, old ones included, and its size follows what it selects. It proves
+that nothing is missing by the pool's index of its log, so its receiver relies on that index, and needs parley-verify
+0.5. It names no other room or person, but shows how many other events there were
+('parley manual reference/proof#a-case-of-only-the-selected-events').`,
 		Example: `  parley case export --user alice --since 2026-01-01 --out alice.zip
   parley case export --group Traders --with-rooms --out traders.zip
   parley case export --room Board --room "Q1 planning" --user alice --user bob --since 2026-01-01 --until 2026-01-31 --format eml --out DIR`}
@@ -100,7 +103,10 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		"or were refused")
 	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the format "+
 		"('parley manual reference/feeds' lists the options of each format); can be repeated")
-	cmd.Flags().BoolVar(&only, "selected-only", false, "tell nothing of other events, as for the other party of a dispute; such a case proves what it has, but not that this is all")
+	cmd.Flags().BoolVar(&only, "selected-only", false, "tell nothing of other rooms and people, as for the other "+
+		"party of a dispute; the pool's index proves that nothing is missing")
+	cmd.Flags().BoolVar(&earlierForm, "earlier-form", false, "with --selected-only: export as parley 0.4 did, for a "+
+		"receiver with an older parley-verify; such a case proves what it has, but not that this is all")
 	cmd.Flags().StringVar(&out, "out", "", "new `DIR` for the files and the proof, or NAME.zip for one file with a page")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if out == "" {
@@ -111,6 +117,9 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		}
 		if only && earlier != "" {
 			return shell.Usagef("case export: --selected-only and --since-checkpoint cannot be used together: the proof that the log continues a checkpoint has hashes of other events")
+		}
+		if earlierForm && !only {
+			return shell.Usagef("case export: --earlier-form needs --selected-only")
 		}
 		if withConversations && len(f.users)+len(groups) == 0 {
 			return shell.Usagef("case export: --with-conversations needs --user or --group")
@@ -127,6 +136,9 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		}
 		if only {
 			q.Set("selected_only", "true")
+		}
+		if earlierForm {
+			q.Set("version", strconv.Itoa(adminapi.CaseVersionCustodians))
 		}
 		c, err := a.Client()
 		if err != nil {
@@ -156,8 +168,13 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 			a.Say("events %d to %d, %d files in %s, with the pool's signed proof", w.First, w.Last, w.Files, w.Dir)
 			a.Say("next, check that the files match the proof: `parley-verify --key pool.vkey %s`", w.Dir)
 		}
-		if only {
+		if w.Indexed {
+			a.Say("the case has only the selected events, and proves by the pool's index that these are all")
+		} else if only {
 			a.Say("NOTE: the case has only the selected events, so it proves what it has, but not that this is all")
+		}
+		if only && !w.Indexed && !earlierForm {
+			a.Say("NOTE: %s", ediscovery.NoIndexNote)
 		}
 		for _, withheld := range w.Withheld {
 			a.Say("withheld: %s", withheld)

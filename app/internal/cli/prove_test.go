@@ -175,9 +175,16 @@ func exportCase(t *testing.T, dir string) {
 	exportGroup(t, dir)
 	only := filepath.Join(t.TempDir(), "only")
 	parley(t, 2, "--dir", dir, "case", "export", "--selected-only", "--since-checkpoint", file, "--out", only)
-	parley(t, 0, "--dir", dir, "case", "export", "--room", "lobby", "--user", "alice", "--selected-only", "--out", only)
-	if r, err := proof.Verify(os.DirFS(only), nil, v); err != nil || len(r.Findings) > 0 || r.Selection == nil || r.Selection.Vouched > 0 || r.Said.Messages == 0 {
-		t.Errorf("--selected-only: %+v %v", r, err)
+	parley(t, 2, "--dir", dir, "case", "export", "--earlier-form", "--out", only)
+	for _, earlierForm := range []bool{false, true} {
+		out := fmt.Sprint(only, earlierForm)
+		parley(t, 0, "--dir", dir, "case", "export", "--room", "lobby", "--user", "alice", "--selected-only",
+			fmt.Sprint("--earlier-form=", earlierForm), "--out", out)
+		r, err := proof.Verify(os.DirFS(out), nil, v)
+		if err != nil || len(r.Findings) > 0 || r.Selection == nil || r.Selection.Vouched > 0 || r.Said.Messages == 0 ||
+			r.Selection.Indexed == earlierForm {
+			t.Errorf("--selected-only, in the earlier form: %t: %+v %v", earlierForm, r, err)
+		}
 	}
 	parts := strings.SplitN(kept, "\n", 4)
 	parts[2] = "AAAA" + parts[2][4:]

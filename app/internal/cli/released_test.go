@@ -91,7 +91,9 @@ func TestWhatReleasesStored(t *testing.T) {
 				contains(t, at("category", "get", "Records"), `"keep_at_least_days":7`)
 				contains(t, at("message", "get", "Lobby"), "👍")
 			}
+			provesSelection(t, dir, in("pool.vkey"), false)
 			contains(t, at("pool", "upgrade", "finish"), `"format":"0.5"`)
+			provesSelection(t, dir, in("pool.vkey"), true)
 			at("test", "message", "--timeout", "60s")
 			at("log", "verify", "--checkpoint", in("checkpoint"), "--key", in("pool.vkey"))
 			for _, adapter := range []string{"lyncxml", "jsonl", "csv", "eml", "actiance"} {
@@ -116,6 +118,27 @@ func TestWhatReleasesStored(t *testing.T) {
 				t.Errorf("the restored log lacks a message:\n%s", dump)
 			}
 		})
+	}
+}
+
+// provesSelection exports only the events of a room. Once the upgrade is finished, the index proves that these are all,
+// also those that the release has stored. Until then the command says what to do.
+func provesSelection(t *testing.T, dir, keyFile string, finished bool) {
+	t.Helper()
+	out := filepath.Join(t.TempDir(), "case")
+	var said strings.Builder
+	args := []string{"--dir", dir, "case", "export", "--room", "Lobby", "--selected-only", "--out", out}
+	code := newApp(&said, &said, "HOME="+t.TempDir()).run(t.Context(), args)
+	if code != 0 || strings.Contains(said.String(), "pool upgrade finish") == finished {
+		t.Fatalf("the upgrade is finished: %t, exit code %d\n%s", finished, code, &said)
+	}
+	key, err := note.NewVerifier(strings.TrimSpace(text(t, keyFile)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := proof.Verify(os.DirFS(out), nil, key)
+	if err != nil || len(r.Findings) > 0 || r.Selection.Indexed != finished || r.Said.Messages == 0 {
+		t.Errorf("the upgrade is finished: %t: %v, %+v", finished, err, r)
 	}
 }
 

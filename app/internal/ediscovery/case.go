@@ -160,6 +160,7 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 	w = Written{Feed: p.Feed, Dir: out, First: uint64(p.First), Last: uint64(p.Last), Files: len(files), Size: p.Size, Rooms: p.Case.Rooms, Unsalted: listing.Unsalted}
 	w.Conversations, w.EarlierOwners = p.Case.Conversations, p.Case.EarlierOwners
 	w.Withheld, w.FilesElsewhere = p.Case.Withheld, p.Case.FilesElsewhere
+	w.Indexed = p.Format == proof.FormatSelection4
 	if p.Case.WithRooms {
 		w.RoomsReceived = len(p.Case.Conversations)
 	}
@@ -182,14 +183,17 @@ func streamCase(ctx context.Context, c *apiclient.Client, q url.Values, line fun
 	return inNewestFormat(q, func(q url.Values) error { return c.Stream(ctx, apiclient.Get(q, "case"), line) })
 }
 
-// inNewestFormat asks for a case in the newest format. Earlier nodes refuse the parameter for that before they send
-// anything, and are then asked without it.
+// inNewestFormat asks for a case in the newest format, unless q has a version. Earlier nodes refuse that parameter
+// before they send anything, and are then asked without it.
 func inNewestFormat(q url.Values, ask func(url.Values) error) error {
 	newest := maps.Clone(q)
-	newest.Set("version", strconv.Itoa(adminapi.CaseVersion05))
+	if !q.Has("version") {
+		newest.Set("version", strconv.Itoa(adminapi.CaseVersionIndex))
+	}
 	err := ask(newest)
 	if apiclient.IsUnknownParameter(err, "version") {
-		return ask(q)
+		newest.Del("version")
+		return ask(newest)
 	}
 	return err
 }

@@ -20,6 +20,7 @@ import (
 	"parley/internal/adminapi"
 	"parley/internal/auditindex"
 	"parley/internal/disclosure"
+	"parley/internal/eventindex"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -41,6 +42,8 @@ type Prover struct {
 	Static   []config.Feed // the feeds of the node's configuration
 	Adapter  func(settings *event.FeedInfo, fs compliance.FS, dir string) (compliance.Adapter, error)
 	Spool    func() (dir string, free uint64) // for the files of a case on their way
+	// CommitIndex records a new root of the verifiable index. It returns the index, and the event with that root.
+	CommitIndex func(context.Context) (*eventindex.Snapshot, event.Offset, error)
 }
 
 // Views is what a node has derived from its log.

@@ -50,13 +50,21 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	if err := p.Files.Removed(ctx); err != nil { // the case must not have those of removed messages
 		return lacks, err
 	}
+	index, err := p.indexFor(ctx, &q)
+	if err != nil {
+		return lacks, err
+	}
 	size, signed, key, err := p.sign(ctx)
 	if err != nil {
 		return lacks, err
 	}
-	_, last, err := p.between(q.Since, q.Until, event.Offset(size)) // this request is an event too
+	end := event.Offset(size) // this request is an event too
+	if index != nil {
+		end = index.Marker - 1
+	}
+	_, last, err := p.between(q.Since, q.Until, end)
 	if byPosting && (err == nil || errors.Is(err, chat.ErrNotFound)) {
-		last, err = c.GoByPosting(ctx, p.Log, p.Views.State(), last, event.Offset(size))
+		last, err = c.GoByPosting(ctx, p.Log, p.Views.State(), last, end)
 	}
 	if err != nil {
 		return lacks, err
@@ -82,7 +90,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 		Shared: func(f *event.FileUploaded, to io.Writer) (event.Offset, error) {
 			return p.share(ctx, f, event.Offset(size), to)
 		}}
-	out.Files, out.Accounts, c.Spool = p.Shared, now, p.Spool
+	out.Files, out.Accounts, out.Index, c.Spool = p.Shared, now, index, p.Spool
 	if salted && q.Version >= adminapi.CaseVersionCustodians {
 		out.Now = now
 		for _, group := range q.Groups {
@@ -102,6 +110,9 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	if errors.Is(err, compliance.ErrErasedLater) {
 		return lacks, chat.Refuse(chat.CodeUnavailable, "a text was removed during the export: try again")
 	}
+	if errors.Is(err, disclosure.ErrGrown) {
+		return lacks, chat.Refuse(chat.CodeUnavailable, "%v: try again", err)
+	}
 	if err != nil {
 		return lacks, err
 	}
@@ -113,6 +124,26 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	}
 	lacks.Unshown, lacks.Vouched = made.Unshown, made.Vouched
 	return lacks, nil
+}
+
+// NoIndexNote says why a case of only the selected events lacks the proof from the index, although it was asked for.
+const NoIndexNote = "an export of only the selected events proves that nothing is missing once the pool writes " +
+	"format 0.5: run `parley pool upgrade finish`, or export with all events"
+
+func asksForIndex(q *adminapi.CaseQuery) bool {
+	return q.SelectedOnly && q.Version >= adminapi.CaseVersionIndex
+}
+
+// indexFor commits the verifiable index for a case that proves by it that nothing is missing. For others it is nil.
+func (p *Prover) indexFor(ctx context.Context, q *adminapi.CaseQuery) (*disclosure.CommittedIndex, error) {
+	if !asksForIndex(q) || !p.Views.State().Uses(event.Format05) {
+		return nil, nil
+	}
+	snapshot, commit, err := p.CommitIndex(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &disclosure.CommittedIndex{Snapshot: snapshot, Commit: commit}, nil
 }
 
 // find starts a case, or refuses one of a time without events. salted says that it gets the format 0.3.
@@ -204,6 +235,9 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 	maps.DeleteFunc(elsewhere, func(id event.FileID, _ bool) bool { return files[id] != "" })
 	if len(elsewhere) > 0 {
 		n.Notes = FilesElsewhereNote(len(elsewhere))
+	}
+	if asksForIndex(&q) && !now.Uses(event.Format05) {
+		n.Notes = strings.TrimSpace(n.Notes + "\n" + NoIndexNote)
 	}
 	return n, err
 }

@@ -58,6 +58,8 @@ type Written struct {
 	Newer   *adminapi.CorrectedLater `json:"corrected_later,omitempty"`
 	Unshown contents.Kinds           `json:"not_in_format,omitempty"`
 	Vouched int                      `json:"only_signed,omitempty"`
+	// Indexed says that a case of only the selected events proves by the pool's index that they are all.
+	Indexed bool `json:"complete_by_index,omitempty"`
 	// The direct conversations of its people that a case has, and the earlier owners of their addresses that it lacks.
 	Conversations []event.RoomID       `json:"conversations,omitempty"`
 	EarlierOwners []proof.EarlierOwner `json:"earlier_owners,omitempty"`

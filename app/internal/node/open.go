@@ -174,6 +174,7 @@ func (n *Node) openReaders() error {
 	n.prover = &ediscovery.Prover{Node: n.id, Log: n.log, Index: n.views.Postings.Rows, Views: n.views, Base: n.views.Snapshots.Before, Receipts: n.views.Receipts.Rows,
 		Files: n.files, Keys: pki.KeyFile(n.cfg.SigningKey), Static: n.cfg.Feeds, Adapter: n.archives.Adapter, Spool: n.spool}
 	n.archives.Added, n.archives.Spool, n.prover.Shared = n.adapters, n.spool, n.archives.SharedFiles()
+	n.prover.CommitIndex = n.agent.CommitIndex
 	n.archives.Prove, n.archives.Destinations, n.archives.Members = n.prover.Zip, n.destinations, n.members.IDs
 	n.comparer = &compare.Comparer{Node: n.id, Data: n.cfg.Data, Log: n.log, Views: n.views, Others: n.members.Others, Ask: n.nodes.Digest, Logger: n.logger}
 	n.directories = &directories.Runner{Pool: n.admin(), Self: n.agent.Request(nil).Origin, Leads: n.agent.IsLeader, Vault: n.vault, Admission: n.admission,

@@ -22,7 +22,7 @@ export const cases = {
   },
 };
 
-const version = 4; // of the format: the cover names earlier owners and renamed authors, and counts files of other rooms
+const version = 5; // of the format: an export of only the selected events proves that they are all
 
 const formats = [
   ["csv", "CSV, for spreadsheets"],
@@ -65,7 +65,7 @@ function show({ main, query, signal }) {
         label: "Rooms",
         kind: "list",
         suggest: "rooms",
-        help: "All rooms that have or had these names. Empty: all rooms.",
+        help: "By their present or earlier names. Empty: all rooms.",
       },
       {
         name: "withhold_room",
@@ -94,7 +94,9 @@ function show({ main, query, signal }) {
         name: "selected_only",
         label: "Tell nothing of other people and rooms",
         kind: "switch",
-        help: "For the other party of a dispute. Such an export proves what it has, but not that this is all.",
+        help:
+          "The pool's index then proves that nothing is missing. Turn it off for a recipient who will not rely on " +
+          "that index: the export then lists all events of its period.",
       },
     ],
     values: {
@@ -104,7 +106,7 @@ function show({ main, query, signal }) {
       format: query.get("format") ?? "csv",
       since,
       until,
-      selected_only: query.get("selected_only"),
+      selected_only: query.get("selected_only") ?? true,
       with_rooms: query.get("with_rooms") ?? true,
       with_conversations: query.get("with_conversations"),
       purpose: query.get("purpose") ?? purpose(),
@@ -117,7 +119,7 @@ function show({ main, query, signal }) {
       if (Date.parse(from) > Date.parse(to)) {
         throw Object.assign(new Problem({ detail: "the end is before the start" }), { field: "until" });
       }
-      remember(["cases"], { ...what, format: format === "csv" ? null : format });
+      remember(["cases"], { ...what, selected_only: only, format: format === "csv" ? null : format });
       forget();
       const mine = choice;
       const n = await get("/case/count", { ...asked, version }, signal);
@@ -156,7 +158,7 @@ const counted = (n, asked) => [
   n.messages > 0 && el("p", { class: "dim" }, "Each edit and each withdrawal counts as one."),
   asked.withhold_room?.length > 0 && el("p", {}, `Withheld: ${count(n.withheld ?? 0, "message")}.`),
   ...(n.notes?.split("\n") ?? []).map((note) => banner("warn", warningText(note))),
-  n.messages === 0 && !n.withheld && !asked.selected_only
+  n.messages === 0 && !n.withheld && !(asked.selected_only && n.notes)
     ? el("p", {}, "The export proves that no message matches this choice.")
     : facts([
         ["Rooms", number(n.rooms)],

@@ -48,6 +48,9 @@ type Facts struct {
 	WithRooms             bool
 	ReceivedInRooms       int // messages by others, outside of direct conversations
 	ImportedConversations int // among the Conversations
+
+	Indexed     bool // it is a Selection, and the pool's index shows that no selected event is missing
+	WithoutPath int  // messages that only the index shows to be in the log
 }
 
 // A list with more than coverRows rows has pages of its own, of listRows each.
@@ -222,14 +225,17 @@ func (b *Book) proven(s *sheet, f *Facts) {
 	}
 	counted := func(n int, text html) { item(n > 0, markup(text, number(n))) }
 	s.line(`<div class="columns"><section class="yes"><h2>What a check proves</h2><ul>`)
-	item(!f.Selection && len(f.WithheldRooms) == 0, "<b>Nothing is missing.</b> "+
+	isComplete := !f.Selection || f.Indexed
+	item(isComplete && len(f.WithheldRooms) == 0, "<b>Nothing is missing.</b> "+
 		"The case has every event of the chosen people, rooms and time that the server has recorded.")
-	item(!f.Selection && len(f.WithheldRooms) > 0, "<b>Only what is withheld is missing.</b> "+
+	item(isComplete && len(f.WithheldRooms) > 0, "<b>Only what is withheld is missing.</b> "+
 		"The case has every other event of the chosen people, rooms and time that the server has recorded.")
 	item(true, "<b>Nothing was added or changed.</b> Each text, author, time and file is as the server recorded it, and each message keeps all its versions of that time.")
 	item(true, "<b>These pages say the same.</b> The check draws them again from the proven events, and compares each character.")
 	s.line(`</ul></section><section class="no"><h2>What it does not prove</h2><ul>`)
-	item(f.Selection, "<b>That this is all.</b> This case tells nothing of other events, so it cannot show that none is missing. Names and removals rest on the server’s signature alone.")
+	item(!isComplete, "<b>That this is all.</b> This case tells nothing of other events, so it cannot show that none "+
+		"is missing. Names and removals rest on the server’s signature alone.")
+	unprovenIndex(s, f)
 	item(true, "<b>Who sat at the keyboard.</b> The server knows accounts, and its own clock.")
 	item(true, "<b>That the right things were chosen.</b> Compare the choice above with what you asked for.")
 	item(true, "<b>That the server’s owner never signed another history.</b> Only a checkpoint that you kept from before, or the signature of a witness, shows that.")
@@ -247,7 +253,9 @@ func (b *Book) proven(s *sheet, f *Facts) {
 	counted(b.erased, "Messages whose texts were removed before the export: <b>%s</b>. Their authors and times are still proven.")
 	counted(f.Unheld, "Removed messages of which only the server’s signature says that no legal hold kept them: <b>%s</b>.")
 	counted(b.imported, "Messages that were imported from another system: <b>%s</b>. Within a page they stand at the time of their posting, and the pages are in the order of the import.")
-	item(f.ByPosting, "Imported messages were chosen by the time of their posting. Only the server’s signature says that no more were imported later.")
+	item(f.ByPosting && !f.Indexed, "Imported messages were chosen by the time of their posting. "+
+		"Only the server’s signature says that no more were imported later.")
+	item(f.ByPosting && f.Indexed, "Imported messages were chosen by the time of their posting.")
 	counted(f.ImportedLater, "Messages of this time that were imported after it, and are not in the case: <b>%s</b>.")
 	counted(f.CorrectedLater, "Corrections and withdrawals of these messages that came after this time, and are not in the case: <b>%s</b>.")
 	counted(f.Earlier, "Corrections and withdrawals of messages from before this time: <b>%s</b>.")
@@ -260,6 +268,8 @@ func (b *Book) proven(s *sheet, f *Facts) {
 	counted(f.Withheld, "Searches whose words are withheld, because they were also in other rooms: <b>%s</b>.")
 	counted(f.Unshown, "Events that the format of the records cannot have, such as changes of settings: <b>%s</b>.")
 	counted(f.Vouched, "Events for which only the server’s signature of the case vouches: <b>%s</b>.")
+	counted(f.WithoutPath, "Messages that only the index shows to be in the log, because they are next to "+
+		"events from before version 0.3: <b>%s</b>.")
 	item(true, "What the servers did by themselves outside of rooms is not on these pages.")
 	item(!f.Selection, "To show that nothing is missing, the folder <code>proof</code> also tells who did what and when in all other rooms, and who their members are.")
 	item(!f.Selection && f.Unsalted > 0, markup("It has events from before version 0.3: <b>%s</b>. These give away names and topics, and confirm a guess of a message.", number(f.Unsalted)))

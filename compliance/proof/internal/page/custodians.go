@@ -129,7 +129,10 @@ func (b *Book) unprovenCustodians(s *sheet, f *Facts) {
 			"only the server’s signature says that these are the right ones.</li>",
 			count(f.ImportedConversations, "such room", "such rooms"))
 	}
-	if f.WithRooms && f.Selection {
+	if f.WithRooms && f.Indexed {
+		s.line("<li><b>That the chosen people received these messages and no others.</b> " +
+			"Only the server’s signature says so.</li>")
+	} else if f.WithRooms && f.Selection {
 		s.line("<li><b>That the chosen people received these messages.</b> Only the server’s signature says so.</li>")
 	} else if f.WithRooms {
 		s.line("<li><b>Which messages the chosen people received.</b> Only the server’s signature says who " +

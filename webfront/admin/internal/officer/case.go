@@ -37,12 +37,14 @@ func (a *API) caseRoutes() []core.Route {
 	form := []core.Param{{Name: "format", Doc: "jsonl, csv, eml, lyncxml, actiance, or rsmf, which implies version 4"},
 		{Name: "option", Many: true, Doc: "option of the format, as NAME=VALUE"},
 		{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"}}
-	only := []core.Param{{Name: "selected_only", Kind: "boolean", Doc: "tell nothing of other events; such a case does not prove that nothing is missing"}}
+	only := []core.Param{{Name: "selected_only", Kind: "boolean", Doc: "tell nothing of other rooms and people; " +
+		"such a case proves that nothing is missing only with version 5"}}
 	version := []core.Param{{Name: "version", Kind: "integer", Doc: "the highest N of the formats parley-case/N that " +
 		"the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify " +
 		"0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages " +
-		"for direct conversations; it needs parley-verify 0.5 if it has any. with_conversations and groups imply 3, " +
-		"and with_rooms 4; default: 1, and 2 for a zip file"}}
+		"for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that " +
+		"nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. with_conversations and " +
+		"groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file"}}
 	return []core.Route{
 		{Method: "GET", Path: "/case", Right: roles.LogRead, Recorded: true, Lines: true, Out: adminapi.FeedFile{}, Handle: a.ofCase(a.exportCase),
 			Summary: "What selected people did in selected rooms, with a proof that nothing is missing: the files of a directory for parley-verify, in pieces; the last line has ended",

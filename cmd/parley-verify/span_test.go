@@ -1,0 +1,37 @@
+package main
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"parley/compliance/proof"
+	"parley/log/event"
+)
+
+// A selection with an index covers the time between the events next to it, even if it has no event itself.
+func TestSpanOfAnIndexedSelection(t *testing.T) {
+	noon := func(day int) event.Time { return event.Time(time.Date(2026, 3, day, 12, 0, 0, 0, time.UTC).UnixNano()) }
+	r := &proof.Report{First: 100, Last: 200, Before: noon(1), After: noon(9), Case: new(proof.Case),
+		Selection: &proof.Selection{Indexed: true}}
+	for _, c := range []struct{ from, to, finding string }{
+		{"2026-03-02", "2026-03-08", ""},
+		{"100", "200", ""},
+		{"2026-03-01", "", "can lack events since 2026-03-01"},
+		{"2026-03-01T12:00:00Z", "", "can lack events since"},
+		{"99", "", "can lack events since 99"},
+		{"", "2026-03-09", "can lack events until 2026-03-09"},
+		{"", "2026-03-09T12:00:00Z", "can lack events until"},
+		{"", "201", "can lack events until 201"},
+		{"2026-03-10", "", "can lack events until 2026-03-10"},
+	} {
+		wanted, err := parseSpan(c.from, c.to)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := wanted.missing(r)
+		if (len(got) == 0) != (c.finding == "") || len(got) > 0 && !strings.Contains(got[0].What, c.finding) {
+			t.Errorf("--from %q --to %q: %v, want %q", c.from, c.to, got, c.finding)
+		}
+	}
+}

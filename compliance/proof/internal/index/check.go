@@ -1,0 +1,226 @@
+package index
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"math/bits"
+	"slices"
+
+	"parley/log/event"
+)
+
+var errMalformed = errors.New("it does not have the form of a proof from the index")
+
+// Ends has the times of the events next to a case. Before is 0 if the case begins with event 1.
+type Ends struct{ Before, After event.Time }
+
+// Check reads the proofs for a case. It returns an error unless they lead to the root, and show that the disclosed
+// events are in the index, and that the index has no other event that the case selects.
+func Check(proofs io.Reader, root []byte, scope *Scope, events Events) (Ends, error) {
+	c := &checker{reader: reader{in: proofs}, scope: scope, events: events, times: map[event.Offset]event.Time{}}
+	for _, s := range scope.subjects() {
+		got := c.subject(s)
+		if c.err != nil {
+			return Ends{}, c.err
+		}
+		if !bytes.Equal(got[:], root) {
+			return Ends{}, fmt.Errorf("what it says of %s is not in the index that the pool has committed: an event, "+
+				"its time or its place was altered, left out or added", s)
+		}
+	}
+	if _, err := io.ReadFull(proofs, make([]byte, 1)); !errors.Is(err, io.EOF) {
+		return Ends{}, errors.Join(errMalformed, err)
+	}
+	var added event.Offset
+	for o, e := range events {
+		if !e.inIndex && (added == 0 || o < added) {
+			added = o
+		}
+	}
+	if added != 0 {
+		return Ends{}, fmt.Errorf("does not show that event %d is in the log", added)
+	}
+	before, hasBefore := c.times[scope.First-1]
+	after, hasAfter := c.times[scope.Last+1]
+	if !hasAfter || !hasBefore && scope.First > 1 {
+		return Ends{}, fmt.Errorf("lacks the times of the events before event %d and after event %d",
+			scope.First, scope.Last)
+	}
+	return Ends{before, after}, nil
+}
+
+type checker struct {
+	reader
+	scope   *Scope
+	events  Events
+	secrets []salt                      // of the selected rooms, or if the case selects all, of the withheld ones
+	times   map[event.Offset]event.Time // of the events next to the case
+}
+
+// subject reads the proof for a subject, and returns the root that it leads to.
+func (c *checker) subject(s subject) hash {
+	name := append([]byte{s.typ}, text(s.name)...)
+	if got := c.bytes(len(name)); !bytes.Equal(got, name) {
+		c.fail(fmt.Errorf("lacks the proof for %s", s))
+	}
+	parts := [][]byte{name}
+	for _, id := range listsOf[s.typ] {
+		h := c.part(s, s.lists[id] != nil, func() hash { return c.list(&list{s, id, s.lists[id]}) })
+		parts = append(parts, h[:])
+	}
+	if s.typ == roomType {
+		h := c.part(s, s.secret, c.secret)
+		parts = append(parts, h[:])
+	}
+	node := sum(hashOfSubject, parts...)
+	for range c.byte() {
+		if isRight, sibling := c.flag(), c.hash(); isRight {
+			node = sum(hashOfMap, node[:], sibling[:])
+		} else {
+			node = sum(hashOfMap, sibling[:], node[:])
+		}
+	}
+	return node
+}
+
+// part returns the hash of a list or a secret, which must be opened exactly if the case needs it.
+func (c *checker) part(of subject, needed bool, open func() hash) hash {
+	if c.flag() != needed {
+		c.fail(fmt.Errorf("does not show those parts of the index of %s that the case needs", of))
+	}
+	if needed {
+		return open()
+	}
+	return c.hash()
+}
+
+func (c *checker) secret() hash {
+	secretSalt, secret := c.salt(), c.salt()
+	c.secrets = append(c.secrets, secret)
+	return sum(hashOfSecret, secretSalt[:], secret[:])
+}
+
+// list is an opened list.
+type list struct {
+	of     subject
+	id     byte
+	wanted region
+}
+
+func (c *checker) list(l *list) hash {
+	listSalt, size := c.salt(), c.number()
+	parts := [][]byte{listSalt[:], number(size)}
+	for first := uint64(0); first < size; {
+		height := bits.Len64(size-first) - 1
+		top := c.tree(l, first, height)
+		parts, first = append(parts, top[:]), first+1<<height
+	}
+	return sum(hashOfList, parts...)
+}
+
+// The forms of nodes.
+const (
+	formPruned = iota
+	formOpened
+	formEvent
+	formTag
+	formKind
+)
+
+// tree reads the tree of 1<<height items from the item first on, and returns its hash.
+func (c *checker) tree(l *list, first uint64, height int) hash {
+	var boundsHash, content hash
+	switch form := c.byte(); {
+	case c.err != nil:
+	case form == formPruned:
+		boundsHash, content = c.pruned(l), c.hash()
+	case form == formOpened && height > 0:
+		boundsHash = c.hash()
+		left, right := c.tree(l, first, height-1), c.tree(l, first+1<<(height-1), height-1)
+		content = sum(hashOfChildren, left[:], right[:])
+	case form == formEvent && height == 0:
+		boundsHash, content = c.disclosedItem(l)
+	case (form == formTag || form == formKind) && height == 0:
+		boundsHash, content = c.hash(), c.excludedItem(l, first, form == formKind)
+	default:
+		c.fail(errMalformed)
+	}
+	return sum(hashOfNode, boundsHash[:], content[:])
+}
+
+// pruned reads the bounds of a node that must have no selected event.
+func (c *checker) pruned(l *list) hash {
+	boundsSalt, b := c.salt(), c.bounds()
+	switch {
+	case !l.wanted(b):
+	case b.first == b.last:
+		c.fail(fmt.Errorf("the case lacks event %d of %s, which it selects", b.first, l.of))
+	default:
+		c.fail(fmt.Errorf("the case can lack events of %s from event %d to event %d", l.of, b.first, b.last))
+	}
+	if b.first == b.last && (b.first == c.scope.First-1 || b.first == c.scope.Last+1) {
+		c.times[b.first] = b.at.from
+	}
+	return b.hash(boundsSalt)
+}
+
+func (c *checker) disclosedItem(l *list) (boundsHash, content hash) {
+	offset := event.Offset(c.number())
+	boundsSalt, tag, kindSalt, eventSalt, start := c.salt(), c.salt(), c.salt(), c.salt(), c.start(l)
+	e, ok := c.events[offset]
+	if !ok {
+		c.fail(fmt.Errorf("the case lacks event %d of %s, which the index has", offset, l.of))
+		return boundsHash, content
+	}
+	e.inIndex = true
+	c.events[offset] = e
+	eventHash := sum(hashOfEvent, eventSalt[:], e.digest[:])
+	kindHash := sum(hashOfKind, kindSalt[:], eventHash[:], binary.BigEndian.AppendUint16(nil, uint16(e.kind)), start)
+	b := bounds{offset, offset, times{e.at, e.at}, times{e.posted, e.posted}}
+	return b.hash(boundsSalt), sum(hashOfItem, tag[:], kindHash[:])
+}
+
+// start reads when a direct conversation began, in the one list that has this.
+func (c *checker) start(l *list) []byte {
+	if l.id != directContent {
+		return nil
+	}
+	return c.bytes(8)
+}
+
+// excludedItem reads an undisclosed item, whose room, kind or conversation must show that the case does not select it.
+func (c *checker) excludedItem(l *list, itemNumber uint64, withKind bool) hash {
+	tag := c.salt()
+	excluded := l.id != nodeEvents && l.of.typ != roomType && c.isInExcludedRoom(l, itemNumber, tag)
+	var kindHash hash
+	if withKind {
+		kindSalt, eventHash, kind, start := c.salt(), c.hash(), c.bytes(2), c.start(l)
+		kindHash = sum(hashOfKind, kindSalt[:], eventHash[:], kind, start)
+		excluded = excluded || c.scope.OmitsKind(event.Kind(binary.BigEndian.Uint16(kind)))
+		if start != nil {
+			began := event.Time(binary.BigEndian.Uint64(start))
+			excluded = excluded || !c.scope.had(event.Principal(l.of.name), times{began, began})
+		}
+	} else {
+		kindHash = c.hash()
+	}
+	if !excluded {
+		c.fail(fmt.Errorf("the case lacks an event of %s, and nothing shows that it does not select it", l.of))
+	}
+	return sum(hashOfItem, tag[:], kindHash[:])
+}
+
+// isInExcludedRoom reports whether an item is in none of the selected rooms, or in a withheld one.
+func (c *checker) isInExcludedRoom(l *list, itemNumber uint64, tag salt) bool {
+	isKnown := slices.ContainsFunc(c.secrets, func(secret salt) bool {
+		h := sum(hashOfTag, secret[:], number(itemNumber), []byte{l.id}, []byte(l.of.name))
+		return salt(h[:len(tag)]) == tag
+	})
+	if len(c.scope.Rooms) == 0 {
+		return isKnown
+	}
+	return l.of.typ == addressType && !isKnown
+}
