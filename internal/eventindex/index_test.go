@@ -137,12 +137,17 @@ func TestFormatIsFrozen(t *testing.T) {
 		l[i].Leaf, l[i].Chain = eventindex.Hash(hash("leaf", uint64(i))), event.Chain(hash("chain", uint64(i)))
 	}
 	l[500].Event = &event.Unknown{Type: 999} // of a later version
+	l[501].Event, l[502].Event = &event.AdminChanged{Admin: "admin:ann"}, &event.TokenIssued{Admin: "admin:ben"}
+	l[503].Event = &event.FormerAddressImported{User: address(50) + event.Principal("."+roomID(1)+".parked.invalid")}
 	for at, want := range map[event.Offset]string{
 		1:    "129c531be10b9ec03eaa6a75c17a88529eff749352586ace12daae61c1be88bb",
-		1000: "74408b8eabc8f3d8a6ed7421e1b610986c2f362534a8b9ac54d7ebebf4523a3e",
+		1000: "3338b5cc29dd96ac58fe34e665db6585ae5f8e038fcf62f9fdcb687d84330cc5",
 	} {
 		root := build(t, l, at).Root
-		if got := fmt.Sprintf("%x", root); got != want || root != newNaiveIndex(l[:at]).root() {
+		if root != newNaiveIndex(l[:at]).root() {
+			t.Errorf("the root at event %d is not that of the specification", at)
+		}
+		if got := fmt.Sprintf("%x", root); got != want {
 			t.Errorf("the root at event %d is %s, want %s", at, got, want)
 		}
 	}
@@ -344,11 +349,11 @@ func (x *naiveIndex) checkShown(t *testing.T, s eventindex.Subject, list int, no
 
 func TestWrongRootsAreFound(t *testing.T) {
 	for name, alter := range map[string]func(*event.IndexCommitted){
-		"another root":     func(c *event.IndexCommitted) { c.Root[31]++ },
-		"no root":          func(c *event.IndexCommitted) { c.Marker, c.Root = 1, nil },
-		"no marker":        func(c *event.IndexCommitted) { c.Marker-- },
-		"a later marker":   func(c *event.IndexCommitted) { c.Marker += 2 },
-		"an other version": func(c *event.IndexCommitted) { c.Version++ },
+		"another root":    func(c *event.IndexCommitted) { c.Root[31]++ },
+		"no root":         func(c *event.IndexCommitted) { c.Marker, c.Root = 1, nil },
+		"no marker":       func(c *event.IndexCommitted) { c.Marker-- },
+		"a later marker":  func(c *event.IndexCommitted) { c.Marker += 2 },
+		"another version": func(c *event.IndexCommitted) { c.Version++ },
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNode(t, 64)

@@ -250,7 +250,8 @@ func (l *listReader) writeItem(w proofWriter, number uint64, leaf *node, q Query
 		writePruned(w, leaf)
 	case OpenEvent:
 		offset := binary.BigEndian.AppendUint64(nil, uint64(it.event.Offset))
-		w.put(byte(opening), offset, it.salt[:], it.tag[:], it.kindSalt[:], it.eventSalt[:], it.appendStart(nil, l.list))
+		startBytes := it.appendStart(nil, l.list)
+		w.put(byte(opening), offset, it.salt[:], it.tag[:], it.kindSalt[:], it.eventSalt[:], startBytes)
 	case OpenTag:
 		w.put(byte(opening), bounds[:], it.tag[:], it.kindHash[:])
 	case OpenKind:

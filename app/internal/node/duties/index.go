@@ -46,7 +46,8 @@ func (a *Agent) markIndex(ctx context.Context) (*eventindex.Snapshot, error) {
 	}
 	snapshot := index.Rows.Latest()
 	if snapshot == nil || snapshot.Marker < marked.Offset {
-		return nil, chat.Refuse(chat.CodeUnavailable, "node %s has just rebuilt its verifiable index; try again", a.Node())
+		return nil, chat.Refuse(chat.CodeUnavailable, "node %s has just rebuilt its verifiable index; try again",
+			a.Node())
 	}
 	return snapshot, nil
 }
