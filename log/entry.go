@@ -190,7 +190,7 @@ func (c *entryCache) put(e *entry, gen uint64) {
 	}
 }
 
-// dropFrom removes the entries from an index on, after a truncation.
+// dropFrom removes the entries from an index on, as after a truncation.
 func (c *entryCache) dropFrom(i event.Index) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -44,3 +44,21 @@ func TestReaderFromBeforeAnErasureCachesNoText(t *testing.T) {
 		t.Errorf("after the erasure, the log has %q", got)
 	}
 }
+
+func TestDropCacheKeepsTheLogReadable(t *testing.T) {
+	w := &talk{t: t, l: memLog(t, Options{CacheBytes: 32 << 20})}
+	w.post("r", "a")
+	w.post("r", "b")
+	if err := w.l.db.Flush(); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		w.l.DropCache()
+		if blocks, entries := w.l.blocks.Size(), w.l.entries.size; blocks != 0 || entries != 0 {
+			t.Errorf("%d bytes of blocks and %d of entries are left", blocks, entries)
+		}
+		if got := w.texts(); got != "a b" || w.l.blocks.Size() == 0 || w.l.entries.size == 0 {
+			t.Errorf("the log has %q, and caches %d and %d bytes", got, w.l.blocks.Size(), w.l.entries.size)
+		}
+	}
+}

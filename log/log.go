@@ -89,6 +89,7 @@ type Head struct {
 // Locks are taken in the order erasing, snapshots, appending, committing, order, mu.
 type Log struct {
 	db       *pebble.DB
+	blocks   *pebble.Cache // belongs to db
 	dir      string
 	fs       vfs.FS // as Pebble uses it
 	readOnly bool
@@ -197,6 +198,17 @@ func (l *Log) Err() error { return l.fault.Err() }
 
 // Metrics returns the collectors of this log.
 func (l *Log) Metrics() *Metrics { return l.metrics }
+
+// DropCache empties the caches of blocks and of decoded entries, so that their memory can go back to the system.
+func (l *Log) DropCache() {
+	if l.enter() != nil {
+		return
+	}
+	defer l.leave()
+	l.entries.dropFrom(0)
+	release := l.blocks.Reserve(int(l.blocks.MaxSize())) // that leaves no room for blocks
+	release()
+}
 
 // Close ends all waiting readers, waits for the calls in progress, and closes the store.
 func (l *Log) Close() error {

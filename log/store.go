@@ -40,7 +40,7 @@ func (l *Log) storeOptions(o Options, c *compaction.Scheduler) *pebble.Options {
 	p := &pebble.Options{
 		FS:                          o.FS,
 		ReadOnly:                    o.ReadOnly,
-		CacheSize:                   o.CacheBytes,
+		Cache:                       l.blocks,
 		MemTableSize:                o.MemTableBytes,
 		MemTableStopWritesThreshold: 4,
 		L0CompactionThreshold:       4,
@@ -123,6 +123,8 @@ func (l *Log) openPebble(o Options) (err error) {
 		}
 	}()
 	c := compaction.New(func() bool { return l.fault.Err() != nil })
+	l.blocks = pebble.NewCache(o.CacheBytes)
+	defer l.blocks.Unref()
 	db, err := pebble.Open(l.dir, l.storeOptions(o, c))
 	l.db = db
 	if failed := l.fault.Err(); failed != nil {

@@ -33,6 +33,9 @@ func (r *rows) write(run []event.Envelope) error {
 	if err := r.s.failure(); err != nil {
 		return err
 	}
+	if r.beginReplay(); r.replay != nil {
+		return r.continueReplay(run)
+	}
 	if r.unsaved == nil {
 		r.unsaved = newWriter(r.s, genKey(regionData, r.name, r.gen))
 	}
@@ -51,10 +54,7 @@ func (r *rows) write(run []event.Envelope) error {
 		}
 		if err := r.p.Apply(forProjection, *e); err != nil {
 			w.undoRun()
-			if again := errors.Join(r.saveLocked(), r.load()); again != nil {
-				return fmt.Errorf("%w, after event %d could not be applied: %v", again, e.Offset, err)
-			}
-			return &FoldError{Offset: e.Offset, Kind: e.Kind(), Err: err}
+			return r.abandonRun(e, err)
 		}
 	}
 	before, last := r.cp, &run[len(run)-1]
@@ -70,6 +70,14 @@ func (r *rows) write(run []event.Envelope) error {
 	return nil
 }
 
+// abandonRun returns the projection's memory to the checkpoint after an event could not be applied.
+func (r *rows) abandonRun(e *event.Envelope, cause error) error {
+	if err := errors.Join(r.saveLocked(), r.load()); err != nil {
+		return fmt.Errorf("%w, after event %d could not be applied: %s", err, e.Offset, cause.Error())
+	}
+	return &FoldError{Offset: e.Offset, Kind: e.Kind(), Err: cause}
+}
+
 // save writes what was held back.
 func (r *rows) save() error {
 	r.writing.Lock()
@@ -78,6 +86,9 @@ func (r *rows) save() error {
 }
 
 func (r *rows) saveLocked() error {
+	if r.replay != nil {
+		return r.endReplay()
+	}
 	w := r.unsaved
 	if w == nil {
 		return nil
@@ -91,6 +102,7 @@ func (r *rows) saveLocked() error {
 }
 
 func (r *rows) dropUnsaved() {
+	r.replay = nil
 	if r.unsaved != nil {
 		r.unsaved.close()
 		r.unsaved = nil

@@ -14,8 +14,10 @@ const (
 	// mostLead is how far a reader may get ahead of another one. With a run of the search index on top, that many
 	// events fit into the log's cache.
 	mostLead = 2 * DefaultRun
-	// A reader waits for one behind it only if it still has this many times their distance to read.
-	leastGain = 4
+	// A reader waits for one behind it only if it still has leastGain times their distance to read. Within nearEnd of the
+	// end, where the cache has the events anyway, it does not wait.
+	leastGain = 2
+	nearEnd   = 4 * mostLead
 	// farBehind is the lag from which on the first runners get the processors for themselves.
 	farBehind = 20 * DefaultRun
 	// stalledAfter is the time after which nobody waits any more for a reader that does not get on.
@@ -106,7 +108,7 @@ func (m *member) waitsFor(other *member) bool {
 	case !m.first && other.first && min(m.lag(), other.lag()) > farBehind:
 		return true
 	}
-	return m.next > other.next+mostLead && leastGain*(m.next-other.next) < m.lag()
+	return m.next > other.next+mostLead && m.lag() > max(leastGain*(m.next-other.next), nearEnd)
 }
 
 func (m *member) lag() event.Offset { return m.head + 1 - min(m.next, m.head+1) }

@@ -49,6 +49,7 @@ func successor(prefix []byte) []byte {
 // rows is the Sink of a Store. Rows and checkpoint are in one Pebble batch. It is also the projection's Reader.
 type rows struct {
 	s      *Store
+	src    Source
 	p      Projection
 	name   string
 	beside bool // a rebuild, which has no observers
@@ -61,14 +62,15 @@ type rows struct {
 
 	writing sync.Mutex // locked while cp or unsaved change, because the store calls save at any time
 	unsaved *writer    // the changes between the checkpoint in the store and cp; nil: there are no events between them
+	replay  *replay    // instead of unsaved; nil: there is none
 
 	mu  sync.RWMutex // locked while gen or its rows are replaced
 	gen uint32
 }
 
 // openRows finds the generation for the version of p, and calls Load.
-func openRows(s *Store, p Projection) (*rows, error) {
-	r := &rows{s: s, p: p, name: p.Name()}
+func openRows(s *Store, src Source, p Projection) (*rows, error) {
+	r := &rows{s: s, src: src, p: p, name: p.Name()}
 	r.cp.Version = p.Version()
 	live, err := r.liveGen()
 	if err != nil {
@@ -257,7 +259,8 @@ func (r *rows) Beside() (Sink, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := &rows{s: r.s, p: r.p, name: r.name, beside: true, gen: r.gen + 1, cp: Checkpoint{Version: r.cp.Version}}
+	o := &rows{s: r.s, src: r.src, p: r.p, name: r.name, beside: true, gen: r.gen + 1}
+	o.cp.Version = r.cp.Version
 	for gen := range gens {
 		o.gen = max(o.gen, gen+1)
 	}
@@ -272,6 +275,9 @@ func (r *rows) Swap(other Sink) error {
 	o, ok := other.(*rows)
 	if !ok || o.cp.Offset != r.cp.Offset || o.cp.Chain != r.cp.Chain {
 		return fmt.Errorf("internal error: projection %s is at event %d, but its rebuild is at %+v", r.name, r.cp.Offset, other.Checkpoint())
+	}
+	if err := o.save(); err != nil { // it may be in a replay
+		return err
 	}
 	if err := r.exchange(o); err != nil {
 		return err

@@ -37,6 +37,7 @@ type Options struct {
 // Pebble's write-ahead log keeps whole batches in order.
 type Store struct {
 	db     *pebble.DB
+	cache  *pebble.Cache // belongs to db
 	dir    string
 	o      Options
 	dirty  chan struct{} // has one element if there are unsynced writes
@@ -134,9 +135,11 @@ func (s *Store) open() (err error) {
 	if _, err := s.o.FS.Stat(s.o.FS.PathJoin(s.dir, damagedFile)); err == nil {
 		return ErrDamaged
 	}
+	s.cache = pebble.NewCache(s.o.CacheBytes)
+	defer s.cache.Unref()
 	p := &pebble.Options{
 		FS:                    guardFS{pacedFS{s.o.FS, &s.compactions}, s},
-		CacheSize:             s.o.CacheBytes,
+		Cache:                 s.cache,
 		MemTableSize:          32 << 20,
 		L0CompactionThreshold: 8, // rows change all over the store, so each compaction rewrites most of it
 		L0StopWritesThreshold: 48,
@@ -217,7 +220,7 @@ func (s *Store) syncLoop() {
 			t.Stop()
 			return // Close syncs
 		}
-		if s.saveAll() != nil { // the store has failed, and the next write returns that
+		if s.saveEach((*rows).saveUnlessReplaying) != nil { // the store has failed, and the next write returns that
 			continue
 		}
 		if err := s.sync(); err != nil {
@@ -227,9 +230,11 @@ func (s *Store) syncLoop() {
 }
 
 // saveAll writes what the projections have held back.
-func (s *Store) saveAll() (err error) {
+func (s *Store) saveAll() error { return s.saveEach((*rows).save) }
+
+func (s *Store) saveEach(save func(*rows) error) (err error) {
 	for _, r := range s.Runners() {
-		err = cmp.Or(err, r.sink.(*rows).save())
+		err = cmp.Or(err, save(r.sink.(*rows)))
 	}
 	return err
 }
@@ -319,7 +324,7 @@ func (s *Store) Run(ctx context.Context, src Source, p Projection) (*Runner, err
 	if err := s.forget(p.Name()); err != nil {
 		return nil, err
 	}
-	sink, err := openRows(s, p)
+	sink, err := openRows(s, src, p)
 	if err != nil {
 		if damage := s.failure(); errors.Is(damage, ErrDamaged) {
 			err = damage
@@ -358,6 +363,16 @@ func (s *Store) forget(name string) error {
 		return err
 	}
 	return nil
+}
+
+// DropCache empties the cache of blocks, so that its memory can go back to the system.
+func (s *Store) DropCache() {
+	if s.enter() != nil {
+		return
+	}
+	defer s.leave()
+	release := s.cache.Reserve(int(s.o.CacheBytes)) // that leaves no room for blocks
+	release()
 }
 
 // Runners returns the present runners.

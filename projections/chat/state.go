@@ -74,6 +74,9 @@ func (s *State) PoolURI() string { return s.state.PoolURI() }
 // Saver receives the rows that Fold changed. It may store them when it likes, but Load needs all rows of one offset.
 type Saver = state.Saver
 
+// Rows returns all rows in key order: those that a Saver has after the same events.
+func (s *State) Rows() iter.Seq2[[]byte, []byte] { return s.state.Rows() }
+
 // RowsToRead returns all rows but the remembered commands and their keys, in key order, to load into a state of NewStateToRead.
 func (s *State) RowsToRead() iter.Seq2[[]byte, []byte] { return s.state.RowsToRead() }
 

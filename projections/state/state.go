@@ -6,6 +6,7 @@ package state
 import (
 	"errors"
 	"fmt"
+	"iter"
 	"sync"
 	"sync/atomic"
 
@@ -33,7 +34,7 @@ type Rooms struct {
 
 var (
 	_ projections.Projection = (*Rooms)(nil)
-	_ projections.Resident   = (*Rooms)(nil)
+	_ projections.Replayer   = (*Rooms)(nil)
 	_ projections.Forker     = (*Rooms)(nil)
 	_ projections.Observer   = (*Rooms)(nil)
 )
@@ -78,7 +79,11 @@ func (r *Rooms) Fork() projections.Projection { return New() }
 // Apply implements Projection.
 func (r *Rooms) Apply(w projections.Writer, e event.Envelope) error {
 	s := saver{w: w}
-	if err := r.live.Fold(e, &s); err != nil {
+	var save chat.Saver
+	if w != nil { // see projections.Replayer
+		save = &s
+	}
+	if err := r.live.Fold(e, save); err != nil {
 		return err
 	}
 	if r.wanted.n.Load() > 0 {
@@ -86,6 +91,9 @@ func (r *Rooms) Apply(w projections.Writer, e event.Envelope) error {
 	}
 	return s.err
 }
+
+// Rows implements Replayer.
+func (r *Rooms) Rows() iter.Seq2[[]byte, []byte] { return r.live.Clone().Rows() }
 
 // Applied implements Observer.
 func (r *Rooms) Applied(run []event.Envelope) {

@@ -52,6 +52,7 @@ func Tune(ctx context.Context) {
 				pages.use(false) // Linux would fill the gaps that are freed within a huge page again
 			}
 			if free {
+				dropCaches()
 				debug.FreeOSMemory()
 			}
 		}

@@ -14,6 +14,7 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/datadir"
 	"parley/app/internal/ediscovery"
+	"parley/app/internal/heap"
 	"parley/app/internal/node/archives"
 	"parley/app/internal/node/compare"
 	"parley/app/internal/node/directories"
@@ -128,6 +129,7 @@ func (n *Node) openStores() (err error) {
 	if n.views, err = views.Open(n.run, n.cfg.Data, n.log, n.logger, n.admission, n.applied); err != nil {
 		return err
 	}
+	context.AfterFunc(n.run, heap.AddCache(n.views.DropCaches))
 	n.deletion = n.newDeletionGuard()
 	n.registry.MustRegister(n.deletion.Collector())
 	n.background(func(ctx context.Context) { n.views.Snapshots.RunYielding(ctx, n.admission.Busy) })

@@ -89,7 +89,8 @@ func (v *Views) open(ctx context.Context, data string, load projections.BusyRepo
 	if v.Search, err = search.New(ctx, filepath.Join(data, datadir.Search), v.log, options); err != nil {
 		return fmt.Errorf("open the search indexes: %w", err)
 	}
-	first := v.with(awaited)
+	// A node that starts looks its last backup up in the postings. Without them it would read the log once more.
+	first := append(v.with(awaited), v.Postings.Runner)
 	others := slices.DeleteFunc(v.Runners(), func(r *projections.Runner) bool { return slices.Contains(first, r) })
 	projections.ShareReading(first, others)
 	return nil
@@ -168,6 +169,12 @@ func (v *Views) Runners() []*projections.Runner { return append(v.with(0), v.Sea
 // Collectors returns the metrics of the views.
 func (v *Views) Collectors() []prometheus.Collector {
 	return append(append(v.store.Collectors(), v.Search.Collectors()...), v.Rooms.Rows.Collectors()...)
+}
+
+// DropCaches empties the caches of the views and of their log.
+func (v *Views) DropCaches() {
+	v.store.DropCache()
+	v.log.DropCache()
 }
 
 // Status returns the state of each projection and index, for the node with the given name.
