@@ -21,7 +21,7 @@ const (
 	// farBehind is the lag from which on the first runners get the processors for themselves.
 	farBehind = 20 * DefaultRun
 	// stalledAfter is the time after which nobody waits any more for a reader that does not get on.
-	stalledAfter = 2 * time.Second
+	stalledAfter = 10 * time.Second
 )
 
 // ShareReading makes runners of one log read it together while they catch up or are rebuilt, so that each entry is

@@ -36,14 +36,15 @@ type Table struct {
 func newTable(log auditindex.Source) (t Table) {
 	t.Rooms = enter(&t, state.New(), awaited|texts)
 	t.Messages = enter(&t, history.New(), awaited|texts)
-	t.Tree = enter(&t, merkle.New(), 0)
+	t.Tree = enter(&t, merkle.New(), later)
 	t.Files = enter(&t, files.New(), 0)
 	t.Mentions = enter(&t, mentions.New(), texts)
 	t.Receipts = enter(&t, receipts.New(), 0)
 	t.Traces = enter(&t, new(traces.Index), texts)
 	t.Postings = enter(&t, auditindex.New(log, auditindex.Block), 0)
 	t.Replies = enter(&t, new(threads.Index), 0)
-	t.ProofIndex = enter(&t, eventindex.New(log, eventindex.Block), 0) // never copied: nodes check each other by it
+	// It is never copied, because nodes check each other by it.
+	t.ProofIndex = enter(&t, eventindex.New(log, eventindex.Block), later)
 	return t
 }
 
@@ -53,6 +54,7 @@ type traits uint8
 const (
 	awaited traits = 1 << iota // people need it to chat, so the node is not ready before it is current
 	texts                      // its rows have what people wrote, so an erasure waits until it has deleted them
+	later                      // it is expensive and only proofs need it, so it catches up after the others
 )
 
 // View is a projection with the runner that feeds it.

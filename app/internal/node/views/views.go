@@ -89,9 +89,8 @@ func (v *Views) open(ctx context.Context, data string, load projections.BusyRepo
 	if v.Search, err = search.New(ctx, filepath.Join(data, datadir.Search), v.log, options); err != nil {
 		return fmt.Errorf("open the search indexes: %w", err)
 	}
-	// A node that starts looks its last backup up in the postings. Without them it would read the log once more.
-	first := append(v.with(awaited), v.Postings.Runner)
-	others := slices.DeleteFunc(v.Runners(), func(r *projections.Runner) bool { return slices.Contains(first, r) })
+	others := append(v.with(later), v.Search.Runners()...)
+	first := slices.DeleteFunc(v.Runners(), func(r *projections.Runner) bool { return slices.Contains(others, r) })
 	projections.ShareReading(first, others)
 	return nil
 }
