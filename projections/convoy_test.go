@@ -202,7 +202,7 @@ func TestNobodyKeepsWaitingForARunnerThatDoesNotGetOn(t *testing.T) {
 	}{
 		"it has stopped":  {sink: timedSink{before: fail(errors.New("refused"))}, most: alone},
 		"it tries again":  {sink: timedSink{before: fail(retry)}, most: alone},
-		"it yields":       {sink: timedSink{perRun: 100 * time.Millisecond}, busy: true, most: 100*time.Millisecond + alone},
+		"it yields":       {sink: timedSink{perRun: 100 * time.Millisecond}, busy: true, most: 200 * time.Millisecond},
 		"its disk stalls": {sink: timedSink{perRun: time.Hour}, most: 11 * time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {
