@@ -28,17 +28,17 @@ type Case struct {
 	OnePart bool
 	// Withheld has the rooms of which the case shows nothing, even if it selects them, ascending.
 	Withheld []event.RoomID
+	// NoRecipients says that nobody calls Cut.Recipients, so that the events which only they need are not read.
+	NoRecipients bool
 
 	withheld *withholding
 
 	asked  Asked
 	later  map[batch]Later
-	newer  map[batch]Later        // by author
-	ends   map[batch]event.Offset // the last event of each of later
-	end    event.Offset           // with ByPosting: the last event of its time
-	gone   *gone
-	read   event.Offset                  // up to which gone and later are known
-	before *chat.State                   // once the log is read: the state before first
+	newer  map[batch]Later               // by author
+	ends   map[batch]event.Offset        // the last event of each of later
+	end    event.Offset                  // with ByPosting: the last event of its time
+	read   event.Offset                  // up to which later and named are known
 	named  map[event.RoomID]event.Offset // the last event that has the name of a room
 	after  *chat.State                   // once it is written: the state after its last event
 	direct conversations
@@ -52,8 +52,12 @@ type Asked struct {
 	First         event.Offset
 	Since, Until  event.Time // 0: there is no limit
 	Rooms, People []string
-	SelectedOnly  bool              // the files must tell nothing of other events, not even who was present
-	Index         *auditindex.Index // of the log; nil: all events are read
+	SelectedOnly  bool // the files must tell nothing of other events, not even who was present
+	// Index is that of the log; nil: all events are read. With it, the states of a case that is narrowed to rooms or
+	// people have only the names, sessions and audiences that its files show.
+	Index *auditindex.Index
+	// Last is the last event up to Until, if the log goes on after it; 0: it does not, or that is not known.
+	Last event.Offset
 	// WithConversations adds what others wrote in the direct conversations of People. Rooms and times still apply.
 	WithConversations bool
 	// Withhold names rooms that are left out and counted.
@@ -78,11 +82,7 @@ func Find(ctx context.Context, src Source, q Asked, head event.Offset, base func
 	if err != nil {
 		return nil, err
 	}
-	at, err := newestBefore(ctx, q.First, base)
-	if err != nil {
-		return nil, err
-	}
-	c := &Case{asked: q, gone: newGone(head + 1), before: at, named: map[event.RoomID]event.Offset{}, later: map[batch]Later{}, newer: map[batch]Later{},
+	c := &Case{asked: q, named: map[event.RoomID]event.Offset{}, later: map[batch]Later{}, newer: map[batch]Later{},
 		ends: map[batch]event.Offset{}, direct: newConversations(), received: newReception(base)}
 	c.asked = q.implied()
 	for _, name := range q.Rooms {
@@ -213,6 +213,9 @@ func (c *Case) GoByPosting(ctx context.Context, src Source, now *chat.State, las
 	if c.asked.Since == 0 && c.asked.Until == 0 {
 		return last, nil
 	}
+	if c.asked.Last != 0 && last > c.asked.Last {
+		return 0, chat.Refuse(chat.CodeUnavailable, "the clock was corrected during the export: try again")
+	}
 	if err := c.follow(ctx, src, size); err != nil {
 		return 0, err
 	}
@@ -249,10 +252,10 @@ func (c *Case) sum(all map[batch]Later) (out Later) {
 	return out
 }
 
-// follow reads the log from where it was read to an offset, and collects what was removed.
+// follow reads the log from where it was read to an offset, for the rooms, ranges and late messages of the case.
 func (c *Case) follow(ctx context.Context, src Source, to event.Offset) error {
-	if err := FoldTo(ctx, src, c.before, min(to, max(c.asked.First, 1)-1)); err != nil {
-		return err
+	if to <= c.read {
+		return nil
 	}
 	if err := c.findConversations(ctx, src, c.read+1, to); err != nil {
 		return err
@@ -261,7 +264,7 @@ func (c *Case) follow(ctx context.Context, src Source, to event.Offset) error {
 		return err
 	}
 	rooms := auditindex.Rooms(c.Rooms...)
-	needed := []auditindex.All{removing}
+	var needed []auditindex.All
 	if len(rooms) > 0 {
 		needed = append(needed, auditindex.All{rooms, auditindex.Kinds(event.KindRoomCreated, event.KindRoomChanged, event.KindRoomRemoved)})
 	}
@@ -274,8 +277,7 @@ func (c *Case) follow(ctx context.Context, src Source, to event.Offset) error {
 	}
 	first := c.read + 1
 	c.read = to
-	return c.asked.Index.Find(first, to, needed...).Each(ctx, src, func(e *event.Envelope) error {
-		c.gone.add(e)
+	return c.asked.Index.Find(first, to, needed...).Skim(ctx, src, func(e *event.Envelope) error {
 		c.late(e)
 		switch e.Event.(type) {
 		case *event.RoomCreated, *event.RoomChanged, *event.RoomRemoved:
@@ -343,7 +345,15 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 	if err := c.follow(ctx, src, size); err != nil {
 		return nil, err
 	}
-	at := c.before
+	reading, err := c.planReading(ctx, src, first, last, size)
+	if err != nil {
+		return nil, err
+	}
+	gone, err := reading.gone(ctx, size)
+	if err != nil {
+		return nil, err
+	}
+	at, begin := reading.before, first
 	need := newNeeds(at)
 	if first > 1 {
 		need.offsets[1], need.offsets[first-1] = true, true // the domain, and when the time before ended
@@ -370,14 +380,14 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 	if c.ByPosting {
 		filter.period = &event.Period{Since: c.asked.Since, Until: c.asked.Until}
 	}
-	log, lost, state := without{src, c.gone}, map[event.Offset]event.Envelope{}, at
+	log, lost, state := without{src, gone}, map[event.Offset]event.Envelope{}, at
 	for first <= last {
 		need.begun = map[event.RoomID]bool{}
 		until, events, bytes := last, 0, 0
 		if first <= c.end && !c.OnePart { // no conversation goes on after the time of the case
 			until = c.end
 		}
-		cut, run, err := NewCut(CaseFeed, first, until, state, log, filter)
+		cut, run, err := reading.cut(ctx, first, until, state, log, filter)
 		if err != nil {
 			return nil, err
 		}
@@ -405,7 +415,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 				break
 			}
 		}
-		cut, run, err = NewCut(CaseFeed, first, until, state, log, filter)
+		cut, run, err = reading.cut(ctx, first, until, state, log, filter)
 		if err != nil {
 			return nil, err
 		}
@@ -424,8 +434,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 			need.open(c.named[r])
 		}
 	}
-	begin := need.at.Offset() + 1
-	if err := need.removals(ctx, src, c.asked.Index.Find(begin, size, removing), lost); err != nil {
+	if err := need.removals(ctx, src, reading.removals, lost); err != nil {
 		return nil, err
 	}
 	return need.result(begin, end), nil

@@ -337,26 +337,32 @@ func NewCut(feed string, first, last event.Offset, base *chat.State, src Source,
 	}
 	cut := Cut{Feed: feed, First: first, Last: last, dir: &cursor{state: base, source: src}, filter: filter}
 	cut.dir.log, _ = src.(without)
-	run := func(yield func(event.Envelope, error) bool) {
+	return cut, cut.run(base, logreplay.Events(context.Background(), src, first, last), logreplay.Apply), nil
+}
+
+// run returns what the filter of the cut wants of some events. It applies each of the events to a clone of base.
+func (c Cut) run(
+	base *chat.State, events iter.Seq2[event.Envelope, error], apply func(*chat.State, *event.Envelope) error,
+) iter.Seq2[event.Envelope, error] {
+	return func(yield func(event.Envelope, error) bool) {
 		s := base.Clone()
-		*cut.dir = cursor{state: s, log: cut.dir.log, source: src}
-		for e, err := range logreplay.Events(context.Background(), src, first, last) {
+		*c.dir = cursor{state: s, log: c.dir.log, source: c.dir.source}
+		for e, err := range events {
 			if err != nil {
 				yield(event.Envelope{}, err)
 				return
 			}
-			if filter.wants(s, e) && !filter.withholdsEvent(s, &e) && !yield(filter.shown(e), nil) {
+			if c.filter.wants(s, e) && !c.filter.withholdsEvent(s, &e) && !yield(c.filter.shown(e), nil) {
 				return
 			}
-			cut.dir.follow(&e)
-			if err := logreplay.Apply(s, &e); err != nil {
+			c.dir.follow(&e)
+			if err := apply(s, &e); err != nil {
 				yield(event.Envelope{}, err)
 				return
 			}
 		}
-		cut.dir.ended = true
+		c.dir.ended = true
 	}
-	return cut, run, nil
 }
 
 // StateAt applies the log from its first event to an offset. It takes about a second for a million events.

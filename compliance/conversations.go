@@ -17,16 +17,14 @@ var writtenKinds = event.KindsWith(func(t event.KindTraits) bool { return t.Writ
 // because a case includes removed rooms, and because its reader needs the events that created the rooms.
 type conversations struct {
 	theirs     map[event.RoomID]bool
-	incomplete map[event.RoomID]bool         // their creation may not name all who take part
-	imported   map[event.RoomID]bool         // the rooms of imported direct messages
-	created    map[event.RoomID]event.Offset // of all rooms that were created before the case begins
-	active     map[event.RoomID]bool         // those of theirs in which somebody writes during the case
+	incomplete map[event.RoomID]bool // their creation may not name all who take part
+	imported   map[event.RoomID]bool // the rooms of imported direct messages
+	active     map[event.RoomID]bool // those of theirs in which somebody writes during the case
 }
 
 func newConversations() conversations {
 	return conversations{theirs: map[event.RoomID]bool{}, incomplete: map[event.RoomID]bool{},
-		imported: map[event.RoomID]bool{},
-		created:  map[event.RoomID]event.Offset{}, active: map[event.RoomID]bool{}}
+		imported: map[event.RoomID]bool{}, active: map[event.RoomID]bool{}}
 }
 
 func (c *Case) hasPerson(address event.Principal, at event.Time) bool {
@@ -41,18 +39,20 @@ func (c *Case) hasRoom(room event.RoomID) bool {
 // findConversations finds the direct conversations of the people in the events first..last: those that began with one
 // of them, and imported ones in which one of them took part later.
 func (c *Case) findConversations(ctx context.Context, src Source, first, last event.Offset) error {
-	if !c.asked.WithConversations || first > last {
+	if !c.asked.WithConversations || len(c.People) == 0 || first > last {
 		return nil
 	}
-	direct, index := &c.direct, c.asked.Index
-	creations := index.Find(first, last, auditindex.All{auditindex.Kinds(event.KindRoomCreated)})
-	err := creations.Each(ctx, src, func(e *event.Envelope) error {
+	entered, err := c.roomsEntered(ctx, src, first, last)
+	if err != nil || len(entered) == 0 {
+		return err
+	}
+	direct := &c.direct
+	creations := c.asked.Index.Find(1, last,
+		auditindex.All{auditindex.Kinds(event.KindRoomCreated), auditindex.Rooms(entered...)})
+	err = creations.Skim(ctx, src, func(e *event.Envelope) error {
 		created, ok := e.Event.(*event.RoomCreated)
 		if !ok || !c.hasRoom(e.Room) {
 			return nil
-		}
-		if e.Offset < c.asked.First {
-			direct.created[e.Room] = e.Offset
 		}
 		isTheirs := func(a event.Access) bool { return c.hasPerson(a.Principal, e.At) }
 		if created.Info.Direct != 0 && slices.ContainsFunc(created.Access, isTheirs) {
@@ -76,6 +76,22 @@ func (c *Case) findConversations(ctx context.Context, src Source, first, last ev
 	return err
 }
 
+// roomsEntered returns at least the rooms in which one of the events first..last gives a role to one of the people, or
+// imports a message of theirs.
+func (c *Case) roomsEntered(ctx context.Context, src Source, first, last event.Offset) ([]event.RoomID, error) {
+	rooms := map[event.RoomID]bool{}
+	events := c.asked.Index.Find(first, last, auditindex.All{auditindex.Granted(c.People...)},
+		auditindex.All{auditindex.Kinds(event.KindMessageImported), auditindex.People(c.People...)})
+	err := events.Skim(ctx, src, func(e *event.Envelope) error {
+		switch e.Event.(type) {
+		case *event.RoomCreated, *event.RoomChanged, *event.MessageImported:
+			rooms[e.Room] = true
+		}
+		return nil
+	})
+	return slices.Collect(maps.Keys(rooms)), err
+}
+
 // Conversations returns the direct conversations of the people, ascending, if the auditor has asked for them.
 func (c *Case) Conversations() []event.RoomID { return slices.Sorted(maps.Keys(c.direct.theirs)) }
 
@@ -88,9 +104,10 @@ func (c *Case) ImportedConversations() []event.RoomID {
 }
 
 // AllImportedConversations returns the rooms with imported direct messages up to an event, whoever took part in them.
+// It may lack those that the case does not select.
 func (c *Case) AllImportedConversations(ctx context.Context, src Source, last event.Offset,
 ) (map[event.RoomID]bool, error) {
-	return c.finder(src).ImportedConversations(ctx, last)
+	return c.finder(src).ImportedConversations(ctx, last, c.Rooms...)
 }
 
 // needCreations adds the events that created the rooms in which somebody writes in the events first..last. They show
@@ -99,12 +116,23 @@ func (c *Case) needCreations(ctx context.Context, src Source, need *needs, first
 	if !c.asked.WithConversations || c.asked.SelectedOnly {
 		return nil
 	}
+	created := map[event.RoomID]event.Offset{}
+	creations := c.asked.Index.Find(1, max(first, 1)-1, auditindex.All{auditindex.Kinds(event.KindRoomCreated)})
+	err := creations.Skim(ctx, src, func(e *event.Envelope) error {
+		if e.Kind() == event.KindRoomCreated && c.hasRoom(e.Room) {
+			created[e.Room] = e.Offset
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
 	written := c.asked.Index.Find(first, last, auditindex.All{auditindex.Kinds(writtenKinds...)})
-	return written.Each(ctx, src, func(e *event.Envelope) error {
+	return written.Skim(ctx, src, func(e *event.Envelope) error {
 		if !slices.Contains(writtenKinds, e.Kind()) {
 			return nil
 		}
-		need.offsets[c.direct.created[e.Room]] = true // 0 counts as none
+		need.offsets[created[e.Room]] = true // 0 counts as none
 		c.noteActive(e)
 		return nil
 	})

@@ -181,25 +181,11 @@ func Trace(ctx context.Context, src Source, feed string, first, last, end, size 
 
 // stateBefore returns the state before an event.
 func stateBefore(ctx context.Context, src Source, first event.Offset, base func(context.Context, event.Offset) (*chat.State, error)) (*chat.State, error) {
-	at, err := newestBefore(ctx, first, base)
+	at, err := logreplay.Start(ctx, base, first)
 	if err != nil {
 		return nil, err
 	}
-	return at, FoldTo(ctx, src, at, first-1)
-}
-
-// newestBefore returns the newest state that base has before an event, or that of an empty log.
-func newestBefore(ctx context.Context, first event.Offset, base func(context.Context, event.Offset) (*chat.State, error)) (*chat.State, error) {
-	at := chat.NewStateToRead()
-	if base != nil && first > 1 {
-		if b, err := base(ctx, first-1); err != nil {
-			return nil, err
-		} else if b != nil {
-			at = b
-		}
-	}
-	at.Forget()
-	return at, nil
+	return at, FoldTo(ctx, src, at, max(first, 1)-1)
 }
 
 // setAt returns the offset of the event that set a feed last, at or before an offset.
@@ -359,7 +345,7 @@ func (n *needs) removals(ctx context.Context, src Source, among auditindex.Candi
 		in[e.Room] = append(in[e.Room], o)
 	}
 	explained := errors.New("all are explained")
-	err := among.Each(ctx, src, func(e *event.Envelope) error {
+	err := among.Skim(ctx, src, func(e *event.Envelope) error {
 		explain := func(o event.Offset, g *gone) bool {
 			if m, ok := lost[o]; ok && o < e.Offset && g.has(&m) {
 				n.open(e.Offset)
@@ -398,10 +384,7 @@ func (n *needs) removals(ctx context.Context, src Source, among auditindex.Candi
 // that erased them. index may be nil.
 func Erasures(ctx context.Context, src Source, index *auditindex.Index, of []event.Offset, size event.Offset) (map[event.Offset]event.Offset, error) {
 	out, wanted := map[event.Offset]event.Offset{}, set(of)
-	if len(of) == 0 {
-		return out, nil
-	}
-	return out, index.Find(slices.Min(of)+1, size, auditindex.All{auditindex.Kinds(event.KindTextsErased)}).Each(ctx, src, func(e *event.Envelope) error {
+	return out, index.Erasures(auditindex.Of(of...), size).Skim(ctx, src, func(e *event.Envelope) error {
 		if v, ok := e.Event.(*event.TextsErased); ok {
 			for _, o := range v.Events {
 				if wanted[o] && o < e.Offset && out[o] == 0 {

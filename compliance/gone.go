@@ -96,6 +96,15 @@ func (g *gone) has(e *event.Envelope) bool {
 		})
 }
 
+// redact returns an event without its body if that was removed.
+func (g *gone) redact(e *event.Envelope) event.Envelope {
+	redacted := *e
+	if !e.Erased && g.has(e) {
+		redacted.Event, redacted.Erased = event.WithoutBody(e.Event, e.Salted), true
+	}
+	return redacted
+}
+
 // without is the log without the texts in gone.
 type without struct {
 	Source
@@ -113,7 +122,7 @@ func (w without) Read(from event.Offset, most int) ([]event.Envelope, error) {
 		if !copied {
 			run, copied = slices.Clone(run), true
 		}
-		run[i].Event, run[i].Erased = event.WithoutBody(run[i].Event, run[i].Salted), true
+		run[i] = w.gone.redact(&run[i])
 	}
 	return run, err
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sort"
 
+	"parley/internal/auditindex"
 	"parley/internal/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -16,12 +17,14 @@ import (
 type reception struct {
 	base   func(context.Context, event.Offset) (*chat.State, error)
 	ranges recipients.Received
+	last   event.Offset // the last event whose recipients matter
 	// used has the selected part of each range, by the first event of the range.
 	used map[event.RoomID]map[event.Offset]event.OffsetRange
 }
 
 func newReception(base func(context.Context, event.Offset) (*chat.State, error)) reception {
-	return reception{base, recipients.Received{}, map[event.RoomID]map[event.Offset]event.OffsetRange{}}
+	used := map[event.RoomID]map[event.Offset]event.OffsetRange{}
+	return reception{base: base, ranges: recipients.Received{}, used: used}
 }
 
 func (c *Case) finder(src Source) recipients.Finder {
@@ -33,14 +36,45 @@ func (c *Case) findReceived(ctx context.Context, src Source, first, last event.O
 	if !c.asked.WithRooms {
 		return nil
 	}
-	q := recipients.Query{People: c.tenures(), Rooms: c.Rooms, First: max(first, c.asked.First), Last: last}
-	grows, err := c.finder(src).MayGrow(ctx, q.People, q.First, q.Last)
+	q := recipients.Query{People: c.tenures(), Rooms: c.Rooms, First: max(first, c.asked.First), ReadsUntil: last}
+	var err error
+	if q.Last, err = c.lastSelectable(ctx, src, first, last); err != nil {
+		return err
+	}
+	c.received.last = max(c.received.last, q.Last)
+	grows, err := c.finder(src).MayGrow(ctx, q.People, q.First, last)
 	if err != nil || !grows {
 		return err
 	}
 	found, err := c.finder(src).Find(ctx, q)
 	c.received.ranges.Add(found)
 	return err
+}
+
+// lastSelectable returns an event after which none of the events first..last is in the period of the case, or imports
+// a message of that period. It can be before first.
+func (c *Case) lastSelectable(ctx context.Context, src Source, first, last event.Offset) (event.Offset, error) {
+	if c.asked.Last == 0 || c.asked.Last >= last {
+		return last, nil
+	}
+	const step = 512
+	found := c.asked.Last
+	imports := c.asked.Index.Find(max(first, found+1), last, auditindex.All{
+		auditindex.Dated(c.asked.Since, c.asked.Until), auditindex.Kinds(event.KindMessageImported),
+		auditindex.Rooms(c.Rooms...),
+	})
+	for imports.Len() > 0 && found == c.asked.Last {
+		err := imports.Pop(step).Skim(ctx, src, func(e *event.Envelope) error {
+			if e.Kind() == event.KindMessageImported {
+				found = e.Offset
+			}
+			return nil
+		})
+		if err != nil {
+			return 0, err
+		}
+	}
+	return found, nil
 }
 
 // ReceivedByEach returns what each of some people received or read, as far as the case selects by that.
@@ -53,7 +87,8 @@ func (c *Case) ReceivedByEach(ctx context.Context, src Source, people []event.Te
 	}
 	queries := make([]recipients.Query, len(people))
 	for i, person := range people {
-		queries[i] = recipients.Query{People: person, Rooms: c.Rooms, First: max(1, c.asked.First), Last: c.read}
+		queries[i] = recipients.Query{People: person, Rooms: c.Rooms, First: max(1, c.asked.First),
+			Last: c.received.last, ReadsUntil: c.read}
 	}
 	return c.finder(src).FindAll(ctx, queries)
 }

@@ -107,7 +107,7 @@ func (c *Case) CheckWithheld(ctx context.Context, src Source, last event.Offset)
 		return nil
 	}
 	found := c.asked.Index.Find(c.asked.First, last, auditindex.All{auditindex.Rooms(c.Withheld...)})
-	return found.Each(ctx, src, c.CheckStored)
+	return found.Skim(ctx, src, c.CheckStored)
 }
 
 // CheckStored returns an error if the stored bytes of an event reveal a withheld room.

@@ -45,6 +45,14 @@ func Of(offsets ...event.Offset) Candidates {
 	return c
 }
 
+// Bounds returns the first and the last one; 1 and 0 if there are none.
+func (c Candidates) Bounds() (first, last event.Offset) {
+	if c.offsets.IsEmpty() {
+		return 1, 0
+	}
+	return event.Offset(c.offsets.Minimum()), event.Offset(c.offsets.Maximum())
+}
+
 // Between returns those from first to last.
 func (c Candidates) Between(first, last event.Offset) Candidates {
 	between := Range(first, last)
@@ -175,11 +183,10 @@ func (x *Index) Find(first, last event.Offset, questions ...All) Candidates {
 			if len(condition) == 0 || found.IsEmpty() {
 				continue
 			}
-			some, err := x.scan(rows, condition, event.Offset(found.Minimum()), event.Offset(found.Maximum()))
-			if err != nil {
+			var err error
+			if found, err = x.narrow(rows, found, condition); err != nil {
 				return Range(first, last)
 			}
-			found.And(some)
 		}
 		out.offsets.Or(found)
 	}
@@ -194,10 +201,10 @@ func (x *Index) Few(c Candidates) bool { return x != nil && c.Len() <= uint64(x.
 
 // Erasures returns the candidates up to last for the TextsErased events that name one of some events.
 func (x *Index) Erasures(of Candidates, last event.Offset) Candidates {
-	if of.Len() == 0 {
+	first, latest := of.Bounds()
+	if latest < first {
 		return Of()
 	}
-	first := event.Offset(of.offsets.Minimum())
 	rows, end := x.end()
 	found := Range(max(end, first)+1, last)
 	if end <= first {
@@ -205,7 +212,7 @@ func (x *Index) Erasures(of Candidates, last event.Offset) Candidates {
 	}
 	var offsets []uint64
 	var bad error
-	from, to := rowKey(erasedKey(first), 0), rowKey(erasedKey(event.Offset(of.offsets.Maximum()))+1, 0)
+	from, to := rowKey(erasedKey(first), 0), rowKey(erasedKey(latest)+1, 0)
 	err := rows.Scan(from, to, func(k, v []byte) bool {
 		offsets, bad = x.offsetsOf(k, v, offsets[:0])
 		if bad == nil && of.offsets.Contains(binary.BigEndian.Uint64(k)-uint64(tagErased)) {
@@ -236,30 +243,79 @@ func (x *Index) end() (projections.Reader, event.Offset) {
 	return rows, end
 }
 
+// narrow returns those of some events for which a condition holds. There must be one at least.
+func (x *Index) narrow(rows projections.Reader, found *roaring64.Bitmap, condition Any) (*roaring64.Bitmap, error) {
+	const sparse = 16 // if fewer than one in so many events is left, comparing is cheaper than collecting
+	first, last := Candidates{found}.Bounds()
+	if found.GetCardinality() > uint64(last-first)/sparse {
+		some, err := x.scan(rows, condition, first, last)
+		some.And(found)
+		return some, err
+	}
+	among, kept := found.ToArray(), roaring64.New()
+	var offsets []uint64
+	err := x.eachRow(rows, condition, first, last, func(k, v []byte) (err error) {
+		if len(k) != rowKeyLen {
+			return event.ErrCorrupt
+		}
+		next, _ := slices.BinarySearch(among, x.beforeRow(k)+1)
+		if next == len(among) || among[next] > x.beforeRow(k)+uint64(x.block) {
+			return nil
+		}
+		offsets, err = x.offsetsOf(k, v, offsets[:0])
+		for _, o := range offsets {
+			for next < len(among)-1 && among[next] < o {
+				next++
+			}
+			if among[next] == o {
+				kept.Add(o)
+			}
+		}
+		return err
+	})
+	return kept, err
+}
+
 // scan returns the events for which a condition holds, at least those from first to last.
 func (x *Index) scan(rows projections.Reader, condition Any, first, last event.Offset) (*roaring64.Bitmap, error) {
 	out := roaring64.New()
 	var offsets []uint64
-	var bad error
-	visit := func(k, v []byte) bool {
-		offsets, bad = x.offsetsOf(k, v, offsets[:0])
+	return out, x.eachRow(rows, condition, first, last, func(k, v []byte) (err error) {
+		offsets, err = x.offsetsOf(k, v, offsets[:0])
 		out.AddMany(offsets)
-		return bad == nil
-	}
+		return err
+	})
+}
+
+// eachRow visits the rows of a condition, at least those with the events from first to last.
+func (x *Index) eachRow(
+	rows projections.Reader, condition Any, first, last event.Offset, visit func(k, v []byte) error,
+) error {
+	var bad error
 	for _, k := range condition {
-		if err := rows.Scan(rowKey(k.first, (first-1)/x.block), rowKey(k.last, (last-1)/x.block+1), visit); err != nil || bad != nil {
-			return out, errors.Join(err, bad)
+		from, to := rowKey(k.first, (first-1)/x.block), rowKey(k.last, (last-1)/x.block+1)
+		err := rows.Scan(from, to, func(k, v []byte) bool {
+			bad = visit(k, v)
+			return bad == nil
+		})
+		if err != nil || bad != nil {
+			return errors.Join(err, bad)
 		}
 	}
-	return out, nil
+	return nil
+}
+
+// beforeRow returns the last event before the block of a row.
+func (x *Index) beforeRow(k []byte) uint64 {
+	return uint64(binary.BigEndian.Uint32(k[8:])) * uint64(x.block)
 }
 
 // offsetsOf appends the events of a row to a list.
 func (x *Index) offsetsOf(k, v []byte, offsets []uint64) ([]uint64, error) {
-	if len(k) != len(rowKey(0, 0)) {
+	if len(k) != rowKeyLen {
 		return nil, event.ErrCorrupt
 	}
-	for at := uint64(binary.BigEndian.Uint32(k[8:])) * uint64(x.block); len(v) > 0; offsets = append(offsets, at) {
+	for at := x.beforeRow(k); len(v) > 0; offsets = append(offsets, at) {
 		distance, n := binary.Uvarint(v)
 		if n <= 0 {
 			return nil, event.ErrCorrupt
@@ -289,9 +345,13 @@ func (x *Index) Names(ctx context.Context, log Source, head event.Offset, of ...
 	for _, name := range of {
 		spellings = append(spellings, names.Spellings(name)...)
 	}
-	err = x.Find(1, head, All{anyOf(spellings, nameKey)}, All{Kinds(named.Moves()...)}).Each(ctx, log, func(e *event.Envelope) error { names.Learn(e); return nil })
+	naming := x.Find(1, head, All{anyOf(spellings, nameKey)}, All{Kinds(named.Moves()...)})
+	err = naming.Skim(ctx, log, func(e *event.Envelope) error {
+		names.Learn(e)
+		return nil
+	})
 	if kinds := named.MovingKinds(); err == nil && slices.ContainsFunc(of, names.Moved) {
-		err = x.Find(1, head, All{Kinds(kinds...)}).Each(ctx, log, func(e *event.Envelope) error {
+		err = x.Find(1, head, All{Kinds(kinds...)}).Skim(ctx, log, func(e *event.Envelope) error {
 			if slices.Contains(kinds, e.Kind()) {
 				names.Follow(e)
 			}

@@ -55,7 +55,7 @@ func (x *Index) Messages(ctx context.Context, log Log, s *chat.State, rooms []ev
 		return nil, nil
 	}
 	out := IDs{}
-	return out, found.Each(ctx, log, func(e *event.Envelope) error {
+	return out, found.Skim(ctx, log, func(e *event.Envelope) error {
 		m, ok := event.MessageOf(e)
 		late := m.Importer != "" && q.To != 0 && m.At > q.To // the log has found the posted ones by their time
 		if !ok || q.From != 0 && m.At < q.From || late || !authors.Allows(m.By, m.At) {

@@ -30,11 +30,14 @@ const version = 7
 // of the block that is not full yet.
 const Block = 1 << 13
 
+const rowKeyLen = 8 + 4
+
 // A row has the events of one block with one key. Its own key is that key (8 bytes) and the number of the block (4 bytes),
 // big-endian. Its value has the distance of each event from the one before, or from the block's start, as varints. The row
 // of tagEnd has the offset (8 bytes) and the chain value of the last indexed event.
 func rowKey(k key, block event.Offset) []byte {
-	return binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(make([]byte, 0, 12), uint64(k)), uint32(block))
+	b := binary.BigEndian.AppendUint64(make([]byte, 0, rowKeyLen), uint64(k))
+	return binary.BigEndian.AppendUint32(b, uint32(block))
 }
 
 // Index is the projection and its reader. A nil Index has no events.

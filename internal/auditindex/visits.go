@@ -90,7 +90,8 @@ func (x *Index) Visits(ctx context.Context, log Source, room event.RoomID, last 
 	rows, end := x.end()
 	if end = min(end, last); end > 0 {
 		var nodes []event.Envelope
-		bad := x.Find(1, end, All{Kinds(event.KindNodeLost, event.KindNodeStarted)}).Each(ctx, log, func(e *event.Envelope) error {
+		ofNodes := x.Find(1, end, All{Kinds(event.KindNodeLost, event.KindNodeStarted)})
+		bad := ofNodes.Skim(ctx, log, func(e *event.Envelope) error {
 			if ofNode(e) {
 				nodes = append(nodes, *e)
 			}

@@ -2,6 +2,7 @@
 // officers. A caller takes the cheapest form that answers its question:
 //
 //   - Advance folds all events, and gives the whole state at an offset.
+//   - Partial folds only what names, and the sessions and audiences of some rooms, follow from.
 //   - EachRightsEvent reads only the events from which the rights in rooms follow.
 //   - Sessions tracks who is in which room, without a state.
 //   - Addresses tells whom an address in an old event means.

@@ -107,7 +107,7 @@ func (c *Cache) FindQuickly(ctx context.Context, f Finder, q Query) (Received, e
 	if rights.Len() > uint64(c.QuickEvents) { // a replay would be in vain; an earlier answer may still hold
 		limited.left.Store(min(c.QuickEvents, eventsToRevalidate))
 	}
-	return c.Find(ctx, Finder{Log: limited, Index: f.Index}, q)
+	return c.Find(ctx, Finder{Log: limited, Index: f.Index, maxReplayed: uint64(c.QuickEvents)}, q)
 }
 
 // eventsToRevalidate are enough for Finder.MayGrow, if the index is not far behind.

@@ -18,11 +18,14 @@ func IsImportedConversation(created *event.RoomCreated) bool {
 	return holds.IsImportedConversation(&created.Info, created.Access)
 }
 
-// ImportedConversations returns the rooms of all imported direct messages in the log up to an event.
-func (f Finder) ImportedConversations(ctx context.Context, last event.Offset) (map[event.RoomID]bool, error) {
+// ImportedConversations returns the rooms of all imported direct messages in the log up to an event. If among has
+// rooms, the result may lack the others.
+func (f Finder) ImportedConversations(ctx context.Context, last event.Offset, among ...event.RoomID,
+) (map[event.RoomID]bool, error) {
 	rooms := map[event.RoomID]bool{}
-	creations := f.Index.Find(1, last, auditindex.All{auditindex.Kinds(event.KindRoomCreated)})
-	err := creations.Each(ctx, f.Log, func(e *event.Envelope) error {
+	creations := f.Index.Find(1, last,
+		auditindex.All{auditindex.Kinds(event.KindRoomCreated), auditindex.Rooms(among...)})
+	err := creations.Skim(ctx, f.Log, func(e *event.Envelope) error {
 		if created, ok := e.Event.(*event.RoomCreated); ok && IsImportedConversation(created) {
 			rooms[e.Room] = true
 		}
@@ -80,7 +83,7 @@ func (f Finder) ConversationsAmong(ctx context.Context, rooms []event.RoomID, pe
 	theirs, others := map[event.RoomID]bool{}, map[event.RoomID]bool{}
 	creations := f.Index.Find(1, last,
 		auditindex.All{auditindex.Kinds(event.KindRoomCreated), auditindex.Rooms(rooms...)})
-	err := creations.Each(ctx, f.Log, func(e *event.Envelope) error {
+	err := creations.Skim(ctx, f.Log, func(e *event.Envelope) error {
 		created, isCreation := e.Event.(*event.RoomCreated)
 		_, asked := slices.BinarySearch(rooms, e.Room)
 		switch {
@@ -98,7 +101,7 @@ func (f Finder) ConversationsAmong(ctx context.Context, rooms []event.RoomID, pe
 		later := f.Index.Find(1, last,
 			auditindex.All{auditindex.Kinds(event.KindRoomChanged), inOthers},
 			auditindex.All{authors, auditindex.Kinds(event.KindMessageImported), inOthers})
-		err = later.Each(ctx, f.Log, func(e *event.Envelope) error {
+		err = later.Skim(ctx, f.Log, func(e *event.Envelope) error {
 			if others[e.Room] && takesPart(e, had) {
 				theirs[e.Room] = true
 			}

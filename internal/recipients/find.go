@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"parley/internal/auditindex"
+	"parley/internal/logreplay"
 	"parley/log/event"
-	"parley/projections/chat"
 )
 
 // Received has, for each room, the ranges of the log in which some people were recipients of everything that was
@@ -37,12 +37,14 @@ type Finder struct {
 	Log   auditindex.Source
 	Index *auditindex.Index // nil: the whole log is read
 	// Base returns a state at or before an event, which the caller may change, or nil if there is none. It may be nil.
-	Base func(context.Context, event.Offset) (*chat.State, error)
+	Base logreplay.Base
+
+	maxReplayed uint64 // a replay of more events is ErrTooCostly; 0: there is no limit
 }
 
-// Find answers a query. It reads the events that changed rights, and what the people did themselves. If the events
-// from Query.First on are fewer, it reads those instead. Of the messages of others it reads only those that may
-// mention the people, and the replies in open rooms in which the people have written.
+// Find answers a query. It reads the events that changed rights, and what the people did themselves, from a snapshot
+// before Query.First on. Of the messages of others it reads only those that may mention the people, and the replies in
+// open rooms in which the people have written.
 func (f Finder) Find(ctx context.Context, q Query) (Received, error) {
 	all, err := f.FindAll(ctx, []Query{q})
 	if err != nil {
@@ -81,7 +83,7 @@ func (f Finder) addReads(ctx context.Context, t *tracker) (Received, error) {
 		auditindex.People(q.People.Addresses()...), auditindex.Rooms(q.Rooms...),
 		auditindex.Kinds(event.KindHistoryRead, event.KindMessageSearched),
 	})
-	err := reads.Each(ctx, f.Log, func(e *event.Envelope) error {
+	err := reads.Skim(ctx, f.Log, func(e *event.Envelope) error {
 		t.noteRead(e)
 		return nil
 	})

@@ -68,7 +68,7 @@ func (f *firm) checkFind(person int) {
 	if err := logreplay.Advance(ctx, f.pool.Log, base, s.Offset()/3, nil); err != nil {
 		f.t.Fatal(err)
 	}
-	found, err = f.finder().FindFrom(ctx, base, part)
+	found, err = f.finderFrom(base).Find(ctx, part)
 	check("from a snapshot", part, found, err)
 }
 

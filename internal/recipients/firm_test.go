@@ -1,6 +1,7 @@
 package recipients_test
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -241,4 +242,11 @@ func (f *firm) administer() {
 func (f *firm) finder() recipients.Finder {
 	f.pool.Indexed(f.t)
 	return recipients.Finder{Log: f.pool.Log, Index: f.pool.Index}
+}
+
+// finderFrom returns a finder that has one snapshot.
+func (f *firm) finderFrom(snapshot *chat.State) recipients.Finder {
+	finder := f.finder()
+	finder.Base = func(context.Context, event.Offset) (*chat.State, error) { return snapshot.Clone(), nil }
+	return finder
 }

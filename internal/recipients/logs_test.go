@@ -8,6 +8,7 @@ import (
 	"parley/internal/logreplay"
 	"parley/internal/recipients"
 	"parley/internal/testutil/released"
+	"parley/internal/text/roomxml"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -100,5 +101,33 @@ func TestFindAfterAClockCorrection(t *testing.T) {
 	found, err := recipients.Finder{Log: events}.Find(t.Context(), q)
 	if err != nil || !found.Has(room, after.Offset) {
 		t.Errorf("event %d is not in %v: %v", after.Offset, found, err)
+	}
+}
+
+// A snapshot has a read marker that was ahead of its room. It counts once the room has caught up and is followed.
+func TestFindWithAMarkerThatWaitsInTheSnapshot(t *testing.T) {
+	f := newFirm(t, newPool(t, false), 1)
+	ann, bea := f.people[0], f.people[2]
+	id := f.closedRoom(bea)
+	room, _ := f.pool.State().Room(id)
+	room.Info.Privacy = event.PrivacyOpen
+	f.pool.Must(t, administrator, &chat.ChangeRoom{ID: room.ID, Info: room.Info})
+	publish := func(category string) {
+		content := roomxml.New(category, chat.RoomURI(domain, room.ID), "room", 1, nil)
+		setting := event.Setting{Category: category, Instance: 1, Content: content}
+		f.pool.Must(t, f.device(ann), &chat.PublishSetting{Setting: setting})
+	}
+	publish(roomxml.Read)
+	snapshot := f.pool.State()
+	f.post(bea, room.ID, "the room catches up")
+	publish(roomxml.Follow)
+	f.pool.Must(t, f.device(ann), &chat.RemoveSetting{Category: roomxml.Follow, Instance: 1})
+	f.post(bea, room.ID, "for all who have opened the room")
+
+	s, last := f.pool.State(), f.messages[len(f.messages)-1]
+	q := recipients.Query{People: s.People().Find(ann), First: snapshot.Offset() + 1, Last: s.Offset()}
+	found, err := f.finderFrom(snapshot).Find(t.Context(), q)
+	if err != nil || !last.got[0] || !found.Has(room.ID, last.offset) {
+		t.Errorf("event %d is not in %v: %v", last.offset, found, err)
 	}
 }

@@ -32,9 +32,10 @@ func (r Received) WithWholeRooms(rooms []event.RoomID) Received {
 // later event.
 func (f Finder) Within(r Received, candidates auditindex.Candidates, last event.Offset) auditindex.Candidates {
 	within := auditindex.Range(1, 0)
+	first, _ := candidates.Bounds()
 	for room, ranges := range r {
-		inRoom := auditindex.All{auditindex.Rooms(room)}
-		within.Add(f.Index.Find(ranges[0].First, min(last, ranges[len(ranges)-1].Last), inRoom).Within(ranges))
+		from, to := max(first, ranges[0].First), min(last, ranges[len(ranges)-1].Last)
+		within.Add(f.Index.Find(from, to, auditindex.All{auditindex.Rooms(room)}).Within(ranges))
 	}
 	within.Keep(candidates)
 	return within
@@ -48,7 +49,7 @@ func (f Finder) MayGrow(ctx context.Context, people event.Tenures, first, last e
 	candidates := f.Index.Find(first, last, auditindex.All{auditindex.Kinds(written...)},
 		auditindex.All{auditindex.People(addresses...), auditindex.Kinds(reads...)})
 	errFound := errors.New("found")
-	err := candidates.Each(ctx, f.Log, func(e *event.Envelope) error {
+	err := candidates.Skim(ctx, f.Log, func(e *event.Envelope) error {
 		if slices.Contains(written, e.Kind()) || slices.Contains(reads, e.Kind()) && slices.Contains(addresses, e.By) {
 			return errFound
 		}

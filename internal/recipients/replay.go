@@ -2,21 +2,17 @@ package recipients
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
 	"parley/internal/auditindex"
 	"parley/internal/logreplay"
+	"parley/internal/text/roomxml"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
-)
-
-// What decides between a sparse replay from the first event and a replay of all events from a snapshot.
-const (
-	eventsPerRandomRead = 8       // take as long to read in order as one event by itself
-	snapshotCost        = 100_000 // in events: to load a snapshot, and to fold from there to the first event
 )
 
 // replay takes the log to the trackers of some queries.
@@ -56,70 +52,65 @@ func newReplay(queries []Query) *replay {
 	return r
 }
 
-// replay runs a replay in the cheaper way.
+// replay runs a replay. It starts from a snapshot, unless it needs only a few events before its first one.
 func (f Finder) replay(ctx context.Context, r *replay) error {
 	if len(r.addresses) == 0 {
 		return nil
 	}
-	needed := r.sparseEvents(f.Index)
-	inOrder := uint64(r.last-min(r.first, r.last)) + snapshotCost
-	if f.Base != nil && r.first > 1 && inOrder < needed.Len()*eventsPerRandomRead {
-		base, err := f.Base(ctx, min(r.first-1, r.last))
-		if err != nil {
+	start := chat.NewStateToRead()
+	if r.last < r.first { // only reads count
+		r.begin(start)
+		return nil
+	}
+	if f.Base != nil && !r.needsFewBefore(f.Index) {
+		var err error
+		if start, err = logreplay.Start(ctx, f.Base, r.first); err != nil {
 			return err
 		}
-		if base != nil {
-			return r.runFrom(ctx, f.Log, base)
-		}
 	}
-	return r.runSparse(ctx, f.Log, needed)
+	needed := r.neededEvents(f.Index, start.Offset()+1)
+	if f.maxReplayed != 0 && needed.Len() > f.maxReplayed {
+		return ErrTooCostly
+	}
+	return r.run(ctx, f.Log, start, needed)
 }
 
-// sparseEvents returns the candidates for the events that runSparse needs.
-func (r *replay) sparseEvents(index *auditindex.Index) auditindex.Candidates {
+// needsFewBefore reports whether there are only few changes of rights and events of the people before the first event.
+func (r *replay) needsFewBefore(index *auditindex.Index) bool {
+	people := auditindex.People(slices.Collect(maps.Keys(r.addresses))...)
+	rights := auditindex.Kinds(logreplay.RightsKinds...)
+	return index.Few(index.Find(1, max(r.first, 1)-1, auditindex.All{rights}, auditindex.All{people}))
+}
+
+// neededEvents returns the candidates for the events that run needs, from an event on.
+func (r *replay) neededEvents(index *auditindex.Index, from event.Offset) auditindex.Candidates {
 	addresses := slices.Sorted(maps.Keys(r.addresses))
 	people, rooms := auditindex.People(addresses...), auditindex.Rooms(slices.Sorted(maps.Keys(r.rooms))...)
 	marks := auditindex.Kinds(event.KindMarked, event.KindSettingPublished, event.KindSettingRemoved)
-	needed := index.Find(1, r.last,
+	needed := index.Find(from, r.last,
 		auditindex.All{auditindex.Kinds(logreplay.RightsKinds...)},
 		auditindex.All{auditindex.Kinds(event.KindNodeStarted, event.KindNodeLost, event.KindClockCorrected)},
 		auditindex.All{people, rooms, auditindex.Kinds(event.KindJoined, event.KindParted)},
 		auditindex.All{people, marks},
+		auditindex.All{auditindex.KindsExcept(event.Kinds()...)},
 	)
 	needed.Add(index.Find(max(r.first, 1), r.last, auditindex.All{auditindex.MayMention(addresses...), rooms}))
-	for _, offset := range r.visited {
-		needed.Add(auditindex.Range(offset, offset))
-	}
+	needed.Add(auditindex.Of(r.visited...))
 	return needed
 }
 
-// runFrom folds all events after a state.
-func (r *replay) runFrom(ctx context.Context, log auditindex.Source, base *chat.State) error {
-	base.Forget()
-	r.begin(base)
-	for e, err := range logreplay.Events(ctx, log, base.Offset()+1, r.last) {
-		if err != nil {
-			return err
-		}
-		r.follow(&e)
-		if err := logreplay.Apply(r.state, &e); err != nil {
-			return err
-		}
-	}
-	r.end()
-	return nil
-}
-
-// runSparse folds only what the audiences of the people follow from.
-func (r *replay) runSparse(ctx context.Context, log auditindex.Source, candidates auditindex.Candidates) error {
-	r.begin(chat.NewStateToRead())
-	err := logreplay.ReadAhead(ctx, candidates, log, func(e *event.Envelope) error {
+// run folds only what the audiences of the people follow from.
+func (r *replay) run(
+	ctx context.Context, log auditindex.Source, start *chat.State, candidates auditindex.Candidates,
+) error {
+	r.begin(start)
+	err := candidates.Skim(ctx, log, func(e *event.Envelope) error {
 		r.follow(e)
 		reduced, needed := r.reduce(e)
 		if !needed {
 			return nil
 		}
-		if err := r.state.FoldSparse(&reduced); err != nil {
+		if err := errors.Join(r.acceptWaitingMarker(e), r.state.FoldSparse(&reduced)); err != nil {
 			return fmt.Errorf("cannot apply event %d (%s): %w", e.Offset, e.Kind(), err)
 		}
 		return nil
@@ -128,6 +119,23 @@ func (r *replay) runSparse(ctx context.Context, log auditindex.Source, candidate
 		r.end()
 	}
 	return err
+}
+
+// acceptWaitingMarker prepares for a setting that follows a room. A snapshot can have a read marker with its instance
+// that was ahead of its room, and that counts from now on if the room has caught up. The replay has no messages, so
+// it assumes that.
+func (r *replay) acceptWaitingMarker(e *event.Envelope) error {
+	follow, ok := e.Event.(*event.SettingPublished)
+	if !ok || follow.Setting.Category != roomxml.Follow {
+		return nil
+	}
+	marker, exists := r.state.Setting(e.By, roomxml.Read, follow.Setting.Instance)
+	if !exists || marker.Room != "" {
+		return nil
+	}
+	again := *e
+	again.Event = &event.SettingPublished{Setting: marker.Setting}
+	return r.state.FoldSparse(&again)
 }
 
 func (r *replay) begin(state *chat.State) {
@@ -185,7 +193,8 @@ func (r *replay) reduce(e *event.Envelope) (event.Envelope, bool) {
 	case *event.RoomChanged:
 		reduced.Event = &event.RoomChanged{Info: v.Info, Access: r.rolesOfInterest(e.Room, v.Access)}
 	}
-	return reduced, logreplay.ChangesRights(e)
+	_, unknown := e.Event.(*event.Unknown) // the fold refuses it
+	return reduced, unknown || logreplay.ChangesRights(e)
 }
 
 func (r *replay) wants(room event.RoomID) bool { return r.rooms == nil || r.rooms[room] }

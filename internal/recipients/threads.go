@@ -87,7 +87,7 @@ func (f Finder) roomsWithThreads(ctx context.Context, t *tracker, open map[event
 func (f Finder) roomsOf(ctx context.Context, candidates auditindex.Candidates, counts func(*event.Envelope) bool,
 ) ([]event.RoomID, error) {
 	rooms := map[event.RoomID]bool{}
-	err := candidates.Each(ctx, f.Log, func(e *event.Envelope) error {
+	err := candidates.Skim(ctx, f.Log, func(e *event.Envelope) error {
 		if counts(e) {
 			rooms[e.Room] = true
 		}
@@ -114,7 +114,7 @@ func (f Finder) repliesToPeople(ctx context.Context, t *tracker, rooms []event.R
 	inRooms := auditindex.Rooms(rooms...)
 	candidates := f.Index.Find(1, t.query.Last, auditindex.All{auditindex.Replies(), inRooms},
 		append(writtenBy(t.query.People), inRooms))
-	err := candidates.Each(ctx, f.Log, func(e *event.Envelope) error {
+	err := candidates.Skim(ctx, f.Log, func(e *event.Envelope) error {
 		m, isMessage := event.MessageOf(e)
 		if _, wanted := slices.BinarySearch(rooms, e.Room); !isMessage || !wanted {
 			return nil

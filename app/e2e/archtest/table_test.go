@@ -270,7 +270,7 @@ var table = []row{
 		"projections/chat/registry", "projections/chat/roles", "projections/history"}, never: []ban{noRaft}},
 	{pkg: "internal/recipients",
 		may: []string{"internal/auditindex", "internal/logreplay", "log/event", "projections/chat",
-			"projections/chat/directory", "projections/chat/holds"}, never: []ban{noRaft}},
+			"projections/chat/directory", "projections/chat/holds", "internal/text/roomxml"}, never: []ban{noRaft}},
 	{pkg: "internal/spool"},
 	{pkg: "internal/regroup"},
 	{pkg: "internal/rsmf",

@@ -152,11 +152,14 @@ func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance
 		return nil, false, err
 	}
 	head := p.Views.State().Offset()
-	first, _, none := p.between(q.Since, q.Until, head)
+	first, last, none := p.between(q.Since, q.Until, head)
 	if none != nil && !errors.Is(none, chat.ErrNotFound) {
 		return nil, false, none
 	}
 	first = min(first, head)
+	if last == head { // the period may not be over
+		last = 0
+	}
 	salted = q.Version > 1 && p.Views.State().Uses(event.Format03)
 	if !salted && (len(q.Withhold) > 0 || q.Format == rsmf.Name) {
 		return nil, false, chat.Refuse(chat.CodeInvalid, "withheld rooms and the format rsmf need a pool that writes "+
@@ -166,8 +169,8 @@ func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance
 	c, err = compliance.Find(ctx, p.Log, compliance.Asked{First: first, Since: q.Since, Until: q.Until, Rooms: q.Rooms, People: q.People, SelectedOnly: q.SelectedOnly,
 		WithConversations: q.WithConversations && salted, // before format 0.3 there are no direct conversations
 		WithRooms:         q.WithRooms, WithImportedConversations: q.Version >= adminapi.CaseVersion05,
-		Withhold: q.Withhold,
-		Index:    p.Index}, head, p.Base)
+		Withhold: q.Withhold, Last: last,
+		Index: p.Index}, head, p.Base)
 	if err != nil {
 		return nil, false, err
 	}
@@ -198,7 +201,7 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 	found.Add(messages.within(byOthers))
 	rooms, authors, files := map[event.RoomID]bool{}, map[event.Principal]bool{}, map[event.FileID]event.RoomID{}
 	elsewhere := map[event.FileID]bool{}
-	err = found.Each(ctx, p.Log, func(e *event.Envelope) error {
+	err = found.Skim(ctx, p.Log, func(e *event.Envelope) error {
 		if !messages.selects(e, byOthers) {
 			return nil
 		}

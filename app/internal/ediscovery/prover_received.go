@@ -71,7 +71,7 @@ func (m *caseMessages) leftOut(ctx context.Context) (messages int, err error) {
 	for _, room := range m.Withheld {
 		delete(could, room)
 	}
-	err = m.within(could).Each(ctx, m.log, func(e *event.Envelope) error {
+	err = m.within(could).Skim(ctx, m.log, func(e *event.Envelope) error {
 		if _, isMessage := event.MessageOf(e); isMessage && m.selects(e, could) && !m.selects(e, has) {
 			messages++
 		}

@@ -33,8 +33,9 @@ type Desk struct {
 }
 
 // each visits the events first..last of the state that may answer one of some questions, and perhaps others.
+// They may lack their Chain and Index.
 func (d *Desk) each(ctx context.Context, first, last event.Offset, visit func(*event.Envelope) error, questions ...auditindex.All) error {
-	return d.Index.Find(first, min(last, d.State.Offset()), questions...).Each(ctx, d.Log, visit)
+	return d.Index.Find(first, min(last, d.State.Offset()), questions...).Skim(ctx, d.Log, visit)
 }
 
 // placed returns the time by which the event at an offset is ordered, if it has a time.
@@ -86,6 +87,10 @@ func (d *Desk) timeOf(o event.Offset) (event.Time, error) {
 
 // reasonOf returns the reason that came with the command of an event, if any.
 func (d *Desk) reasonOf(e *event.Envelope) (string, error) {
+	e, err := d.event(e.Offset) // with its Index
+	if err != nil {
+		return "", err
+	}
 	for from := e.Offset + 1; from <= d.State.Offset(); {
 		run, err := d.Log.Read(from, 8)
 		if err != nil || len(run) == 0 {

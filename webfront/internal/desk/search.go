@@ -137,7 +137,7 @@ func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []se
 		}
 		events.Add(misdated)
 	}
-	err = events.Each(ctx, d.Log, func(e *event.Envelope) error {
+	err = events.Skim(ctx, d.Log, func(e *event.Envelope) error {
 		if _, ok := event.MessageOf(e); ok {
 			if m := d.messageOf(e); e.Offset > upTo || m.Redated != 0 {
 				add(e.Room, &m)

@@ -31,7 +31,7 @@ func (d *Desk) tellMailAddresses(ctx context.Context, page *DeedPage) error {
 	events := d.Index.Find(1, page.accountChanges[0].offset-1, auditindex.All{accounts})
 	for step := uint64(len(page.accountChanges)); len(pending) > 0 && events.Len() > 0; step = min(2*step, 4096) {
 		var run []accountChange
-		err := events.Pop(step).Each(ctx, d.Log, func(e *event.Envelope) error {
+		err := events.Pop(step).Skim(ctx, d.Log, func(e *event.Envelope) error {
 			if account, info := auditindex.AccountOf(e.Event); info != nil {
 				run = append(run, accountChange{offset: e.Offset, account: account, email: info.Email})
 			}
