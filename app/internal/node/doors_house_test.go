@@ -175,7 +175,7 @@ func (h *doorHouse) scene(t *testing.T, name, access string) *scene {
 	s.room, s.uri, s.address = room.ID, chat.RoomURI(doorsDomain, room.ID), chat.RoomAddress(doorsDomain, room.ID)
 	s.names["{room}"] = string(room.ID)
 
-	s.writer = s.signIn(h.nodes[0], s.names["{writer}"], firstPassword)
+	s.writer = s.mustSignIn(s.names["{writer}"])
 	var picture bytes.Buffer
 	if err := png.Encode(&picture, image.NewGray(image.Rect(0, 0, 2, 2))); err != nil {
 		t.Fatal(err)
@@ -274,6 +274,26 @@ func (s *scene) signIn(n *Node, user, password string) http.CookieJar {
 	return jar
 }
 
+// mustSignIn returns the cookies of a browser that has signed in. It tries again while the node is busy, or throttles
+// the account because it was tried while it did not exist.
+func (s *scene) mustSignIn(user string) http.CookieJar {
+	jar, err := cookiejar.New(nil)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	credentials := fmt.Sprintf(`{"address":%q,"password":%q}`, user, firstPassword)
+	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(200 * time.Millisecond) {
+		r := s.request(s.nodes[0], jar, "", "POST", browser.Prefix+"/session", credentials)
+		if r.status < http.StatusMultipleChoices {
+			return jar
+		}
+		temporary := r.status == http.StatusTooManyRequests || r.status == http.StatusServiceUnavailable
+		if !temporary || time.Now().After(deadline) {
+			s.t.Fatalf("%s cannot sign in: %d %s", user, r.status, r.text)
+		}
+	}
+}
+
 var marked = regexp.MustCompile(`mark-[a-z0-9]+-[a-z]+-end`)
 
 // newMark returns a mark. The caller closes stored.
@@ -316,7 +336,7 @@ func (s *scene) write(name, method, which, more string) *mark {
 
 // joinThread lets the user reply to aMessage.
 func (s *scene) joinThread() {
-	jar := s.signIn(s.nodes[0], s.names["{user}"], firstPassword)
+	jar := s.mustSignIn(s.names["{user}"])
 	reply := fmt.Sprintf(`{"key":"thread%d","text":"a reply","reply_to":%d}`, s.head(), s.marks[aMessage].id)
 	var c browser.Committed
 	s.decode(s.request(s.nodes[0], jar, "", "POST", browser.Prefix+"/rooms/{room}/posts", reply), &c)
