@@ -69,7 +69,7 @@ func verification(task string, c cost) Figure {
 }
 
 func (t *trial) exportAll(ctx context.Context) error {
-	out := t.path("complete")
+	out := t.path("complete.zip")
 	e, err := t.exportRoom(ctx, out)
 	if err != nil {
 		return err
@@ -101,7 +101,7 @@ func (t *trial) selected(ctx context.Context) (s selection, err error) {
 	if err := t.stopFirstNode(); err != nil {
 		return s, err
 	}
-	out := t.path("selected")
+	out := t.path("selected.zip")
 	if s.export, err = t.exportRoom(ctx, out, "--selected-only"); err != nil {
 		return s, err
 	}

@@ -130,8 +130,7 @@ type processes struct {
 
 func (ps *processes) start(ctx context.Context, program string, args ...string) (*process, error) {
 	p := &process{cmd: exec.CommandContext(ctx, program, args...), done: make(chan struct{})}
-	// The user's own settings must not send a command to another pool.
-	p.cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "PARLEY_") })
+	p.cmd.Env = slices.DeleteFunc(os.Environ(), isOwnSetting)
 	p.cmd.Stdout, p.cmd.Stderr = &p.output, &p.output
 	if err := p.cmd.Start(); err != nil {
 		return nil, err
@@ -144,6 +143,13 @@ func (ps *processes) start(ctx context.Context, program string, args ...string) 
 	defer ps.mu.Unlock()
 	ps.all = append(ps.all, p)
 	return p, nil
+}
+
+// isOwnSetting reports whether a variable of the user's environment would send a command to another pool, or change the
+// memory that a node takes.
+func isOwnSetting(variable string) bool {
+	name, _, _ := strings.Cut(variable, "=")
+	return strings.HasPrefix(name, "PARLEY_") || name == "GOGC" || name == "GOMEMLIMIT"
 }
 
 // run runs a command to its end.
