@@ -14,8 +14,8 @@ const (
 	// mostLead is how far a reader may get ahead of another one. With a run of the search index on top, that many
 	// events fit into the log's cache.
 	mostLead = 2 * DefaultRun
-	// A reader waits for one behind it only if it still has leastGain times their distance to read. Within nearEnd of the
-	// end, where the cache has the events anyway, it does not wait.
+	// A reader waits for one behind it only if it still has leastGain times their distance to read. Within nearEnd of
+	// the end, where the cache has the events anyway, it does not wait.
 	leastGain = 2
 	nearEnd   = 4 * mostLead
 	// farBehind is the lag from which on the first runners get the processors for themselves.

@@ -14,7 +14,7 @@ import (
 // purged, and now and then so that a crash does not cost all the work.
 type Replayer interface {
 	Resident
-	// Rows returns the rows after the last Apply. It must be cheap, and later calls of Apply must not affect its result.
+	// Rows returns the rows after the last Apply. It must be cheap, and a later Apply must not affect its result.
 	Rows() iter.Seq2[[]byte, []byte]
 }
 
