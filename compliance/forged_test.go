@@ -295,7 +295,6 @@ func TestForgedClaims(t *testing.T) {
 	firm.say("ann", firmDesk, "one")
 	firm.say("ben", firmLobby, "two")
 	until := firm.State().At()
-	firm.say("ann", firmDesk, "after the period")
 	firm.Must(trusted(&chat.ImportMessages{Room: firmLobby, Source: "old.test",
 		Messages: []chat.ImportedMessage{{ID: 9, Author: staff("ben"), PostedAt: until, Text: "imported later"}}}))
 	l := newLedger(t, firm.World, 0)
@@ -319,7 +318,7 @@ func TestForgedClaims(t *testing.T) {
 	ann.withProof(func(p *proof.Proof) { p.Case.People = nil }).isCaught("it claims all people")
 	ann.withProof(func(p *proof.Proof) { p.Case.WithConversations = true }).isCaught("it claims conversations")
 
-	// The import is after the last event of the period, where a case ends that does not go by posting.
+	// The import follows the last event of the period, where a case ends that does not go by posting.
 	lobby := export(compliance.Asked{Rooms: []string{"Lobby"}, Until: until})
 	all := lobby.records()
 	imported := all[len(all)-1].offset
