@@ -27,7 +27,10 @@ type tree[T any] struct{ *btree.BTreeG[T] }
 func (t tree[T]) Copy() Tree[T] { return tree[T]{t.BTreeG.Copy()} }
 
 // degree keeps the nodes small: the first change after a copy of the tree copies every node on its path.
-const degree = 10
+//
+// A node has up to 2*degree-1 items, and half as many after a split. With this degree, append gives such a half of an
+// Index exactly the capacity of a full node. With most others it doubles the capacity once more for the last item.
+const degree = 16
 
 // NewTree returns an empty tree without locks. One goroutine owns it.
 func NewTree[T any](less func(a, b T) bool) Tree[T] {
