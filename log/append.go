@@ -63,9 +63,7 @@ func (l *Log) Append(records []Record) error {
 	l.mu.Lock()
 	l.last = records[len(records)-1].Index
 	for _, e := range entries {
-		if e.hasRemoval() {
-			l.lastRemoval = max(l.lastRemoval, e.index)
-		}
+		l.removals.note(e)
 	}
 	l.mu.Unlock()
 	l.metrics.appended(len(records), size, time.Since(start))
@@ -174,7 +172,11 @@ func (l *Log) Record(i event.Index) (Record, error) {
 		return Record{}, err
 	}
 	defer l.leave()
-	row, bodies, err := l.readStable(l.rows(), i)
+	return l.record(l.rows(), i)
+}
+
+func (l *Log) record(rows pebble.Reader, i event.Index) (Record, error) {
+	row, bodies, err := l.readStable(rows, i)
 	if err != nil {
 		return Record{}, fmt.Errorf("entry %d: %w", i, err)
 	}
@@ -195,9 +197,13 @@ func (l *Log) Outline(i event.Index) (Record, error) {
 		return Record{}, err
 	}
 	defer l.leave()
+	return l.outline(l.db, i)
+}
+
+func (l *Log) outline(rows pebble.Reader, i event.Index) (Record, error) {
 	var row entryRow
 	err := l.stable(i, func() (err error) {
-		row, err = l.readEntryRow(l.db, i)
+		row, err = l.readEntryRow(rows, i)
 		return err
 	})
 	if err != nil {

@@ -164,7 +164,7 @@ func (l *Log) load() error {
 	case l.erasure.done > l.mark.Offset:
 		return fmt.Errorf("texts of removed messages are erased up to event %d, but the log was committed only up to event %d: %w", l.erasure.done, l.mark.Offset, event.ErrCorrupt)
 	}
-	l.last, l.lastRemoval = last, last
+	l.last, l.removals = last, removalList{after: last}
 	if !known && !l.readOnly {
 		return l.writeFormat()
 	}

@@ -29,16 +29,6 @@ func (e *entry) hasErased() bool {
 	return slices.ContainsFunc(e.envelopes, func(v event.Envelope) bool { return v.Erased })
 }
 
-// hasRemoval reports whether an event of the entry may name texts to erase.
-func (e *entry) hasRemoval() bool {
-	for i := range e.envelopes {
-		if erases(e.envelopes[i].Kind()) {
-			return true
-		}
-	}
-	return false
-}
-
 // erases reports whether events of a kind may name texts to erase.
 func erases(k event.Kind) bool { return k.Traits().Erases == event.Yes }
 

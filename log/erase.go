@@ -151,7 +151,7 @@ func (l *Log) EraseExcept(
 	e := l.erasure
 	e.owed = slices.Clone(e.owed)
 	to = min(to, l.mark.Offset)
-	lastRemoval := l.lastRemoval
+	known := l.removals.since(e.done)
 	l.mu.Unlock()
 	run := eraseRun{l: l, ctx: ctx, also: also, erasure: e, purged: purges{}, except: except}
 	after := e.done
@@ -162,11 +162,13 @@ func (l *Log) EraseExcept(
 	if to <= after && len(e.owed) == 0 {
 		return 0, nil
 	}
-	// Most of the time there is no removal, and reading all events again would cost as much as appending them.
-	if next, ok, err := l.floor(l.db, after+1); err != nil || !ok || next.index <= lastRemoval {
-		if err := run.removals(after+1, to); err != nil {
-			return 0, err
-		}
+	// Few events are removals, and reading all of them again would cost as much as appending them.
+	next := known.next
+	if first, ok, err := l.floor(l.db, after+1); err != nil || !ok || first.index <= known.after {
+		next = func(o event.Offset) event.Offset { return o }
+	}
+	if err := run.removals(after+1, to, next); err != nil {
+		return 0, err
 	}
 	err = run.erase()
 	l.metrics.erasedBodies.Add(float64(run.bodies))
@@ -269,9 +271,9 @@ type listed struct {
 	removal
 }
 
-// removals collects what the removals among the events from..to name.
-func (r *eraseRun) removals(from, to event.Offset) error {
-	err := r.walk(from, to, func(o event.Offset) event.Offset { return o }, func(e *entry) error {
+// removals collects what the removals among the events from..to name. next is as in walk.
+func (r *eraseRun) removals(from, to event.Offset, next func(event.Offset) event.Offset) error {
+	err := r.walk(from, to, next, func(e *entry) error {
 		for i := range e.envelopes {
 			v := &e.envelopes[i]
 			if v.Offset < from || v.Offset > to {
@@ -377,12 +379,12 @@ func (r *eraseRun) erase() error {
 			continue
 		}
 		next := r.nextListed
-		switch {
-		case look:
-		case len(r.clears) > 0:
-			next = func(o event.Offset) event.Offset { return o }
-		case len(r.ranges) > 0:
-			next = func(o event.Offset) event.Offset { return min(r.nextListed(o), r.nextPurged(o)) }
+		if !look {
+			due, err := r.findDue()
+			if err != nil {
+				return err
+			}
+			next = func(o event.Offset) event.Offset { return min(r.nextListed(o), nextAmong(due, o)) }
 		}
 		err := r.walk(1, r.furthest, next, func(e *entry) error {
 			positions, err := r.positions(e)
@@ -411,20 +413,6 @@ func (r *eraseRun) nextListed(o event.Offset) event.Offset {
 	return next
 }
 
-// nextPurged returns the first offset from o on in the range of a purge, or one beyond the end.
-func (r *eraseRun) nextPurged(o event.Offset) event.Offset {
-	i, _ := slices.BinarySearchFunc(r.ranges, o, func(g reach, o event.Offset) int {
-		if g.to < o {
-			return -1
-		}
-		return 1
-	})
-	if i < len(r.ranges) {
-		return max(o, r.ranges[i].from)
-	}
-	return r.furthest + 1
-}
-
 func (r *eraseRun) findListed(o event.Offset) int {
 	i, _ := slices.BinarySearchFunc(r.listed, o, func(l listed, o event.Offset) int {
 		if l.Offset < o {
@@ -448,9 +436,7 @@ func (r *eraseRun) positions(e *entry) (out []int, err error) {
 			}
 			named = true
 		}
-		if m, ok := event.MessageOf(v); ok && !named && !v.Erased {
-			named = slices.ContainsFunc(r.clears, func(c removal) bool { return c.room == v.Room && v.Offset < c.at && m.At <= c.Until }) || r.purged.name(v, &m)
-		}
+		named = named || r.clearsOrPurges(v)
 		switch {
 		case !named:
 		case r.excepts(v.Offset) && !v.Erased:

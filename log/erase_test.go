@@ -456,7 +456,7 @@ func TestEraseCutShort(t *testing.T) {
 	w.clear("r", w.at)
 	ctx, cancel := context.WithCancel(context.Background())
 	run := eraseRun{l: w.l, ctx: ctx}
-	if err := errors.Join(run.removals(1, w.base), run.erase()); err != nil || run.bodies != 200 {
+	if err := errors.Join(run.removals(1, w.base, w.l.removals.next), run.erase()); err != nil || run.bodies != 200 {
 		t.Fatalf("%d, %v", run.bodies, err)
 	}
 	disk := f.CrashClone(vfs.CrashCloneCfg{})

@@ -117,7 +117,7 @@ type Log struct {
 	advanced chan struct{} // closed and replaced when mark moves
 	closed   chan struct{}
 
-	lastRemoval event.Index // guarded by mu: no later entry names texts to erase
+	removals removalList // guarded by mu
 
 	fault    *guard.Fault
 	entries  *entryCache

@@ -129,7 +129,7 @@ func (n *Node) raftConfig(logger *raftlogger.Logger, notify chan bool) *raft.Con
 	c.LocalID = raft.ServerID(n.cfg.ID)
 	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = t.backstop(), t.backstop(), t.backstop()
 	c.CommitTimeout = t.Commit
-	c.MaxAppendEntries = 64           // in one call, with at most callBytes; entries are packed, so more are not needed for throughput
+	c.MaxAppendEntries = store.CallEntries
 	c.BatchApplyCh = true             // fewer switches between goroutines
 	c.TrailingLogs = ^uint64(0)       // the log is kept for ever; the store ignores prefix deletion too
 	c.NoSnapshotRestoreOnStart = true // a snapshot contains nothing to restore

@@ -62,7 +62,7 @@ func (n *Node) begin() bool {
 }
 
 // Propose submits an entry that this node has sealed. Entries that one goroutine proposes are committed in that order
-// or not at all. It blocks only while raft's queue of 64 entries is full, for at most StoreDeadline.
+// or not at all. It blocks only while raft's queue of entries is full, for at most StoreDeadline.
 func (n *Node) Propose(s *event.Sealed) Future {
 	if !n.IsLeader() || !n.begin() {
 		return failed(ErrNotLeader)

@@ -4,9 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/hashicorp/raft"
 
+	"parley/log"
 	"parley/log/event"
 )
 
@@ -36,24 +38,64 @@ func (c *Cache) StoreLog(l *raft.Log) error { return c.StoreLogs([]*raft.Log{l})
 
 // NewLogCache returns the store that raft gets: it caches new entries, and reads older ones without their data.
 func NewLogCache(store *LogStore) (*Cache, error) {
-	cached, err := raft.NewLogCache(logCacheEntries, outlines{store})
+	cached, err := raft.NewLogCache(logCacheEntries, &outlines{LogStore: store})
 	if err != nil {
 		return nil, err
 	}
 	return &Cache{LogCache: cached, store: store}, nil
 }
 
-// outlines is the log store without the data of commands, which raft itself never uses. Raft reads up to 64 entries
-// for one call to a follower, and each may have 16 MiB. LoadEntries later reads only the data that is sent.
-type outlines struct{ *LogStore }
+// CallEntries limits the entries of one call to a follower. Most entries have a few events, and a node that gets the
+// whole log syncs once for each call.
+const CallEntries = 512
+
+// keptBlocks is how many blocks of outlines are kept: two for each follower that is catching up.
+const keptBlocks = 8
+
+// outlines is the log store without the data of commands, which raft itself never uses. Raft reads up to CallEntries
+// entries for one call to a follower, and each may have 16 MiB. LoadEntries later reads only the data that is sent.
+type outlines struct {
+	*LogStore
+
+	mu     sync.Mutex
+	blocks [][]log.Record // of CallEntries committed entries each, which never change; the newest is last
+}
 
 // GetLog implements raft.LogStore.
-func (o outlines) GetLog(index uint64, out *raft.Log) error {
-	err := o.get(index, out, o.Log.Outline)
+func (o *outlines) GetLog(index uint64, out *raft.Log) error {
+	err := o.get(index, out, o.outline)
 	if errors.Is(err, event.ErrCorrupt) {
 		o.Stable.endRaft(err)
 	}
 	return err
+}
+
+// outline reads the entries after the requested one too, if all are committed: then a follower is far behind.
+func (o *outlines) outline(i event.Index) (log.Record, error) {
+	if i == 0 || i+CallEntries > o.Log.Head().Index {
+		return o.Log.Outline(i)
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, block := range o.blocks {
+		if first := block[0].Index; first <= i && i < first+event.Index(len(block)) {
+			return block[i-first], nil
+		}
+	}
+	cursor := o.Log.Cursor()
+	defer cursor.Close()
+	var block []log.Record
+	for len(block) < CallEntries {
+		r, err := cursor.Outline(i + event.Index(len(block)))
+		if err != nil && len(block) == 0 {
+			return r, err
+		} else if err != nil { // it is reported when raft asks for that entry
+			break
+		}
+		block = append(block, r)
+	}
+	o.blocks = append(o.blocks[max(0, len(o.blocks)-keptBlocks+1):], block)
+	return block[0], nil
 }
 
 // callBytes limits the data of one call to a follower; a larger entry is sent alone. A follower stores a call with
@@ -64,11 +106,17 @@ const callBytes = 4 << 20
 // LoadEntries adds the data that outlines has left out, and removes the entries that exceed callBytes. Raft continues
 // after the last entry that remains in args.
 func LoadEntries(args *raft.AppendEntriesRequest, from raft.LogStore) error {
+	read := from.GetLog
+	if store, ok := from.(*LogStore); ok && len(args.Entries) > 1 {
+		cursor := store.Log.Cursor()
+		defer cursor.Close()
+		read = func(index uint64, out *raft.Log) error { return store.get(index, out, cursor.Record) }
+	}
 	size := 0
 	for i, e := range args.Entries {
 		if e.Type == raft.LogCommand && len(e.Data) == 0 {
 			full := new(raft.Log)
-			if err := from.GetLog(e.Index, full); err != nil {
+			if err := read(e.Index, full); err != nil {
 				return err
 			}
 			if full.Term != e.Term {

@@ -3,7 +3,11 @@ package store
 import (
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
+
+	"parley/log"
+	"parley/log/event"
 )
 
 // A call has few large entries or many small ones, at least one, with the data from the store.
@@ -41,4 +45,38 @@ func TestCallsAreBoundedByBytes(t *testing.T) {
 	if _, err := call(1, 1, 2); err == nil {
 		t.Error("an entry of another term was sent")
 	}
+}
+
+// Outlines are read ahead only where they cannot change.
+func TestOutlinesForAFollowerThatIsFarBehind(t *testing.T) {
+	const committed, last = 3 * CallEntries, 4 * CallEntries
+	l, err := log.Open("log", log.Options{FS: vfs.NewMem()})
+	must(t, err)
+	defer l.Close()
+	appendFrom := func(first event.Index, term uint64) {
+		var records []log.Record
+		for i := first; i <= last; i++ {
+			records = append(records, log.Record{Index: i, Term: term, Type: uint8(raft.LogNoop)})
+		}
+		must(t, l.Append(records))
+	}
+	appendFrom(1, 1)
+	_, err = l.Commit(committed)
+	must(t, err)
+	o := &outlines{LogStore: &LogStore{Log: l}}
+	wantTerms := func(uncommitted uint64) {
+		for i := event.Index(7); i <= last; i++ {
+			want := uint64(1)
+			if i > committed {
+				want = uncommitted
+			}
+			if r, err := o.outline(i); err != nil || r.Index != i || r.Term != want {
+				t.Fatalf("entry %d: %+v, %v; want term %d", i, r, err, want)
+			}
+		}
+	}
+	wantTerms(1)
+	must(t, l.TruncateSuffix(committed+1))
+	appendFrom(committed+1, 2)
+	wantTerms(2)
 }
