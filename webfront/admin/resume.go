@@ -191,6 +191,9 @@ func (a *API) countExpired(ctx context.Context, due *dueCount, room chat.Room, n
 		return nil
 	}
 	for id, links := range plan.Links {
+		if _, _, err := a.Files.Known(ctx, id); err != nil { // it waits for the list of files
+			return err
+		}
 		f, exists, err := a.Files.Get(id)
 		if err != nil {
 			return err

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -237,5 +238,53 @@ func TestWithdrawnFile(t *testing.T) {
 		if f, _, _ := x.Files.Get(id); err != nil || exists != exported || exists && f.Shown() {
 			t.Errorf("since %d: %t %+v %v", since, exists, f, err)
 		}
+	}
+}
+
+// The list of files is behind, as after a restart without the views. It is filled when somebody waits for it.
+func TestExportWaitsForTheListOfFiles(t *testing.T) {
+	p := admintest.New(t, "")
+	town(t, p, 0)
+	views, err := projections.OpenStore("views", projections.Options{FS: vfs.NewMem(), CacheBytes: 1 << 20})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer views.Close()
+	index := projected.New()
+	run, err := views.Run(t.Context(), p.Log, index)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := run.WaitFor(t.Context(), p.Log.Head().Offset); err != nil {
+		t.Fatal(err)
+	}
+	resume := sync.OnceFunc(run.Pause())
+	store, err := blobs.Open(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	service := files.New(files.Config{Store: store, Index: index, Logger: slog.New(slog.DiscardHandler),
+		Members: func() (files.Member, []files.Member) { return files.Member{ID: "n1", Voter: true}, nil },
+		Settled: func(ctx context.Context) error {
+			resume()
+			return run.WaitFor(ctx, p.Log.Head().Offset)
+		}})
+	lobby, _ := p.State().RoomByName("Lobby")
+	alice := chat.Origin{By: "sip:alice@contoso.test", Endpoint: "e1", Node: "n1", Incarnation: 1}
+	key := files.Key{User: alice.By, Room: lobby.ID, Name: "a.txt"}
+	if _, err := service.Append(key, 1, 0, strings.NewReader("x")); err != nil {
+		t.Fatal(err)
+	}
+	done, err := service.Finish(t.Context(), key, "a.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	upload := &chat.UploadFile{Room: lobby.ID, Size: 1, SHA256: done.Sum[:], Type: done.Kind.Type, Extension: "txt"}
+	uri := chat.FileURI(admintest.Domain, lobby.ID, p.Must(t, alice, upload).Result.File, "txt")
+	link := event.Link{Kind: event.LinkFile, URI: uri, Name: "a.txt", Size: 1, Type: done.Kind.Type}
+	p.Must(t, alice, &chat.Post{Room: lobby.ID, Links: []event.Link{link}})
+	rows := export(t, p, transfer.Selection{Files: service})
+	if !strings.Contains(strings.Join(rows, ""), `"row":"file"`) {
+		t.Error("the export lacks the file")
 	}
 }

@@ -44,6 +44,8 @@ type Prover struct {
 	Spool    func() (dir string, free uint64) // for the files of a case on their way
 	// CommitIndex records a new root of the verifiable index. It returns the index, and the event with that root.
 	CommitIndex func(context.Context) (*eventindex.Snapshot, event.Offset, error)
+
+	AwaitReceipts func(context.Context, event.Offset) error // returns when Receipts has the event
 }
 
 // Views is what a node has derived from its log.
@@ -200,6 +202,9 @@ func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, 
 	}
 	if c := p.static(feed); c.Name != "" {
 		out.Adapter, out.Directory = c.Adapter, c.Dir
+	}
+	if err := p.AwaitReceipts(ctx, s.Offset()); err != nil {
+		return out, err
 	}
 	dirs, err := compliance.NewPlaces(p.Receipts, p.Node).Dirs()
 	for _, dir := range dirs[feed] {

@@ -217,6 +217,9 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 			linked = append(linked, f.File)
 		}
 		for _, id := range linked {
+			if _, _, err := p.Files.Known(ctx, id); err != nil { // it waits for the list of files
+				return err
+			}
 			f, ok, err := p.Files.Get(id)
 			if err != nil {
 				return err

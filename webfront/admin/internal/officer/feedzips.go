@@ -184,6 +184,9 @@ func (a *API) textsInto(ctx context.Context, z *download.Zip, prover adminapi.Pr
 
 func (a *API) sharedInto(ctx context.Context, z *download.Zip, name string) error {
 	id, _, _ := strings.Cut(name, ".")
+	if _, _, err := a.Files.Known(ctx, event.FileID(id)); err != nil { // it waits for the list of files
+		return err
+	}
 	f, exists, err := a.Files.Get(event.FileID(id))
 	if err != nil || !exists {
 		return err

@@ -33,6 +33,9 @@ func (e *exporter) files(ctx context.Context, r chat.Room) error {
 // file writes a file, unless it was removed. A message that users see does not take a withdrawn file along: in the other pool
 // they would get it.
 func (e *exporter) file(ctx context.Context, room event.RoomID, id event.FileID, seenByUsers bool) (written bool, err error) {
+	if exists, _, err := e.sel.Files.Known(ctx, id); err != nil || !exists { // it waits for the list of files
+		return false, err
+	}
 	f, ok, err := e.sel.Files.Get(id)
 	if err != nil || !ok || f.Room != room || f.Dropped || seenByUsers && !f.Shown() {
 		return false, err
