@@ -273,7 +273,7 @@ func (r *rows) Beside() (Sink, error) {
 // Swap makes the rows of other live and loads them.
 func (r *rows) Swap(other Sink) error {
 	o, ok := other.(*rows)
-	if !ok || o.cp.Offset != r.cp.Offset || o.cp.Chain != r.cp.Chain {
+	if !ok || o.cp.Offset <= r.cp.Offset && o.cp != r.cp {
 		return fmt.Errorf("internal error: projection %s is at event %d, but its rebuild is at %+v", r.name, r.cp.Offset, other.Checkpoint())
 	}
 	if err := o.save(); err != nil { // it may be in a replay

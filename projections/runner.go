@@ -75,6 +75,7 @@ type Runner struct {
 	membership atomic.Pointer[membership] // nil: it reads alone
 	member     *member                    // only for the goroutine; nil unless it is catching up in a convoy
 
+	pause      atomic.Pointer[chan struct{}] // closed at the end of a Pause; nil: there is none
 	rebuilding atomic.Bool
 	imports    importWatch  // only for the goroutine
 	urgency    wait.Urgency // see Hurry
@@ -258,6 +259,9 @@ func (r *Runner) follow(ctx context.Context) error {
 		err := r.await(ctx)
 		for err == nil && r.waitsForImport() {
 			err = r.rest(ctx, importRest)
+		}
+		if err == nil {
+			err = r.awaitResume(ctx)
 		}
 		if err == nil {
 			r.awaitTurn(ctx)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/base/progress"
 	"parley/internal/objects"
 	"parley/log/event"
 )
@@ -105,6 +106,33 @@ type ProjectionStatus struct {
 	Offset     event.Offset `json:"offset"`
 	Lag        event.Offset `json:"lag"`
 	LastError  string       `json:"last_error"`
+
+	Progress ProjectionProgress `json:"progress,omitzero" doc:"only during a long step"`
+}
+
+// StepRebuilding is the step of `parley projection rebuild`.
+const StepRebuilding = "rebuilding"
+
+// ProjectionProgress says how far a long step of a projection is.
+type ProjectionProgress struct {
+	Step        string `json:"step" doc:"catching up, copying, rebuilding, checking the copy"`
+	Done        int64  `json:"done"`
+	Total       int64  `json:"total" doc:"0: not known"`
+	Unit        string `json:"unit" doc:"events, KiB"`
+	SecondsLeft int64  `json:"seconds_left" doc:"an estimate; 0: not known"`
+}
+
+// Amount says how much is done, and how long the rest takes.
+func (p ProjectionProgress) Amount() string {
+	return progress.Describe(p.Done, p.Total, p.Unit, time.Duration(p.SecondsLeft)*time.Second)
+}
+
+// String names the step and its amount. It is empty if there is no step.
+func (p ProjectionProgress) String() string {
+	if p.Step == "" {
+		return ""
+	}
+	return p.Step + ": " + p.Amount()
 }
 
 // RotateKey is the body of POST /keys.

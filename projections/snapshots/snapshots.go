@@ -366,7 +366,12 @@ func (s *Store) load(at event.Offset, step func()) (_ *chat.State, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
-	r := &reader{sum: sha256.New(), in: bufio.NewReaderSize(f, 1<<18)}
+	return s.decode(f, at, step)
+}
+
+// decode reads a snapshot, and checks that it is the one of this log at an offset.
+func (s *Store) decode(from io.Reader, at event.Offset, step func()) (_ *chat.State, err error) {
+	r := &reader{sum: sha256.New(), in: bufio.NewReaderSize(from, 1<<18)}
 	head := r.take(len(magic) + 8)
 	if r.err == nil && (!bytes.HasPrefix(head, []byte(magic)) || binary.BigEndian.Uint64(head[len(magic):]) != uint64(s.o.Version)) {
 		return nil, errors.New("another version of parley wrote it")

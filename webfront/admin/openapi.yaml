@@ -2846,6 +2846,23 @@ components:
           description: the rule that the row breaks
           type: string
       type: object
+    ProjectionProgress:
+      properties:
+        done:
+          type: integer
+        seconds_left:
+          description: 'an estimate; 0: not known'
+          type: integer
+        step:
+          description: catching up, copying, rebuilding, checking the copy
+          type: string
+        total:
+          description: '0: not known'
+          type: integer
+        unit:
+          description: events, KiB
+          type: string
+      type: object
     ProjectionStatus:
       properties:
         lag:
@@ -2856,6 +2873,10 @@ components:
           type: string
         offset:
           type: integer
+        progress:
+          allOf:
+            - $ref: '#/components/schemas/ProjectionProgress'
+          description: only during a long step
         projection:
           type: string
         state:

@@ -88,7 +88,7 @@ var testOnly = map[string][]string{
 // everybody are small packages that all may import. A pure package may import only the pure ones.
 var everybody = []string{
 	"internal/text/plain", "internal/text/filename", "internal/base/wait", "internal/base/durable",
-	"internal/base/retry", "internal/base/shortage", "internal/base/timers",
+	"internal/base/retry", "internal/base/shortage", "internal/base/timers", "internal/base/progress",
 }
 
 // table says which packages may import which. It has a block for each top-level folder, from the bottom to the top.

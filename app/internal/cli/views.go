@@ -27,6 +27,11 @@ func (a *app) projectionCmd() *cobra.Command {
 					row(p.Node, p.Projection, p.Version, p.State, p.Offset, p.Lag, p.LastError)
 				}
 			})
+			for _, p := range ps {
+				if p.Progress.Step != "" {
+					a.Hint("%s: %s", p.Projection, p.Progress)
+				}
+			}
 		})
 	}
 	return shell.Group("projection", "Projections: data that a node derives from the log", list, a.projectionRebuildCmd(), a.projectionWaitCmd())
@@ -48,7 +53,12 @@ func (a *app) projectionRebuildCmd() *cobra.Command {
 		if all {
 			return a.rebuildAllProjections(cmd.Context())
 		}
-		return call(a, cmd.Context(), "projection rebuild", rebuildRequest(args[0]), a.sayRebuilt)
+		stop := a.showRebuild(cmd.Context(), args[0])
+		defer stop()
+		return call(a, cmd.Context(), "projection rebuild", rebuildRequest(args[0]), func(p adminapi.ProjectionStatus) {
+			stop()
+			a.sayRebuilt(p)
+		})
 	}
 	return cmd
 }
@@ -69,6 +79,7 @@ func (a *app) rebuildAllProjections(ctx context.Context) error {
 		return shell.Failed("projection rebuild", err)
 	}
 	errs := make([]error, len(all))
+	stop := a.showRebuild(ctx, "")
 	var requests sync.WaitGroup
 	for i, p := range all {
 		requests.Go(func() {
@@ -78,6 +89,7 @@ func (a *app) rebuildAllProjections(ctx context.Context) error {
 		})
 	}
 	requests.Wait()
+	stop()
 	for i, p := range all {
 		if errs[i] == nil && !a.JSON && !a.Quiet {
 			a.sayRebuilt(p)
@@ -87,6 +99,33 @@ func (a *app) rebuildAllProjections(ctx context.Context) error {
 		return err
 	}
 	return a.Emit(all)
+}
+
+// showRebuild shows the progress of a projection's rebuild until stop is called. Without a name it shows the slowest.
+func (a *app) showRebuild(ctx context.Context, name string) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	client, bar := a.Pool(), a.Progress("projection rebuild")
+	var shown sync.WaitGroup
+	shown.Go(func() {
+		defer bar.Done()
+		for range wait.Ticks(ctx, time.Second) {
+			var all []adminapi.ProjectionStatus
+			_ = client.Do(ctx, apiclient.Get(nil, "projections"), &all) // the rebuild reports its own errors
+			all = slices.DeleteFunc(all, func(p adminapi.ProjectionStatus) bool {
+				return p.Progress.Step != adminapi.StepRebuilding || name != "" && p.Projection != name
+			})
+			if len(all) > 0 {
+				p := slices.MinFunc(all, func(a, b adminapi.ProjectionStatus) int {
+					return cmp.Compare(a.Progress.Done, b.Progress.Done)
+				}).Progress
+				bar.Count(p.Done, p.Total, p.Unit)
+			}
+		}
+	})
+	return func() {
+		cancel()
+		shown.Wait()
+	}
 }
 
 func (a *app) projectionWaitCmd() *cobra.Command {

@@ -80,9 +80,14 @@ func (p adminPool) Node() adminapi.NodeStatus {
 	return s
 }
 
-// Digest returns the hashes by which this node is compared with others.
+// Digest returns the hashes by which this node is compared with others. A copied room state is left out.
 func (p adminPool) Digest(ctx context.Context, at event.Offset) (adminapi.Digest, error) {
-	return p.n.comparer.Digest(ctx, at)
+	copied := p.n.views.StateIsCopied()
+	d, err := p.n.comparer.Digest(ctx, at)
+	if copied {
+		d.State = ""
+	}
+	return d, err
 }
 
 // Projections returns the state of this node's derived data.

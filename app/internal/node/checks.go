@@ -103,7 +103,9 @@ func (n *Node) checks() []ops.Check {
 		out = append(out, ops.Check{Name: "backup", Warn: true, Logged: true, Run: quick(n.backupProblem)})
 	}
 	for _, r := range n.views.Runners() {
-		out = append(out, ops.Check{Name: "projection-" + r.Name(), Logged: true, Run: quick(func() error { return health.Projection(r.Err()) })})
+		out = append(out, ops.Check{Name: "projection-" + r.Name(), Logged: true,
+			Run:    quick(func() error { return health.Projection(r.Err()) }),
+			Detail: func() string { return n.views.Progress(r.Name()).String() }})
 	}
 	for i, c := range out {
 		named := func(ctx context.Context) error { return health.NameShortage(c.Run(ctx)) }

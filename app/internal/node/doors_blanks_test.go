@@ -50,8 +50,9 @@ var providerBlanks = []string{"GET /chat/v1/provider", "GET /chat/v1/provider/do
 	"DELETE /chat/v1/me/factors/{id}",
 	"PUT /chat/v1/me/push", "PUT /chat/v1/me/password"}
 
-// otherBlanks are in no table of the product. The last two are only for other nodes.
-var otherBlanks = []string{"/", "/rooms", "/worker.js", "/files/v1/{sum}", "/search/v1/messages"}
+// otherBlanks are in no table of the product. Those with v1 are only for other nodes.
+var otherBlanks = []string{"/", "/rooms", "/worker.js", "/files/v1/{sum}", "/search/v1/messages",
+	"/views/v1/offer", "/views/v1/rows/history", "/views/v1/snapshots/1"}
 
 // adminBlanks has the methods of each path. GET must succeed. Changes are only foreseen, or are about something that does not exist.
 var adminBlanks = `

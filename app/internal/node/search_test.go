@@ -151,7 +151,7 @@ func TestIndexIsCopiedBetweenNodes(t *testing.T) {
 	copier := views.Copier{Search: behind, Log: n.log, State: n.views.State, Client: n.nodes.Client, Logger: x.log}
 	gone := adminapi.Member{ID: "n2", HTTPS: n.Addresses().HTTPS} // it has the certificate of n1
 	until(t, "the copy", func() bool {
-		copier.Run(t.Context(), append([]adminapi.Member{gone}, n.members.Others()...))
+		copier.CopyIndex(t.Context(), append([]adminapi.Member{gone}, n.members.Others()...))
 		return behind.Wanted().After > 0
 	})
 

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -19,7 +20,13 @@ import (
 // start makes the node ready: it waits for a leader, starts a new incarnation, accepts clients, and begins the work in the
 // background.
 func (n *Node) start(ctx context.Context) error {
-	if err := n.agent.Start(ctx); err != nil {
+	n.background(n.views.ReportProgress)
+	copier := views.Copier{Views: n.views, Search: n.views.Search, Log: n.log, State: n.views.State,
+		Client: n.nodes.Client, Ahead: views.CopyFrom, Logger: n.logger}
+	stopCopying := copier.WhileStarting(ctx, n.members.Sources)
+	err := n.agent.Start(ctx)
+	stopCopying()
+	if err != nil {
 		return err
 	}
 	if err := n.compareDestinations(ctx); err != nil {
@@ -46,10 +53,9 @@ func (n *Node) start(ctx context.Context) error {
 	n.background(n.archives.Watch)
 	n.background(n.archives.WatchBuckets)
 	n.background(func(ctx context.Context) { n.archives.KeepHolds(ctx, n.deletion.Check) })
-	index := views.Copier{Search: n.views.Search, Log: n.log, State: n.views.State, Client: n.nodes.Client, Ahead: views.CopyFrom, Logger: n.logger}
 	n.wg.Go(func() {
-		index.Run(ctx, n.members.Others())
-		n.views.Search.Release()
+		copier.WhenReady(ctx, n.members.Others())
+		n.views.FinishCopies(ctx)
 	})
 	n.vital(n.erase)
 	n.background(func(ctx context.Context) { n.agent.EraseLeftovers(ctx, n.deletion.Check) })
@@ -72,6 +78,14 @@ func (n *Node) start(ctx context.Context) error {
 	n.scrub()
 	close(n.ready)
 	return nil
+}
+
+// copyObjection returns why other nodes must not copy the projections of this one.
+func (n *Node) copyObjection() error {
+	if !n.current.Load() {
+		return errors.New("it is still starting")
+	}
+	return cmp.Or(n.whyStranded(), n.Err(), n.members.Halted(), n.comparer.Differing())
 }
 
 // background does work until the node stops.

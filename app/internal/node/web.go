@@ -14,7 +14,6 @@ import (
 	"parley/app/internal/node/acme"
 	"parley/app/internal/node/health"
 	"parley/app/internal/node/members"
-	"parley/app/internal/node/views"
 	"parley/internal/adminapi"
 	"parley/internal/answer"
 	"parley/internal/base/shortage"
@@ -115,7 +114,7 @@ func (n *Node) openHTTPS(api http.Handler) (err error) {
 	}
 	mux := http.NewServeMux()
 	mux.Handle(files.Prefix, n.files)
-	mux.HandleFunc("GET "+views.IndexPath, n.views.ServeIndex)
+	n.views.ServeCopies(mux, n.copyObjection)
 	if n.acme != nil {
 		mux.Handle("POST "+acme.Path, n.acme)
 	}

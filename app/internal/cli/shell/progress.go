@@ -7,6 +7,7 @@ import (
 
 	"github.com/schollz/progressbar/v3"
 
+	"parley/internal/base/progress"
 	"parley/log/event"
 )
 
@@ -21,6 +22,8 @@ type Progress struct {
 	bar  *progressbar.ProgressBar
 	next time.Time
 	now  string // name of the current pass
+
+	meter progress.Meter // the bar has its own
 
 	mu sync.Mutex // for Stage and Done: an upload is read by another goroutine
 }
@@ -46,15 +49,16 @@ func (p *Progress) Count(done, total int64, unit string) {
 				progressbar.OptionSetDescription(p.what), progressbar.OptionThrottle(100*time.Millisecond),
 				progressbar.OptionShowCount(), progressbar.OptionClearOnFinish())
 		}
+		if total > 0 && total != p.bar.GetMax64() {
+			p.bar.ChangeMax64(total)
+		}
 		_ = p.bar.Set64(done) // an error in the display is not important
 	default:
-		if now := time.Now(); now.After(p.next) {
+		now := time.Now()
+		left := p.meter.Left(now, done, total)
+		if now.After(p.next) {
 			p.next = now.Add(progressLine)
-			if total == 0 {
-				fmt.Fprintf(p.a.Stderr, "parley: %s: %d %s\n", p.what, done, unit)
-				return
-			}
-			fmt.Fprintf(p.a.Stderr, "parley: %s: %d of %d %s\n", p.what, done, total, unit)
+			fmt.Fprintf(p.a.Stderr, "parley: %s: %s\n", p.what, progress.Describe(done, total, unit, left))
 		}
 	}
 }

@@ -89,6 +89,21 @@ func (p *Pool) Others() []adminapi.Member {
 	return slices.DeleteFunc(p.Members(), func(m adminapi.Member) bool { return m.ID == p.id || m.HTTPS == "" })
 }
 
+// Sources returns the nodes from which a starting node may copy: none while it knows no leader, and otherwise the
+// others, with the leader last, because that sends the log. A node that is still receiving the log has an old
+// membership, in which the leader may be missing.
+func (p *Pool) Sources() []adminapi.Member {
+	leader, addr, ok := p.raft.Leader()
+	if !ok {
+		return nil
+	}
+	sources := slices.DeleteFunc(p.Others(), func(m adminapi.Member) bool { return m.ID == leader })
+	if https := p.httpsOf(leader, addr); leader != p.id && https != "" {
+		sources = append(sources, adminapi.Member{ID: leader, Addr: addr, HTTPS: https})
+	}
+	return sources
+}
+
 // ForFiles returns this node and the others, as the file service sees them.
 func (p *Pool) ForFiles() (self files.Member, others []files.Member) {
 	for _, m := range p.raft.Status() {

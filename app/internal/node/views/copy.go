@@ -7,8 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
-	"net/url"
-	"strconv"
+	"strings"
 	"time"
 
 	"parley/internal/adminapi"
@@ -18,79 +17,71 @@ import (
 	"parley/search"
 )
 
-// IndexPath is where a node gives its index of messages to others.
-const IndexPath = "/search/v1/messages"
-
-// CopyFrom is how many events an index must lack for a copy to pay.
+// CopyFrom is how many events a projection or an index must lack for a copy to pay.
 const CopyFrom = 100_000
 
-// copySilence is how long a copy may stand still. Erasures on the node that receives it wait for its end.
+// copySilence is how long a copy may stand still. Erasures on both nodes wait for its end.
 const copySilence = time.Minute
 
-// ServeIndex serves other nodes. Nobody else has a certificate of the pool's authority.
-func (v *Views) ServeIndex(w http.ResponseWriter, r *http.Request) {
-	if r.TLS == nil || len(r.TLS.VerifiedChains) == 0 {
-		http.Error(w, "only nodes of the pool may do this", http.StatusForbidden)
-		return
-	}
-	version, err := strconv.Atoi(r.URL.Query().Get("version"))
-	after, also := strconv.ParseUint(r.URL.Query().Get("after"), 10, 64)
-	if err != nil || also != nil {
-		http.Error(w, "version and after must be numbers", http.StatusBadRequest)
-		return
-	}
-	err = v.Search.Send(impatient{w}, search.Wanted{Version: version, After: event.Offset(after)})
-	if errors.Is(err, search.ErrNoCopy) {
-		http.Error(w, err.Error(), http.StatusNotFound)
-	} else if err != nil { // the other node notices that the copy is incomplete
-		v.logger.Warn("the search index could not be sent to another node", "error", err)
-	}
-}
-
-// impatient gives up on a node that does not read.
-type impatient struct{ w http.ResponseWriter }
-
-func (i impatient) Write(b []byte) (int, error) {
-	_ = http.NewResponseController(i.w).SetWriteDeadline(time.Now().Add(copySilence)) // it fails if the connection is gone
-	return i.w.Write(b)
-}
-
-// Copier gets the index of messages from another node.
+// Copier gets derived data from other nodes, which saves this node reading the log for it.
 type Copier struct {
+	Views  *Views // not needed for the index
 	Search *search.Search
 	Log    projections.Source
 	State  func() *chat.State
 	Client func(event.NodeID) *http.Client
-	Ahead  event.Offset // the other index must be further by more than this
+	Ahead  event.Offset // the other node's data must be further by more than this
 	Logger *slog.Logger
+
+	refused map[event.NodeID]bool // a copy of their projections has failed
+	logged  map[string]bool       // reasons why a node offers nothing
 }
 
-// Run copies from the first of some nodes that can give it. If none can, the index is as it was.
-func (c *Copier) Run(ctx context.Context, others []adminapi.Member) {
+// CopyIndex copies the index of messages from the first of some nodes that can give it. If none can, the index is as
+// it was.
+func (c *Copier) CopyIndex(ctx context.Context, others []adminapi.Member) {
 	for _, m := range others {
 		want, began := c.Search.Wanted(), time.Now()
 		if want.After += c.Ahead; want.After >= c.Log.Head().Offset || !c.State().Uses(event.Format03) {
 			return
 		}
-		switch err := c.from(ctx, m, want); {
+		path := fmt.Sprintf("%s?version=%d&after=%d", IndexPath, want.Version, want.After)
+		switch err := c.fetch(ctx, m, path, func(body io.Reader) error { return c.receiveIndex(ctx, body) }); {
 		case err == nil:
 			c.Logger.Info("the search index was copied from another node", "from", m.ID, "seconds", time.Since(began).Seconds())
 			return
 		case ctx.Err() != nil:
 			return
-		case !errors.Is(err, search.ErrNoCopy):
+		case !errors.Is(err, errNotOffered):
 			c.Logger.Warn("the search index could not be copied from another node; if no other has it, this node makes its own", "from", m.ID, "error", err)
 		}
 	}
 }
 
-func (c *Copier) from(ctx context.Context, m adminapi.Member, want search.Wanted) error {
+func (c *Copier) receiveIndex(ctx context.Context, body io.Reader) error {
+	if c.Views != nil {
+		name := c.Search.Runners()[1].Name()
+		defer c.Views.steps.end(name)
+		body = c.Views.steps.counting(name, body, 0)
+	}
+	return c.Search.Receive(ctx, body)
+}
+
+// errNotOffered says that a node does not have what it was asked for.
+var errNotOffered = errors.New("it offers no such copy")
+
+// answerError is the answer of a node that gives no copy.
+type answerError struct{ text string }
+
+func (e answerError) Error() string { return e.text }
+
+// fetch passes the answer of another node to receive.
+func (c *Copier) fetch(ctx context.Context, m adminapi.Member, path string, receive func(io.Reader) error) error {
 	transfer, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	silence := time.AfterFunc(copySilence, func() { cancel(fmt.Errorf("it has sent nothing for %v", copySilence)) })
 	defer silence.Stop()
-	u := url.URL{Scheme: "https", Host: m.HTTPS, Path: IndexPath, RawQuery: fmt.Sprintf("version=%d&after=%d", want.Version, want.After)}
-	req, err := http.NewRequestWithContext(transfer, http.MethodGet, u.String(), nil)
+	req, err := http.NewRequestWithContext(transfer, http.MethodGet, "https://"+m.HTTPS+path, nil)
 	if err != nil {
 		return err
 	}
@@ -101,11 +92,12 @@ func (c *Copier) from(ctx context.Context, m adminapi.Member, want search.Wanted
 	defer resp.Body.Close() //nolint:errcheck // read only
 	switch resp.StatusCode {
 	case http.StatusOK:
-		return c.Search.Receive(ctx, watched{resp.Body, silence})
+		return receive(watched{resp.Body, silence})
 	case http.StatusNotFound:
-		return search.ErrNoCopy
+		return errNotOffered
 	}
-	return fmt.Errorf("it answers %s", resp.Status)
+	reason, _ := io.ReadAll(io.LimitReader(resp.Body, 500)) // the status is enough
+	return answerError{fmt.Sprintf("it answers %s: %s", resp.Status, strings.TrimSpace(string(reason)))}
 }
 
 // watched puts a timer off with each read.

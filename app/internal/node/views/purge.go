@@ -47,28 +47,32 @@ func (v *Views) purgeSnapshots(ctx context.Context, to event.Offset) error {
 	if last, err := v.Finder.LastErasure(); err != nil || last <= purged {
 		return err
 	}
-	now := v.State()
-	err := v.Snapshots.Rewrite(ctx, to, func(old *chat.State) (changed bool, err error) {
-		var erased []event.RoomID
-		for r := range old.Rooms() {
-			if is, ok := now.Room(r.ID); ok && is.CreatedAt == r.CreatedAt || r.Info.Topic == "" && r.Info.Description == "" {
-				continue
-			}
-			run, err := v.log.Read(r.Revision, 1)
-			if err != nil {
-				return false, err
-			}
-			if len(run) > 0 && run[0].Erased {
-				erased = append(erased, r.ID)
-			}
-		}
-		for _, id := range erased {
-			old.ForgetTexts(id)
-		}
-		return len(erased) > 0, nil
-	})
+	err := v.Snapshots.Rewrite(ctx, to, v.forgetErasedTexts)
 	if err == nil {
 		v.snapshotsPurged = to
 	}
 	return err
+}
+
+// forgetErasedTexts takes the topics and descriptions that the log has erased out of an earlier room state.
+func (v *Views) forgetErasedTexts(old *chat.State) (changed bool, err error) {
+	now := v.State()
+	var erased []event.RoomID
+	for r := range old.Rooms() {
+		is, ok := now.Room(r.ID)
+		if ok && is.CreatedAt == r.CreatedAt || r.Info.Topic == "" && r.Info.Description == "" {
+			continue
+		}
+		run, err := v.log.Read(r.Revision, 1)
+		if err != nil {
+			return false, err
+		}
+		if len(run) > 0 && run[0].Erased {
+			erased = append(erased, r.ID)
+		}
+	}
+	for _, id := range erased {
+		old.ForgetTexts(id)
+	}
+	return len(erased) > 0, nil
 }

@@ -34,15 +34,15 @@ type Table struct {
 // newTable enters each projection. From its line follow its start, its health check and metrics, its row in `parley projection
 // list`, its rebuild, and the end of the node if it stops.
 func newTable(log auditindex.Source) (t Table) {
-	t.Rooms = enter(&t, state.New(), awaited|texts)
-	t.Messages = enter(&t, history.New(), awaited|texts)
-	t.Tree = enter(&t, merkle.New(), later)
-	t.Files = enter(&t, files.New(), 0)
-	t.Mentions = enter(&t, mentions.New(), texts)
-	t.Receipts = enter(&t, receipts.New(), 0)
-	t.Traces = enter(&t, new(traces.Index), texts)
-	t.Postings = enter(&t, auditindex.New(log, auditindex.Block), 0)
-	t.Replies = enter(&t, new(threads.Index), 0)
+	t.Rooms = enter(&t, state.New(), awaited|texts|copyable)
+	t.Messages = enter(&t, history.New(), awaited|texts|copyable)
+	t.Tree = enter(&t, merkle.New(), later|copyable)
+	t.Files = enter(&t, files.New(), copyable)
+	t.Mentions = enter(&t, mentions.New(), texts|copyable)
+	t.Receipts = enter(&t, receipts.New(), copyable)
+	t.Traces = enter(&t, new(traces.Index), texts|copyable)
+	t.Postings = enter(&t, auditindex.New(log, auditindex.Block), copyable)
+	t.Replies = enter(&t, new(threads.Index), copyable)
 	// It is never copied, because nodes check each other by it.
 	t.ProofIndex = enter(&t, eventindex.New(log, eventindex.Block), later)
 	return t
@@ -55,6 +55,9 @@ const (
 	awaited traits = 1 << iota // people need it to chat, so the node is not ready before it is current
 	texts                      // its rows have what people wrote, so an erasure waits until it has deleted them
 	later                      // it is expensive and only proofs need it, so it catches up after the others
+	// copyable lets a new node take the rows of another one. It is not for a projection by which nodes check each
+	// other, unless the node checks the copy too, as it does for the room state.
+	copyable
 )
 
 // View is a projection with the runner that feeds it.

@@ -38,6 +38,9 @@ type Views struct {
 
 	threadWaits waitBreaker // all deliveries of the node stand still while one waits for the threads
 
+	steps                      longSteps
+	unpurged, unchecked, wrong reminder // of what is left to do after a copy
+
 	snapshotsPurged event.Offset // they lack the texts that were erased up to here; only the eraser uses it
 }
 
@@ -73,6 +76,9 @@ func (v *Views) name(unreadable iter.Seq[chat.PublishedSetting]) {
 }
 
 func (v *Views) open(ctx context.Context, data string, load projections.BusyReporter) (err error) {
+	v.unpurged.open(filepath.Join(data, datadir.Views, unpurgedFile))
+	v.unchecked.open(filepath.Join(data, datadir.Views, uncheckedFile))
+	v.wrong.open(filepath.Join(data, datadir.Views, wrongFile))
 	// They are in the directory of the views, so that an operator who deletes wrong views deletes them too.
 	v.Snapshots, err = snapshots.Open(snapshots.Options{Dir: filepath.Join(data, datadir.Views, "snapshots"), Version: v.Rooms.Rows.Version(),
 		Logger: v.logger, Keep: v.feedReceipts, Chain: v.ChainAt})
@@ -135,16 +141,6 @@ func (v *Views) CatchUp(ctx context.Context, o event.Offset) error {
 	return nil
 }
 
-// Behind says, for people, which projection CatchUp waits for, or nothing.
-func (v *Views) Behind() string {
-	for _, r := range v.with(awaited) {
-		if lag := r.Lag(); lag > 0 {
-			return fmt.Sprintf("projection %s is at event %d of %d", r.Name(), r.Offset(), uint64(r.Offset())+lag)
-		}
-	}
-	return ""
-}
-
 // Watch calls fail for each projection that stops before ctx ends. A node can do without a search index, so these are left out.
 func (v *Views) Watch(ctx context.Context, fail func(error)) {
 	var all sync.WaitGroup
@@ -184,7 +180,7 @@ func (v *Views) Status(node event.NodeID) (out []adminapi.ProjectionStatus) {
 	}
 	for _, r := range v.Runners() {
 		s := adminapi.ProjectionStatus{Projection: r.Name(), Node: node, Version: versions[r.Name()], State: "running",
-			Offset: r.Offset(), Lag: event.Offset(r.Lag())}
+			Offset: r.Offset(), Lag: event.Offset(r.Lag()), Progress: v.Progress(r.Name())}
 		if err := r.Err(); err != nil {
 			s.State, s.LastError = "stopped", err.Error()
 		}
@@ -197,7 +193,7 @@ func (v *Views) Status(node event.NodeID) (out []adminapi.ProjectionStatus) {
 func (v *Views) Rebuild(ctx context.Context, name string) error {
 	for _, r := range v.Runners() {
 		if r.Name() == name {
-			err := r.Rebuild(ctx, nil)
+			err := v.rebuild(ctx, r)
 			if errors.Is(err, projections.ErrRebuilding) || errors.Is(err, projections.ErrStopped) {
 				return chat.Refuse(chat.CodeConflict, "%v", err)
 			}
@@ -205,6 +201,15 @@ func (v *Views) Rebuild(ctx context.Context, name string) error {
 		}
 	}
 	return chat.Refuse(chat.CodeNotFound, "there is no projection %q; `parley projection list` shows them", name)
+}
+
+// rebuild rebuilds a projection or an index as a long step.
+func (v *Views) rebuild(ctx context.Context, r *projections.Runner) error {
+	err := r.Rebuild(ctx, func(done, total event.Offset) { v.steps.setEvents(r.Name(), rebuilding, done, total) })
+	if !errors.Is(err, projections.ErrRebuilding) {
+		v.steps.end(r.Name())
+	}
+	return err
 }
 
 // Close ends the runners, and closes the stores.

@@ -1,0 +1,59 @@
+package node
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"parley/app/internal/datadir"
+	"parley/app/internal/node/views"
+)
+
+// A copied room state is no second opinion. Only a node that has started offers copies, and only to other nodes.
+func TestCopiedStateDoesNotVote(t *testing.T) {
+	x := newTrio(t)
+	offerOf := func(n *Node, client *http.Client) int {
+		resp, err := client.Get("https://" + n.Addresses().HTTPS + views.OfferPath)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer resp.Body.Close()
+		return resp.StatusCode
+	}
+	member := x.nodes[1].nodes.Client("n1")
+	if status := offerOf(x.nodes[0], member); status != http.StatusOK {
+		t.Errorf("a member gets the status %d", status)
+	}
+	anonymous := x.nodes[1].identity.PeerClient("n1")
+	anonymous.GetClientCertificate, anonymous.Certificates = nil, nil
+	stranger := &http.Client{Transport: &http.Transport{TLSClientConfig: anonymous}}
+	defer stranger.CloseIdleConnections()
+	if status := offerOf(x.nodes[0], stranger); status != http.StatusForbidden {
+		t.Errorf("a client without a certificate gets the status %d", status)
+	}
+
+	for i := range x.nodes {
+		x.stop(i)
+	}
+	if err := os.WriteFile(filepath.Join(x.cfg[0].Data, datadir.Views, "copy-unchecked"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	x.nodes[0] = x.open(0) // alone it does not get ready, and does not check its state
+	n := x.nodes[0]
+	stateHash := func() string {
+		d, err := adminPool{n: n}.Digest(t.Context(), n.views.State().Offset())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return d.State
+	}
+	if hash := stateHash(); hash != "" {
+		t.Errorf("the node tells others the hash %s of a copied state", hash)
+	}
+	if n.copyObjection() == nil {
+		t.Error("a node that has not started offers copies")
+	}
+	x.nodes[1] = x.open(1)
+	until(t, "the checked state counts", func() bool { return stateHash() != "" })
+}

@@ -1,0 +1,157 @@
+package views
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"parley/internal/base/durable"
+	"parley/internal/base/wait"
+	"parley/log/event"
+	"parley/projections"
+	"parley/projections/chat"
+)
+
+// Names of the reminders, in the directory of the views.
+const (
+	unpurgedFile  = "copy-unpurged"  // the store may have copied texts that the log had erased before
+	uncheckedFile = "copy-unchecked" // the room state is a copy that was not compared with the log yet
+	wrongFile     = "copy-wrong"     // it differed, and not all copies are replaced yet
+)
+
+// reminder is an empty file that says that some work is still to be done, even after a crash.
+type reminder struct {
+	path string
+	due  atomic.Bool
+}
+
+func (r *reminder) open(path string) {
+	_, err := os.Stat(path)
+	r.path = path
+	r.due.Store(!errors.Is(err, fs.ErrNotExist))
+}
+
+func (r *reminder) set() error {
+	r.due.Store(true)
+	return durable.WriteFile(r.path, nil)
+}
+
+func (r *reminder) clear() error {
+	if err := os.Remove(r.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	r.due.Store(false)
+	return nil
+}
+
+// StateIsCopied reports whether the room state rests on the word of another node. Then it must not count when nodes are
+// compared: a wrong node and its copy would outvote a correct one.
+func (v *Views) StateIsCopied() bool { return v.unchecked.due.Load() }
+
+// FinishCopies does what is left to do after projections were copied, also before this start. It tries until it has
+// succeeded, or ctx ends. The log must be current, and no copy may be under way.
+func (v *Views) FinishCopies(ctx context.Context) {
+	for {
+		err := v.purgeCopies(ctx)
+		if err == nil {
+			err = v.checkCopiedState(ctx)
+		}
+		if err == nil || ctx.Err() != nil {
+			return
+		}
+		v.logger.Warn("the copied projections could not be checked; this node tries again in a minute", "error", err)
+		if wait.Sleep(ctx, time.Minute) != nil {
+			return
+		}
+	}
+}
+
+// purgeCopies takes removed texts out of the files of the store. The eraser would not do that for a text that had
+// been erased when its entry arrived.
+func (v *Views) purgeCopies(ctx context.Context) error {
+	if !v.unpurged.due.Load() {
+		return nil
+	}
+	if err := v.purgeRows(ctx, v.log.Head().Offset); err != nil {
+		return err
+	}
+	return v.unpurged.clear()
+}
+
+// checkCopiedState compares a copied room state with the one that follows from the log. If they differ, nothing that
+// came from the other node is trusted any more.
+func (v *Views) checkCopiedState(ctx context.Context) error {
+	if !v.StateIsCopied() {
+		return nil
+	}
+	if v.wrong.due.Load() {
+		return v.rebuildCopies(ctx)
+	}
+	own, copied, err := v.deriveState(ctx)
+	if err != nil {
+		return err
+	}
+	if own.HashInSteps(wait.Gently(ctx.Done())) == copied.HashInSteps(wait.Gently(ctx.Done())) {
+		v.logger.Info("the copied room state agrees with the log", "offset", own.Offset())
+		return v.unchecked.clear()
+	}
+	v.logger.Error("the room state that was copied from another node differs from the log, so this node rebuilds its "+
+		"projections; then the comparison of the nodes finds the wrong one", "offset", own.Offset())
+	if err := v.wrong.set(); err != nil {
+		return err
+	}
+	return v.rebuildCopies(ctx)
+}
+
+// deriveState applies the log to an empty state until that has reached the present room state, and returns both. It
+// takes at most a quarter of one processor.
+func (v *Views) deriveState(ctx context.Context) (own, present *chat.State, err error) {
+	const restPerWork, longestRest = 3, time.Second
+	defer v.steps.end(stateCheck)
+	own = chat.NewState()
+	var run []event.Envelope
+	for {
+		began := time.Now()
+		present = v.State()
+		lacking := present.Offset() - own.Offset()
+		if lacking == 0 {
+			return own, present, nil
+		}
+		v.steps.setEvents(stateCheck, checking, own.Offset(), present.Offset())
+		if run, err = v.log.ReadInto(run, own.Offset()+1, int(min(lacking, projections.DefaultRun))); err != nil {
+			return nil, nil, err
+		}
+		for i := range run {
+			if err := own.Fold(run[i], nil); err != nil {
+				return nil, nil, fmt.Errorf("apply event %d: %w", run[i].Offset, err)
+			}
+		}
+		if own.Offset() == present.Offset() {
+			return own, present, nil
+		}
+		if err := wait.Sleep(ctx, min(restPerWork*time.Since(began), longestRest)); err != nil {
+			return nil, nil, err
+		}
+	}
+}
+
+// rebuildCopies replaces all that may have been copied with the room state.
+func (v *Views) rebuildCopies(ctx context.Context) error {
+	runners := v.with(copyable)
+	failures := make([]error, len(runners))
+	var all sync.WaitGroup
+	for i, r := range runners {
+		all.Go(func() { failures[i] = v.rebuild(ctx, r) })
+	}
+	all.Wait()
+	v.Snapshots.Clear()
+	if err := errors.Join(append(failures, v.store.Purge(ctx))...); err != nil { // Purge also syncs the new rows
+		return err
+	}
+	return errors.Join(v.wrong.clear(), v.unchecked.clear())
+}

@@ -1,0 +1,334 @@
+package views
+
+import (
+	"bytes"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"parley/app/internal/datadir"
+	"parley/internal/adminapi"
+	"parley/internal/version"
+	"parley/log/event"
+	"parley/projections"
+	"parley/projections/chat"
+	"parley/projections/projectionstest"
+	"parley/projections/state"
+)
+
+// testNode has the views of a node, and its server log.
+type testNode struct {
+	*Views
+	events *projectionstest.Log
+	data   string
+
+	mu      sync.Mutex
+	lines   strings.Builder
+	applied int // events that the room state has read from the log
+}
+
+func (n *testNode) Write(b []byte) (int, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.lines.Write(b)
+}
+
+func (n *testNode) wantLine(t *testing.T, text string) {
+	t.Helper()
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if !strings.Contains(n.lines.String(), text) {
+		t.Errorf("the server log lacks %q:\n%s", text, &n.lines)
+	}
+}
+
+func (n *testNode) replayed() int {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.applied
+}
+
+func openTestNode(t *testing.T, l *projectionstest.Log, data string) *testNode {
+	t.Helper()
+	n := &testNode{events: l, data: data}
+	count := func(run []event.Envelope, _, _ *chat.State) {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		n.applied += len(run)
+	}
+	var err error
+	if n.Views, err = Open(t.Context(), data, l.Log, slog.New(slog.NewTextHandler(n, nil)), nil, count); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = n.Close() })
+	return n
+}
+
+func (n *testNode) awaitLog(t *testing.T) {
+	t.Helper()
+	for _, r := range n.with(0) {
+		projectionstest.Wait(t, r, n.events.Head().Offset)
+	}
+}
+
+func livingPeer(t *testing.T) *testNode {
+	t.Helper()
+	l := projectionstest.NewLog(t)
+	projectionstest.NewLife(l, 1).Until(500)
+	peer := openTestNode(t, l, t.TempDir())
+	peer.awaitLog(t)
+	return peer
+}
+
+type roundTrip func(*http.Request) *http.Response
+
+func (f roundTrip) RoundTrip(r *http.Request) (*http.Response, error) { return f(r), nil }
+
+// tampering changes the answer of a peer.
+type tampering func(path string, answer *httptest.ResponseRecorder)
+
+var thePeer = adminapi.Member{ID: "n2", HTTPS: "n2.test"}
+
+// copierOf returns a copier that calls the routes of a peer directly.
+func (n *testNode) copierOf(peer *testNode, objection error, tamper tampering) *Copier {
+	mux := http.NewServeMux()
+	peer.ServeCopies(mux, func() error { return objection })
+	client := &http.Client{Transport: roundTrip(func(r *http.Request) *http.Response {
+		r.TLS = &tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{nil}}
+		answer := httptest.NewRecorder()
+		mux.ServeHTTP(answer, r)
+		tamper(r.URL.Path, answer)
+		return &http.Response{StatusCode: answer.Code, Status: http.StatusText(answer.Code), Body: answer.Result().Body}
+	})}
+	return &Copier{Views: n.Views, Search: n.Search, Log: n.log, State: n.State, Ahead: 1, Logger: n.logger,
+		Client: func(event.NodeID) *http.Client { return client }}
+}
+
+// join starts a node with an empty disk. Its log arrives when it asks for rows, and otherwise afterwards.
+func join(t *testing.T, from *projectionstest.Log, peer *testNode, objection error, tamper tampering) *testNode {
+	t.Helper()
+	n := openTestNode(t, projectionstest.NewLog(t), t.TempDir())
+	projectionstest.Copy(t, from, n.events)
+	arrive := func() {
+		if _, err := n.events.Commit(n.events.LastIndex()); err != nil {
+			t.Error(err)
+		}
+	}
+	c := n.copierOf(peer, objection, func(path string, answer *httptest.ResponseRecorder) {
+		if strings.HasPrefix(path, rowsPath) {
+			arrive()
+		}
+		if tamper != nil {
+			tamper(path, answer)
+		}
+	})
+	c.copyIfBehind(t.Context(), t.Context(), thePeer, 0)
+	arrive()
+	n.awaitLog(t)
+	c.copyIfBehind(t.Context(), t.Context(), thePeer, 0)
+	c.WhenReady(t.Context(), []adminapi.Member{thePeer})
+	return n
+}
+
+func TestNewNodeCopiesAndThenChecks(t *testing.T) {
+	peer := livingPeer(t)
+	if err := peer.Snapshots.Take(peer.State()); err != nil {
+		t.Fatal(err)
+	}
+	n := join(t, peer.events, peer, nil, nil)
+	if n.replayed() != 0 || n.State().Hash() != peer.State().Hash() {
+		t.Errorf("the node has replayed %d events, or its state differs", n.replayed())
+	}
+	n.wantLine(t, "state, history, merkle, files, mentions, receipts, traces, postings, threads")
+	if got, want := n.Snapshots.Offsets(), peer.Snapshots.Offsets(); !slices.Equal(got, want) {
+		t.Errorf("it has the snapshots %v, want %v", got, want)
+	}
+
+	if err := n.Close(); err != nil {
+		t.Fatal(err)
+	}
+	n = openTestNode(t, n.events, n.data)
+	if !n.StateIsCopied() || n.Rooms.Offset() != peer.Rooms.Offset() {
+		t.Fatal("a restart has forgotten the copy, or that it is one")
+	}
+	n.FinishCopies(t.Context())
+	n.wantLine(t, "the copied room state agrees with the log")
+	left, err := filepath.Glob(filepath.Join(n.data, datadir.Views, "copy-*"))
+	if n.StateIsCopied() || len(left) > 0 || err != nil {
+		t.Errorf("after the check there are %v, %v", left, err)
+	}
+}
+
+func TestNodeWithoutAGoodCopyReadsItsLog(t *testing.T) {
+	peer := livingPeer(t)
+	rows := func(change func(*bytes.Buffer)) tampering {
+		return func(path string, answer *httptest.ResponseRecorder) {
+			if strings.HasPrefix(path, rowsPath) {
+				change(answer.Body)
+			}
+		}
+	}
+	foreign := projectionstest.NewLog(t)
+	projectionstest.NewLife(foreign, 2).Until(600)
+	for name, c := range map[string]struct {
+		log       *projectionstest.Log
+		objection error
+		tamper    tampering
+		line      string
+	}{
+		"damaged":     {peer.events, nil, rows(func(b *bytes.Buffer) { b.Bytes()[b.Len()/2] ^= 1 }), "was refused"},
+		"truncated":   {peer.events, nil, rows(func(b *bytes.Buffer) { b.Truncate(b.Len() - 1) }), "is incomplete"},
+		"another log": {foreign, nil, nil, "made from a log with another event"},
+		"differing":   {peer.events, errors.New("it differs from n3"), nil, "it differs from n3"},
+		"release 0.4": {peer.events, nil, func(_ string, a *httptest.ResponseRecorder) { a.Code = 404 }, "before 0.5"},
+		"another release": {peer.events, nil, func(_ string, a *httptest.ResponseRecorder) {
+			a.Body = bytes.NewBufferString(strings.Replace(a.Body.String(), version.Number, "9.9.9", 1))
+		}, "it runs release 9.9.9"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := join(t, c.log, peer, c.objection, c.tamper)
+			n.wantLine(t, c.line)
+			if want := int(c.log.Head().Offset); n.replayed() != want {
+				t.Errorf("the node has replayed %d events, want %d", n.replayed(), want)
+			}
+		})
+	}
+}
+
+// A copy of a wrong state is intact, and belongs to the log. Only reading the log reveals it.
+func TestWrongCopyIsReplaced(t *testing.T) {
+	healthy := livingPeer(t)
+	events, err := healthy.events.Read(1, 1000)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wrong := chat.NewState()
+	for _, e := range events {
+		if created, ok := e.Event.(*event.UserCreated); ok {
+			changed := *created
+			changed.Info.DisplayName = "Mallory"
+			e.Event = &changed
+		}
+		if err := wrong.Fold(e, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	data := t.TempDir()
+	store, err := projections.OpenStore(filepath.Join(data, datadir.Views), projections.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = store.Seed(state.New(), wrong.Offset(), wrong.Chain(), wrong.Rows())
+	if err := errors.Join(err, store.Close()); err != nil {
+		t.Fatal(err)
+	}
+	peer := openTestNode(t, healthy.events, data)
+	peer.awaitLog(t)
+	if err := peer.Snapshots.Take(peer.State()); err != nil {
+		t.Fatal(err)
+	}
+
+	n := join(t, peer.events, peer, nil, nil)
+	if n.State().Hash() != wrong.Hash() || !n.StateIsCopied() {
+		t.Fatal("the wrong state was not copied")
+	}
+	n.FinishCopies(t.Context())
+	n.wantLine(t, "differs from the log")
+	if n.State().Hash() != healthy.State().Hash() || n.StateIsCopied() || len(n.Snapshots.Offsets()) > 0 {
+		t.Errorf("the node has kept the wrong state, or the snapshots %v", n.Snapshots.Offsets())
+	}
+}
+
+// The peer is behind: it has a message and a topic that the log of the new node has erased.
+func TestCopyBringsNoErasedTextBack(t *testing.T) {
+	const message, topic = "Zq7xK9vWm3Lp0RtYb8NcHs5D", "Jf4uG1eXo6AiQw2EzVn9MkTd" // they do not compress
+	l := projectionstest.NewLog(t)
+	life := projectionstest.NewLife(l, 1)
+	const room = "00000000-0000-4000-8000-0000000000aa"
+	info := event.RoomInfo{Name: "Deal", Topic: topic, Privacy: event.PrivacyOpen}
+	for c := range life.State.Categories() {
+		info.Category = c.ID
+	}
+	meta := event.Meta{Room: room, By: "sip:user0@contoso.test", Salted: true}
+	created := l.Add(event.Draft{Meta: meta, Event: &event.RoomCreated{Info: info}})
+	posted := l.Add(event.Draft{Meta: meta, Event: &event.Posted{MessageID: 1, Text: message}})
+	behind := projectionstest.NewLog(t)
+	projectionstest.Copy(t, l, behind)
+	if _, err := behind.Commit(behind.LastIndex()); err != nil {
+		t.Fatal(err)
+	}
+	peer := openTestNode(t, behind, t.TempDir())
+	peer.awaitLog(t)
+	if err := peer.Snapshots.Take(peer.State()); err != nil {
+		t.Fatal(err)
+	}
+	removed := []event.MessageRef{{MessageID: 1, Offset: posted}}
+	end := l.Add(
+		event.Draft{Meta: meta, Event: &event.MessagesRemoved{Messages: removed}},
+		event.Draft{Meta: meta, Event: &event.RoomRemoved{}},
+		event.Draft{Meta: meta, Event: &event.TextsErased{Events: []event.Offset{created}}})
+	if erased, err := l.Erase(t.Context(), end); erased != 2 || err != nil {
+		t.Fatalf("%d texts were erased: %v", erased, err)
+	}
+
+	n := join(t, l, peer, nil, nil)
+	if n.replayed() != 3 || len(n.Snapshots.Offsets()) != 1 || len(n.filesWith(t, message)) == 0 {
+		t.Fatalf("the node has not copied: it has replayed %d events", n.replayed())
+	}
+	n.FinishCopies(t.Context())
+	if found := append(n.filesWith(t, message), n.filesWith(t, topic)...); len(found) > 0 {
+		t.Errorf("erased texts are in %v", found)
+	}
+}
+
+func (n *testNode) filesWith(t *testing.T, text string) (found []string) {
+	t.Helper()
+	err := filepath.WalkDir(filepath.Join(n.data, datadir.Views), func(name string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		content, err := os.ReadFile(name)
+		if bytes.Contains(content, []byte(text)) {
+			found = append(found, d.Name())
+		}
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return found
+}
+
+func TestStartingNodeSaysHowFarItIs(t *testing.T) {
+	n := openTestNode(t, projectionstest.NewLog(t), t.TempDir())
+	n.steps.expect(50_000)
+	n.measureLags()
+	if got, want := n.Behind(), "it is receiving the audit log: 0 of 50000 events"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+	body := n.steps.counting("history", bytes.NewReader(make([]byte, 4096)), 1<<20)
+	if _, err := body.Read(make([]byte, 2048)); err != nil {
+		t.Fatal(err)
+	}
+	n.measureLags()
+	status := n.Status("n1")
+	if got, want := status[0].Progress.String(), "catching up: 0 of 50000 events"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+	if got, want := status[1].Progress.String(), "copying: 2 of 1024 KiB"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
