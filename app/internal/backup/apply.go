@@ -28,6 +28,20 @@ const progressEntries = 256
 // Apply reads the backup up to a moment, verifies every entry, and applies the events with the rules of the server.
 // store gets each entry; it may be nil. progress may be nil.
 func (s *Set) Apply(ctx context.Context, m Moment, key *Key, store func(log.Record) error, progress func(done, total event.Offset)) (*Applied, error) {
+	var audit event.Auditor
+	return s.apply(ctx, m, key, progress, func(r *Applied, m Moment, e *log.Record) error {
+		if e == nil {
+			return nil
+		}
+		return r.entry(&audit, e, m, store)
+	})
+}
+
+// apply reads the backup up to a moment. take gets each entry, and nil at the end of each file. By then it must have
+// applied the entries.
+func (s *Set) apply(ctx context.Context, m Moment, key *Key, progress func(done, total event.Offset),
+	take func(r *Applied, m Moment, e *log.Record) error,
+) (*Applied, error) {
 	m = s.afterCorrections(m)
 	path, err := s.path(m)
 	if err != nil {
@@ -38,7 +52,6 @@ func (s *Set) Apply(ctx context.Context, m Moment, key *Key, store func(log.Reco
 	if m.Event > 0 {
 		total = m.Event
 	}
-	var audit event.Auditor
 	for _, p := range path {
 		keys, err := s.read(p.Name, key, func(e *log.Record) error {
 			if err := ctx.Err(); err != nil {
@@ -47,8 +60,11 @@ func (s *Set) Apply(ctx context.Context, m Moment, key *Key, store func(log.Reco
 			if progress != nil && e.Index%progressEntries == 0 {
 				progress(r.Event, total)
 			}
-			return r.entry(&audit, e, m, store)
+			return take(r, m, e)
 		})
+		if err == nil {
+			err = entryError(p.Name, take(r, m, nil))
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -67,18 +83,14 @@ func (s *Set) Apply(ctx context.Context, m Moment, key *Key, store func(log.Reco
 
 // entry applies an entry, or its part up to a moment.
 func (r *Applied) entry(audit *event.Auditor, e *log.Record, m Moment, store func(log.Record) error) error {
-	if e.Index != r.Entry+1 || e.Term < r.Term {
-		return class.Errorf(event.ErrCorrupt, "its entries are out of order: entry %d (term %d) follows entry %d (term %d)", e.Index, e.Term, r.Entry, r.Term)
+	if err := r.checkOrder(e); err != nil {
+		return err
 	}
 	enough := false
 	if e.Type == 0 {
-		head, bodies, err := event.Split(e.Data)
+		b, events, err := decode(audit, e)
 		if err != nil {
-			return fmt.Errorf("entry %d: %w", e.Index, err)
-		}
-		b, events, err := audit.Decode(head, bodies, e.Index)
-		if err != nil {
-			return fmt.Errorf("entry %d: %w", e.Index, err)
+			return err
 		}
 		later := r.Event == 0 || b.At > r.State.LogTime()
 		if b.Base == r.Event+1 && b.Prev == r.chain && later { // otherwise it is void, as in the log
@@ -94,17 +106,9 @@ func (r *Applied) entry(audit *event.Auditor, e *log.Record, m Moment, store fun
 					return fmt.Errorf("entry %d: %w", e.Index, err)
 				}
 			}
-			for i := range events[:n] {
-				if err := r.State.Fold(events[i], nil); err != nil {
-					return fmt.Errorf("apply event %d (%s): %w", events[i].Offset, events[i].Kind(), err)
-				}
-				r.uploads.follow(&events[i])
-				if erases(events[i].Kind()) {
-					r.removal = events[i].Offset
-				}
+			if err := r.fold(events[:n]); err != nil {
+				return err
 			}
-			last := &events[n-1]
-			r.Event, r.At, r.chain, r.Chain = last.Offset, last.At, last.Chain, last.Chain.String()
 		}
 	}
 	r.Entry, r.Term = e.Index, e.Term
@@ -116,5 +120,42 @@ func (r *Applied) entry(audit *event.Auditor, e *log.Record, m Moment, store fun
 	if enough || m.Event > 0 && r.Event == m.Event {
 		return errEnough
 	}
+	return nil
+}
+
+// checkOrder refuses an entry that is not the next one.
+func (r *Applied) checkOrder(e *log.Record) error {
+	if e.Index != r.Entry+1 || e.Term < r.Term {
+		const text = "its entries are out of order: entry %d (term %d) follows entry %d (term %d)"
+		return class.Errorf(event.ErrCorrupt, text, e.Index, e.Term, r.Entry, r.Term)
+	}
+	return nil
+}
+
+// decode verifies the entry of a command, and returns its events.
+func decode(audit *event.Auditor, e *log.Record) (b event.Audited, events []event.Envelope, err error) {
+	head, bodies, err := event.Split(e.Data)
+	if err == nil {
+		b, events, err = audit.Decode(head, bodies, e.Index)
+	}
+	if err != nil {
+		return b, nil, fmt.Errorf("entry %d: %w", e.Index, err)
+	}
+	return b, events, nil
+}
+
+// fold applies the next events, which are at least one.
+func (r *Applied) fold(events []event.Envelope) error {
+	for i := range events {
+		if err := r.State.Fold(events[i], nil); err != nil {
+			return fmt.Errorf("apply event %d (%s): %w", events[i].Offset, events[i].Kind(), err)
+		}
+		r.uploads.follow(&events[i])
+		if erases(events[i].Kind()) {
+			r.removal = events[i].Offset
+		}
+	}
+	last := &events[len(events)-1]
+	r.Event, r.At, r.chain, r.Chain = last.Offset, last.At, last.Chain, last.Chain.String()
 	return nil
 }

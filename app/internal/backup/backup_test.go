@@ -169,7 +169,7 @@ func TestEveryMoment(t *testing.T) {
 			m = Moment{Time: run[0].At}
 		}
 		to := filepath.Join(t.TempDir(), "log")
-		r, err := s.write(t.Context(), to, Restoring{At: m}, nil)
+		r, err := s.WriteLog(t.Context(), to, m, nil, nil)
 		if err != nil {
 			t.Fatalf("%s: %v", m, err)
 		}

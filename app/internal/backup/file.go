@@ -263,11 +263,7 @@ func (s *Set) read(name string, key *Key, entry func(*log.Record) error) (keys [
 			if err := dec.Unmarshal(b, &e); err != nil {
 				return damagedBy(name, err)
 			}
-			if err := entry(&e.Record); errors.Is(err, event.ErrCorrupt) {
-				return damagedBy(name, err)
-			} else if err != nil {
-				return fmt.Errorf("%s: %w", name, err)
-			}
+			return entryError(name, entry(&e.Record))
 		case itemKeys:
 			keys = bytes.Clone(b)
 		case itemEnd:
@@ -280,6 +276,17 @@ func (s *Set) read(name string, key *Key, entry func(*log.Record) error) (keys [
 		err = nil
 	}
 	return keys, err
+}
+
+// entryError names the file in an error about one of its entries.
+func entryError(name string, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, event.ErrCorrupt):
+		return damagedBy(name, err)
+	}
+	return fmt.Errorf("%s: %w", name, err)
 }
 
 func unknownItem(name string, kind byte) error {

@@ -52,6 +52,19 @@ func (h *History) Last(ctx context.Context, place string) (adminapi.BackupRun, e
 	return h.byPlace[place], err
 }
 
+// LastOfPool returns the last backup of this pool. timelineBegan is the first event of the present timeline, or 0.
+// If that is a restore, it does not read the earlier events, which takes long while their index is being built.
+func (h *History) LastOfPool(ctx context.Context, timelineBegan event.Offset) (adminapi.BackupRun, error) {
+	first, err := h.Log.Read(timelineBegan, 1)
+	if err != nil || len(first) == 0 {
+		return adminapi.BackupRun{}, err
+	}
+	if recovered, ok := first[0].Event.(*event.PoolRecovered); ok && recovered.NewPool() {
+		return (&History{Log: h.Log, Index: h.Index, read: timelineBegan}).Last(ctx, "")
+	}
+	return h.Last(ctx, "")
+}
+
 // Pool returns which pool has the log, and on which timeline it is. After an error the result is that for the events
 // before the error.
 func (h *History) Pool(ctx context.Context) (adminapi.BackupPool, error) {

@@ -2,11 +2,18 @@ package backup
 
 import (
 	"context"
+	"errors"
 
+	"parley/log"
 	"parley/log/event"
 )
 
 // WriteLog writes the log of the backup up to a moment into a new directory, and applies its events like Apply.
 func (s *Set) WriteLog(ctx context.Context, dir string, at Moment, key *Key, progress func(done, total event.Offset)) (*Applied, error) {
-	return s.write(ctx, dir, Restoring{At: at, Key: key}, progress)
+	l, err := log.Open(dir, log.Options{EntryBytes: decodedBytes})
+	if err != nil {
+		return nil, err
+	}
+	r, err := s.write(ctx, &logWriter{log: l}, Restoring{At: at, Key: key}, progress)
+	return r, errors.Join(err, l.Close())
 }

@@ -20,7 +20,6 @@ import (
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/compliance"
-	"parley/internal/base/class"
 	"parley/internal/base/durable"
 	"parley/log"
 	"parley/log/blobs"
@@ -99,7 +98,7 @@ func (s *Set) Restore(ctx context.Context, o Restoring, now time.Time, progress 
 		return out, err
 	}
 	history := filepath.Join(work, "history")
-	if out.Applied, err = s.write(ctx, history, o, progress); err != nil {
+	if err := out.makeHistory(ctx, s, history, o, progress); err != nil {
 		return out, err
 	}
 	if o.Keys == nil && !o.DropKeys {
@@ -126,7 +125,7 @@ func (s *Set) Restore(ctx context.Context, o Restoring, now time.Time, progress 
 			return out, err
 		}
 	}
-	if err := out.fill(ctx, p, history, now, progress); err != nil {
+	if err := out.fill(p, history, now); err != nil {
 		return out, err
 	}
 	if err := out.share(ctx, s, p, o.Key); err != nil {
@@ -202,51 +201,27 @@ func emptyDir(dir string) (made bool, err error) {
 	return false, err
 }
 
-// Entries are appended to the log in runs of this size.
-const (
-	runEntries = 4096
-	runBytes   = 8 << 20
-)
-
-// write writes the history into a new log.
-func (s *Set) write(ctx context.Context, dir string, o Restoring, progress func(done, total event.Offset)) (r *Applied, err error) {
-	l, err := log.Open(dir, log.Options{})
+// makeHistory writes the log and the first projections into a directory.
+func (r *Restored) makeHistory(
+	ctx context.Context, s *Set, dir string, o Restoring, progress func(done, total event.Offset),
+) (err error) {
+	l, err := log.Open(filepath.Join(dir, datadir.Log), log.Options{EntryBytes: decodedBytes})
 	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, l.Close()) }()
-	var run []log.Record
-	size := 0
-	flush := func() error {
-		if len(run) == 0 {
-			return nil
-		}
-		if err := l.Append(run); err != nil {
-			return err
-		}
-		last := run[len(run)-1].Index
-		run, size = run[:0], 0
-		_, err := l.Commit(last)
 		return err
 	}
-	r, err = s.Apply(ctx, o.At, o.Key, func(e log.Record) error {
-		run, size = append(run, e), size+len(e.Data)
-		if len(run) < runEntries && size < runBytes {
-			return nil
-		}
-		return flush()
-	}, progress)
+	defer func() { err = errors.Join(err, l.Close()) }()
+	views, err := openFirstViews(ctx, filepath.Join(dir, datadir.Views), l)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if err := flush(); err != nil {
-		return nil, err
+	defer func() { err = errors.Join(err, views.store.Close()) }()
+	if r.Applied, err = s.write(ctx, &logWriter{log: l, readers: views.runners}, o, progress); err != nil {
+		return err
 	}
-	if h := l.Head(); h.Offset != r.Event || h.Chain != r.chain {
-		return nil, class.Errorf(event.ErrCorrupt, "the restored log ends with event %d and chain %s, but the backup with event %d and chain %s. Look at the disk, and restore again",
-			h.Offset, h.Chain, r.Event, r.chain)
+	if err := views.addState(r.Applied); err != nil {
+		return err
 	}
-	return r, nil
+	return r.erase(ctx, l, views.store.Purge)
 }
 
 // addKeys gives the nodes the old signing keys, behind their new one. The old ones open the passwords.
@@ -259,8 +234,8 @@ func addKeys(p *pooldir.Pool, keys []byte) error {
 	return nil
 }
 
-// fill makes the data directories of all nodes from a log.
-func (r *Restored) fill(ctx context.Context, p *pooldir.Pool, history string, now time.Time, progress func(done, total event.Offset)) error {
+// fill makes the data directories of all nodes from what makeHistory has written.
+func (r *Restored) fill(p *pooldir.Pool, history string, now time.Time) error {
 	var members []raftnode.Server
 	var nodes []config.Config
 	for _, n := range p.Nodes {
@@ -277,14 +252,11 @@ func (r *Restored) fill(ctx context.Context, p *pooldir.Pool, history string, no
 	if err != nil {
 		return err
 	}
-	l, err := log.Open(history, log.Options{})
+	l, err := log.Open(filepath.Join(history, datadir.Log), log.Options{})
 	if err != nil {
 		return err
 	}
-	views := history + "-views"
-	if err = r.erase(ctx, l); err == nil {
-		err = makeViews(ctx, views, l, progress)
-	}
+	views := filepath.Join(history, datadir.Views)
 	for _, c := range nodes {
 		if err == nil {
 			err = os.MkdirAll(c.Data, 0o700)
@@ -316,7 +288,8 @@ func (r *Restored) fill(ctx context.Context, p *pooldir.Pool, history string, no
 }
 
 // erase carries out the removals that no feed waits for. Files of the backup from before a removal still have its texts.
-func (r *Restored) erase(ctx context.Context, l *log.Log) error {
+// purgeViews takes them out of the files of the projections.
+func (r *Restored) erase(ctx context.Context, l *log.Log, purgeViews func(context.Context) error) error {
 	to := r.Event
 	for f := range r.State.Feeds() {
 		if !f.Active() || !f.IsArchive() {
@@ -327,7 +300,8 @@ func (r *Restored) erase(ctx context.Context, l *log.Log) error {
 			r.Waiting = append(r.Waiting, f.Name)
 		}
 	}
-	if _, err := l.Erase(ctx, to); err != nil && !errors.Is(err, log.ErrRemoval) { // the nodes report that one, and run
+	_, err := l.Erase(ctx, to, purgeViews)
+	if err != nil && !errors.Is(err, log.ErrRemoval) { // the nodes report that one, and run
 		return fmt.Errorf("erase the texts of removed messages: %w", err)
 	}
 	return nil

@@ -5,42 +5,39 @@ import (
 	"errors"
 
 	"parley/log"
-	"parley/log/event"
 	"parley/projections"
+	"parley/projections/files"
 	"parley/projections/history"
+	"parley/projections/receipts"
 	"parley/projections/state"
 )
 
-// viewsStep is the number of events between two reports of progress.
-const viewsStep = 10_000
+// firstViews are the projections that a node needs before it serves chat. A restore builds them once, while it writes
+// the log, and every node gets a copy. The nodes build the others while people chat.
+type firstViews struct {
+	store   *projections.Store
+	runners []*projections.Runner
+}
 
-// makeViews builds the projections that a node waits for at its start. Every node gets a copy. Otherwise each of them
-// would build them when it starts, at the same time as its search index.
-func makeViews(ctx context.Context, dir string, l *log.Log, progress func(done, total event.Offset)) (err error) {
-	s, err := projections.OpenStore(dir, projections.Options{})
+// openFirstViews lets the projections follow a log. The room state is not among them: see addState.
+func openFirstViews(ctx context.Context, dir string, l *log.Log) (*firstViews, error) {
+	store, err := projections.OpenStore(dir, projections.Options{})
 	if err != nil {
-		return err
+		return nil, err
 	}
-	defer func() { err = errors.Join(err, s.Close()) }()
-	total := l.Head().Offset
-	var runs []*projections.Runner
-	for _, p := range []projections.Projection{state.New(), history.New()} {
-		r, err := s.Run(ctx, l, p)
+	v := &firstViews{store: store}
+	// Downloads need the files, and a start may compare the archives with the receipts.
+	for _, p := range []projections.Projection{history.New(), files.New(), receipts.New()} {
+		r, err := store.Run(ctx, l, p)
 		if err != nil {
-			return err
+			return nil, errors.Join(err, store.Close())
 		}
-		runs = append(runs, r)
+		v.runners = append(v.runners, r)
 	}
-	for o := event.Offset(0); o < total; {
-		o = min(o+viewsStep, total)
-		for _, r := range runs {
-			if err := r.WaitFor(ctx, o); err != nil {
-				return err
-			}
-		}
-		if progress != nil {
-			progress(o, total)
-		}
-	}
-	return nil
+	return v, nil
+}
+
+// addState adds the room state, which the restore has computed anyway.
+func (v *firstViews) addState(a *Applied) error {
+	return v.store.Seed(state.New(), a.Event, a.chain, a.State.Rows())
 }

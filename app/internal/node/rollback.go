@@ -86,7 +86,7 @@ func (n *Node) compareDestinations(ctx context.Context) error {
 func (n *Node) compareLastBackup(ctx context.Context) error {
 	brief, cancel := context.WithTimeout(ctx, destination.AnswerAtStart)
 	defer cancel()
-	run, err := n.backupHistory.Last(brief, "")
+	run, err := n.backupHistory.LastOfPool(brief, n.views.State().TimelineOffset())
 	if err != nil || !filepath.IsAbs(run.To) {
 		return err
 	}
