@@ -59,7 +59,7 @@ func TestGeneratedLog(t *testing.T) {
 		if state.Format() != format[1:] || monday.Sub(state.At().UTC()) > chat.LeapAhead {
 			t.Errorf("%s: the log has format %s, and ends at %v", format, state.Format(), state.At())
 		}
-		roots, err := eventindex.Verify(t.Context(), l, 1, l.Head().Offset, func(event.Offset) {})
+		roots, err := eventindex.Verify(t.Context(), l, l.Head().Offset, func(event.Offset) {})
 		if err != nil || (roots >= uint64(size.Days)) != (format == event.Format05) {
 			t.Errorf("%s: %d roots of the index, %v", format, roots, err)
 		}
