@@ -218,7 +218,8 @@ func (f *randomFirm) change() {
 		f.administer(&chat.ChangeUser{User: user.URI, Info: user.Info, To: to})
 		f.freed = append(f.freed, user.URI)
 	case 8:
-		sides := event.WallInfo{Name: "Wall", A: event.GroupPrincipal(f.groups[0]), B: event.GroupPrincipal(f.groups[1])}
+		sides := event.WallInfo{Name: "Wall", A: event.GroupPrincipal(f.groups[0]),
+			B: event.GroupPrincipal(f.groups[1])}
 		const wall = "88888888-8888-4888-8888-888888888888"
 		f.administer(oneOf[chat.Command](f.random, &chat.SetWall{ID: wall, Info: sides}, &chat.RemoveWall{ID: wall}))
 	case 9:
@@ -252,7 +253,8 @@ func (f *randomFirm) remove() {
 		}
 	case 5, 6, 7:
 		e := f.earlier(event.KindMessageSearched, event.KindReacted, event.KindRoomCreated, event.KindRoomChanged)
-		f.administer(&chat.EraseTexts{Room: f.room().ID, Events: []event.Offset{e.Offset}, Holds: f.State().KeepEpoch()})
+		f.administer(&chat.EraseTexts{Room: f.room().ID, Events: []event.Offset{e.Offset},
+			Holds: f.State().KeepEpoch()})
 	case 8:
 		if e := f.earlier(event.KindFileUploaded); e.Offset != 0 {
 			ref := event.FileRef{File: e.Event.(*event.FileUploaded).File, Offset: e.Offset, Size: 3}
