@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"parley/app/internal/datadir"
@@ -56,4 +57,23 @@ func TestCopiedStateDoesNotVote(t *testing.T) {
 	}
 	x.nodes[1] = x.open(1)
 	until(t, "the checked state counts", func() bool { return stateHash() != "" })
+}
+
+// A copied room state may lack a legal hold.
+func TestCopiedStateDeletesNothing(t *testing.T) {
+	x := newTrio(t)
+	x.stop(0)
+	// The node cannot remove a directory with contents, so its check never ends.
+	if err := os.MkdirAll(filepath.Join(x.cfg[0].Data, datadir.Views, "copy-unchecked", "x"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	x.nodes[0] = x.open(0)
+	x.ready(0)
+	until(t, "the copy holds deletion back", func() bool {
+		err := x.nodes[0].deletion.Check()
+		if err == nil {
+			t.Fatal("the node may delete by a room state that it has not checked")
+		}
+		return strings.Contains(err.Error(), "has copied")
+	})
 }

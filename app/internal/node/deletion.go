@@ -22,7 +22,16 @@ func (n *Node) newDeletionGuard() *deletion.Guard {
 		n.unrecordedRollback,
 		n.settingsObjection,
 		n.missingFeedObjection,
+		n.uncheckedCopy,
 	}}
+}
+
+// uncheckedCopy objects while the holds and retention periods in the room state rest on the word of another node.
+func (n *Node) uncheckedCopy() error {
+	if n.views.StateIsCopied() {
+		return ops.Unchecked("this node is still checking the room state that it has copied from another node")
+	}
+	return nil
 }
 
 // unrecordedRecovery objects from a recovery until its event, which pauses deletion, is in the log.
