@@ -53,6 +53,15 @@ func (r *reminder) clear() error {
 // compared: a wrong node and its copy would outvote a correct one.
 func (v *Views) StateIsCopied() bool { return v.unchecked.due.Load() }
 
+// hasWrongCopies fails until all that came with a wrong room state is replaced. The room state may be right again
+// before the others are, and then a node that copies them would notice nothing.
+func (v *Views) hasWrongCopies() error {
+	if v.wrong.due.Load() {
+		return errors.New("it is replacing wrong copies of its own")
+	}
+	return nil
+}
+
 // FinishCopies does what is left to do after projections were copied, also before this start. It tries until it has
 // succeeded, or ctx ends. The log must be current, and no copy may be under way.
 func (v *Views) FinishCopies(ctx context.Context) {

@@ -249,6 +249,18 @@ func TestWrongCopyIsReplaced(t *testing.T) {
 	}
 }
 
+func TestWrongCopiesAreNotPassedOn(t *testing.T) {
+	peer := livingPeer(t)
+	if err := peer.wrong.set(); err != nil {
+		t.Fatal(err)
+	}
+	n := join(t, peer.events, peer, nil, nil)
+	n.wantLine(t, "it is replacing wrong copies")
+	if n.StateIsCopied() {
+		t.Error("the node has copied")
+	}
+}
+
 // The peer is behind: it has a message and a topic that the log of the new node has erased.
 func TestCopyBringsNoErasedTextBack(t *testing.T) {
 	const message, topic = "Zq7xK9vWm3Lp0RtYb8NcHs5D", "Jf4uG1eXo6AiQw2EzVn9MkTd" // they do not compress

@@ -1,6 +1,7 @@
 package views
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io"
@@ -47,7 +48,7 @@ func (v *Views) ServeCopies(mux *http.ServeMux, objection func() error) {
 		OfferPath: v.serveOffer, rowsPath + "{name}": v.serveRows, snapshotsPath + "{offset}": v.serveSnapshot,
 	} {
 		mux.HandleFunc("GET "+path, forNodes(func(w http.ResponseWriter, r *http.Request) {
-			if err := objection(); err != nil {
+			if err := cmp.Or(objection(), v.hasWrongCopies()); err != nil {
 				http.Error(w, err.Error(), http.StatusConflict)
 				return
 			}
