@@ -22,6 +22,9 @@ type decider struct {
 	rooms *state.Rooms
 	since event.Offset // at which state was cloned from rooms
 
+	rebuilds      func() uint64 // counts the rebuilds of rooms; nil: there are none
+	knownRebuilds uint64        // when state was cloned
+
 	// recent has the last events that state has folded, while state waits to be replaced.
 	recent []event.Envelope
 
@@ -82,13 +85,18 @@ func (d *decider) Fold(e event.Envelope) error {
 	if err := d.state.Fold(e, nil); err != nil {
 		return err
 	}
-	if e.Offset > d.since+chat.ShareAfter {
+	if d.cloneIsDue() {
 		if len(d.recent) == mostRecent {
 			d.recent = nil
 		}
 		d.recent = append(d.recent, e)
 	}
 	return nil
+}
+
+// cloneIsDue reports whether the scratch state is old, or stems from a state that was rebuilt, and so may be wrong.
+func (d *decider) cloneIsDue() bool {
+	return d.state.Offset() > d.since+chat.ShareAfter || d.rebuilds != nil && d.rebuilds() != d.knownRebuilds
 }
 
 // mostRecent limits the events that shareMemory folds again, while commands wait.
@@ -99,15 +107,19 @@ const mostRecent = 8192
 func (d *decider) shareMemory() {
 	now := d.state.Offset()
 	inReach := func(s *chat.State) bool { return s.Offset() <= now && now-s.Offset() <= event.Offset(len(d.recent)) }
-	if now <= d.since+chat.ShareAfter || !inReach(d.rooms.Current()) {
+	if !d.cloneIsDue() || !inReach(d.rooms.Current()) {
 		return
+	}
+	var rebuilds uint64
+	if d.rebuilds != nil {
+		rebuilds = d.rebuilds()
 	}
 	clone := d.rooms.Clone()
 	if !inReach(clone) {
 		return
 	}
 	inFlight := d.recent[len(d.recent)-int(now-clone.Offset()):]
-	d.since, d.recent = now, nil
+	d.since, d.recent, d.knownRebuilds = now, nil, rebuilds
 	for _, e := range inFlight {
 		if clone.Fold(e, nil) != nil { // the log has another leader's events, so nothing decided here takes effect
 			return
@@ -125,12 +137,14 @@ func (a *Agent) Scratch(
 	if err := v.Rooms.WaitFor(ctx, head.Offset); err != nil {
 		return nil, sequencer.Head{}, fmt.Errorf("wait for the room state at event %d: %w", head.Offset, err)
 	}
+	rebuilds := v.StateRebuilds()
 	s := v.Rooms.Rows.Clone()
 	if s.Offset() != head.Offset {
 		return nil, sequencer.Head{}, fmt.Errorf("the room state ends at event %d, but the log at event %d: another node leads now", s.Offset(), head.Offset)
 	}
 	limiter := rates.New(rates.Limits{Posts: l.PostsPerMinute, Reads: l.ReadsPerMinute, Changes: l.ChangesPerMinute})
 	d := &decider{state: s, rates: limiter, rooms: v.Rooms.Rows, since: s.Offset(), recovery: a.Raft.Recovery,
+		rebuilds: v.StateRebuilds, knownRebuilds: rebuilds,
 		node: a.Node(), leapt: func(leap string) { a.unrecordedLeap.Store(&leap) }}
 	return d, sequencer.Head{Offset: head.Offset, Chain: head.Chain, At: head.At}, nil
 }

@@ -59,3 +59,25 @@ func TestBusyLeaderSharesItsScratchState(t *testing.T) {
 		}
 	}
 }
+
+// A leader that has replaced a wrong room state must not go on deciding by its clone of that.
+func TestLeaderDropsItsScratchStateAfterARebuild(t *testing.T) {
+	formed := func(domain string) *state.Rooms {
+		rooms := state.New()
+		first := event.Envelope{Offset: 1, Event: &event.PoolFormed{Domain: domain}}
+		if err := rooms.Apply(discardingWriter{}, first); err != nil {
+			t.Fatal(err)
+		}
+		rooms.Applied(nil)
+		return rooms
+	}
+	right, rebuilds := formed("right.test"), uint64(0)
+	d := &decider{state: formed("wrong.test").Clone(), rooms: right, since: 1}
+	d.rebuilds = func() uint64 { return rebuilds }
+	for rebuilds = range uint64(2) {
+		d.shareMemory()
+		if isRight := d.state.Hash() == right.Current().Hash(); isRight != (rebuilds == 1) || d.cloneIsDue() {
+			t.Errorf("after %d rebuilds: the scratch state is right: %v", rebuilds, isRight)
+		}
+	}
+}

@@ -244,6 +244,9 @@ func TestWrongCopyIsReplaced(t *testing.T) {
 	}
 	n.FinishCopies(t.Context())
 	n.wantLine(t, "differs from the log")
+	if n.StateRebuilds() != 1 {
+		t.Errorf("%d rebuilds of the room state were counted", n.StateRebuilds())
+	}
 	if n.State().Hash() != healthy.State().Hash() || n.StateIsCopied() || len(n.Snapshots.Offsets()) > 0 {
 		t.Errorf("the node has kept the wrong state, or the snapshots %v", n.Snapshots.Offsets())
 	}

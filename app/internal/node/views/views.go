@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -40,6 +41,8 @@ type Views struct {
 
 	steps                      longSteps
 	unpurged, unchecked, wrong reminder // of what is left to do after a copy
+
+	stateRebuilds atomic.Uint64
 
 	snapshotsPurged event.Offset // they lack the texts that were erased up to here; only the eraser uses it
 }
@@ -209,8 +212,14 @@ func (v *Views) rebuild(ctx context.Context, r *projections.Runner) error {
 	if !errors.Is(err, projections.ErrRebuilding) {
 		v.steps.end(r.Name())
 	}
+	if err == nil && r == v.Rooms.Runner {
+		v.stateRebuilds.Add(1)
+	}
 	return err
 }
+
+// StateRebuilds returns how often the room state was rebuilt since the start. Clones from before may be wrong.
+func (v *Views) StateRebuilds() uint64 { return v.stateRebuilds.Load() }
 
 // Close ends the runners, and closes the stores.
 func (v *Views) Close() error { return errors.Join(v.Search.Close(), v.store.Close()) }
