@@ -72,7 +72,8 @@ func saltedLedger(t *testing.T, w *adaptertest.World, erased, from event.Offset)
 // add stores an event after those before, which have a chain value, and returns the next.
 func (l *ledger) add(t *testing.T, e event.Envelope, chain event.Chain) event.Chain {
 	t.Helper()
-	b := event.Batch{Base: e.Offset, At: e.At, Prev: chain, Events: []event.Draft{{Meta: e.Meta, Event: e.Event}}, Salts: rand.NewChaCha8(chain)}
+	b := event.Batch{Base: e.Offset, At: e.LogTime(), Prev: chain,
+		Events: []event.Draft{{Meta: e.Meta, Event: e.Event}}, Salts: rand.NewChaCha8(chain)}
 	data, next, err := b.Seal()
 	if err != nil {
 		t.Fatal(err)

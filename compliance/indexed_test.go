@@ -141,7 +141,7 @@ func (h *history) ledger() *ledger {
 func (l *ledger) appendOfNode(t *testing.T, what event.Event) event.Offset {
 	last := l.events[len(l.events)-1]
 	l.add(t, event.Envelope{Offset: last.Offset + 1, At: last.At + event.Time(time.Second), Event: what,
-		Meta: event.Meta{By: event.NodePrincipal("n1"), Node: "n1", Salted: true}}, last.Chain)
+		Meta: event.Meta{By: event.NodePrincipal("n1"), Node: "n1", Salted: true, Ahead: last.Ahead}}, last.Chain)
 	return last.Offset + 1
 }
 
@@ -183,9 +183,9 @@ func (h *history) question() (q compliance.Asked) {
 func (l *ledger) exportPeriod(t *testing.T, k *compliance.Kind, q compliance.Asked) (fstest.MapFS, note.Verifier) {
 	t.Helper()
 	end := l.index.Marker - 1
-	q.First = 1
-	for l.events[q.First-1].At < q.Since {
-		q.First++
+	q.First = end + 1
+	for q.First > 1 && l.events[q.First-2].At >= q.Since {
+		q.First--
 	}
 	last := end
 	for q.Until != 0 && l.events[last-1].At > q.Until {

@@ -210,12 +210,14 @@ func (v *verifier) parts() {
 	c, r := v.proof.Case, v.report
 	early := r.First > 1 && (c.Since == 0 || r.Before == 0 || r.Before >= c.Since)
 	late := uint64(r.Last) < uint64(r.Checkpoint.Size) && (c.Until == 0 || r.After <= c.Until)
+	to := r.To
 	if v.indexed != nil { // it ends before the marker of its index at the latest
 		late = late && r.Last+1 < v.indexed.committed.Marker
+		to = earlierOf(to, v.indexed.lastAt) // the clock may have been corrected after its last selected event
 	} else if v.vouched != nil {
 		early, late = false, false // it has no events around its time
 	}
-	if early || late || r.From != 0 && r.From < c.Since || c.Until != 0 && r.To > c.Until && !c.ByPosting {
+	if early || late || r.From != 0 && r.From < c.Since || c.Until != 0 && to > c.Until && !c.ByPosting {
 		v.find(FileProof, "the events %d to %d, %s to %s, are not exactly those of the time that was asked for", r.First, r.Last, r.From, r.To)
 	}
 	for i, l := range []*CaseLater{c.Later, c.Newer} {

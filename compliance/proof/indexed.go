@@ -43,6 +43,7 @@ type indexCheck struct {
 	events     index.Events
 	scene      *contents.Scene // has only the sessions
 	cut        *contents.Cut
+	lastAt     event.Time // of the event with which the range of the case ends; 0: not shown
 	err        error
 }
 
@@ -73,7 +74,7 @@ func (v *verifier) indexedEvents() (err error) {
 	if err != nil || x.err != nil {
 		v.find(FileIndex, "%v", errors.Join(x.err, err))
 	}
-	r.Before, r.After = ends.Before, ends.After
+	r.Before, x.lastAt, r.After = ends.Before, ends.Last, ends.After
 	return nil
 }
 

@@ -32,7 +32,8 @@ type indexProof struct {
 	first, last, marker event.Offset
 	withheld            []event.RoomID
 
-	disclosed []event.Offset // ascending
+	selected  []event.Offset // ascending
+	disclosed []event.Offset // these and the other events of nodes, ascending
 	opened    []bool         // for each of them: a proof has its item
 }
 
@@ -42,7 +43,7 @@ func (w *writing) writeIndex(ctx context.Context, tree io.Writer, selected, mess
 	salted event.Offset,
 ) error {
 	x := &indexProof{Case: &w.about, first: w.Asked().First, last: w.Last, marker: w.Index.Marker,
-		withheld: w.Withheld, disclosed: selected}
+		withheld: w.Withheld, selected: selected}
 	prover := w.Index.Prover()
 	others, err := x.otherNodeEvents(ctx, prover)
 	if err != nil {
@@ -92,7 +93,7 @@ func (x *indexProof) selectsAll() bool { return len(x.Rooms)+len(x.People) == 0 
 func (x *indexProof) otherNodeEvents(ctx context.Context, prover *eventindex.Prover) (found []event.Offset, err error) {
 	collect := eventindex.Query{Wanted: x.inPeriod,
 		Open: func(e *event.Envelope, _ event.Time) (eventindex.Opening, error) {
-			if _, isSelected := slices.BinarySearch(x.disclosed, e.Offset); !isSelected {
+			if _, isSelected := slices.BinarySearch(x.selected, e.Offset); !isSelected {
 				found = append(found, e.Offset)
 			}
 			return eventindex.OpenBounds, nil
@@ -164,10 +165,18 @@ func (x *indexProof) listsOf(address event.Principal) lists {
 // pool returns the last request. The list of all events shows the times next to the case, and the selected events that
 // no other list has, such as searches in several rooms.
 func (x *indexProof) pool(otherNodeEvents []event.Offset) eventindex.Request {
-	before, after := x.first-1, x.last+1
-	single := []event.OffsetRange{{First: after, Last: after}}
-	if before > 0 {
-		single = append(single, event.OffsetRange{First: before, Last: before})
+	timed := []event.Offset{x.last + 1}
+	if x.first > 1 {
+		timed = append(timed, x.first-1)
+	}
+	// A clock that was ahead can have dated the last selected event beyond the period. The last event of the range
+	// then shows that the case does not go too far.
+	if _, isSelected := slices.BinarySearch(x.selected, x.last); !isSelected && !x.selectsAll() {
+		timed = append(timed, x.last)
+	}
+	var single []event.OffsetRange
+	for _, o := range timed {
+		single = append(single, event.OffsetRange{First: o, Last: o})
 	}
 	for i, o := range x.disclosed {
 		if _, isOfNode := slices.BinarySearch(otherNodeEvents, o); !x.opened[i] && !isOfNode {
@@ -178,7 +187,7 @@ func (x *indexProof) pool(otherNodeEvents []event.Offset) eventindex.Request {
 	of := lists{eventindex.AllEvents: {
 		Wanted: func(b eventindex.Bounds) bool { return overlaps(needed, b) || x.selectsAll() && x.inPeriod(b) },
 		Open: func(e *event.Envelope, _ event.Time) (eventindex.Opening, error) {
-			if e.Offset == before || e.Offset == after {
+			if slices.Contains(timed, e.Offset) {
 				return eventindex.OpenBounds, nil
 			}
 			return x.open(e, false)

@@ -14,8 +14,9 @@ import (
 
 var errMalformed = errors.New("it does not have the form of a proof from the index")
 
-// Ends has the times of the events next to a case. Before is 0 if the case begins with event 1.
-type Ends struct{ Before, After event.Time }
+// Ends has the times of the events next to a case, and of its last event. Before is 0 if the case begins with event 1.
+// Last is 0 unless that event is a pruned leaf.
+type Ends struct{ Before, Last, After event.Time }
 
 // Check reads the proofs for a case. It returns an error unless they lead to the root, and show that the disclosed
 // events are in the index, and that the index has no other event that the case selects.
@@ -49,7 +50,7 @@ func Check(proofs io.Reader, root []byte, scope *Scope, events Events) (Ends, er
 		return Ends{}, fmt.Errorf("lacks the times of the events before event %d and after event %d",
 			scope.First, scope.Last)
 	}
-	return Ends{before, after}, nil
+	return Ends{before, c.times[scope.Last], after}, nil
 }
 
 type checker struct {
@@ -57,7 +58,7 @@ type checker struct {
 	scope   *Scope
 	events  Events
 	secrets []salt                      // of the selected rooms, or if the case selects all, of the withheld ones
-	times   map[event.Offset]event.Time // of the events next to the case
+	times   map[event.Offset]event.Time // for Ends
 }
 
 // subject reads the proof for a subject, and returns the root that it leads to.
@@ -161,7 +162,7 @@ func (c *checker) pruned(l *list) hash {
 	default:
 		c.fail(fmt.Errorf("the case can lack events of %s from event %d to event %d", l.of, b.first, b.last))
 	}
-	if b.first == b.last && (b.first == c.scope.First-1 || b.first == c.scope.Last+1) {
+	if b.first == b.last && (b.first == c.scope.First-1 || b.first == c.scope.Last || b.first == c.scope.Last+1) {
 		c.times[b.first] = b.at.from
 	}
 	return b.hash(boundsSalt)
