@@ -80,7 +80,8 @@ func (s span) missing(r *proof.Report) (out []proof.Finding) {
 		find("is of a case with only the selected events, so it can lack events of any time")
 		return out
 	}
-	if c := r.Case; c != nil && c.ByPosting { // its events may go on after its time, and imports in them be of any time
+	// Imports, and events after a corrected clock, can be of any time. They are covered only for the case's own period.
+	if c := r.Case; c != nil && (c.ByPosting || isIndexed(r)) {
 		if f := s.from; f.at != 0 && f.at < c.Since {
 			find("has the messages that were posted from %s on, so it can lack those since %s", c.Since, f.text)
 		}

@@ -35,3 +35,22 @@ func TestSpanOfAnIndexedSelection(t *testing.T) {
 		}
 	}
 }
+
+// The index rules out later imports only for the period that a selection states, whatever events are next to it.
+func TestSpanBeyondThePeriodOfAnIndexedSelection(t *testing.T) {
+	noon := func(day int) event.Time { return event.Time(time.Date(2026, 3, day, 12, 0, 0, 0, time.UTC).UnixNano()) }
+	r := &proof.Report{First: 1, Last: 200, After: noon(20), Case: &proof.Case{Since: noon(5), Until: noon(9)},
+		Selection: &proof.Selection{Indexed: true}}
+	for _, c := range []struct {
+		from, to string
+		findings int
+	}{{"2026-03-06", "2026-03-08", 0}, {"2015-01-01", "", 1}, {"", "2026-03-15", 1}} {
+		wanted, err := parseSpan(c.from, c.to)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := wanted.missing(r); len(got) != c.findings {
+			t.Errorf("--from %q --to %q: %v, want %d findings", c.from, c.to, got, c.findings)
+		}
+	}
+}
