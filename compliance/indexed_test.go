@@ -244,6 +244,9 @@ func TestIndexedSelectionHasWhatTheCompleteCaseHas(t *testing.T) {
 				if !s.Indexed || s.Events != len(selected) || s.Vouched != old || h.salted == 1 && s.WithoutPath > 0 {
 					t.Errorf("%+v with the events %v", s, selected)
 				}
+				if s.Marker != l.index.Marker {
+					t.Errorf("the index ends with event %d, not %d", l.index.Marker, s.Marker)
+				}
 				l.checkHidden(t, dir, selected)
 
 				l.page = proof.PageFormat

@@ -54,3 +54,14 @@ func TestSpanBeyondThePeriodOfAnIndexedSelection(t *testing.T) {
 		}
 	}
 }
+
+// The verdict says if the signed log goes on after the index and the event that commits it.
+func TestVerdictNamesTheEndOfAnEarlierIndex(t *testing.T) {
+	for size, want := range map[int64]bool{101: false, 5000: true} {
+		r := &proof.Report{Case: new(proof.Case), Checkpoint: proof.Checkpoint{Size: size},
+			Selection: &proof.Selection{Indexed: true, Marker: 100, Committed: 101}}
+		if got := strings.Join(indexNotes(r), "\n"); strings.Contains(got, "imported after event 100") != want {
+			t.Errorf("with %d events: %s", size, got)
+		}
+	}
+}

@@ -329,6 +329,11 @@ func indexNotes(r *proof.Report) notes {
 		"%d, which `parley log verify` checks", r.Selection.Committed)}
 	out.count(r.Selection.WithoutPath, "so does the content of %d messages, whose paths in the signed tree would give "+
 		"events from before format 0.3 away")
+	// The exporter chooses the root, and an earlier one lacks later imports.
+	if marker := r.Selection.Marker; int64(marker)+1 < r.Checkpoint.Size {
+		out = append(out, fmt.Sprintf("not covered: messages that were imported after event %d, where that index "+
+			"ends; the signed log has %d events", marker, r.Checkpoint.Size))
+	}
 	if len(r.Case.Rooms) > 0 {
 		out = append(out, "not covered: searches in several rooms at once")
 	} else if len(r.Case.Withheld) > 0 {

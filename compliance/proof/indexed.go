@@ -66,7 +66,7 @@ func (v *verifier) indexedEvents() (err error) {
 	}
 	v.indexed = x
 	r := v.report
-	r.Selection.Indexed, r.Selection.Committed = true, x.commit.Offset
+	r.Selection.Indexed, r.Selection.Committed, r.Selection.Marker = true, x.commit.Offset, x.committed.Marker
 	if err := v.selected(); err != nil || len(r.Findings) > 0 {
 		return err
 	}

@@ -54,8 +54,8 @@ type Selection struct {
 	// Indexed says that the pool's index of its log shows that no selected event is missing. The following fields
 	// need it.
 	Indexed bool
-	// Committed is the event with the root of that index.
-	Committed event.Offset
+	// Committed is the event with the root of that index, and Marker is the last event that the index has.
+	Committed, Marker event.Offset
 	// WithoutPath counts the messages that only the index shows to be in the log. Vouched is then the number of events
 	// from before format 0.3, whose content the index does not cover.
 	WithoutPath int

@@ -253,9 +253,8 @@ func (b *Book) proven(s *sheet, f *Facts) {
 	counted(b.erased, "Messages whose texts were removed before the export: <b>%s</b>. Their authors and times are still proven.")
 	counted(f.Unheld, "Removed messages of which only the server’s signature says that no legal hold kept them: <b>%s</b>.")
 	counted(b.imported, "Messages that were imported from another system: <b>%s</b>. Within a page they stand at the time of their posting, and the pages are in the order of the import.")
-	item(f.ByPosting && !f.Indexed, "Imported messages were chosen by the time of their posting. "+
+	item(f.ByPosting, "Imported messages were chosen by the time of their posting. "+
 		"Only the server’s signature says that no more were imported later.")
-	item(f.ByPosting && f.Indexed, "Imported messages were chosen by the time of their posting.")
 	counted(f.ImportedLater, "Messages of this time that were imported after it, and are not in the case: <b>%s</b>.")
 	counted(f.CorrectedLater, "Corrections and withdrawals of these messages that came after this time, and are not in the case: <b>%s</b>.")
 	counted(f.Earlier, "Corrections and withdrawals of messages from before this time: <b>%s</b>.")
