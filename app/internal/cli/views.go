@@ -53,9 +53,10 @@ func (a *app) projectionRebuildCmd() *cobra.Command {
 		if all {
 			return a.rebuildAllProjections(cmd.Context())
 		}
-		stop := a.showRebuild(cmd.Context(), args[0])
+		pool, r := a.Pool(), rebuildRequest(args[0])
+		stop := a.showRebuild(cmd.Context(), pool, args[0])
 		defer stop()
-		return call(a, cmd.Context(), "projection rebuild", rebuildRequest(args[0]), func(p adminapi.ProjectionStatus) {
+		return shell.CallWith(cmd.Context(), &a.Shell, pool, "projection rebuild", r, func(p adminapi.ProjectionStatus) {
 			stop()
 			a.sayRebuilt(p)
 		})
@@ -79,7 +80,7 @@ func (a *app) rebuildAllProjections(ctx context.Context) error {
 		return shell.Failed("projection rebuild", err)
 	}
 	errs := make([]error, len(all))
-	stop := a.showRebuild(ctx, "")
+	stop := a.showRebuild(ctx, pool, "")
 	var requests sync.WaitGroup
 	for i, p := range all {
 		requests.Go(func() {
@@ -102,15 +103,15 @@ func (a *app) rebuildAllProjections(ctx context.Context) error {
 }
 
 // showRebuild shows the progress of a projection's rebuild until stop is called. Without a name it shows the slowest.
-func (a *app) showRebuild(ctx context.Context, name string) (stop func()) {
+func (a *app) showRebuild(ctx context.Context, pool *apiclient.Client, name string) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	client, bar := a.Pool(), a.Progress("projection rebuild")
+	bar := a.Progress("projection rebuild")
 	var shown sync.WaitGroup
 	shown.Go(func() {
 		defer bar.Done()
 		for range wait.Ticks(ctx, time.Second) {
 			var all []adminapi.ProjectionStatus
-			_ = client.Do(ctx, apiclient.Get(nil, "projections"), &all) // the rebuild reports its own errors
+			_ = pool.Do(ctx, apiclient.Get(nil, "projections"), &all) // the rebuild reports its own errors
 			all = slices.DeleteFunc(all, func(p adminapi.ProjectionStatus) bool {
 				return p.Progress.Step != adminapi.StepRebuilding || name != "" && p.Projection != name
 			})

@@ -87,9 +87,16 @@ func Failed(what string, err error) error {
 // Call sends one request and prints the answer: with --json one line for each object, otherwise with printText, which
 // gets names in the place of the ids of other objects. what names the action in errors.
 func Call[T any](ctx context.Context, a *Shell, what string, r apiclient.Request, printText func(T)) error {
+	return CallWith(ctx, a, a.Pool(), what, r, printText)
+}
+
+// CallWith is Call for a verb that has its client already. A second client would read the credential again, which
+// fails if that comes from a pipe.
+func CallWith[T any](
+	ctx context.Context, a *Shell, pool *apiclient.Client, what string, r apiclient.Request, printText func(T),
+) error {
 	r.Unconfirmed = a.Unconfirmed(what)
 	var raw json.RawMessage
-	pool := a.Pool()
 	if err := pool.Do(ctx, r, &raw); err != nil {
 		return Failed(what, err)
 	}
