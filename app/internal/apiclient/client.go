@@ -57,6 +57,8 @@ type Client struct {
 	http  *http.Client
 	slow  *http.Client // for streams
 
+	unlimited *http.Client // see Request.Unlimited
+
 	// before has the URL of listen.https for that of listen.admin. A node that has not restarted since it got the setting answers there.
 	before map[string]string
 
@@ -78,6 +80,10 @@ type Request struct {
 	Slow   bool   // it may take minutes
 	Key    string // idempotency key, so that a change takes effect once even if several nodes get it
 
+	// Unlimited makes Do wait for the answer for as long as the connection lasts. It is for work whose time grows with
+	// the log, and which the node abandons if the client hangs up.
+	Unlimited bool
+
 	// Patience is how long the request is repeated while the nodes answer, but none can handle it, for example because the leadership
 	// changes. Only for requests that may take effect twice.
 	Patience time.Duration
@@ -96,6 +102,9 @@ func (c *Client) Do(ctx context.Context, r Request, out any) error {
 	h := c.http
 	if r.Slow {
 		h = c.slow
+	}
+	if r.Unlimited {
+		h = c.unlimited
 	}
 	return c.try(ctx, h, r, func(resp *http.Response) error {
 		if out == nil {

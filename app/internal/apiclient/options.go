@@ -100,6 +100,7 @@ func New(o Options) (*Client, error) {
 		return nil, err
 	}
 	c.http, c.slow = newHTTP(trust, answerTimeout), newHTTP(trust, streamTimeout)
+	c.unlimited = newHTTP(trust, 0)
 	return c, nil
 }
 

@@ -65,7 +65,7 @@ func (a *app) projectionRebuildCmd() *cobra.Command {
 }
 
 func rebuildRequest(name string) apiclient.Request {
-	return apiclient.Request{Method: http.MethodPost, Path: []string{"projections", name, "rebuild"}, Slow: true}
+	return apiclient.Request{Method: http.MethodPost, Path: []string{"projections", name, "rebuild"}, Unlimited: true}
 }
 
 func (a *app) sayRebuilt(p adminapi.ProjectionStatus) {
