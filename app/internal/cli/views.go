@@ -99,7 +99,7 @@ func (a *app) rebuildAllProjections(ctx context.Context) error {
 	if err := cmp.Or(errs...); err != nil || !a.JSON {
 		return err
 	}
-	return a.Emit(all)
+	return shell.EmitAll(&a.Shell, all)
 }
 
 // showRebuild shows the progress of a projection's rebuild until stop is called. Without a name it shows the slowest.

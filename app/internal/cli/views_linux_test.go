@@ -50,3 +50,9 @@ func TestRebuildReadsTheCredentialOnce(t *testing.T) {
 		t.Errorf("output: %q", out)
 	}
 }
+
+func TestRebuildOfAllPrintsALineOfJSONForEach(t *testing.T) {
+	if out := rebuildWithPipedCredential(t, "--all", "--json"); out[0] != '{' || strings.Count(out, "\n") != 2 {
+		t.Errorf("output: %q", out)
+	}
+}
