@@ -154,7 +154,6 @@ func TestSparseCaseIsTheSameAsAFullOne(t *testing.T) {
 			compared := 0
 			for range 60 {
 				q, last := randomQuestion(f.random, l)
-				q.WithRooms = q.WithRooms && !f.strays // after a snapshot fewer of these are taken for true
 				format := oneOf(f.random, formats...)
 				l.page = oneOf(f.random, "", proof.PageFormat)
 				export := func(sparse bool) fstest.MapFS {

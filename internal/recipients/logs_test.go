@@ -131,3 +131,38 @@ func TestFindWithAMarkerThatWaitsInTheSnapshot(t *testing.T) {
 		t.Errorf("event %d is not in %v: %v", last.offset, found, err)
 	}
 }
+
+// A read marker that is ahead of its room does not count. So it opens no room, and its removal closes none.
+func TestFindIgnoresAMarkerAheadOfItsRoom(t *testing.T) {
+	for _, openedInBrowser := range []bool{true, false} {
+		f := newFirm(t, newPool(t, false), 1)
+		ann, bea := f.people[0], f.people[2]
+		id := f.closedRoom(bea)
+		room, _ := f.pool.State().Room(id)
+		room.Info.Privacy = event.PrivacyOpen
+		f.pool.Must(t, administrator, &chat.ChangeRoom{ID: room.ID, Info: room.Info})
+		snapshot := f.pool.State()
+		f.post(bea, room.ID, "the only message")
+		if openedInBrowser {
+			f.pool.Must(t, f.device(ann), &chat.ChangeMark{Room: room.ID, Change: chat.MarkRead, Read: 1})
+		}
+		content := roomxml.New(roomxml.Read, chat.RoomURI(domain, room.ID), "room", 2, nil)
+		marker := event.Setting{Category: roomxml.Read, Instance: 1, Content: content}
+		f.pool.Must(t, f.device(ann), &chat.PublishSetting{Setting: marker})
+		f.post(bea, room.ID, "while the marker is there")
+		f.pool.Must(t, f.device(ann), &chat.RemoveSetting{Category: roomxml.Read, Instance: 1})
+		f.post(bea, room.ID, "after its removal")
+
+		s := f.pool.State()
+		q := recipients.Query{People: s.People().Find(ann), First: snapshot.Offset() + 1, Last: s.Offset()}
+		for _, finder := range []recipients.Finder{{Log: f.pool.Log}, f.finder(), f.finderFrom(snapshot)} {
+			found, err := finder.Find(t.Context(), q)
+			for _, m := range f.messages[len(f.messages)-2:] {
+				if err != nil || m.got[0] != openedInBrowser || found.Has(room.ID, m.offset) != openedInBrowser {
+					t.Errorf("opened: %t; event %d was received: %t; found %v, %v",
+						openedInBrowser, m.offset, m.got[0], found, err)
+				}
+			}
+		}
+	}
+}

@@ -2,14 +2,12 @@ package recipients
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
 	"parley/internal/auditindex"
 	"parley/internal/logreplay"
-	"parley/internal/text/roomxml"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
@@ -72,7 +70,7 @@ func (f Finder) replay(ctx context.Context, r *replay) error {
 	if f.maxReplayed != 0 && needed.Len() > f.maxReplayed {
 		return ErrTooCostly
 	}
-	return r.run(ctx, f.Log, start, needed)
+	return r.run(ctx, f, start, needed)
 }
 
 // needsFewBefore reports whether there are only few changes of rights and events of the people before the first event.
@@ -100,17 +98,17 @@ func (r *replay) neededEvents(index *auditindex.Index, from event.Offset) auditi
 }
 
 // run folds only what the audiences of the people follow from.
-func (r *replay) run(
-	ctx context.Context, log auditindex.Source, start *chat.State, candidates auditindex.Candidates,
-) error {
+func (r *replay) run(ctx context.Context, f Finder, start *chat.State, candidates auditindex.Candidates) error {
 	r.begin(start)
-	err := candidates.Skim(ctx, log, func(e *event.Envelope) error {
+	folder := markerFolder{Finder: f, state: start, first: start.Offset() + 1, last: r.last,
+		rooms: map[event.RoomID]*newestMessage{}}
+	err := candidates.Skim(ctx, f.Log, func(e *event.Envelope) error {
 		r.follow(e)
 		reduced, needed := r.reduce(e)
 		if !needed {
 			return nil
 		}
-		if err := errors.Join(r.acceptWaitingMarker(e), r.state.FoldSparse(&reduced)); err != nil {
+		if err := folder.fold(ctx, &reduced); err != nil {
 			return fmt.Errorf("cannot apply event %d (%s): %w", e.Offset, e.Kind(), err)
 		}
 		return nil
@@ -119,23 +117,6 @@ func (r *replay) run(
 		r.end()
 	}
 	return err
-}
-
-// acceptWaitingMarker prepares for a setting that follows a room. A snapshot can have a read marker with its instance
-// that was ahead of its room, and that counts from now on if the room has caught up. The replay has no messages, so
-// it assumes that.
-func (r *replay) acceptWaitingMarker(e *event.Envelope) error {
-	follow, ok := e.Event.(*event.SettingPublished)
-	if !ok || follow.Setting.Category != roomxml.Follow {
-		return nil
-	}
-	marker, exists := r.state.Setting(e.By, roomxml.Read, follow.Setting.Instance)
-	if !exists || marker.Room != "" {
-		return nil
-	}
-	again := *e
-	again.Event = &event.SettingPublished{Setting: marker.Setting}
-	return r.state.FoldSparse(&again)
 }
 
 func (r *replay) begin(state *chat.State) {
