@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"os"
 	"path/filepath"
 
+	"parley/app/internal/apiclient"
 	"parley/app/internal/bench/company"
 	"parley/app/internal/bench/consolepages"
 	"parley/app/internal/datadir"
@@ -14,6 +16,7 @@ import (
 	"parley/app/internal/pooldir"
 	"parley/internal/base/wait"
 	"parley/internal/text/sampletext"
+	"parley/log/event"
 )
 
 const workingDaysPerYear = 250
@@ -217,6 +220,10 @@ func (t *trial) restartAfterImport(ctx context.Context) error {
 	if err := errors.Join(err, t.settle(ctx)); err != nil {
 		return err
 	}
+	// The barrier would refuse the rooms of the file that have people of both sides.
+	if err := t.parley(ctx, "wall", "rm", barrierName, "--force"); err != nil {
+		return err
+	}
 	if err := t.parley(ctx, "data", "import", file, "--force"); err != nil {
 		return err
 	}
@@ -229,8 +236,30 @@ func (t *trial) restartAfterImport(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := t.checkImported(ctx, size.Messages); err != nil { // only now, so that the node gets no rest before
+		return err
+	}
 	wall, cpu, peak := c.figures(fmt.Sprintf("restart after importing %d messages", size.Messages))
 	wall.AtMost = 3
 	t.add(wall, cpu, peak)
 	return t.node.chat()
+}
+
+// checkImported fails unless the audit log has a number of imported messages.
+func (t *trial) checkImported(ctx context.Context, want int) error {
+	imported := 0
+	count := func(e struct{ Kind string }) error {
+		if e.Kind == event.KindMessageImported.String() {
+			imported++
+		}
+		return nil
+	}
+	events := apiclient.Get(url.Values{"from": {fmt.Sprint(t.Events + 1)}}, "log", "events")
+	if err := t.node.api.Stream(ctx, events, apiclient.Each(count)); err != nil {
+		return err
+	}
+	if imported != want {
+		return fmt.Errorf("the pool has imported %d of %d messages", imported, want)
+	}
+	return nil
 }
