@@ -53,10 +53,10 @@ func (a *app) projectionRebuildCmd() *cobra.Command {
 		if all {
 			return a.rebuildAllProjections(cmd.Context())
 		}
-		pool, r := a.Pool(), rebuildRequest(args[0])
-		stop := a.showRebuild(cmd.Context(), pool, args[0])
+		ctx, pool, r := cmd.Context(), a.Pool(), rebuildRequest(args[0])
+		stop := a.showRebuild(ctx, pool, args[0])
 		defer stop()
-		return shell.CallWith(cmd.Context(), &a.Shell, pool, "projection rebuild", r, func(p adminapi.ProjectionStatus) {
+		return shell.CallWith(ctx, &a.Shell, pool, "projection rebuild", r, func(p adminapi.ProjectionStatus) {
 			stop()
 			a.sayRebuilt(p)
 		})
