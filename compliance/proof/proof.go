@@ -86,7 +86,7 @@ const formatWall1 = "parley-wall/1"
 // formats are the names that this version knows.
 var formats = []string{FormatFiles, Format, FormatSalted, FormatCase, FormatSaltedCase, FormatSelection, formatWall,
 	formatWall1, FormatCaseWithCustodians, FormatSelectionWithCustodians, FormatCase4, FormatSelection3,
-	FormatRecipients, FormatSelection4}
+	FormatRecipients, FormatSelection4, formatShortWall}
 
 // maxProof is the maximum size of proof.json in bytes. It has at most a few hundred hashes, and some lines for each
 // part of a case and for each range of received messages.
@@ -215,10 +215,12 @@ func ParseProof(b []byte) (*Proof, error) {
 	}
 	isCase := p.IsSelection() ||
 		slices.Contains([]string{FormatCase, FormatSaltedCase, FormatCaseWithCustodians, FormatCase4}, p.Format)
-	isWall := slices.Contains([]string{formatWall, formatWall1}, p.Format)
+	isWall := slices.Contains([]string{formatWall, formatWall1, formatShortWall}, p.Format)
+	isWholeWall := isWall && p.Format != formatShortWall
 	if (p.Format == FormatFiles || isWall) != (p.Chain == nil) || p.Chain == nil && p.Adapter != "" || isCase != (p.Case != nil) ||
 		!isWall && len(p.Corrections) > 0 ||
-		isWall != (p.Wall != nil) || isWall && (p.Feed != wallFeed || p.First != 1 || p.Last != p.End || len(p.Frontier) > 0) {
+		isWall != (p.Wall != nil) || isWall && (p.Feed != wallFeed || p.Last != p.End) ||
+		isWholeWall && (p.First != 1 || len(p.Frontier) > 0) {
 		return nil, fmt.Errorf("%s does not have the fields of format %q", FileProof, p.Format)
 	}
 	if again, err := p.Encode(); err != nil || !bytes.Equal(again, b) || p.First == 1 && p.Chain != nil && *p.Chain != (tlog.Hash{}) {

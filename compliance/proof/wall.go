@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"hash"
+	"io"
 	"io/fs"
 	"maps"
 	"slices"
@@ -18,7 +19,7 @@ import (
 )
 
 // The proof of a wall has all events from the first one to the one after its period, so that the verifier can work out for itself
-// who could read which room. It has no bodies, and only the labels that this needs.
+// who could read which room. It has no bodies, and only the labels that this needs. wallshort.go has the short proof.
 
 // Names in the proof of a wall.
 const (
@@ -68,6 +69,9 @@ type WallSource struct {
 	Version    int   // of the report, up to WallVersion; 0 means 1, which release 0.3 can read
 
 	Corrections []event.Correction // of the clock, in the log
+
+	// Past, unless nil, makes the proof a short one. It then has the version 2 of the report.
+	Past WallPast
 }
 
 // WriteWall checks a wall in a period as Verify will, and passes the files of the proof to out, one after the other and in
@@ -83,27 +87,26 @@ func WriteWall(ctx context.Context, src *WallSource, id event.WallID, period eve
 		}
 	}
 	check := p.wallCheck()
-	entries := bufio.NewWriterSize(pieceWriter(func(b []byte) error { return errors.Join(ctx.Err(), out(FileEntries, b)) }), 64<<10)
-	for !check.Over() && int64(p.End) < p.Size {
-		p.End++
-		at, stored, label, err := src.Stored(p.End)
-		if err != nil {
+	if src.Past != nil {
+		var err error
+		if check, err = src.writePast(ctx, p, out); err != nil {
 			return err
 		}
-		e, err := event.ParseHead(p.End, at, stored)
-		if err == nil {
-			err = errors.Join(check.Add(&e, label), WriteRecord(entries, at, stored))
-		}
-		if err != nil {
-			return fmt.Errorf("event %d: %w", p.End, err)
-		}
+	}
+	err := writeFile(ctx, out, FileEntries, func(w io.Writer) error { return src.follow(p, check, w) })
+	if err != nil {
+		return err
 	}
 	report, err := check.End()
 	if err != nil {
 		return err
 	}
+	if report.UnlistedPart != 0 {
+		return fmt.Errorf("event %d ends a session whose start this node does not find; "+
+			"make the proof with all events", report.UnlistedPart)
+	}
 	p.Last, p.Wall.Held, p.Wall.Unsalted = p.End, report.Breaches == 0, report.Unsalted
-	if err := errors.Join(entries.Flush(), p.place(ctx, src.Source, src.Earlier)); err != nil {
+	if err := p.place(ctx, src.Source, src.Earlier); err != nil {
 		return err
 	}
 	files, err := src.files(p, report)
@@ -115,7 +118,47 @@ func WriteWall(ctx context.Context, src *WallSource, id event.WallID, period eve
 	return err
 }
 
-// files returns the files of a proof other than its entries.
+// follow gives a check the events from p.First on that it needs, writes them as the file entries, and sets p.End.
+func (src *WallSource) follow(p *Proof, check *wall.Check, entries io.Writer) error {
+	for p.End = p.First - 1; !check.Over() && int64(p.End) < p.Size; {
+		p.End++
+		at, stored, err := src.add(check, p.End)
+		if err != nil {
+			return err
+		}
+		if err := WriteRecord(entries, at, stored); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// add gives a check one event, and returns it as the log has it.
+func (src *WallSource) add(check *wall.Check, o event.Offset) (at event.Time, stored []byte, err error) {
+	at, stored, label, err := src.Stored(o)
+	if err != nil {
+		return 0, nil, err
+	}
+	e, err := event.ParseHead(o, at, stored)
+	if err == nil {
+		err = check.Add(&e, label)
+	}
+	if err != nil {
+		return 0, nil, fmt.Errorf("event %d: %w", o, err)
+	}
+	return at, stored, nil
+}
+
+// writeFile passes what write writes to out, in pieces.
+func writeFile(ctx context.Context, out func(string, []byte) error, name string, write func(io.Writer) error) error {
+	w := bufio.NewWriterSize(pieceWriter(func(b []byte) error { return errors.Join(ctx.Err(), out(name, b)) }), 64<<10)
+	if err := write(w); err != nil {
+		return err
+	}
+	return w.Flush()
+}
+
+// files returns the files of a proof that follow from its report.
 func (src *WallSource) files(p *Proof, report *wall.Report) (files map[string][]byte, err error) {
 	var labels bytes.Buffer
 	for _, o := range report.Labels {
@@ -125,6 +168,11 @@ func (src *WallSource) files(p *Proof, report *wall.Report) (files map[string][]
 		}
 	}
 	files = map[string][]byte{fileLabels: labels.Bytes(), FileReport: report.Text}
+	if p.Format == formatShortWall {
+		if files[fileVouched], err = encodeActs(report.Recalled); err != nil {
+			return nil, err
+		}
+	}
 	if files[FileProof], err = p.Encode(); err == nil && src.Keys != nil {
 		files[FileKeys], err = src.Keys.Encode()
 	}
@@ -180,8 +228,12 @@ func (v *verifier) wall(checkpoint, proof, since []byte) error {
 
 // onlyWall reports files that the proof of a wall does not have.
 func (v *verifier) onlyWall() error {
+	names := []string{FileProof, FileCheckpoint, FileKeys, FileEntries, FileReport, fileLabels}
+	if v.proof.Format == formatShortWall {
+		names = append(names, fileEarlier, FileIndex, FileTree, fileVouched)
+	}
 	return fs.WalkDir(v.dir, ".", func(name string, d fs.DirEntry, err error) error {
-		if err == nil && !d.IsDir() && !Litter(name) && !slices.Contains([]string{FileProof, FileCheckpoint, FileKeys, FileEntries, FileReport, fileLabels}, name) {
+		if err == nil && !d.IsDir() && !Litter(name) && !slices.Contains(names, name) {
 			v.find(name, "does not belong to the proof")
 		}
 		return err
@@ -196,11 +248,16 @@ func (v *verifier) replay(labels []byte) (_ *wall.Report, err error) {
 		return nil, v.missing(FileEntries, err)
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
-	check, tree, parts := p.wallCheck(), new(Frontier), &texts{in: bufio.NewReader(bytes.NewReader(labels))}
+	tree, err := NewFrontier(int64(p.First)-1, p.Frontier)
+	if err != nil {
+		v.find(FileProof, "%v", err)
+		return nil, nil
+	}
+	check, parts := p.wallCheck(), &texts{in: bufio.NewReader(bytes.NewReader(labels))}
 	var given []event.Offset
 	var bad error // about a label
 	beyond := false
-	err = p.read(f, tree, func(e event.Head) {
+	see := func(e event.Head) {
 		if beyond = beyond || check.Over(); bad == nil {
 			var label []byte
 			if label, bad = parts.of(e.Offset); label != nil {
@@ -212,8 +269,13 @@ func (v *verifier) replay(labels []byte) (_ *wall.Report, err error) {
 			v.newer = new(e)
 		}
 		v.rotated(&e)
-	})
-	if err != nil {
+	}
+	if p.Format == formatShortWall {
+		if ok, err := v.wallPast(check, see); !ok {
+			return nil, err
+		}
+	}
+	if err := p.read(f, tree, see); err != nil {
 		v.find(FileEntries, "%v", err)
 		return nil, nil
 	}
@@ -222,6 +284,10 @@ func (v *verifier) replay(labels []byte) (_ *wall.Report, err error) {
 	}
 	if e := v.newer; e != nil { // it may decide who can read
 		v.tooOld(FileEntries, newerEvent(e))
+		return nil, nil
+	}
+	if errors.Is(bad, wall.ErrLateStart) {
+		v.find(FileEntries, "%v", bad)
 		return nil, nil
 	}
 	if bad != nil {
@@ -235,6 +301,10 @@ func (v *verifier) replay(labels []byte) (_ *wall.Report, err error) {
 	report, err := check.End()
 	if err != nil {
 		v.find(FileProof, "%v", err)
+		return nil, nil
+	}
+	if report.UnlistedPart != 0 {
+		v.find(fileVouched, "lacks the session that event %d ends", report.UnlistedPart)
 		return nil, nil
 	}
 	if more, err := parts.peek(); more || err != nil || !slices.Equal(given, report.Labels) {

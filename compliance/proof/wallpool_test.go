@@ -27,6 +27,7 @@ type pool struct {
 	ids    int
 	salts  *rand.ChaCha8
 	log    []logged
+	events []event.Envelope // the same, decoded
 	hashes []tlog.Hash
 	chain  event.Chain
 	signer note.Signer
@@ -159,7 +160,7 @@ func (p *pool) append(events ...event.Draft) {
 	for i, e := range run {
 		p.hash(e, logged{e.At, e.Kind(), entry.Stored(i), entry.Label(i)})
 	}
-	p.chain = chain
+	p.chain, p.events = chain, append(p.events, run...)
 }
 
 func (p *pool) hash(e event.Envelope, as logged) {

@@ -52,6 +52,8 @@ func signedFiles(format string) []string {
 		return []string{FileContext, FileRecipients}
 	case isSelectionFormat(format):
 		return []string{FileContext, FileEntries, FileTree, FileKeys}
+	case format == formatShortWall:
+		return []string{FileReport, fileLabels, fileVouched}
 	case slices.Contains([]string{formatWall, formatWall1}, format):
 		return []string{FileReport, fileLabels}
 	}

@@ -115,7 +115,7 @@ func (x *Index) Visits(ctx context.Context, log Source, room event.RoomID, last 
 		})
 		nodesUpTo(end)
 		if _, still := x.end(); still < end {
-			err = errors.Join(err, errors.New("the index of the log is being made again: try again"))
+			err = errors.Join(err, errRebuilt)
 		}
 		if err = errors.Join(err, bad, ctx.Err()); err != nil {
 			return err

@@ -141,7 +141,7 @@ func TestFormatIsFrozen(t *testing.T) {
 	l[503].Event = &event.FormerAddressImported{User: address(50) + event.Principal("."+roomID(1)+".parked.invalid")}
 	for at, want := range map[event.Offset]string{
 		1:    "129c531be10b9ec03eaa6a75c17a88529eff749352586ace12daae61c1be88bb",
-		1000: "3338b5cc29dd96ac58fe34e665db6585ae5f8e038fcf62f9fdcb687d84330cc5",
+		1000: "97865d8c710fc9d005ef25441ed461edd8ab4aa75f33eeb7d66aff2143467640",
 	} {
 		root := build(t, l, at).Root
 		if root != newNaiveIndex(l[:at]).root() {
@@ -159,6 +159,20 @@ func TestWrittenKindsAreContent(t *testing.T) {
 	for _, kind := range event.Kinds() {
 		if writes := kind.Traits().Writes == event.Yes; writes != eventindex.IsContent(kind) {
 			t.Errorf("%s: Writes is %v, but the index cannot change its lists", kind, writes)
+		}
+	}
+}
+
+// The short proof of a barrier has only this list of the time before its period. A later kind that changes access is
+// not in it, so that proof needs another source for it, and a new format.
+func TestAccessChangesAreListed(t *testing.T) {
+	for _, kind := range event.Kinds() {
+		listed := eventindex.IsAccessChange(kind)
+		if listed != slices.Contains(kindsOfList8, kind.String()) {
+			t.Errorf("%s: the list 8 differs from the specification", kind)
+		}
+		if kind.Traits().ChangesAccess == event.Yes && !listed {
+			t.Errorf("%s changes access, but the index cannot change its lists", kind)
 		}
 	}
 }

@@ -14,6 +14,7 @@ const (
 	TypePool SubjectType = iota + 1
 	TypeRoom
 	TypeAddress
+	TypeAccess
 )
 
 // Subject is what has lists in the index.
@@ -24,6 +25,9 @@ type Subject struct {
 
 // Pool returns the subject with the lists of the whole pool.
 func Pool() Subject { return Subject{Type: TypePool} }
+
+// Access returns the subject with the events that decide who may read which room.
+func Access() Subject { return Subject{Type: TypeAccess} }
 
 // Room returns the subject of a room.
 func Room(id event.RoomID) Subject { return Subject{Type: TypeRoom, Name: string(id)} }
@@ -36,6 +40,8 @@ func (s Subject) String() string {
 	switch s.Type {
 	case TypePool:
 		return "the pool"
+	case TypeAccess:
+		return "the access to rooms"
 	case TypeRoom:
 		return "room " + s.Name
 	}
@@ -54,6 +60,8 @@ const (
 	Acts                          // of an address: the events with it as Meta.By
 	Authored                      // of an address: the imported messages with it as author
 	DirectContent                 // of an address: the content of its direct conversations
+	AccessChanges                 // of Access: see accessKinds
+	Imports                       // of Access: all imported messages
 )
 
 // maxLists is the highest number of lists that a subject has.
@@ -63,6 +71,7 @@ var listsByType = [...][]List{
 	TypePool:    {AllEvents, NodeEvents},
 	TypeRoom:    {RoomContent, RoomOther},
 	TypeAddress: {Acts, Authored, DirectContent},
+	TypeAccess:  {AccessChanges, Imports},
 }
 
 // lists returns the lists of the subject, ascending.
@@ -79,6 +88,24 @@ func IsContent(kind event.Kind) bool {
 	}
 	return false
 }
+
+// accessKinds are the kinds in the list AccessChanges. They are part of the format, and so do not follow the traits.
+var accessKinds = []event.Kind{
+	event.KindPoolFormed, event.KindPoolPlaced, event.KindFormatRaised,
+	event.KindClockCorrected, event.KindSigningKeyRotated,
+	event.KindUserCreated, event.KindUserChanged, event.KindUserRenamed, event.KindUserRemoved,
+	event.KindFormerAddressImported,
+	event.KindGroupCreated, event.KindGroupChanged, event.KindGroupRemoved,
+	event.KindUnitCreated, event.KindUnitChanged, event.KindUnitRemoved,
+	event.KindPolicySet, event.KindPolicyRemoved, event.KindPolicyGranted,
+	event.KindCategoryCreated, event.KindCategoryChanged, event.KindCategoryRemoved,
+	event.KindRoomCreated, event.KindRoomChanged, event.KindRoomRemoved,
+	event.KindWallSet, event.KindWallRemoved, event.KindRoomsSided,
+	event.KindCrossingAsked, event.KindCrossingApproved, event.KindCrossingEnded,
+}
+
+// IsAccessChange reports whether events of a kind are in the list AccessChanges.
+func IsAccessChange(kind event.Kind) bool { return slices.Contains(accessKinds, kind) }
 
 // RoomOf returns the room in whose lists an event is, or nothing.
 func RoomOf(e *event.Envelope) event.RoomID {
@@ -97,6 +124,12 @@ func eachList(e *event.Envelope, add func(Subject, List)) {
 	add(Pool(), AllEvents)
 	if kind := e.Kind(); kind == event.KindNodeStarted || kind == event.KindNodeLost {
 		add(Pool(), NodeEvents)
+	}
+	if IsAccessChange(e.Kind()) {
+		add(Access(), AccessChanges)
+	}
+	if e.Kind() == event.KindMessageImported {
+		add(Access(), Imports)
 	}
 	if room := RoomOf(e); room != "" && IsContent(e.Kind()) {
 		add(Room(room), RoomContent)

@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"math/bits"
 	"slices"
+	"strings"
 	"testing"
 
 	"parley/internal/eventindex"
@@ -47,7 +48,14 @@ func split(parts ...any) [][]byte {
 
 func text[S ~string](s S) []byte { return join(uint32(len(s)), string(s)) }
 
-var listsOfType = map[eventindex.SubjectType][]int{1: {1, 2}, 2: {3, 4}, 3: {5, 6, 7}}
+var listsOfType = map[eventindex.SubjectType][]int{1: {1, 2}, 2: {3, 4}, 3: {5, 6, 7}, 4: {8, 9}}
+
+var kindsOfList8 = strings.Fields(`pool_formed pool_placed format_raised clock_corrected signing_key_rotated
+	user_created user_changed user_renamed user_removed former_address_imported
+	group_created group_changed group_removed unit_created unit_changed unit_removed
+	policy_set policy_removed policy_granted category_created category_changed category_removed
+	room_created room_changed room_removed wall_set wall_removed rooms_sided
+	crossing_asked crossing_approved crossing_ended`)
 
 type naiveIndex struct {
 	events  []event.Envelope
@@ -80,7 +88,7 @@ func (x *naiveIndex) note(e *event.Envelope) {
 	const onlyNamed = 0
 	add := func(kind eventindex.SubjectType, name string, list int) {
 		s := eventindex.Subject{Type: kind, Name: name}
-		if name == "" && kind != 1 {
+		if name == "" && kind != 1 && kind != 4 {
 			return
 		}
 		if x.lists[s] == nil {
@@ -94,11 +102,15 @@ func (x *naiveIndex) note(e *event.Envelope) {
 	}
 	add(1, "", 1)
 	add(3, string(e.By), 5)
+	if slices.Contains(kindsOfList8, e.Kind().String()) {
+		add(4, "", 8)
+	}
 	switch v := e.Event.(type) {
 	case *event.NodeStarted, *event.NodeLost:
 		add(1, "", 2)
 	case *event.MessageImported:
 		add(3, string(v.Author), 6)
+		add(4, "", 9)
 	case *event.UserCreated:
 		add(3, string(v.User), onlyNamed)
 	case *event.FormerAddressImported:

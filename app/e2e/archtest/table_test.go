@@ -232,6 +232,8 @@ var table = []row{
 		"projections/chat/named"}, never: []ban{noRaft}},
 	{pkg: "internal/eventindex", may: []string{"projections", "log/event", "internal/base/class"},
 		never: []ban{noRaft}},
+	{pkg: "internal/wallpast", may: []string{"internal/auditindex", "internal/eventindex", "log/event"},
+		never: []ban{noRaft}},
 	{pkg: "internal/auditindex",
 		may: []string{"projections", "projections/chat", "projections/chat/named", "log/event",
 			"internal/text/roomxml", "internal/text/spans"},

@@ -4,12 +4,14 @@ import (
 	"archive/zip"
 	"bufio"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/mod/sumdb/note"
 
@@ -156,6 +158,20 @@ func proveWall(t *testing.T, dir string) {
 	}
 	if said := run(0, "wall", "prove", string(r.Wall.ID), "--since", "2020-01-01", "--out", out); !strings.Contains(said, "NOT COVERED: from 2020-01-01") {
 		t.Errorf("the time before the wall: %s", said)
+	}
+	since := r.From.UTC().Format(time.RFC3339Nano)
+	for option, want := range map[string]string{"--all-events=false": "that were open at the start",
+		"--all-events": "since the pool began"} {
+		out = filepath.Join(t.TempDir(), "wall.zip")
+		run(0, "wall", "prove", string(r.Wall.ID), "--since", since, option, "--since-checkpoint", file, "--out", out)
+		z, err := zip.OpenReader(out)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := proof.Verify(z, []byte(kept), key)
+		if err = errors.Join(err, z.Close()); err != nil || len(r.Findings) > 0 || !strings.Contains(r.WallReport, want) {
+			t.Errorf("%s: %+v, %v", option, r, err)
+		}
 	}
 }
 

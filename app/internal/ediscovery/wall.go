@@ -11,15 +11,17 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/compliance/proof"
+	"parley/internal/adminapi"
 	"parley/internal/auditindex"
 	"parley/internal/disclosure"
+	"parley/internal/wallpast"
 	"parley/log/event"
 	"parley/projections/chat"
 )
 
 // ProveWall passes the files of the proof of a wall to write. Before the first it calls begin, once the question is known to have an
 // answer. name is the name or the id of a wall, which may have been removed. earlier is the size of an earlier checkpoint, or 0.
-// version is that of the report.
+// version is that of the report, or adminapi.WallVersionShort.
 func (p *Prover) ProveWall(ctx context.Context, name string, period event.Period, earlier int64, version int,
 	begin func() error, write func(name string, piece []byte) error) error {
 	if err := p.Views.Settle(ctx); err != nil {
@@ -33,6 +35,11 @@ func (p *Prover) ProveWall(ctx context.Context, name string, period event.Period
 		return err
 	}
 	src := &proof.WallSource{Source: p, Stored: disclosure.Labelled(p), Earlier: earlier, Version: version}
+	if version >= adminapi.WallVersionShort {
+		if src.Past, err = p.past(ctx, id, period); err != nil {
+			return err
+		}
+	}
 	if src.Size, src.Checkpoint, src.Key, err = p.sign(ctx); err != nil {
 		return err
 	}
@@ -47,6 +54,23 @@ func (p *Prover) ProveWall(ctx context.Context, name string, period event.Period
 	}
 	src.Corrections = p.Log.Corrections()
 	return proof.WriteWall(ctx, src, id, period, write)
+}
+
+// past commits the verifiable index, and returns what a short proof needs of the time before a period. It returns nil
+// if there is no such time, or the pool has no committed index yet.
+func (p *Prover) past(ctx context.Context, id event.WallID, period event.Period) (proof.WallPast, error) {
+	if period.Since == 0 || !p.Views.State().Uses(event.Format05) {
+		return nil, nil
+	}
+	first, err := p.Log.At(period.Since - 1)
+	if err != nil || first <= 1 {
+		return nil, err
+	}
+	snapshot, commit, err := p.CommitIndex(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &wallpast.Past{Wall: id, First: first, Log: p.Log, Index: p.Index, Snapshot: snapshot, Commit: commit}, nil
 }
 
 // wall finds the wall with a name or an id that was in force in a period. If the period has no start, it is the newest one.
@@ -134,8 +158,13 @@ func WriteWall(ctx context.Context, c *apiclient.Client, wall string, q url.Valu
 	}
 	q.Set("version", strconv.Itoa(proof.WallVersion))
 	err = download(ctx, c, apiclient.Get(q, "walls", wall, "proof"), out, read)
+	if apiclient.IsUnknownParameter(err, "short") { // a node before release 0.5
+		q.Del("short")
+		err = download(ctx, c, apiclient.Get(q, "walls", wall, "proof"), out, read)
+	}
 	if apiclient.IsUnknownParameter(err, "version") { // a node of release 0.3
 		q.Del("version")
+		q.Del("short")
 		err = download(ctx, c, apiclient.Get(q, "walls", wall, "proof"), out, read)
 	}
 	return w, err

@@ -174,6 +174,15 @@ func TestCorrectedClockGivesTrueTimes(t *testing.T) {
 	if report.Last < after.Offset || report.Last >= later.Offset {
 		t.Errorf("the proof of the barrier ends with event %d, want %d", report.Last, after.Offset)
 	}
+	for since, first := range map[event.Time]event.Offset{before.At + 1: ahead.Offset, later.At: later.Offset} {
+		report, files = m.verified(func(write func(string, []byte) error) error {
+			period := event.Period{Since: since}
+			return m.n.prover.ProveWall(ctx, "Deal", period, 0, adminapi.WallVersionShort, begin, write)
+		})
+		if files[proof.FileIndex] == nil || report.First > first || report.First <= before.Offset {
+			t.Errorf("the short proof since %s begins with event %d, want %d", since, report.First, first)
+		}
+	}
 
 	// Retention goes by the true time, and the misdated message keeps no later one back.
 	m.do(admin, &chat.ResumePool{Seen: later.Offset})

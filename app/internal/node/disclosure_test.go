@@ -81,7 +81,8 @@ var disclosingRoutes = []disclosing{
 		" reason=trial", body: `{"name":"tried","between":"{group}","and":"domain:right.test"}`},
 	{route: "GET /walls", variants: "brief=true list_size=1"},
 	{route: "GET /walls/{wall}", variants: "brief=true list_size=1"},
-	{route: "GET /walls/{wall}/proof", variants: "since={walled} until={tomorrow} earlier=1 version=2"},
+	{route: "GET /walls/{wall}/proof",
+		variants: "since={walled} until={tomorrow} earlier=1 version=2 since={walled}&short=true"},
 }
 
 // Whoever gets a planted text from a recorded route is named by "Who saw this" for it, whatever parameter was used.

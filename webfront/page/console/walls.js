@@ -265,7 +265,8 @@ function proof(w) {
     if (v.since > v.until) {
       throw Object.assign(new Problem({ detail: "the end is before the start" }), { field: "until" });
     }
-    download(at`/walls/${w.id}/proof`, { since: startOf(v.since), until: endOf(v.until), version: 2 }, {}).click();
+    const query = { since: startOf(v.since), until: endOf(v.until), version: 2, short: true };
+    download(at`/walls/${w.id}/proof`, query, {}).click();
   };
   const view = form({
     fields: [...dayFields("since", "until"), purposeField()],

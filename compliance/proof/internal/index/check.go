@@ -22,27 +22,9 @@ type Ends struct{ Before, Last, After event.Time }
 // events are in the index, and that the index has no other event that the case selects.
 func Check(proofs io.Reader, root []byte, scope *Scope, events Events) (Ends, error) {
 	c := &checker{reader: reader{in: proofs}, scope: scope, events: events, times: map[event.Offset]event.Time{}}
-	for _, s := range scope.subjects() {
-		got := c.subject(s)
-		if c.err != nil {
-			return Ends{}, c.err
-		}
-		if !bytes.Equal(got[:], root) {
-			return Ends{}, fmt.Errorf("what it says of %s is not in the index that the pool has committed: an event, "+
-				"its time or its place was altered, left out or added", s)
-		}
-	}
-	if _, err := io.ReadFull(proofs, make([]byte, 1)); !errors.Is(err, io.EOF) {
-		return Ends{}, errors.Join(errMalformed, err)
-	}
-	var added event.Offset
-	for o, e := range events {
-		if !e.inIndex && (added == 0 || o < added) {
-			added = o
-		}
-	}
-	if added != 0 {
-		return Ends{}, fmt.Errorf("does not show that event %d is in the log", added)
+	c.of = "the case"
+	if err := c.all(scope.subjects(), root); err != nil {
+		return Ends{}, err
 	}
 	before, hasBefore := c.times[scope.First-1]
 	after, hasAfter := c.times[scope.Last+1]
@@ -53,12 +35,53 @@ func Check(proofs io.Reader, root []byte, scope *Scope, events Events) (Ends, er
 	return Ends{before, c.times[scope.Last], after}, nil
 }
 
+// CheckAccess reads the proof for the access to rooms. It returns an error unless the disclosed events are in the index,
+// and include all changes of access before the event first, and all imports between the events importsAfter and first.
+func CheckAccess(proof io.Reader, root []byte, importsAfter, first event.Offset, events Events) error {
+	scope := &Scope{OmitsKind: func(event.Kind) bool { return false }}
+	c := &checker{reader: reader{in: proof}, scope: scope, events: events, times: map[event.Offset]event.Time{}}
+	c.of = "the proof"
+	access := subject{typ: accessType, lists: map[byte]region{
+		accessChanges: func(b bounds) bool { return b.first < first },
+		imports:       func(b bounds) bool { return b.first < first && b.last > importsAfter },
+	}}
+	return c.all([]subject{access}, root)
+}
+
 type checker struct {
 	reader
+	of      string // what has the events, for errors
 	scope   *Scope
 	events  Events
 	secrets []salt                      // of the selected rooms, or if the case selects all, of the withheld ones
 	times   map[event.Offset]event.Time // for Ends
+}
+
+// all reads the proofs for some subjects, which must have all disclosed events.
+func (c *checker) all(subjects []subject, root []byte) error {
+	for _, s := range subjects {
+		got := c.subject(s)
+		if c.err != nil {
+			return c.err
+		}
+		if !bytes.Equal(got[:], root) {
+			return fmt.Errorf("what it says of %s is not in the index that the pool has committed: an event, "+
+				"its time or its place was altered, left out or added", s)
+		}
+	}
+	if _, err := io.ReadFull(c.in, make([]byte, 1)); !errors.Is(err, io.EOF) {
+		return errors.Join(errMalformed, err)
+	}
+	var added event.Offset
+	for o, e := range c.events {
+		if !e.inIndex && (added == 0 || o < added) {
+			added = o
+		}
+	}
+	if added != 0 {
+		return fmt.Errorf("does not show that event %d is in the log", added)
+	}
+	return nil
 }
 
 // subject reads the proof for a subject, and returns the root that it leads to.
@@ -90,7 +113,7 @@ func (c *checker) subject(s subject) hash {
 // part returns the hash of a list or a secret, which must be opened exactly if the case needs it.
 func (c *checker) part(of subject, needed bool, open func() hash) hash {
 	if c.flag() != needed {
-		c.fail(fmt.Errorf("does not show those parts of the index of %s that the case needs", of))
+		c.fail(fmt.Errorf("does not show those parts of the index of %s that %s needs", of, c.of))
 	}
 	if needed {
 		return open()
@@ -158,9 +181,9 @@ func (c *checker) pruned(l *list) hash {
 	switch {
 	case !l.wanted(b):
 	case b.first == b.last:
-		c.fail(fmt.Errorf("the case lacks event %d of %s, which it selects", b.first, l.of))
+		c.fail(fmt.Errorf("%s lacks event %d of %s, which it selects", c.of, b.first, l.of))
 	default:
-		c.fail(fmt.Errorf("the case can lack events of %s from event %d to event %d", l.of, b.first, b.last))
+		c.fail(fmt.Errorf("%s can lack events of %s from event %d to event %d", c.of, l.of, b.first, b.last))
 	}
 	if b.first == b.last && (b.first == c.scope.First-1 || b.first == c.scope.Last || b.first == c.scope.Last+1) {
 		c.times[b.first] = b.at.from
@@ -173,7 +196,7 @@ func (c *checker) disclosedItem(l *list) (boundsHash, content hash) {
 	boundsSalt, tag, kindSalt, eventSalt, start := c.salt(), c.salt(), c.salt(), c.salt(), c.start(l)
 	e, ok := c.events[offset]
 	if !ok {
-		c.fail(fmt.Errorf("the case lacks event %d of %s, which the index has", offset, l.of))
+		c.fail(fmt.Errorf("%s lacks event %d of %s, which the index has", c.of, offset, l.of))
 		return boundsHash, content
 	}
 	e.inIndex = true
@@ -209,7 +232,7 @@ func (c *checker) excludedItem(l *list, itemNumber uint64, withKind bool) hash {
 		kindHash = c.hash()
 	}
 	if !excluded {
-		c.fail(fmt.Errorf("the case lacks an event of %s, and nothing shows that it does not select it", l.of))
+		c.fail(fmt.Errorf("%s lacks an event of %s, and nothing shows that it does not select it", c.of, l.of))
 	}
 	return sum(hashOfItem, tag[:], kindHash[:])
 }

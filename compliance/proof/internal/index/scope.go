@@ -32,6 +32,7 @@ const (
 	poolType = iota + 1
 	roomType
 	addressType
+	accessType
 )
 
 // The numbers of lists.
@@ -43,12 +44,15 @@ const (
 	acts
 	authored
 	directContent
+	accessChanges
+	imports
 )
 
 var listsOf = map[byte][]byte{
 	poolType:    {allEvents, nodeEvents},
 	roomType:    {roomContent, roomOther},
 	addressType: {acts, authored, directContent},
+	accessType:  {accessChanges, imports},
 }
 
 // region reports whether a selected event can be within some bounds.
@@ -66,6 +70,8 @@ func (s subject) String() string {
 	switch s.typ {
 	case poolType:
 		return "the pool"
+	case accessType:
+		return "the access to rooms"
 	case roomType:
 		return "room " + s.name
 	}

@@ -27,12 +27,7 @@ func (c *Check) watch(e *event.Head) {
 	case *event.Pinned:
 		c.act(e, "pinned or unpinned a message", e.Room)
 	case *event.MessageSearched:
-		rooms := slices.Clone(v.Rooms)
-		for _, hit := range v.Shown {
-			rooms = append(rooms, hit.Room)
-		}
-		slices.Sort(rooms)
-		c.act(e, "searched the messages", slices.Compact(rooms)...)
+		c.act(e, "searched the messages", withHits(v.Rooms, v.Shown)...)
 	case *event.MessageImported:
 		c.imported(c.rooms[e.Room], c.author(v))
 	case *event.AdminRead:
@@ -48,6 +43,16 @@ func (c *Check) watch(e *event.Head) {
 			c.act(e, "wrote a text", e.Room)
 		}
 	}
+}
+
+// withHits returns some rooms and those of some hits, each once.
+func withHits(rooms []event.RoomID, hits []event.Hit) []event.RoomID {
+	rooms = slices.Clone(rooms)
+	for _, hit := range hits {
+		rooms = append(rooms, hit.Room)
+	}
+	slices.Sort(rooms)
+	return slices.Compact(rooms)
 }
 
 func (c *Check) act(e *event.Head, what string, rooms ...event.RoomID) {

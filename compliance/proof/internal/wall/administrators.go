@@ -97,7 +97,7 @@ func (c *Check) noteRead(e *event.Head, read *event.AdminRead) {
 	}
 	act := adminAct{what: "could read " + contentOf(&scope), perhaps: read.Disclosed == nil}
 	act.what += " through " + cmp.Or(scope.Route, read.What)
-	hasContent := scope.Messages || scope.Files || scope.SearchWords
+	hasContent := passesContent(&scope)
 	if len(scope.Rooms) == 0 {
 		c.noteAdmin(e, act, hasContent)
 	}
@@ -111,6 +111,10 @@ func (c *Check) noteRead(e *event.Head, read *event.AdminRead) {
 		}
 		c.noteAdmin(e, act, hasContent)
 	}
+}
+
+func passesContent(scope *event.Disclosure) bool {
+	return scope.Messages || scope.Files || scope.SearchWords
 }
 
 func contentOf(scope *event.Disclosure) string {

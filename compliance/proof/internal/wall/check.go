@@ -49,6 +49,7 @@ type Check struct {
 	within bool // the period has begun
 	over   bool
 	exam   *examination // nil in Version1
+	past   *past        // nil: the check gets all events
 
 	// Corrections are those of the clock that are still to come, in order. They must be set before the first event.
 	Corrections []event.Correction
@@ -109,11 +110,14 @@ func (c *Check) Add(e *event.Head, label []byte) error {
 	if v, ok := e.Event.(*event.PoolRecovered); ok && c.wall != nil && e.At >= c.period.Since { // also if the period has ended in between
 		c.Gaps = append(c.Gaps, event.Period{Since: min(cmp.Or(v.After, c.at), c.at), Until: e.At})
 	}
-	if e.Kind() != event.KindRoomsSided && len(c.claimed) > 0 {
+	if (e.Kind() != event.KindRoomsSided || c.skipsTo(e.Offset)) && len(c.claimed) > 0 {
 		c.reckon()
 	}
 	if e.At != c.at {
 		c.pass(e.At)
+	}
+	if err := c.recallBefore(e); err != nil {
+		return err
 	}
 	if c.over || !slices.Contains(restoring, e.Kind()) {
 		c.expire()
@@ -275,6 +279,7 @@ func (c *Check) refresh() {
 			c.move(a, was)
 		}
 		if a.side != was {
+			c.turn(string(a.address))
 			c.noteSides(a, was)
 		}
 	}

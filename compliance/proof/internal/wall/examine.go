@@ -31,14 +31,15 @@ func newExamination() *examination {
 
 // departure is the time from when somebody leaves a side until they return to it.
 type departure struct {
-	who      event.Principal
-	side     event.Side // that they left
-	left     event.Time
-	returned event.Time       // 0: they have not
-	across   map[*room]*tally // uses of rooms of the other side, or frozen ones; nil is any room
-	wroteTo  map[*room]*tally // writes to rooms of the side that they left, after such a use
-	hasUsed  bool             // a room of the other side, perhaps before the period
-	removed  bool             // they left because the account was removed
+	who       event.Principal
+	side      event.Side // that they left
+	left      event.Time
+	returned  event.Time       // 0: they have not
+	across    map[*room]*tally // uses of rooms of the other side, or frozen ones; nil is any room
+	wroteTo   map[*room]*tally // writes to rooms of the side that they left, after such a use
+	hasUsed   bool             // a room of the other side, perhaps before the period
+	wroteBack bool             // in the period, to a room of the side that they left
+	removed   bool             // they left because the account was removed
 }
 
 // tally sums up acts of one kind.
@@ -135,8 +136,11 @@ func (c *Check) noteLeaverUse(a *account, r *room, how manner) {
 				t.entered = t.entered || how.entered
 				t.wrote = t.wrote || how.wrote
 			}
-		case side == d.side && how.wrote && d.hasUsed && c.within: // also after their return
-			count(d.wroteTo, r, c.at).wrote = true
+		case side == d.side && how.wrote && c.within: // also after their return
+			d.wroteBack = true
+			if d.hasUsed {
+				count(d.wroteTo, r, c.at).wrote = true
+			}
 		}
 	}
 }

@@ -23,6 +23,10 @@ type Report struct {
 	NotInForce  []event.Period // the parts of the requested period before the wall was set, and after it was removed
 	Unsalted    int            // events from before format 0.3
 	Labels      []event.Offset // the events whose labels were needed, ascending
+	SetBy       event.Offset   // the event that set the wall
+	// UnlistedPart is the first event that ends a session which a short check does not know of; 0: none does.
+	UnlistedPart event.Offset
+	Recalled     []Act // those of the acts given to Shorten that the report depends on
 	// Text is the report for people. Verifiers compare it byte for byte, so another wording needs another format.
 	Text []byte
 	Findings
@@ -192,7 +196,7 @@ func (c *Check) write() {
 		t.line("Side %c: %s. At the end, accounts: %d, rooms: %d", 'A'+i, c.principal(c.wall.of[i]), len(c.sided[i][event.Everyone]), rooms[side])
 	}
 	t.line("Joins, posts, reads, searches, files, reactions and pins of their people that were checked: %d", c.acts)
-	if c.before > 0 {
+	if c.before > 0 && c.past == nil {
 		t.line("Breaches before the period: %d. A proof of an earlier period lists them", c.before)
 	}
 	if c.Breaches > 0 {
@@ -221,7 +225,12 @@ func (c *Check) write() {
 	t.line("")
 	t.line("This is about rooms while the wall was in force. It does not show what was said before, what people on no side")
 	t.line("have passed on, or what people who changed sides remember.")
-	t.line("The proof has no messages. Of each event since the pool began, it tells who did what, when and in which room.")
+	if c.past != nil {
+		c.writePast(&t)
+	} else {
+		t.line("The proof has no messages. " +
+			"Of each event since the pool began, it tells who did what, when and in which room.")
+	}
 	if c.Unsalted > 0 {
 		t.line("%d of these events are from before format 0.3: they have names, topics, descriptions, reasons and replacement texts", c.Unsalted)
 		t.line("as plain text, and hashes that confirm a guess of a message, also of an erased one.")

@@ -1,6 +1,7 @@
 package wall
 
 import (
+	"cmp"
 	"iter"
 	"maps"
 
@@ -93,6 +94,7 @@ func (c *Check) foldRooms(e *event.Head, label event.Offset) {
 	case *event.RoomCreated:
 		r = &room{id: e.Room, created: e.Offset, door: door{category: new(category), roles: set[event.Principal]{}}}
 		c.rooms[e.Room] = r
+		c.turn(string(r.id))
 		c.exempt(r, e)
 		c.change(r, &v.Info, v.Access, label)
 	case *event.RoomChanged:
@@ -103,7 +105,10 @@ func (c *Check) foldRooms(e *event.Head, label event.Offset) {
 		if r != nil {
 			c.remove(r)
 		}
+	case *event.UserCreated:
+		c.turn(string(v.User))
 	case *event.UserRenamed:
+		c.turn(string(v.To))
 		for r := range c.roomsOf[v.User] {
 			c.give(r, v.User, false)
 			c.give(r, v.To, true)
@@ -188,6 +193,9 @@ func (c *Check) remove(r *room) {
 func (c *Check) seat(s session, there bool) {
 	if s.room == nil || s.who == nil {
 		return
+	}
+	if !there && !s.room.sessions[s] && c.past != nil {
+		c.UnlistedPart = cmp.Or(c.UnlistedPart, c.last)
 	}
 	if !there && s.room.sessions[s] { // it has got what was posted, even if it began before the period
 		c.noteUse(s.who, s.room, false)

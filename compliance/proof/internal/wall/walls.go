@@ -126,7 +126,7 @@ func (c *Check) setWall(e *event.Head, v *event.WallSet, label event.Offset) {
 			c.touch(w.of[0])
 			c.touch(w.of[1])
 			c.refresh()
-			c.set = deed{e.By, e.At}
+			c.set, c.SetBy = deed{e.By, e.At}, e.Offset
 		}
 	}
 	if w.exempt = setOf(v.Info.Exempt); w == c.wall {
@@ -151,6 +151,7 @@ func (c *Check) exempt(r *room, e *event.Head) {
 		c.end(&r.exempt, "ended by "+string(e.By))
 		delete(r.claims, c.id)
 		r.had, r.told = event.SideBoth, false
+		c.turn(string(r.id))
 	}
 }
 
@@ -172,6 +173,7 @@ func (c *Check) removeWall(e *event.Head, id event.WallID) {
 // record takes what the pool has recorded about a room if the rules allow it. Otherwise the room keeps the side that it had.
 func (c *Check) record(x claim) {
 	r := x.room
+	c.turn(string(r.id))
 	switch has := r.claims[c.id]; {
 	case has == x.side || r.exempt != nil:
 	case has == event.SideBoth && x.chosen && slices.Contains(sides[:], x.side):

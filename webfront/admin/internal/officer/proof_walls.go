@@ -25,7 +25,9 @@ func (a *API) wallProofRoutes() []core.Route {
 			{Name: "until", Kind: "date-time", Doc: "its end; default: now, or the removal of the wall"},
 			{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"},
 			{Name: "version", Values: []string{"1", "2"},
-				Doc: "of the report; use 2. The default, 1, lacks the lists for examiners, and is for release 0.3"}},
+				Doc: "of the report; use 2. The default, 1, lacks the lists for examiners, and is for release 0.3"},
+			{Name: "short", Kind: "boolean", Doc: "with since: of the time before the period, include only what " +
+				"decides who may read which room. It implies version 2, and needs parley-verify 0.5"}},
 		Summary: "A signed report on whether a wall held, also a removed one, as one zip file for parley-verify. It has no messages. If the rest cannot be written, the connection is aborted"}}
 }
 
@@ -48,6 +50,9 @@ func (a *API) proveWall(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 	name, version := r.PathValue("wall"), 1
 	if v.Get("version") == "2" {
 		version = 2
+	}
+	if v.Get("short") == "true" {
+		version = adminapi.WallVersionShort
 	}
 	begin := func() error { return a.RecordRead(r, event.Disclosure{Details: true, Name: name}) }
 	return a.endZip(r, z, prover.ProveWall(r.Context(), name, period, earlier, version, begin, z.Piece))
