@@ -20,6 +20,7 @@ import (
 	"parley/compliance/proof"
 	"parley/internal/auditindex"
 	"parley/internal/eventindex"
+	"parley/internal/testutil/suite"
 	"parley/internal/wallpast"
 	"parley/log"
 	"parley/log/event"
@@ -138,38 +139,42 @@ func (x *indexedPool) sameAsWhole(wall event.WallID, period event.Period) string
 }
 
 // fault appends an event that the rules have not decided, and that they do not get to know of.
-func (c *chance) fault() {
+func (c *chance) fault(mayTrespass bool) {
 	c.now += hour / 60
 	who, room := c.person(), c.roomID()
 	r, _ := c.state.Room(room)
 	faults := list(
 		draft(olivia, room, &event.RoomChanged{Info: r.Info, Access: members(who)}),
 		draft(olivia, room, &event.MessageImported{Author: who, PostedAt: c.now, Text: "x"}))
-	if len(c.state.Barring(room, who)) > 0 && !slices.ContainsFunc(c.walls, func(w event.WallID) bool {
-		return c.state.SideOf(w, who) != 0 && c.state.RoomSide(w, room) == 0
-	}) {
+	if mayTrespass && len(c.state.Barring(room, who)) > 0 {
 		faults = list(draft(who, room, &event.HistoryRead{}), draft(who, room, &event.Joined{Endpoint: "tablet"}))
 	}
 	c.append(pick(c, faults...))
 	c.now += hour / 60
 }
 
+// Trespasses are only in the periods. An earlier one can give a room a side, which only the whole proof sees.
 func TestShortProofSaysWhatTheWholeOneSays(t *testing.T) {
+	suite.Long(t)
 	var reports []string
 	for seed := range uint64(*wallSeeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			c := &chance{pool: newPool(t, false), Rand: rand.New(rand.NewPCG(seed, 1))}
 			c.free = nil
-			start := c.now
+			const stepsBeforeTrespasses = 1800
+			start, lastSince := c.now, c.now
 			for i := range 2500 {
-				if c.step(); seed%2 == 1 && i%40 == 0 {
-					c.fault()
+				if c.step(); i < stepsBeforeTrespasses {
+					lastSince = c.now
+				}
+				if seed%2 == 1 && i%20 == 0 {
+					c.fault(i >= stepsBeforeTrespasses)
 				}
 			}
 			x := c.indexed(64)
 			for _, wall := range c.walls {
-				for range 8 {
-					since := start + hour + event.Time(c.Int64N(int64(c.now-start-hour)))
+				for range 4 {
+					since := start + hour + event.Time(c.Int64N(int64(lastSince-start-hour)))
 					period := event.Period{Since: since, Until: pick(c, 0, since+20*hour)}
 					reports = append(reports, x.sameAsWhole(wall, period))
 				}

@@ -10616,6 +10616,11 @@ paths:
               - "1"
               - "2"
             type: string
+        - description: 'with since: of the time before the period, include only what decides who may read which room. It implies version 2, and needs parley-verify 0.5'
+          in: query
+          name: short
+          schema:
+            type: boolean
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
