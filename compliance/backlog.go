@@ -3,9 +3,11 @@ package compliance
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"parley/internal/base/wait"
+	"parley/internal/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/feeds"
@@ -116,7 +118,7 @@ func (f *Feed) bookkeeping(ctx context.Context, e event.Envelope) (bool, error) 
 		if err := FoldTo(ctx, f.src, p.state, e.Offset-1); err != nil {
 			return false, fmt.Errorf("cannot check event %d: %w", e.Offset, err)
 		}
-		return len(impliedParts(p.state, e, nil)) == 0, nil
+		return len(slices.Collect(logreplay.EndedWithNode(p.state, &e))) == 0, nil
 	}
 	return housekeeping(e), nil
 }

@@ -374,25 +374,30 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 	if c.withheld != nil && !c.asked.SelectedOnly { // the reader counts the withheld messages among the received ones
 		c.withheld.note = c.received.note
 	}
-	if c.asked.SelectedOnly {
-		filter.from = first
-	}
+	filter.selectedOnly = c.asked.SelectedOnly
 	if c.ByPosting {
 		filter.period = &event.Period{Since: c.asked.Since, Until: c.asked.Until}
 	}
 	log, lost, state := without{src, gone}, map[event.Offset]event.Envelope{}, at
+	var shown shownSessions
+	openPart := func(until event.Offset) (Cut, iter.Seq2[event.Envelope, error], error) {
+		cut, run, err := reading.cut(ctx, first, until, state, log, filter)
+		if err != nil {
+			return Cut{}, nil, err
+		}
+		cut.whole, cut.exportedUpTo, cut.dir.shownAtStart = true, size, shown
+		return cut.In(c.Format), run, nil
+	}
 	for first <= last {
 		need.begun = map[event.RoomID]bool{}
 		until, events, bytes := last, 0, 0
 		if first <= c.end && !c.OnePart { // no conversation goes on after the time of the case
 			until = c.end
 		}
-		cut, run, err := reading.cut(ctx, first, until, state, log, filter)
+		cut, run, err := openPart(until)
 		if err != nil {
 			return nil, err
 		}
-		cut.whole, cut.exportedUpTo = true, size
-		cut = cut.In(c.Format)
 		for e, err := range run {
 			if err == nil {
 				err = ctx.Err()
@@ -415,16 +420,14 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 				break
 			}
 		}
-		cut, run, err = reading.cut(ctx, first, until, state, log, filter)
+		cut, run, err = openPart(until)
 		if err != nil {
 			return nil, err
 		}
-		cut.whole, cut.exportedUpTo = true, size
-		cut = cut.In(c.Format)
 		if err := c.writePart(ctx, cut, run, mk, part); err != nil {
 			return nil, err
 		}
-		state, first = cut.dir.state, until+1
+		state, shown, first = cut.dir.state, cut.dir.shown, until+1
 	}
 	c.after = state
 	for _, r := range c.Rooms { // the summary has their last names

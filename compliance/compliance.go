@@ -25,7 +25,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"iter"
-	"sort"
 	"strings"
 
 	"parley/internal/logreplay"
@@ -193,6 +192,9 @@ type cursor struct {
 	rights       *chat.State       // see frozenRights
 	filesSettled bool
 	missing      []event.Envelope // the uploads of the files that are AttachmentMissing
+
+	// Both are nil except in a selection. Each run starts from a clone of shownAtStart.
+	shownAtStart, shown shownSessions
 }
 
 // FileName returns the name of the cut's output: the feed and both offsets with 20 digits, so that names sort like the
@@ -279,7 +281,7 @@ const PartNodeLost = logreplay.PartNodeLost
 // Parts returns the sessions that an event ends without saying so, one Parted for each, by room, user and endpoint.
 // NodeLost ends the sessions of a node up to an incarnation, NodeStarted those of all earlier ones. The results have
 // the offset, time and chain value of the event. Call Parts while e is the present event of the run.
-func (c Cut) Parts(e event.Envelope) []event.Envelope { return c.filter.parts(c.dir.state, e) }
+func (c Cut) Parts(e event.Envelope) []event.Envelope { return c.filter.parts(c.dir, &e) }
 
 // Covers reports whether events of a room are for this feed.
 func (c Cut) Covers(room event.RoomID) bool {
@@ -288,34 +290,10 @@ func (c Cut) Covers(room event.RoomID) bool {
 
 // Present yields the sessions in a room before the present event, as far as the output may tell of them.
 func (c Cut) Present(room event.RoomID) iter.Seq[chat.Session] {
-	return func(yield func(chat.Session) bool) {
-		for s := range c.dir.state.SessionsIn(room) {
-			if c.filter.knows(s, c.dir.state.At()) && !yield(s) {
-				return
-			}
-		}
+	if c.filter.withholdsRoom(room) {
+		return func(func(chat.Session) bool) {}
 	}
-}
-
-func impliedParts(before *chat.State, e event.Envelope, f *Filter) []event.Envelope {
-	var out []event.Envelope
-	for s := range logreplay.EndedWithNode(before, &e) {
-		if f.knows(s, e.At) {
-			out = append(out, logreplay.ImpliedPart(&e, s))
-		}
-	}
-	// The order must not depend on how the state stores its sessions.
-	sort.Slice(out, func(i, j int) bool {
-		a, b := out[i], out[j]
-		if a.Room != b.Room {
-			return a.Room < b.Room
-		}
-		if a.By != b.By {
-			return a.By < b.By
-		}
-		return a.Event.(*event.Parted).Endpoint < b.Event.(*event.Parted).Endpoint
-	})
-	return out
+	return c.dir.sessionsIn(room)
 }
 
 // Source reads the committed log. *log.Log is one.
@@ -346,14 +324,23 @@ func (c Cut) run(
 ) iter.Seq2[event.Envelope, error] {
 	return func(yield func(event.Envelope, error) bool) {
 		s := base.Clone()
-		*c.dir = cursor{state: s, log: c.dir.log, source: c.dir.source}
-		for e, err := range events {
+		*c.dir = cursor{state: s, log: c.dir.log, source: c.dir.source, shownAtStart: c.dir.shownAtStart}
+		if c.filter.alone() {
+			c.dir.shown = c.dir.shownAtStart.clone()
+		}
+		var e event.Envelope // it escapes to the heap, so all events share it
+		var err error
+		for e, err = range events {
 			if err != nil {
 				yield(event.Envelope{}, err)
 				return
 			}
-			if c.filter.wants(s, e) && !c.filter.withholdsEvent(s, &e) && !yield(c.filter.shown(e), nil) {
+			selected := c.filter.wants(c.dir, &e) && !c.filter.withholdsEvent(s, &e)
+			if selected && !yield(c.filter.shown(e), nil) {
 				return
+			}
+			if selected && c.dir.shown != nil {
+				c.dir.shown.follow(&e)
 			}
 			c.dir.follow(&e)
 			if err := apply(s, &e); err != nil {

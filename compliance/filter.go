@@ -3,6 +3,7 @@ package compliance
 import (
 	"slices"
 
+	"parley/internal/logreplay"
 	"parley/internal/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -18,9 +19,9 @@ type Filter struct {
 	during     event.Tenures // narrows people
 	// byOthers says where a case also selects what others wrote.
 	byOthers recipients.Received
-	// from, unless 0, is the first event of a case that tells nothing of other events: it knows only the sessions that
-	// selected events have opened.
-	from   event.Offset
+	// selectedOnly says that the case must reveal nothing of other events.
+	selectedOnly bool
+
 	period *event.Period // of a case that goes by the time of posting
 	isCase bool
 	full   bool // the case is in format 0.3
@@ -57,17 +58,20 @@ func (f *Filter) covers(s *chat.State, room event.RoomID) bool {
 	return ok && f.categories[r.Info.Category]
 }
 
-// parts returns the implied parts in rooms that the filter covers.
-func (f *Filter) parts(before *chat.State, e event.Envelope) []event.Envelope {
-	parts := impliedParts(before, e, f)
-	if f.anywhere() && f.anybody() || len(parts) == 0 {
-		return parts
+// parts returns the implied parts in rooms that the filter covers, by room, user and endpoint.
+func (f *Filter) parts(before *cursor, e *event.Envelope) (parts []event.Envelope) {
+	// The order must not depend on how the sessions are stored.
+	for _, session := range slices.SortedFunc(before.endedWithNode(e), compareSessions) {
+		part := logreplay.ImpliedPart(e, session)
+		if !f.withholdsRoom(part.Room) && f.covers(before.state, part.Room) && f.by(part) {
+			parts = append(parts, part)
+		}
 	}
-	return slices.DeleteFunc(parts, func(p event.Envelope) bool { return !f.covers(before, p.Room) || !f.by(p) })
+	return parts
 }
 
 // alone reports whether the output must tell nothing of events that are not selected.
-func (f *Filter) alone() bool { return f != nil && f.from != 0 }
+func (f *Filter) alone() bool { return f != nil && f.selectedOnly }
 
 // beyond reports whether an event is a search that was also in rooms that a case does not select. Its words and what it found
 // would tell what the messages there say.
@@ -101,15 +105,6 @@ func (f *Filter) shown(e event.Envelope) event.Envelope {
 	return e
 }
 
-// knows reports whether the output may tell of a session that is open at a time. Somebody else may have had its address
-// then.
-func (f *Filter) knows(s chat.Session, at event.Time) bool {
-	if f.withholdsRoom(s.Room) {
-		return false
-	}
-	return !f.alone() || s.Since >= f.from && (f.anybody() || f.people[s.User] && f.during.Allows(s.User, at))
-}
-
 func (f *Filter) anybody() bool { return f == nil || len(f.people) == 0 }
 
 // by reports whether an event is by a person of the filter. An imported message is by its author and by who imported it.
@@ -121,25 +116,26 @@ func (f *Filter) by(e event.Envelope) bool {
 	return ok && f.people[v.Author] && f.during.Allows(v.Author, v.PostedAt)
 }
 
-// wants reports whether an event is for the feed. before is the state before it.
-func (f *Filter) wants(before *chat.State, e event.Envelope) bool {
+// wants reports whether an event is for the feed. The cursor is before the event.
+func (f *Filter) wants(at *cursor, e *event.Envelope) bool {
 	if f == nil {
 		return true
 	}
-	if f.period != nil && !f.period.Has(&e, f.people[e.By]) {
+	before := at.state
+	if f.period != nil && !f.period.Has(e, f.people[e.By]) {
 		return false
 	}
 	kind := len(f.kinds) == 0 || f.kinds[e.Kind().String()]
 	switch e.Event.(type) {
 	case *event.NodeLost, *event.NodeStarted:
 		// Implied parts count like recorded ones.
-		parted := (kind || f.kinds[event.KindParted.String()]) && len(f.parts(before, e)) > 0
+		parted := (kind || f.kinds[event.KindParted.String()]) && len(f.parts(at, e)) > 0
 		return parted || kind && f.anywhere() && f.anybody()
 	case *event.FeedReceipt: // its hash confirms a guess of a delivered text, also of one that is erased or outside of the case
 		kind = kind && !(f.isCase && f.full)
 	}
 	received := f.byOthers.Has(e.Room, e.Offset) && slices.Contains(writtenKinds, e.Kind())
-	if !f.by(e) && !received || f.alone() && f.beyond(&e) {
+	if !f.by(*e) && !received || f.alone() && f.beyond(e) {
 		return false
 	}
 	if !kind || f.anywhere() {

@@ -76,3 +76,36 @@ func TestIndexedSelectionAcrossACorrectedClock(t *testing.T) {
 	export(before, after).isCaught("it ends where the clock leaps beyond the period")
 	export(after+1, correction).isCaught("it goes on after the period", "proof.json: the events")
 }
+
+// A wrong time can put a join or a part outside a selection. Its files then have the sessions that its events show.
+func TestSelectedSessionsAcrossACorrectedClock(t *testing.T) {
+	formats := append(slices.Clone(caseKinds), rsmfKind)
+	for _, seed := range []uint64{4, 16} {
+		h := newHistory(t, seed)
+		wrong, correction := h.stretchForWrongClock()
+		l := correctedLedger(t, h.firm, wrong, correction)
+		for i := range 25 {
+			q := h.question()
+			if q.Until != 0 && q.Until < l.events[correction-1].At {
+				continue
+			}
+			t.Run(fmt.Sprint("seed ", seed, ", question ", i), func(t *testing.T) {
+				dir, key := l.exportPeriod(t, formats[i%len(formats)], q)
+				verified(t, dir, key)
+			})
+		}
+	}
+}
+
+// stretchForWrongClock returns up to twelve events in which no address gets an owner, and a recorded read after them.
+func (h *history) stretchForWrongClock() (wrong, correction event.Offset) {
+	events := h.Events()
+	isRead := func(e event.Envelope) bool { return e.Kind() == event.KindAdminRead && e.Offset > 60 }
+	correction = events[slices.IndexFunc(events, isRead)].Offset
+	givesAddress := []event.Kind{event.KindUserRenamed, event.KindUserCreated}
+	wrong = correction - 1
+	for wrong > correction-12 && !slices.Contains(givesAddress, events[wrong-2].Kind()) {
+		wrong--
+	}
+	return wrong, correction
+}

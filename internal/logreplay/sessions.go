@@ -71,13 +71,8 @@ func SessionOf(joined *event.Envelope) chat.Session {
 // EndedWithNode yields the sessions that the loss or restart of a node ends, in no fixed order, and none for other
 // events. It is for a caller that has the whole state before the event, and so needs no Sessions.
 func EndedWithNode(before *chat.State, e *event.Envelope) iter.Seq[chat.Session] {
-	var firstAlive event.Incarnation
-	switch v := e.Event.(type) {
-	case *event.NodeLost:
-		firstAlive = v.Incarnation + 1
-	case *event.NodeStarted:
-		firstAlive = v.Incarnation
-	default:
+	firstAlive, isOfNode := FirstAlive(e)
+	if !isOfNode {
 		return func(func(chat.Session) bool) {}
 	}
 	node := e.Node
@@ -88,6 +83,18 @@ func EndedWithNode(before *chat.State, e *event.Envelope) iter.Seq[chat.Session]
 			}
 		}
 	}
+}
+
+// FirstAlive returns the first incarnation of a node whose sessions outlast the loss or restart of that node. For other
+// events it returns false.
+func FirstAlive(e *event.Envelope) (incarnation event.Incarnation, isOfNode bool) {
+	switch v := e.Event.(type) {
+	case *event.NodeLost:
+		return v.Incarnation + 1, true
+	case *event.NodeStarted:
+		return v.Incarnation, true
+	}
+	return 0, false
 }
 
 // PartNodeLost is the reason of a part that the loss or restart of a node implies. It is never in the log.
