@@ -37,8 +37,7 @@ const askEvery = 200 * time.Millisecond
 const (
 	dialTimeout   = 3 * time.Second
 	answerTimeout = 20 * time.Second
-	// A stream may search a long log before its first line.
-	streamTimeout = 5 * time.Minute
+	slowTimeout   = 5 * time.Minute
 )
 
 // maxLine limits a line of a stream in bytes: an event with a long message and its RTF must fit.
@@ -55,9 +54,8 @@ type Client struct {
 	names []string // of all nodes in dir
 	token string
 	http  *http.Client
-	slow  *http.Client // for streams
 
-	unlimited *http.Client // see Request.Unlimited
+	slow, unlimited *http.Client // see patientClient
 
 	// before has the URL of listen.https for that of listen.admin. A node that has not restarted since it got the setting answers there.
 	before map[string]string
@@ -100,11 +98,8 @@ type Request struct {
 // not answer or know no leader. The error is an *adminapi.Problem, or of class ErrUnavailable.
 func (c *Client) Do(ctx context.Context, r Request, out any) error {
 	h := c.http
-	if r.Slow {
-		h = c.slow
-	}
-	if r.Unlimited {
-		h = c.unlimited
+	if r.Slow || r.Unlimited {
+		h = c.patientClient(r)
 	}
 	return c.try(ctx, h, r, func(resp *http.Response) error {
 		if out == nil {
@@ -115,6 +110,15 @@ func (c *Client) Do(ctx context.Context, r Request, out any) error {
 		}
 		return nil
 	})
+}
+
+// patientClient returns the HTTP client for a request that may take minutes. A read has no time limit, because its time
+// can grow with the audit log, and asking the next node would only start the same work again.
+func (c *Client) patientClient(r Request) *http.Client {
+	if r.Unlimited || r.Method == http.MethodGet {
+		return c.unlimited
+	}
+	return c.slow
 }
 
 // Status asks for the status of all nodes. A node that is cut off, or does not belong to the pool, knows no leader: then
@@ -154,7 +158,7 @@ func (c *Client) Status(ctx context.Context) (all []adminapi.NodeStatus, err err
 // Stream sends the request and calls line for each line of the answer, without its line end. It returns a problem in
 // the stream as an error.
 func (c *Client) Stream(ctx context.Context, r Request, line func([]byte) error) error {
-	return c.try(ctx, c.slow, r, func(resp *http.Response) error {
+	return c.try(ctx, c.patientClient(r), r, func(resp *http.Response) error {
 		s := bufio.NewScanner(resp.Body)
 		s.Buffer(nil, maxLine)
 		for s.Scan() {
@@ -190,7 +194,7 @@ func (c *Client) passWarnings(h http.Header) {
 
 // Download sends the request and copies the answer, which is a file, to w.
 func (c *Client) Download(ctx context.Context, r Request, w io.Writer) error {
-	return c.try(ctx, c.slow, r, func(resp *http.Response) error {
+	return c.try(ctx, c.patientClient(r), r, func(resp *http.Response) error {
 		_, err := io.Copy(w, resp.Body)
 		if _, local := errors.AsType[*os.PathError](err); err != nil && !local && ctx.Err() == nil {
 			return class.Errorf(ErrBroken, "the answer of %s broke off; if the node ended it, its log says why: %w", resp.Request.URL.Host, err)

@@ -99,7 +99,7 @@ func New(o Options) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.http, c.slow = newHTTP(trust, answerTimeout), newHTTP(trust, streamTimeout)
+	c.http, c.slow = newHTTP(trust, answerTimeout), newHTTP(trust, slowTimeout)
 	c.unlimited = newHTTP(trust, 0)
 	return c, nil
 }

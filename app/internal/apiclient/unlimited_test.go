@@ -4,6 +4,7 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -38,6 +39,12 @@ func TestUnlimitedRequestOutlastsTheTimeouts(t *testing.T) {
 	}
 	r := Request{Method: http.MethodPost, Path: []string{"projections", "history", "rebuild"}, Unlimited: true}
 	if err := c.Do(t.Context(), r, nil); err != nil {
+		t.Error(err)
+	}
+	read := Get(nil, "activity")
+	read.Slow = true
+	err = errors.Join(c.Do(t.Context(), read, nil), c.Download(t.Context(), Get(nil, "case"), io.Discard))
+	if err != nil {
 		t.Error(err)
 	}
 }
