@@ -11,8 +11,8 @@ import (
 )
 
 // Rebuild reads the log from its first event into new rows while the runner continues, and replaces the old ones when
-// they have caught up. progress, which may be nil, gets the events done and the total, and must not block. If ctx ends
-// or the process dies before the swap, nothing changes.
+// they have caught up. progress, which may be nil, gets the events done and the total, and may pause the rebuild.
+// If ctx ends or the process dies before the swap, nothing changes.
 func (r *Runner) Rebuild(ctx context.Context, progress func(done, total event.Offset)) error {
 	if progress == nil {
 		progress = func(done, total event.Offset) {}

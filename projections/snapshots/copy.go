@@ -35,6 +35,11 @@ func (s *Store) Receive(from io.Reader, at event.Offset, clean func(*chat.State)
 	if err != nil {
 		return err
 	}
+	return s.Put(state, clean)
+}
+
+// Put writes a snapshot, and replaces any other at its offset. clean is as in Receive, and may change the state.
+func (s *Store) Put(state *chat.State, clean func(*chat.State) (bool, error)) error {
 	lower := s.urgency.Raise()
 	s.writing.Lock() // an erasure that clean does not see yet rewrites this snapshot afterwards
 	lower()

@@ -26,10 +26,10 @@ func (n *Node) newDeletionGuard() *deletion.Guard {
 	}}
 }
 
-// uncheckedCopy objects while the holds and retention periods in the room state rest on the word of another node.
+// uncheckedCopy objects while holds, retention periods or the links to files rest on the word of another node.
 func (n *Node) uncheckedCopy() error {
-	if n.views.StateIsCopied() {
-		return ops.Unchecked("this node is still checking the room state that it has copied from another node")
+	if n.views.HasCopies() {
+		return ops.Unchecked("this node is still checking the projections that it has copied from another node")
 	}
 	return nil
 }

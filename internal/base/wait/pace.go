@@ -20,8 +20,13 @@ type Pace struct {
 // and none while the urgency is raised. Whoever waits for such work must raise it.
 func NewSlowPace(hurry <-chan struct{}, urgency *Urgency) *Pace {
 	const share = 40
-	rest := share/float64(runtime.GOMAXPROCS(0)) - 1
+	rest := share/float64(min(runtime.GOMAXPROCS(0), runtime.NumCPU())) - 1
 	return &Pace{rest: rest, hurry: hurry, urgency: urgency, resumed: time.Now()}
+}
+
+// NewGentlePace is NewSlowPace for work that takes a quarter of one processor.
+func NewGentlePace(hurry <-chan struct{}, urgency *Urgency) *Pace {
+	return &Pace{rest: 3, hurry: hurry, urgency: urgency, resumed: time.Now()}
 }
 
 // Step pauses if enough work was done since the last pause.
@@ -50,8 +55,7 @@ func (p *Pace) forSmallSteps(patience time.Duration) (step func()) {
 // Gently returns a function to call after each small step of long work. It pauses, so that the work takes a quarter of
 // one processor. It pauses no more after half a minute, or when hurry is closed.
 func Gently(hurry <-chan struct{}) (step func()) {
-	pace := &Pace{rest: 3, hurry: hurry, resumed: time.Now()}
-	return pace.forSmallSteps(30 * time.Second)
+	return NewGentlePace(hurry, nil).forSmallSteps(30 * time.Second)
 }
 
 // Slowly is Gently at the pace of NewSlowPace, for up to five minutes.

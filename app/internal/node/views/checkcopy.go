@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,6 +23,7 @@ const (
 	unpurgedFile  = "copy-unpurged"  // the store may have copied texts that the log had erased before
 	uncheckedFile = "copy-unchecked" // the room state is a copy that was not compared with the log yet
 	wrongFile     = "copy-wrong"     // it differed, and not all copies are replaced yet
+	borrowedFile  = "copy-borrowed"  // other projections are copies that this node has not rebuilt yet
 )
 
 // reminder is an empty file that says that some work is still to be done, even after a crash.
@@ -53,6 +55,9 @@ func (r *reminder) clear() error {
 // compared: a wrong node and its copy would outvote a correct one.
 func (v *Views) StateIsCopied() bool { return v.unchecked.due.Load() }
 
+// HasCopies reports whether any projection or snapshot still rests on the word of another node.
+func (v *Views) HasCopies() bool { return v.unchecked.due.Load() || v.borrowed.due.Load() }
+
 // hasWrongCopies fails until all that came with a wrong room state is replaced. The room state may be right again
 // before the others are, and then a node that copies them would notice nothing.
 func (v *Views) hasWrongCopies() error {
@@ -69,6 +74,9 @@ func (v *Views) FinishCopies(ctx context.Context) {
 		err := v.purgeCopies(ctx)
 		if err == nil {
 			err = v.checkCopiedState(ctx)
+		}
+		if err == nil {
+			err = v.replaceBorrowedRows(ctx)
 		}
 		if err == nil || ctx.Err() != nil {
 			return
@@ -99,7 +107,7 @@ func (v *Views) checkCopiedState(ctx context.Context) error {
 		return nil
 	}
 	if v.wrong.due.Load() {
-		return v.rebuildCopies(ctx)
+		return v.replaceWrongCopies(ctx)
 	}
 	own, copied, err := v.deriveState(ctx)
 	if err != nil {
@@ -114,25 +122,28 @@ func (v *Views) checkCopiedState(ctx context.Context) error {
 	if err := v.wrong.set(); err != nil {
 		return err
 	}
-	return v.rebuildCopies(ctx)
+	return v.replaceWrongCopies(ctx)
 }
 
 // deriveState applies the log to an empty state until that has reached the present room state, and returns both. It
-// takes at most a quarter of one processor.
+// replaces each snapshot on its way, because snapshots are copied with the room state. It takes at most a quarter of
+// one processor.
 func (v *Views) deriveState(ctx context.Context) (own, present *chat.State, err error) {
-	const restPerWork, longestRest = 3, time.Second
 	defer v.steps.end(stateCheck)
+	pace := wait.NewGentlePace(ctx.Done(), nil)
 	own = chat.NewState()
 	var run []event.Envelope
-	for {
-		began := time.Now()
-		present = v.State()
-		lacking := present.Offset() - own.Offset()
-		if lacking == 0 {
-			return own, present, nil
+	for present = v.State(); own.Offset() < present.Offset(); {
+		if err := ctx.Err(); err != nil {
+			return nil, nil, err
 		}
 		v.steps.setEvents(stateCheck, checking, own.Offset(), present.Offset())
-		if run, err = v.log.ReadInto(run, own.Offset()+1, int(min(lacking, projections.DefaultRun))); err != nil {
+		snapshots := v.Snapshots.Offsets()
+		last := min(present.Offset(), own.Offset()+projections.DefaultRun)
+		if next, _ := slices.BinarySearch(snapshots, own.Offset()+1); next < len(snapshots) {
+			last = min(last, snapshots[next])
+		}
+		if run, err = v.log.ReadInto(run, own.Offset()+1, int(last-own.Offset())); err != nil {
 			return nil, nil, err
 		}
 		for i := range run {
@@ -140,27 +151,59 @@ func (v *Views) deriveState(ctx context.Context) (own, present *chat.State, err 
 				return nil, nil, fmt.Errorf("apply event %d: %w", run[i].Offset, err)
 			}
 		}
-		if own.Offset() == present.Offset() {
-			return own, present, nil
+		if slices.Contains(snapshots, own.Offset()) {
+			if err := v.Snapshots.Put(own.Clone(), v.forgetErasedTexts); err != nil {
+				return nil, nil, fmt.Errorf("replace the snapshot at event %d: %w", own.Offset(), err)
+			}
 		}
-		if err := wait.Sleep(ctx, min(restPerWork*time.Since(began), longestRest)); err != nil {
-			return nil, nil, err
+		if own.Offset() < present.Offset() {
+			pace.Step()
+			present = v.State()
 		}
 	}
+	return own, present, nil
 }
 
-// rebuildCopies replaces all that may have been copied with the room state.
-func (v *Views) rebuildCopies(ctx context.Context) error {
-	runners := v.with(copyable)
+// replaceWrongCopies replaces all that may have been copied with a wrong room state, at full speed.
+func (v *Views) replaceWrongCopies(ctx context.Context) error {
+	defer v.replacing.Raise()()
+	err := v.rebuildTogether(ctx, v.with(copyable))
+	v.Snapshots.Clear() // the newest ones were taken of the wrong state
+	if err != nil {
+		return err
+	}
+	return errors.Join(v.borrowed.clear(), v.wrong.clear(), v.unchecked.clear())
+}
+
+// replaceBorrowedRows rebuilds the copied projections other than the room state. Their rows cannot be compared with
+// the log in any cheaper way.
+func (v *Views) replaceBorrowedRows(ctx context.Context) error {
+	if !v.borrowed.due.Load() {
+		return nil
+	}
+	runners := slices.DeleteFunc(v.with(copyable), func(r *projections.Runner) bool { return r == v.Rooms.Runner })
+	if err := v.rebuildTogether(ctx, runners); err != nil {
+		return err
+	}
+	v.logger.Info("this node has replaced the copied projections by its own")
+	return v.borrowed.clear()
+}
+
+// rebuildTogether rebuilds projections, among them the history, and makes the new rows durable. It pauses often unless
+// v.replacing is raised. Rebuilds read the log together, so the pauses of one slow down all.
+func (v *Views) rebuildTogether(ctx context.Context, runners []*projections.Runner) error {
 	failures := make([]error, len(runners))
 	var all sync.WaitGroup
 	for i, r := range runners {
-		all.Go(func() { failures[i] = v.rebuild(ctx, r) })
+		afterRun := func() {}
+		if r == v.Messages.Runner {
+			afterRun = wait.NewGentlePace(ctx.Done(), &v.replacing).Step
+		}
+		all.Go(func() { failures[i] = v.rebuild(ctx, r, afterRun) })
 	}
 	all.Wait()
-	v.Snapshots.Clear()
-	if err := errors.Join(append(failures, v.store.Purge(ctx))...); err != nil { // Purge also syncs the new rows
+	if err := errors.Join(failures...); err != nil {
 		return err
 	}
-	return errors.Join(v.wrong.clear(), v.unchecked.clear())
+	return v.store.Purge(ctx) // it also syncs
 }

@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"io/fs"
+	"iter"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -22,6 +23,7 @@ import (
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat"
+	"parley/projections/history"
 	"parley/projections/projectionstest"
 	"parley/projections/state"
 )
@@ -164,7 +166,7 @@ func TestNewNodeCopiesAndThenChecks(t *testing.T) {
 	n.FinishCopies(t.Context())
 	n.wantLine(t, "the copied room state agrees with the log")
 	left, err := filepath.Glob(filepath.Join(n.data, datadir.Views, "copy-*"))
-	if n.StateIsCopied() || len(left) > 0 || err != nil {
+	if n.HasCopies() || len(left) > 0 || err != nil {
 		t.Errorf("after the check there are %v, %v", left, err)
 	}
 }
@@ -205,15 +207,15 @@ func TestNodeWithoutAGoodCopyReadsItsLog(t *testing.T) {
 	}
 }
 
-// A copy of a wrong state is intact, and belongs to the log. Only reading the log reveals it.
-func TestWrongCopyIsReplaced(t *testing.T) {
-	healthy := livingPeer(t)
-	events, err := healthy.events.Read(1, 1000)
+// wrongState returns a room state at an offset of a log, in which all accounts have another name.
+func wrongState(t *testing.T, l *projectionstest.Log, at event.Offset) *chat.State {
+	t.Helper()
+	events, err := l.Read(1, 1000)
 	if err != nil {
 		t.Fatal(err)
 	}
 	wrong := chat.NewState()
-	for _, e := range events {
+	for _, e := range events[:at] {
 		if created, ok := e.Event.(*event.UserCreated); ok {
 			changed := *created
 			changed.Info.DisplayName = "Mallory"
@@ -223,17 +225,77 @@ func TestWrongCopyIsReplaced(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	return wrong
+}
+
+// seededPeer returns a node whose projection has given rows at the end of a log.
+func seededPeer(
+	t *testing.T, l *projectionstest.Log, p projections.Projection, rows iter.Seq2[[]byte, []byte],
+) *testNode {
+	t.Helper()
 	data := t.TempDir()
 	store, err := projections.OpenStore(filepath.Join(data, datadir.Views), projections.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = store.Seed(state.New(), wrong.Offset(), wrong.Chain(), wrong.Rows())
+	err = store.Seed(p, l.Head().Offset, l.Head().Chain, rows)
 	if err := errors.Join(err, store.Close()); err != nil {
 		t.Fatal(err)
 	}
-	peer := openTestNode(t, healthy.events, data)
+	peer := openTestNode(t, l, data)
 	peer.awaitLog(t)
+	return peer
+}
+
+// messages returns how many messages the history has.
+func (n *testNode) messages(t *testing.T) (count int) {
+	t.Helper()
+	for room := range n.State().Rooms() {
+		found, err := n.Messages.Rows.Messages(room.ID, 1, 1000)
+		if err != nil {
+			t.Fatal(err)
+		}
+		count += len(found)
+	}
+	return count
+}
+
+// A right room state says nothing about the other rows and the snapshots of the same node.
+func TestWrongRowsAndSnapshotsAreReplaced(t *testing.T) {
+	healthy := livingPeer(t)
+	peer := seededPeer(t, healthy.events, history.New(), func(func(key, value []byte) bool) {})
+	wrong := wrongState(t, healthy.events, 300)
+	if err := peer.Snapshots.Take(wrong); err != nil {
+		t.Fatal(err)
+	}
+	n := join(t, peer.events, peer, nil, nil)
+	snapshot := func() *chat.State {
+		s, err := n.Snapshots.Before(t.Context(), wrong.Offset())
+		if s == nil {
+			t.Fatal("there is no snapshot: ", err)
+		}
+		return s
+	}
+	copied := snapshot().Hash()
+	if n.messages(t) != 0 || !n.HasCopies() {
+		t.Fatal("the empty history was not copied")
+	}
+
+	n.FinishCopies(t.Context())
+	n.wantLine(t, "the copied room state agrees with the log")
+	if got, want := n.messages(t), healthy.messages(t); got != want || want == 0 || n.HasCopies() {
+		t.Errorf("the history has %d messages, want %d", got, want)
+	}
+	if replaced := snapshot(); replaced.Hash() == copied || replaced.Offset() != wrong.Offset() {
+		t.Errorf("the wrong snapshot was not replaced: there is one at event %d", replaced.Offset())
+	}
+}
+
+// A copy of a wrong state is intact, and belongs to the log. Only reading the log reveals it.
+func TestWrongCopyIsReplaced(t *testing.T) {
+	healthy := livingPeer(t)
+	wrong := wrongState(t, healthy.events, healthy.events.Head().Offset)
+	peer := seededPeer(t, healthy.events, state.New(), wrong.Rows())
 	if err := peer.Snapshots.Take(peer.State()); err != nil {
 		t.Fatal(err)
 	}

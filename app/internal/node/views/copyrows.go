@@ -183,10 +183,12 @@ func (c *Copier) copyProjection(ctx context.Context, m adminapi.Member, r *proje
 		if err := v.unpurged.set(); err != nil {
 			return err
 		}
+		todo := &v.borrowed
 		if r == v.Rooms.Runner {
-			if err := v.unchecked.set(); err != nil {
-				return err
-			}
+			todo = &v.unchecked
+		}
+		if err := todo.set(); err != nil {
+			return err
 		}
 		defer v.steps.end(r.Name())
 		return r.Receive(ctx, s2.NewReader(v.steps.counting(r.Name(), body, size)))

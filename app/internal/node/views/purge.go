@@ -16,6 +16,7 @@ func (v *Views) Purges() []func(context.Context, event.Offset) error {
 
 // purgeRows rewrites the store without the texts that were removed from them.
 func (v *Views) purgeRows(ctx context.Context, to event.Offset) error {
+	defer v.replacing.Raise()()
 	for _, r := range v.with(texts) {
 		for !r.Alone() { // other rows may still have the text
 			if err := wait.Moment(ctx); err != nil {

@@ -17,6 +17,7 @@ import (
 
 	"parley/app/internal/datadir"
 	"parley/internal/adminapi"
+	"parley/internal/base/wait"
 	"parley/internal/erasure/traces"
 	"parley/log"
 	"parley/log/event"
@@ -39,8 +40,9 @@ type Views struct {
 
 	threadWaits waitBreaker // all deliveries of the node stand still while one waits for the threads
 
-	steps                      longSteps
-	unpurged, unchecked, wrong reminder // of what is left to do after a copy
+	steps                                longSteps
+	unpurged, unchecked, wrong, borrowed reminder     // of what is left to do after a copy
+	replacing                            wait.Urgency // raised while somebody waits for copies to be rebuilt
 
 	stateRebuilds atomic.Uint64
 
@@ -82,6 +84,7 @@ func (v *Views) open(ctx context.Context, data string, load projections.BusyRepo
 	v.unpurged.open(filepath.Join(data, datadir.Views, unpurgedFile))
 	v.unchecked.open(filepath.Join(data, datadir.Views, uncheckedFile))
 	v.wrong.open(filepath.Join(data, datadir.Views, wrongFile))
+	v.borrowed.open(filepath.Join(data, datadir.Views, borrowedFile))
 	// They are in the directory of the views, so that an operator who deletes wrong views deletes them too.
 	v.Snapshots, err = snapshots.Open(snapshots.Options{Dir: filepath.Join(data, datadir.Views, "snapshots"), Version: v.Rooms.Rows.Version(),
 		Logger: v.logger, Keep: v.feedReceipts, Chain: v.ChainAt})
@@ -196,7 +199,7 @@ func (v *Views) Status(node event.NodeID) (out []adminapi.ProjectionStatus) {
 func (v *Views) Rebuild(ctx context.Context, name string) error {
 	for _, r := range v.Runners() {
 		if r.Name() == name {
-			err := v.rebuild(ctx, r)
+			err := v.rebuild(ctx, r, func() {})
 			if errors.Is(err, projections.ErrRebuilding) || errors.Is(err, projections.ErrStopped) {
 				return chat.Refuse(chat.CodeConflict, "%v", err)
 			}
@@ -206,9 +209,12 @@ func (v *Views) Rebuild(ctx context.Context, name string) error {
 	return chat.Refuse(chat.CodeNotFound, "there is no projection %q; `parley projection list` shows them", name)
 }
 
-// rebuild rebuilds a projection or an index as a long step.
-func (v *Views) rebuild(ctx context.Context, r *projections.Runner) error {
-	err := r.Rebuild(ctx, func(done, total event.Offset) { v.steps.setEvents(r.Name(), rebuilding, done, total) })
+// rebuild rebuilds a projection or an index as a long step. It calls afterRun between two runs of events.
+func (v *Views) rebuild(ctx context.Context, r *projections.Runner, afterRun func()) error {
+	err := r.Rebuild(ctx, func(done, total event.Offset) {
+		v.steps.setEvents(r.Name(), rebuilding, done, total)
+		afterRun()
+	})
 	if !errors.Is(err, projections.ErrRebuilding) {
 		v.steps.end(r.Name())
 	}
