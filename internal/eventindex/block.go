@@ -68,7 +68,10 @@ func (b *block) add(e *event.Envelope) {
 
 // flush adds the events to the rows, and empties the block, even after an error.
 func (b *block) flush(rows store) error {
-	defer func() { *b = block{} }()
+	defer func() {
+		clear(b.records)
+		*b = block{records: b.records[:0]}
+	}()
 	// Rooms come first: the other lists need their secrets, and the members of direct conversations.
 	for _, p := range b.order {
 		if p.Type != TypeRoom {

@@ -33,7 +33,7 @@ const (
 	domainItem
 	domainChildren
 	domainBounds
-	domainNode
+	_ // not used
 	domainList
 	domainSecret
 	domainSubject
@@ -111,17 +111,18 @@ func (n *node) boundsHash() Hash {
 	return sum(domainBounds, n.salt[:], bounds[:])
 }
 
-func (n *node) hash() Hash {
+// appendHashes appends B and C of the specification.
+func (n *node) appendHashes(b []byte) []byte {
 	bounds := n.boundsHash()
-	return sum(domainNode, bounds[:], n.content[:])
+	return append(append(b, bounds[:]...), n.content[:]...)
 }
 
 func parent(left, right *node) node {
-	l, r := left.hash(), right.hash()
+	children := append(make([]byte, 0, 1+4*sha256.Size), domainChildren)
 	return node{
 		bounds:  left.bounds.union(right.bounds),
 		salt:    shortSum(domainNodeSalt, left.salt[:], right.salt[:]),
-		content: sum(domainChildren, l[:], r[:]),
+		content: sha256.Sum256(right.appendHashes(left.appendHashes(children))),
 	}
 }
 
@@ -206,10 +207,9 @@ func saltsOf(s Subject, marker *event.Chain) subjectSalts {
 
 // listHash returns L of a list with a size and the tops of its trees.
 func listHash(listSalt salt, size uint64, peaks []node) Hash {
-	input := binary.BigEndian.AppendUint64(make([]byte, 0, 8+16*sha256.Size), size)
+	input := binary.BigEndian.AppendUint64(make([]byte, 0, 8+32*sha256.Size), size)
 	for i := range peaks {
-		top := peaks[i].hash()
-		input = append(input, top[:]...)
+		input = peaks[i].appendHashes(input)
 	}
 	return sum(domainList, listSalt[:], input)
 }

@@ -140,8 +140,8 @@ func TestFormatIsFrozen(t *testing.T) {
 	l[501].Event, l[502].Event = &event.AdminChanged{Admin: "admin:ann"}, &event.TokenIssued{Admin: "admin:ben"}
 	l[503].Event = &event.FormerAddressImported{User: address(50) + event.Principal("."+roomID(1)+".parked.invalid")}
 	for at, want := range map[event.Offset]string{
-		1:    "129c531be10b9ec03eaa6a75c17a88529eff749352586ace12daae61c1be88bb",
-		1000: "97865d8c710fc9d005ef25441ed461edd8ab4aa75f33eeb7d66aff2143467640",
+		1:    "6df061d98ee72f3b7fa6325e0967da809cfef4bd5acf96e435099a1c8b8defc5",
+		1000: "2636c651632e7acda7aa0c3391f09624b79de961ef854b735c203231a9f4eca4",
 	} {
 		root := build(t, l, at).Root
 		if root != newNaiveIndex(l[:at]).root() {

@@ -191,7 +191,7 @@ func (x *naiveIndex) tree(name string, list, number int, events []*event.Envelop
 		kind := hash(0x12, salts[1], hash(0x11, salts[2], naiveDigest(e)), uint16(e.Kind()), start)
 		content, salt = hash(0x14, hash(0x13, secret, uint64(number), list, name)[:16], kind), salts[0]
 	}
-	return hash(0x17, hash(0x16, salt, naiveBounds(events...)), content), salt
+	return join(hash(0x16, salt, naiveBounds(events...)), content), salt
 }
 
 func (x *naiveIndex) root() eventindex.Hash {
@@ -323,7 +323,7 @@ func (r *proofReader) node(list, first, size int) []byte {
 		r.decode(&s.bounds)
 		bounds, content = hash(0x16, salt, s.bounds), r.take(32)
 	case 1:
-		return hash(0x17, r.take(32), hash(0x15, r.node(list, first, size/2), r.node(list, first+size/2, size/2)))
+		return join(r.take(32), hash(0x15, r.node(list, first, size/2), r.node(list, first+size/2, size/2)))
 	case 2:
 		r.decode(&s.offset)
 		e := &r.events[s.offset-1]
@@ -342,5 +342,5 @@ func (r *proofReader) node(list, first, size int) []byte {
 		r.t.Fatalf("the form %d is not known", s.form)
 	}
 	r.lists[list] = append(r.lists[list], s)
-	return hash(0x17, bounds, content)
+	return join(bounds, content)
 }

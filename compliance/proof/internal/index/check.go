@@ -154,8 +154,8 @@ const (
 	formKind
 )
 
-// tree reads the tree of 1<<height items from the item first on, and returns its hash.
-func (c *checker) tree(l *list, first uint64, height int) hash {
+// tree reads the tree of 1<<height items from the item first on, and returns B and C of its top.
+func (c *checker) tree(l *list, first uint64, height int) (top [2 * len(hash{})]byte) {
 	var boundsHash, content hash
 	switch form := c.byte(); {
 	case c.err != nil:
@@ -172,7 +172,9 @@ func (c *checker) tree(l *list, first uint64, height int) hash {
 	default:
 		c.fail(errMalformed)
 	}
-	return sum(hashOfNode, boundsHash[:], content[:])
+	copy(top[:], boundsHash[:])
+	copy(top[len(boundsHash):], content[:])
+	return top
 }
 
 // pruned reads the bounds of a node that must have no selected event.

@@ -26,7 +26,7 @@ const (
 	hashOfItem
 	hashOfChildren
 	hashOfBounds
-	hashOfNode
+	_ // not used
 	hashOfList
 	hashOfSecret
 	hashOfSubject
