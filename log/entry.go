@@ -105,6 +105,8 @@ type entryCache struct {
 
 	// confirmed has the cached entries that are known to be committed and not void, by their first offset.
 	confirmed map[event.Offset]*list.Element
+
+	latest runCache
 }
 
 func newEntryCache(limit int) *entryCache {
@@ -184,6 +186,7 @@ func (c *entryCache) put(e *entry, gen uint64) {
 func (c *entryCache) dropFrom(i event.Index) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.latest = runCache{}
 	for k, el := range c.at {
 		if k >= i {
 			c.remove(el)
@@ -196,6 +199,7 @@ func (c *entryCache) erased(entries []event.Index) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.gen++
+	c.latest = runCache{}
 	for _, i := range entries {
 		if el, ok := c.at[i]; ok {
 			c.remove(el)

@@ -3,6 +3,8 @@ package log
 import (
 	"testing"
 	"time"
+
+	"parley/log/event"
 )
 
 // A reader of many entries sees the store as it was at its first entry. It must not put into the cache what was erased
@@ -60,5 +62,35 @@ func TestDropCacheKeepsTheLogReadable(t *testing.T) {
 		if got := w.texts(); got != "a b" || w.l.blocks.Size() == 0 || w.l.entries.size == 0 {
 			t.Errorf("the log has %q, and caches %d and %d bytes", got, w.l.blocks.Size(), w.l.entries.size)
 		}
+	}
+}
+
+func TestReadersShareLongRunsUntilAnErasure(t *testing.T) {
+	w := &talk{t: t, l: memLog(t, Options{})}
+	for range shortestCached {
+		w.post("r", "text")
+	}
+	read := func() []event.Envelope {
+		run, err := w.l.Read(1, shortestCached)
+		if err != nil || len(run) != shortestCached {
+			t.Fatalf("%d events were read: %v", len(run), err)
+		}
+		return run
+	}
+	first := read()
+	if second := read(); &first[0] != &second[0] {
+		t.Error("the second reader has got a copy of its own")
+	}
+	own, err := w.l.ReadInto(nil, 1, shortestCached)
+	if err != nil || &own[0] == &first[0] {
+		t.Errorf("ReadInto has returned the shared run: %v", err)
+	}
+
+	w.remove("r", 3)
+	if _, err := w.l.Erase(t.Context(), w.l.Head().Offset); err != nil {
+		t.Fatal(err)
+	}
+	if e := read()[2]; !e.Erased {
+		t.Errorf("after the erasure, a reader gets %+v", e.Event)
 	}
 }

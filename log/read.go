@@ -68,10 +68,15 @@ func (l *Log) read(out []event.Envelope, from event.Offset, maxEvents int) (_ []
 	if from > head.Offset {
 		return nil, nil
 	}
+	shared, generation := out == nil, l.entries.generation()
+	if run := l.entries.run(from, maxEvents); shared && run != nil {
+		return run, nil
+	}
 	e, err := l.holding(from)
 	if err != nil {
 		return nil, err
 	}
+	size := e.size
 	run := e.envelopes[from-e.first():]
 	if maxEvents >= 1 {
 		run = run[:min(len(run), maxEvents)]
@@ -90,6 +95,11 @@ func (l *Log) read(out []event.Envelope, from event.Offset, maxEvents int) (_ []
 			return nil, fmt.Errorf("cannot read event %d: %w", s.at.Offset+1, err)
 		}
 		out = append(out, e.envelopes[:min(len(e.envelopes), maxEvents-len(out))]...)
+		size += e.size
+	}
+	if shared && len(out) == maxEvents {
+		out = slices.Clip(out)
+		l.entries.putRun(out, size, generation)
 	}
 	return out, nil
 }

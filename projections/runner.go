@@ -424,13 +424,19 @@ func (b *runBuffer) reader(src Source) readFunc {
 		return src.Read
 	}
 	return func(from event.Offset, maxEvents int) (_ []event.Envelope, err error) {
+		if from+event.Offset(maxEvents) <= l.Head().Offset { // other runners that catch up get the same run
+			return l.Read(from, maxEvents)
+		}
 		*b, err = l.ReadInto(*b, from, maxEvents)
 		return *b, err
 	}
 }
 
 // clear drops the events, whose texts may be erased later.
-func (b *runBuffer) clear() { clear(*b) }
+func (b *runBuffer) clear() {
+	clear(*b)
+	*b = (*b)[:0]
+}
 
 // ofSessions reports whether an event is one of those that come in floods while people sign in. Entries that follow
 // each other with such events are applied together, because each Apply has a fixed cost. Sessionless projections never

@@ -21,11 +21,19 @@ type span struct {
 }
 
 // clock knows the times of the events that feeds have to deliver: to the second for new events, to a sixteenth of their
-// age for old ones, so that a log of ten years takes some hundred spans. A time is never too late. It is a value: what
-// it points to is never changed.
+// age for old ones, so that a log of ten years takes some hundred spans. A time is never too late.
 type clock struct {
 	spans  []span `wire:"1"`
 	prefix byte   `wire:"-"`
+	owned  bool   `wire:"-"` // no copy shares spans, so note may change them in place
+}
+
+// copy returns an independent clock. Only the owner may call it, unless k has not changed since the last copy.
+func (k *clock) copy() clock {
+	if k.owned {
+		k.owned = false
+	}
+	return *k
 }
 
 // note adds an event that feeds have to deliver. before is the last such event, 0 if there was none.
@@ -34,7 +42,10 @@ func (k *clock) note(save table.Saver, at event.Time, offset, before event.Offse
 	if n > 0 && at-k.spans[n-1].from < spacing {
 		return
 	}
-	next := make([]span, 0, n+1)
+	next := k.spans[:0] // it never overtakes the loop
+	if !k.owned {
+		next, k.owned = make([]span, 0, n+1), true
+	}
 	for i, s := range k.spans {
 		if i == n-1 {
 			s.last, s.to = before, s.from+spacing // the next span begins later than that

@@ -149,10 +149,11 @@ func (h *Holds) keepsReceived(whole event.Keep, room event.RoomID) (parts []even
 
 // NoteRead follows an event that has shown messages of a room to somebody.
 func (h *Holds) NoteRead(save table.Saver, e *event.Envelope, room event.RoomID) {
+	reader, at, offset := e.By, e.At, e.Offset // if the loop used e, every envelope would move to the heap
 	for resolution := range h.resolutions.All() {
-		if h.HasCustodian(resolution.Hold, e.By, e.At) {
+		if h.HasCustodian(resolution.Hold, reader, at) {
 			row := h.receivedIn(resolution.Hold, room)
-			row.readAt = e.Offset
+			row.readAt = offset
 			h.received.Put(save, &row)
 		}
 	}

@@ -74,14 +74,23 @@ func (t *trial) rebuild(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c, err := t.measure(ctx, func() error {
-		if err := t.startFirstNode(ctx); err != nil {
-			return err
-		}
-		return t.node.awaitProjections(ctx)
-	})
+	ready, err := t.measure(ctx, func() error { return t.startFirstNode(ctx) })
 	if err != nil {
 		return err
+	}
+	rest, err := t.measure(ctx, func() error { return t.node.awaitProjections(ctx) })
+	if err != nil {
+		return err
+	}
+	t.add(ready.figures("a start without projections until it is ready"))
+	t.add(ready.plus(rest).figures("a start without projections until all are complete"))
+	// Release 0.4 can rebuild all projections at once only by such a start.
+	c := ready.plus(rest)
+	if !t.isEarlier {
+		c, err = t.measureSettled(ctx, func() error { return t.parley(ctx, "projection", "rebuild", "--all") })
+		if err != nil {
+			return err
+		}
 	}
 	wall, cpu, peak := c.figures("rebuilding all projections")
 	cpu.RatioAtMost = 1.0 / 2

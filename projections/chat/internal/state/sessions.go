@@ -37,12 +37,9 @@ func (s *State) joined(e *event.Envelope, v *event.Joined, save Saver) error {
 	x := &Session{Room: t.room, User: e.By, Endpoint: v.Endpoint, Node: e.Node, Incarnation: v.Incarnation}
 	x.Since = e.Offset
 	s.shareSession(x)
-	participates := false
-	for other := range s.devices(x) {
-		if other.Endpoint == x.Endpoint && other.Node == x.Node {
-			return contradiction("%s has already joined room %s on this endpoint", e.By, e.Room)
-		}
-		participates = true
+	participates := s.Participates(x.Room, x.User)
+	if participates && s.Joined(x.Room, x.User, x.Endpoint, x.Node) {
+		return contradiction("%s has already joined room %s on this endpoint", e.By, e.Room)
 	}
 	t.sessions = t.sessions.With(occupantOf(x))
 	if participates {
@@ -154,22 +151,16 @@ func (s *State) dropSession(save Saver, x *Session) {
 	}
 }
 
-// devices returns the open sessions with the room and the user of like.
-func (s *State) devices(like *Session) iter.Seq[*Session] {
-	return func(yield func(*Session) bool) {
-		first := &Session{Room: like.Room, User: like.User}
-		s.SessionIndex.From(first, func(x *Session) bool {
-			return x.User == first.User && x.Room == first.Room && (s.Over(x) || yield(x))
-		})
-	}
-}
-
 // Participates reports whether a user has a session in a room, on any endpoint and node.
-func (s *State) Participates(room event.RoomID, user event.Principal) bool {
-	for range s.devices(&Session{Room: room, User: user}) {
-		return true
-	}
-	return false
+func (s *State) Participates(room event.RoomID, user event.Principal) (found bool) {
+	s.SessionIndex.From(&Session{Room: room, User: user}, func(x *Session) bool {
+		if x.User != user || x.Room != room {
+			return false
+		}
+		found = !s.Over(x)
+		return !found
+	})
+	return found
 }
 
 // AnnouncesPresence reports whether a room exists and is not quiet, so that its participants learn who comes and goes.
