@@ -20,8 +20,8 @@ const (
 	mostTicks = 160
 
 	slowStep     = time.Millisecond
-	restPerStep  = 8           // after a slow step, the line of Crowds rests this many times as long
-	longestRests = time.Second // together, for one message
+	restPerStep  = 8               // after a slow step, the line of Crowds rests this many times as long
+	longestRests = time.Second / 2 // together, for one message
 )
 
 // Line sends to connections in turn, on a goroutine that runs while any of them waits. A connection is in it at most once.

@@ -57,7 +57,7 @@ func TestCrowdsRestOnlyAfterSlowSteps(t *testing.T) {
 	}{
 		{1600, 10 * time.Microsecond, 0, 0},
 		{160, 100 * time.Microsecond, 100 * time.Millisecond, 120 * time.Millisecond},
-		{16_000, time.Millisecond, 900 * time.Millisecond, time.Second},
+		{16_000, time.Millisecond, 450 * time.Millisecond, 500 * time.Millisecond},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began, done := time.Now(), make(chan time.Duration, c.people)

@@ -18,9 +18,17 @@ import (
 
 // New returns a server with the limits of all ports. Its requests end with ctx.
 func New(ctx context.Context, h http.Handler, logger *slog.Logger) *http.Server {
-	return &http.Server{Handler: bounded(h), MaxHeaderBytes: maxHead, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute,
-		ErrorLog:    slog.NewLogLogger(logger.Handler(), slog.LevelDebug), // mostly port scans and failed handshakes
-		BaseContext: func(net.Listener) context.Context { return ctx }}
+	return &http.Server{
+		Handler:           bounded(h),
+		MaxHeaderBytes:    maxHead,
+		ReadHeaderTimeout: 10 * time.Second,
+		IdleTimeout:       2 * time.Minute,
+		// Its lines are mostly about port scans and failed handshakes.
+		ErrorLog:    slog.NewLogLogger(logger.Handler(), slog.LevelDebug),
+		BaseContext: func(net.Listener) context.Context { return ctx },
+		// Most connections are idle tabs, in which a table of sent headers would take 3 KiB. Zero means the default.
+		HTTP2: &http.HTTP2Config{MaxEncoderHeaderTableSize: 1},
+	}
 }
 
 // Relay lets the node at addr answer a request, for as long as ctx lasts. via must have the certificate of this node, so that

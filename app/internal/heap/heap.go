@@ -20,6 +20,13 @@ const (
 	mostPercent    = 400
 )
 
+// shareForGarbage limits the headroom of any heap to this part of the memory that the process may use. Objects that last
+// are scattered among the garbage and never move, so much of the largest headroom remains as gaps for good.
+const (
+	shareForGarbage = 6
+	leastPercent    = 10
+)
+
 // A small heap gives its headroom back to the system while the node is quiet. Go itself would keep it for ever.
 const (
 	quietRate    = 2 << 20 // bytes that a quiet node allocates in a second, at most
@@ -32,13 +39,14 @@ const (
 // Tune asks for huge pages, and adapts how often garbage is collected until ctx ends. Call it once, before the node is
 // opened. If the environment has GOGC, that stays in effect, and Go alone decides when memory is given back.
 func Tune(ctx context.Context) {
-	memory := usableMemory()
-	pages := askForHugePages(min(memory, debug.SetMemoryLimit(-1)))
+	memory, limit := usableMemory(), debug.SetMemoryLimit(-1)
+	pages := askForHugePages(min(memory, limit))
 	if os.Getenv("GOGC") != "" {
 		return
 	}
+	go collectEarly(ctx)
 	go func() {
-		policy, current := policy{memory: memory}, defaultPercent
+		policy, current := policy{memory: memory, limit: limit}, defaultPercent
 		for range wait.Ticks(ctx, time.Second) {
 			now := readUsage()
 			percent, free := policy.next(now)
@@ -64,21 +72,25 @@ type usage struct {
 	live      int64 // after the last collection
 	held      int64 // live objects, garbage, and free memory that was not given back
 	allocated int64 // since the start
+	goal      int64 // the size at which the next collection is to end
+	cycles    int64 // the number of collections that have ended
 }
 
 func readUsage() usage {
 	samples := []metrics.Sample{
 		{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"},
 		{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/free:bytes"},
+		{Name: "/gc/heap/goal:bytes"}, {Name: "/gc/cycles/total:gc-cycles"},
 	}
 	metrics.Read(samples)
 	value := func(i int) int64 { return int64(samples[i].Value.Uint64()) }
-	return usage{live: value(0), allocated: value(1), held: value(2) + value(3)}
+	return usage{live: value(0), allocated: value(1), held: value(2) + value(3), goal: value(4), cycles: value(5)}
 }
 
 // policy decides how much memory the heap keeps.
 type policy struct {
-	memory    int64 // that the process may use
+	memory    int64 // that the process may use; 0: not known
+	limit     int64 // GOMEMLIMIT
 	allocated int64 // a second ago
 	quietFor  int   // seconds
 	worked    int64 // bytes allocated in seconds that were not quiet, since memory was last given back
@@ -93,7 +105,7 @@ func (p *policy) next(now usage) (percent int, free bool) {
 	}
 	p.allocated = now.allocated
 	if p.quietFor < quietSeconds || now.live >= mostHeadroom {
-		return gcPercent(now.live, p.memory), false
+		return min(gcPercent(now.live, p.memory), mostPercentFor(now.live, min(p.memory, p.limit))), false
 	}
 	// What was live at the last collection may be garbage now that the work has ended.
 	afterWork := p.worked > now.held && now.held > worthFreeing
@@ -108,4 +120,12 @@ func (p *policy) next(now usage) (percent int, free bool) {
 func gcPercent(live, memory int64) int {
 	headroom := min(mostHeadroom, memory/shareOfMemory)
 	return int(min(max(100*headroom/max(live, 1), defaultPercent), mostPercent))
+}
+
+// mostPercentFor returns the highest value of GOGC that leaves few enough gaps in the memory. 0 is an unknown memory.
+func mostPercentFor(live, memory int64) int {
+	if memory == 0 {
+		return mostPercent
+	}
+	return int(min(max(100*(memory/shareForGarbage)/max(live, 1), leastPercent), mostPercent))
 }

@@ -40,7 +40,7 @@ func TestOnlyASmallQuietHeapGivesMemoryBack(t *testing.T) {
 		live, held, rate int64 // MiB, and MiB a second
 		percent, frees   int
 	}
-	p, allocated := policy{memory: 24 << 30}, int64(0)
+	p, allocated := policy{memory: 24 << 30, limit: 24 << 30}, int64(0)
 	for _, c := range []phase{
 		{"a small pool starts", 10, 10, 20, 1, quietPercent, 0},
 		{"a rebuild", 20, 128, 700, 200, 400, 0},
@@ -64,6 +64,42 @@ func TestOnlyASmallQuietHeapGivesMemoryBack(t *testing.T) {
 		}
 		if percent != c.percent || frees != c.frees {
 			t.Errorf("%s: %d %% and %d times freed, want %d and %d", c.name, percent, frees, c.percent, c.frees)
+		}
+	}
+}
+
+func TestLimitedMemoryLimitsTheHeadroom(t *testing.T) {
+	const mib = 1 << 20
+	for live, want := range map[int64]int{100: 400, 250: 200, 1000: 50, 2000: 25, 9000: leastPercent} {
+		p := policy{memory: 24 << 30, limit: 3000 * mib}
+		if got, _ := p.next(usage{live: live * mib, allocated: 1000 * mib}); got != want {
+			t.Errorf("with %d MiB in use, GOGC is %d, want %d", live, got, want)
+		}
+	}
+}
+
+func TestOnlyALargeTightHeapIsCollectedEarly(t *testing.T) {
+	const mib = 1 << 20
+	for _, c := range []struct {
+		name                string
+		live, goal, garbage int64
+		want                bool
+	}{
+		{"too soon", 1600, 2000, 100, false},
+		{"in time", 1600, 2000, 240, true},
+		{"Go has begun", 1600, 2000, 300, false},
+		{"enough headroom", 1600, 3200, 800, false},
+		{"a small heap", 400, 500, 50, false},
+		{"no headroom", 1600, 1600, 50, false},
+	} {
+		var w cycleWatch
+		now := usage{live: c.live * mib, goal: c.goal * mib, allocated: 5000 * mib, cycles: 7}
+		if w.isTimeToCollect(now) {
+			t.Errorf("%s: a collection follows the last one at once", c.name)
+		}
+		now.allocated += c.garbage * mib
+		if got := w.isTimeToCollect(now); got != c.want {
+			t.Errorf("%s: %v", c.name, got)
 		}
 	}
 }
