@@ -251,6 +251,15 @@ func TestShortProofKnowsThePast(t *testing.T) {
 				b.must(ravi, &chat.RecordRead{What: "message.read", Shown: &[]event.Hit{{Room: deal, MessageID: 1}}})
 			},
 			within: func(b bank) { b.must(ravi, &chat.Post{Room: notes, Text: "x"}) }},
+		`ravi@contoso.test: left side A`: { // his session began while the room had no side
+			before: func(b bank) {
+				b.must(olivia, b.group(equities, nil, list(ravi)))
+				b.must(olivia, b.room(vacant, nil, members(ravi)...))
+				b.must(ravi, &chat.Join{Rooms: list(vacant)})
+				b.must(olivia, b.room(vacant, nil, members(ben)...))
+				b.must(ravi, &chat.Part{Rooms: list(vacant)})
+			},
+			within: func(b bank) { b.must(ravi, &chat.Post{Room: notes, Text: "x"}) }},
 		`after room "Town hall"`: { // a post in a session from the exemption
 			before: func(b bank) {
 				b.must(olivia, &chat.CreateUser{User: user("new"), Info: event.UserInfo{Enabled: true}})

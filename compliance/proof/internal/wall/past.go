@@ -116,9 +116,10 @@ func (c *Check) EarlierUsers() (addresses []event.Principal) {
 
 // Acts collects acts in any order. Of uses that tell the same, it keeps only the first.
 type Acts struct {
-	turns    map[string][]event.Offset
-	sessions []Act
-	uses     map[sameUse]event.Offset
+	turns     map[string][]event.Offset
+	wasExempt set[event.RoomID]
+	sessions  []Act
+	uses      map[sameUse]event.Offset
 }
 
 type sameUse struct {
@@ -128,7 +129,13 @@ type sameUse struct {
 }
 
 // NewActs returns a collection for a second run of a short check that has ended.
-func (c *Check) NewActs() *Acts { return &Acts{turns: c.past.turns, uses: map[sameUse]event.Offset{}} }
+func (c *Check) NewActs() *Acts {
+	x := &Acts{turns: c.past.turns, wasExempt: set[event.RoomID]{}, uses: map[sameUse]event.Offset{}}
+	for _, s := range c.exemptions {
+		x.wasExempt[s.room.id] = true
+	}
+	return x
+}
 
 // AddSession adds the join of a session that is still open.
 func (x *Acts) AddSession(joined *event.Envelope) {
@@ -139,7 +146,12 @@ func (x *Acts) AddSession(joined *event.Envelope) {
 
 // AddUses adds the uses of rooms that an event shows.
 func (x *Acts) AddUses(e *event.Envelope) {
-	for _, room := range roomsUsed(e) {
+	rooms := roomsUsed(e)
+	// A room can get its side while a session is open. But a session that ends with an exemption is no use of the room.
+	if e.Kind() == event.KindParted && !x.wasExempt[e.Room] {
+		rooms = []event.RoomID{e.Room}
+	}
+	for _, room := range rooms {
 		use := sameUse{by: e.By, room: room}
 		use.ownerTurn, _ = slices.BinarySearch(x.turns[string(e.By)], e.Offset)
 		use.roomsTurn, _ = slices.BinarySearch(x.turns[string(room)], e.Offset)
