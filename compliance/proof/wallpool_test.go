@@ -24,6 +24,7 @@ type pool struct {
 	state  *chat.State
 	free   *chat.State // has no walls and crossings; nil: it is not needed
 	now    event.Time
+	ahead  event.Time // by how much the time of the log is later than now
 	ids    int
 	salts  *rand.ChaCha8
 	log    []logged
@@ -131,6 +132,7 @@ func draft(by event.Principal, room event.RoomID, e event.Event) event.Draft {
 func (p *pool) commit(events ...event.Draft) {
 	p.t.Helper()
 	for _, d := range events {
+		d.Ahead = p.ahead
 		for _, s := range []*chat.State{p.state, p.free} {
 			if s == nil || s == p.free && d.Event.Kind() >= event.KindWallSet && d.Event.Kind() <= event.KindCrossingEnded {
 				continue
@@ -148,7 +150,11 @@ func (p *pool) append(events ...event.Draft) {
 	if len(events) == 0 {
 		return
 	}
-	b := event.Batch{Base: event.Offset(len(p.log) + 1), At: p.now, Prev: p.chain, Events: events, Salts: p.salts}
+	for i := range events {
+		events[i].Ahead = p.ahead
+	}
+	b := event.Batch{Base: event.Offset(len(p.log) + 1), At: p.now + p.ahead, Prev: p.chain, Events: events}
+	b.Salts = p.salts
 	data, chain, err := b.Seal()
 	p.check(err)
 	head, bodies, err := event.Split(data)
@@ -158,7 +164,7 @@ func (p *pool) append(events ...event.Draft) {
 	run, err := entry.Envelopes(1)
 	p.check(err)
 	for i, e := range run {
-		p.hash(e, logged{e.At, e.Kind(), entry.Stored(i), entry.Label(i)})
+		p.hash(e, logged{e.LogTime(), e.Kind(), entry.Stored(i), entry.Label(i)})
 	}
 	p.chain, p.events = chain, append(p.events, run...)
 }
@@ -197,10 +203,26 @@ func (p *pool) checkpoint() []byte {
 	return signed
 }
 
+// correctClock sets the clock back.
+func (p *pool) correctClock(to event.Time) {
+	from := p.now
+	p.now, p.ahead = to, p.ahead+from-to
+	p.commit(draft("node:n1", "", &event.ClockCorrected{From: from}))
+}
+
+func (p *pool) corrections() (all []event.Correction) {
+	for _, e := range p.events {
+		if e.Kind() == event.KindClockCorrected {
+			all = append(all, event.Correction{Offset: e.Offset, At: e.At})
+		}
+	}
+	return all
+}
+
 func (p *pool) write(wall event.WallID, period event.Period, earlier int64) (fstest.MapFS, error) {
 	dir := fstest.MapFS{}
 	return dir, proof.WriteWall(context.Background(), &proof.WallSource{Source: p, Checkpoint: p.checkpoint(), Size: int64(len(p.log)), Key: p.signer, Earlier: earlier,
-		Version: p.version,
+		Version: p.version, Corrections: p.corrections(),
 		Stored: func(o event.Offset) (event.Time, []byte, []byte, error) {
 			return p.log[o-1].at, p.log[o-1].stored, p.log[o-1].label, nil
 		}}, wall, period, func(name string, piece []byte) error {

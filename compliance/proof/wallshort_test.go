@@ -86,7 +86,10 @@ func (x *indexedPool) Read(from event.Offset, most int) ([]event.Envelope, error
 }
 
 func (x *indexedPool) past(wall event.WallID, since event.Time) *wallpast.Past {
-	first := event.Offset(sort.Search(len(x.log), func(i int) bool { return x.log[i].at >= since }))
+	corrections := x.corrections()
+	first := event.Offset(sort.Search(len(x.log), func(i int) bool {
+		return event.NotAfterCorrections(x.events[i].Offset, x.events[i].At, corrections) >= since
+	}))
 	return &wallpast.Past{Wall: wall, First: first, Log: x, Index: x.index, Snapshot: x.snapshot,
 		Commit: x.stored.Head().Offset}
 }
@@ -95,6 +98,7 @@ func (x *indexedPool) writeShort(wall event.WallID, period event.Period, past pr
 	dir := fstest.MapFS{}
 	x.read = map[event.Offset]bool{}
 	src := &proof.WallSource{Source: x, Checkpoint: x.checkpoint(), Size: int64(len(x.log)), Key: x.signer, Past: past}
+	src.Corrections = x.corrections()
 	src.Stored = func(o event.Offset) (event.Time, []byte, []byte, error) {
 		x.read[o] = true
 		return x.log[o-1].at, x.log[o-1].stored, x.log[o-1].label, nil
@@ -285,6 +289,52 @@ func TestShortProofKnowsThePast(t *testing.T) {
 				t.Errorf("want %s in:\n%s", want, report)
 			}
 		}
+	}
+}
+
+// A period can begin before, at or after a corrected clock, a restore, a new address or the removal of a room.
+func TestShortProofOfEveryStart(t *testing.T) {
+	b := newBank(t)
+	start := b.now
+	b.must(olivia, wallOfDeals(townHall))
+	right := b.now + hour
+	b.now += 24 * hour
+	b.busyDay()
+	b.must(olivia, b.room(vacant, nil, members(ben)...))
+	b.correctClock(right)
+	b.must(olivia, b.account(rita, func(c *chat.ChangeUser) { c.To = user("rita2") }))
+	b.must(user("rita2"), &chat.Join{Rooms: list(notes)})
+	b.must(olivia, &chat.RemoveRoom{ID: vacant})
+	b.now += hour / 60
+	b.commit(draft("node:n1", "", &event.PoolRecovered{After: right}))
+	b.busyDay()
+	b.must(olivia, b.group(research, nil, list(user("rita2"))))
+	b.must(olivia, b.account(user("rita2"), func(c *chat.ChangeUser) { c.Info.Unit = banking }))
+	x := b.indexed(8)
+	for since := start; since <= b.now; since += hour / 60 {
+		if report := x.sameAsWhole(deals, event.Period{Since: since}); !strings.HasPrefix(report, "HELD") {
+			t.Fatalf("since %s:\n%s", since, report)
+		}
+	}
+}
+
+// Events before a correction can all count as of one time, and then only their uses show who was in a room when. The
+// manual names this difference.
+func TestShortProofMissesAnUnrecordedStayUnderAWrongClock(t *testing.T) {
+	b := newBank(t)
+	b.must(olivia, wallOfDeals(townHall))
+	right := b.now + hour
+	b.now += 24 * hour
+	b.unwalled(olivia, b.room(vacant, nil, members(ben)...))
+	b.unwalled(ben, &chat.ReadHistory{Room: vacant, Last: 1})
+	b.must(olivia, b.room(vacant, nil, event.Access{Principal: ben}))
+	b.correctClock(right)
+	period := b.nextPeriod()
+	b.must(olivia, b.room(vacant, nil, members(rita)...))
+	x := b.indexed(8)
+	whole, short := x.verify(x.prove(deals, period)), x.verify(x.short(period))
+	if whole.Wall.Held || !short.Wall.Held {
+		t.Errorf("the whole proof says\n%s\nand the short one\n%s", whole.WallReport, short.WallReport)
 	}
 }
 
