@@ -169,7 +169,8 @@ func proveWall(t *testing.T, dir string) {
 			t.Fatal(err)
 		}
 		r, err := proof.Verify(z, []byte(kept), key)
-		if err = errors.Join(err, z.Close()); err != nil || len(r.Findings) > 0 || !strings.Contains(r.WallReport, want) {
+		err = errors.Join(err, z.Close())
+		if err != nil || len(r.Findings) > 0 || !strings.Contains(r.WallReport, want) {
 			t.Errorf("%s: %+v, %v", option, r, err)
 		}
 	}

@@ -20,8 +20,8 @@ const (
 	mostPercent    = 400
 )
 
-// shareForGarbage limits the headroom of any heap to this part of the memory that the process may use. Objects that last
-// are scattered among the garbage and never move, so much of the largest headroom remains as gaps for good.
+// shareForGarbage limits the headroom of any heap to this part of the memory that the process may use. Objects that
+// last are scattered among the garbage and never move, so much of the largest headroom remains as gaps for good.
 const (
 	shareForGarbage = 6
 	leastPercent    = 10

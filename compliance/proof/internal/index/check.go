@@ -35,8 +35,9 @@ func Check(proofs io.Reader, root []byte, scope *Scope, events Events) (Ends, er
 	return Ends{before, c.times[scope.Last], after}, nil
 }
 
-// CheckAccess reads the proof for the access to rooms. It returns an error unless the disclosed events are in the index,
-// and include all changes of access before the event first, and all imports between the events importsAfter and first.
+// CheckAccess reads the proof for the access to rooms. It returns an error unless the disclosed events are in the
+// index, and include all changes of access before the event first, and all imports between the events importsAfter and
+// first.
 func CheckAccess(proof io.Reader, root []byte, importsAfter, first event.Offset, events Events) error {
 	scope := &Scope{OmitsKind: func(event.Kind) bool { return false }}
 	c := &checker{reader: reader{in: proof}, scope: scope, events: events, times: map[event.Offset]event.Time{}}
