@@ -22,8 +22,12 @@ const (
 	markingThreads = 8
 )
 
-// collectEarly collects the garbage of a large heap with little headroom, until ctx ends.
-func collectEarly(ctx context.Context) {
+// CollectEarly collects the garbage of a large heap with little headroom, until ctx ends. It returns at once if the
+// environment has GOGC. It raises GOMAXPROCS at times, so call it only after the node has derived its limits from that.
+func CollectEarly(ctx context.Context) {
+	if os.Getenv("GOGC") != "" {
+		return
+	}
 	var cycle cycleWatch
 	for range wait.Ticks(ctx, earlyCheck) {
 		if cycle.isTimeToCollect(readUsage()) {

@@ -44,7 +44,6 @@ func Tune(ctx context.Context) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
-	go collectEarly(ctx)
 	go func() {
 		policy, current := policy{memory: memory, limit: limit}, defaultPercent
 		for range wait.Ticks(ctx, time.Second) {
