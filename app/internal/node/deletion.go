@@ -28,6 +28,9 @@ func (n *Node) newDeletionGuard() *deletion.Guard {
 
 // uncheckedCopy objects while holds, retention periods or the links to files rest on the word of another node.
 func (n *Node) uncheckedCopy() error {
+	if err := n.views.CopiesProblem(); err != nil {
+		return fmt.Errorf("this node cannot check the projections that it has copied from another node: %w", err)
+	}
 	if n.views.HasCopies() {
 		return ops.Unchecked("this node is still checking the projections that it has copied from another node")
 	}

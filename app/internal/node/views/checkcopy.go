@@ -23,7 +23,7 @@ const (
 	unpurgedFile  = "copy-unpurged"  // the store may have copied texts that the log had erased before
 	uncheckedFile = "copy-unchecked" // the room state is a copy that was not compared with the log yet
 	wrongFile     = "copy-wrong"     // it differed, and not all copies are replaced yet
-	borrowedFile  = "copy-borrowed"  // other projections are copies that this node has not rebuilt yet
+	borrowedFile  = "copy-of-"       // and the name of another projection, which this node has not rebuilt yet
 )
 
 // reminder is an empty file that says that some work is still to be done, even after a crash.
@@ -56,7 +56,22 @@ func (r *reminder) clear() error {
 func (v *Views) StateIsCopied() bool { return v.unchecked.due.Load() }
 
 // HasCopies reports whether any projection or snapshot still rests on the word of another node.
-func (v *Views) HasCopies() bool { return v.unchecked.due.Load() || v.borrowed.due.Load() }
+func (v *Views) HasCopies() bool { return v.StateIsCopied() || len(v.borrowedProjections()) > 0 }
+
+// CopiesProblem returns why the last attempt to check and replace the copies has failed, or nil.
+func (v *Views) CopiesProblem() error {
+	if err := v.copiesProblem.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// borrowedProjections returns the copies, other than the room state, that this node has not rebuilt yet.
+func (v *Views) borrowedProjections() []*projections.Runner {
+	return slices.DeleteFunc(v.with(copyable), func(r *projections.Runner) bool {
+		return !v.borrowed[r.Name()].due.Load()
+	})
+}
 
 // hasWrongCopies fails until all that came with a wrong room state is replaced. The room state may be right again
 // before the others are, and then a node that copies them would notice nothing.
@@ -79,8 +94,10 @@ func (v *Views) FinishCopies(ctx context.Context) {
 			err = v.replaceBorrowedRows(ctx)
 		}
 		if err == nil || ctx.Err() != nil {
+			v.copiesProblem.Store(nil)
 			return
 		}
+		v.copiesProblem.Store(&err)
 		v.logger.Warn("the copied projections could not be checked; this node tries again in a minute", "error", err)
 		if wait.Sleep(ctx, time.Minute) != nil {
 			return
@@ -172,31 +189,31 @@ func (v *Views) replaceWrongCopies(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(v.borrowed.clear(), v.wrong.clear(), v.unchecked.clear())
+	return errors.Join(v.wrong.clear(), v.unchecked.clear())
 }
 
 // replaceBorrowedRows rebuilds the copied projections other than the room state. Their rows cannot be compared with
 // the log in any cheaper way.
 func (v *Views) replaceBorrowedRows(ctx context.Context) error {
-	if !v.borrowed.due.Load() {
+	runners := v.borrowedProjections()
+	if len(runners) == 0 {
 		return nil
 	}
-	runners := slices.DeleteFunc(v.with(copyable), func(r *projections.Runner) bool { return r == v.Rooms.Runner })
 	if err := v.rebuildTogether(ctx, runners); err != nil {
 		return err
 	}
 	v.logger.Info("this node has replaced the copied projections by its own")
-	return v.borrowed.clear()
+	return nil
 }
 
-// rebuildTogether rebuilds projections, among them the history, and makes the new rows durable. It pauses often unless
-// v.replacing is raised. Rebuilds read the log together, so the pauses of one slow down all.
+// rebuildTogether rebuilds copied projections, and makes the new rows durable. It pauses often unless v.replacing is
+// raised. Rebuilds read the log together, so the pauses of the first one slow down all.
 func (v *Views) rebuildTogether(ctx context.Context, runners []*projections.Runner) error {
 	failures := make([]error, len(runners))
 	var all sync.WaitGroup
 	for i, r := range runners {
 		afterRun := func() {}
-		if r == v.Messages.Runner {
+		if i == 0 {
 			afterRun = wait.NewGentlePace(ctx.Done(), &v.replacing).Step
 		}
 		all.Go(func() { failures[i] = v.rebuild(ctx, r, afterRun) })
@@ -205,5 +222,11 @@ func (v *Views) rebuildTogether(ctx context.Context, runners []*projections.Runn
 	if err := errors.Join(failures...); err != nil {
 		return err
 	}
-	return v.store.Purge(ctx) // it also syncs
+	if err := v.store.Purge(ctx); err != nil { // it also syncs
+		return err
+	}
+	for i, r := range runners {
+		failures[i] = v.borrowed[r.Name()].clear()
+	}
+	return errors.Join(failures...)
 }

@@ -2,6 +2,7 @@ package views
 
 import (
 	"bytes"
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -19,6 +20,7 @@ import (
 
 	"parley/app/internal/datadir"
 	"parley/internal/adminapi"
+	"parley/internal/base/wait"
 	"parley/internal/version"
 	"parley/log/event"
 	"parley/projections"
@@ -288,6 +290,38 @@ func TestWrongRowsAndSnapshotsAreReplaced(t *testing.T) {
 	}
 	if replaced := snapshot(); replaced.Hash() == copied || replaced.Offset() != wrong.Offset() {
 		t.Errorf("the wrong snapshot was not replaced: there is one at event %d", replaced.Offset())
+	}
+}
+
+func TestOnlyCopiesAreRebuiltAndAFailureIsReported(t *testing.T) {
+	n := livingPeer(t)
+	if err := n.borrowed[n.Tree.Name()].set(); err != nil {
+		t.Fatal(err)
+	}
+	n.FinishCopies(t.Context())
+	n.wantLine(t, "projection=merkle")
+	n.mu.Lock()
+	rebuilt := strings.Count(n.lines.String(), "the projection was rebuilt")
+	n.mu.Unlock()
+	if rebuilt != 1 || n.HasCopies() {
+		t.Errorf("%d projections were rebuilt", rebuilt)
+	}
+
+	if err := errors.Join(n.borrowed[n.Tree.Name()].set(), n.Tree.Close()); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	var finishing sync.WaitGroup
+	finishing.Go(func() { n.FinishCopies(ctx) })
+	for n.CopiesProblem() == nil {
+		if err := wait.Moment(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	cancel()
+	finishing.Wait()
+	if !n.HasCopies() {
+		t.Error("a copy that was not rebuilt counts as the node's own work")
 	}
 }
 

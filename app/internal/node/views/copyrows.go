@@ -183,7 +183,7 @@ func (c *Copier) copyProjection(ctx context.Context, m adminapi.Member, r *proje
 		if err := v.unpurged.set(); err != nil {
 			return err
 		}
-		todo := &v.borrowed
+		todo := v.borrowed[r.Name()]
 		if r == v.Rooms.Runner {
 			todo = &v.unchecked
 		}

@@ -40,9 +40,13 @@ type Views struct {
 
 	threadWaits waitBreaker // all deliveries of the node stand still while one waits for the threads
 
-	steps                                longSteps
-	unpurged, unchecked, wrong, borrowed reminder     // of what is left to do after a copy
-	replacing                            wait.Urgency // raised while somebody waits for copies to be rebuilt
+	steps longSteps
+
+	// What is left to do after a copy.
+	unpurged, unchecked, wrong reminder
+	borrowed                   map[string]*reminder // by projection
+	replacing                  wait.Urgency         // raised while somebody waits for copies to be rebuilt
+	copiesProblem              atomic.Pointer[error]
 
 	stateRebuilds atomic.Uint64
 
@@ -84,7 +88,12 @@ func (v *Views) open(ctx context.Context, data string, load projections.BusyRepo
 	v.unpurged.open(filepath.Join(data, datadir.Views, unpurgedFile))
 	v.unchecked.open(filepath.Join(data, datadir.Views, uncheckedFile))
 	v.wrong.open(filepath.Join(data, datadir.Views, wrongFile))
-	v.borrowed.open(filepath.Join(data, datadir.Views, borrowedFile))
+	v.borrowed = map[string]*reminder{}
+	for _, r := range v.rows {
+		name := r.projection.Name()
+		v.borrowed[name] = new(reminder)
+		v.borrowed[name].open(filepath.Join(data, datadir.Views, borrowedFile+name))
+	}
 	// They are in the directory of the views, so that an operator who deletes wrong views deletes them too.
 	v.Snapshots, err = snapshots.Open(snapshots.Options{Dir: filepath.Join(data, datadir.Views, "snapshots"), Version: v.Rooms.Rows.Version(),
 		Logger: v.logger, Keep: v.feedReceipts, Chain: v.ChainAt})
