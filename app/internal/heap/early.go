@@ -55,7 +55,9 @@ func (w *cycleWatch) isTimeToCollect(now usage) bool {
 }
 
 func collectWithMoreThreads() {
-	if os.Getenv("GOMAXPROCS") == "" && runtime.GOMAXPROCS(0) < markingThreads {
+	// With fewer threads than processors there is a quota, which more threads would use up in bursts.
+	threads := runtime.GOMAXPROCS(0)
+	if os.Getenv("GOMAXPROCS") == "" && threads == runtime.NumCPU() && threads < markingThreads {
 		runtime.GOMAXPROCS(markingThreads)
 		defer runtime.SetDefaultGOMAXPROCS()
 	}
