@@ -32,7 +32,7 @@ Events from before format 0.3 tell more, and the report says how many there are.
 			"default: now, or when the wall was removed")
 	cmd.Flags().StringVar(&earlier, "since-checkpoint", "", "`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then")
 	cmd.Flags().BoolVar(&allEvents, "all-events", false, "with --since: include all earlier events too, for a "+
-		"recipient who has an older parley-verify or does not rely on the pool's index and signature")
+		"recipient who does not rely on the pool's index and signature")
 	cmd.Flags().StringVar(&out, "out", "", "new zip `FILE`")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !ediscovery.IsZip(out) {
@@ -53,6 +53,10 @@ Events from before format 0.3 tell more, and the report says how many there are.
 			err = a.Emit(w)
 		} else {
 			_, err = fmt.Fprintf(a.Stdout, "%s\nThe proof is in %s, under a checkpoint of %d events. Check it with: parley-verify --key pool.vkey %[2]s\n", w.Report, w.File, w.Size)
+		}
+		if err == nil && q.Has("since") && !allEvents && !w.Short {
+			a.Say("this proof has all events since the pool began, because its period starts there, or because " +
+				"`parley pool upgrade finish` has not run")
 		}
 		if err == nil && !w.Held {
 			return fmt.Errorf("wall prove: wall %q did not hold; the report lists the breaches", args[0])

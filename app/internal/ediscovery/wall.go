@@ -131,6 +131,7 @@ type WallProof struct {
 	Size     int64        `json:"tree_size"`
 	Unsalted int          `json:"unsalted_events,omitempty"` // from before format 0.3, which give texts away
 	Report   string       `json:"report"`
+	Short    bool         `json:"short,omitempty"` // it lacks the activity before its period
 }
 
 // WriteWall gets the proof of a wall from a node and writes its zip file. q and earlier are as in WriteCase.
@@ -154,6 +155,7 @@ func WriteWall(ctx context.Context, c *apiclient.Client, wall string, q url.Valu
 			return errors.New("the answer of the node is not the proof of a wall")
 		}
 		w = WallProof{Wall: p.Wall.ID, File: out, Held: p.Wall.Held, Size: p.Size, Unsalted: p.Wall.Unsalted, Report: string(report)}
+		w.Short = p.First > 1
 		return continues(earlier, p, checkpoint)
 	}
 	q.Set("version", strconv.Itoa(proof.WallVersion))

@@ -27,7 +27,7 @@ func (a *Agent) CommitIndex(ctx context.Context) (*eventindex.Snapshot, event.Of
 		return nil, 0, err
 	}
 	if checks := a.Views.ProofIndex.Rows.Checks(); checks.Disputed() {
-		return nil, 0, chat.Refuse(chat.CodeConflict, "node %s cannot prove that a selection is complete: %v",
+		return nil, 0, chat.Refuse(chat.CodeConflict, "node %s can make only exports and proofs with all events: %v",
 			a.Node(), wrongRoot(checks))
 	}
 	committed, err := a.recordRoot(ctx, snapshot)
