@@ -135,7 +135,7 @@ func (x *Index) note(e *event.Envelope) error {
 	keysOf(e, add)
 	x.noteVisit(e)
 	named.Facts(e, func(f named.Fact) {
-		k, fact := nameKey(f.Name), xxhash.Sum64String(f.Name+"\x00"+string(f.Person)+"\x00"+string(f.Room))
+		k, fact := nameKey(f.Name), hashOfFact(f)
 		if x.owners[k] == fact {
 			return
 		}
@@ -145,4 +145,14 @@ func (x *Index) note(e *event.Envelope) error {
 		}
 	})
 	return nil
+}
+
+// hashOfFact hashes a name with its person and room.
+func hashOfFact(f named.Fact) uint64 {
+	var h xxhash.Digest
+	h.Reset()
+	for _, text := range [...]string{f.Name, "\x00", string(f.Person), "\x00", string(f.Room)} {
+		_, _ = h.WriteString(text) // it never fails
+	}
+	return h.Sum64()
 }

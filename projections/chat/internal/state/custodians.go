@@ -96,10 +96,11 @@ func (s *State) foldCustodians(e *event.Envelope, before custodianChange, save S
 			s.HoldTable.AddParty(save, &s.PeopleTable, e.Room, v.Author, v.PostedAt)
 		}
 	case *event.FormatRaised:
+		at := e.At // if the closure used e, every envelope would move to the heap
 		s.RoomTable.Scan(func(room *Room) bool {
 			if room.Info.Direct != 0 && !before.used04 || room.Info.Direct == 0 && !before.used05 {
 				s.recordIfImportedConversation(room, save)
-				s.recordMembersAsParties(room, e.At, save)
+				s.recordMembersAsParties(room, at, save)
 			}
 			return true
 		})

@@ -110,9 +110,10 @@ func (s *State) foldPeriods(e *event.Envelope, v *event.CategoryChanged, save Sa
 	if was.KeepDays == v.Info.KeepDays {
 		return
 	}
+	change := *e // if the closure used e, every envelope would move to the heap
 	s.RoomTable.Scan(func(r *Room) bool {
 		if r.Info.Category == v.Category {
-			s.foldPeriod(e, r.ID, was, v.Info.KeepDays, save)
+			s.foldPeriod(&change, r.ID, was, v.Info.KeepDays, save)
 		}
 		return true
 	})
