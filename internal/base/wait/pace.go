@@ -8,6 +8,9 @@ import (
 // workBetweenPauses is how long paced work runs without a pause.
 const workBetweenPauses = 2 * time.Millisecond
 
+// processors is read at the start, because a node raises GOMAXPROCS during some garbage collections.
+var processors = runtime.GOMAXPROCS(0)
+
 // Pace makes long work in the background pause, so that the node's users do not notice it. It is for one goroutine.
 type Pace struct {
 	rest    float64 // length of a pause, as a multiple of the work before it
@@ -20,7 +23,7 @@ type Pace struct {
 // and none while the urgency is raised. Whoever waits for such work must raise it.
 func NewSlowPace(hurry <-chan struct{}, urgency *Urgency) *Pace {
 	const share = 40
-	rest := share/float64(min(runtime.GOMAXPROCS(0), runtime.NumCPU())) - 1
+	rest := share/float64(processors) - 1
 	return &Pace{rest: rest, hurry: hurry, urgency: urgency, resumed: time.Now()}
 }
 

@@ -1,7 +1,6 @@
 package wait
 
 import (
-	"runtime"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -28,9 +27,9 @@ func TestGently(t *testing.T) {
 }
 
 func TestSlowPaceTakesAFortiethOfTheProcessors(t *testing.T) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
-	for processors, want := range map[int]time.Duration{2: 20 * time.Second, 8: 5 * time.Second, 64: time.Second} {
-		runtime.GOMAXPROCS(processors)
+	defer func(actual int) { processors = actual }(processors)
+	for count, want := range map[int]time.Duration{2: 20 * time.Second, 8: 5 * time.Second, 64: time.Second} {
+		processors = count
 		synctest.Test(t, func(t *testing.T) {
 			began, pace := time.Now(), NewSlowPace(nil, nil)
 			for range 200 {
