@@ -35,7 +35,8 @@ type WallPast interface {
 	// WriteIndex writes the file index, and returns the events before first that it discloses, ascending.
 	WriteIndex(context.Context, io.Writer) ([]event.Offset, error)
 	// Acts calls open for the join of each session that is open before first, and use for each earlier event by which
-	// one of some people may have used a room. The order is free, and an envelope is valid only during its call.
+	// one of some people may have used a room. use also gets a part for each of their sessions that ended with its
+	// node, with the offset and time of that event. The order is free, and an envelope is valid only during its call.
 	Acts(ctx context.Context, people []event.Principal, open, use func(*event.Envelope)) error
 }
 

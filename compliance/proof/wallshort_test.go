@@ -20,6 +20,7 @@ import (
 	"parley/compliance/proof"
 	"parley/internal/auditindex"
 	"parley/internal/eventindex"
+	"parley/internal/logreplay"
 	"parley/internal/testutil/suite"
 	"parley/internal/wallpast"
 	"parley/log"
@@ -54,7 +55,41 @@ type indexedPool struct {
 	stored   memoryLog
 	index    *auditindex.Index
 	snapshot *eventindex.Snapshot
+	base     logreplay.Base
 	read     map[event.Offset]bool // by the last short proof, apart from the verifiable index
+	rows     *countedRows
+}
+
+// countedRows is the audit index. It counts the bytes of joins, parts and reads that are scanned.
+type countedRows struct {
+	*auditindex.Index
+	visitBytes int
+}
+
+func (c *countedRows) Load(r projections.Reader, at event.Offset) error {
+	return c.Index.Load(countingReader{r, &c.visitBytes}, at)
+}
+
+type countingReader struct {
+	projections.Reader
+	visitBytes *int
+}
+
+func (r countingReader) Scan(first, end []byte, visit func(k, v []byte) bool) error {
+	return r.Reader.Scan(first, end, func(k, v []byte) bool {
+		if bytes.Contains(v, []byte("sip:")) { // other rows have only offsets
+			*r.visitBytes += len(v)
+		}
+		return visit(k, v)
+	})
+}
+
+// snapshotsEvery lets short proofs start from snapshots of the room state. The log must have no faults.
+func (x *indexedPool) snapshotsEvery(events event.Offset) {
+	x.base = func(ctx context.Context, at event.Offset) (*chat.State, error) {
+		s := chat.NewStateToRead()
+		return s, logreplay.Advance(ctx, x.stored, s, at-at%events, nil)
+	}
 }
 
 // indexed commits the verifiable index. The audit index gets blocks of a size.
@@ -71,7 +106,8 @@ func (p *pool) indexed(block event.Offset) *indexedPool {
 	p.check(err)
 	p.t.Cleanup(func() { p.check(views.Close()) })
 	x.index = auditindex.New(x.stored, block)
-	runner, err := views.Run(context.Background(), x.stored, x.index)
+	x.rows = &countedRows{Index: x.index}
+	runner, err := views.Run(context.Background(), x.stored, x.rows)
 	p.check(err)
 	p.check(runner.WaitFor(p.t.Context(), x.stored.Head().Offset))
 	return x
@@ -91,12 +127,12 @@ func (x *indexedPool) past(wall event.WallID, since event.Time) *wallpast.Past {
 		return event.NotAfterCorrections(x.events[i].Offset, x.events[i].At, corrections) >= since
 	}))
 	return &wallpast.Past{Wall: wall, First: first, Log: x, Index: x.index, Snapshot: x.snapshot,
-		Commit: x.stored.Head().Offset}
+		Base: x.base, Commit: x.stored.Head().Offset}
 }
 
 func (x *indexedPool) writeShort(wall event.WallID, period event.Period, past proof.WallPast) (fstest.MapFS, error) {
 	dir := fstest.MapFS{}
-	x.read = map[event.Offset]bool{}
+	x.read, x.rows.visitBytes = map[event.Offset]bool{}, 0
 	src := &proof.WallSource{Source: x, Checkpoint: x.checkpoint(), Size: int64(len(x.log)), Key: x.signer, Past: past}
 	src.Corrections = x.corrections()
 	src.Stored = func(o event.Offset) (event.Time, []byte, []byte, error) {
@@ -176,6 +212,9 @@ func TestShortProofSaysWhatTheWholeOneSays(t *testing.T) {
 				}
 			}
 			x := c.indexed(64)
+			if seed%4 == 0 {
+				x.snapshotsEvery(300)
+			}
 			for _, wall := range c.walls {
 				for range 4 {
 					since := start + hour + event.Time(c.Int64N(int64(lastSince-start-hour)))
@@ -231,14 +270,49 @@ func TestShortProofDoesNotGrowWithAge(t *testing.T) {
 		}
 		sizes, reads = append(sizes, size), append(reads, len(x.read))
 		daily := list(event.KindJoined, event.KindParted, event.KindHistoryRead, event.KindPosted)
-		for o := range x.read {
-			if kind := x.log[o-1].kind; o < first-4 && slices.Contains(daily, kind) {
-				t.Errorf("event %d (%s) was read, but the period follows event %d", o, kind, first)
-			}
+		maps.DeleteFunc(x.read, func(o event.Offset, _ bool) bool {
+			return o >= first-4 || !slices.Contains(daily, x.log[o-1].kind)
+		})
+		if roomsOfNora := 3; len(x.read) > roomsOfNora {
+			t.Errorf("the events %v were read, but the period follows event %d", x.read, first)
 		}
 	}
 	if sizes[1] > sizes[0]+sizes[0]/10 || reads[1] != reads[0] {
 		t.Errorf("at ten times the age: %v bytes, %v events read", sizes, reads)
+	}
+}
+
+// Earlier visits are scanned only since a snapshot, and in the rooms of those who come to a side.
+func TestShortProofScansNoOldVisitsOfOtherRooms(t *testing.T) {
+	var scanned []int
+	for _, days := range list(20, 200) {
+		b := newBank(t)
+		b.must(olivia, wallOfDeals(townHall))
+		newcomer := user("new")
+		b.must(olivia, &chat.CreateUser{User: newcomer, Info: event.UserInfo{Enabled: true}})
+		b.must(olivia, b.room(vacant, nil, members(newcomer, ben)...))
+		b.must(newcomer, &chat.Join{Rooms: list(vacant)})
+		for range days {
+			b.busyDay()
+		}
+		period := b.nextPeriod()
+		b.busyDay()
+		b.must(olivia, b.group(research, list(newcomer), nil))
+		x := b.indexed(4)
+		without := x.short(period)
+		x.snapshotsEvery(24)
+		if report := x.sameAsWhole(deals, period); !strings.Contains(report, `after room "Vacant"`) {
+			t.Errorf("the newcomer's earlier use is missing:\n%s", report)
+		}
+		scanned = append(scanned, x.rows.visitBytes)
+		for name, f := range x.short(period) {
+			if !bytes.Equal(f.Data, without[name].Data) {
+				t.Errorf("after %d days, the file %s depends on the snapshot", days, name)
+			}
+		}
+	}
+	if scanned[0] == 0 || scanned[1] > scanned[0]+scanned[0]/2 {
+		t.Errorf("at ten times the age: %v bytes of visits are scanned", scanned)
 	}
 }
 
@@ -311,6 +385,7 @@ func TestShortProofOfEveryStart(t *testing.T) {
 	b.must(olivia, b.group(research, nil, list(user("rita2"))))
 	b.must(olivia, b.account(user("rita2"), func(c *chat.ChangeUser) { c.Info.Unit = banking }))
 	x := b.indexed(8)
+	x.snapshotsEvery(7)
 	for since := start; since <= b.now; since += hour / 60 {
 		if report := x.sameAsWhole(deals, event.Period{Since: since}); !strings.HasPrefix(report, "HELD") {
 			t.Fatalf("since %s:\n%s", since, report)

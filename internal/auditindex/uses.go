@@ -1,44 +1,124 @@
 package auditindex
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"math"
 
 	"parley/log/event"
+	"parley/projections"
 )
 
 var errRebuilt = errors.New("the index of the log is being made again: try again")
 
-// AllVisits visits the joins, parts and reads of all rooms up to last. Those of one room are in order. Envelopes are as
-// in Visits.
-func (x *Index) AllVisits(ctx context.Context, log Source, last event.Offset, visit func(*event.Envelope)) error {
+// AllVisits visits the joins, parts and reads of all rooms from first to last. Those of one room are in order.
+// Envelopes are as in Visits.
+func (x *Index) AllVisits(
+	ctx context.Context, log Source, first, last event.Offset, visit func(*event.Envelope),
+) error {
 	rows, end := x.end()
-	if end = min(end, last); end > 0 {
-		const tag, afterRoom = byte(tagVisits >> 56), 5 // NUL and the number of the block
-		var bad error
-		var e event.Envelope
-		err := rows.Scan([]byte{tag}, []byte{tag + 1}, func(k, row []byte) bool {
-			if len(k) <= afterRoom {
-				bad = errVisits
-				return false
-			}
-			e.Room = event.RoomID(k[1 : len(k)-afterRoom])
-			for len(row) > 0 {
-				if row, bad = nextVisit(row, &e); bad != nil || e.Offset > end {
-					break
-				}
-				visit(&e)
-			}
-			return bad == nil && ctx.Err() == nil
-		})
-		if _, still := x.end(); still < end {
-			err = errors.Join(err, errRebuilt)
+	first, end = max(first, 1), min(end, last)
+	for from := []byte{byte(tagVisits >> 56)}; first <= end; {
+		room, found, err := nextVisitedRoom(rows, from)
+		if err != nil {
+			return err
 		}
-		if err = errors.Join(err, bad, ctx.Err()); err != nil {
+		if !found {
+			break
+		}
+		if err := x.scanVisits(ctx, rows, room, first, end, visit); err != nil {
+			return err
+		}
+		from = visitsKey(room, math.MaxUint32)
+	}
+	return x.laterVisits(ctx, log, end, Range(max(first, end+1), last), visit)
+}
+
+// VisitsOf is AllVisits for some people, from the first event on. It scans only the rooms that they have visited, and
+// reads one event to find each of these.
+func (x *Index) VisitsOf(
+	ctx context.Context, log Source, people []event.Principal, last event.Offset, visit func(*event.Envelope),
+) error {
+	if len(people) == 0 {
+		return nil
+	}
+	wanted := map[event.Principal]bool{}
+	for _, person := range people {
+		wanted[person] = true
+	}
+	rows, end := x.end()
+	end = min(end, last)
+	unseen := x.Find(1, end, All{People(people...), Kinds(event.KindJoined, event.KindParted, event.KindHistoryRead)})
+	visitTheirs := func(e *event.Envelope) {
+		if wanted[e.By] {
+			unseen.offsets.Remove(uint64(e.Offset))
+			visit(e)
+		}
+	}
+	scanned := map[event.RoomID]bool{}
+	for unseen.Len() > 0 {
+		next, _ := unseen.Bounds()
+		unseen.offsets.Remove(uint64(next))
+		err := Of(next).Skim(ctx, log, func(e *event.Envelope) error {
+			if _, _, _, isVisit := visitOf(e); !isVisit || !wanted[e.By] || scanned[e.Room] {
+				return nil
+			}
+			scanned[e.Room] = true
+			return x.scanVisits(ctx, rows, e.Room, next, end, visitTheirs)
+		})
+		if err != nil {
 			return err
 		}
 	}
-	return Range(end+1, last).Each(ctx, log, func(e *event.Envelope) error {
+	return x.laterVisits(ctx, log, end, Range(end+1, last), visitTheirs)
+}
+
+// nextVisitedRoom returns the room of the first row of visits from a key on.
+func nextVisitedRoom(rows projections.Reader, from []byte) (room event.RoomID, found bool, err error) {
+	const afterRoom = 5 // NUL and the number of the block
+	var bad error
+	err = rows.Scan(from, []byte{byte(tagVisits>>56) + 1}, func(k, _ []byte) bool {
+		if len(k) <= afterRoom || k[len(k)-afterRoom] != 0 || bytes.Equal(k, from) {
+			bad = errVisits
+		} else {
+			room, found = event.RoomID(k[1:len(k)-afterRoom]), true
+		}
+		return false
+	})
+	return room, found, errors.Join(err, bad)
+}
+
+// scanVisits visits what the rows of a room have of the events first..last.
+func (x *Index) scanVisits(
+	ctx context.Context, rows projections.Reader, room event.RoomID, first, last event.Offset,
+	visit func(*event.Envelope),
+) error {
+	var bad error
+	e := event.Envelope{Meta: event.Meta{Room: room}}
+	from, to := visitsKey(room, (first-1)/x.block), visitsKey(room, (last-1)/x.block+1)
+	err := rows.Scan(from, to, func(_, row []byte) bool {
+		for len(row) > 0 {
+			if row, bad = nextVisit(row, &e); bad != nil || e.Offset > last {
+				break
+			}
+			if e.Offset >= first {
+				visit(&e)
+			}
+		}
+		return bad == nil && ctx.Err() == nil
+	})
+	return errors.Join(err, bad, ctx.Err())
+}
+
+// laterVisits ends a scan of the rows up to the event end: it visits the joins, parts and reads among later events.
+func (x *Index) laterVisits(
+	ctx context.Context, log Source, end event.Offset, later Candidates, visit func(*event.Envelope),
+) error {
+	if _, still := x.end(); still < end {
+		return errRebuilt
+	}
+	return later.Each(ctx, log, func(e *event.Envelope) error {
 		if _, _, _, ok := visitOf(e); ok {
 			visit(e)
 		}

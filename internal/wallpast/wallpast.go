@@ -1,5 +1,5 @@
 // Package wallpast finds what the short proof of an information barrier needs of the time before its period. It takes
-// joins, parts, reads and posts from the indexes, without reading their events.
+// joins, parts, reads and posts from a snapshot and the indexes, and reads hardly any of their events.
 package wallpast
 
 import (
@@ -9,6 +9,7 @@ import (
 
 	"parley/internal/auditindex"
 	"parley/internal/eventindex"
+	"parley/internal/logreplay"
 	"parley/log/event"
 )
 
@@ -19,6 +20,7 @@ type Past struct {
 
 	Log      auditindex.Source
 	Index    *auditindex.Index
+	Base     logreplay.Base       // nil: the open sessions are found from all earlier joins and parts
 	Snapshot *eventindex.Snapshot // at a marker after First
 	Commit   event.Offset         // the event with its root
 }
@@ -55,29 +57,28 @@ var otherUses = []event.Kind{
 
 // Acts implements proof.WallPast.
 func (p *Past) Acts(ctx context.Context, people []event.Principal, open, use func(*event.Envelope)) error {
+	ends, err := p.nodeEnds(ctx)
+	if err != nil {
+		return err
+	}
+	if err := p.openSessions(ctx, ends, open); err != nil || len(people) == 0 {
+		return err
+	}
 	last := p.First - 1
 	visited := map[event.Principal]map[event.RoomID]bool{}
 	for _, person := range people {
 		visited[person] = map[event.RoomID]bool{}
 	}
-	sessions, err := p.newSessions(ctx)
-	if err != nil {
-		return err
-	}
-	err = p.Index.AllVisits(ctx, p.Log, last, func(e *event.Envelope) {
-		sessions.follow(e)
-		if rooms := visited[e.By]; rooms != nil {
-			rooms[e.Room] = true
-			use(e)
-		}
+	theirs := newSessions(ends, use)
+	err = p.Index.VisitsOf(ctx, p.Log, people, last, func(e *event.Envelope) {
+		theirs.follow(e)
+		visited[e.By][e.Room] = true
+		use(e)
 	})
 	if err != nil {
 		return err
 	}
-	sessions.each(open)
-	if len(people) == 0 {
-		return nil
-	}
+	theirs.dropLost()
 	if err := p.Index.Posts(ctx, p.Log, last, visited, use); err != nil {
 		return err
 	}
@@ -88,48 +89,4 @@ func (p *Past) Acts(ctx context.Context, people []event.Principal, open, use fun
 		}
 		return nil
 	})
-}
-
-// sessions finds the sessions that are open before an event. It needs the joins and parts of each room in order.
-type sessions struct {
-	endedUpTo map[event.NodeID]event.Offset // the last start or loss of each node, which ends its sessions
-	joins     map[session]event.Offset
-}
-
-type session struct {
-	room     event.RoomID
-	user     event.Principal
-	node     event.NodeID
-	endpoint event.Endpoint
-}
-
-func (p *Past) newSessions(ctx context.Context) (*sessions, error) {
-	s := &sessions{endedUpTo: map[event.NodeID]event.Offset{}, joins: map[session]event.Offset{}}
-	ofNodes := p.Index.Find(1, p.First-1, auditindex.All{auditindex.Kinds(event.KindNodeStarted, event.KindNodeLost)})
-	return s, ofNodes.Skim(ctx, p.Log, func(e *event.Envelope) error {
-		if e.Kind() == event.KindNodeStarted || e.Kind() == event.KindNodeLost {
-			s.endedUpTo[e.Node] = e.Offset
-		}
-		return nil
-	})
-}
-
-func (s *sessions) follow(e *event.Envelope) {
-	if e.Offset < s.endedUpTo[e.Node] {
-		return
-	}
-	switch v := e.Event.(type) {
-	case *event.Joined:
-		s.joins[session{e.Room, e.By, e.Node, v.Endpoint}] = e.Offset
-	case *event.Parted:
-		delete(s.joins, session{e.Room, e.By, e.Node, v.Endpoint})
-	}
-}
-
-// each visits the join of each open session.
-func (s *sessions) each(visit func(*event.Envelope)) {
-	for x, joined := range s.joins {
-		meta := event.Meta{By: x.user, Room: x.room, Node: x.node}
-		visit(&event.Envelope{Offset: joined, Meta: meta, Event: &event.Joined{Endpoint: x.endpoint}})
-	}
 }

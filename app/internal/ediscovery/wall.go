@@ -70,7 +70,9 @@ func (p *Prover) past(ctx context.Context, id event.WallID, period event.Period)
 	if err != nil {
 		return nil, err
 	}
-	return &wallpast.Past{Wall: id, First: first, Log: p.Log, Index: p.Index, Snapshot: snapshot, Commit: commit}, nil
+	return &wallpast.Past{
+		Wall: id, First: first, Log: p.Log, Index: p.Index, Base: p.Base, Snapshot: snapshot, Commit: commit,
+	}, nil
 }
 
 // wall finds the wall with a name or an id that was in force in a period. If the period has no start, it is the newest one.

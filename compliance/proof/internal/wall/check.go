@@ -103,6 +103,7 @@ func (c *Check) Add(e *event.Head, label []byte) error {
 	if c.over {
 		return nil
 	}
+	ownTime := e.At
 	e, err := c.redate(e)
 	if err != nil {
 		return err
@@ -113,6 +114,7 @@ func (c *Check) Add(e *event.Head, label []byte) error {
 	if (e.Kind() != event.KindRoomsSided || c.skipsTo(e.Offset)) && len(c.claimed) > 0 {
 		c.reckon()
 	}
+	c.recallEndsOfDecision(e.Offset, ownTime)
 	if e.At != c.at {
 		c.pass(e.At)
 	}

@@ -6,24 +6,28 @@ package wall
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"slices"
 
 	"parley/log/event"
 )
 
 // Act stands for an event before the period. With a Node it began a session that is still open. Otherwise it says that
-// somebody used a room, which can add to the lists of the report, but never changes the verdict.
+// somebody used a room, or that their session in it ended. That can add to the lists of the report, but never changes
+// the verdict.
 type Act struct {
 	Event    event.Offset    `json:"event"`
 	By       event.Principal `json:"by"`
 	Room     event.RoomID    `json:"room,omitempty"` // empty: a read through the admin API that could reach any room
 	Node     event.NodeID    `json:"node,omitempty"`
 	Endpoint event.Endpoint  `json:"endpoint,omitempty"`
+	Ended    event.Time      `json:"ended,omitempty"` // the time of the event, if it ended a session
 }
 
 // CompareActs is the order in which a check needs acts.
 func CompareActs(a, b Act) int {
-	return cmp.Or(cmp.Compare(a.Event, b.Event), cmp.Compare(a.Room, b.Room), cmp.Compare(a.Node, b.Node))
+	return cmp.Or(cmp.Compare(a.Event, b.Event), cmp.Compare(a.Room, b.Room), cmp.Compare(a.Node, b.Node),
+		cmp.Compare(a.By, b.By))
 }
 
 // ErrLateStart says that a short check may have missed events of its period.
@@ -33,6 +37,7 @@ var ErrLateStart = errors.New("the events must begin before the period")
 type past struct {
 	first event.Offset // from here on it gets all events
 	acts  []Act        // that are still to come
+	at    event.Time   // of the last event, by its own clock
 
 	// turns has, for each address and room, the events after which a use can tell more than an earlier one.
 	turns map[string][]event.Offset
@@ -45,6 +50,22 @@ func (c *Check) Shorten(first event.Offset, acts []Act) {
 
 // skipsTo reports whether a short check has not got the event before one.
 func (c *Check) skipsTo(o event.Offset) bool { return c.past != nil && o > c.last+1 }
+
+// recallEndsOfDecision follows the ends of sessions before an event that have the time of the last one. A check of all
+// events sees them before it has settled the decision that caused them, such as somebody's return to a side. They may
+// also be of a later decision with the same time, so recallBefore follows them again.
+func (c *Check) recallEndsOfDecision(next event.Offset, nextAt event.Time) {
+	p := c.past
+	if p == nil {
+		return
+	}
+	for i := 0; i < len(p.acts) && p.acts[i].Event < next; i++ {
+		if act := &p.acts[i]; act.Ended != 0 && act.Ended == p.at && c.recall(act) {
+			c.Recalled = append(c.Recalled, *act)
+		}
+	}
+	p.at = nextAt
+}
 
 // recallBefore follows the acts before an event.
 func (c *Check) recallBefore(e *event.Head) error {
@@ -60,6 +81,10 @@ func (c *Check) recallBefore(e *event.Head) error {
 			c.Recalled = append(c.Recalled, p.acts[0])
 		}
 	}
+	if e.Offset == p.first { // an end can have told something twice
+		slices.SortFunc(c.Recalled, CompareActs)
+		c.Recalled = slices.Compact(c.Recalled)
+	}
 	return nil
 }
 
@@ -74,7 +99,9 @@ func (c *Check) recall(act *Act) bool {
 		return true
 	}
 	before := c.knownOf(a.person)
-	a.use(r)
+	if act.Ended == 0 { // as in seat
+		a.use(r)
+	}
 	c.noteLeaverUse(a, r, manner{})
 	return c.knownOf(a.person) > before
 }
@@ -116,55 +143,54 @@ func (c *Check) EarlierUsers() (addresses []event.Principal) {
 
 // Acts collects acts in any order. Of uses that tell the same, it keeps only the first.
 type Acts struct {
-	turns     map[string][]event.Offset
-	wasExempt set[event.RoomID]
-	sessions  []Act
-	uses      map[sameUse]event.Offset
+	turns    map[string][]event.Offset
+	sessions []Act
+	uses     map[sameUse]Act
 }
 
 type sameUse struct {
 	by                   event.Principal
 	room                 event.RoomID
 	ownerTurn, roomsTurn int
+	isEnd                bool
 }
 
 // NewActs returns a collection for a second run of a short check that has ended.
 func (c *Check) NewActs() *Acts {
-	x := &Acts{turns: c.past.turns, wasExempt: set[event.RoomID]{}, uses: map[sameUse]event.Offset{}}
-	for _, s := range c.exemptions {
-		x.wasExempt[s.room.id] = true
-	}
-	return x
+	return &Acts{turns: c.past.turns, uses: map[sameUse]Act{}}
 }
 
 // AddSession adds the join of a session that is still open.
 func (x *Acts) AddSession(joined *event.Envelope) {
 	if v, ok := joined.Event.(*event.Joined); ok {
-		x.sessions = append(x.sessions, Act{joined.Offset, joined.By, joined.Room, joined.Node, v.Endpoint})
+		x.sessions = append(x.sessions,
+			Act{Event: joined.Offset, By: joined.By, Room: joined.Room, Node: joined.Node, Endpoint: v.Endpoint})
 	}
 }
 
-// AddUses adds the uses of rooms that an event shows.
+// AddUses adds the uses of rooms that an event shows. The end of a session counts, because its room can have got a side
+// since the join.
 func (x *Acts) AddUses(e *event.Envelope) {
-	rooms := roomsUsed(e)
-	// A room can get its side while a session is open. But a session that ends with an exemption is no use of the room.
-	if e.Kind() == event.KindParted && !x.wasExempt[e.Room] {
-		rooms = []event.RoomID{e.Room}
+	if e.Kind() == event.KindParted {
+		x.addUse(Act{Event: e.Offset, By: e.By, Room: e.Room, Ended: e.At})
 	}
-	for _, room := range rooms {
-		use := sameUse{by: e.By, room: room}
-		use.ownerTurn, _ = slices.BinarySearch(x.turns[string(e.By)], e.Offset)
-		use.roomsTurn, _ = slices.BinarySearch(x.turns[string(room)], e.Offset)
-		x.uses[use] = min(cmp.Or(x.uses[use], e.Offset), e.Offset)
+	for _, room := range roomsUsed(e) {
+		x.addUse(Act{Event: e.Offset, By: e.By, Room: room})
+	}
+}
+
+func (x *Acts) addUse(act Act) {
+	use := sameUse{by: act.By, room: act.Room, isEnd: act.Ended != 0}
+	use.ownerTurn, _ = slices.BinarySearch(x.turns[string(act.By)], act.Event)
+	use.roomsTurn, _ = slices.BinarySearch(x.turns[string(act.Room)], act.Event)
+	if first, known := x.uses[use]; !known || act.Event < first.Event {
+		x.uses[use] = act
 	}
 }
 
 // Sorted returns the acts for Shorten.
 func (x *Acts) Sorted() []Act {
-	all := slices.Clone(x.sessions)
-	for use, first := range x.uses {
-		all = append(all, Act{Event: first, By: use.by, Room: use.room})
-	}
+	all := slices.AppendSeq(slices.Clone(x.sessions), maps.Values(x.uses))
 	slices.SortFunc(all, CompareActs)
 	return all
 }
