@@ -103,11 +103,17 @@ func (c *Case) ImportedConversations() []event.RoomID {
 	return slices.DeleteFunc(c.ActiveConversations(), func(room event.RoomID) bool { return !c.direct.imported[room] })
 }
 
-// AllImportedConversations returns the rooms with imported direct messages up to an event, whoever took part in them.
-// It may lack those that the case does not select.
-func (c *Case) AllImportedConversations(ctx context.Context, src Source, last event.Offset,
+// ImportedConversationsAmong returns those of some rooms that have imported direct messages up to an event, whoever
+// took part in them. The result may have other such rooms too.
+func (c *Case) ImportedConversationsAmong(ctx context.Context, src Source, rooms []event.RoomID, last event.Offset,
 ) (map[event.RoomID]bool, error) {
-	return c.finder(src).ImportedConversations(ctx, last, c.Rooms...)
+	if len(rooms) == 0 {
+		return nil, nil
+	}
+	if len(c.Rooms)+len(c.People) == 0 { // the creations of all rooms are much fewer than the index's rows of these
+		rooms = nil
+	}
+	return c.finder(src).ImportedConversations(ctx, last, rooms...)
 }
 
 // needCreations adds the events that created the rooms in which somebody writes in the events first..last. They show

@@ -47,6 +47,7 @@ type ledger struct {
 	limits     rsmf.Limits
 	files      compliance.SharedFiles
 	index      *disclosure.CommittedIndex // for its selections
+	read       *int                       // unless nil, it counts the events and entries that are read
 }
 
 func newLedger(t *testing.T, w *adaptertest.World, erased event.Offset) *ledger {
@@ -125,11 +126,21 @@ func (l *ledger) sign(t *testing.T) ([]byte, note.Verifier) {
 
 func (l *ledger) Read(from event.Offset, most int) ([]event.Envelope, error) {
 	rest := l.events[from-1:]
+	l.countRead(min(most, len(rest)))
 	return rest[:min(most, len(rest))], nil
 }
 
 // Entry implements disclosure.Log.
-func (l *ledger) Entry(o event.Offset) (*event.Entry, error) { return l.entries[o-1], nil }
+func (l *ledger) Entry(o event.Offset) (*event.Entry, error) {
+	l.countRead(1)
+	return l.entries[o-1], nil
+}
+
+func (l *ledger) countRead(events int) {
+	if l.read != nil {
+		*l.read += events
+	}
+}
 
 // Tree implements proof.Source.
 func (l *ledger) Tree(context.Context, int64) (tlog.HashReader, error) {

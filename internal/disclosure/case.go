@@ -218,7 +218,7 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 	adapter, first, size := w.Adapter, w.Asked().First, event.Offset(w.Size)
 	w.NoRecipients = !contents.NamesRecipients(&w.Settings)
 	if w.Settings.Adapter == rsmf.Name {
-		adapter = func(compliance.FS) (compliance.Adapter, error) { return w.rsmfAdapter(ctx) }
+		adapter = func(compliance.FS) (compliance.Adapter, error) { return w.rsmfAdapter(ctx), nil }
 		w.OnePart = true
 		if err := w.startRoster(ctx); err != nil {
 			return nil, err
@@ -251,20 +251,19 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 }
 
 // rsmfAdapter returns an adapter whose files leave at once, because its one part has the whole case.
-func (w *writing) rsmfAdapter(ctx context.Context) (compliance.Adapter, error) {
-	imported, err := w.AllImportedConversations(ctx, w.Log, w.Last)
-	if err != nil {
-		return nil, err
-	}
-	isImportedDirect := func(room event.RoomID) bool { // the proof names only the rooms that have files
-		if i, listed := slices.BinarySearch(w.about.ImportedDirect, room); imported[room] && !listed {
-			w.about.ImportedDirect = slices.Insert(w.about.ImportedDirect, i, room)
-		}
-		return imported[room]
+func (w *writing) rsmfAdapter(ctx context.Context) compliance.Adapter {
+	findImportedDirect := func(rooms []event.RoomID) (func(event.RoomID) bool, error) {
+		imported, err := w.ImportedConversationsAmong(ctx, w.Log, rooms, w.Last)
+		return func(room event.RoomID) bool { // the proof names only the rooms that have files
+			if i, listed := slices.BinarySearch(w.about.ImportedDirect, room); imported[room] && !listed {
+				w.about.ImportedDirect = slices.Insert(w.about.ImportedDirect, i, room)
+			}
+			return imported[room]
+		}, err
 	}
 	return &rsmf.Adapter{Create: func(name string) io.WriteCloser { return w.file(name) }, Limits: w.RSMFLimits,
 		Files: w.Files, Attach: contents.Attaches(&w.Settings), Custodians: w.People, During: w.During,
-		Roster: w.recipients.roster, IsImportedDirect: isImportedDirect}, nil
+		Roster: w.recipients.roster, FindImportedDirect: findImportedDirect}
 }
 
 // contents writes the file that a selected event uploads, or those of its room that it links to. Somebody else may have uploaded

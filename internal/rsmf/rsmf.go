@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"maps"
 	"slices"
 
 	"parley/compliance"
@@ -54,9 +55,9 @@ type Adapter struct {
 	During     event.Tenures
 	Roster     *Roster
 	Limits     Limits
-	// IsImportedDirect, unless nil, reports whether a room has imported direct messages. It is asked only about rooms
-	// that get a file.
-	IsImportedDirect func(event.RoomID) bool
+	// FindImportedDirect, unless nil, is called once with the rooms of the cut, ascending. Its result reports whether
+	// one of them has imported direct messages, and is asked only about rooms that get a file.
+	FindImportedDirect func([]event.RoomID) (func(event.RoomID) bool, error)
 }
 
 // CheckOptions returns an error for options that the format does not have.
@@ -81,7 +82,8 @@ type export struct {
 	days   *regroup.Groups[dayKey, day]
 	list   []byte // of the finished files, with their hashes
 
-	compressor *flate.Writer
+	compressor       *flate.Writer
+	isImportedDirect func(event.RoomID) bool // it may be nil
 }
 
 // Deliver implements compliance.Adapter. The receipt is for the list of the files.
@@ -94,7 +96,11 @@ func (a *Adapter) Deliver(
 	}
 	x := &export{Adapter: a, cut: cut, run: run, router: newRouter(), compressor: compressor,
 		days: regroup.New[dayKey, day](cmp.Or(a.Limits.Memory, maxMemory))}
-	if err := x.measure(ctx); err != nil {
+	rooms, err := x.measure(ctx)
+	if err == nil && a.FindImportedDirect != nil {
+		x.isImportedDirect, err = a.FindImportedDirect(rooms)
+	}
+	if err != nil {
 		return compliance.Receipt{}, err
 	}
 	for x.days.Pending() > 0 {
@@ -154,10 +160,11 @@ func isAddressed(a *render.Act) bool {
 	return a.What == render.Chat || a.What == render.Reaction || a.What == render.Pin || a.What == render.RoomText
 }
 
-// measure finds the days, and how much memory each needs.
-func (x *export) measure(ctx context.Context) error {
-	lastDay := map[event.RoomID]dayKey{}
-	return x.read(ctx, func(e *event.Envelope, acts []render.Act) error {
+// measure finds the days, and how much memory each needs. It returns their rooms, ascending.
+func (x *export) measure(ctx context.Context) ([]event.RoomID, error) {
+	lastDay, rooms := map[event.RoomID]dayKey{}, map[event.RoomID]bool{}
+	err := x.read(ctx, func(e *event.Envelope, acts []render.Act) error {
+		rooms[e.Room] = true
 		x.router.learn(e)
 		weight := 0
 		for i := range acts {
@@ -174,6 +181,7 @@ func (x *export) measure(ctx context.Context) error {
 		x.days.Measure(own, uint64(e.Offset), weight)
 		return nil
 	})
+	return slices.Sorted(maps.Keys(rooms)), err
 }
 
 // collect reads the cut once more, and writes the days that fit into the memory.
@@ -229,7 +237,7 @@ func (x *export) add(ctx context.Context, e *event.Envelope, act *render.Act) er
 			room.Info = created.Info
 		}
 		own.room = act.Place(x.cut).Name
-		own.direct = room.Info.Direct != 0 || x.IsImportedDirect != nil && x.IsImportedDirect(e.Room)
+		own.direct = room.Info.Direct != 0 || x.isImportedDirect != nil && x.isImportedDirect(e.Room)
 	}
 	own.add(r)
 	if isAddressed(act) {
