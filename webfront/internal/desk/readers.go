@@ -112,7 +112,11 @@ func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, 
 		}
 		kinds = append(kinds, event.KindMessageSearched, event.KindMessagesShown)
 	}
-	err = d.each(ctx, first, math.MaxUint64, t.read, auditindex.All{auditindex.Rooms(r.ID), auditindex.Kinds(kinds...)}, auditindex.All{auditindex.Kinds(event.KindAdminRead)})
+	reads, err := t.readsFrom(first, kinds)
+	if err != nil {
+		return nil, err
+	}
+	err = reads.Skim(ctx, d.Log, t.read)
 	rank := map[Way]int{Wrote: -1, Uploaded: -1}
 	out := make([]Reader, 0, len(t.rows))
 	for _, r := range slices.SortedFunc(maps.Values(t.rows), func(a, b *row) int {
@@ -126,6 +130,29 @@ func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, 
 		out = append(out, r.Reader)
 	}
 	return out, err
+}
+
+// readsFrom returns the candidates for what read needs from an event on: the events of some kinds in the room, and
+// privileged reads, as far as they may be in the period.
+func (t *tally) readsFrom(first event.Offset, kinds []event.Kind) (auditindex.Candidates, error) {
+	from, to, err := t.period(t.During)
+	if err != nil {
+		return auditindex.Of(), err
+	}
+	inRoom := auditindex.Rooms(t.ID)
+	questions := []auditindex.All{{inRoom, auditindex.Kinds(kinds...)}, {auditindex.Kinds(event.KindAdminRead)}}
+	found := t.Index.Find(max(first, from), to, questions...)
+	for _, question := range questions { // their own times can be in the period, although the log finds them before it
+		misdated, err := t.Index.Misdated(t.Log, min(from-1, to), question)
+		if err != nil {
+			return found, err
+		}
+		found.Add(misdated.Between(first, to))
+	}
+	if t.File != "" { // its upload decides which later reads can have had it
+		found.Add(t.Index.Find(1, min(from-1, to), auditindex.All{inRoom, auditindex.Kinds(event.KindFileUploaded)}))
+	}
+	return found, nil
 }
 
 // doubt orders rows that are otherwise alike.
