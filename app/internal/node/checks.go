@@ -59,6 +59,7 @@ func (n *Node) checks() []ops.Check {
 	out := []ops.Check{
 		{Name: "started", Logged: true, Run: undisputed(quick(func() error { return n.starting("the node") }))},
 		{Name: "leader", Run: undisputed(ops.Tolerate(n.electionTakes, n.leaderAnswers))},
+		{Name: "copied-state", Logged: true, Run: quick(n.wrongStateProblem)},
 		{Name: "log", Live: true, Run: quick(n.log.Err)},
 		{Name: "disk", Run: quick(health.Disk(n.cfg.Data).Problem)},
 		{Name: "clock", Warn: true, Run: withOthers(quick(n.members.Clock))},

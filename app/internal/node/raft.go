@@ -64,7 +64,8 @@ func (n *Node) openRaft() error {
 		Avoid: func(id event.NodeID) bool {
 			select {
 			case <-n.raftUp:
-				return id == n.id && n.members.Drained.Load() || n.members.IsDrained(id)
+				unfit := n.members.Drained.Load() || n.views.HasWrongCopies()
+				return id == n.id && unfit || n.members.IsDrained(id)
 			default:
 				return false // it is the first second of this node
 			}

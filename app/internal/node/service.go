@@ -13,11 +13,14 @@ import (
 	"parley/webfront/browser"
 )
 
-// service are the fronts for clients. They are closed while the node starts, is drained or stops.
+// service are the fronts for clients. They are closed while the node starts, is drained, replaces a wrong room state
+// or stops.
 type service struct {
 	front   atomic.Pointer[sipfront.Front]
 	browser atomic.Pointer[browser.Front]
 	away    atomic.Pointer[context.Context] // ends when the node is taken back; nil: it is not drained
+
+	suspended atomic.Bool // because of a wrong room state; changed only while serving is locked
 
 	browserMetrics *browser.Metrics
 	lastHour       pulse.Hour
@@ -69,6 +72,14 @@ func (n *Node) closeService(ctx context.Context) (err error) {
 func (n *Node) openService() error {
 	n.serving.Lock()
 	defer n.serving.Unlock()
+	if n.suspended.Load() {
+		return chat.Refuse(chat.CodeUnavailable, "%v", errWrongState)
+	}
+	return n.openFronts()
+}
+
+// openFronts is openService for a caller that has locked serving.
+func (n *Node) openFronts() error {
 	if n.stopping {
 		return nil
 	}

@@ -21,6 +21,9 @@ import (
 // background.
 func (n *Node) start(ctx context.Context) error {
 	n.background(n.views.ReportProgress)
+	if n.views.HasWrongCopies() { // first, because this node may have to decide on its own start
+		n.views.FinishCopies(ctx, func() {})
+	}
 	copier := views.Copier{Views: n.views, Search: n.views.Search, Log: n.log, State: n.views.State,
 		Client: n.nodes.Client, Ahead: views.CopyFrom, Logger: n.logger}
 	stopCopying := copier.WhileStarting(ctx, n.members.Sources)
@@ -53,9 +56,9 @@ func (n *Node) start(ctx context.Context) error {
 	n.background(n.archives.Watch)
 	n.background(n.archives.WatchBuckets)
 	n.background(func(ctx context.Context) { n.archives.KeepHolds(ctx, n.deletion.Check) })
-	n.wg.Go(func() {
+	n.vital(func(ctx context.Context) error {
 		copier.WhenReady(ctx, n.members.Others())
-		n.views.FinishCopies(ctx)
+		return n.finishCopies(ctx)
 	})
 	n.vital(n.erase)
 	n.background(func(ctx context.Context) { n.agent.EraseLeftovers(ctx, n.deletion.Check) })

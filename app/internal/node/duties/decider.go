@@ -24,6 +24,8 @@ type decider struct {
 
 	rebuilds      func() uint64 // counts the rebuilds of rooms; nil: there are none
 	knownRebuilds uint64        // when state was cloned
+	// wasWrong reports whether rooms is known to have been wrong after so many rebuilds. nil: never.
+	wasWrong func(rebuilds uint64) bool
 
 	// recent has the last events that state has folded, while state waits to be replaced.
 	recent []event.Envelope
@@ -54,6 +56,10 @@ func takesMessageID(e event.Draft) bool {
 
 func (d *decider) Decide(r chat.Request, at event.Time) ([]event.Draft, chat.Result, error) {
 	d.shareMemory()
+	if d.wasWrong != nil && d.wasWrong(d.knownRebuilds) {
+		const why = "the leader is rebuilding its room state; try again"
+		return nil, chat.Result{}, chat.Refuse(chat.CodeUnavailable, why)
+	}
 	if chat.IsQuery(r.Command) && d.state.Uses(event.Format03) {
 		if err := d.rates.TakeQuery(&r.Origin, uptime()); err != nil {
 			return nil, chat.Result{}, err
@@ -144,7 +150,7 @@ func (a *Agent) Scratch(
 	}
 	limiter := rates.New(rates.Limits{Posts: l.PostsPerMinute, Reads: l.ReadsPerMinute, Changes: l.ChangesPerMinute})
 	d := &decider{state: s, rates: limiter, rooms: v.Rooms.Rows, since: s.Offset(), recovery: a.Raft.Recovery,
-		rebuilds: v.StateRebuilds, knownRebuilds: rebuilds,
+		rebuilds: v.StateRebuilds, knownRebuilds: rebuilds, wasWrong: v.StateWasWrong,
 		node: a.Node(), leapt: func(leap string) { a.unrecordedLeap.Store(&leap) }}
 	return d, sequencer.Head{Offset: head.Offset, Chain: head.Chain, At: head.At}, nil
 }

@@ -73,22 +73,33 @@ func (v *Views) borrowedProjections() []*projections.Runner {
 	})
 }
 
-// hasWrongCopies fails until all that came with a wrong room state is replaced. The room state may be right again
+// HasWrongCopies reports whether the copied room state was found wrong, and not all that came with it is replaced yet.
+func (v *Views) HasWrongCopies() bool { return v.wrong.due.Load() }
+
+// StateWasWrong reports whether the room state is known to have been wrong when StateRebuilds returned rebuilds.
+func (v *Views) StateWasWrong(rebuilds uint64) bool { return rebuilds < v.rightFromRebuild.Load() }
+
+// copyObjection fails until all that came with a wrong room state is replaced. The room state may be right again
 // before the others are, and then a node that copies them would notice nothing.
-func (v *Views) hasWrongCopies() error {
-	if v.wrong.due.Load() {
+func (v *Views) copyObjection() error {
+	if v.HasWrongCopies() {
 		return errors.New("it is replacing wrong copies of its own")
 	}
 	return nil
 }
 
 // FinishCopies does what is left to do after projections were copied, also before this start. It tries until it has
-// succeeded, or ctx ends. The log must be current, and no copy may be under way.
-func (v *Views) FinishCopies(ctx context.Context) {
+// succeeded, or ctx ends. The log must be current, and no copy may be under way. It calls onWrong before each
+// attempt to replace copies that are known to be wrong.
+func (v *Views) FinishCopies(ctx context.Context, onWrong func()) {
 	for {
 		err := v.purgeCopies(ctx)
 		if err == nil {
 			err = v.checkCopiedState(ctx)
+		}
+		if v.HasWrongCopies() { // also if that could not be noted on the disk
+			onWrong()
+			err = errors.Join(err, v.replaceWrongCopies(ctx))
 		}
 		if err == nil {
 			err = v.replaceBorrowedRows(ctx)
@@ -120,11 +131,8 @@ func (v *Views) purgeCopies(ctx context.Context) error {
 // checkCopiedState compares a copied room state with the one that follows from the log. If they differ, nothing that
 // came from the other node is trusted any more.
 func (v *Views) checkCopiedState(ctx context.Context) error {
-	if !v.StateIsCopied() {
+	if !v.StateIsCopied() || v.HasWrongCopies() {
 		return nil
-	}
-	if v.wrong.due.Load() {
-		return v.replaceWrongCopies(ctx)
 	}
 	own, copied, err := v.deriveState(ctx)
 	if err != nil {
@@ -134,12 +142,11 @@ func (v *Views) checkCopiedState(ctx context.Context) error {
 		v.logger.Info("the copied room state agrees with the log", "offset", own.Offset())
 		return v.unchecked.clear()
 	}
-	v.logger.Error("the room state that was copied from another node differs from the log, so this node rebuilds its "+
-		"projections; then the comparison of the nodes finds the wrong one", "offset", own.Offset())
-	if err := v.wrong.set(); err != nil {
-		return err
-	}
-	return v.replaceWrongCopies(ctx)
+	v.logger.Error("the room state that was copied from another node differs from the log, so this node serves no "+
+		"clients until it has rebuilt its projections; then the comparison of the nodes finds the wrong one",
+		"offset", own.Offset())
+	v.rightFromRebuild.Store(v.StateRebuilds() + 1)
+	return v.wrong.set()
 }
 
 // deriveState applies the log to an empty state until that has reached the present room state, and returns both. It

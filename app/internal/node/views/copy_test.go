@@ -165,7 +165,7 @@ func TestNewNodeCopiesAndThenChecks(t *testing.T) {
 	if !n.StateIsCopied() || n.Rooms.Offset() != peer.Rooms.Offset() {
 		t.Fatal("a restart has forgotten the copy, or that it is one")
 	}
-	n.FinishCopies(t.Context())
+	n.FinishCopies(t.Context(), func() {})
 	n.wantLine(t, "the copied room state agrees with the log")
 	left, err := filepath.Glob(filepath.Join(n.data, datadir.Views, "copy-*"))
 	if n.HasCopies() || len(left) > 0 || err != nil {
@@ -283,7 +283,7 @@ func TestWrongRowsAndSnapshotsAreReplaced(t *testing.T) {
 		t.Fatal("the empty history was not copied")
 	}
 
-	n.FinishCopies(t.Context())
+	n.FinishCopies(t.Context(), func() {})
 	n.wantLine(t, "the copied room state agrees with the log")
 	if got, want := n.messages(t), healthy.messages(t); got != want || want == 0 || n.HasCopies() {
 		t.Errorf("the history has %d messages, want %d", got, want)
@@ -298,7 +298,7 @@ func TestOnlyCopiesAreRebuiltAndAFailureIsReported(t *testing.T) {
 	if err := n.borrowed[n.Tree.Name()].set(); err != nil {
 		t.Fatal(err)
 	}
-	n.FinishCopies(t.Context())
+	n.FinishCopies(t.Context(), func() {})
 	n.wantLine(t, "projection=merkle")
 	n.mu.Lock()
 	rebuilt := strings.Count(n.lines.String(), "the projection was rebuilt")
@@ -312,7 +312,7 @@ func TestOnlyCopiesAreRebuiltAndAFailureIsReported(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	var finishing sync.WaitGroup
-	finishing.Go(func() { n.FinishCopies(ctx) })
+	finishing.Go(func() { n.FinishCopies(ctx, func() {}) })
 	for n.CopiesProblem() == nil {
 		if err := wait.Moment(t.Context()); err != nil {
 			t.Fatal(err)
@@ -338,7 +338,7 @@ func TestWrongCopyIsReplaced(t *testing.T) {
 	if n.State().Hash() != wrong.Hash() || !n.StateIsCopied() {
 		t.Fatal("the wrong state was not copied")
 	}
-	n.FinishCopies(t.Context())
+	n.FinishCopies(t.Context(), func() {})
 	n.wantLine(t, "differs from the log")
 	if n.StateRebuilds() != 1 {
 		t.Errorf("%d rebuilds of the room state were counted", n.StateRebuilds())
@@ -396,7 +396,7 @@ func TestCopyBringsNoErasedTextBack(t *testing.T) {
 	if n.replayed() != 3 || len(n.Snapshots.Offsets()) != 1 || len(n.filesWith(t, message)) == 0 {
 		t.Fatalf("the node has not copied: it has replayed %d events", n.replayed())
 	}
-	n.FinishCopies(t.Context())
+	n.FinishCopies(t.Context(), func() {})
 	if found := append(n.filesWith(t, message), n.filesWith(t, topic)...); len(found) > 0 {
 		t.Errorf("erased texts are in %v", found)
 	}

@@ -48,7 +48,7 @@ func (v *Views) ServeCopies(mux *http.ServeMux, objection func() error) {
 		OfferPath: v.serveOffer, rowsPath + "{name}": v.serveRows, snapshotsPath + "{offset}": v.serveSnapshot,
 	} {
 		mux.HandleFunc("GET "+path, forNodes(func(w http.ResponseWriter, r *http.Request) {
-			if err := cmp.Or(objection(), v.hasWrongCopies()); err != nil {
+			if err := cmp.Or(objection(), v.copyObjection()); err != nil {
 				http.Error(w, err.Error(), http.StatusConflict)
 				return
 			}

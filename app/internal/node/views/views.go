@@ -48,7 +48,8 @@ type Views struct {
 	replacing                  wait.Urgency         // raised while somebody waits for copies to be rebuilt
 	copiesProblem              atomic.Pointer[error]
 
-	stateRebuilds atomic.Uint64
+	stateRebuilds    atomic.Uint64
+	rightFromRebuild atomic.Uint64 // with fewer stateRebuilds, the room state is known to be wrong
 
 	snapshotsPurged event.Offset // they lack the texts that were erased up to here; only the eraser uses it
 }
@@ -88,6 +89,9 @@ func (v *Views) open(ctx context.Context, data string, load projections.BusyRepo
 	v.unpurged.open(filepath.Join(data, datadir.Views, unpurgedFile))
 	v.unchecked.open(filepath.Join(data, datadir.Views, uncheckedFile))
 	v.wrong.open(filepath.Join(data, datadir.Views, wrongFile))
+	if v.HasWrongCopies() {
+		v.rightFromRebuild.Store(1)
+	}
 	v.borrowed = map[string]*reminder{}
 	for _, r := range v.rows {
 		name := r.projection.Name()

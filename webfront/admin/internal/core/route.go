@@ -134,7 +134,9 @@ func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 	node := rt.Nodes && r.TLS != nil && len(r.TLS.VerifiedChains) > 0
 	current := a.Current == nil || a.Current()
 	if !current && !node && !rt.Early {
-		return chat.Refuse(chat.CodeUnavailable, "this node has just started and has not caught up yet: try again, or use another node")
+		return chat.Refuse(chat.CodeUnavailable,
+			"this node is starting or rebuilding its room state, and has not caught up yet: "+
+				"try again, or use another node")
 	}
 	c, known := a.authenticate(r, current)
 	if !node {

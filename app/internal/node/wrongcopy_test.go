@@ -1,0 +1,174 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync"
+	"testing"
+
+	"parley/app/internal/apiclient"
+	"parley/app/internal/datadir"
+	"parley/internal/testutil/suite"
+	"parley/log/event"
+	"parley/projections"
+	"parley/projections/chat"
+	"parley/projections/state"
+	"parley/webfront/browser"
+)
+
+// stopWithWrongCopy stops all nodes, and gives the first one a copied room state in which all accounts are Mallory.
+func (x *trio) stopWithWrongCopy() {
+	x.t.Helper()
+	events, err := x.nodes[0].log.Read(1, 1000)
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	wrong := chat.NewState()
+	for _, e := range events {
+		if created, ok := e.Event.(*event.UserCreated); ok {
+			changed := *created
+			changed.Info.DisplayName = "Mallory"
+			e.Event = &changed
+		}
+		if err := wrong.Fold(e, nil); err != nil {
+			x.t.Fatal(err)
+		}
+	}
+	for i := range x.nodes {
+		x.stop(i)
+	}
+	dir := filepath.Join(x.cfg[0].Data, datadir.Views)
+	if err := os.RemoveAll(dir); err != nil {
+		x.t.Fatal(err)
+	}
+	store, err := projections.OpenStore(dir, projections.Options{})
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	err = store.Seed(state.New(), wrong.Offset(), events[len(events)-1].Chain, wrong.Rows())
+	err = errors.Join(err, store.Close(), os.WriteFile(filepath.Join(dir, "copy-unchecked"), nil, 0o600))
+	if err != nil {
+		x.t.Fatal(err)
+	}
+}
+
+// findWrongCopy returns the first node once it knows that its room state is wrong. It cannot rebuild the state until
+// release is called, because another rebuild stands still.
+func (x *trio) findWrongCopy() (n *Node, release func()) {
+	x.t.Helper()
+	x.stopWithWrongCopy()
+	n = x.open(0) // alone it does not get ready, and does not check its state
+	x.nodes[0] = n
+	ctx, cancel := context.WithCancel(x.t.Context())
+	begun := make(chan struct{})
+	standStill := sync.OnceFunc(func() {
+		close(begun)
+		<-ctx.Done()
+	})
+	var rebuild sync.WaitGroup
+	rebuild.Go(func() { _ = n.views.Rooms.Rebuild(ctx, func(_, _ event.Offset) { standStill() }) }) // it is cancelled
+	<-begun
+	x.nodes[1], x.nodes[2] = x.open(1), x.open(2)
+	x.ready(0)
+	until(x.t, "the node has tried to replace its wrong state", func() bool { return n.views.CopiesProblem() != nil })
+	return n, func() {
+		cancel()
+		rebuild.Wait()
+	}
+}
+
+// wantService checks whether the first node serves SIP clients, browsers and administrators, and would decide as
+// a leader.
+func (x *trio) wantService(want bool) {
+	x.t.Helper()
+	n, ctx := x.nodes[0], x.t.Context()
+	conn, err := net.Dial("tcp", n.Addresses().SIP)
+	if err == nil {
+		conn.Close()
+	}
+	if (err == nil) != want {
+		x.t.Errorf("a SIP client gets: %v", err)
+	}
+	resp, err := x.nodes[1].nodes.Client("n1").Get("https://" + n.Addresses().HTTPS + browser.Prefix + "/session")
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	resp.Body.Close()
+	if (resp.StatusCode != http.StatusServiceUnavailable) != want {
+		x.t.Errorf("a browser gets: %s", resp.Status)
+	}
+	api, err := apiclient.New(apiclient.Options{Dir: x.poolDir(), Server: "n1"})
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	if err := api.Do(ctx, apiclient.Get(nil, "rooms"), nil); (err == nil) != want {
+		x.t.Errorf("an administrator gets: %v", err)
+	}
+	until(x.t, "a command is put to the node's rules", func() bool {
+		decider, head, err := n.agent.Scratch(ctx, n.log.Head())
+		if err != nil { // an event has arrived meanwhile
+			return false
+		}
+		_, _, err = decider.Decide(n.agent.Request(&chat.StartNode{}), head.At+1)
+		if errors.Is(err, chat.ErrUnavailable) == want {
+			x.t.Errorf("a command gets: %v", err)
+		}
+		return true
+	})
+}
+
+func (x *trio) wantRightState() {
+	x.t.Helper()
+	x.says(0, http.StatusOK, "[+]copied-state ok")
+	x.wantService(true)
+	alice, ok := x.nodes[0].views.State().User("sip:alice@contoso.test")
+	if !ok || alice.Info.DisplayName == "Mallory" {
+		x.t.Errorf("the node has the account %+v", alice)
+	}
+}
+
+func TestWrongCopyServesNobody(t *testing.T) {
+	x := newTrio(t)
+	n, release := x.findWrongCopy()
+	defer release()
+	x.wantService(false)
+	x.says(0, http.StatusServiceUnavailable, "[-]copied-state failed")
+
+	// As the leader it gives way.
+	term := n.Term()
+	until(t, "the node gets the leadership", func() bool {
+		for _, other := range x.nodes[1:] {
+			if other.raft.IsLeader() {
+				return other.raft.Transfer(t.Context(), "n1") == nil
+			}
+		}
+		return false
+	})
+	until(t, "another node leads again", func() bool { return n.Term() > term+1 && !n.raft.IsLeader() })
+	x.write(1, "newcomer")
+
+	release()
+	if err := n.finishCopies(t.Context()); err != nil { // the node's own next attempt is in a minute
+		t.Fatal(err)
+	}
+	x.wantRightState()
+}
+
+func TestWrongCopyIsReplacedBeforeAStart(t *testing.T) {
+	suite.Long(t)
+	x := newTrio(t)
+	_, release := x.findWrongCopy()
+	release()
+	for i := range x.nodes {
+		x.stop(i)
+	}
+	x.nodes[0] = x.open(0)
+	until(t, "the state is rebuilt without a leader", func() bool { return !x.nodes[0].views.HasWrongCopies() })
+	x.nodes[1] = x.open(1)
+	x.ready(0)
+	x.wantRightState()
+}
