@@ -110,6 +110,9 @@ type ProjectionStatus struct {
 	Progress ProjectionProgress `json:"progress,omitzero" doc:"only during a long step"`
 }
 
+// KeepAliveParam asks a route for empty lines while it works, and then for its answer as the last line.
+const KeepAliveParam = "keep_alive"
+
 // StepRebuilding is the step of `parley projection rebuild`.
 const StepRebuilding = "rebuilding"
 

@@ -8632,6 +8632,11 @@ paths:
           required: true
           schema:
             type: string
+        - description: 'send an empty line every second, so that no proxy closes the request; the last line is the answer, or {"problem": ...}'
+          in: query
+          name: keep_alive
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"parley/internal/access/lockout"
+	"parley/internal/adminapi"
 	"parley/internal/answer"
 	"parley/internal/base/shortage"
 	"parley/internal/objects"
@@ -73,6 +74,9 @@ func (a *API) poolRoutes() []core.Route {
 		{Method: "POST", Path: "/leader", Right: roles.PoolChange, Only: core.TheLeader, In: Transfer{}, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.transfer, Summary: "Transfer the leadership"},
 		{Method: "GET", Path: "/projections", Right: roles.ProjectionRead, Early: true, Summary: "Projections on the node that answers", Out: []ProjectionStatus{}, Handle: core.Show(a.projections)},
 		{Method: "POST", Path: "/projections/{projection}/rebuild", Right: roles.ProjectionRebuild, Out: ProjectionStatus{}, Handle: a.rebuildProjection,
+			Params: []core.Param{{Name: adminapi.KeepAliveParam, Kind: "boolean",
+				Doc: "send an empty line every second, so that no proxy closes the request; " +
+					`the last line is the answer, or {"problem": ...}`}},
 			Summary: "Make a projection of the node that answers again from the log; the present data is used until the new data is complete"},
 	}
 }
@@ -432,10 +436,18 @@ func (a *API) rebuildProjection(w http.ResponseWriter, r *http.Request) error {
 	if find() < 0 {
 		return chat.Refuse(chat.CodeNotFound, "there is no projection %q; `parley projection list` shows them", name)
 	}
-	if err := a.Pool.Rebuild(r.Context(), name); err != nil {
+	rebuild := func() (ProjectionStatus, error) {
+		err := a.Pool.Rebuild(r.Context(), name)
+		return a.Pool.Projections()[find()], err
+	}
+	if r.URL.Query().Get(adminapi.KeepAliveParam) == "true" {
+		return answer.KeptAlive(w, r, a.Logger, rebuild)
+	}
+	status, err := rebuild()
+	if err != nil {
 		return err
 	}
-	return answer.JSON(w, http.StatusOK, a.Pool.Projections()[find()])
+	return answer.JSON(w, http.StatusOK, status)
 }
 
 func (a *API) projections() []ProjectionStatus {

@@ -39,11 +39,18 @@ func Numbers(all map[string]uint64) url.Values {
 func Each[T any](use func(T) error) func([]byte) error {
 	return func(line []byte) error {
 		var v T
-		if err := json.Unmarshal(line, &v); err != nil {
-			return fmt.Errorf("read the answer of the node: %w", err)
+		if err := decodeLine(line, &v); err != nil {
+			return err
 		}
 		return use(v)
 	}
+}
+
+func decodeLine(line []byte, out any) error {
+	if err := json.Unmarshal(line, out); err != nil {
+		return fmt.Errorf("read the answer of the node: %w", err)
+	}
+	return nil
 }
 
 // SigningKey returns the public key that signs checkpoints, "" if the pool names none.

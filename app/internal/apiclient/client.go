@@ -78,9 +78,12 @@ type Request struct {
 	Slow   bool   // it may take minutes
 	Key    string // idempotency key, so that a change takes effect once even if several nodes get it
 
-	// Unlimited makes Do wait for the answer for as long as the connection lasts. It is for work whose time grows with
-	// the log, and which the node abandons if the client hangs up.
+	// Unlimited makes Do wait for the answer for as long as the node gives signs of life. It is for work whose time
+	// grows with the log, and which the node abandons if the client hangs up.
 	Unlimited bool
+	// KeepAlive makes Do ask for empty lines until the answer, so that no proxy closes the request as idle. The route
+	// must have adminapi.KeepAliveParam.
+	KeepAlive bool
 
 	// Patience is how long the request is repeated while the nodes answer, but none can handle it, for example because the leadership
 	// changes. Only for requests that may take effect twice.
@@ -97,6 +100,9 @@ type Request struct {
 // Do sends the request to the first node that can handle it, and decodes the answer into out. It skips nodes that do
 // not answer or know no leader. The error is an *adminapi.Problem, or of class ErrUnavailable.
 func (c *Client) Do(ctx context.Context, r Request, out any) error {
+	if r.KeepAlive {
+		return c.doKeptAlive(ctx, r, out)
+	}
 	h := c.http
 	if r.Slow || r.Unlimited {
 		h = c.patientClient(r)
@@ -112,8 +118,8 @@ func (c *Client) Do(ctx context.Context, r Request, out any) error {
 	})
 }
 
-// patientClient returns the HTTP client for a request that may take minutes. A read has no time limit, because its time
-// can grow with the audit log, and asking the next node would only start the same work again.
+// patientClient returns the HTTP client for a request that may take minutes. A read has no time limit while its node
+// gives signs of life: its time can grow with the audit log, and the next node would only start the same work again.
 func (c *Client) patientClient(r Request) *http.Client {
 	if r.Unlimited || r.Method == http.MethodGet {
 		return c.unlimited
@@ -161,6 +167,9 @@ func (c *Client) Stream(ctx context.Context, r Request, line func([]byte) error)
 	return c.try(ctx, c.patientClient(r), r, func(resp *http.Response) error {
 		s := bufio.NewScanner(resp.Body)
 		s.Buffer(nil, maxLine)
+		s.Split(func(data []byte, atEOF bool) (int, []byte, error) {
+			return bufio.ScanLines(data, atEOF && s.Err() == nil) // half a line would hide why the answer broke off
+		})
 		for s.Scan() {
 			if bytes.HasPrefix(s.Bytes(), []byte(`{"problem":`)) {
 				var v struct {
@@ -237,6 +246,10 @@ func (c *Client) tryOnce(ctx context.Context, h *http.Client, r Request, use fun
 		if err == nil {
 			err = use(resp)
 			resp.Body.Close() //nolint:errcheck // the body was read, or is not needed
+			if hang, ok := errors.AsType[silence](err); ok {
+				host := resp.Request.URL.Host
+				return class.Errorf(ErrBroken, "%s has stopped answering: %v; %s", host, hang, c.otherNode())
+			}
 			return err
 		}
 		if ctx.Err() != nil {

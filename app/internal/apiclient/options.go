@@ -99,21 +99,25 @@ func New(o Options) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.http, c.slow = newHTTP(trust, answerTimeout), newHTTP(trust, slowTimeout)
-	c.unlimited = newHTTP(trust, 0)
+	c.http, c.slow = newHTTP(newTransport(trust, answerTimeout)), newHTTP(newTransport(trust, slowTimeout))
+	c.unlimited = newHTTP(&watchful{newTransport(trust, 0), slowTimeout})
 	return c, nil
 }
 
-func newHTTP(trust *tls.Config, answer time.Duration) *http.Client {
+func newTransport(trust *tls.Config, answer time.Duration) *http.Transport {
+	return &http.Transport{
+		DialContext:           (&net.Dialer{Timeout: dialTimeout}).DialContext,
+		TLSClientConfig:       trust,
+		TLSHandshakeTimeout:   dialTimeout,
+		MaxIdleConnsPerHost:   16, // for requests side by side: a handshake costs more than most of them
+		ResponseHeaderTimeout: answer,
+		ExpectContinueTimeout: answer, // a node can refuse an upload before it is sent
+	}
+}
+
+func newHTTP(transport http.RoundTripper) *http.Client {
 	return &http.Client{
-		Transport: &http.Transport{
-			DialContext:           (&net.Dialer{Timeout: dialTimeout}).DialContext,
-			TLSClientConfig:       trust,
-			TLSHandshakeTimeout:   dialTimeout,
-			MaxIdleConnsPerHost:   16, // for requests side by side: a handshake costs more than most of them
-			ResponseHeaderTimeout: answer,
-			ExpectContinueTimeout: answer, // a node can refuse an upload before it is sent
-		},
+		Transport: transport,
 		// A node before version 0.4 redirects a change of the membership to the leader. That is safe: the address
 		// comes from a node with a trusted certificate, and the leader needs one too.
 		CheckRedirect: func(r *http.Request, via []*http.Request) error {

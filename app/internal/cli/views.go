@@ -65,7 +65,8 @@ func (a *app) projectionRebuildCmd() *cobra.Command {
 }
 
 func rebuildRequest(name string) apiclient.Request {
-	return apiclient.Request{Method: http.MethodPost, Path: []string{"projections", name, "rebuild"}, Unlimited: true}
+	path := []string{"projections", name, "rebuild"}
+	return apiclient.Request{Method: http.MethodPost, Path: path, Unlimited: true, KeepAlive: true}
 }
 
 func (a *app) sayRebuilt(p adminapi.ProjectionStatus) {

@@ -20,7 +20,10 @@ func rebuildWithPipedCredential(t *testing.T, args ...string) (stdout string) {
 			fmt.Fprint(w, `[{"projection":"history"},{"projection":"state"}]`)
 			return
 		}
-		fmt.Fprint(w, `{"node":"n1","projection":"history"}`)
+		if r.URL.Query().Get("keep_alive") != "true" {
+			w.WriteHeader(http.StatusGatewayTimeout) // as a proxy does with an idle request
+		}
+		fmt.Fprint(w, "\n\n"+`{"node":"n1","projection":"history"}`)
 	}))
 	defer node.Close()
 	pipe, writer, err := os.Pipe()
