@@ -207,3 +207,16 @@ func TestZippedProof(t *testing.T) {
 		t.Errorf("%v, %d\n%s%s", err, code, out, errs)
 	}
 }
+
+// Whichever file is missing, the finding names it, and says what follows and what to do.
+func TestMissingFileIsNamed(t *testing.T) {
+	whole := unpack(t)
+	for i, missing := range whole {
+		name := save(t, filepath.Join(t.TempDir(), "case.zip"), pack(t, slices.Delete(slices.Clone(whole), i, i+1)))
+		code, out, errs := verify("--key", page1Key, name)
+		want := missing.name + ": is missing, so the export is incomplete. Check the whole"
+		if code != 1 || !strings.Contains("\n"+out, "\n"+want) {
+			t.Errorf("without %s: exit code %d\n%s%s", missing.name, code, out, errs)
+		}
+	}
+}

@@ -49,7 +49,12 @@ func WritePage(dir fs.FS, key note.Verifier, out func(name string, content io.Re
 
 // proofIn returns the directory of the proof, and whether it is PageDir.
 func proofIn(dir fs.FS) (_ fs.FS, below bool) {
-	if _, err := fs.Stat(dir, PageDir+"/"+FileProof); err != nil {
+	has := func(name string) bool {
+		_, err := fs.Stat(dir, name)
+		return err == nil
+	}
+	lacksOnlyProof := has(PageDir+"/"+FileCheckpoint) && !has(FileProof) // so that the finding names the right file
+	if !has(PageDir+"/"+FileProof) && !lacksOnlyProof {
 		return dir, false
 	}
 	sub, _ := fs.Sub(dir, PageDir) // the name is valid

@@ -101,10 +101,14 @@ func (v *verifier) find(where, format string, args ...any) {
 	v.report.Findings = append(v.report.Findings, Finding{where, strings.TrimLeft(what, ": ")})
 }
 
+// incomplete is the finding for a file that is missing.
+const incomplete = "is missing, so the export is incomplete. Check the whole zip file or directory as parley has " +
+	"written it, or ask its sender for a complete copy"
+
 // reason returns the text of an error about a file, for readers who do not know the errors of the system.
 func reason(err error) string {
 	if errors.Is(err, fs.ErrNotExist) {
-		return "is missing; give the whole zip file or directory, as `parley feed prove` or `parley case export` has written it"
+		return incomplete
 	}
 	text := strings.Replace(err.Error(), io.ErrUnexpectedEOF.Error(), io.EOF.Error(), 1)
 	if text == io.EOF.Error() || strings.Contains(text, ": "+io.EOF.Error()) {

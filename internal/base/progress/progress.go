@@ -2,8 +2,10 @@
 package progress
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"strings"
 	"time"
 )
 
@@ -45,10 +47,22 @@ func (m *Meter) Left(now time.Time, done, total int64) time.Duration {
 
 // Describe returns a text such as "120 of 800 events, about 3 min left". A total or a time of 0 is not known.
 func Describe(done, total int64, unit string, left time.Duration) string {
+	if cmp.Or(total, done) == 1 {
+		unit = singular(unit)
+	}
 	if total == 0 {
 		return fmt.Sprintf("%d %s", done, unit)
 	}
 	return fmt.Sprintf("%d of %d %s%s", done, total, unit, Suffix(left))
+}
+
+// singular turns the first word of a unit, such as "entries" or "bytes of files", into its singular.
+func singular(unit string) string {
+	noun, _, _ := strings.Cut(unit, " ")
+	if stem, ok := strings.CutSuffix(noun, "ies"); ok {
+		return stem + "y" + unit[len(noun):]
+	}
+	return strings.TrimSuffix(noun, "s") + unit[len(noun):]
 }
 
 // Suffix returns a text such as ", about 3 min left", or nothing for 0.

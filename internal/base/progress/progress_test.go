@@ -36,3 +36,18 @@ func TestTimeLeft(t *testing.T) {
 		}
 	}
 }
+
+func TestOneIsSingular(t *testing.T) {
+	for want, got := range map[string]string{
+		"1 entry":         Describe(1, 0, "entries", 0),
+		"2 entries":       Describe(2, 0, "entries", 0),
+		"1 byte of files": Describe(1, 0, "bytes of files", 0),
+		"0 of 1 event":    Describe(0, 1, "events", 0),
+		"1 of 2 events":   Describe(1, 2, "events", 0),
+		"1 KiB":           Describe(1, 0, "KiB", 0),
+	} {
+		if got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}

@@ -106,13 +106,24 @@ func Plain(raw json.RawMessage) string {
 	return string(raw)
 }
 
+// Count returns a number with the words that fit it, such as "1 file was" or "2 files were".
+func Count[N int | int64 | uint64](n N, one, many string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return fmt.Sprintf("%d %s", n, many)
+}
+
 var placeholder = regexp.MustCompile(`\{(\w+)\}`)
 
-// Fill replaces placeholders in a text by fields of an answer.
+// Fill replaces placeholders in a text by fields of an answer. It names no event if none was recorded.
 func Fill(text string, raw json.RawMessage) string {
 	var o map[string]json.RawMessage
 	if json.Unmarshal(raw, &o) != nil {
 		return text
+	}
+	if offset := string(o["offset"]); offset == "" || offset == "0" {
+		text = strings.ReplaceAll(text, " (event {offset})", "")
 	}
 	return placeholder.ReplaceAllStringFunc(text, func(p string) string { return plain.Line(Plain(o[p[1:len(p)-1]])) })
 }
