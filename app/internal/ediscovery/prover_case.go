@@ -105,7 +105,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	if q.Page {
 		made, err = p.withPage(ctx, &out)
 	} else {
-		made, err = out.Write(ctx, p)
+		made, err = out.Write(ctx, p.logFor(&out))
 	}
 	if errors.Is(err, compliance.ErrErasedLater) {
 		return lacks, chat.Refuse(chat.CodeUnavailable, "a text was removed during the export: try again")

@@ -35,7 +35,7 @@ func (p *Prover) withPage(ctx context.Context, c *disclosure.Case) (made disclos
 		}
 		return out(proof.PageDir+"/"+name, piece)
 	}
-	if made, err = c.Write(ctx, p); err != nil {
+	if made, err = c.Write(ctx, p.logFor(c)); err != nil {
 		return made, err
 	}
 	buffer := make([]byte, disclosure.Piece/16)
