@@ -93,7 +93,7 @@ func childMain() int {
 		return exitUsage
 	}
 	if cfg.Dir != "" || cfg.Crowd != nil {
-		heap.Tune(context.Background()) // as `parley serve` does
+		heap.Tune() // as `parley serve` does
 		go heap.CollectEarly(context.Background())
 	}
 	out := json.NewEncoder(os.Stdout)

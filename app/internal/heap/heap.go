@@ -1,14 +1,12 @@
-// Package heap sets up the memory of a process that runs a node.
+// Package heap sets up the memory of a process that runs a node or restores a pool.
 package heap
 
 import (
-	"context"
 	"os"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync"
 	"time"
-
-	"parley/internal/base/wait"
 )
 
 // Go collects garbage when the heap has doubled. For a small heap that is so often that it takes a fifth of a node's
@@ -23,7 +21,7 @@ const (
 // shareForGarbage limits the headroom of any heap to this part of the memory that the process may use. Objects that
 // last are scattered among the garbage and never move, so much of the largest headroom remains as gaps for good.
 const (
-	shareForGarbage = 6
+	shareForGarbage = 5
 	leastPercent    = 10
 )
 
@@ -36,9 +34,14 @@ const (
 	needsHuge    = 256 << 20 // a heap of this size has huge pages even after the node was quiet
 )
 
-// Tune asks for huge pages, and adapts how often garbage is collected until ctx ends. Call it once, before the node is
-// opened. If the environment has GOGC, that stays in effect, and Go alone decides when memory is given back.
-func Tune(ctx context.Context) {
+// Tune asks for huge pages, and from then on adapts how often garbage is collected. Call it before a node is opened or
+// a log is replayed; only the first call has an effect. If the environment has GOGC, that stays in effect, and Go alone
+// decides when memory is given back.
+func Tune() { tuned.Do(tune) }
+
+var tuned sync.Once
+
+func tune() {
 	memory, limit := usableMemory(), debug.SetMemoryLimit(-1)
 	pages := askForHugePages(min(memory, limit))
 	if os.Getenv("GOGC") != "" {
@@ -46,7 +49,7 @@ func Tune(ctx context.Context) {
 	}
 	go func() {
 		policy, current := policy{memory: memory, limit: limit}, defaultPercent
-		for range wait.Ticks(ctx, time.Second) {
+		for range time.Tick(time.Second) {
 			now := readUsage()
 			percent, free := policy.next(now)
 			if percent != current {

@@ -70,7 +70,7 @@ func TestOnlyASmallQuietHeapGivesMemoryBack(t *testing.T) {
 
 func TestLimitedMemoryLimitsTheHeadroom(t *testing.T) {
 	const mib = 1 << 20
-	for live, want := range map[int64]int{100: 400, 250: 200, 1000: 50, 2000: 25, 9000: leastPercent} {
+	for live, want := range map[int64]int{100: 400, 250: 204, 1000: 60, 2000: 30, 9000: leastPercent} {
 		p := policy{memory: 24 << 30, limit: 3000 * mib}
 		if got, _ := p.next(usage{live: live * mib, allocated: 1000 * mib}); got != want {
 			t.Errorf("with %d MiB in use, GOGC is %d, want %d", live, got, want)

@@ -14,6 +14,7 @@ import (
 	"parley/app/internal/backup"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/verbs"
+	"parley/app/internal/heap"
 	"parley/app/internal/pki"
 )
 
@@ -136,6 +137,7 @@ func Restore(ctx context.Context, sh *shell.Shell, source string, o backup.Resto
 	if err != nil {
 		return backup.Restored{}, err
 	}
+	heap.Tune()
 	progress := sh.Progress("backup restore")
 	defer progress.Done()
 	return set.Restore(ctx, o, time.Now(), progress.Set)

@@ -41,15 +41,12 @@ type runningNode interface {
 // openFunc starts a node. It returns before the node is ready.
 type openFunc func(config.Config, *slog.Logger, ...compliance.Kind) (runningNode, error)
 
-// These are for the whole process, which may run several nodes.
-var (
-	tuneHeap     = sync.OnceFunc(func() { heap.Tune(context.Background()) })
-	collectEarly = sync.OnceFunc(func() { go heap.CollectEarly(context.Background()) })
-)
+// collectEarly is for the whole process, which may run several nodes.
+var collectEarly = sync.OnceFunc(func() { go heap.CollectEarly(context.Background()) })
 
 // openNode starts a node in this process.
 func openNode(c config.Config, logger *slog.Logger, adapters ...compliance.Kind) (runningNode, error) {
-	tuneHeap()
+	heap.Tune()
 	n, err := node.Open(c, logger, adapters...)
 	if err != nil {
 		return nil, err // not n: a nil *node.Node in the interface would not be nil
