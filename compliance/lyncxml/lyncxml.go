@@ -268,7 +268,7 @@ func (d *document) message(a render.Act, typ string, t text) {
 	p := a.Actor(d.cut)
 	b = append(b, ">\n        <Sender"...)
 	b = attr(b, "UserName", p.DisplayName)
-	b = attr(b, "id", strconv.FormatInt(senderID(a.By), 10))
+	b = numberAttr(b, "id", senderID(a.By))
 	b = attr(b, "email", p.Email)
 	b = attr(b, "internal", strconv.FormatBool(p.Internal))
 	b = attr(b, "uri", a.By.Address())
@@ -378,10 +378,16 @@ const instantLayout = "2006-01-02T15:04:05.0000000Z"
 func instant(b []byte, element string, t event.Time) []byte {
 	b = append(b, '<')
 	b = append(b, element...)
-	b = attr(b, "since1970", strconv.FormatInt(floor(int64(t), 1e6), 10))
-	b = attr(b, "string", t.UTC().Format(instantLayout))
-	b = attr(b, "long", strconv.FormatInt(floor(int64(t), 100)+ticksAt1970, 10))
+	b = numberAttr(b, "since1970", floor(int64(t), 1e6))
+	b = append(t.UTC().AppendFormat(append(b, ` string="`...), instantLayout), '"')
+	b = numberAttr(b, "long", floor(int64(t), 100)+ticksAt1970)
 	return append(b, " />"...)
+}
+
+// numberAttr appends an attribute with a number.
+func numberAttr(b []byte, name string, value int64) []byte {
+	b = append(append(append(b, ' '), name...), '=', '"')
+	return append(strconv.AppendInt(b, value, 10), '"')
 }
 
 // floor divides and rounds down, also before 1970.

@@ -115,8 +115,10 @@ func (c *Coder) Write(visit func(*Coder)) ([]byte, error) {
 
 // Size returns the number of bytes that a visit function would write.
 func Size(visit func(*Coder)) (int, error) {
-	c := Coder{counting: true}
-	visit(&c)
+	c := writers.Get().(*Coder)
+	defer writers.Put(c)
+	*c = Coder{counting: true, out: c.out[:0]}
+	visit(c)
 	return c.size, c.err
 }
 

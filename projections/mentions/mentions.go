@@ -174,7 +174,7 @@ func (m *Mentions) Apply(w projections.Writer, e event.Envelope) error {
 		return err
 	}
 	if removed := event.RemovalOf(event.ForUsers(&e)); removed != nil {
-		return forget(w, &e, removed)
+		return forget(w, e.Room, removed)
 	}
 	p, ok := event.MessageOf(&e)
 	if !ok {
@@ -230,20 +230,22 @@ func (m *message) follow(w projections.Writer, room event.RoomID, replaced uint6
 }
 
 // forget deletes the rows of removed messages.
-func forget(w projections.Writer, e *event.Envelope, removed func(event.MessageRef, event.Principal, event.Time) bool) error {
+func forget(
+	w projections.Writer, room event.RoomID, removed func(event.MessageRef, event.Principal, event.Time) bool,
+) error {
 	rows, ok := w.(projections.ReadWriter)
 	if !ok {
 		return errors.New("internal error: a removal needs a projections.ReadWriter")
 	}
 	var keys [][]byte
 	var bad error
-	err := rows.Scan(messageKey(e.Room, 0), append(messageKey(e.Room, math.MaxUint64), 0), func(k, v []byte) bool {
+	err := rows.Scan(messageKey(room, 0), append(messageKey(room, math.MaxUint64), 0), func(k, v []byte) bool {
 		var m message
 		id := binary.BigEndian.Uint64(k[len(k)-8:])
 		if bad = wire.Unmarshal(v, &m); bad == nil && removed(event.MessageRef{MessageID: id, Offset: m.offset}, m.by, m.at) {
 			keys = append(keys, append([]byte(nil), k...))
 			for _, was := range m.mentions {
-				keys = append(keys, nameKey(was.name, e.Room, was.id))
+				keys = append(keys, nameKey(was.name, room, was.id))
 			}
 		}
 		return bad == nil

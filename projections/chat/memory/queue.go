@@ -86,6 +86,11 @@ func (q *queue) chunk(offset event.Offset) (rows []seen, key event.Offset) {
 	case q.inFront(offset):
 		return q.front, 0
 	}
+	return q.chunkOfBody(offset)
+}
+
+// chunkOfBody is a function of its own because its results are on the heap.
+func (q *queue) chunkOfBody(offset event.Offset) (rows []seen, key event.Offset) {
 	q.body.Descend(offset, func(k event.Offset, r []seen) bool {
 		rows, key = r, k
 		return false
