@@ -70,6 +70,8 @@ func (m *throttled) rest() {
 	}
 	worked *= time.Duration(max(m.feeds(), 1))
 	switch {
+	case wait.BackgroundWorkIsHeld():
+		_ = wait.Sleep(m.ctx, mostRest)
 	case now.Before(m.until):
 		_ = wait.Sleep(m.ctx, min(worked*busyRest, mostRest))
 	case now.Before(m.used):

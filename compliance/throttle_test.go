@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"parley/internal/base/wait"
 	"parley/log/event"
 )
 
@@ -58,6 +59,11 @@ func TestThrottled(t *testing.T) {
 		if took, want := blocks(20), 20*work*(1+busyRest*3); took != want {
 			t.Errorf("20 blocks while commands wait on another node took %v, want %v", took, want)
 		}
+		wait.HoldBackgroundWork(func() {
+			if took, want := blocks(2), 2*(work+mostRest); took != want {
+				t.Errorf("2 blocks while background work is held took %v, want %v", took, want)
+			}
+		})
 		busy = true
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()

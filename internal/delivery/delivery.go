@@ -58,7 +58,6 @@ func (l *Line[T]) Add(c T) {
 }
 
 func (l *Line[T]) run() {
-	var rests restBudget
 	for next := l.take(); next != nil; next = l.take() {
 		began := time.Now()
 		for _, c := range next {
@@ -68,43 +67,25 @@ func (l *Line[T]) run() {
 			time.Sleep(tick)
 			continue
 		}
-		ended := time.Now()
-		if pause, mayRest := rests.after(ended.Sub(began), l.shareOfRests()); mayRest {
-			runtime.Gosched()
-			time.Sleep(pause)
-			rests.spend(time.Since(ended))
-		}
+		runtime.Gosched()
+		time.Sleep(l.restAfter(time.Since(began)))
 	}
 }
 
-// shareOfRests returns the part of longestRests that is for one step, or 0 if nobody waits in the line.
-func (l *Line[T]) shareOfRests() time.Duration {
+// restAfter returns how long a line of Crowds rests after a step. A slow step shows that processors are scarce. Without
+// a rest, each stage of a conversation's post would then wait behind the deliveries of this line.
+func (l *Line[T]) restAfter(took time.Duration) time.Duration {
+	if took < slowStep {
+		return 0
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.queue) == 0 {
 		return 0
 	}
-	return longestRests / time.Duration(l.longest/step+1)
+	steps := time.Duration(l.longest/step + 1)
+	return min(restPerStep*took, longestRests/steps)
 }
-
-// restBudget says how long a line of Crowds rests after a step. A slow step shows that processors are scarce. Without
-// a rest, each stage of a conversation's post would then wait behind the deliveries of this line. But a rest then also
-// lasts longer than it should, so the next steps make up for that.
-type restBudget struct {
-	left time.Duration // below 0 after a rest that was too long
-}
-
-// after adds the share of a step that took some time. With mayRest, the line lets other work pass even without a pause.
-func (b *restBudget) after(took, share time.Duration) (pause time.Duration, mayRest bool) {
-	b.left = min(b.left+share, share)
-	if b.left <= 0 || took < slowStep {
-		return 0, b.left > 0
-	}
-	return min(restPerStep*took, b.left), true
-}
-
-// spend notes how long a rest has really lasted.
-func (b *restBudget) spend(rested time.Duration) { b.left -= rested }
 
 // take returns the connections of the next step, or nil if the goroutine is to end.
 func (l *Line[T]) take() []T {

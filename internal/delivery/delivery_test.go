@@ -78,18 +78,3 @@ func TestCrowdsRestOnlyAfterSlowSteps(t *testing.T) {
 		})
 	}
 }
-
-func TestRestsThatLastTooLongAreMadeUpFor(t *testing.T) {
-	const steps, lateBy = 250, 12 * time.Millisecond
-	var budget restBudget
-	var rested time.Duration
-	for range steps {
-		if pause, mayRest := budget.after(5*time.Millisecond, longestRests/steps); mayRest {
-			budget.spend(pause + lateBy)
-			rested += pause + lateBy
-		}
-	}
-	if rested < longestRests-lateBy || rested > longestRests+lateBy {
-		t.Errorf("rested %v, want about %v", rested, longestRests)
-	}
-}

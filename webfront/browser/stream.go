@@ -83,7 +83,8 @@ func (c *call) hangUp(l *hub.Listener) {
 // stream writes first, and then what encode makes of each notice, or beat when there was nothing for a while. It returns why the
 // listener can hear no more, "" if the client has gone. From then on c.w writes also if the sign-in has ended.
 //
-// The request's goroutine only rests here, so that its stack stays small (parley-bench memory).
+// The request's goroutine rests here. It keeps a stack of 16 KiB instead of 8 if it uses more than 3.2 KiB of it meanwhile, so the
+// work is done in functions that return (parley-bench memory).
 func (c *call) stream(l *hub.Listener, first, beat []byte, encode func(*hub.Notice) []byte) (reason hub.Reason) {
 	defer func() {
 		if reason != "" {
@@ -91,56 +92,32 @@ func (c *call) stream(l *hub.Listener, first, beat []byte, encode func(*hub.Noti
 		}
 	}()
 	c.w = c.unguarded() // write checks the sign-in itself, to tell the reason
-	if why, ok := c.write([][]byte{first}, 0); !ok {
-		return why
-	}
 	every := c.beatEvery()
 	quiet := time.NewTimer(every)
 	defer quiet.Stop()
-	beatIsDue, goesOn := false, true
-	writer := newBriefWorker(func() {
-		var wrote bool
-		if beatIsDue {
-			reason, goesOn = c.writeBeat(beat)
-		} else {
-			wrote, reason, goesOn = c.writeNotices(l, encode)
-		}
-		if wrote || beatIsDue {
+	var oldest event.Time // of the posts in out
+	for out, ended := [][]byte{first}, hub.Reason(""); ; {
+		if len(out) > 0 {
+			if why, ok := c.write(out, oldest); !ok {
+				return why
+			}
 			quiet.Reset(every)
 		}
-	})
-	for gone := c.r.Context().Done(); goesOn; writer.run() {
+		if ended != "" {
+			return ended
+		}
 		select {
-		case <-gone:
+		case <-c.r.Context().Done():
 			return ""
 		case <-quiet.C:
-			beatIsDue = true
+			if c.front.cutOff() {
+				return noLeader
+			}
+			out, oldest = [][]byte{beat}, 0
 		case <-l.Wake():
-			beatIsDue = false
+			out, oldest, ended = take(l, encode)
 		}
 	}
-	return reason
-}
-
-// writeBeat shows that the stream is alive, unless the node is cut off. Its results are those of write.
-func (c *call) writeBeat(beat []byte) (why hub.Reason, goesOn bool) {
-	if c.front.cutOff() {
-		return noLeader, false
-	}
-	return c.write([][]byte{beat}, 0)
-}
-
-// writeNotices sends what waits for a listener. If the stream does not go on, why is as for stream.
-func (c *call) writeNotices(
-	l *hub.Listener, encode func(*hub.Notice) []byte,
-) (wrote bool, why hub.Reason, goesOn bool) {
-	out, oldest, ended := take(l, encode)
-	if len(out) > 0 {
-		if why, ok := c.write(out, oldest); !ok {
-			return false, why, false
-		}
-	}
-	return len(out) > 0, ended, ended == ""
 }
 
 // take encodes what waits for a listener. oldest is the time of the first post in it, 0 if there is none.
@@ -173,6 +150,7 @@ func (c *call) write(parts [][]byte, oldest event.Time) (why hub.Reason, ok bool
 			return "", false
 		}
 	}
+	clear(parts) // an idle stream must not keep them
 	if ok = rc.Flush() == nil; ok && oldest != 0 {
 		c.front.cfg.Metrics.deliver.Observe(max(0, time.Since(oldest.UTC()).Seconds()))
 	}

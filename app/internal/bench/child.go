@@ -94,7 +94,7 @@ func childMain() int {
 	}
 	if cfg.Dir != "" || cfg.Crowd != nil {
 		heap.Tune() // as `parley serve` does
-		go heap.CollectEarly(context.Background())
+		go heap.KeepCollectionsSmooth(context.Background())
 	}
 	out := json.NewEncoder(os.Stdout)
 	if err := serveChild(cfg, json.NewDecoder(bufio.NewReader(os.Stdin)), out); err != nil {

@@ -9,57 +9,79 @@ import (
 	"parley/internal/base/wait"
 )
 
-// Go begins a collection when 70 per cent of the headroom or more are used, and marks with a quarter of the processors.
-// With a large heap and little headroom, the rest is used up before the marking ends. Then all goroutines have to help,
-// and posts wait for seconds. So a node begins such a collection earlier, and with more threads.
+// Go begins a collection when 70 per cent of the headroom or more are used, and marks with a quarter of the processors
+// and with those that are idle. With a large heap and little headroom, the rest is used up before the marking ends.
+// Then all goroutines have to help, and posts wait for seconds. So a node begins such a collection earlier, and
+// holds back its feeds and snapshots meanwhile.
 const (
 	earlyFrom  = 55 // per cent of the headroom
 	earlyUntil = 68 // later, Go may have begun a collection already
-	earlyCheck = 200 * time.Millisecond
-
-	// markingThreads is the value of GOMAXPROCS at which Go dedicates two threads to the marking. With few processors,
-	// the system then shares them between the marking and the requests, which Go would do only every 10 ms.
-	markingThreads = 8
 )
 
-// CollectEarly collects the garbage of a large heap with little headroom, until ctx ends. It returns at once if the
-// environment has GOGC. It raises GOMAXPROCS at times, so call it only after the node has derived its limits from that.
-func CollectEarly(ctx context.Context) {
+const (
+	largeHeapCheck = 50 * time.Millisecond
+	smallHeapCheck = time.Second
+)
+
+// The collector needs no help while the heap is calm: its headroom would last for calmFor at the present rate.
+const (
+	calmFor   = 8 * time.Second
+	calmBurst = 10 // per cent of the headroom may be used at once
+	calmUntil = 95 // per cent of the headroom
+)
+
+// KeepCollectionsSmooth keeps the garbage collection of a large heap from delaying posts, until ctx ends. It returns at
+// once if the environment has GOGC.
+func KeepCollectionsSmooth(ctx context.Context) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
 	var cycle cycleWatch
-	for range wait.Ticks(ctx, earlyCheck) {
-		if cycle.isTimeToCollect(readUsage()) {
-			collectWithMoreThreads()
+	for pause := smallHeapCheck; wait.Sleep(ctx, pause) == nil; {
+		now := readUsage()
+		if now.live < mostHeadroom {
+			pause = smallHeapCheck
+			continue
+		}
+		pause = largeHeapCheck
+		collect, spare := cycle.next(now, time.Now())
+		if collect {
+			go wait.HoldBackgroundWork(runtime.GC)
+		}
+		if spare > 0 {
+			grantAssistCredit(now.live, spare)
 		}
 	}
 }
 
-// cycleWatch follows how much is allocated between two collections.
+// cycleWatch follows how much a large heap allocates between two collections.
 type cycleWatch struct {
 	cycles    int64 // that had ended at the last call
 	allocated int64 // when the last of them was noticed
+	begun     bool  // the next one, early
+
+	// The rate of allocations is measured from the later of these two moments.
+	measuredFrom time.Time
+	usedBefore   int64 // per cent of the headroom
 }
 
-func (w *cycleWatch) isTimeToCollect(now usage) bool {
+// next reports whether to begin a collection now. spare is the headroom that remains, or 0 if the collector may need
+// the help of all goroutines.
+func (w *cycleWatch) next(now usage, at time.Time) (collect bool, spare int64) {
 	if now.cycles != w.cycles {
-		w.cycles, w.allocated = now.cycles, now.allocated
+		*w = cycleWatch{cycles: now.cycles, allocated: now.allocated, measuredFrom: at}
 	}
 	headroom := now.goal - now.live
-	if now.live < mostHeadroom || headroom <= 0 || headroom > now.live/2 {
-		return false
+	if headroom <= 0 {
+		return false, 0
 	}
 	used := 100 * (now.allocated - w.allocated) / headroom
-	return used >= earlyFrom && used < earlyUntil
-}
-
-func collectWithMoreThreads() {
-	// With fewer threads than processors there is a quota, which more threads would use up in bursts.
-	threads := runtime.GOMAXPROCS(0)
-	if os.Getenv("GOMAXPROCS") == "" && threads == runtime.NumCPU() && threads < markingThreads {
-		runtime.GOMAXPROCS(markingThreads)
-		defer runtime.SetDefaultGOMAXPROCS()
+	if collect = !w.begun && headroom <= now.live/2 && used >= earlyFrom && used < earlyUntil; collect {
+		w.begun, w.measuredFrom, w.usedBefore = true, at, used
 	}
-	runtime.GC()
+	calmUse := w.usedBefore + calmBurst + int64(100*at.Sub(w.measuredFrom)/calmFor)
+	if used > min(calmUse, calmUntil) {
+		return collect, 0
+	}
+	return collect, headroom * (100 - used) / 100
 }

@@ -54,7 +54,9 @@ func tune() {
 			percent, free := policy.next(now)
 			if percent != current {
 				current = percent
+				settings.Lock()
 				debug.SetGCPercent(percent)
+				settings.Unlock()
 			}
 			if now.live >= needsHuge {
 				pages.use(true)
@@ -84,7 +86,9 @@ func readUsage() usage {
 		{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/free:bytes"},
 		{Name: "/gc/heap/goal:bytes"}, {Name: "/gc/cycles/total:gc-cycles"},
 	}
+	settings.Lock() // otherwise the goal may be that of grantAssistCredit
 	metrics.Read(samples)
+	settings.Unlock()
 	value := func(i int) int64 { return int64(samples[i].Value.Uint64()) }
 	return usage{live: value(0), allocated: value(1), held: value(2) + value(3), goal: value(4), cycles: value(5)}
 }

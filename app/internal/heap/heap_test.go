@@ -1,6 +1,9 @@
 package heap
 
-import "testing"
+import (
+	"testing"
+	"time"
+)
 
 func TestGCPercent(t *testing.T) {
 	const mib = 1 << 20
@@ -94,12 +97,36 @@ func TestOnlyALargeTightHeapIsCollectedEarly(t *testing.T) {
 	} {
 		var w cycleWatch
 		now := usage{live: c.live * mib, goal: c.goal * mib, allocated: 5000 * mib, cycles: 7}
-		if w.isTimeToCollect(now) {
+		if collect, _ := w.next(now, time.Time{}); collect {
 			t.Errorf("%s: a collection follows the last one at once", c.name)
 		}
 		now.allocated += c.garbage * mib
-		if got := w.isTimeToCollect(now); got != c.want {
+		if got, _ := w.next(now, time.Time{}); got != c.want {
 			t.Errorf("%s: %v", c.name, got)
+		}
+		if again, _ := w.next(now, time.Time{}); again {
+			t.Errorf("%s: a second collection is begun", c.name)
+		}
+	}
+}
+
+func TestOnlyACalmHeapHasSpareHeadroom(t *testing.T) {
+	const mib = 1 << 20
+	type moment struct{ second, garbage, wantSpare int64 }
+	for name, moments := range map[string][]moment{
+		"a usual day":                         {{20, 200, 200}, {24, 240, 160}, {27, 280, 120}},
+		"a feed catches up, and is then held": {{2, 200, 0}, {3, 240, 160}, {6, 280, 120}},
+		"all sign in":                         {{2, 200, 0}, {3, 240, 160}, {4, 340, 0}},
+		"the headroom is nearly used up":      {{60, 390, 0}},
+	} {
+		var w cycleWatch
+		now, began := usage{live: 1600 * mib, goal: 2000 * mib, cycles: 7}, time.Unix(1e9, 0)
+		w.next(now, began)
+		for _, m := range moments {
+			now.allocated = m.garbage * mib
+			if _, spare := w.next(now, began.Add(time.Duration(m.second)*time.Second)); spare != m.wantSpare*mib {
+				t.Errorf("%s, second %d: %d MiB are spare, want %d", name, m.second, spare/mib, m.wantSpare)
+			}
 		}
 	}
 }

@@ -2,14 +2,25 @@ package wait
 
 import (
 	"runtime"
+	"sync/atomic"
 	"time"
 )
 
 // workBetweenPauses is how long paced work runs without a pause.
 const workBetweenPauses = 2 * time.Millisecond
 
-// processors is read at the start, because a node raises GOMAXPROCS during some garbage collections.
-var processors = runtime.GOMAXPROCS(0)
+// holds counts the running calls of HoldBackgroundWork.
+var holds atomic.Int32
+
+// HoldBackgroundWork nearly stops all paced work of the process while it calls f, which should take seconds at most.
+func HoldBackgroundWork(f func()) {
+	holds.Add(1)
+	defer holds.Add(-1)
+	f()
+}
+
+// BackgroundWorkIsHeld reports whether work that paces itself should make its longest pauses.
+func BackgroundWorkIsHeld() bool { return holds.Load() > 0 }
 
 // Pace makes long work in the background pause, so that the node's users do not notice it. It is for one goroutine.
 type Pace struct {
@@ -23,7 +34,7 @@ type Pace struct {
 // and none while the urgency is raised. Whoever waits for such work must raise it.
 func NewSlowPace(hurry <-chan struct{}, urgency *Urgency) *Pace {
 	const share = 40
-	rest := share/float64(processors) - 1
+	rest := share/float64(runtime.GOMAXPROCS(0)) - 1
 	return &Pace{rest: rest, hurry: hurry, urgency: urgency, resumed: time.Now()}
 }
 
@@ -39,17 +50,21 @@ func (p *Pace) Step() {
 	if worked <= workBetweenPauses {
 		return
 	}
-	p.urgency.Pause(p.hurry, min(time.Duration(p.rest*float64(worked)), longestPause))
+	pause := min(time.Duration(p.rest*float64(worked)), longestPause)
+	if BackgroundWorkIsHeld() {
+		pause = longestPause
+	}
+	p.urgency.Pause(p.hurry, pause)
 	p.resumed = time.Now()
 }
 
-// forSmallSteps returns a Step that seldom reads the clock, and pauses no more after a time.
+// forSmallSteps returns a Step that seldom reads the clock, and after a time pauses only while work is held.
 func (p *Pace) forSmallSteps(patience time.Duration) (step func()) {
 	const stepsPerLook = 256
 	began, steps := time.Now(), 0
 	return func() {
 		steps++
-		if steps%stepsPerLook == 0 && time.Since(began) < patience {
+		if steps%stepsPerLook == 0 && (time.Since(began) < patience || BackgroundWorkIsHeld()) {
 			p.Step()
 		}
 	}

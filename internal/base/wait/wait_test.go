@@ -1,6 +1,7 @@
 package wait
 
 import (
+	"runtime"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -27,9 +28,9 @@ func TestGently(t *testing.T) {
 }
 
 func TestSlowPaceTakesAFortiethOfTheProcessors(t *testing.T) {
-	defer func(actual int) { processors = actual }(processors)
-	for count, want := range map[int]time.Duration{2: 20 * time.Second, 8: 5 * time.Second, 64: time.Second} {
-		processors = count
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
+	for processors, want := range map[int]time.Duration{2: 20 * time.Second, 8: 5 * time.Second, 64: time.Second} {
+		runtime.GOMAXPROCS(processors)
 		synctest.Test(t, func(t *testing.T) {
 			began, pace := time.Now(), NewSlowPace(nil, nil)
 			for range 200 {
@@ -62,5 +63,30 @@ func TestUrgencyEndsPausesWhileAnybodyWaits(t *testing.T) {
 		expectPause("one of two still waits", 0)
 		lowerSecond()
 		expectPause("both have left", time.Minute)
+	})
+}
+
+func TestHeldWorkPausesEvenAfterItsPatience(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		step := Gently(nil)
+		time.Sleep(time.Minute)
+		pausesOfSteps := func() time.Duration {
+			time.Sleep(5 * time.Millisecond)
+			began := time.Now()
+			for range 256 {
+				step()
+			}
+			return time.Since(began)
+		}
+		for range 2 { // the first pause would be long in any case
+			HoldBackgroundWork(func() {
+				if paused := pausesOfSteps(); paused != time.Second {
+					t.Errorf("held work paused for %v, want a second", paused)
+				}
+			})
+		}
+		if paused := pausesOfSteps(); paused != 0 {
+			t.Errorf("afterwards it paused for %v", paused)
+		}
 	})
 }

@@ -41,8 +41,8 @@ type runningNode interface {
 // openFunc starts a node. It returns before the node is ready.
 type openFunc func(config.Config, *slog.Logger, ...compliance.Kind) (runningNode, error)
 
-// collectEarly is for the whole process, which may run several nodes.
-var collectEarly = sync.OnceFunc(func() { go heap.CollectEarly(context.Background()) })
+// smoothCollections is for the whole process, which may run several nodes.
+var smoothCollections = sync.OnceFunc(func() { go heap.KeepCollectionsSmooth(context.Background()) })
 
 // openNode starts a node in this process.
 func openNode(c config.Config, logger *slog.Logger, adapters ...compliance.Kind) (runningNode, error) {
@@ -54,7 +54,7 @@ func openNode(c config.Config, logger *slog.Logger, adapters ...compliance.Kind)
 	go func() {
 		select {
 		case <-n.Ready():
-			collectEarly()
+			smoothCollections()
 		case <-n.Done():
 		}
 	}()
