@@ -8,9 +8,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"parley/app/internal/bench/company"
 	"parley/app/internal/pooldir"
+	"parley/internal/base/wait"
 )
 
 const (
@@ -20,6 +22,10 @@ const (
 	completeExport = "complete export of a room"
 	selectedExport = "export of a room with --selected-only"
 )
+
+// archivesCheckedAfter is the time after a start by which a node has begun to look for the files of its feeds. Most of
+// them are missing here, so it replays their events. That must not count for an export.
+const archivesCheckedAfter = 6 * time.Second
 
 // export is what writing a proof has cost.
 type export struct {
@@ -99,6 +105,9 @@ func (t *trial) selected(ctx context.Context) (s selection, err error) {
 		return *t.selection, nil
 	}
 	if err := t.stopFirstNode(); err != nil {
+		return s, err
+	}
+	if err := errors.Join(t.settle(ctx), wait.Sleep(ctx, min(t.options.Rest, archivesCheckedAfter))); err != nil {
 		return s, err
 	}
 	out := t.path("selected.zip")
