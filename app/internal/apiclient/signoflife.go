@@ -2,6 +2,7 @@ package apiclient
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -31,6 +32,12 @@ func (t *watchful) RoundTrip(r *http.Request) (*http.Response, error) {
 	arrived := w.begin()
 	resp, err := t.Transport.RoundTrip(r.WithContext(ctx))
 	arrived()
+	if hang, ok := errors.AsType[silence](context.Cause(ctx)); ok {
+		if err == nil { // the node has answered the closing of the connection
+			resp.Body.Close()
+		}
+		return nil, hang
+	}
 	if err != nil {
 		abort(nil)
 		return nil, err
@@ -96,7 +103,12 @@ type watchedBody struct {
 
 func (b watchedBody) Read(p []byte) (int, error) {
 	defer b.watch.begin()()
-	return b.ReadCloser.Read(p)
+	n, err := b.ReadCloser.Read(p)
+	// A node that sees the connection closing may still end its answer in an orderly way.
+	if hang, ok := errors.AsType[silence](context.Cause(b.watch.ctx)); ok && err != nil {
+		return n, hang
+	}
+	return n, err
 }
 
 func (b watchedBody) Close() error {

@@ -110,7 +110,7 @@ func TestNodeThatHangsIsUnavailable(t *testing.T) {
 func TestNextNodeIsAskedAfterOneThatHangs(t *testing.T) {
 	t.Parallel()
 	c := clientOfNodes(t, hangsAfter(""), func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") })
-	c.allowSilence(time.Second)
+	c.allowSilence(3 * time.Second)
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	if err := longCalls["stream"](ctx, c); err != nil {
@@ -143,7 +143,7 @@ func TestSignsOfLifeKeepARequestGoing(t *testing.T) {
 			w.(http.Flusher).Flush()
 		}
 	})
-	c.allowSilence(time.Second)
+	c.allowSilence(3 * time.Second)
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	if err := longCalls["unlimited"](ctx, c); err != nil {

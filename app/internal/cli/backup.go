@@ -14,7 +14,6 @@ import (
 	"parley/app/internal/backup"
 	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/cli/shell"
-	"parley/app/internal/cli/show"
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/datadir/stopped"
 	"parley/app/internal/pki"
@@ -171,7 +170,7 @@ func (a *app) showCreated(out backup.Created, keys bool, lacks string) error {
 	a.sayShared(out.Shared)
 	a.sayRemoved(out)
 	if n := len(out.Removed); n > 0 {
-		a.Say("%s removed", show.Count(n, "old file was", "old files were"))
+		a.Say("%d old files were removed", n)
 	}
 	switch {
 	case out.Name == "":
@@ -204,9 +203,9 @@ func (a *app) sayRemoved(out backup.Created) {
 		}
 	}
 	if out.RemovedFiles > 0 {
-		a.Say("NOTE: the backup has %s of removed messages, because the pool had not removed such files yet, "+
+		a.Say("NOTE: the backup has %d files of removed messages, because the pool had not removed them yet, "+
 			"or a legal hold or a minimum retention keeps a message of another room that links to them. "+again,
-			show.Count(out.RemovedFiles, "file", "files"), "later")
+			out.RemovedFiles, "later")
 	}
 }
 
@@ -217,12 +216,10 @@ func (a *app) sayShared(x *backup.Part) {
 		return
 	}
 	if x.Name != "" {
-		a.Say("%s: %s that users share, %s", x.Name, show.Count(x.Shared.Files, "file", "files"),
-			show.Count(x.Shared.Bytes, "byte", "bytes"))
+		a.Say("%s: %d files that users share, %d bytes", x.Name, x.Shared.Files, x.Shared.Bytes)
 	}
 	if n := x.Shared.Missing; n > 0 {
-		a.Say("NOTE: the contents of %s that users share are missing, because no node that can be reached has them",
-			show.Count(n, "file", "files"))
+		a.Say("NOTE: the contents of %d files that users share are missing, because no node that can be reached has them", n)
 	}
 	if x.Name != "" && x.Shared.Missing > 0 {
 		a.Say("Once the nodes have them, remove %s and run the command again", x.Name)

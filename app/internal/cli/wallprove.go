@@ -54,9 +54,9 @@ Events from before format 0.3 tell more, and the report says how many there are.
 		} else {
 			_, err = fmt.Fprintf(a.Stdout, "%s\nThe proof is in %s, under a checkpoint of %d events. Check it with: parley-verify --key pool.vkey %[2]s\n", w.Report, w.File, w.Size)
 		}
-		if err == nil && q.Has("since") && !allEvents && !w.Short {
-			a.Say("this proof has all events since the pool began, because its period starts there, or because " +
-				"`parley pool upgrade finish` has not run")
+		if err == nil && q.Has("short") && !w.Short && !a.JSON && !a.Quiet {
+			a.Complain("note: ", "this proof has all events since the pool began, because its period starts there, "+
+				"or because `parley pool upgrade finish` has not run")
 		}
 		if err == nil && !w.Held {
 			return fmt.Errorf("wall prove: wall %q did not hold; the report lists the breaches", args[0])

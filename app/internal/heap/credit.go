@@ -27,6 +27,8 @@ var allocation *[64]byte
 // not used back into marking, by the headroom of that moment, and lets all others draw on it. So one goroutine helps
 // while the headroom is many times as large, and ends when it is as before. See gcAssistAlloc and gdestroy in package
 // runtime. If a later Go works differently, this has no effect, and BenchmarkWakeUpDuringCollection shows that.
+//
+// If a collection happens to end in between, Go gives more free memory back to the system until the next one.
 func grantAssistCredit(live, left int64) {
 	settings.Lock()
 	defer settings.Unlock()

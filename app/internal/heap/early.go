@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"runtime"
+	"sync"
 	"time"
 
 	"parley/internal/base/wait"
@@ -37,6 +38,7 @@ func KeepCollectionsSmooth(ctx context.Context) {
 		return
 	}
 	var cycle cycleWatch
+	var holds holdLimit
 	for pause := smallHeapCheck; wait.Sleep(ctx, pause) == nil; {
 		now := readUsage()
 		if now.live < mostHeadroom {
@@ -46,12 +48,32 @@ func KeepCollectionsSmooth(ctx context.Context) {
 		pause = largeHeapCheck
 		collect, spare := cycle.next(now, time.Now())
 		if collect {
-			go wait.HoldBackgroundWork(runtime.GC)
+			go holds.run(runtime.GC)
 		}
 		if spare > 0 {
 			grantAssistCredit(now.live, spare)
 		}
 	}
+}
+
+// holdLimit leaves a fifth of the time to background work, even if one collection follows another.
+type holdLimit struct {
+	mu        sync.Mutex
+	notBefore time.Time
+}
+
+// run calls collect, and holds background work meanwhile if that has had its share since the last hold.
+func (h *holdLimit) run(collect func()) {
+	const heldPerFree = 4
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	began := time.Now()
+	if began.Before(h.notBefore) {
+		collect()
+		return
+	}
+	wait.HoldBackgroundWork(collect)
+	h.notBefore = time.Now().Add(time.Since(began) / heldPerFree)
 }
 
 // cycleWatch follows how much a large heap allocates between two collections.

@@ -1,8 +1,12 @@
 package heap
 
 import (
+	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"parley/internal/base/wait"
 )
 
 func TestGCPercent(t *testing.T) {
@@ -129,4 +133,21 @@ func TestOnlyACalmHeapHasSpareHeadroom(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestBackgroundWorkIsNotHeldForEver(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var holds holdLimit
+		var held []bool
+		for _, gap := range []time.Duration{0, 2 * time.Second, 0, 0, time.Second / 2} {
+			time.Sleep(gap)
+			holds.run(func() {
+				held = append(held, wait.BackgroundWorkIsHeld())
+				time.Sleep(4 * time.Second)
+			})
+		}
+		if want := []bool{true, true, false, true, false}; !slices.Equal(held, want) {
+			t.Errorf("held during the collections: %v, want %v", held, want)
+		}
+	})
 }

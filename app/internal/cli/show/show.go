@@ -106,14 +106,6 @@ func Plain(raw json.RawMessage) string {
 	return string(raw)
 }
 
-// Count returns a number with the words that fit it, such as "1 file was" or "2 files were".
-func Count[N int | int64 | uint64](n N, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
-}
-
 var placeholder = regexp.MustCompile(`\{(\w+)\}`)
 
 // Fill replaces placeholders in a text by fields of an answer. It names no event if none was recorded.

@@ -89,8 +89,8 @@ func (v *Views) copyObjection() error {
 }
 
 // FinishCopies does what is left to do after projections were copied, also before this start. It tries until it has
-// succeeded, or ctx ends. The log must be current, and no copy may be under way. It calls onWrong before each
-// attempt to replace copies that are known to be wrong.
+// succeeded, or ctx ends. No copy may be under way. The log must be current, unless the copies are known to be wrong.
+// It calls onWrong before each attempt to replace such copies.
 func (v *Views) FinishCopies(ctx context.Context, onWrong func()) {
 	for {
 		err := v.purgeCopies(ctx)
