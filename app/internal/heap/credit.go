@@ -2,6 +2,7 @@ package heap
 
 import (
 	"math"
+	"runtime"
 	"runtime/debug"
 	"sync"
 )
@@ -38,6 +39,7 @@ func grantAssistCredit(live, left int64) {
 	go func() {
 		defer close(restored)
 		allocation = new([64]byte)
+		runtime.KeepAlive(allocation)
 		debug.SetMemoryLimit(limit)
 		debug.SetGCPercent(percent)
 	}()
