@@ -8644,6 +8644,9 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/ProjectionStatus'
+            application/x-ndjson:
+              schema:
+                $ref: '#/components/schemas/ProjectionStatus'
           description: done
         default:
           $ref: '#/components/responses/Problem'

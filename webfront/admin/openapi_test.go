@@ -8,15 +8,18 @@ import (
 	"os"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"go.yaml.in/yaml/v3"
 
+	"parley/internal/adminapi"
 	"parley/internal/objects"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin"
+	"parley/webfront/admin/internal/core"
 )
 
 var update = flag.Bool("update", false, "write openapi.yaml again")
@@ -165,6 +168,9 @@ func document(routes []admin.Route) map[string]any {
 			kind, done["description"] = "application/x-ndjson", "one JSON object per line"
 		}
 		switch {
+		case slices.ContainsFunc(r.Params, func(p core.Param) bool { return p.Name == adminapi.KeepAliveParam }):
+			schema := map[string]any{"schema": s.of(reflect.TypeOf(r.Out))}
+			done["content"] = map[string]any{kind: schema, "application/x-ndjson": schema}
 		case r.Out != nil:
 			done["content"] = map[string]any{kind: map[string]any{"schema": s.of(reflect.TypeOf(r.Out))}}
 		case r.File:

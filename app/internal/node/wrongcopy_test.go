@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+	"time"
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/datadir"
@@ -57,11 +58,12 @@ func (x *trio) stopWithWrongCopy() {
 }
 
 // findWrongCopy returns the first node once it knows that its room state is wrong. It cannot rebuild the state until
-// release is called, because another rebuild stands still.
-func (x *trio) findWrongCopy() (n *Node, release func()) {
+// release is called, because another rebuild stands still. It tries again and again, with a pause of retryAfter.
+func (x *trio) findWrongCopy(retryAfter time.Duration) (n *Node, release func()) {
 	x.t.Helper()
 	x.stopWithWrongCopy()
 	n = x.open(0) // alone it does not get ready, and does not check its state
+	n.views.RetryCopiesAfter = retryAfter
 	x.nodes[0] = n
 	ctx, cancel := context.WithCancel(x.t.Context())
 	begun := make(chan struct{})
@@ -69,16 +71,21 @@ func (x *trio) findWrongCopy() (n *Node, release func()) {
 		close(begun)
 		<-ctx.Done()
 	})
-	var rebuild sync.WaitGroup
-	rebuild.Go(func() { _ = n.views.Rooms.Rebuild(ctx, func(_, _ event.Offset) { standStill() }) }) // it is cancelled
-	<-begun
+	ended := make(chan error, 1)
+	go func() { ended <- n.views.Rooms.Rebuild(ctx, func(_, _ event.Offset) { standStill() }) }()
+	release = func() {
+		cancel()
+		<-ended
+	}
+	select {
+	case <-begun:
+	case err := <-ended:
+		x.t.Fatalf("the rebuild that should stand still has ended: %v", err)
+	}
 	x.nodes[1], x.nodes[2] = x.open(1), x.open(2)
 	x.ready(0)
 	until(x.t, "the node has tried to replace its wrong state", func() bool { return n.views.CopiesProblem() != nil })
-	return n, func() {
-		cancel()
-		rebuild.Wait()
-	}
+	return n, sync.OnceFunc(release)
 }
 
 // wantService checks whether the first node serves SIP clients, browsers and administrators, and would decide as
@@ -133,7 +140,7 @@ func (x *trio) wantRightState() {
 
 func TestWrongCopyServesNobody(t *testing.T) {
 	x := newTrio(t)
-	n, release := x.findWrongCopy()
+	n, release := x.findWrongCopy(time.Second)
 	defer release()
 	x.wantService(false)
 	x.says(0, http.StatusServiceUnavailable, "[-]copied-state failed")
@@ -152,16 +159,14 @@ func TestWrongCopyServesNobody(t *testing.T) {
 	x.write(1, "newcomer")
 
 	release()
-	if err := n.finishCopies(t.Context()); err != nil { // the node's own next attempt is in a minute
-		t.Fatal(err)
-	}
+	until(t, "the node has rebuilt its state by itself", func() bool { return n.wrongStateProblem() == nil })
 	x.wantRightState()
 }
 
 func TestWrongCopyIsReplacedBeforeAStart(t *testing.T) {
 	suite.Long(t)
 	x := newTrio(t)
-	_, release := x.findWrongCopy()
+	_, release := x.findWrongCopy(time.Hour) // so that only the start can replace it
 	release()
 	for i := range x.nodes {
 		x.stop(i)

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"parley/internal/base/durable"
 	"parley/internal/base/wait"
@@ -110,7 +109,7 @@ func (v *Views) FinishCopies(ctx context.Context, onWrong func()) {
 		}
 		v.copiesProblem.Store(&err)
 		v.logger.Warn("the copied projections could not be checked; this node tries again in a minute", "error", err)
-		if wait.Sleep(ctx, time.Minute) != nil {
+		if wait.Sleep(ctx, v.RetryCopiesAfter) != nil {
 			return
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -33,6 +34,9 @@ type Views struct {
 	Search    *search.Search
 	Snapshots *snapshots.Store // past room states, from which a case and a new owner of a feed start
 	Finder    *traces.Finder
+
+	// RetryCopiesAfter is the pause of FinishCopies after a failure. Only tests change it.
+	RetryCopiesAfter time.Duration
 
 	log    *log.Log
 	store  *projections.Store
@@ -63,7 +67,7 @@ func Open(ctx context.Context, data string, l *log.Log, logger *slog.Logger, loa
 	if err != nil {
 		return nil, fmt.Errorf("open the views: %w", err)
 	}
-	v := &Views{Table: newTable(l), log: l, store: store, logger: logger}
+	v := &Views{Table: newTable(l), log: l, store: store, logger: logger, RetryCopiesAfter: time.Minute}
 	var first sync.Once
 	v.Rooms.Rows.OnApplied(func(run []event.Envelope, before, after *chat.State) {
 		first.Do(func() { go v.name(before.Unreadable()) })
