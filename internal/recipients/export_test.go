@@ -1,3 +1,6 @@
 package recipients
 
-var CloseSmallestGaps = closeSmallestGaps
+var (
+	CloseSmallestGaps    = closeSmallestGaps
+	PresencePerRoomEvent = &presencePerRoomEvent
+)
