@@ -1,6 +1,3 @@
 package recipients
 
-var (
-	CloseSmallestGaps    = closeSmallestGaps
-	PresencePerRoomEvent = &presencePerRoomEvent
-)
+var CloseSmallestGaps = closeSmallestGaps

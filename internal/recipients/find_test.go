@@ -70,13 +70,6 @@ func (f *firm) checkFind(person int) {
 	}
 	found, err = f.finderFrom(base).Find(ctx, part)
 	check("from a snapshot", part, found, err)
-
-	defer func(usual uint64) { *recipients.PresencePerRoomEvent = usual }(*recipients.PresencePerRoomEvent)
-	*recipients.PresencePerRoomEvent = 0
-	found, err = f.finder().Find(ctx, whole)
-	check("without presence in closed rooms", whole, found, err)
-	found, err = f.finder().Find(ctx, part)
-	check("without presence in closed rooms, in a part", part, found, err)
 }
 
 // A person's reads count although they come after the period in which the person is asked to have received messages.
@@ -204,37 +197,6 @@ func TestTenTimesTheMessages(t *testing.T) {
 	}
 	if few, many := eventsRead(40), eventsRead(400); many > 2*few {
 		t.Errorf("Find reads %d events with 40 messages, and %d with 400", few, many)
-	}
-}
-
-// Visits to a closed room cost nothing, unless the room opens later.
-func TestTenTimesTheVisits(t *testing.T) {
-	eventsRead := func(visits int) int {
-		f := newFirm(t, newPool(t, false), 1)
-		ann, bea := f.people[0], f.people[2]
-		closed, opening := f.closedRoom(ann, bea), f.closedRoom(ann, bea)
-		f.pool.Must(t, f.device(bea), &chat.Join{Rooms: []event.RoomID{opening}})
-		for range visits {
-			f.pool.Must(t, f.device(bea), &chat.Join{Rooms: []event.RoomID{closed}})
-			f.pool.Must(t, f.device(bea), &chat.Part{Rooms: []event.RoomID{closed}, Reason: event.PartAsked})
-		}
-		room, _ := f.pool.State().Room(opening)
-		room.Info.Privacy = event.PrivacyOpen
-		f.pool.Must(t, administrator, &chat.ChangeRoom{ID: opening, Info: room.Info})
-		f.pool.Must(t, administrator, &chat.ChangeRoom{ID: opening, Info: room.Info,
-			Access: []event.Access{{Principal: bea}}})
-		f.post(ann, closed, "to a member")
-		f.post(ann, opening, "to somebody who is still present")
-		s, log := f.pool.State(), &countingLog{Source: f.pool.Log}
-		finder := recipients.Finder{Log: log, Index: f.finder().Index}
-		found, err := finder.Find(t.Context(), recipients.Query{People: s.People().Find(bea), Last: s.Offset()})
-		if err != nil || !found.Has(closed, f.messages[0].offset) || !found.Has(opening, f.messages[1].offset) {
-			t.Fatalf("found %v: %v", found, err)
-		}
-		return log.events
-	}
-	if few, many := eventsRead(100), eventsRead(1000); many > 2*few {
-		t.Errorf("Find reads %d events with 100 visits, and %d with 1,000", few, many)
 	}
 }
 

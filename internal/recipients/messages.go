@@ -39,13 +39,7 @@ func (m *roomMessages) withIDs(ids idRange) (event.OffsetRange, error) {
 
 // position returns the place of the first message that has an id or a higher one.
 func (m *roomMessages) position(id uint64) (int, error) {
-	if len(m.offsets) == 0 {
-		return 0, nil
-	}
-	low, high, err := m.bounds(id)
-	if err != nil {
-		return 0, err
-	}
+	low, high := 0, len(m.offsets)
 	for low < high {
 		middle := (low + high) / 2
 		found, err := m.idAt(middle)
@@ -59,21 +53,6 @@ func (m *roomMessages) position(id uint64) (int, error) {
 		}
 	}
 	return low, nil
-}
-
-// bounds returns the lowest and the highest position that an id can have, because each message has a higher id than
-// the one before. In a room whose ids have no gaps, both are the same.
-func (m *roomMessages) bounds(id uint64) (low, high int, err error) {
-	count := len(m.offsets)
-	first, err := m.idAt(0)
-	if err != nil || id <= first {
-		return 0, 0, err
-	}
-	last, err := m.idAt(count - 1)
-	if err != nil || id > last {
-		return count, count, err
-	}
-	return count - 1 - int(min(last-id, uint64(count-1))), int(min(id-first, uint64(count-1))), nil
 }
 
 func (m *roomMessages) idAt(position int) (uint64, error) {

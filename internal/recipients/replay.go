@@ -66,16 +66,11 @@ func (f Finder) replay(ctx context.Context, r *replay) error {
 			return err
 		}
 	}
-	r.begin(start)
-	needed, err := f.presenceEvents(ctx, r, start.Offset()+1)
-	if err != nil {
-		return err
-	}
-	needed.Add(r.otherEvents(f.Index, start.Offset()+1))
+	needed := r.neededEvents(f.Index, start.Offset()+1)
 	if f.maxReplayed != 0 && needed.Len() > f.maxReplayed {
 		return ErrTooCostly
 	}
-	return r.run(ctx, f, needed)
+	return r.run(ctx, f, start, needed)
 }
 
 // needsFewBefore reports whether there are only few changes of rights and events of the people before the first event.
@@ -85,14 +80,16 @@ func (r *replay) needsFewBefore(index *auditindex.Index) bool {
 	return index.Few(index.Find(1, max(r.first, 1)-1, auditindex.All{rights}, auditindex.All{people}))
 }
 
-// otherEvents returns the candidates for what run needs besides Finder.presenceEvents, from an event on.
-func (r *replay) otherEvents(index *auditindex.Index, from event.Offset) auditindex.Candidates {
+// neededEvents returns the candidates for the events that run needs, from an event on.
+func (r *replay) neededEvents(index *auditindex.Index, from event.Offset) auditindex.Candidates {
 	addresses := slices.Sorted(maps.Keys(r.addresses))
 	people, rooms := auditindex.People(addresses...), auditindex.Rooms(slices.Sorted(maps.Keys(r.rooms))...)
+	marks := auditindex.Kinds(event.KindMarked, event.KindSettingPublished, event.KindSettingRemoved)
 	needed := index.Find(from, r.last,
 		auditindex.All{auditindex.Kinds(logreplay.RightsKinds...)},
 		auditindex.All{auditindex.Kinds(event.KindNodeStarted, event.KindNodeLost, event.KindClockCorrected)},
-		auditindex.All{people, auditindex.Kinds(event.KindSettingPublished, event.KindSettingRemoved)},
+		auditindex.All{people, rooms, auditindex.Kinds(event.KindJoined, event.KindParted)},
+		auditindex.All{people, marks},
 		auditindex.All{auditindex.KindsExcept(event.Kinds()...)},
 	)
 	needed.Add(index.Find(max(r.first, 1), r.last, auditindex.All{auditindex.MayMention(addresses...), rooms}))
@@ -100,9 +97,10 @@ func (r *replay) otherEvents(index *auditindex.Index, from event.Offset) auditin
 	return needed
 }
 
-// run folds only what the audiences of the people follow from. The replay must have begun.
-func (r *replay) run(ctx context.Context, f Finder, candidates auditindex.Candidates) error {
-	folder := markerFolder{Finder: f, state: r.state, first: r.state.Offset() + 1, last: r.last,
+// run folds only what the audiences of the people follow from.
+func (r *replay) run(ctx context.Context, f Finder, start *chat.State, candidates auditindex.Candidates) error {
+	r.begin(start)
+	folder := markerFolder{Finder: f, state: start, first: start.Offset() + 1, last: r.last,
 		rooms: map[event.RoomID]*newestMessage{}}
 	err := candidates.Skim(ctx, f.Log, func(e *event.Envelope) error {
 		r.follow(e)
@@ -137,17 +135,13 @@ func (r *replay) notePrivacy(room event.RoomID, info *event.RoomInfo) {
 	}
 }
 
-func (r *replay) notePrivacyOf(e *event.Envelope) {
+func (r *replay) follow(e *event.Envelope) {
 	switch v := e.Event.(type) {
 	case *event.RoomCreated:
 		r.notePrivacy(e.Room, &v.Info)
 	case *event.RoomChanged:
 		r.notePrivacy(e.Room, &v.Info)
 	}
-}
-
-func (r *replay) follow(e *event.Envelope) {
-	r.notePrivacyOf(e)
 	if r.visit != nil {
 		r.visit(e)
 	}
