@@ -75,7 +75,9 @@ func (x *trio) findWrongCopy(retryAfter time.Duration) (n *Node, release func())
 	go func() { ended <- n.views.Rooms.Rebuild(ctx, func(_, _ event.Offset) { standStill() }) }()
 	release = func() {
 		cancel()
-		<-ended
+		if err := <-ended; !errors.Is(err, context.Canceled) {
+			x.t.Errorf("the rebuild that stood still has ended with %v, want it cancelled", err)
+		}
 	}
 	select {
 	case <-begun:
