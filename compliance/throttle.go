@@ -71,7 +71,7 @@ func (m *throttled) rest() {
 	worked *= time.Duration(max(m.feeds(), 1))
 	switch {
 	case wait.BackgroundWorkIsHeld():
-		_ = wait.Sleep(m.ctx, mostRest)
+		wait.PauseWhileHeld(func(d time.Duration) { _ = wait.Sleep(m.ctx, d) })
 	case now.Before(m.until):
 		_ = wait.Sleep(m.ctx, min(worked*busyRest, mostRest))
 	case now.Before(m.used):

@@ -60,7 +60,7 @@ func TestThrottled(t *testing.T) {
 			t.Errorf("20 blocks while commands wait on another node took %v, want %v", took, want)
 		}
 		wait.HoldBackgroundWork(func() {
-			if took, want := blocks(2), 2*(work+mostRest); took != want {
+			if took, want := blocks(2), 2*(work+time.Second); took != want {
 				t.Errorf("2 blocks while background work is held took %v, want %v", took, want)
 			}
 		})

@@ -29,7 +29,8 @@ var allocation *[64]byte
 // while the headroom is many times as large, and ends when it is as before. See gcAssistAlloc and gdestroy in package
 // runtime. If a later Go works differently, this has no effect, and BenchmarkWakeUpDuringCollection shows that.
 //
-// If a collection happens to end in between, Go gives more free memory back to the system until the next one.
+// If a collection ends while the headroom is enlarged, Go returns more free memory to the system until the next
+// collection.
 func grantAssistCredit(live, left int64) {
 	settings.Lock()
 	defer settings.Unlock()

@@ -62,7 +62,7 @@ type holdLimit struct {
 	notBefore time.Time
 }
 
-// run calls collect, and holds background work meanwhile if that has had its share since the last hold.
+// run calls collect. It holds background work meanwhile, unless the last hold has ended too recently.
 func (h *holdLimit) run(collect func()) {
 	const heldPerFree = 4
 	h.mu.Lock()

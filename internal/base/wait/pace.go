@@ -6,8 +6,10 @@ import (
 	"time"
 )
 
-// workBetweenPauses is how long paced work runs without a pause.
-const workBetweenPauses = 2 * time.Millisecond
+const (
+	workBetweenPauses = 2 * time.Millisecond
+	longestPause      = time.Second
+)
 
 // holds counts the running calls of HoldBackgroundWork.
 var holds atomic.Int32
@@ -19,8 +21,17 @@ func HoldBackgroundWork(f func()) {
 	f()
 }
 
-// BackgroundWorkIsHeld reports whether work that paces itself should make its longest pauses.
+// BackgroundWorkIsHeld reports whether work that paces itself should call PauseWhileHeld.
 func BackgroundWorkIsHeld() bool { return holds.Load() > 0 }
+
+// PauseWhileHeld calls pause until background work is no longer held, for a second at most. The pauses are short, so
+// that the work does not sleep through the time between two holds.
+func PauseWhileHeld(pause func(time.Duration)) {
+	const step = 100 * time.Millisecond
+	for paused := time.Duration(0); paused < longestPause && BackgroundWorkIsHeld(); paused += step {
+		pause(step)
+	}
+}
 
 // Pace makes long work in the background pause, so that the node's users do not notice it. It is for one goroutine.
 type Pace struct {
@@ -45,18 +56,20 @@ func NewGentlePace(hurry <-chan struct{}, urgency *Urgency) *Pace {
 
 // Step pauses if enough work was done since the last pause.
 func (p *Pace) Step() {
-	const longestPause = time.Second // the work may have waited for a disk, or the process was stopped
 	worked := time.Since(p.resumed)
 	if worked <= workBetweenPauses {
 		return
 	}
-	pause := min(time.Duration(p.rest*float64(worked)), longestPause)
 	if BackgroundWorkIsHeld() {
-		pause = longestPause
+		PauseWhileHeld(p.pause)
+	} else {
+		// worked is too long if the work has waited for a disk, or the process was stopped.
+		p.pause(min(time.Duration(p.rest*float64(worked)), longestPause))
 	}
-	p.urgency.Pause(p.hurry, pause)
 	p.resumed = time.Now()
 }
+
+func (p *Pace) pause(d time.Duration) { p.urgency.Pause(p.hurry, d) }
 
 // forSmallSteps returns a Step that seldom reads the clock, and after a time pauses only while work is held.
 func (p *Pace) forSmallSteps(patience time.Duration) (step func()) {

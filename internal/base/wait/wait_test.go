@@ -66,6 +66,19 @@ func TestUrgencyEndsPausesWhileAnybodyWaits(t *testing.T) {
 	})
 }
 
+func TestHeldWorkGoesOnSoonAfterTheHold(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		pace := NewGentlePace(nil, nil)
+		go HoldBackgroundWork(func() { time.Sleep(250 * time.Millisecond) })
+		time.Sleep(10 * time.Millisecond)
+		began := time.Now()
+		pace.Step()
+		if paused := time.Since(began); paused != 300*time.Millisecond {
+			t.Errorf("the work paused for %v in a hold of 250 ms, want 300 ms", paused)
+		}
+	})
+}
+
 func TestHeldWorkPausesEvenAfterItsPatience(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		step := Gently(nil)
