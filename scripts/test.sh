@@ -34,10 +34,19 @@ step_page() {
   fi
 }
 
-step_race() {
+# race_tests KIND runs the short tests that internal/testutil/testplan selects with the race detector.
+race_tests() {
   if [ -n "$RACE" ]; then
-    planned race race_test -short
+    planned "$1" race_test -short
   fi
+}
+
+step_race() {
+  race_tests race
+}
+
+step_race_in_ci() {
+  race_tests race-in-ci
 }
 
 # long_tests KIND runs the long tests that internal/testutil/testplan selects.
@@ -97,7 +106,7 @@ case ${1:-} in
   quick) run_steps "quick" "${@:2}" ;;
   short) run_steps "go adapters page" "${@:2}" ;;
   long) run_steps "race long benchmarks" "${@:2}" ;;
-  ci) run_steps "race long-in-ci" "${@:2}" ;;
+  ci) run_steps "race-in-ci long-in-ci" "${@:2}" ;;
   stress) run_steps "stress" ;;
   *) echo "usage: $0 quick|short|long|ci|stress [STEP...]" >&2; exit 2 ;;
 esac

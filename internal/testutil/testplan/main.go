@@ -4,6 +4,7 @@
 //	testplan all             the packages with tests
 //	testplan quick           those that are not slow
 //	testplan race            those with goroutines, locks or atomics, also in their internal folder
+//	testplan race-in-ci      the same, with only every third test of a slow package
 //	testplan long            -run PATTERN and the packages of the tests that -short skips or shortens
 //	testplan long-in-ci      the same, without the packages whose long tests CI leaves out
 //	testplan slow-with-race  the same for the tests that call suite.SlowWithRace
@@ -60,7 +61,10 @@ func (t *tree) plan(kind string) ([]string, error) {
 	case "quick":
 		return t.selectPackages(func(p *pkg) bool { return !p.slow }), nil
 	case "race":
-		return t.selectPackages(func(p *pkg) bool { return t.hasConcurrentCode(p) && !p.noRace }), nil
+		return t.selectPackages(t.isRaced), nil
+	case "race-in-ci":
+		whole := t.selectPackages(func(p *pkg) bool { return t.isRaced(p) && !p.slow })
+		return append(whole, t.selectThird(func(p *pkg) bool { return t.isRaced(p) && p.slow })...), nil
 	case "benchmarks":
 		return t.selectPackages(func(p *pkg) bool { return p.hasBenchmarks }), nil
 	case "long":
@@ -74,6 +78,8 @@ func (t *tree) plan(kind string) ([]string, error) {
 	}
 	return nil, fmt.Errorf("unknown kind of run %q", kind)
 }
+
+func (t *tree) isRaced(p *pkg) bool { return t.hasConcurrentCode(p) && !p.noRace }
 
 // hasConcurrentCode reports whether a package is concurrent, or one in its internal folder. Those are often tested only
 // through it.
@@ -114,13 +120,23 @@ func (t *tree) selectPackages(chosen func(*pkg) bool) []string {
 }
 
 // selectTests returns the calls that run the tests which use one of some symbols, directly or through helpers.
-// go test takes one pattern for all packages, so a test of the same name in another of these packages runs too.
 func (t *tree) selectTests(marks ...symbol) []string {
 	users := t.usersOf(marks...)
+	return t.selectByName(func(p *pkg, test int) bool { return users[symbol{p.dir, p.tests[test]}] })
+}
+
+// selectThird returns the calls that run every third test of the chosen packages.
+func (t *tree) selectThird(chosen func(*pkg) bool) []string {
+	return t.selectByName(func(p *pkg, test int) bool { return test%3 == 0 && chosen(p) })
+}
+
+// selectByName returns the calls that run the chosen tests, which are given by their place in pkg.tests.
+// go test takes one pattern for all packages, so a test of the same name in another of these packages runs too.
+func (t *tree) selectByName(chosen func(p *pkg, test int) bool) []string {
 	names := map[string]bool{}
 	calls := t.selectPackages(func(p *pkg) (found bool) {
-		for _, test := range p.tests {
-			if users[symbol{p.dir, test}] {
+		for i, test := range p.tests {
+			if chosen(p, i) {
 				names[test] = true
 				found = true
 			}

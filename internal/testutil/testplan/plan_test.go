@@ -70,6 +70,16 @@ func TestCILeavesOutLongTestsByDirective(t *testing.T) {
 	wantPlan(t, tree, "long", "-run ^(TestLong)$ ./a ./b")
 }
 
+func TestCIRacesAThirdOfASlowPackage(t *testing.T) {
+	const concurrent, tests = `func f() { go f() }`, `func TestA() {}; func TestB() {}; func TestC() {}; func TestD() {}`
+	tree := treeOf(t, map[string]string{
+		"a/a.go": concurrent, "a/a_test.go": tests,
+		"b/b.go": concurrent, "b/b_test.go": "//suite:slow it starts pools\n" + tests,
+		"c/c_test.go": "//suite:slow it has no concurrent code\n" + tests,
+	})
+	wantPlan(t, tree, "race-in-ci", "./a; -run ^(TestA|TestD)$ -p 2 -parallel 1 ./b")
+}
+
 func TestPackagesFollowTheirDirectives(t *testing.T) {
 	const concurrent = `func f() { go f() }`
 	tree := treeOf(t, map[string]string{
