@@ -120,6 +120,8 @@ func (c *receptionCheck) check(e *event.Head, selected bool, by *contents.Select
 	}
 	c.follow(e)
 	switch v := e.Event.(type) {
+	case *event.RoomCreated: // an import can create a removed room again, and its ids begin anew
+		delete(c.omitted, e.Room)
 	case *event.HistoryRead:
 		return c.checkRead(e, e.Room, idRun{v.First, v.Last})
 	case *event.MessageSearched:

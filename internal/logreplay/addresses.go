@@ -16,21 +16,30 @@ type addressAt struct {
 	time    event.Time
 }
 
-// Follow takes the next event. It ignores all but those of AddressKinds.
+// Follow takes the next event. It needs those of AddressKinds. A caller that asks about other people than the authors
+// of events must also pass UserCreated.
 func (a *Addresses) Follow(e *event.Envelope) {
-	var address event.Principal
+	var arrival event.Principal
 	switch v := e.Event.(type) {
+	case *event.UserCreated:
+		arrival = v.User
 	case *event.UserRenamed:
-		address = v.User
+		a.endTenure(v.User, e.At, e.Offset)
+		arrival = v.To
 	case *event.UserRemoved:
-		address = v.User
-	default:
-		return
+		a.endTenure(v.User, e.At, e.Offset)
 	}
+	if arrival != "" && e.Ahead != 0 { // after a clock correction, a former owner's time lasts up to this event
+		a.endTenure(arrival, e.At, e.Offset-1)
+	}
+}
+
+// endTenure notes the last event of a time in which an address means its former owner.
+func (a *Addresses) endTenure(address event.Principal, at event.Time, last event.Offset) {
 	if a.givenUp == nil {
 		a.givenUp = map[addressAt]event.Offset{}
 	}
-	a.givenUp[addressAt{address, e.At}] = e.Offset
+	a.givenUp[addressAt{address, at}] = last
 }
 
 // OwnerTime returns the time to pass to chat.State.Author for an address in the event with an offset and a time. The

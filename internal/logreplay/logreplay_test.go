@@ -167,6 +167,11 @@ func TestAddresses(t *testing.T) {
 	var addresses logreplay.Addresses
 	addresses.Follow(&event.Envelope{Offset: 5, At: 100, Event: &event.UserRenamed{User: ann, To: carol}})
 	addresses.Follow(&event.Envelope{Offset: 7, At: 100, Event: &event.UserRemoved{User: bob}})
+	corrected := event.Meta{Ahead: 1000}
+	addresses.Follow(&event.Envelope{Offset: 11, At: 300, Meta: corrected, Event: &event.UserCreated{User: bob}})
+	addresses.Follow(&event.Envelope{
+		Offset: 13, At: 300, Meta: corrected, Event: &event.UserRenamed{User: carol, To: ann},
+	})
 	for _, c := range []struct {
 		address  event.Principal
 		offset   event.Offset
@@ -175,6 +180,7 @@ func TestAddresses(t *testing.T) {
 		{ann, 4, 100, 100}, {ann, 5, 100, 100}, {ann, 6, 100, 101}, {ann, 9, 200, 200},
 		{bob, 6, 100, 100}, {bob, 8, 100, 101},
 		{carol, 6, 100, 100},
+		{bob, 10, 300, 300}, {bob, 11, 300, 301}, {ann, 12, 300, 300}, {ann, 13, 300, 301},
 	} {
 		if got := addresses.OwnerTime(c.address, c.offset, c.at); got != c.want {
 			t.Errorf("%s in event %d: time %d, want %d", c.address, c.offset, got, c.want)

@@ -107,20 +107,18 @@ func (f Finder) addReads(ctx context.Context, t *tracker) (Received, error) {
 func (f Finder) rangesOf(ctx context.Context, id event.RoomID, room *roomRanges, last event.Offset,
 ) (event.OffsetRanges, error) {
 	ranges, importsOnly := room.live.ranges, event.MergeRanges(room.importsOnly.ranges)
-	if len(room.read)+len(importsOnly) == 0 {
+	if len(room.reads)+len(importsOnly) == 0 {
 		return event.MergeRanges(ranges), nil
 	}
 	messages, err := f.messagesOf(ctx, id, last)
 	if err != nil {
 		return nil, err
 	}
-	for _, ids := range room.readIDs() {
-		read, err := messages.withIDs(ids)
-		if err != nil {
-			return nil, err
-		}
-		ranges = append(ranges, read)
+	shown, err := messages.shownBy(room.reads)
+	if err != nil {
+		return nil, err
 	}
+	ranges = append(ranges, shown...)
 	if len(importsOnly) > 0 {
 		imported, err := f.Index.InRoom(ctx, f.Log, id, last, event.KindMessageImported)
 		if err != nil {

@@ -200,12 +200,54 @@ func TestTenTimesTheMessages(t *testing.T) {
 	}
 }
 
-// joinedOpenRoom returns a new open room that has one person in it.
-func (f *firm) joinedOpenRoom(user event.Principal) event.RoomID {
-	id := f.closedRoom(user)
+// Joins of a closed room cost nothing, unless the room opens later.
+func TestTenTimesTheJoins(t *testing.T) {
+	eventsRead := func(joins int, fromSnapshot bool) int {
+		f := newFirm(t, newPool(t, false), 1)
+		ann, bea := f.people[0], f.people[2]
+		closed, opening := f.closedRoom(ann, bea), f.closedRoom(ann, bea)
+		snapshot := f.pool.State()
+		f.pool.Must(t, f.device(bea), &chat.Join{Rooms: []event.RoomID{opening}})
+		for range joins {
+			f.pool.Must(t, f.device(bea), &chat.Join{Rooms: []event.RoomID{closed}})
+			f.pool.Must(t, f.device(bea), &chat.Part{Rooms: []event.RoomID{closed}, Reason: event.PartAsked})
+		}
+		f.open(opening)
+		room, _ := f.pool.State().Room(opening)
+		noRole := []event.Access{{Principal: bea}}
+		f.pool.Must(t, administrator, &chat.ChangeRoom{ID: opening, Info: room.Info, Access: noRole})
+		f.post(ann, closed, "to a member")
+		f.post(ann, opening, "to somebody who is still present")
+
+		s, log := f.pool.State(), &countingLog{Source: f.pool.Log}
+		finder, q := f.finder(), recipients.Query{People: s.People().Find(bea), Last: s.Offset()}
+		if fromSnapshot {
+			finder, q.First = f.finderFrom(snapshot), f.messages[0].offset
+		}
+		finder.Log = log
+		found, err := finder.Find(t.Context(), q)
+		if err != nil || !found.Has(closed, f.messages[0].offset) || !found.Has(opening, f.messages[1].offset) {
+			t.Fatalf("found %v: %v", found, err)
+		}
+		return log.events
+	}
+	for _, fromSnapshot := range []bool{false, true} {
+		if few, many := eventsRead(40, fromSnapshot), eventsRead(400, fromSnapshot); many > 2*few {
+			t.Errorf("Find reads %d events with 40 joins, and %d with 400; snapshot: %t", few, many, fromSnapshot)
+		}
+	}
+}
+
+func (f *firm) open(id event.RoomID) {
 	room, _ := f.pool.State().Room(id)
 	room.Info.Privacy = event.PrivacyOpen
 	f.pool.Must(f.t, administrator, &chat.ChangeRoom{ID: id, Info: room.Info})
+}
+
+// joinedOpenRoom returns a new open room that has one person in it.
+func (f *firm) joinedOpenRoom(user event.Principal) event.RoomID {
+	id := f.closedRoom(user)
+	f.open(id)
 	f.pool.Must(f.t, f.device(user), &chat.Join{Rooms: []event.RoomID{id}})
 	return id
 }

@@ -32,6 +32,7 @@ type firm struct {
 	rooms    []event.RoomID
 	messages []*message
 	named    int
+	created  map[event.RoomID]event.Offset // an import can create a removed room again
 
 	audiences recipients.Audiences
 }
@@ -48,7 +49,7 @@ type message struct {
 func pick[T any](f *firm, list []T) T { return list[f.random.IntN(len(list))] }
 
 func newFirm(t *testing.T, pool *pool, seed uint64) *firm {
-	f := &firm{t: t, pool: pool, random: rand.New(rand.NewPCG(seed, 55))}
+	f := &firm{t: t, pool: pool, random: rand.New(rand.NewPCG(seed, 55)), created: map[event.RoomID]event.Offset{}}
 	pool.OnApplied = f.observe
 	for _, name := range []string{"ann", "anton", "bea", "c", "émile", "zoe"} {
 		user := event.UserPrincipal(name + "@" + domain)
@@ -89,6 +90,8 @@ func (f *firm) observe(run []event.Envelope, before, _ *chat.State) {
 			f.messages = append(f.messages, noted)
 		}
 		switch v := e.Event.(type) {
+		case *event.RoomCreated:
+			f.created[e.Room] = e.Offset
 		case *event.HistoryRead:
 			f.noteRead(e.By, e.Room, v.First, v.Last)
 		case *event.MessageSearched:
@@ -108,7 +111,7 @@ func (f *firm) observe(run []event.Envelope, before, _ *chat.State) {
 
 func (f *firm) noteRead(by event.Principal, room event.RoomID, first, last uint64) {
 	for _, m := range f.messages {
-		if m.room == room && first <= m.id && m.id <= last {
+		if m.room == room && m.offset > f.created[room] && first <= m.id && m.id <= last {
 			m.got[slices.Index(f.people, by)] = true
 		}
 	}
@@ -140,6 +143,10 @@ func (f *firm) privacy() event.Privacy {
 func (f *firm) createRoom() {
 	id := event.RoomID(f.pool.NewID())
 	f.rooms = append(f.rooms, id)
+	f.createRoomWithID(id)
+}
+
+func (f *firm) createRoomWithID(id event.RoomID) {
 	info := event.RoomInfo{
 		Name: f.newName(), Category: category, Type: event.RoomNormal, Privacy: f.privacy(),
 		Invitations: event.InvitationsInherit,
@@ -199,7 +206,7 @@ func (f *firm) administer() {
 	account, _ := s.User(pick(f, f.people))
 	group := s.Directory().Group(pick(f, f.groups))
 	var c chat.Command
-	switch f.random.IntN(16) {
+	switch f.random.IntN(17) {
 	case 0, 1, 2:
 		c = &chat.ChangeGroup{ID: group.ID, Info: group.Info, Add: []event.Principal{f.principal()}}
 	case 3, 4:
@@ -235,6 +242,10 @@ func (f *firm) administer() {
 		node, _ := s.Node("n1")
 		restarted := chat.Origin{By: "node:n1", Node: "n1", Incarnation: node.Incarnation + 1, Trusted: true}
 		f.try(restarted, &chat.StartNode{Version: "test"})
+	case 16:
+		id := pick(f, f.rooms)
+		f.try(administrator, &chat.RemoveRoom{ID: id})
+		f.createRoomWithID(id)
 	}
 	f.try(administrator, c)
 }

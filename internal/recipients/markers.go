@@ -17,6 +17,7 @@ type markerFolder struct {
 	state       *chat.State
 	first, last event.Offset // the events of the replay
 	rooms       map[event.RoomID]*newestMessage
+	removed     map[event.RoomID]event.Offset // an import can create such a room again, and its ids begin anew
 }
 
 // newestMessage is what a markerFolder knows of the messages of a room.
@@ -28,6 +29,10 @@ type newestMessage struct {
 
 // fold applies the next event.
 func (m *markerFolder) fold(ctx context.Context, e *event.Envelope) error {
+	if e.Kind() == event.KindRoomRemoved {
+		delete(m.rooms, e.Room)
+		m.removed[e.Room] = e.Offset
+	}
 	published, ok := e.Event.(*event.SettingPublished)
 	if !ok {
 		return m.state.FoldSparse(e)
@@ -92,7 +97,8 @@ func (m *markerFolder) hasMessage(ctx context.Context, id event.RoomID, number u
 	newest := m.rooms[id]
 	if newest == nil {
 		messages := auditindex.All{auditindex.Rooms(id), auditindex.Kinds(event.KindPosted, event.KindMessageImported)}
-		newest = &newestMessage{before: m.first, candidates: m.Index.Find(m.first, m.last, messages)}
+		first := max(m.first, m.removed[id])
+		newest = &newestMessage{before: first, candidates: m.Index.Find(first, m.last, messages)}
 		m.rooms[id] = newest
 	}
 	if number <= newest.id {

@@ -106,23 +106,27 @@ func writtenBy(people event.Tenures) auditindex.All {
 func (f Finder) repliesToPeople(ctx context.Context, t *tracker, rooms []event.RoomID, received Received,
 ) (map[event.Offset][]author, error) {
 	type messageID struct {
-		room event.RoomID
-		id   uint64
+		created event.Offset // of the room: the ids begin anew if an import creates a removed room again
+		id      uint64
 	}
+	created := map[event.RoomID]event.Offset{}
 	roots, writers := map[messageID]uint64{}, map[messageID][]author{}
 	addressees := map[event.Offset][]author{}
 	inRooms := auditindex.Rooms(rooms...)
 	candidates := f.Index.Find(1, t.query.Last, auditindex.All{auditindex.Replies(), inRooms},
-		append(writtenBy(t.query.People), inRooms))
+		append(writtenBy(t.query.People), inRooms), auditindex.All{auditindex.Kinds(event.KindRoomCreated), inRooms})
 	err := candidates.Skim(ctx, f.Log, func(e *event.Envelope) error {
+		if e.Kind() == event.KindRoomCreated {
+			created[e.Room] = e.Offset
+		}
 		m, isMessage := event.MessageOf(e)
 		if _, wanted := slices.BinarySearch(rooms, e.Room); !isMessage || !wanted {
 			return nil
 		}
-		thread := messageID{e.Room, m.ID}
+		thread := messageID{created[e.Room], m.ID}
 		if m.ReplyTo != 0 {
-			thread.id = cmp.Or(roots[messageID{e.Room, m.ReplyTo}], m.ReplyTo)
-			roots[messageID{e.Room, m.ID}] = thread.id
+			thread.id = cmp.Or(roots[messageID{created[e.Room], m.ReplyTo}], m.ReplyTo)
+			roots[messageID{created[e.Room], m.ID}] = thread.id
 		}
 		notifies := e.Kind() == event.KindPosted && e.Offset >= t.query.First && len(writers[thread]) > 0
 		if notifies && !received.Has(e.Room, e.Offset) {

@@ -1,7 +1,6 @@
 package recipients
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -16,11 +15,13 @@ type tracker struct {
 	query   Query
 	tenures map[event.Principal]event.Tenures // of the query, by address
 	wanted  map[event.RoomID]bool             // empty: all rooms
+	// handovers has the addresses that the people get or give up, by the last time of the former owner.
+	handovers map[event.Time][]event.Principal
 
 	state  *chat.State // the replay folds each event after follow
 	owners *logreplay.Addresses
 	last   event.Offset // the event that follow had last
-	lastAt event.Time
+	lastAt event.Time   // its time, or just after it once a later event has come
 
 	unchecked  map[place]bool // where something may have changed since the last check
 	placements map[event.Principal]map[event.RoomID]placement
@@ -45,7 +46,7 @@ const (
 // roomRanges is what the people got of one room.
 type roomRanges struct {
 	live, importsOnly presence
-	read              []idRange
+	reads             []read
 }
 
 // presence collects the ranges in which at least one of the people had a placement.
@@ -59,10 +60,13 @@ func newTracker(q Query) *tracker {
 	t := &tracker{
 		query: q, tenures: map[event.Principal]event.Tenures{}, wanted: map[event.RoomID]bool{},
 		unchecked: map[place]bool{}, placements: map[event.Principal]map[event.RoomID]placement{},
-		rooms: map[event.RoomID]*roomRanges{},
+		rooms: map[event.RoomID]*roomRanges{}, handovers: map[event.Time][]event.Principal{},
 	}
 	for _, tenure := range q.People {
 		t.tenures[tenure.Address] = append(t.tenures[tenure.Address], tenure)
+		for _, at := range []event.Time{tenure.From - 1, tenure.To} {
+			t.handovers[at] = append(t.handovers[at], tenure.Address)
+		}
 	}
 	for _, room := range q.Rooms {
 		t.wanted[room] = true
@@ -93,6 +97,10 @@ func (t *tracker) begin(state *chat.State, owners *logreplay.Addresses) {
 
 // follow takes an event before it is folded. Events that change no audience and mention nobody may be skipped.
 func (t *tracker) follow(e *event.Envelope, c change, mentioned []event.Principal) {
+	if e.At > t.lastAt { // so a handover at the time of the last event has happened
+		t.noteChange(change{people: t.handovers[t.lastAt]})
+		t.lastAt++
+	}
 	somethingWritten := e.Offset > t.last+1 || e.Kind().Traits().Writes == event.Yes
 	if somethingWritten && e.Offset >= t.query.First {
 		t.check()
@@ -220,7 +228,7 @@ func (t *tracker) noteRead(e *event.Envelope) {
 	}
 	add := func(id event.RoomID, ids idRange) {
 		if t.wants(id) && ids.last != 0 {
-			t.room(id).read = append(t.room(id).read, ids)
+			t.room(id).reads = append(t.room(id).reads, read{e.Offset, ids})
 		}
 	}
 	switch v := e.Event.(type) {
@@ -231,18 +239,4 @@ func (t *tracker) noteRead(e *event.Envelope) {
 			add(hit.Room, idRange{hit.MessageID, hit.MessageID})
 		}
 	}
-}
-
-// readIDs returns the ids of the messages that were read, in as few ranges as possible.
-func (r *roomRanges) readIDs() []idRange {
-	slices.SortFunc(r.read, func(a, b idRange) int { return cmp.Compare(a.first, b.first) })
-	var merged []idRange
-	for _, ids := range r.read {
-		if last := len(merged) - 1; last >= 0 && ids.first <= merged[last].last+1 {
-			merged[last].last = max(merged[last].last, ids.last)
-		} else {
-			merged = append(merged, ids)
-		}
-	}
-	return merged
 }
