@@ -359,3 +359,34 @@ func TestCompactionThatNeverSucceeds(t *testing.T) {
 		t.Errorf("close: %v, want ErrFailed", err)
 	}
 }
+
+// A table that had both the mark and new offsets would overlap all earlier offsets, and Pebble would write these again
+// and again.
+func TestFlushedTablesDoNotOverlapEarlierRows(t *testing.T) {
+	l := memLog(t, Options{})
+	var c chain
+	for i := event.Index(1); i <= 2; i++ {
+		if err := l.Append([]Record{{Index: i, Term: 1, Data: c.seal(t, "text")}}); err != nil {
+			t.Fatal(err)
+		}
+		_, err := l.Commit(i)
+		if err := errors.Join(err, l.flush()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	levels, err := l.db.SSTables()
+	if err != nil {
+		t.Fatal(err)
+	}
+	ends := map[byte]bool{}
+	for _, table := range slices.Concat(levels...) {
+		first, last := table.Smallest.UserKey[0], table.Largest.UserKey[0]
+		ends[last] = true
+		if last >= regionOff && first != last {
+			t.Errorf("a table reaches from region %c to region %c", first, last)
+		}
+	}
+	if !ends[regionOff] || !ends[regionEntry] {
+		t.Errorf("the tables end in the regions %v, and not in both those of offsets and of entries", ends)
+	}
+}

@@ -1,6 +1,7 @@
 package log
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -60,14 +61,19 @@ func (l *Log) storeOptions(o Options, c *compaction.Scheduler) *pebble.Options {
 		p.Levels[i].Compression = noCompression
 	}
 	p.Experimental.CompactionScheduler = c
-	// Start a new table where the region of entries begins (FORMAT.md section 3).
-	p.Experimental.SpanPolicyFunc = func(start []byte) (pebble.SpanPolicy, []byte, error) {
-		if len(start) > 0 && start[0] < regionEntry {
-			return pebble.SpanPolicy{}, entriesFrom, nil
-		}
-		return pebble.SpanPolicy{}, nil, nil
-	}
+	p.Experimental.SpanPolicyFunc = endOfTable
 	return p
+}
+
+// endOfTable makes Pebble start a new table where the region of offsets begins, and where that of entries does
+// (FORMAT.md section 3).
+func endOfTable(start []byte) (_ pebble.SpanPolicy, end []byte, _ error) {
+	for _, region := range [][]byte{offsetsFrom, entriesFrom} {
+		if bytes.Compare(start, region) < 0 {
+			return pebble.SpanPolicy{}, region, nil
+		}
+	}
+	return pebble.SpanPolicy{}, nil, nil
 }
 
 // openStore opens the Pebble instance.
