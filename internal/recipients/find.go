@@ -39,7 +39,12 @@ type Finder struct {
 	// Base returns a state at or before an event, which the caller may change, or nil if there is none. It may be nil.
 	Base logreplay.Base
 
-	maxReplayed uint64 // a replay of more events is ErrTooCostly; 0: there is no limit
+	maxReplayed uint64 // 0: there is no limit
+}
+
+// isTooCostly reports whether there are more candidates than the finder may replay.
+func (f Finder) isTooCostly(candidates auditindex.Candidates) bool {
+	return f.maxReplayed != 0 && candidates.Len() > f.maxReplayed
 }
 
 // Find answers a query. It reads the events that changed rights, and what the people did themselves, from a snapshot
@@ -83,6 +88,9 @@ func (f Finder) addReads(ctx context.Context, t *tracker) (Received, error) {
 		auditindex.People(q.People.Addresses()...), auditindex.Rooms(q.Rooms...),
 		auditindex.Kinds(event.KindHistoryRead, event.KindMessageSearched),
 	})
+	if f.isTooCostly(reads) {
+		return nil, ErrTooCostly
+	}
 	err := reads.Skim(ctx, f.Log, func(e *event.Envelope) error {
 		t.noteRead(e)
 		return nil

@@ -200,7 +200,7 @@ func TestTenTimesTheMessages(t *testing.T) {
 	}
 }
 
-// Joins of a closed room cost nothing, unless the room opens later.
+// Joins and read markers of a closed room cost nothing, unless the room opens later.
 func TestTenTimesTheJoins(t *testing.T) {
 	eventsRead := func(joins int, fromSnapshot bool) int {
 		f := newFirm(t, newPool(t, false), 1)
@@ -210,6 +210,8 @@ func TestTenTimesTheJoins(t *testing.T) {
 		f.pool.Must(t, f.device(bea), &chat.Join{Rooms: []event.RoomID{opening}})
 		for range joins {
 			f.pool.Must(t, f.device(bea), &chat.Join{Rooms: []event.RoomID{closed}})
+			f.pool.Must(t, f.device(bea), &chat.ChangeMark{Room: closed, Change: chat.MarkFollow})
+			f.pool.Must(t, f.device(bea), &chat.ChangeMark{Room: closed, Change: chat.MarkUnfollow})
 			f.pool.Must(t, f.device(bea), &chat.Part{Rooms: []event.RoomID{closed}, Reason: event.PartAsked})
 		}
 		f.open(opening)

@@ -2,6 +2,7 @@ package recipients_test
 
 import (
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -165,4 +166,31 @@ func TestFindIgnoresAMarkerAheadOfItsRoom(t *testing.T) {
 			}
 		}
 	}
+}
+
+// A read marker without a room belongs to the followed room with its instance. So it matters for an open room whether
+// a browser has removed the setting of a closed room that had the same instance.
+func TestFindWithSettingsThatShareAnInstance(t *testing.T) {
+	f := newFirm(t, newPool(t, false), 1)
+	ann, bea := f.people[0], f.people[2]
+	closed, open := f.closedRoom(ann, bea), f.closedRoom(ann)
+	f.open(open)
+	instanceOfOpen := roomxml.Instance(string(open))
+	publish := func(category, room string, instance uint64) {
+		content := roomxml.New(category, room, "room", 0, nil)
+		setting := event.Setting{Category: category, Instance: instance, Content: content}
+		f.pool.Must(t, f.device(bea), &chat.PublishSetting{Setting: setting})
+	}
+	for range 20 { // so that it pays to look for the open rooms
+		f.replyAndLeave(bea, closed, 0)
+	}
+	publish(roomxml.Follow, chat.RoomURI(domain, closed), instanceOfOpen)
+	f.pool.Must(t, f.device(bea), &chat.ChangeMark{Room: closed, Change: chat.MarkUnfollow})
+	publish(roomxml.Follow, chat.RoomURI(domain, open), 1)
+	publish(roomxml.Read, "", instanceOfOpen)
+	f.pool.Must(t, f.device(bea), &chat.RemoveSetting{Category: roomxml.Follow, Instance: 1})
+	if got := f.post(ann, open, "for all who have opened the room"); !slices.Contains(got, bea) {
+		t.Fatal("the marker has not made bea a recipient")
+	}
+	f.checkFind(2)
 }

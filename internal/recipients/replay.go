@@ -67,12 +67,12 @@ func (f Finder) replay(ctx context.Context, r *replay) error {
 		}
 	}
 	r.begin(start)
-	needed, err := f.sessionEvents(ctx, r, start.Offset()+1)
+	needed, err := f.sessionsAndMarks(ctx, r, start.Offset()+1)
 	if err != nil {
 		return err
 	}
 	needed.Add(r.otherEvents(f.Index, start.Offset()+1))
-	if f.maxReplayed != 0 && needed.Len() > f.maxReplayed {
+	if f.isTooCostly(needed) {
 		return ErrTooCostly
 	}
 	return r.run(ctx, f, needed)
@@ -85,42 +85,14 @@ func (r *replay) needsFewBefore(index *auditindex.Index) bool {
 	return index.Few(index.Find(1, max(r.first, 1)-1, auditindex.All{rights}, auditindex.All{people}))
 }
 
-// sessionEvents returns the candidates for the joins and parts that a replay needs, from an event on. They are most of
-// what people do, but change an audience only in an open room. The replay must have begun.
-func (f Finder) sessionEvents(ctx context.Context, r *replay, from event.Offset) (auditindex.Candidates, error) {
-	people := auditindex.People(slices.Sorted(maps.Keys(r.addresses))...)
-	sessionsIn := func(rooms []event.RoomID) auditindex.Candidates {
-		joinsAndParts := auditindex.Kinds(event.KindJoined, event.KindParted)
-		return f.Index.Find(from, r.last, auditindex.All{people, auditindex.Rooms(rooms...), joinsAndParts})
-	}
-	wanted := slices.Sorted(maps.Keys(r.rooms))
-	all := sessionsIn(wanted)
-	roomEvents := f.Index.Find(from, r.last,
-		auditindex.All{auditindex.Rooms(wanted...), auditindex.Kinds(event.KindRoomCreated, event.KindRoomChanged)})
-	if all.Len() <= roomEvents.Len() { // then it does not pay to find the open rooms first
-		return all, nil
-	}
-	// A room that opens later counts too, because sessions outlast that change.
-	err := roomEvents.Skim(ctx, f.Log, func(e *event.Envelope) error {
-		r.followPrivacy(e)
-		return nil
-	})
-	open := slices.DeleteFunc(slices.Sorted(maps.Keys(r.open)), func(room event.RoomID) bool { return !r.wants(room) })
-	if err != nil || len(open) == 0 {
-		return auditindex.Of(), err
-	}
-	return sessionsIn(open), nil
-}
-
-// otherEvents returns the candidates for the events that run needs besides Finder.sessionEvents, from an event on.
+// otherEvents returns the candidates for the events that run needs besides Finder.sessionsAndMarks, from an event on.
 func (r *replay) otherEvents(index *auditindex.Index, from event.Offset) auditindex.Candidates {
 	addresses := slices.Sorted(maps.Keys(r.addresses))
 	people, rooms := auditindex.People(addresses...), auditindex.Rooms(slices.Sorted(maps.Keys(r.rooms))...)
-	marks := auditindex.Kinds(event.KindMarked, event.KindSettingPublished, event.KindSettingRemoved)
 	needed := index.Find(from, r.last,
 		auditindex.All{auditindex.Kinds(logreplay.RightsKinds...)},
 		auditindex.All{auditindex.Kinds(event.KindNodeStarted, event.KindNodeLost, event.KindClockCorrected)},
-		auditindex.All{people, marks}, // of all rooms, because one setting or mark can displace another
+		auditindex.All{people, auditindex.Kinds(event.KindSettingPublished, event.KindSettingRemoved)},
 		auditindex.All{auditindex.KindsExcept(event.Kinds()...)},
 	)
 	needed.Add(index.Find(max(r.first, 1), r.last, auditindex.All{auditindex.MayMention(addresses...), rooms}))
