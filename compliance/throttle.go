@@ -16,7 +16,7 @@ const (
 	busyRest = 8                      // a feed rests this many times as long as it has worked, times the number of feeds
 	usedRest = 2                      // the same while nobody waits
 	turn     = 200 * time.Microsecond // minimum time of work before a rest
-	mostRest = 500 * time.Millisecond // maximum time of a rest
+	mostRest = 500 * time.Millisecond // maximum time of a rest, unless background work is held
 	busyFor  = 100 * time.Millisecond // how long a busy leader or a pool in use counts as such
 
 	// An entry of the log has so many events only if commands wait on the leader. So all nodes know that it is busy.

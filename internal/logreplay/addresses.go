@@ -2,8 +2,8 @@ package logreplay
 
 import "parley/log/event"
 
-// AddressKinds are the kinds of events by which an account gives up an address.
-var AddressKinds = []event.Kind{event.KindUserRenamed, event.KindUserRemoved}
+// AddressKinds are the kinds of events by which an account gets an address or gives it up.
+var AddressKinds = []event.Kind{event.KindUserCreated, event.KindUserRenamed, event.KindUserRemoved}
 
 // Addresses tells whom an address in an old event means. chat.State.Author goes by time, but all events of one log
 // entry have the same time, and an address can change its owner between two of them. The zero value is ready to use.
@@ -16,8 +16,7 @@ type addressAt struct {
 	time    event.Time
 }
 
-// Follow takes the next event. It needs those of AddressKinds. A caller that asks about other people than the authors
-// of events must also pass UserCreated.
+// Follow takes the next event. It ignores all but those of AddressKinds.
 func (a *Addresses) Follow(e *event.Envelope) {
 	var arrival event.Principal
 	switch v := e.Event.(type) {
@@ -29,7 +28,8 @@ func (a *Addresses) Follow(e *event.Envelope) {
 	case *event.UserRemoved:
 		a.endTenure(v.User, e.At, e.Offset)
 	}
-	if arrival != "" && e.Ahead != 0 { // after a clock correction, a former owner's time lasts up to this event
+	// After a clock correction, the former owner keeps the time of this event, so only the offset tells the two apart.
+	if arrival != "" && e.Ahead != 0 {
 		a.endTenure(arrival, e.At, e.Offset-1)
 	}
 }

@@ -70,7 +70,7 @@ func (f *firm) checkHold(s *chat.State, exact bool) {
 			return custodian == author || m.got[slices.Index(f.people, custodian)]
 		})
 		_, exists := s.Room(m.room)
-		exists = exists && m.offset > f.created[m.room]
+		exists = exists && m.offset > f.created[m.room] // the messages of a removed room have gone with it
 		if kept := keeps(s, m); exists && kept != theirs && (theirs || exact) {
 			f.t.Fatalf("at event %d, the hold on %v keeps event %d: %t", s.Offset(), custodians, m.offset, kept)
 		}

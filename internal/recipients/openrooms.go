@@ -12,6 +12,7 @@ import (
 )
 
 // Joins, parts and read markers are most of what people do, but they change an audience only in an open room.
+// The pool forgets the oldest of more than 50,000 marks. Without the other rooms' marks, a replay then finds too much.
 
 // sessionsAndMarks returns the candidates for the Joined, Parted and Marked events that a replay needs, from an event
 // on. The replay must have begun.
@@ -23,8 +24,14 @@ func (f Finder) sessionsAndMarks(ctx context.Context, r *replay, from event.Offs
 
 	roomEvents := f.Index.Find(from, r.last,
 		auditindex.All{auditindex.Kinds(event.KindRoomCreated, event.KindRoomChanged), wanted})
-	if f.Index.Find(from, r.last, auditindex.All{people}).Len() <= roomEvents.Len() { // it does not pay to read those
-		return f.Index.Find(from, r.last, auditindex.All{people, wanted, sessions}, allMarks), nil
+	// Finding the open rooms pays only if it reads fewer events than it can save. All events of the people are much
+	// cheaper to count than those of some kinds.
+	const clearlyMore = 10
+	if f.Index.Find(from, r.last, auditindex.All{people}).Len() <= clearlyMore*roomEvents.Len() {
+		all := f.Index.Find(from, r.last, auditindex.All{people, wanted, sessions}, allMarks)
+		if all.Len() <= roomEvents.Len() {
+			return all, nil
+		}
 	}
 	open, err := f.openRooms(ctx, r, roomEvents)
 	if err != nil || len(open) == 0 {
@@ -32,8 +39,8 @@ func (f Finder) sessionsAndMarks(ctx context.Context, r *replay, from event.Offs
 	}
 	neededMarks := auditindex.All{people, auditindex.Marks(open...), marks}
 	settings := f.Index.Find(from, r.last, auditindex.All{people, auditindex.Kinds(event.KindSettingPublished)})
-	displaces, err := f.hasRoomSettings(ctx, r, settings)
-	if displaces { // the mark of any room can drop a setting, and a setting can displace that of an open room
+	usesSettings, err := f.hasRoomSettings(ctx, r, settings)
+	if usesSettings { // the mark of a closed room can remove a setting whose instance an open room uses too
 		neededMarks = allMarks
 	}
 	return f.Index.Find(from, r.last, auditindex.All{people, auditindex.Rooms(open...), sessions}, neededMarks), err

@@ -135,20 +135,28 @@ func TestRenameToAnAddressAfterAClockCorrection(t *testing.T) {
 	correction := f.pool.Must(t, f.device(ann), &chat.ChangeMark{Room: room, Change: chat.MarkFollow}).Offset
 	f.pool.Advance(time.Hour)
 	rename := f.pool.Must(t, administrator, &chat.ChangeUser{User: zoe, To: bea, Info: enabled}).Offset
-	f.pool.Advance(time.Hour)
 	f.post(ann, room, "to zoe at her new address")
+	later := f.pool.State().Offset() + 1
+	f.pool.Advance(time.Hour)
+	for range 4 { // so that the index has the first of them
+		f.post(ann, room, "an hour later")
+	}
 
-	events, message := f.correctedLog(leap, correction), f.messages[0].offset
+	events, message := f.correctedLog(leap, correction), f.messages[1].offset
+	for offset := rename + 1; offset < later; offset++ { // as if the first post had shared the entry of the rename
+		events[offset-1].At = events[rename-1].At
+	}
 	s := stateAfter(t, events)
 	atRename := func(context.Context, event.Offset) (*chat.State, error) { return stateAfter(t, events[:rename]), nil }
 	finders := map[string]recipients.Finder{
 		"without the index": {Log: events},
 		"with the index":    {Log: events, Index: f.finder().Index},
 		"from a snapshot":   {Log: events, Base: atRename},
+		"with both":         {Log: events, Base: atRename, Index: f.finder().Index},
 	}
 	for way, finder := range finders {
 		for person, want := range map[event.Principal]bool{bea: true, former: false} {
-			q := recipients.Query{People: s.People().Find(person), First: rename + 1, Last: s.Offset()}
+			q := recipients.Query{People: s.People().Find(person), First: rename + 1, Last: message}
 			if found, err := finder.Find(t.Context(), q); err != nil || found.Has(room, message) != want {
 				t.Errorf("%s, %s has %v, and event %d should be there: %t; %v", way, person, found, message, want, err)
 			}

@@ -15,7 +15,7 @@ type tracker struct {
 	query   Query
 	tenures map[event.Principal]event.Tenures // of the query, by address
 	wanted  map[event.RoomID]bool             // empty: all rooms
-	// handovers has the addresses that the people get or give up, by the last time of the former owner.
+	// handovers has the addresses that the people get or give up, by the time of that change.
 	handovers map[event.Time][]event.Principal
 
 	state  *chat.State // the replay folds each event after follow
@@ -65,7 +65,9 @@ func newTracker(q Query) *tracker {
 	for _, tenure := range q.People {
 		t.tenures[tenure.Address] = append(t.tenures[tenure.Address], tenure)
 		for _, at := range []event.Time{tenure.From - 1, tenure.To} {
-			t.handovers[at] = append(t.handovers[at], tenure.Address)
+			if at > 0 { // otherwise that end is open
+				t.handovers[at] = append(t.handovers[at], tenure.Address)
+			}
 		}
 	}
 	for _, room := range q.Rooms {
@@ -97,7 +99,8 @@ func (t *tracker) begin(state *chat.State, owners *logreplay.Addresses) {
 
 // follow takes an event before it is folded. Events that change no audience and mention nobody may be skipped.
 func (t *tracker) follow(e *event.Envelope, c change, mentioned []event.Principal) {
-	if e.At > t.lastAt { // so a handover at the time of the last event has happened
+	// An address means its new owner from one nanosecond after the change. A later event shows that this time has come.
+	if e.At > t.lastAt {
 		t.noteChange(change{people: t.handovers[t.lastAt]})
 		t.lastAt++
 	}

@@ -2,6 +2,7 @@ package walls
 
 import (
 	"testing"
+	"time"
 
 	"parley/internal/logreplay"
 	"parley/log/event"
@@ -48,5 +49,38 @@ func TestReplayFollowsRenameWithinAnEntry(t *testing.T) {
 	}
 	if len(got.PutOut) != 1 || got.PutOut[0].User != robert {
 		t.Errorf("the barrier would have kept out %+v, want %s", got.PutOut, robert)
+	}
+}
+
+// After a clock correction, the time at which an account is created still belongs to the former owner of its address.
+// The groups that it enters in that entry are its own all the same.
+func TestNewOwnerOfAnAddressAfterAClockCorrection(t *testing.T) {
+	const (
+		bob   = "sip:bob@a.test"
+		sales = "00000000-0000-4000-8000-000000000001"
+		audit = "00000000-0000-4000-8000-000000000002"
+	)
+	var ahead event.Time
+	draft := func(e event.Event) event.Draft {
+		return event.Draft{Meta: event.Meta{By: "admin:root", Ahead: ahead}, Event: e}
+	}
+	account := &event.UserCreated{User: bob, Info: event.UserInfo{Enabled: true}}
+	log := projectionstest.NewLog(t)
+	log.Add(draft(&event.PoolFormed{Domain: "a.test"}), draft(account))
+	log.Pass(1000 * time.Hour)
+	wrongTime := log.Now()
+	log.Add(draft(&event.UserRemoved{User: bob}))
+	ahead = event.Time(999 * time.Hour)
+	log.Add(draft(&event.ClockCorrected{From: wrongTime}))
+	group := &event.GroupCreated{Group: sales, Info: event.GroupInfo{Name: "Sales"}, Members: []event.Principal{bob}}
+	head := log.Add(draft(account), draft(group))
+	pool := Pool{State: chat.NewStateToRead(), Log: log}
+	if err := logreplay.Advance(t.Context(), log, pool.State, head, nil); err != nil {
+		t.Fatal(err)
+	}
+
+	got, err := pool.careers(t.Context(), [2]event.Principal{event.GroupPrincipal(sales), event.GroupPrincipal(audit)})
+	if err != nil || len(got) != 1 || got[bob] == nil {
+		t.Errorf("the people on the sides are %v, want only %s: %v", got, bob, err)
 	}
 }

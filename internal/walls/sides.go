@@ -98,7 +98,7 @@ func (p Pool) careers(ctx context.Context, sides [2]event.Principal) (careers, e
 		if directory.IsGroup(side) {
 			kinds = append(kinds, event.KindGroupCreated, event.KindGroupChanged, event.KindGroupRemoved)
 		} else if directory.IsCollective(side) {
-			kinds = append(kinds, event.KindUserCreated, event.KindUserChanged, event.KindUnitCreated, event.KindUnitChanged)
+			kinds = append(kinds, event.KindUserChanged, event.KindUnitCreated, event.KindUnitChanged)
 		}
 	}
 	err := p.each(ctx, func(e *event.Envelope) {

@@ -71,7 +71,8 @@ func TestCILeavesOutLongTestsByDirective(t *testing.T) {
 }
 
 func TestCIRacesAThirdOfASlowPackage(t *testing.T) {
-	const concurrent, tests = `func f() { go f() }`, `func TestA() {}; func TestB() {}; func TestC() {}; func TestD() {}`
+	const concurrent = `func f() { go f() }`
+	const tests = `func TestA() {}; func TestB() {}; func TestC() {}; func TestD() {}`
 	tree := treeOf(t, map[string]string{
 		"a/a.go": concurrent, "a/a_test.go": tests,
 		"b/b.go": concurrent, "b/b_test.go": "//suite:slow it starts pools\n" + tests,
