@@ -15,10 +15,13 @@ func TestLeaderAnswers(t *testing.T) {
 		defer cancel()
 		return x.nodes[0].leaderAnswers(ctx)
 	}
+	const questions = 20 // far more than the events of the nodes' start that may still arrive
 	before := x.nodes[0].log.Head().Offset
-	until(t, "the leader answers", func() bool { return asks() == nil })
-	if after := x.nodes[0].log.Head().Offset; after != before {
-		t.Errorf("asking wrote events %d to %d", before+1, after)
+	for range questions {
+		until(t, "the leader answers", func() bool { return asks() == nil })
+	}
+	if written := x.nodes[0].log.Head().Offset - before; written >= questions/2 {
+		t.Errorf("%d questions wrote %d events", questions, written)
 	}
 	x.stop(1)
 	x.stop(2)
