@@ -28,7 +28,7 @@ func (a *Addresses) Follow(e *event.Envelope) {
 	case *event.UserRemoved:
 		a.endTenure(v.User, e.At, e.Offset)
 	}
-	// After a clock correction, the former owner keeps the time of this event, so only the offset tells the two apart.
+	// After a clock correction, the address still means its former owner at this time. So go by the offset.
 	if arrival != "" && e.Ahead != 0 {
 		a.endTenure(arrival, e.At, e.Offset-1)
 	}

@@ -12,7 +12,8 @@ import (
 )
 
 // Joins, parts and read markers are most of what people do, but they change an audience only in an open room.
-// The pool forgets the oldest of more than 50,000 marks. Without the other rooms' marks, a replay then finds too much.
+// One exception is accepted: of more than 50,000 marks, the pool forgets the oldest in rooms that are not followed. A
+// replay that skips marks does not forget them, and can find messages that such a person did not receive.
 
 // sessionsAndMarks returns the candidates for the Joined, Parted and Marked events that a replay needs, from an event
 // on. The replay must have begun.
@@ -24,8 +25,8 @@ func (f Finder) sessionsAndMarks(ctx context.Context, r *replay, from event.Offs
 
 	roomEvents := f.Index.Find(from, r.last,
 		auditindex.All{auditindex.Kinds(event.KindRoomCreated, event.KindRoomChanged), wanted})
-	// Finding the open rooms pays only if it reads fewer events than it can save. All events of the people are much
-	// cheaper to count than those of some kinds.
+	// Finding the open rooms pays only if it reads fewer events than it can save. Counting without a filter by kind
+	// is cheap, so do that first. If the people have clearly more events, it pays nearly always.
 	const clearlyMore = 10
 	if f.Index.Find(from, r.last, auditindex.All{people}).Len() <= clearlyMore*roomEvents.Len() {
 		all := f.Index.Find(from, r.last, auditindex.All{people, wanted, sessions}, allMarks)
@@ -40,7 +41,7 @@ func (f Finder) sessionsAndMarks(ctx context.Context, r *replay, from event.Offs
 	neededMarks := auditindex.All{people, auditindex.Marks(open...), marks}
 	settings := f.Index.Find(from, r.last, auditindex.All{people, auditindex.Kinds(event.KindSettingPublished)})
 	usesSettings, err := f.hasRoomSettings(ctx, r, settings)
-	if usesSettings { // the mark of a closed room can remove a setting whose instance an open room uses too
+	if usesSettings { // the mark of a closed room can remove a setting whose number an open room uses too
 		neededMarks = allMarks
 	}
 	return f.Index.Find(from, r.last, auditindex.All{people, auditindex.Rooms(open...), sessions}, neededMarks), err

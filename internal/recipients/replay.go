@@ -97,7 +97,7 @@ func (r *replay) otherEvents(index *auditindex.Index, from event.Offset) auditin
 	)
 	needed.Add(index.Find(max(r.first, 1), r.last, auditindex.All{auditindex.MayMention(addresses...), rooms}))
 	needed.Add(auditindex.Of(r.visited...))
-	needed.Add(auditindex.Range(max(from, r.last), r.last)) // tracker.follow needs its time
+	needed.Add(auditindex.Range(max(from, r.last), r.last)) // tracker.follow needs the time of the last event
 	return needed
 }
 

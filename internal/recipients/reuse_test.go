@@ -138,12 +138,12 @@ func TestRenameToAnAddressAfterAClockCorrection(t *testing.T) {
 	f.post(ann, room, "to zoe at her new address")
 	later := f.pool.State().Offset() + 1
 	f.pool.Advance(time.Hour)
-	for range 4 { // so that the index has the first of them
+	for range 4 { // events after the last full block of the index are always read
 		f.post(ann, room, "an hour later")
 	}
 
 	events, message := f.correctedLog(leap, correction), f.messages[1].offset
-	for offset := rename + 1; offset < later; offset++ { // as if the first post had shared the entry of the rename
+	for offset := rename + 1; offset < later; offset++ { // so the trackers first check at the time of the rename
 		events[offset-1].At = events[rename-1].At
 	}
 	s := stateAfter(t, events)

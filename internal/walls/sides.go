@@ -71,7 +71,8 @@ type link struct {
 	span
 }
 
-// tree is the history of a directory. Folding one for each question would take seconds, and this reads only what the sides need.
+// tree is the history of a directory. Folding one for each question would take seconds. This reads only
+// the changes of addresses, and what the sides need.
 type tree struct {
 	s      *chat.State
 	links  map[event.Principal][]*link     // by container

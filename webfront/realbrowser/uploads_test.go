@@ -271,7 +271,8 @@ func TestCopiesAfterRemoval(t *testing.T) {
 
 	tool("message", "rm", "Lobby", "--force", "--remove", "--filter", "contract")
 	said := tool("backup", "create", "--full", filepath.Join(t.TempDir(), "backup"))
-	if !strings.Contains(said, ": 1 files that users share") || !strings.Contains(said, "have delivered the removal: early") {
+	if !strings.Contains(said, ": 1 files that users share") ||
+		!strings.Contains(said, "have delivered the removal: early") {
 		t.Errorf("the backup must have one file, and name the paused feed:\n%s", said)
 	}
 

@@ -111,7 +111,7 @@ func (d *Desk) Moment(ctx context.Context, id event.RoomID, at event.Time) (Room
 }
 
 // addressesBefore returns what tells whom the addresses in a change of roles mean. It reads the log only in the rare
-// case that one of them was given up at the very time of the change.
+// case that one of them changed its owner at the very time of the change.
 func (d *Desk) addressesBefore(
 	ctx context.Context, e *event.Envelope, access []event.Access,
 ) (addresses logreplay.Addresses, err error) {
