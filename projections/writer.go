@@ -28,7 +28,23 @@ var writers = sync.Pool{New: func() any { return new(writer) }}
 type change struct {
 	place           int // among the changes
 	key, value, end int // in bytes
-	deletes         bool
+	kind            changeKind
+}
+
+type changeKind byte
+
+const (
+	sets changeKind = iota
+	deletes
+	updates // the value is in writer.updated; a copy would double the memory of a large run
+)
+
+// value returns what the last change of a key sets.
+func (w *writer) value(c change) []byte {
+	if c.kind == updates {
+		return w.updated[string(w.bytes[c.key:c.value])]
+	}
+	return w.bytes[c.value:c.end]
 }
 
 func newWriter(s *Store, prefix []byte) *writer {
@@ -39,6 +55,7 @@ func newWriter(s *Store, prefix []byte) *writer {
 
 func (w *writer) close() {
 	_ = w.b.Close() // never committed twice, so there is no error
+	w.b, w.updated = nil, nil
 	writers.Put(w)
 }
 
@@ -55,7 +72,7 @@ func (w *writer) undoRun() {
 // lookBack is how many changes add compares with a new one. Some rows change with every event.
 const lookBack = 6
 
-func (w *writer) add(key, value []byte, deletes bool) {
+func (w *writer) add(key, value []byte, kind changeKind) {
 	for i := len(w.changes) - 1; i >= max(w.earlier, len(w.changes)-lookBack); i-- {
 		c := &w.changes[i]
 		if !bytes.Equal(w.bytes[c.key:c.value], key) {
@@ -65,19 +82,19 @@ func (w *writer) add(key, value []byte, deletes bool) {
 			break
 		}
 		copy(w.bytes[c.value:c.end], value)
-		c.deletes = deletes
+		c.kind = kind
 		return
 	}
 	at := len(w.bytes)
 	w.bytes = append(append(w.bytes, key...), value...)
-	w.changes = append(w.changes, change{len(w.changes), at, at + len(key), len(w.bytes), deletes})
+	w.changes = append(w.changes, change{len(w.changes), at, at + len(key), len(w.bytes), kind})
 }
 
 // Set implements Writer.
-func (w *writer) Set(key, value []byte) error { w.add(key, value, false); return nil }
+func (w *writer) Set(key, value []byte) error { w.add(key, value, sets); return nil }
 
 // Delete implements Writer.
-func (w *writer) Delete(key []byte) error { w.add(key, nil, true); return nil }
+func (w *writer) Delete(key []byte) error { w.add(key, nil, deletes); return nil }
 
 // Update implements Updater.
 func (w *writer) Update(key []byte, change func(old []byte) ([]byte, error)) (err error) {
@@ -95,7 +112,10 @@ func (w *writer) Update(key []byte, change func(old []byte) ([]byte, error)) (er
 		w.updated = map[string][]byte{}
 	}
 	w.updated[string(key)] = value
-	w.add(key, value, value == nil)
+	if value == nil {
+		return w.Delete(key)
+	}
+	w.add(key, nil, updates)
 	return nil
 }
 
@@ -104,7 +124,7 @@ func (w *writer) Update(key []byte, change func(old []byte) ([]byte, error)) (er
 func (w *writer) Get(key []byte) (value []byte, ok bool, err error) {
 	for _, c := range slices.Backward(w.changes) {
 		if bytes.Equal(w.bytes[c.key:c.value], key) {
-			return slices.Clone(w.bytes[c.value:c.end]), !c.deletes, nil
+			return slices.Clone(w.value(c)), c.kind != deletes, nil
 		}
 	}
 	if w.b.Empty() {
@@ -126,10 +146,10 @@ func (w *writer) flush() (err error) {
 		if err != nil || i+1 < len(w.changes) && bytes.Equal(key(c), key(w.changes[i+1])) {
 			continue
 		}
-		if full = append(full[:len(w.prefix)], key(c)...); c.deletes {
+		if full = append(full[:len(w.prefix)], key(c)...); c.kind == deletes {
 			err = w.b.Delete(full, nil)
 		} else {
-			err = w.b.Set(full, w.bytes[c.value:c.end], nil)
+			err = w.b.Set(full, w.value(c), nil)
 		}
 	}
 	w.bytes, w.changes, w.earlier = w.bytes[:0], w.changes[:0], 0
