@@ -80,6 +80,9 @@ func (s *State) Rows() iter.Seq2[[]byte, []byte] { return s.state.Rows() }
 // RowsToRead returns all rows but the remembered commands and their keys, in key order, to load into a state of NewStateToRead.
 func (s *State) RowsToRead() iter.Seq2[[]byte, []byte] { return s.state.RowsToRead() }
 
+// ScanRowsToRead is RowsToRead without garbage: the next row may overwrite the key and the value.
+func (s *State) ScanRowsToRead() iter.Seq2[[]byte, []byte] { return s.state.ScanRowsToRead() }
+
 // Load fills an empty state with saved rows, in any order. Errors about rows that cannot be decoded or belong to no
 // table are of class event.ErrCorrupt.
 func (s *State) Load(rows iter.Seq2[[]byte, []byte]) error { return s.state.Load(rows) }

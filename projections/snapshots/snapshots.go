@@ -260,7 +260,7 @@ func write(f io.Writer, version int, now *chat.State, step func()) error {
 	if _, err := w.Write(n[:]); err != nil {
 		return err
 	}
-	for k, v := range now.RowsToRead() {
+	for k, v := range now.ScanRowsToRead() {
 		step()
 		binary.BigEndian.PutUint32(n[:4], uint32(len(k)))
 		binary.BigEndian.PutUint32(n[4:], uint32(len(v)))

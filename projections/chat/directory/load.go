@@ -40,13 +40,15 @@ func (t *memberTable) Load(key, value []byte) error {
 }
 
 // Each is table.Rows'.
-func (t *memberTable) Each(yield func(key, value []byte) bool) bool {
+func (t *memberTable) Each(yield func(key, value []byte) bool) bool { return t.EachIn(nil, yield) }
+
+// EachIn implements table.BufferedRows.
+func (t *memberTable) EachIn(row *table.Buffer, yield func(key, value []byte) bool) bool {
 	d := (*Directory)(t)
 	more := true
 	d.groups.Scan(func(g *Group) bool {
-		p := event.GroupPrincipal(g.ID)
-		for m := range d.Members(p) {
-			if more = yield(d.memberKey(p, m), nil); !more {
+		for m := range d.Members(event.GroupPrincipal(g.ID)) {
+			if more = yield(row.Key(d.prefix, string(g.ID), string(m)), nil); !more {
 				break
 			}
 		}

@@ -144,8 +144,14 @@ func (m *Memory) Link() {
 }
 
 // Each implements table.Rows. It sorts the rows by id.
-func (m *Memory) Each(yield func(key, value []byte) bool) bool {
-	return m.rows.byID(func(x *seen) bool { return yield(m.key(x), table.Encode(x, (*seen).code)) })
+func (m *Memory) Each(yield func(key, value []byte) bool) bool { return m.EachIn(nil, yield) }
+
+// EachIn implements table.BufferedRows.
+func (m *Memory) EachIn(row *table.Buffer, yield func(key, value []byte) bool) bool {
+	return m.rows.byID(func(x *seen) bool {
+		id := x.id.id()
+		return yield(row.Key(m.prefix, string(id[:])), table.EncodeIn(row, x, (*seen).code))
+	})
 }
 
 // Remember records the command that caused the event at an offset, with two words of its result, both 0 if this event

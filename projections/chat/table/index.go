@@ -46,13 +46,13 @@ func While[V any](from func(*V, func(*V) bool), like *V, in func(*V) bool) (rows
 
 // index implements Index.
 type index[V any] struct {
-	tree Tree[indexed]
+	tree Tree[indexed[V]]
 	hint func(*V) uint64
 }
 
-type indexed struct {
+type indexed[V any] struct {
 	hint uint64
-	row  any // *V
+	row  *V
 }
 
 // NewIndex returns an index ordered by hint, then by less. Rows that belong together must have the same hint. In a
@@ -62,23 +62,23 @@ func NewIndex[V any](hint func(*V) uint64, less func(a, b *V) bool) Index[V] {
 }
 
 func newIndex[V any](hint func(*V) uint64, less func(a, b *V) bool) *index[V] {
-	return &index[V]{hint: hint, tree: NewTree(func(a, b indexed) bool {
+	return &index[V]{hint: hint, tree: newTree(indexDegree, func(a, b indexed[V]) bool {
 		if a.hint != b.hint {
 			return a.hint < b.hint
 		}
-		return less(a.row.(*V), b.row.(*V))
+		return less(a.row, b.row)
 	})}
 }
 
 func (x *index[V]) Copy() Index[V] { return &index[V]{hint: x.hint, tree: x.tree.Copy()} }
 
-func (x *index[V]) at(v *V) indexed { return indexed{x.hint(v), v} }
+func (x *index[V]) at(v *V) indexed[V] { return indexed[V]{x.hint(v), v} }
 
 func (x *index[V]) Len() int { return x.tree.Len() }
 
 func (x *index[V]) Get(like *V) *V {
 	r, _ := x.tree.Get(x.at(like))
-	return pointer[V](r.row)
+	return r.row
 }
 
 func (x *index[V]) Set(v *V) bool {
@@ -87,11 +87,11 @@ func (x *index[V]) Set(v *V) bool {
 }
 
 func (x *index[V]) Fill(rows []*V, each func(*V)) {
-	list := make([]indexed, len(rows))
+	list := make([]indexed[V], len(rows))
 	for i, v := range rows {
 		list[i] = x.at(v)
 	}
-	slices.SortFunc(list, func(a, b indexed) int {
+	slices.SortFunc(list, func(a, b indexed[V]) int {
 		switch {
 		case x.tree.Less(a, b):
 			return -1
@@ -101,7 +101,7 @@ func (x *index[V]) Fill(rows []*V, each func(*V)) {
 		return 0
 	})
 	for _, r := range list {
-		each(r.row.(*V))
+		each(r.row)
 		x.tree.Load(r)
 	}
 }
@@ -112,11 +112,11 @@ func (x *index[V]) Remove(v *V) bool {
 }
 
 func (x *index[V]) Scan(f func(*V) bool) {
-	x.tree.Scan(func(r indexed) bool { return f(r.row.(*V)) })
+	x.tree.Scan(func(r indexed[V]) bool { return f(r.row) })
 }
 
 func (x *index[V]) From(like *V, f func(*V) bool) {
-	x.tree.Ascend(x.at(like), func(r indexed) bool { return f(r.row.(*V)) })
+	x.tree.Ascend(x.at(like), func(r indexed[V]) bool { return f(r.row) })
 }
 
 // Tupled is a table whose rows have several strings as their key.
@@ -175,10 +175,13 @@ func (t *tupled[V]) Load(key, value []byte) error {
 	return decode(t.dec, key, value, t.key, t.code, func(v *V) { t.tree.Load(t.at(v)) })
 }
 
-func (t *tupled[V]) Each(yield func(key, value []byte) bool) (more bool) {
+func (t *tupled[V]) Each(yield func(key, value []byte) bool) bool { return t.EachIn(nil, yield) }
+
+// EachIn implements BufferedRows.
+func (t *tupled[V]) EachIn(row *Buffer, yield func(key, value []byte) bool) (more bool) {
 	more = true
 	t.Scan(func(v *V) bool {
-		more = yield(t.key(v), Encode(v, t.code))
+		more = yield(row.Key(t.prefix, t.parts(v)...), EncodeIn(row, v, t.code))
 		return more
 	})
 	return more

@@ -9,7 +9,7 @@ import (
 // The indexes of sessions, roles and invitations have millions of rows in a large pool.
 func TestIndexWastesLittleMemory(t *testing.T) {
 	type session struct{ user, room uint64 }
-	const users, rooms, most = 5000, 16, 42 // an entry has 24 bytes
+	const users, rooms, most = 5000, 16, 30 // an entry has 16 bytes
 	rng := rand.New(rand.NewPCG(1, 2))
 	var rows []session
 	for range users {

@@ -37,7 +37,11 @@ func Key(prefix byte, parts ...string) []byte {
 	for _, p := range parts {
 		n += len(p)
 	}
-	k := append(make([]byte, 0, n), prefix)
+	return appendKey(make([]byte, 0, n), prefix, parts)
+}
+
+func appendKey(k []byte, prefix byte, parts []string) []byte {
+	k = append(k, prefix)
 	for i, p := range parts {
 		if i > 0 {
 			k = append(k, 0)
@@ -239,10 +243,13 @@ func (t *keyed[K, V]) Load(key, value []byte) error {
 	})
 }
 
-func (t *keyed[K, V]) Each(yield func(key, value []byte) bool) (more bool) {
+func (t *keyed[K, V]) Each(yield func(key, value []byte) bool) bool { return t.EachIn(nil, yield) }
+
+// EachIn implements BufferedRows.
+func (t *keyed[K, V]) EachIn(row *Buffer, yield func(key, value []byte) bool) (more bool) {
 	more = true
 	t.Scan(func(v *V) bool {
-		more = yield(t.key(v), Encode(v, t.code))
+		more = yield(row.Key(t.prefix, string(t.id(v))), EncodeIn(row, v, t.code))
 		return more
 	})
 	return more

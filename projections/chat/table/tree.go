@@ -26,14 +26,19 @@ type tree[T any] struct{ *btree.BTreeG[T] }
 
 func (t tree[T]) Copy() Tree[T] { return tree[T]{t.BTreeG.Copy()} }
 
-// degree keeps the nodes small: the first change after a copy of the tree copies every node on its path.
+// The degrees keep the nodes small: the first change after a copy of the tree copies every node on its path.
 //
-// A node has up to 2*degree-1 items, and half as many after a split. With this degree, append gives such a half of an
-// Index exactly the capacity of a full node. With most others it doubles the capacity once more for the last item.
-const degree = 16
+// A node has up to 2*degree-1 items, and half as many after a split. With these degrees, append gives such a half
+// exactly the capacity of a full node. With most others it doubles the capacity once more for the last item.
+const (
+	degree      = 16 // for items of 24 or 40 bytes
+	indexDegree = 18 // for the 16 bytes of an item of an Index
+)
 
 // NewTree returns an empty tree without locks. One goroutine owns it.
-func NewTree[T any](less func(a, b T) bool) Tree[T] {
+func NewTree[T any](less func(a, b T) bool) Tree[T] { return newTree(degree, less) }
+
+func newTree[T any](degree int, less func(a, b T) bool) Tree[T] {
 	return tree[T]{btree.NewBTreeGOptions(less, btree.Options{Degree: degree, NoLocks: true})}
 }
 

@@ -80,9 +80,12 @@ func (t *unordered[K, V]) Load(key, value []byte) error {
 	return Decode(key, value, t.key, t.code, func(v *V) { t.hash.Set(v) })
 }
 
-func (t *unordered[K, V]) Each(yield func(key, value []byte) bool) bool {
+func (t *unordered[K, V]) Each(yield func(key, value []byte) bool) bool { return t.EachIn(nil, yield) }
+
+// EachIn implements BufferedRows.
+func (t *unordered[K, V]) EachIn(row *Buffer, yield func(key, value []byte) bool) bool {
 	for _, v := range t.Sorted() {
-		if !yield(t.key(v), Encode(v, t.code)) {
+		if !yield(row.Key(t.prefix, string(t.id(v))), EncodeIn(row, v, t.code)) {
 			return false
 		}
 	}

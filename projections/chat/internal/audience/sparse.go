@@ -37,7 +37,7 @@ func FoldAfterGap(s *state.State, e *event.Envelope) error {
 	switch v := e.Event.(type) {
 	case *event.Joined:
 		if session := s.FindSession(e.Room, e.By, v.Endpoint, e.Node); session != nil {
-			ended = append(ended, *session)
+			ended = append(ended, session.Session())
 		}
 	case *event.Parted:
 		if !s.Joined(e.Room, e.By, v.Endpoint, e.Node) {

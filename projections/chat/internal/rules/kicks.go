@@ -70,16 +70,16 @@ type Losing struct {
 	S     *state.State
 	P     *plan.Plan
 	After map[event.Principal]*state.User // as planned; nil: removed
-	out   []*state.Session
+	out   []*state.StoredSession
 }
 
 // Sessions returns the collected sessions without duplicates.
 func (l *Losing) Sessions() (out []state.Session) {
-	slices.SortFunc(l.out, func(a, b *state.Session) int {
+	slices.SortFunc(l.out, func(a, b *state.StoredSession) int {
 		return cmp.Or(cmp.Compare(a.Room, b.Room), cmp.Compare(a.User, b.User), cmp.Compare(a.Endpoint, b.Endpoint), cmp.Compare(a.Node, b.Node))
 	})
 	for _, x := range slices.Compact(l.out) { // an account may be both changed and moved
-		out = append(out, *x)
+		out = append(out, x.Session())
 	}
 	return out
 }
@@ -99,15 +99,12 @@ func (l *Losing) InRooms(rooms []event.RoomID) {
 }
 
 func (l *Losing) ofUser(u event.Principal) {
-	l.S.SessionIndex.From(&state.Session{User: u}, func(x *state.Session) bool {
-		if x.User == u {
-			l.look(x)
-		}
-		return x.User == u
-	})
+	for x := range l.S.StoredSessionsOf(u) {
+		l.look(x)
+	}
 }
 
-func (l *Losing) look(x *state.Session) {
+func (l *Losing) look(x *state.StoredSession) {
 	if l.S.Over(x) || l.P.After(x.User) != x.User { // a rename ends all sessions
 		return
 	}

@@ -16,7 +16,7 @@ func TestOccupancyIsLikeAMap(t *testing.T) {
 	beginnings := []string{"sip:", "sip:a", "sip:a.long.name", "sip:\u00e9", "node:", "si", "tel:"}
 	keys := func(o occupancy) (out []string) {
 		for x := range o.All() {
-			out = append(out, fmt.Sprint(string(x.key()), " ", x.Since))
+			out = append(out, fmt.Sprint(string(new(x.Session()).key()), " ", x.Since))
 		}
 		return out
 	}
@@ -28,10 +28,10 @@ func TestOccupancyIsLikeAMap(t *testing.T) {
 		x := &Session{User: event.Principal(user), Endpoint: event.Endpoint(fmt.Sprint(rng.IntN(2))), Since: step}
 		x.Node = event.NodeID(fmt.Sprint("n", rng.IntN(2)))
 		if rng.IntN(3) == 0 {
-			now = now.Without(occupantOf(x))
+			now = now.Without(occupantOf(x.stored()))
 			delete(model, string(x.key()))
 		} else {
-			now = now.With(occupantOf(x))
+			now = now.With(occupantOf(x.stored()))
 			model[string(x.key())] = step
 		}
 		if step%7 != 0 {

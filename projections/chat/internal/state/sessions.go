@@ -21,6 +21,35 @@ type Session struct {
 	Since       event.Offset      `wire:"6"`
 }
 
+// StoredSession is a Session as the tables have it. A large pool has more than a million, so the sessions of one client
+// share what is equal in them.
+type StoredSession struct {
+	Room event.RoomID
+	*sessionClient
+	Since event.Offset
+}
+
+// sessionClient is who has a session, and where. It is never changed.
+type sessionClient struct {
+	User        event.Principal
+	Endpoint    event.Endpoint
+	Node        event.NodeID
+	Incarnation event.Incarnation
+}
+
+// Session returns the session as a value of its own.
+func (x *StoredSession) Session() Session {
+	return Session{
+		Room: x.Room, User: x.User, Endpoint: x.Endpoint, Node: x.Node, Incarnation: x.Incarnation, Since: x.Since,
+	}
+}
+
+// stored returns the session in the form of the tables. It shares nothing yet.
+func (x Session) stored() *StoredSession {
+	client := &sessionClient{User: x.User, Endpoint: x.Endpoint, Node: x.Node, Incarnation: x.Incarnation}
+	return &StoredSession{Room: x.Room, sessionClient: client, Since: x.Since}
+}
+
 // Participant is a user in the roster of a room.
 type Participant struct {
 	User    event.Principal
@@ -34,9 +63,8 @@ func (s *State) joined(e *event.Envelope, v *event.Joined, save Saver) error {
 	if t.Participants <= 0 && s.RoomTable.Get(e.Room) == nil { // a room with participants cannot be removed
 		return contradiction("there is no room %s", e.Room)
 	}
-	x := &Session{Room: t.room, User: e.By, Endpoint: v.Endpoint, Node: e.Node, Incarnation: v.Incarnation}
-	x.Since = e.Offset
-	s.shareSession(x)
+	client := sessionClient{User: e.By, Endpoint: v.Endpoint, Node: e.Node, Incarnation: v.Incarnation}
+	x := &StoredSession{Room: t.room, sessionClient: s.sharedClient(client), Since: e.Offset}
 	participates := s.Participates(x.Room, x.User)
 	if participates && s.Joined(x.Room, x.User, x.Endpoint, x.Node) {
 		return contradiction("%s has already joined room %s on this endpoint", e.By, e.Room)
@@ -49,16 +77,17 @@ func (s *State) joined(e *event.Envelope, v *event.Joined, save Saver) error {
 		s.Tallies.Put(save, t)
 	}
 	if save != nil {
-		save.Set(x.key(), table.Encode(x, (*Session).code))
+		row := x.Session()
+		save.Set(row.key(), table.Encode(&row, (*Session).code))
 	}
 	s.SessionIndex.Set(x)
-	s.sessionsOn, s.lastOpened = s.sessionsOn.plus(x.Node, +1), x
+	s.sessionsOn, s.lastClient = s.sessionsOn.plus(x.Node, +1), x.sessionClient
 	return nil
 }
 
 // userHint is a hash, because many addresses begin alike. The order of users differs between nodes, so only the
 // sweep of remains, which readers and hashes do not see, may depend on it.
-func (x *Session) userHint() uint64 { return maphash.String(hintSeed, string(x.User)) }
+func (x *StoredSession) userHint() uint64 { return maphash.String(hintSeed, string(x.User)) }
 
 var hintSeed = maphash.MakeSeed()
 
@@ -67,7 +96,7 @@ func (x *Session) key() []byte {
 	return table.Key(rowSession, string(x.Room), string(x.User), string(x.Endpoint), string(x.Node))
 }
 
-func sessionsByUser(a, b *Session) bool {
+func sessionsByUser(a, b *StoredSession) bool {
 	if a.User != b.User {
 		return a.User < b.User
 	}
@@ -107,30 +136,43 @@ func (c sessionCounts) plus(node event.NodeID, change int) sessionCounts {
 	return changed
 }
 
-// shareSession replaces the user, endpoint and node of a session by equal strings of the state, to save memory.
-func (s *State) shareSession(x *Session) {
-	if last := s.lastOpened; last != nil && last.User == x.User && last.Endpoint == x.Endpoint && last.Node == x.Node {
-		x.User, x.Endpoint, x.Node = last.User, last.Endpoint, last.Node
-		return
+// sharedClient returns an equal client of another session, to save memory, or a new one with strings of the state.
+func (s *State) sharedClient(client sessionClient) *sessionClient {
+	if s.lastClient != nil && *s.lastClient == client {
+		return s.lastClient
 	}
-	if u := s.Dir.User(x.User); u != nil {
-		x.User = u.URI
-	}
-	if n := s.NodeTable.Get(x.Node); n != nil {
-		x.Node = n.ID
-	}
-	looked := 0
-	s.SessionIndex.From(&Session{User: x.User}, func(y *Session) bool {
-		if y.User == x.User && y.Endpoint == x.Endpoint {
-			x.Endpoint = y.Endpoint
-			return false
+	const mostCompared = 4 // a user has few endpoints
+	compared := 0
+	for x := range s.StoredSessionsOf(client.User) {
+		if *x.sessionClient == client {
+			return x.sessionClient
 		}
-		looked++
-		return y.User == x.User && looked < 4 // a user has few endpoints
-	})
+		if compared++; compared == mostCompared {
+			break
+		}
+	}
+	return s.newClient(client)
 }
 
-func (s *State) closeSession(save Saver, x *Session) {
+// newClient returns a copy of a client, with the strings that the state has for its user and its node.
+func (s *State) newClient(client sessionClient) *sessionClient {
+	if u := s.Dir.User(client.User); u != nil {
+		client.User = u.URI
+	}
+	if n := s.NodeTable.Get(client.Node); n != nil {
+		client.Node = n.ID
+	}
+	return &client
+}
+
+// StoredSessionsOf returns the sessions of a user by room, also those that have ended and are not yet swept.
+func (s *State) StoredSessionsOf(user event.Principal) iter.Seq[*StoredSession] {
+	return func(yield func(*StoredSession) bool) {
+		s.SessionIndex.From(Session{User: user}.stored(), func(x *StoredSession) bool { return x.User == user && yield(x) })
+	}
+}
+
+func (s *State) closeSession(save Saver, x *StoredSession) {
 	s.sessionsOn = s.sessionsOn.plus(x.Node, -1)
 	if s.dropSession(save, x); !s.Participates(x.Room, x.User) {
 		t := s.Tally(x.Room)
@@ -139,10 +181,11 @@ func (s *State) closeSession(save Saver, x *Session) {
 	}
 }
 
-func (s *State) dropSession(save Saver, x *Session) {
+func (s *State) dropSession(save Saver, x *StoredSession) {
 	s.SessionIndex.Remove(x)
 	if save != nil {
-		save.Delete(x.key())
+		row := x.Session()
+		save.Delete(row.key())
 	}
 	if old := s.Tallies.Get(x.Room); old != nil { // remains can outlast their room
 		t := *old
@@ -153,7 +196,7 @@ func (s *State) dropSession(save Saver, x *Session) {
 
 // Participates reports whether a user has a session in a room, on any endpoint and node.
 func (s *State) Participates(room event.RoomID, user event.Principal) (found bool) {
-	s.SessionIndex.From(&Session{Room: room, User: user}, func(x *Session) bool {
+	s.SessionIndex.From(Session{Room: room, User: user}.stored(), func(x *StoredSession) bool {
 		if x.User != user || x.Room != room {
 			return false
 		}
@@ -173,8 +216,9 @@ func (s *State) AnnouncesPresence(room event.RoomID) bool {
 
 // FindSession finds a session through its user, who has few; a room may have thousands.
 func (s *State) FindSession(room event.RoomID, user event.Principal, endpoint event.Endpoint,
-	node event.NodeID) *Session {
-	if x := s.SessionIndex.Get(&Session{Room: room, User: user, Endpoint: endpoint, Node: node}); x != nil && !s.Over(x) {
+	node event.NodeID) *StoredSession {
+	wanted := Session{Room: room, User: user, Endpoint: endpoint, Node: node}
+	if x := s.SessionIndex.Get(wanted.stored()); x != nil && !s.Over(x) {
 		return x
 	}
 	return nil
@@ -186,13 +230,13 @@ func (s *State) Joined(room event.RoomID, user event.Principal, endpoint event.E
 }
 
 // OpenIn returns the open sessions of a room, by user. t may be nil.
-func (s *State) OpenIn(t *tally) iter.Seq[*Session] {
-	return func(yield func(*Session) bool) {
+func (s *State) OpenIn(t *tally) iter.Seq[*StoredSession] {
+	return func(yield func(*StoredSession) bool) {
 		if t == nil {
 			return
 		}
 		for x := range t.sessions.All() {
-			if !s.Over(x.Session) && !yield(x.Session) {
+			if !s.Over(x.StoredSession) && !yield(x.StoredSession) {
 				return
 			}
 		}
@@ -204,7 +248,7 @@ func (s *State) Sessions() iter.Seq[Session] {
 	return func(yield func(Session) bool) {
 		for _, t := range s.Tallies.Sorted() {
 			for x := range s.OpenIn(t) {
-				if !yield(*x) {
+				if !yield(x.Session()) {
 					return
 				}
 			}
@@ -215,16 +259,14 @@ func (s *State) Sessions() iter.Seq[Session] {
 // SessionsIn returns the sessions of a room, by user.
 func (s *State) SessionsIn(room event.RoomID) iter.Seq[Session] {
 	return func(yield func(Session) bool) {
-		s.OpenIn(s.Tallies.Get(room))(func(x *Session) bool { return yield(*x) })
+		s.OpenIn(s.Tallies.Get(room))(func(x *StoredSession) bool { return yield(x.Session()) })
 	}
 }
 
 // SessionsOf returns the sessions of a user, by room.
 func (s *State) SessionsOf(user event.Principal) iter.Seq[Session] {
 	return func(yield func(Session) bool) {
-		s.SessionIndex.From(&Session{User: user}, func(x *Session) bool {
-			return x.User == user && (s.Over(x) || yield(*x))
-		})
+		s.StoredSessionsOf(user)(func(x *StoredSession) bool { return s.Over(x) || yield(x.Session()) })
 	}
 }
 
@@ -285,7 +327,7 @@ func (s *State) Heard(room event.RoomID, user event.Principal, endpoint event.En
 // PeoplePresent returns the number of users who are in a room.
 func (s *State) PeoplePresent() (n int) {
 	var last event.Principal
-	s.SessionIndex.Scan(func(x *Session) bool {
+	s.SessionIndex.Scan(func(x *StoredSession) bool {
 		if x.User != last && !s.Over(x) {
 			n, last = n+1, x.User
 		}

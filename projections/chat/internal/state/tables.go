@@ -129,16 +129,24 @@ func (s *State) tables() map[byte]table.Rows {
 }
 
 // RowsToRead returns all rows but the remembered commands and their keys, in key order, to load into a state of NewStateToRead.
-func (s *State) RowsToRead() iter.Seq2[[]byte, []byte] { return s.content(RowSeen, rowCommandKeys) }
+func (s *State) RowsToRead() iter.Seq2[[]byte, []byte] {
+	return s.content(nil, RowSeen, rowCommandKeys)
+}
+
+// ScanRowsToRead is RowsToRead without garbage: the next row may overwrite the key and the value.
+func (s *State) ScanRowsToRead() iter.Seq2[[]byte, []byte] {
+	return s.content(new(table.Buffer), RowSeen, rowCommandKeys)
+}
 
 // Rows returns all rows in key order.
-func (s *State) Rows() iter.Seq2[[]byte, []byte] { return s.content() }
+func (s *State) Rows() iter.Seq2[[]byte, []byte] { return s.content(nil) }
 
-func (s *State) content(without ...byte) iter.Seq2[[]byte, []byte] {
+// content yields the rows of all tables but some. With a buffer, the next row may overwrite the key and the value.
+func (s *State) content(buffer *table.Buffer, without ...byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(key, value []byte) bool) {
 		tables := s.tables()
 		for p := RowHead; p <= rowLast; p++ {
-			if t := tables[p]; !slices.Contains(without, p) && t != nil && !t.Each(yield) {
+			if t := tables[p]; !slices.Contains(without, p) && t != nil && !table.EachIn(buffer, t, yield) {
 				return
 			}
 		}
@@ -176,7 +184,7 @@ func (s *State) Hash() [32]byte { return s.HashInSteps(func() {}) }
 func (s *State) HashInSteps(step func()) [32]byte {
 	h := sha256.New()
 	var n [8]byte
-	for k, v := range s.Rows() {
+	for k, v := range s.content(new(table.Buffer)) {
 		if step(); !s.Uses(event.Format03) { // nodes of version 0.2 must get the same hash
 			switch k[0] {
 			case RowSignIn, RowEnding, RowOwner, rowMark:

@@ -103,7 +103,7 @@ func (d Decider) Part(c *Part) (rules.Decision, error) {
 		asked[id] = struct{}{}
 		x := d.State.FindSession(id, d.By, d.Endpoint, d.Node)
 		if x != nil {
-			out.Events = append(out.Events, d.Parted(x, reason))
+			out.Events = append(out.Events, d.Parted(new(x.Session()), reason))
 			continue
 		}
 		if reason != event.PartAsked {
