@@ -3,6 +3,7 @@ package projections
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"slices"
 	"sync"
 
@@ -36,10 +37,10 @@ type changeKind byte
 const (
 	sets changeKind = iota
 	deletes
-	updates // the value is in writer.updated; a copy would double the memory of a large run
+	updates // the value is in writer.updated; a second copy would double the memory of a large run
 )
 
-// value returns what the last change of a key sets.
+// value returns what a change sets. It is valid only for the last change of a key.
 func (w *writer) value(c change) []byte {
 	if c.kind == updates {
 		return w.updated[string(w.bytes[c.key:c.value])]
@@ -111,7 +112,7 @@ func (w *writer) Update(key []byte, change func(old []byte) ([]byte, error)) (er
 	if w.updated == nil {
 		w.updated = map[string][]byte{}
 	}
-	w.updated[string(key)] = value
+	w.updated[string(key)] = slices.Clone(value) // change may use its memory again
 	if value == nil {
 		return w.Delete(key)
 	}
@@ -146,10 +147,14 @@ func (w *writer) flush() (err error) {
 		if err != nil || i+1 < len(w.changes) && bytes.Equal(key(c), key(w.changes[i+1])) {
 			continue
 		}
-		if full = append(full[:len(w.prefix)], key(c)...); c.kind == deletes {
+		full = append(full[:len(w.prefix)], key(c)...)
+		switch value := w.value(c); {
+		case c.kind == deletes:
 			err = w.b.Delete(full, nil)
-		} else {
-			err = w.b.Set(full, w.value(c), nil)
+		case c.kind == updates && value == nil:
+			err = errors.New("internal error: an updated row was held back beyond its run")
+		default:
+			err = w.b.Set(full, value, nil)
 		}
 	}
 	w.bytes, w.changes, w.earlier = w.bytes[:0], w.changes[:0], 0

@@ -190,7 +190,7 @@ func derived(s *State) string {
 	s.state.MarkCounts.Scan(func(u event.Principal, n int) bool { fmt.Fprintln(&b, u, n); return true })
 	s.state.SettingsIn.Scan(func(p *PublishedSetting) bool { fmt.Fprintln(&b, *p); return true })
 	s.state.GrantsOf.Scan(func(g *state.Grant) bool { fmt.Fprintln(&b, *g); return true })
-	s.state.SessionIndex.Scan(func(x *state.StoredSession) bool {
+	s.state.SessionIndex.Scan(func(x *state.CompactSession) bool {
 		fmt.Fprintln(&b, x.Session())
 		return true
 	})

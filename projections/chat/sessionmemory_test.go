@@ -1,8 +1,7 @@
 package chat
 
 import (
-	"crypto/sha256"
-	"encoding/binary"
+	"bytes"
 	"fmt"
 	"slices"
 	"testing"
@@ -11,7 +10,8 @@ import (
 	"parley/projections/chat/internal/state"
 )
 
-// poolWithSessions returns a state in which each user is in all rooms, on two endpoints. The users join in turns.
+// poolWithSessions returns a state in which each user is in all rooms, on two endpoints. The users join in turns. Each
+// endpoint joins the rooms in another order.
 func poolWithSessions(t *testing.T, users, rooms int) *State {
 	s, category := NewState(), event.CategoryID(benchRoom(0))
 	fold(t, s, event.Meta{Node: "n1"}, &event.NodeStarted{Incarnation: 1})
@@ -22,10 +22,18 @@ func poolWithSessions(t *testing.T, users, rooms int) *State {
 	for r := range rooms {
 		info := event.RoomInfo{Name: fmt.Sprint("Room ", r), Category: category, Type: event.RoomNormal}
 		fold(t, s, event.Meta{Room: benchRoom(r)}, &event.RoomCreated{Info: info})
-		for i := range 2 * users {
-			joined := &event.Joined{Endpoint: event.Endpoint(fmt.Sprint("e", i%2)), Incarnation: 1}
-			fold(t, s, event.Meta{By: benchUser(i / 2), Room: benchRoom(r), Node: "n1"}, joined)
+	}
+	join := func(room int, endpoint event.Endpoint) {
+		for u := range users {
+			meta := event.Meta{By: benchUser(u), Room: benchRoom(room), Node: "n1"}
+			fold(t, s, meta, &event.Joined{Endpoint: endpoint, Incarnation: 1})
 		}
+	}
+	for r := range rooms {
+		join(r, "desk")
+	}
+	for r := range rooms {
+		join(rooms-1-r, "phone")
 	}
 	return s
 }
@@ -38,7 +46,7 @@ func TestSessionsOfAClientShareTheirMemory(t *testing.T) {
 	}
 	for name, s := range map[string]*State{"folded": folded, "loaded": loaded} {
 		clients := map[*event.Principal]bool{}
-		s.state.SessionIndex.Scan(func(x *state.StoredSession) bool {
+		s.state.SessionIndex.Scan(func(x *state.CompactSession) bool {
 			clients[&x.User] = true
 			return true
 		})
@@ -51,22 +59,24 @@ func TestSessionsOfAClientShareTheirMemory(t *testing.T) {
 	}
 }
 
-// Hash reuses the memory of a row, but a caller of Rows may keep them all.
-func TestHashIsOfTheRowsAndMakesLittleGarbage(t *testing.T) {
+// A caller of RowsToRead may keep all rows. ScanRowsToRead and Hash reuse the memory of one.
+func TestRowsAreScannedWithLittleGarbage(t *testing.T) {
 	const users, rooms = 100, 20
 	s := poolWithSessions(t, users, rooms)
-	var kept [][]byte
-	for key, value := range s.Rows() {
+	var kept, copied [][]byte
+	for key, value := range s.RowsToRead() {
 		kept = append(kept, key, value)
 	}
-	var all []byte
-	for _, part := range kept {
-		all = append(binary.BigEndian.AppendUint64(all, uint64(len(part))), part...)
+	for key, value := range s.ScanRowsToRead() {
+		copied = append(copied, slices.Clone(key), slices.Clone(value))
 	}
-	if s.Hash() != sha256.Sum256(all) {
-		t.Error("the hash is not that of the rows")
+	if !slices.EqualFunc(kept, copied, bytes.Equal) {
+		t.Error("the scanned rows differ from those that were kept")
 	}
-	if allocations := testing.AllocsPerRun(1, func() { s.Hash() }); allocations > users*rooms/2 {
-		t.Errorf("a hash of %d sessions takes %v allocations", 2*users*rooms, allocations)
+	scan := func() { s.ScanRowsToRead()(func(_, _ []byte) bool { return true }) }
+	for name, task := range map[string]func(){"hash": func() { s.Hash() }, "scan": scan} {
+		if allocations := testing.AllocsPerRun(1, task); allocations > users*rooms/2 {
+			t.Errorf("a %s of %d sessions takes %v allocations", name, 2*users*rooms, allocations)
+		}
 	}
 }

@@ -43,12 +43,12 @@ func (t *memberTable) Load(key, value []byte) error {
 func (t *memberTable) Each(yield func(key, value []byte) bool) bool { return t.EachIn(nil, yield) }
 
 // EachIn implements table.BufferedRows.
-func (t *memberTable) EachIn(row *table.Buffer, yield func(key, value []byte) bool) bool {
+func (t *memberTable) EachIn(buffer *table.Buffer, yield func(key, value []byte) bool) bool {
 	d := (*Directory)(t)
 	more := true
 	d.groups.Scan(func(g *Group) bool {
 		for m := range d.Members(event.GroupPrincipal(g.ID)) {
-			if more = yield(row.Key(d.prefix, string(g.ID), string(m)), nil); !more {
+			if more = yield(buffer.Key(d.prefix, string(g.ID), string(m)), nil); !more {
 				break
 			}
 		}

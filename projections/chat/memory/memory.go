@@ -147,10 +147,10 @@ func (m *Memory) Link() {
 func (m *Memory) Each(yield func(key, value []byte) bool) bool { return m.EachIn(nil, yield) }
 
 // EachIn implements table.BufferedRows.
-func (m *Memory) EachIn(row *table.Buffer, yield func(key, value []byte) bool) bool {
+func (m *Memory) EachIn(buffer *table.Buffer, yield func(key, value []byte) bool) bool {
 	return m.rows.byID(func(x *seen) bool {
 		id := x.id.id()
-		return yield(row.Key(m.prefix, string(id[:])), table.EncodeIn(row, x, (*seen).code))
+		return yield(buffer.Key(m.prefix, string(id[:])), table.EncodeIn(buffer, x, (*seen).code))
 	})
 }
 

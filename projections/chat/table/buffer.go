@@ -12,18 +12,18 @@ type Buffer struct {
 // BufferedRows is a table that can yield its rows without garbage.
 type BufferedRows interface {
 	// EachIn is Rows.Each. The next row overwrites the key and the value, unless the buffer is nil.
-	EachIn(row *Buffer, yield func(key, value []byte) bool) bool
+	EachIn(buffer *Buffer, yield func(key, value []byte) bool) bool
 }
 
 // EachIn yields the rows of a table, in the buffer if the table can do that.
-func EachIn(row *Buffer, t Rows, yield func(key, value []byte) bool) bool {
+func EachIn(buffer *Buffer, t Rows, yield func(key, value []byte) bool) bool {
 	if buffered, ok := t.(BufferedRows); ok {
-		return buffered.EachIn(row, yield)
+		return buffered.EachIn(buffer, yield)
 	}
 	return t.Each(yield)
 }
 
-// Key is the function Key. The next call overwrites the result.
+// Key returns the key of a row, like the function Key. The next call overwrites the result.
 func (b *Buffer) Key(prefix byte, parts ...string) []byte {
 	if b == nil {
 		return Key(prefix, parts...)
@@ -32,7 +32,7 @@ func (b *Buffer) Key(prefix byte, parts ...string) []byte {
 	return b.key
 }
 
-// EncodeIn is Encode. The next call with the same buffer overwrites the result.
+// EncodeIn returns the value of a row, like Encode. The next call with the same buffer overwrites the result.
 func EncodeIn[V any](b *Buffer, v *V, code func(*V, *wire.Coder)) []byte {
 	if b == nil {
 		return Encode(v, code)

@@ -178,10 +178,10 @@ func (t *tupled[V]) Load(key, value []byte) error {
 func (t *tupled[V]) Each(yield func(key, value []byte) bool) bool { return t.EachIn(nil, yield) }
 
 // EachIn implements BufferedRows.
-func (t *tupled[V]) EachIn(row *Buffer, yield func(key, value []byte) bool) (more bool) {
+func (t *tupled[V]) EachIn(buffer *Buffer, yield func(key, value []byte) bool) (more bool) {
 	more = true
 	t.Scan(func(v *V) bool {
-		more = yield(row.Key(t.prefix, t.parts(v)...), EncodeIn(row, v, t.code))
+		more = yield(buffer.Key(t.prefix, t.parts(v)...), EncodeIn(buffer, v, t.code))
 		return more
 	})
 	return more

@@ -246,10 +246,10 @@ func (t *keyed[K, V]) Load(key, value []byte) error {
 func (t *keyed[K, V]) Each(yield func(key, value []byte) bool) bool { return t.EachIn(nil, yield) }
 
 // EachIn implements BufferedRows.
-func (t *keyed[K, V]) EachIn(row *Buffer, yield func(key, value []byte) bool) (more bool) {
+func (t *keyed[K, V]) EachIn(buffer *Buffer, yield func(key, value []byte) bool) (more bool) {
 	more = true
 	t.Scan(func(v *V) bool {
-		more = yield(row.Key(t.prefix, string(t.id(v))), EncodeIn(row, v, t.code))
+		more = yield(buffer.Key(t.prefix, string(t.id(v))), EncodeIn(buffer, v, t.code))
 		return more
 	})
 	return more

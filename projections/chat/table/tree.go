@@ -38,8 +38,8 @@ const (
 // NewTree returns an empty tree without locks. One goroutine owns it.
 func NewTree[T any](less func(a, b T) bool) Tree[T] { return newTree(degree, less) }
 
-func newTree[T any](degree int, less func(a, b T) bool) Tree[T] {
-	return tree[T]{btree.NewBTreeGOptions(less, btree.Options{Degree: degree, NoLocks: true})}
+func newTree[T any](nodeDegree int, less func(a, b T) bool) Tree[T] {
+	return tree[T]{btree.NewBTreeGOptions(less, btree.Options{Degree: nodeDegree, NoLocks: true})}
 }
 
 // Map has values in the order of their keys. A copy takes O(1).

@@ -83,9 +83,9 @@ func (t *unordered[K, V]) Load(key, value []byte) error {
 func (t *unordered[K, V]) Each(yield func(key, value []byte) bool) bool { return t.EachIn(nil, yield) }
 
 // EachIn implements BufferedRows.
-func (t *unordered[K, V]) EachIn(row *Buffer, yield func(key, value []byte) bool) bool {
+func (t *unordered[K, V]) EachIn(buffer *Buffer, yield func(key, value []byte) bool) bool {
 	for _, v := range t.Sorted() {
-		if !yield(row.Key(t.prefix, string(t.id(v))), EncodeIn(row, v, t.code)) {
+		if !yield(buffer.Key(t.prefix, string(t.id(v))), EncodeIn(buffer, v, t.code)) {
 			return false
 		}
 	}

@@ -70,12 +70,12 @@ type Losing struct {
 	S     *state.State
 	P     *plan.Plan
 	After map[event.Principal]*state.User // as planned; nil: removed
-	out   []*state.StoredSession
+	out   []*state.CompactSession
 }
 
 // Sessions returns the collected sessions without duplicates.
 func (l *Losing) Sessions() (out []state.Session) {
-	slices.SortFunc(l.out, func(a, b *state.StoredSession) int {
+	slices.SortFunc(l.out, func(a, b *state.CompactSession) int {
 		return cmp.Or(cmp.Compare(a.Room, b.Room), cmp.Compare(a.User, b.User), cmp.Compare(a.Endpoint, b.Endpoint), cmp.Compare(a.Node, b.Node))
 	})
 	for _, x := range slices.Compact(l.out) { // an account may be both changed and moved
@@ -99,12 +99,12 @@ func (l *Losing) InRooms(rooms []event.RoomID) {
 }
 
 func (l *Losing) ofUser(u event.Principal) {
-	for x := range l.S.StoredSessionsOf(u) {
+	for x := range l.S.CompactSessionsOf(u) {
 		l.look(x)
 	}
 }
 
-func (l *Losing) look(x *state.StoredSession) {
+func (l *Losing) look(x *state.CompactSession) {
 	if l.S.Over(x) || l.P.After(x.User) != x.User { // a rename ends all sessions
 		return
 	}

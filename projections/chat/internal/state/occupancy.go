@@ -13,10 +13,10 @@ type occupancy = sortedset.Set[occupant]
 // occupant is a session with the first bytes of its user's address, so that most comparisons need not read it.
 type occupant struct {
 	hint uint64
-	*StoredSession
+	*CompactSession
 }
 
-func occupantOf(x *StoredSession) occupant {
+func occupantOf(x *CompactSession) occupant {
 	const scheme = "sip:"
 	switch user := string(x.User); {
 	case len(user) >= len(scheme) && user[:len(scheme)] == scheme:

@@ -28,10 +28,10 @@ func TestOccupancyIsLikeAMap(t *testing.T) {
 		x := &Session{User: event.Principal(user), Endpoint: event.Endpoint(fmt.Sprint(rng.IntN(2))), Since: step}
 		x.Node = event.NodeID(fmt.Sprint("n", rng.IntN(2)))
 		if rng.IntN(3) == 0 {
-			now = now.Without(occupantOf(x.stored()))
+			now = now.Without(occupantOf(x.compact()))
 			delete(model, string(x.key()))
 		} else {
-			now = now.With(occupantOf(x.stored()))
+			now = now.With(occupantOf(x.compact()))
 			model[string(x.key())] = step
 		}
 		if step%7 != 0 {

@@ -14,8 +14,8 @@ import (
 // remains are the ended sessions of a node that are still in the tables.
 type remains struct {
 	node   event.NodeID
-	before event.Offset   // sessions that began before this event have ended
-	next   *StoredSession // the first session that is still to be looked at; nil: the first of all
+	before event.Offset    // sessions that began before this event have ended
+	next   *CompactSession // the first session that is still to be looked at; nil: the first of all
 }
 
 // How many sessions are looked at with the event that ends them, and with each later one.
@@ -25,7 +25,7 @@ const (
 )
 
 // Over reports whether a session of the tables has ended.
-func (s *State) Over(x *StoredSession) bool {
+func (s *State) Over(x *CompactSession) bool {
 	for i := range s.Remains {
 		if r := &s.Remains[i]; x.Since < r.before && x.Node == r.node {
 			return true
@@ -78,8 +78,8 @@ func (s *State) leave(node event.NodeID, at event.Offset) {
 func (s *State) Sweep(save Saver, n int) {
 	var later []remains
 	for _, r := range s.Remains {
-		some := make([]*StoredSession, 0, min(n, s.SessionIndex.Len())+1)
-		take := func(x *StoredSession) bool {
+		some := make([]*CompactSession, 0, min(n, s.SessionIndex.Len())+1)
+		take := func(x *CompactSession) bool {
 			some = append(some, x)
 			return len(some) <= n
 		}
@@ -103,17 +103,15 @@ func (s *State) Sweep(save Saver, n int) {
 // linkSessions gives the loaded sessions to their rooms, and finds the remains among them.
 func (s *State) linkSessions() {
 	shareRoom, inRoom := s.roomText(), map[event.RoomID][]occupant{}
-	var clients []*sessionClient // of the present user
-	s.SessionIndex.Scan(func(x *StoredSession) bool {
+	clients := map[sessionClient]*sessionClient{}
+	s.SessionIndex.Scan(func(x *CompactSession) bool {
 		shareRoom(&x.Room)
-		if len(clients) > 0 && clients[0].User != x.User {
-			clients = clients[:0]
+		shared := clients[*x.sessionClient]
+		if shared == nil {
+			shared = s.newClient(*x.sessionClient)
+			clients[*shared] = shared
 		}
-		i := slices.IndexFunc(clients, func(c *sessionClient) bool { return *c == *x.sessionClient })
-		if i < 0 {
-			i, clients = len(clients), append(clients, s.newClient(*x.sessionClient))
-		}
-		x.sessionClient = clients[i]
+		x.sessionClient = shared
 		inRoom[x.Room] = append(inRoom[x.Room], occupantOf(x))
 		if n := s.NodeTable.Get(x.Node); n != nil && x.Since < n.Since && !s.Over(x) {
 			s.leave(n.ID, n.Since)
@@ -134,17 +132,17 @@ func (s *State) linkSessions() {
 type sessionTable State
 
 func (t *sessionTable) Load(key, value []byte) error {
-	return table.Decode(key, value, (*Session).key, (*Session).code, func(x *Session) { t.SessionIndex.Set(x.stored()) })
+	add := func(x *Session) { t.SessionIndex.Set(x.compact()) }
+	return table.Decode(key, value, (*Session).key, (*Session).code, add)
 }
 
 func (t *sessionTable) Each(yield func(key, value []byte) bool) bool { return t.EachIn(nil, yield) }
 
 // EachIn implements table.BufferedRows.
-func (t *sessionTable) EachIn(row *table.Buffer, yield func(key, value []byte) bool) bool {
+func (t *sessionTable) EachIn(buffer *table.Buffer, yield func(key, value []byte) bool) bool {
 	var x Session // one for all rows, because it escapes to the heap
 	for x = range (*State)(t).Sessions() {
-		key := row.Key(rowSession, string(x.Room), string(x.User), string(x.Endpoint), string(x.Node))
-		if !yield(key, table.EncodeIn(row, &x, (*Session).code)) {
+		if !yield(x.keyIn(buffer), table.EncodeIn(buffer, &x, (*Session).code)) {
 			return false
 		}
 	}

@@ -21,15 +21,15 @@ type Session struct {
 	Since       event.Offset      `wire:"6"`
 }
 
-// StoredSession is a Session as the tables have it. A large pool has more than a million, so the sessions of one client
-// share what is equal in them.
-type StoredSession struct {
+// CompactSession is the form of a Session in memory. A large pool has more than a million sessions, so those of one
+// client share their sessionClient. Never assign its fields: that would change other sessions, also in clones.
+type CompactSession struct {
 	Room event.RoomID
 	*sessionClient
 	Since event.Offset
 }
 
-// sessionClient is who has a session, and where. It is never changed.
+// sessionClient contains the fields that are equal in all sessions of one client.
 type sessionClient struct {
 	User        event.Principal
 	Endpoint    event.Endpoint
@@ -38,16 +38,29 @@ type sessionClient struct {
 }
 
 // Session returns the session as a value of its own.
-func (x *StoredSession) Session() Session {
+func (x *CompactSession) Session() Session {
 	return Session{
 		Room: x.Room, User: x.User, Endpoint: x.Endpoint, Node: x.Node, Incarnation: x.Incarnation, Since: x.Since,
 	}
 }
 
-// stored returns the session in the form of the tables. It shares nothing yet.
-func (x Session) stored() *StoredSession {
-	client := &sessionClient{User: x.User, Endpoint: x.Endpoint, Node: x.Node, Incarnation: x.Incarnation}
-	return &StoredSession{Room: x.Room, sessionClient: client, Since: x.Since}
+func (x Session) client() sessionClient {
+	return sessionClient{User: x.User, Endpoint: x.Endpoint, Node: x.Node, Incarnation: x.Incarnation}
+}
+
+// compact returns the session with a client of its own, which the caller may replace by a shared one.
+func (x Session) compact() *CompactSession {
+	return &CompactSession{Room: x.Room, sessionClient: new(x.client()), Since: x.Since}
+}
+
+// searchKey is compact in one allocation, for lookups in the index.
+func (x Session) searchKey() *CompactSession {
+	both := &struct {
+		session CompactSession
+		client  sessionClient
+	}{client: x.client()}
+	both.session = CompactSession{Room: x.Room, sessionClient: &both.client}
+	return &both.session
 }
 
 // Participant is a user in the roster of a room.
@@ -64,7 +77,7 @@ func (s *State) joined(e *event.Envelope, v *event.Joined, save Saver) error {
 		return contradiction("there is no room %s", e.Room)
 	}
 	client := sessionClient{User: e.By, Endpoint: v.Endpoint, Node: e.Node, Incarnation: v.Incarnation}
-	x := &StoredSession{Room: t.room, sessionClient: s.sharedClient(client), Since: e.Offset}
+	x := &CompactSession{Room: t.room, sessionClient: s.sharedClient(client), Since: e.Offset}
 	participates := s.Participates(x.Room, x.User)
 	if participates && s.Joined(x.Room, x.User, x.Endpoint, x.Node) {
 		return contradiction("%s has already joined room %s on this endpoint", e.By, e.Room)
@@ -87,16 +100,18 @@ func (s *State) joined(e *event.Envelope, v *event.Joined, save Saver) error {
 
 // userHint is a hash, because many addresses begin alike. The order of users differs between nodes, so only the
 // sweep of remains, which readers and hashes do not see, may depend on it.
-func (x *StoredSession) userHint() uint64 { return maphash.String(hintSeed, string(x.User)) }
+func (x *CompactSession) userHint() uint64 { return maphash.String(hintSeed, string(x.User)) }
 
 var hintSeed = maphash.MakeSeed()
 
 // key returns the key of the session's row.
-func (x *Session) key() []byte {
-	return table.Key(rowSession, string(x.Room), string(x.User), string(x.Endpoint), string(x.Node))
+func (x *Session) key() []byte { return x.keyIn(nil) }
+
+func (x *Session) keyIn(buffer *table.Buffer) []byte {
+	return buffer.Key(rowSession, string(x.Room), string(x.User), string(x.Endpoint), string(x.Node))
 }
 
-func sessionsByUser(a, b *StoredSession) bool {
+func sessionsByUser(a, b *CompactSession) bool {
 	if a.User != b.User {
 		return a.User < b.User
 	}
@@ -141,9 +156,9 @@ func (s *State) sharedClient(client sessionClient) *sessionClient {
 	if s.lastClient != nil && *s.lastClient == client {
 		return s.lastClient
 	}
-	const mostCompared = 4 // a user has few endpoints
+	const mostCompared = 64 // the sessions of a few clients; beyond them, a new client is cheaper than the search
 	compared := 0
-	for x := range s.StoredSessionsOf(client.User) {
+	for x := range s.CompactSessionsOf(client.User) {
 		if *x.sessionClient == client {
 			return x.sessionClient
 		}
@@ -165,14 +180,16 @@ func (s *State) newClient(client sessionClient) *sessionClient {
 	return &client
 }
 
-// StoredSessionsOf returns the sessions of a user by room, also those that have ended and are not yet swept.
-func (s *State) StoredSessionsOf(user event.Principal) iter.Seq[*StoredSession] {
-	return func(yield func(*StoredSession) bool) {
-		s.SessionIndex.From(Session{User: user}.stored(), func(x *StoredSession) bool { return x.User == user && yield(x) })
+// CompactSessionsOf returns the sessions of a user by room, also those that have ended and are not yet swept.
+func (s *State) CompactSessionsOf(user event.Principal) iter.Seq[*CompactSession] {
+	return func(yield func(*CompactSession) bool) {
+		s.SessionIndex.From(Session{User: user}.searchKey(), func(x *CompactSession) bool {
+			return x.User == user && yield(x)
+		})
 	}
 }
 
-func (s *State) closeSession(save Saver, x *StoredSession) {
+func (s *State) closeSession(save Saver, x *CompactSession) {
 	s.sessionsOn = s.sessionsOn.plus(x.Node, -1)
 	if s.dropSession(save, x); !s.Participates(x.Room, x.User) {
 		t := s.Tally(x.Room)
@@ -181,7 +198,7 @@ func (s *State) closeSession(save Saver, x *StoredSession) {
 	}
 }
 
-func (s *State) dropSession(save Saver, x *StoredSession) {
+func (s *State) dropSession(save Saver, x *CompactSession) {
 	s.SessionIndex.Remove(x)
 	if save != nil {
 		row := x.Session()
@@ -196,7 +213,7 @@ func (s *State) dropSession(save Saver, x *StoredSession) {
 
 // Participates reports whether a user has a session in a room, on any endpoint and node.
 func (s *State) Participates(room event.RoomID, user event.Principal) (found bool) {
-	s.SessionIndex.From(Session{Room: room, User: user}.stored(), func(x *StoredSession) bool {
+	s.SessionIndex.From(Session{Room: room, User: user}.searchKey(), func(x *CompactSession) bool {
 		if x.User != user || x.Room != room {
 			return false
 		}
@@ -216,9 +233,9 @@ func (s *State) AnnouncesPresence(room event.RoomID) bool {
 
 // FindSession finds a session through its user, who has few; a room may have thousands.
 func (s *State) FindSession(room event.RoomID, user event.Principal, endpoint event.Endpoint,
-	node event.NodeID) *StoredSession {
+	node event.NodeID) *CompactSession {
 	wanted := Session{Room: room, User: user, Endpoint: endpoint, Node: node}
-	if x := s.SessionIndex.Get(wanted.stored()); x != nil && !s.Over(x) {
+	if x := s.SessionIndex.Get(wanted.searchKey()); x != nil && !s.Over(x) {
 		return x
 	}
 	return nil
@@ -230,13 +247,13 @@ func (s *State) Joined(room event.RoomID, user event.Principal, endpoint event.E
 }
 
 // OpenIn returns the open sessions of a room, by user. t may be nil.
-func (s *State) OpenIn(t *tally) iter.Seq[*StoredSession] {
-	return func(yield func(*StoredSession) bool) {
+func (s *State) OpenIn(t *tally) iter.Seq[*CompactSession] {
+	return func(yield func(*CompactSession) bool) {
 		if t == nil {
 			return
 		}
 		for x := range t.sessions.All() {
-			if !s.Over(x.StoredSession) && !yield(x.StoredSession) {
+			if !s.Over(x.CompactSession) && !yield(x.CompactSession) {
 				return
 			}
 		}
@@ -259,14 +276,14 @@ func (s *State) Sessions() iter.Seq[Session] {
 // SessionsIn returns the sessions of a room, by user.
 func (s *State) SessionsIn(room event.RoomID) iter.Seq[Session] {
 	return func(yield func(Session) bool) {
-		s.OpenIn(s.Tallies.Get(room))(func(x *StoredSession) bool { return yield(x.Session()) })
+		s.OpenIn(s.Tallies.Get(room))(func(x *CompactSession) bool { return yield(x.Session()) })
 	}
 }
 
 // SessionsOf returns the sessions of a user, by room.
 func (s *State) SessionsOf(user event.Principal) iter.Seq[Session] {
 	return func(yield func(Session) bool) {
-		s.StoredSessionsOf(user)(func(x *StoredSession) bool { return s.Over(x) || yield(x.Session()) })
+		s.CompactSessionsOf(user)(func(x *CompactSession) bool { return s.Over(x) || yield(x.Session()) })
 	}
 }
 
@@ -327,7 +344,7 @@ func (s *State) Heard(room event.RoomID, user event.Principal, endpoint event.En
 // PeoplePresent returns the number of users who are in a room.
 func (s *State) PeoplePresent() (n int) {
 	var last event.Principal
-	s.SessionIndex.Scan(func(x *StoredSession) bool {
+	s.SessionIndex.Scan(func(x *CompactSession) bool {
 		if x.User != last && !s.Over(x) {
 			n, last = n+1, x.User
 		}

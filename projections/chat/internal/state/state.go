@@ -30,7 +30,7 @@ type State struct {
 	Tallies       table.Unordered[event.RoomID, tally]
 	pinboards     table.Keyed[event.RoomID, pinboard]
 	Grants        table.Tupled[Grant]
-	SessionIndex  table.Index[StoredSession] // by user; each tally has those of its room
+	SessionIndex  table.Index[CompactSession] // by user; each tally has those of its room
 	SettingTable  table.Tupled[PublishedSetting]
 	MarkTable     table.Tupled[Mark]
 	signIns       table.Tupled[SignedIn]
@@ -60,7 +60,7 @@ type State struct {
 	RoomNames     table.Map[string, event.RoomID]
 	CategoryNames table.Map[string, event.CategoryID]
 	GrantsOf      table.Index[Grant] // by principal
-	lastClient    *sessionClient     // of the session that was opened last; the next one is mostly of the same
+	lastClient    *sessionClient     // of the latest join, because a client mostly joins many rooms at once
 	sessionsOn    sessionCounts
 	Remains       []remains         // never changed in place
 	MarksIn       table.Index[Mark] // by room
@@ -110,7 +110,7 @@ func NewState() *State {
 		Tallies:      table.NewUnordered(rowTally, func(t *tally) event.RoomID { return t.room }, (*tally).code),
 		pinboards:    table.NewKeyed(rowPins, 0, func(b *pinboard) event.RoomID { return b.room }, (*pinboard).code),
 		Grants:       table.NewTupled(rowGrant, (*Grant).hint, grantsByRoom, (*Grant).parts, (*Grant).Code),
-		SessionIndex: table.NewIndex((*StoredSession).userHint, sessionsByUser),
+		SessionIndex: table.NewIndex((*CompactSession).userHint, sessionsByUser),
 		SettingTable: table.NewTupled(rowSetting, (*PublishedSetting).hint, settingsByUser, (*PublishedSetting).parts,
 			(*PublishedSetting).code),
 		NodeTable: table.NewKeyed(rowNode, 0, func(n *Node) event.NodeID { return n.ID }, (*Node).code),
