@@ -30,7 +30,7 @@ const (
 	nodeConnections  = 19_000
 	crowdConnections = 10_000
 	// GOMEMLIMIT of the processes in MiB, so that the full size fits a machine with 24 GiB.
-	nodeMemory    = 2800
+	nodeMemory    = 2750
 	clientsMemory = 7600 // of all crowds together
 )
 
