@@ -2,6 +2,7 @@ package chat
 
 import (
 	"testing"
+	"time"
 
 	"parley/log/event"
 )
@@ -38,5 +39,32 @@ func TestForget(t *testing.T) {
 	forgets.Forget()
 	if forgets.Hash() != lean.Hash() || lean.Hash() != clone.Hash() {
 		t.Error("what is left differs")
+	}
+}
+
+// A client may retry a post from a moment before a leap of the clock.
+func TestLeapOfTheClockForgetsNoCommand(t *testing.T) {
+	const hour = event.Time(time.Hour)
+	s := NewState()
+	fold(t, s, event.Meta{}, &event.CategoryCreated{Category: "c"})
+	fold(t, s, event.Meta{Room: "r"}, &event.RoomCreated{Info: event.RoomInfo{Category: "c"}})
+	fold(t, s, event.Meta{Room: "r", Command: event.CommandID{1}}, &event.Posted{MessageID: 1})
+	for _, step := range []struct {
+		after      event.Time
+		event      event.Event
+		remembered int
+	}{
+		{2400 * hour, &event.TimeSkipped{From: s.At()}, 1},
+		{23 * hour, &event.Posted{MessageID: 2}, 1},
+		{2 * hour, &event.Posted{MessageID: 3}, 0},
+	} {
+		e := event.Envelope{Offset: s.Offset() + 1, At: s.At() + step.after, Event: step.event}
+		e.Room = "r"
+		if err := s.Fold(e, nil); err != nil {
+			t.Fatal(err)
+		}
+		if n, _ := s.Remembered(); n != step.remembered {
+			t.Errorf("after event %d, %d commands are remembered, want %d", e.Offset, n, step.remembered)
+		}
 	}
 }

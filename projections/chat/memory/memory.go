@@ -157,10 +157,16 @@ func (m *Memory) EachIn(buffer *table.Buffer, yield func(key, value []byte) bool
 // Remember records the command that caused the event at an offset, with two words of its result, both 0 if this event
 // has none. It also forgets some old commands; with a zero id it does only that. Offsets must ascend.
 func (m *Memory) Remember(save table.Saver, id event.CommandID, offset event.Offset, at event.Time, a, b uint64) {
+	m.RememberAfterSkip(save, id, offset, at, 0, a, b)
+}
+
+// RememberAfterSkip is Remember, but a time that may not have passed does not count for the age of commands.
+func (m *Memory) RememberAfterSkip(save table.Saver, id event.CommandID, offset event.Offset, at, skipped event.Time,
+	a, b uint64) {
 	if m.limit == 0 {
 		return
 	}
-	for i := 0; i < PerEvent && m.Len() > 0 && (at-m.Oldest() > For || m.Len() >= m.limit); i++ {
+	for i := 0; i < PerEvent && m.Len() > 0 && (at-skipped-m.Oldest() > For || m.Len() >= m.limit); i++ {
 		m.forgetOldest(save)
 	}
 	if id.IsZero() {

@@ -106,6 +106,17 @@ func (s *State) recentSkips() []skip {
 	return slices.DeleteFunc(slices.Clone(s.Head.skips), tooOld)
 }
 
+// skippedLately returns the length of the skips that have ended in the last 24 hours. The clock may have leapt, and
+// then clients still retry the commands from before the skip.
+func (s *State) skippedLately(now event.Time) (length event.Time) {
+	for _, x := range s.Head.skips {
+		if !x.assumed && now-x.ended <= memory.For {
+			length += x.length
+		}
+	}
+	return length
+}
+
 // foldClock runs before the head has the time of the event.
 func (s *State) foldClock(e *event.Envelope, save Saver) {
 	confirmed := s.ConfirmsClock(e.At)
