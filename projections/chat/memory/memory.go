@@ -160,7 +160,7 @@ func (m *Memory) Remember(save table.Saver, id event.CommandID, offset event.Off
 	m.RememberAfterSkip(save, id, offset, at, 0, a, b)
 }
 
-// RememberAfterSkip is Remember, but a time that may not have passed does not count for the age of commands.
+// RememberAfterSkip is Remember after the clock has jumped ahead by skipped. The jump does not make commands older.
 func (m *Memory) RememberAfterSkip(save table.Saver, id event.CommandID, offset event.Offset, at, skipped event.Time,
 	a, b uint64) {
 	if m.limit == 0 {
