@@ -89,7 +89,8 @@ func TestProxyRouting(t *testing.T) {
 		d.more = []string{"Record-Route: " + c.recorded}
 		m = d.do(inviting)
 		d.do(wish{method: "INFO", uri: poolURI, to: m.Header("To"), body: command(1, "cmd:requri", "")})
-		if goes(d.delivered(), c.uri, c.routes); m.Header("Contact") != own {
+		goes(d.until("rpl:requri"), c.uri, c.routes) // a NOTIFY of the subscription may come first
+		if m.Header("Contact") != own {
 			t.Errorf("%s", m)
 		}
 	}
