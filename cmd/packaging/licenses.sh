@@ -9,9 +9,9 @@ set -eu
 	done
 client=webfront/page/client
 printf '==== highlight.js, in the web client\n\n'
-sed -n '/(c) /{s/^ *//p;q}' "$client/hljs-common.min.js"
-cat "$client/hljs-LICENSE.txt"
+sed -n '/(c) /{s/^ *//p;q}' "$client/markup/hljs-common.min.js"
+cat "$client/markup/hljs-LICENSE.txt"
 printf '\n==== gemoji, in the web client\n\n'
-sed -n '/^(The MIT License)$/,/^$/p' "$client/emoji.txt"
+sed -n '/^(The MIT License)$/,/^$/p' "$client/writing/emoji.txt"
 printf '==== Go\n\n'
 cat "$("$1" env GOROOT)/LICENSE"

@@ -172,7 +172,7 @@ func TestBotsReactAndPin(t *testing.T) {
 
 // Whatever the page's picker offers is a reaction.
 func TestEveryEmojiOfThePickerIsOne(t *testing.T) {
-	b, err := os.ReadFile("../page/client/emoji.txt")
+	b, err := os.ReadFile("../page/client/writing/emoji.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

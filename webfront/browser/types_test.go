@@ -28,7 +28,7 @@ var pageTypes = []struct {
 
 // TestTypes compares the types in the page's scripts with the objects that the server sends.
 func TestTypes(t *testing.T) {
-	const script = "../page/client/api.js"
+	const script = "../page/client/server/api.js"
 	b, err := os.ReadFile(script)
 	if err != nil {
 		t.Fatal(err)

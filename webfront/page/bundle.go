@@ -19,6 +19,14 @@ var (
 	renaming        = regexp.MustCompile(`\s+as\s+`)
 )
 
+// pathInOtherFolder matches a string with the relative path of a file that is not beside the script.
+var pathInOtherFolder = regexp.MustCompile(`"(?:\.\./(?:\w+/)?|\./\w+/)([\w.-]+)"`)
+
+// dropFolders makes a script refer to all files of the client as if they were beside it.
+func dropFolders(script []byte) []byte {
+	return pathInOtherFolder.ReplaceAll(script, []byte(`"./$1"`))
+}
+
 // leadingSpace matches the indentation and the comments at the start of a line, and lines that have nothing else.
 // No string can contain it: ESLint refuses a string or a template literal of several lines.
 var leadingSpace = regexp.MustCompile(`(?m)^(?:\s|//.*|/\*(?s:.*?)\*/)+`)

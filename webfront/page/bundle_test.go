@@ -51,6 +51,19 @@ $a = { run };
 	}
 }
 
+func TestDropFolders(t *testing.T) {
+	for source, want := range map[string]string{
+		`import { el } from "../base/dom.js";`:    `import { el } from "./dom.js";`,
+		`import("./shell/chat.js")`:               `import("./chat.js")`,
+		`new URL("../icon.svg", import.meta.url)`: `new URL("./icon.svg", import.meta.url)`,
+		`ask("GET", "/rooms/a.b", "./near.js")`:   `ask("GET", "/rooms/a.b", "./near.js")`,
+	} {
+		if got := string(dropFolders([]byte(source))); got != want {
+			t.Errorf("%s became %s, want %s", source, got, want)
+		}
+	}
+}
+
 func TestMinify(t *testing.T) {
 	for source, want := range map[string]string{
 		"// one\n\n  a();\n  // two /*\n  b();\n":        "a();\nb();\n",

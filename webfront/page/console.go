@@ -58,17 +58,21 @@ func loadConsole() (all map[string][]byte, version string) {
 	h := sha256.New()
 	var sheets []byte
 	for _, folder := range []embed.FS{files, consoleFiles} {
-		names, _ := fs.Glob(folder, "*/*") // the pattern is valid
-		for _, name := range names {
-			b, err := folder.ReadFile(name)
-			if err != nil {
-				panic(err) // the files are in the program
+		err := fs.WalkDir(folder, ".", func(name string, d fs.DirEntry, err error) error {
+			if err != nil || d.IsDir() {
+				return err
 			}
+			b, err := folder.ReadFile(name)
 			h.Write([]byte(name))
 			h.Write(b)
-			if all[name] = b; folder == consoleFiles && path.Ext(name) == ".css" && name != sheet {
+			all[name] = b
+			if folder == consoleFiles && path.Ext(name) == ".css" && name != sheet {
 				sheets = append(sheets, b...)
 			}
+			return err
+		})
+		if err != nil {
+			panic(err) // the files are in the program
 		}
 	}
 	all[sheet] = append(all[sheet], sheets...)

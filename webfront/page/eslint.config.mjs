@@ -18,7 +18,7 @@ const unfitForBundle = [
 ];
 
 export default [
-  { ignores: ["client/hljs-*.min.js"] },
+  { ignores: ["client/markup/hljs-*.min.js"] },
   { ...js.configs.recommended, ignores: exempt },
   { files: ["client/**", "console/**"], languageOptions: { ecmaVersion: 2022, globals: globals.browser } },
   { files: ["client/**"], rules: { "no-restricted-syntax": ["error", ...unfitForBundle], "no-var": "error" } },

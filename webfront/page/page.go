@@ -1,5 +1,6 @@
 // Package page serves the chat client for browsers: the HTML page and the JavaScript modules in the folder "client".
-// There is no build step: a node joins the modules, and the style sheets, when it starts.
+// There is no build step: a node joins the modules, and the style sheets, when it starts. The sources are in folders by
+// feature, but all are served from one folder, so no two of them may have the same name.
 package page
 
 import (
@@ -8,6 +9,7 @@ import (
 	"crypto/sha256"
 	"embed"
 	"encoding/hex"
+	"fmt"
 	"io/fs"
 	"maps"
 	"mime"
@@ -81,7 +83,13 @@ func load() (all map[string]file, version string) {
 		b, err := files.ReadFile(name)
 		h.Write([]byte(name))
 		h.Write(b)
-		all[path.Base(name)] = file{mime: mime.TypeByExtension(path.Ext(name)), plain: b}
+		if _, taken := all[d.Name()]; taken {
+			return fmt.Errorf("%s has the name of a file in another folder", name)
+		}
+		if path.Ext(name) == ".js" {
+			b = dropFolders(b)
+		}
+		all[d.Name()] = file{mime: mime.TypeByExtension(path.Ext(name)), plain: b}
 		return err
 	})
 	if err == nil {

@@ -220,7 +220,11 @@ func TestScriptsDoNotMatchErrorTexts(t *testing.T) {
 	if err != nil || len(scripts) == 0 {
 		t.Fatalf("%d scripts found: %v", len(scripts), err)
 	}
-	for _, name := range scripts {
+	inFolders, err := fs.Glob(page, "client/*/*.js")
+	if err != nil || len(inFolders) == 0 {
+		t.Fatalf("%d scripts of the web client found: %v", len(inFolders), err)
+	}
+	for _, name := range append(scripts, inFolders...) {
 		if strings.HasSuffix(name, ".min.js") || path.Dir(name) == "test" {
 			continue
 		}

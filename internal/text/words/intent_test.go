@@ -31,7 +31,7 @@ func TestIntentOf(t *testing.T) {
 
 // The web client finds its translation by a part of the explanation.
 func TestWebClientKnowsEachExplanation(t *testing.T) {
-	script, err := os.ReadFile("../../../webfront/page/client/queryadvice.js")
+	script, err := os.ReadFile("../../../webfront/page/client/search/queryadvice.js")
 	if err != nil {
 		t.Fatal(err)
 	}

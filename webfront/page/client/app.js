@@ -1,13 +1,13 @@
 // The start of the page: sign in, then chat.
 
-import { wear } from "./account.js";
-import { Chat } from "./chat.js";
-import { Connection } from "./connection.js";
-import { followLink } from "./firstpassword.js";
-import { linkedPlace } from "./navigation.js";
-import { offer, signIn } from "./signin.js";
-import { restored } from "./streamevents.js";
-import { speak } from "./words.js";
+import { wear } from "./account/account.js";
+import { Chat } from "./shell/chat.js";
+import { Connection } from "./server/connection.js";
+import { followLink } from "./signin/firstpassword.js";
+import { linkedPlace } from "./shell/navigation.js";
+import { offer, signIn } from "./signin/signin.js";
+import { restored } from "./shell/streamevents.js";
+import { speak } from "./languages/words.js";
 
 document.documentElement.dataset.theme = localStorage.getItem("parley theme") ?? "";
 await speak();

@@ -1,6 +1,6 @@
 // What administrators did, and what a person read, in plain words.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 import { dayFields, endOf, startOf } from "./days.js";
 import { answered, csvButton, further, leftOut, look, stamp, valuesOf } from "./deskparts.js";
 import { form } from "./form.js";

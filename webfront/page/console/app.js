@@ -1,8 +1,8 @@
 // The start of the console: sign in as on the chat page, then show what the user's roles allow.
 
-import { ask } from "../client/api.js";
-import { el, fill, texts } from "../client/dom.js";
-import { offer, signIn } from "../client/signin.js";
+import { ask } from "../client/server/api.js";
+import { el, fill, texts } from "../client/base/dom.js";
+import { offer, signIn } from "../client/signin/signin.js";
 import { learn } from "./described.js";
 import { run } from "./frame.js";
 import { pages } from "./pages.js";

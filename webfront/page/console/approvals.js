@@ -1,6 +1,6 @@
 // Requests that wait for a second administrator, and what any page says when a change needs one.
 
-import { el, fill } from "../client/dom.js";
+import { el, fill } from "../client/base/dom.js";
 import { crossingsThatWait, waitingCrossings } from "./crossings.js";
 import { formDialog } from "./form.js";
 import { href, reload } from "./links.js";

@@ -1,6 +1,6 @@
 // Feeds into a locked bucket: setting one up, its deliveries, and reading it back.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 import { stamp } from "./deskparts.js";
 import { formDialog } from "./form.js";
 import { reload } from "./links.js";

@@ -1,6 +1,6 @@
 // eDiscovery exports: choose people, rooms and dates, see the count, and download one zip file.
 
-import { el, fill } from "../client/dom.js";
+import { el, fill } from "../client/base/dom.js";
 import { dayFields, endOf, startOf } from "./days.js";
 import { linkButton, warningText, withRooms } from "./deskparts.js";
 import { form } from "./form.js";

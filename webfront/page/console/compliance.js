@@ -1,6 +1,6 @@
 // The compliance overview: which controls are in force, where they have gaps, and what waits for a decision.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 import { signingKey } from "./cases.js";
 import { linkButton } from "./deskparts.js";
 import { feedTable } from "./feeds.js";
@@ -21,7 +21,7 @@ import { get, self } from "./request.js";
 
 /**
  * tile shows one figure, with a link to its page.
- * @param {string} title @param {string} page @param {string} figure @param {import("../client/dom.js").Child} note
+ * @param {string} title @param {string} page @param {string} figure @param {import("../client/base/dom.js").Child} note
  */
 const tile = (title, page, figure, note) =>
   el(

@@ -1,7 +1,7 @@
 // A room's conversation with all that became of each message, now or at a moment of the past.
 
-import { el, fill } from "../client/dom.js";
-import { empty } from "../client/parts.js";
+import { el, fill } from "../client/base/dom.js";
+import { empty } from "../client/base/parts.js";
 import { spoken } from "./days.js";
 import { actor, content, face, further, linkButton, look, marks, numbered, stamp } from "./deskparts.js";
 import { form } from "./form.js";
@@ -77,7 +77,10 @@ const reaction = ({ emoji, by }) =>
 
 /**
  * said draws a message with its versions.
- * @param {string} room its id @param {Said} m @param {string} words are marked @param {...import("../client/dom.js").Child} leads
+ * @param {string} room its id
+ * @param {Said} m
+ * @param {string} words are marked
+ * @param {...import("../client/base/dom.js").Child} leads
  */
 export function said(room, m, words, ...leads) {
   const all = versionsOf(m);

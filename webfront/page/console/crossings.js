@@ -1,6 +1,6 @@
 // Wall crossings: one person, one room, a reason, an end, and a second administrator's approval.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 import { endOf, spoken } from "./days.js";
 import { stamp } from "./deskparts.js";
 import { action, badge, card, link, person, plain, table } from "./parts.js";

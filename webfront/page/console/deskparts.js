@@ -1,9 +1,9 @@
 // The parts that the pages of the compliance officer share.
 
-import { el, fill } from "../client/dom.js";
-import { icon } from "../client/icons.js";
-import { initials } from "../client/parts.js";
-import { places } from "../client/matches.js";
+import { el, fill } from "../client/base/dom.js";
+import { icon } from "../client/base/icons.js";
+import { initials } from "../client/base/parts.js";
+import { places } from "../client/search/matches.js";
 import { spoken } from "./days.js";
 import { href } from "./links.js";
 import { action, badge, banner, bytes, link, plain } from "./parts.js";
@@ -11,7 +11,7 @@ import { purpose } from "./purpose.js";
 import { address, at, may, some } from "./request.js";
 
 /**
- * @typedef {import("../client/dom.js").Child} Child
+ * @typedef {import("../client/base/dom.js").Child} Child
  * @typedef {import("./request.js").Query} Query
  * @typedef {{by: string, name: string}} Actor
  * @typedef {object} Version of a message

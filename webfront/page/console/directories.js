@@ -1,6 +1,6 @@
 // The LDAP directories that accounts come from.
 
-import { el, fill } from "../client/dom.js";
+import { el, fill } from "../client/base/dom.js";
 import { fieldsOf } from "./described.js";
 import { action, badge, banner, card, count, facts, heading, table, when } from "./parts.js";
 import { change, confirm } from "./preview.js";

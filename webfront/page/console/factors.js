@@ -1,6 +1,6 @@
 // Second factors of others: the pool's requirement, and the reset after a lost device.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 import { action, card, facts, plain } from "./parts.js";
 import { confirm } from "./preview.js";
 import { at, may, send } from "./request.js";

@@ -1,7 +1,7 @@
 // The feeds that deliver messages to archives, and security events to a SIEM.
 
-import { el } from "../client/dom.js";
-import { empty } from "../client/parts.js";
+import { el } from "../client/base/dom.js";
+import { empty } from "../client/base/parts.js";
 import { checkBucket, deliveries, lockDate, newLockedFeed } from "./buckets.js";
 import { linkButton, stamp } from "./deskparts.js";
 import { formDialog } from "./form.js";

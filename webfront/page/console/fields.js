@@ -1,7 +1,7 @@
 // The fields of forms.
 
-import { el, fill } from "../client/dom.js";
-import { iconButton } from "../client/parts.js";
+import { el, fill } from "../client/base/dom.js";
+import { iconButton } from "../client/base/parts.js";
 import { labelOf } from "./described.js";
 import { plain } from "./parts.js";
 import { suggest } from "./suggest.js";

@@ -1,7 +1,7 @@
 // Forms. A refusal stands beside its field, and what was typed stays.
 
-import { button, el, fill } from "../client/dom.js";
-import { dialog } from "../client/parts.js";
+import { button, el, fill } from "../client/base/dom.js";
+import { dialog } from "../client/base/parts.js";
 import { blame } from "./blame.js";
 import { control } from "./fields.js";
 import { reload } from "./links.js";
@@ -9,7 +9,7 @@ import { banner, done as tell, refusal } from "./parts.js";
 import { Problem, self, Waits } from "./request.js";
 
 /**
- * @typedef {import("../client/dom.js").Child} Child
+ * @typedef {import("../client/base/dom.js").Child} Child
  * @typedef {Record<string, any>} Values
  * @typedef {object} Options
  * @property {(import("./fields.js").Field | Element)[]} fields elements are shown as they are

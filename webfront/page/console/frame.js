@@ -1,16 +1,16 @@
 // The frame of the console: the navigation, and the page that the address names.
 
-import { ask } from "../client/api.js";
-import { el, fill } from "../client/dom.js";
-import { manageFactors } from "../client/factors.js";
-import { icon } from "../client/icons.js";
-import { empty, iconButton, initials } from "../client/parts.js";
+import { ask } from "../client/server/api.js";
+import { el, fill } from "../client/base/dom.js";
+import { manageFactors } from "../client/signin/factors.js";
+import { icon } from "../client/base/icons.js";
+import { empty, iconButton, initials } from "../client/base/parts.js";
 import { href, parse, remember } from "./links.js";
 import { action, heading, refusal } from "./parts.js";
 import { get, may, self } from "./request.js";
 
 /**
- * @typedef {import("../client/dom.js").Child} Child
+ * @typedef {import("../client/base/dom.js").Child} Child
  * @typedef {{main: HTMLElement, parts: string[], query: URLSearchParams, signal: AbortSignal}} View signal: the user has left the page
  * @typedef {object} Page
  * @property {string} path the first part of its addresses
@@ -18,7 +18,7 @@ import { get, may, self } from "./request.js";
  * @property {string} right that a user needs to see it
  * @property {string} section of the navigation
  * @property {(view: View) => unknown} show
- * @property {import("../client/icons.js").Icon} [icon]
+ * @property {import("../client/base/icons.js").Icon} [icon]
  * @property {() => boolean} [isStart] the user begins here, and not at the first page of the navigation
  * @property {boolean} [hidden] it has no link in the navigation
  * @property {Record<string, (object: any) => Child>} [about] by the path of another page: what that shows in the head of an object
@@ -33,7 +33,7 @@ let known = [];
  */
 export const offered = (path, object) => known.map((p) => may(p.right) && p.about?.[path]?.(object));
 
-/** @type {Record<string, import("../client/icons.js").Icon>} */
+/** @type {Record<string, import("../client/base/icons.js").Icon>} */
 const icons = { search: "search", holds: "lock", cases: "archive", feeds: "feed", activity: "clock" };
 
 /**

@@ -1,7 +1,7 @@
 // Legal holds.
 
-import { el } from "../client/dom.js";
-import { empty } from "../client/parts.js";
+import { el } from "../client/base/dom.js";
+import { empty } from "../client/base/parts.js";
 import { dayFields, endOf, periodOf, spoken, startOf } from "./days.js";
 import { actor, leftOut, linkButton, look, stamp, valuesOf, withRooms } from "./deskparts.js";
 import { form, formDialog } from "./form.js";

@@ -1,6 +1,6 @@
 // The insider list of a room: who could read it, from when and why, and who did.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 import { dayFields, endOf, startOf } from "./days.js";
 import { actor, csvButton, look, stamp, valuesOf } from "./deskparts.js";
 import { form } from "./form.js";

@@ -1,6 +1,6 @@
 // The summary of an insider list: one line for each person, on the page and as a file.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 import { actor, stamp } from "./deskparts.js";
 import { action, card, count, pagesOf, plain } from "./parts.js";
 

@@ -1,7 +1,7 @@
 // The overview: can people chat, now?
 
-import { el, fill, renew } from "../client/dom.js";
-import { icon } from "../client/icons.js";
+import { el, fill, renew } from "../client/base/dom.js";
+import { icon } from "../client/base/icons.js";
 import { countWaiting, hint } from "./approvals.js";
 import { labelOf } from "./described.js";
 import { linkButton } from "./deskparts.js";
@@ -167,7 +167,7 @@ const checkPages = {
  */
 export const withoutBarrierCommands = (text) => text.replace(/\. [^."]*`parley wall [^."]*$/u, ".");
 
-/** @param {any} f a finding @returns {import("../client/dom.js").Child} a link to where it can be mended */
+/** @param {any} f a finding @returns {import("../client/base/dom.js").Child} a link to where it can be mended */
 function remedy(f) {
   const target = checkPages[f.check];
   if (f.ok || f.skipped || !target || !may(target.right)) {
@@ -178,7 +178,7 @@ function remedy(f) {
 
 /**
  * withManualLinks turns each 'parley manual PAGE' of a text into a link to that page.
- * @param {string} text @returns {import("../client/dom.js").Child[]}
+ * @param {string} text @returns {import("../client/base/dom.js").Child[]}
  */
 function withManualLinks(text) {
   const textsAndPages = text.split(/'parley manual ([a-z0-9/#-]+)'/u);

@@ -1,13 +1,13 @@
 // The parts that the pages of the console are made of.
 
-import { button, el, fill } from "../client/dom.js";
-import { icon } from "../client/icons.js";
-import { dialog, toast } from "../client/parts.js";
+import { button, el, fill } from "../client/base/dom.js";
+import { icon } from "../client/base/icons.js";
+import { dialog, toast } from "../client/base/parts.js";
 import { href } from "./links.js";
 import { may, Problem } from "./request.js";
 
 /**
- * @typedef {import("../client/dom.js").Child} Child
+ * @typedef {import("../client/base/dom.js").Child} Child
  * @typedef {{title: string, cell: (row: any) => Child, number?: boolean}} Column
  */
 

@@ -1,6 +1,6 @@
 // A small plot of the last hour.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 
 const [minutes, height] = [60, 40];
 

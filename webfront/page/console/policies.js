@@ -1,6 +1,6 @@
 // Policies, add-ins and the limits of the pool.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 import { action, badge, card, count, link, number, paged, person, plain } from "./parts.js";
 import { change } from "./preview.js";
 import { may, some } from "./request.js";

@@ -1,12 +1,12 @@
 // Before a change puts people out, lets them across a barrier or erases something, the console shows who and what.
 
-import { button, el } from "../client/dom.js";
-import { dialog } from "../client/parts.js";
+import { button, el } from "../client/base/dom.js";
+import { dialog } from "../client/base/parts.js";
 import { formDialog } from "./form.js";
 import { banner, count, number, plain, table } from "./parts.js";
 import { self, send } from "./request.js";
 
-/** @typedef {import("../client/dom.js").Child} Child */
+/** @typedef {import("../client/base/dom.js").Child} Child */
 
 /**
  * @param {string} title @param {string} verb the name of the button that agrees @param {...Child} children

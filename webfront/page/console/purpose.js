@@ -1,7 +1,7 @@
 // Why the user reads what others wrote. It is asked for once, kept while the tab is open, and recorded with each look.
 
-import { el, fill } from "../client/dom.js";
-import { icon } from "../client/icons.js";
+import { el, fill } from "../client/base/dom.js";
+import { icon } from "../client/base/icons.js";
 import { control } from "./fields.js";
 import { formDialog } from "./form.js";
 import { reload } from "./links.js";

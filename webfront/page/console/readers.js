@@ -1,6 +1,6 @@
 // Who saw a message, a file, or anything of a room.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 import { has, roomHead, said } from "./conversation.js";
 import { dayFields, endOf, startOf } from "./days.js";
 import { actor, csvButton, look, stamp, valuesOf } from "./deskparts.js";

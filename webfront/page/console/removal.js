@@ -1,6 +1,6 @@
 // Erasing and hiding messages by hand. The page shows which messages go before they do.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 import { dayFields, endOf, spoken, startOf } from "./days.js";
 import { linkButton, look, stamp } from "./deskparts.js";
 import { form, formDialog } from "./form.js";

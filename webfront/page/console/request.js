@@ -1,7 +1,7 @@
 // Requests to the admin API. The console has no other way to the pool.
 
-import { signInAgain } from "../client/again.js";
-import { manageFactors } from "../client/factors.js";
+import { signInAgain } from "../client/signin/again.js";
+import { manageFactors } from "../client/signin/factors.js";
 
 /** @typedef {Record<string, string | number | boolean | string[] | null | undefined> | URLSearchParams} Query */
 

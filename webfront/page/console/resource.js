@@ -1,8 +1,8 @@
 // The pages of one type of object: a list that the server searches and pages, and a page for each object. The forms come from the
 // description of the API; a Resource says only what is important, and how to call it.
 
-import { el, fill } from "../client/dom.js";
-import { icon } from "../client/icons.js";
+import { el, fill } from "../client/base/dom.js";
+import { icon } from "../client/base/icons.js";
 import { allowed, fieldsOf, labelOf } from "./described.js";
 import { nameOfWho } from "./fields.js";
 import { form, formDialog } from "./form.js";
@@ -13,7 +13,7 @@ import { change } from "./preview.js";
 import { get, may, Problem, some } from "./request.js";
 
 /**
- * @typedef {import("../client/dom.js").Child} Child
+ * @typedef {import("../client/base/dom.js").Child} Child
  * @typedef {import("./described.js").Hints} Hints
  * @typedef {object} Resource
  * @property {string} route of one object in the description, such as "/rooms/{room}"

@@ -1,6 +1,6 @@
 // The retention of categories: when messages expire, and before when nobody can erase them.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 import { spoken } from "./days.js";
 import { formDialog } from "./form.js";
 import { reload } from "./links.js";

@@ -1,6 +1,6 @@
 // Who is an administrator, and the tokens of administrators and of bots.
 
-import { el, fill } from "../client/dom.js";
+import { el, fill } from "../client/base/dom.js";
 import { factorRule } from "./factors.js";
 import { form, formDialog } from "./form.js";
 import { reload, remember } from "./links.js";

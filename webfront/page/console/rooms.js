@@ -1,6 +1,6 @@
 // Categories and rooms.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 import { labelOf } from "./described.js";
 import { action, badge, banner, bytes, card, count, link, number, paged, plain } from "./parts.js";
 import { change } from "./preview.js";

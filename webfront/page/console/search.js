@@ -1,8 +1,8 @@
 // The search through all rooms, and the ways to a room and to a person.
 
-import { el } from "../client/dom.js";
-import { parse } from "../client/filters.js";
-import { empty } from "../client/parts.js";
+import { el } from "../client/base/dom.js";
+import { parse } from "../client/search/filters.js";
+import { empty } from "../client/base/parts.js";
 import { deeds } from "./activity.js";
 import { showConversation } from "./conversation.js";
 import { dayFields, endOf, startOf } from "./days.js";

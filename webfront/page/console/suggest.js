@@ -1,6 +1,6 @@
 // Names that the server suggests while somebody types.
 
-import { el, fill } from "../client/dom.js";
+import { el, fill } from "../client/base/dom.js";
 import { plain } from "./parts.js";
 import { get, may } from "./request.js";
 

@@ -1,6 +1,6 @@
 // Threads in the conversations and search results of the compliance console.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 import { count, link } from "./parts.js";
 
 /** @typedef {import("./deskparts.js").Version & {earlier?: import("./deskparts.js").Version[]}} Message */

@@ -1,6 +1,6 @@
 // A new information barrier. It can be put up only when its trial is on the page.
 
-import { el, fill } from "../client/dom.js";
+import { el, fill } from "../client/base/dom.js";
 import { spoken, startOf } from "./days.js";
 import { stamp } from "./deskparts.js";
 import { form } from "./form.js";

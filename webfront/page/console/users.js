@@ -1,7 +1,7 @@
 // Users: their accounts, passwords, sign-ins, groups and policy.
 
-import { el } from "../client/dom.js";
-import { icon } from "../client/icons.js";
+import { el } from "../client/base/dom.js";
+import { icon } from "../client/base/icons.js";
 import { allowed } from "./described.js";
 import { factorsOfUser } from "./factors.js";
 import { reload } from "./links.js";

@@ -1,6 +1,6 @@
 // What an information barrier did not stop: people who left a side, people on neither side, and administrators.
 
-import { el } from "../client/dom.js";
+import { el } from "../client/base/dom.js";
 import { stamp } from "./deskparts.js";
 import { badge, banner, card, later, link, number, pagesOf, person } from "./parts.js";
 import { at, get } from "./request.js";

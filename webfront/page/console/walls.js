@@ -1,7 +1,7 @@
 // Information barriers: the list, one barrier with all that has to be decided, and its proof.
 
-import { el, fill } from "../client/dom.js";
-import { empty } from "../client/parts.js";
+import { el, fill } from "../client/base/dom.js";
+import { empty } from "../client/base/parts.js";
 import { applyButton, crossingsTable } from "./crossings.js";
 import { dayFields, endOf, startOf } from "./days.js";
 import { download, linkButton, stamp } from "./deskparts.js";

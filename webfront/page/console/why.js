@@ -1,7 +1,7 @@
 // Why can, or can't, this person enter this room?
 
-import { el, fill } from "../client/dom.js";
-import { icon } from "../client/icons.js";
+import { el, fill } from "../client/base/dom.js";
+import { icon } from "../client/base/icons.js";
 import { form } from "./form.js";
 import { banner, card } from "./parts.js";
 import { at, get, may } from "./request.js";

@@ -3,7 +3,7 @@ import { Browser } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ask } from "../client/api.js";
+import { ask } from "../client/server/api.js";
 
 test("a request is repeated when a busy server has asked for it", async () => {
   const browser = new Browser();

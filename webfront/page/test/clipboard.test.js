@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runInNewContext } from "node:vm";
 
-import { padBlock, fenced, markupOf, mayBeCode } from "../client/clipboard.js";
+import { padBlock, fenced, markupOf, mayBeCode } from "../client/clipboard/clipboard.js";
 
 const written = (text, html = "") => markupOf(text, html, 64_000).text;
 const lines = (...all) => all.join("\n");

@@ -3,7 +3,7 @@ import "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { endOfPause } from "../client/donotdisturb.js";
+import { endOfPause } from "../client/notifications/donotdisturb.js";
 
 process.env.TZ = "Europe/Berlin";
 

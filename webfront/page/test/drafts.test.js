@@ -3,7 +3,7 @@ import { alice, bob, Browser } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
 
-import { Drafts } from "../client/drafts.js";
+import { Drafts } from "../client/writing/drafts.js";
 
 const open = (user = alice) => new Drafts(user.address, (id) => id.toUpperCase());
 const edit = (text) => ({ id: 1, version: 1, text, was: "old", files: [] });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Dwell, dwellTime } from "../client/dwell.js";
+import { Dwell, dwellTime } from "../client/reading/dwell.js";
 
 test("what a jump brings into view must stay there", () => {
   const dwell = new Dwell();

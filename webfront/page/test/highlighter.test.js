@@ -3,7 +3,7 @@ import { seeds } from "./browser.mjs";
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { tokenize } from "../client/highlighter.js";
+import { tokenize } from "../client/markup/highlighter.js";
 
 const kindOf = (code, language, text) => tokenize(code, language).find((token) => token.text === text)?.kind;
 

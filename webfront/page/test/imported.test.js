@@ -3,7 +3,7 @@ import { Browser, message, room } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Timeline, unseen } from "../client/timeline.js";
+import { Timeline, unseen } from "../client/messages/timeline.js";
 
 const range = (first, last) => Array.from({ length: last - first + 1 }, (_, i) => first + i);
 const ids = (line) => line.messages.map((m) => m.id);

@@ -3,7 +3,7 @@ import { Browser, message, room, settle } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { LinkedMessages, linksToMessages } from "../client/linked.js";
+import { LinkedMessages, linksToMessages } from "../client/messages/linked.js";
 
 /** page shows message 7 of the room "plans", which the server has answered with once. */
 async function page(listed = true) {

@@ -3,8 +3,8 @@ import { test } from "node:test";
 
 import { Browser, alice, room } from "./browser.mjs";
 
-import { Marks } from "../client/marks.js";
-import { State } from "../client/state.js";
+import { Marks } from "../client/reading/marks.js";
+import { State } from "../client/shell/state.js";
 
 for (const [people, interval] of [
   [2, 2000],

@@ -3,7 +3,7 @@ import "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { KeyboardLayout, matcher, Rank } from "../client/match.js";
+import { KeyboardLayout, matcher, Rank } from "../client/search/match.js";
 
 test("the whole name comes first, then beginnings", () => {
   const ranks = ["ÖPS", "opsec", "it-ops", "devops", "lobby"].map(matcher("ops"));

@@ -3,7 +3,7 @@ import { Browser } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Mentions } from "../client/mentions.js";
+import { Mentions } from "../client/reading/mentions.js";
 
 const hit = (room, id) => ({ room, name: room, message: { id, text: "secret" } });
 

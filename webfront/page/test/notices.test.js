@@ -3,7 +3,7 @@ import { bob, Browser, message, room, settle } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Notices } from "../client/notices.js";
+import { Notices } from "../client/notifications/notices.js";
 
 /** android is a browser that grants notifications, and leaves them to a service worker. */
 function android(registration) {

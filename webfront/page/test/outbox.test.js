@@ -3,10 +3,10 @@ import { alice, Browser, message, room, seeds, settle } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Attachment } from "../client/attachments.js";
-import { Drafts } from "../client/drafts.js";
-import { Outbox } from "../client/outbox.js";
-import { State } from "../client/state.js";
+import { Attachment } from "../client/files/attachments.js";
+import { Drafts } from "../client/writing/drafts.js";
+import { Outbox } from "../client/writing/outbox.js";
+import { State } from "../client/shell/state.js";
 
 /** tab returns a tab of Alice with two rooms, without what is drawn. told has what the outbox has reported. */
 function tab() {

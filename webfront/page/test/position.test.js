@@ -3,8 +3,8 @@ import { alice, message, room } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ReadPosition } from "../client/position.js";
-import { Timeline } from "../client/timeline.js";
+import { ReadPosition } from "../client/reading/position.js";
+import { Timeline } from "../client/messages/timeline.js";
 
 const looking = { atEnd: true, away: false, hasMark: false };
 

@@ -3,7 +3,7 @@ import "./browser.mjs";
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { mostUsed } from "../client/quickreactions.js";
+import { mostUsed } from "../client/messages/quickreactions.js";
 
 test("the most used reactions replace the defaults", () => {
   assert.deepEqual(mostUsed([]), ["👍", "✅", "👀"]);

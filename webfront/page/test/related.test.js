@@ -3,7 +3,7 @@ import { Browser, message, room, settle } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Timeline } from "../client/timeline.js";
+import { Timeline } from "../client/messages/timeline.js";
 
 const thumbs = (offset, count, mine) => ({ offset, list: [{ emoji: "👍", count }], ...(mine && { mine }) });
 

@@ -3,8 +3,8 @@ import { Browser, settle } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Refusal } from "../client/api.js";
-import { askUntilAnswered, cancelRetries, reloadWhenConnected, retryNow } from "../client/retry.js";
+import { Refusal } from "../client/server/api.js";
+import { askUntilAnswered, cancelRetries, reloadWhenConnected, retryNow } from "../client/server/retry.js";
 
 test("a request is repeated until it is answered, and a refusal ends it", async () => {
   const browser = new Browser();

@@ -3,7 +3,7 @@ import { room } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { RoomOrder } from "../client/roomorder.js";
+import { RoomOrder } from "../client/rooms/roomorder.js";
 
 test("unread direct conversations come first, the newest on top, and the open one does not move", () => {
   const direct = (name, fields) => room({ id: name, name, direct: true, last: 1, read: 1, ...fields });

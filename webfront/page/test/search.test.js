@@ -3,10 +3,10 @@ import { seeds } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Refusal } from "../client/api.js";
-import { parse, written } from "../client/filters.js";
-import { passage, places } from "../client/matches.js";
-import { refused } from "../client/search.js";
+import { Refusal } from "../client/server/api.js";
+import { parse, written } from "../client/search/filters.js";
+import { passage, places } from "../client/search/matches.js";
+import { refused } from "../client/search/search.js";
 
 test("the words of a hit are marked in all their usual forms", () => {
   for (const [wanted, text, marked] of [

@@ -3,8 +3,8 @@ import "./browser.mjs";
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { excerpt, hasSigns } from "../client/spans.js";
-import { alignments } from "../client/tables.js";
+import { excerpt, hasSigns } from "../client/markup/spans.js";
+import { alignments } from "../client/markup/tables.js";
 
 const spans = (...all) => all.map(([type, text, style]) => ({ type, text, style }));
 

@@ -3,8 +3,8 @@ import { message, room } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ThreadMessages } from "../client/threadmessages.js";
-import { Timeline } from "../client/timeline.js";
+import { ThreadMessages } from "../client/threads/threadmessages.js";
+import { Timeline } from "../client/messages/timeline.js";
 
 const reply = (id, to, fields) => message(id, { text: "reply " + id, reply_to: to, thread: 1, ...fields });
 const texts = (thread) => thread.current().replies.map((m) => m.text);

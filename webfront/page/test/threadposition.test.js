@@ -3,7 +3,7 @@ import "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ThreadPosition } from "../client/threadposition.js";
+import { ThreadPosition } from "../client/threads/threadposition.js";
 
 const following = { atEnd: true, watching: true };
 

@@ -3,7 +3,7 @@ import { Browser, message, room, seeds, settle } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Timeline } from "../client/timeline.js";
+import { Timeline } from "../client/messages/timeline.js";
 
 /** Server has the messages of a room, and answers as readHistory in webfront/browser does. */
 class Server {

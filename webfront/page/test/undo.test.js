@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { UndoHistory } from "../client/undo.js";
+import { UndoHistory } from "../client/writing/undo.js";
 
 const atEnd = (text) => ({ text, start: text.length, end: text.length });
 

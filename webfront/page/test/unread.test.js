@@ -3,8 +3,8 @@ import { alice, room } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { State } from "../client/state.js";
-import { due, firstUnreadIds, listedUpTo, unread, weight } from "../client/unread.js";
+import { State } from "../client/shell/state.js";
+import { due, firstUnreadIds, listedUpTo, unread, weight } from "../client/reading/unread.js";
 
 const mine = (fields) => room({ may_enter: true, history: true, last_new: fields.last, ...fields });
 

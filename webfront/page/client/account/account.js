@@ -1,0 +1,223 @@
+// The user's own account: password, theme, language and sign-ins.
+
+import { ask } from "../server/api.js";
+import { button, el, fill } from "../base/dom.js";
+import { icon } from "../base/icons.js";
+import { dialog, toast } from "../base/parts.js";
+import { careful } from "../rooms/settings.js";
+import { locales, say } from "../languages/words.js";
+
+/**
+ * @typedef {import("../shell/chat.js").Chat} Chat
+ * @typedef {{id: string, door: string, since: string, address?: string, client?: string, room?: string, current?: boolean}} SignIn
+ */
+
+/** @param {unknown} e */
+const why = (e) => (e instanceof Error ? e.message : String(e));
+
+/**
+ * form opens a dialog that closes when save has succeeded, and otherwise says why.
+ * @param {string} title @param {import("../base/dom.js").Child[]} body @param {() => Promise<unknown>} save
+ */
+export function form(title, body, save) {
+  const said = el("p", { role: "alert", class: "said" });
+  let busy = false;
+  const onsubmit = async () => {
+    if (!busy) {
+      busy = true;
+      fill(said);
+      await save().then(
+        () => view.close(),
+        (e) => fill(said, why(e)),
+      );
+      busy = false;
+      said.scrollIntoView({ block: "nearest" });
+    }
+  };
+  const buttons = [
+    button(say("Cancel"), () => view.close()),
+    el("button", { type: "submit", class: "main" }, say("Save")),
+  ];
+  const view = dialog(title, [...body, said], buttons, { onsubmit });
+  careful(view);
+}
+
+/** @param {string} legend @param {string} name @param {Record<string, string>} labels by value @param {string} chosen */
+export function choices(legend, name, labels, chosen) {
+  const lines = Object.entries(labels).map(([value, label]) =>
+    el("label", { class: "check" }, el("input", { type: "radio", name, value, checked: value === chosen }), " ", label),
+  );
+  const view = el("fieldset", {}, el("legend", {}, legend), ...lines);
+  return { view, value: () => [...view.querySelectorAll("input")].find((i) => i.checked)?.value ?? chosen };
+}
+
+/** @param {import("../shell/state.js").State} state @param {import("../server/api.js").Preferences} change */
+export async function prefer(state, change) {
+  state.me = await ask("PATCH", "/me/preferences", change);
+}
+
+/**
+ * wear gives the page the user's theme. The browser keeps it and the language, for the time before the next sign-in.
+ * @param {import("../server/api.js").Me} me
+ * @returns whether the page must be loaded again, for another language
+ */
+export function wear({ preferences: { theme = "", language = "" } = {} }) {
+  const before = localStorage.getItem("parley language") ?? "";
+  document.documentElement.dataset.theme = theme;
+  try {
+    localStorage.setItem("parley theme", theme);
+    localStorage.setItem("parley language", language);
+  } catch {
+    return false; // the storage is full
+  }
+  return before !== language;
+}
+
+/** @param {Chat} chat */
+function appearance({ state }) {
+  const { theme = "", language = "" } = state.me.preferences ?? {};
+  const usual = say("As this device");
+  const themes = choices(say("Theme"), "theme", { "": usual, light: say("Light"), dark: say("Dark") }, theme);
+  const languages = choices(
+    say("Language"),
+    "language",
+    { "": usual, en: "English", de: "Deutsch", ar: "العربية" },
+    language,
+  );
+  languages.view.querySelectorAll("input").forEach((i) => i.value && i.parentElement?.setAttribute("lang", i.value));
+  form(say("Theme and language"), [themes.view, languages.view], async () => {
+    await prefer(state, { theme: themes.value(), language: languages.value() });
+    wear(state.me);
+    if (languages.value() !== language) {
+      location.reload();
+    }
+  });
+}
+
+/** @param {Chat} chat */
+function changePassword(chat) {
+  const { me } = chat.state;
+  const elsewhere =
+    me.directory &&
+    say("You sign in with the password of the directory {0}. Change it on your computer.", me.directory);
+  if (!me.password) {
+    const text =
+      elsewhere || say("Your account has no password here. An administrator can send you a link to choose one.");
+    const view = dialog(say("Change password"), [el("p", {}, text)], [button(say("Close"), () => view.close())]);
+    return;
+  }
+  const labels = [say("Current password"), say("New password"), say("Repeat the password")];
+  const inputs = labels.map((_, i) =>
+    el("input", {
+      id: "password" + i,
+      type: "password",
+      required: true,
+      minlength: i && 8,
+      autocomplete: i ? "new-password" : "current-password",
+    }),
+  );
+  const body = [
+    elsewhere &&
+      el("p", { class: "banner" }, elsewhere, " ", say("This form changes the separate password that you have here.")),
+    el("input", { hidden: true, autocomplete: "username", value: me.address }), // for password managers
+    ...inputs.map((input, i) => el("div", { class: "field" }, el("label", { for: input.id }, labels[i]), input)),
+    el("p", { class: "dim" }, say("Your other devices are signed out, and the tokens of your bots end.")),
+  ];
+  form(say("Change password"), body, async () => {
+    const [old, first, second] = inputs;
+    if (first.value !== second.value) {
+      second.select();
+      throw new Error(say("The two passwords are different."));
+    }
+    const changed = ask("PUT", "/me/password", { old: old.value, new: first.value });
+    chat.renewing = changed.catch(() => old.select());
+    await changed.catch((e) => e.rule === "I3" || Promise.reject(e)); // the new sign-in asks for the second factor
+    toast(say("Your password is changed."));
+    chat.notices.start().catch(() => {});
+  });
+}
+
+/**
+ * client names a browser and its system, or else returns what the program calls itself.
+ * @param {string} agent
+ */
+function client(agent) {
+  const first = (/** @type {string} */ all) => all.split(" ").find((pair) => agent.includes(pair.split("=")[0]));
+  const names = [
+    "Edg=Edge OPR=Opera Firefox FxiOS=Firefox CriOS=Chrome Chrome Safari",
+    "Android iPhone iPad Windows Mac=macOS CrOS=ChromeOS Linux",
+  ];
+  const known = agent.startsWith("Mozilla/") ? names.flatMap((all) => first(all)?.split("=").at(-1) ?? []) : [];
+  return known.join(", ") || agent;
+}
+
+function signIns() {
+  const list = el("ul", { class: "rows" });
+  const said = el("p", { role: "alert", class: "said" });
+  /** @type {SignIn[]} */
+  let all = [];
+  const end = async (/** @type {SignIn[]} */ which) => {
+    try {
+      for (const { id } of which) {
+        await ask("DELETE", "/me/sign-ins/" + id);
+      }
+      all = (await ask("GET", "/me/sign-ins")).sign_ins;
+      fill(list, ...all.map(row));
+      fill(said);
+      others.hidden = all.length < 2;
+      close.focus();
+    } catch (e) {
+      fill(said, why(e));
+    }
+  };
+  const row = (/** @type {SignIn} */ s) => {
+    const name = s.door === "bot" ? say("Bot in {0}", s.room ?? "?") : client(s.client ?? "") || say("Unknown program");
+    const since = new Date(s.since).toLocaleString(locales, { dateStyle: "medium", timeStyle: "short" });
+    const more = el(
+      "small",
+      { id: "since" + s.id },
+      el("bdi", {}, since),
+      s.address && " · ",
+      el("bdi", {}, s.address),
+    );
+    const action = s.current
+      ? el("span", { class: "badge main" }, say("This browser"))
+      : button(say("End"), () => end([s]), { "aria-label": say("End") + ": " + name, "aria-describedby": more.id });
+    return el(
+      "li",
+      {},
+      icon(s.door === "bot" ? "bot" : "device"),
+      el("span", { class: "grow" }, el("strong", {}, el("bdi", {}, name)), more),
+      action,
+    );
+  };
+  const others = button(say("End all others"), () => end(all.filter((s) => !s.current)), { hidden: true });
+  const close = button(say("Close"), () => view.close(), { class: "main" });
+  const note = el("p", { class: "dim" }, say("If you do not know one of them, change your password."));
+  const view = dialog(say("Sign-ins"), [note, list, said], [others, close], { class: "signins" });
+  end([]);
+}
+
+function openFactors() {
+  import("../signin/factors.js").then(
+    ({ manageFactors }) => manageFactors(),
+    () => toast(say("The server cannot be reached.")),
+  );
+}
+
+/** @param {Chat} chat */
+function openDoNotDisturb({ state }) {
+  import("../notifications/donotdisturb.js").then(
+    ({ chooseDoNotDisturb }) => chooseDoNotDisturb(state),
+    () => toast(say("The server cannot be reached.")),
+  );
+}
+
+/** @param {Chat} chat @returns {import("../base/parts.js").Item[]} */
+export const accountItems = (chat) => [
+  { name: say("Do not disturb"), icon: "muted", run: () => openDoNotDisturb(chat) },
+  { name: say("Theme and language"), icon: "sun", run: () => appearance(chat) },
+  { name: say("Change password"), icon: "key", run: () => changePassword(chat) },
+  { name: say("Second factor"), icon: "shield", run: openFactors },
+  { name: say("Sign-ins"), icon: "device", run: signIns },
+];

@@ -1,0 +1,153 @@
+// Notifications. The server says which messages the user wants to be told of; each browser is turned on by itself. A notification follows
+// the changes of its message, and goes when that is read, on whatever device.
+
+import { ask, roomPath } from "../server/api.js";
+import { Device, permission } from "./device.js";
+import { excerpt } from "../markup/spans.js";
+import { isRead } from "../reading/unread.js";
+import { say } from "../languages/words.js";
+
+/** @typedef {import("../server/api.js").Message} Message @typedef {import("../server/api.js").Told} Told */
+
+/** Notices shows them. */
+export class Notices {
+  /** @type {Promise<unknown>} one thing after the other, so that a deletion does not overtake the notification of its message */
+  done = Promise.resolve();
+  /** @type {Told | null} the last message that came with its text */
+  #heard = null;
+  /** @type {Map<string, {message: number, by: string}>} the last notification of each room */
+  #last = new Map();
+  #looking = false;
+
+  /** @param {import("../shell/chat.js").Chat} chat @param {AbortSignal} signal ends with the sign-in */
+  constructor(chat, signal) {
+    this.chat = chat;
+    this.signal = signal;
+    this.key = "parley notifications " + chat.state.me.address; // not with the drafts, which a sign-out clears
+    this.device = new Device(({ room, message }) => chat.open(room, message), signal);
+    signal.addEventListener("abort", () => this.#close(() => true));
+  }
+
+  get on() {
+    return Boolean(localStorage.getItem(this.key) ?? this.chat.drafts.read("notices")) && permission() === "granted";
+  }
+
+  /** @param {() => unknown} job may fail: the list of rooms has the message anyway */
+  #then(job) {
+    this.done = this.done.then(job).catch(() => {});
+  }
+
+  /** start renews the subscription, which ends with each sign-in. It takes over the words that version 0.2 has kept in the browser. */
+  async start() {
+    const { drafts, state } = this.chat;
+    if (!this.on) {
+      return;
+    }
+    this.device.subscribe().catch(() => {}); // the form says why
+    const { words } = JSON.parse(drafts.read("notices") ?? "{}");
+    if (words && !state.me.preferences?.words) {
+      await ask("PATCH", "/me/preferences", { words: words.split(",") });
+    }
+    localStorage.setItem(this.key, "on");
+    drafts.write("notices", "");
+  }
+
+  /** @param {Told} t a message of a room that this browser is in */
+  heard(t) {
+    this.#heard = t;
+  }
+
+  /** @param {Told} t says that the user wants to be told of a message */
+  notify({ room, messages: [message], people: [by], reason }) {
+    const { state } = this.chat;
+    if (
+      !this.on ||
+      (!document.hidden && document.hasFocus() && room === state.current) ||
+      this.#last.get(room)?.message === message
+    ) {
+      return;
+    }
+    this.#last.set(room, { message, by: by.name });
+    const heard = this.#heard?.room === room && this.#heard.message.id === message ? this.#heard.message : null;
+    const show = async () => {
+      const earlier = (await this.device.shown()).find((n) => n.data.room === room);
+      if (this.#last.get(room)?.message !== message || earlier?.data.message === message) {
+        return;
+      }
+      /** @type {Message | undefined} */
+      const m = heard ?? (await ask("GET", `${roomPath(room)}/posts?ids=${message}`).catch(() => null))?.messages[0];
+      const text = m && [m.title, excerpt(m), ...(m.files ?? []).map((f) => f.name)].join(" ").trim();
+      const body = by.name + ": " + (text || say("New message"));
+      if (!this.signal.aborted && !m?.withdrawn) {
+        const name = state.rooms.get(room)?.name ?? say("Rooms");
+        const alerts = reason !== "all" || Boolean(state.rooms.get(room)?.direct);
+        await this.device.show(name, body, { room, message: m?.replaces ?? m?.id ?? message }, alerts);
+      }
+    };
+    this.#then(() => (navigator.locks ? navigator.locks.request("parley notices", show) : show())); // tabs take turns
+  }
+
+  /**
+   * changed shows the new text of a message in its notification, or takes that away.
+   * @param {string} room @param {number[]} [messages] undefined: all of the room @param {string} [text] undefined: there is none
+   */
+  changed(room, messages, text) {
+    const concerns = (/** @type {Notification} */ n) =>
+      n.data.room === room && (messages?.includes(n.data.message) ?? true);
+    const by = this.#last.get(room)?.by;
+    if (!text || !by) {
+      this.#close(concerns);
+      return;
+    }
+    this.#then(async () => {
+      const notice = (await this.device.shown()).find(concerns);
+      await (notice && this.device.show(notice.title, by + ": " + text, notice.data, false));
+    });
+  }
+
+  /** read takes notifications away whose messages were read. */
+  read() {
+    const { rooms, mentions } = this.chat.state;
+    if (!this.#looking && this.on) {
+      this.#looking = true;
+      this.#then(() => (this.#looking = false));
+      this.#close(({ data }) => {
+        const room = rooms.get(data.room);
+        return room !== undefined && isRead(room, data.message) && !mentions.get(data.room)?.includes(data.message);
+      });
+    }
+  }
+
+  /** @param {(notice: Notification) => boolean} which */
+  #close(which) {
+    this.#then(async () => (await this.device.shown()).filter(which).forEach((n) => this.device.close(n)));
+  }
+
+  /**
+   * turn turns notifications on or off in this browser. It throws why that fails, and returns what the user should know.
+   * @param {boolean} on
+   */
+  async turn(on) {
+    if (!on) {
+      localStorage.setItem(this.key, "");
+      await Promise.all([ask("DELETE", "/me/push"), this.device.unsubscribe()]);
+      return "";
+    }
+    if (!globalThis.Notification) {
+      throw new Error(
+        say(
+          "This browser cannot show notifications of this page. On an iPhone, add the page to the home screen first.",
+        ),
+      );
+    }
+    if ((await Notification.requestPermission()) !== "granted") {
+      throw new Error(say("The browser does not allow notifications from this page. Change that in its settings."));
+    }
+    localStorage.setItem(this.key, "on");
+    const open = say("You are told while this page is open.");
+    return this.device.subscribe().then(
+      (pushed) => (pushed ? say("You are told also while this page is closed.") : open),
+      (e) => open + " " + e.message,
+    );
+  }
+}

@@ -1,0 +1,40 @@
+// The other people of a direct conversation, and whether they have left the company.
+
+import { el } from "../base/dom.js";
+import { initials } from "../base/parts.js";
+import { presenceDot } from "./presence.js";
+import { say } from "../languages/words.js";
+
+/** @typedef {import("../server/api.js").Room} Room @typedef {import("../server/api.js").Person} Person */
+
+/** @param {Room} room @returns {Person | undefined} the other person, if it is a conversation of two */
+export const onlyPartner = (room) => (room.with?.length === 1 ? room.with[0] : undefined);
+
+/** @param {Room} room @param {Person} person */
+export const hasLeft = (room, person) => room.left?.some((p) => p.address === person.address) ?? false;
+
+/** @param {Room} room @returns whether it is a direct conversation that nobody else can read */
+export const allHaveLeft = (room) => Boolean(room.left) && room.left?.length === room.with?.length;
+
+/** @param {Room} room @returns {string} what the user must know before writing there */
+export const leaverNotice = (room) =>
+  (room.left ?? []).map((p) => say("{0} has left the company, and will not read new messages.", p.name)).join(" ");
+
+/** @param {Room} room @param {Person} person @returns the person's presence in words, or that they have left */
+export function partnerStatus(room, person) {
+  return hasLeft(room, person) ? leftBadge() : presenceDot(person.address, "labelled");
+}
+
+export const leftBadge = () => el("span", { class: "badge left" }, say("Has left"));
+
+/**
+ * personSummary returns the initials, the name and the address of a person, with more below or beside them.
+ * @param {Person} person
+ * @param {import("../base/dom.js").Child} status
+ * @param {import("../base/dom.js").Child} [action]
+ */
+export function personSummary(person, status, action) {
+  const name = el("strong", { dir: "auto" }, person.name);
+  const about = el("div", {}, name, el("small", { class: "dim" }, person.address), status);
+  return el("div", { class: "person" }, initials(person, "large"), about, action);
+}

@@ -1,0 +1,231 @@
+// What the user does with rooms, and tells the server for all devices: reading, joining, leaving, muting.
+
+import { ask, roomPath } from "../server/api.js";
+import { toast } from "../base/parts.js";
+import { firstUnreadIds } from "./unread.js";
+
+/** @typedef {import("../server/api.js").Room} Room */
+
+const retryAfter = 2000; // milliseconds, if the server was busy
+const atOnce = 1000; // rooms in one request
+
+/**
+ * readEvery returns the milliseconds between two read marks of a room. Each mark is an event, and in a busy room everybody sets
+ * them: up to 100 people cause 10 a second.
+ * @param {number} people in the room
+ */
+const readEvery = (people) => Math.min(Math.max(2000, 100 * people), 10_000);
+
+/** @param {unknown} e */
+export const failed = (e) => toast(e instanceof Error ? e.message : String(e));
+
+export class Marks {
+  /** @type {Map<string, {timer: number, at: number, told: string, sent?: Promise<unknown>}>} what the server was told: the last message that was read, and skipped mentions */
+  #told = new Map();
+  /** @type {Map<string, Set<number>>} mentions that were in view, by room: the server may not know it yet */
+  #seen = new Map();
+  /** @type {Map<string, number[]>} messages after the read marker that were in view, until the server is told */
+  #unreported = new Map();
+  held = ""; // the room that is shown, if messages were marked as unread there: they stay so until the user leaves it or writes
+
+  /**
+   * @param {import("../shell/state.js").State} state
+   * @param {{room: (r: Room) => void, changed: () => void}} on room: the server has answered with one; changed: something was read
+   */
+  constructor(state, on) {
+    this.state = state;
+    this.on = on;
+  }
+
+  /** @param {Room} room @param {number} upTo the last message that the user has seen */
+  read(room, upTo) {
+    if (room.id === this.held) {
+      return;
+    }
+    const more = upTo > room.read;
+    room.read = Math.max(room.read, upTo);
+    const marked = this.#told.has(room.id);
+    // A visit leaves no mark, unless it was for a mention. Elsewhere the first mark tells that what comes later is new.
+    if (room.visitor ? more && marked : more || (room.read >= room.last && !marked)) {
+      this.tell(room.id);
+    }
+    if (more) {
+      this.on.changed();
+    }
+  }
+
+  /** @param {Room} room in which the user wants all messages to count as read, seen or not */
+  skip(room) {
+    if (room.id === this.held) {
+      this.held = "";
+    }
+    this.read(room, room.last);
+  }
+
+  /** @param {string} id of a room @param {number[]} messages were in view: mentions, or messages of a thread */
+  saw(id, messages) {
+    const room = this.state.rooms.get(id);
+    if (!room || id === this.held) {
+      return;
+    }
+    const ahead = messages.filter((m) => m > room.read);
+    room.seen = [...(room.seen ?? []), ...ahead];
+    this.#report(id, ahead);
+    this.#seen.set(id, new Set([...(this.#seen.get(id) ?? []), ...messages]));
+    this.state.dropMentions(id, (m) => messages.includes(m));
+    queueMicrotask(() => this.tell(id)); // the caller may move the read marker too
+    this.on.changed();
+  }
+
+  /**
+   * sawInThread also moves the read marker, as far as nothing else is unread.
+   * @param {Room} room @param {number[]} messages
+   */
+  sawInThread(room, messages) {
+    const [first] = firstUnreadIds(room, 1);
+    this.saw(room.id, messages);
+    if (messages.includes(first)) {
+      const [next = room.last + 1] = firstUnreadIds(room, 1);
+      this.read(room, next - 1);
+    }
+  }
+
+  /** @param {string} id of a room @param {number[]} messages */
+  #report(id, messages) {
+    this.#unreported.set(id, [...(this.#unreported.get(id) ?? []), ...messages]);
+  }
+
+  /** @param {Record<string, number[]>} [mentions] that the server takes for unseen, by room */
+  mentioned(mentions = {}) {
+    for (const [id, all] of Object.entries(mentions)) {
+      const unseen = [...new Set([...this.state.mentionsIn(id), ...all])].filter((m) => !this.#seen.get(id)?.has(m));
+      this.state.mentions.set(id, unseen);
+    }
+  }
+
+  /** @param {string} id of a room in which messages are unread again: what this tab was about to tell is void */
+  rewound(id) {
+    clearTimeout(this.#told.get(id)?.timer);
+    this.#told.delete(id);
+    this.#seen.delete(id);
+    this.#unreported.delete(id);
+    if (id === this.state.current) {
+      this.held = id;
+    }
+  }
+
+  /** flush tells at once what the user has read in the room that is shown. */
+  async flush() {
+    const id = this.state.current;
+    if (id && id !== this.held && this.#told.has(id)) {
+      await this.tell(id, true);
+    }
+  }
+
+  /**
+   * tell tells the server what the user has read: soon, or at once. Mentions that were not in view are told apart.
+   * @param {string} id @param {boolean} [now]
+   */
+  async tell(id, now = false) {
+    const room = this.state.rooms.get(id);
+    const m = this.#told.get(id) ?? { timer: 0, at: 0, told: "" };
+    this.#told.set(id, m);
+    clearTimeout(m.timer);
+    m.timer = 0;
+    const skipped = this.state.mentionsIn(id).filter((mention) => mention <= (room?.read ?? 0));
+    const told = [room?.read, ...skipped].join(" ");
+    const seen = (this.#unreported.get(id) ?? []).filter((message) => message > (room?.read ?? 0));
+    if (!room || (told === m.told && seen.length === 0)) {
+      return;
+    }
+    const wait = m.at + readEvery(this.state.people.get(id)?.size || room.people) - Date.now();
+    if (!now && wait > 0) {
+      m.timer = setTimeout(() => this.tell(id), wait);
+      return;
+    }
+    m.at = Date.now();
+    m.told = told;
+    this.#unreported.delete(id);
+    // A node of an earlier version refuses what it does not know.
+    const read = {
+      id: room.read,
+      ...(skipped.length > 0 && { skipped }),
+      ...(seen.length > 0 && { seen }),
+      ...(room.visitor && { visit: true }),
+    };
+    m.sent = ask("PUT", roomPath(id) + "/read", read, { keepalive: true }).catch((e) => {
+      m.told = "";
+      if (e.again && this.#told.get(id) === m) {
+        this.#report(id, seen);
+      }
+      if (e.again && !m.timer && this.#told.get(id) === m) {
+        m.timer = setTimeout(() => this.tell(id), retryAfter);
+      }
+    });
+    await m.sent;
+  }
+
+  /**
+   * set changes what a room is to the user. It returns the room, or nothing after it has said why it failed.
+   * @param {string} id @param {{joined?: boolean, favourite?: boolean, notify?: string, unread_from?: number}} change
+   * @returns {Promise<Room | undefined>}
+   */
+  async set(id, change) {
+    try {
+      const room = await ask("PUT", roomPath(id) + "/mark", { ...change, skipped: this.state.mentionsIn(id) });
+      this.on.room(room);
+      return room;
+    } catch (e) {
+      failed(e);
+      return undefined;
+    }
+  }
+
+  /** @param {string} id */
+  async leave(id) {
+    const room = await this.set(id, { joined: false });
+    if (room) {
+      await ask("POST", roomPath(id) + "/leave").catch(() => {}); // at the latest, the session ends with the page
+    }
+    return room;
+  }
+
+  /** @param {string} id of a room @param {number} message the first one that is unread again */
+  async unreadFrom(id, message) {
+    await this.tell(id, true);
+    await this.#told.get(id)?.sent; // it must not overtake
+    this.rewound(id);
+    await this.set(id, { unread_from: message });
+  }
+
+  /** @param {Room} room @returns its newest message that this tab knows of */
+  newestIn(room) {
+    return Math.max(room.last, ...this.state.mentionsIn(room.id));
+  }
+
+  /**
+   * readAll marks rooms as read, and reports whether it has succeeded.
+   * @param {Room[]} rooms @param {(room: Room) => number} [upTo] returns the last message that is to be read
+   */
+  async readAll(rooms, upTo = (room) => this.newestIn(room)) {
+    const waiting = (/** @type {Room} */ r) => [...firstUnreadIds(r, 1), ...this.state.mentionsIn(r.id)];
+    const due = rooms.filter((r) => waiting(r).some((id) => id <= upTo(r)));
+    try {
+      for (let i = 0; i < due.length; i += atOnce) {
+        const part = due.slice(i, i + atOnce).map((r) => [r.id, upTo(r)]);
+        await ask("POST", "/read", { rooms: Object.fromEntries(part) }); // the stream tells the result
+      }
+      if (due.some((r) => r.id === this.held)) {
+        this.held = "";
+      }
+      return true;
+    } catch (e) {
+      failed(e);
+      return false;
+    }
+  }
+
+  close() {
+    this.#told.forEach((m) => clearTimeout(m.timer));
+  }
+}

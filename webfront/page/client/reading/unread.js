@@ -1,0 +1,68 @@
+// What is unread. The server says which rooms are the user's and how far the user has read
+// (docs/reference/rules.md, Lists and unread messages); the page only counts.
+
+/** @typedef {import("../server/api.js").Room} Room */
+
+/**
+ * unreadRanges returns the first and last id of each run of unread messages: the ids after the read ones, but for
+ * those that the room sets aside and those that were in view.
+ * @param {Room} r
+ */
+function unreadRanges(r) {
+  if (r.visitor || !r.history || !r.may_enter || r.last_new <= r.read) {
+    return [];
+  }
+  const single = [...(r.aside ?? []), ...(r.seen ?? [])];
+  const aside = [...(r.imports ?? []), ...(r.removed ?? []), ...single.map((id) => [id, id])];
+  const ranges = [];
+  let counted = r.read;
+  for (const [from, to] of [...aside.sort((a, b) => a[0] - b[0]), [Infinity, Infinity]]) {
+    ranges.push([counted + 1, Math.min(from - 1, r.last)]);
+    counted = Math.max(counted, to);
+  }
+  return ranges.filter(([first, last]) => first <= last);
+}
+
+/** @param {Room} r @returns the number of its unread messages */
+export const unread = (r) => unreadRanges(r).reduce((n, [first, last]) => n + last - first + 1, 0);
+
+/** @param {Room} r @param {number} limit @returns the ids of its first unread messages */
+export function firstUnreadIds(r, limit) {
+  const ids = [];
+  for (const [first, last] of unreadRanges(r)) {
+    for (let id = first; id <= last && ids.length < limit; id++) {
+      ids.push(id);
+    }
+  }
+  return ids;
+}
+
+/** @param {Room} r @param {number} id @returns whether the message is up to the read marker, or was in view */
+export const isRead = (r, id) => id <= r.read || Boolean(r.seen?.includes(id));
+
+/** @param {Room} r */
+export const muted = (r) => r.notify === "none";
+
+/**
+ * weight returns how many messages of a room want attention: in a muted one, and in one that is not the user's, only the mentions.
+ * @param {Room} r @param {number} mentions that were not in view
+ */
+export const weight = (r, mentions) => Math.max(muted(r) ? 0 : unread(r), mentions);
+
+/**
+ * due returns the number that a room shows: its mentions, and in a direct conversation all that is unread.
+ * @param {Room} r @param {number} mentions that were not in view
+ */
+export const due = (r, mentions) => (r.direct ? weight(r, mentions) : mentions);
+
+/**
+ * listedUpTo returns how far a list of unread messages may mark a room as read: not past a message that came after the
+ * list was drawn, unless it was on the screen.
+ * @param {Room} r @param {number} counted its newest message when the list was drawn
+ * @param {Set<number>} shown the messages that were on the screen
+ */
+export function listedUpTo(r, counted, shown) {
+  const later = firstUnreadIds({ ...r, read: Math.max(r.read, counted) }, shown.size + 1);
+  const firstHidden = later.find((id) => !shown.has(id)) ?? Infinity;
+  return Math.max(counted, ...[...shown].filter((id) => id < firstHidden));
+}

@@ -1,0 +1,362 @@
+// The list of the user's rooms, and the keys that go from one to the next.
+
+import { ask } from "../server/api.js";
+import { el, renew } from "../base/dom.js";
+import { roomIcon } from "./header.js";
+import { icon } from "../base/icons.js";
+import { afterPaint } from "../base/paint.js";
+import { allHaveLeft, onlyPartner } from "../people/partners.js";
+import { menuButton, toast } from "../base/parts.js";
+import { avatar } from "../people/presence.js";
+import { RoomOrder } from "./roomorder.js";
+import { Switcher } from "../search/switcher.js";
+import { due, muted, unread, weight } from "../reading/unread.js";
+import { UnreadHints } from "../reading/unreadhints.js";
+import { say } from "../languages/words.js";
+
+/** @typedef {import("../server/api.js").Room} Room */
+
+const few = 10; // a user with fewer rooms is offered some
+const fewInvitations = 3; // with more personal invitations, each is only a dot
+const firstLines = 50; // of each section are drawn before its other lines
+const linesAtOnce = 150; // are added in a step, so that the page answers keys meanwhile; more in a very long list
+const firstMessagesWithin = 500; // milliseconds that a long list waits for the first messages
+
+/** @param {import("../base/icons.js").Icon} sign @param {string} name @param {Record<string, any>} attributes */
+const entry = (sign, name, attributes) =>
+  el(
+    attributes.href ? "a" : "button",
+    { class: "entry", ...attributes },
+    icon(sign),
+    el("span", { class: "name cut" }, name),
+  );
+
+/** @param {number} n */
+const count = (n) => el("span", { class: "count", "data-count": n > 99 ? "99+" : n, hidden: n === 0 });
+
+/** @param {string} title @param {...Element} tools */
+function section(title, ...tools) {
+  const items = el("ul", { class: "rooms", "aria-label": title });
+  return { items, view: el("div", {}, el("header", {}, el("h2", { class: "grow" }, title), ...tools), items) };
+}
+
+/** RoomList is the navigation. */
+export class RoomList {
+  /** @type {WeakMap<Room, {says: string, item: HTMLElement}>} */
+  #lines = new WeakMap();
+  /** @type {Room[]} that the user could join */
+  #offers = [];
+  #lineLimit = 0; // a long list is drawn in steps
+  #waitTimer = 0;
+  /** @type {string | null} the open room to which the list has scrolled */
+  #scrolledTo = null;
+  /** @type {Set<string>} rooms with a draft */
+  #drafted = new Set();
+  #namesInvitations = true;
+  order = new RoomOrder();
+
+  /** @param {import("../shell/chat.js").Chat} chat */
+  constructor(chat) {
+    this.chat = chat;
+    this.switcher = new Switcher(chat, (r) => this.item(r));
+    this.box = this.switcher.box;
+    this.allUnread = entry("unread", say("All unread"), { href: "#/unread" });
+    this.waiting = section(say("Unread direct messages"));
+    this.waiting.items.setAttribute("aria-label", say("Direct messages"));
+    this.mentions = entry("at", say("Mentions"), { href: "#/mentions" });
+    this.mentions.append(count(0));
+    this.threads = entry("chat", say("Threads"), { href: "#/threads" });
+    this.saved = entry("bookmark", say("Saved messages"), { href: "#/saved" });
+    this.browse = entry("browse", say("Browse rooms"), { href: "#/browse" });
+    this.favourites = section(say("Favourites"));
+    this.rooms = section(
+      say("Rooms"),
+      menuButton("more", say("Options of the list"), () => this.#menu()),
+    );
+    this.rooms.view.append(entry("plus", say("Create room"), { type: "button", onclick: () => chat.edit(null) }));
+    this.direct = section(say("Direct messages"));
+    this.offers = section(say("Rooms to join"));
+    this.offers.view.className = "offers";
+    this.offers.items.addEventListener("click", (e) => {
+      const id = e.target instanceof Element && e.target.closest("a")?.hash.slice(1);
+      return id && chat.marks.set(id, { joined: true });
+    });
+    const sections = [this.waiting, this.favourites, this.rooms, this.direct, this.offers].map((s) => s.view);
+    sections.forEach((view) => (view.hidden = view !== this.rooms.view));
+    this.all = el("div", {}, this.allUnread, this.mentions, this.threads, this.saved, this.browse, ...sections);
+    this.view = el("div", { class: "roomlist" }, this.all, this.switcher.view);
+    this.hints = new UnreadHints(this.view);
+  }
+
+  #sections() {
+    const { state, drafts } = this.chat;
+    const all = [...state.rooms.values()].filter((r) => state.lists(r) || r.id === state.current || drafts.in(r.id));
+    return this.order.arrange(all, state.current, (r) => this.#weight(r) > 0);
+  }
+
+  /** mine has the rooms of the list, in its order. */
+  get mine() {
+    return Object.values(this.#sections()).flat();
+  }
+
+  /** unreadRooms has those with unread messages: direct conversations, then rooms with mentions, then the others. */
+  get unreadRooms() {
+    const urgent = (/** @type {Room} */ r) => Number(this.#due(r) > 0);
+    return this.mine.filter((r) => this.#weight(r) > 0).sort((a, b) => urgent(b) - urgent(a));
+  }
+
+  /** @param {Room} r */
+  #due(r) {
+    return due(r, this.chat.state.mentionsIn(r.id).length);
+  }
+
+  /** @param {Room} r */
+  #weight(r) {
+    return weight(r, this.chat.state.mentionsIn(r.id).length);
+  }
+
+  /**
+   * first returns the room to begin with: one with unread messages, otherwise the one with the most people.
+   * It skips unread direct messages, whose senders expect an answer: the user opens those.
+   */
+  first() {
+    const open = this.mine.filter((r) => r.may_enter && !(r.direct && this.#weight(r) > 0));
+    return open.sort((a, b) => Number(this.#weight(b) > 0) - Number(this.#weight(a) > 0) || b.people - a.people)[0];
+  }
+
+  /** offer fetches rooms to join, if the user has few. */
+  async offer() {
+    const short = [...this.chat.state.rooms.values()].filter((r) => !r.direct).length < few;
+    const found = short ? await ask("GET", "/rooms?suggest=true").catch(() => null) : null;
+    this.#offers = (found?.rooms ?? []).filter((/** @type {Room} */ r) => r.visitor).slice(0, few / 2);
+    this.show();
+  }
+
+  /** show draws the list. */
+  show() {
+    if (this.#waitsForMessages()) {
+      return;
+    }
+    const { state, frame, drafts } = this.chat;
+    const sections = this.#sections();
+    const mine = Object.values(sections).flat();
+    const brief = drafts.read("unread only");
+    const shown = (/** @type {Room} */ r) => !brief || r.id === state.current || r.invited || this.#weight(r) > 0;
+    this.#drafted = new Set([...drafts.rooms().keys()].filter((id) => drafts.writing(id)));
+    this.#namesInvitations = mine.filter((r) => r.invited_by_name).length <= fewInvitations;
+    this.switcher.show(mine);
+    const ids = new Set(mine.map((r) => r.id));
+    this.#offers = this.#offers.filter((r) => state.rooms.get(r.id)?.visitor ?? true);
+    this.all.hidden = this.switcher.active;
+    /** @type {[ReturnType<section>, Room[]][]} */
+    const parts = [
+      [this.waiting, sections.waiting],
+      [this.favourites, sections.favourites.filter(shown)],
+      [this.rooms, sections.rooms.filter(shown)],
+      [this.direct, sections.direct.filter(shown)],
+      [this.offers, this.#offers.filter((r) => !ids.has(r.id))],
+    ];
+    const limit = this.#lineLimit || firstLines;
+    for (const [part, rooms] of parts) {
+      part.view.hidden = rooms.length === 0 && part !== this.rooms;
+      const drawn = this.switcher.active ? [] : rooms.slice(0, limit);
+      renew(part.items, ...drawn.map((r) => this.item(r)));
+    }
+    if (parts.some(([, rooms]) => rooms.length > limit)) {
+      afterPaint(() => this.#growTo(limit + Math.max(linesAtOnce, Math.ceil(limit / 2))));
+    } else {
+      this.#scrollToCurrent();
+    }
+    const withUnread = mine.filter((r) => this.#weight(r) > 0);
+    this.#pointToUnread(withUnread.filter((r) => r.id !== state.current));
+    frame.shown?.listChanged?.();
+    const mentions = mine.reduce((n, r) => n + state.mentionsIn(r.id).length, 0);
+    renew(this.mentions, ...[...this.mentions.children].slice(0, -1), count(mentions));
+    this.mentions.setAttribute("aria-description", mentions > 0 ? say("{0} unread", mentions) : "");
+    const replies = state.unseenReplies;
+    this.threads.classList.toggle("unread", replies > 0);
+    this.threads.setAttribute("aria-description", replies > 0 ? say("{0} unread", replies) : "");
+    for (const link of [this.allUnread, this.mentions, this.threads, this.saved, this.browse]) {
+      link.ariaCurrent = link.getAttribute("href") === location.hash ? "page" : null;
+    }
+    const number = withUnread.reduce((n, r) => n + this.#due(r), 0);
+    frame.count(number || (withUnread.length > 0 ? "•" : 0));
+  }
+
+  /** waitsForMessages reports whether a long list is not drawn yet, because the first messages go before it. */
+  #waitsForMessages() {
+    const { current, line, rooms } = this.chat.state;
+    if (this.#lineLimit > 0 || rooms.size <= firstLines || !current || this.switcher.active) {
+      return false;
+    }
+    if (this.#waitTimer === 0) {
+      this.#waitTimer = setTimeout(() => this.#growTo(firstLines), firstMessagesWithin);
+    }
+    if (line?.begun) {
+      afterPaint(() => this.#growTo(firstLines));
+    }
+    return true;
+  }
+
+  /** @param {number} limit of lines in each section */
+  #growTo(limit) {
+    if (limit > this.#lineLimit && this.view.isConnected) {
+      this.#lineLimit = limit;
+      this.show();
+    }
+  }
+
+  /** scrollToCurrent brings a room into view once after it was opened. From then on the user scrolls. */
+  #scrollToCurrent() {
+    const { current, room } = this.chat.state;
+    if (this.switcher.active || !room) {
+      this.#scrolledTo = null;
+    } else if (current !== this.#scrolledTo) {
+      this.#scrolledTo = current;
+      requestAnimationFrame(() => this.#lines.get(room)?.item.scrollIntoView({ block: "nearest" }));
+    }
+  }
+
+  /**
+   * pointToUnread shows that other rooms have unread messages: at the edges of the list, and on a phone's back arrow
+   * and the button that closes the panel above it.
+   * @param {Room[]} others
+   */
+  #pointToUnread(others) {
+    const { frame, conversation } = this.chat;
+    const { closeButton } = conversation.panel;
+    const phone = matchMedia("(max-width: 45em)").matches;
+    const lines = others.flatMap((r) => {
+      const line = this.#lines.get(r)?.item;
+      return line?.isConnected && !this.switcher.active ? { line, number: this.#due(r) } : [];
+    });
+    this.hints.show(lines);
+    const says = others.length > 0 ? say("Conversations with unread messages: {0}", others.length) : "";
+    const number = others.reduce((n, r) => n + this.#due(r), 0);
+    this.allUnread.classList.toggle("unread", others.length > 0);
+    this.allUnread.setAttribute("aria-description", says);
+    for (const back of [...frame.view.querySelectorAll("main > header > .back"), closeButton]) {
+      back.setAttribute("aria-description", phone || back !== closeButton ? says : "");
+      if (says) {
+        back.setAttribute("data-unread", number > 99 ? "99+" : String(number || ""));
+      } else {
+        back.removeAttribute("data-unread");
+      }
+    }
+  }
+
+  /**
+   * item returns the line of a room. It stays the same element until something in it changes, because there may be thousands.
+   * @param {Room} r
+   */
+  item(r) {
+    const { state, marks } = this.chat;
+    const current = r.id === state.current;
+    const away = !current || marks.held === r.id;
+    const has = {
+      current,
+      unread: away && !muted(r) ? unread(r) : 0,
+      mentions: away && r.history ? state.mentionsIn(r.id).length : 0,
+      failed: state.timelines.get(r.id)?.unsent.some((d) => d.state === "failed") ?? false,
+      draft: !current && this.#drafted.has(r.id),
+      invited: !current && Boolean(r.invited),
+      left: allHaveLeft(r),
+      personal: Boolean(r.invited_by_name) && this.#namesInvitations,
+    };
+    const says = [r.name, r.description, r.privacy, r.auditorium, r.notify, r.disabled, ...Object.values(has)].join(
+      "\n",
+    );
+    let line = this.#lines.get(r);
+    if (line?.says !== says) {
+      line = { says, item: el("li", { onclick: () => this.chat.state.know(r) }, link(r, has)) };
+      this.#lines.set(r, line);
+    }
+    return line.item;
+  }
+
+  /**
+   * step opens the next room of the list or the one before, with Shift one with unread messages.
+   * @param {KeyboardEvent} e
+   */
+  step(e) {
+    const by = { ArrowDown: 1, ArrowUp: -1 }[e.key];
+    if (by && e.altKey && !e.ctrlKey && !e.metaKey && !document.querySelector("dialog")) {
+      e.preventDefault();
+      e.stopPropagation();
+      this.#go(by, e.shiftKey);
+    }
+  }
+
+  /** @param {number} by @param {boolean} onlyUnread */
+  #go(by, onlyUnread) {
+    const all = by > 0 ? this.mine : this.mine.reverse();
+    const at = all.findIndex((r) => r.id === this.chat.state.current);
+    const next = [...all.slice(at + 1), ...all.slice(0, Math.max(at, 0))].find(
+      (r) => !onlyUnread || this.#weight(r) > 0,
+    );
+    if (next) {
+      this.chat.open(next.id);
+    } else if (onlyUnread) {
+      toast(say("No other room has unread messages."));
+    }
+  }
+
+  /** @returns {import("../base/parts.js").Item[]} */
+  #menu() {
+    const { drafts, marks } = this.chat;
+    const checked = Boolean(drafts.read("unread only"));
+    const toggle = () => {
+      drafts.write("unread only", checked ? "" : "yes");
+      this.show();
+    };
+    return [
+      { name: say("Next unread room (Alt+Shift+↓)"), icon: "down", run: () => this.#go(1, true) },
+      { name: say("Mark all as read"), icon: "check", run: () => marks.readAll(this.mine) },
+      { name: say("Show only unread rooms"), icon: "unread", checked, run: toggle },
+    ];
+  }
+
+  find() {
+    this.chat.view?.classList.remove("inroom"); // on a phone the list is hidden while a room is open
+    this.box.focus();
+    this.box.select();
+    this.switcher.offerRecent();
+  }
+}
+
+/**
+ * link shows a room in bold if it has unread messages, and with a number if they are meant for the user.
+ * @param {Room} r
+ * @param {Record<"unread" | "mentions", number> &
+ *   Record<"current" | "failed" | "draft" | "invited" | "personal" | "left", boolean>} has
+ */
+function link(r, { current, unread: n, mentions, failed, draft, invited, personal, left }) {
+  const partner = onlyPartner(r);
+  const badge = r.disabled ? say("Disabled") : (left && say("Has left")) || (invited && personal && say("Invited"));
+  const words = [
+    badge || (invited && say("Invited")),
+    muted(r) && say("muted"),
+    failed && say("not sent"),
+    draft && say("draft"),
+    n > 0 && say("{0} unread", n),
+    mentions > 0 && say("mentions you"),
+  ];
+  const number = Math.max(mentions, r.direct ? n : 0);
+  return el(
+    "a",
+    {
+      href: "#" + r.id,
+      title: r.description,
+      class: ["entry", n + mentions > 0 && "unread", muted(r) && "muted"].filter(Boolean).join(" "),
+      "aria-current": current && "page",
+      "aria-label": r.name,
+      "aria-description": words.filter(Boolean).join(", ") || null,
+    },
+    partner ? avatar(partner, "small") : roomIcon(r),
+    el("span", { class: "name cut", dir: "auto" }, r.name),
+    badge && el("span", { class: "badge", "data-text": badge }),
+    (failed || draft || muted(r)) && icon(failed ? "alert" : draft ? "edit" : "muted"),
+    invited && !badge && number === 0 && el("span", { class: "invited-dot", title: say("Invited") }),
+    number > 0 && count(number),
+  );
+}

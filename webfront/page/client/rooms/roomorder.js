@@ -1,0 +1,59 @@
+// The order of the list of rooms: unread direct conversations, favourites, rooms, and the other direct conversations.
+
+import { compare } from "../languages/words.js";
+
+/** @typedef {import("../server/api.js").Room} Room */
+/** @typedef {Record<"waiting" | "favourites" | "rooms" | "direct", Room[]>} Sections */
+
+export class RoomOrder {
+  /** @type {Map<string, {message: number, time: number}>} the newest message of each direct conversation */
+  #activity = new Map();
+  #latest = 0; // the highest of those times
+  /** @type {Set<string>} the ids in the section of unread direct conversations */
+  #waiting = new Set();
+
+  /**
+   * begin takes the times that the server sends at the start of a connection.
+   * @param {Room[]} rooms @param {Record<string, string>} [times] of the newest message, by room
+   */
+  begin(rooms, times = {}) {
+    for (const room of rooms.filter((r) => r.direct)) {
+      const time = Date.parse(times[room.id]) || 0;
+      this.#activity.set(room.id, { message: room.last_new, time });
+      this.#latest = Math.max(this.#latest, time);
+    }
+  }
+
+  /**
+   * timeOf returns when a conversation was last active. A message that arrives later counts as newer than all others,
+   * whatever the clock of this device says.
+   * @param {Room} room
+   */
+  #timeOf(room) {
+    let known = this.#activity.get(room.id);
+    if (!known || known.message < room.last_new) {
+      known = { message: room.last_new, time: ++this.#latest };
+      this.#activity.set(room.id, known);
+    }
+    return known.time;
+  }
+
+  /**
+   * arrange sorts rooms into sections. The open conversation stays in its section, so it does not move while it is read.
+   * @param {Room[]} all @param {string | null} current @param {(room: Room) => boolean} isUnread
+   * @returns {Sections}
+   */
+  arrange(all, current, isUnread) {
+    const byName = [...all].sort((a, b) => compare(a.name, b.name));
+    const timed = byName.filter((r) => r.direct).map((room) => ({ room, time: this.#timeOf(room) }));
+    const direct = timed.sort((a, b) => b.time - a.time).map(({ room }) => room);
+    const waiting = direct.filter((r) => (r.id === current ? this.#waiting.has(r.id) : isUnread(r)));
+    this.#waiting = new Set(waiting.map((r) => r.id));
+    return {
+      waiting,
+      favourites: byName.filter((r) => r.followed && !this.#waiting.has(r.id)),
+      rooms: byName.filter((r) => !r.followed && !r.direct),
+      direct: direct.filter((r) => !r.followed && !this.#waiting.has(r.id)),
+    };
+  }
+}

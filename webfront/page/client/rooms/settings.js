@@ -1,0 +1,220 @@
+// The form to create a room, or to change one.
+
+import { ask, Refusal, roomPath } from "../server/api.js";
+import { button, el, fill } from "../base/dom.js";
+import { dialog, sure } from "../base/parts.js";
+import { People } from "../people/people.js";
+import { say } from "../languages/words.js";
+
+/**
+ * @typedef {import("../server/api.js").Me} Me
+ * @typedef {{principal: string, kind: string, name: string}} Who
+ * @typedef {{id: string, name: string, description: string, topic: string, category: string, category_id: string, type: string, privacy: string,
+ *   invitations: string, disabled: boolean, members: Who[], managers: Who[], presenters: Who[], revision: number, group_mentions: boolean}} Details
+ */
+
+/** @param {string} text @param {HTMLElement} field */
+const label = (text, field) => el("div", { class: "field" }, el("label", { for: field.id }, text), field);
+
+/** @param {HTMLElement} box @param {string} text @param {string} [hint] */
+const check = (box, text, hint) =>
+  el("label", { class: "check" }, box, el("span", {}, text, hint && el("small", {}, hint)));
+
+/** @param {boolean | undefined} checked */
+const checkbox = (checked) => el("input", { type: "checkbox", checked });
+
+/** @param {string} chosen */
+function privacies(chosen) {
+  const all = [
+    ["open", say("Public"), say("Everybody in the category can find it, read it and join.")],
+    ["closed", say("Private"), say("Others can find it, but only members can read it.")],
+    ["secret", say("Secret"), say("Only members know that it exists.")],
+  ];
+  const choices = all.map(([value, name, hint]) =>
+    check(el("input", { type: "radio", name: "privacy", value, checked: value === chosen }), name, hint),
+  );
+  return el("fieldset", {}, el("legend", {}, say("Who can read it")), ...choices);
+}
+
+/** @param {Who} who */
+function person({ principal, name }) {
+  const address = principal.replace(/^sip:/u, "");
+  return { address, name: name || (address === "*" ? say("Everybody") : address) };
+}
+
+/**
+ * fields returns the body of the form, and a function that reads it. That returns null if a field has said what is missing.
+ * @param {Me} me @param {{id: string, name: string}[]} places @param {Details | null} old
+ */
+function fields(me, places, old) {
+  const name = el("input", {
+    id: "room-name",
+    required: true,
+    maxlength: 256,
+    dir: "auto",
+    autocomplete: "off",
+    value: old?.name,
+  });
+  const about = el("textarea", { id: "room-about", rows: 2, maxlength: 256, dir: "auto" }, old?.description);
+  const topic = el("input", { id: "room-topic", maxlength: 250, dir: "auto", autocomplete: "off", value: old?.topic });
+  const place = el(
+    "select",
+    { id: "room-category" },
+    ...places.map((p) => el("option", { value: p.id, selected: p.id === old?.category_id }, p.name)),
+  );
+  const privacy = privacies(old?.privacy ?? "closed");
+  const auditorium = checkbox(old?.type === "auditorium");
+  const invited = checkbox(old?.invitations !== "false");
+  const groups = checkbox(old?.group_mentions !== false);
+  const disabled = checkbox(old?.disabled);
+  const members = new People(say("Members"), say("Add to members"), old?.members.map(person) ?? [me], { groups: true });
+  const roles = { groups: true, also: members }; // only members may enter a closed room
+  const managers = new People(say("Managers"), say("Add to managers"), old?.managers.map(person) ?? [me], roles);
+  const presenters = new People(say("Presenters"), say("Add to presenters"), old?.presenters.map(person) ?? [], roles);
+  const shown = () => (presenters.view.hidden = !auditorium.checked);
+  auditorium.addEventListener("change", shown);
+  shown();
+  const category = label(say("Category"), place);
+  const more = [
+    label(say("Topic"), topic),
+    label(say("Description"), about),
+    places.length === 1 && category,
+    managers.view,
+    check(auditorium, say("Only presenters write")),
+    presenters.view,
+    check(invited, say("New members get an invitation")),
+    check(groups, say("Allow @here and mentions of groups")),
+    old && check(disabled, say("Disabled: nobody can use the room, its messages are kept")),
+  ];
+  const rest = el(
+    "details",
+    { open: Boolean(old) },
+    el("summary", {}, say("More options")),
+    el("div", { class: "options" }, ...more),
+  );
+  const read = async () =>
+    (await managers.settle()) && (!auditorium.checked || (await presenters.settle())) && (await members.settle())
+      ? {
+          name: name.value,
+          description: about.value.replace(/\s+/gu, " "),
+          topic: topic.value,
+          category: place.value,
+          privacy: privacy.querySelector(":checked")?.getAttribute("value"),
+          type: auditorium.checked ? "auditorium" : "normal",
+          members: { set: members.addresses },
+          managers: { set: managers.addresses },
+          presenters: { set: auditorium.checked ? presenters.addresses : [] },
+          invitations: invited.checked ? "inherit" : "false",
+          group_mentions: groups.checked,
+          ...(old && { disabled: disabled.checked, revision: old.revision }),
+        }
+      : null;
+  return { body: [label(say("Name"), name), places.length > 1 && category, privacy, members.view, rest], read };
+}
+
+/**
+ * editRoom shows the form in a dialog. It returns the room, or null if the user has cancelled or can no longer see it.
+ * @param {Me} me
+ * @param {string | null} id null: a new room
+ * @param {import("../messages/dividers.js").Field} [field] gets the focus
+ * @returns {Promise<import("../server/api.js").Room | null>}
+ */
+export async function editRoom(me, id, field) {
+  /** @type {[{id: string, name: string}[], Details | null]} */
+  const [places, old] = await Promise.all([ask("GET", "/categories"), id ? ask("GET", roomPath(id)) : null]);
+  if (old && !places.some((p) => p.id === old.category_id)) {
+    places.unshift({ id: old.category_id, name: old.category });
+  }
+  if (places.length === 0) {
+    throw new Error(say("You may not create rooms in any category. Ask an administrator."));
+  }
+  return new Promise((done) => {
+    const { body, read } = fields(me, places, old);
+    const said = el("p", { role: "alert", class: "said" });
+    const onsubmit = async () => {
+      try {
+        const change = await read();
+        if (change) {
+          const room = await (old ? ask("PATCH", roomPath(old.id), change) : ask("POST", "/rooms", change));
+          view.close();
+          done(room);
+          if (room?.less_covered) {
+            warnOfCoverage();
+          }
+        }
+      } catch (e) {
+        fill(said, refused(e, me));
+      }
+    };
+    const buttons = [
+      said,
+      button(say("Cancel"), () => view.close()),
+      el("button", { type: "submit", class: "main" }, old ? say("Save") : say("Create")),
+    ];
+    const view = dialog(old ? say("Settings of {0}", old.name) : say("Create a room"), body, buttons, {
+      onsubmit,
+      class: "roomform",
+    });
+    view.addEventListener("close", () => done(null));
+    careful(view);
+    if (field) {
+      const selector = field === "topic" ? "#room-topic" : `[aria-label="${say("Add to members")}"]`;
+      /** @type {HTMLElement | null} */ (view.querySelector(selector))?.focus();
+    }
+  });
+}
+
+/** warnOfCoverage tells a manager that moving a room has lowered its compliance coverage. */
+function warnOfCoverage() {
+  const text = say("The new category protects the room's messages less. Tell your compliance team.");
+  const close = el("button", { type: "submit", class: "main", autofocus: true }, say("Close"));
+  const view = dialog(say("The room was moved"), [el("p", {}, text)], [close], { onsubmit: () => view.close() });
+}
+
+/**
+ * refused returns why a room was not saved.
+ * @param {unknown} e @param {Me} me
+ */
+function refused(e, me) {
+  if (!(e instanceof Refusal)) {
+    return String(e);
+  }
+  const who = e.principal.replace(/^sip:/u, "").replace("@" + me.domain, "");
+  const reasons = {
+    R1: say("{0} has no access to this category.", who),
+    R5: say("{0} is a presenter and must be a member too.", who),
+    R13: say("Somebody else has changed the room. Close this form and open it again."),
+    R20: say("This name is taken. Choose another one."),
+    R21: say("A room needs a manager. Add another one first."),
+    W3: who && !who.includes(":") ? say("An information barrier keeps {0} out of this room.", who) : e.message,
+  };
+  return (
+    reasons[/** @type {"R1"} */ (e.rule)] ??
+    (who && !/^[RV]/u.test(e.rule) ? say("Nobody is called {0}.", who) : e.message)
+  );
+}
+
+/** @param {HTMLElement} view */
+function content(view) {
+  const value = (/** @type {any} */ e) =>
+    e.matches("li") ? e.title : e.matches("[type=checkbox], [type=radio]") ? e.checked : e.value;
+  return [...view.querySelectorAll("input, select, textarea, .chips > li")].map(value).join("\n");
+}
+
+/**
+ * careful asks before the Escape key, or the back button of a phone, closes a dialog in which the user has changed something.
+ * @param {HTMLDialogElement} view
+ */
+export function careful(view) {
+  const before = content(view);
+  const guard = async (/** @type {Event} */ e) => {
+    if (content(view) !== before) {
+      e.preventDefault();
+      if (await sure(say("Discard what you have entered?"), say("Discard"), { danger: true })) {
+        view.close();
+      }
+    }
+  };
+  view.addEventListener("keydown", (e) => e.key === "Escape" && !e.isComposing && guard(e)); // to cancel the event "cancel" works only once
+  view.addEventListener("cancel", (e) => e.target === view && guard(e));
+}

@@ -1,0 +1,125 @@
+// Requests to the server. Their paths and objects are those of the package webfront/browser.
+
+import { reason } from "./reasons.js";
+import { say } from "../languages/words.js";
+
+/**
+ * Objects of webfront/browser/internal/view, written by make update.
+ * @typedef {{address: string, name: string}} Person
+ * @typedef {{words?: string[], theme?: string, language?: string, notify?: string, do_not_disturb_until?: string, quiet_hours?: QuietHours,
+ *   saved?: SavedMessage[]}} Preferences
+ * @typedef {Person & {domain: string, message_bytes: number, file_bytes: number, direct?: boolean, preferences?: Preferences, story_bytes: number,
+ *   password?: boolean, directory?: string, archived?: boolean}} Me
+ * @typedef {{id: string, name: string, size: number, type?: string, width?: number, height?: number}} Shared
+ * @typedef {{id: string, name: string, description?: string, topic?: string, category: string, privacy: string, auditorium?: boolean,
+ *   people: number, last: number, last_new: number, read: number, skipped?: number[], aside?: number[], imports?: number[][], by_time?: boolean,
+ *   invited?: boolean, followed: boolean, history: boolean, may_post: boolean, may_enter: boolean, files?: boolean, corrections?: boolean,
+ *   manager?: boolean, add_in?: string, add_in_url?: string, pins?: number[], may_pin?: boolean, may_react?: boolean, visitor?: boolean,
+ *   removed?: number[][], rewinds?: number, notify?: string, disabled?: boolean, direct?: boolean, with?: Person[], revision?: number,
+ *   offset?: number, no_group_mentions?: boolean, archived?: boolean, frozen?: boolean, invited_by_name?: boolean, left?: Person[],
+ *   seen?: number[]}} Listed
+ * @typedef {{type: string, text: string, url?: string, address?: string, name?: string, style?: string}} Span
+ * @typedef {{id: number, at: string, by: Person, title?: string, text: string, alert?: boolean, erased?: boolean, files?: Shared[],
+ *   reply_to?: number, spans?: Span[], importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean, edited?: string,
+ *   version?: number, hidden?: boolean, reactions?: Reactions, pinned?: boolean, replies?: Replies, thread?: number}} Message
+ * @typedef {{emoji: string, count: number, people?: Person[]}} Reaction
+ * @typedef {{offset: number, list: Reaction[], mine?: string[]}} Reactions
+ * @typedef {{offset: number, count: number, last_at?: string}} Replies
+ * @typedef {{from: string, to: string, zone: string}} QuietHours
+ * @typedef {{room: string, message: number}} SavedMessage
+ */
+/**
+ * @typedef {Listed & {gone?: boolean}} Room gone: it is no longer in the user's list on the server
+ * @typedef {{type: string, room: string, me: Me, rooms: Room[], message: Message, people: Person[], messages: number[], text?: string, spans?: Span[],
+ *   last: Record<string, number>, mentions?: Record<string, number[]>, gone?: string[], aside: Record<string, number[]>,
+ *   reactions: Record<string, Reactions>, threads?: Record<string, Replies>, replies?: Record<string, number[]>,
+ *   reason?: string, last_at?: Record<string, string>, id_floor?: number,
+ *   presence?: Record<string, string>}} Told
+ */
+
+const prefix = "/chat/v1";
+
+/** Refusal is an answer that says why something was not done. */
+export class Refusal extends Error {
+  /**
+   * @param {number} status 0: there was no answer
+   * @param {string} code
+   * @param {string} detail
+   * @param {string} [rule] that is broken (docs/reference/rules.md)
+   * @param {string} [principal] the user or group that the refusal is about
+   * @param {string} [cause] that narrows the code, such as "search_operator"
+   */
+  constructor(status, code, detail, rule = "", principal = "", cause = "") {
+    super(detail, { cause });
+    this.rule = rule;
+    this.principal = principal;
+    this.status = status;
+    this.code = code;
+  }
+
+  /** again reports whether the same request may succeed a little later. */
+  get again() {
+    return [0, 408, 502, 503, 504].includes(this.status) || this.code === "too_fast";
+  }
+}
+
+let user = "";
+
+/**
+ * actFor says whose requests follow. The server refuses them if somebody else has signed in since, in another tab of the browser.
+ * @param {string} address
+ */
+export const actFor = (address) => (user = address);
+
+/**
+ * ask sends a request and returns the answer. It repeats it for a minute while the server is busy and names a pause.
+ * If the user is not signed in any more, the window gets the event "signedout".
+ * @param {string} method
+ * @param {string} path
+ * @param {object} [body] a Blob is sent as it is
+ * @param {{keepalive?: boolean, patience?: number}} [options] patience: milliseconds until the request is given up
+ * @param {number} [waited] seconds, after earlier tries
+ * @returns {Promise<any>}
+ */
+export async function ask(method, path, body, options = {}, waited = 0) {
+  const { patience = 20_000, ...rest } = options;
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(), patience);
+  let r;
+  try {
+    r = await fetch(prefix + path, {
+      method,
+      headers: { ...(body && !(body instanceof Blob) && { "Content-Type": "application/json" }), ...(user && { "Parley-User": encodeURIComponent(user) }) },
+      body: body instanceof Blob ? body : body ? JSON.stringify(body) : null,
+      signal: late.signal,
+      ...rest,
+    });
+    if (r.ok) {
+      return r.status === 204 ? null : await r.json();
+    }
+  } catch {
+    throw new Refusal(0, "unreachable", say("The server cannot be reached."));
+  } finally {
+    clearTimeout(timer);
+  }
+  if (r.status === 401 && user && !(method === "POST" && path.startsWith("/session"))) {
+    dispatchEvent(new Event("signedout"));
+  }
+  const problem = await r.json().catch(() => ({ detail: say("The server cannot be reached.") })); // a proxy has answered
+  if (r.status === 503 && problem.retry_after > 0) {
+    await new Promise((done) => {
+      setTimeout(done, (problem.retry_after + Math.random()) * 1000); // also after the last try: some callers ask again
+    });
+    if (waited < 60) {
+      return ask(method, path, body, options, waited + problem.retry_after);
+    }
+  }
+  const detail = reason({ detail: r.statusText, ...problem });
+  throw new Refusal(r.status, problem.code ?? "", detail, problem.rule, problem.principal, problem.cause);
+}
+
+/** newKey returns a key by which the server knows a request that is repeated. */
+export const newKey = () => crypto.randomUUID?.() ?? String(Math.random()).slice(2) + Date.now();
+
+/** @param {string} id */
+export const roomPath = (id) => "/rooms/" + encodeURIComponent(id);

@@ -1,0 +1,71 @@
+// Why the server refuses something, for people who chat. Its own texts are for administrators and programs too: many have ids and limits
+// in bytes.
+
+import { say } from "../languages/words.js";
+
+/** @typedef {{code?: string, rule?: string, detail?: string}} Problem */
+
+/**
+ * known returns the reasons by rule (docs/reference/rules.md), by code (chat.Code), and by the text of the server.
+ * @returns {Record<string, string>}
+ */
+const known = () => {
+  const left = say("You are no longer in this room.");
+  const places = say("You may not create rooms in this category.");
+  const change = say("Your password has expired. Change it on your computer first.");
+  return {
+    I4: say("This code or passkey answer was used before. Each works once."),
+    I6: say("Your role needs a second factor."),
+    I8: say("Sign in again to change your second factors."),
+    R1: left,
+    R2: places,
+    R4: say("Only managers of the room can change it."),
+    R5: left,
+    R6: say("You may not write in this room."),
+    R7: say("This room is disabled."),
+    R10: places,
+    R12: say("This name is taken. Choose another one."),
+    R15: say("You may not use this chat. Ask an administrator."),
+    R16: say("This message can no longer be edited or deleted."),
+    R20: say("Your organisation does not allow this direct conversation."),
+    R18: say("You cannot react to this message. It is gone, or has too many reactions."),
+    R19: say("The pin cannot be changed. The message is gone, or the room has too many pins."),
+    V2: say("This text is too long."),
+    V3: say("There is no such room."),
+    V5: left,
+    V6: say("Files cannot be shared in this room."),
+    W1: left,
+    W2: say("Frozen by an information barrier until compliance decides") + ".",
+    W3: say("An information barrier keeps these people apart."),
+    corrupt: say("The server has a fault. Ask an administrator."),
+    internal: say("The server has a fault. Ask an administrator."),
+    not_archived: say("Nobody can write in this room at the moment. Try again later."),
+    not_joined: left,
+    too_fast: say("That was too much at once. Wait a moment."),
+    "nobody has this name": say("Nobody has this name."),
+    "sign in first": say("You have been signed out."),
+    "the address or the password is wrong": say("The address or the password is wrong."),
+    "the directory says that the account is locked": say("Your account is locked. Try again later, or ask an administrator."),
+    "the directory says that the password has expired": change,
+    "the directory says that the password must be changed first": change,
+    "the password cannot be checked, because the directory does not answer: try again later":
+      say("Your password cannot be checked, because the directory does not answer. Try again later."),
+    "the code is wrong": say("The code is wrong."),
+    "this sign-in has expired: sign in again": say("This sign-in has expired. Cancel, and sign in again."),
+    "the current password is wrong": say("The current password is wrong."),
+    "there is no such file": say("This file no longer exists."),
+    "there is no such room": say("There is no such room."),
+  };
+};
+
+/**
+ * reason returns why a request was refused. What it does not know, it says in the words of the server.
+ * @param {Problem} problem
+ */
+export function reason({ code = "", rule = "", detail = "" }) {
+  if (rule === "I5") {
+    return say("Too many wrong codes. Try again in {0} seconds.", /\d+/u.exec(detail)?.[0] ?? "");
+  }
+  const all = known();
+  return all[rule] ?? all[code] ?? all[detail] ?? detail.charAt(0).toUpperCase() + detail.slice(1) + (/[.!?]$/u.test(detail) ? "" : ".");
+}

@@ -1,0 +1,217 @@
+// What the events of the server's stream change in the chat page.
+
+import { wear } from "../account/account.js";
+import { fill } from "../base/dom.js";
+import { linkedPlace } from "./navigation.js";
+import { toast } from "../base/parts.js";
+import { isRead } from "../reading/unread.js";
+import { say } from "../languages/words.js";
+
+/**
+ * @typedef {import("./chat.js").Chat} Chat
+ * @typedef {import("../server/api.js").Told} Told
+ */
+
+const approvalShownFor = 15000; // milliseconds
+
+/** restored is why a Chat ends when the pool was restored or recovered. The next one loads everything again. */
+export const restored = "restored";
+
+/**
+ * applyEvent changes the page for any event of the stream.
+ * @param {Chat} chat @param {Told} t
+ */
+export function applyEvent(chat, t) {
+  const line = chat.state.timelines.get(t.room);
+  Object.entries(t.threads ?? {}).forEach(([id, replies]) => line?.related.replied(Number(id), replies));
+  chat.state.noteReplies(t.replies);
+  chat.thread.told(t);
+  chat.frame.shown?.told?.(t);
+  switch (t.type) {
+    case "presence":
+      return; // it changes only dots
+    case "state":
+      applyState(chat, t);
+      return;
+    case "message":
+      applyMessage(chat, t);
+      break;
+    case "mention":
+      chat.marks.mentioned({ [t.room]: t.messages });
+      chat.frame.shown?.mentioned?.();
+      break;
+    case "notify":
+      chat.notices.notify(t);
+      break;
+    case "approval":
+      toast(say("A request waits for your approval in the console."), approvalShownFor);
+      break;
+    case "last":
+      chat.state.known(Object.keys(t.last)).forEach((r) => (r.last_new = r.last = Math.max(r.last, t.last[r.id])));
+      break;
+    case "aside":
+      chat.state.known(Object.keys(t.aside)).forEach((r) => (r.aside = [...(r.aside ?? []), ...t.aside[r.id]]));
+      break;
+    case "unmentioned":
+      chat.notices.changed(t.room, t.messages);
+      chat.state.dropMentions(t.room, (id) => t.messages.includes(id));
+      break;
+    case "joined": // this and the next come from a server of version 0.3, during an upgrade
+      t.people.forEach((p) => chat.state.people.get(t.room)?.set(p.address, p));
+      break;
+    case "left":
+      t.people.forEach((p) => chat.state.people.get(t.room)?.delete(p.address));
+      break;
+    case "people":
+      chat.present(t.room, t.people ?? []);
+      break;
+    case "reactions":
+      Object.entries(t.reactions).forEach(([id, all]) => line?.related.reacted(Number(id), all));
+      break;
+    case "removed":
+      line?.removed(t.messages, t.text, t.spans);
+      chat.changed(t.room, t.messages, t.text);
+      break;
+    case "cleared":
+      chat.frame.forget();
+      if (line) {
+        line.forget();
+        chat.refill(t.room);
+      }
+      chat.notices.changed(t.room);
+      break;
+    case "room":
+    case "invited":
+      t.rooms?.forEach((r) => {
+        chat.state.dropMentions(r.id, (id) => isRead(r, id) && !r.skipped?.includes(id)); // seen on another device
+        chat.update(r);
+      });
+      break;
+    case "mentions":
+      chat.marks.mentioned(t.mentions);
+      break;
+    case "me":
+      chat.state.me = t.me;
+      wear(t.me);
+      chat.changes.add(chat.state.current ?? ""); // its saved messages
+      break;
+    case "access":
+      chat.frame.forget();
+      break;
+    case "gone":
+      chat.frame.forget();
+      chat.state.known(t.gone ?? []).forEach((r) => (r.gone = true));
+      t.gone?.forEach((id) => chat.changes.add(id));
+      chat.tidy();
+      break;
+    case "expelled":
+      chat.lose(t.room, say("You are no longer in this room."));
+      break;
+  }
+  chat.changes.add(t.room);
+  chat.removed ||= t.type === "removed" || Boolean(t.message?.replaces);
+  chat.draw();
+}
+
+/**
+ * applyState takes the rooms with which each stream begins, and shows the first room.
+ * @param {Chat} chat @param {Told} t
+ */
+function applyState(chat, t) {
+  chat.idFloor ??= t.id_floor ?? 0;
+  if (chat.idFloor !== (t.id_floor ?? 0)) {
+    chat.end(restored); // the pool may lack any message, room, read marker or search result that this page shows
+    return;
+  }
+  chat.state.me = t.me;
+  chat.compose.hidden = !t.me.direct;
+  chat.state.rooms.forEach((r) => (r.gone = true));
+  for (const r of t.rooms ?? []) {
+    if (chat.state.rooms.has(r.id) && (r.rewinds ?? 0) > (chat.state.rooms.get(r.id)?.rewinds ?? 0)) {
+      chat.marks.rewound(r.id);
+    }
+    chat.state.setRoom(r);
+  }
+  chat.list.order.begin(t.rooms ?? [], t.last_at);
+  chat.state.people.clear();
+  chat.state.mentions.clear();
+  chat.marks.mentioned(t.mentions);
+  for (const [id, name] of chat.drafts.rooms()) {
+    if (!chat.state.rooms.has(id)) {
+      // It is removed, or the user had found it by a search: to enter it or to send there tells.
+      const empty = {
+        category: "",
+        privacy: "",
+        people: 0,
+        last: 0,
+        last_new: 0,
+        read: 0,
+        followed: false,
+        history: false,
+      };
+      chat.state.rooms.set(id, { id, name, ...empty, may_post: true, may_enter: true, gone: true });
+    }
+  }
+  chat.tidy();
+  if (!chat.state.current || !chat.state.rooms.has(chat.state.current)) {
+    const wide = matchMedia("(min-width: 45em)").matches; // a phone begins with the list
+    const [room, message] = linkedPlace();
+    const first = room ?? (wide && !chat.frame.routed ? (chat.drafts.lastRoom() ?? chat.list.first()?.id) : null);
+    chat.state.current = null;
+    if (first && !room) {
+      chat.navigation.replace("#" + first);
+    }
+    if (first) {
+      chat.show(first, message);
+    } else {
+      chat.frame.show(chat.navigation.key);
+      chat.conversation.show();
+    }
+    chat.provisioned();
+  } else {
+    chat.enter(chat.state.current, chat.conversation.sought);
+  }
+  chat.list.show();
+  chat.list.offer();
+  chat.outbox.restore();
+}
+
+/**
+ * applyMessage takes a new message, or a correction.
+ * @param {Chat} chat @param {Told} t
+ */
+function applyMessage(chat, t) {
+  const room = chat.state.rooms.get(t.room);
+  if (!room) {
+    return;
+  }
+  if (!chat.state.timeline(t.room).heard(t.message)) {
+    chat.refill(t.room);
+  }
+  if (t.message.replaces) {
+    chat.changed(t.room, [t.message.replaces], t.message.withdrawn ? undefined : t.message.text);
+  }
+  if (t.room !== chat.state.current) {
+    chat.state.timeline(t.room).narrow(Infinity);
+  }
+  if (t.message.by.address === chat.state.me.address) {
+    if (room.id === chat.marks.held) {
+      chat.marks.held = "";
+    }
+    if (room.visitor) {
+      chat.marks.set(room.id, { joined: true }); // who writes in a room wants the answers
+    } else if (chat.state.timeline(t.room).firstUnread === t.message.id) {
+      room.read = t.message.id; // what the user wrote is not new, also if it was on another device
+      chat.marks.tell(t.room);
+    }
+    return;
+  }
+  const { by, text, files, replaces, withdrawn } = t.message;
+  chat.notices.heard(t);
+  if (t.room === chat.state.current) {
+    const change = withdrawn
+      ? say("{0} deleted a message.", by.name)
+      : say("{0} edited a message:", by.name) + " " + text;
+    fill(chat.spoken, replaces ? change : [by.name + ":", text, ...(files ?? []).map((f) => f.name)].join(" "));
+  }
+}

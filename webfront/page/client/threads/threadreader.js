@@ -1,0 +1,231 @@
+// The scrolling list of the thread in the panel. It scrolls as the position says, marks what the user has seen as
+// read, and points to unread replies that are out of view.
+
+import { NewLine } from "../messages/dividers.js";
+import { el, fill, renew } from "../base/dom.js";
+import { Signposts } from "../reading/signposts.js";
+import { ThreadPosition } from "./threadposition.js";
+import { isRead, unread } from "../reading/unread.js";
+import { Viewport } from "../reading/viewport.js";
+
+/**
+ * @typedef {import("../server/api.js").Message} Message
+ * @typedef {import("./threadmessages.js").ThreadMessages} ThreadMessages
+ * @typedef {{message: number, offset: number, newFrom: number}} Anchor the first message in view, its distance in
+ *   pixels from the top of the view, and the first reply below the line "New"
+ */
+
+/** @param {Message[]} messages */
+const idsOf = (messages) => messages.map((m) => m.id);
+
+export class ThreadReader {
+  /** @type {ThreadMessages | null} */
+  #thread = null;
+  #position = new ThreadPosition();
+  /** @type {Anchor | undefined} where the user was before */
+  #resumed;
+
+  /**
+   * @param {import("../shell/chat.js").Chat} chat
+   * @param {(thread: ThreadMessages) => Element[]} elements returns the content of the list
+   */
+  constructor(chat, elements) {
+    this.chat = chat;
+    this.elements = elements;
+    this.list = el("div", { class: "messages", tabindex: "0", onscroll: () => this.#read() });
+    this.viewport = new Viewport(this.list, "t");
+    this.newLine = new NewLine(() => this.#markAsRead());
+    this.signposts = new Signposts({
+      toUnread: () => this.#toUnread(),
+      toNewest: () => this.#toNewest(),
+      markAsRead: () => this.#markAsRead(),
+    });
+    new ResizeObserver(() => (this.#position.placed ? this.#read() : this.draw())).observe(this.list);
+    const { signal } = chat.listeners;
+    addEventListener("focus", () => this.#read(), { signal });
+    addEventListener("close", () => this.#read(), { signal, capture: true }); // of a dialog
+  }
+
+  /** @param {ThreadMessages | null} thread null: none is shown @param {Anchor} [resumed] */
+  open(thread, resumed) {
+    this.#thread = thread;
+    this.#resumed = resumed;
+    this.#position = new ThreadPosition();
+    this.#position.newFrom = resumed?.newFrom ?? 0;
+    this.viewport.reset();
+    this.signposts.clear();
+    fill(this.list);
+  }
+
+  /** @returns {Anchor | undefined} where the user is; undefined: at the end, with everything read */
+  get anchor() {
+    const { anchor, atEnd } = this.viewport;
+    const { placed, newFrom } = this.#position;
+    if (!placed) {
+      return this.#resumed;
+    }
+    const finished = atEnd && this.#unreadReplies().length === 0;
+    return anchor && !finished ? { message: anchor.id, offset: anchor.offset, newFrom } : undefined;
+  }
+
+  /** news has the replies that the line "New" counts. */
+  get news() {
+    const { newFrom } = this.#position;
+    return newFrom > 0 ? this.#messages().filter((m) => m.id >= newFrom && this.#isReplyOfOthers(m)) : [];
+  }
+
+  /** catchingUp reports whether there are unread replies below the view. */
+  get catchingUp() {
+    return this.#outOfView().below.length > 0;
+  }
+
+  /**
+   * needs reports whether the user's place, or an unread reply, may be among the earlier replies of a thread.
+   * @param {import("../server/api.js").Room} room @param {number} root @param {number} before id of a reply
+   */
+  needs(room, root, before) {
+    return (
+      (this.anchor?.message ?? Infinity) < before ||
+      unread({ ...room, read: Math.max(room.read, root), last: before - 1 }) > 0 ||
+      this.chat.state.mentionsIn(room.id).some((id) => id > root && id < before)
+    );
+  }
+
+  /** draw shows the thread. What the user reads stays put, and the end is followed only up to an unseen reply. */
+  draw() {
+    const { list, viewport } = this;
+    const thread = this.#thread;
+    const position = this.#position;
+    if (!thread?.loaded || !(position.placed || viewport.visible)) {
+      return;
+    }
+    this.#read(); // what was in view before
+    const replies = idsOf(this.#messages().filter((m) => this.#isReplyOfOthers(m)));
+    const view = { atEnd: viewport.atEnd, watching: this.#watching };
+    const unseen = position.take(replies, this.#unreadReplies(), view, Date.now());
+    renew(list, ...this.elements(thread));
+    viewport.restore();
+    const resumed = position.placed ? undefined : this.#resumed;
+    const resumeAt = resumed && this.#messages().find((m) => m.id >= resumed.message);
+    if (resumeAt) {
+      viewport.put(resumeAt.id, resumed.offset);
+    } else if (unseen && viewport.atEnd && viewport.beginsAbove(unseen)) {
+      this.#stopAt(thread, unseen);
+    }
+    if (!position.placed) {
+      position.placed = true;
+      this.chat.conversation.linkFocus.give("thread", list.querySelector("#t" + viewport.anchor?.id));
+    }
+    this.#read();
+  }
+
+  /** @param {ThreadMessages} thread @param {number} id of the reply that goes to the top, below the line "New" */
+  #stopAt(thread, id) {
+    this.#position.stopAt(id);
+    renew(this.list, ...this.elements(thread));
+    this.viewport.bring(this.newLine.view, 0);
+  }
+
+  get #watching() {
+    const covered = !this.viewport.visible || this.chat.frame.shown || document.querySelector("dialog[open]");
+    return !document.hidden && document.hasFocus() && !covered;
+  }
+
+  /** messages returns the first message and the replies. */
+  #messages() {
+    if (!this.#thread) {
+      return [];
+    }
+    const { first, replies } = this.#thread.current();
+    return first ? [first, ...replies] : replies;
+  }
+
+  /** @param {Message} m */
+  #isReplyOfOthers(m) {
+    return m.id !== this.#thread?.root && !m.importer && m.by.address !== this.chat.state.me.address;
+  }
+
+  /** unread returns the messages that are unread or are unseen mentions, oldest first. */
+  #unread() {
+    const room = this.#thread?.line.room;
+    if (!room) {
+      return [];
+    }
+    const mentions = new Set(this.chat.state.mentionsIn(room.id));
+    const isMention = (/** @type {Message} */ m) => mentions.has(m.id) || mentions.has(m.version ?? m.id);
+    return this.#messages().filter((m) => (!room.visitor && !m.importer && !isRead(room, m.id)) || isMention(m));
+  }
+
+  #unreadReplies() {
+    return idsOf(this.#unread().filter((m) => this.#isReplyOfOthers(m)));
+  }
+
+  /** outOfView returns the unread replies above the view, and those whose end is below it. */
+  #outOfView() {
+    const { begun, ended } = this.viewport.onScreen();
+    const hidden = this.#unreadReplies().filter((id) => !ended.includes(id));
+    const above = hidden.filter((id) => !begun.includes(id) && this.viewport.beginsAbove(id));
+    return { above, below: hidden.slice(above.length) };
+  }
+
+  /** read reports what the user has seen, and points to what is out of view. The rest of the room stays unread. */
+  #read() {
+    const { viewport, signposts } = this;
+    const position = this.#position;
+    if (!this.#thread || !position.placed || !viewport.visible) {
+      return;
+    }
+    viewport.sync();
+    const { ended } = viewport.seen();
+    if (this.#watching) {
+      position.see(ended);
+      if (this.chat.marks.held !== this.#thread.line.room.id) {
+        this.#markSeen(this.#unread().filter((m) => ended.includes(m.id)));
+      }
+    }
+    const { above, below } = this.#outOfView();
+    signposts.showAbove(above.length);
+    signposts.showBelow(viewport.atEnd, below.length);
+    this.newLine.button.hidden = this.#unreadReplies().length === 0;
+  }
+
+  /** @param {Message[]} messages */
+  #markSeen(messages) {
+    const room = this.#thread?.line.room;
+    if (!room || messages.length === 0) {
+      return;
+    }
+    const mentions = this.chat.state.mentionsIn(room.id);
+    const ids = messages.flatMap((m) => (m.version && mentions.includes(m.version) ? [m.id, m.version] : [m.id]));
+    this.chat.marks.sawInThread(room, ids);
+    this.chat.changes.add(room.id); // its conversation counts what is unread
+    setTimeout(() => this.chat.draw());
+  }
+
+  /** readAll marks the whole thread as read, after a click on a button that goes away with that. */
+  #readAll() {
+    this.chat.marks.held = "";
+    this.#markSeen(this.#unread());
+    this.draw();
+    this.list.focus({ preventScroll: true });
+  }
+
+  #markAsRead() {
+    this.#position.newFrom = 0;
+    this.#readAll();
+  }
+
+  #toNewest() {
+    this.viewport.toEnd();
+    this.#readAll();
+  }
+
+  #toUnread() {
+    const [first] = this.#unreadReplies();
+    if (this.#thread && first) {
+      this.#stopAt(this.#thread, first);
+      this.#read();
+    }
+    this.list.focus({ preventScroll: true }); // the button is gone
+  }
+}
