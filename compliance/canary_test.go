@@ -118,7 +118,8 @@ func newMarked(t *testing.T) *marked {
 		return event.Origin{Directory: x(), DN: x(), AddressFrom: x(), SID: x(), Entry: x()}
 	}
 	user := func() event.UserInfo {
-		return event.UserInfo{DisplayName: x(), Email: x() + "@contoso.test", Enabled: true, Name: x(), GivenName: x(), Surname: x(), Company: x(), Origin: origin()}
+		return event.UserInfo{DisplayName: x(), Email: x() + "@contoso.test", Enabled: true, Name: x(),
+			GivenName: x(), Surname: x(), Company: x(), Origin: origin(), Title: x()}
 	}
 	secret := func() event.Secret {
 		return event.Secret{Realm: adaptertest.Domain, HA1SHA256: m.hash(), HA1MD5: m.hash()[:16]}
@@ -181,6 +182,11 @@ func newMarked(t *testing.T) *marked {
 		Contacts: []event.Contact{{Address: event.UserPrincipal(x() + "@a.test"), Name: x(), ExternalURI: x()}}}})
 	m.do(mallory, &chat.SignIn{ID: "00000000000000c1", Door: event.DoorSIP})
 	m.do(mallory, &chat.PublishStatus{SignIn: "00000000000000c1", Status: event.DeviceStatus{Chosen: "busy"}})
+	m.do(mallory, &chat.SetProfile{Title: x(), Status: x()})
+	m.do(mallory, &chat.SetPicture{JPEG: []byte(x())})
+	m.do(mallory, &chat.MarkThread{Room: board, Root: rude.MessageID, Change: event.ThreadFollow})
+	person, _ := m.State().People().At(mallory, m.State().At())
+	admin(&chat.ClearProfile{Person: person.ID})
 	m.do(mallory, &chat.PublishSetting{Setting: setting})
 	m.do(mallory, &chat.RemoveSetting{Category: setting.Category, Instance: 1})
 	m.do(mallory, &chat.SignIn{ID: "0123456789abcdef", Door: event.DoorProvider, SHA256: bytes.Repeat([]byte{2}, 32), Expires: 1 << 62, Address: x(), Client: x(), Issuer: "https://" + x(), Subject: x()})

@@ -267,6 +267,9 @@ func (c Cut) Place(id event.RoomID) Place {
 
 // PlaceWith is Place for a room with other data, such as one that the present event creates.
 func (c Cut) PlaceWith(id event.RoomID, info *event.RoomInfo) Place {
+	if id == "" {
+		id, info = event.ProfilesID, &event.RoomInfo{Name: event.ProfilesName}
+	}
 	uri := chat.RoomURI(c.dir.state.Domain(), id)
 	out := Place{ID: id, URI: uri, Name: cmp.Or(info.Name, uri), Description: info.Description, Type: info.Type, Privacy: info.Privacy}
 	if cat, ok := c.dir.state.Category(info.Category); ok {

@@ -147,6 +147,6 @@ func inRefusedMail(receipt *event.FeedReceipt) func(*event.Envelope) bool {
 		if search, ok := e.Event.(*event.MessageSearched); ok {
 			return slices.ContainsFunc(search.Rooms, func(room event.RoomID) bool { return rooms[room] })
 		}
-		return rooms[e.Room]
+		return rooms[e.Room] || rooms[event.ProfilesID] && e.Kind() == event.KindProfileSet
 	}
 }

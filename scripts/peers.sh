@@ -100,6 +100,13 @@ step_s3() {
   run_tests ./webfront/realbrowser TestS3 -s3gateway "$bin/versitygw" -v
 }
 
+# A new team is invited through the mail server aiosmtpd.
+step_mail() {
+  need python3-aiosmtpd
+  have chromium chromedriver || apt_install chromium chromium-driver
+  run_tests ./webfront/realbrowser 'TestNewTeam$' -aiosmtpd -v
+}
+
 # notmuch indexes what a mail feed writes.
 step_notmuch() {
   have notmuch || apt_install --no-install-recommends notmuch
@@ -168,4 +175,4 @@ step_upgrade() {
 }
 
 run_steps "softphones kamailio openldap samba rsyslog ejabberd prometheus lemonldap firefox clamav s3 proxies acme \
-notmuch rsmf powershell image systemd compose upgrade" "$@"
+mail notmuch rsmf powershell image systemd compose upgrade" "$@"

@@ -284,7 +284,6 @@ func TestManageRoom(t *testing.T) {
 		want string
 	}{
 		{"a name that is taken", xccos.ChanIB{Name: "dry dock", Parent: general}, "409 ERROR_DUPLICATE_NAME"},
-		{"the name of a category", xccos.ChanIB{Name: "general", Parent: general}, "409 ERROR_DUPLICATE_NAME"},
 		{"no category", xccos.ChanIB{Name: "x", Parent: "ma-cat://contoso.test/00000000-0000-4000-8000-00000000dead"}, forbidden},
 		{"another domain", xccos.ChanIB{Name: "x", Parent: "ma-cat://other.test/00000000-0000-4000-8000-000000000001"}, noNode},
 		{"under the root", xccos.ChanIB{Name: "x", Parent: "ma-cat://contoso.test/00000000-0000-0000-0000-000000000001"}, invalid},

@@ -388,7 +388,7 @@ func TestPeople(t *testing.T) {
 		want string
 	}{
 		{"a beginning", xccos.QIB{Criteria: "da"}, "5 dave, " + fans},
-		{"a middle", xccos.QIB{Criteria: "ave"}, ""},
+		{"a middle", xccos.QIB{Criteria: "ave"}, "5 dave, " + fans},
 		{"a second name", xccos.QIB{Criteria: "DUNN"}, "5 dave"},
 		{"any of two", xccos.QIB{Criteria: "dunn erin"}, "5 dave, 5 erin"},
 		{"both", xccos.QIB{Criteria: "dave dunn", MatchAll: true}, "5 dave"},

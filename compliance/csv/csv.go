@@ -131,7 +131,7 @@ func (a *Adapter) guards(cut compliance.Cut) bool {
 
 func (a *Adapter) row(b []byte, cut compliance.Cut, act string, x render.Act) []byte {
 	person, place := x.Actor(cut), compliance.Place{}
-	if x.Room != "" {
+	if x.Room != "" || x.What == render.RoomText {
 		place = x.Place(cut)
 	}
 	var files []string

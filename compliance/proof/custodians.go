@@ -156,7 +156,8 @@ func (c *conversationCheck) check(e *event.Head) error {
 		return nil
 	}
 	c.follow(e)
-	if !contents.Written(e.Event) || len(c.about.Rooms) > 0 && !slices.Contains(c.about.Rooms, e.Room) {
+	isInRoom := contents.Written(e.Event) && e.Kind() != event.KindProfileSet
+	if !isInRoom || len(c.about.Rooms) > 0 && !slices.Contains(c.about.Rooms, e.Room) {
 		return nil
 	}
 	status, known := c.rooms[e.Room]

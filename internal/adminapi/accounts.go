@@ -114,6 +114,8 @@ type PasswordLink struct {
 	User    event.Principal `json:"user"`
 	Link    string          `json:"link" doc:"shown only here; the pool keeps a hash"`
 	Expires string          `json:"expires"`
+
+	MailedTo string `json:"mailed_to,omitempty" doc:"the mail server has taken the link for this address"`
 }
 
 // BotToken is a token of a bot, without its secret.

@@ -168,6 +168,10 @@ func everyKind() []event.Event {
 		&event.StatusPublished{SignIn: "00000000000000a2", Status: event.DeviceStatus{Chosen: event.AvailabilityBusy}},
 		&event.Delivered{Endpoint: "phone", ForRoom: room, UpTo: 42},
 		&event.IndexMarked{Version: 1},
+		&event.ThreadMarked{ForRoom: "r", Root: 3, Change: event.ThreadRead, Read: 5},
+		&event.ProfileSet{Title: "Clerk", Status: "In Lisbon"},
+		&event.PictureSet{JPEG: []byte{0xff, 0xd8}},
+		&event.ProfileCleared{User: "sip:bob@contoso.test", Person: "7061726c-1"},
 		&event.IndexCommitted{Marker: 7, Root: []byte{0xab, 0xcd}, Version: 1},
 	}
 }

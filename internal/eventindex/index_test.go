@@ -157,7 +157,8 @@ func TestFormatIsFrozen(t *testing.T) {
 // conversation, so an export must get it from there or say that it is not covered.
 func TestWrittenKindsAreContent(t *testing.T) {
 	for _, kind := range event.Kinds() {
-		if writes := kind.Traits().Writes == event.Yes; writes != eventindex.IsContent(kind) {
+		writes := kind.Traits().Writes == event.Yes && kind != event.KindProfileSet // that has no room
+		if writes != eventindex.IsContent(kind) {
 			t.Errorf("%s: Writes is %v, but the index cannot change its lists", kind, writes)
 		}
 	}

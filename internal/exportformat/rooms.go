@@ -28,6 +28,7 @@ type Room struct {
 	Direct      uint64            `json:"direct,omitempty" doc:"in a direct conversation: with how many people it began"`
 
 	GroupMentions *bool `json:"group_mentions,omitempty"`
+	ReadOnly      bool  `json:"read_only,omitempty"`
 }
 
 // RoomRow returns the row of a room.
@@ -36,7 +37,7 @@ func RoomRow(s *chat.State, r chat.Room) Room {
 	out := Room{Row: RowRoom, ID: r.ID, Name: i.Name, Description: i.Description, Topic: &i.Topic, FileQuota: &i.FileQuota, Category: i.Category, Type: i.Type, Privacy: i.Privacy,
 		Invitations: i.Invitations, AddIn: i.AddIn, Disabled: i.Disabled, Direct: i.Direct, CreatedBy: r.CreatedBy, CreatedAt: r.CreatedAt.String(),
 		Members: []event.Principal{}, Managers: []event.Principal{}, Presenters: []event.Principal{}}
-	out.GroupMentions = new(!i.NoGroupMentions)
+	out.GroupMentions, out.ReadOnly = new(!i.NoGroupMentions), i.ReadOnly
 	for a := range s.Access(r.ID) {
 		for role, list := range RoleLists(&out) {
 			if a.Role&role != 0 {
@@ -53,6 +54,7 @@ func RoomInfo(r *Room, i event.RoomInfo, ids *IDs) event.RoomInfo {
 	i.Type, i.Privacy, i.Invitations, i.Disabled = r.Type, r.Privacy, r.Invitations, r.Disabled
 	i.AddIn = string(Mapped(ids.AddIns, event.AddInID(r.AddIn)))
 	i.Direct = r.Direct
+	i.ReadOnly = i.ReadOnly || r.ReadOnly // earlier files lack it
 	objects.Set(&i.Topic, r.Topic)
 	objects.Set(&i.FileQuota, r.FileQuota)
 	if r.GroupMentions != nil {

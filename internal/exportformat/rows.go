@@ -47,6 +47,7 @@ type (
 		GivenName   string          `json:"given_name,omitempty"`
 		Surname     string          `json:"surname,omitempty"`
 		Company     string          `json:"company,omitempty"`
+		Title       string          `json:"title,omitempty"`
 		ID          event.UserID    `json:"id,omitempty" doc:"lasting id; that of a directory, or one that begins with 7061726c-"`
 
 		FirstPosted string `json:"first_posted,omitempty" doc:"only from converters: time of the first message in the file"`

@@ -12,6 +12,7 @@ import (
 
 	"parley/internal/access/apart"
 	"parley/internal/erasure/traces"
+	"parley/internal/text/namematch"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -144,13 +145,13 @@ func Glob(pattern, text string) bool {
 	return err == nil && ok
 }
 
-// HasWords reports whether text has all words of a filter, ignoring case.
+// HasWords reports whether text has all words of a filter, ignoring case and accents.
 func HasWords(filter, text string) bool {
 	if filter == "" {
 		return true
 	}
-	text = strings.ToLower(text)
-	for w := range strings.FieldsSeq(strings.ToLower(filter)) {
+	text = namematch.Fold(text)
+	for w := range strings.FieldsSeq(namematch.Fold(filter)) {
 		if !strings.Contains(text, w) {
 			return false
 		}

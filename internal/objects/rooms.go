@@ -47,6 +47,8 @@ type Room struct {
 
 	GroupMentions bool `json:"group_mentions" doc:"@here and the names of groups mention the people of the room"`
 
+	ReadOnly bool `json:"read_only,omitempty" doc:"it is archived: nobody writes in it, and it can still be read"`
+
 	Walls  string `json:"walls,omitempty" doc:"for people: the side of each wall that it belongs to"`
 	Frozen bool   `json:"frozen,omitempty" doc:"it has had both sides of a wall: neither can use it, and nobody can write"`
 }
@@ -69,6 +71,8 @@ type RoomChange struct {
 	Seen
 
 	GroupMentions *bool `json:"group_mentions,omitempty" doc:"@here and the names of groups mention the people of the room; default: true"`
+
+	ReadOnly *bool `json:"read_only,omitempty" doc:"archive the room: nobody writes in it, and it can still be read"`
 }
 
 // Rooms is a type of object.
@@ -125,7 +129,8 @@ func showRoom(v View, r chat.Room) Room {
 		FileQuota:    ShowSize(r.Info.FileQuota), FileBytes: r.FileBytes,
 		CreatedBy: r.CreatedBy, CreatedAt: r.CreatedAt.String(), UpdatedBy: r.UpdatedBy, UpdatedAt: r.UpdatedAt.String(),
 		Revision: r.Revision, Direct: r.Info.Direct != 0, Managed: managed(s, r.ID), GroupMentions: !r.Info.NoGroupMentions,
-		Walls: wallsOf(s, r.ID), Frozen: s.Frozen(r.ID),
+		ReadOnly: r.Info.ReadOnly,
+		Walls:    wallsOf(s, r.ID), Frozen: s.Frozen(r.ID),
 	}
 	if c, ok := s.Category(r.Info.Category); ok {
 		out.Category = c.Info.Name
@@ -357,6 +362,10 @@ func (c *RoomChange) apply(s *chat.State, i event.RoomInfo) (event.RoomInfo, err
 	Set(&i.Description, c.Description)
 	Set(&i.Topic, c.Topic)
 	Set(&i.Disabled, c.Disabled)
+	Set(&i.ReadOnly, c.ReadOnly)
+	if err := s.CheckFormat(&event.RoomChanged{Info: event.RoomInfo{ReadOnly: i.ReadOnly}}); err != nil {
+		return i, err
+	}
 	if c.GroupMentions != nil {
 		i.NoGroupMentions = !*c.GroupMentions
 	}

@@ -41,6 +41,9 @@ type User struct {
 
 	SecondFactors []event.FactorType `json:"second_factors,omitempty" doc:"enrolled: passkey, totp or recovery"`
 
+	Title string `json:"title,omitempty" doc:"job title; it replaces the one in the user's profile"`
+	Bot   bool   `json:"bot,omitempty" doc:"a program has a token for all its rooms"`
+
 	Privileged bool `json:"privileged,omitempty" doc:"has a role, so only an administrator may change the account"`
 }
 
@@ -59,6 +62,8 @@ type UserChange struct {
 	Company              *string `json:"company,omitempty"`
 	Unit                 *string `json:"unit,omitempty" doc:"organisational unit; empty: the top"`
 	Seen
+
+	Title *string `json:"title,omitempty" doc:"job title, which the user then cannot change"`
 }
 
 // MaxPassword is the maximum length of a password in bytes.
@@ -160,6 +165,7 @@ func showUser(v View, u chat.User) User {
 		MayChat: s.Enabled(u.URI), Policy: s.Policies().Granted(u.URI), PasswordSet: !directory.NoSecret(&u.Secret),
 		Name: u.Info.Name, GivenName: u.Info.GivenName, Surname: u.Info.Surname, Company: u.Info.Company,
 		Unit: unitName(s, u.Info.Unit), MemberOf: v.list(s.Directory().MemberOf(u.URI)),
+		Title: u.Info.Title, Bot: s.IsBot(u.URI),
 		SecondFactors:     factorTypes(s, u.URI),
 		Privileged:        s.AdminRoles(u.URI) != 0,
 		DistinguishedName: s.DistinguishedName(u.URI), Revision: u.Revision}
@@ -237,6 +243,10 @@ func (e *Env) account(s *chat.State, c *UserChange, u event.Principal, i event.U
 	Set(&i.GivenName, c.GivenName)
 	Set(&i.Surname, c.Surname)
 	Set(&i.Company, c.Company)
+	Set(&i.Title, c.Title)
+	if err := s.CheckFormat(&event.UserChanged{Info: event.UserInfo{Title: i.Title}}); err != nil {
+		return i, event.Secret{}, err
+	}
 	if err := setPlace(s, "cn", &i.Name, c.Name, &i.Unit, c.Unit); err != nil {
 		return i, event.Secret{}, err
 	}

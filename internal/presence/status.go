@@ -43,6 +43,7 @@ var strength = []Status{Offline, Away, Connected, Busy, Quiet}
 func ofDevices(st *chat.State, person event.Principal) Status {
 	status := Offline
 	var accounted []event.Endpoint // their sessions say nothing more
+	var idle []event.Endpoint      // of browsers
 	for in := range st.SignIns(person) {
 		if in.Status.Chosen != "" { // a choice ends those on other devices
 			return Status(in.Status.Chosen)
@@ -52,13 +53,17 @@ func ofDevices(st *chat.State, person event.Principal) Status {
 		}
 		if in.Door == event.DoorSIP || in.Door == event.DoorBot {
 			accounted = append(accounted, in.Endpoint)
+		} else if in.Status.Detected == event.AvailabilityAway {
+			idle = append(idle, in.Endpoint)
 		}
 	}
 	if stronger(status, Connected) == status {
 		return status
 	}
 	for session := range st.SessionsOf(person) {
-		if !slices.Contains(accounted, session.Endpoint) {
+		if slices.Contains(idle, session.Endpoint) {
+			status = stronger(status, Away)
+		} else if !slices.Contains(accounted, session.Endpoint) {
 			return Connected
 		}
 	}

@@ -1,6 +1,7 @@
 package rsmf
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -14,7 +15,7 @@ type dayKey struct {
 }
 
 func dayAt(room event.RoomID, t event.Time) dayKey {
-	return dayKey{room, t.UTC().Format(time.DateOnly)}
+	return dayKey{cmp.Or(room, event.ProfilesID), t.UTC().Format(time.DateOnly)}
 }
 
 // timeOf returns the time of an event, which for an imported message is that of its posting.

@@ -7,6 +7,21 @@ import (
 )
 
 // Code reads or writes the fields in the wire format.
+func (m *audience) Code(c *wire.Coder) {
+	wire.Subs(c, 1, &m.followers, (*follower).Code)
+	wire.Uint(c, 2, &m.lastFolded)
+	wire.Int(c, 3, &m.replies)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *follower) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.user)
+	c.Bool(2, &m.following)
+	wire.Uint(c, 3, &m.unread)
+	wire.Uint(c, 4, &m.since)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *message) Code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.root)
 	wire.Str(c, 2, &m.by)
@@ -14,6 +29,19 @@ func (m *message) Code(c *wire.Coder) {
 	c.Bool(4, &m.imported)
 	wire.Uint(c, 5, &m.offset)
 	wire.Uint(c, 6, &m.original)
+	c.Bool(7, &m.folded)
+	c.Bool(8, &m.former)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *move) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.offset)
+	wire.Str(c, 2, &m.to)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *moves) Code(c *wire.Coder) {
+	wire.Subs(c, 1, &m.all, (*move).Code)
 }
 
 // Code reads or writes the fields in the wire format.

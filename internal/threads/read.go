@@ -1,7 +1,6 @@
 package threads
 
 import (
-	"errors"
 	"maps"
 	"math"
 	"slices"
@@ -62,6 +61,16 @@ func (x *Index) Roots(room event.RoomID, ids []uint64) (map[uint64]uint64, error
 		return nil, err
 	}
 	roots := map[uint64]uint64{}
+	err = visitMessages(rows, room, ids, func(m message) {
+		if m.root != 0 {
+			roots[m.id] = m.root
+		}
+	})
+	return roots, err
+}
+
+// visitMessages visits the rows of some messages.
+func visitMessages(rows projections.BackReader, room event.RoomID, ids []uint64, visit func(message)) error {
 	for ids = slices.Sorted(slices.Values(ids)); len(ids) > 0; {
 		n := 1
 		for n < len(ids) && ids[n]-ids[n-1] <= seekAfter {
@@ -69,17 +78,17 @@ func (x *Index) Roots(room event.RoomID, ids []uint64) (map[uint64]uint64, error
 		}
 		first, last := key(messages+room, ids[0]), key(messages+room, ids[n-1])
 		err := scanMessages(rows.Scan, first, last, func(m message) bool {
-			if _, wanted := slices.BinarySearch(ids[:n], m.id); wanted && m.root != 0 {
-				roots[m.id] = m.root
+			if _, wanted := slices.BinarySearch(ids[:n], m.id); wanted {
+				visit(m)
 			}
 			return true
 		})
 		if err != nil {
-			return nil, err
+			return err
 		}
 		ids = ids[n:]
 	}
-	return roots, nil
+	return nil
 }
 
 // Replies returns the ids of the newest replies of a thread up to an id, ascending. limit is at least 1.
@@ -97,144 +106,55 @@ func (x *Index) Replies(room event.RoomID, root, upTo uint64, limit int) ([]uint
 	return ids, err
 }
 
-// Followers returns who wrote in the thread of a reply before it, sorted by their present addresses. It reads one row
-// for each of them, however much they wrote.
-func (x *Index) Followers(st *chat.State, room event.RoomID, reply uint64) ([]event.Principal, error) {
+// Folded returns those of some messages that the room does not show. A folded reply is shown there again once the
+// first message of its thread is removed, because nothing would lead to it.
+func (x *Index) Folded(room event.RoomID, ids []uint64) (map[uint64]bool, error) {
 	rows, err := x.rows()
 	if err != nil {
 		return nil, err
 	}
-	posted, err := getMessage(rows, room, reply)
-	if err != nil || posted.by == "" || posted.root == 0 || posted.root == reply {
-		return nil, err
-	}
-	var users []event.Principal
-	from, end := key(threadWriters+room, posted.root), key(threadWriters+room, posted.root+1)
-	for {
-		var next message
-		err := scanMessages(rows.Scan, from, end, func(m message) bool {
-			next = m
-			return false
-		})
-		if err != nil || next.id == 0 {
-			return slices.Compact(slices.Sorted(slices.Values(users))), err
+	replies := map[uint64][]uint64{}
+	err = visitMessages(rows, room, ids, func(m message) {
+		if m.folded {
+			replies[m.root] = append(replies[m.root], m.id)
 		}
-		user, _ := st.Author(next.by, next.at)
-		if next.id < reply {
-			users = append(users, user)
-		}
-		skipTo := uint64(math.MaxUint64)
-		if _, taken := st.User(next.by); taken && user != next.by {
-			skipTo = next.id + 1 // the address has a new owner, who may have written later
-		}
-		from = withID(writerKey(room, posted.root, next.by), skipTo)
-	}
-}
-
-// ThreadRooms returns the rooms in whose threads a person may have written.
-func (x *Index) ThreadRooms(person event.Tenures) ([]event.RoomID, error) {
-	rows, err := x.rows()
-	if err != nil {
-		return nil, err
-	}
-	const afterRoom = 1 + 8 + 8 // bytes of a key: NUL, the root and the id
-	var rooms []event.RoomID
-	for _, address := range person.Addresses() {
-		prefix := writerPrefix(address)
-		for from := prefix; from != ""; {
-			first := []byte(from)
-			from = ""
-			err := rows.Scan(first, []byte(prefix+"\xff"), func(k, _ []byte) bool {
-				room := event.RoomID(k[len(prefix) : len(k)-afterRoom])
-				rooms, from = append(rooms, room), prefix+room+"\x01"
-				return false
-			})
-			if err != nil {
-				return nil, err
-			}
-		}
-	}
-	return slices.Compact(slices.Sorted(slices.Values(rooms))), nil
-}
-
-// ThreadsOf returns the threads of a room in which a person wrote: by their roots, the id of the person's first
-// message there.
-func (x *Index) ThreadsOf(person event.Tenures, room event.RoomID) (map[uint64]uint64, error) {
-	rows, err := x.rows()
-	if err != nil {
-		return nil, err
-	}
-	return threadsBetween(rows, person, room, 0, math.MaxUint64)
-}
-
-// threadsBetween is ThreadsOf for the roots from firstRoot to lastRoot.
-func threadsBetween(rows projections.BackReader, person event.Tenures, room event.RoomID,
-	firstRoot, lastRoot uint64) (_ map[uint64]uint64, err error) {
-	since := map[uint64]uint64{}
-	for _, address := range person.Addresses() {
-		prefix := writerPrefix(address) + room
-		from, to := key(prefix, firstRoot), withID(key(prefix, lastRoot), math.MaxUint64)
-		err = errors.Join(err, scanMessages(rows.Scan, from, to, func(m message) bool {
-			if first, known := since[m.root]; (!known || m.id < first) && person.Has(m.by, m.at) {
-				since[m.root] = m.id
-			}
-			return true
-		}))
-	}
-	return since, err
-}
-
-// shortRange is the most messages that are cheaper to scan than all threads of a person who has written for years.
-const shortRange = 1000
-
-// threadsWithin is ThreadsOf for the threads that may have replies with first <= id <= last.
-func threadsWithin(rows projections.BackReader, person event.Tenures, room event.RoomID,
-	first, last uint64) (map[uint64]uint64, error) {
-	if last-first >= shortRange {
-		return threadsBetween(rows, person, room, 0, math.MaxUint64)
-	}
-	active := map[uint64]bool{}
-	err := scanMessages(rows.Scan, key(messages+room, first), key(messages+room, last), func(m message) bool {
-		if m.root != 0 && m.root != m.id {
-			active[m.root] = true
-		}
-		return true
 	})
-	if err != nil || len(active) == 0 {
-		return nil, err
-	}
-	roots := slices.Collect(maps.Keys(active))
-	since, err := threadsBetween(rows, person, room, slices.Min(roots), slices.Max(roots))
-	maps.DeleteFunc(since, func(root, _ uint64) bool { return !active[root] })
-	return since, err
-}
-
-// RepliesFor returns the replies with first <= id <= last that others have posted in a person's threads after the
-// person had written there, ascending. Of those that accept lets through, it returns the newest limit.
-func (x *Index) RepliesFor(person event.Tenures, room event.RoomID, first, last uint64, limit int,
-	accept func(id uint64) bool) ([]uint64, error) {
-	rows, err := x.rows()
-	if err != nil || first > last {
-		return nil, err
-	}
-	threads, err := threadsWithin(rows, person, room, first, last)
 	if err != nil {
 		return nil, err
 	}
-	var ids []uint64
-	for root, since := range threads {
-		remaining := limit
-		err := scanReplies(rows, room, root, max(first, since+1), last, func(m message) bool {
-			if !m.imported && !person.Has(m.by, m.at) && accept(m.id) {
-				ids = append(ids, m.id)
-				remaining--
-			}
-			return remaining > 0
-		})
-		if err != nil {
-			return nil, err
+	folded := map[uint64]bool{}
+	err = visitMessages(rows, room, slices.Collect(maps.Keys(replies)), func(root message) {
+		for _, id := range replies[root.id] {
+			folded[id] = root.by != ""
 		}
+	})
+	return folded, err
+}
+
+// Has reports whether a message exists, and is not removed.
+func (x *Index) Has(room event.RoomID, id uint64) (bool, error) {
+	rows, err := x.rows()
+	if err != nil {
+		return false, err
 	}
-	slices.Sort(ids)
-	return ids[max(0, len(ids)-limit):], nil
+	m, err := getMessage(rows, room, id)
+	return m.by != "", err
+}
+
+// RecentAuthors returns who wrote the newest replies of a thread, the latest first. It looks at a few replies only.
+func (x *Index) RecentAuthors(st *chat.State, room event.RoomID, root uint64, limit int) ([]event.Principal, error) {
+	rows, err := x.rows()
+	if err != nil {
+		return nil, err
+	}
+	var authors []event.Principal
+	remaining := 10 * limit
+	err = scanReplies(rows, room, root, 0, math.MaxUint64, func(m message) bool {
+		if author, _ := st.Author(m.by, m.at); !slices.Contains(authors, author) {
+			authors = append(authors, author)
+		}
+		remaining--
+		return remaining > 0 && len(authors) < limit
+	})
+	return authors, err
 }

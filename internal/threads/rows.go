@@ -10,13 +10,15 @@ import (
 	"parley/log/wire"
 )
 
-// The first bytes of the keys. All rows but the sums have a message as their value.
+// The first bytes of the keys.
 const (
-	messages      = "m" // room, id
-	threadSums    = "s" // room, root: a threadSum. Only Update changes it
-	threadReplies = "r" // room, root, id
-	threadWriters = "w" // room, root, address, id
-	writerThreads = "t" // address, room, root, id
+	messages        = "m" // room, id: a message
+	threadReplies   = "r" // room, root, id: a message
+	threadSums      = "s" // room, root: a threadSum. Only Update changes it
+	threadAudiences = "a" // room, root: an audience
+	userThreads     = "t" // address, room, root: a follower
+	userUnread      = "u" // the same, if replies are unread
+	addressMoves    = "n" // address: its moves
 )
 
 // message is what the index keeps of a message. Every message has a row, because any may get a reply.
@@ -30,6 +32,8 @@ type message struct {
 	imported bool            `wire:"4"`
 	offset   event.Offset    `wire:"5"`
 	original uint64          `wire:"6"` // in a correction: id of the first version
+	folded   bool            `wire:"7"` // the reply is shown only in its thread
+	former   bool            `wire:"8"` // it was imported, and by is no longer its author's address
 }
 
 // threadSum counts the replies of a thread.
@@ -47,21 +51,17 @@ func withID(prefix []byte, id uint64) []byte {
 	return binary.BigEndian.AppendUint64(slices.Clip(prefix), id)
 }
 
-// writerKey begins the keys of an author's messages in a thread.
-func writerKey(room event.RoomID, root uint64, by event.Principal) []byte {
-	return append(append(key(threadWriters+room, root), by...), 0)
+// idOfKey returns the id with which a key ends.
+func idOfKey(k []byte) uint64 { return binary.BigEndian.Uint64(k[len(k)-8:]) }
+
+// replyKey returns the key by which a reply is found in its thread.
+func (m *message) replyKey(room event.RoomID) []byte {
+	return withID(key(threadReplies+room, m.root), m.id)
 }
 
-// writerPrefix begins the keys of an author's messages in all threads.
-func writerPrefix(by event.Principal) event.RoomID { return event.RoomID(writerThreads + by + "\x00") }
-
-// indexKeys returns the keys of the rows by which a message of a thread is found.
-func (m *message) indexKeys(room event.RoomID) [][]byte {
-	keys := [][]byte{withID(writerKey(room, m.root, m.by), m.id), withID(key(writerPrefix(m.by)+room, m.root), m.id)}
-	if m.id != m.root {
-		keys = append(keys, withID(key(threadReplies+room, m.root), m.id))
-	}
-	return keys
+// followerKey returns the key of a row of the kind userThreads or userUnread.
+func followerKey(kind string, user event.Principal, room event.RoomID, root uint64) []byte {
+	return key(event.RoomID(kind+string(user)+"\x00")+room, root)
 }
 
 // getter reads single rows.
@@ -87,7 +87,7 @@ type scanFunc func(first, end []byte, visit func(key, value []byte) bool) error
 func scanMessages(scan scanFunc, first, last []byte, visit func(message) bool) error {
 	var bad error
 	err := scan(first, append(slices.Clip(last), 0), func(k, v []byte) bool {
-		m := message{id: binary.BigEndian.Uint64(k[len(k)-8:])}
+		m := message{id: idOfKey(k)}
 		bad = wire.Unmarshal(v, &m)
 		return bad == nil && visit(m)
 	})

@@ -1,7 +1,9 @@
-// Package threads is the projection that groups replies into threads. It contains no message texts.
+// Package threads is the projection that groups replies into threads, and knows who follows them. It contains no
+// message texts.
 //
 // A thread is a message, its root, with all replies to it and to those replies. Each reply copies the root from the
-// message that it answers, so a post costs the same in a thread of any length. All ids are those of first versions.
+// message that it answers, so its cost depends on the followers, and not on the length of the thread.
+// All ids are those of first versions.
 package threads
 
 import (
@@ -37,7 +39,7 @@ var (
 func (x *Index) Name() string { return "threads" }
 
 // Version implements projections.Projection.
-func (x *Index) Version() int { return 1 }
+func (x *Index) Version() int { return 2 }
 
 // Linger implements projections.Patient.
 func (x *Index) Linger() time.Duration { return time.Second }
@@ -79,9 +81,16 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 		})
 	case *event.RoomRemoved:
 		return room.forget()
+	case *event.ThreadMarked:
+		return roomWriter{rows, v.ForRoom, e.Offset}.mark(e.By, v)
+	case *event.UserRenamed:
+		return moveUser(rows, v.User, v.To, e.Offset)
+	case *event.UserRemoved:
+		return moveUser(rows, v.User, "", e.Offset)
 	}
 	if posted, ok := event.MessageOf(&e); ok {
-		return room.post(&posted)
+		imported, _ := e.Event.(*event.MessageImported)
+		return room.post(&posted, imported != nil && imported.Former)
 	}
 	return nil
 }

@@ -24,8 +24,8 @@ type roomWriter struct {
 	offset event.Offset
 }
 
-// post takes a new message, a correction or a deletion by the author.
-func (w roomWriter) post(posted *event.ChatMessage) error {
+// post takes a new message, a correction or a deletion by the author. former is as in message.
+func (w roomWriter) post(posted *event.ChatMessage, former bool) error {
 	if posted.Replaces.Withdrawn {
 		return w.withdraw(posted.Replaces.Original())
 	}
@@ -33,7 +33,7 @@ func (w roomWriter) post(posted *event.ChatMessage) error {
 		return nil
 	}
 	m := message{id: posted.ID, by: posted.By, at: posted.At, imported: posted.Importer != "", offset: w.offset,
-		original: posted.Replaces.Original()}
+		original: posted.Replaces.Original(), former: former}
 	if posted.ReplyTo == 0 || m.original != 0 {
 		return w.rows.Set(key(messages+w.room, m.id), wire.Marshal(&m))
 	}
@@ -41,6 +41,7 @@ func (w roomWriter) post(posted *event.ChatMessage) error {
 	if err != nil {
 		return err
 	}
+	m.folded = posted.Folded()
 	return w.addToThread(m, root)
 }
 
@@ -58,15 +59,24 @@ func (w roomWriter) rootFor(id uint64) (uint64, error) {
 	return id, w.addToThread(answered, id)
 }
 
+// addToThread adds a reply or the first message, and makes its author follow the thread.
 func (w roomWriter) addToThread(m message, root uint64) error {
 	m.root = root
-	value := wire.Marshal(&m)
-	for _, k := range append(m.indexKeys(w.room), key(messages+w.room, m.id)) {
-		if err := w.rows.Set(k, value); err != nil {
-			return err
-		}
+	value, isReply := wire.Marshal(&m), m.id != root
+	author, err := presentAuthor(w.rows, &m)
+	err = errors.Join(err, w.rows.Set(key(messages+w.room, m.id), value))
+	if isReply {
+		err = errors.Join(err, w.rows.Set(m.replyKey(w.room), value), w.count(root, +1))
 	}
-	return w.count(m, +1)
+	return errors.Join(err, w.editAudience(root, func(a *audience) {
+		a.setFollowing(author, true)
+		if isReply {
+			a.replies++
+		}
+		if m.folded && !m.imported {
+			a.addFolded(&m)
+		}
+	}))
 }
 
 // withdraw takes a reply that its author has deleted out of its thread. A root stays.
@@ -125,20 +135,25 @@ func (w roomWriter) drop(m message) error {
 	if m.by == "" {
 		return nil
 	}
-	for _, k := range m.indexKeys(w.room) {
-		if err := w.rows.Delete(k); err != nil {
-			return err
-		}
+	err := w.rows.Set(key(messages+w.room, m.id), wire.Marshal(&message{root: m.root, folded: m.folded}))
+	isReply := m.id != m.root
+	if isReply {
+		err = errors.Join(err, w.rows.Delete(m.replyKey(w.room)), w.count(m.root, -1))
 	}
-	return errors.Join(w.rows.Set(key(messages+w.room, m.id), wire.Marshal(&message{root: m.root})), w.count(m, -1))
+	root, rootErr := getMessage(w.rows, w.room, m.root)
+	return errors.Join(err, rootErr, w.editAudience(m.root, func(a *audience) {
+		if isReply {
+			a.replies--
+		}
+		if a.replies == 0 && root.by == "" { // nothing is left of the thread
+			a.followers = nil
+		}
+	}))
 }
 
 // count changes the number of replies. The row stays without replies, so that clients know which count is newer.
-func (w roomWriter) count(m message, change int64) error {
-	if m.id == m.root {
-		return nil
-	}
-	return w.rows.Update(key(threadSums+w.room, m.root), func(old []byte) ([]byte, error) {
+func (w roomWriter) count(root uint64, change int64) error {
+	return w.rows.Update(key(threadSums+w.room, root), func(old []byte) ([]byte, error) {
 		var sum threadSum
 		if err := wire.Unmarshal(old, &sum); err != nil {
 			return nil, err
@@ -150,9 +165,11 @@ func (w roomWriter) count(m message, change int64) error {
 // forget deletes all rows of a removed room. An import may make a room with its id again.
 func (w roomWriter) forget() error {
 	deleteSum := func(k []byte) error { return w.rows.Update(k, func([]byte) ([]byte, error) { return nil, nil }) }
+	deleteAudience := func(k []byte) error { return w.editAudience(idOfKey(k), func(a *audience) { *a = audience{} }) }
 	return errors.Join(
 		w.removeIf(0, math.MaxUint64, func(message) bool { return true }),
 		w.deleteAll(messages, w.rows.Delete),
+		w.deleteAll(threadAudiences, deleteAudience),
 		w.deleteAll(threadSums, deleteSum))
 }
 

@@ -17,6 +17,8 @@ type UserInfo struct {
 	ID UserID `wire:"9" json:",omitempty" since:"v0.3"`
 
 	Origin Origin `wire:"12" json:",omitzero" since:"v0.3" hidden:"label"`
+
+	Title string `wire:"13" json:",omitempty" since:"v0.5" hidden:"label"` // job title; the user cannot change it
 }
 
 // Active reports whether neither an administrator nor its directory has disabled the account.

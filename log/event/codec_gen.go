@@ -85,6 +85,10 @@ const (
 	KindAccountUnbound        Kind = 104
 	KindFeedReleased          Kind = 120
 	KindMarked                Kind = 130
+	KindThreadMarked          Kind = 131
+	KindProfileSet            Kind = 132
+	KindPictureSet            Kind = 133
+	KindProfileCleared        Kind = 134
 	KindDirectorySet          Kind = 140
 	KindDirectoryRemoved      Kind = 141
 	KindDirectorySynced       Kind = 142
@@ -204,6 +208,10 @@ var declaredKinds = []row{
 	rowOf[AccountUnbound](),
 	rowOf[FeedReleased](),
 	rowOf[Marked](),
+	rowOf[ThreadMarked](),
+	rowOf[ProfileSet](),
+	rowOf[PictureSet](),
+	rowOf[ProfileCleared](),
 	rowOf[DirectorySet](),
 	rowOf[DirectoryRemoved](),
 	rowOf[DirectorySynced](),
@@ -475,6 +483,18 @@ func (*FeedReleased) Kind() Kind { return KindFeedReleased }
 
 // Kind implements Event.
 func (*Marked) Kind() Kind { return KindMarked }
+
+// Kind implements Event.
+func (*ThreadMarked) Kind() Kind { return KindThreadMarked }
+
+// Kind implements Event.
+func (*ProfileSet) Kind() Kind { return KindProfileSet }
+
+// Kind implements Event.
+func (*PictureSet) Kind() Kind { return KindPictureSet }
+
+// Kind implements Event.
+func (*ProfileCleared) Kind() Kind { return KindProfileCleared }
 
 // Kind implements Event.
 func (*DirectorySet) Kind() Kind { return KindDirectorySet }
@@ -1303,6 +1323,14 @@ func (m *PasswordLinkIssued) code(c *wire.Coder) {
 	wire.Int(c, 4, &m.Expires)
 }
 
+func (m *PictureSet) code(c *wire.Coder) {
+	c.Bool(1, &m.Removed)
+}
+
+func (m *PictureSet) codeBody(c *wire.Coder) {
+	c.Bytes(1, &m.JPEG)
+}
+
 func (m *Pinned) code(c *wire.Coder) {
 	m.Subject.Code(c)
 	wire.Str(c, 4, &m.Endpoint)
@@ -1373,6 +1401,17 @@ func (m *Preferences) Code(c *wire.Coder) {
 	wire.Int(c, 5, &m.DoNotDisturbUntil)
 	c.Sub(6, m.QuietHours.Code)
 	wire.Subs(c, 7, &m.Saved, (*SavedMessage).Code)
+	c.Bool(8, &m.NoMail)
+}
+
+func (m *ProfileCleared) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.Person)
+}
+
+func (m *ProfileSet) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Title)
+	wire.Str(c, 2, &m.Status)
 }
 
 func (m *PushSubscribed) code(c *wire.Coder) {
@@ -1452,6 +1491,7 @@ func (m *RoomInfo) Code(c *wire.Coder) {
 	wire.Uint(c, 10, &m.FileQuota)
 	c.Bool(11, &m.NoGroupMentions)
 	wire.Uint(c, 13, &m.Direct)
+	c.Bool(15, &m.ReadOnly)
 }
 
 func (m *RoomRemoved) code(c *wire.Coder) {
@@ -1559,6 +1599,14 @@ func (m *TextsErased) code(c *wire.Coder) {
 	wire.Uints(c, 1, &m.Events)
 }
 
+func (m *ThreadMarked) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.ForRoom)
+	wire.Uint(c, 2, &m.Root)
+	wire.Str(c, 3, &m.Change)
+	wire.Uint(c, 4, &m.Read)
+	wire.Strs(c, 5, &m.Mentioned)
+}
+
 func (m *TimeSkipped) code(c *wire.Coder) {
 	wire.Int(c, 1, &m.From)
 }
@@ -1583,6 +1631,7 @@ func (m *TraceStarted) code(c *wire.Coder) {
 
 func (m *Traits) code(c *wire.Coder) {
 	wire.Uint(c, 16, &m.ReplyTo)
+	c.Bool(18, &m.ThreadOnly)
 }
 
 func (m *UnitChanged) code(c *wire.Coder) {
@@ -1638,6 +1687,7 @@ func (m *UserInfo) Code(c *wire.Coder) {
 	wire.Str(c, 8, &m.Company)
 	wire.Str(c, 9, &m.ID)
 	c.Sub(12, m.Origin.Code)
+	wire.Str(c, 13, &m.Title)
 }
 
 func (m *UserRemoved) code(c *wire.Coder) {

@@ -52,13 +52,13 @@ const (
 	AvailabilityOffline      Availability = "offline"
 )
 
-// DeviceStatus is the status that a SIP device has published.
+// DeviceStatus is the status that a device has published.
 type DeviceStatus struct {
 	Chosen   Availability `wire:"1" hidden:"label"` // by the user
 	Detected Availability `wire:"2" hidden:"label"` // by the device, for example because it is idle
 }
 
-// StatusPublished replaces the status of a SIP sign-in of Meta.By. The status ends with the sign-in.
+// StatusPublished replaces the status of a SIP device or a browser of Meta.By. The status ends with the sign-in.
 //
 //wiregen:kind 184
 type StatusPublished struct {

@@ -93,11 +93,11 @@ type Content uint8
 const (
 	NoContent         Content = 1 << iota
 	ContentMessage            // the text of a message, or the text that replaces one
-	ContentAttachment         // a file or a reaction
+	ContentAttachment         // a file, a profile picture or a reaction
 	ContentRoom               // the name, topic or members of a room
 	ContentSearch             // words that somebody searched for
 	// ContentRoomText is what somebody writes in the room Meta.Room apart from messages: see RoomTexts. Searches of
-	// all texts find it, archives show it, and it is erased with the room.
+	// all texts find it, archives show it, and it is erased with the room. The text of a profile has no room.
 	ContentRoomText
 )
 

@@ -59,6 +59,8 @@ type Preferences struct {
 	DoNotDisturbUntil Time           `wire:"5" json:",omitempty" hidden:"label" since:"v0.4"`
 	QuietHours        QuietHours     `wire:"6" json:",omitzero" hidden:"label" since:"v0.4"`
 	Saved             []SavedMessage `wire:"7" json:",omitempty" hidden:"label" since:"v0.4"` // the latest first
+
+	NoMail bool `wire:"8" json:",omitempty" hidden:"label" since:"v0.5"` // about missed mentions and direct messages
 }
 
 // QuietHours is the part of each day in which a user does not want to be disturbed. It can span midnight.

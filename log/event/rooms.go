@@ -119,6 +119,8 @@ type RoomInfo struct {
 	Direct uint64 `wire:"13" json:",omitempty" since:"v0.3"`
 
 	NoGroupMentions bool `wire:"11" json:",omitempty" since:"v0.3"` // @here and the names of groups mention nobody
+
+	ReadOnly bool `wire:"15" json:",omitempty" since:"v0.5" siem:"send"` // it is archived: nobody writes in it
 }
 
 // Role is a set of roles of a principal in a room.

@@ -98,8 +98,8 @@ func (s *schema) checkEvent(raw, body []byte, erased bool, v Envelope, whole boo
 		return nil
 	}
 	bodies := map[Kind]string{KindFeedReleased: "FeedReleasedBody", KindFactorAdded: "Secret",
-		KindPushSubscribed: "Secret",
-		KindPosted:         "PostedBody", KindMessageSearched: "QueryBody", KindMessagesRemoved: "QueryBody", KindUserCreated: "Secret", KindUserChanged: "Secret",
+		KindPushSubscribed: "Secret", KindPictureSet: "PictureBody",
+		KindPosted: "PostedBody", KindMessageSearched: "QueryBody", KindMessagesRemoved: "QueryBody", KindUserCreated: "Secret", KindUserChanged: "Secret",
 		KindAdminRead: "AdminReadBody", KindAdminRefused: "AdminRefusedBody", KindMessageImported: "ImportedBody",
 		KindSignedIn: "SignedInBody", KindSignInsRefused: "SignInsRefusedBody", KindAccountBound: "AccountBoundBody", KindCommandKeySet: "CommandKeyBody", KindDirectorySet: "Secret"}
 	if bodies[v.Kind()] == "" {

@@ -10,7 +10,7 @@ type Door string
 const (
 	DoorPage     Door = "page"     // the chat page, with a password or a Kerberos ticket
 	DoorProvider Door = "provider" // the chat page, through OpenID Connect
-	DoorBot      Door = "bot"      // a token for one room
+	DoorBot      Door = "bot"      // a token for one room, or for all rooms of the account
 	DoorSIP      Door = "sip"
 	DoorAdmin    Door = "admin" // the admin API
 	DoorLink     Door = "link"  // a link that lets a user set a password, and nothing else
@@ -30,13 +30,16 @@ type SignedIn struct {
 	// without challenges. At other doors bind, kerberos or empty
 	Scheme   string   `wire:"3" siem:"send"`
 	Endpoint Endpoint `wire:"4"`             // that its joins, posts and reads have
-	ForRoom  RoomID   `wire:"5" siem:"send"` // of a token
+	ForRoom  RoomID   `wire:"5" siem:"send"` // of a token; empty: all rooms
 	// of the secret in a cookie or token, which is random and is stored nowhere
 	SHA256  []byte `wire:"6"`
 	Expires Time   `wire:"7" siem:"send"`     // 0: never
 	Address string `wirebody:"1" siem:"send"` // body: the client's network address
 	Client  string `wirebody:"2"`             // body: the user agent
 }
+
+// ForAllRooms reports whether the sign-in is the token of a bot account, which is not limited to one room.
+func (e *SignedIn) ForAllRooms() bool { return e.Door == DoorBot && e.ForRoom == "" }
 
 func (*SignedIn) traits() KindTraits {
 	return KindTraits{

@@ -10,6 +10,10 @@ func valueSince(e Event) string {
 		if slices.Contains(v.Roles, "compliance-officer") {
 			return Format04
 		}
+	case *SignedIn:
+		if v.ForAllRooms() {
+			return Format05
+		}
 	case *DirectorySet:
 		if len(v.Info.URLs()) > 1 {
 			return Format04

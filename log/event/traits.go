@@ -19,7 +19,12 @@ type Traits struct {
 	BodyTraits `wire:"-"` // has a method of its own
 
 	ReplyTo uint64 `wire:"16" json:"reply_to,omitempty" since:"v0.3" doc:"id of the message that this one answers"`
+	// ThreadOnly counts only with ReplyTo: see Folded.
+	ThreadOnly bool `wire:"18" json:"thread_only,omitempty" since:"v0.5" doc:"the reply is shown only in its thread"`
 }
+
+// Folded reports whether the web client shows the message only in its thread, and not in the room.
+func (t *Traits) Folded() bool { return t.ThreadOnly && t.ReplyTo != 0 }
 
 // BodyTraits has the traits that are erased with the text of the message.
 type BodyTraits struct{}

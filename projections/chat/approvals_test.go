@@ -242,6 +242,10 @@ var guardedChanges = []struct {
 		o.commit([]event.Draft{{Meta: event.Meta{By: o.ann.By}, Event: added}})
 		return &ResetFactors{User: o.ann.By}
 	}},
+	{"profile", "clear the profile of cat", func(o *office) Command {
+		cat, _ := o.s.People().At(user("cat"), o.now)
+		return &ClearProfile{Person: cat.ID}
+	}},
 	{"no second factor for roles", "stop requiring a second factor", func(o *office) Command {
 		o.commit([]event.Draft{{Event: &event.FactorRuleSet{Required: true}}})
 		return &SetFactorRule{}

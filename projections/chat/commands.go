@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"parley/log/event"
 	"parley/projections/chat/internal/rules/accounts"
 	"parley/projections/chat/internal/rules/pool"
 	"parley/projections/chat/internal/rules/rooms"
@@ -117,6 +118,11 @@ var commands = []row{
 	command(103, admins(roles.PoolItself), accounts.Decider.RecordRefusedSignIns),
 	command(104, admins(roles.UserChange), accounts.Decider.UnbindAccount),
 	command(153, admins(roles.UserChange), accounts.Decider.IssuePasswordLink),
+	command(154, admins(roles.PoolItself), accounts.Decider.ResetPassword),
+
+	command(132, users(roles.ActAsUser), accounts.Decider.SetProfile),
+	command(133, users(roles.ActAsUser), accounts.Decider.SetPicture),
+	command(134, adminsBy("R9", roles.MessageRemove), accounts.Decider.ClearProfile),
 
 	command(205, users(roles.ActAsUser), accounts.Decider.AddFactor),
 	command(206, users(roles.ActAsUser), accounts.Decider.RenewRecoveryCodes),
@@ -136,6 +142,8 @@ var commands = []row{
 	command(148, users(roles.ActAsUser), rooms.Decider.SetPreferences),
 	command(149, users(roles.ActAsUser), rooms.Decider.MarkAllRead),
 	command(150, users(roles.ActAsUser), rooms.Decider.OpenDirect),
+	command(151, users(roles.ActAsUser), rooms.Decider.AddColleagues),
+	command(131, users(roles.ActAsUser), rooms.Decider.MarkThread),
 	command(180, users(roles.ActAsUser), rooms.Decider.ConfirmDelivery),
 
 	command(140, admins(roles.DirectoryChange), accounts.Decider.SetDirectory),
@@ -497,6 +505,20 @@ type SetFactorRule = accounts.SetFactorRule
 // IssuePasswordLink lets whoever has a secret set the password of a user, once. The link is kept among the user's sign-ins, so a new
 // password ends it, as does all else that ends them.
 type IssuePasswordLink = accounts.IssuePasswordLink
+
+// ResetPassword is IssuePasswordLink for a link that a visitor has asked for, and that goes to the user by mail.
+type ResetPassword = accounts.ResetPassword
+
+// MayResetPassword reports whether a link by mail is enough to set the password of an account.
+func (s *State) MayResetPassword(u *User) bool { return accounts.MayResetPassword(&s.state, u) }
+
+// AddColleagues makes people members of an open room that By belongs to.
+type AddColleagues = rooms.AddColleagues
+
+// MayAddColleagues reports whether a user may give AddColleagues for a room.
+func (s *State) MayAddColleagues(r *Room, user event.Principal) bool {
+	return rooms.MayAddColleagues(&s.state, r, user)
+}
 
 // ImportFormerAddresses records who had addresses in the system that messages are imported from. An entry without an id gets
 // one that follows from its address and name. Entries that the pool has, or that it Contradicts, lead to no event.

@@ -22,5 +22,5 @@ func (s *State) Contacts(user event.Principal) ContactList { return s.state.Pers
 // gets a free id, unless the list has a group of that name.
 type ChangeContacts = accounts.ChangeContacts
 
-// PublishStatus sets the status of a SIP sign-in of By.
+// PublishStatus sets the status of a SIP device or a browser of By.
 type PublishStatus = accounts.PublishStatus

@@ -44,7 +44,7 @@ func checkFreshness(s *state.State, r *Request, out *Decision) error {
 // needsFreshSignIn names what an event does that needs a fresh sign-in, or returns "".
 func needsFreshSignIn(s *state.State, e *event.Draft) string {
 	switch v := e.Event.(type) {
-	case *event.MessagesRemoved, *event.MessagesPurged, *event.RoomRemoved:
+	case *event.MessagesRemoved, *event.MessagesPurged, *event.RoomRemoved, *event.ProfileCleared:
 		return "erasing"
 	case *event.PoolResumed:
 		if len(v.Ended) > 0 {

@@ -79,6 +79,8 @@ func (d decider) guarded(e *event.Draft) string {
 		}
 	case *event.TextsErased:
 		return "erase the words of searches and other texts that go with removed messages"
+	case *event.ProfileCleared:
+		return fmt.Sprintf("clear the profile of %s, and erase all its earlier texts and pictures", v.User.Address())
 	case *event.RoomRemoved:
 		return fmt.Sprintf("remove room %q, and erase all messages and files that it has then", v.Name)
 	case *event.CategoryChanged:

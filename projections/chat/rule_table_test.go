@@ -216,11 +216,12 @@ func TestRulesOfTheProtocol(t *testing.T) {
 				}
 			}
 		}},
-		{"R12", "names are unique, and no room is called as a category is", func(s *scene) {
+		{"R12", "names are unique, but a room may have the name of a category", func(s *scene) {
 			room := s.make(event.RoomInfo{Name: "Desk"})
 			s.refused(admin, &CreateRoom{Info: event.RoomInfo{Name: "DESK", Category: s.cat}}, CodeConflict, "R12", "")
-			s.refused(admin, &CreateRoom{Info: event.RoomInfo{Name: "general", Category: s.cat}}, CodeConflict, "R12", "")
-			s.refused(admin, &CreateCategory{Info: event.CategoryInfo{Name: "desk"}}, CodeConflict, "R12", "")
+			s.must(admin, &CreateRoom{Info: event.RoomInfo{Name: "general", Category: s.cat}})
+			s.must(admin, &CreateCategory{Info: event.CategoryInfo{Name: "desk"}})
+			s.refused(admin, &CreateCategory{Info: event.CategoryInfo{Name: "GENERAL"}}, CodeConflict, "R12", "")
 			s.must(admin, s.change(admin, room, func(i *event.RoomInfo) { i.Name = "DESK" })) // its own
 		}},
 		{"R13", "a change of what was changed meanwhile is a collision", func(s *scene) {

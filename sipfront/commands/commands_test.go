@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/text/namematch"
 	"parley/sipfront/xccos"
 )
 
@@ -35,15 +36,26 @@ func TestPostOf(t *testing.T) {
 	}
 }
 
-// Words match the start of any word in a name.
-func TestMatches(t *testing.T) {
+func TestRankOfWords(t *testing.T) {
 	for _, c := range []struct {
 		words string
 		every bool
-		want  bool
-	}{{"", false, true}, {"al", false, true}, {"ad", false, true}, {"lice", false, false}, {"zoe ad", false, true}, {"zoe ad", true, false}, {"al ad", true, true}} {
-		if got := matches(strings.Fields(c.words), c.every, []string{"Alice Adams", "alice"}); got != c.want {
-			t.Errorf("%q: %v", c.words, got)
+		want  namematch.Rank
+	}{
+		{"", false, namematch.Whole},
+		{"alice", false, namematch.Whole},
+		{"ad", false, namematch.WordBeginnings},
+		{"lice", false, namematch.Inside},
+		{"zoe ad", false, namematch.WordBeginnings},
+		{"zoe ad", true, namematch.None},
+		{"al ad", true, namematch.WordBeginnings},
+	} {
+		var words []namematch.Query
+		for word := range strings.FieldsSeq(c.words) {
+			words = append(words, namematch.Parse(word))
+		}
+		if got := rankOf(words, c.every, []string{"Alice Adams", "alice"}); got != c.want {
+			t.Errorf("%q: rank %d, want %d", c.words, got, c.want)
 		}
 	}
 }

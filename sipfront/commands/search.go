@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"parley/internal/access/apart"
+	"parley/internal/text/namematch"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/blocks"
@@ -180,20 +181,34 @@ func candidates(st *chat.State, k *Call, role string) (func(event.Principal) boo
 	return apart.Listable(st, k.user(), ""), nil
 }
 
-// people returns the users and groups that match, and also units if the query is for a role. Users come first,
-// ordered by principal.
-func people(st *chat.State, q *xccos.QIB, may func(event.Principal) bool, limit int) (found []event.Principal) {
-	words := strings.Fields(strings.ToLower(q.Criteria))
+// people returns the users and groups that match, and also units if the query is for a role. The best matches come
+// first. Among equal ones users come first, ordered by principal.
+func people(st *chat.State, q *xccos.QIB, may func(event.Principal) bool, limit int) []event.Principal {
+	var byRank [namematch.None][]event.Principal
+	eachMatch(st, q, func(p event.Principal, rank namematch.Rank) bool {
+		if len(byRank[rank]) < limit && may(p) {
+			byRank[rank] = append(byRank[rank], p)
+		}
+		return len(byRank[namematch.Whole]) < limit
+	})
+	found := slices.Concat(byRank[:]...)
+	return found[:min(len(found), limit)]
+}
+
+// eachMatch visits the principals that match a query, until visit returns false.
+func eachMatch(st *chat.State, q *xccos.QIB, visit func(event.Principal, namematch.Rank) bool) {
+	var words []namematch.Query
+	for word := range strings.FieldsSeq(q.Criteria) {
+		words = append(words, namematch.Parse(word))
+	}
 	if q.Exact && len(words) > 0 {
-		words = []string{strings.Join(words, " ")}
+		words = []namematch.Query{namematch.Parse(q.Criteria)}
 	}
 	take := func(p event.Principal, names ...string) bool {
-		if matches(words, q.MatchAll, names) && may(p) {
-			found = append(found, p)
-		}
-		return len(found) < limit
+		rank := rankOf(words, q.MatchAll, names)
+		return rank == namematch.None || visit(p, rank)
 	}
-	begins := func(name, with string) bool { return strings.HasPrefix(strings.ToLower(name), strings.ToLower(with)) }
+	begins := func(name, with string) bool { return strings.HasPrefix(namematch.Fold(name), namematch.Fold(with)) }
 	for u := range st.Users() {
 		i := &u.Info
 		if q.FirstName != "" && !begins(i.GivenName, q.FirstName) || q.LastName != "" && !begins(i.Surname, q.LastName) ||
@@ -206,11 +221,11 @@ func people(st *chat.State, q *xccos.QIB, may func(event.Principal) bool, limit 
 			names = append(names, u.URI.Address(), i.Email)
 		}
 		if !take(u.URI, names...) {
-			return found
+			return
 		}
 	}
 	if q.FirstName+q.LastName != "" {
-		return found
+		return
 	}
 	d := st.Directory()
 	for g := range d.Groups() {
@@ -218,7 +233,7 @@ func people(st *chat.State, q *xccos.QIB, may func(event.Principal) bool, limit 
 			continue
 		}
 		if !take(event.GroupPrincipal(g.ID), g.Info.Name) {
-			return found
+			return
 		}
 	}
 	if q.Role != "" && q.Email == "" {
@@ -228,24 +243,28 @@ func people(st *chat.State, q *xccos.QIB, may func(event.Principal) bool, limit 
 			}
 		}
 	}
-	return found
 }
 
-// matches reports whether all words, or any word, are the start of a word in the names. Without words it is always true.
-func matches(words []string, every bool, names []string) bool {
+// rankOf returns how well all words, or the best word, match some names. Without words everything matches.
+func rankOf(words []namematch.Query, every bool, names []string) namematch.Rank {
 	if len(words) == 0 {
-		return true
+		return namematch.Whole
 	}
-	begins := func(word string) bool {
-		return slices.ContainsFunc(names, func(name string) bool {
-			name = strings.ToLower(name)
-			return strings.HasPrefix(name, word) || strings.Contains(name, " "+word)
-		})
+	for i := range names {
+		names[i] = namematch.Fold(names[i])
+	}
+	best, worst := namematch.None, namematch.Whole
+	for _, word := range words {
+		rank := namematch.None
+		for _, name := range names {
+			rank = min(rank, word.RankFolded(name))
+		}
+		best, worst = min(best, rank), max(worst, rank)
 	}
 	if every {
-		return !slices.ContainsFunc(words, func(w string) bool { return !begins(w) })
+		return worst
 	}
-	return slices.ContainsFunc(words, begins)
+	return best
 }
 
 // token requests a token for the file service. A user may upload a file if the user may post in the room and the

@@ -21,6 +21,7 @@ var withoutRow = map[string]string{
 	"it follows from a setting of the room":      "Posted.Unlogged",
 	"only Microsoft's clients write and show it": "Posted.RTF",
 	"an import adds it to the history":           "event.MessageImported",
+	"it belongs to no conversation":              "event.ProfileSet",
 	"it says who is in the room":                 "notices.Joined notices.Left",
 	"the server reports what a manager or an administrator has changed": "notices.Expelled notices.RoomChanged " +
 		"notices.Frozen notices.RightsChanged notices.MessagesRemoved notices.HistoryCleared",

@@ -81,7 +81,12 @@ func (w *webSender) postFile(m message, name, content string) {
 
 func (w *webSender) reply(m message) {
 	w.press(m.text, "Reply")
-	w.submit(m.new)
+	if m.conversation.place != inRoom {
+		w.submit(m.new)
+		return
+	}
+	w.enter(`//textarea[@aria-label="Reply in the thread"]`, m.new+enterKey)
+	w.click(`//aside/header/button[@aria-label="Close"]`)
 }
 
 func (w *webSender) edit(m message) {
@@ -189,7 +194,7 @@ func (b *botSender) postFile(m message, name, content string) {
 }
 
 func (b *botSender) reply(m message) {
-	b.postWith(m.conversation, m.new, fmt.Sprint(`,"reply_to":`, b.ids[m.text]))
+	b.postWith(m.conversation, m.new, fmt.Sprint(`,"thread_only":true,"reply_to":`, b.ids[m.text]))
 }
 
 func (b *botSender) edit(m message) {

@@ -1816,6 +1816,9 @@ components:
         text:
           description: the same as body
           type: string
+        thread_only:
+          description: the reply is shown only in its thread
+          type: boolean
         title:
           description: title of a story
           type: string
@@ -2407,6 +2410,9 @@ components:
         rtf_words:
           description: what its RTF form says, if that is something else than body
           type: string
+        thread_only:
+          description: the reply is shown only in its thread
+          type: boolean
         title:
           description: title of a story
           type: string
@@ -2462,6 +2468,9 @@ components:
         text:
           description: empty if it was removed
           type: string
+        thread_only:
+          description: the reply is shown only in its thread
+          type: boolean
         title:
           description: of a story
           type: string
@@ -2652,6 +2661,9 @@ components:
           type: string
         link:
           description: shown only here; the pool keeps a hash
+          type: string
+        mailed_to:
+          description: the mail server has taken the link for this address
           type: string
         user:
           type: string
@@ -3276,6 +3288,9 @@ components:
         privacy:
           description: open, closed or secret
           type: string
+        read_only:
+          description: 'it is archived: nobody writes in it, and it can still be read'
+          type: boolean
         revision:
           type: integer
         room:
@@ -3331,6 +3346,9 @@ components:
         privacy:
           description: open, closed (default) or secret
           type: string
+        read_only:
+          description: 'archive the room: nobody writes in it, and it can still be read'
+          type: boolean
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
           type: integer
@@ -3572,6 +3590,9 @@ components:
         thread:
           description: id of the first message of its thread, which may be itself
           type: integer
+        thread_only:
+          description: the reply is shown only in its thread
+          type: boolean
         title:
           description: of a story
           type: string
@@ -3670,6 +3691,9 @@ components:
         thread:
           description: id of the first message of its thread, which may be itself
           type: integer
+        thread_only:
+          description: the reply is shown only in its thread
+          type: boolean
         title:
           description: of a story
           type: string
@@ -4028,6 +4052,9 @@ components:
       type: object
     User:
       properties:
+        bot:
+          description: a program has a token for all its rooms
+          type: boolean
         company:
           type: string
         directory:
@@ -4096,6 +4123,9 @@ components:
           type: array
         surname:
           type: string
+        title:
+          description: job title; it replaces the one in the user's profile
+          type: string
         unit:
           description: 'distinguished name of the organisational unit; empty: the top'
           type: string
@@ -4126,6 +4156,9 @@ components:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
           type: integer
         surname:
+          type: string
+        title:
+          description: job title, which the user then cannot change
           type: string
         unit:
           description: 'organisational unit; empty: the top'
@@ -4264,6 +4297,13 @@ components:
           description: display name of a user, name of a group or unit
           type: string
         principal:
+          type: string
+      type: object
+    clearedProfile:
+      properties:
+        offset:
+          type: integer
+        user:
           type: string
       type: object
   securitySchemes:
@@ -10220,6 +10260,11 @@ paths:
           required: true
           schema:
             type: string
+        - description: also send the link by mail
+          in: query
+          name: mail
+          schema:
+            type: boolean
         - description: return what the change would write, without writing it
           in: query
           name: what_if
@@ -10251,6 +10296,38 @@ paths:
       x-roles:
         - administrator
         - user-administrator
+  /users/{user}/profile:
+    delete:
+      parameters:
+        - in: path
+          name: user
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/clearedProfile'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Empty the profile of a user, who may have left, and let the pool erase its earlier versions
+      x-right: message.remove
+      x-roles:
+        - administrator
   /users/{user}/second-factors:
     delete:
       parameters:

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -34,8 +35,13 @@ func (a *API) signInRoutes() []core.Route {
 			Summary: "End the sign-ins, tokens and connections of all users", Handle: a.signOutAll},
 		{Method: "DELETE", Path: "/users/{user}/binding", Right: roles.UserChange, Summary: "Undo the binding of an account to a user of the OpenID Connect service, and end its sign-ins through it",
 			Out: Unbound{}, Params: []core.Param{core.WhatIf}, Handle: a.unbind},
-		{Method: "POST", Path: "/users/{user}/password-link", Right: roles.UserChange, In: struct{}{}, Out: PasswordLink{}, Params: []core.Param{core.WhatIf}, Handle: a.passwordLink,
+		{Method: "POST", Path: "/users/{user}/password-link", Right: roles.UserChange, In: struct{}{},
+			Out: PasswordLink{}, Handle: a.passwordLink,
+			Params:  []core.Param{{Name: "mail", Kind: "boolean", Doc: "also send the link by mail"}, core.WhatIf},
 			Summary: "Make a link with which a user sets a password, once and within 7 days; each request makes a new one, which replaces the last"},
+		{Method: "DELETE", Path: "/users/{user}/profile", Right: roles.MessageRemove, Out: clearedProfile{},
+			Summary: "Empty the profile of a user, who may have left, and let the pool erase its earlier versions",
+			Params:  []core.Param{core.WhatIf}, Handle: a.clearProfile},
 		{Method: "GET", Path: "/bot-tokens", Right: roles.UserRead, Summary: "Tokens with which programs use a room in the name of a user, by user",
 			Out: []BotToken{}, Params: []core.Param{{Name: "filter", Doc: "words in the address of the user or the name of the room"}, core.ResultSize, core.Skip}, Handle: a.botTokens},
 	}
@@ -218,6 +224,21 @@ func (a *API) unbind(w http.ResponseWriter, r *http.Request) error {
 // linkLife is how long a link to set a password is good for.
 const linkLife = 7 * 24 * time.Hour
 
+// invitationAddress returns where a request wants a password link to be sent, or "".
+func (a *API) invitationAddress(r *http.Request, user event.Principal) (string, error) {
+	u, _ := a.Pool.State().User(user)
+	switch wanted, _ := strconv.ParseBool(r.URL.Query().Get("mail")); {
+	case !wanted:
+		return "", nil
+	case a.Mail == nil:
+		return "", chat.Refuse(chat.CodeUnsupported, "this pool sends no mail to its users; configure mail.server")
+	case u.Info.Email == "":
+		return "", chat.Refuse(chat.CodeConflict,
+			"%s has no mail address; set one with `parley user set --email`", user.Address())
+	}
+	return u.Info.Email, nil
+}
+
 // passwordLink ignores the key of a request: the secret of an earlier answer cannot be shown again.
 func (a *API) passwordLink(w http.ResponseWriter, r *http.Request) error {
 	user, err := account(a.Pool.State(), r)
@@ -227,6 +248,10 @@ func (a *API) passwordLink(w http.ResponseWriter, r *http.Request) error {
 	if a.PageURL == nil {
 		return chat.Refuse(chat.CodeUnsupported, "this node serves no chat page")
 	}
+	mailTo, err := a.invitationAddress(r, user)
+	if err != nil {
+		return err
+	}
 	t := tickets.New(user)
 	cmd := &chat.IssuePasswordLink{User: user, SignIn: t.ID(), SHA256: t.Sum(), Expires: a.Now() + event.Time(linkLife)}
 	link := func() string { return a.PageURL() + "/#password=" + t.String() }
@@ -234,10 +259,21 @@ func (a *API) passwordLink(w http.ResponseWriter, r *http.Request) error {
 	o.Reason = strings.TrimSpace(r.URL.Query().Get(core.Reason.Name))
 	err = a.core.Submit(w, r, o, cmd, func(out chat.Outcome) error {
 		t.At = out.Offset
-		return answer.JSON(w, http.StatusOK, PasswordLink{User: user, Link: link(), Expires: cmd.Expires.String()})
+		made := PasswordLink{User: user, Link: link(), Expires: cmd.Expires.String()}
+		if mailTo != "" {
+			if err := a.Mail.Invitation(r.Context(), mailTo, made.Link); err != nil {
+				return chat.Refuse(chat.CodeConflict, "the mail to %s was not sent: %v; try again, or make a link "+
+					"without mail", mailTo, err)
+			}
+			made.MailedTo = mailTo
+		}
+		return answer.JSON(w, http.StatusOK, made)
 	})
 	if f, ok := errors.AsType[*chat.Refusal](err); ok && f.Code == answer.CodeWaits { // nobody can show it later
 		t.At = a.Pool.State().Offset()
+		if mailTo != "" {
+			f.Text += ". No mail is sent"
+		}
 		f.Text += ". Keep the link " + link() + " until then"
 		return f.Because(chat.CausePasswordLink, link())
 	}

@@ -21,46 +21,82 @@ import (
 // (docs/reference/bots.md).
 const BotPrefix = "/bots/v1"
 
-const botUploadRoute = "POST " + BotPrefix + "/files"
+// botRoomPrefix begins the paths that name their room. The token of one room uses them without that part.
+const botRoomPrefix = BotPrefix + "/rooms/{room}"
 
-// botRoutes are for programs with a token, which is for one room.
+var botUploads = []string{"POST " + BotPrefix + "/files", "POST " + botRoomPrefix + "/files"}
+
+// botRoutes are for programs with a token, which is for one room or for all rooms of an account.
 func (f *Front) botRoutes(mux *routes) {
-	mux.HandleFunc("POST "+BotPrefix+"/rooms/{room}/token", func(w http.ResponseWriter, r *http.Request) {
-		if err := f.issueToken(w, r); err != nil {
-			answer.Fail(w, r, f.cfg.Logger, err)
-		}
-	})
-	for pattern, handle := range map[string]func(*call) error{
-		"POST " + BotPrefix + "/messages": (*call).botPost,
-		"GET " + BotPrefix + "/messages":  (*call).botListen,
-		"DELETE " + BotPrefix + "/token":  (*call).revokeToken,
-		botUploadRoute:                    (*call).botUpload,
-
-		"PUT " + BotPrefix + "/messages/{message}":    (*call).botCorrect,
-		"DELETE " + BotPrefix + "/messages/{message}": (*call).botWithdraw,
-
-		"PUT " + BotPrefix + "/messages/{message}/reactions/{emoji}":    (*call).react,
-		"DELETE " + BotPrefix + "/messages/{message}/reactions/{emoji}": (*call).react,
-		"GET " + BotPrefix + "/history":                                 inTurn(admission.Read, (*call).readSome),
-		"GET " + BotPrefix + "/pins":                                    (*call).botPins,
-		"PUT " + BotPrefix + "/pins/{message}":                          (*call).pin,
-		"DELETE " + BotPrefix + "/pins/{message}":                       (*call).pin,
-	} {
+	issue := func(pattern string, issueToken func(http.ResponseWriter, *http.Request) error) {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-			f.serveBot(w, r, botToken(r), handle)
+			if err := issueToken(w, r); err != nil {
+				answer.Fail(w, r, f.cfg.Logger, err)
+			}
 		})
+	}
+	issue("POST "+botRoomPrefix+"/token", f.issueToken)
+	issue("POST "+BotPrefix+"/token", f.issueAccountToken)
+	withToken := func(pattern string, handle func(*call) error) {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { f.serveBot(w, r, botToken(r), handle) })
+	}
+	withToken("DELETE "+BotPrefix+"/token", (*call).revokeToken)
+	withToken("GET "+BotPrefix+"/messages", inTokenRoom((*call).botListen))
+	withToken("GET "+BotPrefix+"/events", forAccount((*call).botEvents))
+	withToken("GET "+BotPrefix+"/rooms", forAccount(inTurn(admission.Search, (*call).botRooms)))
+	withToken("POST "+BotPrefix+"/direct", forAccount((*call).botOpenDirect))
+	for _, r := range []struct {
+		method, path string
+		handle       func(*call) error
+	}{
+		{"POST", "/messages", (*call).botPost},
+		{"POST", "/files", (*call).botUpload},
+		{"PUT", "/messages/{message}", (*call).botCorrect},
+		{"DELETE", "/messages/{message}", (*call).botWithdraw},
+		{"GET", "/messages/{message}/thread", inTurn(admission.Read, (*call).readThread)},
+		{"PUT", "/messages/{message}/reactions/{emoji}", (*call).react},
+		{"DELETE", "/messages/{message}/reactions/{emoji}", (*call).react},
+		{"GET", "/history", inTurn(admission.Read, (*call).readSome)},
+		{"GET", "/pins", (*call).botPins},
+		{"PUT", "/pins/{message}", (*call).pin},
+		{"DELETE", "/pins/{message}", (*call).pin},
+	} {
+		withToken(r.method+" "+BotPrefix+r.path, inTokenRoom(r.handle))
+		withToken(r.method+" "+botRoomPrefix+r.path, forAccount(inNamedRoom(r.handle)))
 	}
 }
 
-// serveBot handles a request with a token, in the room of the token.
+// serveBot handles a request with a token.
 func (f *Front) serveBot(w http.ResponseWriter, r *http.Request, token string, handle func(*call) error) {
 	f.serve(&call{front: f, w: w, r: r}, event.DoorBot, token, func(c *call) error {
-		if c.in.ForRoom == "" {
+		if c.in.Door != event.DoorBot {
 			return errToken
 		}
-		r.SetPathValue("room", string(c.in.ForRoom))
 		return handle(c)
 	})
+}
+
+// inTokenRoom returns a handler that works in the room of the request's token.
+func inTokenRoom(handle func(*call) error) func(*call) error {
+	return func(c *call) error {
+		if c.in.ForRoom == "" {
+			return chat.Refuse(chat.CodeInvalid,
+				"this token is for all rooms: begin the path with %s/rooms/ROOM, or listen at %[1]s/events", BotPrefix)
+		}
+		c.r.SetPathValue("room", string(c.in.ForRoom))
+		return handle(c)
+	}
+}
+
+// inNamedRoom returns a handler whose path can have the name of a room in the place of its id.
+func inNamedRoom(handle func(*call) error) func(*call) error {
+	return func(c *call) error {
+		st, named := c.front.cfg.Pool.State(), c.r.PathValue("room")
+		if r, ok := st.RoomByName(named); ok && !event.IsGUID(strings.ToLower(named)) {
+			c.r.SetPathValue("room", string(r.ID))
+		}
+		return handle(c)
+	}
 }
 
 var errToken = &chat.Refusal{Code: answer.CodeUnauthenticated, Text: "the token is missing, unknown or revoked; send Authorization: Bearer TOKEN"}
@@ -177,7 +213,7 @@ func (c *call) botMessage() (*Post, error) {
 		return nil, chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
 	in := &Post{Text: got.Text, Alert: got.Alert, Story: got.Title != "", Title: got.Title, fromBot: true}
-	in.ReplyTo = got.ReplyTo
+	in.ReplyTo, in.ThreadOnly = got.ReplyTo, got.ThreadOnly
 	for _, f := range got.Files {
 		in.Files = append(in.Files, File{ID: event.FileID(f.ID), Name: f.Name})
 	}

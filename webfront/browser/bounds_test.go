@@ -3,6 +3,7 @@ package browser
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"testing"
 
@@ -30,8 +31,8 @@ func TestManyMentions(t *testing.T) {
 	}
 	var found Found
 	alice.ask("GET", "/mentions", nil, &found, 200)
-	if len(found.Hits) != maxMentioned || found.Hits[0].Message.ID != byBob {
-		t.Errorf("the list has %d mentions: %+v", len(found.Hits), found.Hits)
+	if len(found.Hits) != maxUnseenMentions || found.Hits[0].Message.ID != byBob {
+		t.Errorf("the list has %d mentions: %.500v", len(found.Hits), fmt.Sprint(found.Hits))
 	}
 }
 

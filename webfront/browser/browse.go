@@ -10,6 +10,7 @@ import (
 
 	"parley/internal/access/apart"
 	"parley/internal/answer"
+	"parley/internal/text/namematch"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -23,57 +24,8 @@ const (
 	maxSuggested = 10 // people, or rooms to join
 )
 
-// fit says how well a name matches what was typed. The best is the smallest.
-type fit int
-
-const (
-	whole fit = iota
-	beginning
-	wordBeginning
-	inside
-	elsewhere // not in the name, but beside it
-	misfit
-)
-
-// wordSeparators divide a name into words.
-const wordSeparators = " -_."
-
-// containsWords reports whether a name contains each of several folded words, in any order.
-func containsWords(name string, words []string) bool {
-	if len(words) < 2 {
-		return false
-	}
-	name = event.FoldName(name)
-	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(name, word) })
-}
-
-// fitOf compares a name with a folded text.
-func fitOf(name, text string) fit {
-	name = event.FoldName(name)
-	switch at := strings.Index(name, text); {
-	case at < 0:
-		return misfit
-	case len(name) == len(text):
-		return whole
-	case at == 0:
-		return beginning
-	case strings.ContainsRune(wordSeparators, rune(name[at-1])):
-		return wordBeginning
-	}
-	return inside
-}
-
-func personFit(u *chat.User, text string) fit {
-	login, _, _ := strings.Cut(u.URI.Address(), "@")
-	if text == login {
-		return whole
-	}
-	return min(fitOf(u.Info.DisplayName, text), fitOf(u.URI.Address(), text))
-}
-
-func (c *call) typed() string {
-	return event.FoldName(strings.Join(strings.Fields(c.r.URL.Query().Get("find")), " "))
-}
+// typedName returns what the user has typed into a field that finds people or rooms.
+func (c *call) typedName() namematch.Query { return namematch.Parse(c.r.URL.Query().Get("find")) }
 
 // Rooms is the answer to a search for rooms.
 type Rooms struct {
@@ -96,20 +48,17 @@ func (c *call) findRooms() error {
 		order [2]int64
 	}
 	var found []match
-	text, suggest, most := c.typed(), q.Get("suggest") == "true", maxFound
-	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(wordSeparators, r) })
+	typed, suggest, most := c.typedName(), q.Get("suggest") == "true", maxFound
 	for r := range st.Rooms() {
-		f := fitOf(r.Info.Name, text)
-		if f == misfit && containsWords(r.Info.Name, words) {
-			f = inside
-		}
-		if f == misfit && fitOf(r.Info.Description, text) != misfit {
-			f = elsewhere
-		}
-		if f == misfit || r.Info.Direct != 0 || suggest && (r.Info.Privacy != event.PrivacyOpen || r.Info.Disabled) || !st.Rights(r.ID, user).See {
+		invitesJoining := r.Info.Privacy == event.PrivacyOpen && !r.Info.Disabled && !r.Info.ReadOnly
+		if r.Info.Direct != 0 || suggest && !invitesJoining {
 			continue
 		}
-		m := match{r.ID, event.FoldName(r.Info.Name), [2]int64{int64(f)}}
+		rank := typed.Rank(r.Info.Name) // a room that only its description matches comes last
+		if rank == namematch.None && typed.Rank(r.Info.Description) == namematch.None || !st.Rights(r.ID, user).See {
+			continue
+		}
+		m := match{r.ID, event.FoldName(r.Info.Name), [2]int64{int64(rank)}}
 		if suggest {
 			if most = maxSuggested; st.Listed(&r, user) || st.Mark(user, r.ID).Standing == event.StandingLeft {
 				continue
@@ -132,23 +81,28 @@ func (c *call) findRooms() error {
 // people suggests users by a part of their name or address, the best matches first. With groups it suggests groups too; their address
 // is group:ID.
 func (c *call) people() error {
-	st, text := c.front.cfg.Pool.State(), c.typed()
-	if text == "" {
+	st, typed := c.front.cfg.Pool.State(), c.typedName()
+	if typed.Empty() {
 		return answer.JSON(c.w, http.StatusOK, []Person{})
 	}
-	var found [misfit][]Person
+	var found [namematch.None][]Person
 	listable := apart.Listable(st, c.ticket.User, "")
-	wanted := func(f fit, p event.Principal) bool { return f != misfit && len(found[f]) < maxSuggested && listable(p) }
 	if c.r.URL.Query().Get("groups") == "true" {
 		for g := range st.Directory().Groups() {
-			if f := fitOf(g.Info.Name, text); wanted(f, event.GroupPrincipal(g.ID)) && len(found[f]) < maxSuggested/2 {
-				found[f] = append(found[f], Person{Address: string(event.GroupPrincipal(g.ID)), Name: g.Info.Name})
+			group, rank := event.GroupPrincipal(g.ID), typed.Rank(g.Info.Name)
+			if rank != namematch.None && len(found[rank]) < maxSuggested/2 && listable(group) {
+				found[rank] = append(found[rank], Person{Address: string(group), Name: g.Info.Name})
 			}
 		}
 	}
-	for u := range st.Users() {
-		if f := personFit(&u, text); wanted(f, u.URI) && st.Enabled(u.URI) {
-			found[f] = append(found[f], view.NamedPerson(u.URI, u.Info.DisplayName))
+	users := 0
+	for user, rank := range c.front.people.At(st).Matching(typed) {
+		if st.Enabled(user) && listable(user) {
+			found[rank] = append(found[rank], view.PersonOf(st, user))
+			users++
+		}
+		if users == maxSuggested {
+			break
 		}
 	}
 	all := append([]Person{}, slices.Concat(found[:]...)...)
@@ -180,7 +134,7 @@ func (c *call) members() error {
 	if err != nil {
 		return err
 	}
-	st, text := c.front.cfg.Pool.State(), c.typed()
+	st, typed := c.front.cfg.Pool.State(), c.typedName()
 	own := st.Rights(r.ID, c.ticket.User)
 	out := about{Room: view.RoomOf(st, &r, c.ticket.User), Topic: spans.Parse(r.Info.Topic, nil), Description: spans.Parse(r.Info.Description, nil), Members: []roomMember{}}
 	if c.r.URL.Query().Get("count") == "true" && (own.Join || own.Manager) {
@@ -190,11 +144,11 @@ func (c *call) members() error {
 	users, everybody := memberCandidates(st, &r)
 	out.Everybody = everybody && own.Join
 	for _, u := range users {
-		if personFit(u, text) == misfit {
+		if !typed.Empty() && typed.RankPerson(u.Info.DisplayName, u.URI.Address()) == namematch.None {
 			continue
 		}
 		if rights := st.Rights(r.ID, u.URI); rights.Manager || rights.Join && (own.Join || own.Manager) {
-			p := view.NamedPerson(u.URI, u.Info.DisplayName)
+			p := view.PersonOf(st, u.URI)
 			key := strconv.FormatBool(!rights.Manager) + event.FoldName(p.Name) + "\x00" + p.Address
 			out.Members = append(out.Members, roomMember{p, rights.Manager, rights.Presenter, key})
 		}

@@ -29,6 +29,7 @@ import (
 	"parley/projections/history"
 	"parley/search"
 	"parley/webfront/browser/internal/commands"
+	"parley/webfront/browser/internal/people"
 	"parley/webfront/browser/internal/signin"
 	"parley/webfront/browser/internal/view"
 	"parley/webfront/browser/internal/webhook"
@@ -93,6 +94,14 @@ type Config struct {
 	// Organisation is the name that the page shows; empty: the domain.
 	Organisation string
 	Push         *Push // nil: there is no Web Push
+
+	Mail *Mail // nil: the pool sends no mail to its users
+	// Picture returns the profile picture in the event at an offset; nil: none is served.
+	Picture func(at event.Offset) ([]byte, error)
+	// Console is the path of the console; empty: it has an address of its own, which the page does not reveal.
+	Console string
+	// ClientVersion is that of the web client which this node serves.
+	ClientVersion string
 }
 
 // Front serves browsers.
@@ -109,6 +118,11 @@ type Front struct {
 	auth     *signin.Service
 
 	memberCounts memberCounts
+	people       people.Index
+
+	mailer         *notify.Mailer // nil: off
+	resets         chan string    // what visitors have typed into "Forgot password"
+	resetsByClient hourlyCounts
 
 	mu      sync.Mutex
 	devices map[key]*device
@@ -128,7 +142,8 @@ func New(c Config) *Front {
 	f := &Front{cfg: c, previews: preview.New(), hub: hub.New(c.Node, c.Pool.State, c.Admission.Busy), beat: heartbeat,
 		devices: map[key]*device{}, idle: map[*device]struct{}{}, streams: map[event.Principal]int{}}
 	f.hub.Followers = f.followers
-	f.pusher = f.newPusher()
+	f.pusher, f.mailer = f.newPusher(), f.newMailer()
+	f.resets = make(chan string, resetsWaiting)
 	f.commands = commands.New(c.Node, c.Pool)
 	f.reader = &view.Reader{Pool: c.Pool, Mentions: c.Mentions, Logger: c.Logger, Now: time.Now}
 	f.auth = newAuth(&c, f.commands)
@@ -157,6 +172,13 @@ func New(c Config) *Front {
 		{"PUT", "/presence", (*call).observePresence},
 		{"GET", "/messages", inTurn(admission.Search, (*call).searchMessages)},
 		{"GET", "/people", inTurn(admission.Search, (*call).people)},
+		{"GET", "/directory", inTurn(admission.Search, (*call).listDirectory)},
+		{"GET", "/people/{address}", (*call).showProfile},
+		{"GET", "/people/{address}/picture", (*call).showPicture},
+		{"PATCH", "/me/profile", (*call).setProfile},
+		{"PUT", "/me/picture", inTurn(admission.Search, (*call).setPicture)},
+		{"DELETE", "/me/picture", (*call).setPicture},
+		{"PUT", "/me/presence", (*call).setAway},
 		{"GET", "/mentions", inTurn(admission.Search, (*call).listMentions)},
 		{"GET", "/threads", inTurn(admission.Search, (*call).listThreads)},
 		{"POST", "/direct", (*call).openDirect},
@@ -171,6 +193,7 @@ func New(c Config) *Front {
 		{"PUT", "/rooms/{room}/follow", (*call).follow},
 		{"PUT", "/rooms/{room}/mark", (*call).setMark},
 		{"GET", "/rooms/{room}/members", inTurn(admission.Search, (*call).members)},
+		{"POST", "/rooms/{room}/members", (*call).addColleagues},
 		{"PUT", "/rooms/{room}/read", (*call).markRead},
 		{"GET", "/rooms/{room}/history", inTurn(admission.Read, (*call).readHistory)},
 		{"GET", "/rooms/{room}/names", inTurn(admission.Search, (*call).suggestNames)},
@@ -179,6 +202,7 @@ func New(c Config) *Front {
 		{"DELETE", "/rooms/{room}/posts/{message}", (*call).withdraw},
 		{"GET", "/rooms/{room}/posts", inTurn(admission.Read, (*call).readSome)},
 		{"GET", "/rooms/{room}/posts/{message}/thread", inTurn(admission.Read, (*call).readThread)},
+		{"PUT", "/rooms/{room}/posts/{message}/thread", (*call).markThread},
 		{"PUT", "/rooms/{room}/posts/{message}/reactions/{emoji}", (*call).react},
 		{"DELETE", "/rooms/{room}/posts/{message}/reactions/{emoji}", (*call).react},
 		{"PUT", "/rooms/{room}/pins/{message}", (*call).pin},
@@ -208,7 +232,7 @@ const uploadPath = "/rooms/{room}/files/{key}"
 // limitBodies limits the body of a request by the route that mux chooses for it.
 func limitBodies(mux *http.ServeMux) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if _, route := mux.Handler(r); route != "POST "+Prefix+uploadPath && route != botUploadRoute {
+		if _, route := mux.Handler(r); route != "POST "+Prefix+uploadPath && !slices.Contains(botUploads, route) {
 			r.Body = http.MaxBytesReader(w, r.Body, maxBody)
 		}
 		mux.ServeHTTP(w, r)
@@ -252,6 +276,9 @@ func (f *Front) Applied(batch []event.Envelope, before, after *chat.State) {
 	if f.pusher != nil {
 		f.pusher.Applied(batch)
 	}
+	if f.mailer != nil {
+		f.mailer.Applied(batch, after)
+	}
 	f.commands.Applied()
 }
 
@@ -263,8 +290,21 @@ func (f *Front) Settle(ctx context.Context) {
 	}
 }
 
-// Run keeps the lists of rooms current, ends the sessions of browsers that are gone, and sends Web Push, until ctx ends.
+// Run keeps the lists of rooms current, ends the sessions of browsers that are gone, and sends Web Push and mail,
+// until ctx ends.
 func (f *Front) Run(ctx context.Context) {
+	var mailing sync.WaitGroup
+	defer mailing.Wait()
+	if f.cfg.Mail != nil {
+		mailing.Go(func() { f.sendPasswordLinks(ctx) })
+	}
+	if f.mailer != nil {
+		mailing.Go(func() {
+			for range wait.Ticks(ctx, time.Second) {
+				f.mailer.Round(ctx, time.Now())
+			}
+		})
+	}
 	for range wait.Ticks(ctx, time.Second) {
 		f.tick(time.Now())
 		if f.pusher != nil {

@@ -32,7 +32,7 @@ type call struct {
 func (f *Front) signedIn(h func(*call) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		f.serve(&call{front: f, w: w, r: r}, event.DoorPage, signin.CookieOf(r), func(c *call) error {
-			if c.in.ForRoom != "" || c.anotherUser() {
+			if !c.in.InBrowser() || c.anotherUser() {
 				return signin.ErrSignIn
 			}
 			return h(c)

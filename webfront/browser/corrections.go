@@ -67,6 +67,9 @@ func (c *call) replace(in *Post, withdraw bool) error {
 		next.Alert, next.Story, next.Title = in.Alert || m.Alert, m.Story, m.Title
 		next.Inherit(m.Traits)
 		out, err := c.do(&chat.Correct{New: next, Withdraw: withdraw, Old: old, Saw: saw}, command)
+		if err == nil && !withdraw {
+			c.followCorrection(post, cmp.Or(m.Replaces.Original(), m.ID))
+		}
 		if !errors.Is(err, chat.ErrUnavailable) || time.Since(begun) > replaceWithin {
 			return c.committed(post, out, err)
 		}
@@ -176,6 +179,7 @@ func (f *Front) edited(st *chat.State, room event.RoomID, first, newest *history
 	out, at := f.kept(st, room, newest), newest.At.UTC()
 	out.ID, out.At, out.Edited, out.Version, out.Replaces = first.ID, first.At.UTC(), &at, newest.ID, 0
 	out.ReplyTo = cmp.Or(newest.ReplyTo, first.ReplyTo) // an imported correction may lack it
+	out.ThreadOnly = first.ThreadOnly
 	return out
 }
 

@@ -209,3 +209,10 @@ func (f *Front) Devices() int {
 	defer f.mu.Unlock()
 	return len(f.devices)
 }
+
+// isClosed reports whether Drain was called.
+func (f *Front) isClosed() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.closed
+}

@@ -9,26 +9,40 @@ import (
 
 // openDirect answers with the direct conversation of the user and some others, and puts it into the user's list.
 func (c *call) openDirect() error {
+	id, err := c.findOrCreateDirect()
+	if err != nil {
+		return err
+	}
+	return c.showRoom(id)
+}
+
+// findOrCreateDirect returns the direct conversation with the people in the body.
+func (c *call) findOrCreateDirect() (event.RoomID, error) {
 	var in struct {
 		With []string `json:"with"` // addresses
 	}
 	if err := answer.Read(c.r, &in); err != nil {
-		return err
+		return "", err
 	}
-	cmd := new(chat.OpenDirect)
-	for _, address := range in.With {
-		p, err := objects.Address(c.front.cfg.Pool.State(), address)
-		if err != nil {
-			return err
-		}
-		cmd.With = append(cmd.With, p)
+	with, err := c.accounts(in.With)
+	if err != nil {
+		return "", err
 	}
-	out, err := c.do(cmd, event.CommandID{})
+	out, err := c.do(&chat.OpenDirect{With: with}, event.CommandID{})
 	if err == nil {
 		err = c.mark(&chat.ChangeMark{Room: out.Result.Room, Change: chat.MarkJoin})
 	}
-	if err != nil {
-		return err
+	return out.Result.Room, err
+}
+
+// accounts returns the users with some addresses, or names in the pool's domain.
+func (c *call) accounts(addresses []string) (users []event.Principal, err error) {
+	for _, address := range addresses {
+		user, err := objects.Address(c.front.cfg.Pool.State(), address)
+		if err != nil {
+			return nil, err
+		}
+		users = append(users, user)
 	}
-	return c.showRoom(out.Result.Room)
+	return users, nil
 }

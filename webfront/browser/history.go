@@ -28,8 +28,9 @@ type ByTime struct {
 const historyPage = 50
 
 // readHistory returns messages of a room: the newest, those before one (before=ID), or those after one (after=ID), in the
-// order of posting. A room with imported messages also has those around one (around=ID). Each read is an event, so the log
-// says who has seen what.
+// order of posting. A room with imported messages also has those around one (around=ID). With fold=true, replies
+// that are shown only in their threads do not count, and may be missing. Each read is an event, so the log says who has
+// seen what.
 func (c *call) readHistory() error {
 	room, err := c.room()
 	if err != nil {
@@ -51,8 +52,13 @@ func (c *call) readHistory() error {
 	if limit == 0 || limit > chat.MaxHistory {
 		limit = historyPage
 	}
+	bounds := pageBounds{before: before, after: after, around: around, limit: int(limit)}
+	hasFolded := len(room.Folded(0)) > 0 && c.front.cfg.Pool.State().ShowsHistory(room.ID)
+	if hasFolded && q.Get("fold") == "true" && before != 1 {
+		return c.readUnfolded(room.ID, bounds)
+	}
 	if t, ok := c.timelines(&room); ok {
-		return c.readByTime(t, room.ID, before, after, around, int(limit))
+		return c.readByTime(t, room.ID, bounds)
 	}
 	read := &chat.ReadHistory{Room: room.ID, Last: limit}
 	switch {
@@ -80,30 +86,30 @@ func (c *call) timelines(r *chat.Room) (history.Timelines, bool) {
 }
 
 // readByTime is readHistory for a room with imported messages or gaps in its ids.
-func (c *call) readByTime(from history.Timelines, id event.RoomID, before, after, around uint64, limit int) error {
+func (c *call) readByTime(from history.Timelines, id event.RoomID, bounds pageBounds) error {
 	st := c.front.cfg.Pool.State()
 	room, _ := st.Room(id)
 	t, err := from.Timeline(c.r.Context())
 	if err != nil {
 		return err
 	}
-	var in history.Span
-	back := before != 0 || after == 0 && (around == 0 || around > room.LastMessage)
-	switch {
-	case back:
-		in, err = t.Beyond(&room, before, true)
-	case after != 0:
-		in, err = t.Beyond(&room, after, false)
-	default:
-		in, err = t.Around(&room, around, limit/2)
-	}
+	in, back, err := bounds.span(t, &room)
 	if err != nil {
 		return err
 	}
-	list, more, err := c.page(st, t, id, in, back, limit)
+	list, more, err := c.page(st, t, id, in, back, bounds.limit)
 	if err != nil {
 		return err
 	}
+	h := pageByTime(&room, list, bounds.before, in, back, more)
+	if h.Messages, err = c.inPlace(id, list); err != nil {
+		return err
+	}
+	return answer.JSON(c.w, http.StatusOK, h)
+}
+
+// pageByTime says where some messages of a span stand in the history. It leaves the field Messages empty.
+func pageByTime(room *chat.Room, list []history.Message, before uint64, in history.Span, back, more bool) History {
 	h := History{ByTime: &ByTime{Whole: back && !more || !back && in == history.During(0, 0)}}
 	if back && before == 0 || !back && !more {
 		h.ByTime.Reach = room.LastMessage
@@ -116,10 +122,7 @@ func (c *call) readByTime(from history.Timelines, id event.RoomID, before, after
 	if len(list) > 0 {
 		h.First, h.Last = list[0].ID, list[len(list)-1].ID
 	}
-	if h.Messages, err = c.inPlace(id, list); err != nil {
-		return err
-	}
-	return answer.JSON(c.w, http.StatusOK, h)
+	return h
 }
 
 // page reads the first messages of a span, or with back the last ones, and reports whether it has more.

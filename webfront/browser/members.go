@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -86,4 +87,29 @@ func (m *memberCounts) dropExpired(now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	maps.DeleteFunc(m.byRoom, func(_ event.RoomID, count *memberCount) bool { return now.After(count.expires) })
+}
+
+// addColleagues makes some people members of an open room, and answers with the room.
+func (c *call) addColleagues() error {
+	var in struct {
+		People []string `json:"people"` // addresses
+	}
+	if err := answer.Read(c.r, &in); err != nil {
+		return err
+	}
+	room, err := c.room()
+	if err != nil {
+		return err
+	}
+	if !c.front.cfg.Pool.State().Uses(event.Format05) { // the leader may not know the command
+		return chat.Refuse(chat.CodeUnsupported, "only managers can add people until the upgrade is finished")
+	}
+	users, err := c.accounts(in.People)
+	if err != nil {
+		return err
+	}
+	if _, err := c.do(&chat.AddColleagues{Room: room.ID, Users: users}, event.CommandID{}); err != nil {
+		return err
+	}
+	return c.showRoom(room.ID)
 }

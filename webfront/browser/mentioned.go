@@ -16,9 +16,13 @@ import (
 	"parley/webfront/browser/internal/view"
 )
 
-const maxMentioned = 50
+// The list of mentions has the unseen ones, and is filled up with others.
+const (
+	maxUnseenMentions = view.MaxUnseen
+	maxMentioned      = 50
+)
 
-// mention is a message that mentions the user, or is a reply in the user's thread.
+// mention is a message that mentions the user.
 type mention struct {
 	room event.RoomID
 	*history.Message
@@ -40,9 +44,9 @@ func (c *call) listMentions() error {
 		return view.UnseenWindow(st, &room, c.in.User)
 	}
 	all := func(event.RoomID) mentions.Window { return mentions.Window{Last: math.MaxUint64} }
-	listed, err := c.fillMentions(ctx, st, nil, unseen)
+	listed, err := c.fillMentions(ctx, st, nil, maxUnseenMentions, unseen)
 	if err == nil && len(listed) < maxMentioned {
-		listed, err = c.fillMentions(ctx, st, listed, all)
+		listed, err = c.fillMentions(ctx, st, listed, maxMentioned, all)
 	}
 	if err != nil {
 		return err
@@ -56,7 +60,7 @@ func (c *call) listMentions() error {
 	}
 	var shown []gate.Hit
 	query := event.Query{Text: "@" + user.Address(), Match: event.MatchExact}
-	found.Record(chat.SearchMessages{Everywhere: true, Query: query, Limit: maxMentioned},
+	found.Record(chat.SearchMessages{Everywhere: true, Query: query, Limit: maxUnseenMentions},
 		func(_ event.Offset, hits []gate.Hit, refused error) { shown, err = hits, refused })
 	out := Found{}
 	if err == nil {
@@ -69,9 +73,9 @@ func (c *call) listMentions() error {
 }
 
 // fillMentions fills the free places of a list with the newest mentions in the windows of all rooms.
-func (c *call) fillMentions(ctx context.Context, st *chat.State, listed []mention,
+func (c *call) fillMentions(ctx context.Context, st *chat.State, listed []mention, limit int,
 	window func(event.RoomID) mentions.Window) ([]mention, error) {
-	candidates, complete := c.front.reader.FindMentions(c.r.Context(), c.in.User,
+	candidates, complete := c.front.reader.FindMentions(c.in.User,
 		mentions.Query{PerRoom: maxMentioned, Window: window})
 	if !complete {
 		return nil, errMentionsNotReady()
@@ -105,7 +109,7 @@ func (c *call) fillMentions(ctx context.Context, st *chat.State, listed []mentio
 			return nil, err
 		}
 	}
-	for len(listed) < maxMentioned && len(heads) > 0 {
+	for len(listed) < limit && len(heads) > 0 {
 		newest := heads[0]
 		heads = heads[1:]
 		isSame := func(m mention) bool { return m.room == newest.room && m.version() == newest.version() }
@@ -133,7 +137,7 @@ func (c *call) takeNewestMention(list mentions.Found, room event.RoomID, window 
 		return newest, nil
 	}
 	window.Last = newest - 1
-	earlier, complete := c.front.reader.FindMentions(c.r.Context(), c.in.User,
+	earlier, complete := c.front.reader.FindMentions(c.in.User,
 		mentions.Query{Rooms: []event.RoomID{room}, PerRoom: maxMentioned,
 			Window: func(event.RoomID) mentions.Window { return window }})
 	if !complete {
@@ -155,5 +159,21 @@ func (c *call) hits(st *chat.State, shown []gate.Hit) ([]Hit, error) {
 		r, _ := st.Room(h.Room)
 		all = append(all, Hit{h.Room, gate.RoomName(st, &r, c.ticket.User), m})
 	}
-	return all, nil
+	return all, c.addRoots(all)
+}
+
+// addRoots says of each reply among some hits which message begins its thread.
+func (c *call) addRoots(hits []Hit) error {
+	for i := range hits {
+		m := &hits[i].Message
+		if m.ReplyTo == 0 {
+			continue
+		}
+		one := []Message{*m}
+		if err := c.addThreads(hits[i].Room, one, []uint64{m.ID}); err != nil {
+			return err
+		}
+		*m = one[0]
+	}
+	return nil
 }

@@ -19,10 +19,10 @@ func TestUnseenMentionsAreListedBeforeSeenOnesGetAPlace(t *testing.T) {
 		return room.LastMessage
 	}
 	question := alice.says(lobby, "when")
-	skipped, unread, unreadReply := post("@alice sign", 0), post("@alice approve", 0), post("soon", question)
+	skipped, unread, unreadReply := post("@alice sign", 0), post("@alice approve", 0), post("@alice soon", question)
 	var seen []uint64
 	for range maxMentioned + 5 {
-		seen = append(seen, post("later", question))
+		seen = append(seen, post("@alice later", question))
 	}
 	read := Read{ID: skipped, Skipped: []uint64{skipped}, Seen: seen}
 	alice.ask("PUT", "/rooms/"+string(lobby)+"/read", read, nil, 204)

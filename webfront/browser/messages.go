@@ -87,6 +87,10 @@ func (c *call) prepare(room event.RoomID, in *Post, target uint64) (*chat.Post, 
 	if in.Story {
 		request = append(request, in.Title)
 	}
+	var unclear error // of a name that can mean several people
+	if st := c.front.cfg.Pool.State(); !in.fromBot && strings.ContainsAny(post.Text, spans.AtSigns) {
+		post.Text, unclear = c.front.people.At(st).WriterIn(st, room, c.in.User).Resolve(post.Text)
+	}
 	c.key = chat.NewKey(append(c.owner(), in.Key), append(request, in.Listed()...)...)
 	id := c.idOf(room, in.Key)
 	if in.field != "" && c.byField(c.idOf(room, in.field), post) {
@@ -96,7 +100,10 @@ func (c *call) prepare(room event.RoomID, in *Post, target uint64) (*chat.Post, 
 	if _, again, err := c.earlier(id, post); again || err != nil {
 		return post, id, err
 	}
-	err := c.attendRoom(room)
+	err := unclear
+	if err == nil {
+		err = c.attendRoom(room)
+	}
 	if err == nil {
 		post.Links, err = c.links(room, in.Files)
 	}
@@ -104,6 +111,10 @@ func (c *call) prepare(room event.RoomID, in *Post, target uint64) (*chat.Post, 
 		post.ReplyTo, err = c.botReplyTo(room, in.ReplyTo, target)
 	} else if err == nil {
 		post.ReplyTo, err = c.answered(room, in.ReplyTo)
+	}
+	post.ThreadOnly = false
+	if err == nil && target == 0 {
+		err = c.prepareReply(post, in.ThreadOnly)
 	}
 	return post, id, err
 }
@@ -135,6 +146,11 @@ func differs(m *history.Message, post *chat.Post) bool {
 	return m != nil && !m.Erased && !m.ByAdmin && m.Text != post.Text
 }
 
+// resolvesNames reports whether prepare may have changed the text of a post, or refused it for a name.
+func (c *call) resolvesNames(post *chat.Post) bool {
+	return c.in.InBrowser() && (post.Text == "" || strings.ContainsAny(post.Text, spans.AtSigns))
+}
+
 // committed answers with the outcome of a post or a correction.
 func (c *call) committed(post *chat.Post, out chat.Outcome, err error) error {
 	if err != nil {
@@ -145,11 +161,14 @@ func (c *call) committed(post *chat.Post, out chat.Outcome, err error) error {
 		if err != nil {
 			return err
 		}
+		if m != nil && !m.Erased && !m.ByAdmin && c.resolvesNames(post) {
+			post.Text = m.Text // a name may have meant somebody else at the first time
+		}
 		if differs(m, post) { // the key was used before format 0.3, when the pool did not bind it to its request
 			return chat.KeyReused()
 		}
 		if m != nil {
-			out.At = m.At
+			out.At, post.Traits = m.At, m.Traits
 		}
 	}
 	if isWebhook(c.r) {
@@ -158,10 +177,20 @@ func (c *call) committed(post *chat.Post, out chat.Outcome, err error) error {
 	}
 	st := c.front.cfg.Pool.State()
 	all := view.NewSpans(st, post.Room, post.Text, c.device.user, out.Offset, out.At)
-	return answer.JSON(c.w, http.StatusOK, struct {
-		Committed
-		Spans   []spans.Span `json:"spans,omitempty"`   // the page shows the message before the stream has it
-		OK      bool         `json:"ok"`                // programs that were made for Slack take an answer without it for a failure
-		Outside []Person     `json:"outside,omitempty"` // are mentioned or written to, but cannot read the room and are not told
-	}{Committed{ID: out.Result.MessageID, At: out.At.UTC(), Offset: out.Offset}, all, true, outsiders(st, post.Room, all)})
+	stored := storedPost{Committed: Committed{ID: out.Result.MessageID, At: out.At.UTC(), Offset: out.Offset}}
+	stored.OK, stored.Spans, stored.Outside = true, all, outsiders(st, post.Room, all)
+	stored.InThread = post.Folded()
+	return answer.JSON(c.w, http.StatusOK, stored)
+}
+
+// storedPost is the answer to a post or a correction.
+type storedPost struct {
+	Committed
+	// Spans let the page show the message before the stream has it. Their texts are what was stored.
+	Spans []spans.Span `json:"spans,omitempty"`
+	// OK is for programs that were made for Slack, which take an answer without it for a failure.
+	OK bool `json:"ok"`
+	// Outside are mentioned or written to, but cannot read the room and are not told.
+	Outside  []Person `json:"outside,omitempty"`
+	InThread bool     `json:"in_thread,omitempty"` // as in Message
 }

@@ -1,12 +1,15 @@
 package browser
 
 import (
+	"cmp"
+	"iter"
 	"net/http"
 	"slices"
 	"strings"
 
 	"parley/internal/access/apart"
 	"parley/internal/answer"
+	"parley/internal/text/namematch"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -16,86 +19,179 @@ import (
 // suggestion is whom a user can mention.
 type suggestion struct {
 	Person
-	Group   bool `json:"group,omitempty"`   // its address is what the user writes after the @
-	Outside bool `json:"outside,omitempty"` // cannot read the room, and will not be told
+	Mention string `json:"mention"` // what the user writes, with the @
+	Title   string `json:"title,omitempty"`
+	Group   bool   `json:"group,omitempty"`
+	Outside bool   `json:"outside,omitempty"` // cannot read the room, and will not be told
 }
 
-const mostSuggestions = 8
+const (
+	mostSuggestions     = 8
+	mostSuggestedGroups = 3
+	// mostCandidates is how many people of the room, and how many matches among all accounts, are considered.
+	mostCandidates = 2000
+)
 
-// suggestNames suggests whom to mention in a room, by the beginning of an address or of a word of a name: who is in the room now, its
-// members, groups, and then everybody else.
+// closeness says how near somebody is to a room. The nearest is the lowest.
+type closeness int
+
+const (
+	inRoom closeness = iota
+	mayRead
+	outside
+)
+
+// candidate is a person who matches what was typed.
+type candidate struct {
+	user      *chat.User
+	rank      namematch.Rank
+	closeness closeness
+}
+
+// exactThenNearest puts exact matches first, and then the people of the room.
+func exactThenNearest(a, b candidate) int {
+	return cmp.Or(cmp.Compare(min(a.rank, namematch.Beginning), min(b.rank, namematch.Beginning)),
+		cmp.Compare(a.closeness, b.closeness), cmp.Compare(a.rank, b.rank))
+}
+
+// suggestNames suggests whom to mention in a room: exact matches, the people of the room, groups, and then everybody
+// else.
 func (c *call) suggestNames() error {
 	room, err := c.room()
 	if err != nil {
 		return err
 	}
-	st := c.front.cfg.Pool.State()
-	if !st.Rights(room.ID, c.ticket.User).Post {
+	st, typed := c.front.cfg.Pool.State(), c.typedName()
+	if !st.Rights(room.ID, c.in.User).Post {
 		return chat.Refuse(chat.CodeForbidden, "names are suggested only to those who may write in the room")
 	}
-	text := event.FoldName(c.r.URL.Query().Get("find"))
-	fits := func(name string) bool {
-		name = event.FoldName(name)
-		return strings.HasPrefix(name, text) || strings.Contains(name, " "+text)
+	if written := c.r.URL.Query()["written"]; written != nil {
+		return answer.JSON(c.w, http.StatusOK, c.previewMentions(st, &room, strings.Join(written, "\n")))
 	}
-	var members, groups, readers, outside []suggestion
-	seen := map[event.Principal]bool{c.ticket.User: text == ""}
-	listable := apart.Listable(st, c.ticket.User, room.ID)
-	consider := func(u *chat.User, here bool) {
-		if seen[u.URI] || !strings.HasPrefix(u.URI.Address(), text) && !fits(u.Info.DisplayName) || !st.Enabled(u.URI) || !listable(u.URI) {
+	listable := apart.Listable(st, c.in.User, room.ID)
+	groups := suggestGroups(st, &room, typed, listable)
+	candidates := c.mentionCandidates(st, &room, typed, listable)
+	writer := c.front.people.At(st).WriterIn(st, room.ID, c.in.User)
+	var near, far []suggestion
+	for _, one := range candidates[:min(len(candidates), mostSuggestions-len(groups))] {
+		profile := view.ProfileOf(st, one.user.URI)
+		person := suggestion{Person: profile.Person, Mention: writer.MentionOf(one.user), Title: profile.Title}
+		person.Outside = one.closeness == outside
+		if one.closeness == inRoom || one.rank == namematch.Whole {
+			near = append(near, person)
+		} else {
+			far = append(far, person)
+		}
+	}
+	return answer.JSON(c.w, http.StatusOK, append([]suggestion{}, slices.Concat(near, groups, far)...))
+}
+
+// mentionPreview says whom a text will mention.
+type mentionPreview struct {
+	Names   []string `json:"names"`
+	Unclear string   `json:"unclear,omitempty"` // why the text will be refused
+}
+
+// previewMentions leaves out the people whom the user may not know of.
+func (c *call) previewMentions(st *chat.State, room *chat.Room, text string) mentionPreview {
+	preview := mentionPreview{Names: []string{}}
+	stored, err := c.front.people.At(st).WriterIn(st, room.ID, c.in.User).Resolve(text)
+	if err != nil {
+		preview.Unclear = chat.AsRefusal(err).Text
+		return preview
+	}
+	all, listable := st.Spans(stored, c.in.User, st.Offset()), apart.Listable(st, c.in.User, room.ID)
+	for _, user := range spans.Mentioned(all) {
+		if listable(user) {
+			preview.Names = append(preview.Names, view.PersonOf(st, user).Name)
+		}
+	}
+	for _, span := range all {
+		if span.Type == spans.Group && !room.Info.NoGroupMentions && !slices.Contains(preview.Names, span.Text) {
+			preview.Names = append(preview.Names, span.Text)
+		}
+	}
+	return preview
+}
+
+// mentionCandidates returns the people who match, in the order in which they are suggested.
+func (c *call) mentionCandidates(
+	st *chat.State, room *chat.Room, typed namematch.Query, listable func(event.Principal) bool,
+) (all []candidate) {
+	considered := map[event.Principal]bool{c.in.User: typed.Empty()}
+	consider := func(u *chat.User, rank namematch.Rank) {
+		if u == nil || rank == namematch.None || considered[u.URI] || !st.Enabled(u.URI) || !listable(u.URI) {
 			return
 		}
-		rights, list := st.Rights(room.ID, u.URI), &outside
-		if here || rights.Member {
-			list = &members
+		considered[u.URI] = true
+		one := candidate{user: u, rank: rank, closeness: outside}
+		if rights := st.Rights(room.ID, u.URI); rights.Member || st.Participates(room.ID, u.URI) {
+			one.closeness = inRoom
 		} else if rights.ReadHistory {
-			list = &readers
+			one.closeness = mayRead
 		}
-		if len(*list) < mostSuggestions {
-			seen[u.URI] = true
-			person := view.NamedPerson(u.URI, u.Info.DisplayName)
-			*list = append(*list, suggestion{Person: person, Outside: list == &outside})
-		}
+		all = append(all, one)
 	}
-	for s := range st.SessionsIn(room.ID) {
-		if u, ok := st.User(s.User); ok && len(members) < mostSuggestions {
-			consider(&u, true)
-		}
-	}
-	for a := range st.Access(room.ID) {
-		if len(members) == mostSuggestions {
+	remaining := mostCandidates
+	for u := range peopleOf(st, room.ID) {
+		consider(u, typed.RankPerson(u.Info.DisplayName, u.URI.Address()))
+		remaining--
+		if remaining == 0 || typed.Empty() && len(all) == mostSuggestions {
 			break
 		}
-		if _, group := a.Principal.Group(); group {
-			for u := range st.Directory().UsersIn(a.Principal) {
-				if consider(u, false); len(members) == mostSuggestions {
-					break
-				}
-			}
-		} else if u, ok := st.User(a.Principal); ok {
-			consider(&u, false)
-		}
 	}
-	for u := range st.Users() {
-		if text == "" || len(members)+len(readers) >= mostSuggestions {
-			break
-		}
-		consider(&u, false)
-	}
-	if !room.Info.NoGroupMentions {
-		if fits(string(spans.Here)) {
-			groups = append(groups, suggestion{Person: Person{Address: string(spans.Here)}, Group: true})
-		}
-		for g := range st.Directory().Groups() {
-			if text == "" || len(groups) == 3 {
+	if !typed.Empty() {
+		limit := len(all) + mostCandidates
+		for user, rank := range c.front.people.At(st).Matching(typed) {
+			consider(st.Directory().User(user), rank)
+			if len(all) == limit {
 				break
 			}
-			if fits(g.Info.Name) && listable(event.GroupPrincipal(g.ID)) {
-				group := Person{Address: g.Info.Name, Name: g.Info.Name}
-				groups = append(groups, suggestion{Person: group, Group: true})
+		}
+	}
+	slices.SortStableFunc(all, exactThenNearest)
+	return all
+}
+
+// peopleOf yields who is in a room now, and then who has a role there. It may yield somebody twice.
+func peopleOf(st *chat.State, room event.RoomID) iter.Seq[*chat.User] {
+	return func(yield func(*chat.User) bool) {
+		for session := range st.SessionsIn(room) {
+			if u := st.Directory().User(session.User); u != nil && !yield(u) {
+				return
+			}
+		}
+		for grant := range st.Access(room) {
+			for u := range st.Directory().UsersIn(grant.Principal) {
+				if !yield(u) {
+					return
+				}
 			}
 		}
 	}
-	all := slices.Concat(members[:min(len(members), mostSuggestions-len(groups))], groups, readers, outside)
-	return answer.JSON(c.w, http.StatusOK, append([]suggestion{}, all[:min(len(all), mostSuggestions)]...))
+}
+
+// suggestGroups returns the first groups that match, beginning with everybody in the room.
+func suggestGroups(
+	st *chat.State, room *chat.Room, typed namematch.Query, listable func(event.Principal) bool,
+) (groups []suggestion) {
+	if room.Info.NoGroupMentions {
+		return nil
+	}
+	add := func(address, name string) {
+		group := Person{Address: address, Name: name}
+		groups = append(groups, suggestion{Person: group, Mention: "@" + address, Group: true})
+	}
+	if typed.Empty() || typed.Rank(string(spans.Here)) <= namematch.Beginning {
+		add(string(spans.Here), "")
+	}
+	for g := range st.Directory().Groups() {
+		if typed.Empty() || len(groups) == mostSuggestedGroups {
+			break
+		}
+		if typed.Rank(g.Info.Name) <= namematch.WordBeginnings && listable(event.GroupPrincipal(g.ID)) {
+			add(g.Info.Name, g.Info.Name)
+		}
+	}
+	return groups
 }

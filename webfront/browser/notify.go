@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"time"
 
 	"parley/internal/answer"
+	"parley/internal/usermail"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/notify"
@@ -13,6 +15,22 @@ import (
 
 // Push configures Web Push.
 type Push = notify.Config
+
+// Mail configures the mails to users.
+type Mail struct {
+	*usermail.Sender
+	MissedAfter time.Duration // for which a mention or a direct message stays unread before a mail; 0: none is sent
+	Leads       func() bool   // whether this node is the leader
+}
+
+func (f *Front) newMailer() *notify.Mailer {
+	mail := f.cfg.Mail
+	if mail == nil || mail.MissedAfter == 0 {
+		return nil
+	}
+	return &notify.Mailer{After: mail.MissedAfter, State: f.cfg.Pool.State, Leads: mail.Leads, Send: mail.Missed,
+		Logger: f.cfg.Logger}
+}
 
 func (f *Front) newPusher() *notify.Pusher {
 	if f.cfg.Push == nil {

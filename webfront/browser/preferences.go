@@ -21,6 +21,8 @@ func (c *call) setPreferences() error {
 		QuietHours        *QuietHours   `json:"quiet_hours"`          // empty: none
 		Save              *SavedMessage `json:"save"`
 		Unsave            *SavedMessage `json:"unsave"`
+
+		NoMail *bool `json:"no_mail"`
 	}
 	if err := answer.Read(c.r, &in); err != nil {
 		return err
@@ -30,6 +32,7 @@ func (c *call) setPreferences() error {
 	prefer(cmd, "theme", &cmd.To.Theme, in.Theme)
 	prefer(cmd, "language", &cmd.To.Language, in.Language)
 	prefer(cmd, "notify", &cmd.To.Notify, in.Notify)
+	prefer(cmd, "no_mail", &cmd.To.NoMail, in.NoMail)
 	prefer(cmd, "quiet_hours", &cmd.To.QuietHours, (*event.QuietHours)(in.QuietHours))
 	if zone := cmd.To.QuietHours.Zone; zone != "" && !presence.KnownZone(zone) {
 		return chat.Refuse(chat.CodeInvalid, "the time zone %.64q is not known; use a name such as Europe/Berlin", zone)

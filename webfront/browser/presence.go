@@ -54,3 +54,24 @@ func observedPeople(addresses []string) ([]event.Principal, error) {
 	slices.Sort(people)
 	return slices.Compact(people), nil
 }
+
+// setAway says whether the user of this browser is idle.
+func (c *call) setAway() error {
+	var in struct {
+		Away bool `json:"away"`
+	}
+	if err := answer.Read(c.r, &in); err != nil {
+		return err
+	}
+	publish := &chat.PublishStatus{SignIn: c.in.SignIn}
+	if in.Away {
+		publish.Status.Detected = event.AvailabilityAway
+	}
+	if c.front.cfg.Pool.State().Uses(event.Format05) && publish.Status != c.in.Status {
+		if _, err := c.do(publish, event.CommandID{}); err != nil {
+			return err
+		}
+	}
+	c.w.WriteHeader(http.StatusNoContent)
+	return nil
+}

@@ -8,11 +8,13 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 	_ "time/tzdata" // a machine need not have zone files
 
 	"parley/internal/access/gate"
 	"parley/internal/answer"
+	"parley/internal/text/spans"
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -121,13 +123,27 @@ func (c *call) searchMessages() error {
 	return answer.JSON(c.w, http.StatusOK, out)
 }
 
+// withAccountNames returns a search text with its mentions as they are stored, so that "@Tom Baker" finds them. Quoted
+// texts and names of several people stay as they are.
+func (c *call) withAccountNames(st *chat.State, text string) string {
+	if !strings.ContainsAny(text, spans.AtSigns) || strings.Contains(text, `"`) {
+		return text
+	}
+	resolved, err := c.front.people.At(st).WriterIn(st, "", c.ticket.User).Resolve(text)
+	if err != nil {
+		return text
+	}
+	return resolved
+}
+
 // asked returns what a request searches for.
 func (c *call) asked(st *chat.State, q url.Values) (gate.Asked, error) {
 	zone, err := zoneOfDays(q.Get("time_zone"), q.Get("utc_offset"))
 	if err != nil {
 		return gate.Asked{}, err
 	}
-	asked, refusal := gate.Ask(st, c.ticket.User, event.Query{Text: q.Get("text"), Match: event.MatchBoolean}, zone)
+	query := event.Query{Text: c.withAccountNames(st, q.Get("text")), Match: event.MatchBoolean}
+	asked, refusal := gate.Ask(st, c.ticket.User, query, zone)
 	if refusal != nil {
 		return asked, refusal
 	}

@@ -3,6 +3,7 @@ package browser
 import (
 	"errors"
 	"net/http"
+	"time"
 
 	"parley/internal/answer"
 	"parley/log/event"
@@ -32,6 +33,7 @@ func (f *Front) signInRoutes(mux *routes) {
 		"/session/kerberos": f.thenAnswerMe(f.auth.Negotiate),
 		"/session/factor":   f.thenAnswerMe(f.auth.AnswerChallenge),
 		"/session/link":     f.followLink,
+		"/session/forgot":   f.forgotPassword,
 	} {
 		mux.HandleFunc("POST "+Prefix+path, func(w http.ResponseWriter, r *http.Request) {
 			if err := signIn(w, r); err != nil {
@@ -101,6 +103,15 @@ type Offer struct {
 	Pools     []OtherPool `json:"other_pools,omitempty"`
 	// Organisation is the name of those who run the pool; empty: it is not set.
 	Organisation string `json:"organisation,omitempty"`
+
+	// Mail says that the pool sends invitations and password links, and MissedMail that it tells of missed messages.
+	Mail       bool `json:"mail,omitempty"`
+	MissedMail bool `json:"missed_mail,omitempty"`
+	// Console and Client are Config.Console and Config.ClientVersion.
+	Console string `json:"console,omitempty"`
+	Client  string `json:"client,omitempty"`
+	// SignInEnds is when the browser must sign in again.
+	SignInEnds *time.Time `json:"sign_in_ends,omitempty"`
 }
 
 // OtherPool is another pool of the organisation, with accounts and rooms of its own.
@@ -113,6 +124,8 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 	st := f.cfg.Pool.State()
 	o := Offer{Domain: st.Domain(), Kerberos: f.cfg.Tickets != nil, Said: signin.Said(w, r), PublicURL: f.auth.PublicURL(r), Pools: f.cfg.OtherPools,
 		Organisation: f.cfg.Organisation}
+	o.Mail, o.MissedMail = f.offersReset(st), f.mailer != nil
+	o.Console, o.Client = f.cfg.Console, f.cfg.ClientVersion
 	if f.cfg.Provider != nil {
 		o.Provider = f.cfg.Provider.Name()
 	}
@@ -121,6 +134,9 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 	case err == nil:
 		me := view.MeOf(st, c.ticket.User)
 		o.Me, o.SignIn = &me, c.in.SignIn
+		if c.in.Expires != 0 {
+			o.SignInEnds = new(c.in.Expires.UTC())
+		}
 	case errors.Is(err, chat.ErrUnavailable):
 		f.fail(w, r, err)
 		return

@@ -44,3 +44,8 @@ func outsiders(st *chat.State, room event.RoomID, all []spans.Span) (people []Pe
 	}
 	return people
 }
+
+// mentionsByName reports whether a message names a user, and not only a group that contains the user.
+func mentionsByName(m *Message, user event.Principal) bool {
+	return slices.Contains(spans.Mentioned(m.Spans), user)
+}

@@ -65,12 +65,19 @@ func TestGroupsAndSuggestions(t *testing.T) {
 	suggests := func(text, want string) {
 		t.Helper()
 		var got []suggestion
-		if alice.ask("GET", ops+"/names?find="+text, nil, &got, 200); fmt.Sprint(got) != want {
-			t.Errorf("for %q: %v, want %s", text, got, want)
+		alice.ask("GET", ops+"/names?find="+text, nil, &got, 200)
+		var lines []string
+		for _, s := range got {
+			line := fmt.Sprintf("%s (%s, group %v, outside %v)", s.Mention, s.Address, s.Group, s.Outside)
+			lines = append(lines, line)
+		}
+		if strings.Join(lines, "; ") != want {
+			t.Errorf("for %q: %q, want %s", text, lines, want)
 		}
 	}
-	suggests("", "[{{bob@contoso.test Bob} false false} {{here } true false}]")
-	suggests("B", "[{{bob@contoso.test Bob} false false} {{Build Team Build Team} true false} {{bea@contoso.test Bea} false true}]")
+	suggests("", "@bob (bob@contoso.test, group false, outside false); @here (here, group true, outside false)")
+	suggests("B", "@bob (bob@contoso.test, group false, outside false); "+
+		"@Build Team (Build Team, group true, outside false); @bea (bea@contoso.test, group false, outside true)")
 	h.tab(t).signIn("bea").ask("GET", ops+"/names", nil, nil, 403)
 
 	bob.listen()
@@ -91,10 +98,11 @@ func TestGroupsAndSuggestions(t *testing.T) {
 	info.NoGroupMentions = true
 	h.Must(t, root, &chat.ChangeRoom{ID: h.rooms["Ops"], Info: info})
 	tells("@bob", "@here", "@Build Team")
-	suggests("team", "[]")
+	suggests("team", "")
 
 	var got struct{ Outside []Person }
-	if alice.ask("POST", ops+"/posts", Post{Key: "outside", Text: "@bea, @bob, @bea"}, &got, 200); fmt.Sprint(got.Outside) != "[{bea@contoso.test Bea}]" {
+	alice.ask("POST", ops+"/posts", Post{Key: "outside", Text: "@bea, @bob, @bea"}, &got, 200)
+	if !slices.Equal(got.Outside, []Person{{Address: "bea@contoso.test", Name: "Bea"}}) {
 		t.Errorf("not told: %v", got.Outside)
 	}
 }

@@ -22,9 +22,11 @@ type Thread struct {
 	Messages []Message `json:"messages"`          // that message and the replies, oldest first
 	Earlier  uint64    `json:"earlier,omitempty"` // there are more replies before this one
 	Replies  *Replies  `json:"replies,omitempty"` // of the whole thread
+
+	Followed *view.FollowedThread `json:"followed,omitempty"` // what it is to the user
 }
 
-// ListedThread is a thread in which the user wrote.
+// ListedThread is a thread that the user follows.
 type ListedThread struct {
 	Room    event.RoomID `json:"room"`
 	Name    string       `json:"name"`
@@ -33,11 +35,13 @@ type ListedThread struct {
 	Recent  []uint64     `json:"recent"`          // ids of the newest replies
 	First   *Message     `json:"first,omitempty"` // nil: it is deleted or removed
 	Last    *Message     `json:"last,omitempty"`
+
+	Followed view.FollowedThread `json:"followed"`
 }
 
 const (
 	threadPage       = 100 // replies in one answer
-	maxListedThreads = 50
+	maxListedThreads = 50  // and all with unread replies, up to view.MaxUnreadThreads
 )
 
 func errNoThreads() error { return chat.Refuse(chat.CodeNotFound, "this server keeps no threads") }
@@ -45,23 +49,34 @@ func errNoThreads() error { return chat.Refuse(chat.CodeNotFound, "this server k
 // addThreads gives each reply of a list its root, and each root its summary. ids are those of first versions.
 func (c *call) addThreads(room event.RoomID, list []Message, ids []uint64) error {
 	roots, sums, err := c.front.reader.ThreadsOf(c.r.Context(), room, ids)
+	var threadOnly []uint64
 	for i := range list {
 		if root := roots[ids[i]]; root == ids[i] {
 			list[i].Replies = sums[root]
 		} else {
 			list[i].Thread = root
 		}
+		if list[i].Folded() && list[i].Replaces == 0 {
+			threadOnly = append(threadOnly, ids[i])
+		}
+	}
+	if err != nil || len(threadOnly) == 0 || roots == nil {
+		return err
+	}
+	folded, err := c.front.reader.ThreadIndex(c.r.Context()).Folded(room, threadOnly)
+	for i := range list {
+		list[i].InThread = folded[list[i].ID]
 	}
 	return err
 }
 
-// followers returns the users who are told of a reply because they wrote in its thread.
+// followers returns who follows the thread of a reply.
 func (f *Front) followers(room event.RoomID, reply uint64) []event.Principal {
 	index := f.reader.ThreadIndex(context.Background())
 	if index == nil {
 		return nil
 	}
-	users, err := index.Followers(f.cfg.Pool.State(), room, reply)
+	users, err := index.FollowersOf(room, reply)
 	if err != nil {
 		f.cfg.Logger.Warn("a thread cannot be read, so nobody is notified of a reply",
 			slog.String("error", err.Error()))
@@ -107,23 +122,19 @@ func (c *call) readThread() error {
 
 // locateThread returns the thread of a message without its messages, and the ids of a page of its replies.
 func (c *call) locateThread(room event.RoomID, id, before uint64) (thread Thread, replies []uint64, err error) {
-	if id, err = c.answered(room, id); err != nil {
-		return thread, nil, err
-	}
-	index := c.front.reader.ThreadIndex(c.r.Context())
-	if index == nil {
-		return thread, nil, errNoThreads()
-	}
-	roots, err := index.Roots(room, []uint64{id})
+	index, root, err := c.rootOf(room, id)
 	if err != nil {
 		return thread, nil, err
 	}
-	thread.Root = cmp.Or(roots[id], id)
-	sum, err := index.Thread(room, thread.Root)
+	thread.Root = root
+	if thread.Replies, err = view.RepliesOf(index, c.front.cfg.Pool.State(), room, root); err != nil {
+		return thread, nil, err
+	}
+	followed, err := c.front.reader.FollowedThread(c.r.Context(), c.in.User, room, root)
 	if err != nil {
 		return thread, nil, err
 	}
-	thread.Replies = view.RepliesOf(sum)
+	thread.Followed = &followed
 	replies, err = index.Replies(room, thread.Root, before-1, threadPage+1)
 	if len(replies) > threadPage {
 		replies = replies[1:]
@@ -132,43 +143,46 @@ func (c *call) locateThread(room event.RoomID, id, before uint64) (thread Thread
 	return thread, replies, err
 }
 
-// ownThread is a thread in which the user wrote.
+// ownThread is a thread that the user follows.
 type ownThread struct {
 	threads.Thread
-	room event.RoomID
-	root uint64
+	room     event.RoomID
+	root     uint64
+	followed view.FollowedThread
 }
 
-// ownThreads returns the user's threads with the newest replies, in the rooms that the user may read.
+// ownThreads returns the threads that the user follows in their rooms: those with unread replies, and then those with
+// the newest ones.
 func (c *call) ownThreads(index *threads.Index, st *chat.State) ([]ownThread, error) {
-	person := st.People().Find(c.in.User)
-	rooms, err := index.ThreadRooms(person)
+	followed, err := index.FollowedBy(c.in.User)
 	if err != nil {
 		return nil, err
 	}
-	var all []ownThread
-	for _, room := range rooms {
-		if !gate.Searchable(st, room, c.in.User) {
+	var unread, read []ownThread
+	for _, one := range followed {
+		if !view.ShowsThreads(st, one.Room, c.in.User) {
 			continue
 		}
-		roots, err := index.ThreadsOf(person, room)
-		if err != nil {
+		own := ownThread{room: one.Room, root: one.Root}
+		if own.Thread, err = index.Thread(one.Room, one.Root); err != nil {
 			return nil, err
 		}
-		for root := range roots {
-			thread, err := index.Thread(room, root)
-			if err != nil {
-				return nil, err
-			}
-			if thread.Replies > 0 {
-				all = append(all, ownThread{thread, room, root})
-			}
+		if own.followed, err = view.WithUnread(index, st, c.in.User, one); err != nil {
+			return nil, err
+		}
+		if own.followed.Unread > 0 {
+			unread = append(unread, own)
+		} else if own.Replies > 0 {
+			read = append(read, own)
 		}
 	}
-	slices.SortFunc(all, func(a, b ownThread) int {
+	latestFirst := func(a, b ownThread) int {
 		return cmp.Or(cmp.Compare(b.LastAt, a.LastAt), cmp.Compare(b.Offset, a.Offset))
-	})
-	return all[:min(len(all), maxListedThreads)], nil
+	}
+	slices.SortFunc(unread, latestFirst)
+	slices.SortFunc(read, latestFirst)
+	unread = unread[:min(len(unread), view.MaxUnreadThreads)]
+	return append(unread, read[:min(len(read), max(maxListedThreads-len(unread), 0))]...), nil
 }
 
 // listThreads answers with the user's threads, each with its first and its last message. It is recorded as a search.
@@ -190,7 +204,7 @@ func (c *call) listThreads() error {
 	}
 	listed := []ListedThread{}
 	for _, thread := range own {
-		one := ListedThread{Room: thread.room, Root: thread.root, Replies: thread.Replies}
+		one := ListedThread{Room: thread.room, Root: thread.root, Replies: thread.Replies, Followed: thread.followed}
 		if one.Recent, err = index.Replies(thread.room, thread.root, math.MaxUint64, view.MaxUnseen); err != nil {
 			return err
 		}
@@ -230,7 +244,7 @@ func (c *call) readEnds(ctx context.Context, own []ownThread) ([]Hit, error) {
 	}
 	var shown []gate.Hit
 	query := event.Query{Text: "threads:" + c.in.User.Address(), Match: event.MatchExact}
-	search.Record(chat.SearchMessages{Everywhere: true, Query: query, Limit: 2 * maxListedThreads},
+	search.Record(chat.SearchMessages{Everywhere: true, Query: query, Limit: 2 * view.MaxUnreadThreads},
 		func(_ event.Offset, hits []gate.Hit, refused error) { shown, err = hits, refused })
 	if err != nil {
 		return nil, err

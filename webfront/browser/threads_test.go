@@ -3,7 +3,6 @@ package browser
 import (
 	"crypto/rand"
 	"fmt"
-	"slices"
 	"testing"
 
 	"parley/log/event"
@@ -14,7 +13,7 @@ import (
 func (b *tab) replies(room event.RoomID, to uint64, text string) uint64 {
 	b.t.Helper()
 	var out Committed
-	post := Post{Key: rand.Text(), Text: text, Traits: event.Traits{ReplyTo: to}}
+	post := Post{Key: rand.Text(), Text: text, Traits: event.Traits{ReplyTo: to, ThreadOnly: true}}
 	b.ask("POST", "/rooms/"+string(room)+"/posts", post, &out, 200)
 	return out.ID
 }
@@ -64,19 +63,18 @@ func TestThreads(t *testing.T) {
 	alice.listen()
 	dave.listen()
 	first := bob.replies(lobby, question, "both")
-	expect("the author of the root", alice.notified(true), "mention")
+	expect("the author of the root", alice.notified(true), "reply")
 	second := carol.replies(lobby, first, "no")
-	expect("a reply to a reply", alice.notified(true), "mention")
+	expect("a reply to a reply", alice.notified(true), "reply")
 	third := bob.replies(lobby, second, "31st")
-	expect("a third reply", alice.notified(true), "mention")
+	expect("a third reply", alice.notified(true), "reply")
 	expect("somebody outside the thread", dave.notified(true), "")
-	expect("Alice after a reload", unseen("alice"), fmt.Sprint([]uint64{first, second, third}))
-	replies := h.tab(t).signIn("alice").listen().Replies[lobby]
-	expect("the replies among those", fmt.Sprint(replies), fmt.Sprint([]uint64{first, second, third}))
-	alice.ask("PUT", "/rooms/"+string(lobby)+"/read", Read{ID: question, Seen: []uint64{second}}, nil, 204)
-	expect("after Alice has seen one", unseen("alice"), fmt.Sprint([]uint64{first, third}))
-	expect("Carol, who came later", unseen("carol"), fmt.Sprint([]uint64{third}))
-	expect("Dave after a reload", unseen("dave"), "[]")
+	expect("the mentions of Alice", unseen("alice"), "[]")
+	h.wantUnreadReplies(t, "alice", 3)
+	alice.ask("PUT", threadPath(lobby, question), body{"read": first}, nil, 200)
+	h.wantUnreadReplies(t, "alice", 2)
+	h.wantUnreadReplies(t, "carol", 1)
+	h.wantUnreadReplies(t, "dave", 0)
 	expect("by its root", dave.thread(lobby, question), "[when(3) both no 31st]")
 	expect("by a reply", dave.thread(lobby, second), "[when(3) both no 31st]")
 
@@ -84,12 +82,12 @@ func TestThreads(t *testing.T) {
 	expect("an edit", alice.notified(true), "")
 	carol.ask("DELETE", fmt.Sprint(posts, second, "?key=delete"), nil, nil, 200)
 	expect("after an edit and a deletion", dave.thread(lobby, third), "[when(2) both 30th]")
-	expect("Alice after the deletion", unseen("alice"), fmt.Sprint([]uint64{first, third}))
+	h.wantUnreadReplies(t, "alice", 1)
 	if own := alice.ownThreads(); len(own) != 1 || own[0].First.Text != "when" || own[0].Last.Text != "30th" {
 		t.Errorf("the threads of Alice: %+v", own)
 	}
-	if own := slices.Concat(carol.ownThreads(), dave.ownThreads()); len(own) != 0 {
-		t.Errorf("people without a message in the thread have it: %+v", own)
+	if own := dave.ownThreads(); len(own) != 0 {
+		t.Errorf("Dave does not follow the thread, and has it: %+v", own)
 	}
 
 	alice.ask("PUT", "/rooms/"+string(lobby)+"/mark", body{"notify": "none"}, nil, 200)
@@ -102,5 +100,6 @@ func TestThreads(t *testing.T) {
 	nobody := event.Access{Principal: chat.Everyone} // without a role
 	h.Must(t, root, &chat.ChangeRoom{ID: lobby, Info: info, Access: []event.Access{nobody}})
 	alice.ask("GET", fmt.Sprint(posts, question, "/thread"), nil, nil, 403)
+	h.wantUnreadReplies(t, "alice", 0)
 	expect("Alice outside the room", fmt.Sprint(unseen("alice"), alice.ownThreads()), "[][]")
 }

@@ -10,6 +10,7 @@ import (
 
 	"parley/internal/text/spans"
 	"parley/log/event"
+	"parley/webfront/browser/internal/view"
 )
 
 var update = flag.Bool("update", false, "write the types of the server's objects into the page's scripts")
@@ -22,7 +23,8 @@ var pageTypes = []struct {
 	{reflect.TypeFor[Person](), "Person"}, {reflect.TypeFor[Preferences](), "Preferences"}, {reflect.TypeFor[Me](), "Me"}, {reflect.TypeFor[File](), "Shared"},
 	{reflect.TypeFor[Room](), "Listed"}, {reflect.TypeFor[spans.Span](), "Span"}, {reflect.TypeFor[Message](), "Message"},
 	{reflect.TypeFor[Reaction](), "Reaction"}, {reflect.TypeFor[Reactions](), "Reactions"},
-	{reflect.TypeFor[Replies](), "Replies"},
+	{reflect.TypeFor[Replies](), "Replies"}, {reflect.TypeFor[view.FollowedThread](), "FollowedThread"},
+	{reflect.TypeFor[view.Profile](), "Profile"},
 	{reflect.TypeFor[QuietHours](), "QuietHours"}, {reflect.TypeFor[SavedMessage](), "SavedMessage"},
 }
 

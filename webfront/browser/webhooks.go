@@ -37,7 +37,7 @@ func (f *Front) serveWebhook(w http.ResponseWriter, r *http.Request) {
 	}
 	// Jenkins appends a slash and its credential to the address, which may have the token already.
 	token, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, WebhookPrefix+"/"), "/")
-	f.serveBot(w, r, token, func(c *call) error {
+	f.serveBot(w, r, token, inTokenRoom(func(c *call) error {
 		in, err := c.botMessage()
 		if err != nil {
 			return err
@@ -46,5 +46,5 @@ func (f *Front) serveWebhook(w http.ResponseWriter, r *http.Request) {
 			return webhook.ErrNoText
 		}
 		return c.postMessage(in)
-	})
+	}))
 }

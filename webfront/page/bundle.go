@@ -19,12 +19,12 @@ var (
 	renaming        = regexp.MustCompile(`\s+as\s+`)
 )
 
-// pathInOtherFolder matches a string with the relative path of a file that is not beside the script.
+// pathInOtherFolder matches a string with the relative path of a file that is not beside the source.
 var pathInOtherFolder = regexp.MustCompile(`"(?:\.\./(?:\w+/)?|\./\w+/)([\w.-]+)"`)
 
-// dropFolders makes a script refer to all files of the client as if they were beside it.
-func dropFolders(script []byte) []byte {
-	return pathInOtherFolder.ReplaceAll(script, []byte(`"./$1"`))
+// dropFolders makes a script or a style sheet refer to all files of the client as if they were beside it.
+func dropFolders(source []byte) []byte {
+	return pathInOtherFolder.ReplaceAll(source, []byte(`"./$1"`))
 }
 
 // leadingSpace matches the indentation and the comments at the start of a line, and lines that have nothing else.

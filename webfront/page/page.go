@@ -17,6 +17,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 )
 
 //go:embed client
@@ -39,7 +40,7 @@ type file struct {
 // Handler serves the page at "/" and its files at a path with their hash, so that browsers can keep them for good and never
 // mix two versions.
 func Handler() http.Handler {
-	all, version := load()
+	all, version := loaded()
 	html := all["index.html"]
 	html.plain = bytes.Replace(html.plain, []byte("<!-- modules -->"), []byte(preloadBundle), 1)
 	html.plain = bytes.ReplaceAll(html.plain, []byte("assets/"), []byte("/assets/"+version+"/"))
@@ -72,6 +73,15 @@ func Handler() http.Handler {
 	return mux
 }
 
+// Version returns the hash of the web client, which is part of the addresses of its files.
+func Version() string {
+	_, version := loaded()
+	return version
+}
+
+// loaded is load, once for all nodes of a process. Callers must not change the files.
+var loaded = sync.OnceValues(load)
+
 // load returns the files by name, and the hash of all.
 func load() (all map[string]file, version string) {
 	all = map[string]file{}
@@ -86,7 +96,7 @@ func load() (all map[string]file, version string) {
 		if _, taken := all[d.Name()]; taken {
 			return fmt.Errorf("%s has the name of a file in another folder", name)
 		}
-		if path.Ext(name) == ".js" {
+		if path.Ext(name) == ".js" || path.Ext(name) == ".css" {
 			b = dropFolders(b)
 		}
 		all[d.Name()] = file{mime: mime.TypeByExtension(path.Ext(name)), plain: b}

@@ -207,26 +207,31 @@ func (s *boxScene) undo() {
 func (s *boxScene) replies() {
 	const question, quote = "Which query finds it?", `[a[@class="quote"]]`
 	s.bob(question)
+	reply := func() {
+		s.useBar(article(question), "Reply")
+		s.click(alsoInRoom)
+		s.click(threadBox)
+	}
 	for text, drawn := range map[string]string{
 		"```\nselect @carol\n```\nThat is it.": `[.//pre[contains(., "select @carol")]][.//p="That is it."]`,
 		"- a":                                  `//ul/li/p[.="a"]`,
 		"1. b":                                 `//ol/li/p[.="b"]`,
 		"> c":                                  `//blockquote/p[.="c"]`,
 	} {
-		s.useBar(article(question), "Reply")
+		reply()
 		s.pasteClipboard(text, "")
-		s.boxHas(box, text)
+		s.boxHas(threadBox, text)
 		s.press(enterKey)
 		s.find(messages + `/article[not(@aria-busy="true")]` + quote + drawn)
 	}
 
-	s.useBar(article(question), "Reply")
-	s.choose(`//button[@aria-label="Formatting"]`, "Block of code")
+	reply()
+	s.choose(threadPanel+`//button[@aria-label="Formatting"]`, "Block of code")
 	s.press("select 1")
 	s.chord(controlKey + enterKey)
 	s.find(lastMessage + quote + `//pre[contains(., "select 1")]`)
 
-	s.useBar(article(question), "Reply")
+	reply()
 	s.press("شكرا!")
 	var rightToLeft bool
 	if s.run(&rightToLeft, `return document.activeElement.matches("textarea:dir(rtl)")`); !rightToLeft {
@@ -234,6 +239,8 @@ func (s *boxScene) replies() {
 	}
 	s.press(enterKey)
 	s.find(article("شكرا!") + quote)
+	s.click(closePanel)
+	s.click(box)
 }
 
 func (s *boxScene) cells() {
@@ -315,8 +322,10 @@ func (s *boxScene) pictures() {
 func (s *boxScene) inThread() {
 	const question = "Who has the figures?"
 	s.bob(question)
-	s.useBar(article(question), "Open thread")
+	s.useBar(article(question), "Reply")
 	s.threadShows(question)
+	s.click(alsoInRoom)
+	s.click(threadBox)
 	s.pasteClipboard("Q1\tQ2\n1\t2\n", "")
 	s.find(threadPanel + pasteNote + `[.="Pasted as a table."]`)
 	s.press(enterKey)
@@ -348,7 +357,7 @@ func (s *boxScene) inThread() {
 func (s *boxScene) beforeThreadIsKnown() {
 	const question, reply, draft = "Who signs?", "I do", "after lunch"
 	s.bob(question)
-	s.useBar(article(question), "Open thread")
+	s.useBar(article(question), "Reply")
 	s.threadShows(question)
 	s.press(reply + enterKey)
 	s.threadShows(question, reply)

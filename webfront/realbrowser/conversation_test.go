@@ -49,6 +49,9 @@ func (p *place) apiClient(t *testing.T, user string) func(method, path string, i
 			_ = res.Body.Close()
 		}
 		defer func() { _ = res.Body.Close() }()
+		if res.StatusCode == http.StatusNoContent && out == nil {
+			return
+		}
 		if res.StatusCode != http.StatusOK {
 			t.Fatalf("%s %s: %s", method, path, res.Status)
 		}
@@ -380,5 +383,5 @@ func skipMention(reader, other *browser, write func(string)) {
 		b.find(lobby + `[not(contains(@aria-description, "mentions you"))]`)
 	}
 	reader.click(lobby)
-	reader.inView("@alice please look") // the room keeps its place
+	reader.inView("skipped 80") // a visit to a mention does not hide what is unread
 }

@@ -170,6 +170,7 @@ func TestCorrections(t *testing.T) {
 			close() { window.notice = ""; }
 		}`)
 	bob.account("Notifications")
+	bob.click(showNotifications)
 	bob.enter(`//input[@id=//label[.="My words"]/@for]`, "tug"+enterKey)
 	bob.lacks(`//dialog`)
 	bob.click(`//nav[@aria-label="Rooms"]//a[@aria-label="Operations"]`)

@@ -18,8 +18,9 @@ import (
 )
 
 var (
-	manyRooms    = flag.Int("many.rooms", 60, "how many rooms TestManyRooms has")
-	manyMessages = flag.Int("many.messages", 600, "how many messages TestManyRooms has")
+	manyRooms     = flag.Int("many.rooms", 60, "how many rooms TestManyRooms has")
+	manyMessages  = flag.Int("many.messages", 600, "how many messages TestManyRooms has")
+	threadReplies = flag.Int("many.replies", 200, "how many replies the thread of TestLongThread has")
 )
 
 // A user is a member of many rooms with many messages. The page shows all rooms, and in each room its newest messages. The
@@ -136,4 +137,38 @@ func (p *place) fill(t *testing.T, rooms, messages int) {
 		t.Fatal(err)
 	}
 	tool("data", "import", file, "--force")
+}
+
+// A room opens with its own messages, however long a thread in it is. The test prints how long that takes.
+func TestLongThread(t *testing.T) {
+	suite.Long(t)
+	p := start(t)
+	p.sandbox(t)
+	write := p.writer(t, "bob")
+	for i := range 50 {
+		write(fmt.Sprint("line ", i))
+	}
+	alice := open(t, p.driver, p.page(1), "en")
+	alice.click(`//button[.="Alice"]`)
+	alice.click(lobby)
+	room, root := alice.inRoom("Lobby", "POST", "/posts", map[string]any{"key": "root", "text": "Who comes?"})
+	medianLoad := func() float64 {
+		times := make([]float64, 9)
+		for i := range times {
+			alice.call("POST", "/refresh", nil, nil)
+			alice.run(&times[i], untilShown+`return shown("line 49").then(() => performance.now())`)
+		}
+		slices.Sort(times)
+		return times[len(times)/2]
+	}
+	before := medianLoad()
+	writers := []func(method, path string, in, out any){p.apiClient(t, "bob"), p.apiClient(t, "carol")}
+	for i := range *threadReplies {
+		reply := map[string]any{"key": fmt.Sprint(i), "text": "I do", "reply_to": root, "thread_only": true}
+		writers[i%len(writers)]("POST", "/rooms/"+room+"/posts", reply, &struct{}{})
+	}
+	after := medianLoad()
+	alice.find(article("Who comes?") + fmt.Sprintf(`/button[@aria-label="%d replies"]`, *threadReplies))
+	alice.lacks(article("I do"))
+	t.Logf("messages show after %.0f ms, and with %d replies after %.0f ms", before, *threadReplies, after)
 }

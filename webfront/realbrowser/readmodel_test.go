@@ -9,7 +9,7 @@ import (
 
 var (
 	readSeed  = flag.Uint64("read.seed", 1, "the seed of the model in TestReadState")
-	readSteps = flag.Int("read.steps", 26, "how many steps the model in TestReadState takes")
+	readSteps = flag.Int("read.steps", 36, "how many steps the model in TestReadState takes")
 )
 
 // readModel lets Alice act at random on two devices. A message of Bob may become read only if it was on one of the
@@ -18,8 +18,9 @@ type readModel struct {
 	*readScene
 	random  *rand.Rand
 	rooms   []string
-	seen    map[string]bool // by ROOM/ID
-	skipped map[string]int  // by room: Alice has asked that all messages up to this id count as read
+	seen    map[string]bool  // by ROOM/ID
+	skipped map[string]int   // by room: Alice has asked that all messages up to this id count as read
+	folded  map[string][]int // by room: the replies of Bob in the thread of its first message, which Alice follows
 }
 
 // modelDevice is a browser with the sizes that its window can have.
@@ -44,6 +45,11 @@ func (s *readScene) model() {
 		rooms:     []string{s.room("long", 330), s.room("short", 60)}, // a page does not load all of the first
 		seen:      map[string]bool{},
 		skipped:   map[string]int{},
+		folded:    map[string][]int{},
+	}
+	for _, room := range m.rooms {
+		m.alice("PUT", threadOf(room), map[string]bool{"following": true}, &struct{}{})
+		m.postFolded(room, 25)
 	}
 	devices := []*modelDevice{
 		{browser: s.laptop, name: "laptop", sizes: [][2]int{{1280, 800}, {900, 500}, {1440, 1000}}},
@@ -51,6 +57,7 @@ func (s *readScene) model() {
 	}
 	for _, d := range devices {
 		d.device(d.sizes[0][0], d.sizes[0][1], d.touch)
+		d.run(nil, `sessionStorage.setItem("slow", arguments[0])`, 1+m.random.IntN(1<<30))
 		m.enter(d, m.rooms[0])
 	}
 	var deck []modelStep
@@ -84,7 +91,12 @@ func (m *readModel) shuffledSteps() []modelStep {
 		{"a mention and Back", m.mentionAndBack},
 		{"another room", func(d *modelDevice, _ screen) { m.enter(d, m.otherRoom(d)) }},
 		{"another room and Back", m.roomAndBack},
+		{"writing", m.write},
+		{"writing while another room opens", m.writeEarly},
 		{"a reply", m.reply},
+		{"a followed thread", m.visitThread},
+		{"folded replies", m.newReplies},
+		{"idle time", m.idle},
 		{"a panel", m.panel},
 		{"a resize", m.resize},
 		{"a reload", m.reload},
@@ -97,9 +109,10 @@ func (m *readModel) shuffledSteps() []modelStep {
 
 // check fails if the server takes a message as read that Alice has neither seen nor skipped.
 func (m *readModel) check(devices []*modelDevice) {
-	markers := map[string]int{}
+	markers, readReplies := map[string]int{}, map[string][]int{}
 	for _, room := range m.rooms {
 		markers[room] = m.readMarker(room) // before the screens are asked, which may show more meanwhile
+		readReplies[room] = m.readReplies(room)
 	}
 	for _, d := range devices {
 		for _, key := range d.atRest().Seen {
@@ -109,6 +122,11 @@ func (m *readModel) check(devices []*modelDevice) {
 	for room, marker := range markers {
 		if unseen := m.unseen(room); len(unseen) > 0 && unseen[0] <= marker {
 			m.laptop.t.Fatalf("%s is read up to %d, but %d was never on a screen", m.names[room], marker, unseen[0])
+		}
+		for _, id := range readReplies[room] {
+			if !m.seen[fmt.Sprintf("%s/%d", room, id)] {
+				m.laptop.t.Fatalf("reply %d in %s is read, but was never on a screen", id, m.names[room])
+			}
 		}
 	}
 }
@@ -187,9 +205,8 @@ func (m *readModel) roomAndBack(d *modelDevice, before screen) {
 	d.keepsPlace(before)
 }
 
-// reply answers a message on the screen. Only with nothing left to read may the page go to the answer.
-func (m *readModel) reply(d *modelDevice, before screen) {
-	d.activate(numbered(before.first().ID) + `//button[@aria-label="Reply"]`)
+// write posts a message. Only with nothing left to read may the page go there.
+func (m *readModel) write(d *modelDevice, before screen) {
 	d.enter(box, "agreed")
 	before = d.keepsPlace(before)
 	d.activate(send)
@@ -241,6 +258,12 @@ func (m *readModel) toNewest(d *modelDevice, _ screen) {
 	room := m.rooms[1]
 	if d.room != room {
 		m.enter(d, room)
+	}
+	d.showing(room)
+	var beforeUnread bool
+	d.run(&beforeUnread, `return document.querySelector("main > .newest").title === "First unread message"`)
+	if beforeUnread {
+		d.activate(firstUnreadButton)
 	}
 	if d.showing(room).AtEnd {
 		return

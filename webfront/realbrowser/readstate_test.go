@@ -10,7 +10,7 @@ import (
 
 const (
 	mentionsLink     = `//nav//a[@href="#/mentions"]`
-	openThreadButton = `//button[@aria-label="Open thread"]`
+	openThreadButton = `//button[@aria-label="Reply"]`
 	closePanel       = `//aside[not(@hidden)]/header/button[@aria-label="Close"]`
 	backArrow        = `//main/header/button[@aria-label="Back to the rooms"]`
 )

@@ -56,8 +56,10 @@ func TestRepliesReactionsAndPins(t *testing.T) {
 		b.enter(`//dialog//input`, "rocket"+enterKey)
 		b.find(chip(asked, "🚀 1", true))
 		b.press(tabKey + enterKey) // Reply
+		b.threadShows("ship it?")
 		b.press("yes" + enterKey)
-		b.find(lastMessage + `[a[@class="quote"][bdi="ship it?"]][.//p="yes"]`)
+		b.find(numbered(asked) + `/button[.="1 reply"]`)
+		b.press(escapeKey)
 		focus(chip(asked, "🚀 1", true))
 		bob("PUT", fmt.Sprintf("/messages/%d/reactions/🚀", asked), "")
 		b.find(chip(asked, "🚀 2", true) + `[@title="Erin and Bob"]`)

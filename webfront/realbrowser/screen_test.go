@@ -24,13 +24,26 @@ const screenProbe = `{
 			return inside ? { id: Number(article.id.slice(1)), top: at.top - view.top } : [];
 		});
 	};
+	const inThread = () => {
+		const view = document.querySelector(".thread > .messages")?.getBoundingClientRect();
+		return [...document.querySelectorAll(".thread article:not(.unsent)")].flatMap((article) => {
+			const at = article.getBoundingClientRect();
+			return at.bottom > view.top && at.top < view.bottom ? { id: Number(article.id.slice(1)) } : [];
+		});
+	};
 	const record = () => {
 		const before = seen.size;
-		onScreen().forEach(({ id }) => seen.add(room() + "/" + id));
+		[...onScreen(), ...inThread()].forEach(({ id }) => seen.add(room() + "/" + id));
 		if (seen.size > before) sessionStorage.setItem("probe", JSON.stringify([...seen]));
 	};
 	new MutationObserver(record).observe(document, { subtree: true, childList: true, attributes: true });
 
+	// On a slow network, one request in six takes up to 3 seconds. The storage has the state of the generator.
+	const delay = () => {
+		const state = (Number(sessionStorage.getItem("slow")) * 48271) % 2147483647;
+		sessionStorage.setItem("slow", state);
+		return new Promise((done) => setTimeout(done, state % 6 === 1 ? state % 3001 : 0));
+	};
 	let requests = 0;
 	let open = 0;
 	const { fetch } = window;
@@ -40,6 +53,7 @@ const screenProbe = `{
 		try {
 			const answer = await fetch(...args);
 			await answer.clone().arrayBuffer();
+			if (Number(sessionStorage.getItem("slow"))) await delay();
 			return answer;
 		} finally {
 			open--;

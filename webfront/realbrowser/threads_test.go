@@ -13,6 +13,7 @@ const (
 	threadBox   = threadPanel + `//textarea[@aria-label="Reply in the thread"]`
 	threadsLink = `//nav//a[.="Threads"]`
 
+	alsoInRoom   = threadPanel + `//label[contains(., "Also show in the room")]`
 	threadNewest = threadPanel + `/button[@class="newest"][not(@hidden)]`
 	threadLine   = threadPanel + `//p[@class="mark"]`
 )
@@ -68,18 +69,20 @@ func TestThreads(t *testing.T) {
 		return posted.ID
 	}
 	bobReplies := func(to int, text string) int {
-		return bob("POST", "/messages", fmt.Sprintf(`{"text":%q,"reply_to":%d}`, text, to))
+		return bob("POST", "/messages", fmt.Sprintf(`{"text":%q,"reply_to":%d,"thread_only":true}`, text, to))
 	}
 	alice, erin := open(t, p.driver, p.page(1), "en"), open(t, p.driver, p.page(2), "en")
 	alice.click(`//button[.="Alice"]`)
 	erin.click(`//button[.="Erin"]`)
 	post := func(b *browser, to int, text string) int {
 		t.Helper()
-		_, id := b.inRoom("Lobby", "POST", "/posts", map[string]any{"key": text, "text": text, "reply_to": to})
+		fields := map[string]any{"key": text, "text": text, "reply_to": to, "thread_only": true}
+		_, id := b.inRoom("Lobby", "POST", "/posts", fields)
 		return int(id.(float64))
 	}
 	alice.click(`//nav//a[@aria-label="Operations"]`)
 	alice.find(`//main//h1[.="Operations"]`)
+	alice.inRoom("Lobby", "PUT", "/mark", map[string]any{"joined": true})
 
 	// Three discussions at once. Alice has written only in the first.
 	const asked, decided = "Do we pay on the 30th or the 31st?", "The 31st only"
@@ -93,9 +96,9 @@ func TestThreads(t *testing.T) {
 	decision := bobReplies(objection, decided)
 
 	t.Run("who asked learns of the decision two replies later", func(t *testing.T) {
-		alice.find(lobby + `/*[@data-count="3"]`)
+		alice.find(threadsLink + `[@aria-description="3 unread"]`)
 		alice.call("POST", "/refresh", map[string]any{}, nil)
-		alice.find(lobby + `/*[@data-count="3"]`)
+		alice.find(lobby + `[not(contains(@aria-description, "mentions"))]`)
 		alice.click(threadsLink + `[@aria-description="3 unread"]`)
 		row := `//ul[@class="threads"][count(li)=1]/li/a`
 		alice.click(row + fmt.Sprintf(`[p[1]/bdi=%q][p[2]/bdi=%q][.//span="3 new"]`, asked, decided))
@@ -111,7 +114,7 @@ func TestThreads(t *testing.T) {
 		erin.press("Thanks" + enterKey)
 		alice.threadShows(asked, "Both", "That pays twice", decided, "Thanks")
 		alice.find(numbered(question) + `/button[.="4 replies"]`)
-		alice.find(article("Thanks") + fmt.Sprintf(`/a[@class="quote"][bdi=%q]`, asked))
+		alice.lacks(article("Thanks"))
 		var draft string
 		erin.run(&draft, `return arguments[0].value`, map[string]string{elementKey: erin.find(box)})
 		if draft != "a draft for the room" {
@@ -134,11 +137,10 @@ func TestThreads(t *testing.T) {
 		alice.threadShows(asked, "The 30th only", "Thanks", "Booked")
 		alice.find(numbered(question) + `/button[.="3 replies"]`)
 	})
-	t.Run("by keyboard, from a reply", func(t *testing.T) {
+	t.Run("by keyboard", func(t *testing.T) {
 		alice.enter(threadBox, escapeKey)
 		alice.lacks(threadPanel)
-		alice.run(nil, `arguments[0].focus()`, map[string]string{elementKey: alice.find(article("Mended"))})
-		alice.tab("button Open thread")
+		alice.run(nil, `arguments[0].focus()`, map[string]string{elementKey: alice.find(article("The build is red"))})
 		alice.press(enterKey)
 		alice.threadShows("The build is red", "Mended")
 		alice.press("Green again" + enterKey)
@@ -155,7 +157,7 @@ func TestThreads(t *testing.T) {
 		for i := range replies {
 			bobReplies(root, fmt.Sprint("guest ", i))
 		}
-		alice.click(threadsLink + fmt.Sprintf(`[@aria-description="%d unread"]`, replies))
+		alice.click(threadsLink + `[@aria-description="100 unread"]`) // the most that a thread counts
 		alice.click(`//ul[@class="threads"]/li/a[p/bdi="Who comes?"]`)
 		alice.find(threadPanel + `//*[count(article)=106]/p[.="105 replies"]`)
 		alice.threadBeginsAt("guest 0")

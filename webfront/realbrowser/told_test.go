@@ -14,6 +14,8 @@ func (b *browser) devTools(command string, params map[string]any, out any) {
 	b.call("POST", "/goog/cdp/execute", map[string]any{"cmd": command, "params": params}, out)
 }
 
+const showNotifications = `//dialog//label[contains(., "Show notifications in this browser")]`
+
 // told waits until the service worker shows just these notifications.
 func (b *browser) told(want ...string) {
 	b.t.Helper()
@@ -54,6 +56,7 @@ func TestToldAndAccount(t *testing.T) {
 	bob.devTools("Browser.grantPermissions", map[string]any{"origin": origin, "permissions": []string{"notifications"}}, nil)
 	bob.run(nil, `window.Notification = new Proxy(Notification, { construct() { throw new TypeError("Illegal constructor"); } })`)
 	bob.account("Notifications")
+	bob.click(showNotifications)
 	bob.tab("textbox My words")
 	bob.press("outage" + enterKey)
 	bob.lacks(`//dialog`)

@@ -74,7 +74,8 @@ func TestGuest(t *testing.T) {
 		t.Fatal(err)
 	}
 	differ(t, noted(res.Notes), []string{"1 account false sip:zoe@contoso.test", "1 group false All", "1 group false All (slack)", "1 add_in false Wiki",
-		"1 category false Closed", "1 room false lobby", "1 role true sip:carol@contoso.test in lobby (slack)", "1 role true sip:gone@contoso.test in lobby (slack)",
+		"1 room false lobby", "1 role true sip:carol@contoso.test in lobby (slack)",
+		"1 role true sip:gone@contoso.test in lobby (slack)",
 		"1 role true sip:alice@contoso.test in lobby (slack)", "7 reaction true "})
 	after := content(t, export(t, p, transfer.Selection{}))
 	for _, row := range before {

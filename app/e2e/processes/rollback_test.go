@@ -79,7 +79,7 @@ func TestUpgradeFrom03(t *testing.T) {
 
 // changedIndexes matches the lines of a server log about the indexes that have a new version in 0.5. An earlier release
 // builds these again, and nothing else.
-var changedIndexes = regexp.MustCompile(`(?m)^.*("projection":"(traces|postings)"|"index":"messages").*$`)
+var changedIndexes = regexp.MustCompile(`(?m)^.*("projection":"(traces|postings|threads)"|"index":"messages").*$`)
 
 // upgradeWithRollback takes all nodes of a pool of a release forward, back, and forward again while clients post. Then
 // it finishes the upgrade.

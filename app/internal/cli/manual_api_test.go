@@ -169,6 +169,8 @@ var pageExamples = []example{
 	{route: "GET /chat/v1/session", purpose: "How one can sign in, and who has"},
 	{route: "POST /chat/v1/session", purpose: "Sign in; the answer sets the cookie", body: `{"address":"alice","password":"parley"}`, shown: true},
 	{route: "POST /chat/v1/session/link", purpose: "Set a password with the `link` of `parley user password-link` (what follows `#password=`) and `password`, and sign in", unsent: true},
+	{route: "POST /chat/v1/session/forgot", body: `{"address":"alice"}`, unsent: true,
+		purpose: "Ask for a [password link by mail](sign-in.md#forgotten-passwords)"},
 	{route: "POST /chat/v1/session/kerberos",
 		purpose: "Sign in with [a Kerberos ticket](sign-in.md#kerberos-in-the-browser), " +
 			"as `curl --negotiate -u :` sends it", unsent: true},
@@ -180,10 +182,19 @@ var pageExamples = []example{
 	{route: "GET /chat/v1/provider/done", purpose: "Where that service sends the user back to", unsent: true},
 	{route: "GET /chat/v1/me", purpose: "The user"},
 	{route: "PATCH /chat/v1/me/preferences", body: `{"theme":"dark"}`,
-		purpose: "Change `words`, `theme`, `language`, `notify`, `do_not_disturb_until` (a time, or empty) or " +
+		purpose: "Change `words`, `theme`, `language`, `notify`, `no_mail`, " +
+			"`do_not_disturb_until` (a time, or empty) or " +
 			"`quiet_hours` (`from`, `to` and `zone`, or `{}`), for all devices. " +
 			"`save` and `unsave` take the `room` and `message` of a saved message"},
 	{route: "GET /chat/v1/people", purpose: "Users, by a part of their name or address; with `groups=true` also groups", query: "?find=bo"},
+	{route: "GET /chat/v1/directory", query: "?find=bo",
+		purpose: "Profiles, by a part of a name or address: 50, after the first `skip`"},
+	{route: "GET /chat/v1/people/{address}", purpose: "The profile of a person"},
+	{route: "GET /chat/v1/people/{address}/picture", purpose: "The person's picture, as JPEG", unsent: true},
+	{route: "PATCH /chat/v1/me/profile", purpose: "Change the `title` or the `status`", body: `{"status":"In Lisbon"}`},
+	{route: "PUT /chat/v1/me/picture", purpose: "Set the picture to the JPEG, PNG or GIF in the body", unsent: true},
+	{route: "DELETE /chat/v1/me/picture", purpose: "Remove the picture"},
+	{route: "PUT /chat/v1/me/presence", purpose: "Say whether the user is idle", body: `{"away":true}`},
 	{route: "GET /chat/v1/categories", purpose: "Categories in which the user may create rooms"},
 	{route: "POST /chat/v1/rooms", purpose: "Create a room", body: `{"name":"Plans","category":"General","privacy":"open"}`},
 	{route: "GET /chat/v1/rooms", purpose: "Rooms, by a part of their name or description: 100, after the first `skip`", query: "?find=lobby", shown: true},
@@ -203,16 +214,26 @@ var pageExamples = []example{
 			"(`all`, `mentions`, `none`), or `unread_from` a message", body: `{"joined":true}`},
 	{route: "GET /chat/v1/rooms/{room}/members", query: "?find=a",
 		purpose: "Who has a role in a room or has joined it; with `count=true` only their number"},
-	{route: "GET /chat/v1/rooms/{room}/names", purpose: "Suggest whom to mention", query: "?find=b"},
-	{route: "POST /chat/v1/rooms/{room}/posts", purpose: "Post; a request with the same key posts once", body: `{"key":"k1","text":"Hello"}`},
+	{route: "POST /chat/v1/rooms/{room}/members", body: `{"people":["bob"]}`,
+		purpose: "Add colleagues to an open room"},
+	{route: "GET /chat/v1/rooms/{room}/names", query: "?find=b",
+		purpose: "Suggest whom to mention. With `written` in the place of `find`, say whom that text would mention"},
+	{route: "POST /chat/v1/rooms/{room}/posts", body: `{"key":"k1","text":"Hello"}`,
+		purpose: "Post; a request with the same key posts once. " +
+			"With `reply_to` and `thread_only`, the message is shown only in its thread, " +
+			"where [replies fold](web-client.md#threads)"},
 	{route: "PUT /chat/v1/rooms/{room}/posts/{message}", purpose: "Correct a message", body: `{"key":"k2","text":"Hello, all"}`},
-	{route: "GET /chat/v1/rooms/{room}/history", purpose: "Messages: the newest, or those `before` or `after` one", query: "?before=3&limit=50"},
+	{route: "GET /chat/v1/rooms/{room}/history", query: "?before=3&limit=50",
+		purpose: "Messages: the newest, or those `before` or `after` one. With `fold=true`, replies with `in_thread` " +
+			"do not count towards `limit`, and some of them are left out"},
 	{route: "GET /chat/v1/rooms/{room}/posts", query: "?ids=1,2",
 		purpose: "Some messages, such as those that `reply_to` and `pins` name. " +
 			"With `at=TIME` in the place of `ids`, the first message from that time on, or else the last one"},
 	{route: "GET /chat/v1/rooms/{room}/posts/{message}/thread",
 		purpose: "The thread of a message: its first message and 100 replies, or those `before` one"},
-	{route: "GET /chat/v1/threads", purpose: "The newest threads in which the user wrote"},
+	{route: "PUT /chat/v1/rooms/{room}/posts/{message}/thread", body: `{"following":true}`,
+		purpose: "Follow a thread or stop that, or mark its replies up to the id `read` as read"},
+	{route: "GET /chat/v1/threads", purpose: "The threads that the user follows, those with unread replies first"},
 	{route: "PUT /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}", purpose: "React"},
 	{route: "DELETE /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}", purpose: "Take a reaction back"},
 	{route: "PUT /chat/v1/rooms/{room}/pins/{message}", purpose: "Pin a message"},
@@ -224,8 +245,7 @@ var pageExamples = []example{
 		purpose: "Mark messages as read: all up to `id`, and the later ones in `seen`. " +
 			"That joins the room, unless `visit` is true"},
 	{route: "POST /chat/v1/read", purpose: "The same for up to 1,000 `rooms`, each id with that of a message", body: `{"rooms":{}}`},
-	{route: "GET /chat/v1/mentions",
-		purpose: "The newest messages that mention the user, or reply in the user's threads"},
+	{route: "GET /chat/v1/mentions", purpose: "The unread and the newest messages that mention the user"},
 	{route: "DELETE /chat/v1/rooms/{room}/posts/{message}", purpose: "Withdraw a message", query: "?key=k3"},
 	{route: "POST /chat/v1/rooms/{room}/files/{key}", purpose: "Upload a file, or its part from `offset` on", query: "?name=a.txt&size=5&offset=0", body: "Hello"},
 	{route: "GET /chat/v1/files/{file}/{name}", purpose: "Download a file"},
@@ -257,6 +277,7 @@ var botExamples = []example{
 	{route: "DELETE /bots/v1/messages/{message}/reactions/{emoji}", purpose: "Take a reaction back"},
 	{route: "PUT /bots/v1/pins/{message}", purpose: "Pin a message"},
 	{route: "GET /bots/v1/pins", purpose: "Ids of the pinned messages"},
+	{route: "GET /bots/v1/messages/{message}/thread", purpose: "The thread of a message"},
 	{route: "GET /bots/v1/history", purpose: "Some messages, by their ids", query: "?ids=1,2"},
 	{route: "DELETE /bots/v1/pins/{message}", purpose: "Unpin a message"},
 	{route: "DELETE /bots/v1/messages/{message}", purpose: "Withdraw a message"},
@@ -264,6 +285,24 @@ var botExamples = []example{
 		body: `{"text":"*Disk* is full"}`},
 	{route: "POST /bots/v1/files", purpose: "Upload a file for a message", query: "?name=build.log", body: "all green"},
 	{route: "DELETE /bots/v1/token", purpose: "Revoke the token"},
+}
+
+// botAccountExamples are for the token of an account. It names the room in each route that works in one.
+func botAccountExamples() []example {
+	examples := []example{
+		{route: "POST /bots/v1/token", purpose: "Get a token for all rooms, with the account's password", shown: true},
+		{route: "GET /bots/v1/rooms", purpose: "The account's rooms and direct conversations"},
+		{route: "GET /bots/v1/events", purpose: "Listen to all of them, `after` a cursor", shown: true},
+		{route: "POST /bots/v1/direct", purpose: "Find or begin a direct conversation", body: `{"with":["bob"]}`},
+	}
+	for _, e := range botExamples {
+		isInRoom := !strings.Contains(e.route, "token") && e.route != "GET /bots/v1/messages"
+		if isInRoom {
+			e.route = strings.Replace(e.route, "/bots/v1", "/bots/v1/rooms/{room}", 1)
+			examples = append(examples, e)
+		}
+	}
+	return examples
 }
 
 var opsExamples = []example{
@@ -296,7 +335,9 @@ func TestOtherRoutesPage(t *testing.T) {
 	for _, m := range regexp.MustCompile(`\.Handle(?:Func)?\("([^"]+)"`).FindAllSubmatch(source, -1) {
 		routes = append(routes, string(m[1]))
 	}
-	for name, examples := range map[string][]example{"the page": pageExamples, "bots": botExamples, "operations": opsExamples} {
+	for name, examples := range map[string][]example{
+		"the page": pageExamples, "bots": botExamples, "bot accounts": botAccountExamples(), "operations": opsExamples,
+	} {
 		text := tableHead("Route", "Purpose", "Example of query and body")
 		for _, e := range examples {
 			if !slices.Contains(routes, e.route) {
@@ -334,7 +375,7 @@ func (u *apiUser) run(examples []example, at, options string) (commands string) 
 			u.t.Fatal(err)
 		}
 		command := "curl " + options
-		if strings.HasSuffix(e.route, "{room}/token") {
+		if method == http.MethodPost && strings.HasSuffix(e.route, "/token") {
 			r.SetBasicAuth("alice", "parley")
 			command = "curl --cacert ca.pem -u alice:parley"
 		} else if strings.Contains(options, "$TOKEN") {
@@ -348,7 +389,7 @@ func (u *apiUser) run(examples []example, at, options string) (commands string) 
 			command += " -d '" + e.body + "'"
 		case method != http.MethodGet:
 			command += " -X " + method
-		case e.route == "GET /bots/v1/messages":
+		case e.route == "GET /bots/v1/messages" || e.route == "GET /bots/v1/events":
 			command += " -N"
 		}
 		u.send(r, e.route)
@@ -385,7 +426,7 @@ func (u *apiUser) send(r *http.Request, route string) {
 		keep("{room}", &answer.ID)
 	case "POST /chat/v1/rooms/{room}/files/{key}":
 		keep("{file}", &answer.File.ID)
-	case "POST /bots/v1/rooms/{room}/token":
+	case "POST /bots/v1/rooms/{room}/token", "POST /bots/v1/token":
 		keep("$TOKEN", &answer.Token)
 		u.names["{token}"] = answer.Token
 	}
@@ -417,5 +458,7 @@ func TestExamplesPage(t *testing.T) {
 	generated(t, "api.md", "examples of operations", u.run(opsExamples, "$OPS", ""))
 	generated(t, "api.md", "examples of administrators", u.run(adminExamples, "$NODE", bearer))
 	generated(t, "api.md", "examples of bots", u.run(botExamples, "$NODE", bearer))
+	u.names["{room}"], u.names["{address}"] = "Builds", "bob@contoso.test"
+	generated(t, "api.md", "examples of bot accounts", u.run(botAccountExamples(), "$NODE", bearer))
 	generated(t, "api.md", "examples of the page", u.run(pageExamples, "$NODE", "--cacert ca.pem -b cookies -c cookies"))
 }

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"parley/app/internal/pki"
+	"parley/internal/text/mailaddr"
 	"parley/log/event"
 	"parley/sipfront/kerberos"
 )
@@ -68,6 +69,7 @@ func (c *Config) Check(now time.Time) error {
 	}
 	c.checkPrograms(k)
 	c.checkMailServers(k)
+	c.checkMail(k)
 	c.checkSyslogServers(k)
 	c.checkLockedBuckets(k)
 	c.checkOIDC(k)
@@ -387,6 +389,24 @@ func (c *Config) checkPrograms(k *checker) {
 		} else if info, err := os.Stat(p.Command[0]); err != nil || info.IsDir() || info.Mode()&0o111 == 0 {
 			k.add(key+".command", "%s does not exist, or is not a program", p.Command[0])
 		}
+	}
+}
+
+func (c *Config) checkMail(k *checker) {
+	if c.Mail.Server == "" {
+		if c.Mail.From != "" {
+			k.add("mail.server", "it is missing; name one of mail_servers, or remove mail.from")
+		}
+		return
+	}
+	if !slices.ContainsFunc(c.MailServers, func(m MailServer) bool { return m.Name == c.Mail.Server }) {
+		k.add("mail.server", "mail_servers has no server with the name %q", c.Mail.Server)
+	}
+	if ascii, valid := mailaddr.ASCII(c.Mail.From); !valid || ascii != c.Mail.From {
+		k.add("mail.from", "%q is not an address such as chat@contoso.test", c.Mail.From)
+	}
+	if after := c.Mail.MissedAfter; after < 0 || after > 12*time.Hour {
+		k.add("mail.missed_after", "%s is not between 0 and 12h", after)
 	}
 }
 

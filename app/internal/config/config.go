@@ -103,8 +103,10 @@ type Config struct {
 	Feeds []Feed `koanf:"feeds" scope:"pool,deletes"`
 	// Programs that feeds with the adapter "external" may run.
 	Programs []Program `koanf:"programs" scope:"pool"`
-	// Mail servers that feeds with the adapter "smtp" may send through.
+	// Mail servers that mail.server and feeds with the adapter "smtp" may name.
 	MailServers []MailServer `koanf:"mail_servers" scope:"pool"`
+	// Mail to users: invitations, password links, and notes about missed messages.
+	Mail Mail `koanf:"mail"`
 	// Receivers that feeds with the adapter "syslog" reach over TLS.
 	SyslogServers []SyslogServer `koanf:"syslog_servers" scope:"pool"`
 	// Buckets with Object Lock that feeds may deliver to.
@@ -418,6 +420,17 @@ type Push struct {
 	Contact string `koanf:"contact" scope:"pool"`
 }
 
+// Mail says how the pool sends mail to its users.
+type Mail struct {
+	// Name of the server in mail_servers that takes the mail. Empty: the pool sends none to its users.
+	Server string `koanf:"server" scope:"pool"`
+	// Address of the sender, such as chat@contoso.test.
+	From string `koanf:"from" scope:"pool"`
+	// How long a mention or a direct message stays unread before its recipient gets a mail, which has no texts.
+	// 0: no such mails are sent.
+	MissedAfter time.Duration `koanf:"missed_after" scope:"pool"`
+}
+
 // OIDC is a service for signing in to the chat page with OpenID Connect, beside the pool's own passwords. Every node has the
 // same settings. The service sends people back to /chat/v1/provider/done at public_url, or else at the host that they see in the browser.
 type OIDC struct {
@@ -541,6 +554,7 @@ func Default() Config {
 		Retention: Retention{Every: 15 * time.Minute},
 		Files:     Files{Blocked: []string{"bat", "cmd", "com", "cpl", "exe", "hta", "jar", "jse", "lnk", "msi", "msp", "pif", "ps1", "reg", "scr", "vbe", "vbs", "wsf", "wsh"}, S3: S3{Region: "us-east-1"}},
 		Backup:    Backup{Every: 24 * time.Hour, At: "02:00", FullEvery: 7 * 24 * time.Hour, Keep: 4, S3: S3{Region: "us-east-1"}},
+		Mail:      Mail{MissedAfter: 15 * time.Minute},
 		OIDC:      OIDC{Claim: "email", Scopes: []string{"openid", "profile", "email"}},
 		SIP: SIP{
 			Authentication:          []string{"kerberos", "ntlm", "digest"},

@@ -114,6 +114,7 @@ func (n *Node) adminOptions() admin.Options {
 			Adapters: n.archives.Adapters(), Locked: n.archives.Locked, Remote: admin.PeerFeeds(n.identity.PeerClient),
 		},
 		Backups: n.backupSource(), Spool: n.spool, Directories: n.directories,
+		Mail:    n.mailSender(),
 		Visitor: n.visitor, Relay: n.relay, PageURL: n.pageURL, Examine: examine, Minutes: n.lastHour.Minutes,
 		SignInOf: browser.SignInOf,
 		Deletion: deletionView{n},

@@ -28,6 +28,8 @@ var pageBlanks = []string{
 	`POST /chat/v1/rooms/{room}/enter`, `PUT /chat/v1/rooms/{room}/follow {"follow":true}`, `PUT /chat/v1/rooms/{room}/read {"id":2}`,
 	`PUT /chat/v1/rooms/{room}/mark {"unread_from":1}`, `POST /chat/v1/read {"rooms":{"{room}":2}}`, `GET /chat/v1/rooms/{room}/members`,
 	`PUT /chat/v1/presence ?tab=1&person=somebody@example.com`,
+	`GET /chat/v1/directory`, `PATCH /chat/v1/me/profile {"status":"here"}`, `DELETE /chat/v1/me/picture`,
+	`PUT /chat/v1/me/presence {"away":false}`, `PUT /chat/v1/rooms/{room}/posts/{message}/thread {"read":1}`,
 	`GET /chat/v1/me/sign-ins`, `DELETE /chat/v1/me/sign-ins/{id}`, `GET /chat/v1/me/push`, `DELETE /chat/v1/me/push`,
 	`PATCH /chat/v1/me/preferences {"theme":"dark"}`, `POST /chat/v1/direct {"with":["{writer}"]}`,
 	`POST /chat/v1/rooms/{room}/files/{key} ?name=empty.txt&size=0`, `POST /bots/v1/files ?name=empty.txt`, `GET /chat/v1/rooms/{room}/names ?find=w`,
@@ -48,7 +50,13 @@ var providerBlanks = []string{"GET /chat/v1/provider", "GET /chat/v1/provider/do
 	"POST /chat/v1/session/factor", "DELETE /chat/v1/session/factor", "GET /chat/v1/me/factors",
 	"POST /chat/v1/me/factors", "POST /chat/v1/me/factors/begin", "POST /chat/v1/me/factors/recovery-codes",
 	"DELETE /chat/v1/me/factors/{id}",
-	"PUT /chat/v1/me/push", "PUT /chat/v1/me/password"}
+	"PUT /chat/v1/me/push", "PUT /chat/v1/me/password",
+	"POST /chat/v1/session/forgot", "PUT /chat/v1/me/picture", "POST /chat/v1/rooms/{room}/members",
+	"GET /chat/v1/people/{address}", "GET /chat/v1/people/{address}/picture",
+	"POST /bots/v1/token", "GET /bots/v1/rooms", "POST /bots/v1/direct"}
+
+// accountStream needs the token of a bot account. TestBotAccountGetsOnlyWhatItMayRead in webfront/browser tries it.
+const accountStream = "GET /bots/v1/events"
 
 // otherBlanks are in no table of the product. Those with v1 are only for other nodes.
 var otherBlanks = []string{"/", "/rooms", "/worker.js", "/files/v1/{sum}", "/search/v1/messages",
@@ -80,7 +88,7 @@ var adminBlanks = `
 	/deletion GET; /resume POST;
 	/approval-rule GET POST DELETE; /approvals GET; /approvals/{approval} DELETE; /approvals/{approval}/approve POST;
 	/second-factor GET POST DELETE; /users/{user}/second-factors DELETE;
-	/users/{user}/binding DELETE`
+	/users/{user}/binding DELETE; /users/{user}/profile DELETE`
 
 // adminQuestions has the query or body of the requests that need one.
 var adminQuestions = map[string]string{
@@ -107,7 +115,7 @@ var sipBlanks = []string{"OPTIONS", "SUBSCRIBE", "SERVICE", "INVITE", "INFO", "U
 func (h *doorHouse) blanks(t *testing.T) {
 	s := h.scene(t, "blanks", member+`,"managers":{"add":["{user}"]}`)
 	v := s.visitor("only", 0, firstPassword)
-	listed := map[string]bool{}
+	listed := map[string]bool{accountStream: true}
 	silent := func(route, answer string) {
 		if listed[route] = true; len(s.marksIn(answer)) > 0 {
 			t.Errorf("%s is listed as giving no content, and answers %.300q", route, answer)
@@ -123,7 +131,8 @@ func (h *doorHouse) blanks(t *testing.T) {
 		listed[route] = true
 	}
 	for _, route := range offered {
-		if !listed[route] {
+		ofOneRoom := strings.Replace(route, "/bots/v1/rooms/{room}/", "/bots/v1/", 1) // has the same handler
+		if !listed[route] && !listed[ofOneRoom] {
 			t.Errorf("%s is in no table. If it can show messages or files, add it to doors_test.go, else to doors_blanks_test.go", route)
 		}
 	}

@@ -338,6 +338,7 @@ func (s *scene) write(name, method, which, more string) *mark {
 func (s *scene) joinThread() {
 	jar := s.mustSignIn(s.names["{user}"])
 	reply := fmt.Sprintf(`{"key":"thread%d","text":"a reply","reply_to":%d}`, s.head(), s.marks[aMessage].id)
+	s.request(s.nodes[0], jar, "", "PUT", browser.Prefix+"/rooms/{room}/mark", `{"joined":true}`) // as the page does
 	var c browser.Committed
 	s.decode(s.request(s.nodes[0], jar, "", "POST", browser.Prefix+"/rooms/{room}/posts", reply), &c)
 	s.await(s.t, c.Offset)

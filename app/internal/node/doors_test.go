@@ -73,6 +73,9 @@ func doors() (all []door) {
 		door{"GET /bots/v1/history", aMessage, func(v *visitor) string {
 			return v.request(v.node, nil, v.bot, "GET", "/bots/v1/history?ids=2", "").text
 		}},
+		door{"GET /bots/v1/messages/{message}/thread", aMessage, func(v *visitor) string {
+			return v.request(v.node, nil, v.bot, "GET", "/bots/v1/messages/2/thread", "").text
+		}},
 		door{"GET /bots/v1/messages", aMessage, (*visitor).catchUp})
 }
 

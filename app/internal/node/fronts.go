@@ -20,6 +20,7 @@ import (
 	"parley/sipfront/flow"
 	"parley/sipfront/kerberos"
 	"parley/webfront/browser"
+	"parley/webfront/page"
 )
 
 // applied tells the fronts what has changed.
@@ -121,6 +122,7 @@ func (n *Node) openBrowser(tickets func([]byte) (*logins.Ticket, error)) {
 		Unchallenged: n.cfg.SIP.LoopbackWithoutChallenge, Files: n.files, Spans: n.views.Mentions.Rows.Spans,
 		Provider: n.provider, CreateAccounts: n.cfg.OIDC.CreateAccounts, Metrics: n.browserMetrics, DigestMD5: n.cfg.SIP.DigestMD5,
 		Attempts: &n.attempts, OtherAttempts: n.members.Attempts(n.nodes), Now: n.raft.Now,
+		Mail: n.webMail(), Picture: n.profilePicture, Console: n.consolePath(), ClientVersion: page.Version(),
 		Peers: n.webPeers, CutOff: n.cutOff, PublicURL: n.cfg.PageURL(), Organisation: n.cfg.Organisation, OtherPools: n.otherPages(), Push: n.webPush()})
 	n.browser.Store(f)
 	n.background(f.Run)

@@ -31,7 +31,8 @@ func Addressed(e event.Event) bool { return Written(e) && e.Kind() != event.Kind
 
 // MayHaveLine reports whether the file recipients can have a line for a selected event.
 func MayHaveLine(settings *event.FeedInfo, meta *event.Meta, e event.Event) bool {
-	return NamesRecipients(settings) && Addressed(e) || settings.Adapter == RSMF && meta.Room != "" && !Omits(RSMF, e)
+	inConversation := meta.Room != "" || e.Kind() == event.KindProfileSet
+	return NamesRecipients(settings) && Addressed(e) || settings.Adapter == RSMF && inConversation && !Omits(RSMF, e)
 }
 
 // RecipientLine is a line of the file recipients of a proof. It has what is new at a selected event.

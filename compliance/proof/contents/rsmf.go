@@ -1,6 +1,7 @@
 package contents
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -71,7 +72,7 @@ func NewDayCheck(dir fs.FS, names []string, importedDirect []event.RoomID) *DayC
 }
 
 func dayIn(room event.RoomID, t event.Time) roomDay {
-	return roomDay{room, t.UTC().Format(time.DateOnly)}
+	return roomDay{cmp.Or(room, event.ProfilesID), t.UTC().Format(time.DateOnly)}
 }
 
 // targets returns the days of the messages that an act changes, except for its own day.

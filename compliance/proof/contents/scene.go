@@ -145,6 +145,9 @@ type place struct {
 func (s *Scene) place(id event.RoomID) place { return s.placeWith(id, s.rooms[id]) }
 
 func (s *Scene) placeWith(id event.RoomID, r event.RoomInfo) place {
+	if id == "" {
+		id, r.Name = event.ProfilesID, event.ProfilesName
+	}
 	g := s.categories[r.Category]
 	uri := "ma-chan://" + s.domain + "/" + string(id)
 	return place{r, id, uri, cmp.Or(r.Name, uri), g.Name, g.ChatHistory}

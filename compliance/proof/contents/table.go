@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"parley/log/event"
 )
 
 // table returns the rows of the adapter csv: one for each act, in the order of the log.
@@ -120,7 +122,7 @@ func (c *Cut) row(a *act, v version) item {
 		files = append(files, l.URI)
 	}
 	p := a.place
-	if a.room == "" {
+	if a.room == "" && a.event.Kind() != event.KindProfileSet {
 		p = place{}
 	}
 	if a.what == other {

@@ -10,6 +10,7 @@ import (
 	"crypto/rand"
 	"slices"
 
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -152,4 +153,16 @@ func (g Gate) About(ctx context.Context, room event.RoomID, id uint64) (*history
 		m.DropBody()
 	}
 	return m, nil
+}
+
+// Mentioned returns whom a message mentions by name. The caller must not show them, because that is no read.
+func (g Gate) Mentioned(ctx context.Context, room event.RoomID, id uint64) ([]event.Principal, error) {
+	list, err := g.pool.History(ctx, room, id, id)
+	if len(list) > 0 && list[0].Newest != 0 {
+		list, err = g.pool.History(ctx, room, list[0].Newest, list[0].Newest)
+	}
+	if len(list) == 0 || list[0].ByAdmin || list[0].Importer != "" {
+		return nil, err
+	}
+	return spans.Mentioned(g.pool.State().Spans(list[0].Text, list[0].By, list[0].Offset)), nil
 }

@@ -10,7 +10,8 @@ import (
 )
 
 // Leftovers returns the commands that erase texts which belong to nothing any more: the topics and descriptions of removed
-// rooms, replacement texts that no message has, and reactions to messages that are gone.
+// rooms, replacement texts that no message has, reactions to messages that are gone, and the texts and pictures of
+// cleared profiles.
 // It leaves those that a hold or a shortest retention covers. An empty room means all rooms.
 func (f *Finder) Leftovers(ctx context.Context, s *chat.State, room event.RoomID) (out []*chat.EraseTexts, err error) {
 	rows, err := f.rows(ctx, s)
@@ -30,7 +31,13 @@ func (f *Finder) Leftovers(ctx context.Context, s *chat.State, room event.RoomID
 		if used, err := f.used(ctx, s, room, t); used || err != nil {
 			return err
 		}
-		by, err := holds.cover(room, t)
+		var by *event.Keep
+		var err error
+		if room == "" {
+			by = holds.coverProfile(t)
+		} else {
+			by, err = holds.cover(room, t)
+		}
 		if err == nil && by == nil {
 			out = add(out, s, room, t.offset)
 		}
@@ -40,8 +47,12 @@ func (f *Finder) Leftovers(ctx context.Context, s *chat.State, room event.RoomID
 }
 
 // used reports whether the room of a text still exists, and for a replacement text, whether a message has it.
-// A reaction is used while a hold keeps its message.
+// A reaction is used while a hold keeps its message, and a part of a profile until that profile is cleared.
 func (f *Finder) used(ctx context.Context, s *chat.State, room event.RoomID, t *trace) (bool, error) {
+	if room == "" {
+		author, known := s.People().At(t.by, t.at)
+		return !known || s.ProfileClearedAt(author.ID) < t.offset, nil
+	}
 	if r, ok := s.Room(room); !ok || r.CreatedAt > t.at { // an import can make another room with the same id
 		return false, nil
 	}
@@ -82,6 +93,36 @@ type holdings struct {
 	s     *chat.State
 	rows  projections.Reader
 	keeps map[event.RoomID][]event.Keep
+
+	ofProfiles []event.Keep // nil: not collected yet
+}
+
+// coverProfile returns what covers a text or picture of a profile, or nil. A profile is shown in all rooms, so every
+// room's minimum retention counts, and every hold on its author, whatever rooms it names. A hold on one room as a whole
+// does not.
+func (h *holdings) coverProfile(t *trace) *event.Keep {
+	holds := h.s.Holds()
+	for hold := range holds.All() {
+		period := event.Keep{Hold: hold.Name, From: hold.Info.From, To: hold.Info.To, First: hold.Info.FromOffset}
+		if holds.HasCustodian(hold.Name, t.by, t.at) && period.Covers(t.offset, t.by, t.at) {
+			return &period
+		}
+	}
+	if h.ofProfiles == nil {
+		h.ofProfiles = append([]event.Keep{}, holds.KeepsOf("", "")...)
+		for r := range h.s.Rooms() {
+			h.ofProfiles = append(h.ofProfiles, h.s.Shortest(r.ID).Keeps(h.s.At())...)
+		}
+	}
+	return covering(h.ofProfiles, t)
+}
+
+// covering returns the first of some keeps that covers an event, or nil.
+func covering(keeps []event.Keep, t *trace) *event.Keep {
+	if i := slices.IndexFunc(keeps, func(k event.Keep) bool { return k.Covers(t.offset, t.by, t.at) }); i >= 0 {
+		return &keeps[i]
+	}
+	return nil
 }
 
 // cover returns what covers an event in a room, or nil. Without a room only holds on all rooms count.
@@ -97,10 +138,7 @@ func (h *holdings) cover(room event.RoomID, t *trace) (*event.Keep, error) {
 		}
 		h.keeps[room] = keeps
 	}
-	if i := slices.IndexFunc(keeps, func(k event.Keep) bool { return k.Covers(t.offset, t.by, t.at) }); i >= 0 {
-		return &keeps[i], nil
-	}
-	return nil, nil
+	return covering(keeps, t), nil
 }
 
 // in returns what holds keep in a room. For a removed room all categories count that it was ever in.

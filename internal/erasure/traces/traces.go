@@ -31,6 +31,7 @@ const version = 2
 const (
 	rowUnlogged = 'u' // room, NUL, message id: trace of a message that is in no history
 	rowText     = 't' // room, NUL, offset: trace of event.RoomTexts, a replacement, or a reaction to a removed message
+	// The texts and pictures of profiles are rows of rowText without a room.
 	rowReaction = 'r' // room, NUL, message id, offset: trace of any other reaction
 	rowQuestion = 'q' // NUL, offset: question
 	rowCategory = 'c' // room, NUL, a category that it is or was in
@@ -122,7 +123,9 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 			return err
 		}
 	}
-	if e.Salted && len(event.RoomTexts(e.Event)) > 0 { // otherwise they cannot be erased
+	picture, _ := e.Event.(*event.PictureSet)
+	hasPicture := picture != nil && len(picture.JPEG) > 0
+	if e.Salted && (hasPicture || len(event.RoomTexts(e.Event)) > 0) { // otherwise they cannot be erased
 		row := wire.Marshal(&trace{offset: e.Offset, by: e.By, at: e.At})
 		if err := w.Set(key(rowText, e.Room, e.Offset), row); err != nil {
 			return err
@@ -159,16 +162,34 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 	case *event.MessagesPurged:
 		return forget(w, &e, v.First.MessageID, v.Last.MessageID)
 	case *event.TextsErased:
-		for _, o := range v.Events {
-			if err := errors.Join(w.Delete(key(rowQuestion, "", o)), w.Delete(key(rowText, e.Room, o))); err != nil {
-				return err
-			}
-		}
-		if e.Room != "" {
-			return w.Set(prefix(rowErasure, ""), binary.BigEndian.AppendUint64(nil, uint64(e.Offset)))
-		}
+		return noteErasure(w, &e, v.Events)
 	}
 	return nil
+}
+
+// noteErasure deletes the rows of erased texts, and notes the event if the room state may have had one of them.
+func noteErasure(w projections.Writer, e *event.Envelope, erased []event.Offset) error {
+	rows, ok := w.(projections.ReadWriter)
+	if !ok {
+		return errors.New("internal error: an erasure needs a projections.ReadWriter")
+	}
+	wasInState := e.Room != ""
+	var err error
+	if !wasInState && len(erased) > 0 { // the words of searches, or parts of profiles
+		from, end := span(rowText, "", uint64(erased[0]), uint64(erased[len(erased)-1]))
+		err = each(rows, from, end, func(_ []byte, t *trace) error {
+			_, isErased := slices.BinarySearch(erased, t.offset)
+			wasInState = wasInState || isErased
+			return nil
+		})
+	}
+	for _, o := range erased {
+		err = errors.Join(err, w.Delete(key(rowQuestion, "", o)), w.Delete(key(rowText, e.Room, o)))
+	}
+	if err != nil || !wasInState {
+		return err
+	}
+	return w.Set(prefix(rowErasure, ""), binary.BigEndian.AppendUint64(nil, uint64(e.Offset)))
 }
 
 // noteCategory notes a category that a room is in.

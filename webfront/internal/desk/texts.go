@@ -87,6 +87,9 @@ func (d *Desk) RoomTexts(ctx context.Context, rooms []event.RoomID) ([]OtherText
 	for i := range out {
 		_, exists := d.State.Room(out[i].Room)
 		out[i].RoomName, out[i].RoomRemoved = latest[out[i].Room].Name, !exists
+		if out[i].Room == "" {
+			out[i].RoomName, out[i].RoomRemoved = event.ProfilesName, false
+		}
 	}
 	return out, err
 }

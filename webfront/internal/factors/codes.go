@@ -96,12 +96,15 @@ func hashOf(code string) []byte {
 	return sum[:]
 }
 
-// normalise drops spaces and dashes, and turns capitals and the digits of Arabic keyboards into what codes consist of.
+// normalise drops spaces and dashes. It turns capitals, the digits of Arabic keyboards and the full-width characters of
+// input methods into what codes consist of.
 func normalise(typed string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
 		case unicode.IsSpace(r) || unicode.In(r, unicode.Pd, unicode.Cf):
 			return -1
+		case '\uff01' <= r && r <= '\uff5e': // the full-width forms of ASCII
+			return unicode.ToLower('!' + r - '\uff01')
 		case '\u0660' <= r && r <= '\u0669':
 			return '0' + r - '\u0660'
 		case '\u06f0' <= r && r <= '\u06f9':

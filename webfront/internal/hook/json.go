@@ -36,6 +36,8 @@ type Fields struct {
 	ReplyTo uint64
 	Title   string // of a story; empty for a message
 	Files   []File
+
+	ThreadOnly bool // a reply is not shown in the room
 }
 
 // File is a file that was uploaded before.
@@ -59,12 +61,14 @@ func fieldsOf(source []byte) Fields {
 		Key, Title   optional[string]
 		Alert, Story optional[bool]
 		ReplyTo      optional[uint64] `json:"reply_to"`
+		ThreadOnly   optional[bool]   `json:"thread_only"`
 		Files        optional[[]*File]
 	}
 	if json.Unmarshal(source, &in) != nil {
 		return Fields{}
 	}
 	fields := Fields{Key: in.Key.value, Alert: in.Alert.value, ReplyTo: in.ReplyTo.value}
+	fields.ThreadOnly = in.ThreadOnly.value
 	if in.Story.value {
 		fields.Title = in.Title.value
 	}

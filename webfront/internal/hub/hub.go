@@ -26,7 +26,7 @@ const (
 
 // Hub routes notices. Its methods may be called from any goroutine.
 type Hub struct {
-	// Followers returns the users who wrote in the thread of a reply. Set it before the first run; nil: nobody did.
+	// Followers returns who follows the thread of a reply. Set it before the first run; nil: nobody does.
 	Followers func(room event.RoomID, reply uint64) []event.Principal
 
 	node   event.NodeID

@@ -9,15 +9,12 @@ import (
 	"parley/projections/chat"
 )
 
-// addressees returns the users whom a message mentions, and for a new reply those who wrote in its thread.
-func (h *Hub) addressees(st *chat.State, e *event.Envelope, p *event.Posted) []event.Principal {
-	users := h.named(st, e, p)
+// followers returns who follows the thread of a new reply.
+func (h *Hub) followers(e *event.Envelope, p *event.Posted) []event.Principal {
 	if p.ReplyTo == 0 || p.Replaces.Any() || h.Followers == nil {
-		return users
+		return nil
 	}
-	users = slices.Concat(users, h.Followers(e.Room, p.MessageID))
-	slices.Sort(users)
-	return slices.Compact(users)
+	return h.Followers(e.Room, p.MessageID)
 }
 
 // named returns the users whom a message mentions. Of groups, these are the users who listen on this node.

@@ -21,15 +21,19 @@ type Notice struct {
 }
 
 type (
-	// Mentioned says that a message names the listener's user or is a reply in the user's thread. The user may not be
-	// in the room, nor have the right to read it.
+	// Mentioned says that a message names the listener's user. The user may not be in the room, nor have the right to
+	// read it.
 	Mentioned notices.Posted
+	// Replied is like Mentioned, for a reply in a thread that the user follows.
+	Replied notices.Posted
+	// ThreadMarked says that the user follows a thread, has stopped doing so, or has read it.
+	ThreadMarked struct{ Root uint64 }
 	// Marked says that the user has read, joined, left or muted rooms, on any device.
 	Marked struct {
 		Rooms   []event.RoomID
 		Rewound bool // messages are unread again
 	}
-	// Preferred says that the user has other preferences.
+	// Preferred says that the user has other preferences, or another profile.
 	Preferred struct{}
 	// Asked says that the user can approve a new request. Its number is the offset of the notice.
 	Asked struct{}
@@ -77,6 +81,8 @@ func (n *Notice) size() int {
 	case *notices.Posted:
 		return fixed + len(news.Message.Text)
 	case *Mentioned:
+		return fixed + len(news.Message.Text)
+	case *Replied:
 		return fixed + len(news.Message.Text)
 	case *notices.MessagesRemoved:
 		return fixed + len(news.Text) + item*len(news.Messages)

@@ -2,6 +2,7 @@ package hub
 
 import (
 	"iter"
+	"slices"
 
 	"parley/internal/delivery"
 	"parley/log/event"
@@ -22,9 +23,9 @@ func (h *Hub) route(batch []event.Envelope, before, after *chat.State) {
 	all := noticesOf(h.node, batch, before, after)
 	for i := range batch {
 		e := &batch[i]
-		var named []event.Principal
+		var named, followers []event.Principal
 		if p, ok := e.Event.(*event.Posted); ok {
-			named = h.addressees(after, e, p)
+			named, followers = h.named(after, e, p), h.followers(e, p)
 		}
 		h.mu.Lock()
 		h.follow(e) // first: users who are put out of a room do not hear what follows from that
@@ -32,6 +33,7 @@ func (h *Hub) route(batch []event.Envelope, before, after *chat.State) {
 			h.tell(&all[0])
 		}
 		h.tellUsers(e, named, before)
+		h.tellFollowers(e, followers)
 		h.tellApprovers(e)
 		h.note(e, before)
 		h.notePins(e, before)
@@ -94,6 +96,25 @@ func (h *Hub) tell(of *notices.Notice) {
 	}
 }
 
+// kindsOfMe are the kinds of events by which users change their preferences and their profile.
+var kindsOfMe = []event.Kind{event.KindPreferencesSet, event.KindProfileSet, event.KindPictureSet}
+
+// tellFollowers tells of a reply, and of what a user has done with a thread.
+func (h *Hub) tellFollowers(e *event.Envelope, followers []event.Principal) {
+	var n *Notice
+	if marked, ok := e.Event.(*event.ThreadMarked); ok {
+		n = &Notice{Offset: e.Offset, Room: marked.ForRoom, News: &ThreadMarked{Root: marked.Root}}
+		followers = append([]event.Principal{e.By}, marked.Mentioned...)
+	} else if len(followers) > 0 {
+		n = &Notice{Offset: e.Offset, Room: e.Room, News: &Replied{Event: e, Message: e.Event.(*event.Posted)}}
+	}
+	for _, user := range followers {
+		for l := range h.users.of(user) {
+			l.put(n)
+		}
+	}
+}
+
 // tellUsers sends the notices of an event that only this package has. named are the users whom it mentions.
 func (h *Hub) tellUsers(e *event.Envelope, named []event.Principal, before *chat.State) {
 	if len(named) > 0 {
@@ -108,7 +129,7 @@ func (h *Hub) tellUsers(e *event.Envelope, named []event.Principal, before *chat
 	var own notices.News
 	if rooms := chat.MarkedBy(e, before, h.state); len(rooms) > 0 {
 		own = &Marked{rooms, before.Mark(e.By, rooms[0]).Rewinds != h.state.Mark(e.By, rooms[0]).Rewinds}
-	} else if e.Kind() == event.KindPreferencesSet {
+	} else if slices.Contains(kindsOfMe, e.Kind()) {
 		own = &Preferred{}
 	}
 	if own != nil {

@@ -1,5 +1,5 @@
-// Package notify has the rule for which messages a user wants to be told of, and sends Web Push for them. It tells where a message
-// is, never what it says: devices read it through the gate, which records that.
+// Package notify has the rule for which messages a user wants to be told of, and sends Web Push and mail for them. It
+// tells where a message is, never what it says: devices read it through the gate, which records that.
 package notify
 
 import (
@@ -15,9 +15,14 @@ type Reason string
 // The reasons.
 const (
 	Mention Reason = "mention"
+	Reply   Reason = "reply" // in a thread that the user follows
 	Word    Reason = "word"
 	All     Reason = "all"
 )
+
+// Covers reports whether there is a reason, and it counts for a message. Somebody who wants all messages of a room does
+// not want those that are shown only in their threads.
+func (r Reason) Covers(p *event.Posted) bool { return r != "" && (r != All || !p.Folded()) }
 
 // Wish is what a user wants to be told of in one room. The zero Wish is nothing.
 type Wish struct {

@@ -29,7 +29,7 @@ type Pusher struct {
 	Give   func(context.Context, event.Principal, chat.Command) error // gives the pool a command of a user
 	Logger *slog.Logger
 
-	// Followers returns the users who wrote in the thread of a reply, sorted; nil: nobody did.
+	// Followers returns who follows the thread of a reply, sorted; nil: nobody does.
 	Followers func(room event.RoomID, reply uint64) []event.Principal
 
 	// Only Round uses these.
@@ -171,14 +171,16 @@ type message struct {
 	by       event.Principal
 	mentions []spans.Span
 	folded   func() []byte
+	posted   *event.Posted
 
 	followers []event.Principal // of its thread
 }
 
-// addresses reports whether the message mentions a user, or is a reply in the user's thread.
-func (m *message) addresses(st *chat.State, room event.RoomID, user event.Principal) bool {
+// addresses reports whether the message mentions a user, or is a reply in a thread that the user follows in one of
+// their rooms.
+func (m *message) addresses(st *chat.State, r *chat.Room, user event.Principal) bool {
 	_, follows := slices.BinarySearch(m.followers, user)
-	return follows || st.Mentions(m.mentions, room, user)
+	return follows && st.Listed(r, user) || st.Mentions(m.mentions, r.ID, user)
 }
 
 // read leaves out the messages that were deleted or removed meanwhile.
@@ -188,7 +190,7 @@ func (p *Pusher) read(st *chat.State, r *chat.Room, posts []post) (all []message
 		id := m.MessageID
 		if !slices.Contains(aside, id) {
 			mentions := slices.DeleteFunc(st.Spans(m.Text, m.By, m.offset), func(s spans.Span) bool { return s.Address == "" })
-			one := message{id: id, by: m.By, mentions: mentions}
+			one := message{id: id, by: m.By, mentions: mentions, posted: m.Posted}
 			one.folded = sync.OnceValue(func() []byte { return Fold(m.Posted) })
 			if m.ReplyTo != 0 && p.Followers != nil {
 				one.followers = p.Followers(r.ID, id)
@@ -232,7 +234,7 @@ func (p *Pusher) audience(st *chat.State, r *chat.Room, news []message) map[even
 func newest(st *chat.State, r *chat.Room, user event.Principal, news []message) uint64 {
 	wish := WishOf(st, r, user, false)
 	for _, m := range slices.Backward(news) {
-		if m.by != user && (wish.Mentions && m.addresses(st, r.ID, user) || wish.Of(m.folded) != "") {
+		if m.by != user && (wish.Mentions && m.addresses(st, r, user) || wish.Of(m.folded).Covers(m.posted)) {
 			if mark := st.Mark(user, r.ID); st.Rights(r.ID, user).ReadHistory && !mark.HasSeen(m.id) {
 				return m.id
 			}

@@ -5,6 +5,7 @@ import { iconButton } from "../client/base/parts.js";
 import { labelOf } from "./described.js";
 import { plain } from "./parts.js";
 import { suggest } from "./suggest.js";
+import { isInputMethodKey } from "../client/base/keyboard.js";
 
 /**
  * @typedef {object} Field
@@ -74,7 +75,7 @@ function chips(field, start, attributes) {
   };
   const options = field.suggest && suggest(input, field.suggest, (o) => add([{ ...o, value: o.id ?? o.value }]));
   input.addEventListener("keydown", (e) => {
-    if (e.key === "Enter" && !e.defaultPrevented && input.value.trim()) {
+    if (e.key === "Enter" && !isInputMethodKey(e) && !e.defaultPrevented && input.value.trim()) {
       e.preventDefault();
       add(typed());
     }

@@ -3,6 +3,7 @@
 import { el, fill } from "../client/base/dom.js";
 import { plain } from "./parts.js";
 import { get, may } from "./request.js";
+import { isInputMethodKey } from "../client/base/keyboard.js";
 
 /**
  * @typedef {{value: string, label: string, detail?: string, id?: string}} Option id: means the same as value, whatever others are called
@@ -124,6 +125,9 @@ export function suggest(input, from, take) {
   input.addEventListener("blur", leave);
   list.addEventListener("mousedown", (e) => e.preventDefault()); // the field keeps the focus
   input.addEventListener("keydown", (e) => {
+    if (isInputMethodKey(e)) {
+      return;
+    }
     if (e.key === "ArrowDown" || e.key === "ArrowUp") {
       e.preventDefault();
       const step = e.key === "ArrowDown" ? chosen + 1 : Math.max(chosen, 0) - 1 + options.length;

@@ -129,6 +129,9 @@ function pasteLargeContent() {
     "&#",
     "<a href=https://x.test>y",
     "<td colspan=99>x",
+    "<s>x</s> <b>x</b>",
+    "<s>x ",
+    "<ol><li>x",
   ];
   for (const part of parts) {
     assert.ok(written(many("x "), "<table>" + many(part)).length < 1_000_000, part);
@@ -143,4 +146,40 @@ function pasteLargeContent() {
 // In quadratic time it would take minutes. The timeout of a test does not interrupt synchronous code; that of vm does.
 test("large and malformed content takes linear time", () => {
   runInNewContext("pasteLargeContent()", { pasteLargeContent }, { timeout: 60_000 });
+});
+
+test("struck words stay struck", () => {
+  const cases = [
+    ["We do not accept", "We <s>do not</s> accept", "We ~~do not~~ accept"],
+    ["We do not accept", "We <del>do <b>not</b> </del>accept", "We ~~do not~~ accept"],
+    ["a b c", '<span style="text-decoration: line-through">a <span>b</span></span> <span>c</span>', "~~a b~~ c"],
+    ["one\ntwo", "<strike>one<br>two</strike>", "~~one~~\n~~two~~"],
+    ["a b", '<img style="text-decoration: line-through">a b', "a b"],
+    ["20.00", "<font style='text-decoration:none;text-line-through:none'>20.00</font>", "20.00"],
+    ["https://x.test", '<s><a href="https://x.test">https://x.test</a></s>', "~~https://x.test~~"],
+    ["We ~~do not~~ accept", "We <s>do not</s> accept", "We ~~do not~~ accept"],
+    ["old plan", '<a href="https://x.test"><s>old</s> plan</a>', "[~~old~~ plan](https://x.test)"],
+    ["a\tb\nc\td", "<table><tr><td>a<td><s>b</s><tr><td><s>c</s><td>d", "| a | ~~b~~ |\n| --- | --- |\n| ~~c~~ | d |"],
+  ];
+  for (const [text, html, want] of cases) {
+    assert.equal(written(text, html), want, html);
+  }
+});
+
+test("numbered steps keep their numbers, and bullets add no sign", () => {
+  const cases = [
+    ["<ol><li>stop</li><li><b>st</b>art</li></ol>", "1. stop\n2. start"],
+    ["<ol start=4><li>stop<li value=9>start</ol>", "4. stop\n9. start"],
+    ["<ol><li>stop<ol type=a><li>start</ol></ol>", "1. stop\na. start"],
+    ['<ol><li style="list-style-type: upper-alpha">stop<li style="list-style: none">start</ol>', "A. stop\nstart"],
+    ["<pre><ol><li>stop<li>start</ol></pre>", "stop\nstart"],
+    ["<ol type=i><li>stop<li>start</ol>", "stop\nstart"],
+    ["<ol reversed><li>stop<li>start</ol>", "stop\nstart"],
+    ["<ol><li>stop<ul><li>start</ul></ol>", "1. stop\nstart"],
+    ["<ol><li>stop</ol>start", "1. stop\nstart"],
+  ];
+  for (const [html, want] of cases) {
+    assert.equal(written("stop\nstart", html), want, html);
+  }
+  assert.equal(written("1) stop\n2) start", "<ol><li>stop<li>start</ol>"), "1) stop\n2) start");
 });

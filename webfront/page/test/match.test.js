@@ -1,9 +1,10 @@
 import "./browser.mjs";
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { KeyboardLayout, matcher, Rank } from "../client/search/match.js";
+import { KeyboardLayout, matcher, Rank, spellsOut } from "../client/search/match.js";
 
 test("the whole name comes first, then beginnings", () => {
   const ranks = ["ÖPS", "opsec", "it-ops", "devops", "lobby"].map(matcher("ops"));
@@ -37,4 +38,24 @@ test("a name that was typed on another layout is read as Latin letters", () => {
   layout.learn({ key: "з", code: "KeyP" });
   layout.learn({ key: "ы", code: "KeyS" });
   assert.equal(layout.toLatin("щзы 2"), "ops 2");
+});
+
+test("the page ranks names as the server does", () => {
+  const table = new URL("../../../internal/text/namematch/testdata/ranks.json", import.meta.url);
+  for (const [query, name, want] of JSON.parse(readFileSync(table, "utf8"))) {
+    const rank = matcher(query)(name);
+    assert.equal(rank > Rank.inside ? Rank.none : rank, Rank[want], `${query} in ${name}`);
+  }
+});
+
+test("words after a name are no part of it", () => {
+  for (const [text, name, want] of [
+    ["tom b", "Tom Baker", true],
+    ["moreau claire d", "Claire Dupont-Moreau", true],
+    ["tom t", "Tom Baker", false],
+    ["tom ?", "Tom Baker", false],
+    ["oksana petrov ok", "Oksana Petrov", false],
+  ]) {
+    assert.equal(spellsOut(text, name), want, text);
+  }
 });

@@ -24,7 +24,8 @@ function android(registration) {
     startMessages() {},
   };
   const state = { me: bob, rooms: new Map([["lobby", room()]]), mentions: new Map() };
-  const notices = new Notices({ state, drafts: { read: () => null, write() {} } }, new AbortController().signal);
+  const chat = { state, conversation: { showsNewest: false }, drafts: { read: () => null, write() {} } };
+  const notices = new Notices(chat, new AbortController().signal);
   const notify = (id) => notices.notify({ room: "lobby", messages: [id], people: [bob], reason: "word" });
   return { browser, notices, notify };
 }

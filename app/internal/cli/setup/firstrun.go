@@ -13,12 +13,14 @@ import (
 	"parley/app/internal/pooldir"
 	"parley/internal/adminapi"
 	"parley/internal/objects"
+	"parley/internal/text/mailaddr"
 	"parley/projections/chat/roles"
 )
 
 // Names of what the server begins with.
 const (
 	categoryName = "General"
+	roomName     = "general"
 	feedName     = "archive"
 )
 
@@ -81,11 +83,14 @@ func avoidPrivilegedPorts(l *config.Listen) error {
 	return nil
 }
 
-// fill creates the administrator, the category and the archive feed.
+// fill creates the administrator, the category, a room for everybody and the archive feed.
 func (p *plan) fill(ctx context.Context, client *apiclient.Client) (link adminapi.PasswordLink, err error) {
 	var admin objects.User
-	newUser := apiclient.Request{Method: http.MethodPost, Path: []string{"users"},
-		Body: objects.UserChange{User: &p.admin}}
+	account := objects.UserChange{User: &p.admin}
+	if mailbox, valid := mailaddr.ASCII(p.admin); valid && mailbox == p.admin {
+		account.Email = &p.admin
+	}
+	newUser := apiclient.Request{Method: http.MethodPost, Path: []string{"users"}, Body: account}
 	if err := client.Do(ctx, newUser, &admin); err != nil {
 		return link, fmt.Errorf("--admin: %w", err)
 	}
@@ -101,6 +106,10 @@ func (p *plan) fill(ctx context.Context, client *apiclient.Client) (link adminap
 		{"create the category", http.MethodPost, []string{"categories"},
 			objects.CategoryChange{Name: new(categoryName), AllowedMembers: everybody, Creators: everybody,
 				Invitations: new(true), FileUpload: new(true), ChatHistory: new(true), Direct: new(true)}, &struct{}{}},
+		{"create the first room", http.MethodPost, []string{"rooms"},
+			objects.RoomChange{Name: new(roomName), Category: new(categoryName), Privacy: new("open"),
+				Description: new("Everybody is in this room"), Members: everybody,
+				Managers: &objects.ListChange{Add: []string{address}}}, &struct{}{}},
 		{"create the archive feed", http.MethodPut, []string{"feeds", feedName},
 			adminapi.FeedChange{Adapter: new("jsonl"), Create: true,
 				Options: &map[string]string{"dir": p.archiveDir, "files": "true"}}, &struct{}{}},

@@ -41,6 +41,7 @@ func (p *plan) report(sh *shell.Shell, link adminapi.PasswordLink) error {
 	sh.Say("Configuration  %s", r.Config)
 	sh.Say("Administrator  %s", r.Admin)
 	sh.Say("Category       %s: everybody can create rooms, share files and send direct messages", categoryName)
+	sh.Say("Room           %s, with everybody in it", roomName)
 	sh.Say("Archive        %s, with all messages and files", r.ArchiveDir)
 	sh.Say("Backups        %s, daily and encrypted", r.BackupDir)
 	sayNextSteps(sh, r.ToDo, r.Start)

@@ -233,7 +233,8 @@ func TestTable(t *testing.T) {
 		if strings.Contains(v.Words, " ") && !groups[v.Object()] {
 			t.Errorf("%s: belongs to no group", v.Words)
 		}
-		if slices.Contains([]string{"rm", "clear", "purge", "sign-out-all"}, v.Name()) != (v.Question != "") {
+		asking := []string{"rm", "clear", "clear-profile", "purge", "sign-out-all"}
+		if slices.Contains(asking, v.Name()) != (v.Question != "") {
 			t.Errorf("%s: asks %q", v.Words, v.Question)
 		}
 		if strings.Contains(v.Path, "{}") && v.Arg != One {

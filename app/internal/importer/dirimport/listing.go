@@ -30,7 +30,7 @@ type Object struct {
 
 	Address, AddressFrom                     string // empty: it has none. The attribute is in lower case
 	DisplayName, GivenName, Surname, Company string
-	SID                                      string
+	Title, SID                               string
 	Off                                      bool
 	// Addresses are the values of AddressFrom that the account may go by, if there are several. Address is the first;
 	// their order does not depend on the server's.
@@ -110,7 +110,7 @@ func NewListing(o Options) *Listing {
 var entryAttributes = []string{
 	"objectclass", "objectguid", "entryuuid", "objectsid", originator, "samaccountname", "uid",
 	"primarygroupid", "gidnumber", "member", "uniquemember", "memberuid", "memberurl",
-	"description", "displayname", "cn", "gecos", "mail", "givenname", "sn", "company",
+	"description", "displayname", "cn", "gecos", "mail", "givenname", "sn", "company", "title",
 }
 
 // Attributes returns the attributes that the listing uses. Servers give operational ones only to those who name them.
@@ -201,6 +201,7 @@ func (l *Listing) Entry(name string) error {
 func (l *Listing) account(o *Object, e *entry) {
 	o.DisplayName, o.GivenName = valid(e.first("displayname"), plan.MaxNameBytes), valid(e.first("givenname"), plan.MaxNameBytes)
 	o.Surname, o.Company = valid(e.first("sn"), plan.MaxNameBytes), valid(e.first("company"), plan.MaxNameBytes)
+	o.Title = valid(e.first("title"), plan.MaxNameBytes)
 	o.SID = ldapconn.SID([]byte(cmp.Or(e.first(originator), e.first("objectsid"))))
 	if o.DisplayName == "" {
 		o.DisplayName = valid(e.commonName(), plan.MaxNameBytes)

@@ -169,10 +169,10 @@ type item struct {
 
 // fields are those of an account, group or unit that a directory decides.
 type fields struct {
-	Address                                                     event.Principal
-	Unit                                                        event.UnitID
-	Name, DisplayName, Email, Description, Given, Surname, Firm string
-	Origin                                                      event.Origin
+	Address                                                            event.Principal
+	Unit                                                               event.UnitID
+	Name, DisplayName, Email, Description, Given, Surname, Firm, Title string
+	Origin                                                             event.Origin
 }
 
 // principal returns the item as it will be named.

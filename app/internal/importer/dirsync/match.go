@@ -33,7 +33,7 @@ func (c *comparison) loadPool() {
 	for u := range c.dir.Users() {
 		i := &u.Info
 		it := add(bulk.KindUser, "", u.URI, fields{Address: u.URI, Unit: i.Unit, Name: i.Name, DisplayName: i.DisplayName, Email: i.Email,
-			Given: i.GivenName, Surname: i.Surname, Firm: i.Company, Origin: i.Origin})
+			Given: i.GivenName, Surname: i.Surname, Firm: i.Company, Title: i.Title, Origin: i.Origin})
 		if i.ID.FromDirectory() {
 			it.id = string(i.ID)
 		}
@@ -65,6 +65,9 @@ func (c *comparison) take(it *item, o *dirimport.Object) {
 	default:
 		f.DisplayName, f.Email, f.Given, f.Surname, f.Firm = o.DisplayName, o.Email, o.GivenName, o.Surname, o.Company
 		f.Origin.Off, f.Origin.SID, f.Origin.AddressFrom = o.Off, o.SID, it.old.Origin.AddressFrom
+		if c.before.Uses(event.Format05) {
+			f.Title = o.Title
+		}
 		c.keepOutIfUnsure(it)
 	}
 }

@@ -197,6 +197,9 @@ func (it *item) row(joins []*item) bulk.Row {
 	}
 	r.DisplayName, r.Email, r.Description, r.GivenName, r.Surname, r.Company, r.Origin = f.DisplayName, f.Email, f.Description, f.Given, f.Surname, f.Firm, f.Origin
 	r.Has = bulk.HasName | bulk.HasUnit | bulk.HasDisplayName | bulk.HasEmail | bulk.HasDescription | bulk.HasGivenName | bulk.HasSurname | bulk.HasCompany | bulk.HasOrigin
+	if f.Title != it.old.Title {
+		r.Title, r.Has = f.Title, r.Has|bulk.HasTitle
+	}
 	return r
 }
 

@@ -1,6 +1,7 @@
 package archives
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"slices"
@@ -113,4 +114,13 @@ func (a *Archives) mailServer(name string) (compliance.MailServer, error) {
 		}
 	}
 	return compliance.MailServer{}, fmt.Errorf("the configuration of node %s has no mail server %q; add it under mail_servers", a.Pool.Node(), name)
+}
+
+// SendMail sends one message through the server that the configuration has for mail to users.
+func (a *Archives) SendMail(ctx context.Context, from, to string, message []byte) error {
+	server, err := a.mailServer(a.Config.Mail.Server)
+	if err != nil {
+		return err
+	}
+	return eml.Send(ctx, server, from, to, message)
 }

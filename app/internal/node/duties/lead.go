@@ -145,7 +145,8 @@ func (a *Agent) EraseLeftovers(ctx context.Context, guard func() error) {
 			_, err = a.Submit(ctx, commands[i])
 		}
 		if err != nil && ctx.Err() == nil {
-			a.Logger.Warn("topics of removed rooms or replacement texts could not be erased; the node tries again", "error", err)
+			a.Logger.Warn("texts of removed rooms, replaced messages or cleared profiles could not be erased; "+
+				"the node tries again", "error", err)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package views
 
 import (
 	"context"
+	"errors"
 
 	"parley/internal/base/shortage"
 	"parley/internal/base/wait"
@@ -41,14 +42,18 @@ func (v *Views) purgeIndex(ctx context.Context, to event.Offset) error {
 	return err
 }
 
-// purgeSnapshots takes the topics and descriptions of removed rooms out of the snapshots of the room state. Reading them
-// takes seconds in a large pool, so it is done only if other texts than those of messages were erased.
+// purgeSnapshots takes the texts of removed rooms and cleared profiles out of the snapshots of the room state. Reading
+// them takes seconds in a large pool, so it is done only if other texts than those of messages were erased.
 func (v *Views) purgeSnapshots(ctx context.Context, to event.Offset) error {
 	purged := min(v.snapshotsPurged, v.log.Erased()) // a text that was spared may have been erased only now
 	if last, err := v.Finder.LastErasure(); err != nil || last <= purged {
 		return err
 	}
-	err := v.Snapshots.Rewrite(ctx, to, v.forgetErasedTexts)
+	err := v.Snapshots.Rewrite(ctx, to, func(old *chat.State) (bool, error) {
+		ofRooms, roomsErr := v.forgetErasedTexts(old)
+		ofProfiles, profilesErr := v.forgetErasedProfiles(old)
+		return ofRooms || ofProfiles, errors.Join(roomsErr, profilesErr)
+	})
 	if err == nil {
 		v.snapshotsPurged = to
 	}
@@ -76,4 +81,24 @@ func (v *Views) forgetErasedTexts(old *chat.State) (changed bool, err error) {
 		old.ForgetTexts(id)
 	}
 	return len(erased) > 0, nil
+}
+
+// forgetErasedProfiles takes the titles and statuses that the log has erased out of an earlier room state.
+func (v *Views) forgetErasedProfiles(old *chat.State) (changed bool, err error) {
+	now := v.State()
+	for u := range old.Users() {
+		profile := old.Profile(u.URI)
+		if profile.Title == "" && profile.Status == "" || now.Profile(u.URI).Texts == profile.Texts {
+			continue
+		}
+		run, err := v.log.Read(profile.Texts, 1)
+		if err != nil {
+			return false, err
+		}
+		if len(run) > 0 && run[0].Erased {
+			old.ForgetProfileTexts(u.URI)
+			changed = true
+		}
+	}
+	return changed, nil
 }

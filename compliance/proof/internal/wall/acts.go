@@ -39,7 +39,7 @@ func (c *Check) watch(e *event.Head) {
 			c.adminShown(e, v.Shown)
 		}
 	default:
-		if e.Kind().Traits().Content == event.ContentRoomText {
+		if e.Kind().Traits().Content == event.ContentRoomText && e.Room != "" {
 			c.act(e, "wrote a text", e.Room)
 		}
 	}

@@ -40,6 +40,7 @@ const (
 	HasEnabled
 	HasMembers
 	HasOrigin
+	HasTitle
 )
 
 // Row is one account, group or organisational unit of an import. Accounts are found by ID or else by Address, groups by
@@ -77,6 +78,8 @@ type Row struct {
 	Leaves []string     `wire:"25"` // groups, as principals, from which the account or group is removed
 	// principals that are added to the group with the ID. Such a row says nothing else, and a group can have several
 	Joining []string `wire:"26"`
+
+	Title string `wire:"27"` // of an account
 }
 
 // BadRow is an invalid row.
@@ -249,6 +252,7 @@ func (m *importer) user(r *Row) *plan.Fault {
 	set(r, HasGivenName, &info.GivenName, r.GivenName)
 	set(r, HasSurname, &info.Surname, r.Surname)
 	set(r, HasCompany, &info.Company, r.Company)
+	set(r, HasTitle, &info.Title, r.Title)
 	set(r, HasEnabled, &info.Enabled, r.Enabled)
 	set(r, HasOrigin, &info.Origin, r.Origin)
 	return m.PutUser(who, info, r.Secret)

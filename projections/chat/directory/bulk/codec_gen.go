@@ -30,4 +30,5 @@ func (m *Row) Code(c *wire.Coder) {
 	c.Sub(24, m.Origin.Code)
 	wire.Strs(c, 25, &m.Leaves)
 	wire.Strs(c, 26, &m.Joining)
+	wire.Str(c, 27, &m.Title)
 }

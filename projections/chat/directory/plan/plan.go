@@ -288,7 +288,8 @@ func (p *Plan) PutUser(who event.Principal, info event.UserInfo, secret event.Se
 	}
 	if f := lines(MaxNameBytes, [2]string{"the display name", info.DisplayName}, [2]string{"the e-mail address", info.Email},
 		[2]string{"the name in the directory", info.Name}, [2]string{"the given name", info.GivenName}, [2]string{"the surname", info.Surname},
-		[2]string{"the company", info.Company}, [2]string{"the realm of the password", secret.Realm}); f != nil {
+		[2]string{"the company", info.Company}, [2]string{"the title", info.Title},
+		[2]string{"the realm of the password", secret.Realm}); f != nil {
 		return f
 	}
 	if len(secret.HA1SHA256) > maxHashBytes || len(secret.HA1MD5) > maxHashBytes || len(secret.Sealed) > maxSealedBytes {

@@ -6,6 +6,19 @@ import (
 	"parley/log/wire"
 )
 
+func (m *Profile) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.user)
+	wire.Str(c, 2, &m.Title)
+	wire.Str(c, 3, &m.Status)
+	wire.Uint(c, 4, &m.Picture)
+	wire.Uint(c, 5, &m.Texts)
+}
+
+func (m *clearing) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.person)
+	wire.Uint(c, 2, &m.offset)
+}
+
 func (m *preferences) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.user)
 	c.Sub(2, m.Preferences.Code)

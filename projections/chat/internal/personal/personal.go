@@ -1,4 +1,5 @@
-// Package personal stores what users keep for themselves on all devices: preferences and contact lists.
+// Package personal stores what users keep for themselves on all devices: preferences and contact lists. It also
+// stores their profiles.
 package personal
 
 import (
@@ -6,6 +7,8 @@ import (
 	"parley/log/wire"
 	"parley/projections/chat/table"
 )
+
+const skipScheme = len("sip:") // all users have it
 
 // preferences is the row of a user who has chosen something.
 type preferences struct {
@@ -32,7 +35,6 @@ type Book struct {
 
 // New returns an empty book. The arguments are the row prefixes of its two tables.
 func New(preferenceRows, contactRows byte) Book {
-	const skipScheme = len("sip:")
 	return Book{
 		preferences: table.NewKeyed(preferenceRows, skipScheme,
 			func(p *preferences) event.Principal { return p.user }, (*preferences).code),

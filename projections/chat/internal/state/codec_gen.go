@@ -229,4 +229,5 @@ func (m *tally) code(c *wire.Coder) {
 	wire.Uints(c, 10, &m.runs)
 	wire.Uints(c, 11, &m.removed)
 	wire.Uints(c, 12, &m.gaps)
+	wire.Uints(c, 13, &m.folded)
 }

@@ -166,6 +166,7 @@ func (s *State) userRemoved(e *event.Envelope, v *event.UserRemoved, save Saver)
 		s.SettingTable.Drop(save, &p)
 	}
 	s.Personal.Forget(save, v.User)
+	s.Profiles.Forget(save, v.User)
 	s.moveCrossings(save, v.User, "")
 	s.Book.Forget(save, v.User)
 	s.Reg.Forget(save, v.User)

@@ -50,6 +50,10 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 	s.foldPins(&e, save)
 	s.foldClock(&e, save)
 	s.factorsFollowAccount(e.Event, save)
+	switch e.Event.(type) {
+	case *event.UserCreated, *event.UserChanged, *event.UserRenamed, *event.UserRemoved:
+		s.AccountsChanged = e.Offset
+	}
 	if awaited {
 		s.FeedTable.Note(&e, s.Head.Awaited, save)
 		s.Head.Awaited = e.Offset
@@ -156,8 +160,11 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.marked(e, v, save)
 	case *event.Delivered:
 		return s.delivered(e, v, save)
-	case *event.PreferencesSet, *event.ContactsChanged:
+	case *event.PreferencesSet, *event.ContactsChanged, *event.ProfileSet, *event.PictureSet:
 		return s.foldPersonal(e, save)
+	case *event.ProfileCleared:
+		s.Profiles.Clear(save, v, e.Offset)
+		return nil
 	case *event.StatusPublished:
 		return s.foldSignIn(e, save)
 	case *event.SettingPublished, *event.SettingRemoved:

@@ -25,6 +25,9 @@ func (s *State) messageImported(e *event.Envelope, v *event.MessageImported, sav
 	}
 	t.skipToFloor(s.IDFloor())
 	t.came(e.Offset, v.MessageID, v.Replaces)
+	if v.Folded() {
+		t.addFolded(v.MessageID)
+	}
 	t.Imported = v.MessageID
 	s.Tallies.Put(save, t)
 	s.HoldTable.Came(save, e)

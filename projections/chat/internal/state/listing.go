@@ -48,8 +48,8 @@ func (s *State) Markers(room event.RoomID) iter.Seq[event.Principal] {
 }
 
 // ReadUpTo returns the id of the last message of a room that counts as read by a user. The later ones are unread, but for Room.Aside,
-// Room.Unposted and Room.Removed. Nothing is unread in a room that is not Listed, and nothing from before the user's
-// time.
+// Room.Unposted, Room.Removed and Room.Folded. Nothing is unread in a room that is not Listed, and nothing from before
+// the user's time.
 func (s *State) ReadUpTo(r *Room, user event.Principal) uint64 {
 	m := s.Mark(user, r.ID)
 	read := m.Read
@@ -73,8 +73,23 @@ const maxRemovedRuns = 128
 
 // Removed returns the ranges of ids that administrators have removed or that have expired, both ends included, as far as they end
 // after an id. It has none from before format 0.3.
-func (r *Room) Removed(after uint64) (out [][2]uint64) {
-	for run := range slices.Chunk(r.removed, 2) {
+func (r *Room) Removed(after uint64) [][2]uint64 { return rangesAfter(r.removed, after) }
+
+// Folded is Removed for the replies that are shown only in their threads. They do not make the room unread.
+func (r *Room) Folded(after uint64) [][2]uint64 { return rangesAfter(r.folded, after) }
+
+// addFolded adds the newest message to Room.Folded.
+func (t *tally) addFolded(id uint64) {
+	if last := len(t.folded) - 1; last > 0 && t.folded[last] == id-1 {
+		t.folded = slices.Concat(t.folded[:last], []uint64{id})
+		return
+	}
+	t.folded = slices.Concat(t.folded[max(0, len(t.folded)-2*(maxRemovedRuns-1)):], []uint64{id, id})
+}
+
+// rangesAfter returns those of some ranges that end after an id. ends has the first and the last id of each.
+func rangesAfter(ends []uint64, after uint64) (out [][2]uint64) {
+	for run := range slices.Chunk(ends, 2) {
 		if run[1] > after {
 			out = append(out, [2]uint64(run))
 		}

@@ -19,6 +19,9 @@ func (s *State) posted(e *event.Envelope, v *event.Posted, save Saver) error {
 	}
 	t.skipToFloor(s.IDFloor())
 	t.came(e.Offset, v.MessageID, v.Replaces)
+	if v.Folded() {
+		t.addFolded(v.MessageID)
+	}
 	s.Tallies.Put(save, t)
 	s.HoldTable.Came(save, e)
 	return nil

@@ -77,6 +77,7 @@ func (s *State) userRenamed(e *event.Envelope, v *event.UserRenamed, save Saver)
 		s.putMark(save, &m)
 	}
 	s.Personal.Rename(save, v.User, to)
+	s.Profiles.Rename(save, v.User, to)
 	s.moveSides(save, v.User, to)
 	s.moveCrossings(save, v.User, to)
 	s.Book.Rename(save, v.User, to)
@@ -157,6 +158,9 @@ func (s *State) Contradicts(f *event.FormerAddressImported) bool {
 
 // foldPeople follows an event that may change whose an address is or was.
 func (s *State) foldPeople(e *event.Envelope, name string, save Saver) {
+	if v, ok := e.Event.(*event.UserChanged); ok {
+		s.Profiles.ChangeID(save, s.PeopleTable.ID(v.User), v.Info.ID)
+	}
 	s.PeopleTable.Fold(e, name, save)
 	s.HoldTable.Follow(&s.PeopleTable, e)
 }

@@ -11,7 +11,12 @@ func (s *State) foldPersonal(e *event.Envelope, save Saver) error {
 	if u == nil {
 		return contradiction("there is no user %s", e.By)
 	}
-	s.Personal.Fold(save, u.URI, e.Event)
+	switch e.Event.(type) {
+	case *event.ProfileSet, *event.PictureSet:
+		s.Profiles.Fold(save, u.URI, e)
+	default:
+		s.Personal.Fold(save, u.URI, e.Event)
+	}
 	return nil
 }
 

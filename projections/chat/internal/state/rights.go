@@ -96,11 +96,12 @@ func (s *State) RightsBy(dir membership, r *Room, u *User) Rights {
 }
 
 // gate holds the fields of a room that decide about rights, so that a check compares no strings.
-type gate struct{ Open, secret, auditorium, disabled, direct bool }
+type gate struct{ Open, secret, auditorium, disabled, direct, readOnly bool }
 
 func GateOf(info *event.RoomInfo) gate {
 	return gate{Open: info.Privacy == event.PrivacyOpen, secret: info.Privacy == event.PrivacySecret,
-		auditorium: info.Type == event.RoomAuditorium, disabled: info.Disabled, direct: info.Direct != 0}
+		auditorium: info.Type == event.RoomAuditorium, disabled: info.Disabled, direct: info.Direct != 0,
+		readOnly: info.ReadOnly}
 }
 
 // Hides reports whether a user with these rights may not know that the room exists.
@@ -122,7 +123,7 @@ func RightsIn(g gate, cat *CategoryRow, user *User, in []directory.Ref, role eve
 		return r
 	}
 	r.Join, r.ReadHistory = enters, enters
-	r.Post = enters && (!g.auditorium || r.Presenter) && (!g.direct || cat.Info.Direct)
+	r.Post = enters && !g.readOnly && (!g.auditorium || r.Presenter) && (!g.direct || cat.Info.Direct)
 	return r
 }
 

@@ -32,6 +32,7 @@ type Room struct {
 	runs         []uint64     // first and last id of each import; the last one ends at LastImported. Shared: do not change it
 	removed      []uint64     // first and last id of each range of Removed. Shared too
 	gaps         []uint64     // first and last id of each gap before LastMessage. Shared too
+	folded       []uint64     // first and last id of each range of Folded. Shared too
 	idFloor      uint64       // State.IDFloor
 }
 
@@ -194,7 +195,7 @@ func (s *State) room(r *Room) Room {
 	v := *r
 	v.idFloor = s.Head.idFloor
 	if t := s.Tallies.Get(r.ID); t != nil {
-		v.gaps = t.gaps
+		v.gaps, v.folded = t.gaps, t.folded
 		v.LastNew, v.aside, v.LastImported, v.runs, v.removed = t.lastNew, t.aside, t.Imported, t.runs, t.removed
 		v.LastMessage, v.Participants, v.Quiet, v.FileBytes = t.LastMessage, t.Participants, t.quiet, t.FileBytes
 	}
@@ -265,6 +266,7 @@ type tally struct {
 	runs         []uint64     `wire:"10"` // as in Room
 	removed      []uint64     `wire:"11"` // as in Room
 	gaps         []uint64     `wire:"12"` // as in Room
+	folded       []uint64     `wire:"13"` // as in Room
 	sessions     occupancy    `wire:"-"`  // not in the row: they have rows of their own
 }
 

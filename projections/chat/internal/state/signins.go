@@ -95,7 +95,7 @@ func (s *State) Displaced(user event.Principal, door event.Door, at event.Time) 
 			if n++; n == 1 || x.Offset < oldest.Offset {
 				oldest = x
 			}
-			if door == event.DoorBot && s.RoomTable.Get(x.ForRoom) == nil {
+			if door == event.DoorBot && x.ForRoom != "" && s.RoomTable.Get(x.ForRoom) == nil {
 				useless = x.SignIn
 			}
 		}

@@ -48,6 +48,7 @@ type State struct {
 	promises      table.Keyed[event.RoomID, promises]
 
 	Personal   personal.Book // preferences and contact lists
+	Profiles   personal.Profiles
 	Enrolments table.Keyed[event.Principal, Enrolment]
 	factorRule table.Keyed[string, factorRule] // one row, or none
 
@@ -68,6 +69,8 @@ type State struct {
 	SettingsIn    table.Index[PublishedSetting] // those of marks, by room
 	Sides         *sideIndex
 	crossingEnds  event.Time // the first end of a crossing; 0: there is none
+
+	AccountsChanged event.Offset // no account was created, changed or removed after it
 }
 
 // head is the position in the log and the fields of the pool itself.
@@ -126,6 +129,7 @@ func NewState() *State {
 		Bindings:  table.NewKeyed(rowBinding, skipScheme, func(b *Binding) event.Principal { return b.User }, (*Binding).code),
 
 		Personal: personal.New(rowPreferences, rowContacts),
+		Profiles: personal.NewProfiles(rowProfile, rowProfileClearing),
 
 		ApprovalRuleTable: table.NewKeyed(RowApprovalRule, 0, func(*ApprovalRule) string { return "" },
 			(*ApprovalRule).code),
@@ -185,7 +189,7 @@ func (s *State) CopyTo(c *State) {
 	c.SettingTable, c.SettingsIn = s.SettingTable.Copy(), s.SettingsIn.Copy()
 	c.MarkTable, c.MarksIn, c.MarkCounts = s.MarkTable.Copy(), s.MarksIn.Copy(), s.MarkCounts.Copy()
 	c.signIns, c.endings, c.Bindings = s.signIns.Copy(), s.endings.Copy(), s.Bindings.Copy()
-	c.Personal = s.Personal.Copy()
+	c.Personal, c.Profiles = s.Personal.Copy(), s.Profiles.Copy()
 	c.Enrolments, c.factorRule = s.Enrolments.Copy(), s.factorRule.Copy()
 	c.ApprovalRuleTable, c.ApprovalTable = s.ApprovalRuleTable.Copy(), s.ApprovalTable.Copy()
 	c.WallTable, c.crossings = s.WallTable.Copy(), s.crossings.Copy()

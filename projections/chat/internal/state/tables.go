@@ -86,7 +86,10 @@ const (
 
 	rowContacts byte = 75
 
-	rowLast = rowContacts
+	rowProfile         byte = 76
+	rowProfileClearing byte = 77
+
+	rowLast = rowProfileClearing
 )
 
 var (
@@ -115,6 +118,7 @@ func (s *State) tables() map[byte]table.Rows {
 	all[rowWall], all[rowCrossers] = s.WallTable, s.crossings
 	all[rowPromises] = s.promises
 	all[rowPreferences], all[rowContacts] = s.Personal.Rows()
+	all[rowProfile], all[rowProfileClearing] = s.Profiles.Rows()
 	all[rowEnrolment], all[rowFactorRule] = s.Enrolments, s.factorRule
 	all[RowOwner] = s.PeopleTable.Rows()
 	all[RowApprovalRule], all[RowApproval] = s.ApprovalRuleTable, s.ApprovalTable
@@ -246,6 +250,7 @@ func (s *State) reindex() error {
 	s.HoldTable.Link(&s.PeopleTable)
 	s.indexWalls()
 	s.timeCrossings()
+	s.AccountsChanged = s.Head.Offset
 	s.linkGrants()
 	s.linkSessions()
 	s.linkMarks()

@@ -16,6 +16,7 @@ import (
 	"parley/internal/objects"
 	"parley/internal/siptrace"
 	"parley/internal/threads"
+	"parley/internal/usermail"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -163,6 +164,8 @@ type Options struct {
 	Relay func(w http.ResponseWriter, r *http.Request, to adminapi.Member)
 	// PageURL returns the address of the chat page, without the last slash; nil: links to it cannot be made.
 	PageURL func() string
+	// Mail sends invitations; nil: the pool sends no mail to its users.
+	Mail *usermail.Sender
 	// Examine returns the findings of `parley doctor`; nil: there are none.
 	Examine func([]adminapi.NodeStatus, []adminapi.Machine, []adminapi.FeedStatus) []adminapi.Finding
 	// Trace traces the SIP messages of this node; nil: it cannot be traced.

@@ -8,6 +8,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/mentions"
+	"parley/projections/notices"
 	"parley/webfront/browser/internal/view"
 	"parley/webfront/internal/hub"
 )
@@ -56,7 +57,7 @@ func (p *Stream) state(st *chat.State) *Told {
 	listable := st.Listable(p.user)
 	t := &Told{Type: "state", Me: new(view.MeOf(st, p.user)), IDFloor: st.IDFloor()}
 	t.Mentions = p.loadMentions(st, mentions.Query{Listable: listable})
-	t.Replies = p.repliesAmong(t.Mentions)
+	t.Followed = p.loadUnreadThreads(st)
 	for _, list := range p.relist(st, p.candidates(listable), false) {
 		t.Rooms = list.Rooms
 	}
@@ -79,7 +80,7 @@ func (p *Stream) marked(st *chat.State, m *hub.Marked) []Told {
 		return p.relist(st, m.Rooms, true)
 	}
 	all := p.loadMentions(st, mentions.Query{Rooms: m.Rooms})
-	return append(p.relist(st, m.Rooms, true), Told{Type: "mentions", Mentions: all, Replies: p.repliesAmong(all)})
+	return append(p.relist(st, m.Rooms, true), Told{Type: "mentions", Mentions: all})
 }
 
 // digest returns the events for what has changed in the list.
@@ -101,10 +102,11 @@ func (p *Stream) digest(st *chat.State, d *hub.Digest) (out []Told) {
 			out = append(out, Told{Type: "access"}) // a view may show messages of lost rooms that are not listed
 		}
 		if out = append(out, p.relist(st, p.candidates(listable), false)...); len(found) > 0 {
-			out = append(out, Told{Type: "mentions", Mentions: found, Replies: p.repliesAmong(found)})
+			out = append(out, Told{Type: "mentions", Mentions: found})
 		}
 	}
 	last, aside := map[event.RoomID]uint64{}, map[event.RoomID][]uint64{}
+	folded := map[event.RoomID][]uint64{}
 	for _, g := range d.Grown {
 		known, listed := p.listed[g.Room]
 		if !listed || !st.Rights(g.Room, p.user).See {
@@ -114,6 +116,11 @@ func (p *Stream) digest(st *chat.State, d *hub.Digest) (out []Told) {
 			last[g.Room] = g.Last
 		}
 		out = append(out, p.wanted(st, g.Room, false, g.Posts...)...)
+		for _, n := range g.Posts {
+			if m := n.News.(*notices.Posted).Message; m.Folded() && m.MessageID > known {
+				folded[g.Room] = append(folded[g.Room], m.MessageID)
+			}
+		}
 		for _, m := range g.Corrections {
 			if m.MessageID <= known {
 				continue
@@ -128,7 +135,7 @@ func (p *Stream) digest(st *chat.State, d *hub.Digest) (out []Told) {
 		out = append(out, Told{Type: "aside", Aside: aside})
 	}
 	if len(last) > 0 {
-		out = append(out, Told{Type: "last", Last: last})
+		out = append(out, Told{Type: "last", Last: last, Folded: folded})
 	}
-	return append(out, p.unmentioned(st, d)...)
+	return slices.Concat(out, p.unmentioned(st, d), p.recounted(st, d))
 }

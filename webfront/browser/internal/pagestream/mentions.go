@@ -18,7 +18,7 @@ func (p *Stream) loadMentions(st *chat.State, query mentions.Query) map[event.Ro
 		room, _ := st.Room(id)
 		return view.UnseenWindow(st, &room, p.user)
 	}
-	found, _ := p.reader.FindMentions(p.ctx, p.user, query)
+	found, _ := p.reader.FindMentions(p.user, query)
 	for room, ids := range found {
 		p.mentions[room] = slices.Clone(ids)
 	}
@@ -47,7 +47,7 @@ func (p *Stream) mentioned(st *chat.State, m *hub.Mentioned) []Told {
 		return nil
 	}
 	if m.Message.Replaces.Any() {
-		if still, _ := p.reader.StillMentioned(p.ctx, p.user, e.Room, []uint64{id}); len(still) == 0 {
+		if still, _ := p.reader.StillMentioned(p.user, e.Room, []uint64{id}); len(still) == 0 {
 			return nil
 		}
 	}
@@ -55,9 +55,6 @@ func (p *Stream) mentioned(st *chat.State, m *hub.Mentioned) []Told {
 	p.mentions[e.Room] = told[max(0, len(told)-view.MaxUnseen):]
 	mention := Told{Type: "mention", Room: e.Room, People: []view.Person{view.PersonOf(st, e.By)},
 		Messages: []uint64{id}}
-	if m.Message.ReplyTo != 0 {
-		mention.Replies = p.repliesAmong(map[event.RoomID][]uint64{e.Room: {id}})
-	}
 	out := append(p.relist(st, []event.RoomID{e.Room}, false), mention)
 	if r, _ := st.Room(e.Room); notify.WishOf(st, &r, p.user, false).Mentions {
 		out = append(out, notification(st, e, id, notify.Mention))
@@ -72,7 +69,7 @@ func (p *Stream) unmentioned(st *chat.State, d *hub.Digest) (out []Told) {
 		if g.Revised == 0 || len(told) == 0 || told[len(told)-1] < g.Revised {
 			continue
 		}
-		still, complete := p.reader.StillMentioned(p.ctx, p.user, g.Room, told)
+		still, complete := p.reader.StillMentioned(p.user, g.Room, told)
 		gone := slices.DeleteFunc(slices.Clone(told), func(id uint64) bool { return slices.Contains(still, id) })
 		if !complete || len(gone) == 0 {
 			continue
@@ -82,9 +79,4 @@ func (p *Stream) unmentioned(st *chat.State, d *hub.Digest) (out []Told) {
 		out = append(out, p.relist(st, []event.RoomID{g.Room}, false)...)
 	}
 	return out
-}
-
-// repliesAmong returns those of some messages that are replies in the user's threads, by room.
-func (p *Stream) repliesAmong(messages map[event.RoomID][]uint64) mentions.Found {
-	return p.reader.RepliesAmong(p.ctx, p.user, messages)
 }

@@ -28,16 +28,21 @@ func (p *Stream) wanted(st *chat.State, room event.RoomID, heard bool, posts ...
 			continue
 		}
 		why := wish.Of(func() []byte { return n.Encoded(hub.Folded, func() []byte { return notify.Fold(m.Message) }) })
-		if why == "" {
+		if !why.Covers(m.Message) {
 			continue
 		}
-		if p.notified == nil {
-			p.notified = map[event.RoomID]uint64{}
-		}
-		if p.notified[room] = id; slices.Contains(p.mentions[room], id) {
+		p.noteNotified(room, id)
+		if slices.Contains(p.mentions[room], id) {
 			return nil
 		}
 		return []Told{notification(st, m.Event, id, why)}
 	}
 	return nil
+}
+
+func (p *Stream) noteNotified(room event.RoomID, id uint64) {
+	if p.notified == nil {
+		p.notified = map[event.RoomID]uint64{}
+	}
+	p.notified[room] = id
 }

@@ -27,7 +27,7 @@ type Told struct {
 	// state: the stream begins. joined, left: somebody came or went. message: somebody posted. removed: messages were removed
 	// or replaced by Text. cleared: read the history again. room: the room or one's rights there have changed. expelled: one
 	// was removed from the room. invited: one is invited. last: rooms of the list have new messages.
-	// mention: the first of People mentions one in a message, or replies in one's thread.
+	// mention: the first of People mentions one in a message. followed: what some threads are to one has changed.
 	// unmentioned: these messages no longer do. gone: rooms have left one's list.
 	// aside: messages in rooms of the list are not unread, as in Room. mentions: these rooms have these unseen ones.
 	// notify: the user wants to be told of a message, for a Reason. me: one's preferences have changed. end: the stream ends.
@@ -56,8 +56,14 @@ type Told struct {
 
 	// Threads come with message and removed: summaries of those that have changed, by the id of their first message.
 	Threads map[uint64]*view.Replies `json:"threads,omitempty"`
-	// Replies come with mention, mentions and state: those of the mentions that are replies in a thread.
+	// Replies was those of the mentions that are replies in a thread.
+	//
+	// Deprecated: it is always empty. Replies count apart from mentions: see Followed.
 	Replies map[event.RoomID][]uint64 `json:"replies,omitempty"`
+	// Followed comes with followed, and with state for the threads that have unread replies.
+	Followed []view.FollowedThread `json:"followed,omitempty"`
+	// Folded comes with last: those of the new messages that are shown only in their threads.
+	Folded map[event.RoomID][]uint64 `json:"folded,omitempty"`
 
 	// Presence has a status by address: connected, away, busy, do_not_disturb, offline, or the empty text if it is
 	// not known.
@@ -86,6 +92,8 @@ type Stream struct {
 	listed   map[event.RoomID]uint64   // the rooms of its list, each with the newest message when it was told of the room
 	mentions map[event.RoomID][]uint64 // the messages that it was told of because they mention the user
 	notified map[event.RoomID]uint64   // the newest message that the user has wanted for another reason
+
+	unreadThreads []view.FollowedThread // that it was told of
 
 	observed []event.Principal // the people of the last presence event,
 	statuses []presence.Status // and what it said of them
@@ -134,6 +142,10 @@ func (p *Stream) Encode(n *hub.Notice) (out []byte) {
 		own = []Told{{Type: "expelled", Room: n.Room, Reason: string(news.Reason)}}
 	case *hub.Mentioned:
 		own = p.mentioned(st, news)
+	case *hub.Replied:
+		own = p.replied(st, news)
+	case *hub.ThreadMarked:
+		own = p.threadChanged(st, n.Room, news.Root)
 	case *hub.Marked:
 		own = p.marked(st, news)
 	case *notices.Posted:

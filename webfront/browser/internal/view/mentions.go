@@ -1,11 +1,8 @@
 package view
 
 import (
-	"errors"
 	"log/slog"
 	"slices"
-
-	"context"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -21,11 +18,8 @@ type MentionFinder interface {
 // MaxUnseen is how many unseen mentions a page is told of in one room: the newest ones.
 const MaxUnseen = chat.MaxSkipped
 
-// FindMentions returns messages that mention the user or are replies in the user's threads, and reports whether the
-// answer is complete.
-func (v *Reader) FindMentions(
-	ctx context.Context, user event.Principal, q mentions.Query,
-) (found mentions.Found, complete bool) {
+// FindMentions returns messages that mention the user, and reports whether the answer is complete.
+func (v *Reader) FindMentions(user event.Principal, q mentions.Query) (found mentions.Found, complete bool) {
 	var err error
 	if finder, ok := v.Pool.(MentionFinder); ok {
 		found, err = finder.NewestMentions(user, q)
@@ -39,7 +33,6 @@ func (v *Reader) FindMentions(
 	if found == nil {
 		found = mentions.Found{}
 	}
-	err = errors.Join(err, v.findReplies(ctx, user, &q, found))
 	if err != nil {
 		v.Logger.Warn("the messages that mention a user cannot be read",
 			slog.String("user", string(user)), slog.String("error", err.Error()))
@@ -65,12 +58,10 @@ func UnseenWindow(st *chat.State, r *chat.Room, user event.Principal) mentions.W
 }
 
 // StillMentioned returns those of some messages of a room that mention the user. ids must not be empty.
-func (v *Reader) StillMentioned(
-	ctx context.Context, user event.Principal, room event.RoomID, ids []uint64,
-) (still []uint64, complete bool) {
+func (v *Reader) StillMentioned(user event.Principal, room event.RoomID, ids []uint64) (still []uint64, complete bool) {
 	window := mentions.Window{First: slices.Min(ids), Last: slices.Max(ids)}
 	window.Accept = func(id uint64) bool { return slices.Contains(ids, id) }
-	found, complete := v.FindMentions(ctx, user, mentions.Query{Rooms: []event.RoomID{room}, PerRoom: len(ids),
+	found, complete := v.FindMentions(user, mentions.Query{Rooms: []event.RoomID{room}, PerRoom: len(ids),
 		Window: func(event.RoomID) mentions.Window { return window }})
 	return found[room], complete
 }

@@ -43,11 +43,14 @@ type Message struct {
 	Replies   *Replies   `json:"replies,omitempty"` // of the thread that begins here
 
 	Thread uint64 `json:"thread,omitempty"` // in a reply: id of the first message of its thread
+	// InThread says that the room does not show the reply. Unlike ThreadOnly, it ends with the first message.
+	InThread bool `json:"in_thread,omitempty"`
 }
 
 // Posted returns a message that was just posted.
 func Posted(st *chat.State, e *event.Envelope, p *event.Posted) Message {
 	return Message{ID: p.MessageID, At: e.At.UTC(), By: AuthorOf(st, e.By, e.At), Title: p.Title, Text: p.Text, Alert: p.Alert, Files: FilesOf(p.Links),
+		InThread: p.Folded() && !p.Replaces.Any(),
 		Replaces: p.Replaces.Original(), Withdrawn: p.Replaces.Withdrawn, Traits: p.Traits, Spans: NewSpans(st, e.Room, p.Text, e.By, e.Offset, e.At)}
 }
 

@@ -8,28 +8,48 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
+	"parley/projections/chat/roles"
 )
 
 // Person is a user.
 type Person struct {
 	Address string `json:"address"`
 	Name    string `json:"name"` // the address if there is no display name
+
+	Picture event.Offset `json:"picture,omitempty"` // the version of the profile picture; 0: there is none
+	Bot     bool         `json:"bot,omitempty"`
+}
+
+// Profile is a person with what colleagues may read about them.
+type Profile struct {
+	Person
+	Title  string `json:"title,omitempty"`
+	Status string `json:"status,omitempty"`
+}
+
+// ProfileOf returns the profile of a user. A title of the account, such as from a directory, goes before the user's.
+func ProfileOf(st *chat.State, p event.Principal) Profile {
+	u, _ := st.User(p)
+	own := st.Profile(p)
+	return Profile{Person: PersonOf(st, p), Title: cmp.Or(u.Info.Title, own.Title), Status: own.Status}
 }
 
 // PersonOf returns a user with today's name.
 func PersonOf(st *chat.State, p event.Principal) Person {
 	u, _ := st.User(p)
-	return NamedPerson(p, u.Info.DisplayName)
+	return NamedPerson(st, p, u.Info.DisplayName)
 }
 
 // AuthorOf returns who had an address at a time.
 func AuthorOf(st *chat.State, p event.Principal, at event.Time) Person {
-	return NamedPerson(st.Author(p, at))
+	author, name := st.Author(p, at)
+	return NamedPerson(st, author, name)
 }
 
 // NamedPerson returns a person with a display name, which may be empty.
-func NamedPerson(p event.Principal, name string) Person {
-	return Person{p.Address(), cmp.Or(name, strings.TrimPrefix(p.Address(), "admin:"))} // administrators have no accounts
+func NamedPerson(st *chat.State, p event.Principal, name string) Person {
+	name = cmp.Or(name, strings.TrimPrefix(p.Address(), "admin:")) // administrators have no accounts
+	return Person{Address: p.Address(), Name: name, Picture: st.Profile(p).Picture, Bot: st.IsBot(p)}
 }
 
 // Me is the user who has signed in, with the limits that matter to clients.
@@ -46,14 +66,29 @@ type Me struct {
 	Password  bool   `json:"password,omitempty"`  // the pool has one of the user
 	Directory string `json:"directory,omitempty"` // name of the one that has the user's password
 	Archived  bool   `json:"archived,omitempty"`  // all rooms are
+
+	Format05   bool   `json:"format_05,omitempty"` // the pool has profiles, archived rooms and the status "away"
+	Title      string `json:"title,omitempty"`
+	Status     string `json:"status,omitempty"`
+	FixedTitle bool   `json:"fixed_title,omitempty"` // it is the account's, and the user cannot change it
+	Email      string `json:"email,omitempty"`
+	HasRole    bool   `json:"has_role,omitempty"`   // the user can use the console
+	MayInvite  bool   `json:"may_invite,omitempty"` // the user may create accounts
 }
 
 // MeOf returns what a user is told about themselves.
 func MeOf(st *chat.State, p event.Principal) Me {
 	l := st.Limits()
 	own, kept := PasswordsOf(st, p)
-	return Me{PersonOf(st, p), st.Domain(), l.MessageSizeLimit, l.MaxFileSizeKB << 10, st.MayOpenDirect(p),
-		preferencesOf(st, p), l.StorySizeLimit, own, kept, archived(st, nil)}
+	u, _ := st.User(p)
+	profile, has := ProfileOf(st, p), st.AdminRoles(p)
+	return Me{
+		Person: profile.Person, Domain: st.Domain(), Direct: st.MayOpenDirect(p), Preferences: preferencesOf(st, p),
+		MessageBytes: l.MessageSizeLimit, FileBytes: l.MaxFileSizeKB << 10, StoryBytes: l.StorySizeLimit,
+		Password: own, Directory: kept, Archived: archived(st, nil),
+		Format05: st.Uses(event.Format05), Title: profile.Title, Status: profile.Status, FixedTitle: u.Info.Title != "",
+		Email: u.Info.Email, HasRole: has != 0, MayInvite: has.May(roles.UserChange),
+	}
 }
 
 // PersonsOf returns users with today's names.

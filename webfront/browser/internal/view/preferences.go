@@ -17,6 +17,8 @@ type Preferences struct {
 	DoNotDisturbUntil *time.Time     `json:"do_not_disturb_until,omitempty"` // it may have passed
 	QuietHours        *QuietHours    `json:"quiet_hours,omitempty"`
 	Saved             []SavedMessage `json:"saved,omitempty"` // the latest first
+
+	NoMail bool `json:"no_mail,omitempty"` // about missed mentions and direct messages
 }
 
 // QuietHours is the part of each day in which a user does not want to be disturbed.
@@ -34,7 +36,7 @@ type SavedMessage struct {
 
 func preferencesOf(st *chat.State, user event.Principal) *Preferences {
 	p := st.Preferences(user)
-	out := &Preferences{Words: p.Words, Theme: p.Theme, Language: p.Language, Notify: p.Notify}
+	out := &Preferences{Words: p.Words, Theme: p.Theme, Language: p.Language, Notify: p.Notify, NoMail: p.NoMail}
 	if p.DoNotDisturbUntil != 0 {
 		out.DoNotDisturbUntil = new(p.DoNotDisturbUntil.UTC())
 	}

@@ -59,6 +59,11 @@ type Room struct {
 
 	Left []Person `json:"left,omitempty"` // those of With whose accounts are disabled or removed
 	Seen []uint64 `json:"seen,omitempty"` // ids after Read that are not unread, because they were in view
+
+	Folds    bool        `json:"folds,omitempty"`     // new replies can be shown only in their threads
+	Folded   [][2]uint64 `json:"folded,omitempty"`    // as Imports, for such replies
+	ReadOnly bool        `json:"read_only,omitempty"` // a manager has archived the room
+	MayAdd   bool        `json:"may_add,omitempty"`   // the user may add colleagues
 }
 
 // RoomOf returns a room as a user sees it.
@@ -72,13 +77,15 @@ func RoomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		addIn = a.Info
 	}
 	frozen := st.Frozen(r.ID)
-	annotated := cat.Info.ChatHistory && st.Uses(event.Format03) && !frozen
+	annotated := cat.Info.ChatHistory && st.Uses(event.Format03) && !frozen && !r.Info.ReadOnly
 	invited := !m.Opened && rights.Member && r.Info.Direct == 0 && st.Invited(r.ID, user)
 	with, left := Others(st, r, user)
 	return Room{ID: r.ID, Name: gate.RoomName(st, r, user), Description: r.Info.Description, Topic: r.Info.Topic, Category: cat.Info.Name, Privacy: string(r.Info.Privacy),
 		Auditorium: r.Info.Type == event.RoomAuditorium, People: r.Participants, Last: r.LastMessage,
 		LastNew: cmp.Or(r.LastNew, r.LastMessage), Read: read, Skipped: m.Skipped, Aside: r.Aside(read),
-		Seen: m.Seen, Imports: r.Unposted(read), ByTime: ByTime(st, r),
+		Folds: Folds(st, r), Folded: r.Folded(read), ReadOnly: r.Info.ReadOnly,
+		MayAdd: st.Uses(event.Format05) && st.MayAddColleagues(r, user),
+		Seen:   m.Seen, Imports: r.Unposted(read), ByTime: ByTime(st, r),
 		Invited: invited, InvitedByName: invited && st.Role(r.ID, user)&event.RoleMember != 0,
 		Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join,
 		Files:       rights.Post && cat.Info.FileUpload,
@@ -116,7 +123,7 @@ func archived(st *chat.State, r *chat.Room) bool {
 // barriers let the user know. A room has none.
 func Others(st *chat.State, r *chat.Room, user event.Principal) (all, left []Person) {
 	for _, partner := range gate.Partners(st, r, user) {
-		p := NamedPerson(partner.User, partner.Name)
+		p := NamedPerson(st, partner.User, partner.Name)
 		all = append(all, p)
 		if partner.Left && apart.Nameable(st, user)(partner.User) {
 			left = append(left, p)

@@ -1,16 +1,15 @@
 package view
 
 import (
+	"cmp"
 	"context"
-	"log/slog"
-	"maps"
-	"math"
 	"slices"
 	"time"
 
+	"parley/internal/access/gate"
 	"parley/internal/threads"
 	"parley/log/event"
-	"parley/projections/mentions"
+	"parley/projections/chat"
 )
 
 // Replies sums up a thread.
@@ -18,7 +17,12 @@ type Replies struct {
 	Offset event.Offset `json:"offset"` // of the last change: answers and events can overtake each other
 	Count  int          `json:"count"`
 	LastAt *time.Time   `json:"last_at,omitempty"` // of the newest reply
+
+	// People wrote the newest replies, the latest first. It is a pointer, because Replies of 0.4 is comparable.
+	People *[]Person `json:"people,omitempty"`
 }
+
+const facesOfThread = 3
 
 // ThreadIndex returns the index of threads, or nil if the pool has none.
 func (v *Reader) ThreadIndex(ctx context.Context) *threads.Index {
@@ -29,12 +33,15 @@ func (v *Reader) ThreadIndex(ctx context.Context) *threads.Index {
 }
 
 // RepliesOf returns the summary of a thread.
-func RepliesOf(thread threads.Thread) *Replies {
+func RepliesOf(index *threads.Index, st *chat.State, room event.RoomID, root uint64) (*Replies, error) {
+	thread, err := index.Thread(room, root)
 	out := &Replies{Offset: thread.Offset, Count: int(thread.Replies)}
-	if thread.LastID != 0 {
-		out.LastAt = new(thread.LastAt.UTC())
+	if err != nil || thread.LastID == 0 {
+		return out, err
 	}
-	return out
+	authors, err := index.RecentAuthors(st, room, root, facesOfThread)
+	out.LastAt, out.People = new(thread.LastAt.UTC()), new(PersonsOf(st, authors))
+	return out, err
 }
 
 // ThreadsOf returns the roots of those of some messages that are in threads, and the summaries by root.
@@ -52,68 +59,88 @@ func (v *Reader) ThreadsOf(ctx context.Context, room event.RoomID, ids []uint64)
 		if sums[root] != nil {
 			continue
 		}
-		thread, err := index.Thread(room, root)
-		if err != nil {
+		if sums[root], err = RepliesOf(index, v.Pool.State(), room, root); err != nil {
 			return nil, nil, err
 		}
-		sums[root] = RepliesOf(thread)
 	}
 	return roots, sums, nil
 }
 
-// findReplies adds the replies in the user's threads to the answer to a query. They count as mentions.
-func (v *Reader) findReplies(
-	ctx context.Context, user event.Principal, q *mentions.Query, found mentions.Found,
-) error {
-	index := v.ThreadIndex(ctx)
-	if index == nil {
-		return nil
-	}
-	person := v.Pool.State().People().Find(user)
-	rooms := q.Rooms
-	if rooms == nil {
-		var err error
-		if rooms, err = index.ThreadRooms(person); err != nil {
-			return err
-		}
-	}
-	for _, room := range rooms {
-		window := mentions.Window{Last: math.MaxUint64}
-		if q.Window != nil {
-			window = q.Window(room)
-		}
-		accept := func(id uint64) bool { return window.Accept == nil || window.Accept(id) }
-		replies, err := index.RepliesFor(person, room, window.First, window.Last, q.PerRoom, accept)
-		if err != nil {
-			return err
-		}
-		if len(replies) > 0 {
-			all := slices.Compact(slices.Sorted(slices.Values(append(replies, found[room]...))))
-			found[room] = all[max(0, len(all)-q.PerRoom):]
-		}
-	}
-	return nil
+// Folds reports whether new replies in a room can be shown only in their threads.
+func Folds(st *chat.State, r *chat.Room) bool {
+	return st.Uses(event.Format05) && r.Info.Direct == 0 && st.ShowsHistory(r.ID)
 }
 
-// RepliesAmong returns those of some messages that are replies in the user's threads, by room.
-func (v *Reader) RepliesAmong(
-	ctx context.Context, user event.Principal, messages map[event.RoomID][]uint64,
-) mentions.Found {
-	if len(messages) == 0 {
-		return nil
+// FollowedThread is what a thread is to one user.
+type FollowedThread struct {
+	Room      event.RoomID `json:"room"`
+	Root      uint64       `json:"root"`
+	Following bool         `json:"following"`
+	From      uint64       `json:"from,omitempty"`   // the folded replies of others from this id on are unread
+	Unread    int          `json:"unread,omitempty"` // their number, up to maxUnreadReplies
+	Offset    event.Offset `json:"offset"`           // all this is at least as new: answers can overtake events
+}
+
+const (
+	maxUnreadReplies = 100
+	// MaxUnreadThreads is how many threads with unread replies a client is told of when it connects: the latest ones.
+	MaxUnreadThreads = 200
+)
+
+// FollowedThread returns what a thread is to a user.
+func (v *Reader) FollowedThread(
+	ctx context.Context, user event.Principal, room event.RoomID, root uint64,
+) (FollowedThread, error) {
+	st := v.Pool.State()
+	index := v.ThreadIndex(ctx)
+	if index == nil {
+		return FollowedThread{Room: room, Root: root}, nil
 	}
-	query := mentions.Query{Rooms: slices.Collect(maps.Keys(messages)), PerRoom: MaxUnseen}
-	query.Window = func(room event.RoomID) mentions.Window {
-		ids := messages[room]
-		if len(ids) == 0 {
-			return mentions.Window{}
+	thread, err := index.ForUser(user, room, root)
+	if err != nil {
+		return FollowedThread{}, err
+	}
+	return WithUnread(index, st, user, thread)
+}
+
+// WithUnread returns a thread of a user with the number of its unread replies.
+func WithUnread(
+	index *threads.Index, st *chat.State, user event.Principal, thread threads.Followed,
+) (out FollowedThread, err error) {
+	out = FollowedThread{Room: thread.Room, Root: thread.Root, Following: thread.Following, Offset: st.Offset()}
+	out.Unread, err = index.CountUnread(thread, st.People().Find(user), maxUnreadReplies)
+	if out.Unread > 0 {
+		out.From = thread.Unread
+	}
+	return out, err
+}
+
+// UnreadThreads returns the threads with unread replies in a user's rooms, the latest first.
+func (v *Reader) UnreadThreads(ctx context.Context, st *chat.State, user event.Principal) ([]FollowedThread, error) {
+	if !st.Uses(event.Format05) {
+		return nil, nil
+	}
+	index := v.ThreadIndex(ctx)
+	if index == nil {
+		return nil, nil
+	}
+	candidates, err := index.UnreadBy(user)
+	slices.SortFunc(candidates, func(a, b threads.Followed) int { return cmp.Compare(b.Since, a.Since) })
+	var unread []FollowedThread
+	for i := 0; i < len(candidates) && len(unread) < MaxUnreadThreads && err == nil; i++ {
+		if !ShowsThreads(st, candidates[i].Room, user) {
+			continue
 		}
-		isAmong := func(id uint64) bool { return slices.Contains(ids, id) }
-		return mentions.Window{First: slices.Min(ids), Last: slices.Max(ids), Accept: isAmong}
+		var thread FollowedThread
+		if thread, err = WithUnread(index, st, user, candidates[i]); thread.Unread > 0 {
+			unread = append(unread, thread)
+		}
 	}
-	replies := mentions.Found{}
-	if err := v.findReplies(ctx, user, &query, replies); err != nil {
-		v.Logger.Warn("the threads of a user cannot be read", slog.String("error", err.Error()))
-	}
-	return replies
+	return unread, err
+}
+
+// ShowsThreads reports whether a user has a room in the list, and may read it. Only then do its threads count.
+func ShowsThreads(st *chat.State, room event.RoomID, user event.Principal) bool {
+	r, _ := st.Room(room)
+	return gate.Searchable(st, room, user) && st.Listed(&r, user)
 }

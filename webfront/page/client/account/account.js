@@ -171,7 +171,8 @@ function signIns() {
     }
   };
   const row = (/** @type {SignIn} */ s) => {
-    const name = s.door === "bot" ? say("Bot in {0}", s.room ?? "?") : client(s.client ?? "") || say("Unknown program");
+    const bot = s.room ? say("Bot in {0}", s.room) : say("Bot");
+    const name = s.door === "bot" ? bot : client(s.client ?? "") || say("Unknown program");
     const since = new Date(s.since).toLocaleString(locales, { dateStyle: "medium", timeStyle: "short" });
     const more = el(
       "small",

@@ -3,6 +3,13 @@
 export const onApple = () => /Mac|iP/u.test(navigator.platform);
 
 /**
+ * isInputMethodKey reports whether a key belongs to an input method, as when Enter confirms a Japanese word. Safari
+ * ends the composition before it reports that key, and then only the key's code reveals it.
+ * @param {KeyboardEvent} e
+ */
+export const isInputMethodKey = (e) => e.isComposing || e.keyCode === 229;
+
+/**
  * shortcutLetter returns the letter that is pressed with Ctrl, or with Command on a Mac. On a layout without Latin
  * letters it is the letter that the key has on a US keyboard.
  * @param {KeyboardEvent} e

@@ -1,6 +1,6 @@
 // The parts that base.css describes: buttons with an icon, initials, empty states, dialogs and menus.
 
-import { button, el } from "./dom.js";
+import { button, el, renew } from "./dom.js";
 import { icon } from "./icons.js";
 import { say } from "../languages/words.js";
 
@@ -41,18 +41,30 @@ export function letters(name) {
   return /^[\p{Lu}\p{N}]+$/u.test(first + last) ? first + last : first;
 }
 
+/** @typedef {{address: string, name: string, picture?: number}} Face picture: the version of the profile picture */
+
 /**
- * initials stands for a person, in a colour that follows from the address.
- * @param {{address: string, name: string}} person @param {"small" | "large" | ""} [size]
+ * initials stands for a person: the profile picture, or else letters in a colour that follows from the address.
+ * @param {Face} person @param {"small" | "large" | ""} [size]
  */
-export function initials({ address, name }, size = "") {
+export function initials(person, size = "") {
+  const { address, name } = person;
   const hash = [...address].reduce((h, c) => Math.imul(h ^ c.charCodeAt(0), 16777619), 2166136261);
-  return el("span", {
-    class: "initials " + size,
-    "aria-hidden": true,
-    "data-letters": letters(name || address),
-    "data-colour": (hash >>> 12) % 8,
-  });
+  const attributes = { "data-of": address, "data-letters": letters(name || address), "data-colour": (hash >>> 12) % 8 };
+  return el("span", { class: "initials " + size, "aria-hidden": true, ...attributes }, ...pictureOf(person));
+}
+
+/** @param {Face} person @returns the person's picture, if there is one. If it cannot be loaded, the letters show. */
+function pictureOf({ address, picture }) {
+  const src = `/chat/v1/people/${encodeURIComponent(address)}/picture?version=${picture}`;
+  return picture ? [el("img", { src, alt: "", loading: "lazy", draggable: "false" })] : [];
+}
+
+/** @param {Face} person as the server has just described them, whose picture may have changed since it was drawn */
+export function renewPictures(person) {
+  for (const face of document.querySelectorAll(`.initials[data-of="${CSS.escape(person.address)}"]`)) {
+    renew(face, ...pictureOf(person));
+  }
 }
 
 /**

@@ -1,8 +1,9 @@
 // What pasted content becomes in the box: cells a table, and links markup with their address. All words come from the
-// plain text of the clipboard. Its HTML says only where links and cells are.
+// plain text of the clipboard. Its HTML says only where links, cells, numbers and struck words are.
 
 import { mostBackticks, pipeTable, tabSeparated } from "./cells.js";
 import { htmlRuns } from "./htmlruns.js";
+import { withMarkup } from "./pastedmarkup.js";
 
 /**
  * @typedef {import("./htmlruns.js").Run & {from: number, to: number}} Located from is -1 if the plain text lacks it
@@ -82,7 +83,7 @@ const comparableAddress = (url) => url.replace(/^(?:https?:\/\/|mailto:)|[/.,;)]
  * @param {string} text @param {Located[]} runs @returns {(Replacement & {cell?: import("./htmlruns.js").Cell})[]}
  */
 function linksOf(text, runs) {
-  const words = text.split(/[\s<>]+/u);
+  const words = text.split(/[\s<>]+|~~/u);
   const shown = new Set(words.filter((word) => /^https?:|^www\.|@/iu.test(word)).map(comparableAddress));
   const links = [];
   for (const [{ href }, parts] of groupBy(runs, (run) => run.anchor)) {
@@ -166,11 +167,12 @@ function withTables(text, grids, links) {
 /**
  * markupOf returns what is to be written for the content of the clipboard. Cells stay as they are if no message could
  * show them as a table.
- * @param {string} text with \n at the ends of lines @param {string} html @param {number} mostBytes of a message
+ * @param {string} plain with \n at the ends of lines @param {string} html @param {number} mostBytes of a message
  * @returns {{text: string, cells: "none" | "table" | "too many"}}
  */
-export function markupOf(text, html, mostBytes) {
-  const runs = html && Math.max(html.length, text.length) <= longest ? locate(text, html) : [];
+export function markupOf(plain, html, mostBytes) {
+  const located = html && Math.max(html.length, plain.length) <= longest ? locate(plain, html) : [];
+  const { text, runs } = withMarkup(plain, located);
   const links = linksOf(text, runs);
   const grids = gridsOf(text, runs, links);
   const count = grids.reduce((sum, grid) => sum + grid.rows.length * grid.width + 2 * grid.links.length, 0);

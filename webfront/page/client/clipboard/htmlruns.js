@@ -1,5 +1,8 @@
-// Reads the HTML of the clipboard as runs of text, with their links and table cells. It builds no elements, so nothing
-// in the HTML is loaded or run, and it takes linear time.
+// Reads the HTML of the clipboard as runs of text, with their links, table cells, numbers and struck words. It builds
+// no elements, so nothing in the HTML is loaded or run, and it takes linear time.
+
+import { Numbering, Striking } from "./htmlformat.js";
+import { attribute, decode } from "./htmltext.js";
 
 /**
  * @typedef {{href: string}} Anchor
@@ -9,34 +12,15 @@
  * @property {number[]} takenUntil for each column, the row in which a merged cell above has ended
  * @property {boolean} [layout] it contains another table, or too many columns
  * @typedef {{table: Table, row: number, column: number}} Cell
- * @typedef {{text: string, anchor?: Anchor, cell?: Cell}} Run
+ * @typedef {import("./htmlformat.js").Item} Item
+ * @typedef {{text: string, anchor?: Anchor, cell?: Cell, item?: Item, struck?: boolean}} Run
  */
 
 const mostColumns = 100;
 
 // Each alternative matches to its end or to the end of the text, so none is tried twice.
 const tokens = /<!--[^]*?(?:-->|$)|<(\/?)([a-z!?][^\s/>]*)((?:[^>"']+|"[^"]*"?|'[^']*'?)*)>?|[^<]+|</giu;
-const attributes = /([^\s=]+)(?:\s*=\s*(?:"([^"]*)"?|'([^']*)'?|(\S*)))?/gu;
 const invisible = new Set(["script", "style", "title", "xml"]);
-const entities = new Map(Object.entries({ amp: "&", lt: "<", gt: ">", quot: '"', apos: "'", nbsp: " " }));
-
-/** @param {string} html @returns {string} the text with characters in the place of their references */
-function decode(html) {
-  return html.replace(/&(?:#(\d{1,7}|x[\da-f]{1,6})|([a-z]{2,4}));/giu, (all, number, name) => {
-    const code = Number("0" + number);
-    return code <= 0x10ffff ? String.fromCodePoint(code) : (entities.get(name) ?? all);
-  });
-}
-
-/** @param {string} source of the attributes of a tag @param {string} name */
-function attribute(source, name) {
-  for (const [, key, double, single, bare] of source.matchAll(attributes)) {
-    if (key.toLowerCase() === name) {
-      return decode(double ?? single ?? bare ?? "");
-    }
-  }
-  return "";
-}
 
 /** @param {Table} table @param {string} source of the cell's attributes @returns {Cell} */
 function addCell(table, source) {
@@ -65,13 +49,20 @@ export function htmlRuns(html) {
   let around = {};
   let skipped = ""; // the invisible element that is open
   let preformatted = false;
+  const striking = new Striking();
+  const numbering = new Numbering();
   for (const [token, closes, tag, source] of html.matchAll(tokens)) {
     const name = closes + tag?.toLowerCase();
     const table = tables.at(-1);
+    if (tag && !skipped) {
+      striking.follow(name, source);
+      numbering.follow(name, source);
+    }
     if (skipped) {
       skipped = name === "/" + skipped ? "" : skipped;
     } else if (!tag) {
-      runs.push({ text: token.startsWith("<!--") ? "" : decode(token), ...around });
+      const text = token.startsWith("<!--") ? "" : decode(token);
+      runs.push({ text, ...around, item: preformatted ? undefined : numbering.item, struck: striking.active });
     } else if (invisible.has(name)) {
       skipped = name;
     } else if (name === "pre" || name === "/pre") {

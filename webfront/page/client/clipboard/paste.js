@@ -92,7 +92,7 @@ export class Paste {
     const notices = {
       table: say("Pasted as a table."),
       "too many": say("Too large for a table."),
-      none: converted ? say("Pasted with the addresses of its links.") : say("Is this a log or code?"),
+      none: converted ? say("Pasted with its links, numbers and struck words.") : say("Is this a log or code?"),
     };
     this.#show(
       notices[cells],

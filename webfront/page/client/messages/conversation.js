@@ -19,13 +19,13 @@ import { saveItem, showSavedSign } from "./saved.js";
 import { Signposts } from "../reading/signposts.js";
 import { unread } from "../reading/unread.js";
 import { say } from "../languages/words.js";
+import { dialogCoversMessages, onUserReturn, userIsIdle, userIsWatching } from "../reading/watching.js";
 
 /** @typedef {import("./timeline.js").Draft} Draft @typedef {import("./timeline.js").Timeline} Timeline */
 
-const away = () => document.hidden || !document.hasFocus();
-
 export class Conversation {
   #fetching = false; // older or newer messages are being fetched
+  #hasReadOn = false; // the user has read unread messages in this view, since it was opened
 
   /**
    * @param {import("../shell/state.js").State} state
@@ -38,6 +38,7 @@ export class Conversation {
    * @param {(room: string) => void} on.refill the timeline lacks messages
    * @param {(room: import("../server/api.js").Room) => void} on.skip the user wants all its messages to count as read
    * @param {(field: import("./dividers.js").Field) => void} on.setUp opens the room's settings at a field
+   * @param {(root: number, how?: import("../threads/thread.js").Opening) => void} on.openThread in the panel
    * @param {() => void} on.back @param {() => void} on.settings
    */
   constructor(state, outbox, signal, on) {
@@ -58,12 +59,14 @@ export class Conversation {
       tell: (why) => this.tell(why),
     });
     this.list = new MessageList({
-      reply: (m) => this.composer.reply(m),
+      reply: (m) => (state.room?.folds ? on.openThread(m.thread ?? m.id, { answer: m }) : this.composer.reply(m)),
+      unreadReplies: (room, root) => state.threads.unread(room.id, root),
+      toEnd: () => this.#toEnd(),
       edit: (m) => this.composer.beginEdit(m),
       withdraw: (m) => this.#withdraw(m),
       retry: (d) => state.line && outbox.retry(state.line, d),
-      sendAnew: (d) => this.#sendAnew(d),
-      rewrite: (d) => this.#rewrite(d),
+      sendAnew: (d) => (d.foldedUnder ? on.openThread(d.foldedUnder) : this.#sendAnew(d)),
+      rewrite: (d) => (d.foldedUnder ? on.openThread(d.foldedUnder) : this.#rewrite(d)),
       discard: (d) => this.#discard(d),
       tell: (why) => this.tell(why),
       saveItem: (m, room) => saveItem(state, room, m),
@@ -72,7 +75,7 @@ export class Conversation {
         return showPreviews(state, view, m);
       },
       unread: (m) => on.unread(state.current ?? "", m.id),
-      markAsRead: () => this.#markAsRead(),
+      markAsRead: () => this.markAsRead(),
       setUp: on.setUp,
       scrolled: () => this.#scrolled(),
       leave: (forward) => (forward ? this.composer : this.header.more).focus({ preventScroll: true }),
@@ -80,7 +83,7 @@ export class Conversation {
     this.signposts = new Signposts({
       toUnread: () => this.#toUnread(),
       toNewest: () => this.toNewest(),
-      markAsRead: () => this.#markAsRead(),
+      markAsRead: () => this.markAsRead(),
     });
     this.unloaded = el("p", { class: "unloaded" }, say("The messages are shown when the connection is back."));
     this.leavers = el("p", { role: "status", class: "banner note leavers" });
@@ -94,13 +97,14 @@ export class Conversation {
       this.unloaded,
       this.signposts.above,
       this.list.view,
+      this.signposts.below,
       this.signposts.newest,
       this.leavers,
       this.said,
       this.composer.view,
     );
     this.composer.takeFilesFrom(this.view);
-    addEventListener("focus", () => this.show(), { signal });
+    onUserReturn(() => this.show(), signal);
     addEventListener("close", () => this.#read(), { signal, capture: true }); // of a dialog
     atMidnight(() => this.show(), signal);
     new ResizeObserver(() => this.#scrolled()).observe(this.list.view);
@@ -112,7 +116,7 @@ export class Conversation {
     return placed ? null : (resumed?.id ?? target);
   }
 
-  /** @returns {import("../shell/navigation.js").Place | null} where the user is; null: no messages are shown yet */
+  /** @returns {import("../reading/readingplace.js").Place | null} where the user is; null: no messages are shown yet */
   get place() {
     const { room } = this.state;
     const { anchor, atEnd } = this.list.viewport;
@@ -121,25 +125,36 @@ export class Conversation {
     }
     const left = unread(room) > 0;
     const message = atEnd && !left ? null : anchor.id;
-    return { room: room.id, message, offset: anchor.offset, read: room.read, rewinds: room.rewinds, unread: left };
+    const { read, rewinds } = room;
+    const visited = this.position.target !== null && !this.#hasReadOn;
+    return { room: room.id, message, offset: anchor.offset, read, rewinds, unread: left, visited };
   }
 
   /** catchingUp reports whether the view has got as far as the unread messages. */
   get catchingUp() {
-    const { room } = this.state;
-    const last = this.list.viewport.onScreen().begun.at(-1) ?? 0;
+    const { room, line } = this.state;
+    const inOrder = this.list.viewport.onScreen().begun.filter((id) => !line?.byTime(line.find(id)));
+    const last = inOrder.at(-1) ?? 0;
     return room !== undefined && unread(room) > 0 && last >= room.read;
   }
 
   /** covered reports whether the messages are out of sight: behind the list of rooms, the panel or a dialog. */
   get #covered() {
-    const dialog = matchMedia("(max-width: 45em)").matches ? "dialog[open]" : "dialog[open]:not(.popup)";
-    return !this.list.viewport.visible || this.panel.covering || document.querySelector(dialog) !== null;
+    return !this.list.viewport.visible || this.panel.covering || dialogCoversMessages();
+  }
+
+  get #watching() {
+    return userIsWatching() && !this.#covered;
+  }
+
+  /** showsNewest reports whether a message that arrives comes into view. */
+  get showsNewest() {
+    return this.list.viewport.atEnd && !this.state.line?.apart;
   }
 
   /**
    * @param {number | null} target the message of the current room to begin at, null: the first unread one
-   * @param {import("../shell/navigation.js").Place} [place] where the user was before
+   * @param {import("../reading/readingplace.js").Place} [place] where the user was before
    */
   open(target, place) {
     this.position = new ReadPosition(this.state.me.address, target, place);
@@ -230,7 +245,7 @@ export class Conversation {
     }
     const news = position.news(line);
     this.#read(); // what was in view before the news
-    position.divide(room, news, { atEnd: viewport.atEnd, away: away() || this.#covered, hasMark: list.mark !== null });
+    position.divide(room, news, { atEnd: viewport.atEnd, away: !this.#watching, hasMark: list.mark !== null });
     this.header.show(room);
     setText(this.leavers, leaverNotice(room));
     this.unloaded.hidden = !room.may_enter || Boolean(line?.begun && line.wanted === null);
@@ -250,7 +265,7 @@ export class Conversation {
     if (!position.placed) {
       this.#place(line);
     } else if (viewport.atEnd) {
-      const unseen = position.firstUnseen(line, news, document.hidden || this.#covered, Date.now());
+      const unseen = position.firstUnseen(line, news, document.hidden || userIsIdle() || this.#covered, Date.now());
       this.#followEnd(line, unseen ?? position.begunAt);
     } else {
       viewport.restore();
@@ -298,7 +313,11 @@ export class Conversation {
       shown.catch(() => {}); // the next connection enters the room again
       return;
     }
+    if (this.#followIntoThread(line)) {
+      return;
+    }
     position.placed = true;
+    this.#hasReadOn = false;
     const { target, resumed } = position;
     if (resumed) {
       list.viewport.put(line.nearest(resumed.id), resumed.offset);
@@ -323,6 +342,46 @@ export class Conversation {
     } else {
       list.viewport.toEnd();
     }
+  }
+
+  /**
+   * followIntoThread aims at the first message of a thread in the place of a folded reply. After a link, it also opens
+   * that thread.
+   * @param {Timeline} line
+   * @returns whether the view is drawn again before it can be placed
+   */
+  #followIntoThread(line) {
+    const { position } = this;
+    const { target } = position;
+    if (target === null || position.resumed || !line.room.folds || line.find(target)) {
+      return false;
+    }
+    const reply = line.related.message(target);
+    const again = () => position === this.position && this.show();
+    if (reply === undefined) {
+      line.related.fetch().then((fetched) => fetched && again());
+      return true;
+    }
+    const root = reply?.in_thread && reply.thread;
+    if (root) {
+      position.target = root;
+      const isTyping = document.activeElement === this.composer.box && this.composer.box.value !== "";
+      const open = () => this.on.openThread(root, { target: reply.id, keepFocus: isTyping });
+      queueMicrotask(() => position === this.position && position.linked && open());
+      line.around(root).then(again, () => {}); // the next connection enters the room again
+    }
+    return Boolean(root);
+  }
+
+  /** toEnd shows the newest messages if they are not drawn, and reports whether it has. What it skips stays unread. */
+  #toEnd() {
+    const { line } = this.state;
+    if (line?.apart) {
+      this.#beginAnew(line, true);
+      this.list.view.focus({ preventScroll: true }); // the message with the focus is gone
+      return true;
+    }
+    return false;
   }
 
   /** toNewest shows the end of the room, also if older messages are shown apart from it. All messages count as read. */
@@ -358,7 +417,7 @@ export class Conversation {
   }
 
   /** markAsRead reads all messages and mentions of the room. The view stays where it is. */
-  #markAsRead() {
+  markAsRead() {
     const { room } = this.state;
     if (!room) {
       return;
@@ -367,7 +426,9 @@ export class Conversation {
     this.on.saw(room.id, this.state.mentionsIn(room.id));
     this.position.newAfter = room.last;
     this.show();
-    this.list.view.focus({ preventScroll: true }); // the button is gone
+    if (!this.composer.view.contains(document.activeElement)) {
+      this.list.view.focus({ preventScroll: true }); // the button is gone
+    }
   }
 
   /** scrolled notes what the user reads, and fetches more messages near the edges of the list. */
@@ -400,22 +461,26 @@ export class Conversation {
     const { room } = line;
     viewport.sync();
     const screen = viewport.seen();
-    if (away() || this.#covered) {
+    const atNewest = viewport.atEnd && !line.apart;
+    if (!this.#watching) {
       position.lookAway();
     } else {
       position.see(line, screen);
-      const { seen: inView, above } = position.meet(line, this.state.mentionsIn(room.id), (id) => viewport.side(id));
-      const seen = inView.filter((id) => screen.begun.includes(position.placeOf(line, id)));
+      const mentions = position.meet(line, this.state.mentionsIn(room.id), (id) => viewport.side(id));
+      const seen = mentions.seen.filter((id) => screen.begun.includes(position.placeOf(line, id)));
       if (seen.length > 0) {
         this.on.saw(room.id, seen);
       }
-      this.on.read(room, position.readUpTo(line));
-      signposts.showMentions(room.id, room.history ? above : []);
+      const upTo = position.readUpTo(line);
+      this.#hasReadOn ||= upTo > room.read;
+      this.on.read(room, upTo);
+      const linked = room.history ? mentions : { above: [], below: [] };
+      signposts.showMentions(room.id, linked.above, atNewest ? [] : linked.below);
       signposts.showAbove(position.unreadAbove(line));
     }
     const passed = Math.max(room.read, ...viewport.onScreen().ended.filter((id) => !line.byTime(line.find(id))));
     const below = unread(room) > 0 ? line.countUnseen(passed, Infinity, me.address) : 0;
-    signposts.showBelow(viewport.atEnd && !line.apart, below);
+    signposts.showBelow(atNewest, below, below > 0 && !this.catchingUp);
     this.list.newLine.button.hidden = unread(room) === 0;
     floatDay(this.list.view);
   }
@@ -423,8 +488,8 @@ export class Conversation {
   /** @param {import("../writing/outbox.js").Content} what */
   #send(what) {
     const line = this.state.timeline(this.state.current ?? "");
-    const catchingUp = unread(line.room) > 0 && line.countUnseen(line.room.read, Infinity, this.state.me.address) > 0;
-    if (!what.replaces && !catchingUp) {
+    const hasUnread = unread(line.room) > 0 && line.countUnseen(line.room.read, Infinity, this.state.me.address) > 0;
+    if (!what.replaces && !hasUnread) {
       this.toNewest();
     } else if (!what.replaces && !this.list.viewport.atEnd) {
       toast(say("Your message goes below the unread ones."));
@@ -441,7 +506,14 @@ export class Conversation {
     const agreed =
       (await sure(say("Delete this message?"), say("Delete"), { detail, danger: true })) && room === this.state.current;
     if (agreed) {
-      this.#send({ text: m.text, files: m.files ?? [], replaces: m.id, withdraws: true, version: m.version ?? m.id });
+      this.#send({
+        foldedUnder: m.in_thread ? m.thread : undefined,
+        text: m.text,
+        files: m.files ?? [],
+        replaces: m.id,
+        withdraws: true,
+        version: m.version ?? m.id,
+      });
     }
     return agreed;
   }
@@ -450,7 +522,7 @@ export class Conversation {
   #editLast() {
     const { line, me } = this.state;
     const last = line?.visible.filter((m) => mayCorrect(m, line.room, me) && !m.title).at(-1);
-    const waiting = line?.unsent.filter((d) => !d.replaces || d.replaces === last?.id).at(-1);
+    const waiting = line?.unsent.filter((d) => !d.foldedUnder && (!d.replaces || d.replaces === last?.id)).at(-1);
     if (waiting?.state === "failed" && !waiting.withdraws) {
       this.#rewrite(waiting);
     } else if (last && !waiting) {

@@ -1,5 +1,6 @@
 // How one message looks: one that the server has, and one that is on its way. What its buttons do is up to the caller.
 
+import { botBadge } from "../people/partners.js";
 import { Attachment } from "../files/attachments.js";
 import { button, el, fill } from "../base/dom.js";
 import { shared } from "../files/files.js";
@@ -59,11 +60,12 @@ export function messageView(m, room, me, on, look, withActions = true) {
     "header",
     {},
     look.follows ? el("strong", {}, m.by.name) : author(m.by),
+    !look.follows && botBadge(m.by),
     el("a", { href: "#" + room.id + "/" + m.id, title: say("Link to this message") }, time),
     imported && el("small", { title: imported }, icon("archive")),
     m.alert && el("span", { class: "badge warn" }, icon("alert"), say("Important")),
   );
-  const label = [m.by.name, m.alert && say("Important"), imported].filter(Boolean).join(", ");
+  const label = [m.by.name, m.by.bot && say("Bot"), m.alert && say("Important"), imported].filter(Boolean).join(", ");
   const view = el(
     "article",
     { id: "m" + m.id, tabindex: "-1", class: classes.join(" "), "aria-label": label },
@@ -123,7 +125,9 @@ function more(m, room, on) {
     on.saveItem(m, room),
     { name: say("Copy link"), icon: "link", run: () => copy(new URL("/#" + room.id + "/" + m.id, location.href).href) },
     m.text !== "" && { name: say("Copy text"), icon: "copy", run: () => copy(m.text) },
-    room.history && !m.importer && { name: say("Mark as unread"), icon: "unread", run: () => on.unread(m) },
+    room.history &&
+      !m.importer &&
+      !m.in_thread && { name: say("Mark as unread"), icon: "unread", run: () => on.unread(m) },
   ];
 }
 
@@ -152,7 +156,7 @@ function changeNote(m) {
 /** @param {Draft} d @param {import("./timeline.js").Timeline} line @param {Person} me @param {UnsentActions} on */
 export function unsentView(d, line, me, on) {
   const failed = d.state === "failed";
-  const m = line.find(d.replaces);
+  const m = line.corrected(d);
   const tooLate = m && !d.withdraws && settled(m);
   const lost = attached(d).some((f) => f.lost);
   const again = !d.changed ? say("Try again") : d.withdraws ? say("Delete") : say("Save");

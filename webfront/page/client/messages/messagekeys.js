@@ -6,8 +6,10 @@ export class MessageKeys {
   /**
    * @param {import("../reading/viewport.js").Viewport} viewport of the list
    * @param {(forward: boolean) => void} leave the focus is to go to what is after the list, or before it
+   * @param {() => boolean} [toEnd] shows the newest messages if they are not drawn, and reports whether it has
    */
-  constructor(viewport, leave) {
+  constructor(viewport, leave, toEnd = () => false) {
+    this.toEnd = toEnd;
     this.viewport = viewport;
     this.view = viewport.list;
     this.leave = leave;
@@ -45,7 +47,9 @@ export class MessageKeys {
    */
   #walk(e) {
     const up = e.key === "ArrowUp";
-    if (e.key === "Escape" || (e.ctrlKey && (e.key === "End" || e.key === "Home"))) {
+    if (actOnMessage(e) || (e.key === "End" && !e.ctrlKey && this.toEnd())) {
+      e.preventDefault();
+    } else if ((e.key === "Escape" && !e.shiftKey) || (e.ctrlKey && (e.key === "End" || e.key === "Home"))) {
       e.preventDefault();
       this.leave(e.key !== "Home");
     } else if ((up || e.key === "ArrowDown") && !e.ctrlKey && !e.altKey && !e.metaKey && !e.shiftKey) {
@@ -68,6 +72,24 @@ export class MessageKeys {
       }
     }
   }
+}
+
+/**
+ * actOnMessage presses a button of the message that has the focus, and reports whether the key was for one. Letters
+ * cannot serve, because they go to the box.
+ * @param {KeyboardEvent} e
+ */
+function actOnMessage(e) {
+  const message = e.target;
+  if (!(message instanceof Element) || message.localName !== "article" || e.ctrlKey || e.altKey || e.metaKey) {
+    return false;
+  }
+  const forward = document.dir === "rtl" ? "ArrowLeft" : "ArrowRight";
+  const keys = e.shiftKey ? { Enter: "react" } : { Enter: "reply", [forward]: "thread" };
+  const action = /** @type {Record<string, string>} */ (keys)[e.key];
+  const control = action ? message.querySelector(`:scope > .actions [data-key~="${action}"]`) : null;
+  /** @type {HTMLElement | null} */ (control)?.click();
+  return control !== null;
 }
 
 /**
@@ -97,11 +119,12 @@ function revealByTap(list) {
 }
 
 /**
- * reach puts the links and buttons of a message into the order of the tabulator, or takes them out of it.
+ * reach puts the links, buttons, tables and code of a message into the order of the tabulator, or takes them out of it.
  * @param {Element | null} message @param {boolean} yes
  */
 function reach(message, yes) {
   message
     ?.querySelectorAll("a, button")
     .forEach((link) => (yes ? link.removeAttribute("tabindex") : link.setAttribute("tabindex", "-1")));
+  message?.querySelectorAll("pre, .table").forEach((scroller) => scroller.setAttribute("tabindex", yes ? "0" : "-1"));
 }

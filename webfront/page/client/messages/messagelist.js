@@ -35,7 +35,7 @@ export class MessageList {
   /**
    * @param {import("./message.js").MessageActions & import("./message.js").UnsentActions &
    *   {markAsRead: () => void, setUp: (field: import("./dividers.js").Field) => void} &
-   *   {scrolled: () => void, leave: (forward: boolean) => void}} on leave: the focus is to go to what is after the list, or before it
+   *   {scrolled: () => void, leave: (forward: boolean) => void, toEnd: () => boolean}} on leave: the focus is to go to what is after the list, or before it
    */
   constructor(on) {
     this.on = on;
@@ -47,7 +47,7 @@ export class MessageList {
       onscroll: on.scrolled,
     });
     this.viewport = new Viewport(this.view);
-    this.keys = new MessageKeys(this.viewport, on.leave);
+    this.keys = new MessageKeys(this.viewport, on.leave, on.toEnd);
     this.newLine = new NewLine(on.markAsRead);
   }
 
@@ -116,7 +116,8 @@ export class MessageList {
       );
       before = m;
     }
-    const rest = line.unsent.filter((d) => !d.replaces || waiting.has(d.replaces));
+    const isForRoom = (/** @type {import("./timeline.js").Draft} */ d) => !d.foldedUnder || d.state === "failed";
+    const rest = line.unsent.filter((d) => isForRoom(d) && (!d.replaces || waiting.has(d.replaces)));
     rest.sort((a, b) => Number(uploads(a)) - Number(uploads(b))); // as they will be sent
     return [...all, ...rest.map((d) => unsentView(d, line, me, this.on))];
   }
@@ -152,6 +153,7 @@ export class MessageList {
       line.room.no_group_mentions,
       line.room.may_post,
       line.room.may_react,
+      line.room.folds,
       m.files,
       m.withdrawn,
       m.erased,

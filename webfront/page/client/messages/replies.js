@@ -17,8 +17,9 @@ import { locales, say } from "../languages/words.js";
  * @typedef {import("../server/api.js").Room} Room
  * @typedef {import("./timeline.js").Timeline} Timeline
  * @typedef {{reply: (m: Message) => unknown, tell: (why: string) => void} & Decorates} Actions
- * @typedef {{decorate: (view: HTMLElement, m: Message, room: Room) => boolean}} Decorates decorate adds previews and the
- *   sign of a saved message to a view, and reports whether the links in the view have changed
+ * @typedef {{decorate: (view: HTMLElement, m: Message, room: Room) => boolean,
+ *   unreadReplies: (room: Room, root: number) => number}} Decorates decorate adds previews and the sign of a saved
+ *   message to a view, and reports whether the links in the view have changed
  */
 
 const names = new Intl.ListFormat(locales);
@@ -63,11 +64,15 @@ const pin = (room, id) => `${roomPath(room.id)}/pins/${id}`;
 /** @param {Message} m @param {Room} room @param {Actions} on @returns the first buttons of the message's bar */
 export function replyButtons(m, room, on) {
   const pick = (/** @type {{currentTarget: HTMLElement}} */ e) => pickReaction(m, room, on, e.currentTarget);
+  const replyOpensThread = room.folds && room.may_post;
+  const replyKeys = replyOpensThread ? "reply thread" : "reply";
   return [
     stands(m) && room.may_react && quickReactions((emoji, add) => react(m, room, on, emoji, add)),
-    stands(m) && room.may_react && iconButton("react", say("React"), pick, { "aria-haspopup": "dialog" }),
-    stands(m) && room.may_post && iconButton("reply", say("Reply"), () => on.reply(m)),
-    stands(m) && room.history && threadButton(m),
+    stands(m) &&
+      room.may_react &&
+      iconButton("react", say("React"), pick, { "aria-haspopup": "dialog", "data-key": "react" }),
+    stands(m) && room.may_post && iconButton("reply", say("Reply"), () => on.reply(m), { "data-key": replyKeys }),
+    stands(m) && room.history && !replyOpensThread && threadButton(m),
   ];
 }
 
@@ -88,7 +93,7 @@ export function pinItem(m, room, on) {
 function threadButton(m) {
   const name = say("Open thread");
   const attributes = { type: "button", class: "icon", title: name, "aria-label": name, "data-thread": m.id };
-  return el("button", attributes, icon("chat"));
+  return el("button", { ...attributes, "data-key": "thread" }, icon("chat"));
 }
 
 /** @param {number} count */
@@ -149,17 +154,18 @@ export function annotate(view, m, line, on) {
   const pinned = stands(m) && Boolean(room.pins?.includes(m.id));
   const reactions = stands(m) && related.reactions(m.id);
   const replies = related.replies(m.replaces ?? m.id);
-  const now = [reactions, replies, pinned, quoted, quoted?.text, quoted?.version, quoted?.erased];
+  const unread = replies ? on.unreadReplies(room, m.replaces ?? m.id) : 0;
+  const now = [reactions, replies, unread, pinned, quoted, quoted?.text, quoted?.version, quoted?.erased];
   const was = shown.get(view) ?? [];
   shown.set(view, now);
   const changed = now.map((v, i) => i >= was.length || v !== was[i]);
   if (changed[0]) {
     showReactions(view, m, line, on);
   }
-  if (changed[1]) {
-    showReplies(view, m, replies);
+  if (changed[1] || changed[2]) {
+    showReplies(view, m, replies, unread);
   }
-  if (changed.includes(true, 2)) {
+  if (changed.includes(true, 3)) {
     const focused = view.querySelector(":scope > .quote:focus");
     view.querySelectorAll(":scope > :is(.pinned, .quote)").forEach((e) => e.remove());
     if (answers) {
@@ -175,8 +181,16 @@ export function annotate(view, m, line, on) {
   return on.decorate(view, m, room) || changed.includes(true);
 }
 
-/** @param {HTMLElement} view @param {Message} m @param {import("../server/api.js").Replies} [replies] */
-function showReplies(view, m, replies) {
+/** @param {number} count @returns how many replies of a thread are unread; the server counts up to 100 */
+export const newReplies = (count) => say("{0} new", count > 99 ? "99+" : count);
+
+/**
+ * @param {HTMLElement} view
+ * @param {Message} m
+ * @param {import("../server/api.js").Replies | undefined} replies
+ * @param {number} unread of them
+ */
+function showReplies(view, m, replies, unread) {
   const old = view.querySelector(":scope > .replies");
   if (!replies?.count) {
     old?.remove();
@@ -186,8 +200,11 @@ function showReplies(view, m, replies) {
   const last = replies.last_at ? say("Last reply {0}", shortTime(replies.last_at)) : "";
   const opener = old ?? el("button", { type: "button", class: "replies", "data-thread": m.id });
   opener.setAttribute("aria-label", count);
-  opener.setAttribute("aria-description", last);
-  fill(opener, icon("chat"), el("span", {}, count), el("small", { "data-text": last }));
+  const news = unread > 0 && newReplies(unread);
+  opener.setAttribute("aria-description", [news, last].filter(Boolean).join(", "));
+  const faces = replies.people?.map((person) => initials(person, "small")) ?? [icon("chat")];
+  const badge = news && el("span", { class: "badge main", "data-text": news });
+  fill(opener, ...faces, el("span", {}, count), badge, el("small", { "data-text": last }));
   if (!old) {
     view.querySelector(":scope > .actions")?.before(opener);
   }
@@ -282,7 +299,7 @@ export function pinsTab(state, on) {
   return {
     icon: "pin",
     name: say("Pins"),
-    offered: (room) => room.may_react || room.frozen,
+    offered: (room) => room.may_react || room.frozen || room.read_only,
     count: (room) => room.pins?.length ?? 0,
     open,
   };

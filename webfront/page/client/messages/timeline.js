@@ -4,15 +4,17 @@
 
 import { ask, roomPath } from "../server/api.js";
 import { Related } from "./related.js";
-import { unread } from "../reading/unread.js";
+import { noteFolded, unread } from "../reading/unread.js";
 
 /**
  * @typedef {import("../server/api.js").Message} Message
  * @typedef {import("../server/api.js").Shared} Shared
  * @typedef {import("../writing/drafts.js").Extra & {key: string, text: string, state: "sending" | "failed", why:
  *   string, files: (Shared | import("../files/attachments.js").Attachment)[],
- *   at: number, taken?: boolean, replaces?: number, withdraws?: boolean, version?: number, changed?: boolean}} Draft a message that is not committed; at: since when it waits, in milliseconds; taken: the user has taken it back; replaces: the message
+ *   at: number, taken?: boolean, replaces?: number, withdraws?: boolean, version?: number, changed?: boolean, foldedUnder?: number}} Draft a message that is not committed; at: since when it waits, in milliseconds; taken: the user has taken it back; replaces: the message
  *   that it corrects or, with withdraws, deletes; version: the one that the user saw; changed: there is a newer one from another device
+ *   foldedUnder: the first message of its thread, if the room will not show it. Such a reply is called folded. In a
+ *   Message, thread_only says that its author wanted that, and in_thread that it is folded now
  */
 
 const unreadAtOnce = 280; // with more unread messages, a room begins with those around the first unread one
@@ -26,12 +28,18 @@ const atOnce = 500; // messages that the server gives in one answer
  */
 const shows = (m) => JSON.stringify([m.text, m.files ?? [], Boolean(m.erased), Boolean(m.withdrawn), Boolean(m.by_admin), m.version]);
 
+/** @param {import("../server/api.js").Room} room @returns the ranges of ids that are imported or folded, ascending */
+const skippedRanges = ({ imports = [], folded = [] }) => [...imports, ...folded].sort((a, b) => a[0] - b[0]);
+
 /**
- * unseen returns how many ids of a room after one are not those of imported messages.
+ * unseen returns how many ids of a room after one are neither those of imported messages nor of folded replies.
  * @param {import("../server/api.js").Room} room @param {number} id
  */
-export const unseen = ({ last, imports = [] }, id) =>
-  imports.reduce((n, [from, to]) => n - Math.max(Math.min(to, last) - Math.max(from - 1, id), 0), last - id);
+export const unseen = (room, id) =>
+  skippedRanges(room).reduce(
+    (n, [from, to]) => n - Math.max(Math.min(to, room.last) - Math.max(from - 1, id), 0),
+    room.last - id,
+  );
 
 /**
  * earlier compares the times of two messages. They are in UTC, without zeros at the end of a fraction, and finer than a Date.
@@ -41,9 +49,13 @@ const earlier = (a, b) => Number(a.at.slice(0, -1) > b.at.slice(0, -1)) - Number
 
 /** Timeline keeps what this tab knows of a room's messages. */
 export class Timeline {
-  /** @param {import("../server/api.js").Room} room */
-  constructor(room) {
+  /**
+   * @param {import("../server/api.js").Room} room
+   * @param {boolean} [ofThread] it keeps the replies that are shown only in their threads, which that of a room drops
+   */
+  constructor(room, ofThread = false) {
     this.room = room;
+    this.ofThread = ofThread;
     /** @type {Message[]} */
     this.messages = [];
     /** @type {Map<number, Message>} the newest correction of each message, by the id of its first version, which may come later */
@@ -76,7 +88,7 @@ export class Timeline {
    */
   add(list) {
     const known = new Set(this.messages.map((m) => m.id));
-    const fresh = list.filter((m) => !known.has(m.id));
+    const fresh = list.filter((m) => !known.has(m.id) && (this.ofThread || !m.in_thread));
     if (fresh.length > 0) {
       const last = this.messages.at(-1);
       this.messages.push(...fresh);
@@ -134,9 +146,9 @@ export class Timeline {
     return this.byTime(first) ? this.cut && id < (this.messages.find((m) => !m.importer)?.id ?? 0) : id < first?.id;
   }
 
-  /** firstUnread is the first id after the read ones that is not of an imported message. */
+  /** firstUnread is the first id after the read ones that is neither of an imported message nor of a folded reply. */
   get firstUnread() {
-    return (this.room.imports ?? []).reduce((id, [from, to]) => (id >= from && id <= to ? to + 1 : id), this.room.read + 1);
+    return skippedRanges(this.room).reduce((id, [from, to]) => (id >= from && id <= to ? to + 1 : id), this.room.read + 1);
   }
 
   /**
@@ -209,12 +221,20 @@ export class Timeline {
     }
   }
 
+  /** @param {Draft} d @returns the message that it corrects, if that is known. A folded one is fetched for it. */
+  corrected(d) {
+    return this.find(d.replaces) ?? (d.replaces && d.foldedUnder ? this.related.message(d.replaces) : undefined);
+  }
+
   /**
    * heard takes a live message. false: messages before it are missing, fetch them.
    * @param {Message} m
    */
   heard(m) {
     this.room.last = Math.max(this.room.last, m.id);
+    if (m.in_thread) {
+      noteFolded(this.room, [[m.id, m.id]]);
+    }
     if (!m.replaces) {
       this.room.last_new = Math.max(this.room.last_new, m.id);
     } else {
@@ -226,7 +246,7 @@ export class Timeline {
       return true;
     }
     this.add([m]);
-    this.live++;
+    this.live += m.in_thread ? 0 : 1;
     if (!this.begun) {
       return true; // those before it are still to come
     }
@@ -268,7 +288,8 @@ export class Timeline {
     /** @type {((list: Message[]) => void)[]} */
     const removals = [];
     overtakers.add(removals);
-    const h = await ask("GET", roomPath(this.room.id) + "/history?" + query).finally(() => overtakers.delete(removals));
+    const path = roomPath(this.room.id) + "/history?" + query + (this.room.folds ? "&fold=true" : "");
+    const h = await ask("GET", path).finally(() => overtakers.delete(removals));
     removals.forEach((remove) => remove(h.messages));
     this.related.read(h.messages);
     Object.assign(h, h.by_time ?? { whole: h.first <= 1, reach: h.last });
@@ -301,7 +322,7 @@ export class Timeline {
       if (!h) {
         return;
       }
-      const posted = h.messages.filter((m) => !m.importer && !m.replaces).map((m) => m.id);
+      const posted = h.messages.filter((m) => !m.importer && !m.replaces && !m.in_thread).map((m) => m.id);
       const newest = Math.max(this.room.last_new, ...posted);
       const lacksUnread = unread({ ...this.room, last_new: newest, last: (posted[0] ?? 0) - 1 }) > 0;
       if (lacksUnread && newest > last && !h.whole && !this.skips) { // the room has more messages than this tab knew

@@ -3,7 +3,7 @@
 import { ask } from "../server/api.js";
 import { say } from "../languages/words.js";
 
-/** @typedef {{room: string, message: number}} Place */
+/** @typedef {{room: string, message: number, thread?: number}} Place */
 
 const script = () => "/worker.js?" + new URLSearchParams({ text: say("New message") });
 

@@ -6,6 +6,7 @@ import { Device, permission } from "./device.js";
 import { excerpt } from "../markup/spans.js";
 import { isRead } from "../reading/unread.js";
 import { say } from "../languages/words.js";
+import { userIsWatching } from "../reading/watching.js";
 
 /** @typedef {import("../server/api.js").Message} Message @typedef {import("../server/api.js").Told} Told */
 
@@ -24,8 +25,16 @@ export class Notices {
     this.chat = chat;
     this.signal = signal;
     this.key = "parley notifications " + chat.state.me.address; // not with the drafts, which a sign-out clears
-    this.device = new Device(({ room, message }) => chat.open(room, message), signal);
+    this.device = new Device((place) => this.#open(place), signal);
     signal.addEventListener("abort", () => this.#close(() => true));
+  }
+
+  /** @param {import("./device.js").Place} place of a notification that was clicked */
+  #open({ room, message, thread }) {
+    if (thread) {
+      this.chat.thread.want(room, thread, message);
+    }
+    this.chat.open(room, message);
   }
 
   get on() {
@@ -59,16 +68,14 @@ export class Notices {
 
   /** @param {Told} t says that the user wants to be told of a message */
   notify({ room, messages: [message], people: [by], reason }) {
-    const { state } = this.chat;
-    if (
-      !this.on ||
-      (!document.hidden && document.hasFocus() && room === state.current) ||
-      this.#last.get(room)?.message === message
-    ) {
+    const { state, conversation, thread } = this.chat;
+    const heard = this.#heard?.room === room && this.#heard.message.id === message ? this.#heard.message : null;
+    const showsInRoom = conversation.showsNewest && !heard?.in_thread;
+    const inView = room === state.current && userIsWatching() && (showsInRoom || thread.includes(heard));
+    if (!this.on || inView || this.#last.get(room)?.message === message) {
       return;
     }
     this.#last.set(room, { message, by: by.name });
-    const heard = this.#heard?.room === room && this.#heard.message.id === message ? this.#heard.message : null;
     const show = async () => {
       const earlier = (await this.device.shown()).find((n) => n.data.room === room);
       if (this.#last.get(room)?.message !== message || earlier?.data.message === message) {
@@ -81,7 +88,8 @@ export class Notices {
       if (!this.signal.aborted && !m?.withdrawn) {
         const name = state.rooms.get(room)?.name ?? say("Rooms");
         const alerts = reason !== "all" || Boolean(state.rooms.get(room)?.direct);
-        await this.device.show(name, body, { room, message: m?.replaces ?? m?.id ?? message }, alerts);
+        const place = { room, message: m?.replaces ?? m?.id ?? message, ...(m?.in_thread && { thread: m.thread }) };
+        await this.device.show(name, body, place, alerts);
       }
     };
     this.#then(() => (navigator.locks ? navigator.locks.request("parley notices", show) : show())); // tabs take turns
@@ -105,15 +113,22 @@ export class Notices {
     });
   }
 
-  /** read takes notifications away whose messages were read. */
+  /**
+   * read takes notifications away whose messages were read. A thread that the user does not follow has no unread
+   * replies, so what this tab has shown of it stays.
+   */
   read() {
-    const { rooms, mentions } = this.chat.state;
+    const { rooms, mentions, threads } = this.chat.state;
     if (!this.#looking && this.on) {
       this.#looking = true;
       this.#then(() => (this.#looking = false));
       this.#close(({ data }) => {
         const room = rooms.get(data.room);
-        return room !== undefined && isRead(room, data.message) && !mentions.get(data.room)?.includes(data.message);
+        const read = data.thread
+          ? (threads.follows(data.room, data.thread) || data.message !== this.#last.get(data.room)?.message) &&
+            !threads.isUnread(data.room, data.thread, data.message)
+          : room !== undefined && isRead(room, data.message);
+        return read && !mentions.get(data.room)?.includes(data.message);
       });
     }
   }

@@ -13,7 +13,7 @@ const levels = () => ({ all: say("Every message"), mentions: say("Mentions and m
 
 /** @param {Chat} chat */
 function inBrowser({ notices }) {
-  const box = el("input", { type: "checkbox", checked: notices.on || unasked() });
+  const box = el("input", { type: "checkbox", checked: notices.on });
   const view = el("label", { class: "check" }, box, " ", say("Show notifications in this browser"));
   const save = async () => {
     answered();
@@ -46,9 +46,14 @@ export function chooseNotifications(chat) {
     "This holds on all your devices. Direct conversations tell of every message, and each room can have its own choice.",
   );
   const field = el("div", { class: "field" }, el("label", { for: "words" }, say("My words")), words, hint);
-  form(say("Notifications"), [here.view, level.view, field, el("p", { class: "dim" }, note)], () =>
-    Promise.all([here.save(), prefer(chat.state, { notify: level.value(), words: words.value.split(/[,،、，]/u) })]),
-  );
+  const { email, format_05 } = chat.state.me;
+  const byMail = el("input", { type: "checkbox", checked: !now.no_mail });
+  const mailLabel = say("Send a mail to {0} when I miss a mention or a direct message", email ?? "");
+  const mail = chat.offer.missed_mail && email && format_05 && el("label", { class: "check" }, byMail, " ", mailLabel);
+  form(say("Notifications"), [here.view, mail, level.view, field, el("p", { class: "dim" }, note)], () => {
+    const chosen = { notify: level.value(), words: words.value.split(/[,،、，]/u) };
+    return Promise.all([here.save(), prefer(chat.state, { ...chosen, ...(mail && { no_mail: !byMail.checked }) })]);
+  });
 }
 
 /** @param {Chat} chat @param {import("../server/api.js").Room} room */

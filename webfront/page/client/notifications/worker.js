@@ -34,7 +34,9 @@ async function show(data) {
   const body = text
     ? m.by.name + ": " + [...text].slice(0, 300).join("")
     : new URLSearchParams(location.search).get("text");
-  return registration.showNotification(about?.room.name ?? location.hostname, { body, tag, data, renotify: true });
+  const place = { ...data, ...(m?.in_thread && { thread: m.thread }) };
+  const title = about?.room.name ?? location.hostname;
+  return registration.showNotification(title, { body, tag, data: place, renotify: true });
 }
 
 /** @param {{room: string, message: number, approval?: number}} data */

@@ -2,8 +2,9 @@
 
 import { ask, Refusal } from "../server/api.js";
 import { button, el, fill } from "../base/dom.js";
-import { personSummary } from "./partners.js";
-import { dialog, popup } from "../base/parts.js";
+import { botBadge, personSummary } from "./partners.js";
+import { isAccount } from "./person.js";
+import { dialog, popup, renewPictures } from "../base/parts.js";
 import { People } from "./people.js";
 import { presenceDot } from "./presence.js";
 import { say } from "../languages/words.js";
@@ -57,19 +58,32 @@ export function newMessage(me, open) {
  * personCard shows who is behind a name.
  * @param {HTMLElement} name has the address as data-person
  * @param {import("../server/api.js").Me} me
- * @param {(addresses: string[]) => void} write
+ * @param {(person: import("../server/api.js").Person) => void} write
  */
 export function personCard(name, me, write) {
-  const p = { address: name.dataset.person ?? "", name: (name.textContent ?? "").replace(/^@/u, "") };
+  const named = { address: name.dataset.person ?? "", name: (name.textContent ?? "").replace(/^@/u, "") };
   const send = () => {
     view.close();
-    write([p.address]);
+    write(named);
   };
-  const status = p.address.includes("@") && presenceDot(p.address, "labelled");
-  const action =
-    me.direct &&
-    p.address !== me.address &&
-    p.address.includes("@") &&
-    button(say("Send a message"), send, { class: "main" });
-  const view = popup(name, p.name, personSummary(p, status, action));
+  const mayWrite = me.direct && named.address !== me.address && isAccount(named);
+  const action = mayWrite && button(say("Send a message"), send, { class: "main" });
+  const dot = isAccount(named) && presenceDot(named.address, "labelled");
+  const summary = personSummary(named, dot, action);
+  const view = popup(name, named.name, summary);
+  const showProfile = (/** @type {import("../server/api.js").Profile} */ person) => {
+    renewPictures(person);
+    summary.children[1].replaceWith(personSummary(person, botBadge(person) ?? dot).children[1]);
+    keepInWindow(view);
+  };
+  if (isAccount(named)) {
+    ask("GET", "/people/" + encodeURIComponent(named.address)).then(showProfile, () => {}); // the name is enough
+  }
+}
+
+/** @param {HTMLElement} card has grown */
+function keepInWindow(card) {
+  const { top, left, width, height } = card.getBoundingClientRect();
+  card.style.top = Math.max(8, Math.min(top, innerHeight - height - 8)) + "px";
+  card.style.left = Math.max(8, Math.min(left, innerWidth - width - 8)) + "px";
 }

@@ -22,19 +22,24 @@ export const leaverNotice = (room) =>
 
 /** @param {Room} room @param {Person} person @returns the person's presence in words, or that they have left */
 export function partnerStatus(room, person) {
-  return hasLeft(room, person) ? leftBadge() : presenceDot(person.address, "labelled");
+  return hasLeft(room, person) ? leftBadge() : (botBadge(person) ?? presenceDot(person.address, "labelled"));
 }
+
+/** @param {Person} person */
+export const botBadge = (person) => (person.bot ? el("span", { class: "badge" }, say("Bot")) : null);
 
 export const leftBadge = () => el("span", { class: "badge left" }, say("Has left"));
 
 /**
- * personSummary returns the initials, the name and the address of a person, with more below or beside them.
- * @param {Person} person
+ * personSummary returns the face, the name, the address and the profile of a person, with more below or beside them.
+ * @param {import("../server/api.js").Profile} person
  * @param {import("../base/dom.js").Child} status
  * @param {import("../base/dom.js").Child} [action]
  */
 export function personSummary(person, status, action) {
   const name = el("strong", { dir: "auto" }, person.name);
-  const about = el("div", {}, name, el("small", { class: "dim" }, person.address), status);
+  const title = person.title && el("small", { dir: "auto" }, person.title);
+  const text = person.status && el("p", { dir: "auto" }, person.status);
+  const about = el("div", {}, name, title, el("small", { class: "dim" }, person.address), status, text);
   return el("div", { class: "person" }, initials(person, "large"), about, action);
 }

@@ -5,6 +5,7 @@ import { el, fill } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { initials } from "../base/parts.js";
 import { fold, say } from "../languages/words.js";
+import { isInputMethodKey } from "../base/keyboard.js";
 
 /** @typedef {import("../server/api.js").Person} Person a group or unit has its principal as address */
 
@@ -46,7 +47,7 @@ export class People {
       dir: "auto",
     });
     this.box.addEventListener("input", () => this.#typed());
-    this.box.addEventListener("keydown", (e) => e.isComposing || this.#key(e));
+    this.box.addEventListener("keydown", (e) => isInputMethodKey(e) || this.#key(e));
     this.view = el(
       "fieldset",
       { class: "people" },

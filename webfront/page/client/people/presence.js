@@ -48,7 +48,7 @@ export function presenceDot(address, style = "") {
  * @param {import("../server/api.js").Person} person @param {"small" | ""} [size]
  */
 export function avatar(person, size = "") {
-  return el("span", { class: "avatar" }, initials(person, size), presenceDot(person.address));
+  return el("span", { class: "avatar" }, initials(person, size), !person.bot && presenceDot(person.address));
 }
 
 /** @type {IntersectionObserver | null} of the user who is signed in */

@@ -26,6 +26,8 @@ export class Marks {
   #seen = new Map();
   /** @type {Map<string, number[]>} messages after the read marker that were in view, until the server is told */
   #unreported = new Map();
+  /** @type {Map<string, Set<number>>} mentions that this tab has heard of after its read marker had passed them */
+  #late = new Map();
   held = ""; // the room that is shown, if messages were marked as unread there: they stay so until the user leaves it or writes
 
   /**
@@ -100,6 +102,29 @@ export class Marks {
     for (const [id, all] of Object.entries(mentions)) {
       const unseen = [...new Set([...this.state.mentionsIn(id), ...all])].filter((m) => !this.#seen.get(id)?.has(m));
       this.state.mentions.set(id, unseen);
+    }
+  }
+
+  /**
+   * mentionedLive takes new mentions. The read marker can have passed one already, if it is in a folded reply and the
+   * stream is slow. Then the server must learn at once that it was not seen.
+   * @param {string} id of a room
+   * @param {number[]} messages
+   */
+  mentionedLive(id, messages) {
+    this.mentioned({ [id]: messages });
+    const passed = messages.filter((m) => m <= (this.state.rooms.get(id)?.read ?? 0));
+    if (this.state.rooms.get(id)?.folds && this.#told.has(id) && passed.length > 0) {
+      this.#late.set(id, new Set([...(this.#late.get(id) ?? []), ...passed]));
+      this.tell(id, true);
+    }
+  }
+
+  /** @param {Room} r as the server has it: an earlier state may have taken a late mention for read */
+  keepSkipped(r) {
+    const late = r.skipped?.filter((id) => this.#late.get(r.id)?.has(id)) ?? [];
+    if (late.length > 0) {
+      this.mentioned({ [r.id]: late });
     }
   }
 

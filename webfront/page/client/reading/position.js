@@ -31,12 +31,13 @@ export class ReadPosition {
 
   /**
    * @param {string} user @param {number | null} target id of the message to begin at; null: the first unread one
-   * @param {import("../shell/navigation.js").Place} [resumed] where the user was before, which goes before the target
+   * @param {import("./readingplace.js").Place} [resumed] where the user was before, which goes before the target
    */
   constructor(user, target, resumed) {
     this.user = user;
     this.seeksMentions = !resumed; // without a target, the view begins at a mention that was skipped
     this.target = resumed?.message === null ? null : target;
+    this.linked = target !== null; // otherwise the page itself chooses any target
     this.resumed = resumed?.message ? { id: resumed.message, offset: resumed.offset } : null;
   }
 
@@ -111,7 +112,9 @@ export class ReadPosition {
     if (asked !== null) {
       this.target = line.messages.find((m) => m.id === asked && m.hidden)?.replaces ?? asked;
     } else if (this.seeksMentions) {
-      const skipped = mentions.map((id) => this.placeOf(line, id)).filter((id) => id <= line.room.read);
+      const places = mentions.map((id) => this.placeOf(line, id));
+      const isFolded = (/** @type {number} */ id) => line.room.folded?.some(([from, to]) => from <= id && id <= to);
+      const skipped = places.filter((id) => id <= line.room.read && !isFolded(id));
       this.target = skipped.length > 0 && line.room.history ? Math.min(...skipped) : null;
     }
     return this.target !== asked && !line.find(this.target) ? this.target : null;
@@ -132,18 +135,20 @@ export class ReadPosition {
   }
 
   /**
-   * meet returns the mentions that are in view, and the places of those above it.
+   * meet returns the mentions that are in view, and the places of those above and below it.
    * @param {Timeline} line @param {number[]} mentions
    * @param {(id: number) => "above" | "in" | "below" | null} side of the view on which a message is; null: it is not drawn
    */
   meet(line, mentions, side) {
+    const isFolded = (/** @type {number} */ id) => Boolean(line.room.folds) && id <= line.newest && !line.find(id);
     const all = mentions.map((id) => {
       const place = this.placeOf(line, id);
-      return { id, place, side: side(place) ?? (line.above(place) ? "above" : "below") };
+      return { id, place, side: side(place) ?? (line.above(place) || isFolded(place) ? "above" : "below") };
     });
     return {
       seen: all.filter((m) => m.side === "in").map((m) => m.id),
       above: all.filter((m) => m.side === "above").map((m) => m.place),
+      below: all.filter((m) => m.side === "below").map((m) => m.place),
     };
   }
 

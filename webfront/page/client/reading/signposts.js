@@ -1,5 +1,5 @@
-// The buttons that float over a conversation and lead to what is out of view: unread messages and mentions above, and
-// the newest messages below.
+// The buttons that float over a conversation and lead to what is out of view: unread messages and mentions above
+// or below, and the newest messages.
 
 import { button, el, setText } from "../base/dom.js";
 import { icon } from "../base/icons.js";
@@ -7,6 +7,10 @@ import { say } from "../languages/words.js";
 
 export class Signposts {
   #mentions = el("a", { class: "button", hidden: true });
+  #mentionsBelow = el("a", { class: "button", hidden: true });
+  below = el("div", { class: "below" }, this.#mentionsBelow);
+  #newestName = el("span", { class: "unseen" });
+  #beforeUnread = false; // the round button leads to the first unread message
   #count = el("span", { class: "count", hidden: true });
   #unread;
   #markAsRead;
@@ -16,8 +20,9 @@ export class Signposts {
     this.#unread = button("", on.toUnread, { hidden: true });
     this.#markAsRead = button(say("Mark as read"), on.markAsRead, { hidden: true });
     this.above = el("div", { class: "above" }, this.#unread, this.#markAsRead, this.#mentions);
-    const name = say("Newest messages");
-    this.newest = button(el("span", { class: "unseen" }, name), on.toNewest, { class: "newest", title: name });
+    // The second click of a double click must not skip what the first one has led to.
+    const down = (/** @type {MouseEvent} */ e) => e.detail < 2 && (this.#beforeUnread ? on.toUnread : on.toNewest)();
+    this.newest = button(this.#newestName, down, { class: "newest" });
     this.newest.append(icon("down"), this.#count);
     this.#count.setAttribute("aria-hidden", "true");
     this.clear();
@@ -25,7 +30,7 @@ export class Signposts {
 
   clear() {
     this.showAbove(0);
-    this.showMentions("", []);
+    this.showMentions("", [], []);
     this.showBelow(true, 0);
   }
 
@@ -36,17 +41,29 @@ export class Signposts {
     setText(this.#unread, unread > 0 ? say("Unread above: {0} ↑", unread) : "");
   }
 
-  /** @param {string} room @param {number[]} mentions above the view */
-  showMentions(room, mentions) {
-    this.#mentions.hidden = mentions.length === 0;
-    if (mentions.length > 0) {
-      this.#mentions.href = "#" + room + "/" + Math.max(...mentions);
-      setText(this.#mentions, say("Mentions above: {0} ↑", mentions.length));
+  /** @param {string} room @param {number[]} above mentions above the view @param {number[]} below and below it */
+  showMentions(room, above, below) {
+    this.#mentions.hidden = above.length === 0;
+    if (above.length > 0) {
+      this.#mentions.href = "#" + room + "/" + Math.max(...above);
+      setText(this.#mentions, say("Mentions above: {0} ↑", above.length));
+    }
+    this.#mentionsBelow.hidden = below.length === 0;
+    if (below.length > 0) {
+      this.#mentionsBelow.href = "#" + room + "/" + Math.min(...below);
+      setText(this.#mentionsBelow, say("Mentions below: {0} ↓", below.length));
     }
   }
 
-  /** @param {boolean} atEnd the newest message is in view @param {number} unread messages below the view */
-  showBelow(atEnd, unread) {
+  /**
+   * @param {boolean} atEnd the newest message is in view
+   * @param {number} unread messages below the view
+   * @param {boolean} [beforeUnread] the view has not got to the first of them
+   */
+  showBelow(atEnd, unread, beforeUnread = false) {
+    this.#beforeUnread = beforeUnread;
+    this.newest.title = beforeUnread ? say("First unread message") : say("Newest messages");
+    setText(this.#newestName, this.newest.title);
     this.newest.hidden = atEnd;
     this.newest.setAttribute("aria-description", unread > 0 ? say("{0} unread", unread) : "");
     this.#count.hidden = unread === 0;

@@ -5,7 +5,7 @@
 
 /**
  * unreadRanges returns the first and last id of each run of unread messages: the ids after the read ones, but for
- * those that the room sets aside and those that were in view.
+ * those that the room sets aside, the replies that are shown only in their threads, and those that were in view.
  * @param {Room} r
  */
 function unreadRanges(r) {
@@ -13,7 +13,7 @@ function unreadRanges(r) {
     return [];
   }
   const single = [...(r.aside ?? []), ...(r.seen ?? [])];
-  const aside = [...(r.imports ?? []), ...(r.removed ?? []), ...single.map((id) => [id, id])];
+  const aside = [...(r.imports ?? []), ...(r.removed ?? []), ...(r.folded ?? []), ...single.map((id) => [id, id])];
   const ranges = [];
   let counted = r.read;
   for (const [from, to] of [...aside.sort((a, b) => a[0] - b[0]), [Infinity, Infinity]]) {
@@ -39,6 +39,27 @@ export function firstUnreadIds(r, limit) {
 
 /** @param {Room} r @param {number} id @returns whether the message is up to the read marker, or was in view */
 export const isRead = (r, id) => id <= r.read || Boolean(r.seen?.includes(id));
+
+/**
+ * noteFolded adds to the ranges of a room's replies that are shown only in their threads.
+ * @param {Room} r
+ * @param {number[][]} ranges the first and the last id of each
+ */
+export function noteFolded(r, ranges) {
+  /** @type {number[][]} */
+  const merged = [];
+  for (const [from, to] of [...(r.folded ?? []), ...ranges].sort((a, b) => a[0] - b[0])) {
+    const previous = merged.at(-1);
+    if (previous && from <= previous[1] + 1) {
+      previous[1] = Math.max(previous[1], to);
+    } else if (to > r.read) {
+      merged.push([from, to]);
+    }
+  }
+  if (r.folded || merged.length > 0) {
+    r.folded = merged;
+  }
+}
 
 /** @param {Room} r */
 export const muted = (r) => r.notify === "none";

@@ -1,5 +1,6 @@
 // The view "All unread": each room with unread messages, and the first of these. Looking at it marks nothing as read.
 
+import { endsInView } from "./seen.js";
 import { ask, roomPath } from "../server/api.js";
 import { button, el, fill, renew, setText } from "../base/dom.js";
 import { roomIcon } from "../rooms/header.js";
@@ -8,6 +9,7 @@ import { empty } from "../base/parts.js";
 import { reloadWhenConnected } from "../server/retry.js";
 import { firstUnreadIds, listedUpTo, muted, weight } from "./unread.js";
 import { say } from "../languages/words.js";
+import { dialogCoversMessages, userIsWatching } from "./watching.js";
 
 /** @typedef {import("../server/api.js").Room} Room @typedef {import("../shell/chat.js").Chat} Chat */
 
@@ -68,8 +70,7 @@ class Card {
   /** @param {number} top @param {number} bottom of the part of the window in which the user sees cards */
   noteShown(top, bottom) {
     [...this.#messages.children].forEach((message, i) => {
-      const { y, height } = message.getBoundingClientRect();
-      if (y + height / 2 > top && y + height / 2 < bottom) {
+      if (endsInView(message.getBoundingClientRect(), { top, bottom })) {
         this.shown.add(this.#ids[i]);
       }
     });
@@ -110,6 +111,7 @@ export class UnreadView {
   #head = el("div", { class: "choices" });
   #hint = button(say("Unread above"), () => this.#toTop(), { class: "main arrived", hidden: true });
   #scrolled = () => this.#noteShown();
+  #threads = el("a", { class: "button", href: "#/threads" });
   #list = el("ul");
   #summary = el("p", { class: "dim grow", role: "status", tabindex: "-1" });
   #none = empty("check", say("You have read everything"), say("New messages of your rooms will be listed here."));
@@ -126,7 +128,7 @@ export class UnreadView {
       this.listChanged();
       this.#list.children[next]?.querySelector("a")?.focus();
     });
-    fill(this.#head, this.#summary, this.markAll, this.#hint);
+    fill(this.#head, this.#summary, this.#threads, this.markAll, this.#hint);
     this.view = el("div", { class: "all-unread" }, this.#head, this.#list, this.more, this.#none);
     this.#count(chat.list.unreadRooms);
     this.resume();
@@ -175,7 +177,7 @@ export class UnreadView {
 
   #noteShown() {
     const { top, bottom } = this.#visiblePart;
-    if (!document.hidden) {
+    if (userIsWatching() && !dialogCoversMessages()) {
       this.#cards.forEach((card) => card.noteShown(top, bottom));
     }
     this.#above = this.#above.filter((room) => this.#cards.get(room)?.shown.size === 0);
@@ -232,7 +234,10 @@ export class UnreadView {
     setText(this.#summary, say("Conversations with unread messages: {0}", rooms.length));
     this.#summary.classList.toggle("unseen", rooms.length === 0);
     this.markAll.hidden = rooms.length === 0;
-    this.#none.hidden = rooms.length > 0;
+    const replies = this.chat.state.unreadReplies;
+    setText(this.#threads, say("Unread replies in threads: {0}", replies));
+    this.#threads.hidden = replies === 0;
+    this.#none.hidden = rooms.length > 0 || replies > 0;
     this.more.hidden = rooms.length <= this.#limit;
     if (focused && (!focused.isConnected || rooms.length === 0)) {
       (cards[Math.min(focusedCard, cards.length - 1)]?.markRead ?? this.#summary).focus();

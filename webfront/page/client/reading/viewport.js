@@ -1,10 +1,10 @@
 // The visible part of a list of messages. It keeps what the user reads in its place when the list is drawn again or
 // changes its size, and it tells the user's scrolling from every other movement.
 
+import { endsInView, isAbove, isBelow } from "./seen.js";
 import { Dwell, dwellTime } from "./dwell.js";
 
 const endTolerance = 16; // pixels below the view with which it still follows the end
-const edgeTolerance = 5; // pixels of a message, at the edge of the view, that hold no text
 
 /** @param {Element} article @returns the id of its message; 0: it is not sent yet */
 const idOf = (article) => (article.matches(".unsent") ? 0 : Number(article.id.slice(1)));
@@ -125,9 +125,9 @@ export class Viewport {
 
   /** onScreen returns the ids of the messages of which a part is in view, and of those whose end is in view. */
   onScreen() {
-    const { bottom } = this.list.getBoundingClientRect();
+    const view = this.list.getBoundingClientRect();
     const all = this.#articlesInView();
-    const ended = all.filter((article) => article.getBoundingClientRect().bottom <= bottom + edgeTolerance);
+    const ended = all.filter((article) => endsInView(article.getBoundingClientRect(), view));
     return { begun: all.map(idOf), ended: ended.map(idOf) };
   }
 
@@ -150,8 +150,8 @@ export class Viewport {
   #articlesInView() {
     const view = this.list.getBoundingClientRect();
     const all = [...this.list.querySelectorAll("article")];
-    const first = bisect(all, (article) => article.getBoundingClientRect().bottom > view.top + edgeTolerance);
-    const end = bisect(all, (article) => article.getBoundingClientRect().top >= view.bottom);
+    const first = bisect(all, (article) => !isAbove(article.getBoundingClientRect(), view));
+    const end = bisect(all, (article) => isBelow(article.getBoundingClientRect(), view));
     return all.slice(first, end).filter((article) => idOf(article) > 0);
   }
 

@@ -20,13 +20,18 @@ export const roomSign = (room) =>
           ? "lock"
           : "hash";
 
-/** @param {Room} room */
-export const roomIcon = (room) => icon(roomSign(room));
+/** @param {Room} room @returns its icon, or for a group conversation the number of its people */
+export function roomIcon(room) {
+  const others = room.with?.length ?? 0;
+  const attributes = { class: "groupsize", "data-count": others + 1, "aria-hidden": true };
+  return others > 1 ? el("span", attributes) : icon(room.read_only ? "archive" : roomSign(room));
+}
 
 /** @param {Room} room */
 export function roomKind(room) {
   const privacy = { open: say("Public"), closed: say("Private"), secret: say("Secret") }[room.privacy];
-  return [!room.direct && privacy, room.auditorium && say("Auditorium")].filter(Boolean).join(" · ");
+  const kinds = [!room.direct && privacy, room.auditorium && say("Auditorium"), room.read_only && say("Archived")];
+  return kinds.filter(Boolean).join(" · ");
 }
 
 export class Header {

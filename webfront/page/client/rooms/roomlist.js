@@ -1,5 +1,6 @@
 // The list of the user's rooms, and the keys that go from one to the next.
 
+import { invitePeople } from "../people/invite.js";
 import { ask } from "../server/api.js";
 import { el, renew } from "../base/dom.js";
 import { roomIcon } from "./header.js";
@@ -66,6 +67,11 @@ export class RoomList {
     this.mentions = entry("at", say("Mentions"), { href: "#/mentions" });
     this.mentions.append(count(0));
     this.threads = entry("chat", say("Threads"), { href: "#/threads" });
+    this.threads.append(count(0));
+    this.directory = entry("users", say("Directory"), { href: "#/directory" });
+    const mayInvite = chat.state.me.may_invite && chat.offer.console;
+    const invite = () => invitePeople(chat, Boolean(chat.offer.mail));
+    this.invite = mayInvite && entry("plus", say("Invite people"), { type: "button", onclick: invite });
     this.saved = entry("bookmark", say("Saved messages"), { href: "#/saved" });
     this.browse = entry("browse", say("Browse rooms"), { href: "#/browse" });
     this.favourites = section(say("Favourites"));
@@ -83,7 +89,8 @@ export class RoomList {
     });
     const sections = [this.waiting, this.favourites, this.rooms, this.direct, this.offers].map((s) => s.view);
     sections.forEach((view) => (view.hidden = view !== this.rooms.view));
-    this.all = el("div", {}, this.allUnread, this.mentions, this.threads, this.saved, this.browse, ...sections);
+    this.inboxes = el("div", { class: "inboxes" }, this.allUnread, this.mentions, this.threads); // they do not scroll
+    this.all = el("div", {}, this.saved, this.browse, this.directory, this.invite, ...sections);
     this.view = el("div", { class: "roomlist" }, this.all, this.switcher.view);
     this.hints = new UnreadHints(this.view);
   }
@@ -148,6 +155,7 @@ export class RoomList {
     const ids = new Set(mine.map((r) => r.id));
     this.#offers = this.#offers.filter((r) => state.rooms.get(r.id)?.visitor ?? true);
     this.all.hidden = this.switcher.active;
+    this.inboxes.hidden = this.switcher.active;
     /** @type {[ReturnType<section>, Room[]][]} */
     const parts = [
       [this.waiting, sections.waiting],
@@ -173,14 +181,15 @@ export class RoomList {
     const mentions = mine.reduce((n, r) => n + state.mentionsIn(r.id).length, 0);
     renew(this.mentions, ...[...this.mentions.children].slice(0, -1), count(mentions));
     this.mentions.setAttribute("aria-description", mentions > 0 ? say("{0} unread", mentions) : "");
-    const replies = state.unseenReplies;
+    const replies = state.unreadReplies;
+    renew(this.threads, ...[...this.threads.children].slice(0, -1), count(replies));
     this.threads.classList.toggle("unread", replies > 0);
     this.threads.setAttribute("aria-description", replies > 0 ? say("{0} unread", replies) : "");
-    for (const link of [this.allUnread, this.mentions, this.threads, this.saved, this.browse]) {
+    for (const link of [this.allUnread, this.mentions, this.threads, this.saved, this.browse, this.directory]) {
       link.ariaCurrent = link.getAttribute("href") === location.hash ? "page" : null;
     }
     const number = withUnread.reduce((n, r) => n + this.#due(r), 0);
-    frame.count(number || (withUnread.length > 0 ? "•" : 0));
+    frame.count(number || (withUnread.length + replies > 0 ? "•" : 0));
   }
 
   /** waitsForMessages reports whether a long list is not drawn yet, because the first messages go before it. */
@@ -263,9 +272,17 @@ export class RoomList {
       left: allHaveLeft(r),
       personal: Boolean(r.invited_by_name) && this.#namesInvitations,
     };
-    const says = [r.name, r.description, r.privacy, r.auditorium, r.notify, r.disabled, ...Object.values(has)].join(
-      "\n",
-    );
+    const says = [
+      r.name,
+      r.description,
+      r.privacy,
+      r.auditorium,
+      r.notify,
+      r.disabled,
+      ...Object.values(has),
+      r.read_only,
+      onlyPartner(r)?.picture,
+    ].join("\n");
     let line = this.#lines.get(r);
     if (line?.says !== says) {
       line = { says, item: el("li", { onclick: () => this.chat.state.know(r) }, link(r, has)) };
@@ -303,7 +320,7 @@ export class RoomList {
 
   /** @returns {import("../base/parts.js").Item[]} */
   #menu() {
-    const { drafts, marks } = this.chat;
+    const { drafts } = this.chat;
     const checked = Boolean(drafts.read("unread only"));
     const toggle = () => {
       drafts.write("unread only", checked ? "" : "yes");
@@ -311,9 +328,15 @@ export class RoomList {
     };
     return [
       { name: say("Next unread room (Alt+Shift+↓)"), icon: "down", run: () => this.#go(1, true) },
-      { name: say("Mark all as read"), icon: "check", run: () => marks.readAll(this.mine) },
+      { name: say("Mark all as read"), icon: "check", run: () => this.#markAllAsRead() },
       { name: say("Show only unread rooms"), icon: "unread", checked, run: toggle },
     ];
+  }
+
+  async #markAllAsRead() {
+    const { marks, threadMarks, state } = this.chat;
+    const newest = (/** @type {string} */ room) => state.rooms.get(room)?.last ?? 0;
+    await Promise.all([marks.readAll(this.mine), threadMarks.markAllAsRead(newest)]);
   }
 
   find() {

@@ -5,6 +5,7 @@ import { button, el, fill } from "../base/dom.js";
 import { dialog, sure } from "../base/parts.js";
 import { People } from "../people/people.js";
 import { say } from "../languages/words.js";
+import { isInputMethodKey } from "../base/keyboard.js";
 
 /**
  * @typedef {import("../server/api.js").Me} Me
@@ -215,6 +216,7 @@ export function careful(view) {
       }
     }
   };
-  view.addEventListener("keydown", (e) => e.key === "Escape" && !e.isComposing && guard(e)); // to cancel the event "cancel" works only once
+  // To cancel the event "cancel" works only once.
+  view.addEventListener("keydown", (e) => e.key === "Escape" && !isInputMethodKey(e) && guard(e));
   view.addEventListener("cancel", (e) => e.target === view && guard(e));
 }

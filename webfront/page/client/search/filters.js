@@ -5,7 +5,8 @@ import { el, fill } from "../base/dom.js";
 import { roomIcon } from "../rooms/header.js";
 import { icon } from "../base/icons.js";
 import { iconButton, initials, popup } from "../base/parts.js";
-import { compare, fold, say } from "../languages/words.js";
+import { matcher, Rank } from "./match.js";
+import { compare, say } from "../languages/words.js";
 
 /**
  * @typedef {[operator: string, value: string]} Filter
@@ -146,10 +147,10 @@ async function people(state, text) {
 
 /** @param {import("../shell/state.js").State} state @param {string} text @returns {Choice[]} */
 function rooms(state, text) {
-  const wanted = fold(text);
+  const rank = matcher(text);
   const found = [...state.rooms.values()]
-    .filter((r) => r.history && fold(r.name).includes(wanted))
-    .sort((a, b) => compare(a.name, b.name));
+    .filter((r) => r.history && (text === "" || rank(r.name) <= Rank.inside))
+    .sort((a, b) => rank(a.name) - rank(b.name) || compare(a.name, b.name));
   return found.slice(0, offered).map((r) => ({ value: r.name, name: r.name, sign: roomIcon(r) }));
 }
 

@@ -1,5 +1,7 @@
 // A message apart from its conversation: a search result, a mention, a pin, a saved message or the preview of a link.
 
+import { botBadge } from "../people/partners.js";
+import { questionView } from "./questions.js";
 import { el } from "../base/dom.js";
 import { shared } from "../files/files.js";
 import { roomIcon } from "../rooms/header.js";
@@ -48,10 +50,13 @@ export function messageCard({ room: id, name, message: m }, look = {}) {
   const address = `#${id}/${m.id}`;
   const gone = m.erased || m.withdrawn;
   const files = gone ? [] : (m.files ?? []);
+  const opensThread = m.thread &&
+    (m.in_thread || room?.folds) && { "data-room": id, "data-thread": m.thread, "data-reply": m.id };
   const link = el(
     "a",
-    { href: address, class: "head", onclick: () => (opened = { address, words }) },
+    { href: address, class: "head", onclick: () => (opened = { address, words }), ...opensThread },
     el("strong", { dir: "auto" }, m.by.name),
+    botBadge(m.by),
     name && el("small", {}, room && roomIcon(room), el("bdi", {}, name)),
     el("small", {}, el("time", { datetime: m.at }, moment.format(new Date(m.at)))),
     m.importer && el("small", {}, say("imported by {0}", m.importer.name)),
@@ -81,7 +86,7 @@ export function messageCard({ room: id, name, message: m }, look = {}) {
       link.click();
     }
   };
-  return el("div", { class: "hit", onclick }, initials(m.by), link, content);
+  return el("div", { class: "hit", onclick }, !gone && questionView(id, m), initials(m.by), link, content);
 }
 
 /** @param {Message} m is erased or withdrawn */

@@ -1,4 +1,5 @@
-// How well the name of a room or a person matches what the user has typed into the room switcher.
+// How well the name of a room or a person matches what the user has typed. Up to Rank.inside, the server ranks
+// names in the same way (internal/text/namematch). Only the room switcher also takes abbreviations and typos.
 
 import { fold } from "../languages/words.js";
 
@@ -7,6 +8,9 @@ export const Rank = { whole: 0, beginning: 1, wordBeginnings: 2, inside: 3, abbr
 
 const shortestWithTypo = 4; // letters; a shorter word with one wrong letter matches nearly everything
 const longestQuery = 200; // characters
+
+/** @param {string} name */
+const foldName = (name) => fold(name).trim().replace(/\s+/gu, " ");
 
 /** @param {string} text @returns {string[]} */
 const wordsOf = (text) => text.match(/[\p{L}\p{N}\p{M}]+/gu) ?? [];
@@ -17,11 +21,11 @@ const wordsOf = (text) => text.match(/[\p{L}\p{N}\p{M}]+/gu) ?? [];
  * @returns {(name: string) => number}
  */
 export function matcher(query) {
-  const text = fold(query.slice(0, longestQuery));
+  const text = foldName(query.slice(0, longestQuery));
   const typed = wordsOf(text);
   const joined = typed.join("");
   return (name) => {
-    const plain = fold(name);
+    const plain = foldName(name);
     if (plain === text) {
       return Rank.whole;
     }
@@ -45,6 +49,22 @@ export function matcher(query) {
     const nearly = (/** @type {string} */ part) => [...words, letters].some((word) => beginsNearly(word, part));
     return typed.every(nearly) ? Rank.typo : Rank.none;
   };
+}
+
+/**
+ * spellsOut reports whether each part of a text between blanks begins another word of a name. Otherwise the user has
+ * written more than the name.
+ * @param {string} text @param {string} name
+ */
+export function spellsOut(text, name) {
+  const parts = foldName(text).split(" ").map(wordsOf);
+  const unused = wordsOf(foldName(name));
+  const longestFirst = parts.flat().sort((a, b) => b.length - a.length);
+  const use = (/** @type {string} */ typed) => {
+    const at = unused.findIndex((word) => word.startsWith(typed));
+    return at >= 0 && unused.splice(at, 1).length > 0;
+  };
+  return parts.every((words) => words.length > 0) && longestFirst.every(use);
 }
 
 /**

@@ -1,7 +1,10 @@
 // The search box above the rooms. What is typed there finds rooms and people by name, and Enter takes the line that is chosen.
 // Before anything is typed, it offers the rooms that the user has opened last.
 
+import { personMatcher } from "../people/person.js";
 import { ask } from "../server/api.js";
+import { isInputMethodKey } from "../base/keyboard.js";
+import { conversationWith } from "../people/direct.js";
 import { el, renew } from "../base/dom.js";
 import { KeyboardLayout, matcher, Rank } from "./match.js";
 import { avatar } from "../people/presence.js";
@@ -9,6 +12,8 @@ import { searchEntry } from "./search.js";
 import { say } from "../languages/words.js";
 
 /** @typedef {import("../server/api.js").Room} Room @typedef {import("../server/api.js").Person} Person */
+
+/** @typedef {{room: Room, person?: undefined} | {person: Person, room?: undefined}} Match */
 
 const pause = 200; // milliseconds after the last letter
 const most = 30; // lines
@@ -19,6 +24,8 @@ export class Switcher {
   #found = { rooms: [], people: [], text: "" };
   #chosen = 0;
   #exact = false; // the first line has the whole name
+  /** @type {Match | undefined} what the first line opens; undefined: the search for messages */
+  #best;
   #timer = 0;
   #offersRecent = false;
   #layout = new KeyboardLayout();
@@ -41,7 +48,7 @@ export class Switcher {
       dir: "auto",
     });
     this.box.addEventListener("input", () => this.#typed());
-    this.box.addEventListener("keydown", (e) => e.isComposing || this.#key(e));
+    this.box.addEventListener("keydown", (e) => isInputMethodKey(e) || this.#key(e));
     this.box.addEventListener("blur", () => this.#offersRecent && !this.text && this.#clear());
   }
 
@@ -104,12 +111,18 @@ export class Switcher {
     const rooms = [...mine, ...this.#found.rooms.filter((r) => !known.has(r.id))];
     rooms.sort((a, b) => age(a) - age(b));
     const people = this.#found.people.filter((p) => !known.has(p.address) && p.address !== this.chat.state.me.address);
-    const personFit = (/** @type {Person} */ p) => Math.max(Rank.beginning, Math.min(fit(p.name), fit(p.address)));
+    const byAddress = personMatcher(this.text.replace(/^@(?=.)/u, ""));
+    const personFit = (/** @type {Person} */ p) => Math.min(fit(p.name), byAddress(p));
+    const isGroup = (/** @type {Room} */ r) => (r.with?.length ?? 0) > 1;
+    const roomMatch = (/** @type {Room} */ room) => ({ room, fit: fit(room.name), line: () => this.item(room) });
+    // The name of a group begins with that of a person, who comes first.
     const all = [
-      ...rooms.map((r) => ({ fit: fit(r.name), line: () => this.item(r) })),
-      ...people.map((p) => ({ fit: personFit(p), line: () => this.#person(p) })),
+      ...rooms.filter((r) => !isGroup(r)).map(roomMatch),
+      ...people.map((person) => ({ person, fit: personFit(person), line: () => this.#person(person) })),
+      ...rooms.filter(isGroup).map(roomMatch),
     ];
     const best = all.filter((m) => m.fit < Rank.none).sort((a, b) => a.fit - b.fit);
+    this.#best = best[0];
     this.#exact = best[0]?.fit === Rank.whole;
     return best.slice(0, most).map((m) => m.line());
   }
@@ -129,7 +142,7 @@ export class Switcher {
       type: "button",
       class: "entry",
       title: p.address,
-      onclick: () => this.chat.direct([p.address]),
+      onclick: () => this.chat.writeTo(p),
     };
     return el("li", {}, el("button", attributes, avatar(p, "small"), el("bdi", { class: "name cut" }, p.name)));
   }
@@ -145,6 +158,7 @@ export class Switcher {
     this.chat.list.show();
   }
 
+  /** look asks the server for rooms and people, and reports whether it has answered. */
   async #look() {
     clearTimeout(this.#timer);
     const { text } = this;
@@ -162,6 +176,7 @@ export class Switcher {
         this.#choose([...this.results.children].findIndex((line) => line.textContent === moved.textContent)); // it stays the user's choice
       }
     }
+    return rooms !== null && (people !== null || !this.chat.state.me.direct);
   }
 
   /** @param {number} line */
@@ -179,7 +194,7 @@ export class Switcher {
   }
 
   /** @param {KeyboardEvent} e */
-  async #key(e) {
+  #key(e) {
     const by = { ArrowDown: 1, ArrowUp: -1 }[e.key];
     const { text } = this;
     this.#layout.learn(e);
@@ -191,9 +206,34 @@ export class Switcher {
     } else if (e.key === "Enter" && this.active) {
       e.preventDefault(); // the focus may be in the message box before the key takes effect
       if (text && this.#chosen === 0 && !this.#exact && this.#found.text !== text) {
-        await this.#look(); // another room may have just this name
+        this.#openAfterLookup(); // another room may have just this name
+      } else {
+        this.#clickChosen();
       }
-      /** @type {HTMLElement | null} */ (text === this.text ? this.results.querySelector(".chosen") : null)?.click();
+    }
+  }
+
+  #clickChosen() {
+    /** @type {HTMLElement | null} */ (this.results.querySelector(".chosen"))?.click();
+  }
+
+  async #openAfterLookup() {
+    const idOf = (/** @type {Match | undefined} */ match) => match?.room?.id ?? match?.person?.address;
+    const shown = this.#best;
+    const name = (shown?.room ?? shown?.person)?.name ?? this.text;
+    const outcome = await this.chat.openWhenFound(name, async (cancelled) => {
+      const answered = await this.#look();
+      const best = this.#best;
+      if (!best || cancelled.aborted) {
+        return null;
+      }
+      const room = best.room ?? (await conversationWith([best.person.address]));
+      return { room: { ...room }, confirmed: answered && idOf(best) === idOf(shown) };
+    });
+    if (outcome === "opened") {
+      this.#clear();
+    } else if (outcome === "not found") {
+      this.#clickChosen();
     }
   }
 }

@@ -5,26 +5,30 @@ import { say } from "../languages/words.js";
 
 /**
  * Objects of webfront/browser/internal/view, written by make update.
- * @typedef {{address: string, name: string}} Person
+ * @typedef {{address: string, name: string, picture?: number, bot?: boolean}} Person
  * @typedef {{words?: string[], theme?: string, language?: string, notify?: string, do_not_disturb_until?: string, quiet_hours?: QuietHours,
- *   saved?: SavedMessage[]}} Preferences
+ *   saved?: SavedMessage[], no_mail?: boolean}} Preferences
  * @typedef {Person & {domain: string, message_bytes: number, file_bytes: number, direct?: boolean, preferences?: Preferences, story_bytes: number,
- *   password?: boolean, directory?: string, archived?: boolean}} Me
+ *   password?: boolean, directory?: string, archived?: boolean, format_05?: boolean, title?: string, status?: string, fixed_title?: boolean,
+ *   email?: string, has_role?: boolean, may_invite?: boolean}} Me
  * @typedef {{id: string, name: string, size: number, type?: string, width?: number, height?: number}} Shared
  * @typedef {{id: string, name: string, description?: string, topic?: string, category: string, privacy: string, auditorium?: boolean,
  *   people: number, last: number, last_new: number, read: number, skipped?: number[], aside?: number[], imports?: number[][], by_time?: boolean,
  *   invited?: boolean, followed: boolean, history: boolean, may_post: boolean, may_enter: boolean, files?: boolean, corrections?: boolean,
  *   manager?: boolean, add_in?: string, add_in_url?: string, pins?: number[], may_pin?: boolean, may_react?: boolean, visitor?: boolean,
  *   removed?: number[][], rewinds?: number, notify?: string, disabled?: boolean, direct?: boolean, with?: Person[], revision?: number,
- *   offset?: number, no_group_mentions?: boolean, archived?: boolean, frozen?: boolean, invited_by_name?: boolean, left?: Person[],
- *   seen?: number[]}} Listed
+ *   offset?: number, no_group_mentions?: boolean, archived?: boolean, frozen?: boolean, invited_by_name?: boolean, left?: Person[], seen?: number[],
+ *   folds?: boolean, folded?: number[][], read_only?: boolean, may_add?: boolean}} Listed
  * @typedef {{type: string, text: string, url?: string, address?: string, name?: string, style?: string}} Span
  * @typedef {{id: number, at: string, by: Person, title?: string, text: string, alert?: boolean, erased?: boolean, files?: Shared[],
- *   reply_to?: number, spans?: Span[], importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean, edited?: string,
- *   version?: number, hidden?: boolean, reactions?: Reactions, pinned?: boolean, replies?: Replies, thread?: number}} Message
+ *   reply_to?: number, thread_only?: boolean, spans?: Span[], importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean,
+ *   edited?: string, version?: number, hidden?: boolean, reactions?: Reactions, pinned?: boolean, replies?: Replies, thread?: number,
+ *   in_thread?: boolean}} Message
  * @typedef {{emoji: string, count: number, people?: Person[]}} Reaction
  * @typedef {{offset: number, list: Reaction[], mine?: string[]}} Reactions
- * @typedef {{offset: number, count: number, last_at?: string}} Replies
+ * @typedef {{offset: number, count: number, last_at?: string, people?: Person[]}} Replies
+ * @typedef {{room: string, root: number, following: boolean, from?: number, unread?: number, offset: number}} FollowedThread
+ * @typedef {Person & {title?: string, status?: string}} Profile
  * @typedef {{from: string, to: string, zone: string}} QuietHours
  * @typedef {{room: string, message: number}} SavedMessage
  */
@@ -32,12 +36,13 @@ import { say } from "../languages/words.js";
  * @typedef {Listed & {gone?: boolean}} Room gone: it is no longer in the user's list on the server
  * @typedef {{type: string, room: string, me: Me, rooms: Room[], message: Message, people: Person[], messages: number[], text?: string, spans?: Span[],
  *   last: Record<string, number>, mentions?: Record<string, number[]>, gone?: string[], aside: Record<string, number[]>,
- *   reactions: Record<string, Reactions>, threads?: Record<string, Replies>, replies?: Record<string, number[]>,
+ *   reactions: Record<string, Reactions>, threads?: Record<string, Replies>, followed?: FollowedThread[],
+ *   folded?: Record<string, number[]>,
  *   reason?: string, last_at?: Record<string, string>, id_floor?: number,
  *   presence?: Record<string, string>}} Told
  */
 
-const prefix = "/chat/v1";
+const chatPrefix = "/chat/v1";
 
 /** Refusal is an answer that says why something was not done. */
 export class Refusal extends Error {
@@ -77,12 +82,13 @@ export const actFor = (address) => (user = address);
  * @param {string} method
  * @param {string} path
  * @param {object} [body] a Blob is sent as it is
- * @param {{keepalive?: boolean, patience?: number}} [options] patience: milliseconds until the request is given up
+ * @param {{keepalive?: boolean, patience?: number, prefix?: string}} [options] patience: milliseconds until the request
+ *   is given up; prefix: of another API than that of the chat
  * @param {number} [waited] seconds, after earlier tries
  * @returns {Promise<any>}
  */
 export async function ask(method, path, body, options = {}, waited = 0) {
-  const { patience = 20_000, ...rest } = options;
+  const { patience = 20_000, prefix = chatPrefix, ...rest } = options;
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), patience);
   let r;
@@ -102,7 +108,7 @@ export async function ask(method, path, body, options = {}, waited = 0) {
   } finally {
     clearTimeout(timer);
   }
-  if (r.status === 401 && user && !(method === "POST" && path.startsWith("/session"))) {
+  if (r.status === 401 && user && prefix === chatPrefix && !(method === "POST" && path.startsWith("/session"))) {
     dispatchEvent(new Event("signedout"));
   }
   const problem = await r.json().catch(() => ({ detail: say("The server cannot be reached.") })); // a proxy has answered

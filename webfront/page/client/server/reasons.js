@@ -30,6 +30,7 @@ const known = () => {
     R20: say("Your organisation does not allow this direct conversation."),
     R18: say("You cannot react to this message. It is gone, or has too many reactions."),
     R19: say("The pin cannot be changed. The message is gone, or the room has too many pins."),
+    R23: say("This room is archived") + ".",
     V2: say("This text is too long."),
     V3: say("There is no such room."),
     V5: left,

@@ -11,14 +11,14 @@ import { el, fill } from "../base/dom.js";
 import { Drafts } from "../writing/drafts.js";
 import { keepBoxReady } from "./focus.js";
 import { Frame } from "./frame.js";
-import { shortcutLetter } from "../base/keyboard.js";
-import { failed, Marks } from "../reading/marks.js";
+import { isInputMethodKey, shortcutLetter } from "../base/keyboard.js";
+import { Marks } from "../reading/marks.js";
 import { MemberCounts } from "../rooms/membercounts.js";
 import { linkedPlace, Navigation } from "./navigation.js";
 import { Notices } from "../notifications/notices.js";
 import { chooseNotifications, offerNotifications, roomNotifications } from "../notifications/notifications.js";
 import { Outbox } from "../writing/outbox.js";
-import { iconButton, sure, toast } from "../base/parts.js";
+import { iconButton, renewPictures, sure, toast } from "../base/parts.js";
 import { closeRemoved } from "../files/picture.js";
 import { Presence } from "../people/presence.js";
 import { pollLinkedMessages } from "../messages/previews.js";
@@ -35,7 +35,17 @@ import { applyEvent } from "./streamevents.js";
 import { ThreadPanel } from "../threads/thread.js";
 import { threadsView } from "../threads/threadlist.js";
 import { UnreadView } from "../reading/unreadview.js";
+import { Upkeep } from "./upkeep.js";
+import { ThreadMarks } from "../threads/threadmarks.js";
+import { roomActions } from "../rooms/roomactions.js";
+import { readQuestionsFrom, redrawQuestions } from "../search/questions.js";
+import { directoryView } from "../people/directory.js";
+import { editProfile } from "../account/profile.js";
+import { reportAway } from "../people/away.js";
+import { followUserInput } from "../reading/watching.js";
 import { say } from "../languages/words.js";
+import { copyWithMarkup } from "../clipboard/copy.js";
+import { takeKeysUntilOpen } from "../writing/opening.js";
 
 /** @typedef {import("../server/api.js").Room} Room */
 
@@ -45,12 +55,16 @@ const rest = 100; // milliseconds between two times that the page is drawn: in a
 
 /** Chat is the page of a user who has signed in. */
 export class Chat {
+  /** @type {Map<string, number | undefined>} the version of each author's picture, as last heard */
+  #pictures = new Map();
+
   /**
    * @param {import("../server/api.js").Me} me @param {import("../signin/signin.js").Offer} offer
    * @param {import("../server/connection.js").Connection} connection is closed when run ends
    */
   constructor(me, offer, connection) {
     this.connection = connection;
+    this.offer = offer;
     this.state = new State(me);
     this.drafts = new Drafts(me.address, (id) => this.state.rooms.get(id)?.name ?? id);
     const read = () => {
@@ -58,6 +72,10 @@ export class Chat {
       this.list.show();
     };
     this.marks = new Marks(this.state, { room: (r) => this.took(r), changed: read });
+    this.threadMarks = new ThreadMarks(this.state.threads, (id) => {
+      this.changes.add(id);
+      this.draw();
+    });
     this.navigation = new Navigation(me.address);
     this.drawn = -rest; // when the page was drawn
     this.timer = 0; // until it is drawn again
@@ -71,6 +89,8 @@ export class Chat {
     this.spoken = el("p", { "aria-live": "polite", class: "unseen" });
     this.list = new RoomList(this);
     this.listeners = new AbortController(); // on the window, until the user is signed out
+    followUserInput(this.listeners.signal);
+    this.upkeep = new Upkeep(this, this.listeners.signal);
     this.notices = new Notices(this, this.listeners.signal);
     const tab = () => (this.connection.connected ? this.connection.tab : null);
     this.presence = new Presence(tab, this.listeners.signal);
@@ -84,7 +104,10 @@ export class Chat {
     this.attachments = new Attachments(uploaded, this.drafts);
     this.outbox = new Outbox(this.state, this.drafts, this.attachments, {
       changed: (id) => this.showRoom(id),
-      sent: (d) => this.sent(d),
+      sent: (d, room, stored) => {
+        this.thread.sent(room, stored);
+        this.sent(d);
+      },
       refill: (id) => this.refill(id),
       rests: () => this.list.show(),
     });
@@ -95,6 +118,7 @@ export class Chat {
       refill: (id) => this.refill(id),
       skip: (room) => this.marks.skip(room),
       setUp: (field) => this.edit(this.state.current, field),
+      openThread: (root, how) => this.thread.show(root, how),
       back: () => this.backToList(),
       settings: () => this.edit(this.state.current),
     });
@@ -104,10 +128,21 @@ export class Chat {
     this.frame.views.search = (text) => new Search(this.state, text);
     this.conversation.panel.tabs.pins = pinsTab(this.state, this.conversation);
     this.frame.account.push(() => [
+      this.state.me.format_05 && { name: say("Profile"), icon: "user", run: () => editProfile(this.state) },
       { name: say("Notifications"), icon: "bell", run: () => chooseNotifications(this) },
       ...accountItems(this),
     ]);
-    this.frame.account.push(() => [{ name: say("Keyboard shortcuts"), icon: "info", run: showShortcuts }]);
+    const openTab = (/** @type {string | undefined} */ path) => () => open(path, "_blank", "noopener");
+    this.frame.account.push(() => [
+      "-",
+      { name: say("Keyboard shortcuts"), icon: "info", run: showShortcuts },
+      { name: say("Help"), icon: "story", run: openTab("/help/use/web-client") },
+      Boolean(this.state.me.has_role && offer.console) && {
+        name: say("Console"),
+        icon: "settings",
+        run: openTab(offer.console),
+      },
+    ]);
     this.frame.foot.prepend(offerNotifications(this));
     this.conversation.header.items.push((room) => [
       !room.visitor && { name: say("Notifications"), icon: "bell", run: () => roomNotifications(this, room) },
@@ -116,6 +151,7 @@ export class Chat {
     this.conversation.header.buttons.push((room) => listButton(this.marks, room));
     this.conversation.header.items.push((room) => listItems(this.marks, room));
     this.conversation.header.items.push((room) => [jumpItem(room, this.conversation.header.more)]);
+    this.conversation.header.items.push((room) => roomActions(this, room));
     this.thread = new ThreadPanel(this);
     this.conversation.panel.tabs.thread = this.thread;
     this.frame.views.threads = () => threadsView(this);
@@ -123,7 +159,10 @@ export class Chat {
     this.state.linked.redraw = () => {
       this.conversation.show();
       this.frame.shown?.listChanged?.();
+      redrawQuestions();
     };
+    readQuestionsFrom(this.state.linked);
+    this.frame.views.directory = () => directoryView(this);
     this.frame.views.browse = () => browseView(this);
     this.frame.views.unread = () => new UnreadView(this);
     this.frame.views.mentions = () => mentionsView(this.state);
@@ -145,8 +184,10 @@ export class Chat {
     actFor(this.state.me.address);
     localStorage.setItem("parley user", this.state.me.address); // tells the other tabs
     this.view = this.frame.view;
-    this.view.append(this.status, this.spoken);
-    fill(document.body, this.view);
+    this.view.append(this.upkeep.view, this.status, this.spoken);
+    // A dialog that has asked for a new sign-in goes on with its work.
+    [...document.body.childNodes].forEach((old) => (old instanceof Element && old.matches(".lasting")) || old.remove());
+    document.body.prepend(this.view);
     if (afterRestore) {
       toast(say("The server was restored. The latest messages may be missing."), restoreNoticeFor);
     }
@@ -162,7 +203,9 @@ export class Chat {
       } else if (["/", "slash"].includes(shortcutLetter(e))) {
         e.preventDefault();
         showShortcuts();
-      } else if (e.key === "Escape" && e.target === this.list.box && this.state.current) {
+      } else if (e.key === "Escape" && e.shiftKey && !document.querySelector("dialog[open]")) {
+        (this.thread.view.contains(document.activeElement) ? this.thread.reader : this.conversation).markAsRead();
+      } else if (e.key === "Escape" && !isInputMethodKey(e) && e.target === this.list.box && this.state.current) {
         this.view?.classList.add("inroom");
         this.conversation.focus();
       }
@@ -170,7 +213,7 @@ export class Chat {
     const clicked = (/** @type {MouseEvent} */ e) => {
       const name = e.target instanceof Element ? e.target.closest("[data-person]") : null;
       if (name instanceof HTMLElement) {
-        personCard(name, this.state.me, (addresses) => this.direct(addresses));
+        personCard(name, this.state.me, (person) => this.writeTo(person));
       }
       const link = e.target instanceof Element ? e.target.closest("a") : null;
       if (link?.hash && link.href === location.href && !e.ctrlKey && !e.metaKey && !e.shiftKey) {
@@ -182,9 +225,11 @@ export class Chat {
     addEventListener("hashchange", moved, { signal });
     addEventListener("popstate", (e) => e.state && moved(e), { signal }); // two entries may have the same address
     addEventListener("pagehide", () => this.rememberPlace(), { signal });
-    document.addEventListener("visibilitychange", () => document.hidden && this.marks.flush(), { signal });
+    document.addEventListener("visibilitychange", () => document.hidden && this.#tellWhatWasRead(), { signal });
+    reportAway(() => Boolean(this.state.me.format_05), signal);
     addEventListener("keydown", keys, { signal });
     addEventListener("keydown", (e) => this.list.step(e), { signal, capture: true });
+    document.addEventListener("copy", copyWithMarkup, { signal });
     keepBoxReady(signal);
     pollLinkedMessages(this.state, signal);
     addEventListener("beforeunload", (e) => this.outbox.files.some((f) => f.uploading) && e.preventDefault(), {
@@ -215,11 +260,36 @@ export class Chat {
       actFor("");
       cancelRetries();
       this.marks.close();
+      this.threadMarks.close();
       this.connection.close();
       this.outbox.close();
       clearTimeout(this.timer);
       this.listeners.abort();
     });
+  }
+
+  #tellWhatWasRead() {
+    return Promise.all([this.marks.flush(), this.threadMarks.flush()]);
+  }
+
+  /**
+   * signInAgain asks for the user's credentials, and reports whether the browser has a new sign-in. The next Chat
+   * then takes the place of this one.
+   * @param {string} why
+   */
+  async signInAgain(why) {
+    const { signInAgain } = await import("../signin/again.js");
+    const signedIn = signInAgain(why);
+    this.renewing = signedIn.catch(() => {});
+    return signedIn;
+  }
+
+  /** @param {import("../server/api.js").Person} author of a new message, whose picture may be new too */
+  notePerson(author) {
+    if (author.picture !== this.#pictures.get(author.address)) {
+      this.#pictures.set(author.address, author.picture);
+      renewPictures(author);
+    }
   }
 
   /** @param {StorageEvent} e tells what the user has written, sent or taken back in another tab */
@@ -295,9 +365,32 @@ export class Chat {
     this.draw();
   }
 
-  /** @param {string[]} addresses of the people with whom a direct conversation is opened */
-  direct(addresses) {
-    conversationWith(addresses).then((r) => this.took(r, true), failed);
+  /** @param {import("../server/api.js").Person} person with whom a direct conversation is opened */
+  writeTo(person) {
+    this.openWhenFound(person.name, async () => ({ room: await conversationWith([person.address]), confirmed: true }));
+  }
+
+  /**
+   * openWhenFound opens a conversation that the server has to find first. What the user types meanwhile goes there.
+   * @param {string} name
+   * @param {(cancelled: AbortSignal) => Promise<{room: Room, confirmed: boolean} | null>} find confirmed: it is the
+   *   conversation that the user has seen named
+   * @returns {Promise<"opened" | "not found" | "stopped">} stopped: cancelled, or the user was told of a failure
+   */
+  async openWhenFound(name, find) {
+    const outcome = await takeKeysUntilOpen(name, find);
+    if (!outcome?.found) {
+      return outcome ? "not found" : "stopped";
+    }
+    const { room, confirmed } = outcome.found;
+    if (room.id === this.state.current) {
+      this.followAddress(); // as after a click on the open room
+    }
+    this.took(room, true);
+    if (outcome.early.text) {
+      this.conversation.composer.takeEarlyText(outcome.early, confirmed);
+    }
+    return "opened";
   }
 
   async signOut() {
@@ -309,7 +402,7 @@ export class Chat {
     ) {
       return;
     }
-    await this.marks.flush();
+    await this.#tellWhatWasRead();
     try {
       await ask("DELETE", "/session");
     } catch (e) {

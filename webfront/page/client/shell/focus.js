@@ -1,7 +1,7 @@
 // Keeps the box ready: what is typed outside a field goes there, and so does the focus after an action with the mouse.
 // Tab, the arrows, Enter and the space bar stay with the element that has the focus.
 
-import { onApple, shortcutLetter } from "../base/keyboard.js";
+import { isInputMethodKey, onApple, shortcutLetter } from "../base/keyboard.js";
 
 const fields = "textarea, select, iframe, input:not([type=checkbox], [type=radio])";
 const pageShare = 0.85; // of the list's height that Page Up and Page Down scroll
@@ -37,7 +37,7 @@ function boxIn(area) {
 function scrollMessages(e) {
   const box = e.target;
   const direction = { PageUp: -1, PageDown: 1 }[e.key];
-  const modified = e.shiftKey || e.ctrlKey || e.metaKey || e.altKey || e.isComposing;
+  const modified = e.shiftKey || e.ctrlKey || e.metaKey || e.altKey || isInputMethodKey(e);
   if (!direction || modified || !(box instanceof Element) || !box.matches(".composer > textarea")) {
     return;
   }

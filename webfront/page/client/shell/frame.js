@@ -1,5 +1,6 @@
 // The layout of the page: the side bar, and beside it the conversation with its panel, or another view.
 
+import { redrawQuestions } from "../search/questions.js";
 import { el, fill } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { iconButton, menuButton } from "../base/parts.js";
@@ -50,7 +51,7 @@ export class Frame {
   /**
    * @param {import("./state.js").State} state
    * @param {import("../signin/signin.js").Offer} offer
-   * @param {{box: HTMLElement, view: HTMLElement}} list of rooms
+   * @param {{box: HTMLElement, inboxes: HTMLElement, view: HTMLElement}} list of rooms
    * @param {import("../messages/conversation.js").Conversation} conversation
    * @param {AbortSignal} signal ends its listeners on the window
    * @param {() => void} signOut
@@ -89,6 +90,7 @@ export class Frame {
         this.tools,
       ),
       el("div", { class: "finder" }, icon("search"), list.box, el("kbd", { "aria-hidden": true }, say("Ctrl K"))),
+      list.inboxes,
       list.view,
       this.foot,
     );
@@ -144,6 +146,7 @@ export class Frame {
     const content = this.#content;
     view?.resume?.();
     view?.listChanged?.();
+    redrawQuestions();
     focused?.focus({ preventScroll: true });
     // A view that is not kept fetches its content again.
     const growing = new AbortController();

@@ -1,17 +1,10 @@
 // The browser's history, and the place that the user had in each of its entries and in each room. The places last as
 // long as the tab, so a reload keeps them. They hold only ids.
 
-import { unread } from "../reading/unread.js";
+import { isReadingPlace, resumedPlace } from "../reading/readingplace.js";
 
 /**
- * @typedef {object} Place where the user was in a room
- * @property {string} room
- * @property {number | null} message the first one in view; null: the user was at the end, and had read everything
- * @property {number} offset of that message from the top of the view, in pixels
- * @property {number} read the room's read marker at that time
- * @property {number} [rewinds] how often messages of the room had been marked as unread
- * @property {boolean} unread messages were left
- * @property {boolean} [held] the user had marked them as unread
+ * @typedef {import("../reading/readingplace.js").Place} Place
  *
  * @typedef {object} Entry of the browser's history
  * @property {string} key
@@ -125,7 +118,9 @@ export class Navigation {
   /** @param {Place} place where the user is in the current entry */
   remember(place) {
     this.#places.set(this.#entry.key, place);
-    this.#places.set(place.room, place);
+    if (isReadingPlace(place)) {
+      this.#places.set(place.room, place);
+    }
   }
 
   /**
@@ -143,7 +138,7 @@ export class Navigation {
 
   /**
    * placeIn returns where the user goes on in a room. Back and a reload always keep the place. Opening the room again
-   * keeps it too, unless the user has read on elsewhere, or had read everything and there are new messages.
+   * leads to its reading place.
    * @param {string} id @param {import("../server/api.js").Room | undefined} room if the tab knows it
    * @param {boolean} linked a link leads to one of its messages
    */
@@ -152,9 +147,7 @@ export class Navigation {
     if (own?.room === id) {
       return own;
     }
-    const last = this.#places.get(id);
-    const current = last?.message && room && room.read <= last.read && (last.unread || unread(room) === 0);
-    return current && !linked ? { ...last, held: false } : undefined;
+    return linked ? undefined : resumedPlace(this.#places.get(id), room);
   }
 }
 

@@ -3,11 +3,13 @@
 import { el, fill } from "../base/dom.js";
 import { iconButton } from "../base/parts.js";
 import { say } from "../languages/words.js";
+import { isInputMethodKey } from "../base/keyboard.js";
 
 /**
  * @typedef {import("../server/api.js").Room} Room
  * @typedef {Pick<import("./frame.js").View, "view" | "close" | "changed"> & {update?: (room: Room) => void,
- *   shown?: () => void}} Content update is called whenever the room is drawn, shown once when the view is in the page
+ *   shown?: () => void, subtitle?: Element, tool?: Element}} Content update is called whenever the room is drawn, shown
+ *   once when the view is in the page; subtitle and tool stand in the header
  * @typedef {object} Tab
  * @property {import("../base/icons.js").Icon} icon
  * @property {string} name
@@ -52,19 +54,25 @@ export class Panel {
     return this.content !== null && covers();
   }
 
+  /** wouldCover reports whether a tab that is opened now lies over the conversation. */
+  get wouldCover() {
+    return covers();
+  }
+
   /** @param {KeyboardEvent} e */
   #key(e) {
-    if (e.key === "Escape" && !e.defaultPrevented && !e.isComposing) {
+    if (e.key === "Escape" && !e.shiftKey && !e.defaultPrevented && !isInputMethodKey(e)) {
       this.toggle(this.key);
     }
   }
 
   /**
    * want opens a tab anew when a room is drawn next. A tab without a button stays open only in that room.
-   * @param {string} key @param {string} room
+   * @param {string} key empty: the panel closes @param {string} room
    */
   want(key, room) {
     this.#wanted = { key, room };
+    this.#chosen = key && this.#chosen;
     this.#opener = document.activeElement;
     this.#declined.add(room);
   }
@@ -122,7 +130,9 @@ export class Panel {
       return;
     }
     const { name } = this.tabs[this.key];
-    const header = el("header", {}, el("h2", { class: "grow cut", tabindex: "-1" }, name), this.closeButton);
+    const { subtitle, tool } = this.content;
+    const title = el("div", { class: "grow heading" }, el("h2", { class: "cut", tabindex: "-1" }, name), subtitle);
+    const header = el("header", {}, title, tool, this.closeButton);
     this.view.setAttribute("aria-label", name);
     fill(this.view, header, el("div", { class: "content", tabindex: "0" }, this.content.view));
   }

@@ -24,6 +24,10 @@ function groups() {
   const messages = [
     [say("Scroll"), say("Page Up"), say("Page Down")],
     [say("Previous or next message, in the list"), "↑", "↓"],
+    [say("Reply to the message"), "Enter"],
+    [say("Open thread"), document.dir === "rtl" ? "←" : "→"],
+    [say("React"), `${shift} Enter`],
+    [say("Mark the room as read"), `${shift} Esc`],
     [say("Links and actions of a message"), "Tab"],
     [say("Leave the list, or close the panel"), "Esc"],
     [say("From the list to the header or the box"), say("Ctrl Home"), say("Ctrl End")],

@@ -1,5 +1,7 @@
 // What this tab knows of the user's rooms. Chat writes what the server tells; the parts of the page draw from it.
 
+import { FollowedThreads } from "../threads/followed.js";
+import { noteFolded } from "../reading/unread.js";
 import { LinkedMessages } from "../messages/linked.js";
 import { Timeline } from "../messages/timeline.js";
 
@@ -14,8 +16,7 @@ export class State {
   people = new Map();
   /** @type {Map<string, number[]>} messages that mention the user and were not in view yet, by room */
   mentions = new Map();
-  /** @type {Map<string, Set<number>>} which of the mentions are replies in the user's threads, by room */
-  #replies = new Map();
+  threads = new FollowedThreads();
   /** @type {string | null} id of the room that is shown */
   current = null;
   linked = new LinkedMessages(this);
@@ -56,21 +57,9 @@ export class State {
     return this.mentions.get(room) ?? [];
   }
 
-  /** @param {Record<string, number[]>} [replies] in the user's threads that count as mentions, by room */
-  noteReplies(replies = {}) {
-    for (const [room, ids] of Object.entries(replies)) {
-      this.#replies.set(room, new Set([...this.#unseenRepliesIn(room), ...ids]));
-    }
-  }
-
-  /** @param {string} room */
-  #unseenRepliesIn(room) {
-    return this.mentionsIn(room).filter((id) => this.#replies.get(room)?.has(id));
-  }
-
-  /** unseenReplies is the number of replies in the user's threads that were not in view yet. */
-  get unseenReplies() {
-    return [...this.#replies.keys()].reduce((n, room) => n + this.#unseenRepliesIn(room).length, 0);
+  /** unreadReplies is the number of unread replies in the threads that the user follows in their rooms. */
+  get unreadReplies() {
+    return this.threads.total((id) => this.known([id]).some((r) => !r.gone && !r.visitor && r.may_enter));
   }
 
   /** @param {string} room @param {(id: number) => boolean} over the mention needs no attention any more */
@@ -109,6 +98,7 @@ export class State {
       r.last_new = Math.max(r.last_new, known.last_new);
       r.read = r.rewinds === known.rewinds ? Math.max(r.read, known.read) : r.read;
       r.aside = [...new Set([...(r.aside ?? []), ...(known.aside ?? [])])].filter((id) => id > r.read);
+      noteFolded(r, known.folded ?? []);
       const seenHere = r.rewinds === known.rewinds ? (known.seen ?? []) : [];
       r.seen = [...new Set([...(r.seen ?? []), ...seenHere])].filter((id) => id > r.read);
       Object.keys(known).forEach((k) => k in r || Reflect.deleteProperty(known, k)); // the server leaves out what is empty

@@ -3,8 +3,8 @@
 import { wear } from "../account/account.js";
 import { fill } from "../base/dom.js";
 import { linkedPlace } from "./navigation.js";
-import { toast } from "../base/parts.js";
-import { isRead } from "../reading/unread.js";
+import { renewPictures, toast } from "../base/parts.js";
+import { isRead, noteFolded } from "../reading/unread.js";
 import { say } from "../languages/words.js";
 
 /**
@@ -24,7 +24,6 @@ export const restored = "restored";
 export function applyEvent(chat, t) {
   const line = chat.state.timelines.get(t.room);
   Object.entries(t.threads ?? {}).forEach(([id, replies]) => line?.related.replied(Number(id), replies));
-  chat.state.noteReplies(t.replies);
   chat.thread.told(t);
   chat.frame.shown?.told?.(t);
   switch (t.type) {
@@ -37,8 +36,11 @@ export function applyEvent(chat, t) {
       applyMessage(chat, t);
       break;
     case "mention":
-      chat.marks.mentioned({ [t.room]: t.messages });
+      chat.marks.mentionedLive(t.room, t.messages);
       chat.frame.shown?.mentioned?.();
+      break;
+    case "followed":
+      t.followed?.forEach((thread) => chat.state.threads.take(thread));
       break;
     case "notify":
       chat.notices.notify(t);
@@ -48,6 +50,14 @@ export function applyEvent(chat, t) {
       break;
     case "last":
       chat.state.known(Object.keys(t.last)).forEach((r) => (r.last_new = r.last = Math.max(r.last, t.last[r.id])));
+      for (const [id, folded] of Object.entries(t.folded ?? {})) {
+        chat.state.known([id]).forEach((r) =>
+          noteFolded(
+            r,
+            folded.map((reply) => [reply, reply]),
+          ),
+        );
+      }
       break;
     case "aside":
       chat.state.known(Object.keys(t.aside)).forEach((r) => (r.aside = [...(r.aside ?? []), ...t.aside[r.id]]));
@@ -84,6 +94,7 @@ export function applyEvent(chat, t) {
     case "invited":
       t.rooms?.forEach((r) => {
         chat.state.dropMentions(r.id, (id) => isRead(r, id) && !r.skipped?.includes(id)); // seen on another device
+        chat.marks.keepSkipped(r);
         chat.update(r);
       });
       break;
@@ -93,6 +104,7 @@ export function applyEvent(chat, t) {
     case "me":
       chat.state.me = t.me;
       wear(t.me);
+      renewPictures(t.me);
       chat.changes.add(chat.state.current ?? ""); // its saved messages
       break;
     case "access":
@@ -136,6 +148,8 @@ function applyState(chat, t) {
   chat.state.people.clear();
   chat.state.mentions.clear();
   chat.marks.mentioned(t.mentions);
+  chat.state.threads.begin(t.followed ?? []);
+  chat.upkeep.check();
   for (const [id, name] of chat.drafts.rooms()) {
     if (!chat.state.rooms.has(id)) {
       // It is removed, or the user had found it by a search: to enter it or to send there tells.
@@ -188,6 +202,7 @@ function applyMessage(chat, t) {
   if (!chat.state.timeline(t.room).heard(t.message)) {
     chat.refill(t.room);
   }
+  chat.notePerson(t.message.by);
   if (t.message.replaces) {
     chat.changed(t.room, [t.message.replaces], t.message.withdrawn ? undefined : t.message.text);
   }
@@ -208,7 +223,7 @@ function applyMessage(chat, t) {
   }
   const { by, text, files, replaces, withdrawn } = t.message;
   chat.notices.heard(t);
-  if (t.room === chat.state.current) {
+  if (t.room === chat.state.current && (!t.message.in_thread || chat.thread.includes(t.message))) {
     const change = withdrawn
       ? say("{0} deleted a message.", by.name)
       : say("{0} edited a message:", by.name) + " " + text;

@@ -1,5 +1,6 @@
 // The form for signing in.
 
+import { forgotPassword } from "./forgot.js";
 import { ask, Refusal } from "../server/api.js";
 import { el, fill } from "../base/dom.js";
 import { byTicket } from "./kerberos.js";
@@ -8,8 +9,10 @@ import { otherPools } from "./pools.js";
 import { helperTab, secondStep } from "./secondstep.js";
 import { say } from "../languages/words.js";
 
-/** @typedef {{domain: string, organisation?: string, me?: import("../server/api.js").Me, users?: import("../server/api.js").Person[],
+/** @typedef {{domain: string, organisation?: string, me?: import("../server/api.js").Me,
+ *   users?: import("../server/api.js").Person[],
  *   kerberos?: boolean, provider?: string, said?: string, public_url?: string, sign_in?: string,
+ *   sign_in_ends?: string, mail?: boolean, missed_mail?: boolean, console?: string, client?: string,
  *   other_pools?: import("./pools.js").Pool[], challenge?: import("./secondstep.js").Challenge}} Offer */
 
 const chatHelp = "/help/use/web-client#sign-in";
@@ -92,7 +95,7 @@ export function signIn(offer, why = "", unasked = false, what = say("Sign in to 
         { class: "field" },
         el("label", { for: "address" }, say("Address")),
         address,
-        el("small", { id: "address-hint" }, say("As for e-mail, or just your user name.")),
+        el("small", { id: "address-hint" }, say("The address of your account, or just your user name.")),
       ),
       el("div", { class: "field" }, el("label", { for: "password" }, say("Password")), password),
       button,
@@ -161,8 +164,10 @@ export function signIn(offer, why = "", unasked = false, what = say("Sign in to 
       }
       return Boolean(challenge);
     };
+    const askForLink = () => forgotPassword(Boolean(offer.mail), address.value);
+    const forgot = el("button", { type: "button", class: "plain link", onclick: askForLink }, say("Forgot password"));
     const show = () => {
-      document.title = name;
+      document.title = (why ? "(!) " : "") + name; // a tab in the background shows that it gets no messages
       fill(
         document.body,
         el(
@@ -181,6 +186,7 @@ export function signIn(offer, why = "", unasked = false, what = say("Sign in to 
               el("p", { class: "dim" }, say("This is a sandbox. Sign in without a password as:")),
               el("div", { class: "choices" }, ...others),
             ),
+          forgot,
           el("a", { href: help, target: "_blank" }, say("Help with signing in")),
         ),
       );

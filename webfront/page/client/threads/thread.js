@@ -1,7 +1,7 @@
 // The thread in the panel: a message with all its replies, and a box to write in.
 
 import { Composer } from "../writing/composer.js";
-import { button, el, fill } from "../base/dom.js";
+import { button, el, fill, setText } from "../base/dom.js";
 import { mayCorrect, messageView, unsentView } from "../messages/message.js";
 import { MessageKeys } from "../messages/messagekeys.js";
 import { toast } from "../base/parts.js";
@@ -15,7 +15,11 @@ import { locales, say } from "../languages/words.js";
  * @typedef {import("../server/api.js").Room} Room
  * @typedef {import("../messages/timeline.js").Timeline} Timeline
  * @typedef {{room: string, root: number, anchor?: import("./threadreader.js").Anchor}} ThreadPlace
+ * @typedef {{target?: number, answer?: Message, keepFocus?: boolean}} Opening target: the reply to show; answer: what
+ *   the user replies to; keepFocus: the user is typing elsewhere
  */
+
+const targetOffset = 60; // pixels above the reply that a link leads to
 
 const dates = new Intl.DateTimeFormat(locales, { dateStyle: "long" });
 
@@ -27,6 +31,10 @@ export class ThreadPanel {
   /** @type {ThreadMessages | null} null: the panel shows something else */
   #thread = null;
   #asked = 0; // the message whose thread the user has asked for
+  #target = 0; // the reply that a link leads to
+  #takesFocus = true;
+  #room = el("small", { class: "cut dim" });
+  #follow = button("", () => this.#toggleFollowing(), { class: "follow", hidden: true });
   /** @type {ThreadPlace["anchor"]} where the user was in that thread, before Back or a reload */
   #resumed;
   /** @type {ThreadPlace | undefined} the thread that a link has closed, because it covered the room */
@@ -78,6 +86,11 @@ export class ThreadPanel {
     addEventListener("storage", (e) => this.#stored(e), { signal });
   }
 
+  /** @param {Message | null} m @returns {boolean} whether it is a reply in the thread that is open */
+  includes(m) {
+    return this.#thread !== null && (m?.thread ?? m?.reply_to) === this.#thread.root;
+  }
+
   /** @returns {ThreadPlace | undefined} */
   get #place() {
     const thread = this.#thread;
@@ -98,7 +111,59 @@ export class ThreadPanel {
     if (before?.room === state.current && !(before.room === now?.room && before.root === now.root)) {
       this.#asked = before.root;
       this.#resumed = before.anchor;
+      this.#target = 0;
       conversation.panel.want("thread", before.room);
+    } else if (!before && now && navigation.returned && conversation.panel.covering) {
+      conversation.panel.want("", now.room); // Back leads from a thread that covers its room to that room
+    }
+  }
+
+  /** @param {number} root of a thread in the room that is shown @param {Opening} how */
+  show(root, { target, answer, keepFocus } = {}) {
+    const { state, conversation, navigation } = this.chat;
+    const isOpening = target === this.#target && !this.#thread?.loaded;
+    const isOpen = this.#thread?.root === root && (answer !== undefined || isOpening);
+    if (!isOpen) {
+      const wasCovered = conversation.panel.covering;
+      this.want(state.current ?? "", root, target);
+      this.#takesFocus = !keepFocus;
+      if (!wasCovered && !target && conversation.panel.wouldCover) {
+        this.chat.rememberPlace();
+        navigation.push(location.hash);
+      }
+      conversation.show();
+    }
+    if (answer && answer.id !== root) {
+      this.composer.reply(answer);
+    } else if (answer) {
+      this.composer.focus();
+    }
+  }
+
+  /**
+   * want opens a thread as soon as its room is shown.
+   * @param {string} room @param {number} root @param {number} [target]
+   */
+  want(room, root, target = 0) {
+    this.#takesFocus = true;
+    this.#asked = root;
+    this.#target = target;
+    this.#resumed = target ? { message: target, offset: targetOffset, newFrom: 0 } : undefined;
+    this.chat.conversation.panel.want("thread", room);
+  }
+
+  #toggleFollowing() {
+    const { state, threadMarks } = this.chat;
+    if (this.#thread) {
+      const { root, line } = this.#thread;
+      threadMarks.follow(line.room.id, root, !state.threads.follows(line.room.id, root));
+    }
+  }
+
+  /** @param {string} room @param {Message} m is the user's own, which the stream may not have yet */
+  sent(room, m) {
+    if (this.#thread?.line.room.id === room) {
+      this.#thread.heard(m);
     }
   }
 
@@ -119,16 +184,16 @@ export class ThreadPanel {
 
   /** @param {MouseEvent} e */
   #clicked(e) {
-    const { state, conversation } = this.chat;
+    const { state } = this.chat;
     const opener = e.target instanceof Element ? e.target.closest("[data-thread]") : null;
     if (opener instanceof HTMLElement && !e.ctrlKey && !e.metaKey && !e.shiftKey) {
       const room = opener.dataset.room ?? state.current ?? "";
       const id = Number(opener.dataset.thread);
-      this.#asked = state.timelines.get(room)?.find(id)?.thread ?? id;
-      this.#resumed = undefined;
-      conversation.panel.want("thread", room);
-      if (opener.localName !== "a") {
-        conversation.show(); // a link leads to the room by itself
+      const root = state.timelines.get(room)?.find(id)?.thread ?? id;
+      if (opener.localName === "a") {
+        this.want(room, root, Number(opener.dataset.reply ?? 0)); // a link leads to the room by itself
+      } else {
+        this.show(root);
       }
     }
   }
@@ -147,15 +212,19 @@ export class ThreadPanel {
     this.keys.reset();
     fill(this.said);
     this.composer.show(room);
+    this.#drawHeader(this.#thread);
     this.#load();
     return {
       view: this.view,
+      subtitle: this.#room,
+      tool: this.#follow,
       update: () => this.#draw(),
       shown: () => {
         this.composer.load();
-        if (!matchMedia("(pointer: coarse)").matches) {
+        if (this.#takesFocus && !matchMedia("(pointer: coarse)").matches) {
           this.composer.focus();
         }
+        this.#takesFocus = true;
       },
       close: () => {
         this.#thread = null;
@@ -191,6 +260,9 @@ export class ThreadPanel {
     }
     if (thread && thread === this.#thread) {
       fill(this.said);
+      if (thread.followed) {
+        this.chat.state.threads.take(thread.followed);
+      }
       this.#followRoot(thread.root, draftKey);
       this.chat.showRoom(thread.line.room.id);
       if (focused && !this.earlier.isConnected) {
@@ -218,8 +290,17 @@ export class ThreadPanel {
   #draw() {
     if (this.#thread) {
       this.composer.show(this.#thread.line.room);
+      this.#drawHeader(this.#thread);
       this.reader.draw();
     }
+  }
+
+  /** @param {ThreadMessages} thread */
+  #drawHeader({ line: { room }, root, loaded }) {
+    setText(this.#room, room.name);
+    this.#follow.hidden = !loaded || !room.folds;
+    const follows = this.chat.state.threads.follows(room.id, root);
+    setText(this.#follow, follows ? say("Unfollow thread") : say("Follow thread"));
   }
 
   /** @param {ThreadMessages} thread */
@@ -265,11 +346,12 @@ export class ThreadPanel {
     const { room } = line;
     const { me } = this.chat.state;
     const edits = m.id === this.composer.edit?.id;
+    const target = m.id === this.#target;
     const rights = [room.may_post, room.may_react, mayCorrect(m, room, me)];
-    const shows = JSON.stringify([m.version, m.text, m.erased, m.by_admin, edits, quotes, rights]);
+    const shows = JSON.stringify([m.version, m.text, m.erased, m.by_admin, edits, quotes, rights, target]);
     let known = this.#views.get(m);
     if (known?.shows !== shows) {
-      known = { shows, view: messageView(m, room, me, this.actions, { follows: false, target: false, edits }) };
+      known = { shows, view: messageView(m, room, me, this.actions, { follows: false, target, edits }) };
       known.view.id = "t" + m.id;
       this.#views.set(m, known);
     }
@@ -288,7 +370,9 @@ export class ThreadPanel {
     } else if (!what.replaces) {
       this.reader.viewport.toEnd();
     }
-    outbox.add(line, what.replaces ? what : { ...what, reply_to: what.reply_to ?? this.#asked });
+    const folded = what.replaces ? !line.find(what.replaces) : !what.also_in_room;
+    const placed = { ...what, foldedUnder: line.room.folds && folded ? this.#asked : undefined };
+    outbox.add(line, what.replaces ? placed : { ...placed, reply_to: what.reply_to ?? this.#asked });
   }
 
   /** editLast edits the user's last reply, and reports whether there is one. */

@@ -1,16 +1,16 @@
-// A view of the main area: the threads in which the user wrote, and the user's drafts in threads.
+// A view of the main area: the threads that the user follows, and the user's drafts in threads.
 
 import { ask } from "../server/api.js";
 import { button, el, fill, renew } from "../base/dom.js";
 import { empty, iconButton, initials } from "../base/parts.js";
-import { firstWords, replyCount, shortTime } from "../messages/replies.js";
+import { firstWords, newReplies, replyCount, shortTime } from "../messages/replies.js";
 import { reloadWhenConnected } from "../server/retry.js";
 import { say } from "../languages/words.js";
 
 /**
  * @typedef {import("../server/api.js").Message} Message
  * @typedef {{room: string, name: string, root: number, replies: number, recent: number[], first?: Message,
- *   last?: Message}} Listed recent: the ids of its newest replies
+ *   last?: Message, followed?: import("../server/api.js").FollowedThread}} Listed recent: the ids of its newest replies
  */
 
 const reloadEvery = 2000; // milliseconds at least between two loads: each is a recorded search
@@ -47,7 +47,11 @@ export function threadsView(chat) {
     }
     drawn = shows;
     const focused = list.querySelector("li:focus-within > a")?.getAttribute("href");
-    const none = empty("chat", say("No threads yet"), say("When you reply or get a reply, you find the thread here."));
+    const none = empty(
+      "chat",
+      say("No threads yet"),
+      say("Threads that you write in, are mentioned in or follow are listed here."),
+    );
     renew(list, ...rows);
     renew(view, rows.length > 0 ? list : none);
     if (focused) {
@@ -68,6 +72,7 @@ export function threadsView(chat) {
       return;
     }
     ({ threads } = answer);
+    threads.forEach(({ followed }) => followed && chat.state.threads.take(followed));
     show();
   };
   const loadSoon = () => {
@@ -92,7 +97,7 @@ export function threadsView(chat) {
     const revised = revisedRooms(t);
     if (t.type === "gone" || t.type === "expelled" || t.type === "cleared") {
       drop((thread) => (t.gone ?? [t.room]).includes(thread.room));
-    } else if (t.type === "state" || t.replies || threads.some((thread) => revised.includes(thread.room))) {
+    } else if (t.type === "state" || t.followed || threads.some((thread) => revised.includes(thread.room))) {
       loadSoon();
     }
   };
@@ -113,14 +118,18 @@ function line(m) {
 }
 
 /** @param {import("../shell/chat.js").Chat} chat @param {Listed} thread */
-function threadRow({ state, marks }, { room, name, root, replies, recent, first, last }) {
-  const unseen = state.mentionsIn(room).filter((id) => recent.includes(id));
+function threadRow({ state, marks, threadMarks }, { room, name, root, replies, recent, first, last }) {
+  const unread = state.threads.unread(room, root);
   const facts = [replyCount(replies), last && shortTime(last.at)].filter(Boolean).join(" · ");
-  const badge = unseen.length > 0 && el("span", { class: "badge note" }, say("{0} new", unseen.length));
+  const badge = unread > 0 && el("span", { class: "badge main" }, newReplies(unread));
   const head = el("div", {}, el("bdi", {}, name), " ", el("small", {}, facts), " ", badge);
   const gone = el("p", { class: "erased" }, say("A message that is not available"));
-  const read = () => state.known([room]).forEach((known) => marks.sawInThread(known, unseen));
-  const markAsRead = unseen.length > 0 && iconButton("check", say("Mark as read"), read);
+  const read = () => {
+    const mentions = state.mentionsIn(room).filter((id) => recent.includes(id));
+    state.known(mentions.length > 0 ? [room] : []).forEach((known) => marks.sawInThread(known, mentions));
+    threadMarks.markAsRead(room, root, Math.max(root, ...recent));
+  };
+  const markAsRead = unread > 0 && iconButton("check", say("Mark as read"), read);
   const opener = link(room, root, head, first ? line(first) : gone, last && line(last));
   opener.hash = `${room}/${(first ?? last)?.id ?? root}`;
   return el("li", {}, opener, markAsRead);

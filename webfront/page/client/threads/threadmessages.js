@@ -5,7 +5,8 @@ import { Timeline } from "../messages/timeline.js";
 
 /**
  * @typedef {import("../server/api.js").Message} Message
- * @typedef {{root: number, messages: Message[], earlier?: number, replies?: import("../server/api.js").Replies}} Page
+ * @typedef {{root: number, messages: Message[], earlier?: number, replies?: import("../server/api.js").Replies,
+ *   followed?: import("../server/api.js").FollowedThread}} Page
  * @typedef {(root: number, before: number) => boolean} Needs whether the replies before one have to be read too
  */
 
@@ -14,6 +15,8 @@ const maxPages = 10; // that are read at once, with 100 replies each
 export class ThreadMessages {
   loaded = false;
   earlier = 0; // there are replies before the one with this id that are not read yet
+  /** @type {Page["followed"]} what the thread was to the user when it was read */
+  followed;
   #turn = 0; // an answer to an earlier request may have a text that is removed
   #requests = 0; // that are on their way
   /** @type {Timeline} has copies of the messages, and applies edits and removals to them */
@@ -23,7 +26,7 @@ export class ThreadMessages {
   constructor(line, root) {
     this.line = line;
     this.root = root;
-    this.#own = new Timeline(line.room);
+    this.#own = new Timeline(line.room, true);
   }
 
   /**
@@ -50,6 +53,7 @@ export class ThreadMessages {
       this.line.related.replied(thread.root, thread.replies);
     }
     this.root = thread.root;
+    this.followed = thread.followed;
     this.earlier = thread.earlier ?? 0;
     this.loaded = true;
   }
@@ -83,11 +87,7 @@ export class ThreadMessages {
     }
     switch (t.type) {
       case "message":
-        if (t.message.replaces) {
-          this.#own.correct({ ...t.message });
-        } else {
-          this.#take(t.message);
-        }
+        this.heard(t.message);
         return false;
       case "removed":
         this.#own.removed(t.messages, t.text, t.spans);
@@ -98,6 +98,15 @@ export class ThreadMessages {
         return true;
       default:
         return false;
+    }
+  }
+
+  /** @param {Message} m is a new message or a correction in the room */
+  heard(m) {
+    if (m.replaces) {
+      this.#own.correct({ ...m });
+    } else {
+      this.#take(m);
     }
   }
 
@@ -124,14 +133,14 @@ export class ThreadMessages {
     return all?.count ?? this.current().replies.length;
   }
 
-  /** current returns what there is to show. The user's own replies can be in the room before the stream has them. */
+  /** current returns what there is to show. The room can have replies before the stream has them. */
   current() {
     const last = this.#own.messages.reduce((id, m) => Math.max(id, m.id), this.root);
     this.line.messages.filter((m) => m.id > last && !m.replaces && !m.hidden).forEach((m) => this.#take(m));
     return {
       first: this.find(this.root),
       replies: this.#own.messages.filter((m) => m.id !== this.root && !m.withdrawn && !m.erased),
-      unsent: this.line.unsent.filter((d) => this.#has(d.replaces ?? d.reply_to)),
+      unsent: this.line.unsent.filter((d) => d.foldedUnder === this.root || this.#has(d.replaces ?? d.reply_to)),
     };
   }
 }

@@ -7,6 +7,7 @@ import { Signposts } from "../reading/signposts.js";
 import { ThreadPosition } from "./threadposition.js";
 import { isRead, unread } from "../reading/unread.js";
 import { Viewport } from "../reading/viewport.js";
+import { dialogCoversMessages, onUserReturn, userIsWatching } from "../reading/watching.js";
 
 /**
  * @typedef {import("../server/api.js").Message} Message
@@ -34,15 +35,15 @@ export class ThreadReader {
     this.elements = elements;
     this.list = el("div", { class: "messages", tabindex: "0", onscroll: () => this.#read() });
     this.viewport = new Viewport(this.list, "t");
-    this.newLine = new NewLine(() => this.#markAsRead());
+    this.newLine = new NewLine(() => this.markAsRead());
     this.signposts = new Signposts({
       toUnread: () => this.#toUnread(),
       toNewest: () => this.#toNewest(),
-      markAsRead: () => this.#markAsRead(),
+      markAsRead: () => this.markAsRead(),
     });
     new ResizeObserver(() => (this.#position.placed ? this.#read() : this.draw())).observe(this.list);
     const { signal } = chat.listeners;
-    addEventListener("focus", () => this.#read(), { signal });
+    onUserReturn(() => this.#read(), signal);
     addEventListener("close", () => this.#read(), { signal, capture: true }); // of a dialog
   }
 
@@ -86,6 +87,7 @@ export class ThreadReader {
   needs(room, root, before) {
     return (
       (this.anchor?.message ?? Infinity) < before ||
+      this.chat.state.threads.unreadFrom(room.id, root) < before ||
       unread({ ...room, read: Math.max(room.read, root), last: before - 1 }) > 0 ||
       this.chat.state.mentionsIn(room.id).some((id) => id > root && id < before)
     );
@@ -127,8 +129,7 @@ export class ThreadReader {
   }
 
   get #watching() {
-    const covered = !this.viewport.visible || this.chat.frame.shown || document.querySelector("dialog[open]");
-    return !document.hidden && document.hasFocus() && !covered;
+    return userIsWatching() && this.viewport.visible && !this.chat.frame.shown && !dialogCoversMessages();
   }
 
   /** messages returns the first message and the replies. */
@@ -147,13 +148,19 @@ export class ThreadReader {
 
   /** unread returns the messages that are unread or are unseen mentions, oldest first. */
   #unread() {
-    const room = this.#thread?.line.room;
-    if (!room) {
+    if (!this.#thread) {
       return [];
     }
-    const mentions = new Set(this.chat.state.mentionsIn(room.id));
+    const { root, line } = this.#thread;
+    const { room } = line;
+    const { state } = this.chat;
+    const mentions = new Set(state.mentionsIn(room.id));
     const isMention = (/** @type {Message} */ m) => mentions.has(m.id) || mentions.has(m.version ?? m.id);
-    return this.#messages().filter((m) => (!room.visitor && !m.importer && !isRead(room, m.id)) || isMention(m));
+    const isUnread = (/** @type {Message} */ m) =>
+      m.thread_only
+        ? this.#isReplyOfOthers(m) && state.threads.isUnread(room.id, root, m.id)
+        : !room.visitor && !m.importer && !isRead(room, m.id);
+    return this.#messages().filter((m) => isUnread(m) || isMention(m));
   }
 
   #unreadReplies() {
@@ -191,26 +198,45 @@ export class ThreadReader {
 
   /** @param {Message[]} messages */
   #markSeen(messages) {
-    const room = this.#thread?.line.room;
-    if (!room || messages.length === 0) {
+    const thread = this.#thread;
+    if (!thread || messages.length === 0) {
       return;
     }
+    const { room } = thread.line;
     const mentions = this.chat.state.mentionsIn(room.id);
     const ids = messages.flatMap((m) => (m.version && mentions.includes(m.version) ? [m.id, m.version] : [m.id]));
-    this.chat.marks.sawInThread(room, ids);
+    const folded = idsOf(messages.filter((m) => m.thread_only));
+    const forRoom = ids.filter((id) => !folded.includes(id) || mentions.includes(id));
+    if (forRoom.length > 0) {
+      this.chat.marks.sawInThread(room, forRoom);
+    }
+    const replies = idsOf(this.#messages().filter((m) => m.thread_only && this.#isReplyOfOthers(m)));
+    const upTo = this.chat.state.threads.see(room.id, thread.root, folded, { replies, from: thread.earlier });
+    if (upTo > 0) {
+      this.chat.threadMarks.read(room.id, thread.root, upTo);
+    }
     this.chat.changes.add(room.id); // its conversation counts what is unread
     setTimeout(() => this.chat.draw());
   }
 
   /** readAll marks the whole thread as read, after a click on a button that goes away with that. */
   #readAll() {
+    const thread = this.#thread;
+    const newest = this.#messages()
+      .filter((m) => this.#isReplyOfOthers(m))
+      .at(-1);
     this.chat.marks.held = "";
     this.#markSeen(this.#unread());
+    if (thread && newest && this.chat.state.threads.unreadFrom(thread.line.room.id, thread.root) < thread.earlier) {
+      this.chat.threadMarks.markAsRead(thread.line.room.id, thread.root, newest.id); // also those that are not loaded
+    }
     this.draw();
-    this.list.focus({ preventScroll: true });
+    if (!(document.activeElement instanceof HTMLTextAreaElement)) {
+      this.list.focus({ preventScroll: true });
+    }
   }
 
-  #markAsRead() {
+  markAsRead() {
     this.#position.newFrom = 0;
     this.#readAll();
   }

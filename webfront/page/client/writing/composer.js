@@ -7,17 +7,18 @@ import { emojiNames, lacksEmoji, loadEmoji, pickEmoji, withEmoji } from "./emoji
 import { Extras } from "./extras.js";
 import { formats, inBlock, insert } from "./format.js";
 import { icon } from "../base/icons.js";
-import { shortcutLetter } from "../base/keyboard.js";
+import { isInputMethodKey, shortcutLetter } from "../base/keyboard.js";
 import { LostDraft } from "./lostdraft.js";
 import { iconButton, menuButton, sure } from "../base/parts.js";
 import { Paste } from "../clipboard/paste.js";
+import { MentionPreview } from "./mentionpreview.js";
 import { Suggestions } from "./suggestions.js";
 import { Undo } from "./undo.js";
 import { say } from "../languages/words.js";
 
 /**
- * @typedef {Pick<import("../server/api.js").Message, "id" | "version" | "text" | "files">} Original a message that the
- *   user corrects
+ * @typedef {Pick<import("../server/api.js").Message, "id" | "version" | "text" | "files" | "thread" | "in_thread">}
+ *   Original a message that the user corrects
  */
 
 const touchScreen = () => matchMedia("(pointer: coarse)").matches;
@@ -55,6 +56,7 @@ export class Composer {
       oninput: () => this.#typed(),
     });
     this.suggestions = new Suggestions(this.box, state, (warning) => on.tell(warning));
+    this.mentioned = new MentionPreview();
     this.undo = new Undo(this.box);
     this.paste = new Paste(this.box, state, {
       received: (text) => this.extras.keepLiteral(text),
@@ -75,9 +77,10 @@ export class Composer {
     });
     this.extras.title.addEventListener(
       "keydown",
-      (e) => e.key === "Enter" && !e.isComposing && (e.preventDefault(), this.focus()),
+      (e) => e.key === "Enter" && !isInputMethodKey(e) && (e.preventDefault(), this.focus()),
     );
     this.box.addEventListener("keydown", (e) => this.suggestions.key(e) || this.#key(e));
+    this.box.addEventListener("compositionstart", () => (this.#enteredWhileComposing = false));
     this.box.addEventListener("compositionend", (e) => this.#composed(e));
     const pick = el("input", { type: "file", multiple: true, hidden: true });
     pick.addEventListener("change", () => {
@@ -104,9 +107,12 @@ export class Composer {
     this.longBar = el("p", { class: "editing", hidden: true }, this.tooLong, this.asStory, this.asFile);
     const { replyBar, title, alertButton, storyButton } = this.extras;
     const bars = [this.lostDraft.view, this.editBar, replyBar, this.paste.view, this.longBar];
-    const above = [...bars, this.suggestions.view, this.files, pick, title];
+    const above = [this.mentioned.view, ...bars, this.suggestions.view, this.files, pick, title];
     const buttons = [...this.tools, this.attachButton, this.moreButton, alertButton, storyButton, this.sendButton];
     this.view = el("form", { class: "composer" }, ...above, this.box, el("div", { class: "buttons" }, ...buttons));
+    if (thread) {
+      this.view.append(this.extras.roomChoice);
+    }
     this.box.setAttribute("aria-describedby", this.extras.quoted.id);
     this.view.addEventListener("submit", (e) => {
       e.preventDefault();
@@ -150,7 +156,18 @@ export class Composer {
       this.#attach(files);
     };
     area.addEventListener("dragover", (e) => text(e) || e.preventDefault());
-    area.addEventListener("drop", (e) => text(e) || take(e, [...(e.dataTransfer?.files ?? [])]));
+    const drop = (/** @type {DragEvent} */ e) => {
+      const entries = [...(e.dataTransfer?.items ?? [])].map((item) => item.webkitGetAsEntry());
+      const folders = entries.flatMap((entry) => (entry?.isDirectory ? entry.name : []));
+      take(
+        e,
+        [...(e.dataTransfer?.files ?? [])].filter((file) => !folders.includes(file.name)),
+      );
+      if (folders.length > 0) {
+        this.on.tell(say("Folders cannot be shared. Pack {0} into a ZIP file first.", folders[0]));
+      }
+    };
+    area.addEventListener("drop", (e) => text(e) || drop(e));
     area.addEventListener("paste", (e) => pasted(e.clipboardData).length > 0 && take(e, pasted(e.clipboardData)));
   }
 
@@ -168,7 +185,9 @@ export class Composer {
     const whyNot = room.auditorium ? say("Only presenters can write here") : say("You cannot write here");
     const frozen = room.frozen && say("Frozen by an information barrier until compliance decides");
     const invitation = this.thread ? say("Reply in the thread") : say("Message to {0}", room.name);
-    this.box.placeholder = may ? invitation : frozen || whyNot;
+    const archived = room.read_only && say("This room is archived");
+    this.box.placeholder = may ? invitation : frozen || archived || whyNot;
+    this.extras.roomChoice.hidden = !may || !room.folds || Boolean(this.edit);
     this.attachButton.hidden = !may || !room.files || Boolean(this.edit);
     [...this.tools, this.sendButton].forEach((b) => (b.hidden = !may));
     this.moreButton.hidden = !may;
@@ -198,6 +217,7 @@ export class Composer {
     fill(this.sendButton, ...(edit ? [say("Save")] : [icon("send"), el("span", { class: "unseen" }, say("Send"))]));
     this.suggestions.hide();
     this.extras.show();
+    this.mentioned.show(this.state.current ?? "", this.box.value);
     this.#grow();
   }
 
@@ -251,6 +271,24 @@ export class Composer {
     this.on.editing();
   }
 
+  /**
+   * takeEarlyText continues with what the user has typed while this conversation was opening.
+   * @param {import("./destination.js").EarlyText} early @param {boolean} confirmed the user knew which one would open
+   */
+  takeEarlyText(early, confirmed) {
+    const { drafts, draftKey } = this;
+    const hasExtras = Object.keys(this.extras.value).some((name) => name !== "literal");
+    const busy = Boolean(this.edit) || hasExtras || this.attachments.of(draftKey).length > 0;
+    const { draft, send } = early.deliverTo({ confirmed, draft: drafts.get(draftKey), busy });
+    drafts.set(draftKey, draft);
+    this.load();
+    this.focus();
+    this.box.setSelectionRange(this.box.value.length, this.box.value.length);
+    if (send) {
+      this.#submit();
+    }
+  }
+
   /** @param {string} key of another draft, which moves into this box */
   takeOver(key) {
     const { drafts, attachments } = this;
@@ -264,7 +302,8 @@ export class Composer {
     const draft = this.drafts.get(key);
     this.attachments.again(key, d.files);
     this.drafts.set(key, d.text + (draft ? "\n" + draft : ""));
-    this.drafts.setExtra(key, { reply_to: d.reply_to, alert: d.alert, title: d.title, ...this.drafts.extra(key) });
+    const { reply_to, alert, title, also_in_room } = d;
+    this.drafts.setExtra(key, { reply_to, alert, title, also_in_room, ...this.drafts.extra(key) });
     this.extras.keepLiteral(d.text);
     this.load();
     this.focus();
@@ -281,6 +320,7 @@ export class Composer {
     } else if (room) {
       this.drafts.set(this.draftKey, this.box.value);
     }
+    this.mentioned.show(this.state.current ?? "", this.box.value);
     this.#grow();
   }
 
@@ -329,7 +369,7 @@ export class Composer {
 
   /** @param {KeyboardEvent} e */
   #key(e) {
-    const plain = !e.isComposing && !e.shiftKey && !e.ctrlKey && !e.altKey && !e.metaKey;
+    const plain = !isInputMethodKey(e) && !e.shiftKey && !e.ctrlKey && !e.altKey && !e.metaKey;
     // The keyboard of a touch screen has no Shift+Enter, and stories and blocks of code have many lines.
     const lines = () => touchScreen() || this.extras.story || inBlock(this.box.value.slice(0, this.box.selectionStart));
     const sends = e.key === "Enter" && !e.shiftKey && (e.ctrlKey || e.metaKey || !lines());
@@ -345,7 +385,7 @@ export class Composer {
       this.extras.set({ reply_to: undefined });
     } else if (plain && e.key === "ArrowUp" && !this.box.value && !this.edit && this.on.editLast()) {
       e.preventDefault();
-    } else if (sends && (e.isComposing || e.keyCode === 229)) {
+    } else if (sends && isInputMethodKey(e)) {
       this.#enteredWhileComposing = true;
     } else if (sends) {
       e.preventDefault();
@@ -359,7 +399,8 @@ export class Composer {
    * @param {CompositionEvent} e
    */
   #composed(e) {
-    if (this.#enteredWhileComposing && /\p{Script=Hangul}$/u.test(e.data)) {
+    // With suggestions, the browser's next key event takes one.
+    if (this.#enteredWhileComposing && !this.suggestions.shown && /\p{Script=Hangul}$/u.test(e.data)) {
       setTimeout(() => this.#submit()); // after the text is in the box
     }
     this.#enteredWhileComposing = false;
@@ -406,7 +447,7 @@ export class Composer {
     }
     const files = room ? [...this.attachments.of(draftKey)] : [];
     const refused = files.find((f) => f.why);
-    const { reply_to, alert, title } = this.extras.value;
+    const { reply_to, alert, title, also_in_room } = this.extras.value;
     if (refused) {
       this.on.tell(say("{0} cannot be sent. Remove it first.", refused.name));
     } else if (this.extras.story && !title?.trim()) {
@@ -422,7 +463,7 @@ export class Composer {
       if (!touchScreen()) {
         this.focus();
       }
-      this.on.send({ text, files, reply_to, alert, title: title?.trim() });
+      this.on.send({ text, files, reply_to, alert, title: title?.trim(), also_in_room });
       this.attachments.clear(draftKey);
     }
   }

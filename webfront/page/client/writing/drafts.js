@@ -11,7 +11,8 @@ import { Contents } from "../files/contents.js";
 /** @typedef {import("../files/attachments.js").Kept} Kept */
 /** @typedef {import("../server/api.js").Shared} Shared */
 /**
- * @typedef {{reply_to?: number, alert?: boolean, title?: string, literal?: string[]}} Extra what a new message has
+ * @typedef {{reply_to?: number, alert?: boolean, title?: string, literal?: string[], also_in_room?: boolean}} Extra
+ *   what a new message has
  *   beside its text. With a title it is a story. literal are names of emoji that were pasted, and stay as they are
  */
 /** @typedef {"draft " | "edit " | "files "} Kind */
@@ -27,6 +28,9 @@ export const roomOf = (key) => key.split("/")[0];
 
 /** Drafts keeps the drafts of a user. */
 export class Drafts {
+  /** allStored is false once the browser's storage has refused a text, which closing the page would lose. */
+  allStored = true;
+
   /** @param {string} user @param {(room: string) => string} name returns the name of a room */
   constructor(user, name) {
     this.prefix = "parley " + user + " ";
@@ -152,10 +156,12 @@ export class Drafts {
    * keep remembers a message until the server has answered.
    * @param {string} room @param {import("../messages/timeline.js").Draft} d
    */
-  keep(room, { key, text, files, replaces, withdraws, version, at, reply_to, alert, title }) {
+  keep(room, d) {
+    const { key, text, files, replaces, withdraws, version, at, alert, title } = d;
+    const placement = { reply_to: d.reply_to, foldedUnder: d.foldedUnder, also_in_room: d.also_in_room };
     this.write(
       "unsent " + key,
-      JSON.stringify({ room, key, text, files, replaces, withdraws, version, at, reply_to, alert, title }),
+      JSON.stringify({ room, key, text, files, replaces, withdraws, version, at, alert, title, ...placement }),
     );
     this.write("name " + room, this.name(room));
     if (files.length > 0) {
@@ -230,7 +236,7 @@ export class Drafts {
         localStorage.removeItem(this.prefix + key);
       }
     } catch {
-      // The browser's storage is full: the draft is lost when the page is closed.
+      this.allStored = false; // the browser's storage is full
     }
   }
 }

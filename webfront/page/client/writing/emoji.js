@@ -3,6 +3,7 @@
 import { button, el, fill } from "../base/dom.js";
 import { popup } from "../base/parts.js";
 import { say } from "../languages/words.js";
+import { isInputMethodKey } from "../base/keyboard.js";
 
 /** @typedef {{emoji: string, names: string[]}} Emoji */
 
@@ -129,7 +130,7 @@ export function pickEmoji(anchor) {
     [...bar.children].forEach((b, i) => b.setAttribute("aria-pressed", String(!box.value && i === chosen)));
   };
   const onkeydown = (/** @type {KeyboardEvent} */ e) => {
-    if (!e.isComposing && (e.key === "Enter" || e.key === "ArrowDown")) {
+    if (!isInputMethodKey(e) && (e.key === "Enter" || e.key === "ArrowDown")) {
       e.preventDefault();
       loadEmoji().then(() => grid.querySelector("button")?.[e.key === "Enter" ? "click" : "focus"]());
     }

@@ -44,6 +44,12 @@ export class Extras {
       hidden: true,
     });
     this.title.addEventListener("input", () => this.set({ title: this.title.value }));
+    this.alsoInRoom = el("input", { type: "checkbox" });
+    this.alsoInRoom.addEventListener(
+      "change",
+      press(() => ({ also_in_room: this.alsoInRoom.checked || undefined })),
+    );
+    this.roomChoice = el("label", { class: "check also", hidden: true }, this.alsoInRoom, say("Also show in the room"));
     const alert = press(() => ({ alert: !this.value.alert || undefined }));
     const story = press(() => ({ title: this.story ? undefined : this.title.value }));
     this.alertButton = iconButton("alert", say("High importance"), alert, { class: "important" });
@@ -70,7 +76,7 @@ export class Extras {
   }
 
   clear() {
-    this.set({ reply_to: undefined, alert: undefined, title: undefined, literal: undefined });
+    this.set({ reply_to: undefined, alert: undefined, title: undefined, literal: undefined, also_in_room: undefined });
   }
 
   /** @param {string} text that the user has not typed: its names of emoji are sent as they are */
@@ -111,6 +117,7 @@ export class Extras {
     this.replyBar.hidden = off || !reply_to;
     const whom = el("strong", {}, m ? say("Reply to {0}", m.by.name) : say("Reply to an earlier message"));
     renew(this.quoted, ...(this.replyBar.hidden ? [] : [whom, el("bdi", {}, " ", words)]));
+    this.alsoInRoom.checked = Boolean(this.value.also_in_room);
     this.title.hidden = !story;
     if (this.title.value !== title) {
       this.title.value = title;

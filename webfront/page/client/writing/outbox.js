@@ -10,7 +10,8 @@ import { say } from "../languages/words.js";
 /**
  * @typedef {import("../messages/timeline.js").Draft} Draft
  * @typedef {import("../messages/timeline.js").Timeline} Timeline
- * @typedef {Pick<Draft, "text" | "files" | "replaces" | "withdraws" | "version" | "reply_to" | "alert" | "title">} Content of a message, a correction or a deletion
+ * @typedef {Pick<Draft, "text" | "files" | "replaces" | "withdraws" | "version" | "reply_to" | "alert" | "title" |
+ *   "also_in_room" | "foldedUnder">} Content of a message, a correction or a deletion
  */
 
 const remembered = 20 * 3600_000; // within this time the server surely recognises a message that it already has
@@ -43,9 +44,10 @@ function next(line) {
 }
 
 /** @param {string} room @param {Draft} d */
-function request(room, { key, text, files, replaces, withdraws, version, reply_to, alert, title }) {
+function request(room, { key, text, files, replaces, withdraws, version, reply_to, alert, title, foldedUnder }) {
   const path = roomPath(room) + "/posts" + (replaces ? "/" + replaces + "?version=" + (version ?? "") : "");
-  const body = { key, text, files, reply_to, alert, title, story: title ? true : undefined };
+  const thread_only = foldedUnder && !replaces ? true : undefined;
+  const body = { key, text, files, reply_to, thread_only, alert, title, story: title ? true : undefined };
   return withdraws ? ask("DELETE", path + "&key=" + key) : ask(replaces ? "PUT" : "POST", path, body);
 }
 
@@ -56,7 +58,7 @@ export class Outbox {
    * @param {import("../files/attachments.js").Attachments} attachments
    * @param {object} on
    * @param {(room: string) => void} on.changed what waits in a room looks different
-   * @param {(d: Draft) => void} on.sent the server has it
+   * @param {(d: Draft, room: string, stored: import("../server/api.js").Message) => void} on.sent the server has it
    * @param {(room: string) => void} on.refill messages before one that was sent are missing
    * @param {() => void} on.rests nothing more can be sent in a room
    */
@@ -103,7 +105,7 @@ export class Outbox {
   /** @param {Timeline} line @param {Draft} d which has failed */
   retry(line, d) {
     if (d.changed) {
-      d.version = line.find(d.replaces)?.version ?? d.version; // the user has seen the newest version now
+      d.version = line.corrected(d)?.version ?? d.version; // the user has seen the newest version now
       d.changed = false;
     }
     d.state = "sending";
@@ -194,7 +196,7 @@ export class Outbox {
   /**
    * sent shows a message that the server has.
    * @param {Timeline} line @param {Draft} d
-   * @param {Pick<import("../server/api.js").Message, "id" | "at" | "spans"> & {outside?:
+   * @param {Pick<import("../server/api.js").Message, "id" | "at" | "spans" | "in_thread"> & {outside?:
    *   import("../server/api.js").Person[]}} answer
    */
   sent(line, d, { outside = [], ...done }) {
@@ -208,15 +210,17 @@ export class Outbox {
       later.version = Math.max(later.version ?? 0, done.id);
       this.drafts.keep(line.room.id, later);
     }
-    const { address, name } = this.state.me;
+    const { address, name, picture } = this.state.me;
     const files = /** @type {import("../server/api.js").Shared[]} */ (d.files);
+    const text = done.spans?.map((span) => span.text).join("") ?? d.text; // with accounts in the place of full names
     const shows = d.withdraws
       ? { text: "", withdrawn: true }
-      : { text: d.text, files, reply_to: d.reply_to, alert: d.alert, title: d.title };
-    if (!line.heard({ ...done, by: { address, name }, replaces: d.replaces, ...shows })) {
+      : { text, files, reply_to: d.reply_to, thread: d.foldedUnder, alert: d.alert, title: d.title };
+    const stored = { ...done, by: { address, name, picture }, replaces: d.replaces, ...shows };
+    if (!line.heard(stored)) {
       this.on.refill(line.room.id);
     }
-    this.on.sent(d);
+    this.on.sent(d, line.room.id, stored);
     // A group that goes on without somebody has a notice above its box, and needs no warning for each message.
     const missed = outside.filter((p) => allHaveLeft(line.room) || !hasLeft(line.room, p));
     if (missed.length > 0) {

@@ -6,12 +6,22 @@ import { findEmoji, loadEmoji } from "./emoji.js";
 import { inCode, insert } from "./format.js";
 import { icon } from "../base/icons.js";
 import { initials } from "../base/parts.js";
-import { fold, say } from "../languages/words.js";
+import { say } from "../languages/words.js";
+import { isInputMethodKey } from "../base/keyboard.js";
+import { matcher, Rank, spellsOut } from "../search/match.js";
+import { mentionByAddress, personMatcher } from "../people/person.js";
 
 /**
  * @typedef {import("../shell/state.js").State} State
- * @typedef {import("../server/api.js").Person & {group?: boolean, outside?: boolean}} Named
- * @typedef {{text: string, sign: Node | string, name: string, hint?: string, warning?: string}} Option text replaces what the user has begun
+ * @typedef {import("../server/api.js").Person &
+ *   {mention?: string, title?: string, group?: boolean, outside?: boolean}} Named
+ * @typedef {object} Option
+ * @property {string} key is the same for all forms of an option, and can be typed in the place of text
+ * @property {string} text replaces what the user has begun
+ * @property {Node | string} sign
+ * @property {string} name
+ * @property {string} [hint]
+ * @property {string} [warning]
  * @typedef {{begun: RegExp, known: (text: string, state: State) => Option[], ask: (text: string, state: State) => Promise<Option[]>}} Source
  *   begun matches the end of a text; known answers at once
  */
@@ -20,32 +30,32 @@ const most = 8;
 
 let lists = 0; // for ids of elements
 
-/** @param {string} name @param {string} text */
-const fits = (name, text) =>
-  (" " + fold(name).replace(/[-_]/gu, " ")).includes(" " + fold(text).replace(/[-_]/gu, " "));
-
 /**
- * mentionOf writes a name that means this person and no namesake: without the domain only if that is the user's own.
- * @param {Named} p @param {Named} me
+ * fits is stricter after a blank, because the user may have gone on with the message.
+ * @param {string} name @param {string} text
  */
-function mentionOf(p, me) {
-  const [short, domain] = p.address.split("@");
-  return "@" + (domain === me.address.split("@")[1] ? short : p.address);
-}
+const fits = (name, text) =>
+  text.includes(" ") ? spellsOut(text, name) : text === "" || matcher(text)(name) <= Rank.inside;
 
 /** @param {Named} p @param {State} state @returns {Option} */
 function person(p, { me }) {
   if (p.group) {
-    return {
-      text: "@" + p.address,
-      sign: icon("users"),
-      name: "@" + p.address,
-      hint: p.name ? say("Group") : say("Everybody in this room"),
-    };
+    const text = "@" + p.address;
+    const hint = p.name ? say("Group") : say("Everybody in this room");
+    return { key: text, text, sign: icon("users"), name: text, hint };
   }
-  const text = mentionOf(p, me);
+  const key = mentionByAddress(p, me);
+  const hint = [key, p.bot && say("Bot"), p.title].filter(Boolean).join(" · ");
   const warning = p.outside ? say("{0} cannot read this room, and is not told.", p.name) : undefined;
-  return { text, sign: initials(p, "small"), name: p.name, hint: text, warning };
+  return { key, text: p.mention ?? key, sign: initials(p, "small"), name: p.name, hint, warning };
+}
+
+/** @param {Named[]} all @param {string} text @param {State} state @returns {Option[]} those that match */
+function people(all, text, state) {
+  const rank = personMatcher(text);
+  const isMeant = (/** @type {Named} */ p) => (text.includes(" ") ? fits(p.name, text) : rank(p) <= Rank.inside);
+  const matches = (/** @type {Named} */ p) => (text ? isMeant(p) : p.address !== state.me.address);
+  return all.filter(matches).map((p) => person(p, state));
 }
 
 /**
@@ -53,17 +63,23 @@ function person(p, { me }) {
  * @param {string} text
  * @returns {Option[]} those that the server links to
  */
-const rooms = (all, text) =>
-  [...all]
-    .filter((r) => r.privacy !== "secret" && fits(r.name, text))
-    .sort((a, b) => a.name.length - b.name.length)
-    .map((r) => ({ text: "#" + r.name, sign: icon(r.privacy === "open" ? "hash" : "lock"), name: r.name }));
+function rooms(all, text) {
+  const rank = matcher(text);
+  return [...all]
+    .filter((r) => r.privacy !== "secret" && rank(r.name) <= Rank.inside)
+    .sort((a, b) => rank(a.name) - rank(b.name) || a.name.length - b.name.length)
+    .map(({ name, privacy }) => {
+      const text = "#" + name;
+      return { key: text, text, sign: icon(privacy === "open" ? "hash" : "lock"), name };
+    });
+}
 
 /** @param {string} text @returns {Option[]} */
 const emoji = (text) =>
   findEmoji(text)
     .slice(0, most)
     .map((e) => ({
+      key: e.emoji,
       text: e.emoji,
       sign: e.emoji,
       name: ":" + (e.names.find((n) => n.includes(text)) ?? e.names[0]) + ":",
@@ -72,18 +88,19 @@ const emoji = (text) =>
 /** @type {Source[]} */
 const sources = [
   {
-    begun: /(?<![\p{LC}\p{N}][_+-]?|[@＠/])[@＠](?:[^\s@＠,;、，]+[@＠])?[^\s@＠,;、，]*$/u, // not inside of an e-mail address or a path
-    known: (text, state) =>
-      [
-        ...(state.line?.visible ?? []).flatMap((m) => (m.importer ? [] : m.by)).reverse(),
-        ...(state.people.get(state.current ?? "")?.values() ?? []),
-      ]
-        .filter((p) => (text ? p.address.startsWith(text) || fits(p.name, text) : p.address !== state.me.address))
-        .map((p) => person(p, state)),
-    ask: async (text, state) =>
-      (await ask("GET", roomPath(state.current ?? "") + "/names?find=" + encodeURIComponent(text))).map(
-        (/** @type {Named} */ p) => person(p, state),
-      ),
+    // Up to four words, and not inside of an e-mail address or a path.
+    begun:
+      /(?<![\p{LC}\p{N}][_+-]?|[@＠/])[@＠](?:(?:[^\s@＠,;、，]+[@＠])?[^\s@＠,;、，]*|[^\s@＠,;、，]+(?: [^\s@＠,;、，]+){1,3})$/u,
+    known: (text, state) => {
+      const authors = (state.line?.visible ?? []).flatMap((m) => (m.importer ? [] : m.by)).reverse();
+      const here = state.people.get(state.current ?? "")?.values() ?? [];
+      return people([...new Map([...authors, ...here].map((p) => [p.address, p])).values()], text, state);
+    },
+    ask: async (text, state) => {
+      /** @type {Named[]} */
+      const found = await ask("GET", roomPath(state.current ?? "") + "/names?find=" + encodeURIComponent(text));
+      return text.includes(" ") ? people(found, text, state) : found.map((p) => person(p, state));
+    },
   },
   {
     begun: /(?<![^\s(])#\p{L}[^\s#]*$/u,
@@ -108,6 +125,7 @@ export class Suggestions {
   #chosen = 0;
   #picked = false; // with an arrow key
   #turn = 0;
+  #unmatched = ""; // the beginning of a text that has matched nobody, so more words will not either
 
   /** @param {HTMLTextAreaElement} box @param {State} state @param {(warning: string) => void} changed the text was completed */
   constructor(box, state, changed) {
@@ -131,42 +149,50 @@ export class Suggestions {
     });
   }
 
+  get shown() {
+    return this.#options.length > 0;
+  }
+
   /** begun is what the user has begun before the cursor, with its sign. */
   get #begun() {
     const before = this.box.value.slice(0, this.box.selectionStart);
     const found = inCode(before)
       ? []
       : sources.map((source) => ({ source, text: source.begun.exec(before.slice(-300))?.[0] ?? "" }));
-    return found.find(({ text }) => text);
+    return found.reverse().find(({ text }) => text); // a name may reach back over a room or an emoji
   }
 
   async #look() {
     const begun = this.#begun;
-    if (!begun) {
+    if (!begun || (this.#unmatched && begun.text.startsWith(this.#unmatched))) {
       this.hide();
       return;
     }
+    this.#unmatched = "";
     const turn = ++this.#turn;
     const text = usual(begun.text.slice(1));
     const known = begun.source.known(text, this.state);
     // Until the answer is here, Enter must not take a name that the user has typed past.
     const still = this.#options.filter(
-      (o) => o.text[0] === usual(begun.text[0]) && (fits(o.text.slice(1), text) || fits(o.name, text)),
+      (o) => o.text[0] === usual(begun.text[0]) && (fits(o.key.slice(1), text) || fits(o.name, text)),
     );
     this.#offer([...known, ...still], false);
-    const more = await begun.source.ask(text, this.state).catch(() => known);
+    const more = await begun.source.ask(text, this.state).catch(() => null);
     if (turn === this.#turn) {
-      const first = known.filter((o, i) => known.findIndex((k) => k.text === o.text) === i).slice(0, most - 3);
-      this.#offer([...first.map((o) => more.find((m) => m.text === o.text) ?? o), ...more, ...known], this.#picked);
+      const asKnown = (/** @type {Option} */ o) => more?.find(({ key }) => key === o.key) ?? o;
+      const all = [...known.slice(0, most - 3).map(asKnown), ...(more ?? []), ...known];
+      const isExact = (/** @type {Option} */ o) => [o.key.slice(1), o.name].some((name) => usual(name) === text);
+      this.#offer([...all.filter(isExact), ...all], this.#picked);
+      this.#unmatched = more && all.length === 0 && /^[@＠].* [ -~]+$/u.test(begun.text) ? begun.text : "";
     }
   }
 
   /** @param {Option[]} options @param {boolean} stay with the one that is chosen */
   #offer(options, stay) {
-    const was = stay && this.#options[this.#chosen]?.text;
-    this.#options = options.filter((o, i) => options.findIndex(({ text }) => text === o.text) === i).slice(0, most);
-    this.#picked = this.#options.some((o) => o.text === was);
-    this.#chosen = this.#picked ? this.#options.findIndex((o) => o.text === was) : 0;
+    const was = stay && this.#options[this.#chosen]?.key;
+    this.#options = options.filter((o, i) => options.findIndex(({ key }) => key === o.key) === i).slice(0, most);
+    this.#picked = this.#options.some((o) => o.key === was);
+    this.#chosen = this.#picked ? this.#options.findIndex((o) => o.key === was) : 0;
     this.#show();
   }
 
@@ -199,8 +225,8 @@ export class Suggestions {
     const n = this.#options.length;
     const typed = usual(this.#begun?.text ?? "");
     const whole = (/** @type {Option} */ o) =>
-      usual(o.text) === typed || usual(o.text + "@" + this.state.me.address.split("@")[1]) === typed;
-    if (e.isComposing || n === 0) {
+      [o.text, o.key, o.key + "@" + this.state.me.address.split("@")[1]].some((form) => usual(form) === typed);
+    if (isInputMethodKey(e) || n === 0) {
       return false;
     }
     // Enter takes an emoji only after an arrow key: ":ok" may be what the user means.

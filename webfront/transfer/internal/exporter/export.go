@@ -111,7 +111,7 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 		return putAll(e.w, kind, s.Users(), func(u chat.User) any {
 			i := u.Info
 			return exportformat.User{Row: exportformat.RowUser, User: u.URI, DisplayName: i.DisplayName, Email: i.Email, Enabled: i.Active(), Unit: i.Unit, Name: i.Name,
-				GivenName: i.GivenName, Surname: i.Surname, Company: i.Company, ID: e.exportedID(u.URI)}
+				GivenName: i.GivenName, Surname: i.Surname, Company: i.Company, Title: i.Title, ID: e.exportedID(u.URI)}
 		})
 	case exportformat.RowFormerAddress:
 		return e.formerAddresses()

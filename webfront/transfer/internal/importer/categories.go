@@ -12,7 +12,7 @@ func (p *pass) category(s *chat.State, v *exportformat.Category) chat.Command {
 		old, ok = p.replacedCategory(s, v)
 	}
 	info := exportformat.CategoryInfo(v, old.Info, &p.ids)
-	info.Name = p.freeName(exportformat.RowCategory, v.Name, otherThan(s, "", old.ID))
+	info.Name = p.freeName(exportformat.RowCategory, v.Name, isOtherCategory(s, old.ID))
 	switch {
 	case !ok:
 		p.keepDenied(&old.Info, &info)

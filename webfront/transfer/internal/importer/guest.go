@@ -92,12 +92,22 @@ func (p *pass) freeName(kind, name string, taken func(name string) bool) string 
 	}
 }
 
-// otherThan returns whether a name is that of another room or category than the one with an id. They share their names (R12).
-func otherThan(s *chat.State, room event.RoomID, category event.CategoryID) func(name string) bool {
+// isOtherRoom returns a test whether a name is that of another room than the one with an id. Before format 0.5, the
+// names of categories count too (R12).
+func isOtherRoom(s *chat.State, room event.RoomID) func(name string) bool {
 	return func(name string) bool {
-		r, isRoom := s.RoomByName(name)
-		c, isCategory := s.CategoryByName(name)
-		return isRoom && r.ID != room || isCategory && c.ID != category
+		r, exists := s.RoomByName(name)
+		_, isCategory := s.CategoryByName(name)
+		return exists && r.ID != room || isCategory && !s.Uses(event.Format05)
+	}
+}
+
+// isOtherCategory is isOtherRoom for categories.
+func isOtherCategory(s *chat.State, category event.CategoryID) func(name string) bool {
+	return func(name string) bool {
+		c, exists := s.CategoryByName(name)
+		_, isRoom := s.RoomByName(name)
+		return exists && c.ID != category || isRoom && !s.Uses(event.Format05)
 	}
 }
 

@@ -31,7 +31,7 @@ func (p *pass) room(s *chat.State, v *exportformat.Room) chat.Command {
 		old, ok = p.replacedRoom(s, v)
 	}
 	info := exportformat.RoomInfo(v, old.Info, &p.ids)
-	info.Name = p.freeName(exportformat.RowRoom, v.Name, otherThan(s, old.ID, ""))
+	info.Name = p.freeName(exportformat.RowRoom, v.Name, isOtherRoom(s, old.ID))
 	p.dropRoles(s, cmp.Or(old.ID, v.ID), &info, then)
 	if !ok {
 		cmd := &chat.CreateRoom{ID: v.ID, Info: info}

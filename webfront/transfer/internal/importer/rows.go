@@ -58,6 +58,9 @@ func (d *directoryRows) user(p *pass, line uint32, v *exportformat.User) {
 	d.rows = append(d.rows, chat.ImportRow{Line: line, Kind: bulk.KindUser, ID: string(v.ID), Address: v.User.Address(), Name: v.Name, Unit: place(exportformat.Mapped(p.ids.Units, v.Unit)),
 		DisplayName: v.DisplayName, Email: v.Email, GivenName: v.GivenName, Surname: v.Surname, Company: v.Company, Enabled: v.Enabled,
 		Has: bulk.HasName | bulk.HasUnit | bulk.HasDisplayName | bulk.HasEmail | bulk.HasGivenName | bulk.HasSurname | bulk.HasCompany | bulk.HasEnabled})
+	if row := &d.rows[len(d.rows)-1]; v.Title != "" { // earlier files lack it
+		row.Title, row.Has = v.Title, row.Has|bulk.HasTitle
+	}
 }
 
 func (d *directoryRows) group(p *pass, line uint32, v *exportformat.Group) {

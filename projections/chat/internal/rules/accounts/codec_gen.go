@@ -54,6 +54,11 @@ func (m *ChangeUser) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *ClearProfile) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Person)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *CloseSignIns) Code(c *wire.Coder) {
 	wire.Subs(c, 1, &m.SignIns, (*SignOut).Code)
 }
@@ -160,6 +165,12 @@ func (m *ResetFactors) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *ResetPassword) Code(c *wire.Coder) {
+	c.Sub(1, m.Link.Code)
+	wire.Str(c, 2, &m.To)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *RevokeToken) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Token)
 }
@@ -175,6 +186,17 @@ func (m *SetDirectory) Code(c *wire.Coder) {
 // Code reads or writes the fields in the wire format.
 func (m *SetFactorRule) Code(c *wire.Coder) {
 	c.Bool(1, &m.Required)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *SetPicture) Code(c *wire.Coder) {
+	c.Bytes(1, &m.JPEG)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *SetProfile) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Title)
+	wire.Str(c, 2, &m.Status)
 }
 
 // Code reads or writes the fields in the wire format.

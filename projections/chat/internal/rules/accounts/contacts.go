@@ -169,7 +169,7 @@ func (d Decider) PublishStatus(c *PublishStatus) (rules.Decision, error) {
 	if !slices.Contains(known, c.Status.Chosen) || !slices.Contains(known, c.Status.Detected) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "a status is empty or one of %v", known[1:])
 	}
-	if own := d.State.FindSignIn(d.By, c.SignIn); own == nil || own.Door != event.DoorSIP {
+	if own := d.State.FindSignIn(d.By, c.SignIn); own == nil || own.Door != event.DoorSIP && !own.InBrowser() {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeUnavailable,
 			"cannot publish the status: the pool does not know the device yet, or no longer; try again")
 	}

@@ -2,11 +2,14 @@ package accounts
 
 import (
 	"crypto/sha256"
+	"time"
 
 	"parley/log/event"
 	"parley/log/wire"
+	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
 )
 
 // IssuePasswordLink lets whoever has a secret set the password of a user, once. The link is kept among the user's sign-ins, so a new
@@ -31,4 +34,36 @@ func (d Decider) IssuePasswordLink(c *IssuePasswordLink) (rules.Decision, error)
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "internal error: the link lacks a new id, its hash or its end")
 	}
 	return d.One("", new(event.PasswordLinkIssued(*c)), rules.Result{})
+}
+
+// resetPause is how long a user waits for another password link by mail.
+const resetPause = event.Time(5 * time.Minute)
+
+// ResetPassword is IssuePasswordLink for a link that a visitor has asked for, and that goes to the user by mail.
+type ResetPassword struct {
+	Link IssuePasswordLink `wire:"1"`
+	To   string            `wire:"2"` // the mail address to which the caller will send it
+}
+
+// MayResetPassword reports whether a link by mail is enough to set the password of an account.
+//
+// It is not for somebody with a role, because one administrator could send the mail elsewhere without an approval. Nor
+// is it for somebody with a second factor, because SIP clients sign in with the password alone.
+func MayResetPassword(s *state.State, u *state.User) bool {
+	_, singleSignOn := s.Binding(u.URI)
+	isLocal := !directory.NoSecret(&u.Secret) && u.Info.Origin.Directory == "" && !singleSignOn
+	return isLocal && s.Reg.Admin(u.URI) == 0 && s.Enrolments.Get(u.URI) == nil
+}
+
+func (d Decider) ResetPassword(c *ResetPassword) (rules.Decision, error) {
+	u := d.State.Dir.User(c.Link.User)
+	if u == nil || c.To == "" || u.Info.Email != c.To || !MayResetPassword(d.State, u) {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeForbidden, "this account gets no password link by mail")
+	}
+	for in := range d.State.SignIns(u.URI) {
+		if in.Door == event.DoorLink && d.Env.At-in.Since < resetPause {
+			return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "this account has just got a password link")
+		}
+	}
+	return d.IssuePasswordLink(&c.Link)
 }

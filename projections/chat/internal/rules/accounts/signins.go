@@ -75,7 +75,7 @@ func (c *SignIn) check() error {
 	case event.DoorPage, event.DoorProvider:
 		valid = valid && len(c.SHA256) == sha256.Size && c.Room == "" && c.Expires != 0
 	case event.DoorBot:
-		valid = valid && len(c.SHA256) == sha256.Size && event.IsGUID(string(c.Room))
+		valid = valid && len(c.SHA256) == sha256.Size && (c.Room == "" || event.IsGUID(string(c.Room)))
 	case event.DoorSIP:
 		valid = valid && len(c.SHA256) == 0 && c.Room == ""
 	default:

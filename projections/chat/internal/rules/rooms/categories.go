@@ -39,8 +39,9 @@ func (d Decider) checkCategory(id event.CategoryID, info *event.CategoryInfo) er
 	if other, taken := d.State.CategoryByName(info.Name); taken && other.ID != id {
 		return refusal.Refuse(refusal.CodeConflict, "cannot save category %q: another category has this name", info.Name).Breaks("R12", "")
 	}
-	if _, taken := d.State.RoomByName(info.Name); taken {
-		return refusal.Refuse(refusal.CodeConflict, "cannot save category %q: a room has this name", info.Name).Breaks("R12", "")
+	if _, taken := d.State.RoomByName(info.Name); taken && !d.State.Uses(event.Format05) {
+		return refusal.Refuse(refusal.CodeConflict,
+			"cannot save category %q: a room has this name", info.Name).Breaks("R12", "")
 	}
 	if err := rules.CheckText("the description of the category", info.Description, rules.MaxNameCharacters); err != nil {
 		return err

@@ -8,6 +8,12 @@ import (
 )
 
 // Code reads or writes the fields in the wire format.
+func (m *AddColleagues) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	wire.Strs(c, 2, &m.Users)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *ChangeCategory) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.ID)
 	c.Sub(2, m.Info.Code)
@@ -133,6 +139,15 @@ func (m *Look) code(c *wire.Coder) {
 func (m *MarkAllRead) Code(c *wire.Coder) {
 	wire.Strs(c, 1, &m.Rooms)
 	wire.Uints(c, 2, &m.Read)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *MarkThread) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	wire.Uint(c, 2, &m.Root)
+	wire.Str(c, 3, &m.Change)
+	wire.Uint(c, 4, &m.Read)
+	wire.Strs(c, 5, &m.Mentioned)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -86,8 +86,9 @@ func directName(s *state.State, people []event.Principal) string {
 		base = string(letters[:most]) + "…"
 	}
 	for name, n := base, 2; ; name, n = fmt.Sprintf("%s (%d)", base, n), n+1 {
-		_, room := s.RoomByName(name)
-		if _, category := s.CategoryByName(name); !room && !category {
+		_, isRoom := s.RoomByName(name)
+		_, isCategory := s.CategoryByName(name)
+		if !isRoom && !isCategory {
 			return name
 		}
 	}

@@ -96,7 +96,7 @@ func (d Decider) postAs(c *Post, replaces event.Replaced) (rules.Decision, error
 		return rules.Decision{}, refusal.InRoom(c.Room, refusal.CodeNotJoined, "cannot post: %s is not in room %s; join it first", d.By, c.Room)
 	}
 	cat := d.State.CategoryTable.Get(r.Info.Category)
-	if !rights.Post && (!d.Trusted || state.StandingOf(r).Frozen().Any()) {
+	if !rights.Post && (!d.Trusted || r.Info.ReadOnly || state.StandingOf(r).Frozen().Any()) {
 		return rules.Decision{}, d.silent("post", r)
 	}
 	if !replaces.Withdrawn {
@@ -134,6 +134,9 @@ func (d Decider) silent(what string, r *state.Room) *refusal.Refusal {
 	if state.StandingOf(r).Frozen().Any() {
 		return d.Frozen(what, r)
 	}
+	if r.Info.ReadOnly {
+		return refuseReadOnly(what, r)
+	}
 	if r.Info.Direct != 0 {
 		return refusal.InRoom(r.ID, refusal.CodeForbidden, "cannot %s: the category no longer allows direct conversations", what).Breaks(RuleDirect, d.By)
 	}
@@ -141,6 +144,14 @@ func (d Decider) silent(what string, r *state.Room) *refusal.Refusal {
 		return refusal.InRoom(r.ID, refusal.CodeForbidden, "cannot %s: only presenters may post in room %s, and %s is not one; a manager of the room can add presenters", what, r.ID, d.By).Breaks("R6", d.By)
 	}
 	return refusal.InRoom(r.ID, refusal.CodeForbidden, "cannot %s: only members may post in room %s, and %s is not one; a manager of the room can add members", what, r.ID, d.By).Breaks("R6", d.By)
+}
+
+// RuleReadOnly is the rule that nobody writes in an archived room.
+const RuleReadOnly = "R23"
+
+func refuseReadOnly(what string, r *state.Room) *refusal.Refusal {
+	return refusal.InRoom(r.ID, refusal.CodeForbidden,
+		"cannot %s: the room is archived, and so read-only; a manager can reopen it", what).Breaks(RuleReadOnly, "")
 }
 
 // checkPost refuses an invalid message. files says whether the room allows files.

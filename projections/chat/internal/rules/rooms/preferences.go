@@ -23,7 +23,7 @@ const MaxSaved = 200
 
 // SetPreferences changes the preferences of By that Fields names, so that two devices do not undo each other's changes.
 type SetPreferences struct {
-	// Fields can have words, theme, language, notify, do_not_disturb_until and quiet_hours.
+	// Fields can have words, theme, language, notify, no_mail, do_not_disturb_until and quiet_hours.
 	// With save or unsave, To.Saved is added to the saved messages or removed from them.
 	Fields []string          `wire:"1"`
 	To     event.Preferences `wire:"2"`
@@ -47,6 +47,8 @@ func (d Decider) SetPreferences(c *SetPreferences) (rules.Decision, error) {
 			p.Notify = c.To.Notify
 		case "do_not_disturb_until":
 			p.DoNotDisturbUntil = c.To.DoNotDisturbUntil
+		case "no_mail":
+			p.NoMail = c.To.NoMail
 		case "quiet_hours":
 			p.QuietHours = c.To.QuietHours
 		case "save":

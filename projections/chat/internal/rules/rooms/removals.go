@@ -65,7 +65,8 @@ func (d Decider) EraseTexts(c *EraseTexts) (rules.Decision, error) {
 	switch n := len(c.Events); {
 	case n == 0 || n > MaxRemoved:
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot erase the texts of %d events in one command; use 1 to %d", n, MaxRemoved)
-	case !event.IsGUID(string(c.Room)) || !slices.IsSorted(c.Events) || c.Events[0] == 0 || c.Events[n-1] > d.State.Offset():
+	case !d.hasErasableTexts(c.Room) || !slices.IsSorted(c.Events) || c.Events[0] == 0 ||
+		c.Events[n-1] > d.State.Offset():
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot erase the texts: the command needs a room, and a sorted list of events that are in the log")
 	case c.Holds < d.State.Head.Lengthened:
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot erase the texts: a shortest retention was raised meanwhile; try again")
@@ -73,6 +74,11 @@ func (d Decider) EraseTexts(c *EraseTexts) (rules.Decision, error) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot erase the texts: legal holds were changed meanwhile; try again")
 	}
 	return d.One(c.Room, &event.TextsErased{Events: c.Events}, rules.Result{})
+}
+
+// hasErasableTexts reports whether an id can be that of a room, or stands for the profiles, which have none.
+func (d Decider) hasErasableTexts(room event.RoomID) bool {
+	return event.IsGUID(string(room)) || room == "" && d.State.Uses(event.Format05)
 }
 
 // checkListed refuses an invalid list of messages. The state can only check that the ids and offsets may exist and ascend

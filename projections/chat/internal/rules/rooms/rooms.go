@@ -46,8 +46,9 @@ func (d Decider) checkRoom(id event.RoomID, info *event.RoomInfo, addIn string) 
 	if other, taken := d.State.RoomByName(info.Name); taken && other.ID != id {
 		return refusal.InRoom(id, refusal.CodeConflict, "cannot save room %q: another room has this name", info.Name).Breaks("R12", "")
 	}
-	if _, taken := d.State.CategoryByName(info.Name); taken {
-		return refusal.InRoom(id, refusal.CodeConflict, "cannot save room %q: a category has this name", info.Name).Breaks("R12", "")
+	if _, taken := d.State.CategoryByName(info.Name); taken && !d.State.Uses(event.Format05) {
+		return refusal.InRoom(id, refusal.CodeConflict,
+			"cannot save room %q: a category has this name", info.Name).Breaks("R12", "")
 	}
 	if err := rules.CheckText("the description of the room", info.Description, rules.MaxNameCharacters); err != nil {
 		return err

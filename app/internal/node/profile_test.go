@@ -1,0 +1,70 @@
+package node
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/internal/adminapi"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// The texts and pictures of a cleared profile leave all files of the node, but not while a hold covers them.
+func TestClearedProfileIsErased(t *testing.T) {
+	c := newCanaries(t)
+	alice := c.both("alice", 0, 0, map[string]event.RoomID{})
+	api := func(method, path, body string) {
+		t.Helper()
+		c.send(alice, method, "https://"+c.n.Addresses().HTTPS+adminapi.Prefix+path, body, nil)
+	}
+	node, _ := c.n.views.State().Node(c.n.id)
+	for _, name := range []string{"bob", "carol", "dave"} {
+		account := event.UserPrincipal(name + "@contoso.test")
+		user := chat.Origin{By: account, Node: c.n.id, Incarnation: node.Incarnation}
+		c.do(user, &chat.SetProfile{Status: c.mark(name + " before")})
+		c.do(user, &chat.SetProfile{Title: c.mark(name + " title"), Status: c.mark(name + " status")})
+		c.do(user, &chat.SetPicture{JPEG: []byte(c.mark(name + " picture"))})
+	}
+	c.settle()
+	isSnapshot := func(file string) bool { return strings.HasPrefix(file, "views/snapshots/") }
+	if found := c.where()["bob title"]; !slices.ContainsFunc(found, isSnapshot) {
+		t.Fatalf("the test does not see the title in a snapshot, only in %v", found)
+	}
+	profilesOf := func(names ...string) (fields []string) {
+		for _, name := range names {
+			fields = append(fields, name+" before", name+" title", name+" status", name+" picture")
+		}
+		return fields
+	}
+	awaitErased := func(events int) {
+		until(t, fmt.Sprint(events, " erased events"), func() bool {
+			return len(slices.DeleteFunc(c.events(), func(e event.Envelope) bool { return !e.Erased })) >= events
+		})
+	}
+
+	lobby, _ := c.n.views.State().RoomByName("Lobby")
+	onCarol := event.HoldInfo{Authors: []event.Principal{"sip:carol@contoso.test"}, Rooms: []event.RoomID{lobby.ID}}
+	admin := chat.Origin{By: "admin:test", Trusted: true}
+	c.do(admin, &chat.SetHold{Hold: "matter", Info: onCarol})
+	api("DELETE", "/users/carol/profile", "")
+	api("DELETE", "/users/bob", "")
+	api("DELETE", "/users/bob/profile", "")
+	awaitErased(3)
+	c.left("with a hold", profilesOf("carol", "dave")...)
+
+	c.do(admin, &chat.ReleaseHold{Hold: "matter"})
+	awaitErased(6)
+	c.left("after the hold", profilesOf("dave")...)
+
+	now, rebuilt := c.n.views.State(), chat.NewState()
+	for _, e := range c.events()[:now.Offset()] {
+		if err := rebuilt.Fold(e, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if rebuilt.Hash() != now.Hash() {
+		t.Error("the erased log gives another room state")
+	}
+}

@@ -1,0 +1,81 @@
+package accounts
+
+import (
+	"strings"
+	"unicode/utf8"
+
+	"parley/log/event"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/internal/rules"
+)
+
+// Limits of a profile.
+const (
+	MaxProfileCharacters = 100 // of the title, and of the status
+	MaxPictureBytes      = 48 << 10
+)
+
+// SetProfile replaces the title and the status of By.
+type SetProfile struct {
+	Title  string `wire:"1"`
+	Status string `wire:"2"`
+}
+
+// SetPicture replaces the profile picture of By. Without a picture it removes the present one.
+type SetPicture struct {
+	JPEG []byte `wire:"1"` // that the node has written itself
+}
+
+// ClearProfile empties the profile of a person, and lets the pool erase its earlier texts and pictures.
+type ClearProfile struct {
+	Person event.UserID `wire:"1"`
+}
+
+func (d Decider) SetProfile(c *SetProfile) (rules.Decision, error) {
+	if _, err := d.Actor(); err != nil {
+		return rules.Decision{}, err
+	}
+	set := &event.ProfileSet{Title: strings.TrimSpace(c.Title), Status: strings.TrimSpace(c.Status)}
+	if err := checkProfileText("the title", set.Title); err != nil {
+		return rules.Decision{}, err
+	}
+	if err := checkProfileText("the status", set.Status); err != nil {
+		return rules.Decision{}, err
+	}
+	if old := d.State.Profiles.Of(d.By); old.Title == set.Title && old.Status == set.Status {
+		return rules.Decision{}, nil
+	}
+	return d.One("", set, rules.Result{})
+}
+
+func checkProfileText(what, text string) error {
+	if n := utf8.RuneCountInString(text); n > MaxProfileCharacters {
+		return refusal.Refuse(refusal.CodeTooLarge,
+			"%s has %d characters; the maximum is %d", what, n, MaxProfileCharacters)
+	}
+	return rules.CheckLine(what, text, MaxProfileCharacters*utf8.UTFMax)
+}
+
+func (d Decider) SetPicture(c *SetPicture) (rules.Decision, error) {
+	if _, err := d.Actor(); err != nil {
+		return rules.Decision{}, err
+	}
+	if len(c.JPEG) > MaxPictureBytes {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeTooLarge,
+			"the picture has %d bytes; the maximum is %d", len(c.JPEG), MaxPictureBytes)
+	}
+	removes := len(c.JPEG) == 0
+	if removes && d.State.Profiles.Of(d.By).Picture == 0 {
+		return rules.Decision{}, nil
+	}
+	return d.One("", &event.PictureSet{Removed: removes, JPEG: c.JPEG}, rules.Result{})
+}
+
+func (d Decider) ClearProfile(c *ClearProfile) (rules.Decision, error) {
+	user := d.State.PeopleTable.Name(c.Person)
+	if user == "" {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound,
+			"cannot clear the profile: nobody has had the id %.64q", c.Person)
+	}
+	return d.One("", &event.ProfileCleared{User: user, Person: c.Person}, rules.Result{})
+}

@@ -1,0 +1,61 @@
+package rooms
+
+import (
+	"slices"
+
+	"parley/log/event"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/internal/rules"
+)
+
+// maxMentionedInThread covers all that a reply and the first message of its thread can mention.
+const maxMentionedInThread = 100
+
+// MarkThread changes who follows a thread, or how far By has read it. The room state has no threads, so it leads to
+// an event even if it changes nothing.
+type MarkThread struct {
+	Room      event.RoomID       `wire:"1"`
+	Root      uint64             `wire:"2"`
+	Change    event.ThreadChange `wire:"3"`
+	Read      uint64             `wire:"4"`
+	Mentioned []event.Principal  `wire:"5"`
+}
+
+func (d Decider) MarkThread(c *MarkThread) (rules.Decision, error) {
+	const what = "mark the thread"
+	r, rights, err := d.Admit(what, c.Room)
+	if err != nil {
+		return rules.Decision{}, err
+	}
+	last := d.State.LastMessage(c.Room)
+	switch {
+	case !rights.ReadHistory:
+		return rules.Decision{}, d.keptOut(what, c.Room)
+	case c.Root == 0 || c.Root > last:
+		return rules.Decision{}, refusal.InRoom(c.Room, refusal.CodeNotFound, "there is no such message")
+	}
+	marked := &event.ThreadMarked{ForRoom: c.Room, Root: c.Root, Change: c.Change}
+	switch c.Change {
+	case event.ThreadFollow, event.ThreadUnfollow:
+	case event.ThreadRead:
+		marked.Read = min(c.Read, last)
+	case event.ThreadMention:
+		if !rights.Post {
+			return rules.Decision{}, d.silent("post", r)
+		}
+		marked.Mentioned = d.readersAmong(c.Room, c.Mentioned[:min(len(c.Mentioned), maxMentionedInThread)])
+		if len(marked.Mentioned) == 0 {
+			return rules.Decision{}, nil
+		}
+	default:
+		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot %s: unknown change %.20q", what, c.Change)
+	}
+	return d.One("", marked, rules.Result{})
+}
+
+// readersAmong returns those of some users who may read a room.
+func (d Decider) readersAmong(room event.RoomID, users []event.Principal) []event.Principal {
+	return slices.DeleteFunc(slices.Clone(users), func(user event.Principal) bool {
+		return !d.State.Rights(room, user).ReadHistory
+	})
+}

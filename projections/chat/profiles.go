@@ -1,0 +1,47 @@
+package chat
+
+import (
+	"parley/log/event"
+	"parley/projections/chat/internal/personal"
+	"parley/projections/chat/internal/rules/accounts"
+)
+
+// MaxPictureBytes limits a profile picture as it is stored.
+const MaxPictureBytes = accounts.MaxPictureBytes
+
+// Profile is what a user has said of themselves.
+type Profile = personal.Profile
+
+// Profile returns the profile of a user, which may be empty.
+func (s *State) Profile(user event.Principal) Profile { return s.state.Profiles.Of(user) }
+
+// ForgetProfileTexts is ForgetTexts for the title and the status of a user.
+func (s *State) ForgetProfileTexts(user event.Principal) { s.state.Profiles.ForgetTexts(user) }
+
+// ProfileClearedAt returns the offset at which the profile of a person was last cleared, 0 if it never was.
+func (s *State) ProfileClearedAt(person event.UserID) event.Offset {
+	return s.state.Profiles.ClearedAt(person)
+}
+
+// IsBot reports whether a program has a token for all rooms of an account.
+func (s *State) IsBot(user event.Principal) bool {
+	for in := range s.state.SignIns(user) {
+		if in.ForAllRooms() {
+			return true
+		}
+	}
+	return false
+}
+
+// SetProfile replaces the title and the status of By.
+type SetProfile = accounts.SetProfile
+
+// SetPicture replaces the profile picture of By. Without a picture it removes the present one.
+type SetPicture = accounts.SetPicture
+
+// ClearProfile empties the profile of a person, and lets the pool erase its earlier texts and pictures.
+type ClearProfile = accounts.ClearProfile
+
+// AccountsChangedAt returns an offset after which no account was created, changed or removed. It is for caches, and can
+// differ between nodes.
+func (s *State) AccountsChangedAt() event.Offset { return s.state.AccountsChanged }

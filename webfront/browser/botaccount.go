@@ -1,0 +1,99 @@
+package browser
+
+import (
+	"net/http"
+	"slices"
+
+	"parley/internal/answer"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/browser/internal/view"
+)
+
+// accountToken lets a program act as an account, in all its rooms.
+type accountToken struct {
+	Token   string `json:"token"`
+	Address string `json:"address"` // of the account
+}
+
+// issueAccountToken gives a program that sends an account's password a token for all its rooms. The account is shown
+// as a bot while it has one.
+func (f *Front) issueAccountToken(w http.ResponseWriter, r *http.Request) error {
+	name, password, _ := r.BasicAuth()
+	st := f.cfg.Pool.State()
+	user, scheme, err := f.auth.Identify(w, r, st, event.DoorBot, name, password)
+	if err != nil {
+		return err
+	}
+	if err := st.CheckFormat(&event.SignedIn{Door: event.DoorBot}); err != nil {
+		return err
+	}
+	ticket, err := f.auth.BeginToken(r, st, user, &chat.SignIn{Door: event.DoorBot, Scheme: scheme})
+	if err != nil {
+		return err
+	}
+	return answer.JSON(w, http.StatusCreated, accountToken{Token: ticket.String(), Address: user.Address()})
+}
+
+// forAccount returns a handler that refuses the token of one room.
+func forAccount(handle func(*call) error) func(*call) error {
+	return func(c *call) error {
+		if !c.in.ForAllRooms() {
+			return chat.Refuse(chat.CodeForbidden,
+				"this token is for one room; POST %s/token gives one for all rooms of the account", BotPrefix)
+		}
+		return handle(c)
+	}
+}
+
+// botRoom is a room as a bot account gets it.
+type botRoom struct {
+	ID      event.RoomID `json:"id"`
+	Name    string       `json:"name"`
+	Topic   string       `json:"topic,omitempty"`
+	Direct  bool         `json:"direct,omitempty"`
+	With    []Person     `json:"with,omitempty"` // the other people of a direct conversation
+	MayPost bool         `json:"may_post"`
+}
+
+func botRoomOf(r *Room) botRoom {
+	return botRoom{ID: r.ID, Name: r.Name, Topic: r.Topic, Direct: r.Direct, With: r.With, MayPost: r.MayPost}
+}
+
+// listedRooms returns the rooms that a user belongs to, by id.
+func listedRooms(st *chat.State, user event.Principal) (rooms []chat.Room) {
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(st.Listable(user)))) {
+		if r, _ := st.Room(id); st.Listed(&r, user) {
+			rooms = append(rooms, r)
+		}
+	}
+	return rooms
+}
+
+// botRooms answers with the rooms and direct conversations of the account, by name.
+func (c *call) botRooms() error {
+	st := c.front.cfg.Pool.State()
+	var rooms []Room
+	for _, r := range listedRooms(st, c.in.User) {
+		rooms = append(rooms, view.RoomOf(st, &r, c.in.User))
+	}
+	view.SortByName(rooms)
+	out := []botRoom{}
+	for i := range rooms {
+		out = append(out, botRoomOf(&rooms[i]))
+	}
+	return answer.JSON(c.w, http.StatusOK, map[string][]botRoom{"rooms": out})
+}
+
+// botOpenDirect answers with the direct conversation of the account and some people.
+func (c *call) botOpenDirect() error {
+	id, err := c.findOrCreateDirect()
+	if err != nil {
+		return err
+	}
+	room, err := c.presentRoom(id)
+	if err != nil {
+		return err
+	}
+	return answer.JSON(c.w, http.StatusOK, botRoomOf(&room))
+}

@@ -1,0 +1,135 @@
+package browser
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"parley/internal/access/signins"
+	"parley/internal/answer"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/internal/tickets"
+)
+
+// Limits of "Forgot password" on one node.
+const (
+	resetsPerClient  = 10 // requests in an hour from one network address
+	resetsPerAccount = 3  // mails in an hour
+	resetsWaiting    = 64
+	resetLinkLife    = time.Hour
+)
+
+// hourlyCounts counts requests by key, and begins anew each hour. The zero value is ready.
+type hourlyCounts struct {
+	mu     sync.Mutex
+	began  time.Time
+	counts map[string]int
+}
+
+// allow counts a request, and reports whether it is within a limit.
+func (h *hourlyCounts) allow(key string, limit int, now time.Time) bool {
+	const maxKeys = 100_000
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.counts == nil || now.Sub(h.began) >= time.Hour {
+		h.began, h.counts = now, map[string]int{}
+	}
+	if h.counts[key] >= limit || h.counts[key] == 0 && len(h.counts) == maxKeys {
+		return false
+	}
+	h.counts[key]++
+	return true
+}
+
+// offersReset reports whether the pool can send password links to those who ask.
+func (f *Front) offersReset(st *chat.State) bool { return f.cfg.Mail != nil && st.Uses(event.Format05) }
+
+// forgotPassword takes a request for a password link. It answers before it looks for the account, so that neither the
+// answer nor its time reveals who has one.
+func (f *Front) forgotPassword(w http.ResponseWriter, r *http.Request) error {
+	var in struct {
+		Address string `json:"address"`
+	}
+	if err := answer.Read(r, &in); err != nil {
+		return err
+	}
+	typed := strings.TrimSpace(in.Address)
+	switch {
+	case !f.offersReset(f.cfg.Pool.State()):
+		return chat.Refuse(chat.CodeUnsupported, "this server sends no mail: ask an administrator for a password link")
+	case typed == "" || len(typed) > maxAddressBytes:
+		return chat.Refuse(chat.CodeInvalid, "enter the address of your account, or your mail address")
+	case !f.resetsByClient.allow(signins.Address(r.RemoteAddr), resetsPerClient, time.Now()):
+		return chat.Refuse(answer.CodeTooMany, "too many requests for a password link: try again in an hour")
+	}
+	select {
+	case f.resets <- typed:
+	default:
+		return chat.Refuse(chat.CodeUnavailable, "too many requests for a password link are waiting: try again")
+	}
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+// sendPasswordLinks works through the requests of forgotPassword until ctx ends.
+func (f *Front) sendPasswordLinks(ctx context.Context) {
+	var byAccount hourlyCounts
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case typed := <-f.resets:
+			for _, u := range accountsReachedBy(f.cfg.Pool.State(), typed) {
+				if !byAccount.allow(string(u.URI), resetsPerAccount, time.Now()) {
+					continue
+				}
+				if err := f.sendPasswordLink(ctx, u); err != nil && ctx.Err() == nil {
+					f.cfg.Logger.Warn("a user has asked for a password link, which could not be sent",
+						slog.String("user", string(u.URI)), slog.String("error", err.Error()))
+				}
+			}
+		}
+	}
+}
+
+// accountsReachedBy returns the enabled accounts that have a mail address, and have a typed text as that or as their
+// own address.
+func accountsReachedBy(st *chat.State, typed string) (found []*chat.User) {
+	const maxAccounts = 5 // that share a mailbox
+	named := event.UserPrincipal(typed)
+	if !strings.Contains(typed, "@") {
+		named = event.UserPrincipal(typed + "@" + st.Domain())
+	}
+	for u := range st.Directory().UsersIn(chat.Everyone) {
+		isMeant := u.URI == named || strings.EqualFold(u.Info.Email, typed)
+		if isMeant && u.Info.Email != "" && st.Enabled(u.URI) && len(found) < maxAccounts {
+			found = append(found, u)
+		}
+	}
+	return found
+}
+
+func (f *Front) sendPasswordLink(ctx context.Context, u *chat.User) error {
+	mail := f.cfg.Mail
+	if !f.cfg.Pool.State().MayResetPassword(u) {
+		return mail.NoPasswordLink(ctx, u.Info.Email, u.URI.Address())
+	}
+	ticket := tickets.New(u.URI)
+	reset := &chat.ResetPassword{To: u.Info.Email, Link: chat.IssuePasswordLink{
+		User: u.URI, SignIn: ticket.ID(), SHA256: ticket.Sum(), Expires: f.auth.Now() + event.Time(resetLinkLife),
+	}}
+	out, err := f.commands.Give(ctx, chat.Origin{By: event.NodePrincipal(f.cfg.Node), Node: f.cfg.Node}.AsPool(), reset)
+	if errors.Is(err, chat.ErrConflict) { // a link has just been sent
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	ticket.At = out.Offset
+	return mail.PasswordLink(ctx, u.Info.Email, u.URI.Address(), mail.PageURL()+"/#password="+ticket.String())
+}

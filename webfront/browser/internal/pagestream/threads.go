@@ -1,0 +1,78 @@
+package pagestream
+
+import (
+	"log/slog"
+	"slices"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/browser/internal/view"
+	"parley/webfront/internal/hub"
+	"parley/webfront/internal/notify"
+)
+
+// loadUnreadThreads returns the user's threads with unread replies.
+func (p *Stream) loadUnreadThreads(st *chat.State) []view.FollowedThread {
+	threads, err := p.reader.UnreadThreads(p.ctx, st, p.user)
+	p.warnOfThreads(err)
+	p.unreadThreads = slices.Clone(threads)
+	return threads
+}
+
+func (p *Stream) warnOfThreads(err error) {
+	if err != nil {
+		p.reader.Logger.Warn("the threads of a user cannot be read", slog.String("error", err.Error()))
+	}
+}
+
+// threadChanged returns the event that says what a thread is to the user now.
+func (p *Stream) threadChanged(st *chat.State, room event.RoomID, root uint64) []Told {
+	if !st.Rights(room, p.user).ReadHistory {
+		return nil
+	}
+	thread, err := p.reader.FollowedThread(p.ctx, p.user, room, root)
+	if err != nil {
+		p.warnOfThreads(err)
+		return nil
+	}
+	p.unreadThreads = slices.DeleteFunc(p.unreadThreads, func(known view.FollowedThread) bool {
+		return known.Room == room && known.Root == root
+	})
+	if thread.Unread > 0 {
+		p.unreadThreads = append(p.unreadThreads, thread)
+	}
+	return []Told{{Type: "followed", Room: room, Followed: []view.FollowedThread{thread}}}
+}
+
+// replied returns the events for a reply in a thread that the user follows.
+func (p *Stream) replied(st *chat.State, reply *hub.Replied) []Told {
+	e, id := reply.Event, reply.Message.MessageID
+	r, _ := st.Room(e.Room)
+	roots, _, err := p.reader.ThreadsOf(p.ctx, e.Room, []uint64{id})
+	p.warnOfThreads(err)
+	if roots[id] == 0 || !st.Listed(&r, p.user) || !st.Rights(r.ID, p.user).ReadHistory {
+		return nil
+	}
+	out := p.threadChanged(st, e.Room, roots[id])
+	isTold := e.By == p.user || slices.Contains(p.mentions[e.Room], id) || id <= p.notified[e.Room]
+	if !isTold && notify.WishOf(st, &r, p.user, false).Mentions {
+		p.noteNotified(e.Room, id)
+		out = append(out, notification(st, e, id, notify.Reply))
+	}
+	return out
+}
+
+// recounted returns the events for the unread threads in rooms where messages were deleted or removed.
+func (p *Stream) recounted(st *chat.State, d *hub.Digest) (out []Told) {
+	for _, growth := range d.Grown {
+		if growth.Revised == 0 {
+			continue
+		}
+		for _, thread := range slices.Clone(p.unreadThreads) {
+			if thread.Room == growth.Room {
+				out = append(out, p.threadChanged(st, thread.Room, thread.Root)...)
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,130 @@
+package browser
+
+import (
+	"cmp"
+	"io"
+	"net/http"
+	"strconv"
+
+	"parley/internal/access/apart"
+	"parley/internal/answer"
+	"parley/internal/objects"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/browser/internal/view"
+	"parley/webfront/internal/portrait"
+)
+
+const directoryPage = 50 // people
+
+// directoryList is a page of the directory.
+type directoryList struct {
+	People []view.Profile `json:"people"`
+	More   bool           `json:"more,omitempty"`
+}
+
+// listDirectory answers with the people whom the user may know of, by name or the best matches first, without the
+// first skip.
+func (c *call) listDirectory() error {
+	skip, err := strconv.ParseUint(cmp.Or(c.r.URL.Query().Get("skip"), "0"), 10, 31)
+	if err != nil {
+		return chat.Refuse(chat.CodeInvalid, "skip=%.40q is not a number", c.r.URL.Query().Get("skip"))
+	}
+	st := c.front.cfg.Pool.State()
+	listable := apart.Listable(st, c.in.User, "")
+	out := directoryList{People: []view.Profile{}}
+	for user := range c.front.people.At(st).Matching(c.typedName()) {
+		switch {
+		case !st.Enabled(user) || !listable(user):
+		case skip > 0:
+			skip--
+		case len(out.People) < directoryPage:
+			out.People = append(out.People, view.ProfileOf(st, user))
+		default:
+			out.More = true
+			return answer.JSON(c.w, http.StatusOK, out)
+		}
+	}
+	return answer.JSON(c.w, http.StatusOK, out)
+}
+
+// personOfPath returns the account that the path names, unless an information barrier hides it from the user.
+func (c *call) personOfPath(st *chat.State) (event.Principal, error) {
+	person := event.UserPrincipal(c.r.PathValue("address"))
+	if _, exists := st.User(person); !exists || !apart.Listable(st, c.in.User, "")(person) {
+		return "", chat.Refuse(chat.CodeNotFound, "there is no such person")
+	}
+	return person, nil
+}
+
+func (c *call) showProfile() error {
+	st := c.front.cfg.Pool.State()
+	person, err := c.personOfPath(st)
+	if err != nil {
+		return err
+	}
+	return answer.JSON(c.w, http.StatusOK, view.ProfileOf(st, person))
+}
+
+// showPicture answers with the present profile picture. Clients add its version to the address.
+func (c *call) showPicture() error {
+	st := c.front.cfg.Pool.State()
+	person, err := c.personOfPath(st)
+	if err != nil {
+		return err
+	}
+	var jpeg []byte
+	if at := st.Profile(person).Picture; at != 0 && c.front.cfg.Picture != nil {
+		if jpeg, err = c.front.cfg.Picture(at); err != nil {
+			return err
+		}
+	}
+	if len(jpeg) == 0 {
+		return chat.Refuse(chat.CodeNotFound, "this person has no picture")
+	}
+	c.w.Header().Set("Content-Type", "image/jpeg")
+	c.w.Header().Set("Cache-Control", "private, max-age=86400")
+	_, _ = c.w.Write(jpeg) // an error means that the browser has gone
+	return nil
+}
+
+// setProfile changes the user's title or status.
+func (c *call) setProfile() error {
+	var in struct {
+		Title  *string `json:"title"`
+		Status *string `json:"status"`
+	}
+	if err := answer.Read(c.r, &in); err != nil {
+		return err
+	}
+	old := c.front.cfg.Pool.State().Profile(c.in.User)
+	set := &chat.SetProfile{Title: old.Title, Status: old.Status}
+	objects.Set(&set.Title, in.Title)
+	objects.Set(&set.Status, in.Status)
+	return c.changeProfile(set)
+}
+
+// setPicture makes the picture in the body the user's, or with DELETE removes the present one.
+func (c *call) setPicture() error {
+	set := new(chat.SetPicture)
+	if c.r.Method == http.MethodPut {
+		upload, err := io.ReadAll(c.r.Body)
+		if err != nil {
+			return err
+		}
+		if set.JPEG, err = portrait.Of(upload); err != nil {
+			return err
+		}
+	}
+	return c.changeProfile(set)
+}
+
+func (c *call) changeProfile(command chat.Command) error {
+	if err := c.front.cfg.Pool.State().CheckFormat(&event.ProfileSet{}); err != nil {
+		return err
+	}
+	if _, err := c.do(command, event.CommandID{}); err != nil {
+		return err
+	}
+	return c.me()
+}

@@ -1,0 +1,192 @@
+package browser
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin/admintest"
+	"parley/webfront/browser/internal/view"
+)
+
+func (h *house) addPerson(t *testing.T, account, name string) {
+	h.Must(t, root, &chat.CreateUser{User: accountOf(account), Info: event.UserInfo{DisplayName: name, Enabled: true}})
+}
+
+func (b *tab) directory(query string) (names []string, more bool) {
+	b.t.Helper()
+	var page directoryList
+	b.ask("GET", "/directory?"+query, nil, &page, 200)
+	for _, person := range page.People {
+		names = append(names, person.Name)
+	}
+	return names, page.More
+}
+
+func TestDirectory(t *testing.T) {
+	h := newHouse(t)
+	alice := h.tab(t).signIn("alice")
+	h.addPerson(t, "jg", "José García")
+	h.addPerson(t, "josephine", "Josephine Ant")
+	want := func(query, want string) {
+		t.Helper()
+		if names, _ := alice.directory(query); fmt.Sprint(names) != want {
+			t.Errorf("%s finds %q, want %s", query, names, want)
+		}
+	}
+	want("", "[Alice Bob José García Josephine Ant]")
+	want("find=garcia+jose", "[José García]")
+	want("find=jg", "[José García]")
+
+	h.addPerson(t, "zed", "Jose")
+	h.Must(t, root, &chat.ChangeUser{User: accountOf("josephine"), Info: event.UserInfo{DisplayName: "Josephine Ant"}})
+	want("find=jose", "[Jose José García]")
+
+	for i := range directoryPage {
+		h.addPerson(t, fmt.Sprint("guest", i), fmt.Sprintf("Guest %02d", i))
+	}
+	first, more := alice.directory("")
+	rest, evenMore := alice.directory(fmt.Sprint("skip=", len(first)))
+	if len(first) != directoryPage || !more || len(rest) != 4 || evenMore {
+		t.Errorf("the pages have %d (more: %v) and %d (more: %v) people", len(first), more, len(rest), evenMore)
+	}
+	alice.ask("GET", "/directory?skip=-1", nil, nil, 400)
+}
+
+func TestProfile(t *testing.T) {
+	h := newHouse(t)
+	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
+	want := func(title, status string) {
+		t.Helper()
+		var got view.Profile
+		bob.ask("GET", "/people/"+accountOf("alice").Address(), nil, &got, 200)
+		if got.Title != title || got.Status != status {
+			t.Errorf("the profile is %+v, want %q and %q", got, title, status)
+		}
+	}
+	alice.ask("PATCH", "/me/profile", body{"title": " Clerk ", "status": "Back on Monday"}, nil, 200)
+	alice.ask("PATCH", "/me/profile", body{"status": "In Lisbon"}, nil, 200)
+	alice.ask("PATCH", "/me/profile", body{"status": "In Lisbon"}, nil, 200)
+	alice.ask("PATCH", "/me/profile", body{"status": strings.Repeat("é", 101)}, nil, 413)
+	alice.ask("PATCH", "/me/profile", body{"status": "two\nlines"}, nil, 400)
+	want("Clerk", "In Lisbon")
+	if recorded := logged[*event.ProfileSet](t, h); len(recorded) != 2 {
+		t.Errorf("the audit log has %d versions of the profile, want 2", len(recorded))
+	}
+
+	account, _ := h.State().User(accountOf("alice"))
+	account.Info.Title = "Accountant"
+	h.Must(t, root, &chat.ChangeUser{User: account.URI, Info: account.Info})
+	want("Accountant", "In Lisbon")
+
+	person, _ := h.State().People().At(account.URI, h.Now())
+	h.Must(t, root, &chat.ClearProfile{Person: person.ID})
+	want("Accountant", "")
+	bob.ask("GET", "/people/nobody@example.org", nil, nil, 404)
+	bob.ask("GET", "/people/"+account.URI.Address()+"/picture", nil, nil, 404)
+	alice.ask("PUT", "/me/picture", "no picture", nil, 400)
+}
+
+func TestMentionByFullName(t *testing.T) {
+	h := newHouse(t)
+	h.addPerson(t, "tom", "Tom Becker")
+	h.addPerson(t, "tbaker", "Tom Baker")
+	h.addPerson(t, "lee1", "Ann Lee")
+	h.addPerson(t, "lee2", "Ann Lee")
+	h.addPerson(t, "will", "Bob Will")
+	h.addPerson(t, "jg", "José García")
+	h.Must(t, root, &chat.CreateUser{User: accountOf("leaver"), Info: event.UserInfo{DisplayName: "Tom Gone"}})
+	alice, lobby := h.tab(t).signIn("alice"), h.rooms["Lobby"]
+	for typed, stored := range map[string]string{
+		"@Tom Baker, please sign":  "@tbaker, please sign",
+		"ask @jose garcia":         "ask @jg",
+		"@Tom Gone has left":       "@leaver has left",
+		"@tom is here":             "@tom is here",
+		"`@Tom Baker` stays":       "`@Tom Baker` stays",
+		"@Bob Will do it, and you": "@will do it, and you",
+	} {
+		alice.says(lobby, typed)
+		if posts := logged[*event.Posted](t, h); posts[len(posts)-1].Text != stored {
+			t.Errorf("%q is stored as %q, want %q", typed, posts[len(posts)-1].Text, stored)
+		}
+	}
+	for _, unclear := range []string{"@Ann Lee hello", "@bob will do it"} {
+		alice.ask("POST", "/rooms/"+string(lobby)+"/posts", Post{Key: "k", Text: unclear}, nil, 400)
+	}
+	var preview mentionPreview
+	alice.ask("GET", "/rooms/"+string(lobby)+"/names?written=@Tom+Bakr&written=@here", nil, &preview, 200)
+	if fmt.Sprint(preview.Names) != "[Tom Becker @here]" {
+		t.Errorf("the preview of a typo is %+v, want the account tom", preview)
+	}
+	var suggested []suggestion
+	alice.ask("GET", "/rooms/"+string(lobby)+"/names?find=lee+ann", nil, &suggested, 200)
+	if len(suggested) != 2 || suggested[0].Mention != "@lee1" || suggested[1].Mention != "@lee2" {
+		t.Errorf("namesakes are suggested as %+v, want their accounts", suggested)
+	}
+}
+
+func TestAwayWhileIdle(t *testing.T) {
+	h := newHouse(t)
+	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
+	bob.listen()
+	bob.inLobby("enter")
+	alice.listenAt("/events?tab=1")
+	alice.observe("bob")
+	alice.wantPresence(map[string]string{"bob": "connected"})
+	bob.ask("PUT", "/me/presence", body{"away": true}, nil, 204)
+	alice.wantPresence(map[string]string{"bob": "away"})
+	bob.ask("PUT", "/me/presence", body{"away": false}, nil, 204)
+	alice.wantPresence(map[string]string{"bob": "connected"})
+}
+
+func TestBarrierHidesProfilesAndNames(t *testing.T) {
+	h := newHouse(t)
+	h.addPerson(t, "u7", "Dora Deal")
+	side := func(name, member string) event.Principal {
+		create := &chat.CreateGroup{Info: event.GroupInfo{Name: name}, Members: []event.Principal{accountOf(member)}}
+		return event.GroupPrincipal(h.Must(t, root, create).Result.Group)
+	}
+	own := h.closedRoom(t, "Research notes", accountOf("alice"))
+	wall := event.WallInfo{Name: "Deals", A: side("Research", "alice"), B: side("Banking", "u7")}
+	h.Must(t, root, &chat.SetWall{Info: wall})
+
+	alice := h.tab(t).signIn("alice")
+	if names, _ := alice.directory(""); fmt.Sprint(names) != "[Alice Bob]" {
+		t.Errorf("the directory has %q", names)
+	}
+	alice.ask("GET", "/people/"+accountOf("u7").Address(), nil, nil, 404)
+	h.tab(t).signIn("bob").ask("GET", "/people/"+accountOf("u7").Address(), nil, nil, 200)
+	var preview mentionPreview
+	if alice.ask("GET", own+"/names?written=@Dora+Deal&written=@u7", nil, &preview, 200); len(preview.Names) > 0 {
+		t.Errorf("the preview names %q", preview.Names)
+	}
+	alice.says(h.rooms["Research notes"], "@Dora Deal")
+	if stored := logged[*event.Posted](t, h)[0].Text; stored != "@Dora Deal" {
+		t.Errorf("the name has led to %q", stored)
+	}
+}
+
+func TestBeforeFormat05(t *testing.T) {
+	old := admintest.NewBefore03(t, "")
+	old.RaiseFormat(t, event.Format04)
+	h := houseOf(t, old)
+	alice, lobby := h.tab(t).signIn("alice"), h.rooms["Lobby"]
+	question := alice.says(lobby, "question")
+	alice.replies(lobby, question, "@bob answer")
+	if texts, _ := alice.roomTexts(lobby, "fold=true"); texts != "[question @bob answer]" {
+		t.Errorf("the room shows %s", texts)
+	}
+	alice.ask("PUT", "/me/presence", body{"away": true}, nil, 204)
+	alice.ask("PUT", threadPath(lobby, question), body{"following": false}, nil, 501)
+	alice.ask("PATCH", "/me/profile", body{"status": "early"}, nil, 501)
+	alice.ask("POST", "/rooms/"+string(lobby)+"/members", body{"people": []string{"bob"}}, nil, 501)
+	likeCategory := &chat.CreateRoom{Info: room(h, "Lobby")}
+	likeCategory.Info.Name = "general"
+	_, err := old.Submit(t.Context(), chat.Request{Origin: root, Command: likeCategory})
+	if !errors.Is(err, chat.ErrConflict) {
+		t.Errorf("a room with the name of a category: %v", err)
+	}
+}

@@ -1,0 +1,182 @@
+package notify
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"parley/internal/presence"
+	"parley/internal/text/spans"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/directory"
+)
+
+const (
+	mailPause       = time.Hour // between two mails to one user
+	mailRetryPause  = 5 * time.Minute
+	missedKeptFor   = 24 * time.Hour // while mails fail, or the user does not want to be disturbed
+	maxMissedByUser = 200
+)
+
+// Mailer sends a mail to users who have not read a mention of their name or a direct message. Every node keeps the
+// list in memory, and only the leader sends, so a new leader goes on. Set the exported fields before its first use.
+type Mailer struct {
+	After  time.Duration // for which a message stays unread before the mail
+	State  func() *chat.State
+	Leads  func() bool
+	Send   func(ctx context.Context, to string, mentions, directMessages int) error
+	Logger *slog.Logger
+
+	mu    sync.Mutex
+	posts []post
+
+	inboxes map[event.Principal]*inbox // only Round uses them
+}
+
+// inbox has the messages that one user may have missed.
+type inbox struct {
+	missed   []missed // oldest first
+	nextMail time.Time
+}
+
+type missed struct {
+	room event.RoomID
+	id   uint64
+	at   time.Time
+}
+
+// Applied notes a run of events with the state after it. It never waits.
+func (m *Mailer) Applied(run []event.Envelope, after *chat.State) {
+	now := time.Now()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for i := range run {
+		e := &run[i]
+		posted, isPost := e.Event.(*event.Posted)
+		// A node that catches up sees old messages again. Those that are due have had their mail.
+		if !isPost || posted.Replaces.Any() || len(m.posts) == maxPosts || now.Sub(e.At.UTC()) > m.After {
+			continue
+		}
+		if r, _ := after.Room(e.Room); r.Info.Direct != 0 || strings.ContainsAny(posted.Text, spans.AtSigns) {
+			m.posts = append(m.posts, post{e.Meta, posted, e.Offset, e.At.UTC()})
+		}
+	}
+}
+
+// Round sends the mails that are due, one after the other. Call it from one goroutine.
+func (m *Mailer) Round(ctx context.Context, now time.Time) {
+	m.fillInboxes()
+	failed := false
+	for user, box := range m.inboxes {
+		switch {
+		case now.Before(box.nextMail):
+		case len(box.missed) == 0:
+			delete(m.inboxes, user)
+		case now.Sub(box.missed[0].at) < m.After:
+		case failed: // each attempt would wait for the same server
+			box.nextMail = now.Add(mailRetryPause)
+		default:
+			if err := m.mail(ctx, user, box, now); err != nil {
+				m.Logger.Warn("a mail about missed messages could not be sent; the node tries again",
+					slog.String("user", string(user)), slog.String("error", err.Error()))
+				box.nextMail, failed = now.Add(2*mailRetryPause), true // after the others, in case it is the cause
+			}
+		}
+	}
+}
+
+// fillInboxes puts the new messages into the inboxes of those whom they address.
+func (m *Mailer) fillInboxes() {
+	m.mu.Lock()
+	posts := m.posts
+	m.posts = nil
+	m.mu.Unlock()
+	if m.inboxes == nil {
+		m.inboxes = map[event.Principal]*inbox{}
+	}
+	st := m.State()
+	for _, p := range posts {
+		for _, user := range addressedBy(st, &p) {
+			if user == p.By || mailAddressOf(st, user) == "" {
+				continue
+			}
+			if m.inboxes[user] == nil {
+				m.inboxes[user] = &inbox{}
+			}
+			if box := m.inboxes[user]; len(box.missed) < maxMissedByUser {
+				box.missed = append(box.missed, missed{p.Room, p.MessageID, p.seen})
+			}
+		}
+	}
+}
+
+// addressedBy returns the people of a direct conversation, or else those whom a message mentions by name.
+func addressedBy(st *chat.State, p *post) (users []event.Principal) {
+	if r, _ := st.Room(p.Room); r.Info.Direct == 0 {
+		return spans.Mentioned(st.Spans(p.Text, p.By, p.offset))
+	}
+	for member := range st.Access(p.Room) {
+		users = append(users, member.Principal)
+	}
+	return users
+}
+
+// mailAddressOf returns where a user wants mails about missed messages, or "".
+func mailAddressOf(st *chat.State, user event.Principal) string {
+	if !st.Uses(event.Format05) { // users could not turn the mails off
+		return ""
+	}
+	u, _ := st.User(user)
+	if !st.Enabled(user) || st.Preferences(user).NoMail || st.IsBot(user) || st.CheckOpen(user) != nil {
+		return ""
+	}
+	for in := range st.SignIns(user) {
+		if in.Door == event.DoorLink && directory.NoSecret(&u.Secret) { // the invitation is not accepted yet
+			return ""
+		}
+	}
+	return u.Info.Email
+}
+
+// mail sends one mail about all that is still unread in an inbox, unless the user is at a client.
+func (m *Mailer) mail(ctx context.Context, user event.Principal, box *inbox, now time.Time) error {
+	st := m.State()
+	to, status := mailAddressOf(st, user), presence.StatusOf(st, user, now)
+	isPresent := status == presence.Connected || status == presence.Busy
+	box.missed = slices.DeleteFunc(box.missed, func(one missed) bool {
+		age := now.Sub(one.at)
+		return to == "" || isPresent && age >= m.After || age > missedKeptFor || !isUnread(st, user, one)
+	})
+	if len(box.missed) == 0 || now.Sub(box.missed[0].at) < m.After {
+		return nil
+	}
+	if status == presence.Quiet {
+		box.nextMail = now.Add(mailRetryPause)
+		return nil
+	}
+	direct := 0
+	for _, one := range box.missed {
+		if r, _ := st.Room(one.room); r.Info.Direct != 0 {
+			direct++
+		}
+	}
+	if m.Leads() {
+		if err := m.Send(ctx, to, len(box.missed)-direct, direct); err != nil {
+			return err
+		}
+	}
+	box.missed, box.nextMail = nil, now.Add(mailPause)
+	return nil
+}
+
+// isUnread reports whether a user can read a message, wants to be told of it, and has not seen it.
+func isUnread(st *chat.State, user event.Principal, one missed) bool {
+	r, _ := st.Room(one.room)
+	mark := st.Mark(user, one.room)
+	return st.Rights(one.room, user).ReadHistory && st.ShowsHistory(one.room) &&
+		st.Notify(&r, user) != event.NotifyNone && !mark.HasSeen(one.id) && !slices.Contains(r.Aside(one.id-1), one.id)
+}
