@@ -35,7 +35,8 @@ export class MessageList {
   /**
    * @param {import("./message.js").MessageActions & import("./message.js").UnsentActions &
    *   {markAsRead: () => void, setUp: (field: import("./dividers.js").Field) => void} &
-   *   {scrolled: () => void, leave: (forward: boolean) => void, toEnd: () => boolean}} on leave: the focus is to go to what is after the list, or before it
+   *   {scrolled: () => void, leave: (forward: boolean) => void, toEnd: () => boolean}} on
+   *   leave: the focus is to go to what is after the list, or before it
    */
   constructor(on) {
     this.on = on;

@@ -11,7 +11,9 @@ import { noteFolded, unread } from "../reading/unread.js";
  * @typedef {import("../server/api.js").Shared} Shared
  * @typedef {import("../writing/drafts.js").Extra & {key: string, text: string, state: "sending" | "failed", why:
  *   string, files: (Shared | import("../files/attachments.js").Attachment)[],
- *   at: number, taken?: boolean, replaces?: number, withdraws?: boolean, version?: number, changed?: boolean, foldedUnder?: number}} Draft a message that is not committed; at: since when it waits, in milliseconds; taken: the user has taken it back; replaces: the message
+ *   at: number, taken?: boolean, replaces?: number, withdraws?: boolean, version?: number, changed?: boolean,
+ *   foldedUnder?: number}} Draft a message that is not committed; at: since when it waits, in milliseconds;
+ *   taken: the user has taken it back; replaces: the message
  *   that it corrects or, with withdraws, deletes; version: the one that the user saw; changed: there is a newer one from another device
  *   foldedUnder: the first message of its thread, if the room will not show it. Such a reply is called folded. In a
  *   Message, thread_only says that its author wanted that, and in_thread that it is folded now
@@ -148,7 +150,8 @@ export class Timeline {
 
   /** firstUnread is the first id after the read ones that is neither of an imported message nor of a folded reply. */
   get firstUnread() {
-    return skippedRanges(this.room).reduce((id, [from, to]) => (id >= from && id <= to ? to + 1 : id), this.room.read + 1);
+    const skipped = skippedRanges(this.room);
+    return skipped.reduce((id, [from, to]) => (id >= from && id <= to ? to + 1 : id), this.room.read + 1);
   }
 
   /**

@@ -29,7 +29,7 @@ export class ThreadMarks {
     return this.#send(room, root, { following }).catch(failed);
   }
 
-  /** @param {string} room @param {number} root @param {number} upTo id of a reply; the user wants it read, seen or not */
+  /** @param {string} room @param {number} root @param {number} upTo id of a reply, which need not be seen */
   markAsRead(room, root, upTo) {
     return this.#send(room, root, { read: upTo }).catch(failed);
   }
