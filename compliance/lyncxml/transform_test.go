@@ -73,13 +73,13 @@ func only(t *testing.T, files map[string]string, ext string) string {
 
 // The examples in the manual are the ones here, and their output is valid.
 func TestExamples(t *testing.T) {
-	manual, err := os.ReadFile(filepath.Join("..", "..", "docs", "reference", "feeds.md"))
+	manual, err := os.ReadFile(filepath.Join("..", "..", "docs", "spec", "feed-interfaces.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"page.html.tmpl", "rows.csv.tmpl"} {
 		if !strings.Contains(string(manual), "```\n"+example(t, name)+"```\n") {
-			t.Errorf("docs/reference/feeds.md has not the template of testdata/templates/%s", name)
+			t.Errorf("docs/spec/feed-interfaces.md lacks the template of testdata/templates/%s", name)
 		}
 	}
 	rows, err := csv.NewReader(strings.NewReader(only(t, scene(t, example(t, "rows.csv.tmpl"), "csv"), "csv"))).ReadAll()
