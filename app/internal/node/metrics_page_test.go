@@ -22,6 +22,10 @@ var (
 	description = regexp.MustCompile(
 		`^Desc\{fqName: "(\w+)", help: (".*"), unit: "\w*", constLabels: \{(.*)\}, variableLabels: \{(.*)\}\}$`)
 	labelValue = regexp.MustCompile(`="[^"]*"`)
+	// internalMetric matches the metrics that mean something only to a reader of the code.
+	internalMetric = regexp.MustCompile(`^parley_(admission_round|state_|(projection|scrub|search)_offset|` +
+		`log_(append_bytes|appends|committed_index|decoded|last|void)|raft_(apply|commits|forward|last|term)|` +
+		`sequencer_(entry|panics|restarts|unknown)|sip_(probes|unfinished))`)
 )
 
 type describedMetric struct {
@@ -88,14 +92,21 @@ func TestMetricsPage(t *testing.T) {
 		reported[family.GetName()] = strings.ToLower(family.GetType().String())
 	}
 	metrics := describedMetrics(t, registry)
-	table := "| Metric | Type | Labels | Meaning |\n|---|---|---|---|\n"
+	const forOperators, forDevelopers = "docs/reference/metrics.md", "docs/develop/inside-a-node.md"
+	const head = "| Metric | Type | Meaning |\n|---|---|---|\n"
+	tables := map[string]string{forOperators: head, forDevelopers: head}
 	for _, name := range slices.Sorted(maps.Keys(metrics)) {
-		var labels []string
-		for _, label := range metrics[name].labels {
-			labels = append(labels, "`"+label+"`")
+		page, series := forOperators, name
+		if internalMetric.MatchString(name) {
+			page = forDevelopers
 		}
-		table += fmt.Sprintf("| `%s` | %s | %s | %s |\n", name, metricType(t, name, reported),
-			strings.Join(labels, ", "), strings.ReplaceAll(metrics[name].help, "|", `\|`))
+		if labels := metrics[name].labels; len(labels) > 0 {
+			series += "{" + strings.Join(labels, ",") + "}"
+		}
+		tables[page] += fmt.Sprintf("| `%s` | %s | %s |\n", series, metricType(t, name, reported),
+			strings.ReplaceAll(metrics[name].help, "|", `\|`))
 	}
-	manual.Generated(t, "docs/reference/metrics.md", "metrics", table, *adaptertest.Update) // the flag -update
+	for page, table := range tables {
+		manual.Generated(t, page, "metrics", table, *adaptertest.Update) // the flag -update
+	}
 }
