@@ -122,5 +122,8 @@ func TestCommandsOfTheTour(t *testing.T) {
 }
 
 func TestCommandsOfTheSingleServer(t *testing.T) {
-	follow(t, stepsOf(t, manual.Read(t, "docs/start/single-server.md")), t.TempDir())
+	install := manual.Read(t, "docs/start/single-server.md")
+	restore := manual.Read(t, "docs/operate/disaster-recovery.md")
+	restore.Text, _, _ = strings.Cut(restore.Text, "\n### Restore a cluster\n") // the single server comes first
+	follow(t, append(stepsOf(t, install), stepsOf(t, restore)...), t.TempDir())
 }
