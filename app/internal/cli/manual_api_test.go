@@ -167,7 +167,7 @@ var pageExamples = []example{
 	{route: "PUT /chat/v1/rooms/{room}/pins/{message}", purpose: "Pin a message"},
 	{route: "DELETE /chat/v1/rooms/{room}/pins/{message}", purpose: "Unpin it"},
 	{route: "GET /chat/v1/messages", query: "?text=hello&utc_offset=60",
-		purpose: "[Search](../reference/web-client.md#search) all rooms, or one `room`. " +
+		purpose: "[Search](../use/search.md) all rooms, or one `room`. " +
 			"Days are those of `time_zone`, such as `Europe/Berlin`, or else of `utc_offset`, in minutes"},
 	{route: "PUT /chat/v1/rooms/{room}/read", body: `{"id":1}`,
 		purpose: "Mark messages as read: all up to `id`, and the later ones in `seen`. " +
@@ -190,7 +190,7 @@ var pageExamples = []example{
 	{route: "POST /chat/v1/me/device-passwords", purpose: "Make a password for one SIP device",
 		body: `{"name":"Desk phone"}`, unsent: true},
 	{route: "GET /chat/v1/me/push",
-		purpose: "The pool's `key` for [Web Push](../reference/web-client.md#web-push); empty if that is off"},
+		purpose: "The pool's `key` for [Web Push](../administer/notifications.md); empty if that is off"},
 	{route: "PUT /chat/v1/me/push", purpose: "Give this sign-in a subscription, with its `endpoint` and `keys`", unsent: true},
 	{route: "DELETE /chat/v1/me/push", purpose: "Take the subscription away"},
 	{route: "POST /chat/v1/rooms/{room}/leave", purpose: "End this browser's session in a room; it stays in the list"},
