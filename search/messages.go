@@ -15,7 +15,7 @@ import (
 
 const (
 	messagesName    = "messages"
-	messagesVersion = 9
+	messagesVersion = 10
 )
 
 func messagesKind(log projections.Source) kind {

@@ -12,9 +12,9 @@ import (
 // anchorPattern matches a link of Persistent Chat. Its groups are the address in its quotation marks, and the label.
 var anchorPattern = regexp.MustCompile(`(?i)<a (?:[^<>\n]* )?href=("[^"<>\n]*"|'[^'<>\n]*')[^<>\n]*>([^<\n]+)</a>`)
 
-// WithAnchors returns the spans of an imported text, which may have links of the form <a href="…">label</a>. A link to
-// a web page counts only if it is among the message's links. One to a room or a file shows its label. parse returns
-// the spans of a text without such links.
+// WithAnchors returns the spans of an imported text, which may have links of the form <a href="…">label</a>. A link
+// to a web page counts only if it is among the message's links. One to a room or a file shows its label. parse
+// returns the spans of a text without such links.
 func WithAnchors(text string, links []event.Link, parse func(text string) []Span) []Span {
 	anchors := findAnchors(text, links)
 	if len(anchors) == 0 {

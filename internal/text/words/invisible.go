@@ -30,25 +30,35 @@ func ReplaceInvisible(text, by string) string {
 // FoldText returns the form of a text in which a Pattern or a Query is looked for. It is Fold, except that no invisible
 // character hides a word. Indexes store this form, so a change needs new versions of them.
 func FoldText(text string) string {
-	return foldWithSeams(text+linesWithoutInnerMarks(text), func(r rune) bool { return classOf(r) == letter })
+	isLetter := func(r rune) bool { return classOf(r) == letter }
+	folded := foldWithSeams(text, isLetter)
+	if seen := withoutInnerMarks(text); seen != text {
+		folded += "\n" + string(readingSeparator) + "\n" + foldWithSeams(seen, isLetter)
+	}
+	return folded
 }
+
+// readingSeparator is between two readings of a text, and no phrase reaches across it. Fold drops this character, so
+// an author cannot break a phrase with it.
+const readingSeparator = '\u2063'
 
 // wordJoiner is beside the marks of a style that begins or ends inside a word. Package mrkdwn writes it.
 const wordJoiner = "\u2060"
 
 var marksAsJoiners = strings.NewReplacer("*", wordJoiner, "_", wordJoiner, "~", wordJoiner, "`", wordJoiner)
 
-// linesWithoutInnerMarks returns the lines with a style inside a word as readers see them, each after a line break.
-// They do not replace the lines, in which a mark may be an ordinary character.
-func linesWithoutInnerMarks(text string) string {
+// withoutInnerMarks returns a text whose lines with a style inside a word are as readers see them. That is only a
+// second reading, because a mark may be an ordinary character.
+func withoutInnerMarks(text string) string {
 	if !strings.Contains(text, wordJoiner) {
-		return ""
+		return text
 	}
 	var out strings.Builder
-	for line := range strings.SplitSeq(text, "\n") {
-		if seen := marksAsJoiners.Replace(line); seen != line && strings.Contains(line, wordJoiner) {
-			out.WriteString("\n" + seen)
+	for line := range strings.Lines(text) {
+		if strings.Contains(line, wordJoiner) {
+			line = marksAsJoiners.Replace(line)
 		}
+		out.WriteString(line)
 	}
 	return out.String()
 }

@@ -255,7 +255,7 @@ func (p *Pattern) at(text []byte, at int) bool {
 
 // gapLength returns the length of the first character of a text if that is a gap, and otherwise 0.
 func gapLength(text []byte) int {
-	if r, size := utf8.DecodeRune(text); classOf(r) == gap {
+	if r, size := utf8.DecodeRune(text); classOf(r) == gap && r != readingSeparator {
 		return size
 	}
 	return 0

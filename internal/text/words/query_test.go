@@ -258,3 +258,17 @@ func TestAStyleInsideAWordDoesNotHideIt(t *testing.T) {
 		t.Error("the marks in a line without a style are ignored")
 	}
 }
+
+func TestPhraseKeepsTheOrderOfFormattedLines(t *testing.T) {
+	const text = "the **mer**\u2060ger\ncloses \u2063 today\nun\u2060*less* stopped"
+	for phrase, want := range map[string]bool{
+		"merger closes today unless": true,
+		"stopped the":                false,
+		"stopped\u200bthe":           false,
+		"merger unless":              false,
+	} {
+		if got := finds(Exactly(phrase), text); got != want {
+			t.Errorf("%q is found: %t", phrase, got)
+		}
+	}
+}
