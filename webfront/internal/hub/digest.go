@@ -232,6 +232,9 @@ func (h *Hub) sendDigests() {
 			if g.stale { // lists must know which ids are not unread
 				h.digest(l).Stale[room] = true
 			}
+			if g.Removed { // a listener that began after the removal may have counted before Removals grew
+				h.digest(l).requested = true
+			}
 			if g.Revised != 0 || !h.hearing.has(room, l) {
 				d := h.digest(l)
 				d.Grown = append(d.Grown, g)

@@ -192,6 +192,27 @@ func TestStartWhileTheHubIsBehind(t *testing.T) {
 	}
 }
 
+// Unread counts are cached by Removals, so a listener that is ahead of the hub must count again.
+func TestRemovalReachesAListenerThatBeganAfterIt(t *testing.T) {
+	h := newHouse(t, 0)
+	h.post("one")
+	posted := event.MessageRef{MessageID: 1, Offset: h.State().Offset()}
+	resume := h.stall()
+	h.admin(&chat.RemoveMessages{Room: h.rooms[0], Messages: []event.MessageRef{posted}})
+	late, st := h.hub.Listen(h.alice.in, "")
+	late.Watch(st, h.rooms[:1])
+	h.hub.Tick()
+	resume()
+	waiting, _ := late.Take()
+	makesStale := func(n *Notice) bool {
+		digest, ok := n.News.(*Digest)
+		return ok && digest.Stale[h.rooms[0]]
+	}
+	if !slices.ContainsFunc(waiting, makesStale) {
+		t.Errorf("none of %d notices makes the room stale", len(waiting))
+	}
+}
+
 // A message is heard that comes in one run with the join.
 func TestJoinAndPostInOneRun(t *testing.T) {
 	h := newHouse(t, 0)

@@ -61,7 +61,7 @@ type (
 
 		Expired map[event.RoomID]event.Time // retention has removed messages up to this time, in rooms that it hears
 
-		requested bool // by RequestDigest
+		requested bool // it is sent even if nothing has happened since the listener began
 	}
 )
 
