@@ -328,6 +328,9 @@ func TestWhoHasLeftStaysWithinBarriers(t *testing.T) {
 	h.Must(t, root, &chat.RemoveUser{User: accountOf("bob")})
 	expectLeft("alice", "with Bob removed", "[Carol]")
 	expectLeft("dave", "with Bob removed", "[Bob Carol]")
+	h.Must(t, root, &chat.RemoveUser{User: accountOf("carol")})
+	h.Must(t, root, &chat.RemoveUser{User: accountOf("dave")})
+	expectLeft("alice", "with all removed", "[Carol Dave]")
 	var sent struct{ Outside []Person }
 	alice.ask("POST", "/rooms/"+string(withBob.ID)+"/posts", Post{Key: "k", Text: "hello"}, &sent, 200)
 	if len(sent.Outside) != 1 {

@@ -31,9 +31,8 @@ func Sparing(st *chat.State, room event.RoomID, change []event.Access) []event.A
 	})
 }
 
-// Listable returns a test for the accounts, groups and units that a list of people may show to a user: all but those across a wall.
-// A list for a room also has the people who may be in it together with the user. room may be empty.
-func Listable(st *chat.State, user event.Principal, room event.RoomID) func(event.Principal) bool {
+// sidesAcross returns the sides that information barriers keep apart from a user.
+func sidesAcross(st *chat.State, user event.Principal) []event.Principal {
 	var across []event.Principal
 	for w := range st.Walls() {
 		switch st.SideOf(w.ID, user) {
@@ -45,6 +44,13 @@ func Listable(st *chat.State, user event.Principal, room event.RoomID) func(even
 			across = append(across, w.Info.A, w.Info.B)
 		}
 	}
+	return across
+}
+
+// Listable returns a test for the accounts, groups and units that a list of people may show to a user: all but those
+// across a wall. A list for a room also has the people who may be in it together with the user. room may be empty.
+func Listable(st *chat.State, user event.Principal, room event.RoomID) func(event.Principal) bool {
+	across := sidesAcross(st, user)
 	inside := func(p event.Principal) bool { r := st.Rights(room, p); return r.Join || r.Manager }
 	return func(p event.Principal) bool {
 		return len(across) == 0 || p == user ||
@@ -53,17 +59,15 @@ func Listable(st *chat.State, user event.Principal, room event.RoomID) func(even
 	}
 }
 
-// Nameable returns a test for the people of whom a user may learn the name, and whether they have left. The side of a
-// removed account is not known, so it fails the test for every user who is on a side of an information barrier.
+// Nameable returns a test for the people of whom a user may learn the name, and whether they have left. A removed
+// account keeps its last sides. If these are unknown, it fails the test for every user who is on a side.
 func Nameable(st *chat.State, user event.Principal) func(event.Principal) bool {
-	onSide := false
-	for wall := range st.Walls() {
-		onSide = onSide || st.SideOf(wall.ID, user) != 0
-	}
-	listable := Listable(st, user, "")
+	across, listable := sidesAcross(st, user), Listable(st, user, "")
 	return func(p event.Principal) bool {
-		_, hasAccount := st.User(p)
-		return !onSide || hasAccount && listable(p)
+		if _, hasAccount := st.User(p); hasAccount {
+			return listable(p)
+		}
+		return len(across) == 0 || !st.People().MayHaveBeenOn(p, across)
 	}
 }
 

@@ -14,4 +14,6 @@ func (m *Owner) code(c *wire.Coder) {
 	wire.Str(c, 5, &m.Name)
 	wire.Int(c, 6, &m.Imported)
 	c.Bool(7, &m.Misdated)
+	c.Bool(8, &m.sidesKnown)
+	wire.Str(c, 9, &m.sides)
 }

@@ -33,6 +33,9 @@ type Owner struct {
 	Name     string          `wire:"5"` // display name of a person without an account
 	// Misdated says that a clock which was ahead may have dated some of this owner's events after Until.
 	Misdated bool `wire:"7"`
+
+	sidesKnown bool   `wire:"8"` // see Book.RecordSides
+	sides      string `wire:"9"` // one principal a line, so that owners stay comparable
 }
 
 // Present reports whether an account has the address now.

@@ -160,6 +160,7 @@ func (s *State) userRemoved(e *event.Envelope, v *event.UserRemoved, save Saver)
 	for x := range s.SessionsOf(v.User) {
 		return contradiction("%s is still in room %s", v.User, x.Room)
 	}
+	s.recordSides(save, v.User)
 	s.dropRoles(v.User, save)
 	s.dropMarks(save, slices.Collect(s.Marks(v.User)))
 	for _, p := range slices.Collect(s.Settings(v.User)) {

@@ -155,6 +155,22 @@ func (s *State) moveSides(save Saver, from, to event.Principal) {
 	})
 }
 
+// recordSides keeps the sides of an account that is about to be removed.
+func (s *State) recordSides(save Saver, user event.Principal) {
+	if !s.Uses(event.Format05) {
+		return
+	}
+	var sides []string
+	for w := range s.Walls() {
+		for _, side := range []event.Principal{w.Info.A, w.Info.B} {
+			if s.Dir.Contains(side, user) {
+				sides = append(sides, string(side))
+			}
+		}
+	}
+	s.PeopleTable.RecordSides(save, user, sides)
+}
+
 // dropExemptions forgets a room that is removed, so that no later room with its id is exempt.
 func (s *State) dropExemptions(save Saver, r *Room) {
 	s.changeWalls(save, s.WallsIn(StandingOf(r).Exempt),
