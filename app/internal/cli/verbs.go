@@ -147,6 +147,7 @@ func (r *verbRun) option(o *verbs.Option) {
 		r.changes.ForceHelp = o.Help
 		return
 	}
+	shell.MapField(r.cmd, o.Key(), o.Name)
 	if o.Also != "" {
 		shell.AcceptAlso(fs, o.Name, o.Also)
 	}

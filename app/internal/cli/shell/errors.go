@@ -100,17 +100,29 @@ var inParameter = regexp.MustCompile(`\bparameter ([a-z_]+):( ")?|\b([a-z_]+)=("
 // missingOption is how the API says that an adapter lacks an option.
 var missingOption = regexp.MustCompile(`\boption (\w+) is required`)
 
-// asOptions names the options that the user has typed, instead of the parameters of the API.
-func asOptions(cmd *cobra.Command, line string) string {
+// fieldAnnotation and the name of a field are the key of the annotation that MapField sets.
+const fieldAnnotation = "parley-field-"
+
+// MapField says which option of a command sets a parameter or field of the API.
+func MapField(cmd *cobra.Command, field, option string) {
+	if cmd.Annotations == nil {
+		cmd.Annotations = map[string]string{}
+	}
+	cmd.Annotations[fieldAnnotation+field] = option
+}
+
+// asOptions names the options that the user has typed, instead of the parameters of the API. If the refusal has a
+// field, no other parameter is renamed.
+func asOptions(cmd *cobra.Command, line, field string) string {
 	if cmd.Flags().Lookup("option") != nil {
 		line = missingOption.ReplaceAllString(line, "--option $1=VALUE is required")
 	}
 	return inParameter.ReplaceAllStringFunc(line, func(text string) string {
 		found := inParameter.FindStringSubmatch(text)
-		name := strings.ReplaceAll(found[1]+found[3], "_", "-")
-		option := cmd.Flags().Lookup(name)
+		name := found[1] + found[3]
+		option := cmd.Flags().Lookup(cmp.Or(cmd.Annotations[fieldAnnotation+name], strings.ReplaceAll(name, "_", "-")))
 		switch {
-		case option == nil:
+		case option == nil, field != "" && field != name:
 			return text
 		case found[3] != "":
 			return "--" + option.Name + " " + found[4]

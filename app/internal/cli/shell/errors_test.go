@@ -36,9 +36,15 @@ func TestAsOptions(t *testing.T) {
 		`parameter size: "x" is not a size`:         `parameter size: "x" is not a size`,
 		`cannot save the feed: size="3" is too big`: `cannot save the feed: size="3" is too big`,
 	} {
-		if got := asOptions(cmd, text); got != want {
+		if got := asOptions(cmd, text, ""); got != want {
 			t.Errorf("%s, want %s", got, want)
 		}
+	}
+	cmd.Flags().String("every", "", "")
+	MapField(cmd, "run_interval", "every")
+	got := asOptions(cmd, `parameter run_interval: "parameter end_date: 1" is wrong`, "run_interval")
+	if want := `--every "parameter end_date: 1" is wrong`; got != want {
+		t.Errorf("%s, want %s", got, want)
 	}
 }
 

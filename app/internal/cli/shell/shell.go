@@ -53,7 +53,7 @@ func (a *Shell) Execute(ctx context.Context, args []string, commands func() *cob
 			line = strings.ReplaceAll(line, context.Canceled.Error(), "interrupted")
 		}
 		if p, ok := errors.AsType[*adminapi.Problem](err); ok {
-			line = asOptions(cmd, line) + about(p)
+			line = asOptions(cmd, line, p.Field) + about(p)
 			if len(p.Rows) != 1 || !strings.Contains(p.Detail, p.Rows[0].Error) {
 				a.printRows(cmd.Name() == "import" || cmd.Flags().Changed("terms-file"), p.Rows)
 				line = withoutFirst(line, p.Rows)
