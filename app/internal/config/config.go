@@ -126,7 +126,7 @@ type Listen struct {
 	SIPS string `koanf:"sips" scope:"local"`
 	// Address for HTTPS: the web client, bots, the admin API, /readyz for load balancers, and files between the nodes.
 	HTTPS string `koanf:"https" scope:"local"`
-	// Separate HTTPS address for the admin API and the console.
+	// HTTPS address that serves the admin API and the console instead of listen.https.
 	Admin string `koanf:"admin" scope:"presence"`
 	// Address for the other nodes of the pool, with mutual TLS. Required.
 	Peer string `koanf:"peer" scope:"local"`
@@ -241,7 +241,7 @@ type SIP struct {
 	// Addresses or networks of SIP proxies that are not in front_ends. Login throttling counts their wrong passwords by
 	// account, not by address.
 	Proxies []string `koanf:"proxies" scope:"pool"`
-	// Lets local clients sign in as any user without a password. For tests only: all SIP listeners must be on loopback.
+	// Lets anybody sign in as any user without a password. For tests only: all SIP listeners must be on loopback.
 	LoopbackWithoutChallenge bool `koanf:"loopback_without_challenge" scope:"pool"`
 	// Maximum number of SIP connections to this node.
 	MaxConnections int `koanf:"max_connections" scope:"local"`
@@ -346,8 +346,8 @@ type Limits struct {
 	ReadsPerMinute int `koanf:"reads_per_minute" scope:"pool"`
 	// Everything else that adds to the audit log. 0: no limit.
 	ChangesPerMinute int `koanf:"changes_per_minute" scope:"pool"`
-	// Exempts local clients from the limits for one address, SIP connection or UDP packet. In a sandbox, set
-	// PARLEY_LIMITS_EXEMPT_LOOPBACK.
+	// Exempts loopback clients from the limits for one address, SIP connection or UDP packet. Set it to false for a
+	// realistic trial; a sandbox reads PARLEY_LIMITS_EXEMPT_LOOPBACK.
 	ExemptLoopback bool `koanf:"exempt_loopback" scope:"pool"`
 }
 
@@ -360,7 +360,7 @@ type Files struct {
 	Clamd string `koanf:"clamd" scope:"presence"`
 	// Accepts files without a scan while clamd does not answer.
 	AcceptUnscanned bool `koanf:"accept_unscanned" scope:"pool"`
-	// Bucket for shared files, without versioning. Pools may share a bucket.
+	// Bucket for shared files. Versioning must be off. Pools may share a bucket.
 	S3 S3 `koanf:"s3"`
 }
 
@@ -456,7 +456,8 @@ type OIDC struct {
 	ACRValues []string `koanf:"acr_values" scope:"pool,ordered"`
 	// Asks for the user's consent at each sign-in. Some providers give a refresh token only then.
 	AskConsent bool `koanf:"ask_consent" scope:"pool"`
-	// How often the pool asks the provider whether a sign-in is still valid.
+	// How often the pool asks the provider whether a sign-in is still valid. A user who is disabled there is signed
+	// out within this time.
 	RenewEvery time.Duration `koanf:"renew_every" scope:"pool"`
 	// Minimum time for which sign-ins survive an outage of the provider. The maximum is 1.5 times this, plus
 	// renew_every.
@@ -467,7 +468,7 @@ type OIDC struct {
 
 // Program is a command line that a feed names.
 type Program struct {
-	// Name for a feed's option "program", in the form of a node's name.
+	// Name for a feed's option "program": up to 63 of a-z, 0-9 and "-".
 	Name string `koanf:"name" scope:"pool"`
 	// The program, as an absolute path, and its arguments.
 	Command []string `koanf:"command" scope:"secret,ordered"`
@@ -475,7 +476,7 @@ type Program struct {
 
 // MailServer is a mail server that a feed names.
 type MailServer struct {
-	// Name for a feed's option "server", in the form of a node's name.
+	// Name for a feed's option "server": up to 63 of a-z, 0-9 and "-".
 	Name string `koanf:"name" scope:"pool"`
 	// Where it listens, HOST:PORT.
 	Address string `koanf:"address" scope:"pool"`
@@ -499,7 +500,7 @@ type MailServer struct {
 
 // SyslogServer is a receiver of syslog over TLS that a feed names.
 type SyslogServer struct {
-	// Name for a feed's option "server", in the form of a node's name.
+	// Name for a feed's option "server": up to 63 of a-z, 0-9 and "-".
 	Name string `koanf:"name" scope:"pool"`
 	// Where it listens, HOST:PORT. Its certificate must be for that host.
 	Address string `koanf:"address" scope:"pool"`
@@ -525,7 +526,7 @@ type OAuth struct {
 
 // Feed is an archive feed.
 type Feed struct {
-	// Unique name, in the form of a node's name. The feed's file names begin with it.
+	// Unique name: up to 63 of a-z, 0-9 and "-". The feed's file names begin with it.
 	Name string `koanf:"name" scope:"pool"`
 	// Must be lyncxml, which is Microsoft's XML.
 	Adapter string `koanf:"adapter" scope:"pool"`

@@ -124,6 +124,10 @@ func typeName(t reflect.Type) string {
 
 // WriteReference prints the reference as text.
 func WriteReference(w io.Writer) error {
+	const note = "A file with a private key, password or token must be readable only by the server's user.\n\n"
+	if _, err := io.WriteString(w, note); err != nil {
+		return err
+	}
 	for _, e := range Reference() {
 		head := e.Key + "  (" + e.Type
 		if e.Default != "" {
