@@ -216,7 +216,16 @@ func (c *client) admit(m *flow.Message, st *chat.State) event.Principal {
 	if c.signedIn() {
 		c.front.record(c.in)
 	}
-	if !c.unchallenged() && !c.trusted(m) && !c.authenticate(m, st, from) || !c.enabled(m, st, from) {
+	switch {
+	case c.unchallenged():
+	case c.trusted(m):
+		c.front.warnAboutPeer(&c.front.warnings.digestException, "a SIP request was accepted without a Digest check",
+			c.conn.Remote().String(), "behind a relay that adds no Via, another client could send as "+from.Address()+
+				"; set sip.challenge_every_request, unless a program answers challenges only when it registers")
+	case !c.authenticate(m, st, from):
+		return ""
+	}
+	if !c.enabled(m, st, from) {
 		return ""
 	}
 	c.chargeProven()

@@ -2,6 +2,7 @@ package sipfront_test
 
 import (
 	"crypto/sha256"
+	"log/slog"
 	"net/netip"
 	"slices"
 	"strings"
@@ -105,7 +106,9 @@ func TestNoRequestWithoutCredentials(t *testing.T) {
 		"sip.proxies":                     {proxies: []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0")}, want: 401},
 		"a device password":               {devicePassword: true, want: 401},
 	} {
+		log := &transcript{t: t}
 		s := signed(t, func(config *sipfront.Config) {
+			config.Logger = slog.New(slog.NewTextHandler(log, nil))
 			config.ChallengeEveryRequest = c.challengeAll
 			config.SIPProxies = c.proxies
 		})
@@ -117,6 +120,9 @@ func TestNoRequestWithoutCredentials(t *testing.T) {
 		desk.do(enrolling)
 		if got := desk.try(writing("help")).Status(); got != c.want {
 			t.Errorf("%s: a request without credentials gets %d, want %d", name, got, c.want)
+		}
+		if warns := strings.Contains(log.String(), "without a Digest check"); warns != (c.want == 200) {
+			t.Errorf("%s: the server log warns: %t", name, warns)
 		}
 		desk.do(writing("help"))
 	}

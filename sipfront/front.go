@@ -73,7 +73,7 @@ type Front struct {
 	signIns   signIns
 	farewells farewells
 	gaps      gaps
-	warnings  struct{ certificate, assertion, call, unlistedProxy rate.Sometimes }
+	warnings  struct{ certificate, assertion, call, unlistedProxy, digestException rate.Sometimes }
 	reader    readers
 	desk      commands.Desk
 	people    people.Index
@@ -130,6 +130,7 @@ func New(cfg Config, b Backend) (*Front, error) {
 		ChatURI: f.chatURI, Logger: f.log, Context: f.ctx, Read: f.reader.run, SubmitText: f.texts.Submit}
 	for _, limit := range []*rate.Sometimes{
 		&f.warnings.certificate, &f.warnings.assertion, &f.warnings.call, &f.warnings.unlistedProxy,
+		&f.warnings.digestException,
 	} {
 		limit.Interval = time.Minute
 	}

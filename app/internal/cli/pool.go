@@ -18,7 +18,7 @@ import (
 )
 
 func (a *app) poolInitCmd() *cobra.Command {
-	var o pooldir.Options
+	o := pooldir.Options{NewInstallation: true}
 	var hosts []string
 	cmd := &cobra.Command{
 		Use:     "init --dir DIR",
