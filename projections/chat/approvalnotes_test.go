@@ -1,7 +1,9 @@
 package chat
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"parley/log/event"
@@ -71,4 +73,16 @@ func TestLaterUpgradeKeepsPeopleNamed(t *testing.T) {
 	release := o.releaseOfHoldOn()
 	o.record(admin.By, &event.FormatRaised{Format: o.s.state.Head.Format})
 	o.refused(o.ben, o.ask(o.ann, release), CodeForbidden, RuleAnother, o.ben.By)
+}
+
+func TestRoleRequestWarnsOfAPasswordFromBeforeApprovals(t *testing.T) {
+	o := newOffice(t)
+	o.must(admin, &SetApprovals{})
+	o.must(o.ann, o.password("cat"))
+	o.must(o.ann, &SetApprovals{On: true})
+	plan := Plan{Commands: []Command{&ChangeAdmin{Admin: user("cat"), Roles: administrator}}}
+	asked := o.must(o.ann, &AskApproval{Plan: plan.Bytes(), Reason: "ticket 7"}).Events[0].Event
+	if words := fmt.Sprint(asked); !strings.Contains(words, "somebody else may have set their password") {
+		t.Errorf("the request does not warn: %s", words)
+	}
 }

@@ -130,7 +130,8 @@ func vouchedFor(e effect.Effect) event.Principal {
 	return ""
 }
 
-// mayBeShared reports whether somebody else may have got a credential of a user since approvals were turned on.
+// mayBeShared reports whether somebody else may have got a credential of a user. Before format 0.5, a password
+// from before approvals were turned on does not count, because leaders of release 0.4 compare the words of a request.
 func (d decider) mayBeShared(user event.Principal) bool {
 	for t := range d.State.Reg.Tokens() {
 		if t.Admin == user {
@@ -144,7 +145,8 @@ func (d decider) mayBeShared(user event.Principal) bool {
 	}
 	u := d.State.Dir.User(user)
 	rule, _ := d.State.ApprovalRule()
-	return u != nil && !directory.NoSecret(&u.Secret) && u.Revision > state.RuleOffset(&rule)
+	return u != nil && !directory.NoSecret(&u.Secret) &&
+		(d.State.Uses(event.Format05) || u.Revision > state.RuleOffset(&rule))
 }
 
 // rolesOf returns the roles of an administrator, including those that a credential in the configuration gives.
