@@ -23,4 +23,5 @@ func (m *User) code(c *wire.Coder) {
 	c.Sub(2, m.Info.Code)
 	c.Sub(3, m.Secret.Code)
 	wire.Uint(c, 4, &m.Revision)
+	wire.Uint(c, 5, &m.PasswordNoticed)
 }

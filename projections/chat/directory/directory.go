@@ -31,6 +31,8 @@ type User struct {
 	Info     event.UserInfo `wire:"2"`
 	Secret   event.Secret   `wire:"3"`
 	Revision event.Offset   `wire:"4"`
+	// the event with which the pool has learnt of Info.Origin.PasswordChanged; 0: no change since the account was made
+	PasswordNoticed event.Offset `wire:"5" json:"-"`
 }
 
 // Group is a group with its fields. Directory.Members returns its members.

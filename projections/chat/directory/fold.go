@@ -36,6 +36,7 @@ func (d *Directory) Fold(e event.Envelope, save table.Saver) error {
 		if NoSecret(&u.Secret) && !e.Erased { // nobody knows an erased password, and the one before it must not become valid again
 			u.Secret = old.Secret
 		}
+		u.notePasswordChange(old)
 		return d.putUser(save, old, u)
 	case *event.UserRenamed:
 		return d.renameUser(save, v, e.Offset)
@@ -69,6 +70,14 @@ func (d *Directory) Fold(e event.Envelope, save table.Saver) error {
 		return d.removeUnit(save, v.Unit)
 	}
 	return fmt.Errorf("%s is not an event of the directory", e.Kind())
+}
+
+// notePasswordChange sets PasswordNoticed in the next revision of an account.
+func (u *User) notePasswordChange(old *User) {
+	u.PasswordNoticed = old.PasswordNoticed
+	if u.Info.Origin.PasswordChanged > old.Info.Origin.PasswordChanged {
+		u.PasswordNoticed = u.Revision
+	}
 }
 
 // NoSecret reports whether a secret is empty.
@@ -143,6 +152,7 @@ func (d *Directory) renameUser(save table.Saver, v *event.UserRenamed, at event.
 		return fmt.Errorf("there is no user %s, or user %s exists already", v.User, v.To)
 	}
 	u := User{URI: v.To, Info: v.Info, Secret: old.Secret, Revision: at}
+	u.notePasswordChange(old)
 	if _, _, err := d.place(&u.Info.Unit); err != nil {
 		return err
 	}

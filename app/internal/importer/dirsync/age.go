@@ -56,8 +56,8 @@ func (c *comparison) stamp() {
 	}
 }
 
-// LongestTicketLife is how long Active Directory and FreeIPA renew a Kerberos ticket by default.
-const LongestTicketLife = 7 * 24 * time.Hour
+// longestTicketLife is how long Active Directory and FreeIPA renew a Kerberos ticket by default.
+const longestTicketLife = 7 * 24 * time.Hour
 
 // notePasswordChanges records the changes of passwords that a Kerberos ticket can have outlasted. It comes after stamp,
 // because they only take access away: that needs no confirmation even if the entry is older.
@@ -70,7 +70,7 @@ func (c *comparison) notePasswordChanges() {
 			continue
 		}
 		changed := it.entry.PasswordChanged.Truncate(time.Second) // like the times in a ticket
-		if age := c.Now.UTC().Sub(changed); age >= 0 && age < LongestTicketLife {
+		if age := c.Now.UTC().Sub(changed); age >= 0 && age < longestTicketLife {
 			it.now.Origin.PasswordChanged = max(it.now.Origin.PasswordChanged, event.Time(changed.UnixNano()))
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"parley/app/internal/importer/dirimport"
-	"parley/app/internal/importer/dirsync"
+	"parley/internal/adminapi"
 	"parley/internal/admission"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -75,52 +75,91 @@ func outdatedSignIns(state *chat.State, name string, changes []passwordChange, n
 		if !ok || user.Info.Origin.Directory != name {
 			continue
 		}
-		changed := change.at
-		hasFactor := len(state.Factors(user.URI)) > 0
-		var old, doubtful []chat.SignOut
-		for signIn := range state.SignIns(user.URI) {
-			end := chat.SignOut{User: user.URI, ID: string(signIn.SignIn)}
-			switch {
-			case signIn.Expired(now):
-			case signIn.Since < changed:
-				old = append(old, end)
-			case mayHaveUsedOldTicket(&signIn, &user),
-				change.hasGracePeriod && beganInPastGracePeriod(&signIn, hasFactor, changed, now):
-				doubtful = append(doubtful, end)
-			}
+		for _, id := range change.outdatedCredentials(state, &user, tokensOf[user.URI], now) {
+			outdated = append(outdated, chat.SignOut{User: user.URI, ID: id})
 		}
-		// An old sign-in or token could have made a newer token, so all tokens end with it. The newest end first, and
-		// the sign-ins last: if the sync is interrupted, the next one still finds the cause.
-		tokens := tokensOf[user.URI]
-		slices.SortFunc(tokens, func(a, b registry.Token) int { return cmp.Compare(b.Issued, a.Issued) })
-		if len(old) > 0 || slices.ContainsFunc(tokens, func(t registry.Token) bool { return t.Issued < changed }) {
-			for _, token := range tokens {
-				outdated = append(outdated, chat.SignOut{User: user.URI, ID: string(token.ID)})
-			}
-		}
-		outdated = append(append(outdated, old...), doubtful...)
 	}
 	return outdated
-}
-
-// mayHaveUsedOldTicket reports whether a Kerberos sign-in may have begun before the pool knew of a new password. The
-// pool has learnt of it with the account's last change at the latest. So the next sync completes an interrupted one.
-func mayHaveUsedOldTicket(signIn *chat.SignedIn, user *chat.User) bool {
-	return strings.HasPrefix(signIn.Scheme, "kerberos") && signIn.Offset < user.Revision &&
-		signIn.Since < user.Info.Origin.PasswordChanged+event.Time(dirsync.LongestTicketLife)
 }
 
 // gracePeriod is how long Active Directory, by default at most, still accepts the previous password. A replica of any
 // directory gets as long to learn of the change.
 const gracePeriod = event.Time(time.Hour)
 
-// beganInPastGracePeriod reports whether a browser may have signed in, or made a device password, with the previous
-// password, which no longer works. Tokens of bots stay: nobody would notice that a new webhook has stopped.
-func beganInPastGracePeriod(signIn *chat.SignedIn, hasFactor bool, changed, now event.Time) bool {
-	end := changed + gracePeriod
-	byPassword := signIn.Door == event.DoorPage && signIn.Scheme == "bind" ||
-		signIn.Door == event.DoorDevice && !signIn.NeedsProvider && !hasFactor
-	return byPassword && signIn.Since < end && end <= now
+// outdatedCredentials returns the ids of one user's outdated tokens and sign-ins. Each comes before those that could
+// have made it: if the sync is interrupted, the next one still finds the cause.
+func (c passwordChange) outdatedCredentials(
+	state *chat.State, user *chat.User, tokens []registry.Token, now event.Time,
+) []string {
+	all := slices.DeleteFunc(slices.Collect(state.SignIns(user.URI)), func(in chat.SignedIn) bool {
+		return in.Expired(now)
+	})
+	mayHaveOldTicket := func(in chat.SignedIn) bool {
+		return strings.HasPrefix(in.Scheme, "kerberos") && in.Offset < user.PasswordNoticed
+	}
+	inPastGracePeriod := func(since, extension event.Time) bool {
+		end := c.at + gracePeriod + extension
+		return c.hasGracePeriod && since < end && end <= now
+	}
+	hadFactor := false // a later factor may be the thief's
+	for _, factor := range state.Factors(user.URI) {
+		hadFactor = hadFactor || factor.Added < c.at
+	}
+	// The browser that has made a token or a device password may have signed out since, so only the time tells.
+	mayBeFromThief := func(since event.Time, offset event.Offset) bool {
+		return !hadFactor && (offset < user.PasswordNoticed || slices.ContainsFunc(all, mayHaveOldTicket) ||
+			inPastGracePeriod(since, event.Time(chat.FreshSignIn)))
+	}
+
+	// An outdated sign-in or token could have made a newer token, so all tokens end with it.
+	endsTokens := slices.ContainsFunc(tokens, func(t registry.Token) bool {
+		isFromConsole := t.By == user.URI && t.Parent == ""
+		return t.Issued < c.at || isFromConsole && user.PasswordNoticed != 0 && mayBeFromThief(t.Issued, t.Revision)
+	})
+	var tokenIDs, devices, signIns []string
+	for _, in := range all {
+		switch {
+		case in.Since < c.at:
+			endsTokens = true
+			signIns = append(signIns, string(in.SignIn))
+		case mayHaveOldTicket(in), in.Door == event.DoorPage && in.Scheme == "bind" && inPastGracePeriod(in.Since, 0):
+			signIns = append(signIns, string(in.SignIn))
+		case in.Door == event.DoorDevice && !in.NeedsProvider && mayBeFromThief(in.Since, in.Offset):
+			devices = append(devices, string(in.SignIn))
+		}
+	}
+	if endsTokens {
+		slices.SortFunc(tokens, func(a, b registry.Token) int { return cmp.Compare(b.Issued, a.Issued) })
+		for _, token := range tokens {
+			tokenIDs = append(tokenIDs, string(token.ID))
+		}
+	}
+	return slices.Concat(tokenIDs, devices, signIns)
+}
+
+// checkBotTokens names the accounts of a directory that have got a token for a bot while the previous password may
+// still have worked. Such tokens stay: owners replace theirs just then, and nobody would notice that a webhook stops.
+func checkBotTokens(state *chat.State, source *chat.Source) error {
+	var accounts []event.Principal
+	for token := range state.BotTokens() {
+		user, _ := state.User(token.User)
+		origin := &user.Info.Origin
+		if token.Scheme != "bind" || origin.Directory != source.Name || user.PasswordNoticed == 0 {
+			continue
+		}
+		hasGracePeriod := origin.SID != "" || len(source.Info.URLs()) > 1
+		if hasGracePeriod && token.Since < latestMomentOf(origin.PasswordChanged.UTC())+gracePeriod {
+			accounts = append(accounts, user.URI)
+		}
+	}
+	if len(accounts) == 0 {
+		return nil
+	}
+	slices.Sort(accounts)
+	accounts = slices.Compact(accounts)
+	return fmt.Errorf("directory %s may have accepted the previous password for bot tokens of %s, which were made "+
+		"within an hour of a password change: revoke these tokens, and make new ones after that hour",
+		source.Name, adminapi.Examples(accounts, len(accounts)))
 }
 
 // latestMomentOf returns the end of the second if a directory has only whole seconds, as OpenLDAP does.

@@ -3,12 +3,16 @@ package directories
 import (
 	"crypto/sha256"
 	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/google/uuid"
 
 	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread/ldaptest"
 	"parley/internal/adminapi"
+	"parley/internal/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -98,6 +102,101 @@ func TestSyncEndsWhatAnOldTicketMayHaveBegun(t *testing.T) {
 	}
 	if ann, _ := f.pool.State().User(user("ann")); !ann.Info.Origin.PasswordChanged.UTC().Equal(changed) {
 		t.Errorf("the account has %+v", ann.Info.Origin)
+	}
+	f.change(func(c *content) { c.Entry("ann").Set("displayName", "Ann Other") })
+	if run := f.sync(); run.Updated != 1 || run.SignedOut != 0 {
+		t.Errorf("a new name updates %d accounts and ends %d sign-ins", run.Updated, run.SignedOut)
+	}
+}
+
+// firmWithNewPassword returns a firm whose administrator ann has changed her password since the last sync.
+func firmWithNewPassword(t *testing.T) *firm {
+	f := newFirm(t)
+	f.sync()
+	administrator, err := roles.Of("administrator")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.must(&chat.ChangeAdmin{Admin: user("ann"), Roles: administrator})
+	f.pool.Advance(time.Since(f.pool.Now().UTC()))
+	changed := time.Now().UTC().Add(-time.Minute).Format("20060102150405Z")
+	f.change(func(c *content) { c.Entry("ann").Set("krbLastPwdChange", changed) })
+	return f
+}
+
+func (f *firm) newSignIn(door event.Door, scheme string) *chat.SignIn {
+	id := chat.SignInIDOf(uint64(f.pool.State().Offset()))
+	in := &chat.SignIn{ID: id, Door: door, Scheme: scheme, SHA256: make([]byte, sha256.Size)}
+	if door == event.DoorPage {
+		in.Expires = f.pool.Now() + event.Time(time.Hour)
+	}
+	return in
+}
+
+// makeCredentials lets a browser of ann make a token and a device password, and sign out. It returns their ids.
+func (f *firm) makeCredentials(t *testing.T, scheme string) []string {
+	t.Helper()
+	ann := chat.Origin{By: user("ann"), Node: "n1"}
+	browser := f.newSignIn(event.DoorPage, scheme)
+	f.pool.Must(t, ann, browser)
+	device := chat.SignInIDOf(uint64(f.pool.State().Offset()))
+	f.pool.Must(t, ann, &chatcmd.IssueDevicePassword{SignIn: browser.ID, ID: device, Name: "desk", Sealed: []byte{1}})
+	token := uuid.NewString()
+	hash := sha256.Sum256([]byte(token))
+	f.pool.Must(t, ann.AsPool(), &chat.IssueToken{Token: event.TokenID(token), Admin: ann.By, SHA256: hash[:]})
+	f.pool.Must(t, ann, &chat.SignOut{User: ann.By, ID: string(browser.ID)})
+	return []string{token, string(device)}
+}
+
+func TestSyncEndsWhatAnOldTicketMayHaveMade(t *testing.T) {
+	f := firmWithNewPassword(t)
+	lagging := chat.Origin{By: user("ann"), Node: "n1", Proven: f.pool.State().Offset()}
+	for number, want := range []int{2, 0} {
+		f.makeCredentials(t, "kerberos")
+		if run, err := f.try(adminapi.SyncDirectory{}, false); err != nil || run.SignedOut != want {
+			t.Errorf("sync %d ends %d credentials, want %d: %v", number, run.SignedOut, want, err)
+		}
+	}
+	lagging.ID = event.CommandID(uuid.New())
+	late := f.newSignIn(event.DoorPage, "kerberos")
+	_, err := f.Pool.Submit(t.Context(), chat.Request{Origin: lagging, Command: late})
+	if err == nil || chat.AsRefusal(err).Rule != chat.RuleEnded {
+		t.Errorf("a ticket that a node has checked before the sync: %v", err)
+	}
+}
+
+func TestCredentialsFromTheGracePeriodEndAfterIt(t *testing.T) {
+	f := firmWithNewPassword(t)
+	f.sync()
+	f.pool.Advance(time.Hour) // a browser from the last minutes of the period is still fresh
+	made := f.makeCredentials(t, "bind")
+	ann, _ := f.pool.State().User(user("ann"))
+	changes := []passwordChange{{ann.Info.ID, ann.Info.Origin.PasswordChanged, true}}
+	for later, want := range map[event.Time][]string{0: nil, gracePeriod: made} {
+		var got []string
+		for _, outdated := range outdatedSignIns(f.pool.State(), f.name, changes, f.pool.Now()+later) {
+			got = append(got, outdated.ID)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%v later, %q end, want %q", time.Duration(later), got, want)
+		}
+	}
+}
+
+func TestHealthNamesBotTokensFromTheGracePeriod(t *testing.T) {
+	f := firmWithNewPassword(t)
+	both := f.server.URL + " " + f.another("replica", base).server.URL
+	f.set(func(i *event.DirectoryInfo) { i.URL = both }, ldaptest.Password)
+	f.sync()
+	for _, want := range []bool{true, false} {
+		token := f.newSignIn(event.DoorBot, "bind")
+		f.pool.Must(t, chat.Origin{By: user("ann"), Node: "n1"}, token)
+		err := f.Problem()
+		if warns := err != nil && strings.Contains(err.Error(), "bot tokens of ann@"); warns != want {
+			t.Errorf("want a warning: %t, got %v", want, err)
+		}
+		f.must(&chat.SignOut{User: user("ann"), ID: string(token.ID)})
+		f.pool.Advance(time.Hour)
 	}
 }
 

@@ -221,6 +221,7 @@ func (r *Runner) Problem() error {
 		if last.FilterDoubt != "" {
 			all = append(all, fmt.Errorf("directory %s creates and enables no account: %s", x.Name, last.FilterDoubt))
 		}
+		all = append(all, checkBotTokens(r.Pool.State(), &x))
 	}
 	return errors.Join(all...)
 }

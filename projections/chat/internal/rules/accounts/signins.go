@@ -119,6 +119,10 @@ func (d Decider) SignIn(c *SignIn) (out rules.Decision, err error) {
 			return rules.Decision{}, err
 		}
 	}
+	if c.Scheme == "kerberos" && d.missedPasswordChange() {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeForbidden,
+			"the password of %s has just been changed: sign in again", d.By).Breaks(RuleEnded, d.By)
+	}
 	if err := d.checkFactor(c); err != nil {
 		return rules.Decision{}, err
 	}
@@ -141,6 +145,13 @@ func (d Decider) SignIn(c *SignIn) (out rules.Decision, err error) {
 	}
 	out.Events = append(out.Events, confirmed...)
 	return out, nil
+}
+
+// missedPasswordChange reports whether a node has checked the user's credential before it knew of a new password in
+// the directory.
+func (d Decider) missedPasswordChange() bool {
+	account := d.State.Dir.User(d.By)
+	return account != nil && d.Proven != 0 && d.Proven < account.PasswordNoticed
 }
 
 // endSignIn adds the events that end one sign-in and its sessions in rooms.
