@@ -119,4 +119,48 @@ func TestHoldWithRoomsWarnsOfImportedHistory(t *testing.T) {
 	if after := warns("B"); before || !after {
 		t.Errorf("it warns before the import: %t, after it: %t", before, after)
 	}
+	f.expectReadWarns(true, "/messages/page?user_uri=alice&with_rooms=true", "members at the import")
+	f.expectReadWarns(false, "/messages/page?user_uri=alice", "members at the import")
+}
+
+func (f *fixture) expectReadWarns(wanted bool, path, text string) {
+	f.t.Helper()
+	if got := f.warnings("GET", path, ""); strings.Contains(got, text) != wanted {
+		f.t.Errorf("%s should warn of %q: %t; got %q", path, text, wanted, got)
+	}
+}
+
+func TestWarningOfDirectMessagesOfEarlierImports(t *testing.T) {
+	const warning = "before format 0.5"
+	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f.pool.RaiseFormat(t, event.Format04)
+	f.town()
+	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["leaver"],"with_conversations":true}`)
+	f.imported("Direct: alice, bob", []string{"alice", "bob"}, "bob")
+	f.expectReadWarns(false, "/holds/H", warning)
+	old := f.imported("Direct: bob, leaver", []string{"bob"}, "bob")
+	f.pool.RaiseFormat(t, event.Format05)
+	f.imported("Direct: alice, bot", []string{"alice"}, "alice")
+	f.expectReadWarns(true, "/holds/H", warning)
+	want[any](f, 200, "DELETE", "/holds/H", "")
+	f.pool.Must(t, importOrigin, &chat.RemoveRoom{ID: old})
+	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["leaver"],"with_conversations":true}`)
+	f.expectReadWarns(false, "/holds/H", warning)
+}
+
+func TestWarningOfImportedReactions(t *testing.T) {
+	f, _ := indexed(t)
+	alice, bob := userOrigin("alice").By, userOrigin("bob").By
+	message := chat.ImportedMessage{ID: 2, Author: bob, PostedAt: f.pool.Now(), Text: "sell",
+		Reactions: []event.Reaction{{Emoji: "👍", By: []event.Principal{alice, bob}}}}
+	room := f.imported("private", []string{"bob"}, "bob")
+	f.pool.Must(t, importOrigin, &chat.ImportMessages{Room: room, Messages: []chat.ImportedMessage{message}})
+	for name, hold := range map[string]string{
+		"reactor": `{"user_uri":["alice"]}`,
+		"author":  `{"user_uri":["bob"]}`,
+		"wide":    `{"user_uri":["alice"],"with_rooms":true}`,
+	} {
+		want[objects.Hold](f, 200, "PUT", "/holds/"+name, hold)
+		f.expectReadWarns(name == "reactor", "/holds/"+name, "imported reactions")
+	}
 }

@@ -44,6 +44,8 @@ func (a *Server) SelectPeople(w http.ResponseWriter, r *http.Request, s *chat.St
 	}
 	conversations := asksWithRooms(r) || r.URL.Query().Get(WithConversations.Name) == "true"
 	sel, err := a.Resolver(s).Resolve(r.Context(), names, conversations)
+	sel.Notes = append(sel.Notes, a.ImportedMessageWarnings(r.Context(), s,
+		ByPerson{People: sel.Tenures, WithConversations: conversations, WithRooms: asksWithRooms(r)})...)
 	AddWarnings(w, sel.Notes)
 	return sel, err
 }

@@ -67,8 +67,14 @@ func (a *API) resolveCasePeople(ctx context.Context, q *adminapi.CaseQuery) erro
 	}
 	if q.WithRooms {
 		q.Version = max(q.Version, adminapi.CaseVersion05)
-		q.Notes = append(q.Notes, core.FormerMembersWarnings(state)...)
 	}
+	selection := core.ByPerson{WithConversations: q.WithConversations, WithRooms: q.WithRooms}
+	for _, name := range q.People {
+		if who, err := objects.Author(state, name); err == nil {
+			selection.People = append(selection.People, state.People().Find(who)...)
+		}
+	}
+	q.Notes = append(q.Notes, a.ImportWarnings(ctx, state, selection)...)
 	owners := slices.DeleteFunc(custodians.LeftOutOf(state, q.People), func(owner custodians.EarlierOwner) bool {
 		return owner.Until != 0 && owner.Until < q.Since
 	})

@@ -101,16 +101,32 @@ func (a *API) holdName(r *http.Request) string {
 }
 
 func (a *API) getHold(w http.ResponseWriter, r *http.Request) error {
-	return a.answerHold(w, a.holdName(r))
+	return a.answerHold(r.Context(), w, a.holdName(r))
 }
 
-func (a *API) answerHold(w http.ResponseWriter, name string) error {
+func (a *API) answerHold(ctx context.Context, w http.ResponseWriter, name string) error {
 	s := a.Pool.State()
 	h, ok := s.Holds().Hold(name)
 	if !ok {
 		return chat.Refuse(chat.CodeNotFound, "there is no hold %q", name)
 	}
+	a.warnOfImports(ctx, w, s, &h)
 	return answer.JSON(w, http.StatusOK, objects.ShowHoldIn(s, h))
+}
+
+// warnOfImports says what an active hold may miss of imported history.
+func (a *API) warnOfImports(ctx context.Context, w http.ResponseWriter, s *chat.State, h *holds.Hold) {
+	if h.Released {
+		return
+	}
+	q := core.ByPerson{People: h.People(s.People()), WithConversations: h.Info.WithConversations,
+		WithRooms: h.Info.WithRooms}
+	if len(h.Info.Categories) == 0 {
+		q.Rooms = h.Info.Rooms
+	}
+	ctx, cancel := context.WithTimeout(ctx, lookUpWithin)
+	defer cancel()
+	core.AddWarnings(w, a.ImportWarnings(ctx, s, q))
 }
 
 func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *objects.HoldChange) error {
@@ -136,6 +152,7 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 		}
 		if core.AsksWhatIf(r) {
 			core.WarnOfStrangers(w, s, next.Authors(s.People()))
+			a.warnOfImports(r.Context(), w, s, &next)
 			if !cmd.Info.WithRooms {
 				a.lookUpReceived(r.Context(), w, cmd)
 			}
@@ -143,7 +160,7 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 		return a.Submit(w, r, o, cmd, func(chat.Outcome) error {
 			core.WarnOfStrangers(w, s, next.Authors(s.People()))
 			a.lookUpReceived(r.Context(), w, cmd)
-			return a.answerHold(w, name)
+			return a.answerHold(r.Context(), w, name)
 		})
 	}
 	if c.Revision != nil || c.Create {
@@ -159,9 +176,6 @@ const lookUpWithin = 5 * time.Second
 func (a *API) lookUpReceived(ctx context.Context, w http.ResponseWriter, c *chat.SetHold) {
 	ctx, cancel := context.WithTimeout(ctx, lookUpWithin)
 	defer cancel()
-	if c.Info.WithRooms {
-		core.AddWarnings(w, core.FormerMembersWarnings(a.Pool.State()))
-	}
 	var warning string
 	switch {
 	case len(c.Info.Authors) == 0:
