@@ -2,12 +2,16 @@ package transfer_test
 
 import (
 	"bytes"
+	"context"
+	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/history"
 	"parley/webfront/transfer"
 )
 
@@ -76,19 +80,95 @@ func TestOwnExportRestoresRemovedObjects(t *testing.T) {
 	}
 }
 
-func TestOlderEditIsNamed(t *testing.T) {
-	edit := func(m, of *transfer.Message, first uint64) *transfer.Message {
-		m.Replaces = &transfer.Replaced{MessageID: of.MessageID, PostedAt: of.PostedAt, First: first}
-		return m
+// editPeriod returns a file with the versions from..to of a message, as a period of Slack has them: the earliest of
+// these texts has the id and the time of the message. The version deletion withdraws it.
+func editPeriod(t *testing.T, from, to, deletion int) *bytes.Reader {
+	before := oldMessage(1)
+	before.Text = oldMessage(from).Text
+	rows := []any{before}
+	for n := from + 1; n <= to; n++ {
+		m := oldMessage(n)
+		m.Replaces = &transfer.Replaced{MessageID: before.MessageID, PostedAt: before.PostedAt}
+		if before.Replaces != nil {
+			m.Replaces.First = 1
+		}
+		if n == deletion {
+			m.Text, m.Replaces.Withdrawn = "", true
+		}
+		rows, before = append(rows, m), m
 	}
-	f, original := newFirm(t), oldMessage(1)
-	f.load(piece(t, 1, 1, edit(oldMessage(5), original, 0)))
-	res := f.load(piece(t, 1, 1, edit(oldMessage(3), original, 0), edit(oldMessage(6), oldMessage(3), 1)))
-	if tells(res, "OLDER EDIT", "") {
-		t.Errorf("the file ends with the newest version: %+v", res.Notes)
+	return piece(t, 1, 0, rows...)
+}
+
+func TestEditsInAnyOrder(t *testing.T) {
+	for _, periods := range [][][2]int{
+		{{1, 2}, {2, 4}, {4, 5}}, {{4, 5}, {2, 4}, {1, 2}}, {{1, 2}, {4, 5}, {2, 4}}, {{2, 4}, {1, 2}, {4, 5}},
+		{{3, 4}, {1, 5}}, {{4, 5}, {1, 2}, {1, 4}}, {{3, 4}, {1, 3}, {1, 5}},
+	} {
+		for deletion, shown := range map[int]string{0: "text 5", 5: ""} {
+			t.Run(fmt.Sprint(periods, deletion), func(t *testing.T) {
+				f := newFirm(t)
+				for _, p := range periods {
+					f.load(editPeriod(t, p[0], p[1], deletion))
+				}
+				for _, p := range periods {
+					if res := f.load(editPeriod(t, p[0], p[1], deletion)); res.Events != 0 {
+						t.Errorf("%v again: %+v", p, res)
+					}
+				}
+				all, err := f.History(t.Context(), oldRoom, 1, 100)
+				if current := history.Current(all); err != nil || len(current) != 1 || current[0].Text != shown {
+					t.Errorf("users see %+v, %v", current, err)
+				}
+				texts := f.importedTexts()
+				for n := 1; n < 5; n++ {
+					if !slices.Contains(texts, oldMessage(n).Text) {
+						t.Errorf("the audit log lacks version %d: %q", n, texts)
+					}
+				}
+			})
+		}
 	}
-	if res := f.load(piece(t, 1, 1, edit(oldMessage(2), original, 0))); !tells(res, "OLDER EDIT", "Desk --id 1") {
-		t.Errorf("%+v", res.Notes)
+}
+
+func (f firm) importedTexts() (texts []string) {
+	for o := event.Offset(1); o <= f.State().Offset(); o++ {
+		events, err := f.Log.Read(o, 1)
+		if err != nil {
+			f.t.Fatal(err)
+		}
+		if m, ok := events[0].Event.(*event.MessageImported); ok {
+			texts = append(texts, m.Text)
+		}
+	}
+	return texts
+}
+
+func TestOlderVersionsAreReported(t *testing.T) {
+	f := newFirm(t)
+	f.load(editPeriod(t, 2, 3, 0))
+	if res := f.load(editPeriod(t, 3, 4, 0)); res.Added != 1 || tells(res, "only auditors", "") {
+		t.Errorf("a later period: %+v", res)
+	}
+	res := f.load(editPeriod(t, 1, 2, 0))
+	if res.Added != 2 || !tells(res, "only auditors", "1 in Desk;2 in Desk") {
+		t.Errorf("an earlier period: %+v", res)
+	}
+}
+
+func TestEditDuringAnImportIsNotReplaced(t *testing.T) {
+	f := newFirm(t)
+	f.load(piece(t, 1, 1))
+	edit := sync.OnceFunc(func() { f.load(editPeriod(t, 2, 3, 0)) })
+	to := target(f.Pool)
+	submit := to.Submit
+	to.Submit = func(ctx context.Context, step string, c chat.Command) (chat.Outcome, error) {
+		edit()
+		return submit(ctx, step, c)
+	}
+	_, err := transfer.Import(t.Context(), editPeriod(t, 1, 2, 0), to, false, func(string, int) {})
+	if err == nil || !strings.Contains(err.Error(), "edited during the import") {
+		t.Errorf("got %v", err)
 	}
 }
 
@@ -193,5 +273,15 @@ func TestProtectionsThatAnExportLacks(t *testing.T) {
 	f.load(file(lines))
 	if room, _ := f.State().Room(oldRoom); room.Info.Disabled || !f.State().Frozen(oldRoom) {
 		t.Errorf("with the barrier: %+v", room.Info)
+	}
+}
+
+func TestReactionsThatAHoldMayMissAreCounted(t *testing.T) {
+	f, m := newFirm(t), oldMessage(2)
+	m.Reactions = []event.Reaction{{Emoji: "👍", By: []event.Principal{ann}}}
+	before := tells(f.load(piece(t, 1, 1, m)), "--with-rooms", "")
+	f.do(&chat.SetHold{Hold: "H", Info: event.HoldInfo{Authors: []event.Principal{ann}}})
+	if after := tells(f.load(piece(t, 1, 1, m)), "--with-rooms", ""); before || !after {
+		t.Errorf("a note without a hold: %t, with one: %t", before, after)
 	}
 }

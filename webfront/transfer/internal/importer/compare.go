@@ -199,6 +199,16 @@ func (c *comparer) batch(ctx context.Context, b *batch) error {
 		if !m.Replaces.Any() && !c.edited[m.PostedAt] { // the record of an edit brings versions from other periods
 			c.period.include(m.PostedAt)
 		}
+		imported := *m
+		if c.versions.apply(b.room, &imported) && !c.walled.hasMessage(b.room, b.lines[i]) {
+			for _, h := range copies {
+				r.matched.add(h.ID)
+			}
+			c.noteMessage(r, m, whyOlderVersion, false)
+			c.findInFile(b.room, m, whyOlderVersion)
+			unlike = append(unlike, imported)
+			continue
+		}
 		if superseded[i] && len(copies) == 0 {
 			m.Hidden = true
 			c.noteMessage(r, m, "its correction or withdrawal was imported first, so only auditors see it", false)

@@ -64,8 +64,7 @@ const (
 // "check", "import" and "compare".
 // If the last one finds messages or content missing, there is a result and an error.
 func Import(ctx context.Context, file io.ReadSeeker, t Target, dryRun bool, progress func(pass string, rows int)) (exportformat.Result, error) {
-	check := &pass{name: "check", t: t, state: t.Scratch(), dry: true, progress: progress, walled: newWalled()}
-	check.accounts.admittedGuests = map[event.Principal][]string{}
+	check := newCheck(t, progress)
 	before := t.State()
 	// An import needs the ids of people and messages in any order, which came in one format with former addresses.
 	if err := before.CheckFormat(&event.FormerAddressImported{}); err != nil {
@@ -89,10 +88,14 @@ func Import(ctx context.Context, file io.ReadSeeker, t Target, dryRun bool, prog
 			return exportformat.Result{}, refuse(err)
 		}
 	}
-	last := check
-	if err := check.run(ctx, a); err != nil {
+	err = check.run(ctx, a)
+	if err == nil && !check.planner.isEmpty() {
+		check, err = check.checkWithPlan(ctx, file)
+	}
+	if err != nil {
 		return exportformat.Result{DryRun: dryRun}, err
 	}
+	last := check
 	lowered, err := check.judge(before)
 	if err != nil {
 		return exportformat.Result{DryRun: dryRun}, err
@@ -103,12 +106,12 @@ func Import(ctx context.Context, file io.ReadSeeker, t Target, dryRun bool, prog
 		}
 		last = &pass{name: "import", t: t, progress: progress, walled: check.walled, fileRooms: check.fileRooms}
 		last.removed, last.accounts.admittedGuests = check.removed, check.accounts.admittedGuests
+		last.versions = check.versions
 		if err := last.run(ctx, a); err != nil {
 			return last.res, Stopped("import", last.done(), check.res.Rows, "rows", err)
 		}
 	}
 	last.noteNewAccounts()
-	last.noteOlderEdits(check.displaced)
 	last.noteFrozen(before, check.state)
 	last.noteOpenings(before, check.state)
 	last.res.Coverage = lowered
@@ -176,7 +179,8 @@ type pass struct {
 	removed   removed
 	groups    fileGroups
 	edited    map[event.Time]bool // the times of the versions that the file's corrections replace
-	displaced displacedVersions
+	planner   *versionPlanner     // of a check
+	versions  versionPlan
 	incoming  incoming
 	round     round
 	pace      pace
@@ -184,6 +188,27 @@ type pass struct {
 	content   contentCheck
 	ids       exportformat.IDs
 	lastStage string
+}
+
+func newCheck(t Target, progress func(pass string, rows int)) *pass {
+	check := &pass{name: "check", t: t, state: t.Scratch(), dry: true, progress: progress, walled: newWalled(),
+		planner: newVersionPlanner()}
+	check.accounts.admittedGuests = map[event.Principal][]string{}
+	return check
+}
+
+// checkWithPlan checks the file again, with the changes that this check has planned for older versions.
+func (p *pass) checkWithPlan(ctx context.Context, file io.ReadSeeker) (*pass, error) {
+	if _, err := file.Seek(0, io.SeekStart); err != nil {
+		return nil, fmt.Errorf("read the export file again: %w", err)
+	}
+	a, err := exportformat.NewReader(file)
+	if err != nil {
+		return nil, refuse(err)
+	}
+	again := newCheck(p.t, p.progress)
+	again.removed, again.fileRooms, again.versions = p.removed, p.fileRooms, p.planner.versionPlan
+	return again, again.run(ctx, a)
 }
 
 func (p *pass) now() *chat.State {
@@ -203,7 +228,7 @@ func (p *pass) run(ctx context.Context, a *exportformat.Reader) error {
 	p.slots, p.open = make(chan struct{}, inFlight), map[uint32]bool{}
 	p.res = exportformat.Result{Counts: a.Counts, Source: a.Header.Domain, AsOf: a.Header.Offset,
 		ConvertedFrom: p.guest}
-	p.groups, p.edited, p.displaced = fileGroups{}, map[event.Time]bool{}, displacedVersions{}
+	p.groups, p.edited = fileGroups{}, map[event.Time]bool{}
 	maps.Copy(p.ids.Rooms, p.removed.successors)
 	p.noteWalls(a.Header.Walls)
 	for _, note := range a.Header.Omitted.Notes() {

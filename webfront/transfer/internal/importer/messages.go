@@ -99,6 +99,10 @@ func (p *pass) message(ctx context.Context, line uint32, v *exportformat.Message
 	if err != nil {
 		return p.fault(line, err)
 	}
+	p.versions.apply(room, &m)
+	if len(m.Reactions) > 0 && hasHoldByAuthor(p.now()) {
+		p.notes.add(exportformat.Note{What: exportformat.RowMessage, Reason: whyUnheldReactions, Count: 1})
+	}
 	if p.round.add(room, line, m); p.round.full() {
 		return p.messages(ctx)
 	}
@@ -138,7 +142,7 @@ func (p *pass) check(ctx context.Context, b *batch) error {
 	}
 	p.count(fates)
 	room, _ := p.state.Room(b.room)
-	if err := p.findOlderEdits(ctx, &room, c.Messages); err != nil {
+	if err := p.planVersions(ctx, b, fates); err != nil {
 		return fmt.Errorf("compare the edits with those in room %q: %w", room.Info.Name, err)
 	}
 	var lines []uint32 // of the messages that are left
@@ -178,6 +182,9 @@ const (
 func (p *pass) commit(ctx context.Context, b *batch) (out chat.Outcome, err error) {
 	for try := 1; ; try++ {
 		c, fates, err := p.sift(ctx, b)
+		if err == nil {
+			err = p.refuseOlderEdits(ctx, c)
+		}
 		if err == nil && len(c.Messages) > 0 {
 			out, err = p.t.Submit(ctx, step(b.lines[0], c), c)
 		}
@@ -253,6 +260,19 @@ func annotate(v *exportformat.Message, m *chat.ImportedMessage) (err error) {
 		return chat.Refuse(chat.CodeInvalid, "reply_to needs reply_posted_at, the posted_at of that message; %.60q is not a valid time", v.ReplyPostedAt)
 	}
 	return nil
+}
+
+// whyUnheldReactions names no message, so that it does not reveal who is under a hold.
+const whyUnheldReactions = "it has reactions, which a legal hold on the people who reacted keeps only with --with-rooms"
+
+// hasHoldByAuthor reports whether an active hold names people, and does not keep what they received.
+func hasHoldByAuthor(s *chat.State) bool {
+	for hold := range s.Holds().All() {
+		if !hold.Released && len(hold.Info.Authors) > 0 && !hold.Info.WithRooms {
+			return true
+		}
+	}
+	return false
 }
 
 // reactionBytes returns the size of the reactions of a message in a command.

@@ -3,71 +3,200 @@ package importer
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"slices"
+	"crypto/sha256"
+	"math"
 
-	"parley/internal/exportformat"
 	"parley/internal/wordcheck"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/history"
 )
 
-const whyOlderEdit = "users see an OLDER EDIT from this file instead of the pool's later edit or deletion; " +
-	"import periods oldest first, or use `parley message rm`"
+// A room shows the version of a message that it got last. So a version that is older than the pool's is imported as a
+// hidden message of its own: auditors see it, and it replaces nothing.
 
-// displacedVersions has the pool's newest versions that older edits of the file replace, because a room shows the
-// version that it got last. The key is the first version in the file.
-type displacedVersions map[wordcheck.Message]displacedVersion
+const whyOlderVersion = "the pool has a later version of the message, so only auditors see this one"
 
-type displacedVersion struct {
+// fileVersion identifies a row of the file.
+type fileVersion struct {
+	room event.RoomID
+	id   uint64
 	at   event.Time
-	name string // for a note
 }
 
-// findOlderEdits adds to p.displaced for the messages that a room is about to get.
-func (p *pass) findOlderEdits(ctx context.Context, room *chat.Room, added []chat.ImportedMessage) error {
-	for i := range added {
-		m := &added[i]
-		key := firstVersion(room.ID, m)
-		if m.Earlier != 0 { // only the timeline sets it
-			first := cmp.Or(m.First, m.Earlier)
-			at, err := p.lastEdited(ctx, room.ID, first)
-			if err != nil {
-				return err
-			}
-			p.displaced[key] = displacedVersion{at, fmt.Sprintf("%s --id %d", room.Info.Name, first)}
+// versionPlan says which rows are imported differently than the file has them.
+type versionPlan struct {
+	hidden   map[fileVersion]uint64         // with the id in the file under which each is imported
+	relinked map[fileVersion]event.Replaced // what a later edit replaces instead of a hidden version
+}
+
+func (p versionPlan) isEmpty() bool { return len(p.hidden)+len(p.relinked) == 0 }
+
+// apply changes a row, and reports whether it is an older version.
+func (p versionPlan) apply(room event.RoomID, m *chat.ImportedMessage) bool {
+	row := fileVersion{room, m.ID, m.PostedAt}
+	if replaces, ok := p.relinked[row]; ok {
+		m.Replaces = replaces
+	}
+	id, isOlder := p.hidden[row]
+	if isOlder {
+		m.ID, m.Replaces, m.Hidden, m.Pinned = id, event.Replaced{}, true, false
+	}
+	return isOlder
+}
+
+// versionPlanner makes a versionPlan while the file is checked.
+type versionPlanner struct {
+	versionPlan
+	shown      map[wordcheck.Message]shownVersion // by the first version in the file
+	skipped    map[fileVersion]event.Replaced     // older edits, with what the next edit replaces in their place
+	firstTexts map[fileVersion][sha256.Size]byte  // of the first versions whose text differs in the pool
+}
+
+func newVersionPlanner() *versionPlanner {
+	return &versionPlanner{
+		versionPlan: versionPlan{map[fileVersion]uint64{}, map[fileVersion]event.Replaced{}},
+		shown:       map[wordcheck.Message]shownVersion{},
+		skipped:     map[fileVersion]event.Replaced{},
+		firstTexts:  map[fileVersion][sha256.Size]byte{},
+	}
+}
+
+// shownVersion is the newest version of a message in the pool.
+type shownVersion struct {
+	id        uint64
+	at        event.Time // 0: the message has only one version
+	withdrawn bool
+}
+
+// isNewerThan reports whether a sifted edit must not replace the version.
+func (v shownVersion) isNewerThan(m *chat.ImportedMessage) bool {
+	return m.Earlier != v.id && !m.Replaces.Withdrawn && (m.PostedAt < v.at || m.PostedAt == v.at && v.withdrawn)
+}
+
+// findShown returns the newest version of the message that a sifted edit belongs to.
+func (p *pass) findShown(ctx context.Context, room event.RoomID, m *chat.ImportedMessage) (shownVersion, error) {
+	t, err := p.t.Timeline(ctx)
+	if err != nil {
+		return shownVersion{}, err
+	}
+	first := cmp.Or(m.First, m.Earlier)
+	id, err := t.Newest(room, first)
+	if err != nil || id == first {
+		return shownVersion{id: id}, err
+	}
+	place, err := t.Find(room, id) // also of a version that is gone
+	if err != nil {
+		return shownVersion{}, err
+	}
+	found, err := p.t.History(ctx, room, id, id)
+	return shownVersion{id, place.At, len(found) > 0 && found[0].Replaces.Withdrawn}, err
+}
+
+// planVersions follows a batch with the fates of its messages.
+func (p *pass) planVersions(ctx context.Context, b *batch, fates []history.Fate) error {
+	if p.t.Timeline == nil {
+		return nil
+	}
+	var edits []int
+	probe := &batch{room: b.room}
+	for i, m := range b.list {
+		switch {
+		case m.Replaces.Any():
+			m.ID = math.MaxUint64 // Sift looks up the earlier versions only of a message that the room lacks
+			edits, probe.list = append(edits, i), append(probe.list, m)
+		case fates[i] == history.Differs && p.guest != "":
+			p.planner.firstTexts[fileVersion{b.room, m.ID, m.PostedAt}] = sha256.Sum256([]byte(m.Text))
 		}
-		if m.PostedAt >= p.displaced[key].at {
-			delete(p.displaced, key)
+	}
+	if len(edits) == 0 {
+		return nil
+	}
+	linked, _, err := p.sift(ctx, probe)
+	if err != nil {
+		return err
+	}
+	for n, i := range edits {
+		linked.Messages[n].ID = b.list[i].ID
+		if err := p.planEdit(ctx, b.room, &linked.Messages[n], fates[i]); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// lastEdited returns the time of the correction or withdrawal that the pool shows for a message, or 0.
-func (p *pass) lastEdited(ctx context.Context, room event.RoomID, first uint64) (event.Time, error) {
-	t, err := p.t.Timeline(ctx)
-	if err != nil {
-		return 0, err
+func (p *pass) planEdit(ctx context.Context, room event.RoomID, m *chat.ImportedMessage, fate history.Fate) error {
+	plan, message := p.planner, firstVersion(room, m)
+	if _, known := plan.shown[message]; !known && m.Earlier != 0 {
+		shown, err := p.findShown(ctx, room, m)
+		if err != nil {
+			return err
+		}
+		plan.shown[message] = shown
 	}
-	id, err := t.Newest(room, first)
-	if err != nil || id == first {
-		return 0, err
+	shown := plan.shown[message]
+	row, replaced := fileVersion{room, m.ID, m.PostedAt}, fileVersion{room, m.Replaces.MessageID, m.Replaces.At}
+	instead, isOlder := plan.skipped[replaced], shown.isNewerThan(m)
+	if isOlder && fate != history.Present { // an earlier import may have hidden it
+		plan.skipped[row] = cmp.Or(instead, m.Replaces)
 	}
-	found, err := p.t.History(ctx, room, id, id)
-	if err != nil || len(found) == 0 {
-		return 0, err
+	switch {
+	case fate != history.Added:
+		return nil
+	case isOlder:
+		plan.hidden[row] = m.ID
+	case instead.Any():
+		instead.Withdrawn = m.Replaces.Withdrawn
+		plan.relinked[row] = instead
 	}
-	return found[0].At, nil
+	if !isOlder && shown.at != 0 { // the edits after it are newer too, even if a wrong clock has dated them
+		plan.shown[message] = shownVersion{id: shown.id}
+	}
+	text, differs := plan.firstTexts[replaced]
+	if !differs {
+		return nil
+	}
+	has, err := p.hasVersion(ctx, room, shown.id, text)
+	if !has {
+		plan.hidden[replaced] = m.ID | textBeforeEdit
+	}
+	return err
 }
 
-func (p *pass) noteOlderEdits(displaced displacedVersions) {
-	names := make([]string, 0, len(displaced))
-	for _, version := range displaced {
-		names = append(names, version.name)
+// textBeforeEdit turns the id of an edit into an id for the text that it replaced. It must never change: an
+// interrupted import finds the text by it.
+const textBeforeEdit = 1 << 61
+
+// hasVersion reports whether a version in the pool, or one that it replaces, has a text.
+func (p *pass) hasVersion(ctx context.Context, room event.RoomID, id uint64, text [sha256.Size]byte) (bool, error) {
+	for id != 0 {
+		found, err := p.t.History(ctx, room, id, id)
+		if err != nil || len(found) == 0 {
+			return false, err
+		}
+		if sha256.Sum256([]byte(found[0].Text)) == text {
+			return true, nil
+		}
+		id = found[0].Replaces.MessageID
 	}
-	slices.Sort(names)
-	for _, name := range names {
-		p.notes.name(exportformat.RowMessage, whyOlderEdit, name)
+	return false, nil
+}
+
+// refuseOlderEdits stops the import if the pool has got a later version of a message since the plan was made.
+func (p *pass) refuseOlderEdits(ctx context.Context, c *chat.ImportMessages) error {
+	for i := range c.Messages {
+		m := &c.Messages[i]
+		if m.Earlier == 0 {
+			continue
+		}
+		shown, err := p.findShown(ctx, c.Room, m)
+		if err != nil {
+			return err
+		}
+		if shown.isNewerThan(m) {
+			return chat.Refuse(chat.CodeConflict, "message %d of room %s was edited during the import; "+
+				"repeat the import", cmp.Or(m.First, m.Earlier), c.Room)
+		}
 	}
+	return nil
 }

@@ -21,8 +21,6 @@ const (
 	whyCategoryAgain = "it was removed in this pool, and is CREATED AGAIN, because the file's rooms may need it"
 	whyNameOfRemoved = "it is created, although a room with its name and another id was removed in this pool"
 	whyRestored      = "it was removed in this pool, and is RESTORED from the pool's own export"
-	whyRoomRestored  = whyRestored + " with its old id; in eDiscovery, export the times before and after the " +
-		"removal separately"
 )
 
 // removed is what the pool had and no longer has.

@@ -78,7 +78,7 @@ func (p *pass) room(s *chat.State, v *exportformat.Room) chat.Command {
 			p.notes.name(exportformat.RowRoom, whyNameOfRemoved, v.Name)
 		}
 		if _, restored := p.removed.restoredRooms[id]; restored {
-			p.notes.name(exportformat.RowRoom, whyRoomRestored, v.Name)
+			p.notes.name(exportformat.RowRoom, whyRestored, v.Name)
 		}
 		cmd := &chat.CreateRoom{ID: id, Info: info}
 		for _, who := range slices.Sorted(maps.Keys(then)) {
