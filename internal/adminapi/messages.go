@@ -32,6 +32,18 @@ type MessagesRemoved struct {
 	Note     string       `json:"note,omitempty" doc:"for people: where copies stay"`
 }
 
+// EraseSearches is the body of POST /searches/erase.
+type EraseSearches struct {
+	Offsets []event.Offset `json:"offsets,omitempty" doc:"of the events that record the searches; at most 100"`
+	Offset  *event.Offset  `json:"offset,omitempty" doc:"of one such event"`
+}
+
+// SearchesErased is the answer to EraseSearches.
+type SearchesErased struct {
+	Searches int          `json:"searches" doc:"number of searches that lose their words"`
+	Offset   event.Offset `json:"offset" doc:"offset of the event that records the erasure"`
+}
+
 // ClearRoom is the body of POST /rooms/{room}/clear: Clear-CsPersistentChatRoom.
 type ClearRoom struct {
 	EndDate *string `json:"end_date" doc:"remove messages posted at or before this time, RFC 3339; required"`

@@ -57,6 +57,9 @@ func (d decider) effectOf(e *event.Draft) effect.Effect {
 		}
 		return d.clearing(e.Room, v.Until)
 	case *event.TextsErased:
+		if e.Room == "" {
+			return effect.OnPool(effect.EraseTexts).Described("erase the search words in the events %d", v.Events)
+		}
 		return effect.OnPool(effect.EraseTexts).
 			Described("erase the words of searches and other texts that go with removed messages")
 	case *event.ProfileCleared:

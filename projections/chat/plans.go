@@ -74,7 +74,7 @@ func (p Plan) sum(asked event.Offset) []byte {
 		case *RemoveRoom:
 			c = &RemoveRoom{ID: v.ID}
 		case *EraseTexts:
-			if v.Room == room {
+			if room != "" && v.Room == room {
 				continue
 			}
 		case *SetWall:

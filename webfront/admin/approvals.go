@@ -184,6 +184,11 @@ func (a *API) approve(w http.ResponseWriter, r *http.Request, o chat.Origin, _ *
 			return a.core.NameNodeIn(err)
 		}
 	}
+	if erase, ok := plan.Commands[0].(*chat.EraseTexts); ok && erase.Room == "" { // a hold may reach more by now
+		if err := a.checkErasableSearches(r.Context(), s, erase.Events); err != nil {
+			return err
+		}
+	}
 	room, removes := s.Room(plan.Removal())
 	if !removes {
 		return a.core.Submit(w, r, o, &chat.Approve{Approval: asked.Number, Plan: plan.Bytes()}, func(out chat.Outcome) error { return done(out.Offset, "") })

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/internal/adminapi"
 	"parley/internal/objects"
 	"parley/internal/text/rtf"
 	"parley/log/event"
@@ -37,6 +38,9 @@ func (a *API) messageRoutes() []core.Route {
 		{Method: "POST", Path: "/rooms/{room}/clear", Right: roles.MessageRemove, In: ClearRoom{}, Out: MessagesRemoved{},
 			Summary: "Remove all messages of a room up to and including a time", Params: []core.Param{core.WhatIf},
 			Handle: core.WithBody(a.core, a.clearRoom)},
+		{Method: "POST", Path: "/searches/erase", Right: roles.MessageRemove,
+			In: adminapi.EraseSearches{}, Out: adminapi.SearchesErased{}, Params: []core.Param{core.WhatIf},
+			Summary: "Erase the words of searches from the audit log", Handle: core.WithBody(a.core, a.eraseSearches)},
 	}
 }
 

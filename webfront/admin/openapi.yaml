@@ -1553,6 +1553,17 @@ components:
           description: required
           type: string
       type: object
+    EraseSearches:
+      properties:
+        offset:
+          description: of one such event
+          type: integer
+        offsets:
+          description: of the events that record the searches; at most 100
+          items:
+            type: integer
+          type: array
+      type: object
     EscalateItem:
       properties:
         note:
@@ -4173,6 +4184,15 @@ components:
         withdrawn:
           description: with this version the author has deleted the message
           type: boolean
+      type: object
+    SearchesErased:
+      properties:
+        offset:
+          description: offset of the event that records the erasure
+          type: integer
+        searches:
+          description: number of searches that lose their words
+          type: integer
       type: object
     Self:
       properties:
@@ -10715,6 +10735,39 @@ paths:
         - auditor
         - user-administrator
         - compliance-officer
+  /searches/erase:
+    post:
+      parameters:
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/EraseSearches'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/SearchesErased'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Erase the words of searches from the audit log
+      x-right: message.remove
+      x-roles:
+        - administrator
   /second-factor:
     delete:
       parameters:

@@ -265,6 +265,7 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 	}
 	x.warn(w, sel, kept)
 	warnOfErasedWords(w, words)
+	warnOfDoubtfulSearches(w, kept.Doubtful)
 	if x.approval != nil {
 		reqs, words, second = []chat.Request{x.approval(append(words, reqs...))}, nil, false
 	}
@@ -347,7 +348,7 @@ func (x *removal) warn(w http.ResponseWriter, sel core.Selection, kept traces.Ke
 	}
 }
 
-// warnOfErasedWords counts the searches and reads that lose their words, because some may match only by chance.
+// warnOfErasedWords counts the searches and reads that lose their words.
 func warnOfErasedWords(w http.ResponseWriter, words []chat.Request) {
 	if n := len(textsErasedBy(chat.Plan{Commands: commandsOf(words)})); n > 0 {
 		w.Header().Add(WarningHeader,

@@ -268,7 +268,7 @@ func TestRemovalErasesQuotes(t *testing.T) {
 	p.say("alice", "The card of Zoë is 4000123412341234, please keep it to yourself")
 	p.say("bob", "lunch at noon")
 	gone := []event.Offset{p.search("bob", "zoe card"), other.search("bob", "CARD", p.id), p.get("4000123412341234"), p.get("pleas"),
-		p.search("bob", "400012341234 typo"), other.get("4000123412341234"), other.search("alice", "please keep it to yourself")}
+		p.search("bob", "400012341234 typo"), other.get("4000123412341234")}
 	want[admin.WhatIf](p.fixture, 200, "POST", "/rooms/Desk"+rm+"?what_if=true", `{"filter":"zoe"}`)
 	gone = append(gone, p.head())
 	if w := p.do("GET", "/rooms/Desk/messages?filter=card", "", as(p.issue("otto", "operator"))...); w.Code != 403 {
@@ -353,10 +353,10 @@ func TestRemovalKeepsHeldWordsOfARenamedRoom(t *testing.T) {
 	refuse := func(room string) event.Offset {
 		return p.pool.Must(t, chat.Origin{By: "admin:root", Trusted: true}, &chat.RecordRefusal{
 			What: "message.read", Rule: "A1", Reason: "no role",
-			Request: "GET /rooms/" + room + "/messages?filter=DE4711",
+			Request: "GET /rooms/" + room + "/messages?filter=DE4711081500",
 		}).Offset
 	}
-	p.say("alice", "account DE4711")
+	p.say("alice", "account DE4711081500")
 	free, nameTaken := refuse("Desk"), refuse("Held")
 	want[objects.Room](p.fixture, 200, "PATCH", "/rooms/Held", `{"name":"Second"}`)
 	nameGone := refuse("Second")

@@ -1,7 +1,6 @@
 package traces
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"index/suffixarray"
@@ -10,11 +9,10 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"unicode"
-	"unicode/utf8"
 
 	"parley/internal/text/words"
 	"parley/log/event"
+	"parley/log/wire"
 	"parley/projections/chat"
 	"parley/projections/chat/match"
 	"parley/projections/history"
@@ -119,8 +117,10 @@ func (q *question) isRoomInDoubt(s *chat.State, asked event.Offset) bool {
 
 // Quotes finds the questions whose words must go with some messages of a room:
 //
-//   - those about the room that came after one of the messages and match it;
-//   - all others that quote one in a way that is hardly chance (see pile.quoted).
+//   - those that match or quote a message within their reach (see Quotes.reachOf);
+//   - all others with a word of a message that nobody types by chance (see pile.hasUniqueWord).
+//
+// Other questions that match or quote a message may do so by chance. They keep their words, and are listed.
 //
 // It needs a read of all questions for each few megabytes of text, and no more memory than that.
 type Quotes struct {
@@ -131,13 +131,18 @@ type Quotes struct {
 	found map[event.Offset]bool // true: a hold or a shortest retention covers it
 	hits  Hits
 	kept  Kept
+
+	doubtful map[event.Offset]bool
 }
 
 // Hits returns the rooms in which a query finds a message from before an offset. It may leave out those that keep nothing.
 type Hits func(ctx context.Context, query event.Query, before event.Offset) ([]event.RoomID, error)
 
-// Kept counts the questions that keep their words, by what covers them.
-type Kept struct{ Held, Young int }
+// Kept has the questions that keep their words.
+type Kept struct {
+	Held, Young int            // how many a legal hold or a minimum retention covers
+	Doubtful    []event.Offset // those that may match only by chance, ascending
+}
 
 // pileBytes is how much text Quotes compares at once.
 const pileBytes = 4 << 20
@@ -145,7 +150,8 @@ const pileBytes = 4 << 20
 // Quotes begins a search for the messages of a room that are to be removed. The record of an administrator's search of all rooms
 // does not say where it found something, so hits is asked.
 func (f *Finder) Quotes(s *chat.State, room event.RoomID, hits Hits) *Quotes {
-	return &Quotes{f: f, s: s, room: room, hits: hits, found: map[event.Offset]bool{}}
+	return &Quotes{f: f, s: s, room: room, hits: hits, found: map[event.Offset]bool{},
+		doubtful: map[event.Offset]bool{}}
 }
 
 // Add adds a message.
@@ -176,6 +182,7 @@ func (q *Quotes) Commands(ctx context.Context, wholeRoom bool) (out []*chat.Eras
 	for part := range slices.Chunk(deferred, chat.MaxRemoved) {
 		out = append(out, &chat.EraseTexts{Room: q.room, Holds: q.s.KeepEpoch(), Deferred: part})
 	}
+	q.kept.Doubtful = slices.Sorted(maps.Keys(q.doubtful))
 	return out, q.kept, err
 }
 
@@ -185,9 +192,8 @@ func (q *Quotes) compare(ctx context.Context, wholeRoom bool) error {
 	if err != nil {
 		return err
 	}
-	p, holds := q.pile, holdings{s: q.s, rows: rows}
+	p, protectionOf := q.pile, q.f.protection(&holdings{s: q.s, rows: rows}, q.hits)
 	p.index, q.pile = suffixarray.New(p.text), pile{}
-	protectedRooms := sync.OnceValues(holds.protectedRooms)
 	from, end := span(rowQuestion, "", 0, q.s.Offset())
 	return each(rows, from, end, func(k []byte, asked *question) error {
 		o := event.Offset(numberOf(k))
@@ -195,37 +201,23 @@ func (q *Quotes) compare(ctx context.Context, wholeRoom bool) error {
 			return ctx.Err()
 		}
 		room := asked.roomIn(q.s)
-		sure := wholeRoom && room == q.room || p.quotedBy(asked)
-		if !sure && (room != "" && room != q.room || !p.matched(asked, o)) {
+		sure := wholeRoom && room == q.room || asked.hasPhrase(p.hasUniqueWord)
+		if !sure && !p.echoedBy(asked, anyMessage) {
 			return nil
 		}
-		e, err := q.f.event(o)
-		if err != nil {
-			return err
-		}
-		v, byUser := e.Event.(*event.MessageSearched)
-		if byUser && !sure && !v.Everywhere && !slices.Contains(v.Rooms, q.room) {
-			return nil
-		}
-		rooms, unlisted, err := q.f.recordedRooms(q.s, e, asked)
-		if err != nil {
-			return err
-		}
-		if unlisted {
-			more, err := q.hits(ctx, asked.query(), o)
+		if !sure && (asked.room == "" || room == q.room) && !asked.isRoomInDoubt(q.s, o) {
+			reached, err := q.reachOf(o)
 			if err != nil {
 				return err
 			}
-			rooms = append(rooms, more...)
+			sure = p.echoedBy(asked, func(m *piled) bool { return m.offset < o && reached(m) })
 		}
-		if asked.isRoomInDoubt(q.s, o) {
-			protected, err := protectedRooms()
-			if err != nil {
-				return err
-			}
-			rooms = append(rooms, protected...)
+		if !sure {
+			q.doubtful[o] = true
+			return nil
 		}
-		by, err := holds.coverInAny(rooms, e)
+		delete(q.doubtful, o)
+		by, err := protectionOf(ctx, o, asked)
 		if q.found[o] = by != nil; by != nil && by.Days > 0 {
 			q.kept.Young++
 		} else if by != nil {
@@ -233,6 +225,105 @@ func (q *Quotes) compare(ctx context.Context, wholeRoom bool) error {
 		}
 		return err
 	})
+}
+
+// reach selects messages of a pile.
+type reach func(*piled) bool
+
+func anyMessage(*piled) bool { return true }
+
+// reachOf returns the messages of the room that the question at an offset was about, whatever its words: the hits that
+// its record lists, or without any, the messages within its limits.
+func (q *Quotes) reachOf(asked event.Offset) (reach, error) {
+	e, err := q.f.event(asked)
+	if err != nil {
+		return nil, err
+	}
+	var hits []event.Hit
+	var limits event.Disclosure
+	inRoom := true
+	switch v := e.Event.(type) {
+	case *event.MessageSearched:
+		hits, inRoom = v.Shown, slices.Contains(v.Rooms, q.room)
+		limits = event.Disclosure{Since: v.Query.From, Until: v.Query.To, People: q.s.People().Find(v.Query.Authors...)}
+	case *event.AdminRead:
+		limits = v.Scope()
+		inRoom = limits.Covers(q.room)
+		if v.Listed {
+			hits, err = q.f.shown(q.s, asked)
+		}
+	}
+	return func(m *piled) bool {
+		if len(hits) > 0 {
+			return slices.Contains(hits, event.Hit{Room: q.room, MessageID: m.id})
+		}
+		inPeriod := m.at >= limits.Since && (limits.Until == 0 || m.at <= limits.Until)
+		return inRoom && inPeriod && (limits.People.Allows(m.by, m.at) || slices.Contains(limits.Conversations, q.room))
+	}, err
+}
+
+// protection returns a function that says what covers the question at an offset, or returns nil.
+func (f *Finder) protection(holds *holdings, hits Hits,
+) func(context.Context, event.Offset, *question) (*event.Keep, error) {
+	protectedRooms := sync.OnceValues(holds.protectedRooms)
+	return func(ctx context.Context, o event.Offset, asked *question) (*event.Keep, error) {
+		e, err := f.event(o)
+		if err != nil {
+			return nil, err
+		}
+		rooms, unlisted, err := f.recordedRooms(holds.s, e, asked)
+		if err != nil {
+			return nil, err
+		}
+		if unlisted {
+			more, err := hits(ctx, asked.query(), o)
+			if err != nil {
+				return nil, err
+			}
+			rooms = append(rooms, more...)
+		}
+		if asked.isRoomInDoubt(holds.s, o) {
+			protected, err := protectedRooms()
+			if err != nil {
+				return nil, err
+			}
+			rooms = append(rooms, protected...)
+		}
+		return holds.coverInAny(rooms, e)
+	}
+}
+
+// CheckErasable refuses unless each of some events is a question that still has its words, and that nothing covers.
+func (f *Finder) CheckErasable(ctx context.Context, s *chat.State, events []event.Offset, hits Hits) error {
+	rows, err := f.rows(ctx, s)
+	if err != nil {
+		return err
+	}
+	protectionOf := f.protection(&holdings{s: s, rows: rows}, hits)
+	for _, o := range events {
+		row, ok, err := rows.Get(key(rowQuestion, "", o))
+		if err != nil {
+			return err
+		}
+		if !ok || o > s.Offset() {
+			return chat.Refuse(chat.CodeNotFound, "event %d is not a search, or its words are already erased", o)
+		}
+		var asked question
+		if err := wire.Unmarshal(row, &asked); err != nil {
+			return err
+		}
+		const covered = "cannot erase the search words: %s covers event %d"
+		keep, err := protectionOf(ctx, o, &asked)
+		switch {
+		case err != nil:
+			return err
+		case keep != nil && keep.Days > 0:
+			return chat.Refuse(chat.CodeConflict, covered, "a minimum retention", o).Breaks(chat.RuleShortest, "")
+		case keep != nil:
+			return chat.Refuse(chat.CodeConflict, covered, "a legal hold", o).Breaks(chat.RuleHold, "")
+		}
+	}
+	return nil
 }
 
 // recordedRooms returns the rooms that the record of a question names. unlisted says that it is an administrator's
@@ -248,26 +339,30 @@ func (f *Finder) recordedRooms(
 		if !v.Listed {
 			return rooms, asked.room == "", nil
 		}
-		rooms, err = f.shown(s, e.Offset, rooms)
+		hits, err := f.shown(s, e.Offset)
+		if err != nil {
+			return nil, false, err
+		}
+		for _, hit := range hits {
+			rooms = append(rooms, hit.Room)
+		}
 	}
-	return rooms, false, err
+	return rooms, false, nil
 }
 
-// shown adds the rooms of the messages that a recorded read has listed.
-func (f *Finder) shown(s *chat.State, read event.Offset, rooms []event.RoomID) ([]event.RoomID, error) {
+// shown returns the messages that a recorded read has listed.
+func (f *Finder) shown(s *chat.State, read event.Offset) ([]event.Hit, error) {
 	if read == s.Offset() {
-		return rooms, nil
+		return nil, nil
 	}
 	e, err := f.event(read + 1)
 	if err != nil {
 		return nil, err
 	}
 	if v, ok := e.Event.(*event.MessagesShown); ok {
-		for _, hit := range v.Shown {
-			rooms = append(rooms, hit.Room)
-		}
+		return v.Shown, nil
 	}
-	return rooms, nil
+	return nil, nil
 }
 
 // query finds at least what the question has found.
@@ -280,113 +375,4 @@ func (q *question) query() event.Query {
 		out.Match = event.MatchOr
 	}
 	return out
-}
-
-// pile has the words of messages, as match.FoldedWords returns them. Each text of a message is a line.
-type pile struct {
-	text    []byte
-	starts  []int // of each message in text
-	offsets []event.Offset
-	folded  [][]byte           // each message, as a search reads it
-	index   *suffixarray.Index // of text
-}
-
-func (p *pile) add(m *history.Message) {
-	p.starts, p.offsets = append(p.starts, len(p.text)), append(p.offsets, m.Offset)
-	p.text = append(p.text, '\n')
-	texts := match.Texts(m.Title, m.Text, m.RTF, m.Links)
-	for _, t := range texts {
-		for _, reading := range readings(t) {
-			p.text = append(append(p.text, strings.Join(match.FoldedWords(reading), " ")...), '\n')
-		}
-	}
-	p.folded = append(p.folded, []byte(words.FoldText(strings.Join(texts, "\n"))))
-}
-
-// readings returns a text, and if it has invisible characters, also the text with nothing and with spaces for them.
-func readings(text string) []string {
-	if !words.HasInvisible(text) {
-		return []string{text}
-	}
-	return []string{text, words.ReplaceInvisible(text, ""), words.ReplaceInvisible(text, " ")}
-}
-
-func (p *pile) has(text string) bool { return len(p.index.Lookup([]byte(text), 1)) > 0 }
-
-// Lengths in characters from which the words of a question are taken for a quotation.
-const (
-	quotedNumber = 6  // of a word with a digit
-	quotedText   = 12 // of all words, if they are a whole text
-	quotedPhrase = 20 // of all words, if they are part of a text
-)
-
-// quotedBy reports whether a question quotes a message: with all its words, or with one phrase between its operators.
-func (p *pile) quotedBy(q *question) bool {
-	parts := []string{q.text}
-	if q.match == event.MatchBoolean {
-		terms := words.TypedTerms(q.text)
-		parts = append(terms, q.text, strings.Join(terms, " "))
-	}
-	for _, part := range parts {
-		for _, reading := range readings(part) {
-			if reading != "" && p.quoted(match.FoldedWords(reading)) {
-				return true
-			}
-		}
-	}
-	return p.quoted(q.words)
-}
-
-// quoted reports whether words quote a message so exactly that they give it away, wherever and whenever they were asked.
-func (p *pile) quoted(words []string) bool {
-	phrase := strings.Join(words, " ")
-	if n := utf8.RuneCountInString(phrase); n >= quotedPhrase && p.has(phrase) || n >= quotedText && p.has("\n"+phrase+"\n") {
-		return true
-	}
-	return slices.ContainsFunc(words, func(w string) bool {
-		return utf8.RuneCountInString(w) >= quotedNumber && strings.ContainsFunc(w, unicode.IsDigit) && p.has(w)
-	})
-}
-
-// matched reports whether a question matches a message that came before it.
-func (p *pile) matched(q *question, asked event.Offset) bool {
-	if q.text != "" {
-		typed, err := match.Typed(q.query())
-		if err != nil { // a refused request can have an invalid query
-			typed = words.AnyOf(strings.Join(words.TypedTerms(q.text), " "), words.Inside)
-		}
-		if found := typed.Size() > 0 && p.foundBy(&typed, asked); found || q.match == event.MatchBoolean {
-			return found
-		}
-	}
-	if q.any {
-		return slices.ContainsFunc(q.words, func(w string) bool { return p.hasAll([]string{w}, asked) })
-	}
-	return p.hasAll(q.words, asked)
-}
-
-// foundBy reports whether a search finds a message before an offset.
-func (p *pile) foundBy(typed *words.Query, before event.Offset) bool {
-	for i, text := range p.folded {
-		if p.offsets[i] < before && typed.Finds(text) {
-			return true
-		}
-	}
-	return false
-}
-
-// hasAll reports whether one message before an offset has all words.
-func (p *pile) hasAll(words []string, before event.Offset) bool {
-	if slices.ContainsFunc(words, func(w string) bool { return !p.has(w) }) {
-		return false
-	}
-	longest := slices.MaxFunc(words, func(a, b string) int { return len(a) - len(b) })
-	return slices.ContainsFunc(p.index.Lookup([]byte(longest), -1), func(at int) bool {
-		next, _ := slices.BinarySearch(p.starts, at) // no word begins where a message does
-		text := p.text[p.starts[next-1]:]
-		if next < len(p.starts) {
-			text = p.text[p.starts[next-1]:p.starts[next]]
-		}
-		return p.offsets[next-1] < before && !slices.ContainsFunc(words, func(w string) bool { return !bytes.Contains(text, []byte(w)) })
-	})
 }

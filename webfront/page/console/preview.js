@@ -4,7 +4,7 @@ import { button, el } from "../client/base/dom.js";
 import { dialog } from "../client/base/parts.js";
 import { formDialog } from "./form.js";
 import { banner, count, number, plain, table } from "./parts.js";
-import { self, send } from "./request.js";
+import { self, send, sentence, warningOf } from "./request.js";
 
 /** @typedef {import("../client/base/dom.js").Child} Child */
 
@@ -179,6 +179,9 @@ export async function change({ method, path, body, query, title, verb, always, n
     Boolean,
   );
   harm.push(...coverageNotes(describe ? { ...foreseen, effect: undefined } : foreseen));
+  if (typeof foreseen.messages === "number") {
+    harm.push(...removalNotes(foreseen));
+  }
   if (foreseen.needs_approval) {
     harm.push(banner("", "It needs a second administrator. Nothing is changed until one approves it."));
     verb = "Ask for approval";
@@ -192,4 +195,9 @@ export async function change({ method, path, body, query, title, verb, always, n
     return false;
   }
   return send(method, path, body, query);
+}
+
+/** @param {object} answer to a removal or its preview @returns what else the removal erases, and what it leaves */
+export function removalNotes(answer) {
+  return warningOf(answer) ? [banner("warn", sentence(warningOf(answer)))] : [];
 }

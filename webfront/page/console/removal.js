@@ -5,8 +5,8 @@ import { dayFields, endOf, spoken, startOf } from "./days.js";
 import { linkButton, look, stamp } from "./deskparts.js";
 import { form, formDialog } from "./form.js";
 import { reload } from "./links.js";
-import { banner, card, count, done, heading, number, plain, table } from "./parts.js";
-import { confirm } from "./preview.js";
+import { banner, card, count, done, heading, inform, number, plain, table } from "./parts.js";
+import { confirm, removalNotes } from "./preview.js";
 import { at, get, may, Problem, send } from "./request.js";
 
 /**
@@ -82,8 +82,12 @@ async function remove(room, body, query) {
 export async function removeOne(room, id, preview) {
   const asks = await approvalsOn();
   const run = async (/** @type {Values} */ v) => {
-    await remove(room.id, { id, ...replacement(v) }, { reason: v.reason });
-    done(v.hide ? "The message is hidden from users." : "The message is removed.");
+    const notes = removalNotes(await remove(room.id, { id, ...replacement(v) }, { reason: v.reason }));
+    const result = v.hide ? "The message is hidden from users." : "The message is removed.";
+    if (notes.length > 0) {
+      await inform(result, ...notes);
+    }
+    done(result);
     return true;
   };
   return formDialog(
@@ -121,11 +125,16 @@ async function removeMany(v) {
   const which = selectors(v);
   const body = { ...which, ...replacement(v) };
   const asks = !v.hide && (await approvalsOn());
+  /** @type {Element[]} */
+  let notes = [];
   /** @returns {Promise<number[]>} */
-  const foreseen = async () =>
-    (await remove(v.room, body, { reason: v.reason, what_if: true })).events
+  const foreseen = async () => {
+    const preview = await remove(v.room, body, { reason: v.reason, what_if: true });
+    notes = removalNotes(preview);
+    return preview.events
       .flatMap((/** @type {any} */ e) => (["messages_removed", "messages_hidden"].includes(e.kind) ? e.messages : []))
       .map((/** @type {any} */ m) => m.message_id);
+  };
   // People may write more while the question is open: what goes is what was shown.
   for (let ids = await foreseen(), agreed = ""; String(ids) !== agreed || ids.length === 0; ids = await foreseen()) {
     if (ids.length === 0) {
@@ -153,6 +162,7 @@ async function removeMany(v) {
         "Their texts cannot be shown here.",
       ),
       rest,
+      ...notes,
     ];
     if (
       !(await confirm(

@@ -1,0 +1,151 @@
+package traces
+
+import (
+	"bytes"
+	"index/suffixarray"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"parley/internal/text/words"
+	"parley/log/event"
+	"parley/projections/chat/match"
+	"parley/projections/history"
+)
+
+// pile has the words of messages, as match.FoldedWords returns them. Each text of a message is a line.
+type pile struct {
+	text     []byte
+	starts   []int // of each message in text
+	messages []piled
+	folded   [][]byte           // each message, as a search reads it
+	index    *suffixarray.Index // of text
+}
+
+// piled is a message of a pile.
+type piled struct {
+	id     uint64
+	offset event.Offset
+	by     event.Principal
+	at     event.Time
+}
+
+func (p *pile) add(m *history.Message) {
+	p.starts = append(p.starts, len(p.text))
+	p.messages = append(p.messages, piled{id: m.ID, offset: m.Offset, by: m.By, at: m.At})
+	p.text = append(p.text, '\n')
+	texts := match.Texts(m.Title, m.Text, m.RTF, m.Links)
+	for _, t := range texts {
+		for _, reading := range readings(t) {
+			p.text = append(append(p.text, strings.Join(match.FoldedWords(reading), " ")...), '\n')
+		}
+	}
+	p.folded = append(p.folded, []byte(words.FoldText(strings.Join(texts, "\n"))))
+}
+
+// readings returns a text, and if it has invisible characters, also the text with nothing and with spaces for them.
+func readings(text string) []string {
+	if !words.HasInvisible(text) {
+		return []string{text}
+	}
+	return []string{text, words.ReplaceInvisible(text, ""), words.ReplaceInvisible(text, " ")}
+}
+
+func (p *pile) has(text string) bool { return len(p.index.Lookup([]byte(text), 1)) > 0 }
+
+// Lengths in characters from which the words of a question are taken for a quotation.
+const (
+	quotedNumber = 6  // of a word with a digit
+	quotedPhrase = 20 // of all words, if they are part of a text
+	uniqueNumber = 12 // of a word with a digit that nobody types by chance
+	uniqueWord   = 24 // of any other such word
+)
+
+// echoedBy reports whether a question matches or quotes one of some messages.
+func (p *pile) echoedBy(q *question, among reach) bool {
+	return p.matched(q, among) || q.hasPhrase(func(words []string) bool { return p.quoted(words, among) })
+}
+
+// hasPhrase reports whether all words of a question pass a test together, or one phrase between its operators does.
+func (q *question) hasPhrase(passes func(words []string) bool) bool {
+	parts := []string{q.text}
+	if q.match == event.MatchBoolean {
+		terms := words.TypedTerms(q.text)
+		parts = append(terms, q.text, strings.Join(terms, " "))
+	}
+	for _, part := range parts {
+		for _, reading := range readings(part) {
+			if reading != "" && passes(match.FoldedWords(reading)) {
+				return true
+			}
+		}
+	}
+	return passes(q.words)
+}
+
+func isNumber(word string, minLength int) bool {
+	return utf8.RuneCountInString(word) >= minLength && strings.ContainsFunc(word, unicode.IsDigit)
+}
+
+// hasUniqueWord reports whether a message has one of some words that is as distinctive as a card number or a key.
+func (p *pile) hasUniqueWord(words []string) bool {
+	return slices.ContainsFunc(words, func(w string) bool {
+		return (isNumber(w, uniqueNumber) || utf8.RuneCountInString(w) >= uniqueWord) && p.has(w)
+	})
+}
+
+// quoted reports whether words are a long phrase of one of some messages, or contain one of its numbers.
+func (p *pile) quoted(words []string, among reach) bool {
+	phrase := strings.Join(words, " ")
+	if utf8.RuneCountInString(phrase) >= quotedPhrase && p.hasAll([]string{phrase}, among) {
+		return true
+	}
+	return slices.ContainsFunc(words, func(w string) bool {
+		return isNumber(w, quotedNumber) && p.hasAll([]string{w}, among)
+	})
+}
+
+// matched reports whether a question matches one of some messages.
+func (p *pile) matched(q *question, among reach) bool {
+	if q.text != "" {
+		typed, err := match.Typed(q.query())
+		if err != nil { // a refused request can have an invalid query
+			typed = words.AnyOf(strings.Join(words.TypedTerms(q.text), " "), words.Inside)
+		}
+		if found := typed.Size() > 0 && p.foundBy(&typed, among); found || q.match == event.MatchBoolean {
+			return found
+		}
+	}
+	if q.any {
+		return slices.ContainsFunc(q.words, func(w string) bool { return p.hasAll([]string{w}, among) })
+	}
+	return p.hasAll(q.words, among)
+}
+
+// foundBy reports whether a search finds one of some messages.
+func (p *pile) foundBy(typed *words.Query, among reach) bool {
+	for i, text := range p.folded {
+		if among(&p.messages[i]) && typed.Finds(text) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasAll reports whether one of some messages has all words.
+func (p *pile) hasAll(words []string, among reach) bool {
+	if slices.ContainsFunc(words, func(w string) bool { return !p.has(w) }) {
+		return false
+	}
+	longest := slices.MaxFunc(words, func(a, b string) int { return len(a) - len(b) })
+	return slices.ContainsFunc(p.index.Lookup([]byte(longest), -1), func(at int) bool {
+		next, _ := slices.BinarySearch(p.starts, at) // no word begins where a message does
+		text := p.text[p.starts[next-1]:]
+		if next < len(p.starts) {
+			text = p.text[p.starts[next-1]:p.starts[next]]
+		}
+		return among(&p.messages[next-1]) &&
+			!slices.ContainsFunc(words, func(w string) bool { return !bytes.Contains(text, []byte(w)) })
+	})
+}

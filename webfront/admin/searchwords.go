@@ -1,0 +1,71 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"parley/internal/adminapi"
+	"parley/internal/answer"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// maxNamedSearches is the most searches that a warning names, and that one request erases.
+const maxNamedSearches = 100
+
+// warnOfDoubtfulSearches names the searches that a removal leaves to the administrator's judgement.
+func warnOfDoubtfulSearches(w http.ResponseWriter, searches []event.Offset) {
+	if len(searches) == 0 {
+		return
+	}
+	var newest []string
+	for _, offset := range searches[max(len(searches)-maxNamedSearches, 0):] {
+		newest = append(newest, fmt.Sprint(offset))
+	}
+	const text = "records of searches that keep their words because they may match only by chance: %d " +
+		"(newest offsets: %s). Read one with `parley log dump --from OFFSET --to OFFSET`, " +
+		"and erase its words with `parley message erase-search --offset OFFSET`"
+	w.Header().Add(WarningHeader, fmt.Sprintf(text, len(searches), strings.Join(newest, ",")))
+}
+
+func (a *API) eraseSearches(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.EraseSearches) error {
+	if c.Offset != nil {
+		c.Offsets = append(c.Offsets, *c.Offset)
+	}
+	events := slices.Compact(slices.Sorted(slices.Values(c.Offsets)))
+	if len(events) == 0 || len(events) > maxNamedSearches {
+		return chat.Refuse(chat.CodeInvalid, "give the offsets of 1 to %d searches", maxNamedSearches).
+			InField("offsets")
+	}
+	if err := a.core.ResolveHolds(r.Context()); err != nil {
+		return err
+	}
+	done := func(at event.Offset) error {
+		return answer.JSON(w, http.StatusOK, adminapi.SearchesErased{Searches: len(events), Offset: at})
+	}
+	s := a.Pool.State()
+	if err := a.checkErasableSearches(r.Context(), s, events); err != nil {
+		earlier, err := a.core.Repeated(r, o, err)
+		if err != nil {
+			return err
+		}
+		return done(earlier.Offset)
+	}
+	erase := &chat.EraseTexts{Events: events, Holds: s.KeepEpoch()}
+	return a.core.Submit(w, r, o, erase, func(out chat.Outcome) error { return done(out.Offset) })
+}
+
+// checkErasableSearches refuses events that are not searches, or that a legal hold or a minimum retention covers.
+func (a *API) checkErasableSearches(ctx context.Context, s *chat.State, events []event.Offset) error {
+	if a.Traces == nil {
+		return chat.Refuse(chat.CodeUnsupported, "this server cannot erase search words")
+	}
+	if !s.Uses(event.Format05) {
+		return chat.Refuse(chat.CodeConflict, "erasing search words needs format 0.5: run `parley pool upgrade finish`")
+	}
+	x := removal{a: a, s: s}
+	return a.Traces.CheckErasable(ctx, s, events, x.hits)
+}

@@ -1,0 +1,89 @@
+package admin_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"parley/internal/adminapi"
+	"parley/internal/objects"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+)
+
+const eraseSearches = "/searches/erase"
+
+func offsetList(events ...event.Offset) string {
+	return strings.ReplaceAll(strings.Trim(fmt.Sprint(events), "[]"), " ", ",")
+}
+
+func offsetsBody(events ...event.Offset) string { return `{"offsets":[` + offsetList(events...) + "]}" }
+
+func TestRemovalNamesDoubtfulSearches(t *testing.T) {
+	p := newPlace(t, true)
+	other := p.place("Other", true)
+	earlier := p.search("bob", "100000")
+	removed := p.say("alice", "PIN 4711 for 100000 euros, please keep it to yourself")
+	stays := p.say("bob", "euros again")
+	finding := func(id uint64) event.Offset {
+		return p.pool.Must(t, userOrigin("bob"), &chat.SearchMessages{
+			Rooms: []event.RoomID{p.id}, Query: event.Query{Text: "euros"}, Limit: 1, Found: 1,
+			Shown: []event.Hit{{Room: p.id, MessageID: id}},
+		}).Offset
+	}
+	const inDesk = "/rooms/Desk/messages?"
+	read := func(path string) event.Offset {
+		streamed[admin.FoundMessage](p.fixture, path+"&filter=euros")
+		return p.head()
+	}
+	gone := []event.Offset{finding(removed), read(inDesk + "user_uri=alice"), p.search("bob", "100000 typo")}
+	short := other.search("bob", "4711")
+	doubtful := offsetList(earlier, short, other.search("bob", "100000"), other.get("please keep it to yourself"),
+		finding(stays), read(inDesk+"user_uri=bob"), read("/messages?room=Other"),
+		read(inDesk+"end_date=2001-01-01T00:00:00Z"))
+	other.search("bob", "lunch")
+
+	hasAll(t, p.takes(1, rm, `{"id":1}`), "erases too: 3", "by chance: 8 (newest offsets: "+doubtful+")")
+	p.erased(gone...)
+
+	later := p.get("4711")
+	want[admin.WhatIf](p.fixture, 200, "POST", eraseSearches+"?what_if=true", offsetsBody(earlier))
+	for range 2 {
+		want[adminapi.SearchesErased](p.fixture, 200, "POST", eraseSearches, offsetsBody(later, short, later),
+			admin.KeyHeader, "once")
+	}
+	p.erased(append(gone, short, later)...)
+}
+
+func TestOnlyUnprotectedSearchesCanBeErased(t *testing.T) {
+	p := newPlace(t, true)
+	held, young := p.place("Held", true), p.place("Young", true)
+	young.keep(`"keep_at_least_days":10`)
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/case", `{"rooms":["Held"]}`)
+	free := p.search("bob", "pin")
+	p.refuses("POST", eraseSearches, offsetsBody(free, held.search("bob", "pin")), `"H1"`)
+	p.refuses("POST", eraseSearches, offsetsBody(free, young.get("pin")), `"H2"`)
+	for _, noSearch := range []event.Offset{0, 1, p.get(""), p.head() + 100} {
+		p.refused(404, chat.CodeNotFound, "POST", eraseSearches, offsetsBody(free, noSearch))
+	}
+	p.refused(400, chat.CodeInvalid, "POST", eraseSearches, "{}")
+	p.erased()
+}
+
+func TestErasingSearchesNeedsApproval(t *testing.T) {
+	p, second := twoAdmins(t)
+	moved := p.place("Moved", true)
+	p.place("Held", true)
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/case", `{"categories":["Of Held"]}`)
+	search := p.search("bob", "pin")
+	request := p.asks("POST", eraseSearches+"?reason=asked", offsetsBody(search))
+	hasAll(t, fmt.Sprint(request.What), fmt.Sprintf("search words in the events [%d]", search))
+	overtaken := p.asks("POST", eraseSearches+"?reason=asked", offsetsBody(moved.search("bob", "pin")))
+	p.erased()
+	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+
+	want[objects.Room](p.fixture, 200, "PATCH", "/rooms/Moved", `{"category":"Of Held"}`)
+	hasAll(t, p.refused(409, chat.CodeConflict, "POST", approval(overtaken), "{}", second...).Rule, chat.RuleHold)
+	p.erased(search, request.Approval)
+}
