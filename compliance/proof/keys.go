@@ -12,6 +12,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"parley/internal/text/jsonerror"
 	"parley/log/event"
 )
 
@@ -70,7 +71,7 @@ func ParseKeys(b []byte) (*Keys, error) {
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()
 	if err := d.Decode(k); err != nil {
-		return nil, fmt.Errorf("%s: %w", FileKeys, err)
+		return nil, fmt.Errorf("%s: %w", FileKeys, jsonerror.Reword(err))
 	}
 	if !slices.Contains(keyFormats, k.Format) {
 		return nil, fmt.Errorf("%s has format %q, but this program supports %q", FileKeys, k.Format, keyFormats)

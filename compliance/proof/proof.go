@@ -47,6 +47,7 @@ import (
 
 	"parley/compliance/proof/contents"
 	"parley/compliance/proof/internal/review"
+	"parley/internal/text/jsonerror"
 	"parley/log/event"
 )
 
@@ -211,7 +212,7 @@ func ParseProof(b []byte) (*Proof, error) {
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()
 	if err := d.Decode(p); err != nil {
-		return nil, fmt.Errorf("%s: %w", FileProof, err)
+		return nil, fmt.Errorf("%s: %w", FileProof, jsonerror.Reword(err))
 	}
 	if !slices.Contains(formats, p.Format) {
 		return nil, fmt.Errorf("%s has format %q, but this program supports %q", FileProof, p.Format, formats)

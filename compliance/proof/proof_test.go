@@ -356,6 +356,17 @@ func TestTampered(t *testing.T) {
 	}
 }
 
+func TestWrongTypesAreNamedAsInJSON(t *testing.T) {
+	document := []byte(`{"format": 1}`)
+	_, proofErr := proof.ParseProof(document)
+	_, keysErr := proof.ParseKeys(document)
+	for _, err := range []error{proofErr, keysErr} {
+		if err == nil || !strings.HasSuffix(err.Error(), "the field format: expected a string, found number") {
+			t.Errorf("got %v", err)
+		}
+	}
+}
+
 // An empty list has one form in proof.json, and null is another.
 func TestNull(t *testing.T) {
 	chain := new(tlog.Hash)

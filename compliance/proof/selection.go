@@ -16,6 +16,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"parley/compliance/proof/contents"
+	"parley/internal/text/jsonerror"
 	"parley/log/event"
 )
 
@@ -217,7 +218,7 @@ func (v *verifier) vouchedFor() (ok bool, err error) {
 	}
 	v.vouched = new(Vouched)
 	if err := json.Unmarshal(b, v.vouched); err != nil {
-		v.find(FileContext, "%v", err)
+		v.find(FileContext, "%v", jsonerror.Reword(err))
 		return false, nil
 	}
 	for _, f := range v.vouched.Removed {

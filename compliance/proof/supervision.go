@@ -14,6 +14,7 @@ import (
 
 	"parley/compliance/proof/internal/index"
 	"parley/compliance/proof/internal/review"
+	"parley/internal/text/jsonerror"
 	"parley/log/event"
 )
 
@@ -99,7 +100,7 @@ func (v *verifier) recomputeSupervision(files map[string]*bufio.Reader) (*review
 	}
 	var vouched review.Vouched
 	if err := json.NewDecoder(files[fileVouched]).Decode(&vouched); err != nil {
-		return nil, fileVouched, err
+		return nil, fileVouched, jsonerror.Reword(err)
 	}
 	report, err := replay.review.End(&vouched, imported)
 	return report, fileVouched, err

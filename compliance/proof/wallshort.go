@@ -15,6 +15,7 @@ import (
 
 	"parley/compliance/proof/internal/index"
 	"parley/compliance/proof/internal/wall"
+	"parley/internal/text/jsonerror"
 	"parley/log/event"
 )
 
@@ -139,7 +140,7 @@ func decodeActs(in io.Reader, first event.Offset) (acts []wall.Act, err error) {
 			break
 		}
 		if err != nil {
-			return nil, err
+			return nil, jsonerror.Reword(err)
 		}
 		if act.Event >= first {
 			return nil, fmt.Errorf("event %d is not before the entries", act.Event)

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"text/template"
 	"text/template/parse"
@@ -100,8 +101,19 @@ func (t *Transform) Execute(ctx context.Context, w io.Writer, document any, step
 // TemplateError is an error of the template. It is the same for the same document.
 type TemplateError struct{ Err error }
 
+// The messages of text/template that end with a Go type, which the author of a template does not know.
+var (
+	unknownField = regexp.MustCompile(`can't evaluate field (\S+) in type .*|(\S+) is an unexported field of .*`)
+	absentObject = regexp.MustCompile(`nil pointer evaluating .*\.(\S+)`)
+	wrongType    = regexp.MustCompile(`(wrong type for value; expected \w+); got .*`)
+)
+
 // Error returns one line.
-func (e *TemplateError) Error() string { return e.Err.Error() }
+func (e *TemplateError) Error() string {
+	line := unknownField.ReplaceAllString(e.Err.Error(), "there is no field $1$2 here")
+	line = absentObject.ReplaceAllString(line, "the object with the field $1 is absent; check for it with {{if}}")
+	return wrongType.ReplaceAllString(line, "$1")
+}
 
 // Unwrap returns the reason.
 func (e *TemplateError) Unwrap() error { return e.Err }
@@ -215,7 +227,7 @@ func plain(values ...any) error {
 		switch v.(type) {
 		case string, bool, int, int64, uint64, nil:
 		default:
-			return fmt.Errorf("a %T cannot be printed: take one of its fields", v)
+			return errors.New("a list or an object cannot be printed: take one of its fields")
 		}
 	}
 	return nil

@@ -47,6 +47,7 @@ var readsErrorText = map[string]string{
 	"log.Error":                 toReword,
 	"proof.reason":              toReword,
 	"raftnode.certificateFault": toReword,
+	"render.Error":              toReword,
 	"shell.Execute":             toReword,
 	"shell.about":               toReword,
 	"shell.oneLine":             toReword,

@@ -17,6 +17,8 @@ import (
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"parley/internal/text/jsonerror"
 )
 
 // The readers turn a file into items. They refuse what programs could read in different ways: comments, two values for one
@@ -105,7 +107,7 @@ func readLines(b []byte) (out []item, err error) {
 func readJSON(b []byte) (out []item, err error) {
 	var all []json.RawMessage
 	if err := json.Unmarshal(b, &all); err != nil {
-		return nil, err
+		return nil, jsonerror.Reword(err)
 	}
 	if all == nil {
 		return nil, errors.New("is null and not a list")

@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 
+	"parley/internal/text/jsonerror"
 	"parley/log/event"
 )
 
@@ -164,7 +165,7 @@ func (r *Recipients) peek() error {
 		return nil
 	}
 	r.next = line
-	return err
+	return jsonerror.Reword(err)
 }
 
 // person returns a recipient of the last event with the names at that event.
