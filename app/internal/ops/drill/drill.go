@@ -7,8 +7,11 @@
 package drill
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+
+	"parley/internal/text/userinput"
 )
 
 // Drill is one thing that may happen to a pool.
@@ -91,6 +94,15 @@ func (p Place) refuses(d Drill) error {
 // defaultNodes is the size of a sandbox for drills that need no larger one.
 const defaultNodes = 3
 
+func unknownDrill(name string) error {
+	var names []string
+	for _, d := range All() {
+		names = append(names, d.Name)
+	}
+	hint := userinput.DidYouMean(userinput.Closest(name, names))
+	return fmt.Errorf("there is no drill %q%s", name, cmp.Or(hint, "; `parley drill list` shows them"))
+}
+
 // Find returns the drills of these names, and the number of nodes that a sandbox needs for them. The name "all" means
 // all drills that can run in a place; out has the reasons why the others cannot run in a sandbox.
 func Find(names []string, in Place) (drills []Drill, nodes int, out []error, err error) {
@@ -109,7 +121,7 @@ func Find(names []string, in Place) (drills []Drill, nodes int, out []error, err
 				}
 			}
 		case i < 0:
-			return nil, 0, nil, fmt.Errorf("there is no drill %q; `parley drill list` shows them", name)
+			return nil, 0, nil, unknownDrill(name)
 		default:
 			d := All()[i]
 			if err := in.refuses(d); err != nil {

@@ -29,7 +29,7 @@ func TestFind(t *testing.T) {
 		{"rolling-restart", Place{}, "3 rolling-restart"},
 		{"kill-leader", Place{Sandbox: true}, "3 kill-leader"},
 		{"kill-leader", Place{}, "kill-leader would harm a pool in use"},
-		{"kil-leader", Place{Sandbox: true}, `there is no drill "kil-leader"`},
+		{"kil-leader", Place{Sandbox: true}, `there is no drill "kil-leader"; did you mean kill-leader?`},
 		{"kill-leader lost-site", Place{Sandbox: true}, "5 kill-leader lost-site"},
 		{"lost-site", Place{Sandbox: true, Nodes: 4}, "lost-site needs at least 5 nodes"},
 		{"lost-site", Place{Sandbox: true, Nodes: 7}, "7 lost-site"},
