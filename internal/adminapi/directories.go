@@ -53,7 +53,7 @@ type DirectoryImported struct {
 	// Header UnconfirmedHeader, because the answer has begun already.
 	Unconfirmed string `json:"unconfirmed,omitempty" doc:"nodes that have not applied it yet, and why"`
 
-	Walls *[]string `json:"walls,omitempty" doc:"for people: who is on both sides of a wall, or moves at one"`
+	Walls *[]string `json:"walls,omitempty" doc:"for people: who is on both sides of a barrier, or changes side"`
 
 	Coverage *[]string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
 }
@@ -159,7 +159,7 @@ type DirectoryRun struct {
 	Offset      event.Offset `json:"offset" doc:"of the last event; 0: none"`
 	Unconfirmed string       `json:"unconfirmed,omitempty" doc:"nodes that have not applied it yet, and why"`
 
-	Walls []string `json:"walls,omitempty" doc:"for people: who is on both sides of a wall or moves at one, and sides that are gone"`
+	Walls []string `json:"walls,omitempty" doc:"for people: conflicts, moves and missing sides of barriers"`
 
 	Coverage []string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
 

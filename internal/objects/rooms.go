@@ -49,8 +49,8 @@ type Room struct {
 
 	ReadOnly bool `json:"read_only,omitempty" doc:"it is archived: nobody writes in it, and it can still be read"`
 
-	Walls  string `json:"walls,omitempty" doc:"for people: the side of each wall that it belongs to"`
-	Frozen bool   `json:"frozen,omitempty" doc:"it has had both sides of a wall: neither can use it, and nobody can write"`
+	Walls  string `json:"walls,omitempty" doc:"for people: the side of each barrier that it belongs to"`
+	Frozen bool   `json:"frozen,omitempty" doc:"it has had both sides of a barrier: closed to both, and read-only"`
 }
 
 // RoomChange is the body of POST and PATCH. Missing fields stay as they are, or get Microsoft's defaults.

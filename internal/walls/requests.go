@@ -25,9 +25,9 @@ type WallChange struct {
 
 // SideChoice is the body of POST /walls/{wall}/choose.
 type SideChoice struct {
-	Side  string   `json:"side" doc:"one of the two principals of the wall; required"`
+	Side  string   `json:"side" doc:"one of the two principals of the barrier; required"`
 	Rooms []string `json:"rooms,omitempty" doc:"frozen rooms"`
-	All   bool     `json:"all,omitempty" doc:"all rooms that the wall has frozen, in the place of rooms"`
+	All   bool     `json:"all,omitempty" doc:"all rooms that the barrier has frozen, instead of rooms"`
 }
 
 // Crosser is the body of POST /rooms/{room}/crossings/end.

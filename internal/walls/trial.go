@@ -19,7 +19,7 @@ type Trial struct {
 	FrozenCount int            `json:"frozen_count"`
 	PutOut      []PutOut       `json:"put_out" doc:"people who could no longer enter those rooms, by name"`
 	PutOutCount int            `json:"put_out_count"`
-	Readers     []WallReader   `json:"readers" doc:"as of a wall"`
+	Readers     []WallReader   `json:"readers" doc:"as for an existing barrier"`
 	Events      []dump.RawLine `json:"events" doc:"the first events that would be written"`
 	Past        *Replayed      `json:"past,omitempty" doc:"only with since"`
 
@@ -30,7 +30,7 @@ type Trial struct {
 // FrozenRoom is a room that a new wall would freeze.
 type FrozenRoom struct {
 	RoomName
-	Written []string `json:"written" doc:"names of the sides that have written in it, or that another wall has given it to; that counts even if they have left"`
+	Written []string `json:"written" doc:"sides that ever wrote in it, or got it from another barrier"`
 }
 
 // PutOut is somebody whom a wall keeps out of rooms.

@@ -14,7 +14,7 @@ import (
 func (a *API) nameRoutes() []core.Route {
 	return []core.Route{{
 		Method: "GET", Path: "/names", Right: core.AnyAdmin, Out: []adminapi.Name{}, Handle: a.getNames,
-		Summary: "Names of rooms, categories, add-ins, groups, units, accounts and walls, by their ids; " +
+		Summary: "Names of rooms, categories, add-ins, groups, units, accounts and barriers, by their ids; " +
 			"without those that are removed, or that the caller may not see",
 		Params: []core.Param{{Name: "id", Many: true,
 			Doc: fmt.Sprintf("a GUID, a ma-chan URI, group:GUID or ou:GUID; at most %d", adminapi.MaxNames)}},

@@ -1261,7 +1261,7 @@ components:
           description: nodes that have not applied it yet, and why
           type: string
         walls:
-          description: 'for people: who is on both sides of a wall, or moves at one'
+          description: 'for people: who is on both sides of a barrier, or changes side'
           items:
             type: string
           type: array
@@ -1407,7 +1407,7 @@ components:
           description: accounts, groups and units with other changes
           type: integer
         walls:
-          description: 'for people: who is on both sides of a wall or moves at one, and sides that are gone'
+          description: 'for people: conflicts, moves and missing sides of barriers'
           items:
             type: string
           type: array
@@ -2032,7 +2032,7 @@ components:
         name:
           type: string
         written:
-          description: names of the sides that have written in it, or that another wall has given it to; that counts even if they have left
+          description: sides that ever wrote in it, or got it from another barrier
           items:
             type: string
           type: array
@@ -3722,7 +3722,7 @@ components:
           description: 'maximum total size of its files; empty: no limit'
           type: string
         frozen:
-          description: 'it has had both sides of a wall: neither can use it, and nobody can write'
+          description: 'it has had both sides of a barrier: closed to both, and read-only'
           type: boolean
         group_mentions:
           description: '@here and the names of groups mention the people of the room'
@@ -3787,7 +3787,7 @@ components:
         updated_by:
           type: string
         walls:
-          description: 'for people: the side of each wall that it belongs to'
+          description: 'for people: the side of each barrier that it belongs to'
           type: string
       type: object
     RoomChange:
@@ -4246,7 +4246,7 @@ components:
     SideChoice:
       properties:
         all:
-          description: all rooms that the wall has frozen, in the place of rooms
+          description: all rooms that the barrier has frozen, instead of rooms
           type: boolean
         rooms:
           description: frozen rooms
@@ -4254,7 +4254,7 @@ components:
             type: string
           type: array
         side:
-          description: one of the two principals of the wall; required
+          description: one of the two principals of the barrier; required
           type: string
       type: object
     SignIn:
@@ -4619,7 +4619,7 @@ components:
         put_out_count:
           type: integer
         readers:
-          description: as of a wall
+          description: as for an existing barrier
           items:
             $ref: '#/components/schemas/WallReader'
           type: array
@@ -4906,7 +4906,7 @@ components:
         id:
           type: string
         readers:
-          description: people on a side whose role lets them read all rooms by the admin API; no wall hinders that, and the log records it
+          description: people on a side whose role can read all rooms, on record
           items:
             $ref: '#/components/schemas/WallReader'
           type: array
@@ -5854,7 +5854,7 @@ paths:
           name: with_rooms
           schema:
             type: boolean
-        - description: a room to leave out, such as a privileged conversation; the case counts its messages. A name must mean one room. It implies version 4
+        - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room. It implies version 4
           in: query
           name: withhold_room
           schema:
@@ -5948,7 +5948,7 @@ paths:
           name: with_rooms
           schema:
             type: boolean
-        - description: a room to leave out, such as a privileged conversation; the case counts its messages. A name must mean one room. It implies version 4
+        - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room. It implies version 4
           in: query
           name: withhold_room
           schema:
@@ -5991,7 +5991,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: How many messages, rooms, authors and files the zip file of a case would have
+      summary: How many messages, rooms, authors and files the zip file of an eDiscovery export would have
       x-recorded: true
       x-right: log.read
       x-roles:
@@ -6025,7 +6025,7 @@ paths:
           name: with_rooms
           schema:
             type: boolean
-        - description: a room to leave out, such as a privileged conversation; the case counts its messages. A name must mean one room. It implies version 4
+        - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room. It implies version 4
           in: query
           name: withhold_room
           schema:
@@ -9075,7 +9075,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Names of rooms, categories, add-ins, groups, units, accounts and walls, by their ids; without those that are removed, or that the caller may not see
+      summary: Names of rooms, categories, add-ins, groups, units, accounts and barriers, by their ids; without those that are removed, or that the caller may not see
   /node:
     get:
       parameters:
@@ -10290,7 +10290,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Apply for one person to cross the walls of a room
+      summary: Apply for one person to cross the information barriers of a room
       x-right: wall.change
       x-roles:
         - administrator
@@ -11897,7 +11897,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Walls, by name; always without the review
+      summary: Information barriers, by name; always without the review
       x-right: wall.read
       x-roles:
         - administrator
@@ -11910,7 +11910,7 @@ paths:
           name: what_if
           schema:
             type: boolean
-        - description: 'with what_if: also replay the log as if the wall had been made then; the log records that as a read'
+        - description: 'with what_if: also replay the audit log as if the barrier had been made then; that is recorded as a read'
           in: query
           name: since
           schema:
@@ -11953,7 +11953,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Make a wall; it freezes the rooms that have both sides, or in which they have written
+      summary: Make an information barrier; it freezes the rooms that have both sides, or in which they have written
       x-right: wall.change
       x-roles:
         - administrator
@@ -11986,7 +11986,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Remove a wall
+      summary: Remove an information barrier
       x-right: wall.change
       x-roles:
         - administrator
@@ -12022,7 +12022,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: One wall, by name or GUID
+      summary: One information barrier, by name or GUID
       x-right: wall.read
       x-roles:
         - administrator
@@ -12061,7 +12061,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Change the exempt rooms of a wall
+      summary: Change the exempt rooms of an information barrier
       x-right: wall.change
       x-roles:
         - administrator
@@ -12100,7 +12100,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Give frozen rooms to one side of a wall, for good
+      summary: Give frozen rooms to one side of an information barrier, for good
       x-right: wall.change
       x-roles:
         - administrator
@@ -12113,13 +12113,13 @@ paths:
           required: true
           schema:
             type: string
-        - description: 'start of the period; default: since the wall was set'
+        - description: 'start of the period; default: since the barrier was set'
           in: query
           name: since
           schema:
             format: date-time
             type: string
-        - description: 'its end; default: now, or the removal of the wall'
+        - description: 'its end; default: now, or the removal of the barrier'
           in: query
           name: until
           schema:
@@ -12156,7 +12156,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: A signed report on whether a wall held, also a removed one, as one zip file for parley-verify. It has no messages. If the rest cannot be written, the connection is aborted
+      summary: A signed report on whether an information barrier held, also a removed one, as one zip file for parley-verify. It has no messages. If the rest cannot be written, the connection is aborted
       x-recorded: true
       x-right: wall.read
       x-roles:

@@ -31,7 +31,7 @@ func (a *API) caseRoutes() []core.Route {
 			"group:NAME for its present members, hold:NAME for the custodians of a legal hold, or a bare NAME, " +
 			"which matches the user and the administrator of that name; default: everybody"},
 		core.WithConversations, core.WithRooms,
-		{Name: "withhold_room", Many: true, Doc: "a room to leave out, such as a privileged conversation; the case " +
+		{Name: "withhold_room", Many: true, Doc: "a room to leave out, such as a privileged conversation; the export " +
 			"counts its messages. A name must mean one room. It implies version 4"},
 		{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, {Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"}}
 	form := []core.Param{{Name: "format", Doc: "jsonl, csv, eml, lyncxml, actiance, or rsmf, which implies version 4"},
@@ -54,7 +54,7 @@ func (a *API) caseRoutes() []core.Route {
 			Summary: "A case as one zip file, with a page for browsers and the shared files; by default its records are csv. If the rest cannot be written, the connection is aborted"},
 		{Method: "GET", Path: "/case/count", Right: roles.LogRead, Recorded: true, Out: adminapi.CaseCount{},
 			Handle: a.ofCase(a.countCase), Params: slices.Concat(choice, only, version),
-			Summary: "How many messages, rooms, authors and files the zip file of a case would have"},
+			Summary: "How many messages, rooms, authors and files the zip file of an eDiscovery export would have"},
 	}
 }
 

@@ -21,8 +21,9 @@ func (a *API) crossingRoutes() []core.Route {
 			Handle: core.Show(func() []walls.Crossing {
 				return walls.Crossings(a.Pool.State(), func(*chat.Crossing) bool { return true })
 			})},
-		{Method: "POST", Path: "/rooms/{room}/crossings", Right: roles.WallChange, Summary: "Apply for one person to cross the walls of a room", In: walls.NewCrossing{},
-			Out: walls.Crossing{}, Status: http.StatusCreated, Params: change,
+		{Method: "POST", Path: "/rooms/{room}/crossings", Right: roles.WallChange, In: walls.NewCrossing{},
+			Summary: "Apply for one person to cross the information barriers of a room",
+			Out:     walls.Crossing{}, Status: http.StatusCreated, Params: change,
 			Handle: core.WithBody(a.Server, a.askCrossing)},
 		{Method: "POST", Path: "/rooms/{room}/crossings/approve", Right: roles.WallChange, Summary: "Approve a crossing that somebody else has applied for", In: walls.CrossingApproval{},
 			Out: walls.Crossing{}, Params: change, Handle: core.WithBody(a.Server, a.approveCrossing)},

@@ -22,15 +22,17 @@ type wallProver interface {
 
 func (a *API) wallProofRoutes() []core.Route {
 	return []core.Route{{Method: "GET", Path: "/walls/{wall}/proof", Right: roles.WallRead, Recorded: true, Zip: true, Handle: a.proving(a.proveWall),
-		Params: []core.Param{{Name: "since", Kind: "date-time", Doc: "start of the period; default: since the wall was set"},
-			{Name: "until", Kind: "date-time", Doc: "its end; default: now, or the removal of the wall"},
+		Params: []core.Param{
+			{Name: "since", Kind: "date-time", Doc: "start of the period; default: since the barrier was set"},
+			{Name: "until", Kind: "date-time", Doc: "its end; default: now, or the removal of the barrier"},
 			{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"},
 			{Name: "version", Values: []string{"1", "2", "3"},
 				Doc: "of the report; use 3. 2 lacks indirect access and refused attempts, and is for release 0.4. " +
 					"The default, 1, lacks all lists for examiners, and is for release 0.3"},
 			{Name: "short", Kind: "boolean", Doc: "with since: of the time before the period, include only what " +
 				"decides who may read which room. It implies version 3, and needs parley-verify 0.5"}},
-		Summary: "A signed report on whether a wall held, also a removed one, as one zip file for parley-verify. It has no messages. If the rest cannot be written, the connection is aborted"}}
+		Summary: "A signed report on whether an information barrier held, also a removed one, as one zip file " +
+			"for parley-verify. It has no messages. If the rest cannot be written, the connection is aborted"}}
 }
 
 func (a *API) proveWall(w http.ResponseWriter, r *http.Request, p adminapi.Prover) error {

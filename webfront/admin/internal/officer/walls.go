@@ -22,20 +22,31 @@ func (a *API) wallRoutes() []core.Route {
 		Doc: "maximum number of frozen rooms, and of entries in each list of people; default or 0: all"}
 	brief := core.Param{Name: "brief", Kind: "boolean", Doc: "leave out the review, a recorded read of the log"}
 	return append([]core.Route{
-		{Method: "GET", Path: "/walls", Right: roles.WallRead, Summary: "Walls, by name; always without the review",
-			Out: []walls.Wall{}, Params: []core.Param{size, brief, core.Purpose}, Handle: a.listWalls},
-		{Method: "GET", Path: "/walls/{wall}", Right: roles.WallRead, Summary: "One wall, by name or GUID",
-			Out: walls.Wall{}, Params: []core.Param{size, brief, core.Purpose}, Handle: a.getWall},
+		{Method: "GET", Path: "/walls", Right: roles.WallRead,
+			Summary: "Information barriers, by name; always without the review",
+			Out:     []walls.Wall{}, Params: []core.Param{size, brief, core.Purpose}, Handle: a.listWalls},
+		{Method: "GET", Path: "/walls/{wall}", Right: roles.WallRead,
+			Summary: "One information barrier, by name or GUID",
+			Out:     walls.Wall{}, Params: []core.Param{size, brief, core.Purpose}, Handle: a.getWall},
 		{Method: "POST", Path: "/walls", Right: roles.WallChange, In: walls.NewWall{}, Out: walls.Wall{},
 			Foreseen: walls.Trial{}, Status: http.StatusCreated, Handle: core.WithBody(a.Server, a.makeWall),
-			Summary: "Make a wall; it freezes the rooms that have both sides, or in which they have written",
-			Params: []core.Param{core.WhatIf, {Name: "since", Kind: "date-time", Doc: "with what_if: also replay the log as if the wall had been made then; the log records that as a read"},
-				{Name: core.ResultSize.Name, Kind: "integer", Doc: "with what_if: maximum length of each list; default 100. The counts are complete"}, core.Purpose}},
-		{Method: "PATCH", Path: "/walls/{wall}", Right: roles.WallChange, Summary: "Change the exempt rooms of a wall", In: walls.WallChange{}, Out: walls.Wall{}, Params: []core.Param{core.WhatIf},
-			Handle: core.WithBody(a.Server, a.changeWall)},
-		{Method: "DELETE", Path: "/walls/{wall}", Right: roles.WallChange, Summary: "Remove a wall", Out: adminapi.Removed{}, Params: []core.Param{core.WhatIf}, Handle: a.removeWall},
-		{Method: "POST", Path: "/walls/{wall}/choose", Right: roles.WallChange, Summary: "Give frozen rooms to one side of a wall, for good", In: walls.SideChoice{}, Out: walls.Wall{},
-			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.chooseSide)},
+			Summary: "Make an information barrier; it freezes the rooms that have both sides, " +
+				"or in which they have written",
+			Params: []core.Param{core.WhatIf,
+				{Name: "since", Kind: "date-time", Doc: "with what_if: also replay the audit log as if the barrier " +
+					"had been made then; that is recorded as a read"},
+				{Name: core.ResultSize.Name, Kind: "integer",
+					Doc: "with what_if: maximum length of each list; default 100. The counts are complete"},
+				core.Purpose}},
+		{Method: "PATCH", Path: "/walls/{wall}", Right: roles.WallChange, In: walls.WallChange{}, Out: walls.Wall{},
+			Summary: "Change the exempt rooms of an information barrier",
+			Params:  []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.changeWall)},
+		{Method: "DELETE", Path: "/walls/{wall}", Right: roles.WallChange, Summary: "Remove an information barrier",
+			Out: adminapi.Removed{}, Params: []core.Param{core.WhatIf}, Handle: a.removeWall},
+		{Method: "POST", Path: "/walls/{wall}/choose", Right: roles.WallChange,
+			In: walls.SideChoice{}, Out: walls.Wall{},
+			Summary: "Give frozen rooms to one side of an information barrier, for good",
+			Params:  []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.chooseSide)},
 	}, a.crossingRoutes()...)
 }
 
