@@ -1447,6 +1447,7 @@ func (m *NodeSettingsChanged) code(c *wire.Coder) {
 func (m *NodeStarted) code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.Incarnation)
 	wire.Str(c, 2, &m.Version)
+	wire.Uint(c, 3, &m.IDFloor)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -24,6 +24,9 @@ func (*PoolFormed) traits() KindTraits {
 type NodeStarted struct {
 	Incarnation Incarnation `wire:"1"`
 	Version     string      `wire:"2" siem:"send"`
+
+	// IDFloor is as in PoolRecovered, but a precaution: the node could not rule out that its disk is an old copy.
+	IDFloor uint64 `wire:"3" json:",omitempty" since:"v0.5"`
 }
 
 func (*NodeStarted) traits() KindTraits {

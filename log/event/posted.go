@@ -7,7 +7,7 @@ import "parley/log/wire"
 //wiregen:kind 12
 type Posted struct {
 	Endpoint  Endpoint
-	MessageID uint64 // per room, from 1; rises by one, but jumps after PoolRecovered
+	MessageID uint64 // per room, from 1; rises by one, but jumps after an event with an IDFloor
 	Alert     bool   // high importance
 	Unlogged  bool   // chat history is off: the message is delivered and archived, but not kept for reading
 	Text      string // body: plain text, LF line ends

@@ -1604,8 +1604,8 @@ func (s *State) HoldsOf(address event.Principal) []holds.Hold {
 	return s.state.HoldsOf(address)
 }
 
-// IDFloor returns the id above which all new messages are numbered. It is 0 in a pool that was never restored or
-// recovered, and grows with each restore or recovery.
+// IDFloor returns the id above which all new messages are numbered. It starts at 0, and grows with each restore or
+// recovery, and with each start at which a rollback could not be ruled out.
 func (s *State) IDFloor() uint64 {
 	return s.state.IDFloor()
 }
@@ -1832,6 +1832,11 @@ func (s *State) Reaches(group event.Principal, room event.RoomID, user event.Pri
 // the user's time.
 func (s *State) ReadUpTo(r *Room, user event.Principal) uint64 {
 	return s.state.ReadUpTo(r, user)
+}
+
+// RecoveryIDFloor returns the floor of the last restore, recovery or rollback, or 0. It names the pool's history.
+func (s *State) RecoveryIDFloor() uint64 {
+	return s.state.RecoveryIDFloor()
 }
 
 // Remembered returns how many commands are remembered to detect duplicates, and the time of the oldest, 0 if there is

@@ -36,7 +36,9 @@ type botEvent struct {
 }
 
 // cursorAt returns the cursor for an offset. It names the pool's history too, because a restore reuses offsets.
-func cursorAt(st *chat.State, at event.Offset) string { return fmt.Sprintf("%d-%d", st.IDFloor(), at) }
+func cursorAt(st *chat.State, at event.Offset) string {
+	return fmt.Sprintf("%d-%d", st.RecoveryIDFloor(), at)
+}
 
 // parseCursor returns the offset after which the stream of a request begins.
 func (c *call) parseCursor() (event.Offset, error) {
@@ -52,7 +54,7 @@ func (c *call) parseCursor() (event.Offset, error) {
 	if _, err := fmt.Sscanf(cursor, "%d-%d", &idFloor, &at); err != nil || cursor != fmt.Sprintf("%d-%d", idFloor, at) {
 		return 0, chat.Refuse(chat.CodeInvalid, "after=%.60q is not the cursor of an event", cursor)
 	}
-	if idFloor != st.IDFloor() || at > st.Offset() {
+	if idFloor != st.RecoveryIDFloor() || at > st.Offset() {
 		return 0, chat.Refuse(chat.CodeConflict,
 			"this cursor is from another pool, or from before a restore; connect without after")
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"parley/app/internal/backup"
@@ -22,7 +23,7 @@ type auditLog struct{ n *Node }
 // Head implements destination.Log.
 func (l auditLog) Head() (head destination.Position, err error) {
 	s := l.n.views.State()
-	head = destination.Position{Restore: s.RestoreTimeline(), Timeline: s.Timeline(), IDFloor: s.IDFloor(),
+	head = destination.Position{Restore: s.RestoreTimeline(), Timeline: s.Timeline(), IDFloor: s.RecoveryIDFloor(),
 		Offset: uint64(s.Offset())}
 	if head.Pool, head.Domain, err = backup.PoolID(l.n.log); err == nil {
 		head.Chain, err = l.Chain(head.Offset)
@@ -56,6 +57,7 @@ func (l auditLog) CatchUp(ctx context.Context) error {
 // one. A destination that does not answer in time is compared at its next use.
 func (n *Node) compareDestinations(ctx context.Context) error {
 	var looks sync.WaitGroup
+	var bucketIsAway atomic.Bool
 	look := func(compare func() error) {
 		looks.Go(func() {
 			if err := compare(); err != nil && !destination.IsRefused(err) && ctx.Err() == nil {
@@ -71,12 +73,21 @@ func (n *Node) compareDestinations(ctx context.Context) error {
 		look(func() error { return compare(ctx, place) })
 	}
 	for fd := range n.views.State().Feeds() {
-		look(func() error { return n.archives.CompareBucket(ctx, &fd) })
+		look(func() error {
+			err := n.archives.CompareBucket(ctx, &fd)
+			if err != nil && fd.Last.Lock.Bucket != "" && !fd.Removed {
+				bucketIsAway.Store(true)
+			}
+			return err
+		})
 	}
 	look(func() error { return n.compareLastBackup(ctx) })
 	looks.Wait()
 	for {
 		err := n.recordRollback(ctx)
+		if err == nil && (bucketIsAway.Load() || n.uncomparedDestination() != nil) {
+			err = n.skipMessageIDs(ctx)
+		}
 		if !errors.Is(err, chat.ErrUnavailable) || wait.Moment(ctx) != nil {
 			return err
 		}

@@ -4,11 +4,15 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"parley/internal/base/wait"
 	"parley/internal/destination"
+	"parley/internal/version"
 	"parley/log/event"
+	"parley/projections/chat"
 )
 
 // markedPlaces returns the destinations of the present settings whose marks can reveal a rollback.
@@ -56,4 +60,41 @@ func (n *Node) compareLateDestinations(ctx context.Context) {
 			}
 		}
 	}
+}
+
+// skipMessageIDs lets message ids jump, because a destination that is away may later reveal a rollback. The node must
+// not have clients yet.
+func (n *Node) skipMessageIDs(ctx context.Context) error {
+	if n.joinsRunningPool(ctx) {
+		return nil
+	}
+	if !n.views.State().Uses(event.Format05) {
+		n.logger.Warn("a share or bucket is away; if this disk is an old copy, new messages get the ids of lost ones")
+		return nil
+	}
+	out, err := n.agent.Submit(ctx, &chat.StartNode{Version: version.Number, SkipIDsAt: n.raft.Now()})
+	if err != nil {
+		return fmt.Errorf("skip message ids, because a share or bucket is away: %w", err)
+	}
+	n.logger.Warn("a share or bucket is away, so this node cannot rule out that its disk is an old copy; " +
+		"message ids jump as a precaution")
+	return n.views.CatchUp(ctx, out.Offset)
+}
+
+// joinsRunningPool reports whether another node serves clients already, and so has looked for a rollback before.
+func (n *Node) joinsRunningPool(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, destination.AnswerAtStart)
+	defer cancel()
+	var running atomic.Bool
+	var calls sync.WaitGroup
+	for _, m := range n.members.Others() {
+		calls.Go(func() {
+			if status, err := n.nodes.Status(ctx, m, 0); err == nil && status.Ready {
+				running.Store(true)
+				cancel()
+			}
+		})
+	}
+	calls.Wait()
+	return running.Load()
 }

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"maps"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -31,12 +30,13 @@ func TestDeletionWaitsForAShareThatWasAwayAtTheStart(t *testing.T) {
 	x.stop(0)
 	startWithoutShare(0)
 	until(t, "deletion goes on", func() bool { return x.nodes[0].deletion.Check() == nil })
+	if s := x.state(); s.IDFloor() == 0 || s.RecoveryIDFloor() != 0 || s.Timeline() != 0 {
+		t.Errorf("the floors are %d and %d on timeline %d", s.IDFloor(), s.RecoveryIDFloor(), s.Timeline())
+	}
 
 	x.copyDisk()
 	x.talk(20)
 	x.putBack(rand.New(rand.NewPCG(0, 0)))
-	lost := x.ids
-	x.ids = map[uint64]bool{}
 	startWithoutShare(60) // so that the audit log is longer than the marks say
 	until(t, "the rollback is recorded", func() bool {
 		if x.nodes[0].deletion.Check() == nil {
@@ -52,6 +52,5 @@ func TestDeletionWaitsForAShareThatWasAwayAtTheStart(t *testing.T) {
 		}
 	}
 	t.Log(err)
-	maps.Copy(x.ids, lost)
-	x.talk(1) // it fails if an id is still used again
+	x.talk(1) // it fails if an id is used again
 }

@@ -191,6 +191,7 @@ func (m *head) code(c *wire.Coder) {
 	wire.Subs(c, 31, &m.skips, (*skip).code)
 	c.Bool(32, &m.corrected)
 	wire.Int(c, 33, &m.confirmed)
+	wire.Uint(c, 38, &m.startFloor)
 }
 
 func (m *nodeSettings) code(c *wire.Coder) {

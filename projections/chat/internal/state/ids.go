@@ -12,13 +12,16 @@ import (
 // know, so it sets an id floor (event.PoolRecovered), and the next message of each room gets the id after the floor.
 // The ids that a room skips in this way are a gap. A gap is far too wide to walk through: use Room.IDPages.
 
-// IDFloor returns the id above which all new messages are numbered. It is 0 in a pool that was never restored or
-// recovered, and grows with each restore or recovery.
-func (s *State) IDFloor() uint64 { return s.Head.idFloor }
+// IDFloor returns the id above which all new messages are numbered. It starts at 0, and grows with each restore or
+// recovery, and with each start at which a rollback could not be ruled out.
+func (s *State) IDFloor() uint64 { return max(s.Head.idFloor, s.Head.startFloor) }
+
+// RecoveryIDFloor returns the floor of the last restore, recovery or rollback, or 0. It names the pool's history.
+func (s *State) RecoveryIDFloor() uint64 { return s.Head.idFloor }
 
 // NextIDFloor returns the id floor for a restore, a recovery or a rollback at the real time now.
 func (s *State) NextIDFloor(now event.Time) uint64 {
-	return nextIDFloor(s.Head.idFloor, max(s.LogTime(), now+s.Head.ahead), now)
+	return nextIDFloor(s.IDFloor(), max(s.LogTime(), now+s.Head.ahead), now)
 }
 
 // nextIDFloor follows the clock, unless a wrong clock has put the log or the last floor ahead of it. Those two are the
@@ -42,7 +45,7 @@ func nextIDFloor(last uint64, logTime, now event.Time) uint64 {
 }
 
 // LastTakenID returns the highest id that a new message of the room must not get.
-func (s *State) LastTakenID(t *tally) uint64 { return max(t.LastMessage, s.Head.idFloor) }
+func (s *State) LastTakenID(t *tally) uint64 { return max(t.LastMessage, s.IDFloor()) }
 
 // skipToFloor records the gap before the next message of a room, if the room has not passed the floor yet.
 func (t *tally) skipToFloor(floor uint64) {

@@ -24,6 +24,7 @@ func (s *State) nodeStarted(e *event.Envelope, v *event.NodeStarted, save Saver)
 	if n := s.NodeTable.Get(e.Node); n != nil && v.Incarnation <= n.Incarnation {
 		return contradiction("node %s starts incarnation %[3]d after incarnation %[2]d", e.Node, n.Incarnation, v.Incarnation)
 	}
+	s.Head.startFloor = max(s.Head.startFloor, v.IDFloor)
 	s.endSessions(e.Node, e.Offset, save)
 	s.NodeTable.Put(save, &Node{ID: e.Node, Incarnation: v.Incarnation, Alive: true, Version: v.Version, Since: e.Offset})
 	return nil

@@ -197,7 +197,7 @@ func (s *State) ForgetTexts(id event.RoomID) {
 
 func (s *State) room(r *Room) Room {
 	v := *r
-	v.idFloor = s.Head.idFloor
+	v.idFloor = s.IDFloor()
 	if t := s.Tallies.Get(r.ID); t != nil {
 		v.gaps, v.folded = t.gaps, t.folded
 		v.LastNew, v.aside, v.LastImported, v.runs, v.removed = t.lastNew, t.aside, t.Imported, t.runs, t.removed

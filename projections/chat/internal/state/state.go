@@ -99,7 +99,8 @@ type head struct {
 	confirmed event.Time `wire:"33"` // see ConfirmsClock
 
 	Lengthened event.Offset `wire:"17"` // the last event that made the shortest retention of a room longer
-	idFloor    uint64       `wire:"18"` // see IDFloor
+	idFloor    uint64       `wire:"18"` // see RecoveryIDFloor
+	startFloor uint64       `wire:"38"` // the highest NodeStarted.IDFloor
 
 	timeline uint64          `wire:"19"` // see Timeline
 	closed   bool            `wire:"20"` // see Closed

@@ -56,7 +56,7 @@ func (p *Stream) roomOf(st *chat.State, r *chat.Room) view.Room {
 // state returns the first event of the stream.
 func (p *Stream) state(st *chat.State) *Told {
 	listable := st.Listable(p.user)
-	t := &Told{Type: "state", Me: new(view.MeOf(st, p.user)), IDFloor: st.IDFloor()}
+	t := &Told{Type: "state", Me: new(view.MeOf(st, p.user)), IDFloor: st.RecoveryIDFloor()}
 	t.Mentions = p.loadMentions(st, mentions.Query{Listable: listable})
 	t.Followed = p.loadUnreadThreads(st)
 	for _, list := range p.relist(st, p.candidates(listable), false) {

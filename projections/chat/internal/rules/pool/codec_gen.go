@@ -185,4 +185,5 @@ func (m *ShrinkCut) Code(c *wire.Coder) {
 // Code reads or writes the fields in the wire format.
 func (m *StartNode) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Version)
+	wire.Int(c, 2, &m.SkipIDsAt)
 }

@@ -11,6 +11,8 @@ import (
 // StartNode opens a new incarnation of Origin.Node. Result.Epoch is its number.
 type StartNode struct {
 	Version string `wire:"1"`
+	// SkipIDsAt, unless 0, is the time on a node that cannot rule out a rollback. Message ids then jump.
+	SkipIDsAt event.Time `wire:"2"`
 }
 
 // LoseNode ends an incarnation of a node that does not answer.
@@ -44,7 +46,11 @@ func (d Decider) StartNode(c *StartNode) (rules.Decision, error) {
 	if n := d.State.NodeTable.Get(d.Node); n != nil {
 		inc = n.Incarnation + 1
 	}
-	return d.One("", &event.NodeStarted{Incarnation: inc, Version: c.Version}, rules.Result{Epoch: uint64(inc)})
+	started := &event.NodeStarted{Incarnation: inc, Version: c.Version}
+	if c.SkipIDsAt != 0 && d.State.Uses(event.Format05) {
+		started.IDFloor = d.precautionaryIDFloor(c.SkipIDsAt)
+	}
+	return d.One("", started, rules.Result{Epoch: uint64(inc)})
 }
 
 // LoseNode ends an incarnation. It has no effect on one that was lost or replaced before.

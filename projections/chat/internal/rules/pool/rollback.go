@@ -39,3 +39,15 @@ func (d Decider) nextTimeline(above uint64) uint64 {
 	_, _ = random.Write([]byte(d.Env.NewID())) // a hash returns no errors
 	return event.NextTimeline(max(above, d.State.Timeline()), d.Env.At, random.Sum64())
 }
+
+// precautionaryIDFloor returns the floor for a node that cannot rule out a rollback, or 0 if the floor stays.
+func (d Decider) precautionaryIDFloor(now event.Time) uint64 {
+	// After a wrong clock each floor is a long step. A node that keeps restarting must leave ids for restores.
+	const highest = 900_000_000_000_000
+	last, next := d.State.IDFloor(), d.State.NextIDFloor(now)
+	justRaised := event.IDFloorAt(now) <= last && last <= event.IDFloorAt(now+event.Time(time.Minute))
+	if justRaised || next > highest {
+		return 0
+	}
+	return next
+}
