@@ -408,7 +408,7 @@ func (f *Front) remove(d *dialog, cause string) bool {
 	delete(c.dialogs, d.tag)
 	c.mu.Unlock()
 	if d.room != "" && (d.failed.Load() || cause == flow.ClosedUnanswered) {
-		f.gaps.Add(d.gap())
+		f.gaps.Add(f.backend, f.origin(d), d.room)
 	}
 	c.conn.CloseDest(d.dest)
 	f.metrics.dialogsEnded.WithLabelValues(cause).Inc()

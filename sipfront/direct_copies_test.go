@@ -106,8 +106,13 @@ func TestSoftphoneIsToldThatItWasOutOfARoom(t *testing.T) {
 				s.front.CloseAsUnanswered()
 			}
 			eventually(t, "it has left", func() bool { return len(s.ofKind(event.KindParted)) > 0 })
-			phone = s.messenger("alice", "phone", "")
+			atOther := chat.Origin{By: "node:n2", Node: "n2", Trusted: true}
+			if _, err := s.run(atOther, &chat.StartNode{Version: "test"}); err != nil {
+				t.Fatal(err)
+			}
+			phone = s.pool.serve("n2", nil).messenger("alice", "phone", "")
 			phone.expect(address, "This device did not take a message…Write last 20…")
+			eventually(t, "the gap is forgotten", func() bool { return len(s.ofKind(event.KindSettingRemoved)) > 0 })
 			phone.write(address, "last 1")
 			phone.expect(address, "[…] Bob: missed")
 		})

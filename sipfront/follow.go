@@ -93,7 +93,7 @@ func (c *client) comeBack(m *flow.Message, st *chat.State, user event.Principal)
 		}
 		t := &typing{c: c, d: d, room: id}
 		if c.front.ledger.inside(d, id) { // the registration is renewed
-			c.after(t.tellOfGap) // an earlier connection may have ended after this one began
+			c.after(func() { t.tellOfGap(st) }) // an earlier connection may have ended after this one began
 			continue
 		}
 		enter := func(error) {

@@ -312,7 +312,7 @@ func (t *typing) join(done func(error)) {
 			joined := f.ledger.stageOf(h) == inside && s.state.Joined(t.room, t.d.user, t.d.endpoint, f.cfg.Node)
 			if joined && !t.d.deaf {
 				s.subscribe(t.d, t.room)
-				t.tellOfGap()
+				t.tellOfGap(s.state)
 			}
 			done(nil)
 		})
