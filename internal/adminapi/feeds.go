@@ -150,6 +150,7 @@ type FeedStatus struct {
 	HeldFiles        uint64 `json:"held_files,omitempty" doc:"files in the deliveries under legal hold, without proofs"`
 	MissingHeldFiles uint64 `json:"missing_held_files,omitempty" doc:"files and proofs gone before their hold"`
 	HoldsError       string `json:"holds_error,omitempty" doc:"why legal holds do not reach all files in its bucket"`
+	HoldsChecked     string `json:"holds_checked,omitempty" doc:"when held files without a lock were last all checked"`
 	ShortLock        string `json:"short_lock,omitempty" doc:"says that the lock is shorter than a retention"`
 }
 

@@ -3,6 +3,7 @@ package locked
 import (
 	"context"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -136,4 +137,55 @@ func TestLateProofOfAPausedFeedIsHeldWithoutACheck(t *testing.T) {
 		t.Errorf("%+v", status)
 	}
 	p.expectHeld("with both proofs", p.everything()...)
+}
+
+func TestHoldsOfUnlockedFilesDoNotWaitForTheirTurn(t *testing.T) {
+	p := upgradedPool(t, &jsonl.Kind)
+	stillLocked := inBucket + p.deliver().Name
+	for _, folder := range []string{"second", "third"} {
+		p.set("folder="+folder, "lock=1d")
+		p.deliver()
+	}
+	p.hold("A", event.HoldInfo{})
+	h, syncAfter := p.checkingHolder()
+	h.nextCheck = time.Now().AddDate(1, 0, 0) // the turn of no file comes
+	sweepAfter := func(d time.Duration) HoldStatus {
+		syncAfter(d)
+		for range 5 { // without a Rest, a pass ends after each finding
+			p.sync(h)
+		}
+		return h.Status()
+	}
+	sweepAfter(time.Since(p.Now()) + sweepAhead) // the locks count from the real time
+	first := h.SweptAt()
+	if first.IsZero() || p.requests(func() { sweepAfter(sweepEvery / 2) }) != 0 {
+		t.Errorf("after the sweep at %v, the next one must wait", first)
+	}
+	for _, name := range p.everything() {
+		if name == stillLocked || !strings.HasPrefix(name, inBucket) {
+			p.setLegalHold(name, "OFF")
+		}
+	}
+
+	p.refuse(func(*http.Request) bool { return true })
+	sweepAfter(sweepEvery)
+	status := sweepAfter(sweepOverdue + time.Hour)
+	if !strings.Contains(status.Problem, "has not finished") || !h.SweptAt().Equal(first) {
+		t.Errorf("a sweep that fails: %+v, swept at %v", status, h.SweptAt())
+	}
+	p.server.Intercept(nil)
+	status = sweepAfter(time.Minute)
+	if strings.Contains(status.Problem, "has not finished") || !h.SweptAt().After(first) {
+		t.Errorf("a sweep that succeeds: %+v, swept at %v", status, h.SweptAt())
+	}
+	want := slices.DeleteFunc(p.everything(), func(name string) bool { return name == stillLocked })
+	p.expectHeld("after a sweep", want...)
+
+	p.release("A")
+	h.SetIndexUnchecked(true)
+	p.sync(h)
+	p.expectHeld("with an unchecked index", want...)
+	h.SetIndexUnchecked(false)
+	p.sync(h)
+	p.expectHeld("released")
 }

@@ -32,7 +32,8 @@ type Holder struct {
 	// CheckEvery is the time between two batches whose legal holds are read back. 0: none are.
 	CheckEvery time.Duration
 
-	status atomic.Pointer[reported]
+	status  atomic.Pointer[reported]
+	sweptAt atomic.Pointer[time.Time]
 
 	// Only Sync uses the other fields.
 	scope     scope
@@ -49,6 +50,18 @@ type Holder struct {
 	checked    [tracks]event.Offset // the last position that was read back in turn; 0: none yet
 	checkEpoch event.Offset         // of the holds in the last pass, even if it had nothing to do
 	nextCheck  time.Time
+	sweep      sweep
+
+	indexUnchecked bool
+}
+
+// SetIndexUnchecked says before a Sync whether the index of the log is an unchecked copy. While it is, no legal hold is
+// removed. Afterwards the holder forgets what it has learnt from the copy.
+func (h *Holder) SetIndexUnchecked(unchecked bool) {
+	if h.indexUnchecked && !unchecked {
+		h.scope, h.ledger, h.newest, h.revision, h.sweep = scope{}, nil, Delivery{}, 0, sweep{}
+	}
+	h.indexUnchecked = unchecked
 }
 
 // HoldStatus says how far the legal holds have reached the objects of a feed. It is zero if no hold concerns them.
@@ -101,6 +114,9 @@ func (h *Holder) Sync(ctx context.Context) error {
 	}
 	if !h.hadBucket {
 		return nil
+	}
+	if !h.Pool.IsLeader() {
+		h.sweep = sweep{}
 	}
 	h.report()
 	resting := h.epoch == h.passEpoch && h.Archive.Now().Before(h.nextPass)
@@ -226,6 +242,10 @@ func (h *Holder) report() {
 	}
 	if l := h.ledger; l.loss != "" && h.Archive.Now().Sub(l.lostAt.UTC()) < recently {
 		problems = append(problems, l.loss+". The pool sets such holds again; find out who has removed them")
+	}
+	if since := h.sweep.unfinishedSince; !since.IsZero() && h.Archive.Now().Sub(since) > sweepOverdue {
+		problems = append(problems, "the check of the S3 legal holds of files whose lock has ended began at "+
+			since.UTC().Format(time.RFC3339)+", and has not finished")
 	}
 	if status.Missing > 0 {
 		problems = append(problems, fmt.Sprintf("a legal hold covers %s, which its bucket no longer has; "+

@@ -33,6 +33,9 @@ func (h *Holder) pass(ctx context.Context) (failed bool, err error) {
 		if err := p.checkHolds(ctx); err != nil {
 			return p.cause != nil, err
 		}
+		if err := p.sweepUnlocked(ctx); err != nil {
+			return p.cause != nil, err
+		}
 	}
 	h.checkEpoch = h.epoch
 	for t := range tracks {
@@ -45,7 +48,7 @@ func (h *Holder) pass(ctx context.Context) (failed bool, err error) {
 		}
 	}
 	for t := range tracks {
-		if h.MayRelease() != nil {
+		if h.indexUnchecked || h.MayRelease() != nil {
 			break
 		}
 		uncovered, held := h.uncovered(t), h.ledger.tracks[t].held

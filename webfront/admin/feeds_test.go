@@ -109,6 +109,19 @@ func TestFeedsOfOthers(t *testing.T) {
 	}
 }
 
+func TestFeedStatusHasTheLeadersCheckOfHolds(t *testing.T) {
+	const checked = "2027-01-01T06:00:00Z"
+	f := newFixture(t)
+	f.pool.Nodes = []admin.Member{{ID: "n2", HTTPS: "127.0.0.1:2", State: admin.StateLeader}}
+	f.pool.FeedList = []admin.FeedStatus{{Feed: "worm", Owner: "n1", LegalHolds: "set"}}
+	f.api.FeedOps.Remote = func(context.Context, admin.Member) ([]admin.FeedStatus, error) {
+		return []admin.FeedStatus{{Feed: "worm", HoldsChecked: checked}}, nil
+	}
+	if got := want[[]admin.FeedStatus](f, 200, "GET", "/feeds", ""); got[0].HoldsChecked != checked {
+		t.Errorf("%+v", got)
+	}
+}
+
 func TestFeedReplay(t *testing.T) {
 	f := newFixture(t)
 	replays(&f.api.Options)

@@ -1636,6 +1636,9 @@ components:
         held_files:
           description: files in the deliveries under legal hold, without proofs
           type: integer
+        holds_checked:
+          description: when held files without a lock were last all checked
+          type: string
         holds_error:
           description: why legal holds do not reach all files in its bucket
           type: string
@@ -1898,6 +1901,9 @@ components:
         held_files:
           description: files in the deliveries under legal hold, without proofs
           type: integer
+        holds_checked:
+          description: when held files without a lock were last all checked
+          type: string
         holds_error:
           description: why legal holds do not reach all files in its bucket
           type: string

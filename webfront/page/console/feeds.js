@@ -161,6 +161,7 @@ function feed(f) {
       ],
       ["Last lock ends", f.locked_until && lockDate(f.locked_until)],
       ["Legal holds", f.legal_holds && `${holdStates[f.legal_holds]}; ${count(f.held_files ?? 0, "file")} held`],
+      ["Holds checked", f.holds_checked && stamp(f.holds_checked)],
       ["Last version", f.last_version],
       [
         "Waiting",

@@ -173,6 +173,7 @@ func (a *Archives) Status() []adminapi.FeedStatus {
 		holds := a.holdStatus(s.Feed)
 		fs.LegalHolds, fs.HoldsError = holds.State, holds.Problem
 		fs.HeldFiles, fs.MissingHeldFiles = holds.Files, holds.Missing
+		fs.HoldsChecked = a.holdsChecked(s.Feed)
 		fd, ok := a.Pool.State().Feed(s.Feed)
 		fs.ShortLock = locked.ShortLock(a.Pool.State(), &fd)
 		if ok && s.Oldest > a.Now() { // a clock was ahead

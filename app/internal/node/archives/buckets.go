@@ -94,7 +94,7 @@ type sealAttempt struct {
 
 // sealIfStopped makes another attempt if the feed has changed since the last one, or if that has failed a while ago.
 func (a *Archives) sealIfStopped(ctx context.Context, fd *chat.Feed, last sealAttempt) sealAttempt {
-	if !fd.Paused && !fd.Removed || !a.Pool.IsLeader() || a.Views.StateIsCopied() {
+	if !fd.Paused && !fd.Removed || !a.Pool.IsLeader() || a.Views.HasCopies() {
 		return sealAttempt{}
 	}
 	format := a.Pool.State().Format()

@@ -43,6 +43,7 @@ func (a *Archives) KeepHolds(ctx context.Context, mayRelease func() error) {
 func (a *Archives) runHolder(ctx context.Context, h *locked.Holder) {
 	var logged string
 	for ctx.Err() == nil {
+		h.SetIndexUnchecked(a.Views.HasCopies())
 		if err := h.Sync(ctx); err != nil && ctx.Err() == nil {
 			a.Logger.Debug("the legal holds in a bucket are not up to date yet", "feed", h.Feed, "error", err)
 		}
@@ -59,6 +60,15 @@ func (a *Archives) holder(feed string) *locked.Holder {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.holders[feed]
+}
+
+// holdsChecked returns adminapi.FeedStatus.HoldsChecked.
+func (a *Archives) holdsChecked(feed string) string {
+	h := a.holder(feed)
+	if h == nil || h.Status().State == "" || h.SweptAt().IsZero() {
+		return ""
+	}
+	return h.SweptAt().UTC().Format(time.RFC3339)
 }
 
 func (a *Archives) holdStatus(feed string) locked.HoldStatus {

@@ -30,8 +30,10 @@ func (a *Server) FeedList(ctx context.Context) []adminapi.FeedStatus {
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	for _, m := range a.Pool.Members() {
-		owns := slices.ContainsFunc(out, func(f adminapi.FeedStatus) bool { return f.Owner == m.ID })
-		if m.ID == a.Options.Node || m.HTTPS == "" || !owns {
+		knowsMore := slices.ContainsFunc(out, func(f adminapi.FeedStatus) bool {
+			return f.Owner == m.ID || f.LegalHolds != "" && m.State == adminapi.StateLeader
+		})
+		if m.ID == a.Options.Node || m.HTTPS == "" || !knowsMore {
 			continue
 		}
 		wg.Go(func() {
@@ -50,6 +52,13 @@ func (a *Server) FeedList(ctx context.Context) []adminapi.FeedStatus {
 			// A node that is not the owner has no status of the feed.
 			if seen.Feed == f.Feed && seen.Owner == f.Owner && seen.Epoch == f.Epoch && f.Owner != a.Options.Node {
 				out[i] = seen
+			}
+		}
+		for _, list := range owners { // the leader checks the holds, whoever owns the feed
+			for _, seen := range list {
+				if seen.Feed == f.Feed {
+					out[i].HoldsChecked = max(out[i].HoldsChecked, f.HoldsChecked, seen.HoldsChecked)
+				}
 			}
 		}
 	}
