@@ -122,6 +122,8 @@ func (n *Node) adminOptions() admin.Options {
 		Reviews:  n.views.ReviewQueue,
 		Deletion: deletionView{n},
 		Trace:    n.traceSIP, RemoteTrace: n.nodes.Trace,
+
+		AwaitChecked: n.views.AwaitChecked,
 	}
 	if n.cfg.SigningKey != "" { // config.Check has verified that it can be read
 		o.Prover, o.Keys = n.prover, n.prover.Keys

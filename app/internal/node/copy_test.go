@@ -1,14 +1,18 @@
 package node
 
 import (
+	"errors"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"parley/app/internal/apiclient"
 	"parley/app/internal/datadir"
 	"parley/app/internal/node/views"
+	"parley/projections/chat"
 )
 
 // A copied room state is no second opinion. Only a node that has started offers copies, and only to other nodes.
@@ -76,4 +80,34 @@ func TestCopiedStateDeletesNothing(t *testing.T) {
 		}
 		return strings.Contains(err.Error(), "has copied")
 	})
+
+	n, ctx := x.nodes[0], t.Context()
+	until(t, "the node sees that others serve clients", func() bool { return n.joinsRunningPool(ctx) })
+	lobby, _ := n.views.State().RoomByName("Lobby")
+	wantRefusal := func(what string, err error) {
+		t.Helper()
+		if err == nil || !strings.Contains(err.Error(), "copied from another node") {
+			t.Errorf("%s: %v", what, err)
+		}
+	}
+	until(t, "a removal is put to the node's rules", func() bool {
+		decider, head, err := n.agent.Scratch(ctx, n.log.Head())
+		if err != nil { // an event has arrived meanwhile
+			return false
+		}
+		_, _, err = decider.Decide(n.agent.Request(&chat.RemoveRoom{ID: lobby.ID}), head.At+1)
+		wantRefusal("a removal", err)
+		return true
+	})
+	wantRefusal("a proof for a bucket", n.proveDeliveries(ctx, io.Discard, "feed", 1, 1, nil))
+	if err := n.adminOptions().AwaitChecked(ctx, 0); !errors.Is(err, chat.ErrUnavailable) {
+		t.Errorf("the admin API gets: %v", err)
+	}
+	api, err := apiclient.New(apiclient.Options{Dir: x.poolDir()})
+	if err == nil {
+		err = api.Do(ctx, apiclient.Get(nil, "checkpoint"), nil)
+	}
+	if err != nil {
+		t.Errorf("no other node signs a checkpoint: %v", err)
+	}
 }

@@ -38,6 +38,9 @@ func (n *Node) completeHolds() {
 }
 
 func (n *Node) addMissingConversations(ctx context.Context, completer *recipients.HoldCompleter) error {
+	if n.views.HasCopies() { // what looks complete now is looked up again after the check
+		completer = &recipients.HoldCompleter{Finder: completer.Finder}
+	}
 	commands, err := completer.Missing(ctx, n.views.State())
 	for _, command := range commands {
 		_, refused := n.agent.Submit(ctx, command)

@@ -3,6 +3,11 @@ package node
 import (
 	"context"
 	"errors"
+	"io"
+	"time"
+
+	"parley/log/event"
+	"parley/projections/chat"
 )
 
 var errWrongState = errors.New("the room state that this node has copied from another node is wrong; it serves no " +
@@ -50,4 +55,14 @@ func (n *Node) suspendService() {
 	if err := n.closeService(ctx); err != nil {
 		n.logger.Debug("not all sessions of this node's users could be ended", keyError, err)
 	}
+}
+
+// proveDeliveries writes a proof for WORM storage. It cannot be corrected there, so it waits until copies are checked.
+func (n *Node) proveDeliveries(ctx context.Context, w io.Writer, feed string, first, last event.Offset,
+	before *chat.State,
+) error {
+	if err := n.views.AwaitChecked(ctx, time.Minute); err != nil {
+		return err
+	}
+	return n.prover.Zip(ctx, w, feed, first, last, before)
 }

@@ -1,6 +1,7 @@
 package duties
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -28,6 +29,8 @@ type decider struct {
 	knownRebuilds uint64        // when state was cloned
 	// wasWrong reports whether rooms is known to have been wrong after so many rebuilds. nil: never.
 	wasWrong func(rebuilds uint64) bool
+	// isCopied reports whether rooms is an unchecked copy of another node's state. nil: never.
+	isCopied func() bool
 
 	// recent has the last events that state has folded, while state waits to be replaced.
 	recent []event.Envelope
@@ -50,6 +53,21 @@ func (d *decider) awaitRecovery(events []event.Draft) error {
 	}
 	d.recovery = nil
 	return nil
+}
+
+// awaitCheckedState refuses to delete by a copied room state, which may lack a legal hold.
+func (d *decider) awaitCheckedState(events []event.Draft) error {
+	if d.isCopied == nil || !d.isCopied() || !slices.ContainsFunc(events, erasesInRoom) {
+		return nil
+	}
+	return chat.Refuse(chat.CodeUnavailable, "the leader deletes nothing until it has checked the room state that "+
+		"it has copied from another node: try again later, or make another node the leader")
+}
+
+// erasesInRoom leaves out the texts of ended approvals and old keys, which must not delay a change of access.
+func erasesInRoom(e event.Draft) bool {
+	kind := e.Event.Kind()
+	return kind.Traits().Erases == event.Yes && e.Room != "" || kind == event.KindRoomRemoved
 }
 
 func takesMessageID(e event.Draft) bool {
@@ -80,7 +98,7 @@ func (d *decider) Decide(r chat.Request, at event.Time) ([]event.Draft, chat.Res
 	if charged {
 		d.rates.SpendOnMatching(&r.Origin, matchingSince, uptime())
 	}
-	if err := d.awaitRecovery(dec.Events); err != nil {
+	if err := cmp.Or(d.awaitRecovery(dec.Events), d.awaitCheckedState(dec.Events)); err != nil {
 		return nil, chat.Result{}, err
 	}
 	if !charged && d.state.Uses(event.Format03) { // earlier nodes would pass the refusal on as an internal error
@@ -164,7 +182,7 @@ func (a *Agent) Scratch(
 	}
 	limiter := rates.New(rates.Limits{Posts: l.PostsPerMinute, Reads: l.ReadsPerMinute, Changes: l.ChangesPerMinute})
 	d := &decider{state: s, rates: limiter, rooms: v.Rooms.Rows, since: s.Offset(), recovery: a.Raft.Recovery,
-		rebuilds: v.StateRebuilds, knownRebuilds: rebuilds, wasWrong: v.StateWasWrong,
+		rebuilds: v.StateRebuilds, knownRebuilds: rebuilds, wasWrong: v.StateWasWrong, isCopied: v.StateIsCopied,
 		node: a.Node(), leapt: func(leap string) { a.unrecordedLeap.Store(&leap) }}
 	return d, sequencer.Head{Offset: head.Offset, Chain: head.Chain, At: head.At}, nil
 }

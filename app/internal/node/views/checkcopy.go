@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"parley/internal/base/durable"
 	"parley/internal/base/wait"
@@ -65,6 +66,24 @@ func (v *Views) CheckedSnapshot(ctx context.Context, at event.Offset) (*chat.Sta
 
 // HasCopies reports whether any projection or snapshot still rests on the word of another node.
 func (v *Views) HasCopies() bool { return v.StateIsCopied() || len(v.borrowedProjections()) > 0 }
+
+// AwaitChecked returns nil once nothing rests on the word of another node, and a refusal if that takes longer than
+// patience. Meanwhile the check runs at full speed.
+func (v *Views) AwaitChecked(ctx context.Context, patience time.Duration) error {
+	if !v.HasCopies() {
+		return nil
+	}
+	defer v.replacing.Raise()()
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for v.HasCopies() {
+		if v.CopiesProblem() != nil || wait.Moment(ctx) != nil {
+			return chat.Refuse(chat.CodeUnavailable, "this node has not yet checked the projections that it has "+
+				"copied from another node: use another node, or try again later")
+		}
+	}
+	return nil
+}
 
 // CopiesProblem returns why the last attempt to check and replace the copies has failed, or nil.
 func (v *Views) CopiesProblem() error {
@@ -159,10 +178,10 @@ func (v *Views) checkCopiedState(ctx context.Context) error {
 
 // deriveState applies the log to an empty state until that has reached the present room state, and returns both. It
 // replaces each snapshot on its way, because snapshots are copied with the room state. It takes at most a quarter of
-// one processor.
+// one processor, unless somebody waits.
 func (v *Views) deriveState(ctx context.Context) (own, present *chat.State, err error) {
 	defer v.steps.end(stateCheck)
-	pace := wait.NewGentlePace(ctx.Done(), nil)
+	pace := wait.NewGentlePace(ctx.Done(), &v.replacing)
 	own = chat.NewState()
 	var run []event.Envelope
 	for present = v.State(); own.Offset() < present.Offset(); {

@@ -29,6 +29,9 @@ func (a *Server) resolve(ctx context.Context, names []string) error {
 	if len(names) == 0 {
 		return nil
 	}
+	if err := a.awaitChecked(ctx, checkedWithin); err != nil { // unresolved, a hold keeps more
+		return err
+	}
 	done, err := a.AwaitReplaySlot(ctx)
 	if err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net/http"
+	"time"
 
 	"parley/internal/access/lockout"
 	"parley/internal/access/signins"
@@ -127,6 +128,9 @@ type Options struct {
 	// Current reports whether State has everything that was committed when this node started. Before that the API only
 	// returns the node's own status, and only to credentials of the configuration and to nodes. nil: always.
 	Current func() bool
+	// AwaitChecked fails if, after patience, the node still uses projections that it has copied from another node and
+	// not checked. nil: it never does.
+	AwaitChecked func(ctx context.Context, patience time.Duration) error
 	// Keys has the keys that sign checkpoints; nil: this node has none.
 	Keys KeyRing
 	// RemoteKeys asks another node for its keys; see Nodes. nil: other nodes are not asked.

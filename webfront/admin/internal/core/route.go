@@ -176,6 +176,9 @@ func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 			return chat.Refuse(chat.CodeNotFound, "wrong pool: this is the pool %s, not %s", s.Domain(), p)
 		}
 	}
+	if err := a.guardCopies(&rt, w, r); err != nil {
+		return err
+	}
 	if err := a.wait(&rt, r); err != nil {
 		return err
 	}
