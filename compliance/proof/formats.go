@@ -4,7 +4,7 @@ import "parley/compliance/proof/contents"
 
 // needsVerifier05 reports whether a case has something that verifiers of version 0.4 cannot check.
 func (p *Proof) needsVerifier05() bool {
-	if len(p.Case.Withheld) > 0 || p.Case.FilesElsewhere != 0 || p.Case.HasReceived() {
+	if len(p.Case.Withheld) > 0 || p.Case.FilesElsewhere != 0 || p.Case.HasReceived() || len(p.Case.Restored) > 0 {
 		return true
 	}
 	if settings := p.settings(); contents.NamesRecipients(&settings) {

@@ -78,7 +78,9 @@ type paging struct {
 // newPaging returns the page of a case, in the format that the case names.
 func newPaging(about *Case, scene *contents.Scene) *paging {
 	if about.Page != PageFormat {
-		return &paging{Book: page.NewWithAuthors(about.Page, about.Authors), scene: scene.Room}
+		book := page.NewWithAuthors(about.Page, about.Authors)
+		book.Restored = about.Restored
+		return &paging{Book: book, scene: scene.Room}
 	}
 	return &paging{Book: page.New(), scene: scene.Room}
 }

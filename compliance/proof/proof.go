@@ -144,6 +144,9 @@ type Case struct {
 	// ImportedDirect has the rooms with imported direct messages that have files in the format RSMF, ascending. Only
 	// the pool's signature vouches for it.
 	ImportedDirect []event.RoomID `json:"imported_direct,omitempty"`
+	// Restored has the events that created a removed room of the case again, ascending. The page and the format RSMF
+	// begin another conversation at each. Only the pool's signature vouches for it.
+	Restored map[event.RoomID][]event.Offset `json:"restored,omitempty"`
 
 	Custodians
 }

@@ -142,6 +142,7 @@ type writing struct {
 	names   pageNames
 
 	elsewhere map[event.FileID]bool // files of other rooms that selected messages link to
+	restored  contents.Restorations // the proof names only the rooms with selected events
 }
 
 // Write writes all files of the case.
@@ -217,6 +218,9 @@ func (w *writing) sign(made *proof.Proof, keys *proof.Keys) error {
 func (w *writing) files(ctx context.Context, end event.Offset, visit func(compliance.Cut, *event.Envelope) error) (*compliance.Needed, error) {
 	adapter, first, size := w.Adapter, w.Asked().First, event.Offset(w.Size)
 	w.NoRecipients = !contents.NamesRecipients(&w.Settings)
+	if err := w.findRestored(ctx); err != nil {
+		return nil, err
+	}
 	if w.Settings.Adapter == rsmf.Name {
 		adapter = func(compliance.FS) (compliance.Adapter, error) { return w.rsmfAdapter(ctx), nil }
 		w.OnePart = true
@@ -235,6 +239,9 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 		}
 		return nil
 	}, func(cut compliance.Cut, e event.Envelope) error {
+		if creations := w.restored[e.Room]; creations != nil {
+			w.about.Restored[e.Room] = creations
+		}
 		if contents.Unshown(w.Settings.Adapter, &e) {
 			w.Unshown.Add(e.Kind())
 		}
@@ -263,7 +270,7 @@ func (w *writing) rsmfAdapter(ctx context.Context) compliance.Adapter {
 	}
 	return &rsmf.Adapter{Create: func(name string) io.WriteCloser { return w.file(name) }, Limits: w.RSMFLimits,
 		Files: w.Files, Attach: contents.Attaches(&w.Settings), Custodians: w.People, During: w.During,
-		Roster: w.recipients.roster, FindImportedDirect: findImportedDirect}
+		Roster: w.recipients.roster, FindImportedDirect: findImportedDirect, Restored: w.restored}
 }
 
 // contents writes the file that a selected event uploads, or those of its room that it links to. Somebody else may have uploaded

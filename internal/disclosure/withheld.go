@@ -23,7 +23,8 @@ func (w *writing) describeOmissions() {
 			}
 		}
 	}
-	if w.Page != "" && (len(w.Withheld) > 0 || w.about.FilesElsewhere > 0 || hasPlaceholders || w.Index != nil) {
+	namesRooms := len(w.Withheld)+len(w.about.Restored) > 0
+	if w.Page != "" && (namesRooms || w.about.FilesElsewhere > 0 || hasPlaceholders || w.Index != nil) {
 		w.about.Page = proof.PageFormat3
 	}
 }

@@ -22,6 +22,7 @@ type record struct {
 	by    *participant
 	files []compliance.Attachment // nil if the export has no attachments
 
+	parent   uint64                           // the message that it answers
 	reactors map[event.Principal]*participant // of an imported message
 	readers  []*participant                   // custodians who have read it without being recipients
 }
@@ -50,10 +51,12 @@ func (d *day) add(r *record) {
 	if e.ID == "" {
 		return
 	}
-	message, _ := event.MessageOf(r.event)
-	if e.thread = message.ReplyTo; d.byID[e.thread] != nil { // a reply to a reply is in the same thread
-		parent := d.byID[e.thread]
+	e.thread = r.parent
+	if parent := d.byID[r.parent]; parent != nil { // a reply to a reply is in the same thread
 		e.thread = cmp.Or(parent.thread, parent.number())
+	}
+	if e.thread == r.MessageID { // imported messages answer each other
+		e.thread = 0
 	}
 	if d.byID == nil {
 		d.byID = map[uint64]*entry{}

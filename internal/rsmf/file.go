@@ -37,6 +37,9 @@ type file struct {
 
 func (f *file) stem() string {
 	stem := fmt.Sprintf("%s-%s-%s", compliance.CaseFeed, f.key.room, f.key.date)
+	if f.key.restorations > 0 {
+		stem += fmt.Sprintf("-restored%d", f.key.restorations)
+	}
 	if f.parts > 1 {
 		stem += fmt.Sprintf(".%04d", f.part)
 	}

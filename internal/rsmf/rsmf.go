@@ -55,6 +55,8 @@ type Adapter struct {
 	During     event.Tenures
 	Roster     *Roster
 	Limits     Limits
+	// Restored has the events that created removed rooms again, ascending.
+	Restored map[event.RoomID][]event.Offset
 	// FindImportedDirect, unless nil, is called once with the rooms of the cut, ascending. Its result reports whether
 	// one of them has imported direct messages, and is asked only about rooms that get a file.
 	FindImportedDirect func([]event.RoomID) (func(event.RoomID) bool, error)
@@ -94,7 +96,7 @@ func (a *Adapter) Deliver(
 	if err != nil {
 		return compliance.Receipt{}, err
 	}
-	x := &export{Adapter: a, cut: cut, run: run, router: newRouter(), compressor: compressor,
+	x := &export{Adapter: a, cut: cut, run: run, router: newRouter(a.Restored), compressor: compressor,
 		days: regroup.New[dayKey, day](cmp.Or(a.Limits.Memory, maxMemory))}
 	rooms, err := x.measure(ctx)
 	if err == nil && a.FindImportedDirect != nil {
@@ -170,10 +172,10 @@ func (x *export) measure(ctx context.Context) ([]event.RoomID, error) {
 		for i := range acts {
 			weight += actWeight + len(acts[i].Text) + 2*len(acts[i].RTF)
 		}
-		for _, key := range x.router.amended(e) {
+		for _, key := range slices.Concat(x.router.amended(e), x.router.replying(e)) {
 			x.days.Measure(key, uint64(e.Offset), weight)
 		}
-		own := dayOf(e)
+		own := x.router.dayOf(e)
 		if lastDay[e.Room] != own && isAddressed(&acts[0]) {
 			lastDay[e.Room] = own
 			weight += personWeight * len(x.cut.Recipients(e).Audience)
@@ -211,7 +213,8 @@ func (x *export) collect(ctx context.Context) error {
 
 // add gives an act to those of its days that are being collected.
 func (x *export) add(ctx context.Context, e *event.Envelope, act *render.Act) error {
-	own, amended, replying := x.days.Open(dayOf(e)), x.open(x.router.amended(e)), x.open(x.router.replying(e))
+	own := x.days.Open(x.router.dayOf(e))
+	amended, replying := x.open(x.router.amended(e)), x.open(x.router.replying(e))
 	if own == nil && len(amended)+len(replying) == 0 {
 		return nil
 	}
@@ -252,6 +255,7 @@ func (x *export) add(ctx context.Context, e *event.Envelope, act *render.Act) er
 // newRecord returns an act of the present event with its people.
 func (x *export) newRecord(e *event.Envelope, act *render.Act) *record {
 	r := &record{Act: act, event: e, time: timeOf(e), reactors: map[event.Principal]*participant{}}
+	r.parent = x.router.parentOf(e)
 	r.by = x.participant(x.Roster.Author(x.cut, e), r.time)
 	for _, reactor := range x.Roster.Reactors(x.cut, e) {
 		r.reactors[reactor.Principal] = x.participant(reactor, r.time)

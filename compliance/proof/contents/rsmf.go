@@ -41,19 +41,44 @@ type DayCheck struct {
 	before   int                       // days that were pending when the present reading began
 	firstDay map[roomMessage]roomDay   // of a correction: the day of its first version, if that is another one
 	repliers map[roomMessage][]roomDay // of a message: the days with replies to it, unless it is surely of that day
-	recent   map[event.RoomID]recentMessages
+	recent   map[rsmfRoom]recentMessages
+
+	restored Restorations
+	awaited  map[sourceMessage][]roomDay // the days with replies that were imported before a message
+	arrived  map[sourceMessage]uint64    // the id that such a message has got
 
 	importedDirect []event.RoomID // ascending
 	differences    []Difference
 }
 
+// Restorations has the events that created removed rooms again under their ids, ascending.
+type Restorations map[event.RoomID][]event.Offset
+
+// Count returns how often a room was restored up to an event. Its message ids begin again each time.
+func (r Restorations) Count(room event.RoomID, upTo event.Offset) int {
+	count, _ := slices.BinarySearch(r[room], upTo+1)
+	return count
+}
+
+// rsmfRoom is a room from one creation to its removal.
+type rsmfRoom struct {
+	room         event.RoomID
+	restorations int
+}
+
+// sourceMessage names an imported message as its file does.
+type sourceMessage struct {
+	room rsmfRoom
+	name event.Answered
+}
+
 type roomDay struct {
-	room event.RoomID
+	rsmfRoom
 	date string
 }
 
 type roomMessage struct {
-	room event.RoomID
+	room rsmfRoom
 	id   uint64
 }
 
@@ -65,18 +90,22 @@ type recentMessages struct {
 
 // NewDayCheck returns a check for the files of a case, without their lists. importedDirect has the rooms that count
 // as direct conversations although they were not created as such, ascending.
-func NewDayCheck(dir fs.FS, names []string, importedDirect []event.RoomID) *DayCheck {
+func NewDayCheck(dir fs.FS, names []string, importedDirect []event.RoomID, restored Restorations) *DayCheck {
 	return &DayCheck{dir: dir, unseen: set(names), days: regroup.New[roomDay, rsmfDay](daysBudget),
 		firstDay: map[roomMessage]roomDay{}, repliers: map[roomMessage][]roomDay{},
-		recent: map[event.RoomID]recentMessages{}, importedDirect: importedDirect}
+		recent: map[rsmfRoom]recentMessages{}, importedDirect: importedDirect, restored: restored,
+		awaited: map[sourceMessage][]roomDay{}, arrived: map[sourceMessage]uint64{}}
 }
 
-func dayIn(room event.RoomID, t event.Time) roomDay {
-	return roomDay{cmp.Or(room, event.ProfilesID), t.UTC().Format(time.DateOnly)}
+func dayIn(room rsmfRoom, t event.Time) roomDay { return roomDay{room, t.UTC().Format(time.DateOnly)} }
+
+func (k *DayCheck) roomOf(a *act) rsmfRoom {
+	return rsmfRoom{cmp.Or(a.room, event.ProfilesID), k.restored.Count(a.room, a.event.Offset)}
 }
 
 // targets returns the days of the messages that an act changes, except for its own day.
 func (k *DayCheck) targets(a *act) []roomDay {
+	room := k.roomOf(a)
 	posted := map[uint64]event.Time{}
 	switch v := a.event.Event.(type) {
 	case *event.Reacted:
@@ -91,42 +120,73 @@ func (k *DayCheck) targets(a *act) []roomDay {
 	}
 	days := map[roomDay]bool{}
 	for id, at := range posted {
-		if first, known := k.firstDay[roomMessage{a.room, id}]; known {
+		if first, known := k.firstDay[roomMessage{room, id}]; known {
 			days[first] = true
 		} else {
-			days[dayIn(a.room, at)] = true
+			days[dayIn(room, at)] = true
 		}
 	}
-	delete(days, dayIn(a.room, a.said()))
+	delete(days, dayIn(room, a.said()))
 	return slices.Collect(maps.Keys(days))
 }
 
 // Measure takes the next selected event during the first reading. Call it before the scene follows the event.
 func (k *DayCheck) Measure(c *Cut, e *event.Head) error {
 	for _, a := range c.acts(e) {
-		own, weight := dayIn(a.room, a.said()), 1000+len(a.text)+2*len(a.rtf)
+		room := k.roomOf(&a)
+		own, weight := dayIn(room, a.said()), 1000+len(a.text)+2*len(a.rtf)
 		for _, day := range k.targets(&a) {
 			k.days.Measure(day, uint64(e.Offset), weight)
 			if a.what == chat {
-				k.firstDay[roomMessage{a.room, a.id}] = day
+				k.firstDay[roomMessage{room, a.id}] = day
 			}
 		}
-		if a.what == chat && k.recent[a.room].date != own.date {
-			k.recent[a.room] = recentMessages{own.date, map[uint64]bool{}}
+		if a.what == chat && k.recent[room].date != own.date {
+			k.recent[room] = recentMessages{own.date, map[uint64]bool{}}
 			weight += 300 * len(c.Recipients.Audience)
 		}
 		k.days.Measure(own, uint64(e.Offset), weight)
 		if a.what != chat {
 			continue
 		}
-		k.recent[a.room].ids[a.id] = true
+		k.recent[room].ids[a.id] = true
 		message, _ := event.MessageOf(&e.Envelope)
-		parent := roomMessage{a.room, message.ReplyTo}
-		if parent.id != 0 && !k.recent[a.room].ids[parent.id] && !slices.Contains(k.repliers[parent], own) {
+		parent := roomMessage{room, message.ReplyTo}
+		if parent.id != 0 && !k.recent[room].ids[parent.id] && !slices.Contains(k.repliers[parent], own) {
 			k.repliers[parent] = append(k.repliers[parent], own)
+		}
+		if imported, ok := e.Event.(*event.MessageImported); ok {
+			k.linkEarlyReplies(imported, own)
+			for _, day := range k.repliers[roomMessage{room, a.id}] {
+				k.days.Measure(day, uint64(e.Offset), weight)
+			}
 		}
 	}
 	return nil
+}
+
+// linkEarlyReplies follows replies that are imported before the messages that they answer.
+func (k *DayCheck) linkEarlyReplies(m *event.MessageImported, day roomDay) {
+	name := sourceMessage{day.rsmfRoom, event.Answered{MessageID: cmp.Or(m.SourceID, m.MessageID), At: m.PostedAt}}
+	if days := k.awaited[name]; days != nil && k.arrived[name] == 0 {
+		k.arrived[name], k.repliers[roomMessage{day.rsmfRoom, m.MessageID}] = m.MessageID, days
+		delete(k.awaited, name)
+	}
+	parent := sourceMessage{day.rsmfRoom, m.Answers}
+	if m.Answers.MessageID != 0 && !slices.Contains(k.awaited[parent], day) {
+		k.awaited[parent] = append(k.awaited[parent], day)
+	}
+}
+
+// parentOf returns the id of the message that an act answers, or 0.
+func (k *DayCheck) parentOf(a *act) uint64 {
+	message, _ := event.MessageOf(&a.event.Envelope)
+	if imported, ok := a.event.Event.(*event.MessageImported); ok && message.ReplyTo == 0 {
+		if late := k.arrived[sourceMessage{k.roomOf(a), imported.Answers}]; late > a.id {
+			return late
+		}
+	}
+	return message.ReplyTo
 }
 
 // Again reports whether Add needs the events another time.
@@ -143,20 +203,22 @@ func (k *DayCheck) Again() (bool, error) {
 // Add takes the next selected event during a later reading, and compares the days that end with it.
 func (k *DayCheck) Add(c *Cut, e *event.Head) error {
 	for _, a := range c.acts(e) {
+		room := k.roomOf(&a)
 		x := newRSMFAct(c, &a)
+		x.parent = k.parentOf(&a)
 		for _, key := range k.targets(&a) {
 			if day := k.days.Open(key); day != nil {
 				day.apply(x)
 			}
 		}
 		if a.what == chat {
-			for _, key := range k.repliers[roomMessage{a.room, a.id}] {
+			for _, key := range k.repliers[roomMessage{room, a.id}] {
 				if day := k.days.Open(key); day != nil {
 					day.keepParent(x)
 				}
 			}
 		}
-		if day := k.days.Open(dayIn(a.room, a.said())); day != nil {
+		if day := k.days.Open(dayIn(room, a.said())); day != nil {
 			day.add(c, x)
 		}
 	}
@@ -183,6 +245,9 @@ func (k *DayCheck) differ(name, format string, args ...any) {
 // claim returns the names of the files of a day: one, or numbered parts.
 func (k *DayCheck) claim(key roomDay) (names []string) {
 	stem := fmt.Sprintf("case-%s-%s", key.room, key.date)
+	if key.restorations > 0 {
+		stem += fmt.Sprint("-restored", key.restorations)
+	}
 	for {
 		part := fmt.Sprintf("%s.%04d.rsmf", stem, len(names)+1)
 		if !k.unseen[part] {

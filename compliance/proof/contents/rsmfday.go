@@ -50,6 +50,7 @@ func (c *Cut) vouched(p Recipient, at event.Time) rsmfPerson {
 type rsmfAct struct {
 	*act
 	author rsmfPerson
+	parent uint64 // the message that it answers
 	notes  []note
 	linked []LinkedFile // for each of files, or none
 
@@ -268,10 +269,12 @@ func (d *rsmfDay) add(c *Cut, x *rsmfAct) {
 	if !e.isMessage {
 		return
 	}
-	message, _ := event.MessageOf(&x.event.Envelope)
-	e.parent = message.ReplyTo
-	if answered := d.versions[message.ReplyTo]; answered != nil {
+	e.parent = x.parent
+	if answered := d.versions[x.parent]; answered != nil {
 		e.parent = cmp.Or(answered.parent, answered.id)
+	}
+	if e.parent == e.id { // imported messages answer each other
+		e.parent = 0
 	}
 	for _, id := range []uint64{x.id, x.replaces.MessageID, x.replaces.First} {
 		if id != 0 {

@@ -32,7 +32,10 @@ const (
 // whose content the case has, Begin, Add for each event, and End. It keeps the entries of unfinished pages, and some words about each
 // room, person, file and correction.
 type Book struct {
-	rooms    map[event.RoomID]*room
+	// Restored separates the rooms that have had one id. Set it before Learn.
+	Restored contents.Restorations
+
+	rooms    map[roomKey]*room
 	order    []*room // by name; what happened in no room is last
 	people   map[event.Principal]*author
 	messages int
@@ -44,17 +47,23 @@ type Book struct {
 	taken    namesakes
 	held     int
 
-	format    string
-	authors   []event.Tenures           // of Format2
-	authorsAt map[event.Principal][]int // indexes in authors
+	format     string
+	authors    []event.Tenures           // of Format2
+	authorsAt  map[event.Principal][]int // indexes in authors
+	entryNames map[event.RoomID]string   // of Format2: the last name that a room had after an entry
 
 	nameOf func(event.RoomID) string
 	put    func(name string, b []byte) error
 }
 
+type roomKey struct {
+	id           event.RoomID
+	restorations int
+}
+
 // room is a conversation.
 type room struct {
-	id       event.RoomID
+	roomKey
 	name     string
 	number   int
 	left     int // entries to come
@@ -64,8 +73,6 @@ type room struct {
 	pages    []span
 	entries  []entry // of the unfinished page
 	weight   int
-
-	entryName string // in Format2: the last name that it had after an entry
 }
 
 // version is a correction or a withdrawal.
@@ -94,8 +101,9 @@ type entry struct {
 
 // New returns a book without events.
 func New() *Book {
-	return &Book{format: Format, rooms: map[event.RoomID]*room{}, people: map[event.Principal]*author{},
-		names: map[event.FileID]string{}, files: map[event.FileID]*file{}, taken: namesakes{}}
+	return &Book{format: Format, rooms: map[roomKey]*room{}, people: map[event.Principal]*author{},
+		names: map[event.FileID]string{}, files: map[event.FileID]*file{}, taken: namesakes{},
+		entryNames: map[event.RoomID]string{}}
 }
 
 // shown reports whether the page has an entry. What nodes do outside of rooms is only in the records.
@@ -118,10 +126,11 @@ func (b *Book) Learn(e *event.Head, entries []contents.Entry) {
 		if !shown(&x) {
 			continue
 		}
-		r := b.rooms[x.Room]
+		key := roomKey{x.Room, b.Restored.Count(x.Room, e.Offset)}
+		r := b.rooms[key]
 		if r == nil {
-			r = &room{id: x.Room, newer: map[uint64]version{}, places: map[uint64]int{}}
-			b.rooms[x.Room] = r
+			r = &room{roomKey: key, newer: map[uint64]version{}, places: map[uint64]int{}}
+			b.rooms[key] = r
 		}
 		if r.left++; x.About != 0 {
 			r.places[x.About] = 0
@@ -162,8 +171,11 @@ func (b *Book) learnMessage(r *room, x *contents.Entry, m *event.ChatMessage, fi
 // Begin ends the learning. nameOf returns the last name of a room, or "". put gets each page when it is complete.
 func (b *Book) Begin(nameOf func(event.RoomID) string, put func(name string, b []byte) error) {
 	b.nameOf, b.put = nameOf, put
-	for id, r := range b.rooms {
-		r.name = b.roomName(id)
+	for _, r := range b.rooms {
+		r.name = b.roomName(r.id)
+		if r.restorations > 0 {
+			r.name += fmt.Sprintf(" (restored by event %d)", b.Restored[r.id][r.restorations-1])
+		}
 	}
 	b.order = slices.SortedFunc(maps.Values(b.rooms), func(x, y *room) int {
 		if x.id == "" || y.id == "" {
@@ -180,16 +192,13 @@ func (b *Book) roomName(id event.RoomID) string {
 	if id == "" {
 		return "Outside of rooms"
 	}
-	if r := b.rooms[id]; r != nil {
-		return cmp.Or(b.nameOf(id), r.entryName, string(id))
-	}
-	return cmp.Or(b.nameOf(id), string(id))
+	return cmp.Or(b.nameOf(id), b.entryNames[id], string(id))
 }
 
 // Add draws a selected event with its entries. removal is the event that erased its text, or nil.
 func (b *Book) Add(e *event.Head, entries []contents.Entry, removal *event.Head) error {
 	for _, one := range entries {
-		r := b.rooms[one.Room]
+		r := b.rooms[roomKey{one.Room, b.Restored.Count(one.Room, e.Offset)}]
 		if !shown(&one) || r == nil {
 			continue
 		}

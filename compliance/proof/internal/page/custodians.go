@@ -42,8 +42,8 @@ func NewWithAuthors(format string, authors []event.Tenures) *Book {
 
 // LearnName notes the name that a room has after one of its entries. The name is empty if it is not known.
 func (b *Book) LearnName(id event.RoomID, name string) {
-	if r := b.rooms[id]; r != nil && name != "" && b.format != Format {
-		r.entryName = name
+	if name != "" && b.format != Format {
+		b.entryNames[id] = name
 	}
 }
 
