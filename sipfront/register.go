@@ -46,6 +46,7 @@ func (c *client) register(m *flow.Message, req *sip.Request) {
 	now := time.Now()
 	left := c.bind(wanted, now)
 	if expires == 0 && (left == 0 || len(wanted) == 0) {
+		c.conn.AllowIdleUntil(now)
 		c.signOff(event.PartBye)
 		c.respond(m, 200, "OK", "Expires: 0\r\n")
 		return
@@ -71,6 +72,7 @@ func (c *client) register(m *flow.Message, req *sip.Request) {
 	c.in.sipe.Store(isSipe(m))
 	c.aimAll(m)
 	if len(wanted) > 0 && ordinary(m) { // without a contact it is only a query
+		c.conn.AllowIdleUntil(until) // a softphone may send nothing until it registers again
 		c.comeBack(m, st, user)
 	}
 	if len(wanted) > 0 {

@@ -62,6 +62,7 @@ type Conn struct {
 	lastRead  atomic.Int64 // Unix nanoseconds
 	halfSince atomic.Int64 // Unix nanoseconds since a message has been incomplete; 0: none is
 	probed    atomic.Int64 // Unix nanoseconds of the last call of Probed
+	idleUntil atomic.Int64 // Unix nanoseconds; see AllowIdleUntil
 	known     atomic.Bool  // the application knows the user
 	shared    atomic.Bool  // Carry was called
 	signer    atomic.Pointer[Signer]
@@ -123,6 +124,16 @@ func (c *Conn) Known() {
 
 // Probed starts the time limit for signing in anew, for a peer that only asks whether the server is there.
 func (c *Conn) Probed() { c.probed.Store(time.Now().UnixNano()) }
+
+// AllowIdleUntil lifts Limits.Idle until the given time, for a peer that need not send keep-alives. It has no effect
+// over UDP.
+func (c *Conn) AllowIdleUntil(until time.Time) { c.idleUntil.Store(until.UnixNano()) }
+
+// mayIdle reports whether the peer may stay silent. The keep-alives of TCP still notice when it is gone.
+func (c *Conn) mayIdle(now time.Time) bool {
+	isProxy := c.shared.Load() && c.known.Load() // a proxy passes no keep-alives on
+	return c.tcp != nil && (isProxy || now.UnixNano() < c.idleUntil.Load())
+}
 
 // Carry says that the connection is shared, and sets the number of its users. The limits of the queue are multiplied by it.
 // What one of them does never closes the connection: a message that is too large is passed over, and a dialog that is too

@@ -267,7 +267,7 @@ func (c *Conn) overdue(now time.Time, l *Limits) string {
 	half := c.halfSince.Load()
 	switch {
 	case c.Stalled(now): // the peer may have sent more
-	case nanos-c.lastRead.Load() > int64(l.Idle) && !(c.tcp != nil && c.shared.Load() && c.known.Load()): // a proxy passes no keep-alives on
+	case nanos-c.lastRead.Load() > int64(l.Idle) && !c.mayIdle(now):
 		return ClosedIdle
 	case half != 0 && nanos-half > int64(l.Half):
 		return ClosedHalf
