@@ -150,7 +150,7 @@ func (c *CategoryChange) apply(s *chat.State, i event.CategoryInfo) (event.Categ
 	} {
 		list, err := l.from.principals(s, *l.to)
 		if err != nil {
-			return i, inField(l.field, err)
+			return i, InField(l.field, err)
 		}
 		*l.to = list
 	}

@@ -87,14 +87,14 @@ func Groups() *Resource[directory.Group, Group, GroupChange, *GroupChange] {
 		},
 		Make: func(s *chat.State, c *GroupChange) (chat.Command, error) {
 			if c.Name == nil {
-				return nil, chat.Refuse(chat.CodeInvalid, "a new group needs a name")
+				return nil, chat.Refuse(chat.CodeInvalid, "a new group needs a name").InField("name")
 			}
 			info, err := apply(s, c, event.GroupInfo{})
 			if err != nil {
 				return nil, err
 			}
 			members, err := c.Members.principals(s, nil)
-			return &chat.CreateGroup{Info: info, Members: members}, err
+			return &chat.CreateGroup{Info: info, Members: members}, InField("members", err)
 		},
 		Made: func(_ *chat.State, _ *GroupChange, out chat.Result) string { return string(out.Group) },
 		Alter: func(s *chat.State, g directory.Group, c *GroupChange, revision event.Offset) (chat.Command, error) {
@@ -105,7 +105,7 @@ func Groups() *Resource[directory.Group, Group, GroupChange, *GroupChange] {
 			old := slices.Collect(s.Directory().Members(event.GroupPrincipal(g.ID)))
 			now, err := c.Members.principals(s, old)
 			if err != nil {
-				return nil, err
+				return nil, InField("members", err)
 			}
 			cmd := &chat.ChangeGroup{ID: g.ID, Info: info, Revision: revision}
 			cmd.Add, cmd.Remove = without(now, old), without(old, now)
@@ -206,7 +206,7 @@ func Units() *Resource[directory.Unit, Unit, UnitChange, *UnitChange] {
 		},
 		Make: func(s *chat.State, c *UnitChange) (chat.Command, error) {
 			if c.Name == nil {
-				return nil, chat.Refuse(chat.CodeInvalid, "a new organisational unit needs a name")
+				return nil, chat.Refuse(chat.CodeInvalid, "a new organisational unit needs a name").InField("name")
 			}
 			info, err := apply(s, c, event.UnitInfo{})
 			return &chat.CreateUnit{Info: info}, err
@@ -252,15 +252,19 @@ func setUnit(s *chat.State, to *event.UnitID, from *string) error {
 
 // setPlace sets the name and the unit of an object. The name may be a distinguished name that begins with typ.
 func setPlace(s *chat.State, typ string, name, toName *string, unit *event.UnitID, toUnit *string) error {
+	unitField := "unit"
+	if typ == "ou" {
+		unitField = "parent"
+	}
 	if toName == nil || *toName == *name { // version 0.1 stored such a name as it was
-		return setUnit(s, unit, toUnit)
+		return InField(unitField, setUnit(s, unit, toUnit))
 	}
 	plain, in, placed, err := s.ResolveEntry(typ, *toName)
 	if err != nil {
-		return err
+		return InField("name", err)
 	}
 	if *name = plain; !placed {
-		return setUnit(s, unit, toUnit)
+		return InField(unitField, setUnit(s, unit, toUnit))
 	}
 	if toUnit != nil {
 		return chat.Refuse(chat.CodeInvalid, "the distinguished name %q already includes a unit, and another option names one too; use only one of the two", *toName)

@@ -149,7 +149,7 @@ func HoldCommand(s *chat.State, name string, c *HoldChange) (*chat.SetHold, erro
 		var err error
 		i.Authors, err = AuthorsAndGroups(s, *c.UserURI) // also removed accounts, because their messages exist
 		if err != nil {
-			return nil, err
+			return nil, InField("user_uri", err)
 		}
 		if len(i.Authors) == 0 { // everybody's messages include all conversations
 			i.WithConversations, i.WithRooms = false, false

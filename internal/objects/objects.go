@@ -181,8 +181,8 @@ func find[K ~string, V any](noun, identity string, byID func(K) (V, bool), byNam
 	return none, chat.Refuse(chat.CodeNotFound, "there is no %s %q", noun, identity)
 }
 
-// inField names the wrong field in a refusal. It returns other errors as they are.
-func inField(name string, err error) error {
+// InField names the wrong field in a refusal. It returns other errors as they are.
+func InField(name string, err error) error {
 	if refusal, ok := errors.AsType[*chat.Refusal](err); ok {
 		return refusal.InField(name)
 	}

@@ -12,7 +12,7 @@ func SetPlaces(s *chat.State, rooms *[]event.RoomID, roomNames *[]string, catego
 		for _, n := range namesIn(*roomNames, func(n string) (chat.Room, error) { return FindRoom(s, n) }) {
 			r, err := FindRoom(s, n)
 			if err != nil {
-				return err
+				return InField("rooms", err)
 			}
 			*rooms = append(*rooms, r.ID)
 		}
@@ -22,7 +22,7 @@ func SetPlaces(s *chat.State, rooms *[]event.RoomID, roomNames *[]string, catego
 		for _, n := range namesIn(*categoryNames, func(n string) (chat.Category, error) { return FindCategory(s, n) }) {
 			g, err := FindCategory(s, n)
 			if err != nil {
-				return err
+				return InField("categories", err)
 			}
 			*categories = append(*categories, g.ID)
 		}

@@ -376,7 +376,8 @@ func ParseSpan(name, s string) (time.Duration, error) {
 	}
 	if err != nil {
 		return 0, chat.Refuse(chat.CodeInvalid,
-			"parameter %s: %q is not a duration; write it as 90s, 15m, 1h30m, 30d or [days.]hh:mm:ss", name, s)
+			"parameter %s: %q is not a duration; write it as 90s, 15m, 1h30m, 30d or [days.]hh:mm:ss", name, s).
+			InField(name)
 	}
 	return d, nil
 }

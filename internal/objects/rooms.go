@@ -382,14 +382,14 @@ func (c *RoomChange) apply(s *chat.State, i event.RoomInfo) (event.RoomInfo, err
 	} else if c.AddIn != nil {
 		x, err := findAddIn(s, *c.AddIn)
 		if err != nil {
-			return i, inField("add_in", err)
+			return i, InField("add_in", err)
 		}
 		i.AddIn = string(x.ID)
 	}
 	if c.Category != nil {
 		cat, err := FindCategory(s, *c.Category)
 		if err != nil {
-			return i, inField("category", err)
+			return i, InField("category", err)
 		}
 		i.Category = cat.ID
 	}
@@ -419,7 +419,7 @@ func (c *RoomChange) access(s *chat.State, id event.RoomID) ([]event.Access, err
 		}
 		list, err := l.change.principals(s, old)
 		if err != nil {
-			return nil, inField(l.field, err)
+			return nil, InField(l.field, err)
 		}
 		edits = append(edits, chat.RoleEdit{Role: l.role, All: true, Add: list})
 	}

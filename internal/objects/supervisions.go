@@ -108,12 +108,12 @@ func (c *SupervisionChange) applyPeople(s *chat.State, info *event.SupervisionIn
 		return Principal(s, name)
 	})
 	if err != nil {
-		return err
+		return InField("user", err)
 	}
 	info.Reviewers, err = ApplyTo(c.Reviewers, info.Reviewers, func(name string) (event.Principal, error) {
 		return reviewerNamed(s, userinput.Trim(name))
 	})
-	return err
+	return InField("reviewers", err)
 }
 
 // reviewerNamed reads an address or admin:NAME. As in `parley admin`, a bare NAME is admin:NAME if that has a role.
@@ -132,7 +132,7 @@ func (c *SupervisionChange) applyNumbers(info *event.SupervisionInfo) (err error
 	Set(&info.AtLeast, c.AtLeast)
 	if c.Sample != nil {
 		if info.Rate, err = parseRate(*c.Sample); err != nil {
-			return err
+			return InField("sample", err)
 		}
 	}
 	if c.Every != nil {

@@ -95,11 +95,12 @@ func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 		Show:     showUser,
 		Make: func(s *chat.State, c *UserChange) (chat.Command, error) {
 			if c.User == nil || c.Address != nil {
-				return nil, chat.Refuse(chat.CodeInvalid, "a new user needs a SIP address, in the field user")
+				return nil, chat.Refuse(chat.CodeInvalid, "a new user needs a SIP address, in the field user").
+					InField("user")
 			}
 			u, err := Address(s, *c.User)
 			if err != nil {
-				return nil, err
+				return nil, InField("user", err)
 			}
 			info, secret, err := env.account(s, c, u, event.UserInfo{Enabled: true})
 			if info.DisplayName == "" {
@@ -117,7 +118,7 @@ func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 			}
 			to, err := newAddress(s, u.URI, c.Address)
 			if err != nil {
-				return nil, err
+				return nil, InField("address", err)
 			}
 			info, secret, err := env.account(s, c, cmp.Or(to, u.URI), u.Info)
 			return &chat.ChangeUser{User: u.URI, To: to, Info: info, Secret: secret, Revision: revision}, err
@@ -258,5 +259,5 @@ func (e *Env) account(s *chat.State, c *UserChange, u event.Principal, i event.U
 		return i, event.Secret{}, nil
 	}
 	secret, err := e.Secret(s, u, *c.Password)
-	return i, secret, err
+	return i, secret, InField("password", err)
 }

@@ -87,13 +87,13 @@ func (c *NewWall) Info(s *chat.State) (info event.WallInfo, err error) {
 		return info, chat.Refuse(chat.CodeInvalid, "a new information barrier needs a name and two sides")
 	}
 	if info.A, err = wallSide(s, c.Between); err != nil {
-		return info, err
+		return info, objects.InField("between", err)
 	}
 	if info.B, err = wallSide(s, c.And); err != nil {
-		return info, err
+		return info, objects.InField("and", err)
 	}
 	info.Exempt, err = roomIDs(s, &objects.ListChange{Add: c.Exempt}, nil)
-	return info, err
+	return info, objects.InField("exempt", err)
 }
 
 // sideMeant finds a side of a wall by its principal, or by the name that the wall shows for it.
@@ -147,8 +147,8 @@ func (c *Crosser) Find(s *chat.State, room string) (event.RoomID, event.Principa
 		return "", "", err
 	}
 	if strings.TrimSpace(c.User) == "" {
-		return "", "", chat.Refuse(chat.CodeInvalid, "give the user who crosses")
+		return "", "", chat.Refuse(chat.CodeInvalid, "give the user who crosses").InField("user")
 	}
 	user, err := objects.Author(s, c.User)
-	return r.ID, user, err
+	return r.ID, user, objects.InField("user", err)
 }

@@ -172,7 +172,7 @@ func changeRoles(c core.Caller, p event.Principal, old []string, change *objects
 		return name, nil
 	})
 	if err != nil {
-		return nil, err
+		return nil, objects.InField("roles", err)
 	}
 	set, err := roles.Of(now...)
 	if err != nil {
@@ -242,11 +242,12 @@ func (a *API) issue(s *chat.State, c *TokenChange) (chat.Command, error) {
 	}
 	p, err := a.adminName(s, *c.Admin)
 	if err != nil {
-		return nil, err
+		return nil, objects.InField("admin", err)
 	}
 	cmd := &chat.IssueToken{Admin: p}
 	if cmd.SHA256, err = hex.DecodeString(*c.SHA256); err != nil {
-		return nil, chat.Refuse(chat.CodeInvalid, "sha256 is not the SHA-256 of a token in hex (64 digits)")
+		return nil, chat.Refuse(chat.CodeInvalid, "sha256 is not the SHA-256 of a token in hex (64 digits)").
+			InField("sha256")
 	}
 	objects.Set(&cmd.Description, c.Description)
 	if c.Expires != nil {
@@ -256,7 +257,7 @@ func (a *API) issue(s *chat.State, c *TokenChange) (chat.Command, error) {
 	}
 	if len(c.Roles) > 0 {
 		if cmd.Roles, err = roles.Of(c.Roles...); err != nil {
-			return nil, chat.Refuse(chat.CodeInvalid, "%v", err).About(p)
+			return nil, chat.Refuse(chat.CodeInvalid, "%v", err).About(p).InField("roles")
 		}
 	}
 	if err := s.CheckFormat(&event.AdminChanged{Roles: cmd.Roles.Names()}); err != nil {

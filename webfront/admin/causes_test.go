@@ -39,6 +39,14 @@ func TestRefusalNamesItsField(t *testing.T) {
 		"filter":         {"POST", "/rooms/Lobby" + rm, `{"filter":1}`},
 		"end_date":       {"POST", "/rooms/Lobby/clear", `{"end_date":"soon"}`},
 		"disabled":       {"GET", "/rooms?disabled=maybe", ""},
+		"members":        {"POST", "/groups", `{"name":"nobody","members":{"add":["nobody"]}}`},
+		"parent":         {"POST", "/units", `{"name":"x","parent":"OU=x"}`},
+		"password":       {"POST", "/users", `{"user":"x","password":""}`},
+		"url":            {"POST", "/add-ins", `{"name":"x","url":"x"}`},
+		"and":            {"POST", "/walls", `{"name":"x","between":"alice","and":"x"}`},
+		"rooms":          {"PUT", "/holds/x", `{"reason":"x","rooms":["x"]}`},
+		"sample":         {"PUT", "/supervisions/x", `{"user":["alice"],"sample":"101%"}`},
+		"due":            {"PUT", "/supervisions/x", `{"user":["alice"],"due":"soon"}`},
 	} {
 		hasAll(t, f.do(c.method, c.path, c.body).Body.String(), `"field":"`+field+`"`)
 	}

@@ -20,17 +20,17 @@ func (a *API) grant(w http.ResponseWriter, r *http.Request, o chat.Origin, g *Gr
 	var err error
 	if g.Policy != nil && *g.Policy != "" {
 		if cmd.Scope, err = objects.ScopeOf(*g.Policy); err != nil {
-			return err
+			return objects.InField("policy", err)
 		}
 	}
 	if len(g.Users) == 0 {
-		return chat.Refuse(chat.CodeInvalid, "at least one user is required")
+		return chat.Refuse(chat.CodeInvalid, "at least one user is required").InField("users")
 	}
 	s := a.Pool.State()
 	for _, name := range g.Users {
 		u, err := objects.Address(s, name)
 		if err != nil {
-			return err
+			return objects.InField("users", err)
 		}
 		cmd.Users = append(cmd.Users, u)
 	}

@@ -31,7 +31,7 @@ func (a *API) getDigest(w http.ResponseWriter, r *http.Request) error {
 		return v.Err
 	}
 	if at == 0 {
-		return chat.Refuse(chat.CodeInvalid, "parameter at: the offset of an event is required")
+		return chat.Refuse(chat.CodeInvalid, "parameter at: the offset of an event is required").InField("at")
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), digestWithin)
 	defer cancel()

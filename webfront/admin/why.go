@@ -29,15 +29,15 @@ func (a *API) getWhy(w http.ResponseWriter, r *http.Request) error {
 	}
 	name := r.URL.Query().Get("user")
 	if name == "" {
-		return chat.Refuse(chat.CodeInvalid, "give the user")
+		return chat.Refuse(chat.CodeInvalid, "give the user").InField("user")
 	}
 	p, err := objects.Author(s, name)
 	if err != nil {
-		return err
+		return objects.InField("user", err)
 	}
 	user, ok := s.User(p)
 	if !ok {
-		return chat.Refuse(chat.CodeNotFound, "there is no user %s", p).About(p)
+		return chat.Refuse(chat.CodeNotFound, "there is no user %s", p).About(p).InField("user")
 	}
 	return answer.JSON(w, http.StatusOK, why(s, &room, &user))
 }

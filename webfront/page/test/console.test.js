@@ -63,7 +63,7 @@ test("a new property appears in the form by itself", async () => {
   );
 });
 
-test("a refusal is about the field that it names, or whose value it names", () => {
+test("a refusal is about the field that it names, or the only one with its value", () => {
   const values = {
     name: "bob",
     category: "Dealz",
@@ -72,7 +72,7 @@ test("a refusal is about the field that it names, or whose value it names", () =
     managers: { add: ["bob"] },
     file_quota: "lots",
   };
-  const fields = Object.entries(values).map(([name, value]) => ({ name, label: name, value, changed: true }));
+  const fields = Object.entries(values).map(([name, value]) => ({ name, value }));
   for (const [field, problem] of [
     ["managers", { detail: 'there is no group "Dealz"', field: "managers" }],
     ["category", { detail: 'there is no category "Dealz"' }],
@@ -82,20 +82,20 @@ test("a refusal is about the field that it names, or whose value it names", () =
       { detail: 'there is no user sip:alice@contoso.test and no group "alice"', principal: "sip:alice@contoso.test" },
     ],
     [
-      "managers",
+      "",
       {
         detail: 'cannot create room "bob": sip:bob@contoso.test cannot be a manager (rule R1)',
         principal: "sip:bob@contoso.test",
       },
     ],
     [
-      "members",
+      "",
       {
         detail: 'cannot set the roles of room "bob": category "Dealz" does not allow group "alice"',
         principal: "group:1",
       },
     ],
-    ["file_quota", { detail: "cannot set it: FileQuota is 5" }],
+    ["", { detail: "cannot set it: the category has too many members" }],
     ["file_quota", { detail: 'file_quota: "lots" is no size' }],
     ["", { detail: "the pool has no leader for this name", code: "unavailable" }],
     ["", { detail: "bob may not create rooms", rule: "A1" }],

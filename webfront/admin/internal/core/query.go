@@ -107,7 +107,7 @@ func (q *Query) OneOf(names ...string) {
 func (q *Query) Period(since, until string) event.Period {
 	p := event.Period{Since: q.Time(since), Until: q.Time(until)}
 	if p.Until != 0 && p.Since > p.Until {
-		q.Fail(chat.Refuse(chat.CodeInvalid, "the period ends before it starts (%s)", until))
+		q.Fail(chat.Refuse(chat.CodeInvalid, "the period ends before it starts (%s)", until).InField(until))
 	}
 	return p
 }
@@ -125,7 +125,7 @@ func (q *Query) People(s *chat.State, name string) (out []event.Principal) {
 		if _, known := s.User(who); err == nil && !known && !strings.ContainsAny(text, "@:") && len(s.People().Owners(who)) == 0 {
 			err = chat.Refuse(chat.CodeNotFound, "nobody is called %q; for somebody who never had an account here, give the whole address", text).About(who)
 		}
-		q.Fail(err)
+		q.Fail(objects.InField(name, err))
 		out = append(out, who)
 	}
 	return out

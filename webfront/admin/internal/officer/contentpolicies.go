@@ -119,14 +119,14 @@ func readTermsFile(w http.ResponseWriter, c *adminapi.ContentPolicyChange) error
 	}
 	file, err := base64.StdEncoding.DecodeString(*c.TermsFile)
 	if err != nil {
-		return chat.Refuse(chat.CodeInvalid, "terms_file is not in base64: %v", err)
+		return chat.Refuse(chat.CodeInvalid, "terms_file is not in base64: %v", err).InField("terms_file")
 	}
 	list, err := termlist.Read(file, c.Encoding)
 	if fault, ok := errors.AsType[*userinput.Fault](err); ok && fault.CodePage {
 		err = fmt.Errorf("%w; save it as UTF-8, or name its code page, as in --encoding windows-1252", err)
 	}
 	if err != nil {
-		return chat.Refuse(chat.CodeInvalid, "cannot read the file of terms: %v", err)
+		return chat.Refuse(chat.CodeInvalid, "cannot read the file of terms: %v", err).InField("terms_file")
 	}
 	if list.Header > 0 {
 		w.Header().Add(adminapi.WarningHeader,
@@ -155,11 +155,11 @@ func contentPolicyCommand(s *chat.State, name string, c *adminapi.ContentPolicyC
 	if c.User != nil {
 		find := func(name string) (event.Principal, error) { return policyUser(s, name, old.Info.Users) }
 		if cmd.Info.Users, err = objects.ApplyTo(&objects.ListChange{Set: c.User}, nil, find); err != nil {
-			return nil, err
+			return nil, objects.InField("user", err)
 		}
 		slices.Sort(cmd.Info.Users)
 	}
-	return cmd, objects.SetPlaces(s, nil, nil, &cmd.Info.Categories, c.Category)
+	return cmd, objects.InField("category", objects.SetPlaces(s, nil, nil, &cmd.Info.Categories, c.Category))
 }
 
 // policyUser refuses a new address without an account: the person who was meant would go unchecked.

@@ -26,7 +26,7 @@ func (a *API) displayItems(w http.ResponseWriter, r *http.Request) error {
 	around, err := core.Number(v.Values, aroundParam, desk.ContextReach)
 	if err != nil || around > desk.ContextReach {
 		return chat.Refuse(chat.CodeInvalid,
-			"around=%q is not a number from 0 to %d", v.Get("around"), desk.ContextReach)
+			"around=%q is not a number from 0 to %d", v.Get("around"), desk.ContextReach).InField("around")
 	}
 	review, err := a.reviewFor(r)
 	if err != nil {

@@ -79,7 +79,8 @@ func CheckTerms(lines []string) ([]string, error) {
 // checkSettings lets a policy keep the groups and categories that were removed since it named them.
 func (d Decider) checkSettings(info, old *event.ContentPolicyInfo) error {
 	if info.Action.Strength() == 0 {
-		return refusal.Refuse(refusal.CodeInvalid, "a content policy needs one of the actions flag, warn and block")
+		return refusal.Refuse(refusal.CodeInvalid, "a content policy needs one of the actions flag, warn and block").
+			InField("action")
 	}
 	for _, id := range info.Categories {
 		if d.State.CategoryTable.Get(id) == nil && !slices.Contains(old.Categories, id) {

@@ -39,16 +39,19 @@ const (
 func (d Decider) checkAddIn(id event.AddInID, info *event.AddInInfo) error {
 	info.Name = strings.TrimSpace(info.Name)
 	if err := rules.CheckTitle("add-in", info.Name, maxAddInName); err != nil {
-		return err
+		return refusal.AsRefusal(err).InField("name")
 	}
 	if other, taken := d.State.AddInByName(info.Name); taken && other.ID != id {
-		return refusal.Refuse(refusal.CodeConflict, "cannot save add-in %q: another add-in has this name", info.Name).Breaks("R12", "")
+		return refusal.Refuse(refusal.CodeConflict,
+			"cannot save add-in %q: another add-in has this name", info.Name).Breaks("R12", "").InField("name")
 	}
 	if len(info.URL) > maxAddInURL {
-		return refusal.Refuse(refusal.CodeTooLarge, "cannot save add-in %q: the URL has %d bytes; the maximum is %d", info.Name, len(info.URL), maxAddInURL)
+		return refusal.Refuse(refusal.CodeTooLarge,
+			"cannot save add-in %q: the URL has %d bytes; the maximum is %d", info.Name, len(info.URL), maxAddInURL).
+			InField("url")
 	}
 	if err := policy.CheckURL("URL", info.URL); err != nil {
-		return refusal.Refuse(refusal.CodeInvalid, "cannot save add-in %q: %v", info.Name, err)
+		return refusal.Refuse(refusal.CodeInvalid, "cannot save add-in %q: %v", info.Name, err).InField("url")
 	}
 	return nil
 }

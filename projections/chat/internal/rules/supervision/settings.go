@@ -84,19 +84,24 @@ func (d Decider) Remove(c *chatcmd.RemoveSupervision) (rules.Decision, error) {
 func checkNumbers(info *event.SupervisionInfo) error {
 	switch {
 	case len(info.Users) == 0:
-		return refusal.Refuse(refusal.CodeInvalid, "a supervision needs at least one user or group")
+		return refusal.Refuse(refusal.CodeInvalid, "a supervision needs at least one user or group").InField("user")
 	case len(info.Users) > maxUsers:
-		return refusal.Refuse(refusal.CodeTooLarge, "a supervision can name %d users; use a group", maxUsers)
+		return refusal.Refuse(refusal.CodeTooLarge, "a supervision can name %d users; use a group", maxUsers).
+			InField("user")
 	case len(info.Reviewers) > maxReviewers:
-		return refusal.Refuse(refusal.CodeTooLarge, "a supervision can have %d reviewers", maxReviewers)
+		return refusal.Refuse(refusal.CodeTooLarge, "a supervision can have %d reviewers", maxReviewers).
+			InField("reviewers")
 	case info.Rate > event.WholeSample:
-		return refusal.Refuse(refusal.CodeInvalid, "the sample must be from 0 to 100%%")
+		return refusal.Refuse(refusal.CodeInvalid, "the sample must be from 0 to 100%%").InField("sample")
 	case info.AtLeast > maxAtLeast:
-		return refusal.Refuse(refusal.CodeInvalid, "the minimum for each person must be from 0 to %d", maxAtLeast)
+		return refusal.Refuse(refusal.CodeInvalid, "the minimum for each person must be from 0 to %d", maxAtLeast).
+			InField("at_least")
 	case info.EverySeconds == 0 || info.EverySeconds > maxSeconds:
-		return refusal.Refuse(refusal.CodeInvalid, "a period must last from one second to %d days", maxDays)
+		return refusal.Refuse(refusal.CodeInvalid, "a period must last from one second to %d days", maxDays).
+			InField("every")
 	case info.DueSeconds == 0 || info.DueSeconds > maxSeconds:
-		return refusal.Refuse(refusal.CodeInvalid, "the time to review must be from one second to %d days", maxDays)
+		return refusal.Refuse(refusal.CodeInvalid, "the time to review must be from one second to %d days", maxDays).
+			InField("due")
 	}
 	return nil
 }
@@ -113,13 +118,15 @@ func (d Decider) checkPeople(info, before *event.SupervisionInfo) error {
 	}
 	for _, user := range users {
 		if state.IsUser(user) && d.State.Dir.User(user) == nil { // a typing error would leave somebody unsupervised
-			return refusal.Refuse(refusal.CodeNotFound, "cannot supervise %s: there is no such account", user.Address())
+			return refusal.Refuse(refusal.CodeNotFound,
+				"cannot supervise %s: there is no such account", user.Address()).InField("user")
 		}
 	}
 	for _, reviewer := range added(info.Reviewers, before.Reviewers) {
 		if !d.State.AdminRoles(reviewer).May(roles.Review) {
 			return refusal.Refuse(refusal.CodeInvalid, "%q cannot be a reviewer without the role reviewer, "+
-				"which an administrator gives with `parley admin set ADDRESS --roles-add reviewer`", reviewer.Address())
+				"which an administrator gives with `parley admin set ADDRESS --roles-add reviewer`",
+				reviewer.Address()).InField("reviewers")
 		}
 	}
 	return nil

@@ -65,12 +65,12 @@ func (d Decider) SetWall(c *SetWall) (rules.Decision, error) {
 // checkWall refuses an invalid new wall (rule W4).
 func (d Decider) checkWall(info *event.WallInfo) error {
 	if err := rules.CheckTitle("information barrier", info.Name, rules.MaxNameCharacters); err != nil {
-		return err
+		return refusal.AsRefusal(err).InField("name")
 	}
 	what := fmt.Sprintf("put up information barrier %q", info.Name)
 	if _, taken := d.State.WallByName(info.Name); taken {
 		return refusal.Refuse(refusal.CodeConflict, "cannot %s: another information barrier has this name", what).
-			Breaks("R12", "")
+			Breaks("R12", "").InField("name")
 	}
 	if d.State.WallTable.Len() >= state.MaxWalls {
 		return refusal.Refuse(refusal.CodeTooLarge, "cannot %s: there are %d already, which is the maximum", what, state.MaxWalls)
