@@ -20,6 +20,9 @@ func (a *API) eligibleRoutes() []core.Route {
 		Summary: "Principals who can be added to a category or room: allowed and not denied",
 		Params: []core.Param{{Name: "category", Doc: "either this"}, {Name: "room", Doc: "or this"},
 			{Name: "presenters", Kind: "boolean", Doc: "members of the room, which must be an auditorium, who can become presenters"},
+			{Name: "new_room", Kind: "boolean",
+				Doc: "only those whom information barriers allow in a new room; the category is optional"},
+			{Name: "with", Many: true, Doc: "with new_room: who is chosen already; an unknown name excludes nobody"},
 			{Name: "filter", Doc: "only addresses or names that match, with * and ?"},
 			{Name: "search", Doc: "only those with these words in their name or address"},
 			core.ResultSize, core.PoolParam},
@@ -76,6 +79,41 @@ func walledOut(s *chat.State, room event.RoomID, admitted func(event.Principal) 
 	return out
 }
 
+// walledOutOfNewRoom returns the accounts, groups and units that would give a new room both sides of an information
+// barrier (rule W3), by themselves or together with the principals that are chosen already.
+func walledOutOfNewRoom(s *chat.State, names []string, admitted func(event.Principal) bool) map[event.Principal]bool {
+	var list []event.Principal
+	for _, name := range names {
+		if p, err := objects.Principal(s, name); err == nil {
+			list = append(list, p)
+		}
+	}
+	chosen, out := newPrincipals(s.Directory(), list), map[event.Principal]bool{}
+	for wall := range s.Walls() {
+		var taken event.Side
+		brings := map[event.Principal]event.Side{}
+		for _, group := range []event.Principal{wall.Info.A, wall.Info.B} {
+			for u := range s.Directory().UsersIn(group) {
+				side := s.SideOf(wall.ID, u.URI)
+				brings[u.URI] = side
+				if side == event.SideBoth || !s.Enabled(u.URI) || !admitted(u.URI) {
+					continue // kept out anyway, which does not stop the others of a group
+				}
+				for _, p := range s.Directory().Containing(u.URI) {
+					brings[p] |= side
+				}
+				if chosen.contain(u.URI) {
+					taken |= side
+				}
+			}
+		}
+		for p, sides := range brings {
+			out[p] = out[p] || sides|taken == event.SideBoth
+		}
+	}
+	return out
+}
+
 // isNamedBy reports whether the name of a principal, or the address of a user, has all of some words.
 func isNamedBy(s *chat.State, p event.Principal, words string) bool {
 	if words == "" {
@@ -95,7 +133,14 @@ func (a *API) getEligible(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	presenters := q.Get("presenters") == "true"
-	if (q.Get("category") == "") == (q.Get("room") == "") {
+	newRoom := q.Get("new_room") == "true"
+	if newRoom && q.Get("room") != "" {
+		return chat.Refuse(chat.CodeInvalid, "give either new_room or a room")
+	}
+	if !newRoom && q.Has("with") {
+		return chat.Refuse(chat.CodeInvalid, "with needs new_room").InField("with")
+	}
+	if !newRoom && (q.Get("category") == "") == (q.Get("room") == "") {
 		return chat.Refuse(chat.CodeInvalid, "give either a category or a room")
 	}
 	if presenters && q.Get("room") == "" {
@@ -121,14 +166,19 @@ func (a *API) getEligible(w http.ResponseWriter, r *http.Request) error {
 			}
 		}
 	}
-	c, err := objects.FindCategory(s, category)
-	if err != nil {
-		return err
+	c := chat.Category{Info: event.CategoryInfo{Allowed: []event.Principal{event.Everyone}}}
+	if !newRoom || category != "" {
+		if c, err = objects.FindCategory(s, category); err != nil {
+			return err
+		}
 	}
 	d := s.Directory()
 	allowed, denied, in := newPrincipals(d, c.Info.Allowed), newPrincipals(d, c.Info.Denied), newPrincipals(d, members)
 	admitted := func(p event.Principal) bool { return allowed.contain(p) && !denied.contain(p) }
 	out, walled := []objects.WhoObject{}, walledOut(s, id, admitted)
+	if newRoom {
+		walled = walledOutOfNewRoom(s, q["with"], admitted)
+	}
 	take := func(p event.Principal) {
 		f := q.Get("filter")
 		if admitted(p) && !walled[p] && (!presenters || in.contain(p)) && isNamedBy(s, p, q.Get("search")) {

@@ -7221,6 +7221,18 @@ paths:
           name: presenters
           schema:
             type: boolean
+        - description: only those whom information barriers allow in a new room; the category is optional
+          in: query
+          name: new_room
+          schema:
+            type: boolean
+        - description: 'with new_room: who is chosen already; an unknown name excludes nobody'
+          in: query
+          name: with
+          schema:
+            items:
+              type: string
+            type: array
         - description: only addresses or names that match, with * and ?
           in: query
           name: filter

@@ -439,4 +439,17 @@ func TestEligibleKnowsWalls(t *testing.T) {
 	}
 	suggested := want[[]objects.WhoObject](f.fixture, 200, "GET", "/eligible?room=Deal&search=B", "")
 	f.same("with a B", joined(suggested, func(o objects.WhoObject) string { return o.Name }), "Banking; Ben")
+
+	f.group("Mixed", "ben", "rob")
+	category := want[objects.Room](f.fixture, 200, "GET", "/rooms/Deal", "").Category
+	for _, chosen := range []string{"Nick", "Ann", "Chess"} {
+		listed := want[[]objects.WhoObject](f.fixture, 200, "GET", "/eligible?new_room=true&with="+chosen, "")
+		for _, name := range []string{"Banking", "Ben", "Both", "Chess", "Mixed", "Nick", "Research", "Rob"} {
+			has := slices.ContainsFunc(listed, func(o objects.WhoObject) bool { return o.Name == name })
+			room := fmt.Sprintf(`{"name":"New","category":%q,"members":{"add":[%q,%q]}}`, category, chosen, name)
+			if w := f.do("POST", "/rooms?what_if=true", room); has != (w.Code == 200) {
+				t.Errorf("%s is listed with %s: %t; creating: %d %s", name, chosen, has, w.Code, w.Body)
+			}
+		}
+	}
 }

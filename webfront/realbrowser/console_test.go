@@ -150,6 +150,18 @@ func TestConsole(t *testing.T) {
 	b.find(`//*[@role="status"][.="Saved."]`)
 	shows(`"description":"mine","topic":"theirs"`, "room", "get", markup)
 
+	// The end of a long list can be found and removed.
+	var guests []string
+	for i := range 202 {
+		guests = append(guests, fmt.Sprintf("domain:guest%03d.test", i))
+	}
+	p.verb(t, "category", "new", "Guests", "--denied-members-add", strings.Join(guests, ","))
+	b.visit("#/categories/Guests")
+	b.enter(settings+`//div[label="Denied"][count(.//li) = 200]//input[@type="search"]`, "guest201")
+	b.click(`//button[@aria-label="Remove domain:guest201.test"]`)
+	b.click(settings + `//button[.="Save"]`)
+	b.find(settings + `//input[starts-with(@placeholder, "200 of 201 ")]`)
+
 	// Taking over a room without a manager.
 	b.visit("#/rooms")
 	b.click(labelled("//main", "Manager") + `/option[@value="false"]`)

@@ -77,6 +77,15 @@ func TestWallsInConsole(t *testing.T) {
 		b.answer("Exempt")
 		b.find(`//main[not(.//table[@aria-label="Frozen rooms"]//a[.="Lobby"])]//li[.="Lobby"]`)
 	})
+	step("suggestions for a new room", func() {
+		b.visit("#/rooms")
+		b.click(`//button[.="New room"]`)
+		b.enter(labelled("//dialog", "Managers"), "alice"+enterKey)
+		b.enter(labelled("//dialog", "Members"), "b")
+		b.find(`//dialog//*[@role="listbox"][contains(., "Banking")][not(contains(., "Bob"))]`)
+		b.enter(labelled("//dialog", "Name"), "Pitch")
+		b.click(`//dialog//button[.="Cancel"]`)
+	})
 	step("crossing", func() {
 		p.verb(t, "wall", "cross", markup, "--user", "bob", "--reason", "values the target", "--until", time.Now().AddDate(0, 0, 7).Format(time.DateOnly))
 		b.visit("#/overview")

@@ -17,13 +17,16 @@ import { isInputMethodKey } from "../client/base/keyboard.js";
  * @property {boolean} [required]
  * @property {string[][]} [choices] value and label
  * @property {import("./suggest.js").Source} [suggest]
- * @property {string} [room] of a list: only those are suggested who can be added to this room
+ * @property {(form: Record<string, any>) => import("./request.js").Query} [room] of a list: only those are suggested
+ *   who can be added to the room that these parameters of /eligible describe
  * @property {string} [placeholder]
  * @property {string} [submit] of a switch: the name of the form's button while it is on
  * @property {boolean} [more] it is under "More settings"
  *
  * @typedef {{principal: string, kind: string, name: string, exists: boolean}} Who
- * @typedef {{input: HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement, parts: Element[], value: () => any}} Widget
+ * @typedef {() => Record<string, any>} ReadForm returns what all fields of the form have now
+ * @typedef {{input: HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement, parts: Element[], value: () => any,
+ *   chosen?: () => string[]}} Widget chosen: the entries of a list, without what is being typed
  * @typedef {Widget & {field: Field, label: string, view: HTMLElement, say: (text: string) => void}} Control
  */
 
@@ -40,8 +43,22 @@ export const entries = (text) =>
     .flatMap((part) => (/^[\s,]*([^\s,=]+@[^\s,=]+[\s,]*)+$/u.test(part) ? part.split(/[\s,]+/u) : part.trim()))
     .filter(Boolean);
 
-/** @param {Field} field @param {(string | Who)[]} start @param {Record<string, any>} attributes @returns {Widget} */
-function chips(field, start, attributes) {
+/** listSize is how many stored entries of a list are shown at a time. */
+export const listSize = 200;
+
+/** @param {number} size of the list @param {() => void} draw */
+function listFilter(size, draw) {
+  const label = `${listSize} of ${size} are shown. Find others…`;
+  const filter = el("input", { type: "search", placeholder: label, "aria-label": label, oninput: draw });
+  filter.addEventListener("keydown", (e) => e.key === "Enter" && e.preventDefault()); // it would save the form
+  return filter;
+}
+
+/**
+ * @param {Field} field @param {(string | Who)[]} start @param {Record<string, any>} attributes
+ * @param {ReadForm} readForm @returns {Widget}
+ */
+function chips(field, start, attributes, readForm) {
   const before = start.map((x) =>
     typeof x === "string"
       ? { value: x, label: plain(x), detail: "" }
@@ -51,6 +68,13 @@ function chips(field, start, attributes) {
   let all = before;
   const list = el("ul", { class: "chips" });
   const input = el("input", { placeholder: "Add…", ...attributes, required: false });
+  const stored = new Set(before.map((o) => o.value));
+  const filter = before.length > listSize ? listFilter(before.length, () => draw()) : null;
+  const visible = () => {
+    const wanted = filter?.value.trim().toLowerCase() ?? "";
+    const found = all.filter((o) => stored.has(o.value) && `${o.label} ${o.detail}`.toLowerCase().includes(wanted));
+    return [...found.slice(0, listSize), ...all.filter((o) => !stored.has(o.value))];
+  };
   const draw = () => {
     const remove = (/** @type {(typeof all)[0]} */ o) =>
       iconButton("close", "Remove " + o.label, () => {
@@ -58,8 +82,8 @@ function chips(field, start, attributes) {
         draw();
         input.focus();
       });
-    fill(list, ...all.map((o) => el("li", { title: o.detail }, el("bdi", {}, o.label), remove(o))));
-    list.hidden = all.length === 0;
+    fill(list, ...visible().map((o) => el("li", { title: o.detail }, el("bdi", {}, o.label), remove(o))));
+    list.hidden = list.childElementCount === 0;
   };
   const typed = () =>
     entries(input.value).map((t) => ({
@@ -75,8 +99,9 @@ function chips(field, start, attributes) {
     input.value = "";
     draw();
   };
-  const options =
-    field.suggest && suggest(input, field.suggest, (o) => add([{ ...o, value: o.id ?? o.value }]), field.room);
+  const describeRoom = field.room;
+  const room = describeRoom && (() => describeRoom(readForm()));
+  const options = field.suggest && suggest(input, field.suggest, (o) => add([{ ...o, value: o.id ?? o.value }]), room);
   input.addEventListener("keydown", (e) => {
     if (e.key === "Enter" && !isInputMethodKey(e) && !e.defaultPrevented && input.value.trim()) {
       e.preventDefault();
@@ -96,11 +121,12 @@ function chips(field, start, attributes) {
     if (field.kind === "list") {
       return now;
     }
-    const was = before.map((o) => o.value);
-    const edits = { add: now.filter((v) => !was.includes(v)), remove: was.filter((v) => !now.includes(v)) };
+    const kept = new Set(now);
+    const edits = { add: now.filter((v) => !stored.has(v)), remove: [...stored].filter((v) => !kept.has(v)) };
     return edits.add.length + edits.remove.length > 0 ? edits : undefined;
   };
-  return { input, parts: [list, input, ...(options ? [options] : [])], value };
+  const parts = [filter, list, input, options].flatMap((part) => part ?? []);
+  return { input, parts, value, chosen: () => all.map((o) => o.value) };
 }
 
 /** @param {Record<string, any>} attributes @returns {Widget} whose value is a File */
@@ -125,8 +151,11 @@ function forInput(time) {
   return Number.isNaN(t.getTime()) ? "" : t.toISOString().slice(0, 19).replace(/:00$/u, "");
 }
 
-/** @param {Field} field @param {any} start @param {Record<string, any>} attributes @returns {Widget} */
-function widget(field, start, attributes) {
+/**
+ * @param {Field} field @param {any} start @param {ReadForm} readForm @param {Record<string, any>} attributes
+ * @returns {Widget}
+ */
+function widget(field, start, readForm, attributes) {
   const one = (/** @type {Widget["input"]} */ input, /** @type {() => any} */ value) => ({
     input,
     parts: [input],
@@ -135,7 +164,7 @@ function widget(field, start, attributes) {
   switch (field.kind) {
     case "list":
     case "edits":
-      return chips(field, [start ?? []].flat(), attributes);
+      return chips(field, [start ?? []].flat(), attributes, readForm);
     case "file":
       return filePicker(attributes);
     case "switch": {
@@ -192,14 +221,14 @@ function widget(field, start, attributes) {
 
 let made = 0;
 
-/** @param {Field} field @param {any} start @returns {Control} */
-export function control(field, start) {
+/** @param {Field} field @param {any} start @param {ReadForm} [readForm] @returns {Control} */
+export function control(field, start, readForm = () => ({})) {
   const id = "field-" + ++made;
   const label = field.label ?? labelOf(field.name);
   const advice = field.kind === "date" || field.kind === "time" ? ("In UTC. " + (field.help ?? "")).trim() : field.help;
   const help = advice ? el("small", { id: id + "-help" }, advice) : null;
   const said = el("p", { id: id + "-said", class: "said", role: "alert" });
-  const w = widget(field, start, {
+  const w = widget(field, start, readForm, {
     id,
     name: field.name,
     required: field.required,

@@ -67,7 +67,9 @@ function keep(key, signal, unsaved) {
 /** @param {Options} options */
 function prepare({ fields, values = {}, submit, run, other, inline, danger, draft }) {
   const key = draft ? self.admin + " " + draft.of : "";
-  const fresh = fields.map((f) => (f instanceof Element ? f : control(f, values[f.name])));
+  /** @type {() => Values} */
+  const chosen = () => Object.fromEntries(controls.map((c) => [c.field.name, (c.chosen ?? c.value)()]));
+  const fresh = fields.map((f) => (f instanceof Element ? f : control(f, values[f.name], chosen)));
   const start = fresh.flatMap((c) => (c instanceof Element ? [] : [JSON.stringify(c.value())]));
   const items = fresh.map((c) =>
     c instanceof Element ? c : (drafts.get(key)?.find((old) => old.field.name === c.field.name) ?? c),
@@ -103,7 +105,6 @@ function prepare({ fields, values = {}, submit, run, other, inline, danger, draf
     }
     const entered = controls.map((c, i) => ({
       name: c.field.name,
-      label: c.label,
       value: c.value(),
       changed: JSON.stringify(c.value()) !== start[i],
     }));

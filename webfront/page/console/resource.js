@@ -4,7 +4,7 @@
 import { el, fill } from "../client/base/dom.js";
 import { icon } from "../client/base/icons.js";
 import { allowed, fieldsOf, labelOf } from "./described.js";
-import { nameOfWho } from "./fields.js";
+import { listSize, nameOfWho } from "./fields.js";
 import { form, formDialog } from "./form.js";
 import { offered } from "./frame.js";
 import { go, href, reload, remember } from "./links.js";
@@ -43,8 +43,8 @@ import { get, may, Problem, some } from "./request.js";
  * @property {boolean} [lists] its objects have lists of principals
  */
 
-/** listSize is how many entries of a list a form shows. */
-const listSize = 200;
+/** wholeLists is the list_size that cuts no list off. */
+const wholeLists = 0;
 
 /** @param {import("./fields.js").Who} who */
 export function whoLink(who) {
@@ -143,7 +143,7 @@ export function resource(page, r) {
    * @param {any} old @param {import("./fields.js").Field[]} fields
    */
   async function collided(old, fields) {
-    const now = await get(pathOf(r.id(old)), detail(listSize));
+    const now = await get(pathOf(r.id(old)), detail(wholeLists));
     const [a, b] = [valuesOf(old), valuesOf(now)];
     const text = (/** @type {string} */ name) => el("span", {}, shown(name, b[name]) || "empty").textContent;
     const what = fields
@@ -156,11 +156,7 @@ export function resource(page, r) {
 
   /** @param {any} o @param {AbortSignal} signal */
   function settings(o, signal) {
-    const cut = (/** @type {import("./fields.js").Field} */ f) =>
-      o[f.name]?.length === listSize && f.kind === "edits"
-        ? { ...f, help: `Only the first ${listSize} are shown. The others stay as they are.` }
-        : f;
-    const fields = fieldsOf("PATCH", r.route, r.fields).map((f) => ({ ...cut(f), ...r.context?.(o) }));
+    const fields = fieldsOf("PATCH", r.route, r.fields).map((f) => ({ ...f, ...r.context?.(o) }));
     let seen = o;
     const run = async (/** @type {Record<string, any>} */ values, /** @type {Record<string, any>} */ changed) => {
       if (Object.keys(changed).length === 0) {
@@ -226,7 +222,7 @@ export function resource(page, r) {
 
   /** @param {import("./frame.js").View} view */
   async function one({ main, parts, signal }) {
-    const o = await get(pathOf(parts[0]), detail(listSize), signal);
+    const o = await get(pathOf(parts[0]), detail(wholeLists), signal);
     const { edit, details } = settings(o, signal);
     const cards = [...(r.cards?.(o, signal) ?? []), details.childElementCount > 0 && card("Details", details)].filter(
       Boolean,

@@ -15,6 +15,19 @@ const messageCount = (room) => number(room.message_count ?? room.last_message_id
 /** @param {string} label @param {string} help @returns {Partial<import("./fields.js").Field>} */
 const people = (label, help) => ({ label, help, suggest: "principals", placeholder: "Add a person or group…" });
 
+/** mostChosen keeps the address of a request for suggestions within the limits of proxies. */
+const mostChosen = 100;
+
+/** @type {typeof people} */
+const roomRole = (label, help) => ({
+  ...people(label, help),
+  room: ({ category, managers, presenters, members }) => ({
+    new_room: true,
+    category,
+    with: [...managers, ...presenters, ...members].slice(0, mostChosen),
+  }),
+});
+
 /** @param {Record<string, any>} changed @param {any} c the category as it is */
 async function expiring({ retention_days, keep_at_least_days }, c) {
   const promise = promised(c, keep_at_least_days ?? c.keep_at_least_days);
@@ -158,7 +171,7 @@ export const rooms = resource(
       { title: "In it now", cell: (r) => number(r.participants), number: true },
       { title: "Messages", cell: (r) => messageCount(r), number: true },
     ],
-    context: (r) => ({ room: r.id }),
+    context: (r) => ({ room: () => ({ room: r.id }) }),
     listed: { direct: "false" },
     filters: {
       filter: { label: "Find", help: "", placeholder: "Name" },
@@ -189,8 +202,8 @@ export const rooms = resource(
       category: { help: "", suggest: "categories", required: true },
       description: { help: "" },
       privacy: { help: "", kind: "choice", choices: privacy },
-      members: people("Members", ""),
-      managers: people("Managers", "They change the room and its members."),
+      members: roomRole("Members", ""),
+      managers: roomRole("Managers", "They change the room and its members."),
       topic: { help: "", more: true },
       type: {
         help: "",
@@ -201,7 +214,7 @@ export const rooms = resource(
         ],
         more: true,
       },
-      presenters: { ...people("Presenters", "Of an auditorium. They must be members."), more: true },
+      presenters: { ...roomRole("Presenters", "Of an auditorium. They must be members."), more: true },
       invitations: {
         help: "",
         kind: "choice",

@@ -43,11 +43,11 @@ const everyone = (text) => ("everyone".startsWith(text.toLowerCase()) ? [{ value
 
 /**
  * eligible returns those whom a room's category admits, and no information barrier keeps out.
- * @param {string} room @param {string} words @returns {Promise<Option[]>}
+ * @param {import("./request.js").Query} room @param {string} words @returns {Promise<Option[]>}
  */
 async function eligible(room, words) {
   /** @type {(import("./fields.js").Who & {distinguished_name: string})[]} */
-  const all = await get("/eligible", { room, search: words, result_size: 3 * most });
+  const all = await get("/eligible", { ...room, search: words, result_size: 3 * most });
   const options = all.map(({ principal, kind, name, distinguished_name: path }) =>
     kind === "user"
       ? { value: plain(principal), label: name || plain(principal), detail: plain(principal) }
@@ -73,10 +73,12 @@ const sources = {
 /**
  * suggest makes a text field a combobox, and returns its list. Enter takes a suggestion only after an arrow key has gone to it.
  * @param {HTMLInputElement} input @param {Source} from @param {(option: Option) => void} take
- * @param {string} [room] only those who can be added to this room
+ * @param {() => import("./request.js").Query} [room] only those who can be added to this room
  */
 export function suggest(input, from, take, room) {
-  const find = room && may("eligible.read") ? eligible.bind(null, room) : sources[from];
+  // The server refuses a category that is mistyped, and a node before version 0.5 knows nothing of new rooms.
+  const find = (/** @type {string} */ text) =>
+    room && may("eligible.read") ? eligible(room(), text).catch(() => sources[from](text)) : sources[from](text);
   const list = el("ul", {
     id: input.id + "-options",
     class: "options",
