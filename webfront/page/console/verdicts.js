@@ -61,7 +61,8 @@ export async function recordVerdict(items, verdict) {
     `${corrected ? "Correct" : label + ":"} item ${first.item}`,
     { fields, submit: verdict === "escalated" ? label : "Record the verdict", run },
     corrected && el("p", {}, `“${name}” replaces “${corrected}”. The audit log keeps both verdicts.`),
-    isReport(first) && banner("", "Only uninvolved compliance officers can read the note on a report."),
+    isReport(first) &&
+      banner("", "Only uninvolved compliance officers can read the note on a report here. Backups contain it too."),
   );
   // Closing the dialog does not stop a verdict that is on its way. If its item stayed, the next key would replace it.
   return lastAttempt.catch(() => undefined);

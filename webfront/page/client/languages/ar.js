@@ -576,7 +576,8 @@ export const words = {
   "Something else": "سبب آخر",
   "Choose a reason.": "اختر سببًا.",
   "Note (optional)": "ملاحظة (اختيارية)",
-  "Only uninvolved compliance officers see your name.": "لا يرى اسمك إلا مسؤولو الامتثال من غير الأطراف.",
+  "Uninvolved compliance officers see your name.": "يرى اسمك مسؤولو الامتثال من غير الأطراف.",
+  "Administrators and auditors could find it in a backup.": "قد يجده مسؤولو النظام والمدققون في نسخة احتياطية.",
   "The author is not told.": "لن يتم إخطار كاتب الرسالة.",
   "Your report was sent.": "تم إرسال بلاغك.",
 };

@@ -576,7 +576,8 @@ export const words = {
   "Something else": "Etwas anderes",
   "Choose a reason.": "Wählen Sie einen Grund.",
   "Note (optional)": "Anmerkung (optional)",
-  "Only uninvolved compliance officers see your name.": "Nur unbeteiligte Compliance-Beauftragte sehen Ihren Namen.",
-  "The author is not told.": "Wer die Nachricht geschrieben hat, erfährt nichts davon.",
+  "Uninvolved compliance officers see your name.": "Unbeteiligte Compliance-Beauftragte sehen Ihren Namen.",
+  "Administrators and auditors could find it in a backup.": "Administratoren und Prüfer könnten ihn in einer Sicherung finden.",
+  "The author is not told.": "Wer die Nachricht geschrieben hat, wird nicht benachrichtigt.",
   "Your report was sent.": "Ihre Meldung wurde gesendet.",
 };

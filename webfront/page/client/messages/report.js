@@ -33,7 +33,11 @@ function askForReport(m, room) {
   };
   const reason = choices(say("Reason"), "reason", reasons, "");
   const note = el("textarea", { id: "report-note", rows: 3, dir: "auto" });
-  const privacy = [say("Only uninvolved compliance officers see your name."), say("The author is not told.")];
+  const privacy = [
+    say("Uninvolved compliance officers see your name."),
+    say("Administrators and auditors could find it in a backup."),
+    say("The author is not told."),
+  ];
   const body = [
     el(
       "blockquote",
