@@ -1,6 +1,7 @@
 package admin_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -19,6 +20,18 @@ func offsetList(events ...event.Offset) string {
 }
 
 func offsetsBody(events ...event.Offset) string { return `{"offsets":[` + offsetList(events...) + "]}" }
+
+// listsOneErasure checks that the activity list has one erasure of search words, with some texts.
+func listsOneErasure(t *testing.T, f *fixture, texts ...string) {
+	t.Helper()
+	for _, path := range []string{"/activity", "/activity?about=removals"} {
+		page := string(want[json.RawMessage](f, 200, "GET", path, ""))
+		if n := strings.Count(page, "texts_erased"); n != 1 {
+			t.Errorf("%s has %d erasures: %s", path, n, page)
+		}
+		hasAll(t, page, texts...)
+	}
+}
 
 func TestRemovalNamesDoubtfulSearches(t *testing.T) {
 	p := newPlace(t, true)
@@ -54,6 +67,7 @@ func TestRemovalNamesDoubtfulSearches(t *testing.T) {
 			admin.KeyHeader, "once")
 	}
 	p.erased(append(gone, short, later)...)
+	listsOneErasure(t, p.fixture, "Erased the search words of 2 events")
 }
 
 func TestOnlyUnprotectedSearchesCanBeErased(t *testing.T) {
@@ -86,4 +100,5 @@ func TestErasingSearchesNeedsApproval(t *testing.T) {
 	want[objects.Room](p.fixture, 200, "PATCH", "/rooms/Moved", `{"category":"Of Held"}`)
 	hasAll(t, p.refused(409, chat.CodeConflict, "POST", approval(overtaken), "{}", second...).Rule, chat.RuleHold)
 	p.erased(search, request.Approval)
+	listsOneErasure(t, p.fixture, "Erased the search words of 1 event", `"asked"`)
 }

@@ -26,6 +26,7 @@ type line struct {
 	Origin  struct{ Off bool }
 	Reason  event.SignOutReason
 	Days    uint64
+	Room    string
 	Type    event.FactorType
 }
 

@@ -72,7 +72,8 @@ func Find(ctx context.Context, pool Pool, paths []string) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &comparison{history: history, branches: map[uint64]*branch{}, candidates: map[string]Change{}}
+	c := &comparison{history: history, branches: map[uint64]*branch{}, candidates: map[string]Change{},
+		requestEnds: map[position]bool{}}
 	report := &Report{Changes: []Change{}, Timelines: []Timeline{}, Gaps: []Gap{}}
 	if err := report.readArchive(ctx, paths, c.add); err != nil {
 		return nil, err
@@ -89,6 +90,7 @@ func Find(ctx context.Context, pool Pool, paths []string) (*Report, error) {
 		}
 	}
 	report.Changes = slices.AppendSeq(report.Changes, maps.Values(c.candidates))
+	report.Changes = slices.DeleteFunc(report.Changes, c.erasesRequest)
 	slices.SortFunc(report.Changes, func(a, b Change) int {
 		return cmp.Or(cmp.Compare(a.Timeline, b.Timeline), cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.At, b.At))
 	})
@@ -138,9 +140,25 @@ type comparison struct {
 	branches   map[uint64]*branch
 	candidates map[string]Change // by chain value
 	oldest     *line             // of the events that the pool should have
+
+	requestEnds map[position]bool // the events that end a request for approval
+}
+
+// position says where an event is.
+type position struct {
+	timeline uint64
+	offset   event.Offset
+}
+
+// erasesRequest reports whether a change only erases the commands of a request for approval that has just ended.
+func (c *comparison) erasesRequest(change Change) bool {
+	return change.Kind == event.KindTextsErased.String() && c.requestEnds[position{change.Timeline, change.Offset - 1}]
 }
 
 func (c *comparison) add(e *line, raw []byte) {
+	if e.Kind == event.KindApprovalGiven.String() || e.Kind == event.KindApprovalDropped.String() {
+		c.requestEnds[position{e.Timeline, e.Offset}] = true
+	}
 	lostFrom, left := c.left[e.Timeline]
 	shared := left && e.Offset < lostFrom
 	if (shared || !left && e.Timeline == c.present) && (c.oldest == nil || e.Offset < c.oldest.Offset) {

@@ -87,6 +87,20 @@ func find(t *testing.T, p Pool, files map[string]string) (r *Report, changes str
 	return r, strings.Join(list, ", ")
 }
 
+func TestLostErasureOfSearchWords(t *testing.T) {
+	erasures := []string{
+		eventLine(0, 3, "approval_given", `,"by":"admin:ben"`),
+		eventLine(0, 4, "texts_erased", `,"by":"admin:ben"`),
+		eventLine(0, 5, "texts_erased", `,"by":"admin:ann"`),
+		eventLine(0, 6, "texts_erased", `,"by":"admin:ann","room":"desk"`),
+		eventLine(0, 7, "texts_erased", `,"by":"node:n1"`),
+	}
+	_, changes := find(t, pool, map[string]string{"a.jsonl": join(backedUp, erasures)})
+	if changes != "0/3 other, 0/5 erasure" {
+		t.Errorf("the lost changes are %q", changes)
+	}
+}
+
 func TestFilesAsPeopleCopyThem(t *testing.T) {
 	whole := join(backedUp, lost)
 	var packed bytes.Buffer

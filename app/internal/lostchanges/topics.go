@@ -1,6 +1,10 @@
 package lostchanges
 
-import "parley/log/event"
+import (
+	"strings"
+
+	"parley/log/event"
+)
 
 // topics names the changes that an operator looks for first. Other changes by administrators are "other".
 var topics = map[string][]event.Kind{
@@ -57,6 +61,8 @@ func topicOf(e *line) string {
 		return "used recovery code"
 	case kind == event.KindSignedOut && (e.Reason == event.SignOutClosed || e.Reason == event.SignOutOldest):
 		return ""
+	case kind == event.KindTextsErased && e.Room == "" && !strings.HasPrefix(e.By, string(event.NodePrincipal(""))):
+		return "erasure" // of search words, unless comparison.erasesRequest
 	case kind == event.KindMessagesPurged && e.Days != 0: // retention does that again
 		return ""
 	}

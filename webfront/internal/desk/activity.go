@@ -126,6 +126,11 @@ func (d *Desk) deeds(ctx context.Context, q Inquiry, n int) (*DeedPage, error) {
 			if !f.has(e) {
 				return nil
 			}
+			if e.Kind() == event.KindTextsErased {
+				if isDeed, err := d.erasesNamedSearches(e); !isDeed {
+					return err
+				}
+			}
 			concerns, err := f.concernsRoom(e)
 			if concerns {
 				run = append(run, *e)
@@ -161,6 +166,20 @@ func (d *Desk) deeds(ctx context.Context, q Inquiry, n int) (*DeedPage, error) {
 	return page, nil
 }
 
+// erasesNamedSearches reports whether an administrator's event is that of `message erase-search`. Their other erasures
+// of texts are part of a removal in a room, or of the end of a request for approval.
+func (d *Desk) erasesNamedSearches(e *event.Envelope) (bool, error) {
+	erasure, ok := e.Event.(*event.TextsErased)
+	if !ok || e.Room != "" || len(erasure.Events) == 0 {
+		return false, nil
+	}
+	erased, err := d.event(erasure.Events[0])
+	if err != nil {
+		return false, err
+	}
+	return erased.Kind() != event.KindApprovalAsked, nil
+}
+
 // alike reports whether two events are one deed: of one command, or of one import.
 func alike(a, b *event.Envelope) bool {
 	isRead := a.Kind().Traits().Topics.Has(event.TopicReads)
@@ -181,6 +200,9 @@ type deedFilter struct {
 func (d *Desk) filterOf(ctx context.Context, q Inquiry) (*deedFilter, error) {
 	f := &deedFilter{Inquiry: q, d: d, people: d.State.People().Find(q.People...), kinds: kindsOf(q.Topic),
 		roles: map[event.Principal][]event.Offset{}, pasts: map[event.RoomID]roomPast{}}
+	if q.Topic == "" || topics[q.Topic] == event.TopicRemovals {
+		f.kinds = append(f.kinds, event.KindTextsErased) // see erasesNamedSearches
+	}
 	for _, room := range q.Rooms {
 		past, err := d.pastOf(ctx, room)
 		if err != nil {

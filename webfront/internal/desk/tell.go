@@ -49,6 +49,8 @@ func (t *teller) deed(ctx context.Context, e *event.Envelope) (Deed, error) {
 		out.What, err = t.ofCategoryRemoval(ctx, v)
 	case *event.TokenRevoked:
 		out.What, err = t.ofRevocation(ctx, v)
+	case *event.TextsErased:
+		out.What = "Erased the search words of " + plain.Count(len(v.Events), "event")
 	default:
 		out.What, out.Why, err = t.words(e)
 	}

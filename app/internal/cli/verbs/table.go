@@ -228,6 +228,7 @@ func messages() []Verb {
 			Done: "{messages} messages of room {room} are removed or replaced" + CopiesStay},
 		{Words: "message erase-search", Short: "Erase the words of searches from the audit log",
 			Long: "Use it for a search that reveals a removed text. The audit log keeps who searched, and when.\n" +
+				"An administrator's search also loses its purpose, network address and the people that it named.\n" +
 				"The command is refused if a legal hold or a minimum retention covers one of the searches.",
 			Method: http.MethodPost, Path: "/searches/erase", Right: roles.MessageRemove, Slow: true,
 			Question: "Erase the words of these searches, for good?",
