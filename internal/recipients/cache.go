@@ -35,6 +35,8 @@ type Cache struct {
 	running chan struct{} // has an element for each FindQuickly that reads the log
 	mu      sync.Mutex
 	answers []answer // the last one was used last
+
+	unrecorded unrecordedParties // guarded by mu
 }
 
 type answer struct {

@@ -13,40 +13,59 @@ import (
 
 // HasUnrecordedParties reports whether one of some rooms (none: all) is a direct message that was imported before
 // format 0.5, and whose name listed more people than got a role. The log knows the others only if they wrote there.
-func (f Finder) HasUnrecordedParties(ctx context.Context, s *chat.State, rooms []event.RoomID) (bool, error) {
-	last := s.Offset()
-	upgrades := f.Index.Find(1, last, auditindex.All{auditindex.Kinds(event.KindFormatRaised)})
-	upgraded, err := f.firstMatch(ctx, upgrades, func(e *event.Envelope) bool {
+// Only the first call reads the old events.
+func (c *Cache) HasUnrecordedParties(ctx context.Context, f Finder, s *chat.State, rooms []event.RoomID) (bool, error) {
+	c.mu.Lock()
+	known := c.unrecorded
+	c.mu.Unlock()
+	if !known.isFinal && known.last < s.Offset() {
+		if err := known.readOn(ctx, f, s.Offset()); err != nil {
+			return false, err
+		}
+		c.mu.Lock()
+		c.unrecorded = known
+		c.mu.Unlock()
+	}
+	return slices.ContainsFunc(known.rooms, func(room event.RoomID) bool {
+		_, exists := s.Room(room)
+		return exists && (len(rooms) == 0 || slices.Contains(rooms, room))
+	}), nil
+}
+
+// unrecordedParties has the rooms that HasUnrecordedParties has found up to an event.
+type unrecordedParties struct {
+	rooms   []event.RoomID
+	last    event.Offset
+	isFinal bool // the pool has reached format 0.5
+}
+
+func (u *unrecordedParties) readOn(ctx context.Context, f Finder, last event.Offset) error {
+	u.rooms = slices.Clip(u.rooms) // other calls share the array
+	events := f.Index.Find(u.last+1, last,
+		auditindex.All{auditindex.Kinds(event.KindFormatRaised, event.KindRoomCreated)})
+	upgrade, err := f.firstMatch(ctx, events, func(e *event.Envelope) bool {
+		created, ok := e.Event.(*event.RoomCreated)
+		if ok && IsImportedConversation(created) && len(strings.Split(created.Info.Name, ", ")) > len(created.Access) {
+			u.rooms = append(u.rooms, e.Room)
+		}
 		raised, ok := e.Event.(*event.FormatRaised)
 		return ok && raised.Format != event.Format03 && raised.Format != event.Format04
 	})
-	if err != nil {
-		return false, err
-	}
-	if upgraded != 0 {
-		last = upgraded
-	}
-	creations := f.Index.Find(1, last, auditindex.All{auditindex.Kinds(event.KindRoomCreated)})
-	found, err := f.firstMatch(ctx, creations, func(e *event.Envelope) bool {
-		created, ok := e.Event.(*event.RoomCreated)
-		if !ok || !IsImportedConversation(created) || len(rooms) > 0 && !slices.Contains(rooms, e.Room) {
-			return false
-		}
-		_, exists := s.Room(e.Room)
-		return exists && len(strings.Split(created.Info.Name, ", ")) > len(created.Access)
-	})
-	return found != 0, err
+	u.last, u.isFinal = last, upgrade != 0
+	return err
 }
 
 // HasImportedReactions reports whether an imported message of somebody else has a reaction of one of some people.
+// It looks in some rooms (none: all).
 func (f Finder) HasImportedReactions(ctx context.Context, s *chat.State, people event.Tenures,
-	inRoom func(event.RoomID) bool,
+	rooms []event.RoomID, skip func(event.RoomID) bool,
 ) (bool, error) {
 	had := ownedBy(people)
-	messages := f.Index.Find(1, s.Offset(), auditindex.All{auditindex.Reactors(people.Addresses()...)})
+	messages := f.Index.Find(1, s.Offset(),
+		auditindex.All{auditindex.Reactors(people.Addresses()...), auditindex.Rooms(rooms...)})
 	found, err := f.firstMatch(ctx, messages, func(e *event.Envelope) bool {
 		m, ok := e.Event.(*event.MessageImported)
-		if !ok || had(m.Author, m.PostedAt) || !inRoom(e.Room) {
+		if !ok || had(m.Author, m.PostedAt) || len(rooms) > 0 && !slices.Contains(rooms, e.Room) || skip(e.Room) {
 			return false
 		}
 		isTheirs := func(by event.Principal) bool { return had(by, m.PostedAt) }

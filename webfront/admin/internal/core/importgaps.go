@@ -26,25 +26,30 @@ const (
 		"those messages. To include them, add --with-rooms, or with_rooms in the API"
 )
 
-// ImportedMessageWarnings says which imported messages a selection may miss.
-func (a *Server) ImportedMessageWarnings(ctx context.Context, s *chat.State, q ByPerson) (warnings []string) {
-	if !q.WithConversations && !q.WithRooms {
-		return nil
-	}
-	var hasImports, hasImportedRoom bool
+// findImports reports whether a selected room has imported messages, and whether one of these is no conversation.
+func (q ByPerson) findImports(s *chat.State) (hasImports, hasImportedRoom bool) {
 	for room := range s.Rooms() {
 		if room.LastImported != 0 && (len(q.Rooms) == 0 || slices.Contains(q.Rooms, room.ID)) {
 			hasImports = true
 			hasImportedRoom = hasImportedRoom || !s.Holds().IsConversation(room.ID)
 		}
 	}
+	return hasImports, hasImportedRoom
+}
+
+// ImportedMessageWarnings says which imported messages a selection may miss.
+func (a *Server) ImportedMessageWarnings(ctx context.Context, s *chat.State, q ByPerson) (warnings []string) {
+	if !q.WithConversations && !q.WithRooms {
+		return nil
+	}
+	hasImports, hasImportedRoom := q.findImports(s)
 	if !hasImports {
 		return nil
 	}
 	if q.WithRooms && hasImportedRoom {
 		warnings = append(warnings, warnOfFormerMembers)
 	}
-	found, err := a.Recipients().HasUnrecordedParties(ctx, s, q.Rooms)
+	found, err := a.Received.HasUnrecordedParties(ctx, a.Recipients(), s, q.Rooms)
 	return append(warnings, warnIf(warnOfFormerParties, found, err)...)
 }
 
@@ -54,10 +59,11 @@ func (a *Server) ImportWarnings(ctx context.Context, s *chat.State, q ByPerson) 
 	if len(q.People) == 0 || q.WithRooms {
 		return warnings
 	}
+	if hasImports, _ := q.findImports(s); !hasImports {
+		return warnings
+	}
 	isSelected := func(room event.RoomID) bool { return q.WithConversations && s.Holds().KnowsParty(room, q.People) }
-	found, err := a.Recipients().HasImportedReactions(ctx, s, q.People, func(room event.RoomID) bool {
-		return (len(q.Rooms) == 0 || slices.Contains(q.Rooms, room)) && !isSelected(room)
-	})
+	found, err := a.Recipients().HasImportedReactions(ctx, s, q.People, q.Rooms, isSelected)
 	return append(warnings, warnIf(warnOfReactions, found, err)...)
 }
 
