@@ -156,6 +156,31 @@ func TestOlderVersionsAreReported(t *testing.T) {
 	}
 }
 
+func TestEditsOfAnErasedMessage(t *testing.T) {
+	for _, removal := range []chat.RemoveMessages{{}, {Replace: true, Text: "no"}} {
+		f := newFirm(t)
+		f.load(editPeriod(t, 3, 4, 0))
+		versions, err := f.History(t.Context(), oldRoom, 1, 100)
+		if err != nil {
+			t.Fatal(err)
+		}
+		removal.Room = oldRoom
+		for _, m := range versions {
+			removal.Messages = append(removal.Messages, event.MessageRef{MessageID: m.ID, Offset: m.Offset})
+		}
+		f.do(&removal)
+		if res := f.load(editPeriod(t, 1, 3, 0)); res.Events != 0 || !tells(res, "older version", "3 in Desk") {
+			t.Errorf("older edits: %+v", res)
+		}
+		if res := f.load(editPeriod(t, 1, 5, 0)); res.Added != 1 || !tells(res, "BRING BACK", "5 in Desk") {
+			t.Errorf("a later edit: %+v", res)
+		}
+		if res := f.load(editPeriod(t, 1, 5, 0)); res.Events != 0 {
+			t.Errorf("again: %+v", res)
+		}
+	}
+}
+
 func TestEditDuringAnImportIsNotReplaced(t *testing.T) {
 	f := newFirm(t)
 	f.load(piece(t, 1, 1))

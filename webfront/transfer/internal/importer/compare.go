@@ -70,8 +70,7 @@ func (t *tally) result() exportformat.Tally {
 type sides struct {
 	exportformat.Comparison
 	source, pool tally
-	hidden       map[history.Place]bool // by time and id in the file; nil until it is needed
-	matched      idSet                  // the pool's messages that the file has
+	matched      idSet // the pool's messages that the file has
 }
 
 // comparer is the last reading of the file.
@@ -198,6 +197,16 @@ func (c *comparer) batch(ctx context.Context, b *batch) error {
 		copies := stored[history.Place{At: m.PostedAt, ID: m.ID}]
 		if !m.Replaces.Any() && !c.edited[m.PostedAt] { // the record of an edit brings versions from other periods
 			c.period.include(m.PostedAt)
+		}
+		row := fileVersion{b.room, m.ID, m.PostedAt}
+		if c.versions.leftOut[row] {
+			c.buf = r.source.add(c.buf, who, m.Title, m.Text)
+			c.noteMessage(r, m, whyOlderOfErased, true)
+			c.findInFile(b.room, m, whyMessageLacks)
+			continue
+		}
+		if c.versions.reviving[row] {
+			c.noteMessage(r, m, whyEditOfErased, false)
 		}
 		imported := *m
 		if c.versions.apply(b.room, &imported) && !c.walled.hasMessage(b.room, b.lines[i]) {
@@ -340,17 +349,11 @@ func lacksContent(rooms []exportformat.Comparison, outcome string) error {
 
 // whyGone says what an administrator has done to a message that has left the history, which keeps no difference.
 func (c *comparer) whyGone(ctx context.Context, r *sides, m *chat.ImportedMessage) (string, error) {
-	if r.hidden == nil && c.t.Hidden != nil {
-		room, _ := c.named.Room(r.Room)
-		r.hidden = map[history.Place]bool{}
-		for hidden, err := range exporter.HiddenByID(ctx, c.t.Hidden, room) {
-			if err != nil {
-				return "", fmt.Errorf("read the hidden messages of room %q: %w", r.Name, err)
-			}
-			r.hidden[history.Place{At: hidden.At, ID: hidden.IDInFile()}] = true
-		}
+	hidden, err := c.isHidden(ctx, r.Room, history.Place{At: m.PostedAt, ID: m.ID})
+	if err != nil {
+		return "", err
 	}
-	if r.hidden[history.Place{At: m.PostedAt, ID: m.ID}] {
+	if hidden {
 		return "hidden by an administrator", nil
 	}
 	return history.Removed.String(), nil

@@ -181,6 +181,7 @@ type pass struct {
 	edited    map[event.Time]bool // the times of the versions that the file's corrections replace
 	planner   *versionPlanner     // of a check
 	versions  versionPlan
+	hidden    map[event.RoomID]map[history.Place]bool // see isHidden
 	incoming  incoming
 	round     round
 	pace      pace
@@ -229,6 +230,7 @@ func (p *pass) run(ctx context.Context, a *exportformat.Reader) error {
 	p.res = exportformat.Result{Counts: a.Counts, Source: a.Header.Domain, AsOf: a.Header.Offset,
 		ConvertedFrom: p.guest}
 	p.groups, p.edited = fileGroups{}, map[event.Time]bool{}
+	p.hidden = map[event.RoomID]map[history.Place]bool{}
 	maps.Copy(p.ids.Rooms, p.removed.successors)
 	p.noteWalls(a.Header.Walls)
 	for _, note := range a.Header.Omitted.Notes() {

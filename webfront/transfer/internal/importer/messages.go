@@ -99,6 +99,10 @@ func (p *pass) message(ctx context.Context, line uint32, v *exportformat.Message
 	if err != nil {
 		return p.fault(line, err)
 	}
+	if p.versions.leftOut[fileVersion{room, m.ID, m.PostedAt}] {
+		p.count([]history.Fate{history.Removed})
+		return nil
+	}
 	p.versions.apply(room, &m)
 	if len(m.Reactions) > 0 && hasHoldByAuthor(p.now()) {
 		p.notes.add(exportformat.Note{What: exportformat.RowMessage, Reason: whyUnheldReactions, Count: 1})

@@ -4,18 +4,26 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"fmt"
 	"math"
 
 	"parley/internal/wordcheck"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/webfront/transfer/internal/exporter"
 )
 
 // A room shows the version of a message that it got last. So a version that is older than the pool's is imported as a
-// hidden message of its own: auditors see it, and it replaces nothing.
+// hidden message of its own: auditors see it, and it replaces nothing. If an administrator has erased the message, its
+// older versions are left out, because they repeat the erased texts.
 
-const whyOlderVersion = "the pool has a later version of the message, so only auditors see this one"
+const (
+	whyOlderVersion = "the pool has a later version, so this one becomes a separate message that only auditors see; " +
+		"removing the later version does not erase it"
+	whyOlderOfErased = "it is an older version of a message that an administrator has removed or replaced"
+	whyEditOfErased  = "it edits a message that an administrator has removed or replaced, and may BRING BACK its text"
+)
 
 // fileVersion identifies a row of the file.
 type fileVersion struct {
@@ -28,9 +36,13 @@ type fileVersion struct {
 type versionPlan struct {
 	hidden   map[fileVersion]uint64         // with the id in the file under which each is imported
 	relinked map[fileVersion]event.Replaced // what a later edit replaces instead of a hidden version
+	leftOut  map[fileVersion]bool           // older versions of erased messages
+	reviving map[fileVersion]bool           // later edits of erased messages, which are imported with a note
 }
 
-func (p versionPlan) isEmpty() bool { return len(p.hidden)+len(p.relinked) == 0 }
+func (p versionPlan) isEmpty() bool {
+	return len(p.hidden)+len(p.relinked)+len(p.leftOut)+len(p.reviving) == 0
+}
 
 // apply changes a row, and reports whether it is an older version.
 func (p versionPlan) apply(room event.RoomID, m *chat.ImportedMessage) bool {
@@ -48,17 +60,20 @@ func (p versionPlan) apply(room event.RoomID, m *chat.ImportedMessage) bool {
 // versionPlanner makes a versionPlan while the file is checked.
 type versionPlanner struct {
 	versionPlan
-	shown      map[wordcheck.Message]shownVersion // by the first version in the file
-	skipped    map[fileVersion]event.Replaced     // older edits, with what the next edit replaces in their place
-	firstTexts map[fileVersion][sha256.Size]byte  // of the first versions whose text differs in the pool
+	shown      map[wordcheck.Message]shownVersion  // by the first version in the file
+	skipped    map[fileVersion]event.Replaced      // older edits, with what the next edit replaces in their place
+	firstTexts map[fileVersion][sha256.Size]byte   // of the first versions whose text differs in the pool
+	removed    map[wordcheck.Message]history.Place // first versions that were removed, replaced or hidden
 }
 
 func newVersionPlanner() *versionPlanner {
 	return &versionPlanner{
-		versionPlan: versionPlan{map[fileVersion]uint64{}, map[fileVersion]event.Replaced{}},
-		shown:       map[wordcheck.Message]shownVersion{},
-		skipped:     map[fileVersion]event.Replaced{},
-		firstTexts:  map[fileVersion][sha256.Size]byte{},
+		versionPlan: versionPlan{hidden: map[fileVersion]uint64{}, relinked: map[fileVersion]event.Replaced{},
+			leftOut: map[fileVersion]bool{}, reviving: map[fileVersion]bool{}},
+		removed:    map[wordcheck.Message]history.Place{},
+		shown:      map[wordcheck.Message]shownVersion{},
+		skipped:    map[fileVersion]event.Replaced{},
+		firstTexts: map[fileVersion][sha256.Size]byte{},
 	}
 }
 
@@ -105,6 +120,8 @@ func (p *pass) planVersions(ctx context.Context, b *batch, fates []history.Fate)
 		case m.Replaces.Any():
 			m.ID = math.MaxUint64 // Sift looks up the earlier versions only of a message that the room lacks
 			edits, probe.list = append(edits, i), append(probe.list, m)
+		case fates[i] == history.Removed || fates[i] == history.Replaced:
+			p.planner.removed[firstVersion(b.room, &m)] = history.Place{At: m.PostedAt, ID: m.ID}
 		case fates[i] == history.Differs && p.guest != "":
 			p.planner.firstTexts[fileVersion{b.room, m.ID, m.PostedAt}] = sha256.Sum256([]byte(m.Text))
 		}
@@ -140,9 +157,19 @@ func (p *pass) planEdit(ctx context.Context, room event.RoomID, m *chat.Imported
 	if isOlder && fate != history.Present { // an earlier import may have hidden it
 		plan.skipped[row] = cmp.Or(instead, m.Replaces)
 	}
-	switch {
-	case fate != history.Added:
+	if fate != history.Added {
 		return nil
+	}
+	isErased, err := p.isErased(ctx, message)
+	if err != nil {
+		return err
+	}
+	if isErased && !isOlder && !m.Replaces.Withdrawn {
+		plan.reviving[row] = true
+	}
+	switch {
+	case isOlder && isErased:
+		plan.leftOut[row] = true
 	case isOlder:
 		plan.hidden[row] = m.ID
 	case instead.Any():
@@ -161,6 +188,31 @@ func (p *pass) planEdit(ctx context.Context, room event.RoomID, m *chat.Imported
 		plan.hidden[replaced] = m.ID | textBeforeEdit
 	}
 	return err
+}
+
+// isErased reports whether an administrator has removed or replaced a message of the file. Hiding erases nothing.
+func (p *pass) isErased(ctx context.Context, message wordcheck.Message) (bool, error) {
+	place, removed := p.planner.removed[message]
+	if !removed {
+		return false, nil
+	}
+	hidden, err := p.isHidden(ctx, event.RoomID(message.Room), place)
+	return !hidden, err
+}
+
+// isHidden reports whether a room has a hidden message with a time and an id in the file. It reads each room once.
+func (p *pass) isHidden(ctx context.Context, id event.RoomID, place history.Place) (bool, error) {
+	if p.hidden[id] == nil && p.t.Hidden != nil {
+		room, _ := p.now().Room(id)
+		p.hidden[id] = map[history.Place]bool{}
+		for m, err := range exporter.HiddenByID(ctx, p.t.Hidden, room) {
+			if err != nil {
+				return false, fmt.Errorf("read the hidden messages of room %q: %w", room.Info.Name, err)
+			}
+			p.hidden[id][history.Place{At: m.At, ID: m.IDInFile()}] = true
+		}
+	}
+	return p.hidden[id][place], nil
 }
 
 // textBeforeEdit turns the id of an edit into an id for the text that it replaced. It must never change: an
