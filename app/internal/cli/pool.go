@@ -18,7 +18,7 @@ import (
 )
 
 func (a *app) poolInitCmd() *cobra.Command {
-	o := pooldir.Options{NewInstallation: true}
+	var o pooldir.Options
 	var hosts []string
 	cmd := &cobra.Command{
 		Use:     "init --dir DIR",

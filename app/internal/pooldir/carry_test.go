@@ -119,36 +119,3 @@ func TestRestoredPoolGetsSettingsWithWhichItStarts(t *testing.T) {
 		}
 	}
 }
-
-func TestOnlyNewInstallationsChallengeEveryRequest(t *testing.T) {
-	dir := t.TempDir()
-	o := Options{Nodes: 1, Domain: "a.test", BasePort: 20000, Hosts: []string{"192.0.2.1"}}
-	if _, err := InitServer(dir, o, time.Now()); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Rename(filepath.Join(dir, UnfinishedFile), filepath.Join(dir, ConfigFile)); err != nil {
-		t.Fatal(err)
-	}
-	installed, err := Open(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for p, want := range map[*Pool]bool{installed: true, poolWithSettings(t, o.Hosts...): false} {
-		added, _, err := p.AddNode("n2", "192.0.2.2", "", time.Now())
-		if err != nil {
-			t.Fatal(err)
-		}
-		restored, err := Init(t.TempDir(), o, time.Now())
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, err := restored.TakeSettings(checked(t, p.Nodes[0]).PoolWide(comparisonKey), time.Now()); err != nil {
-			t.Fatal(err)
-		}
-		for name, n := range map[string]Node{"first": p.Nodes[0], "added": added, "restored": restored.Nodes[0]} {
-			if got := checked(t, n).SIP.ChallengeEveryRequest; got != want {
-				t.Errorf("the %s node challenges every request: %t, want %t", name, got, want)
-			}
-		}
-	}
-}

@@ -70,9 +70,6 @@ pool_exists: true # the node never forms a new pool, so it does not start withou
 {{- end}}
 sip:
   loopback_without_challenge: {{and .Demo (not .Wide)}}
-{{- if and .NewInstallation .Wide}}
-  challenge_every_request: true # false admits programs that answer a Digest challenge only when they register
-{{- end}}
 admin:
   credentials:
     - name: {{.Admin}}

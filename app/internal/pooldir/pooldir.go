@@ -81,8 +81,6 @@ type Options struct {
 	PoolURI string
 	// Exists: the nodes get the data of a pool, and never form a new one.
 	Exists bool
-	// NewInstallation: the pool takes over no settings of another, so it gets safer ones than the compatible defaults.
-	NewInstallation bool
 	// Server has the further settings of a pool that began with `parley init`.
 	Server Server
 }

@@ -51,7 +51,6 @@ func InitServer(dir string, o Options, now time.Time) (private []string, err err
 	if err := o.Check(); err != nil {
 		return nil, err
 	}
-	o.NewInstallation = true
 	files, err := poolFiles(o, now)
 	if err != nil {
 		return nil, err
