@@ -71,6 +71,17 @@ func TestConsoleSessionEnds(t *testing.T) {
 	alice.signIn("alice").ask("GET", consolePath+"/rooms", nil, nil, 200)
 }
 
+func TestAdminAPIRefusesWhatASyncIsAboutToEnd(t *testing.T) {
+	h := withConsole(t)
+	alice := h.tab(t).signIn("alice")
+	h.Advance(time.Minute)
+	info := event.UserInfo{Enabled: true, Origin: event.Origin{PasswordChanged: h.Now()}}
+	h.Must(t, root, &chat.ChangeUser{User: aliceURI, Info: info})
+	alice.ask("GET", consolePath+"/rooms", nil, nil, 401)
+	h.tab(t).post(Prefix+consolePath+"/users", 401, "Authorization", "Bearer administrator")
+	alice.signIn("alice").ask("GET", consolePath+"/rooms", nil, nil, 200)
+}
+
 func TestRequiredSecondFactor(t *testing.T) {
 	h := withConsole(t)
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")

@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"parley/app/internal/importer/dirimport"
@@ -94,9 +93,6 @@ func (c passwordChange) outdatedCredentials(
 	all := slices.DeleteFunc(slices.Collect(state.SignIns(user.URI)), func(in chat.SignedIn) bool {
 		return in.Expired(now)
 	})
-	mayHaveOldTicket := func(in chat.SignedIn) bool {
-		return strings.HasPrefix(in.Scheme, "kerberos") && in.Offset < user.PasswordNoticed
-	}
 	inPastGracePeriod := func(since, extension event.Time) bool {
 		end := c.at + gracePeriod + extension
 		return c.hasGracePeriod && since < end && end <= now
@@ -107,8 +103,7 @@ func (c passwordChange) outdatedCredentials(
 	}
 	// The browser that has made a token or a device password may have signed out since, so only the time tells.
 	mayBeFromThief := func(since event.Time, offset event.Offset) bool {
-		return !hadFactor && (offset < user.PasswordNoticed || slices.ContainsFunc(all, mayHaveOldTicket) ||
-			inPastGracePeriod(since, event.Time(chat.FreshSignIn)))
+		return !hadFactor && (offset < user.PasswordNoticed || inPastGracePeriod(since, event.Time(chat.FreshSignIn)))
 	}
 
 	// An outdated sign-in or token could have made a newer token, so all tokens end with it.
@@ -122,7 +117,8 @@ func (c passwordChange) outdatedCredentials(
 		case in.Since < c.at:
 			endsTokens = true
 			signIns = append(signIns, string(in.SignIn))
-		case mayHaveOldTicket(in), in.Door == event.DoorPage && in.Scheme == "bind" && inPastGracePeriod(in.Since, 0):
+		case in.MayRestOnOldPassword(user),
+			in.Door == event.DoorPage && in.Scheme == "bind" && inPastGracePeriod(in.Since, 0):
 			signIns = append(signIns, string(in.SignIn))
 		case in.Door == event.DoorDevice && !in.NeedsProvider && mayBeFromThief(in.Since, in.Offset):
 			devices = append(devices, string(in.SignIn))

@@ -165,6 +165,28 @@ func TestSyncEndsWhatAnOldTicketMayHaveMade(t *testing.T) {
 	}
 }
 
+func TestOldTicketMakesNothingWhileTheSyncRuns(t *testing.T) {
+	f := firmWithNewPassword(t)
+	ann := chat.Origin{By: user("ann"), Node: "n1", Proven: f.pool.State().Offset()}
+	browser := f.newSignIn(event.DoorPage, "kerberos")
+	f.pool.Must(t, ann, browser)
+	p, err := f.plan(t.Context(), f.name, root, adminapi.SyncDirectory{}, false, func(string, int) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := f.apply(t.Context(), p.Plan, root, func(string, int) {}); err != nil {
+		t.Fatal(err)
+	}
+	device := &chatcmd.IssueDevicePassword{SignIn: browser.ID, ID: chat.SignInIDOf(1), Name: "desk", Sealed: []byte{1}}
+	token := &chat.IssueToken{Token: event.TokenID(uuid.NewString()), Admin: ann.By, SHA256: browser.SHA256}
+	for _, request := range []chat.Request{{Origin: ann, Command: device}, {Origin: ann.AsPool(), Command: token}} {
+		request.ID = event.CommandID(uuid.New())
+		if _, err := f.Pool.Submit(t.Context(), request); err == nil || chat.AsRefusal(err).Rule != chat.RuleEnded {
+			t.Errorf("%T: %v", request.Command, err)
+		}
+	}
+}
+
 func TestCredentialsFromTheGracePeriodEndAfterIt(t *testing.T) {
 	f := firmWithNewPassword(t)
 	f.sync()

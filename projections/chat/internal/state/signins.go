@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 
 	"parley/log/event"
 	"parley/log/wire"
+	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/table"
 )
@@ -42,6 +44,13 @@ type SignedIn struct {
 
 // Expired reports whether the sign-in is too old at a time.
 func (x *SignedIn) Expired(at event.Time) bool { return x.Expires != 0 && x.Expires <= at }
+
+// MayRestOnOldPassword reports whether the sign-in, or perhaps its Kerberos ticket, is older than the account's
+// password in the directory. The sync that has noticed the change ends such a sign-in a moment later.
+func (x *SignedIn) MayRestOnOldPassword(account *directory.User) bool {
+	return x.Offset < account.PasswordNoticed &&
+		(strings.HasPrefix(x.Scheme, "kerberos") || x.Since < account.Info.Origin.PasswordChanged)
+}
 
 func (x *SignedIn) code(c *wire.Coder) {
 	wire.Str(c, 1, &x.User)

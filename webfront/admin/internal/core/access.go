@@ -118,6 +118,9 @@ func (a *Server) authenticate(r *http.Request, current bool) (c Caller, known bo
 	now := a.Now()
 	for t := range s.AdminTokens() {
 		if subtle.ConstantTimeCompare(t.SHA256, sum[:]) == 1 && (t.Expires == 0 || now < t.Expires) {
+			if u, _ := s.User(t.Admin); t.Revision < u.PasswordNoticed && t.Issued < u.Info.Origin.PasswordChanged {
+				continue // a directory sync is about to revoke it, and would miss a token that it issues now
+			}
 			c.Who, c.proven, known = t.Admin, s.Offset(), true
 			c.Credential = event.Credential{Type: event.CredentialToken, Token: t.ID, IssuedBy: firstIssuer(s, t)}
 			c.Roles = s.AdminRoles(c.Who)

@@ -30,7 +30,8 @@ func (a *Server) visitor(r *http.Request, current bool) (c Caller, known bool) {
 	now := a.Now()
 	in := chat.SignedIn{Since: now} // a program without SignInOf limits the age of its sign-ins itself
 	if a.SignInOf != nil {
-		if in, ok = a.SignInOf(r, s); !ok {
+		account, _ := s.User(user)
+		if in, ok = a.SignInOf(r, s); !ok || in.MayRestOnOldPassword(&account) {
 			return Caller{}, false
 		}
 		c.stale = !in.Fresh(now)

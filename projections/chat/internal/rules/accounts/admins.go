@@ -198,6 +198,9 @@ func (d Decider) RecordRefusal(c *RecordRefusal) (rules.Decision, error) {
 func (d Decider) IssueToken(c *IssueToken) (rules.Decision, error) { return d.issueToken(c, "") }
 
 func (d Decider) issueToken(c *IssueToken, parent event.TokenID) (rules.Decision, error) {
+	if d.missedPasswordChange() {
+		return rules.Decision{}, refuseOldPassword(d.By)
+	}
 	if err := d.CheckAdmin("issue the token", c.Admin); err != nil {
 		return rules.Decision{}, err
 	}

@@ -117,7 +117,7 @@ func (d Decider) ownEnrolment(id event.SignInID) (state.Enrolment, error) {
 		return state.Enrolment{}, err
 	}
 	in := d.State.FindSignIn(d.By, id)
-	if in == nil || !in.InBrowser() {
+	if in == nil || !in.InBrowser() || in.MayRestOnOldPassword(d.State.Dir.User(d.By)) {
 		return state.Enrolment{}, refusal.Refuse(refusal.CodeForbidden, "the sign-in has ended: sign in again").
 			Breaks(RuleEnded, d.By)
 	}

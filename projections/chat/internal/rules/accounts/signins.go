@@ -120,8 +120,7 @@ func (d Decider) SignIn(c *SignIn) (out rules.Decision, err error) {
 		}
 	}
 	if c.Scheme == "kerberos" && d.missedPasswordChange() {
-		return rules.Decision{}, refusal.Refuse(refusal.CodeForbidden,
-			"the password of %s has just been changed: sign in again", d.By).Breaks(RuleEnded, d.By)
+		return rules.Decision{}, refuseOldPassword(d.By)
 	}
 	if err := d.checkFactor(c); err != nil {
 		return rules.Decision{}, err
@@ -152,6 +151,11 @@ func (d Decider) SignIn(c *SignIn) (out rules.Decision, err error) {
 func (d Decider) missedPasswordChange() bool {
 	account := d.State.Dir.User(d.By)
 	return account != nil && d.Proven != 0 && d.Proven < account.PasswordNoticed
+}
+
+func refuseOldPassword(user event.Principal) error {
+	return refusal.Refuse(refusal.CodeForbidden,
+		"the password of %s has just been changed: sign in again", user).Breaks(RuleEnded, user)
 }
 
 // endSignIn adds the events that end one sign-in and its sessions in rooms.
