@@ -109,6 +109,7 @@ type LastRuns struct {
 	Uncounted          string   `json:"uncounted,omitempty" doc:"why the totals leave out entries of other classes"`
 	NoAddresses        string   `json:"no_addresses,omitempty" doc:"a warning that nobody has an address any more"`
 	FilteredEnabled    string   `json:"filtered_enabled,omitempty" doc:"enabled accounts of filtered-out people"`
+	KeptAccess         []string `json:"kept_access,omitempty" doc:"warnings about access that no sync ends"`
 
 	Pending PendingLeavers `json:"pending,omitzero" doc:"only between nodes"`
 }
@@ -177,6 +178,7 @@ type DirectoryRun struct {
 	Uncounted          string   `json:"uncounted,omitempty" doc:"why the totals leave out entries of other classes"`
 	NoAddresses        string   `json:"no_addresses,omitempty" doc:"a warning that nobody has an address any more"`
 	FilteredEnabled    string   `json:"filtered_enabled,omitempty" doc:"enabled accounts of filtered-out people"`
+	KeptAccess         []string `json:"kept_access,omitempty" doc:"warnings about access that no sync ends"`
 	Failure            string   `json:"failure,omitempty" doc:"why it failed; see the field meanwhile for its changes"`
 }
 

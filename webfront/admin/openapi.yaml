@@ -1126,6 +1126,11 @@ components:
         groups:
           description: at the last good sync
           type: integer
+        kept_access:
+          description: warnings about access that no sync ends
+          items:
+            type: string
+          type: array
         last_error:
           description: 'why the last run failed or stopped; empty: it was good'
           type: string
@@ -1335,6 +1340,11 @@ components:
         joined:
           description: new memberships
           type: integer
+        kept_access:
+          description: warnings about access that no sync ends
+          items:
+            type: string
+          type: array
         left:
           description: memberships that end
           type: integer

@@ -104,6 +104,7 @@ func (a *app) showRun(r *adminapi.DirectoryRun) {
 	a.Warn(r.Walls...)
 	a.Warn(r.Coverage...)
 	a.Warn(r.UnavailableServers...)
+	a.Warn(r.KeptAccess...)
 	if r.FilterDoubt != "" {
 		a.Warn("no account is created or enabled: " + r.FilterDoubt)
 	}

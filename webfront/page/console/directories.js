@@ -100,6 +100,7 @@ function directory(d) {
     d.unavailable_servers && banner("warn", d.unavailable_servers.join("; ")),
     d.no_addresses && banner("warn", d.no_addresses),
     d.filtered_enabled && banner("warn", d.filtered_enabled),
+    d.kept_access && banner("warn", d.kept_access.join("; ")),
     d.filter_doubt && banner("warn", "No account is created or enabled: " + d.filter_doubt),
     facts([
       ["State", directoryState(d)],

@@ -42,6 +42,8 @@ type Object struct {
 	StateHidden string
 	// PasswordChanged is when the password was last set; zero if the directory does not tell.
 	PasswordChanged time.Time
+	// InOtherForest says that the entry only stands for the real account, which SID names.
+	InOtherForest bool
 
 	// Members are accounts and groups, also those that have it as primary group or match its memberURL.
 	Members        []*Object
@@ -211,6 +213,7 @@ func (l *Listing) account(o *Object, e *entry) {
 	if len(addresses) > 1 {
 		o.Addresses, o.Logins = addresses, slices.Concat(e.all("uid"), e.all("samaccountname"))
 	}
+	o.InOtherForest = e.standsIn() && e.first(originator) != e.first("objectsid")
 	o.PasswordChanged = e.passwordChanged()
 	on, _, err := e.enabled(l.o.now())
 	err = cmp.Or(err, e.checkGroupNumbers())

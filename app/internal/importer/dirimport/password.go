@@ -10,6 +10,7 @@ import (
 var passwordTimes = map[string]func(value string) time.Time{
 	"pwdlastset":       fromFileTime,    // Active Directory
 	"pwdchangedtime":   fromGeneralized, // OpenLDAP's password policy, OpenDJ
+	"pwdupdatetime":    fromGeneralized, // 389 with passwordTrackUpdateTime
 	"krblastpwdchange": fromGeneralized, // FreeIPA, MIT Kerberos
 	"sambapwdlastset":  fromUnixTime,    // Samba 3
 }

@@ -201,16 +201,22 @@ func (r *Runner) plan(ctx context.Context, name string, by chat.Origin, how admi
 	if err != nil {
 		return nil, unchanged(err)
 	}
+	paged := func(entries int) error {
+		progress("read", entries)
+		return r.Admission.Wait(ctx, admission.Import, 1, admission.Forever)
+	}
+	var homes *homeForests
 	takes := ""
 	for range tries {
 		readAt := event.Time(time.Now().UnixNano())
-		list, err := ldapread.Read(ctx, &src.Info, password, func(entries int) error {
-			progress("read", entries)
-			return r.Admission.Wait(ctx, admission.Import, 1, admission.Forever)
-		})
+		list, err := ldapread.Read(ctx, &src.Info, password, paged)
 		if err != nil {
 			return nil, unchanged(err)
 		}
+		if homes == nil {
+			homes = r.readHomeForests(ctx, name, list, paged)
+		}
+		homes.copyPasswordTimes(list)
 		options := dirsync.Options{Source: src, Now: event.Time(time.Now().UnixNano()), NewID: uuid.NewString,
 			ReadAt: readAt, Pending: r.remembered()[name].Pending, Viewer: apart.ViewerOf(by.By, by.Roles)}
 		p, err := dirsync.Compare(r.Pool.Scratch(), list, options)
@@ -225,6 +231,7 @@ func (r *Runner) plan(ctx context.Context, name string, by chat.Origin, how admi
 			p.Release()
 			passwords := passwordChanges(list, len(src.Info.URLs()) > 1)
 			p.Report.NoPasswordTimes = len(list.Accounts) > 0 && len(passwords) == 0
+			p.Report.KeptAccess = keptAccess(r.Pool.State(), name, list, homes, p.Report.NoPasswordTimes)
 			return &planned{p, src, passwords, accountEntries(list)}, nil
 		}
 		takes = p.Takes

@@ -29,7 +29,7 @@ func (r *Runner) note(name string, p *planned, err error) {
 		out = p.Report
 		now.Pending = p.Pending
 		now.FilterDoubt, now.Uncounted, now.NoAddresses = out.FilterDoubt, out.Uncounted, out.NoAddresses
-		now.FilteredEnabled = out.FilteredEnabled
+		now.FilteredEnabled, now.KeptAccess = out.FilteredEnabled, out.KeptAccess
 		now.Entries, now.Members = out.Entries, out.Members
 		now.Unresolved, now.UnknownState = out.Unresolved, out.UnknownState
 		now.UnavailableServers = out.UnavailableServers
@@ -217,6 +217,9 @@ func (r *Runner) Problem() error {
 		}
 		if last.FilteredEnabled != "" {
 			all = append(all, fmt.Errorf("directory %s: %s", x.Name, last.FilteredEnabled))
+		}
+		for _, warning := range last.KeptAccess {
+			all = append(all, fmt.Errorf("directory %s: %s", x.Name, warning))
 		}
 		if last.FilterDoubt != "" {
 			all = append(all, fmt.Errorf("directory %s creates and enables no account: %s", x.Name, last.FilterDoubt))

@@ -1,0 +1,129 @@
+package directories
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"parley/app/internal/importer/dirimport"
+	"parley/app/internal/importer/ldapread"
+	"parley/internal/adminapi"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/directory"
+)
+
+// homeForests has the real accounts of the users of a resource or central forest.
+type homeForests struct {
+	bySID    map[string]homeAccount
+	failures []string // of the directories that could not be read
+}
+
+type homeAccount struct {
+	disabled        bool
+	passwordChanged time.Time
+}
+
+// readHomeForests looks for the users of other forests in the pool's other directories. It reads nothing if the listing
+// has no such users.
+func (r *Runner) readHomeForests(
+	ctx context.Context, name string, list *dirimport.Listing, paged func(int) error,
+) *homeForests {
+	missing := map[string]bool{}
+	for _, entry := range list.Accounts {
+		if entry.InOtherForest && !entry.Off {
+			missing[entry.SID] = true
+		}
+	}
+	homes := &homeForests{bySID: map[string]homeAccount{}}
+	for source := range r.Pool.State().Sources() {
+		if source.Name == name || len(missing) == 0 {
+			continue
+		}
+		source.Info.Filter = "" // a sign-in ignores it too
+		var other *dirimport.Listing
+		password, err := r.Vault.Reveal(source.Info.Account(), &source.Secret)
+		if err == nil {
+			other, err = ldapread.Read(ctx, &source.Info, password, paged)
+		}
+		if err != nil {
+			homes.failures = append(homes.failures, fmt.Sprintf("directory %s cannot be read: %v", source.Name, err))
+			continue
+		}
+		for _, entry := range other.Accounts {
+			if missing[entry.SID] && !entry.InOtherForest && entry.StateHidden == "" {
+				homes.bySID[entry.SID] = homeAccount{entry.Off, entry.PasswordChanged}
+				delete(missing, entry.SID)
+			}
+		}
+	}
+	return homes
+}
+
+// copyPasswordTimes gives the users of other forests the time at which their real password was set.
+func (h *homeForests) copyPasswordTimes(list *dirimport.Listing) {
+	for _, entry := range list.Accounts {
+		if entry.InOtherForest {
+			entry.PasswordChanged = h.bySID[entry.SID].passwordChanged
+		}
+	}
+}
+
+// keptAccess returns warnings about accounts that may keep access which their directory has taken away. What is merely
+// unknown counts only for an account that has a credential to lose.
+func keptAccess(state *chat.State, name string, list *dirimport.Listing, homes *homeForests, noTimes bool) []string {
+	now := event.Time(time.Now().UnixNano())
+	hasToken := map[event.Principal]bool{}
+	for token := range state.AdminTokens() {
+		hasToken[token.Admin] = hasToken[token.Admin] || token.Expires == 0 || now < token.Expires
+	}
+	var disabled, notFound, withoutTime []event.Principal
+	for _, entry := range list.Accounts {
+		user, ok := state.UserByID(event.UserID(entry.ID))
+		if !ok || entry.Off || user.Info.Origin.Directory != name || !user.Info.Active() {
+			continue
+		}
+		hasCredential := hasToken[user.URI] || !directory.NoSecret(&user.Secret)
+		usedDirectoryPassword := false
+		for in := range state.SignIns(user.URI) {
+			if in.Expired(now) || in.Door == event.DoorProvider || in.NeedsProvider { // the provider ends these
+				continue
+			}
+			hasCredential = true
+			if in.Scheme == "bind" || strings.HasPrefix(in.Scheme, "kerberos") || in.Door == event.DoorDevice {
+				usedDirectoryPassword = true
+			}
+		}
+		// Active Directory has a time for every user. Other servers may have one only after the first change.
+		isTimeHidden := entry.PasswordChanged.IsZero() && (entry.SID != "" || noTimes)
+		switch home, found := homes.bySID[entry.SID]; {
+		case home.disabled:
+			disabled = append(disabled, user.URI)
+		case entry.InOtherForest && !found && hasCredential:
+			notFound = append(notFound, user.URI)
+		case isTimeHidden && usedDirectoryPassword:
+			withoutTime = append(withoutTime, user.URI)
+		}
+	}
+
+	var warnings []string
+	warn := func(accounts []event.Principal, problem, advice string) {
+		if len(accounts) > 0 {
+			slices.Sort(accounts)
+			examples := adminapi.Examples(accounts, len(accounts))
+			warnings = append(warnings, fmt.Sprintf("%s (%s): %s", problem, examples, advice))
+		}
+	}
+	warn(disabled, "users who are disabled in their own forest still have access",
+		"set their msRTCSIP-UserEnabled to FALSE, or use `parley user disable`")
+	advice := "add their forest as a directory with --every 0, or disable them if they have left"
+	if len(homes.failures) > 0 {
+		advice = strings.Join(homes.failures, "; ")
+	}
+	warn(notFound, "no directory shows whether users of another forest are still enabled there", advice)
+	warn(withoutTime, "a changed password would not end the sign-ins of some users",
+		"let the bind account read pwdLastSet, pwdChangedTime, pwdUpdateTime or krbLastPwdChange")
+	return warnings
+}

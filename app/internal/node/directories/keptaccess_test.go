@@ -1,0 +1,62 @@
+package directories
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"parley/app/internal/importer/ldapread/ldaptest"
+	"parley/internal/adminapi"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// warnsAfterSync checks that the health check has some words after a sync. Without words it must be silent.
+func (f *firm) warnsAfterSync(words string) {
+	f.t.Helper()
+	if _, err := f.try(adminapi.SyncDirectory{}, false); err != nil {
+		f.t.Fatal(err)
+	}
+	if err := f.Problem(); (err == nil) != (words == "") || !strings.Contains(fmt.Sprint(err), words) {
+		f.t.Fatalf("the health check says %v, want %q", err, words)
+	}
+}
+
+func TestHealthWarnsOfHiddenPasswordTimes(t *testing.T) {
+	f := newFirm(t)
+	f.warnsAfterSync("")
+	f.pool.Must(t, chat.Origin{By: user("ann"), Node: "n1"}, f.newSignIn(event.DoorBot, "bind"))
+	f.warnsAfterSync("would not end the sign-ins of some users (ann@")
+	f.change(func(c *content) { c.Entry("ben").Set("pwdUpdateTime", "20010101000000Z") })
+	f.warnsAfterSync("")
+}
+
+func TestSyncLooksIntoTheUsersOwnForest(t *testing.T) {
+	const sid = "\x01\x02\x00\x00\x00\x00\x00\x05\x15\x00\x00\x00\x01\x00\x00\x00"
+	f := newFirm(t)
+	f.change(func(c *content) {
+		c.User("dan", staff, "msRTCSIP-OriginatorSid", sid, "msRTCSIP-UserEnabled", "TRUE")
+		c.Entry("ben").Set("pwdLastSet", "126000000000000000")
+	})
+	f.warnsAfterSync("")
+	f.pool.Must(t, chat.Origin{By: user("dan"), Node: "n1"}, f.newSignIn(event.DoorBot, "bind"))
+	f.warnsAfterSync("are still enabled there (dan@")
+
+	home := f.another("home", base)
+	home.set(func(i *event.DirectoryInfo) { i.Every = 0 }, ldaptest.Password)
+	home.change(func(c *content) { c.User("dan", base, "objectSid", sid) })
+	f.warnsAfterSync("would not end the sign-ins of some users (dan@")
+
+	changed := f.pool.Now().UTC().Add(time.Minute).Format("20060102150405Z")
+	home.change(func(c *content) { c.Entry("dan").Set("krbLastPwdChange", changed) })
+	f.warnsAfterSync("")
+	for in := range f.pool.State().SignIns(user("dan")) {
+		t.Errorf("sign-in %s has outlasted its password", in.SignIn)
+	}
+
+	home.change(func(c *content) { c.Entry("dan").Set("userAccountControl", "514") })
+	f.warnsAfterSync("disabled in their own forest still have access (dan@")
+	f.change(func(c *content) { c.Entry("dan").Set("msRTCSIP-UserEnabled", "FALSE") })
+	f.warnsAfterSync("")
+}
