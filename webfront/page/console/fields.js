@@ -49,7 +49,8 @@ export const listSize = 200;
 /** @param {number} size of the list @param {() => void} draw */
 function listFilter(size, draw) {
   const label = `${listSize} of ${size} are shown. Find others…`;
-  const filter = el("input", { type: "search", placeholder: label, "aria-label": label, oninput: draw });
+  const filter = el("input", { type: "search", class: "list-filter", placeholder: label, "aria-label": label });
+  filter.addEventListener("input", draw);
   filter.addEventListener("keydown", (e) => e.key === "Enter" && e.preventDefault()); // it would save the form
   return filter;
 }
@@ -90,10 +91,13 @@ function chips(field, start, attributes, readForm) {
       value: field.suggest === "principals" && /^everyone$/iu.test(t) ? "*" : t,
       label: t,
     }));
-  const plus = (/** @type {typeof all} */ more) => [
-    ...all,
-    ...more.filter((o) => !all.some((old) => plain(old.value) === plain(o.value))),
-  ];
+  const plus = (/** @type {typeof all} */ more) => {
+    if (more.length === 0) {
+      return all;
+    }
+    const listed = new Set(all.map((o) => plain(o.value)));
+    return [...all, ...more.filter((o) => !listed.has(plain(o.value)))];
+  };
   const add = (/** @type {typeof all} */ more) => {
     all = plus(more);
     input.value = "";

@@ -177,7 +177,7 @@ export function form(options) {
     attempt();
   };
   go.hidden = Boolean(live || readonly);
-  const fields = el("fieldset", { class: "fields", disabled: readonly }, ...common, inline && go, more);
+  const fields = el("fieldset", { class: "fields" }, ...common, inline && go, more);
   const view = el(
     "form",
     { class: inline ? "inline" : "stacked", "aria-label": options.label, novalidate: true, onsubmit },
@@ -185,6 +185,11 @@ export function form(options) {
     said,
   );
   if (readonly) {
+    // A disabled fieldset would also disable the filters of long lists.
+    fields.classList.add("read-only");
+    for (const input of fields.querySelectorAll("input:not(.list-filter), select, textarea, button")) {
+      input.setAttribute("disabled", "");
+    }
     view.prepend(el("p", { class: "dim" }, "Your role can see these settings, and cannot change them."));
   }
   if (!inline) {

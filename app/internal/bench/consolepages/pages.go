@@ -24,7 +24,7 @@ const (
 
 const (
 	pageOfList = "as_object=true&list_size=4&result_size=50"
-	wholeForm  = "?as_object=true&list_size=200"
+	wholeForm  = "?as_object=true&list_size=0"
 )
 
 // Page is what a page of the console asks for. A request is "PATH?QUERY", or "METHOD PATH?QUERY BODY".
