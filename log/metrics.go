@@ -21,13 +21,13 @@ func newMetrics(l *Log) *Metrics {
 		appends: prometheus.NewCounter(prometheus.CounterOpts{Name: "parley_log_appends_total",
 			Help: "Entries appended and synced."}),
 		appendSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "parley_log_append_seconds",
-			Help:    "Time of an append, its sync included.",
+			Help:    "Time to write and sync the audit log.",
 			Buckets: []float64{.0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10}}),
 		appendBytes: prometheus.NewCounter(prometheus.CounterOpts{Name: "parley_log_append_bytes_total",
 			Help: "Bytes of rows appended, before the store's own overhead."}),
 	}
 	m.erasedBodies = prometheus.NewCounter(prometheus.CounterOpts{Name: "parley_log_erased_bodies_total",
-		Help: "Bodies erased by removals since the start."})
+		Help: "Events whose texts this node has erased."})
 	m.decodedEntries = prometheus.NewCounter(prometheus.CounterOpts{Name: "parley_log_decoded_entries_total",
 		Help: "Entries that a reader did not find in memory, so that they were decoded and verified again."})
 	gauge := func(name, help string, value func() float64) prometheus.Collector {

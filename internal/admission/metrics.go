@@ -12,11 +12,11 @@ type metrics struct {
 func newMetrics() (m metrics) {
 	by := []string{"kind"}
 	waiting := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "parley_admission_waiting",
-		Help: "Requests that are queued so that posts go first, by kind."}, by)
+		Help: "Requests that overload protection is holding back."}, by)
 	admitted := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_admission_admitted_total",
-		Help: "Requests that have passed the queue that lets posts go first, by kind."}, by)
+		Help: "Requests that overload protection has let through."}, by)
 	refused := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_admission_refused_total",
-		Help: "Requests that were refused because they would be queued too long, by kind."}, by)
+		Help: "Requests that overload protection has refused."}, by)
 	for k, a := range about {
 		m.waiting[k], m.admitted[k], m.refused[k] = waiting.WithLabelValues(a.label), admitted.WithLabelValues(a.label), refused.WithLabelValues(a.label)
 	}

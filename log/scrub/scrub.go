@@ -112,7 +112,7 @@ func NewMetrics() *Metrics {
 		damaged: prometheus.NewGauge(prometheus.GaugeOpts{Name: "parley_scrub_damaged",
 			Help: "1 after damage was found in the log. The node then stops."}),
 		passes: prometheus.NewCounter(prometheus.CounterOpts{Name: "parley_scrub_passes_total",
-			Help: "Passes over the whole log that found nothing."}),
+			Help: "Complete checks of the audit log that found no damage."}),
 	}
 }
 

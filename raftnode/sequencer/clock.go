@@ -98,7 +98,7 @@ func NewMetrics() *Metrics {
 		restarts: counter("restarts_total", "Scratch states dropped while this node continued to lead. Should stay 0."),
 		panics:   counter("panics_total", "Commands whose decision panicked. A bug if not 0."),
 		clockAlarms: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_sequencer_clock_alarms_total",
-			Help: "Entries stamped while the wall clock had leapt by, or lagged behind the log by, more than a second."}, []string{"what"}),
+			Help: "Log entries written while the clock had jumped or was behind, by over a second."}, []string{"what"}),
 		entryCommands: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "parley_sequencer_entry_commands",
 			Help: "Commands packed into one entry.", Buckets: []float64{1, 2, 4, 8, 16, 32, 64, 128, 256}}),
 		entryBytes: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "parley_sequencer_entry_bytes",

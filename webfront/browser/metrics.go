@@ -22,7 +22,7 @@ func NewMetrics() *Metrics {
 			Help: "Streams of events that the node has ended, by the reason that it told their clients."},
 			[]string{"reason"}),
 		deliver: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "parley_browser_deliver_seconds",
-			Help:    "From a post's time stamp to its hand-over to the network for one stream; of posts that go together, the oldest.",
+			Help:    "Time from a post until it is sent to a browser or bot. In a batch, the oldest post counts.",
 			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30, 60}}),
 	}
 	m.streamsOf(event.DoorPage)
