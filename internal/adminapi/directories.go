@@ -160,7 +160,7 @@ type DirectoryRun struct {
 	Offset      event.Offset `json:"offset" doc:"of the last event; 0: none"`
 	Unconfirmed string       `json:"unconfirmed,omitempty" doc:"nodes that have not applied it yet, and why"`
 
-	Walls []string `json:"walls,omitempty" doc:"for people: conflicts, moves and missing sides of barriers"`
+	Walls []string `json:"walls,omitempty" doc:"who is on both sides of a barrier or changes side; missing sides"`
 
 	Coverage []string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
 

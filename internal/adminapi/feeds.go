@@ -121,11 +121,11 @@ type FeedFile struct {
 	Bytes  uint64       `json:"bytes,omitempty"`
 	SHA256 string       `json:"sha256,omitempty"`
 	Ended  bool         `json:"ended,omitempty" doc:"true in the last line: the answer is complete"`
-	// Only in the last line of a case.
-	Later   *ImportedLater  `json:"imported_later,omitempty" doc:"messages that were posted in the time of the case, and are not in it because they were imported later"`
-	Newer   *CorrectedLater `json:"corrected_later,omitempty" doc:"messages of the case that their authors corrected or withdrew after its time"`
-	Unshown map[string]int  `json:"not_in_format,omitempty" doc:"events of the case that its format cannot have, by kind; csv and jsonl have them"`
-	Vouched int             `json:"only_signed,omitempty" doc:"with selected_only: events for which the case has no path in the signed tree, so that only its signature vouches for them"`
+	// Only in the last line of an eDiscovery export.
+	Later   *ImportedLater  `json:"imported_later,omitempty" doc:"missing messages of the period, imported after it"`
+	Newer   *CorrectedLater `json:"corrected_later,omitempty" doc:"messages edited or withdrawn after the period"`
+	Unshown map[string]int  `json:"not_in_format,omitempty" doc:"events that the format omits; csv omits none"`
+	Vouched int             `json:"only_signed,omitempty" doc:"events that only the signature vouches for"`
 }
 
 // FeedStatus is the status of a compliance feed, a line of `feed list --json`.

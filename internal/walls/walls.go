@@ -26,7 +26,7 @@ type Wall struct {
 	FrozenCount int             `json:"frozen_count"`
 	Both        []PersonName    `json:"both" doc:"people on both sides; they can use only the exempt rooms"`
 	BothCount   int             `json:"both_count"`
-	Readers     []WallReader    `json:"readers" doc:"people on a side whose role can read all rooms, on record"`
+	Readers     []WallReader    `json:"readers" doc:"people on a side whose role can still read all rooms"`
 	Crossings   []Crossing      `json:"crossings"`
 	SetBy       event.Principal `json:"set_by"`
 	SetAt       string          `json:"set_at"`

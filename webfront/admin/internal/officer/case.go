@@ -38,9 +38,9 @@ func (a *API) caseRoutes() []core.Route {
 		{Name: "option", Many: true, Doc: "option of the format, as NAME=VALUE"},
 		{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"}}
 	only := []core.Param{{Name: "selected_only", Kind: "boolean", Doc: "tell nothing of other rooms and people; " +
-		"such a case proves that nothing is missing only with version 5"}}
+		"such an export proves that nothing is missing only with version 5"}}
 	version := []core.Param{{Name: "version", Kind: "integer", Doc: "the highest N of the formats parley-case/N that " +
-		"the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify " +
+		"the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify " +
 		"0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages " +
 		"for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that " +
 		"nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. with_conversations and " +
@@ -51,7 +51,8 @@ func (a *API) caseRoutes() []core.Route {
 			Params:  slices.Concat(choice, form, only, version)},
 		{Method: "GET", Path: "/case/zip", Right: roles.LogRead, Recorded: true, Zip: true, Handle: a.ofCase(a.zipCase),
 			Params:  slices.Concat(choice, form, only, version),
-			Summary: "A case as one zip file, with a page for browsers and the shared files; by default its records are csv. If the rest cannot be written, the connection is aborted"},
+			Summary: "An eDiscovery export as one zip file, with a page for browsers and the shared files; " +
+				"by default its records are csv. If the rest cannot be written, the connection is aborted"},
 		{Method: "GET", Path: "/case/count", Right: roles.LogRead, Recorded: true, Out: adminapi.CaseCount{},
 			Handle: a.ofCase(a.countCase), Params: slices.Concat(choice, only, version),
 			Summary: "How many messages, rooms, authors and files the zip file of an eDiscovery export would have"},
