@@ -2,14 +2,19 @@ package backup
 
 import (
 	"context"
+	"errors"
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
+	"parley/internal/access/gate"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections"
+	"parley/projections/chat"
 	"parley/projections/files"
 	fileservice "parley/webfront/files"
 )
@@ -77,5 +82,37 @@ func TestFullBackupWithoutAnyContentKeepsTheOldOnes(t *testing.T) {
 	s.backUpWithout(Creating{Full: true, Keep: 1}, plan.Offset, s.upload("photo").Offset)
 	if _, names, err := s.contents(Moment{}, nil); err != nil || !slices.Equal(names, []string{"plan"}) {
 		t.Errorf("the backup has %q, %v", names, err)
+	}
+}
+
+func TestNewLeaderFinishesABackupWithoutItsSharedFiles(t *testing.T) {
+	s, ctx, index := newSharing(t), t.Context(), files.New()
+	views, err := projections.OpenStore(t.TempDir(), projections.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer views.Close()
+	run, err := views.Run(ctx, s.pool.Log, index)
+	if err != nil {
+		t.Fatal(err)
+	}
+	errBegun := errors.New("a backup has begun")
+	submit := func(context.Context, chat.Request) (chat.Outcome, error) { return chat.Outcome{}, errBegun }
+	schedule := &Schedule{Source: Source{Log: s.pool.Log, Index: index, Indexed: run.WaitFor}}
+	schedule.Inspection = func() *gate.Inspection {
+		return &gate.Inspection{Submit: submit, May: func() error { return nil }}
+	}
+	s.upload("plan")
+	s.backup(Creating{})
+	whole := reopen(t, s.dir)
+	if _, err := schedule.addTo(ctx, *whole, time.Time{}, nil); err != nil {
+		t.Errorf("with a whole backup: %v", err)
+	}
+	if err := os.Remove(whole.Shared[0].Name); err != nil {
+		t.Fatal(err)
+	}
+	_, err = schedule.addTo(ctx, *reopen(t, s.dir), time.Time{}, nil)
+	if err == nil || !strings.Contains(err.Error(), errBegun.Error()) {
+		t.Errorf("without the shared files: %v", err)
 	}
 }

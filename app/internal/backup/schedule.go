@@ -14,7 +14,6 @@ import (
 
 	"parley/app/internal/config"
 	"parley/internal/access/gate"
-	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/internal/destination"
 	"parley/log/event"
@@ -28,7 +27,7 @@ type Schedule struct {
 	Config  config.Backup
 	Place   Place
 	KeyFile string // with the pool's signing keys; empty: it has none
-	Source  adminapi.Backups
+	Source  Source
 	Leads   func() bool
 	// Inspection returns the gate through which the node reads as Who.
 	Inspection func() *gate.Inspection
@@ -162,9 +161,14 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time, asked *re
 		if err := s.Source.Continues(last.To.String()); err != nil {
 			return made, err
 		}
+		// A change of the leader or a restart may have come between the events and the shared files.
+		unfinished, err := s.Source.hasShared(ctx, set.settled(), last.To.Event)
+		if err != nil {
+			return made, err
+		}
 		if !last.endsAfter(time.Now()) { // otherwise its age is not known
 			made = last.end()
-			if s.note(made); !made.Before(slot) && asked == nil {
+			if s.note(made); !made.Before(slot) && asked == nil && !unfinished {
 				return made, nil
 			}
 		}

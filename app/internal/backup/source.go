@@ -75,3 +75,17 @@ func (s Source) Copy(ctx context.Context, after string, shared *event.Offset, w 
 	}
 	return CopyShared(ctx, s.Index, *shared, until, s.Files.Checked, w)
 }
+
+// hasShared reports whether a file that was uploaded after an event exists at the event until.
+func (s Source) hasShared(ctx context.Context, after, until event.Offset) (bool, error) {
+	if err := s.Indexed(ctx, until); err != nil {
+		return false, err
+	}
+	for {
+		found, last, err := s.Index.Between(after, until, listed)
+		if err != nil || len(found) > 0 || last == after {
+			return len(found) > 0, err
+		}
+		after = last
+	}
+}
