@@ -661,3 +661,22 @@ func TestDeleteMarkerEndsTheWarningAboutAForeignObject(t *testing.T) {
 		p.server.Set(inBucket + name)
 	}
 }
+
+func TestProofForAFormerFolderWaitsForTheNode(t *testing.T) {
+	p := newPool(t, &jsonl.Kind)
+	seal, prove := p.seal, p.Prove
+	p.seal = func(context.Context, *chat.Feed, *chat.State) error { return nil }
+	p.deliver()
+	p.set("folder=next", "lock=6y")
+	fd, _ := p.State().Feed(feed)
+	p.Prove = func(context.Context, io.Writer, string, event.Offset, event.Offset, *chat.State) error {
+		return chat.Refuse(chat.CodeUnavailable, "the copies are not checked")
+	}
+	if err := seal(t.Context(), &fd, nil); err == nil {
+		t.Error("the proof was given up")
+	}
+	p.Prove = prove
+	if err := seal(t.Context(), &fd, nil); err != nil {
+		t.Error(err)
+	}
+}

@@ -64,8 +64,9 @@ func (p *prover) seal(ctx context.Context, fd *chat.Feed, state *chat.State) err
 		return nil
 	}
 	done, err := p.prove(ctx, r, moved)
+	postponed := ctx.Err() != nil || errors.Is(err, chat.ErrUnavailable) // the cause is this node, not the bucket
 	switch {
-	case err != nil && moved && ctx.Err() == nil: // it may have been left because it does not work
+	case err != nil && moved && !postponed: // it may have been left because it does not work
 		p.logger.Error("compliance: the last deliveries to the former bucket of a feed have no proof there", "feed", fd.Name, "error", err)
 	case err != nil:
 		return fmt.Errorf("events up to %d are delivered, but it is not certain that the bucket has their proof: %w", r.Last, err)
