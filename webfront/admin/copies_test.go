@@ -21,6 +21,7 @@ func TestUncheckedCopiesGiveNoEvidence(t *testing.T) {
 	}
 	f.refused(503, chat.CodeUnavailable, "DELETE", "/rooms/Desk", "")
 	f.refused(503, chat.CodeUnavailable, "POST", "/rooms/Desk/messages/remove", `{"filter":"after","remove":true}`)
+	f.refused(404, chat.CodeNotFound, "DELETE", "/approvals/1", "")
 	if warning := f.warningsOf("/rooms/Desk/messages"); !strings.Contains(warning, "not checked yet") {
 		t.Errorf("a read warns %q", warning)
 	}

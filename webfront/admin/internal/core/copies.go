@@ -27,8 +27,10 @@ func (a *Server) guardCopies(rt *Route, w http.ResponseWriter, r *http.Request) 
 
 func (rt *Route) needsCheckedProjections() bool {
 	switch rt.Right {
-	case roles.LogRead, roles.FeedProve, roles.DataExport, roles.MessageRemove, roles.RoomRemove, roles.ApprovalDecide:
+	case roles.LogRead, roles.FeedProve, roles.DataExport, roles.MessageRemove, roles.RoomRemove:
 		return true
+	case roles.ApprovalDecide:
+		return rt.Method != http.MethodDelete // a request can always be declined
 	}
 	return rt.Zip // the proofs of information barriers and supervisions
 }
