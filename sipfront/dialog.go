@@ -2,6 +2,7 @@ package sipfront
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -345,7 +346,7 @@ func (c *client) answered(m *flow.Message) {
 		return
 	}
 	switch status := m.Status; {
-	case status < 300, probe && (status == 405 || status == 501 || status == 491): // the client itself has declined a probe
+	case status < 300, probe && c.isOwnRefusal(status):
 		d.touch()
 	case status == 408 && !c.shared(), status == 481, status == 487: // nobody knows the dialog, so nobody is told
 		c.front.end(d, event.PartClosed, "client_"+strconv.Itoa(status))
@@ -354,6 +355,11 @@ func (c *client) answered(m *flow.Message) {
 	default:
 		c.front.dismiss(d, event.PartClosed, closedUndelivered)
 	}
+}
+
+// isOwnRefusal reports whether the client itself has declined a probe, as a busy phone does (RFC 3261 section 11.2).
+func (c *client) isOwnRefusal(status int) bool {
+	return slices.Contains([]int{405, 486, 491, 501, 600, 603}, status) || status == 480 && !c.shared()
 }
 
 const closedUndelivered = "undelivered"

@@ -125,14 +125,13 @@ func (c *Conn) Known() {
 // Probed starts the time limit for signing in anew, for a peer that only asks whether the server is there.
 func (c *Conn) Probed() { c.probed.Store(time.Now().UnixNano()) }
 
-// AllowIdleUntil lifts Limits.Idle until the given time, for a peer that need not send keep-alives. It has no effect
-// over UDP.
+// AllowIdleUntil lifts Limits.Idle until the given time, for a peer that need not send keep-alives.
 func (c *Conn) AllowIdleUntil(until time.Time) { c.idleUntil.Store(until.UnixNano()) }
 
 // mayIdle reports whether the peer may stay silent. The keep-alives of TCP still notice when it is gone.
 func (c *Conn) mayIdle(now time.Time) bool {
-	isProxy := c.shared.Load() && c.known.Load() // a proxy passes no keep-alives on
-	return c.tcp != nil && (isProxy || now.UnixNano() < c.idleUntil.Load())
+	isProxy := c.tcp != nil && c.shared.Load() && c.known.Load() // a proxy passes no keep-alives on
+	return isProxy || now.UnixNano() < c.idleUntil.Load()
 }
 
 // Carry says that the connection is shared, and sets the number of its users. The limits of the queue are multiplied by it.
