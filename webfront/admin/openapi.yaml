@@ -1417,7 +1417,7 @@ components:
           description: accounts, groups and units with other changes
           type: integer
         walls:
-          description: 'for people: conflicts, moves and missing sides of barriers'
+          description: who is on both sides of a barrier or changes side; missing sides
           items:
             type: string
           type: array
@@ -1815,7 +1815,7 @@ components:
         corrected_later:
           allOf:
             - $ref: '#/components/schemas/CorrectedLater'
-          description: messages of the case that their authors corrected or withdrew after its time
+          description: messages edited or withdrawn after the period
         data:
           description: part of the file in base64
           type: string
@@ -1831,7 +1831,7 @@ components:
         imported_later:
           allOf:
             - $ref: '#/components/schemas/ImportedLater'
-          description: messages that were posted in the time of the case, and are not in it because they were imported later
+          description: missing messages of the period, imported after it
         last:
           type: integer
         name:
@@ -1840,10 +1840,10 @@ components:
         not_in_format:
           additionalProperties:
             type: integer
-          description: events of the case that its format cannot have, by kind; csv and jsonl have them
+          description: events that the format omits; csv omits none
           type: object
         only_signed:
-          description: 'with selected_only: events for which the case has no path in the signed tree, so that only its signature vouches for them'
+          description: events that only the signature vouches for
           type: integer
         sha256:
           type: string
@@ -4922,7 +4922,7 @@ components:
         id:
           type: string
         readers:
-          description: people on a side whose role can read all rooms, on record
+          description: people on a side whose role can still read all rooms
           items:
             $ref: '#/components/schemas/WallReader'
           type: array
@@ -5906,12 +5906,12 @@ paths:
           name: earlier
           schema:
             type: integer
-        - description: tell nothing of other rooms and people; such a case proves that nothing is missing only with version 5
+        - description: tell nothing of other rooms and people; such an export proves that nothing is missing only with version 5
           in: query
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
           in: query
           name: version
           schema:
@@ -5983,12 +5983,12 @@ paths:
           schema:
             format: date-time
             type: string
-        - description: tell nothing of other rooms and people; such a case proves that nothing is missing only with version 5
+        - description: tell nothing of other rooms and people; such an export proves that nothing is missing only with version 5
           in: query
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
           in: query
           name: version
           schema:
@@ -6077,12 +6077,12 @@ paths:
           name: earlier
           schema:
             type: integer
-        - description: tell nothing of other rooms and people; such a case proves that nothing is missing only with version 5
+        - description: tell nothing of other rooms and people; such an export proves that nothing is missing only with version 5
           in: query
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
           in: query
           name: version
           schema:
@@ -6099,7 +6099,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: A case as one zip file, with a page for browsers and the shared files; by default its records are csv. If the rest cannot be written, the connection is aborted
+      summary: An eDiscovery export as one zip file, with a page for browsers and the shared files; by default its records are csv. If the rest cannot be written, the connection is aborted
       x-recorded: true
       x-right: log.read
       x-roles:
