@@ -192,6 +192,9 @@ func TestUnsigned(t *testing.T) {
 			func(u unsigned) { u.Case.ImportedDirect = u.Case.ImportedDirect[1:] }, nil},
 		{"case.imported_direct", "in another format", fromSlack, slackKey,
 			func(u unsigned) { u.Case.ImportedDirect = u.Case.Conversations }, nil},
+		{"case.restored", "invented", inRSMF, rsmfKey, func(u unsigned) {
+			u.Case.Restored = map[event.RoomID][]event.Offset{u.Case.ImportedDirect[0]: {1}}
+		}, nil},
 		{"case.files_of_other_rooms", "negative", inRooms, roomsKey,
 			func(u unsigned) { u.Case.FilesElsewhere = -1 }, nil},
 		{"case.with_rooms", "denied", inRooms, roomsKey, func(u unsigned) { u.Case.WithRooms = false }, nil},
