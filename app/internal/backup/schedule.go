@@ -161,15 +161,14 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time, asked *re
 		if err := s.Source.Continues(last.To.String()); err != nil {
 			return made, err
 		}
-		// A change of the leader or a restart may have come between the events and the shared files.
-		unfinished, err := s.Source.hasShared(ctx, set.settled(), last.To.Event)
-		if err != nil {
-			return made, err
-		}
 		if !last.endsAfter(time.Now()) { // otherwise its age is not known
 			made = last.end()
-			if s.note(made); !made.Before(slot) && asked == nil && !unfinished {
-				return made, nil
+			if s.note(made); !made.Before(slot) && asked == nil {
+				// A change of the leader or a restart may have come between the events and the shared files.
+				unfinished, err := s.Source.hasShared(ctx, set.settled(), last.To.Event)
+				if err != nil || !unfinished {
+					return made, err
+				}
 			}
 		}
 	}
