@@ -313,7 +313,7 @@ func TestProbeAnswers(t *testing.T) {
 	d := s.wire().device("desk", 5001)
 	d.do(writing("join"))
 	d.delivered()
-	for _, status := range []string{"405 No", "501 No", "480 Gone"} {
+	for _, status := range []string{"405 No", "501 No", "486 Busy Here", "603 Decline", "480 Gone"} {
 		d.do(outside[4]) // when this is answered, the last answer was handled
 		if d.infos = nil; !s.joined(lobby, "alice") {
 			t.Fatalf("parted before %s", status)

@@ -346,7 +346,7 @@ func (c *client) answered(m *flow.Message) {
 		return
 	}
 	switch status := m.Status; {
-	case status < 300, probe && c.isOwnRefusal(status):
+	case status < 300, probe && isOwnRefusal(status):
 		d.touch()
 	case status == 408 && !c.shared(), status == 481, status == 487: // nobody knows the dialog, so nobody is told
 		c.front.end(d, event.PartClosed, "client_"+strconv.Itoa(status))
@@ -358,8 +358,9 @@ func (c *client) answered(m *flow.Message) {
 }
 
 // isOwnRefusal reports whether the client itself has declined a probe, as a busy phone does (RFC 3261 section 11.2).
-func (c *client) isOwnRefusal(status int) bool {
-	return slices.Contains([]int{405, 486, 491, 501, 600, 603}, status) || status == 480 && !c.shared()
+// 480 can also come from a proxy that has lost the client.
+func isOwnRefusal(status int) bool {
+	return slices.Contains([]int{405, 486, 491, 501, 600, 603}, status)
 }
 
 const closedUndelivered = "undelivered"
