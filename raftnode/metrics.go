@@ -35,7 +35,8 @@ func newMetrics(n *Node) *metrics {
 		[]string{"step"})
 	m.all = append(m.all, m.autopilot)
 	m.commitSeconds = prometheus.NewHistogram(prometheus.HistogramOpts{Name: "parley_raft_commit_seconds",
-		Help: "Time that the leader needs to commit and apply a change.", Buckets: prometheus.ExponentialBuckets(0.0005, 2, 15)})
+		Help:    "Time that the leader needs to commit and apply a change.",
+		Buckets: prometheus.ExponentialBuckets(0.0005, 2, 15)})
 	m.all = append(m.all, m.commitSeconds)
 	gauge("is_leader", "1 while this node leads the pool.", func() float64 {
 		if n.IsLeader() {
