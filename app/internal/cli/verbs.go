@@ -465,14 +465,15 @@ func (r *verbRun) show(raw json.RawMessage) {
 		}
 		return
 	}
+	columns := withHiddenColumn(r.v.Columns, list)
 	var head []string
-	for _, c := range r.v.Columns {
+	for _, c := range columns {
 		head = append(head, c.Head)
 	}
 	r.a.Table(strings.Join(head, " "), func(row func(...any)) {
 		for _, o := range list {
 			var cells []any
-			for _, c := range r.v.Columns {
+			for _, c := range columns {
 				cell := show.Cell(o, c.Key)
 				if ofHolds && c.Key == "user_uri" {
 					cell = fmt.Sprint(custodianCount(o))
@@ -485,6 +486,19 @@ func (r *verbRun) show(raw json.RawMessage) {
 			row(cells...)
 		}
 	})
+}
+
+// withHiddenColumn adds the column HIDDEN to a table of messages, if one of them is hidden from users.
+func withHiddenColumn(columns []verbs.Column, rows []map[string]json.RawMessage) []verbs.Column {
+	text := slices.IndexFunc(columns, func(c verbs.Column) bool { return c.Key == "text" })
+	if text < 0 || !slices.ContainsFunc(rows, isHidden) {
+		return columns
+	}
+	return slices.Insert(slices.Clone(columns), text, verbs.Column{Head: "HIDDEN", Key: "hidden"})
+}
+
+func isHidden(message map[string]json.RawMessage) bool {
+	return show.Plain(message["hidden"]) == "true"
 }
 
 // messageLine returns a message for people.
@@ -526,7 +540,7 @@ func messageLine(o map[string]json.RawMessage) []byte {
 	if show.Plain(o["unlogged"]) == "true" {
 		line = append(line, "  in no history"...)
 	}
-	if show.Plain(o["hidden"]) == "true" {
+	if isHidden(o) {
 		line = append(line, "  hidden from users"...)
 	}
 	if show.Plain(o["by_admin"]) == "true" {

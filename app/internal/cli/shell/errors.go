@@ -143,7 +143,8 @@ func withNearestChoice(line string) string {
 	}
 	typed := found[1] + found[2]
 	choices := strings.Fields(strings.NewReplacer(",", " ", " or ", " ", " and ", " ").Replace(found[3]))
-	if slices.Contains(choices, typed) {
+	isNumber := strings.Trim(typed, "-0123456789") == "" // a similar number means something else
+	if isNumber || slices.Contains(choices, typed) {
 		return line
 	}
 	return line + userinput.DidYouMean(userinput.Closest(typed, choices))

@@ -55,6 +55,7 @@ func TestNearestChoice(t *testing.T) {
 		`--format "rmsf" is not one of [csv rsmf]`:                         "; did you mean rsmf?",
 		`there is no option file; use one of dir, files`:                   "; did you mean files?",
 		`"ntlm" is unknown or listed twice; use digest, ntlm`:              "",
+		`"0" is too small; use 1 to 9`:                                     "",
 		`"pdf" is not one of csv, rsmf`:                                    "",
 	} {
 		if got := withNearestChoice(line); got != line+hint {

@@ -234,7 +234,8 @@ func messages() []Verb {
 			Question: "Erase the words of these searches, for good?",
 			Options: []Option{{Name: "offset", Fields: "offsets", Kind: Numbers, Value: "OFFSETS",
 				Min: 1, Required: true, Help: "the events of the searches, as in the first column of 'log dump'"}},
-			Done: "the words of {searches} searches are erased (event {offset})"},
+			Done: "the words of {searches} searches will be erased once all feeds have delivered event {offset}\n" +
+				"archives keep them, and so do backups and exports that are made until then"},
 		{Words: "eligible", Short: "Show who can be added to a category or a room", Method: http.MethodGet, Path: "/eligible", Right: roles.EligibleRead,
 			OneOf: [][]string{{"category", "room"}},
 			Options: query(Option{Name: "category", Value: "CATEGORY",
@@ -244,6 +245,9 @@ func messages() []Verb {
 						"it leaves out whom an information barrier keeps out"},
 				Option{Name: "presenters", Kind: Switch, Help: "with --room: show the users who can be presenters of the room, which must be an auditorium"}, Option{Name: "filter", Value: "PATTERN", Help: "only users whose address or name matches this pattern; * and ? are wildcards"},
 				Option{Name: "search", Value: "WORDS", Help: "only those with these words in their name or address"},
+				Option{Name: "new-room", Kind: Switch,
+					Help: "with --category: only those whom information barriers allow in a new room"},
+				Option{Name: "with", Kind: Words, Value: "USERS", Help: "with --new-room: the members chosen so far"},
 				resultSize, poolOption),
 			Columns: []Column{{"PRINCIPAL", "principal"}, {"KIND", "kind"}, {"NAME", "name"}, {"DISTINGUISHED-NAME", "distinguished_name"}}},
 	}
