@@ -50,7 +50,7 @@ func (a *API) caseRoutes() []core.Route {
 			Summary: "What selected people did in selected rooms, with a proof that nothing is missing: the files of a directory for parley-verify, in pieces; the last line has ended",
 			Params:  slices.Concat(choice, form, only, version)},
 		{Method: "GET", Path: "/case/zip", Right: roles.LogRead, Recorded: true, Zip: true, Handle: a.ofCase(a.zipCase),
-			Params:  slices.Concat(choice, form, only, version),
+			Params: slices.Concat(choice, form, only, version),
 			Summary: "An eDiscovery export as one zip file, with a page for browsers and the shared files; " +
 				"by default its records are csv. If the rest cannot be written, the connection is aborted"},
 		{Method: "GET", Path: "/case/count", Right: roles.LogRead, Recorded: true, Out: adminapi.CaseCount{},
