@@ -237,11 +237,13 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 	var words []chat.Request
 	_, wholeRoom := x.whole.(*chat.RemoveRoom)
 	var kept traces.Kept
+	var doubtful []event.Offset
 	if x.quotes != nil {
 		commands, n, err := x.quotes.Commands(ctx, wholeRoom)
 		if err != nil {
 			return err
 		}
+		doubtful = x.quotes.Doubtful()
 		words, kept, x.quotes = x.erasing(commands), n, nil
 	}
 	s, looked := x.a.Pool.Scratch(), error(nil)
@@ -265,7 +267,7 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 	}
 	x.warn(w, sel, kept)
 	warnOfErasedWords(w, words)
-	warnOfDoubtfulSearches(w, kept.Doubtful)
+	warnOfDoubtfulSearches(w, doubtful)
 	if x.approval != nil {
 		reqs, words, second = []chat.Request{x.approval(append(words, reqs...))}, nil, false
 	}

@@ -138,11 +138,8 @@ type Quotes struct {
 // Hits returns the rooms in which a query finds a message from before an offset. It may leave out those that keep nothing.
 type Hits func(ctx context.Context, query event.Query, before event.Offset) ([]event.RoomID, error)
 
-// Kept has the questions that keep their words.
-type Kept struct {
-	Held, Young int            // how many a legal hold or a minimum retention covers
-	Doubtful    []event.Offset // those that may match only by chance, ascending
-}
+// Kept counts the searches that keep their words because of a legal hold or a minimum retention.
+type Kept struct{ Held, Young int }
 
 // pileBytes is how much text Quotes compares at once.
 const pileBytes = 4 << 20
@@ -182,8 +179,13 @@ func (q *Quotes) Commands(ctx context.Context, wholeRoom bool) (out []*chat.Eras
 	for part := range slices.Chunk(deferred, chat.MaxRemoved) {
 		out = append(out, &chat.EraseTexts{Room: q.room, Holds: q.s.KeepEpoch(), Deferred: part})
 	}
-	q.kept.Doubtful = slices.Sorted(maps.Keys(q.doubtful))
 	return out, q.kept, err
+}
+
+// Doubtful returns the searches that keep their words because they may match only by chance, ascending. Call it after
+// Commands.
+func (q *Quotes) Doubtful() []event.Offset {
+	return slices.Sorted(maps.Keys(q.doubtful))
 }
 
 // compare compares all questions with the pile, and empties it.
