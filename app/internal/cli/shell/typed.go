@@ -164,7 +164,7 @@ func (o *typedOption) checkEmpty(cmd *cobra.Command) error {
 	case ExplainsEmpty(o.Usage), cmd.Annotations[emptyAllowed] != "", o.Annotations[emptyAllowed] != nil:
 		return nil
 	}
-	return Usagef("%s: --%s is empty, so nothing was done; give it a value, or leave it out", cmd.CommandPath(), o.Name)
+	return Usagef("%s: --%s is empty, so nothing was done; give it a value", cmd.CommandPath(), o.Name)
 }
 
 // replacesList reports whether the values of an option take the place of a stored list, which loses all others.
