@@ -19,7 +19,9 @@ import (
 )
 
 // copiesStay is part of the answer to each removal.
-const copiesStay = "Backups, exports, cases and archives that were made before still have the texts, and feeds deliver them before they are erased. Until then new backups have them too."
+const copiesStay = "Backups, exports and archives that were made before still have the texts, " +
+	"and feeds deliver them before they are erased. Until then new backups have them too. " +
+	"A guess of a short erased text can be tested against an archive feed's receipt in the audit log."
 
 // removal takes messages out of a room: those that a query selects with all their versions, and the copies of their texts in
 // other events. Or it only hides them.
