@@ -132,6 +132,7 @@ type comparison struct {
 
 	displaced []*item // accounts of others that lose their address
 	older     []*item // whose entries are older than what the pool has from them
+	oversized []*item // should change in one command but do not fit, so that people are paused
 	waiting   batch
 	untried   bool // see join
 	tryAll    bool // the state afterwards is needed whole
@@ -199,6 +200,11 @@ func (it *item) changes() bool { return it.now != it.old || len(it.joins)+len(it
 
 // turnsOff reports whether the sync disables an account that was there before.
 func (it *item) turnsOff() bool { return it.was != "" && it.now.Origin.Off && !it.old.Origin.Off }
+
+// staysEnabled reports whether the directory has an account enabled before and after the sync.
+func (it *item) staysEnabled() bool {
+	return it.kind == bulk.KindUser && !it.old.Origin.Off && !it.now.Origin.Off
+}
 
 // takes reports whether the change of an item can take a right away, or lift a denial.
 func (it *item) takes() bool {

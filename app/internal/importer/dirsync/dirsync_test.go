@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"parley/app/internal/importer/dirimport"
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/transfer"
@@ -169,6 +170,7 @@ func check(t testing.TB, seed uint64) {
 		w.change([]float64{1, .1, .4}[round%3])
 		before, planned := s.Clone(), compare()
 		steps := planned.Steps
+		asksToPause := strings.Contains(fmt.Sprint(planned.Report.Questions), "too large for one step")
 		cut := len(steps) > 0 && w.rng.IntN(4) == 0
 		if cut {
 			steps = steps[:w.rng.IntN(len(steps))]
@@ -179,6 +181,9 @@ func check(t testing.TB, seed uint64) {
 				has, on := reach(s, i)
 				had, wasOn := reach(before, i)
 				want, wantOn := w.reach(p), p.there && !p.off
+				if wasOn && wantOn && !on && !asksToPause {
+					t.Fatalf("seed %d, round %d, step %d: person %d is disabled", seed, round, n, i)
+				}
 				_, known := before.UserByID(event.UserID(id(2, i)))
 				if !known { // a newcomer is in what is denied at once, and in the other groups later
 					want = slices.DeleteFunc(want, func(g string) bool { return !slices.Contains(has, g) && !slices.Contains(denied, event.Principal(g)) })
@@ -272,6 +277,23 @@ func TestOutOfDeniedWhileDisabled(t *testing.T) {
 				t.Errorf("%s, deleted %t: %q", denied, deleted, q)
 			}
 		}
+	}
+}
+
+func TestThousandsMoveWithTheirUnitInOneStep(t *testing.T) {
+	suite.Long(t)
+	o := newOffice(t)
+	o.units = append(o.units, thing{there: true, name: 1, unit: -1})
+	o.people = make([]thing, 8000)
+	in := make([]bool, size)
+	for i := range o.people {
+		o.people[i] = thing{there: true, name: 10 + i, in: in}
+	}
+	o.run()
+	o.units[0].unit = 1
+	in[0] = true
+	if p := o.run(); len(p.Steps) != 1 || len(p.Report.Questions) > 0 || p.Report.Joined != len(o.people) {
+		t.Errorf("%d steps, %d joins, questions %q", len(p.Steps), p.Report.Joined, p.Report.Questions)
 	}
 }
 

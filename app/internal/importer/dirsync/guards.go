@@ -61,6 +61,7 @@ func (c *comparison) findQuestions() {
 	c.askOfAdopted()
 	c.askOfDoubtful()
 	c.askOfWalls()
+	c.askOfOversized()
 	code := sha256.New()
 	fmt.Fprintln(code, c.Source.Name)
 	for _, q := range c.questions {
@@ -72,6 +73,29 @@ func (c *comparison) findQuestions() {
 		c.Report.Questions = append(c.Report.Questions, text)
 		c.Report.Confirm = fmt.Sprintf("%x", code.Sum(nil)[:4])
 	}
+}
+
+// askOfOversized lets somebody choose the time of a reorganisation that signs people out.
+func (c *comparison) askOfOversized() {
+	changing := slices.DeleteFunc(slices.Clone(c.oversized), (*item).turnsOff)
+	if len(changing) == 0 {
+		return
+	}
+	const text = "these changes belong together but are too large for one step, so their people would be signed out " +
+		"and disabled until the sync reaches them"
+	c.ask("oversized", text, listed(changing), func() {
+		all := func(*item) bool { return true }
+		for _, it := range changing {
+			c.holdJoins(it, all)
+			c.holdLeaves(it, all)
+			if it.now.Unit != it.old.Unit {
+				c.holdMove(it)
+			}
+			if it.kind == bulk.KindUser {
+				c.holdAddress(it)
+			}
+		}
+	})
 }
 
 // hashRemovals sets Plan.Takes.

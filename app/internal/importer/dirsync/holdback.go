@@ -40,7 +40,7 @@ func (p *Plan) HoldBack() (*Plan, error) {
 	var widest *Plan
 	for h.floor = anyChange; h.floor <= leaveOnly; h.floor++ {
 		part, err := h.plan()
-		if err != nil {
+		if err != nil || len(h.oversized) > 0 {
 			continue // the pool cannot take this mixture of old and new, but perhaps one with fewer changes
 		}
 		if h.leavesQuestionsOpen(part) {

@@ -179,6 +179,8 @@ type trial struct {
 	now   time.Time
 	rooms []modelRoom
 	sides []string
+
+	limits limits
 }
 
 func (x *trial) newID() string {
@@ -199,7 +201,7 @@ func (x *trial) compare() *Plan {
 	list, entries, members := x.read(x, x.now)
 	src, _ := x.state.Source("corp")
 	p, err := Compare(x.state.Clone(), list, Options{Source: src, Now: x.state.At() + 1, NewID: x.newID,
-		ReadAt: event.Time(x.now.UnixNano())})
+		ReadAt: event.Time(x.now.UnixNano()), limits: x.limits})
 	if err != nil {
 		x.Fatal(err)
 	}
@@ -383,6 +385,37 @@ func TestSyncsThatWaitNeverWidenAccess(t *testing.T) {
 			t.Errorf("no sync has asked about %q: %v", topic, topics)
 		}
 	}
+}
+
+func TestOversizedMoveWaitsButLeaversDoNot(t *testing.T) {
+	x := newTrial(t, 1)
+	x.limits = limits{step: rowWeight, tied: 2 * rowWeight}
+	x.groups[0].in[4] = true
+	for _, person := range x.people {
+		person.in[5] = true
+	}
+	x.people[0].off = true
+	before := x.state.Clone()
+	part, err := x.compare().HoldBack()
+	if err != nil || !strings.Contains(fmt.Sprint(part.Report.Questions), "too large for one step") {
+		t.Fatalf("%v: %+v", err, part)
+	}
+	for _, step := range part.Steps {
+		x.do(step)
+		x.checkAccess(before)
+		for i, person := range x.people {
+			if _, enabled := reach(x.state, i); !enabled && person.there && !person.off {
+				t.Fatalf("person %d is disabled without a confirmation", i)
+			}
+		}
+	}
+	x.checkLeavers(before, nil)
+	rest := x.compare()
+	if rest.Report.Confirm != part.Report.Confirm {
+		t.Fatalf("%q has become %q without an answer", part.Report.Questions, rest.Report.Questions)
+	}
+	x.apply(rest)
+	x.checkAccess(nil)
 }
 
 func FuzzWaiting(f *testing.F) {

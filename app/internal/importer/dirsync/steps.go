@@ -15,10 +15,13 @@ import (
 // limits bound the weight of a command, in memberships: the leader decides nothing else meanwhile.
 type limits struct {
 	step int
-	tied int // of the command that moves groups and units together with the people in them
+	tied int // of the command that moves groups and units together with the people in them, without their sessions
 }
 
-var usual = limits{step: 1000 * rowWeight, tied: 7500 * rowWeight}
+var usual = limits{step: 1000 * rowWeight, tied: 15_000 * rowWeight}
+
+// maxStepBytes keeps the events of a command below the 8 MiB that the sequencer takes.
+const maxStepBytes = 7 << 20
 
 const (
 	rowWeight     = 20
@@ -67,45 +70,113 @@ func (c *comparison) order() error {
 	return c.waiting.err
 }
 
-// move adds the groups and units that change their place, in one command with the people in them whose rights change too. It returns
-// the other people of the pool who change, first those who are disabled.
+// move adds the groups and units that change their place, in one command with the people who are tied to them. It
+// returns the other people of the pool who change, first those who are disabled.
 func (c *comparison) move(moved []*item) (rest []*item) {
-	weight, under := 0, map[directory.Ref]bool{}
+	tied, rest := c.findTied(moved)
+	together := c.batchOf(slices.Concat(moved, tied))
+	if c.waiting.weight+together.weight > c.limits.step {
+		c.flush()
+	}
+	c.oversized = nil
+	if together.weight > c.limits.step && !c.fitsOneCommand(together) {
+		for _, it := range tied {
+			if !it.own {
+				moved = append(moved, it)
+				continue
+			}
+			c.pause(it)
+			rest = append(rest, it)
+			if it.staysEnabled() {
+				c.oversized = together.about
+			}
+		}
+		c.flush()
+		together = c.batchOf(moved)
+	}
+	for i, it := range together.about {
+		c.waiting.put(it, together.rows[i], c.weight(it))
+	}
+	first := func(it *item) int { return map[bool]int{true: 0, false: 1}[it.turnsOff()] }
+	slices.SortStableFunc(rest, func(a, b *item) int { return cmp.Compare(first(a), first(b)) })
+	return rest
+}
+
+// findTied divides the people of the pool who change. Tied people cannot change in a command of their own: they would
+// mix old and new rights, because their groups or units move too, or one would take the address that another still has.
+func (c *comparison) findTied(moved []*item) (tied, rest []*item) {
+	under := map[directory.Ref]bool{}
 	for _, it := range moved {
 		r, _ := c.dir.Find(it.was)
-		under[r], weight = true, weight+c.weight(it)
+		under[r] = true
 	}
-	var paused []*item
+	passesAddress := map[*item]bool{}
+	for _, it := range c.accounts {
+		if it.was == "" || it.now.Address == it.was {
+			continue
+		}
+		if holder := c.inPool[it.now.Address]; holder != nil && holder.staysEnabled() {
+			passesAddress[it] = true
+			passesAddress[holder] = true
+		}
+	}
 	var reach []directory.Ref
 	for _, it := range c.accounts {
 		if it.was == "" || !it.changes() && !it.vacates {
 			continue
 		}
 		reach = c.dir.ReachOf(it.was, reach[:0])
-		tied := (it.takes() || len(it.joins) > 0) && slices.ContainsFunc(reach, func(r directory.Ref) bool { return under[r] })
-		if tied && (weight+c.weight(it) <= c.limits.tied || !it.own) {
-			moved, weight = append(moved, it), weight+c.weight(it)
-			continue
-		}
-		if rest = append(rest, it); tied && !it.old.Origin.Off {
-			paused = append(paused, it)
+		isMoved := slices.ContainsFunc(reach, func(r directory.Ref) bool { return under[r] })
+		if passesAddress[it] || isMoved && (it.takes() || len(it.joins) > 0) {
+			tied = append(tied, it)
+		} else {
+			rest = append(rest, it)
 		}
 	}
-	for _, it := range paused { // too many for one command: no rights for a moment are better than wrong ones
-		row := it.bare(bulk.HasOrigin)
-		row.Origin = it.now.Origin
-		row.Origin.Off = true
-		c.add(it, row, c.weight(it))
+	return tied, rest
+}
+
+func (c *comparison) batchOf(items []*item) (b batch) {
+	for _, it := range items {
+		b.put(it, it.row(it.joins), c.weight(it))
 	}
-	if len(paused) > 0 || c.waiting.weight+weight > c.limits.step {
-		c.flush()
+	return b
+}
+
+// fitsOneCommand reports whether the pool takes a batch as the next command. Only a trial shows how many sessions end.
+func (c *comparison) fitsOneCommand(b batch) bool {
+	weight := 0
+	for _, it := range b.about {
+		weight += rowWeight + len(it.joins) + len(it.leaves)
 	}
-	for _, it := range moved {
-		c.waiting.put(it, it.row(it.joins), c.weight(it))
+	if weight > c.limits.tied {
+		return false
 	}
-	first := func(it *item) int { return map[bool]int{true: 0, false: 1}[it.turnsOff()] }
-	slices.SortStableFunc(rest, func(a, b *item) int { return cmp.Compare(first(a), first(b)) })
-	return rest
+	request := chat.Request{Origin: trialOrigin, Command: c.nextStep(b)}
+	decision, err := chat.Decide(c.after, request, chat.Env{At: max(c.Now, c.after.At()), NewID: c.NewID})
+	if err != nil {
+		return false
+	}
+	total := 0
+	for i := range decision.Events {
+		size, err := decision.Events[i].Size()
+		if err != nil {
+			return false
+		}
+		total += size
+	}
+	return total <= maxStepBytes
+}
+
+// pause disables an account until its own row comes: no rights for a moment are better than wrong ones.
+func (c *comparison) pause(it *item) {
+	if it.old.Origin.Off {
+		return
+	}
+	row := it.bare(bulk.HasOrigin)
+	row.Origin = it.now.Origin
+	row.Origin.Off = true
+	c.add(it, row, c.weight(it))
 }
 
 // create adds the new people. Each begins in the groups that are denied somewhere or on a side of a wall. The others only give rights,
@@ -233,19 +304,25 @@ func (b *batch) put(it *item, row bulk.Row, weight int) {
 	b.rows, b.about, b.weight = append(b.rows, row), append(b.about, it), b.weight+weight
 }
 
+func (c *comparison) nextStep(b batch) *chat.SyncDirectory {
+	return &chat.SyncDirectory{DirectorySynced: event.DirectorySynced{Directory: c.Source.Name, Mark: c.mark},
+		Serial: c.Source.Serial + uint64(len(c.Steps)), Rows: b.rows}
+}
+
+var trialOrigin = chat.Origin{By: event.NodePrincipal("scratch")}.AsPool()
+
 // flush ends a command, and tries it.
 func (c *comparison) flush() {
 	b := c.waiting
 	if c.waiting = (batch{err: b.err}); len(b.rows) == 0 || b.err != nil {
 		return
 	}
-	step := &chat.SyncDirectory{DirectorySynced: event.DirectorySynced{Directory: c.Source.Name, Mark: c.mark},
-		Serial: c.Source.Serial + uint64(len(c.Steps)), Rows: b.rows}
+	step := c.nextStep(b)
 	if c.Steps = append(c.Steps, step); c.untried {
 		c.Report.Changed += 1 + len(b.rows) // directory_synced, and an event for each group
 		return
 	}
-	n, err := transfer.Try(c.after, chat.Origin{By: event.NodePrincipal("scratch")}.AsPool(), step, c.Now, c.NewID)
+	n, err := transfer.Try(c.after, trialOrigin, step, c.Now, c.NewID)
 	if f, ok := errors.AsType[*chat.Refusal](err); ok && len(f.Rows) > 0 {
 		err = chat.Refuse(f.Code, "the pool cannot take %s: %s", b.about[f.Rows[0].Line-1], f.Rows[0].Text)
 	}
