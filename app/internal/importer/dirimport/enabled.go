@@ -46,11 +46,38 @@ func (e *entry) standsIn() bool {
 
 // enabled reports whether the account can be used now, and whether the entry has any such attribute.
 func (e *entry) enabled(now time.Time) (on, known bool, err error) {
-	on = true
 	standsIn := e.standsIn()
+	return e.enabledBy(now, func(name string) bool { return !standsIn || name == "msrtcsip-userenabled" })
+}
+
+// LoginState says whether a person may sign in to the directory itself, whatever msRTCSIP-UserEnabled says.
+type LoginState uint8
+
+// The values of LoginState.
+const (
+	LoginUnknown LoginState = iota
+	LoginEnabled
+	LoginDisabled
+)
+
+// loginState is for accounts of Active Directory, where each has a userAccountControl unless that is hidden.
+func (e *entry) loginState(now time.Time) LoginState {
+	on, _, err := e.enabledBy(now, func(name string) bool { return name != "msrtcsip-userenabled" })
+	switch {
+	case err == nil && !on:
+		return LoginDisabled
+	case err == nil && e.has("useraccountcontrol"):
+		return LoginEnabled
+	}
+	return LoginUnknown
+}
+
+// enabledBy is enabled for the attributes that count.
+func (e *entry) enabledBy(now time.Time, counts func(name string) bool) (on, known bool, err error) {
+	on = true
 	for _, a := range e.attributes {
 		judge := offWhen[a.name]
-		if judge == nil || standsIn && a.name != "msrtcsip-userenabled" {
+		if judge == nil || !counts(a.name) {
 			continue
 		}
 		value := userinput.Bare(a.value)

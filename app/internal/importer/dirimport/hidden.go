@@ -139,6 +139,7 @@ func (o *Object) Hide(attributes ...string) {
 		return
 	}
 	o.Off, o.StateHidden = true, names
+	o.Login = LoginUnknown
 	o.Fault = cmp.Or(o.Fault, "the account counts as disabled, because the bind account may not read its "+names+". "+
 		PermissionFor(names))
 }

@@ -44,6 +44,8 @@ type Object struct {
 	PasswordChanged time.Time
 	// InOtherForest says that the entry only stands for the real account, which SID names.
 	InOtherForest bool
+	// Login is the state that counts for entries of other forests that stand for this account.
+	Login LoginState
 
 	// Members are accounts and groups, also those that have it as primary group or match its memberURL.
 	Members        []*Object
@@ -218,6 +220,10 @@ func (l *Listing) account(o *Object, e *entry) {
 	on, _, err := e.enabled(l.o.now())
 	err = cmp.Or(err, e.checkGroupNumbers())
 	o.Off = !on || err != nil
+	o.Login = LoginEnabled
+	if o.Off || e.standsIn() {
+		o.Login = e.loginState(l.o.now())
+	}
 	if err != nil {
 		o.Fault = valid(err.Error(), plan.MaxNameBytes) + "; the account counts as disabled"
 	}

@@ -205,7 +205,6 @@ func (r *Runner) plan(ctx context.Context, name string, by chat.Origin, how admi
 		progress("read", entries)
 		return r.Admission.Wait(ctx, admission.Import, 1, admission.Forever)
 	}
-	var homes *homeForests
 	takes := ""
 	for range tries {
 		readAt := event.Time(time.Now().UnixNano())
@@ -213,10 +212,8 @@ func (r *Runner) plan(ctx context.Context, name string, by chat.Origin, how admi
 		if err != nil {
 			return nil, unchanged(err)
 		}
-		if homes == nil {
-			homes = r.readHomeForests(ctx, name, list, paged)
-		}
-		homes.copyPasswordTimes(list)
+		homes := r.readHomeForests(ctx, name, list, paged)
+		homes.applyTo(list, r.Pool.State())
 		options := dirsync.Options{Source: src, Now: event.Time(time.Now().UnixNano()), NewID: uuid.NewString,
 			ReadAt: readAt, Pending: r.remembered()[name].Pending, Viewer: apart.ViewerOf(by.By, by.Roles)}
 		p, err := dirsync.Compare(r.Pool.Scratch(), list, options)

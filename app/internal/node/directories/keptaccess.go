@@ -18,7 +18,9 @@ import (
 // homeForests has the real accounts of the users of a resource or central forest.
 type homeForests struct {
 	bySID    map[string]homeAccount
-	failures []string // of the directories that could not be read
+	failures []string        // of the directories that could not be read
+	domains  map[string]bool // by SID: those of which a directory shows accounts
+	hasEmpty bool            // a directory shows nobody, as when its bind account has lost its permissions
 }
 
 type homeAccount struct {
@@ -37,7 +39,7 @@ func (r *Runner) readHomeForests(
 			missing[entry.SID] = true
 		}
 	}
-	homes := &homeForests{bySID: map[string]homeAccount{}}
+	homes := &homeForests{bySID: map[string]homeAccount{}, domains: map[string]bool{}}
 	for source := range r.Pool.State().Sources() {
 		if source.Name == name || len(missing) == 0 {
 			continue
@@ -52,9 +54,14 @@ func (r *Runner) readHomeForests(
 			homes.failures = append(homes.failures, fmt.Sprintf("directory %s cannot be read: %v", source.Name, err))
 			continue
 		}
+		homes.hasEmpty = homes.hasEmpty || len(other.Accounts) == 0
 		for _, entry := range other.Accounts {
-			if missing[entry.SID] && !entry.InOtherForest && entry.StateHidden == "" {
-				homes.bySID[entry.SID] = homeAccount{entry.Off, entry.PasswordChanged}
+			if entry.InOtherForest || entry.SID == "" {
+				continue
+			}
+			homes.domains[domainOfSID(entry.SID)] = true
+			if missing[entry.SID] && entry.Login != dirimport.LoginUnknown {
+				homes.bySID[entry.SID] = homeAccount{entry.Login == dirimport.LoginDisabled, entry.PasswordChanged}
 				delete(missing, entry.SID)
 			}
 		}
@@ -62,11 +69,29 @@ func (r *Runner) readHomeForests(
 	return homes
 }
 
-// copyPasswordTimes gives the users of other forests the time at which their real password was set.
-func (h *homeForests) copyPasswordTimes(list *dirimport.Listing) {
+func domainOfSID(sid string) string { return sid[:strings.LastIndexByte(sid, '-')+1] }
+
+// mayInclude reports whether the forest of an account can be among the pool's directories.
+func (h *homeForests) mayInclude(sid string) bool {
+	return len(h.failures) > 0 || h.hasEmpty || h.domains[domainOfSID(sid)]
+}
+
+// applyTo gives the users of other forests the state of their real account, and the time at which its password was
+// set. If their forest does not show that account, they keep the state that they have in the pool.
+func (h *homeForests) applyTo(list *dirimport.Listing, state *chat.State) {
 	for _, entry := range list.Accounts {
-		if entry.InOtherForest {
-			entry.PasswordChanged = h.bySID[entry.SID].passwordChanged
+		if !entry.InOtherForest || entry.Off {
+			continue
+		}
+		if home, found := h.bySID[entry.SID]; found {
+			entry.Off = home.disabled
+			entry.PasswordChanged = home.passwordChanged
+			continue
+		}
+		user, known := state.UserByID(event.UserID(entry.ID))
+		if known && user.Info.Origin.Off && h.mayInclude(entry.SID) {
+			entry.Off = true
+			entry.Fault = "the account stays disabled until a directory shows that it is enabled in its own forest"
 		}
 	}
 }
@@ -79,7 +104,7 @@ func keptAccess(state *chat.State, name string, list *dirimport.Listing, homes *
 	for token := range state.AdminTokens() {
 		hasToken[token.Admin] = hasToken[token.Admin] || token.Expires == 0 || now < token.Expires
 	}
-	var disabled, notFound, withoutTime []event.Principal
+	var notFound, withoutTime []event.Principal
 	for _, entry := range list.Accounts {
 		user, ok := state.UserByID(event.UserID(entry.ID))
 		if !ok || entry.Off || user.Info.Origin.Directory != name || !user.Info.Active() {
@@ -98,9 +123,7 @@ func keptAccess(state *chat.State, name string, list *dirimport.Listing, homes *
 		}
 		// Active Directory has a time for every user. Other servers may have one only after the first change.
 		isTimeHidden := entry.PasswordChanged.IsZero() && (entry.SID != "" || noTimes)
-		switch home, found := homes.bySID[entry.SID]; {
-		case home.disabled:
-			disabled = append(disabled, user.URI)
+		switch _, found := homes.bySID[entry.SID]; {
 		case entry.InOtherForest && !found && hasCredential:
 			notFound = append(notFound, user.URI)
 		case isTimeHidden && usedDirectoryPassword:
@@ -116,8 +139,6 @@ func keptAccess(state *chat.State, name string, list *dirimport.Listing, homes *
 			warnings = append(warnings, fmt.Sprintf("%s (%s): %s", problem, examples, advice))
 		}
 	}
-	warn(disabled, "users who are disabled in their own forest still have access",
-		"set their msRTCSIP-UserEnabled to FALSE, or use `parley user disable`")
 	advice := "add their forest as a directory with --every 0, or disable them if they have left"
 	if len(homes.failures) > 0 {
 		advice = strings.Join(homes.failures, "; ")

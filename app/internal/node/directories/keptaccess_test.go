@@ -54,9 +54,47 @@ func TestSyncLooksIntoTheUsersOwnForest(t *testing.T) {
 	for in := range f.pool.State().SignIns(user("dan")) {
 		t.Errorf("sign-in %s has outlasted its password", in.SignIn)
 	}
+}
 
-	home.change(func(c *content) { c.Entry("dan").Set("userAccountControl", "514") })
-	f.warnsAfterSync("disabled in their own forest still have access (dan@")
-	f.change(func(c *content) { c.Entry("dan").Set("msRTCSIP-UserEnabled", "FALSE") })
-	f.warnsAfterSync("")
+func TestAccessFollowsTheUsersOwnForest(t *testing.T) {
+	f := newFirm(t)
+	home := f.another("home", base)
+	guests := []string{"dan", "eve", "fay", "gus"}
+	for i, name := range guests {
+		sid := fmt.Sprintf("\x01\x02\x00\x00\x00\x00\x00\x05\x15\x00\x00\x00%c\x00\x00\x00", i+1)
+		f.change(func(c *content) {
+			c.User(name, staff, "msRTCSIP-OriginatorSid", sid, "msRTCSIP-UserEnabled", "TRUE")
+		})
+		home.change(func(c *content) { c.User(name, base, "objectSid", sid) })
+	}
+	f.sync()
+	office := f.room("Office", f.find(staff))
+	setAtHome := func(attribute, value string, names ...string) {
+		for _, name := range names {
+			home.change(func(c *content) { c.Entry(name).Set(attribute, value) })
+		}
+	}
+	syncAdmits := func(want string) {
+		t.Helper()
+		f.sync()
+		f.admits(office, "ann ben cat "+want)
+	}
+
+	setAtHome("userAccountControl", "514", guests...)
+	f.refused("4 accounts would be disabled")
+	setAtHome("userAccountControl", "512", "eve", "fay", "gus")
+	setAtHome("msRTCSIP-UserEnabled", "FALSE", "eve")
+	syncAdmits("eve fay gus")
+
+	home.set(func(*event.DirectoryInfo) {}, "an outdated password")
+	syncAdmits("eve fay gus")
+	home.set(func(*event.DirectoryInfo) {}, ldaptest.Password)
+	setAtHome("userAccountControl", "no number", "dan", "fay")
+	syncAdmits("eve fay gus")
+
+	setAtHome("userAccountControl", "512", "dan")
+	setAtHome("accountExpires", "126000000000000000", "gus")
+	syncAdmits("dan eve fay")
+	home.change(func(c *content) { c.Delete(c.Entry("gus")) })
+	syncAdmits("dan eve fay")
 }
