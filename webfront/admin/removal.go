@@ -340,13 +340,8 @@ func (x *removal) warn(w http.ResponseWriter, sel core.Selection, kept traces.Ke
 	if x.replaced > 0 {
 		w.Header().Add(WarningHeader, fmt.Sprintf("messages that stay because they have an administrator's text, which can be removed but not hidden: %d", x.replaced))
 	}
-	const keepWords = "records of searches and reads that keep their words because %s covers them: %d"
-	if kept.Held > 0 {
-		w.Header().Add(WarningHeader, fmt.Sprintf(keepWords, "a legal hold", kept.Held))
-	}
-	if kept.Young > 0 {
-		w.Header().Add(WarningHeader, fmt.Sprintf(keepWords, "a minimum retention", kept.Young))
-	}
+	warnOfProtectedSearches(w, x.s, "a legal hold", kept.Held)
+	warnOfProtectedSearches(w, x.s, "a minimum retention", kept.Young)
 	if !x.s.Uses(event.Format03) && x.messages > 0 && sel.Query.Text != "" {
 		w.Header().Add(WarningHeader, "records of searches and reads keep their words, because not all nodes run version 0.3 yet")
 	}

@@ -21,14 +21,33 @@ func warnOfDoubtfulSearches(w http.ResponseWriter, searches []event.Offset) {
 	if len(searches) == 0 {
 		return
 	}
-	var newest []string
-	for _, offset := range searches[max(len(searches)-maxNamedSearches, 0):] {
-		newest = append(newest, fmt.Sprint(offset))
-	}
 	const text = "records of searches that keep their words because they may match only by chance: %d " +
 		"(newest offsets: %s). Read one with `parley log dump --from OFFSET --to OFFSET`, " +
 		"and erase its words with `parley message erase-search --offset OFFSET`"
-	w.Header().Add(WarningHeader, fmt.Sprintf(text, len(searches), strings.Join(newest, ",")))
+	w.Header().Add(WarningHeader, fmt.Sprintf(text, len(searches), newestOffsets(searches)))
+}
+
+// warnOfProtectedSearches names the searches whose words a removal may not erase yet.
+func warnOfProtectedSearches(w http.ResponseWriter, s *chat.State, protection string, searches []event.Offset) {
+	if len(searches) == 0 {
+		return
+	}
+	next := "the pool erases the words by itself"
+	if !s.Uses(event.Format05) {
+		next = "erase the words with `parley message erase-search --offset OFFSET`, which needs format 0.5"
+	}
+	const text = "records of searches and reads that keep their words because %s covers them: %d " +
+		"(newest offsets: %s). Once nothing protects them, %s"
+	w.Header().Add(WarningHeader, fmt.Sprintf(text, protection, len(searches), newestOffsets(searches), next))
+}
+
+// newestOffsets lists as many searches as one request can erase.
+func newestOffsets(searches []event.Offset) string {
+	var newest []string
+	for _, offset := range slices.Sorted(slices.Values(searches))[max(len(searches)-maxNamedSearches, 0):] {
+		newest = append(newest, fmt.Sprint(offset))
+	}
+	return strings.Join(newest, ",")
 }
 
 func (a *API) eraseSearches(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.EraseSearches) error {

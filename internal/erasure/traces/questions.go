@@ -138,8 +138,8 @@ type Quotes struct {
 // Hits returns the rooms in which a query finds a message from before an offset. It may leave out those that keep nothing.
 type Hits func(ctx context.Context, query event.Query, before event.Offset) ([]event.RoomID, error)
 
-// Kept counts the searches that keep their words because of a legal hold or a minimum retention.
-type Kept struct{ Held, Young int }
+// Kept has the searches that keep their words because of a legal hold or a minimum retention.
+type Kept struct{ Held, Young []event.Offset }
 
 // pileBytes is how much text Quotes compares at once.
 const pileBytes = 4 << 20
@@ -162,7 +162,7 @@ func (q *Quotes) Add(ctx context.Context, m *history.Message) error {
 	return q.compare(ctx, false)
 }
 
-// Commands returns the commands that erase or defer the words, and the number of questions that keep theirs. If
+// Commands returns the commands that erase or defer the words, and the questions that keep theirs. If
 // the whole room is removed, all questions go that were about no other room.
 func (q *Quotes) Commands(ctx context.Context, wholeRoom bool) (out []*chat.EraseTexts, kept Kept, err error) {
 	if len(q.pile.text) > 0 || wholeRoom {
@@ -221,9 +221,9 @@ func (q *Quotes) compare(ctx context.Context, wholeRoom bool) error {
 		delete(q.doubtful, o)
 		by, err := protectionOf(ctx, o, asked)
 		if q.found[o] = by != nil; by != nil && by.Days > 0 {
-			q.kept.Young++
+			q.kept.Young = append(q.kept.Young, o)
 		} else if by != nil {
-			q.kept.Held++
+			q.kept.Held = append(q.kept.Held, o)
 		}
 		return err
 	})
