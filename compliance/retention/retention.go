@@ -29,6 +29,21 @@ const (
 // History returns the messages of a room with first <= id <= last, oldest first.
 type History func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error)
 
+// Reviewed returns the offset before the first message of a room that a review needs. nil: there are no reviews.
+type Reviewed func(ctx context.Context, room event.RoomID) (event.Offset, error)
+
+// Limit lowers the offset up to which a room may be purged, so that the messages of its reviews stay.
+func (r Reviewed) Limit(ctx context.Context, room event.RoomID, upTo event.Offset) (event.Offset, error) {
+	if r == nil || upTo == 0 {
+		return upTo, nil
+	}
+	reviewed, err := r(ctx, room)
+	if err != nil {
+		return 0, fmt.Errorf("cannot find the open reviews of room %s: %w", room, err)
+	}
+	return min(upTo, reviewed), nil
+}
+
 // Plan is the result for one room.
 type Plan struct {
 	Until    event.Time // messages up to this time have expired

@@ -409,3 +409,48 @@ func TestCrashBeforeErasure(t *testing.T) {
 		}
 	}
 }
+
+func TestReviewDelaysOnlyItsRoom(t *testing.T) {
+	w := newWorld(t)
+	w.must(&chat.FormPool{Domain: "contoso.test", PoolURI: "sip:parley@contoso.test"})
+	info := event.CategoryInfo{Name: "g", Allowed: []event.Principal{"*"}, ChatHistory: true, RetentionDays: 1}
+	category := w.must(&chat.CreateCategory{Info: info}).Result.Category
+	fill := func(name string) event.RoomID {
+		room := w.must(&chat.CreateRoom{Info: event.RoomInfo{Name: name, Category: category}}).Result.Room
+		for id := range uint64(2) {
+			old := chat.ImportedMessage{ID: id + 1, Author: "sip:a@contoso.test", PostedAt: 1, Text: "old"}
+			w.must(&chat.ImportMessages{Room: room, Source: "old.test", Messages: []chat.ImportedMessage{old}})
+		}
+		return room
+	}
+	underReview := fill("under review")
+	item := w.state.Offset()
+	unknown, free := fill("unknown"), fill("free")
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	passes := 0
+	retention.Run(ctx, retention.Config{Pool: w, History: w.read, Slowest: w.slowest, Now: w.now,
+		Every: time.Millisecond,
+		ResolveHolds: func(context.Context, event.Time) error {
+			passes++
+			if passes > 1 {
+				cancel()
+			}
+			return nil
+		},
+		Reviewed: func(_ context.Context, room event.RoomID) (event.Offset, error) {
+			switch room {
+			case underReview:
+				return item - 1, nil
+			case unknown:
+				return math.MaxInt64, errors.New("the queue is damaged")
+			}
+			return math.MaxInt64, nil
+		}})
+	for room, want := range map[event.RoomID]int{underReview: 1, unknown: 2, free: 0} {
+		if left, err := w.read(t.Context(), room, 1, math.MaxInt64); err != nil || len(left) != want {
+			t.Errorf("room %s has %d messages, want %d: %v", room, len(left), want, err)
+		}
+	}
+}

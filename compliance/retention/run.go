@@ -30,7 +30,7 @@ type Pool interface {
 type Config struct {
 	Pool    Pool
 	History History
-	// Slowest returns the offset up to which all feeds have receipts, and no review needs a message.
+	// Slowest returns the offset up to which all feeds have receipts.
 	Slowest func() event.Offset
 	Now     func() event.Time
 	Every   time.Duration // between two passes
@@ -42,6 +42,8 @@ type Config struct {
 	ResolveHolds func(ctx context.Context, now event.Time) error
 	// Unlogged finds the messages that are not in the history; nil: they are purged, but not counted.
 	Unlogged Unlogged
+	// Reviewed keeps the messages that reviews need. It may be nil.
+	Reviewed Reviewed
 }
 
 // guardEvery is how often a pass that waits asks the guard.
@@ -137,7 +139,11 @@ func (r *runner) pass(ctx context.Context) {
 
 // purge purges the expired messages of a room.
 func (r *runner) purge(ctx context.Context, s *chat.State, room chat.Room, until event.Time) (Plan, error) {
-	now, receipts := r.Now(), r.Slowest()
+	now := r.Now()
+	receipts, err := r.Reviewed.Limit(ctx, room.ID, r.Slowest())
+	if err != nil {
+		return Plan{}, err
+	}
 	p, err := LookAt(ctx, s, room, now, until, receipts, r.History)
 	if err == nil && r.Unlogged != nil {
 		err = p.CountUnlogged(ctx, s, room.ID, now, receipts, r.Unlogged)

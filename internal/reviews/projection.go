@@ -26,7 +26,7 @@ type Queue struct {
 func (q *Queue) Name() string { return Name }
 
 // Version implements projections.Projection.
-func (q *Queue) Version() int { return 3 }
+func (q *Queue) Version() int { return 4 }
 
 // IgnoresSessions implements projections.Sessionless.
 func (q *Queue) IgnoresSessions() {}
@@ -78,6 +78,9 @@ func addToPopulations(rows store, e *event.Envelope, posted *event.Posted) error
 	for _, queue := range posted.Supervisions {
 		message := candidate{room: e.Room, messageID: posted.MessageID, author: e.By, postedAt: e.At}
 		if err := rows.Set(keyOf(rowPopulation, uint64(queue), uint64(e.Offset)), wire.Marshal(&message)); err != nil {
+			return err
+		}
+		if err := rows.Set(neededKey(e.Room, e.Offset, event.ReviewItem{Supervision: queue}), nil); err != nil {
 			return err
 		}
 	}
@@ -159,20 +162,21 @@ func addSample(rows store, e *event.Envelope, closed *event.ReviewPeriodClosed) 
 // takePopulation visits and deletes the supervised messages in a range of offsets.
 func takePopulation(rows store, queue event.SupervisionID, first, last event.Offset, visit func(candidate)) error {
 	key := func(offset event.Offset) []byte { return keyOf(rowPopulation, uint64(queue), uint64(offset)) }
-	var taken []event.Offset
+	var taken []candidate
 	var damage error
 	err := rows.Scan(key(first), key(last+1), func(k, value []byte) bool {
 		message := candidate{offset: event.Offset(lastNumber(k))}
 		damage = wire.Unmarshal(value, &message)
-		taken = append(taken, message.offset)
+		taken = append(taken, message)
 		visit(message)
 		return damage == nil
 	})
 	if err != nil || damage != nil {
 		return errors.Join(err, damage)
 	}
-	for _, offset := range taken {
-		if err := rows.Delete(key(offset)); err != nil {
+	for _, message := range taken {
+		needed := neededKey(message.room, message.offset, event.ReviewItem{Supervision: queue})
+		if err := errors.Join(rows.Delete(key(message.offset)), rows.Delete(needed)); err != nil {
 			return err
 		}
 	}

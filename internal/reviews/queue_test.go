@@ -172,9 +172,15 @@ func allRows(t *testing.T, q *Queue) (rows []string) {
 
 func TestReviewsDelayPurges(t *testing.T) {
 	f := newFirm(t)
+	lobby, _ := f.state.Room(f.lobby)
+	lobby.Info.Name = "Other"
+	other := f.do(&chat.CreateRoom{Info: lobby.Info}).Room
 	wantFirstKept := func(why string, want event.Offset) {
 		t.Helper()
-		reviewed, err := f.queue.ReviewedUpTo(f.state)
+		if reviewed, err := f.queue.ReviewedUpTo(other); err != nil || reviewed < f.state.Offset() {
+			t.Errorf("%s: another room waits after event %d: %v", why, reviewed, err)
+		}
+		reviewed, err := f.queue.ReviewedUpTo(f.lobby)
 		if got := min(reviewed, f.state.Offset()) + 1; err != nil || got != want {
 			t.Errorf("%s: got %d and %v, want %d", why, got, err, want)
 		}
@@ -193,6 +199,17 @@ func TestReviewsDelayPurges(t *testing.T) {
 	wantFirstKept("closed", f.state.Offset()+1)
 	f.setPolicy(event.ActionFlag, "guarantee")
 	wantFirstKept("flagged", f.post(carol, f.lobby, "I guarantee it"))
+}
+
+func TestClosedItemIsKeptUntilTheDraw(t *testing.T) {
+	f := newFirm(t)
+	f.do(f.supervision(0, 1))
+	f.setPolicy(event.ActionFlag, "guarantee")
+	message := f.post(alice, f.lobby, "I guarantee it")
+	check(t, f.review(rita, event.VerdictNoIssue, "", ofDesk(message)))
+	if reviewed, err := f.queue.ReviewedUpTo(f.lobby); err != nil || reviewed != message-1 {
+		t.Errorf("got %d and %v, want %d", reviewed, err, message-1)
+	}
 }
 
 // BenchmarkOpenQueue counts a queue and reads its first 50 items. In the worst case, all items have become due in the

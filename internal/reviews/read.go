@@ -134,41 +134,14 @@ func (q *Queue) ForVerdict(reviewer event.Principal, ids []event.ReviewItem) ([]
 	return items, nil
 }
 
-// ReviewedUpTo returns the offset before the first text that an open item or an undrawn period needs. Without such a
-// text it returns the highest offset there can be.
-func (q *Queue) ReviewedUpTo(st *chat.State) (event.Offset, error) {
+// ReviewedUpTo returns the offset before the first text of a room that an open item or an undrawn period needs. The
+// later messages of the room are its context. Without such a text it returns the highest offset there can be.
+func (q *Queue) ReviewedUpTo(room event.RoomID) (event.Offset, error) {
 	needed := uint64(math.MaxUint64)
-	// The populations come first, because a draw moves messages from them to the items.
-	for supervision := range st.Supervisions() {
-		undrawn, err := q.firstUndrawn(supervision.ID)
-		if err != nil {
-			return 0, err
-		}
-		needed = min(needed, undrawn)
-	}
-	err := q.reader().Scan(keyOf(rowNeeded, 1), keyOf(rowNeeded+1), func(key, _ []byte) bool {
-		needed = min(needed, binary.BigEndian.Uint64(key[1:]))
+	first, end := neededKey(room, 1, event.ReviewItem{}), neededKey(room, math.MaxUint64, event.ReviewItem{})
+	err := q.reader().Scan(first, end, func(key, _ []byte) bool {
+		needed = binary.BigEndian.Uint64(key[len(key)-3*numberBytes:])
 		return false
 	})
 	return event.Offset(needed - 1), err
-}
-
-// firstUndrawn returns the first offset in the population of a supervision, or the highest number if that is empty.
-func (q *Queue) firstUndrawn(queue event.SupervisionID) (uint64, error) {
-	stored, _, err := q.reader().Get(keyOf(rowPeriod, uint64(queue)))
-	if err != nil {
-		return 0, err
-	}
-	var latest period
-	if err := wire.Unmarshal(stored, &latest); err != nil {
-		return 0, err
-	}
-	undrawn := uint64(math.MaxUint64)
-	first := keyOf(rowPopulation, uint64(queue), uint64(latest.drawnTo)) // a scan over deleted rows is slow
-	_, end := queueRange(rowPopulation, queue)
-	err = q.reader().Scan(first, end, func(key, _ []byte) bool {
-		undrawn = lastNumber(key)
-		return false
-	})
-	return undrawn, err
 }

@@ -23,7 +23,7 @@ const (
 	rowReported  = 'u' // queue; open reports
 	rowDue       = 'd' // queue, due time; of open items
 	rowClosed    = 'c' // queue, inverted offset of the last verdict
-	rowNeeded    = 'n' // offset of the first event that an open item needs, queue
+	rowNeeded    = 'n' // room, a zero byte, offset of the text, queue; of open items, and of candidates as item 0
 )
 
 const (
@@ -50,6 +50,11 @@ func shownKey(id event.ReviewItem, reviewer event.Principal) []byte {
 
 func reporterKey(room event.RoomID, original uint64, reporter event.Principal) []byte {
 	return append(keyOf(rowReporter, original), string(room)+string(reporter)...)
+}
+
+func neededKey(room event.RoomID, text event.Offset, by event.ReviewItem) []byte {
+	key := append(keyOf(rowNeeded), room...)
+	return append(key, keyOf(0, uint64(text), uint64(by.Supervision), uint64(by.Offset))...)
 }
 
 // queueRange returns the bounds for a scan of one queue's rows.
@@ -88,7 +93,7 @@ func listKeys(item *Item) [][]byte {
 	keys := [][]byte{
 		listKey(Open, item),
 		listKey(Overdue, item),
-		keyOf(rowNeeded, uint64(item.Text), uint64(item.ID.Supervision), uint64(item.ID.Offset)),
+		neededKey(item.Room, item.Text, item.ID),
 	}
 	if item.Verdict == event.VerdictEscalated {
 		keys = append(keys, listKey(Escalated, item))

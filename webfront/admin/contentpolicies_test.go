@@ -194,7 +194,7 @@ func TestBlockedTextsFollowRetention(t *testing.T) {
 	p.pool.Advance(3 * 24 * time.Hour)
 	p.blockedPost("alice", "secret")
 	reviewed := old - 1
-	p.pool.Traces.ReviewedUpTo = func(context.Context, *chat.State) (event.Offset, error) { return reviewed, nil }
+	p.pool.Traces.ReviewedUpTo = func(context.Context, event.RoomID) (event.Offset, error) { return reviewed, nil }
 	p.eraseLeftovers()
 	p.erased()
 	reviewed = p.head()

@@ -1,6 +1,7 @@
 package admin_test
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -109,7 +110,13 @@ func TestPurgeCategory(t *testing.T) {
 	if got := count("", `{}`); got != "rooms 1, messages 1, held 1, waiting 1, event true" {
 		t.Error(got)
 	}
+	reviewed := receipts
 	receipts = 1 << 40
+	f.pool.Traces.ReviewedUpTo = func(context.Context, event.RoomID) (event.Offset, error) { return reviewed, nil }
+	if got := count("", `{}`); got != "rooms 0, messages 0, held 1, waiting 1, event false" {
+		t.Error(got)
+	}
+	reviewed = receipts
 	if got := count("", `{}`); got != "rooms 1, messages 1, held 1, waiting 0, event true" {
 		t.Error(got)
 	}

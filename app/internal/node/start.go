@@ -129,7 +129,7 @@ func (n *Node) retain() {
 	n.wg.Go(func() {
 		retention.Run(n.run, retention.Config{Pool: n.agent, History: n.views.History, Slowest: n.purgeableUpTo,
 			Every: n.cfg.Retention.Every, Now: n.raft.Now, Metrics: m, Logger: n.logger, Guard: n.deletion.Check,
-			ResolveHolds: n.resolveHolds, Unlogged: n.views.Finder.VisitUnlogged})
+			ResolveHolds: n.resolveHolds, Unlogged: n.views.Finder.VisitUnlogged, Reviewed: n.views.ReviewedUpTo})
 	})
 }
 

@@ -14,8 +14,8 @@ func (n *Node) closeReviewPeriods(ctx context.Context) {
 	scheduler.Run(ctx)
 }
 
-// purgeableUpTo returns the offset up to which expired messages may be purged: all feeds have delivered them, and no
-// review needs them. It is 0 while the review queue is behind, because even the oldest message may have been reported.
+// purgeableUpTo returns the offset up to which all feeds have delivered expired messages. It is 0 while the review
+// queue is behind, because even the oldest message may have been reported.
 func (n *Node) purgeableUpTo() event.Offset {
 	st := n.views.State()
 	if !st.Uses(event.Format05) {
@@ -23,7 +23,7 @@ func (n *Node) purgeableUpTo() event.Offset {
 	}
 	ctx, cancel := context.WithTimeout(n.run, 10*time.Second)
 	defer cancel()
-	reviewed, err := n.views.ReviewedUpTo(ctx, st)
+	err := n.views.Reviews.WaitFor(ctx, st.Offset())
 	if ctx.Err() != nil {
 		return 0
 	}
@@ -31,5 +31,5 @@ func (n *Node) purgeableUpTo() event.Offset {
 		n.logger.Warn("the review queue cannot be read, so expired messages are kept", keyError, err)
 		return 0
 	}
-	return min(reviewed, n.archives.Delivered())
+	return n.archives.Delivered()
 }

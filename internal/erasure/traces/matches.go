@@ -33,7 +33,7 @@ func (f *Finder) expired(ctx context.Context, s *chat.State, room event.RoomID, 
 	if f.ReviewedUpTo == nil {
 		return true, nil
 	}
-	reviewed, err := f.ReviewedUpTo(ctx, s)
+	reviewed, err := f.ReviewedUpTo(ctx, room)
 	return t.offset <= reviewed, err
 }
 

@@ -253,8 +253,8 @@ type Finder struct {
 	History func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error)
 	// Timeline returns the order of posting, with all events in the room state.
 	Timeline func(context.Context) (history.Timeline, error)
-	// ReviewedUpTo returns the offset before the first text that a review needs. nil: there is no review queue.
-	ReviewedUpTo func(context.Context, *chat.State) (event.Offset, error)
+	// ReviewedUpTo returns the offset before a room's first text that a review needs. nil: there is no review queue.
+	ReviewedUpTo func(context.Context, event.RoomID) (event.Offset, error)
 }
 
 // rows returns the rows once they have the events of a state.

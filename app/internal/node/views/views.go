@@ -248,10 +248,14 @@ func (v *Views) StateRebuilds() uint64 { return v.stateRebuilds.Load() }
 // Close ends the runners, and closes the stores.
 func (v *Views) Close() error { return errors.Join(v.Search.Close(), v.store.Close()) }
 
-// ReviewedUpTo asks the review queue once it has the events of a state.
-func (v *Views) ReviewedUpTo(ctx context.Context, s *chat.State) (event.Offset, error) {
+// ReviewedUpTo asks the review queue about a room, once the queue has the events of the present state.
+func (v *Views) ReviewedUpTo(ctx context.Context, room event.RoomID) (event.Offset, error) {
+	s := v.State()
+	if !s.Uses(event.Format05) {
+		return s.Offset(), nil
+	}
 	if err := v.Reviews.WaitFor(ctx, s.Offset()); err != nil {
 		return 0, err
 	}
-	return v.Reviews.Rows.ReviewedUpTo(s)
+	return v.Reviews.Rows.ReviewedUpTo(room)
 }

@@ -149,7 +149,7 @@ type Options struct {
 	Files *files.Service
 	// Spool returns the directory for a file while it is imported, and its free bytes; nil: the one for temporary files.
 	Spool func() (dir string, free uint64)
-	// Receipts returns the offset up to which no feed and no review delays a purge; nil: no limit.
+	// Receipts returns the offset up to which no feed delays a purge; nil: no limit.
 	Receipts func() event.Offset
 	// DigestMD5 also stores the MD5 hash of passwords.
 	DigestMD5 bool
