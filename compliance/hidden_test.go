@@ -1,11 +1,15 @@
 package compliance_test
 
 import (
+	"io"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"parley/compliance"
 	"parley/compliance/adaptertest"
+	"parley/compliance/proof"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -36,5 +40,48 @@ func TestHiddenMessagesReachArchives(t *testing.T) {
 			t.Errorf("the case as %s has the findings %v", k.Name, r.Findings)
 		}
 		check(k.Name, string(received(t, dir)))
+	}
+}
+
+func TestExportByAuthorMarksHiddenMessages(t *testing.T) {
+	w := newReviewWorld(t)
+	var hidden []event.Posting
+	for _, by := range []event.Principal{adaptertest.Bob, adaptertest.Alice} {
+		message := w.post(by, "a rude word", 0).MessageRef
+		hidden = append(hidden, event.Posting{MessageRef: message, By: by, At: w.State().At()})
+	}
+	w.Wait(24 * time.Hour)
+	w.post(adaptertest.Bob, "the file of this day has a copy of the parent", hidden[0].MessageID)
+	w.do("admin:root", &chat.HideMessages{Room: adaptertest.Board, Seen: w.Head(), Messages: hidden})
+	l := newLedger(t, w.World, 0)
+	l.custodians = true
+	q := compliance.Asked{First: hidden[0].Offset, People: []string{"bob"}}
+	wantListed := func(k *compliance.Kind, want ...event.Offset) {
+		t.Helper()
+		dir, key := l.exportAs(t, k, nil, q, w.Head())
+		if r := verified(t, dir, key); len(r.Findings) > 0 || !slices.Equal(r.Case.Hidden, want) {
+			t.Errorf("%s: got %+v with the findings %v, want %v as hidden", k.Name, r.Case, r.Findings, want)
+		}
+	}
+	wantListed(caseKinds[0]) // earlier verifiers do not know the list
+	l.knows05 = true
+	for _, q.SelectedOnly = range []bool{false, true} {
+		l.page = ""
+		wantListed(caseKinds[0], hidden[0].Offset)
+
+		l.page = proof.PageFormat
+		dir, key := l.exportAs(t, rsmfKind, nil, q, w.Head())
+		if day := outline(t, rsmfFiles(t, dir)[boardFile("2026-01-04")]); !strings.Contains(day, "deleted") {
+			t.Errorf("RSMF does not mark the message: %s", day)
+		}
+		marks := 0
+		err := proof.WritePage(dir, key, func(_ string, content io.Reader) error {
+			page, err := io.ReadAll(content)
+			marks += strings.Count(string(page), "Hidden from users")
+			return err
+		})
+		if err != nil || marks != 1 {
+			t.Errorf("the page marks %d messages, want 1: %v", marks, err)
+		}
 	}
 }

@@ -195,6 +195,10 @@ func TestUnsigned(t *testing.T) {
 		{"case.restored", "invented", inRSMF, rsmfKey, func(u unsigned) {
 			u.Case.Restored = map[event.RoomID][]event.Offset{u.Case.ImportedDirect[0]: {1}}
 		}, nil},
+		{"case.hidden", "after the case", inRooms, roomsKey,
+			func(u unsigned) { u.Case.Hidden = []event.Offset{u.Last + 1} }, nil},
+		{"case.hidden", "in the format of 0.3", inCSV, key,
+			func(u unsigned) { u.Case.Hidden = []event.Offset{u.Last} }, nil},
 		{"case.files_of_other_rooms", "negative", inRooms, roomsKey,
 			func(u unsigned) { u.Case.FilesElsewhere = -1 }, nil},
 		{"case.with_rooms", "denied", inRooms, roomsKey, func(u unsigned) { u.Case.WithRooms = false }, nil},

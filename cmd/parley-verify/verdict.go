@@ -261,6 +261,7 @@ func custodianNotes(r *proof.Report) (out notes) {
 		signed+"which imported rooms were direct conversations of these people (%d)")
 	out.count(len(r.Case.ImportedDirect), signed+"which imported rooms have the type direct in the files (%d)")
 	out.count(len(r.Case.Restored), signed+"which rooms were restored, and are shown as several conversations (%d)")
+	out.count(len(r.Case.Hidden), signed+"which messages were hidden from users (%d, see hidden in proof.json)")
 	out.count(r.Case.FilesElsewhere, signed+"that %d linked files are missing because they belong to other rooms")
 	out.count(r.Said.ReceivedInRooms, "%d messages are by others, and these people received or read them in rooms")
 	if r.Case.WithRooms {

@@ -90,6 +90,18 @@ func (p *Proof) checkCustodians() error {
 	return p.checkReceived()
 }
 
+// checkHidden returns an error if the list of hidden messages is malformed.
+func (p *Proof) checkHidden() error {
+	next := p.First
+	for _, message := range p.Case.Hidden {
+		if message < next || message > p.Last {
+			return fmt.Errorf("%s: the hidden messages are not ascending events of the case", FileProof)
+		}
+		next = message + 1
+	}
+	return nil
+}
+
 // conversationCheck compares the direct conversations that a case lists with the log. Nobody can be added to a direct
 // conversation, so the event that created it has all its members.
 type conversationCheck struct {

@@ -79,7 +79,7 @@ type paging struct {
 func newPaging(about *Case, scene *contents.Scene) *paging {
 	if about.Page != PageFormat {
 		book := page.NewWithAuthors(about.Page, about.Authors)
-		book.Restored = about.Restored
+		book.Restored, book.Hidden = about.Restored, about.Hidden
 		return &paging{Book: book, scene: scene.Room}
 	}
 	return &paging{Book: page.New(), scene: scene.Room}

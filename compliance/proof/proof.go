@@ -147,6 +147,9 @@ type Case struct {
 	// Restored has the events that created a removed room of the case again, ascending. The page and the format RSMF
 	// begin another conversation at each. Only the pool's signature vouches for it.
 	Restored map[event.RoomID][]event.Offset `json:"restored,omitempty"`
+	// Hidden has, in a case of some people, the selected messages that were hidden from users, ascending. The page and
+	// the format RSMF mark them. Only the pool's signature vouches for it.
+	Hidden []event.Offset `json:"hidden,omitempty"`
 
 	Custodians
 }
@@ -244,7 +247,8 @@ func ParseProof(b []byte) (*Proof, error) {
 			FileProof, p.Case.Page, pageFormats)
 	}
 	if p.Case != nil {
-		if err := errors.Join(p.checkCustodians(), p.Case.checkWithheld(), p.checkImportedDirect()); err != nil {
+		err := errors.Join(p.checkCustodians(), p.Case.checkWithheld(), p.checkImportedDirect(), p.checkHidden())
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -221,6 +221,10 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 	if err := w.findRestored(ctx); err != nil {
 		return nil, err
 	}
+	hidden, err := w.findHidden(ctx)
+	if err != nil {
+		return nil, err
+	}
 	if w.Settings.Adapter == rsmf.Name {
 		adapter = func(compliance.FS) (compliance.Adapter, error) { return w.rsmfAdapter(ctx), nil }
 		w.OnePart = true
@@ -241,6 +245,9 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 	}, func(cut compliance.Cut, e event.Envelope) error {
 		if creations := w.restored[e.Room]; creations != nil {
 			w.about.Restored[e.Room] = creations
+		}
+		if hidden[e.Offset] {
+			w.about.Hidden = append(w.about.Hidden, e.Offset)
 		}
 		if contents.Unshown(w.Settings.Adapter, &e) {
 			w.Unshown.Add(e.Kind())
@@ -270,7 +277,8 @@ func (w *writing) rsmfAdapter(ctx context.Context) compliance.Adapter {
 	}
 	return &rsmf.Adapter{Create: func(name string) io.WriteCloser { return w.file(name) }, Limits: w.RSMFLimits,
 		Files: w.Files, Attach: contents.Attaches(&w.Settings), Custodians: w.People, During: w.During,
-		Roster: w.recipients.roster, FindImportedDirect: findImportedDirect, Restored: w.restored}
+		Roster: w.recipients.roster, FindImportedDirect: findImportedDirect, Restored: w.restored,
+		Hidden: w.about.Hidden}
 }
 
 // contents writes the file that a selected event uploads, or those of its room that it links to. Somebody else may have uploaded

@@ -23,8 +23,8 @@ func (w *writing) describeOmissions() {
 			}
 		}
 	}
-	namesRooms := len(w.Withheld)+len(w.about.Restored) > 0
-	if w.Page != "" && (namesRooms || w.about.FilesElsewhere > 0 || hasPlaceholders || w.Index != nil) {
+	hasLists := len(w.Withheld)+len(w.about.Restored)+len(w.about.Hidden) > 0
+	if w.Page != "" && (hasLists || w.about.FilesElsewhere > 0 || hasPlaceholders || w.Index != nil) {
 		w.about.Page = proof.PageFormat3
 	}
 }

@@ -22,6 +22,7 @@ type record struct {
 	by    *participant
 	files []compliance.Attachment // nil if the export has no attachments
 
+	hidden   bool                             // it is among Adapter.Hidden
 	parent   uint64                           // the message that it answers
 	reactors map[event.Principal]*participant // of an imported message
 	readers  []*participant                   // custodians who have read it without being recipients
@@ -184,7 +185,10 @@ func (e *entry) noteAct(name string, r *record, text string) {
 
 // setVersion makes a message or its correction the present version. The attachments of earlier versions stay.
 func (e *entry) setVersion(r *record) {
-	e.Body, e.Deleted = bodyOf(r), r.Erased || e.withdrawn
+	e.Body, e.Deleted = bodyOf(r), r.Erased || e.withdrawn || r.hidden
+	if r.hidden {
+		e.note("Deleted", "the message was hidden from users")
+	}
 	if r.Alert {
 		e.Importance = "high"
 	}

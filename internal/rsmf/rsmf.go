@@ -57,6 +57,8 @@ type Adapter struct {
 	Limits     Limits
 	// Restored has the events that created removed rooms again, ascending.
 	Restored map[event.RoomID][]event.Offset
+	// Hidden has the messages to mark as hidden from users even if the cut lacks the event that hid them, ascending.
+	Hidden []event.Offset
 	// FindImportedDirect, unless nil, is called once with the rooms of the cut, ascending. Its result reports whether
 	// one of them has imported direct messages, and is asked only about rooms that get a file.
 	FindImportedDirect func([]event.RoomID) (func(event.RoomID) bool, error)
@@ -255,6 +257,7 @@ func (x *export) add(ctx context.Context, e *event.Envelope, act *render.Act) er
 // newRecord returns an act of the present event with its people.
 func (x *export) newRecord(e *event.Envelope, act *render.Act) *record {
 	r := &record{Act: act, event: e, time: timeOf(e), reactors: map[event.Principal]*participant{}}
+	_, r.hidden = slices.BinarySearch(x.Hidden, e.Offset)
 	r.parent = x.router.parentOf(e)
 	r.by = x.participant(x.Roster.Author(x.cut, e), r.time)
 	for _, reactor := range x.Roster.Reactors(x.cut, e) {

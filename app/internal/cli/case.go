@@ -130,6 +130,9 @@ func (a *app) caseExportCmd() *cobra.Command {
 		for _, withheld := range w.Withheld {
 			a.Say("withheld: %s", withheld)
 		}
+		if w.Hidden > 0 {
+			a.Say("messages that were hidden from users: %d. The field hidden of proof.json lists them", w.Hidden)
+		}
 		if w.FilesElsewhere > 0 {
 			a.Say("NOTE: %s", ediscovery.FilesElsewhereNote(w.FilesElsewhere))
 		}

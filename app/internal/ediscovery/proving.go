@@ -67,6 +67,8 @@ type Written struct {
 	// The rooms that a case leaves out, and the files of other rooms that its messages link to and that it lacks.
 	Withheld       []proof.WithheldRoom `json:"withheld,omitempty"`
 	FilesElsewhere int                  `json:"files_of_other_rooms,omitempty"`
+	// Messages in a case of some people that were hidden from users.
+	Hidden int `json:"hidden_messages,omitempty"`
 	// Events in the directory from before format 0.3, which give texts away. 0 for a case of only the selected events.
 	Unsalted int `json:"unsalted_events,omitempty"`
 	// Files beside those of the feed that have names as if they were of it, but that it never delivered. The proof is without them.

@@ -35,6 +35,9 @@ const daysBudget = 64 << 20
 // DayCheck compares the files of a case in the format RSMF with its events. A day's file depends on events of other
 // days, so the check needs the selected events several times: once for Measure, and for Add as long as Again says so.
 type DayCheck struct {
+	// Hidden has the messages that the files must mark as hidden from users, ascending. Set it before Measure.
+	Hidden []event.Offset
+
 	dir      fs.FS
 	unseen   map[string]bool // files of the case that no day has claimed yet
 	days     *regroup.Groups[roomDay, rsmfDay]
@@ -205,6 +208,7 @@ func (k *DayCheck) Add(c *Cut, e *event.Head) error {
 	for _, a := range c.acts(e) {
 		room := k.roomOf(&a)
 		x := newRSMFAct(c, &a)
+		_, x.hidden = slices.BinarySearch(k.Hidden, e.Offset)
 		x.parent = k.parentOf(&a)
 		for _, key := range k.targets(&a) {
 			if day := k.days.Open(key); day != nil {

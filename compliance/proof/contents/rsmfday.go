@@ -53,6 +53,7 @@ type rsmfAct struct {
 	parent uint64 // the message that it answers
 	notes  []note
 	linked []LinkedFile // for each of files, or none
+	hidden bool         // the proof lists the message as hidden from users
 
 	reactors map[event.Principal]rsmfPerson // of an imported message
 	readers  []rsmfPerson
@@ -98,6 +99,7 @@ type rsmfEvent struct {
 	body      string
 	alert     bool
 	erased    bool // its last version is
+	hidden    bool // the proof lists its last version as hidden from users
 	retracted bool // it is withdrawn or hidden
 	edits     []rsmfEdit
 	emoji     []string            // of the reactions that it has
@@ -162,6 +164,10 @@ var simpleExtension = regexp.MustCompile(`^[a-z0-9]{1,16}$`)
 
 func (e *rsmfEvent) takeVersion(x *rsmfAct) {
 	e.body, e.erased, e.alert = x.body(), x.erased, e.alert || x.alert
+	e.hidden = x.hidden
+	if x.hidden {
+		e.note("Deleted", "the message was hidden from users")
+	}
 	if x.erased {
 		e.note("Deleted", fmt.Sprintf("the text of message %d was removed or has expired", x.id))
 	}
@@ -423,7 +429,7 @@ func (d *rsmfDay) parentOf(reply *rsmfEvent) *rsmfEvent {
 	if p := cmp.Or(d.versions[reply.parent], d.parents[reply.parent]); p != nil {
 		const text = "copy of the parent of a reply; another file has its edits, reactions and attachments"
 		return &rsmfEvent{id: reply.parent, isMessage: true, at: p.at, people: p.people[:1], body: p.body,
-			erased: p.erased, retracted: p.retracted, notes: []note{{"Context", text}}}
+			erased: p.erased, retracted: p.retracted, hidden: p.hidden, notes: []note{{"Context", text}}}
 	}
 	return &rsmfEvent{id: reply.parent, at: reply.at, notes: []note{{"Context", "stands for the parent of a reply"}},
 		body: fmt.Sprintf("message %d is not in this export", reply.parent)}

@@ -138,7 +138,7 @@ func (e *rsmfEvent) item(room event.RoomID) item {
 	i.some("participant", e.author())
 	i.add("timestamp", millis(e.at))
 	i.some("body", e.body)
-	if e.erased || e.retracted {
+	if e.erased || e.retracted || e.hidden {
 		i.put("deleted", "true", boolean)
 	}
 	if e.alert {

@@ -34,6 +34,8 @@ const (
 type Book struct {
 	// Restored separates the rooms that have had one id. Set it before Learn.
 	Restored contents.Restorations
+	// Hidden has the messages to mark as hidden from users, ascending.
+	Hidden []event.Offset
 
 	rooms    map[roomKey]*room
 	order    []*room // by name; what happened in no room is last
@@ -97,6 +99,7 @@ type entry struct {
 	files   []event.FileID     // that the message links to, or the one that is uploaded or downloaded
 	source  string             // of an imported message
 	removal *event.Head        // that erased its text, if that is known
+	hidden  bool
 }
 
 // New returns a book without events.
@@ -203,6 +206,7 @@ func (b *Book) Add(e *event.Head, entries []contents.Entry, removal *event.Head)
 			continue
 		}
 		x := entry{Entry: one, offset: e.Offset, removal: removal}
+		_, x.hidden = slices.BinarySearch(b.Hidden, e.Offset)
 		switch v := e.Event.(type) {
 		case *event.FileUploaded:
 			x.files = []event.FileID{v.File}

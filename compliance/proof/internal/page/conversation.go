@@ -128,6 +128,9 @@ func fields(notes []contents.Note) html {
 func (r *room) tags(x *entry) (out html) {
 	tag := func(tone string, text html) { out += markup(` <span class="tag%s">%s</span>`, tone, text) }
 	m := x.message
+	if x.hidden {
+		tag(" warn", "Hidden from users")
+	}
 	if m.Alert {
 		tag(" warn", "Alert")
 	}
