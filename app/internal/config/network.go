@@ -14,6 +14,20 @@ import (
 // AdminAPI returns the address at which administrators reach this node.
 func (c *Config) AdminAPI() string { return c.Reached(cmp.Or(c.Listen.Admin, c.Listen.HTTPS)) }
 
+// adminAddressWarnings warns if listen.admin is not bound to the address that AdminAPI returns.
+func (c *Config) adminAddressWarnings() []string {
+	var hosts Hosts
+	bound := hostIn(c.Listen.Admin)
+	// Behind NAT, host is no address of the machine, but leads to that of listen.https.
+	if hosts.resolve(bound).IsUnspecified() || hosts.same(bound, hostIn(c.Listen.HTTPS)) ||
+		hosts.same(bound, hostIn(c.AdminAPI())) {
+		return nil
+	}
+	return []string{fmt.Sprintf("listen.admin: commands with --dir or --config connect to %[1]s, but the node "+
+		"listens on %[2]s; if they get no answer, add --server https://%[2]s, and put that address "+
+		"in the certificates with `parley pool renew --name %[3]s`", c.AdminAPI(), c.Listen.Admin, bound)}
+}
+
 // PageURL returns public_url as browsers write an origin: in lower case, without the usual port and a slash at the end.
 func (c *Config) PageURL() string {
 	return strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(c.PublicURL), "/"), ":443")

@@ -2,8 +2,33 @@ package config
 
 import (
 	"fmt"
+	"strings"
 	"testing"
+	"time"
 )
+
+func TestAdminListenerOnAnotherAddress(t *testing.T) {
+	for _, c := range []struct {
+		host, https, admin string
+		warns              bool
+	}{
+		{"192.0.2.1", ":1", "192.0.2.2:2", true},
+		{"192.0.2.1", "192.0.2.1:1", "[2001:db8::1]:2", true},
+		{"192.0.2.1", "192.0.2.1:1", "", false},
+		{"192.0.2.1", "192.0.2.1:1", ":2", false},
+		{"192.0.2.1", ":1", "[::]:2", false},
+		{"192.0.2.1", ":1", "192.0.2.1:2", false},
+		{"192.0.2.1", ":1", "127.0.0.1:2", false},
+		{"192.0.2.1", "192.0.2.2:1", "192.0.2.2:2", false},
+		{"", ":1", "192.0.2.2:2", false},
+	} {
+		cfg := Config{Host: c.host, Listen: Listen{HTTPS: c.https, Admin: c.admin}}
+		warnings := strings.Join(cfg.Warnings(time.Now()), "\n")
+		if strings.Contains(warnings, "--server https://"+c.admin) != c.warns {
+			t.Errorf("%+v: warnings %q", c, warnings)
+		}
+	}
+}
 
 func TestNetwork(t *testing.T) {
 	c := Config{PoolURI: "sip:parley@contoso.test", PublicURL: "https://Chat.contoso.test:443/",
