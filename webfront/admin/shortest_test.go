@@ -187,6 +187,28 @@ func TestImportMeetsHiddenMessages(t *testing.T) {
 	}
 }
 
+func TestImportNamesHiddenMessagesThatStayReadable(t *testing.T) {
+	source := newPlace(t, true)
+	source.say("alice", "polite")
+	source.say("alice", "rude")
+	target := &place{newFixture(t), source.id, source.name}
+	target.pool.Advance(time.Hour)
+	transfer := func() string {
+		file := source.do("GET", "/data/export", "").Body.String()
+		return target.do("POST", "/data/import", file).Body.String()
+	}
+	transfer()
+	source.hides(1, `,"id":2`)
+	note := regexp.MustCompile(`STILL READABLE[^}]*--hide[^}]*\["Desk --id 2"\]`)
+	if report := transfer(); !note.MatchString(report) {
+		t.Errorf("%s is not in %s", note, report)
+	}
+	target.hides(1, `,"id":2`)
+	if report := transfer(); strings.Contains(report, "STILL READABLE") {
+		t.Errorf("after the message was hidden: %s", report)
+	}
+}
+
 // An administrator's search of all rooms keeps its words if it found a message in a room that keeps it, and only then.
 func TestSearchOfAllRoomsIsKept(t *testing.T) {
 	for _, by := range []string{"a minimum retention", "a legal hold"} {

@@ -225,11 +225,11 @@ func (c *comparer) batch(ctx context.Context, b *batch) error {
 		if !m.Hidden || len(copies) > 0 {
 			c.buf = r.source.add(c.buf, who, m.Title, m.Text)
 		}
-		if m.Hidden && len(copies) > 0 {
-			c.noteMessage(r, m, "it is hidden in the file, but this pool had it before, and shows it to users", false)
-		}
 		for _, h := range copies {
 			r.matched.add(h.ID)
+			if m.Hidden && !h.ByAdmin && !h.Erased {
+				c.nameInPool(r, h, whyHiddenInSource)
+			}
 			if h.Text != m.Text {
 				c.noteStillReadable(r, h, whyChangedInSource)
 			}

@@ -21,6 +21,8 @@ const (
 		"if the source has removed it, use `parley message rm`"
 	whyChangedInSource = "the file has another text for this message of an earlier import, which is STILL READABLE; " +
 		"if the source has replaced it, use `parley message rm`"
+	whyHiddenInSource = "the file marks this message as hidden, but the pool already had it, " +
+		"and it is STILL READABLE; use `parley message rm --hide`"
 )
 
 // idSet has a bit for each message id.
@@ -89,6 +91,11 @@ func (c *comparer) noteLeftoversIn(ctx context.Context, t history.Timeline, r *s
 // noteStillReadable names an imported message by its id in the pool, if users see what its author wrote.
 func (c *comparer) noteStillReadable(r *sides, m *history.Message, why string) {
 	if m.Importer != "" && m.Newest == 0 && !m.ByAdmin && !m.Erased && !m.Replaces.Withdrawn {
-		c.notes.name(exportformat.RowMessage, why, fmt.Sprintf("%s --id %d", r.Name, m.ID))
+		c.nameInPool(r, m, why)
 	}
+}
+
+// nameInPool adds a note that names a message as `message rm` takes it. Its id in the file may be another.
+func (c *comparer) nameInPool(r *sides, m *history.Message, why string) {
+	c.notes.name(exportformat.RowMessage, why, fmt.Sprintf("%s --id %d", r.Name, m.ID))
 }
