@@ -31,8 +31,7 @@ var selectsNothing = []string{
 }
 
 func refuseEmpty(name string) error {
-	return chat.Refuse(chat.CodeInvalid, "%s is empty, so nothing was changed; give it a value, or leave it out", name).
-		InField(name)
+	return chat.Refuse(chat.CodeInvalid, "%s is empty, so nothing was changed; give it a value", name).InField(name)
 }
 
 // checkRemoval refuses a removal with an empty parameter.
