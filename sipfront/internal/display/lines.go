@@ -120,5 +120,8 @@ func Rooms(st *chat.State, d *xccos.Data) string {
 			lines = append(lines, Name(d.Chans[i].Name)+" - "+chat.RoomAddress(st.Domain(), id))
 		}
 	}
+	if d.Search != nil && d.Search.More {
+		lines = append(lines, "There are more rooms than this list can show.")
+	}
 	return strings.Join(lines, "\n")
 }
