@@ -74,11 +74,15 @@ func (v *Views) Period(ctx context.Context, room event.RoomID, from, to event.Ti
 	return []history.Range{{First: first[0].ID, Last: last[0].ID}}, nil
 }
 
-// FindRooms searches rooms by text.
+// FindRooms searches rooms by text. While the index is behind it scans the room state, because the published form of
+// XCCOS cannot say that a list of rooms is incomplete.
 func (v *Views) FindRooms(ctx context.Context, q commands.RoomQuery) ([]event.RoomID, error) {
-	// A room that was just created should be found. An index that is being rebuilt returns what it has.
-	v.briefly(ctx, v.Search.WaitForRooms)
+	// A room that was just created should be found.
+	current := v.catchesUp(ctx, v.Search.WaitForRooms)
 	rooms, err := v.Search.Rooms(ctx, search.Query{Text: q.Text, Match: matchOf(q.Match), Descriptions: q.Descriptions, Limit: q.Limit}, q.Visible)
+	if err == nil && !current { // the index has validated the query
+		return scanRooms(v.State(), q), nil
+	}
 	return rooms, answerable(err)
 }
 
@@ -151,11 +155,11 @@ func matchOf(m event.Match) search.Match {
 	return search.AllWords
 }
 
-// briefly gives an index a moment to reach the room state.
-func (v *Views) briefly(ctx context.Context, waitFor func(context.Context, event.Offset) error) {
+// catchesUp gives an index a moment to reach the room state, and reports whether it has.
+func (v *Views) catchesUp(ctx context.Context, waitFor func(context.Context, event.Offset) error) bool {
 	ctx, cancel := context.WithTimeout(ctx, briefWait)
 	defer cancel()
-	_ = waitFor(ctx, v.State().Offset())
+	return waitFor(ctx, v.State().Offset()) == nil
 }
 
 // Hits asks the search index; it finds what was posted before, or says that it may not.
