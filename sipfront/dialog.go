@@ -2,7 +2,6 @@ package sipfront
 
 import (
 	"bytes"
-	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -346,7 +345,7 @@ func (c *client) answered(m *flow.Message) {
 		return
 	}
 	switch status := m.Status; {
-	case status < 300, probe && isOwnRefusal(status):
+	case status < 300, probe && im.IsOwnRefusal(status):
 		d.touch()
 	case status == 408 && !c.shared(), status == 481, status == 487: // nobody knows the dialog, so nobody is told
 		c.front.end(d, event.PartClosed, "client_"+strconv.Itoa(status))
@@ -355,12 +354,6 @@ func (c *client) answered(m *flow.Message) {
 	default:
 		c.front.dismiss(d, event.PartClosed, closedUndelivered)
 	}
-}
-
-// isOwnRefusal reports whether the client itself has declined a probe, as a busy phone does (RFC 3261 section 11.2).
-// 480 can also come from a proxy that has lost the client.
-func isOwnRefusal(status int) bool {
-	return slices.Contains([]int{405, 486, 491, 501, 600, 603}, status)
 }
 
 const closedUndelivered = "undelivered"
@@ -414,7 +407,7 @@ func (f *Front) remove(d *dialog, cause string) bool {
 	c.mu.Lock()
 	delete(c.dialogs, d.tag)
 	c.mu.Unlock()
-	if d.room != "" && (d.failed.Load() || cause == flow.ClosedUnanswered) {
+	if d.room != "" && (d.failed.Load() || leavesGap(cause)) && f.expectsMessages(d) {
 		f.gaps.Add(f.backend, f.origin(d), d.room)
 	}
 	c.conn.CloseDest(d.dest)

@@ -3,6 +3,7 @@ package sipfront_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -91,27 +92,37 @@ func TestWaitingMessageArrivesWhenTheRightReturns(t *testing.T) {
 }
 
 func TestSoftphoneIsToldThatItWasOutOfARoom(t *testing.T) {
-	for _, refuses := range []bool{false, true} {
-		t.Run(fmt.Sprint("refuses=", refuses), func(t *testing.T) {
+	for _, cause := range []string{"silence", "refusal", "probe 480", "probe 481", "expiry"} {
+		t.Run(cause, func(t *testing.T) {
 			s := serve(t, nil)
 			_, hall, _ := chat.ParseRoomURI(lobby)
 			phone, address := s.messenger("alice", "phone", ""), chat.RoomAddress(domain, hall)
 			phone.write(address, "join")
 			phone.expect(address, "Here: …")
 			eventually(t, "the room is followed", func() bool { return len(s.ofKind(event.KindSettingPublished)) > 0 })
-			s.writeByWeb("bob", hall, "missed")
-			if m := phone.next("MESSAGE"); refuses {
-				phone.reply(m, 480)
-			} else {
+			switch cause {
+			case "silence":
 				s.front.CloseAsUnanswered()
+			case "refusal":
+				s.writeByWeb("bob", hall, "refused")
+				phone.reply(phone.next("MESSAGE"), 480)
+			case "probe 480":
+				s.front.ProbeAll()
+				phone.reply(phone.next("OPTIONS"), 480)
+			case "probe 481":
+				s.front.ProbeAll()
+				phone.reply(phone.next("OPTIONS"), 481)
+			case "expiry":
+				s.front.SweepDialogs(time.Now().Add(24 * time.Hour))
 			}
 			eventually(t, "it has left", func() bool { return len(s.ofKind(event.KindParted)) > 0 })
+			s.writeByWeb("bob", hall, "missed")
 			atOther := chat.Origin{By: "node:n2", Node: "n2", Trusted: true}
 			if _, err := s.run(atOther, &chat.StartNode{Version: "test"}); err != nil {
 				t.Fatal(err)
 			}
 			phone = s.pool.serve("n2", nil).messenger("alice", "phone", "")
-			phone.expect(address, "This device did not take a message…Write last 20…")
+			phone.expect(address, "This device was out of this room…Write last 20…")
 			eventually(t, "the gap is forgotten", func() bool { return len(s.ofKind(event.KindSettingRemoved)) > 0 })
 			phone.write(address, "last 1")
 			phone.expect(address, "[…] Bob: missed")

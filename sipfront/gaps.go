@@ -1,7 +1,8 @@
 package sipfront
 
 import (
-	"parley/log/event"
+	"slices"
+
 	"parley/projections/chat"
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/im"
@@ -12,9 +13,19 @@ import (
 
 type gaps = im.Gaps
 
+// leavesGap reports whether the end of a dialog or flow is noted. A stopping node would need an event for each session.
+func leavesGap(cause string) bool {
+	return !slices.Contains([]string{"bye", "refused", "flow_closed", "drained", flow.ClosedShutdown,
+		flow.ClosedByPeer, closedSignedOut, closedNotEnabled}, cause)
+}
+
+func (f *Front) expectsMessages(d *dialog) bool {
+	return f.ledger.inside(d, d.room) || follows(f.backend.State(), d.user)[d.room] != ""
+}
+
 // failDialogs marks the dialogs of a client as failed, if that is the reason for which its flow was closed.
 func (c *client) failDialogs(reason string) {
-	if reason == flow.ClosedUnanswered || partReason(reason) == event.PartSlow {
+	if leavesGap(reason) {
 		for _, d := range c.allDialogs() {
 			d.failed.Store(true)
 		}
@@ -24,7 +35,6 @@ func (c *client) failDialogs(reason string) {
 // tellOfGap tells a client that is back in a room that it may have missed messages.
 func (t *typing) tellOfGap(st *chat.State) {
 	if f := t.c.front; f.gaps.Take(f.backend, st, f.origin(t.d), t.room) {
-		t.say("This device did not take a message, and was out of this room for a while. " +
-			"Write last 20 for what you have missed.")
+		t.say("This device was out of this room for a while. Write last 20 for what you have missed.")
 	}
 }

@@ -19,7 +19,7 @@ const (
 	maxGaps = 200
 )
 
-// Gaps remembers which devices have left a room because they did not take its messages, until they are told. A gap is
+// Gaps remembers which devices the server has taken out of a room, until they are told. A gap is
 // a setting of the user, so that every node knows it. The zero value is ready, and safe for concurrent use.
 type Gaps struct {
 	unstored Recent[gap] // the pool has refused them, as it does without a leader
@@ -69,4 +69,10 @@ func (g *Gaps) Take(pool gate.Pool, st *chat.State, device chat.Origin, room eve
 func removeGap(pool gate.Pool, device chat.Origin, instance uint64) {
 	remove := &chat.RemoveSetting{Category: gapSetting, Instance: instance}
 	pool.Submit(chat.Request{Origin: device, Command: remove}, func(chat.Outcome, error) {})
+}
+
+// IsOwnRefusal reports whether the client itself has declined a probe, as a busy phone does (RFC 3261 section 11.2).
+// 480 can also come from a proxy that has lost the client.
+func IsOwnRefusal(status int) bool {
+	return slices.Contains([]int{405, 486, 491, 501, 600, 603}, status)
 }
