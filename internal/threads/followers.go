@@ -336,3 +336,20 @@ func (x *Index) CountUnread(thread Followed, person event.Tenures, limit int) (n
 	})
 	return n, err
 }
+
+// RepliesOfOthers returns the ids of a thread's replies up to an id that can be unread for a person, ascending.
+func (x *Index) RepliesOfOthers(room event.RoomID, root, upTo uint64, person event.Tenures) ([]uint64, error) {
+	rows, err := x.rows()
+	if err != nil {
+		return nil, err
+	}
+	var ids []uint64
+	err = scanReplies(rows, room, root, 0, upTo, func(m message) bool {
+		if !m.imported && !person.Has(m.by, m.at) {
+			ids = append(ids, m.id)
+		}
+		return true
+	})
+	slices.Reverse(ids)
+	return ids, err
+}

@@ -24,6 +24,7 @@ type Thread struct {
 	Replies  *Replies  `json:"replies,omitempty"` // of the whole thread
 
 	Followed *view.FollowedThread `json:"followed,omitempty"` // what it is to the user
+	Outline  []view.OutlinedReply `json:"outline,omitempty"`  // with outline=true: others' replies before Earlier
 }
 
 // ListedThread is a thread that the user follows.
@@ -116,7 +117,42 @@ func (c *call) readThread() error {
 	if len(thread.Messages) == 0 { // a room that shows no history does not reveal its threads
 		thread = Thread{Root: id, Messages: thread.Messages}
 	}
+	if thread.Earlier != 0 && c.r.URL.Query().Get("outline") == "true" {
+		if thread.Outline, err = c.outlineEarlier(room.ID, &thread); err != nil {
+			return err
+		}
+	}
 	return answer.JSON(c.w, http.StatusOK, thread)
+}
+
+// outlineEarlier returns the replies of others before a page of a thread, oldest first.
+func (c *call) outlineEarlier(room event.RoomID, page *Thread) ([]view.OutlinedReply, error) {
+	index := c.front.reader.ThreadIndex(c.r.Context())
+	timeline, err := c.front.reader.Timeline(c.r.Context())
+	if err != nil {
+		return nil, err
+	}
+	person := c.front.cfg.Pool.State().People().Find(c.in.User)
+	ids, err := index.RepliesOfOthers(room, page.Root, page.Earlier-1, person)
+	if err != nil {
+		return nil, err
+	}
+	folded, err := index.Folded(room, ids)
+	if err != nil {
+		return nil, err
+	}
+	outline := make([]view.OutlinedReply, len(ids))
+	for i, id := range ids {
+		newest, err := timeline.Newest(room, id)
+		if err != nil {
+			return nil, err
+		}
+		outline[i] = view.OutlinedReply{ID: id, InThread: folded[id]}
+		if newest != id {
+			outline[i].Version = newest
+		}
+	}
+	return outline, nil
 }
 
 // threadMessages reads the root of a thread and some of its replies, in that order. The root can have been imported

@@ -3,10 +3,12 @@ package browser
 import (
 	"crypto/rand"
 	"fmt"
+	"slices"
 	"testing"
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/view"
 )
 
 // replies answers a message, and returns the id of the reply.
@@ -102,4 +104,27 @@ func TestThreads(t *testing.T) {
 	alice.ask("GET", fmt.Sprint(posts, question, "/thread"), nil, nil, 403)
 	h.wantUnreadReplies(t, "alice", 0)
 	expect("Alice outside the room", fmt.Sprint(unseen("alice"), alice.ownThreads()), "[][]")
+}
+
+func TestThreadOutline(t *testing.T) {
+	h := newHouse(t)
+	lobby := h.rooms["Lobby"]
+	posts := "/rooms/" + string(lobby) + "/posts"
+	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
+	question := alice.says(lobby, "when")
+	alice.replies(lobby, question, "own")
+	folded, deleted := bob.replies(lobby, question, "folded"), bob.replies(lobby, question, "deleted")
+	var inRoom Committed
+	bob.ask("POST", posts, Post{Key: "k", Text: "in the room", Traits: event.Traits{ReplyTo: question}}, &inRoom, 200)
+	bob.ask("PUT", fmt.Sprint(posts, "/", folded), Post{Key: "edit", Text: "edited"}, nil, 200)
+	bob.ask("DELETE", fmt.Sprint(posts, "/", deleted, "?key=delete"), nil, nil, 200)
+	for range threadPage {
+		bob.replies(lobby, question, "later")
+	}
+	var thread Thread
+	alice.ask("GET", threadPath(lobby, question)+"?outline=true", nil, &thread, 200)
+	want := []view.OutlinedReply{{ID: folded, Version: inRoom.ID + 1, InThread: true}, {ID: inRoom.ID}}
+	if !slices.Equal(thread.Outline, want) {
+		t.Errorf("the outline is %+v, want %+v", thread.Outline, want)
+	}
 }

@@ -256,3 +256,35 @@ func TestThreads(t *testing.T) {
 	alice.noErrors()
 	erin.noErrors()
 }
+
+// The panel loads 1,000 replies at once. It also counts the earlier ones, and marks them as read.
+func TestThreadBeyondLoadedReplies(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	p := start(t)
+	p.sandbox(t)
+	var bot struct{ Token string }
+	p.asBot(t, "", "/rooms/Lobby/token", "", &bot)
+	alice := open(t, p.driver, p.page(1), "en")
+	alice.click(`//button[.="Alice"]`)
+	alice.click(`//nav//a[@aria-label="Operations"]`)
+	alice.find(`//main//h1[.="Operations"]`)
+	alice.inRoom("Lobby", "PUT", "/mark", map[string]any{"joined": true})
+	_, root := alice.inRoom("Lobby", "POST", "/posts", map[string]any{"key": "k", "text": "Who comes?"})
+	reply := func(text string) {
+		body := fmt.Sprintf(`{"text":%q,"reply_to":%v,"thread_only":true}`, text, root)
+		p.botAsks(t, "POST", bot.Token, "/messages", body, new(struct{}))
+	}
+	reply("@alice first")
+	for i := range 1004 {
+		reply(fmt.Sprint("guest ", i))
+	}
+	const mentioned = `//nav//a[@aria-label="Lobby"][contains(@aria-description, "mentions")]`
+	alice.find(mentioned)
+	alice.click(threadsLink)
+	alice.click(`//ul[@class="threads"]/li/a[p/bdi="Who comes?"]`)
+	alice.click(threadPanel + `/*[@class="above"][button="Unread above: 5 ↑"]/button[.="Mark as read"]`)
+	alice.find(threadsLink + `[@aria-description=""]`)
+	alice.lacks(mentioned)
+	alice.noErrors()
+}

@@ -72,6 +72,23 @@ test("earlier pages are read as long as they are needed, and are shown together"
   assert.equal(thread.earlier, 3);
 });
 
+test("needed replies beyond ten pages are outlined until they are loaded or gone", async () => {
+  const { thread, told } = begin();
+  globalThis.fetch = async (path) => {
+    const query = new URLSearchParams(path.split("?")[1]);
+    const id = Number(query.get("before") ?? 16) - 1;
+    const outline = query.has("outline") ? [{ id: 2 }, { id: 3 }, { id: 4 }, { id: 5 }] : undefined;
+    return Response.json({ root: 1, messages: [message(1), reply(id, 1)], earlier: id, outline });
+  };
+  await thread.load(false, () => true);
+  assert.equal(thread.outline.length, 4);
+  told({ type: "message", message: message(20, { replaces: 2 }) });
+  told({ type: "message", message: message(21, { replaces: 3, withdrawn: true }) });
+  told({ type: "removed", messages: [4] });
+  await thread.load(true);
+  assert.deepEqual(thread.outline, [{ id: 2, version: 20 }]);
+});
+
 test("expired replies go, even if the room still has them", async () => {
   const { thread, answer, told } = begin();
   const loading = thread.load();

@@ -144,3 +144,10 @@ func ShowsThreads(st *chat.State, room event.RoomID, user event.Principal) bool 
 	r, _ := st.Room(room)
 	return gate.Searchable(st, room, user) && st.Listed(&r, user)
 }
+
+// OutlinedReply has those fields of a Message with which a client counts a reply as unread, and marks it as read.
+type OutlinedReply struct {
+	ID       uint64 `json:"id"`
+	Version  uint64 `json:"version,omitempty"`
+	InThread bool   `json:"thread_only,omitempty"`
+}

@@ -8,6 +8,7 @@ import { firstUnreadIds } from "./unread.js";
 
 const retryAfter = 2000; // milliseconds, if the server was busy
 const atOnce = 1000; // rooms in one request
+const maxSeen = 500; // of the messages after a read marker, the server keeps so many
 
 /**
  * readEvery returns the milliseconds between two read marks of a room. Each mark is an event, and in a busy room everybody sets
@@ -206,7 +207,7 @@ export class Marks {
     const read = {
       id: upTo,
       ...(skipped.length > 0 && { skipped }),
-      ...(seen.length > 0 && { seen }),
+      ...(seen.length > 0 && { seen: [...new Set(seen)].sort((a, b) => a - b).slice(-maxSeen) }),
       ...(room.visitor && { visit: true }),
     };
     m.sent = ask("PUT", roomPath(id) + "/read", read, { keepalive: true }).catch((e) => {

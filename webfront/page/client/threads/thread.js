@@ -73,7 +73,11 @@ export class ThreadPanel {
       },
       tell,
     };
-    this.reader = new ThreadReader(chat, (thread) => this.#elements(thread));
+    this.reader = new ThreadReader(
+      chat,
+      (thread) => this.#elements(thread),
+      () => this.#load(true),
+    );
     const { list, viewport, signposts } = this.reader;
     this.keys = new MessageKeys(viewport, () => this.#leaveList());
     this.earlier = button(say("Show earlier messages"), () => this.#load(true), { class: "earlier" });
@@ -245,8 +249,11 @@ export class ThreadPanel {
     const thread = this.#thread;
     const { draftKey } = this.composer;
     const focused = document.activeElement === this.earlier;
+    const firstUnread = this.reader.unreadEarlier().at(0)?.id ?? Infinity;
     try {
-      await thread?.load(earlier, (root, before) => this.reader.needs(thread.line.room, root, before));
+      await thread?.load(earlier, (root, before) =>
+        earlier ? firstUnread < before : this.reader.needs(thread.line.room, root, before),
+      );
     } catch (e) {
       if (thread === this.#thread) {
         fill(

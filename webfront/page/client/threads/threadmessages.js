@@ -5,8 +5,9 @@ import { isUpTo, Timeline } from "../messages/timeline.js";
 
 /**
  * @typedef {import("../server/api.js").Message} Message
+ * @typedef {Pick<Message, "id" | "version" | "thread_only">} Outlined a reply without its content
  * @typedef {{root: number, messages: Message[], earlier?: number, replies?: import("../server/api.js").Replies,
- *   followed?: import("../server/api.js").FollowedThread}} Page
+ *   followed?: import("../server/api.js").FollowedThread, outline?: Outlined[]}} Page
  * @typedef {(root: number, before: number) => boolean} Needs whether the replies before one have to be read too
  */
 
@@ -17,6 +18,8 @@ export class ThreadMessages {
   earlier = 0; // there are replies before the one with this id that are not read yet
   /** @type {Page["followed"]} what the thread was to the user when it was read */
   followed;
+  /** @type {Outlined[]} the replies of others before earlier, if more were needed than are read at once */
+  outline = [];
   #turn = 0; // an answer to an earlier request may have a text that is removed
   #expiredUntil = ""; // up to this time, the room's timeline may have replies that retention has removed
   #requests = 0; // that are on their way
@@ -38,7 +41,7 @@ export class ThreadMessages {
     const turn = earlier ? this.#turn : ++this.#turn;
     const newest = this.line.room.last;
     /** @type {Needs} */
-    const goOn = (root, before) => !earlier && turn === this.#turn && needs(root, before);
+    const goOn = (root, before) => turn === this.#turn && needs(root, before);
     this.#requests++;
     const thread = await this.#readPages(earlier ? this.earlier : 0, goOn).finally(() => this.#requests--);
     if (turn !== this.#turn) {
@@ -56,6 +59,7 @@ export class ThreadMessages {
     this.root = thread.root;
     this.followed = thread.followed;
     this.earlier = thread.earlier ?? 0;
+    this.outline = thread.outline ?? (earlier ? this.outline.filter((m) => m.id < this.earlier) : []);
     this.loaded = true;
   }
 
@@ -69,8 +73,9 @@ export class ThreadMessages {
     /** @type {Page} */
     let all = await ask("GET", before > 0 ? path + "?before=" + before : path);
     for (let pages = 1; pages < maxPages && all.earlier && needs(all.root, all.earlier); pages++) {
+      const outline = pages === maxPages - 1 ? "&outline=true" : "";
       /** @type {Page} */
-      const page = await ask("GET", path + "?before=" + all.earlier);
+      const page = await ask("GET", path + "?before=" + all.earlier + outline);
       const later = all.messages.filter((m) => m.id !== page.root); // each page has the first message
       all = { ...page, messages: [...page.messages, ...later] };
     }
@@ -92,9 +97,11 @@ export class ThreadMessages {
         return false;
       case "removed":
         this.#own.removed(t.messages, t.text, t.spans);
+        this.outline = this.outline.filter((m) => t.text || !t.messages.includes(m.version ?? m.id));
         return this.#requests > 0;
       case "cleared":
         this.#own.messages = [];
+        this.outline = [];
         this.earlier = 0;
         return true;
       case "expired": {
@@ -112,8 +119,19 @@ export class ThreadMessages {
   heard(m) {
     if (m.replaces) {
       this.#own.correct({ ...m });
+      this.#correctOutline(m);
     } else {
       this.#take(m);
+    }
+  }
+
+  /** @param {Message} correction */
+  #correctOutline({ id, replaces, withdrawn }) {
+    const reply = this.outline.find((m) => m.id === replaces);
+    if (withdrawn) {
+      this.outline = this.outline.filter((m) => m !== reply);
+    } else if (reply) {
+      reply.version = id;
     }
   }
 

@@ -12,11 +12,12 @@ import { dialogCoversMessages, onUserReturn, userIsWatching } from "../reading/w
 /**
  * @typedef {import("../server/api.js").Message} Message
  * @typedef {import("./threadmessages.js").ThreadMessages} ThreadMessages
+ * @typedef {import("./threadmessages.js").Outlined} Outlined
  * @typedef {{message: number, offset: number, newFrom: number}} Anchor the first message in view, its distance in
  *   pixels from the top of the view, and the first reply below the line "New"
  */
 
-/** @param {Message[]} messages */
+/** @param {Outlined[]} messages */
 const idsOf = (messages) => messages.map((m) => m.id);
 
 export class ThreadReader {
@@ -29,10 +30,12 @@ export class ThreadReader {
   /**
    * @param {import("../shell/chat.js").Chat} chat
    * @param {(thread: ThreadMessages) => Element[]} elements returns the content of the list
+   * @param {() => Promise<void>} loadEarlier
    */
-  constructor(chat, elements) {
+  constructor(chat, elements, loadEarlier) {
     this.chat = chat;
     this.elements = elements;
+    this.loadEarlier = loadEarlier;
     this.list = el("div", { class: "messages", tabindex: "0", onscroll: () => this.#read() });
     this.viewport = new Viewport(this.list, "t");
     this.newLine = new NewLine(() => this.markAsRead());
@@ -146,8 +149,21 @@ export class ThreadReader {
     return m.id !== this.#thread?.root && !m.importer && m.by.address !== this.chat.state.me.address;
   }
 
-  /** unread returns the messages that are unread or are unseen mentions, oldest first. */
+  /** unread returns the loaded messages that are unread or are unseen mentions, oldest first. */
   #unread() {
+    return this.#unreadAmong(this.#messages(), (m) => (m.thread_only ? this.#isReplyOfOthers(m) : !m.importer));
+  }
+
+  /** unreadEarlier is unread for the replies that are not loaded. */
+  unreadEarlier() {
+    return this.#unreadAmong(this.#thread?.outline ?? [], () => true);
+  }
+
+  /**
+   * @template {Outlined} T
+   * @param {T[]} messages @param {(m: T) => boolean} canBeUnread
+   */
+  #unreadAmong(messages, canBeUnread) {
     if (!this.#thread) {
       return [];
     }
@@ -155,12 +171,10 @@ export class ThreadReader {
     const { room } = line;
     const { state } = this.chat;
     const mentions = new Set(state.mentionsIn(room.id));
-    const isMention = (/** @type {Message} */ m) => mentions.has(m.id) || mentions.has(m.version ?? m.id);
-    const isUnread = (/** @type {Message} */ m) =>
-      m.thread_only
-        ? this.#isReplyOfOthers(m) && state.threads.isUnread(room.id, root, m.id)
-        : !room.visitor && !m.importer && !isRead(room, m.id);
-    return this.#messages().filter((m) => isUnread(m) || isMention(m));
+    const isMention = (/** @type {T} */ m) => mentions.has(m.id) || mentions.has(m.version ?? m.id);
+    const isUnread = (/** @type {T} */ m) =>
+      m.thread_only ? state.threads.isUnread(room.id, root, m.id) : !room.visitor && !isRead(room, m.id);
+    return messages.filter((m) => (canBeUnread(m) && isUnread(m)) || isMention(m));
   }
 
   #unreadReplies() {
@@ -191,12 +205,12 @@ export class ThreadReader {
       }
     }
     const { above, below } = this.#outOfView();
-    signposts.showAbove(above.length);
+    signposts.showAbove(above.length + this.unreadEarlier().length);
     signposts.showBelow(viewport.atEnd, below.length);
     this.newLine.button.hidden = this.#unreadReplies().length === 0;
   }
 
-  /** @param {Message[]} messages */
+  /** @param {Outlined[]} messages */
   #markSeen(messages) {
     const thread = this.#thread;
     if (!thread || messages.length === 0) {
@@ -222,11 +236,9 @@ export class ThreadReader {
   /** readAll marks the whole thread as read, after a click on a button that goes away with that. */
   #readAll() {
     const thread = this.#thread;
-    const newest = this.#messages()
-      .filter((m) => this.#isReplyOfOthers(m))
-      .at(-1);
+    const newest = [...(thread?.outline ?? []), ...this.#messages().filter((m) => this.#isReplyOfOthers(m))].at(-1);
     this.chat.marks.held = "";
-    this.#markSeen(this.#unread());
+    this.#markSeen([...this.unreadEarlier(), ...this.#unread()]);
     if (thread && newest && this.chat.state.threads.unreadFrom(thread.line.room.id, thread.root) < thread.earlier) {
       this.chat.threadMarks.markAsRead(thread.line.room.id, thread.root, newest.id); // also those that are not loaded
     }
@@ -246,7 +258,14 @@ export class ThreadReader {
     this.#readAll();
   }
 
-  #toUnread() {
+  async #toUnread() {
+    const thread = this.#thread;
+    if (this.unreadEarlier().length > 0) {
+      await this.loadEarlier();
+      if (thread !== this.#thread) {
+        return;
+      }
+    }
     const [first] = this.#unreadReplies();
     if (this.#thread && first) {
       this.#stopAt(this.#thread, first);
