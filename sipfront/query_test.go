@@ -40,6 +40,33 @@ func shown(d *xccos.Data) string {
 	return out
 }
 
+// A search finds a post that this node had not applied when the search arrived.
+func TestSearchOnNodeBehind(t *testing.T) {
+	s := serve(t, nil)
+	alice := s.client("alice")
+	alice.Join(lobby)
+	joined := s.ofKind(event.KindJoined)[0]
+	self, _ := s.State().Node(node)
+	author := chat.Origin{By: joined.By, Endpoint: joined.Event.(*event.Joined).Endpoint, Node: node,
+		Incarnation: self.Incarnation}
+	found := make(chan *xccos.Item, 1)
+	func() {
+		s.gate.Lock()
+		defer s.gate.Unlock()
+		post := &chat.Post{Room: joined.Room, Text: "tug"}
+		s.Submit(chat.Request{Origin: author, Command: post}, func(chat.Outcome, error) {})
+		submitted := s.seen.Load()
+		go func() {
+			found <- alice.Command(xccos.CmdBCSearch, &xccos.Data{Chans: []xccos.ChanIB{{URI: lobby}},
+				Context: &xccos.BCQ{Text: &xccos.TextQuery{Words: "tug"}}})
+		}()
+		eventually(t, "the search waits for the leader", func() bool { return s.seen.Load() > submitted })
+	}()
+	if reply := <-found; reply == nil || reply.Code != 200 || len(reply.Data.Chans[0].Posts) != 1 {
+		t.Errorf("want one hit: %+v", reply)
+	}
+}
+
 // A search whose time was over has the hits that were found, and says that there may be more.
 func TestSearchSaysTimeOver(t *testing.T) {
 	s := serve(t, nil)

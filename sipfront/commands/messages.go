@@ -79,7 +79,7 @@ func (d *Desk) searchMessages(k *Call) {
 		k.fail(refusal)
 		return
 	}
-	d.read(func(ctx context.Context) {
+	d.readCaughtUp(k, func(ctx context.Context) {
 		st := d.Pool.State()
 		budget := blocks.Budget()
 		for _, room := range s.rooms {

@@ -43,7 +43,7 @@ func (f *Front) botRoutes(mux *routes) {
 	withToken("DELETE "+BotPrefix+"/token", (*call).revokeToken)
 	withToken("GET "+BotPrefix+"/messages", inTokenRoom((*call).botListen))
 	withToken("GET "+BotPrefix+"/events", forAccount((*call).botEvents))
-	withToken("GET "+BotPrefix+"/rooms", forAccount(inTurn(admission.Search, (*call).botRooms)))
+	withToken("GET "+BotPrefix+"/rooms", forAccount(asRoomList((*call).botRooms)))
 	withToken("POST "+BotPrefix+"/direct", forAccount((*call).botOpenDirect))
 	for _, r := range []struct {
 		method, path string

@@ -8,7 +8,9 @@ import (
 	"slices"
 	"sync"
 	"syscall"
+	"time"
 
+	"parley/internal/admission"
 	"parley/internal/answer"
 	"parley/internal/httpd"
 	"parley/log/event"
@@ -199,4 +201,33 @@ func (c *call) learn() error {
 		return commands.ErrNoAnswer
 	}
 	return c.front.commands.Reach(ctx, end)
+}
+
+// learnWithin is learn for every search and list. It takes nothing from the user's budget of reads.
+func (c *call) learnWithin(patience time.Duration) error {
+	ctx, cancel := context.WithTimeout(c.r.Context(), patience)
+	defer cancel()
+	end := c.front.commands.LogEnd(ctx, c.ticket.User)
+	if end == 0 {
+		return commands.ErrNoAnswer
+	}
+	return c.front.commands.Reach(ctx, end)
+}
+
+// asSearch returns a handler that waits for its turn, and then for all that was posted through other nodes.
+func asSearch(h func(*call) error) func(*call) error {
+	return inTurn(admission.Search, func(c *call) error {
+		if err := c.learnWithin(commands.AnswerWithin); err != nil {
+			return err
+		}
+		return h(c)
+	})
+}
+
+// asRoomList is asSearch for a list of rooms, which is also served without a leader.
+func asRoomList(h func(*call) error) func(*call) error {
+	return inTurn(admission.Search, func(c *call) error {
+		_ = c.learnWithin(commands.CatchUp) // after a failure, the list has what this node knows
+		return h(c)
+	})
 }

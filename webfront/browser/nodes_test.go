@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -27,7 +28,7 @@ func (p *lagging) Submit(r chat.Request, done func(chat.Outcome, error)) {
 	p.Pool.Submit(r, done)
 }
 
-// A room that was made through another node is not "no such room" on one that is behind.
+// A node that is behind finds the rooms and messages that came through another node.
 func TestNodeBehind(t *testing.T) {
 	node := new(lagging)
 	h := newHouse(t, func(c *Config) { node.Pool, c.Pool = c.Pool, node })
@@ -37,6 +38,20 @@ func TestNodeBehind(t *testing.T) {
 	made := h.Must(t, root, &chat.CreateRoom{Info: event.RoomInfo{Name: "New", Category: lobby.Info.Category, Privacy: event.PrivacyOpen, Type: event.RoomNormal}})
 	node.old.Store(old)
 	alice.ask("POST", "/rooms/"+string(made.Result.Room)+"/enter", nil, nil, 200)
+
+	alice.says(made.Result.Room, "tug")
+	var found Found
+	node.old.Store(old)
+	alice.ask("GET", "/messages?text=tug", nil, &found, 200)
+	if len(found.Hits) != 1 {
+		t.Errorf("the search finds %+v", found)
+	}
+	var listed Rooms
+	node.old.Store(old)
+	alice.ask("GET", "/rooms", nil, &listed, 200)
+	if !slices.ContainsFunc(listed.Rooms, func(r Room) bool { return r.Name == "New" }) {
+		t.Errorf("the list lacks the new room: %+v", listed)
+	}
 }
 
 // A node that is cut off sends its browsers away, so that they can come to another one.

@@ -182,6 +182,11 @@ func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 	if err := a.wait(&rt, r); err != nil {
 		return err
 	}
+	if rt.Recorded {
+		if err := a.catchUp(r.Context()); err != nil {
+			return err
+		}
+	}
 	limit := rt.MaxBody
 	if limit == 0 {
 		limit = maxBody
@@ -219,6 +224,22 @@ func (a *Server) wait(rt *Route, r *http.Request) error {
 		return a.Admission.Wait(r.Context(), admission.Search, 1, admission.Briefly)
 	}
 	return nil
+}
+
+// catchUp waits until this node has all that the pool has committed, so that a read misses nothing that came through
+// another node.
+func (a *Server) catchUp(ctx context.Context) error {
+	self := chat.Origin{By: event.NodePrincipal(a.Node)}.AsPool()
+	out, err := a.Pool.Submit(ctx, chat.Request{Origin: self, Command: a.Pool.State().QueryCommand()})
+	if err == nil {
+		return nil
+	}
+	if out.Offset != 0 { // a refusal by the leader also has the end of the log
+		return a.Pool.Await(ctx, out.Offset)
+	}
+	refusal := *chat.AsRefusal(err)
+	refusal.Text = "nothing was read, because this request could not be recorded in the log: " + refusal.Text
+	return &refusal
 }
 
 // check refuses unknown parameters and invalid values, so that a misspelt parameter is not ignored.
