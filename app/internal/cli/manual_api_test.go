@@ -156,7 +156,8 @@ var pageExamples = []example{
 		purpose: "Some messages, such as those that `reply_to` and `pins` name. " +
 			"With `at=TIME` in the place of `ids`, the first message from that time on, or else the last one"},
 	{route: "GET /chat/v1/rooms/{room}/posts/{message}/thread",
-		purpose: "The thread of a message: its first message and 100 replies, or those `before` one"},
+		purpose: "The thread of a message: its first message and 100 replies, or those `before` one. " +
+			"`outline=true` adds the ids of earlier replies by others"},
 	{route: "PUT /chat/v1/rooms/{room}/posts/{message}/thread", body: `{"following":true}`,
 		purpose: "Follow a thread or stop that, or mark its replies up to the id `read` as read"},
 	{route: "GET /chat/v1/threads", purpose: "The threads that the user follows, those with unread replies first"},
