@@ -425,16 +425,22 @@ func TestReviewDelaysOnlyItsRoom(t *testing.T) {
 	}
 	underReview := fill("under review")
 	item := w.state.Offset()
-	unknown, free := fill("unknown"), fill("free")
+	unknown, free, reviewedLater := fill("unknown"), fill("free"), fill("reviewed later")
 
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	passes := 0
-	retention.Run(ctx, retention.Config{Pool: w, History: w.read, Slowest: w.slowest, Now: w.now,
+	read := func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error) {
+		if passes > 1 && room == underReview {
+			t.Errorf("pass %d reads a room that waits for the same review", passes)
+		}
+		return w.read(ctx, room, first, last)
+	}
+	retention.Run(ctx, retention.Config{Pool: w, History: read, Slowest: w.slowest, Now: w.now,
 		Every: time.Millisecond,
 		ResolveHolds: func(context.Context, event.Time) error {
 			passes++
-			if passes > 1 {
+			if passes > 2 {
 				cancel()
 			}
 			return nil
@@ -443,12 +449,16 @@ func TestReviewDelaysOnlyItsRoom(t *testing.T) {
 			switch room {
 			case underReview:
 				return item - 1, nil
+			case reviewedLater:
+				if passes == 1 {
+					return item, nil
+				}
 			case unknown:
 				return math.MaxInt64, errors.New("the queue is damaged")
 			}
 			return math.MaxInt64, nil
 		}})
-	for room, want := range map[event.RoomID]int{underReview: 1, unknown: 2, free: 0} {
+	for room, want := range map[event.RoomID]int{underReview: 1, unknown: 2, free: 0, reviewedLater: 0} {
 		if left, err := w.read(t.Context(), room, 1, math.MaxInt64); err != nil || len(left) != want {
 			t.Errorf("room %s has %d messages, want %d: %v", room, len(left), want, err)
 		}

@@ -75,18 +75,24 @@ func Run(ctx context.Context, c Config) {
 	}
 }
 
+// expiry has what decides which messages of a room have expired, and which of them are held.
+type expiry struct {
+	until    event.Time
+	epoch    event.Offset // of the holds
+	room     event.Offset // revision of the room
+	imported uint64
+}
+
 // looked describes when a room was read last, and what is left in it.
 type looked struct {
-	until         event.Time
-	epoch         event.Offset // of the holds
-	room          event.Offset // revision of the room
-	imported      uint64
+	expiry
+	limit         event.Offset // later messages had to wait for a feed or a review
 	held, waiting int
 }
 
 type runner struct {
 	Config
-	rooms map[event.RoomID]looked // rooms without expired messages
+	rooms map[event.RoomID]looked
 }
 
 func (r *runner) forget() {
@@ -104,7 +110,6 @@ func (r *runner) pass(ctx context.Context) {
 		}
 	}
 	s := r.Pool.State()
-	epoch := s.Holds().Epoch()
 	rooms := map[event.RoomID]looked{}
 	held, waiting := 0, 0
 	for room := range s.Rooms() {
@@ -112,14 +117,7 @@ func (r *runner) pass(ctx context.Context) {
 		if days == 0 || room.LastMessage == 0 {
 			continue
 		}
-		at := looked{until: Over(now, days), epoch: epoch, room: room.Revision, imported: s.Holds().Trail(room.ID).Imported}
-		before := r.rooms[room.ID]
-		if at.held = before.held; at == (looked{before.until, before.epoch, before.room, before.imported, before.held, 0}) && before.waiting == 0 {
-			rooms[room.ID] = at
-			held += at.held
-			continue
-		}
-		p, err := r.purge(ctx, s, room, at.until)
+		at, err := r.purgeIfChanged(ctx, s, room, Over(now, days))
 		if ctx.Err() != nil || err != nil && r.Guard() != nil {
 			return
 		}
@@ -127,8 +125,7 @@ func (r *runner) pass(ctx context.Context) {
 			r.Logger.Warn("expired messages could not be removed; the next pass tries again", keyRoom, string(room.ID), keyError, err)
 			continue
 		}
-		held, waiting = held+p.Held, waiting+p.Waiting
-		at.held, at.waiting = p.Held, p.Waiting
+		held, waiting = held+at.held, waiting+at.waiting
 		rooms[room.ID] = at
 	}
 	r.rooms = rooms
@@ -137,16 +134,34 @@ func (r *runner) pass(ctx context.Context) {
 	r.Metrics.passes.Inc()
 }
 
-// purge purges the expired messages of a room.
-func (r *runner) purge(ctx context.Context, s *chat.State, room chat.Room, until event.Time) (Plan, error) {
-	now := r.Now()
-	receipts, err := r.Reviewed.Limit(ctx, room.ID, r.Slowest())
-	if err != nil {
-		return Plan{}, err
+// purgeIfChanged skips a room in which nothing can have become due since the last pass. A review can keep messages
+// waiting for months.
+func (r *runner) purgeIfChanged(ctx context.Context, s *chat.State, room chat.Room, until event.Time) (looked, error) {
+	before := r.rooms[room.ID]
+	present := expiry{until: until, epoch: s.Holds().Epoch(), room: room.Revision,
+		imported: s.Holds().Trail(room.ID).Imported}
+	if present == before.expiry && before.waiting == 0 {
+		return before, nil
 	}
-	p, err := LookAt(ctx, s, room, now, until, receipts, r.History)
+	limit, err := r.Reviewed.Limit(ctx, room.ID, r.Slowest())
+	if err != nil {
+		return looked{}, err
+	}
+	if present == before.expiry && limit == before.limit {
+		return before, nil
+	}
+	p, err := r.purge(ctx, s, room, until, limit)
+	return looked{expiry: present, limit: limit, held: p.Held, waiting: p.Waiting}, err
+}
+
+// purge purges the expired messages of a room up to an offset.
+func (r *runner) purge(
+	ctx context.Context, s *chat.State, room chat.Room, until event.Time, limit event.Offset,
+) (Plan, error) {
+	now := r.Now()
+	p, err := LookAt(ctx, s, room, now, until, limit, r.History)
 	if err == nil && r.Unlogged != nil {
-		err = p.CountUnlogged(ctx, s, room.ID, now, receipts, r.Unlogged)
+		err = p.CountUnlogged(ctx, s, room.ID, now, limit, r.Unlogged)
 	}
 	if err != nil {
 		return p, err
