@@ -85,3 +85,29 @@ func TestExportByAuthorMarksHiddenMessages(t *testing.T) {
 		}
 	}
 }
+
+func TestExportOfAPeriodMarksMessagesImportedAsHidden(t *testing.T) {
+	w := newReviewWorld(t)
+	board, _ := w.State().Room(adaptertest.Board)
+	end, until := w.Head(), w.State().At()
+	w.Wait(time.Hour)
+	message := chat.ImportedMessage{ID: board.LastMessage + 1, Author: adaptertest.Bob, PostedAt: until,
+		Text: "a rude word", Hidden: true}
+	w.do("admin:root", &chat.ImportMessages{Room: board.ID, Source: "old", Messages: []chat.ImportedMessage{message}})
+	imported := w.Head() - 1
+	l := newLedger(t, w.World, 0)
+	l.custodians, l.knows05 = true, true
+	asked := compliance.Asked{First: 1, Until: until, People: []string{"bob"}}
+	c, err := compliance.Find(t.Context(), l, asked, w.Head(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	last, err := c.GoByPosting(t.Context(), l, w.State(), end, w.Head())
+	if err != nil || last != imported {
+		t.Fatalf("the case ends with event %d, want %d: %v", last, imported, err)
+	}
+	dir, key := l.write(t, caseKinds[0], nil, c, last)
+	if r := verified(t, dir, key); len(r.Findings) > 0 || !slices.Contains(r.Case.Hidden, imported) {
+		t.Errorf("got %v with the findings %v, want %d as hidden", r.Case.Hidden, r.Findings, imported)
+	}
+}
