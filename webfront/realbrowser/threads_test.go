@@ -257,7 +257,19 @@ func TestThreads(t *testing.T) {
 	erin.noErrors()
 }
 
-// The panel loads 1,000 replies at once. It also counts the earlier ones, and marks them as read.
+// shortThreadPages cuts the pages of threads to one reply, except those with an outline. Ten pages then have 109.
+const shortThreadPages = `const fetch = window.fetch;
+	window.fetch = async (url, options) => {
+		const response = await fetch(url, options);
+		if (!response.ok || options?.method !== "GET" || !/\/thread(\?before=\d+)?$/.test(url)) {
+			return response;
+		}
+		const page = await response.json();
+		const newest = page.messages.at(-1);
+		return Response.json({ ...page, messages: [page.messages[0], newest], earlier: newest.id });
+	}`
+
+// The panel loads ten pages of replies at once. It also counts the earlier ones, leads to them, and marks them as read.
 func TestThreadBeyondLoadedReplies(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
@@ -276,13 +288,15 @@ func TestThreadBeyondLoadedReplies(t *testing.T) {
 		p.botAsks(t, "POST", bot.Token, "/messages", body, new(struct{}))
 	}
 	reply("@alice first")
-	for i := range 1004 {
+	for i := range 2*109 + 4 {
 		reply(fmt.Sprint("guest ", i))
 	}
 	const mentioned = `//nav//a[@aria-label="Lobby"][contains(@aria-description, "mentions")]`
 	alice.find(mentioned)
+	alice.run(nil, shortThreadPages)
 	alice.click(threadsLink)
 	alice.click(`//ul[@class="threads"]/li/a[p/bdi="Who comes?"]`)
+	alice.click(threadPanel + `/*[@class="above"]/button[.="Unread above: 114 ↑"]`)
 	alice.click(threadPanel + `/*[@class="above"][button="Unread above: 5 ↑"]/button[.="Mark as read"]`)
 	alice.find(threadsLink + `[@aria-description=""]`)
 	alice.lacks(mentioned)
