@@ -227,7 +227,9 @@ func asSearch(h func(*call) error) func(*call) error {
 // asRoomList is asSearch for a list of rooms, which is also served without a leader.
 func asRoomList(h func(*call) error) func(*call) error {
 	return inTurn(admission.Search, func(c *call) error {
-		_ = c.learnWithin(commands.CatchUp) // after a failure, the list has what this node knows
+		if c.r.URL.Query().Get("suggest") != "true" { // browsers ask for suggestions whenever they reconnect
+			_ = c.learnWithin(commands.CatchUp) // after a failure, the list has what this node knows
+		}
 		return h(c)
 	})
 }

@@ -48,6 +48,10 @@ func TestNodeBehind(t *testing.T) {
 	}
 	var listed Rooms
 	node.old.Store(old)
+	alice.ask("GET", "/rooms?suggest=true", nil, nil, 200)
+	if node.old.Load() == nil {
+		t.Error("suggestions have cost a request to the leader")
+	}
 	alice.ask("GET", "/rooms", nil, &listed, 200)
 	if !slices.ContainsFunc(listed.Rooms, func(r Room) bool { return r.Name == "New" }) {
 		t.Errorf("the list lacks the new room: %+v", listed)
