@@ -36,6 +36,13 @@ func share(t *testing.T, p *place, from, to *browser) {
 	}
 	const pick = `//input[@type="file"]`
 
+	// Read markers are sent with a delay. Without the last one, the sender's next page would not open at the end.
+	from.wait("the server to know that all is read", func() (allRead bool) {
+		from.run(&allRead, `return fetch("/chat/v1/rooms/" + location.hash.slice(1) + "/members")
+			.then((answer) => answer.json()).then(({ room }) => room.read >= room.last)`)
+		return allRead
+	})
+
 	// The sender goes on writing while the network is away; the files follow.
 	from.offline(true)
 	from.enter(pick, picture+"\n"+plan)
