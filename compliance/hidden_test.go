@@ -97,17 +97,21 @@ func TestExportOfAPeriodMarksMessagesImportedAsHidden(t *testing.T) {
 	imported := w.Head() - 1
 	l := newLedger(t, w.World, 0)
 	l.custodians, l.knows05 = true, true
-	asked := compliance.Asked{First: 1, Until: until, People: []string{"bob"}}
-	c, err := compliance.Find(t.Context(), l, asked, w.Head(), nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	last, err := c.GoByPosting(t.Context(), l, w.State(), end, w.Head())
-	if err != nil || last != imported {
-		t.Fatalf("the case ends with event %d, want %d: %v", last, imported, err)
-	}
-	dir, key := l.write(t, caseKinds[0], nil, c, last)
-	if r := verified(t, dir, key); len(r.Findings) > 0 || !slices.Contains(r.Case.Hidden, imported) {
-		t.Errorf("got %v with the findings %v, want %d as hidden", r.Case.Hidden, r.Findings, imported)
+	for _, asked := range []compliance.Asked{
+		{First: 1, Until: until, People: []string{"bob"}},
+		{First: 1, Until: until, Rooms: []string{board.Info.Name}},
+	} {
+		c, err := compliance.Find(t.Context(), l, asked, w.Head(), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		last, err := c.GoByPosting(t.Context(), l, w.State(), end, w.Head())
+		if err != nil || last != imported {
+			t.Fatalf("the case ends with event %d, want %d: %v", last, imported, err)
+		}
+		dir, key := l.write(t, caseKinds[0], nil, c, last)
+		if r := verified(t, dir, key); len(r.Findings) > 0 || !slices.Contains(r.Case.Hidden, imported) {
+			t.Errorf("got %v with the findings %v, want %d as hidden", r.Case.Hidden, r.Findings, imported)
+		}
 	}
 }

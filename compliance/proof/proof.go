@@ -147,8 +147,8 @@ type Case struct {
 	// Restored has the events that created a removed room of the case again, ascending. The page and the format RSMF
 	// begin another conversation at each. Only the pool's signature vouches for it.
 	Restored map[event.RoomID][]event.Offset `json:"restored,omitempty"`
-	// Hidden has, in a case of some people, the selected messages that were hidden from users, ascending. The page and
-	// the format RSMF mark them. Only the pool's signature vouches for it.
+	// Hidden has the selected messages that were hidden from users by events which the case does not select, ascending.
+	// The page and the format RSMF mark them. Only the pool's signature vouches for it.
 	Hidden []event.Offset `json:"hidden,omitempty"`
 
 	Custodians

@@ -9,11 +9,14 @@ import (
 	"parley/log/event"
 )
 
-// findHidden returns the messages that were hidden during a case of some people. Such a case does not select the events
-// that hid them, which are by administrators and may name the messages of others.
+// findHidden returns the messages that were hidden by events which a case does not select. A case of some people
+// selects no such event, because they are by administrators and may name the messages of others. A case of rooms lacks
+// those of imports after its period.
 func (w *writing) findHidden(ctx context.Context) (map[event.Offset]bool, error) {
 	hidden := map[event.Offset]bool{}
-	if len(w.People) == 0 || !w.Knows05 && w.Settings.Adapter != rsmf.Name {
+	until := w.Asked().Until
+	hasLaterImports := w.ByPosting && until != 0
+	if len(w.People) == 0 && !hasLaterImports || !w.Knows05 && w.Settings.Adapter != rsmf.Name {
 		return hidden, nil
 	}
 	last, err := w.endOfLastImport()
@@ -22,7 +25,7 @@ func (w *writing) findHidden(ctx context.Context) (map[event.Offset]bool, error)
 	}
 	hidings := w.index.Find(w.Asked().First, last, auditindex.All{auditindex.Kinds(event.KindMessagesHidden)})
 	err = hidings.Skim(ctx, w.Log, func(e *event.Envelope) error {
-		if hiding, ok := e.Event.(*event.MessagesHidden); ok {
+		if hiding, ok := e.Event.(*event.MessagesHidden); ok && (len(w.People) > 0 || e.At > until) {
 			for _, message := range hiding.Messages {
 				hidden[message.Offset] = true
 			}

@@ -67,7 +67,7 @@ type Written struct {
 	// The rooms that a case leaves out, and the files of other rooms that its messages link to and that it lacks.
 	Withheld       []proof.WithheldRoom `json:"withheld,omitempty"`
 	FilesElsewhere int                  `json:"files_of_other_rooms,omitempty"`
-	// Messages in a case of some people that were hidden from users.
+	// Messages that the proof of a case lists as hidden from users.
 	Hidden int `json:"hidden_messages,omitempty"`
 	// Events in the directory from before format 0.3, which give texts away. 0 for a case of only the selected events.
 	Unsalted int `json:"unsalted_events,omitempty"`
