@@ -1466,6 +1466,7 @@ func (m *Origin) Code(c *wire.Coder) {
 	wire.Str(c, 6, &m.SID)
 	wire.Str(c, 7, &m.Entry)
 	wire.Int(c, 8, &m.PasswordChanged)
+	wire.Int(c, 9, &m.HomeChanged)
 }
 
 func (m *Parted) code(c *wire.Coder) {

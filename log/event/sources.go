@@ -45,6 +45,8 @@ type Origin struct {
 	Entry string `wire:"7" json:",omitempty"`
 	// when an account's password was changed, in whole seconds; 0: not lately. Earlier Kerberos tickets are refused
 	PasswordChanged Time `wire:"8" json:",omitempty" since:"v0.5"`
+	// for a user of another forest: their entry's time of change there, when it was first seen, disabled or enabled
+	HomeChanged Time `wire:"9" json:",omitempty" since:"v0.5"`
 }
 
 // PasswordChangedAfter reports whether the account's password is known to be newer than a time.

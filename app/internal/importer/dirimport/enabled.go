@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"parley/internal/text/userinput"
+	"parley/log/event"
 )
 
 // Directories have many attributes that disable an account. Each of these attributes is enough by itself. Temporary
@@ -59,6 +60,13 @@ const (
 	LoginEnabled
 	LoginDisabled
 )
+
+// HomeAccount is what their own forest says of a user of a resource or central forest.
+type HomeAccount struct {
+	Disabled        bool
+	Changed         event.Time // the entry's time of change; 0: unknown
+	PasswordChanged time.Time
+}
 
 // loginState is for accounts of Active Directory, where each has a userAccountControl unless that is hidden.
 func (e *entry) loginState(now time.Time) LoginState {

@@ -46,6 +46,8 @@ type Object struct {
 	InOtherForest bool
 	// Login is the state that counts for entries of other forests that stand for this account.
 	Login LoginState
+	// Home is the real account of an entry with InOtherForest, if another directory shows it.
+	Home *HomeAccount
 
 	// Members are accounts and groups, also those that have it as primary group or match its memberURL.
 	Members        []*Object

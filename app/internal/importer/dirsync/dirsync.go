@@ -83,6 +83,7 @@ func Compare(scratch *chat.State, list *dirimport.Listing, o Options) (*Plan, er
 	c.touchGroupsOfFiltered()
 	c.stamp()
 	c.notePasswordChanges()
+	c.noteHomeForests()
 	if err := c.order(); err != nil {
 		return nil, err
 	}
@@ -200,6 +201,8 @@ func (it *item) changes() bool { return it.now != it.old || len(it.joins)+len(it
 
 // turnsOff reports whether the sync disables an account that was there before.
 func (it *item) turnsOff() bool { return it.was != "" && it.now.Origin.Off && !it.old.Origin.Off }
+
+func (it *item) turnsOn() bool { return it.old.Origin.Off && !it.now.Origin.Off }
 
 // staysEnabled reports whether the directory has an account enabled before and after the sync.
 func (it *item) staysEnabled() bool {

@@ -54,6 +54,7 @@ func (c *comparison) findQuestions() {
 		return
 	}
 	c.askOfAge()
+	c.askOfHomeForests()
 	c.askOfDisabled()
 	c.askOfEmptied()
 	c.askOfRenamed()

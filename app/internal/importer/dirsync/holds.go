@@ -196,6 +196,7 @@ func (c *comparison) distrust(it *item, mayDisable bool) {
 	if disables {
 		it.now.Origin.Off = true
 		it.now.Origin.Changed = max(it.old.Origin.Changed, planned.Origin.Changed)
+		it.now.Origin.HomeChanged = planned.Origin.HomeChanged
 	}
 }
 

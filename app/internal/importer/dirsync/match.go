@@ -66,6 +66,7 @@ func (c *comparison) take(it *item, o *dirimport.Object) {
 		f.DisplayName, f.Email, f.Given, f.Surname, f.Firm = o.DisplayName, o.Email, o.GivenName, o.Surname, o.Company
 		f.Origin.Off, f.Origin.SID, f.Origin.AddressFrom = o.Off, o.SID, it.old.Origin.AddressFrom
 		f.Origin.PasswordChanged = it.old.Origin.PasswordChanged
+		f.Origin.HomeChanged = it.old.Origin.HomeChanged
 		if c.before.Uses(event.Format05) {
 			f.Title = o.Title
 		}

@@ -99,7 +99,7 @@ func (c *comparison) holdNewcomers() {
 		return
 	}
 	for _, it := range c.accounts {
-		if it.was == "" || it.old.Origin.Off && !it.now.Origin.Off {
+		if it.was == "" || it.turnsOn() {
 			c.holdEntirely(it)
 		}
 	}

@@ -213,7 +213,7 @@ func (r *Runner) plan(ctx context.Context, name string, by chat.Origin, how admi
 			return nil, unchanged(err)
 		}
 		homes := r.readHomeForests(ctx, name, list, paged)
-		homes.applyTo(list, r.Pool.State())
+		homes.applyTo(list, r.Pool.State(), readAt)
 		options := dirsync.Options{Source: src, Now: event.Time(time.Now().UnixNano()), NewID: uuid.NewString,
 			ReadAt: readAt, Pending: r.remembered()[name].Pending, Viewer: apart.ViewerOf(by.By, by.Roles)}
 		p, err := dirsync.Compare(r.Pool.Scratch(), list, options)

@@ -17,15 +17,11 @@ import (
 
 // homeForests has the real accounts of the users of a resource or central forest.
 type homeForests struct {
-	bySID    map[string]homeAccount
+	bySID    map[string]*dirimport.HomeAccount
 	failures []string        // of the directories that could not be read
 	domains  map[string]bool // by SID: those of which a directory shows accounts
+	unclear  map[string]bool // by SID: the accounts whose entry does not say whether they are enabled
 	hasEmpty bool            // a directory shows nobody, as when its bind account has lost its permissions
-}
-
-type homeAccount struct {
-	disabled        bool
-	passwordChanged time.Time
 }
 
 // readHomeForests looks for the users of other forests in the pool's other directories. It reads nothing if the listing
@@ -39,7 +35,11 @@ func (r *Runner) readHomeForests(
 			missing[entry.SID] = true
 		}
 	}
-	homes := &homeForests{bySID: map[string]homeAccount{}, domains: map[string]bool{}}
+	homes := &homeForests{
+		bySID:   map[string]*dirimport.HomeAccount{},
+		domains: map[string]bool{},
+		unclear: map[string]bool{},
+	}
 	for source := range r.Pool.State().Sources() {
 		if source.Name == name || len(missing) == 0 {
 			continue
@@ -60,8 +60,14 @@ func (r *Runner) readHomeForests(
 				continue
 			}
 			homes.domains[domainOfSID(entry.SID)] = true
-			if missing[entry.SID] && entry.Login != dirimport.LoginUnknown {
-				homes.bySID[entry.SID] = homeAccount{entry.Login == dirimport.LoginDisabled, entry.PasswordChanged}
+			if entry.Login == dirimport.LoginUnknown {
+				homes.unclear[entry.SID] = true
+			} else if missing[entry.SID] {
+				homes.bySID[entry.SID] = &dirimport.HomeAccount{
+					Disabled:        entry.Login == dirimport.LoginDisabled,
+					Changed:         entry.Changed,
+					PasswordChanged: entry.PasswordChanged,
+				}
 				delete(missing, entry.SID)
 			}
 		}
@@ -76,20 +82,34 @@ func (h *homeForests) mayInclude(sid string) bool {
 	return len(h.failures) > 0 || h.hasEmpty || h.domains[domainOfSID(sid)]
 }
 
+// lacks reports whether all directories were read, and show the domain of an account, but not the account.
+func (h *homeForests) lacks(sid string) bool {
+	return len(h.failures) == 0 && !h.hasEmpty && h.domains[domainOfSID(sid)] && h.bySID[sid] == nil && !h.unclear[sid]
+}
+
 // applyTo gives the users of other forests the state of their real account, and the time at which its password was
-// set. If their forest does not show that account, they keep the state that they have in the pool.
-func (h *homeForests) applyTo(list *dirimport.Listing, state *chat.State) {
+// set. A real account that has vanished counts as disabled. Users keep their state in the pool if their forest cannot
+// be read, or has never shown them.
+func (h *homeForests) applyTo(list *dirimport.Listing, state *chat.State, readAt event.Time) {
 	for _, entry := range list.Accounts {
 		if !entry.InOtherForest || entry.Off {
 			continue
 		}
 		if home, found := h.bySID[entry.SID]; found {
-			entry.Off = home.disabled
-			entry.PasswordChanged = home.passwordChanged
+			entry.Home = home
+			entry.Off = home.Disabled
+			entry.PasswordChanged = home.PasswordChanged
 			continue
 		}
 		user, known := state.UserByID(event.UserID(entry.ID))
-		if known && user.Info.Origin.Off && h.mayInclude(entry.SID) {
+		if !known {
+			continue
+		}
+		switch origin := user.Info.Origin; {
+		case !origin.Off && origin.HomeChanged != 0 && origin.SID == entry.SID && h.lacks(entry.SID):
+			entry.Off = true
+			entry.Home = &dirimport.HomeAccount{Disabled: true, Changed: readAt}
+		case origin.Off && h.mayInclude(entry.SID):
 			entry.Off = true
 			entry.Fault = "the account stays disabled until a directory shows that it is enabled in its own forest"
 		}

@@ -65,7 +65,7 @@ func TestAccessFollowsTheUsersOwnForest(t *testing.T) {
 		f.change(func(c *content) {
 			c.User(name, staff, "msRTCSIP-OriginatorSid", sid, "msRTCSIP-UserEnabled", "TRUE")
 		})
-		home.change(func(c *content) { c.User(name, base, "objectSid", sid) })
+		home.change(func(c *content) { c.User(name, base, "objectSid", sid, "modifyTimestamp", "20240105120000Z") })
 	}
 	f.sync()
 	office := f.room("Office", f.find(staff))
@@ -92,9 +92,20 @@ func TestAccessFollowsTheUsersOwnForest(t *testing.T) {
 	setAtHome("userAccountControl", "no number", "dan", "fay")
 	syncAdmits("eve fay gus")
 
+	const question = "no directory has a current entry"
 	setAtHome("userAccountControl", "512", "dan")
+	setAtHome("modifyTimestamp", longAgo, "dan") // as after a restore
+	f.refused(question)
+
+	setAtHome("modifyTimestamp", "20240106120000Z", "dan")
 	setAtHome("accountExpires", "126000000000000000", "gus")
 	syncAdmits("dan eve fay")
 	home.change(func(c *content) { c.Delete(c.Entry("gus")) })
 	syncAdmits("dan eve fay")
+	home.change(func(c *content) { c.Delete(c.Entry("eve")) }) // without being disabled first
+	syncAdmits("dan fay")
+
+	f.must(&chat.RemoveDirectory{Directory: "home"})
+	f.sync(f.refused(question))
+	syncAdmits("dan eve fay gus")
 }
