@@ -109,6 +109,7 @@ func (h *homeForests) applyTo(list *dirimport.Listing, state *chat.State, readAt
 		case !origin.Off && origin.HomeChanged != 0 && origin.SID == entry.SID && h.lacks(entry.SID):
 			entry.Off = true
 			entry.Home = &dirimport.HomeAccount{Disabled: true, Changed: readAt}
+			entry.Fault = "its own forest no longer shows the user; the account counts as disabled"
 		case origin.Off && h.mayInclude(entry.SID):
 			entry.Off = true
 			entry.Fault = "the account stays disabled until a directory shows that it is enabled in its own forest"

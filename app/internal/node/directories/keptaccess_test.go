@@ -103,6 +103,9 @@ func TestAccessFollowsTheUsersOwnForest(t *testing.T) {
 	home.change(func(c *content) { c.Delete(c.Entry("gus")) })
 	syncAdmits("dan eve fay")
 	home.change(func(c *content) { c.Delete(c.Entry("eve")) }) // without being disabled first
+	if reasons := fmt.Sprint(f.sync().SetAside); !strings.Contains(reasons, "no longer shows the user") {
+		t.Errorf("the report does not say why eve is disabled: %s", reasons)
+	}
 	syncAdmits("dan fay")
 
 	f.must(&chat.RemoveDirectory{Directory: "home"})
