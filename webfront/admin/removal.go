@@ -238,15 +238,15 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 	reqs = append(matched, reqs...)
 	var words []chat.Request
 	_, wholeRoom := x.whole.(*chat.RemoveRoom)
-	var kept traces.Kept
-	var doubtful []event.Offset
+	var doubtful, keptByHold, keptByRetention []event.Offset
 	if x.quotes != nil {
-		commands, n, err := x.quotes.Commands(ctx, wholeRoom)
+		commands, _, err := x.quotes.Commands(ctx, wholeRoom)
 		if err != nil {
 			return err
 		}
 		doubtful = x.quotes.Doubtful()
-		words, kept, x.quotes = x.erasing(commands), n, nil
+		keptByHold, keptByRetention = x.quotes.Protected()
+		words, x.quotes = x.erasing(commands), nil
 	}
 	s, looked := x.a.Pool.Scratch(), error(nil)
 	if x.whole != nil {
@@ -267,7 +267,9 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 	if held != nil {
 		return held
 	}
-	x.warn(w, sel, kept)
+	x.warn(w, sel)
+	warnOfProtectedSearches(w, x.s, "a legal hold", keptByHold)
+	warnOfProtectedSearches(w, x.s, "a minimum retention", keptByRetention)
 	warnOfErasedWords(w, words)
 	warnOfDoubtfulSearches(w, doubtful)
 	if x.approval != nil {
@@ -327,7 +329,7 @@ func (x *removal) submit(ctx context.Context, reqs []chat.Request) error {
 }
 
 // warn tells what stays, though the administrator may expect it to go.
-func (x *removal) warn(w http.ResponseWriter, sel core.Selection, kept traces.Kept) {
+func (x *removal) warn(w http.ResponseWriter, sel core.Selection) {
 	if x.s.Began(&x.o) {
 		w.Header().Add(WarningHeader, "this request was carried out before, and the answer counts only what was left; the events messages_removed in the log list all that it removed")
 	}
@@ -340,8 +342,6 @@ func (x *removal) warn(w http.ResponseWriter, sel core.Selection, kept traces.Ke
 	if x.replaced > 0 {
 		w.Header().Add(WarningHeader, fmt.Sprintf("messages that stay because they have an administrator's text, which can be removed but not hidden: %d", x.replaced))
 	}
-	warnOfProtectedSearches(w, x.s, "a legal hold", kept.Held)
-	warnOfProtectedSearches(w, x.s, "a minimum retention", kept.Young)
 	if !x.s.Uses(event.Format03) && x.messages > 0 && sel.Query.Text != "" {
 		w.Header().Add(WarningHeader, "records of searches and reads keep their words, because not all nodes run version 0.3 yet")
 	}

@@ -130,16 +130,16 @@ type Quotes struct {
 	pile  pile
 	found map[event.Offset]bool // true: a hold or a shortest retention covers it
 	hits  Hits
-	kept  Kept
 
-	doubtful map[event.Offset]bool
+	held, young []event.Offset
+	doubtful    map[event.Offset]bool
 }
 
 // Hits returns the rooms in which a query finds a message from before an offset. It may leave out those that keep nothing.
 type Hits func(ctx context.Context, query event.Query, before event.Offset) ([]event.RoomID, error)
 
-// Kept has the searches that keep their words because of a legal hold or a minimum retention.
-type Kept struct{ Held, Young []event.Offset }
+// Kept counts the searches that keep their words because of a legal hold or a minimum retention.
+type Kept struct{ Held, Young int }
 
 // pileBytes is how much text Quotes compares at once.
 const pileBytes = 4 << 20
@@ -162,7 +162,7 @@ func (q *Quotes) Add(ctx context.Context, m *history.Message) error {
 	return q.compare(ctx, false)
 }
 
-// Commands returns the commands that erase or defer the words, and the questions that keep theirs. If
+// Commands returns the commands that erase or defer the words, and the number of questions that keep theirs. If
 // the whole room is removed, all questions go that were about no other room.
 func (q *Quotes) Commands(ctx context.Context, wholeRoom bool) (out []*chat.EraseTexts, kept Kept, err error) {
 	if len(q.pile.text) > 0 || wholeRoom {
@@ -179,7 +179,12 @@ func (q *Quotes) Commands(ctx context.Context, wholeRoom bool) (out []*chat.Eras
 	for part := range slices.Chunk(deferred, chat.MaxRemoved) {
 		out = append(out, &chat.EraseTexts{Room: q.room, Holds: q.s.KeepEpoch(), Deferred: part})
 	}
-	return out, q.kept, err
+	return out, Kept{Held: len(q.held), Young: len(q.young)}, err
+}
+
+// Protected returns the searches that Kept counts. Call it after Commands.
+func (q *Quotes) Protected() (byHold, byRetention []event.Offset) {
+	return q.held, q.young
 }
 
 // Doubtful returns the searches that keep their words because they may match only by chance, ascending. Call it after
@@ -221,9 +226,9 @@ func (q *Quotes) compare(ctx context.Context, wholeRoom bool) error {
 		delete(q.doubtful, o)
 		by, err := protectionOf(ctx, o, asked)
 		if q.found[o] = by != nil; by != nil && by.Days > 0 {
-			q.kept.Young = append(q.kept.Young, o)
+			q.young = append(q.young, o)
 		} else if by != nil {
-			q.kept.Held = append(q.kept.Held, o)
+			q.held = append(q.held, o)
 		}
 		return err
 	})
