@@ -12,7 +12,9 @@ import (
 	"net/http/cookiejar"
 	"net/http/httptest"
 	"slices"
+	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -131,6 +133,7 @@ type tab struct {
 	h      *house
 	client *http.Client
 	events chan Told
+	meIDs  sync.Map // the id of each event "me", by its field Me
 }
 
 func (h *house) tab(t *testing.T) *tab {
@@ -200,7 +203,11 @@ func (b *tab) listenAt(path string) Told {
 	go func(events chan Told) {
 		defer resp.Body.Close()
 		defer close(events)
+		var id event.Offset
 		for s := bufio.NewScanner(resp.Body); s.Scan(); {
+			if number, ok := strings.CutPrefix(s.Text(), "id: "); ok {
+				id = event.Offset(sure(strconv.ParseUint(number, 10, 64)))
+			}
 			if s.Text() == "event: beat" {
 				events <- Told{Type: "beat"}
 			}
@@ -209,11 +216,27 @@ func (b *tab) listenAt(path string) Told {
 				if err := json.Unmarshal([]byte("{"+data), &t); err != nil {
 					return
 				}
+				if t.Type == "me" {
+					b.meIDs.Store(t.Me, id)
+				}
 				events <- t
 			}
 		}
 	}(b.events)
 	return b.want("state")
+}
+
+// flushStream causes an event, and returns a function that recognises it. Only its id tells it from earlier events
+// "me", because each has the preferences of the moment at which it is sent.
+func (b *tab) flushStream() (isLast func(Told) bool) {
+	b.t.Helper()
+	before := b.h.State().Offset()
+	b.ask("PATCH", "/me/preferences", body{"language": fmt.Sprintf("de-x%07d", before)}, nil, 200)
+	return func(t Told) bool {
+		stored, _ := b.meIDs.Load(t.Me)
+		id, isMe := stored.(event.Offset)
+		return isMe && id > before
+	}
 }
 
 // want waits for an event of a type and skips others.

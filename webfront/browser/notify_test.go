@@ -42,11 +42,11 @@ func (b *tab) says(room event.RoomID, text string) uint64 {
 func (b *tab) notified(heard bool) string {
 	b.t.Helper()
 	b.h.front.tick(time.Now())
-	b.ask("PATCH", "/me/preferences", body{"language": "de-" + rand.Text()[:8]}, nil, 200) // its event is the last
+	isLast := b.flushStream()
 	var reasons []string
 	for t := range b.events {
 		switch {
-		case t.Type == "me" && t.Me.Preferences.Language == b.h.State().Preferences(event.UserPrincipal(t.Me.Address)).Language:
+		case isLast(t):
 			return strings.Join(reasons, " ")
 		case !heard && (t.Message != nil || t.Text != ""):
 			b.t.Errorf("a text without a record: %+v", t)
