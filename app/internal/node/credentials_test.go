@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -149,6 +150,10 @@ func (h *holder) send(method, path string, body, into any, header ...string) int
 		r.Header.Set(header[i], header[i+1])
 	}
 	answer, err := h.web.Do(r)
+	if errors.Is(err, io.EOF) && method == "GET" { // the server aborts an answer whose sign-in ends meanwhile
+		r.Body = io.NopCloser(bytes.NewReader(content))
+		answer, err = h.web.Do(r)
+	}
 	h.must(err)
 	defer answer.Body.Close()
 	if into != nil {
