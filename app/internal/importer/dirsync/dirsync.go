@@ -57,7 +57,7 @@ type Options struct {
 	limits limits // zero: the usual ones
 }
 
-// Compare plans a sync, and tries it on scratch, which it changes.
+// Compare plans a sync, and tries it on scratch, which it changes. Its error is a *RefusedError.
 func Compare(scratch *chat.State, list *dirimport.Listing, o Options) (*Plan, error) {
 	before := scratch.Clone()
 	c := &comparison{Options: o, list: list, before: before, dir: before.Directory(), after: scratch,
@@ -85,22 +85,27 @@ func Compare(scratch *chat.State, list *dirimport.Listing, o Options) (*Plan, er
 	c.notePasswordChanges()
 	c.noteHomeForests()
 	if err := c.order(); err != nil {
-		return nil, err
+		return nil, &RefusedError{cause: err, comparison: c}
 	}
-	c.moves = apart.Moves(before, scratch)
+	return c.finishPlan(), nil
+}
+
+// finishPlan adds the questions and the report to the steps.
+func (c *comparison) finishPlan() *Plan {
+	c.moves = apart.Moves(c.before, c.after)
 	c.findQuestions()
 	c.hashRemovals()
 	c.tell()
 	c.tellOfWalls()
-	c.Report.Coverage = coverageWarnings(before, scratch)
+	c.Report.Coverage = coverageWarnings(c.before, c.after)
 	c.countEntries()
 	c.countMembers()
 	c.findIncompleteGroups()
-	c.Report.Unresolved = Unresolved(scratch, c.Incomplete)
-	c.Report.FilterDoubt, c.Report.Uncounted = list.FilterDoubt, list.Uncounted
+	c.Report.Unresolved = Unresolved(c.after, c.Incomplete)
+	c.Report.FilterDoubt, c.Report.Uncounted = c.list.FilterDoubt, c.list.Uncounted
 	c.checkUsable()
 	c.Plan.comparison = c
-	return new(c.Plan), nil
+	return new(c.Plan)
 }
 
 type reasonsByEntry = map[*dirimport.Object]dirimport.Reason

@@ -19,24 +19,7 @@ import (
 //     (settle, gains.go).
 //   - It would end a question without an answer, as when new accounts make a mass disabling look small.
 func (p *Plan) HoldBack() (*Plan, error) {
-	c := p.comparison
-	h := &holdback{comparison: c, original: p, complete: c.after, asked: c.questions}
-	h.questionTexts = slices.Clone(p.Report.Questions)
-	for i, q := range h.asked {
-		keptBefore := c.keepsMissingGroup()
-		q.hold()
-		if !keptBefore && c.keepsMissingGroup() {
-			h.questionTexts[i] += newcomersWait
-		}
-	}
-	c.holdNewcomers()
-	switch {
-	case p.Failure == "":
-	case c.unidentified:
-		c.distrustRead(0)
-	default: // only addresses are missing, so an entry that is not there is really gone
-		c.distrustRead(math.MaxInt64)
-	}
+	h := p.holdChangesInQuestion()
 	var widest *Plan
 	for h.floor = anyChange; h.floor <= leaveOnly; h.floor++ {
 		part, err := h.plan()
@@ -56,7 +39,30 @@ func (p *Plan) HoldBack() (*Plan, error) {
 	return h.plan() // with disableOnly
 }
 
-// holdback is one call of HoldBack. It takes changes out of the items of the comparison, and never puts one back.
+// holdChangesInQuestion takes out the changes that the questions and the Failure of a plan concern.
+func (p *Plan) holdChangesInQuestion() *holdback {
+	c := p.comparison
+	h := &holdback{comparison: c, original: p, complete: c.after, asked: c.questions}
+	h.questionTexts = slices.Clone(p.Report.Questions)
+	for i, q := range h.asked {
+		keptBefore := c.keepsMissingGroup()
+		q.hold()
+		if !keptBefore && c.keepsMissingGroup() {
+			h.questionTexts[i] += newcomersWait
+		}
+	}
+	c.holdNewcomers()
+	switch {
+	case p.Failure == "":
+	case c.unidentified:
+		c.distrustRead(0)
+	default: // only addresses are missing, so an entry that is not there is really gone
+		c.distrustRead(math.MaxInt64)
+	}
+	return h
+}
+
+// holdback plans a part of a sync. It takes changes out of the items of the comparison, and never puts one back.
 type holdback struct {
 	*comparison
 	original *Plan

@@ -171,8 +171,7 @@ func (r *Runner) run(ctx context.Context, name string, by chat.Origin, how admin
 		out = p.Report
 	}
 	if err == nil && p.Failure != "" {
-		err = chat.Refuse(chat.CodeConflict, "the sync has failed, and applies only what takes access away: %s. "+
-			"If that is intended, use `parley directory sync %s --force`", p.Failure, name)
+		err = p.failureError()
 		out.Failure = p.Failure
 	}
 	if !whatIf && ctx.Err() == nil {
@@ -187,6 +186,17 @@ type planned struct {
 	source    chat.Source
 	passwords []passwordChange
 	entries   []accountEntry
+	refused   *dirsync.RefusedError // not nil if the plan only disables leavers, because the pool refuses the rest
+}
+
+// failureError returns the error of a plan with a Failure.
+func (p *planned) failureError() error {
+	if p.refused != nil {
+		return chat.Refuse(chat.AsRefusal(p.refused).Code, "the sync has failed, and only disables leavers: %s",
+			p.Failure)
+	}
+	return chat.Refuse(chat.CodeConflict, "the sync has failed, and applies only what takes access away: %s. "+
+		"If that is intended, use `parley directory sync %s --force`", p.Failure, p.source.Name)
 }
 
 // plan reads and compares. A paged read is no snapshot: whoever moves meanwhile can be missing from it, or from
@@ -217,7 +227,10 @@ func (r *Runner) plan(ctx context.Context, name string, by chat.Origin, how admi
 		options := dirsync.Options{Source: src, Now: event.Time(time.Now().UnixNano()), NewID: uuid.NewString,
 			ReadAt: readAt, Pending: r.remembered()[name].Pending, Viewer: apart.ViewerOf(by.By, by.Roles)}
 		p, err := dirsync.Compare(r.Pool.Scratch(), list, options)
-		if err == nil {
+		refused, isRefused := errors.AsType[*dirsync.RefusedError](err)
+		if isRefused {
+			p, err = refused.DisableLeavers()
+		} else if err == nil {
 			p, err = permitted(p, how)
 		}
 		if err != nil {
@@ -229,7 +242,7 @@ func (r *Runner) plan(ctx context.Context, name string, by chat.Origin, how admi
 			passwords := passwordChanges(list, len(src.Info.URLs()) > 1)
 			p.Report.NoPasswordTimes = len(list.Accounts) > 0 && len(passwords) == 0
 			p.Report.KeptAccess = keptAccess(r.Pool.State(), name, list, homes, p.Report.NoPasswordTimes)
-			return &planned{p, src, passwords, accountEntries(list)}, nil
+			return &planned{p, src, passwords, accountEntries(list), refused}, nil
 		}
 		takes = p.Takes
 	}

@@ -1,0 +1,63 @@
+package directories
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"parley/internal/adminapi"
+	"parley/projections/chat/directory/plan"
+)
+
+// nestTooDeeply adds the group Inner, which has ann and is in more groups than a pool allows.
+func nestTooDeeply(c *content) {
+	inner := c.Group("Inner", staff, c.Entry("ann"))
+	for _, name := range []string{"Left", "Right"} {
+		half := c.Group(name, staff, inner)
+		for i := range plan.MaxGroupsOf / 2 {
+			c.Group(fmt.Sprint(name, i), staff, half)
+		}
+	}
+}
+
+func TestRefusedSyncStillDisablesLeavers(t *testing.T) {
+	b := newBank(t)
+	b.admits(b.open, "ann ben cat deleted locked quitter suspect")
+	b.change(func(c *content) {
+		nestTooDeeply(c)
+		disable(c.Entry("locked"))
+		c.Delete(c.Entry("deleted"))
+		c.User("newcomer", staff)
+		c.Entry("Outside").Leave(c.Entry("contractor"))
+	})
+	const failure = "only disables leavers: the pool cannot take"
+	for _, whatIf := range []bool{true, false} {
+		run, err := b.try(adminapi.SyncDirectory{Force: true}, whatIf)
+		if !strings.Contains(fmt.Sprint(err), failure) || run.Meanwhile == nil || run.Meanwhile.Disabled != 2 {
+			t.Fatalf("what if: %t: %v, %+v", whatIf, err, run.Meanwhile)
+		}
+		if b.joins(b.open, "locked") != whatIf {
+			t.Fatalf("what if: %t, but the leaver may join: %t", whatIf, !whatIf)
+		}
+	}
+	b.admits(b.open, "ann ben cat quitter suspect")
+	b.refused(failure)
+
+	b.change(func(c *content) {
+		c.Entry("Right").Leave(c.Entry("Inner"))
+		c.Entry("Outside").Join(c.Entry("contractor"))
+	})
+	b.sync()
+	b.admits(b.open, "ann ben cat newcomer quitter suspect")
+}
+
+func TestRefusedSyncMakesNoMassDisabling(t *testing.T) {
+	b := newBank(t)
+	b.change(func(c *content) {
+		nestTooDeeply(c)
+		for _, entry := range six(c) {
+			disable(entry)
+		}
+	})
+	b.refused("only disables leavers")
+}
