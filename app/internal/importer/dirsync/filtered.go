@@ -84,7 +84,7 @@ func (c *comparison) mayHaveAccount(m dirimport.SkippedMember) bool {
 func (c *comparison) touchGroupsOfFiltered() {
 	left := map[string]bool{}
 	for _, it := range c.accounts {
-		if it.filtered != nil && it.old.Origin.DN != "" {
+		if it.filtered != nil && it.old.Origin.DN != "" && it.now.Origin.Off {
 			left[it.filtered.DN] = true
 		}
 	}

@@ -169,6 +169,7 @@ func (h *holdback) forgetIdleStamps() {
 			g.touched = true
 		}
 	}
+	h.touchGroupsOfFiltered()
 	for _, it := range all {
 		unstamped := it.now
 		unstamped.Origin.Changed = it.old.Origin.Changed

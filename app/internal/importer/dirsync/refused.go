@@ -15,29 +15,42 @@ type RefusedError struct {
 func (e *RefusedError) Error() string { return e.cause.Error() }
 func (e *RefusedError) Unwrap() error { return e.cause }
 
-// DisableLeavers plans a sync that only disables accounts, so that leavers do not keep their access until somebody
-// has repaired the directory. Accounts whose disabling needs a confirmation stay enabled. The plan's Failure is the
-// text of the error. Call it at most once.
+// DisableLeavers plans a sync that changes only the accounts that it disables, so that leavers do not keep their access
+// until somebody has repaired the directory. Accounts whose disabling needs a confirmation stay enabled. Call it at
+// most once.
 //
-// Nobody leaves a group: without a trial of the whole sync, nothing shows which of those changes need a confirmation.
+// Group memberships stay unchanged, because only a successful trial shows which removals need a confirmation.
 func (e *RefusedError) DisableLeavers() (*Plan, error) {
 	c := e.comparison
 	e.comparison = nil // it is large, and the error outlives it
+
+	// c.Steps must keep the refused step: a plan without steps asks no questions.
 	c.after, c.oversized = c.before.Clone(), nil
 	h := c.finishPlan().holdChangesInQuestion()
-	for _, it := range c.all() {
-		if it.kind == bulk.KindUser {
-			c.distrust(it, true)
-		} else {
-			c.holdEntirely(it)
-		}
-	}
+	c.holdAllButLeavers()
 	h.floor = disableOnly
 	part, err := h.plan()
 	if err != nil {
 		return nil, fmt.Errorf("%w; leavers cannot be disabled either: %w", e.cause, err)
 	}
-	part.Failure = e.Error()
-	part.Report.Confirm = "" // no confirmation makes the pool take the step
+	if part.Failure == "" {
+		part.Failure = e.Error()
+	} else {
+		part.Failure = fmt.Sprintf("%v. Besides, %s", e, part.Failure)
+	}
+	part.Report.Confirm = "" // confirming would not help: the pool would still refuse the step
 	return part, nil
+}
+
+func (c *comparison) holdAllButLeavers() {
+	for _, it := range c.all() {
+		if it.turnsOff() {
+			continue
+		}
+		changed := it.now.Origin.Changed
+		c.holdEntirely(it)
+		if it.kind == bulk.KindGroup && it.entry != nil { // for touchGroupsOfFiltered
+			it.now.Origin.Changed = changed
+		}
+	}
 }

@@ -192,8 +192,12 @@ type planned struct {
 // failureError returns the error of a plan with a Failure.
 func (p *planned) failureError() error {
 	if p.refused != nil {
-		return chat.Refuse(chat.AsRefusal(p.refused).Code, "the sync has failed, and only disables leavers: %s",
-			p.Failure)
+		advice := "Correct this in the directory, then sync again"
+		if waiting := len(p.Pending.Waiting); waiting > 0 {
+			advice += fmt.Sprintf(". Leavers who stay enabled until you confirm that sync: %d", waiting)
+		}
+		return chat.Refuse(chat.AsRefusal(p.refused).Code, "the sync has failed, and only disables leavers: %s. %s",
+			p.Failure, advice)
 	}
 	return chat.Refuse(chat.CodeConflict, "the sync has failed, and applies only what takes access away: %s. "+
 		"If that is intended, use `parley directory sync %s --force`", p.Failure, p.source.Name)

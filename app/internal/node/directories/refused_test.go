@@ -59,5 +59,51 @@ func TestRefusedSyncMakesNoMassDisabling(t *testing.T) {
 			disable(entry)
 		}
 	})
-	b.refused("only disables leavers")
+	b.refused("Leavers who stay enabled until you confirm that sync: 6")
+	b.change(func(c *content) { c.Entry("Right").Leave(c.Entry("Inner")) })
+	b.stopped("6 accounts would be disabled")
+}
+
+func TestOlderCopyUndoesNoPartialSync(t *testing.T) {
+	const march = "20240301120000Z"
+	obstacles := map[string]func(*content){
+		"refusal":  nestTooDeeply,
+		"question": func(c *content) { c.Entry("Outside").Leave(c.Entry("contractor")) },
+	}
+	departures := map[string]func(*content){
+		"deleted": func(c *content) { c.Delete(c.Entry("cat")) },
+		"disabled": func(c *content) {
+			disable(c.Entry("cat"))
+			stamp(c.Entry("cat"), march)
+		},
+		"filtered by a group": func(c *content) {
+			c.Entry("cat").Set("department", "x") // like memberOf, without a new time of change
+			c.Entry("Desk").Join(c.Entry("cat"))
+			stamp(c.Entry("Desk"), march)
+		},
+	}
+	for obstacle, obstruct := range obstacles {
+		for departure, depart := range departures {
+			t.Run(obstacle+" "+departure, func(t *testing.T) {
+				b := newBank(t)
+				b.setFilter("(!(department=x))")
+				var older content
+				b.change(func(c *content) {
+					c.USN = 0 // a server without the marks of Active Directory
+					c.Entry("ann").Set("department", "y")
+					older = c.Clone()
+					obstruct(c)
+					depart(c)
+				})
+				if run, err := b.try(adminapi.SyncDirectory{}, false); run.Meanwhile == nil {
+					t.Fatalf("no partial sync: %v, %+v", err, run)
+				}
+				b.change(func(c *content) { c.Entries = older.Entries })
+				b.stopped("older copy")
+				if b.joins(b.open, "cat") {
+					t.Error("the leaver has access again")
+				}
+			})
+		}
+	}
 }
