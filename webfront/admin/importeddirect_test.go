@@ -164,3 +164,13 @@ func TestWarningOfImportedReactions(t *testing.T) {
 		f.expectReadWarns(name == "reactor", "/holds/"+name, "imported reactions")
 	}
 }
+
+func TestExportInEarlierFormWarnsOfImportedDirectMessages(t *testing.T) {
+	const export, warning = "/case?format=csv&user=alice&with_conversations=true", "imported from Slack"
+	f, _ := indexed(t)
+	f.imported("private", []string{"alice", "bob"}, "bob")
+	f.expectReadWarns(false, export, warning)
+	f.imported("Direct: alice, bob", []string{"alice", "bob"}, "bob")
+	f.expectReadWarns(true, export, warning)
+	f.expectReadWarns(false, export+"&version=4", warning)
+}

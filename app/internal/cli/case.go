@@ -56,8 +56,8 @@ func (a *app) caseExportCmd() *cobra.Command {
 		"('parley manual reference/feeds' lists the options of each format); can be repeated")
 	cmd.Flags().BoolVar(&only, "selected-only", false, "reveal nothing of other rooms and people, as for the other "+
 		"party of a dispute; the pool's index proves that nothing is missing")
-	cmd.Flags().BoolVar(&earlierForm, "earlier-form", false, "with --selected-only: export as parley 0.4 did, for a "+
-		"receiver with an older parley-verify; such an export proves what it has, but not that this is all")
+	cmd.Flags().BoolVar(&earlierForm, "earlier-form", false, "export as parley 0.4 did, for a recipient with an "+
+		"older parley-verify; a warning says what such an export lacks")
 	cmd.Flags().StringVar(&out, "out", "", "new `DIR` for the files and the proof, or NAME.zip for one file with a page")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if out == "" {
@@ -68,9 +68,6 @@ func (a *app) caseExportCmd() *cobra.Command {
 		}
 		if only && earlier != "" {
 			return shell.Usagef("case export: --selected-only and --since-checkpoint cannot be used together: the proof that the log continues a checkpoint has hashes of other events")
-		}
-		if earlierForm && !only {
-			return shell.Usagef("case export: --earlier-form needs --selected-only")
 		}
 		if withConversations && len(f.users)+len(groups) == 0 {
 			return shell.Usagef("case export: --with-conversations needs --user or --group")
@@ -106,6 +103,9 @@ func (a *app) caseExportCmd() *cobra.Command {
 		w, err := ediscovery.WriteCase(cmd.Context(), c, q, earlier, out)
 		if err != nil {
 			return shell.Failed("case export", err)
+		}
+		if earlierForm {
+			a.Warn(w.EarlierFormWarning())
 		}
 		if a.JSON {
 			return a.Emit(w)

@@ -190,9 +190,9 @@ func exportCase(t *testing.T, dir string) {
 		}
 	}
 	exportGroup(t, dir)
+	exportInEarlierForm(t, dir)
 	only := filepath.Join(t.TempDir(), "only")
 	parley(t, 2, "--dir", dir, "case", "export", "--selected-only", "--since-checkpoint", file, "--out", only)
-	parley(t, 2, "--dir", dir, "case", "export", "--earlier-form", "--out", only)
 	for _, earlierForm := range []bool{false, true} {
 		out := fmt.Sprint(only, earlierForm)
 		parley(t, 0, "--dir", dir, "case", "export", "--room", "lobby", "--user", "alice", "--selected-only",
@@ -252,6 +252,28 @@ func exportGroup(t *testing.T, dir string) {
 		t.Errorf("%+v %v", r, err)
 	}
 	parley(t, 0, "--dir", dir, "hold", "rm", "matter", "--reason", "settled", "--force")
+}
+
+// exportInEarlierForm: mails that name recipients need the format of 0.5, which --earlier-form avoids.
+func exportInEarlierForm(t *testing.T, dir string) {
+	t.Helper()
+	for _, c := range []struct{ options, format, warning string }{
+		{"", "parley-case/4", ""},
+		{"--earlier-form", "parley-case/2", "names no recipients who were offline"},
+		{"--earlier-form --user alice --with-rooms", "parley-case/4", "needs parley-verify 0.5"},
+	} {
+		out := filepath.Join(t.TempDir(), "case")
+		args := []string{"--dir", dir, "case", "export", "--room", "lobby", "--format", "eml", "--out", out}
+		var stdout, stderr strings.Builder
+		code := newApp(&stdout, &stderr, "HOME="+dir).run(t.Context(), append(args, strings.Fields(c.options)...))
+		content, err := os.ReadFile(filepath.Join(out, proof.FileProof))
+		if code != 0 || err != nil || !strings.Contains(stderr.String(), c.warning) {
+			t.Fatalf("%+v: exit code %d, %v: %s", c, code, err, &stderr)
+		}
+		if p, err := proof.ParseProof(content); err != nil || p.Format != c.format {
+			t.Errorf("%+v: %+v, %v", c, p, err)
+		}
+	}
 }
 
 // mailbox accepts every message.

@@ -162,6 +162,7 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 	w.Withheld, w.FilesElsewhere = p.Case.Withheld, p.Case.FilesElsewhere
 	w.Hidden = len(p.Case.Hidden)
 	w.Indexed = p.Format == proof.FormatSelection4
+	w.needsVerifier05 = w.Indexed || p.Format == proof.FormatCase4 || p.Format == proof.FormatSelection3
 	if p.Case.WithRooms {
 		w.RoomsReceived = len(p.Case.Conversations)
 	}
@@ -177,6 +178,16 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 		w.Newer = &adminapi.CorrectedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
 	}
 	return w, err
+}
+
+// EarlierFormWarning says what became of a request for the form of version 0.4.
+func (w *Written) EarlierFormWarning() string {
+	if w.needsVerifier05 {
+		return "despite --earlier-form, this export needs parley-verify 0.5, because 0.4 lacks --with-rooms, " +
+			"--withhold-room, the format rsmf and the option participants=recipients"
+	}
+	return "as in parley 0.4, this export has no list of hidden messages, and does not count missing files of other " +
+		"rooms. As eml or actiance, it names no recipients who were offline"
 }
 
 // streamCase asks for the directory of a case.

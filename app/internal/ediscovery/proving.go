@@ -80,6 +80,8 @@ type Written struct {
 	Missing int `json:"shared_missing,omitempty"`
 	// Only if files were read from a locked bucket.
 	Bucket *ReadBack `json:"bucket,omitempty"`
+
+	needsVerifier05 bool
 }
 
 // Write writes the directory. After an error it is empty. After a crash it is incomplete, and parley-verify reports that.

@@ -14,6 +14,8 @@ type ByPerson struct {
 	People                       event.Tenures
 	Rooms                        []event.RoomID // empty: all
 	WithConversations, WithRooms bool
+	// InEarlierForm is set for an export in the form of 0.4, in which Slack's direct messages are ordinary rooms.
+	InEarlierForm bool
 }
 
 const (
@@ -22,6 +24,8 @@ const (
 	warnOfFormerParties = "direct messages that were imported before format 0.5 are left out for a person who got no " +
 		"role in them, such as a deactivated user, and never wrote there; look for the person in the names of the " +
 		"rooms that begin with \"Direct: \", and select those rooms separately, without naming people"
+	warnOfEarlierForm = "left out: what others wrote in direct messages that were imported from Slack. To include " +
+		"that, export without --earlier-form, or with version=4 in the API"
 	warnOfReactions = "left out: the imported reactions of these people to the messages of others, which are part of " +
 		"those messages. To include them, add --with-rooms, or with_rooms in the API"
 )
@@ -37,6 +41,17 @@ func (q ByPerson) findImports(s *chat.State) (hasImports, hasImportedRoom bool) 
 	return hasImports, hasImportedRoom
 }
 
+// hasImportedConversation reports whether a selected room is a direct conversation from Slack.
+func (q ByPerson) hasImportedConversation(s *chat.State) bool {
+	for room := range s.Rooms() {
+		isSelected := len(q.Rooms) == 0 || slices.Contains(q.Rooms, room.ID)
+		if isSelected && room.Info.Direct == 0 && s.Holds().IsConversation(room.ID) {
+			return true
+		}
+	}
+	return false
+}
+
 // ImportedMessageWarnings says which imported messages a selection may miss.
 func (a *Server) ImportedMessageWarnings(ctx context.Context, s *chat.State, q ByPerson) (warnings []string) {
 	if !q.WithConversations && !q.WithRooms {
@@ -48,6 +63,9 @@ func (a *Server) ImportedMessageWarnings(ctx context.Context, s *chat.State, q B
 	}
 	if q.WithRooms && hasImportedRoom {
 		warnings = append(warnings, warnOfFormerMembers)
+	}
+	if q.InEarlierForm && q.hasImportedConversation(s) {
+		warnings = append(warnings, warnOfEarlierForm)
 	}
 	found, err := a.Received.HasUnrecordedParties(ctx, a.Recipients(), s, q.Rooms)
 	return append(warnings, warnIf(warnOfFormerParties, found, err)...)

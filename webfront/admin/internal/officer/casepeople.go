@@ -68,7 +68,8 @@ func (a *API) resolveCasePeople(ctx context.Context, q *adminapi.CaseQuery) erro
 	if q.WithRooms {
 		q.Version = max(q.Version, adminapi.CaseVersion05)
 	}
-	selection := core.ByPerson{WithConversations: q.WithConversations, WithRooms: q.WithRooms}
+	selection := core.ByPerson{WithConversations: q.WithConversations, WithRooms: q.WithRooms,
+		InEarlierForm: q.Version < adminapi.CaseVersion05}
 	for _, name := range q.People {
 		if who, err := objects.Author(state, name); err == nil {
 			selection.People = append(selection.People, state.People().Find(who)...)
