@@ -226,8 +226,8 @@ func (b *tab) listenAt(path string) Told {
 	return b.want("state")
 }
 
-// flushStream causes an event, and returns a function that recognises it. Only its id tells it from earlier events
-// "me", because each has the preferences of the moment at which it is sent.
+// flushStream causes an event, and returns a function that recognises it. The function compares ids, because an earlier
+// event "me" may already show the new preferences.
 func (b *tab) flushStream() (isLast func(Told) bool) {
 	b.t.Helper()
 	before := b.h.State().Offset()

@@ -162,7 +162,7 @@ func (q *Quotes) Add(ctx context.Context, m *history.Message) error {
 	return q.compare(ctx, false)
 }
 
-// Commands returns the commands that erase or defer the words, and the number of questions that keep theirs. If
+// Commands returns the commands that erase or defer the words, and the number of searches that keep theirs. If
 // the whole room is removed, all questions go that were about no other room.
 func (q *Quotes) Commands(ctx context.Context, wholeRoom bool) (out []*chat.EraseTexts, kept Kept, err error) {
 	if len(q.pile.text) > 0 || wholeRoom {

@@ -80,7 +80,7 @@ var terms = []struct{ word, means string }{
 	{"session", "one device of a user in one room"},
 	{"site",
 		"the location of a node (site in its configuration); " +
-			"the site of `parley pool set` is only a label of the whole pool"},
+			"in `parley pool set` and `parley config`, a label of the whole pool"},
 	{"standby", "a node that has all data and serves clients, but does not count for the majority"},
 	{"story", "a long message with a title"},
 	{"voter", "a node that counts for the majority; the pool accepts posts while more than half of the voters are running"},

@@ -62,7 +62,8 @@ func walls() []Verb {
 				{Name: "all", Kind: Switch, Help: "all rooms that the barrier has frozen"}}}, http.MethodPost,
 			"/choose"),
 		ofRoom(Verb{Words: "wall cross", Short: "Apply for one person to cross the barriers of a room",
-			Long: "The crossing has no effect until another administrator approves it with `parley wall approve`. Then the person is a member, and can read the\n" +
+			Long: "The crossing has no effect until another administrator or compliance officer approves it " +
+				"with `parley wall approve`. Then the person is a member, and can read the\n" +
 				"whole history, until its end or until `parley wall end`.",
 			Options: []Option{{Name: "reason", Value: "TEXT", Required: true,
 				Help: "why this person needs the room; it appears in the insider list"},
