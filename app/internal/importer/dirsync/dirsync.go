@@ -34,6 +34,8 @@ type Plan struct {
 	Incomplete []IncompleteGroup
 	// Pending is for the Options of the next sync. It is zero unless the plan holds back a mass disabling.
 	Pending Pending
+	// WaitingLeavers counts the leavers who stay enabled in a plan of DisableLeavers.
+	WaitingLeavers int
 
 	comparison *comparison // for HoldBack
 }
@@ -57,7 +59,8 @@ type Options struct {
 	limits limits // zero: the usual ones
 }
 
-// Compare plans a sync, and tries it on scratch, which it changes. Its error is a *RefusedError.
+// Compare plans a sync, and tries it on scratch, which it changes. Its error is a *RefusedError, unless
+// the directory's settings or another sync have changed the pool since Options.Source was taken.
 func Compare(scratch *chat.State, list *dirimport.Listing, o Options) (*Plan, error) {
 	before := scratch.Clone()
 	c := &comparison{Options: o, list: list, before: before, dir: before.Directory(), after: scratch,
@@ -85,6 +88,9 @@ func Compare(scratch *chat.State, list *dirimport.Listing, o Options) (*Plan, er
 	c.notePasswordChanges()
 	c.noteHomeForests()
 	if err := c.order(); err != nil {
+		if current, exists := before.Source(o.Source.Name); !exists || current.Serial != o.Source.Serial {
+			return nil, err // the read is outdated, so not even its leavers count
+		}
 		return nil, &RefusedError{cause: err, comparison: c}
 	}
 	return c.finishPlan(), nil

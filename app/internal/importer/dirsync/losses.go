@@ -147,6 +147,16 @@ func (c *comparison) unitIsGone(id event.UnitID) bool {
 	return unit != nil && unit.own && unit.entry == nil
 }
 
+// unitLimitsAccess reports whether a unit is within one that a category denies or a barrier names.
+func (c *comparison) unitLimitsAccess(id event.UnitID) bool {
+	for limiting := range deniedAndSides(c.before) {
+		if c.dir.Contains(limiting, event.UnitPrincipal(id)) {
+			return true
+		}
+	}
+	return false
+}
+
 // holdDisabling keeps accounts enabled. If some are missing, the units that are missing stay too, with their groups.
 func (c *comparison) holdDisabling(off []*item, empty bool) {
 	missing := false

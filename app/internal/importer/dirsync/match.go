@@ -332,7 +332,13 @@ func (c *comparison) grant(w wish) bool {
 // noteGone plans what becomes of those whose entries are gone. Nothing that has rights is removed, because the entry may come back.
 func (c *comparison) noteGone() {
 	for _, it := range c.all() {
-		if !it.own || it.entry != nil || it.old.Origin.DN == "" {
+		if !it.own || it.entry != nil {
+			continue
+		}
+		if it.old.Origin.DN == "" {
+			if it.kind == bulk.KindUser && c.unitIsGone(it.old.Unit) && !c.unitLimitsAccess(it.old.Unit) {
+				it.now.Unit = "" // a partial sync has left the account there, which would keep the unit for good
+			}
 			continue
 		}
 		it.now.Origin.DN, it.now.Origin.Changed = "", c.stampOfGone(it)

@@ -15,9 +15,9 @@ type RefusedError struct {
 func (e *RefusedError) Error() string { return e.cause.Error() }
 func (e *RefusedError) Unwrap() error { return e.cause }
 
-// DisableLeavers plans a sync that changes only the accounts that it disables, so that leavers do not keep their access
-// until somebody has repaired the directory. Accounts whose disabling needs a confirmation stay enabled. Call it at
-// most once.
+// DisableLeavers plans a sync that only disables leavers and records changes of passwords, which must not wait until
+// somebody has repaired the directory. Accounts whose disabling needs a confirmation stay enabled. Call it at most
+// once.
 //
 // Group memberships stay unchanged, because only a successful trial shows which removals need a confirmation.
 func (e *RefusedError) DisableLeavers() (*Plan, error) {
@@ -39,6 +39,10 @@ func (e *RefusedError) DisableLeavers() (*Plan, error) {
 		part.Failure = fmt.Sprintf("%v. Besides, %s", e, part.Failure)
 	}
 	part.Report.Confirm = "" // confirming would not help: the pool would still refuse the step
+	part.WaitingLeavers = part.Report.Disabled
+	if done := part.Report.Meanwhile; done != nil {
+		part.WaitingLeavers = max(0, part.Report.Disabled-done.Disabled)
+	}
 	return part, nil
 }
 
@@ -47,10 +51,13 @@ func (c *comparison) holdAllButLeavers() {
 		if it.turnsOff() {
 			continue
 		}
-		changed := it.now.Origin.Changed
+		planned := it.now.Origin
 		c.holdEntirely(it)
 		if it.kind == bulk.KindGroup && it.entry != nil { // for touchGroupsOfFiltered
-			it.now.Origin.Changed = changed
+			it.now.Origin.Changed = planned.Changed
+		}
+		if it.own {
+			it.now.Origin.PasswordChanged = planned.PasswordChanged
 		}
 	}
 }

@@ -193,8 +193,9 @@ type planned struct {
 func (p *planned) failureError() error {
 	if p.refused != nil {
 		advice := "Correct this in the directory, then sync again"
-		if waiting := len(p.Pending.Waiting); waiting > 0 {
-			advice += fmt.Sprintf(". Leavers who stay enabled until you confirm that sync: %d", waiting)
+		if p.WaitingLeavers > 0 {
+			advice += fmt.Sprintf(". Until then it cannot disable %d of the leavers, because that needs a confirmation",
+				p.WaitingLeavers)
 		}
 		return chat.Refuse(chat.AsRefusal(p.refused).Code, "the sync has failed, and only disables leavers: %s. %s",
 			p.Failure, advice)

@@ -3,7 +3,9 @@ package directories
 import (
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"parley/internal/adminapi"
 	"parley/projections/chat/directory/plan"
@@ -59,7 +61,7 @@ func TestRefusedSyncMakesNoMassDisabling(t *testing.T) {
 			disable(entry)
 		}
 	})
-	b.refused("Leavers who stay enabled until you confirm that sync: 6")
+	b.refused("cannot disable 6 of the leavers")
 	b.change(func(c *content) { c.Entry("Right").Leave(c.Entry("Inner")) })
 	b.stopped("6 accounts would be disabled")
 }
@@ -105,5 +107,57 @@ func TestOlderCopyUndoesNoPartialSync(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestUnitOfALeaverOfARefusedSyncIsRemovedLater(t *testing.T) {
+	f := newFirm(t)
+	f.change(func(c *content) {
+		c.Unit("Branch", base)
+		c.User("leaver", branch)
+	})
+	f.sync()
+	unit := f.pool.State().Directory().User(user("leaver")).Info.Unit
+	f.change(func(c *content) {
+		nestTooDeeply(c)
+		c.Delete(c.Entry("leaver"))
+	})
+	if run, err := f.try(adminapi.SyncDirectory{}, false); err == nil || run.Meanwhile == nil {
+		t.Fatalf("%v, %+v", err, run)
+	}
+	f.change(func(c *content) {
+		c.Entry("Right").Leave(c.Entry("Inner"))
+		c.Delete(c.Entry("Branch"))
+	})
+	f.sync()
+	if unit == "" || f.pool.State().Directory().Unit(unit) != nil {
+		t.Errorf("the unit %q has not been removed", unit)
+	}
+}
+
+func TestRefusedSyncRecordsAChangedPassword(t *testing.T) {
+	f := newFirm(t)
+	f.sync()
+	f.change(func(c *content) {
+		nestTooDeeply(c)
+		c.Entry("cat").Set("pwdChangedTime", time.Now().Add(-time.Hour).UTC().Format("20060102150405Z"))
+	})
+	_, err := f.try(adminapi.SyncDirectory{}, false)
+	if origin := f.pool.State().Directory().User(user("cat")).Info.Origin; err == nil || origin.PasswordChanged == 0 {
+		t.Errorf("%v, %+v", err, origin)
+	}
+	f.refused("only disables leavers")
+}
+
+func TestSyncStartsAgainIfItsSettingsChangeDuringTheRead(t *testing.T) {
+	f := newFirm(t)
+	changeSettings := sync.OnceFunc(func() { f.setFilter("(objectClass=*)") })
+	run, err := f.Sync(t.Context(), f.name, root, adminapi.SyncDirectory{}, false, func(phase string, _ int) {
+		if phase == "read" {
+			changeSettings()
+		}
+	})
+	if source, _ := f.pool.State().Source(f.name); err != nil || run.Created == 0 || source.Info.Filter == "" {
+		t.Errorf("%v, %+v", err, run)
 	}
 }
