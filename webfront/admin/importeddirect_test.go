@@ -169,6 +169,7 @@ func TestExportInEarlierFormWarnsOfImportedDirectMessages(t *testing.T) {
 	const export, warning = "/case?format=csv&user=alice&with_conversations=true", "imported from Slack"
 	f, _ := indexed(t)
 	f.imported("private", []string{"alice", "bob"}, "bob")
+	f.imported("Direct: bob, bot", []string{"bob"}, "bob")
 	f.expectReadWarns(false, export, warning)
 	f.imported("Direct: alice, bob", []string{"alice", "bob"}, "bob")
 	f.expectReadWarns(true, export, warning)

@@ -105,7 +105,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 			return shell.Failed("case export", err)
 		}
 		if earlierForm {
-			a.Warn(w.EarlierFormWarning())
+			a.Warn(w.EarlierFormWarnings(only)...)
 		}
 		if a.JSON {
 			return a.Emit(w)

@@ -180,14 +180,20 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 	return w, err
 }
 
-// EarlierFormWarning says what became of a request for the form of version 0.4.
-func (w *Written) EarlierFormWarning() string {
-	if w.needsVerifier05 {
-		return "despite --earlier-form, this export needs parley-verify 0.5, because 0.4 lacks --with-rooms, " +
-			"--withhold-room, the format rsmf and the option participants=recipients"
+// EarlierFormWarnings says what an export lacks that was requested in the form of version 0.4.
+func (w *Written) EarlierFormWarnings(selectedOnly bool) (warnings []string) {
+	if selectedOnly {
+		warnings = append(warnings, "with --selected-only, the earlier form does not prove that nothing is missing")
 	}
-	return "as in parley 0.4, this export has no list of hidden messages, and does not count missing files of other " +
-		"rooms. As eml or actiance, it names no recipients who were offline"
+	if w.needsVerifier05 {
+		return append(warnings, "despite --earlier-form, this export needs parley-verify 0.5, because 0.4 lacks "+
+			"--with-rooms, --withhold-room, the format rsmf and the option participants=recipients")
+	}
+	return append(warnings,
+		"the earlier form does not list hidden messages or restored rooms, and does not say how many linked files "+
+			"are left out because they belong to other rooms. As eml or actiance, it names no recipients who were "+
+			"offline",
+		"check the export with parley-verify 0.4 before you send it: that version can refuse events of format 0.5")
 }
 
 // streamCase asks for the directory of a case.

@@ -41,11 +41,10 @@ func (q ByPerson) findImports(s *chat.State) (hasImports, hasImportedRoom bool) 
 	return hasImports, hasImportedRoom
 }
 
-// hasImportedConversation reports whether a selected room is a direct conversation from Slack.
+// hasImportedConversation reports whether one of the people is party to a direct conversation from Slack.
 func (q ByPerson) hasImportedConversation(s *chat.State) bool {
 	for room := range s.Rooms() {
-		isSelected := len(q.Rooms) == 0 || slices.Contains(q.Rooms, room.ID)
-		if isSelected && room.Info.Direct == 0 && s.Holds().IsConversation(room.ID) {
+		if room.Info.Direct == 0 && s.Holds().KnowsParty(room.ID, q.People) {
 			return true
 		}
 	}
