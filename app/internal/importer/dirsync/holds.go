@@ -142,6 +142,16 @@ func (c *comparison) keepIfGone(it *item) {
 	}
 }
 
+// keepOldFields drops the planned fields of an item, except the time of a changed password. That time only takes
+// access away, because nodes refuse older Kerberos tickets.
+func (it *item) keepOldFields() {
+	passwordChanged := it.now.Origin.PasswordChanged
+	it.now = it.old
+	if it.own && !it.adopted {
+		it.now.Origin.PasswordChanged = max(it.old.Origin.PasswordChanged, passwordChanged)
+	}
+}
+
 // holdFields keeps all fields of an item that the pool has, and its unit.
 func (c *comparison) holdFields(it *item) {
 	it.held.stays = true
@@ -151,7 +161,7 @@ func (c *comparison) holdFields(it *item) {
 	if it.kind == bulk.KindUser {
 		c.holdAddress(it)
 	}
-	it.now = it.old
+	it.keepOldFields()
 	it.now.Origin.Off = it.old.Origin.Off || it.held.disabled
 	c.keepIfGone(c.unit(it.old.Unit))
 }
@@ -191,7 +201,7 @@ func (c *comparison) distrust(it *item, mayDisable bool) {
 	c.holdAddress(it)
 	it.held.distrusted = true
 	it.markPartly()
-	it.now = it.old
+	it.keepOldFields()
 	it.now.Unit = planned.Unit // gains.go decides about that
 	if disables {
 		it.now.Origin.Off = true

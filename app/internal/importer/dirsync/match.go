@@ -336,6 +336,7 @@ func (c *comparison) noteGone() {
 			continue
 		}
 		if it.old.Origin.DN == "" {
+			// An account stays in a unit that limits it, so that the limit is still known if the person comes back.
 			if it.kind == bulk.KindUser && c.unitIsGone(it.old.Unit) && !c.unitLimitsAccess(it.old.Unit) {
 				it.now.Unit = "" // a partial sync has left the account there, which would keep the unit for good
 			}

@@ -56,8 +56,5 @@ func (c *comparison) holdAllButLeavers() {
 		if it.kind == bulk.KindGroup && it.entry != nil { // for touchGroupsOfFiltered
 			it.now.Origin.Changed = planned.Changed
 		}
-		if it.own {
-			it.now.Origin.PasswordChanged = planned.PasswordChanged
-		}
 	}
 }

@@ -186,7 +186,7 @@ type planned struct {
 	source    chat.Source
 	passwords []passwordChange
 	entries   []accountEntry
-	refused   *dirsync.RefusedError // not nil if the plan only disables leavers, because the pool refuses the rest
+	refused   *dirsync.RefusedError // not nil if the plan is that of DisableLeavers
 }
 
 // failureError returns the error of a plan with a Failure.
@@ -194,11 +194,11 @@ func (p *planned) failureError() error {
 	if p.refused != nil {
 		advice := "Correct this in the directory, then sync again"
 		if p.WaitingLeavers > 0 {
-			advice += fmt.Sprintf(". Until then it cannot disable %d of the leavers, because that needs a confirmation",
+			advice += fmt.Sprintf(". Until you confirm that sync, %d of the leavers will stay enabled",
 				p.WaitingLeavers)
 		}
-		return chat.Refuse(chat.AsRefusal(p.refused).Code, "the sync has failed, and only disables leavers: %s. %s",
-			p.Failure, advice)
+		return chat.Refuse(chat.AsRefusal(p.refused).Code, "the sync has failed, and only records changed passwords "+
+			"and disables leavers: %s. %s", p.Failure, advice)
 	}
 	return chat.Refuse(chat.CodeConflict, "the sync has failed, and applies only what takes access away: %s. "+
 		"If that is intended, use `parley directory sync %s --force`", p.Failure, p.source.Name)

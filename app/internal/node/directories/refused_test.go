@@ -32,7 +32,7 @@ func TestRefusedSyncStillDisablesLeavers(t *testing.T) {
 		c.User("newcomer", staff)
 		c.Entry("Outside").Leave(c.Entry("contractor"))
 	})
-	const failure = "only disables leavers: the pool cannot take"
+	const failure = "and disables leavers: the pool cannot take"
 	for _, whatIf := range []bool{true, false} {
 		run, err := b.try(adminapi.SyncDirectory{Force: true}, whatIf)
 		if !strings.Contains(fmt.Sprint(err), failure) || run.Meanwhile == nil || run.Meanwhile.Disabled != 2 {
@@ -61,7 +61,7 @@ func TestRefusedSyncMakesNoMassDisabling(t *testing.T) {
 			disable(entry)
 		}
 	})
-	b.refused("cannot disable 6 of the leavers")
+	b.refused("6 of the leavers will stay enabled")
 	b.change(func(c *content) { c.Entry("Right").Leave(c.Entry("Inner")) })
 	b.stopped("6 accounts would be disabled")
 }
@@ -146,7 +146,7 @@ func TestRefusedSyncRecordsAChangedPassword(t *testing.T) {
 	if origin := f.pool.State().Directory().User(user("cat")).Info.Origin; err == nil || origin.PasswordChanged == 0 {
 		t.Errorf("%v, %+v", err, origin)
 	}
-	f.refused("only disables leavers")
+	f.refused("and disables leavers")
 }
 
 func TestSyncStartsAgainIfItsSettingsChangeDuringTheRead(t *testing.T) {
@@ -159,5 +159,26 @@ func TestSyncStartsAgainIfItsSettingsChangeDuringTheRead(t *testing.T) {
 	})
 	if source, _ := f.pool.State().Source(f.name); err != nil || run.Created == 0 || source.Info.Filter == "" {
 		t.Errorf("%v, %+v", err, run)
+	}
+}
+
+func TestHeldBackAccountRecordsItsChangedPassword(t *testing.T) {
+	for name, obstruct := range map[string]func(*content){"stopped": func(*content) {}, "refused": nestTooDeeply} {
+		t.Run(name, func(t *testing.T) {
+			b := newBank(t)
+			b.change(func(c *content) {
+				obstruct(c)
+				for _, entry := range six(c) {
+					disable(entry)
+				}
+				c.Entry("u0").Set("pwdChangedTime", time.Now().Add(-time.Hour).UTC().Format("20060102150405Z"))
+			})
+			run, err := b.try(adminapi.SyncDirectory{}, false)
+			origin := b.pool.State().Directory().User(user("u0")).Info.Origin
+			if origin.Off || origin.PasswordChanged == 0 {
+				t.Fatalf("%+v after %q, %v", origin, run.Questions, err)
+			}
+			b.refused("confirm")
+		})
 	}
 }
