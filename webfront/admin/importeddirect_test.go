@@ -175,3 +175,12 @@ func TestExportInEarlierFormWarnsOfImportedDirectMessages(t *testing.T) {
 	f.expectReadWarns(true, export, warning)
 	f.expectReadWarns(false, export+"&version=4", warning)
 }
+
+func TestExportInEarlierFormWarnsOfDirectMessagesOfEarlierImports(t *testing.T) {
+	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f.pool.RaiseFormat(t, event.Format04)
+	f.town()
+	f.imported("Direct: alice, bob", []string{"alice", "bob"}, "bob")
+	f.pool.RaiseFormat(t, event.Format05)
+	f.expectReadWarns(true, "/case?format=csv&user=alice&with_conversations=true", "imported from Slack")
+}

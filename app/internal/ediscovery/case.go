@@ -190,10 +190,11 @@ func (w *Written) EarlierFormWarnings(selectedOnly bool) (warnings []string) {
 			"--with-rooms, --withhold-room, the format rsmf and the option participants=recipients")
 	}
 	return append(warnings,
-		"the earlier form does not list hidden messages or restored rooms, and does not say how many linked files "+
+		"the earlier form does not mark hidden messages or restored rooms, and does not say how many linked files "+
 			"are left out because they belong to other rooms. As eml or actiance, it names no recipients who were "+
 			"offline",
-		"check the export with parley-verify 0.4 before you send it: that version can refuse events of format 0.5")
+		"check the export with parley-verify 0.4 before you send it. If that version says that it is too old, the "+
+			"export has features of 0.5, and the recipient needs parley-verify 0.5")
 }
 
 // streamCase asks for the directory of a case.

@@ -42,13 +42,12 @@ func (q ByPerson) findImports(s *chat.State) (hasImports, hasImportedRoom bool) 
 }
 
 // hasImportedConversation reports whether one of the people is party to a direct conversation from Slack.
-func (q ByPerson) hasImportedConversation(s *chat.State) bool {
-	for room := range s.Rooms() {
-		if room.Info.Direct == 0 && s.Holds().KnowsParty(room.ID, q.People) {
-			return true
-		}
-	}
-	return false
+func (a *Server) hasImportedConversation(ctx context.Context, s *chat.State, people event.Tenures) (bool, error) {
+	conversations, err := a.Recipients().Conversations(ctx, s, people)
+	return slices.ContainsFunc(conversations, func(id event.RoomID) bool {
+		room, _ := s.Room(id)
+		return room.Info.Direct == 0
+	}), err
 }
 
 // ImportedMessageWarnings says which imported messages a selection may miss.
@@ -63,8 +62,9 @@ func (a *Server) ImportedMessageWarnings(ctx context.Context, s *chat.State, q B
 	if q.WithRooms && hasImportedRoom {
 		warnings = append(warnings, warnOfFormerMembers)
 	}
-	if q.InEarlierForm && q.hasImportedConversation(s) {
-		warnings = append(warnings, warnOfEarlierForm)
+	if q.InEarlierForm {
+		found, err := a.hasImportedConversation(ctx, s, q.People)
+		warnings = append(warnings, warnIf(warnOfEarlierForm, found, err)...)
 	}
 	found, err := a.Received.HasUnrecordedParties(ctx, a.Recipients(), s, q.Rooms)
 	return append(warnings, warnIf(warnOfFormerParties, found, err)...)
