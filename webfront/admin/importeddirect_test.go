@@ -180,7 +180,6 @@ func TestExportInEarlierFormWarnsOfDirectMessagesOfEarlierImports(t *testing.T) 
 	f := fixtureOf(t, admintest.NewBefore03(t, ""))
 	f.pool.RaiseFormat(t, event.Format04)
 	f.town()
-	f.imported("Direct: alice, bob", []string{"alice", "bob"}, "bob")
-	f.pool.RaiseFormat(t, event.Format05)
+	f.imported("Direct: alice, bob", []string{"bob"}, "alice") // only the log knows that she took part
 	f.expectReadWarns(true, "/case?format=csv&user=alice&with_conversations=true", "imported from Slack")
 }
