@@ -197,8 +197,8 @@ func (p *planned) failureError() error {
 			advice += fmt.Sprintf(". Until you confirm that sync, %d of the leavers will stay enabled",
 				p.WaitingLeavers)
 		}
-		return chat.Refuse(chat.AsRefusal(p.refused).Code, "the sync has failed, and only records changed passwords "+
-			"and disables leavers: %s. %s", p.Failure, advice)
+		return chat.Refuse(chat.AsRefusal(p.refused).Code, "the sync has failed, and only signs out users with "+
+			"changed passwords and disables leavers: %s. %s", p.Failure, advice)
 	}
 	return chat.Refuse(chat.CodeConflict, "the sync has failed, and applies only what takes access away: %s. "+
 		"If that is intended, use `parley directory sync %s --force`", p.Failure, p.source.Name)
