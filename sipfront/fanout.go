@@ -39,7 +39,7 @@ func (f *Front) Applied(batch []event.Envelope, before, after *chat.State) {
 		case <-f.stop:
 			return
 		}
-		if !s.inbox.put(task{run: r}) {
+		if !s.inbox.Put(task{run: r}) {
 			return
 		}
 	}

@@ -102,7 +102,7 @@ func (p *posting) done(err error) {
 	}
 	p.d.answeredWith(p.seq, status)
 	c := p.d.client
-	c.front.answers.put(answer{c, c.front.finalAnswer(p.echo, p.err)})
+	c.front.answers.Put(answer{c, c.front.finalAnswer(p.echo, p.err)})
 }
 
 // post submits one message. The rules check whether the sender is in the room, not the front: the retry of a

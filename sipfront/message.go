@@ -189,7 +189,7 @@ type typing struct {
 }
 
 func (t *typing) answer(err error) {
-	t.c.front.answers.put(answer{t.c, t.c.front.finalAnswer(t.echo, err)})
+	t.c.front.answers.Put(answer{t.c, t.c.front.finalAnswer(t.echo, err)})
 }
 
 // accept answers the MESSAGE before the requested messages are sent.

@@ -241,7 +241,7 @@ func (p *publishing) done(k presence.Publication, o chat.Outcome, err error) {
 	}
 	f := p.c.front
 	if p.err != nil {
-		f.answers.put(answer{p.c, f.finalAnswer(p.echo, p.err)})
+		f.answers.Put(answer{p.c, f.finalAnswer(p.echo, p.err)})
 		if p.refused != nil {
 			p.c.shard.after(0, func(*shard) { p.refused(p.err) })
 		}
@@ -259,6 +259,6 @@ func (p *publishing) done(k presence.Publication, o chat.Outcome, err error) {
 			contentType, body := p.body(s.state)
 			b = flow.AppendBody(append(b, p.headers...), contentType, body)
 		}
-		f.answers.put(answer{p.c, b})
+		f.answers.Put(answer{p.c, b})
 	})
 }

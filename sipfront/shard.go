@@ -10,13 +10,14 @@ import (
 	"parley/projections/notices"
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/im"
+	"parley/sipfront/internal/mailbox"
 )
 
 // shard owns the way from the log to some of the flows. Only its goroutine touches audiences and the reply order of
 // its dialogs, so neither needs a lock, and what a dialog gets is in the order of the log.
 type shard struct {
 	front *Front
-	inbox *mailbox[task]
+	inbox *mailbox.Mailbox[task]
 	slots chan struct{} // runs that may wait: Applied blocks beyond them, for a moment
 
 	crowds   *delivery.Line[*flow.Conn]
@@ -47,7 +48,7 @@ const maxRuns = 1024
 
 func newShard(f *Front, st *chat.State) *shard {
 	s := &shard{
-		front: f, inbox: newMailbox[task](), slots: make(chan struct{}, maxRuns), applied: st.Offset(), state: st,
+		front: f, inbox: mailbox.New[task](), slots: make(chan struct{}, maxRuns), applied: st.Offset(), state: st,
 		crowds: delivery.Crowds((*flow.Conn).Flush),
 		rooms:  map[event.RoomID][]*dialog{}, users: map[event.Principal]map[*dialog]struct{}{},
 	}
@@ -58,12 +59,12 @@ func newShard(f *Front, st *chat.State) *shard {
 }
 
 // after runs do on the shard's goroutine once everything up to an offset is fanned out; at 0 means now.
-func (s *shard) after(at event.Offset, do func(s *shard)) { s.inbox.put(task{at: at, do: do}) }
+func (s *shard) after(at event.Offset, do func(s *shard)) { s.inbox.Put(task{at: at, do: do}) }
 
 func (s *shard) run() {
 	defer s.front.wg.Done()
 	for {
-		batch := s.inbox.take()
+		batch := s.inbox.Take()
 		if batch == nil {
 			return
 		}

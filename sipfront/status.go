@@ -57,7 +57,7 @@ type answer struct {
 func (f *Front) answerPosts() {
 	defer f.wg.Done()
 	for {
-		batch := f.answers.take()
+		batch := f.answers.Take()
 		if batch == nil {
 			return
 		}

@@ -345,7 +345,7 @@ var table = []row{
 
 	{pkg: "sipfront",
 		may: []string{"internal/siptrace", "sipfront/internal/refusals", "sipfront/internal/trace",
-			"sipfront/internal/pacing", "sipfront/internal/override", "internal/people",
+			"sipfront/internal/pacing", "sipfront/internal/override", "internal/people", "sipfront/internal/mailbox",
 			"internal/access/apart", "internal/delivery", "internal/admission", "internal/access/gate",
 			"internal/access/signins", "sipfront/blocks", "sipfront/commands", "sipfront/xccos", "sipfront/flow",
 			"sipfront/udp", "sipfront/digest", "sipfront/signin", "sipfront/kerberos", "sipfront/internal/bodies",
@@ -420,6 +420,7 @@ var table = []row{
 		never: []ban{{"sipfront/flow", "a judge that shares code with the server shares its mistakes"}, noRaft}},
 	{pkg: "sipfront/internal/override",
 		may: []string{"log/event", "log/wire", "projections/chat", "sipfront/commands"}},
+	{pkg: "sipfront/internal/mailbox"},
 	{pkg: "sipfront/internal/pacing", may: []string{"sipfront/flow"}},
 	{pkg: "sipfront/udp", may: []string{"sipfront/flow"},
 		never: []ban{{"projections", "a flow carries messages and does not know what they say"}, noRaft}},
