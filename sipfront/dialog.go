@@ -45,6 +45,8 @@ type dialog struct {
 	routes string // through which proxies its messages go, see routesOf
 	hungUp bool   // the client has sent BYE; the dialog ends after its earlier requests
 
+	lastAnswered uint32 // highest CSeq of our requests that the client has answered; only used by the reader goroutine
+
 	until   atomic.Int64 // Unix nanoseconds at which target is not known to be the client's any more; 0: never
 	ended   atomic.Bool
 	failed  atomic.Bool   // the client has refused a message, or has not taken it in time
@@ -66,6 +68,8 @@ type dialog struct {
 	rooms     map[event.RoomID]int // rooms whose messages it gets, with its index in the audience
 	replies   []*reply
 	collected []*rosterChange // who has come and gone since its last update
+
+	awaitsHistory map[event.RoomID]joinPoint // the rooms whose history pidgin-sipe has yet to get
 }
 
 func (d *dialog) touch() { d.touched.Store(time.Now().UnixNano()) }
@@ -344,6 +348,7 @@ func (c *client) answered(m *flow.Message) {
 		c.front.metrics.rejected.WithLabelValues("stray_answer").Inc()
 		return
 	}
+	d.lastAnswered = max(d.lastAnswered, m.Seq)
 	switch status := m.Status; {
 	case status < 300, probe && im.IsOwnRefusal(status):
 		d.touch()

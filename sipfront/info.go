@@ -54,15 +54,16 @@ func (c *client) info(m *flow.Message) {
 		}
 	}
 	body := sha256.Sum256(m.Body)
+	lastAnswered := d.lastAnswered
 	if posts == 0 {
 		d.answeredWith(m.Seq, 200)
 		c.respond(m, 200, "OK")
-		c.after(func() { c.commands(d, env, body) })
+		c.after(func() { c.commands(d, env, body, lastAnswered) })
 		return
 	}
 	p := &posting{d: d, seq: m.Seq, left: posts, echo: m.AppendEcho(make([]byte, 0, 384), d.tag)}
 	c.after(func() {
-		c.commands(d, env, body)
+		c.commands(d, env, body, lastAnswered)
 		for i := range env.Items {
 			if env.Items[i].Kind == xccos.GrpChat {
 				c.post(p, env, i, body)
@@ -166,11 +167,12 @@ func (d *dialog) explain(room event.RoomID, err error) {
 var moves = map[string]bool{xccos.CmdJoin: true, xccos.CmdBJoin: true, xccos.CmdPart: true}
 
 // commands runs the commands of an envelope in order. body is the hash of the INFO's body.
-func (c *client) commands(d *dialog, env *xccos.Envelope, body [32]byte) {
+func (c *client) commands(d *dialog, env *xccos.Envelope, body [32]byte, lastAnswered uint32) {
 	for i := range env.Items {
 		if it := &env.Items[i]; it.Kind == xccos.Cmd {
 			c.acquire()
 			k := &call{d: d, env: env, it: it, place: i, body: body, slot: d.expect(moves[it.ID] || d.sipe)}
+			k.lastAnswered = lastAnswered
 			c.inTurn(jobOf(d, it, func(refusal error) { c.command(k, refusal) }))
 		}
 	}
@@ -185,6 +187,9 @@ type call struct {
 	place int
 	body  [32]byte
 	slot  *reply
+
+	lastAnswered uint32         // dialog.lastAnswered when the command arrived
+	joined       []event.RoomID // the rooms that the command has entered
 }
 
 // reply sends the reply to the command when its turn has come, with the data that make returns for the state at that moment.
@@ -209,6 +214,7 @@ func (k *call) send(s *shard, data *xccos.Data, refusal *chat.Refusal) {
 		s.updateRoster(k.d)
 	}
 	s.reply(k.d, s.payload(xccos.AppendReply(s.scratch, s.nextEnv(), k.env, k.it, code, text, data)))
+	k.noteJoins(s.applied)
 }
 
 // fail refuses the command.
@@ -255,7 +261,8 @@ func (c *client) command(k *call, refusal error) {
 func (k *call) call() *commands.Call {
 	c := k.d.client
 	return &commands.Call{Origin: c.front.origin(k.d), Item: k.it, Place: k.place, Env: k.env.EnvID, Body: k.body,
-		After: func(at event.Offset, fn func()) { c.shard.after(at, func(*shard) { fn() }) },
+		LiveAfter: k.liveAfter,
+		After:     func(at event.Offset, fn func()) { c.shard.after(at, func(*shard) { fn() }) },
 		Reply: func(at event.Offset, make func(*chat.State) (*xccos.Data, *chat.Refusal)) {
 			k.reply(at, nil, func(s *shard) (*xccos.Data, *chat.Refusal) { return make(s.state) })
 		}}
@@ -329,13 +336,16 @@ func (c *client) join(k *call) {
 				}
 				c.front.ledger.settle(k.d, room, h, m, o.Offset, false)
 			}
-		}, func(s *shard) (*xccos.Data, *chat.Refusal) { return c.enter(s, k.d, cmd, no, seats, foreign) })
+		}, func(s *shard) (*xccos.Data, *chat.Refusal) { return c.enter(s, k, cmd, no, seats, foreign) })
 	})
 }
 
 // enter adds the dialog to the audiences of the joined rooms and creates the reply, both at the same position of the
 // log. That may be much later than the join, if earlier replies took long.
-func (c *client) enter(s *shard, d *dialog, cmd *chat.Join, no map[event.RoomID]bool, seats map[event.RoomID]*seat, foreign []xccos.ChanID) (*xccos.Data, *chat.Refusal) {
+func (c *client) enter(
+	s *shard, k *call, cmd *chat.Join, no map[event.RoomID]bool, seats map[event.RoomID]*seat, foreign []xccos.ChanID,
+) (*xccos.Data, *chat.Refusal) {
+	d := k.d
 	var in, failed []event.RoomID
 	for _, room := range cmd.Rooms {
 		switch stage := c.front.ledger.stageOf(seats[room]); {
@@ -345,6 +355,7 @@ func (c *client) enter(s *shard, d *dialog, cmd *chat.Join, no map[event.RoomID]
 			in = append(in, room)
 		case stage == inside && s.state.Joined(room, d.user, d.endpoint, c.front.cfg.Node):
 			s.subscribe(d, room)
+			k.joined = append(k.joined, room)
 			in = append(in, room)
 		default: // the user was removed between the commit and now
 			failed = append(failed, room)

@@ -173,6 +173,7 @@ func (s *shard) unsubscribe(d *dialog, room event.RoomID) {
 		return
 	}
 	delete(d.rooms, room)
+	delete(d.awaitsHistory, room)
 	d.dropCollected(room)
 	all := s.rooms[room]
 	last := all[len(all)-1]

@@ -35,6 +35,9 @@ type Page struct {
 
 	plan    *history.Plan // see PagesByTime
 	limited bool
+
+	// LiveAfter leaves out the posts after this offset, because the client has got them live. 0 leaves out none.
+	LiveAfter event.Offset
 }
 
 // PageOf reads a client's request for the last messages of a room, or for those from a message on, which is included.
@@ -147,7 +150,8 @@ func (p *Page) Add(room *xccos.ChanIB, st *chat.State, first, last uint64, messa
 func (p *Page) posts(st *chat.State, shown []history.Message) (posts []xccos.Post) {
 	for i := range shown {
 		m := &shown[i]
-		if m.Erased {
+		wasLive := p.LiveAfter != 0 && m.Offset > p.LiveAfter && m.Importer == "" // imports are not sent live
+		if m.Erased || wasLive {
 			continue
 		}
 		posts = append(posts, p.post(st, m))

@@ -111,6 +111,8 @@ type Call struct {
 	// Reply waits until everything up to an offset was sent to the clients. Then it answers the command with the
 	// result of make for the current state. It must be called once.
 	Reply func(at event.Offset, make func(*chat.State) (*xccos.Data, *chat.Refusal))
+	// LiveAfter returns blocks.Page.LiveAfter for the reply to cmd:bccontext. It is optional, and runs inside Reply.
+	LiveAfter func(event.RoomID) event.Offset
 }
 
 func (k *Call) user() event.Principal { return k.Origin.By }

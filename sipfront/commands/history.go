@@ -266,6 +266,9 @@ func (d *Desk) load(k *Call, at event.Offset, pages []blocks.Page, reads []gate.
 					return nil, refusal
 				}
 			}
+			if k.LiveAfter != nil && k.Item.ID == xccos.CmdBCContext {
+				pages[0].LiveAfter = k.LiveAfter(pages[0].Read.Room) // the first part shows the messages of all
+			}
 			var rooms []xccos.ChanIB
 			var next uint64
 			for i, budget := 0, blocks.Budget(); i < len(pages); i++ {

@@ -216,6 +216,13 @@ func (c *Conn) post(dest *Dest, pay *Payload, k kind) bool {
 	return c.pushLocked(entry{dest: dest, pay: pay, seq: dest.seq, at: age, kind: k})
 }
 
+// LastSeq returns the CSeq of the newest request that was queued for dest.
+func (c *Conn) LastSeq(dest *Dest) uint32 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return dest.seq
+}
+
 // Probe checks that the peer of dest still answers. It sends an OPTIONS inside the dialog (RFC 3261 section 11),
 // which changes nothing and must always be answered.
 func (c *Conn) Probe(dest *Dest) bool { return c.Ask(dest, optionsEnd) }

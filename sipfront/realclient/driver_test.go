@@ -444,11 +444,12 @@ func (c *Client) Do(lines ...string) {
 	}
 }
 
-// Join enters a room and returns when the client shows it.
+// Join enters a room and returns when the client shows it with its history.
 func (c *Client) Join(room string) {
 	c.t.Helper()
 	c.Send("join " + room)
 	c.Do("wait-joined " + room)
+	c.Do("list-rooms") // the client does not report the end of the history, but this answer follows it
 	c.Use(room)
 }
 

@@ -211,7 +211,6 @@ func (o *office) startReader(r *reader, at node, hall conversation) {
 		c := o.pool.signIn(t, r.user, at, "tcp", "-p", secret)
 		c.rooms()
 		c.Join(hall.name)
-		c.rooms() // the answer follows the room's history, which would repeat a post that came before it
 		r.screen = pidginScreen(c)
 		r.reconnect = func() {
 			c.Expect("^signed-off$")

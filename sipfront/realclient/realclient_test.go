@@ -206,14 +206,11 @@ func TestText(t *testing.T) {
 		c.Join("Lobby")
 	}
 	w := p.word()
-	alice.Send("say " + w + " ready")
-	erin.Do("wait-msg ^" + w + " ready$")
 	for i, s := range []string{`<b>not bold</b> & "quoted" 'single' ]]> é€𝄞`, `first\nsecond`, strings.Repeat("0123456789", 700)} {
 		before := erin.mark()
 		alice.Send("say "+w+" "+s, fmt.Sprintf("say %s end %d", w, i))
 		erin.Do(fmt.Sprintf("wait-msg ^%s end %d$", w, i))
 		got := heard(erin.fields(before, "msg"), "Lobby", w+" ")
-		got = slices.DeleteFunc(got, func(m [2]string) bool { return m[1] == w+" ready" }) // it is also in the history, which may arrive later
 		if want := w + " " + strings.ReplaceAll(s, `\n`, "\n"); len(got) != 2 || got[0][1] != want {
 			t.Errorf("alice typed %q, erin reads %q", want, got)
 		}
@@ -223,6 +220,27 @@ func TestText(t *testing.T) {
 	alice.Expect("^error\tmessage\tLobby\t")
 	alice.Quit()
 	erin.Quit()
+}
+
+// Each message appears once, whether it comes live or with the history.
+func TestJoinWhileOthersPost(t *testing.T) {
+	const room, count = "Operations", 20 // fewer than the history of a join has
+	p := sandbox(t)
+	alice, bob := p.signIn(t, "alice", p.nodes[0], "tcp"), p.signIn(t, "bob", p.nodes[1], "tcp")
+	alice.rooms()
+	bob.rooms()
+	alice.Join(room)
+	w := p.word()
+	for i := range count {
+		alice.Send(fmt.Sprintf("say %s %d", w, i), fmt.Sprintf("wait-msg ^%s %d$", w, i))
+	}
+	bob.Join(room)
+	bob.Do(fmt.Sprintf("wait-msg ^%s %d$", w, count-1))
+	for i := range count {
+		bob.Do(fmt.Sprintf("count-msg 1 ^%s %d$", w, i))
+	}
+	alice.Quit()
+	bob.Quit()
 }
 
 // A client that has lost its connection reconnects by itself, enters its open rooms again, and reads what it has missed.

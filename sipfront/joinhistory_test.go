@@ -1,0 +1,53 @@
+package sipfront_test
+
+import (
+	"slices"
+	"testing"
+
+	"parley/sipfront/siptest"
+)
+
+// unanswering makes a client's requests look as if they had crossed the server's INFOs on the way.
+func unanswering(o *siptest.Options) { o.Silent = true }
+
+func expectHistory(t *testing.T, c *siptest.Client, want ...string) {
+	t.Helper()
+	if got := textsOfPosts(c.History(lobby, 25)); !slices.Equal(got, want) {
+		t.Errorf("%s gets the history %q, want %q", c.User(), got, want)
+	}
+	check(t, c)
+}
+
+func TestHistoryOfAJoinRepeatsNothingForPidgin(t *testing.T) {
+	s := serve(t, nil)
+	author := s.client("alice")
+	pidgin := s.client("bob", openClient, unanswering)
+	asksLater := s.client("carol", openClient)
+	comparesIDs := s.client("dave", unanswering)
+	readers := []*siptest.Client{pidgin, asksLater, comparesIDs}
+
+	author.Join(lobby)
+	author.Post(lobby, "before")
+	for _, c := range readers {
+		c.Join(lobby)
+	}
+	author.Post(lobby, "between")
+	for _, c := range readers {
+		c.Expect(lobby, "between")
+	}
+	expectHistory(t, pidgin, "before")
+	for _, c := range readers {
+		expectHistory(t, c, "before", "between")
+	}
+}
+
+func TestPidginGetsTheWholeHistoryAfterLeaving(t *testing.T) {
+	s := serve(t, nil)
+	author := s.client("alice")
+	pidgin := s.client("bob", openClient, unanswering)
+	author.Join(lobby)
+	pidgin.Join(lobby)
+	pidgin.Part(lobby)
+	author.Post(lobby, "missed")
+	expectHistory(t, pidgin, "missed")
+}
