@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"parley/app/internal/importer/dirimport"
-	"parley/internal/adminapi"
 	"parley/internal/admission"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -131,31 +130,6 @@ func (c passwordChange) outdatedCredentials(
 		}
 	}
 	return slices.Concat(tokenIDs, devices, signIns)
-}
-
-// checkBotTokens names the accounts of a directory that have got a token for a bot while the previous password may
-// still have worked. Such tokens stay: owners replace theirs just then, and nobody would notice that a webhook stops.
-func checkBotTokens(state *chat.State, source *chat.Source) error {
-	var accounts []event.Principal
-	for token := range state.BotTokens() {
-		user, _ := state.User(token.User)
-		origin := &user.Info.Origin
-		if token.Scheme != "bind" || origin.Directory != source.Name || user.PasswordNoticed == 0 {
-			continue
-		}
-		hasGracePeriod := origin.SID != "" || len(source.Info.URLs()) > 1
-		if hasGracePeriod && token.Since < latestMomentOf(origin.PasswordChanged.UTC())+gracePeriod {
-			accounts = append(accounts, user.URI)
-		}
-	}
-	if len(accounts) == 0 {
-		return nil
-	}
-	slices.Sort(accounts)
-	accounts = slices.Compact(accounts)
-	return fmt.Errorf("directory %s may have accepted the previous password for bot tokens of %s, which were made "+
-		"within an hour of a password change: revoke these tokens, and make new ones after that hour",
-		source.Name, adminapi.Examples(accounts, len(accounts)))
 }
 
 // latestMomentOf returns the end of the second if a directory has only whole seconds, as OpenLDAP does.

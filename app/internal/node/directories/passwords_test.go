@@ -222,6 +222,64 @@ func TestHealthNamesBotTokensFromTheGracePeriod(t *testing.T) {
 	}
 }
 
+// issueScriptToken lets ann issue an admin API token under another name, and returns its id.
+func (f *firm) issueScriptToken(t *testing.T) string {
+	t.Helper()
+	id := uuid.NewString()
+	hash := sha256.Sum256([]byte(id))
+	f.pool.Must(t, chat.Origin{By: user("ann"), Node: "n1"}.AsPool(), &chat.IssueToken{
+		Token: event.TokenID(id), Admin: "admin:script", SHA256: hash[:], Roles: f.pool.State().AdminRoles(user("ann")),
+	})
+	return id
+}
+
+func TestHealthNamesTokensForOthersAfterAPasswordChange(t *testing.T) {
+	for _, hasGracePeriod := range []bool{false, true} {
+		f := firmWithNewPassword(t)
+		if hasGracePeriod {
+			both := f.server.URL + " " + f.another("replica", base).server.URL
+			f.set(func(i *event.DirectoryInfo) { i.URL = both }, ldaptest.Password)
+		}
+		expectNamed := func(when, id string, want bool) {
+			t.Helper()
+			err := f.Problem()
+			if isNamed := err != nil && strings.Contains(err.Error(), id+", issued by ann@"); isNamed != want {
+				t.Errorf("grace period %t, %s: want a warning: %t, got %v", hasGracePeriod, when, want, err)
+			}
+		}
+		beforeSync := f.issueScriptToken(t)
+		f.sync()
+		expectNamed("before the sync", beforeSync, true)
+		f.must(&chat.RevokeToken{Token: event.TokenID(beforeSync)})
+		expectNamed("revoked", beforeSync, false)
+		f.pool.Advance(time.Hour)
+		expectNamed("61 minutes later", f.issueScriptToken(t), hasGracePeriod)
+		f.pool.Advance(5 * time.Minute)
+		expectNamed("66 minutes later", f.issueScriptToken(t), false)
+	}
+}
+
+func TestPasswordChangeSparesOlderTokensForOthers(t *testing.T) {
+	f := newFirm(t)
+	f.sync()
+	administrator, err := roles.Of("administrator")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.must(&chat.ChangeAdmin{Admin: user("ann"), Roles: administrator})
+	id := f.issueScriptToken(t)
+	f.pool.Advance(time.Since(f.pool.Now().UTC()))
+	changed := time.Now().UTC().Add(-time.Minute).Format("20060102150405Z")
+	f.change(func(c *content) { c.Entry("ann").Set("krbLastPwdChange", changed) })
+	f.sync()
+	if _, stays := f.pool.State().AdminToken(event.TokenID(id)); !stays {
+		t.Error("the token was revoked")
+	}
+	if err := f.Problem(); err != nil && strings.Contains(err.Error(), id) {
+		t.Error(err)
+	}
+}
+
 func TestSyncSaysIfPasswordChangesAreHidden(t *testing.T) {
 	f := newFirm(t)
 	if !f.sync().NoPasswordTimes {

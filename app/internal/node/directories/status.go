@@ -15,6 +15,7 @@ import (
 
 	"parley/app/internal/importer/dirsync"
 	"parley/internal/adminapi"
+	"parley/log/event"
 	"parley/projections/chat"
 )
 
@@ -225,6 +226,7 @@ func (r *Runner) Problem() error {
 			all = append(all, fmt.Errorf("directory %s creates and enables no account: %s", x.Name, last.FilterDoubt))
 		}
 		all = append(all, checkBotTokens(r.Pool.State(), &x))
+		all = append(all, checkTokensForOthers(r.Pool.State(), &x, event.Time(time.Now().UnixNano())))
 	}
 	return errors.Join(all...)
 }
