@@ -174,6 +174,8 @@ func TestExportInEarlierFormWarnsOfImportedDirectMessages(t *testing.T) {
 	f.imported("Direct: alice, bob", []string{"alice", "bob"}, "bob")
 	f.expectReadWarns(true, export, warning)
 	f.expectReadWarns(false, export+"&version=4", warning)
+	f.expectReadWarns(false, export+"&room=private", warning)
+	f.expectReadWarns(true, export+"&room=private&room=Direct:+alice,+bob", warning)
 }
 
 func TestExportInEarlierFormWarnsOfDirectMessagesOfEarlierImports(t *testing.T) {

@@ -30,10 +30,14 @@ const (
 		"those messages. To include them, add --with-rooms, or with_rooms in the API"
 )
 
+func (q ByPerson) includesRoom(id event.RoomID) bool {
+	return len(q.Rooms) == 0 || slices.Contains(q.Rooms, id)
+}
+
 // findImports reports whether a selected room has imported messages, and whether one of these is no conversation.
 func (q ByPerson) findImports(s *chat.State) (hasImports, hasImportedRoom bool) {
 	for room := range s.Rooms() {
-		if room.LastImported != 0 && (len(q.Rooms) == 0 || slices.Contains(q.Rooms, room.ID)) {
+		if room.LastImported != 0 && q.includesRoom(room.ID) {
 			hasImports = true
 			hasImportedRoom = hasImportedRoom || !s.Holds().IsConversation(room.ID)
 		}
@@ -41,12 +45,12 @@ func (q ByPerson) findImports(s *chat.State) (hasImports, hasImportedRoom bool) 
 	return hasImports, hasImportedRoom
 }
 
-// hasImportedConversation reports whether one of the people is party to a direct conversation from Slack.
-func (a *Server) hasImportedConversation(ctx context.Context, s *chat.State, people event.Tenures) (bool, error) {
-	conversations, err := a.Recipients().Conversations(ctx, s, people)
+// hasImportedConversation reports whether one of the people is party to a selected direct conversation from Slack.
+func (a *Server) hasImportedConversation(ctx context.Context, s *chat.State, q ByPerson) (bool, error) {
+	conversations, err := a.Recipients().Conversations(ctx, s, q.People)
 	return slices.ContainsFunc(conversations, func(id event.RoomID) bool {
 		room, _ := s.Room(id)
-		return room.Info.Direct == 0
+		return room.Info.Direct == 0 && q.includesRoom(id)
 	}), err
 }
 
@@ -63,7 +67,7 @@ func (a *Server) ImportedMessageWarnings(ctx context.Context, s *chat.State, q B
 		warnings = append(warnings, warnOfFormerMembers)
 	}
 	if q.InEarlierForm {
-		found, err := a.hasImportedConversation(ctx, s, q.People)
+		found, err := a.hasImportedConversation(ctx, s, q)
 		warnings = append(warnings, warnIf(warnOfEarlierForm, found, err)...)
 	}
 	found, err := a.Received.HasUnrecordedParties(ctx, a.Recipients(), s, q.Rooms)

@@ -8,6 +8,7 @@ import (
 	"parley/internal/adminapi"
 	"parley/internal/dump"
 	"parley/internal/objects"
+	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/internal/core"
 	"parley/webfront/internal/custodians"
@@ -75,6 +76,9 @@ func (a *API) resolveCasePeople(ctx context.Context, q *adminapi.CaseQuery) erro
 			selection.People = append(selection.People, state.People().Find(who)...)
 		}
 	}
+	if selection.Rooms, err = a.caseRooms(ctx, state, q.Rooms); err != nil {
+		return err
+	}
 	q.Notes = append(q.Notes, a.ImportWarnings(ctx, state, selection)...)
 	owners := slices.DeleteFunc(custodians.LeftOutOf(state, q.People), func(owner custodians.EarlierOwner) bool {
 		return owner.Until != 0 && owner.Until < q.Since
@@ -86,6 +90,22 @@ func (a *API) resolveCasePeople(ctx context.Context, q *adminapi.CaseQuery) erro
 	q.Notes = append(q.Notes, custodians.Notes(owners)...)
 	q.Notes = append(q.Notes, custodians.MisdatedNotesOf(state, q.People)...)
 	return nil
+}
+
+// caseRooms returns the rooms that have or had one of some names.
+func (a *API) caseRooms(ctx context.Context, state *chat.State, typed []string) (rooms []event.RoomID, err error) {
+	if len(typed) == 0 {
+		return nil, nil
+	}
+	names, err := a.Index.Names(ctx, a.Log, state.Offset(), typed...)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range typed {
+		found, _ := names.Rooms(name) // the prover refuses an unknown or ambiguous name
+		rooms = append(rooms, found...)
+	}
+	return rooms, nil
 }
 
 // addCaseGroup adds the members of the group that a name means to the people of a query.
