@@ -2,8 +2,8 @@ package sipfront
 
 import "parley/log/event"
 
-// joinPoint says when pidgin-sipe has entered a room. It asks for the history as soon as it reads the reply to a join,
-// and ignores message ids. So it would show a post twice that it gets live before the history.
+// joinPoint says when pidgin-sipe has entered a room. That client asks for the history as soon as it reads the reply to
+// a join, and ignores message ids. So it would show a post twice that it gets live before the history.
 type joinPoint struct {
 	offset   event.Offset // later posts are sent live
 	replySeq uint32       // CSeq of the INFO with the reply to the join

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"testing"
 
+	"parley/projections/chat"
 	"parley/sipfront/siptest"
+	"parley/sipfront/xccos"
 )
 
 // unanswering makes a client's requests look as if they had crossed the server's INFOs on the way.
@@ -50,4 +52,27 @@ func TestPidginGetsTheWholeHistoryAfterLeaving(t *testing.T) {
 	pidgin.Part(lobby)
 	author.Post(lobby, "missed")
 	expectHistory(t, pidgin, "missed")
+}
+
+// The client answers the reply to its join and nothing later, as pidgin-sipe does.
+func TestHistoryOfAJoinKeepsImportedMessages(t *testing.T) {
+	s := serve(t, nil)
+	s.bobJoins(lobby)
+	w := s.wire()
+	to := w.open(sipe)
+	w.send("%s", inDialog(to, "INFO", 2, joinBody(1, lobby)))
+	w.info()
+
+	s.say(lobby, "live")
+	imported := chat.ImportedMessage{ID: 2, Author: aliceURI, PostedAt: 1, Text: "imported"}
+	s.must(&chat.ImportMessages{Room: s.id(lobby), Source: "test", Messages: []chat.ImportedMessage{imported}})
+	query := `<chanib uri="` + lobby + `"/><bcq><last cnt="25"/></bcq>`
+	w.send("%s", inDialog(to, "INFO", 3, command(2, xccos.CmdBCContext, query)))
+	var reply xccos.Item
+	for reply.Kind != xccos.Rpl {
+		reply = w.info().Items[0]
+	}
+	if got := textsOfPosts(reply.Data.Chans[0].Posts); !slices.Equal(got, []string{"imported"}) {
+		t.Errorf("the history is %q", got)
+	}
 }

@@ -340,7 +340,7 @@ func (p *pool) commit(at event.Time, drafts []event.Draft) []event.Envelope {
 				p.messages[e.Room] = append(p.messages[e.Room], history.Of(&e))
 			}
 		case *event.MessageImported:
-			p.messages[e.Room] = append(p.messages[e.Room], history.Message{ID: ev.MessageID, Offset: e.Offset, At: ev.PostedAt, By: ev.Author, Text: ev.Text})
+			p.messages[e.Room] = append(p.messages[e.Room], history.Of(&e))
 		case *event.MessagesRemoved:
 			p.remove(e.Room, ev)
 		}

@@ -135,10 +135,8 @@ func talk(t *testing.T, transport string) {
 	bob.Expect("^parted\tLobby$")
 	alice.Do("wait-user-gone ^sip:bob@contoso.test$")
 	// Until the reply to the part has arrived, the plugin treats a join as a request to show the open room and sends
-	// nothing. The client does not report the reply, but the user's own post to another room arrives after it.
-	bob.Use("Operations")
-	bob.Send("say " + w + " parted")
-	bob.Do("wait-msg-from bob ^" + w + " parted$")
+	// nothing. The client does not report the reply, but the list of rooms arrives after it.
+	bob.rooms()
 	alice.Send("say " + w + " meanwhile")
 	alice.Do("wait-msg ^" + w + " meanwhile$")
 	live = heard(alice.fields(0, "msg"), "Lobby", w+" ")
@@ -224,7 +222,7 @@ func TestText(t *testing.T) {
 
 // Each message appears once, whether it comes live or with the history.
 func TestJoinWhileOthersPost(t *testing.T) {
-	const room, count = "Operations", 20 // fewer than the history of a join has
+	const room, count = "Operations", 20 // Pidgin asks for the last 25
 	p := sandbox(t)
 	alice, bob := p.signIn(t, "alice", p.nodes[0], "tcp"), p.signIn(t, "bob", p.nodes[1], "tcp")
 	alice.rooms()
@@ -267,6 +265,7 @@ func TestReconnect(t *testing.T) {
 	alice.Do("wait-user ^sip:bob@contoso.test$")
 	alice.Send("say " + w + " welcome back")
 	bob.Do("wait-msg ^" + w + " welcome back$")
+	bob.Use("Lobby")
 	bob.Send("say " + w + " thank you")
 	alice.Do("wait-msg-from bob ^" + w + " thank you$")
 	bob.Do("wait-msg-from bob ^" + w + " thank you$")

@@ -12,7 +12,8 @@ import (
 // pidgin-sipe shows the right participants after notices with several users and rooms.
 func TestMergedPresence(t *testing.T) {
 	p := sandbox(t)
-	rooms := []string{"Quay East", "Quay West"}
+	prefix := p.word() + "Quay"
+	rooms := []string{prefix + " East", prefix + " West"}
 	alice := p.signIn(t, "alice", p.nodes[0], "tcp")
 	for _, room := range rooms {
 		p.admin(t, "room", "new", room, "--category", "General", "--privacy", "open")
@@ -22,7 +23,7 @@ func TestMergedPresence(t *testing.T) {
 	var uris []string
 	for len(uris) < len(rooms) && bob.Err() == nil { // until the search has them
 		uris = nil
-		for _, room := range bob.List("Quay") {
+		for _, room := range bob.List(prefix) {
 			uris = append(uris, room.URI)
 		}
 	}
