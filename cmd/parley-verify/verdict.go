@@ -252,7 +252,11 @@ func custodianNotes(r *proof.Report) (out notes) {
 	}
 	const signed = "only the pool's signature says "
 	out.count(r.Said.Received, "%d messages are by others, in the direct conversations of these people")
-	if r.Case.WithConversations && len(r.Case.Conversations) == 0 && r.Selection == nil {
+	mayBeInEarlierForm := !r.Case.WithRooms && len(r.Case.ImportedConversations) == 0
+	if mayBeInEarlierForm && r.Said.UnlistedImports > 0 {
+		out.count(r.Said.UnlistedImports, "%d secret rooms of these people have imported messages; if those are "+
+			"direct messages from Slack, the case lacks what others wrote there")
+	} else if r.Case.WithConversations && len(r.Case.Conversations) == 0 && r.Selection == nil {
 		out = append(out, "nobody wrote in a direct conversation of these people, in these rooms and this time")
 	}
 	out.count(r.Said.UnknownConversations, signed+"that these people were not in %d other imported direct "+

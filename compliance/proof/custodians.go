@@ -108,6 +108,8 @@ type conversationCheck struct {
 	about   *Case
 	rooms   map[event.RoomID]membership
 	unknown map[event.RoomID]bool // conversations that are left out, and of which the log does not name every member
+
+	unlistedImports map[event.RoomID]bool // see Said.UnlistedImports
 }
 
 // membership says whether a room is a direct conversation of the people of a case.
@@ -117,6 +119,7 @@ const (
 	notMember   membership = iota // also: the room is no direct conversation
 	maybeMember                   // an import has created it without the members who have no account
 	member
+	secretRoom // one of the people is in it, and the case does not say that it has imported direct messages
 )
 
 // newConversationCheck returns nil, which checks nothing, unless a proof is of a complete case with conversations.
@@ -124,7 +127,7 @@ func newConversationCheck(p *Proof) *conversationCheck {
 	if p.Case == nil || !p.Case.WithConversations || p.IsSelection() {
 		return nil
 	}
-	return &conversationCheck{p.Case, map[event.RoomID]membership{}, map[event.RoomID]bool{}}
+	return &conversationCheck{p.Case, map[event.RoomID]membership{}, map[event.RoomID]bool{}, map[event.RoomID]bool{}}
 }
 
 func (c *conversationCheck) isCustodian(address event.Principal, at event.Time) bool {
@@ -148,6 +151,8 @@ func (c *conversationCheck) follow(e *event.Head) {
 		c.rooms[e.Room] = member
 	case uint64(len(created.Access)) < created.Info.Direct:
 		c.rooms[e.Room] = maybeMember
+	case hasCustodian && mayBeImportedConversation(created):
+		c.rooms[e.Room] = secretRoom
 	default:
 		c.rooms[e.Room] = notMember
 	}
@@ -185,10 +190,12 @@ func (c *conversationCheck) check(e *event.Head) error {
 			"is in a direct conversation of the selected people", FileContext, e.Room, e.Offset)
 	case status == member && !listed:
 		return fmt.Errorf("lacks room %s, a direct conversation of the selected people with event %d", e.Room, e.Offset)
-	case status == notMember && listed:
+	case (status == notMember || status == secretRoom) && listed:
 		return fmt.Errorf("lists room %s, which is no direct conversation of the selected people", e.Room)
 	case status == maybeMember && !listed:
 		c.unknown[e.Room] = true
+	case status == secretRoom && e.Kind() == event.KindMessageImported:
+		c.unlistedImports[e.Room] = true
 	}
 	return nil
 }

@@ -56,6 +56,9 @@ type Said struct {
 	// UnknownConversations counts the imported direct conversations that a case with conversations leaves out, and of
 	// which the log does not name every member. Only the pool's signature says that its people were not in them.
 	UnknownConversations int
+	// UnlistedImports counts the secret rooms of the people of such a case that have imported messages, and that it
+	// does not list as conversations. Direct messages from Slack look like that in a case in the form of 0.4.
+	UnlistedImports int
 }
 
 // Selected describes which events a feed archives from an event on. Only is a text for people; "" means all events.
@@ -154,6 +157,7 @@ func (v *verifier) said() (err error) {
 	}
 	if c.conversations != nil {
 		r.Said.UnknownConversations = len(c.conversations.unknown)
+		r.Said.UnlistedImports = len(c.conversations.unlistedImports)
 	}
 	if err := v.links(c.shared); err != nil {
 		return err
