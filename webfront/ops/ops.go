@@ -155,4 +155,11 @@ func runAll(ctx context.Context, checks []Check, excluded map[string]bool) []err
 	return errs
 }
 
-func flat(err error) string { return strings.Join(strings.Fields(err.Error()), " ") }
+// flat returns the text of an error in one line.
+func flat(err error) string {
+	text := err.Error()
+	if _, isJoined := err.(interface{ Unwrap() []error }); isJoined {
+		text = strings.ReplaceAll(text, "\n", "; ")
+	}
+	return strings.Join(strings.Fields(text), " ")
+}

@@ -71,9 +71,14 @@ func helpText(cmd *cobra.Command) string {
 func ownOptions(cmd *cobra.Command) *pflag.FlagSet {
 	own := pflag.NewFlagSet(cmd.Name(), pflag.ContinueOnError)
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		if f.Name != "help" && !config.IsKeyFlag(f) {
-			own.AddFlag(f)
+		if f.Name == "help" || config.IsKeyFlag(f) {
+			return
 		}
+		shown := *f
+		if shown.DefValue == "0s" { // pflag hides this default only for its own type of duration
+			shown.DefValue = ""
+		}
+		own.AddFlag(&shown)
 	})
 	return own
 }
