@@ -1166,6 +1166,11 @@ components:
         state:
           description: ok, failing, stopped (it waits for a confirmation), or waiting (no run is known)
           type: string
+        suspect_tokens:
+          description: admin tokens in doubt at the last sync
+          items:
+            type: string
+          type: array
         unavailable_servers:
           description: at the last sync, each with the cause
           items:

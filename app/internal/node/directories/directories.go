@@ -148,6 +148,7 @@ const tries = 4
 // run makes a sync, and remembers how it has ended.
 func (r *Runner) run(ctx context.Context, name string, by chat.Origin, how adminapi.SyncDirectory, whatIf bool,
 	progress func(string, int)) (out adminapi.DirectoryRun, err error) {
+	suspects := suspectTokens(r.Pool.State(), name, nil) // before the sync records newer password changes
 	var p *planned
 	for try := 1; ; try++ {
 		if p, err = r.plan(ctx, name, by, how, whatIf, progress); err == nil && !whatIf {
@@ -175,7 +176,7 @@ func (r *Runner) run(ctx context.Context, name string, by chat.Origin, how admin
 		out.Failure = p.Failure
 	}
 	if !whatIf && ctx.Err() == nil {
-		r.note(name, p, err)
+		r.note(name, p, suspects, err)
 	}
 	return out, err
 }
@@ -194,8 +195,8 @@ func (p *planned) failureError() error {
 	if p.refused != nil {
 		advice := "Correct this in the directory, then sync again"
 		if p.WaitingLeavers > 0 {
-			advice += fmt.Sprintf(". Until you confirm that sync, %d of the leavers will stay enabled",
-				p.WaitingLeavers)
+			advice += fmt.Sprintf(". That sync will ask for a confirmation. Until then, %d of the leavers "+
+				"will stay enabled, unless you run `parley user disable`", p.WaitingLeavers)
 		}
 		return chat.Refuse(chat.AsRefusal(p.refused).Code, "the sync has failed, and only signs out users with "+
 			"changed passwords and disables leavers: %s. %s", p.Failure, advice)

@@ -109,8 +109,7 @@ func TestSyncEndsWhatAnOldTicketMayHaveBegun(t *testing.T) {
 	}
 }
 
-// firmWithNewPassword returns a firm whose administrator ann has changed her password since the last sync.
-func firmWithNewPassword(t *testing.T) *firm {
+func firmWithAdministrator(t *testing.T) *firm {
 	f := newFirm(t)
 	f.sync()
 	administrator, err := roles.Of("administrator")
@@ -118,9 +117,19 @@ func firmWithNewPassword(t *testing.T) *firm {
 		t.Fatal(err)
 	}
 	f.must(&chat.ChangeAdmin{Admin: user("ann"), Roles: administrator})
-	f.pool.Advance(time.Since(f.pool.Now().UTC()))
-	changed := time.Now().UTC().Add(-time.Minute).Format("20060102150405Z")
-	f.change(func(c *content) { c.Entry("ann").Set("krbLastPwdChange", changed) })
+	return f
+}
+
+// changePassword changes ann's password in the directory, and sets the pool's clock to a minute later.
+func (f *firm) changePassword(at time.Time) {
+	f.pool.Advance(at.Add(time.Minute).Sub(f.pool.Now().UTC()))
+	f.change(func(c *content) { c.Entry("ann").Set("krbLastPwdChange", at.UTC().Format("20060102150405Z")) })
+}
+
+// firmWithNewPassword returns a firm whose administrator ann has changed her password since the last sync.
+func firmWithNewPassword(t *testing.T) *firm {
+	f := firmWithAdministrator(t)
+	f.changePassword(time.Now().Add(-time.Minute))
 	return f
 }
 
@@ -222,12 +231,12 @@ func TestHealthNamesBotTokensFromTheGracePeriod(t *testing.T) {
 	}
 }
 
-// issueScriptToken lets ann issue an admin API token under another name, and returns its id.
-func (f *firm) issueScriptToken(t *testing.T) string {
+// issueScriptToken lets an administrator issue a token for admin:script, and returns its id.
+func (f *firm) issueScriptToken(t *testing.T, by event.Principal) string {
 	t.Helper()
 	id := uuid.NewString()
 	hash := sha256.Sum256([]byte(id))
-	f.pool.Must(t, chat.Origin{By: user("ann"), Node: "n1"}.AsPool(), &chat.IssueToken{
+	f.pool.Must(t, chat.Origin{By: by, Node: "n1"}.AsPool(), &chat.IssueToken{
 		Token: event.TokenID(id), Admin: "admin:script", SHA256: hash[:], Roles: f.pool.State().AdminRoles(user("ann")),
 	})
 	return id
@@ -247,30 +256,45 @@ func TestHealthNamesTokensForOthersAfterAPasswordChange(t *testing.T) {
 				t.Errorf("grace period %t, %s: want a warning: %t, got %v", hasGracePeriod, when, want, err)
 			}
 		}
-		beforeSync := f.issueScriptToken(t)
+		beforeSync := f.issueScriptToken(t, user("ann"))
 		f.sync()
 		expectNamed("before the sync", beforeSync, true)
 		f.must(&chat.RevokeToken{Token: event.TokenID(beforeSync)})
 		expectNamed("revoked", beforeSync, false)
 		f.pool.Advance(time.Hour)
-		expectNamed("61 minutes later", f.issueScriptToken(t), hasGracePeriod)
+		expectNamed("61 minutes later", f.issueScriptToken(t, user("ann")), hasGracePeriod)
 		f.pool.Advance(5 * time.Minute)
-		expectNamed("66 minutes later", f.issueScriptToken(t), false)
+		expectNamed("66 minutes later", f.issueScriptToken(t, user("ann")), false)
+	}
+}
+
+func TestSuspectTokensAreNamedUntilEachIsRevoked(t *testing.T) {
+	f := firmWithAdministrator(t)
+	f.changePassword(time.Now().Add(-time.Hour))
+	first := f.issueScriptToken(t, user("ann"))
+	issuedWithFirst := f.issueScriptToken(t, "admin:script")
+	f.sync()
+	changedAgain := time.Now().Add(-time.Minute).Truncate(time.Second)
+	f.changePassword(changedAgain)
+	f.sync()
+	if ann, _ := f.pool.State().User(user("ann")); !ann.Info.Origin.PasswordChanged.UTC().Equal(changedAgain) {
+		t.Fatalf("the second change is not recorded: %+v", ann.Info.Origin)
+	}
+	for _, id := range []string{first, issuedWithFirst} {
+		if err := f.Problem(); err == nil || !strings.Contains(err.Error(), id) {
+			t.Errorf("token %s is not named: %v", id, err)
+		}
+		f.must(&chat.RevokeToken{Token: event.TokenID(id)})
+	}
+	if err := f.Problem(); err != nil {
+		t.Error(err)
 	}
 }
 
 func TestPasswordChangeSparesOlderTokensForOthers(t *testing.T) {
-	f := newFirm(t)
-	f.sync()
-	administrator, err := roles.Of("administrator")
-	if err != nil {
-		t.Fatal(err)
-	}
-	f.must(&chat.ChangeAdmin{Admin: user("ann"), Roles: administrator})
-	id := f.issueScriptToken(t)
-	f.pool.Advance(time.Since(f.pool.Now().UTC()))
-	changed := time.Now().UTC().Add(-time.Minute).Format("20060102150405Z")
-	f.change(func(c *content) { c.Entry("ann").Set("krbLastPwdChange", changed) })
+	f := firmWithAdministrator(t)
+	id := f.issueScriptToken(t, user("ann"))
+	f.changePassword(time.Now().Add(-time.Minute))
 	f.sync()
 	if _, stays := f.pool.State().AdminToken(event.TokenID(id)); !stays {
 		t.Error("the token was revoked")

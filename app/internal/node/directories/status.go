@@ -19,12 +19,14 @@ import (
 	"parley/projections/chat"
 )
 
-// note remembers and logs the end of a sync. p is nil if it has not got as far as a plan.
-func (r *Runner) note(name string, p *planned, err error) {
+// note remembers and logs the end of a sync. p is nil if it has not got as far as a plan. suspects are the
+// suspectTokens at its start.
+func (r *Runner) note(name string, p *planned, suspects []event.TokenID, err error) {
 	before := r.Runs()[name]
 	now := before
 	now.LastRun, now.LastError, now.Confirm = time.Now().UTC(), "", ""
 	now.UnavailableServers = nil
+	now.SuspectTokens = suspectTokens(r.Pool.State(), name, slices.Concat(before.SuspectTokens, suspects))
 	var out adminapi.DirectoryRun
 	if p != nil {
 		out = p.Report
@@ -226,7 +228,7 @@ func (r *Runner) Problem() error {
 			all = append(all, fmt.Errorf("directory %s creates and enables no account: %s", x.Name, last.FilterDoubt))
 		}
 		all = append(all, checkBotTokens(r.Pool.State(), &x))
-		all = append(all, checkTokensForOthers(r.Pool.State(), &x, event.Time(time.Now().UnixNano())))
+		all = append(all, checkAdminTokens(r.Pool.State(), x.Name, last.SuspectTokens))
 	}
 	return errors.Join(all...)
 }

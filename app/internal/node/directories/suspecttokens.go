@@ -1,13 +1,17 @@
 package directories
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/registry"
 )
 
 // checkBotTokens names the accounts of a directory that have got a token for a bot while the previous password may
@@ -33,36 +37,64 @@ func checkBotTokens(state *chat.State, source *chat.Source) error {
 		source.Name, adminapi.Examples(accounts, len(accounts)))
 }
 
-// checkTokensForOthers names the admin API tokens that an account of a directory has issued under another name, after
-// its password had changed but while the previous one, or a sign-in with it, may still have worked. Such tokens stay
-// too, because a script may depend on them.
-func checkTokensForOthers(state *chat.State, source *chat.Source, now event.Time) error {
-	var suspects []string
-	for token := range state.AdminTokens() {
-		issuer, _ := state.Author(token.By, token.Issued)
-		user, _ := state.User(issuer)
-		hasExpired := token.Expires != 0 && token.Expires <= now
-		if hasExpired || token.Admin == issuer || user.Info.Origin.Directory != source.Name {
-			continue
-		}
-		if user.PasswordNoticed == 0 || token.Issued < user.Info.Origin.PasswordChanged {
-			continue
-		}
-		earliestSignIn := token.Issued - event.Time(chat.FreshSignIn)
-		if token.Revision < user.PasswordNoticed || isBeforeEndOfGracePeriod(earliestSignIn, &user, source) {
-			suspects = append(suspects, fmt.Sprintf("%s, issued by %s", token.ID, issuer.Address()))
-		}
-	}
-	if len(suspects) == 0 {
+// suspectTokens returns the valid admin API tokens that a thief of a previous password of a directory may have issued,
+// directly or with another such token, oldest first. They stay too, because a script may depend on them. known is the
+// result of an earlier call: the state has only each user's latest password change.
+func suspectTokens(state *chat.State, directory string, known []event.TokenID) (suspects []event.TokenID) {
+	source, ok := state.Source(directory)
+	if !ok {
 		return nil
 	}
-	slices.Sort(suspects)
-	return fmt.Errorf("directory %s: admin tokens were issued just after a password change, perhaps by somebody who "+
-		"knew the previous password (%s): review `parley admin activity`, and revoke each with "+
-		"`parley admin token rm ID`", source.Name, strings.Join(suspects, "; "))
+	now := event.Time(time.Now().UnixNano())
+	suspectUntil := map[event.Principal]event.Time{} // until when each holder has a suspect token
+	byAge := func(a, b registry.Token) int { return cmp.Compare(a.Revision, b.Revision) }
+	for _, token := range slices.SortedFunc(state.AdminTokens(), byAge) {
+		issuer, _ := state.Author(token.By, token.Issued)
+		user, _ := state.User(issuer)
+		isSuspect := token.Issued < suspectUntil[issuer] || slices.Contains(known, token.ID) ||
+			followsPasswordChange(&token, &user, &source)
+		if !isSuspect {
+			continue
+		}
+		expires := cmp.Or(token.Expires, math.MaxInt64)
+		if now < expires {
+			suspects = append(suspects, token.ID)
+		}
+		suspectUntil[token.Admin] = max(suspectUntil[token.Admin], expires)
+	}
+	return suspects
 }
 
-// isBeforeEndOfGracePeriod is about a user's last password change. It is false if the directory has no grace period.
+// followsPasswordChange reports whether a user has issued a token for somebody else after a password change, but while
+// the previous password, or a sign-in with it, may still have worked.
+func followsPasswordChange(token *registry.Token, issuer *chat.User, source *chat.Source) bool {
+	origin := &issuer.Info.Origin
+	if token.Admin == issuer.URI || origin.Directory != source.Name {
+		return false
+	}
+	if issuer.PasswordNoticed == 0 || token.Issued < origin.PasswordChanged {
+		return false
+	}
+	earliestSignIn := token.Issued - event.Time(chat.FreshSignIn)
+	return token.Revision < issuer.PasswordNoticed || isBeforeEndOfGracePeriod(earliestSignIn, issuer, source)
+}
+
+// checkAdminTokens names the suspectTokens.
+func checkAdminTokens(state *chat.State, directory string, known []event.TokenID) error {
+	var named []string
+	for _, id := range suspectTokens(state, directory, known) {
+		token, _ := state.AdminToken(id)
+		named = append(named, fmt.Sprintf("%s, issued by %s", id, token.By.Address()))
+	}
+	if len(named) == 0 {
+		return nil
+	}
+	return fmt.Errorf("directory %s: somebody who knew an administrator's previous password may have issued admin "+
+		"tokens (%s): revoke all of them with `parley admin token rm ID`, and review `parley admin activity`",
+		directory, strings.Join(named, "; "))
+}
+
+// isBeforeEndOfGracePeriod reports whether a user's last password change has a grace period that ends after a time.
 func isBeforeEndOfGracePeriod(at event.Time, user *chat.User, source *chat.Source) bool {
 	origin := &user.Info.Origin
 	hasGracePeriod := origin.SID != "" || len(source.Info.URLs()) > 1
