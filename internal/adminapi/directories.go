@@ -111,7 +111,7 @@ type LastRuns struct {
 	FilteredEnabled    string   `json:"filtered_enabled,omitempty" doc:"enabled accounts of filtered-out people"`
 	KeptAccess         []string `json:"kept_access,omitempty" doc:"warnings about access that no sync ends"`
 
-	SuspectTokens []event.TokenID `json:"suspect_tokens,omitempty" doc:"admin tokens in doubt at the last sync"`
+	SuspectTokens []event.TokenID `json:"suspect_tokens,omitempty" doc:"admin tokens that a password thief may have"`
 
 	Pending PendingLeavers `json:"pending,omitzero" doc:"only between nodes"`
 }

@@ -1167,7 +1167,7 @@ components:
           description: ok, failing, stopped (it waits for a confirmation), or waiting (no run is known)
           type: string
         suspect_tokens:
-          description: admin tokens in doubt at the last sync
+          description: admin tokens that a password thief may have
           items:
             type: string
           type: array

@@ -148,7 +148,6 @@ const tries = 4
 // run makes a sync, and remembers how it has ended.
 func (r *Runner) run(ctx context.Context, name string, by chat.Origin, how adminapi.SyncDirectory, whatIf bool,
 	progress func(string, int)) (out adminapi.DirectoryRun, err error) {
-	suspects := suspectTokens(r.Pool.State(), name, nil) // before the sync records newer password changes
 	var p *planned
 	for try := 1; ; try++ {
 		if p, err = r.plan(ctx, name, by, how, whatIf, progress); err == nil && !whatIf {
@@ -176,7 +175,7 @@ func (r *Runner) run(ctx context.Context, name string, by chat.Origin, how admin
 		out.Failure = p.Failure
 	}
 	if !whatIf && ctx.Err() == nil {
-		r.note(name, p, suspects, err)
+		r.note(name, p, err)
 	}
 	return out, err
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -64,5 +65,6 @@ func (r *Runner) save() {
 }
 
 func isSameResult(a, b adminapi.LastRuns) bool {
-	return a.LastRun.Equal(b.LastRun) && a.UnresolvedAt.Equal(b.UnresolvedAt)
+	return a.LastRun.Equal(b.LastRun) && a.UnresolvedAt.Equal(b.UnresolvedAt) &&
+		slices.Equal(a.SuspectTokens, b.SuspectTokens)
 }

@@ -272,7 +272,6 @@ func TestSuspectTokensAreNamedUntilEachIsRevoked(t *testing.T) {
 	f := firmWithAdministrator(t)
 	f.changePassword(time.Now().Add(-time.Hour))
 	first := f.issueScriptToken(t, user("ann"))
-	issuedWithFirst := f.issueScriptToken(t, "admin:script")
 	f.sync()
 	changedAgain := time.Now().Add(-time.Minute).Truncate(time.Second)
 	f.changePassword(changedAgain)
@@ -280,6 +279,8 @@ func TestSuspectTokensAreNamedUntilEachIsRevoked(t *testing.T) {
 	if ann, _ := f.pool.State().User(user("ann")); !ann.Info.Origin.PasswordChanged.UTC().Equal(changedAgain) {
 		t.Fatalf("the second change is not recorded: %+v", ann.Info.Origin)
 	}
+	f.learn(f.name, adminapi.LastRuns{LastRun: time.Now(), LastGoodRun: time.Now()}) // from a node that knows no suspect
+	issuedWithFirst := f.issueScriptToken(t, "admin:script")
 	for _, id := range []string{first, issuedWithFirst} {
 		if err := f.Problem(); err == nil || !strings.Contains(err.Error(), id) {
 			t.Errorf("token %s is not named: %v", id, err)

@@ -15,18 +15,15 @@ import (
 
 	"parley/app/internal/importer/dirsync"
 	"parley/internal/adminapi"
-	"parley/log/event"
 	"parley/projections/chat"
 )
 
-// note remembers and logs the end of a sync. p is nil if it has not got as far as a plan. suspects are the
-// suspectTokens at its start.
-func (r *Runner) note(name string, p *planned, suspects []event.TokenID, err error) {
+// note remembers and logs the end of a sync. p is nil if it has not got as far as a plan.
+func (r *Runner) note(name string, p *planned, err error) {
 	before := r.Runs()[name]
 	now := before
 	now.LastRun, now.LastError, now.Confirm = time.Now().UTC(), "", ""
 	now.UnavailableServers = nil
-	now.SuspectTokens = suspectTokens(r.Pool.State(), name, slices.Concat(before.SuspectTokens, suspects))
 	var out adminapi.DirectoryRun
 	if p != nil {
 		out = p.Report
@@ -92,7 +89,7 @@ func (r *Runner) keepIncomplete(name string, p *planned, before, now time.Time) 
 	r.incomplete[name] = known
 }
 
-// learn keeps the newer of two reports, with the newest good sync of both.
+// learn keeps the newer of two reports, with the newest good sync and the suspect tokens of both.
 func (r *Runner) learn(name string, heard adminapi.LastRuns) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -103,6 +100,7 @@ func (r *Runner) learn(name string, heard adminapi.LastRuns) {
 	if heard.LastGoodRun.After(has.LastGoodRun) {
 		has.LastGoodRun = heard.LastGoodRun
 	}
+	has.SuspectTokens = slices.Concat(has.SuspectTokens, heard.SuspectTokens) // remembered removes the duplicates
 	if r.last == nil {
 		r.last = map[string]adminapi.LastRuns{}
 	}
@@ -129,12 +127,17 @@ func (r *Runner) Runs() map[string]adminapi.LastRuns {
 	return r.remembered()
 }
 
-// remembered returns the last syncs of the directories that the pool still has.
+// remembered returns the last syncs of the directories that the pool still has, and updates their suspect tokens.
+// It runs every second, and before a sync records newer password changes.
 func (r *Runner) remembered() map[string]adminapi.LastRuns {
-	s := r.Pool.State()
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	s := r.Pool.State()
 	maps.DeleteFunc(r.last, func(name string, _ adminapi.LastRuns) bool { _, ok := s.Source(name); return !ok })
+	for name, last := range r.last {
+		last.SuspectTokens = suspectTokens(s, name, last.SuspectTokens)
+		r.last[name] = last
+	}
 	return maps.Clone(r.last)
 }
 
