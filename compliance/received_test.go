@@ -239,8 +239,8 @@ func TestCaseWithImportedConversations(t *testing.T) {
 	o := aliceFromSlack(t)
 	asked := compliance.Asked{First: 1, People: []string{"alice"}, WithConversations: true}
 	dir, key := o.caseOf(&csv.Kind, "", asked)
-	if mustVerify(t, dir, key).Said.UnlistedImports == 0 {
-		t.Error("the verifier does not notice the rooms with direct messages that the case leaves out")
+	if got := mustVerify(t, dir, key).Said.UnlistedImports; got != 4 {
+		t.Errorf("the verifier notices %d rooms that may have direct messages, want 4", got)
 	}
 	if !bytes.Contains(dir[proof.FileProof].Data, []byte(proof.FormatCaseWithCustodians)) || textsIn(dir) != "" {
 		t.Errorf("for a verifier of 0.4 the case has %s", textsIn(dir))

@@ -254,8 +254,8 @@ func custodianNotes(r *proof.Report) (out notes) {
 	out.count(r.Said.Received, "%d messages are by others, in the direct conversations of these people")
 	mayBeInEarlierForm := !r.Case.WithRooms && len(r.Case.ImportedConversations) == 0
 	if mayBeInEarlierForm && r.Said.UnlistedImports > 0 {
-		out.count(r.Said.UnlistedImports, "%d secret rooms of these people have imported messages; if those are "+
-			"direct messages from Slack, the case lacks what others wrote there")
+		out.count(r.Said.UnlistedImports, "%d imported rooms may be direct messages from Slack; a case from "+
+			"parley 0.4, or with --earlier-form, lacks what others wrote to these people there")
 	} else if r.Case.WithConversations && len(r.Case.Conversations) == 0 && r.Selection == nil {
 		out = append(out, "nobody wrote in a direct conversation of these people, in these rooms and this time")
 	}

@@ -119,7 +119,7 @@ const (
 	notMember   membership = iota // also: the room is no direct conversation
 	maybeMember                   // an import has created it without the members who have no account
 	member
-	secretRoom // one of the people is in it, and the case does not say that it has imported direct messages
+	maybeUnlistedImport // it begins like a room with imported direct messages, but the case does not call it one
 )
 
 // newConversationCheck returns nil, which checks nothing, unless a proof is of a complete case with conversations.
@@ -151,8 +151,8 @@ func (c *conversationCheck) follow(e *event.Head) {
 		c.rooms[e.Room] = member
 	case uint64(len(created.Access)) < created.Info.Direct:
 		c.rooms[e.Room] = maybeMember
-	case hasCustodian && mayBeImportedConversation(created):
-		c.rooms[e.Room] = secretRoom
+	case mayBeImportedConversation(created):
+		c.rooms[e.Room] = maybeUnlistedImport
 	default:
 		c.rooms[e.Room] = notMember
 	}
@@ -190,11 +190,11 @@ func (c *conversationCheck) check(e *event.Head) error {
 			"is in a direct conversation of the selected people", FileContext, e.Room, e.Offset)
 	case status == member && !listed:
 		return fmt.Errorf("lacks room %s, a direct conversation of the selected people with event %d", e.Room, e.Offset)
-	case (status == notMember || status == secretRoom) && listed:
+	case (status == notMember || status == maybeUnlistedImport) && listed:
 		return fmt.Errorf("lists room %s, which is no direct conversation of the selected people", e.Room)
 	case status == maybeMember && !listed:
 		c.unknown[e.Room] = true
-	case status == secretRoom && e.Kind() == event.KindMessageImported:
+	case status == maybeUnlistedImport && e.Kind() == event.KindMessageImported:
 		c.unlistedImports[e.Room] = true
 	}
 	return nil

@@ -25,8 +25,8 @@ const (
 		"role in them, such as a deactivated user, and never wrote there; look for the person in the names of the " +
 		"rooms that begin with \"Direct: \", and select those rooms separately, without naming people"
 	warnOfEarlierForm = "left out: what others wrote in direct messages that were imported from Slack. " +
-		"The export's page does not say so: tell its recipient, or " +
-		"export without --earlier-form, or with version=4 in the API"
+		"The export does not mention this gap, so tell its recipient. " +
+		"To include these messages, export without --earlier-form, or with version=4 in the API"
 	warnOfReactions = "left out: the imported reactions of these people to the messages of others, which are part of " +
 		"those messages. To include them, add --with-rooms, or with_rooms in the API"
 )
