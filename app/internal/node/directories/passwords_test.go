@@ -279,7 +279,7 @@ func TestSuspectTokensAreNamedUntilEachIsRevoked(t *testing.T) {
 	if ann, _ := f.pool.State().User(user("ann")); !ann.Info.Origin.PasswordChanged.UTC().Equal(changedAgain) {
 		t.Fatalf("the second change is not recorded: %+v", ann.Info.Origin)
 	}
-	f.learn(f.name, adminapi.LastRuns{LastRun: time.Now(), LastGoodRun: time.Now()}) // from a node that knows no suspect
+	f.learn(f.name, adminapi.LastRuns{LastRun: time.Now(), LastGoodRun: time.Now()}) // that node knows no suspect
 	issuedWithFirst := f.issueScriptToken(t, "admin:script")
 	for _, id := range []string{first, issuedWithFirst} {
 		if err := f.Problem(); err == nil || !strings.Contains(err.Error(), id) {
