@@ -254,8 +254,9 @@ func custodianNotes(r *proof.Report) (out notes) {
 	out.count(r.Said.Received, "%d messages are by others, in the direct conversations of these people")
 	mayBeInEarlierForm := !r.Case.WithRooms && len(r.Case.ImportedConversations) == 0
 	if mayBeInEarlierForm && r.Said.UnlistedImports > 0 {
-		out.count(r.Said.UnlistedImports, "%d imported rooms may be direct messages from Slack; a case from "+
-			"parley 0.4, or with --earlier-form, lacks what others wrote to these people there")
+		out.count(r.Said.UnlistedImports, "%d imported rooms may be direct messages from Slack, of these people "+
+			"or of others; if this case was exported by parley 0.4 or with --earlier-form, "+
+			"it lacks what others wrote to these people there")
 	} else if r.Case.WithConversations && len(r.Case.Conversations) == 0 && r.Selection == nil {
 		out = append(out, "nobody wrote in a direct conversation of these people, in these rooms and this time")
 	}

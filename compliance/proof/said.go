@@ -56,8 +56,9 @@ type Said struct {
 	// UnknownConversations counts the imported direct conversations that a case with conversations leaves out, and of
 	// which the log does not name every member. Only the pool's signature says that its people were not in them.
 	UnknownConversations int
-	// UnlistedImports counts the secret rooms with only members and with imported messages that such a case
-	// does not list as conversations. Direct messages from Slack look like that in a case in the form of 0.4.
+	// UnlistedImports counts the rooms with imported messages that such a case does not list as conversations, and
+	// that were created secret and with no role other than member. Direct messages from Slack look like that in a case
+	// in the form of 0.4.
 	UnlistedImports int
 }
 

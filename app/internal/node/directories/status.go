@@ -100,7 +100,7 @@ func (r *Runner) learn(name string, heard adminapi.LastRuns) {
 	if heard.LastGoodRun.After(has.LastGoodRun) {
 		has.LastGoodRun = heard.LastGoodRun
 	}
-	has.SuspectTokens = slices.Concat(has.SuspectTokens, heard.SuspectTokens) // remembered removes the duplicates
+	has.SuspectTokens = slices.Concat(has.SuspectTokens, heard.SuspectTokens) // r.remembered() removes duplicates
 	if r.last == nil {
 		r.last = map[string]adminapi.LastRuns{}
 	}
