@@ -13,7 +13,7 @@ import (
 	"parley/compliance"
 	"parley/compliance/adaptertest"
 	"parley/compliance/eml"
-	"parley/internal/rsmf"
+	"parley/internal/export/rsmf"
 	"parley/log/event"
 )
 

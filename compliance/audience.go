@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/logreplay"
-	"parley/internal/recipients"
+	"parley/internal/past/logreplay"
+	"parley/internal/past/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 )

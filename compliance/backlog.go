@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"parley/internal/base/wait"
-	"parley/internal/logreplay"
+	"parley/internal/past/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/feeds"

@@ -27,7 +27,7 @@ import (
 	"parley/compliance/lyncxml"
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/holds"

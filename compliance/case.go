@@ -8,7 +8,7 @@ import (
 	"iter"
 	"slices"
 
-	"parley/internal/auditindex"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/named"

@@ -26,7 +26,7 @@ import (
 	"parley/compliance/jsonl"
 	"parley/compliance/lyncxml"
 	"parley/compliance/proof"
-	"parley/internal/disclosure"
+	"parley/internal/export/disclosure"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/named"

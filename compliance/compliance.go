@@ -27,8 +27,8 @@ import (
 	"iter"
 	"strings"
 
-	"parley/internal/logreplay"
-	"parley/internal/recipients"
+	"parley/internal/past/logreplay"
+	"parley/internal/past/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 )

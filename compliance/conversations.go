@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/auditindex"
-	"parley/internal/recipients"
+	"parley/internal/past/recipients"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 )
 

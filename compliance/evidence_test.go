@@ -28,8 +28,8 @@ import (
 	"parley/compliance/eml"
 	"parley/compliance/lyncxml"
 	"parley/compliance/proof"
-	"parley/internal/disclosure"
-	"parley/internal/rsmf"
+	"parley/internal/export/disclosure"
+	"parley/internal/export/rsmf"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -13,7 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/internal/base/wait"
-	"parley/internal/logreplay"
+	"parley/internal/past/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -3,8 +3,8 @@ package compliance
 import (
 	"slices"
 
-	"parley/internal/logreplay"
-	"parley/internal/recipients"
+	"parley/internal/past/logreplay"
+	"parley/internal/past/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 )

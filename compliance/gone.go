@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"parley/internal/auditindex"
-	"parley/internal/logreplay"
+	"parley/internal/past/logreplay"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

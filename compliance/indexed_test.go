@@ -19,8 +19,8 @@ import (
 	"parley/compliance/csv"
 	"parley/compliance/jsonl"
 	"parley/compliance/proof"
-	"parley/internal/disclosure"
-	"parley/internal/eventindex"
+	"parley/internal/export/disclosure"
+	"parley/internal/views/eventindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

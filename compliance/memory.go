@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"parley/internal/spool"
+	"parley/internal/storage/spool"
 )
 
 // Memory is an FS for files that are passed on after they are written, as in replays. One goroutine uses it.

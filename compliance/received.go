@@ -7,8 +7,8 @@ import (
 	"slices"
 	"sort"
 
-	"parley/internal/auditindex"
-	"parley/internal/recipients"
+	"parley/internal/past/recipients"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

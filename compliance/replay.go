@@ -8,7 +8,7 @@ import (
 	"io"
 	"maps"
 
-	"parley/internal/logreplay"
+	"parley/internal/past/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -27,7 +27,7 @@ import (
 	"parley/compliance"
 	"parley/compliance/adaptertest"
 	"parley/compliance/proof"
-	"parley/internal/rsmf"
+	"parley/internal/export/rsmf"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/logreplay"
+	"parley/internal/past/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/auditindex"
-	"parley/internal/logreplay"
+	"parley/internal/past/logreplay"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"parley/internal/logreplay"
+	"parley/internal/past/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/internal/auditindex"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/named"

@@ -6,24 +6,24 @@ source "$(dirname "$0")/steps.sh"
 compile_faster
 
 step_codecs() {
-  "$GO" generate ./internal/wiregen
+  "$GO" generate ./internal/tools/wiregen
 }
 
 step_aliases() {
-  "$GO" generate ./internal/aliasgen
+  "$GO" generate ./internal/tools/aliasgen
 }
 
 step_goldens() {
   go_test -run 'Golden|Schema|Page|Transcripts|Shapes|Lines|Types|DescriptionIsCurrent' \
-    ./log/event ./projections/chat ./sipfront/xccos ./webfront/admin ./webfront/browser ./internal/dump \
-    ./internal/exportformat -update
+    ./log/event ./projections/chat ./sipfront/xccos ./webfront/admin ./webfront/browser ./internal/admin/dump \
+    ./internal/export/exportformat -update
 }
 
 # These pages are made from openapi.yaml, which the step before writes.
 step_pages() {
   run_tests ./compliance 'Page$' -update
   run_tests ./app/internal/cli 'Page$' -update
-  run_tests ./internal/manual 'Page$' -update
+  run_tests ./app/internal/manual 'Page$' -update
   run_tests ./app/internal/node 'TestMetricsPage$' -update
 }
 

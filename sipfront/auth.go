@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/access/signins"
+	"parley/internal/front/access/signins"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"

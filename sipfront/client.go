@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"parley/internal/admission"
+	"parley/internal/front/admission"
 	"parley/log/event"
 	"parley/sipfront/commands"
 	"parley/sipfront/digest"

@@ -9,9 +9,9 @@ import (
 	"net/netip"
 	"time"
 
-	"parley/internal/access/signins"
-	"parley/internal/admission"
-	"parley/internal/delivery"
+	"parley/internal/front/access/signins"
+	"parley/internal/front/admission"
+	"parley/internal/front/delivery"
 	"parley/log/event"
 	"parley/projections/chat/passwords"
 	"parley/sipfront/commands"

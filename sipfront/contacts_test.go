@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/chatcmd"
-	"parley/internal/presence"
+	"parley/internal/front/presence"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/siptest"

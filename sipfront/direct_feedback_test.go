@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/siptrace"
+	"parley/internal/front/siptrace"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"

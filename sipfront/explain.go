@@ -5,7 +5,7 @@ import (
 	"net"
 	"time"
 
-	"parley/internal/siptrace"
+	"parley/internal/front/siptrace"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/internal/refusals"

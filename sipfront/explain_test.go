@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/siptrace"
+	"parley/internal/front/siptrace"
 	"parley/sipfront"
 	"parley/sipfront/siptest"
 )

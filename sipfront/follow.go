@@ -7,7 +7,7 @@ import (
 	"log/slog"
 	"strings"
 
-	"parley/internal/admission"
+	"parley/internal/front/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"

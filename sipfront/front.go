@@ -30,7 +30,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"parley/internal/base/shortage"
-	"parley/internal/people"
+	"parley/internal/front/people"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/commands"

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/access/apart"
+	"parley/internal/front/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/blocks"

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/admission"
+	"parley/internal/front/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/blocks"

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/access/apart"
-	"parley/internal/admission"
+	"parley/internal/front/access/apart"
+	"parley/internal/front/admission"
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"

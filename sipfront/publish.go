@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/commands"

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/access/gate"
+	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/siptest"

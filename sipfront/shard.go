@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/delivery"
+	"parley/internal/front/delivery"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"parley/internal/access/signins"
+	"parley/internal/front/access/signins"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/access/signins"
+	"parley/internal/front/access/signins"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/admission"
+	"parley/internal/front/admission"
 	"parley/sipfront/flow"
 	"parley/sipfront/xccos"
 )

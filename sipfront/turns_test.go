@@ -3,8 +3,8 @@ package sipfront_test
 import (
 	"testing"
 
-	"parley/internal/admission"
-	"parley/internal/admission/admissiontest"
+	"parley/internal/front/admission"
+	"parley/internal/front/admission/admissiontest"
 	"parley/sipfront"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"

@@ -13,7 +13,7 @@ import (
 	"testing/fstest"
 
 	"parley/compliance/proof"
-	"parley/internal/eventindex"
+	"parley/internal/views/eventindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

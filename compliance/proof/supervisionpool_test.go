@@ -12,7 +12,7 @@ import (
 	"testing/fstest"
 
 	"parley/compliance/proof"
-	"parley/internal/eventindex"
+	"parley/internal/views/eventindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"parley/compliance/proof"
-	"parley/internal/chatcmd"
-	"parley/internal/effect"
+	"parley/internal/rules/chatcmd"
+	"parley/internal/rules/effect"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat/internal/rules"

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/chatcmd"
-	"parley/internal/effect"
+	"parley/internal/rules/chatcmd"
+	"parley/internal/rules/effect"
 	"parley/log/event"
 	"parley/projections/chat/feeds"
 	"parley/projections/chat/holds"

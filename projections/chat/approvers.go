@@ -3,7 +3,7 @@ package chat
 import (
 	"slices"
 
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
 	"parley/log/event"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/coverage"

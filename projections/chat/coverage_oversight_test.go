@@ -4,7 +4,7 @@ import (
 	"crypto/sha256"
 	"testing"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/roles"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/internal/state"
 )

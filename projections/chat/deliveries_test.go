@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/internal/deliveries"
 )

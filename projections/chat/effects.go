@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/internal/coverage"

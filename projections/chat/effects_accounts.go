@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/coverage"

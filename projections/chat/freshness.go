@@ -3,7 +3,7 @@ package chat
 import (
 	"time"
 
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
 	"parley/log/event"
 )
 

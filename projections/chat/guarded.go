@@ -3,7 +3,7 @@ package chat
 import (
 	"slices"
 
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
 	"parley/log/event"
 	"parley/projections/chat/internal/coverage"
 	"parley/projections/chat/internal/rules"

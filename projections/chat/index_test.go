@@ -3,7 +3,7 @@ package chat
 import (
 	"testing"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/feeds"
 )

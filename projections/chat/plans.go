@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/log/wire"
 )

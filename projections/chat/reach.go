@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/holds"

@@ -3,7 +3,7 @@ package chat
 import (
 	"iter"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/internal/rules/supervision"
 	"parley/projections/chat/roles"

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/internal/access/apart"
+	"parley/internal/front/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/invites"

@@ -20,7 +20,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"parley/internal/access/apart"
+	"parley/internal/front/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/access/gate"
+	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"maps"
 
-	"parley/internal/access/gate"
+	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/history"
 	"parley/sipfront/blocks"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/access/apart"
+	"parley/internal/front/access/apart"
 	"parley/internal/text/namematch"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -5,7 +5,7 @@ import (
 	"iter"
 	"slices"
 
-	"parley/internal/access/apart"
+	"parley/internal/front/access/apart"
 	"parley/internal/text/roomxml"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -19,8 +19,8 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/answer"
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
 	"parley/projections/chat"
 	"parley/webfront/admin/internal/core"
 	"parley/webfront/admin/internal/officer"

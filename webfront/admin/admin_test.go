@@ -19,7 +19,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/answer"
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/registry"

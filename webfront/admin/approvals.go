@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/answer"
-	"parley/internal/walls"
+	"parley/internal/front/answer"
+	"parley/internal/past/walls"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

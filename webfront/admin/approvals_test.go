@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/answer"
-	"parley/internal/objects"
-	"parley/internal/walls"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
+	"parley/internal/past/walls"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"

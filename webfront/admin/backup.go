@@ -3,7 +3,7 @@ package admin
 import (
 	"net/http"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

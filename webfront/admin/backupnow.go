@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"time"
 
-	"parley/internal/adminapi"
-	"parley/internal/answer"
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/answer"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"

@@ -7,7 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 	"parley/webfront/admin/internal/core"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/search"

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/adminapi"
-	"parley/internal/answer"
-	"parley/internal/chatcmd"
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/answer"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

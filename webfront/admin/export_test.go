@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"time"
 
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
 	"parley/projections/chat/roles"
 )
 

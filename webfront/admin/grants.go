@@ -3,8 +3,8 @@ package admin
 import (
 	"net/http"
 
-	"parley/internal/answer"
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"slices"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/objects"
-	"parley/internal/recipients"
+	"parley/internal/admin/objects"
+	"parley/internal/past/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"

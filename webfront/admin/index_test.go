@@ -12,7 +12,7 @@ import (
 
 	"parley/compliance"
 	"parley/compliance/jsonl"
-	"parley/internal/auditindex"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

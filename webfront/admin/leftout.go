@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"parley/internal/recipients"
+	"parley/internal/past/recipients"
 	"parley/webfront/admin/internal/core"
 	"parley/webfront/internal/desk"
 )

@@ -3,7 +3,7 @@ package admin_test
 import (
 	"testing"
 
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"

@@ -15,7 +15,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 	"parley/projections/chat"
 )
 

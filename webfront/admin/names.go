@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"net/http"
 
-	"parley/internal/adminapi"
-	"parley/internal/answer"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
 	"parley/projections/chat"
 	"parley/webfront/admin/internal/core"
 )

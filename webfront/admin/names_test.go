@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"parley/internal/adminapi"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/projections/chat"
 	"parley/webfront/admin"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/auditindex"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

@@ -13,8 +13,8 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/access/lockout"
-	"parley/internal/answer"
+	"parley/internal/front/access/lockout"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"

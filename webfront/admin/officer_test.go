@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/adminapi"
-	"parley/internal/chatcmd"
-	"parley/internal/walls"
+	"parley/internal/admin/adminapi"
+	"parley/internal/past/walls"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"

@@ -15,8 +15,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"parley/internal/adminapi"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin"
 	"parley/webfront/admin/internal/core"
@@ -73,7 +73,7 @@ func (s schemas) of(t reflect.Type) any {
 		panic(fmt.Sprintf("what is a %s?", t))
 	}
 	name := t.Name()
-	if t.PkgPath() == "parley/internal/siptrace" { // its names say nothing without the package
+	if t.PkgPath() == "parley/internal/front/siptrace" { // its names say nothing without the package
 		name = "SIPTrace" + name
 	}
 	if s[name] == nil {

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/answer"
-	"parley/internal/auditindex"
-	"parley/internal/walls"
+	"parley/internal/front/answer"
+	"parley/internal/past/walls"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"

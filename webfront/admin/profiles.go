@@ -3,9 +3,9 @@ package admin
 import (
 	"net/http"
 
-	"parley/internal/answer"
-	"parley/internal/chatcmd"
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -9,8 +9,8 @@ import (
 	"net/http"
 	"slices"
 
-	"parley/internal/answer"
-	"parley/internal/erasure/traces"
+	"parley/internal/front/answer"
+	"parley/internal/views/erasure/traces"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/answer"
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/internal/core"

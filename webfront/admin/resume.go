@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/adminapi"
-	"parley/internal/answer"
-	"parley/internal/chatcmd"
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/answer"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

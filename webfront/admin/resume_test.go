@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/adminapi"
-	"parley/internal/chatcmd"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/adminapi"
-	"parley/internal/chatcmd"
+	"parley/internal/admin/adminapi"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

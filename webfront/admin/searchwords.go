@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/adminapi"
-	"parley/internal/answer"
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 )

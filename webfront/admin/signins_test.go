@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/access/signins"
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
+	"parley/internal/front/access/signins"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"

@@ -1,7 +1,7 @@
 package admin
 
 import (
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat/directory"
 )

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"parley/internal/siptrace"
+	"parley/internal/front/siptrace"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"

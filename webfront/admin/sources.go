@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"time"
 
-	"parley/internal/adminapi"
-	"parley/internal/answer"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"

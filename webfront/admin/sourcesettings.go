@@ -11,8 +11,8 @@ import (
 
 	"github.com/go-ldap/ldap/v3"
 
+	"parley/internal/admin/objects"
 	"parley/internal/base/ldapconn"
-	"parley/internal/objects"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -45,7 +45,7 @@ func TestTraitsReachAdministrators(t *testing.T) {
 	check(to, "after an import, ", text, traits.Sample())
 
 	for kind, f := range map[string]*fixture{"posted": from, "message_imported": to} {
-		traits.Expect(t, kind+" in internal/dump", line(f, "/log/events?kind="+kind, text), text, traits.Sample())
+		traits.Expect(t, kind+" in internal/admin/dump", line(f, "/log/events?kind="+kind, text), text, traits.Sample())
 	}
 
 	from.pool.Must(t, chat.Origin{By: "admin:boss", Trusted: true},

@@ -3,8 +3,8 @@ package admin_test
 import (
 	"testing"
 
-	"parley/internal/admission"
-	"parley/internal/admission/admissiontest"
+	"parley/internal/front/admission"
+	"parley/internal/front/admission/admissiontest"
 	"parley/projections/chat"
 	"parley/webfront/admin"
 )

@@ -4,8 +4,8 @@ import (
 	"context"
 	"net/http"
 
-	"parley/internal/answer"
-	"parley/internal/upgrade"
+	"parley/internal/admin/upgrade"
+	"parley/internal/front/answer"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/walls"
+	"parley/internal/past/walls"
 	"parley/log/event"
 	"parley/projections/chat"
 )

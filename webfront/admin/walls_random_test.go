@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"parley/internal/walls"
+	"parley/internal/past/walls"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/desk"

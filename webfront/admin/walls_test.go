@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/objects"
-	"parley/internal/walls"
+	"parley/internal/admin/objects"
+	"parley/internal/past/walls"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"

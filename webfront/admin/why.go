@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"strings"
 
-	"parley/internal/answer"
-	"parley/internal/objects"
-	"parley/internal/walls"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
+	"parley/internal/past/walls"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

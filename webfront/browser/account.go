@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/access/gate"
-	"parley/internal/answer"
+	"parley/internal/front/access/gate"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/commands"

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"slices"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/view"

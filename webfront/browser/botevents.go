@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/admission"
-	"parley/internal/answer"
 	"parley/internal/base/wait"
+	"parley/internal/front/admission"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/botfeed"

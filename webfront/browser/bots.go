@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/internal/admission"
-	"parley/internal/answer"
+	"parley/internal/front/admission"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/webhook"

@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"strconv"
 
-	"parley/internal/admission"
-	"parley/internal/answer"
+	"parley/internal/front/admission"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/access/apart"
-	"parley/internal/answer"
+	"parley/internal/front/access/apart"
+	"parley/internal/front/answer"
 	"parley/internal/text/namematch"
 	"parley/internal/text/spans"
 	"parley/log/event"

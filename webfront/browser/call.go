@@ -6,8 +6,8 @@ import (
 	"net/url"
 	"strings"
 
-	"parley/internal/admission"
-	"parley/internal/httpd"
+	"parley/internal/front/admission"
+	"parley/internal/front/httpd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/signin"

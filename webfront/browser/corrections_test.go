@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/admission"
+	"parley/internal/front/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -1,8 +1,8 @@
 package browser
 
 import (
-	"parley/internal/answer"
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 )

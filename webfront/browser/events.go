@@ -3,7 +3,7 @@ package browser
 import (
 	"slices"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/webfront/browser/internal/pagestream"
 )

@@ -19,9 +19,9 @@ import (
 
 	"github.com/pquerna/otp/totp"
 
-	"parley/internal/access/logins"
-	"parley/internal/answer"
-	"parley/internal/dump"
+	"parley/internal/admin/dump"
+	"parley/internal/front/access/logins"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"

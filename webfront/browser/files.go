@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/access/apart"
-	"parley/internal/answer"
+	"parley/internal/front/access/apart"
+	"parley/internal/front/answer"
 	"parley/internal/text/filename"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -5,10 +5,10 @@ import (
 	"net/http"
 	"slices"
 
-	"parley/internal/answer"
-	"parley/internal/chatcmd"
+	"parley/internal/front/answer"
+	"parley/internal/rules/chatcmd"
 	"parley/internal/text/spans"
-	"parley/internal/threads"
+	"parley/internal/views/threads"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/view"

@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/access/signins"
-	"parley/internal/answer"
-	"parley/internal/chatcmd"
+	"parley/internal/front/access/signins"
+	"parley/internal/front/answer"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/tickets"

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/usermail"
+	"parley/internal/front/usermail"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

@@ -1,7 +1,7 @@
 package browser
 
 import (
-	"parley/internal/access/gate"
+	"parley/internal/front/access/gate"
 	"parley/projections/chat"
 	"parley/projections/history"
 )

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"strconv"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

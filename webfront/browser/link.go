@@ -4,7 +4,7 @@ import (
 	"errors"
 	"net/http"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/commands"

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/access/apart"
-	"parley/internal/answer"
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
+	"parley/internal/front/access/apart"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 )

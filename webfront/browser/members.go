@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/answer"
-	"parley/internal/chatcmd"
+	"parley/internal/front/answer"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"slices"
 
-	"parley/internal/access/gate"
-	"parley/internal/answer"
+	"parley/internal/front/access/gate"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/access/apart"
-	"parley/internal/answer"
+	"parley/internal/front/access/apart"
+	"parley/internal/front/answer"
 	"parley/internal/text/namematch"
 	"parley/internal/text/spans"
 	"parley/log/event"

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/access/logins"
+	"parley/internal/front/access/logins"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -10,9 +10,9 @@ import (
 	"syscall"
 	"time"
 
-	"parley/internal/admission"
-	"parley/internal/answer"
-	"parley/internal/httpd"
+	"parley/internal/front/admission"
+	"parley/internal/front/answer"
+	"parley/internal/front/httpd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/commands"

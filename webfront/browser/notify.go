@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"time"
 
-	"parley/internal/answer"
-	"parley/internal/usermail"
+	"parley/internal/front/answer"
+	"parley/internal/front/usermail"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/notify"

@@ -23,7 +23,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"

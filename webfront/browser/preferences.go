@@ -3,8 +3,8 @@ package browser
 import (
 	"time"
 
-	"parley/internal/answer"
-	"parley/internal/presence"
+	"parley/internal/front/answer"
+	"parley/internal/front/presence"
 	"parley/log/event"
 	"parley/projections/chat"
 )

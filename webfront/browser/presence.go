@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"slices"
 
-	"parley/internal/answer"
-	"parley/internal/chatcmd"
+	"parley/internal/front/answer"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 )

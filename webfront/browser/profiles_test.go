@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"parley/internal/answer"
-	"parley/internal/chatcmd"
+	"parley/internal/front/answer"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/access/apart"
-	"parley/internal/answer"
+	"parley/internal/front/access/apart"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/view"

@@ -12,8 +12,8 @@ import (
 	"time"
 	_ "time/tzdata" // a machine need not have zone files
 
-	"parley/internal/access/gate"
-	"parley/internal/answer"
+	"parley/internal/front/access/gate"
+	"parley/internal/front/answer"
 	"parley/internal/text/spans"
 	"parley/internal/text/words"
 	"parley/log/event"

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/commands"

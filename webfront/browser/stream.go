@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/admission"
+	"parley/internal/front/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/access/apart"
+	"parley/internal/front/access/apart"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"

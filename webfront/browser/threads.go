@@ -8,9 +8,9 @@ import (
 	"net/http"
 	"slices"
 
-	"parley/internal/access/gate"
-	"parley/internal/answer"
-	"parley/internal/threads"
+	"parley/internal/front/access/gate"
+	"parley/internal/front/answer"
+	"parley/internal/views/threads"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/view"

@@ -3,9 +3,9 @@ package browser
 import (
 	"testing"
 
-	"parley/internal/admission"
-	"parley/internal/admission/admissiontest"
-	"parley/internal/answer"
+	"parley/internal/front/admission"
+	"parley/internal/front/admission/admissiontest"
+	"parley/internal/front/answer"
 )
 
 func TestPostsGoFirst(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"slices"
 
-	"parley/internal/answer"
-	"parley/internal/threads"
+	"parley/internal/front/answer"
+	"parley/internal/views/threads"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -1,7 +1,7 @@
 // Package dump selects and prints events of the log for auditors. A running node and a parley subcommand that reads the
 // data directory of a stopped node use the same code, so they print the same bytes.
 //
-// The code is in internal/dump. This package keeps the names for programs outside the module.
+// The code is in internal/admin/dump. This package keeps the names for programs outside the module.
 package dump
 
 // ShowsMessages reports whether the answer to a request of an administrator may have messages or files. The text of a

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/s3/s3test"
+	"parley/internal/storage/s3/s3test"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -25,8 +25,8 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
-	"parley/internal/destination"
-	"parley/internal/s3"
+	"parley/internal/storage/destination"
+	"parley/internal/storage/s3"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections/chat"

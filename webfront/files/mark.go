@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 	"parley/log/blobs"
 	"parley/log/event"
 )

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/destination"
-	"parley/internal/s3/s3test"
+	"parley/internal/storage/destination"
+	"parley/internal/storage/s3/s3test"
 	"parley/projections/chat"
 )
 

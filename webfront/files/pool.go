@@ -14,7 +14,7 @@ import (
 	"os"
 	"time"
 
-	"parley/internal/s3"
+	"parley/internal/storage/s3"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -2,13 +2,13 @@
 // organisational units, policies, configurations, addresses), finds objects by name, and turns changes into commands.
 // Package webfront/admin implements the HTTP side.
 //
-// The code is in internal/objects. This package keeps the names for programs outside the module.
+// The code is in internal/admin/objects. This package keeps the names for programs outside the module.
 package objects
 
 import (
 	"iter"
 
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
 )
 
 // Changer is implemented by the bodies of changes.

@@ -12,9 +12,9 @@ import (
 	"strconv"
 	"time"
 
-	"parley/internal/auditindex"
-	"parley/internal/logreplay"
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
+	"parley/internal/past/logreplay"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

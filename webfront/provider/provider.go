@@ -24,8 +24,8 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
-	"parley/internal/answer"
 	"parley/internal/base/wait"
+	"parley/internal/front/answer"
 	"parley/projections/chat"
 )
 

@@ -27,7 +27,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 
-	"parley/internal/s3/s3test"
+	"parley/internal/storage/s3/s3test"
 	"parley/internal/testutil/suite"
 )
 

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -225,7 +225,7 @@ func checkReach(p *pkg, r *row, byPath map[string]*pkg, fault func(string, ...an
 
 // mayImport reports whether the row allows a direct import of one of our packages.
 func mayImport(r *row, at string) bool {
-	if at == "internal/chatcmd" && mayImport(r, "projections/chat") { // it has the newer commands of that package
+	if at == "internal/rules/chatcmd" && mayImport(r, "projections/chat") { // it has the newer commands of that package
 		return true
 	}
 	allows := func(pattern string) bool { return pattern == "all" || matches(pattern, at) }

@@ -30,7 +30,7 @@ func checkDirection(p *pkg, fault func(string, ...any)) {
 		imports = slices.Concat(imports, p.TestImports, p.XTestImports)
 	}
 	for _, imp := range imports {
-		if p.path() == "internal/access/gate" && imp == module+"/webfront/admin/admintest" {
+		if p.path() == "internal/front/access/gate" && imp == module+"/webfront/admin/admintest" {
 			continue // its tests use this pool in memory; the table keeps admintest out of all programs
 		}
 		at, ok := ours(imp)
@@ -48,12 +48,12 @@ func TestDirectionCanFail(t *testing.T) {
 	}{
 		{"cmd/parley", "app", false},
 		{"app/internal/node", "webfront/admin", false},
-		{"webfront/admin", "internal/walls", false},
+		{"webfront/admin", "internal/past/walls", false},
 		{"webfront/admin", "app", true},
 		{"internal/version", "app/bench", true},
 		{"app", "cmd/packaging", true},
-		{"internal/walls", "webfront/admin", true},
-		{"internal/delivery", "sipfront", true},
+		{"internal/past/walls", "webfront/admin", true},
+		{"internal/front/delivery", "sipfront", true},
 		{"compliance", "webfront/files", true},
 		{"sipfront", "webfront/browser", true},
 	} {

@@ -13,8 +13,8 @@ import (
 // fronts are the packages that serve users, with their subpackages. What administrators get is guarded by the table of routes.
 var fronts = []string{"sipfront", "webfront/browser"}
 
-// sources are the names by which a front could get stored content, or send it, without internal/access/gate. Each has
-// the functions that may use it.
+// sources are the names by which a front could get stored content, or send it, without internal/front/access/gate.
+// Each has the functions that may use it.
 var sources = map[string][]string{
 	"History":           nil,
 	"history.History":   nil,
@@ -62,7 +62,7 @@ func aroundTheGate(p *pkg) (faults []string) {
 				for _, name := range names {
 					if may, ok := sources[name]; ok && !slices.Contains(may, user) {
 						faults = append(faults, fmt.Sprintf(
-							"%s uses %s: content comes from internal/access/gate, which records the read first",
+							"%s uses %s: content comes from internal/front/access/gate, which records the read first",
 							user, name))
 					}
 				}

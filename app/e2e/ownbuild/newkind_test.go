@@ -56,9 +56,9 @@ const handlerFile = `package admin
 import (
 	"net/http"
 
-	"parley/internal/answer"
-	"parley/internal/chatcmd"
-	"parley/internal/objects"
+	"parley/internal/front/answer"
+	"parley/internal/rules/chatcmd"
+	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -77,7 +77,7 @@ type Knocked struct {
 const ruleFile = `package rooms
 
 import (
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
@@ -91,7 +91,7 @@ func buildWithKnocks(t *testing.T) string {
 	module, programs := copyOfSource(t), t.TempDir()
 	for _, edit := range []struct{ file, anchor, inserted, appended string }{
 		{file: "log/event/rooms.go", appended: codeOfManual(t, "//wiregen:kind")},
-		{file: "internal/chatcmd/rooms.go", appended: codeOfManual(t, "type Knock struct")},
+		{file: "internal/rules/chatcmd/rooms.go", appended: codeOfManual(t, "type Knock struct")},
 		{file: "projections/chat/commands.go", anchor: "\tcommand(1, ", inserted: codeOfManual(t, "Decider.Knock")},
 		{file: "webfront/admin/messages.go", anchor: `{Method: "POST", Path: "/rooms/{room}/clear"`,
 			inserted: codeOfManual(t, "/rooms/{room}/knock")},
@@ -117,7 +117,7 @@ func buildWithKnocks(t *testing.T) string {
 		t.Fatal(err)
 	}
 	for _, args := range [][]string{
-		{"generate", "./internal/wiregen"},
+		{"generate", "./internal/tools/wiregen"},
 		// Without -trimpath, Go would compile the copy again for each new temporary directory.
 		{"build", "-trimpath", "-buildvcs=false", "-o", programs, "./cmd/parley", "./cmd/parley-verify"},
 	} {

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strconv"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/internal/base/class"
-	"parley/internal/objects"
 	"parley/log/event"
 )
 

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
 	"parley/internal/base/wait"
 )

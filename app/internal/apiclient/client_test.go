@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"parley/app/internal/pki"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // Other nodes are asked if the certificate of one has expired.

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"net/url"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
 )
 

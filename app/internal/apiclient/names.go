@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // namesWithin limits each request for names. Output can do without them, so it does not wait for a busy pool.

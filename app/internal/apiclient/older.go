@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
 	"parley/projections/chat"
 )

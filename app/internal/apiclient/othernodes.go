@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // addOtherNodes adds the nodes that the directory knows only from the pool's status. server is as in Options.

@@ -14,9 +14,9 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/adminapi"
-	"parley/internal/answer"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
+	"parley/internal/front/answer"
 	"parley/projections/chat"
 )
 

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // clientOfNodes returns a client with a test server for each handler.

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // zipEnd keeps the last bytes of a download. A zip file that the node cannot finish ends with a line that says why.

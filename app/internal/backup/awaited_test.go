@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/access/gate"
+	"parley/internal/front/access/gate"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections"

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"parley/app/internal/config"
-	"parley/internal/destination"
-	"parley/internal/s3"
+	"parley/internal/storage/destination"
+	"parley/internal/storage/s3"
 	"parley/log"
 	"parley/log/event"
 )

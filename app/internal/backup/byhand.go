@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"parley/app/internal/apiclient"
-	"parley/internal/adminapi"
-	"parley/internal/destination"
+	"parley/internal/admin/adminapi"
+	"parley/internal/storage/destination"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -8,7 +8,7 @@ import (
 
 	"parley/app/internal/datadir"
 	"parley/app/internal/pooldir"
-	"parley/internal/logreplay"
+	"parley/internal/past/logreplay"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -12,8 +12,8 @@ import (
 
 	"filippo.io/age"
 
-	"parley/internal/destination"
-	"parley/internal/s3/s3test"
+	"parley/internal/storage/destination"
+	"parley/internal/storage/s3/s3test"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

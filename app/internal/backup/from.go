@@ -8,8 +8,8 @@ import (
 	"net/url"
 
 	"parley/app/internal/apiclient"
-	"parley/internal/adminapi"
-	"parley/internal/destination"
+	"parley/internal/admin/adminapi"
+	"parley/internal/storage/destination"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"

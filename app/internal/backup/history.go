@@ -12,9 +12,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"parley/internal/adminapi"
-	"parley/internal/auditindex"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
+	"parley/internal/views/auditindex"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat/roles"

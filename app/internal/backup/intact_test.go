@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/destination"
-	"parley/internal/s3/s3test"
+	"parley/internal/storage/destination"
+	"parley/internal/storage/s3/s3test"
 )
 
 // The alert on the age of backups must not fire because their bucket cannot be listed for a moment.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/secrets"
+	"parley/internal/admin/secrets"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"

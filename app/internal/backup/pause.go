@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"parley/app/internal/apiclient"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 )

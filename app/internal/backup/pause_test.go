@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"parley/app/internal/config"
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -13,7 +13,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"parley/internal/s3/s3test"
+	"parley/internal/storage/s3/s3test"
 	"parley/log/blobs"
 	"parley/log/event"
 )

@@ -13,9 +13,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/app/internal/config"
-	"parley/internal/access/gate"
 	"parley/internal/base/wait"
-	"parley/internal/destination"
+	"parley/internal/front/access/gate"
+	"parley/internal/storage/destination"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

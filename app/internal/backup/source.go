@@ -5,7 +5,7 @@ import (
 	"errors"
 	"io"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"parley/internal/base/durable"
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 )
 
 // store is where the files of a backup are. Their names are whole paths or addresses.

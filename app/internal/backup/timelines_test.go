@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/chatcmd"
-	"parley/internal/destination"
+	"parley/internal/rules/chatcmd"
+	"parley/internal/storage/destination"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"

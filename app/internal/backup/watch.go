@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"parley/internal/base/wait"
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 	"parley/log/event"
 )
 

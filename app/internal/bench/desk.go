@@ -10,7 +10,7 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/bench/company"
 	"parley/app/internal/bench/consolepages"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
 	"parley/internal/text/sampletext"
 	"parley/log/event"

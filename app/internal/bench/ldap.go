@@ -15,7 +15,7 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread/ldaptest"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/ldapconn"
 )
 

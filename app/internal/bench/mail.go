@@ -17,7 +17,7 @@ import (
 	"parley/app/internal/datadir/stopped"
 	"parley/compliance"
 	"parley/compliance/eml"
-	"parley/internal/logreplay"
+	"parley/internal/past/logreplay"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"

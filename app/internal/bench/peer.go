@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"parley/internal/base/wait"
-	"parley/internal/delivery"
+	"parley/internal/front/delivery"
 	"parley/internal/text/sampletext"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/internal/text/sampletext"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -9,7 +9,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/projections/chat/roles"
 )
 

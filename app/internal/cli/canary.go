@@ -10,7 +10,7 @@ import (
 	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/ops/canary"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/version"
 	"parley/log/event"
 	"parley/webfront/past"

@@ -14,7 +14,7 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/ediscovery"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/text/userinput"
 )
 

@@ -14,7 +14,7 @@ import (
 	"parley/app/internal/datadir"
 	"parley/app/internal/ops/rolling"
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 )

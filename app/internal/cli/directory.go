@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/cli/shell"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/text/userinput"
 	"parley/projections/chat/roles"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"parley/app/internal/importer/ldapread/ldaptest"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/freeport"
 )
 

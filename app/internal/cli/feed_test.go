@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // feeds creates feeds on a real pool. They deliver, every node reports them, and any node can replay what they wrote,

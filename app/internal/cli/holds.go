@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
 	"parley/log/event"
 )
 

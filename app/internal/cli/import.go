@@ -16,7 +16,7 @@ import (
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/importer/dirimport"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/roles"
 )

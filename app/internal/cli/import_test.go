@@ -12,7 +12,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // An import goes on with the next node if one is lost. If that fails too, the error says how far the import came.

@@ -7,8 +7,8 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/show"
-	"parley/internal/access/apart"
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
+	"parley/internal/front/access/apart"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/dump"
+	"parley/internal/admin/dump"
 )
 
 const postInRoom = `{"kind":"posted","room":"ma-chan://contoso.test/11111111-1111-4111-8111-111111111111"}`

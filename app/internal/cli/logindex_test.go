@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"parley/app/internal/datadir"
-	"parley/internal/chatcmd"
-	"parley/internal/eventindex"
+	"parley/internal/rules/chatcmd"
+	"parley/internal/views/eventindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"parley/app/internal/pki"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/sipfront/siptest"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/cli/shell"
-	"parley/internal/manual"
+	"parley/app/internal/manual"
 	"parley/internal/text/userinput"
 )
 

@@ -18,7 +18,7 @@ import (
 
 	"parley/app/internal/cli/manpage"
 	"parley/app/internal/cli/verbs"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/projections/chat/roles"
 )
 

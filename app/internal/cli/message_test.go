@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/traits"
 )
 

@@ -20,7 +20,7 @@ import (
 
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/verbs"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // The tests of this file give every option of every command an empty value, and two values. They take the commands and

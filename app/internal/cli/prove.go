@@ -10,7 +10,7 @@ import (
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/ediscovery"
 	"parley/compliance/proof/witness"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/text/plain"
 )
 

@@ -17,7 +17,7 @@ import (
 
 	"parley/app/internal/cli/server"
 	"parley/compliance/proof"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // mailServer starts a mail server and adds it as "relay" to the configurations of the nodes, which are not running.

@@ -11,7 +11,7 @@ import (
 
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/show"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/roles"

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 func TestResumePreviewOfAClockThatWentBack(t *testing.T) {

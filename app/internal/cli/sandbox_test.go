@@ -23,7 +23,7 @@ import (
 	"parley/app/internal/pki"
 	"parley/compliance/proof"
 	"parley/compliance/proof/witness"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/freeport"
 	"parley/log/event"
 )

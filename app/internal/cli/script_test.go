@@ -22,7 +22,7 @@ import (
 	"parley/app/internal/node/health"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/freeport"
 	"parley/internal/testutil/released"
 	"parley/internal/testutil/suite"

@@ -9,7 +9,7 @@ import (
 
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/doctor"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"parley/app/internal/cli/shell"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 func TestStatusFailsUnlessNodesAreReady(t *testing.T) {

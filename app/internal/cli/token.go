@@ -9,7 +9,7 @@ import (
 	"parley/app/internal/cli/tokencmd"
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/pki"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/text/userinput"
 	"parley/projections/chat/roles"
 )

@@ -16,7 +16,7 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/show"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
 	"parley/internal/text/plain"
 	"parley/log/event"

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 func TestView(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

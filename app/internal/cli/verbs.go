@@ -22,8 +22,8 @@ import (
 	"parley/app/internal/cli/show"
 	"parley/app/internal/cli/tokencmd"
 	"parley/app/internal/cli/verbs"
-	"parley/internal/adminapi"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 )

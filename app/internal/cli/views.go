@@ -12,7 +12,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
 	"parley/internal/base/wait"
 	"parley/log/event"

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"parley/app/internal/cli/show"
+	"parley/internal/past/walls"
 	"parley/internal/text/plain"
-	"parley/internal/walls"
 	"parley/projections/chat"
 )
 

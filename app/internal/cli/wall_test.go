@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"parley/app/internal/cli/shell"
-	"parley/internal/walls"
+	"parley/internal/past/walls"
 )
 
 func TestLeaverWhoCouldReadAnyRoom(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 	"golang.org/x/oauth2/clientcredentials"
 
 	"parley/internal/base/retry"
-	"parley/internal/s3"
+	"parley/internal/storage/s3"
 	"parley/internal/text/userinput"
 )
 

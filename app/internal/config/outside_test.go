@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/s3"
+	"parley/internal/storage/s3"
 )
 
 func secretFile(t *testing.T, content string) string {

@@ -10,8 +10,8 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/backup"
-	"parley/internal/adminapi"
-	"parley/internal/walls"
+	"parley/internal/admin/adminapi"
+	"parley/internal/past/walls"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"parley/app/internal/backup"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 )

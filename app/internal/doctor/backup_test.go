@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"parley/app/internal/backup"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/text/plain"
 	"parley/log/event"
 )

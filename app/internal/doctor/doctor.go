@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"parley/app/internal/config"
-	"parley/internal/adminapi"
-	"parley/internal/objects"
-	"parley/internal/walls"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
+	"parley/internal/past/walls"
 	"parley/log/event"
 	chatfeeds "parley/projections/chat/feeds"
 )

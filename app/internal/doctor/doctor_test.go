@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"parley/app/internal/apiclient"
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
 )
 
 func askHolds(ctx context.Context, c *apiclient.Client) ([]objects.Hold, error) {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
 )
 
 func TestGapOfALegalHoldIsAToDo(t *testing.T) {

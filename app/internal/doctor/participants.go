@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"parley/app/internal/apiclient"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"parley/app/internal/apiclient"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/projections/chat"
 )
 

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 )
 

@@ -19,7 +19,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/compliance/proof"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // WriteCase gets a case from a node and writes its directory, or its zip file. q selects the case, with the query parameters of the

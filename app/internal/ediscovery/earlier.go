@@ -14,8 +14,8 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/compliance/proof"
-	"parley/internal/adminapi"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 )

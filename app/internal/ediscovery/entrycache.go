@@ -1,7 +1,7 @@
 package ediscovery
 
 import (
-	"parley/internal/disclosure"
+	"parley/internal/export/disclosure"
 	"parley/log/event"
 )
 

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"parley/compliance/proof"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
 	"parley/internal/text/userinput"
 	"parley/log/event"

@@ -15,10 +15,10 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/compliance/proof"
-	"parley/internal/adminapi"
-	"parley/internal/auditindex"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
-	"parley/internal/disclosure"
+	"parley/internal/export/disclosure"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"parley/compliance/proof"
-	"parley/internal/disclosure"
+	"parley/internal/export/disclosure"
 )
 
 // withPage writes a case with its page, one file after the other. The page follows from the finished case, so that is kept on the

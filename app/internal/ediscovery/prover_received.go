@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"parley/compliance"
-	"parley/internal/adminapi"
-	"parley/internal/auditindex"
-	"parley/internal/recipients"
+	"parley/internal/admin/adminapi"
+	"parley/internal/past/recipients"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 )
 

@@ -26,8 +26,8 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
-	"parley/internal/adminapi"
-	"parley/internal/destination"
+	"parley/internal/admin/adminapi"
+	"parley/internal/storage/destination"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 )

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"parley/compliance"
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 	"parley/log/event"
 )
 

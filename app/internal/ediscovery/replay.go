@@ -15,9 +15,9 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/compliance"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
-	spooling "parley/internal/spool"
+	spooling "parley/internal/storage/spool"
 )
 
 // Cut is a delivery that was written again, as `feed replay --json` prints it.

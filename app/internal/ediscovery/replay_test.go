@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // The files of a cut appear only after the cut has ended and matches its receipt, and never outside the directory.

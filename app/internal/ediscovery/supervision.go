@@ -12,10 +12,10 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/compliance/proof"
-	"parley/internal/auditindex"
+	"parley/internal/admin/objects"
 	"parley/internal/base/wait"
-	"parley/internal/disclosure"
-	"parley/internal/objects"
+	"parley/internal/export/disclosure"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -11,10 +11,10 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/compliance/proof"
-	"parley/internal/adminapi"
-	"parley/internal/auditindex"
-	"parley/internal/disclosure"
-	"parley/internal/wallpast"
+	"parley/internal/admin/adminapi"
+	"parley/internal/export/disclosure"
+	"parley/internal/past/wallpast"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -3,7 +3,7 @@ package ediscovery
 import (
 	"testing"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/projections/chat"
 )
 

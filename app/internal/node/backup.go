@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"parley/app/internal/backup"
-	"parley/internal/access/gate"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/access/gate"
 	"parley/webfront/ops"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"parley/app/internal/backup"
 	"parley/app/internal/config"
-	"parley/internal/s3/s3test"
+	"parley/internal/storage/s3/s3test"
 	"parley/log/event"
 )
 

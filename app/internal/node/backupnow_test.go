@@ -12,7 +12,7 @@ import (
 	"parley/app/internal/backup"
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 )

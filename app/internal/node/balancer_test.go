@@ -19,7 +19,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/app/internal/pki"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser"

@@ -15,8 +15,8 @@ import (
 
 	"parley/app/internal/pooldir"
 	"parley/compliance/proof"
-	"parley/internal/adminapi"
-	"parley/internal/chatcmd"
+	"parley/internal/admin/adminapi"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

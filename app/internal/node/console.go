@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"parley/app/internal/doctor"
-	"parley/internal/adminapi"
-	"parley/internal/manual"
+	"parley/app/internal/manual"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser"

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"parley/app/internal/node/deletion"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/ops"

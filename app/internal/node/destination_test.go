@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"parley/app/internal/config"
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 	"parley/log/event"
 )
 

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/adminapi"
-	"parley/internal/chatcmd"
+	"parley/internal/admin/adminapi"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser"

@@ -19,7 +19,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/kdcmock"
 	"parley/log/event"
 	"parley/projections/chat/passwords"

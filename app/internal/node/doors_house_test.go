@@ -26,8 +26,8 @@ import (
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
 	"parley/app/internal/config"
-	"parley/internal/adminapi"
-	"parley/internal/s3/s3test"
+	"parley/internal/admin/adminapi"
+	"parley/internal/storage/s3/s3test"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

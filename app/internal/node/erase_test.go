@@ -26,7 +26,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/freeport"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -13,7 +13,7 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/node/views"
 	"parley/app/internal/pki"
-	"parley/internal/access/logins"
+	"parley/internal/front/access/logins"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront"

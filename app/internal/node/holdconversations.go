@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"parley/internal/base/wait"
-	"parley/internal/recipients"
+	"parley/internal/past/recipients"
 )
 
 const (

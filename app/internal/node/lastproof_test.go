@@ -10,7 +10,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/compliance/proof"
-	"parley/internal/s3/s3test"
+	"parley/internal/storage/s3/s3test"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"parley/internal/usermail"
+	"parley/internal/front/usermail"
 	"parley/log/event"
 	"parley/webfront/browser"
 )

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/adminapi"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	mentioned "parley/projections/mentions"

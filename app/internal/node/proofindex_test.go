@@ -14,9 +14,9 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"parley/internal/eventindex"
 	"parley/internal/testutil/released"
 	"parley/internal/testutil/suite"
+	"parley/internal/views/eventindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"

@@ -13,7 +13,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/compliance/adaptertest"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser"

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
-	"parley/internal/httpd"
+	"parley/internal/front/httpd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/raftnode"

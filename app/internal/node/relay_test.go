@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"parley/internal/httpd"
+	"parley/internal/front/httpd"
 	"parley/raftnode"
 )
 

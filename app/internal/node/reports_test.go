@@ -14,7 +14,7 @@ import (
 	"sync"
 	"testing"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/webfront/browser"
 )

@@ -11,8 +11,8 @@ import (
 
 	"parley/app/internal/backup"
 	"parley/internal/base/wait"
-	"parley/internal/chatcmd"
-	"parley/internal/destination"
+	"parley/internal/rules/chatcmd"
+	"parley/internal/storage/destination"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 	"parley/internal/testutil/released"
 	"parley/internal/testutil/suite"
 	"parley/log/event"

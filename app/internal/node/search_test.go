@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"parley/app/internal/node/views"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/search"

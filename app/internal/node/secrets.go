@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"parley/app/internal/pki"
-	"parley/internal/secrets"
+	"parley/internal/admin/secrets"
 	"parley/log/event"
 	"parley/projections/chat/passwords"
 	"parley/sipfront/kerberos"

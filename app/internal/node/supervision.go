@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"parley/internal/reviews"
+	"parley/internal/views/reviews"
 	"parley/log/event"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"parley/internal/base/wait"
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 	"parley/internal/version"
 	"parley/log/event"
 	"parley/projections/chat"

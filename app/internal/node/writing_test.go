@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/sipfront/siptest"

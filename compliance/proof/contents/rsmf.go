@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/regroup"
+	"parley/internal/export/regroup"
 	"parley/log/event"
 )
 

@@ -180,7 +180,7 @@ func TestReleasesAreRead(t *testing.T) {
 		if want := "parley/projections/chat: removed"; !strings.Contains(got, want) {
 			t.Errorf("%s against an empty module: got %q, want %q", file, got, want)
 		}
-		exposed := "parley/internal/auditindex: removed"
+		exposed := "parley/internal/views/auditindex: removed"
 		if filepath.Base(file) == "0.3.0.api" && !strings.Contains(got, exposed) {
 			t.Errorf("%s against an empty module: got %q, want %q", file, got, exposed)
 		}

@@ -12,11 +12,31 @@ import (
 
 // renamedInternal has the present paths of the internal packages that a release exposes under another path.
 var renamedInternal = map[string]string{
-	"parley/internal/doors/admission": "parley/internal/admission",
-	"parley/internal/doors/logins":    "parley/internal/access/logins",
-	"parley/internal/doors/signins":   "parley/internal/access/signins",
-	"parley/internal/postings":        "parley/internal/auditindex",
+	"parley/internal/doors/admission": "parley/internal/front/admission",
+	"parley/internal/doors/logins":    "parley/internal/front/access/logins",
+	"parley/internal/doors/signins":   "parley/internal/front/access/signins",
+	"parley/internal/postings":        "parley/internal/views/auditindex",
 	"parley/internal/written/spans":   "parley/internal/text/spans",
+
+	"parley/internal/access/apart":   "parley/internal/front/access/apart",
+	"parley/internal/access/lockout": "parley/internal/front/access/lockout",
+	"parley/internal/access/logins":  "parley/internal/front/access/logins",
+	"parley/internal/access/signins": "parley/internal/front/access/signins",
+	"parley/internal/adminapi":       "parley/internal/admin/adminapi",
+	"parley/internal/admission":      "parley/internal/front/admission",
+	"parley/internal/answer":         "parley/internal/front/answer",
+	"parley/internal/auditindex":     "parley/internal/views/auditindex",
+	"parley/internal/destination":    "parley/internal/storage/destination",
+	"parley/internal/dump":           "parley/internal/admin/dump",
+	"parley/internal/erasure/traces": "parley/internal/views/erasure/traces",
+	"parley/internal/exportformat":   "parley/internal/export/exportformat",
+	"parley/internal/locked":         "parley/internal/storage/locked",
+	"parley/internal/objects":        "parley/internal/admin/objects",
+	"parley/internal/s3":             "parley/internal/storage/s3",
+	"parley/internal/s3/s3test":      "parley/internal/storage/s3/s3test",
+	"parley/internal/threads":        "parley/internal/views/threads",
+	"parley/internal/upgrade":        "parley/internal/admin/upgrade",
+	"parley/internal/wordcheck":      "parley/internal/export/wordcheck",
 }
 
 // exposedChanges compares the types of internal packages that the exported names of a released package lead to. A

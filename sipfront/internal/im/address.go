@@ -3,7 +3,7 @@ package im
 import (
 	"strings"
 
-	"parley/internal/access/apart"
+	"parley/internal/front/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 )

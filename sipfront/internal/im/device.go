@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/access/gate"
+	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 )

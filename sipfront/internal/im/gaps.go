@@ -8,7 +8,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"parley/internal/access/gate"
+	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 )

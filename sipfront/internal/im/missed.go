@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/access/gate"
+	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

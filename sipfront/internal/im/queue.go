@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/access/gate"
-	"parley/internal/chatcmd"
+	"parley/internal/front/access/gate"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"parley/internal/access/gate"
+	"parley/internal/front/access/gate"
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/chatcmd"
-	"parley/internal/presence"
+	"parley/internal/front/presence"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/internal/contacts"

@@ -12,9 +12,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"parley/internal/access/apart"
-	"parley/internal/delivery"
-	"parley/internal/presence"
+	"parley/internal/front/access/apart"
+	"parley/internal/front/delivery"
+	"parley/internal/front/presence"
 	"parley/log/event"
 	"parley/projections/chat"
 )

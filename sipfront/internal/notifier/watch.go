@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/access/apart"
+	"parley/internal/front/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/internal/presdoc"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/presence"
+	"parley/internal/front/presence"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -3,7 +3,7 @@ package references
 import (
 	"context"
 
-	"parley/internal/access/gate"
+	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/sipfront/internal/display"
 )

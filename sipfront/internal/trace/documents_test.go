@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/presence"
+	"parley/internal/front/presence"
 	"parley/sipfront/internal/contacts"
 	"parley/sipfront/internal/presdoc"
 )

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"parley/internal/siptrace"
+	"parley/internal/front/siptrace"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"

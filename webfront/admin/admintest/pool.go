@@ -14,10 +14,10 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"parley/internal/auditindex"
-	"parley/internal/erasure/traces"
-	"parley/internal/reviews"
-	"parley/internal/threads"
+	"parley/internal/views/auditindex"
+	"parley/internal/views/erasure/traces"
+	"parley/internal/views/reviews"
+	"parley/internal/views/threads"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections"

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/auditindex"
-	"parley/internal/objects"
-	"parley/internal/recipients"
+	"parley/internal/admin/objects"
+	"parley/internal/past/recipients"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

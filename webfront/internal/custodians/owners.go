@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 )

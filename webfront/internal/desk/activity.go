@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/auditindex"
-	"parley/internal/dump"
-	"parley/internal/effect"
+	"parley/internal/admin/dump"
+	"parley/internal/rules/effect"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 )
 

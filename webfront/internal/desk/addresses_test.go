@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"parley/internal/logreplay"
+	"parley/internal/past/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/projectionstest"

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"slices"
 
-	"parley/internal/auditindex"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

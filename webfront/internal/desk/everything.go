@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/recipients"
+	"parley/internal/past/recipients"
 	"parley/projections/history"
 	"parley/search"
 )

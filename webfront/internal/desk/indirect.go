@@ -8,8 +8,8 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/auditindex"
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/logreplay"
+	"parley/internal/past/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"

@@ -6,10 +6,10 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/auditindex"
-	"parley/internal/dump"
-	"parley/internal/logreplay"
-	"parley/internal/objects"
+	"parley/internal/admin/dump"
+	"parley/internal/admin/objects"
+	"parley/internal/past/logreplay"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/auditindex"
-	"parley/internal/logreplay"
+	"parley/internal/past/logreplay"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -8,9 +8,9 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"parley/internal/auditindex"
-	"parley/internal/dump"
-	"parley/internal/logreplay"
+	"parley/internal/admin/dump"
+	"parley/internal/past/logreplay"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat"

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 
-	"parley/internal/adminapi"
-	"parley/internal/reviews"
+	"parley/internal/admin/adminapi"
+	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/internal/adminapi"
-	"parley/internal/reviews"
+	"parley/internal/admin/adminapi"
+	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/reviews"
+	"parley/internal/views/reviews"
 	"parley/log/event"
 )
 

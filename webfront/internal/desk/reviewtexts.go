@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"parley/internal/adminapi"
-	"parley/internal/reviews"
+	"parley/internal/admin/adminapi"
 	"parley/internal/text/lexicon"
+	"parley/internal/views/reviews"
 	"parley/log/event"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sort"
 
-	"parley/internal/auditindex"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -10,8 +10,8 @@ import (
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
 
-	"parley/internal/auditindex"
 	"parley/internal/text/words"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"

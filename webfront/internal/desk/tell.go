@@ -9,10 +9,10 @@ import (
 	"strings"
 	"text/template"
 
-	"parley/internal/auditindex"
-	"parley/internal/dump"
-	"parley/internal/objects"
+	"parley/internal/admin/dump"
+	"parley/internal/admin/objects"
 	"parley/internal/text/plain"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

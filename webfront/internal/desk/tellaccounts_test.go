@@ -7,8 +7,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"parley/internal/auditindex"
-	"parley/internal/logreplay"
+	"parley/internal/past/logreplay"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat"

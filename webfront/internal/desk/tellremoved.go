@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"parley/internal/auditindex"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 )
 

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"parley/internal/auditindex"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 )
 

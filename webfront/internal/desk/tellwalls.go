@@ -4,8 +4,8 @@ import (
 	"context"
 	"strings"
 
-	"parley/internal/auditindex"
 	"parley/internal/text/plain"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 )
 

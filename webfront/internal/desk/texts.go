@@ -4,8 +4,8 @@ import (
 	"context"
 	"strings"
 
-	"parley/internal/auditindex"
-	"parley/internal/recipients"
+	"parley/internal/past/recipients"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 )
 

@@ -6,8 +6,8 @@ import (
 	"math"
 	"slices"
 
-	"parley/internal/auditindex"
-	"parley/internal/threads"
+	"parley/internal/views/auditindex"
+	"parley/internal/views/threads"
 	"parley/log/event"
 	"parley/projections/history"
 )

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"parley/internal/delivery"
+	"parley/internal/front/delivery"
 	"parley/log/event"
 	"parley/projections/chat"
 )

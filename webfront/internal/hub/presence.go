@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/access/apart"
-	"parley/internal/presence"
+	"parley/internal/front/access/apart"
+	"parley/internal/front/presence"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -3,7 +3,7 @@ package hub
 import (
 	"slices"
 
-	"parley/internal/delivery"
+	"parley/internal/front/delivery"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"parley/internal/delivery"
+	"parley/internal/front/delivery"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"parley/internal/delivery"
+	"parley/internal/front/delivery"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"

@@ -4,7 +4,7 @@ import (
 	"iter"
 	"slices"
 
-	"parley/internal/delivery"
+	"parley/internal/front/delivery"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"

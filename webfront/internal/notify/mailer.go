@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/presence"
+	"parley/internal/front/presence"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -3,7 +3,7 @@
 package notify
 
 import (
-	"parley/internal/presence"
+	"parley/internal/front/presence"
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -88,7 +88,7 @@ export function queryText(query = {}) {
 
 /**
  * address returns the URL of a request. Names that a proxy may refuse or rewrite move from the path into the query,
- * by the rule of internal/answer/inpath.go.
+ * by the rule of internal/front/answer/inpath.go.
  * @param {string} path with escaped names
  * @param {Query} [query]
  */

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"parley/app/internal/datadir"
-	"parley/internal/eventindex"
-	"parley/internal/logreplay"
+	"parley/internal/past/logreplay"
+	"parley/internal/views/eventindex"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -13,9 +13,9 @@ import (
 	"parley/app/internal/bench/consolepages"
 	"parley/compliance"
 	"parley/compliance/retention"
-	"parley/internal/chatcmd"
-	"parley/internal/eventindex"
+	"parley/internal/rules/chatcmd"
 	"parley/internal/text/sampletext"
+	"parley/internal/views/eventindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

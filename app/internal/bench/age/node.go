@@ -13,7 +13,7 @@ import (
 	"parley/app/internal/bench/company"
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
 	"parley/projections/chat"
 	"parley/sipfront/siptest"

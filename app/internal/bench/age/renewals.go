@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"parley/app/internal/bench/company"
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/provider"

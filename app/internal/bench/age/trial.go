@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"parley/app/internal/apiclient"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 const (

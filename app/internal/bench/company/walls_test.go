@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"parley/app/internal/bench/company"
-	"parley/internal/auditindex"
+	"parley/internal/past/walls"
 	"parley/internal/testutil/suite"
 	"parley/internal/text/sampletext"
-	"parley/internal/walls"
+	"parley/internal/views/auditindex"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections"

@@ -12,8 +12,8 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 )
 
 type commands struct{ *shell.Shell }

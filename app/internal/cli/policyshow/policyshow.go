@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"parley/app/internal/cli/shell"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/text/plain"
 )
 

@@ -7,7 +7,7 @@ import (
 	"syscall"
 
 	"parley/compliance"
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 )
 
 // claimForService claims a directory to which the server writes, and proves that the server's user can write there.

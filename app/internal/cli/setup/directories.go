@@ -12,7 +12,7 @@ import (
 
 	"parley/app/internal/pooldir"
 	"parley/internal/base/durable"
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 )
 
 // lostAndFound is in every new file system, so a directory with nothing else counts as empty.

@@ -11,8 +11,8 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/internal/text/mailaddr"
 	"parley/projections/chat/roles"
 )

@@ -9,7 +9,7 @@ import (
 
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // Result is what the command prints with --json.

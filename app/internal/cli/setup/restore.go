@@ -15,7 +15,7 @@ import (
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/pooldir"
 	"parley/internal/base/durable"
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 	"parley/projections/chat"
 )
 

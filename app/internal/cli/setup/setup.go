@@ -17,7 +17,7 @@ import (
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/durable"
 )
 

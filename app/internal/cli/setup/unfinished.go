@@ -12,7 +12,7 @@ import (
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/internal/base/durable"
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 )
 
 // A run that is killed cannot undo its work, so it leaves two signs for the next run. The server's directory has

@@ -12,7 +12,7 @@ import (
 	"parley/app/internal/datadir"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 	"parley/internal/testutil/freeport"
 )
 

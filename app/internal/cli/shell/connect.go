@@ -19,9 +19,9 @@ import (
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/dump"
 	"parley/internal/base/class"
-	"parley/internal/dump"
 	"parley/internal/text/plain"
 	"parley/projections/chat"
 )

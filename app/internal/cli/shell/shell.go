@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"parley/app/internal/config"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/text/plain"
 )
 

@@ -7,7 +7,7 @@ import (
 	"io"
 	"strings"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // reviewItem is an entry of the answer to GET /review/context.

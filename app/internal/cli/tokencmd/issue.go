@@ -15,9 +15,9 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
-	"parley/internal/adminapi"
-	"parley/internal/answer"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/durable"
+	"parley/internal/front/answer"
 	"parley/projections/chat"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/pki"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/projections/chat/roles"
 )
 

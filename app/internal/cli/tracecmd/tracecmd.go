@@ -17,7 +17,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
-	"parley/internal/siptrace"
+	"parley/internal/front/siptrace"
 	"parley/internal/text/plain"
 	"parley/internal/text/userinput"
 	"parley/internal/version"

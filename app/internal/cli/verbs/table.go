@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"slices"
 
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
 	"parley/projections/chat/roles"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log"
 	"parley/log/event"
 	"parley/webfront/admin"

@@ -19,8 +19,8 @@ import (
 	"github.com/google/uuid"
 
 	"parley/app/internal/importer/exportfile"
-	"parley/internal/exportformat"
-	"parley/internal/wordcheck"
+	"parley/internal/export/exportformat"
+	"parley/internal/export/wordcheck"
 	"parley/log/event"
 	"parley/projections/chat/directory/plan"
 )

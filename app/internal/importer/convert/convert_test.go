@@ -18,7 +18,7 @@ import (
 
 	"parley/app/internal/importer/convert"
 	"parley/app/internal/importer/convert/converttest"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 )
 

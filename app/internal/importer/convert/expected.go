@@ -7,8 +7,8 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"parley/internal/exportformat"
-	"parley/internal/wordcheck"
+	"parley/internal/export/exportformat"
+	"parley/internal/export/wordcheck"
 	"parley/log/event"
 	"parley/projections/chat"
 )

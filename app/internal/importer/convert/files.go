@@ -11,7 +11,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/internal/text/filename"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -12,7 +12,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/plan"

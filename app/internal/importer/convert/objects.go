@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 )

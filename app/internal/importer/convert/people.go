@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 )
 
 // Found counts things of a kind where the source is read, before anything is decided about them. what is a noun in

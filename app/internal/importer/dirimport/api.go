@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"slices"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"

@@ -13,8 +13,8 @@ import (
 	"slices"
 
 	"parley/app/internal/importer/dirimport"
-	"parley/internal/access/apart"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"

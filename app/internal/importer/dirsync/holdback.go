@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
 )

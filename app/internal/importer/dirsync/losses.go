@@ -5,7 +5,7 @@ import (
 	"hash/crc32"
 	"slices"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat/directory/bulk"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"parley/app/internal/importer/dirimport"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/transfer"

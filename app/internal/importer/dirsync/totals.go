@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"parley/app/internal/importer/dirimport"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/projections/chat/directory/bulk"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"parley/app/internal/importer/dirimport"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/access/apart"
+	"parley/internal/front/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"

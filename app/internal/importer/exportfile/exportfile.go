@@ -14,7 +14,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 )
 
 // Std is the name that means standard input or output.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 )
 
 func TestCount(t *testing.T) {

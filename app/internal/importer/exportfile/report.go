@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/exportformat"
-	"parley/internal/wordcheck"
+	"parley/internal/export/exportformat"
+	"parley/internal/export/wordcheck"
 )
 
 // Sentence returns a note for people.

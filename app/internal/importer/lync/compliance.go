@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"parley/app/internal/importer/convert"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/xccos/content"

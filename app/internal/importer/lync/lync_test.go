@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"parley/app/internal/importer/convert/converttest"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"parley/app/internal/importer/convert"
 	"parley/app/internal/importer/lync"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat/directory/dn"
 )

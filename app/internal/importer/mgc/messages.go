@@ -10,7 +10,7 @@ import (
 
 	"parley/app/internal/importer/convert"
 	"parley/app/internal/importer/lync"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 )
 
 // total is what the database says of the messages of a room, or what was read of them.

@@ -19,7 +19,7 @@ import (
 	"parley/app/internal/importer/convert/converttest"
 	"parley/app/internal/importer/lync"
 	"parley/app/internal/importer/mgc/mgctest"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 )
 

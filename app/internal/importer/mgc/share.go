@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"parley/app/internal/importer/convert"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 )
 

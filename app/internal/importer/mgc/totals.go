@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 )
 
 // Nouns of the report, besides the kinds of rows.

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"parley/app/internal/importer/convert"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/internal/text/mrkdwn"
 )
 

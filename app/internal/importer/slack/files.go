@@ -9,7 +9,7 @@ import (
 	"unicode"
 
 	"parley/app/internal/importer/convert"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/internal/text/mrkdwn"
 	"parley/log/event"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 )
 
 // message is an entry of a day's file.

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"parley/app/internal/importer/convert/converttest"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 )
 

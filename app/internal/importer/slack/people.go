@@ -11,7 +11,7 @@ import (
 	"unicode"
 
 	"parley/app/internal/importer/convert"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 )
 

@@ -5,7 +5,7 @@ import (
 	"path"
 
 	"parley/app/internal/importer/slackcount"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 )
 

@@ -17,8 +17,8 @@ import (
 
 	"parley/app/internal/importer/convert/converttest"
 	"parley/app/internal/importer/slack"
-	"parley/internal/exportformat"
-	"parley/internal/wordcheck"
+	"parley/internal/export/exportformat"
+	"parley/internal/export/wordcheck"
 	"parley/log/blobs"
 	"parley/projections"
 	"parley/projections/chat"

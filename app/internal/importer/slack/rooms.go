@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"parley/app/internal/importer/convert"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/internal/text/mrkdwn"
 	"parley/log/event"
 )

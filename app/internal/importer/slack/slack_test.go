@@ -13,7 +13,7 @@ import (
 
 	"parley/app/internal/importer/convert/converttest"
 	"parley/app/internal/importer/slack"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 )
 

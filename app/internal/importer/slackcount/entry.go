@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/internal/wordcheck"
+	"parley/internal/export/wordcheck"
 )
 
 // Reasons for which a converter may leave content out.

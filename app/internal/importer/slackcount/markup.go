@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"parley/internal/wordcheck"
+	"parley/internal/export/wordcheck"
 )
 
 var (

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"parley/internal/wordcheck"
+	"parley/internal/export/wordcheck"
 )
 
 // run is neighbouring elements of rich text, which may be parts of one word: all are text, or code of one style.

@@ -24,8 +24,8 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"parley/internal/export/wordcheck"
 	"parley/internal/text/userinput"
-	"parley/internal/wordcheck"
 )
 
 // Entry is the content of a message, or of a record of its edit or deletion.

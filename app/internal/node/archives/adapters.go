@@ -9,7 +9,7 @@ import (
 	"parley/app/internal/config"
 	"parley/compliance"
 	"parley/compliance/eml"
-	"parley/internal/locked"
+	"parley/internal/storage/locked"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 )

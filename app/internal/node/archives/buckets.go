@@ -9,8 +9,8 @@ import (
 
 	"parley/compliance"
 	"parley/internal/base/wait"
-	"parley/internal/locked"
-	"parley/internal/s3"
+	"parley/internal/storage/locked"
+	"parley/internal/storage/s3"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -12,7 +12,7 @@ import (
 	"slices"
 
 	"parley/compliance"
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 	"parley/log/event"
 	"parley/projections/receipts"
 )

@@ -14,7 +14,7 @@ import (
 	"parley/compliance/external"
 	"parley/compliance/jsonl"
 	"parley/compliance/lyncxml"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // builtIn are the adapters that every program has.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"parley/internal/base/wait"
-	"parley/internal/locked"
+	"parley/internal/storage/locked"
 )
 
 const (

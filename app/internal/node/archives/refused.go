@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"parley/compliance"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log"
 	"parley/log/eraser"
 	"parley/log/event"

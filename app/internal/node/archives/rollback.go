@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"parley/internal/destination"
-	"parley/internal/locked"
+	"parley/internal/storage/destination"
+	"parley/internal/storage/locked"
 	"parley/projections/chat"
 )
 

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"parley/compliance"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 	"parley/log/event"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
 	"parley/log/event"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 )
 

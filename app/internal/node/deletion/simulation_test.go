@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"parley/compliance/retention"
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"

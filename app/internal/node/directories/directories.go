@@ -16,10 +16,10 @@ import (
 
 	"parley/app/internal/importer/dirsync"
 	"parley/app/internal/importer/ldapread"
-	"parley/internal/access/apart"
-	"parley/internal/adminapi"
-	"parley/internal/admission"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
+	"parley/internal/front/access/apart"
+	"parley/internal/front/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"

@@ -9,7 +9,7 @@ import (
 
 	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"parley/app/internal/importer/ldapread/ldaptest"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/durable"
 	"parley/projections/chat"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 func TestWaitingSyncOutlastsItsLeader(t *testing.T) {

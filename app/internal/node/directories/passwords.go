@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"parley/app/internal/importer/dirimport"
-	"parley/internal/admission"
+	"parley/internal/front/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/registry"

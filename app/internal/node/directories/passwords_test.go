@@ -11,8 +11,8 @@ import (
 
 	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread/ldaptest"
-	"parley/internal/adminapi"
-	"parley/internal/chatcmd"
+	"parley/internal/admin/adminapi"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

@@ -12,11 +12,11 @@ import (
 
 	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread"
-	"parley/internal/adminapi"
-	"parley/internal/admission"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/ldapconn"
-	"parley/internal/chatcmd"
-	"parley/internal/portrait"
+	"parley/internal/front/admission"
+	"parley/internal/front/portrait"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 )

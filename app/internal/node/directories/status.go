@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/app/internal/importer/dirsync"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/projections/chat"
 )
 

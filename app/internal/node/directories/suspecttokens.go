@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/registry"

@@ -8,7 +8,7 @@ import (
 
 	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread/ldaptest"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 )

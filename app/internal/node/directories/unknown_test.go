@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"parley/app/internal/importer/ldapread/ldaptest"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -14,7 +14,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/internal/base/wait"
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/ops"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"parley/internal/base/wait"
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/raftnode/sequencer"

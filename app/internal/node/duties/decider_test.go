@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"parley/app/internal/node/rates"
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"parley/internal/base/wait"
-	"parley/internal/chatcmd"
-	"parley/internal/eventindex"
+	"parley/internal/rules/chatcmd"
+	"parley/internal/views/eventindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/eventindex"
+	"parley/internal/views/eventindex"
 	"parley/log/event"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"parley/app/internal/datadir/disk"
+	"parley/internal/admin/secrets"
 	"parley/internal/base/shortage"
-	"parley/internal/secrets"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat"

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"parley/app/internal/config"
-	"parley/internal/access/lockout"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
+	"parley/internal/front/access/lockout"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"

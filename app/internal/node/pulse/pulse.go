@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"

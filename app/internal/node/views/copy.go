@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat"

@@ -19,7 +19,7 @@ import (
 	"testing"
 
 	"parley/app/internal/datadir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
 	"parley/internal/version"
 	"parley/log/event"

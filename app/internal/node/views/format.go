@@ -1,6 +1,6 @@
 package views
 
-import "parley/internal/upgrade"
+import "parley/internal/admin/upgrade"
 
 // RecordFormat makes the log refuse the releases that cannot read the pool's format. The log does that by itself,
 // unless an earlier release has stored the event that raised the format.

@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/mod/sumdb/tlog"
 
-	"parley/internal/access/gate"
-	"parley/internal/threads"
+	"parley/internal/front/access/gate"
+	"parley/internal/views/threads"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

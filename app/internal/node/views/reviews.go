@@ -7,7 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"parley/internal/reviews"
+	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/projections/chat"
 )

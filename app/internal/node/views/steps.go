@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/progress"
 	"parley/internal/base/wait"
 	"parley/log/event"

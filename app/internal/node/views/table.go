@@ -1,11 +1,11 @@
 package views
 
 import (
-	"parley/internal/auditindex"
-	"parley/internal/erasure/traces"
-	"parley/internal/eventindex"
-	"parley/internal/reviews"
-	"parley/internal/threads"
+	"parley/internal/views/auditindex"
+	"parley/internal/views/erasure/traces"
+	"parley/internal/views/eventindex"
+	"parley/internal/views/reviews"
+	"parley/internal/views/threads"
 	"parley/projections"
 	"parley/projections/files"
 	"parley/projections/history"

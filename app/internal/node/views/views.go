@@ -17,9 +17,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/app/internal/datadir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
-	"parley/internal/erasure/traces"
+	"parley/internal/views/erasure/traces"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections"

@@ -12,7 +12,7 @@ import (
 	"reflect"
 	"slices"
 
-	"parley/internal/upgrade"
+	"parley/internal/admin/upgrade"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/past"

@@ -11,7 +11,7 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/backup"
 	"parley/app/internal/doctor"
-	"parley/internal/upgrade"
+	"parley/internal/admin/upgrade"
 	"parley/log"
 	"parley/log/event"
 )

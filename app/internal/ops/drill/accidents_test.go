@@ -22,7 +22,7 @@ import (
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/compliance/adaptertest"
-	"parley/internal/s3/s3test"
+	"parley/internal/storage/s3/s3test"
 	"parley/log/event"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/pki"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 )
 

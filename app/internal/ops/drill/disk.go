@@ -13,7 +13,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/datadir/disk"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
 	"parley/log/event"
 )

@@ -13,7 +13,7 @@ import (
 	"parley/app/internal/doctor"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 func TestFind(t *testing.T) {

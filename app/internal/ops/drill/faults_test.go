@@ -23,7 +23,7 @@ import (
 	"parley/app/internal/ops/rolling"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/binaries"
 	"parley/log/event"
 )

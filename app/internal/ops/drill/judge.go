@@ -14,7 +14,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/doctor"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/version"
 	"parley/log/event"
 )

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // restoreUnderLostHold restores a backup from before a legal hold. The repair follows the manual.

@@ -11,7 +11,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/ops/rolling"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
 	"parley/log/event"
 )

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"parley/app/internal/apiclient"
-	"parley/internal/adminapi"
-	"parley/internal/answer"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
 	"parley/projections/chat"
 )
 

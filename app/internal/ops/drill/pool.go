@@ -18,9 +18,9 @@ import (
 	"parley/app/internal/ops/rolling"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/internal/base/wait"
-	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -8,7 +8,7 @@ import (
 
 	"parley/app/internal/ops/rolling"
 	"parley/app/internal/pooldir"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/sipfront/siptest"
 )

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"parley/app/internal/apiclient"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 )
 

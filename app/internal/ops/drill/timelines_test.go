@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"parley/internal/destination"
+	"parley/internal/storage/destination"
 )
 
 // rollBackDisks puts all nodes back to copies of their disks, after people have posted more and a feed has archived

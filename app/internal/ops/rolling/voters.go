@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"parley/app/internal/apiclient"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 )
 

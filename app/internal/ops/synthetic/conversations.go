@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"parley/app/internal/demo"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // line is a message of a conversation.

@@ -3,7 +3,7 @@ package synthetic
 import (
 	"fmt"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 )
 
 // salesTalk is a direct conversation that gives the officer something to review.

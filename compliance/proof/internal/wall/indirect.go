@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
 	"parley/log/event"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
 	"parley/internal/text/plain"
 	"parley/log/event"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
 	"parley/log/event"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/state"

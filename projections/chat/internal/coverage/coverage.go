@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/holds"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/directory"

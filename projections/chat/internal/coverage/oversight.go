@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
 	"parley/internal/text/lexicon"
 	"parley/internal/text/plain"
 	"parley/log/event"

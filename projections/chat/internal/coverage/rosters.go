@@ -3,7 +3,7 @@ package coverage
 import (
 	"slices"
 
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/oversight"

@@ -11,7 +11,7 @@ import (
 )
 
 // Code is the class of a refusal. The names follow the conditions of Microsoft's SDK (docs/spec/protocol.md,
-// Results). sipfront/xccos has the table from Code to SIP and XCCOS results, internal/answer the one to HTTP.
+// Results). sipfront/xccos has the table from Code to SIP and XCCOS results, internal/front/answer the one to HTTP.
 type Code string
 
 // The codes.

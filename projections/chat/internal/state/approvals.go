@@ -5,7 +5,7 @@ import (
 	"iter"
 	"slices"
 
-	"parley/internal/effect"
+	"parley/internal/rules/effect"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections/chat/holds"

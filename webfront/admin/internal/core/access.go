@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/registry"

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/adminapi"
-	"parley/internal/answer"
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/projections/chat/roles"
 )
 

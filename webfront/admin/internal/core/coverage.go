@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 )

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"parley/compliance/retention"
-	"parley/internal/adminapi"
-	"parley/internal/auditindex"
+	"parley/internal/admin/adminapi"
 	"parley/internal/text/plain"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

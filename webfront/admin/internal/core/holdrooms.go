@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"parley/internal/chatcmd"
-	"parley/internal/recipients"
+	"parley/internal/past/recipients"
+	"parley/internal/rules/chatcmd"
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -3,8 +3,8 @@ package core
 import (
 	"slices"
 
-	"parley/internal/access/apart"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"

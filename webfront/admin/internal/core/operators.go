@@ -3,7 +3,7 @@ package core
 import (
 	"net/http"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"strings"
 
-	"parley/internal/adminapi"
-	"parley/internal/recipients"
+	"parley/internal/admin/adminapi"
+	"parley/internal/past/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/custodians"

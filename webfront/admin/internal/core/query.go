@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/internal/adminapi"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/custodians"

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/adminapi"
-	"parley/internal/recipients"
+	"parley/internal/admin/adminapi"
+	"parley/internal/past/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/custodians"

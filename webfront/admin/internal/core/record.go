@@ -12,8 +12,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"parley/internal/access/gate"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

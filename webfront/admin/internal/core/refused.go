@@ -14,8 +14,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"parley/internal/adminapi"
-	"parley/internal/answer"
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"net/url"
 
-	"parley/internal/adminapi"
-	"parley/internal/answer"
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/answer"
 	"parley/projections/chat"
 )
 

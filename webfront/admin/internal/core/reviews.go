@@ -4,8 +4,8 @@ import (
 	"context"
 	"net/http"
 
-	"parley/internal/adminapi"
-	"parley/internal/reviews"
+	"parley/internal/admin/adminapi"
+	"parley/internal/views/reviews"
 	"parley/projections/chat"
 )
 

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"sync"
 
-	"parley/internal/adminapi"
-	"parley/internal/threads"
+	"parley/internal/admin/adminapi"
+	"parley/internal/views/threads"
 	"parley/log/event"
 	"parley/projections/chat"
 	uploaded "parley/projections/files"

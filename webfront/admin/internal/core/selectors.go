@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/adminapi"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
 	"parley/internal/text/userinput"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

@@ -11,8 +11,8 @@ import (
 	"fmt"
 	"time"
 
-	"parley/internal/objects"
-	"parley/internal/recipients"
+	"parley/internal/admin/objects"
+	"parley/internal/past/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"

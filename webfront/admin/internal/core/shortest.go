@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/holds"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"net/http"
 
-	"parley/internal/locked"
+	"parley/internal/storage/locked"
 	"parley/projections/chat"
 )
 

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/adminapi"
-	"parley/internal/answer"
-	"parley/internal/locked"
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/answer"
+	"parley/internal/storage/locked"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

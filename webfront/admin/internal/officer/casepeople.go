@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
-	"parley/internal/adminapi"
-	"parley/internal/dump"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/dump"
+	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/internal/core"

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strconv"
 
-	"parley/internal/adminapi"
-	"parley/internal/answer"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

@@ -11,9 +11,9 @@ import (
 	"strconv"
 	"time"
 
-	"parley/internal/adminapi"
-	"parley/internal/answer"
-	"parley/internal/objects"
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/feeds"

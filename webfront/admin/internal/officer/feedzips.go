@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"parley/compliance/proof"
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

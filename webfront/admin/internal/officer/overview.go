@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/adminapi"
-	"parley/internal/answer"
+	"parley/internal/admin/adminapi"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

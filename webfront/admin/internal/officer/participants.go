@@ -7,7 +7,7 @@ import (
 	"path"
 	"slices"
 
-	"parley/internal/adminapi"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -5,8 +5,8 @@ import (
 	"net/url"
 	"slices"
 
-	"parley/internal/answer"
-	"parley/internal/reviews"
+	"parley/internal/front/answer"
+	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/internal/core"

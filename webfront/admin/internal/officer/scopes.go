@@ -7,7 +7,7 @@ import (
 	"errors"
 	"net/http"
 
-	"parley/internal/auditindex"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 )
 

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strconv"
 
-	"parley/internal/answer"
-	"parley/internal/objects"
-	"parley/internal/recipients"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
+	"parley/internal/past/recipients"
 	"parley/log/event"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"

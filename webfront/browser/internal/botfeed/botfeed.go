@@ -8,7 +8,7 @@ import (
 	"errors"
 	"slices"
 
-	"parley/internal/access/gate"
+	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -13,8 +13,8 @@ import (
 	"context"
 	"log/slog"
 
-	"parley/internal/access/apart"
-	"parley/internal/presence"
+	"parley/internal/front/access/apart"
+	"parley/internal/front/presence"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"

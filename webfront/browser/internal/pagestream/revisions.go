@@ -1,7 +1,7 @@
 package pagestream
 
 import (
-	"parley/internal/access/gate"
+	"parley/internal/front/access/gate"
 	"parley/projections/chat"
 	"parley/webfront/internal/hub"
 )

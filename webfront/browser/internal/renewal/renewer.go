@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"parley/internal/base/wait"
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"

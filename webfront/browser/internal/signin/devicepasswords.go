@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"strings"
 
-	"parley/internal/answer"
-	"parley/internal/chatcmd"
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
+	"parley/internal/front/answer"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 )

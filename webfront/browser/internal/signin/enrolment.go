@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/commands"

@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"slices"
 
-	"parley/internal/admission"
-	"parley/internal/chatcmd"
+	"parley/internal/front/admission"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/commands"

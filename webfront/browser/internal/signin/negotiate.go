@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"strings"
 
-	"parley/internal/access/signins"
-	"parley/internal/admission"
-	"parley/internal/answer"
+	"parley/internal/front/access/signins"
+	"parley/internal/front/admission"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 )

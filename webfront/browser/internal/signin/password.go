@@ -12,12 +12,12 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/access/lockout"
-	"parley/internal/access/logins"
-	"parley/internal/admission"
-	"parley/internal/answer"
+	"parley/internal/admin/objects"
 	"parley/internal/base/ldapconn"
-	"parley/internal/objects"
+	"parley/internal/front/access/lockout"
+	"parley/internal/front/access/logins"
+	"parley/internal/front/admission"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/access/signins"
-	"parley/internal/admission"
-	"parley/internal/answer"
+	"parley/internal/front/access/signins"
+	"parley/internal/front/admission"
+	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/commands"

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"parley/internal/access/apart"
+	"parley/internal/front/access/apart"
 	"parley/internal/text/filename"
 	"parley/internal/text/spans"
 	"parley/log/event"

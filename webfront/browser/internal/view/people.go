@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"parley/internal/access/logins"
+	"parley/internal/front/access/logins"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"

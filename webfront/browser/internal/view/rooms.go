@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"parley/internal/access/apart"
-	"parley/internal/access/gate"
+	"parley/internal/front/access/apart"
+	"parley/internal/front/access/gate"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"

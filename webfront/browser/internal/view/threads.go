@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/access/gate"
-	"parley/internal/threads"
+	"parley/internal/front/access/gate"
+	"parley/internal/views/threads"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -10,7 +10,7 @@ import (
 
 	"log/slog"
 
-	"parley/internal/answer"
+	"parley/internal/front/answer"
 	"parley/projections/chat"
 )
 

@@ -14,7 +14,7 @@ import { compare, say } from "../languages/words.js";
  * @typedef {{value: string, name: string, sign: Element}} Choice
  */
 
-// As the server reads it (internal/access/gate): an operator with its value, a phrase in quotes, or a word.
+// As the server reads it (internal/front/access/gate): an operator with its value, a phrase in quotes, or a word.
 const typed = /(from|in|before|after|on|has):\s*(?:["“„«]([^"“”»]*)["“”»]|(\S+))|\(*["“„«][^"“”»]*["“”»]\)*|\S+/giu;
 
 /**

@@ -6,8 +6,8 @@ import (
 	"iter"
 	"slices"
 
-	"parley/internal/auditindex"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"

@@ -5,7 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	projected "parley/projections/files"

@@ -1,7 +1,7 @@
 package exporter
 
 import (
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 )
 

@@ -3,7 +3,7 @@ package exporter
 import (
 	"context"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 )

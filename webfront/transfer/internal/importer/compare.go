@@ -12,8 +12,8 @@ import (
 	"strconv"
 	"time"
 
-	"parley/internal/exportformat"
-	"parley/internal/wordcheck"
+	"parley/internal/export/exportformat"
+	"parley/internal/export/wordcheck"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

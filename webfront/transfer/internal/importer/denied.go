@@ -1,7 +1,7 @@
 package importer
 
 import (
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -5,8 +5,8 @@ import (
 	"context"
 	"encoding/hex"
 
-	"parley/internal/exportformat"
-	"parley/internal/wordcheck"
+	"parley/internal/export/exportformat"
+	"parley/internal/export/wordcheck"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -8,7 +8,7 @@ import (
 	"errors"
 	"hash"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/projections/chat"
 	"parley/webfront/files"
 )

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -13,9 +13,9 @@ import (
 	"slices"
 	"sync"
 
-	"parley/internal/auditindex"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/internal/text/plain"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"

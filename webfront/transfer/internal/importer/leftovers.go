@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/history"
 	"parley/webfront/transfer/internal/exporter"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"parley/internal/base/wait"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -3,7 +3,7 @@ package importer
 import (
 	"slices"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"math"
 
-	"parley/internal/wordcheck"
+	"parley/internal/export/wordcheck"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

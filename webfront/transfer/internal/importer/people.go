@@ -7,8 +7,8 @@ import (
 	"math"
 	"slices"
 
-	"parley/internal/exportformat"
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"

@@ -8,8 +8,8 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/auditindex"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
+	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )

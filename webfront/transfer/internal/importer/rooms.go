@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/holds"

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"parley/internal/exportformat"
-	"parley/internal/objects"
+	"parley/internal/admin/objects"
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"

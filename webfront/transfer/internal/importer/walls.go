@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
-	"parley/internal/access/apart"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
+	"parley/internal/front/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 )

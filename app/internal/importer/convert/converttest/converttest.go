@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"parley/app/internal/importer/convert"
-	"parley/internal/exportformat"
+	"parley/internal/export/exportformat"
 )
 
 // Domain is the domain that the conversions are for.

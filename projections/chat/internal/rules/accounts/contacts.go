@@ -3,7 +3,7 @@ package accounts
 import (
 	"slices"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/internal/personal"
 	"parley/projections/chat/internal/refusal"

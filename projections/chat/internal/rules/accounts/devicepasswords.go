@@ -1,7 +1,7 @@
 package accounts
 
 import (
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"

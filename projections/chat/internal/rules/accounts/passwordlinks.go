@@ -4,7 +4,7 @@ import (
 	"crypto/sha256"
 	"time"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections/chat/directory"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/internal/text/lexicon"
 	"parley/log/event"
 	"parley/projections/chat/internal/refusal"

@@ -6,7 +6,7 @@ import (
 	"hash/fnv"
 	"time"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/internal/rules"
 )

@@ -3,7 +3,7 @@ package pool
 import (
 	"strings"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"

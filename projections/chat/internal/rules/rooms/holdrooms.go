@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/refusal"

@@ -1,7 +1,7 @@
 package walls
 
 import (
-	"parley/internal/chatcmd"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/internal/barriers"
 	"parley/projections/chat/internal/refusal"

@@ -1,0 +1,64 @@
+package adminapi
+
+import (
+	"parley/internal/admin/objects"
+	"parley/log/event"
+)
+
+// ContentPolicy is a content policy that is in force.
+type ContentPolicy struct {
+	Name       string        `json:"name"`
+	Action     string        `json:"action" doc:"flag, warn or block"`
+	Users      []objects.Who `json:"users" doc:"whose texts it checks; none: everybody's"`
+	Categories []string      `json:"categories" doc:"where it applies; none: everywhere"`
+	Notice     string        `json:"notice" doc:"for the author of a text that is warned of or blocked"`
+	TermCount  int           `json:"term_count"`
+	Terms      []string      `json:"terms,omitempty" doc:"not in a list of policies"`
+	Revision   event.Offset  `json:"revision"`
+}
+
+// ContentPolicyChange creates or changes a content policy. A field that is left out keeps its value.
+type ContentPolicyChange struct {
+	Action    *string       `json:"action,omitempty" doc:"flag, warn or block"`
+	Terms     *[]string     `json:"terms,omitempty" doc:"each a word, prefix*, phrase, /pattern/ or !exception"`
+	TermsFile *string       `json:"terms_file,omitempty" doc:"instead of terms: a text or CSV file, in base64"`
+	Encoding  string        `json:"encoding,omitempty" doc:"code page of that file, if it is not UTF-8 or UTF-16"`
+	User      *[]string     `json:"user,omitempty" doc:"accounts, groups, units or domains; none: everybody"`
+	Category  *[]string     `json:"category,omitempty" doc:"names or GUIDs; none: everywhere"`
+	Notice    *string       `json:"notice,omitempty" doc:"for the author of a text that is warned of or blocked"`
+	Revision  *event.Offset `json:"revision,omitempty" doc:"fail if the policy has another revision"`
+	Create    bool          `json:"create,omitempty" doc:"fail if the policy exists"`
+}
+
+// ContentPolicyTrial says what a content policy would have matched.
+type ContentPolicyTrial struct {
+	WhatIf           bool       `json:"what_if"`
+	Since            string     `json:"since"`
+	Messages         int        `json:"messages" doc:"versions of messages that were checked"`
+	Matched          int        `json:"matched" doc:"of these, those that match"`
+	Imported         int        `json:"imported" doc:"skipped, because no policy checks imports"`
+	Erased           int        `json:"erased" doc:"skipped, because the author's text was erased or replaced"`
+	Terms            []TermHits `json:"terms" doc:"those that occur, with the most hits first"`
+	TermsWithoutHits int        `json:"terms_without_hits" doc:"the others, without exceptions"`
+	NeedsApproval    []string   `json:"needs_approval,omitempty" doc:"what in the change needs four-eyes approval"`
+}
+
+// TermHits counts the messages that contain a term.
+type TermHits struct {
+	Term     string        `json:"term"`
+	Hits     int           `json:"hits" doc:"messages that match it"`
+	Excepted int           `json:"excepted" doc:"further messages, in which an exception cancels it"`
+	Examples []TermExample `json:"examples" doc:"up to three, for the first hundred terms"`
+}
+
+// TermExample is a match with the words around it.
+type TermExample struct {
+	Room      string          `json:"room"`
+	RoomID    event.RoomID    `json:"room_id"`
+	MessageID uint64          `json:"message_id"`
+	At        string          `json:"at"`
+	Author    event.Principal `json:"author"`
+	Before    string          `json:"before"`
+	Match     string          `json:"match"`
+	After     string          `json:"after"`
+}

@@ -1,0 +1,71 @@
+package adminapi
+
+import (
+	"fmt"
+	"strings"
+
+	"parley/internal/admin/upgrade"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// Upgrade says how far the upgrade of a pool is.
+type Upgrade struct {
+	Format        string `json:"format" doc:"format of the data that the pool writes, such as 0.3"`
+	NewestFormat  string `json:"newest_format" doc:"format that the version of the answering node can write"`
+	Finished      bool   `json:"finished" doc:"the pool writes the newest format"`
+	OldestRelease string `json:"oldest_release" doc:"oldest release that a node can still be started with"`
+
+	Obstacles []string `json:"obstacles" doc:"the nodes that prevent finishing the upgrade, each with the reason"`
+
+	WidenedCount int               `json:"widened_count" doc:"number of accounts whose access the upgrade has widened"`
+	Widened      []upgrade.Account `json:"widened" doc:"these accounts; empty without the right admin.read"`
+}
+
+// UpgradeObstacles describes each node whose status prevents finishing the upgrade to this version.
+func UpgradeObstacles(nodes []NodeStatus) []string {
+	obstacles := []string{}
+	for _, n := range nodes {
+		switch {
+		case n.State == StateOutside:
+		case n.State == StateDown:
+			obstacles = append(obstacles, fmt.Sprintf("%s is down", n.Node))
+		case n.Version == "":
+			obstacles = append(obstacles, fmt.Sprintf("%s does not report its version", n.Node))
+		case !event.Knows(n.Version, "v"+chat.NewestFormat()):
+			obstacles = append(obstacles, fmt.Sprintf("%s runs version %s", n.Node, n.Version))
+		}
+	}
+	return obstacles
+}
+
+// Findings returns what `parley doctor` and the console say about the upgrade.
+func (u Upgrade) Findings() []Finding {
+	found := []Finding{{Check: "upgrade", OK: u.Finished, Text: u.Summary()}}
+	for _, account := range u.Widened {
+		found = append(found, Finding{Check: "access", Text: account.Advice()})
+	}
+	if u.WidenedCount > len(u.Widened) {
+		found = append(found, Finding{Check: "access", Text: fmt.Sprintf("the upgrade from 0.2 has opened the console "+
+			"to accounts that have a role and no valid token (%d); an administrator or auditor gets their names with "+
+			"`parley pool upgrade status`", u.WidenedCount)})
+	}
+	return found
+}
+
+// Summary says how far the upgrade is, and what to do next.
+func (u Upgrade) Summary() string {
+	if u.Finished {
+		return fmt.Sprintf("the pool writes the newest format, %s; earlier releases cannot open its data", u.Format)
+	}
+	back := fmt.Sprintf("nodes can still go back to release %s", u.OldestRelease)
+	if u.OldestRelease == u.NewestFormat {
+		back = "earlier releases cannot open its data any more"
+	}
+	next := "When you want to keep this version"
+	if len(u.Obstacles) > 0 {
+		next = "Not all nodes are ready for the last step: " + strings.Join(u.Obstacles, "; ") + ". When they are"
+	}
+	return fmt.Sprintf("the upgrade to %s is not finished: the pool writes format %s, and %s. "+
+		"%s, run `parley pool upgrade finish`", u.NewestFormat, u.Format, back, next)
+}

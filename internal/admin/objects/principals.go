@@ -1,0 +1,320 @@
+package objects
+
+import (
+	"cmp"
+	"encoding/json"
+	"iter"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"parley/internal/front/access/apart"
+	"parley/internal/text/userinput"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/directory"
+)
+
+// ListChange changes a list like Microsoft's list parameters: Set replaces it, Add and Remove change it.
+//
+// A list of principals accepts SIP addresses, names of users of the pool's domain and of groups, "group:NAME", "group:GUID",
+// "ou:GUID", distinguished names of units and groups, "domain:NAME" for all users of a domain, and "*" for everyone.
+type ListChange struct {
+	Add    []string  `json:"add,omitempty" doc:"entries to add"`
+	Remove []string  `json:"remove,omitempty" doc:"entries to remove"`
+	Set    *[]string `json:"set,omitempty" doc:"replaces the list"`
+}
+
+// ApplyTo returns the changed list, sorted and without duplicates. read converts the entries.
+func ApplyTo[T ~string](c *ListChange, old []T, read func(string) (T, error)) ([]T, error) {
+	if c == nil {
+		return old, nil
+	}
+	set := map[T]bool{}
+	each := func(names []string, visit func(T)) error {
+		for _, n := range namesIn(names, read) {
+			v, err := read(n)
+			if err != nil {
+				return err
+			}
+			visit(v)
+		}
+		return nil
+	}
+	if c.Set == nil {
+		for _, v := range old {
+			set[v] = true
+		}
+	} else if err := each(*c.Set, func(v T) { set[v] = true }); err != nil {
+		return nil, err
+	}
+	if err := each(c.Add, func(v T) { set[v] = true }); err != nil {
+		return nil, err
+	}
+	if err := each(c.Remove, func(v T) { delete(set, v) }); err != nil {
+		return nil, err
+	}
+	out := make([]T, 0, len(set))
+	for v := range set {
+		out = append(out, v)
+	}
+	slices.Sort(out)
+	return out, nil
+}
+
+// principals applies a change to a list of principals. Removed ones need not exist any more.
+func (c *ListChange) principals(s *chat.State, old []event.Principal) ([]event.Principal, error) {
+	if c == nil {
+		return old, nil
+	}
+	gone := map[string]bool{}
+	for _, n := range c.Remove {
+		gone[n] = true
+	}
+	return ApplyTo(c, old, func(name string) (event.Principal, error) {
+		p := event.Principal(Lower(name))
+		if gone[name] && slices.Contains(old, p) {
+			return p, nil
+		}
+		return Principal(s, name)
+	})
+}
+
+// Principal reads a principal. A single word is a user of the pool's domain, or otherwise a group.
+func Principal(s *chat.State, name string) (event.Principal, error) {
+	name = strings.TrimSpace(name)
+	if kind, called, _ := strings.Cut(name, ":"); Lower(kind) == "group" && !event.IsGUID(Lower(called)) {
+		if g := cmp.Or(s.Directory().GroupByName(name), s.Directory().GroupByName(strings.TrimSpace(called))); g != nil {
+			return event.GroupPrincipal(g.ID), nil
+		}
+		return "", chat.Refuse(chat.CodeNotFound, "there is no group %q", strings.TrimSpace(called))
+	}
+	if !strings.ContainsAny(name, "@=:*") {
+		user, err := Address(s, name)
+		_, isUser := s.User(user)
+		group := s.Directory().GroupByName(name)
+		switch {
+		case err != nil && group == nil && strings.Contains(name, " "):
+			return "", chat.Refuse(chat.CodeInvalid, "there is no group %q, and a person is named by the address", name)
+		case err != nil && group == nil:
+			return "", err
+		case isUser && group != nil:
+			return "", chat.Refuse(chat.CodeInvalid, "%q can mean %s or group:%s; use one of these", name, user, group.ID).About(user)
+		case isUser:
+			return user, nil
+		case group != nil:
+			return event.GroupPrincipal(group.ID), nil
+		}
+		return "", chat.Refuse(chat.CodeNotFound, "there is no user %s and no group %q", user, name).About(user)
+	}
+	if strings.Contains(name, "@") && !strings.Contains(name, "=") && !strings.HasPrefix(Lower(name), "ma-grp:") {
+		if _, err := Address(s, name); err != nil {
+			return "", err
+		}
+	}
+	return s.ResolvePrincipal(name)
+}
+
+// Address reads the address of an account, which need not exist. A name without "@" is in the pool's domain.
+func Address(s *chat.State, name string) (event.Principal, error) {
+	name = strings.TrimSpace(name)
+	if name != "" && !strings.Contains(name, "@") {
+		name += "@" + s.Domain()
+	}
+	p := event.UserPrincipal(name)
+	user, host, ok := strings.Cut(p.Address(), "@")
+	if !ok || user == "" || host == "" || strings.ContainsAny(p.Address(), " \t\r\n<>\"*:") || strings.Contains(host, "@") {
+		return "", chat.Refuse(chat.CodeInvalid, "%q is not a SIP address; use sip:NAME@DOMAIN", name).About(p)
+	}
+	if _, known := s.User(p); !known { // earlier versions stored decomposed letters unchanged
+		if typed := event.Principal(norm.NFD.String(string(p))); typed != p {
+			if _, known := s.User(typed); known {
+				return typed, nil
+			}
+		}
+	}
+	return p, nil
+}
+
+// Author reads who wrote messages: what Address takes, or the id or display name of one person, who may have left.
+func Author(s *chat.State, name string) (event.Principal, error) {
+	if p := s.People().Name(event.UserID(Lower(name))); p != "" {
+		return p, nil
+	}
+	p, err := Address(s, name)
+	if _, known := s.User(p); known || strings.ContainsAny(name, "@:") {
+		return p, err
+	}
+	var found []event.Principal
+	for u := range s.Users() {
+		if want := plainName(name); want != "" && plainName(u.Info.DisplayName) == want {
+			found = append(found, u.URI)
+		}
+	}
+	if want := plainName(name); want != "" && len(found) == 0 {
+		for o := range s.People().Former() {
+			if plainName(o.Name) == want && !slices.Contains(found, s.People().Name(o.ID)) {
+				found = append(found, s.People().Name(o.ID))
+			}
+		}
+	}
+	switch len(found) {
+	case 0:
+		return p, err
+	case 1:
+		return found[0], nil
+	}
+	return "", chat.Refuse(chat.CodeInvalid, "%q can mean %q: use the address", name, found)
+}
+
+func plainName(name string) string { return strings.Join(strings.Fields(event.FoldName(name)), " ") }
+
+// Authors is Author for a list that was split at commas, which has also split a display name such as "Thomas, Martin".
+func Authors(s *chat.State, names []string) (out []event.Principal, err error) {
+	names = userinput.SplitAddresses(names)
+	withComma := map[string]bool{}
+	if len(names) > 1 {
+		for u := range s.Users() {
+			if strings.Contains(u.Info.DisplayName, ",") {
+				withComma[plainName(u.Info.DisplayName)] = true
+			}
+		}
+	}
+	account := func(name string) bool {
+		p, _ := Address(s, name)
+		_, ok := s.User(p)
+		return ok
+	}
+	for i := 0; i < len(names); i++ {
+		name := names[i]
+		if i+1 < len(names) && withComma[plainName(name+", "+names[i+1])] {
+			if i++; account(name) && account(names[i]) {
+				return nil, chat.Refuse(chat.CodeInvalid, "%q can mean one person or two: use whole addresses", name+", "+names[i])
+			}
+			name += ", " + names[i]
+		}
+		p, err := Author(s, name)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, p)
+	}
+	return out, nil
+}
+
+// Known returns which of some names is meant: the same one, or else the only one that differs in nothing but capital letters. It
+// returns the name itself if there is none.
+func Known[T ~string](name T, all iter.Seq[T]) T {
+	var found []T
+	for n := range all {
+		if n == name {
+			return name
+		}
+		if event.FoldName(string(n)) == event.FoldName(string(name)) && !slices.Contains(found, n) {
+			found = append(found, n)
+		}
+	}
+	if len(found) == 1 {
+		return found[0]
+	}
+	return name
+}
+
+// Lower returns the form in which words are compared.
+func Lower(s string) string { return strings.ToLower(strings.TrimSpace(s)) }
+
+// Who is a principal in a list: a string, or an object with details.
+type Who struct {
+	event.Principal
+	object *WhoObject
+}
+
+// WhoObject has the details of a principal.
+type WhoObject struct {
+	Principal         event.Principal `json:"principal"`
+	Kind              string          `json:"kind" doc:"user, group, unit, domain or everyone"`
+	Name              string          `json:"name" doc:"display name of a user, name of a group or unit"`
+	DistinguishedName string          `json:"distinguished_name" doc:"empty: none"`
+	Exists            bool            `json:"exists" doc:"false: it no longer exists in the directory"`
+}
+
+// MarshalJSON writes a string or an object.
+func (p Who) MarshalJSON() ([]byte, error) {
+	if p.object != nil {
+		return json.Marshal(p.object)
+	}
+	return json.Marshal(p.Principal)
+}
+
+// UnmarshalJSON reads a string or an object.
+func (p *Who) UnmarshalJSON(b []byte) error {
+	if len(b) > 0 && b[0] == '{' {
+		p.object = new(WhoObject)
+		err := json.Unmarshal(b, p.object)
+		p.Principal = p.object.Principal
+		return err
+	}
+	return json.Unmarshal(b, &p.Principal)
+}
+
+// String returns the principal.
+func (p Who) String() string { return string(p.Principal) }
+
+// View says how objects are shown.
+type View struct {
+	State    *chat.State
+	Objects  bool // principals as objects
+	Now      event.Time
+	ListSize int          // of each list of principals at most; 0: no limit
+	Viewer   apart.Viewer // totals leave out the rooms that are hidden from it
+
+	census *census
+}
+
+// list converts a list of principals; it is never null.
+func (v View) list(ps []event.Principal) []Who {
+	if v.ListSize > 0 {
+		ps = ps[:min(len(ps), v.ListSize)]
+	}
+	out := make([]Who, 0, len(ps))
+	for _, p := range ps {
+		w := Who{Principal: p}
+		if v.Objects {
+			o := WhoIs(v.State, p)
+			w.object = &o
+		}
+		out = append(out, w)
+	}
+	return out
+}
+
+// WhoIs returns the details of a principal.
+func WhoIs(s *chat.State, p event.Principal) WhoObject {
+	o := WhoObject{Principal: p, Kind: "user", Exists: s.Directory().Exists(p), DistinguishedName: s.DistinguishedName(p)}
+	if id, ok := p.Group(); ok {
+		o.Kind = "group"
+		if g := s.Directory().Group(id); g != nil {
+			o.Name = g.Info.Name
+		}
+		return o
+	}
+	if id, ok := p.Unit(); ok {
+		o.Kind = "unit"
+		if u := s.Directory().Unit(id); u != nil {
+			o.Name = u.Info.Name
+		}
+		return o
+	}
+	switch _, domain := p.Domain(); {
+	case domain:
+		o.Kind = "domain"
+	case directory.IsCollective(p):
+		o.Kind = "everyone"
+	default:
+		if u, ok := s.User(p); ok {
+			o.Name = u.Info.DisplayName
+		}
+	}
+	return o
+}

@@ -1,0 +1,396 @@
+package disclosure
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"hash"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/sumdb/note"
+	"golang.org/x/mod/sumdb/tlog"
+
+	"parley/compliance"
+	"parley/compliance/proof"
+	"parley/compliance/proof/contents"
+	"parley/internal/export/rsmf"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// Piece is the most bytes of a file that are passed on at once.
+const Piece = 1 << 20
+
+// Case is a case to be written.
+type Case struct {
+	*compliance.Case
+	Last     event.Offset   // the last event of its time, or the last import of a message of that time
+	Settings event.FeedInfo // the format and its options
+	Adapter  func(compliance.FS) (compliance.Adapter, error)
+	Salted   bool // give it the name of the format that earlier verifiers do not know, and files of format 0.3
+
+	Page string // the form of the page that will be beside it; empty: none
+
+	// Now is a state that has all events of the case. It is nil if the reader does not know proof.Custodians.
+	Now           *chat.State
+	Groups        []proof.CaseGroup
+	EarlierOwners []proof.EarlierOwner
+
+	// Knows05 says that the reader knows the additions of version 0.5, so that the case may use them unasked.
+	Knows05 bool
+
+	// Index, unless nil, lets a case of only the selected events prove that they are all. Its marker is after Last,
+	// and the checkpoint has its commit.
+	Index *CommittedIndex
+
+	Checkpoint []byte // signed by Key
+	Size       int64
+	Key        note.Signer
+	Keys       *proof.Keys // nil: the pool has its first key
+	Earlier    int64       // size of an earlier checkpoint; 0: none
+
+	// Shared writes the content of an uploaded file, or returns the event up to the checkpoint that has removed it.
+	Shared func(f *event.FileUploaded, to io.Writer) (removed event.Offset, err error)
+	// Uploaded returns the event that has uploaded a file, or 0.
+	Uploaded func(event.FileID) (event.Offset, error)
+	// Files has the shared files for formats that attach them.
+	Files compliance.SharedFiles
+	// Accounts is a state that has all events of the case. Only the format RSMF needs it, to tell people apart.
+	Accounts *chat.State
+	// RSMFLimits are those of the format RSMF, which needs no Adapter.
+	RSMFLimits rsmf.Limits
+	// Out gets the files in pieces. Those of different files may alternate, but see Unbroken.
+	Out func(name string, piece []byte) error
+}
+
+// Unbroken reports whether Out gets no piece of another such file between those of this one.
+func (c *Case) Unbroken(name string) bool {
+	return strings.HasPrefix(name, proof.CaseName+"-") || name == proof.FileEntries && !c.Asked().SelectedOnly
+}
+
+// Written says what a reader of a case may not expect.
+type Written struct {
+	Unshown contents.Kinds // selected events that the format cannot have
+	Vouched int            // in a selection: events that only the signature of the case vouches for
+}
+
+// file is a file of the case while it is written.
+type file struct {
+	*bufio.Writer
+	to *pieces
+}
+
+func (c *Case) file(name string) *file {
+	to := &pieces{name: name, out: c.Out, hash: proof.NewContextHash()}
+	return &file{bufio.NewWriterSize(to, Piece/16), to}
+}
+
+// pieces passes a file on in pieces, and hashes it.
+type pieces struct {
+	name    string
+	out     func(name string, piece []byte) error
+	hash    hash.Hash
+	written bool
+}
+
+// Write implements io.Writer.
+func (f *pieces) Write(p []byte) (int, error) {
+	f.written = true
+	f.hash.Write(p)
+	for piece := range slices.Chunk(p, Piece) {
+		if err := f.out(f.name, piece); err != nil {
+			return 0, err
+		}
+	}
+	return len(p), nil
+}
+
+// end passes on the rest. An empty file exists too.
+func (f *file) end() error {
+	if err := f.Flush(); err != nil || f.to.written {
+		return err
+	}
+	return f.to.out(f.to.name, nil)
+}
+
+// Close implements io.Closer.
+func (f *file) Close() error { return f.end() }
+
+// whole writes a file at once, and returns its hash.
+func (c *Case) whole(name string, b []byte) (hash.Hash, error) {
+	f := c.file(name)
+	_, err := f.Write(b)
+	return f.to.hash, errors.Join(err, f.end())
+}
+
+// writing is a case while it is written.
+type writing struct {
+	*Case
+	*teller
+	Written
+	about   proof.Case
+	entries *file
+	context *file
+	signed  map[string]hash.Hash          // of the files
+	removed map[event.FileID]event.Offset // shared files, with their removals
+	shared  map[event.FileID]bool
+	linked  []event.Envelope // uploads that are not selected, of files that selected messages have
+	names   pageNames
+
+	elsewhere map[event.FileID]bool // files of other rooms that selected messages link to
+	restored  contents.Restorations // the proof names only the rooms with selected events
+}
+
+// Write writes all files of the case.
+func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
+	asked, texts := c.Asked(), c.file(proof.FileTexts)
+	w := &writing{Case: c, entries: c.file(proof.FileEntries), context: c.file(proof.FileContext), removed: map[event.FileID]event.Offset{}, shared: map[event.FileID]bool{},
+		teller: newTeller(log, true, func(o event.Offset, b []byte) error { return proof.WriteText(texts, o, b) }),
+		about:  proof.Case{Rooms: c.Rooms, People: c.People, During: c.During, Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting, Page: c.Page}}
+	w.index, w.elsewhere = asked.Index, map[event.FileID]bool{}
+	if len(c.Withheld) > 0 {
+		w.seal = w.sealWithheld
+	}
+	recipients := c.file(proof.FileRecipients)
+	w.recipients = newRecipientWriter(recipients, c.Files)
+	w.names = pageNames{rooms: map[event.RoomID]roomName{}, periods: map[ownedAddress]event.Tenure{}}
+	w.signed = map[string]hash.Hash{proof.FileEntries: w.entries.to.hash, proof.FileContext: w.context.to.hash}
+	for _, o := range c.Settings.Options {
+		if w.about.Options == nil {
+			w.about.Options = map[string]string{}
+		}
+		w.about.Options[o.Name] = o.Value
+	}
+	if c.Salted || asked.SelectedOnly {
+		c.Format = event.Format03
+	}
+	write, keys := w.complete, c.Keys
+	if asked.SelectedOnly {
+		write = w.selection
+	}
+	made, err := write(ctx)
+	if err == nil && keys != nil && asked.SelectedOnly {
+		keys, err = keys.Bare()
+	}
+	if err == nil {
+		err = errors.Join(w.entries.end(), texts.end(), w.context.end())
+	}
+	if err == nil && contents.NamesRecipients(&c.Settings) {
+		w.signed[proof.FileRecipients], err = recipients.to.hash, recipients.end()
+	}
+	if err == nil {
+		err = w.sign(made, keys)
+	}
+	return w.Written, err
+}
+
+// sign writes the files that make the directory a proof, proof.json last.
+func (w *writing) sign(made *proof.Proof, keys *proof.Keys) error {
+	if keys != nil {
+		b, err := keys.Encode()
+		if err == nil {
+			w.signed[proof.FileKeys], err = w.whole(proof.FileKeys, b)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	encoded, err := made.Encode()
+	if err != nil {
+		return err
+	}
+	checkpoint, err := proof.SignFiles(w.Checkpoint, encoded, w.signed, w.Key)
+	if err != nil {
+		return err
+	}
+	if _, err := w.whole(proof.FileCheckpoint, checkpoint); err != nil {
+		return err
+	}
+	_, err = w.whole(proof.FileProof, encoded)
+	return err
+}
+
+// files writes the files of the format and the shared ones, and calls visit for each selected event.
+func (w *writing) files(ctx context.Context, end event.Offset, visit func(compliance.Cut, *event.Envelope) error) (*compliance.Needed, error) {
+	adapter, first, size := w.Adapter, w.Asked().First, event.Offset(w.Size)
+	w.NoRecipients = !contents.NamesRecipients(&w.Settings)
+	if err := w.findRestored(ctx); err != nil {
+		return nil, err
+	}
+	hidden, err := w.findHidden(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if w.Settings.Adapter == rsmf.Name {
+		adapter = func(compliance.FS) (compliance.Adapter, error) { return w.rsmfAdapter(ctx), nil }
+		w.OnePart = true
+		if err := w.startRoster(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return w.Case.Case.Write(ctx, w.Log, first, w.Last, end, size, adapter, func(x compliance.Part) error {
+		w.about.Parts = append(w.about.Parts, proof.CasePart{First: x.First, Last: x.Last, Name: x.Receipt.Name, Bytes: x.Receipt.Bytes, SHA256: tlog.Hash(x.Receipt.SHA256)})
+		for _, name := range slices.Sorted(maps.Keys(x.Contents)) {
+			f := w.file(name)
+			_, err := io.Copy(f, x.Contents[name])
+			if err := errors.Join(err, f.end()); err != nil {
+				return err
+			}
+		}
+		return nil
+	}, func(cut compliance.Cut, e event.Envelope) error {
+		if creations := w.restored[e.Room]; creations != nil {
+			w.about.Restored[e.Room] = creations
+		}
+		if hidden[e.Offset] {
+			w.about.Hidden = append(w.about.Hidden, e.Offset)
+		}
+		if contents.Unshown(w.Settings.Adapter, &e) {
+			w.Unshown.Add(e.Kind())
+		}
+		if compliance.HasContents(&w.Settings) || contents.Attaches(&w.Settings) {
+			if err := w.contents(&e); err != nil {
+				return err
+			}
+		}
+		if err := w.address(ctx, &w.Settings, cut, &e); err != nil {
+			return err
+		}
+		return visit(cut, &e)
+	})
+}
+
+// rsmfAdapter returns an adapter whose files leave at once, because its one part has the whole case.
+func (w *writing) rsmfAdapter(ctx context.Context) compliance.Adapter {
+	findImportedDirect := func(rooms []event.RoomID) (func(event.RoomID) bool, error) {
+		imported, err := w.ImportedConversationsAmong(ctx, w.Log, rooms, w.Last)
+		return func(room event.RoomID) bool { // the proof names only the rooms that have files
+			if i, listed := slices.BinarySearch(w.about.ImportedDirect, room); imported[room] && !listed {
+				w.about.ImportedDirect = slices.Insert(w.about.ImportedDirect, i, room)
+			}
+			return imported[room]
+		}, err
+	}
+	return &rsmf.Adapter{Create: func(name string) io.WriteCloser { return w.file(name) }, Limits: w.RSMFLimits,
+		Files: w.Files, Attach: contents.Attaches(&w.Settings), Custodians: w.People, During: w.During,
+		Roster: w.recipients.roster, FindImportedDirect: findImportedDirect, Restored: w.restored,
+		Hidden: w.about.Hidden}
+}
+
+// contents writes the file that a selected event uploads, or those of its room that it links to. Somebody else may have uploaded
+// these, or at another time. Verifiers of earlier formats would refuse them.
+func (w *writing) contents(e *event.Envelope) error {
+	if f, ok := e.Event.(*event.FileUploaded); ok {
+		return w.share(f)
+	}
+	if w.Format != event.Format03 {
+		return nil
+	}
+	for _, id := range contents.Linked(e) {
+		if w.shared[id] {
+			continue
+		}
+		o, err := w.Uploaded(id)
+		if err != nil {
+			return err
+		}
+		if o == 0 || o > event.Offset(w.Size) {
+			continue
+		}
+		run, err := w.Read(o, 1)
+		if err != nil {
+			return fmt.Errorf("read event %d: %w", o, err)
+		}
+		if f, ok := run[0].Event.(*event.FileUploaded); ok && run[0].Room == e.Room {
+			if compliance.HasContents(&w.Settings) {
+				w.linked = append(w.linked, run[0])
+			}
+			if err := w.share(f); err != nil {
+				return err
+			}
+		} else if ok {
+			w.elsewhere[id] = true
+		}
+	}
+	return nil
+}
+
+func (w *writing) share(f *event.FileUploaded) error {
+	if w.shared[f.File] {
+		return nil
+	}
+	w.shared[f.File] = true
+	if !compliance.HasContents(&w.Settings) { // only the records have it
+		return nil
+	}
+	to := w.file(proof.SharedDir + "/" + f.File.Name(f.Extension))
+	removed, err := w.Shared(f, to)
+	if err != nil || removed != 0 {
+		w.removed[f.File] = removed
+		return err
+	}
+	return to.end()
+}
+
+// complete writes a case with the stored bytes of all events of its time.
+func (w *writing) complete(ctx context.Context) (*proof.Proof, error) {
+	r := Range{First: w.Asked().First, Last: w.Last, End: min(w.Last+1, event.Offset(w.Size)), Size: w.Size}
+	if err := w.CheckWithheld(ctx, w.Log, r.End); err != nil {
+		return nil, err
+	}
+	for o := r.First; o <= r.End; o++ {
+		s, err := w.stored(o)
+		if err == nil {
+			err = errors.Join(proof.WriteRecord(w.entries, s.at, s.bytes), ctx.Err())
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	if err := w.entries.Flush(); err != nil {
+		return nil, err
+	}
+	purges := map[event.Offset]bool{} // that are selected
+	need, err := w.files(ctx, r.End, func(cut compliance.Cut, e *event.Envelope) error {
+		if e.Kind() == event.KindMessagesPurged {
+			purges[e.Offset] = true
+		}
+		w.learnNames(cut, e)
+		return w.event(&w.Settings, cut, e)
+	})
+	if err != nil {
+		return nil, err
+	}
+	w.describePeople(w.discloseLastNames())
+	w.describeOmissions()
+	for _, e := range w.linked {
+		if _, removed := w.removed[e.Event.(*event.FileUploaded).File]; !removed { // its hash would confirm a guess
+			w.named[e.Offset] = true
+		}
+	}
+	need.Context = slices.AppendSeq(need.Context, maps.Values(w.removed))
+	if err := w.teller.context(ctx, w.context, r, need, func(e *event.Envelope) bool {
+		p, ok := e.Event.(*event.MessagesPurged) // it has the names of holds, and whom they are for
+		return ok && len(p.Keeps) > 0 && !purges[e.Offset]
+	}); err != nil {
+		return nil, err
+	}
+	if l := w.Later(); l.Messages > 0 {
+		w.about.Later = &proof.CaseLater{Messages: l.Messages, First: l.First, Last: l.Last}
+	}
+	if l := w.Corrected(); l.Messages > 0 {
+		w.about.Newer = &proof.CaseLater{Messages: l.Messages, First: l.First, Last: l.Last}
+	}
+	made, err := proof.ProveCase(ctx, w.Log, &w.about, w.Settings.Adapter, r.First, r.Last, w.Size, w.Earlier)
+	if err == nil && w.Salted {
+		made.Format = proof.FormatSaltedCase
+	}
+	if err == nil {
+		made.RaiseCaseFormat()
+	}
+	return made, err
+}

@@ -1,0 +1,159 @@
+package threads_test
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"parley/internal/views/threads"
+	"parley/log/event"
+	"parley/projections"
+	"parley/projections/projectionstest"
+)
+
+func open(t *testing.T, l *projectionstest.Log) (*threads.Index, *projections.Runner) {
+	t.Helper()
+	options := projections.Options{FS: vfs.NewMem(), CacheBytes: 1 << 20, MaxRun: 100}
+	store, err := projections.OpenStore("views", options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := store.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	index := new(threads.Index)
+	runner, err := store.Run(t.Context(), l, index)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return index, runner
+}
+
+// modelPost is a message in the plain model of threads.
+type modelPost struct {
+	id, root uint64
+	offset   event.Offset
+	by       event.Principal
+	gone     bool
+}
+
+func writer(n int) event.Principal { return event.Principal(fmt.Sprintf("sip:%d@x", n)) }
+
+const lastID = 600 // of the messages that discuss writes
+
+// discuss writes random posts, replies, deletions and removals into a log, and returns the model of them.
+func discuss(l *projectionstest.Log, writers int) (posts []*modelPost) {
+	rng := rand.New(rand.NewPCG(3, 4))
+	for id := uint64(1); id <= lastID; id++ {
+		post := &modelPost{id: id, root: id, by: writer(rng.IntN(writers))}
+		posted := &event.Posted{MessageID: id, Text: "x"}
+		var other *modelPost
+		if len(posts) > 0 {
+			other = posts[max(0, len(posts)-1-rng.IntN(20))]
+		}
+		switch choice := rng.IntN(10); {
+		case other == nil || choice < 2:
+		case choice == 2:
+			ref := event.MessageRef{MessageID: other.id, Offset: other.offset}
+			var removal event.Event = &event.MessagesRemoved{Messages: []event.MessageRef{ref}}
+			if id%2 == 0 {
+				removal = &event.MessagesPurged{First: ref, Last: ref, Until: math.MaxInt64}
+			}
+			l.Add(event.Draft{Meta: event.Meta{By: "admin:root", Room: "r"}, Event: removal})
+			other.gone = true
+			continue
+		case choice == 3 && other.root != other.id:
+			posted.Text, posted.Replaces = "", event.Replaced{MessageID: other.id, Withdrawn: true}
+			l.Add(event.Draft{Meta: event.Meta{By: other.by, Room: "r"}, Event: posted})
+			other.gone = true
+			continue
+		default:
+			posted.ReplyTo, post.root = other.id, other.root
+		}
+		post.offset = l.Add(event.Draft{Meta: event.Meta{By: post.by, Room: "r"}, Event: posted})
+		posts = append(posts, post)
+	}
+	return posts
+}
+
+// repliesInSteps asks for the replies in a person's threads among a few messages at a time.
+func repliesInSteps(t *testing.T, index *threads.Index, person event.Tenures, step uint64) (all []uint64) {
+	t.Helper()
+	for first := uint64(1); first <= lastID; first += step {
+		ids, err := index.RepliesFor(person, "r", first, first+step-1, math.MaxInt, func(uint64) bool { return true })
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, ids...)
+	}
+	return all
+}
+
+// The threads equal a plain model, whatever is deleted or removed, and however the events fall into runs.
+func TestThreadsEqualAModel(t *testing.T) {
+	const writers = 5
+	l := projectionstest.NewLog(t)
+	live, run := open(t, l)
+	replies, told := map[uint64][]uint64{}, map[event.Principal][]uint64{}
+	wrote := map[uint64]map[event.Principal]bool{}
+	for _, post := range discuss(l, writers) {
+		if post.root == post.id {
+			replies[post.id], wrote[post.id] = nil, map[event.Principal]bool{}
+		}
+		if post.gone {
+			continue
+		}
+		if post.root != post.id {
+			replies[post.root] = append(replies[post.root], post.id)
+		}
+		for by := range wrote[post.root] {
+			if by != post.by {
+				told[by] = append(told[by], post.id)
+			}
+		}
+		wrote[post.root][post.by] = true
+	}
+	rebuilt, again := open(t, l)
+	projectionstest.Wait(t, run, l.Appended())
+	projectionstest.Wait(t, again, l.Appended())
+	for _, index := range []*threads.Index{live, rebuilt} {
+		for root, want := range replies {
+			got, err := index.Replies("r", root, math.MaxUint64, math.MaxInt)
+			if err != nil || !slices.Equal(got, want) {
+				t.Errorf("thread %d has %v (%v), want %v", root, got, err, want)
+			}
+			if sum, err := index.Thread("r", root); err != nil || sum.Replies != int64(len(want)) {
+				t.Errorf("thread %d counts %d (%v), want %d", root, sum.Replies, err, len(want))
+			}
+		}
+		for n := range writers {
+			person, want := event.Tenures{{Address: writer(n)}}, told[writer(n)]
+			got, err := index.RepliesFor(person, "r", 0, math.MaxUint64, math.MaxInt, func(uint64) bool { return true })
+			if err != nil || len(want) == 0 || !slices.Equal(got, want) {
+				t.Errorf("%s is told of %v (%v), want %v", writer(n), got, err, want)
+			}
+			for _, step := range []uint64{1, 50} {
+				if got := repliesInSteps(t, index, person, step); !slices.Equal(got, want) {
+					t.Errorf("in steps of %d, %s is told of %v, want %v", step, writer(n), got, want)
+				}
+			}
+		}
+	}
+
+	l.Add(event.Draft{Meta: event.Meta{By: "admin:root", Room: "r"}, Event: &event.RoomRemoved{}})
+	projectionstest.Wait(t, run, l.Appended())
+	for root := range replies {
+		if sum, err := live.Thread("r", root); err != nil || sum != (threads.Thread{}) {
+			t.Errorf("a removed room has thread %d: %+v (%v)", root, sum, err)
+		}
+	}
+	if rooms, err := live.ThreadRooms(event.Tenures{{Address: writer(0)}}); err != nil || len(rooms) > 0 {
+		t.Errorf("a writer has threads in the removed room: %v (%v)", rooms, err)
+	}
+}
