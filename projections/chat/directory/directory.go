@@ -16,8 +16,8 @@ import (
 	"strings"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
 	"parley/projections/internal/addresses"
+	"parley/projections/internal/table"
 )
 
 // User is an account.
@@ -135,9 +135,15 @@ func New(users, groups, units, members byte) *Directory {
 func (d *Directory) Copy() *Directory {
 	c := *d
 	c.nodes = d.nodes.copy()
-	c.users, c.groups, c.units = d.users.Copy(), d.groups.Copy(), d.units.Copy()
-	c.members, c.refs, c.addresses = d.members.Copy(), d.refs.Copy(), d.addresses.Copy()
-	c.groupNames, c.unitNames, c.entryNames = d.groupNames.Copy(), d.unitNames.Copy(), d.entryNames.Copy()
+	c.users = table.Copy(d.users)
+	c.groups = table.Copy(d.groups)
+	c.units = table.Copy(d.units)
+	c.members = table.Copy(d.members)
+	c.refs = table.Copy(d.refs)
+	c.addresses = d.addresses.Copy()
+	c.groupNames = table.Copy(d.groupNames)
+	c.unitNames = table.Copy(d.unitNames)
+	c.entryNames = table.Copy(d.entryNames)
 	return &c
 }
 

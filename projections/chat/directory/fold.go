@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Folds reports whether Fold handles an event.

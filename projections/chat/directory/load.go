@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Rows returns the tables of accounts, groups, units and members, to save, load and hash.

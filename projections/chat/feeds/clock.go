@@ -5,7 +5,7 @@ import (
 	"sort"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // spacing is the shortest time between two spans.

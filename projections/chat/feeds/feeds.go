@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Feed is a compliance feed.
@@ -75,7 +75,7 @@ func New(prefix, clockPrefix byte) Feeds {
 }
 
 // Copy returns an independent copy in O(1). Only the owner of t may call it.
-func (t *Feeds) Copy() Feeds { return Feeds{t.rows.Copy(), t.clock.copy()} }
+func (t *Feeds) Copy() Feeds { return Feeds{table.Copy(t.rows), t.clock.copy()} }
 
 // Rows returns the table and the clock.
 func (t *Feeds) Rows() (rows, clock table.Rows) { return t.rows, &t.clock }

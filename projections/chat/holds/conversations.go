@@ -6,8 +6,8 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
-	"parley/projections/chat/table"
 	"parley/projections/internal/people"
+	"parley/projections/internal/table"
 )
 
 // conversation lists everybody who has taken part in a direct conversation. The room's members would not do, because

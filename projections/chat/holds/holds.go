@@ -12,7 +12,7 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Day in nanoseconds: retention is counted in days.
@@ -121,8 +121,8 @@ func (h *Holds) Tables(p Prefixes) map[byte]table.Rows {
 // Copy returns an independent copy in O(1). Only the owner of h may call it.
 func (h *Holds) Copy() Holds {
 	return Holds{
-		h.rows.Copy(), h.moves.Copy(), h.trails.Copy(), h.found.Copy(), h.conversations.Copy(),
-		h.resolutions.Copy(), h.received.Copy(), h.corrections.Copy(),
+		table.Copy(h.rows), table.Copy(h.moves), table.Copy(h.trails), table.Copy(h.found),
+		table.Copy(h.conversations), table.Copy(h.resolutions), table.Copy(h.received), table.Copy(h.corrections),
 	}
 }
 

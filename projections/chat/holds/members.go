@@ -7,8 +7,8 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
-	"parley/projections/chat/table"
 	"parley/projections/internal/people"
+	"parley/projections/internal/table"
 )
 
 // Member is a person who was in a group at some time while a hold named the group. The person stays a custodian as

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // A clock that is ahead can date a message after the end of a hold in whose period it was posted. The true time of

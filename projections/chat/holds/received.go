@@ -8,8 +8,8 @@ import (
 	"sort"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
 	"parley/projections/internal/people"
+	"parley/projections/internal/table"
 )
 
 // A hold with rooms also keeps what its custodians received or read. Only the audit log knows what that was, so a node

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // PerUser is the maximum number of invitations of a user. A new one replaces the oldest.
@@ -72,7 +72,7 @@ func NewBox(rows, inboxes byte) Box {
 func (b *Box) Rows() (rows, inboxes table.Rows) { return b.rows, b.inboxes }
 
 // Copy returns an independent copy in O(1). Only the owner of b may call it.
-func (b *Box) Copy() Box { return Box{b.rows.Copy(), b.byRoom.Copy(), b.inboxes.Copy()} }
+func (b *Box) Copy() Box { return Box{table.Copy(b.rows), table.Copy(b.byRoom), table.Copy(b.inboxes)} }
 
 // Link builds what is derived, after the rows are loaded. room and user may replace a string by an equal one that is
 // shared; each is called with equal strings in a row.

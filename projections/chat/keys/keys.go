@@ -12,7 +12,7 @@ import (
 
 	"parley/log/event"
 	"parley/log/wire"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Rotation is the replacement of one key by the next.
@@ -40,7 +40,7 @@ type Keys struct{ rows table.Keyed[string, Rotation] }
 func New(prefix byte) Keys { return Keys{table.NewKeyed(prefix, 0, (*Rotation).row, (*Rotation).code)} }
 
 // Copy returns an independent copy in O(1). Only the owner of k may call it.
-func (k *Keys) Copy() Keys { return Keys{k.rows.Copy()} }
+func (k *Keys) Copy() Keys { return Keys{table.Copy(k.rows)} }
 
 // Rows returns the table.
 func (k *Keys) Rows() table.Rows { return k.rows }

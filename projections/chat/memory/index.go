@@ -2,7 +2,7 @@ package memory
 
 import (
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // index finds the offset of a command by a hash of its id, its tag. It needs fewer cache misses than an ordered tree of
@@ -73,7 +73,7 @@ func (x *index) copy() index {
 	x.owner = nil // both copies share the branches now
 	c := *x
 	if x.rest != nil {
-		c.rest = x.rest.Copy()
+		c.rest = table.Copy(x.rest)
 	}
 	return c
 }

@@ -11,7 +11,7 @@ import (
 
 	"parley/log/event"
 	"parley/log/wire"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 const (

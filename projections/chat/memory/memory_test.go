@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // naive is a simple implementation of Memory.

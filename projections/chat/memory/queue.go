@@ -6,7 +6,7 @@ import (
 	"sort"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // chunkRows is the number of rows in a chunk. The first change after a copy copies at most one chunk.
@@ -28,7 +28,7 @@ func newQueue() queue { return queue{body: table.NewMap[event.Offset, []seen]()}
 func (q *queue) copy() queue {
 	q.mine = false // otherwise both copies would append to one array
 	c := *q
-	c.body = q.body.Copy()
+	c.body = table.Copy(q.body)
 	return c
 }
 

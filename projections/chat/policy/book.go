@@ -5,7 +5,7 @@ import (
 	"iter"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Policy is the policy of a scope.
@@ -79,8 +79,10 @@ func (b *Book) Tables(p Prefixes) map[byte]table.Rows {
 // Copy returns an independent copy in O(1). Only the owner of b may call it.
 func (b *Book) Copy() Book {
 	c := *b
-	c.policies, c.configurations = b.policies.Copy(), b.configurations.Copy()
-	c.compliance, c.grants = b.compliance.Copy(), b.grants.Copy()
+	c.policies = table.Copy(b.policies)
+	c.configurations = table.Copy(b.configurations)
+	c.compliance = table.Copy(b.compliance)
+	c.grants = table.Copy(b.grants)
 	return c
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/roles"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // AddIn is a web page that clients show next to a room.
@@ -90,7 +90,9 @@ func (r *Registry) Tables(p Prefixes) map[byte]table.Rows {
 
 // Copy returns an independent copy in O(1). Only the owner of r may call it.
 func (r *Registry) Copy() Registry {
-	return Registry{r.addIns.Copy(), r.admins.Copy(), r.endpoints.Copy(), r.places.Copy(), r.tokens.Copy()}
+	return Registry{
+		table.Copy(r.addIns), table.Copy(r.admins), table.Copy(r.endpoints), table.Copy(r.places), table.Copy(r.tokens),
+	}
 }
 
 // AddIn returns an add-in.

@@ -6,7 +6,7 @@ import (
 
 	"parley/internal/text/spans"
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // change says that an account, or a name of a group, exists from an event on, or no longer.
@@ -31,7 +31,7 @@ func New() Book {
 }
 
 // Copy returns an independent copy in O(1). Only the owner may call it.
-func (b Book) Copy() Book { return Book{b.changes.Copy()} }
+func (b Book) Copy() Book { return Book{table.Copy(b.changes)} }
 
 // Set notes that an event has created or removed an account.
 func (b Book) Set(user event.Principal, at event.Offset, exists bool) {

@@ -14,7 +14,7 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // present is the Until of the address that an account has now.
@@ -70,7 +70,7 @@ func New(prefix byte) Book {
 }
 
 // Copy returns an independent copy in O(1). Only the owner of b may call it.
-func (b *Book) Copy() Book { return Book{b.rows.Copy(), b.byID.Copy()} }
+func (b *Book) Copy() Book { return Book{table.Copy(b.rows), table.Copy(b.byID)} }
 
 // Rows returns the table.
 func (b *Book) Rows() table.Rows { return b.rows }

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // RecordSides keeps the sides of information barriers that an account is on, because its removal ends its memberships.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Account has the notes about one account. Most accounts have none.

@@ -8,7 +8,7 @@ import (
 	"parley/projections/chat/directory"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/oversight"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // This file says whom a safeguard names: a legal hold, content policy, supervision or information barrier. Those people

@@ -4,7 +4,7 @@ package approvalnotes
 
 import (
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Tables is a copy-on-write value: Copy takes O(1).
@@ -25,4 +25,4 @@ func New(poolWideRows, accountRows byte) Tables {
 func (t *Tables) Rows() (poolWide, accounts table.Rows) { return t.poolWide, t.accounts }
 
 // Copy returns an independent copy. Only the owner of t may call it.
-func (t *Tables) Copy() Tables { return Tables{t.poolWide.Copy(), t.accounts.Copy()} }
+func (t *Tables) Copy() Tables { return Tables{table.Copy(t.poolWide), table.Copy(t.accounts)} }

@@ -8,8 +8,8 @@ import (
 	"parley/projections/chat/directory"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/oversight"
-	"parley/projections/chat/table"
 	"parley/projections/internal/people"
+	"parley/projections/internal/table"
 )
 
 // State is what the notes need to ask the room state.

@@ -12,7 +12,7 @@ import (
 
 	"parley/log/event"
 	"parley/log/wire"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Row is the key of the table's row in the room state.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Fold applies an event, and reports whether it is of a kind that the tables follow. After an error nothing is changed.

@@ -9,7 +9,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // ContentPolicy is a content policy that is in force.
@@ -97,7 +97,7 @@ func (t *Tables) Rows() (policies, supervisions, verdicts table.Rows) {
 
 // Copy returns an independent copy. Only the owner of t may call it.
 func (t *Tables) Copy() Tables {
-	return Tables{t.policies.Copy(), t.supervisions.Copy(), t.verdicts.Copy()}
+	return Tables{table.Copy(t.policies), table.Copy(t.supervisions), table.Copy(t.verdicts)}
 }
 
 // PolicyCount returns the number of content policies.

@@ -5,7 +5,7 @@ package personal
 import (
 	"parley/log/event"
 	"parley/log/wire"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 const skipScheme = len("sip:") // all users have it
@@ -47,7 +47,7 @@ func New(preferenceRows, contactRows byte) Book {
 func (b *Book) Rows() (preferences, contacts table.Rows) { return b.preferences, b.contacts }
 
 // Copy returns an independent copy. Only the owner of b may call it.
-func (b *Book) Copy() Book { return Book{b.preferences.Copy(), b.contacts.Copy()} }
+func (b *Book) Copy() Book { return Book{table.Copy(b.preferences), table.Copy(b.contacts)} }
 
 // Len returns the number of rows.
 func (b *Book) Len() int { return b.preferences.Len() + b.contacts.Len() }

@@ -2,7 +2,7 @@ package personal
 
 import (
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Profile is what a user has said of themselves.
@@ -47,7 +47,7 @@ func NewProfiles(profileRows, clearingRows byte) Profiles {
 func (p *Profiles) Rows() (profiles, clearings table.Rows) { return p.profiles, p.clearings }
 
 // Copy returns an independent copy. Only the owner of p may call it.
-func (p *Profiles) Copy() Profiles { return Profiles{p.profiles.Copy(), p.clearings.Copy()} }
+func (p *Profiles) Copy() Profiles { return Profiles{table.Copy(p.profiles), table.Copy(p.clearings)} }
 
 // Fold applies a ProfileSet, a PictureSet or a PictureSynced to the profile of a user.
 func (p *Profiles) Fold(save table.Saver, user event.Principal, e *event.Envelope) {

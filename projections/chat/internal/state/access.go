@@ -9,7 +9,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/grants"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // RoleEdit changes who has a role in a room. First all principals lose it if All is set, then those in Remove lose it,

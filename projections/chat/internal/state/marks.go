@@ -9,7 +9,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/internal/deliveries"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Limits of the marks of one user.

@@ -5,7 +5,7 @@ import (
 
 	"parley/internal/text/roomxml"
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // SIP clients publish marks as settings, and so does the pool itself until it uses format 0.3. Fold reads each of them once, and

@@ -5,8 +5,8 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory/plan"
-	"parley/projections/chat/table"
 	"parley/projections/internal/people"
+	"parley/projections/internal/table"
 )
 
 // A person is not an address. The tables of the state go by the present address, and a rename moves their rows. Events and

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Binding says who alone can sign in to an account through OpenID Connect.

@@ -4,8 +4,7 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/projections/chat/internal/sortedset"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // The loss or restart of a node ends all its sessions with one event. Taking 300,000 of them out of the tables and the saved
@@ -123,7 +122,7 @@ func (s *State) linkSessions() {
 	})
 	for room, occupants := range inRoom {
 		if t := s.Tallies.Get(room); t != nil { // in place: the state is not shared while it loads
-			t.sessions = sortedset.Of(occupants)
+			t.sessions = occupancyOf(occupants)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/internal/grants"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Session is the presence of a user in a room on one endpoint, served by one node.

@@ -6,7 +6,7 @@ import (
 
 	"parley/internal/text/roomxml"
 	"parley/log/event"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // PublishedSetting is a presence publication of a user.

@@ -10,7 +10,7 @@ import (
 	"parley/log/wire"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/refusal"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Limits of the sign-ins of one user.

@@ -14,8 +14,8 @@ import (
 	"parley/projections/chat/memory"
 	"parley/projections/chat/policy"
 	"parley/projections/chat/registry"
-	"parley/projections/chat/table"
 	"parley/projections/internal/people"
+	"parley/projections/internal/table"
 )
 
 // State is the state of the pool's rooms, users and configuration at an offset of the log. It is a copy-on-write value:
@@ -193,30 +193,48 @@ func (s *State) Clone() *State {
 // CopyTo is Clone into a state that the caller has allocated.
 func (s *State) CopyTo(c *State) {
 	*c = *s
-	c.Dir, c.PeopleTable = s.Dir.Copy(), s.PeopleTable.Copy()
-	c.SourceTable = s.SourceTable.Copy()
-	c.CategoryTable = s.CategoryTable.Copy()
-	c.RoomTable = s.RoomTable.Copy()
-	c.Tallies, c.pinboards = s.Tallies.Copy(), s.pinboards.Copy()
-	c.Grants = s.Grants.Copy()
-	c.SessionIndex = s.SessionIndex.Copy()
-	c.SettingTable, c.SettingsIn = s.SettingTable.Copy(), s.SettingsIn.Copy()
-	c.MarkTable, c.MarksIn, c.MarkCounts = s.MarkTable.Copy(), s.MarksIn.Copy(), s.MarkCounts.Copy()
-	c.signIns, c.endings, c.Bindings = s.signIns.Copy(), s.endings.Copy(), s.Bindings.Copy()
-	c.Personal, c.Profiles = s.Personal.Copy(), s.Profiles.Copy()
-	c.BindingsBySubject, c.deviceRule = s.BindingsBySubject.Copy(), s.deviceRule.Copy()
-	c.Enrolments, c.factorRule = s.Enrolments.Copy(), s.factorRule.Copy()
-	c.ApprovalRuleTable, c.ApprovalTable = s.ApprovalRuleTable.Copy(), s.ApprovalTable.Copy()
-	c.WallTable, c.crossings = s.WallTable.Copy(), s.crossings.Copy()
-	c.NodeTable, c.nodeSettings = s.NodeTable.Copy(), s.nodeSettings.Copy()
-	c.FeedTable, c.Keys = s.FeedTable.Copy(), s.Keys.Copy()
-	c.Oversight, c.ApprovalNotes = s.Oversight.Copy(), s.ApprovalNotes.Copy()
+	c.Dir = s.Dir.Copy()
+	c.PeopleTable = s.PeopleTable.Copy()
+	c.SourceTable = table.Copy(s.SourceTable)
+	c.CategoryTable = table.Copy(s.CategoryTable)
+	c.RoomTable = table.Copy(s.RoomTable)
+	c.Tallies = table.Copy(s.Tallies)
+	c.pinboards = table.Copy(s.pinboards)
+	c.Grants = table.Copy(s.Grants)
+	c.SessionIndex = table.Copy(s.SessionIndex)
+	c.SettingTable = table.Copy(s.SettingTable)
+	c.SettingsIn = table.Copy(s.SettingsIn)
+	c.MarkTable = table.Copy(s.MarkTable)
+	c.MarksIn = table.Copy(s.MarksIn)
+	c.MarkCounts = table.Copy(s.MarkCounts)
+	c.signIns = table.Copy(s.signIns)
+	c.endings = table.Copy(s.endings)
+	c.Bindings = table.Copy(s.Bindings)
+	c.Personal = s.Personal.Copy()
+	c.Profiles = s.Profiles.Copy()
+	c.BindingsBySubject = table.Copy(s.BindingsBySubject)
+	c.deviceRule = table.Copy(s.deviceRule)
+	c.Enrolments = table.Copy(s.Enrolments)
+	c.factorRule = table.Copy(s.factorRule)
+	c.ApprovalRuleTable = table.Copy(s.ApprovalRuleTable)
+	c.ApprovalTable = table.Copy(s.ApprovalTable)
+	c.WallTable = table.Copy(s.WallTable)
+	c.crossings = table.Copy(s.crossings)
+	c.NodeTable = table.Copy(s.NodeTable)
+	c.nodeSettings = table.Copy(s.nodeSettings)
+	c.FeedTable = s.FeedTable.Copy()
+	c.Keys = s.Keys.Copy()
+	c.Oversight = s.Oversight.Copy()
+	c.ApprovalNotes = s.ApprovalNotes.Copy()
 	c.Memory = s.Memory.Copy()
-	c.Book, c.Reg, c.Box = s.Book.Copy(), s.Reg.Copy(), s.Box.Copy()
-	c.HoldTable, c.promises = s.HoldTable.Copy(), s.promises.Copy()
-	c.RoomNames = s.RoomNames.Copy()
-	c.CategoryNames = s.CategoryNames.Copy()
-	c.GrantsOf = s.GrantsOf.Copy()
+	c.Book = s.Book.Copy()
+	c.Reg = s.Reg.Copy()
+	c.Box = s.Box.Copy()
+	c.HoldTable = s.HoldTable.Copy()
+	c.promises = table.Copy(s.promises)
+	c.RoomNames = table.Copy(s.RoomNames)
+	c.CategoryNames = table.Copy(s.CategoryNames)
+	c.GrantsOf = table.Copy(s.GrantsOf)
 }
 
 // Offset returns the offset of the last event folded, 0 before the first.

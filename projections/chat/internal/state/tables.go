@@ -13,7 +13,7 @@ import (
 	"parley/projections/chat/internal/commandkeys"
 	"parley/projections/chat/policy"
 	"parley/projections/chat/registry"
-	"parley/projections/chat/table"
+	"parley/projections/internal/table"
 )
 
 // Saver receives the rows that Fold changed. It may store them when it likes, but Load needs all rows of one offset.

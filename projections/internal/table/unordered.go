@@ -11,8 +11,8 @@ import (
 // cheaper, and sorts them when somebody needs their order.
 type Unordered[K ~string, V any] interface {
 	Rows
-	// Copy returns an independent copy in O(1). Only the owner may call it.
-	Copy() Unordered[K, V]
+	BufferedRows
+	copier
 	// Get returns the row, or nil. The caller must not change it.
 	Get(K) *V
 	// Visit visits the rows in any order. The table must not be changed meanwhile.
@@ -38,7 +38,7 @@ func NewUnordered[K ~string, V any](prefix byte, id func(*V) K, code func(*V, *w
 	return &unordered[K, V]{hash: hash, prefix: prefix, id: id, code: code}
 }
 
-func (t *unordered[K, V]) Copy() Unordered[K, V] {
+func (t *unordered[K, V]) clone() any {
 	c := *t
 	c.hash = t.hash.Copy()
 	return &c

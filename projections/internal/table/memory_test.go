@@ -28,7 +28,7 @@ func TestIndexWastesLittleMemory(t *testing.T) {
 	x := NewIndex(func(s *session) uint64 { return s.user }, func(a, b *session) bool { return a.room < b.room })
 	for i := range rows {
 		if i%200 == 0 { // as for each entry of the log
-			x = x.Copy()
+			x = Copy(x)
 		}
 		x.Set(&rows[i])
 	}
