@@ -33,8 +33,8 @@ func (l *Log) Append(records []Record) error {
 	if records[0].Index != last+1 {
 		return gap(records[0].Index, last)
 	}
-	b := l.db.NewBatch()
-	defer l.release(b)
+	b := dbOf(l).NewBatch()
+	defer releaseBatch(l, b)
 	size := 0
 	entries := make([]*entry, 0, len(records))
 	for i := range records {
@@ -51,10 +51,10 @@ func (l *Log) Append(records []Record) error {
 			entries = append(entries, e)
 		}
 	}
-	if err := l.putRequirements(b, entries); err != nil {
+	if err := putRequirements(l, b, entries); err != nil {
 		return fmt.Errorf("cannot record the format of the log: %w", err)
 	}
-	if err := l.submit(b, nil, true); err != nil {
+	if err := submitBatch(l, b, nil, true); err != nil {
 		return fmt.Errorf("cannot append the entries %d to %d: %w", records[0].Index, records[len(records)-1].Index, err)
 	}
 	for _, e := range entries {
@@ -137,12 +137,12 @@ func (l *Log) TruncateSuffix(from event.Index) error {
 	if from == 0 {
 		return classed{"internal error: there is no entry 0 to be removed", ErrNotFound}
 	}
-	b := l.db.NewBatch()
-	defer l.release(b)
+	b := dbOf(l).NewBatch()
+	defer releaseBatch(l, b)
 	if err := b.DeleteRange(entryKey(from, partEntry), entriesTo, nil); err != nil {
 		return fmt.Errorf("cannot remove the entries from entry %d on: %w", from, err)
 	}
-	if err := l.dropRequirements(b, from); err != nil {
+	if err := dropRequirements(l, b, from); err != nil {
 		return fmt.Errorf("cannot remove the entries from entry %d on: %w", from, err)
 	}
 	// The log ends at from-1 once the batch is handed over, even if its sync fails.
@@ -150,7 +150,7 @@ func (l *Log) TruncateSuffix(from event.Index) error {
 	l.last = from - 1
 	l.mu.Unlock()
 	l.entries.dropFrom(from)
-	err := l.submit(b, nil, true)
+	err := submitBatch(l, b, nil, true)
 	if err == nil {
 		// Flush the truncation from the write-ahead log into tables, because a flipped bit in the write-ahead log could
 		// undo it (FORMAT.md section 6).
@@ -172,11 +172,11 @@ func (l *Log) Record(i event.Index) (Record, error) {
 		return Record{}, err
 	}
 	defer l.leave()
-	return l.record(l.rows(), i)
+	return readRecord(l, rowsOf(l), i)
 }
 
-func (l *Log) record(rows pebble.Reader, i event.Index) (Record, error) {
-	row, bodies, err := l.readStable(rows, i)
+func readRecord(l *Log, rows pebble.Reader, i event.Index) (Record, error) {
+	row, bodies, err := readStable(l, rows, i)
 	if err != nil {
 		return Record{}, fmt.Errorf("entry %d: %w", i, err)
 	}
@@ -197,13 +197,13 @@ func (l *Log) Outline(i event.Index) (Record, error) {
 		return Record{}, err
 	}
 	defer l.leave()
-	return l.outline(l.db, i)
+	return readOutline(l, dbOf(l), i)
 }
 
-func (l *Log) outline(rows pebble.Reader, i event.Index) (Record, error) {
+func readOutline(l *Log, rows pebble.Reader, i event.Index) (Record, error) {
 	var row entryRow
 	err := l.stable(i, func() (err error) {
-		row, err = l.readEntryRow(rows, i)
+		row, err = readEntryRow(rows, i)
 		return err
 	})
 	if err != nil {
@@ -220,9 +220,9 @@ func (l *Log) outline(rows pebble.Reader, i event.Index) (Record, error) {
 }
 
 // readStable reads the rows of the entry at an index, committed or not.
-func (l *Log) readStable(r pebble.Reader, i event.Index) (row entryRow, bodies []byte, err error) {
+func readStable(l *Log, r pebble.Reader, i event.Index) (row entryRow, bodies []byte, err error) {
 	err = l.stable(i, func() (err error) {
-		row, bodies, err = l.readRows(r, i)
+		row, bodies, err = readRows(r, i)
 		return err
 	})
 	return row, bodies, err
@@ -251,9 +251,9 @@ func (l *Log) stable(i event.Index, read func() error) error {
 	}
 }
 
-func (l *Log) readEntryRow(r pebble.Reader, i event.Index) (entryRow, error) {
+func readEntryRow(r pebble.Reader, i event.Index) (entryRow, error) {
 	key := entryKey(i, partEntry)
-	v, ok, err := l.get(r, key)
+	v, ok, err := getRow(r, key)
 	if err != nil {
 		return entryRow{}, err
 	}
@@ -266,15 +266,15 @@ func (l *Log) readEntryRow(r pebble.Reader, i event.Index) (entryRow, error) {
 }
 
 // readRows reads the rows of the entry at an index. bodies is not nil.
-func (l *Log) readRows(r pebble.Reader, i event.Index) (row entryRow, bodies []byte, err error) {
-	if row, err = l.readEntryRow(r, i); err != nil {
+func readRows(r pebble.Reader, i event.Index) (row entryRow, bodies []byte, err error) {
+	if row, err = readEntryRow(r, i); err != nil {
 		return entryRow{}, nil, err
 	}
 	if !row.hasBody {
 		return row, []byte{}, nil
 	}
 	key := entryKey(i, partBody)
-	v, ok, err := l.get(r, key)
+	v, ok, err := getRow(r, key)
 	if err != nil {
 		return entryRow{}, nil, err
 	}

@@ -30,16 +30,16 @@ func (l *Log) Assume(index event.Index) ([]Committed, error) {
 		return nil, classed{fmt.Sprintf("cannot read up to entry %d: the log ends at entry %d", index, l.last), ErrNotFound}
 	}
 	if l.assumed == nil {
-		l.assumed = l.db.NewIndexedBatch()
+		l.assumed = dbOf(l).NewIndexedBatch()
 	}
 	out := make([]Committed, 0, index-m.Index)
 	for i := m.Index + 1; i <= index; i++ {
-		c, err := l.place(l.assumed, &m, i)
+		c, err := placeEntry(l, assumedRowsOf(l), &m, i)
 		if err != nil {
 			return out, fmt.Errorf("cannot read entry %d: %w", i, err)
 		}
 		out = append(out, c)
-		if err := l.assumed.Set(markKey, m.row(), nil); err != nil {
+		if err := assumedRowsOf(l).Set(markKey, m.row(), nil); err != nil {
 			return out, fmt.Errorf("cannot read entry %d: %w", i, err)
 		}
 		l.mu.Lock()
@@ -49,20 +49,20 @@ func (l *Log) Assume(index event.Index) ([]Committed, error) {
 	return out, nil
 }
 
-// rows is what is read: the store, and the assumed rows on top of it.
-func (l *Log) rows() pebble.Reader {
+// rowsOf is what is read: the store, and the assumed rows on top of it.
+func rowsOf(l *Log) pebble.Reader {
 	if l.assumed != nil {
-		return l.assumed
+		return assumedRowsOf(l)
 	}
-	return l.db
+	return dbOf(l)
 }
 
-// snapshot returns a snapshot of rows.
-func (l *Log) snapshot() pebble.Reader {
+// snapshotOf returns a snapshot of rows.
+func snapshotOf(l *Log) pebble.Reader {
 	if l.assumed != nil {
-		return kept{l.assumed} // nobody writes a log that is open for reading only
+		return kept{assumedRowsOf(l)} // nobody writes a log that is open for reading only
 	}
-	return l.db.NewSnapshot()
+	return dbOf(l).NewSnapshot()
 }
 
 // kept is a reader that stays open when its user closes it.

@@ -60,13 +60,13 @@ func (l *Log) Commit(index event.Index) ([]Committed, error) {
 
 // commitSome commits the entries up to until in one batch and advances m.
 func (l *Log) commitSome(m *mark, until event.Index) ([]Committed, error) {
-	b := l.db.NewBatch()
-	defer l.release(b)
+	b := dbOf(l).NewBatch()
+	defer releaseBatch(l, b)
 	next := *m
 	var out []Committed
 	var broken error
 	for i := m.Index + 1; i <= until; i++ {
-		c, err := l.place(b, &next, i)
+		c, err := placeEntry(l, b, &next, i)
 		if err != nil {
 			// The entries before the damage stay committed.
 			broken = fmt.Errorf("cannot commit entry %d: %w", i, err)
@@ -75,7 +75,7 @@ func (l *Log) commitSome(m *mark, until event.Index) ([]Committed, error) {
 		out = append(out, c)
 	}
 	if next.Index > m.Index {
-		if err := l.submit(b, &next, false); err != nil {
+		if err := submitBatch(l, b, &next, false); err != nil {
 			return nil, errors.Join(fmt.Errorf("cannot commit the entries up to entry %d: %w", next.Index, err), broken)
 		}
 		for _, c := range out {
@@ -88,9 +88,9 @@ func (l *Log) commitSome(m *mark, until event.Index) ([]Committed, error) {
 	return out, broken
 }
 
-// place moves the mark over the entry at index i, and adds the row that says where its events are to a batch.
-func (l *Log) place(b *pebble.Batch, m *mark, i event.Index) (Committed, error) {
-	e, err := l.entry(l.db, i)
+// placeEntry moves the mark over the entry at index i, and adds the row that says where its events are to a batch.
+func placeEntry(l *Log, b *pebble.Batch, m *mark, i event.Index) (Committed, error) {
+	e, err := readEntry(l, dbOf(l), i)
 	if err != nil {
 		return Committed{}, err
 	}
@@ -98,7 +98,7 @@ func (l *Log) place(b *pebble.Batch, m *mark, i event.Index) (Committed, error) 
 	if c.First != 0 {
 		p := place{first: c.First, last: c.Last, index: i, at: e.at()}
 		key := offsetKey(p.first)
-		err = errors.Join(b.Set(key, p.row(key), nil), l.noteCorrection(b, &e.envelopes[0]))
+		err = errors.Join(b.Set(key, p.row(key), nil), noteCorrection(l, b, &e.envelopes[0]))
 	}
 	return c, err
 }
@@ -121,7 +121,7 @@ func (m *mark) pass(i event.Index, e *entry) Committed {
 
 // load reads the mark and the end of the log. Its cost does not depend on the length of the log.
 func (l *Log) load() error {
-	format, known, err := l.get(l.db, formatKey)
+	format, known, err := getRow(dbOf(l), formatKey)
 	if err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ func (l *Log) load() error {
 			return err
 		}
 	}
-	row, marked, err := l.get(l.db, markKey)
+	row, marked, err := getRow(dbOf(l), markKey)
 	if err != nil {
 		return err
 	}
@@ -139,7 +139,7 @@ func (l *Log) load() error {
 			return err
 		}
 	}
-	if row, ok, err := l.get(l.db, eraseKey); err != nil {
+	if row, ok, err := getRow(dbOf(l), eraseKey); err != nil {
 		return err
 	} else if ok {
 		if l.erasure, err = parseErasure(row); err != nil {
@@ -150,7 +150,7 @@ func (l *Log) load() error {
 	if err := l.loadCorrections(); err != nil {
 		return err
 	}
-	first, last, err := l.bounds(l.db)
+	first, last, err := indexBounds(dbOf(l))
 	if err != nil {
 		return err
 	}
@@ -169,7 +169,7 @@ func (l *Log) load() error {
 		return l.writeFormat()
 	}
 	if last != 0 {
-		if _, _, err := l.readRows(l.db, last); err != nil {
+		if _, _, err := readRows(dbOf(l), last); err != nil {
 			return fmt.Errorf("entry %d: %w", last, err)
 		}
 	}
@@ -179,7 +179,7 @@ func (l *Log) load() error {
 // checkMark compares the mark with the place and the entry that it refers to.
 func (l *Log) checkMark() error {
 	m := l.mark
-	p, ok, err := l.floor(l.db, math.MaxUint64)
+	p, ok, err := floorPlace(dbOf(l), math.MaxUint64)
 	switch {
 	case err != nil:
 		return err
@@ -188,7 +188,7 @@ func (l *Log) checkMark() error {
 	case !ok || p.last != m.Offset || p.at != m.At || p.index > m.Index:
 		return fmt.Errorf("the log was committed up to event %d, but its last entry has the events %d to %d: %w", m.Offset, p.first, p.last, event.ErrCorrupt)
 	}
-	e, err := l.entry(l.db, p.index)
+	e, err := readEntry(l, dbOf(l), p.index)
 	if err != nil {
 		return err
 	}
@@ -198,8 +198,8 @@ func (l *Log) checkMark() error {
 	return nil
 }
 
-// bounds returns the indexes of the first and last entries, 0, 0 if there are none.
-func (l *Log) bounds(r pebble.Reader) (first, last event.Index, err error) {
+// indexBounds returns the indexes of the first and last entries, 0, 0 if there are none.
+func indexBounds(r pebble.Reader) (first, last event.Index, err error) {
 	it, err := r.NewIter(&pebble.IterOptions{LowerBound: entriesFrom, UpperBound: entriesTo})
 	if err != nil {
 		return 0, 0, classify(err)
@@ -220,10 +220,10 @@ func (l *Log) bounds(r pebble.Reader) (first, last event.Index, err error) {
 
 // writeFormat marks a new store as ours. After a crash before this, the next start does it.
 func (l *Log) writeFormat() error {
-	b := l.db.NewBatch()
-	defer l.release(b)
+	b := dbOf(l).NewBatch()
+	defer releaseBatch(l, b)
 	if err := b.Set(formatKey, requirements(nil).row(), nil); err != nil {
 		return err
 	}
-	return l.submit(b, nil, true)
+	return submitBatch(l, b, nil, true)
 }

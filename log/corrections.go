@@ -55,7 +55,7 @@ func (l *Log) timeOf(p place) (event.Time, error) {
 	if len(l.correctionsUpTo(p.first)) == 0 {
 		return p.at, nil
 	}
-	e, err := l.entry(l.rows(), p.index)
+	e, err := readEntry(l, rowsOf(l), p.index)
 	if err != nil {
 		return 0, err
 	}
@@ -66,7 +66,7 @@ func (l *Log) timeOf(p place) (event.Time, error) {
 }
 
 // noteCorrection adds a row to a batch if the first event of an entry is a correction of the clock.
-func (l *Log) noteCorrection(b *pebble.Batch, first *event.Envelope) error {
+func noteCorrection(l *Log, b *pebble.Batch, first *event.Envelope) error {
 	if first.Kind() != event.KindClockCorrected {
 		return nil
 	}
@@ -91,7 +91,7 @@ func parseCorrection(key, row []byte) (event.Correction, error) {
 }
 
 func (l *Log) loadCorrections() (err error) {
-	it, err := l.db.NewIter(&pebble.IterOptions{LowerBound: []byte{regionClock}, UpperBound: []byte{regionClock + 1}})
+	it, err := dbOf(l).NewIter(&pebble.IterOptions{LowerBound: []byte{regionClock}, UpperBound: []byte{regionClock + 1}})
 	if err != nil {
 		return classify(err)
 	}

@@ -16,26 +16,26 @@ import (
 // must not call methods of the Log that read entries.
 type Cursor struct {
 	l         *Log
-	rows      *seekingReader // nil before the first read
-	committed event.Index    // when rows was opened; later entries may have changed since
+	rows      any         // a *seekingReader (handles.go says why it is hidden); nil before the first read
+	committed event.Index // when rows was opened; later entries may have changed since
 }
 
 // Cursor returns a cursor. Close it.
 func (l *Log) Cursor() *Cursor { return &Cursor{l: l} }
 
 // Record is Log.Record.
-func (c *Cursor) Record(i event.Index) (Record, error) { return c.read(i, c.l.record) }
+func (c *Cursor) Record(i event.Index) (Record, error) { return readAt(c, i, readRecord) }
 
 // Outline is Log.Outline.
-func (c *Cursor) Outline(i event.Index) (Record, error) { return c.read(i, c.l.outline) }
+func (c *Cursor) Outline(i event.Index) (Record, error) { return readAt(c, i, readOutline) }
 
-func (c *Cursor) read(i event.Index, from func(pebble.Reader, event.Index) (Record, error)) (Record, error) {
+func readAt(c *Cursor, i event.Index, from func(*Log, pebble.Reader, event.Index) (Record, error)) (Record, error) {
 	if c.rows == nil {
 		if err := c.l.enter(); err != nil {
 			return Record{}, err
 		}
 		c.committed = c.l.Head().Index // before the iterator, which must see at least as much
-		rows, err := seekIn(c.l.rows())
+		rows, err := seekIn(rowsOf(c.l))
 		if err != nil {
 			c.l.leave()
 			return Record{}, err
@@ -43,15 +43,15 @@ func (c *Cursor) read(i event.Index, from func(pebble.Reader, event.Index) (Reco
 		c.rows = rows
 	}
 	if i > c.committed {
-		return from(c.l.rows(), i)
+		return from(c.l, rowsOf(c.l), i)
 	}
-	return from(c.rows, i)
+	return from(c.l, c.rows.(*seekingReader), i)
 }
 
 // Close releases the cursor. Its reads have returned their errors.
 func (c *Cursor) Close() {
 	if c.rows != nil {
-		_ = c.rows.it.Close()
+		_ = c.rows.(*seekingReader).it.Close()
 		c.rows = nil
 		c.l.leave()
 	}
@@ -80,12 +80,12 @@ func (s *seekingReader) Get(key []byte) ([]byte, io.Closer, error) {
 // eachWithBody visits the entries from..to that have a body row.
 func (l *Log) eachWithBody(from, to event.Index, visit func(*entry) error) (err error) {
 	bounds := pebble.IterOptions{LowerBound: entryKey(from, partEntry), UpperBound: entryKey(to+1, partEntry)}
-	keys, err := l.db.NewIter(&bounds)
+	keys, err := dbOf(l).NewIter(&bounds)
 	if err != nil {
 		return classify(err)
 	}
 	defer func() { err = errors.Join(err, classify(keys.Close())) }()
-	rows, err := seekIn(l.db)
+	rows, err := seekIn(dbOf(l))
 	if err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func (l *Log) eachWithBody(from, to event.Index, visit func(*entry) error) (err 
 		if part != partBody {
 			continue
 		}
-		e, err := l.entry(rows, i)
+		e, err := readEntry(l, rows, i)
 		if err == nil && e != nil {
 			err = visit(e)
 		}

@@ -293,7 +293,7 @@ func TestVerifyPart(t *testing.T) {
 		}
 	}
 	// Only damage within the range is found.
-	if err := l.db.Set(entryKey(3, partBody), []byte("?"), pebble.Sync); err != nil {
+	if err := dbOf(l).Set(entryKey(3, partBody), []byte("?"), pebble.Sync); err != nil {
 		t.Fatal(err)
 	}
 	for to, bad := range map[event.Offset]bool{2: false, 3: true, 8: true} {
@@ -314,12 +314,12 @@ func TestVerifyPart(t *testing.T) {
 // Record does not decode batches, so it must detect rows that do not belong together.
 func TestBodyOfAnotherEntry(t *testing.T) {
 	l := memLog(t, Options{FS: small(t)})
-	_, bodies, err := l.readRows(l.db, 3)
+	_, bodies, err := readRows(dbOf(l), 3)
 	if err != nil {
 		t.Fatal(err)
 	}
 	key := entryKey(3, partBody)
-	if err := l.db.Set(key, bodyRow(key, 9, bodies), pebble.Sync); err != nil {
+	if err := dbOf(l).Set(key, bodyRow(key, 9, bodies), pebble.Sync); err != nil {
 		t.Fatal(err)
 	}
 	if r, err := l.Record(3); !errors.Is(err, event.ErrCorrupt) {
@@ -370,13 +370,13 @@ func TestFirstDamageIsFound(t *testing.T) {
 	// From the end, so that each damage comes before the existing ones.
 	for _, i := range []event.Index{entries - 2, 5000, 4099, 1500, 1402, 138} {
 		key := entryKey(i, partBody)
-		row, closer, err := l.db.Get(key)
+		row, closer, err := dbOf(l).Get(key)
 		if err != nil {
 			t.Fatal(err)
 		}
 		bad := append([]byte(nil), row...)
 		bad[len(bad)-crcLen-1] ^= 1
-		if err := errors.Join(closer.Close(), l.db.Set(key, bad, pebble.Sync)); err != nil {
+		if err := errors.Join(closer.Close(), dbOf(l).Set(key, bad, pebble.Sync)); err != nil {
 			t.Fatal(err)
 		}
 		for _, helpers := range all {

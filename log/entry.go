@@ -73,12 +73,12 @@ func readBack(i event.Index, s *event.Sealed) *entry {
 	return &entry{index: i, prev: prev, envelopes: envelopes, size: sizeOf(envelopes, len(s.Data))}
 }
 
-// entry returns the decoded entry at an index, nil if it is not a command.
-func (l *Log) entry(r pebble.Reader, i event.Index) (*entry, error) {
+// readEntry returns the decoded entry at an index, nil if it is not a command.
+func readEntry(l *Log, r pebble.Reader, i event.Index) (*entry, error) {
 	if e := l.entries.get(i); e != nil {
 		return e, nil
 	}
-	row, bodies, err := l.readRows(r, i)
+	row, bodies, err := readRows(r, i)
 	if err != nil {
 		return nil, fmt.Errorf("entry %d: %w", i, err)
 	}

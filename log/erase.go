@@ -164,7 +164,7 @@ func (l *Log) EraseExcept(
 	}
 	// Few events are removals, and reading all of them again would cost as much as appending them.
 	next := known.next
-	if first, ok, err := l.floor(l.db, after+1); err != nil || !ok || first.index <= known.after {
+	if first, ok, err := floorPlace(dbOf(l), after+1); err != nil || !ok || first.index <= known.after {
 		next = func(o event.Offset) event.Offset { return o }
 	}
 	if err := run.removals(after+1, to, next); err != nil {
@@ -350,14 +350,14 @@ func (r *eraseRun) walk(from, to event.Offset, next func(event.Offset) event.Off
 		if err := r.ctx.Err(); err != nil {
 			return context.Cause(r.ctx)
 		}
-		p, ok, err := r.l.floor(r.l.db, o)
+		p, ok, err := floorPlace(dbOf(r.l), o)
 		if err != nil {
 			return err
 		}
 		if !ok || p.last < o {
 			return fmt.Errorf("the log does not say in which entry event %d is: %w", o, event.ErrCorrupt)
 		}
-		e, err := r.l.entry(r.l.db, p.index)
+		e, err := readEntry(r.l, dbOf(r.l), p.index)
 		if err != nil {
 			return err
 		}
@@ -455,7 +455,7 @@ func (r *eraseRun) excepts(o event.Offset) bool {
 
 // rewrite adds the body row of an entry to the batch.
 func (r *eraseRun) rewrite(e *entry, positions []int) error {
-	row, bodies, err := r.l.readRows(r.l.db, e.index)
+	row, bodies, err := readRows(dbOf(r.l), e.index)
 	if err != nil {
 		return fmt.Errorf("entry %d: %w", e.index, err)
 	}
@@ -479,7 +479,7 @@ func (r *eraseRun) rewrite(e *entry, positions []int) error {
 		return fmt.Errorf("cannot erase %d texts of entry %d: %w", n, e.index, event.ErrChain)
 	}
 	if r.batch == nil {
-		r.batch = r.l.db.NewBatch()
+		r.batch = dbOf(r.l).NewBatch()
 	}
 	key := entryKey(e.index, partBody)
 	v := bodyRow(key, row.term, out)
@@ -510,7 +510,7 @@ func (r *eraseRun) write() error {
 	}
 	// A compaction keeps the old row for older snapshots, so there must be none.
 	r.l.snapshots.Lock()
-	err := r.l.submit(r.batch, nil, true)
+	err := submitBatch(r.l, r.batch, nil, true)
 	r.l.snapshots.Unlock()
 	r.l.entries.erased(r.entries)
 	if err != nil {
@@ -532,7 +532,7 @@ func (r *eraseRun) keep() {
 // drop releases the batch.
 func (r *eraseRun) drop() {
 	if r.batch != nil {
-		r.l.release(r.batch)
+		releaseBatch(r.l, r.batch)
 	}
 	r.batch, r.entries, r.size = nil, nil, 0
 }
@@ -558,12 +558,12 @@ func (r *eraseRun) finish(done event.Offset) error {
 	}
 	r.erasure.owed, r.erasure.done = nil, done
 	if owed || done >= r.erasure.written+eraseEvery {
-		b := r.l.db.NewBatch()
-		defer r.l.release(b)
+		b := dbOf(r.l).NewBatch()
+		defer releaseBatch(r.l, b)
 		if err := b.Set(eraseKey, r.erasure.row(), nil); err != nil {
 			return err
 		}
-		if err := r.l.submit(b, nil, false); err != nil {
+		if err := submitBatch(r.l, b, nil, false); err != nil {
 			return err
 		}
 		r.erasure.written = done

@@ -73,7 +73,7 @@ func TestPurgeKeepsAreNoReason(t *testing.T) {
 	w.purge("r", event.MessagesPurged{First: ref(1), Last: ref(2), Until: 100, Keeps: []event.Keep{{Hold: "h", Authors: []event.Principal{"sip:b@x"}}}})
 	w.erase(1)
 	w.verified(Verified{Erased: 1})
-	row, bodies, err := w.l.readRows(w.l.db, 2)
+	row, bodies, err := readRows(dbOf(w.l), 2)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,7 +82,7 @@ func TestPurgeKeepsAreNoReason(t *testing.T) {
 		t.Fatal(err)
 	}
 	key := entryKey(2, partBody)
-	if err := w.l.db.Set(key, bodyRow(key, row.term, out), pebble.Sync); err != nil {
+	if err := dbOf(w.l).Set(key, bodyRow(key, row.term, out), pebble.Sync); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := w.l.Inspect(context.Background(), 0, 0, nil); !errors.Is(err, event.ErrCorrupt) || !strings.Contains(err.Error(), "the content of event 2 is missing") {

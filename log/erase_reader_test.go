@@ -20,7 +20,7 @@ func TestReaderFromBeforeAnErasureCachesNoText(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	reader := w.l.after(first, w.l.Head())
+	reader := sequelAfter(w.l, first, w.l.Head())
 	if _, err := reader.next(); err != nil {
 		t.Fatal(err)
 	}
@@ -51,16 +51,16 @@ func TestDropCacheKeepsTheLogReadable(t *testing.T) {
 	w := &talk{t: t, l: memLog(t, Options{CacheBytes: 32 << 20})}
 	w.post("r", "a")
 	w.post("r", "b")
-	if err := w.l.db.Flush(); err != nil {
+	if err := dbOf(w.l).Flush(); err != nil {
 		t.Fatal(err)
 	}
 	for range 2 {
 		w.l.DropCache()
-		if blocks, entries := w.l.blocks.Size(), w.l.entries.size; blocks != 0 || entries != 0 {
+		if blocks, entries := blockCacheOf(w.l).Size(), w.l.entries.size; blocks != 0 || entries != 0 {
 			t.Errorf("%d bytes of blocks and %d of entries are left", blocks, entries)
 		}
-		if got := w.texts(); got != "a b" || w.l.blocks.Size() == 0 || w.l.entries.size == 0 {
-			t.Errorf("the log has %q, and caches %d and %d bytes", got, w.l.blocks.Size(), w.l.entries.size)
+		if got := w.texts(); got != "a b" || blockCacheOf(w.l).Size() == 0 || w.l.entries.size == 0 {
+			t.Errorf("the log has %q, and caches %d and %d bytes", got, blockCacheOf(w.l).Size(), w.l.entries.size)
 		}
 	}
 }

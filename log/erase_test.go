@@ -300,7 +300,7 @@ func TestErasureNeedsAReason(t *testing.T) {
 		if byHand == 3 {
 			i = 2
 		}
-		row, bodies, err := w.l.readRows(w.l.db, i)
+		row, bodies, err := readRows(dbOf(w.l), i)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -309,7 +309,7 @@ func TestErasureNeedsAReason(t *testing.T) {
 			t.Fatal(err)
 		}
 		key := entryKey(i, partBody)
-		if err := w.l.db.Set(key, bodyRow(key, row.term, out), pebble.Sync); err != nil {
+		if err := dbOf(w.l).Set(key, bodyRow(key, row.term, out), pebble.Sync); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := w.l.Inspect(context.Background(), 0, 0, nil); !errors.Is(err, event.ErrCorrupt) || !strings.Contains(err.Error(), fmt.Sprintf("the content of event %d is missing", byHand)) {
@@ -530,7 +530,7 @@ func TestStaleEntryIsNotKept(t *testing.T) {
 	w.post("r", "a")
 	w.remove("r", 1)
 	gen := w.l.entries.generation()
-	stale, err := w.l.entry(w.l.db, 1)
+	stale, err := readEntry(w.l, dbOf(w.l), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -597,7 +597,7 @@ func TestVerifyInParts(t *testing.T) {
 	if got, err := l.Inspect(context.Background(), 1, 1, nil); err != nil || got != (Verified{Erased: 1}) {
 		t.Errorf("the entry of event 1: %+v, %v", got, err)
 	}
-	if err := l.db.Delete(entryKey(VerifyRun+5, partEntry), pebble.Sync); err != nil {
+	if err := dbOf(l).Delete(entryKey(VerifyRun+5, partEntry), pebble.Sync); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := l.Inspect(context.Background(), 0, 0, nil); !errors.Is(err, event.ErrCorrupt) {

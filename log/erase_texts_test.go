@@ -72,7 +72,7 @@ func TestErasedTextsNeedAReason(t *testing.T) {
 		w := asked(t)
 		w.batch(event.Draft{Event: &event.TextsErased{Events: []event.Offset{1, 2, 3, 4}}})
 		w.erase(2)
-		row, bodies, err := w.l.readRows(w.l.db, byHand.entry)
+		row, bodies, err := readRows(dbOf(w.l), byHand.entry)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -81,7 +81,7 @@ func TestErasedTextsNeedAReason(t *testing.T) {
 			t.Fatal(err)
 		}
 		key := entryKey(byHand.entry, partBody)
-		if err := w.l.db.Set(key, bodyRow(key, row.term, out), pebble.Sync); err != nil {
+		if err := dbOf(w.l).Set(key, bodyRow(key, row.term, out), pebble.Sync); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := w.l.Inspect(t.Context(), 0, 0, nil); !errors.Is(err, event.ErrCorrupt) {

@@ -57,7 +57,7 @@ func TestExpected(t *testing.T) {
 	}
 	all := func() (out []event.Envelope) {
 		for i := event.Index(1); i <= 3; i++ {
-			e, err := l.entry(l.db, i)
+			e, err := readEntry(l, dbOf(l), i)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -22,7 +22,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"parley/log/event"
@@ -88,8 +87,8 @@ type Head struct {
 //
 // Locks are taken in the order erasing, snapshots, appending, committing, order, mu.
 type Log struct {
-	db       *pebble.DB
-	blocks   *pebble.Cache // belongs to db
+	db       any // see dbOf
+	blocks   any // see blockCacheOf; it belongs to db
 	dir      string
 	fs       vfs.FS // as Pebble uses it
 	readOnly bool
@@ -122,7 +121,7 @@ type Log struct {
 	fault    *guard.Fault
 	entries  *entryCache
 	expected expected
-	assumed  *pebble.Batch // rows that are only in memory (Assume); nil: none
+	assumed  any // see assumedRowsOf: rows that are only in memory (Assume); nil: none
 }
 
 // Open opens the log in dir. It creates the log if there is none, unless o.ReadOnly is set. Damage that it notices,
@@ -206,7 +205,7 @@ func (l *Log) DropCache() {
 	}
 	defer l.leave()
 	l.entries.dropFrom(0)
-	release := l.blocks.Reserve(int(l.blocks.MaxSize())) // that leaves no room for blocks
+	release := blockCacheOf(l).Reserve(int(blockCacheOf(l).MaxSize())) // that leaves no room for blocks
 	release()
 }
 

@@ -93,7 +93,7 @@ func checkFormatRow(row []byte) error {
 }
 
 func (l *Log) requirements() (requirements, error) {
-	row, found, err := l.get(l.db, formatKey)
+	row, found, err := getRow(dbOf(l), formatKey)
 	if err != nil || !found {
 		return nil, err
 	}
@@ -101,7 +101,7 @@ func (l *Log) requirements() (requirements, error) {
 }
 
 // putRequirements adds to a batch what its new entries require. The caller holds l.appending.
-func (l *Log) putRequirements(b *pebble.Batch, entries []*entry) error {
+func putRequirements(l *Log, b *pebble.Batch, entries []*entry) error {
 	var added requirements
 	for _, e := range entries {
 		for i := range e.envelopes {
@@ -125,7 +125,7 @@ func (l *Log) putRequirements(b *pebble.Batch, entries []*entry) error {
 
 // dropRequirements makes a batch that removes the entries from an index on also remove what they required: an upgrade
 // whose last step was never committed can still be taken back. The caller holds l.appending.
-func (l *Log) dropRequirements(b *pebble.Batch, from event.Index) error {
+func dropRequirements(l *Log, b *pebble.Batch, from event.Index) error {
 	all, err := l.requirements()
 	if err != nil {
 		return err
@@ -167,10 +167,10 @@ func (l *Log) RequireFormat(format string) error {
 	if len(next) == len(all) {
 		return nil
 	}
-	b := l.db.NewBatch()
-	defer l.release(b)
+	b := dbOf(l).NewBatch()
+	defer releaseBatch(l, b)
 	if err := b.Set(formatKey, next.row(), nil); err != nil {
 		return err
 	}
-	return l.submit(b, nil, true)
+	return submitBatch(l, b, nil, true)
 }

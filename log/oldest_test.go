@@ -48,7 +48,7 @@ func refusesReleasesBefore04(t *testing.T, disk *vfs.MemFS) bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	row, _, err := l.get(l.db, formatKey)
+	row, _, err := getRow(dbOf(l), formatKey)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -128,7 +128,7 @@ func TestLaterReleaseIsRequired(t *testing.T) {
 func TestRequireFormat(t *testing.T) {
 	l, disk := crashableLog(t)
 	appendEvent(t, l, &event.FormatRaised{Format: event.Format04})
-	if err := l.db.Set(formatKey, requirements(nil).row(), pebble.Sync); err != nil {
+	if err := dbOf(l).Set(formatKey, requirements(nil).row(), pebble.Sync); err != nil {
 		t.Fatal(err)
 	}
 	for _, format := range []string{event.Format03, event.Format04} {

@@ -54,7 +54,7 @@ func (l *Log) compact(ctx context.Context, s span) error {
 		}
 		to := s.to
 		for to > from {
-			n, err := l.db.EstimateDiskUsage(entryKey(from, partEntry), entryKey(to+1, partEntry))
+			n, err := dbOf(l).EstimateDiskUsage(entryKey(from, partEntry), entryKey(to+1, partEntry))
 			if err != nil {
 				return classify(err)
 			}
@@ -63,7 +63,7 @@ func (l *Log) compact(ctx context.Context, s span) error {
 			}
 			to = from + (to-from)/2
 		}
-		if err := l.db.Compact(ctx, entryKey(from, partEntry), entryKey(to+1, partEntry), false); err != nil {
+		if err := dbOf(l).Compact(ctx, entryKey(from, partEntry), entryKey(to+1, partEntry), false); err != nil {
 			if ctx.Err() != nil {
 				return context.Cause(ctx)
 			}
@@ -109,7 +109,7 @@ func (l *Log) awaitTables(ctx context.Context) error {
 		return err
 	}
 	for {
-		levels, err := l.db.SSTables()
+		levels, err := dbOf(l).SSTables()
 		if err != nil {
 			return classify(err)
 		}

@@ -88,7 +88,7 @@ func (l *Log) read(out []event.Envelope, from event.Offset, maxEvents int) (_ []
 		return append(out, run...), nil
 	}
 	out = append(slices.Grow(out, int(min(uint64(maxEvents), uint64(head.Offset-from)+1, 1<<13))), run...)
-	s := l.after(e, head)
+	s := sequelAfter(l, e, head)
 	defer func() { err = errors.Join(err, s.close()) }()
 	for len(out) < maxEvents && s.at.Offset < head.Offset {
 		if e, err = s.next(); err != nil {
@@ -109,7 +109,7 @@ func (l *Log) holding(from event.Offset) (*entry, error) {
 	if e := l.entries.beginningWith(from); e != nil {
 		return e, nil
 	}
-	p, ok, err := l.floor(l.rows(), from)
+	p, ok, err := floorPlace(rowsOf(l), from)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read event %d: %w", from, err)
 	}
@@ -117,7 +117,7 @@ func (l *Log) holding(from event.Offset) (*entry, error) {
 		return nil, fmt.Errorf("the log does not say in which entry event %d is: %w", from, event.ErrCorrupt)
 	}
 	gen := l.entries.generation()
-	e, err := l.entry(l.rows(), p.index)
+	e, err := readEntry(l, rowsOf(l), p.index)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read event %d: %w", from, err)
 	}
@@ -129,11 +129,11 @@ func (l *Log) holding(from event.Offset) (*entry, error) {
 	return e, nil
 }
 
-// floor returns the last place whose first offset is not above o.
-func (l *Log) floor(r pebble.Reader, o event.Offset) (p place, ok bool, err error) {
+// floorPlace returns the last place whose first offset is not above o.
+func floorPlace(r pebble.Reader, o event.Offset) (p place, ok bool, err error) {
 	// A reader that continues from entry to entry finds the row directly.
 	key := offsetKey(o)
-	row, ok, err := l.get(r, key)
+	row, ok, err := getRow(r, key)
 	if err != nil {
 		return place{}, false, err
 	}
@@ -172,7 +172,7 @@ func (l *Log) At(t event.Time) (o event.Offset, err error) {
 	}
 	defer l.leave()
 	head := l.Head() // before the iterator, which must see at least as much
-	it, err := l.rows().NewIter(&pebble.IterOptions{LowerBound: offsetsFrom, UpperBound: offsetsTo})
+	it, err := rowsOf(l).NewIter(&pebble.IterOptions{LowerBound: offsetsFrom, UpperBound: offsetsTo})
 	if err != nil {
 		return 0, fmt.Errorf("cannot find the last event up to %s: %w", t, classify(err))
 	}
@@ -210,7 +210,7 @@ func (l *Log) TimeOf(o event.Offset) (event.Time, error) {
 	if o == 0 || o > l.Head().Offset {
 		return 0, fmt.Errorf("the log does not have event %d", o)
 	}
-	p, ok, err := l.floor(l.rows(), o)
+	p, ok, err := floorPlace(rowsOf(l), o)
 	if err != nil {
 		return 0, fmt.Errorf("cannot find the time of event %d: %w", o, err)
 	}

@@ -72,7 +72,7 @@ func (r *eraseRun) findDue() (due []event.Offset, err error) {
 	for _, g := range ranges {
 		var ends [2]event.Index
 		for i, o := range []event.Offset{g.from, g.to} {
-			p, ok, err := r.l.floor(r.l.db, o)
+			p, ok, err := floorPlace(dbOf(r.l), o)
 			if err != nil {
 				return nil, err
 			}

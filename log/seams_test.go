@@ -103,7 +103,7 @@ func largestWAL(t *testing.T, f vfs.FS) (path string, content []byte) {
 func TestVerifyFindsStrayPlace(t *testing.T) {
 	l := memLog(t, Options{FS: small(t)})
 	p := place{first: 9, last: 9, index: 7, at: 5}
-	if err := l.db.Set(offsetKey(9), p.row(offsetKey(9)), pebble.Sync); err != nil {
+	if err := dbOf(l).Set(offsetKey(9), p.row(offsetKey(9)), pebble.Sync); err != nil {
 		t.Fatal(err)
 	}
 	if err := l.Verify(context.Background(), 0, 0, nil); !errors.Is(err, event.ErrCorrupt) {
@@ -194,7 +194,7 @@ func TestReadWhileReplaced(t *testing.T) {
 		t.Fatal(err)
 	}
 	replaced := next.seal(t, "second")
-	row, bodies, err := l.readStable(&between{l.db, func() {
+	row, bodies, err := readStable(l, &between{dbOf(l), func() {
 		if err := errors.Join(l.TruncateSuffix(1), l.Append([]Record{{Index: 1, Term: 2, Data: replaced}})); err != nil {
 			t.Error(err)
 		}
@@ -202,7 +202,7 @@ func TestReadWhileReplaced(t *testing.T) {
 	if err != nil || row.term != 2 || string(row.head)+string(bodies) != string(replaced) {
 		t.Errorf("read term %d, %v, want the entry of term 2", row.term, err)
 	}
-	_, _, err = l.readStable(&between{l.db, func() {
+	_, _, err = readStable(l, &between{dbOf(l), func() {
 		if err := l.TruncateSuffix(1); err != nil {
 			t.Error(err)
 		}
@@ -349,7 +349,7 @@ func TestCompactionThatNeverSucceeds(t *testing.T) {
 		t.Fatalf("%v, want ErrFailed", err)
 	}
 	time.Sleep(50 * time.Millisecond) // nothing should happen, so there is nothing to wait for
-	if n := l.db.Metrics().Compact.FailedCount; n > 2 {
+	if n := dbOf(l).Metrics().Compact.FailedCount; n > 2 {
 		t.Errorf("%d compactions failed: it is tried again and again", n)
 	}
 	if got, err := l.Read(1, 10); err != nil || len(got) != 10 {
@@ -374,7 +374,7 @@ func TestFlushedTablesDoNotOverlapEarlierRows(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	levels, err := l.db.SSTables()
+	levels, err := dbOf(l).SSTables()
 	if err != nil {
 		t.Fatal(err)
 	}

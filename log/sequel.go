@@ -32,8 +32,8 @@ const mostScratch = 1 << 20
 
 var scratches = sync.Pool{New: func() any { return new(scratch) }}
 
-// after returns the sequel of a committed entry, up to the mark. The caller must close it.
-func (l *Log) after(e *entry, head Head) *sequel {
+// sequelAfter returns the sequel of a committed entry, up to the mark. The caller must close it.
+func sequelAfter(l *Log, e *entry, head Head) *sequel {
 	return &sequel{l: l, head: head, at: Head{Index: e.index, Offset: e.last(), Chain: e.chain(), At: e.at()}, scratch: scratches.Get().(*scratch)}
 }
 
@@ -80,7 +80,7 @@ func (s *sequel) next() (*entry, error) {
 // skip skips a batch that does not continue the log. It is void, which is very rare, or the log is damaged. The place
 // of the next offset shows which, and where to continue.
 func (s *sequel) skip() error {
-	p, ok, err := s.l.floor(s.l.rows(), s.at.Offset+1)
+	p, ok, err := floorPlace(rowsOf(s.l), s.at.Offset+1)
 	if err != nil {
 		return err
 	}
@@ -95,7 +95,8 @@ func (s *sequel) skip() error {
 func (s *sequel) read(i event.Index) (e *entry, err error) {
 	if s.it == nil {
 		s.generation = s.l.entries.generation()
-		if s.it, err = s.l.rows().NewIter(&pebble.IterOptions{LowerBound: entryKey(i, partEntry), UpperBound: entryKey(s.head.Index+1, partEntry)}); err != nil {
+		from, to := entryKey(i, partEntry), entryKey(s.head.Index+1, partEntry)
+		if s.it, err = rowsOf(s.l).NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: to}); err != nil {
 			return nil, classify(err)
 		}
 		s.it.First()

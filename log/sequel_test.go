@@ -81,13 +81,13 @@ func TestReadRuns(t *testing.T) {
 
 	l.entries = newEntryCache(1)
 	last := l.LastIndex() - 1
-	if err := l.db.Delete(entryKey(last, partBody), nil); err != nil {
+	if err := dbOf(l).Delete(entryKey(last, partBody), nil); err != nil {
 		t.Fatal(err)
 	}
 	if run, err := l.Read(1, 1000); !errors.Is(err, event.ErrCorrupt) || run != nil {
 		t.Errorf("without a body row: %d events, %v", len(run), err)
 	}
-	if err := l.db.Delete(entryKey(last, partEntry), nil); err != nil {
+	if err := dbOf(l).Delete(entryKey(last, partEntry), nil); err != nil {
 		t.Fatal(err)
 	}
 	if run, err := l.Read(1, 1000); !errors.Is(err, event.ErrCorrupt) || run != nil {
@@ -95,7 +95,7 @@ func TestReadRuns(t *testing.T) {
 	}
 	// An entry of another log, valid in itself.
 	other := chain{base: c.base - 5, at: c.at, prev: event.Chain{9}}
-	b := l.db.NewBatch()
+	b := dbOf(l).NewBatch()
 	if _, _, err := putRecord(b, &Record{Index: last, Term: 1, Data: other.seal(t, "a", "b", "c", "d", "e")}, nil); err != nil {
 		t.Fatal(err)
 	}

@@ -37,11 +37,11 @@ const storeFormat = pebble.FormatValueSeparation
 
 // storeOptions returns the settings of Pebble. They were measured for a log: small memtables, and no block compression,
 // because the leader has compressed the batches.
-func (l *Log) storeOptions(o Options, c *compaction.Scheduler) *pebble.Options {
+func storeOptions(l *Log, o Options, c *compaction.Scheduler) *pebble.Options {
 	p := &pebble.Options{
 		FS:                          o.FS,
 		ReadOnly:                    o.ReadOnly,
-		Cache:                       l.blocks,
+		Cache:                       blockCacheOf(l),
 		MemTableSize:                o.MemTableBytes,
 		MemTableStopWritesThreshold: 4,
 		L0CompactionThreshold:       4,
@@ -130,8 +130,8 @@ func (l *Log) openPebble(o Options) (err error) {
 	}()
 	c := compaction.New(func() bool { return l.fault.Err() != nil })
 	l.blocks = pebble.NewCache(o.CacheBytes)
-	defer l.blocks.Unref()
-	db, err := pebble.Open(l.dir, l.storeOptions(o, c))
+	defer blockCacheOf(l).Unref()
+	db, err := pebble.Open(l.dir, storeOptions(l, o, c))
 	l.db = db
 	if failed := l.fault.Err(); failed != nil {
 		// A failed write is not damage of the existing data. Pebble may have continued without noticing.
@@ -194,7 +194,7 @@ func checkFormat(name string) error {
 // closeStore closes Pebble. After a panic in its write path Pebble holds a lock for ever, so the store stays open until
 // the process ends. The log has failed by then, and the node is stopping.
 func (l *Log) closeStore() (err error) {
-	db := l.db
+	db := dbOf(l)
 	l.db = nil
 	if db == nil || l.fault.Jammed() {
 		return l.fault.Err()
@@ -205,7 +205,7 @@ func (l *Log) closeStore() (err error) {
 		}
 	}()
 	if l.assumed != nil {
-		_ = l.assumed.Close() // an error would mean a second Close
+		_ = assumedRowsOf(l).Close() // an error would mean a second Close
 	}
 	// Pebble may not have noticed that its last writes did not reach the disk.
 	return errors.Join(db.Close(), l.fault.Err())
@@ -264,8 +264,8 @@ func absent(what string, it *pebble.Iterator) error {
 	return fmt.Errorf("%s is missing: %w", what, event.ErrCorrupt)
 }
 
-// get returns a copy of one row, and whether it exists.
-func (l *Log) get(r pebble.Reader, key []byte) (row []byte, ok bool, err error) {
+// getRow returns a copy of one row, and whether it exists.
+func getRow(r pebble.Reader, key []byte) (row []byte, ok bool, err error) {
 	v, c, err := r.Get(key)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, false, nil
@@ -280,12 +280,12 @@ func (l *Log) get(r pebble.Reader, key []byte) (row []byte, ok bool, err error) 
 	return row, true, nil
 }
 
-// submit passes a batch to Pebble together with the present mark. change, if not nil, changes the mark first. With
+// submitBatch passes a batch to Pebble together with the present mark. change, if not nil, changes the mark first. With
 // synced set it returns when the batch is on disk.
 //
 // After a crash in here the batch is on disk as a whole or not at all, and nobody was told of it.
-func (l *Log) submit(b *pebble.Batch, change *mark, synced bool) error {
-	if err := l.handOver(b, change, synced); err != nil {
+func submitBatch(l *Log, b *pebble.Batch, change *mark, synced bool) error {
+	if err := handOver(l, b, change, synced); err != nil {
 		return err
 	}
 	if !synced {
@@ -298,14 +298,14 @@ func (l *Log) submit(b *pebble.Batch, change *mark, synced bool) error {
 	return l.fault.Err()
 }
 
-// release releases a batch. After a failed write it is left to the garbage collector, because Pebble may still use it.
-func (l *Log) release(b *pebble.Batch) {
+// releaseBatch closes a batch, except after a failed write, because Pebble may then still use the batch.
+func releaseBatch(l *Log, b *pebble.Batch) {
 	if l.fault.Err() == nil {
 		_ = b.Close() // an error would mean a second Close
 	}
 }
 
-func (l *Log) handOver(b *pebble.Batch, change *mark, synced bool) (err error) {
+func handOver(l *Log, b *pebble.Batch, change *mark, synced bool) (err error) {
 	l.order.Lock()
 	defer l.order.Unlock()
 	// Checked under the lock, because a goroutine that jams the pipeline holds it.
@@ -329,9 +329,9 @@ func (l *Log) handOver(b *pebble.Batch, change *mark, synced bool) (err error) {
 		return l.fault.Set(fmt.Errorf("cannot write how far the log is committed: %w", err))
 	}
 	if synced {
-		err = l.db.ApplyNoSyncWait(b, pebble.Sync)
+		err = dbOf(l).ApplyNoSyncWait(b, pebble.Sync)
 	} else {
-		err = l.db.Apply(b, pebble.NoSync)
+		err = dbOf(l).Apply(b, pebble.NoSync)
 	}
 	if err != nil {
 		return l.fault.Set(fmt.Errorf("cannot write the write-ahead log: %w", err))
@@ -374,7 +374,7 @@ func (l *Log) startFlush() (done <-chan struct{}, err error) {
 			err = l.fault.Jam(fmt.Errorf("cannot write tables: %v", r))
 		}
 	}()
-	if done, err = l.db.AsyncFlush(); err != nil {
+	if done, err = dbOf(l).AsyncFlush(); err != nil {
 		return nil, l.fault.Set(fmt.Errorf("cannot write tables: %w", err))
 	}
 	return done, nil

@@ -305,7 +305,7 @@ func TestCommitStopsBeforeDamage(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := l.db.Set(entryKey(3, partEntry), []byte("damage"), pebble.Sync); err != nil {
+	if err := dbOf(l).Set(entryKey(3, partEntry), []byte("damage"), pebble.Sync); err != nil {
 		t.Fatal(err)
 	}
 	if err := l.Close(); err != nil {
@@ -423,7 +423,7 @@ func TestCost(t *testing.T) {
 	perAppend := float64(cf.walSyncs.Load()-walSyncs) / float64(appends)
 	all := float64(cf.syncs.Load()-syncs) / float64(appends)
 	amplification := float64(cf.written.Load()) / float64(plain)
-	m := l.db.Metrics()
+	m := dbOf(l).Metrics()
 	t.Logf("%d appends, %.3f syncs of the write-ahead log each, %.3f of any file, %.2f bytes written for each byte of events; %d flushes, %d compactions of which %d only moved tables",
 		appends, perAppend, all, amplification, m.Flush.Count, m.Compact.Count, m.Compact.MoveCount)
 	if perAppend > 1.1 {

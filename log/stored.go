@@ -16,14 +16,14 @@ func (l *Log) Entry(o event.Offset) (*event.Entry, error) {
 	if o == 0 || o > l.Head().Offset {
 		return nil, fmt.Errorf("this node does not have event %d yet; try again", o)
 	}
-	p, ok, err := l.floor(l.rows(), o)
+	p, ok, err := floorPlace(rowsOf(l), o)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read event %d: %w", o, err)
 	}
 	if !ok || p.last < o {
 		return nil, fmt.Errorf("the log does not say in which entry event %d is: %w", o, event.ErrCorrupt)
 	}
-	row, bodies, err := l.readRows(l.rows(), p.index)
+	row, bodies, err := readRows(rowsOf(l), p.index)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read event %d: entry %d: %w", o, p.index, err)
 	}

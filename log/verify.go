@@ -107,7 +107,7 @@ type verifier struct {
 func (v *verifier) look(ctx context.Context, first bool) (more bool, err error) {
 	v.l.snapshots.RLock()
 	defer v.l.snapshots.RUnlock()
-	v.r = v.l.snapshot()
+	v.r = snapshotOf(v.l)
 	defer func() { err = errors.Join(err, classify(v.r.Close())) }()
 	if err := v.loadMark(); err != nil {
 		return false, err
@@ -131,7 +131,7 @@ func (v *verifier) look(ctx context.Context, first bool) (more bool, err error) 
 }
 
 func (v *verifier) loadMark() error {
-	row, ok, err := v.l.get(v.r, markKey)
+	row, ok, err := getRow(v.r, markKey)
 	if err != nil || !ok {
 		return err
 	}
@@ -180,7 +180,7 @@ func (v *verifier) begin(from event.Offset) error {
 	if from == 1 {
 		return nil
 	}
-	p, ok, err := v.l.floor(v.r, from)
+	p, ok, err := floorPlace(v.r, from)
 	if err != nil {
 		return err
 	}
@@ -190,13 +190,13 @@ func (v *verifier) begin(from event.Offset) error {
 	if p.first == 1 {
 		return nil
 	}
-	if p, ok, err = v.l.floor(v.r, p.first-1); err != nil {
+	if p, ok, err = floorPlace(v.r, p.first-1); err != nil {
 		return err
 	}
 	if !ok {
 		return fmt.Errorf("the log does not say in which entry event %d is: %w", p.first-1, event.ErrCorrupt)
 	}
-	row, bodies, err := v.l.readRows(v.r, p.index)
+	row, bodies, err := readRows(v.r, p.index)
 	if err != nil {
 		return fmt.Errorf("entry %d: %w", p.index, err)
 	}
@@ -501,7 +501,7 @@ func (l *Log) Checkpoint(dir string) (err error) {
 			err = fmt.Errorf("cannot copy the log to %s: %v", dir, r)
 		}
 	}()
-	if err := l.db.Checkpoint(dir, pebble.WithFlushedWAL()); err != nil {
+	if err := dbOf(l).Checkpoint(dir, pebble.WithFlushedWAL()); err != nil {
 		return fmt.Errorf("cannot copy the log to %s: %w", dir, err)
 	}
 	return l.fault.Err() // after a failure the copy has parts that were only in memory

@@ -95,10 +95,10 @@ func (r *rows) saveLocked() error {
 	}
 	defer r.dropUnsaved()
 	checkpoint := genKey(regionCheckpoint, r.name, r.gen)
-	if err := errors.Join(w.flush(), w.b.Set(checkpoint, wire.Marshal(&r.cp), nil)); err != nil {
+	if err := errors.Join(w.flush(), batchOf(w).Set(checkpoint, wire.Marshal(&r.cp), nil)); err != nil {
 		return r.s.fail(fmt.Errorf("cannot make a batch: %w", err))
 	}
-	return r.s.commit(w.b)
+	return commitBatch(r.s, batchOf(w))
 }
 
 func (r *rows) dropUnsaved() {

@@ -41,7 +41,7 @@ func (r *Runner) DiskUsage() uint64 {
 	own.mu.RLock()
 	prefix := genKey(regionData, own.name, own.gen)
 	own.mu.RUnlock()
-	size, _ := own.s.db.EstimateDiskUsage(prefix, successor(prefix)) // 0 after an error
+	size, _ := dbOf(own.s).EstimateDiskUsage(prefix, successor(prefix)) // 0 after an error
 	return size
 }
 
@@ -61,7 +61,7 @@ func (r *Runner) Send(w io.Writer) error {
 	defer own.s.leave()
 	own.writing.Lock() // so that the checkpoint is that of the rows which the iterator sees
 	cp, unsaved := own.cp, own.saveLocked()
-	it, prefix, err := own.iterate(nil, nil)
+	it, prefix, err := iterateRows(own, nil, nil)
 	own.writing.Unlock()
 	if err != nil {
 		return err
@@ -165,12 +165,12 @@ func (r *rows) complete(cp Checkpoint) error {
 }
 
 func (r *rows) syncCheckpoint(cp Checkpoint) error {
-	b := r.s.db.NewBatch()
+	b := dbOf(r.s).NewBatch()
 	defer func() { _ = b.Close() }() // never committed twice, so there is no error
 	if err := b.Set(genKey(regionCheckpoint, r.name, r.gen), wire.Marshal(&cp), nil); err != nil {
 		return err
 	}
-	if err := r.s.commit(b); err != nil {
+	if err := commitBatch(r.s, b); err != nil {
 		return err
 	}
 	return errors.Join(r.s.sync(), r.s.failure())

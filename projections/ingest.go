@@ -54,7 +54,7 @@ func (t *tableWriter) add(key, value []byte) error {
 		if err != nil {
 			return err
 		}
-		options := sstable.WriterOptions{TableFormat: t.s.db.TableFormat(), FilterPolicy: bloom.FilterPolicy(10)}
+		options := sstable.WriterOptions{TableFormat: dbOf(t.s).TableFormat(), FilterPolicy: bloom.FilterPolicy(10)}
 		t.open, t.size = sstable.NewWriter(objstorageprovider.NewFileWritable(file), options), 0
 	}
 	if err := t.open.Set(key, value); err != nil {
@@ -82,5 +82,5 @@ func (t *tableWriter) finish() (err error) {
 	if err := errors.Join(t.open.Close(), t.s.failure()); err != nil {
 		return err
 	}
-	return errors.Join(t.s.db.Ingest(context.Background(), []string{t.path}), t.s.failure())
+	return errors.Join(dbOf(t.s).Ingest(context.Background(), []string{t.path}), t.s.failure())
 }

@@ -44,7 +44,7 @@ func (s *Store) Purge(ctx context.Context) (err error) {
 			err = s.fail(fmt.Errorf("cannot rewrite the tables: %v", r))
 		}
 	}()
-	if err := s.db.Flush(); err != nil {
+	if err := dbOf(s).Flush(); err != nil {
 		return fmt.Errorf("cannot remove erased texts from the views: %w", err)
 	}
 	logs, err := s.numbers(".log")
@@ -55,7 +55,7 @@ func (s *Store) Purge(ctx context.Context) (err error) {
 		logs = slices.DeleteFunc(logs, func(n uint64) bool { return n == slices.Max(logs) })
 	}
 	for _, region := range [][]byte{{regionCheckpoint}, {regionData}, {regionLive}} {
-		if err := s.db.Compact(ctx, region, successor(region), false); err != nil {
+		if err := dbOf(s).Compact(ctx, region, successor(region), false); err != nil {
 			return fmt.Errorf("cannot remove erased texts from the views: %w", err)
 		}
 	}
@@ -75,7 +75,7 @@ func (s *Store) await(ctx context.Context, logs []uint64) error {
 	defer tick.Stop()
 	for {
 		live := make(map[uint64]bool)
-		levels, err := s.db.SSTables()
+		levels, err := dbOf(s).SSTables()
 		if err != nil {
 			return err
 		}

@@ -67,11 +67,11 @@ func (r *rows) continueReplay(run []event.Envelope) error {
 // endReplay replaces the stored rows and their checkpoint in one batch.
 func (r *rows) endReplay() error {
 	defer r.dropUnsaved()
-	b := r.s.db.NewBatch()
+	b := dbOf(r.s).NewBatch()
 	defer func() { _ = b.Close() }() // never committed twice, so there is no error
 	full := genKey(regionData, r.name, r.gen)
 	prefix := len(full)
-	err := r.remove(b, r.gen)
+	err := removeGeneration(r, b, r.gen)
 	for key, value := range r.replay.rows {
 		full = append(full[:prefix], key...)
 		if err = errors.Join(err, b.Set(full, value, nil)); err != nil {
@@ -81,7 +81,7 @@ func (r *rows) endReplay() error {
 	if err := errors.Join(err, b.Set(genKey(regionCheckpoint, r.name, r.gen), wire.Marshal(&r.cp), nil)); err != nil {
 		return r.s.fail(fmt.Errorf("cannot make a batch: %w", err))
 	}
-	return r.s.commit(b)
+	return commitBatch(r.s, b)
 }
 
 // saveUnlessReplaying is save for the regular sync.

@@ -1,7 +1,6 @@
 package projections
 
 import (
-	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -94,7 +93,7 @@ func openRows(s *Store, src Source, p Projection) (*rows, error) {
 			}
 		}
 	}
-	b := s.db.NewBatch()
+	b := dbOf(s).NewBatch()
 	defer func() { _ = b.Close() }() // never committed twice, so there is no error
 	if r.gen == 0 {
 		r.gen = last + 1
@@ -108,12 +107,12 @@ func openRows(s *Store, src Source, p Projection) (*rows, error) {
 	}
 	for gen := range gens {
 		if gen != r.gen && gen != r.old {
-			if err := r.remove(b, gen); err != nil {
+			if err := removeGeneration(r, b, gen); err != nil {
 				return nil, err
 			}
 		}
 	}
-	if err := s.commit(b); err != nil {
+	if err := commitBatch(s, b); err != nil {
 		return nil, err
 	}
 	if r.old != 0 {
@@ -160,8 +159,8 @@ func (r *rows) generations() (map[uint32]Checkpoint, error) {
 	return out, errors.Join(err, bad)
 }
 
-// remove adds the deletion of a generation to a batch.
-func (r *rows) remove(b *pebble.Batch, gen uint32) error {
+// removeGeneration adds the deletion of a generation to a batch.
+func removeGeneration(r *rows, b *pebble.Batch, gen uint32) error {
 	prefix := genKey(regionData, r.name, gen)
 	if err := b.DeleteRange(prefix, successor(prefix), nil); err != nil {
 		return err
@@ -198,9 +197,9 @@ func (r *rows) Settled() error {
 	if err := r.save(); err != nil {
 		return err
 	}
-	b := r.s.db.NewBatch()
+	b := dbOf(r.s).NewBatch()
 	defer func() { _ = b.Close() }() // never committed twice, so there is no error
-	if err := r.makeLive(b, r.gen, r.old); err != nil {
+	if err := makeLive(r, b, r.gen, r.old); err != nil {
 		return err
 	}
 	r.old = 0
@@ -211,14 +210,14 @@ func (r *rows) Settled() error {
 func (r *rows) Alone() bool { return r.old == 0 }
 
 // makeLive replaces one live generation by another, in one batch.
-func (r *rows) makeLive(b *pebble.Batch, gen, old uint32) error {
+func makeLive(r *rows, b *pebble.Batch, gen, old uint32) error {
 	if err := b.Set(liveKey(r.name), binary.BigEndian.AppendUint32(nil, gen), nil); err != nil {
 		return err
 	}
-	if err := r.remove(b, old); err != nil {
+	if err := removeGeneration(r, b, old); err != nil {
 		return err
 	}
-	return r.s.commit(b)
+	return commitBatch(r.s, b)
 }
 
 // Reset deletes the rows, and those of an older generation, which are in doubt too.
@@ -235,17 +234,17 @@ func (r *rows) empty() error {
 	r.dropUnsaved()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	b := r.s.db.NewBatch()
+	b := dbOf(r.s).NewBatch()
 	defer func() { _ = b.Close() }() // never committed twice, so there is no error
-	if err := r.remove(b, r.gen); err != nil {
+	if err := removeGeneration(r, b, r.gen); err != nil {
 		return err
 	}
 	old := r.old
 	if old == 0 {
-		if err := r.s.commit(b); err != nil {
+		if err := commitBatch(r.s, b); err != nil {
 			return err
 		}
-	} else if err := r.makeLive(b, r.gen, old); err != nil {
+	} else if err := makeLive(r, b, r.gen, old); err != nil {
 		return err
 	}
 	r.old = 0
@@ -291,14 +290,14 @@ func (r *rows) exchange(o *rows) error {
 	r.dropUnsaved()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	b := r.s.db.NewBatch()
+	b := dbOf(r.s).NewBatch()
 	defer func() { _ = b.Close() }() // never committed twice, so there is no error
 	if r.old != 0 {
-		if err := r.remove(b, r.old); err != nil {
+		if err := removeGeneration(r, b, r.old); err != nil {
 			return err
 		}
 	}
-	if err := r.makeLive(b, o.gen, r.gen); err != nil {
+	if err := makeLive(r, b, o.gen, r.gen); err != nil {
 		return err
 	}
 	r.gen, r.cp, r.old = o.gen, o.cp, 0
@@ -307,12 +306,12 @@ func (r *rows) exchange(o *rows) error {
 
 // Discard deletes the rows of a rebuild.
 func (r *rows) Discard() error {
-	b := r.s.db.NewBatch()
+	b := dbOf(r.s).NewBatch()
 	defer func() { _ = b.Close() }() // never committed twice, so there is no error
-	if err := r.remove(b, r.gen); err != nil {
+	if err := removeGeneration(r, b, r.gen); err != nil {
 		return err
 	}
-	return r.s.commit(b)
+	return commitBatch(r.s, b)
 }
 
 // Get implements Reader.
@@ -328,28 +327,31 @@ func (r *rows) Get(key []byte) ([]byte, bool, error) {
 
 // Scan implements Reader.
 func (r *rows) Scan(first, end []byte, visit func(key, value []byte) bool) error {
-	return r.scan(first, end, drain, visit)
+	return scanRows(r, first, end, drain, visit)
 }
 
 // ScanBack implements BackReader.
 func (r *rows) ScanBack(first, end []byte, visit func(key, value []byte) bool) error {
-	return r.scan(first, end, drainBack, visit)
+	return scanRows(r, first, end, drainBack, visit)
 }
 
-func (r *rows) scan(first, end []byte, drain func(*pebble.Iterator, func(key, value []byte) bool) error, visit func(key, value []byte) bool) error {
+// drainer visits the rows of an iterator in one direction, and closes the iterator.
+type drainer func(it *pebble.Iterator, visit func(key, value []byte) bool) error
+
+func scanRows(r *rows, first, end []byte, drain drainer, visit func(key, value []byte) bool) error {
 	if err := r.s.enter(); err != nil {
 		return err
 	}
 	defer r.s.leave()
-	it, n, err := r.iterate(first, end)
+	it, n, err := iterateRows(r, first, end)
 	if err != nil {
 		return err
 	}
 	return drain(it, func(k, v []byte) bool { return visit(k[n:], v) })
 }
 
-// iterate opens an iterator, which keeps its snapshot if the rows are replaced later.
-func (r *rows) iterate(first, end []byte) (it *pebble.Iterator, prefix int, err error) {
+// iterateRows opens an iterator, which keeps its snapshot if the rows are replaced later.
+func iterateRows(r *rows, first, end []byte) (it *pebble.Iterator, prefix int, err error) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	p := genKey(regionData, r.name, r.gen)
@@ -357,13 +359,13 @@ func (r *rows) iterate(first, end []byte) (it *pebble.Iterator, prefix int, err 
 	if end != nil {
 		upper = append(append([]byte(nil), p...), end...)
 	}
-	it, err = r.s.db.NewIterWithContext(context.Background(), &pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	it, err = dbOf(r.s).NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
 	return it, len(p), err
 }
 
 // get returns a copy of a row, and whether it exists.
 func (s *Store) get(key []byte) (value []byte, ok bool, err error) {
-	v, c, err := s.db.Get(key)
+	v, c, err := dbOf(s).Get(key)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, false, nil
 	}
@@ -376,7 +378,7 @@ func (s *Store) get(key []byte) (value []byte, ok bool, err error) {
 
 // scan visits the rows with lower <= key < upper.
 func (s *Store) scan(lower, upper []byte, visit func(key, value []byte) bool) error {
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	it, err := dbOf(s).NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
 	if err != nil {
 		return err
 	}

@@ -36,8 +36,8 @@ type Options struct {
 // Writes are not synced one by one. A power cut costs at most the last SyncEvery, checkpoints and rows alike, because
 // Pebble's write-ahead log keeps whole batches in order.
 type Store struct {
-	db     *pebble.DB
-	cache  *pebble.Cache // belongs to db
+	db     any // see dbOf
+	cache  any // see blockCacheOf; it belongs to db
 	dir    string
 	o      Options
 	dirty  chan struct{} // has one element if there are unsynced writes
@@ -136,10 +136,10 @@ func (s *Store) open() (err error) {
 		return ErrDamaged
 	}
 	s.cache = pebble.NewCache(s.o.CacheBytes)
-	defer s.cache.Unref()
+	defer blockCacheOf(s).Unref()
 	p := &pebble.Options{
 		FS:                    guardFS{pacedFS{s.o.FS, &s.compactions}, s},
-		Cache:                 s.cache,
+		Cache:                 blockCacheOf(s),
 		MemTableSize:          32 << 20,
 		L0CompactionThreshold: 8, // rows change all over the store, so each compaction rewrites most of it
 		L0StopWritesThreshold: 48,
@@ -253,11 +253,11 @@ func (s *Store) sync() (err error) {
 			err = fmt.Errorf("%v", r)
 		}
 	}()
-	return s.db.LogData(nil, pebble.Sync)
+	return dbOf(s).LogData(nil, pebble.Sync)
 }
 
-// commit writes a batch as a whole. After a crash before the next sync the batch and those after it may be missing.
-func (s *Store) commit(b *pebble.Batch) (err error) {
+// commitBatch writes a batch as a whole. A crash before the next sync may lose the batch and those after it.
+func commitBatch(s *Store, b *pebble.Batch) (err error) {
 	if err := s.failure(); err != nil {
 		return err
 	}
@@ -267,7 +267,7 @@ func (s *Store) commit(b *pebble.Batch) (err error) {
 			err = s.fail(fmt.Errorf("cannot write the write-ahead log: %v", r))
 		}
 	}()
-	if err := s.db.Apply(b, pebble.NoSync); err != nil {
+	if err := dbOf(s).Apply(b, pebble.NoSync); err != nil {
 		return s.fail(fmt.Errorf("cannot write the write-ahead log: %w", err))
 	}
 	s.touch()
@@ -371,7 +371,7 @@ func (s *Store) DropCache() {
 		return
 	}
 	defer s.leave()
-	release := s.cache.Reserve(int(s.o.CacheBytes)) // that leaves no room for blocks
+	release := blockCacheOf(s).Reserve(int(s.o.CacheBytes)) // that leaves no room for blocks
 	release()
 }
 
@@ -423,7 +423,7 @@ func (s *Store) closeDB() (err error) {
 			err = fmt.Errorf("%v", r)
 		}
 	}()
-	return s.db.Close()
+	return dbOf(s).Close()
 }
 
 // pebbleLogger passes Pebble's messages to slog. Its Fatalf returns: Pebble continues with the error, and the store

@@ -13,7 +13,7 @@ func TestPebbleFormatIsPinned(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := s.db.FormatMajorVersion(); got != 24 {
+	if got := dbOf(s).FormatMajorVersion(); got != 24 {
 		t.Errorf("the store has format %d, want 24", got)
 	}
 	if err := s.Close(); err != nil {

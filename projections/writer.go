@@ -14,7 +14,7 @@ import (
 // order of their keys, and only the last for each key: most of its time goes into finding their places.
 type writer struct {
 	s      *Store
-	b      *pebble.Batch
+	batch  any // see batchOf
 	prefix []byte
 
 	bytes   []byte // keys and values of the changes
@@ -50,23 +50,23 @@ func (w *writer) value(c change) []byte {
 
 func newWriter(s *Store, prefix []byte) *writer {
 	w := writers.Get().(*writer)
-	*w = writer{s: s, b: s.db.NewBatch(), prefix: prefix, bytes: w.bytes[:0], changes: w.changes[:0]}
+	*w = writer{s: s, batch: dbOf(s).NewBatch(), prefix: prefix, bytes: w.bytes[:0], changes: w.changes[:0]}
 	return w
 }
 
 func (w *writer) close() {
-	_ = w.b.Close() // never committed twice, so there is no error
-	w.b, w.updated = nil, nil
+	_ = batchOf(w).Close() // never committed twice, so there is no error
+	w.batch, w.updated = nil, nil
 	writers.Put(w)
 }
 
-func (w *writer) empty() bool { return len(w.changes) == 0 && w.b.Empty() }
+func (w *writer) empty() bool { return len(w.changes) == 0 && batchOf(w).Empty() }
 
 // beginRun marks the place to which undoRun returns. Earlier runs must not have used Scan or Update for changes.
 func (w *writer) beginRun() { w.earlier, w.updated = len(w.changes), nil }
 
 func (w *writer) undoRun() {
-	w.b.Reset()
+	batchOf(w).Reset()
 	w.changes = w.changes[:min(w.earlier, len(w.changes))]
 }
 
@@ -128,7 +128,7 @@ func (w *writer) Get(key []byte) (value []byte, ok bool, err error) {
 			return slices.Clone(w.value(c)), c.kind != deletes, nil
 		}
 	}
-	if w.b.Empty() {
+	if batchOf(w).Empty() {
 		return w.s.get(slices.Concat(w.prefix, key))
 	}
 	err = w.Scan(key, append(slices.Clip(key), 0), func(_, found []byte) bool {
@@ -150,11 +150,11 @@ func (w *writer) flush() (err error) {
 		full = append(full[:len(w.prefix)], key(c)...)
 		switch value := w.value(c); {
 		case c.kind == deletes:
-			err = w.b.Delete(full, nil)
+			err = batchOf(w).Delete(full, nil)
 		case c.kind == updates && value == nil:
 			err = errors.New("internal error: an updated row was held back beyond its run")
 		default:
-			err = w.b.Set(full, value, nil)
+			err = batchOf(w).Set(full, value, nil)
 		}
 	}
 	w.bytes, w.changes, w.earlier = w.bytes[:0], w.changes[:0], 0
@@ -166,9 +166,9 @@ func (w *writer) Scan(first, end []byte, visit func(key, value []byte) bool) err
 	if err := w.flush(); err != nil {
 		return err
 	}
-	now := w.s.db.NewIndexedBatch()
+	now := dbOf(w.s).NewIndexedBatch()
 	defer func() { _ = now.Close() }() // never committed, so there is no error
-	if err := now.Apply(w.b, nil); err != nil {
+	if err := now.Apply(batchOf(w), nil); err != nil {
 		return err
 	}
 	prefix := slices.Clip(w.prefix)
