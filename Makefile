@@ -21,7 +21,7 @@ INSTALLED  := $(if $(wildcard $(BIN)/parley),$(BIN),$(STATIC))
 SOURCES     = go.mod manual.go $(wildcard *.md .git/logs/HEAD) \
               $(shell find app cmd compliance docs internal log projections raftnode search sipfront webfront \
               '(' -name testdata -o -name node_modules ')' -prune -o -type f ! -name '*_test.go' -print)
-STAMP       = -X parley/internal/version.Number=$(VERSION)
+BUILD       = scripts/build.sh "$(VERSION)"
 
 .PHONY: $(shell sed -n 's/^\([a-z][a-z -]*\):.*/\1/p' Makefile)
 .NOTPARALLEL: # the tests of a package use the same ports in each target
@@ -29,20 +29,21 @@ STAMP       = -X parley/internal/version.Number=$(VERSION)
 help: ## print the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-build: ## build the programs into bin/, for this machine
-	$(GO) build -buildvcs=auto -ldflags "$(STAMP)" -o "$(BIN)/" ./cmd/parley ./cmd/parley-verify ./cmd/parley-bench
+sandbox: ## build parley, and start four nodes with rooms and users. ARGS has the options of `parley sandbox`
+	@$(BUILD) "$(BIN)" parley parley-verify
+	@exec "$(BIN)/parley" sandbox $(ARGS)
+build: ## build the programs into bin/
+	@$(BUILD) "$(BIN)" parley parley-verify parley-bench
 install: $(INSTALLED)/parley $(INSTALLED)/parley-verify ## install below PREFIX (/usr/local): programs, manual, completions, systemd unit
 	@DESTDIR="$(DESTDIR)" PREFIX="$(PREFIX)" cmd/packaging/install.sh "$(INSTALLED)"
 package: $(PROGRAMS) ## write a .deb, an .rpm and a .tar.gz into dist/
 	@VERSION="$(VERSION)" cmd/packaging/package.sh "$(STATIC)" "$(DIST)" $(GO) $(NFPM)
 image: $(PROGRAMS) ## write a container image into dist/, with umoci and skopeo
 	@VERSION="$(VERSION)" cmd/packaging/image.sh "$(STATIC)" "$(DIST)" $(GO)
-man: ## write the manual pages into bin/man
-	$(GO) run ./cmd/parley man bin/man
-$(BIN)/parley $(BIN)/parley-verify: $(SOURCES)
-	$(GO) build -buildvcs=auto -ldflags "$(STAMP)" -o "$(BIN)/" ./cmd/$(@F)
-$(PROGRAMS): $(SOURCES) # what is packaged needs no C library, and has no path of this machine
-	CGO_ENABLED=0 $(GO) build -trimpath -buildvcs=auto -ldflags "-s -w $(STAMP)" -o "$(STATIC)/" ./cmd/$(@F)
+man: $(BIN)/parley ## write the manual pages into bin/man
+	"$(BIN)/parley" man bin/man
+$(BIN)/parley $(BIN)/parley-verify $(PROGRAMS): $(SOURCES)
+	@$(BUILD) "$(@D)" $(@F)
 
 quick: ## the tests that need only Go and start no pools
 	@scripts/test.sh quick
@@ -95,7 +96,7 @@ accessible: deps ## axe-core looks at the chat page (npm gets it)
 	@scripts/checks.sh accessible
 fuzz: ## fuzz each target that the tests have, for FUZZTIME (60s)
 	@scripts/checks.sh fuzz
-bench: ## short benchmarks, each with its baseline in the same run; writes the table of docs/develop/benchmarks.md
-	$(GO) run ./cmd/parley-bench all --short --write docs/develop/benchmarks.md
+bench: build ## short benchmarks, each with its baseline in the same run; writes the table of docs/develop/benchmarks.md
+	"$(BIN)/parley-bench" all --short --write docs/develop/benchmarks.md
 vuln: ## known vulnerabilities in what we use (asks a database on the network)
 	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.1.4 ./...

@@ -3,12 +3,10 @@
 # Lines that have only moved, within a file or to another file or package, are not new.
 #
 #   scripts/lint-new.sh [PACKAGE...]    default: every package with new lines
-set -euo pipefail
-cd "$(dirname "$0")/.."
+source "$(dirname "$0")/steps.sh"
 
 base=f4cee6fd
 version=v2.15.0
-go=${GO:-go}
 linter=${GOLANGCI_LINT:-$PWD/bin/golangci-lint-$version/golangci-lint}
 
 if ! git cat-file -e "$base^{commit}" 2>/dev/null; then
@@ -18,8 +16,7 @@ if ! git cat-file -e "$base^{commit}" 2>/dev/null; then
 fi
 
 if [ ! -x "$linter" ]; then
-  CGO_ENABLED=0 GOBIN=$(dirname "$linter") \
-    "$go" install -trimpath "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$version"
+  GOBIN=$(dirname "$linter") "$GO" install "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$version"
 fi
 
 work=$(mktemp -d)

@@ -103,7 +103,7 @@ step_clamav() {
 # versitygw has the files, the backups and a locked archive.
 step_s3() {
   local gateway=${VERSITY:-github.com/versity/versitygw/cmd/versitygw@v1.8.0}
-  [ -x "$bin/versitygw" ] || GOBIN=$bin shipped_go install -p 2 "$gateway"
+  [ -x "$bin/versitygw" ] || GOBIN=$bin "$GO" install -p 2 "$gateway"
   run_tests ./webfront/realbrowser TestS3 -s3gateway "$bin/versitygw" -v
 }
 

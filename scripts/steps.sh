@@ -5,6 +5,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 GO=${GO:-go}
+source scripts/goenv.sh
 RACE=${RACE--race}
 bin=${BIN:-bin}
 [[ $bin = /* ]] || bin=$PWD/$bin
@@ -68,25 +69,20 @@ compile_faster() {
   export GOGC=400 GOMEMLIMIT=2GiB
 }
 
-# shipped_go COMMAND ARG... builds as `make package` does: without C, and without the paths of this machine. Go compiles
-# all libraries again for these flags, so `make test` does not use them.
-shipped_go() {
-  CGO_ENABLED=0 "$GO" "$1" -trimpath "${@:2}"
-}
-
 # Nodes in tests do not warn of the host's disk. internal/testutil/binaries has the same flag.
 link_flags=-ldflags=-X=parley/app/internal/node/health.HostDiskIgnored=yes
 
-# No flag may change how packages are compiled: the tests share them with `go run ./cmd/parley` and `make build`.
+# No flag may change how packages are compiled: the tests share them with the programs. See goenv.sh.
 test_flags=(-vet=off -timeout 60m "$link_flags")
 
 go_test() {
   "$GO" test "${test_flags[@]}" "$@"
 }
 
+# The race detector needs cgo. The tag keeps Pebble from compiling a C library that the programs do not contain.
 race_test() {
   # shellcheck disable=SC2086 # RACE may be empty
-  go_test $RACE "$@"
+  CGO_ENABLED=1 go_test -tags pebblegozstd -exec "env CGO_ENABLED=0" $RACE "$@"
 }
 
 # planned KIND COMMAND... runs go_test or race_test with each line of arguments that internal/testutil/testplan prints.

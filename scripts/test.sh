@@ -5,12 +5,12 @@
 source "$(dirname "$0")/steps.sh"
 compile_faster
 
-# build_programs GO builds the programs for all tests of the current step. See internal/testutil/binaries.
+# build_programs builds the programs for all tests of the current step. See internal/testutil/binaries.
 build_programs() {
   TEST_PROGRAMS=$(mktemp -d)
   export TEST_PROGRAMS
   trap 'rm -rf "$TEST_PROGRAMS"' EXIT
-  "$1" build "$link_flags" -o "$TEST_PROGRAMS" ./cmd/parley ./cmd/parley-verify
+  "$GO" build "$link_flags" -o "$TEST_PROGRAMS" ./cmd/parley ./cmd/parley-verify
 }
 
 step_quick() {
@@ -18,7 +18,7 @@ step_quick() {
 }
 
 step_go() {
-  build_programs "$GO"
+  build_programs
   planned all go_test -short
 }
 
@@ -49,23 +49,23 @@ step_race_in_ci() {
   race_tests race-in-ci
 }
 
-# long_tests KIND GO runs the long tests that internal/testutil/testplan selects, on programs that GO builds.
+# long_tests KIND runs the long tests that internal/testutil/testplan selects.
 long_tests() {
   if git cat-file -e "$previous_release" 2>/dev/null; then
     build_release "$previous_release"
   else
     not_checked "the upgrade from the previous release is not tested without the git history"
   fi
-  build_programs "$2"
+  build_programs
   RELEASED_PROGRAMS=$bin/released planned "$1" go_test -count=1
 }
 
 step_long() {
-  long_tests long shipped_go
+  long_tests long
 }
 
 step_long_in_ci() {
-  long_tests long-in-ci "$GO"
+  long_tests long-in-ci
 }
 
 # Each benchmark runs once, on little data, to show that it still works.
@@ -90,7 +90,7 @@ step_stress() {
   local since=${SINCE:-$previous_release} count=${COUNT:-20} step=$BASHPID processors
   processors=$(getconf _NPROCESSORS_ONLN)
   build_release "$previous_release"
-  build_programs "$GO"
+  build_programs
   mkdir "$TEST_PROGRAMS/earlier"
   git archive "$since" | tar -x -C "$TEST_PROGRAMS/earlier"
   for _ in $(seq "$processors"); do
