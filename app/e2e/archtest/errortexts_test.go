@@ -153,8 +153,8 @@ func isLineBreak(e ast.Expr) bool {
 }
 
 // errorTextReaders returns the functions of a file that look into the text of an error.
-func errorTextReaders(name string, src []byte) (functions []string) {
-	for _, decl := range parse(name, src).Decls {
+func errorTextReaders(f file) (functions []string) {
+	for _, decl := range f.tree.Decls {
 		fn, ok := decl.(*ast.FuncDecl)
 		if !ok {
 			continue
@@ -177,10 +177,7 @@ func TestErrorTextsAreNotMatched(t *testing.T) {
 	found := map[string]bool{}
 	for _, p := range load(t) {
 		for _, f := range p.files {
-			if f.test {
-				continue
-			}
-			for _, function := range errorTextReaders(f.name, f.src) {
+			for _, function := range errorTextReaders(f) {
 				key := path.Base(p.path()) + "." + function
 				found[key] = true
 				if readsErrorText[key] == "" {
@@ -208,7 +205,7 @@ func TestErrorTextReaders(t *testing.T) {
 		`return strings.ReplaceAll(err.Error(), "\n", "; ")`:                  false,
 		`return problem.Detail == ""`:                                         false,
 	} {
-		if got := errorTextReaders("x.go", []byte("package x\nfunc f() { "+body+" }")); (len(got) > 0) != want {
+		if got := errorTextReaders(example(t, "func f() { "+body+" }")); (len(got) > 0) != want {
 			t.Errorf("%s: found %q, want %t", body, got, want)
 		}
 	}

@@ -5,13 +5,12 @@ import (
 	"go/ast"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 )
 
 // fronts are the packages that serve users, with their subpackages. What administrators get is guarded by the table of routes.
-var fronts = []string{"sipfront", "webfront/browser"}
+const fronts set = "sipfront/... webfront/browser/..."
 
 // sources are the names by which a front could get stored content, or send it, without internal/front/access/gate.
 // Each has the functions that may use it.
@@ -25,22 +24,12 @@ var sources = map[string][]string{
 }
 
 func aroundTheGate(p *pkg) (faults []string) {
-	if _, client := testOnly[p.path()]; client || !slices.ContainsFunc(fronts, func(f string) bool { return within(p.path(), f) }) {
+	if testOnly.has(p.path()) || !fronts.has(p.path()) {
 		return nil
 	}
 	for _, f := range p.files {
-		if f.test {
-			continue
-		}
-		tree := parse(f.name, f.src)
-		imported := map[string]string{} // the name of each imported package, by its local name
-		for _, imp := range tree.Imports {
-			at, _ := strconv.Unquote(imp.Path.Value)
-			if imported[path.Base(at)] = path.Base(at); imp.Name != nil {
-				imported[imp.Name.Name] = path.Base(at)
-			}
-		}
-		for _, decl := range tree.Decls {
+		imported := f.imports()
+		for _, decl := range f.tree.Decls {
 			user := p.path()
 			if fn, ok := decl.(*ast.FuncDecl); ok {
 				user += "." + fn.Name.Name
@@ -54,7 +43,7 @@ func aroundTheGate(p *pkg) (faults []string) {
 				switch x := s.X.(type) {
 				case *ast.Ident:
 					if pkg, ok := imported[x.Name]; ok {
-						names = []string{pkg + "." + s.Sel.Name}
+						names = []string{path.Base(pkg) + "." + s.Sel.Name}
 					}
 				case *ast.SelectorExpr:
 					names = append(names, x.Sel.Name+"."+s.Sel.Name)
@@ -86,7 +75,7 @@ func TestContentPassesTheGate(t *testing.T) {
 		"import web \"net/http\"\nfunc f() { web.ServeContent() }": "f uses http.ServeContent",
 		"func download() { c.cfg.Files.Open(ctx, f) }":             "",
 	} {
-		p := &pkg{ImportPath: module + "/webfront/browser", files: []file{{name: "x.go", src: []byte("package x\n" + src)}}}
+		p := &pkg{ImportPath: module + "/webfront/browser", files: []file{example(t, src)}}
 		if got := strings.Join(aroundTheGate(p), "\n"); (got == "") != (want == "") || !strings.Contains(got, want) {
 			t.Errorf("%s: faults %q, want %q", src, got, want)
 		}

@@ -7,8 +7,8 @@ import (
 )
 
 // setsTrusted reports whether a file sets the field Trusted of a chat.Origin itself.
-func setsTrusted(name string, src []byte) (found bool) {
-	ast.Inspect(parse(name, src), func(node ast.Node) bool {
+func setsTrusted(f file) (found bool) {
+	ast.Inspect(f.tree, func(node ast.Node) bool {
 		switch node := node.(type) {
 		case *ast.KeyValueExpr:
 			key, _ := node.Key.(*ast.Ident)
@@ -28,18 +28,18 @@ func setsTrusted(name string, src []byte) (found bool) {
 // With Trusted and a forgotten list of roles, an origin would have all rights.
 func TestRightsAreGivenExplicitly(t *testing.T) {
 	for _, p := range load(t) {
-		if _, forTests := testOnly[p.path()]; forTests || within(p.path(), "app/internal/bench") {
+		if testOnly.has(p.path()) || within(p.path(), "app/internal/bench") {
 			continue
 		}
 		for _, f := range p.files {
 			isDefinition := p.path() == "projections/chat/internal/rules" && path.Base(f.name) == "origin.go"
-			if !f.test && !isDefinition && setsTrusted(f.name, f.src) {
+			if !isDefinition && setsTrusted(f) {
 				t.Errorf("%s sets Origin.Trusted: use AsPool or AsAdministrator", f.name)
 			}
 		}
 	}
 	for _, statement := range []string{"_ = chat.Origin{Trusted: true}", "origin.Trusted = true"} {
-		if !setsTrusted("x.go", []byte("package x\nfunc f() { "+statement+" }")) {
+		if !setsTrusted(example(t, "func f() { "+statement+" }")) {
 			t.Errorf("%q is not found", statement)
 		}
 	}

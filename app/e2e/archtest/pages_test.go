@@ -106,8 +106,8 @@ func TestLengthOfGuides(t *testing.T) {
 	t.Logf("the guides have %d words", total)
 }
 
-// The picture in docs/develop/architecture.md has each folder of the top, of app/internal and of internal.
-func TestPictureOfFolders(t *testing.T) {
+// The map in docs/develop/architecture.md has each folder of the top and of internal.
+func TestMapOfFolders(t *testing.T) {
 	page, err := fs.ReadFile(project, "docs/develop/architecture.md")
 	if err != nil {
 		t.Fatal(err)
@@ -115,10 +115,10 @@ func TestPictureOfFolders(t *testing.T) {
 	shown := strings.Fields(string(fenced.Find(page)))
 	missing := map[string]bool{}
 	for _, p := range load(t) {
-		folder := topFolder(strings.TrimPrefix(strings.TrimPrefix(p.path(), "app/internal/"), "internal/"))
-		if !slices.Contains(shown, folder+"/") && !missing[folder] {
+		folder, _, _ := strings.Cut(strings.TrimPrefix(p.path(), "internal/"), "/")
+		if folder != module && !slices.Contains(shown, folder+"/") && !missing[folder] {
 			missing[folder] = true
-			t.Errorf("the picture in docs/develop/architecture.md lacks the folder of %s", p.path())
+			t.Errorf("the map in docs/develop/architecture.md lacks the folder of %s", p.path())
 		}
 	}
 }

@@ -1,545 +1,160 @@
 package archtest
 
-// row says what a package may import, within the limits that direction_test.go sets for all. Paths are relative to the
-// module. "x/*" means the direct subpackages of x, and "x/..." means x and everything below it.
-type row struct {
-	pkg   string   // a package follows its own row, or else the one with the longest pattern that matches
-	may   []string // our packages that it may import directly, or "all"
-	libs  []string // guarded libraries (see guarded) that it may import directly; for a pure package, all libraries
-	pure  bool
-	never []ban
+// set describes packages by patterns, separated by white space. Our paths are relative to the module. "x/..." is x with
+// everything below it, "..." is everything, and "*" is as in path.Match. "-x" excludes x. The last match decides.
+type set string
 
-	poolsBuffers bool // a pure package may keep scratch memory in a sync.Pool, which no result depends on
-}
-
-// ban is something that a package must not depend on. One of our paths, with its subpackages, is also banned as an
-// indirect import; a library only as a direct one.
-type ban struct{ what, why string }
-
-// Libraries that only certain packages may import.
+// Each of these layers includes the one before.
 const (
-	pebble   = "github.com/cockroachdb/pebble/v2"
-	raft     = "github.com/hashicorp/raft"
-	raftBolt = "github.com/hashicorp/raft-boltdb/v2"
-	bbolt    = "go.etcd.io/bbolt"
-	sipgo    = "github.com/emiago/sipgo"
-	bleve    = "github.com/blevesearch/bleve/v2"
-	protobuf = "google.golang.org/protobuf"
-	s2       = "github.com/klauspost/compress/s2"
-	btree    = "github.com/tidwall/btree"
-	note     = "golang.org/x/mod/sumdb/note"
-	norm     = "golang.org/x/text/unicode/norm"
-	semver   = "golang.org/x/mod/semver"
-	humanize = "github.com/dustin/go-humanize"
-	awssdk   = "github.com/aws/aws-sdk-go-v2"
+	base       set = "internal/base/... internal/text/... internal/version log/event log/wire"
+	upToLog        = base + " log/..."
+	upToState      = upToLog + " internal/rules/... projections/..."
+	upToViews      = upToState + " internal/views/..."
+	upToPast       = upToViews + " internal/past/..."
+	upToShared     = upToPast + " search/... compliance/... internal/..."
 )
 
-const independent = "the proof of the move must be able to disagree with the converter"
+// groups says what each group may import besides its own packages. Every package must be in a group.
+var groups = map[set]set{
+	"internal/base/...":  "",
+	"internal/text/...":  base,
+	"internal/rules/...": base,
+	"log/...":            base,
+	"raftnode/...":       upToLog,
+	"projections/...":    upToState,
+	"search/...":         upToState,
+	"internal/views/...": upToState,
+	"internal/past/...":  upToViews,
 
-const codePages = "golang.org/x/text/encoding"
+	"internal/storage/...": base,
+	"compliance/...":       upToPast + " internal/storage/...",
+	"internal/front/...":   upToViews,
+	"internal/admin/...":   upToPast + " compliance/... internal/front/...",
+	"internal/export/...":  upToPast + " compliance/... internal/storage/... internal/admin/...",
 
-// guarded maps a library to the reason why only certain packages may import it.
-var guarded = map[string]string{
-	pebble:   "the row layouts belong to the log and the projections store; everybody else reads through them",
-	raft:     "only raftnode orders events; the log outlives the library",
-	raftBolt: "only raftnode keeps term and vote",
-	bbolt:    "only raftnode keeps term and vote, only search looks into its index",
-	sipgo:    "SIP stays in the front: nobody behind it knows how a client is connected",
-	bleve:    "only search knows its index",
-	awssdk:   "it only signs requests: everything else of it may look for servers and credentials that nobody has configured",
+	"sipfront/...": upToViews + " internal/front/...",
+	"webfront/...": upToShared,
+	"app/...":      "... -cmd/...",
+	"cmd/...":      "app app/bench",
+
+	"internal/testutil/...": base,
+	"internal/tools/...":    "",
+	"internal/version":      "",
+	module:                  "", // it only embeds the manual
 }
 
-var (
-	noRaft  = ban{"raftnode", "a reader of the log must not know how it was ordered"}
-	noChat  = ban{"projections/chat", "it must not know what a room is: it carries opaque bytes"}
-	noViews = ban{"projections", "the log comes first: everything else is derived from it"}
+// exceptions says what single packages may import beyond the rule of their group.
+var exceptions = map[set]set{
+	"log/logtest":                  "internal/testutil/...",
+	"raftnode/submit raftnode/sim": upToState,                             // they join Raft and the rules
+	"internal/past/walls":          "compliance/proof internal/admin/...", // its reports are for administrators
+	"internal/storage/locked":      upToViews + " compliance/...",         // it stores a feed with its proofs
+	"internal/front/answer":        "internal/admin/dump",                 // it knows the errors of queries
+	verifier:                       verifierParts,
+}
 
-	noNode     = ban{"app/internal/node", "only the programs assemble nodes"}
-	noOps      = ban{"app/internal/ops", "operators run it against a pool, from outside"}
-	noImporter = ban{"app/internal/importer", "what comes in is read outside and sent through the admin API"}
+const (
+	verifier      set = "cmd/parley-verify compliance/proof/..."
+	verifierParts     = base + " compliance/proof/... internal/rules/effect internal/export/regroup"
+	adapters      set = `compliance/* -compliance/adaptertest -compliance/proof -compliance/render
+		-compliance/retention`
+	nodeUsers set = "app/internal/node app/internal/cli app/internal/cli/server app/internal/bench"
 )
 
-// testOnly are packages that no program contains. They are imported by tests, and siptest also by tools that act as a user.
-var testOnly = map[string][]string{
-	"internal/front/admission/admissiontest":    nil,
-	"internal/testutil/manual":                  nil,
-	"log/logtest":                               nil,
-	"projections/projectionstest":               nil,
-	"raftnode/internal/store/storetest":         nil,
-	"raftnode/sim":                              nil,
-	"compliance/adaptertest":                    nil,
-	"webfront/admin/admintest":                  nil,
-	"webfront/files/s3/s3test":                  {},
-	"internal/storage/s3/s3test":                nil,
-	"app/internal/importer/convert/converttest": nil,
-	"app/internal/importer/mgc/mgctest":         {"app/internal/bench", "app/internal/bench/age"},
-	"app/internal/importer/ldapread/ldaptest":   {"app/internal/bench"},
-	"internal/testutil/freeport":                nil,
-	"internal/testutil/released":                nil,
-	"internal/testutil/binaries":                nil,
-	"internal/testutil/suite":                   {"log/logtest"},
-	"internal/testutil/traits":                  nil,
-	"internal/testutil/webdriver":               nil,
-	"sipfront/siptest": {
-		"app/internal/cli", "app/internal/bench", "app/internal/bench/*", "app/internal/ops/*",
-	},
+// rule is about the imports of what by who.
+type rule struct {
+	who, what set
+	why       string
 }
 
-// everybody are small packages that all may import. A pure package may import only the pure ones.
-var everybody = []string{
-	"internal/text/plain", "internal/text/filename", "internal/base/wait", "internal/base/durable",
-	"internal/base/retry", "internal/base/shortage", "internal/base/timers", "internal/base/progress",
-	"internal/text/jsonerror",
+// bans lists what packages must not depend on, not even through others of our packages.
+var bans = []rule{
+	{"log/event log/wire log/blobs", "log/... -log/wire", "they are below the log, so that all may import them"},
+	{"app/internal/syslog", "raftnode/...", "a reader of the log must not know how it was ordered"},
+	{"raftnode/sequencer raftnode/router", "raftnode raftnode/internal/store", "they are tested without a pool"},
+	{"projections/...", "log/blobs", "what the log says of files does not depend on where their contents are"},
+	{"projections/chat/*/...", "projections/chat", "the rules use their parts, which do not know the rules"},
+	{"compliance compliance/retention", adapters + " compliance/render", "only the node chooses an archive format"},
+	{adapters, adapters, "what archive formats share is in compliance/render or compliance/internal"},
+	{"sipfront/...", "search/... compliance/...", "the SIP front only asks the pool; archives read the log"},
+	{"sipfront/flow sipfront/udp sipfront/sipae sipfront/ntlm sipfront/kerberos", "projections/...",
+		"transport and signatures know neither rooms nor accounts"},
+	{"sipfront/commands sipfront/blocks sipfront/digest", "sipfront/flow",
+		"an answer does not depend on the connection"},
+
+	{"app/internal/..." + without(nodeUsers), "app/internal/node", "only the programs assemble nodes"},
+	{"app/internal/... -app/internal/ops/... -app/internal/cli/... -app/internal/bench/...", "app/internal/ops/...",
+		"operators run it against a pool, from outside"},
+	{`app/internal/... -app/internal/importer/... -app/internal/ops/... -app/internal/cli/... -app/internal/bench/...
+		-app/internal/node -app/internal/node/directories`, "app/internal/importer/...",
+		"what comes in is read outside the node and sent through the admin API"},
+	{"app/internal/manual", "... -" + module + without(base), "anybody may read the manual, so it knows no pool"},
+
+	{verifier, "..." + without(verifierParts), independent},
+	{"internal/export/rsmf", "compliance/proof/...", independent},
+	{"app/internal/importer/slackcount", "app/... internal/text/mrkdwn internal/text/spans", independent},
+	{"sipfront/siptest", "sipfront/... -sipfront/xccos/...", independent},
+	{"sipfront/realclient webfront/realbrowser", "..." + without(base), independent},
 }
 
-// table says which packages may import which. It has a block for each top-level folder, from the bottom to the top.
-var table = []row{
-	{pkg: "log", may: []string{"log/event", "log/compaction", "log/guard", "log/readonly"}, libs: []string{pebble},
-		never: []ban{noViews,
-			{"raftnode", "the log knows records by index and nothing else of Raft, so that it outlives it"}}},
-	{pkg: "log/blobs", never: []ban{{"", "it knows contents and not what they are: all of ours may import it"}}},
-	{pkg: "log/compaction", libs: []string{pebble}, never: []ban{noViews, noRaft}},
-	{pkg: "log/eraser", may: []string{"log", "log/event"}, never: []ban{noViews, noRaft}},
-	{pkg: "log/event", pure: true, may: []string{"log/wire"}, libs: []string{protobuf, s2, norm, semver},
-		never: []ban{{"", "the vocabulary is below everything: all of ours may import it"}}},
-	{pkg: "log/guard", libs: []string{pebble}, never: []ban{noViews, noRaft}},
-	{pkg: "log/logtest", may: []string{"log", "log/event", "internal/testutil/suite"},
-		libs: []string{pebble}, never: []ban{noViews, noRaft}},
-	{pkg: "log/readonly", libs: []string{pebble}, never: []ban{noViews, noRaft}},
-	{pkg: "log/scrub", may: []string{"log", "log/event"}, never: []ban{noViews, noRaft}},
-	{pkg: "log/wire", pure: true, poolsBuffers: true, libs: []string{protobuf},
-		never: []ban{{"", "it knows how bytes stand and not what they mean: all of ours may import it"}}},
+const independent = "a check that shares code with what it checks shares its mistakes"
 
-	{pkg: "projections", may: []string{"log", "log/compaction", "log/event", "log/guard", "log/wire"},
-		libs: []string{pebble}, never: []ban{noRaft, {"search", "an index is one projection of many"}}},
-	{pkg: "projections/chat", pure: true,
-		may: []string{"internal/text/roomxml", "log/event", "log/wire", "internal/text/spans",
-			"projections/chat/...", "projections/internal/...", "internal/rules/effect", "internal/rules/chatcmd"},
-		libs: []string{humanize, semver}},
-	{pkg: "projections/chat/*", pure: true,
-		may: []string{"log/event", "log/wire", "projections/internal/table", "projections/internal/people",
-			"projections/chat/roles", "projections/internal/addresses"}, libs: []string{norm}},
-	{pkg: "projections/chat/directory/*", pure: true,
-		may: []string{"log/event", "log/wire", "projections/internal/table", "projections/chat/directory",
-			"projections/chat/directory/dn", "projections/chat/directory/plan", "projections/internal/people"},
-		never: []ban{{"projections/chat", "the rules ask it; it does not know the rules"}}},
-	{pkg: "projections/chat/holds", pure: true,
-		may: []string{"log/event", "log/wire", "projections/internal/table", "projections/chat/directory",
-			"projections/internal/people"}},
-	{pkg: "projections/chat/internal/...", pure: true,
-		may: []string{"internal/text/lexicon", "internal/text/rtf",
-			"internal/text/roomxml", "log/event", "log/wire", "internal/text/spans",
-			"projections/chat/...", "projections/internal/...", "internal/rules/effect", "internal/rules/chatcmd"},
-		libs: []string{humanize, semver}},
-	{pkg: "projections/chat/keys", pure: true, may: []string{"log/event", "log/wire", "projections/internal/table"},
-		libs: []string{note}},
-	{pkg: "projections/chat/match", pure: true,
-		may: []string{"log/event", "internal/text/rtf", "internal/text/words"}, libs: []string{norm}},
-	{pkg: "projections/chat/passwords", may: []string{"log/event", "log/wire"},
-		libs: []string{"golang.org/x/crypto/md4", norm}},
-	{pkg: "projections/internal/table", pure: true, poolsBuffers: true, may: []string{"log/event", "log/wire"},
-		libs: []string{btree}},
-	{pkg: "projections/files", may: []string{"projections", "projections/chat", "log/event", "log/wire"},
-		never: []ban{noRaft,
-			{"log/blobs", "what the log says of files does not depend on where their contents are"}}},
-	{pkg: "projections/history", may: []string{"projections", "projections/chat", "log", "log/event", "log/wire"},
-		never: []ban{noRaft, {"search", "history is text in room order; searching is another projection"}}},
-	{pkg: "projections/internal/addresses", pure: true,
-		may: []string{"internal/text/spans", "projections/internal/table", "log/event"}, libs: []string{norm}},
-	{pkg: "projections/internal/people", pure: true,
-		may: []string{"projections/internal/table", "log/event", "log/wire"}},
-	{pkg: "projections/mentions",
-		may: []string{"projections", "projections/chat", "projections/internal/addresses", "internal/text/spans",
-			"log/event", "log/wire"}, never: []ban{noRaft}},
-	{pkg: "projections/merkle", may: []string{"projections", "log/event"},
-		never: []ban{noRaft, {bleve, "it is a projection over rows"},
-			{"compliance", "proofs are made from the tree, not the other way round"}}},
-	{pkg: "projections/notices", pure: true,
-		may: []string{"projections/chat", "projections/chat/invites", "log/event"}},
-	{pkg: "projections/projectionstest", may: []string{"projections", "projections/chat", "log", "log/event"},
-		libs: []string{pebble}, never: []ban{noRaft}},
-	{pkg: "projections/receipts", may: []string{"projections", "log/event", "log/wire"}, never: []ban{noRaft}},
-	{pkg: "projections/snapshots", may: []string{"projections/chat", "log/event"},
-		never: []ban{noRaft, {"compliance", "who needs a state of the past asks for it"}}},
-	{pkg: "projections/state", may: []string{"projections", "projections/chat", "log", "log/event"},
-		never: []ban{noRaft, {"search", "the state of rooms does not depend on an index"}}},
+// testOnly are the packages that only tests need.
+const testOnly set = "internal/testutil/... raftnode/sim */*test */*/*test */*/*/*test */*/*/*/*test"
 
-	{pkg: "raftnode", may: []string{"log", "log/event", "raftnode/suffrage", "raftnode/internal/*"},
-		libs: []string{raft, raftBolt, bbolt}, never: []ban{noChat, noViews}},
-	{pkg: "raftnode/evidence", may: []string{"raftnode", "log", "log/event"}, libs: []string{raft},
-		never: []ban{noChat, noViews}},
-	{pkg: "raftnode/internal/clocks", may: []string{"log/event"}},
-	{pkg: "raftnode/internal/raftlogger", libs: []string{raft}},
-	{pkg: "raftnode/internal/store", may: []string{"log", "log/event"}, libs: []string{raft, raftBolt, bbolt}},
-	{pkg: "raftnode/internal/store/storetest", may: []string{"log", "log/event"}, libs: []string{raft}},
-	{pkg: "raftnode/router", may: []string{"log/event"}, never: []ban{noChat}},
-	{pkg: "raftnode/sequencer", may: []string{"log/event"},
-		never: []ban{noChat, {raft, "it proposes through an interface, so that it is tested without a pool"}}},
-	{pkg: "raftnode/sim", may: []string{"all"}, libs: []string{pebble, raft, raftBolt, bbolt}},
-	{pkg: "raftnode/submit",
-		may: []string{"raftnode", "raftnode/router", "raftnode/sequencer", "projections/chat", "log/event",
-			"log/wire"}},
-	{pkg: "raftnode/suffrage", pure: true, may: []string{"log/event"}},
+// actsAsUser are packages of testOnly that benchmarks and drills use too.
+const actsAsUser set = "sipfront/siptest app/internal/importer/mgc/mgctest app/internal/importer/ldapread/ldaptest"
 
-	{pkg: "search",
-		may: []string{"projections/chat/match", "internal/text/words", "projections", "log", "log/event",
-			"log/wire"}, libs: []string{bleve, bbolt}, never: []ban{noRaft}},
-
-	{pkg: "compliance",
-		may: []string{"internal/views/auditindex", "internal/past/logreplay", "internal/past/recipients", "internal/storage/spool",
-			"projections", "projections/chat",
-			"projections/chat/feeds", "projections/chat/named", "projections/receipts", "log", "log/event"},
-		never: []ban{noRaft,
-			{"compliance/lyncxml", "a feed knows adapters by their interface; the node chooses one"}}},
-	{pkg: "compliance/internal/journal", may: []string{"compliance", "compliance/render", "log/event"},
-		never: []ban{noRaft}},
-	{pkg: "compliance/*",
-		may: []string{"compliance", "compliance/internal/journal", "compliance/render", "internal/text/mailaddr",
-			"log/event"},
-		never: []ban{noRaft, {pebble, "its output is a pure function of what the feed hands it"}}},
-	{pkg: "compliance/adaptertest", may: []string{"compliance", "projections/chat", "log/event"},
-		never: []ban{noRaft}},
-	{pkg: "compliance/proof",
-		may: []string{"log/event", "compliance/proof/contents", "compliance/proof/internal/page",
-			"compliance/proof/internal/index", "compliance/proof/internal/review", "compliance/proof/internal/wall"},
-		never: []ban{noRaft, noViews}},
-	{pkg: "compliance/proof/internal/review",
-		may: []string{"log/event", "compliance/proof/contents", "compliance/proof/internal/index",
-			"compliance/proof/internal/page", "compliance/proof/internal/wall"}, never: []ban{noRaft, noViews}},
-	{pkg: "compliance/proof/internal/index", may: []string{"log/event"}, never: []ban{noRaft, noViews,
-		{"internal/views/eventindex", "a judge that shares code with the index shares its mistakes"}}},
-	{pkg: "compliance/proof/contents", may: []string{"internal/export/regroup", "internal/text/rtf", "log/event"},
-		never: []ban{noRaft, noViews,
-			{"compliance/render", "a judge that shares code with the adapters shares their mistakes"}}},
-	{pkg: "compliance/proof/internal/page", may: []string{"log/event", "compliance/proof/contents"},
-		never: []ban{noRaft, noViews,
-			{"html/template", "verifiers of all later versions must draw the same bytes"}}},
-	{pkg: "compliance/proof/internal/wall", may: []string{"internal/rules/effect", "log/event"},
-		never: []ban{noRaft, noViews}},
-	{pkg: "compliance/proof/witness", may: []string{"compliance/proof"}, never: []ban{noRaft, noViews}},
-	{pkg: "compliance/render", may: []string{"compliance", "internal/text/rtf", "log/event"}, never: []ban{noRaft}},
-	{pkg: "compliance/retention",
-		may:   []string{"projections/chat", "projections/chat/holds", "projections/history", "log/event"},
-		never: []ban{noRaft, {"compliance/render", "what goes does not depend on how it was archived"}}},
-
-	{pkg: "internal/front/access/apart", pure: true,
-		may: []string{"projections/chat", "projections/chat/roles", "log/event"}},
-	{pkg: "internal/front/access/gate",
-		may: []string{"internal/front/access/apart", "internal/text/words", "projections/chat", "projections/files",
-			"internal/text/spans",
-			"projections/chat/match", "projections/history", "log/event"}, never: []ban{noRaft}},
-	{pkg: "internal/front/access/lockout", may: []string{"log/event"}},
-	{pkg: "internal/front/access/logins",
-		may: []string{"internal/base/ldapconn", "internal/front/access/lockout", "projections/chat",
-			"projections/chat/passwords", "log/event"}},
-	{pkg: "internal/front/access/signins", may: []string{"projections/chat", "log/event"}},
-	{pkg: "internal/admin/adminapi",
-		may: []string{"internal/front/access/apart", "internal/front/answer", "internal/admin/dump", "internal/admin/objects",
-			"internal/text/plain", "internal/admin/upgrade", "log/event", "projections/chat", "projections/chat/roles"}},
-	{pkg: "internal/front/admission", may: []string{"projections/chat"}},
-	{pkg: "internal/front/admission/admissiontest", may: []string{"internal/front/admission"}},
-	{pkg: "internal/front/answer", may: []string{"internal/admin/dump", "log/event", "projections/chat",
-		"projections/chat/named"}, never: []ban{noRaft}},
-	{pkg: "internal/rules/chatcmd", pure: true, may: []string{"log/event", "log/wire"}},
-	{pkg: "internal/rules/effect", pure: true, may: []string{"log/event"}, never: []ban{noRaft, noViews}},
-	{pkg: "internal/views/eventindex", may: []string{"projections", "log/event", "internal/base/class"},
-		never: []ban{noRaft}},
-	{pkg: "internal/past/wallpast",
-		may: []string{"internal/views/auditindex", "internal/views/eventindex", "internal/past/logreplay", "log/event",
-			"projections/chat"},
-		never: []ban{noRaft}},
-	{pkg: "internal/views/auditindex",
-		may: []string{"projections", "projections/chat", "projections/chat/named", "log/event",
-			"internal/text/roomxml", "internal/text/spans"},
-		never: []ban{noRaft}},
-	{pkg: "internal/base/*"},
-	{pkg: "internal/base/ldapconn", may: []string{"internal/base/class"}},
-	{pkg: "internal/front/delivery"},
-	{pkg: "internal/front/people", may: []string{"internal/front/access/apart", "internal/text/namematch", "internal/text/spans",
-		"log/event", "projections/chat"}},
-	{pkg: "internal/front/portrait", may: []string{"projections/chat"}},
-	{pkg: "internal/admin/secrets", may: []string{"internal/admin/adminapi", "log/event", "projections/chat",
-		"projections/chat/passwords"}},
-	{pkg: "internal/front/presence", may: []string{"internal/front/access/apart", "log/event", "projections/chat"}},
-	{pkg: "internal/storage/destination", may: []string{"internal/storage/s3"}, never: []ban{noRaft, noViews}},
-	{pkg: "internal/export/disclosure",
-		may: []string{"internal/views/auditindex", "compliance", "compliance/proof", "compliance/proof/contents",
-			"compliance/render", "internal/views/eventindex", "internal/past/recipients", "internal/export/rsmf", "projections/chat",
-			"log/event"},
-		never: []ban{noRaft}},
-	{pkg: "internal/admin/dump", may: []string{"internal/views/auditindex", "internal/past/logreplay", "internal/text/userinput",
-		"log/event", "projections/chat",
-		"projections/chat/named", "projections/chat/roles"}, never: []ban{noRaft}},
-	{pkg: "internal/views/erasure/traces",
-		may: []string{"projections", "projections/chat", "projections/chat/match", "projections/history",
-			"projections/chat/holds", "internal/text/words", "log/event", "log/wire"}, never: []ban{noRaft}},
-	{pkg: "internal/export/exportformat",
-		may: []string{"internal/admin/objects", "internal/text/userinput", "internal/export/wordcheck", "log/event",
-			"projections/chat"}, never: []ban{noRaft}},
-	{pkg: "internal/front/httpd", may: []string{"internal/front/admission", "projections/chat", "internal/front/answer"}},
-	{pkg: "internal/front/httpd/proxies"},
-	{pkg: "internal/storage/locked",
-		may: []string{"internal/views/auditindex", "compliance", "compliance/proof", "projections/chat", "log/event",
-			"internal/storage/s3"}, never: []ban{noRaft}},
-	{pkg: "internal/past/logreplay",
-		may:   []string{"internal/views/auditindex", "projections/chat", "log/event"},
-		never: []ban{noRaft}},
-	{pkg: "app/internal/manual", never: []ban{{"", "anybody may read the manual, so it knows nothing about the pool"}}},
-	{pkg: "internal/admin/objects", may: []string{"compliance/retention", "internal/front/access/apart", "internal/text/userinput",
-		"internal/text/namematch",
-		"internal/views/erasure/traces", "log/event", "projections/chat", "projections/chat/directory",
-		"projections/chat/holds", "projections/chat/passwords", "projections/chat/policy",
-		"projections/chat/registry", "projections/chat/roles", "projections/history"}, never: []ban{noRaft}},
-	{pkg: "internal/past/recipients",
-		may: []string{"internal/views/auditindex", "internal/past/logreplay", "internal/views/threads", "log/event", "projections/chat",
-			"projections/chat/directory", "projections/chat/holds", "internal/text/roomxml"}, never: []ban{noRaft}},
-	{pkg: "internal/storage/spool"},
-	{pkg: "internal/export/regroup"},
-	{pkg: "internal/export/rsmf",
-		may: []string{"compliance", "compliance/render", "internal/past/recipients", "internal/export/regroup", "log/event",
-			"projections/chat"},
-		never: []ban{noRaft, {"compliance/proof/contents", "the verifier must be able to find its mistakes"}}},
-	{pkg: "internal/storage/s3", libs: []string{awssdk + "/aws"},
-		never: []ban{{"log", "a bucket has objects: what they are is known above it"}, noViews}},
-	{pkg: "internal/storage/s3/s3test", may: []string{"internal/storage/s3"}, never: []ban{noRaft, noViews}},
-	{pkg: "internal/testutil/*"},
-	{pkg: "internal/testutil/traits", may: []string{"log/event"}},
-	{pkg: "internal/text/filename", pure: true, libs: []string{norm}},
-	{pkg: "internal/text/jsonerror"},
-	{pkg: "internal/text/lexicon", pure: true, may: []string{"internal/text/words"},
-		libs: []string{norm, "github.com/coregx/ahocorasick", "github.com/mtibben/confusables"}},
-	{pkg: "internal/text/mailaddr"},
-	{pkg: "internal/text/mrkdwn", pure: true, may: []string{"internal/text/spans", "log/event"},
-		libs: []string{"github.com/kyokomi/emoji/v2"}},
-	{pkg: "internal/text/namematch", pure: true, may: []string{"internal/text/words"}},
-	{pkg: "internal/text/plain", pure: true},
-	{pkg: "internal/text/roomxml", pure: true},
-	{pkg: "internal/text/rtf", pure: true,
-		libs: []string{codePages, codePages + "/charmap", codePages + "/japanese", codePages + "/korean",
-			codePages + "/simplifiedchinese", codePages + "/traditionalchinese", codePages + "/unicode"}},
-	{pkg: "internal/text/sampletext"},
-	{pkg: "internal/text/spans", pure: true, may: []string{"log/event"},
-		libs: []string{norm, "github.com/yuin/goldmark"}},
-	{pkg: "internal/text/termlist", may: []string{"internal/text/userinput"}},
-	{pkg: "internal/text/userinput", may: []string{"log/event"}},
-	{pkg: "internal/text/words", pure: true, libs: []string{bleve, norm, "github.com/blevesearch/segment"}},
-	{pkg: "internal/front/usermail", may: []string{"internal/text/mailaddr"}},
-	{pkg: "internal/views/reviews",
-		may: []string{"projections", "projections/chat", "projections/chat/passwords", "projections/chat/roles",
-			"log/event", "log/wire"},
-		never: []ban{noRaft}},
-	{pkg: "internal/views/threads", may: []string{"projections", "projections/chat", "log/event", "log/wire"},
-		never: []ban{noRaft}},
-	{pkg: "internal/admin/upgrade", may: []string{"internal/views/auditindex", "log/event", "projections/chat"},
-		never: []ban{noRaft}},
-	{pkg: "internal/version"},
-	{pkg: "internal/past/walls",
-		may: []string{"internal/rules/effect",
-			"compliance/proof", "internal/views/auditindex", "internal/past/logreplay", "log/event", "projections/chat",
-			"projections/chat/directory", "projections/chat/roles", "internal/admin/dump", "internal/admin/objects"},
-		never: []ban{noRaft}},
-	{pkg: "internal/front/siptrace", may: []string{"log/event"}},
-	{pkg: "internal/tools/aliasgen"},
-	{pkg: "internal/tools/wiregen"},
-	{pkg: "internal/export/wordcheck", pure: true},
-
-	{pkg: "sipfront",
-		may: []string{"internal/front/siptrace", "sipfront/internal/refusals", "sipfront/internal/trace",
-			"sipfront/internal/pacing", "sipfront/internal/override", "internal/front/people", "sipfront/internal/mailbox",
-			"internal/front/access/apart", "internal/front/delivery", "internal/front/admission", "internal/front/access/gate",
-			"internal/front/access/signins", "sipfront/blocks", "sipfront/commands", "sipfront/xccos", "sipfront/flow",
-			"sipfront/udp", "sipfront/digest", "sipfront/signin", "sipfront/kerberos", "sipfront/internal/bodies",
-			"sipfront/internal/display", "sipfront/internal/references",
-			"sipfront/internal/provisioning",
-			"sipfront/internal/contacts", "sipfront/internal/fault", "sipfront/internal/notifier",
-			"sipfront/internal/presdoc",
-			"sipfront/presence", "projections", "projections/chat", "projections/chat/passwords",
-			"projections/chat/policy", "projections/history", "projections/notices", "projections/state",
-			"sipfront/internal/im", "log/event"}, libs: []string{sipgo},
-		never: []ban{noRaft, {"search", "the backend finds rooms; the front only asks"},
-			{"compliance", "archiving reads the log, not the wire"}}},
-	{pkg: "sipfront/authheader", pure: true, never: []ban{{"", "headers are text"}}},
-	{pkg: "sipfront/blocks",
-		may: []string{"internal/front/access/apart", "sipfront/xccos", "sipfront/internal/display", "projections/chat",
-			"projections/chat/invites", "projections/history", "log/event"},
-		never: []ban{{"sipfront/flow", "what a user is shown does not depend on the connection"}, noRaft}},
-	{pkg: "sipfront/commands",
-		may: []string{"internal/front/access/apart", "internal/front/access/gate", "sipfront/blocks", "sipfront/xccos",
-			"internal/text/namematch",
-			"sipfront/xccos/content", "projections/chat", "projections/chat/match", "projections/history",
-			"sipfront/internal/display", "sipfront/internal/references", "log/event"},
-		never: []ban{{"sipfront/flow", "what a command is answered does not depend on how it came"},
-			{"search", "the pool finds rooms and messages; a command only asks"}, noRaft}},
-	{pkg: "sipfront/digest", may: []string{"log/event", "sipfront/authheader"},
-		never: []ban{{"sipfront/flow", "whether a password is right does not depend on how it came"}, noRaft}},
-	{pkg: "sipfront/flow", libs: []string{sipgo},
-		never: []ban{{"projections", "a flow carries messages and does not know what they say"}, noRaft}},
-	{pkg: "sipfront/internal/bodies", never: []ban{{"", "a body is text, whoever has sent it"}}},
-	{pkg: "sipfront/internal/display",
-		may: []string{"sipfront/xccos", "sipfront/xccos/content", "projections/chat", "projections/history",
-			"projections/notices", "log/event", "internal/text/rtf"},
-		never: []ban{{"sipfront/flow", "words do not depend on the connection"}, noRaft}},
-	{pkg: "sipfront/internal/im",
-		may: []string{"internal/front/access/apart", "internal/front/access/gate", "internal/front/presence", "sipfront/flow",
-			"sipfront/internal/bodies", "sipfront/internal/display", "sipfront/internal/references", "sipfront/xccos",
-			"projections/chat", "projections/history", "projections/notices", "log/event", "internal/text/rtf",
-			"internal/text/spans"},
-		never: []ban{noRaft}},
-	{pkg: "sipfront/internal/references",
-		may: []string{"internal/front/access/gate", "sipfront/internal/display", "projections/chat", "projections/history",
-			"projections/notices", "log/event"},
-		never: []ban{{"sipfront/flow", "what a reader may know does not depend on the connection"}, noRaft}},
-	{pkg: "sipfront/internal/provisioning", pure: true, never: []ban{{"", "it turns one document into another"}}},
-	{pkg: "sipfront/internal/refusals", may: []string{"sipfront/flow", "sipfront/internal/trace", "log/event"}},
-	{pkg: "sipfront/internal/trace",
-		may: []string{"internal/front/siptrace", "sipfront/flow", "sipfront/internal/presdoc", "sipfront/xccos",
-			"projections/chat", "log/event"}},
-	{pkg: "sipfront/internal/contacts", pure: true,
-		may: []string{"sipfront/internal/fault", "projections/chat", "log/event"}},
-	{pkg: "sipfront/internal/fault", pure: true},
-	{pkg: "sipfront/internal/notifier",
-		may: []string{"internal/front/access/apart", "internal/front/delivery", "internal/front/presence", "sipfront/flow",
-			"sipfront/internal/contacts", "sipfront/internal/fault", "sipfront/internal/presdoc", "sipfront/presence",
-			"projections/chat", "log/event"}, never: []ban{noRaft}},
-	{pkg: "sipfront/internal/presdoc",
-		may: []string{"internal/front/presence", "sipfront/internal/fault", "sipfront/presence", "projections/chat",
-			"log/event"}, never: []ban{noRaft}},
-	{pkg: "sipfront/kerberos", never: []ban{{"", "a ticket is checked without knowing accounts or SIP"}}},
-	{pkg: "sipfront/ntlm", never: []ban{{"", "a handshake of bytes: it knows neither SIP nor accounts"}}},
-	{pkg: "sipfront/presence", pure: true,
-		may: []string{"internal/front/access/apart", "internal/text/roomxml", "projections/chat", "log/event",
-			"sipfront/internal/provisioning"}},
-	{pkg: "sipfront/realclient",
-		never: []ban{{"", "the judge from outside knows the program, the client and nothing of ours"}}},
-	{pkg: "sipfront/signin",
-		may: []string{"sipfront/digest", "sipfront/kerberos", "sipfront/ntlm", "sipfront/sipae", "sipfront/flow",
-			"projections/chat/passwords", "log/event"}, never: []ban{noRaft}},
-	{pkg: "sipfront/sipae", may: []string{"sipfront/authheader", "sipfront/flow"},
-		never: []ban{{"projections", "it signs messages; who signs is known above it"}, noRaft}},
-	{pkg: "sipfront/siptest", may: []string{"sipfront/xccos", "log/event"}, libs: []string{sipgo},
-		never: []ban{{"sipfront/flow", "a judge that shares code with the server shares its mistakes"}, noRaft}},
-	{pkg: "sipfront/internal/override",
-		may: []string{"log/event", "log/wire", "projections/chat", "sipfront/commands"}},
-	{pkg: "sipfront/internal/mailbox"},
-	{pkg: "sipfront/internal/pacing", may: []string{"sipfront/flow"}},
-	{pkg: "sipfront/udp", may: []string{"sipfront/flow"},
-		never: []ban{{"projections", "a flow carries messages and does not know what they say"}, noRaft}},
-	{pkg: "sipfront/xccos", pure: true,
-		may: []string{"sipfront/xccos/xmltree", "sipfront/xccos/xmlcode", "projections/chat", "log/event"}},
-	{pkg: "sipfront/xccos/content", pure: true, may: []string{"log/event"}},
-	{pkg: "sipfront/xccos/xmlcode", pure: true, may: []string{"sipfront/xccos/xmltree"}},
-	{pkg: "sipfront/xccos/xmltree", pure: true},
-
-	{pkg: "webfront/*",
-		may: []string{"log/wire", "log/blobs", "compliance/proof", "compliance/retention", "search", "log/event",
-			"internal/...", "webfront/...", "projections/..."},
-		never: []ban{noRaft, {pebble, "pages read projections, not rows"}}},
-	{pkg: "webfront/admin/admintest",
-		may: []string{"internal/views/threads", "internal/views/auditindex", "internal/views/erasure/traces", "webfront/admin", "log",
-			"internal/views/reviews",
-			"log/event", "projections", "projections/chat", "projections/history"}, libs: []string{pebble},
-		never: []ban{noRaft}},
-	{pkg: "webfront/admin/internal/*",
-		may: []string{"compliance/proof", "compliance/retention", "search", "log/event", "internal/...", "webfront/...",
-			"projections/..."},
-		never: []ban{noRaft, {pebble, "pages read projections, not rows"}}},
-	{pkg: "webfront/browser/internal/*",
-		may:   []string{"log/event", "internal/...", "webfront/...", "projections/..."},
-		never: []ban{noRaft, {pebble, "pages read projections, not rows"}}},
-	{pkg: "webfront/files",
-		may: []string{"internal/storage/destination", "internal/storage/s3", "webfront/files/preview", "projections/chat",
-			"projections/chat/policy", "projections/files", "log/blobs", "log/event"}, never: []ban{noRaft}},
-	{pkg: "webfront/files/preview", may: []string{"log/event"}, never: []ban{noRaft, noViews}},
-	{pkg: "webfront/files/s3/...", may: []string{"internal/storage/s3/...", "webfront/files/s3"}},
-	{pkg: "webfront/internal/*",
-		may: []string{"log/wire", "log/blobs", "compliance/proof", "compliance/retention", "search", "log/event",
-			"internal/...", "webfront/...", "projections/..."},
-		never: []ban{noRaft, {pebble, "pages read projections, not rows"}}},
-	{pkg: "webfront/internal/custodians",
-		may: []string{"internal/views/auditindex", "log/event", "projections/chat", "projections/chat/directory",
-			"projections/chat/holds", "internal/admin/objects", "internal/past/recipients"}, never: []ban{noRaft}},
-	{pkg: "webfront/internal/desk",
-		may: []string{"internal/views/erasure/traces", "internal/views/auditindex", "internal/text/rtf", "internal/text/words",
-			"internal/past/recipients", "internal/admin/adminapi", "internal/views/reviews", "internal/text/lexicon", "internal/rules/effect",
-			"log/event", "projections/chat", "internal/past/logreplay", "projections/chat/directory",
-			"projections/chat/match", "projections/chat/roles", "projections/history", "search", "internal/admin/dump",
-			"internal/admin/objects", "internal/views/threads"}, never: []ban{noRaft}},
-	{pkg: "webfront/internal/download", may: []string{"compliance/render", "internal/front/answer"}},
-	{pkg: "webfront/internal/factors", may: []string{"log/event", "projections/chat", "projections/chat/passwords"},
-		libs: []string{"github.com/go-webauthn/webauthn", "github.com/pquerna/otp", "github.com/boombuler/barcode"}},
-	{pkg: "webfront/internal/hook", may: []string{"internal/text/userinput", "internal/text/mrkdwn"},
-		libs: []string{codePages}},
-	{pkg: "webfront/internal/hub",
-		may: []string{"internal/front/presence", "internal/front/access/apart", "internal/front/delivery",
-			"internal/text/spans", "log/event", "projections/chat", "projections/notices"},
-		never: []ban{noRaft, {"encoding/json", "listeners encode, each on its own goroutine"}}},
-	{pkg: "webfront/internal/notify",
-		may: []string{"internal/text/spans", "internal/text/words", "log/event", "projections/chat",
-			"projections/chat/directory",
-			"internal/front/presence"}, libs: []string{"github.com/SherClockHolmes/webpush-go"},
-		never: []ban{noRaft}},
-	{pkg: "webfront/internal/tickets", may: []string{"log/event", "projections/chat"}},
-	{pkg: "webfront/realbrowser", never: []ban{{"", "it knows the program and the pages, as a user does"}}},
-	{pkg: "webfront/transfer/internal/*",
-		may:   []string{"log/event", "log/wire", "log/blobs", "internal/...", "webfront/...", "projections/..."},
-		never: []ban{noRaft, {pebble, "pages read projections, not rows"}}},
-
-	{pkg: "app", may: []string{"app/internal/cli", "compliance"}},
-	{pkg: "app/bench", may: []string{"app/internal/bench"}},
-	{pkg: "app/e2e/..."},
-	{pkg: "app/internal/...", may: []string{"all"}, never: []ban{noNode, noOps, noImporter}},
-	{pkg: "app/internal/bench", may: []string{"all"}, libs: []string{pebble, raft, raftBolt, bbolt, sipgo, bleve}},
-	{pkg: "app/internal/bench/company", may: []string{"all"}, libs: []string{pebble}, never: []ban{noNode}},
-	{pkg: "app/internal/bench/*", may: []string{"all"}, never: []ban{noNode}},
-	{pkg: "app/internal/cli", may: []string{"all"}},
-	{pkg: "app/internal/cli/*", may: []string{"all"}, never: []ban{noNode}},
-	{pkg: "app/internal/cli/server", may: []string{"all"}},
-	{pkg: "app/internal/heap"},
-	{pkg: "app/internal/importer/...", may: []string{"all"}, never: []ban{noNode, noOps}},
-	{pkg: "app/internal/importer/convert/converttest",
-		may: []string{"app/internal/importer/convert", "internal/export/exportformat"}},
-	{pkg: "app/internal/importer/ldapread/ldaptest", may: []string{"app/internal/pki"}},
-	{pkg: "app/internal/importer/mgc/mgctest",
-		may: []string{"app/internal/importer/convert", "app/internal/importer/lync"}},
-	{pkg: "app/internal/importer/sheet", may: []string{"internal/text/userinput"}},
-	{pkg: "app/internal/importer/slackcount", may: []string{"internal/export/wordcheck", "internal/text/userinput"},
-		never: []ban{{"app/internal/importer/slack", independent}, {"app/internal/importer/convert", independent},
-			{"internal/text/mrkdwn", independent}, {"internal/text/spans", independent}}},
-	{pkg: "app/internal/lostchanges", may: []string{"log/event", "internal/text/userinput"}},
-	{pkg: "app/internal/node", may: []string{"all"}, never: []ban{noOps}},
-	{pkg: "app/internal/node/...", may: []string{"all", "app/internal/node/rates", "app/internal/node/views"},
-		never: []ban{noNode, noOps, noImporter}},
-	{pkg: "app/internal/node/directories", may: []string{"all"}, never: []ban{noNode, noOps}},
-	{pkg: "app/internal/node/rates", pure: true, may: []string{"projections/chat", "log/event"}},
-	{pkg: "app/internal/ops/...", may: []string{"all"}, never: []ban{noNode}},
-	{pkg: "app/internal/syslog", may: []string{"compliance", "projections/chat/feeds", "log/event"},
-		never: []ban{noRaft}},
-
-	{pkg: module, never: []ban{{"", "it only embeds the manual"}}},
-
-	{pkg: "cmd/packaging", never: []ban{{"", "it is files and their tests"}}},
-	{pkg: "cmd/parley", may: []string{"app"}},
-	{pkg: "cmd/parley-bench", may: []string{"app/bench"}},
-	{pkg: "cmd/parley-verify",
-		may: []string{"internal/text/userinput", "log/event", "log/wire", "compliance/proof",
-			"compliance/proof/witness"},
-		never: []ban{{"log", "the auditor reads this program in an hour: it has no server code in it"}, noRaft,
-			noViews}},
+// guarded lists packages and libraries that only some may import directly.
+var guarded = []rule{
+	{testOnly, testOnly + " -net/http/httptest" + without(actsAsUser), "it is for tests"},
+	{testOnly + " app/internal/bench/... app/internal/ops/... app/internal/cli", actsAsUser, "it is for tests"},
+	{"webfront/admin/... app/internal/node/... app/internal/datadir/...", "webfront/admin",
+		"clients of the admin API share only internal/admin/adminapi with its server"},
+	{"log/... projections app/internal/bench/... " + testOnly, "github.com/cockroachdb/pebble/...",
+		"the row layouts belong to the log and the projections store; everybody else reads through them"},
+	{"raftnode/... -raftnode/sequencer -raftnode/router -raftnode/submit", "github.com/hashicorp/raft*/...",
+		"only raftnode orders events; the log outlives the library"},
+	{"raftnode/... search", "go.etcd.io/bbolt/...", "only raftnode keeps term and vote, and only search has an index"},
+	{"search internal/text/words", "github.com/blevesearch/bleve/...", "only search knows its index"},
+	{"sipfront/...", "github.com/emiago/sipgo/...", "nobody behind the front knows how a client is connected"},
+	{"internal/storage/s3", awsSDK + "/aws/...", "there is one client for buckets"},
+	{"", awsSDK + "/... -" + awsSDK + "/aws/...", "it may look for servers and credentials that nobody has configured"},
+	{"..." + without(verifier), "html/template", "verifiers of all later versions must draw the same bytes"},
+	{"... -webfront/internal/hub", "encoding/json", "the hub's listeners encode, each on its own goroutine"},
 }
 
-// impure maps packages of the standard library to the reason why a pure package must not import them.
-var impure = map[string]string{
-	"os": "the environment differs from node to node", "os/exec": "", "os/signal": "", "os/user": "", "path/filepath": "paths differ from node to node",
-	"io/fs": "", "io/ioutil": "", "embed": "", "syscall": "", "runtime": "", "runtime/debug": "", "plugin": "", "unsafe": "",
-	"net": "", "net/http": "", "net/netip": "", "net/url": "", "net/rpc": "", "net/mail": "", "net/textproto": "", "crypto/tls": "",
-	"math/rand": "random draws are made before propose and stand in the event", "math/rand/v2": "the same", "crypto/rand": "the same",
-	"log/slog": "a rule that logs has a side effect", "expvar": "", "testing": "", "context": "a decision is not cancelled half way",
-	"sync": "one goroutine owns a state", "sync/atomic": "one goroutine owns a state",
-}
+const awsSDK = "github.com/aws/aws-sdk-go-v2"
 
-// impureCalls maps functions of other packages to the reason why a pure package must not call them.
-var impureCalls = map[string]string{
-	"time.Now": "time enters once, in the sequencer", "time.Since": "the same", "time.Until": "the same", "time.Sleep": "", "time.After": "",
-	"time.AfterFunc": "", "time.NewTimer": "", "time.NewTicker": "", "time.Tick": "", "time.Local": "the zone differs from node to node",
-	"time.LoadLocation": "the zone table differs from node to node",
+// pure packages give the same result on every node. They use no clock, file, network, random source or goroutine, and
+// import only each other and pureLibraries.
+const pure set = `log/event log/wire internal/rules/... internal/export/wordcheck internal/front/access/apart
+	internal/text/... -internal/text/jsonerror -internal/text/mailaddr -internal/text/sampletext
+	-internal/text/termlist -internal/text/userinput
+	projections/chat/... -projections/chat/passwords projections/internal/... projections/notices
+	raftnode/suffrage app/internal/node/rates
+	sipfront/xccos/... sipfront/authheader sipfront/presence sipfront/internal/contacts sipfront/internal/fault
+	sipfront/internal/provisioning`
+
+// poolsBuffers are pure packages that keep scratch memory in a sync.Pool, which no result depends on.
+const poolsBuffers set = "log/wire projections/*/table"
+
+const pureLibraries set = `google.golang.org/protobuf/... github.com/klauspost/compress/s2 github.com/tidwall/btree
+	golang.org/x/mod/semver golang.org/x/mod/sumdb/note golang.org/x/text/unicode/norm golang.org/x/text/encoding/...
+	github.com/dustin/go-humanize github.com/coregx/ahocorasick github.com/mtibben/confusables
+	github.com/kyokomi/emoji/v2 github.com/yuin/goldmark/... github.com/blevesearch/bleve/...
+	github.com/blevesearch/segment`
+
+// impure maps packages and functions of the standard library to the reason why a pure package must not use them.
+var impure = map[set]string{
+	"os/... path/filepath io/fs io/ioutil embed syscall runtime/... plugin unsafe": "machines differ",
+
+	"net/... crypto/tls":           "the network differs from node to node",
+	"math/rand/... crypto/rand":    "random values are drawn beforehand, and stored in the event",
+	"log/slog expvar testing":      "it has side effects",
+	"context":                      "a decision is not cancelled half way",
+	"sync/... sync.* -sync.Pool":   "one goroutine owns a state",
+	"time.Local time.LoadLocation": "time zones differ from node to node",
+
+	"time.Now time.Since time.Until time.Sleep time.After* time.New* time.Tick": "time enters once, in the sequencer",
 }
