@@ -17,7 +17,12 @@ func TestProofsOfReleases(t *testing.T) {
 			t.Fatalf("%s: %v, %v", version, proofs, err)
 		}
 		for _, dir := range proofs {
-			if code, out, errs := verify("--key", filepath.Join(old, "pool.vkey"), dir); code != 0 || !strings.HasPrefix(out, "proven") {
+			verdict := "proven"
+			if filepath.Base(dir) == "supervision.zip" {
+				verdict = "COMPLETE"
+			}
+			code, out, errs := verify("--key", filepath.Join(old, "pool.vkey"), dir)
+			if code != 0 || !strings.HasPrefix(out, verdict) {
 				t.Errorf("%s, %s: exit code %d\n%s%s", version, filepath.Base(dir), code, out, errs)
 			}
 		}

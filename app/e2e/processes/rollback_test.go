@@ -20,7 +20,11 @@ const (
 	release02 = "11f3d513"
 	release03 = "f4cee6fd"
 	release04 = "408614a8"
+	release05 = "81fb2404"
 )
+
+// newestFormat is the format that this version writes. An upgrade from the release of that name has nothing to finish.
+const newestFormat = "0.5"
 
 func releasedDirectory() string { return cmp.Or(*upgradeFrom, os.Getenv("RELEASED_PROGRAMS")) }
 
@@ -59,13 +63,20 @@ func launcher(t *testing.T, installed string) string {
 	return script
 }
 
-func TestUpgradeFrom04(t *testing.T) {
+func TestUpgradeFrom05(t *testing.T) {
 	suite.Long(t)
-	if releasedProgram(release04) == "" && os.Getenv("CI") != "" {
-		t.Fatal("the program of release 0.4 is missing: make test-long builds it from the git history")
+	if releasedProgram(release05) == "" && os.Getenv("CI") != "" {
+		t.Fatal("the program of release 0.5 is missing: make test-long builds it from the git history")
 	}
-	if releasedProgram(release04) == "" {
-		t.Skip("needs the program of release 0.4: make test-long, or make upgrade")
+	if releasedProgram(release05) == "" {
+		t.Skip("needs the program of release 0.5: make test-long, or make upgrade")
+	}
+	upgradeWithRollback(t, release05, "0.5")
+}
+
+func TestUpgradeFrom04(t *testing.T) {
+	if *upgradeFrom == "" {
+		t.Skip("needs the programs of the releases: make upgrade")
 	}
 	upgradeWithRollback(t, release04, "0.4")
 }
@@ -86,10 +97,13 @@ var changedIndexes = regexp.MustCompile(`(?m)^.*("projection":"(traces|postings|
 func upgradeWithRollback(t *testing.T, commit, release string) {
 	t.Helper()
 	old := filepath.Join(releasedDirectory(), commit)
+	changesFormat := release != newestFormat
 	installed := filepath.Join(t.TempDir(), "parley")
 	install(t, installed, old)
 	p := startPoolOf(t, launcher(t, installed), 3)
 	clients := p.startPosting(3)
+	clients.goOn()
+	early := time.Now() // exports end here, to stay small
 	backup, archive := filepath.Join(t.TempDir(), "backup"), t.TempDir()
 	restartWith := func(program string, nodes ...string) string {
 		t.Helper()
@@ -103,44 +117,56 @@ func upgradeWithRollback(t *testing.T, commit, release string) {
 	p.succeeds("parley", "pool", "canary", backup)
 
 	restartWith("parley", "n1", "n2")
-	for _, node := range []string{"n1", "n3"} { // n3 does not know the new format
-		contains(t, p.fails("parley", "pool", "upgrade", "finish", "--server", node), "n3 runs version "+release)
+	p.wantNodesWith("parley", release, 1)
+	if changesFormat {
+		for _, node := range []string{"n1", "n3"} { // n3 does not know the new format
+			contains(t, p.fails("parley", "pool", "upgrade", "finish", "--server", node), "n3 runs version "+release)
+		}
 	}
 	p.queryOldLeader("n3", "n1")
-	if commit == release04 {
-		contains(t, p.succeeds("parley", "pool", "upgrade", "status", "--server", "n3"), "n3 runs version 0.4")
-		p.useFeaturesOf04("mixed")
+	if changesFormat && release >= "0.4" {
+		contains(t, p.succeeds("parley", "pool", "upgrade", "status", "--server", "n3"), "n3 runs version "+release)
 	}
-	contains(t, restartWith("parley", "n3"), "nodes can still go back to release "+release)
+	p.useFeatures(release, "mixed")
+	if release >= "0.5" {
+		p.exportSelection("parley", early)
+	}
+	restarted := restartWith("parley", "n3")
+	p.wantNodesWith("parley", release, 0)
 	contains(t, p.succeeds("parley", "projection", "list"), "threads") // release 0.3 does not have it
-	contains(t, p.fails("parley", "doctor"), "run `parley pool upgrade finish`")
-	contains(t, p.succeeds("parley", "pool", "upgrade", "finish", "--what-if"), "would write format 0.5")
-	if commit == release04 {
-		p.useFeaturesOf04("upgraded")
+	preview := p.succeeds("parley", "pool", "upgrade", "finish", "--what-if")
+	if changesFormat {
+		contains(t, restarted, "nodes can still go back to release "+release)
+		contains(t, p.fails("parley", "doctor"), "run `parley pool upgrade finish`")
+		contains(t, preview, "would write format "+newestFormat)
+	} else {
+		contains(t, preview, "nothing would change")
+		p.succeeds("parley", "pool", "upgrade", "finish") // which must not end the way back
 	}
+	p.useFeatures(release, "upgraded")
 	p.succeeds("parley", "room", "set", "Lobby", "--description", "written by the new version")
 	p.succeeds("parley", "backup", "create", backup)
 	p.awaitDelivery("parley", "archive")
 
 	logged := p.serverLogs()
 	restartWith(old)
-	status := p.succeeds(old, "pool", "status", "--json")
-	if strings.Count(status, `"version":"`+release+".") != len(p.nodes) {
-		t.Fatalf("not all nodes have gone back:\n%s", status)
-	}
+	p.wantNodesWith(old, release, len(p.nodes))
 	for _, node := range p.nodes {
 		contains(t, p.succeeds(old, "room", "get", "Lobby", "--server", node), "written by the new version")
 		contains(t, p.succeeds(old, "message", "get", "Lobby", "--filter", "post", "--server", node), "client")
-		if commit == release04 {
-			contains(t, p.succeeds(old, "hold", "get", "upgraded", "--server", node), "Traders-upgraded")
-			contains(t, p.succeeds(old, "admin", "get", "admin:upgraded", "--server", node), "compliance-officer")
+		p.findFeatures(old, release, "upgraded", node)
+		since := strings.TrimPrefix(p.serverLogs()[node], logged[node])
+		if release < "0.5" {
+			since = changedIndexes.ReplaceAllString(since, "")
 		}
-		since := changedIndexes.ReplaceAllString(strings.TrimPrefix(p.serverLogs()[node], logged[node]), "")
 		for _, trouble := range []string{"damaged", "rebuil", "newer version", "foreign", "quarantine"} {
 			if strings.Contains(since, trouble) {
 				t.Errorf("back on release %s, %s logs %q:\n%s", release, node, trouble, since)
 			}
 		}
+	}
+	if release >= "0.5" {
+		p.exportSelection(old, early)
 	}
 	p.awaitDelivery(old, "archive")
 	p.succeeds(old, "backup", "create", backup)
@@ -149,7 +175,7 @@ func upgradeWithRollback(t *testing.T, commit, release string) {
 	install(t, installed, "parley")
 	for _, node := range p.nodes {
 		p.kill(node)
-		if node == "n3" {
+		if node == "n3" && changesFormat {
 			contains(t, p.fails("parley", "pool", "upgrade", "finish", "--server", "n1"), "n3 is down")
 			data := filepath.Join(p.dir, node, "data")
 			foreseen := runProgram(t, true, "parley", "pool", "recover", "--data", data, "--what-if")
@@ -160,22 +186,69 @@ func upgradeWithRollback(t *testing.T, commit, release string) {
 	}
 	p.succeeds("parley", "pool", "upgrade", "finish")
 	clients.goOn()
-	install(t, installed, old)
-	contains(t, p.fails("parley", "pool", "restart"), "the pool's data need 0.5")
+	p.wantNodesWith("parley", release, 0)
+	p.findFeatures("parley", release, "mixed", "n3")
+	if changesFormat {
+		install(t, installed, old)
+		contains(t, p.fails("parley", "pool", "restart"), "the pool's data need "+newestFormat)
+	}
 	p.program = "parley"
 	clients.endWithEachPostOnce()
 	p.succeeds("parley", "backup", "create", backup)
-	p.refusedByAllReleases(commit, backup)
+	if changesFormat {
+		p.refusedByOlderFormats(commit, backup)
+	} else {
+		runProgram(t, true, old, "backup", "verify", backup)
+	}
 }
 
-// useFeaturesOf04 stores what needs format 0.4, through the upgraded node n1.
-func (p *drillPool) useFeaturesOf04(name string) {
+// wantNodesWith checks with a program how many nodes run a release.
+func (p *drillPool) wantNodesWith(program, release string, want int) {
 	p.t.Helper()
+	status := p.succeeds(program, "pool", "status", "--json")
+	if got := strings.Count(status, `"version":"`+release+"."); got != want {
+		p.t.Fatalf("%d nodes run release %s, want %d:\n%s", got, release, want, status)
+	}
+}
+
+// useFeatures stores under a name what needs the format of a release, through the upgraded node n1.
+func (p *drillPool) useFeatures(release, name string) {
+	p.t.Helper()
+	if release < "0.4" {
+		return
+	}
 	group := "Traders-" + name
 	p.succeeds("parley", "group", "new", group, "--members-add", "alice", "--server", "n1")
 	p.succeeds("parley", "hold", "set", name, "--reason", "a letter", "--user", "group:"+group, "--with-conversations",
 		"--server", "n1")
 	p.succeeds("parley", "admin", "set", "admin:"+name, "--roles-add", "compliance-officer", "--server", "n1")
+	if release >= "0.5" {
+		p.succeeds("parley", "supervision", "set", name, "--user", "group:"+group, "--sample", "1%", "--at-least", "1",
+			"--every", "10s", "--server", "n1")
+	}
+}
+
+// findFeatures checks with a program that a node has what useFeatures stored.
+func (p *drillPool) findFeatures(program, release, name, node string) {
+	p.t.Helper()
+	if release >= "0.4" {
+		contains(p.t, p.succeeds(program, "hold", "get", name, "--server", node), "Traders-"+name)
+		contains(p.t, p.succeeds(program, "admin", "get", "admin:"+name, "--server", node), "compliance-officer")
+	}
+	if release >= "0.5" {
+		p.until("a sampled message on "+node, 2*time.Minute, func() bool {
+			return p.succeeds(program, "review", "list", "--supervision", name, "--json", "--server", node) != ""
+		})
+	}
+}
+
+// exportSelection makes and verifies an export for which the pool records a root of the verifiable index.
+func (p *drillPool) exportSelection(program string, until time.Time) {
+	p.t.Helper()
+	out := filepath.Join(p.t.TempDir(), "selection")
+	p.succeeds(program, "case", "export", "--room", "Lobby", "--selected-only", "--out", out, "--server", "n1",
+		"--until", until.UTC().Format(time.RFC3339Nano))
+	proven(p.t, filepath.Join(p.dir, "pool.vkey"), out)
 }
 
 // queryOldLeader makes an old node the leader, and has a new node ask it whether a request has taken effect.

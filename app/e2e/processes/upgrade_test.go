@@ -90,7 +90,7 @@ func upgrade(t *testing.T, old string) {
 	at("case", "export", "--room", "Lobby", "--out", out)
 	proven(t, filepath.Join(p.dir, "pool.vkey"), out)
 	at("backup", "create", backup)
-	p.refusedByAllReleases(filepath.Base(old), backup)
+	p.refusedByOlderFormats(filepath.Base(old), backup)
 }
 
 // posting are clients that post all the time.
@@ -190,9 +190,9 @@ func (p *drillPool) nodeRefuses(releases []string, madeBy, node string) {
 	saysNewerVersion(p.t, releases[slices.Index(releases, madeBy):], "serve", "--config", config)
 }
 
-// refusedByAllReleases kills the nodes. It checks what the released programs say about their data, about a backup that
-// began before the upgrade, and about a pool that is restored from this backup.
-func (p *drillPool) refusedByAllReleases(madeBy, backup string) {
+// refusedByOlderFormats kills the nodes. It checks what the releases with an older format say about their data, about a
+// backup that began before the upgrade, and about a pool that is restored from this backup.
+func (p *drillPool) refusedByOlderFormats(madeBy, backup string) {
 	p.t.Helper()
 	withBackups := []string{release02, release03, release04}
 	saysNewerVersion(p.t, withBackups, "backup", "verify", backup)

@@ -83,6 +83,11 @@ func TestWhatReleasesStored(t *testing.T) {
 
 			keepsFields(t, text(t, in("dump.jsonl")), at("log", "dump"))
 			contains(t, at("pool", "get"), `"format":"`+max(strings.TrimSuffix(version, ".0"), "0.3")+`"`)
+			if version >= "0.5.0" {
+				keepsFeaturesOf05(t, old, at)
+				at("projection", "rebuild", "--all")
+				keepsFeaturesOf05(t, old, at)
+			}
 			if version >= "0.4.0" {
 				keepsFeaturesOf04(t, old, at)
 			}
@@ -91,7 +96,7 @@ func TestWhatReleasesStored(t *testing.T) {
 				contains(t, at("category", "get", "Records"), `"keep_at_least_days":7`)
 				contains(t, at("message", "get", "Lobby"), "👍")
 			}
-			provesSelection(t, dir, in("pool.vkey"), false)
+			provesSelection(t, dir, in("pool.vkey"), version >= "0.5.0")
 			contains(t, at("pool", "upgrade", "finish"), `"format":"0.5"`)
 			provesSelection(t, dir, in("pool.vkey"), true)
 			at("test", "message", "--timeout", "60s")
@@ -108,8 +113,14 @@ func TestWhatReleasesStored(t *testing.T) {
 			if version == "0.1.0" { // it had neither bots nor backups
 				return
 			}
-			if status := postAsBot(t, b.nodes[0].HTTPS, filepath.Join(dir, "ca.pem"), strings.TrimSpace(text(t, in("bot.token")))); status != http.StatusOK {
-				t.Errorf("the bot's token: status %d", status)
+			bots, ca := "https://"+b.nodes[0].HTTPS+"/bots/v1", filepath.Join(dir, "ca.pem")
+			postAsBot(t, bots+"/messages", ca, in("bot.token"))
+			if version >= "0.5.0" {
+				var lobby struct{ ID string }
+				if err := json.Unmarshal([]byte(at("room", "get", "Lobby")), &lobby); err != nil {
+					t.Fatal(err)
+				}
+				postAsBot(t, bots+"/rooms/"+lobby.ID+"/messages", ca, in("bot-account.token"))
 			}
 			restored := filepath.Join(t.TempDir(), "restored")
 			parley(t, 0, "backup", "verify", in("backup"))
@@ -151,6 +162,20 @@ func keepsFeaturesOf04(t *testing.T, old string, at func(...string) string) {
 	contains(t, at("message", "get", "Lobby"), "a reply in the thread")
 	parley(t, 0, "backup", "restore", filepath.Join(old, "encrypted"), "--nodes", "1",
 		"--passphrase-file", filepath.Join(old, "passphrase"), "--dir", filepath.Join(t.TempDir(), "restored"))
+}
+
+// keepsFeaturesOf05 checks what store.sh stores from release 0.5 on. at runs a command on the pool.
+func keepsFeaturesOf05(t *testing.T, old string, at func(...string) string) {
+	t.Helper()
+	contains(t, at("supervision", "get", "Floor"), `"sample":"10%"`)
+	contains(t, at("content-policy", "get", "Promises"), `"action":"flag"`)
+	open := at("review", "list", "--credentials", filepath.Join(old, "officer.token")) // only officers see reports
+	contains(t, open, `"flagged"`)
+	contains(t, open, `"reported"`)
+	contains(t, at("review", "list", "--status", "closed"), "violation")
+	at("supervision", "prove", "Desk", "--out", filepath.Join(t.TempDir(), "desk.zip")) // fails unless it is complete
+	contains(t, at("hold", "get", "case 19"), `"with_rooms":true`)
+	contains(t, at("room", "get", "Attic"), `"read_only":true`)
 }
 
 func text(t *testing.T, name string) string {
@@ -208,22 +233,24 @@ func proven(t *testing.T, key, dir string) {
 	}
 }
 
-func postAsBot(t *testing.T, addr, ca, token string) int {
+func postAsBot(t *testing.T, url, ca, tokenFile string) {
 	t.Helper()
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(text(t, ca)))
 	c := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, DisableKeepAlives: true}}
-	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "https://"+addr+"/bots/v1/messages", strings.NewReader("still here"))
+	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, url, strings.NewReader("still here"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Header.Set("Authorization", "Bearer "+token)
+	r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(text(t, tokenFile)))
 	answer, err := c.Do(r)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer answer.Body.Close()
-	return answer.StatusCode
+	if answer.StatusCode != http.StatusOK {
+		t.Errorf("a post with %s: status %d", filepath.Base(tokenFile), answer.StatusCode)
+	}
 }
 
 func contains(t *testing.T, output, want string) {

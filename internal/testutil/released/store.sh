@@ -1,13 +1,21 @@
 #!/usr/bin/env bash
-# store.sh BIN OUT.tar.gz lets the programs of a release in BIN store one of everything, as a fixture for later versions: a data
-# directory, an export, archives with their proofs, from 0.2 on a backup, cases and the token of a bot, from
-# 0.3 on a reaction, a minimum retention and a wall with its proof, and from 0.4 on a thread, a saved message, a second
-# factor, a compliance officer, a hold on a group with its conversations, and an encrypted backup. It needs root,
-# because it works in namespaces of its own, and curl, jq and openssl.
+# store.sh BIN OUT.tar.gz lets the programs of a release in BIN store one of everything, as a fixture for later
+# versions:
+#
+#   always    a data directory, an export, archives with their proofs
+#   from 0.2  a backup, eDiscovery exports, the token of a bot
+#   from 0.3  a reaction, a minimum retention, an information barrier with its proof
+#   from 0.4  a thread, a saved message, a second factor, a compliance officer, a hold on a group with its
+#             conversations, an encrypted backup
+#   from 0.5  supervisions with a signed report, a content policy, open and closed review items, a hold on what a
+#             person received, a profile, a device password, a bot account, an archived room, a refusal by a barrier,
+#             RSMF, and proofs that rest on the verifiable index
+#
+# It needs root, because it works in namespaces of its own, and curl, jq and openssl.
 set -euo pipefail
-[ -n "${INSIDE:-}" ] || INSIDE=1 exec unshare --net --mount "$0" "$(realpath "$1")" "$(realpath "$2")"
+[ -n "${INSIDE:-}" ] || INSIDE=1 exec unshare --net --mount --uts "$0" "$(realpath "$1")" "$(realpath "$2")"
 PATH=$1:$PATH out=$2
-ip link set lo up && mount -t tmpfs none /srv && cd /srv
+hostname localhost && ip link set lo up && mount -t tmpfs none /srv && cd /srv
 p() { parley "$@" --dir pool --quiet; }
 has() { parley --help | grep -q "^  $1 "; }
 web() { curl -sS --fail-with-body --cacert pool/ca.pem -b jar -c jar -X "$1" "https://127.0.0.1:15012$2" "${@:3}"; }
@@ -64,6 +72,33 @@ if has manual; then
 	json POST /me/factors "$(jq -c --arg code "$code" '{token, code: $code, name: "Phone"}' <<<"$begun")"
 	rm jar
 fi
+if has supervision; then
+	p user new yan --password 'correct horse'
+	p group set Banking --members-add yan --force
+	p supervision set Desk --user yan --sample 100% --every 2s
+	echo 'guaranteed return' >terms
+	p content-policy set Promises --action flag --terms-file terms
+	json POST /session '{"address":"yan","password":"correct horse"}'
+	json POST "/rooms/$lobby/posts" '{"key":"aaaaaaaaaaaaaaa7","text":"for the sample"}'
+	p supervision rm Desk --force
+	until [[ $(p log dump --json --kind review_period_closed) = *'"final":true'* ]]; do sleep 0.2; done
+	item=$(p review list --supervision Desk --json | jq -r .item)
+	p review get "$item"
+	p review close "$item" --verdict violation --note 'Warned in writing'
+	p supervision set Floor --user group:Traders --sample 10%
+	json POST "/rooms/$lobby/posts" '{"key":"aaaaaaaaaaaaaaa8","text":"a guaranteed return"}'
+	json POST /reports '{"room":"'"$lobby"'","message":'"$id"',"reason":"other","note":"an odd price"}'
+	json PUT "/rooms/$lobby/posts/$id/thread" '{"following":true}'
+	json PATCH /me/profile '{"title":"Clerk","status":"Back on Monday"}'
+	json POST /me/device-passwords '{"name":"Desk phone"}'
+	if json POST /direct '{"with":["bob"]}'; then exit 1; fi # the barrier refuses this, and records the attempt
+	p user new helpdesk --password 'correct horse'
+	web POST /bots/v1/token -u 'helpdesk:correct horse' | jq -r .token >bot-account.token
+	p hold set 'case 19' --reason 'letter of 5 March' --user yan --with-rooms
+	p room new Attic --category General
+	p room set Attic --read-only
+	rm jar terms
+fi
 for a in $adapters; do
 	mkdir -p "archives/$a"
 	p feed set "to-$a" --adapter "$a" --option "dir=/srv/archives/$a" --every 0s $(! has backup || echo --option files=true)
@@ -80,6 +115,13 @@ done
 	--out proofs/case-since
 ! has wall || p wall prove Deals --out proofs/wall.zip
 ! has manual || p case export --group Traders --with-conversations --out proofs/traders.zip
+if has supervision; then
+	p supervision prove Desk --out proofs/supervision.zip
+	p case export --room Lobby --selected-only --out proofs/selection.zip
+	p case export --user yan --with-rooms --format rsmf --out proofs/received.zip
+	p wall prove Deals --since "$(p log dump --json --kind supervision_set | jq -rs '.[0].at')" \
+		--out proofs/wall-short.zip
+fi
 parley log checkpoint --dir pool >checkpoint
 p data export export.jsonl
 ! has backup || p backup create backup
