@@ -8,6 +8,7 @@ import (
 	"iter"
 	"slices"
 
+	"parley/internal/past/logreplay"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -379,7 +380,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 		filter.period = &event.Period{Since: c.asked.Since, Until: c.asked.Until}
 	}
 	log, lost, state := without{src, gone}, map[event.Offset]event.Envelope{}, at
-	var shown shownSessions
+	var shown *logreplay.Sessions
 	openPart := func(until event.Offset) (Cut, iter.Seq2[event.Envelope, error], error) {
 		cut, run, err := reading.cut(ctx, first, until, state, log, filter)
 		if err != nil {

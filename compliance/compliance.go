@@ -193,8 +193,18 @@ type cursor struct {
 	filesSettled bool
 	missing      []event.Envelope // the uploads of the files that are AttachmentMissing
 
-	// Both are nil except in a selection. Each run starts from a clone of shownAtStart.
-	shownAtStart, shown shownSessions
+	// shown has the sessions that the events of a selection have opened and not ended. They can differ from those in
+	// the state even in a selected room, because a wrong clock can date a join or a part outside the selected period.
+	// Each run starts from a clone of shownAtStart. Both are nil except in a selection.
+	shownAtStart, shown *logreplay.Sessions
+}
+
+// sessions returns the sessions that the reader of the output can know of.
+func (c *cursor) sessions() logreplay.SessionSet {
+	if c.shown != nil {
+		return c.shown
+	}
+	return c.state
 }
 
 // FileName returns the name of the cut's output: the feed and both offsets with 20 digits, so that names sort like the
@@ -296,7 +306,7 @@ func (c Cut) Present(room event.RoomID) iter.Seq[chat.Session] {
 	if c.filter.withholdsRoom(room) {
 		return func(func(chat.Session) bool) {}
 	}
-	return c.dir.sessionsIn(room)
+	return c.dir.sessions().SessionsIn(room)
 }
 
 // Source reads the committed log. *log.Log is one.
@@ -329,7 +339,7 @@ func (c Cut) run(
 		s := base.Clone()
 		*c.dir = cursor{state: s, log: c.dir.log, source: c.dir.source, shownAtStart: c.dir.shownAtStart}
 		if c.filter.alone() {
-			c.dir.shown = c.dir.shownAtStart.clone()
+			c.dir.shown = c.dir.shownAtStart.Clone()
 		}
 		var e event.Envelope // it escapes to the heap, so all events share it
 		var err error
@@ -343,7 +353,7 @@ func (c Cut) run(
 				return
 			}
 			if selected && c.dir.shown != nil {
-				c.dir.shown.follow(&e)
+				c.dir.shown.Follow(&e, nil)
 			}
 			c.dir.follow(&e)
 			if err := apply(s, &e); err != nil {

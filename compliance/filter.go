@@ -60,8 +60,9 @@ func (f *Filter) covers(s *chat.State, room event.RoomID) bool {
 
 // parts returns the implied parts in rooms that the filter covers, by room, user and endpoint.
 func (f *Filter) parts(before *cursor, e *event.Envelope) (parts []event.Envelope) {
+	ended := logreplay.EndedWithNode(before.sessions(), e)
 	// The order must not depend on how the sessions are stored.
-	for _, session := range slices.SortedFunc(before.endedWithNode(e), compareSessions) {
+	for _, session := range slices.SortedFunc(ended, logreplay.CompareSessions) {
 		part := logreplay.ImpliedPart(e, session)
 		if !f.withholdsRoom(part.Room) && f.covers(before.state, part.Room) && f.by(part) {
 			parts = append(parts, part)

@@ -44,32 +44,31 @@ func (c *Case) planReading(ctx context.Context, src Source, first, last, size ev
 func (c *Case) planSparse(ctx context.Context, src Source, first, last, size event.Offset) (*reading, error) {
 	index, alone := c.asked.Index, c.asked.SelectedOnly
 	rooms, people := set(c.Rooms), set(c.People)
-	r := &reading{src: src, unchained: alone, partial: &logreplay.Partial{
-		HasSessions: func(room event.RoomID, user event.Principal) bool {
-			return (len(rooms) == 0 || rooms[room]) && (!alone || len(people) == 0 || people[user])
-		},
-	}}
+	hasSessions := func(room event.RoomID, user event.Principal) bool {
+		return (len(rooms) == 0 || rooms[room]) && (!alone || len(people) == 0 || people[user])
+	}
 	writtenIn, err := c.roomsWrittenIn(ctx, src, first, last)
 	if err != nil {
 		return nil, err
 	}
+	var withRecipients []event.RoomID
 	if !c.NoRecipients {
-		r.partial.Audiences = set(c.notWithheld(writtenIn))
+		withRecipients = c.notWithheld(writtenIn)
 	}
-	if r.before, err = c.startOf(ctx, src, r.partial, first, last); err != nil {
+	r := &reading{src: src, unchained: alone, partial: logreplay.ForRooms(withRecipients, hasSessions)}
+	if r.before, err = c.beginReplay(ctx, src, r.partial, first, last); err != nil {
 		return nil, err
 	}
-	if r.events, err = r.partial.EventsOfOpenRooms(ctx, index, src, r.before, last); err != nil {
+	if r.events, err = r.partial.Events(ctx); err != nil {
 		return nil, err
 	}
 	next, selected := r.before.Offset()+1, c.selectable(src, first, last)
 	r.events.Add(selected)
-	r.events.Add(logreplay.Structural(index, next, last))
 	if !alone { // its files show who was present
 		r.events.Add(index.Find(next, last, auditindex.All{auditindex.Rooms(c.Rooms...)}))
 	}
 	err = r.events.Between(next, first-1).Skim(ctx, src, func(e *event.Envelope) error {
-		return r.partial.Apply(r.before, e)
+		return r.partial.Apply(ctx, r.before, e)
 	})
 	if err != nil {
 		return nil, err
@@ -82,21 +81,22 @@ func (c *Case) planSparse(ctx context.Context, src Source, first, last, size eve
 	return r, nil
 }
 
-// startOf returns the state from which a partial replay reaches the event first. That is a snapshot, unless the
+// beginReplay begins a replay before the event first, and returns its state. That is a snapshot, unless the
 // replay needs only a few events since the start of the log: a snapshot has the sessions and marks of the whole pool.
-func (c *Case) startOf(
+func (c *Case) beginReplay(
 	ctx context.Context, src Source, p *logreplay.Partial, first, last event.Offset,
 ) (*chat.State, error) {
 	index := c.asked.Index
-	if c.asked.SelectedOnly && index.Few(logreplay.Structural(index, 1, first-1)) {
+	if c.asked.SelectedOnly && index.Few(p.Structural(index, 1, first-1)) {
 		empty := chat.NewStateToRead()
-		if open, err := p.FindOpenRooms(ctx, index, src, empty, last); err != nil || !open {
+		p.Begin(index, src, empty, last)
+		if open, err := p.FindOpenRooms(ctx); err != nil || len(open) == 0 {
 			return empty, err
 		}
 	}
 	start, err := logreplay.Start(ctx, c.received.base, first)
 	if err == nil {
-		_, err = p.FindOpenRooms(ctx, index, src, start, last)
+		p.Begin(index, src, start, last)
 	}
 	return start, err
 }
@@ -193,5 +193,6 @@ func (r *reading) cut(
 	}
 	cut := Cut{Feed: CaseFeed, First: first, Last: last, filter: filter}
 	cut.dir = &cursor{state: base, log: log, source: log}
-	return cut, cut.run(base, events, r.partial.Apply), nil
+	apply := func(s *chat.State, e *event.Envelope) error { return r.partial.Apply(ctx, s, e) }
+	return cut, cut.run(base, events, apply), nil
 }

@@ -19,7 +19,6 @@ import (
 
 	"parley/compliance/proof"
 	"parley/internal/past/logreplay"
-	"parley/internal/past/wallpast"
 	"parley/internal/testutil/suite"
 	"parley/internal/views/auditindex"
 	"parley/internal/views/eventindex"
@@ -121,12 +120,12 @@ func (x *indexedPool) Read(from event.Offset, most int) ([]event.Envelope, error
 	return run, err
 }
 
-func (x *indexedPool) past(wall event.WallID, since event.Time) *wallpast.Past {
+func (x *indexedPool) past(wall event.WallID, since event.Time) *logreplay.WallPast {
 	corrections := x.corrections()
 	first := event.Offset(sort.Search(len(x.log), func(i int) bool {
 		return event.NotAfterCorrections(x.events[i].Offset, x.events[i].At, corrections) >= since
 	}))
-	return &wallpast.Past{Wall: wall, First: first, Log: x, Index: x.index, Snapshot: x.snapshot,
+	return &logreplay.WallPast{Wall: wall, First: first, Log: x, Index: x.index, Snapshot: x.snapshot,
 		Base: x.base, Commit: x.stored.Head().Offset}
 }
 
@@ -415,14 +414,14 @@ func TestShortProofMissesAnUnrecordedStayUnderAWrongClock(t *testing.T) {
 
 // lyingPast changes what an honest pool would say. The pool then writes and signs all files to fit.
 type lyingPast struct {
-	*wallpast.Past
+	*logreplay.WallPast
 	without event.Offset // an earlier event
 	pruned  bool         // the index shows only its bounds
 }
 
 func (p lyingPast) WriteIndex(ctx context.Context, w io.Writer) ([]event.Offset, error) {
 	if !p.pruned {
-		all, err := p.Past.WriteIndex(ctx, w)
+		all, err := p.WallPast.WriteIndex(ctx, w)
 		return slices.DeleteFunc(all, func(o event.Offset) bool { return o == p.without }), err
 	}
 	var all []event.Offset

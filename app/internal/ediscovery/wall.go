@@ -13,7 +13,7 @@ import (
 	"parley/compliance/proof"
 	"parley/internal/admin/adminapi"
 	"parley/internal/export/disclosure"
-	"parley/internal/past/wallpast"
+	"parley/internal/past/logreplay"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -72,7 +72,7 @@ func (p *Prover) past(ctx context.Context, id event.WallID, period event.Period)
 	if err != nil {
 		return nil, err
 	}
-	return &wallpast.Past{
+	return &logreplay.WallPast{
 		Wall: id, First: first, Log: p.Log, Index: p.Index, Base: p.Base, Snapshot: snapshot, Commit: commit,
 	}, nil
 }

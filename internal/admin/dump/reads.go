@@ -1,6 +1,7 @@
 package dump
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -14,11 +15,14 @@ import (
 type readers struct {
 	created  map[event.RoomID]bool
 	sessions logreplay.Sessions
-	feeds    map[string]event.Envelope // the last feed_set of each feed
+	joins    map[event.Offset]event.Envelope // of the open sessions
+	feeds    map[string]event.Envelope       // the last feed_set of each feed
 }
 
 func newReaders() *readers {
-	return &readers{created: map[event.RoomID]bool{}, feeds: map[string]event.Envelope{}}
+	return &readers{
+		created: map[event.RoomID]bool{}, joins: map[event.Offset]event.Envelope{}, feeds: map[string]event.Envelope{},
+	}
 }
 
 // readersNeed returns the events that learn needs for some people and rooms, and these with the ones that read can select.
@@ -41,14 +45,17 @@ func (r *readers) learn(e *event.Envelope) (parts []event.Envelope) {
 	switch v := e.Event.(type) {
 	case *event.RoomCreated:
 		r.created[e.Room] = true
+	case *event.Joined:
+		r.joins[e.Offset] = *e
 	case *event.FeedSet:
 		r.feeds[v.Feed] = *e
 	case *event.FeedRemoved:
 		delete(r.feeds, v.Feed)
 	}
-	r.sessions.Follow(e, func(joined *event.Envelope) {
-		if e.Kind() != event.KindParted {
-			parts = append(parts, logreplay.ImpliedPart(e, logreplay.SessionOf(joined)))
+	r.sessions.Follow(e, func(ended logreplay.Session) {
+		delete(r.joins, ended.Since)
+		if e.Kind() == event.KindNodeLost || e.Kind() == event.KindNodeStarted {
+			parts = append(parts, logreplay.ImpliedPart(e, ended.Session))
 		}
 	})
 	return parts
@@ -56,8 +63,8 @@ func (r *readers) learn(e *event.Envelope) (parts []event.Envelope) {
 
 // open returns the joined of each open session, and the last feed_set of each feed, in the order of the log.
 func (r *readers) open() []event.Envelope {
-	events := slices.AppendSeq(r.sessions.Open(), maps.Values(r.feeds))
-	slices.SortFunc(events, logreplay.ByOffset)
+	events := slices.AppendSeq(slices.Collect(maps.Values(r.joins)), maps.Values(r.feeds))
+	slices.SortFunc(events, func(a, b event.Envelope) int { return cmp.Compare(a.Offset, b.Offset) })
 	return events
 }
 

@@ -46,7 +46,7 @@ func TestReadersOfARoom(t *testing.T) {
 		{"sip:dave@d.test", room, "", &event.Posted{MessageID: 1}}, // 12
 		{"node:n2", "", "n1", &event.NodeLost{}},
 		{"sip:frank@d.test", room, "", &event.FileDownloaded{}},
-		{"node:n2", "", "n2", &event.NodeStarted{}},
+		{"node:n2", "", "n2", &event.NodeStarted{Incarnation: 1}},
 	} {
 		o := event.Offset(len(l) + 1)
 		l = append(l, event.Envelope{Offset: o, At: event.Time(o), Meta: event.Meta{By: e.by, Room: e.room, Node: e.node}, Event: e.Event})

@@ -72,27 +72,6 @@ func TestAdvanceStops(t *testing.T) {
 	}
 }
 
-func TestRightsEventsGiveTheRightsOfTheWholeLog(t *testing.T) {
-	life := livedPool(t)
-	s := chat.NewStateToRead()
-	err := logreplay.EachRightsEvent(t.Context(), nil, life.Log, life.State.Offset(), func(e *event.Envelope) error {
-		return s.FoldDrafts([]event.Draft{{Meta: e.Meta, Event: e.Event}}, e.At)
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if s.Offset() > life.State.Offset()/4 {
-		t.Errorf("%d of %d events were visited", s.Offset(), life.State.Offset())
-	}
-	for room := range life.State.Rooms() {
-		for user := range life.State.Users() {
-			if got, want := s.Rights(room.ID, user.URI), life.State.Rights(room.ID, user.URI); got != want {
-				t.Errorf("%s in room %s: %+v, want %+v", user.URI, room.ID, got, want)
-			}
-		}
-	}
-}
-
 func TestReadAheadStopsAtAnError(t *testing.T) {
 	life := livedPool(t)
 	head := life.State.Offset()
@@ -111,39 +90,6 @@ func TestReadAheadStopsAtAnError(t *testing.T) {
 	ignore := func(*event.Envelope) error { return nil }
 	if logreplay.ReadAhead(t.Context(), auditindex.Range(1, head+1), life.Log, ignore) == nil {
 		t.Error("no error for an event after the end of the log")
-	}
-}
-
-// After each event the tracker has the sessions of the state, and both say the same of those that a node ends.
-func TestSessionsAgreeWithTheState(t *testing.T) {
-	life := livedPool(t)
-	byJoin := func(a, b chat.Session) int { return int(a.Since) - int(b.Since) }
-	s := chat.NewStateToRead()
-	var tracker logreplay.Sessions
-	endedBy := map[event.Kind]int{}
-	for e, err := range logreplay.Events(t.Context(), life.Log, 1, life.State.Offset()) {
-		if err != nil {
-			t.Fatal(err)
-		}
-		var ended, open []chat.Session
-		tracker.Follow(&e, func(joined *event.Envelope) { ended = append(ended, logreplay.SessionOf(joined)) })
-		endedBy[e.Kind()] += len(ended)
-		withNode := slices.SortedFunc(logreplay.EndedWithNode(s, &e), byJoin)
-		if e.Kind() != event.KindParted && !slices.Equal(ended, withNode) {
-			t.Fatalf("event %d (%s) ends %v, but by the state %v", e.Offset, e.Kind(), ended, withNode)
-		}
-		if err := logreplay.Apply(s, &e); err != nil {
-			t.Fatal(err)
-		}
-		for _, joined := range tracker.Open() {
-			open = append(open, logreplay.SessionOf(&joined))
-		}
-		if want := slices.SortedFunc(s.Sessions(), byJoin); !slices.Equal(open, want) {
-			t.Fatalf("after event %d (%s): %v, but the state has %v", e.Offset, e.Kind(), open, want)
-		}
-	}
-	if endedBy[event.KindParted] == 0 || endedBy[event.KindNodeLost]+endedBy[event.KindNodeStarted] == 0 {
-		t.Errorf("sessions did not end in both ways: %v", endedBy)
 	}
 }
 

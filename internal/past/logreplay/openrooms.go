@@ -2,87 +2,103 @@ package logreplay
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
+	"parley/internal/text/roomxml"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
-	"parley/projections/chat"
 )
 
 // Rights alone decide the audience of most rooms. That of an open room also depends on its sessions and marks.
 
-// FindOpenRooms finds those of the Audiences that are open in a state or become so up to the event last, and reports
-// whether there are any.
-func (p *Partial) FindOpenRooms(
-	ctx context.Context, index *auditindex.Index, log auditindex.Source, start *chat.State, last event.Offset,
-) (bool, error) {
-	p.open = map[event.RoomID]bool{}
-	if len(p.Audiences) == 0 {
-		return false, nil
-	}
-	note := func(id event.RoomID, info *event.RoomInfo) {
-		if p.Audiences[id] && info.Privacy == event.PrivacyOpen {
-			p.open[id] = true
+func (p *Partial) beginOpenRooms() {
+	p.open, p.roomEvents = map[event.RoomID]bool{}, auditindex.Of()
+	if p.rooms == nil {
+		for room := range p.state.Rooms() {
+			p.notePrivacy(room.ID, &room.Info)
 		}
 	}
-	rooms := slices.Collect(maps.Keys(p.Audiences))
-	for _, id := range rooms {
-		room, _ := start.Room(id)
-		note(id, &room.Info)
+	for id := range p.rooms {
+		room, _ := p.state.Room(id)
+		p.notePrivacy(id, &room.Info)
 	}
-	changes := index.Find(start.Offset()+1, last,
-		auditindex.All{auditindex.Kinds(event.KindRoomCreated, event.KindRoomChanged), auditindex.Rooms(rooms...)})
-	err := changes.Skim(ctx, log, func(e *event.Envelope) error {
-		switch v := e.Event.(type) {
-		case *event.RoomCreated:
-			note(e.Room, &v.Info)
-		case *event.RoomChanged:
-			note(e.Room, &v.Info)
-		}
+	if p.rooms == nil || len(p.rooms) > 0 {
+		changes := auditindex.Kinds(event.KindRoomCreated, event.KindRoomChanged)
+		p.roomEvents = p.find(auditindex.All{changes, p.inRooms()})
+	}
+}
+
+func (p *Partial) inRooms() auditindex.Any {
+	return auditindex.Rooms(slices.Sorted(maps.Keys(p.rooms))...)
+}
+
+func (p *Partial) notePrivacy(room event.RoomID, info *event.RoomInfo) {
+	if info.Privacy == event.PrivacyOpen && p.wants(room) {
+		p.open[room] = true
+	}
+}
+
+func (p *Partial) followPrivacy(e *event.Envelope) {
+	switch v := e.Event.(type) {
+	case *event.RoomCreated:
+		p.notePrivacy(e.Room, &v.Info)
+	case *event.RoomChanged:
+		p.notePrivacy(e.Room, &v.Info)
+	}
+}
+
+// FindOpenRooms returns the rooms of the replay that are open at its start or become so, ascending. A room that opens
+// later counts from the start, because sessions and marks outlast that change.
+func (p *Partial) FindOpenRooms(ctx context.Context) ([]event.RoomID, error) {
+	err := p.roomEvents.Skim(ctx, p.log, func(e *event.Envelope) error {
+		p.followPrivacy(e)
 		return nil
 	})
-	return len(p.open) > 0, err
+	if err != nil {
+		return nil, err
+	}
+	p.roomEvents = auditindex.Of()
+	return slices.Sorted(maps.Keys(p.open)), nil
 }
 
-// EventsOfOpenRooms returns the candidates for what the rooms of FindOpenRooms need after a state, up to the event
-// last. It prepares Apply for them.
-func (p *Partial) EventsOfOpenRooms(
-	ctx context.Context, index *auditindex.Index, log auditindex.Source, start *chat.State, last event.Offset,
-) (auditindex.Candidates, error) {
-	if len(p.open) == 0 {
-		return auditindex.Of(), nil
-	}
-	if err := p.findMarkers(ctx, index, log, start, last); err != nil {
+// OpenRooms is FindOpenRooms after the last event was applied. It reads nothing. The caller must not change the result.
+func (p *Partial) OpenRooms() map[event.RoomID]bool { return p.open }
+
+// eventsOfOpenRooms returns the candidates for the sessions, messages and marks that ForRooms needs.
+func (p *Partial) eventsOfOpenRooms(ctx context.Context) (auditindex.Candidates, error) {
+	open, err := p.FindOpenRooms(ctx)
+	if err != nil || len(open) == 0 {
 		return auditindex.Of(), err
 	}
-	questions := []auditindex.All{{auditindex.Rooms(slices.Collect(maps.Keys(p.open))...)}}
+	if err := p.findMarkers(ctx, open); err != nil {
+		return auditindex.Of(), err
+	}
+	questions := []auditindex.All{{auditindex.Rooms(open...)}}
 	if len(p.markers) > 0 { // their other marks too, because one setting or mark can displace another
 		people := auditindex.People(slices.Collect(maps.Keys(p.markers))...)
-		questions = append(questions, auditindex.All{people, auditindex.Kinds(MarkKinds...)})
+		questions = append(questions, auditindex.All{people, auditindex.Kinds(markKinds...)})
 	}
-	return index.Find(start.Offset()+1, last, questions...), nil
+	return p.find(questions...), nil
 }
 
-func (p *Partial) findMarkers(
-	ctx context.Context, index *auditindex.Index, log auditindex.Source, start *chat.State, last event.Offset,
-) error {
+// findMarkers notes the addresses of all who can have a mark in the open rooms.
+func (p *Partial) findMarkers(ctx context.Context, rooms []event.RoomID) error {
 	p.markers = map[event.Principal]bool{}
-	rooms := slices.Collect(maps.Keys(p.open))
 	for _, room := range rooms {
-		for user := range start.Markers(room) {
+		for user := range p.state.Markers(room) {
 			p.markers[user] = true
 		}
 	}
-	for setting := range start.Unreadable() { // a later setting can make it count
+	for setting := range p.state.Unreadable() { // a later setting can make it count
 		if p.open[auditindex.MarkedRoom(&event.SettingPublished{Setting: setting.Setting})] {
 			p.markers[setting.User] = true
 		}
 	}
 	var renames []*event.UserRenamed
-	events := index.Find(start.Offset()+1, last,
-		auditindex.All{auditindex.Marks(rooms...)}, auditindex.All{auditindex.Kinds(event.KindUserRenamed)})
-	err := events.Skim(ctx, log, func(e *event.Envelope) error {
+	events := p.find(auditindex.All{auditindex.Marks(rooms...)}, auditindex.All{auditindex.Kinds(event.KindUserRenamed)})
+	err := events.Skim(ctx, p.log, func(e *event.Envelope) error {
 		if renamed, ok := e.Event.(*event.UserRenamed); ok {
 			renames = append(renames, renamed)
 		} else if p.open[auditindex.MarkedRoom(e.Event)] {
@@ -99,4 +115,66 @@ func (p *Partial) findMarkers(
 		}
 	}
 	return err
+}
+
+// eventsOfPeople returns the candidates for the sessions, marks and settings that ForPeople needs.
+//
+// Joins, parts and read markers are most of what people do, but they change an audience only in an open room.
+// One exception is accepted: of more than 50,000 marks, the pool forgets the oldest in rooms that are not followed. A
+// replay that skips marks does not forget them, and can find messages that such a person did not receive.
+func (p *Partial) eventsOfPeople(ctx context.Context) (auditindex.Candidates, error) {
+	people := auditindex.People(slices.Sorted(maps.Keys(p.people))...)
+	events, err := p.sessionsAndMarks(ctx, people)
+	events.Add(p.find(auditindex.All{people, auditindex.Kinds(event.KindSettingPublished, event.KindSettingRemoved)}))
+	return events, err
+}
+
+func (p *Partial) sessionsAndMarks(ctx context.Context, people auditindex.Any) (auditindex.Candidates, error) {
+	sessions, marks := auditindex.Kinds(event.KindJoined, event.KindParted), auditindex.Kinds(event.KindMarked)
+	allMarks := auditindex.All{people, marks}
+
+	// Finding the open rooms pays only if it reads fewer events than it can save. Counting without a filter by kind
+	// is cheap, so do that first. If the people have clearly more events, it pays nearly always.
+	const clearlyMore = 10
+	if p.find(auditindex.All{people}).Len() <= clearlyMore*p.roomEvents.Len() {
+		all := p.find(auditindex.All{people, p.inRooms(), sessions}, allMarks)
+		if all.Len() <= p.roomEvents.Len() {
+			return all, nil
+		}
+	}
+	open, err := p.FindOpenRooms(ctx)
+	if err != nil || len(open) == 0 {
+		return auditindex.Of(), err
+	}
+	neededMarks := auditindex.All{people, auditindex.Marks(open...), marks}
+	usesSettings, err := p.hasRoomSettings(ctx, people)
+	if usesSettings { // the mark of a closed room can remove a setting whose number an open room uses too
+		neededMarks = allMarks
+	}
+	return p.find(auditindex.All{people, auditindex.Rooms(open...), sessions}, neededMarks), err
+}
+
+// hasRoomSettings reports whether the people of a replay have a setting by which SIP clients follow or read a room: at
+// its start, or later.
+func (p *Partial) hasRoomSettings(ctx context.Context, people auditindex.Any) (bool, error) {
+	isOfRoom := func(s event.Setting) bool { return s.Category == roomxml.Follow || s.Category == roomxml.Read }
+	for address := range p.people {
+		for stored := range p.state.Settings(address) {
+			if isOfRoom(stored.Setting) {
+				return true, nil
+			}
+		}
+	}
+	published := p.find(auditindex.All{people, auditindex.Kinds(event.KindSettingPublished)})
+	errFound := errors.New("found")
+	err := published.Skim(ctx, p.log, func(e *event.Envelope) error {
+		if v, ok := e.Event.(*event.SettingPublished); ok && p.people[e.By] && isOfRoom(v.Setting) {
+			return errFound
+		}
+		return nil
+	})
+	if errors.Is(err, errFound) {
+		return true, nil
+	}
+	return false, err
 }

@@ -8,27 +8,11 @@ import (
 	"parley/log/event"
 )
 
-// RightsKinds are the kinds of events from which the rights in rooms follow. A state can fold them without the others,
-// under offsets of its own (chat.State.FoldDrafts).
+// RightsKinds are the kinds of events from which the rights in rooms follow. A state can fold them without the others.
 var RightsKinds = event.KindsWith(func(t event.KindTraits) bool { return t.ChangesAccess == event.Yes })
 
 // ChangesRights reports whether an event is of one of RightsKinds.
 func ChangesRights(e *event.Envelope) bool { return e.Kind().Traits().ChangesAccess == event.Yes }
-
-// EachRightsEvent visits the events of RightsKinds up to last, in order, until visit returns an error. index may be
-// nil; the visits do not depend on it.
-func EachRightsEvent(
-	ctx context.Context, index *auditindex.Index, log auditindex.Source, last event.Offset,
-	visit func(*event.Envelope) error,
-) error {
-	candidates := index.Find(1, last, auditindex.All{auditindex.Kinds(RightsKinds...)})
-	return ReadAhead(ctx, candidates, log, func(e *event.Envelope) error {
-		if !ChangesRights(e) {
-			return nil
-		}
-		return visit(e)
-	})
-}
 
 // SameCommand reports whether two events come from one command. Nobody has seen the state between such events.
 func SameCommand(a, b *event.Envelope) bool { return a.Command == b.Command && a.Index == b.Index }

@@ -2,10 +2,11 @@
 // officers. A caller takes the cheapest form that answers its question:
 //
 //   - Advance folds all events, and gives the whole state at an offset.
-//   - Partial folds only what names, and the sessions and audiences of some rooms, follow from.
-//   - EachRightsEvent reads only the events from which the rights in rooms follow.
+//   - Partial folds only what rights, or the audiences of some people or rooms, follow from.
+//   - AccessChange and AudienceChange tell whom a replay must check again after an event.
 //   - Sessions tracks who is in which room, without a state.
 //   - Addresses tells whom an address in an old event means.
+//   - WallPast finds the sessions and the uses of rooms before the short proof of an information barrier.
 //
 // The verifier (compliance/proof) does not use this package: it must be able to disagree with the server.
 package logreplay

@@ -3,6 +3,7 @@ package recipients
 import (
 	"slices"
 
+	"parley/internal/past/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -35,19 +36,19 @@ func (a *Audiences) Follow(before *chat.State, e *event.Envelope) {
 	if len(a.rooms) == 0 {
 		return
 	}
-	c := changeBy(before, e)
-	room := a.rooms[c.room]
+	c := logreplay.AudienceChange(before, e)
+	room := a.rooms[c.Room]
 	switch {
-	case c.room == "" && c.everyone:
+	case c.Room == "" && c.Everyone:
 		*a = Audiences{}
-	case c.room == "":
-		a.anywhere = append(a.anywhere, c.people...)
+	case c.Room == "":
+		a.anywhere = append(a.anywhere, c.People...)
 	case room == nil:
-	case c.everyone:
-		delete(a.rooms, c.room)
+	case c.Everyone:
+		delete(a.rooms, c.Room)
 	default:
-		room.live.note(c.people)
-		room.imported.note(c.people)
+		room.live.note(c.People)
+		room.imported.note(c.People)
 	}
 }
 

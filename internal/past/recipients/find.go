@@ -1,3 +1,8 @@
+// Package recipients follows the recipients of messages through the audit log. Package chat defines who they are for
+// one message (chat.State.Recipients). This package answers the two questions that concern many messages:
+//
+//   - Audiences gives the recipients of each message of a run of events, for archives.
+//   - Find gives the messages that some people received or read, for legal holds, searches and exports.
 package recipients
 
 import (
@@ -70,7 +75,7 @@ func (f Finder) FindAll(ctx context.Context, queries []Query) ([]Received, error
 		if all[i], err = f.addReads(ctx, t); err != nil {
 			return nil, fmt.Errorf("cannot find what the people read: %w", err)
 		}
-		if err := f.addReplies(ctx, t, run.open, all[i]); err != nil {
+		if err := f.addReplies(ctx, t, run.partial.OpenRooms(), all[i]); err != nil {
 			return nil, fmt.Errorf("cannot find the replies to the people: %w", err)
 		}
 	}

@@ -98,10 +98,10 @@ func (t *tracker) begin(state *chat.State, owners *logreplay.Addresses) {
 }
 
 // follow takes an event before it is folded. Events that change no audience and mention nobody may be skipped.
-func (t *tracker) follow(e *event.Envelope, c change, mentioned []event.Principal) {
+func (t *tracker) follow(e *event.Envelope, c logreplay.Change, mentioned []event.Principal) {
 	// An address means its new owner from one nanosecond after the change. A later event shows that this time has come.
 	if e.At > t.lastAt {
-		t.noteChange(change{people: t.handovers[t.lastAt]})
+		t.noteChange(logreplay.Change{People: t.handovers[t.lastAt]})
 		t.lastAt++
 	}
 	somethingWritten := e.Offset > t.last+1 || e.Kind().Traits().Writes == event.Yes
@@ -114,7 +114,7 @@ func (t *tracker) follow(e *event.Envelope, c change, mentioned []event.Principa
 			live.ranges = append(live.ranges, event.OffsetRange{First: e.Offset, Last: e.Offset})
 		}
 	}
-	if c.room == "" || t.wants(c.room) {
+	if c.Room == "" || t.wants(c.Room) {
 		t.noteChange(c)
 	}
 	if e.Kind() == event.KindClockCorrected { // tracks goes by time, and may have answered for another owner
@@ -123,13 +123,13 @@ func (t *tracker) follow(e *event.Envelope, c change, mentioned []event.Principa
 	t.last, t.lastAt = e.Offset, e.At
 }
 
-func (t *tracker) noteChange(c change) {
-	if c.everyone {
-		t.unchecked[place{room: c.room}] = true
+func (t *tracker) noteChange(c logreplay.Change) {
+	if c.Everyone {
+		t.unchecked[place{room: c.Room}] = true
 	}
-	for _, user := range c.people {
+	for _, user := range c.People {
 		if t.tenures[user] != nil {
-			t.unchecked[place{user, c.room}] = true
+			t.unchecked[place{user, c.Room}] = true
 		}
 	}
 }

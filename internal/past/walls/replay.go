@@ -60,6 +60,7 @@ type replay struct {
 	most    int
 	careers careers
 
+	rights  *logreplay.Partial // only picks the events: the invented ones between them need offsets of their own
 	then    *chat.State
 	pending []event.Draft  // the changes of the directory by one command, which are not folded yet
 	last    event.Envelope // the last event that was read
@@ -108,9 +109,10 @@ func (p Pool) Replay(ctx context.Context, info *event.WallInfo, since event.Time
 	if r.careers, err = p.careers(ctx, [2]event.Principal{info.A, info.B}); err != nil {
 		return nil, err
 	}
+	r.rights = logreplay.ForRights(nil)
 	people := r.cast()
 	visit := func(e *event.Envelope) error { return r.visit(e, people) }
-	if err := logreplay.EachRightsEvent(ctx, p.Index, p.Log, start, visit); err != nil {
+	if err := r.rights.EachStructural(ctx, p.Index, p.Log, start, visit); err != nil {
 		return nil, err
 	}
 	if err := r.begin(ctx, start); err != nil {
@@ -191,7 +193,7 @@ func (r *replay) visit(e *event.Envelope, people map[event.Principal]*member) er
 	case *event.RoomChanged:
 		r.names[e.Room] = v.Info.Name
 	}
-	if !logreplay.ChangesRights(e) {
+	if !r.rights.IsStructural(e) {
 		return nil
 	}
 	if r.pending, r.last = append(r.pending, event.Draft{Meta: e.Meta, Event: e.Event}), *e; ofDirectory {

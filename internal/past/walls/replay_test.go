@@ -1,6 +1,8 @@
 package walls
 
 import (
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -83,4 +85,37 @@ func TestNewOwnerOfAnAddressAfterAClockCorrection(t *testing.T) {
 	if err != nil || len(got) != 1 || got[bob] == nil {
 		t.Errorf("the people on the sides are %v, want only %s: %v", got, bob, err)
 	}
+}
+
+// An event of an unknown kind could change rights, whether it comes before the barrier or after it.
+func TestReplayStopsAtAnUnknownKind(t *testing.T) {
+	log := projectionstest.NewLog(t)
+	log.Add(event.Draft{Event: &event.PoolFormed{Domain: "a.test"}})
+	before := log.Now()
+	head := log.Add(event.Draft{Event: &event.AdminRead{}})
+	pool := Pool{State: chat.NewStateToRead(), Log: laterLog{log}}
+	if err := logreplay.Advance(t.Context(), log, pool.State, head, nil); err != nil {
+		t.Fatal(err)
+	}
+	wall := &event.WallInfo{A: event.DomainPrincipal("a.test"), B: event.DomainPrincipal("b.test")}
+	for _, since := range []event.Time{before, log.Now()} {
+		_, err := pool.Replay(t.Context(), wall, since, All)
+		if err == nil || !strings.Contains(err.Error(), "does not know this kind") {
+			t.Errorf("since %s: the error is %v", since, err)
+		}
+	}
+}
+
+// laterLog is the log of a later version: its second event is of a kind that this version does not know.
+type laterLog struct{ *projectionstest.Log }
+
+func (l laterLog) Read(from event.Offset, most int) ([]event.Envelope, error) {
+	run, err := l.Log.Read(from, most)
+	run = slices.Clone(run)
+	for i := range run {
+		if run[i].Offset == 2 {
+			run[i].Event = &event.Unknown{Type: 999}
+		}
+	}
+	return run, err
 }

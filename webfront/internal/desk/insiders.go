@@ -112,21 +112,15 @@ type ground struct {
 func (d *Desk) admitted(ctx context.Context, room event.RoomID, during event.Period) ([]Insider, error) {
 	a := &admission{Desk: d, room: room, during: during, then: chat.NewStateToRead(), rows: []Insider{}, in: map[event.Principal]*access{}, changed: map[event.Principal]bool{}}
 	var last event.Envelope
-	err := logreplay.EachRightsEvent(ctx, d.Index, d.Log, d.State.Offset(), func(e *event.Envelope) error {
+	replay := logreplay.ForRights(map[event.RoomID]bool{room: true})
+	err := replay.EachStructural(ctx, d.Index, d.Log, d.State.Offset(), func(e *event.Envelope) error {
 		if !logreplay.SameCommand(e, &last) {
 			a.look(&last)
 		}
 		a.addresses.Follow(e)
 		a.note(e)
 		last = *e
-		draft := event.Draft{Meta: e.Meta, Event: e.Event}
-		if e.Room != room {
-			draft.Event = withoutRoles(e.Event)
-		}
-		if err := a.then.FoldDrafts([]event.Draft{draft}, e.At); err != nil {
-			return fmt.Errorf("replay event %d: %w", e.Offset, err)
-		}
-		return nil
+		return replay.Apply(ctx, a.then, e)
 	})
 	a.look(&last)
 	for p := range a.in {
@@ -136,73 +130,24 @@ func (d *Desk) admitted(ctx context.Context, room event.RoomID, during event.Per
 	return a.rows, err
 }
 
-// withoutRoles returns an event of another room without its lists, which would be a third of the work.
-func withoutRoles(e event.Event) event.Event {
-	switch v := e.(type) {
-	case *event.RoomCreated:
-		return &event.RoomCreated{Info: v.Info}
-	case *event.RoomChanged:
-		return &event.RoomChanged{Info: v.Info}
-	}
-	return e
-}
-
 // note says whom an event can concern, before it is folded.
 func (a *admission) note(e *event.Envelope) {
 	if a.gate.Category == "" && e.Room != a.room { // the room does not exist
 		return
 	}
-	people := func(list ...event.Principal) {
-		for _, p := range list {
-			a.changed[p] = true
-		}
+	change := logreplay.AccessChange(a.then, e, a.room)
+	a.everyone = a.everyone || change.Everyone
+	for _, p := range change.People {
+		a.changed[p] = true
 	}
 	switch v := e.Event.(type) {
-	case *event.UserCreated:
-		people(v.User)
-	case *event.UserChanged:
-		people(v.User)
 	case *event.UserRemoved:
 		a.end(v.User, e.At)
 	case *event.UserRenamed:
-		if people(v.To); a.in[v.User] != nil {
+		if a.in[v.User] != nil {
 			a.in[v.To] = a.in[v.User]
 			delete(a.in, v.User)
 		}
-	case *event.GroupCreated:
-		people(v.Members...)
-	case *event.GroupChanged:
-		people(v.Added...)
-		people(v.Removed...)
-	case *event.GroupRemoved:
-		people(slices.Collect(a.then.Directory().Members(event.GroupPrincipal(v.Group)))...)
-	case *event.UnitChanged:
-		people(event.UnitPrincipal(v.Unit))
-	case *event.PolicyGranted:
-		people(v.Users...)
-	case *event.CategoryChanged:
-		a.everyone = a.everyone || v.Category == a.gate.Category
-	case *event.RoomsSided:
-		a.everyone = a.everyone || slices.ContainsFunc(v.Claims, func(c event.Claim) bool { return slices.Contains(c.Rooms, a.room) })
-	case *event.PolicySet, *event.PolicyRemoved, *event.PoolPlaced, *event.WallSet, *event.WallRemoved:
-		a.everyone = true
-	case *event.RoomChanged:
-		if e.Room == a.room {
-			a.everyone = a.everyone || v.Info.Category != a.gate.Category || v.Info.Privacy != a.gate.Privacy || v.Info.Disabled != a.gate.Disabled
-			for _, x := range v.Access {
-				people(x.Principal)
-			}
-		}
-	case *event.CrossingApproved:
-		people(v.User)
-	case *event.CrossingEnded:
-		people(v.User)
-	case *event.RoomCreated, *event.RoomRemoved:
-		a.everyone = a.everyone || e.Room == a.room
-	case *event.PoolFormed, *event.FormatRaised, *event.UnitCreated, *event.UnitRemoved, *event.CategoryCreated,
-		*event.CategoryRemoved, *event.CrossingAsked: // by themselves they let nobody in or out
-	default:
-		a.everyone = true
 	}
 }
 

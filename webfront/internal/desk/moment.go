@@ -84,7 +84,7 @@ func (d *Desk) Moment(ctx context.Context, id event.RoomID, at event.Time) (Room
 		auditindex.All{auditindex.Kinds(event.KindCategoryCreated, event.KindCategoryChanged, event.KindGroupRemoved)})
 	if err == nil {
 		err = d.Index.Visits(ctx, d.Log, id, last, func(e *event.Envelope) error {
-			in.Follow(e, func(*event.Envelope) {})
+			in.Follow(e, nil)
 			return nil
 		})
 	}
@@ -103,8 +103,8 @@ func (d *Desk) Moment(ctx context.Context, id event.RoomID, at event.Time) (Room
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Principal, b.Principal))
 	})
 	present := map[Actor]bool{}
-	for _, joined := range in.Open() {
-		present[d.actor(joined.By, joined.At)] = true
+	for _, session := range in.Open() {
+		present[d.actor(session.User, session.At)] = true
 	}
 	out.Present = append(out.Present, slices.SortedFunc(maps.Keys(present), byName)...)
 	return out, nil

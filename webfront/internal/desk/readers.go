@@ -207,13 +207,13 @@ func (t *tally) addMany(by event.Principal, first, last event.Time, times int, h
 const unnoticed = event.Time(time.Minute)
 
 // ofBot reports whether a session is that of a bot's token, which also has one when it only posts.
-func ofBot(j *event.Joined) bool {
-	return strings.HasPrefix(string(j.Endpoint), string(chat.EndpointOf(event.DoorBot, "")))
+func ofBot(endpoint event.Endpoint) bool {
+	return strings.HasPrefix(string(endpoint), string(chat.EndpointOf(event.DoorBot, "")))
 }
 
 // listened returns up to when the device of a session was surely sent what was posted. end is nil if the session is open.
-func listened(joined, end *event.Envelope) event.Time {
-	if j, ok := joined.Event.(*event.Joined); !ok || ofBot(j) {
+func listened(session logreplay.Session, end *event.Envelope) event.Time {
+	if ofBot(session.Endpoint) {
 		return 0
 	}
 	if end == nil {
@@ -249,28 +249,29 @@ func (t *tally) visits(ctx context.Context) error {
 			t.addMany(by, timeOf(got[0]), timeOf(got[n-1]), n, how{way: Live, perhaps: perhaps})
 		}
 	}
-	during := func(joined, ended *event.Envelope) {
-		end, sure := event.Offset(math.MaxUint64), listened(joined, ended)
+	during := func(session logreplay.Session, ended *event.Envelope) {
+		end, sure := event.Offset(math.MaxUint64), listened(session, ended)
 		if ended != nil {
 			end = ended.Offset
 		}
 		if t.joins {
-			t.add(joined.By, joined.At, how{way: Entered})
+			t.add(session.User, session.At, how{way: Entered})
 		}
 		if t.wholeRoom() {
-			i, _ := slices.BinarySearch(t.posted, max(joined.Offset, from))
+			i, _ := slices.BinarySearch(t.posted, max(session.Since, from))
 			j, _ := slices.BinarySearch(t.posted, min(end, to+1))
 			got := t.posted[i:max(i, j)]
 			n := len(got) // those that the device was surely sent
 			if n > 0 && timeOf(got[n-1]) > sure {
-				n = sort.Search(n, func(k int) bool { return sure < joined.At || timeOf(got[k]) > sure })
+				n = sort.Search(n, func(k int) bool { return sure < session.At || timeOf(got[k]) > sure })
 			}
-			live(joined.By, got[:n], false)
-			live(joined.By, got[n:], true)
+			live(session.User, got[:n], false)
+			live(session.User, got[n:], true)
 		}
 		for i, v := range t.versions {
-			if joined.Offset < v.Offset && v.Offset < end && v.Importer == "" && !v.Replaces.Withdrawn && joined.By != v.By {
-				t.add(joined.By, v.At, how{way: Live, perhaps: v.At > sure}, i)
+			present := session.Since < v.Offset && v.Offset < end
+			if present && v.Importer == "" && !v.Replaces.Withdrawn && session.User != v.By {
+				t.add(session.User, v.At, how{way: Live, perhaps: v.At > sure}, i)
 			}
 		}
 	}
@@ -278,11 +279,11 @@ func (t *tally) visits(ctx context.Context) error {
 		if v, ok := e.Event.(*event.HistoryRead); ok {
 			t.got(e, how{way: History}, v.Last != 0, func(m *version) bool { return v.First <= m.ID && m.ID <= v.Last })
 		}
-		t.in.Follow(e, func(joined *event.Envelope) { during(joined, e) })
+		t.in.Follow(e, func(session logreplay.Session) { during(session, e) })
 		return nil
 	})
-	for _, joined := range t.in.Open() {
-		during(&joined, nil)
+	for _, session := range t.in.Open() {
+		during(session, nil)
 	}
 	return cmp.Or(err, failed)
 }

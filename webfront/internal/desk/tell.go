@@ -140,7 +140,10 @@ func (t *teller) composed(e *event.Envelope) (what, why string) {
 	name := func(p ...event.Principal) string { return t.names(p, e.At) }
 	switch v := e.Event.(type) {
 	case *event.Joined:
-		return "Came into the room" + map[bool]string{true: " with the token of a bot, to post or to listen"}[ofBot(v)], ""
+		if ofBot(v.Endpoint) {
+			return "Came into the room with the token of a bot, to post or to listen", ""
+		}
+		return "Came into the room", ""
 	case *event.HistoryRead:
 		if v.Last == 0 {
 			return "Opened the history, and got no message", ""

@@ -1,4 +1,4 @@
-package recipients
+package logreplay
 
 import (
 	"context"
@@ -13,11 +13,9 @@ import (
 // markerFolder applies events to a state that gets no messages. The read marker of a SIP client counts only if its room
 // has the message that it names, so the folder looks that up in the log.
 type markerFolder struct {
-	Finder
-	state       *chat.State
-	first, last event.Offset // the events of the replay
-	rooms       map[event.RoomID]*newestMessage
-	removed     map[event.RoomID]event.Offset // an import can create such a room again, and its ids begin anew
+	span
+	rooms   map[event.RoomID]*newestMessage
+	removed map[event.RoomID]event.Offset // an import can create such a room again, and its ids begin anew
 }
 
 // newestMessage is what a markerFolder knows of the messages of a room.
@@ -98,7 +96,7 @@ func (m *markerFolder) hasMessage(ctx context.Context, id event.RoomID, number u
 	if newest == nil {
 		messages := auditindex.All{auditindex.Rooms(id), auditindex.Kinds(event.KindPosted, event.KindMessageImported)}
 		first := max(m.first, m.removed[id])
-		newest = &newestMessage{before: first, candidates: m.Index.Find(first, m.last, messages)}
+		newest = &newestMessage{before: first, candidates: m.index.Find(first, m.last, messages)}
 		m.rooms[id] = newest
 	}
 	if number <= newest.id {
@@ -106,7 +104,7 @@ func (m *markerFolder) hasMessage(ctx context.Context, id event.RoomID, number u
 	}
 	unread, known := newest.candidates.Between(newest.before, before-1), newest.id
 	for step := uint64(1); newest.id == known && unread.Len() > 0; step *= 2 {
-		err := unread.Pop(step).Skim(ctx, m.Log, func(e *event.Envelope) error {
+		err := unread.Pop(step).Skim(ctx, m.log, func(e *event.Envelope) error {
 			if message, ok := event.MessageOf(e); ok && e.Room == id {
 				newest.id = message.ID
 			}
