@@ -21,6 +21,7 @@ import (
 
 // Damage in raft.db is an error that names the file, and never ends the process.
 func TestDamagedStable(t *testing.T) {
+	t.Parallel() // it mostly waits for the disk
 	up := t.TempDir()
 	path := filepath.Join(up, "raft.db")
 	fill := func() error {

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"parley/internal/testutil/suite"
 )
 
 // settledLeader returns the leader of a pool in which every node may be elected.
@@ -29,7 +31,7 @@ func TestLeaderIsReplaced(t *testing.T) {
 		"silent": {func(p *bubblePort) { p.freeze(true) }, 1800 * time.Millisecond, 3500 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
-			for round := range 10 {
+			for round := range suite.Size(3, 10) {
 				inBubble(t, names(3+round%3), func(t *testing.T, b *bubble) {
 					old := b.settledLeader()
 					began, term := time.Now(), old.Term()
@@ -72,7 +74,7 @@ func TestLeaderStays(t *testing.T) {
 			inBubble(t, names(3), func(t *testing.T, b *bubble) {
 				leader := b.settledLeader()
 				term := leader.Term()
-				for range 5 {
+				for range suite.Size(2, 5) {
 					fault(leader.port, b.others(leader)[0].port)
 					time.Sleep(5 * time.Second)
 					must(t, b.post(leader, "after"))

@@ -99,11 +99,15 @@ func TestRecoveredAlthoughAMajorityComesBack(t *testing.T) {
 // Two sites are lost, and the operator has recovered the pool on each of the nodes that are left. One of them leads, whatever the order.
 func TestOneOfTwoRecoveredNodesLeads(t *testing.T) {
 	suite.SlowWithRace(t)
-	for _, late := range []struct {
+	delays := []struct {
 		id event.NodeID
 		by time.Duration
-	}{{"n1", 0}, {"n1", time.Second}, {"n1", 3990 * time.Millisecond}, {"n1", 4 * time.Second}, {"n1", 4500 * time.Millisecond}, {"n1", 20 * time.Second},
-		{"n2", time.Second}, {"n2", 4 * time.Second}, {"n2", 5 * time.Second}, {"n2", 20 * time.Second}} {
+	}{
+		{"n1", 0}, {"n1", 20 * time.Second}, {"n2", 4 * time.Second},
+		{"n1", time.Second}, {"n1", 3990 * time.Millisecond}, {"n1", 4 * time.Second}, {"n1", 4500 * time.Millisecond},
+		{"n2", time.Second}, {"n2", 5 * time.Second}, {"n2", 20 * time.Second},
+	}
+	for _, late := range delays[:suite.Size(3, len(delays))] {
 		inBubble(t, names(5), func(t *testing.T, b *bubble) {
 			must(t, b.post(b.leader(), "one"))
 			b.same(b.leader())

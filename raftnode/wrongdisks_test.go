@@ -56,7 +56,7 @@ var rightDisks = flag.Uint64("rightdisks.seeds", 6, "number of runs of TestRight
 // about the same time: the pool goes on with every event that they have.
 func TestRightDisksComeBackTogether(t *testing.T) {
 	suite.SlowWithRace(t)
-	for seed := range suite.Size(2, *rightDisks) {
+	for seed := range suite.Size(1, *rightDisks) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			rng := rand.New(rand.NewPCG(seed, 1))
