@@ -68,6 +68,11 @@ step_long_in_ci() {
   long_tests long-in-ci
 }
 
+# More seeds than the long tests try, and the planted bugs, for which much is compiled again.
+step_simulation() {
+  run_tests ./raftnode/sim 'TestSeeds|TestPlantedBugs' -sim.seeds=50 -sim.planted
+}
+
 # Each benchmark runs once, on little data, to show that it still works.
 step_benchmarks() {
   local output
@@ -105,7 +110,7 @@ step_stress() {
 case ${1:-} in
   quick) run_steps "quick" "${@:2}" ;;
   short) run_steps "go adapters page" "${@:2}" ;;
-  long) run_steps "race long benchmarks" "${@:2}" ;;
+  long) run_steps "race long simulation benchmarks" "${@:2}" ;;
   ci) run_steps "race-in-ci long-in-ci" "${@:2}" ;;
   stress) run_steps "stress" ;;
   *) echo "usage: $0 quick|short|long|ci|stress [STEP...]" >&2; exit 2 ;;

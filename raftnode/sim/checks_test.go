@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/raftnode"
@@ -86,7 +87,7 @@ func forgottenDisk(w *World) {
 
 // If votes must be earned, the same script loses nothing.
 func TestForgottenDisk(t *testing.T) {
-	for seed := uint64(1); seed <= 10; seed++ {
+	for seed := uint64(1); seed <= suite.Size[uint64](1, 10); seed++ {
 		Run(t, Config{Nodes: 3, Seed: seed}, forgottenDisk)
 	}
 }

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"encoding/json"
+	"flag"
 	"fmt"
 	"maps"
 	"os"
@@ -33,8 +34,8 @@ const (
 
 var bugs = []bug{
 	{"acknowledge before the sync", "log/append.go",
-		"	if err := l.submit(b, nil, true); err != nil {\n		return fmt.Errorf(\"cannot append",
-		"	if err := l.submit(b, nil, !BUG); err != nil {\n		return fmt.Errorf(\"cannot append", inOutages},
+		"	if err := submitBatch(l, b, nil, true); err != nil {\n		return fmt.Errorf(\"cannot append",
+		"	if err := submitBatch(l, b, nil, !BUG); err != nil {\n		return fmt.Errorf(\"cannot append", inOutages},
 	{"skip the check of the chain", "log/commit.go",
 		"case !e.continues(m.Head):",
 		"case !e.continues(m.Head) && !BUG:", "raftnode:TestOneOfTwoIsVoid"},
@@ -121,11 +122,39 @@ var bugs = []bug{
 // bugs do no harm in some orders.
 const schedules = 12
 
+var withPlantedBugs = flag.Bool("sim.planted", false, "run TestPlantedBugs, which builds the tests again")
+
+// plantBugs returns the text of each file that has bugs, by its path in the module.
+func plantBugs(t *testing.T) map[string]string {
+	t.Helper()
+	files := map[string]string{}
+	for _, b := range bugs {
+		if files[b.file] == "" {
+			text, err := os.ReadFile(filepath.Join("..", "..", b.file))
+			if err != nil {
+				t.Fatal(err)
+			}
+			files[b.file] = string(text)
+		}
+		if n := strings.Count(files[b.file], b.is); n != 1 {
+			t.Fatalf("%s: %s has %d times what it changes: %q", b.name, b.file, n, b.is)
+		}
+		switched := strings.ReplaceAll(b.planted, "BUG", fmt.Sprintf("(planted == %q)", b.name))
+		files[b.file] = strings.Replace(files[b.file], b.is, switched, 1)
+	}
+	return files
+}
+
+// TestPlantedBugs is run rarely. This test fails as soon as the source has lost the place of a bug.
+func TestBugsMatchTheSource(t *testing.T) {
+	plantBugs(t)
+}
+
 // Each bug is planted into the source from which these tests are built, and its test must notice it. The product
 // itself has no switch for the bugs.
 func TestPlantedBugs(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the tests again")
+	if !*withPlantedBugs {
+		t.Skip("only with -sim.planted: make test-long STEP=simulation")
 	}
 	dir := t.TempDir()
 	root := strings.TrimSpace(run(t, "go", "list", "-m", "-f", "{{.Dir}}"))
@@ -137,21 +166,7 @@ func TestPlantedBugs(t *testing.T) {
 		}
 		overlay["Replace"][filepath.Join(root, file)] = to
 	}
-	files := map[string]string{}
-	for _, b := range bugs {
-		if files[b.file] == "" {
-			text, err := os.ReadFile(filepath.Join(root, b.file))
-			if err != nil {
-				t.Fatal(err)
-			}
-			files[b.file] = string(text)
-		}
-		if n := strings.Count(files[b.file], b.is); n != 1 {
-			t.Fatalf("%s: %s has %d times what it changes: %q", b.name, b.file, n, b.is)
-		}
-		files[b.file] = strings.Replace(files[b.file], b.is, strings.ReplaceAll(b.planted, "BUG", fmt.Sprintf("(planted == %q)", b.name)), 1)
-	}
-	for file, text := range files {
+	for file, text := range plantBugs(t) {
 		put(file, text)
 		pkg := regexp.MustCompile(`(?m)^package (\w+)`).FindStringSubmatch(text)[1]
 		put(filepath.Join(filepath.Dir(file), "planted.go"), "package "+pkg+"\n\nimport \"os\"\n\nvar planted = os.Getenv(\"PLANTED\")\n")

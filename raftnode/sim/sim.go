@@ -37,7 +37,7 @@ import (
 )
 
 var (
-	seeds    = flag.Int("sim.seeds", 50, "number of seeds that the simulation runs")
+	seeds    = flag.Int("sim.seeds", 14, "number of seeds that the simulation runs")
 	onlySeed = flag.Uint64("sim.seed", 0, "run this seed only")
 	logs     = flag.Bool("sim.log", false, "add the logs of the nodes to the history that a failed simulation saves")
 	saveDir  = flag.String("sim.dir", "", "directory for the history of a failed simulation; empty: the system's directory for temporary files")
@@ -50,7 +50,7 @@ func Seeds() []uint64 {
 	}
 	n := *seeds
 	if testing.Short() {
-		n = min(n, 10)
+		n = min(n, 4)
 	}
 	var out []uint64
 	for i := range n {

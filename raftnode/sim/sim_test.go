@@ -10,7 +10,6 @@ import (
 )
 
 //suite:slow it simulates whole pools
-//suite:longbyhand it builds its tests again with planted bugs
 //suite:norace a seed then takes several seconds: make soak runs 200
 
 // Random faults, one run for each seed.
