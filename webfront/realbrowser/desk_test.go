@@ -136,6 +136,7 @@ func TestDesk(t *testing.T) {
 	b.click(`//button[@aria-label="Remove bob@contoso.test"]`)
 	b.press(enterKey)
 	b.find(`//div[label="Why it changes"]/p[@role="alert"][contains(., "lets go of messages (bob@contoso.test)")]`)
+	b.renewSignIn("olivia")
 	b.visit("#/holds/removal")
 	b.enter(field("Room"), "Lobby")
 	b.enter(field("Reason"), "a secret")
@@ -183,5 +184,18 @@ func TestDesk(t *testing.T) {
 		if !slices.ContainsFunc(did, isWanted) {
 			t.Errorf("the activity lacks %q: %q", want, did)
 		}
+	}
+}
+
+// renewSignIn signs a user of the sandbox in again, without leaving the page. Erasing needs a sign-in of the last five
+// minutes, and on a busy machine a test can take longer.
+func (b *browser) renewSignIn(user string) {
+	b.t.Helper()
+	var refusal string
+	b.run(&refusal, `const body = JSON.stringify({ address: arguments[0], password: "parley" });
+		return fetch("/chat/v1/session", { method: "POST", headers: { "Content-Type": "application/json" }, body })
+			.then((r) => (r.ok ? "" : r.text()))`, user)
+	if refusal != "" {
+		b.t.Fatal(refusal)
 	}
 }

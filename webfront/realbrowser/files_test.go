@@ -136,6 +136,8 @@ func share(t *testing.T, p *place, from, to *browser) {
 	from.enter(box, "w with the film"+enterKey)
 	to.find(article("w with the film") + `//a[.="film.bin"]`)
 	from.offline(true)
+	// This page will have the file in memory, and must not upload it if the network returns before the page has ended.
+	from.run(nil, `window.fetch = () => new Promise(() => {})`)
 	from.enter(pick, plan)
 	from.enter(box, "w without"+enterKey)
 	from.find(messages + `//article[@aria-busy="true"][p[.="w without"]]`)
