@@ -51,7 +51,7 @@ func (b *browser) tab(to string) {
 func TestKeyboard(t *testing.T) {
 	t.Parallel()
 	p := start(t)
-	p.sandbox(t)
+	p.sandboxWith(t, "--nodes", "1", "--no-chatter")
 	b := open(t, p.driver, p.page(1), "en")
 	b.find(signIn)
 	b.tab("button Alice")

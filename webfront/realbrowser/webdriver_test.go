@@ -62,11 +62,17 @@ func (b *browser) run(out any, script string, args ...any) {
 	b.call("POST", "/execute/sync", map[string]any{"script": script, "args": args}, out)
 }
 
+// backOff sleeps between two polls, longer as the wait goes on. Each command takes the browser about 20 ms of processor
+// time, which the page then lacks.
+func backOff(began time.Time) {
+	time.Sleep(min(50*time.Millisecond+time.Since(began)/4, 250*time.Millisecond))
+}
+
 // find waits for an element. selector is an XPath.
 func (b *browser) find(selector string) string {
 	b.t.Helper()
 	var err error
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	for began := time.Now(); time.Since(began) < patience; backOff(began) {
 		var e map[string]string
 		if err = b.try("POST", "/element", map[string]string{"using": "xpath", "value": selector}, &e); err == nil {
 			return e[elementKey]
@@ -104,8 +110,8 @@ func (b *browser) enter(selector, text string) {
 // wait waits until a condition is met.
 func (b *browser) wait(what string, met func() bool) {
 	b.t.Helper()
-	for end := time.Now().Add(patience); !met(); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(end) {
+	for began := time.Now(); !met(); backOff(began) {
+		if time.Since(began) > patience {
 			var page string
 			b.run(&page, "return document.body.innerText")
 			b.t.Fatalf("waited in vain for %s; the page says:\n%s", what, page)

@@ -42,10 +42,16 @@ func Start() (url string, stop func(), err error) {
 	return "", nil, errors.New("chromedriver has ended before it was ready")
 }
 
+// preloadingFeatures start renderers ahead of time, mostly for the browser's own address bar. They would double the
+// processor time of each start. Chromium ignores the names that it does not know.
+const preloadingFeatures = "WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI," +
+	"PreloadTopChromeWebUI,SpareRendererForSitePerProcess"
+
 // Chromium returns the body of the command that opens a session: a browser with its own profile and a language.
 func Chromium(language string) map[string]any {
 	args := []string{"--headless=new", "--window-size=1280,800", "--disable-background-networking",
-		"--disable-component-update", "--disable-sync", "--no-first-run", "--disable-dev-shm-usage"}
+		"--disable-component-update", "--disable-sync", "--no-first-run", "--disable-dev-shm-usage",
+		"--disable-features=" + preloadingFeatures}
 	if os.Geteuid() == 0 {
 		args = append(args, "--no-sandbox")
 	}
