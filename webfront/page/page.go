@@ -1,6 +1,6 @@
 // Package page serves the chat client for browsers: the HTML page and the JavaScript modules in the folder "client".
-// There is no build step: a node joins the modules, and the style sheets, when it starts. The sources are in folders by
-// feature, but all are served from one folder, so no two of them may have the same name.
+// There is no build step: a node joins the modules, and the style sheets, at the first request. The sources are in
+// folders by feature, but all are served from one folder, so no two of them may have the same name.
 package page
 
 import (
@@ -23,6 +23,11 @@ import (
 //go:embed client
 var files embed.FS
 
+// bundler is the code that joins the files. It is part of their version, because it decides what browsers get.
+//
+//go:embed page.go bundle.go
+var bundler embed.FS
+
 // policy lets the page run its own modules only. Texts of users can never become markup or scripts.
 // Frames are for add-ins, whose addresses administrators set. Blobs are pictures that the user is about to send.
 // The trusted types are the addresses of the workers in kerberos.js, device.js and colours.js.
@@ -40,7 +45,14 @@ type file struct {
 // Handler serves the page at "/" and its files at a path with their hash, so that browsers can keep them for good and never
 // mix two versions.
 func Handler() http.Handler {
-	all, version := loaded()
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { sharedHandler().ServeHTTP(w, r) })
+}
+
+// sharedHandler serves all nodes of a process.
+var sharedHandler = sync.OnceValue(newHandler)
+
+func newHandler() http.Handler {
+	all, version := load(), Version()
 	html := all["index.html"]
 	html.plain = bytes.Replace(html.plain, []byte("<!-- modules -->"), []byte(preloadBundle), 1)
 	html.plain = bytes.ReplaceAll(html.plain, []byte("assets/"), []byte("/assets/"+version+"/"))
@@ -74,25 +86,35 @@ func Handler() http.Handler {
 }
 
 // Version returns the hash of the web client, which is part of the addresses of its files.
-func Version() string {
-	_, version := loaded()
-	return version
-}
+func Version() string { return sourceHash() }
 
-// loaded is load, once for all nodes of a process. Callers must not change the files.
-var loaded = sync.OnceValues(load)
-
-// load returns the files by name, and the hash of all.
-func load() (all map[string]file, version string) {
-	all = map[string]file{}
+var sourceHash = sync.OnceValue(func() string {
 	h := sha256.New()
+	for _, folder := range []embed.FS{files, bundler} {
+		err := fs.WalkDir(folder, ".", func(name string, d fs.DirEntry, err error) error {
+			if err != nil || d.IsDir() {
+				return err
+			}
+			b, err := folder.ReadFile(name)
+			h.Write([]byte(name))
+			h.Write(b)
+			return err
+		})
+		if err != nil {
+			panic(err) // the files are in the program
+		}
+	}
+	return hex.EncodeToString(h.Sum(nil)[:8])
+})
+
+// load returns the files by name.
+func load() map[string]file {
+	all := map[string]file{}
 	err := fs.WalkDir(files, "client", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
 		b, err := files.ReadFile(name)
-		h.Write([]byte(name))
-		h.Write(b)
 		if _, taken := all[d.Name()]; taken {
 			return fmt.Errorf("%s has the name of a file in another folder", name)
 		}
@@ -112,10 +134,7 @@ func load() (all map[string]file, version string) {
 	for name, f := range all {
 		all[name] = file{f.mime, f.plain, compress(f.plain)}
 	}
-	for _, name := range []string{entryModule, bundleName, "page.css"} {
-		h.Write(all[name].plain) // these also depend on how the files are joined
-	}
-	return all, hex.EncodeToString(h.Sum(nil)[:8])
+	return all
 }
 
 // sheet joins the style sheets, base.css first, so that one request fetches them all.

@@ -22,7 +22,7 @@ func firstLoad(t *testing.T) (names []string) {
 // What a browser loads to open the page stays small, so that it opens at once on a slow line. That has one language, and neither
 // the list of emoji nor the icons for installing.
 func TestWeight(t *testing.T) {
-	all, _ := load()
+	all := load()
 	sum := max(len(all["de.js"].gzip), len(all["ar.js"].gzip)) + len(all["index.html"].gzip) + len(all["icon.svg"].gzip)
 	for _, name := range firstLoad(t) {
 		sum += len(all[name].gzip)
@@ -35,7 +35,7 @@ func TestWeight(t *testing.T) {
 
 // The browser fetches a few files at once, and none of them makes it fetch another one.
 func TestPreloaded(t *testing.T) {
-	all, _ := load()
+	all := load()
 	names := firstLoad(t)
 	if len(names) > 3 || !slices.Contains(names, entryModule) || !slices.Contains(names, "page.css") {
 		t.Errorf("the first load has %q", names)
@@ -52,7 +52,7 @@ func TestPreloaded(t *testing.T) {
 // Each text of the page has a translation in each language, and no translation is left over.
 func TestWords(t *testing.T) {
 	said := map[string]bool{}
-	all, _ := load()
+	all := load()
 	for name, f := range all {
 		if strings.HasSuffix(name, ".js") {
 			for _, m := range regexp.MustCompile(`\bsay\(\s*"([^"]*)"`).FindAllSubmatch(f.plain, -1) {
