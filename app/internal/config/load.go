@@ -316,7 +316,9 @@ func EnvName(key string) string {
 	return EnvPrefix + strings.ToUpper(strings.ReplaceAll(key, ".", "_"))
 }
 
-func flagName(key string) string { return strings.NewReplacer(".", "-", "_", "-").Replace(key) }
+func flagName(key string) string { return toDashes.Replace(key) }
+
+var toDashes = strings.NewReplacer(".", "-", "_", "-")
 
 // AddFlags defines a flag for each key that is not a list: --listen-sip for listen.sip.
 func AddFlags(fs *pflag.FlagSet) {

@@ -9,14 +9,18 @@ import (
 	"io"
 	"reflect"
 	"strings"
+	"sync"
 )
 
 //go:embed config.go
 var source string
 
-// fieldDocs returns the comment of each key as one line, from the source of Config. It panics if the embedded source
-// cannot be parsed, which cannot happen because it was compiled.
-func fieldDocs() map[string]string {
+// fieldDocs is parseFieldDocs, once for a process. Callers must not change the map.
+var fieldDocs = sync.OnceValue(parseFieldDocs)
+
+// parseFieldDocs returns the comment of each key as one line, from the source of Config. It panics if the embedded
+// source cannot be parsed, which cannot happen because it was compiled.
+func parseFieldDocs() map[string]string {
 	f, err := parser.ParseFile(token.NewFileSet(), "config.go", source, parser.ParseComments)
 	if err != nil {
 		panic(err)

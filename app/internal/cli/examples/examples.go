@@ -15,19 +15,26 @@ import (
 var all string
 
 // Add gives the commands below c their examples, after those that a command has in its own definition.
-func Add(c *cobra.Command) {
+func Add(c *cobra.Command) { add(c, strings.Split(all, "\n")) }
+
+// add looks for the examples of c among those of its group.
+func add(c *cobra.Command, groupLines []string) {
+	words := c.CommandPath()
+	var lines []string
+	for _, line := range groupLines {
+		if rest, ok := strings.CutPrefix(line, words); ok && (rest == "" || rest[0] == ' ') {
+			lines = append(lines, line)
+		}
+	}
 	for _, sub := range c.Commands() {
-		Add(sub)
+		add(sub, lines)
 	}
 	if c.HasSubCommands() {
 		c.Example = cmp.Or(c.Example, typicalExample(c))
 		return
 	}
-	words := c.CommandPath()
-	for line := range strings.SplitSeq(all, "\n") {
-		if line == words || strings.HasPrefix(line, words+" ") {
-			c.Example = strings.TrimPrefix(c.Example+"\n  "+line, "\n")
-		}
+	for _, line := range lines {
+		c.Example = strings.TrimPrefix(c.Example+"\n  "+line, "\n")
 	}
 }
 

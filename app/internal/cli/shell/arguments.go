@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -30,7 +31,7 @@ func Standardize(root *cobra.Command) {
 
 // spacedBooleans are the options whose value may follow after a space, as in Microsoft's cmdlets: -Disabled $true.
 // The option --invitations has other values for rooms than for categories.
-var spacedBooleans = verbs.Flags()
+var spacedBooleans = sync.OnceValue(verbs.Flags)
 
 // joinBooleans makes --disabled true equal to --disabled=true.
 func joinBooleans(args []string) []string {
@@ -39,7 +40,7 @@ func joinBooleans(args []string) []string {
 		if args[i] == "--" {
 			return append(out, args[i:]...)
 		}
-		if i+1 < len(args) && slices.Contains(spacedBooleans, args[i]) && isTruth(args[i+1]) {
+		if i+1 < len(args) && isTruth(args[i+1]) && slices.Contains(spacedBooleans(), args[i]) {
 			out = append(out, args[i]+"="+args[i+1])
 			i++
 			continue

@@ -45,8 +45,10 @@ func Help(o *verbs.Option) string {
 	if o.Required {
 		more = append(more, "required")
 	}
-	words := strings.FieldsFunc(o.Help, func(r rune) bool { return !unicode.IsLetter(r) })
-	if slices.ContainsFunc(o.Values, func(v string) bool { return !slices.Contains(words, v) }) {
+	isUnmentioned := func(value string) bool {
+		return !slices.Contains(strings.FieldsFunc(o.Help, func(r rune) bool { return !unicode.IsLetter(r) }), value)
+	}
+	if slices.ContainsFunc(o.Values, isUnmentioned) {
 		more = append(more, strings.Join(o.Values, ", "))
 	}
 	if o.Kind == verbs.Number && o.Max != 0 && o.Max < math.MaxInt32 {

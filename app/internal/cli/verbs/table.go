@@ -3,6 +3,7 @@ package verbs
 import (
 	"net/http"
 	"slices"
+	"sync"
 
 	"parley/internal/admin/objects"
 	"parley/projections/chat/roles"
@@ -628,7 +629,12 @@ var DataImportOptions = []Option{
 }
 
 // All returns all verbs that only send a request.
-func All() []Verb {
+// Callers must not change the table.
+func All() []Verb { return sharedTable() }
+
+var sharedTable = sync.OnceValue(buildTable)
+
+func buildTable() []Verb {
 	all := slices.Concat(rooms(), messages(), desk(), categories(), holds(), walls(), approvals(), addIns(), directory(), sources(), policies(), poolVerbs())
 	all = append(all, contentPolicies()...)
 	all = slices.Concat(all, supervisions(), reviews(), userShortcuts(), retentions())
