@@ -26,6 +26,7 @@ func (x *trio) says(i, status int, text string) {
 
 // Health is not green while new clients are shut out.
 func TestAdmissionChecks(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	until(t, "n1 is the only active server", func() bool {
 		_, err := x.nodes[1].Do(t.Context(), chat.Request{Origin: chat.Origin{By: "admin:test", Trusted: true}, Command: &chat.SetActiveServers{Nodes: []event.NodeID{"n1"}}})

@@ -16,6 +16,7 @@ import (
 
 // The leader makes backups, health tells when it cannot, and the next leader continues them.
 func TestScheduledBackups(t *testing.T) {
+	t.Parallel()
 	server, secret := s3test.New(t), filepath.Join(t.TempDir(), "secret")
 	if err := os.WriteFile(secret, []byte("secret"), 0o600); err != nil {
 		t.Fatal(err)

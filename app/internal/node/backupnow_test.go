@@ -38,6 +38,7 @@ func (x *trio) poolDir() string { return filepath.Dir(filepath.Dir(x.cfg[0].TLS.
 
 // Any node takes the request, the leader writes the backup, and a failure reaches the caller.
 func TestBackupNow(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "backup")
 	x := newTrio(t, func(c *config.Config) { c.Backup.Dir = dir })
 	var last adminapi.BackupResult
@@ -80,6 +81,7 @@ func TestBackupNow(t *testing.T) {
 }
 
 func TestBackupNowMakesNoBackupExpire(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "backup")
 	x := newTrio(t, func(c *config.Config) { c.Backup.Dir, c.Backup.Keep = dir, 1 })
 	until(t, "the scheduled backup", func() bool {
@@ -106,6 +108,7 @@ func TestBackupNowMakesNoBackupExpire(t *testing.T) {
 // The warning about a requested backup ends with its cause, and does not wait for the next scheduled backup.
 func TestFailedBackupNowIsRepeated(t *testing.T) {
 	suite.Long(t)
+	t.Parallel()
 	dir, secret := filepath.Join(t.TempDir(), "backup"), filepath.Join(t.TempDir(), "secret")
 	writeSecret := func() {
 		if err := os.WriteFile(secret, []byte("correct horse battery staple\n"), 0o600); err != nil {
@@ -131,6 +134,7 @@ func TestFailedBackupNowIsRepeated(t *testing.T) {
 
 // A directory that configures only one node learns of the others, and uses them while its own node is down.
 func TestDirectoryOfOneNodeFindsTheOthers(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	o := apiclient.Options{Dir: filepath.Join(x.poolDir(), "n1")}
 	if _, err := apiclient.New(o); err == nil || !strings.Contains(err.Error(), "PARLEY_CREDENTIALS") {
@@ -157,6 +161,7 @@ func TestDirectoryOfOneNodeFindsTheOthers(t *testing.T) {
 
 // A node's directory with a copy of the token must not pass for that of n1: commands for n1 would reach the wrong node.
 func TestTokenInTheDirectoryOfAnotherNode(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	dir := filepath.Join(x.poolDir(), "n2")
 	token := filepath.Join(x.poolDir(), pooldir.TokenFile)

@@ -109,6 +109,7 @@ func (b *balanced) eventsOf(node int, user event.Principal) (out []event.Envelop
 }
 
 func TestBehindBalancer(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t, func(c *config.Config) {
 		c.TrustedProxies, c.PublicURL, c.Listen.Admin = []string{"127.0.0.1"}, "https://chat.contoso.test/", "127.0.0.1:0"
 	})

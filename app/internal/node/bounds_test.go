@@ -27,6 +27,7 @@ func (x *trio) committedEverywhere() {
 
 // A user has one budget for all doors and nodes, a key means one request on all of them, and a file keeps its type in every link.
 func TestLimitsAtTheDoors(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t, func(c *config.Config) { c.Limits.PostsPerMinute = 5 })
 	room, _ := x.nodes[0].views.State().RoomByName("Lobby")
 	lobby, path := chat.RoomURI("contoso.test", room.ID), "/rooms/"+string(room.ID)

@@ -36,6 +36,7 @@ func fatal(t *testing.T, err error) {
 
 // A certificate of the pool's authority opens the routes of nodes only to members.
 func TestRoutesOfNodesAreForMembers(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	dir := filepath.Dir(filepath.Dir(x.cfg[0].TLS.CA))
 	ca, err := pki.LoadCA(filepath.Join(dir, "ca.pem"), filepath.Join(dir, "ca.key"))

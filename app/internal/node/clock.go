@@ -3,10 +3,18 @@ package node
 import (
 	"time"
 
+	"parley/log/eraser"
 	"parley/log/event"
 )
 
-// machineClock reads the clock of this machine. Tests replace it.
-var machineClock = func() event.Time { return event.Time(time.Now().UnixNano()) }
+// timing is how a node depends on time beyond its configuration. Only tests give a node other values.
+type timing struct {
+	clock       func() event.Time
+	eraseGather time.Duration // how long removals wait for others
+}
 
-func (n *Node) doubtfulClock() error { return n.agent.ClockObjection(machineClock()) }
+var defaultTiming = timing{clock: machineClock, eraseGather: eraser.DefaultGather}
+
+func machineClock() event.Time { return event.Time(time.Now().UnixNano()) }
+
+func (n *Node) doubtfulClock() error { return n.agent.ClockObjection(n.timing.clock()) }

@@ -35,10 +35,7 @@ type misdated struct {
 
 func newMisdated(t *testing.T) *misdated {
 	m := new(misdated)
-	was := machineClock
-	machineClock = func() event.Time { return was() + event.Time(m.off.Load()) }
-	t.Cleanup(func() { machineClock = was })
-	m.canaries = newCanaries(t)
+	m.canaries = newCanariesWithClock(t, func() event.Time { return trueTime() + event.Time(m.off.Load()) })
 	rooms := map[string]event.RoomID{}
 	m.alice = m.both("alice", 0, 0, rooms)
 	m.api("POST", "/categories", `{"name":"Brief","allowed_members":{"set":["*"]},"retention_days":10}`, nil)
@@ -114,6 +111,7 @@ func (m *misdated) verified(export func(write func(string, []byte) error) error)
 func trueTime() event.Time { return event.Time(time.Now().UnixNano()) }
 
 func TestCorrectedClockGivesTrueTimes(t *testing.T) {
+	t.Parallel()
 	m := newMisdated(t)
 	ctx, admin := t.Context(), chat.Origin{By: "admin:test", Trusted: true}
 	m.do(admin, &chat.SetWall{Info: event.WallInfo{Name: "Deal",
@@ -210,6 +208,7 @@ func TestCorrectedClockGivesTrueTimes(t *testing.T) {
 }
 
 func TestClockThatIsBehindBackdatesNothing(t *testing.T) {
+	t.Parallel()
 	m := newMisdated(t)
 	before := m.postAt(0, "before")
 	m.off.Store(int64(-20 * oneDay))
@@ -225,6 +224,7 @@ func TestClockThatIsBehindBackdatesNothing(t *testing.T) {
 }
 
 func TestOperatorConfirmsAClockThatWentBack(t *testing.T) {
+	t.Parallel()
 	m := newMisdated(t)
 	before := m.postAt(0, "before")
 	m.do(chat.Origin{By: "admin:test", Trusted: true},
@@ -242,13 +242,14 @@ func TestOperatorConfirmsAClockThatWentBack(t *testing.T) {
 	}
 	m.api("POST", "/resume", `{"confirm_clock":true}`, &resumed)
 	until(t, "the correction, without a command", func() bool { return m.n.agent.LogTimeProblem() == nil })
-	from := machineClock()
-	if after := m.postAt(-400*oneDay, "after"); after.At < from || after.At > machineClock() || m.paused() {
+	from := m.timing.clock()
+	if after := m.postAt(-400*oneDay, "after"); after.At < from || after.At > m.timing.clock() || m.paused() {
 		t.Errorf("at %s a message has the time %s; paused: %t", from, after.At, m.paused())
 	}
 }
 
 func TestProofSaysThatItsEndIsMisdated(t *testing.T) {
+	t.Parallel()
 	m := newMisdated(t)
 	before := m.postAt(0, "before")
 	sureUntil := func(until event.Time) event.Time {
@@ -285,6 +286,7 @@ func TestProofSaysThatItsEndIsMisdated(t *testing.T) {
 }
 
 func TestAuditorsFindMisdatedMessages(t *testing.T) {
+	t.Parallel()
 	m := newMisdated(t)
 	for i := range 20 { // so many that the audit index is cheaper than the history
 		m.postAt(0, fmt.Sprint("filler ", i))
@@ -312,6 +314,7 @@ func TestAuditorsFindMisdatedMessages(t *testing.T) {
 }
 
 func TestSupervisionReportWaitsForAnOverdueDraw(t *testing.T) {
+	t.Parallel()
 	m := newMisdated(t)
 	m.api("PATCH", "/admins/carol@contoso.test", `{"roles":{"add":["reviewer"]}}`, nil)
 	m.api("PUT", "/supervisions/Desk", `{"user":["bob"],"reviewers":{"add":["carol"]},"sample":"100%"}`, nil)

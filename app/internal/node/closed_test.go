@@ -15,7 +15,8 @@ import (
 
 // A closed pool refuses every credential of a user, old or new, and accepts the same ones after `pool resume`.
 func TestClosedPool(t *testing.T) {
-	s := newDoorHouse(t).scene(t, "closed", "")
+	t.Parallel()
+	s := newDoorHouse(t, 1).scene(t, "closed", "")
 	n, user := s.nodes[0], s.names["{writer}"]
 	basic, err := http.NewRequest("GET", "/", nil)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/url"
 	"regexp"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"testing"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -93,9 +95,11 @@ func (x *trio) console(t *testing.T) {
 	})
 
 	// Each role gets the same answer from each route, whether by its cookie or by its token. A parameter that no route has stops a
-	// request after the check of the right.
+	// request after the check of the right. In the short form, the roles take turns at the paths.
 	t.Run("roles", func(t *testing.T) {
-		for _, role := range roles.All() {
+		all := roles.All()
+		rolesPerPath := suite.Size(1, len(all))
+		for turn, role := range all {
 			name := "the-" + string(role)
 			s := x.seat(t, 1, name, string(role))
 			set, _ := roles.Of(string(role))
@@ -107,8 +111,11 @@ func (x *trio) console(t *testing.T) {
 			if err := json.Unmarshal([]byte(s.want(200, "GET", api+"/openapi.json", "")), &description); err != nil || len(description.Paths) < 50 {
 				t.Fatalf("%d paths, %v", len(description.Paths), err)
 			}
-			for path, methods := range description.Paths {
-				for method, op := range methods {
+			for i, path := range slices.Sorted(maps.Keys(description.Paths)) {
+				if (i+turn)%len(all) >= rolesPerPath {
+					continue
+				}
+				for method, op := range description.Paths[path] {
 					method, path, status := strings.ToUpper(method), api+regexp.MustCompile(`\{\w+\}`).ReplaceAllString(path, "x")+"?no_such=1", 400
 					if op.Right != "" && !set.May(op.Right) {
 						path, status = path+"&what_if=true", 403 // without a record, which takes time

@@ -17,6 +17,7 @@ import (
 
 // A copied room state is no second opinion. Only a node that has started offers copies, and only to other nodes.
 func TestCopiedStateDoesNotVote(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	offerOf := func(n *Node, client *http.Client) int {
 		resp, err := client.Get("https://" + n.Addresses().HTTPS + views.OfferPath)
@@ -38,9 +39,7 @@ func TestCopiedStateDoesNotVote(t *testing.T) {
 		t.Errorf("a client without a certificate gets the status %d", status)
 	}
 
-	for i := range x.nodes {
-		x.stop(i)
-	}
+	x.stopAll()
 	if err := os.WriteFile(filepath.Join(x.cfg[0].Data, datadir.Views, "copy-unchecked"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -65,6 +64,7 @@ func TestCopiedStateDoesNotVote(t *testing.T) {
 
 // A copied room state may lack a legal hold.
 func TestCopiedStateDeletesNothing(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	x.stop(0)
 	// The node cannot remove a directory with contents, so its check never ends.

@@ -353,6 +353,7 @@ func (p *accessPool) tryRows(columns []string, rows [][]string, holders []*holde
 }
 
 func TestRevokedKeyEncryptsNothingNew(t *testing.T) {
+	t.Parallel()
 	p := newAccessPool(t)
 	stolen, err := pki.LoadSigningKeys(p.cfg.SigningKey)
 	p.must(err)

@@ -28,6 +28,7 @@ func TestDamagedFiles(t *testing.T) {
 	if testing.Short() {
 		t.Skip("opens a node for each file")
 	}
+	t.Parallel()
 	dir := t.TempDir()
 	p, err := pooldir.Init(dir, pooldir.Options{Nodes: 1, Domain: "contoso.test", BasePort: freeport.Node.Ports(t, 10) - 10}, time.Now())
 	if err != nil {

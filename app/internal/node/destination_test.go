@@ -16,6 +16,7 @@ import (
 // Without the share, nothing is written below its mount point and no receipt is issued, even by nodes that have
 // never seen its mark. With the share they go on.
 func TestShareIsNotMounted(t *testing.T) {
+	t.Parallel()
 	share := filepath.Join(t.TempDir(), "share")
 	x := newTrio(t, func(c *config.Config) {
 		c.Backup.Dir, c.Backup.Every = filepath.Join(share, "backup"), time.Second
@@ -59,9 +60,7 @@ func TestShareIsNotMounted(t *testing.T) {
 		}
 	}
 	restart := func(meanwhile func()) {
-		for i := range x.nodes {
-			x.stop(i)
-		}
+		x.stopAll()
 		meanwhile()
 		for i := range x.nodes {
 			x.nodes[i] = x.open(i)

@@ -95,7 +95,8 @@ var disclosingRoutes = []disclosing{
 
 // Whoever gets a planted text from a recorded route is named by "Who saw this" for it, whatever parameter was used.
 func TestEveryReadIsDisclosed(t *testing.T) {
-	h := newDoorHouse(t)
+	t.Parallel()
+	h := newDoorHouse(t, 1)
 	s := h.vault
 	decoy := s.plant()
 	s.checkDisclosingRoutes()

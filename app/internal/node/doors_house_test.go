@@ -67,11 +67,11 @@ type mark struct {
 	file   event.FileID
 }
 
-func newDoorHouse(t *testing.T) *doorHouse {
-	return newLoggingDoorHouse(t, slog.New(slog.DiscardHandler))
+func newDoorHouse(t *testing.T, nodes int) *doorHouse {
+	return newLoggingDoorHouse(t, nodes, slog.New(slog.DiscardHandler))
 }
 
-func newLoggingDoorHouse(t *testing.T, logger *slog.Logger) *doorHouse {
+func newLoggingDoorHouse(t *testing.T, nodes int, logger *slog.Logger) *doorHouse {
 	h := &doorHouse{keytab: keytab.New(), https: map[*Node]*http.Transport{}, boss: rand.Text(), deputy: rand.Text(), replayed: make(chan struct{}, 2)}
 	file := filepath.Join(t.TempDir(), "keytab")
 	if err := h.keytab.AddEntry(doorsService, doorsRealm, rand.Text(), time.Unix(1, 0), 2, etypeID.AES256_CTS_HMAC_SHA1_96); err != nil {
@@ -84,7 +84,7 @@ func newLoggingDoorHouse(t *testing.T, logger *slog.Logger) *doorHouse {
 	if err := os.WriteFile(bucket.SecretKeyFile, []byte("secret"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	h.trio = newLoggingTrio(t, logger, func(c *config.Config) {
+	h.trio = newPool(t, nodes, logger, func(c *config.Config) {
 		c.SIP.LoopbackWithoutChallenge, c.SIP.KerberosKeytab, c.LockedBuckets = false, file, []config.S3{bucket}
 	})
 	for _, n := range h.nodes {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/webfront/browser"
 )
@@ -80,7 +81,8 @@ func (h *doorHouse) randomWalls(t *testing.T) {
 			}
 		}
 	}
-	for step := 0; step < *wallSteps && !t.Failed(); step++ {
+	steps := suite.Size(25, *wallSteps)
+	for step := 0; step < steps && !t.Failed(); step++ {
 		w.change()
 		w.await(t, w.head())
 		w.talk(step)
@@ -88,7 +90,7 @@ func (h *doorHouse) randomWalls(t *testing.T) {
 	}
 	for person := range w.people {
 		for _, room := range w.rooms {
-			w.visit(person, room, 1+*wallSteps/30)
+			w.visit(person, room, 1+steps/30)
 		}
 	}
 	if t.Logf("people on a side got texts %d times, and none %d times", w.given, w.withheld); w.given == 0 || w.withheld == 0 {

@@ -178,7 +178,8 @@ func changes() []change {
 // as read.
 func TestEveryDoor(t *testing.T) {
 	suite.SlowWithRace(t)
-	h := newDoorHouse(t)
+	t.Parallel()
+	h := newDoorHouse(t, 3)
 	var wg sync.WaitGroup
 	wg.Go(func() { t.Run("no content", func(t *testing.T) { h.blanks(t) }) })
 	wg.Go(func() { t.Run("messages hidden", h.hiding) })

@@ -42,10 +42,9 @@ type canaries struct {
 	marks map[string]string // by the name of the field
 }
 
-func newCanaries(t *testing.T) *canaries {
-	was := eraseGather
-	eraseGather = 50 * time.Millisecond
-	t.Cleanup(func() { eraseGather = was })
+func newCanaries(t *testing.T) *canaries { return newCanariesWithClock(t, machineClock) }
+
+func newCanariesWithClock(t *testing.T, clock func() event.Time) *canaries {
 	p, err := pooldir.Init(t.TempDir(), pooldir.Options{Nodes: 1, Domain: "contoso.test", BasePort: freeport.Node.Ports(t, 10) - 10, Demo: true}, time.Now())
 	if err != nil {
 		t.Fatal(err)
@@ -61,6 +60,7 @@ func newCanaries(t *testing.T) *canaries {
 	}
 	c := &canaries{token: rand.Text(), marks: map[string]string{},
 		trio: &trio{t: t, cfg: []config.Config{cfg}, log: slog.New(slog.NewTextHandler(output, &slog.HandlerOptions{Level: slog.LevelDebug}))}}
+	c.timing = &timing{clock: clock, eraseGather: 50 * time.Millisecond}
 	c.n = c.open(0)
 	c.nodes = []*Node{c.n}
 	t.Cleanup(func() { c.stop(0); output.Close() })
@@ -220,6 +220,7 @@ func (c *canaries) left(step string, fields ...string) {
 
 // What people wrote in a room is in no file of the node after it was removed, and the log still gives the same state.
 func TestCanariesAreErased(t *testing.T) {
+	t.Parallel()
 	c := newCanaries(t)
 	rooms := map[string]event.RoomID{}
 	alice := c.both("alice", 0, 0, rooms)

@@ -209,6 +209,7 @@ func (b *both) nameOf(id string) string {
 // People talk, come, go and are removed, and messages are removed. Each user is told the same on a SIP client and in a browser,
 // whichever of them a command comes from.
 func TestFrontsTellTheSame(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	rooms := map[string]event.RoomID{}
 	for r := range x.nodes[0].views.State().Rooms() {

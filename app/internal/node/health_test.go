@@ -9,6 +9,7 @@ import (
 
 // A node that has lost its majority is not ready and says so, and is ready again when the others are back.
 func TestLeaderAnswers(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	asks := func() error {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)

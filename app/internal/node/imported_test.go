@@ -22,6 +22,7 @@ import (
 
 // Recent history, then the oldest, then the middle come into a room where somebody talks. All doors have the order of posting.
 func TestImportedHistoryAtAllDoors(t *testing.T) {
+	t.Parallel()
 	c := newCanaries(t)
 	rooms := map[string]event.RoomID{}
 	alice := c.both("alice", 0, 0, rooms)

@@ -18,6 +18,7 @@ import (
 
 func TestLeaderStoresTheLastProofOfARemovedFeed(t *testing.T) {
 	suite.Long(t)
+	t.Parallel()
 	server := s3test.NewLocked(t)
 	bucket := config.S3{Endpoint: server.URL, Bucket: s3test.Bucket, Region: "us-east-1", AccessKey: "key",
 		SecretKeyFile: filepath.Join(t.TempDir(), "secret")}

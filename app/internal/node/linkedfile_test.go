@@ -11,6 +11,7 @@ import (
 )
 
 func TestAuditorsGetAFileThatOnlyAnotherRoomLinksTo(t *testing.T) {
+	t.Parallel()
 	c := newCanaries(t)
 	rooms := map[string]event.RoomID{}
 	alice := c.both("alice", 0, 0, rooms)

@@ -30,6 +30,7 @@ func (x *trio) settled(i int) bool { _, ok := x.nodes[i].raft.Presence(); return
 
 // A node that is down is named by all others, in their health and once in their logs, until it is back.
 func TestNodeDown(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	logs := []*lines{{}, {}}
 	for i, l := range logs { // restarted, to see their logs

@@ -76,6 +76,7 @@ func metricType(t *testing.T, name string, reported map[string]string) string {
 
 // The page lists the registry of a running node, in which every setting that adds metrics is on.
 func TestMetricsPage(t *testing.T) {
+	t.Parallel()
 	registry := newTrio(t, func(c *config.Config) {
 		c.Scrub = config.Scrub{Every: time.Hour, CompareEvery: time.Hour}
 		c.TLS.PublicCert, c.TLS.PublicKey = c.TLS.Cert, c.TLS.Key

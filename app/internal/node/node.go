@@ -65,6 +65,7 @@ type Node struct {
 	logger   *slog.Logger
 	registry *prometheus.Registry
 	adapters []compliance.Kind // besides the built-in ones
+	timing   timing
 
 	admission *admission.Queue
 	newest    atomic.Pointer[submitted] // the last request that was submitted

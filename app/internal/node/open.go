@@ -40,16 +40,20 @@ import (
 // Open starts a node. It returns before the node is ready, because that needs a leader and so other nodes.
 // adapters are further archive adapters, which have passed archives.CheckAdded.
 func Open(cfg config.Config, logger *slog.Logger, adapters ...compliance.Kind) (*Node, error) {
-	n, err := open(cfg, logger, adapters)
+	return openWithTiming(cfg, logger, adapters, defaultTiming)
+}
+
+func openWithTiming(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind, times timing) (*Node, error) {
+	n, err := open(cfg, logger, adapters, times)
 	if errors.Is(err, projections.ErrDamaged) {
 		logger.Warn("the projections of this node are damaged; it rebuilds them from the log", keyError, err)
-		return open(cfg, logger, adapters)
+		return open(cfg, logger, adapters, times)
 	}
 	return n, err
 }
 
-func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind) (*Node, error) {
-	n := &Node{cfg: cfg, id: event.NodeID(cfg.Node), logger: logger, registry: prometheus.NewRegistry(),
+func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind, times timing) (*Node, error) {
+	n := &Node{cfg: cfg, id: event.NodeID(cfg.Node), logger: logger, registry: prometheus.NewRegistry(), timing: times,
 		adapters: adapters, raftUp: make(chan struct{}), ready: make(chan struct{}), done: make(chan struct{})}
 	n.proxies = proxies.New(proxies.Settings{TrustedProxies: cfg.Proxies(), ProxyProtocol: cfg.ProxyProtocol,
 		ForwardedHeader: cfg.ForwardedHeader}, logger)

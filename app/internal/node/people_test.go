@@ -20,6 +20,7 @@ import (
 
 // Alice becomes alicia, and somebody else gets her address. Every door keeps the two apart.
 func TestAPersonIsNotAnAddress(t *testing.T) {
+	t.Parallel()
 	c := newCanaries(t)
 	rooms := map[string]event.RoomID{}
 	bob := c.both("bob", 0, 0, rooms)

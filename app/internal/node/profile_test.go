@@ -14,6 +14,7 @@ import (
 
 // The texts and pictures of a cleared profile leave all files of the node, but not while a hold covers them.
 func TestClearedProfileIsErased(t *testing.T) {
+	t.Parallel()
 	c := newCanaries(t)
 	alice := c.both("alice", 0, 0, map[string]event.RoomID{})
 	api := func(method, path, body string) {

@@ -84,6 +84,7 @@ func dropFromIndex(t *testing.T, data, address string) {
 // A leader whose index lacks somebody's events commits a root. Its followers warn and make no proofs, the leader is
 // quarantined, and the next leader commits a right root. The wrong one stays for `log verify` to find.
 func TestFollowersCatchAWrongIndex(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	x.write(0, "frank")
 	for i := range x.nodes {

@@ -2,6 +2,7 @@ package node
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -28,26 +30,29 @@ import (
 	"parley/webfront/ops"
 )
 
-// trio is a pool of three nodes in this process.
+// trio is a pool in this process, usually of three nodes.
 type trio struct {
-	t     *testing.T
-	cfg   []config.Config
-	nodes []*Node
-	log   *slog.Logger // of the nodes that are opened next
+	t      *testing.T
+	cfg    []config.Config
+	nodes  []*Node
+	log    *slog.Logger // of the nodes that are opened next
+	timing *timing      // nil: the default
 }
 
 func newTrio(t *testing.T, change ...func(*config.Config)) *trio {
 	t.Helper()
-	return newLoggingTrio(t, slog.New(slog.DiscardHandler), change...)
+	return newPool(t, 3, slog.New(slog.DiscardHandler), change...)
 }
 
-func newLoggingTrio(t *testing.T, logger *slog.Logger, change ...func(*config.Config)) *trio {
+func newPool(t *testing.T, nodes int, logger *slog.Logger, change ...func(*config.Config)) *trio {
 	t.Helper()
-	p, err := pooldir.Init(t.TempDir(), pooldir.Options{Nodes: 3, Domain: "contoso.test", BasePort: freeport.Node.Ports(t, 30) - 10, Demo: true}, time.Now())
+	base := freeport.Node.Ports(t, 10*nodes) - 10
+	options := pooldir.Options{Nodes: nodes, Domain: "contoso.test", BasePort: base, Demo: true}
+	p, err := pooldir.Init(t.TempDir(), options, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
-	x := &trio{t: t, nodes: make([]*Node, 3), log: logger}
+	x := &trio{t: t, nodes: make([]*Node, nodes), log: logger}
 	for _, n := range p.Nodes {
 		c, err := n.Load(nil)
 		if err != nil {
@@ -62,11 +67,7 @@ func newLoggingTrio(t *testing.T, logger *slog.Logger, change ...func(*config.Co
 	for i := range x.nodes {
 		x.nodes[i] = x.open(i)
 	}
-	t.Cleanup(func() {
-		for i := range x.nodes {
-			x.stop(i)
-		}
-	})
+	t.Cleanup(x.stopAll)
 	for i := range x.nodes {
 		x.ready(i)
 	}
@@ -75,7 +76,7 @@ func newLoggingTrio(t *testing.T, logger *slog.Logger, change ...func(*config.Co
 
 func (x *trio) open(i int) *Node {
 	x.t.Helper()
-	n, err := Open(x.cfg[i], x.log)
+	n, err := openWithTiming(x.cfg[i], x.log, nil, *cmp.Or(x.timing, &defaultTiming))
 	if err != nil {
 		x.t.Fatalf("open node %d: %v", i+1, err)
 	}
@@ -104,6 +105,27 @@ func (x *trio) stop(i int) {
 		x.t.Errorf("stop node %d: %v", i+1, err)
 	}
 	x.nodes[i] = nil
+}
+
+// stopAll ends the sessions while the pool has its majority, and does not wait for a node to take the leadership.
+func (x *trio) stopAll() {
+	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
+	defer cancel()
+	for _, step := range []func(*Node, context.Context) error{(*Node).Drain, (*Node).close} {
+		var wg sync.WaitGroup
+		for _, n := range x.nodes {
+			if n == nil {
+				continue
+			}
+			wg.Go(func() {
+				if err := step(n, ctx); err != nil {
+					x.t.Errorf("stop %s: %v", n.id, err)
+				}
+			})
+		}
+		wg.Wait()
+	}
+	clear(x.nodes)
 }
 
 // write commits a change through a node.
@@ -174,6 +196,7 @@ func (x *trio) quarantined(i int, why string) {
 // A node whose room state differs from the others ends and cannot start again; the others continue. After its views
 // are deleted, as its message says, it works again.
 func TestQuarantineState(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	x.write(0, "frank")
 	gauge := x.nodes[0].compares()
@@ -207,6 +230,7 @@ func TestQuarantineState(t *testing.T) {
 
 // A node that returns with other committed events than its pool does not start, and both logs are kept.
 func TestOtherHistory(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	x.write(0, "frank")
 	x.stop(2)
@@ -218,6 +242,7 @@ func TestOtherHistory(t *testing.T) {
 
 // Hashing a large state may take longer than the limit for reaching the offset.
 func TestLargeStatesAreCompared(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	x.write(0, "frank")
 	const limit = 1200 * time.Millisecond

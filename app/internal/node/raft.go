@@ -52,7 +52,7 @@ func (n *Node) openRaft() error {
 		ReplaceAfter:  t.ReplaceVoterAfter,
 		Site:          n.cfg.Site,
 		Choice:        n.agent,
-		Now:           machineClock,
+		Now:           n.timing.clock,
 		OnLead: func(ctx context.Context) {
 			select {
 			case <-n.raftUp:

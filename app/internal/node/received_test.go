@@ -19,6 +19,7 @@ import (
 // Each message that a client of a person got, or that was addressed to them, is in the person's export and is kept by
 // their hold. Neither has a message that the person could never read.
 func TestNothingReceivedIsMissing(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(suite.Size(1, 5)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			o, steps := newOffice(t, seed), suite.Size(80, 240)
@@ -215,6 +216,7 @@ func (o *office) expire(category string) {
 
 // Nobody asks for a purge here: the leader looks up what a new custodian received, and what came since the last day.
 func TestLeaderResolvesHolds(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, 0)
 	ann, bea, dora := o.people[0], o.people[2], o.people[4]
 	desk, other := o.createRoom("closed", ann, dora), o.createRoom("closed", bea, dora)

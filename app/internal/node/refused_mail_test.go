@@ -22,6 +22,7 @@ import (
 // A refused mail keeps its texts and files until its release, and nothing else: neither another room of its delivery,
 // nor earlier or later messages of its own room.
 func TestRefusedMailDelaysOnlyItsOwnErasure(t *testing.T) {
+	t.Parallel()
 	mailbox := adaptertest.NewMailbox(t)
 	mailbox.Refuse = func(mail string) string {
 		if strings.Contains(mail, "Subject: Refused") && strings.Contains(mail, "bob@contoso.test") {

@@ -41,8 +41,10 @@ func (l *serverLog) String() string {
 }
 
 func TestReportedMessages(t *testing.T) {
+	t.Parallel()
 	var logged serverLog
-	h := newLoggingDoorHouse(t, slog.New(slog.NewTextHandler(&logged, &slog.HandlerOptions{Level: slog.LevelDebug})))
+	logger := slog.New(slog.NewTextHandler(&logged, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	h := newLoggingDoorHouse(t, 3, logger)
 	t.Run("nothing reveals the reporter", func(t *testing.T) { h.scene(t, "secrecy", "").checkSecrecy(&logged) })
 	t.Run("what can be reported", func(t *testing.T) { h.scene(t, "reporting", "").checkReporting() })
 }

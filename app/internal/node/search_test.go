@@ -24,6 +24,7 @@ import (
 // The page and XCCOS understand the same searches, and say when the index is behind. Filters and removals know the same
 // variants of letters.
 func TestSearchAtBothDoors(t *testing.T) {
+	t.Parallel()
 	c := newCanaries(t)
 	rooms := map[string]event.RoomID{}
 	alice := c.both("alice", 0, 0, rooms)
@@ -145,6 +146,7 @@ func TestSearchAtBothDoors(t *testing.T) {
 
 // A node whose index is behind copies that of another node. Nobody else gets it.
 func TestIndexIsCopiedBetweenNodes(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	n := x.nodes[0]
 	until(t, "format 0.3", func() bool { return n.views.State().Uses(event.Format03) })

@@ -17,6 +17,7 @@ import (
 
 // A drained node hands its clients and the leadership over, takes none until it is taken back, and the last one cannot be drained.
 func TestDrain(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	all := []int{0, 1, 2}
 	leader := func() int {
@@ -136,6 +137,7 @@ func TestDrain(t *testing.T) {
 
 // After a node has sent clients away it refuses new ones, but not while another node is drained or stops: they would have no node.
 func TestShedClientsHaveANode(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	accepts := func(n *Node) bool {
 		c := siptest.Dial(siptest.Options{Addr: n.Addresses().SIP, User: "alice@contoso.test", Password: "parley", Timeout: 10 * time.Second}).SignIn()

@@ -13,6 +13,7 @@ import (
 // down and the others have started again.
 func TestDifferenceInASettingPausesDeletion(t *testing.T) {
 	suite.Long(t)
+	t.Parallel()
 	x := newTrio(t)
 	restart := func(i int) {
 		x.stop(i)

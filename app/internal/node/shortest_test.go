@@ -16,6 +16,7 @@ import (
 
 // Under a shortest retention no request takes a young text or file out of the node, while the eraser takes an old text.
 func TestCanariesAreKept(t *testing.T) {
+	t.Parallel()
 	c := newCanaries(t)
 	rooms := map[string]event.RoomID{}
 	alice := c.both("alice", 0, 0, rooms)

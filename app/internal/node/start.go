@@ -104,14 +104,11 @@ func (n *Node) vital(work func(context.Context) error) {
 	})
 }
 
-// eraseGather is how long removals wait for others. Tests shorten it.
-var eraseGather = eraser.DefaultGather
-
 // erase erases the text of removed messages. It waits until every feed has delivered the message, because archives
 // must get the text.
 func (n *Node) erase(ctx context.Context) error {
 	err := eraser.Run(ctx, eraser.Config{
-		Log: n.archives.ErasableLog(), Logger: n.logger, Limit: n.erasableUpTo, Gather: eraseGather,
+		Log: n.archives.ErasableLog(), Logger: n.logger, Limit: n.erasableUpTo, Gather: n.timing.eraseGather,
 		Copies: n.views.Purges(),
 	})
 	if errors.Is(err, log.ErrRemoval) {

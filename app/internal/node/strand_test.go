@@ -14,6 +14,7 @@ import (
 // A node whose data directory was removed or exchanged says so and what to do, and its disk counts for nothing: with one
 // other node it is no majority.
 func TestDataGone(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	x.write(0, "before")
 	leader := 0

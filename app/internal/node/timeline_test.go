@@ -53,6 +53,7 @@ type diskCopy struct {
 // moves a file.
 func TestRestoresAndRollbacks(t *testing.T) {
 	suite.Long(t)
+	t.Parallel()
 	for seed := range uint64(2) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()

@@ -247,7 +247,8 @@ func (v *visitor) expectWriting(way wayToWrite, w writing, want event.MatchOutco
 // Every way to write meets a planted term under each action, and in disguises.
 func TestEveryWayToWrite(t *testing.T) {
 	suite.SlowWithRace(t)
-	s := newDoorHouse(t).scene(t, "writing", member+`,"managers":{"add":["{user}"]}`)
+	t.Parallel()
+	s := newDoorHouse(t, 3).scene(t, "writing", member+`,"managers":{"add":["{user}"]}`)
 	s.must(`PATCH /categories/vaultcategory {"direct_conversations":false}`,
 		`PUT /content-policies/f {"action":"flag","terms":["project oak","🌳"],"notice":"Ask Compliance"}`,
 		`PUT /content-policies/w {"action":"warn","terms":["guarant*","🚀"],"notice":"Ask Compliance"}`,

@@ -41,9 +41,7 @@ func (x *trio) stopWithWrongCopy() {
 			x.t.Fatal(err)
 		}
 	}
-	for i := range x.nodes {
-		x.stop(i)
-	}
+	x.stopAll()
 	dir := filepath.Join(x.cfg[0].Data, datadir.Views)
 	if err := os.RemoveAll(dir); err != nil {
 		x.t.Fatal(err)
@@ -143,6 +141,7 @@ func (x *trio) wantRightState() {
 }
 
 func TestWrongCopyServesNobody(t *testing.T) {
+	t.Parallel()
 	x := newTrio(t)
 	n, release := x.findWrongCopy(time.Second)
 	defer release()
@@ -169,12 +168,11 @@ func TestWrongCopyServesNobody(t *testing.T) {
 
 func TestWrongCopyIsReplacedBeforeAStart(t *testing.T) {
 	suite.Long(t)
+	t.Parallel()
 	x := newTrio(t)
 	_, release := x.findWrongCopy(time.Hour) // so that only the start can replace it
 	release()
-	for i := range x.nodes {
-		x.stop(i)
-	}
+	x.stopAll()
 	x.nodes[0] = x.open(0)
 	until(t, "the state is rebuilt without a leader", func() bool { return !x.nodes[0].views.HasWrongCopies() })
 	x.nodes[1] = x.open(1)
@@ -185,6 +183,7 @@ func TestWrongCopyIsReplacedBeforeAStart(t *testing.T) {
 // A node whose state is wrong stands by for a feed, and then takes it over.
 func TestWrongCopyReachesNoArchive(t *testing.T) {
 	suite.Long(t)
+	t.Parallel()
 	x, dir := newTrio(t), t.TempDir()
 	n, release := x.findWrongCopy(time.Second)
 	defer release()

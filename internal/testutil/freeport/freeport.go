@@ -17,6 +17,8 @@ type Range struct {
 	from, to int
 	mu       sync.Mutex
 	next     int // offset from the start of the range; it wraps around
+
+	reserved sync.Map // the ports of running tests, whose nodes may be down at the moment
 }
 
 // The ranges.
@@ -30,7 +32,7 @@ var (
 	Browser   = &Range{from: 10000, to: 12000, next: os.Getpid() * 40} // webfront/realbrowser
 )
 
-// Ports returns the first of n consecutive free ports.
+// Ports returns the first of n consecutive free ports, which are reserved until the test ends.
 func (r *Range) Ports(t testing.TB, n int) int {
 	t.Helper()
 	r.mu.Lock()
@@ -43,7 +45,11 @@ func (r *Range) Ports(t testing.TB, n int) int {
 		}
 		base := r.from + r.next
 		r.next += n
-		if free(base, n) {
+		if r.free(base, n) {
+			for port := base; port < base+n; port++ {
+				r.reserved.Store(port, true)
+				t.Cleanup(func() { r.reserved.Delete(port) })
+			}
 			return base
 		}
 	}
@@ -51,8 +57,11 @@ func (r *Range) Ports(t testing.TB, n int) int {
 	return 0
 }
 
-func free(base, n int) bool {
+func (r *Range) free(base, n int) bool {
 	for port := base; port < base+n; port++ {
+		if _, taken := r.reserved.Load(port); taken {
+			return false
+		}
 		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 		if err != nil {
 			return false
