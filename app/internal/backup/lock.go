@@ -18,6 +18,10 @@ import (
 	"parley/internal/text/userinput"
 )
 
+// ScryptWorkFactor is the logarithm of the cost of trying a passphrase: age's default, about a second.
+// Only tests lower it.
+var ScryptWorkFactor = 18
+
 // Lock encrypts files, in the age format (https://age-encryption.org/v1).
 //
 // To try a passphrase takes a second, so it encrypts only a random key, which is the same for all files of a backup. Each
@@ -134,6 +138,7 @@ func (l *Lock) prepare(st store, last string) error {
 	if err != nil {
 		return err
 	}
+	r.SetWorkFactor(ScryptWorkFactor)
 	var sealed bytes.Buffer
 	w, err := age.Encrypt(&sealed, r)
 	if err != nil {

@@ -50,6 +50,7 @@ func TestMovingInFromPersistentChat(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a node")
 	}
+	t.Parallel()
 	work := t.TempDir()
 	dir := filepath.Join(work, "box")
 	b := startBox(t, "--dir", dir, "--nodes", "1", "--base-port", fmt.Sprint(freeport.Program.Ports(t, 10)-10), "--no-chatter")

@@ -51,6 +51,7 @@ func TestOutputOfTheProof(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a node")
 	}
+	t.Parallel()
 	has := func(output string, want ...string) {
 		t.Helper()
 		for _, line := range want {

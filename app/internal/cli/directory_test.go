@@ -20,6 +20,7 @@ func TestDirectory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts two nodes")
 	}
+	t.Parallel()
 	server, err := ldaptest.Start()
 	if err != nil {
 		t.Fatal(err)

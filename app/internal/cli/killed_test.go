@@ -76,6 +76,7 @@ func TestKilledPool(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a pool")
 	}
+	t.Parallel()
 	data, acked := killedPool(t)
 	with := func(dirs []string, verb ...string) (args []string) {
 		for _, d := range dirs {

@@ -371,6 +371,7 @@ func (u *apiUser) send(r *http.Request, route string) {
 
 // The examples of docs/reference/api.md work in a sandbox.
 func TestExamplesPage(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "box")
 	b := startBox(t, "--dir", dir, "--nodes", "1", "--base-port", fmt.Sprint(freeport.Program.Ports(t, 10)-10), "--no-chatter")
 	t.Cleanup(b.end)

@@ -38,14 +38,12 @@ var mayBeEmpty = []string{"reason", "purpose", "request-id", "replace-message",
 	"config", "server", "credentials", "dir"}
 
 func tableVerb(words string) *verbs.Verb {
-	all := tableVerbs()
+	all := verbs.All()
 	if i := slices.IndexFunc(all, func(v verbs.Verb) bool { return v.Words == words }); i >= 0 {
 		return &all[i]
 	}
 	return nil
 }
-
-var tableVerbs = sync.OnceValue(verbs.All)
 
 // twoValues returns two different values that an option accepts.
 func twoValues(words string, f *pflag.Flag) (first, second string) {

@@ -27,6 +27,7 @@ func TestReleasedDirectory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a node")
 	}
+	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "box")
 	base := fmt.Sprint(freeport.Program.Ports(t, 10) - 10)
 	parley(t, 0, "pool", "init", "--dir", dir, "--nodes", "1", "--base-port", base, "--demo")
@@ -70,6 +71,7 @@ func TestWhatReleasesStored(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts nodes")
 	}
+	t.Parallel()
 	for _, version := range released.Versions {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()

@@ -122,6 +122,7 @@ func TestSandbox(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts three nodes twice")
 	}
+	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "box")
 	base := freeport.Program.Ports(t, 30) - 10
 	b := startBox(t, "--dir", dir, "--nodes", "3", "--base-port", fmt.Sprint(base), "--no-chatter")
@@ -400,18 +401,15 @@ func rotateKey(t *testing.T, dir, ops, out, kept string, first note.Verifier) {
 	parley(t, 0, "--dir", dir, "--server", "n1", "log", "checkpoint")
 }
 
-// until waits for a condition.
+// until waits for a condition. The pauses grow, because each look runs a command.
 func until(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	late := time.After(2 * time.Minute)
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for !ok() {
-		select {
-		case <-late:
+	deadline := time.Now().Add(2 * time.Minute)
+	for pause := 50 * time.Millisecond; !ok(); pause = min(2*pause, 500*time.Millisecond) {
+		if time.Now().After(deadline) {
 			t.Fatalf("waited in vain: %s", what)
-		case <-tick.C:
 		}
+		time.Sleep(pause)
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"parley/app/internal/backup"
 	"parley/app/internal/datadir"
 	"parley/app/internal/node/health"
 	"parley/app/internal/pki"
@@ -38,16 +39,19 @@ import (
 
 func TestMain(m *testing.M) {
 	health.HostDiskIgnored = "yes"
+	backup.ScryptWorkFactor = 10
 	testscript.Main(m, map[string]func(){"parley": func() { os.Exit(Main()) }})
 }
 
 func TestScripts(t *testing.T) {
+	t.Parallel()
 	runScripts(t, "testdata/script")
 }
 
 // These scripts kill nodes of real pools, and wait for elections and recoveries.
 func TestLongScripts(t *testing.T) {
 	suite.Long(t)
+	t.Parallel()
 	runScripts(t, "testdata/longscript")
 }
 
@@ -185,7 +189,7 @@ func statusCmd(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// verbCmd runs a verb of parley in this process and checks the exit code. With the race detector this is much faster
+// verbCmd runs a verb of parley in this process and checks the exit code. This is much faster
 // than a separate process. Files need absolute paths, and standard input is empty:
 //
 //	verb CODE ARG...

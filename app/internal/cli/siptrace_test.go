@@ -18,6 +18,7 @@ import (
 // A trace that is asked of one node has a client of another, and Ctrl-C leaves a complete file.
 func TestSIPTrace(t *testing.T) {
 	suite.Long(t)
+	t.Parallel()
 	dir, out := filepath.Join(t.TempDir(), "box"), filepath.Join(t.TempDir(), "alice.trace")
 	base := freeport.Program.Ports(t, 30) - 10
 	b := startBox(t, "--dir", dir, "--nodes", "3", "--base-port", fmt.Sprint(base), "--no-chatter")

@@ -21,6 +21,7 @@ import (
 
 // An export of Slack comes into a pool, and users find on the chat page what they saw in Slack, and nothing else.
 func TestFromSlack(t *testing.T) {
+	t.Parallel()
 	export := fstest.MapFS{}
 	for name, content := range map[string]string{
 		"users.json": `[{"id":"U1","name":"alice","real_name":"Alice","profile":{"email":"alice@contoso.test"}}, {"id":"U2","name":"bob","real_name":"Bob","profile":{}},

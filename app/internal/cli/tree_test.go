@@ -78,6 +78,7 @@ func exampleArguments(line string) ([]string, bool) {
 }
 
 func TestEveryCommandHasATrueExample(t *testing.T) {
+	t.Parallel()
 	inTable := map[string]bool{}
 	for _, v := range verbs.All() {
 		inTable["parley "+v.Words] = true
@@ -237,6 +238,7 @@ func TestTyposGetSuggestions(t *testing.T) {
 
 // Every command that calls the admin API gets its client from Shell.Client.
 func TestFallingBackOnTheSandboxIsSaid(t *testing.T) {
+	t.Parallel()
 	home := "HOME=" + t.TempDir()
 	dir, err := newApp(io.Discard, io.Discard, home).SandboxDir()
 	if err != nil {
@@ -253,8 +255,9 @@ func TestFallingBackOnTheSandboxIsSaid(t *testing.T) {
 		newApp(io.Discard, &stderr, home).run(ended, args)
 		return strings.Count(stderr.String(), "using the sandbox in "+dir)
 	}
+	root := testApp().root()
 	for _, v := range verbs.All() {
-		example, _, _ := strings.Cut(find(testApp().root(), v.Words).Example, "\n")
+		example, _, _ := strings.Cut(find(root, v.Words).Example, "\n")
 		args, _ := exampleArguments(example)
 		readsFileFirst := slices.Contains(args, "--password-file") || slices.Contains(args, "--terms-file")
 		if n := warnings(append(args, "--quiet")...); n != 1 && !readsFileFirst {

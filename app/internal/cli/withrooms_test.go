@@ -38,6 +38,7 @@ func slackOfAlice() fstest.MapFS {
 // An import gives rooms their members before their messages, so that even a disabled account has received these.
 func TestWithRoomsAfterAnImport(t *testing.T) {
 	suite.Long(t)
+	t.Parallel()
 	work := t.TempDir()
 	in := func(name string) string { return filepath.Join(work, name) }
 	if err := os.CopyFS(in("slack"), slackOfAlice()); err != nil {
