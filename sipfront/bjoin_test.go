@@ -54,7 +54,7 @@ func TestBJoinIsOneCommit(t *testing.T) {
 	}
 	var at event.Time
 	n := 0
-	for _, e := range s.ofKind(event.KindJoined) {
+	for _, e := range s.ofKind(event.KindJoined).Now() {
 		if e.By != event.Principal(aliceURI) {
 			continue
 		}

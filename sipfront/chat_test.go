@@ -45,7 +45,7 @@ func TestConversation(t *testing.T) {
 			alice.SignOut()
 			check(t, alice, bob)
 			eventually(t, "alice is parted", func() bool { return !s.joined(lobby, "alice") })
-			parts := s.ofKind(event.KindParted)
+			parts := s.ofKind(event.KindParted).Await(1)
 			if got := parts[len(parts)-1].Event.(*event.Parted).Reason; got != event.PartBye {
 				t.Errorf("reason %q", got)
 			}

@@ -192,9 +192,7 @@ func TestPublishedStatusReachesWatchers(t *testing.T) {
 		awaitAvailability(t, alice, "bob", step.shown)
 		s.awaitStatus(bobURI, step.status)
 	}
-	if n := len(s.ofKind(event.KindStatusPublished)); n != 4 {
-		t.Errorf("%d events for 4 changes", n)
-	}
+	s.ofKind(event.KindStatusPublished).AwaitExactly(4)
 	// A Microsoft client is told what colleagues see, and its choice replaces that of the other device.
 	lync := s.client("bob", epid("e2"), func(o *siptest.Options) { o.UserAgent = "UCCAPI/15.0" })
 	wantBody(t, lync.Subscribe(selfEvent, nil), 200, `"aggregateState"><availability>9500<`)
@@ -327,9 +325,7 @@ func TestPublishPIDF(t *testing.T) {
 	refreshed := publish("", "Expires: 60", "SIP-If-Match: "+m.Header("SIP-ETag"))
 	wantBody(t, refreshed, 200)
 	wantBody(t, publish("", "SIP-If-Match: "+m.Header("SIP-ETag")), 412)
-	if n := len(s.ofKind(event.KindStatusPublished)); n != 1 {
-		t.Errorf("%d events", n)
-	}
+	s.ofKind(event.KindStatusPublished).AwaitExactly(1)
 	wantBody(t, publish("", "Expires: 0", "SIP-If-Match: "+refreshed.Header("SIP-ETag")), 200)
 	s.awaitStatus(bobURI, presence.Connected)
 

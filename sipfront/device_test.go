@@ -355,7 +355,7 @@ func TestRegistrationEnds(t *testing.T) {
 		}
 		s.front.SweepDialogs(time.Now().Add(c.stays + time.Second))
 		eventually(t, "parted", func() bool { return !s.joined(lobby, "alice") })
-		if e := s.ofKind(event.KindParted); e[0].Event.(*event.Parted).Reason != event.PartExpired {
+		if e := s.ofKind(event.KindParted).Await(1); e[0].Event.(*event.Parted).Reason != event.PartExpired {
 			t.Errorf("%+v: %+v", c, e[0].Event)
 		}
 	}

@@ -113,7 +113,7 @@ func TestEndpoint(t *testing.T) {
 		to := w.want(200).Header("To")
 		w.send("%s", from(inDialog(to, "INFO", 2, joinBody(1, lobby))))
 		w.info()
-		joined := s.ofKind(event.KindJoined)
+		joined := s.ofKind(event.KindJoined).Await(i + 1)
 		if got := joined[len(joined)-1].Event.(*event.Joined).Endpoint; len(joined) != i+1 || string(got) != c.want {
 			t.Errorf("%q, want %q", got, c.want)
 		}
@@ -157,9 +157,7 @@ func TestJoinOvertaken(t *testing.T) {
 		if err := <-kicked; err != nil {
 			t.Fatal(err)
 		}
-		if n := len(s.ofKind(event.KindParted)); n != 1 {
-			t.Errorf("%d parted", n)
-		}
+		s.ofKind(event.KindParted).AwaitExactly(1)
 
 		// The user leaves before the reply to the join: both replies are successful, and no notice is sent.
 		s.together(
@@ -265,13 +263,9 @@ func TestReadAgain(t *testing.T) {
 	if got := read(1); got != "first " {
 		t.Errorf("repeated: %q", got)
 	}
-	if n := len(s.ofKind(event.KindHistoryRead)); n != 2 {
-		t.Errorf("%d reads in the log, want 2", n)
-	}
+	s.ofKind(event.KindHistoryRead).AwaitExactly(2)
 	if got := read(2); got != "first second " {
 		t.Errorf("anew: %q", got)
 	}
-	if n := len(s.ofKind(event.KindHistoryRead)); n != 3 {
-		t.Errorf("%d reads in the log, want 3", n)
-	}
+	s.ofKind(event.KindHistoryRead).AwaitExactly(3)
 }

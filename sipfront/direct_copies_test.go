@@ -23,7 +23,7 @@ func TestOwnMessagesFromOtherDevices(t *testing.T) {
 	phone, room, bob := s.messenger("alice", "phone", ""), s.conversation("bob", "alice"), addressOf("bob")
 	s.writeByWeb("alice", room, "I agree")
 	phone.expect(bob, own+"I agree")
-	if reads := s.ofKind(event.KindHistoryRead); len(reads) != 1 || reads[0].By != principal("alice") {
+	if reads := s.ofKind(event.KindHistoryRead).Await(1); len(reads) != 1 || reads[0].By != principal("alice") {
 		t.Errorf("the records are %v", reads)
 	}
 	s.writeByWeb("bob", room, own+"I pay")
@@ -99,7 +99,7 @@ func TestSoftphoneIsToldThatItWasOutOfARoom(t *testing.T) {
 			phone, address := s.messenger("alice", "phone", ""), chat.RoomAddress(domain, hall)
 			phone.write(address, "join")
 			phone.expect(address, "Here: …")
-			eventually(t, "the room is followed", func() bool { return len(s.ofKind(event.KindSettingPublished)) > 0 })
+			s.ofKind(event.KindSettingPublished).Await(1)
 			switch cause {
 			case "silence":
 				s.front.CloseAsUnanswered()
@@ -115,7 +115,7 @@ func TestSoftphoneIsToldThatItWasOutOfARoom(t *testing.T) {
 			case "expiry":
 				s.front.SweepDialogs(time.Now().Add(24 * time.Hour))
 			}
-			eventually(t, "it has left", func() bool { return len(s.ofKind(event.KindParted)) > 0 })
+			s.ofKind(event.KindParted).Await(1)
 			s.writeByWeb("bob", hall, "missed")
 			atOther := chat.Origin{By: "node:n2", Node: "n2", Trusted: true}
 			if _, err := s.run(atOther, &chat.StartNode{Version: "test"}); err != nil {
@@ -123,7 +123,7 @@ func TestSoftphoneIsToldThatItWasOutOfARoom(t *testing.T) {
 			}
 			phone = s.pool.serve("n2", nil).messenger("alice", "phone", "")
 			phone.expect(address, "This device was out of this room…Write last 20…")
-			eventually(t, "the gap is forgotten", func() bool { return len(s.ofKind(event.KindSettingRemoved)) > 0 })
+			s.ofKind(event.KindSettingRemoved).Await(1)
 			phone.write(address, "last 1")
 			phone.expect(address, "[…] Bob: missed")
 		})

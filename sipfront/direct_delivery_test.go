@@ -120,7 +120,7 @@ func TestDirectMessagesDuringARenewal(t *testing.T) {
 	s.awaitDelivery("alice", "pc", room, 1)
 
 	s.writeByWeb("bob", room, "meanwhile")
-	eventually(t, "both reads are recorded", func() bool { return len(s.ofKind(event.KindHistoryRead)) == 2 })
+	s.ofKind(event.KindHistoryRead).AwaitExactly(2)
 	_, newKeys, _ := strings.Cut(alice.Register().Header("Authentication-Info"), "opaque=")
 	alice.Unsigned(false)
 	second := alice.ExpectRequest("MESSAGE")

@@ -192,7 +192,7 @@ func TestDirectMessageReachesEachDevice(t *testing.T) {
 	room := s.conversation("bob", "alice")
 	s.writeByWeb("bob", room, "Call me")
 	first := phone.next("MESSAGE")
-	recorded := slices.ContainsFunc(s.ofKind(event.KindHistoryRead), func(e event.Envelope) bool {
+	recorded := slices.ContainsFunc(s.ofKind(event.KindHistoryRead).Now(), func(e event.Envelope) bool {
 		read := e.Event.(*event.HistoryRead)
 		return e.By == principal("alice") && e.Room == room && read.Endpoint == "phone" && read.Last == 1
 	})
@@ -256,11 +256,11 @@ func TestMissedDirectMessages(t *testing.T) {
 	phone.conn.Close()
 	eventually(t, "both have signed out", func() bool { return s.front.Sessions() == 0 })
 
-	reads := len(s.ofKind(event.KindHistoryRead))
+	reads := len(s.ofKind(event.KindHistoryRead).Now())
 	phone = s.messenger("alice", "phone", "")
 	s.writeByWeb("bob", room, "four")
 	phone.expect(bob, "…four")
-	if got := len(s.ofKind(event.KindHistoryRead)) - reads; got != 1 {
+	if got := len(s.ofKind(event.KindHistoryRead).Await(reads+1)) - reads; got != 1 {
 		t.Errorf("one message has caused %d reads", got)
 	}
 }
@@ -446,7 +446,7 @@ func TestRefusedDirectMessages(t *testing.T) {
 	several := pidgin.invite(bob, "hello", "EndPoints: <sip:alice@x>, <sip:bob@x>, <sip:carol@x>")
 	pidgin.expect(bob, "[parley] "+im.NoMultiparty)
 	got := []int{call.Status(), several.Status(), phone.write(bob, strings.Repeat("x", 20_000))}
-	if !slices.Equal(got, []int{488, 403, 413}) || len(s.ofKind(event.KindRoomCreated)) != 4 {
+	if !slices.Equal(got, []int{488, 403, 413}) || len(s.ofKind(event.KindRoomCreated).Now()) != 4 {
 		t.Errorf("the answers are %v, and no conversation may have begun", got)
 	}
 
@@ -541,7 +541,7 @@ func TestDirectMessagesBeforeTheUpgrade(t *testing.T) {
 	phone := s.messenger("alice", "phone", "")
 	s.writeByWeb("bob", room, "one", "two")
 	phone.expect(addressOf("bob"), "one", "two")
-	if s.State().Uses(event.Format05) || len(s.ofKind(event.KindDelivered)) > 0 {
+	if s.State().Uses(event.Format05) || len(s.ofKind(event.KindDelivered).Now()) > 0 {
 		t.Error("the pool has written the new format")
 	}
 }

@@ -159,8 +159,8 @@ func TestAsserted(t *testing.T) {
 			t.Errorf("%s", m)
 		}
 	}
-	eventually(t, "the sign-in is recorded", func() bool { return len(s.ofKind(event.KindSignedIn)) > 0 })
-	if e := s.ofKind(event.KindSignedIn)[0].Event.(*event.SignedIn); e.Scheme != "asserted:"+frontName+"/tls" || e.Address != "192.0.2.1" {
+	e := s.ofKind(event.KindSignedIn).Await(1)[0].Event.(*event.SignedIn)
+	if e.Scheme != "asserted:"+frontName+"/tls" || e.Address != "192.0.2.1" {
 		t.Errorf("%+v", e)
 	}
 	w.proxied("alice", 1).challenged(outside) // each request needs the header
@@ -179,11 +179,11 @@ func TestAsserted(t *testing.T) {
 	}
 
 	// A REGISTER of the front end itself brings a device into the rooms that alice follows.
-	eventually(t, "alice follows the lobby", func() bool { return len(s.ofKind(event.KindSettingPublished)) > 0 })
+	s.ofKind(event.KindSettingPublished).Await(1)
 	third := w.vouched("alice", 6)
 	third.from = "<sip:" + frontName + ">;tag=f"
 	third.do(enrolling)
-	eventually(t, "it has joined", func() bool { return len(s.ofKind(event.KindJoined)) == 2 })
+	s.ofKind(event.KindJoined).AwaitExactly(2)
 	bob := s.client("bob")
 	bob.Join(lobby)
 	for { // the join is in the log before the device is in the audience
@@ -248,8 +248,8 @@ func TestFrontEndReconnects(t *testing.T) {
 	stranger := s.showing()
 	stranger.probe("proxy.test")
 	goesOn(s.showing(s.own))
-	if stranger.probe("proxy.test"); len(stranger.infos) > 0 || len(s.ofKind(event.KindParted)) > 0 {
-		t.Fatalf("%v, %v", stranger.infos, s.ofKind(event.KindParted))
+	if stranger.probe("proxy.test"); len(stranger.infos) > 0 || len(s.ofKind(event.KindParted).Now()) > 0 {
+		t.Fatalf("%v, %v", stranger.infos, s.ofKind(event.KindParted).Now())
 	}
 	stranger.conn.Close()
 	eventually(t, "the stranger has gone", func() bool { n, _ := s.front.Connections(); return n == 2 })

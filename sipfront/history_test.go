@@ -68,9 +68,7 @@ func TestCatchUp(t *testing.T) {
 	if live := a.WaitPosts(2); len(live) != 2 || live[0].ChatID != missed+2 || live[1].ChatID != missed+3 {
 		t.Errorf("live: %+v", live)
 	}
-	if n := len(s.ofKind(event.KindHistoryRead)); n != pages {
-		t.Errorf("%d reads in the log, %d pages", n, pages)
-	}
+	s.ofKind(event.KindHistoryRead).AwaitExactly(pages)
 }
 
 // Pages have the right messages, and name the start of the next page.
@@ -213,7 +211,7 @@ func TestLostRight(t *testing.T) {
 	s.mu.Unlock()
 	done := make(chan *xccos.Item)
 	go func() { done <- read(72) }()
-	eventually(t, "decided", func() bool { return len(s.ofKind(event.KindHistoryRead)) == 3 })
+	s.ofKind(event.KindHistoryRead).AwaitExactly(3)
 	info, _ := s.State().Room(s.id(ops))
 	s.must(&chat.ChangeRoom{ID: s.id(ops), Info: info.Info, Access: []event.Access{{Principal: bobURI}}})
 	s.mu.Lock()

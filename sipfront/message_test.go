@@ -82,7 +82,7 @@ func TestLeaveThatCannotBeStored(t *testing.T) {
 	s := serve(t, nil)
 	alice := s.phone("alice")
 	alice.write(lobbyAddress, "hello")
-	eventually(t, "alice follows the lobby", func() bool { return len(s.ofKind(event.KindSettingPublished)) > 0 })
+	s.ofKind(event.KindSettingPublished).Await(1)
 	s.refused.Store(new(func(c chat.Command) bool { _, is := c.(*chat.RemoveSetting); return is }))
 	if st := alice.write(lobbyAddress, "leave"); st != 503 {
 		t.Fatalf("the room is still followed, and the answer is %d", st)
@@ -172,7 +172,7 @@ func TestOrdinaryClient(t *testing.T) {
 	expect(secret, from+"You are no longer in this room. It was disabled.")
 
 	posts := 0
-	for _, e := range s.ofKind(event.KindPosted) {
+	for _, e := range s.ofKind(event.KindPosted).Now() {
 		if e.By == aliceURI && e.Event.(*event.Posted).Text == "hello\nfrom a phone" {
 			posts++
 		}
@@ -239,15 +239,7 @@ func TestOrdinaryComesBack(t *testing.T) {
 	asking.send("%s", alice.named(request("REGISTER", "sip:contoso.test", 1, "")))
 	asking.want(200)
 	s.client("alice") // a client that knows rooms does not enter them automatically
-	joins := 0
-	for _, e := range s.ofKind(event.KindJoined) {
-		if e.By == aliceURI {
-			joins++
-		}
-	}
-	if joins != 3 {
-		t.Errorf("alice came in %d times", joins)
-	}
+	s.ofKind(event.KindJoined).Where(func(e event.Envelope) bool { return e.By == aliceURI }).AwaitExactly(3)
 	if st := alice.write(room, "leave"); st != 200 {
 		t.Errorf("%d", st)
 	}
@@ -298,7 +290,7 @@ func TestOrdinaryLines(t *testing.T) {
 	post := func(c *chat.Post) {
 		t.Helper()
 		c.Room = s.id(lobby)
-		joined := s.ofKind(event.KindJoined)[0].Event.(*event.Joined)
+		joined := s.ofKind(event.KindJoined).Await(1)[0].Event.(*event.Joined)
 		if _, err := s.run(chat.Origin{By: "sip:bob@contoso.test", Endpoint: joined.Endpoint, Node: node, Incarnation: joined.Incarnation}, c); err != nil {
 			t.Fatal(err)
 		}
@@ -346,7 +338,7 @@ func TestOrdinaryRefusals(t *testing.T) {
 			t.Errorf("over the limit of %s: %s %s", limit, m.Start, m.Header("ms-diagnostics"))
 		}
 	}
-	if e := s.ofKind(event.KindJoined); len(e) > 0 {
+	if e := s.ofKind(event.KindJoined).Now(); len(e) > 0 {
 		t.Errorf("%+v", e)
 	}
 }

@@ -160,8 +160,7 @@ func TestSeveralFrontEnds(t *testing.T) {
 	alice := s.showing(s.own).vouched("alice", 1)
 	alice.via = through(50001, lyncVia+", SIP/2.0/TLS 10.9.0.3, SIP/2.0/TLS 198.51.100.1")
 	in := alice.enter()
-	eventually(t, "the sign-in is recorded", func() bool { return len(s.ofKind(event.KindSignedIn)) > 0 })
-	if e := s.ofKind(event.KindSignedIn)[0].Event.(*event.SignedIn); e.Address != "192.0.2.7" {
+	if e := s.ofKind(event.KindSignedIn).Await(1)[0].Event.(*event.SignedIn); e.Address != "192.0.2.7" {
 		t.Errorf("the audit log has the address %s", e.Address)
 	}
 	alice.more = nil // there is no identity inside a dialog

@@ -358,7 +358,7 @@ func TestInvitations(t *testing.T) {
 	if got := ask(d2, 0); got != "1 Operations 2 Board " {
 		t.Errorf("all: %q", got)
 	}
-	if n := len(s.ofKind(event.KindInvitationsRead)); n != 0 {
+	if n := len(s.ofKind(event.KindInvitationsRead).Now()); n != 0 {
 		t.Errorf("%d read", n)
 	}
 	if got := ask(d2, 1); got != "2 Board " {
@@ -370,9 +370,10 @@ func TestInvitations(t *testing.T) {
 	if got := ask(d2, 9); got != "9 " {
 		t.Errorf("one that is not there: %q", got)
 	}
-	eventually(t, "what was read is in the log and in the state", func() bool {
+	s.ofKind(event.KindInvitationsRead).AwaitExactly(2)
+	eventually(t, "what was read is in the state", func() bool {
 		_, newest, read := s.State().Invitations("sip:dave@contoso.test", 0)
-		return len(s.ofKind(event.KindInvitationsRead)) == 2 && newest == 2 && read == 2
+		return newest == 2 && read == 2
 	})
 	// Invitations to rooms that the user may not know of any more are not sent.
 	s.must(&chat.RemoveGroup{ID: group})

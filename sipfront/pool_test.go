@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"
@@ -372,16 +373,14 @@ func (p *pool) remove(room event.RoomID, ev *event.MessagesRemoved) {
 	p.messages[room] = kept
 }
 
-// ofKind returns the committed events of a kind.
-func (p *pool) ofKind(kind event.Kind) (all []event.Envelope) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, e := range p.events {
-		if e.Kind() == kind {
-			all = append(all, e)
-		}
-	}
-	return all
+// ofKind selects the committed events of a kind.
+func (p *pool) ofKind(kind event.Kind) auditlog.Query[event.Envelope] {
+	committed := auditlog.New(p.t, func() []event.Envelope {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		return slices.Clone(p.events)
+	})
+	return committed.Where(func(e event.Envelope) bool { return e.Kind() == kind })
 }
 
 // server is a front on loopback with a pool.

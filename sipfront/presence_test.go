@@ -107,7 +107,9 @@ func TestPublishOnce(t *testing.T) {
 		if m := service(step.call, step.seq, step.body); m == nil || m.Status() != 200 {
 			t.Errorf("%s: %v", step.name, m)
 		}
-		if p, r := len(s.ofKind(event.KindSettingPublished)), len(s.ofKind(event.KindSettingRemoved)); p != step.published || r != step.removed {
+		p := len(s.ofKind(event.KindSettingPublished).Await(step.published))
+		r := len(s.ofKind(event.KindSettingRemoved).Await(step.removed))
+		if p != step.published || r != step.removed {
 			t.Errorf("%s: %d published, %d removed; want %d and %d", step.name, p, r, step.published, step.removed)
 		}
 	}
@@ -172,7 +174,8 @@ func TestSignInSettingsAreNotPublications(t *testing.T) {
 			t.Errorf("%v", m)
 		}
 	}
-	if p, r := len(s.ofKind(event.KindSettingPublished)), len(s.ofKind(event.KindSettingRemoved)); p != 1 || r != 0 {
+	p, r := len(s.ofKind(event.KindSettingPublished).Await(1)), len(s.ofKind(event.KindSettingRemoved).Now())
+	if p != 1 || r != 0 {
 		t.Errorf("%d published, %d removed", p, r)
 	}
 	m := a.Do(siptest.Request{Method: "SUBSCRIBE", Headers: []string{"Event: vnd-microsoft-roaming-self", "Supported: ms-piggyback-first-notify"}})

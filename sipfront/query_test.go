@@ -45,7 +45,7 @@ func TestSearchOnNodeBehind(t *testing.T) {
 	s := serve(t, nil)
 	alice := s.client("alice")
 	alice.Join(lobby)
-	joined := s.ofKind(event.KindJoined)[0]
+	joined := s.ofKind(event.KindJoined).Await(1)[0]
 	self, _ := s.State().Node(node)
 	author := chat.Origin{By: joined.By, Endpoint: joined.Event.(*event.Joined).Endpoint, Node: node,
 		Incarnation: self.Incarnation}
@@ -137,7 +137,7 @@ func TestSearchMessages(t *testing.T) {
 			t.Errorf("%s: %d", what, it.Code)
 		}
 	}
-	searches := s.ofKind(event.KindMessageSearched)
+	searches := s.ofKind(event.KindMessageSearched).Await(n + 1)
 	if len(searches) != n+1 {
 		t.Errorf("%d searches in the log, want %d", len(searches), n+1)
 	}
@@ -200,10 +200,10 @@ func TestPeriodWithImportedMessages(t *testing.T) {
 		{xccos.BCQ{Date: now, NewestFirst: true, Limit: &xccos.Count{N: 2}}, "101: 602 603 of 603 more then 1", "602-603"},
 		{xccos.BCQ{Date: then, Limit: &xccos.Count{N: 3}}, "101: 2 3 4 over", "2-4"},
 	} {
-		before := len(s.ofKind(event.KindHistoryRead))
+		before := len(s.ofKind(event.KindHistoryRead).Now())
 		got := shown(good(t, alice, xccos.CmdBCByDate, &xccos.Data{Chans: []xccos.ChanIB{{URI: lobby}}, Context: &q.BCQ}))
 		var read []string
-		for _, e := range s.ofKind(event.KindHistoryRead)[before:] {
+		for _, e := range s.ofKind(event.KindHistoryRead).Now()[before:] {
 			r := e.Event.(*event.HistoryRead)
 			read = append(read, fmt.Sprintf("%d-%d", r.First, r.Last))
 		}
@@ -236,7 +236,7 @@ func TestHistoryOff(t *testing.T) {
 	if got := shown(good(t, bob, xccos.CmdBCByDate, &xccos.Data{Chans: []xccos.ChanIB{{URI: lobby}}, Context: &xccos.BCQ{Date: &xccos.DateRange{}}})); got != "101:" {
 		t.Errorf("by date: %q", got)
 	}
-	posts := s.ofKind(event.KindPosted)
+	posts := s.ofKind(event.KindPosted).Await(1)
 	if p := posts[0].Event.(*event.Posted); len(posts) != 1 || !p.Unlogged || p.Text != "between us" {
 		t.Errorf("the log has %+v", posts)
 	}
@@ -263,7 +263,7 @@ func TestHistoryTurnedOff(t *testing.T) {
 			t.Errorf("search: %q, want %q", got, want)
 		}
 		asked++
-		all := s.ofKind(event.KindMessageSearched)
+		all := s.ofKind(event.KindMessageSearched).Await(asked)
 		if e := all[len(all)-1].Event.(*event.MessageSearched); len(all) != asked || len(e.Rooms) != searched || int(e.Found) != found {
 			t.Errorf("%d searches in the log, want %d; the last is %+v", len(all), asked, e)
 		}
@@ -343,7 +343,7 @@ func TestContent(t *testing.T) {
 		}
 	}
 	var kinds []string
-	for _, e := range s.ofKind(event.KindPosted) {
+	for _, e := range s.ofKind(event.KindPosted).Now() {
 		p := e.Event.(*event.Posted)
 		kind := fmt.Sprint(p.Story, " ", p.Title)
 		for _, l := range p.Links {
@@ -355,7 +355,8 @@ func TestContent(t *testing.T) {
 	if !slices.Equal(kinds, want) {
 		t.Errorf("the log knows\n%q, want\n%q", kinds, want)
 	}
-	if p := s.ofKind(event.KindPosted)[3].Event.(*event.Posted); !strings.HasPrefix(p.Text, "All quiet & dark.\nzzz") {
+	p := s.ofKind(event.KindPosted).Await(4)[3].Event.(*event.Posted)
+	if !strings.HasPrefix(p.Text, "All quiet & dark.\nzzz") {
 		t.Errorf("the text of the story is %.40q", p.Text)
 	}
 	if got := shown(good(t, bob, xccos.CmdBCSearch, &xccos.Data{Chans: []xccos.ChanIB{{URI: lobby}}, Context: &xccos.BCQ{Text: &xccos.TextQuery{Words: "Night", MatchCase: true}}})); got != "101: 4 of 1" {

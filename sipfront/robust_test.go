@@ -71,7 +71,7 @@ func TestStalledReader(t *testing.T) {
 			}
 		}
 	}
-	parts := s.ofKind(event.KindParted)
+	parts := s.ofKind(event.KindParted).Await(1)
 	if len(parts) != 1 || parts[0].Event.(*event.Parted).Reason != event.PartSlow {
 		t.Errorf("%+v", parts)
 	}
@@ -323,7 +323,7 @@ func TestSessionTimer(t *testing.T) {
 		t.Errorf("%d", st)
 	}
 	check(t, quiet, busy)
-	for _, e := range s.ofKind(event.KindParted) {
+	for _, e := range s.ofKind(event.KindParted).Now() {
 		if r := e.Event.(*event.Parted).Reason; r != event.PartExpired {
 			t.Errorf("reason %q", r)
 		}
@@ -373,7 +373,7 @@ func TestUnanswered(t *testing.T) {
 	check(t, mute)
 	mute.ExpectClosed()
 	eventually(t, "parted", func() bool { return !s.joined(lobby, "alice") })
-	if e := s.ofKind(event.KindParted); e[0].Event.(*event.Parted).Reason != event.PartExpired {
+	if e := s.ofKind(event.KindParted).Await(1); e[0].Event.(*event.Parted).Reason != event.PartExpired {
 		t.Errorf("%+v", e[0])
 	}
 }
@@ -425,9 +425,7 @@ func TestCSeq(t *testing.T) {
 	w.want(500)
 	w.send("%s", inDialog(to, "UPDATE", 7, ""))
 	w.want(200)
-	if n := len(s.ofKind(event.KindPosted)); n != 1 {
-		t.Errorf("%d posts", n)
-	}
+	s.ofKind(event.KindPosted).AwaitExactly(1)
 }
 
 func certificate(t *testing.T) (tls.Certificate, *x509.CertPool) {
@@ -565,5 +563,5 @@ func TestManyRooms(t *testing.T) {
 	a.BJoin(uris[chat.MaxJoinRooms:]...)
 	check(t, a)
 	a.Close()
-	eventually(t, "all are parted", func() bool { return len(s.ofKind(event.KindParted)) == n })
+	s.ofKind(event.KindParted).AwaitExactly(n)
 }

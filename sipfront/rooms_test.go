@@ -83,7 +83,7 @@ func TestRefusedPosts(t *testing.T) {
 	if st := bob.Post(lobby, "still alive"); st != 200 {
 		t.Errorf("after all that: %d", st)
 	}
-	for _, e := range s.ofKind(event.KindPosted) {
+	for _, e := range s.ofKind(event.KindPosted).Now() {
 		if e.By != event.Principal(me) {
 			t.Errorf("a post by %s is in the log", e.By)
 		}
@@ -117,9 +117,7 @@ func TestRetry(t *testing.T) {
 	if st := b.PostAs(78, lobby, "once"); st != 403 {
 		t.Errorf("another post from outside the room: %d", st)
 	}
-	if n := len(s.ofKind(event.KindPosted)); n != 1 {
-		t.Errorf("%d posts in the log", n)
-	}
+	s.ofKind(event.KindPosted).AwaitExactly(1)
 }
 
 // The items of an envelope are separate commands, even if their sequence ids and texts are equal. If the envelope is
@@ -136,19 +134,15 @@ func TestItems(t *testing.T) {
 		if m := a.InDialog("INFO", nil, []byte(head+post+post+`</xccos>`)); m == nil || m.Status() != 200 {
 			t.Fatalf("%v", m)
 		}
-		if n := len(s.ofKind(event.KindPosted)); n != 2 {
-			t.Fatalf("%d posts in the log, want 2", n)
-		}
+		s.ofKind(event.KindPosted).AwaitExactly(2)
 	}
 	pref := `<cmd id="cmd:setpref" seqid="1"><data><pref label="x" seqid="0"><content>y</content></pref></data></cmd>`
 	for i := range 2 {
 		if m := a.InDialog("INFO", nil, []byte(head+pref+search+`</xccos>`)); m == nil || m.Status() != 200 {
 			t.Fatalf("%v", m)
 		}
-		eventually(t, "searched", func() bool { return len(s.ofKind(event.KindMessageSearched)) == i+1 })
-		if n := len(s.ofKind(event.KindSettingPublished)); n != 1 {
-			t.Errorf("%d settings in the log, want 1", n)
-		}
+		s.ofKind(event.KindMessageSearched).AwaitExactly(i + 1)
+		s.ofKind(event.KindSettingPublished).AwaitExactly(1)
 	}
 }
 
@@ -164,7 +158,7 @@ func TestTwoDevices(t *testing.T) {
 	a1.Post(lobby, "to both")
 	a2.Expect(lobby, "to both")
 	a1.Close()
-	eventually(t, "the first device is parted", func() bool { return len(s.ofKind(event.KindParted)) == 1 })
+	s.ofKind(event.KindParted).AwaitExactly(1)
 	bob.Post(lobby, "still there")
 	a2.Expect(lobby, "still there")
 	a2.Part(lobby)
@@ -186,11 +180,9 @@ func TestSharedSession(t *testing.T) {
 	a1, a2 := s.client("alice", epid("e1")), s.client("alice", epid("e1"))
 	a1.Join(lobby)
 	a2.Join(lobby)
-	if n := len(s.ofKind(event.KindJoined)); n != 1 {
-		t.Fatalf("%d joined events", n)
-	}
+	s.ofKind(event.KindJoined).AwaitExactly(1)
 	a1.Part(lobby)
-	if n := len(s.ofKind(event.KindParted)); n != 0 {
+	if n := len(s.ofKind(event.KindParted).Now()); n != 0 {
 		t.Fatalf("parted although the other dialog is in the room")
 	}
 	a2.Post(lobby, "one")
@@ -201,7 +193,8 @@ func TestSharedSession(t *testing.T) {
 	}
 	a2.Close()
 	eventually(t, "parted", func() bool { return !s.joined(lobby, "alice") })
-	if got := s.ofKind(event.KindParted); len(got) != 1 || got[0].Event.(*event.Parted).Reason != event.PartClosed {
+	got := s.ofKind(event.KindParted).Await(1)
+	if len(got) != 1 || got[0].Event.(*event.Parted).Reason != event.PartClosed {
 		t.Errorf("%+v", got)
 	}
 }
@@ -235,9 +228,7 @@ func TestBatchJoin(t *testing.T) {
 	if it == nil || it.Code != 412 {
 		t.Errorf("part from outside: %+v", it)
 	}
-	if n := len(s.ofKind(event.KindJoined)); n != 2 {
-		t.Errorf("%d joined events", n)
-	}
+	s.ofKind(event.KindJoined).AwaitExactly(2)
 }
 
 // pidgin-sipe recognises operators only by one number. Other clients get the real mask.
@@ -332,12 +323,10 @@ func TestKicked(t *testing.T) {
 	if got := bob.Take(); len(got) != 0 {
 		t.Errorf("bob heard %+v", got)
 	}
-	before := len(s.ofKind(event.KindParted))
+	before := len(s.ofKind(event.KindParted).Now())
 	bob.Close()
 	eventually(t, "bob leaves the lobby", func() bool { return !s.joined(lobby, "bob") })
-	if n := len(s.ofKind(event.KindParted)); n != before+1 {
-		t.Errorf("%d sessions parted at the end, want 1", n-before)
-	}
+	s.ofKind(event.KindParted).AwaitExactly(before + 1)
 }
 
 // If a user is removed before the reply to the join, the reply says so, and no session remains.
@@ -422,7 +411,7 @@ func TestEnds(t *testing.T) {
 			check(t, a)
 			c.end(s, a)
 			eventually(t, "parted", func() bool { return !s.joined(lobby, "alice") && !s.joined(ops, "alice") })
-			parts := s.ofKind(event.KindParted)
+			parts := s.ofKind(event.KindParted).Await(2)
 			if len(parts) != 2 || parts[0].Event.(*event.Parted).Reason != c.want || parts[0].At != parts[1].At {
 				t.Errorf("%d events, %+v, want two with reason %q in one batch", len(parts), parts, c.want)
 			}
@@ -439,7 +428,7 @@ func TestNodeLost(t *testing.T) {
 	n, _ := s.State().Node(node)
 	s.must(&chat.LoseNode{Node: node, Incarnation: n.Incarnation, Reason: "test"})
 	a.ExpectClosed()
-	if got := len(s.ofKind(event.KindParted)); got != 0 {
+	if got := len(s.ofKind(event.KindParted).Now()); got != 0 {
 		t.Errorf("%d parted events: one node_lost says it all", got)
 	}
 	b := s.dial("alice")

@@ -77,9 +77,7 @@ func TestChangesAreMerged(t *testing.T) {
 	if user := got[0].Data.Users[0]; user.URI != "sip:carol@contoso.test" || len(user.Rooms) != 2 {
 		t.Errorf("the notice has %+v", user)
 	}
-	if joins := len(s.ofKind(event.KindJoined)); joins != 16 {
-		t.Errorf("the log has %d joins, want all 16", joins)
-	}
+	s.ofKind(event.KindJoined).AwaitExactly(16)
 }
 
 func TestRostersAreRightInTheEnd(t *testing.T) {

@@ -111,7 +111,7 @@ func TestEndOvertakes(t *testing.T) {
 		s.Submit(chat.Request{Origin: admin, Command: &chat.SignOut{User: aliceURI}}, func(chat.Outcome, error) {})
 	}, func() { d.do(wish{method: "INFO", uri: poolURI, to: to, body: joinBody(1, lobby)}) })
 	s.user("frank", true)
-	if e := s.ofKind(event.KindJoined); len(e) > 0 {
+	if e := s.ofKind(event.KindJoined).Now(); len(e) > 0 {
 		t.Errorf("%+v", e)
 	}
 }
@@ -131,7 +131,8 @@ func TestSignInsAreRecorded(t *testing.T) {
 	phone.do(enrolling)
 	phone.do(writing("hello"))
 	var got []string
-	for _, e := range s.ofKind(event.KindSignedIn) {
+	signIns := s.ofKind(event.KindSignedIn).Await(2)
+	for _, e := range signIns {
 		in := e.Event.(*event.SignedIn)
 		got = append(got, strings.Join([]string{string(e.By), string(in.Door), in.Scheme, string(in.Endpoint), in.Address, in.Client}, " "))
 	}
@@ -140,7 +141,7 @@ func TestSignInsAreRecorded(t *testing.T) {
 		t.Fatalf("the log has %q, want %q", got, want)
 	}
 
-	s.must(&chat.SignOut{User: aliceURI, ID: string(s.ofKind(event.KindSignedIn)[0].Event.(*event.SignedIn).SignIn)})
+	s.must(&chat.SignOut{User: aliceURI, ID: string(signIns[0].Event.(*event.SignedIn).SignIn)})
 	signing.ExpectClosed()
 	check(t, signing)
 	if left := s.signIns(); len(left) != 1 || !s.joined(lobby, "alice") {
@@ -155,7 +156,7 @@ func TestSignInsAreRecorded(t *testing.T) {
 	if left := s.signIns(); len(left) > 0 {
 		t.Errorf("after the registration: %+v", left)
 	}
-	refused := s.ofKind(event.KindSignInsRefused)
+	refused := s.ofKind(event.KindSignInsRefused).Await(1)
 	attempts := []event.Attempts{{User: "sip:bob@contoso.test", Door: event.DoorSIP, Cause: event.CauseWrong, Address: "127.0.0.1", Count: 2},
 		{User: "sip:mallory@contoso.test", Door: event.DoorSIP, Cause: event.CauseNotEnabled, Address: "127.0.0.1", Count: 1}}
 	if len(refused) != 1 || !slices.Equal(refused[0].Event.(*event.SignInsRefused).Attempts, attempts) {
@@ -174,7 +175,7 @@ func TestSignInsOfOldPool(t *testing.T) {
 	carol.ExpectClosed()
 	s.must(&chat.RaiseFormat{Members: []event.NodeID{node}})
 	alice.Join(lobby)
-	if e := s.ofKind(event.KindSignedIn); len(e) != 1 || e[0].By != aliceURI {
+	if e := s.ofKind(event.KindSignedIn).Await(1); len(e) != 1 || e[0].By != aliceURI {
 		t.Errorf("%+v", e)
 	}
 	check(t, alice, bob, carol)

@@ -166,9 +166,7 @@ func TestPartAgain(t *testing.T) {
 	if got := ask(b); got != 200 || s.joined(lobby, "alice") {
 		t.Errorf("after another join: %d, still there: %v", got, s.joined(lobby, "alice"))
 	}
-	if n := len(s.ofKind(event.KindParted)); n != 2 {
-		t.Errorf("%d ends of sessions", n)
-	}
+	s.ofKind(event.KindParted).AwaitExactly(2)
 }
 
 // A slow search does not delay other answers.

@@ -307,7 +307,7 @@ func TestQuietUDP(t *testing.T) {
 	alive(answerTo(question))
 	s.front.SweepAt(start.Add(32 * time.Second))
 	eventually(t, "who does not answer is parted", func() bool { return !s.joined(announc, "bob") })
-	if e := s.ofKind(event.KindParted); len(e) != 1 || e[0].Event.(*event.Parted).Reason != event.PartExpired {
+	if e := s.ofKind(event.KindParted).Await(1); len(e) != 1 || e[0].Event.(*event.Parted).Reason != event.PartExpired {
 		t.Errorf("%+v", e)
 	}
 	alive("\r\n\r\n") // a keep-alive, which counts although it is not an answer to the probe

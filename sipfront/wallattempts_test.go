@@ -15,7 +15,7 @@ func TestAttemptsAcrossABarrierAreRecorded(t *testing.T) {
 	phone := s.messenger("alice", "phone", "")
 	statuses := []int{phone.write(addressOf("room-lobby"), "hello"), phone.write(addressOf("erin"), "hello")}
 	var recorded []event.Attempt
-	for _, e := range s.ofKind(event.KindWallRefused) {
+	for _, e := range s.ofKind(event.KindWallRefused).Await(2) {
 		if refused, ok := e.Event.(*event.WallRefused); ok && e.By == principal("alice") {
 			recorded = append(recorded, refused.Attempt)
 		}

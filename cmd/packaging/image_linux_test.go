@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v3"
+
+	"parley/internal/testutil/auditlog"
 )
 
 var imageFile = flag.String("image", "", "the file of `make image`, for TestImage; it needs root")
@@ -92,9 +94,8 @@ func (e *engine) chat(admin container, nodes []container, sips [2]string) {
 		e.start(e.command(c))
 	}
 	e.until(admin, talk)
-	if log := e.until(admin, "log dump --kind posted --json"); strings.Count(log, `"kind":"posted"`) < 4 {
-		e.t.Errorf("the log has:\n%s", log)
-	}
+	dump := func() string { return e.until(admin, "log dump --kind posted --json") }
+	auditlog.Lines(e.t, dump, `"kind":"posted"`).Await(4)
 }
 
 // described returns a file, and the `pool init` of its comment.

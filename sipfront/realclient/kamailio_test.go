@@ -159,10 +159,8 @@ func behindKamailio(t *testing.T, asserting bool) {
 	})
 	p.recover(t, "a rolling restart", all)
 
-	out, err := p.command(p.parley, "log", "dump", "--user", "alice", "--kind", "signed_in", "--json", "--dir", p.dir).Output()
-	if n := strings.Count(string(out), scheme); err != nil || n < 6 {
-		t.Errorf("%d sign-ins with %s: %v\n%s", n, scheme, err, out)
-	}
+	signIns := p.audited(t, "--user", "alice", "--kind", "signed_in")
+	signIns.Where(func(line string) bool { return strings.Contains(line, scheme) }).Await(6)
 }
 
 // device is a client as its user sees it.

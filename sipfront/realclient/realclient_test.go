@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"parley/internal/testutil/auditlog"
 )
 
 const posts = 50 // in each direction
@@ -158,10 +159,10 @@ func talk(t *testing.T, transport string) {
 
 	// The log has the same messages as the clients.
 	var logged [][2]string
-	for _, e := range p.dump(t, "Lobby", "posted") {
-		if body, _ := e["body"].(string); strings.HasPrefix(body, w+" ") {
-			logged = append(logged, [2]string{fmt.Sprint(e["by"]), body})
-		}
+	type post struct{ By, Body string }
+	posts := auditlog.Decode[post](p.audited(t, "--room", "Lobby", "--kind", "posted"))
+	for _, e := range posts.Where(func(e post) bool { return strings.HasPrefix(e.Body, w+" ") }).Await(len(live)) {
+		logged = append(logged, [2]string{e.By, e.Body})
 	}
 	if !reflect.DeepEqual(logged, live) {
 		t.Errorf("the log has\n%v\nalice saw\n%v", logged, live)
@@ -398,24 +399,18 @@ func TestLog(t *testing.T) {
 	}
 }
 
-// dump returns the events of a kind in a room.
-func (p *pool) dump(t *testing.T, room, kind string) (events []map[string]any) {
-	t.Helper()
-	cmd := exec.Command(p.parley, "log", "dump", "--dir", p.dir, "--room", room, "--kind", kind, "--json")
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
-	if err != nil {
-		t.Fatalf("log dump: %v\n%s", err, &stderr)
-	}
-	for dec := json.NewDecoder(bytes.NewReader(out)); dec.More(); {
-		var e map[string]any
-		if err := dec.Decode(&e); err != nil {
-			t.Fatal(err)
+// audited selects the events that `parley log dump --json` prints with some options.
+func (p *pool) audited(t *testing.T, options ...string) auditlog.Query[string] {
+	return auditlog.Lines(t, func() string {
+		cmd := p.command(p.parley, append([]string{"log", "dump", "--dir", p.dir, "--json"}, options...)...)
+		var stderr bytes.Buffer
+		cmd.Stderr = &stderr
+		out, err := cmd.Output()
+		if err != nil {
+			t.Fatalf("log dump: %v\n%s", err, &stderr)
 		}
-		events = append(events, e)
-	}
-	return events
+		return string(out)
+	})
 }
 
 // rooms requests the list of rooms and returns the flags of each room, sorted.

@@ -22,6 +22,7 @@ import (
 	"parley/internal/front/access/gate"
 	"parley/internal/front/access/signins"
 	"parley/internal/front/answer"
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -564,7 +565,7 @@ func TestAbsence(t *testing.T) {
 	since := h.deaf()
 	h.front.tick(since.Add(afterwards / 2))
 	alice.ask("POST", "/rooms/"+string(h.rooms["Lobby"])+"/posts", Post{Key: "k", Text: "x"}, nil, 200)
-	if n := len(logged[*event.Parted](t, h)); n != 0 {
+	if n := len(auditlog.Of[*event.Parted](t, h.Log).Now()); n != 0 {
 		t.Errorf("she left %d times", n)
 	}
 	h.front.tick(since.Add(afterwards))
@@ -602,19 +603,7 @@ func TestSearch(t *testing.T) {
 	if bob.ask("GET", "/messages?text=slow", nil, &part, 200); part.Incomplete != "time_over" || part.Before != 7 {
 		t.Errorf("a search whose time is over: %+v", part)
 	}
-	searches := 0
-	events, err := h.Log.Read(1, int(h.Log.Head().Offset))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, e := range events {
-		if _, ok := e.Event.(*event.MessageSearched); ok {
-			searches++
-		}
-	}
-	if searches != 5 {
-		t.Errorf("%d searches are in the log, want 5", searches)
-	}
+	auditlog.Of[*event.MessageSearched](t, h.Log).AwaitExactly(5)
 }
 
 // A search finds either all beginnings of words, or all parts of words.

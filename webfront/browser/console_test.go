@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -88,9 +89,7 @@ func TestRequiredSecondFactor(t *testing.T) {
 	alice.ask("POST", consolePath+"/second-factor", nil, nil, 200)
 	alice.refusedBy(chat.RuleFactorNeeded, 403, "GET", consolePath+"/self", nil)
 	alice.refusedBy(chat.RuleFactorNeeded, 403, "DELETE", consolePath+"/second-factor", nil)
-	if len(logged[*event.AdminRefused](t, h)) == 0 {
-		t.Error("no refusal is recorded")
-	}
+	auditlog.Of[*event.AdminRefused](t, h.Log).Await(1)
 	alice.enrolApp()
 	var rule admin.FactorRule
 	alice.ask("GET", consolePath+"/second-factor", nil, &rule, 200)
@@ -105,11 +104,11 @@ func TestRequiredSecondFactor(t *testing.T) {
 	bob.refusedBy(chat.RuleRole, 403, "DELETE", consolePath+"/users/alice/second-factors", nil)
 	h.setPassword(t, "carol", "secret carol", true)
 	lost := h.tab(t).signIn("carol")
-	recorded := len(logged[*event.AdminRefused](t, h))
+	recorded := len(auditlog.Of[*event.AdminRefused](t, h.Log).Now())
 	for _, room := range []string{"Lobby", "Board"} {
 		lost.refusedBy(chat.RuleRole, 403, "GET", consolePath+"/rooms/"+room, nil)
 	}
-	if more := len(logged[*event.AdminRefused](t, h)) - recorded; more != 1 {
+	if more := len(auditlog.Of[*event.AdminRefused](t, h.Log).Await(recorded+1)) - recorded; more != 1 {
 		t.Errorf("two requests of a user without a role have left %d records, want 1", more)
 	}
 	lost.enrolApp()

@@ -22,6 +22,7 @@ import (
 	"parley/internal/admin/dump"
 	"parley/internal/front/access/logins"
 	"parley/internal/front/answer"
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -134,7 +135,7 @@ func (b *tab) showCode(code string, status int) *tab {
 
 func refusedFactors(t *testing.T, h *house) (causes []event.Cause) {
 	t.Helper()
-	for _, refused := range logged[*event.FactorRefused](t, h) {
+	for _, refused := range auditlog.Of[*event.FactorRefused](t, h.Log).Now() {
 		causes = append(causes, refused.Cause)
 	}
 	return causes
@@ -350,7 +351,7 @@ func TestFactorsFollowThePerson(t *testing.T) {
 func TestSecretsOfFactorsAreSealed(t *testing.T) {
 	h := twoNodes(t)
 	phone := h.tab(t).signIn("alice").enrolApp()
-	added := logged[*event.FactorAdded](t, h)
+	added := auditlog.Of[*event.FactorAdded](t, h.Log).Await(2)
 	if len(added) != 2 {
 		t.Fatalf("the log has %+v", added)
 	}

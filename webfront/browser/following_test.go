@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -144,7 +145,7 @@ func TestRepliesThatCannotFold(t *testing.T) {
 	h.Must(t, root, &chat.RemoveMessages{Room: lobby, Messages: removed})
 	alice.replies(lobby, reply, "after the first message was removed")
 
-	for _, posted := range logged[*event.Posted](t, h) {
+	for _, posted := range auditlog.Of[*event.Posted](t, h.Log).Now() {
 		if posted.ThreadOnly != (posted.Text == "folded") {
 			t.Errorf("%q has thread_only: %v", posted.Text, posted.ThreadOnly)
 		}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"parley/internal/front/usermail"
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -100,7 +101,7 @@ func TestNoPasswordLinkForRolesAndSecondFactors(t *testing.T) {
 			t.Errorf("%s got the mail %q", name, mail)
 		}
 	}
-	if links := logged[*event.PasswordLinkIssued](t, h.house); len(links) != 0 {
+	if links := auditlog.Of[*event.PasswordLinkIssued](t, h.Log).Now(); len(links) != 0 {
 		t.Errorf("%d links were issued", len(links))
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/signin"
@@ -18,11 +19,7 @@ func (h *house) during(t *testing.T, do func()) (out []event.Event) {
 	t.Helper()
 	from := h.Log.Head().Offset + 1
 	do()
-	run, err := h.Log.Read(from, 100)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, e := range run {
+	for _, e := range auditlog.From(t, h.Log, from).Now() {
 		out = append(out, e.Event)
 	}
 	return out

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -37,13 +38,13 @@ func TestMessageAtATime(t *testing.T) {
 		corrected.At.Format(time.RFC3339Nano): "second",
 		"2200-01-01T00:00:00Z":                "second",
 	}
-	before := len(logged[*event.HistoryRead](t, h))
+	before := len(auditlog.Of[*event.HistoryRead](t, h.Log).Now())
 	for at, text := range want {
 		if got := textAt(at); got != text {
 			t.Errorf("at %s is %q, want %q", at, got, text)
 		}
 	}
-	if n := len(logged[*event.HistoryRead](t, h)) - before; n != len(want) {
+	if n := len(auditlog.Of[*event.HistoryRead](t, h.Log).Now()) - before; n != len(want) {
 		t.Errorf("%d reads are recorded, want %d", n, len(want))
 	}
 	alice.ask("GET", lobby+"/posts?at=monday", nil, nil, 400)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -179,7 +180,8 @@ func TestDirect(t *testing.T) {
 	for _, hit := range mentions.Hits {
 		got = append(got, hit.Name+": "+hit.Message.Text)
 	}
-	if record := logged[*event.MessageSearched](t, h); !slices.Equal(got, []string{"Alice: @bob?", "Lobby: @bob!", "Alice: hello @bob"}) || len(record) != 2 {
+	record := auditlog.Of[*event.MessageSearched](t, h.Log).Await(2)
+	if !slices.Equal(got, []string{"Alice: @bob?", "Lobby: @bob!", "Alice: hello @bob"}) || len(record) != 2 {
 		t.Errorf("mentions %q in %d records", got, len(record))
 	}
 }

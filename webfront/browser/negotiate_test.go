@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"parley/internal/front/access/logins"
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -43,7 +44,7 @@ func TestNegotiate(t *testing.T) {
 			t.Errorf("%q: %s %v", token, resp.Status, resp.Header)
 		}
 	}
-	if in := logged[*event.SignedIn](t, h); len(in) != 1 || in[0].Scheme != "kerberos" {
+	if in := auditlog.Of[*event.SignedIn](t, h.Log).Await(1); len(in) != 1 || in[0].Scheme != "kerberos" {
 		t.Errorf("the log has %+v", in)
 	}
 	if all := h.refused(t); len(all) != 3 || !slices.ContainsFunc(all, func(a event.Attempts) bool { return a.User == aliceURI && a.Cause == event.CauseNotEnabled }) {

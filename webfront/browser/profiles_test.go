@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/internal/rules/chatcmd"
+	"parley/internal/testutil/auditlog"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -75,7 +76,7 @@ func TestProfile(t *testing.T) {
 	alice.ask("PATCH", "/me/profile", body{"status": strings.Repeat("é", 101)}, nil, 413)
 	alice.ask("PATCH", "/me/profile", body{"status": "two\nlines"}, nil, 400)
 	want("Clerk", "In Lisbon")
-	if recorded := logged[*event.ProfileSet](t, h); len(recorded) != 2 {
+	if recorded := auditlog.Of[*event.ProfileSet](t, h.Log).Await(2); len(recorded) != 2 {
 		t.Errorf("the audit log has %d versions of the profile, want 2", len(recorded))
 	}
 
@@ -111,7 +112,7 @@ func TestMentionByFullName(t *testing.T) {
 		"@Bob Will do it, and you": "@will do it, and you",
 	} {
 		alice.says(lobby, typed)
-		if posts := logged[*event.Posted](t, h); posts[len(posts)-1].Text != stored {
+		if posts := auditlog.Of[*event.Posted](t, h.Log).Now(); posts[len(posts)-1].Text != stored {
 			t.Errorf("%q is stored as %q, want %q", typed, posts[len(posts)-1].Text, stored)
 		}
 	}
@@ -139,7 +140,7 @@ func TestBotMentionsByFullName(t *testing.T) {
 	b := h.botAccount(t)
 	for sent, stored := range map[string]string{"@Tom Baker, sign": "@tbaker, sign", "@Ann Lee too": "@Ann Lee too"} {
 		b.expect(b.do("POST", "/rooms/Lobby/messages", sent), 200)
-		if posts := logged[*event.Posted](t, h); posts[len(posts)-1].Text != stored {
+		if posts := auditlog.Of[*event.Posted](t, h.Log).Now(); posts[len(posts)-1].Text != stored {
 			t.Errorf("%q is stored as %q, want %q", sent, posts[len(posts)-1].Text, stored)
 		}
 	}
@@ -211,7 +212,7 @@ func TestBarrierHidesProfilesAndNames(t *testing.T) {
 		t.Errorf("the preview names %q", preview.Names)
 	}
 	alice.says(h.rooms["Research notes"], "@Dora Deal")
-	if stored := logged[*event.Posted](t, h)[0].Text; stored != "@Dora Deal" {
+	if stored := auditlog.Of[*event.Posted](t, h.Log).Await(1)[0].Text; stored != "@Dora Deal" {
 		t.Errorf("the name has led to %q", stored)
 	}
 }

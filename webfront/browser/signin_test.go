@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -47,25 +48,10 @@ func (h *house) deaf() (since time.Time) {
 	return since
 }
 
-// logged returns the events of a type.
-func logged[E event.Event](t *testing.T, h *house) (out []E) {
-	t.Helper()
-	all, err := h.Log.Read(1, int(h.Log.Head().Offset))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, e := range all {
-		if v, ok := e.Event.(E); ok {
-			out = append(out, v)
-		}
-	}
-	return out
-}
-
 // refused returns what the log has of refused sign-ins.
 func (h *house) refused(t *testing.T) (all []event.Attempts) {
 	h.front.cfg.SignIns.Flush(t.Context())
-	for _, e := range logged[*event.SignInsRefused](t, h) {
+	for _, e := range auditlog.Of[*event.SignInsRefused](t, h.Log).Now() {
 		all = append(all, e.Attempts...)
 	}
 	return all
@@ -102,7 +88,8 @@ func TestEndedStaysEnded(t *testing.T) {
 				}
 				h := houseOf(t, form(t, ""))
 				page, program, bob := h.tab(t).signIn("alice"), h.bot(t, "alice", "secret alice", "Lobby"), h.tab(t).signIn("bob")
-				if settings := len(logged[*event.SettingPublished](t, h)); (settings == 0) != (format == "0.3") {
+				settings := len(auditlog.Of[*event.SettingPublished](t, h.Log).Now())
+				if (settings == 0) != (format == "0.3") {
 					t.Errorf("%d settings", settings)
 				}
 				if format == "upgraded" {
@@ -168,7 +155,7 @@ func TestRequestThatIsOvertaken(t *testing.T) {
 		h.Must(t, root, &chat.SignOut{User: aliceURI, ID: string(token.ID())})
 	}})
 	w := httptest.NewRecorder()
-	if h.front.ServeHTTP(w, r); w.Code != 401 || len(logged[*event.Posted](t, h)) != 0 {
+	if h.front.ServeHTTP(w, r); w.Code != 401 || len(auditlog.Of[*event.Posted](t, h.Log).Now()) != 0 {
 		t.Errorf("%d %s", w.Code, w.Body)
 	}
 	page.ask("GET", "/me", nil, nil, 200)
@@ -230,7 +217,7 @@ func TestSignInsAreRecorded(t *testing.T) {
 	page.signIn("alice").ask("POST", "/rooms/"+string(h.rooms["Lobby"])+"/posts", Post{Key: "k", Text: "x"}, nil, 200)
 	b := h.bot(t, "alice", "secret alice", "Lobby")
 	b.expect(b.do("POST", "/messages", "x"), 200)
-	in, posts := logged[*event.SignedIn](t, h), logged[*event.Posted](t, h)
+	in, posts := auditlog.Of[*event.SignedIn](t, h.Log).Await(2), auditlog.Of[*event.Posted](t, h.Log).Await(2)
 	for i, want := range []string{"page web-", "bot bot-"} {
 		if e := in[i]; fmt.Sprint(e.Door, " ", e.Endpoint) != want+string(e.SignIn) || e.Address != "127.0.0.1" || e.Client == "" || posts[i].Endpoint != e.Endpoint {
 			t.Errorf("%+v posts %+v", e, posts[i])

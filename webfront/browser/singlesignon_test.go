@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/oidcmock"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -140,10 +141,11 @@ func TestLeaverIsSignedOutWithinTheHour(t *testing.T) {
 		leaver.wantSignedIn(false)
 		stayer.ask("PATCH", "/me/preferences", body{"language": "de"}, nil, 200)
 		stayer.want("me") // its stream has outlasted the first expiry too
-		if ended := logged[*event.SignedOut](t, h.house); len(ended) != 1 || ended[0].Reason != "provider_refused" {
+		ended := auditlog.Of[*event.SignedOut](t, h.Log).Await(1)
+		if len(ended) != 1 || ended[0].Reason != "provider_refused" {
 			t.Errorf("the audit log has the ends %+v", ended)
 		}
-		seen, events := h.idp.Seen(), len(logged[*event.SignInConfirmed](t, h.house))
+		seen, events := h.idp.Seen(), len(auditlog.Of[*event.SignInConfirmed](t, h.Log).Now())
 		if seen.Reuse > 0 || events > seen.Refreshes+2 {
 			t.Errorf("%d renewals have used %d tokens twice, and written %d events", seen.Refreshes, seen.Reuse, events)
 		}
@@ -248,7 +250,7 @@ func TestRenewalsAreSpreadAndMostlyWriteNothing(t *testing.T) {
 			t.Fatalf("%d of %d sign-ins were renewed in the same five minutes", n, people)
 		}
 	}
-	renewals, events := h.idp.Seen().Refreshes, len(logged[*event.SignInConfirmed](t, h.house))-people
+	renewals, events := h.idp.Seen().Refreshes, len(auditlog.Of[*event.SignInConfirmed](t, h.Log).Now())-people
 	if renewals < 30*people || events > 4*people {
 		t.Errorf("in a day %d renewals have written %d events", renewals, events)
 	}

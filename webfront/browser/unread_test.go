@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -50,7 +51,7 @@ func TestMessagesClearedUnderAHoldAreNotUnread(t *testing.T) {
 	revision := h.Must(t, root, &chat.SetHold{Hold: "Matter", Info: onBob}).Offset
 	look := chat.Look{Holds: []chat.Seen{{Hold: "Matter", Revision: revision}}, To: cleared}
 	h.Must(t, root, &chat.ClearRoom{Room: lobby, Until: h.Now(), Look: look})
-	if len(logged[*event.MessagesPurged](t, h)) != 1 {
+	if len(auditlog.Of[*event.MessagesPurged](t, h.Log).Now()) != 1 {
 		t.Fatal("the hold does not cover the room")
 	}
 	h.front.hub.Tick()

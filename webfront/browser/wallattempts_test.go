@@ -3,6 +3,7 @@ package browser
 import (
 	"testing"
 
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -15,7 +16,7 @@ func TestAttemptsAcrossABarrierAreRecorded(t *testing.T) {
 	for range 3 { // each asks the leader, after the record of the one before
 		alice.ask("GET", deal+"/history", nil, nil, 404)
 	}
-	if got := logged[*event.WallRefused](t, h); len(got) != 1 || got[0].Attempt != event.AttemptRoom {
+	if got := auditlog.Of[*event.WallRefused](t, h.Log).Await(1); len(got) != 1 || got[0].Attempt != event.AttemptRoom {
 		t.Errorf("the records are %+v", got)
 	}
 }

@@ -66,8 +66,7 @@ func behind(t *testing.T, startProxy func(*nodes)) *nodes {
 	}
 	// same waits until all have what the log has.
 	same := func() {
-		var want []string
-		n.until("all messages in the log", func() bool { want = p.posted(t, "k "); return len(want) >= sent })
+		want := p.posted(t, "k ").Await(sent)
 		if len(want) != sent {
 			t.Errorf("%d messages were written, the log has %q", sent, want)
 		}

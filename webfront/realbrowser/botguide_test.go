@@ -42,7 +42,7 @@ func TestBotOfTheGuide(t *testing.T) {
 	// The stream begins when the bot has connected, so the first questions may be too early.
 	alice.wait("the first answer", func() bool {
 		alice.enter(box, "@bob are you there?"+enterKey)
-		return len(p.posted(t, answer)) > 0
+		return len(p.posted(t, answer).Now()) > 0
 	})
 
 	p.verb(t, "room", "new", "Help desk", "--category", "General", "--privacy", "open")

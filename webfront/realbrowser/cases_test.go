@@ -34,7 +34,7 @@ func TestCase(t *testing.T) {
 	b.find(box)
 	b.enter(`//input[@type="file"]`, shared)
 	b.enter(box, text+enterKey)
-	b.wait("the message in the log", func() bool { return len(p.posted(t, "<script>")) == 1 })
+	p.posted(t, "<script>").AwaitExactly(1)
 
 	b.quiet = true // the browser reports each refusal as an error
 	b.call("POST", "/url", map[string]string{"url": "about:blank"}, nil)
@@ -96,11 +96,7 @@ func TestCase(t *testing.T) {
 	b.click(count)
 	exported, key := download("Download", "case-*.zip"), download("Download the key", "pool.vkey")
 	counted := texts(".figure")
-	if reads := verb("log", "dump", "--kind", "admin_read", "--json"); !slices.ContainsFunc(strings.Split(reads, "\n"), func(line string) bool {
-		return strings.Contains(line, "/case/zip") && strings.Contains(line, "audrey") && strings.Contains(line, "Request 114")
-	}) {
-		t.Errorf("the download is not in the log with its purpose:\n%s", reads)
-	}
+	p.audited(t, "admin_read", "/case/zip", "audrey", "Request 114").Await(1)
 
 	z, err := zip.OpenReader(exported)
 	if err != nil {

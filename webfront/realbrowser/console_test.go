@@ -210,7 +210,7 @@ func TestConsole(t *testing.T) {
 	b.click(preview + `//button[@type="submit"]`)
 	b.find(`//section[h2="Granted to"]//a[.="Bob"]`)
 	shows(`"may_chat":false`, "user", "get", "bob")
-	shows(`"kind":"policy_granted","by":"sip:olivia@contoso.test"`, "log", "dump", "--kind", "policy_granted")
+	p.audited(t, "policy_granted", `"kind":"policy_granted","by":"sip:olivia@contoso.test"`).Await(1)
 
 	for _, page := range []string{"#/users", "#/groups", "#/rooms"} {
 		if b.visit(page); !slices.Contains(b.texts("td"), markup) || len(b.texts("main img")) > 0 {

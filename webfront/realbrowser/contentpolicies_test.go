@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/suite"
 )
 
@@ -70,7 +71,7 @@ func TestWarnBlockAndReport(t *testing.T) {
 	warnOfOtherMessages(t, b)
 	warnAndBlockForms(b)
 	outcomes := map[string]int{}
-	for _, match := range jsonLines[struct{ Outcome string }](t, p, "log", "dump", "--kind", "content_matched") {
+	for _, match := range auditlog.Decode[struct{ Outcome string }](p.audited(t, "content_matched")).Await(8) {
 		outcomes[match.Outcome]++
 	}
 	if outcomes["overridden"] != 6 || outcomes["blocked"] != 2 {
@@ -115,9 +116,9 @@ func reachReport(t *testing.T, p *place, b *browser) {
 		return false
 	})
 	b.inspect("review-report-unopened")
-	report := jsonLines[struct{ Offset uint64 }](t, p, "log", "dump", "--kind", "message_reported")
+	report := auditlog.Decode[struct{ Offset uint64 }](p.audited(t, "message_reported")).Await(1)
 	id := fmt.Sprint("0-", report[len(report)-1].Offset)
-	for _, read := range jsonLines[struct{ Filter string }](t, p, "log", "dump", "--kind", "admin_read") {
+	for _, read := range auditlog.Decode[struct{ Filter string }](p.audited(t, "admin_read")).Now() {
 		if strings.HasSuffix(read.Filter, id) {
 			t.Errorf("the officer has not opened the report, and the audit log has %s", read.Filter)
 		}
@@ -145,7 +146,8 @@ func warnAndBlockPosts(t *testing.T, p *place, b *browser) {
 	b.find(article("It is on file"))
 	b.click(warned + `//button[.="Send anyway"]`)
 	b.lacks(`//article[contains(@class, "unsent")]`)
-	if got := p.posted(t, "It is"); !slices.Equal(got, []string{"It is Monday", "It is on file", "It is riskless"}) {
+	got := p.posted(t, "It is").Await(3)
+	if !slices.Equal(got, []string{"It is Monday", "It is on file", "It is riskless"}) {
 		t.Errorf("posted: %q", got)
 	}
 }

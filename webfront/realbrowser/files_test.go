@@ -1,12 +1,10 @@
 package realbrowser
 
 import (
-	"bytes"
 	"image"
 	"image/jpeg"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -86,22 +84,13 @@ func share(t *testing.T, p *place, from, to *browser) {
 		})
 	}
 
-	if got := p.posted(t, "w "); !slices.Equal(got, []string{"w meanwhile", "w holiday"}) {
+	if got := p.posted(t, "w ").Await(2); !slices.Equal(got, []string{"w meanwhile", "w holiday"}) {
 		t.Errorf("posted: %q", got)
 	}
 
 	// A click shows the picture as it was uploaded. That is a download, as its small version was.
-	downloads := func() int {
-		out, err := exec.Command(p.parley, "log", "dump", "--kind", "file_downloaded", "--dir", p.dir, "--json").Output()
-		if err != nil {
-			t.Fatal(err)
-		}
-		return bytes.Count(out, []byte(`"kind":"file_downloaded"`))
-	}
-	small := downloads()
-	if small == 0 {
-		t.Error("a picture was shown, and the log has no download")
-	}
+	downloads := p.audited(t, "file_downloaded")
+	small := len(downloads.Await(1))
 	to.click(article("w holiday") + `//img`)
 	large := to.find(`//dialog[@aria-label="sun & sea.jpg"]//img`)
 	to.wait("the whole picture", func() bool {
@@ -110,9 +99,7 @@ func share(t *testing.T, p *place, from, to *browser) {
 		return width == 1600
 	})
 	to.click(`//dialog//button[@aria-label="Close"]`)
-	if n := downloads(); n <= small {
-		t.Errorf("%d downloads before a picture was opened, and %d after", small, n)
-	}
+	downloads.Await(small + 1)
 
 	var got string
 	to.run(&got, `const r = new XMLHttpRequest(); r.open("GET", document.querySelector("a[download$=txt]").href, false); r.send(); return r.responseText`)

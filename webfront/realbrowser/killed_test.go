@@ -142,14 +142,14 @@ func TestKilledNodes(t *testing.T) {
 	var last string
 	for i, b := range users {
 		b.wait("everything to be sent", func() bool {
-			if all := p.posted(t, "k "); len(all) == sent {
+			if all := p.posted(t, "k ").Now(); len(all) == sent {
 				last = all[sent-1]
 			}
 			var waiting int
 			b.run(&waiting, `return document.querySelectorAll("article[aria-busy=true]").length`)
 			return waiting == 0 && slices.Contains(shown(b, "k "), last)
 		})
-		want := p.posted(t, "k ")
+		want := p.posted(t, "k ").Await(sent)
 		if len(want) != sent {
 			t.Errorf("%d messages were written, the log has %d", sent, len(want))
 		}

@@ -42,7 +42,7 @@ func TestOverTheRate(t *testing.T) {
 		return page.Refused
 	})
 	alice.find(article(want[len(want)-1]))
-	if got := p.posted(t, "burst "); !slices.Equal(got, want) {
+	if got := p.posted(t, "burst ").Await(len(want)); !slices.Equal(got, want) {
 		t.Errorf("the log has %q", got)
 	}
 }

@@ -1,7 +1,6 @@
 package realbrowser
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"net/http"
@@ -9,6 +8,7 @@ import (
 	"os/exec"
 	"testing"
 
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/suite"
 )
 
@@ -132,17 +132,13 @@ func filters(b *browser) {
 // roomFiles pages through the files of a room. The log has each page, and what is deleted leaves the list.
 func roomFiles(t *testing.T, b *browser, tool func(...string) []byte) {
 	listed := func(n int) { b.find(fmt.Sprintf(`//aside[@aria-label="Files"]//ul[count(li) = %d]`, n)) }
-	searches := func() int {
-		return bytes.Count(tool("log", "dump", "--kind", "message_searched", "--json"), []byte("has:file"))
-	}
+	searches := func() string { return string(tool("log", "dump", "--kind", "message_searched", "--json")) }
 	b.click(operations)
 	b.click(`//main/header//button[@aria-label="Files"]`)
 	listed(20)
 	b.click(`//aside//button[.="More"]`)
-	listed(26) // with the one that the room began with
-	if n := searches(); n != 2 {
-		t.Errorf("the log has %d searches for two pages of files", n)
-	}
+	listed(26)                                              // with the one that the room began with
+	auditlog.Lines(t, searches, "has:file").AwaitExactly(2) // one for each page
 	b.click(article("a zeppelin, upright") + `//button[@aria-label="Delete"]`)
 	b.answer("Delete")
 	listed(25)

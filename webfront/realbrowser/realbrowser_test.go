@@ -99,13 +99,13 @@ func TestChat(t *testing.T) {
 	alice.find(messages + `//article[@aria-busy="true"][p[.="x from alice 2"]]`)
 	alice.account("Sign out")
 	alice.answer("Cancel") // or the messages would be lost
-	if got := p.posted(t, "x from alice"); len(got) > 0 {
+	if got := p.posted(t, "x from alice").Now(); len(got) > 0 {
 		t.Fatalf("the network was not away: %q", got)
 	}
 	alice.offline(false)
 	bob.find(article("x from alice 2"))
 	alice.find(article("x from alice 2"))
-	want := p.posted(t, "x ")
+	want := p.posted(t, "x ").Await(7)
 	if len(want) != 7 {
 		t.Errorf("the log has %q", want)
 	}
@@ -195,7 +195,7 @@ func TestChat(t *testing.T) {
 	alice.run(nil, `again()`)
 	alice.enter(box, "from carol"+enterKey)
 	alice.find(article("from carol"))
-	if got := p.posted(t, "from "); !slices.Equal(got, []string{"from carol"}) {
+	if got := p.posted(t, "from ").Await(1); !slices.Equal(got, []string{"from carol"}) {
 		t.Errorf("posted: %q", got)
 	}
 	if listeners(alice) <= 1 {
@@ -272,7 +272,7 @@ func composition(t *testing.T, b *browser, p *place) {
 	b.find(article("y 日本語"))
 	b.run(nil, compose, "y 한국", "국")
 	b.find(article("y 한국"))
-	if got := p.posted(t, "y "); !slices.Equal(got, []string{"y 日本語", "y 한국"}) {
+	if got := p.posted(t, "y ").Await(2); !slices.Equal(got, []string{"y 日本語", "y 한국"}) {
 		t.Errorf("posted: %q", got)
 	}
 }

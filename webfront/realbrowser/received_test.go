@@ -16,7 +16,7 @@ func TestSearchForWhatSomebodyReceived(t *testing.T) {
 	b.click(`//button[.="Alice"]`)
 	b.click(lobby)
 	b.enter(box, "@bob about the zeppelin"+enterKey)
-	b.wait("the message in the log", func() bool { return len(p.posted(t, "@bob about")) == 1 })
+	p.posted(t, "@bob about").AwaitExactly(1)
 
 	b.quiet = true // the browser reports each refusal as an error
 	b.call("POST", "/url", map[string]string{"url": "about:blank"}, nil)

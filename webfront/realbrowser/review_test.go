@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/suite"
 )
 
@@ -187,7 +188,7 @@ func (s *reviewScene) decideFirstFour() {
 	b.find(readyToDecide)
 	s.wantVerdicts(map[string]int{"escalated": 1, "violation": 1, "false-positive": 1})
 	shownItems := 0
-	for _, read := range jsonLines[struct{ Items []any }](s.t, s.place, "log", "dump", "--kind", "messages_shown") {
+	for _, read := range auditlog.Decode[struct{ Items []any }](s.place.audited(s.t, "messages_shown")).Await(1) {
 		shownItems += len(read.Items)
 	}
 	if shownItems != 4 {
@@ -252,8 +253,12 @@ func (s *reviewScene) wantVerdicts(want map[string]int) {
 		Verdict string
 		Bulk    bool
 	}
+	total := 0
+	for _, n := range want {
+		total += n
+	}
 	got := map[string]int{}
-	for _, line := range jsonLines[reviewed](s.t, s.place, "log", "dump", "--kind", "message_reviewed") {
+	for _, line := range auditlog.Decode[reviewed](s.place.audited(s.t, "message_reviewed")).Await(total) {
 		if line.Bulk {
 			line.Verdict = "bulk"
 		}

@@ -34,7 +34,7 @@ func TestRooms(t *testing.T) {
 		t.Helper()
 		alice.find(`//h1[.="` + room + `"]`)
 		alice.enter(box, "in "+room+enterKey)
-		alice.wait("the post in "+room, func() bool { return len(p.posted(t, "in "+room)) == 1 })
+		p.posted(t, "in "+room).AwaitExactly(1)
 	}
 
 	tool("room", "new", "Harbour", "--category", "General", "--privacy", "open", "--members-set", "*")

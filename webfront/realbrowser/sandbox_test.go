@@ -3,16 +3,17 @@ package realbrowser
 import (
 	"bufio"
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/binaries"
 	"parley/internal/testutil/freeport"
 	"parley/internal/testutil/webdriver"
@@ -134,21 +135,25 @@ func (p *place) verifier() string { return filepath.Join(filepath.Dir(p.parley),
 // page returns the address of a node's chat page.
 func (p *place) page(node int) string { return fmt.Sprintf("http://127.0.0.1:%d/", p.base+10*node+4) }
 
-// posted returns the texts of all messages of the log with a prefix, in order.
-func (p *place) posted(t *testing.T, prefix string) (texts []string) {
-	t.Helper()
-	out, err := exec.Command(p.parley, "log", "dump", "--dir", p.dir, "--json").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for dec := json.NewDecoder(bytes.NewReader(out)); dec.More(); {
-		var e struct{ Kind, Body string }
-		if err := dec.Decode(&e); err != nil {
+// audited selects the events of a kind whose JSON contains all the texts.
+func (p *place) audited(t *testing.T, kind string, texts ...string) auditlog.Query[string] {
+	return auditlog.Lines(t, func() string {
+		out, err := exec.Command(p.parley, "log", "dump", "--kind", kind, "--dir", p.dir, "--json").Output()
+		if err != nil {
 			t.Fatal(err)
 		}
-		if e.Kind == "posted" && len(e.Body) >= len(prefix) && e.Body[:len(prefix)] == prefix {
-			texts = append(texts, e.Body)
+		return string(out)
+	}, texts...)
+}
+
+// posted selects the texts of all messages of the audit log with a prefix, in order.
+func (p *place) posted(t *testing.T, prefix string) auditlog.Query[string] {
+	return auditlog.New(t, func() (texts []string) {
+		for _, e := range auditlog.Decode[struct{ Body string }](p.audited(t, "posted")).Now() {
+			if strings.HasPrefix(e.Body, prefix) {
+				texts = append(texts, e.Body)
+			}
 		}
-	}
-	return texts
+		return texts
+	})
 }

@@ -107,7 +107,8 @@ func TestWriting(t *testing.T) {
 		b.press(enterKey) // the menu begins with High importance
 		b.press(enterKey + enterKey)
 		b.find(lastMessage + `[contains(@aria-label, "Important")]/p/strong[.="now"]`)
-		if got := p.posted(t, "w "); !slices.Equal(got, []string{"w 🚀 `:tada:` 12:100:3 🎉 #Operations ☕**now**"}) {
+		got := p.posted(t, "w ").Await(1)
+		if !slices.Equal(got, []string{"w 🚀 `:tada:` 12:100:3 🎉 #Operations ☕**now**"}) {
 			t.Errorf("the log has %q", got)
 		}
 		b.find(`//button[@aria-label="High importance"][@aria-pressed="false"]`)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/freeport"
 	"parley/internal/testutil/suite"
 )
@@ -186,7 +187,7 @@ func TestNewKindWithText(t *testing.T) {
 
 	// The erasure waits for the feed, whose files then have more than the log.
 	pool.run("room", "rm", "Board", "--force")
-	eventually(t, pool.output("log", "dump", "--kind", "knocked"), "erased=true")
+	auditlog.Lines(t, pool.output("log", "dump", "--kind", "knocked"), "erased=true").Await(1)
 	contains(t, filesEndingIn(t, filepath.Join(pool.dir, "compliance"), ".xml"), "knocked: zebra quokka")
 	prove("proven in part", "feed", "prove", "--feed", "lyncxml")
 	exportsHave("(erased)")

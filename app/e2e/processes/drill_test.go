@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/freeport"
 	"parley/internal/testutil/suite"
 	"parley/sipfront/siptest"
@@ -301,6 +302,12 @@ func (p *drillPool) connect(at int, user, epid string) *siptest.Client {
 	return c
 }
 
+// audited selects the events of a kind whose JSON contains all the texts.
+func (p *drillPool) audited(kind string, texts ...string) auditlog.Query[string] {
+	dump := func() string { return p.parley("log", "dump", "--json", "--kind", kind, "--dir", p.dir) }
+	return auditlog.Lines(p.t, dump, texts...)
+}
+
 // equalLogs returns the log, which all nodes must get, and which must be equal on them. Each dump adds an event, so they are
 // compared up to the first one.
 func (p *drillPool) equalLogs() []byte {
@@ -370,7 +377,8 @@ func TestPausedNode(t *testing.T) {
 	if err := proc.Signal(syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}
-	p.until("new incarnation", 2*time.Minute, func() bool { return slices.Contains(incarnations("node_started"), paused+1) })
+	starts := auditlog.New(t, func() []int { return incarnations("node_started") })
+	starts.Where(func(incarnation int) bool { return incarnation == paused+1 }).Await(1)
 	c.ExpectClosed()
 	if err := c.Err(); err != nil {
 		t.Fatalf("the connection of a lost session stays open: %v", err)

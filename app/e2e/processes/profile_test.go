@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
@@ -84,10 +85,9 @@ func TestProfileTextsInRecords(t *testing.T) {
 		mails, _ := filepath.Glob(filepath.Join(archive, "*"+string(event.ProfilesID)+"*.eml")) // the pattern is valid
 		return len(mails) == 1
 	})
-	p.until("its receipt", time.Minute, func() bool {
-		events := p.succeeds("parley", "log", "dump", "--kind", "profile_set", "--kind", "feed_receipt")
-		_, later, _ := strings.Cut(events, "profile_set")
-		return strings.Contains(later, `feed="mail"`)
-	})
+	type entry struct{ Offset event.Offset }
+	set := auditlog.Decode[entry](p.audited("profile_set")).Await(1)[0]
+	receipts := auditlog.Decode[entry](p.audited("feed_receipt", `"feed":"mail"`))
+	receipts.Where(func(receipt entry) bool { return receipt.Offset > set.Offset }).Await(1)
 	prove("feed", "prove", "--feed", "mail")
 }

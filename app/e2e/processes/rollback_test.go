@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/suite"
 )
 
@@ -269,9 +270,10 @@ func (p *drillPool) queryOldLeader(oldNode, newNode string) {
 // awaitDelivery waits until a feed has delivered all events that exist now.
 func (p *drillPool) awaitDelivery(program, feed string) {
 	p.t.Helper()
-	receipts := func() int { return strings.Count(p.succeeds(program, "log", "dump", "--kind", "feed_receipt"), "\n") }
-	before := receipts()
-	p.until("receipt of the feed "+feed, 2*time.Minute, func() bool { return receipts() > before+1 })
+	p.t.Log("waiting for the feed", feed)
+	dump := func() string { return p.succeeds(program, "log", "dump", "--kind", "feed_receipt") }
+	receipts := auditlog.Lines(p.t, dump)
+	receipts.Await(len(receipts.Now()) + 2)
 }
 
 // serverLogs returns what each node has written to its standard error.

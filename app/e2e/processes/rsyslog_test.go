@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"parley/app/internal/pki"
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/freeport"
 )
 
@@ -185,15 +186,8 @@ func TestRsyslog(t *testing.T) {
 	p.start(leader)
 	stop()
 
-	var want []siemRecord
 	kinds := "group_created,room_changed,signed_in,admin_read,node_lost"
-	for line := range strings.Lines(p.parley("log", "dump", "--kind", kinds, "--json", "--dir", p.dir)) {
-		var e siemRecord
-		if err := json.Unmarshal([]byte(line), &e); err != nil {
-			t.Fatal(err)
-		}
-		want = append(want, e)
-	}
+	want := auditlog.Decode[siemRecord](p.audited(kinds)).Await(1)
 	for feed := range feeds {
 		p.until("the last event in feed "+feed, 3*time.Minute, func() bool {
 			_, last, _ := siem.received(feed)

@@ -100,16 +100,12 @@ func (p *drillPool) postAcrossAKilledLeader() {
 
 // awaitClosedPeriods waits until some more periods are closed, or with 0 until the final one is.
 func (p *drillPool) awaitClosedPeriods(more int) {
-	closed := func() string {
-		return p.parley("log", "dump", "--json", "--kind", "review_period_closed", "--dir", p.dir)
+	if more == 0 {
+		p.audited("review_period_closed", `"final":true`).Await(1)
+		return
 	}
-	before := strings.Count(closed(), "\n")
-	p.until("closed periods", 2*time.Minute, func() bool {
-		if more == 0 {
-			return strings.Contains(closed(), `"final":true`)
-		}
-		return strings.Count(closed(), "\n") >= before+more
-	})
+	closed := p.audited("review_period_closed")
+	closed.Await(len(closed.Now()) + more)
 }
 
 // queuedItems returns the open items of the supervision Desk on a node, sorted.

@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/auditlog"
 )
 
 var upgradeFrom = flag.String("upgrade.from", "", "directory with the program parley of each release; make upgrade builds them")
@@ -38,7 +40,10 @@ func upgrade(t *testing.T, old string) {
 		clients.goOn()
 	}
 	at := func(args ...string) string { return p.parley(append(args, "--dir", p.dir)...) }
-	raised := func(node string) bool { return at("log", "dump", "--kind", "format_raised", "--server", node) != "" }
+	audited := func(node, kind string) auditlog.Query[string] {
+		return auditlog.Lines(t, func() string { return at("log", "dump", "--kind", kind, "--server", node) })
+	}
+	raised := func(node string) bool { return len(audited(node, "format_raised").Now()) > 0 }
 	at("admin", "set", "dave@contoso.test", "--roles-add", "administrator")
 
 	clients.goOn()
@@ -61,10 +66,10 @@ func upgrade(t *testing.T, old string) {
 	}
 
 	// The old node is down for so long that the pool gives up its sessions, and can still come back.
-	lost := func() int { return strings.Count(at("log", "dump", "--kind", "node_lost", "--server", "n1"), "\n") }
-	before := lost()
+	lost := audited("n1", "node_lost")
+	before := len(lost.Now())
 	p.kill("n3")
-	p.until("loss of n3", 2*time.Minute, func() bool { return lost() > before })
+	lost.Await(before + 1)
 	clients.goOn()
 	restart("n3", old)
 	if got := at("room", "get", "Lobby", "--server", "n3"); raised("n1") || !strings.Contains(got, "an old node reads this") {
@@ -72,7 +77,7 @@ func upgrade(t *testing.T, old string) {
 	}
 
 	restart("n3", "parley")
-	p.until("change of the format", time.Minute, func() bool { return raised("n3") })
+	audited("n3", "format_raised").Await(1)
 	restart("n1", "parley")
 	contains(t, p.fails("parley", "doctor"), "dave@contoso.test has the role")
 	contains(t, at("pool", "upgrade", "status"), "the pool writes format 0.3")

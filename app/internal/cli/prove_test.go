@@ -18,6 +18,7 @@ import (
 	"parley/app/internal/cli/server"
 	"parley/compliance/proof"
 	"parley/internal/admin/adminapi"
+	"parley/internal/testutil/auditlog"
 )
 
 // mailServer starts a mail server and adds it as "relay" to the configurations of the nodes, which are not running.
@@ -144,10 +145,9 @@ func proveWall(t *testing.T, dir string) {
 	if err != nil || len(r.Findings) > 0 || !r.Followed || !strings.HasPrefix(said, r.WallReport) || !strings.HasPrefix(said, `HELD: wall "Deals"`) || !strings.Contains(said, `room "Lobby", from`) {
 		t.Errorf("%+v, %v\n%s", r, err, said)
 	}
-	reads := run(0, "log", "dump", "--json", "--kind", "admin_read")
-	if strings.Count(reads, `"filter":"/walls/`) != 1 || !strings.Contains(reads, "for the examiner") {
-		t.Errorf("the proof is not recorded once:\n%s", reads)
-	}
+	reads := func() string { return run(0, "log", "dump", "--json", "--kind", "admin_read") }
+	auditlog.Lines(t, reads, `"filter":"/walls/`).AwaitExactly(1)
+	auditlog.Lines(t, reads, "for the examiner").Await(1)
 	run(0, "wall", "new", "Deals", "--between", "alice@contoso.test", "--and", "bob@contoso.test")
 	run(0, "wall", "rm", "deals")
 	out = filepath.Join(t.TempDir(), "wall.zip")

@@ -24,6 +24,7 @@ import (
 	"parley/compliance/proof"
 	"parley/compliance/proof/witness"
 	"parley/internal/admin/adminapi"
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/freeport"
 	"parley/log/event"
 )
@@ -117,6 +118,12 @@ func parley(t *testing.T, code int, args ...string) string {
 	return out.String()
 }
 
+// audited selects the events that `parley log dump --json` prints with some options.
+func audited(t *testing.T, dir string, options ...string) auditlog.Query[string] {
+	args := append([]string{"log", "dump", "--json", "--dir", dir}, options...)
+	return auditlog.Lines(t, func() string { return parley(t, 0, args...) })
+}
+
 // A pool starts, serves users with SIP and operators with the API, stops in order, and continues at the next start.
 func TestSandbox(t *testing.T) {
 	if testing.Short() {
@@ -204,9 +211,7 @@ func TestSandbox(t *testing.T) {
 	proveMail(t, dir)
 	exportCase(t, dir)
 	// The demo users post by themselves.
-	until(t, "a demo user says something", func() bool {
-		return parley(t, 0, "--dir", dir, "log", "dump", "--kind", "posted", "--user", "dave@contoso.test") != ""
-	})
+	audited(t, dir, "--kind", "posted", "--user", "dave@contoso.test").Await(1)
 	proveWall(t, dir)
 	b.end()
 }
@@ -266,18 +271,9 @@ func proveFeed(t *testing.T, dir, ops string) {
 		t.Fatal(err)
 	}
 	out := filepath.Join(t.TempDir(), "proof")
-	until(t, "the feed delivers a file", func() bool {
-		for l := range strings.Lines(parley(t, 0, "--dir", dir, "log", "dump", "--json", "--kind", "feed_receipt")) {
-			var r struct{ Name string }
-			if err := json.Unmarshal([]byte(l), &r); err != nil {
-				t.Fatal(err)
-			}
-			if r.Name != "" {
-				return true
-			}
-		}
-		return false
-	})
+	type receipt struct{ Name string }
+	receipts := auditlog.Decode[receipt](audited(t, dir, "--kind", "feed_receipt"))
+	receipts.Where(func(r receipt) bool { return r.Name != "" }).Await(1)
 	parley(t, 0, "--dir", dir, "feed", "prove", "--feed", "lyncxml", "--out", out, "--since", kept)
 	parley(t, 1, "--dir", dir, "feed", "prove", "--feed", "lyncxml", "--out", out) // the directory must be new
 	parley(t, 1, "--dir", dir, "feed", "prove", "--feed", "nothing", "--out", out+"2")

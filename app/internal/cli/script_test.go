@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -24,6 +25,7 @@ import (
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/internal/admin/adminapi"
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/freeport"
 	"parley/internal/testutil/released"
 	"parley/internal/testutil/suite"
@@ -71,6 +73,7 @@ func runScripts(t *testing.T, dir string) {
 			"released": releasedCmd,
 			"status":   statusCmd,
 			"verb":     verbCmd,
+			"audited":  auditedCmd,
 			"flip":     flipCmd,
 			"same":     sameCmd,
 			"ports":    portsCmd,
@@ -197,13 +200,38 @@ func verbCmd(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: verb CODE ARG...")
 	}
-	a := newApp(ts.Stdout(), ts.Stderr())
+	if got := runVerb(ts, ts.Stdout(), args[1:]); fmt.Sprint(got) != args[0] {
+		ts.Fatalf("exit code %d, want %s", got, args[0])
+	}
+}
+
+func runVerb(ts *testscript.TestScript, stdout io.Writer, args []string) int {
+	a := newApp(stdout, ts.Stderr())
 	for _, name := range []string{"HOME", "PARLEY_SERVER", "PARLEY_CREDENTIALS"} {
 		a.Environ = append(a.Environ, name+"="+ts.Getenv(name))
 	}
-	if got := a.run(context.Background(), args[1:]); fmt.Sprint(got) != args[0] {
-		ts.Fatalf("exit code %d, want %s", got, args[0])
+	return a.run(context.Background(), args)
+}
+
+// auditedCmd waits until `parley log dump` with the options has at least N events, and prints them. Files need absolute
+// paths:
+//
+//	audited N OPTION...
+func auditedCmd(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) < 2 {
+		ts.Fatalf("usage: audited N OPTION...")
 	}
+	n, err := strconv.Atoi(args[0])
+	ts.Check(err)
+	events := auditlog.Lines(scriptT{ts: ts}, func() string {
+		var out strings.Builder
+		if code := runVerb(ts, &out, append([]string{"log", "dump"}, args[1:]...)); code != 0 {
+			ts.Fatalf("log dump: exit code %d", code)
+		}
+		return out.String()
+	})
+	_, err = io.WriteString(ts.Stdout(), strings.Join(events.Await(n), ""))
+	ts.Check(err)
 }
 
 // flipCmd flips a bit in the middle of each file that matches:

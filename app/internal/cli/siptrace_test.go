@@ -65,7 +65,7 @@ func TestSIPTrace(t *testing.T) {
 	if written() != text {
 		t.Error("the file was overwritten")
 	}
-	log := parley(t, 0, "log", "dump", "--dir", dir, "--kind", "trace_started")
+	log := strings.Join(audited(t, dir, "--kind", "trace_started").Await(1), "")
 	if strings.Count(log, "sip:alice") != 1 {
 		t.Errorf("the audit log has\n%s", log)
 	}

@@ -11,6 +11,7 @@ import (
 	"parley/app/internal/backup"
 	"parley/app/internal/config"
 	"parley/internal/storage/s3/s3test"
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 )
 
@@ -54,10 +55,7 @@ func TestScheduledBackups(t *testing.T) {
 	if err != nil || len(r.Parts) < 2 {
 		t.Fatalf("%v: %v", server.Names(), err)
 	}
-	events, err := next.log.Read(1, int(r.Event))
-	if !slices.ContainsFunc(events, func(e event.Envelope) bool {
-		return e.Kind() == event.KindAdminRead && e.By == event.NodePrincipal(next.id)
-	}) {
-		t.Errorf("the backup is not in the log: %v", err)
-	}
+	auditlog.All(t, next.log).Where(func(e event.Envelope) bool {
+		return e.Kind() == event.KindAdminRead && e.By == event.NodePrincipal(next.id) && e.Offset <= r.Event
+	}).Await(1)
 }

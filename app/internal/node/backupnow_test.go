@@ -13,6 +13,7 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
 	"parley/internal/admin/adminapi"
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
@@ -63,13 +64,10 @@ func TestBackupNow(t *testing.T) {
 		t.Error("the backup lacks the newest user")
 	}
 	leader := x.nodes[slices.IndexFunc(x.nodes, func(n *Node) bool { return n.id == last.Node })]
-	events, err := leader.log.Read(1, int(last.Last))
-	if !slices.ContainsFunc(events, func(e event.Envelope) bool {
+	auditlog.All(t, leader.log).Where(func(e event.Envelope) bool {
 		read, ok := e.Event.(*event.AdminRead)
-		return ok && strings.HasSuffix(read.Filter, "requested_by=admin%3Aadmin")
-	}) {
-		t.Errorf("the log does not say who asked for the backup: %v", err)
-	}
+		return ok && e.Offset <= last.Last && strings.HasSuffix(read.Filter, "requested_by=admin%3Aadmin")
+	}).Await(1)
 
 	if err := os.Rename(dir, dir+".unmounted"); err != nil {
 		t.Fatal(err)

@@ -20,6 +20,7 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/pki"
 	"parley/internal/admin/adminapi"
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser"
@@ -99,13 +100,9 @@ func (b *balanced) listen(node int) (hears func(text string)) {
 	}
 }
 
-// eventsOf returns what a user has done, as far as a node has it.
-func (b *balanced) eventsOf(node int, user event.Principal) (out []event.Envelope) {
-	all, err := b.x.nodes[node].log.Read(1, 10_000)
-	if err != nil {
-		b.Fatal(err)
-	}
-	return slices.DeleteFunc(all, func(e event.Envelope) bool { return e.By != user })
+// eventsOf selects what a user has done, in the audit log of a node.
+func (b *balanced) eventsOf(node int, user event.Principal) auditlog.Query[event.Envelope] {
+	return auditlog.All(b.T, b.x.nodes[node].log).Where(func(e event.Envelope) bool { return e.By == user })
 }
 
 func TestBehindBalancer(t *testing.T) {
@@ -132,8 +129,10 @@ func TestBehindBalancer(t *testing.T) {
 		alice.ask(1, "POST", room+"/enter", "", nil)
 		alice.ask(1, "POST", room+"/posts", `{"key":"1","text":"one"}`, nil)
 		first("one")
+		auditlog.Of[*event.Posted](t, x.nodes[1].log).
+			Where(func(p *event.Posted) bool { return p.Text == "one" }).Await(1)
 		var sessions []string
-		for _, e := range alice.eventsOf(1, "sip:alice@contoso.test") {
+		for _, e := range alice.eventsOf(1, "sip:alice@contoso.test").Now() {
 			switch v := e.Event.(type) {
 			case *event.Joined, *event.Parted, *event.Posted:
 				sessions = append(sessions, fmt.Sprintf("%T %s", v, e.Node))
@@ -194,12 +193,10 @@ func TestBehindBalancer(t *testing.T) {
 		if got := try("192.0.2.3", "carol", "parley", "Origin", "https://other.test"); got != http.StatusForbidden {
 			t.Errorf("from another site: %d", got)
 		}
-		if !slices.ContainsFunc(x.balanced(t, "").eventsOf(0, "sip:carol@contoso.test"), func(e event.Envelope) bool {
+		x.balanced(t, "").eventsOf(0, "sip:carol@contoso.test").Where(func(e event.Envelope) bool {
 			in, ok := e.Event.(*event.SignedIn)
 			return ok && in.Address == "192.0.2.3"
-		}) {
-			t.Error("the log lacks the address of the client")
-		}
+		}).Await(1)
 	})
 
 	t.Run("console", x.console)

@@ -63,11 +63,10 @@ func (m *misdated) postAt(off time.Duration, text string) event.Envelope {
 	m.t.Helper()
 	m.off.Store(int64(off))
 	m.do(m.bob(), &chat.Post{Room: m.room, Text: text})
-	all := m.events()
-	return all[slices.IndexFunc(all, func(e event.Envelope) bool {
+	return m.events().Where(func(e event.Envelope) bool {
 		p, ok := e.Event.(*event.Posted)
 		return ok && p.Text == text
-	})]
+	}).Await(1)[0]
 }
 
 func (m *misdated) warns(part string) {
@@ -201,7 +200,7 @@ func TestCorrectedClockGivesTrueTimes(t *testing.T) {
 		t.Errorf("after 12 days the room has %+v", left)
 	}
 	m.api("DELETE", "/rooms/Desk", "", nil)
-	until(t, "the misdated message is erased with its room", func() bool { return m.events()[ahead.Offset-1].Erased })
+	m.events().Where(func(e event.Envelope) bool { return e.Offset == ahead.Offset && e.Erased }).Await(1)
 	if err := m.n.log.Verify(ctx, 0, 0, nil); err != nil {
 		t.Error(err)
 	}

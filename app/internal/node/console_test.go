@@ -146,20 +146,17 @@ func (x *trio) console(t *testing.T) {
 		}
 		s.want(403, "POST", api+"/groups", `{"name":"theirs"}`, "Sec-Fetch-Site", "same-origin", "Referer", console)
 		s.want(401, "GET", read, "", "Parley-User", "alice@contoso.test")
-		acts := func() (kinds []event.Kind) {
-			for _, e := range s.eventsOf(2, event.UserPrincipal(s.user)) {
-				kinds = append(kinds, e.Kind())
-			}
-			return slices.DeleteFunc(kinds, func(k event.Kind) bool {
-				return k != event.KindAdminRead && k != event.KindGroupCreated && k != event.KindAdminRefused
-			})
-		}
-		if got := acts(); len(got) > 0 {
+		acts := s.eventsOf(2, event.UserPrincipal(s.user)).Where(func(e event.Envelope) bool {
+			k := e.Kind()
+			return k == event.KindAdminRead || k == event.KindGroupCreated || k == event.KindAdminRefused
+		})
+		if got := acts.Now(); len(got) > 0 {
 			t.Errorf("refused requests have left %v", got)
 		}
 		s.want(200, "GET", read, "", "Sec-Fetch-Site", "same-origin", "Referer", console)
 		s.want(201, "POST", api+"/groups", `{"name":"hers"}`)
-		if got := acts(); !slices.Equal(got, []event.Kind{event.KindAdminRead, event.KindGroupCreated}) {
+		got := acts.AwaitExactly(2)
+		if got[0].Kind() != event.KindAdminRead || got[1].Kind() != event.KindGroupCreated {
 			t.Errorf("in her name the log has %v", got)
 		}
 	})

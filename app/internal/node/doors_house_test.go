@@ -28,6 +28,7 @@ import (
 	"parley/app/internal/config"
 	"parley/internal/admin/adminapi"
 	"parley/internal/storage/s3/s3test"
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -365,18 +366,7 @@ func (s *scene) upload(name, file, begin string) string {
 	return fmt.Sprintf(`{"id":%q,"name":%q}`, m.file, file)
 }
 
-// eventsOf returns what somebody has done from an offset on.
-func (s *scene) eventsOf(who event.Principal, from event.Offset) (found []event.Envelope) {
-	for last := s.head(); from <= last; {
-		run, err := s.furthest().log.Read(from, 512)
-		if err != nil {
-			s.t.Fatal(err)
-		}
-		for _, e := range run {
-			if from++; e.By == who {
-				found = append(found, e)
-			}
-		}
-	}
-	return found
+// eventsOf returns what somebody has done from an offset on. It does not wait: a record must precede its answer.
+func (s *scene) eventsOf(who event.Principal, from event.Offset) []event.Envelope {
+	return auditlog.From(s.t, s.furthest().log, from).Where(func(e event.Envelope) bool { return e.By == who }).Now()
 }

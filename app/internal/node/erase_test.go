@@ -27,6 +27,7 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
 	"parley/internal/admin/adminapi"
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/freeport"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -137,7 +138,7 @@ func (c *canaries) where() map[string][]string {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	events, err := json.Marshal(c.events())
+	events, err := json.Marshal(c.events().Now())
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -145,18 +146,7 @@ func (c *canaries) where() map[string][]string {
 	return found
 }
 
-func (c *canaries) events() []event.Envelope {
-	c.t.Helper()
-	var all []event.Envelope
-	for head := c.n.log.Head().Offset; event.Offset(len(all)) < head; {
-		run, err := c.n.log.Read(event.Offset(len(all)+1), 1000)
-		if err != nil {
-			c.t.Fatal(err)
-		}
-		all = append(all, run...)
-	}
-	return all
-}
+func (c *canaries) events() auditlog.Query[event.Envelope] { return auditlog.All(c.t, c.n.log) }
 
 // unpacked returns all rows of a table of Pebble, or all words of a segment of Bleve, also those that count as deleted. It
 // returns nothing of a file that is still being written; the test checks that it reads both kinds.
@@ -291,9 +281,9 @@ func TestCanariesAreErased(t *testing.T) {
 	var lobby struct{ ID event.RoomID }
 	api("PATCH", "/rooms/Lobby", fmt.Sprintf(`{"topic":%q}`, c.mark("left over")), &lobby)
 	c.do(chat.Origin{By: "admin:test", Trusted: true}, &chat.RemoveRoom{ID: lobby.ID})
-	until(t, "the topic is listed", func() bool {
-		return slices.ContainsFunc(c.events(), func(e event.Envelope) bool { return e.Kind() == event.KindTextsErased && e.Room == lobby.ID })
-	})
+	c.events().Where(func(e event.Envelope) bool {
+		return e.Kind() == event.KindTextsErased && e.Room == lobby.ID
+	}).Await(1)
 	c.left("the end")
 
 	// A case of the room can still be made: each missing text has its reason.
@@ -303,7 +293,7 @@ func TestCanariesAreErased(t *testing.T) {
 	}
 
 	now, rebuilt := c.n.views.State(), chat.NewState()
-	for _, e := range c.events()[:now.Offset()] {
+	for _, e := range c.events().Now()[:now.Offset()] {
 		if err := rebuilt.Fold(e, nil); err != nil {
 			t.Fatal(err)
 		}

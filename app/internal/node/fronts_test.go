@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/siptest"
@@ -245,16 +246,9 @@ func TestFrontsTellTheSame(t *testing.T) {
 	carol.ask("POST", "/rooms/"+string(rooms["Lobby"])+"/leave", nil)
 	alice.await("Lobby: carol@contoso.test left")
 	bob.await("Lobby: carol@contoso.test left")
-	var first event.MessageRef
-	for o := event.Offset(1); first.MessageID == 0; o++ {
-		run, err := x.nodes[0].log.Read(o, 1)
-		if err != nil || len(run) == 0 {
-			t.Fatalf("no message up to event %d: %v", o, err)
-		}
-		if p, ok := run[0].Event.(*event.Posted); ok {
-			first = event.MessageRef{Offset: o, MessageID: p.MessageID}
-		}
-	}
+	isPost := func(e event.Envelope) bool { return e.Kind() == event.KindPosted }
+	posted := auditlog.All(t, x.nodes[0].log).Where(isPost).Await(1)[0]
+	first := event.MessageRef{Offset: posted.Offset, MessageID: posted.Event.(*event.Posted).MessageID}
 	admin(&chat.RemoveMessages{Room: rooms["Lobby"], Messages: []event.MessageRef{first}, Replace: true, Text: "it is gone"})
 	ops, _ := x.nodes[1].views.State().Room(rooms["Operations"])
 	admin(&chat.ChangeRoom{ID: ops.ID, Info: ops.Info, Access: []event.Access{{Principal: "sip:bob@contoso.test"}, {Principal: "sip:carol@contoso.test", Role: event.RoleMember}}})

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -44,9 +43,7 @@ func TestClearedProfileIsErased(t *testing.T) {
 		return fields
 	}
 	awaitErased := func(events int) {
-		until(t, fmt.Sprint(events, " erased events"), func() bool {
-			return len(slices.DeleteFunc(c.events(), func(e event.Envelope) bool { return !e.Erased })) >= events
-		})
+		c.events().Where(func(e event.Envelope) bool { return e.Erased }).Await(events)
 	}
 
 	lobby, _ := c.n.views.State().RoomByName("Lobby")
@@ -64,7 +61,7 @@ func TestClearedProfileIsErased(t *testing.T) {
 	c.left("after the hold", profilesOf("dave")...)
 
 	now, rebuilt := c.n.views.State(), chat.NewState()
-	for _, e := range c.events()[:now.Offset()] {
+	for _, e := range c.events().Now()[:now.Offset()] {
 		if err := rebuilt.Fold(e, nil); err != nil {
 			t.Fatal(err)
 		}

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"parley/internal/admin/objects"
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
@@ -229,11 +230,9 @@ func TestLeaderResolvesHolds(t *testing.T) {
 		o.decode(o.must("GET /holds/team"), &hold)
 		return !hold.Unresolved
 	})
-	if !slices.ContainsFunc(o.clock.events()[joined-1:], func(e event.Envelope) bool {
+	auditlog.From(t, o.clock.n.log, joined).Where(func(e event.Envelope) bool {
 		return e.Kind() == event.KindHoldResolved
-	}) {
-		t.Error("the hold is resolved without an event")
-	}
+	}).Await(1)
 
 	since, unrelated := o.write(dora, desk, nil, ""), o.write(dora, other, nil, "")
 	o.expire("Office")

@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/webfront/browser"
 )
@@ -55,16 +56,8 @@ func (s *scene) report(n *Node, jar http.CookieJar, message uint64, fields strin
 }
 
 // eventsAfter returns the events that follow an offset.
-func (s *scene) eventsAfter(offset event.Offset) (all []event.Envelope) {
-	for last := s.head(); offset < last; {
-		run, err := s.furthest().log.Read(offset+1, 512)
-		if err != nil {
-			s.t.Fatal(err)
-		}
-		all = append(all, run...)
-		offset += event.Offset(len(run))
-	}
-	return all
+func (s *scene) eventsAfter(offset event.Offset) []event.Envelope {
+	return auditlog.From(s.t, s.furthest().log, offset+1).Now()
 }
 
 func (s *scene) reportsAfter(offset event.Offset) []event.Envelope {

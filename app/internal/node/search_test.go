@@ -13,6 +13,7 @@ import (
 
 	"parley/app/internal/node/views"
 	"parley/internal/admin/adminapi"
+	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/search"
@@ -91,27 +92,20 @@ func TestSearchAtBothDoors(t *testing.T) {
 			t.Errorf("%s finds %s, want %s", typed, got, want)
 		}
 	}
-	recorded := func(want event.Query) bool {
-		return slices.ContainsFunc(c.events(), func(e event.Envelope) bool {
-			s, ok := e.Event.(*event.MessageSearched)
-			return ok && reflect.DeepEqual(s.Query, want)
-		})
+	searches := auditlog.Of[*event.MessageSearched](t, c.n.log)
+	recorded := func(want event.Query) auditlog.Query[*event.MessageSearched] {
+		return searches.Where(func(s *event.MessageSearched) bool { return reflect.DeepEqual(s.Query, want) })
 	}
-	withFile := 0
-	for _, e := range c.events() {
-		if s, ok := e.Event.(*event.MessageSearched); ok && s.HasFile && s.Query.Text == "plan" {
-			withFile++
-		}
-	}
-	if withFile != 2 {
-		t.Errorf("the log has %d searches for plan has:file, want one of each client", withFile)
-	}
+	withFile := searches.Where(func(s *event.MessageSearched) bool { return s.HasFile && s.Query.Text == "plan" })
+	withFile.AwaitExactly(2) // one of each client
 	variant := event.Query{Text: "ОТЧЕТ", Match: event.MatchAll}
-	if !recorded(variant) || !recorded(event.Query{Text: "has:file", Match: event.MatchAll}) || !recorded(event.Query{Text: "plan", Match: event.MatchAll, Authors: []event.Principal{bob.By}}) {
-		t.Error("the log lacks a search")
-	}
+	recorded(variant).Await(1)
+	recorded(event.Query{Text: "has:file", Match: event.MatchAll}).Await(1)
+	recorded(event.Query{Text: "plan", Match: event.MatchAll, Authors: []event.Principal{bob.By}}).Await(1)
 	api("POST", "/rooms/"+string(rooms["Night Shift"])+"/messages/remove", `{"filter":"отчет"}`, nil)
-	until(t, "the erasure of the search that found the message", func() bool { return !recorded(variant) })
+	until(t, "the erasure of the search that found the message", func() bool {
+		return len(recorded(variant).Now()) == 0
+	})
 
 	caughtUp()
 	if err := c.n.views.Search.Runners()[1].Close(); err != nil {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
@@ -29,14 +30,11 @@ func TestDifferenceInASettingPausesDeletion(t *testing.T) {
 	x.cfg[2].Backup.Keep = 0
 	restart(2)
 	until(t, "the difference shows", reported)
-	events, err := x.nodes[2].log.Read(1, 1000)
-	if !slices.ContainsFunc(events, func(e event.Envelope) bool {
+	auditlog.All(t, x.nodes[2].log).Where(func(e event.Envelope) bool {
 		changed, ok := e.Event.(*event.NodeSettingsChanged)
 		return ok && e.Node == "n3" &&
 			slices.Equal(changed.Changes, []event.SettingChange{{Key: "backup.keep", Old: "4", New: "0"}})
-	}) {
-		t.Errorf("the change is not in the log: %v", err)
-	}
+	}).Await(1)
 
 	x.stop(2)
 	restart(0)

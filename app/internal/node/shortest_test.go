@@ -3,7 +3,6 @@ package node
 import (
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -80,12 +79,10 @@ func TestCanariesAreKept(t *testing.T) {
 	}
 	c.left("moved and purged", kept...)
 
-	if !slices.ContainsFunc(c.events(), func(e event.Envelope) bool {
+	c.events().Where(func(e event.Envelope) bool {
 		v, ok := e.Event.(*event.AdminRefused)
 		return ok && v.Rule == chat.RuleShortest && e.Room == desk.ID
-	}) {
-		t.Error("the log has no refusal")
-	}
+	}).Await(1)
 	if err := c.n.log.Verify(t.Context(), 0, 0, nil); err != nil {
 		t.Error(err)
 	}

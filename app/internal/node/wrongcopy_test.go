@@ -15,6 +15,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/datadir"
+	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections"
@@ -26,11 +27,8 @@ import (
 // stopWithWrongCopy stops all nodes, and gives the first one a copied room state in which all accounts are Mallory.
 func (x *trio) stopWithWrongCopy() {
 	x.t.Helper()
-	events, err := x.nodes[0].log.Read(1, 1000)
-	if err != nil {
-		x.t.Fatal(err)
-	}
 	wrong := chat.NewState()
+	events := auditlog.All(x.t, x.nodes[0].log).Now()
 	for _, e := range events {
 		if created, ok := e.Event.(*event.UserCreated); ok {
 			changed := *created
