@@ -59,6 +59,9 @@ func newPool(t *testing.T, nodes int, logger *slog.Logger, change ...func(*confi
 			t.Fatal(err)
 		}
 		c.Feeds, c.Scrub = nil, config.Scrub{}
+		// A busy machine must neither cause an election nor time a request out. A leader that stops is missed at once.
+		c.Raft.HeartbeatTimeout, c.Raft.LeaderLease, c.SIP.LeaderWait = 3*time.Second, 3*time.Second, 30*time.Second
+		c.Raft.CommitTimeout = 250 * time.Millisecond // an idle pool needs less processor time
 		for _, f := range change {
 			f(&c)
 		}
