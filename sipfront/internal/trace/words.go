@@ -3,6 +3,7 @@ package trace
 import (
 	"regexp"
 	"strings"
+	"sync"
 
 	"parley/sipfront/xccos"
 )
@@ -30,7 +31,7 @@ func known(value string) bool {
 	hasWord := false
 	for _, word := range piece.FindAllString(strings.ToLower(value), -1) {
 		switch {
-		case vocabulary[word]:
+		case vocabulary()[word]:
 			hasWord = true
 		case !versionNumbers[word]:
 			return false
@@ -43,11 +44,11 @@ func known(value string) bool {
 var versionNumbers = set(`0 1 2 3 4 5 8 10 16 64 256 512 01 02 03 04 05 06 07 08 09 11 12 1999 2001 2002 2003 2004 2005
 	2006 2007 2008 2009 2010 2011 2012 2013`)
 
-// vocabulary has the protocol words in lower case. Those of XCCOS come from its codec.
-var vocabulary = func() map[string]bool {
+// vocabulary returns the protocol words in lower case. Those of XCCOS come from its codec.
+var vocabulary = sync.OnceValue(func() map[string]bool {
 	all := sipWords + mediaWords + documentWords + phraseWords + strings.Join(xccos.Words(), " ")
 	return set(strings.ToLower(strings.Join(piece.FindAllString(all, -1), " ")))
-}()
+})
 
 // sipWords are in methods, headers, parameters and option tags.
 const sipWords = `
