@@ -35,7 +35,6 @@ import (
 	"parley/projections/chat"
 	"parley/sipfront/commands"
 	"parley/sipfront/flow"
-	"parley/sipfront/internal/mailbox"
 	"parley/sipfront/internal/notifier"
 	"parley/sipfront/internal/override"
 	"parley/sipfront/internal/pacing"
@@ -68,7 +67,7 @@ type Front struct {
 
 	listeners []*listener
 	shards    []*shard
-	answers   *mailbox.Mailbox[answer] // final answers to posts; the backend's goroutine does not send them
+	answers   *mailbox[answer] // final answers to posts; the backend's goroutine does not send them
 	ledger    *ledger
 	notifier  *notifier.Notifier
 	signIns   signIns
@@ -113,7 +112,7 @@ func New(cfg Config, b Backend) (*Front, error) {
 	cfg.defaults(cores)
 	f := &Front{cfg: cfg, backend: b, texts: override.New(b.Submit, time.Now),
 		log: cfg.Logger, parser: sip.NewParser(), metrics: newMetrics(),
-		answers: mailbox.New[answer](), reader: readers{max: cfg.HistoryConcurrency}, stop: make(chan struct{})}
+		answers: newMailbox[answer](), reader: readers{max: cfg.HistoryConcurrency}, stop: make(chan struct{})}
 	f.ctx, f.cancel = context.WithCancel(context.Background())
 	f.report = f.newReporter()
 	f.deviceChecks.Interval = deviceCheckEvery

@@ -10,14 +10,13 @@ import (
 	"parley/projections/notices"
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/im"
-	"parley/sipfront/internal/mailbox"
 )
 
 // shard owns the way from the log to some of the flows. Only its goroutine touches audiences and the reply order of
 // its dialogs, so neither needs a lock, and what a dialog gets is in the order of the log.
 type shard struct {
 	front *Front
-	inbox *mailbox.Mailbox[task]
+	inbox *mailbox[task]
 	slots chan struct{} // runs that may wait: Applied blocks beyond them, for a moment
 
 	crowds   *delivery.Line[*flow.Conn]
@@ -48,7 +47,7 @@ const maxRuns = 1024
 
 func newShard(f *Front, st *chat.State) *shard {
 	s := &shard{
-		front: f, inbox: mailbox.New[task](), slots: make(chan struct{}, maxRuns), applied: st.Offset(), state: st,
+		front: f, inbox: newMailbox[task](), slots: make(chan struct{}, maxRuns), applied: st.Offset(), state: st,
 		crowds: delivery.Crowds((*flow.Conn).Flush),
 		rooms:  map[event.RoomID][]*dialog{}, users: map[event.Principal]map[*dialog]struct{}{},
 	}

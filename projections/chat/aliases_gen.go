@@ -9,7 +9,6 @@ import (
 	"parley/projections/chat/directory"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/coverage"
-	"parley/projections/chat/internal/deliveries"
 	"parley/projections/chat/internal/oversight"
 	"parley/projections/chat/internal/personal"
 	"parley/projections/chat/internal/refusal"
@@ -41,9 +40,6 @@ type CoverageLoss = coverage.CoverageLoss
 func CoverageWarnings(losses []string) (warnings []string) {
 	return coverage.CoverageWarnings(losses)
 }
-
-// Delivery says how far one SIP device has acknowledged the instant messages of a direct conversation.
-type Delivery = deliveries.Delivery
 
 // ContentPolicy is a content policy that is in force.
 type ContentPolicy = oversight.ContentPolicy
@@ -976,6 +972,9 @@ type Crossing = state.Crossing
 
 // DeletionPause is one cause for which automatic deletion is paused.
 type DeletionPause = state.DeletionPause
+
+// Delivery says how far one SIP device has acknowledged the instant messages of a direct conversation.
+type Delivery = state.Delivery
 
 // EditRoles applies edits in order to the access of a room and returns the entries that change, by principal.
 func EditRoles(access iter.Seq[event.Access], edits []RoleEdit) []event.Access {

@@ -4,13 +4,12 @@ import (
 	"iter"
 
 	"parley/log/event"
-	"parley/projections/chat/internal/deliveries"
 	"parley/projections/chat/internal/state"
 )
 
 // DeliveryTo returns the Delivery of a device in a mark. It is zero if the device has acknowledged nothing.
 func DeliveryTo(m Mark, endpoint event.Endpoint) Delivery {
-	return deliveries.To(m.Deliveries, endpoint)
+	return state.DeliveryTo(m.Deliveries, endpoint)
 }
 
 // DirectConversations returns the direct conversations of which a user is a member, by id. It checks no rights. Only

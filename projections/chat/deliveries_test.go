@@ -7,7 +7,7 @@ import (
 
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
-	"parley/projections/chat/internal/deliveries"
+	"parley/projections/chat/internal/state"
 )
 
 func TestConfirmDelivery(t *testing.T) {
@@ -45,7 +45,7 @@ func TestConfirmDelivery(t *testing.T) {
 	if len(rooms) != 1 || loaded.ReadUpTo(&rooms[0], user("alice")) != 0 {
 		t.Errorf("alice must have one conversation, with nothing read: %+v", rooms)
 	}
-	for i := range deliveries.MaxDevices - 1 {
+	for i := range state.MaxDevices - 1 {
 		confirm("alice", event.Endpoint(fmt.Sprint("new", i)), talk, 3)
 	}
 	mark = s.s.Mark(user("alice"), talk)

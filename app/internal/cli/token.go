@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/cli/shell"
-	"parley/app/internal/cli/tokencmd"
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/pki"
 	"parley/internal/admin/adminapi"
@@ -42,7 +41,7 @@ func (a *app) tokenNewCmd() *cobra.Command {
 			b.Expires = &t
 		}
 		b.Description = changed(cmd, "description", text["description"].String())
-		issue := tokencmd.Issue{
+		issue := tokenIssue{
 			Command: what, List: "admin token get --admin " + args[0], Secret: token, File: text["token-file"].String(),
 			WhatIf: changes.WhatIf, Request: changes.Request(http.MethodPost, b, "admin-tokens"),
 		}

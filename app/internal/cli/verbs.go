@@ -16,11 +16,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
-	"parley/app/internal/cli/keycmd"
-	"parley/app/internal/cli/policyshow"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/show"
-	"parley/app/internal/cli/tokencmd"
 	"parley/app/internal/cli/verbs"
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
@@ -34,13 +31,13 @@ func (a *app) objectCmds() []*cobra.Command {
 		"user": {a.directoryImportCmd("user")}, "group": {a.directoryImportCmd("group")}, "ou": {a.directoryImportCmd("ou")},
 		"directory": {a.directorySyncCmd()}, "wall": {a.wallProveCmd()}, "supervision": {a.supervisionProveCmd()},
 		"config": {a.configCheckCmd(), a.configReferenceCmd()}, "admin token": {a.tokenNewCmd()},
-		"token": {tokencmd.NewOwn(&a.Shell)},
+		"token": {ownTokenCommand(&a.Shell)},
 		"pool": {a.poolInitCmd(), a.poolStatusCmd(), a.poolTopCmd(), a.poolAddCmd(),
 			a.poolRemoveCmd(),
 			a.poolVoteCmd("promote", "Make a standby a voter"),
 			a.poolVoteCmd("demote", "Make a voter a standby"),
 			a.poolVotersCmd(), a.poolTransferCmd(), a.poolDrainCmd(), a.poolCanaryCmd(), a.poolRestartCmd(),
-			a.poolBalanceCmd(), a.poolRecoverCmd(), keycmd.Command(&a.Shell),
+			a.poolBalanceCmd(), a.poolRecoverCmd(), poolKeyCommand(&a.Shell),
 			a.poolRenewCmd(), a.poolDNSCmd(), a.poolUpgradeCmd(), a.poolResumeCmd()},
 	}
 	groups := map[string]*cobra.Command{}
@@ -439,7 +436,7 @@ func (r *verbRun) show(raw json.RawMessage) {
 		r.a.showWalls(raw)
 		return
 	}
-	if strings.HasPrefix(r.v.Path, "/content-policies") && policyshow.Print(&r.a.Shell, raw) {
+	if strings.HasPrefix(r.v.Path, "/content-policies") && printPolicyAnswer(&r.a.Shell, raw) {
 		return
 	}
 	if r.v.Path == verbs.ReviewContextPath {

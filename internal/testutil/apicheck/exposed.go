@@ -18,6 +18,8 @@ var renamedInternal = map[string]string{
 	"parley/internal/postings":        "parley/internal/views/auditindex",
 	"parley/internal/written/spans":   "parley/internal/text/spans",
 
+	"parley/projections/chat/internal/deliveries": "parley/projections/chat/internal/state",
+
 	"parley/internal/access/apart":   "parley/internal/front/access/apart",
 	"parley/internal/access/lockout": "parley/internal/front/access/lockout",
 	"parley/internal/access/logins":  "parley/internal/front/access/logins",

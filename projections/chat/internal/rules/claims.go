@@ -7,7 +7,6 @@ import (
 	"strconv"
 
 	"parley/log/event"
-	"parley/projections/chat/internal/commandkeys"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/state"
 )
@@ -53,7 +52,7 @@ func keyed(s *state.State, o *Origin) bool {
 }
 
 // claim returns the stored id of a command that claims its key.
-func claim(k *commandkeys.Key, o *Origin) event.CommandID {
+func claim(k *state.CommandKey, o *Origin) event.CommandID {
 	id, request := k.Stored(o.Key.Name), k.Stored(o.Key.Request)
 	copy(id[NameEnd:], request[:])
 	if o.Key.Step {
@@ -65,7 +64,7 @@ func claim(k *commandkeys.Key, o *Origin) event.CommandID {
 
 // claimed returns the id of the command that has claimed the key of o, and the id that o would have had in its place.
 func claimed(s *state.State, o *Origin) (first, own event.CommandID, ok bool) {
-	for _, k := range [...]*commandkeys.Key{&s.CommandKeys.Present, &s.CommandKeys.Previous} {
+	for _, k := range [...]*state.CommandKey{&s.CommandKeys.Present, &s.CommandKeys.Previous} {
 		own = claim(k, o)
 		if first, ok = s.Memory.Beginning(own); ok {
 			break

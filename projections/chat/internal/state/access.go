@@ -8,7 +8,6 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
-	"parley/projections/chat/internal/grants"
 	"parley/projections/internal/table"
 )
 
@@ -113,14 +112,14 @@ func (s *State) dropRoles(p event.Principal, save Saver) {
 // accessList is the access of a room in a form that makes rights checks fast. It is derived from the room's fields and
 // the table of grants, which may have two million rows.
 type accessList struct {
-	Own    grants.Accounts // of accounts
+	Own    accountGrants // of accounts
 	Gate   gate
-	Shared grants.Collectives // of groups, units, domains and everyone
+	Shared collectiveGrants // of groups, units, domains and everyone
 }
 
 // listed reports whether the roles of an account are in the access lists. Roles given before the account exists are
 // only in the table of grants, until noteAccount adds them.
-func listed(u *User) bool { return u != nil && u.Number() <= grants.MaxNumber }
+func listed(u *User) bool { return u != nil && u.Number() <= maxAccountNumber }
 
 // edit returns a copy that may be changed in place.
 func (a *accessList) edit() accessList {
@@ -183,11 +182,11 @@ func (s *State) Earlier(room event.RoomID, member event.Principal) uint64 {
 }
 
 // SharedIn returns a copy of the shared grants of a room. It is empty for a room that does not exist yet.
-func (s *State) SharedIn(room event.RoomID) grants.Collectives {
+func (s *State) SharedIn(room event.RoomID) collectiveGrants {
 	if r := s.RoomTable.Get(room); r != nil {
 		return r.access.Shared.Clone()
 	}
-	return grants.Collectives{}
+	return collectiveGrants{}
 }
 
 // setRoles gives principals exactly these roles in an existing room; role 0 removes all.

@@ -5,7 +5,6 @@ package state
 import (
 	"parley/log/event"
 	"parley/log/wire"
-	"parley/projections/chat/internal/deliveries"
 )
 
 func (m *Approval) code(c *wire.Coder) {
@@ -53,6 +52,14 @@ func (m *DeletionPause) code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *Delivery) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Endpoint)
+	wire.Uint(c, 2, &m.UpTo)
+	wire.Int(c, 3, &m.First)
+	wire.Int(c, 4, &m.Last)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *Enrolment) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.user)
 	wire.Subs(c, 2, &m.Factors, (*Factor).code)
@@ -89,7 +96,7 @@ func (m *Mark) code(c *wire.Coder) {
 	wire.Str(c, 10, &m.Notify)
 	wire.Uint(c, 11, &m.Rewinds)
 	wire.Uints(c, 12, &m.Seen)
-	wire.Subs(c, 13, &m.Deliveries, (*deliveries.Delivery).Code)
+	wire.Subs(c, 13, &m.Deliveries, (*Delivery).Code)
 }
 
 func (m *Node) code(c *wire.Coder) {
@@ -154,6 +161,13 @@ func (m *Wall) code(c *wire.Coder) {
 	wire.Str(c, 4, &m.SetBy)
 	wire.Int(c, 5, &m.SetAt)
 	wire.Uint(c, 6, &m.slot)
+}
+
+func (m *commandKeyTable) code(c *wire.Coder) {
+	c.Sub(1, m.Present.code)
+	c.Sub(2, m.Previous.code)
+	wire.Uints(c, 3, &m.retired)
+	wire.Uint(c, 4, &m.Removal)
 }
 
 func (m *crossers) code(c *wire.Coder) {

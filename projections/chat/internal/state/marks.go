@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	"parley/log/event"
-	"parley/projections/chat/internal/deliveries"
 	"parley/projections/internal/table"
 )
 
@@ -38,7 +37,7 @@ type Mark struct {
 	Followed bool            `wire:"7"`
 	Opened   bool            `wire:"8"`
 
-	Deliveries []deliveries.Delivery `wire:"13"` // from event.Delivered, oldest first; shared too
+	Deliveries []Delivery `wire:"13"` // from event.Delivered, oldest first; shared too
 }
 
 func (m *Mark) empty() bool {
@@ -115,7 +114,7 @@ func (s *State) delivered(e *event.Envelope, v *event.Delivered, save Saver) err
 		return contradiction("there is no user %s or no room %s", e.By, v.ForRoom)
 	}
 	m := s.Mark(e.By, v.ForRoom)
-	m.Deliveries, m.At = deliveries.With(m.Deliveries, v, e.At), cmp.Or(m.At, e.At)
+	m.Deliveries, m.At = withDelivery(m.Deliveries, v, e.At), cmp.Or(m.At, e.At)
 	s.putMark(save, &m)
 	return nil
 }

@@ -6,7 +6,6 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
-	"parley/projections/chat/internal/grants"
 )
 
 // Rights is what a user may do in a room.
@@ -152,7 +151,7 @@ type Scope struct {
 	Everyone bool
 	Users    map[event.Principal]struct{}
 	Shared   []directory.Ref // groups, units and domains, ascending
-	filter   grants.Filter
+	filter   grantFilter
 }
 
 // NewScope prepares a list. Principals without a number are skipped: they contain nobody yet.

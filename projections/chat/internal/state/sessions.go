@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/projections/chat/internal/grants"
 	"parley/projections/internal/table"
 )
 
@@ -328,7 +327,7 @@ func (s *State) Participant(room event.RoomID, user event.Principal) Participant
 func (s *State) participant(r *Room, user event.Principal) Participant {
 	const office = event.RoleManager | event.RolePresenter
 	u := s.Dir.User(user)
-	givesOffice := func(g grants.Collective) bool { return g.Role&office != 0 }
+	givesOffice := func(g collectiveGrant) bool { return g.Role&office != 0 }
 	if u == nil || s.RoleOf(r, u)&office == 0 && !slices.ContainsFunc(r.access.Shared.List, givesOffice) {
 		return Participant{User: user}
 	}

@@ -6,7 +6,6 @@ import (
 	"parley/projections/chat/feeds"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/approvalnotes"
-	"parley/projections/chat/internal/commandkeys"
 	"parley/projections/chat/internal/oversight"
 	"parley/projections/chat/internal/personal"
 	"parley/projections/chat/invites"
@@ -23,7 +22,7 @@ import (
 // be read by many goroutines, or be owned by another one.
 type State struct {
 	Head        head
-	CommandKeys commandkeys.Table
+	CommandKeys commandKeyTable
 
 	Dir           *directory.Directory // accounts, groups and units
 	PeopleTable   people.Book          // who had which address

@@ -10,7 +10,6 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/holds"
-	"parley/projections/chat/internal/commandkeys"
 	"parley/projections/chat/policy"
 	"parley/projections/chat/registry"
 	"parley/projections/internal/table"
@@ -60,7 +59,7 @@ const (
 
 	rowPins byte = 35
 
-	rowCommandKeys = commandkeys.Row
+	rowCommandKeys byte = 39
 
 	rowKey byte = 40
 

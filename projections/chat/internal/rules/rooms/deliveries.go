@@ -3,7 +3,6 @@ package rooms
 import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
-	"parley/projections/chat/internal/deliveries"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
 	"parley/projections/chat/internal/state"
@@ -19,7 +18,7 @@ func (d Decider) ConfirmDelivery(c *chatcmd.ConfirmDelivery) (out rules.Decision
 	}
 	for i, id := range c.Rooms {
 		room, _ := d.State.Room(id)
-		stored := deliveries.To(d.State.Mark(d.By, id).Deliveries, d.Endpoint)
+		stored := state.DeliveryTo(d.State.Mark(d.By, id).Deliveries, d.Endpoint)
 		upTo := min(c.UpTo[i], room.LastMessage)
 		if room.Info.Direct == 0 || d.State.Role(id, d.By) == 0 || upTo <= stored.UpTo {
 			continue

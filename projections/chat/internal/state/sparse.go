@@ -1,15 +1,14 @@
-package audience
+package state
 
 import (
 	"slices"
 
 	"parley/internal/text/roomxml"
 	"parley/log/event"
-	"parley/projections/chat/internal/state"
 )
 
 // FoldSparse is FoldAfterGap for a state that gets no messages and no corrections of the clock.
-func FoldSparse(s *state.State, e *event.Envelope) error {
+func FoldSparse(s *State, e *event.Envelope) error {
 	fitted := event.Envelope{Offset: e.Offset, At: max(e.At, s.At()), Meta: e.Meta, Event: e.Event}
 	fitted.Ahead = max(s.LogTime()-fitted.At, 0)
 	if v, ok := e.Event.(*event.SettingPublished); ok && v.Setting.Category == roomxml.Read {
@@ -30,10 +29,10 @@ func withoutPosition(setting event.Setting) event.Setting {
 
 // FoldAfterGap applies an event although events since the last one were skipped. It ends the sessions that the
 // skipped events must have ended, and ignores the end of a session or setting that they have begun.
-func FoldAfterGap(s *state.State, e *event.Envelope) error {
+func FoldAfterGap(s *State, e *event.Envelope) error {
 	fitted := *e
 	fitted.Command = event.CommandID{}
-	var ended []state.Session
+	var ended []Session
 	switch v := e.Event.(type) {
 	case *event.Joined:
 		if session := s.FindSession(e.Room, e.By, v.Endpoint, e.Node); session != nil {
@@ -71,8 +70,8 @@ func FoldAfterGap(s *state.State, e *event.Envelope) error {
 }
 
 // withNextVersion returns a setting with the version that the state expects, which depends on skipped events.
-func withNextVersion(s *state.State, user event.Principal, setting event.Setting) event.Setting {
-	published := &state.PublishedSetting{Setting: setting, User: user}
+func withNextVersion(s *State, user event.Principal, setting event.Setting) event.Setting {
+	published := &PublishedSetting{Setting: setting, User: user}
 	s.Link(published)
 	setting.Version = s.VersionOf(published, s.FindSetting(user, setting.Category, setting.Instance)) + 1
 	return setting

@@ -1,6 +1,4 @@
-// Package tokencmd issues tokens for the admin API. A token is made on this machine, and only its hash is sent. So the
-// pool never has the token, and it is not lost if the answer is lost.
-package tokencmd
+package cli
 
 import (
 	"cmp"
@@ -21,8 +19,9 @@ import (
 	"parley/projections/chat"
 )
 
-// Issue is the request for a new token.
-type Issue struct {
+// tokenIssue is the request for a new token of the admin API. The token is made on this machine, and only its hash is
+// sent. So the pool never has the token, and the token is not lost if the answer is lost.
+type tokenIssue struct {
 	Command string // for messages, such as "token new"
 	List    string // the command that lists the token
 	Secret  string
@@ -31,15 +30,15 @@ type Issue struct {
 	Request apiclient.Request
 }
 
-// Issued is what the commands print.
-type Issued struct {
+// issuedToken is what the commands print.
+type issuedToken struct {
 	adminapi.Token
 	Secret string `json:"secret,omitempty"`
 	File   string `json:"file,omitempty"`
 }
 
 // Run sends the request, and prints the token.
-func (x *Issue) Run(ctx context.Context, sh *shell.Shell) error {
+func (x *tokenIssue) Run(ctx context.Context, sh *shell.Shell) error {
 	if x.WhatIf {
 		return shell.Call(ctx, sh, x.Command, x.Request, func(json.RawMessage) {})
 	}
@@ -47,12 +46,12 @@ func (x *Issue) Run(ctx context.Context, sh *shell.Shell) error {
 	if err != nil {
 		return shell.Failed(x.Command, err)
 	}
-	issued := Issued{Secret: x.Secret}
+	issued := issuedToken{Secret: x.Secret}
 	if x.File != "" { // before the token becomes valid: after a later error it would be lost
 		if err := saveToken(x.File, x.Secret); err != nil {
 			return fmt.Errorf("%s: no token was issued, because its file cannot be created: %w", x.Command, err)
 		}
-		issued = Issued{File: x.File}
+		issued = issuedToken{File: x.File}
 	}
 	x.Request.Unconfirmed = sh.Unconfirmed(x.Command)
 	if err := client.Do(ctx, x.Request, &issued.Token); err != nil {
@@ -65,7 +64,7 @@ func (x *Issue) Run(ctx context.Context, sh *shell.Shell) error {
 }
 
 // failed explains an error, and removes the file of a token that will never work.
-func (x *Issue) failed(err error) error {
+func (x *tokenIssue) failed(err error) error {
 	refused, ok := errors.AsType[*adminapi.Problem](err)
 	err = shell.Failed(x.Command, err)
 	switch {
@@ -76,8 +75,9 @@ func (x *Issue) failed(err error) error {
 	case refused.Cause == chat.CauseKeyReused: // each run makes another secret
 		err = fmt.Errorf("%s: this --request-id was used before, so no token was issued now, and one from then "+
 			"cannot be shown again; look for it with `parley %s`, and revoke it if it is lost", x.Command, x.List)
-	case refused.Rule == chat.RuleRole && x.Command != ownCommand:
-		err = fmt.Errorf("%w. Compliance officers and reviewers get their own token with `parley %s`", err, ownCommand)
+	case refused.Rule == chat.RuleRole && x.Command != ownTokenCommandName:
+		err = fmt.Errorf("%w. Compliance officers and reviewers get their own token with `parley %s`",
+			err, ownTokenCommandName)
 	}
 	if x.File != "" {
 		return errors.Join(err, os.Remove(x.File))

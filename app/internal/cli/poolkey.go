@@ -1,5 +1,4 @@
-// Package keycmd is the command `parley pool key`.
-package keycmd
+package cli
 
 import (
 	"cmp"
@@ -16,11 +15,11 @@ import (
 	"parley/internal/admin/objects"
 )
 
-type commands struct{ *shell.Shell }
+type keyCommands struct{ *shell.Shell }
 
-// Command returns `parley pool key`.
-func Command(sh *shell.Shell) *cobra.Command {
-	a := commands{sh}
+// poolKeyCommand returns `parley pool key`.
+func poolKeyCommand(sh *shell.Shell) *cobra.Command {
+	a := keyCommands{sh}
 	return shell.Group("key", "The key that signs checkpoints of the audit log, and encrypts secrets",
 		a.newKey(), a.list(), a.rotate(), a.secrets())
 }
@@ -31,7 +30,7 @@ type newKey struct {
 	Public string `json:"public_file"`
 }
 
-func (a commands) newKey() *cobra.Command {
+func (a keyCommands) newKey() *cobra.Command {
 	var file string
 	cmd := &cobra.Command{Use: "new",
 		Short: "Make the next key for signing checkpoints; pool key rotate puts it into use", Args: cobra.NoArgs}
@@ -62,7 +61,7 @@ func (a commands) newKey() *cobra.Command {
 	return cmd
 }
 
-func (a commands) showKeys(keys []objects.Key) {
+func (a keyCommands) showKeys(keys []objects.Key) {
 	a.Table("KEY STATE SINCE UNTIL REVOKED-FROM NODES", func(row func(...any)) {
 		for _, k := range keys {
 			var nodes []string
@@ -74,7 +73,7 @@ func (a commands) showKeys(keys []objects.Key) {
 	})
 }
 
-func (a commands) list() *cobra.Command {
+func (a keyCommands) list() *cobra.Command {
 	cmd := &cobra.Command{Use: "list", Short: "Show the present, earlier and unused signing keys, and the nodes that have them", Args: cobra.NoArgs}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return shell.Call(cmd.Context(), a.Shell, "pool key list", apiclient.Get(nil, "keys"), a.showKeys)
@@ -82,7 +81,7 @@ func (a commands) list() *cobra.Command {
 	return cmd
 }
 
-func (a commands) rotate() *cobra.Command {
+func (a keyCommands) rotate() *cobra.Command {
 	var f shell.ChangeFlags
 	var b adminapi.RotateKey
 	cmd := &cobra.Command{Use: "rotate KEY", Short: "Sign checkpoints with another key from now on",
@@ -108,7 +107,7 @@ func (a commands) rotate() *cobra.Command {
 	return cmd
 }
 
-func (a commands) secrets() *cobra.Command {
+func (a keyCommands) secrets() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "secrets", Args: cobra.NoArgs,
 		Short: "List the passwords, second factors and other secrets whose key is revoked or missing",
@@ -120,7 +119,7 @@ func (a commands) secrets() *cobra.Command {
 	return cmd
 }
 
-func (a commands) showSecrets(groups []adminapi.UnsafeSecrets) {
+func (a keyCommands) showSecrets(groups []adminapi.UnsafeSecrets) {
 	if len(groups) == 0 {
 		a.Say("no secret has a revoked or missing key")
 	}

@@ -1,6 +1,4 @@
-// Package audience defines the recipients of a message (docs/develop/decisions/0013-recipients.md). They are the
-// audience of its room, and in an open room also the people whom it mentions.
-package audience
+package state
 
 import (
 	"iter"
@@ -9,21 +7,23 @@ import (
 
 	"parley/internal/text/spans"
 	"parley/log/event"
-	"parley/projections/chat/internal/state"
 )
 
-// rule reports whether an account, which may be nil, belongs to a room.
-type rule func(*state.State, *state.Room, *state.User) bool
+// The recipients of a message are the audience of its room, and in an open room also the people whom it mentions
+// (docs/develop/decisions/0013-recipients.md).
 
-func isOpen(r *state.Room) bool { return state.AccessOf(r).Gate.Open }
+// audienceRule reports whether an account, which may be nil, belongs to a room.
+type audienceRule func(*State, *Room, *User) bool
+
+func isOpen(r *Room) bool { return AccessOf(r).Gate.Open }
 
 // InAudience reports whether a user belongs to a room, and so is a recipient of whatever is posted there next.
-func InAudience(s *state.State, room event.RoomID, user event.Principal) bool {
+func InAudience(s *State, room event.RoomID, user event.Principal) bool {
 	r := s.RoomTable.Get(room)
 	return r != nil && inAudience(s, r, s.Dir.User(user))
 }
 
-func inAudience(s *state.State, r *state.Room, u *state.User) bool {
+func inAudience(s *State, r *Room, u *User) bool {
 	if !s.RightsOf(r, u).ReadHistory {
 		return false
 	}
@@ -33,12 +33,12 @@ func inAudience(s *state.State, r *state.Room, u *state.User) bool {
 // InImportAudience reports whether a user is a recipient of the messages that are imported into a room next. Besides
 // the audience, that is every member who could read the room if neither the room nor the account were disabled: an
 // import also brings the history of closed projects and of people who have left.
-func InImportAudience(s *state.State, room event.RoomID, user event.Principal) bool {
+func InImportAudience(s *State, room event.RoomID, user event.Principal) bool {
 	r := s.RoomTable.Get(room)
 	return r != nil && inImportAudience(s, r, s.Dir.User(user))
 }
 
-func inImportAudience(s *state.State, r *state.Room, u *state.User) bool {
+func inImportAudience(s *State, r *Room, u *User) bool {
 	if u == nil {
 		return false
 	}
@@ -47,20 +47,22 @@ func inImportAudience(s *state.State, r *state.Room, u *state.User) bool {
 	}
 	in, enabled := s.Dir.Reach(u, nil), r.Info
 	enabled.Disabled = false
-	role := s.RoleOf(r, u) | state.AccessOf(r).Shared.Role(in)
-	rights := state.RightsIn(state.GateOf(&enabled), s.CategoryTable.Get(r.Info.Category), u, in, role)
+	role := s.RoleOf(r, u) | AccessOf(r).Shared.Role(in)
+	rights := RightsIn(GateOf(&enabled), s.CategoryTable.Get(r.Info.Category), u, in, role)
 	return rights.Member && !s.KeepsOut(r, u)
 }
 
 // Audience returns the users who are InAudience of a room, ascending.
-func Audience(s *state.State, room event.RoomID) []event.Principal { return list(s, room, inAudience) }
-
-// ImportAudience returns the users who are InImportAudience of a room, ascending.
-func ImportAudience(s *state.State, room event.RoomID) []event.Principal {
-	return list(s, room, inImportAudience)
+func Audience(s *State, room event.RoomID) []event.Principal {
+	return listAudience(s, room, inAudience)
 }
 
-func list(s *state.State, room event.RoomID, belongs rule) []event.Principal {
+// ImportAudience returns the users who are InImportAudience of a room, ascending.
+func ImportAudience(s *State, room event.RoomID) []event.Principal {
+	return listAudience(s, room, inImportAudience)
+}
+
+func listAudience(s *State, room event.RoomID, belongs audienceRule) []event.Principal {
 	r := s.RoomTable.Get(room)
 	if r == nil {
 		return nil
@@ -76,8 +78,8 @@ func list(s *state.State, room event.RoomID, belongs rule) []event.Principal {
 }
 
 // audienceCandidates yields the accounts that may belong to a room, some of them twice, and perhaps nil.
-func audienceCandidates(s *state.State, r *state.Room) iter.Seq[*state.User] {
-	return func(yield func(*state.User) bool) {
+func audienceCandidates(s *State, r *Room) iter.Seq[*User] {
+	return func(yield func(*User) bool) {
 		for grant := range s.Access(r.ID) {
 			for u := range s.Dir.UsersIn(grant.Principal) {
 				if !yield(u) {
@@ -102,10 +104,10 @@ func audienceCandidates(s *state.State, r *state.Room) iter.Seq[*state.User] {
 }
 
 // RoomsWithAudience returns the rooms in whose audience or import audience a user may be, some of them twice.
-func RoomsWithAudience(s *state.State, user event.Principal) []event.RoomID {
+func RoomsWithAudience(s *State, user event.Principal) []event.RoomID {
 	var rooms []event.RoomID
 	for _, principal := range s.Dir.Containing(user) {
-		s.GrantsOf.From(&state.Grant{Principal: principal}, func(g *state.Grant) bool {
+		s.GrantsOf.From(&Grant{Principal: principal}, func(g *Grant) bool {
 			if g.Principal == principal {
 				rooms = append(rooms, g.Room)
 			}
@@ -124,7 +126,7 @@ func RoomsWithAudience(s *state.State, user event.Principal) []event.RoomID {
 // MentionedOutsiders returns the recipients of a message who are not in the audience of its room, ascending: the
 // people whom a post in an open room mentions by name, if they may read the room. The mention of a group reaches only
 // the audience. s is the state before the event.
-func MentionedOutsiders(s *state.State, e *event.Envelope) []event.Principal {
+func MentionedOutsiders(s *State, e *event.Envelope) []event.Principal {
 	post, ok := e.Event.(*event.Posted)
 	if !ok || !strings.ContainsAny(post.Text, spans.AtSigns) {
 		return nil
@@ -141,7 +143,7 @@ func MentionedOutsiders(s *state.State, e *event.Envelope) []event.Principal {
 
 // Recipients returns the people to whom an event in a room is addressed, such as a message or a reaction, ascending.
 // They include its author, if the author belongs to the room. s is the state before the event.
-func Recipients(s *state.State, e *event.Envelope) []event.Principal {
+func Recipients(s *State, e *event.Envelope) []event.Principal {
 	if e.Kind() == event.KindMessageImported {
 		return ImportAudience(s, e.Room)
 	}

@@ -1,5 +1,4 @@
-// Package tracecmd is the command `parley sip trace`.
-package tracecmd
+package cli
 
 import (
 	"context"
@@ -25,8 +24,8 @@ import (
 	"parley/projections/chat/roles"
 )
 
-// Command returns `parley sip`.
-func Command(sh *shell.Shell) *cobra.Command {
+// sipTraceCommand returns `parley sip`.
+func sipTraceCommand(sh *shell.Shell) *cobra.Command {
 	var request siptrace.Request
 	var duration, out string
 	cmd := &cobra.Command{
@@ -52,13 +51,13 @@ func Command(sh *shell.Shell) *cobra.Command {
 			return shell.Usagef("give --out FILE, the name of a new file for the trace")
 		}
 		request.Seconds = int(length / time.Second)
-		return shell.Failed("sip trace", run(cmd.Context(), sh, request, out))
+		return shell.Failed("sip trace", recordTrace(cmd.Context(), sh, request, out))
 	}
 	return shell.Group("sip", "Find out why a SIP client fails", cmd)
 }
 
-// summary is the result of the command.
-type summary struct {
+// traceSummary is the result of the command.
+type traceSummary struct {
 	File     string `json:"file"`
 	Received int    `json:"received"`
 	Sent     int    `json:"sent"`
@@ -71,7 +70,7 @@ type summary struct {
 	Ended string `json:"ended"`
 }
 
-func (s *summary) count(r siptrace.Record) {
+func (s *traceSummary) count(r siptrace.Record) {
 	add := func(nodes []event.NodeID) []event.NodeID {
 		return slices.Compact(slices.Sorted(slices.Values(append(nodes, r.Node))))
 	}
@@ -93,7 +92,7 @@ func (s *summary) count(r siptrace.Record) {
 	}
 }
 
-func (s *summary) String() string {
+func (s *traceSummary) String() string {
 	text := fmt.Sprintf("%s received, %d sent, %s, %s dropped", plain.Count(s.Received, "message"), s.Sent,
 		plain.Count(s.Refused, "refusal"), plain.Count(s.Dropped, "record"))
 	if len(s.Untraced) > 0 {
@@ -102,15 +101,15 @@ func (s *summary) String() string {
 	return text
 }
 
-// recording writes the file of a trace. Each record is written at once, so that the file is usable at any time.
-type recording struct {
-	summary
+// traceRecording writes the file of a trace. Each record is written at once, so that the file is usable at any time.
+type traceRecording struct {
+	traceSummary
 	sh    *shell.Shell
 	file  io.Writer
 	begun bool
 }
 
-func (t *recording) line(line []byte) error {
+func (t *traceRecording) line(line []byte) error {
 	var r siptrace.Record
 	if err := json.Unmarshal(line, &r); err != nil {
 		return fmt.Errorf("read the trace: %w", err)
@@ -137,7 +136,7 @@ func (t *recording) line(line []byte) error {
 	return err
 }
 
-func run(ctx context.Context, sh *shell.Shell, request siptrace.Request, name string) error {
+func recordTrace(ctx context.Context, sh *shell.Shell, request siptrace.Request, name string) error {
 	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if errors.Is(err, fs.ErrExist) {
 		return fmt.Errorf("%s exists, and is not overwritten; give --out another name", name)
@@ -146,8 +145,8 @@ func run(ctx context.Context, sh *shell.Shell, request siptrace.Request, name st
 		return err
 	}
 	defer file.Close()
-	t := &recording{sh: sh, file: file,
-		summary: summary{File: name, Traced: []event.NodeID{}, Untraced: []event.NodeID{}, Ended: "time"}}
+	t := &traceRecording{sh: sh, file: file,
+		traceSummary: traceSummary{File: name, Traced: []event.NodeID{}, Untraced: []event.NodeID{}, Ended: "time"}}
 	call := apiclient.Request{Method: http.MethodPost, Path: []string{"sip", "trace"}, Body: request}
 	err = sh.Pool().Stream(ctx, call, t.line)
 	switch {
@@ -160,13 +159,13 @@ func run(ctx context.Context, sh *shell.Shell, request siptrace.Request, name st
 	case len(t.Traced) == 0:
 		t.Ended, err = "error", errors.New("no node was traced; see `parley pool status`")
 	}
-	_, written := fmt.Fprintf(file, "=== end (%s): %s\n", t.Ended, &t.summary)
+	_, written := fmt.Fprintf(file, "=== end (%s): %s\n", t.Ended, &t.traceSummary)
 	if err := errors.Join(err, written, file.Close()); err != nil {
 		return err
 	}
 	if sh.JSON {
-		return sh.Emit(t.summary)
+		return sh.Emit(t.traceSummary)
 	}
-	sh.Say("wrote %s: %s", name, &t.summary)
+	sh.Say("wrote %s: %s", name, &t.traceSummary)
 	return nil
 }

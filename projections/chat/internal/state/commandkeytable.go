@@ -1,9 +1,4 @@
-// Package commandkeys is the part of the room state that encrypts the ids of commands.
-//
-// The id of a command is a hash of what its client sent, often with the text. The log has it encrypted, so that it
-// confirms no guess. Only the nodes have the key. They change it daily and erase old ones after a removal, so that in
-// the end their own disks cannot confirm an erased text either.
-package commandkeys
+package state
 
 import (
 	"crypto/aes"
@@ -15,18 +10,19 @@ import (
 	"parley/projections/internal/table"
 )
 
-// Row is the key of the table's row in the room state.
-const Row byte = 39
-
-// Key is the key of a CommandKeySet. The zero value changes no id.
-type Key struct {
+// CommandKey is the key of a CommandKeySet. The zero value changes no id.
+//
+// The id of a command is a hash of what its client sent, often with the text. The log has it encrypted, so that it
+// confirms no guess. Only the nodes have the key. They change it daily and erase old ones after a removal, so that in
+// the end their own disks cannot confirm an erased text either.
+type CommandKey struct {
 	Offset event.Offset
 	At     event.Time
 	key    []byte
 	block  cipher.Block // derived; nil without a key, or if a replay met it erased
 }
 
-func (k *Key) code(c *wire.Coder) {
+func (k *CommandKey) code(c *wire.Coder) {
 	wire.Uint(c, 1, &k.Offset)
 	wire.Int(c, 2, &k.At)
 	c.Bytes(3, &k.key)
@@ -36,7 +32,7 @@ func (k *Key) code(c *wire.Coder) {
 }
 
 // Stored returns an id as the log has it.
-func (k *Key) Stored(id event.CommandID) event.CommandID {
+func (k *CommandKey) Stored(id event.CommandID) event.CommandID {
 	if k.block == nil || id.IsZero() {
 		return id
 	}
@@ -46,7 +42,7 @@ func (k *Key) Stored(id event.CommandID) event.CommandID {
 }
 
 // Given undoes Stored.
-func (k *Key) Given(stored event.CommandID) event.CommandID {
+func (k *CommandKey) Given(stored event.CommandID) event.CommandID {
 	if k.block == nil || stored.IsZero() {
 		return stored
 	}
@@ -55,30 +51,30 @@ func (k *Key) Given(stored event.CommandID) event.CommandID {
 	return id
 }
 
-// Table has one row. A key lasts as long as commands are remembered, so two are enough to find a retry.
+// commandKeyTable has one row. A key lasts as long as commands are remembered, so two are enough to find a retry.
 //
 //wiregen:method code
-type Table struct {
-	Present, Previous Key            `wire:"1,2"`
+type commandKeyTable struct {
+	Present, Previous CommandKey     `wire:"1,2"`
 	retired           []event.Offset `wire:"3"` // events of earlier keys that are not erased; never changed in place
 	Removal           event.Offset   `wire:"4"` // the last event that removed messages
 }
 
-func rowKey(*Table) []byte { return []byte{Row} }
+func commandKeysRowKey(*commandKeyTable) []byte { return []byte{rowCommandKeys} }
 
 // Load implements table.Rows.
-func (t *Table) Load(key, value []byte) error {
-	return table.Decode(key, value, rowKey, (*Table).code, func(v *Table) { *t = *v })
+func (t *commandKeyTable) Load(key, value []byte) error {
+	return table.Decode(key, value, commandKeysRowKey, (*commandKeyTable).code, func(v *commandKeyTable) { *t = *v })
 }
 
 // Each implements table.Rows.
-func (t *Table) Each(yield func(key, value []byte) bool) bool {
-	return t.Present.Offset == 0 || yield(rowKey(nil), table.Encode(t, (*Table).code))
+func (t *commandKeyTable) Each(yield func(key, value []byte) bool) bool {
+	return t.Present.Offset == 0 || yield(commandKeysRowKey(nil), table.Encode(t, (*commandKeyTable).code))
 }
 
 // Retire returns the keys that are out of use after the next change: those to erase, and the others. An erasure
 // rewrites the views, so only a removal is worth it.
-func (t *Table) Retire() (erase, keep []event.Offset) {
+func (t *commandKeyTable) Retire() (erase, keep []event.Offset) {
 	all := slices.Clip(t.retired)
 	if t.Previous.Offset != 0 {
 		all = append(all, t.Previous.Offset)
@@ -88,12 +84,12 @@ func (t *Table) Retire() (erase, keep []event.Offset) {
 }
 
 // Fold applies an event.
-func (t *Table) Fold(e *event.Envelope, save table.Saver) {
+func (t *commandKeyTable) Fold(e *event.Envelope, save table.Saver) {
 	switch v := e.Event.(type) {
 	case *event.CommandKeySet:
 		_, t.retired = t.Retire()
 		block, _ := aes.NewCipher(v.Key)
-		t.Previous, t.Present = t.Present, Key{e.Offset, e.At, v.Key, block}
+		t.Previous, t.Present = t.Present, CommandKey{e.Offset, e.At, v.Key, block}
 	case *event.ClockCorrected:
 		if t.Present.At <= e.At {
 			return
@@ -108,6 +104,6 @@ func (t *Table) Fold(e *event.Envelope, save table.Saver) {
 		return
 	}
 	if save != nil {
-		save.Set(rowKey(nil), table.Encode(t, (*Table).code))
+		save.Set(commandKeysRowKey(nil), table.Encode(t, (*commandKeyTable).code))
 	}
 }

@@ -1,4 +1,4 @@
-package grants
+package state
 
 import (
 	"math/rand/v2"
@@ -12,7 +12,7 @@ import (
 func TestOwnGrants(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	for range 200 {
-		var o Accounts
+		var o accountGrants
 		want, most := map[directory.Number]event.Role{}, 1+rng.IntN(100)
 		step := directory.Number(1 << rng.IntN(20)) // includes numbers with equal low bits
 		for range 400 {

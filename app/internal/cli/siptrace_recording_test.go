@@ -1,4 +1,4 @@
-package tracecmd
+package cli
 
 import (
 	"strings"
@@ -9,7 +9,7 @@ import (
 
 func TestWarningIsPrintedAndRecorded(t *testing.T) {
 	var stderr, file strings.Builder
-	r := &recording{sh: &shell.Shell{Stderr: &stderr}, file: &file}
+	r := &traceRecording{sh: &shell.Shell{Stderr: &stderr}, file: &file}
 	if err := r.line([]byte(`{"node":"n1","kind":"warning","text":"no account"}`)); err != nil {
 		t.Fatal(err)
 	}

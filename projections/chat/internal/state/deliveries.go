@@ -1,5 +1,4 @@
-// Package deliveries has the positions of a user's SIP devices in a direct conversation.
-package deliveries
+package state
 
 import (
 	"cmp"
@@ -8,7 +7,7 @@ import (
 	"parley/log/event"
 )
 
-// MaxDevices is how many positions a list has. The oldest one is forgotten.
+// MaxDevices is how many devices of a user have a position in one conversation. The oldest position is forgotten.
 const MaxDevices = 8
 
 // Delivery says how far one SIP device has acknowledged the instant messages of a direct conversation.
@@ -19,8 +18,8 @@ type Delivery struct {
 	Last     event.Time     `wire:"4"` // of its newest one
 }
 
-// To returns the Delivery of a device. It is zero if the device has acknowledged nothing.
-func To(list []Delivery, endpoint event.Endpoint) Delivery {
+// DeliveryTo returns the Delivery of a device. It is zero if the device has acknowledged nothing.
+func DeliveryTo(list []Delivery, endpoint event.Endpoint) Delivery {
 	for _, d := range list {
 		if d.Endpoint == endpoint {
 			return d
@@ -29,9 +28,10 @@ func To(list []Delivery, endpoint event.Endpoint) Delivery {
 	return Delivery{}
 }
 
-// With returns a copy of a list in which an event is the newest entry.
-func With(list []Delivery, v *event.Delivered, at event.Time) []Delivery {
-	newest := Delivery{Endpoint: v.Endpoint, UpTo: v.UpTo, First: cmp.Or(To(list, v.Endpoint).First, at), Last: at}
+// withDelivery returns a copy of a list in which an event is the newest entry.
+func withDelivery(list []Delivery, v *event.Delivered, at event.Time) []Delivery {
+	first := cmp.Or(DeliveryTo(list, v.Endpoint).First, at)
+	newest := Delivery{Endpoint: v.Endpoint, UpTo: v.UpTo, First: first, Last: at}
 	others := slices.DeleteFunc(slices.Clone(list), func(d Delivery) bool { return d.Endpoint == v.Endpoint })
 	return append(others[max(0, len(others)-MaxDevices+1):], newest)
 }

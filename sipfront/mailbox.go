@@ -1,11 +1,10 @@
-// Package mailbox passes messages from many goroutines to one, in batches.
-package mailbox
+package sipfront
 
 import "sync"
 
-// Mailbox is an ordered queue from many senders to one goroutine, which takes all messages at once. A channel would
+// mailbox is an ordered queue from many senders to one goroutine, which takes all messages at once. A channel would
 // wake the receiver for every message.
-type Mailbox[T any] struct {
+type mailbox[T any] struct {
 	mu     sync.Mutex
 	items  []T
 	spare  []T
@@ -13,11 +12,11 @@ type Mailbox[T any] struct {
 	closed bool
 }
 
-// New returns an empty mailbox.
-func New[T any]() *Mailbox[T] { return &Mailbox[T]{wake: make(chan struct{}, 1)} }
+// newMailbox returns an empty mailbox.
+func newMailbox[T any]() *mailbox[T] { return &mailbox[T]{wake: make(chan struct{}, 1)} }
 
 // Put never blocks. It returns false if the mailbox is closed.
-func (m *Mailbox[T]) Put(v T) bool {
+func (m *mailbox[T]) Put(v T) bool {
 	m.mu.Lock()
 	if m.closed {
 		m.mu.Unlock()
@@ -36,7 +35,7 @@ func (m *Mailbox[T]) Put(v T) bool {
 
 // Take waits for messages and returns them, or nil if the mailbox is closed and empty. The slice is valid until the
 // next call.
-func (m *Mailbox[T]) Take() []T {
+func (m *mailbox[T]) Take() []T {
 	for {
 		m.mu.Lock()
 		if len(m.items) > 0 {
@@ -56,7 +55,7 @@ func (m *Mailbox[T]) Take() []T {
 }
 
 // Close refuses further messages. Take still returns those that wait.
-func (m *Mailbox[T]) Close() {
+func (m *mailbox[T]) Close() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if !m.closed {

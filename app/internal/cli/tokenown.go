@@ -1,4 +1,4 @@
-package tokencmd
+package cli
 
 import (
 	"net/http"
@@ -12,14 +12,14 @@ import (
 	"parley/projections/chat/roles"
 )
 
-const ownCommand = "token new"
+const ownTokenCommandName = "token new"
 
-// NewOwn returns the command `parley token new`.
-func NewOwn(sh *shell.Shell) *cobra.Command {
+// ownTokenCommand returns the command `parley token new`.
+func ownTokenCommand(sh *shell.Shell) *cobra.Command {
 	var changes shell.ChangeFlags
 	var body adminapi.OwnToken
 	var validFor time.Duration
-	issue := Issue{Command: ownCommand, List: "token get"}
+	issue := tokenIssue{Command: ownTokenCommandName, List: "token get"}
 	cmd := &cobra.Command{
 		Use: "new", Short: "Issue a short-lived token to yourself; it is shown once", Args: cobra.NoArgs,
 		Long: shell.RoleNeeded(roles.OwnToken),
@@ -32,7 +32,7 @@ func NewOwn(sh *shell.Shell) *cobra.Command {
 	changes.Add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if flags.Changed("valid-for") && validFor < time.Minute {
-			return shell.Usagef("%s: --valid-for must be at least 1m", ownCommand)
+			return shell.Usagef("%s: --valid-for must be at least 1m", ownTokenCommandName)
 		}
 		body.Minutes = uint32(validFor / time.Minute)
 		issue.Secret, body.SHA256 = pki.NewToken()

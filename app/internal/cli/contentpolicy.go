@@ -1,5 +1,4 @@
-// Package policyshow prints the answers of `parley content-policy` for people.
-package policyshow
+package cli
 
 import (
 	"cmp"
@@ -12,13 +11,13 @@ import (
 	"parley/internal/text/plain"
 )
 
-// Print prints an answer if it is one content policy or a trial, and reports whether it was.
-func Print(a *shell.Shell, raw json.RawMessage) bool {
+// printPolicyAnswer prints an answer if it is one content policy or a trial, and reports whether it was.
+func printPolicyAnswer(a *shell.Shell, raw json.RawMessage) bool {
 	var trial adminapi.ContentPolicyTrial
 	var policy adminapi.ContentPolicy
 	switch {
 	case json.Unmarshal(raw, &trial) == nil && trial.WhatIf:
-		printTrial(a, &trial)
+		printPolicyTrial(a, &trial)
 	case json.Unmarshal(raw, &policy) == nil:
 		printPolicy(a, &policy)
 	default:
@@ -45,7 +44,7 @@ func printPolicy(a *shell.Shell, policy *adminapi.ContentPolicy) {
 	}
 }
 
-func printTrial(a *shell.Shell, trial *adminapi.ContentPolicyTrial) {
+func printPolicyTrial(a *shell.Shell, trial *adminapi.ContentPolicyTrial) {
 	a.Say("what if: %d of %s since %s would have matched; nothing was changed",
 		trial.Matched, plain.Count(trial.Messages, "message"), trial.Since)
 	for _, term := range trial.Terms {
