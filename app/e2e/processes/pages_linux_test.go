@@ -27,7 +27,7 @@ type step struct {
 
 var (
 	// untilCtrlC matches a command that keeps its terminal.
-	untilCtrlC = regexp.MustCompile(`(?m)^(go run \./cmd/)?parley sandbox\b`)
+	untilCtrlC = regexp.MustCompile(`(?m)^(make|parley) sandbox\b`)
 	// shownError matches output that ends with an error of parley.
 	shownError = regexp.MustCompile(`(?m)^parley: .*\n\z`)
 	// progressLine matches the progress that a command prints if it takes some seconds, as on a busy machine.

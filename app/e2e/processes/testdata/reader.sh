@@ -56,9 +56,13 @@ systemctl() {
   await_line $service "$SCRATCH/out/service.log" '^ready: '
 }
 
-# make only looks up its target, because the tests cannot run themselves.
+# make builds outside the checkout. It only looks up other targets than the sandbox: the tests cannot run themselves.
 make() {
-  command make --dry-run "$@" >/dev/null
+  if [ "$1" = sandbox ]; then
+    command make "$@" BIN="$SCRATCH/bin"
+  else
+    command make --dry-run "$@" >/dev/null
+  fi
 }
 
 # in_first_terminal runs a command that ends only with Ctrl-C, and returns when the command says so.
