@@ -73,7 +73,9 @@ compile_faster() {
 link_flags=-ldflags=-X=parley/app/internal/node/health.HostDiskIgnored=yes
 
 # No flag may change how packages are compiled: the tests share them with the programs. See goenv.sh.
-test_flags=(-vet=off -timeout 60m "$link_flags")
+# Many tests wait, so more packages run than there are processors. Compiler and linker yield to tests, which have timers.
+processors=$(getconf _NPROCESSORS_ONLN)
+test_flags=(-vet=off -timeout 60m "$link_flags" -p $((processors + 2)) -parallel 3 -toolexec nice)
 
 go_test() {
   "$GO" test "${test_flags[@]}" "$@"

@@ -92,8 +92,7 @@ keep_busy() {
 # The tests that are new or changed since a commit run many times on busy processors. Most of them wait more than they
 # compute, so several packages run side by side, and are each other's load.
 step_stress() {
-  local since=${SINCE:-$previous_release} count=${COUNT:-20} step=$BASHPID processors
-  processors=$(getconf _NPROCESSORS_ONLN)
+  local since=${SINCE:-$previous_release} count=${COUNT:-20} step=$BASHPID
   build_release "$previous_release"
   build_programs
   mkdir "$TEST_PROGRAMS/earlier"

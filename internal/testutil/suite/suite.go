@@ -6,8 +6,7 @@
 // Three directives, in any test file, apply to the whole package:
 //
 //	//suite:slow REASON     it starts pools, processes or browsers: `make quick` leaves it out, and the other
-//	                        targets run at most two tests of such packages at a time. Only of such packages
-//	                        does CI run long tests, and tests with the race detector
+//	                        targets start it early. CI runs every third of its tests with the race detector
 //	//suite:norace REASON   it is not tested with the race detector
 //	//suite:longbyhand REASON  CI leaves out its long tests; `make test-long` runs them
 //

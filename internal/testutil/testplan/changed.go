@@ -14,11 +14,7 @@ func (t *tree) selectChanged(earlier *tree) []string {
 	for _, dir := range slices.Sorted(maps.Keys(t.packages)) {
 		p := t.packages[dir]
 		tests := t.changedTests(p, changedDeclarations(p, earlier.packages[dir]))
-		switch {
-		case len(tests) == 0:
-		case p.slow:
-			calls = append(calls, runFlag(tests)+" "+twoAtATime+" ./"+dir)
-		default:
+		if len(tests) > 0 {
 			calls = append(calls, runFlag(tests)+" ./"+dir)
 		}
 	}

@@ -1,12 +1,12 @@
 // Command testplan reads the source below the current directory, and prints one line of arguments for each call of go
-// test. Package suite has the marks that it looks for. The slow packages run last, and two tests at a time.
+// test. Package suite has the marks that it looks for.
 //
 //	testplan all             the packages with tests
 //	testplan quick           those that are not slow
 //	testplan race            those with goroutines, locks or atomics, also in their internal folder
-//	testplan race-in-ci      every third test of the slow packages among them
+//	testplan race-in-ci      the same, but only every third test of the slow packages
 //	testplan long            -run PATTERN and the packages of the tests that -short skips or shortens
-//	testplan long-in-ci      the same for the slow packages, except those whose long tests CI leaves out
+//	testplan long-in-ci      the same, except in the packages whose long tests CI leaves out
 //	testplan slow-with-race  the same for the tests that call suite.SlowWithRace
 //	testplan benchmarks      the packages with benchmarks
 //	testplan changed DIR     the tests that are new or changed, compared with the earlier source in DIR
@@ -63,14 +63,16 @@ func (t *tree) plan(kind string) ([]string, error) {
 	case "race":
 		return t.selectPackages(t.isRaced), nil
 	case "race-in-ci":
-		return t.selectThird(func(p *pkg) bool { return t.isRaced(p) && p.slow }), nil
+		return slices.Concat(
+			t.selectPackages(func(p *pkg) bool { return t.isRaced(p) && !p.slow }),
+			t.selectThird(func(p *pkg) bool { return t.isRaced(p) && p.slow })), nil
 	case "benchmarks":
 		return t.selectPackages(func(p *pkg) bool { return p.hasBenchmarks }), nil
 	case "long":
 		return t.selectTests(shortened...), nil
 	case "long-in-ci":
 		inCI := &tree{packages: maps.Clone(t.packages), usedBy: t.usedBy}
-		maps.DeleteFunc(inCI.packages, func(_ string, p *pkg) bool { return !p.slow || p.longByHand })
+		maps.DeleteFunc(inCI.packages, func(_ string, p *pkg) bool { return p.longByHand })
 		return inCI.selectTests(shortened...), nil
 	case "slow-with-race":
 		return t.selectTests(symbol{suiteDir, "SlowWithRace"}), nil
@@ -91,11 +93,7 @@ func (t *tree) hasConcurrentCode(p *pkg) bool {
 	return false
 }
 
-// twoAtATime limits the tests that start pools, processes or browsers. These have real timers, and miss them when they
-// share a processor with many others.
-const twoAtATime = "-p 2 -parallel 1"
-
-// selectPackages returns the calls for the chosen packages that have tests: one for the slow ones, one for the rest.
+// selectPackages returns one call for the chosen packages that have tests, or none.
 func (t *tree) selectPackages(chosen func(*pkg) bool) []string {
 	var slow, others []string
 	for _, dir := range slices.Sorted(maps.Keys(t.packages)) {
@@ -107,15 +105,23 @@ func (t *tree) selectPackages(chosen func(*pkg) bool) []string {
 			others = append(others, "./"+dir)
 		}
 	}
-	var calls []string
-	if len(others) > 0 {
-		calls = append(calls, strings.Join(others, " "))
+	if len(slow)+len(others) == 0 {
+		return nil
 	}
-	if len(slow) > 0 {
-		slices.Reverse(slow) // the browser's tests take longest, so they start first
-		calls = append(calls, twoAtATime+" "+strings.Join(slow, " "))
+	return []string{strings.Join(interleave(slow, others), " ")}
+}
+
+// interleave spreads the slow packages over the first half of the others. go test starts packages in this order. So the
+// others use the processors while a slow one waits for its timers, and no slow one is left to run alone at the end.
+func interleave(slow, others []string) []string {
+	var all []string
+	gap := len(others) / (2 * max(len(slow), 1))
+	for _, dir := range slow {
+		all = append(all, dir)
+		all = append(all, others[:gap]...)
+		others = others[gap:]
 	}
-	return calls
+	return append(all, others...)
 }
 
 // selectTests returns the calls that run the tests which use one of some symbols, directly or through helpers.

@@ -63,7 +63,7 @@ func TestPropertyTestsRunInFull(t *testing.T) {
 	wantPlan(t, tree, "long", "-run ^(TestProperty)$ ./a")
 }
 
-func TestCIRunsTheLongTestsOfSlowPackages(t *testing.T) {
+func TestCIRunsLongTestsUnlessMarked(t *testing.T) {
 	const slow = "//suite:slow it starts pools\n"
 	const long = `import "testing"; func TestLong() { testing.Short() }`
 	tree := treeOf(t, map[string]string{
@@ -71,8 +71,8 @@ func TestCIRunsTheLongTestsOfSlowPackages(t *testing.T) {
 		"b/b_test.go": slow + long,
 		"c/c_test.go": slow + "//suite:longbyhand too slow\n" + long,
 	})
-	wantPlan(t, tree, "long-in-ci", "-run ^(TestLong)$ -p 2 -parallel 1 ./b")
-	wantPlan(t, tree, "long", "-run ^(TestLong)$ ./a; -run ^(TestLong)$ -p 2 -parallel 1 ./c ./b")
+	wantPlan(t, tree, "long-in-ci", "-run ^(TestLong)$ ./b ./a")
+	wantPlan(t, tree, "long", "-run ^(TestLong)$ ./b ./c ./a")
 }
 
 func TestCIRacesAThirdOfASlowPackage(t *testing.T) {
@@ -83,7 +83,14 @@ func TestCIRacesAThirdOfASlowPackage(t *testing.T) {
 		"b/b.go": concurrent, "b/b_test.go": "//suite:slow it starts pools\n" + tests,
 		"c/c_test.go": "//suite:slow it has no concurrent code\n" + tests,
 	})
-	wantPlan(t, tree, "race-in-ci", "-run ^(TestA|TestD)$ -p 2 -parallel 1 ./b")
+	wantPlan(t, tree, "race-in-ci", "./a; -run ^(TestA|TestD)$ ./b")
+}
+
+func TestSlowPackagesAreSpreadOverTheFirstHalf(t *testing.T) {
+	got := strings.Join(interleave(strings.Fields("X Y"), strings.Fields("a b c d e f g h")), " ")
+	if want := "X a b Y c d e f g h"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
 }
 
 func TestPackagesFollowTheirDirectives(t *testing.T) {
@@ -100,9 +107,9 @@ func TestPackagesFollowTheirDirectives(t *testing.T) {
 		"module/go.mod":        "",
 		"module/m_test.go":     "func TestM() {}",
 	})
-	wantPlan(t, tree, "all", "./a ./b; -p 2 -parallel 1 ./c")
+	wantPlan(t, tree, "all", "./c ./a ./b")
 	wantPlan(t, tree, "quick", "./a ./b")
-	wantPlan(t, tree, "race", "./a; -p 2 -parallel 1 ./c")
+	wantPlan(t, tree, "race", "./c ./a")
 	wantPlan(t, tree, "benchmarks", "./a")
 	if _, err := tree.plan("slow"); err == nil {
 		t.Error("an unknown kind of run has a plan")
@@ -161,7 +168,7 @@ func TestChangedTestsAreSelected(t *testing.T) {
 		"new/n_test.go":   slow + "func TestNew() {}",
 		"same/s_test.go":  "func TestSame() {}",
 	})
-	const want = "-run ^(TestEdited|TestTable)$ ./a; -run ^(TestNew)$ -p 2 -parallel 1 ./new"
+	const want = "-run ^(TestEdited|TestTable)$ ./a; -run ^(TestNew)$ ./new"
 	if got := strings.Join(now.selectChanged(earlier), "; "); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}

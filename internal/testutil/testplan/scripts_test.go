@@ -177,7 +177,7 @@ func unmetConstraints(p *pkg, scripts string) []string {
 	return unmet
 }
 
-// Only the slow packages run two tests at a time, so a package that starts the program must be one of them.
+// `make quick` leaves out only the slow packages, so a package that starts the program must be one of them.
 func TestPackagesThatStartTheProgramAreSlow(t *testing.T) {
 	tree, err := load(os.DirFS("../../.."))
 	if err != nil {
