@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -89,6 +90,9 @@ func (a *runner) sandbox(ctx context.Context, p *pooldir.Pool, chatter bool) err
 		if err := c.Check(time.Now()); err != nil {
 			return fmt.Errorf("sandbox: configuration of %s refused: %w", n.ID, oneLineProblems(err))
 		}
+		if err := pooldir.TryPorts(c.Listeners(), sandboxPortError); err != nil {
+			return err
+		}
 		configs = append(configs, c)
 	}
 	level := slog.LevelWarn // the user reads the terminal of the sandbox, so log only warnings
@@ -116,6 +120,15 @@ func (a *runner) sandbox(ctx context.Context, p *pooldir.Pool, chatter bool) err
 			synthetic.Chatter(ctx, addrs, configs[0].Domain, logger)
 		}
 	})
+}
+
+// sandboxPortError asks for a new directory too, because a sandbox keeps the ports that it was created with.
+func sandboxPortError(l config.Listener, err error) error {
+	if errors.Is(err, syscall.EADDRINUSE) {
+		return fmt.Errorf("sandbox: the port %s is already in use; stop the sandbox or other program that uses it, "+
+			"or give another --base-port and a new --dir", l.Addr)
+	}
+	return fmt.Errorf("sandbox: %s: %w", l.Key, err)
 }
 
 // welcome prints what the sandbox has, and what the user can try.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/netip"
 	"slices"
@@ -70,32 +69,6 @@ func checkHost(ctx context.Context, host string) (warnings []string, err error) 
 func isOwnAddress(addr netip.Addr) bool {
 	socket, err := net.ListenUDP("udp", net.UDPAddrFromAddrPort(netip.AddrPortFrom(addr.Unmap(), 0)))
 	return err == nil && socket.Close() == nil
-}
-
-// checkPorts opens all ports of the server at once, and closes them again.
-func checkPorts(listeners []config.Listener) error {
-	var opened []io.Closer
-	defer func() {
-		for _, socket := range opened {
-			_ = socket.Close() // it was only tried
-		}
-	}()
-	for _, l := range listeners {
-		stream, err := net.Listen("tcp", l.Addr)
-		if err != nil {
-			return portError(l, err)
-		}
-		opened = append(opened, stream)
-		if l.Key != "listen.sip" {
-			continue
-		}
-		datagrams, err := net.ListenPacket("udp", l.Addr)
-		if err != nil {
-			return portError(l, err)
-		}
-		opened = append(opened, datagrams)
-	}
-	return nil
 }
 
 func portError(l config.Listener, err error) error {

@@ -98,7 +98,8 @@ func (p *plan) create(write func() error) (err error) {
 	if err := p.claimDirectories(&claimed, left); err != nil {
 		return err
 	}
-	if err := checkPorts(p.pool.Listeners()); err != nil { // after the directories, whose own server may have the ports
+	// After the directories, whose own server may have the ports.
+	if err := pooldir.TryPorts(p.pool.Listeners(), portError); err != nil {
 		return err
 	}
 	if err := p.account.runOrAsRoot(func() error { return p.resetData(left) }); err != nil {
