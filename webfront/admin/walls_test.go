@@ -355,6 +355,21 @@ func TestInsiders(t *testing.T) {
 	}
 }
 
+func TestInsiderPeriodChangesWhenItsGroupIsRenamed(t *testing.T) {
+	f := newFirm(t, "ben")
+	f.group("Desk", "ben")
+	f.room("Deal", "Desk")
+	f.later()
+	f.must("PATCH", "/groups/Desk", `{"name":"Traders"}`)
+	renamed := f.last().At.String()
+	f.later()
+	f.must("PATCH", "/users/ben", `{"display_name":"Benjamin"}`)
+	rows := want[[]desk.Insider](f.fixture, 200, "GET", "/rooms/Deal/insiders", "")
+	if len(rows) != 2 || rows[0].To != renamed || rows[1].From != renamed || !strings.Contains(rows[1].Why, "Traders") {
+		t.Errorf("the periods do not change at %s: %+v", renamed, rows)
+	}
+}
+
 // The times of what somebody did are those of their events, whatever the period of the question is.
 func TestTimesOfInsiders(t *testing.T) {
 	f := newFirm(t, "ann", "ben")

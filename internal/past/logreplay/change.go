@@ -89,8 +89,9 @@ func AudienceChange(before *chat.State, e *event.Envelope) Change {
 	case *event.NodeStarted, *event.NodeLost:
 		c.Everyone = before.CountSessionsOn(e.Node) > 0
 	case *event.RoomCreated:
-		// In format 0.2, this misses whoever still follows a removed open room that an import creates again.
 		c = changeOf(e.Room, principals(v.Access)...)
+		// In format 0.2, people keep following a removed open room, and an import can create that room again.
+		c.Everyone = v.Info.Privacy == event.PrivacyOpen
 	case *event.FormatRaised, *event.GroupRemoved, *event.UnitRemoved, *event.CategoryRemoved: // too rare to narrow
 		c.Everyone = true
 	default:

@@ -115,9 +115,7 @@ func (f *firm) checkChanges(before, after *chat.State, e *event.Envelope) {
 				mustConcern(logreplay.AccessChange(before, e, room))
 				mustConcern(logreplay.AccessChange(before, e, ""))
 			}
-			// docs/known-issues.md lists this exception.
-			keptMark := e.Kind() == event.KindRoomCreated && slices.Contains(slices.Collect(before.Markers(room)), user)
-			if !keptMark && !sameAudiences(before, after, room, user) {
+			if !sameAudiences(before, after, room, user) {
 				mustConcern(logreplay.AudienceChange(before, e))
 			}
 		}

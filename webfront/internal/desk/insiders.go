@@ -141,6 +141,10 @@ func (a *admission) note(e *event.Envelope) {
 		a.changed[p] = true
 	}
 	switch v := e.Event.(type) {
+	case *event.GroupChanged: // the reason for a period contains the names of groups
+		if old := a.then.Directory().Group(v.Group); old != nil && old.Info.Name != v.Info.Name {
+			a.changed[event.GroupPrincipal(v.Group)] = true
+		}
 	case *event.UserRemoved:
 		a.end(v.User, e.At)
 	case *event.UserRenamed:
