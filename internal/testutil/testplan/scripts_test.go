@@ -9,14 +9,19 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
+)
+
+var (
+	project     = os.DirFS("../../..")
+	loadProject = sync.OnceValues(func() (*tree, error) { return load(project) })
 )
 
 // `make test` runs each test, and `make test-long` each one that -short skips or shortens. That leaves two ways for a
 // test to run nowhere: a flag that no script sets, and a build constraint that no run meets.
 func TestEveryTestRuns(t *testing.T) {
-	project := os.DirFS("../../..")
-	tree, err := load(project)
+	tree, err := loadProject()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -179,7 +184,7 @@ func unmetConstraints(p *pkg, scripts string) []string {
 
 // `make quick` leaves out only the slow packages, so a package that starts the program must be one of them.
 func TestPackagesThatStartTheProgramAreSlow(t *testing.T) {
-	tree, err := load(os.DirFS("../../.."))
+	tree, err := loadProject()
 	if err != nil {
 		t.Fatal(err)
 	}
