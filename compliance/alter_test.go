@@ -55,7 +55,7 @@ func TestAlterations(t *testing.T) {
 		newForger(t, "lyncxml", &lyncxml.Kind, "attachments_manifest=true", "room_details=true", "rtf=true", "user_details=true"),
 	}
 	found := map[string]int{}
-	for n := range *alterations {
+	for n := range suite.Size(140, *alterations) {
 		f := forgers[n%len(forgers)]
 		r := rand.New(rand.NewPCG(seed, uint64(n)))
 		var dir fstest.MapFS

@@ -20,6 +20,7 @@ import (
 	"parley/compliance/jsonl"
 	"parley/compliance/proof"
 	"parley/internal/export/disclosure"
+	"parley/internal/testutil/suite"
 	"parley/internal/views/eventindex"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -221,10 +222,7 @@ func (l *ledger) eventsIn(dir fstest.MapFS, except ...event.Kind) (all []event.O
 }
 
 func seeds() uint64 {
-	if testing.Short() {
-		return 3
-	}
-	return 9
+	return suite.Size[uint64](2, 9)
 }
 
 // Whatever is asked, a selection is proven by the index, in every format, and has the events of the complete case.

@@ -163,7 +163,8 @@ func (c *chance) step() {
 // The verifier accepts whatever the real rules write, agrees with them on sides, and finds a read by anybody whom they keep out.
 func TestRealRulesHold(t *testing.T) {
 	kinds, planted := map[event.Kind]int{}, 0
-	for seed := range uint64(*wallSeeds) {
+	logs := suite.Size(4, *wallSeeds)
+	for seed := range uint64(logs) {
 		c := &chance{pool: newPool(t, false), Rand: rand.New(rand.NewPCG(seed, 0))}
 		c.free = nil
 		start := c.now
@@ -194,11 +195,11 @@ func TestRealRulesHold(t *testing.T) {
 	}
 	for _, k := range []event.Kind{event.KindWallRemoved, event.KindRoomsSided, event.KindCrossingApproved, event.KindCrossingEnded, event.KindUserRenamed, event.KindUnitChanged,
 		event.KindGroupRemoved, event.KindPolicyGranted, event.KindMessageImported, event.KindFormerAddressImported, event.KindPosted, event.KindMessageSearched, event.KindRoomRemoved} {
-		if kinds[k] < *wallSeeds/3 {
+		if kinds[k] < logs/3 {
 			t.Errorf("the logs have only %d events %s", kinds[k], k)
 		}
 	}
-	if planted < *wallSeeds/2 {
+	if planted < logs/2 {
 		t.Errorf("only %d reads were planted", planted)
 	}
 }

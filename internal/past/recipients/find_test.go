@@ -17,7 +17,7 @@ import (
 // Every way to replay the log finds exactly the messages that each person received or read.
 func TestFindAgreesWithTheRecipientsOfEachMessage(t *testing.T) {
 	got, missed := 0, 0
-	for seed := range uint64(suite.Size(8, 32)) {
+	for seed := range uint64(suite.Size(4, 32)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			before03 := seed%4 == 3 // there, following a room is a setting
 			f := newFirm(t, newPool(t, before03), seed)

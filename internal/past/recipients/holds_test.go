@@ -18,7 +18,7 @@ const matter = "Matter"
 // At every moment a hold with rooms keeps all that its custodians received or read. Once it is resolved, it keeps no
 // other message of other people.
 func TestHoldKeepsWhatItsCustodiansGot(t *testing.T) {
-	for seed := range uint64(suite.Size(6, 24)) {
+	for seed := range uint64(suite.Size(4, 24)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			f := newFirm(t, newPool(t, false), seed)
 			for step := range 300 {

@@ -237,7 +237,7 @@ func (n *node) mark() *eventindex.Snapshot {
 
 // Whatever happens to the projection, its roots and proofs are those of the specification.
 func TestModel(t *testing.T) {
-	for seed := range uint64(suite.Size(5, 40)) {
+	for seed := range uint64(suite.Size(2, 40)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 57))
 			n := newNode(t, []event.Offset{1, 7, 64, 300, eventindex.Block}[seed%5])

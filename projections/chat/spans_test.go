@@ -1,4 +1,4 @@
-package spans_test
+package chat_test
 
 import (
 	"fmt"
@@ -65,7 +65,7 @@ func marked(t testing.TB, st *chat.State, by event.Principal, text string) strin
 var people = []string{"bob", "bob@partner.test", "ann", "sam.o", "sam.o'neil", "o'hara", "d’arcy", "_build", "anna_", "r&d", "c++", "jo.li", "राम", "jürgen",
 	"andre\u0301", "νικος", "ışık", "ipek", "田中", "田中太郎", "アン", "김민", "민수", "สมชาย", "علی", "דוד", "guest@partner.test", "twin@a.test", "twin@b.test", "l'a", "l’a", "山田\u3000花子"}
 
-func TestMentions(t *testing.T) {
+func TestSpansOfMentions(t *testing.T) {
 	st := pool(t, people...)
 	for text, want := range map[string]string{
 		"Thanks, @Bob. And @ann!":                     "Thanks, ⟨bob⟩. And ⟨ann⟩!",
@@ -102,7 +102,7 @@ func TestMentions(t *testing.T) {
 	}
 }
 
-func TestMost(t *testing.T) {
+func TestMostSpans(t *testing.T) {
 	var names []string
 	for i := range 60 {
 		names = append(names, fmt.Sprint("u", i))
@@ -127,7 +127,7 @@ var links = []string{
 
 var unmarked = strings.NewReplacer("⟦", "", "⟧", "")
 
-func TestLinks(t *testing.T) {
+func TestSpansOfLinks(t *testing.T) {
 	st := pool(t)
 	for _, want := range links {
 		if got := marked(t, st, author, unmarked.Replace(want)); got != want {
@@ -141,7 +141,7 @@ func TestLinks(t *testing.T) {
 }
 
 // Any address, in any frame and spelling, means its account: not a namesake, and not one whose name begins alike.
-func TestAnyAddress(t *testing.T) {
+func TestSpansOfAnyAddress(t *testing.T) {
 	pieces := strings.Fields("a b z 7 é ß я ω रा म ক 田 中 さ ア 민 수 ก ที่ ع ל ' ’ _ . - + & ! # $ % = ~ / ( ) 🙂")
 	frames := []string{"%s", "hi %s, look", "(%s; so)", "„%s“", "«%s»?", "<%s>", "%s\n", "请%s，谢谢", "「%s」さん", "و%s؟", "\u200f%s\u200f שלום", "%s 님", "😀%s\u00a0!"}
 	for seed := range uint64(2000) {
@@ -168,7 +168,7 @@ func TestAnyAddress(t *testing.T) {
 	}
 }
 
-func FuzzParse(f *testing.F) {
+func FuzzSpans(f *testing.F) {
 	for _, text := range links {
 		f.Add(unmarked.Replace(text) + " @sam.o’neil's ＠田中さん")
 	}
@@ -184,7 +184,7 @@ func FuzzParse(f *testing.F) {
 }
 
 // The speed must not depend on the size.
-func BenchmarkParse(b *testing.B) {
+func BenchmarkSpans(b *testing.B) {
 	st := pool(b, people...)
 	for _, piece := range []string{"plain words ", "see https://a.test/x, @bob ", "@", "و@", " /@", "@bob_", "@b\u200e\u200e", "www.a(", "<www.a", "http://a/田/a田", "\u0301"} {
 		for _, size := range []int{8 << 10, 512 << 10} {
