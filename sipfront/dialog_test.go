@@ -263,9 +263,9 @@ func TestReadAgain(t *testing.T) {
 	if got := read(1); got != "first " {
 		t.Errorf("repeated: %q", got)
 	}
-	s.ofKind(event.KindHistoryRead).AwaitExactly(2)
+	s.ofKind(event.KindHistoryRead).Already(2)
 	if got := read(2); got != "first second " {
 		t.Errorf("anew: %q", got)
 	}
-	s.ofKind(event.KindHistoryRead).AwaitExactly(3)
+	s.ofKind(event.KindHistoryRead).Already(3)
 }

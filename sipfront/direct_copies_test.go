@@ -23,7 +23,7 @@ func TestOwnMessagesFromOtherDevices(t *testing.T) {
 	phone, room, bob := s.messenger("alice", "phone", ""), s.conversation("bob", "alice"), addressOf("bob")
 	s.writeByWeb("alice", room, "I agree")
 	phone.expect(bob, own+"I agree")
-	if reads := s.ofKind(event.KindHistoryRead).Await(1); len(reads) != 1 || reads[0].By != principal("alice") {
+	if reads := s.ofKind(event.KindHistoryRead).Now(); len(reads) != 1 || reads[0].By != principal("alice") {
 		t.Errorf("the records are %v", reads)
 	}
 	s.writeByWeb("bob", room, own+"I pay")

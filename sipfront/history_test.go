@@ -68,7 +68,7 @@ func TestCatchUp(t *testing.T) {
 	if live := a.WaitPosts(2); len(live) != 2 || live[0].ChatID != missed+2 || live[1].ChatID != missed+3 {
 		t.Errorf("live: %+v", live)
 	}
-	s.ofKind(event.KindHistoryRead).AwaitExactly(pages)
+	s.ofKind(event.KindHistoryRead).Already(pages)
 }
 
 // Pages have the right messages, and name the start of the next page.

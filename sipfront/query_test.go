@@ -137,7 +137,7 @@ func TestSearchMessages(t *testing.T) {
 			t.Errorf("%s: %d", what, it.Code)
 		}
 	}
-	searches := s.ofKind(event.KindMessageSearched).Await(n + 1)
+	searches := s.ofKind(event.KindMessageSearched).Now()
 	if len(searches) != n+1 {
 		t.Errorf("%d searches in the log, want %d", len(searches), n+1)
 	}
@@ -263,7 +263,7 @@ func TestHistoryTurnedOff(t *testing.T) {
 			t.Errorf("search: %q, want %q", got, want)
 		}
 		asked++
-		all := s.ofKind(event.KindMessageSearched).Await(asked)
+		all := s.ofKind(event.KindMessageSearched).Now()
 		if e := all[len(all)-1].Event.(*event.MessageSearched); len(all) != asked || len(e.Rooms) != searched || int(e.Found) != found {
 			t.Errorf("%d searches in the log, want %d; the last is %+v", len(all), asked, e)
 		}

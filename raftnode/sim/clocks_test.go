@@ -25,7 +25,7 @@ func TestClockLeaps(t *testing.T) {
 				if !all {
 					wrong = []*node{w.Leader()(w)}
 				}
-				w.Clients(3, Posts(40)) // they go on for a while after the last step
+				w.Clients(3, Posts(suite.Size(40, 400))) // they go on for a while after the last step
 				for i, off := range []time.Duration{off, 0} {
 					at := time.Second + time.Duration(i)*10*time.Second
 					w.At(at, w.setClocks(off, wrong...))

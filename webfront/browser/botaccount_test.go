@@ -147,7 +147,7 @@ func TestBotAccountGetsOnlyWhatItMayRead(t *testing.T) {
 	if e := next(); e.Message == nil || e.Text != "for all" {
 		t.Errorf("the bot gets %+v", e.Message)
 	}
-	reads := auditlog.Of[*event.HistoryRead](t, h.Log).Await(1)
+	reads := auditlog.Of[*event.HistoryRead](t, h.Log).Now()
 	if len(reads) != 1 || reads[0].First != public || reads[0].Last != public {
 		t.Errorf("the audit log has the reads %+v, want one of message %d", reads, public)
 	}

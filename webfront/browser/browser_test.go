@@ -603,7 +603,7 @@ func TestSearch(t *testing.T) {
 	if bob.ask("GET", "/messages?text=slow", nil, &part, 200); part.Incomplete != "time_over" || part.Before != 7 {
 		t.Errorf("a search whose time is over: %+v", part)
 	}
-	auditlog.Of[*event.MessageSearched](t, h.Log).AwaitExactly(5)
+	auditlog.Of[*event.MessageSearched](t, h.Log).Already(5)
 }
 
 // A search finds either all beginnings of words, or all parts of words.

@@ -180,7 +180,7 @@ func TestDirect(t *testing.T) {
 	for _, hit := range mentions.Hits {
 		got = append(got, hit.Name+": "+hit.Message.Text)
 	}
-	record := auditlog.Of[*event.MessageSearched](t, h.Log).Await(2)
+	record := auditlog.Of[*event.MessageSearched](t, h.Log).Now()
 	if !slices.Equal(got, []string{"Alice: @bob?", "Lobby: @bob!", "Alice: hello @bob"}) || len(record) != 2 {
 		t.Errorf("mentions %q in %d records", got, len(record))
 	}

@@ -142,7 +142,7 @@ func upgradeWithRollback(t *testing.T, commit, release string) {
 		contains(t, preview, "would write format "+newestFormat)
 	} else {
 		contains(t, preview, "nothing would change")
-		p.succeeds("parley", "pool", "upgrade", "finish") // which must not end the way back
+		p.succeeds("parley", "pool", "upgrade", "finish") // a rollback must stay possible
 	}
 	p.useFeatures(release, "upgraded")
 	p.succeeds("parley", "room", "set", "Lobby", "--description", "written by the new version")

@@ -163,6 +163,8 @@ func TestSandbox(t *testing.T) {
 	})
 	revoked(t, dir)
 	feeds(t, dir)
+	audited(t, dir, "--kind", "posted").Await(4)
+	audited(t, dir, "--kind", "user_created").Await(8)
 	live := parley(t, 0, "--dir", dir, "log", "dump", "--json")
 	if strings.Count(live, `"kind":"posted"`) != 4 || strings.Count(live, `"kind":"user_created"`) != 8 ||
 		strings.Contains(live, "ma-chan:///") {
@@ -202,7 +204,7 @@ func TestSandbox(t *testing.T) {
 	parley(t, 1, "sandbox", "--dir", dir, "--base-port", fmt.Sprint(base+1))
 	mailServer(t, dir, b.nodes)
 	b = startBox(t, "--dir", dir)
-	again := parley(t, 0, "--dir", dir, "log", "dump", "--json")
+	again := strings.Join(audited(t, dir).Await(strings.Count(live, "\n")), "")
 	if !strings.HasPrefix(again, live) || strings.Count(again, `"kind":"user_created"`) != 8 ||
 		strings.Count(again, `"kind":"pool_formed"`) != 1 {
 		t.Errorf("after a restart:\n%s", again)

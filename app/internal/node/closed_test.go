@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/siptest"
@@ -16,7 +17,7 @@ import (
 // A closed pool refuses every credential of a user, old or new, and accepts the same ones after `pool resume`.
 func TestClosedPool(t *testing.T) {
 	t.Parallel()
-	s := newDoorHouse(t, 1).scene(t, "closed", "")
+	s := newDoorHouse(t, suite.Size(1, 3)).scene(t, "closed", "")
 	n, user := s.nodes[0], s.names["{writer}"]
 	basic, err := http.NewRequest("GET", "/", nil)
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/rules/chatcmd"
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser"
@@ -96,7 +97,7 @@ var disclosingRoutes = []disclosing{
 // Whoever gets a planted text from a recorded route is named by "Who saw this" for it, whatever parameter was used.
 func TestEveryReadIsDisclosed(t *testing.T) {
 	t.Parallel()
-	h := newDoorHouse(t, 1)
+	h := newDoorHouse(t, suite.Size(1, 3))
 	s := h.vault
 	decoy := s.plant()
 	s.checkDisclosingRoutes()

@@ -168,9 +168,14 @@ func (n *Node) Stop(ctx context.Context) error {
 		}
 		cancel()
 	}
-	errs = append(errs, n.close(ctx))
+	return errors.Join(append(errs, n.shutDown(ctx))...)
+}
+
+// shutDown closes a drained node, and reports through Done that it has ended.
+func (n *Node) shutDown(ctx context.Context) error {
+	err := n.close(ctx)
 	n.stop.Do(func() { close(n.done) })
-	return errors.Join(append(errs, n.tracer.Close(ctx))...)
+	return errors.Join(err, n.tracer.Close(ctx))
 }
 
 // handOverWithin limits the transfer of the leadership: if all nodes stop at the same time, no other node can take it.

@@ -59,7 +59,7 @@ func newPool(t *testing.T, nodes int, logger *slog.Logger, change ...func(*confi
 			t.Fatal(err)
 		}
 		c.Feeds, c.Scrub = nil, config.Scrub{}
-		// A busy machine must neither cause an election nor time a request out. A leader that stops is missed at once.
+		// A busy machine must neither cause an election nor time a request out. A stopped leader is noticed at once.
 		c.Raft.HeartbeatTimeout, c.Raft.LeaderLease, c.SIP.LeaderWait = 3*time.Second, 3*time.Second, 30*time.Second
 		c.Raft.CommitTimeout = 250 * time.Millisecond // an idle pool needs less processor time
 		for _, f := range change {
@@ -114,7 +114,7 @@ func (x *trio) stop(i int) {
 func (x *trio) stopAll() {
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 	defer cancel()
-	for _, step := range []func(*Node, context.Context) error{(*Node).Drain, (*Node).close} {
+	for _, step := range []func(*Node, context.Context) error{(*Node).Drain, (*Node).shutDown} {
 		var wg sync.WaitGroup
 		for _, n := range x.nodes {
 			if n == nil {

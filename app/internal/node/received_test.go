@@ -230,9 +230,12 @@ func TestLeaderResolvesHolds(t *testing.T) {
 		o.decode(o.must("GET /holds/team"), &hold)
 		return !hold.Unresolved
 	})
-	auditlog.From(t, o.clock.n.log, joined).Where(func(e event.Envelope) bool {
+	resolutions := auditlog.From(t, o.clock.n.log, joined).Where(func(e event.Envelope) bool {
 		return e.Kind() == event.KindHoldResolved
-	}).Await(1)
+	})
+	if len(resolutions.Now()) == 0 {
+		t.Error("the hold is resolved without an event")
+	}
 
 	since, unrelated := o.write(dora, desk, nil, ""), o.write(dora, other, nil, "")
 	o.expire("Office")

@@ -97,11 +97,17 @@ func TestSearchAtBothDoors(t *testing.T) {
 		return searches.Where(func(s *event.MessageSearched) bool { return reflect.DeepEqual(s.Query, want) })
 	}
 	withFile := searches.Where(func(s *event.MessageSearched) bool { return s.HasFile && s.Query.Text == "plan" })
-	withFile.AwaitExactly(2) // one of each client
+	withFile.Already(2) // one of each client
 	variant := event.Query{Text: "ОТЧЕТ", Match: event.MatchAll}
-	recorded(variant).Await(1)
-	recorded(event.Query{Text: "has:file", Match: event.MatchAll}).Await(1)
-	recorded(event.Query{Text: "plan", Match: event.MatchAll, Authors: []event.Principal{bob.By}}).Await(1)
+	for _, query := range []event.Query{
+		variant,
+		{Text: "has:file", Match: event.MatchAll},
+		{Text: "plan", Match: event.MatchAll, Authors: []event.Principal{bob.By}},
+	} {
+		if len(recorded(query).Now()) == 0 {
+			t.Errorf("the audit log lacks the search %+v", query)
+		}
+	}
 	api("POST", "/rooms/"+string(rooms["Night Shift"])+"/messages/remove", `{"filter":"отчет"}`, nil)
 	until(t, "the erasure of the search that found the message", func() bool {
 		return len(recorded(variant).Now()) == 0

@@ -126,6 +126,16 @@ func (q Query[E]) AwaitExactly(n int) []E {
 	return events
 }
 
-// Now returns the selected events without waiting. It is for a count before an action, for absence, and for the promise
-// that an event is written before the answer is sent.
+// Already ends the test unless there are exactly n events now. It tests the promise that a read is recorded before its
+// content is sent.
+func (q Query[E]) Already(n int) []E {
+	q.t.Helper()
+	events := q.Now()
+	if len(events) != n {
+		q.t.Fatalf("the audit log has %d such events, want %d: %+v", len(events), n, events)
+	}
+	return events
+}
+
+// Now returns the selected events without waiting. It is for a count before an action, and for absence.
 func (q Query[E]) Now() []E { return q.read() }
