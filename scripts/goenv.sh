@@ -1,6 +1,6 @@
 # How every target compiles. Go reuses a compiled package only for the same settings, so the sandbox, the tests and the
 # packages all take them from here. To share their packages with your own go commands, run: source scripts/goenv.sh
-# shellcheck shell=bash
+# shellcheck shell=sh
 
 # The programs need no C library, and contain neither paths of this machine nor data for debuggers.
 export CGO_ENABLED=0

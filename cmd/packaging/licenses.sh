@@ -1,6 +1,7 @@
 #!/bin/sh
 # licenses.sh GO prints the licences of the libraries in the installed programs: who passes the programs on has to add them.
 set -eu
+. scripts/goenv.sh # with cgo, Go would list a library that the programs do not contain
 "$1" list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}} {{.Dir}}{{end}}{{end}}' ./cmd/parley ./cmd/parley-verify | sort -u |
 	while read -r path version dir; do
 		printf '==== %s %s\n\n' "$path" "$version"

@@ -27,8 +27,9 @@ rm -r "$work/usr/share/zsh"
 cp -r "$here" "$work/packaging"
 find "$work/packaging" "$work/usr" -exec touch -hd "@$SOURCE_DATE_EPOCH" {} +
 # Built like the programs, nfpm shares their compiled packages.
+. scripts/goenv.sh
 for format in deb rpm; do
-	(cd "$work" && ARCH=$arch CGO_ENABLED=0 "$go" run -trimpath "$nfpm" package \
+	(cd "$work" && ARCH=$arch "$go" run "$nfpm" package \
 		--config packaging/nfpm.yaml --packager $format --target "$out" >/dev/null)
 done
 for file in "$out"/*; do

@@ -76,8 +76,8 @@ func (p *Partial) eventsOfOpenRooms(ctx context.Context) (auditindex.Candidates,
 		return auditindex.Of(), err
 	}
 	questions := []auditindex.All{{auditindex.Rooms(open...)}}
-	if len(p.markers) > 0 { // their other marks too, because one setting or mark can displace another
-		people := auditindex.People(slices.Collect(maps.Keys(p.markers))...)
+	if len(p.markOwners) > 0 { // their other marks too, because one setting or mark can displace another
+		people := auditindex.People(slices.Collect(maps.Keys(p.markOwners))...)
 		questions = append(questions, auditindex.All{people, auditindex.Kinds(markKinds...)})
 	}
 	return p.find(questions...), nil
@@ -85,15 +85,15 @@ func (p *Partial) eventsOfOpenRooms(ctx context.Context) (auditindex.Candidates,
 
 // findMarkers notes the addresses of all who can have a mark in the open rooms.
 func (p *Partial) findMarkers(ctx context.Context, rooms []event.RoomID) error {
-	p.markers = map[event.Principal]bool{}
+	p.markOwners = map[event.Principal]bool{}
 	for _, room := range rooms {
 		for user := range p.state.Markers(room) {
-			p.markers[user] = true
+			p.markOwners[user] = true
 		}
 	}
 	for setting := range p.state.Unreadable() { // a later setting can make it count
 		if p.open[auditindex.MarkedRoom(&event.SettingPublished{Setting: setting.Setting})] {
-			p.markers[setting.User] = true
+			p.markOwners[setting.User] = true
 		}
 	}
 	var renames []*event.UserRenamed
@@ -102,15 +102,15 @@ func (p *Partial) findMarkers(ctx context.Context, rooms []event.RoomID) error {
 		if renamed, ok := e.Event.(*event.UserRenamed); ok {
 			renames = append(renames, renamed)
 		} else if p.open[auditindex.MarkedRoom(e.Event)] {
-			p.markers[e.By] = true
+			p.markOwners[e.By] = true
 		}
 		return nil
 	})
-	for known := 0; known != len(p.markers); { // marks and settings move with an account
-		known = len(p.markers)
+	for known := 0; known != len(p.markOwners); { // marks and settings move with an account
+		known = len(p.markOwners)
 		for _, r := range renames {
-			if p.markers[r.User] || p.markers[r.To] {
-				p.markers[r.User], p.markers[r.To] = true, true
+			if p.markOwners[r.User] || p.markOwners[r.To] {
+				p.markOwners[r.User], p.markOwners[r.To] = true, true
 			}
 		}
 	}

@@ -67,14 +67,14 @@ var dispensableKinds = slices.Concat(markKinds, []event.Kind{
 })
 
 // Partial folds only the part of the log from which the answer to one question follows. ForRights, ForPeople and
-// ForRooms say what its state has as if all events were folded. Every Partial reads the events of kinds that this
-// version does not know, and refuses them.
+// ForRooms say which parts of its state equal those of a full replay. Every Partial reads the events of kinds that
+// this version does not know, and refuses them.
 type Partial struct {
-	structural  []event.Kind             // applied whomever they concern
+	structural  []event.Kind             // applied regardless of person and room
 	rooms       map[event.RoomID]bool    // whose roles are applied; nil: all
 	people      map[event.Principal]bool // whose roles are applied, besides those of collectives; nil: everybody
 	hasSessions func(event.RoomID, event.Principal) bool
-	markers     map[event.Principal]bool // whose marks are applied
+	markOwners  map[event.Principal]bool // whose marks are applied
 	// wholeRooms says that the state gets the corrections of the clock, and all sessions and messages of open rooms.
 	wholeRooms bool
 
@@ -102,7 +102,7 @@ func ForRights(rooms map[event.RoomID]bool) *Partial {
 // ForPeople returns a replay of the rights of some people, and of whether they are in the audiences of some rooms; nil
 // is all rooms. people has all their addresses. Apply must get the state that Begin got, not a clone.
 func ForPeople(people map[event.Principal]bool, rooms map[event.RoomID]bool) *Partial {
-	p := &Partial{structural: slices.Concat(RightsKinds, nodeKinds), rooms: rooms, people: people, markers: people}
+	p := &Partial{structural: slices.Concat(RightsKinds, nodeKinds), rooms: rooms, people: people, markOwners: people}
 	p.hasSessions = func(room event.RoomID, user event.Principal) bool { return people[user] && p.wants(room) }
 	return p
 }
@@ -122,13 +122,13 @@ func ForRooms(rooms []event.RoomID, hasSessions func(event.RoomID, event.Princip
 
 func (p *Partial) wants(room event.RoomID) bool { return p.rooms == nil || p.rooms[room] }
 
-// Structural returns the candidates for the events that the replay needs whomever they concern.
+// Structural returns the candidates for the events that the replay needs regardless of person and room.
 func (p *Partial) Structural(index *auditindex.Index, first, last event.Offset) auditindex.Candidates {
 	return index.Find(first, last,
 		auditindex.All{auditindex.Kinds(p.structural...)}, auditindex.All{auditindex.KindsExcept(event.Kinds()...)})
 }
 
-// IsStructural reports whether the replay needs an event whomever it concerns.
+// IsStructural reports whether the replay needs an event regardless of person and room.
 func (p *Partial) IsStructural(e *event.Envelope) bool {
 	_, unknown := e.Event.(*event.Unknown) // the fold refuses it
 	return unknown || slices.Contains(p.structural, e.Kind())
@@ -202,9 +202,9 @@ func (p *Partial) needs(e *event.Envelope) bool {
 	case *event.Posted, *event.MessageImported: // a read marker counts only if its message exists
 		return p.wholeRooms && p.open[e.Room]
 	case *event.Marked, *event.SettingPublished, *event.SettingRemoved:
-		return p.markers[e.By]
+		return p.markOwners[e.By]
 	case *event.Delivered: // it changes an audience only by displacing another mark: see eventsOfPeople
-		return p.wholeRooms && p.markers[e.By]
+		return p.wholeRooms && p.markOwners[e.By]
 	}
 	return p.IsStructural(e)
 }

@@ -60,7 +60,7 @@ type replay struct {
 	most    int
 	careers careers
 
-	rights  *logreplay.Partial // only picks the events: the invented ones between them need offsets of their own
+	rights  *logreplay.Partial // only picks the events: the trial's synthetic events need offsets of their own
 	then    *chat.State
 	pending []event.Draft  // the changes of the directory by one command, which are not folded yet
 	last    event.Envelope // the last event that was read
