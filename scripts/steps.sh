@@ -82,9 +82,11 @@ go_test() {
 }
 
 # The race detector needs cgo. The tag keeps Pebble from compiling a C library that the programs do not contain.
+# The detector would also turn on the checks of unsafe pointers, which cost time in the libraries and find no races.
 race_test() {
   # shellcheck disable=SC2086 # RACE may be empty
-  CGO_ENABLED=1 go_test -tags pebblegozstd -exec "env CGO_ENABLED=0" $RACE "$@"
+  CGO_ENABLED=1 go_test -tags pebblegozstd -gcflags="all=-dwarf=false -d=checkptr=0" \
+    -exec "env CGO_ENABLED=0" $RACE "$@"
 }
 
 # planned KIND COMMAND... runs go_test or race_test with each line of arguments that internal/testutil/testplan prints.
