@@ -159,6 +159,9 @@ func TestArchiveLimit(t *testing.T) {
 		if got := again.Silence(general, at); got != want || again.Hash() != p.s.Hash() {
 			t.Fatalf("folded again a state says %q, the first %q", got, want)
 		}
+		must(admin, &RecordRead{What: "something"}) // the random steps may never leave the archive behind
+		p.now += event.Time(2 * limit)
+		post()
 		for _, n := range names { // receipts end the block
 			if f, _ := p.s.Feed(n); f.Paused {
 				must(admin, &ResumeFeed{Feed: n})
