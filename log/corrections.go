@@ -91,7 +91,8 @@ func parseCorrection(key, row []byte) (event.Correction, error) {
 }
 
 func (l *Log) loadCorrections() (err error) {
-	it, err := dbOf(l).NewIter(&pebble.IterOptions{LowerBound: []byte{regionClock}, UpperBound: []byte{regionClock + 1}})
+	bounds := pebble.IterOptions{LowerBound: []byte{regionClock}, UpperBound: []byte{regionClock + 1}}
+	it, err := dbOf(l).NewIter(&bounds)
 	if err != nil {
 		return classify(err)
 	}

@@ -35,7 +35,8 @@ const (
 var bugs = []bug{
 	{"acknowledge before the sync", "log/append.go",
 		"	if err := submitBatch(l, b, nil, true); err != nil {\n		return fmt.Errorf(\"cannot append",
-		"	if err := submitBatch(l, b, nil, !BUG); err != nil {\n		return fmt.Errorf(\"cannot append", inOutages},
+		"	if err := submitBatch(l, b, nil, !BUG); err != nil {\n		return fmt.Errorf(\"cannot append",
+		inOutages},
 	{"skip the check of the chain", "log/commit.go",
 		"case !e.continues(m.Head):",
 		"case !e.continues(m.Head) && !BUG:", "raftnode:TestOneOfTwoIsVoid"},

@@ -97,7 +97,8 @@ func (p *Partial) findMarkers(ctx context.Context, rooms []event.RoomID) error {
 		}
 	}
 	var renames []*event.UserRenamed
-	events := p.find(auditindex.All{auditindex.Marks(rooms...)}, auditindex.All{auditindex.Kinds(event.KindUserRenamed)})
+	events := p.find(auditindex.All{auditindex.Marks(rooms...)},
+		auditindex.All{auditindex.Kinds(event.KindUserRenamed)})
 	err := events.Skim(ctx, p.log, func(e *event.Envelope) error {
 		if renamed, ok := e.Event.(*event.UserRenamed); ok {
 			renames = append(renames, renamed)
