@@ -73,7 +73,7 @@ compile_faster() {
 link_flags=-ldflags=-X=parley/app/internal/node/health.HostDiskIgnored=yes
 
 # No flag may change how packages are compiled: the tests share them with the programs. See goenv.sh.
-# Many tests wait, so more packages run than there are processors. Compiler and linker yield to tests, which have timers.
+# Many tests wait, so more packages run than there are processors. Compiler and linker yield to the tests.
 processors=$(getconf _NPROCESSORS_ONLN)
 test_flags=(-vet=off -timeout 60m "$link_flags" -p $((processors + 2)) -parallel 3 -toolexec nice)
 

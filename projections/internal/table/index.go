@@ -27,8 +27,8 @@ type Index[V any] interface {
 	From(like *V, f func(*V) bool)
 }
 
-// While returns the rows that the From of an index visits from the key of like on, as long as in accepts them. The index may be changed
-// while the result is used.
+// While returns the rows that the From of an index visits from the key of like on, as long as in accepts them.
+// The index may be changed while the result is used.
 func While[V any](from func(*V, func(*V) bool), like *V, in func(*V) bool) (rows []*V) {
 	from(like, func(v *V) bool {
 		if !in(v) {
@@ -146,7 +146,9 @@ type tupled[V any] struct {
 }
 
 // NewTupled returns an empty table. hint and less are those of NewIndex.
-func NewTupled[V any](prefix byte, hint func(*V) uint64, less func(a, b *V) bool, parts func(*V) []string, code func(*V, *wire.Coder)) Tupled[V] {
+func NewTupled[V any](
+	prefix byte, hint func(*V) uint64, less func(a, b *V) bool, parts func(*V) []string, code func(*V, *wire.Coder),
+) Tupled[V] {
 	return &tupled[V]{index: *newIndex(hint, less), prefix: prefix, parts: parts, code: code}
 }
 

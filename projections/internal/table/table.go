@@ -27,8 +27,8 @@ type Saver interface {
 
 // Rows is a table that can be saved, loaded and hashed.
 type Rows interface {
-	// Load adds a saved row, fastest in the order of the keys. A row that cannot be decoded, or that is under the key of
-	// another one, is an error of class event.ErrCorrupt.
+	// Load adds a saved row, fastest in the order of the keys. A row that cannot be decoded, or that is under the key
+	// of another one, is an error of class event.ErrCorrupt.
 	Load(key, value []byte) error
 	// Each yields all rows in the order of their keys, and reports whether yield always returned true.
 	Each(yield func(key, value []byte) bool) bool
@@ -80,7 +80,9 @@ func Decode[V any](key, value []byte, own func(*V) []byte, code func(*V, *wire.C
 var decoders = sync.Pool{New: func() any { return new(wire.Decoder) }}
 
 // decode is Decode with a reused decoder, for states with millions of rows.
-func decode[V any](d *wire.Decoder, key, value []byte, own func(*V) []byte, code func(*V, *wire.Coder), set func(*V)) error {
+func decode[V any](
+	d *wire.Decoder, key, value []byte, own func(*V) []byte, code func(*V, *wire.Coder), set func(*V),
+) error {
 	v := new(V)
 	if err := d.Unmarshal(value, visit(func(c *wire.Coder) { code(v, c) })); err != nil {
 		return err

@@ -94,7 +94,9 @@ func TestLoadRefuses(t *testing.T) {
 	x := newPairs()
 	good := &pair{"a", "b"}
 	v := Encode(good, (*pair).code)
-	for _, r := range [][2][]byte{{Key(1, "a", "c"), v}, {Key(2, "a", "b"), v}, {Key(1, "a"), v}, {Key(1, "a", "b"), []byte{0xff}}} {
+	for _, r := range [][2][]byte{
+		{Key(1, "a", "c"), v}, {Key(2, "a", "b"), v}, {Key(1, "a"), v}, {Key(1, "a", "b"), []byte{0xff}},
+	} {
 		if err := x.Load(r[0], r[1]); !errors.Is(err, event.ErrCorrupt) || x.Len() != 0 {
 			t.Errorf("%q: %v, %d rows", r[0], err, x.Len())
 		}
