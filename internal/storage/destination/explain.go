@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/user"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"syscall"
+
+	"parley/internal/base/osuser"
 )
 
 // explained is an error of the file system, with its cause and the next step.
@@ -66,7 +66,7 @@ type account struct {
 }
 
 func accountOf(uid int) account {
-	u, err := user.LookupId(strconv.Itoa(uid))
+	u, err := osuser.LookupID(uid)
 	if err != nil {
 		return account{uid: uid}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/app/internal/datadir"
+	"parley/internal/base/osuser"
 )
 
 // UnreadableByService opens a configuration file, and all that it names, as the user that the node runs as. Only root
@@ -47,13 +48,13 @@ func userOfNode(file string, c *config.Config) *user.User {
 	}
 	if uid, ok := datadir.OwnerID(c.Data); ok && uid != 0 {
 		id := strconv.Itoa(uid)
-		if u, err := user.LookupId(id); err == nil {
+		if u, err := osuser.LookupID(uid); err == nil {
 			return u
 		}
 		return &user.User{Uid: id, Gid: id, Username: id} // as in a container
 	}
 	if abs, err := filepath.Abs(file); err == nil && filepath.Dir(abs) == serviceDir {
-		if u, err := user.Lookup(serviceUser); err == nil {
+		if u, err := osuser.Lookup(serviceUser); err == nil {
 			return u
 		}
 	}

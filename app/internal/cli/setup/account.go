@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"syscall"
+
+	"parley/internal/base/osuser"
 )
 
 // account is the user that the service runs as. A nil account stands for the caller, who then runs the server.
@@ -21,7 +23,7 @@ func serviceAccount() (*account, error) {
 	if os.Geteuid() != 0 {
 		return nil, fmt.Errorf("only root can set up the service in %s; use sudo, or give another --dir", serviceDir)
 	}
-	u, err := user.Lookup(serviceUser)
+	u, err := osuser.Lookup(serviceUser)
 	if err != nil {
 		return nil, fmt.Errorf("find the service's user: %w; "+
 			"install the package, or run `systemd-sysusers parley.conf`", err)
@@ -30,7 +32,7 @@ func serviceAccount() (*account, error) {
 }
 
 func accountOf(u *user.User) (*account, error) {
-	groups, err := u.GroupIds()
+	groups, err := osuser.GroupIDs(u)
 	if err != nil {
 		return nil, fmt.Errorf("find the groups of the user %s: %w", u.Username, err)
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/user"
 	"runtime"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/doctor"
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/osuser"
 	"parley/internal/version"
 	"parley/log/event"
 )
@@ -83,7 +83,7 @@ func (o *Options) objective() Objective {
 // operator returns what is known of who runs the drills.
 func (p *Pool) operator(ctx context.Context) Operator {
 	who := Operator{Account: fmt.Sprint("user ", os.Getuid())}
-	if u, err := user.Current(); err == nil {
+	if u, err := osuser.Current(); err == nil {
 		who.Account = u.Username
 	}
 	who.Name = cmp.Or(p.o.Operator, who.Account)
