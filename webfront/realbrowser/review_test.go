@@ -187,13 +187,14 @@ func (s *reviewScene) decideFirstFour() {
 	b.devTools("Input.dispatchKeyEvent", map[string]any{"type": "keyDown", "key": "f", "autoRepeat": true}, nil)
 	b.find(readyToDecide)
 	s.wantVerdicts(map[string]int{"escalated": 1, "violation": 1, "false-positive": 1})
-	shownItems := 0
-	for _, read := range auditlog.Decode[struct{ Items []any }](s.place.audited(s.t, "messages_shown")).Await(1) {
-		shownItems += len(read.Items)
-	}
-	if shownItems != 4 {
-		s.t.Errorf("4 items were displayed, and the audit log has %d as shown", shownItems)
-	}
+	reads := auditlog.Decode[struct{ Items []any }](s.place.audited(s.t, "messages_shown"))
+	shownItems := auditlog.New(s.t, func() (items []any) {
+		for _, read := range reads.Now() {
+			items = append(items, read.Items...)
+		}
+		return items
+	})
+	shownItems.AwaitExactly(4)
 
 	var file string
 	b.run(&file, `return fetch(document.querySelector("li[aria-current] a[download]").href).then((r) => r.text())`)
