@@ -4,6 +4,7 @@ package osuser
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"os/user"
@@ -33,38 +34,45 @@ func LookupID(uid int) (*user.User, error) {
 	return account, nil
 }
 
-// Current returns the account of this process.
+// Current returns the account of this process. Only if the system knows none, its name comes from the environment.
 func Current() (*user.User, error) {
-	account, err := user.Current()
+	account, err := LookupID(os.Getuid())
 	if err != nil {
-		return fromNameService(strconv.Itoa(os.Getuid()), err)
+		return user.Current()
 	}
 	return account, nil
 }
 
 // GroupIDs returns the ids of an account's groups.
 func GroupIDs(account *user.User) ([]string, error) {
-	if ids := strings.Fields(output("id", "-G", "--", account.Username)); len(ids) > 0 {
-		return ids, nil
+	if ids, err := output("id", "-G", "--", account.Username); ids != "" || err != nil {
+		return strings.Fields(ids), err
 	}
 	return account.GroupIds()
 }
 
 func fromNameService(nameOrUID string, notFound error) (*user.User, error) {
-	fields := strings.Split(output("getent", "passwd", "--", nameOrUID), ":") // see passwd(5)
+	entry, err := output("getent", "passwd", "--", nameOrUID)
+	if err != nil {
+		return nil, err
+	}
+	fields := strings.Split(entry, ":") // see passwd(5)
 	if len(fields) < 7 {
 		return nil, notFound
 	}
 	return &user.User{Username: fields[0], Uid: fields[2], Gid: fields[3]}, nil
 }
 
-// output returns what a program prints, or "" if it is missing or fails.
-func output(program string, arguments ...string) string {
+// output returns what a program prints, or "" if it is missing or fails. Only a timeout is an error.
+func output(program string, arguments ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	text, err := exec.CommandContext(ctx, program, arguments...).Output()
-	if err != nil {
-		return ""
+	if ctx.Err() != nil {
+		return "", fmt.Errorf("%s has not answered within %v", program, timeout)
 	}
-	return string(text)
+	if err != nil {
+		text = nil
+	}
+	return string(text), nil
 }
