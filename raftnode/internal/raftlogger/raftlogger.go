@@ -30,6 +30,7 @@ var routine = []string{
 	"heartbeat timeout reached", "Election timeout reached", "rejecting vote request", "rejecting pre-vote request",
 	"duplicate requestVote", "peer has newer term", "new leader elected",
 	"pipelining replication", "aborting pipeline replication",
+	"clearing log suffix", // entries of an earlier leader that were never committed
 }
 
 func isRoutine(msg string) bool {

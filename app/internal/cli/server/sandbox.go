@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -157,11 +159,18 @@ func (a *runner) welcome(p *pooldir.Pool, configs []config.Config, chatter bool)
 	}
 	a.Say("")
 	a.Say("Try: sign in with a SIP client at %s as alice@%s", c.Listen.SIP, c.Domain)
-	a.Say("     parley --dir %s pool status", p.Dir)
-	a.Say("     parley --dir %s room get", p.Dir)
-	a.Say("     parley --dir %s log tail", p.Dir)
-	a.Say("     parley --dir %s test message", p.Dir)
+	for _, command := range []string{"pool status", "room get", "log tail", "test message"} {
+		a.Say("     %s --dir %s %s", programName(), p.Dir, command)
+	}
 	a.Say("Ctrl-C stops; the next start continues here.")
+}
+
+// programName returns what the user must type to run this program. After `make sandbox`, it is not on the PATH.
+func programName() string {
+	if _, err := exec.LookPath("parley"); err != nil {
+		return os.Args[0]
+	}
+	return "parley"
 }
 
 // BasePortHelp is the help of the option --base-port.
