@@ -28,7 +28,7 @@ step_adapters() {
 
 step_page() {
   if have node; then
-    node --test webfront/page/test/*.test.js
+    printf '%s\n' webfront/page/test/*.test.js | xargs -n 4 -P "$processors" node --test
   else
     not_checked "the logic of the web client is not tested without node (Debian: nodejs)"
   fi

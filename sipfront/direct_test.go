@@ -260,9 +260,7 @@ func TestMissedDirectMessages(t *testing.T) {
 	phone = s.messenger("alice", "phone", "")
 	s.writeByWeb("bob", room, "four")
 	phone.expect(bob, "…four")
-	if got := len(s.ofKind(event.KindHistoryRead).Await(reads+1)) - reads; got != 1 {
-		t.Errorf("one message has caused %d reads", got)
-	}
+	s.ofKind(event.KindHistoryRead).Already(reads + 1)
 }
 
 func TestMissedDirectMessagesAreBounded(t *testing.T) {

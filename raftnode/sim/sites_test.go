@@ -64,6 +64,7 @@ func TestSites(t *testing.T) {
 
 // If the first standby gets the vote and keeps it, the same script stops the pool.
 func TestWanderingVotesAreFound(t *testing.T) {
+	suite.Long(t)
 	for seed := uint64(1); seed <= 50; seed++ {
 		cfg := twoSites(seed)
 		cfg.wandering = true

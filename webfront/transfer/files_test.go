@@ -49,7 +49,7 @@ func shared(t *testing.T, p *admintest.Pool, blocked ...string) *files.Service {
 
 // An export has the files that its messages link to, and an import brings them into another pool.
 func TestLargeFiles(t *testing.T) {
-	suite.SlowWithRace(t)
+	suite.Long(t)
 	from := admintest.New(t, "")
 	town(t, from, 0)
 	there := shared(t, from)

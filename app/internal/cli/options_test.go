@@ -21,6 +21,7 @@ import (
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/verbs"
 	"parley/internal/admin/adminapi"
+	"parley/internal/testutil/suite"
 )
 
 // The tests of this file give every option of every command an empty value, and two values. They take the commands and
@@ -315,6 +316,7 @@ func requiredArguments(c *cobra.Command, words string, tested *pflag.Flag) (args
 
 // What the parser has collected must also reach the node: from repeated options, and from one list.
 func TestEveryValueOfAListReachesTheNode(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	node, reached := newRecorder(t), 0
 	eachOption(t, func(*cobra.Command) {}, func(p *parser, c *cobra.Command, words string, f *pflag.Flag) {

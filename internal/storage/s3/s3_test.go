@@ -20,6 +20,7 @@ import (
 
 	"parley/internal/storage/s3"
 	"parley/internal/storage/s3/s3test"
+	"parley/internal/testutil/suite"
 )
 
 func TestObjects(t *testing.T) {
@@ -153,6 +154,7 @@ func TestAddresses(t *testing.T) {
 
 // An object of three parts arrives although the server asks to slow down, and is read although each answer breaks.
 func TestLargeObject(t *testing.T) {
+	suite.Long(t)
 	content := make([]byte, 33<<20)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(content)
 	server, slowed := s3test.New(t), false

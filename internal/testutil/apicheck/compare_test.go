@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"golang.org/x/exp/apidiff"
+
+	"parley/internal/testutil/suite"
 )
 
 // The types of the release. They are either in package a, or in an internal package with aliases in a.
@@ -167,6 +169,7 @@ func TestSeveralReleases(t *testing.T) {
 }
 
 func TestReleasesAreRead(t *testing.T) {
+	suite.Long(t)
 	files, err := filepath.Glob("../released/testdata/*.api")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no releases: %v", err)

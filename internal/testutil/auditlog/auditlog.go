@@ -137,5 +137,6 @@ func (q Query[E]) Already(n int) []E {
 	return events
 }
 
-// Now returns the selected events without waiting. It is for a count before an action, and for absence.
+// Now returns the selected events without waiting. It is for a count before an action, for absence, and for the
+// record of a read whose content has arrived.
 func (q Query[E]) Now() []E { return q.read() }

@@ -13,6 +13,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"os"
@@ -96,7 +97,11 @@ func (t *tree) hasConcurrentCode(p *pkg) bool {
 // selectPackages returns one call for the chosen packages that have tests, or none.
 func (t *tree) selectPackages(chosen func(*pkg) bool) []string {
 	var slow, others []string
-	for _, dir := range slices.Sorted(maps.Keys(t.packages)) {
+	// The smallest come last, so that no processor waits long for the end.
+	mostTestsFirst := func(a, b string) int {
+		return cmp.Or(cmp.Compare(len(t.packages[b].tests), len(t.packages[a].tests)), cmp.Compare(a, b))
+	}
+	for _, dir := range slices.SortedFunc(maps.Keys(t.packages), mostTestsFirst) {
 		switch p := t.packages[dir]; {
 		case len(p.tests) == 0 && !p.hasBenchmarks || !chosen(p):
 		case p.slow:

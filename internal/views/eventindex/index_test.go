@@ -240,7 +240,7 @@ func TestModel(t *testing.T) {
 	for seed := range uint64(suite.Size(2, 40)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 57))
-			n := newNode(t, []event.Offset{1, 7, 64, 300, eventindex.Block}[seed%5])
+			n := newNode(t, []event.Offset{eventindex.Block, 7, 1, 64, 300}[seed%5])
 			var snapshot *eventindex.Snapshot // it outlives markers and rebuilds, but not its store
 			var roots uint64
 			for range 40 {
