@@ -60,7 +60,9 @@ func NewCA(domain string, now time.Time, hosts ...string) (*CA, error) {
 	}
 	if len(hosts) > 0 {
 		tmpl.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} // no programs, no mail
-		tmpl.PermittedDNSDomainsCritical, tmpl.PermittedDNSDomains = true, []string{domain}
+		// RFC 5280 wants the constraints marked as critical, but Linphone's Mbed TLS cannot load such a certificate.
+		// Clients that know the extension enforce it without the mark.
+		tmpl.PermittedDNSDomains = []string{domain}
 		for _, network := range inside {
 			_, n, _ := net.ParseCIDR(network)
 			tmpl.PermittedIPRanges = append(tmpl.PermittedIPRanges, n)
@@ -124,18 +126,19 @@ func LoadCA(certFile, keyFile string) (*CA, error) {
 }
 
 // For returns the authority as it must be to issue certificates for hosts now: ca itself, or one with a new certificate if the old one
-// ends within five years, is not valid yet, or does not permit all hosts. added are those. The key stays, so everything
-// that it has signed stays valid.
+// ends within five years, is not valid yet, has critical name constraints, or does not permit all hosts. added are
+// those. The key stays, so everything that it has signed stays valid.
 func (ca *CA) For(hosts []string, now time.Time) (next *CA, added []string, err error) {
 	tmpl := *ca.cert // also the beginning stays, by which nodes know the age of their pool
 	tmpl.PermittedDNSDomains, tmpl.PermittedIPRanges = slices.Clone(tmpl.PermittedDNSDomains), slices.Clone(tmpl.PermittedIPRanges)
+	tmpl.PermittedDNSDomainsCritical = false // see NewCA
 	added = permit(&tmpl, hosts)
 	switch {
 	case now.Before(tmpl.NotBefore): // the pool was made with a clock that was ahead
 		tmpl.NotBefore, tmpl.NotAfter = now.Add(-early), now.Add(caLife)
 	case tmpl.NotAfter.Before(now.Add(5 * year)):
 		tmpl.NotAfter = now.Add(caLife)
-	case len(added) == 0:
+	case len(added) == 0 && !ca.cert.PermittedDNSDomainsCritical:
 		return ca, nil, nil
 	}
 	next, err = selfSigned(&tmpl, ca.key)

@@ -133,13 +133,14 @@ func (id *Identity) NotAfter() time.Time { return id.get().Cert.Leaf.NotAfter }
 // IsFor reports whether the node's own certificate has a name.
 func (id *Identity) IsFor(name string) bool { return id.get().Cert.Leaf.VerifyHostname(name) == nil }
 
-// Server returns the configuration of a listener for all clients, with TLS 1.2 or later. Clients need no certificate,
-// but one that a client sends is verified against the pool's authority.
+// Server returns the configuration of a listener for SIP clients, with TLS 1.2 or later. It asks for no client
+// certificate, because linphonec would stop at a password prompt. sipfront adds that request if it has front ends.
 func (id *Identity) Server() *tls.Config {
-	return id.listener(tls.VerifyClientCertIfGiven, id.forClient)
+	return id.listener(tls.NoClientCert, id.forClient)
 }
 
 // OwnServer is Server for clients that know the pool's authority: it never shows the public certificate.
+// Clients need no certificate, but one that a client sends is verified against the pool's authority.
 func (id *Identity) OwnServer() *tls.Config { return id.listener(tls.VerifyClientCertIfGiven, id.own) }
 
 // WebServer returns the configuration of the listener for browsers and for other nodes, which call this node by its name. Only they

@@ -254,6 +254,49 @@ func TestConstraints(t *testing.T) {
 	}
 }
 
+// Linphone cannot load a CA with critical name constraints. A renewal removes the mark and keeps the constraints.
+func TestConstraintsAreNotCritical(t *testing.T) {
+	now := time.Now()
+	ca := must(NewCA("contoso.test", now, "n1"))
+	if ca.cert.PermittedDNSDomainsCritical {
+		t.Error("a new CA has critical name constraints")
+	}
+	template := *ca.cert
+	template.PermittedDNSDomainsCritical = true
+	critical := must(selfSigned(&template, ca.key))
+	renewed, _, err := critical.For([]string{"n1"}, now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if renewed.cert.PermittedDNSDomainsCritical {
+		t.Error("a renewed CA has critical name constraints")
+	}
+	roots := x509.NewCertPool()
+	roots.AddCert(renewed.cert)
+	for name, permitted := range map[string]bool{"n1.contoso.test": true, "bank.test": false, "192.0.2.8": false} {
+		cert, _, err := critical.Issue("n1", []string{name}, now)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = must(parseSaved("", cert)).certs[0].Verify(x509.VerifyOptions{Roots: roots, DNSName: name})
+		if permitted != (err == nil) {
+			t.Errorf("an earlier certificate for %s: %v", name, err)
+		}
+	}
+}
+
+func TestSIPClientsAreNotAskedForCertificates(t *testing.T) {
+	w := newTown(t)
+	ca, cert, key := w.files("n1", w.ca)
+	client := &tls.Config{RootCAs: must(LoadPool(ca)), ServerName: "n1"}
+	client.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+		return nil, errors.New("the server asks for a certificate")
+	}
+	if err := call(t, must(LoadIdentity(ca, cert, key)).Server(), client); err != nil {
+		t.Error(err)
+	}
+}
+
 // Who gets the public certificate, and its renewal.
 func TestPublicIsShownByName(t *testing.T) {
 	w := newTown(t)
