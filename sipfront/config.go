@@ -54,7 +54,7 @@ type Config struct {
 	Logger    *slog.Logger
 
 	ChatURI        string             // SIP URI that cmd:requri returns; default: the pool's URI
-	OtherPools     []string           // SIP URIs of the organisation's other pools, for the provisioning of clients
+	OtherPools     []string           // SIP URIs of the organisation's other pools, for clients behind a front end
 	Realm          string             // of SIP Digest; default: the pool's domain
 	Authentication []string           // schemes that are offered to clients, the best first; default: Digest
 	Host           string             // full name of this node, the target of sign-ins with signatures; default: the node's name

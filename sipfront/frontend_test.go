@@ -90,6 +90,7 @@ func withChangedFrontEnd(t *testing.T, change func(*sipfront.FrontEnd)) *fronted
 		c.FrontEnds = []sipfront.FrontEnd{{Name: frontName, Address: s.calls.Addr().String(),
 			Roots: func() (*x509.CertPool, error) { return theirs, nil }}}
 		change(&c.FrontEnds[0])
+		c.OtherPools = []string{"sip:parley@de.contoso.test"}
 		c.Certificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &cert, nil }
 	})
 	return s
@@ -190,6 +191,22 @@ func TestAsserted(t *testing.T) {
 		bob.Post(lobby, "hello")
 		if strings.Contains(w.until("hello").Start, "alice6") {
 			break
+		}
+	}
+}
+
+// A node answers 404 for another pool's address, so only the clients of a front end learn that address.
+func TestOtherPoolsOnlyBehindFrontEnd(t *testing.T) {
+	s := withFrontEnd(t)
+	subscribing := wish{method: "SUBSCRIBE", uri: aliceURI,
+		lines: []string{"Event: vnd-microsoft-provisioning-v2", "Supported: ms-piggyback-first-notify"}}
+	for pools, proxy := range map[string]*wire{
+		poolURI:                                 s.showing(),
+		poolURI + " sip:parley@de.contoso.test": s.showing(s.own),
+	} {
+		answer := proxy.proxied("alice", 1).do(subscribing)
+		if !strings.Contains(string(answer.Body), `"PersistentChatPoolUris">`+pools+"<") {
+			t.Errorf("want the pools %s in %s", pools, answer.Body)
 		}
 	}
 }

@@ -27,9 +27,13 @@ func serverLine(m *flow.Message) string {
 }
 
 // provision returns the document for the body of a request for in-band provisioning.
-func (f *Front) provision(st *chat.State, user event.Principal, request []byte) []byte {
-	return provisioning.Document(request, provisioning.Chat{Enabled: st.Enabled(user), PoolURI: st.PoolURI(),
-		OtherPools: f.cfg.OtherPools, RoomPages: cmp.Or(st.Limits().RoomManagementURL, f.cfg.RoomPages)})
+func (c *client) provision(st *chat.State, user event.Principal, request []byte) []byte {
+	settings := provisioning.Chat{Enabled: st.Enabled(user), PoolURI: st.PoolURI(),
+		RoomPages: cmp.Or(st.Limits().RoomManagementURL, c.front.cfg.RoomPages)}
+	if c.link() != nil { // only a front end can route to another pool; a node answers 404
+		settings.OtherPools = c.front.cfg.OtherPools
+	}
+	return provisioning.Document(request, settings)
 }
 
 // renewalHold is how long messages wait for a renewal of the keys. It leaves the client time to answer them.

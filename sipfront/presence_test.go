@@ -152,7 +152,8 @@ func TestProvisioningAddresses(t *testing.T) {
 	m := a.Do(ask)
 	check(t, a)
 	for _, want := range []string{`<property name="EnablePersistentChat">true</property>`, `<property name="DefaultPersistentChatPoolUri">sip:parley@contoso.test</property>`,
-		`<property name="PersistentChatPoolUris">sip:parley@contoso.test sip:parley@de.contoso.test</property>`, `<property name="PersistentChatWebManagerUriInt">https://chat.contoso.test/rooms?a=1&amp;b=2</property>`} {
+		`<property name="PersistentChatPoolUris">sip:parley@contoso.test</property>`,
+		`<property name="PersistentChatWebManagerUriInt">https://chat.contoso.test/rooms?a=1&amp;b=2</property>`} {
 		if !strings.Contains(string(m.Body), want) {
 			t.Errorf("no %s in %s", want, m.Body)
 		}

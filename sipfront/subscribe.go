@@ -52,7 +52,7 @@ func (c *client) subscribe(m *flow.Message) {
 	r := c.subscriptionOf(m, name, expires)
 	var err error
 	if name == eventProvisioning {
-		r.Fixed.Type, r.Fixed.Body = presence.TypeProvisioning, c.front.provision(st, user, m.Body)
+		r.Fixed.Type, r.Fixed.Body = presence.TypeProvisioning, c.provision(st, user, m.Body)
 	} else if name == notifier.EventPresence && len(m.Body) > 0 {
 		r.Batch, err = presdoc.ParseBatch(m.Body)
 	}

@@ -112,7 +112,7 @@ type Config struct {
 type OtherPool struct {
 	// Display name of the other pool.
 	Name string `koanf:"name" scope:"pool"`
-	// SIP address of the other pool, for SIP clients. Optional.
+	// SIP address of the other pool, for SIP clients behind a front end. Optional.
 	PoolURI string `koanf:"pool_uri" scope:"pool"`
 	// URL of the other pool, for a link in the web client. Optional.
 	PublicURL string `koanf:"public_url" scope:"pool"`
