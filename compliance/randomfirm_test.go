@@ -57,7 +57,7 @@ func newRandomFirm(t *testing.T, seed uint64, steps int) *randomFirm {
 			f.startNode("n1")
 			f.startNode("n2")
 			f.asNode(&chat.RaiseFormat{Members: nodes})
-			f.administer(&chat.FinishUpgrade{Members: nodes, Format: event.Format05[1:]})
+			f.administer(&chat.FinishUpgrade{Members: nodes, Format: chat.NewestFormat()})
 		}
 		f.Wait(oneOf(f.random, 0, 0, 0, time.Hour))
 		oneOf(f.random, f.visit, f.visit, f.write, f.write, f.mark, f.mark, f.change, f.remove)()

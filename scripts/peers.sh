@@ -29,6 +29,13 @@ step_softphones() {
   run_tests ./sipfront/realclient 'TestPeers|TestClientTypes|TestPresenceOfSoftphones' -peers -timeout 30m -v
 }
 
+# Four SIP clients behind HAProxy come back by themselves after a sleep, a drain and a kill. This mostly waits.
+step_interruptions() {
+  need_softphones
+  need haproxy twinkle-console
+  run_tests ./sipfront/realclient TestLeftAlone -peers -timeout 30m -v
+}
+
 step_kamailio() {
   need_softphones
   dpkg-query -W kamailio-tls-modules >/dev/null 2>&1 || apt_install kamailio kamailio-tls-modules
@@ -181,5 +188,5 @@ step_upgrade() {
   run_tests ./app/e2e/processes 'TestUpgrade$|TestUpgradeFrom0' -upgrade.from "$bin/released" -timeout 30m -v
 }
 
-run_steps "softphones kamailio openldap samba rsyslog ejabberd prometheus lemonldap oidc firefox clamav s3 proxies \
-acme mail notmuch rsmf powershell image systemd compose upgrade" "$@"
+run_steps "softphones interruptions kamailio openldap samba rsyslog ejabberd prometheus lemonldap oidc firefox \
+clamav s3 proxies acme mail notmuch rsmf powershell image systemd compose upgrade" "$@"

@@ -100,7 +100,6 @@ func (h *handler) Closed(c *flow.Conn, reason string) {
 	f.report.Closed(c, first.name, reason)
 	f.farewells.keep(first)
 	for _, cl := range first.all() {
-		cl.failDialogs(reason)
 		if n := f.ledger.seatsOf(cl.allDialogs()); n > 0 && !f.draining.Load() { // thousands of connections can end at once
 			_ = f.cfg.Admission.Wait(f.ctx, admission.Leave, n, admission.Forever) // it fails when the front stops
 		}

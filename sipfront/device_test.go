@@ -338,7 +338,7 @@ func TestRegistrationEnds(t *testing.T) {
 		start := time.Now()
 		if c.registers {
 			m := d.do(wish{method: "REGISTER", uri: enrolling.uri, lines: []string{"Expires: 150"}})
-			if got := m.Header("Expires"); got != fmt.Sprint(c.stays.Seconds()) {
+			if got := m.Header("Expires"); got != "120" {
 				t.Errorf("%+v: expires in %s", c, got)
 			}
 		}

@@ -2,6 +2,7 @@ package sipfront
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -12,6 +13,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/display"
 	"parley/sipfront/internal/im"
 )
 
@@ -31,13 +33,13 @@ type dialog struct {
 	from     []byte // the client's From value, with its tag
 	sipe     bool
 	plain    bool // a dialog of an ordinary client, without an INVITE: there is one for each room, and its messages are plain text
-	udp      bool // it uses UDP, to this node or to its proxy
-	partSize int  // of a plain dialog: how many bytes of text its client shows in one message
 	deaf     bool // a plain dialog that only holds the sessions of instant messages
 	dest     *flow.Dest
 	inviteID uint32 // CSeq of the INVITE
 
-	room event.RoomID // of a plain dialog
+	// of a plain dialog
+	address  event.Principal // from which its messages come
+	capacity display.Capacity
 
 	// only used by the reader goroutine
 	way    uint64 // of the last proven request, see flow.Message.Way
@@ -49,7 +51,7 @@ type dialog struct {
 
 	until   atomic.Int64 // Unix nanoseconds at which target is not known to be the client's any more; 0: never
 	ended   atomic.Bool
-	failed  atomic.Bool   // the client has refused a message, or has not taken it in time
+	failed  atomic.Bool   // the client has refused a message
 	touched atomic.Int64  // Unix nanoseconds of the last message from the client
 	last    atomic.Uint64 // last request of the client: CSeq << 32 | status of the answer, which is 0 before the answer
 
@@ -58,7 +60,8 @@ type dialog struct {
 	refresh   atomic.Pointer[flow.Payload] // request with which the server refreshes the session; nil: the client does it
 	refreshed atomic.Int64                 // Unix nanoseconds of the server's last refresh
 
-	sent sent // posts whose answers are pending
+	sent    sent // posts whose answers are pending
+	pending pendingReceipts
 
 	// guarded by the ledger's lock
 	seats  map[event.RoomID]*seat
@@ -70,6 +73,7 @@ type dialog struct {
 	collected []*rosterChange // who has come and gone since its last update
 
 	awaitsHistory map[event.RoomID]joinPoint // the rooms whose history pidgin-sipe has yet to get
+	rejoins       map[event.RoomID]*rejoin   // the rooms in which it is catching up
 }
 
 func (d *dialog) touch() { d.touched.Store(time.Now().UnixNano()) }
@@ -350,15 +354,24 @@ func (c *client) answered(m *flow.Message) {
 	}
 	d.lastAnswered = max(d.lastAnswered, m.Seq)
 	switch status := m.Status; {
-	case status < 300, probe && im.IsOwnRefusal(status):
+	case status < 300, probe && isOwnRefusal(status):
 		d.touch()
-	case status == 408 && !c.shared(), status == 481, status == 487: // nobody knows the dialog, so nobody is told
+		d.recordReceipts()
+	case status == 408 && c.shared(): // a proxy has had no answer
+		c.front.revoke(d.in, flow.ClosedUnanswered)
+	case status == 408, status == 481, status == 487: // nobody knows the dialog, so nobody is told
 		c.front.end(d, event.PartClosed, "client_"+strconv.Itoa(status))
 	case d.sipe && !c.shared():
 		c.conn.Close(closedUndelivered)
 	default:
 		c.front.dismiss(d, event.PartClosed, closedUndelivered)
 	}
+}
+
+// isOwnRefusal reports whether the client itself has declined a probe, as a busy phone does (RFC 3261 section 11.2).
+// 480 can also come from a proxy that has lost the client.
+func isOwnRefusal(status int) bool {
+	return slices.Contains([]int{405, 486, 491, 501, 600, 603}, status)
 }
 
 const closedUndelivered = "undelivered"
@@ -412,10 +425,8 @@ func (f *Front) remove(d *dialog, cause string) bool {
 	c.mu.Lock()
 	delete(c.dialogs, d.tag)
 	c.mu.Unlock()
-	if d.room != "" && (d.failed.Load() || leavesGap(cause)) && f.expectsMessages(d) {
-		f.gaps.Add(f.backend, f.origin(d), d.room)
-	}
 	c.conn.CloseDest(d.dest)
+	f.receipts.FlushUser(d.user) // the user may come back on another node
 	f.metrics.dialogsEnded.WithLabelValues(cause).Inc()
 	c.shard.after(0, func(s *shard) { s.drop(d) })
 	return true
@@ -424,7 +435,7 @@ func (f *Front) remove(d *dialog, cause string) bool {
 // sweepDialogs ends dialogs whose clients have been silent for too long. If a request has no answer, it closes the
 // flow: either the client is gone, or it does not know the dialog. A session that was not refreshed is ended with
 // BYE. The exception is pidgin-sipe: it reconnects when its connection closes, but never after a BYE (seen of
-// pidgin-sipe). A shared flow always stays open, and only the dialog ends.
+// pidgin-sipe). A shared flow always stays open, and an unanswered request ends only the sign-in of its device.
 func (f *Front) sweepDialogs(now time.Time) {
 	for _, d := range f.ledger.dialogs() {
 		c := d.client
@@ -436,7 +447,7 @@ func (f *Front) sweepDialogs(now time.Time) {
 			if alone {
 				c.conn.Close(flow.ClosedUnanswered)
 			} else {
-				f.dismiss(d, event.PartExpired, flow.ClosedUnanswered)
+				f.revoke(d.in, flow.ClosedUnanswered)
 			}
 			continue
 		}

@@ -3,12 +3,14 @@ package sipfront
 import (
 	"bytes"
 	"crypto/sha256"
+	"errors"
 	"strconv"
 
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/commands"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/bodies"
 	"parley/sipfront/internal/im"
 	"parley/sipfront/xccos"
 )
@@ -43,7 +45,7 @@ func (c *client) postDirect(m *flow.Message, to event.Principal, text string, ac
 		}
 		refusal := chat.AsRefusal(err)
 		c.sendBecause("post_"+string(refusal.Code), answer) // its text can name people and barriers
-		g.ExplainRefusal(to, refusal)
+		g.Explain(to, im.NotDelivered(refusal))
 	})
 }
 
@@ -55,12 +57,16 @@ func (c *client) inviteDirect(m *flow.Message, st *chat.State, user event.Princi
 	switch busy := c.front.closedTo(st); {
 	case busy != "" && busy != "not_active": // a device that is signed in here must go on writing
 		c.busy(m, busy)
+		c.explainAfterAnswer(to, im.Busy)
 	case text == "" && !im.Exists(st, user, to):
 		c.refuse(m, 404, "Not Found", "no_such_uri", c.front.diagnostics(1003, "No such chat service or person"))
 	case offered < 0 || !isType(m.Get(flow.ContentType), "application/sdp"):
-		c.refuseDirect(m, 488, "Only Text Is Supported", "media", im.NoCalls)
+		c.refuseDirect(m, 488, "Only Text Is Supported", "media", im.NoCalls+" "+c.fileAdvice(to))
 	case im.Multiparty(m):
 		c.refuseDirect(m, 403, "No Multiparty Sessions", "multiparty", im.NoMultiparty)
+	case errors.Is(err, bodies.ErrType):
+		c.refuseDirect(m, 415, "Unsupported Media Type", "media_type",
+			"Not delivered: "+err.Error()+". "+c.fileAdvice(to))
 	case err != nil:
 		c.refuseDirect(m, 415, "Unsupported Media Type", "media_type", "Not delivered: "+err.Error())
 	default:
@@ -81,9 +87,7 @@ func (c *client) inviteDirect(m *flow.Message, st *chat.State, user event.Princi
 // refuseDirect refuses a request to a person, and tells the user why.
 func (c *client) refuseDirect(m *flow.Message, status int, reason, cause, text string) {
 	c.refuse(m, status, reason, cause, c.front.diagnostics(20001, text))
-	if d, to := c.device(), principalOf(m.Get(flow.To)); d != nil {
-		c.conn.After(func() { d.Explain(to, text) })
-	}
+	c.explainAfterAnswer(principalOf(m.Get(flow.To)), text)
 }
 
 // refer refuses REFER, with which clients add people to a session.

@@ -40,9 +40,11 @@ func TestOwnMessagesAtSignIn(t *testing.T) {
 	phone.next("MESSAGE") // without an answer, its position stays before what it writes
 	phone.write(bob, "Yes")
 	phone.conn.Close()
+	s.awaitAbsence()
+	s.writeByWeb("alice", room, "At noon")
 	s.writeByWeb("bob", room, "Good")
-	s.messenger("alice", "pc", sipeAgent).expect(bob, "[Sent …] Lunch?", "[Sent …] "+own+"Yes", "[Sent …] Good")
-	s.messenger("alice", "phone", "").expect(bob, "[Sent …] Lunch?", "[Sent …] Good")
+	s.messenger("alice", "phone", "").expect(bob,
+		"[Sent …] "+repeat+"Lunch?", "[Sent …] "+own+"At noon", "[Sent …] Good")
 }
 
 func TestAutomaticAnswersToCopiesEnd(t *testing.T) {
@@ -74,7 +76,7 @@ func TestWaitingMessageArrivesWhenTheRightReturns(t *testing.T) {
 	first := phone.next("MESSAGE")
 	s.must(&chat.SetWall{Info: event.WallInfo{Name: "Deals", A: principal("alice"), B: principal("bob")}})
 	phone.reply(first, 200)
-	s.awaitDelivery("alice", "phone", room, 1)
+	s.awaitDelivery("alice", room, 1)
 	phone.expectNothing()
 	late := s.messenger("alice", "pc", sipeAgent)
 	if err := s.front.WaitFor(t.Context(), s.State().Offset()); err != nil {
@@ -85,10 +87,13 @@ func TestWaitingMessageArrivesWhenTheRightReturns(t *testing.T) {
 	for wall := range s.State().Walls() {
 		s.must(&chat.RemoveWall{ID: wall.ID})
 	}
+	waiting := phone.next("MESSAGE")
+	late.expect(bob, "[Sent …] …waits")
+	phone.early = append(phone.early, waiting)
 	phone.expect(bob, "waits")
 	s.writeByWeb("bob", room, "afterwards")
 	phone.expect(bob, "afterwards")
-	late.expect(bob, "[Sent …] first", "[Sent …] waits", "afterwards")
+	late.expect(bob, "afterwards")
 }
 
 func TestSoftphoneIsToldThatItWasOutOfARoom(t *testing.T) {
@@ -122,8 +127,7 @@ func TestSoftphoneIsToldThatItWasOutOfARoom(t *testing.T) {
 				t.Fatal(err)
 			}
 			phone = s.pool.serve("n2", nil).messenger("alice", "phone", "")
-			phone.expect(address, "This device was out of this room…Write last 20…")
-			s.ofKind(event.KindSettingRemoved).Await(1)
+			phone.expect(address, `[parley] …not shown.…Write "last …`)
 			phone.write(address, "last 1")
 			phone.expect(address, "[…] Bob: missed")
 		})

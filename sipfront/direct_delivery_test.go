@@ -50,7 +50,7 @@ func TestSignOutStoresEachPosition(t *testing.T) {
 		t.Fatal("the conversations do not take turns")
 	}
 	phone.conn.Close()
-	s.awaitDelivery("alice", "phone", rooms[senderOf(first)], 1)
+	s.awaitDelivery("alice", rooms[senderOf(first)], 1)
 }
 
 func TestSignInWithNothingMissedStoresNothing(t *testing.T) {
@@ -103,7 +103,7 @@ func TestDirectMessageOverUDP(t *testing.T) {
 			got += strings.Count(text, "x")
 		}
 	}
-	s.awaitDelivery("alice", "e1", room, 1)
+	s.awaitDelivery("alice", room, 1)
 }
 
 // One message is under way when a renewal of the keys begins, and the next one is posted during it.
@@ -117,7 +117,7 @@ func TestDirectMessagesDuringARenewal(t *testing.T) {
 	alice.Unsigned(true)
 	alice.Do(siptest.Request{Method: "REGISTER", URI: "sip:" + domain, To: aliceURI})
 	alice.Write([]byte(responseTo(first, 200)))
-	s.awaitDelivery("alice", "pc", room, 1)
+	s.awaitDelivery("alice", room, 1)
 
 	s.writeByWeb("bob", room, "meanwhile")
 	s.ofKind(event.KindHistoryRead).AwaitExactly(2)
@@ -129,5 +129,5 @@ func TestDirectMessagesDuringARenewal(t *testing.T) {
 		t.Fatalf("want the second message with opaque=%s: %s", newKeys, second)
 	}
 	alice.Write([]byte(responseTo(second, 200)))
-	s.awaitDelivery("alice", "pc", room, 2)
+	s.awaitDelivery("alice", room, 2)
 }

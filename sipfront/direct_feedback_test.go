@@ -50,9 +50,10 @@ func TestDirectEditQuotesWhatTheDeviceHasReceived(t *testing.T) {
 	s.writeByWeb("bob", room, "Buy 500")
 	phone.expect(bob, "Buy 500")
 	edit(1, "Buy 50")
-	phone.expect(bob, `[Edited the message of Bob from … UTC "Buy 500"]…Buy 50`)
+	phone.early = append(phone.early, phone.next("MESSAGE")) // without an answer, another device gets it too
 	late := s.messenger("alice", "pc", sipeAgent)
 	late.expect(bob, "[Sent …[Edited the message of Bob from … UTC]…Buy 50")
+	phone.expect(bob, `[Edited the message of Bob from … UTC "Buy 500"]…Buy 50`)
 	edit(2, "Buy 5")
 	for _, c := range []*messenger{phone, late} {
 		c.expect(bob, `[Edited … UTC "Buy 50"]…Buy 5`)

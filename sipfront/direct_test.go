@@ -11,6 +11,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/sipfront/internal/catchup"
 	"parley/sipfront/internal/im"
 	"parley/sipfront/siptest"
 )
@@ -37,7 +38,7 @@ func allowDirect(s *server, history bool) *server {
 func (s *server) byWeb(name string, c chat.Command) chat.Result {
 	s.t.Helper()
 	n, _ := s.State().Node(node)
-	out, err := s.run(chat.Origin{By: principal(name), Endpoint: "web", Node: node, Incarnation: n.Incarnation}, c)
+	out, err := s.run(chat.Origin{By: principal(name), Endpoint: "web-1", Node: node, Incarnation: n.Incarnation}, c)
 	if err != nil {
 		s.t.Fatalf("%T: %v", c, err)
 	}
@@ -67,14 +68,6 @@ func (s *server) postsIn(room event.RoomID) (all []string) {
 		all = append(all, strings.TrimSuffix(m.By.Address(), "@"+domain)+": "+m.Text)
 	}
 	return all
-}
-
-func (s *server) awaitDelivery(name, device string, room event.RoomID, id uint64) {
-	s.t.Helper()
-	eventually(s.t, "the delivery is stored", func() bool {
-		mark := s.State().Mark(principal(name), room)
-		return chat.DeliveryTo(mark, event.Endpoint(device)).UpTo == id
-	})
 }
 
 // messenger is a registered device that answers a request only when the test says so.
@@ -201,6 +194,7 @@ func TestDirectMessageReachesEachDevice(t *testing.T) {
 	}
 	phone.reply(first, 200)
 	pidgin.expect(addressOf("bob"), "Call me")
+	s.awaitDelivery("alice", room, 1)
 
 	s.writeByWeb("alice", room, "from the browser")
 	for _, word := range []string{"help", "leave"} {
@@ -220,9 +214,9 @@ func TestDirectMessageReachesEachDevice(t *testing.T) {
 	if got := s.postsIn(room); !slices.Equal(got, want) {
 		t.Errorf("the conversation has %q", got)
 	}
-	s.awaitDelivery("alice", "pc", room, 5)
-	if r, _ := s.State().Room(room); s.State().ReadUpTo(&r, principal("alice")) != 0 {
-		t.Error("a delivery counts as reading")
+	s.awaitDelivery("alice", room, 5)
+	if mark := s.State().Mark(principal("alice"), room); !mark.HasSeen(1) || mark.HasSeen(5) {
+		t.Errorf("only what was delivered before an answer counts as read: %+v", mark)
 	}
 }
 
@@ -242,19 +236,16 @@ func TestMissedDirectMessages(t *testing.T) {
 	room, bob := s.conversation("bob", "alice"), addressOf("bob")
 	s.writeByWeb("bob", room, "read in the browser", "two", "three")
 	s.byWeb("alice", &chat.ChangeMark{Room: room, Change: chat.MarkRead, Read: 1})
-	phone, hung := s.messenger("alice", "phone", ""), s.messenger("alice", "pc", sipeAgent)
-	phone.expect(bob, "[Sent 20… UTC] two", "[Sent …] three")
-	hung.expect(bob, "[Sent …] two")
+	hung := s.messenger("alice", "pc", sipeAgent)
+	hung.expect(bob, "[Sent 20… UTC] two")
 	hung.next("MESSAGE")
 	hung.conn.Close()
-	s.awaitDelivery("alice", "phone", room, 3)
-	s.awaitDelivery("alice", "pc", room, 2)
-	again := s.messenger("alice", "pc", sipeAgent)
-	again.expect(bob, "[Sent …] three")
-	s.awaitDelivery("alice", "pc", room, 3)
-	again.conn.Close()
+	s.awaitDelivery("alice", room, 2)
+	phone := s.messenger("alice", "phone", "")
+	phone.expect(bob, "[Sent …] "+repeat+"three")
+	s.awaitDelivery("alice", room, 3)
 	phone.conn.Close()
-	eventually(t, "both have signed out", func() bool { return s.front.Sessions() == 0 })
+	s.awaitAbsence()
 
 	reads := len(s.ofKind(event.KindHistoryRead).Now())
 	phone = s.messenger("alice", "phone", "")
@@ -267,16 +258,16 @@ func TestMissedDirectMessagesAreBounded(t *testing.T) {
 	s := serveDirect(t, true)
 	old, room := s.conversation("carol", "alice"), s.conversation("bob", "alice")
 	s.writeByWeb("carol", old, "only counted")
-	for i := range im.MaxMissed + 2 {
+	for i := range catchup.MaxShown + 2 {
 		s.writeByWeb("bob", room, fmt.Sprint("number ", i))
 	}
 	phone := s.messenger("alice", "phone", "")
 	phone.expect(poolURI, "[parley] Not shown here: 3 earlier direct messages in 2 conversations.…")
-	for i := range im.MaxMissed {
+	for i := range catchup.MaxShown {
 		phone.expect(addressOf("bob"), fmt.Sprint("[Sent …] number ", i+2))
 	}
-	s.awaitDelivery("alice", "phone", old, 1)
-	s.awaitDelivery("alice", "phone", room, im.MaxMissed+2)
+	s.awaitDelivery("alice", old, 1)
+	s.awaitDelivery("alice", room, catchup.MaxShown+2)
 }
 
 // A message waits behind one that the device has not answered. What happens meanwhile counts.
@@ -396,7 +387,7 @@ func TestSessionsOfMicrosoftClients(t *testing.T) {
 		}
 		lync.expect(bob, "Hi")
 	}
-	s.awaitDelivery("alice", "pc", room, 6)
+	s.awaitDelivery("alice", room, 6)
 }
 
 func TestGroupsHaveTheirOwnAddress(t *testing.T) {
@@ -428,7 +419,7 @@ func TestRefusedDirectMessages(t *testing.T) {
 	s.must(&chat.SetWall{Info: event.WallInfo{Name: "Deals", A: principal("alice"), B: principal("erin")}})
 	phone, pidgin := s.messenger("alice", "phone", ""), s.messenger("alice", "pc", sipeAgent)
 	for name, status := range map[string]int{"nobody": 404, "mallory": 404, "erin": 403, "alice": 400} {
-		_, inBrowser := s.run(chat.Origin{By: principal("alice"), Endpoint: "web", Node: node},
+		_, inBrowser := s.run(chat.Origin{By: principal("alice"), Endpoint: "web-1", Node: node},
 			&chat.OpenDirect{With: []event.Principal{principal(name)}})
 		got := []int{phone.write(addressOf(name), "hello"), pidgin.invite(addressOf(name), "hello").Status()}
 		if !slices.Equal(got, []int{status, 603}) {
@@ -440,7 +431,7 @@ func TestRefusedDirectMessages(t *testing.T) {
 	}
 	bob := addressOf("bob")
 	call := phone.ask("INVITE", bob, "v=0\r\nm=audio 4000 RTP/AVP 0\r\n", "Content-Type: application/sdp")
-	phone.expect(bob, "[parley] "+im.NoCalls)
+	phone.expect(bob, "[parley] "+im.NoCalls+" To send a file, open the web client")
 	several := pidgin.invite(bob, "hello", "EndPoints: <sip:alice@x>, <sip:bob@x>, <sip:carol@x>")
 	pidgin.expect(bob, "[parley] "+im.NoMultiparty)
 	got := []int{call.Status(), several.Status(), phone.write(bob, strings.Repeat("x", 20_000))}
@@ -463,7 +454,7 @@ func TestDirectRoomThatIsOpenAsAChat(t *testing.T) {
 	alice.Join(uri)
 	s.writeByWeb("bob", room, "in the chat")
 	alice.Expect(uri, "in the chat")
-	s.awaitDelivery("alice", "pc", room, 1)
+	s.awaitDelivery("alice", room, 1)
 	alice.Part(uri)
 	s.writeByWeb("bob", room, "as an instant message")
 	m := alice.ExpectRequest("MESSAGE")
@@ -479,6 +470,7 @@ func TestDirectConversationWithoutHistory(t *testing.T) {
 	phone.expect(addressOf("bob"), "[parley] Bob has written to you.…")
 	s.writeByWeb("bob", room, "to a session")
 	phone.expect(addressOf("bob"), "to a session")
+	s.awaitDelivery("alice", room, 2)
 	pidgin := s.messenger("alice", "pc", sipeAgent)
 	s.writeByWeb("alice", room, "mine")
 	phone.expect(addressOf("bob"), own+"mine")
@@ -525,7 +517,7 @@ func TestDirectMessagesOnASharedConnection(t *testing.T) {
 		t.Fatal(m)
 	}
 	alice.reply(m, 200)
-	s.awaitDelivery("alice", "phone", room, 1)
+	s.awaitDelivery("alice", room, 1)
 }
 
 // Until the upgrade is finished, messages are delivered live, and nothing new is stored.

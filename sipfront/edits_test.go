@@ -11,6 +11,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/sipfront"
+	"parley/sipfront/internal/display"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"
 )
@@ -218,7 +219,12 @@ func TestRemovalsAreAnnounced(t *testing.T) {
 	}
 	long := strings.Repeat("x", 7000)
 	r.must(&chat.RemoveMessages{Room: id, Messages: refs, Replace: true, Text: long})
-	r.read("", "[Replaced by an administrator: "+strings.Join(names[:10], "; ")+"; and 10 more]\n"+long)
+	replaced := "[Replaced by an administrator: " + strings.Join(names[:10], "; ") + "; and 10 more]\n" + long
+	r.lync.Expect(lobby, replaced)
+	r.pidgin.Expect(lobby, replaced)
+	for _, part := range display.Parts(display.Lines(replaced), 2500) {
+		r.softphoneReads(strings.ReplaceAll(part, "\n"+display.Further, "\n"))
+	}
 
 	r.must(&chat.ClearRoom{Room: id, Until: r.State().At()})
 	const cleared = "[Removed by an administrator: earlier messages of this room]"

@@ -25,3 +25,9 @@ func (f *Front) CloseAsUnanswered() {
 		c.Close(flow.ClosedUnanswered)
 	}
 }
+
+// FlushReceipts records the receipts without waiting for the sweep.
+func (f *Front) FlushReceipts() { f.receipts.Flush() }
+
+// Kill stops the front without a word to its clients.
+func (f *Front) Kill() { f.close() }

@@ -93,7 +93,6 @@ func (c *client) comeBack(m *flow.Message, st *chat.State, user event.Principal)
 		}
 		t := &typing{c: c, d: d, room: id}
 		if c.front.ledger.inside(d, id) { // the registration is renewed
-			c.after(func() { t.tellOfGap(st) }) // an earlier connection may have ended after this one began
 			continue
 		}
 		enter := func(error) {
@@ -103,6 +102,9 @@ func (c *client) comeBack(m *flow.Message, st *chat.State, user event.Principal)
 				}
 				if code := chat.AsRefusal(err).Code; code == chat.CodeForbidden || code == chat.CodeNotFound {
 					c.front.unfollow(d, id, func(event.Offset, error) {}) // the next registration tries again
+					if g := d.in.messenger.Load(); g != nil {
+						g.Explain(d.address, "You are no longer in this room. Your access has ended.")
+					}
 				}
 				c.front.end(d, event.PartClosed, "refused")
 			})

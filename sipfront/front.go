@@ -38,6 +38,7 @@ import (
 	"parley/sipfront/internal/notifier"
 	"parley/sipfront/internal/override"
 	"parley/sipfront/internal/pacing"
+	"parley/sipfront/internal/receipts"
 	"parley/sipfront/internal/refusals"
 	"parley/sipfront/signin"
 	"parley/sipfront/udp"
@@ -72,7 +73,7 @@ type Front struct {
 	notifier  *notifier.Notifier
 	signIns   signIns
 	farewells farewells
-	gaps      gaps
+	receipts  *receipts.Recorder
 	warnings  struct{ certificate, assertion, call, unlistedProxy, digestException rate.Sometimes }
 	reader    readers
 	desk      commands.Desk
@@ -123,6 +124,7 @@ func New(cfg Config, b Backend) (*Front, error) {
 	}
 	f.flows = flow.NewServer(cfg.Limits, (*handler)(f))
 	f.ledger = newLedger(f)
+	f.receipts = receipts.NewRecorder(b, cfg.Node)
 	f.instant = f.newInstantConfig()
 	f.notifier = notifier.New(notifier.Config{State: b.State, Window: cfg.PresenceWindow, Busy: cfg.Admission.Busy})
 	f.farewells.waiting, f.farewells.newest = map[proxyName]farewell{}, map[proxyName]*flow.Conn{}
@@ -325,6 +327,7 @@ func (f *Front) halt() {
 func (f *Front) Drain(ctx context.Context) error {
 	f.draining.Store(true)
 	f.flows.StopAccepting()
+	f.receipts.Flush() // in one command, and not in one for each user
 	parted := f.ledger.partAll(event.PartNodeStopped)
 	for _, l := range f.listeners {
 		if l.udp != nil {
@@ -391,6 +394,7 @@ func (f *Front) sweep(now time.Time) {
 	f.sweepDialogs(now)
 	f.sweepPresence(now)
 	f.farewells.sweep(now)
+	f.receipts.Flush()
 	f.ledger.retry()
 	f.report.Tick(now)
 }

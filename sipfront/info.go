@@ -5,7 +5,6 @@ import (
 	"errors"
 	"strings"
 	"sync"
-	"time"
 
 	"parley/internal/front/access/apart"
 	"parley/log/event"
@@ -14,7 +13,6 @@ import (
 	"parley/sipfront/commands"
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/display"
-	"parley/sipfront/internal/override"
 	"parley/sipfront/xccos"
 )
 
@@ -123,6 +121,7 @@ func (c *client) post(p *posting, env *xccos.Envelope, place int, body [32]byte)
 	room, refusal := commands.RoomOf(c.front.backend.State(), it.Post.ChanURI)
 	if refusal == nil && xccos.PostLen(it.Post) > maxPost {
 		refusal = chat.Refuse(chat.CodeTooLarge, "the message needs more than %d bytes when it is sent", maxPost)
+		d.explain(room, refusal)
 	}
 	if refusal != nil {
 		p.done(refusal)
@@ -148,19 +147,6 @@ func (c *client) post(p *posting, env *xccos.Envelope, place int, body [32]byte)
 			p.done(err)
 		})
 	}})
-}
-
-// explain shows the warning or block of a content policy in the window of a room.
-func (d *dialog) explain(room event.RoomID, err error) {
-	line := override.Explanation(err)
-	if line == "" {
-		return
-	}
-	d.client.shard.after(0, func(s *shard) {
-		server := event.Principal(d.client.front.chatURI(s.state))
-		remark := display.Remark(s.state, room, server, event.Time(time.Now().UnixNano()), line)
-		s.reply(d, flow.NewPayload(contentType, xccos.AppendPost(nil, s.nextEnv(), remark)))
-	})
 }
 
 // moves are the commands for entering and leaving rooms.
@@ -213,8 +199,17 @@ func (k *call) send(s *shard, data *xccos.Data, refusal *chat.Refusal) {
 	if listsUsers(data) {
 		s.updateRoster(k.d)
 	}
+	var shown []uint64
+	rejoin := s.rejoinOf(k)
+	if rejoin != nil {
+		shown = rejoin.fitHistory(data, k.d.sipe)
+	}
 	s.reply(k.d, s.payload(xccos.AppendReply(s.scratch, s.nextEnv(), k.env, k.it, code, text, data)))
 	k.noteJoins(s.applied)
+	s.expectShown(k.d, data)
+	if rejoin != nil {
+		s.reportGap(k.d, rejoin, shown)
+	}
 }
 
 // fail refuses the command.
@@ -354,7 +349,7 @@ func (c *client) enter(
 		case stage == left: // the client has already left again: the join was successful
 			in = append(in, room)
 		case stage == inside && s.state.Joined(room, d.user, d.endpoint, c.front.cfg.Node):
-			s.subscribe(d, room)
+			s.enterRoom(d, room, cmd.Batch) // pidgin-sipe sends cmd:join when its user opens a room
 			k.joined = append(k.joined, room)
 			in = append(in, room)
 		default: // the user was removed between the commit and now
@@ -364,6 +359,7 @@ func (c *client) enter(
 	if !cmd.Batch && len(failed) > 0 {
 		return nil, chat.Refuse(chat.CodeForbidden, "the user was removed from the room")
 	}
+	d.explainFailedRejoin(len(failed))
 	return blocks.Join(s.state, d.sipe, in, blocks.Failed(s.state, failed, foreign)), nil
 }
 

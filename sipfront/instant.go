@@ -20,7 +20,7 @@ type instantConfig = im.Config
 
 func (f *Front) newInstantConfig() *instantConfig {
 	return &im.Config{Pool: f.backend, Site: string(blocks.SiteOf(f.cfg.RoomPages)), Timeout: f.cfg.AnswerTimeout,
-		ServiceURI: f.chatURI, IsService: f.serves, Go: f.backlogs.Go, Submit: f.texts.Submit,
+		ServiceURI: f.chatURI, IsService: f.serves, Go: f.backlogs.Go, Submit: f.texts.Submit, Receipts: f.receipts,
 		Turn: func(ctx context.Context) error {
 			return f.cfg.Admission.Wait(ctx, admission.Read, 1, admission.Forever)
 		}}
@@ -31,7 +31,10 @@ type messenger struct {
 	*im.Device
 	in       *signIn
 	endpoint event.Endpoint
-	routed   bool // only used by the reader goroutine: the device is registered
+
+	// only used by the reader goroutine
+	registered bool
+	advised    bool // to sign in again
 
 	mu             sync.Mutex
 	target, routes string
@@ -74,20 +77,60 @@ func (c *client) bindMessenger(m *flow.Message) {
 	if contact.uri == "" {
 		return
 	}
-	b := im.Binding{Contact: contact.uri, Path: contact.path, EPID: string(flow.Param(m.Get(flow.From), "epid")),
-		UserAgent: string(m.Get(flow.UserAgent)), Softphone: ordinary(m), UDP: c.byDatagrams(m)}
+	g := c.messengerOf(m)
+	if !g.registered { // before the answer, so that whatever is posted after it comes live
+		g.registered = true
+		// The shard may lag behind the node. Its state would lack what the user has just received or read.
+		c.shard.after(c.front.backend.State().Offset(), func(s *shard) { s.devices.Register(g.Device, s.state) })
+	}
+	g.bind(m, im.Binding{Contact: contact.uri, Path: contact.path})
+}
+
+// bindUnregistered lets a softphone that writes without a registration get the answers on its connection. Behind a
+// proxy only a registration tells the way to the device: see adviseToSignIn.
+func (c *client) bindUnregistered(m *flow.Message) {
+	if len(c.contacts) > 0 || !ordinary(m) || m.Proxied() {
+		return
+	}
+	g, b := c.messengerOf(m), im.Binding{Contact: c.targetOf(m)}
+	if c.byDatagrams(m) {
+		b.Until = time.Now().Add(datagramStay)
+	}
+	c.shard.after(0, func(s *shard) { s.devices.Add(g.Device) })
+	g.bind(m, b)
+}
+
+// targetOf returns the best guess for the target of a client that has not registered.
+func (c *client) targetOf(m *flow.Message) string {
+	if contact := flow.Addr(m.Get(flow.Contact)); plainURI(contact) {
+		return string(contact)
+	}
+	return string(c.in.user)
+}
+
+// adviseToSignIn tells a softphone once that it gets no answers, if it writes through a proxy without a registration.
+func (g *messenger) adviseToSignIn(m *flow.Message) {
+	c := g.in.client
+	if g.advised || g.registered || !ordinary(m) || !m.Proxied() {
+		return
+	}
+	g.advised = true
+	target := c.targetOf(m)
+	c.after(func() { g.AdviseToSignIn(target) })
+}
+
+// bind completes a binding from a request, and uses it after the answers so far.
+func (g *messenger) bind(m *flow.Message, b im.Binding) {
+	c := g.in.client
+	b.EPID, b.UserAgent = string(flow.Param(m.Get(flow.From), "epid")), string(m.Get(flow.UserAgent))
+	b.Softphone, b.UDP = ordinary(m), c.byDatagrams(m)
+	b.OtherXCCOS = !b.Softphone && !isSipe(m)
 	if m.Proxied() {
 		b.Own = c.ownContact(m)
 	}
-	g := c.messengerOf(m)
 	g.mu.Lock()
 	g.target, g.routes = b.Contact, b.Path
 	g.mu.Unlock()
-	if !g.routed { // before the answer, so that whatever is posted after it comes live
-		g.routed = true
-		// The shard may lag behind the node. Its state would lack what the user has just received or read.
-		c.shard.after(c.front.backend.State().Offset(), func(s *shard) { s.devices.Add(g.Device, s.state) })
-	}
 	c.conn.After(func() { g.Bind(b) })
 }
 
@@ -104,7 +147,7 @@ func (g *messenger) Head(target, routes, branch string) string {
 
 func (g *messenger) Stalled() bool { return g.in.client.conn.Stalled(time.Now()) }
 
-func (g *messenger) Overflow() { g.in.client.front.revoke(g.in, flow.ClosedOverflow) }
+func (g *messenger) End(cause string) { g.in.client.front.revoke(g.in, cause) }
 
 func (g *messenger) Join(ctx context.Context, room event.RoomID) error {
 	g.mu.Lock()

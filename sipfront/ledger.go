@@ -56,6 +56,7 @@ func (l *ledger) dialogs() []*dialog {
 
 // join submits a Join for a dialog, unless the dialog has ended. done gets the seats of the joined rooms.
 func (l *ledger) join(d *dialog, cmd *chat.Join, done func(map[event.RoomID]*seat, chat.Outcome, error)) {
+	l.front.receipts.FlushUser(d.user) // so that the dialog catches up from the newest position
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if _, ok := l.live[d]; !ok || l.draining {

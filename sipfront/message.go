@@ -20,7 +20,6 @@ import (
 	"parley/sipfront/internal/bodies"
 	"parley/sipfront/internal/display"
 	"parley/sipfront/internal/im"
-	"parley/sipfront/internal/override"
 	"parley/sipfront/xccos"
 )
 
@@ -43,31 +42,36 @@ func (c *client) message(m *flow.Message) {
 	if hidden, exists := st.RoomAt(to); exists && !ok && !st.Enabled(to) {
 		apart.ReportAttempt(f.backend, f.cfg.Node, user, hidden.ID)
 	}
-	direct := !ok && !f.serves(st, m.URI)
+	c.bindUnregistered(m)
+	direct, window := !ok && !f.serves(st, m.URI), event.Principal(m.URI)
 	if im.InSession(m) { // its Request-URI is our Contact
 		to, direct = principalOf(m.Get(flow.To)), true
+		window = to
 	} else if direct && !im.IsForPerson(st, to) {
 		c.refuse(m, 404, "Not Found", "no_such_uri", f.diagnostics(1003, "No such room"))
+		c.explainUnlessNotice(m, window, "Not delivered: there is no such room. Write to "+f.chatURI(st)+" for a list.")
 		return
 	}
-	if cause := f.unavailable(); cause != "" {
+	cause := f.unavailable()
+	if cause == "" && f.load.now() == loadOver {
+		cause = "overload"
+	}
+	if cause != "" {
 		c.busy(m, cause)
-		return
-	}
-	if f.load.now() == loadOver {
-		c.busy(m, "overload")
+		c.explainUnlessNotice(m, window, im.Busy)
 		return
 	}
 	read := bodies.Read
 	if direct {
 		read = im.ReadBody
 	}
-	text, ok := c.textOf(m, user, read)
+	text, ok := c.textOf(m, user, window, read)
 	if !ok {
 		return
 	}
 	if direct {
 		c.postDirect(m, to, text, nil)
+		c.messengerOf(m).adviseToSignIn(m)
 		return
 	}
 	post, most := commands.PostOf(room.ID, &xccos.Post{Text: text}), st.Limits().MessageSizeLimit
@@ -75,13 +79,16 @@ func (c *client) message(m *flow.Message) {
 		most = st.Limits().StorySizeLimit
 	}
 	if uint64(len(post.Text)) > most { // the rules would refuse it only after the sender has entered the room
-		c.refuse(m, 413, "Message Too Large", "post_too_large", f.diagnostics(20001, fmt.Sprintf("the text has %d bytes; the maximum is %d", len(post.Text), most)))
+		why := fmt.Sprintf("the text has %d bytes; the maximum is %d", len(post.Text), most)
+		c.refuse(m, 413, "Message Too Large", "post_too_large", f.diagnostics(20001, why))
+		c.explainAfterAnswer(window, "Not delivered: "+why)
 		return
 	}
 	c.aimAll(m)
 	d := c.plainDialog(m, user, &room, string(m.URI))
 	if d == nil {
 		c.tooManyDialogs(m)
+		c.explainAfterAnswer(window, fmt.Sprintf("Not delivered: a device can use at most %d rooms.", maxDialogs))
 		return
 	}
 	t := &typing{c: c, d: d, room: room.ID, own: string(m.URI), env: string(m.Get(flow.CallID)), seq: strconv.FormatUint(uint64(m.Seq), 10), body: sha256.Sum256(m.Body),
@@ -89,22 +96,26 @@ func (c *client) message(m *flow.Message) {
 	c.after(func() { t.take(text) })
 }
 
-// textOf returns what the user has written in a MESSAGE. If that cannot be read, it answers the request.
-func (c *client) textOf(m *flow.Message, user event.Principal,
+// textOf returns what the user has written in a MESSAGE. If that cannot be read, it answers the request, and
+// explains that in the window of an address.
+func (c *client) textOf(m *flow.Message, user, window event.Principal,
 	read func(contentType string, content []byte) (bodies.Body, error)) (text string, ok bool) {
 	body, err := read(string(m.Get(flow.ContentType)), m.Body)
 	switch {
 	case errors.Is(err, bodies.ErrType):
 		c.refuse(m, 415, "Unsupported Media Type", "media_type", "Accept: "+bodies.Types+"\r\n", c.front.diagnostics(20001, err.Error()))
+		err = fmt.Errorf("%w. %s", err, c.fileAdvice(userOf([]byte(window))))
 	case errors.Is(err, bodies.ErrNotUTF8):
 		c.refuse(m, 400, "Not UTF-8", "malformed")
 	case err != nil:
 		c.refuse(m, 400, "Malformed Body", "malformed", c.front.diagnostics(20001, err.Error()))
 	case body.From != "" && commands.Address("sip:"+body.From) != user:
 		c.refuse(m, 403, "From of CPIM Is Another User", "wrong_from")
+		err = errors.New("the message names another user as its author")
 	default:
 		return body.Text, true
 	}
+	c.explainAfterAnswer(window, "Not delivered: "+err.Error())
 	return "", false
 }
 
@@ -121,8 +132,8 @@ func (c *client) plainDialog(m *flow.Message, user event.Principal, room *chat.R
 		}
 	}
 	d := &dialog{client: c, in: c.in, user: user, endpoint: event.Endpoint(strings.Clone(string(c.endpointOf(m)))), callID: newTag(), tag: newTag(), plain: true,
-		udp: c.byDatagrams(m), partSize: display.PartSize(string(m.Get(flow.UserAgent)), own, c.byDatagrams(m))}
-	d.from, d.room = []byte("<"+string(user)+">"), room.ID
+		address: event.Principal(own), from: []byte("<" + string(user) + ">")}
+	d.capacity = display.CapacityOf(string(m.Get(flow.UserAgent)), own, true, c.byDatagrams(m))
 	d.touch()
 	d.interval.Store(int64(plainInterval))
 	d.refresh.Store(flow.NewRequest("OPTIONS", ""))
@@ -189,7 +200,15 @@ type typing struct {
 }
 
 func (t *typing) answer(err error) {
-	t.c.front.answers.Put(answer{t.c, t.c.front.finalAnswer(t.echo, err)})
+	final := t.c.front.finalAnswer(t.echo, err)
+	if err == nil {
+		t.c.front.answers.Put(answer{t.c, final})
+		return
+	}
+	t.c.shard.after(0, func(*shard) {
+		t.c.send(final)
+		t.d.explain(t.room, err)
+	})
 }
 
 // accept answers the MESSAGE before the requested messages are sent.
@@ -254,6 +273,7 @@ func (t *typing) ask(id string, data *xccos.Data, show func(*chat.State, *xccos.
 					return
 				}
 				s.say(t.d, show(s.state, data), s.reply)
+				s.expectShown(t.d, data)
 			})
 		}}
 	t.c.acquire() // bounds the backlog
@@ -311,8 +331,7 @@ func (t *typing) join(done func(error)) {
 			f.ledger.settle(t.d, t.room, h, joins, o.Offset, false)
 			joined := f.ledger.stageOf(h) == inside && s.state.Joined(t.room, t.d.user, t.d.endpoint, f.cfg.Node)
 			if joined && !t.d.deaf {
-				s.subscribe(t.d, t.room)
-				t.tellOfGap(s.state)
+				s.enterRoom(t.d, t.room, follows(s.state, t.d.user)[t.room] != "")
 			}
 			done(nil)
 		})
@@ -371,9 +390,6 @@ func (t *typing) post(text string) {
 		t.c.release()
 		if err != nil || out.Result.Duplicate {
 			t.d.sent.take(o.ID)
-		}
-		if line := override.Explanation(err); line != "" {
-			t.say(display.Lines(line))
 		}
 		t.answer(err)
 	})

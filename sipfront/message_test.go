@@ -87,6 +87,9 @@ func TestLeaveThatCannotBeStored(t *testing.T) {
 	if st := alice.write(lobbyAddress, "leave"); st != 503 {
 		t.Fatalf("the room is still followed, and the answer is %d", st)
 	}
+	if got := alice.hear(); !strings.HasSuffix(got, "Send it again.") {
+		t.Errorf("%q", got)
+	}
 	s.refused.Store(nil)
 	for range 2 { // the second time there is nothing to remove
 		if st := alice.write(lobbyAddress, "leave"); st != 200 || len(alice.got) > 0 {
@@ -125,6 +128,7 @@ func TestOrdinaryClient(t *testing.T) {
 	}
 	bob.Post(lobby, "hello phone")
 	expect(alice, from+"Bob: hello phone")
+	s.awaitDelivery("alice", s.id(lobby), 2)
 	if st := tablet.write("sip:room-LOBBY@contoso.test", "/join"); st != 200 { // by its name, on a second device
 		t.Errorf("%d", st)
 	}
@@ -139,6 +143,7 @@ func TestOrdinaryClient(t *testing.T) {
 	if got := tablet.hear(); !strings.HasSuffix(got, " Bob: to one device") {
 		t.Errorf("%q", got)
 	}
+	s.awaitDelivery("alice", s.id(lobby), 3)
 	if st := alice.write(room, "last 2"); st != 200 || len(alice.got) > 0 {
 		t.Errorf("%d, after %v", st, alice.got)
 	}
@@ -308,7 +313,8 @@ func TestOrdinaryLines(t *testing.T) {
 	expect(bobs + `\u001b[2J\u009b\u202e\u0008`)
 	post(&chat.Post{Story: true, Title: "a\u2028b", Text: forged})
 	expect(bobs + "a\n  | b\n  | " + forged)
-	post(&chat.Post{Story: true, Title: "t", Text: strings.Repeat("x", 16<<10-30) + " " + forged[22:] + strings.Repeat("x", 100)})
+	twoParts := strings.Repeat("x", 2500-30) + " " + forged[22:] + strings.Repeat("x", 100)
+	post(&chat.Post{Story: true, Title: "t", Text: twoParts})
 	alice.hear()
 	if got := alice.hear(); !strings.HasPrefix(got, from+"(2/2)   | ") {
 		t.Errorf("the second part of a long text: %q", got)

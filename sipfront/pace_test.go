@@ -155,7 +155,7 @@ func TestInstantMessageSparesUnreadDevice(t *testing.T) {
 	if m := alice.read(); m == nil || m.Status() != 200 {
 		t.Fatalf("instead of the answer: %s", m)
 	}
-	s.awaitDelivery("alice", "phone", room, 2) // her own message needs no delivery
+	s.awaitDelivery("alice", room, 2) // her own message needs no delivery
 }
 
 // Requests that never wait, such as ACK, do not make later ones wait longer than for the next turn.

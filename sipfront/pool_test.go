@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/rules/chatcmd"
 	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -98,6 +99,9 @@ func formed(t testing.TB, before03 bool) *pool {
 	room(ops, "Operations", event.PrivacyClosed, event.RoomNormal, event.Access{Principal: "sip:alice@contoso.test", Role: event.RoleMember | event.RoleManager}, event.Access{Principal: "sip:bob@contoso.test", Role: event.RoleMember})
 	room(board, "Board", event.PrivacySecret, event.RoomNormal, event.Access{Principal: "sip:carol@contoso.test", Role: event.RoleMember})
 	room(announc, "Announcements", event.PrivacyOpen, event.RoomAuditorium, event.Access{Principal: "sip:alice@contoso.test", Role: event.RoleMember | event.RolePresenter})
+	if !before03 {
+		p.announceInvitations()
+	}
 	return p
 }
 
@@ -139,7 +143,9 @@ func (p *pool) Submit(r chat.Request, done func(chat.Outcome, error)) {
 	}
 	select {
 	case p.queue <- queued{r, done}:
-		p.seen.Add(1) // counted only now, because tests rely on the order in the queue
+		if _, background := r.Command.(*chatcmd.RecordReceipts); !background {
+			p.seen.Add(1) // counted only now, because tests rely on the order in the queue
+		}
 	case <-p.stop:
 	}
 }
@@ -399,6 +405,11 @@ func serve(t testing.TB, change func(*sipfront.Config)) *server {
 
 // serve adds a node to the pool.
 func (p *pool) serve(node event.NodeID, change func(*sipfront.Config)) *server {
+	p.t.Helper()
+	return p.serveThrough(p, node, change)
+}
+
+func (p *pool) serveThrough(backend sipfront.Backend, node event.NodeID, change func(*sipfront.Config)) *server {
 	t := p.t
 	t.Helper()
 	cfg := sipfront.Config{Node: node, Listeners: []sipfront.Listener{{Network: "tcp", Addr: "127.0.0.1:0", AllowUnchallenged: true}}}
@@ -406,7 +417,7 @@ func (p *pool) serve(node event.NodeID, change func(*sipfront.Config)) *server {
 	if change != nil {
 		change(&cfg)
 	}
-	f, err := sipfront.New(cfg, p)
+	f, err := sipfront.New(cfg, backend)
 	if err != nil {
 		t.Fatal(err)
 	}

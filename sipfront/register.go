@@ -71,18 +71,18 @@ func (c *client) register(m *flow.Message, req *sip.Request) {
 	c.keep(until, left > 0)
 	c.in.sipe.Store(isSipe(m))
 	c.aimAll(m)
-	if len(wanted) > 0 && ordinary(m) { // without a contact it is only a query
+	if len(wanted) > 0 { // without a contact it is only a query
+		c.bindMessenger(m)
+	}
+	if len(wanted) > 0 && ordinary(m) {
 		c.conn.AllowIdleUntil(until) // a softphone may send nothing until it registers again
 		c.comeBack(m, st, user)
 	}
-	if len(wanted) > 0 {
-		c.bindMessenger(m)
-	}
-	exp := strconv.FormatUint(expires, 10)
+	exp := announcedExpiry(m, expires)
 	contact := ""
 	for i := range c.contacts {
 		b := &c.contacts[i]
-		contact += "Contact: <" + b.uri + ">;expires=" + strconv.FormatUint(b.left(now), 10)
+		contact += "Contact: <" + b.uri + ">;expires=" + announcedExpiry(m, b.left(now))
 		if b.instance != "" {
 			contact += `;+sip.instance="<` + b.instance + `>"`
 		}
@@ -99,6 +99,18 @@ func (c *client) register(m *flow.Message, req *sip.Request) {
 		"ms-keep-alive: UAS; tcp=no; hop-hop=yes; end-end=no; timeout="+strconv.Itoa(int(c.front.cfg.KeepAlive.Seconds()))+"\r\n",
 		serverLine(m),
 		"Date: "+time.Now().UTC().Format("Mon, 02 Jan 2006 15:04:05")+" GMT\r\n")
+}
+
+// softphoneRefresh is how often a softphone must register, in seconds. Most notice a lost connection only then.
+const softphoneRefresh = 120
+
+// announcedExpiry returns the expiry that a client is told. The server keeps the contact of a softphone for the whole
+// time, because a program may refresh only as often as it has asked to.
+func announcedExpiry(m *flow.Message, seconds uint64) string {
+	if ordinary(m) {
+		seconds = min(seconds, softphoneRefresh)
+	}
+	return strconv.FormatUint(seconds, 10)
 }
 
 // datagramStay is how long an ordinary client over UDP gets messages after its last proof. The next owner of its address

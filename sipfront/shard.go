@@ -33,6 +33,8 @@ type shard struct {
 	posted  []time.Time // of the chat messages among that
 	scratch []byte      // empty, with room for a body; see payload
 	replied uint64      // envelopes at this position that are for one dialog
+
+	unflushed []event.Principal // users whose first position in a room must not wait for the next sweep
 }
 
 // task is a run to fan out, or something to do once the shard has fanned out up to an offset.
@@ -85,6 +87,10 @@ func (s *shard) run() {
 
 // flush sends what the batch queued: one write for each flow.
 func (s *shard) flush() {
+	for _, user := range s.unflushed {
+		s.front.receipts.FlushUser(user)
+	}
+	s.unflushed = nil
 	for i, c := range s.dirty {
 		c.dirty = false
 		c.conn.Flush()
@@ -154,16 +160,17 @@ func (s *shard) know(d *dialog) {
 	s.users[d.user][d] = struct{}{}
 }
 
-// subscribe makes a dialog hear a room from here on.
-func (s *shard) subscribe(d *dialog, room event.RoomID) {
+// subscribe makes a dialog hear a room from here on. It returns false if nothing has changed.
+func (s *shard) subscribe(d *dialog, room event.RoomID) bool {
 	if _, ok := d.rooms[room]; ok || d.ended.Load() {
-		return
+		return false
 	}
 	if d.rooms == nil {
 		d.rooms = map[event.RoomID]int{}
 	}
 	d.rooms[room] = len(s.rooms[room])
 	s.rooms[room] = append(s.rooms[room], d)
+	return true
 }
 
 func (s *shard) unsubscribe(d *dialog, room event.RoomID) {
@@ -173,6 +180,7 @@ func (s *shard) unsubscribe(d *dialog, room event.RoomID) {
 	}
 	delete(d.rooms, room)
 	delete(d.awaitsHistory, room)
+	d.endRejoin(room)
 	d.dropCollected(room)
 	all := s.rooms[room]
 	last := all[len(all)-1]
@@ -276,24 +284,45 @@ func (s *shard) carryOut(a *act, after *chat.State) (delivered int) {
 		for d := range s.users[a.User] {
 			tell(d)
 		}
-	default:
-		news := a.posted()
+	case a.posted() == nil:
 		for _, d := range audience {
-			if news != nil && d.user == news.Event.By {
-				if ref := d.sent.take(after.CommandOf(news.Event)); ref != nil && d.plain {
-					continue // it shows what it sent by itself
-				} else if ref != nil {
-					s.post(d, a.post(a.message(false, d.sipe), ref))
-					delivered++
-					continue
-				}
-			}
 			if d.user != a.Except {
 				tell(d)
 			}
 		}
+	case len(audience) > 0:
+		room, _ := after.Room(a.Room)
+		receipts := newLiveReceipts(a.posted().Message.MessageID, room.Info.Direct != 0)
+		for _, d := range audience {
+			if !s.confirmOwnPost(d, a) {
+				tell(d)
+			} else if !d.plain {
+				delivered++
+			}
+			d.expectLive(a.Room, receipts)
+		}
 	}
 	return delivered
+}
+
+// confirmOwnPost reports whether a dialog has sent the message of an act. If so, an XCCOS client gets its copy. A
+// softphone shows by itself what it has sent.
+func (s *shard) confirmOwnPost(d *dialog, a *act) bool {
+	news := a.posted()
+	if d.user != news.Event.By {
+		return false
+	}
+	ref := d.sent.take(a.after.CommandOf(news.Event))
+	if ref == nil {
+		return false
+	}
+	if !d.plain {
+		s.post(d, a.post(a.message(false, d.sipe), ref))
+	}
+	if d.reliesOnServer() {
+		s.front.receipts.Answered(d.user, a.Room, news.Message.MessageID)
+	}
+	return true
 }
 
 // endpointKey is a user on one device.

@@ -13,6 +13,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/im"
 )
 
 // signIn is the stay of a device on a flow, from its first proof until it ends. An end is final: a device that proves
@@ -32,6 +33,8 @@ type signIn struct {
 	devicePassword atomic.Pointer[event.SignInID]
 
 	messenger atomic.Pointer[messenger] // nil: it has neither registered nor sent an instant message
+
+	explanations im.Allowance // for the windows of rooms
 
 	due       atomic.Bool // the log lacks it, and no command is on its way
 	mu        sync.Mutex  // orders the commands that record its start and its end

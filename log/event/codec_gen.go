@@ -115,6 +115,7 @@ const (
 	KindApprovalGiven         Kind = 177
 	KindApprovalDropped       Kind = 178
 	KindDelivered             Kind = 180
+	KindReceived              Kind = 181
 	KindContactsChanged       Kind = 183
 	KindStatusPublished       Kind = 184
 	KindTraceStarted          Kind = 187
@@ -254,6 +255,7 @@ var declaredKinds = []row{
 	rowOf[ApprovalGiven](),
 	rowOf[ApprovalDropped](),
 	rowOf[Delivered](),
+	rowOf[Received](),
 	rowOf[ContactsChanged](),
 	rowOf[StatusPublished](),
 	rowOf[TraceStarted](),
@@ -605,6 +607,9 @@ func (*ApprovalDropped) Kind() Kind { return KindApprovalDropped }
 
 // Kind implements Event.
 func (*Delivered) Kind() Kind { return KindDelivered }
+
+// Kind implements Event.
+func (*Received) Kind() Kind { return KindReceived }
 
 // Kind implements Event.
 func (*ContactsChanged) Kind() Kind { return KindContactsChanged }
@@ -1386,6 +1391,12 @@ func (m *Marked) code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *MessageRange) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.First)
+	wire.Uint(c, 2, &m.Last)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *MessageRef) Code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.MessageID)
 	wire.Uint(c, 2, &m.Offset)
@@ -1632,6 +1643,23 @@ func (m *Reaction) Code(c *wire.Coder) {
 
 func (m *ReasonGiven) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Reason)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *Receipt) Code(c *wire.Coder) {
+	wire.Subs(c, 1, &m.Shown, (*MessageRange).Code)
+	wire.Uint(c, 2, &m.Next)
+	wire.Uint(c, 3, &m.Counted)
+	wire.Uint(c, 4, &m.Failed)
+	wire.Uint(c, 5, &m.Mention)
+	wire.Uint(c, 6, &m.Invitation)
+}
+
+func (m *Received) code(c *wire.Coder) {
+	c.Sub(1, m.Receipt.Code)
+	wire.Strs(c, 2, &m.Users)
+	c.Bool(3, &m.Present)
+	wire.Strs(c, 4, &m.Except)
 }
 
 // Code reads or writes the fields in the wire format.

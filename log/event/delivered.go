@@ -2,7 +2,8 @@ package event
 
 // Delivered says that a SIP device of Meta.By has acknowledged the instant messages of a direct conversation up to one,
 // so that they are not offered to it again. It does not say that the user has read them, and it is not the record of
-// the content: a HistoryRead precedes each delivery. As for Marked, Meta.Room is empty.
+// the content: a HistoryRead precedes each delivery. As for Marked, Meta.Room is empty. From Format06 on, Received
+// takes its place.
 //
 //wiregen:kind 180
 type Delivered struct {

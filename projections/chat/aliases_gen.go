@@ -508,7 +508,7 @@ const MaxRotations = pool.MaxRotations
 // bytes
 const MaxTemplate = pool.MaxTemplate
 
-// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.5.
+// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.6.
 func NewestFormat() string {
 	return pool.NewestFormat()
 }

@@ -164,6 +164,7 @@ var commands = []row{
 	command(151, users(roles.ActAsUser), rooms.Decider.AddColleagues),
 	command(131, users(roles.ActAsUser), rooms.Decider.MarkThread),
 	command(180, users(roles.ActAsUser), rooms.Decider.ConfirmDelivery),
+	command(181, admins(roles.PoolItself), rooms.Decider.RecordReceipts),
 
 	command(140, admins(roles.DirectoryChange), accounts.Decider.SetDirectory),
 	command(141, admins(roles.DirectoryChange), accounts.Decider.RemoveDirectory),

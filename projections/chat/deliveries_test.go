@@ -2,16 +2,19 @@ package chat
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"testing"
 
 	"parley/internal/rules/chatcmd"
+	"parley/internal/rules/received"
 	"parley/log/event"
 	"parley/projections/chat/internal/state"
 )
 
 func TestConfirmDelivery(t *testing.T) {
 	s, hall := markPool(t, false)
+	s.s.state.Head.Format = event.Format05
 	s.must(admin, &CreateUser{User: user("bob"), Info: event.UserInfo{Enabled: true}})
 	s.must(admin, &CreateUser{User: user("carol"), Info: event.UserInfo{Enabled: true}})
 	s.must(admin, &CreateCategory{Info: event.CategoryInfo{Name: "Talk", Allowed: []event.Principal{Everyone},
@@ -51,5 +54,39 @@ func TestConfirmDelivery(t *testing.T) {
 	mark = s.s.Mark(user("alice"), talk)
 	if DeliveryTo(mark, "phone").UpTo != 0 || DeliveryTo(mark, "pc").UpTo != 3 {
 		t.Errorf("only the oldest device must be forgotten: %+v", mark.Deliveries)
+	}
+
+	s.must(as("alice"), &PublishSetting{Setting: event.Setting{Category: "sipGap", Instance: 7}})
+	s.must(admin, &FinishUpgrade{Members: []event.NodeID{admin.Node}, Format: NewestFormat()})
+	mark = s.loaded().Mark(user("alice"), talk)
+	_, hasGap := s.loaded().Setting(user("alice"), "sipGap", 7)
+	if mark.Position.Next != 4 || len(mark.Deliveries) > 0 || hasGap || confirm("bob", "pc", talk, 3) > 0 {
+		t.Errorf("after the upgrade the mark is %+v; the gap is left: %v", mark, hasGap)
+	}
+}
+
+func TestReceiptOfALargeRoomNamesOnlyTheExceptions(t *testing.T) {
+	s, hall := markPool(t, false)
+	var awake []event.Principal
+	for i := range 20 {
+		name := fmt.Sprint("u", i)
+		s.must(admin, &CreateUser{User: user(name), Info: event.UserInfo{Enabled: true}})
+		s.must(as(name), &Join{Rooms: []event.RoomID{hall}})
+		awake = append(awake, user(name))
+	}
+	awake[0] = user("alice") // who has left meanwhile
+	group := chatcmd.ReceiptGroup{Room: hall, Users: awake, Receipt: event.Receipt{Next: 9}}
+	events, _, err := s.do(admin, &chatcmd.RecordReceipts{Groups: []chatcmd.ReceiptGroup{group}})
+	want := &event.Received{Receipt: group.Receipt, Users: awake[:1], Present: true,
+		Except: []event.Principal{user("u0")}}
+	if err != nil || len(events) != 1 || !reflect.DeepEqual(events[0].Event, want) {
+		t.Fatalf("%+v, %v", events, err)
+	}
+	s.must(admin, &StartNode{Version: "0.6.0"}) // the sessions end, and may have got all ten messages
+	s.checkRows()
+	for name, want := range map[string]received.Position{"alice": {Next: 9}, "u0": {}, "u19": {Next: 9, Sent: 10}} {
+		if got := s.loaded().Mark(user(name), hall).Position; got != want {
+			t.Errorf("%s is at %+v, want %+v", name, got, want)
+		}
 	}
 }

@@ -28,6 +28,23 @@ type Window struct {
 	Accept      func(id uint64) bool // nil: all ids from First to Last
 }
 
+// UnseenWindow selects the messages of a room that are unread or were skipped.
+func UnseenWindow(st *chat.State, r *chat.Room, user event.Principal) Window {
+	if !st.Rights(r.ID, user).ReadHistory {
+		return Window{}
+	}
+	mark := st.Mark(user, r.ID)
+	if st.Listed(r, user) {
+		mark.Read = st.ReadUpTo(r, user)
+	}
+	window := Window{First: mark.Read + 1, Last: r.LastMessage}
+	if len(mark.Skipped) > 0 {
+		window.First = min(window.First, slices.Min(mark.Skipped))
+	}
+	window.Accept = func(id uint64) bool { return !mark.HasSeen(id) }
+	return window
+}
+
 func (q *Query) window(room event.RoomID) Window {
 	if q.Window == nil {
 		return Window{Last: math.MaxUint64}

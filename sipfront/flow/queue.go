@@ -223,6 +223,18 @@ func (c *Conn) LastSeq(dest *Dest) uint32 {
 	return dest.seq
 }
 
+// Progress returns the CSeq up to which all requests of dest are answered, and that of the newest one. accepting is
+// false if Post may have dropped a request; the numbers then say nothing.
+func (c *Conn) Progress(dest *Dest) (answered, last uint32, accepting bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	answered = dest.seq
+	if len(dest.waiting) > 0 {
+		answered = dest.waiting[0].seq - 1
+	}
+	return answered, dest.seq, c.state == open && !dest.closed
+}
+
 // Probe checks that the peer of dest still answers. It sends an OPTIONS inside the dialog (RFC 3261 section 11),
 // which changes nothing and must always be answered.
 func (c *Conn) Probe(dest *Dest) bool { return c.Ask(dest, optionsEnd) }

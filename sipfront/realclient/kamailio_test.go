@@ -116,6 +116,13 @@ func probe(t *testing.T, want int, nodes ...node) {
 	}
 }
 
+// avoidElections keeps the leader on a busy machine, because a node without a leader sends clients away.
+func avoidElections(t *testing.T) {
+	for _, timer := range []string{"HEARTBEAT_TIMEOUT", "ELECTION_TIMEOUT", "LEADER_LEASE"} {
+		t.Setenv("PARLEY_RAFT_"+timer, "2s")
+	}
+}
+
 func behindKamailio(t *testing.T, asserting bool) {
 	dir := t.TempDir()
 	front := node{SIP: fmt.Sprint("127.0.0.1:", freePort(t)), SIPS: fmt.Sprint("127.0.0.1:", freePort(t))}
@@ -124,10 +131,7 @@ func behindKamailio(t *testing.T, asserting bool) {
 	if asserting {
 		asserts, atPool, scheme = "[contoso.test]", "", `"scheme":"asserted:`+frontName+`/tls"`
 	}
-	// A node without a leader sends clients away. On a busy machine that must not happen between the steps of the test.
-	for _, timer := range []string{"HEARTBEAT_TIMEOUT", "ELECTION_TIMEOUT", "LEADER_LEASE"} {
-		t.Setenv("PARLEY_RAFT_"+timer, "2s")
-	}
+	avoidElections(t)
 	p := founded(t, 3, "", filepath.Join(dir, "pool"),
 		fmt.Sprintf("front_ends: [{name: %s, ca_file: %q, address: %q, asserts: %s}]", frontName, filepath.Join(dir, "front.pem"), front.SIPS, asserts))
 	p.furnish(t, func(string) string { return atPool })

@@ -10,8 +10,8 @@ import (
 )
 
 // failover kills the readers' node while the web client writes in its direct conversation with each of them. Each
-// reader ends with every message, and the archive has each once. A SIP client may show a message again if the node
-// died before it had recorded the delivery.
+// reader ends with every message, and the archive has each once. A SIP client may show a message again, with a mark,
+// if the node died before it had recorded the delivery.
 func (o *office) failover() {
 	t, by, archive := o.t, o.authors[0], o.t.TempDir()
 	o.pool.admin(t, "feed", "set", "archive", "--adapter", "jsonl", "--option", "dir="+archive, "--every", "0s",
@@ -75,11 +75,14 @@ func (o *office) failover() {
 // missedMark is before a message that a SIP client gets after it has signed in again.
 var missedMark = regexp.MustCompile(`^\[Sent [-\d :]+ UTC\] `)
 
-// withoutRepeats returns the first appearance of each message in a window.
+const repeatMark = "[Possible repeat] "
+
+// withoutRepeats returns the messages of a window without their marks. It omits the copies that are marked as such.
 func withoutRepeats(lines []line, window string) (first []line) {
 	for _, l := range lines {
-		l.text = missedMark.ReplaceAllString(l.text, "")
-		if l.window == window && !slices.Contains(first, l) {
+		var marked bool
+		l.text, marked = strings.CutPrefix(missedMark.ReplaceAllString(l.text, ""), repeatMark)
+		if l.window == window && (!marked || !slices.Contains(first, l)) {
 			first = append(first, l)
 		}
 	}

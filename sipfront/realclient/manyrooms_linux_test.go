@@ -62,7 +62,12 @@ func openManyRooms(t *testing.T, wantSlowed bool, settings ...string) {
 	p.admin(t, "category", "set", "Work", "--creators-add", "bob")
 	atServer := &domain{namespace: server}
 	bob := atServer.tab(t, p.nodes[0].HTTPS).open("bob")
-	var joins []string
+	keepStreamFlowing := func() {
+		for len(bob.told) > 0 {
+			<-bob.told
+		}
+	}
+	var ids, joins []string
 	for i := range rooms {
 		made := bob.ask("POST", "/chat/v1/rooms",
 			map[string]string{"name": fmt.Sprint("Room", i), "category": "Work", "privacy": "open"})
@@ -72,19 +77,21 @@ func openManyRooms(t *testing.T, wantSlowed bool, settings ...string) {
 			t.Fatalf("room %d: %s", i, made)
 		}
 		has(t, bob.enter(room.ID), "200 ")
-		has(t, bob.post(room.ID, fmt.Sprint("history of Room", i)), `"id":`)
+		ids = append(ids, room.ID)
 		joins = append(joins, "join ma-chan://contoso.test/"+room.ID)
-		for len(bob.told) > 0 { // keep the stream flowing
-			<-bob.told
-		}
+		keepStreamFlowing()
 	}
 
 	atDesk := *p
 	atDesk.namespace = desk
 	alice := atDesk.signIn(t, "alice", node{SIP: address}, "tcp")
 	alice.Do("list-rooms") // until the chat session is up
-	seesAll := func(open ...string) {
+	seesAll := func(text string, open ...string) {
 		t.Helper()
+		for i, id := range ids {
+			has(t, bob.post(id, fmt.Sprint(text, "Room", i)), `"id":`)
+			keepStreamFlowing()
+		}
 		before := alice.mark()
 		alice.Send(open...)
 		for range rooms {
@@ -92,7 +99,7 @@ func openManyRooms(t *testing.T, wantSlowed bool, settings ...string) {
 		}
 		shown := map[string]bool{}
 		for _, f := range alice.fields(before, "msg") {
-			shown[f[0]] = shown[f[0]] || f[3] == "history of "+f[0]
+			shown[f[0]] = shown[f[0]] || f[3] == text+f[0]
 		}
 		for i := range rooms {
 			if !shown[fmt.Sprint("Room", i)] {
@@ -100,8 +107,11 @@ func openManyRooms(t *testing.T, wantSlowed bool, settings ...string) {
 			}
 		}
 	}
-	seesAll(joins...)
-	seesAll("disconnect", "wait-signed-off", "connect") // the open rooms are joined at the sign-in
+	seesAll("history of ", joins...)
+	alice.Do("list-rooms") // the list follows the answers to all histories
+	alice.Send("disconnect")
+	alice.Do("wait-signed-off")
+	seesAll("missed in ", "connect") // the open rooms are joined at the sign-in
 	alice.Quit()
 
 	metrics := atServer.tab(t, p.nodes[0].Data).ask("GET", "/metrics", nil)

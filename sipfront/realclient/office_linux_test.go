@@ -138,13 +138,13 @@ func (o *office) newRoom(place places, name string) conversation {
 }
 
 // signInByAPI signs a user in without a browser.
-func (o *office) signInByAPI(user string) *tab {
+func (n *node) signInByAPI(t *testing.T, user string) *tab {
 	jar, err := cookiejar.New(nil)
-	check(o.t, err)
+	check(t, err)
 	via := &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
-	o.t.Cleanup(via.CloseIdleConnections)
-	api := &tab{t: o.t, client: &http.Client{Jar: jar, Transport: via}, url: o.pool.nodes[0].HTTPS}
-	has(o.t, api.signIn(user, secret), "200 ")
+	t.Cleanup(via.CloseIdleConnections)
+	api := &tab{t: t, client: &http.Client{Jar: jar, Transport: via}, url: n.HTTPS}
+	has(t, api.signIn(user, secret), "200 ")
 	return api
 }
 
@@ -165,7 +165,7 @@ func (o *office) direct(api *tab, place places, with ...*reader) conversation {
 }
 
 func (o *office) startAuthor(a *author, hall conversation) {
-	t, at, api := o.t, o.pool.nodes[0], o.signInByAPI(a.user)
+	t, at, api := o.t, o.pool.nodes[0], o.pool.nodes[0].signInByAPI(o.t, a.user)
 	a.api, a.conversations = api, []conversation{hall}
 	for _, r := range o.readers {
 		a.conversations = append(a.conversations, o.direct(api, inDirect, r))
@@ -220,7 +220,7 @@ func (o *office) startReader(r *reader, at node, hall conversation) {
 		phone, control := launchBaresip(t, r.user, secret, at.SIP, hall.address())
 		baresipDoes(t, control, "message", "join")
 		joined(phoneScreen(phone, baresipMessage))
-		// By itself it would register again only after ten minutes.
+		// By itself it would register again only after two minutes. TestLeftAlone waits for that.
 		r.reconnect = func() { baresipDoes(t, control, "uanew", baresipAccount(r.user, secret, at.SIP)) }
 	case fromLinphone:
 		phone := registeredLinphone(t, r.user, at.SIP)
@@ -230,7 +230,10 @@ func (o *office) startReader(r *reader, at node, hall conversation) {
 }
 
 func registeredLinphone(t *testing.T, user, server string) *peer {
-	phone := startLinphone(t, user, secret, server)
+	return awaitLinphone(t, startLinphone(t, user, secret, server))
+}
+
+func awaitLinphone(t *testing.T, phone *peer) *peer {
 	await(t, "Linphone is registered", func() bool {
 		phone.write("status register")
 		return strings.Contains(phone.out.String(), "registered, identity=")

@@ -24,6 +24,8 @@ type peer struct {
 	end  func() // kills it
 	in   io.Writer
 	out  *tail
+
+	process *os.Process
 }
 
 // launch starts a client with a directory of its own, and ends it with the test.
@@ -55,6 +57,7 @@ func launch(t *testing.T, files map[string]string, name string, args ...string) 
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+	p.process = cmd.Process
 	p.end = sync.OnceFunc(func() {
 		cmd.Process.Kill() //nolint:errcheck // it may already have ended
 		cmd.Wait()         //nolint:errcheck // the same
@@ -128,15 +131,21 @@ func baresipAccount(user, password, server string) string {
 		user, password, server)
 }
 
-// launchBaresip signs a user with some contacts in. baresip shows messages only if it has a user interface.
+// launchBaresip signs a user with some contacts in, over TCP.
 func launchBaresip(t *testing.T, user, password, server string, contacts ...string) (b *peer, control int) {
+	t.Helper()
+	return runBaresip(t, baresipAccount(user, password, server), contacts...)
+}
+
+// runBaresip takes the line of the file accounts. baresip shows messages only if it has a user interface.
+func runBaresip(t *testing.T, account string, contacts ...string) (b *peer, control int) {
 	t.Helper()
 	const config = "module_path /usr/lib/baresip/modules\nnet_interface 127.0.0.1\nsip_listen 127.0.0.1:%d\n" +
 		"module stdio.so\nmodule_tmp uuid.so\nmodule_tmp account.so\nmodule_app menu.so\nmodule_app contact.so\n" +
 		"module ctrl_tcp.so\nctrl_tcp_listen 127.0.0.1:%d\n"
 	control = freePort(t)
 	b = launch(t, map[string]string{
-		"accounts": baresipAccount(user, password, server) + "\n",
+		"accounts": account + "\n",
 		"contacts": "<" + strings.Join(contacts, ">\n<") + ">\n",
 		"config":   fmt.Sprintf(config, freePort(t), control),
 	}, "baresip", "-f", ".")
@@ -148,10 +157,35 @@ func launchBaresip(t *testing.T, user, password, server string, contacts ...stri
 // On a host without a default route its monitor of the network would take it offline after 5 seconds, without a word.
 func startLinphone(t *testing.T, user, password, server string) *peer {
 	t.Helper()
-	route := "<sip:" + server + ";transport=tcp"
-	return launch(t, map[string]string{".local/share/linphone/there": "", "rc": fmt.Sprintf("[sip]\nsip_port=0\nsip_tcp_port=%d\nsip_tls_port=0\nauto_net_state_mon=0\nregister_only_when_network_is_up=0\ndefault_proxy=0\n"+
-		"[proxy_0]\nreg_proxy=%s>\nreg_route=%[2]s;lr>\nreg_identity=sip:%s@contoso.test\nreg_expires=600\nreg_sendregister=1\npublish=0\n"+
-		"[auth_info_0]\nusername=%[3]s\npasswd=%s\nrealm=contoso.test\ndomain=contoso.test\n", freePort(t), route, user, password)}, "linphonec", "-c", "rc")
+	return runLinphone(t, user, password, server+";transport=tcp", "")
+}
+
+const linphoneConfig = `[sip]
+sip_port=0
+sip_tcp_port=%d
+sip_tls_port=-1
+auto_net_state_mon=0
+register_only_when_network_is_up=0
+default_proxy=0
+%s
+[proxy_0]
+reg_proxy=<sip:%s>
+reg_route=<sip:%[3]s;lr>
+reg_identity=sip:%s@contoso.test
+reg_sendregister=1
+publish=0
+[auth_info_0]
+username=%[4]s
+passwd=%s
+realm=contoso.test
+domain=contoso.test
+`
+
+// runLinphone adds settings to the section sip. proxy includes the transport.
+func runLinphone(t *testing.T, user, password, proxy, settings string) *peer {
+	t.Helper()
+	config := fmt.Sprintf(linphoneConfig, freePort(t), settings, proxy, user, password)
+	return launch(t, map[string]string{".local/share/linphone/there": "", "rc": config}, "linphonec", "-c", "rc")
 }
 
 // address returns the SIP address of a room.

@@ -18,9 +18,6 @@ type screen interface {
 	markRead()
 }
 
-// serviceURI is the server's own address.
-const serviceURI = "sip:parley@contoso.test"
-
 // further begins each line of a plain message but the first.
 const further = "  | "
 

@@ -184,6 +184,7 @@ func TestRights(t *testing.T) {
 	carol.Join("Announcements") // an auditorium: carol may read, but is not a presenter
 	carol.Send("say " + w + " may I?")
 	carol.Expect("^error\tmessage\tAnnouncements\t")
+	carol.expectRefusal("Announcements", "presenter")
 	alice := p.signIn(t, "alice", p.nodes[0], "tcp")
 	alice.rooms()
 	alice.Join("Announcements")
@@ -254,6 +255,8 @@ func TestReconnect(t *testing.T) {
 	alice.Do("wait-user ^sip:bob@contoso.test$")
 
 	w := p.word()
+	alice.Send("say " + w + " before you left")
+	bob.Do("wait-msg ^"+w+" before you left$", "list-rooms") // the list follows the answer to the post
 	bob.Send("disconnect")
 	bob.Do("wait-signed-off")
 	alice.Do("wait-user-gone ^sip:bob@contoso.test$")
@@ -270,7 +273,8 @@ func TestReconnect(t *testing.T) {
 	bob.Send("say " + w + " thank you")
 	alice.Do("wait-msg-from bob ^" + w + " thank you$")
 	bob.Do("wait-msg-from bob ^" + w + " thank you$")
-	for text, want := range map[string]int{" while you were away": 1, " welcome back": 1, " thank you": 1} {
+	times := map[string]int{" before you left": 0, " while you were away": 1, " welcome back": 1, " thank you": 1}
+	for text, want := range times {
 		got := 0
 		for _, m := range heard(bob.fields(before, "msg"), "Lobby", "") {
 			if m[1] == w+text {
@@ -305,17 +309,18 @@ func TestAdministered(t *testing.T) {
 		t.Errorf("the list says that %s are in the room, want 2", got)
 	}
 	// putOut checks what a removed user sees, and then does.
-	putOut := func(c *Client, what string) {
+	putOut := func(c *Client, what, reason string) {
 		t.Helper()
 		c.Use(name)
 		c.Do("wait-user-gone ^sip:" + c.name + "@contoso.test$")
 		before := c.mark()
 		c.Send("say " + w + " " + what)
 		c.Expect("^error\tmessage\t" + name + "\t")
+		c.expectRefusal(name, reason)
 		c.Send("part " + name)
 		c.Expect("^parted\t" + name + "$")
-		if rows := heard(c.fields(before, "msg"), name, ""); len(rows) > 0 {
-			t.Errorf("%s, %s, still hears %v", c.name, what, rows)
+		if rows := heard(c.fields(before, "msg"), name, ""); len(rows) != 1 {
+			t.Errorf("%s, %s, hears more than the refusal: %v", c.name, what, rows)
 		}
 	}
 
@@ -323,7 +328,7 @@ func TestAdministered(t *testing.T) {
 	alice.Do("wait-user-gone ^sip:bob@contoso.test$")
 	alice.Send("say " + w + " without bob")
 	alice.Do("wait-msg ^" + w + " without bob$")
-	putOut(bob, "put out")
+	putOut(bob, "put out", "is not in")
 	if got := bob.occupants(name); got != "1" { // this is also a round trip, so the reply to the part has arrived
 		t.Errorf("the list says that %s are in the room, want 1", got)
 	}
@@ -346,8 +351,8 @@ func TestAdministered(t *testing.T) {
 	}
 
 	p.admin(t, "room", "set", name, "--disabled", "--force")
-	putOut(alice, "disabled")
-	putOut(bob, "disabled")
+	putOut(alice, "disabled", "is disabled")
+	putOut(bob, "disabled", "is disabled")
 	for _, c := range []*Client{alice, bob} {
 		if _, ok := c.rooms()[name]; ok {
 			t.Errorf("%s still finds the disabled room", c.name)
@@ -363,12 +368,27 @@ func TestAdministered(t *testing.T) {
 	alice.Join(name)
 	alice.Do("wait-msg ^" + w + " back again$")
 	p.admin(t, "room", "rm", name, "--force")
-	putOut(alice, "removed")
+	putOut(alice, "removed", "there is no room")
 	alice.Join("Lobby") // the connection still works
 	alice.Do("wait-user ^sip:alice@contoso.test$")
 	alice.Quit()
 	bob.Quit()
 }
+
+// expectRefusal waits until the server says in the window of a room why a post was not delivered. That line may
+// come before or after the client's own error.
+func (c *Client) expectRefusal(room, reason string) {
+	c.t.Helper()
+	await(c.t, c.name+" reads a refusal with the words "+reason, func() bool {
+		return slices.ContainsFunc(c.fields(0, "msg"), func(f []string) bool {
+			why, refused := strings.CutPrefix(f[3], "[parley] Not delivered: ")
+			return f[0] == room && f[1] == serviceURI && refused && strings.Contains(why, reason)
+		})
+	})
+}
+
+// serviceURI is the server's own address.
+const serviceURI = "sip:parley@contoso.test"
 
 // admin runs a parley command as the administrator of the pool.
 func (p *pool) admin(t *testing.T, args ...string) {

@@ -20,6 +20,12 @@ import (
 // for the section sip of each node's configuration.
 func founded(t *testing.T, nodes int, namespace, dir string, set ...string) *pool {
 	t.Helper()
+	return foundedWith(t, nodes, namespace, dir, "", set)
+}
+
+// foundedWith also adds lines to the top level of the configuration.
+func foundedWith(t *testing.T, nodes int, namespace, dir, topLevel string, set []string) *pool {
+	t.Helper()
 	client, parley := programs(t)
 	p := &pool{client: client, parley: parley, dir: dir, namespace: namespace, log: new(tail)}
 	base, err := freeBase(nodes)
@@ -35,7 +41,7 @@ func founded(t *testing.T, nodes int, namespace, dir string, set ...string) *poo
 			t.Fatal(err)
 		}
 		conf := strings.Replace(string(b), "\nsip:\n", "\nsip:\n  "+strings.Join(append(set, "max_connections: 1000"), "\n  ")+"\n", 1)
-		if err := os.WriteFile(file, []byte(conf), 0o644); err != nil {
+		if err := os.WriteFile(file, []byte(conf+topLevel), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		kill := p.serve(t, file)

@@ -3351,7 +3351,7 @@ components:
           description: for people
           type: string
         perhaps:
-          description: 'live: the device may not have been listening; otherwise the log has a question that may select it, but not the answer'
+          description: it may not have arrived, or the log has only a query that may select it
           type: boolean
         purpose:
           description: that the administrator gave, each of these times

@@ -24,7 +24,7 @@ type place struct {
 }
 
 func userOrigin(name string) chat.Origin {
-	return chat.Origin{By: event.Principal("sip:" + name + "@contoso.test"), Endpoint: "e1", Node: "n1", Incarnation: 1}
+	return chat.Origin{By: event.UserPrincipal(name + "@contoso.test"), Endpoint: "web-1", Node: "n1", Incarnation: 1}
 }
 
 // place makes a room in a category of its own.

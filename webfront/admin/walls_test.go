@@ -61,7 +61,7 @@ func (f firm) members(path, verb string, names ...string) {
 func (f firm) say(who, room string) {
 	f.t.Helper()
 	r, _ := f.pool.State().RoomByName(room)
-	o := chat.Origin{By: event.Principal("sip:" + who + "@contoso.test"), Endpoint: "e1", Node: "n1", Incarnation: 1}
+	o := chat.Origin{By: event.Principal("sip:" + who + "@contoso.test"), Endpoint: "web-1", Node: "n1", Incarnation: 1}
 	f.pool.Must(f.t, o, &chat.Join{Rooms: []event.RoomID{r.ID}})
 	f.pool.Must(f.t, o, &chat.Post{Room: r.ID, Text: "the secret"})
 }
@@ -375,7 +375,7 @@ func TestTimesOfInsiders(t *testing.T) {
 	f := newFirm(t, "ann", "ben")
 	f.room("Deal", "ann", "ben")
 	r, _ := f.pool.State().RoomByName("Deal")
-	ben := chat.Origin{By: "sip:ben@contoso.test", Endpoint: "e1", Node: "n1", Incarnation: 1}
+	ben := chat.Origin{By: "sip:ben@contoso.test", Endpoint: "web-1", Node: "n1", Incarnation: 1}
 	f.pool.Must(t, ben, &chat.Join{Rooms: []event.RoomID{r.ID}})
 	names := map[string]string{f.last().At.String(): "join"}
 	var before []event.Time // each message

@@ -41,7 +41,7 @@ func (c *call) listMentions() error {
 	st, user := c.front.cfg.Pool.State(), c.ticket.User
 	unseen := func(id event.RoomID) mentions.Window {
 		room, _ := st.Room(id)
-		return view.UnseenWindow(st, &room, c.in.User)
+		return mentions.UnseenWindow(st, &room, c.in.User)
 	}
 	all := func(event.RoomID) mentions.Window { return mentions.Window{Last: math.MaxUint64} }
 	listed, err := c.fillMentions(ctx, st, nil, maxUnseenMentions, unseen)

@@ -25,7 +25,7 @@ const (
 )
 
 // newestFormat is the format that this version writes. An upgrade from the release of that name has nothing to finish.
-const newestFormat = "0.5"
+const newestFormat = "0.6"
 
 func releasedDirectory() string { return cmp.Or(*upgradeFrom, os.Getenv("RELEASED_PROGRAMS")) }
 
@@ -180,7 +180,9 @@ func upgradeWithRollback(t *testing.T, commit, release string) {
 			contains(t, p.fails("parley", "pool", "upgrade", "finish", "--server", "n1"), "n3 is down")
 			data := filepath.Join(p.dir, node, "data")
 			foreseen := runProgram(t, true, "parley", "pool", "recover", "--data", data, "--what-if")
-			contains(t, foreseen, "the recovery finishes the upgrade")
+			if warns := strings.Contains(foreseen, "the recovery finishes the upgrade"); warns != (release < "0.5") {
+				t.Errorf("a recovery needs format 0.5, and says of a pool of release %s:\n%s", release, foreseen)
+			}
 		}
 		p.start(node)
 		clients.goOn()

@@ -26,7 +26,8 @@ const (
 	formatSealedKey = 2
 	format04        = 3 // its events need release 0.4; earlier releases say that a newer version wrote it
 	format05        = 4 // likewise for release 0.5
-	fileFormat      = format05
+	format06        = 5
+	fileFormat      = format06
 )
 
 // headerBytes is the size of the first line of a file, filled up with spaces. It is written last.
@@ -143,8 +144,10 @@ func (w *Writer) receiveEnd(item []byte) (e end, err error) {
 	case "":
 	case event.Format04:
 		w.h.Format = format04
-	default:
+	case event.Format05:
 		w.h.Format = format05
+	default:
+		w.h.Format = format06
 	}
 	return e, nil
 }

@@ -375,8 +375,8 @@ func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.
 			events = append(events, &event.FeedPaused{Feed: f.Name, Reason: reason})
 		}
 	}
-	if !r.State.Uses(event.Format05) {
-		events = append(events, &event.FormatRaised{Format: event.Format05})
+	if newest := "v" + chat.NewestFormat(); !r.State.Uses(newest) {
+		events = append(events, &event.FormatRaised{Format: newest})
 	}
 	if leap := r.State.LeapSinceBackup(at); leap != nil {
 		events = append(events, leap)

@@ -113,7 +113,7 @@ func (a *app) showSurvey(s stopped.Survey, answering []stopped.Place) error {
 	a.Say("Events that were acknowledged after %s may be missing.", r.After)
 	a.Say("New messages will get ids that no missing message had.")
 	if s.EndsWayBack {
-		a.Say("That needs format 0.5, so the recovery finishes the upgrade: earlier releases will no longer start.")
+		a.Say("That needs format 0.5, so the recovery finishes the upgrade to it: earlier releases will not start.")
 	}
 	for _, p := range answering {
 		a.Say("%s. If the pool is alive, do not recover it: only start this node.", p)

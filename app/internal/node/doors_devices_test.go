@@ -183,7 +183,7 @@ type phone struct {
 	answers chan string
 }
 
-var unasked = regexp.MustCompile(`^(Writer|You are no longer|An information barrier|This room is no longer)`)
+var unasked = regexp.MustCompile(`^(Writer|You are no longer|An information barrier|This room is no longer|\[parley\])`)
 
 func (p *phone) begin(c *siptest.Client) {
 	p.Client, p.answers = c, make(chan string, 100)

@@ -196,6 +196,8 @@ func everyKind() []event.Event {
 			Shown: 8, Note: "Warned in writing"},
 		&event.ReportNoted{Note: "sealed-secret"},
 		&event.WallRefused{Walls: []event.WallID{"w"}, Attempt: event.AttemptRoom, AtLimit: true},
+		&event.Received{Receipt: event.Receipt{Shown: []event.MessageRange{{First: 41, Last: 42}}, Next: 43},
+			Present: true, Except: []event.Principal{"sip:bob@contoso.test"}},
 	}
 }
 

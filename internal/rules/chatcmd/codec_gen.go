@@ -136,6 +136,19 @@ func (m *PublishStatus) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *ReceiptGroup) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	wire.Strs(c, 2, &m.Users)
+	c.Sub(3, m.Receipt.Code)
+	wire.Uint(c, 4, &m.Answer)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *RecordReceipts) Code(c *wire.Coder) {
+	wire.Subs(c, 1, &m.Groups, (*ReceiptGroup).Code)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *RecordRollback) Code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.Timeline)
 	wire.Uint(c, 2, &m.Above)

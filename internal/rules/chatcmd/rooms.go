@@ -33,8 +33,22 @@ type MarkThread struct {
 
 // ConfirmDelivery says that the device of the origin has acknowledged the instant messages of at most MaxJoinRooms
 // direct conversations, each up to its id in UpTo. It skips rooms that are no direct conversations of By, and never
-// moves a position back.
+// moves a position back. It is for format 0.5; later formats have RecordReceipts.
 type ConfirmDelivery struct {
 	Rooms []event.RoomID `wire:"1"`
 	UpTo  []uint64       `wire:"2"`
+}
+
+// RecordReceipts records what the SIP devices of the origin's node have acknowledged. A user is in at most one group of
+// a room.
+type RecordReceipts struct {
+	Groups []ReceiptGroup `wire:"1"`
+}
+
+// ReceiptGroup is a receipt that some users have in common.
+type ReceiptGroup struct {
+	Room    event.RoomID      `wire:"1"`
+	Users   []event.Principal `wire:"2"`
+	Receipt event.Receipt     `wire:"3"`
+	Answer  uint64            `wire:"4"` // a message of the only user, which marks the delivered ones as read; 0: none
 }

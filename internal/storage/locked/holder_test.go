@@ -31,7 +31,7 @@ func upgradedPool(t *testing.T, kind *compliance.Kind) *pool {
 }
 
 func (p *pool) finishUpgrade() {
-	p.do(&chat.FinishUpgrade{Members: []event.NodeID{"n1"}, Format: strings.TrimPrefix(event.Format05, "v")})
+	p.do(&chat.FinishUpgrade{Members: []event.NodeID{"n1"}, Format: chat.NewestFormat()})
 }
 
 // holder returns the holder of a node that has just started.

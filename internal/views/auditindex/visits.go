@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"parley/log/event"
+	"parley/log/wire"
 )
 
 // Who saw a message follows from all joins, parts and reads of its room. In the log they are far apart, so the index has them side by side.
@@ -25,7 +26,9 @@ func visitOf(e *event.Envelope) (endpoint event.Endpoint, first, last uint64, ok
 	case *event.Parted:
 		return v.Endpoint, 0, 0, true
 	case *event.HistoryRead:
-		return "", v.First, v.Last, true
+		return v.Endpoint, v.First, v.Last, true
+	case *event.Received:
+		return "", 0, 0, len(v.Receipt.Shown) > 0
 	}
 	return "", 0, 0, false
 }
@@ -40,14 +43,28 @@ func (x *Index) noteVisit(e *event.Envelope) {
 	for _, n := range [...]uint64{uint64(e.Offset), uint64(e.At), uint64(e.Kind()), first, last} {
 		row = binary.AppendUvarint(row, n)
 	}
-	var reason event.PartReason
-	if v, ok := e.Event.(*event.Parted); ok {
-		reason = v.Reason
+	var detail string
+	switch v := e.Event.(type) {
+	case *event.Parted:
+		detail = string(v.Reason)
+	case *event.Received:
+		detail = string(wire.Marshal((*receivedRow)(v)))
 	}
-	for _, text := range [...]string{string(e.By), string(e.Node), string(endpoint), string(reason)} {
+	for _, text := range [...]string{string(e.By), string(e.Node), string(endpoint), detail} {
 		row = append(binary.AppendUvarint(row, uint64(len(text))), text...)
 	}
 	x.visits[e.Room] = row
+}
+
+// receivedRow is the form in which a row has an event.Received, in the place of a part's reason.
+type receivedRow event.Received
+
+// Code implements wire.Message.
+func (r *receivedRow) Code(c *wire.Coder) {
+	wire.Subs(c, 1, &r.Receipt.Shown, (*event.MessageRange).Code)
+	wire.Strs(c, 2, &r.Users)
+	c.Bool(3, &r.Present)
+	wire.Strs(c, 4, &r.Except)
 }
 
 var errVisits = fmt.Errorf("the index of a room's readers cannot be read; run `parley projection rebuild %s`: %w", Name, event.ErrCorrupt)
@@ -74,7 +91,13 @@ func nextVisit(row []byte, e *event.Envelope) ([]byte, error) {
 	case event.KindParted:
 		e.Event = &event.Parted{Endpoint: event.Endpoint(texts[2]), Reason: event.PartReason(texts[3])}
 	case event.KindHistoryRead:
-		e.Event = &event.HistoryRead{First: numbers[3], Last: numbers[4]}
+		e.Event = &event.HistoryRead{Endpoint: event.Endpoint(texts[2]), First: numbers[3], Last: numbers[4]}
+	case event.KindReceived:
+		receipt := new(event.Received)
+		if wire.Unmarshal([]byte(texts[3]), (*receivedRow)(receipt)) != nil {
+			return nil, errVisits
+		}
+		e.Event = receipt
 	default:
 		return nil, errVisits
 	}
@@ -83,6 +106,7 @@ func nextVisit(row []byte, e *event.Envelope) ([]byte, error) {
 
 // Visits visits the joins, parts and reads of a room's history up to last, and the events that end all sessions of a node, in order. An envelope
 // is valid only during its visit, and may have no more than who, when, where, the endpoint of a session, why it ended, and the range of a read.
+// It also visits the receipts for texts. A read has its endpoint, unless release 0.5 has indexed it.
 func (x *Index) Visits(ctx context.Context, log Source, room event.RoomID, last event.Offset, visit func(*event.Envelope) error) error {
 	ofNode := func(e *event.Envelope) bool {
 		return e.Kind() == event.KindNodeLost || e.Kind() == event.KindNodeStarted

@@ -19,7 +19,7 @@ var markOpenings = []string{
 }
 
 // bracketOpenings are the same for marks that would be everyday words without their bracket.
-var bracketOpenings = []string{"highimportance", "pinned", "theroom", "thetopic", "thedescription"}
+var bracketOpenings = []string{"highimportance", "pinned", "theroom", "thetopic", "thedescription", "possiblerepeat"}
 
 var (
 	// reactionsLine is the last line of a message in the history, as in "[👍 3, 🎉 1]".

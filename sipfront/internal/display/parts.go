@@ -2,6 +2,7 @@ package display
 
 import (
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 	"unicode"
@@ -11,6 +12,10 @@ import (
 // Sizes of the text in one MESSAGE, in bytes.
 const (
 	maxPart = 16 << 10
+	// PJSIP, on which many softphones are built, neither shows nor answers a request of more than 4,000 bytes.
+	maxPartSoftphone = 2500
+	// maxRequestSoftphone is those 4,000 bytes less the headers that describe the body, and those that proxies add.
+	maxRequestSoftphone = 4000 - 600
 	// Over UDP, a request with its headers must fit into 1,300 bytes (RFC 3428 section 8).
 	maxPartUDP = 700
 	// maxRequestUDP is those 1,300 bytes less the headers that describe the body.
@@ -22,20 +27,27 @@ const (
 	minPart = 64
 )
 
-// PartSize returns how many bytes of text a client shows in one MESSAGE. from is the URI in the From of that MESSAGE.
-func PartSize(userAgent, from string, udp bool) int {
+// Capacity says how much a client takes in one MESSAGE, in bytes.
+type Capacity struct{ text, request int }
+
+// CapacityOf returns the capacity of a client. from is the URI in the From of the MESSAGE.
+func CapacityOf(userAgent, from string, softphone, udp bool) Capacity {
+	c := Capacity{text: maxPart, request: math.MaxInt}
 	switch {
-	case strings.Contains(strings.ToLower(userAgent), "baresip"):
-		return max(minPart, maxBaresip-len(from))
 	case udp:
-		return maxPartUDP
+		c = Capacity{text: maxPartUDP, request: maxRequestUDP}
+	case softphone:
+		c = Capacity{text: maxPartSoftphone, request: maxRequestSoftphone}
 	}
-	return maxPart
+	if strings.Contains(strings.ToLower(userAgent), "baresip") {
+		c.text = maxBaresip - len(from)
+	}
+	return c
 }
 
-// FitDatagram reduces a PartSize to what fits into a datagram after headSize bytes of request line and headers. Names,
-// addresses and routes can be long, and a request that does not fit ends the client's flow.
-func FitDatagram(size, headSize int) int { return min(size, maxRequestUDP-headSize) }
+// PartSize returns how much text fits after headSize bytes of request line and headers. Names, addresses and routes
+// can be long.
+func (c Capacity) PartSize(headSize int) int { return max(minPart, min(c.text, c.request-headSize)) }
 
 // Parts divides a text into parts of at most size bytes, which begin with "(1/3) " and so on. A text that fits is
 // returned as it is, and an empty text has no parts.

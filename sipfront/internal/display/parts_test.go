@@ -74,12 +74,14 @@ func FuzzParts(f *testing.F) {
 func TestPartSize(t *testing.T) {
 	const room = "sip:room-Lobby@contoso.test"
 	for _, udp := range []bool{false, true} {
-		text := strings.Repeat("x", PartSize("baresip v1.0.0 (x86_64/linux)", room, udp))
+		text := strings.Repeat("x", CapacityOf("baresip v1.0.0 (x86_64/linux)", room, true, udp).PartSize(400))
 		if line := fmt.Sprintf("\r%s: \"%s\"\n", room, text); len(line) >= 512 || len(line) < 500 {
 			t.Errorf("baresip's line has %d bytes", len(line))
 		}
 	}
-	if tcp, udp := PartSize("Linphonec/5.1", room, false), PartSize("", room, true); tcp != 16<<10 || udp != 700 {
-		t.Errorf("other clients get %d bytes, over UDP %d", tcp, udp)
+	size := func(softphone, udp bool, head int) int { return CapacityOf("", room, softphone, udp).PartSize(head) }
+	got := []int{size(false, false, 400), size(true, false, 400), size(true, false, 2000), size(true, true, 400)}
+	if want := []int{16 << 10, 2500, 1400, 700}; !slices.Equal(got, want) {
+		t.Errorf("other clients get %v bytes, want %v", got, want)
 	}
 }

@@ -37,6 +37,23 @@ func RoomAt(st *chat.State, user, address event.Principal) (chat.Room, bool) {
 	return room, true
 }
 
+// ConversationWith returns the room or the direct conversation in which a user writes to an address, or "" if there is
+// none yet.
+func ConversationWith(st *chat.State, user, address event.Principal) event.RoomID {
+	if room, ok := RoomAt(st, user, address); ok {
+		return room.ID
+	}
+	if id, ok := conversationAt(st, user, address); ok {
+		return id
+	}
+	for room := range st.DirectConversations(user) {
+		if room.Info.Direct == 2 && address != user && st.Role(room.ID, address) != 0 && st.Rights(room.ID, user).See {
+			return room.ID
+		}
+	}
+	return ""
+}
+
 // IsForPerson reports whether a MESSAGE to an address that is neither a room nor the service is an instant message.
 // If not, it is for a room that does not exist.
 func IsForPerson(st *chat.State, address event.Principal) bool {

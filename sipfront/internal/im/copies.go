@@ -2,7 +2,9 @@ package im
 
 import (
 	"context"
+	"slices"
 
+	"parley/internal/rules/received"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -21,35 +23,36 @@ type monologue struct {
 	paused   bool // it was told that it gets no more copies
 }
 
-// wroteHere notes a message that the device itself has written.
-func (d *Device) wroteHere(room event.RoomID) {
-	if m := d.monologues[room]; m.copied {
-		d.monologues[room] = monologue{answered: m.answered + 1}
-	}
+// ownItem returns the item for a message of the user. It sends nothing if this sign-in has written the message.
+func (d *Device) ownItem(room event.RoomID, asCopy item) item {
+	return item{message: asCopy.message, send: func(ctx context.Context) (err error) {
+		m := d.monologues[room]
+		switch {
+		case d.takeWritten(messageKey{room, asCopy.message}):
+			d.record(room, received.Shown(asCopy.message))
+			if m.copied {
+				m = monologue{answered: m.answered + 1}
+			}
+		case m.answered < maxAnsweredCopies:
+			m.copied = true
+			err = asCopy.send(ctx)
+		case !m.paused:
+			err = d.sendIn(ctx, room, func(*chat.State, *chat.Room) string { return copiesPaused(d.cfg.Site, room) })
+			m.paused = err == nil
+		}
+		if d.monologues == nil {
+			d.monologues = map[event.RoomID]monologue{}
+		}
+		d.monologues[room] = m
+		return err
+	}}
 }
 
-// takesCopy reports whether the device gets a copy of a message that its user has written elsewhere. When the pause
-// begins, it queues the line that says so.
-func (d *Device) takesCopy(room event.RoomID) bool {
-	m := d.monologues[room]
-	switch {
-	case m.answered < maxAnsweredCopies:
-		m.copied = true
-	case !m.paused:
-		m.paused = true
-		d.add(room, item{send: func(ctx context.Context) error {
-			return d.sendIn(ctx, room, func(*chat.State, *chat.Room) string { return copiesPaused(d.cfg.Site, room) })
-		}})
-	}
-	if d.monologues == nil {
-		d.monologues = map[event.RoomID]monologue{}
-	}
-	d.monologues[room] = m
-	return m.copied
-}
-
-// writtenOn is a message with the device that has written it.
-type writtenOn struct {
-	messageKey
-	device event.Endpoint
+// takeWritten reports whether the device has written a message, and forgets that. It waits for a post in progress.
+func (d *Device) takeWritten(message messageKey) bool {
+	d.posting.Lock()
+	defer d.posting.Unlock()
+	before := len(d.written)
+	d.written = slices.DeleteFunc(d.written, func(other messageKey) bool { return other == message })
+	return len(d.written) < before
 }

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"parley/internal/front/access/gate"
+	"parley/internal/rules/received"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -18,8 +20,11 @@ import (
 // readAhead is how many waiting messages of a conversation one record of a read covers.
 const readAhead = 20
 
-// storedItem returns the item for a message of the history. One that was missed is shown with its time.
-func (d *Device) storedItem(room event.RoomID, id uint64, missed bool) item {
+// readLasts is how long that record is used. The receipt must follow it soon to make the read certain.
+const readLasts = received.Within / 3
+
+// storedItem returns the item for a message of the history.
+func (d *Device) storedItem(room event.RoomID, id uint64, with labels) item {
 	return item{message: id, stored: true, send: func(ctx context.Context) error {
 		m, err := d.read(ctx, room, id)
 		if m == nil {
@@ -40,11 +45,7 @@ func (d *Device) storedItem(room event.RoomID, id uint64, missed bool) item {
 		if now == nil || now.Erased || now.Newest != 0 || now.ByAdmin != m.ByAdmin {
 			return err
 		}
-		if err := d.sendPost(ctx, room, new(words.Post(d.cfg.Pool.State(), room, m)), missed); err != nil {
-			return err
-		}
-		d.received = append(d.received[max(0, len(d.received)+1-maxReceived):], messageKey{room, id})
-		return nil
+		return d.sendPost(ctx, room, new(words.Post(d.cfg.Pool.State(), room, m)), with)
 	}}
 }
 
@@ -86,12 +87,12 @@ func (d *Device) read(ctx context.Context, room event.RoomID, id uint64) (*histo
 		}
 	}
 	d.mu.Unlock()
-	if _, recorded := q.read[id]; !recorded {
+	if _, recorded := q.read[id]; !recorded || time.Since(q.readAt) > readLasts {
 		list, err := d.gate().Some(ctx, room, ids)
 		if err != nil {
 			return nil, err
 		}
-		q.read = map[uint64]history.Message{}
+		q.read, q.readAt = map[uint64]history.Message{}, time.Now()
 		for _, m := range list {
 			q.read[m.ID] = m
 		}
@@ -130,7 +131,7 @@ func (d *Device) sendNotice(ctx context.Context, n *notices.Notice, heard bool) 
 	switch news := n.News.(type) {
 	case *notices.Posted:
 		if !heard {
-			return d.sendUnheard(ctx, n.Room, news.Event)
+			return d.sendUnheard(ctx, n.Room, news)
 		}
 	case *notices.Reacted:
 		about = news.MessageID
@@ -146,15 +147,16 @@ func (d *Device) sendNotice(ctx context.Context, n *notices.Notice, heard bool) 
 	if recorded := words.References[about].By != "" && st.ShowsHistory(n.Room); !recorded && !heard {
 		return nil
 	}
-	return d.sendPost(ctx, n.Room, words.Live(st, n), false)
+	return d.sendPost(ctx, n.Room, words.Live(st, n), labels{})
 }
 
 // sendUnheard says that a message cannot be shown, and joins the conversation so that the next ones can.
-func (d *Device) sendUnheard(ctx context.Context, room event.RoomID, e *event.Envelope) error {
+func (d *Device) sendUnheard(ctx context.Context, room event.RoomID, news *notices.Posted) error {
 	if err := d.link.Join(ctx, room); err != nil {
 		return err
 	}
-	return d.sendIn(ctx, room, func(st *chat.State, _ *chat.Room) string { return unheard(st, d.user, e.By) })
+	d.record(room, event.Receipt{Counted: news.Message.MessageID})
+	return d.sendIn(ctx, room, func(st *chat.State, _ *chat.Room) string { return unheard(st, d.user, news.Event.By) })
 }
 
 // sendRemoval says that an administrator has removed or replaced messages.
@@ -171,25 +173,49 @@ func (d *Device) sendRemoval(ctx context.Context, n *notices.Notice) error {
 	})
 }
 
-func (d *Device) sendPost(ctx context.Context, id event.RoomID, p *xccos.Post, missed bool) error {
-	return d.sendIn(ctx, id, func(st *chat.State, room *chat.Room) string {
-		return postText(st, room, d.user, p, missed)
+// sendPost sends a message, a reaction or a pin, and records what has become of a message.
+func (d *Device) sendPost(ctx context.Context, id event.RoomID, p *xccos.Post, with labels) error {
+	with.repeat = with.repeat || d.serving.partlySent
+	linked, err := d.sendTextOrLink(ctx, id, func(st *chat.State, room *chat.Room) string {
+		return postText(st, room, d.user, p, with)
 	})
+	switch message := p.ChatID; {
+	case message == 0:
+	case err == nil && linked:
+		d.record(id, event.Receipt{Counted: message})
+	case err == nil:
+		d.record(id, received.Shown(message))
+		d.received = append(d.received[max(0, len(d.received)+1-maxReceived):], messageKey{id, message})
+	case with.repeat && (errors.Is(err, unanswered) || errors.Is(err, errInterrupted)):
+		d.record(id, event.Receipt{Failed: message})
+	}
+	return err
 }
 
 // sendIn sends a text from the address of a conversation, if the user may read that conversation at this moment.
 func (d *Device) sendIn(ctx context.Context, id event.RoomID, text func(*chat.State, *chat.Room) string) error {
+	_, err := d.sendTextOrLink(ctx, id, text)
+	return err
+}
+
+// sendTextOrLink is sendIn. linked says that the device has refused the text, and was sent a link in its place.
+func (d *Device) sendTextOrLink(ctx context.Context, id event.RoomID, text func(*chat.State, *chat.Room) string,
+) (linked bool, err error) {
 	st := d.cfg.Pool.State()
 	if refusal := gate.May(st, id, d.user); refusal != nil {
-		return refusal
+		return false, refusal
 	}
 	room, _ := st.Room(id)
 	from := d.senderOf(st, &room)
-	err := d.say(ctx, from, text(st, &room))
-	if status, ok := errors.AsType[refused](err); ok && status.forContent() { // a repetition would block the others
-		return d.say(ctx, from, notShown(d.cfg.Site, id))
+	err = d.say(ctx, from, text(st, &room))
+	status, isRefused := errors.AsType[refused](err)
+	if !isRefused || status == unanswered {
+		return false, err
 	}
-	return err
+	if d.serving.refusals++; !status.forContent() && d.serving.refusals < refusalsOfText {
+		return false, err
+	}
+	return true, d.say(ctx, from, notShown(d.cfg.Site, id))
 }
 
 // senderOf returns the address from which the messages of a conversation come. An answer goes to that address, so it is

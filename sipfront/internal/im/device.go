@@ -3,8 +3,8 @@
 // registered device of its people, except the one that wrote it.
 //
 // A delivery has three steps. The gate records the read in the audit log, the device gets the message, and its 2xx
-// moves the device's position in the conversation (event.Delivered). What lies beyond that position is offered at the
-// next sign-in. So a failure at any step can repeat a message, but cannot lose one.
+// moves the user's position in the conversation (event.Received). What lies beyond that position is offered at the
+// next sign-in. So a failure at any step cannot lose a message, and a repeated one is marked.
 package im
 
 import (
@@ -16,11 +16,13 @@ import (
 	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/sipfront/internal/receipts"
 )
 
 // Config is what the devices of a node have in common.
 type Config struct {
-	Pool gate.Pool
+	Pool     gate.Pool
+	Receipts *receipts.Recorder
 	// Submit is like that of Pool, and lets users override the warning of a content policy.
 	Submit  func(chat.Request, func(chat.Outcome, error))
 	Site    string        // address of the web client; empty: there is none
@@ -30,10 +32,6 @@ type Config struct {
 	IsService  func(st *chat.State, uri []byte) bool // reports whether an address is one of the service's
 	Turn       func(context.Context) error           // waits until the node has time for a read
 	Go         func(func())                          // starts a goroutine for which the node waits when it stops
-
-	// The history does not say on which device a message was written. That device's position moves past the message,
-	// but not while earlier ones wait, or after the sign-in has ended.
-	written Recent[writtenOn]
 }
 
 // Link is the connection to one signed-in device.
@@ -51,11 +49,11 @@ type Link interface {
 	ChatIn(room event.RoomID) func(context.Context) bool
 	// Stalled reports whether an answer of the device may be unread, because the node has paused its connection.
 	Stalled() bool
-	// Overflow ends the sign-in of a device that has too many messages waiting.
-	Overflow()
+	// End ends the sign-in, and closes the connection unless it is shared. cause is one of those of package flow.
+	End(cause string)
 }
 
-// Binding is the registration of a device.
+// Binding says how a device is reached.
 type Binding struct {
 	Contact   string // URI to which requests go
 	Path      string // proxies on the way to it, as the value of Route
@@ -64,6 +62,9 @@ type Binding struct {
 	UserAgent string
 	Softphone bool // it knows no chat rooms, and reaches them by their addresses
 	UDP       bool
+
+	OtherXCCOS bool      // it knows chat rooms, and is not pidgin-sipe
+	Until      time.Time // afterwards its address may belong to somebody else; zero: never
 }
 
 // needsSession reports whether the device shows only messages of a session that an INVITE has opened. pidgin-sipe also
@@ -80,21 +81,29 @@ type Device struct {
 	cancel context.CancelFunc
 	wake   chan struct{}
 
-	received   []messageKey               // the newest of this sign-in; only used by the goroutine that sends
-	monologues map[event.RoomID]monologue // only used by the goroutine of the Router
+	// only used by the goroutine that sends
+	received   []messageKey // the newest of this sign-in
+	monologues map[event.RoomID]monologue
+	serving    *queue // whose first item is being sent
 
-	mu          sync.Mutex
-	binding     Binding
-	queues      []*queue    // in the order in which they are served
-	waiting     int         // items in all queues
-	signedIn    *chat.State // the state at the sign-in, until the missed messages are queued
-	working     bool        // the goroutine that sends is running
-	transaction *transaction
-	sessions    map[event.Principal]*session // by the address of the other side
-	hinted      map[event.RoomID]event.Time  // the last hint of a mention
-	explained   allowance
-	streak      explanationStreak
-	unexplained pendingExplanations
+	posting sync.Mutex   // is held until the id of a post is known
+	written []messageKey // its posts that the goroutine that sends has not passed yet
+
+	mu              sync.Mutex
+	binding         Binding
+	registered      bool                  // only set by the goroutine of the Router
+	ignoresMessages bool                  // see stopSending
+	writtenIn       map[event.RoomID]bool // before it has registered; true: it gets that conversation
+	queues          []*queue              // in the order in which they are served
+	waiting         int                   // items in all queues
+	signedIn        *chat.State           // the state at the sign-in, until the missed messages are queued
+	working         bool                  // the goroutine that sends is running
+	transaction     *transaction
+	sessions        map[event.Principal]*session // by the address of the other side
+	hinted          map[event.RoomID]event.Time  // the last hint of a mention
+	explained       Allowance
+	streak          explanationStreak
+	unexplained     pendingExplanations
 }
 
 // NewDevice returns a device that can post. It gets messages after Bind and Router.Add, until ctx ends or Close.
@@ -121,6 +130,9 @@ func (d *Device) Bind(b Binding) {
 	}
 }
 
+// Bound reports whether the way to the device is known.
+func (d *Device) Bound() bool { return d.bound().Contact != "" }
+
 func (d *Device) bound() Binding {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -138,9 +150,6 @@ func (d *Device) submit(id event.CommandID, c chat.Command) (chat.Outcome, error
 	origin, done := d.link.Origin(), make(chan result, 1)
 	origin.ID = id
 	d.cfg.Submit(chat.Request{Origin: origin, Command: c}, func(o chat.Outcome, err error) {
-		if post, ok := c.(*chat.Post); ok && err == nil {
-			d.cfg.written.Add(writtenOn{messageKey{post.Room, o.Result.MessageID}, origin.Endpoint})
-		}
 		done <- result{o, err}
 	})
 	select {

@@ -4,20 +4,27 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/sipfront/internal/display"
 )
 
-// ExplainRefusal is Explain for the error of Post.
-func (d *Device) ExplainRefusal(to event.Principal, r *chat.Refusal) {
-	if r.Code == chat.CodeUnavailable { // the outcome is unknown
-		d.Explain(to, "Your message may not have been delivered, because the server is busy. Send it again.")
-		return
+// Busy is the explanation for a message whose outcome is unknown.
+const Busy = "Your message may not have been delivered, because the server is busy. Send it again."
+
+// NotDelivered returns the explanation for a refused message.
+func NotDelivered(r *chat.Refusal) string {
+	if r.Code == chat.CodeUnavailable {
+		return Busy
 	}
-	d.Explain(to, "Not delivered: "+r.Text)
+	return "Not delivered: " + r.Text
 }
+
+// ExplainByService is Explain in the window of the chat service.
+func (d *Device) ExplainByService(text string) { d.Explain(d.service().address, text) }
 
 // Explain tells the user why a request to an address was refused, in the window of that address. Most clients do not
 // show the reason of a SIP error, and some do not even show the error.
@@ -36,7 +43,7 @@ func (d *Device) Explain(to event.Principal, text string) {
 
 // explainLocked queues the explanations that the allowance permits, and starts a timer for the others.
 func (d *Device) explainLocked() {
-	for len(d.unexplained) > 0 && d.explained.take(time.Now()) {
+	for len(d.unexplained) > 0 && d.explained.Take(time.Now()) {
 		first := d.unexplained[0]
 		d.unexplained = slices.Delete(d.unexplained, 0, 1)
 		text := d.streak.next(first.String(), time.Now())
@@ -48,7 +55,7 @@ func (d *Device) explainLocked() {
 			if first.to == "" {
 				from = d.service()
 			}
-			return d.say(ctx, from, notice(text))
+			return d.say(ctx, from, display.Notice(text))
 		}})
 	}
 	if len(d.unexplained) > 0 && d.ctx.Err() == nil {
@@ -96,15 +103,21 @@ func (p *pendingExplanations) add(to event.Principal, text string) {
 	}
 }
 
-// allowance limits explanations, so that a program which answers each message cannot cause a flood.
-type allowance struct{ full time.Time }
+// Allowance limits explanations, so that a program which answers each message cannot cause a flood.
+type Allowance struct {
+	mu   sync.Mutex
+	full time.Time
+}
 
 const (
 	explanationBurst = 10
 	explanationEvery = 5 * time.Second
 )
 
-func (a *allowance) take(now time.Time) bool {
+// Take reports whether another explanation may be sent.
+func (a *Allowance) Take(now time.Time) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	if a.full.Before(now) {
 		a.full = now
 	}

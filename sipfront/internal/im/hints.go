@@ -10,6 +10,7 @@ import (
 	"parley/internal/front/presence"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/sipfront/internal/display"
 )
 
 // A hint names a room, and never has the text of a message. So it needs no record.
@@ -23,15 +24,60 @@ func wantsHint(st *chat.State, room *chat.Room, user event.Principal) bool {
 		!presence.DoNotDisturb(st.Preferences(user), st.At().UTC())
 }
 
-func (d *Device) hintInvitation(id event.RoomID) {
-	d.add("", item{optional: true, send: func(ctx context.Context) error {
-		st, binding := d.cfg.Pool.State(), d.bound()
-		room, _ := st.Room(id)
-		if !wantsHint(st, &room, d.user) || binding.needsSession() { // Microsoft's clients show ntc:invite
-			return nil
+// hint announces an invitation, or the mentions in a room.
+type hint struct {
+	room    event.RoomID
+	receipt event.Receipt
+	text    func(*chat.State, *chat.Room) string // "": it is no longer due
+}
+
+func (d *Device) invitationHint(id event.RoomID, invitation uint64) hint {
+	text := func(st *chat.State, room *chat.Room) string {
+		binding := d.bound()
+		if binding.needsSession() { // Microsoft's clients show ntc:invite
+			return ""
 		}
-		return d.say(ctx, d.service(), invited(st, &room, binding.Softphone, d.cfg.Site))
-	}})
+		return invited(st, room, binding.Softphone, d.cfg.Site)
+	}
+	return hint{room: id, receipt: event.Receipt{Invitation: invitation}, text: text}
+}
+
+func (d *Device) mentionHint(id event.RoomID, by event.Principal, message uint64, count int) hint {
+	text := func(st *chat.State, room *chat.Room) string {
+		if !st.ShowsHistory(id) || !apart.Listable(st, d.user, id)(by) {
+			return ""
+		}
+		return mentioned(st, room, by, count, d.bound().Softphone, display.WebClient(d.cfg.Site, id, message))
+	}
+	return hint{room: id, receipt: event.Receipt{Mention: message}, text: text}
+}
+
+// textOf returns the text of a hint, or "" if the user does not get it now.
+func (d *Device) textOf(h hint) string {
+	st := d.cfg.Pool.State()
+	room, _ := st.Room(h.room)
+	if !wantsHint(st, &room, d.user) {
+		return ""
+	}
+	return h.text(st, &room)
+}
+
+func (d *Device) hintItem(h hint) item {
+	return item{optional: true, send: func(ctx context.Context) error { return d.announce(ctx, d.textOf(h), h) }}
+}
+
+// announce sends the text of some hints, if there is one, and records that the user has got them.
+func (d *Device) announce(ctx context.Context, text string, hints ...hint) error {
+	if text == "" {
+		return nil
+	}
+	if err := d.say(ctx, d.service(), text); err != nil {
+		return err
+	}
+	for _, h := range hints {
+		d.record(h.room, h.receipt)
+	}
+	return nil
 }
 
 func (d *Device) hintMention(post event.Meta, at event.Time, message uint64) {
@@ -39,14 +85,13 @@ func (d *Device) hintMention(post event.Meta, at event.Time, message uint64) {
 	defer d.mu.Unlock()
 	maps.DeleteFunc(d.hinted, func(_ event.RoomID, last event.Time) bool { return at-last >= event.Time(hintEvery) })
 	d.addLocked("", item{optional: true, send: func(ctx context.Context) error {
-		st := d.cfg.Pool.State()
-		room, _ := st.Room(post.Room)
-		gone := slices.Contains(room.Aside(message-1), message) || !st.ShowsHistory(room.ID)
-		if gone || !wantsHint(st, &room, d.user) || !apart.Listable(st, d.user, room.ID)(post.By) ||
-			!d.firstHint(room.ID, at) {
+		room, _ := d.cfg.Pool.State().Room(post.Room)
+		h := d.mentionHint(post.Room, post.By, message, 1)
+		text := d.textOf(h)
+		if text == "" || slices.Contains(room.Aside(message-1), message) || !d.firstHint(room.ID, at) {
 			return nil
 		}
-		return d.say(ctx, d.service(), mentioned(st, &room, post.By, message, d.bound().Softphone, d.cfg.Site))
+		return d.announce(ctx, text, h)
 	}})
 }
 

@@ -9,8 +9,6 @@ import (
 	"unicode/utf8"
 
 	"parley/log/event"
-	"parley/projections/chat"
-	"parley/projections/history"
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/bodies"
 )
@@ -73,51 +71,15 @@ func FuzzReadBody(f *testing.F) {
 	})
 }
 
-func ids(all []missedMessage) (out []uint64) {
-	for _, m := range all {
-		out = append(out, m.id)
-	}
-	return out
-}
-
-func TestWhatIsMissed(t *testing.T) {
-	const alice, bob, horizon = "sip:alice@x", "sip:bob@x", 100
-	b := backlog{first: 2, last: 11, elsewhere: 3, mark: chat.Mark{User: alice, Read: 1, Seen: []uint64{5}}}
-	got := b.missed(chat.NewState(), []history.Message{
-		{ID: 2, By: bob, At: horizon - 1}, // another device got it long ago
-		{ID: 3, By: bob, At: horizon},
-		{ID: 4, By: alice},
-		{ID: 5, By: bob}, // seen in a thread
-		{ID: 6, By: bob, Newest: 7},
-		{ID: 7, By: bob, Replaces: event.Replaced{MessageID: 6, Withdrawn: true}},
-		{ID: 8, By: bob, Replaces: event.Replaced{MessageID: 1, Withdrawn: true}},
-		{ID: 9, By: bob, Importer: "admin:x"},
-		{ID: 10, By: bob, Newest: 11},
-		{ID: 11, By: bob, Replaces: event.Replaced{MessageID: 10}},
-	}, horizon)
-	if want := []uint64{3, 4, 8, 11}; !slices.Equal(ids(got), want) {
-		t.Errorf("missed %v, want %v", ids(got), want)
-	}
-}
-
-func TestOldMessagesAreOnlyCounted(t *testing.T) {
-	const now = event.Time(2 * MaxMissedAge)
-	all := []missedMessage{{id: 3, at: now}, {id: 1, at: now/2 - 1}, {id: 2, at: now / 2}}
-	offered, counted := divideMissed(all, now)
-	if !slices.Equal(ids(offered), []uint64{2, 3}) || !slices.Equal(ids(counted), []uint64{1}) {
-		t.Errorf("offered %v, counted %v", offered, counted)
-	}
-}
-
 func TestExplanationsCannotFlood(t *testing.T) {
-	var a allowance
+	var a Allowance
 	now, taken := time.Now(), 0
 	for range 100 {
-		if a.take(now) {
+		if a.Take(now) {
 			taken++
 		}
 	}
-	if taken != explanationBurst || !a.take(now.Add(explanationEvery)) {
+	if taken != explanationBurst || !a.Take(now.Add(explanationEvery)) {
 		t.Errorf("%d explanations at once, want %d and a further one later", taken, explanationBurst)
 	}
 }
@@ -153,26 +115,5 @@ func TestEachRefusalIsCountedInBoundedMemory(t *testing.T) {
 		"Not delivered: 160 of your messages to other addresses."}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
-	}
-}
-
-func TestOwnMessagesDisplaceNoOthers(t *testing.T) {
-	all := []missedMessage{{id: 1}}
-	for i := range uint64(MaxMissed) {
-		all = append(all, missedMessage{id: 2 + i, own: true})
-	}
-	offered, counted := divideMissed(all, 0)
-	if len(offered) != MaxMissed || offered[0].id != 1 || !slices.Equal(ids(counted), []uint64{2}) {
-		t.Errorf("offered %v, counted %v", ids(offered), ids(counted))
-	}
-}
-
-func TestRecentForgetsTheOldest(t *testing.T) {
-	var r Recent[int]
-	for i := range 2*maxRecent + 1 {
-		r.Add(i)
-	}
-	if r.Has(0) || !r.Take(maxRecent+1) || r.Has(maxRecent+1) || !r.Has(2*maxRecent) {
-		t.Error("the set must have the newest keys, except the one that was taken")
 	}
 }

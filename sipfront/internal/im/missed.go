@@ -1,7 +1,6 @@
 package im
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -9,105 +8,10 @@ import (
 	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/history"
+	"parley/sipfront/internal/catchup"
 )
 
-// Limits of what a device is offered at its sign-in. One line counts the other messages.
-const (
-	MaxMissed    = 100
-	MaxMissedAge = 30 * 24 * time.Hour
-	// newDeviceOverlap is how far back a new device gets messages that another device of the user has received.
-	newDeviceOverlap = 24 * time.Hour
-	// maxCounted is how many of a conversation's newest messages are looked at.
-	maxCounted = 1000
-)
-
-// backlog is the end of a conversation that a user has not read, and that a device has not acknowledged.
-type backlog struct {
-	room        event.RoomID
-	first, last uint64
-	mark        chat.Mark
-	elsewhere   uint64 // up to here another device has received the messages. 0 if this one has a position itself
-	truncated   bool   // there are more than maxCounted
-}
-
-// backlogs returns the backlogs of a device, and the time before which messages count as received if another device has
-// received them. It needs only the state, and for most sign-ins the result is empty.
-func backlogs(st *chat.State, user event.Principal, device event.Endpoint) (all []backlog, horizon event.Time) {
-	known := st.At()
-	for room := range st.DirectConversations(user) {
-		mark := st.Mark(user, room.ID)
-		own := chat.DeliveryTo(mark, device)
-		known = min(known, cmp.Or(own.First, known))
-		if max(own.UpTo, mark.Read) >= room.LastMessage || !st.ShowsHistory(room.ID) {
-			continue
-		}
-		unread, oldest := max(own.UpTo, st.ReadUpTo(&room, user))+1, chat.FirstOfNewest(&room, maxCounted)
-		if unread <= room.LastMessage {
-			all = append(all, backlog{room: room.ID, first: max(unread, oldest), last: room.LastMessage, mark: mark,
-				truncated: unread < oldest})
-		}
-	}
-	horizon = known - event.Time(newDeviceOverlap)
-	for i := range all {
-		b := &all[i]
-		if chat.DeliveryTo(b.mark, device).UpTo != 0 {
-			continue
-		}
-		for _, other := range b.mark.Deliveries {
-			if b.elsewhere = max(b.elsewhere, other.UpTo); other.Last < horizon {
-				b.first = max(b.first, other.UpTo+1)
-			}
-		}
-		b.truncated = b.truncated && b.elsewhere+1 < b.first
-	}
-	return slices.DeleteFunc(all, func(b backlog) bool { return b.first > b.last }), horizon
-}
-
-// missedMessage is a message that a device has missed.
-type missedMessage struct {
-	room event.RoomID
-	id   uint64
-	at   event.Time
-	own  bool // the user has written it
-}
-
-// missed returns those of a backlog's messages that are news for the device.
-func (b *backlog) missed(st *chat.State, list []history.Message, horizon event.Time) (all []missedMessage) {
-	for i := range list {
-		m := &list[i]
-		switch {
-		case m.Newest != 0, m.Importer != "", b.mark.HasSeen(m.ID):
-		case m.ID <= b.elsewhere && m.At < horizon:
-		case m.Replaces.Withdrawn && m.Replaces.Original() >= b.first: // it has never had the text
-		default:
-			all = append(all, missedMessage{b.room, m.ID, m.At, st.Wrote(b.mark.User, m.By, m.At)})
-		}
-	}
-	return all
-}
-
-// divideMissed returns the messages that are offered and those that are only counted. The user's own messages get
-// the places that those of other people leave.
-func divideMissed(all []missedMessage, now event.Time) (offered, counted []missedMessage) {
-	slices.SortStableFunc(all, func(a, b missedMessage) int { return cmp.Compare(a.at, b.at) })
-	for _, own := range []bool{false, true} {
-		for _, m := range slices.Backward(all) {
-			switch {
-			case m.own != own:
-			case len(offered) < MaxMissed && m.at >= now-event.Time(MaxMissedAge):
-				offered = append(offered, m)
-			default:
-				counted = append(counted, m)
-			}
-		}
-	}
-	// After a correction of the clock, the order of times is not that of ids.
-	slices.SortStableFunc(offered, func(a, b missedMessage) int { return cmp.Compare(a.id, b.id) })
-	return offered, counted
-}
-
-// queueMissed puts what the device has missed before all that has come since its sign-in.
+// queueMissed puts what the user has missed before all that has come since the device has registered.
 func (d *Device) queueMissed() {
 	d.mu.Lock()
 	st := d.signedIn
@@ -116,113 +20,159 @@ func (d *Device) queueMissed() {
 	if st == nil {
 		return
 	}
-	device := d.link.Origin().Endpoint
+	if st.Uses(event.Format06) {
+		d.cfg.Go(func() { d.hintMissed(st) })
+	}
+	var backlogs []catchup.Backlog
 	for room := range st.DirectConversations(d.user) {
-		mark := st.Mark(d.user, room.ID)
-		behind := max(chat.DeliveryTo(mark, device).UpTo, mark.Read) < room.LastMessage
-		if behind && st.ShowsHistory(room.ID) && gate.May(st, room.ID, d.user) != nil {
-			d.mu.Lock()
-			d.insertLocked(room.ID, 0, d.barredBacklog(room.ID, room.LastMessage))
-			d.mu.Unlock()
+		switch b := catchup.BacklogOf(st, d.link.Origin(), &room); {
+		case b.Empty(), d.heardBeforeRegistering(room.ID):
+		case gate.May(st, room.ID, d.user) != nil:
+			d.insert(room.ID, 0, d.backlogItem(room.ID, room.LastMessage))
+		default:
+			backlogs = append(backlogs, b)
 		}
 	}
-	all, horizon := backlogs(st, d.user, device)
-	d.offer(st, all, horizon, 0)
+	d.offer(st, backlogs, 0)
 }
 
-// barredBacklog returns the item for a conversation that the user may not read at the sign-in. When the right returns,
-// it queues what the device has missed up to a message.
-func (d *Device) barredBacklog(room event.RoomID, last uint64) item {
+// backlogItem returns an item that queues what the user has missed up to a message. Like every item, it waits until
+// the user may read the conversation.
+func (d *Device) backlogItem(id event.RoomID, last uint64) item {
 	return item{send: func(ctx context.Context) error {
 		st := d.cfg.Pool.State()
-		if refusal := gate.May(st, room, d.user); refusal != nil {
-			return refusal
-		}
-		all, horizon := backlogs(st, d.user, d.link.Origin().Endpoint)
-		if i := slices.IndexFunc(all, func(b backlog) bool { return b.room == room && b.first <= last }); i >= 0 {
-			all[i].last = last // the later ones are queued
-			d.offer(st, all[i:i+1], horizon, 1)
+		room, _ := st.Room(id)
+		room.LastMessage = min(room.LastMessage, last) // the later ones are queued
+		if b := catchup.BacklogOf(st, d.link.Origin(), &room); !b.Empty() && st.Uses(event.Format05) {
+			d.offer(st, []catchup.Backlog{b}, 1)
 		}
 		return ctx.Err()
 	}}
 }
 
-func (d *Device) insertLocked(room event.RoomID, index int, items ...item) {
+func (d *Device) insert(room event.RoomID, index int, items ...item) {
+	if len(items) == 0 {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	q := d.queueLocked(room)
 	q.items = slices.Insert(q.items, index, items...)
 	d.waiting += len(items)
 }
 
 // offer inserts the missed messages of some backlogs into their queues, at an index.
-func (d *Device) offer(st *chat.State, all []backlog, horizon event.Time, index int) {
-	device := d.link.Origin().Endpoint
-	var missed []missedMessage
+func (d *Device) offer(st *chat.State, backlogs []catchup.Backlog, index int) {
+	var missed []catchup.Message
 	truncated := false
-	for _, b := range all {
-		list, ok := d.outline(&b)
-		if !ok {
+	for _, b := range backlogs {
+		some, err := d.cfg.Missed(d.ctx, d.link.Origin(), &b)
+		if err != nil {
+			d.cancel() // no later message may move the position past the backlog
 			return
 		}
-		some := slices.DeleteFunc(b.missed(st, list, horizon), func(m missedMessage) bool {
-			return m.own && d.cfg.written.Has(writtenOn{messageKey{m.room, m.id}, device})
-		})
-		missed, truncated = append(missed, some...), truncated || b.truncated && len(some) > 0
+		missed = append(missed, some...)
+		truncated = truncated || b.Truncated && len(some) > 0
 	}
-	offered, counted := divideMissed(missed, st.At())
-	items := map[event.RoomID][]item{}
-	for _, m := range offered {
-		items[m.room] = append(items[m.room], d.storedItem(m.room, m.id, true))
+	shown, counted := catchup.Divide(missed, st.At())
+	lastCounted := map[event.RoomID]uint64{}
+	for _, m := range counted {
+		lastCounted[m.Room] = max(lastCounted[m.Room], m.ID)
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if len(counted) > 0 {
-		d.addLocked("", d.countItem(counted, items, truncated))
-	}
-	for _, b := range all {
-		if first := items[b.room]; first != nil {
-			d.insertLocked(b.room, index, first...)
+	sayCount := d.sayOnce(moreMissed(len(counted), len(lastCounted), truncated, d.cfg.Site))
+	for _, b := range backlogs {
+		items := d.missedItems(&b, shown)
+		if last := lastCounted[b.Room]; last != 0 {
+			count := item{counted: last, send: sayCount}
+			if len(items) == 0 {
+				count.message = last
+			}
+			items = slices.Insert(items, 0, count)
 		}
+		if st.Uses(event.Format06) {
+			items = d.coverRest(&b, items, lastCounted[b.Room] != 0)
+		}
+		d.insert(b.Room, index, items...)
 	}
 }
 
-// outline returns the messages of a backlog without their texts. It tries until the sign-in ends, because a newer
-// message would move the position past them.
-func (d *Device) outline(b *backlog) ([]history.Message, bool) {
-	for failures := 0; d.cfg.Turn(d.ctx) == nil; failures++ {
-		list, err := d.gate().Outline(d.ctx, b.room, b.first, b.last)
+// coverRest completes the items of a backlog, so that they move the position to its end. hasCount says that one of them
+// counts the older messages.
+func (d *Device) coverRest(b *catchup.Backlog, items []item, hasCount bool) []item {
+	switch {
+	case b.NoHistory:
+		return []item{d.gapItem(b, b.Last)}
+	case b.Truncated && !hasCount:
+		items = slices.Insert(items, 0, d.gapItem(b, b.First-1))
+	case len(items) == 0:
+		d.record(b.Room, event.Receipt{Next: b.Last + 1})
+		return nil
+	}
+	if items[len(items)-1].message < b.Last { // the later messages are no news
+		items = append(items, item{message: b.Last, send: func(context.Context) error { return nil }})
+	}
+	return items
+}
+
+func (d *Device) missedItems(b *catchup.Backlog, shown []catchup.Message) (items []item) {
+	for _, m := range shown {
+		switch {
+		case m.Room != b.Room:
+		case m.ID == b.Position.Failed:
+			items = append(items, d.lineItem(m.Room, m.ID, keepsFailing(d.cfg.Site, m.Room, m.ID)))
+		default:
+			it := d.storedItem(m.Room, m.ID, labels{missed: true, repeat: b.Position.MayRepeat(m.ID)})
+			if m.Own {
+				it = d.ownItem(m.Room, it)
+			}
+			items = append(items, it)
+		}
+	}
+	return items
+}
+
+// gapItem returns the notice for the messages up to an id, which cannot be looked up.
+func (d *Device) gapItem(b *catchup.Backlog, last uint64) item {
+	return d.lineItem(b.Room, last, b.Gap(nil, nil).Notice(d.cfg.Site, false))
+}
+
+// lineItem returns an item for a line of the server that takes the place of the messages up to an id.
+func (d *Device) lineItem(room event.RoomID, last uint64, line string) item {
+	return item{message: last, counted: last, send: func(ctx context.Context) error {
+		return d.sendIn(ctx, room, func(*chat.State, *chat.Room) string { return line })
+	}}
+}
+
+// sayOnce returns a function that sends a line of the service until the device has accepted it once.
+func (d *Device) sayOnce(line string) func(context.Context) error {
+	accepted := false
+	return func(ctx context.Context) error {
+		if accepted {
+			return nil
+		}
+		err := d.say(ctx, d.service(), line)
+		accepted = err == nil
+		return err
+	}
+}
+
+// Missed looks up the messages of a backlog, without their texts. It tries until ctx ends or the node stops.
+func (c *Config) Missed(ctx context.Context, device chat.Origin, b *catchup.Backlog) ([]catchup.Message, error) {
+	if b.NoHistory {
+		return nil, nil
+	}
+	for failures := 0; ; failures++ {
+		if err := c.Turn(ctx); err != nil {
+			return nil, err
+		}
+		list, mentions, err := gate.For(c.Pool, device).Outline(ctx, b.Room, b.First, b.Last)
 		if err == nil {
-			return list, true
+			return b.Missed(c.Pool.State(), list, mentions), nil
 		}
 		select {
 		case <-time.After(pause(failures)):
-		case <-d.ctx.Done():
-			return nil, false
+		case <-ctx.Done():
+			return nil, ctx.Err()
 		}
 	}
-	d.cancel()
-	return nil, false
-}
-
-// countItem returns the line that counts messages. With its answer, they count as delivered. In a conversation that
-// has offered messages, those move the position.
-func (d *Device) countItem(counted []missedMessage, offered map[event.RoomID][]item, truncated bool) item {
-	last := map[event.RoomID]uint64{}
-	for _, m := range counted {
-		last[m.room] = max(last[m.room], m.id)
-	}
-	var rooms []event.RoomID
-	var upTo []uint64
-	for room, id := range last {
-		if offered[room] == nil {
-			rooms, upTo = append(rooms, room), append(upTo, id)
-		}
-	}
-	text := moreMissed(len(counted), len(last), truncated, d.cfg.Site)
-	return item{send: func(ctx context.Context) error {
-		err := d.say(ctx, d.service(), text)
-		if err == nil {
-			d.confirm(rooms, upTo)
-		}
-		return err
-	}}
 }

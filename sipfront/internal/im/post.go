@@ -33,6 +33,15 @@ func (d *Device) Post(to event.Principal, post *chat.Post, id event.CommandID) e
 		return err
 	}
 	post.Room = room
-	_, err := d.submit(id, post)
-	return err
+	d.expectAnswers(room)
+	d.posting.Lock()
+	defer d.posting.Unlock()
+	posted, err := d.submit(id, post)
+	if err != nil {
+		return err
+	}
+	d.written = append(d.written[max(0, len(d.written)-maxWaiting):], messageKey{room, posted.Result.MessageID})
+	d.cfg.Receipts.Answered(d.user, room, posted.Result.MessageID)
+	d.cfg.Receipts.FlushUser(d.user)
+	return nil
 }

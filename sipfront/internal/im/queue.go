@@ -11,23 +11,28 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/sipfront/flow"
 )
 
 const (
 	// maxWaiting is how many items may wait for one device. With more it must sign in again.
 	maxWaiting = 2000
-	// maxRefusals is how often a device may refuse an item, or leave it unanswered, before the item waits for the next
-	// message of its conversation or the next REGISTER.
+	// maxRefusals is how often a device may refuse an item before the item waits for the next message of its
+	// conversation or the next REGISTER.
 	maxRefusals = 6
+	// refusalsOfText is after how many refusals a link to the message is tried in its place.
+	refusalsOfText = 3
 	// Pauses after a failure. They double.
 	firstPause, longestPause = 250 * time.Millisecond, 30 * time.Second
-	// confirmEvery is after how many messages of a burst the position is stored.
+	// confirmEvery is after how many messages of a burst the position is stored in format 0.5.
 	confirmEvery = 20
 )
 
 // item is something to send to a device.
 type item struct {
 	message  uint64 // id of the message that counts as delivered afterwards; 0: none
+	counted  uint64 // id of the newest message that send only counts; 0: none
+	ofOthers bool   // it is a live message of another person
 	stored   bool   // send reads that message from the history
 	optional bool   // a hint or an explanation, which is tried only once
 	send     func(context.Context) error
@@ -45,6 +50,9 @@ type queue struct {
 
 	// only used by the goroutine that sends
 	read        map[uint64]history.Message // messages whose read is on record
+	readAt      time.Time                  // of that record
+	refusals    int                        // of the first item's text, by the device
+	partlySent  bool                       // the device has accepted some parts of the first item
 	delivered   uint64
 	unconfirmed int
 }
@@ -65,10 +73,10 @@ func (d *Device) add(room event.RoomID, it item) {
 
 func (d *Device) addLocked(room event.RoomID, it item) {
 	switch {
-	case d.ctx.Err() != nil, it.optional && d.waiting >= maxWaiting/2:
+	case d.ctx.Err() != nil, d.ignoresMessages, it.optional && d.waiting >= maxWaiting/2:
 	case d.waiting >= maxWaiting:
 		d.cancel() // no later message may move the position past this one
-		d.cfg.Go(d.link.Overflow)
+		d.cfg.Go(func() { d.link.End(flow.ClosedOverflow) })
 	default:
 		q := d.queueLocked(room)
 		q.items = append(q.items, it)
@@ -94,6 +102,7 @@ func (d *Device) startLocked() {
 }
 
 func (d *Device) work() {
+	defer d.cfg.Receipts.FlushUser(d.user)
 	d.queueMissed()
 	for d.ctx.Err() == nil {
 		q, first, wait := d.next()
@@ -107,7 +116,11 @@ func (d *Device) work() {
 			case <-d.ctx.Done():
 			}
 		default:
-			d.settle(q, first, d.try(q, first))
+			err := d.try(q, first)
+			d.settle(q, first, err)
+			if errors.Is(err, unanswered) { // the request may still arrive, so another one would be shown too
+				d.stopSending()
+			}
 		}
 	}
 	// The sign-in has ended. working stays true, so no other goroutine starts.
@@ -116,6 +129,22 @@ func (d *Device) work() {
 	d.mu.Unlock()
 	for _, q := range queues {
 		d.confirmQueue(q)
+	}
+}
+
+// stopSending ends the sign-in of a device that has not answered. A program may only send, or only use chat rooms. So
+// a device that can be such a program keeps its sign-in, and gets no further instant messages.
+func (d *Device) stopSending() {
+	d.mu.Lock()
+	mayBeProgram := !d.registered || d.binding.OtherXCCOS && !d.binding.needsSession()
+	if mayBeProgram {
+		d.ignoresMessages, d.writtenIn = true, nil
+		d.queues, d.waiting = nil, 0
+	}
+	d.mu.Unlock()
+	if !mayBeProgram {
+		d.cancel()
+		d.link.End(flow.ClosedUnanswered)
 	}
 }
 
@@ -142,11 +171,18 @@ func (d *Device) next() (next *queue, first item, wait time.Duration) {
 
 // try sends a queue's first item. While the user may not read the conversation, that costs the pool nothing.
 func (d *Device) try(q *queue, first item) error {
+	if until := d.bound().Until; !until.IsZero() && time.Now().After(until) {
+		return unanswered
+	}
 	if q.room != "" {
 		if refusal := gate.May(d.cfg.Pool.State(), q.room, d.user); refusal != nil {
 			return refusal
 		}
 	}
+	if first.ofOthers {
+		delete(d.monologues, q.room)
+	}
+	d.serving = q
 	return first.send(d.ctx)
 }
 
@@ -159,7 +195,7 @@ func isBarred(err error) bool {
 // conversation, so a person who was removed does not come back.
 func (d *Device) mayReturn(room event.RoomID, it item) bool {
 	st := d.cfg.Pool.State()
-	return st.Role(room, d.user) != 0 && (it.message == 0 || st.ShowsHistory(room))
+	return st.Role(room, d.user) != 0 && (!it.stored || st.ShowsHistory(room))
 }
 
 // settle handles the result of a queue's first item. An item that is barred stays first, because a later one would move
@@ -178,6 +214,7 @@ func (d *Device) settle(q *queue, first item, err error) {
 	if done {
 		q.items[0] = item{}
 		q.items, q.failures = q.items[1:], 0
+		q.refusals, q.partlySent = 0, false
 		d.waiting--
 	} else {
 		q.due = q.due.Add(pause(q.failures))
@@ -190,7 +227,11 @@ func (d *Device) settle(q *queue, first item, err error) {
 		d.queues = slices.DeleteFunc(d.queues, func(other *queue) bool { return other == q })
 	}
 	d.mu.Unlock()
+	if err == nil && first.counted != 0 {
+		d.record(q.room, event.Receipt{Counted: first.counted})
+	}
 	if err == nil && first.message != 0 {
+		d.record(q.room, event.Receipt{Next: first.message + 1})
 		delete(q.read, first.message)
 		q.delivered = first.message
 		q.unconfirmed++
@@ -200,25 +241,19 @@ func (d *Device) settle(q *queue, first item, err error) {
 	}
 }
 
-// confirmQueue stores the position in a queue's conversation, if it has moved.
-func (d *Device) confirmQueue(q *queue) {
-	if q.unconfirmed > 0 {
-		q.unconfirmed = 0
-		d.confirm([]event.RoomID{q.room}, []uint64{q.delivered})
-	}
-}
-
 func pause(failures int) time.Duration { return min(firstPause<<min(failures, 10), longestPause) }
 
-// confirm stores the device's positions. If that fails, messages are repeated at the next sign-in.
-func (d *Device) confirm(rooms []event.RoomID, upTo []uint64) {
-	if !d.cfg.Pool.State().Uses(event.Format05) {
-		return
-	}
-	for len(rooms) > 0 {
-		n := min(len(rooms), chat.MaxJoinRooms)
-		command := &chatcmd.ConfirmDelivery{Rooms: rooms[:n], UpTo: upTo[:n]}
+func (d *Device) record(room event.RoomID, receipt event.Receipt) {
+	d.cfg.Receipts.Add(d.user, room, receipt)
+}
+
+// confirmQueue stores the position in a queue's conversation while the pool has format 0.5, which knows no receipts.
+// If that fails, messages are repeated at the next sign-in.
+func (d *Device) confirmQueue(q *queue) {
+	st := d.cfg.Pool.State()
+	if q.unconfirmed > 0 && st.Uses(event.Format05) && !st.Uses(event.Format06) {
+		command := &chatcmd.ConfirmDelivery{Rooms: []event.RoomID{q.room}, UpTo: []uint64{q.delivered}}
 		d.cfg.Pool.Submit(chat.Request{Origin: d.link.Origin(), Command: command}, func(chat.Outcome, error) {})
-		rooms, upTo = rooms[n:], upTo[n:]
 	}
+	q.unconfirmed = 0
 }

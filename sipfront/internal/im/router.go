@@ -11,24 +11,30 @@ import (
 	"parley/projections/notices"
 )
 
-// Router gives the notices of the log to the registered devices that they concern. One goroutine owns it. The zero
+// Router gives the notices of the log to the devices that they concern. One goroutine owns it. The zero
 // value is ready for use.
 type Router struct {
 	devices map[event.Principal][]*Device
 }
 
-// Add makes a device get the notices after a state, and offers it what it has missed up to that state.
-func (r *Router) Add(d *Device, st *chat.State) {
-	if d.ctx.Err() != nil {
+// Add makes a device get the notices of the conversations in which it writes.
+func (r *Router) Add(d *Device) {
+	if d.ctx.Err() != nil || slices.Contains(r.devices[d.user], d) {
 		return
 	}
 	if r.devices == nil {
 		r.devices = map[event.Principal][]*Device{}
 	}
 	r.devices[d.user] = append(r.devices[d.user], d)
-	if st.Uses(event.Format05) { // before that, nothing says what a device has received
-		d.mu.Lock()
-		defer d.mu.Unlock()
+}
+
+// Register makes a device get all notices after a state, and what its user has missed up to that state.
+func (r *Router) Register(d *Device, st *chat.State) {
+	r.Add(d)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.registered, d.ignoresMessages = true, false
+	if st.Uses(event.Format05) && d.ctx.Err() == nil { // before that, nothing says what a user has received
 		d.signedIn = st
 		d.startLocked()
 	}
@@ -50,12 +56,14 @@ func (r *Router) Route(n *notices.Notice, st *chat.State) {
 	if len(r.devices) == 0 {
 		return
 	}
-	switch n.News.(type) {
+	switch news := n.News.(type) {
 	case *notices.Posted, *notices.Reacted, *notices.Pinned, *notices.MessagesRemoved, *notices.HistoryCleared:
 	case *notices.Invited:
 		if room, _ := st.Room(n.Room); room.Info.Direct == 0 { // a conversation announces itself by its first message
 			for _, d := range r.devices[n.User] {
-				d.hintInvitation(n.Room)
+				if d.registered {
+					d.add("", d.hintItem(d.invitationHint(n.Room, news.Invitation.ID)))
+				}
 			}
 		}
 		return
@@ -65,7 +73,9 @@ func (r *Router) Route(n *notices.Notice, st *chat.State) {
 	if room, _ := st.Room(n.Room); room.Info.Direct != 0 {
 		for member := range st.Access(n.Room) {
 			for _, d := range r.devices[member.Principal] {
-				d.route(*n, st)
+				if d.takes(n) {
+					d.route(*n, st)
+				}
 			}
 		}
 	} else if post, ok := n.News.(*notices.Posted); ok {
@@ -81,7 +91,7 @@ func (r *Router) routeMentions(post *notices.Posted, st *chat.State) {
 	all := st.Spans(post.Message.Text, e.By, e.Offset)
 	hint := func(user event.Principal) {
 		for _, d := range r.devices[user] {
-			if user != e.By && d.link.ChatIn(e.Room) == nil && st.Mentions(all, e.Room, user) {
+			if user != e.By && d.registered && d.link.ChatIn(e.Room) == nil && st.Mentions(all, e.Room, user) {
 				d.hintMention(e.Meta, e.At, post.Message.MessageID)
 			}
 		}
@@ -103,27 +113,24 @@ func (d *Device) route(n notices.Notice, st *chat.State) {
 	heard := st.Heard(n.Room, d.user, origin.Endpoint, origin.Node, n.Offset)
 	it := item{send: func(ctx context.Context) error { return d.sendNotice(ctx, &n, heard) }}
 	accepted := d.link.ChatIn(n.Room)
-	if news, ok := n.News.(*notices.Posted); ok {
-		if !news.Message.Unlogged {
-			it = d.storedItem(n.Room, news.Message.MessageID, false)
+	news, isPost := n.News.(*notices.Posted)
+	if !isPost {
+		if accepted == nil {
+			d.add(n.Room, it)
 		}
-		switch {
-		case news.Event.By != d.user:
-			delete(d.monologues, n.Room)
-		case news.Message.Endpoint == origin.Endpoint:
-			d.wroteHere(n.Room)
-			d.add(n.Room, item{message: it.message, send: func(context.Context) error { return nil }})
-			return
-		case accepted == nil && !d.takesCopy(n.Room):
-			return
-		}
+		return
+	}
+	it.message = news.Message.MessageID
+	if !news.Message.Unlogged {
+		it = d.storedItem(n.Room, it.message, labels{repeat: accepted != nil})
+	}
+	if news.Event.By == d.user {
+		it = d.ownItem(n.Room, it)
 	}
 	if accepted != nil {
-		if it.message == 0 {
-			return
-		}
 		it = unlessAccepted(it, accepted)
 	}
+	it.ofOthers = news.Event.By != d.user
 	d.add(n.Room, it)
 }
 

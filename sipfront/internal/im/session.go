@@ -104,7 +104,7 @@ func (d *Device) sayInSession(ctx context.Context, from sender, text string, b *
 func (d *Device) sendInSession(ctx context.Context, s *session, text string) error {
 	s.seq++
 	_, err := d.exchange(ctx, &s.leg, message(text))
-	if errors.Is(err, refused(481)) || errors.Is(err, unanswered) { // RFC 3261 section 12.2.1.2
+	if errors.Is(err, refused(481)) { // RFC 3261 section 12.2.1.2
 		d.EndSession(s.callID)
 	}
 	return err

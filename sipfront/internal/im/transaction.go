@@ -3,6 +3,7 @@ package im
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -88,6 +89,8 @@ type refused int
 
 const unanswered refused = 408
 
+var errInterrupted = errors.New("the sign-in has ended before the device has answered")
+
 func (r refused) Error() string { return "the device has answered " + strconv.Itoa(int(r)) }
 
 // forContent reports whether the device would refuse the same text again, but may accept others.
@@ -162,7 +165,7 @@ func (d *Device) await(ctx context.Context, t *transaction) (response, error) {
 			case answer := <-t.done: // the device has answered, and then signed out
 				return answer, nil
 			default:
-				return response{}, ctx.Err()
+				return response{}, errInterrupted
 			}
 		}
 	}
@@ -171,12 +174,10 @@ func (d *Device) await(ctx context.Context, t *transaction) (response, error) {
 // say sends a text in the form that the device shows, and waits until it has accepted all parts.
 func (d *Device) say(ctx context.Context, from sender, text string) error {
 	binding := d.bound()
-	size := display.PartSize(binding.UserAgent, string(from.address), binding.UDP)
-	if binding.UDP { // the heads of all parts have the same size
-		head := d.head(new(d.newLeg(from, token(), &binding)), &request{method: "MESSAGE", branch: token()})
-		size = display.FitDatagram(size, len(head))
-	}
-	for _, part := range display.Parts(text, size) {
+	capacity := display.CapacityOf(binding.UserAgent, string(from.address), binding.Softphone, binding.UDP)
+	// The heads of all parts have the same size.
+	head := d.head(new(d.newLeg(from, token(), &binding)), &request{method: "MESSAGE", branch: token()})
+	for _, part := range display.Parts(text, capacity.PartSize(len(head))) {
 		var err error
 		if binding.needsSession() {
 			err = d.sayInSession(ctx, from, part, &binding)
@@ -186,6 +187,7 @@ func (d *Device) say(ctx context.Context, from sender, text string) error {
 		if err != nil {
 			return err
 		}
+		d.serving.partlySent = true
 	}
 	return nil
 }

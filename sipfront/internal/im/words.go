@@ -20,14 +20,17 @@ const (
 	NoMultiparty = "Nobody can be added to this conversation. Begin a group conversation in the web client."
 )
 
-// notice marks a text as the server's own.
-func notice(text string) string { return "[parley] " + plain.Line(text) }
-
 // ownMark matches the start of a text that could pass for a mark of this package.
 var ownMark = regexp.MustCompile(`(?i)^\W*\[\W*(parley\W*\]|group\W*:|sent\W*\d)`)
 
+// labels go before the text of a message.
+type labels struct {
+	missed bool // it is shown with its time
+	repeat bool // a device may have shown it before
+}
+
 // postText returns a post of a conversation as an instant message to a user.
-func postText(st *chat.State, room *chat.Room, user event.Principal, p *xccos.Post, missed bool) string {
+func postText(st *chat.State, room *chat.Room, user event.Principal, p *xccos.Post, with labels) string {
 	text := display.Text(p)
 	switch {
 	case p.Author == string(user):
@@ -37,7 +40,10 @@ func postText(st *chat.State, room *chat.Room, user event.Principal, p *xccos.Po
 	case ownMark.MatchString(text):
 		text = "(typed) " + text
 	}
-	if at, ok := xccos.ParseTime(p.TS); ok && missed {
+	if with.repeat {
+		text = display.PossibleRepeat + text
+	}
+	if at, ok := xccos.ParseTime(p.TS); ok && with.missed {
 		text = at.UTC().Format("[Sent 2006-01-02 15:04:05 UTC] ") + text
 	}
 	return audience(st, room, user) + text
@@ -64,25 +70,27 @@ func nameOf(st *chat.State, user event.Principal) string {
 	return display.Name(cmp.Or(account.Info.DisplayName, user.Address()))
 }
 
-// webClient names the web client, with a link to a place in it.
-func webClient(site, place string) string {
-	if site == "" {
-		return "the web client"
-	}
-	return "the web client: " + site + "/" + place
-}
-
 func moreMissed(messages, conversations int, truncated bool, site string) string {
 	count := plain.Count(messages, "earlier direct message")
 	if truncated {
 		count = "at least " + count
 	}
-	return notice(fmt.Sprintf("Not shown here: %s in %s. Read them in %s",
-		count, plain.Count(conversations, "conversation"), webClient(site, "")))
+	return display.Notice(fmt.Sprintf("Not shown here: %s in %s. Read them in %s",
+		count, plain.Count(conversations, "conversation"), display.WebClient(site, "", 0)))
 }
 
 func notShown(site string, room event.RoomID) string {
-	return notice("Your client has refused a message. Read it in " + webClient(site, "#"+string(room)))
+	return display.Notice("Your client has refused a message. Read it in " + display.WebClient(site, room, 0))
+}
+
+func keepsFailing(site string, room event.RoomID, message uint64) string {
+	return display.Notice("1 message is not shown, because your client has not acknowledged it. Read it in " +
+		display.WebClient(site, room, message))
+}
+
+func moreHints(count int, site string) string {
+	return display.Notice(fmt.Sprintf("Not shown here: %s about mentions and invitations. Open %s",
+		plain.Count(count, "further notice"), display.WebClient(site, "", 0)))
 }
 
 func unheard(st *chat.State, user, author event.Principal) string {
@@ -90,24 +98,28 @@ func unheard(st *chat.State, user, author event.Principal) string {
 	if author == user {
 		what = "You have written on another device."
 	}
-	return notice(what + " This conversation keeps no history, so that message cannot be shown. You get the next ones.")
+	return display.Notice(what + " This conversation keeps no history, so that message cannot be shown. " +
+		"You get the next ones.")
 }
 
 func copiesPaused(site string, room event.RoomID) string {
-	return notice("This device may be answering automatically, so it does not get what you write on other devices " +
-		"until somebody else writes here. Read it in " + webClient(site, "#"+string(room)))
+	return display.Notice("This device may be answering automatically, so it does not get what you write " +
+		"on other devices until somebody else writes here. Read it in " + display.WebClient(site, room, 0))
 }
 
 func invited(st *chat.State, room *chat.Room, softphone bool, site string) string {
-	return notice(fmt.Sprintf("You are invited to the room %s. %s, or open %s",
-		plain.Quote(room.Info.Name), howToEnter(st, room, "join", softphone), webClient(site, "#"+string(room.ID))))
+	return display.Notice(fmt.Sprintf("You are invited to the room %s. %s, or open %s",
+		plain.Quote(room.Info.Name), howToEnter(st, room, "join", softphone), display.WebClient(site, room.ID, 0)))
 }
 
-func mentioned(st *chat.State, room *chat.Room, by event.Principal, message uint64, softphone bool,
-	site string) string {
-	return notice(fmt.Sprintf("%s mentioned you in the room %s. %s, or open %s", nameOf(st, by),
-		plain.Quote(room.Info.Name), howToEnter(st, room, "last", softphone),
-		webClient(site, fmt.Sprintf("#%s/%d", room.ID, message))))
+// mentioned announces the newest of some mentions in a room.
+func mentioned(st *chat.State, room *chat.Room, by event.Principal, count int, softphone bool, link string) string {
+	earlier := ""
+	if count > 1 {
+		earlier = ", after " + plain.Count(count-1, "earlier mention")
+	}
+	return display.Notice(fmt.Sprintf("%s mentioned you in the room %s%s. %s, or open %s", nameOf(st, by),
+		plain.Quote(room.Info.Name), earlier, howToEnter(st, room, "last", softphone), link))
 }
 
 func howToEnter(st *chat.State, room *chat.Room, command string, softphone bool) string {

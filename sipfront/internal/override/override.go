@@ -122,14 +122,15 @@ func (s *Submitter) forget(r *chat.Request) {
 	delete(s.warnings, key)
 }
 
-// Explanation returns the line that tells a user of a warning or a block, because most clients do not show the reason
-// of a SIP error. It is empty for other errors. It is also empty for a warning that the user has just got, so that a
-// program which answers every line causes no loop.
-func Explanation(err error) string {
+// Explanation returns the line that tells a user of a warning or a block. byPolicy is false for other errors. The line
+// is empty for a warning that the user has just got, so that a program which answers every line causes no loop.
+func Explanation(err error) (line string, byPolicy bool) {
 	refusal, ok := errors.AsType[*chat.Refusal](err)
-	if !ok || refusal.Cause != chat.CauseContentWarning && refusal.Cause != chat.CauseContentBlocked ||
-		errors.As(err, new(hurried)) {
-		return ""
+	if !ok || refusal.Cause != chat.CauseContentWarning && refusal.Cause != chat.CauseContentBlocked {
+		return "", false
 	}
-	return "Not delivered: " + refusal.Text
+	if errors.As(err, new(hurried)) {
+		return "", true
+	}
+	return "Not delivered: " + refusal.Text, true
 }

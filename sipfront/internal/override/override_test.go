@@ -41,10 +41,10 @@ func TestOnlyANewMessageOverrides(t *testing.T) {
 		origin := chat.Origin{By: "sip:ann@example.com", ID: event.CommandID{step.id}, Proven: step.signIn}
 		request, got := chat.Request{Origin: origin, Command: &chat.Post{Text: step.text}}, ""
 		submitter.Submit(request, func(_ chat.Outcome, err error) {
-			switch {
+			switch line, _ := Explanation(err); {
 			case err == nil:
 				got = "posted"
-			case strings.Contains(Explanation(err), "send the same text again"):
+			case strings.Contains(line, "send the same text again"):
 				got = "told"
 			case chat.AsRefusal(err).Code == chat.CodeForbidden:
 				got = "refused"

@@ -4,11 +4,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
-	"math"
 	"slices"
-	"sort"
-	"strings"
-	"time"
 
 	"parley/internal/past/logreplay"
 	"parley/internal/views/auditindex"
@@ -37,7 +33,7 @@ type Reader struct {
 	First    string `json:"first" doc:"when; for live, when the message was posted"`
 	Last     string `json:"last"`
 	Times    int    `json:"times" doc:"for live, messages; each device counts"`
-	Perhaps  bool   `json:"perhaps" doc:"live: the device may not have been listening; otherwise the log has a question that may select it, but not the answer"`
+	Perhaps  bool   `json:"perhaps" doc:"it may not have arrived, or the log has only a query that may select it"`
 	Versions []int  `json:"versions,omitempty" doc:"of an edited message: which versions, from 1"`
 	Purpose  string `json:"purpose,omitempty" doc:"that the administrator gave, each of these times"`
 	Erased   bool   `json:"erased,omitempty" doc:"a removal has erased the question, and any purpose"`
@@ -82,7 +78,8 @@ type tally struct {
 	uploaded event.Offset // of the file, once it is read
 	rows     map[rowKey]*row
 
-	inContextOf map[event.Offset]bool // results of mayBeInContext, by reported message
+	acknowledged acknowledgements
+	inContextOf  map[event.Offset]bool // results of mayBeInContext, by reported message
 }
 
 type rowKey struct {
@@ -203,91 +200,6 @@ func (t *tally) addMany(by event.Principal, first, last event.Time, times int, h
 	}
 }
 
-// unnoticed is how long a session can outlast its connection.
-const unnoticed = event.Time(time.Minute)
-
-// ofBot reports whether a session is that of a bot's token, which also has one when it only posts.
-func ofBot(endpoint event.Endpoint) bool {
-	return strings.HasPrefix(string(endpoint), string(chat.EndpointOf(event.DoorBot, "")))
-}
-
-// listened returns up to when the device of a session was surely sent what was posted. end is nil if the session is open.
-func listened(session logreplay.Session, end *event.Envelope) event.Time {
-	if ofBot(session.Endpoint) {
-		return 0
-	}
-	if end == nil {
-		return math.MaxInt64
-	}
-	if p, ok := end.Event.(*event.Parted); ok {
-		switch p.Reason {
-		case event.PartAsked, event.PartBye, event.PartKicked, event.PartDisabled, event.PartSignedOut:
-			return math.MaxInt64
-		case event.PartSlow: // nothing says since when it was behind
-			return 0
-		}
-	}
-	return end.At - unnoticed
-}
-
-// visits notes those who were in the room when the subject was posted, and those who read it in the history.
-func (t *tally) visits(ctx context.Context) error {
-	from, to, err := t.period(t.During)
-	if err != nil {
-		return err
-	}
-	times := map[event.Offset]event.Time{} // of messages
-	var failed error
-	timeOf := func(message event.Offset) event.Time {
-		if _, known := times[message]; !known && failed == nil {
-			times[message], failed = t.timeOf(message)
-		}
-		return times[message]
-	}
-	live := func(by event.Principal, got []event.Offset, perhaps bool) {
-		if n := len(got); n > 0 {
-			t.addMany(by, timeOf(got[0]), timeOf(got[n-1]), n, how{way: Live, perhaps: perhaps})
-		}
-	}
-	during := func(session logreplay.Session, ended *event.Envelope) {
-		end, sure := event.Offset(math.MaxUint64), listened(session, ended)
-		if ended != nil {
-			end = ended.Offset
-		}
-		if t.joins {
-			t.add(session.User, session.At, how{way: Entered})
-		}
-		if t.wholeRoom() {
-			i, _ := slices.BinarySearch(t.posted, max(session.Since, from))
-			j, _ := slices.BinarySearch(t.posted, min(end, to+1))
-			got := t.posted[i:max(i, j)]
-			n := len(got) // those that the device was surely sent
-			if n > 0 && timeOf(got[n-1]) > sure {
-				n = sort.Search(n, func(k int) bool { return sure < session.At || timeOf(got[k]) > sure })
-			}
-			live(session.User, got[:n], false)
-			live(session.User, got[n:], true)
-		}
-		for i, v := range t.versions {
-			present := session.Since < v.Offset && v.Offset < end
-			if present && v.Importer == "" && !v.Replaces.Withdrawn && session.User != v.By {
-				t.add(session.User, v.At, how{way: Live, perhaps: v.At > sure}, i)
-			}
-		}
-	}
-	err = t.Index.Visits(ctx, t.Log, t.ID, to, func(e *event.Envelope) error {
-		if v, ok := e.Event.(*event.HistoryRead); ok {
-			t.got(e, how{way: History}, v.Last != 0, func(m *version) bool { return v.First <= m.ID && m.ID <= v.Last })
-		}
-		t.in.Follow(e, func(session logreplay.Session) { during(session, e) })
-		return nil
-	})
-	for _, session := range t.in.Open() {
-		during(session, nil)
-	}
-	return cmp.Or(err, failed)
-}
-
 // had returns the versions that existed at an event and that has selects. Users get only the newest, and only from the history.
 func (t *tally) had(e *event.Envelope, users bool, has func(*version) bool) (out []int) {
 	for i := range t.versions {
@@ -325,7 +237,7 @@ func (t *tally) read(ctx context.Context, e *event.Envelope) error {
 		}
 	case *event.MessageSearched:
 		if len(v.Shown) > 0 {
-			listed(how{way: Searched}, v.Shown)
+			t.gotBy(e, v.Endpoint, Searched, t.rangesOf(v.Shown)...)
 		} else if v.Found > 0 && slices.Contains(v.Rooms, t.ID) { // before format 0.3
 			t.got(e, how{way: Searched, perhaps: true, erased: e.Erased}, true, func(m *version) bool { return t.selects(v.Query, m) })
 		}
@@ -341,4 +253,14 @@ func (t *tally) read(ctx context.Context, e *event.Envelope) error {
 		return t.looked(ctx, e, v)
 	}
 	return nil
+}
+
+// rangesOf returns the hits in the room.
+func (t *tally) rangesOf(hits []event.Hit) (ranges []event.MessageRange) {
+	for _, hit := range hits {
+		if hit.Room == t.ID {
+			ranges = append(ranges, event.MessageRange{First: hit.MessageID, Last: hit.MessageID})
+		}
+	}
+	return ranges
 }

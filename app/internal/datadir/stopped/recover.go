@@ -10,6 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/mod/semver"
+
 	"parley/app/internal/datadir"
 	"parley/internal/base/class"
 	"parley/log"
@@ -181,7 +183,7 @@ func Look(dirs []string) (s Survey, err error) {
 	if err != nil {
 		return s, fmt.Errorf("%s: %w", best.Name, err)
 	}
-	s.EndsWayBack = oldest != event.Format05
+	s.EndsWayBack = semver.Compare(oldest, event.Format05) < 0
 	s.Recovery.After = best.Log.LastTime()
 	run, err := best.Log.Read(1, 1)
 	if err != nil || len(run) == 0 {

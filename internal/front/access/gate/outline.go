@@ -2,17 +2,26 @@ package gate
 
 import (
 	"context"
+	"strings"
 
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/history"
 )
 
-// Outline returns the messages first..last of a room that are kept, without their texts, titles and links. That is no
-// read.
-func (g Gate) Outline(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error) {
-	list, err := g.pool.History(ctx, room, first, last)
+// Outline returns the messages first..last of a room that are kept, without their texts, titles and links. It also
+// returns the ids of those that mention the user. That is no read.
+func (g Gate) Outline(ctx context.Context, room event.RoomID, first, last uint64,
+) (list []history.Message, mentions []uint64, err error) {
+	list, err = g.pool.History(ctx, room, first, last)
+	st := g.pool.State()
 	for i := range list {
-		list[i].DropBody()
+		m := &list[i]
+		mayMention := !m.ByAdmin && strings.ContainsAny(m.Text, spans.AtSigns)
+		if mayMention && st.Mentions(st.Spans(m.Text, m.By, m.Offset), room, g.who.By) {
+			mentions = append(mentions, m.ID)
+		}
+		m.DropBody()
 	}
-	return list, err
+	return list, mentions, err
 }

@@ -97,6 +97,7 @@ func (m *Mark) code(c *wire.Coder) {
 	wire.Uint(c, 11, &m.Rewinds)
 	wire.Uints(c, 12, &m.Seen)
 	wire.Subs(c, 13, &m.Deliveries, (*Delivery).Code)
+	c.Sub(14, m.Position.Code)
 }
 
 func (m *Node) code(c *wire.Coder) {

@@ -93,6 +93,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		}
 		s.dropOrphans(save, "")
 		s.migratePushSettings(save)
+		s.migratePositions(save)
 		return nil
 	case *event.DeletionPaused:
 		s.pauseDeletion(e, v.Cause, v.Detail)
@@ -113,6 +114,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		if x == nil {
 			return contradiction("%s is not in room %s on endpoint %q of node %s", e.By, e.Room, v.Endpoint, e.Node)
 		}
+		s.noteLiveSent(save, x)
 		s.closeSession(save, x)
 		return nil
 	case *event.Posted:
@@ -120,6 +122,9 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 	case *event.HistoryRead, *event.Reacted, *event.Pinned:
 		if s.RoomTable.Get(e.Room) == nil {
 			return contradiction("there is no room %s", e.Room)
+		}
+		if read, ok := v.(*event.HistoryRead); ok {
+			s.noteHistorySent(save, e, read)
 		}
 		return nil
 	case *event.CategoryCreated:
@@ -164,6 +169,8 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.marked(e, v, save)
 	case *event.Delivered:
 		return s.delivered(e, v, save)
+	case *event.Received:
+		return s.received(e, v, save)
 	case *event.PreferencesSet, *event.ContactsChanged, *event.ProfileSet, *event.PictureSet:
 		return s.foldPersonal(e, save)
 	case *event.PictureSynced:

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"parley/internal/rules/received"
 	"parley/log/event"
 	"parley/projections/internal/table"
 )
@@ -37,11 +38,12 @@ type Mark struct {
 	Followed bool            `wire:"7"`
 	Opened   bool            `wire:"8"`
 
-	Deliveries []Delivery `wire:"13"` // from event.Delivered, oldest first; shared too
+	Deliveries []Delivery        `wire:"13"` // from event.Delivered, oldest first; shared too. Only in format 0.5
+	Position   received.Position `wire:"14"` // of the user's SIP devices
 }
 
 func (m *Mark) empty() bool {
-	return !m.Followed && !m.Opened && m.Notify == "" && len(m.Deliveries) == 0
+	return !m.Followed && !m.Opened && m.Notify == "" && len(m.Deliveries) == 0 && m.Position == received.Position{}
 }
 
 func MarkReadsAs(m *Mark, o *Mark) bool {

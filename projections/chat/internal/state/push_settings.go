@@ -29,14 +29,7 @@ func (s *State) migratePushSettings(save Saver) {
 	if !s.Uses(event.Format04) {
 		return
 	}
-	var settings []*PublishedSetting
-	s.SettingTable.Scan(func(p *PublishedSetting) bool {
-		if p.Category == event.PushSetting {
-			settings = append(settings, p)
-		}
-		return true
-	})
-	for _, p := range settings {
+	for _, p := range s.settingsOfCategory(event.PushSetting) {
 		s.swapSetting(save, p, nil)
 		s.setPush(save, p.pushSubscription())
 	}

@@ -40,6 +40,13 @@ func (s *State) endSessions(node event.NodeID, at event.Offset, save Saver) {
 		return
 	}
 	s.sessionsOn = s.sessionsOn.plus(node, -s.CountSessionsOn(node))
+	s.Tallies.Visit(func(t *tally) {
+		for x := range s.OpenIn(t) {
+			if x.Node == node {
+				s.noteLiveSent(save, x)
+			}
+		}
+	})
 	s.leave(node, at)
 	s.countParticipants(save)
 	s.Sweep(save, sweptAtOnce)

@@ -110,3 +110,14 @@ func (s *State) Unreadable() iter.Seq[PublishedSetting] {
 		s.SettingTable.Scan(func(p *PublishedSetting) bool { return !Unreadable(p) || yield(*p) })
 	}
 }
+
+// settingsOfCategory looks at the settings of all users.
+func (s *State) settingsOfCategory(category string) (settings []*PublishedSetting) {
+	s.SettingTable.Scan(func(p *PublishedSetting) bool {
+		if p.Category == category {
+			settings = append(settings, p)
+		}
+		return true
+	})
+	return settings
+}

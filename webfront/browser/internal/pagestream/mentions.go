@@ -21,7 +21,7 @@ func (p *Stream) loadMentions(st *chat.State, query mentions.Query) map[event.Ro
 	query.PerRoom = view.MaxUnseen
 	query.Window = func(id event.RoomID) mentions.Window {
 		room, _ := st.Room(id)
-		return view.UnseenWindow(st, &room, p.user)
+		return mentions.UnseenWindow(st, &room, p.user)
 	}
 	found, complete := p.reader.FindMentions(p.user, query)
 	p.retryMentionsUnless(complete, st)
@@ -68,7 +68,7 @@ func (p *Stream) unseen(st *chat.State, r *chat.Room) (ids []uint64) {
 	if len(p.mentions[r.ID]) == 0 {
 		return nil
 	}
-	isUnseen := view.UnseenWindow(st, r, p.user).Accept
+	isUnseen := mentions.UnseenWindow(st, r, p.user).Accept
 	for _, id := range p.mentions[r.ID] {
 		if isUnseen != nil && isUnseen(id) {
 			ids = append(ids, id)

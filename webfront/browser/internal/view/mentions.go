@@ -68,23 +68,6 @@ func (v *Reader) FindMentions(user event.Principal, q mentions.Query) (found men
 	return found, err == nil
 }
 
-// UnseenWindow selects the messages of a room that are unread or were skipped. Later messages come as events.
-func UnseenWindow(st *chat.State, r *chat.Room, user event.Principal) mentions.Window {
-	if !st.Rights(r.ID, user).ReadHistory {
-		return mentions.Window{}
-	}
-	mark := st.Mark(user, r.ID)
-	if st.Listed(r, user) {
-		mark.Read = st.ReadUpTo(r, user)
-	}
-	window := mentions.Window{First: mark.Read + 1, Last: r.LastMessage}
-	if len(mark.Skipped) > 0 {
-		window.First = min(window.First, slices.Min(mark.Skipped))
-	}
-	window.Accept = func(id uint64) bool { return !mark.HasSeen(id) }
-	return window
-}
-
 // StillMentioned returns those of some messages of a room that mention the user. ids must not be empty.
 func (v *Reader) StillMentioned(user event.Principal, room event.RoomID, ids []uint64) (still []uint64, complete bool) {
 	window := mentions.Window{First: slices.Min(ids), Last: slices.Max(ids)}

@@ -16,6 +16,9 @@ func (d Decider) ConfirmDelivery(c *chatcmd.ConfirmDelivery) (out rules.Decision
 		return out, refusal.Refuse(refusal.CodeInvalid,
 			"cannot confirm the delivery: name at most %d rooms, each once and with a message", MaxJoinRooms)
 	}
+	if d.State.Uses(event.Format06) { // the upgrade was finished while the command was on its way
+		return out, nil
+	}
 	for i, id := range c.Rooms {
 		room, _ := d.State.Room(id)
 		stored := state.DeliveryTo(d.State.Mark(d.By, id).Deliveries, d.Endpoint)

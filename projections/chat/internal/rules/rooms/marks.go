@@ -103,8 +103,12 @@ func (d Decider) ChangeMark(c *ChangeMark) (rules.Decision, error) {
 			return rules.Decision{}, err
 		}
 	}
-	return d.One("", &event.Marked{ForRoom: m.Room, Followed: m.Followed, Opened: m.Opened, Read: m.Read, Skipped: m.Skipped,
-		Standing: m.Standing, Notify: m.Notify, Rewinds: m.Rewinds, Seen: m.Seen}, rules.Result{})
+	return d.One("", markedEvent(&m), rules.Result{})
+}
+
+func markedEvent(m *state.Mark) *event.Marked {
+	return &event.Marked{ForRoom: m.Room, Followed: m.Followed, Opened: m.Opened, Read: m.Read, Skipped: m.Skipped,
+		Standing: m.Standing, Notify: m.Notify, Rewinds: m.Rewinds, Seen: m.Seen}
 }
 
 // MarkAllRead marks at most MaxJoinRooms rooms as read by By, each up to its id in Read, with their mentions. It leaves out rooms that

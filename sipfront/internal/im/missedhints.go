@@ -1,0 +1,88 @@
+package im
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/mentions"
+	"parley/sipfront/internal/catchup"
+)
+
+const (
+	// rejoinTime is how long a device has for entering its rooms again. These rooms report their own mentions.
+	rejoinTime = 2 * time.Second
+	// maxMissedHints is how many hints a device gets at its sign-in. One line counts the others.
+	maxMissedHints = 10
+)
+
+// mentionFinder is implemented by a pool that has an index of mentions.
+type mentionFinder interface {
+	NewestMentions(user event.Principal, q mentions.Query) (mentions.Found, error)
+}
+
+// hintMissed announces the mentions and invitations from before a sign-in. After a failure, the next sign-in does.
+func (d *Device) hintMissed(signedIn *chat.State) {
+	if d.cfg.Turn(d.ctx) != nil {
+		return
+	}
+	mentioned, hints := d.missedMentions(signedIn), d.missedInvitations(signedIn)
+	if len(mentioned)+len(hints) == 0 {
+		return
+	}
+	select {
+	case <-time.After(rejoinTime):
+	case <-d.ctx.Done():
+		return
+	}
+	st, origin := d.cfg.Pool.State(), d.link.Origin()
+	hasEntered := func(room event.RoomID) bool { return st.Joined(room, d.user, origin.Endpoint, origin.Node) }
+	hints = slices.DeleteFunc(hints, func(h hint) bool { return hasEntered(h.room) })
+	for _, room := range slices.Sorted(maps.Keys(mentioned)) {
+		if hasEntered(room) && signedIn.Mark(d.user, room).Position.Known() {
+			continue
+		}
+		ids := mentioned[room]
+		newest, _ := d.gate().About(d.ctx, room, slices.Max(ids))
+		if newest != nil && catchup.IsRecent(newest.At, st.At()) {
+			by, _ := st.Author(newest.By, newest.At)
+			hints = slices.Insert(hints, 0, d.mentionHint(room, by, newest.ID, len(ids)))
+		}
+	}
+	d.queueHints(slices.DeleteFunc(hints, func(h hint) bool { return d.textOf(h) == "" }))
+}
+
+func (d *Device) missedMentions(st *chat.State) mentions.Found {
+	finder, ok := d.cfg.Pool.(mentionFinder)
+	if !ok {
+		return nil
+	}
+	found, _ := finder.NewestMentions(d.user, catchup.Mentions(st, d.user)) // with an error, it has found a part
+	return found
+}
+
+func (d *Device) missedInvitations(st *chat.State) (hints []hint) {
+	if d.bound().OtherXCCOS { // it asks for its invitations
+		return nil
+	}
+	for _, invitation := range slices.Backward(catchup.Invitations(st, d.user)) {
+		hints = append(hints, d.invitationHint(invitation.Room, invitation.ID))
+	}
+	return hints
+}
+
+func (d *Device) queueHints(hints []hint) {
+	for _, h := range hints[:min(len(hints), maxMissedHints)] {
+		d.add("", d.hintItem(h))
+	}
+	if len(hints) <= maxMissedHints {
+		return
+	}
+	rest := hints[maxMissedHints:]
+	d.add("", item{optional: true, send: func(ctx context.Context) error {
+		return d.announce(ctx, moreHints(len(rest), d.cfg.Site), rest...)
+	}})
+}

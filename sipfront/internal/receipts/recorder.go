@@ -1,0 +1,141 @@
+// Package receipts collects what the SIP devices of a node have acknowledged, and records it in few events.
+package receipts
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+
+	"parley/internal/rules/chatcmd"
+	"parley/internal/rules/received"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// Pool is what a Recorder needs of a node.
+type Pool interface {
+	Submit(r chat.Request, done func(chat.Outcome, error))
+	State() *chat.State
+}
+
+// Recorder keeps receipts until they are flushed. If the node dies before that, the messages count as possibly
+// received. Its methods are safe for concurrent use.
+type Recorder struct {
+	pool   Pool
+	origin chat.Origin
+
+	mu      sync.Mutex
+	waiting map[event.Principal][]entry
+}
+
+// entry is all that waits for one user and room.
+type entry struct {
+	user    event.Principal
+	room    event.RoomID
+	receipt event.Receipt
+	answer  uint64
+}
+
+// NewRecorder returns the recorder of a node.
+func NewRecorder(pool Pool, node event.NodeID) *Recorder {
+	origin := chat.Origin{By: event.NodePrincipal(node), Node: node}.AsPool()
+	return &Recorder{pool: pool, origin: origin, waiting: map[event.Principal][]entry{}}
+}
+
+// Add adds a receipt.
+func (r *Recorder) Add(user event.Principal, room event.RoomID, receipt event.Receipt) {
+	r.add(entry{user: user, room: room, receipt: receipt})
+}
+
+// Answered notes a message that a user has written on a SIP device. It marks the delivered messages as read.
+func (r *Recorder) Answered(user event.Principal, room event.RoomID, message uint64) {
+	r.add(entry{user: user, room: room, answer: message})
+}
+
+func (r *Recorder) add(added entry) {
+	if !r.pool.State().Uses(event.Format06) {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	entries := r.waiting[added.user]
+	for i := range entries {
+		if e := &entries[i]; e.room == added.room {
+			e.receipt = received.Merge(&e.receipt, &added.receipt)
+			e.answer = max(e.answer, added.answer)
+			return
+		}
+	}
+	r.waiting[added.user] = append(entries, added)
+}
+
+// FlushUser submits the receipts of a user, so that the leader gets them before the node's next command.
+func (r *Recorder) FlushUser(user event.Principal) {
+	r.mu.Lock()
+	entries := r.waiting[user]
+	delete(r.waiting, user)
+	r.mu.Unlock()
+	r.submit(entries)
+}
+
+// Flush submits all receipts.
+func (r *Recorder) Flush() {
+	r.mu.Lock()
+	waiting := r.waiting
+	r.waiting = map[event.Principal][]entry{}
+	r.mu.Unlock()
+	all := make([]entry, 0, len(waiting))
+	for _, entries := range waiting {
+		all = append(all, entries...)
+	}
+	r.submit(all)
+}
+
+// A command gets no further group when it has reached one of these sizes.
+const (
+	maxGroups = 500
+	maxUsers  = 5000
+)
+
+func (r *Recorder) submit(entries []entry) {
+	groups := groupsOf(entries)
+	for len(groups) > 0 {
+		count := 0
+		for users := 0; count < min(len(groups), maxGroups) && users < maxUsers; count++ {
+			users += len(groups[count].Users)
+		}
+		command := &chatcmd.RecordReceipts{Groups: groups[:count]}
+		groups = groups[count:]
+		r.pool.Submit(chat.Request{Origin: r.origin, Command: command}, func(_ chat.Outcome, err error) {
+			if err != nil && chat.AsRefusal(err).Code == chat.CodeUnavailable {
+				r.keepForNextFlush(command.Groups)
+			}
+		})
+	}
+}
+
+func (r *Recorder) keepForNextFlush(groups []chatcmd.ReceiptGroup) {
+	for _, group := range groups {
+		for _, user := range group.Users {
+			r.add(entry{user: user, room: group.Room, receipt: group.Receipt, answer: group.Answer})
+		}
+	}
+}
+
+func groupsOf(entries []entry) (groups []chatcmd.ReceiptGroup) {
+	compare := func(a, b entry) int {
+		if a.room != b.room {
+			return cmp.Compare(a.room, b.room)
+		}
+		return cmp.Or(cmp.Compare(a.answer, b.answer), received.Compare(&a.receipt, &b.receipt))
+	}
+	slices.SortFunc(entries, compare)
+	for i, e := range entries {
+		if i == 0 || compare(entries[i-1], e) != 0 {
+			groups = append(groups, chatcmd.ReceiptGroup{Room: e.room, Receipt: e.receipt, Answer: e.answer})
+		}
+		last := &groups[len(groups)-1]
+		last.Users = append(last.Users, e.user)
+	}
+	return groups
+}
