@@ -399,3 +399,18 @@ func TestCatchingUpPassesWhatIsNoNews(t *testing.T) {
 	s.messenger("alice", "phone", "").expect(addressOf("bob"), "[Sent …] keep")
 	s.awaitDelivery("alice", room, 3)
 }
+
+func TestFirstRejoinOfPidginSurvivesALostHistory(t *testing.T) {
+	s := serve(t, nil)
+	s.writeByWeb("bob", s.id(lobby), numberedLines(1, 30)...)
+	lost := s.client("alice", openClient)
+	lost.BJoin(lobby)
+	lost.Close()
+	s.awaitAbsence()
+	pidgin := s.client("alice", openClient)
+	pidgin.BJoin(lobby)
+	expectHistory(t, pidgin, numberedLines(6, 30)...)
+	pidgin.Expect(lobby, "[parley] Older messages are not shown. Open the web client")
+	check(t, pidgin)
+	s.awaitDelivery("alice", s.id(lobby), 30)
+}

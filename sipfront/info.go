@@ -202,7 +202,7 @@ func (k *call) send(s *shard, data *xccos.Data, refusal *chat.Refusal) {
 	var shown []uint64
 	rejoin := s.rejoinOf(k)
 	if rejoin != nil {
-		shown = rejoin.fitHistory(data, k.d.sipe)
+		shown = rejoin.fitHistory(s.state, data, k.d.sipe)
 	}
 	s.reply(k.d, s.payload(xccos.AppendReply(s.scratch, s.nextEnv(), k.env, k.it, code, text, data)))
 	k.noteJoins(s.applied)

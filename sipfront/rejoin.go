@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/log/event"
+	"parley/projections/chat"
 	"parley/sipfront/commands"
 	"parley/sipfront/internal/catchup"
 	"parley/sipfront/internal/display"
@@ -47,6 +48,7 @@ func (s *shard) enterRoom(d *dialog, id event.RoomID, automatic bool) {
 	case d.plain && automatic && r.MayHaveMissed(r.Last):
 		s.tell(d, id, "This device was out of this room for a while. Write last 20 for what you have missed.")
 		d.expectReceipt(id, new(r.Baseline()))
+	case d.sipe && automatic && r.MayHaveMissed(r.Last): // its position begins after the history and the notice
 	default:
 		s.front.receipts.Add(d.user, id, r.Baseline())
 		s.unflushed = append(s.unflushed, d.user)
@@ -70,12 +72,12 @@ func (s *shard) rejoinOf(k *call) *rejoin {
 
 // fitHistory returns the ids of the messages that a client gets in the history of its join. pidgin-sipe shows all of
 // them, so after an automatic join it gets none that the user has received, and a mark on possible repeats.
-func (r *rejoin) fitHistory(data *xccos.Data, sipe bool) []uint64 {
+func (r *rejoin) fitHistory(st *chat.State, data *xccos.Data, sipe bool) []uint64 {
 	if data == nil || len(data.Chans) == 0 {
 		return nil
 	}
 	posts := data.Chans[0].Posts
-	if sipe && r.automatic && r.Position.Known() {
+	if sipe && r.automatic && st.Uses(event.Format06) {
 		posts = slices.DeleteFunc(posts, func(p xccos.Post) bool {
 			return p.ChatID < r.Position.Next || r.direct && p.ChatID >= r.First // see reportGap
 		})
@@ -95,9 +97,11 @@ func (s *shard) reportGap(d *dialog, r *rejoin, shown []uint64) {
 		d.endRejoin(r.Room)
 		return
 	}
-	if d.sipe && r.automatic && len(shown) > 0 && r.MayHaveMissed(slices.Min(shown)-1) {
+	if older := newestBefore(shown); d.sipe && r.automatic && r.MayHaveMissed(older) {
 		link := display.WebClient(s.front.instant.Site, r.Room, 0)
 		s.tell(d, r.Room, display.Notice("Older messages are not shown. Open "+link))
+		s.caughtUp(d, r, older)
+		return
 	}
 	if r.CoveredBy(shown) {
 		s.caughtUp(d, r, 0)
@@ -118,6 +122,14 @@ func (s *shard) reportGap(d *dialog, r *rejoin, shown []uint64) {
 			s.caughtUp(d, r, gap.Last)
 		})
 	})
+}
+
+// newestBefore returns the id before the first of some messages, or 0 if there are none.
+func newestBefore(shown []uint64) uint64 {
+	if len(shown) == 0 {
+		return 0
+	}
+	return slices.Min(shown) - 1
 }
 
 // caughtUp moves the position to the end of the room when the client has accepted all that is queued.

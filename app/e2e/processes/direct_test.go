@@ -51,8 +51,11 @@ func TestDirectMessagesSurviveTheRecipientsNode(t *testing.T) {
 			if m == nil {
 				t.Fatalf("the reader has only %q: %v", read, reader.Err())
 			}
-			if _, text, _ := strings.Cut(string(m.Body), "order"); !slices.Contains(read, "order"+text) {
+			marks, text, _ := strings.Cut(string(m.Body), "order")
+			if !slices.Contains(read, "order"+text) {
 				read = append(read, "order"+text)
+			} else if !strings.Contains(marks, "[Possible repeat]") {
+				t.Errorf("a copy has no mark: %q", m.Body)
 			}
 		}
 	}

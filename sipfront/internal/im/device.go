@@ -67,6 +67,8 @@ type Binding struct {
 	Until      time.Time // afterwards its address may belong to somebody else; zero: never
 }
 
+func (b *Binding) expired() bool { return !b.Until.IsZero() && time.Now().After(b.Until) }
+
 // needsSession reports whether the device shows only messages of a session that an INVITE has opened. pidgin-sipe also
 // shows a MESSAGE outside a session, and would make its user wait ten seconds for the answer to an INVITE.
 func (b *Binding) needsSession() bool { return strings.HasPrefix(b.UserAgent, "UCCAPI/") && !b.UDP }
@@ -121,6 +123,9 @@ func (d *Device) Close() { d.cancel() }
 func (d *Device) Bind(b Binding) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if d.binding.expired() {
+		d.ignoresMessages = false // it has had no chance to answer
+	}
 	d.binding = b
 	for _, q := range d.queues {
 		q.parked = false

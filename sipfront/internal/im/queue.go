@@ -171,7 +171,7 @@ func (d *Device) next() (next *queue, first item, wait time.Duration) {
 
 // try sends a queue's first item. While the user may not read the conversation, that costs the pool nothing.
 func (d *Device) try(q *queue, first item) error {
-	if until := d.bound().Until; !until.IsZero() && time.Now().After(until) {
+	if binding := d.bound(); binding.expired() {
 		return unanswered
 	}
 	if q.room != "" {

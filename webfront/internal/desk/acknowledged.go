@@ -40,6 +40,7 @@ type sending struct {
 	offset      event.Offset
 	at          event.Time
 	first, last uint64
+	node        event.NodeID // that has sent them
 }
 
 // findFirstFormat sets since. Format 0.5 has receipts only for direct conversations.
@@ -94,7 +95,8 @@ func (a *acknowledgements) addDeliveries(ctx context.Context, r *room, users []e
 func (a *acknowledgements) arrived(s sending) bool {
 	i := sort.Search(len(a.receipts), func(i int) bool { return a.receipts[i].offset > s.offset })
 	for ; i < len(a.receipts) && a.receipts[i].at <= s.at+event.Time(received.Within); i++ {
-		if r := &a.receipts[i]; received.ShowsAny(&r.Receipt, s.first, s.last) && a.isOf(r, s.to) {
+		r := &a.receipts[i]
+		if r.node == s.node && received.ShowsAny(&r.Receipt, s.first, s.last) && a.isOf(r, s.to) {
 			return !a.replacedBefore(r.offset, s)
 		}
 	}

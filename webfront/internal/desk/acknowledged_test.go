@@ -68,6 +68,9 @@ func TestTimeAloneProvesNoDelivery(t *testing.T) {
 	r.add("asleep", &event.Joined{Endpoint: "phone"})
 	r.add("bob", &event.Posted{MessageID: 1, Text: "just before the power fails"})
 	r.Pass(time.Hour)
+	r.add("bob", &event.Posted{MessageID: 2, Text: "reaches a device on another node"})
+	elsewhere := &event.Received{Receipt: received.Shown(2), Users: []event.Principal{userNamed("asleep")}}
+	r.Add(event.Draft{Meta: event.Meta{By: "node:n2", Room: lobby, Node: "n2"}, Event: elsewhere})
 	r.add("n1", &event.NodeStarted{Incarnation: 1})
 	r.expectReaders(t, "asleep@d.test live perhaps=true")
 }

@@ -135,8 +135,8 @@ func (t *tally) concerns(r event.MessageRange) bool {
 // gotBy notes that a read or a search has sent some messages to a user's device.
 func (t *tally) gotBy(e *event.Envelope, endpoint event.Endpoint, way Way, sent ...event.MessageRange) {
 	arrived := func(r event.MessageRange) bool {
-		return !t.acknowledged.needed(endpoint, e.Offset) ||
-			t.acknowledged.arrived(sending{to: e.By, offset: e.Offset, at: e.At, first: r.First, last: r.Last})
+		record := sending{to: e.By, node: e.Node, offset: e.Offset, at: e.At, first: r.First, last: r.Last}
+		return !t.acknowledged.needed(endpoint, e.Offset) || t.acknowledged.arrived(record)
 	}
 	if t.wholeRoom() && len(sent) > 0 {
 		t.add(e.By, e.At, how{way: way, perhaps: !slices.ContainsFunc(sent, arrived)})
@@ -218,7 +218,8 @@ func (v *visitor) arrivedLive(session logreplay.Session, post event.Offset, sure
 		v.ids[post], v.failed = place.ID, cmp.Or(v.failed, err)
 	}
 	id := v.ids[post]
-	return v.acknowledged.arrived(sending{to: session.User, offset: post, at: at, first: id, last: id})
+	record := sending{to: session.User, node: session.Node, offset: post, at: at, first: id, last: id}
+	return v.acknowledged.arrived(record)
 }
 
 func (v *visitor) postedAt(message event.Offset) event.Time {
