@@ -394,7 +394,7 @@ func (f *Front) sweep(now time.Time) {
 	f.sweepDialogs(now)
 	f.sweepPresence(now)
 	f.farewells.sweep(now)
-	f.receipts.Flush()
+	f.receipts.FlushIfDue(f.signIns.len())
 	f.ledger.retry()
 	f.report.Tick(now)
 }

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"slices"
 	"sync"
+	"time"
 
 	"parley/internal/rules/chatcmd"
 	"parley/internal/rules/received"
@@ -26,6 +27,7 @@ type Recorder struct {
 
 	mu      sync.Mutex
 	waiting map[event.Principal][]entry
+	flushed time.Time
 }
 
 // entry is all that waits for one user and room.
@@ -78,11 +80,23 @@ func (r *Recorder) FlushUser(user event.Principal) {
 	r.submit(entries)
 }
 
+// FlushIfDue is Flush for a periodic caller. A node with many devices always has receipts, and each flush costs every
+// node a commit. So the pause between two flushes grows with the devices.
+func (r *Recorder) FlushIfDue(devices int) {
+	const pausePerDevice, longestPause = 10 * time.Millisecond, 10 * time.Second
+	r.mu.Lock()
+	due := time.Since(r.flushed) >= min(time.Duration(devices)*pausePerDevice, longestPause)
+	r.mu.Unlock()
+	if due {
+		r.Flush()
+	}
+}
+
 // Flush submits all receipts.
 func (r *Recorder) Flush() {
 	r.mu.Lock()
 	waiting := r.waiting
-	r.waiting = map[event.Principal][]entry{}
+	r.waiting, r.flushed = map[event.Principal][]entry{}, time.Now()
 	r.mu.Unlock()
 	all := make([]entry, 0, len(waiting))
 	for _, entries := range waiting {
