@@ -414,3 +414,18 @@ func TestFirstRejoinOfPidginSurvivesALostHistory(t *testing.T) {
 	check(t, pidgin)
 	s.awaitDelivery("alice", s.id(lobby), 30)
 }
+
+func TestFirstRejoinOfPidginReportsARefusedHistory(t *testing.T) {
+	s := serve(t, nil)
+	s.writeByWeb("bob", s.id(lobby), "missed")
+	s.refused.Store(new(func(c chat.Command) bool {
+		_, isRead := c.(*chat.ReadHistory)
+		return isRead
+	}))
+	pidgin := s.client("alice", openClient)
+	pidgin.BJoin(lobby)
+	pidgin.History(lobby, 25)
+	pidgin.ClearErr()
+	pidgin.Expect(lobby, "[parley] Older messages are not shown. Open the web client")
+	check(t, pidgin)
+}

@@ -97,7 +97,7 @@ func (s *shard) reportGap(d *dialog, r *rejoin, shown []uint64) {
 		d.endRejoin(r.Room)
 		return
 	}
-	if older := newestBefore(shown); d.sipe && r.automatic && r.MayHaveMissed(older) {
+	if older := r.newestBefore(shown); d.sipe && r.automatic && r.MayHaveMissed(older) {
 		link := display.WebClient(s.front.instant.Site, r.Room, 0)
 		s.tell(d, r.Room, display.Notice("Older messages are not shown. Open "+link))
 		s.caughtUp(d, r, older)
@@ -124,10 +124,10 @@ func (s *shard) reportGap(d *dialog, r *rejoin, shown []uint64) {
 	})
 }
 
-// newestBefore returns the id before the first of some messages, or 0 if there are none.
-func newestBefore(shown []uint64) uint64 {
+// newestBefore returns the id before the first of some messages, or that of the newest message if there are none.
+func (r *rejoin) newestBefore(shown []uint64) uint64 {
 	if len(shown) == 0 {
-		return 0
+		return r.Last
 	}
 	return slices.Min(shown) - 1
 }
