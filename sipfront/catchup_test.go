@@ -14,6 +14,7 @@ import (
 	"parley/projections/mentions"
 	"parley/sipfront"
 	"parley/sipfront/siptest"
+	"parley/sipfront/xccos"
 )
 
 const (
@@ -295,7 +296,7 @@ func TestRefusalsInRoomsAreExplained(t *testing.T) {
 	s := allowDirect(serve(t, withSite), true)
 	phone, talk := s.messenger("dave", "phone", ""), s.conversation("bob", "dave")
 	for _, c := range []struct{ to, contentType, body, want string }{
-		{"room-Announcements", "text/plain", "hello", "…presenter…"},
+		{"room-Announcements", "text/plain", "hello", "…this room…presenter…"},
 		{"room-Operations", "text/plain", "hello", "…member…"},
 		{"room-Board", "text/plain", "hello", "there is no such room.…"},
 		{"room-Lobby", "text/plain", strings.Repeat("x", 9000), "the text has 9000 bytes…"},
@@ -312,6 +313,19 @@ func TestRefusalsInRoomsAreExplained(t *testing.T) {
 	check(t, pidgin)
 	if !strings.Contains(string(notice.Body), "not enter 1 room") || !strings.Contains(remarks[0], "presenter") {
 		t.Errorf("Pidgin shows %q and %q", notice.Body, remarks)
+	}
+}
+
+func TestRefusedUploadNamesTheLinkOfTheRoom(t *testing.T) {
+	s := serve(t, withSite)
+	lync := s.client("bob")
+	lync.Join(lobby)
+	file := &xccos.Data{File: &xccos.FTDB{ChannelURI: lobby, FileURL: "tides.txt"}}
+	refused(t, lync, xccos.CmdGetFUTok, file, "501 ERROR_MSG_NOT_SUPPORTED")
+	remarks := textsOfPosts(lync.WaitPosts(1))
+	check(t, lync)
+	if !strings.HasSuffix(remarks[0], site+"/#"+string(s.id(lobby))) {
+		t.Errorf("the client shows %q", remarks)
 	}
 }
 

@@ -106,6 +106,9 @@ func (c *client) inSession(m *flow.Message) {
 	switch {
 	case m.Is("INVITE") && (offered < 0 || len(all) > 1):
 		c.refuse(m, 488, "Only Text Is Supported", "media", c.front.diagnostics(20001, im.NoCalls))
+		if to := principalOf(m.Get(flow.To)); c.device() != nil { // the link goes only to the signed-in device
+			c.explainAfterAnswer(to, im.NoCalls+" "+c.fileAdvice(to))
+		}
 	case m.Is("INVITE"):
 		answer := c.sdp(string(flow.Addr(m.Get(flow.To))), m.Body)
 		c.respondBody(m, 200, "OK", "application/sdp", answer, c.ownContact(m))

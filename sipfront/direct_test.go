@@ -328,7 +328,7 @@ func TestNoDeliveryWithoutRecordOrAnswer(t *testing.T) {
 }
 
 func TestSessionsOfMicrosoftClients(t *testing.T) {
-	s := serveDirect(t, true)
+	s := allowDirect(serve(t, withSite), true)
 	lync, bob := s.messenger("alice", "pc", lyncAgent), addressOf("bob")
 	opened := lync.invite(bob, "Grüße", "EndPoints: <sip:alice@contoso.test>, <sip:bob@contoso.test>")
 	room := s.conversation("bob", "alice")
@@ -353,6 +353,7 @@ func TestSessionsOfMicrosoftClients(t *testing.T) {
 			t.Errorf("%+v: %s", step, got)
 		}
 	}
+	lync.expect(bob, "[parley] "+im.NoCalls+"…"+site+"/#"+string(room))
 	if got := s.postsIn(room); !slices.Equal(got, []string{"alice: Grüße", "alice: second"}) {
 		t.Errorf("the conversation has %q", got)
 	}

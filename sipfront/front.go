@@ -124,7 +124,7 @@ func New(cfg Config, b Backend) (*Front, error) {
 	}
 	f.flows = flow.NewServer(cfg.Limits, (*handler)(f))
 	f.ledger = newLedger(f)
-	f.receipts = receipts.NewRecorder(b, cfg.Node)
+	f.receipts = receipts.NewRecorder(b, cfg.Node, f.log)
 	f.instant = f.newInstantConfig()
 	f.notifier = notifier.New(notifier.Config{State: b.State, Window: cfg.PresenceWindow, Busy: cfg.Admission.Busy})
 	f.farewells.waiting, f.farewells.newest = map[proxyName]farewell{}, map[proxyName]*flow.Conn{}

@@ -259,7 +259,13 @@ func (k *call) call() *commands.Call {
 		LiveAfter: k.liveAfter,
 		After:     func(at event.Offset, fn func()) { c.shard.after(at, func(*shard) { fn() }) },
 		Reply: func(at event.Offset, make func(*chat.State) (*xccos.Data, *chat.Refusal)) {
-			k.reply(at, nil, func(s *shard) (*xccos.Data, *chat.Refusal) { return make(s.state) })
+			k.reply(at, nil, func(s *shard) (*xccos.Data, *chat.Refusal) {
+				data, refusal := make(s.state)
+				if refusal != nil && refusal.Code == chat.CodeUnsupported && k.it.ID == xccos.CmdGetFUTok {
+					s.explainRefusedUpload(k.d, refusal.Room)
+				}
+				return data, refusal
+			})
 		}}
 }
 

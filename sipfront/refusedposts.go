@@ -61,8 +61,19 @@ func (c *client) explainAfterAnswer(to event.Principal, text string) {
 
 // fileAdvice says where the user can send a file to an address.
 func (c *client) fileAdvice(to event.Principal) string {
-	room := im.ConversationWith(c.front.backend.State(), c.in.user, to)
-	return "To send a file, open " + display.WebClient(c.front.instant.Site, room, 0)
+	return c.front.fileAdvice(im.ConversationWith(c.front.backend.State(), c.in.user, to))
+}
+
+// fileAdvice says where users can send a file to a room.
+func (f *Front) fileAdvice(room event.RoomID) string {
+	return "To send a file, open " + display.WebClient(f.instant.Site, room, 0)
+}
+
+// explainRefusedUpload tells the user of an XCCOS client, which has asked for an upload token, where to send the file.
+func (s *shard) explainRefusedUpload(d *dialog, room event.RoomID) {
+	if d.in.explanations.Take(time.Now()) {
+		s.tell(d, room, display.Notice(s.front.fileAdvice(room)))
+	}
 }
 
 // explainUnlessNotice is explainAfterAnswer for a MESSAGE that may be only a notice of typing or of delivery.

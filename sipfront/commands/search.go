@@ -278,6 +278,7 @@ func (d *Desk) token(k *Call) {
 	}
 	if refusal == nil && d.Files == nil {
 		refusal = chat.Refuse(chat.CodeUnsupported, "the pool has no file service")
+		refusal.Room = room
 	}
 	if refusal != nil {
 		k.fail(refusal)

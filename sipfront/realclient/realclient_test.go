@@ -328,7 +328,7 @@ func TestAdministered(t *testing.T) {
 	alice.Do("wait-user-gone ^sip:bob@contoso.test$")
 	alice.Send("say " + w + " without bob")
 	alice.Do("wait-msg ^" + w + " without bob$")
-	putOut(bob, "put out", "is not in")
+	putOut(bob, "put out", "not in this room")
 	if got := bob.occupants(name); got != "1" { // this is also a round trip, so the reply to the part has arrived
 		t.Errorf("the list says that %s are in the room, want 1", got)
 	}
@@ -368,7 +368,7 @@ func TestAdministered(t *testing.T) {
 	alice.Join(name)
 	alice.Do("wait-msg ^" + w + " back again$")
 	p.admin(t, "room", "rm", name, "--force")
-	putOut(alice, "removed", "there is no room")
+	putOut(alice, "removed", "there is no such room")
 	alice.Join("Lobby") // the connection still works
 	alice.Do("wait-user ^sip:alice@contoso.test$")
 	alice.Quit()

@@ -44,6 +44,7 @@ var readsErrorText = map[string]string{
 	"commands.Plain":            toReword,
 	"config.oneLine":            toReword,
 	"core.Readable":             toReword,
+	"im.NotDelivered":           toReword,
 	"log.Error":                 toReword,
 	"proof.reason":              toReword,
 	"raftnode.certificateFault": toReword,

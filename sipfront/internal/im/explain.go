@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -17,8 +18,14 @@ const Busy = "Your message may not have been delivered, because the server is bu
 
 // NotDelivered returns the explanation for a refused message.
 func NotDelivered(r *chat.Refusal) string {
-	if r.Code == chat.CodeUnavailable {
+	switch {
+	case r.Code == chat.CodeUnavailable:
 		return Busy
+	case r.Code == chat.CodeNotJoined:
+		return "Not delivered: you are not in this room. If you cannot enter it again, your access has ended."
+	case r.Room != "": // the line appears in the room's window, and users do not know its id
+		byID := "room " + string(r.Room)
+		return "Not delivered: " + strings.NewReplacer("no "+byID, "no such room", byID, "this room").Replace(r.Text)
 	}
 	return "Not delivered: " + r.Text
 }

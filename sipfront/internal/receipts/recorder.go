@@ -3,6 +3,7 @@ package receipts
 
 import (
 	"cmp"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -24,6 +25,7 @@ type Pool interface {
 type Recorder struct {
 	pool   Pool
 	origin chat.Origin
+	logger *slog.Logger
 
 	mu      sync.Mutex
 	waiting map[event.Principal][]entry
@@ -39,9 +41,9 @@ type entry struct {
 }
 
 // NewRecorder returns the recorder of a node.
-func NewRecorder(pool Pool, node event.NodeID) *Recorder {
+func NewRecorder(pool Pool, node event.NodeID, logger *slog.Logger) *Recorder {
 	origin := chat.Origin{By: event.NodePrincipal(node), Node: node}.AsPool()
-	return &Recorder{pool: pool, origin: origin, waiting: map[event.Principal][]entry{}}
+	return &Recorder{pool: pool, origin: origin, logger: logger, waiting: map[event.Principal][]entry{}}
 }
 
 // Add adds a receipt.
@@ -121,8 +123,13 @@ func (r *Recorder) submit(entries []entry) {
 		command := &chatcmd.RecordReceipts{Groups: groups[:count]}
 		groups = groups[count:]
 		r.pool.Submit(chat.Request{Origin: r.origin, Command: command}, func(_ chat.Outcome, err error) {
-			if err != nil && chat.AsRefusal(err).Code == chat.CodeUnavailable {
+			switch {
+			case err == nil:
+			case chat.AsRefusal(err).Code == chat.CodeUnavailable:
 				r.keepForNextFlush(command.Groups)
+			default:
+				r.logger.Warn("receipts of SIP devices were not recorded, so their messages count as possibly received",
+					"error", err)
 			}
 		})
 	}
