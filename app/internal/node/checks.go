@@ -13,6 +13,7 @@ import (
 
 	"parley/app/internal/node/drift"
 	"parley/app/internal/node/health"
+	"parley/internal/base/jobs"
 	"parley/internal/base/shortage"
 	"parley/internal/version"
 	"parley/projections/chat"
@@ -92,6 +93,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "descriptors", Run: quick(n.descriptorsProblem)},
 		{Name: "passwords", Warn: true, Run: quick(func() error { return secrets.Problem(n.views.State(), n.vault) })},
 		{Name: "directory", Warn: true, Logged: true, Run: quick(n.directories.Problem), Detail: n.directories.Ages},
+		{Name: jobs.DefaultCheck, Warn: true, Logged: true, Run: quick(func() error { return nil })},
 		{Name: "search", Warn: true, Run: quick(func() error { return health.Search(n.views.Search.Lag()) })},
 	}
 	if n.provider != nil {
@@ -113,10 +115,21 @@ func (n *Node) checks() []ops.Check {
 			Detail: func() string { return n.views.Progress(r.Name()).String() }})
 	}
 	for i, c := range out {
-		named := func(ctx context.Context) error { return health.NameShortage(c.Run(ctx)) }
+		named := func(ctx context.Context) error { return health.NameShortage(n.withFailingJobs(c.Name, c.Run(ctx))) }
 		out[i].Run = unless(n.isStranded, "data fails", named) // what they would find follows from that
 	}
 	return append(out, ops.Check{Name: "data", Logged: true, Run: quick(n.whyStranded)})
+}
+
+// withFailingJobs makes a check warn of its failing jobs, unless the check has found a problem itself.
+func (n *Node) withFailingJobs(check string, found error) error {
+	if found != nil && !errors.As(found, new(ops.Unchecked)) {
+		return found
+	}
+	if failing := n.jobs.Problem(check); failing != nil {
+		return ops.Warning(failing)
+	}
+	return found
 }
 
 // descriptorsProblem checks the file descriptors, and tells the other nodes if none is free.

@@ -39,6 +39,7 @@ import (
 	"parley/app/internal/node/views"
 	"parley/app/internal/pki"
 	"parley/compliance"
+	"parley/internal/base/jobs"
 	"parley/internal/front/access/lockout"
 	"parley/internal/front/access/signins"
 	"parley/internal/front/admission"
@@ -71,6 +72,8 @@ type Node struct {
 	newest    atomic.Pointer[submitted] // the last request that was submitted
 
 	growth health.Growth // of the data disk
+
+	jobs jobs.Runner
 
 	parts
 	ports
@@ -195,7 +198,11 @@ func (n *Node) close(ctx context.Context) error {
 		errs = append(errs, n.raft.Shutdown(ctx))
 	}
 	stopped := make(chan struct{})
-	go func() { n.wg.Wait(); close(stopped) }()
+	go func() {
+		n.wg.Wait()
+		n.jobs.Wait()
+		close(stopped)
+	}()
 	select {
 	case <-stopped:
 	case <-ctx.Done():

@@ -88,6 +88,7 @@ func (n *Node) openRaft() error {
 	routes := submit.Routes(n.raft, n.seq, n.tracer.Lead())
 	routes.Patience = n.cfg.SIP.LeaderWait
 	n.router = router.New(routes)
+	n.jobs.Leads, n.jobs.MayDelete, n.jobs.Logger = n.raft.IsLeader, n.deletion.Check, n.logger
 	close(n.raftUp)
 	n.leaderChanged()
 	return nil
@@ -131,6 +132,7 @@ func (n *Node) leaderChanged() {
 		n.noLeaderFrom.CompareAndSwap(0, time.Now().UnixNano())
 	}
 	n.router.Poke()
+	n.jobs.LeaderChanged()
 }
 
 // Leader returns the leader, or nothing if none is known.

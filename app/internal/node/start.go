@@ -80,6 +80,7 @@ func (n *Node) start(ctx context.Context) error {
 	n.completeHolds()
 	n.retain()
 	n.scrub()
+	n.jobs.Start(ctx, n.jobTable()...)
 	close(n.ready)
 	return nil
 }

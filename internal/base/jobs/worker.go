@@ -1,0 +1,147 @@
+package jobs
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// worker runs one job, or one subject of a job. It has one goroutine, so two runs never overlap.
+type worker struct {
+	runner  *Runner
+	job     *Job
+	subject string
+	run     Func
+	stop    func()
+	ended   atomic.Bool
+
+	mu          sync.Mutex
+	state       State
+	began       time.Time // of the present or last run
+	lastSuccess time.Time
+	lastFailure time.Time
+	lastError   error
+	streak      int // failed runs in a row
+	failures    uint64
+}
+
+func (w *worker) work(ctx context.Context) {
+	switch {
+	case w.job.Outside && w.runner.Trial:
+		w.suspend(OffInTrial)
+		<-ctx.Done()
+	case w.job.LeaderOnly:
+		for ctx.Err() == nil {
+			w.suspend(NotLeader)
+			w.repeatAsLeader(ctx)
+		}
+	default:
+		w.repeat(ctx)
+	}
+}
+
+// repeatAsLeader waits until the node leads, and runs the job until that leadership ends.
+func (w *worker) repeatAsLeader(ctx context.Context) {
+	leadership := w.runner.awaitLeadership(ctx)
+	if leadership == nil {
+		return
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(leadership, cancel)()
+	w.repeat(ctx)
+	if w.job.Reset != nil {
+		w.job.Reset()
+	}
+}
+
+func (w *worker) repeat(ctx context.Context) {
+	for ctx.Err() == nil {
+		if w.isPaused() {
+			w.suspend(Paused)
+			sleep(ctx, min(cmp.Or(w.job.Every, pollEvery), pollEvery), nil)
+			continue
+		}
+		w.begin()
+		err := w.run(ctx)
+		if ctx.Err() != nil || err != nil && w.isPaused() { // the run was interrupted, and has not failed
+			continue
+		}
+		sleep(ctx, w.finish(err), w.job.Wake)
+	}
+}
+
+func (w *worker) isPaused() bool {
+	return w.job.Deletes && !w.job.RunsWhilePaused && w.runner.MayDelete != nil && w.runner.MayDelete() != nil
+}
+
+// suspend notes why the job does not run. Its earlier failures no longer concern health.
+func (w *worker) suspend(why State) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.state, w.streak = why, 0
+}
+
+func (w *worker) begin() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.state, w.began = Running, time.Now()
+}
+
+// finish notes the result of a run, and returns the pause before the next one.
+func (w *worker) finish(err error) time.Duration {
+	if err == nil && w.job.Every == 0 {
+		err = errors.New("it has ended without a reason")
+	}
+	problem := w.problem()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	now := time.Now()
+	if w.runsSteadily(now) {
+		w.streak = 0
+	}
+	w.state = Waiting
+	switch {
+	case errors.Is(err, ErrNotDue):
+		return w.job.pause(now.Sub(w.began), 0)
+	case err != nil:
+		if w.streak == 0 {
+			w.log(slog.LevelWarn, "a background job has failed; the node tries again", "error", err)
+		}
+		w.lastFailure, w.lastError = now, err
+		w.streak++
+		w.failures++
+	case problem != nil:
+		w.lastFailure, w.lastError, w.streak = now, problem, 0
+	default:
+		if w.streak > 0 {
+			w.log(slog.LevelInfo, "a background job works again")
+		}
+		w.lastSuccess, w.streak = now, 0
+	}
+	return w.job.pause(now.Sub(w.began), w.streak)
+}
+
+// runsSteadily reports whether a job that returns only after a failure has run for long enough to count as repaired.
+// The caller has locked mu.
+func (w *worker) runsSteadily(now time.Time) bool {
+	const repairedAfter = 10 * time.Minute
+	return w.job.Every == 0 && w.state == Running && (w.streak == 0 || now.Sub(w.began) >= repairedAfter)
+}
+
+func (w *worker) problem() error {
+	if w.job.Problem == nil {
+		return nil
+	}
+	return w.job.Problem()
+}
+
+func (w *worker) log(level slog.Level, message string, attributes ...any) {
+	if logger := w.runner.Logger; logger != nil {
+		logger.With("job", label(w.job.Name, w.subject)).Log(context.Background(), level, message, attributes...)
+	}
+}
