@@ -2,12 +2,14 @@ package retention
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"log/slog"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -16,7 +18,6 @@ import (
 const (
 	keyRoom     = "room"
 	keyMessages = "messages"
-	keyError    = "error"
 )
 
 // Pool is the node, as this package uses it.
@@ -46,11 +47,14 @@ type Config struct {
 	Reviewed Reviewed
 }
 
-// guardEvery is how often a pass that waits asks the guard.
-const guardEvery = time.Second
-
 // Run purges expired messages while this node leads, until ctx ends.
 func Run(ctx context.Context, c Config) {
+	own := jobs.Runner{Leads: c.Pool.IsLeader, MayDelete: c.Guard, Logger: c.Logger}
+	own.Run(ctx, Job(c))
+}
+
+// Job returns the work of Run as a row for a node's table of jobs.
+func Job(c Config) jobs.Job {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -60,19 +64,10 @@ func Run(ctx context.Context, c Config) {
 	if c.Guard == nil {
 		c.Guard = func() error { return nil }
 	}
-	r := runner{Config: c}
-	for range wait.NowAndTicks(ctx, c.Every) {
-		for c.Pool.IsLeader() && c.Guard() != nil {
-			if wait.Sleep(ctx, min(guardEvery, c.Every)) != nil {
-				return
-			}
-		}
-		if c.Pool.IsLeader() {
-			r.pass(ctx)
-		} else {
-			r.forget()
-		}
-	}
+	r := &runner{Config: c}
+	return jobs.Job{Name: "retention", Does: "removes expired messages",
+		Every: c.Every, Retry: min(c.Every, time.Minute), HangsAfter: jobs.Never, LeaderOnly: true, Deletes: true,
+		Run: r.pass, Reset: r.forget}
 }
 
 // expiry has what decides which messages of a room have expired, and which of them are held.
@@ -101,12 +96,13 @@ func (r *runner) forget() {
 	r.Metrics.waiting.Set(0)
 }
 
-// pass reads all rooms once. Failures are retried in the next pass.
-func (r *runner) pass(ctx context.Context) {
+// pass reads all rooms once. It goes on after a room that fails, and returns the error of the last such room.
+func (r *runner) pass(ctx context.Context) error {
 	now := r.Now()
+	var unresolved, unpurged error
 	if r.ResolveHolds != nil {
-		if err := r.ResolveHolds(ctx, now); err != nil && ctx.Err() == nil {
-			r.Logger.Warn("legal holds with rooms keep too much; the next pass tries again", keyError, err)
+		if err := r.ResolveHolds(ctx, now); err != nil {
+			unresolved = fmt.Errorf("legal holds with rooms keep too much: %w", err)
 		}
 	}
 	s := r.Pool.State()
@@ -119,10 +115,10 @@ func (r *runner) pass(ctx context.Context) {
 		}
 		at, err := r.purgeIfChanged(ctx, s, room, Over(now, days))
 		if ctx.Err() != nil || err != nil && r.Guard() != nil {
-			return
+			return err
 		}
 		if err != nil {
-			r.Logger.Warn("expired messages could not be removed; the next pass tries again", keyRoom, string(room.ID), keyError, err)
+			unpurged = fmt.Errorf("room %s: %w", room.ID, err)
 			continue
 		}
 		held, waiting = held+at.held, waiting+at.waiting
@@ -132,6 +128,7 @@ func (r *runner) pass(ctx context.Context) {
 	r.Metrics.held.Set(float64(held))
 	r.Metrics.waiting.Set(float64(waiting))
 	r.Metrics.passes.Inc()
+	return errors.Join(unresolved, unpurged)
 }
 
 // purgeIfChanged skips a room in which nothing can have become due since the last pass. A review can keep messages

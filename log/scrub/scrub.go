@@ -50,28 +50,38 @@ func Run(ctx context.Context, c Config) error {
 	if c.Every <= 0 {
 		return fmt.Errorf("the interval between the checks of the log is %v; it must be positive", c.Every)
 	}
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
-	if c.Metrics == nil {
-		c.Metrics = NewMetrics()
-	}
 	for {
-		err := pass(ctx, c)
+		err := Pass(ctx, c)
 		if shortage.Is(err) {
-			c.Logger.Warn("the check of the log was interrupted, and begins again", "error", err)
 			err = wait.Sleep(ctx, min(c.Every, time.Minute))
 		}
 		if ctx.Err() != nil || errors.Is(err, log.ErrClosed) {
 			return nil
 		}
 		if err != nil {
-			if errors.Is(err, event.ErrCorrupt) {
-				c.Metrics.damaged.Set(1)
-			}
-			return fmt.Errorf("the check of the log has failed: %w", err)
+			return err
 		}
 	}
+}
+
+// Pass checks the log once, which takes c.Every.
+func Pass(ctx context.Context, c Config) error {
+	if c.Logger == nil {
+		c.Logger = slog.New(slog.DiscardHandler)
+	}
+	if c.Metrics == nil {
+		c.Metrics = NewMetrics()
+	}
+	err := pass(ctx, c)
+	switch {
+	case err == nil:
+		return nil
+	case shortage.Is(err):
+		c.Logger.Warn("the check of the log was interrupted, and begins again", "error", err)
+	case errors.Is(err, event.ErrCorrupt):
+		c.Metrics.damaged.Set(1)
+	}
+	return fmt.Errorf("the check of the log has failed: %w", err)
 }
 
 // pass verifies the log once. It pauses before each part, and spreads the remaining time evenly over what is left to

@@ -86,6 +86,7 @@ type Store struct {
 	mu   sync.Mutex
 	next event.Offset   // offset of the next snapshot
 	have []event.Offset // ascending
+	err  error          // of the last snapshot that was due
 }
 
 // Open opens a directory, and creates it if necessary.
@@ -173,13 +174,24 @@ func (s *Store) RunYielding(ctx context.Context, busy func() bool) {
 	}
 }
 
+// Err returns why the last snapshot that was due could not be written.
+func (s *Store) Err() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.err
+}
+
 func (s *Store) takeDue(ctx context.Context, now *chat.State) {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	if now.Offset() < s.due() {
 		return // offered while the previous one was written
 	}
-	if err := s.take(now, wait.Slowly(ctx.Done(), &s.urgency)); err != nil {
+	err := s.take(now, wait.Slowly(ctx.Done(), &s.urgency))
+	s.mu.Lock()
+	s.err = err
+	s.mu.Unlock()
+	if err != nil {
 		s.o.Logger.Warn("a snapshot of the room state could not be written", keyOffset, now.Offset(), keyError, err)
 	}
 	s.prune()

@@ -2,13 +2,10 @@ package files
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"sync"
 	"time"
 
-	"golang.org/x/time/rate"
-
+	"parley/internal/base/jobs"
 	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -29,37 +26,37 @@ const (
 // Keep fetches the files that this node lacks, and removes those that nobody needs, until ctx ends. delivered returns the offset
 // up to which the archives have all.
 func (s *Service) Keep(ctx context.Context, node Leader, delivered func() event.Offset) {
-	var all sync.WaitGroup
-	defer all.Wait()
-	every := func(d time.Duration, do func() error) {
-		all.Go(func() {
-			warnings := rate.Sometimes{Interval: time.Minute}
-			for range wait.NowAndTicks(ctx, d) {
-				if err := do(); err != nil && ctx.Err() == nil {
-					warnings.Do(func() {
-						s.cfg.Logger.Warn("files that users have shared could not be removed, "+
-							"or moved to the S3 store; the node tries again", keyError, err)
-					})
-				}
-			}
-		})
+	own := jobs.Runner{Leads: node.IsLeader, Logger: s.cfg.Logger}
+	own.Run(ctx, s.Jobs(node, delivered)...)
+}
+
+// Jobs returns the work of Keep as rows for a node's table of jobs.
+func (s *Service) Jobs(node Leader, delivered func() event.Offset) []jobs.Job {
+	table := []jobs.Job{
+		{Name: "file-removal", Does: "removes shared files that no message links to",
+			Every: removeEvery, LeaderOnly: true, Deletes: true, RunsWhilePaused: true,
+			Run: func(ctx context.Context) error { return s.remove(ctx, node) }},
+		{Name: "file-cleanup", Does: "deletes the contents of removed files from the node",
+			Every: cleanEvery, Retry: retryEvery, HangsAfter: jobs.Never, Deletes: true, RunsWhilePaused: true,
+			Run: func(ctx context.Context) error {
+				_, err := s.Clean(ctx, time.Now(), delivered())
+				return err
+			}},
 	}
-	every(removeEvery, func() error { return s.remove(ctx, node) })
-	every(cleanEvery, func() error {
-		_, err := s.Clean(ctx, time.Now(), delivered())
-		if node.IsLeader() {
-			err = errors.Join(err, s.CleanBucket(ctx, time.Now(), delivered()))
-		}
-		return err
-	})
-	every(cleanEvery, func() error { return s.Move(ctx, time.Now(), delivered()) })
-	s.Run(ctx)
+	if s.cfg.Bucket == nil {
+		return append(table, s.fetchJob())
+	}
+	return append(table,
+		jobs.Job{Name: "file-bucket-cleanup", Does: "deletes the contents of removed files from the S3 bucket",
+			Every: cleanEvery, Retry: retryEvery, HangsAfter: jobs.Never, Check: "files",
+			LeaderOnly: true, Deletes: true, RunsWhilePaused: true, Outside: true,
+			Run: func(ctx context.Context) error { return s.CleanBucket(ctx, time.Now(), delivered()) }},
+		jobs.Job{Name: "file-bucket-move", Does: "moves shared files from the node to the S3 bucket",
+			Every: cleanEvery, Retry: retryEvery, HangsAfter: jobs.Never, Check: "files", Outside: true,
+			Run: func(ctx context.Context) error { return s.Move(ctx, time.Now(), delivered()) }})
 }
 
 func (s *Service) remove(ctx context.Context, node Leader) error {
-	if !node.IsLeader() {
-		return nil
-	}
 	due, err := s.Due(ctx, time.Now())
 	for _, c := range due {
 		if _, err := node.Submit(ctx, c); err != nil {

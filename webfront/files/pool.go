@@ -14,6 +14,7 @@ import (
 	"os"
 	"time"
 
+	"parley/internal/base/jobs"
 	"parley/internal/storage/s3"
 	"parley/log/blobs"
 	"parley/log/event"
@@ -293,43 +294,50 @@ const (
 // Run fetches the contents that the log names and this node lacks, until ctx ends. With a bucket, nothing is fetched before somebody asks
 // for it.
 func (s *Service) Run(ctx context.Context) {
-	if s.cfg.Bucket != nil {
-		return
+	if s.cfg.Bucket == nil {
+		own := jobs.Runner{Logger: s.cfg.Logger}
+		own.Run(ctx, s.fetchJob())
 	}
-	lacks := map[blobs.Sum]bool{}
-	var seen event.Offset
-	var retried time.Time
-	tick := time.NewTicker(lookEvery)
-	defer tick.Stop()
-	for {
-		found, last, err := s.cfg.Index.After(seen, listed)
-		if err != nil && ctx.Err() == nil {
-			s.cfg.Logger.Error("the list of files that users share cannot be read", keyError, err)
-		}
+}
+
+func (s *Service) fetchJob() jobs.Job {
+	f := &fetcher{Service: s, lacks: map[blobs.Sum]bool{}}
+	return jobs.Job{Name: "file-copies", Does: "copies shared files from the other nodes",
+		Every: lookEvery, HangsAfter: jobs.Never, Run: f.fetchMissing, Check: "files",
+		Problem: func() error { return s.Check(context.Background()) }} // without a bucket it does not block
+}
+
+// fetcher goes through the list of files, and fetches those that this node lacks.
+type fetcher struct {
+	*Service
+	lacks   map[blobs.Sum]bool
+	seen    event.Offset // the list was read up to here
+	retried time.Time
+}
+
+func (f *fetcher) fetchMissing(ctx context.Context) error {
+	for ctx.Err() == nil {
+		found, last, err := f.cfg.Index.After(f.seen, listed)
 		fresh := false
-		for _, f := range found {
-			if sum := blobs.Sum(f.SHA256); !s.cfg.Store.Has(sum) {
-				lacks[sum], fresh = true, true
+		for _, file := range found {
+			if sum := blobs.Sum(file.SHA256); !f.cfg.Store.Has(sum) {
+				f.lacks[sum], fresh = true, true
 			}
 		}
-		if fresh || len(lacks) > 0 && time.Since(retried) > retryEvery {
-			retried = time.Now()
-			s.get(ctx, lacks)
+		if fresh || len(f.lacks) > 0 && time.Since(f.retried) > retryEvery {
+			f.retried = time.Now()
+			f.get(ctx, f.lacks)
 		}
-		s.setMissing(len(lacks))
-		if last > seen {
-			seen = last
-			continue
+		f.setMissing(len(f.lacks))
+		if last <= f.seen {
+			f.mu.Lock()
+			f.counted = err == nil
+			f.mu.Unlock()
+			return err
 		}
-		s.mu.Lock()
-		s.counted = err == nil
-		s.mu.Unlock()
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+		f.seen = last
 	}
+	return ctx.Err()
 }
 
 // get fetches contents. Those that it gets, and those that are needed no more, are deleted from lacks.

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 )
 
 const (
@@ -34,20 +34,24 @@ type ScannerCheck struct {
 }
 
 // Run probes the scanner until ctx ends.
-func (c *ScannerCheck) Run(ctx context.Context) {
-	for {
+func (c *ScannerCheck) Run(ctx context.Context) { new(jobs.Runner).Run(ctx, c.Job()) }
+
+// Job returns the work of Run as a row for a node's table of jobs.
+func (c *ScannerCheck) Job() jobs.Job {
+	var last time.Time
+	probe := func(ctx context.Context) error {
+		if c.Problem() == nil && time.Since(last) < probeAgainAfterSuccess {
+			return jobs.ErrNotDue
+		}
+		last = time.Now()
 		problem := probeLimits(ctx, c.Scan)
 		c.mu.Lock()
+		defer c.mu.Unlock()
 		c.probed, c.problem = true, problem
-		c.mu.Unlock()
-		pause := probeAgainAfterSuccess
-		if problem != nil {
-			pause = probeAgainAfterFailure
-		}
-		if wait.Sleep(ctx, pause) != nil {
-			return
-		}
+		return nil
 	}
+	return jobs.Job{Name: "virus-scanner", Does: "tests the virus scanner",
+		Every: probeAgainAfterFailure, Run: probe, Problem: c.Problem, Check: "virus-scanner"}
 }
 
 // Probed reports whether the first probe has ended.

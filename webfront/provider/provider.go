@@ -24,7 +24,7 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 	"parley/internal/front/answer"
 	"parley/projections/chat"
 )
@@ -261,33 +261,47 @@ func (p *Provider) client(found *oidc.Provider, callback, secret string) *oauth2
 // Watch asks the provider for its settings regularly until ctx ends; the longer it has answered, or has not, the less often. While it does
 // not answer, Err says why, and Begin refuses users instead of sending them to a page that does not load.
 func (p *Provider) Watch(ctx context.Context, every time.Duration) {
-	var retried time.Time
-	for changed := time.Now(); ; {
+	new(jobs.Runner).Run(ctx, p.Job(every))
+}
+
+// Job returns the work of Watch as a row for a node's table of jobs.
+func (p *Provider) Job(every time.Duration) jobs.Job {
+	var retried, next time.Time
+	changed := time.Now()
+	run := func(ctx context.Context) error {
+		if time.Now().Before(next) {
+			return jobs.ErrNotDue
+		}
 		if p.CredentialsErr() != nil && time.Since(retried) >= credentialsRetry*every {
 			p.retryCredentials(ctx)
 			retried = time.Now()
 		}
-		probe, cancel := context.WithTimeout(ctx, within)
-		_, err := oidc.NewProvider(oidc.ClientContext(probe, p.cfg.Client), p.cfg.Issuer)
-		cancel()
-		if ctx.Err() != nil {
-			return
-		}
-		p.mu.Lock()
-		if (err == nil) != (p.err == nil) {
+		if p.probe(ctx) || p.CredentialsErr() != nil {
 			changed = time.Now()
 		}
-		if p.asked, p.err = true, nil; err != nil {
-			p.found, p.err = nil, fmt.Errorf("%.200s", err) // the library's text includes the whole page of a web server
-		}
-		p.mu.Unlock()
-		if p.CredentialsErr() != nil {
-			changed = time.Now()
-		}
-		if wait.Sleep(ctx, max(every, min(time.Since(changed)/10, calm))) != nil {
-			return
-		}
+		next = time.Now().Add(min(time.Since(changed)/10, calm))
+		return nil
 	}
+	return jobs.Job{Name: "sign-in-service", Does: "checks that the single sign-on provider answers",
+		Every: every, Run: run, Problem: p.Err, Check: "sign-in-service"}
+}
+
+// probe asks the provider for its settings, and reports whether the provider has begun or ceased to answer.
+func (p *Provider) probe(ctx context.Context) (changed bool) {
+	limited, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	_, err := oidc.NewProvider(oidc.ClientContext(limited, p.cfg.Client), p.cfg.Issuer)
+	if ctx.Err() != nil {
+		return false
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	changed = (err == nil) != (p.err == nil)
+	p.asked, p.err = true, nil
+	if err != nil {
+		p.found, p.err = nil, fmt.Errorf("%.200s", err) // the library's text includes the whole page of a web server
+	}
+	return changed
 }
 
 // Asked reports whether Watch has a result.

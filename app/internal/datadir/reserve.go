@@ -7,13 +7,12 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"time"
 
 	"parley/app/internal/datadir/disk"
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 )
 
 // Reserve is a file without content that holds disk space for the day on which the disk is full. A start on a full disk
@@ -31,20 +30,16 @@ const (
 // reserveSize returns how large the reserve on a disk should be.
 func reserveSize(room disk.Room) int64 { return int64(min(2*startSpace, room.Total/3)) }
 
-// KeepReserve creates the reserve of a claimed directory, and restores it whenever the disk has room, until ctx ends.
-func KeepReserve(ctx context.Context, dir string, logger *slog.Logger) {
-	failing := false
-	for range wait.NowAndTicks(ctx, reserveEvery) {
-		room, err := disk.Of(dir)
-		if err != nil {
-			continue // the health check of the disk reports it
-		}
-		err = growReserve(dir, room)
-		if err != nil && !failing {
-			logger.Warn("the reserve file for a full disk cannot be created", "error", err)
-		}
-		failing = err != nil
-	}
+// ReserveJob returns the job that creates the reserve of a claimed directory, and restores it when the disk has room.
+func ReserveJob(dir string) jobs.Job {
+	return jobs.Job{Name: "disk-reserve", Does: "keeps the reserve file for a full disk", Every: reserveEvery,
+		Run: func(context.Context) error {
+			room, err := disk.Of(dir)
+			if err != nil {
+				return jobs.ErrNotDue // the health check of the disk reports it
+			}
+			return growReserve(dir, room)
+		}}
 }
 
 // growReserve brings the reserve to its size, unless that would take space that the node needs.

@@ -10,6 +10,7 @@ import (
 
 	"parley/app/internal/datadir/disk"
 	"parley/app/internal/demo"
+	"parley/app/internal/node/health"
 	"parley/app/internal/node/members"
 	"parley/internal/admin/adminapi"
 	"parley/internal/front/siptrace"
@@ -166,6 +167,7 @@ func (n *Node) machine(ctx context.Context, m adminapi.Member) (adminapi.Machine
 	out := adminapi.Machine{Node: n.id, Certificate: n.identity.NotAfter().Unix(), PublicCertificate: n.publicEnd(), SpareVoters: n.members.SpareVoters(), Unusual: n.cfg.Unusual()}
 	out.Backup, out.Alike = n.backupStatus(), n.cfg.Alike()
 	out.Settings = n.drift.Own()
+	out.Jobs = health.Jobs{Runner: &n.jobs}.Report(n.id)
 	out.LastBackup = n.backupHistory.Known()
 	// The accounts are not named, because an operator may read this but may not list users.
 	if !n.cfg.Demo && len(demo.Exposed(n.views.State(), n.vault)) > 0 {

@@ -77,6 +77,7 @@ var adminBlanks = `
 	/feeds GET; /feeds/{feed} GET PUT DELETE; /feeds/{feed}/cut POST; /feeds/{feed}/pause POST; /feeds/{feed}/proof GET; /feeds/{feed}/resume POST;
 	/feeds/{feed}/release POST; /feeds/{feed}/deliveries GET; /locked-buckets GET; /activity GET; /rooms/{room}/past GET; /rooms/{room}/readers GET;
 	/groups GET POST; /groups/{group} GET PATCH DELETE; /holds GET; /holds/{hold} GET PUT DELETE; /keys GET POST; /leader POST;
+	/jobs GET;
 	/log/records GET; /log/verify GET; /machines GET; /members POST; /members/{member} DELETE; /members/{member}/demote POST;
 	/members/{member}/drain POST DELETE; /members/{member}/promote POST; /members/{member}/restart POST; /members/{member}/shed POST;
 	/directories GET; /directories/{directory} GET PUT DELETE; /directories/{directory}/sync POST; /node/directories GET;

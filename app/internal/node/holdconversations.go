@@ -3,38 +3,15 @@ package node
 import (
 	"context"
 	"errors"
-	"time"
 
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 	"parley/internal/past/recipients"
 )
 
-const (
-	completeHoldsEvery = 5 * time.Second
-	// completeHoldsPause is how many times as long as a check of the holds took the node waits after it.
-	completeHoldsPause = 10
-)
-
-// completeHolds adds to legal holds the direct conversations that only the log knows of, while this node leads.
-func (n *Node) completeHolds() {
+// completeHolds returns a job's function that adds to legal holds the direct conversations that only the log knows of.
+func (n *Node) completeHolds() jobs.Func {
 	completer := &recipients.HoldCompleter{Finder: recipients.Finder{Log: n.log, Index: n.views.Postings.Rows}}
-	n.wg.Go(func() {
-		for range wait.NowAndTicks(n.run, completeHoldsEvery) {
-			if !n.agent.IsLeader() {
-				continue
-			}
-			began := time.Now()
-			err := n.addMissingConversations(n.run, completer)
-			pause := completeHoldsPause * time.Since(began)
-			if err != nil && n.run.Err() == nil {
-				n.logger.Warn("a legal hold may lack a direct conversation; the node tries again", keyError, err)
-				pause = max(pause, time.Minute)
-			}
-			if wait.Sleep(n.run, pause) != nil {
-				return
-			}
-		}
-	})
+	return func(ctx context.Context) error { return n.addMissingConversations(ctx, completer) }
 }
 
 func (n *Node) addMissingConversations(ctx context.Context, completer *recipients.HoldCompleter) error {

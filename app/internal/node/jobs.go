@@ -2,11 +2,128 @@ package node
 
 import (
 	"slices"
+	"time"
 
+	"parley/app/internal/node/health"
 	"parley/internal/base/jobs"
+	"parley/internal/views/reviews"
 )
 
-// jobTable returns the background jobs of a node that has started.
+// This is the table of background jobs. A part with its own intervals returns its rows itself.
+// docs/reference/jobs.md lists all jobs.
+
+const (
+	twiceASecond     = time.Second / 2
+	fourTimesASecond = time.Second / 4
+)
+
+// StartJobs runs more jobs until the node stops.
+func (n *Node) StartJobs(more ...jobs.Job) { n.jobs.Start(n.run, more...) }
+
+// startupJobs returns the jobs that already run while the node waits for a leader and catches up.
+func (n *Node) startupJobs() []jobs.Job {
+	agent := n.agent
+	table := []jobs.Job{
+		{Name: "data-directory", Does: "checks that the data directory is still there",
+			Every: time.Second, Run: jobs.Infallible(n.checkData), Problem: n.whyStranded, Check: "data"},
+		{Name: "certificate", Does: "logs problems of the node's certificate",
+			Every: 5 * time.Second, Run: health.WatchCertificate(n.identity, n.logger), Check: "certificate"},
+		{Name: "ca-changes", Does: "stores new CAs in the data directory",
+			Every: time.Minute, StartsLate: true, Run: health.FollowAuthorities(n.identity, n.cfg.Data, n.claimed)},
+		{Name: "absent-nodes", Does: "logs nodes that do not answer",
+			Every: time.Second, Run: n.members.LogAbsences(n.logger, n.isStranded)},
+		{Name: "progress", Does: "measures and logs the progress of long steps",
+			Every: time.Second, Run: n.views.ReportProgress()},
+		{Name: "people-count", Does: "counts the people in rooms for the console",
+			Every: 30 * time.Second, Run: jobs.Infallible(n.lastHour.CountPeople)},
+		{Name: "snapshots", Does: "writes snapshots of the room state",
+			Run: n.writeSnapshots, Problem: n.views.Snapshots.Err},
+		{Name: "lost-nodes", Does: "ends the sessions of lost nodes", Every: twiceASecond, LeaderOnly: true,
+			Run: agent.WhileDeciding(agent.RecordLostNodes), Reset: agent.ForgetSilentNodes},
+		{Name: "command-key", Does: "renews the key that identifies repeated commands",
+			Every: twiceASecond, LeaderOnly: true, Run: agent.WhileDeciding(agent.KeepFormat)},
+		{Name: "wall-crossings", Does: "ends wall crossings whose time is over",
+			Every: twiceASecond, LeaderOnly: true, Run: agent.WhileDeciding(agent.EndCrossings)},
+	}
+	if n.provider != nil {
+		table = append(table, n.provider.Job(4*time.Second))
+	}
+	if n.scannerCheck != nil {
+		table = append(table, n.scannerCheck.Job())
+	}
+	return append(table, n.signIns.Jobs()...)
+}
+
+// jobTable returns the jobs that begin when the node is ready.
 func (n *Node) jobTable() []jobs.Job {
-	return slices.Concat[[]jobs.Job]()
+	return slices.Concat(
+		n.poolJobs(),
+		n.complianceJobs(),
+		n.optionalJobs(),
+		n.files.Jobs(n.agent, n.archives.Delivered),
+	)
+}
+
+func (n *Node) poolJobs() []jobs.Job {
+	return []jobs.Job{
+		{Name: "rejoin", Does: "brings the node back after the pool has recorded it as lost",
+			Every: fourTimesASecond, Run: n.returnToPool},
+		{Name: "rollbacks", Does: "records that the pool runs on an old copy of its data",
+			Every: fourTimesASecond, Run: n.recordRollback, Check: "deletion"},
+		{Name: "late-destinations", Does: "checks archives and backups that were away at the start",
+			Every: time.Second, StartsLate: true, Run: n.compareLateDestinations()},
+		{Name: "clock-leaps", Does: "records leaps of the clock",
+			Every: twiceASecond, Run: n.agent.RecordClockLeaps},
+		{Name: "recovery-pause", Does: "pauses deletion for a recovery from before the upgrade",
+			Every: time.Second, Run: n.agent.PauseAfterUpgrade, Check: "deletion"},
+		{Name: "settings", Does: "records the node's settings and compares them",
+			Every: time.Second, Run: n.drift.Update, Check: "settings"},
+		{Name: "disk-growth", Does: "measures how fast the data disk fills",
+			Every: time.Hour, Run: n.measureDisk},
+		{Name: "login-throttling", Does: "asks the other nodes for wrong passwords",
+			Every: time.Second, Run: n.members.HearOfGuesses(n.nodes, &n.guard)},
+		{Name: "directory-results", Does: "asks the other nodes for the results of directory syncs",
+			Every: 5 * time.Second, Run: n.directories.Share},
+		{Name: "directory-sync", Does: "syncs a directory when that is due",
+			Every: time.Second, HangsAfter: jobs.Never, LeaderOnly: true, Check: "directory",
+			Subjects: n.directories.Scheduled, RunFor: n.directories.SyncWhenDue, ProblemOf: n.directories.LastError},
+	}
+}
+
+func (n *Node) complianceJobs() []jobs.Job {
+	periods := &reviews.Scheduler{Pool: n.agent, Vault: n.vault, Now: n.raft.Now, Logger: n.logger}
+	every := n.cfg.Retention.Every
+	return []jobs.Job{
+		n.retentionJob(),
+		{Name: "erasure", Does: "erases the texts of removed messages",
+			Retry: time.Minute, Deletes: true, RunsWhilePaused: true, Run: n.erase},
+		{Name: "leftovers", Does: "erases texts of removed rooms, replaced messages and cleared profiles",
+			Every: every, StartsLate: true, Retry: min(every, time.Minute), HangsAfter: jobs.Never,
+			LeaderOnly: true, Deletes: true, Run: n.agent.EraseLeftovers},
+		{Name: "hold-conversations", Does: "adds earlier direct conversations to legal holds",
+			Every: 5 * time.Second, Rest: 10, Retry: 10 * time.Second, HangsAfter: jobs.Never,
+			LeaderOnly: true, Run: n.completeHolds()},
+		{Name: "review-periods", Does: "closes the review periods of supervisions",
+			Every: time.Second, LeaderOnly: true, Run: periods.ClosePeriods},
+		{Name: "index-roots", Does: "records the daily root of the verifiable index",
+			Every: time.Minute, StartsLate: true, Retry: time.Minute, HangsAfter: jobs.Never,
+			LeaderOnly: true, Run: n.commitIndexRoot, Check: "proof-index"},
+	}
+}
+
+// optionalJobs returns the jobs that depend on the configuration.
+func (n *Node) optionalJobs() (table []jobs.Job) {
+	if every := n.cfg.Scrub.Every; every > 0 {
+		table = append(table, jobs.Job{Name: "log-scrub", Does: "searches the audit log for damage",
+			Every: every, Retry: min(every, time.Minute), HangsAfter: jobs.Never, Run: n.scrubLog()})
+	}
+	if n.cfg.Scrub.CompareEvery > 0 {
+		table = append(table, jobs.Job{Name: "node-comparison", Does: "compares the node's data with that of the others",
+			Run: n.compareNodes, Problem: n.comparer.Differing, Check: "nodes-agree"})
+	}
+	if n.acme != nil {
+		table = append(table, jobs.Job{Name: "acme", Does: "renews the public certificate",
+			Every: time.Second, Outside: true, Run: n.acme.Keep, Problem: n.acme.Problem, Check: "public-certificate"})
+	}
+	return table
 }

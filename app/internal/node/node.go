@@ -100,6 +100,7 @@ type Node struct {
 // parts are set by Open, in this order, and never again.
 type parts struct {
 	identity *pki.Identity
+	claimed  datadir.Identity // of the data directory
 	proxies  *proxies.Trust
 	nodes    *admin.Nodes     // calls the other nodes
 	vault    *passwords.Vault // nil without a signing key

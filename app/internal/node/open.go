@@ -62,6 +62,7 @@ func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind, ti
 	n.run, n.cancel = context.WithCancel(context.Background())
 	n.admission = admission.New(n.catchUp)
 	n.registry.MustRegister(n.admission.Collectors()...)
+	n.registry.MustRegister(health.Jobs{Runner: &n.jobs})
 	steps := []func() error{n.claimData, n.openVault, n.openStores, n.openRaft, n.openSettings, n.openFiles,
 		n.openReaders, n.openProvider, n.openBackups, n.openPublic, n.openWeb}
 	for _, step := range steps {
@@ -71,8 +72,7 @@ func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind, ti
 			return nil, errors.Join(err, n.close(ctx))
 		}
 	}
-	n.wg.Go(func() { health.WatchCertificate(n.run, n.identity, n.logger) })
-	n.wg.Go(func() { n.members.Watch(n.run, n.logger, n.isStranded) })
+	n.jobs.Start(n.run, n.startupJobs()...)
 	n.members.Tell(n.Addresses(), false)
 	n.vital(n.start)
 	return n, nil
@@ -97,11 +97,10 @@ func (n *Node) claimData() (err error) {
 	if o.Authorities, err = n.identity.Authorities(); err != nil {
 		return err
 	}
-	id, err := datadir.Claim(n.cfg.Data, o)
+	n.claimed, err = datadir.Claim(n.cfg.Data, o)
 	if err != nil {
 		return err
 	}
-	n.wg.Go(func() { health.FollowAuthorities(n.run, n.identity, n.cfg.Data, id, n.logger) })
 	for _, d := range []string{datadir.Log, datadir.Views, datadir.Raft, datadir.Search} {
 		if err := os.MkdirAll(filepath.Join(n.cfg.Data, d), 0o700); err != nil {
 			return err
@@ -124,7 +123,6 @@ func (n *Node) openStores() (err error) {
 	context.AfterFunc(n.run, heap.AddCache(n.views.DropCaches))
 	n.deletion = n.newDeletionGuard()
 	n.registry.MustRegister(n.deletion.Collector())
-	n.background(func(ctx context.Context) { n.views.Snapshots.RunYielding(ctx, n.admission.Busy) })
 	if n.tracer != nil {
 		n.tracer.ID = func(o *chat.Origin) event.CommandID { return n.views.State().StoredID(o) }
 	}
@@ -147,7 +145,6 @@ func (n *Node) openFiles() error {
 		c.Scan = files.Clamd(a)
 		n.scannerCheck = &files.ScannerCheck{Scan: c.Scan}
 		c.ScannerCheck = n.scannerCheck
-		n.background(n.scannerCheck.Run)
 	}
 	if c.Bucket, err = n.cfg.Files.S3.Open(); err != nil {
 		return fmt.Errorf("files.s3: %w", err)
@@ -165,7 +162,6 @@ func (n *Node) openFiles() error {
 func (n *Node) openReaders() error {
 	n.signIns = signins.New(n.id, n.backend(), n.logger)
 	n.signIns.Load(n.cfg.Data)
-	n.background(n.signIns.Run)
 	n.archives = &archives.Archives{Config: &n.cfg, Log: n.log, Views: n.views, Files: n.files, Pool: n.agent, Now: n.raft.Now, Logger: n.logger}
 	n.prover = &ediscovery.Prover{Node: n.id, Log: n.log, Index: n.views.Postings.Rows, Views: n.views,
 		Base: n.views.CheckedSnapshot, Receipts: n.views.Receipts.Rows,
@@ -175,8 +171,8 @@ func (n *Node) openReaders() error {
 	n.prover.CommitIndex = n.agent.CommitIndex
 	n.archives.Prove, n.archives.Destinations, n.archives.Members = n.proveDeliveries, n.destinations, n.members.IDs
 	n.comparer = &compare.Comparer{Node: n.id, Data: n.cfg.Data, Log: n.log, Views: n.views, Others: n.members.Others, Ask: n.nodes.Digest, Logger: n.logger}
-	n.directories = &directories.Runner{Pool: n.admin(), Self: n.agent.Request(nil).Origin, Leads: n.agent.IsLeader, Vault: n.vault, Admission: n.admission,
-		Others: n.members.Others, Ask: n.nodes.Directories, Logger: n.logger}
+	n.directories = &directories.Runner{Pool: n.admin(), Self: n.agent.Request(nil).Origin, Vault: n.vault,
+		Admission: n.admission, Others: n.members.Others, Ask: n.nodes.Directories, Logger: n.logger}
 	n.directories.Load(n.cfg.Data)
 	return n.archives.Open(n.registry)
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"time"
 
 	"parley/app/internal/config"
 	"parley/internal/base/retry"
@@ -26,7 +25,7 @@ func (n *Node) webPush() *browser.Push {
 	}
 }
 
-// openProvider begins to watch the service through which people can sign in, if there is one.
+// openProvider sets up the service through which people can sign in, if there is one.
 func (n *Node) openProvider() error {
 	o := n.cfg.OIDC
 	if o.Issuer == "" {
@@ -51,6 +50,5 @@ func (n *Node) openProvider() error {
 			}
 			return userinput.FirstLine(o.ClientSecretFile)
 		}})
-	n.wg.Go(func() { n.provider.Watch(n.run, 4*time.Second) })
 	return nil
 }

@@ -132,7 +132,10 @@ func TestFollowersCatchAWrongIndex(t *testing.T) {
 	disputes := func(n *Node) bool { return n.views.ProofIndex.Rows.Checks().Disputed() }
 	until(t, "the next leader commits a right root", func() bool {
 		for _, n := range followers {
-			err := n.agent.CommitDueRoot(t.Context(), n.comparer.ConfirmsIndex)
+			if !n.raft.IsLeader() {
+				continue
+			}
+			err := n.commitIndexRoot(t.Context())
 			if err != nil && !errors.Is(err, chat.ErrUnavailable) {
 				t.Fatal(err)
 			}

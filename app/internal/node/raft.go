@@ -84,7 +84,6 @@ func (n *Node) openRaft() error {
 		return err
 	}
 	n.held.Store(held)
-	n.wg.Go(n.watchData)
 	routes := submit.Routes(n.raft, n.seq, n.tracer.Lead())
 	routes.Patience = n.cfg.SIP.LeaderWait
 	n.router = router.New(routes)

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"parley/app/internal/backup"
 	"parley/internal/base/wait"
@@ -103,16 +102,6 @@ func (n *Node) compareLastBackup(ctx context.Context) error {
 		return err
 	}
 	return n.destinations.CompareAtStart(ctx, destination.Place{Dir: run.To})
-}
-
-// watchRollbacks records the rollbacks that are found while the node runs.
-func (n *Node) watchRollbacks(ctx context.Context) {
-	for range wait.Ticks(ctx, 250*time.Millisecond) {
-		if err := n.recordRollback(ctx); err != nil && ctx.Err() == nil {
-			n.logger.Warn("a rollback could not be recorded; this node tries again", keyError, err)
-			_ = wait.Sleep(ctx, 5*time.Second) // the loop ends with ctx
-		}
-	}
 }
 
 // recordRollback begins a new timeline if a destination contradicts the present one, and the format has timelines.

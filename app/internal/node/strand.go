@@ -2,9 +2,6 @@ package node
 
 import (
 	"context"
-	"time"
-
-	"parley/internal/base/wait"
 )
 
 // kept returns an error if the data directory was removed or exchanged since the node has opened it.
@@ -15,13 +12,10 @@ func (n *Node) kept() error {
 	return nil
 }
 
-// watchData looks after the data directory while nothing is stored.
-func (n *Node) watchData() {
-	for range wait.Ticks(n.run, time.Second) {
-		if err := n.kept(); err != nil {
-			n.strand(err)
-			return
-		}
+// checkData notices a data directory that is gone, also while nothing is stored.
+func (n *Node) checkData() {
+	if err := n.kept(); err != nil {
+		n.strand(err)
 	}
 }
 
@@ -47,6 +41,7 @@ func (n *Node) strand(why error) {
 		if err := n.raft.Shutdown(ctx); err != nil {
 			n.logger.Debug("the Raft part of this node could not be stopped", keyError, err)
 		}
+		n.jobs.LeaderChanged()
 		if err := n.Drain(ctx); err != nil {
 			n.logger.Debug("not all sessions of this node's users could be ended", keyError, err)
 		}

@@ -4,15 +4,8 @@ import (
 	"context"
 	"time"
 
-	"parley/internal/views/reviews"
 	"parley/log/event"
 )
-
-// closeReviewPeriods closes the periods of supervisions while this node leads.
-func (n *Node) closeReviewPeriods(ctx context.Context) {
-	scheduler := reviews.Scheduler{Pool: n.agent, Vault: n.vault, Now: n.raft.Now, Logger: n.logger}
-	scheduler.Run(ctx)
-}
 
 // purgeableUpTo returns the offset up to which all feeds have delivered expired messages. It is 0 while the review
 // queue is behind, because even the oldest message may have been reported.

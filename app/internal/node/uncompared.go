@@ -6,9 +6,8 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 	"parley/internal/storage/destination"
 	"parley/internal/version"
 	"parley/log/event"
@@ -48,17 +47,19 @@ func (n *Node) erasableUpTo() event.Offset {
 	return n.archives.Delivered()
 }
 
-// compareLateDestinations compares the destinations that were away at the start, as soon as they are back.
-func (n *Node) compareLateDestinations(ctx context.Context) {
-	const ticksPerBucket = 60 // requests to a bucket are billed
-	ticks := 0
-	for range wait.Ticks(ctx, time.Second) {
-		ticks++
+// compareLateDestinations returns a job's function that compares the destinations that were away at the start, as soon
+// as they are back.
+func (n *Node) compareLateDestinations() jobs.Func {
+	const runsPerBucket = 60 // requests to a bucket are billed
+	runs := 0
+	return func(ctx context.Context) error {
+		runs++
 		for _, place := range n.markedPlaces() {
-			if n.destinations.Uncompared(place) && (place.Bucket == nil || ticks%ticksPerBucket == 0) {
+			if n.destinations.Uncompared(place) && (place.Bucket == nil || runs%runsPerBucket == 0) {
 				_ = n.destinations.CompareKnown(ctx, place) // the health check of the destination names the cause
 			}
 		}
+		return nil
 	}
 }
 

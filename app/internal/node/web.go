@@ -65,7 +65,7 @@ func (n *Node) openWeb() (err error) {
 	n.health = ops.NewMonitor(checks, n.logger)
 	n.registry.MustRegister(n.health)
 	n.background(n.health.Run)
-	n.background(func(ctx context.Context) { n.lastHour.Run(ctx, n.views.State) })
+	n.lastHour.Begin(n.views.State)
 	api, err := admin.New(n.adminOptions())
 	if err != nil {
 		return err

@@ -168,6 +168,8 @@ type Machine struct {
 	Settings map[string]string `json:"settings,omitempty" doc:"its pool-wide settings, without paths and secrets"`
 
 	LastBackup *BackupRun `json:"last_backup,omitempty" doc:"the last backup in the log, once the node has read it"`
+
+	Jobs []JobStatus `json:"jobs,omitempty" doc:"its background jobs"`
 }
 
 // Finding is a line of `parley doctor`.

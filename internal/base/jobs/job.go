@@ -23,9 +23,11 @@ type Job struct {
 	Name string // in lower case with hyphens; operators see it, so it must not change
 	Does string // for operators, as in "removes expired messages"
 
-	// Every is the time from the start of a run to the start of the next one. The first run begins at once.
+	// Every is the time from the start of a run to the start of the next one.
 	// If it is 0, the job follows the audit log or a queue, and Run returns only after a failure.
 	Every time.Duration
+	// StartsLate puts the first run off by Every.
+	StartsLate bool
 	// Rest makes the pause after a run at least this many times as long as the run. It limits expensive jobs.
 	Rest int
 	// Retry is the pause after a failure; 0: a second. It doubles with each further failure, up to ten times its
@@ -56,6 +58,8 @@ type Job struct {
 	// Problem returns a failure of work that goes on between the runs, such as sending from a queue. The job then
 	// counts as failing, but does not back off. It must not block, and may be nil.
 	Problem func() error
+	// ProblemOf replaces Problem in a job with Subjects.
+	ProblemOf func(subject string) error
 	// Check is the health check that reports the job's failures; empty: DefaultCheck.
 	Check string
 }

@@ -60,6 +60,10 @@ func (w *worker) repeatAsLeader(ctx context.Context) {
 }
 
 func (w *worker) repeat(ctx context.Context) {
+	if w.job.StartsLate {
+		w.suspend(Waiting)
+		sleep(ctx, w.job.Every, w.job.Wake)
+	}
 	for ctx.Err() == nil {
 		if w.isPaused() {
 			w.suspend(Paused)
@@ -134,10 +138,13 @@ func (w *worker) runsSteadily(now time.Time) bool {
 }
 
 func (w *worker) problem() error {
-	if w.job.Problem == nil {
-		return nil
+	switch {
+	case w.job.ProblemOf != nil:
+		return w.job.ProblemOf(w.subject)
+	case w.job.Problem != nil:
+		return w.job.Problem()
 	}
-	return w.job.Problem()
+	return nil
 }
 
 func (w *worker) log(level slog.Level, message string, attributes ...any) {

@@ -184,7 +184,7 @@ func (f *firm) nextDay() {
 	f.t.Helper()
 	f.log.Pass(time.Duration(day))
 	scheduler := Scheduler{Pool: f, Vault: f.vault, Now: f.log.Now, Logger: slog.New(slog.DiscardHandler)}
-	check(f.t, scheduler.closePeriods(f.t.Context()))
+	check(f.t, scheduler.ClosePeriods(f.t.Context()))
 }
 
 func (f *firm) item(id event.ReviewItem) *Item {

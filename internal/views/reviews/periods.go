@@ -7,9 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"time"
 
-	"parley/internal/base/wait"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -38,10 +36,9 @@ func NewSeed(vault *passwords.Vault) chatcmd.SealedSeed {
 type Pool interface {
 	Submit(ctx context.Context, c chat.Command) (chat.Outcome, error)
 	State() *chat.State
-	IsLeader() bool
 }
 
-// Scheduler closes periods while its node leads. It stores nothing, so a new leader just goes on.
+// Scheduler closes periods on the leader. It stores nothing, so a new leader just goes on.
 type Scheduler struct {
 	Pool   Pool
 	Vault  *passwords.Vault
@@ -49,22 +46,8 @@ type Scheduler struct {
 	Logger *slog.Logger
 }
 
-// Run closes the periods that are over, every second, until ctx ends.
-func (s *Scheduler) Run(ctx context.Context) {
-	failing := false
-	for range wait.Ticks(ctx, time.Second) {
-		if !s.Pool.IsLeader() {
-			continue
-		}
-		err := s.closePeriods(ctx)
-		if err != nil && !failing && ctx.Err() == nil {
-			s.Logger.Warn("a review period could not be closed; the leader tries again", "error", err)
-		}
-		failing = err != nil
-	}
-}
-
-func (s *Scheduler) closePeriods(ctx context.Context) error {
+// ClosePeriods closes the periods that are over.
+func (s *Scheduler) ClosePeriods(ctx context.Context) error {
 	var failures []error
 	st := s.Pool.State()
 	for supervision := range st.Supervisions() {

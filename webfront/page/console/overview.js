@@ -7,6 +7,7 @@ import { labelOf } from "./described.js";
 import { linkButton } from "./deskparts.js";
 import { directoryState } from "./directories.js";
 import { feedTable } from "./feeds.js";
+import { jobList } from "./jobs.js";
 import { badge, card, count, facts, heading, later, number, plain, refusal, table, when } from "./parts.js";
 import { plot } from "./plot.js";
 import { get, may } from "./request.js";
@@ -336,6 +337,10 @@ export const overview = {
           part(() => ask("/feeds"), feedTable),
         ),
         card("Upkeep", part(machines, upkeep)),
+      ),
+      card(
+        "Background jobs",
+        part(() => ask("/jobs"), jobList),
       ),
     );
   },

@@ -9,6 +9,7 @@ import (
 	"parley/app/internal/heap"
 	"parley/app/internal/node"
 	"parley/compliance"
+	"parley/internal/base/jobs"
 )
 
 // runningNode is a node, as the command line uses it.
@@ -33,6 +34,8 @@ type runningNode interface {
 	Stop(ctx context.Context) error
 	// OnRestart sets what the node calls when an administrator restarts it. Without it the node refuses that.
 	OnRestart(node.Restarter)
+	// StartJobs runs more background jobs until the node stops.
+	StartJobs(...jobs.Job)
 	// Drain only ends the sessions of the node's users. So several nodes of one process can all do this before
 	// the first one stops.
 	Drain(ctx context.Context) error

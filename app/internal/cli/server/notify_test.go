@@ -18,6 +18,7 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/node"
 	"parley/compliance"
+	"parley/internal/base/jobs"
 )
 
 // watchedNode is a node that is ready when the test says so, and alive for as many looks as the test wants.
@@ -37,6 +38,7 @@ func (n *watchedNode) Problems() []string          { return <-n.problems }
 func (n *watchedNode) Addresses() node.Addresses   { return node.Addresses{} }
 func (n *watchedNode) Leader() string              { return "n1" }
 func (n *watchedNode) Drain(context.Context) error { return nil }
+func (n *watchedNode) StartJobs(...jobs.Job)       {}
 func (n *watchedNode) OnRestart(r node.Restarter)  { n.restart = r.Begin }
 func (n *watchedNode) Stop(context.Context) error  { return nil }
 

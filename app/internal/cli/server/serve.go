@@ -21,6 +21,7 @@ import (
 	"parley/app/internal/datadir/disk"
 	"parley/app/internal/node"
 	"parley/app/internal/node/notify"
+	"parley/internal/base/jobs"
 	"parley/internal/base/wait"
 )
 
@@ -72,8 +73,7 @@ func (a *runner) serveCmd() *cobra.Command {
 				logger.Warn("other changes of the configuration take effect only at a restart", "keys", keys)
 			}
 		})()
-		keepReserve := func(ctx context.Context) { datadir.KeepReserve(ctx, c.Data, logger) }
-		err = a.serve(cmd.Context(), []config.Config{c}, logger, keepReserve)
+		err = a.serve(cmd.Context(), []config.Config{c}, logger, nil, datadir.ReserveJob(c.Data))
 		if err != shell.ErrRestart { //nolint:errorlint // also if anything else went wrong
 			return err
 		}
@@ -112,9 +112,10 @@ func onHangup(do func()) (stop func()) {
 }
 
 // serve runs nodes until ctx ends or one of them fails, and stops them. beside runs, if not nil, after the ready
-// lines were printed; its context ends when the stop begins, and the nodes stop after it.
+// lines were printed; its context ends when the stop begins, and the nodes stop after it. Each node that is ready
+// also runs the jobs in more.
 func (a *runner) serve(
-	ctx context.Context, configs []config.Config, logger *slog.Logger, beside func(context.Context),
+	ctx context.Context, configs []config.Config, logger *slog.Logger, beside func(context.Context), more ...jobs.Job,
 ) (err error) {
 	defer func() {
 		if disk.Full(err) {
@@ -167,6 +168,7 @@ func (a *runner) serve(
 		if done, err := a.await(ctx, manager, configs[i].Node, n, failed); done {
 			return err
 		}
+		n.StartJobs(more...)
 		a.printNode(configs[i], n)
 	}
 	last := PoolLine{Ready: true, PoolURI: configs[0].PoolURI}

@@ -584,6 +584,13 @@ func poolVerbs() []Verb {
 			Method: http.MethodDelete, Path: "/self/tokens/{}", Right: roles.OwnToken,
 			Question: "Revoke token %s?", Done: "token {removed} is revoked (event {offset})"},
 		Verb{Words: "pool get", Short: "Show domain, address, site and leader of the pool", Method: http.MethodGet, Path: "/pool", Right: roles.PoolRead, Options: []Option{poolOption}},
+		Verb{Words: "pool jobs", Short: "List the background jobs, with their last success and error",
+			Long: "A job is listed for each node on which it fails, or else for one node that runs it.\n" +
+				"A node forgets the results when it restarts.",
+			Method: http.MethodGet, Path: "/jobs", Right: roles.PoolRead,
+			Options: []Option{{Name: "all-nodes", Kind: Switch, Help: "list each job for every node"}},
+			Columns: []Column{{"JOB", "job"}, {"FOR", "subject"}, {"NODE", "node"}, {"STATE", "state"},
+				{"LAST SUCCESS", "last_success"}, {"LAST FAILURE", "last_failure"}, {"ERROR", "last_error"}}},
 		Verb{Words: "pool set", Short: "Set the site of the pool", Method: http.MethodPatch, Path: "/pool", Right: roles.PoolChange,
 			Options: []Option{{Name: "site", Value: "NAME", Help: "site that the pool belongs to: the policies and configurations of site:NAME then apply to the pool; \"\" for none"}}},
 		Verb{Words: "pool servers get", Short: "Show which nodes are set to accept new connections", Method: http.MethodGet, Path: "/active-servers", Right: roles.PoolRead, Options: []Option{poolOption}},

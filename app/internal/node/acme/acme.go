@@ -20,7 +20,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/app/internal/pki"
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 )
 
 // Config is what a Keeper needs.
@@ -37,6 +37,8 @@ type Config struct {
 type Keeper struct {
 	cfg      Config
 	settings string // the authority, the names and the generation
+
+	firstRun, shared time.Time // only Keep uses them
 
 	saving sync.Mutex // locked from a change of the state until it is stored; handshakes do not wait for it
 
@@ -128,22 +130,29 @@ const (
 	patience = 30 * time.Second
 )
 
-// Run keeps the certificate until ctx ends.
-func (k *Keeper) Run(ctx context.Context) {
-	var shared time.Time
-	began := time.Now()
-	for range wait.NowAndTicks(ctx, time.Second) {
-		s := k.change(func(*state) {}) // a certificate may have become valid, or the disk have room again
-		if !s.due(k.settings, time.Now()) && time.Since(shared) < shareEvery {
-			continue
-		}
-		all := k.share(ctx)
-		shared = time.Now()
-		s = k.change(func(*state) {})
-		if s.mayOrder(k.settings, shared) && k.cfg.Leads() && (all || s.Issued.Settings == k.settings || shared.Sub(began) > patience) {
-			k.renew(ctx)
-		}
+// Keep exchanges the certificate with the other nodes when that is due. The leader then orders a new one if needed.
+func (k *Keeper) Keep(ctx context.Context) error {
+	if k.firstRun.IsZero() {
+		k.firstRun = time.Now()
 	}
+	s := k.change(func(*state) {}) // a certificate may have become valid, or the disk have room again
+	if !s.due(k.settings, time.Now()) && time.Since(k.shared) < shareEvery {
+		return jobs.ErrNotDue
+	}
+	allAnswered := k.share(ctx)
+	k.shared = time.Now()
+	s = k.change(func(*state) {})
+	awaitsOthers := !allAnswered && s.Issued.Settings != k.settings && k.shared.Sub(k.firstRun) <= patience
+	if s.mayOrder(k.settings, k.shared) && k.cfg.Leads() && !awaitsOthers {
+		k.renew(ctx)
+	}
+	return nil
+}
+
+// Problem returns why the certificate is missing or was not renewed.
+func (k *Keeper) Problem() error {
+	_, err := k.Public()
+	return err
 }
 
 // orderWithin limits an order.

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 	"parley/app/internal/importer/dirsync"
 	"parley/app/internal/importer/ldapread"
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/jobs"
 	"parley/internal/base/wait"
 	"parley/internal/front/access/apart"
 	"parley/internal/front/admission"
@@ -36,7 +38,6 @@ type Pool interface {
 type Runner struct {
 	Pool      Pool
 	Self      chat.Origin // of scheduled runs
-	Leads     func() bool
 	Vault     *passwords.Vault
 	Admission *admission.Queue // lets chat go first
 	Others    func() []adminapi.Member
@@ -52,35 +53,54 @@ type Runner struct {
 	running    map[string]chan struct{} // closed when the run ends
 }
 
-// hearEvery is how often a node learns of the runs of the others, in seconds.
-const hearEvery = 5
+// Share learns the results of the syncs that other nodes have made, and stores them.
+func (r *Runner) Share(ctx context.Context) error {
+	r.Hear(ctx)
+	r.save()
+	return nil
+}
 
-// Run makes the scheduled runs until ctx ends.
-func (r *Runner) Run(ctx context.Context) {
-	var runs sync.WaitGroup
-	defer runs.Wait()
-	ticks := 0
-	for range wait.NowAndTicks(ctx, time.Second) {
-		if ticks++; ticks%hearEvery == 1 {
-			r.Hear(ctx)
-		}
-		r.save()
-		for _, name := range r.due(time.Now()) {
-			if end, _ := r.begin(name); end != nil {
-				runs.Go(func() {
-					defer end()
-					_, _ = r.run(ctx, name, r.Self, adminapi.SyncDirectory{}, false, func(string, int) {}) // it is remembered and logged
-				})
-			}
+// Scheduled returns the directories that are synced on a schedule.
+func (r *Runner) Scheduled() (names []string) {
+	for x := range r.Pool.State().Sources() {
+		if x.Info.Every > 0 {
+			names = append(names, x.Name)
 		}
 	}
+	return names
+}
+
+// SyncWhenDue returns the job's function for one directory.
+func (r *Runner) SyncWhenDue(name string) jobs.Func {
+	return func(ctx context.Context) error {
+		if slices.Contains(r.due(time.Now()), name) {
+			r.Hear(ctx) // another node may just have made the sync
+		}
+		if !slices.Contains(r.due(time.Now()), name) {
+			return jobs.ErrNotDue
+		}
+		if end, _ := r.begin(name); end != nil {
+			defer end()
+			_, _ = r.run(ctx, name, r.Self, adminapi.SyncDirectory{}, false, func(string, int) {}) // see LastError
+			return nil
+		}
+		return jobs.ErrNotDue
+	}
+}
+
+// LastError returns why the last sync of a directory has failed, whoever has started it.
+func (r *Runner) LastError(name string) error {
+	if text := r.remembered()[name].LastError; text != "" {
+		return errors.New(text)
+	}
+	return nil
 }
 
 // due returns the directories that this node is to read now. The first run waits as long as any other, which leaves time for --what-if.
 func (r *Runner) due(now time.Time) (names []string) {
 	last := r.remembered()
 	for x := range r.Pool.State().Sources() {
-		if x.Info.Every > 0 && now.Sub(later(last[x.Name].LastRun, x.SetAt, now)) >= every(&x) && r.Leads() {
+		if x.Info.Every > 0 && now.Sub(later(last[x.Name].LastRun, x.SetAt, now)) >= every(&x) {
 			names = append(names, x.Name)
 		}
 	}

@@ -43,7 +43,7 @@ func newFirm(t *testing.T) *firm {
 		t.Fatal(err)
 	}
 	pool := admintest.New(t, "")
-	f := (&firm{t: t, pool: pool, Runner: &Runner{Pool: pool, Self: root, Vault: vault, Leads: func() bool { return true }, Logger: slog.New(slog.DiscardHandler)}}).another("corp", base)
+	f := (&firm{t: t, pool: pool, Runner: &Runner{Pool: pool, Self: root, Vault: vault, Logger: slog.New(slog.DiscardHandler)}}).another("corp", base)
 	f.change(func(c *content) {
 		c.USN, c.Invocation = 100, "0123456789abcdef"
 		c.Unit("Staff", base)
@@ -512,8 +512,5 @@ func TestSchedule(t *testing.T) {
 	}
 	if f.Hear(t.Context()); len(f.due(ran.Add(299*time.Second))) != 0 || len(f.due(ran.Add(300*time.Second))) != 1 || f.Problem() != nil {
 		t.Errorf("%+v, %v", f.Runs(), f.Problem())
-	}
-	if f.Leads = func() bool { return false }; len(f.due(ran.Add(time.Hour))) != 0 {
-		t.Error("a node that does not lead would read")
 	}
 }

@@ -11,7 +11,7 @@ func TestWaitingSyncOutlastsItsLeader(t *testing.T) {
 	b, data := newBank(t), t.TempDir()
 	replaceRunner := func() (former *Runner) {
 		former = b.Runner
-		b.Runner = &Runner{Pool: b.Pool, Self: root, Vault: b.Vault, Leads: b.Leads, Logger: b.Logger}
+		b.Runner = &Runner{Pool: b.Pool, Self: root, Vault: b.Vault, Logger: b.Logger}
 		return former
 	}
 	const question = "6 accounts would be disabled"

@@ -47,7 +47,6 @@ type Watcher struct {
 
 // lookEvery is how often Run looks for something to do, and askWithin how long a peer may take to answer.
 const (
-	lookEvery = time.Second
 	askWithin = 5 * time.Second
 )
 
@@ -91,17 +90,19 @@ func (w *Watcher) Record(ctx context.Context) {
 	w.refusal = err
 }
 
-// Run records the settings when they change or an upgrade is finished, and asks the peers whose settings the log lacks.
-func (w *Watcher) Run(ctx context.Context) {
-	for range wait.NowAndTicks(ctx, lookEvery) {
-		w.Refresh()
-		w.Record(ctx)
-		for _, p := range w.Peers() {
-			if p.Digest != "" && w.settingsOf(w.State(), p) == nil {
-				w.ask(ctx, p.ID)
-			}
+// Update records the settings if they have changed or an upgrade was finished, and asks the peers whose settings the
+// log lacks.
+func (w *Watcher) Update(ctx context.Context) error {
+	w.Refresh()
+	w.Record(ctx)
+	for _, p := range w.Peers() {
+		if p.Digest != "" && w.settingsOf(w.State(), p) == nil {
+			w.ask(ctx, p.ID)
 		}
 	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.refusal
 }
 
 // ask keeps the answer of a peer. Without an answer the peer stays unknown, which Problem and Objection report.

@@ -105,14 +105,12 @@ func TestSecretFileChangesWhileTheNodeRuns(t *testing.T) {
 	p := newPool(t, event.Format05, "0.5.0", "0.5.0")
 	p.start("n2", old)
 	w := p.start("n1", old, Peer{ID: "n2"})
-	ctx, stop := context.WithCancel(t.Context())
 	told := ""
-	w.Read = func() config.Settings {
-		stop()
-		return changed
-	}
+	w.Read = func() config.Settings { return changed }
 	w.Tell = func(digest string) { told = digest }
-	w.Run(ctx)
+	if err := w.Update(t.Context()); err != nil {
+		t.Fatal(err)
+	}
 	expect(t, "health", w.Problem(), "backup.passphrase_file is one secret on n1 but another secret on n2")
 	if recorded := config.Settings(p.state.NodeSettings("n1")); told != changed.Digest() || recorded.Digest() != told {
 		t.Errorf("told %q, recorded %v", told, recorded)

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"parley/app/internal/config"
 	"parley/app/internal/node/views"
@@ -29,6 +30,10 @@ type Agent struct {
 	Logger    *slog.Logger
 	// Do submits a request, and waits until its outcome is visible on this node.
 	Do func(context.Context, chat.Request) (chat.Outcome, error)
+
+	deciding   atomic.Bool    // this node leads, and the pool is formed
+	silent     []event.NodeID // at the last run of RecordLostNodes
+	clockAsked time.Time      // when RecordClockLeaps last made the leader date an entry
 
 	recoveryPause owedPause
 

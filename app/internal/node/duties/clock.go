@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"parley/internal/base/wait"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -26,30 +25,26 @@ func (d *decider) Date(now event.Time, steady time.Duration) sequencer.Dating {
 	return sequencer.Dating{At: d.dating.At, LogTime: d.dating.LogTime, Events: d.dating.Events}
 }
 
-// WatchClock records leaps of the clock that no command brings into the log, until ctx ends.
-func (a *Agent) WatchClock(ctx context.Context) {
-	var asked time.Time
-	for range wait.Ticks(ctx, 500*time.Millisecond) {
-		st, now := a.State(), a.Raft.Now()
-		var err error
-		switch leap := a.unrecordedLeap.Load(); {
-		case leap != nil && st.Uses(event.Format05):
-			if _, err = a.Submit(ctx, &chatcmd.PauseDeletion{Cause: event.PausedByClock, Detail: *leap}); err == nil {
-				a.unrecordedLeap.Store(nil)
-			}
-		case !a.IsLeader() || !st.StandsStill(now):
-			asked = time.Time{}
-		case time.Since(asked) > time.Minute || st.ConfirmsClock(now):
-			// The leader dates an entry for every command, and this one changes nothing else. A leap ahead needs none:
-			// it makes the command key due.
-			if _, err = a.Submit(ctx, &chat.EndCrossings{}); err == nil {
-				asked = time.Now()
-			}
+// RecordClockLeaps records leaps of the clock that no command brings into the log. A former leader may know of one too.
+func (a *Agent) RecordClockLeaps(ctx context.Context) error {
+	st, now := a.State(), a.Raft.Now()
+	switch leap := a.unrecordedLeap.Load(); {
+	case leap != nil && st.Uses(event.Format05):
+		if _, err := a.Submit(ctx, &chatcmd.PauseDeletion{Cause: event.PausedByClock, Detail: *leap}); err != nil {
+			return err
 		}
-		if err != nil && ctx.Err() == nil {
-			a.Logger.Warn("a leap of the clock could not be recorded; this node tries again", "error", err)
+		a.unrecordedLeap.Store(nil)
+	case !a.IsLeader() || !st.StandsStill(now):
+		a.clockAsked = time.Time{}
+	case time.Since(a.clockAsked) > time.Minute || st.ConfirmsClock(now):
+		// The leader dates an entry for every command, and this one changes nothing else. A leap ahead needs none:
+		// it makes the command key due.
+		if _, err := a.Submit(ctx, &chat.EndCrossings{}); err != nil {
+			return err
 		}
+		a.clockAsked = time.Now()
 	}
+	return nil
 }
 
 const resumeAtOnce = "To go on at once, run `parley pool upgrade finish` and `parley pool resume`"

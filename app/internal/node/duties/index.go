@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"parley/internal/base/wait"
 	"parley/internal/rules/chatcmd"
 	"parley/internal/views/eventindex"
 	"parley/log/event"
@@ -58,20 +57,11 @@ func (a *Agent) recordRoot(ctx context.Context, s *eventindex.Snapshot) (event.O
 	return committed.Offset, err
 }
 
-// KeepIndex calls CommitDueRoot every minute, until ctx ends.
-func (a *Agent) KeepIndex(ctx context.Context, confirmed func(marker event.Offset) bool) {
-	for range wait.Ticks(ctx, time.Minute) {
-		if err := a.CommitDueRoot(ctx, confirmed); err != nil && ctx.Err() == nil {
-			a.Logger.Warn("a root of the verifiable index could not be recorded; this node tries again", "error", err)
-		}
-	}
-}
-
-// CommitDueRoot records a root if this node leads and one is due. confirmed reports whether the other nodes have
+// CommitDueRoot records a root if one is due. confirmed reports whether the other nodes have
 // computed the same index as this one, up to a marker or further.
 func (a *Agent) CommitDueRoot(ctx context.Context, confirmed func(marker event.Offset) bool) error {
 	st, index := a.State(), a.Views.ProofIndex
-	if !a.IsLeader() || !st.Uses(event.Format05) {
+	if !st.Uses(event.Format05) {
 		return nil
 	}
 	if err := index.WaitFor(ctx, st.Offset()); err != nil {

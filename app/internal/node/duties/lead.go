@@ -5,15 +5,16 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"time"
+	"slices"
 
+	"parley/internal/base/jobs"
 	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/raftnode/sequencer"
 )
 
-// Lead runs while this node leads: it decides commands, forms a new pool, and records lost nodes.
+// Lead runs while this node leads: it decides commands, and forms a new pool.
 func (a *Agent) Lead(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -33,13 +34,14 @@ func (a *Agent) Lead(ctx context.Context) {
 			}
 			a.Logger.Warn("the first event of the pool, or the one that records its recovery, could not be written; this node tries again", "error", err)
 		}
-		a.watchPeers(ctx)
+		a.deciding.Store(true)
 	}()
 	if err := a.Sequencer.Lead(ctx); err != nil && ctx.Err() == nil {
 		a.Logger.Warn("this node leads the pool, but cannot decide commands now", "error", err)
 	}
 	cancel()
 	<-duties
+	a.deciding.Store(false)
 }
 
 // form creates the first events of a new log. If the leader is lost before it has finished, the next one does the
@@ -57,55 +59,65 @@ func (a *Agent) form(ctx context.Context) error {
 	return nil
 }
 
-// watchPeers records a node that has been silent for too long. One event ends all its sessions.
-func (a *Agent) watchPeers(ctx context.Context) {
-	var before map[event.NodeID]bool // silent at the last check
-	for range wait.Ticks(ctx, 500*time.Millisecond) {
-		st := a.State() // before the silence is measured: an incarnation that starts later was not silent
-		gone := map[event.NodeID]string{}
-		silent := map[event.NodeID]bool{}
-		members := map[event.NodeID]bool{a.Node(): true}
-		for _, m := range a.Raft.Status() {
-			members[m.ID] = true
+// WhileDeciding puts the runs of a leader's job off until the leader has formed the pool and recorded its recovery.
+func (a *Agent) WhileDeciding(run jobs.Func) jobs.Func {
+	return func(ctx context.Context) error {
+		if !a.deciding.Load() {
+			return jobs.ErrNotDue
 		}
-		for _, id := range a.Raft.Down() {
-			if silent[id] = true; before[id] { // twice in a row: after a pause of this process all nodes seem to be silent
-				gone[id] = "no contact"
-			}
-		}
-		before = silent
-		if err := a.keepFormat(ctx); err != nil && ctx.Err() == nil {
-			a.Logger.Warn("the format of the pool or its key for commands could not be renewed; this node tries again", "error", err)
-		}
-		if st.CrossingsDue(a.Raft.Now()) {
-			if _, err := a.Submit(ctx, &chat.EndCrossings{}); err != nil && ctx.Err() == nil {
-				a.Logger.Warn("a crossing whose time is over could not be ended; this node tries again", "error", err)
-			}
-		}
-		for node := range st.Nodes() {
-			id, reason := node.ID, gone[node.ID]
-			if !members[id] {
-				reason = "removed from the pool"
-			}
-			if !node.Alive || id == a.Node() || reason == "" {
-				continue
-			}
-			err := a.decideHere(ctx, a.Request(&chat.LoseNode{Node: id, Incarnation: node.Incarnation, Reason: reason}))
-			if err != nil && ctx.Err() == nil {
-				a.Logger.Warn("the end of a lost node's sessions could not be recorded; this node tries again", "member", string(id), "error", err)
-			}
-		}
+		return run(ctx)
 	}
 }
 
-// keepFormat lets the pool use format 0.3 as soon as all its members know it, and renews the key that the format needs.
-// Later formats wait for `parley pool upgrade finish`.
-func (a *Agent) keepFormat(ctx context.Context) error {
-	var members []event.NodeID
-	for _, m := range a.Raft.Status() {
-		members = append(members, m.ID)
+// RecordLostNodes records the nodes that were removed or have been silent for too long. One event ends all sessions of
+// such a node.
+func (a *Agent) RecordLostNodes(ctx context.Context) error {
+	st := a.State() // before the silence is measured: an incarnation that starts later was not silent
+	members, silentBefore := a.memberIDs(), a.silent
+	a.silent = a.Raft.Down()
+	var failures []error
+	for node := range st.Nodes() {
+		lose := chat.LoseNode{Node: node.ID, Incarnation: node.Incarnation}
+		// A node must be silent twice in a row, because after a pause of this process all nodes seem to be.
+		switch {
+		case !node.Alive || node.ID == a.Node():
+			continue
+		case !slices.Contains(members, node.ID):
+			lose.Reason = "removed from the pool"
+		case slices.Contains(a.silent, node.ID) && slices.Contains(silentBefore, node.ID):
+			lose.Reason = "no contact"
+		default:
+			continue
+		}
+		if err := a.decideHere(ctx, a.Request(&lose)); err != nil {
+			failures = append(failures, fmt.Errorf("node %s: %w", node.ID, err))
+		}
 	}
-	st := a.State()
+	return errors.Join(failures...)
+}
+
+// ForgetSilentNodes makes RecordLostNodes begin anew.
+func (a *Agent) ForgetSilentNodes() { a.silent = nil }
+
+func (a *Agent) memberIDs() (ids []event.NodeID) {
+	for _, m := range a.Raft.Status() {
+		ids = append(ids, m.ID)
+	}
+	return ids
+}
+
+// EndCrossings ends the wall crossings whose time is over.
+func (a *Agent) EndCrossings(ctx context.Context) (err error) {
+	if a.State().CrossingsDue(a.Raft.Now()) {
+		_, err = a.Submit(ctx, &chat.EndCrossings{})
+	}
+	return err
+}
+
+// KeepFormat lets the pool use format 0.3 as soon as all its members know it, and renews the key that the format
+// needs. Later formats wait for `parley pool upgrade finish`.
+func (a *Agent) KeepFormat(ctx context.Context) error {
+	members, st := a.memberIDs(), a.State()
 	if st.MayRaiseFormat(members) {
 		if _, err := a.Submit(ctx, &chat.RaiseFormat{Members: members}); err != nil {
 			return err
@@ -133,20 +145,12 @@ func (a *Agent) decideHere(ctx context.Context, q chat.Request) error {
 	}
 }
 
-// EraseLeftovers has the leader erase the topics and replacement texts that no removal has taken along: a hold covered them,
-// their messages have expired, or the removal was cut short. It erases nothing while guard returns an error.
-func (a *Agent) EraseLeftovers(ctx context.Context, guard func() error) {
-	for range wait.Ticks(ctx, a.Config.Retention.Every) {
-		if !a.Raft.IsLeader() || guard() != nil {
-			continue
-		}
-		commands, err := a.Views.Finder.Leftovers(ctx, a.State(), "")
-		for i := 0; i < len(commands) && err == nil; i++ {
-			_, err = a.Submit(ctx, commands[i])
-		}
-		if err != nil && ctx.Err() == nil {
-			a.Logger.Warn("texts of removed rooms, replaced messages or cleared profiles could not be erased; "+
-				"the node tries again", "error", err)
-		}
+// EraseLeftovers erases the topics and replacement texts that no removal has erased: a hold covered them, their
+// messages have expired, or the removal was interrupted.
+func (a *Agent) EraseLeftovers(ctx context.Context) error {
+	commands, err := a.Views.Finder.Leftovers(ctx, a.State(), "")
+	for i := 0; i < len(commands) && err == nil; i++ {
+		_, err = a.Submit(ctx, commands[i])
 	}
+	return err
 }

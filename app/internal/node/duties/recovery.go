@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync/atomic"
-	"time"
 
-	"parley/internal/base/wait"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -46,15 +44,10 @@ func (p *owedPause) record(s *chat.State, submit func(chat.Command) error) error
 // RecoveryObjection holds automatic deletion back after a recovery that has no pause in the log.
 func (a *Agent) RecoveryObjection() error { return a.recoveryPause.objection() }
 
-// PauseAfterUpgrade turns RecoveryObjection into a pause as soon as the log can have one, until ctx ends.
-func (a *Agent) PauseAfterUpgrade(ctx context.Context) {
-	submit := func(c chat.Command) error {
+// PauseAfterUpgrade turns RecoveryObjection into a pause, if the log can have one now.
+func (a *Agent) PauseAfterUpgrade(ctx context.Context) error {
+	return a.recoveryPause.record(a.State(), func(c chat.Command) error {
 		_, err := a.Submit(ctx, c)
 		return err
-	}
-	for range wait.Ticks(ctx, time.Second) {
-		if err := a.recoveryPause.record(a.State(), submit); err != nil && ctx.Err() == nil {
-			a.Logger.Warn("the pause of automatic deletion could not be recorded; this node tries again", "error", err)
-		}
-	}
+	})
 }

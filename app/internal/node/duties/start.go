@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"parley/app/internal/demo"
 	"parley/internal/base/wait"
@@ -26,7 +25,7 @@ func (a *Agent) Start(ctx context.Context) error {
 	if err := a.Views.RecordFormat(); err != nil {
 		return fmt.Errorf("record the format of the pool in the log: %w", err)
 	}
-	if err := a.keepFormat(ctx); err != nil { // the leader tries it too, but the first clients would be quicker
+	if err := a.KeepFormat(ctx); err != nil { // the leader tries it too, but the first clients would be quicker
 		a.Logger.Debug("the format of the pool was not raised at the start", "error", err)
 	}
 	return nil
@@ -58,18 +57,14 @@ func (a *Agent) announce(ctx context.Context) (event.Offset, error) {
 	return 0, ctx.Err()
 }
 
-// Return starts a new incarnation whenever the pool has declared this node lost. In that case the sessions were ended and the front
-// has closed the connections of the clients, which sign in again.
-func (a *Agent) Return(ctx context.Context) error {
-	for range wait.Ticks(ctx, 200*time.Millisecond) {
-		if st, ok := a.State().Node(a.Node()); ok && !st.Alive {
-			a.Logger.Warn("the pool had recorded this node as lost, and ended its sessions; the node takes part again")
-			if _, err := a.announce(ctx); err != nil {
-				return err
-			}
-		}
+// Return starts a new incarnation if the pool has declared this node lost. In that case the sessions were ended and the
+// front has closed the connections of the clients, which sign in again.
+func (a *Agent) Return(ctx context.Context) (err error) {
+	if st, ok := a.State().Node(a.Node()); ok && !st.Alive {
+		a.Logger.Warn("the pool had recorded this node as lost, and ended its sessions; the node takes part again")
+		_, err = a.announce(ctx)
 	}
-	return nil
+	return err
 }
 
 // recordRecovery submits the event that records how the pool was recovered, if this node has one to record.

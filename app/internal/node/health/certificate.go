@@ -12,7 +12,7 @@ import (
 
 	"parley/app/internal/datadir"
 	"parley/app/internal/pki"
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 	"parley/webfront/ops"
 )
 
@@ -79,30 +79,27 @@ func publicProblem(c *x509.Certificate, now time.Time, newer error) error {
 	return fmt.Errorf("the certificate for %s %s on %s: %w", strings.Join(c.DNSNames, ", "), end, c.NotAfter.UTC().Format(time.RFC3339), cmp.Or(newer, errors.New("renew it")))
 }
 
-// WatchCertificate logs each problem of the certificate once, until ctx ends.
-func WatchCertificate(ctx context.Context, id *pki.Identity, logger *slog.Logger) {
+// WatchCertificate returns a job's function that logs each problem of the certificate once.
+func WatchCertificate(id *pki.Identity, logger *slog.Logger) jobs.Func {
 	said := ""
-	for range wait.NowAndTicks(ctx, 5*time.Second) {
+	return jobs.Infallible(func() {
 		if err := Certificate(id); err == nil {
 			said = ""
 		} else if err.Error() != said {
 			said = err.Error()
 			logger.Warn(said)
 		}
-	}
+	})
 }
 
-// FollowAuthorities stores the pool's authorities in a data directory when they are replaced while the node runs, so that the next
-// start accepts them.
-func FollowAuthorities(ctx context.Context, id *pki.Identity, data string, stored datadir.Identity, logger *slog.Logger) {
-	for range wait.Ticks(ctx, time.Minute) {
+// FollowAuthorities returns a job's function that stores the pool's CAs in a data directory when they are replaced
+// while the node runs, so that the next start accepts them.
+func FollowAuthorities(id *pki.Identity, data string, stored datadir.Identity) jobs.Func {
+	return func(context.Context) error {
 		now, err := id.Authorities()
 		if err == nil && id.Err() == nil { // otherwise the files are just being replaced
 			err = stored.Renew(data, now)
 		}
-		if err != nil {
-			logger.Warn("this node cannot compare the pool's certificate authorities with those in its data "+
-				"directory, or store new ones; it tries again every minute", "error", err)
-		}
+		return err
 	}
 }

@@ -1,7 +1,6 @@
 package health
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"io/fs"
@@ -15,7 +14,8 @@ import (
 
 	"parley/app/internal/datadir/disk"
 	"parley/internal/base/durable"
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
+	"parley/internal/base/shortage"
 )
 
 const (
@@ -112,31 +112,28 @@ func (g *Growth) PerDay() (bytes uint64, days int) {
 	return growthPerDay(changes), len(changes) + 1
 }
 
-// Watch reads the use of the disk every hour, until ctx ends. A file in the directory keeps the readings. checkDir
-// fails if the directory is no longer the node's own.
-func (g *Growth) Watch(ctx context.Context, dir string, checkDir func() error, logger *slog.Logger) {
+// Measure reads the use of a directory's disk. A file in the directory keeps the readings.
+func (g *Growth) Measure(dir string, logger *slog.Logger) error {
+	room, err := disk.Of(dir)
+	if err != nil {
+		return jobs.ErrNotDue // not all systems tell, and the check of the disk reports other causes
+	}
 	file := filepath.Join(dir, usageFile)
-	readings, err := loadReadings(file)
+	stored, err := loadReadings(file)
+	if shortage.Is(err) {
+		return err
+	}
 	if err != nil {
 		logger.Warn("the earlier readings of the data disk are lost, so its forecast begins again", "error", err)
 	}
-	for range wait.NowAndTicks(ctx, time.Hour) {
-		room, err := disk.Of(dir)
-		if err != nil || checkDir() != nil {
-			continue // the health checks report both
-		}
-		before := readings
-		readings = addReading(before, reading{Day: time.Now().Unix() / (24 * 60 * 60), Used: room.Total - room.Free})
-		g.mu.Lock()
-		g.readings = readings
-		g.mu.Unlock()
-		if slices.Equal(before, readings) {
-			continue
-		}
-		if err := saveReadings(file, readings); err != nil {
-			logger.Warn("a reading of the data disk could not be stored; a restart would lose it", "error", err)
-		}
+	readings := addReading(stored, reading{Day: time.Now().Unix() / (24 * 60 * 60), Used: room.Total - room.Free})
+	g.mu.Lock()
+	g.readings = readings
+	g.mu.Unlock()
+	if slices.Equal(stored, readings) {
+		return nil
 	}
+	return saveReadings(file, readings)
 }
 
 func loadReadings(file string) (readings []reading, err error) {

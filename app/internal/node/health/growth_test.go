@@ -1,13 +1,11 @@
 package health
 
 import (
-	"context"
 	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
-	"time"
 )
 
 func TestGrowthPerDay(t *testing.T) {
@@ -65,24 +63,13 @@ func TestGrowthAcrossGaps(t *testing.T) {
 
 // watchOnce returns when a new Growth has stored a reading.
 func watchOnce(t *testing.T, dir string, isStored func([]reading) bool) *Growth {
-	ctx, cancel := context.WithCancel(t.Context())
-	g, done := new(Growth), make(chan struct{})
-	go func() {
-		defer close(done)
-		g.Watch(ctx, dir, func() error { return nil }, slog.New(slog.DiscardHandler))
-	}()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
-		stored, err := loadReadings(filepath.Join(dir, usageFile))
-		if err == nil && isStored(stored) {
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Errorf("the file has %v, %v", stored, err)
-			break
-		}
+	g := new(Growth)
+	if err := g.Measure(dir, slog.New(slog.DiscardHandler)); err != nil {
+		t.Fatal(err)
 	}
-	cancel()
-	<-done
+	if stored, err := loadReadings(filepath.Join(dir, usageFile)); err != nil || !isStored(stored) {
+		t.Errorf("the file has %v, %v", stored, err)
+	}
 	return g
 }
 

@@ -1,17 +1,15 @@
 package members
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 	"parley/log/event"
 	"parley/raftnode"
 )
@@ -127,13 +125,14 @@ func list(words []string) string {
 	return strings.Join(words[:last], ", ") + " and " + words[last]
 }
 
-// Watch logs when a member stops answering, and when it is back. A node that is out of the pool hears from nobody, and logs nothing.
-func (p *Pool) Watch(ctx context.Context, logger *slog.Logger, out func() bool) {
+// LogAbsences returns a job's function that logs when a member stops answering, and when it is back. A node that is out
+// of the pool hears from nobody, and logs nothing.
+func (p *Pool) LogAbsences(logger *slog.Logger, out func() bool) jobs.Func {
 	var before, told []event.NodeID // silent at the last look; told of
-	for range wait.Ticks(ctx, time.Second) {
+	return jobs.Infallible(func() {
 		members, settled := p.raft.Presence()
 		if !settled || out() {
-			continue
+			return
 		}
 		var silent []event.NodeID
 		for _, m := range members {
@@ -153,5 +152,5 @@ func (p *Pool) Watch(ctx context.Context, logger *slog.Logger, out func() bool) 
 		told = slices.DeleteFunc(told, func(id event.NodeID) bool { // it was removed from the pool
 			return !slices.ContainsFunc(members, func(m raftnode.Presence) bool { return m.ID == id })
 		})
-	}
+	})
 }

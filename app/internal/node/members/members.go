@@ -12,7 +12,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/internal/admin/adminapi"
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 	"parley/internal/front/access/lockout"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -173,11 +173,12 @@ func (p *Pool) Attempts(nodes *admin.Nodes) func(context.Context, event.UserID) 
 	}
 }
 
-// HearOfGuesses asks the other nodes every second for wrong passwords, so that an attacker cannot try more passwords
-// by changing nodes.
-func (p *Pool) HearOfGuesses(ctx context.Context, nodes *admin.Nodes, guard *passwords.Guard) {
-	for range wait.Ticks(ctx, time.Second) {
+// HearOfGuesses returns a job's function that asks the other nodes for wrong passwords, so that an attacker cannot try
+// more passwords by changing nodes.
+func (p *Pool) HearOfGuesses(nodes *admin.Nodes, guard *passwords.Guard) jobs.Func {
+	return func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
 		var asked sync.WaitGroup
 		for _, m := range p.Others() {
 			asked.Go(func() {
@@ -188,6 +189,6 @@ func (p *Pool) HearOfGuesses(ctx context.Context, nodes *admin.Nodes, guard *pas
 			})
 		}
 		asked.Wait()
-		cancel()
+		return nil
 	}
 }

@@ -3,22 +3,17 @@
 package pulse
 
 import (
-	"context"
 	"sync"
 	"time"
 
 	"parley/internal/admin/adminapi"
-	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
 )
 
-const (
-	minutes    = 60
-	countEvery = 30 * time.Second
-)
+const minutes = 60
 
-// Hour has the last minutes. The zero value is ready, and counts once Run has begun.
+// Hour has the last minutes. The zero value is ready, and counts after Begin.
 type Hour struct {
 	mu    sync.Mutex
 	since time.Time // posts from before it are those that a node catches up with
@@ -51,15 +46,15 @@ func (h *Hour) applied(run []event.Envelope, now time.Time) {
 	}
 }
 
-// Run counts the people in rooms, until ctx ends.
-func (h *Hour) Run(ctx context.Context, state func() *chat.State) {
+// Begin starts to count.
+func (h *Hour) Begin(state func() *chat.State) {
 	h.mu.Lock()
+	defer h.mu.Unlock()
 	h.since, h.state = time.Now(), state
-	h.mu.Unlock()
-	for range wait.Ticks(ctx, countEvery) {
-		h.count(time.Now())
-	}
 }
+
+// CountPeople notes how many people are in rooms now.
+func (h *Hour) CountPeople() { h.count(time.Now()) }
 
 func (h *Hour) count(now time.Time) {
 	h.mu.Lock()

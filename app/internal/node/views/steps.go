@@ -1,7 +1,6 @@
 package views
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"maps"
@@ -11,8 +10,8 @@ import (
 	"time"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/jobs"
 	"parley/internal/base/progress"
-	"parley/internal/base/wait"
 	"parley/log/event"
 )
 
@@ -153,20 +152,20 @@ type readerFunc func([]byte) (int, error)
 
 func (f readerFunc) Read(b []byte) (int, error) { return f(b) }
 
-// ReportProgress measures how the log and the projections catch up, and logs the progress of all long steps, until ctx
-// ends.
-func (v *Views) ReportProgress(ctx context.Context) {
+// ReportProgress returns a job's function that measures how the log and the projections catch up, and logs the progress
+// of all long steps.
+func (v *Views) ReportProgress() jobs.Func {
 	logged := time.Now()
-	for range wait.NowAndTicks(ctx, time.Second) {
+	return jobs.Infallible(func() {
 		v.measureLags()
 		if time.Since(logged) < logStepsEvery {
-			continue
+			return
 		}
 		logged = time.Now()
 		for _, subject := range v.steps.slowest(logStepsEvery / 2) {
 			v.logger.Info("a long step is under way", "of", subject, "progress", v.steps.of(subject).String())
 		}
-	}
+	})
 }
 
 func (v *Views) measureLags() {

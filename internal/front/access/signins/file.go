@@ -32,21 +32,19 @@ func (r *Recorder) Load(data string) {
 }
 
 // save writes the refusals that the audit log may lack, if they have changed.
-func (r *Recorder) save() {
+func (r *Recorder) save() error {
 	r.saving.Lock()
 	defer r.saving.Unlock()
 	unrecorded, changed := r.takeUnsaved()
 	if r.file == "" || !changed && !r.saveFailed {
-		return
+		return nil
 	}
 	content, err := json.Marshal(unrecorded)
 	if err == nil {
 		err = durable.WriteFile(r.file, content)
 	}
-	if err != nil && !r.saveFailed {
-		r.logger.Warn("refused sign-ins wait for the audit log only in memory", "file", r.file, "error", err)
-	}
 	r.saveFailed = err != nil
+	return err
 }
 
 func (r *Recorder) takeUnsaved() (unrecorded []summary, changed bool) {

@@ -19,7 +19,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -161,22 +161,30 @@ func (r *Recorder) Closed(user event.Principal, id event.SignInID) {
 
 // Run records until ctx ends.
 func (r *Recorder) Run(ctx context.Context) {
-	var saver sync.WaitGroup
-	defer saver.Wait()
-	saver.Go(func() { // beside record, which may wait for a leader
-		for range wait.Ticks(ctx, firstPause/4) {
-			r.save()
-		}
-	})
-	for range wait.Ticks(ctx, firstPause/4) {
+	own := jobs.Runner{Logger: r.logger}
+	own.Run(ctx, r.Jobs()...)
+}
+
+// Jobs returns the work of Run as rows for a node's table of jobs. There are two, because recording may wait for a
+// leader.
+func (r *Recorder) Jobs() []jobs.Job {
+	record := func(ctx context.Context) error {
 		r.record(ctx, time.Now(), false)
+		return nil
+	}
+	return []jobs.Job{
+		{Name: "sign-in-records", Does: "records refused and ended sign-ins", Every: firstPause / 4, Run: record},
+		{Name: "sign-in-file", Does: "keeps refused sign-ins on disk until they are recorded", Every: firstPause / 4,
+			Run: func(context.Context) error { return r.save() }},
 	}
 }
 
 // Flush records what was collected without a pause, for a node that stops.
 func (r *Recorder) Flush(ctx context.Context) {
 	r.record(ctx, time.Now(), true)
-	r.save()
+	if err := r.save(); err != nil {
+		r.logger.Warn("refused sign-ins that are not recorded yet are lost", "file", r.file, "error", err)
+	}
 }
 
 func (r *Recorder) record(ctx context.Context, now time.Time, atOnce bool) {

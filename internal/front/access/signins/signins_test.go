@@ -138,7 +138,9 @@ func TestRefusalsOutlastAKill(t *testing.T) {
 	killed.Refused(event.DoorSIP, event.CauseWrong, name(0), "192.0.2.1")
 	killed.record(t.Context(), time.Now(), false)
 	killed.Refused(event.DoorPage, event.CauseWrong, name(1), "192.0.2.2")
-	killed.save()
+	if err := killed.save(); err != nil {
+		t.Fatal(err)
+	}
 
 	p.lost, p.commands = false, 0
 	for range 2 {
