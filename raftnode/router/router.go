@@ -178,6 +178,8 @@ func (r *Router[C, R]) pump() {
 				lane = r.cfg.Open(n.epoch, n.here)
 			}
 			lane(n.send.req, func(res R, err error) { r.settle(n.send, res, err) })
+		case r.Waiting() == 0:
+			<-r.wake
 		case len(n.expired) == 0:
 			select {
 			case <-r.wake:

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -69,13 +70,34 @@ func (a *runner) changesSince(running *config.Config, options *pflag.FlagSet) fu
 	if info, err := os.Stat(a.ConfigFile); err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
+	var mu sync.Mutex
+	var loaded time.Time
+	var loadedFile os.FileInfo
+	var changed []string
 	return func() ([]string, error) {
+		mu.Lock()
+		defer mu.Unlock()
+		// Health asks every few seconds, and parsing the file is much of what an idle node would do.
+		file, err := os.Stat(a.ConfigFile)
+		if err == nil && time.Since(loaded) < time.Minute && isUnchanged(loadedFile, file) {
+			return changed, nil
+		}
+		loaded = time.Time{}
 		now, err := config.Load(config.Sources{File: a.ConfigFile, Environ: a.Environ, Flags: options})
 		if err != nil {
 			return nil, config.Redact(a.ConfigFile, err) // anybody may read /readyz
 		}
-		return running.ChangedKeys(&now), nil
+		changed = running.ChangedKeys(&now)
+		if file != nil && time.Since(file.ModTime()) > time.Second { // a quick second edit can get the same time
+			loaded, loadedFile = time.Now(), file
+		}
+		return changed, nil
 	}
+}
+
+func isUnchanged(before, now os.FileInfo) bool {
+	return os.SameFile(before, now) && before.ModTime().Equal(now.ModTime()) &&
+		before.Size() == now.Size() && before.Mode() == now.Mode()
 }
 
 // askInstalled runs the installed program, and returns its output. The error has the last line that it wrote to stderr.

@@ -590,7 +590,7 @@ func poolVerbs() []Verb {
 			Method: http.MethodGet, Path: "/jobs", Right: roles.PoolRead,
 			Options: []Option{{Name: "all-nodes", Kind: Switch, Help: "list each job for every node"}},
 			Columns: []Column{{"JOB", "job"}, {"FOR", "subject"}, {"NODE", "node"}, {"STATE", "state"},
-				{"LAST SUCCESS", "last_success"}, {"LAST FAILURE", "last_failure"}, {"ERROR", "last_error"}}},
+				{"SUCCEEDED", "last_success"}, {"FAILED", "last_failure"}, {"ERROR", "last_error"}}},
 		Verb{Words: "pool set", Short: "Set the site of the pool", Method: http.MethodPatch, Path: "/pool", Right: roles.PoolChange,
 			Options: []Option{{Name: "site", Value: "NAME", Help: "site that the pool belongs to: the policies and configurations of site:NAME then apply to the pool; \"\" for none"}}},
 		Verb{Words: "pool servers get", Short: "Show which nodes are set to accept new connections", Method: http.MethodGet, Path: "/active-servers", Right: roles.PoolRead, Options: []Option{poolOption}},
