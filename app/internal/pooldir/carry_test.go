@@ -80,6 +80,22 @@ func TestAddedNodeGetsPoolWideSettings(t *testing.T) {
 	}
 }
 
+func TestRestoredServerKeepsAChosenBackupInterval(t *testing.T) {
+	for was, want := range map[time.Duration]time.Duration{24 * time.Hour: time.Hour, time.Minute: time.Minute} {
+		server := Server{BackupDir: t.TempDir(), Passphrase: []byte("a long passphrase\n"), HourlyBackups: true}
+		p, err := Init(t.TempDir(), Options{Nodes: 1, Domain: "a.test", BasePort: 20000, Server: server}, time.Now())
+		if err != nil {
+			t.Fatal(err)
+		}
+		old := checked(t, p.Nodes[0])
+		old.Backup.Every = was
+		_, err = p.TakeSettings(old.PoolWide([]byte("key")), time.Now())
+		if got := checked(t, p.Nodes[0]).Backup.Every; err != nil || got != want {
+			t.Errorf("%v became %v, want %v: %v", was, got, want, err)
+		}
+	}
+}
+
 // The workstation need not have the files that the nodes' machines have.
 func TestNodeIsAddedWithoutTheFilesOfItsSettings(t *testing.T) {
 	p := poolWithSettings(t)

@@ -75,10 +75,39 @@ admin:
     - name: {{.Admin}}
       sha256: {{.Hash}}
 {{- with .Server.BackupDir}}
-backup: # at the first start, and then each day at 02:00 UTC
+backup: # the first one is made at the first start
   dir: {{printf "%q" .}}
   passphrase_file: ` + PassphraseFile + `
+  {{- if $.Server.HourlyBackups}}
+  every: 1h
+  {{- end}}
 {{- end}}
+{{- with .Server.Mail}}{{if .Address}}
+mail_servers:
+  - name: relay
+    address: {{printf "%q" .Address}}
+    {{- if .User}}
+    user: {{printf "%q" .User}}
+    password_file: ` + mailSecretFile + `
+    {{- end}}
+    {{- if .CA}}
+    ca_file: ` + mailCAFile + `
+    {{- end}}
+    {{- if .NoTLS}}
+    no_tls: true
+    {{- end}}
+mail: # invitations, password links, and notes about missed messages
+  server: relay
+  from: {{printf "%q" .From}}
+{{- end}}{{end}}
+{{- with .Server.Push}}{{if .Services}}
+push:
+  contact: {{printf "%q" .Contact}}
+  services: # Web Push goes to no other address
+  {{- range .Services}}
+    - {{printf "%q" .}}
+  {{- end}}
+{{- end}}{{end}}
 {{- if .Demo}}
 feeds:
   - {name: lyncxml, adapter: lyncxml, dir: {{if .Wide}}compliance{{else}}../compliance{{end}}, every: 5s}

@@ -85,6 +85,9 @@ func groupsToRestore(old config.Settings, fresh *config.Config) (groups []keyGro
 		if key == "admin.credentials" { // the new token replaces only that of the same name
 			isNew = !slices.ContainsFunc(old.Items(key), func(name string) bool { return name != AdminName })
 		}
+		if key == "backup.every" && old[key] != unset[key] { // an operator's choice outranks that of `parley init`
+			isNew = false
+		}
 		if isNew || old[key] == "" {
 			continue
 		}

@@ -19,6 +19,8 @@ const (
 
 	publicCertFile = "public-cert.pem"
 	publicKeyFile  = "public-key.pem"
+	mailSecretFile = "mail.secret"
+	mailCAFile     = "mail-ca.pem"
 	firstNode      = "n1"
 )
 
@@ -30,6 +32,17 @@ type Server struct {
 	ACME                  config.ACME // only Directory, Names and Email are written
 	BackupDir             string
 	Passphrase            []byte // the contents of the file; required with BackupDir
+	HourlyBackups         bool
+	Mail                  Mail
+	Push                  config.Push
+}
+
+// Mail has the settings for mail to users.
+type Mail struct {
+	Address      string // of the mail server; empty: users get no mail
+	From, User   string
+	Password, CA []byte // the contents of the files
+	NoTLS        bool
 }
 
 // filesOf returns the files that the settings name, in the directory of a node.
@@ -40,6 +53,12 @@ func (s Server) filesOf(node string) (files []file) {
 	if len(s.PublicCert) > 0 {
 		files = append(files, file{filepath.Join(node, publicCertFile), 0o600, s.PublicCert},
 			file{filepath.Join(node, publicKeyFile), 0o600, s.PublicKey})
+	}
+	if s.Mail.User != "" {
+		files = append(files, file{filepath.Join(node, mailSecretFile), 0o600, s.Mail.Password})
+	}
+	if len(s.Mail.CA) > 0 {
+		files = append(files, file{filepath.Join(node, mailCAFile), 0o600, s.Mail.CA})
 	}
 	return files
 }

@@ -13,7 +13,6 @@ import (
 	"parley/app/internal/pooldir"
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
-	"parley/internal/text/mailaddr"
 	"parley/projections/chat/roles"
 )
 
@@ -87,7 +86,7 @@ func avoidPrivilegedPorts(l *config.Listen) error {
 func (p *plan) fill(ctx context.Context, client *apiclient.Client) (link adminapi.PasswordLink, err error) {
 	var admin objects.User
 	account := objects.UserChange{User: &p.admin}
-	if mailbox, valid := mailaddr.ASCII(p.admin); valid && mailbox == p.admin {
+	if isMailAddress(p.admin) {
 		account.Email = &p.admin
 	}
 	newUser := apiclient.Request{Method: http.MethodPost, Path: []string{"users"}, Body: account}

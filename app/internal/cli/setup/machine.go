@@ -17,7 +17,7 @@ import (
 // lookupWithin is the time limit for resolving the host name.
 const lookupWithin = 10 * time.Second
 
-// checkMachine finds the service's account, resolves the host name and reads the certificate. It writes nothing.
+// checkMachine finds the service's account, resolves the host name and reads the given files. It writes nothing.
 func (p *plan) checkMachine(ctx context.Context) (warnings []string, err error) {
 	if p.isService() {
 		if p.account, err = serviceAccount(); err != nil {
@@ -25,6 +25,9 @@ func (p *plan) checkMachine(ctx context.Context) (warnings []string, err error) 
 		}
 	}
 	if warnings, err = checkHost(ctx, p.host); err != nil {
+		return nil, err
+	}
+	if err := p.notifications.applyTo(&p.pool.Server); err != nil {
 		return nil, err
 	}
 	if p.certFile == "" {

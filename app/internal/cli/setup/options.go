@@ -28,6 +28,7 @@ type options struct {
 	basePort, httpsPort      int
 	source                   string // the backup of --restore
 	restore                  frombackup.RestoreOptions
+	notifications            notifications
 }
 
 func (o *options) addTo(cmd *cobra.Command) {
@@ -48,6 +49,7 @@ func (o *options) addTo(cmd *cobra.Command) {
 	f.StringVar(&o.archiveDir, "archive-dir", "",
 		"new or empty `DIR` for the archive (default: "+serviceFiles+"/archive for the service, "+
 			"otherwise archive in --dir)")
+	o.notifications.addTo(cmd)
 	f.IntVar(&o.httpsPort, "https-port", 0,
 		"`PORT` of the web client and the admin API (default: 443 for the service, otherwise the base port + 12)")
 	f.IntVar(&o.basePort, "base-port", 15000, "the server's other ports are `PORT` + 10 to PORT + 14")
@@ -61,6 +63,7 @@ type plan struct {
 	host, admin             string
 	certFile, keyFile       string
 	pool                    pooldir.Options
+	notifications           notifications
 	account                 *account // of the service, set by checkMachine; nil: the caller runs the server
 }
 
@@ -74,7 +77,7 @@ func (o options) plan() (p *plan, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("--host: %w", err)
 	}
-	p.host = names[0]
+	p.host, p.notifications = names[0], o.notifications
 	if err := p.chooseDirectories(o); err != nil {
 		return nil, err
 	}
@@ -90,7 +93,7 @@ func (o options) plan() (p *plan, err error) {
 		server.HTTPSPort = cmp.Or(o.httpsPort, 443)
 	}
 	server.PublicURL = "https://" + strings.TrimSuffix(net.JoinHostPort(p.host, p.pool.HTTPSPort()), ":443")
-	server.BackupDir = p.backupDir
+	server.BackupDir, server.HourlyBackups = p.backupDir, true
 	server.Passphrase = []byte(rand.Text() + rand.Text() + "\n")
 	if net.ParseIP(p.host) != nil && (o.usesACME() || o.certFile != "") { // clients name no IP address in the handshake
 		return nil, fmt.Errorf("--cert and --acme need a DNS name, and --host %s is an IP address", p.host)
@@ -131,8 +134,10 @@ func (o options) check() error {
 		return errors.New("--acme-email needs --acme")
 	case o.httpsPort < 0 || o.httpsPort > 65535:
 		return fmt.Errorf("--https-port %d is out of range; use 1 to 65535", o.httpsPort)
+	case o.source != "" && o.notifications != (notifications{}):
+		return errors.New("leave out --push-contact and the options for mail: --restore takes them from the backup")
 	}
-	return nil
+	return o.notifications.check()
 }
 
 func (p *plan) chooseDirectories(o options) (err error) {

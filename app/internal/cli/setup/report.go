@@ -43,7 +43,8 @@ func (p *plan) report(sh *shell.Shell, link adminapi.PasswordLink) error {
 	sh.Say("Category       %s: everybody can create rooms, share files and send direct messages", categoryName)
 	sh.Say("Room           %s, with everybody in it", roomName)
 	sh.Say("Archive        %s, with all messages and files", r.ArchiveDir)
-	sh.Say("Backups        %s, daily and encrypted", r.BackupDir)
+	sh.Say("Backups        %s, hourly and encrypted", r.BackupDir)
+	p.notifications.say(sh)
 	sayNextSteps(sh, r.ToDo, r.Start)
 	sh.Say("\nThen open this link to choose the password of %s. It works once, within 7 days:", r.Admin)
 	sh.Say("  %s", r.PasswordLink)
@@ -87,6 +88,7 @@ func (p *plan) remainingSteps() (steps []string) {
 		}
 		steps = append(steps, p.stepsToAllowWriting(dir)...)
 	}
+	steps = append(steps, p.notifications.remainingSteps()...)
 	add("Check the running server: parley doctor --dir %s", quote(p.dir))
 	return steps
 }

@@ -159,7 +159,7 @@ func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored, newPassphrase b
 	for _, dir := range archiveDirs(r.State) {
 		sh.Say("Archive        %s", dir)
 	}
-	sh.Say("Backups        %s, daily and encrypted", p.backupDir)
+	sh.Say("Backups        %s, encrypted", p.backupDir)
 	sayNextSteps(sh, toDo, p.startCommand())
 	sh.Say("")
 	frombackup.SayChecklist(sh, r, true)
