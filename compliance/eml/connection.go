@@ -170,7 +170,7 @@ func (c *connection) message(ctx context.Context, from string, to []string, m *m
 	}
 	for _, r := range to {
 		if err := c.within(limitCommand, func() error { return c.Rcpt(r) }); err != nil {
-			return fmt.Errorf("recipient %s: %w", r, err)
+			return atRecipient{fmt.Errorf("recipient %s: %w", r, err)}
 		}
 	}
 	var w io.WriteCloser

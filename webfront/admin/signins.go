@@ -240,6 +240,9 @@ func (a *API) invitationAddress(r *http.Request, user event.Principal) (string, 
 		return "", chat.Refuse(chat.CodeConflict,
 			"%s has no mail address; set one with `parley user set --email`", user.Address())
 	}
+	if err := a.Mail.Check(); err != nil { // before a new link replaces the user's present one
+		return "", chat.Refuse(chat.CodeConflict, "no mail was sent: %v; you can make a link without mail", err)
+	}
 	return u.Info.Email, nil
 }
 

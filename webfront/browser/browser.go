@@ -14,9 +14,9 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
-	"parley/internal/base/wait"
 	"parley/internal/front/access/lockout"
 	"parley/internal/front/access/logins"
 	"parley/internal/front/access/signins"
@@ -37,7 +37,6 @@ import (
 	"parley/webfront/files"
 	"parley/webfront/files/preview"
 	"parley/webfront/internal/hub"
-	"parley/webfront/internal/notify"
 	"parley/webfront/provider"
 )
 
@@ -112,27 +111,28 @@ type Config struct {
 	SignInLifetime time.Duration
 	// Leads reports whether this node is the leader, which renews single sign-ons; nil: they are not renewed.
 	Leads func() bool
+
+	// Previous is a drained front with the same configuration, or nil. Its Run or Jobs then serve the new front too,
+	// and no waiting mail or push is lost. Call its Applied until the new front replaces it.
+	Previous *Front
 }
 
 // Front serves browsers.
 type Front struct {
+	*background
+
 	cfg      Config
 	handler  http.Handler
 	routes   []string
 	previews *preview.Maker
 	hub      *hub.Hub
-	pusher   *notify.Pusher // nil: off
-	beat     time.Duration  // heartbeat, but for tests
-	commands *commands.Client
+	beat     time.Duration // heartbeat, but for tests
 	reader   *view.Reader
 	auth     *signin.Service
 
 	memberCounts memberCounts
 	people       people.Index
-
-	mailer         *notify.Mailer // nil: off
-	resets         chan string    // what visitors have typed into "Forgot password"
-	resetsByClient hourlyCounts
+	drained      atomic.Bool // Drain has returned
 
 	mu        sync.Mutex
 	reporters map[event.Principal]*reporter
@@ -142,7 +142,8 @@ type Front struct {
 	closed    bool
 }
 
-// New returns a front. Applied must be called for each run of events from then on, and Run must run.
+// New returns a front. Applied must be called for each run of events from then on, and Run must run,
+// unless there is a Config.Previous.
 func New(c Config) *Front {
 	if c.Metrics == nil {
 		c.Metrics = NewMetrics()
@@ -150,12 +151,16 @@ func New(c Config) *Front {
 	if c.Attempts == nil {
 		c.Attempts = new(lockout.Ledger)
 	}
+	previous := c.Previous
+	c.Previous = nil // so that it can be freed
 	f := &Front{cfg: c, previews: preview.New(), hub: hub.New(c.Node, c.Pool.State, c.Admission.Busy), beat: heartbeat,
 		devices: map[key]*device{}, idle: map[*device]struct{}{}, streams: map[event.Principal]int{}}
 	f.hub.Followers = f.followers
-	f.pusher, f.mailer = f.newPusher(), f.newMailer()
-	f.resets = make(chan string, resetsWaiting)
-	f.commands = commands.New(c.Node, c.Pool)
+	if previous != nil {
+		f.background = previous.background
+	} else {
+		f.background = newBackground(&c)
+	}
 	f.reader = &view.Reader{Pool: c.Pool, Mentions: c.Mentions, Spans: c.Spans, Logger: c.Logger, Now: time.Now}
 	f.auth = newAuth(&c, f.commands)
 	mux := &routes{ServeMux: http.NewServeMux()}
@@ -234,6 +239,7 @@ func New(c Config) *Front {
 	origins := http.NewCrossOriginProtection()
 	_ = origins.AddTrustedOrigin(c.PublicURL) // a proxy may change Host; an empty one is refused
 	f.handler = origins.Handler(limitBodies(mux.ServeMux))
+	f.newest.Store(f)
 	return f
 }
 
@@ -285,7 +291,9 @@ func (f *Front) fail(w http.ResponseWriter, r *http.Request, err error) {
 // Applied tells the streams what a run of events means for them. before and after are the states before and after it. Call it
 // for each run, in the order of the log; it only queues the run, and never waits.
 func (f *Front) Applied(batch []event.Envelope, before, after *chat.State) {
-	f.hub.Applied(batch, before, after)
+	if !f.drained.Load() { // the hub reads projections, which a node without clients may close
+		f.hub.Applied(batch, before, after)
+	}
 	if f.pusher != nil {
 		f.pusher.Applied(batch)
 	}
@@ -301,37 +309,4 @@ func (f *Front) Settle(ctx context.Context) {
 	case <-f.hub.Routed():
 	case <-ctx.Done():
 	}
-}
-
-// Run keeps the lists of rooms current, ends the sessions of browsers that are gone, renews single sign-ons, and sends
-// Web Push and mail, until ctx ends.
-func (f *Front) Run(ctx context.Context) {
-	var background sync.WaitGroup
-	defer background.Wait()
-	if renewer := f.newRenewer(); renewer != nil {
-		background.Go(func() { renewer.Run(ctx) })
-	}
-	if f.cfg.Mail != nil {
-		background.Go(func() { f.sendPasswordLinks(ctx) })
-	}
-	if f.mailer != nil {
-		background.Go(func() {
-			for range wait.Ticks(ctx, time.Second) {
-				f.mailer.Round(ctx, time.Now())
-			}
-		})
-	}
-	for range wait.Ticks(ctx, time.Second) {
-		f.tick(time.Now())
-		if f.pusher != nil {
-			f.pusher.Round(ctx, time.Now())
-		}
-	}
-}
-
-func (f *Front) tick(now time.Time) {
-	f.hub.Tick()
-	f.hub.RefreshPresence(now)
-	f.memberCounts.dropExpired(now)
-	f.endIdle(now)
 }

@@ -189,6 +189,7 @@ func (f *Front) settled(ctx context.Context, d *device) event.Offset {
 
 // Drain ends all streams and sessions: the browsers connect to another node.
 func (f *Front) Drain(ctx context.Context) error {
+	defer f.drained.Store(true)
 	f.hub.Stop()
 	f.mu.Lock()
 	f.closed = true

@@ -3,14 +3,17 @@ package browser
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"strings"
 	"sync"
 	"time"
 
+	"parley/internal/base/mailerr"
 	"parley/internal/front/access/signins"
 	"parley/internal/front/answer"
+	"parley/internal/front/usermail"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -19,9 +22,9 @@ import (
 
 // Limits of "Forgot password" on one node.
 const (
-	resetsPerClient  = 10 // requests in an hour from one network address
-	resetsPerAccount = 3  // mails in an hour
-	resetsWaiting    = 64
+	resetsPerClient  = 10               // requests in an hour from one network address
+	resetsPerAccount = 3                // mails in an hour
+	resetKeptFor     = 15 * time.Minute // while the mail fails
 	resetLinkLife    = time.Hour
 )
 
@@ -63,37 +66,35 @@ func (f *Front) forgotPassword(w http.ResponseWriter, r *http.Request) error {
 	switch {
 	case !f.offersReset(f.cfg.Pool.State()):
 		return chat.Refuse(chat.CodeUnsupported, "this server sends no mail: ask an administrator for a password link")
+	case f.cfg.Mail.Check() != nil:
+		return chat.Refuse(chat.CodeUnsupported,
+			"this server sends no mail at present: ask an administrator for a password link")
 	case typed == "" || len(typed) > maxAddressBytes:
 		return chat.Refuse(chat.CodeInvalid, "enter the address of your account, or your mail address")
 	case !f.resetsByClient.allow(signins.Address(r.RemoteAddr), resetsPerClient, time.Now()):
 		return chat.Refuse(answer.CodeTooMany, "too many requests for a password link: try again in an hour")
 	}
-	select {
-	case f.resets <- typed:
-	default:
+	lookUp := func(context.Context) error {
+		f.queuePasswordLinks(typed)
+		return nil
+	}
+	if f.cfg.Mail.Enqueue(usermail.Mail{Urgent: true, KeepFor: resetKeptFor, Send: lookUp}) != nil {
 		return chat.Refuse(chat.CodeUnavailable, "too many requests for a password link are waiting: try again")
 	}
 	w.WriteHeader(http.StatusNoContent)
 	return nil
 }
 
-// sendPasswordLinks works through the requests of forgotPassword until ctx ends.
-func (f *Front) sendPasswordLinks(ctx context.Context) {
-	var byAccount hourlyCounts
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case typed := <-f.resets:
-			for _, u := range accountsReachedBy(f.cfg.Pool.State(), typed) {
-				if !byAccount.allow(string(u.URI), resetsPerAccount, time.Now()) {
-					continue
-				}
-				if err := f.sendPasswordLink(ctx, u); err != nil && ctx.Err() == nil {
-					f.cfg.Logger.Warn("a user has asked for a password link, which could not be sent",
-						slog.String("user", string(u.URI)), slog.String("error", err.Error()))
-				}
-			}
+// queuePasswordLinks queues a mail for each account that a visitor may mean.
+func (f *Front) queuePasswordLinks(typed string) {
+	for _, u := range accountsReachedBy(f.cfg.Pool.State(), typed) {
+		if !f.resetsByAccount.allow(string(u.URI), resetsPerAccount, time.Now()) {
+			continue
+		}
+		reset := &resetMail{front: f, user: u.URI, to: u.Info.Email}
+		if err := f.cfg.Mail.Enqueue(usermail.Mail{Urgent: true, KeepFor: resetKeptFor, Send: reset.send}); err != nil {
+			f.cfg.Logger.Warn("a user has asked for a password link, which could not be sent",
+				slog.String("user", string(u.URI)), slog.String("error", err.Error()))
 		}
 	}
 }
@@ -115,22 +116,50 @@ func accountsReachedBy(st *chat.State, typed string) (found []*chat.User) {
 	return found
 }
 
-func (f *Front) sendPasswordLink(ctx context.Context, u *chat.User) error {
-	mail := f.cfg.Mail
-	if !f.cfg.Pool.State().MayResetPassword(u) {
-		return mail.NoPasswordLink(ctx, u.Info.Email, u.URI.Address())
-	}
-	ticket := tickets.New(u.URI)
-	reset := &chatcmd.ResetPassword{To: u.Info.Email, Link: chatcmd.PasswordLink{
-		User: u.URI, SignIn: ticket.ID(), SHA256: ticket.Sum(), Expires: f.auth.Now() + event.Time(resetLinkLife),
-	}}
-	out, err := f.commands.Give(ctx, chat.Origin{By: event.NodePrincipal(f.cfg.Node), Node: f.cfg.Node}.AsPool(), reset)
-	if errors.Is(err, chat.ErrConflict) { // a link has just been sent
+// resetMail is the answer to "Forgot password" for one account.
+type resetMail struct {
+	front  *Front
+	user   event.Principal
+	to     string
+	ticket *tickets.Ticket // nil until the link is issued; all attempts send the same link
+}
+
+// send is usermail.Mail.Send.
+func (m *resetMail) send(ctx context.Context) error {
+	mail, pool := m.front.cfg.Mail, m.front.cfg.Pool
+	st := pool.State()
+	u, _ := st.User(m.user)
+	if !st.Enabled(m.user) || u.Info.Email != m.to {
 		return nil
 	}
+	if !st.MayResetPassword(&u) {
+		return mail.NoPasswordLink(ctx, m.to, m.user.Address())
+	}
+	if m.ticket == nil {
+		err := m.issueLink(ctx)
+		if errors.Is(err, chat.ErrConflict) { // another mail has a link that was just issued
+			return nil
+		}
+		if err != nil {
+			return mailerr.Temporary.Wrap(fmt.Errorf("issue a password link for %s: %w", m.user.Address(), err))
+		}
+	}
+	if _, works := pool.State().SignIn(m.user, m.ticket.ID()); !works {
+		return nil
+	}
+	return mail.PasswordLink(ctx, m.to, m.user.Address(), mail.PageURL()+"/#password="+m.ticket.String())
+}
+
+func (m *resetMail) issueLink(ctx context.Context) error {
+	f, ticket := m.front, tickets.New(m.user)
+	reset := &chatcmd.ResetPassword{To: m.to, Link: chatcmd.PasswordLink{
+		User: m.user, SignIn: ticket.ID(), SHA256: ticket.Sum(), Expires: f.auth.Now() + event.Time(resetLinkLife),
+	}}
+	out, err := f.commands.Give(ctx, chat.Origin{By: event.NodePrincipal(f.cfg.Node), Node: f.cfg.Node}.AsPool(), reset)
 	if err != nil {
 		return err
 	}
 	ticket.At = out.Offset
-	return mail.PasswordLink(ctx, u.Info.Email, u.URI.Address(), mail.PageURL()+"/#password="+ticket.String())
+	m.ticket = &ticket
+	return nil
 }

@@ -3,14 +3,15 @@ package browser
 import (
 	"bytes"
 	"context"
+	"errors"
 	"io"
 	"mime/quotedprintable"
 	"regexp"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
+	"parley/internal/base/jobs"
 	"parley/internal/front/usermail"
 	"parley/internal/testutil/auditlog"
 	"parley/log/event"
@@ -43,23 +44,26 @@ func newMailedHouse(t *testing.T, change ...func(*Config)) mailedHouse {
 		account.Info.Email = name + "@mail.test"
 		h.Must(t, root, &chat.ChangeUser{User: account.URI, Info: account.Info})
 	}
-	var sending sync.WaitGroup
-	sending.Go(func() { h.front.sendPasswordLinks(t.Context()) })
-	t.Cleanup(sending.Wait)
 	return mailedHouse{h, mails}
 }
 
-// forgot asks for a password link, and returns the next mail.
+// forgot asks for a password link, and returns the mails that are then sent.
 func (h mailedHouse) forgot(t *testing.T, typed string) string {
 	t.Helper()
 	h.tab(t).ask("POST", "/session/forgot", body{"address": typed}, nil, 204)
-	select {
-	case mail := <-h.mails:
-		return mail
-	case <-time.After(time.Minute):
-		t.Fatalf("no mail for %s", typed)
-		return ""
+	return h.sendQueued(t)
+}
+
+func (h mailedHouse) sendQueued(t *testing.T) string {
+	t.Helper()
+	if err := h.front.cfg.Mail.Job().Run(t.Context()); err != nil && !errors.Is(err, jobs.ErrNotDue) {
+		t.Fatal(err)
 	}
+	var mails strings.Builder
+	for len(h.mails) > 0 {
+		mails.WriteString(<-h.mails)
+	}
+	return mails.String()
 }
 
 var passwordLink = regexp.MustCompile(`https://chat\.test/#password=(\S+)`)
@@ -114,12 +118,9 @@ func TestMailAboutMissedMessages(t *testing.T) {
 	h := newMailedHouse(t)
 	lobby := h.rooms["Lobby"]
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
-	after := func(wait time.Duration) (mails string) {
-		h.front.mailer.Round(t.Context(), time.Now().Add(wait))
-		for len(h.mails) > 0 {
-			mails += <-h.mails
-		}
-		return mails
+	after := func(wait time.Duration) string {
+		h.front.mailer.Round(time.Now().Add(wait))
+		return h.sendQueued(t)
 	}
 	read := alice.says(lobby, "@bob the first secret")
 	alice.says(lobby, "@bob the second secret")

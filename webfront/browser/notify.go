@@ -23,22 +23,24 @@ type Mail struct {
 	Leads       func() bool   // whether this node is the leader
 }
 
-func (f *Front) newMailer() *notify.Mailer {
-	mail := f.cfg.Mail
+func newMailer(c *Config) *notify.Mailer {
+	mail := c.Mail
 	if mail == nil || mail.MissedAfter == 0 {
 		return nil
 	}
-	return &notify.Mailer{After: mail.MissedAfter, State: f.cfg.Pool.State, Leads: mail.Leads, Send: mail.Missed,
-		Logger: f.cfg.Logger}
+	return &notify.Mailer{After: mail.MissedAfter, State: c.Pool.State, Leads: mail.Leads, Sender: mail.Sender}
 }
 
-func (f *Front) newPusher() *notify.Pusher {
-	if f.cfg.Push == nil {
+func (b *background) newPusher(c *Config) *notify.Pusher {
+	if c.Push == nil {
 		return nil
 	}
-	return &notify.Pusher{Config: *f.cfg.Push, State: f.cfg.Pool.State, Logger: f.cfg.Logger, Followers: f.followers,
+	followers := func(room event.RoomID, reply uint64) []event.Principal {
+		return b.newest.Load().followers(room, reply)
+	}
+	return &notify.Pusher{Config: *c.Push, State: c.Pool.State, Logger: c.Logger, Followers: followers,
 		Give: func(ctx context.Context, user event.Principal, cmd chat.Command) error {
-			_, err := f.commands.Give(ctx, f.origin(&device{key: key{user: user}}), cmd)
+			_, err := b.commands.Give(ctx, b.commands.Origin(user, ""), cmd)
 			return err
 		}}
 }

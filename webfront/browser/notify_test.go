@@ -263,6 +263,15 @@ func TestPush(t *testing.T) {
 	service.status.Store(http.StatusTemporaryRedirect)
 	want("redirected", alice.says(lobby, "@bob"), "phone")
 	stored(1)
+	problem := nodes[1].pusher.Job().Problem
+	if err := problem(); err == nil || !strings.Contains(err.Error(), "307") {
+		t.Errorf("after a refusal the problem is %v", err)
+	}
+	service.status.Store(http.StatusCreated)
+	want("repaired", alice.says(lobby, "@bob"), "phone")
+	if err := problem(); err != nil {
+		t.Errorf("after a success the problem is %v", err)
+	}
 	service.status.Store(http.StatusGone)
 	want("gone", alice.says(lobby, "@bob"), "phone")
 	stored(0)

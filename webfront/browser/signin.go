@@ -9,7 +9,6 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/commands"
-	"parley/webfront/browser/internal/renewal"
 	"parley/webfront/browser/internal/signin"
 	"parley/webfront/browser/internal/view"
 )
@@ -21,18 +20,6 @@ func newAuth(c *Config, pool *commands.Client) *signin.Service {
 		Provider: c.Provider, CallbackPath: CallbackPath, Tickets: c.Tickets, CreateAccounts: c.CreateAccounts,
 		PublicURL: c.PublicURL, DigestMD5: c.DigestMD5, Now: c.Now, Lifetime: c.SignInLifetime,
 	})
-}
-
-// newRenewer returns nil if there is no provider.
-func (f *Front) newRenewer() *renewal.Renewer {
-	c := &f.cfg
-	if c.Provider == nil || c.Leads == nil {
-		return nil
-	}
-	return &renewal.Renewer{
-		Node: c.Node, Pool: f.commands, Provider: c.Provider, Vault: c.Vault, Leads: c.Leads, Now: f.auth.Now,
-		Logger: c.Logger,
-	}
 }
 
 // signInRoutes are for browsers that have not signed in yet.

@@ -45,9 +45,12 @@ func newSSOHouse(t *testing.T, pool *admintest.Pool) *ssoHouse {
 }
 
 func (h *ssoHouse) changeLeader() {
-	h.renewer = h.front.newRenewer()
-	h.renewer.Round(h.t.Context())
+	h.renewer = h.front.newRenewer(&h.front.cfg)
+	h.round()
 }
+
+// round renews what is due. Some tests make that fail, and look at what follows for users.
+func (h *ssoHouse) round() { _ = h.renewer.Round(h.t.Context()) }
 
 // signOn sends a new browser through the provider, as a subject with a name in the pool's domain.
 func (h *ssoHouse) signOn(subject, name string, claims ...any) (*tab, Offer) {
@@ -62,7 +65,7 @@ func (h *ssoHouse) signOn(subject, name string, claims ...any) (*tab, Offer) {
 func (h *ssoHouse) pass(d time.Duration) {
 	for end := h.Now() + event.Time(d); h.Now() < end; {
 		h.Advance(5 * time.Minute)
-		h.renewer.Round(h.t.Context())
+		h.round()
 	}
 }
 
@@ -173,10 +176,12 @@ func TestOrdinaryElectionDoesNotRenewAll(t *testing.T) {
 		h.signOn(fmt.Sprint(i), fmt.Sprint("user", i))
 	}
 	h.Advance(time.Hour)
-	for _, leads := range []bool{false, true} {
-		h.renewer.Leads = func() bool { return leads }
-		h.renewer.Round(t.Context())
+	h.renewer.Jobs()[0].Reset()
+	h.renewer.Leads = func() bool { return false }
+	if err := h.renewer.WatchLeader(t.Context()); err != nil {
+		t.Fatal(err)
 	}
+	h.round()
 	h.pass(5 * time.Minute)
 	if renewals := h.idp.Seen().Refreshes; renewals >= signIns {
 		t.Errorf("%d renewals of %d sign-ins", renewals, signIns)
@@ -201,7 +206,7 @@ func TestUserIsWarnedBeforeTheProvidersSessionEnds(t *testing.T) {
 			for left() > beforeEnd {
 				h.Advance(2 * time.Minute)
 				h.idp.Change(func(b *oidcmock.Behaviour) { behave(b, left()) })
-				h.renewer.Round(t.Context())
+				h.round()
 			}
 			return alice.wantSignedIn(true).WarnFrom.Before(h.Now().UTC())
 		}

@@ -13,6 +13,7 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/node/views"
 	"parley/app/internal/pki"
+	"parley/internal/base/jobs"
 	"parley/internal/front/access/logins"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -30,7 +31,7 @@ func (n *Node) applied(run []event.Envelope, before, after *chat.State) {
 	if f := n.front.Load(); f != nil {
 		f.Applied(run, before, after)
 	}
-	if f := n.browser.Load(); f != nil {
+	if f := n.newestBrowser.Load(); f != nil {
 		f.Applied(run, before, after)
 	}
 }
@@ -130,10 +131,19 @@ func (n *Node) openBrowser(tickets func([]byte) (*logins.Ticket, error)) {
 		Attempts: &n.attempts, OtherAttempts: n.members.Attempts(n.nodes), Now: n.raft.Now,
 		Mail: n.webMail(), Picture: n.profilePicture, Console: n.consolePath(), ClientVersion: page.Version(),
 		Reviews: n.views.ReviewQueue, AboutUnlogged: n.views.AboutUnlogged,
-		SignInLifetime: n.cfg.SignInLifetime, Leads: n.agent.IsLeader,
+		SignInLifetime: n.cfg.SignInLifetime, Leads: n.agent.IsLeader, Previous: n.newestBrowser.Load(),
 		Peers: n.webPeers, CutOff: n.cutOff, PublicURL: n.cfg.PageURL(), Organisation: n.cfg.Organisation, OtherPools: n.otherPages(), Push: n.webPush()})
+	n.newestBrowser.Store(f)
 	n.browser.Store(f)
-	n.background(f.Run)
+}
+
+// webJobs returns the jobs of the web front. They also serve the fronts that are opened after a drain.
+func (n *Node) webJobs() []jobs.Job {
+	f := n.newestBrowser.Load()
+	if f == nil { // the node was stopped while it started
+		return nil
+	}
+	return f.Jobs()
 }
 
 // webTickets returns browser.Config.Tickets.

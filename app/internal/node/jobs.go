@@ -60,6 +60,7 @@ func (n *Node) jobTable() []jobs.Job {
 		n.poolJobs(),
 		n.complianceJobs(),
 		n.optionalJobs(),
+		n.webJobs(),
 		n.files.Jobs(n.agent, n.archives.Delivered),
 	)
 }

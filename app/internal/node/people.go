@@ -2,7 +2,7 @@ package node
 
 import (
 	"cmp"
-	"context"
+	"errors"
 
 	"parley/internal/front/usermail"
 	"parley/log/event"
@@ -14,11 +14,24 @@ func (n *Node) mailSender() *usermail.Sender {
 	if n.cfg.Mail.Server == "" {
 		return nil
 	}
-	deliver := func(ctx context.Context, from, to string, message []byte) error {
-		return n.archives.SendMail(ctx, from, to, message)
+	n.mailOnce.Do(func() {
+		n.mail = &usermail.Sender{From: n.cfg.Mail.From, Organisation: cmp.Or(n.cfg.Organisation, n.cfg.Domain),
+			PageURL: n.pageURL, Deliver: n.archives.SendMail, Objection: n.mailObjection, Logger: n.logger}
+	})
+	return n.mail
+}
+
+// mailObjection keeps a copy of a pool from writing to the users of the original.
+func (n *Node) mailObjection() error {
+	if n.jobs.Trial {
+		return errors.New("this pool is a trial copy, which never sends mail")
 	}
-	return &usermail.Sender{From: n.cfg.Mail.From, Organisation: cmp.Or(n.cfg.Organisation, n.cfg.Domain),
-		PageURL: n.pageURL, Deliver: deliver}
+	for _, pause := range n.views.State().DeletionPauses() {
+		if pause.Cause == event.PausedByRestore {
+			return errors.New("this pool was restored from a backup, and sends no mail until `parley pool resume`")
+		}
+	}
+	return nil
 }
 
 // webMail returns browser.Config.Mail.

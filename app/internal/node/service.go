@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"parley/app/internal/node/pulse"
+	"parley/internal/front/usermail"
 	"parley/projections/chat"
 	"parley/sipfront"
 	"parley/webfront/browser"
@@ -21,6 +22,11 @@ type service struct {
 	away    atomic.Pointer[context.Context] // ends when the node is taken back; nil: it is not drained
 
 	suspended atomic.Bool // because of a wrong room state; changed only while serving is locked
+
+	// newestBrowser stays during a drain, because its jobs go on: a drained node may have to lead.
+	newestBrowser atomic.Pointer[browser.Front]
+	mail          *usermail.Sender // use mailSender
+	mailOnce      sync.Once
 
 	browserMetrics *browser.Metrics
 	lastHour       pulse.Hour

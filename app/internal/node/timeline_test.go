@@ -213,6 +213,9 @@ func (x *timeTravel) startOnNewTimeline(cause event.PauseCause) {
 	if pauses := s.DeletionPauses(); len(pauses) == 0 || pauses[len(pauses)-1].Cause != cause {
 		x.t.Fatalf("after a %s the pauses are %+v", cause, pauses)
 	}
+	if err := x.nodes[0].mailObjection(); err == nil && cause == event.PausedByRestore {
+		x.t.Error("a restored pool sends mail before it is resumed")
+	}
 	x.do(chat.Origin{By: "admin:test", Trusted: true}, &chatcmd.ResumePool{Seen: s.Offset()})
 }
 

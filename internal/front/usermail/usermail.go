@@ -1,32 +1,42 @@
 // Package usermail writes the mails that the pool sends to its users: invitations, password links, and notes about
 // missed messages. None of them contains the text of a message, or the name of a room.
+//
+// Mails wait in one queue (queue.go), which retries them by the class of the server's answer. An invitation does not
+// wait and is not retried, because the administrator is told whether it was sent. Every attempt passes delivery.go.
 package usermail
 
 import (
 	"context"
 	"crypto/rand"
-	"fmt"
+	"log/slog"
 	"mime"
 	"mime/quotedprintable"
 	"net/mail"
 	"strings"
+	"sync"
 	"time"
 
-	"parley/internal/text/mailaddr"
 	"parley/internal/text/plain"
 )
 
-// sendWithin limits the whole exchange with the mail server.
-const sendWithin = 15 * time.Second
-
-// Sender sends mails through one mail server.
+// Sender sends mails through one mail server. Set the exported fields before its first use.
 type Sender struct {
 	From         string // an address
 	Organisation string
 	// PageURL returns the address of the web client, without the last slash. It must not come from a request, or
 	// whoever asks for a password link could choose where it leads.
 	PageURL func() string
+	// Deliver returns errors with a mailerr.Class.
 	Deliver func(ctx context.Context, from, to string, message []byte) error
+	// Objection returns why no mail may be sent at present, in words for administrators. It may be nil.
+	Objection func() error
+	Logger    *slog.Logger // may be nil
+
+	mu             sync.Mutex
+	queue          []*queued // oldest first
+	serverFailure  failure   // the last one since the server has accepted a mail
+	serverFailures int       // different queued mails that have met such a failure
+	refusal        failure   // the last mail that was refused for good
 }
 
 // Invitation sends a link with which a new user sets a password.
@@ -70,11 +80,7 @@ func (s *Sender) Missed(ctx context.Context, to string, mentions, directMessages
 		"To stop these mails, open Account and then Notifications in the chat.")
 }
 
-func (s *Sender) send(ctx context.Context, to, subject string, paragraphs ...string) error {
-	recipient, valid := mailaddr.ASCII(to)
-	if !valid {
-		return fmt.Errorf("%.100q is no mail address", to)
-	}
+func (s *Sender) compose(recipient, subject string, paragraphs []string) []byte {
 	_, domain, _ := strings.Cut(s.From, "@")
 	var message strings.Builder
 	for _, field := range [][2]string{
@@ -94,7 +100,5 @@ func (s *Sender) send(ctx context.Context, to, subject string, paragraphs ...str
 	body := quotedprintable.NewWriter(&message)
 	_, _ = body.Write([]byte(strings.Join(paragraphs, "\n\n") + "\n")) // a builder does not fail
 	_ = body.Close()
-	ctx, cancel := context.WithTimeout(ctx, sendWithin)
-	defer cancel()
-	return s.Deliver(ctx, s.From, recipient, []byte(message.String()))
+	return []byte(message.String())
 }

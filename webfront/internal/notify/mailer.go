@@ -2,13 +2,14 @@ package notify
 
 import (
 	"context"
-	"log/slog"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"parley/internal/base/jobs"
 	"parley/internal/front/presence"
+	"parley/internal/front/usermail"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -16,9 +17,9 @@ import (
 )
 
 const (
-	mailPause       = time.Hour // between two mails to one user
-	mailRetryPause  = 5 * time.Minute
-	missedKeptFor   = 24 * time.Hour // while mails fail, or the user does not want to be disturbed
+	mailPause       = time.Hour       // between two mails to one user
+	quietPause      = 5 * time.Minute // between two checks whether a user may be disturbed again
+	missedKeptFor   = 24 * time.Hour  // while mails fail, or the user does not want to be disturbed
 	maxMissedByUser = 200
 )
 
@@ -28,8 +29,7 @@ type Mailer struct {
 	After  time.Duration // for which a message stays unread before the mail
 	State  func() *chat.State
 	Leads  func() bool
-	Send   func(ctx context.Context, to string, mentions, directMessages int) error
-	Logger *slog.Logger
+	Sender *usermail.Sender
 
 	mu    sync.Mutex
 	posts []post
@@ -67,24 +67,23 @@ func (m *Mailer) Applied(run []event.Envelope, after *chat.State) {
 	}
 }
 
-// Round sends the mails that are due, one after the other. Call it from one goroutine.
-func (m *Mailer) Round(ctx context.Context, now time.Time) {
+// Job returns the job that makes the rounds. It runs on every node, so that a new leader knows who has had a mail.
+func (m *Mailer) Job() jobs.Job {
+	return jobs.Job{Name: "missed-messages", Does: "queues mails about missed messages", Every: time.Second,
+		Outside: true, Run: jobs.Infallible(func() { m.Round(time.Now()) })}
+}
+
+// Round queues the mails that are due. Call it from one goroutine.
+func (m *Mailer) Round(now time.Time) {
 	m.fillInboxes()
-	failed := false
 	for user, box := range m.inboxes {
 		switch {
 		case now.Before(box.nextMail):
 		case len(box.missed) == 0:
 			delete(m.inboxes, user)
 		case now.Sub(box.missed[0].at) < m.After:
-		case failed: // each attempt would wait for the same server
-			box.nextMail = now.Add(mailRetryPause)
 		default:
-			if err := m.mail(ctx, user, box, now); err != nil {
-				m.Logger.Warn("a mail about missed messages could not be sent; the node tries again",
-					slog.String("user", string(user)), slog.String("error", err.Error()))
-				box.nextMail, failed = now.Add(2*mailRetryPause), true // after the others, in case it is the cause
-			}
+			m.enqueue(user, box, now)
 		}
 	}
 }
@@ -142,35 +141,57 @@ func mailAddressOf(st *chat.State, user event.Principal) string {
 	return u.Info.Email
 }
 
-// mail sends one mail about all that is still unread in an inbox, unless the user is at a client.
-func (m *Mailer) mail(ctx context.Context, user event.Principal, box *inbox, now time.Time) error {
+// enqueue queues one mail about all that is still unread in an inbox, unless the user is at a client.
+func (m *Mailer) enqueue(user event.Principal, box *inbox, now time.Time) {
 	st := m.State()
-	to, status := mailAddressOf(st, user), presence.StatusOf(st, user, now)
-	isPresent := status == presence.Connected || status == presence.Busy
-	box.missed = slices.DeleteFunc(box.missed, func(one missed) bool {
-		age := now.Sub(one.at)
-		return to == "" || isPresent && age >= m.After || age > missedKeptFor || !isUnread(st, user, one)
-	})
+	box.missed = m.stillMissed(st, user, box.missed, now)
 	if len(box.missed) == 0 || now.Sub(box.missed[0].at) < m.After {
+		return
+	}
+	if presence.StatusOf(st, user, now) == presence.Quiet {
+		box.nextMail = now.Add(quietPause)
+		return
+	}
+	box.nextMail = now.Add(mailPause)
+	messages := box.missed
+	mail := usermail.Mail{Key: string(user), KeepFor: missedKeptFor,
+		Send: func(ctx context.Context) error { return m.send(ctx, user, messages) }}
+	if m.Leads() && m.Sender.Enqueue(mail) != nil {
+		return // the messages stay for the next mail
+	}
+	box.missed = nil
+}
+
+// stillMissed returns those of some messages that are still worth a mail.
+func (m *Mailer) stillMissed(st *chat.State, user event.Principal, messages []missed, now time.Time) []missed {
+	if mailAddressOf(st, user) == "" {
 		return nil
 	}
-	if status == presence.Quiet {
-		box.nextMail = now.Add(mailRetryPause)
+	status := presence.StatusOf(st, user, now)
+	isPresent := status == presence.Connected || status == presence.Busy
+	return slices.DeleteFunc(slices.Clone(messages), func(one missed) bool {
+		age := now.Sub(one.at)
+		return isPresent && age >= m.After || age > missedKeptFor || !isUnread(st, user, one)
+	})
+}
+
+// send is usermail.Mail.Send.
+func (m *Mailer) send(ctx context.Context, user event.Principal, messages []missed) error {
+	st, now := m.State(), time.Now()
+	messages = m.stillMissed(st, user, messages, now)
+	if len(messages) == 0 {
 		return nil
+	}
+	if presence.StatusOf(st, user, now) == presence.Quiet {
+		return usermail.ErrNotYet
 	}
 	direct := 0
-	for _, one := range box.missed {
+	for _, one := range messages {
 		if r, _ := st.Room(one.room); r.Info.Direct != 0 {
 			direct++
 		}
 	}
-	if m.Leads() {
-		if err := m.Send(ctx, to, len(box.missed)-direct, direct); err != nil {
-			return err
-		}
-	}
-	box.missed, box.nextMail = nil, now.Add(mailPause)
-	return nil
+	return m.Sender.Missed(ctx, mailAddressOf(st, user), len(messages)-direct, direct)
 }
 
 // isUnread reports whether a user can read a message, wants to be told of it, and has not seen it.

@@ -11,7 +11,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/url"
 	"slices"
@@ -115,6 +114,7 @@ func (p *Pusher) send(ctx context.Context, m *push) error {
 	case resp.StatusCode >= http.StatusMultipleChoices:
 		return refusal(resp)
 	}
+	p.noteSuccess(p.serviceOf(m.device.Endpoint))
 	return nil
 }
 
@@ -142,13 +142,4 @@ func (p *Pusher) drop(ctx context.Context, s chat.PushSubscription) error {
 		return fmt.Errorf("drop a subscription: %w", err)
 	}
 	return nil
-}
-
-func (p *Pusher) warn(err error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.failed++; time.Since(p.warned) >= time.Minute {
-		p.Logger.Warn("Web Push has failed; users are not told of some messages", slog.Int("times", p.failed), slog.String("error", err.Error()))
-		p.failed, p.warned = 0, time.Now()
-	}
 }

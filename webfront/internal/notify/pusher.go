@@ -44,6 +44,8 @@ type Pusher struct {
 	failed  int
 	warned  time.Time
 
+	failures map[string]pushFailure // by service; mu guards it
+
 	tokens  tokenCache
 	sending sync.WaitGroup
 }
@@ -101,7 +103,7 @@ func (p *Pusher) Round(ctx context.Context, now time.Time) {
 	}
 	keys, err := p.sealer()
 	if err != nil {
-		p.warn(err)
+		p.noteFailure(noService, err)
 		return
 	}
 	tell := func(user event.Principal, what place) {
@@ -261,7 +263,7 @@ func (p *Pusher) enqueue(ctx context.Context, m *push) {
 	case line <- m:
 	default:
 		p.sending.Done()
-		p.warn(errors.New("too many pushes wait for " + service))
+		p.noteFailure(service, errors.New("too many pushes are waiting"))
 	}
 }
 
@@ -272,7 +274,7 @@ func (p *Pusher) work(ctx context.Context, line <-chan *push) {
 			return
 		case m := <-line:
 			if err := p.send(ctx, m); err != nil && ctx.Err() == nil {
-				p.warn(err)
+				p.noteFailure(p.serviceOf(m.device.Endpoint), err)
 			}
 			p.sending.Done()
 		}

@@ -5,13 +5,16 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"parley/internal/base/jobs"
 	"parley/internal/base/wait"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
@@ -38,12 +41,12 @@ type Renewer struct {
 	Pool     *commands.Client
 	Provider *provider.Provider
 	Vault    *passwords.Vault
-	Leads    func() bool
+	Leads    func() bool // for WatchLeader
 	Now      func() event.Time
 	Logger   *slog.Logger
 
-	leadsSince event.Time // 0: the node is not the leader
-	leaderSeen event.Time // when another leader last answered; 0: never
+	leadsSince event.Time   // 0: the node is not the leader
+	leaderSeen atomic.Int64 // the event.Time when another leader last answered; 0: never
 
 	mu       sync.Mutex
 	attempts map[chatcmd.SignInKey]attempt // by sign-in
@@ -60,64 +63,88 @@ func keyOf(in *chat.SignedIn) chatcmd.SignInKey {
 	return chatcmd.SignInKey{User: in.User, ID: string(in.SignIn)}
 }
 
-// Run makes rounds until ctx ends.
-func (r *Renewer) Run(ctx context.Context) {
-	pause := min(r.Provider.Lifetimes().RenewEvery/4, 10*time.Second)
-	for wait.Sleep(ctx, pause) == nil {
-		r.Round(ctx)
-	}
+// Jobs returns the job that renews on the leader, and the job that prepares the other nodes for that.
+func (r *Renewer) Jobs() []jobs.Job {
+	every := min(r.Provider.Lifetimes().RenewEvery/4, 10*time.Second)
+	return []jobs.Job{{
+		Name: "sign-on-renewal", Does: "renews single sign-ons", Every: every, Check: "sign-in-service",
+		LeaderOnly: true, Outside: true, Run: r.Round, Reset: r.forgetLeadership,
+	}, {
+		Name: "sign-on-standby", Does: "notes that another node renews single sign-ons", Every: time.Minute,
+		Run: r.WatchLeader,
+	}}
 }
 
-// Round renews the sign-ins that are due.
-func (r *Renewer) Round(ctx context.Context) {
+func (r *Renewer) forgetLeadership() { r.leadsSince, r.attempts = 0, nil }
+
+// Round renews the sign-ins that are due. ctx ends with the leadership.
+func (r *Renewer) Round(ctx context.Context) error {
 	switch {
-	case !r.Leads() || !r.Pool.State().Uses(event.Format05):
-		r.leadsSince, r.attempts = 0, nil
-		r.watchLeader(ctx)
-		return
+	case !r.Pool.State().Uses(event.Format05):
+		return jobs.ErrNotDue
 	case r.leadsSince == 0:
 		r.leadsSince = r.Now()
-		return
+		return jobs.ErrNotDue
 	case time.Duration(r.Now()-r.leadsSince).Abs() < min(handover, r.Provider.Lifetimes().RenewEvery):
-		return
+		return jobs.ErrNotDue
 	}
-	due := r.due()
-	if len(due) == 0 || !r.hasNewestState(ctx) {
-		return
+	switch due := r.due(); {
+	case len(due) > 0:
+		return r.renewAll(ctx, due)
+	case r.awaitsRetry(): // the failure is not over
+		return jobs.ErrNotDue
+	}
+	return nil
+}
+
+func (r *Renewer) awaitsRetry() bool {
+	for _, last := range r.attempts {
+		if last.failed != 0 {
+			return true
+		}
+	}
+	return false
+}
+
+func (r *Renewer) renewAll(ctx context.Context, due []chatcmd.SignInKey) error {
+	if err := r.awaitNewestState(ctx); err != nil {
+		return err
 	}
 	r.failures = 0
 	var running errgroup.Group
 	running.SetLimit(requestsAtOnce)
 	for _, key := range due {
-		if ctx.Err() != nil || !r.Leads() || r.providerFails() {
+		if ctx.Err() != nil || r.providerFails() {
 			break
 		}
 		running.Go(func() error { return r.renew(ctx, key) })
 	}
 	if err := running.Wait(); err != nil {
-		r.Logger.Warn("single sign-ons could not be renewed; they last until they expire, and are tried again",
-			slog.String("error", err.Error()))
+		return fmt.Errorf("%w; the sign-ins last until they expire", err)
 	}
+	return nil
 }
 
-// watchLeader notes once a minute that another node leads. So after an ordinary election this node need not renew all
-// sign-ins, which could exceed the provider's rate limit.
-func (r *Renewer) watchLeader(ctx context.Context) {
+// WatchLeader notes that another node leads. So after an ordinary election this node need not renew all sign-ins,
+// which could exceed the provider's rate limit.
+func (r *Renewer) WatchLeader(ctx context.Context) error {
+	if r.Leads() || !r.Pool.State().Uses(event.Format05) {
+		return jobs.ErrNotDue
+	}
 	now := r.Now()
-	if !r.Pool.State().Uses(event.Format05) || time.Duration(now-r.leaderSeen).Abs() < time.Minute {
-		return
+	if r.awaitNewestState(ctx) != nil || r.Leads() { // this node may have been elected meanwhile
+		return jobs.ErrNotDue
 	}
-	if r.hasNewestState(ctx) && !r.Leads() { // this node may have been elected meanwhile
-		r.leaderSeen = now
-	}
+	r.leaderSeen.Store(int64(now))
+	return nil
 }
 
-// hasNewestState also shows that the pool can commit. A leader that is cut off must not use up tokens.
-func (r *Renewer) hasNewestState(ctx context.Context) bool {
+// awaitNewestState also shows that the pool can commit. A leader that is cut off must not use up tokens.
+func (r *Renewer) awaitNewestState(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, commands.AnswerWithin)
 	defer cancel()
 	_, err := r.Pool.QueryLeader(ctx, r.origin())
-	return err == nil
+	return err
 }
 
 func (r *Renewer) origin() chat.Origin {
@@ -134,7 +161,7 @@ func (r *Renewer) providerFails() bool {
 func (r *Renewer) due() (due []chatcmd.SignInKey) {
 	lifetimes, now := r.Provider.Lifetimes(), r.Now()
 	attempts := make(map[chatcmd.SignInKey]attempt, len(r.attempts))
-	renewsAll := time.Duration(r.leadsSince-r.leaderSeen).Abs() > catchUp
+	renewsAll := time.Duration(r.leadsSince-event.Time(r.leaderSeen.Load())).Abs() > catchUp
 	for in := range r.Pool.State().SignInsAt(event.DoorProvider) {
 		tooOld := time.Duration(now-in.Since) > lifetimes.WithoutRenewal
 		if in.Expired(now) || in.Sealed == "" && !tooOld {
@@ -162,10 +189,17 @@ func (r *Renewer) due() (due []chatcmd.SignInKey) {
 
 // renew asks the provider about one sign-in, and notes when it did.
 func (r *Renewer) renew(ctx context.Context, key chatcmd.SignInKey) error {
+	if err := ctx.Err(); err != nil { // the leadership has ended while this renewal waited for its turn
+		return err
+	}
 	began := r.Now()
 	command, err := r.ask(context.WithoutCancel(ctx), key) // an answer that is not read takes a rotating token away
 	if command != nil {
-		err = r.submit(ctx, command)
+		err = r.submit(jobs.BeyondLeadership(ctx), command)
+		if err != nil && ctx.Err() != nil { // the runner does not report an interrupted run
+			r.Logger.Warn("the renewal of a single sign-on could not be stored; the user may be signed out",
+				slog.String("user", string(key.User)), slog.String("error", err.Error()))
+		}
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

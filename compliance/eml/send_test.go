@@ -1,0 +1,47 @@
+package eml_test
+
+import (
+	"errors"
+	"testing"
+
+	"parley/compliance"
+	"parley/compliance/adaptertest"
+	"parley/compliance/eml"
+	"parley/internal/base/mailerr"
+)
+
+func TestSendSaysWhomARefusalConcerns(t *testing.T) {
+	for _, c := range []struct {
+		command, answer string
+		want            mailerr.Class
+	}{
+		{"RCPT", "550 5.1.1 Recipient address rejected: User unknown in relay recipient table", mailerr.Permanent},
+		{"RCPT", "550 5.4.1 Recipient address rejected: Access denied", mailerr.Permanent},
+		{"RCPT", "550 <storage@mail.test>: mailbox unavailable", mailerr.Permanent},
+		{"RCPT", "552 5.2.2 over quota", mailerr.Permanent},
+		{"DATA", "554 5.7.1 spam", mailerr.Permanent},
+		{"RCPT", "450 4.2.0 greylisted", mailerr.Temporary},
+		{"DATA", "451 4.3.0 try again", mailerr.Temporary},
+		{"RCPT", "554 5.7.1 Relay access denied", mailerr.Server},
+		{"RCPT", "550 relay not permitted", mailerr.Server},
+		{"RCPT", "550 5.1.0 Sender address rejected: User unknown", mailerr.Server},
+		{"RCPT", "530 Must issue a STARTTLS command first", mailerr.Server},
+		{"RCPT", "421 4.3.2 shutting down", mailerr.Server},
+		{"MAIL", "452 4.3.1 Insufficient system storage", mailerr.Server},
+		{"MAIL", "550 5.1.1 unknown", mailerr.Server},
+		{"DATA", "554 5.2.252 SendAsDenied", mailerr.Server},
+	} {
+		box := adaptertest.NewMailbox(t)
+		box.Before = func(command string, _ int) error {
+			if command == c.command {
+				return errors.New(c.answer)
+			}
+			return nil
+		}
+		server := compliance.MailServer{Address: box.Addr, NoTLS: true}
+		err := eml.Send(t.Context(), server, "chat@mail.test", "storage@mail.test", []byte("Subject: a\r\n\r\nb\r\n"))
+		if got := mailerr.ClassOf(err); err == nil || got != c.want {
+			t.Errorf("%s, %s: %v has the class %d, want %d", c.command, c.answer, err, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,33 @@
+// Package mailerr has the classes of errors from sending one mail. The SMTP client sets the class, and the queue of
+// mails to users acts on it.
+package mailerr
+
+import "errors"
+
+// Class says whom a failure concerns, and for how long.
+type Class int
+
+// The classes.
+const (
+	Server    Class = iota // all mail fails: because of the connection, the sign-in, the sender or a quota
+	Temporary              // this mail may succeed later
+	Permanent              // this mail will never succeed
+)
+
+type classified struct {
+	error
+	class Class
+}
+
+func (e classified) Unwrap() error { return e.error }
+
+// Wrap gives an error the class, and keeps its text.
+func (c Class) Wrap(err error) error { return classified{err, c} }
+
+// ClassOf returns the class of an error. An unknown error counts as Server, so that no mail is dropped for it.
+func ClassOf(err error) Class {
+	if known, ok := errors.AsType[classified](err); ok {
+		return known.class
+	}
+	return Server
+}

@@ -1,0 +1,182 @@
+package usermail
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"parley/internal/base/jobs"
+	"parley/internal/base/mailerr"
+)
+
+var errHangs = errors.New("no answer")
+
+// relay is a mail server, with a Sender whose job runs by a simulated clock.
+type relay struct {
+	t      *testing.T
+	sender Sender
+	runner jobs.Runner
+
+	mu              sync.Mutex
+	answers         map[string]error // by the beginning of the address
+	tried, accepted int
+}
+
+func withRelay(t *testing.T, answers map[string]error, test func(*testing.T, *relay)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		r := &relay{t: t, answers: answers}
+		r.sender.Deliver = r.deliver
+		r.runner.Start(t.Context(), r.sender.Job())
+		t.Cleanup(r.runner.Wait)
+		synctest.Wait()
+		test(t, r)
+	})
+}
+
+func (r *relay) deliver(ctx context.Context, _, to string, _ []byte) error {
+	err := r.answer(to)
+	if errors.Is(err, errHangs) {
+		<-ctx.Done()
+	}
+	return err
+}
+
+func (r *relay) answer(to string) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.tried++
+	for prefix, err := range r.answers {
+		if strings.HasPrefix(to, prefix) {
+			return err
+		}
+	}
+	r.accepted++
+	return nil
+}
+
+func (r *relay) repair() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.answers = nil
+}
+
+func (r *relay) mailTo(name string) Mail {
+	send := func(ctx context.Context) error { return r.sender.NoPasswordLink(ctx, name+"@mail.test", name) }
+	return Mail{KeepFor: 24 * time.Hour, Send: send}
+}
+
+func (r *relay) enqueue(want error, mails ...Mail) {
+	r.t.Helper()
+	for _, mail := range mails {
+		if err := r.sender.Enqueue(mail); !errors.Is(err, want) {
+			r.t.Fatalf("Enqueue returns %v, want %v", err, want)
+		}
+	}
+}
+
+// after lets time pass, checks the accepted mails and health, and returns the number of attempts.
+func (r *relay) after(d time.Duration, accepted int, warning string) int {
+	r.t.Helper()
+	time.Sleep(d)
+	synctest.Wait()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	problem := r.runner.Problem(jobs.DefaultCheck)
+	if r.accepted != accepted || (problem == nil) != (warning == "") ||
+		!strings.Contains(fmt.Sprint(problem), warning) {
+		r.t.Fatalf("%d mails and the problem %v, want %d and %q", r.accepted, problem, accepted, warning)
+	}
+	return r.tried
+}
+
+func TestDeadMailboxIsTriedOnceAndDelaysNobody(t *testing.T) {
+	withRelay(t, map[string]error{"gone": mailerr.Permanent.Wrap(errors.New("550"))}, func(t *testing.T, r *relay) {
+		r.enqueue(nil, r.mailTo("gone1"), r.mailTo("ann"), r.mailTo("gone2"), r.mailTo("bob"))
+		r.after(time.Second, 2, "gone2@mail.test")
+		if tried := r.after(reportFor, 2, ""); tried != 4 {
+			t.Errorf("%d attempts", tried)
+		}
+		if r.runner.Statuses()[0].LastError == nil {
+			t.Error("the job has no last error")
+		}
+	})
+}
+
+func TestTemporaryRefusalIsRetried(t *testing.T) {
+	withRelay(t, map[string]error{"full": mailerr.Temporary.Wrap(errors.New("452"))}, func(_ *testing.T, r *relay) {
+		r.enqueue(nil, r.mailTo("full"), r.mailTo("ann"))
+		r.after(time.Second, 1, "")
+		r.after(time.Minute, 1, "452")
+		r.repair()
+		r.after(time.Minute, 2, "")
+	})
+}
+
+func TestFailingServerIsSparedAndNoMailIsLost(t *testing.T) {
+	withRelay(t, map[string]error{"": errors.New("535")}, func(t *testing.T, r *relay) {
+		for range 100 {
+			r.enqueue(nil, r.mailTo("ann"))
+		}
+		if tried := r.after(time.Hour, 0, "535"); tried > 25 {
+			t.Errorf("%d attempts in an hour", tried)
+		}
+		r.repair()
+		urgent := r.mailTo("bob")
+		urgent.Urgent = true
+		r.enqueue(nil, urgent)
+		r.after(firstMailPause, 101, "")
+	})
+}
+
+func TestMailThatHangsTheServerStopsNoOtherAndExpires(t *testing.T) {
+	withRelay(t, map[string]error{"slow": errHangs}, func(_ *testing.T, r *relay) {
+		r.enqueue(nil, r.mailTo("slow"))
+		r.after(time.Hour, 0, "no answer")
+		r.enqueue(nil, r.mailTo("ann"))
+		r.after(sendWithin+2*time.Second, 1, "no answer")
+		r.after(24*time.Hour, 1, "")
+	})
+}
+
+func TestFailedInvitationIsNotSentLater(t *testing.T) {
+	withRelay(t, map[string]error{"": errors.New("535")}, func(t *testing.T, r *relay) {
+		if r.sender.Invitation(t.Context(), "ann@mail.test", "link") == nil {
+			t.Error("the invitation counts as sent")
+		}
+		r.after(0, 0, "535")
+		r.repair()
+		r.after(time.Hour, 0, "")
+	})
+}
+
+func TestObjectionStopsAllMail(t *testing.T) {
+	r, objection := &relay{t: t}, errors.New("a copy")
+	r.sender.Deliver = r.deliver
+	r.enqueue(nil, r.mailTo("ann"))
+	r.sender.Objection = func() error { return objection }
+	r.enqueue(objection, r.mailTo("bob"))
+	err := errors.Join(r.sender.sendDue(t.Context()), r.sender.Invitation(t.Context(), "carl@mail.test", "link"))
+	if !errors.Is(err, objection) || r.tried > 0 || r.sender.problem() != nil {
+		t.Errorf("%d attempts, the error %v and the problem %v", r.tried, err, r.sender.problem())
+	}
+}
+
+func TestQueueIsBounded(t *testing.T) {
+	r := &relay{t: t}
+	for range maxUrgent {
+		r.enqueue(nil, Mail{Urgent: true})
+	}
+	r.enqueue(ErrFull, Mail{Urgent: true})
+	r.enqueue(nil, Mail{Key: "ann"})
+	r.enqueue(ErrQueued, Mail{Key: "ann"})
+	for range maxOthers - 1 {
+		r.enqueue(nil, Mail{})
+	}
+	r.enqueue(ErrFull, Mail{})
+}

@@ -1,0 +1,78 @@
+package browser
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"parley/internal/base/jobs"
+	"parley/log/event"
+	"parley/webfront/browser/internal/commands"
+	"parley/webfront/browser/internal/renewal"
+	"parley/webfront/internal/notify"
+)
+
+// background is the part of a front that goes on during a drain, and that the next front takes over.
+type background struct {
+	newest   atomic.Pointer[Front]
+	commands *commands.Client
+	renewer  *renewal.Renewer // nil: off
+	pusher   *notify.Pusher   // nil: off
+	mailer   *notify.Mailer   // nil: off
+
+	resetsByClient, resetsByAccount hourlyCounts
+}
+
+func newBackground(c *Config) *background {
+	b := &background{commands: commands.New(c.Node, c.Pool)}
+	b.renewer, b.pusher, b.mailer = b.newRenewer(c), b.newPusher(c), newMailer(c)
+	return b
+}
+
+// newRenewer returns nil if there is no provider.
+func (b *background) newRenewer(c *Config) *renewal.Renewer {
+	if c.Provider == nil || c.Leads == nil {
+		return nil
+	}
+	return &renewal.Renewer{
+		Node: c.Node, Pool: b.commands, Provider: c.Provider, Vault: c.Vault, Leads: c.Leads, Logger: c.Logger,
+		Now: func() event.Time { return b.newest.Load().auth.Now() },
+	}
+}
+
+// Jobs returns the work of Run. The jobs also serve the fronts that follow this one (Config.Previous), so start them
+// only once.
+func (f *Front) Jobs() []jobs.Job {
+	b := f.background
+	table := []jobs.Job{{
+		Name: "web-clients", Does: "updates web clients, and ends the sessions of closed ones", Every: time.Second,
+		Run: jobs.Infallible(func() { b.newest.Load().tick(time.Now()) }),
+	}}
+	if b.renewer != nil {
+		table = append(table, b.renewer.Jobs()...)
+	}
+	if b.pusher != nil {
+		table = append(table, b.pusher.Job())
+	}
+	if b.mailer != nil {
+		table = append(table, b.mailer.Job())
+	}
+	if f.cfg.Mail != nil {
+		table = append(table, f.cfg.Mail.Job())
+	}
+	return table
+}
+
+// Run keeps the lists of rooms current, ends the sessions of browsers that are gone, renews single sign-ons, and sends
+// Web Push and mail, until ctx ends.
+func (f *Front) Run(ctx context.Context) {
+	runner := jobs.Runner{Leads: f.cfg.Leads, Logger: f.cfg.Logger}
+	runner.Run(ctx, f.Jobs()...)
+}
+
+func (f *Front) tick(now time.Time) {
+	f.hub.Tick()
+	f.hub.RefreshPresence(now)
+	f.memberCounts.dropExpired(now)
+	f.endIdle(now)
+}
