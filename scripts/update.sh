@@ -24,7 +24,7 @@ step_pages() {
   run_tests ./compliance 'Page$' -update
   run_tests ./app/internal/cli 'Page$' -update
   run_tests ./app/internal/manual 'Page$' -update
-  run_tests ./app/internal/node 'TestMetricsPage$' -update
+  run_tests ./app/internal/node 'TestMetricsPage$|TestJobsPage$' -update
 }
 
 run_steps "codecs aliases goldens pages" "$@"

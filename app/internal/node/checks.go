@@ -93,7 +93,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "descriptors", Run: quick(n.descriptorsProblem)},
 		{Name: "passwords", Warn: true, Run: quick(func() error { return secrets.Problem(n.views.State(), n.vault) })},
 		{Name: "directory", Warn: true, Logged: true, Run: quick(n.directories.Problem), Detail: n.directories.Ages},
-		{Name: jobs.DefaultCheck, Warn: true, Logged: true, Run: quick(func() error { return nil })},
+		{Name: "jobs", Warn: true, Run: quick(func() error { return n.jobs.Problem(jobs.DefaultCheck) })},
 		{Name: "search", Warn: true, Run: quick(func() error { return health.Search(n.views.Search.Lag()) })},
 	}
 	if n.provider != nil {

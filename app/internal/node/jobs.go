@@ -17,8 +17,15 @@ const (
 	fourTimesASecond = time.Second / 4
 )
 
-// StartJobs runs more jobs until the node stops.
-func (n *Node) StartJobs(more ...jobs.Job) { n.jobs.Start(n.run, more...) }
+// StartJobs runs jobs until the node stops.
+func (n *Node) StartJobs(table ...jobs.Job) {
+	for _, job := range table {
+		if alter := n.timing.alterJob; alter != nil {
+			job = alter(n.id, job)
+		}
+		n.jobs.Start(n.run, job)
+	}
+}
 
 // startupJobs returns the jobs that already run while the node waits for a leader and catches up.
 func (n *Node) startupJobs() []jobs.Job {

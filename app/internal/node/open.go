@@ -72,7 +72,7 @@ func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind, ti
 			return nil, errors.Join(err, n.close(ctx))
 		}
 	}
-	n.jobs.Start(n.run, n.startupJobs()...)
+	n.StartJobs(n.startupJobs()...)
 	n.members.Tell(n.Addresses(), false)
 	n.vital(n.start)
 	return n, nil

@@ -46,6 +46,14 @@ func newTrio(t *testing.T, change ...func(*config.Config)) *trio {
 
 func newPool(t *testing.T, nodes int, logger *slog.Logger, change ...func(*config.Config)) *trio {
 	t.Helper()
+	x := configurePool(t, nodes, logger, change...)
+	x.start()
+	return x
+}
+
+// configurePool is newPool without the start.
+func configurePool(t *testing.T, nodes int, logger *slog.Logger, change ...func(*config.Config)) *trio {
+	t.Helper()
 	base := freeport.Node.Ports(t, 10*nodes) - 10
 	options := pooldir.Options{Nodes: nodes, Domain: "contoso.test", BasePort: base, Demo: true}
 	p, err := pooldir.Init(t.TempDir(), options, time.Now())
@@ -67,14 +75,18 @@ func newPool(t *testing.T, nodes int, logger *slog.Logger, change ...func(*confi
 		}
 		x.cfg = append(x.cfg, c)
 	}
+	return x
+}
+
+func (x *trio) start() {
+	x.t.Helper()
 	for i := range x.nodes {
 		x.nodes[i] = x.open(i)
 	}
-	t.Cleanup(x.stopAll)
+	x.t.Cleanup(x.stopAll)
 	for i := range x.nodes {
 		x.ready(i)
 	}
-	return x
 }
 
 func (x *trio) open(i int) *Node {

@@ -50,7 +50,7 @@ func (n *Node) start(ctx context.Context) error {
 	if n.backups != nil {
 		n.background(n.backups.Run)
 	}
-	n.jobs.Start(ctx, n.jobTable()...)
+	n.StartJobs(n.jobTable()...)
 	close(n.ready)
 	return nil
 }

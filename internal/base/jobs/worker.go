@@ -121,6 +121,7 @@ func (w *worker) finish(err error) time.Duration {
 		w.failures++
 	case problem != nil:
 		w.lastFailure, w.lastError, w.streak = now, problem, 0
+		w.failures++
 	default:
 		if w.streak > 0 {
 			w.log(slog.LevelInfo, "a background job works again")
