@@ -84,12 +84,19 @@ func (r *rounds) once(at, reached event.Offset, hash func() (adminapi.Digest, er
 		default:
 		}
 	}
-	if r.lasts > 0 && r.at == at {
-		if r.digest == nil {
-			r.digest = sync.OnceValues(hash)
-		}
-		hash = r.digest
+	if r.lasts == 0 || r.at != at {
+		r.mu.Unlock()
+		return hash()
 	}
+	if r.digest == nil {
+		r.digest = sync.OnceValues(hash)
+	}
+	shared := r.digest
 	r.mu.Unlock()
+	d, err := shared()
+	if err != nil || d.Offset == at || reached < at {
+		return d, err
+	}
+	// The round gave up before the node reached the offset. A quiet pool can stay there for long.
 	return hash()
 }

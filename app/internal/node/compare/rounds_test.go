@@ -82,3 +82,13 @@ func TestWhichQuestionsBeginARound(t *testing.T) {
 		}
 	})
 }
+
+func TestOffsetThatIsReachedAfterItsRound(t *testing.T) {
+	r := rounds{lasts: time.Hour}
+	for _, reached := range []event.Offset{6, 7} {
+		d, err := r.once(7, reached, func() (adminapi.Digest, error) { return adminapi.Digest{Offset: reached}, nil })
+		if err != nil || d.Offset != reached {
+			t.Errorf("at event %d: %+v, %v", reached, d, err)
+		}
+	}
+}

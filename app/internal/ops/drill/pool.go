@@ -196,57 +196,6 @@ func (p *Pool) node(id event.NodeID) (*apiclient.Client, error) {
 	return apiclient.New(apiclient.Options{Dir: p.o.Dir.Dir, Server: string(id)})
 }
 
-// mark returns the last event with the hashes that all nodes have there. It fails if they differ.
-func (p *Pool) mark(ctx context.Context) (m Mark, err error) {
-	for range 20 { // others may use the pool: then a node may be beyond the event before it is asked
-		if m, err = p.tryMark(ctx); err == nil && m.State != "" {
-			return m, nil
-		}
-		if differ := (*differError)(nil); errors.As(err, &differ) {
-			return m, err
-		}
-		if err := wait.Sleep(ctx, 200*time.Millisecond); err != nil {
-			return m, err
-		}
-	}
-	return m, errors.Join(errors.New("the states of the nodes could not be compared: the pool is too busy"), err)
-}
-
-// differError says that two nodes have different logs or states.
-type differError struct{ a, b adminapi.Digest }
-
-func (e *differError) Error() string {
-	return fmt.Sprintf("%s and %s differ at event %d: chain %.12s and %.12s, state %.12s and %.12s", e.a.Node, e.b.Node, e.a.Offset, e.a.Chain, e.b.Chain, e.a.State, e.b.State)
-}
-
-func (p *Pool) tryMark(ctx context.Context) (Mark, error) {
-	var info adminapi.PoolInfo
-	if err := p.api.Do(ctx, apiclient.Get(nil, "pool"), &info); err != nil {
-		return Mark{}, err
-	}
-	var first adminapi.Digest
-	for i, id := range p.nodes {
-		c, err := p.node(id)
-		if err != nil {
-			return Mark{}, err
-		}
-		var d adminapi.Digest
-		if err := c.Do(ctx, apiclient.Request{Method: http.MethodGet, Path: []string{"node", "digest"},
-			Query: url.Values{"at": {strconv.FormatUint(uint64(info.Offset), 10)}}}, &d); err != nil {
-			return Mark{}, err
-		}
-		switch {
-		case d.State == "" || d.Offset != info.Offset:
-			return Mark{}, nil
-		case i == 0:
-			first = d
-		case d.Chain != first.Chain || d.State != first.State:
-			return Mark{}, &differError{first, d}
-		}
-	}
-	return Mark{Offset: first.Offset, Chain: first.Chain, State: first.State}, nil
-}
-
 // logged returns how often each text was posted in a room since an event.
 func (p *Pool) logged(ctx context.Context, room string, from event.Offset) (map[string]int, error) {
 	out := map[string]int{}
