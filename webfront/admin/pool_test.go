@@ -169,6 +169,18 @@ func TestMembership(t *testing.T) {
 	f.refused(503, chat.CodeUnavailable, "DELETE", "/members/n2", "")
 }
 
+func TestNinthMemberIsRefused(t *testing.T) {
+	f := newFixture(t)
+	f.pool.Change = func(string, event.NodeID) error { return nil }
+	f.pool.Nodes = []admin.Member{{ID: "n1", State: admin.StateLeader}, {ID: "n2"}, {ID: "n3"}, {ID: "n4"}, {ID: "n5"},
+		{ID: "n6"}, {ID: "n17"}}
+	const add = "/members?what_if=true"
+	want[admin.MemberChanged](f, 200, "POST", add, `{"id":"n18","addr":"127.0.0.1:18"}`)
+	f.pool.Nodes = append(f.pool.Nodes, admin.Member{ID: "n18"})
+	f.refused(409, chat.CodeConflict, "POST", add, `{"id":"n19","addr":"127.0.0.1:19"}`)
+	want[admin.MemberChanged](f, 200, "POST", add, `{"id":"n18","addr":"127.0.0.1:19"}`) // a new address
+}
+
 func TestLists(t *testing.T) {
 	f := newFixture(t)
 	for _, path := range []string{"/feeds", "/projections"} {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -21,8 +22,8 @@ func (p *Pool) plan(id, host string) (o Options, index int, hash string, err err
 		return o, 0, "", err
 	}
 	index, err = strconv.Atoi(strings.TrimPrefix(id, "n"))
-	if err != nil || !isNode(id) || index > MaxNodes {
-		return o, 0, "", fmt.Errorf("%q is not a possible name of a node; use n1 to n%d", id, MaxNodes)
+	if err != nil || !isNode(id) || index > o.highestNumber() {
+		return o, 0, "", fmt.Errorf("%q is not a possible name of a node; use n1 to n%d", id, o.highestNumber())
 	}
 	o.Nodes = 0 // the new node is not a founder of the pool
 	first, err := p.Nodes[0].Load(nil)
@@ -51,8 +52,21 @@ func (p *Pool) plan(id, host string) (o Options, index int, hash string, err err
 	return o, index, hash, nil
 }
 
+// highestNumber returns the highest number in the name of a node. The node's ports follow from that number.
+func (o Options) highestNumber() int {
+	const highest = 999
+	if o.SamePorts {
+		return highest
+	}
+	return min(highest, (math.MaxUint16-o.BasePort-portOps)/portsPerNode)
+}
+
 // PeerAddr returns the peer address that AddNode would give to a node.
 func (p *Pool) PeerAddr(id, host string) (string, error) {
+	if len(p.Nodes) >= MaxNodes && !slices.ContainsFunc(p.Nodes, func(n Node) bool { return n.ID == id }) {
+		return "", fmt.Errorf("the pool has %d nodes, which is the maximum; first remove one with `parley pool remove`",
+			MaxNodes)
+	}
 	if n := p.node(id); exists(n.Config) && host == "" {
 		c, err := n.Load(nil)
 		return c.Reached(c.Listen.Peer), err
@@ -101,7 +115,7 @@ func (p *Pool) AddNode(id, host, site string, now time.Time) (Node, string, erro
 	}
 	o.Sites = map[string]string{id: site}
 	names := certNames(o.Domain, id, o.host(i), o.Names)
-	ca, err := p.authority(names, now)
+	ca, err := p.authority(append(names, id), now)
 	if err != nil {
 		return n, "", err
 	}

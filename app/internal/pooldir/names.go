@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -76,11 +77,16 @@ func certNames(domain, node, host string, further []string) []string {
 
 // newAuthority returns the authority of a new pool, for its names and no others.
 func newAuthority(o Options, now time.Time) (*pki.CA, error) {
-	names := slices.Concat(o.Hosts, o.Names)
-	for i := 1; i <= MaxNodes; i++ {
-		names = append(names, nodeName(i))
+	return pki.NewCA(o.Domain, now, slices.Concat(o.Hosts, o.Names, nodeNamesFrom(1))...)
+}
+
+// nodeNamesFrom returns the names of nodes that the authority permits at once. They last for many replacements,
+// because each new ca.pem must be given to all clients.
+func nodeNamesFrom(first int) (names []string) {
+	for i := range 64 {
+		names = append(names, nodeName(first+i))
 	}
-	return pki.NewCA(o.Domain, now, names...)
+	return names
 }
 
 // authority loads the pool's authority with its key, to issue certificates for names. If that needs a new certificate of the
@@ -93,6 +99,15 @@ func (p *Pool) authority(names []string, now time.Time) (*pki.CA, error) {
 	ca, added, err := old.For(names, now)
 	if err != nil || ca == old {
 		return ca, err
+	}
+	if i := slices.IndexFunc(added, isNode); i >= 0 {
+		number, err := strconv.Atoi(added[i][1:])
+		if err != nil {
+			return nil, err
+		}
+		if ca, _, err = ca.For(nodeNamesFrom(number), now); err != nil {
+			return nil, err
+		}
 	}
 	all, err := ca.Replace(p.CA())
 	if err != nil {

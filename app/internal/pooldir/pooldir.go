@@ -36,6 +36,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/app/internal/pki"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
 	"parley/internal/base/durable"
 )
@@ -55,8 +56,8 @@ const (
 	AdminName = "admin"
 )
 
-// MaxNodes is the maximum size of a pool: Microsoft's server allows four active and four standby nodes.
-const MaxNodes = 8
+// MaxNodes is the maximum size of a pool. Nodes that have left it do not count.
+const MaxNodes = adminapi.MaxNodes
 
 // maxVoters limits the voters. Each voter makes commits wait for more disks, and five already survive two losses.
 const maxVoters = 5

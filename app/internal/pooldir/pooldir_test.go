@@ -165,7 +165,7 @@ func TestAddNode(t *testing.T) {
 	if _, again, err := p.AddNode("n5", "", "", time.Now()); !errors.Is(err, ErrExists) || again != addr {
 		t.Errorf("again: %s %v", again, err)
 	}
-	for _, id := range []string{"x", "n0", "n9", "n01", ""} {
+	for _, id := range []string{"x", "n0", "n1000", "n01", ""} {
 		if _, _, err := p.AddNode(id, "", "", time.Now()); err == nil {
 			t.Errorf("%q was added", id)
 		}

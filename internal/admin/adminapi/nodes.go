@@ -22,6 +22,9 @@ type Digest struct {
 	IndexRoot   string       `json:"index_root,omitempty" doc:"the root that this node has computed there, in hex"`
 }
 
+// MaxNodes is the maximum size of a pool: Microsoft's server allows four active and four standby nodes.
+const MaxNodes = 8
+
 // Member is a node as Raft knows it.
 type Member struct {
 	ID    event.NodeID
