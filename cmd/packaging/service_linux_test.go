@@ -164,3 +164,11 @@ func newBrowser(t *testing.T, url, caFile string) func(method, path, body string
 		return string(answer)
 	}
 }
+
+// If a share is absent at the start, message ids jump for good.
+func TestUnitWaitsForNetworkMounts(t *testing.T) {
+	unit, err := os.ReadFile("parley.service")
+	if err != nil || !regexp.MustCompile(`(?m)^After=.*\bremote-fs\.target`).Match(unit) {
+		t.Errorf("the unit does not start after remote-fs.target: %v", err)
+	}
+}
