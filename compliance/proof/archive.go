@@ -149,6 +149,8 @@ type Listing struct {
 	Unsalted int      // as in Report
 	// Reach has the last event that was delivered on each timeline.
 	Reach map[uint64]event.Offset
+
+	SureUntil event.Time // as in Report
 }
 
 // List reads the events in the directory of a proof. It checks nothing.
@@ -184,6 +186,7 @@ func List(dir fs.FS) (out Listing, err error) {
 			out.Files = append(out.Files, x.Name)
 		}
 	}
+	out.SureUntil = v.report.SureUntil
 	out.Unsalted, out.Reach = v.report.Unsalted, map[uint64]event.Offset{}
 	for i := range v.deliveries {
 		out.Reach[v.timelineOf(&v.deliveries[i])] = v.deliveries[i].Last

@@ -21,10 +21,11 @@ func (a *API) resumeRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/deletion", Right: roles.PoolRead, Out: adminapi.DeletionStatus{}, Handle: a.getDeletion,
 			Summary: "Whether automatic deletion is paused and why, and whether the pool is closed"},
-		{Method: "POST", Path: "/resume", Right: roles.PoolResume,
+		{Method: "POST", Path: "/resume", Right: roles.PoolResume, PreviewRight: roles.PoolChange,
 			In: adminapi.ResumePool{}, Out: adminapi.PoolResumed{},
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.resume),
-			Summary: "End the pause of automatic deletion, and open a closed pool; what_if shows what is due"},
+			Summary: "End the pause of automatic deletion, and open a closed pool; what_if shows what is due, " +
+				"and shows operators the totals"},
 	}
 }
 
@@ -75,6 +76,10 @@ func (a *API) resume(w http.ResponseWriter, r *http.Request, o chat.Origin, in *
 			return answer.JSON(w, http.StatusOK, out)
 		})
 	}
+	mayResume := core.CallerOf(r).Roles.May(roles.PoolResume)
+	if !mayResume { // the preview is of what an administrator would do
+		o = o.AsAdministrator(core.Administrator)
+	}
 	trial := chat.Env{At: a.Now(), NewID: a.NewID, Trial: true}
 	would, err := chat.Decide(a.Pool.Scratch(), chat.Request{Origin: o, Command: c}, trial)
 	if err != nil {
@@ -86,7 +91,23 @@ func (a *API) resume(w http.ResponseWriter, r *http.Request, o chat.Origin, in *
 			return err
 		}
 	}
+	if !mayResume {
+		keepOnlyTotals(&out)
+	}
 	return answer.JSON(w, http.StatusOK, out)
+}
+
+// keepOnlyTotals takes the names of rooms and legal holds out of a preview, because operators may not read them.
+func keepOnlyTotals(preview *adminapi.PoolResumed) {
+	if preview.Clock != nil {
+		preview.Clock.Holds = []string{}
+	}
+	if due := preview.Due; due != nil {
+		due.Rooms = []adminapi.DueRoom{}
+		if len(due.Uncounted) > 0 {
+			due.Uncounted = []string{"some items, which an administrator's preview names"}
+		}
+	}
 }
 
 func earlyClock(s *chat.State, now event.Time) *adminapi.EarlyClock {

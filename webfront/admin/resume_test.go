@@ -49,6 +49,15 @@ func TestResume(t *testing.T) {
 	if !strings.Contains(strings.Join(due.Uncounted, "\n"), "old backups: not mounted") {
 		t.Errorf("not counted: %q", due.Uncounted)
 	}
+	operator := as(f.issue("otto", "operator"))
+	totals := want[adminapi.PoolResumed](f, 200, "POST", "/resume?what_if=true", `{}`, operator...)
+	if len(totals.Ended) != 1 || totals.Due.Messages != 2 || len(totals.Due.Rooms) > 0 {
+		t.Errorf("an operator's preview: %+v, %+v", totals, totals.Due)
+	}
+	f.refused(403, chat.CodeForbidden, "POST", "/resume", `{}`, operator...)
+	f.refused(403, chat.CodeForbidden, "POST", "/resume?what_if=false", `{}`, operator...)
+	f.refused(400, chat.CodeInvalid, "POST", "/resume?what_if=true&what_if=false", `{}`, operator...)
+	f.refused(403, chat.CodeForbidden, "POST", "/resume?what_if=true", `{}`, as(f.issue("audrey", "auditor"))...)
 	f.refused(409, chat.CodeConflict, "POST", "/categories/General/purge", `{}`)
 	f.refused(409, chat.CodeConflict, "POST", "/resume", `{"seen":1}`)
 	if got := want[adminapi.PoolResumed](f, 200, "POST", "/resume", `{"keep_paused":true}`); len(got.Ended) > 0 {

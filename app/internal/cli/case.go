@@ -104,6 +104,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 		if err != nil {
 			return shell.Failed("case export", err)
 		}
+		a.Warn(w.ClockWarnings()...)
 		if earlierForm {
 			a.Warn(w.EarlierFormWarnings(only)...)
 		}

@@ -24,7 +24,7 @@ func (a *app) poolResumeCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "resume",
 		Short:   "End the pause of automatic deletion, and open a closed pool",
-		Long:    shell.RoleNeeded(roles.PoolResume),
+		Long:    shell.RoleNeeded(roles.PoolResume) + " An operator may use --what-if, and sees only the totals.",
 		Example: "  parley pool resume --dir pool --what-if\n  parley pool resume --dir pool",
 		Args:    cobra.NoArgs,
 	}

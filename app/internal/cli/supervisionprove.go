@@ -35,6 +35,7 @@ func (a *app) supervisionProveCmd() *cobra.Command {
 		if err != nil {
 			return shell.Failed("supervision prove", err)
 		}
+		a.Warn(written.ClockWarnings()...)
 		if a.JSON {
 			err = a.Emit(written)
 		} else {

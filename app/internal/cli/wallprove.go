@@ -43,6 +43,7 @@ func (a *app) wallProveCmd() *cobra.Command {
 		if err != nil {
 			return shell.Failed("wall prove", err)
 		}
+		a.Warn(w.ClockWarnings()...)
 		if a.JSON {
 			err = a.Emit(w)
 		} else {

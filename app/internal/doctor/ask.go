@@ -41,6 +41,9 @@ func Ask(ctx context.Context, c *apiclient.Client) (f Facts, err error) {
 	if err = c.Do(ctx, apiclient.Get(nil, "self"), &self); err == nil && slices.Contains(self.May, roles.WallRead) {
 		err = c.Do(ctx, apiclient.Get(url.Values{"list_size": {fmt.Sprint(walls.Few)}}, "walls"), &f.Walls)
 	}
+	if slices.Contains(self.May, roles.PoolChange) {
+		f.Resume = askResumePreview(ctx, c, f.Nodes)
+	}
 	if err == nil && slices.Contains(self.May, roles.HoldRead) {
 		f.Holds, err = askHolds(ctx, c)
 	}
@@ -100,7 +103,13 @@ func NewestBackup(ctx context.Context, c *apiclient.Client, dir string, nodes []
 	if end == 0 {
 		return b, nil
 	}
-	if !slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.Committed >= end }) {
+	hasEnd := func(n adminapi.NodeStatus) bool { return n.Committed >= end }
+	if !slices.ContainsFunc(nodes, hasEnd) { // on a busy pool, a backup may have passed the status meanwhile
+		if newer, err := c.Status(ctx); err == nil {
+			nodes = newer
+		}
+	}
+	if !slices.ContainsFunc(nodes, hasEnd) {
 		b.Foreign = slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateLeader })
 		if !b.Foreign {
 			b.Unmatched = errors.New("the pool has no leader")

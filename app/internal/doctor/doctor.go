@@ -42,6 +42,8 @@ type Facts struct {
 	Holds      []objects.Hold // the active ones
 	// MailFeeds are those of Feeds whose adapters can name recipients, with their settings.
 	MailFeeds []adminapi.Feed
+	// Resume is the preview of `parley pool resume`, if deletion is paused after a long stop.
+	Resume *adminapi.PoolResumed
 }
 
 // Finding is one line of the answer.
@@ -128,6 +130,7 @@ func Examine(f Facts) []Finding {
 	for _, look := range []func(Facts, *findings){health, versions, members, machines, quorum, votes, sites, clocks, certificates, disks, feeds, backups, settings} {
 		look(f, &out)
 	}
+	longStop(f, &out)
 	upgrade(f, &out)
 	secondFactor(f, &out)
 	devicePasswords(f, &out)
@@ -146,7 +149,9 @@ func health(f Facts, out *findings) {
 	before := out.bads()
 	for _, n := range f.Nodes {
 		for _, p := range n.Problems {
-			out.bad("health", n.Node, "%s", p)
+			if !isPauseAfterStop(p) || !f.pauseDelaysNothing() {
+				out.bad("health", n.Node, "%s", p)
+			}
 		}
 		switch {
 		case len(n.Problems) > 0 || n.Ready:

@@ -2,6 +2,7 @@ package ediscovery
 
 import (
 	"archive/zip"
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -160,6 +161,7 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 	w = Written{Feed: p.Feed, Dir: out, First: uint64(p.First), Last: uint64(p.Last), Files: len(files), Size: p.Size, Rooms: p.Case.Rooms, Unsalted: listing.Unsalted}
 	w.Conversations, w.EarlierOwners = p.Case.Conversations, p.Case.EarlierOwners
 	w.Withheld, w.FilesElsewhere = p.Case.Withheld, p.Case.FilesElsewhere
+	w.ClockDoubt = doubtFrom(cmp.Or(listing.SureUntil, p.SureUntil))
 	w.Hidden = len(p.Case.Hidden)
 	w.Indexed = p.Format == proof.FormatSelection4
 	w.needsVerifier05 = w.Indexed || p.Format == proof.FormatCase4 || p.Format == proof.FormatSelection3

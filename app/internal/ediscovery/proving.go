@@ -80,6 +80,7 @@ type Written struct {
 	Missing int `json:"shared_missing,omitempty"`
 	// Only if files were read from a locked bucket.
 	Bucket *ReadBack `json:"bucket,omitempty"`
+	ClockDoubt
 
 	needsVerifier05 bool
 }
@@ -214,6 +215,7 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 		return out, err
 	}
 	out = Written{Feed: p.Feed, Dir: f.Out, First: uint64(p.First), Last: uint64(p.Last), Files: len(names), Size: p.Size, Shared: len(shared), Missing: missing, Unsalted: listing.Unsalted}
+	out.ClockDoubt = doubtFrom(listing.SureUntil)
 	if out.Bucket = bucket; bucket != nil {
 		out.Files += bucket.files
 	}

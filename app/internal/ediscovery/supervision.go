@@ -99,6 +99,7 @@ type SupervisionProof struct {
 	Complete    bool                `json:"complete"`
 	Size        int64               `json:"tree_size"`
 	Report      string              `json:"report"`
+	ClockDoubt
 }
 
 // WriteSupervision gets the report of a supervision from a node and writes its zip file. query and earlier are as in
@@ -122,6 +123,7 @@ func WriteSupervision(ctx context.Context, c *apiclient.Client, name string, que
 		}
 		written = SupervisionProof{
 			Supervision: p.Supervision.ID, File: out, Complete: p.Supervision.Complete, Size: p.Size, Report: report,
+			ClockDoubt: doubtFrom(p.SureUntil),
 		}
 		return nil
 	})

@@ -139,6 +139,7 @@ type WallProof struct {
 	Unsalted int          `json:"unsalted_events,omitempty"` // from before format 0.3, which give texts away
 	Report   string       `json:"report"`
 	Short    bool         `json:"short,omitempty"` // it lacks the activity before its period
+	ClockDoubt
 }
 
 // WriteWall gets the proof of a wall from a node and writes its zip file. q and earlier are as in WriteCase.
@@ -159,7 +160,7 @@ func WriteWall(ctx context.Context, c *apiclient.Client, wall string, q url.Valu
 			return errors.New("the answer of the node is not the proof of an information barrier")
 		}
 		w = WallProof{Wall: p.Wall.ID, File: out, Held: p.Wall.Held, Size: p.Size, Unsalted: p.Wall.Unsalted,
-			Report: report}
+			Report: report, ClockDoubt: doubtFrom(p.SureUntil)}
 		w.Short = p.First > 1
 		return nil
 	}

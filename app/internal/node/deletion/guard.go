@@ -39,6 +39,9 @@ type Start struct {
 	At     event.Time
 }
 
+// AlsoSeparator precedes each further objection in the error of Check.
+const AlsoSeparator = ". Also: "
+
 const errBehind = ops.Unchecked("the node has not caught up with the pool yet")
 
 // Check returns nil if the pool may delete by itself now. Otherwise it says why not, and what to do. The error is an
@@ -54,7 +57,7 @@ func (g *Guard) Check() error {
 	if len(reasons) == 0 {
 		return unknown
 	}
-	return fmt.Errorf("automatic deletion is paused: %s", strings.Join(reasons, ". Also: "))
+	return fmt.Errorf("automatic deletion is paused: %s", strings.Join(reasons, AlsoSeparator))
 }
 
 // PausedSince reports whether Check fails, and since when. Later removals are those of administrators, so what belongs
@@ -148,6 +151,9 @@ func Describe(p chat.DeletionPause) string {
 		what, check = "the pool was found on an old copy of its data", repeat
 	case event.PausedByClock:
 		what, check = "the clock has leapt", "check the clocks of all nodes"
+		if _, isGap := Gap(p.Detail); isGap {
+			what, check = "the pool has recorded nothing for a long time", "check that the nodes show today's date"
+		}
 	}
 	when := time.Unix(0, int64(p.Since)).UTC().Format(time.RFC3339)
 	if p.Detail != "" {

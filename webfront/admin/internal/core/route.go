@@ -25,6 +25,7 @@ import (
 type Route struct {
 	Method, Path string
 	Right        roles.Action // that the caller needs; AnyAdmin: any administrator
+	PreviewRight roles.Action // that is enough with what_if; empty: only Right
 	Nodes        bool         // other nodes may use it too, with their certificate
 	Early        bool         // served before this node has caught up, because it is only about the node
 	Recorded     bool         // it reads data of others; Handle must call RecordRead before it returns anything
@@ -158,7 +159,7 @@ func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	if !node {
-		if err := c.May(rt.Right); err != nil {
+		if err := c.May(rt.rightFor(r, c)); err != nil {
 			a.RecordRefused(rt, r, c, err)
 			return err
 		}
@@ -213,6 +214,14 @@ func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 		a.RecordRefused(rt, r, c, err)
 	}
 	return err
+}
+
+// rightFor returns the right by which a request is admitted or refused.
+func (rt *Route) rightFor(r *http.Request, c Caller) roles.Action {
+	if rt.PreviewRight != "" && AsksWhatIf(r) && c.Roles.May(rt.PreviewRight) {
+		return rt.PreviewRight
+	}
+	return rt.Right
 }
 
 // wait returns when the turn of a request has come, or refuses it. Changes do not wait: they may be what ends an overload.
