@@ -1,17 +1,20 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/doctor"
 	"parley/app/internal/pooldir"
 	"parley/log/event"
 )
 
 func (a *app) doctorCmd() *cobra.Command {
-	var dir string
+	var dir, bundleFile, serverLog string
 	cmd := &cobra.Command{
 		Use:     "doctor",
 		Short:   "Check a pool for problems, and say what to do about each",
@@ -19,31 +22,24 @@ func (a *app) doctorCmd() *cobra.Command {
 		Args:    cobra.NoArgs,
 	}
 	cmd.Flags().StringVar(&dir, "backup", "", "`DIR` with the backup of the pool: check how old the backup is, that its sequence of files has no gaps, and that it belongs to this pool")
+	cmd.Flags().StringVar(&bundleFile, "bundle", "",
+		"write a new zip `FILE` for a bug report, without secrets or message texts; it also works while nodes are down")
+	cmd.Flags().StringVar(&serverLog, "server-log", "",
+		"with --bundle: `FILE` with the server log (default: the journal of the systemd service)")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if bundleFile != "" {
+			return shell.Failed("doctor", a.writeBundle(cmd.Context(), bundleFile, serverLog, dir))
+		}
+		if serverLog != "" {
+			return shell.Usagef("doctor: --server-log needs --bundle FILE")
+		}
 		c, err := a.Client()
 		if err != nil {
 			return fmt.Errorf("doctor: %w", err)
 		}
-		var found []doctor.Finding
-		f, err := doctor.Ask(cmd.Context(), c)
+		found, err := a.examine(cmd.Context(), c, dir)
 		if err != nil {
-			found = doctor.Unreached(err)
-		} else {
-			if a.Dir != "" {
-				p, err := pooldir.OpenForClient(a.Dir)
-				if err != nil {
-					return fmt.Errorf("doctor: %w", err)
-				}
-				for _, n := range p.Nodes {
-					f.Written = append(f.Written, event.NodeID(n.ID))
-				}
-			}
-			if dir != "" {
-				if f.Backup, err = doctor.NewestBackup(cmd.Context(), c, dir, f.Nodes); err != nil {
-					return fmt.Errorf("doctor: %w", err)
-				}
-			}
-			found = doctor.Examine(f)
+			return fmt.Errorf("doctor: %w", err)
 		}
 		bad := 0
 		for _, x := range found {
@@ -64,4 +60,27 @@ func (a *app) doctorCmd() *cobra.Command {
 		return nil
 	}
 	return cmd
+}
+
+// examine returns the findings of `parley doctor`. backupDir may be empty.
+func (a *app) examine(ctx context.Context, c *apiclient.Client, backupDir string) ([]doctor.Finding, error) {
+	f, err := doctor.Ask(ctx, c)
+	if err != nil {
+		return doctor.Unreached(err), nil
+	}
+	if a.Dir != "" {
+		p, err := pooldir.OpenForClient(a.Dir)
+		if err != nil {
+			return nil, err
+		}
+		for _, n := range p.Nodes {
+			f.Written = append(f.Written, event.NodeID(n.ID))
+		}
+	}
+	if backupDir != "" {
+		if f.Backup, err = doctor.NewestBackup(ctx, c, backupDir, f.Nodes); err != nil {
+			return nil, err
+		}
+	}
+	return doctor.Examine(f), nil
 }

@@ -1,0 +1,111 @@
+package processes
+
+import (
+	"archive/zip"
+	"crypto/rand"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"parley/sipfront/siptest"
+)
+
+// plantedSettings has secrets in a URL and in a command. The archiving program repeats them and the messages in its
+// error, which reaches the feed's status, the health checks and the server log.
+const plantedSettings = `
+log_level: debug
+programs:
+  - name: leaky
+    command: [/bin/sh, -c, 'echo $0 $1 $LEAKY_TOKEN $(cat %[1]s) >&2; exit 1', SECRET, 'https://u:SECRET@h/?k=SECRET']
+mail_servers:
+  - {name: relay, address: "127.0.0.1:1", user: SECRET, password_file: %[1]s}
+`
+
+func TestBundleHasNoSecrets(t *testing.T) {
+	secret := "s" + strings.ToLower(rand.Text())
+	message := "Zebulon buys Quuxcorp tomorrow"
+	t.Setenv("LEAKY_TOKEN", secret)
+	t.Setenv("PARLEY_ORGANISATION", secret)
+	t.Setenv("PARLEY_UNKNOWN", secret)
+	p := startPool(t, 1)
+	write := func(name, content string) {
+		if err := os.WriteFile(name, []byte(strings.ReplaceAll(content, "SECRET", secret)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	p.kill("n1")
+	settings, passwordFile := filepath.Join(p.dir, "n1", "parley.yaml"), filepath.Join(p.dir, "n1", "data", secret)
+	write(passwordFile, "SECRET\n"+message)
+	write(settings, text(t, settings)+fmt.Sprintf(plantedSettings, passwordFile))
+	p.start("n1")
+	t.Setenv("PARLEY_DIR", p.dir)
+	p.parley("user", "new", secret, "--password", secret+"!")
+	p.parley("feed", "set", "leaky", "--adapter", "external", "--option", "program=leaky", "--every", "0s")
+	p.parley("feed", "set", "paused", "--adapter", "jsonl", "--option", "dir="+filepath.Join(t.TempDir(), secret))
+	p.parley("feed", "pause", "paused", "--reason", secret)
+	alice := siptest.Dial(siptest.Options{Addr: p.sip["n1"], User: "alice@contoso.test", Password: "parley"})
+	defer alice.Close()
+	alice.SignIn().Join(p.lobby)
+	if status := alice.Post(p.lobby, message); status != 200 {
+		t.Fatal(status, alice.Err())
+	}
+	serverLog := filepath.Join(p.dir, "n1.err")
+	p.until("leak into the server log", time.Minute, func() bool {
+		return strings.Contains(text(t, serverLog), secret+" "+message)
+	})
+
+	keys := p.parley("admin", "token", "new", "otto", "--roles", "operator") + text(t, settings)
+	for _, file := range []string{"admin.token", "pool.key", "ca.key", "n1/key.pem"} {
+		keys += text(t, filepath.Join(p.dir, file))
+	}
+	planted := append(regexp.MustCompile(`[\w+/-]{40,}`).FindAllString(keys, -1), secret)
+	planted = append(planted, strings.Fields(message)...)
+	check := func(when string, wanted map[string]string) {
+		files := p.bundle(serverLog)
+		for name, content := range files {
+			for _, leak := range planted {
+				if strings.Contains(name+content, leak) {
+					t.Errorf("%s, %s contains %s", when, name, leak)
+				}
+			}
+		}
+		for name, part := range wanted {
+			if !strings.Contains(files[name], part) {
+				t.Errorf("%s, %s lacks %s:\n%s\n%s", when, name, part, files[name], files["missing.txt"])
+			}
+		}
+	}
+	check("while the node runs", map[string]string{"status.json": `"leader"`, "feeds.json": `"leaky"`,
+		"doctor.json": "the last attempt failed", "n1/health.txt": "[+]leader ok",
+		"n1/metrics.txt": "parley_build_info", "n1/goroutines.txt": "parley/raftnode"})
+	p.kill("n1")
+	check("while the node is down", map[string]string{"n1/settings.json": `"log_level": "debug"`,
+		"n1/data.json": `"bytes"`, "server-log.jsonl": `"feed":"leaky"`, "missing.txt": "connection refused"})
+	write(settings, text(t, settings)+"SECRET: SECRET\nsign_in_lifetime: SECRET\n")
+	check("with a wrong configuration", map[string]string{"config-1/error.txt": "line "})
+}
+
+// bundle returns the files of a new bundle by their names.
+func (p *drillPool) bundle(serverLog string) map[string]string {
+	name := filepath.Join(p.t.TempDir(), "bundle.zip")
+	p.parley("doctor", "--dir", p.dir, "--bundle", name, "--server-log", serverLog)
+	archive, err := zip.OpenReader(name)
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	defer archive.Close()
+	files := map[string]string{}
+	for _, file := range archive.File {
+		content, err := fs.ReadFile(archive, file.Name)
+		if err != nil {
+			p.t.Fatal(err)
+		}
+		files[file.Name] = string(content)
+	}
+	return files
+}

@@ -1,0 +1,69 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"parley/app/internal/apiclient"
+	"parley/app/internal/doctor"
+	"parley/app/internal/doctor/bundle"
+	"parley/app/internal/pooldir"
+)
+
+// writeBundle succeeds even if the pool has problems, because that is when a bundle is needed.
+func (a *app) writeBundle(ctx context.Context, name, serverLog, backupDir string) (err error) {
+	from := bundle.Sources{Configs: a.nodeConfigs(), Environ: a.Environ, ServerLog: serverLog}
+	if from.API, err = a.Client(); err != nil {
+		if len(from.Configs) == 0 {
+			return err
+		}
+		from.API = apiclient.Failing(err)
+	}
+	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	if from.Findings, err = a.examine(ctx, from.API, backupDir); err != nil {
+		from.Findings = doctor.Unreached(err)
+	}
+	missing, err := bundle.Write(ctx, file, from)
+	if err := errors.Join(err, file.Close()); err != nil {
+		return errors.Join(err, os.Remove(name))
+	}
+	if a.JSON {
+		return a.Emit(map[string]any{"bundle": name, "missing": append([]string{}, missing...)})
+	}
+	a.Say("wrote %s; it contains only text files, which you can read before you send it", name)
+	if len(missing) > 0 {
+		a.Say("not collected (missing.txt says why): %s", strings.Join(missing, ", "))
+	}
+	return nil
+}
+
+// nodeConfigs returns the configuration files that the global options lead to, even if they are not valid.
+func (a *app) nodeConfigs() (files []string) {
+	if a.ConfigFile != "" {
+		return []string{a.ConfigFile}
+	}
+	dir := a.Dir
+	if sandbox, err := a.SandboxDir(); err == nil && dir == "" && a.Server == "" {
+		dir = sandbox
+	}
+	if dir == "" {
+		return nil
+	}
+	if p, err := pooldir.OpenForClient(dir); err == nil {
+		for _, n := range p.Nodes {
+			files = append(files, n.Config)
+		}
+		return files
+	}
+	file := filepath.Join(dir, pooldir.ConfigFile)
+	if _, err := os.Stat(file); err == nil {
+		files = append(files, file)
+	}
+	return files
+}
