@@ -9694,7 +9694,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: End the pause of automatic deletion, and open a closed pool; what_if shows what is due
+      summary: End the pause of automatic deletion, and open a closed pool; what_if shows what is due, and shows operators the totals
       x-right: pool.resume
       x-roles:
         - administrator
