@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/suite"
 	"parley/sipfront/siptest"
 )
 
@@ -27,6 +28,7 @@ mail_servers:
 `
 
 func TestBundleHasNoSecrets(t *testing.T) {
+	suite.Long(t)
 	secret := "s" + strings.ToLower(rand.Text())
 	message := "Zebulon buys Quuxcorp tomorrow"
 	t.Setenv("LEAKY_TOKEN", secret)
