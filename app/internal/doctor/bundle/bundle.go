@@ -32,6 +32,7 @@ var poolParts = []part{
 		"~last_error ~files_error ~holds_error"),
 	fromAPI("projections", "projection node version state offset lag ~last_error"),
 	fromAPI("deletion", "pauses cause since offset closed ~text ~objections"),
+	fromAPI("jobs", "job node state last_success last_failure ~last_error"),
 	fromAPI("upgrade", "format newest_format finished oldest_release ~obstacles"),
 }
 

@@ -30,8 +30,8 @@ var (
 		`)="[\w.+-]*",?)+\})? \S+)()$`)
 )
 
-const metricLabels = "cause|check|client|command|door|feed|goversion|index|job|kind|le|method|projection|quantile|" +
-	"reason|revision|step|version|what"
+const metricLabels = "cause|check|client|command|door|feed|goversion|index|kind|le|method|name|projection|quantile|" +
+	"reason|revision|step|subject|version|what"
 
 // maxPage is the most that is read of a page on listen.ops, in bytes.
 const maxPage = 16 << 20
