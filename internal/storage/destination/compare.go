@@ -56,9 +56,10 @@ func (e *RollbackError) Error() string {
 		"Nothing is written there until the pool has begun a new timeline"
 }
 
-// IsRefused reports whether an error says that a destination is missing, foreign, or ahead of the pool.
+// IsRefused reports whether an error says that a destination is missing, unwritable, foreign, or ahead of the pool.
 func IsRefused(err error) bool {
-	return IsMissing(err) || errors.As(err, new(*ForeignError)) || errors.As(err, new(*RollbackError))
+	return IsMissing(err) || IsUnwritable(err) ||
+		errors.As(err, new(*ForeignError)) || errors.As(err, new(*RollbackError))
 }
 
 // AnswerAtStart is how long a node that starts waits for a destination, before it accepts clients all the same.
@@ -88,6 +89,7 @@ func (g *Guard) compare(ctx context.Context, place Place, positions []Position) 
 	if err := place.CheckOwner(positions, head.Pool); err != nil {
 		return err
 	}
+	g.noteWriters(place, positions, head)
 	found, err := g.contradiction(place, positions, head)
 	if found != nil { // or this node only lags behind the one that wrote the mark
 		if err := g.Log.CatchUp(ctx); err != nil {

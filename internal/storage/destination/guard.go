@@ -40,6 +40,8 @@ type Use struct {
 type Guard struct {
 	Log  Log    // nil: marks are neither compared with a log nor updated
 	Node string // that has the log
+	// Trial says that the pool is a trial copy: Check only reads, and Prepare returns ErrTrial.
+	Trial bool
 
 	file   string
 	logger *slog.Logger
@@ -47,7 +49,10 @@ type Guard struct {
 	mu        sync.Mutex
 	marked    map[string]string // destinations by purpose
 	unsaved   bool
-	rollbacks map[string]*RollbackError // by destination
+	rollbacks map[string]*RollbackError    // by destination
+	writers   map[string]map[uint64]Writer // by destination and timeline
+
+	writableUntil sync.Map // by destination: the time.Time at which the next probe is due
 
 	// Sets of destinations.
 	agreed     sync.Map // its positions have agreed with the log
@@ -55,6 +60,10 @@ type Guard struct {
 	recording  sync.Map // its mark is being updated
 	unrecorded sync.Map // the last update has failed
 }
+
+// ErrTrial is the answer to whatever would make a trial copy write to a destination.
+var ErrTrial = errors.New("this pool is a trial copy, and writes nothing outside its own directory; " +
+	"to go live, restore again without --trial")
 
 // memoryFile is the file of a Guard in the data directory. Without it, Use.Lacks alone decides.
 const memoryFile = "destinations.json"
@@ -74,15 +83,21 @@ func NewGuard(data string, logger *slog.Logger) *Guard {
 }
 
 // Check returns a *MissingError if the destination has no mark and must not get one, and a *ForeignError or a
-// *RollbackError if the pool does not continue what the mark says. It writes nothing there.
+// *RollbackError if the pool does not continue what the mark says. It returns an *UnwritableError if all that is wrong
+// is that the destination accepts no new file.
 func (g *Guard) Check(ctx context.Context, u Use) error {
-	_, err := g.inspect(ctx, u)
-	return err
+	if state, err := g.inspect(ctx, u); err != nil || state == markAbsent {
+		return err
+	}
+	return g.probe(ctx, u)
 }
 
 // Prepare is Check for a writer: it marks a destination that is new, or that an earlier version has filled, and
 // notes in the mark how far the log has come.
 func (g *Guard) Prepare(ctx context.Context, u Use) error {
+	if g.Trial {
+		return ErrTrial
+	}
 	state, err := g.inspect(ctx, u)
 	if err != nil {
 		return err
@@ -96,7 +111,7 @@ func (g *Guard) Prepare(ctx context.Context, u Use) error {
 	if g.Log != nil && !u.Exclusive {
 		g.record(ctx, u.Place, state)
 	}
-	return nil
+	return g.probe(ctx, u)
 }
 
 // markState is what a writer may do with a destination.

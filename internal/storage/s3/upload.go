@@ -66,16 +66,31 @@ func (u *Upload) WriteAt(p []byte, at int64) (int, error) {
 	return copy(u.first[at:], p), nil
 }
 
+// ProbeWrite returns why an object could not be written. It begins an upload and aborts it, so it leaves no object or
+// version that a lock would keep.
+func ProbeWrite(ctx context.Context, b *Bucket, name string) error {
+	u := b.Upload(ctx, name)
+	defer u.Abort()
+	return u.begin()
+}
+
+// begin starts the multipart upload, unless it has begun.
+func (u *Upload) begin() error {
+	if u.id != "" {
+		return nil
+	}
+	var begun struct {
+		XMLName  xml.Name `xml:"InitiateMultipartUploadResult"`
+		UploadID string   `xml:"UploadId"`
+	}
+	err := u.b.ask(u.ctx, request{method: http.MethodPost, name: u.name, query: url.Values{"uploads": {""}}}, &begun)
+	u.id = begun.UploadID
+	return err
+}
+
 func (u *Upload) flush() error {
-	if u.id == "" {
-		var begun struct {
-			XMLName  xml.Name `xml:"InitiateMultipartUploadResult"`
-			UploadID string   `xml:"UploadId"`
-		}
-		if err := u.b.ask(u.ctx, request{method: http.MethodPost, name: u.name, query: url.Values{"uploads": {""}}}, &begun); err != nil {
-			return err
-		}
-		u.id = begun.UploadID
+	if err := u.begin(); err != nil {
+		return err
 	}
 	if len(u.sent)+2 > maxParts {
 		return fmt.Errorf("the object %s has more than the %d parts that S3 takes", u.name, maxParts)

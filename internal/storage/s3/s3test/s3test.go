@@ -47,6 +47,8 @@ type Server struct {
 	Lifecycle string
 	// Retention makes the bucket demand a Content-MD5 for each upload, as Amazon S3 does with a default retention.
 	Retention bool
+	// ReadOnly refuses all changes.
+	ReadOnly bool
 
 	mu      sync.Mutex
 	objects map[string]object
@@ -128,7 +130,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		refuse(http.StatusForbidden, "InvalidAccessKeyId")
 	case !ok:
 		refuse(http.StatusNotFound, "NoSuchBucket")
-	case s.NoSettings && (q.Has("versioning") || q.Has("lifecycle")):
+	case s.ReadOnly && r.Method != http.MethodGet && r.Method != http.MethodHead,
+		s.NoSettings && (q.Has("versioning") || q.Has("lifecycle")):
 		refuse(http.StatusForbidden, "AccessDenied")
 	case q.Has("lifecycle") && s.Lifecycle == "":
 		refuse(http.StatusNotFound, "NoSuchLifecycleConfiguration")

@@ -1,0 +1,70 @@
+package destination
+
+import (
+	"maps"
+	"slices"
+	"time"
+)
+
+// WriterStopsAfter is how long after its last write another timeline counts as stopped. An idle pool writes only with
+// its backups, and the mark in a bucket is read once an hour.
+const WriterStopsAfter = 2 * time.Hour
+
+// Writer is another timeline of the pool that writes to a destination, such as the original beside a restored pool.
+type Writer struct {
+	Timeline uint64
+	Seen     time.Time // when this node last saw it advance; zero: never
+	offset   uint64
+}
+
+// noteWriters compares the positions of a mark with those of the last look. That needs no clock of the other writer,
+// and works with writers of release 0.5.
+func (g *Guard) noteWriters(place Place, positions []Position, head Position) {
+	others := slices.DeleteFunc(slices.Clone(positions), func(p Position) bool {
+		return p.Pool != head.Pool || p.Timeline == head.Timeline || g.isOwnPast(p, head)
+	})
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.writers == nil {
+		g.writers = map[string]map[uint64]Writer{}
+	}
+	known, lookedBefore := g.writers[place.String()]
+	if !lookedBefore {
+		known = map[uint64]Writer{}
+		g.writers[place.String()] = known
+	}
+	for _, p := range others {
+		if p.Offset <= known[p.Timeline].offset {
+			continue
+		}
+		writer := Writer{Timeline: p.Timeline, offset: p.Offset}
+		if lookedBefore {
+			writer.Seen = time.Now()
+		}
+		known[p.Timeline] = writer
+	}
+}
+
+// isOwnPast reports whether the log has the event of a position, which the pool may have noted before its timeline
+// changed.
+func (g *Guard) isOwnPast(p, head Position) bool {
+	if p.Offset == 0 || p.Offset > head.Offset {
+		return false
+	}
+	chain, err := g.Log.Chain(p.Offset)
+	return err == nil && chain == p.Chain
+}
+
+// OtherWriters returns the timelines, apart from the pool's own, that this node has lately seen writing to a place.
+// It does not block.
+func (g *Guard) OtherWriters(place Place, own uint64, now time.Time) (writers []Writer) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	known := g.writers[place.String()]
+	for _, timeline := range slices.Sorted(maps.Keys(known)) {
+		if timeline != own && now.Sub(known[timeline].Seen) < WriterStopsAfter {
+			writers = append(writers, known[timeline])
+		}
+	}
+	return writers
+}

@@ -1,0 +1,29 @@
+package destination
+
+import (
+	"testing"
+	"time"
+)
+
+func TestOtherWriters(t *testing.T) {
+	use := newUse(Place{Dir: t.TempDir()})
+	oldLog, newLog := &fakeLog{pool: "p", events: "abc"}, &fakeLog{pool: "p", restore: 7, timeline: 7, events: "ax"}
+	original, restored := &Guard{Log: oldLog}, &Guard{Log: newLog}
+	want := func(what string, g *Guard, later time.Duration, count int) {
+		t.Helper()
+		must(t, g.Prepare(t.Context(), use))
+		if got := g.OtherWriters(use.Place, g.Log.(*fakeLog).timeline, time.Now().Add(later)); len(got) != count {
+			t.Errorf("%s: %v", what, got)
+		}
+	}
+	want("alone", original, 0, 0)
+	want("alone again", original, 0, 0)
+	want("the original has stopped", restored, 0, 0)
+	want("it stays stopped", restored, 0, 0)
+	oldLog.events += "d"
+	want("a restored pool has appeared", original, 0, 1)
+	want("the original goes on", restored, 0, 1)
+	want("it has stopped again", restored, WriterStopsAfter, 0)
+	newLog.timeline, newLog.events = 8, "axy"
+	want("the pool's own earlier timeline does not count", restored, 0, 1)
+}
