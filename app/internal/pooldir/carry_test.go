@@ -112,6 +112,7 @@ func TestRestoredPoolGetsSettingsWithWhichItStarts(t *testing.T) {
 	old := checked(t, poolWithSettings(t).Nodes[0])
 	old.TLS.ACME = config.ACME{Directory: "https://acme.test", Names: []string{"chat.a.test"}}
 	old.Admin.Credentials = append(old.Admin.Credentials, config.Credential{Name: "ci", SHA256: "aa"})
+	old.Mail.Server, old.Mail.From = "relay", "chat@a.test"
 	old.PublicURL = "https://old.a.test"
 	o := Options{Nodes: 3, Domain: "a.test", BasePort: 20000, Server: Server{PublicURL: "https://new.a.test"}}
 	p, err := Init(t.TempDir(), o, time.Now())
@@ -119,7 +120,7 @@ func TestRestoredPoolGetsSettingsWithWhichItStarts(t *testing.T) {
 		t.Fatal(err)
 	}
 	carried, err := p.TakeSettings(old.PoolWide([]byte("key")), time.Now())
-	const taken = "backup.keep files.blocked limits.posts_per_minute mail_servers organisation"
+	const taken = "backup.keep files.blocked limits.posts_per_minute mail_servers organisation mail"
 	const left = "admin.credentials backup.dir backup.passphrase_file feeds files.clamd forwarded_header oidc " +
 		"tls.acme trusted_proxies"
 	if err != nil || strings.Join(carried.Taken, " ") != taken || strings.Join(carried.Left, " ") != left {
@@ -127,6 +128,9 @@ func TestRestoredPoolGetsSettingsWithWhichItStarts(t *testing.T) {
 	}
 	for _, n := range p.Nodes {
 		c := checked(t, n)
+		if c.Mail != old.Mail {
+			t.Errorf("mail: %+v", c.Mail)
+		}
 		if c.Node != n.ID || c.Backup.Keep != 0 || c.Organisation != "Acme" || c.PublicURL != o.Server.PublicURL {
 			t.Errorf("%+v", c)
 		}

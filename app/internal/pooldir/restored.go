@@ -17,7 +17,7 @@ type Carried struct {
 }
 
 // wholeSections are the sections whose keys work only together.
-var wholeSections = []string{"tls.acme", "raft", "oidc", "push", "tracing", "files.s3", "backup.s3"}
+var wholeSections = []string{"tls.acme", "raft", "oidc", "push", "mail", "tracing", "files.s3", "backup.s3"}
 
 // neverRestored are settings that are left out even if all their values are known. With them the new pool would order
 // certificates for the old pool's names, use its buckets, or let programs sign in without a password.
@@ -102,6 +102,10 @@ func groupsToRestore(old config.Settings, fresh *config.Config) (groups []keyGro
 		}
 		last := &groups[len(groups)-1]
 		last.keys = append(last.keys, key)
+	}
+	// The section mail names one of mail_servers, so it can be tried only after that list.
+	if i := slices.IndexFunc(groups, func(g keyGroup) bool { return g.name == "mail" }); i >= 0 {
+		return slices.Concat(groups[:i], groups[i+1:], groups[i:i+1])
 	}
 	return groups
 }
