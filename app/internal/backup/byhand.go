@@ -94,6 +94,9 @@ func (s *Set) record(ctx context.Context, pool adminapi.BackupPool, end Mark) (n
 // createMarked is Create for a destination that has the mark of a pool, that the log does not know yet, or that a
 // script has rotated.
 func (s *Set) createMarked(ctx context.Context, o Creating, pool adminapi.BackupPool, last lastRun) (Created, error) {
+	if err := s.checkTrial(ctx, pool); err != nil {
+		return Created{}, err
+	}
 	var notes []string
 	place := s.store.place()
 	lacks := func(ctx context.Context, _ bool) (string, error) {

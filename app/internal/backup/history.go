@@ -13,7 +13,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/internal/admin/adminapi"
-	"parley/internal/base/wait"
 	"parley/internal/views/auditindex"
 	"parley/log"
 	"parley/log/event"
@@ -36,6 +35,7 @@ type History struct {
 
 	timeline, restore, idFloor uint64 // as in destination.Position
 	paused                     bool   // automatic deletion is paused
+	trial                      bool   // the pool is a trial copy
 }
 
 // requestFor returns how the log records a scheduled backup: like the request of `backup create`.
@@ -71,7 +71,7 @@ func (h *History) Pool(ctx context.Context) (adminapi.BackupPool, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	unread := h.follow(ctx)
-	pool := adminapi.BackupPool{Timeline: h.timeline, Restore: h.restore, IDFloor: h.idFloor}
+	pool := adminapi.BackupPool{Timeline: h.timeline, Restore: h.restore, IDFloor: h.idFloor, Trial: h.trial}
 	var err error
 	pool.ID, pool.Domain, err = PoolID(h.Log)
 	return pool, errors.Join(unread, err)
@@ -90,15 +90,14 @@ func PoolID(l *log.Log) (id, domain string, err error) {
 	return first[0].Chain.String(), domain, nil
 }
 
-// Run keeps Known up to date until ctx ends.
-func (h *History) Run(ctx context.Context) {
-	for range wait.NowAndTicks(ctx, time.Second) {
-		if run, err := h.Last(ctx, ""); err == nil {
-			h.known.Store(&run)
-		} else {
-			h.known.Store(nil)
-		}
+func (h *History) refreshKnown(ctx context.Context) error {
+	run, err := h.Last(ctx, "")
+	if err != nil {
+		h.known.Store(nil)
+		return err
 	}
+	h.known.Store(&run)
+	return nil
 }
 
 // Known returns the last backup of this pool without waiting, or nil while the log has not been read.
@@ -145,6 +144,9 @@ func (h *History) follow(ctx context.Context) error {
 		h.byPlace, h.scheduled = map[string]adminapi.BackupRun{}, map[event.Principal]bool{}
 	}
 	head := h.Log.Head().Offset
+	if head <= h.read {
+		return nil
+	}
 	kinds := auditindex.Kinds(event.KindAdminRead, event.KindPoolRecovered, event.KindDeletionPaused,
 		event.KindPoolResumed)
 	events := h.Index.Find(h.read+1, head, auditindex.All{kinds})
@@ -184,6 +186,7 @@ func (h *History) add(e *event.Envelope) {
 func (h *History) addRecovery(recovered *event.PoolRecovered) {
 	if recovered.NewPool() {
 		h.last, h.recorded = adminapi.BackupRun{}, false
+		h.trial = BeginsTrial(recovered)
 		clear(h.scheduled)
 	}
 	h.timeline, h.idFloor = max(h.timeline, recovered.Timeline), max(h.idFloor, recovered.IDFloor)

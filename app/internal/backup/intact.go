@@ -8,20 +8,21 @@ import (
 	"os"
 	"time"
 
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 )
 
 // Between two backups the leader reads the list of files and their headers this often. It rests longer if there are so
 // many files that this takes long.
 const (
-	listDirectory = 5 * time.Second
-	listRest      = 100 // times as long as the last look took
+	listDirectory    = 5 * time.Second
+	listRest         = 100 // times as long as the last look took
+	listPausePerFile = 100 * time.Millisecond
 )
 
 // Seen is the result of the leader's last look at the files of the backup.
 type Seen struct {
 	At             time.Time // zero: it has not looked yet
-	OtherTimelines int       // whose files are in the same place
+	OtherTimelines []uint64  // whose files are in the same place
 	OnDataDisk     bool      // the backup is on the file system of the node's data
 }
 
@@ -49,50 +50,55 @@ func (s *Schedule) open(ctx context.Context, place *Place) (*Set, error) {
 // continues implements Creating.Continues.
 func (s *Schedule) continues(end Mark) error { return asErrHistory(s.Source.Continues(end.String())) }
 
-// watchFiles waits until the next backup is due. It returns sooner if the destination no longer has the last backup;
-// the next attempt then copies what is missing. It looks at the files at least once, even if that backup is overdue.
-func (s *Schedule) watchFiles(ctx context.Context, due time.Duration) {
-	untilDue, cancel := context.WithTimeout(ctx, due)
-	defer cancel()
-	least := listDirectory
-	if s.Place.Bucket != nil {
-		least = lookAtBucket
-	}
-	var had *Set
-	for !s.hasFailed() { // the schedule repeats a requested backup that has failed
-		began := time.Now()
-		has, err := s.lookAtFiles(ctx, had)
-		if err != nil {
-			if had == nil { // a destination that loses every file must not keep the node busy
-				_ = wait.Sleep(untilDue, firstPause)
-			}
-			return
-		}
-		had = has
-		if wait.Sleep(untilDue, max(least, listRest*time.Since(began))) != nil {
-			return
-		}
-	}
-}
-
-// lookAtFiles returns the files of the backup, or an error if some are gone. had is the last result, or nil.
-func (s *Schedule) lookAtFiles(ctx context.Context, had *Set) (*Set, error) {
-	// A share that hangs would block the listing for ever, and one that is not mounted has lost no file.
-	if s.Place.Bucket == nil && s.Guard.Check(ctx, s.use()) != nil {
-		return had, nil // watch reports it
-	}
-	if err := s.takeTurn(ctx); err != nil {
-		return nil, err
+// watchFiles starts a backup if the destination no longer has the last one. That backup copies what is missing.
+func (s *Schedule) watchFiles(ctx context.Context) error {
+	if !s.isListingDue() || !s.attempting.TryLock() {
+		return jobs.ErrNotDue
 	}
 	defer s.attempting.Unlock()
+	err := s.lookAtFiles(ctx)
+	if s.lastFailure() != nil {
+		s.wake()
+	}
+	return err
+}
+
+func (s *Schedule) isListingDue() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.err == nil && s.missing == nil && !s.nextListing.IsZero() && time.Now().After(s.nextListing)
+}
+
+// lookAtFiles returns an error if files of the backup are gone, and jobs.ErrNotDue while their share is away. The
+// caller has locked s.attempting.
+func (s *Schedule) lookAtFiles(ctx context.Context) error {
+	defer s.planListing()
+	// A share that hangs would block the listing for ever, and one that is not mounted has lost no file.
+	if s.Place.Bucket == nil && s.Guard.Check(ctx, s.use()) != nil {
+		return jobs.ErrNotDue // watchDestination reports it
+	}
 	has, err := s.open(ctx, &s.Place)
 	if err == nil {
-		err = has.lacks(s.Last(), had)
+		err = has.lacks(s.Last(), s.files)
 	}
 	if ctx.Err() == nil {
+		s.files = has
 		s.noteLook(has, err)
 	}
-	return has, err
+	return err
+}
+
+// planListing sets the earliest time of the next look at the files. The caller has locked s.attempting.
+func (s *Schedule) planListing() {
+	var pause time.Duration
+	if s.Place.Bucket != nil {
+		pause = lookAtBucket
+	} else if s.files != nil {
+		pause = time.Duration(len(s.files.all)) * listPausePerFile
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.nextListing = time.Now().Add(pause)
 }
 
 // noteLook notes the result of a look at the files. set is nil if they could not be listed.
@@ -101,7 +107,7 @@ func (s *Schedule) noteLook(set *Set, problem error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if problem == nil {
-		s.seen = Seen{At: time.Now(), OtherTimelines: len(set.OtherTimelines()), OnDataDisk: onDataDisk}
+		s.seen = Seen{At: time.Now(), OtherTimelines: set.otherNumbers(), OnDataDisk: onDataDisk}
 		return
 	}
 	s.Logger.Warn("the last backup was not found in the destination; the node makes another", "error", problem)

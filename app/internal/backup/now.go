@@ -55,18 +55,12 @@ func (s *Schedule) Now(ctx context.Context, by event.Principal, full bool) (admi
 		s.err = err
 	}
 	s.mu.Unlock()
+	s.wake() // the job repeats a failed backup, and reports a successful one
 	if err != nil {
 		s.Logger.Warn("a requested backup has failed", "to", s.Place.destination().String(), "error", err)
 		return adminapi.BackupResult{}, err
 	}
 	return asked.created.result(s.Place.destination().String()), nil
-}
-
-// hasFailed reports whether the last attempt has failed.
-func (s *Schedule) hasFailed() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.err != nil
 }
 
 // takeTurn waits until no other attempt runs. Unless it fails, the caller must unlock s.attempting.

@@ -8,6 +8,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/internal/admin/adminapi"
+	"parley/internal/storage/destination"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -65,10 +66,7 @@ func (s *Schedule) Prunable(ctx context.Context) (names []string, err error) {
 	if s.Private && !s.Leads() {
 		return nil, errors.New("only the leader can read its backup directory; ask that node with --server")
 	}
-	s.mu.Lock()
-	missing := s.missing
-	s.mu.Unlock()
-	if missing != nil {
+	if missing := s.destinationProblem(); missing != nil && !destination.IsUnwritable(missing) {
 		return nil, missing
 	}
 	place := Place{Dir: s.Place.Dir, Bucket: s.Place.Bucket} // s.Place belongs to the goroutine of the attempts

@@ -42,6 +42,7 @@ type Restoring struct {
 	NoKeys   bool   // do without them: nobody can sign in with the old password
 	DropKeys bool   // with NoKeys: do not even take those of the backup
 	Closed   bool   // the new pool admits only administrators until `parley pool resume`
+	Trial    bool   // the new pool is a copy that never writes outside its directory
 
 	WithSettings bool // the nodes get the pool-wide settings of the old pool
 }
@@ -60,6 +61,7 @@ type Restored struct {
 
 	Timeline uint64 // of the new pool
 	Closed   bool   // as in Restoring
+	Trial    bool   // as in Restoring
 
 	NewKey bool // the old pool's key that signs checkpoints is missing, so auditors need the new public key
 
@@ -117,6 +119,7 @@ func (s *Set) Restore(ctx context.Context, o Restoring, now time.Time, progress 
 		return out, err
 	}
 	o.Pool.Domain, o.Pool.PoolURI, o.Pool.Exists = out.State.Domain(), out.State.PoolURI(), true
+	o.Pool.Trial = o.Trial
 	fresh := filepath.Join(work, "pool")
 	p, err := pooldir.Init(fresh, o.Pool, now)
 	if err != nil {
@@ -125,9 +128,9 @@ func (s *Set) Restore(ctx context.Context, o Restoring, now time.Time, progress 
 	if err := addKeys(p, o.Keys); err != nil {
 		return out, err
 	}
-	out.Closed = o.Closed
+	out.Closed, out.Trial = o.Closed, o.Trial
 	if o.WithSettings {
-		if out.Settings, err = carrySettings(p, out.State, now); err != nil {
+		if out.Settings, err = carrySettings(p, out.State, o.Trial, now); err != nil {
 			return out, err
 		}
 	}
@@ -290,6 +293,9 @@ func (r *Restored) fill(p *pooldir.Pool, history string, now time.Time) error {
 		if err = errors.Join(err, l.Close()); err == nil {
 			err = claim(c)
 		}
+		if err == nil && r.Trial {
+			err = datadir.MarkTrial(c.Data)
+		}
 		if err != nil {
 			return fmt.Errorf("make the data of node %s: %w", c.Node, err)
 		}
@@ -356,6 +362,11 @@ func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.
 	recovered := &event.PoolRecovered{After: r.At, Reason: fmt.Sprint(event.RestoredUpTo, r.Event), IDFloor: r.IDFloor}
 	r.Timeline = event.NextTimeline(r.State.Timeline(), event.Time(now.UnixNano()), mathrand.Uint64())
 	recovered.Timeline, recovered.Closed = r.Timeline, r.Closed
+	whyPaused := "the pool was restored from a backup; resume the feed unless this is only a trial"
+	if r.Trial {
+		recovered.Reason += asTrial
+		whyPaused = "the pool is a trial copy"
+	}
 	for _, m := range members {
 		recovered.Kept = append(recovered.Kept, m.ID)
 	}
@@ -371,8 +382,7 @@ func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.
 			if !f.Configured() {
 				r.Unset = append(r.Unset, f.Name)
 			}
-			const reason = "the pool was restored from a backup; resume the feed unless this is only a trial"
-			events = append(events, &event.FeedPaused{Feed: f.Name, Reason: reason})
+			events = append(events, &event.FeedPaused{Feed: f.Name, Reason: whyPaused})
 		}
 	}
 	if newest := "v" + chat.NewestFormat(); !r.State.Uses(newest) {

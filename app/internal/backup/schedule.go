@@ -8,12 +8,12 @@ import (
 	"log/slog"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/app/internal/config"
-	"parley/internal/base/wait"
 	"parley/internal/front/access/gate"
 	"parley/internal/storage/destination"
 	"parley/log/event"
@@ -41,6 +41,10 @@ type Schedule struct {
 
 	attempting sync.Mutex // held during an attempt
 	damaged    bool       // the next file must not build on the newest one; only attempts use it
+	files      *Set       // at the last look, or nil; attempting guards it
+
+	madeBackup  atomic.Bool // since the job has last reported a success
+	watchFailed bool        // the last look of watchDestination; only that job uses it
 
 	mu      sync.Mutex
 	last    time.Time // of the last event in the newest whole backup that this node knows of
@@ -49,66 +53,11 @@ type Schedule struct {
 	left    error     // Set.Leftovers after the last attempt
 	lacking error     // Shared.awaited of the last backup of this leader
 	seen    Seen
-}
 
-// Pauses after failures. They double.
-const (
-	firstPause = 15 * time.Second
-	lastPause  = time.Hour
-)
-
-// Run works until ctx ends.
-func (s *Schedule) Run(ctx context.Context) {
-	var watching sync.WaitGroup
-	defer watching.Wait()
-	watching.Go(func() { s.watch(ctx) })
-	for range wait.NowAndTicks(ctx, time.Second) {
-		if !s.Leads() {
-			continue
-		}
-		term, end := context.WithCancel(ctx)
-		var work sync.WaitGroup
-		work.Go(func() { s.lead(term) })
-		for s.Leads() && wait.Sleep(ctx, time.Second) == nil {
-		}
-		end()
-		work.Wait()
-		s.mu.Lock()
-		s.err, s.left, s.lacking = nil, nil, nil // the next leader tells
-		s.mu.Unlock()
-	}
-}
-
-func (s *Schedule) lead(ctx context.Context) {
-	for pause := time.Duration(0); ; {
-		slot := s.Config.Slot(time.Now())
-		err := s.attempt(ctx, slot, nil)
-		if ctx.Err() != nil {
-			return
-		}
-		s.mu.Lock()
-		s.err = err
-		s.mu.Unlock()
-		next := time.Until(slot.Add(s.Config.Every))
-		if err == nil {
-			pause = 0
-		} else {
-			pause = min(max(2*pause, firstPause), lastPause, s.Config.Every)
-			next = pause
-			s.Logger.Warn("a backup has failed; the node tries again", "to", s.Place.String(), "retry_in", pause, "error", err)
-		}
-		if destination.IsRefused(err) { // the backup is made as soon as the destination is back
-			s.awaitDestination(ctx, next)
-			next = 0
-		}
-		if err == nil {
-			s.watchFiles(ctx, next)
-			next = 0
-		}
-		if wait.Sleep(ctx, next) != nil {
-			return
-		}
-	}
+	slot        time.Time     // of this leader's last scheduled attempt
+	lookedAt    time.Time     // when missing was set
+	nextListing time.Time     // zero: this leader has not looked at the files yet
+	woken       chan struct{} // see wakeups
 }
 
 // attempt makes a backup, unless there is one from slot or later and nobody has asked for another.
@@ -118,10 +67,9 @@ func (s *Schedule) attempt(ctx context.Context, slot time.Time, asked *request) 
 	}
 	defer s.attempting.Unlock()
 	use := s.use()
-	if err := s.Guard.Prepare(ctx, use); err != nil {
+	if err := s.prepare(ctx); err != nil {
 		return err
 	}
-	s.setMissing(nil)
 	set, err := s.open(ctx, &s.Place)
 	if err != nil {
 		return err
@@ -136,7 +84,7 @@ func (s *Schedule) attempt(ctx context.Context, slot time.Time, asked *request) 
 		return gone
 	}
 	if err == nil { // the mark must know of all that the backup has
-		err = s.Guard.Prepare(ctx, use)
+		err = s.prepare(ctx)
 	}
 	var left error
 	if s.Config.Keep > 0 {
@@ -144,7 +92,7 @@ func (s *Schedule) attempt(ctx context.Context, slot time.Time, asked *request) 
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.left = left
+	s.left, s.seen.OtherTimelines = left, set.otherNumbers()
 	if !made.IsZero() {
 		s.last = made
 	}
@@ -153,9 +101,7 @@ func (s *Schedule) attempt(ctx context.Context, slot time.Time, asked *request) 
 
 // addTo is attempt for a destination that has its mark. It returns up to when the backup is whole, if it knows that.
 func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time, asked *request) (made time.Time, err error) {
-	s.mu.Lock()
-	failed := s.err
-	s.mu.Unlock()
+	failed := s.lastFailure()
 	// After a failure the newest file may lack the files that users share.
 	if last := set.Last(); last != nil && set.Gap() == nil && set.Truncated() == nil && failed == nil {
 		if err := s.Source.Continues(last.To.String()); err != nil {
@@ -212,6 +158,7 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time, asked *re
 		s.mu.Lock()
 		s.lacking = out.Shared.Shared.awaited()
 		s.mu.Unlock()
+		s.madeBackup.Store(true)
 		made = out.end()
 		if now := time.Now(); out.endsAfter(now) {
 			made = now

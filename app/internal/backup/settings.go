@@ -19,7 +19,7 @@ type Settings struct {
 }
 
 // carrySettings gives a new pool the settings that most of the old pool's running nodes had.
-func carrySettings(p *pooldir.Pool, s *chat.State, now time.Time) (out Settings, err error) {
+func carrySettings(p *pooldir.Pool, s *chat.State, trial bool, now time.Time) (out Settings, err error) {
 	byNode := recordedSettings(s)
 	if len(byNode) == 0 {
 		return out, nil
@@ -32,7 +32,11 @@ func carrySettings(p *pooldir.Pool, s *chat.State, now time.Time) (out Settings,
 		return cmp.Compare(sharedBy[byNode[a].Digest()], sharedBy[byNode[b].Digest()])
 	})
 	out.Differences = config.Differences(byNode)
-	out.Carried, err = p.TakeSettings(byNode[out.From], now)
+	old := maps.Clone(byNode[out.From])
+	if trial {
+		delete(old, "public_url") // the copy's links would lead to production
+	}
+	out.Carried, err = p.TakeSettings(old, now)
 	return out, err
 }
 

@@ -92,6 +92,14 @@ func (s *Set) OtherTimelines() []Timeline {
 	return slices.DeleteFunc(s.Timelines(), func(t Timeline) bool { return t.Number == s.Timeline })
 }
 
+// otherNumbers returns the numbers of OtherTimelines.
+func (s *Set) otherNumbers() (numbers []uint64) {
+	for _, t := range s.OtherTimelines() {
+		numbers = append(numbers, t.Number)
+	}
+	return numbers
+}
+
 // Choose selects the timeline from which to read a moment. If wanted is nil, it takes the one that the pool was on at
 // that moment, and refuses to guess if that is not clear.
 func (s *Set) Choose(wanted *uint64, m Moment) error {

@@ -207,17 +207,17 @@ func TestMissingShareHasLostNoFile(t *testing.T) {
 	made := s.mustByHand(s.dir, Creating{})
 	schedule := &Schedule{Place: Place{Dir: s.dir}, Guard: new(destination.Guard), History: &History{Log: s.pool.Log},
 		Logger: slog.New(slog.DiscardHandler), last: made.end()}
-	had, err := schedule.lookAtFiles(t.Context(), nil)
+	err := schedule.lookAtFiles(t.Context())
 	if err := errors.Join(err, os.RemoveAll(s.dir)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := schedule.lookAtFiles(t.Context(), had); err != nil || schedule.Last().IsZero() {
+	if err := schedule.lookAtFiles(t.Context()); schedule.Err() != nil || schedule.Last().IsZero() {
 		t.Errorf("without the share: %v; the last backup is of %v", err, schedule.Last())
 	}
 	if _, err := MarkAt(t.Context(), s.dir); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := schedule.lookAtFiles(t.Context(), had); err == nil {
+	if err := schedule.lookAtFiles(t.Context()); err == nil {
 		t.Error("an empty share has the backup")
 	}
 }

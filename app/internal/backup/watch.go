@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 	"parley/internal/storage/destination"
 	"parley/log/event"
 )
@@ -43,55 +43,63 @@ func (s *Schedule) lacks(ctx context.Context, _ bool) (string, error) {
 	return why, nil
 }
 
-// watch notices a missing destination before the next backup is due, and before this node becomes the leader.
-func (s *Schedule) watch(ctx context.Context) {
-	var next time.Time
-	for range wait.Ticks(ctx, lookAtDirectory) {
-		inBucket := s.Place.Bucket != nil
-		if inBucket && !s.Leads() {
-			s.setMissing(nil)
-			continue
-		}
-		if inBucket && time.Now().Before(next) {
-			continue
-		}
-		look := s.Guard.Check
-		if !inBucket && s.Leads() { // between two backups too, the mark follows the log
-			look = s.Guard.Prepare
-		}
-		err := look(ctx, s.use())
-		if ctx.Err() != nil {
-			return
-		}
-		s.setMissing(err)
-		next = time.Now().Add(lookAtBucket)
-		if err != nil {
-			next = time.Now().Add(lookAtFailingBucket)
-		}
+// watchDestination notices an unusable destination before the next backup is due, and before this node becomes the
+// leader.
+func (s *Schedule) watchDestination(ctx context.Context) error {
+	s.wakeAtNewSlot()
+	look := s.Guard.Check
+	switch inBucket := s.Place.Bucket != nil; {
+	case inBucket && !s.isBucketDue():
+		return jobs.ErrNotDue
+	case !inBucket && s.Leads(): // between two backups too, the mark follows the log
+		look = s.Guard.Prepare
 	}
+	err := look(ctx, s.use())
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	s.watchFailed = err != nil
+	isBack := err == nil && s.destinationProblem() != nil
+	s.setMissing(err)
+	if isBack {
+		s.wake() // a failed backup is made as soon as the destination is back
+	}
+	return err
 }
 
-// setMissing notes the result of a look at the destination. The node's log tells when it fails.
+func (s *Schedule) isBucketDue() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.missing != nil {
+		return time.Since(s.lookedAt) >= lookAtFailingBucket
+	}
+	// After a backup has found the bucket repaired, the job must succeed too, or health would go on warning.
+	return s.watchFailed || time.Since(s.lookedAt) >= lookAtBucket
+}
+
+// prepare readies the destination for an attempt. The attempt goes on even if the destination seems unwritable: it
+// removes unfinished files, which may be what has filled the disk.
+func (s *Schedule) prepare(ctx context.Context) error {
+	err := s.Guard.Prepare(ctx, s.use())
+	if err == nil || destination.IsRefused(err) {
+		s.setMissing(err)
+	}
+	if destination.IsUnwritable(err) {
+		return nil
+	}
+	return err
+}
+
+// setMissing notes the result of a look at the destination.
 func (s *Schedule) setMissing(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err != nil && s.missing == nil {
-		s.Logger.Warn("this node cannot use the destination of backups", "error", err)
-	}
-	s.missing = err
+	s.missing, s.lookedAt = err, time.Now()
 }
 
-// awaitDestination waits until the destination can be used, but not longer than most.
-func (s *Schedule) awaitDestination(ctx context.Context, most time.Duration) {
-	ctx, cancel := context.WithTimeout(ctx, most)
-	defer cancel()
-	pause := lookAtDirectory
-	if s.Place.Bucket != nil {
-		pause = lookAtFailingBucket
-	}
-	for range wait.Ticks(ctx, pause) {
-		if s.Guard.Check(ctx, s.use()) == nil {
-			return
-		}
-	}
+// destinationProblem returns why the destination could not be used at the last look, or nil.
+func (s *Schedule) destinationProblem() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.missing
 }

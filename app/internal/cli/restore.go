@@ -86,6 +86,10 @@ func (a *app) showRestored(r backup.Restored, apart bool) error {
 		a.Say("NOTE: %s", step)
 	}
 	frombackup.SayChecklist(&a.Shell, r, false)
+	if apart && r.Trial { // production goes on
+		a.Say("Copy each node's directory to its machine, and start all nodes together: parley serve --config FILE")
+		return nil
+	}
 	if !apart {
 		a.Say("Start all nodes together: parley serve --config FILE. Clients need the new CA certificate")
 		return nil

@@ -49,6 +49,9 @@ func (a *app) poolStatusCmd() *cobra.Command {
 				a.Say("%s is not ready; failed checks: %s", n.Node, strings.Join(n.Failing, ", "))
 			}
 		}
+		if doctor.IsTrial(nodes) {
+			a.Say("%s", doctor.TrialNotice)
+		}
 		for _, loss := range doctor.Losses(nodes) {
 			a.Say("%s", loss.Text)
 		}

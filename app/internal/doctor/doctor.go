@@ -131,6 +131,7 @@ func Examine(f Facts) []Finding {
 		look(f, &out)
 	}
 	longStop(f, &out)
+	otherTimelines(f, &out)
 	upgrade(f, &out)
 	secondFactor(f, &out)
 	devicePasswords(f, &out)
@@ -141,6 +142,9 @@ func Examine(f Facts) []Finding {
 	participants(f, &out)
 	for _, x := range walls.Findings(f.Walls) {
 		out = append(out, Finding{Check: "walls", OK: x.OK, Text: x.Text})
+	}
+	if IsTrial(f.Nodes) {
+		return forTrial(out)
 	}
 	return out
 }

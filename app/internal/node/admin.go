@@ -36,6 +36,9 @@ func (p adminPool) Submit(ctx context.Context, r chat.Request) (chat.Outcome, er
 			return chat.Outcome{}, err
 		}
 	}
+	if _, ok := r.Command.(*chat.ResumeFeed); ok && p.n.jobs.Trial {
+		return chat.Outcome{}, errTrial
+	}
 	if _, ok := r.Command.(*chat.PurgeMessages); ok {
 		if err := p.n.checkPurge(); err != nil {
 			return chat.Outcome{}, err
@@ -68,7 +71,7 @@ func (p adminPool) Node() adminapi.NodeStatus {
 	st := p.n.views.State()
 	self, _ := st.Node(p.n.id)
 	s := adminapi.NodeStatus{Node: p.n.id, Applied: applied, Committed: head, Version: version.Number, Incarnation: self.Incarnation, Drained: p.Drained.Load()}
-	s.Timeline = st.Timeline()
+	s.Timeline, s.Trial = st.Timeline(), p.n.jobs.Trial
 	if head > applied {
 		s.Lag = head - applied
 	}
@@ -132,6 +135,9 @@ func (n *Node) adminOptions() admin.Options {
 	if n.backups != nil {
 		o.BackUp = n.backups.Now
 	}
+	if n.jobs.Trial {
+		refuseOutsideWrites(&o)
+	}
 	for _, c := range n.cfg.Admin.Credentials {
 		o.Credentials = append(o.Credentials, admin.Credential{Name: c.Name, SHA256: c.SHA256})
 	}
@@ -168,7 +174,7 @@ func (n *Node) machine(ctx context.Context, m adminapi.Member) (adminapi.Machine
 	out.Backup, out.Alike = n.backupStatus(), n.cfg.Alike()
 	out.Settings = n.drift.Own()
 	out.Jobs = health.Jobs{Runner: &n.jobs}.Report(n.id)
-	out.LastBackup = n.backupHistory.Known()
+	out.LastBackup, out.OtherWriters = n.backupHistory.Known(), n.otherWriters()
 	// The accounts are not named, because an operator may read this but may not list users.
 	if !n.cfg.Demo && len(demo.Exposed(n.views.State(), n.vault)) > 0 {
 		out.Unusual = append(out.Unusual,

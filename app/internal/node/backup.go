@@ -1,8 +1,9 @@
 package node
 
 import (
-	"context"
 	"fmt"
+	"slices"
+	"time"
 
 	"parley/app/internal/backup"
 	"parley/internal/admin/adminapi"
@@ -19,13 +20,6 @@ func (n *Node) backupSource() backup.Source {
 func (n *Node) openBackups() error {
 	n.backupHistory = &backup.History{Log: n.log, Index: n.views.Postings.Rows}
 	n.registry.MustRegister(n.backupHistory)
-	n.background(func(ctx context.Context) {
-		select {
-		case <-n.ready: // before that, the node may lack the events of the last backup
-			n.backupHistory.Run(ctx)
-		case <-ctx.Done():
-		}
-	})
 	c := n.cfg.Backup
 	if !c.Scheduled() {
 		return nil
@@ -67,6 +61,28 @@ func (n *Node) backupStatus() *adminapi.ScheduledBackup {
 		Last: max(0, b.Last().Unix()), Failing: b.Err() != nil}
 	seen := b.Seen()
 	status.Checked, status.OnDataDisk = max(0, seen.At.Unix()), seen.OnDataDisk
-	status.OtherTimelines = seen.OtherTimelines
+	status.OtherTimelines = len(seen.OtherTimelines)
+	for _, timeline := range seen.OtherTimelines {
+		if timeline > n.views.State().Timeline() {
+			status.LaterTimeline = max(status.LaterTimeline, timeline)
+		}
+	}
 	return status
+}
+
+// otherWriters returns the other timelines that write to the destinations of backups and feeds.
+func (n *Node) otherWriters() (writers []adminapi.OtherWriter) {
+	for _, place := range n.markedPlaces() {
+		hasBackups := n.backups != nil && place == n.backups.Destination()
+		for _, w := range n.destinations.OtherWriters(place, n.views.State().Timeline(), time.Now()) {
+			// A running pool replaces its removed backups, so a timeline without any has stopped.
+			// Only the leader lists them.
+			if hasBackups && (!n.agent.IsLeader() || !slices.Contains(n.backups.Seen().OtherTimelines, w.Timeline)) {
+				continue
+			}
+			writers = append(writers,
+				adminapi.OtherWriter{To: place.String(), Timeline: w.Timeline, Seen: w.Seen.Unix()})
+		}
+	}
+	return writers
 }

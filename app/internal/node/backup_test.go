@@ -43,6 +43,7 @@ func TestScheduledBackups(t *testing.T) {
 	})
 	server.Down(false)
 	first := leader("has a backup", func(n *Node) bool { return n.backupProblem() == nil })
+	leader("looks at the files", func(n *Node) bool { return !n.backups.Seen().At.IsZero() })
 	x.stop(first)
 	stopped := time.Now()
 	next := x.nodes[leader("goes on", func(n *Node) bool { return n.backups.Last().After(stopped) })]

@@ -115,6 +115,9 @@ func (n *Node) checks() []ops.Check {
 			Detail: func() string { return n.views.Progress(r.Name()).String() }})
 	}
 	for i, c := range out {
+		if n.jobs.Trial && (c.Name == "feeds" || c.Name == "archive-files") {
+			c.Run = quick(func() error { return ops.Unchecked("a trial copy archives nothing") })
+		}
 		named := func(ctx context.Context) error { return health.NameShortage(n.withFailingJobs(c.Name, c.Run(ctx))) }
 		out[i].Run = unless(n.isStranded, "data fails", named) // what they would find follows from that
 	}

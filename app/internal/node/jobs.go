@@ -68,6 +68,8 @@ func (n *Node) jobTable() []jobs.Job {
 		n.complianceJobs(),
 		n.optionalJobs(),
 		n.webJobs(),
+		n.backups.Jobs(),
+		n.backupHistory.Jobs(),
 		n.files.Jobs(n.agent, n.archives.Delivered),
 	)
 }

@@ -98,6 +98,9 @@ func (n *Node) claimData() (err error) {
 		return err
 	}
 	n.claimed, err = datadir.Claim(n.cfg.Data, o)
+	if err == nil {
+		err = n.fenceTrial()
+	}
 	if err != nil {
 		return err
 	}
@@ -150,7 +153,7 @@ func (n *Node) openFiles() error {
 		return fmt.Errorf("files.s3: %w", err)
 	}
 	n.destinations = destination.NewGuard(n.cfg.Data, n.logger)
-	n.destinations.Log, n.destinations.Node = auditLog{n}, n.cfg.Node
+	n.destinations.Log, n.destinations.Node, n.destinations.Trial = auditLog{n}, n.cfg.Node, n.jobs.Trial
 	c.Destinations = n.destinations
 	c.PausedSince = n.pausedSince
 	c.Withheld = func() ([]event.FileID, error) { return n.archives.WithheldFiles(n.run) }

@@ -55,6 +55,9 @@ func (l auditLog) CatchUp(ctx context.Context) error {
 // compareDestinations looks for a rollback before the node accepts clients, so that no message gets the id of a lost
 // one. A destination that does not answer in time is compared at its next use.
 func (n *Node) compareDestinations(ctx context.Context) error {
+	if n.jobs.Trial { // the destinations are production's
+		return nil
+	}
 	var looks sync.WaitGroup
 	var bucketIsAway atomic.Bool
 	look := func(compare func() error) {

@@ -22,6 +22,9 @@ func (n *Node) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := n.stopUnfencedTrial(); err != nil {
+		return err
+	}
 	if err := n.compareDestinations(ctx); err != nil {
 		return err
 	}
@@ -47,9 +50,6 @@ func (n *Node) start(ctx context.Context) error {
 		return n.finishCopies(ctx)
 	})
 	n.registry.MustRegister(n.backups.Collectors()...)
-	if n.backups != nil {
-		n.background(n.backups.Run)
-	}
 	n.StartJobs(n.jobTable()...)
 	close(n.ready)
 	return nil

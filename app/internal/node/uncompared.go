@@ -16,6 +16,9 @@ import (
 
 // markedPlaces returns the destinations of the present settings whose marks can reveal a rollback.
 func (n *Node) markedPlaces() []destination.Place {
+	if n.jobs.Trial {
+		return nil
+	}
 	places := n.archives.Directories()
 	if n.backups != nil {
 		places = append(places, n.backups.Destination())

@@ -14,6 +14,7 @@ import (
 	"parley/app/internal/node/acme"
 	"parley/app/internal/node/health"
 	"parley/app/internal/node/members"
+	"parley/app/internal/node/trialbanner"
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/shortage"
 	"parley/internal/front/answer"
@@ -167,6 +168,9 @@ func (n *Node) readiness() http.Handler {
 }
 
 func (n *Node) serveHTTP(ln net.Listener, h http.Handler) {
+	if n.jobs.Trial {
+		h = trialbanner.Handler(h)
+	}
 	s := httpd.New(n.run, n.proxies.Handler(h), n.logger)
 	s.Handler = n.membersOnly(s.Handler)
 	s.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {

@@ -82,6 +82,8 @@ type Options struct {
 	PoolURI string
 	// Exists: the nodes get the data of a pool, and never form a new one.
 	Exists bool
+	// Trial: the pool is a trial copy, and its certificates say so.
+	Trial bool
 	// Server has the further settings of a pool that began with `parley init`.
 	Server Server
 }
@@ -205,6 +207,9 @@ func Init(dir string, o Options, now time.Time) (*Pool, error) {
 // poolFiles creates the keys of a new pool, and returns its files in the order in which they are written.
 func poolFiles(o Options, now time.Time) ([]file, error) {
 	ca, err := newAuthority(o, now)
+	if err == nil && o.Trial {
+		ca, err = ca.AsTrial()
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -43,6 +43,7 @@ type BackupPool struct {
 	Timeline uint64 `json:"timeline" doc:"0 until the first restore, recovery or rollback"`
 	Restore  uint64 `json:"restore,omitempty" doc:"the timeline that the last restore began"`
 	IDFloor  uint64 `json:"id_floor,omitempty" doc:"new message ids are above it"`
+	Trial    bool   `json:"trial,omitempty" doc:"the pool is a trial copy"`
 }
 
 // ScheduledBackup is the state of the backups that the leader makes.
@@ -55,6 +56,15 @@ type ScheduledBackup struct {
 	Checked        int64 `json:"checked,omitempty" doc:"when the files were last found there, in seconds since 1970"`
 	OnDataDisk     bool  `json:"on_data_disk,omitempty" doc:"the backup is on the file system of the node's data"`
 	OtherTimelines int   `json:"other_timelines,omitempty" doc:"how many other timelines have backups there"`
+
+	LaterTimeline uint64 `json:"later_timeline,omitempty" doc:"the newest other one, if it began after the pool's"`
+}
+
+// OtherWriter is another timeline of the pool that writes to a destination of its backups or feeds.
+type OtherWriter struct {
+	To       string `json:"to" doc:"the directory, or s3://BUCKET/DIR"`
+	Timeline uint64 `json:"timeline"`
+	Seen     int64  `json:"seen" doc:"when the node last noticed a write, in seconds since 1970"`
 }
 
 // BackupPiece is a part of the copy. The client joins the parts.

@@ -57,6 +57,7 @@ type NodeStatus struct {
 
 	Incarnation event.Incarnation `json:"incarnation" doc:"counts the starts of the node"`
 	Timeline    uint64            `json:"timeline,omitempty" doc:"changes with each restore, recovery and rollback"`
+	Trial       bool              `json:"trial,omitempty" doc:"the pool is a copy that writes nothing outside"`
 
 	API  string `json:"api,omitempty" doc:"HOST:PORT of its admin API; may be missing, as for the node that answers"`
 	Site string `json:"site,omitempty" doc:"where it stands"`
@@ -167,6 +168,8 @@ type Machine struct {
 
 	Alike  map[string]string `json:"alike,omitempty" doc:"a summary of settings that all nodes should have in common"`
 	Backup *ScheduledBackup  `json:"backup,omitempty" doc:"only of the leader, if the nodes make backups"`
+
+	OtherWriters []OtherWriter `json:"other_writers,omitempty" doc:"other timelines that write to its destinations"`
 
 	Settings map[string]string `json:"settings,omitempty" doc:"its pool-wide settings, without paths and secrets"`
 

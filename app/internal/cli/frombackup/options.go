@@ -99,6 +99,7 @@ type RestoreOptions struct {
 	timeline           *uint64
 	noPasswords        bool
 	closed             bool
+	Trial              bool
 }
 
 // AddTo adds the options to a command.
@@ -113,11 +114,13 @@ func (o *RestoreOptions) AddTo(cmd *cobra.Command) {
 		"restore without the signing key of the old pool; passwords and second factors must then be replaced")
 	f.BoolVar(&o.closed, "closed", false,
 		"admit only administrators until 'parley pool resume', so that lost changes can be repeated first")
+	f.BoolVar(&o.Trial, "trial", false,
+		"make a copy for a rehearsal, which never writes outside its directory and cannot go live")
 }
 
 // Read checks the options and reads the files that they name. The caller adds Dir and Pool to the result.
 func (o *RestoreOptions) Read() (r backup.Restoring, err error) {
-	r.NoKeys, r.Closed = o.noPasswords, o.closed
+	r.NoKeys, r.Closed, r.Trial = o.noPasswords, o.closed, o.Trial
 	r.From, r.WithSettings = o.timeline, true
 	if r.At, err = backup.ParseMoment(verbs.FullMoment(o.at)); err != nil {
 		return r, shell.Usagef("--at %w", err)

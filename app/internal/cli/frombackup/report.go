@@ -3,10 +3,12 @@ package frombackup
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"parley/app/internal/backup"
 	"parley/app/internal/cli/shell"
+	"parley/app/internal/doctor"
 	"parley/app/internal/pooldir"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -20,7 +22,7 @@ func Fields(r backup.Restored) map[string]any {
 		"dir": r.Pool.Dir, "ca": r.Pool.CA(), "credentials": r.Pool.Token(),
 		"last": r.Event, "at": r.At.String(), "chain": r.Chain, "state": past.Summary(r.State).State,
 		"paused_feeds": append([]string{}, r.Feeds...), "unset_feeds": append([]string{}, r.Unset...),
-		"closed": r.Closed, "deletion_paused": true,
+		"closed": r.Closed, "trial": r.Trial, "deletion_paused": true,
 		"shared_files": r.Files, "shared_missing": r.Lacking,
 		"new_signing_key": r.NewKey, "erasure_waits_for": append([]string{}, r.Waiting...),
 		"settings_carried": append([]string{}, r.Settings.Taken...), "settings_left": append([]string{}, left...),
@@ -90,6 +92,10 @@ const CredentialAdvice = `  End the sign-ins and tokens of all users and bots:  
 
 // SayChecklist names what a restore leaves for the operator to do.
 func SayChecklist(sh *shell.Shell, r backup.Restored, backupsScheduled bool) {
+	if r.Trial {
+		sayTrialChecklist(sh, r)
+		return
+	}
 	sh.Say("Needs your attention once the pool runs (add --dir %s to each command):", r.Pool.Dir)
 	if len(r.Feeds) > 0 {
 		sh.Say("* Paused archive feeds: %s. Nothing is archived until you check where they write, and run: "+
@@ -106,6 +112,9 @@ func SayChecklist(sh *shell.Shell, r backup.Restored, backupsScheduled bool) {
 		sh.Say("* These categories refuse posts while their feeds are behind (--archive-lag), so resume the feeds "+
 			"first: %s", strings.Join(names, ", "))
 	}
+	if slices.Contains(r.Settings.Taken, "mail") {
+		sh.Say("* Users get no mail until `parley pool resume`")
+	}
 	if !backupsScheduled {
 		sh.Say("* No backup is scheduled. Add a `backup` section to the parley.yaml of each node")
 	}
@@ -119,6 +128,18 @@ func SayChecklist(sh *shell.Shell, r backup.Restored, backupsScheduled bool) {
 			"To prevent that, restore with --closed")
 	}
 	sh.Say("New messages get ids above %d, so clients and archives cannot mistake them for lost ones", r.IDFloor)
+}
+
+func sayTrialChecklist(sh *shell.Shell, r backup.Restored) {
+	sh.Say("%s", doctor.TrialNotice)
+	sh.Say("* Add --dir %s to each command, or the command may reach production", r.Pool.Dir)
+	if names := categoriesWithArchiveLag(r.State); len(names) > 0 {
+		sh.Say("* These categories refuse posts until you set their --archive-lag to 0: %s", strings.Join(names, ", "))
+	}
+	if r.Closed {
+		sh.Say("* The copy is closed: it admits only administrators until `parley pool resume`")
+	}
+	sh.Say("* The copy has all messages, and the passwords and rights of %s. Delete it after the rehearsal", r.At)
 }
 
 // categoriesWithArchiveLag returns the names of the categories in which a paused feed blocks posts.

@@ -61,6 +61,19 @@ func (p *plan) claimDirectories(d *directories, left leftovers) error {
 	if err := d.claimForService(p.dataDir, "move the old data away", left.data...); err != nil {
 		return err
 	}
+	if !p.trial {
+		if err := p.claimDestinations(d, left); err != nil {
+			return err
+		}
+	}
+	if p.isService() && !linked {
+		return os.Symlink(serviceData, p.file(dataName))
+	}
+	return nil
+}
+
+// claimDestinations claims the directories for the backups and the archive.
+func (p *plan) claimDestinations(d *directories, left leftovers) error {
 	restored := p.keptBackup()
 	kept := slices.Concat(restored, left.backup)
 	if err := d.claimForService(p.backupDir, "give a new or empty --backup-dir", kept...); err != nil {
@@ -71,9 +84,6 @@ func (p *plan) claimDirectories(d *directories, left leftovers) error {
 		if err := d.claimForService(p.archiveDir, "give a new or empty --archive-dir"); err != nil {
 			return fmt.Errorf("--archive-dir: %w", err)
 		}
-	}
-	if p.isService() && !linked {
-		return os.Symlink(serviceData, p.file(dataName))
 	}
 	return nil
 }

@@ -64,6 +64,7 @@ type plan struct {
 	certFile, keyFile       string
 	pool                    pooldir.Options
 	notifications           notifications
+	trial                   bool     // a trial copy, which has no backupDir
 	account                 *account // of the service, set by checkMachine; nil: the caller runs the server
 }
 
@@ -73,6 +74,7 @@ func (o options) plan() (p *plan, err error) {
 		return nil, err
 	}
 	p = &plan{admin: o.admin, certFile: o.certFile, keyFile: cmp.Or(o.keyFile, o.certFile), source: o.source}
+	p.trial = o.restore.Trial
 	names, err := pooldir.ParseNames([]string{o.host})
 	if err != nil {
 		return nil, fmt.Errorf("--host: %w", err)
@@ -98,7 +100,7 @@ func (o options) plan() (p *plan, err error) {
 	if net.ParseIP(p.host) != nil && (o.usesACME() || o.certFile != "") { // clients name no IP address in the handshake
 		return nil, fmt.Errorf("--cert and --acme need a DNS name, and --host %s is an IP address", p.host)
 	}
-	if o.usesACME() {
+	if o.usesACME() && !p.trial {
 		server.ACME = config.ACME{Directory: cmp.Or(o.acmeDirectory, letsEncrypt), Names: names, Email: o.acmeEmail}
 	}
 	return p, p.pool.Check()
@@ -124,8 +126,8 @@ func (o options) check() error {
 	case o.source != "" && o.domain+o.admin+o.archiveDir != "":
 		return errors.New("leave out --domain, --admin and --archive-dir: --restore takes them from the backup")
 	case o.source == "" && o.restore != (frombackup.RestoreOptions{}):
-		return errors.New("--passphrase-file, --identity, --at, --timeline, --signing-key, --no-passwords and " +
-			"--closed need --restore")
+		return errors.New("--passphrase-file, --identity, --at, --timeline, --signing-key, --no-passwords, " +
+			"--trial and --closed need --restore")
 	case o.keyFile != "" && o.certFile == "":
 		return errors.New("--key needs --cert")
 	case o.certFile != "" && o.usesACME():
@@ -148,6 +150,9 @@ func (p *plan) chooseDirectories(o options) (err error) {
 	p.dataDir = p.file(dataName)
 	if p.isService() {
 		parent, p.dataDir = serviceFiles, serviceData
+	}
+	if p.trial { // a rehearsal repeats the real command, whose --backup-dir is production's
+		return nil
 	}
 	if p.backupDir, err = filepath.Abs(cmp.Or(o.backupDir, filepath.Join(parent, "backup"))); err != nil {
 		return err

@@ -60,6 +60,9 @@ func sayNextSteps(sh *shell.Shell, toDo []string, start string) {
 }
 
 func (p *plan) startCommand() string {
+	if p.isService() && p.trial { // a forgotten copy must not return at each boot
+		return "systemctl start parley"
+	}
 	if p.isService() {
 		return "systemctl enable --now parley"
 	}

@@ -43,18 +43,11 @@ func (p *plan) restore(ctx context.Context, sh *shell.Shell, source string, opti
 		if err != nil {
 			return err
 		}
-		for _, archive := range archiveDirs(restored.State) {
-			if contains(archive, p.backupDir) || contains(p.backupDir, archive) {
-				return fmt.Errorf("%s and the archive %s overlap; give another --backup-dir", p.backupDir, archive)
-			}
-		}
 		private, err := restored.Pool.CopyToServer(p.dir)
 		if err != nil {
 			return err
 		}
-		// The log may know the path from the old server's backups, and would take the empty directory for a lost share.
-		mark := func() error { return destination.Place{Dir: p.backupDir}.Mark(ctx, destinationMode) }
-		if err := p.account.run(mark); err != nil {
+		if err := p.markBackupDir(ctx, restored.State); err != nil {
 			return err
 		}
 		if err := p.moveData(restored.Pool); err != nil {
@@ -67,6 +60,20 @@ func (p *plan) restore(ctx context.Context, sh *shell.Shell, source string, opti
 	}
 	restored.Pool, err = pooldir.Open(p.dir)
 	return func() error { return p.reportRestore(sh, restored, options.PassphraseFile == "") }, err
+}
+
+// markBackupDir readies the directory for the backups of a restored server. A trial copy has none.
+func (p *plan) markBackupDir(ctx context.Context, s *chat.State) error {
+	if p.trial {
+		return nil
+	}
+	for _, archive := range archiveDirs(s) {
+		if contains(archive, p.backupDir) || contains(p.backupDir, archive) {
+			return fmt.Errorf("%s and the archive %s overlap; give another --backup-dir", p.backupDir, archive)
+		}
+	}
+	// The log may know the path from the old server's backups, and would take the empty directory for a lost share.
+	return p.account.run(func() error { return destination.Place{Dir: p.backupDir}.Mark(ctx, destinationMode) })
 }
 
 // asReaderOf calls restore as root, or as the service's user if the backup is on a share that refuses root.
@@ -144,8 +151,10 @@ func checkArchive(dir string) error {
 // reportRestore prints what was restored, and what remains to do.
 func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored, newPassphrase bool) error {
 	configFile := p.file(pooldir.ConfigFile)
-	toDo := slices.Concat(frombackup.SettingsToDo(r.Settings, configFile), p.stepsAfterRestore(r.State, newPassphrase),
-		p.remainingSteps())
+	toDo := append([]string{}, frombackup.SettingsToDo(r.Settings, configFile)...)
+	if !p.trial { // finding these steps writes into the archives
+		toDo = slices.Concat(toDo, p.stepsAfterRestore(r.State, newPassphrase), p.remainingSteps())
+	}
 	if sh.JSON {
 		fields := frombackup.Fields(r)
 		maps.Copy(fields, map[string]any{"config": configFile, "url": p.pool.Server.PublicURL,
@@ -156,6 +165,14 @@ func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored, newPassphrase b
 	frombackup.SayNotes(sh, r)
 	sh.Say("\nAddress        %s", p.pool.Server.PublicURL)
 	sh.Say("Configuration  %s, with a new certificate authority", configFile)
+	if p.trial {
+		for _, step := range toDo {
+			sh.Say("NOTE: %s", step)
+		}
+		sh.Say("\nStart the copy:\n  %s\n", p.startCommand())
+		frombackup.SayChecklist(sh, r, false)
+		return nil
+	}
 	for _, dir := range archiveDirs(r.State) {
 		sh.Say("Archive        %s", dir)
 	}

@@ -108,6 +108,9 @@ func (a *Archives) lookAtDirectory(ctx context.Context, feed, dir string) error 
 
 // deliveryAdapter is Adapter for deliveries: the result writes nothing to a destination that is missing.
 func (a *Archives) deliveryAdapter(info *event.FeedInfo) (compliance.Adapter, error) {
+	if a.Destinations != nil && a.Destinations.Trial {
+		return trialAdapter(info.Adapter), nil
+	}
 	adapter, err := a.Adapter(info, nil, "")
 	if err != nil {
 		return nil, err

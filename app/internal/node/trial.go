@@ -1,0 +1,58 @@
+package node
+
+import (
+	"context"
+	"errors"
+
+	"parley/app/internal/backup"
+	"parley/app/internal/datadir"
+	"parley/internal/admin/adminapi"
+	"parley/internal/storage/destination"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+)
+
+// A trial copy is fenced in four places: its configuration has no outside services, the runner starts no job that is
+// marked Outside, the guard of destinations admits no writer, and the admin API refuses what would start one.
+
+var errTrial = chat.Refuse(chat.CodeConflict, "%v", destination.ErrTrial)
+
+// fenceTrial finds out whether the node belongs to a trial copy. It must precede all that can reach the outside.
+func (n *Node) fenceTrial() error {
+	marked, err := datadir.IsTrial(n.cfg.Data)
+	if err != nil || !marked && !n.identity.IsTrial() {
+		return err
+	}
+	n.jobs.Trial, n.cfg = true, n.cfg.ForTrial()
+	n.logger.Info("this pool is a trial copy, and writes nothing outside its own directory")
+	if marked {
+		return nil
+	}
+	return datadir.MarkTrial(n.cfg.Data)
+}
+
+// stopUnfencedTrial ends a node that learns only from the audit log that it has joined a trial copy, because its disk
+// was empty and its certificate is of another CA. Its next start is fenced.
+func (n *Node) stopUnfencedTrial() error {
+	began := n.views.State().TimelineOffset()
+	if n.jobs.Trial || began == 0 {
+		return nil
+	}
+	first, err := n.log.Read(began, 1)
+	if err != nil || len(first) == 0 || !backup.BeginsTrial(first[0].Event) {
+		return err
+	}
+	if err := datadir.MarkTrial(n.cfg.Data); err != nil {
+		return err
+	}
+	return errors.New("this node has joined a trial copy; start it again, and it runs as a part of that copy")
+}
+
+// refuseOutsideWrites takes the operations that write outside from the admin API of a trial copy.
+func refuseOutsideWrites(o *admin.Options) {
+	o.BackUp = func(context.Context, event.Principal, bool) (adminapi.BackupResult, error) {
+		return adminapi.BackupResult{}, errTrial
+	}
+	o.FeedOps.Check = func(string, *event.FeedInfo, bool) error { return errTrial } // the check tries the target
+}
