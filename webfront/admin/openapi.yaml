@@ -264,6 +264,9 @@ components:
         timeline:
           description: 0 until the first restore, recovery or rollback
           type: integer
+        trial:
+          description: the pool is a trial copy
+          type: boolean
       type: object
     BackupProgress:
       properties:
@@ -2666,6 +2669,11 @@ components:
           description: the last backup in the log, once the node has read it
         node:
           type: string
+        other_writers:
+          description: other timelines that write to its destinations
+          items:
+            $ref: '#/components/schemas/OtherWriter'
+          type: array
         public_certificate_not_after:
           description: the same of its certificate for browsers and SIP clients, if it has one
           type: integer
@@ -2959,6 +2967,9 @@ components:
         timeline:
           description: changes with each restore, recovery and rollback
           type: integer
+        trial:
+          description: the pool is a copy that writes nothing outside
+          type: boolean
         unchecked:
           description: checks of its /readyz that could not look, with the reason
           items:
@@ -3001,6 +3012,17 @@ components:
         dn:
           type: string
         why:
+          type: string
+      type: object
+    OtherWriter:
+      properties:
+        seen:
+          description: when the node last noticed a write, in seconds since 1970
+          type: integer
+        timeline:
+          type: integer
+        to:
+          description: the directory, or s3://BUCKET/DIR
           type: string
       type: object
     OwnToken:
@@ -4115,6 +4137,9 @@ components:
           type: boolean
         last:
           description: 'up to when the backup has the log, in seconds since 1970; 0: there is none'
+          type: integer
+        later_timeline:
+          description: the newest other one, if it began after the pool's
           type: integer
         on_data_disk:
           description: the backup is on the file system of the node's data
