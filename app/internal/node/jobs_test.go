@@ -165,6 +165,25 @@ func TestEveryFailingJobShowsInHealth(t *testing.T) {
 	}
 }
 
+func TestNoJobThatWritesOutsideRunsInATrial(t *testing.T) {
+	t.Parallel()
+	x, s := poolWithAllJobs(t, 1)
+	keepFilesInBucket(t, &x.cfg[0])
+	x.start()
+	s.awaitRuns(t, func(event.NodeID, *jobs.Job) bool { return true })
+	x.stop(0)
+	if err := datadir.MarkTrial(x.cfg[0].Data); err != nil {
+		t.Fatal(err)
+	}
+	x.start()
+	s.awaitRuns(t, func(_ event.NodeID, job *jobs.Job) bool { return !job.Outside })
+	for _, status := range x.nodes[0].jobs.Statuses() {
+		if status.Job.Outside && status.State != jobs.OffInTrial {
+			t.Errorf("job %s is %s", status.Job.Name, status.State)
+		}
+	}
+}
+
 func TestJobsPage(t *testing.T) {
 	t.Parallel()
 	x, s := poolWithAllJobs(t, 3)

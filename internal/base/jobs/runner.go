@@ -109,6 +109,9 @@ func (r *Runner) register(name string) bool {
 
 func (r *Runner) startWorker(ctx context.Context, job *Job, subject string, run Func) *worker {
 	w := &worker{runner: r, job: job, subject: subject, run: run, state: Waiting}
+	if job.Outside && r.Trial {
+		w.state = OffInTrial
+	}
 	ctx, w.stop = context.WithCancel(ctx)
 	r.mu.Lock()
 	r.workers = append(r.workers, w)

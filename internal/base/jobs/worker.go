@@ -31,8 +31,7 @@ type worker struct {
 
 func (w *worker) work(ctx context.Context) {
 	switch {
-	case w.job.Outside && w.runner.Trial:
-		w.suspend(OffInTrial)
+	case w.state == OffInTrial:
 		<-ctx.Done()
 	case w.job.LeaderOnly:
 		for ctx.Err() == nil {
