@@ -144,6 +144,7 @@ const (
 	KindClockCorrected        Kind = 231
 	KindNodeSettingsChanged   Kind = 235
 	KindFeedHoldChanged       Kind = 240
+	KindFeedRetired           Kind = 241
 	KindWallRefused           Kind = 253
 )
 
@@ -284,6 +285,7 @@ var declaredKinds = []row{
 	rowOf[ClockCorrected](),
 	rowOf[NodeSettingsChanged](),
 	rowOf[FeedHoldChanged](),
+	rowOf[FeedRetired](),
 	rowOf[WallRefused](),
 }
 
@@ -694,6 +696,9 @@ func (*NodeSettingsChanged) Kind() Kind { return KindNodeSettingsChanged }
 
 // Kind implements Event.
 func (*FeedHoldChanged) Kind() Kind { return KindFeedHoldChanged }
+
+// Kind implements Event.
+func (*FeedRetired) Kind() Kind { return KindFeedRetired }
 
 // Kind implements Event.
 func (*WallRefused) Kind() Kind { return KindWallRefused }
@@ -1200,6 +1205,12 @@ func (m *FeedRemoved) code(c *wire.Coder) {
 func (m *FeedResumed) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Feed)
 	c.Bool(2, &m.StillRefused)
+}
+
+func (m *FeedRetired) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Feed)
+	wire.Uint(c, 2, &m.Last)
+	wire.Int(c, 3, &m.Until)
 }
 
 func (m *FeedSet) code(c *wire.Coder) {

@@ -109,6 +109,23 @@ func (*FeedReleased) traits() KindTraits {
 	}
 }
 
+// FeedRetired says that the files of a feed's deliveries up to an event may be deleted. The pool deletes none itself.
+//
+//wiregen:kind 241
+type FeedRetired struct {
+	Feed  string `wire:"1" siem:"send"`
+	Last  Offset `wire:"2" siem:"send"` // the last event of the last retired delivery
+	Until Time   `wire:"3" siem:"send"` // no retired delivery has a later receipt
+}
+
+func (*FeedRetired) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.6", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Retired the deliveries of the feed “{{.Feed}}” up to event {{.Last}}",
+	}
+}
+
 // FeedClaimed makes Meta.Node the owner of a compliance feed under a new fencing epoch.
 //
 //wiregen:kind 50

@@ -214,6 +214,7 @@ var guardedChanges = []struct {
 		o.must(admin, &ReceiptFeed{Receipt: event.FeedReceipt{Feed: "vault", Epoch: 1, First: 1, Last: 2, Name: "m", Bytes: 1, SHA256: make([]byte, sha256.Size), Refused: []event.RefusedFile{{Name: "m", Reason: "550"}}}})
 		return &ReleaseFeed{Feed: "vault", Mails: 1, Reason: "printed"}
 	}},
+	{"feed retire", `allow the deletion of what feed "vault"`, func(o *office) Command { return o.retirement() }},
 	{"wall rm", `remove information barrier "Great"`, func(o *office) Command { return &RemoveWall{ID: o.wall().ID} }},
 	{"exemption", `can read them: "Desk"`, func(o *office) Command { w := o.wall(); w.Info.Exempt = []event.RoomID{o.desk}; return w }},
 	{"end of an exemption", "", func(o *office) Command { w := o.wall(o.desk); w.Info.Exempt = nil; return w }},

@@ -84,6 +84,7 @@ var commands = []row{
 	command(57, admins(roles.FeedChange), pool.Decider.ShrinkCut),
 	command(120, admins(roles.FeedChange), pool.Decider.ReleaseFeed),
 	command(240, admins(roles.PoolItself), pool.Decider.ChangeFeedHold),
+	command(121, admins(roles.FeedChange), pool.Decider.RetireDeliveries),
 
 	command(60, admins(roles.PolicyChange), pool.Decider.SetPolicy),
 	command(61, admins(roles.PolicyChange), pool.Decider.RemovePolicy),

@@ -91,6 +91,10 @@ func (d decider) effectOf(e *event.Draft) effect.Effect {
 	case *event.FeedReleased:
 		return effect.OnPool(effect.GiveUpMails, v.Feed, v.Mails).
 			Described("give up %s that the archive of feed %q has refused", plain.Count(v.Mails, "mail"), v.Feed)
+	case *event.FeedRetired:
+		return effect.OnPool(effect.RetireArchive, v.Feed, uint64(v.Last)).
+			Described("allow the deletion of what feed %q has delivered up to %s (event %d)",
+				v.Feed, refusal.ToSecond(v.Until), v.Last)
 	case *event.FeedPaused: // an archive only waits, but a SIEM must hear of an attack while it goes on
 		if f, _ := d.State.Feed(v.Feed); !f.IsArchive() && !f.Paused {
 			return effect.OnPool(effect.PauseSIEM, v.Feed).

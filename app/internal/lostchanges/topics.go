@@ -29,7 +29,7 @@ var topics = map[string][]event.Kind{
 	"room":                  {event.KindRoomCreated, event.KindRoomChanged},
 	"group":                 {event.KindGroupCreated, event.KindGroupChanged, event.KindGroupRemoved},
 	"policy":                {event.KindPolicySet, event.KindPolicyRemoved, event.KindPolicyGranted},
-	"archiving": {event.KindFeedSet, event.KindFeedRemoved, event.KindComplianceSet,
+	"archiving": {event.KindFeedSet, event.KindFeedRemoved, event.KindFeedRetired, event.KindComplianceSet,
 		event.KindComplianceRemoved},
 	"": {event.KindPoolRecovered, event.KindFormatRaised, event.KindPoolResumed}, // nobody repeats these
 }

@@ -198,6 +198,7 @@ func everyKind() []event.Event {
 		&event.WallRefused{Walls: []event.WallID{"w"}, Attempt: event.AttemptRoom, AtLimit: true},
 		&event.Received{Receipt: event.Receipt{Shown: []event.MessageRange{{First: 41, Last: 42}}, Next: 43},
 			Present: true, Except: []event.Principal{"sip:bob@contoso.test"}},
+		&event.FeedRetired{Feed: "j", Last: 46, Until: 1_600_000_000_000_000_000},
 	}
 }
 

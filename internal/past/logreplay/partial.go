@@ -50,7 +50,7 @@ var dispensableKinds = slices.Concat(markKinds, []event.Kind{
 	event.KindSignInConfirmed, event.KindDevicePasswordIssued, event.KindDeviceRuleSet,
 
 	event.KindFeedSet, event.KindFeedRemoved, event.KindFeedPaused, event.KindFeedResumed, event.KindFeedClaimed,
-	event.KindFeedCut, event.KindFeedReceipt, event.KindFeedReleased, event.KindFeedHoldChanged,
+	event.KindFeedCut, event.KindFeedReceipt, event.KindFeedReleased, event.KindFeedHoldChanged, event.KindFeedRetired,
 	event.KindHoldSet, event.KindHoldReleased, event.KindHoldResolved,
 	event.KindApprovalsSet, event.KindApprovalAsked, event.KindApprovalGiven, event.KindApprovalDropped,
 

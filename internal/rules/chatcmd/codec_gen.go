@@ -199,6 +199,13 @@ func (m *ResumePool) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *RetireDeliveries) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Feed)
+	wire.Uint(c, 2, &m.Last)
+	wire.Int(c, 3, &m.Until)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *ReviewItems) Code(c *wire.Coder) {
 	wire.Subs(c, 1, &m.Items, (*ReviewedItem).Code)
 	wire.Str(c, 2, &m.Verdict)

@@ -41,6 +41,14 @@ type ChangeFeedHold struct {
 	HoldEpoch event.Offset `wire:"3"`
 }
 
+// RetireDeliveries allows the deletion of a feed's oldest files, even if the feed is removed. The caller takes Last and
+// Until from the receipts, which the room state does not have; see event.FeedRetired.
+type RetireDeliveries struct {
+	Feed  string       `wire:"1"`
+	Last  event.Offset `wire:"2"`
+	Until event.Time   `wire:"3"`
+}
+
 // PauseDeletion pauses automatic deletion until ResumePool. It changes nothing while there is a pause with this cause.
 type PauseDeletion struct {
 	Cause  event.PauseCause `wire:"1"`

@@ -68,6 +68,7 @@ const (
 	ConfirmClock    Kind = "confirm_clock"
 	EndFileFeed     Kind = "end_file_feed" // one that the configuration files no longer have
 	GiveUpMails     Kind = "give_up_mails"
+	RetireArchive   Kind = "retire_archive" // old deliveries may be deleted
 	PauseSIEM       Kind = "pause_siem"
 	RelaxFactorRule Kind = "relax_factor_rule"
 	RelaxDeviceRule Kind = "relax_device_rule"
@@ -163,6 +164,7 @@ var rules = map[Kind]rule{
 	ConfirmClock:    {0, always, always, "confirming the clock"},
 	EndFileFeed:     {0, always, never, ""},
 	GiveUpMails:     {0, always, never, ""},
+	RetireArchive:   {0, always, always, "retiring deliveries"},
 	PauseSIEM:       {0, always, always, "pausing a syslog feed"},
 	RelaxFactorRule: {0, always, always, "making second factors optional"},
 	RelaxDeviceRule: {0, always, always, "making device passwords optional"},

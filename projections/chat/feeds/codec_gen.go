@@ -26,6 +26,8 @@ func (m *Feed) code(c *wire.Coder) {
 	wire.Uint(c, 17, &m.RefusedAt)
 	wire.Str(c, 18, &m.CutFormat)
 	wire.Uint(c, 19, &m.HoldStep)
+	wire.Uint(c, 20, &m.Retired)
+	wire.Uint(c, 21, &m.RetiredAt)
 }
 
 func (m *clock) code(c *wire.Coder) {

@@ -45,6 +45,9 @@ type Feed struct {
 	Since event.Offset `wire:"15"`
 
 	HoldStep event.Offset `wire:"19"` // of its last event.FeedHoldChanged; 0: none
+
+	Retired   event.Offset `wire:"20"` // the deliveries up to this event may be deleted; 0: none
+	RetiredAt event.Offset `wire:"21"` // of the event.FeedRetired that says so
 }
 
 // Configured reports whether the feed is configured in the log, and not in the nodes' configuration files.
@@ -149,6 +152,8 @@ func (t *Feeds) Fold(e *event.Envelope, save table.Saver) (known bool, err error
 		}
 		f = t.copyOf(v.Feed)
 		f.HoldStep = e.Offset
+	case *event.FeedRetired:
+		f, err = t.retired(e, v)
 	default:
 		return false, nil
 	}
@@ -215,6 +220,16 @@ func (t *Feeds) received(e *event.Envelope, v *event.FeedReceipt) (*Feed, error)
 		}
 		f.Refused += n
 	}
+	return f, nil
+}
+
+func (t *Feeds) retired(e *event.Envelope, v *event.FeedRetired) (*Feed, error) {
+	f := t.copyOf(v.Feed)
+	if v.Last <= f.Retired || v.Last > f.Receipt {
+		return nil, fmt.Errorf("feed %s keeps the deliveries of events %d to %d, and is to retire those up to event %d",
+			v.Feed, f.Retired+1, f.Receipt, v.Last)
+	}
+	f.Retired, f.RetiredAt = v.Last, e.Offset
 	return f, nil
 }
 

@@ -63,6 +63,20 @@ func LongestPeriod(all Periods, o event.Offset, at event.Time) (until event.Time
 	return until, by
 }
 
+// LongestPeriodOfPool is LongestPeriod for all that was posted up to a time, in any room.
+func (s *State) LongestPeriodOfPool(at event.Time) (until event.Time, by Period) {
+	var all Periods
+	for g := range s.Categories() {
+		if g.Info.KeepDays > 0 {
+			all = append(all, Period{Days: g.Info.KeepDays, Category: g.Info.Name})
+		}
+	}
+	for ended := range s.promises.All() {
+		all = append(all, ended.periods...)
+	}
+	return LongestPeriod(all, 0, at)
+}
+
 // Keeps returns what the periods keep at a time, in the form that holds have.
 func (all Periods) Keeps(now event.Time) (out []event.Keep) {
 	for _, p := range all {
