@@ -187,6 +187,16 @@ func (f *Feed) Run(ctx context.Context) error {
 	return nil
 }
 
+// awaitChange pauses work that depends only on the room state, until the log has an event after seen. A rebuilt state
+// can differ without an event, so the pause has a limit.
+func awaitChange(ctx context.Context, src Source, seen event.Offset) {
+	ctx, cancel := context.WithTimeout(ctx, 30*lookAgain)
+	defer cancel()
+	if wait.Sleep(ctx, lookAgain/4) == nil {
+		_ = src.WaitFor(ctx, seen+1) // after an error the caller looks again too
+	}
+}
+
 // stopped reports whether the feed is paused or removed.
 func (f *Feed) stopped() bool {
 	fd, _ := f.pool.State().Feed(f.cfg.Name)
@@ -243,14 +253,14 @@ func (f *Feed) round(ctx context.Context) error {
 	if fd.Paused { // not even tidy: in a restored pool, the archive and its temporary files are those of the original
 		f.standby()
 		f.spares = spareStates{}
-		_ = wait.Sleep(ctx, lookAgain/4)
+		awaitChange(ctx, f.src.Source, state.Offset())
 		return nil
 	}
 	f.tidy(state, &fd)
 	if !fd.Configured() && f.cfg.Adapter == nil { // removed, or not known to this node yet
 		f.standby()
 		f.spares = spareStates{}
-		_ = wait.Sleep(ctx, lookAgain/4)
+		awaitChange(ctx, f.src.Source, state.Offset())
 		return nil
 	}
 	if !known || fd.Owner != f.pool.Node() {
@@ -259,7 +269,11 @@ func (f *Feed) round(ctx context.Context) error {
 			f.spares.follow(fd.Receipt, state.Offset(), f.cfg.Newest)
 		}
 		owner, alive := state.Node(fd.Owner)
-		if known && alive && owner.Alive || !f.pool.IsLeader() {
+		if known && alive && owner.Alive {
+			awaitChange(ctx, f.src.Source, state.Offset())
+			return nil
+		}
+		if !f.pool.IsLeader() {
 			_ = wait.Sleep(ctx, lookAgain/4)
 			return nil
 		}

@@ -83,8 +83,9 @@ func (f *Feeds) Run(ctx context.Context) error {
 		}
 		wg.Go(func() { broken <- feed.Run(ctx) })
 	}
-	for {
-		f.follow(ctx, &wg)
+	for ctx.Err() == nil {
+		seen := f.pool.State().Offset()
+		complete := f.follow(ctx, &wg)
 		select {
 		case err := <-broken:
 			if err != nil {
@@ -92,23 +93,31 @@ func (f *Feeds) Run(ctx context.Context) error {
 			}
 		default:
 		}
-		if wait.Sleep(ctx, lookAgain/4) != nil {
-			return nil
+		if complete {
+			awaitChange(ctx, f.src, seen)
+		} else {
+			_ = wait.Sleep(ctx, lookAgain/4) // the loop checks ctx
 		}
 	}
+	return nil
 }
 
-// follow starts new feeds of the log and ends removed ones.
-func (f *Feeds) follow(ctx context.Context, wg *sync.WaitGroup) {
+// follow starts new feeds of the log and ends removed ones. It reports whether no feed waits for its predecessor.
+func (f *Feeds) follow(ctx context.Context, wg *sync.WaitGroup) (complete bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	complete = true
 	gone := maps.Clone(f.stop)
 	for fd := range f.pool.State().Feeds() {
 		if !fd.Configured() {
 			continue
 		}
 		delete(gone, fd.Name)
-		if f.running[fd.Name] != nil || !f.ended(fd.Name) {
+		if f.running[fd.Name] != nil {
+			continue
+		}
+		if !f.ended(fd.Name) {
+			complete = false
 			continue
 		}
 		feed := f.feed(FeedConfig{Name: fd.Name})
@@ -130,6 +139,7 @@ func (f *Feeds) follow(ctx context.Context, wg *sync.WaitGroup) {
 		delete(f.running, name)
 	}
 	f.count.Store(int32(len(f.running)))
+	return complete
 }
 
 // ended reports whether an earlier feed with this name has ended. A removed one may hang in a write, and both would use

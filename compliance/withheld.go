@@ -150,3 +150,9 @@ func inRefusedMail(receipt *event.FeedReceipt) func(*event.Envelope) bool {
 		return rooms[e.Room] || rooms[event.ProfilesID] && e.Kind() == event.KindProfileSet
 	}
 }
+
+// timelineOfFile returns the timeline in a name that Cut.FileName or Cut.PartName has made.
+func timelineOfFile(feed, name string) uint64 {
+	stem := len(Cut{Feed: feed}.FileName("")) - len(".")
+	return event.TimelineOfTag(name[min(stem, len(name)):])
+}

@@ -199,6 +199,10 @@ func state(r *proof.Report) statement {
 	default:
 		s.proven, s.notes = missing+", "+s.proven, slices.Concat(lacks, others(r), unshared(r), around(r))
 	}
+	if x := r.Retired; x.Last != 0 {
+		s.notes = append(s.notes, fmt.Sprintf("the deliveries up to event %d, made until %s, may be deleted: "+
+			"%s retired them at %s (event %d)", x.Last, x.Until, x.By, x.At, x.Offset))
+	}
 	s.notes = append(s.notes, custodianNotes(r)...)
 	s.notes = append(s.notes, recipientNotes(r)...)
 	return s

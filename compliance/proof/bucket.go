@@ -141,6 +141,9 @@ func (r *Report) add(next *Report) {
 	r.Checkpoint, r.Rotations, r.Followed = next.Checkpoint, next.Rotations, next.Followed
 	r.Files, r.Bytes, r.Unsalted = r.Files+next.Files, r.Bytes+next.Bytes, r.Unsalted+next.Unsalted
 	r.locked(next.LockedUntil)
+	if next.Retired.Last > r.Retired.Last {
+		r.Retired = next.Retired
+	}
 	for _, m := range next.Rooms {
 		i, known := slices.BinarySearchFunc(r.Rooms, m.ID, func(x Room, id event.RoomID) int { return strings.Compare(string(x.ID), string(id)) })
 		if !known {

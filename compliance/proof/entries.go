@@ -176,6 +176,11 @@ func (v *verifier) see(e event.Head) {
 // meet opens and counts an event when it is read for the first time.
 func (v *verifier) meet(e *event.Head) {
 	v.opened.first(e)
+	if x, ok := e.Event.(*event.FeedRetired); ok && v.proof.Case == nil {
+		if r := v.report; x.Feed == r.Feed && x.Last > r.Retired.Last {
+			r.Retired = Retirement{*x, e.Offset, e.At, e.By}
+		}
+	}
 	if !e.Salted {
 		v.report.Unsalted++
 	}

@@ -27,6 +27,7 @@ type Report struct {
 	Selection   *Selection // not nil: the case has only the selected events, and may not show that they are all
 	Unsalted    int        // events in the directory from before format 0.3, whose stored bytes give texts away
 	Refused     []Refused  // what the target never took, although the feed delivered it
+	Retired     Retirement // the last one of the feed that the proof shows; zero: none
 
 	// Times of the events next to the range, to show that a period is covered: 0: there is none, or it is not known.
 	Before, After event.Time
@@ -93,6 +94,14 @@ type Removal struct {
 type Refused struct {
 	event.RefusedFile
 	Receipt event.Offset // that says so
+}
+
+// Retirement is an administrator's decision that the oldest files of a feed may be deleted.
+type Retirement struct {
+	event.FeedRetired
+	Offset event.Offset
+	At     event.Time
+	By     event.Principal
 }
 
 // Finding is a part that is not proven.

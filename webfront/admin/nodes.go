@@ -15,6 +15,7 @@ import (
 
 	"parley/internal/front/access/lockout"
 	"parley/internal/front/answer"
+	"parley/internal/storage/archivewatch"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -149,6 +150,12 @@ type statusError struct {
 }
 
 func (e *statusError) Error() string { return fmt.Sprintf("node %s answers %s", e.node, e.status) }
+
+// FeedHoldings asks a node which deliveries of a feed it has in its directories.
+func (n *Nodes) FeedHoldings(ctx context.Context, m Member, feed string) (out archivewatch.Holdings, err error) {
+	err = n.askUpTo(ctx, m, "/node/feeds/"+feed+"/files", nil, 16<<20, &out)
+	return out, err
+}
 
 // PeerFeeds returns a function for FeedOps.Remote. client is as for Peers.
 func PeerFeeds(client func(node string) *tls.Config) func(context.Context, Member) ([]FeedStatus, error) {

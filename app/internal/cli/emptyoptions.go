@@ -26,7 +26,7 @@ var releasedEmptyOptions = map[string]string{
 
 // otherRemovals has the commands outside the table of verbs that remove something, and the option that makes them.
 var otherRemovals = map[string]string{
-	"feed rm": "", "feed release": "", "pool resume": "", "pool recover": "", "pool remove": "",
+	"feed rm": "", "feed release": "", "feed retire": "", "pool resume": "", "pool recover": "", "pool remove": "",
 	"backup create": "keep",
 }
 

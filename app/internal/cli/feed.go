@@ -21,7 +21,7 @@ import (
 func (a *app) feedCmd() *cobra.Command {
 	return shell.Group("feed", "Archive feeds: journaling to archives, WORM storage or a SIEM", a.feedListCmd(),
 		a.feedStatusCmd(), a.feedDeliveriesCmd(), a.feedSetCmd(), a.feedRemoveCmd(), a.feedPauseCmd(),
-		a.feedResumeCmd(), a.feedReleaseCmd(), a.feedCutCmd(), a.feedReplayCmd(), a.feedProveCmd())
+		a.feedResumeCmd(), a.feedReleaseCmd(), a.feedRetireCmd(), a.feedCutCmd(), a.feedReplayCmd(), a.feedProveCmd())
 }
 
 func (a *app) feedListCmd() *cobra.Command {
@@ -224,6 +224,40 @@ func (a *app) feedReleaseCmd() *cobra.Command {
 			return shell.Usagef("feed release: --mails NUMBER and --reason WHY are required")
 		}
 		return call(a, cmd.Context(), "feed release", f.Request(http.MethodPost, c, "feeds", args[0], "release"), a.showFeed)
+	}
+	return cmd
+}
+
+func (a *app) feedRetireCmd() *cobra.Command {
+	var f shell.ChangeFlags
+	var period logFlags
+	cmd := &cobra.Command{Use: "retire NAME --until DATE", Args: cobra.ExactArgs(1),
+		Short: "Record that a feed's old files may be deleted",
+		Example: `  parley feed retire archive --until 2019-12-31 --what-if
+  parley feed retire archive --until 2019-12-31 --reason "kept for six years"`}
+	f.Add(cmd)
+	f.AddReason(cmd)
+	cmd.Flags().StringVar(&period.until, "until", "",
+		"retire what was delivered at this `TIME` or earlier; a date includes the whole day (UTC)")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if period.until == "" {
+			return shell.Usagef("feed retire: --until DATE is required")
+		}
+		question := fmt.Sprintf("Retire what feed %s has delivered up to %s, for good?", args[0], period.until)
+		if err := period.times(cmd); err != nil {
+			return err
+		}
+		if err := a.Confirm(&f, question); err != nil {
+			return fmt.Errorf("feed retire: %w", err)
+		}
+		request := f.Request(http.MethodPost, adminapi.FeedRetire{Until: period.until}, "feeds", args[0], "retire")
+		request.Slow = true
+		return call(a, cmd.Context(), "feed retire", request, func(r adminapi.FeedRetirement) {
+			a.Say("the deliveries of feed %s up to event %d (%s) are retired", r.Feed, r.Last, r.LastAt)
+			if r.LastFile != "" {
+				a.Say("you may delete their files, up to and including %s", r.LastFile)
+			}
+		})
 	}
 	return cmd
 }

@@ -36,6 +36,7 @@ var withoutAPI = map[string]string{"sandbox": noRole, "serve": noRole, "man": no
 // verbArguments are for the verbs that ask nothing with the arguments of their usage line. A word that begins with @ is a file.
 var verbArguments = map[string]string{"user import": "@users.csv", "group import": "@names.csv", "ou import": "@names.csv", "data import": "@rows.jsonl",
 	"data export": "@export", "backup create": "@backup", "pool canary": "@", "pool add": "n9 --addr 127.0.0.1:9", "feed cut": "x --max-events 1",
+	"feed retire":  "x --until 2020-01-01",
 	"feed release": "x --mails 1 --reason x", "feed replay": "x --out @replay", "feed prove": "--feed x --out @proof", "case export": "--out @case",
 	"log state": "--at 1", "log lost": "@rows.jsonl", "wall prove": "x --out @wall.zip",
 	"supervision prove": "x --out @supervision.zip",

@@ -104,6 +104,9 @@ func (a *app) feedProveCmd() *cobra.Command {
 			a.Say("read back from WORM storage: %d deliveries, each as its receipt says, and locked until %s or later",
 				b.Deliveries, b.LockedUntil)
 		}
+		if p.Retired != 0 {
+			a.Say("NOTE: the deliveries up to event %d are retired, so their files may be deleted", p.Retired)
+		}
 		if p.OtherTimelines > 0 {
 			a.Say("NOTE: the proof leaves out %d files that other timelines have delivered for the same offsets. "+
 				"Keep them: they may be the only record of lost events", p.OtherTimelines)

@@ -90,6 +90,7 @@ func proveMail(t *testing.T, dir string) {
 		t.Errorf("%+v %v", r, err)
 	}
 	parley(t, 0, "--dir", dir, "feed", "rm", "post", "--force")
+	proveAfterRetirement(t, dir, v)
 }
 
 func poolKey(t *testing.T, dir string) note.Verifier {

@@ -324,8 +324,8 @@ type Credential struct {
 
 // Scrub says how often damage is looked for. 0 switches a check off.
 type Scrub struct {
-	// Time within which the node verifies its whole audit log on disk. The node exits if it finds damage. At least 1
-	// minute.
+	// Time within which the node verifies its whole audit log on disk. The node exits if it finds damage. In the same
+	// time it reads each file in the directories of archive feeds once. At least 1 minute.
 	Every time.Duration `koanf:"every" scope:"pool"`
 	// How often the nodes compare their state. A node that differs from the majority is quarantined. At least 1 second.
 	CompareEvery time.Duration `koanf:"compare_every" scope:"pool"`

@@ -163,6 +163,9 @@ func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, 
 	if asked := max(from, to); asked > s.Offset() {
 		return out, chat.Refuse(chat.CodeInvalid, "there is no event %d: the log has events 1 to %d", asked, s.Offset())
 	}
+	if from, err = firstToProve(&f, from, to); err != nil {
+		return out, err
+	}
 	made, err := proof.Prove(ctx, p, feed, from, to, f.Receipt, size, since)
 	if errors.Is(err, proof.ErrNotDelivered) || errors.Is(err, proof.ErrSince) {
 		return out, chat.Refuse(chat.CodeInvalid, "%v", err)
@@ -184,6 +187,7 @@ func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, 
 		return out, err
 	}
 	out = adminapi.FeedProof{Proof: json.RawMessage(bytes.TrimSpace(b)), Checkpoint: string(signed), Adapter: f.Info.Adapter}
+	out.Retired = f.Retired
 	if texts && s.Uses(event.Format03) {
 		if out.Format, err = p.feedFormat(ctx, made); err != nil {
 			return out, err
@@ -215,6 +219,18 @@ func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, 
 	return out, err
 }
 
+// firstToProve leaves retired deliveries out of a proof, unless the caller has named its first event.
+func firstToProve(f *chat.Feed, from, to event.Offset) (event.Offset, error) {
+	switch {
+	case from != 0 || f.Retired == 0:
+		return from, nil
+	case f.Receipt == f.Retired || to != 0 && to <= f.Retired:
+		return 0, chat.Refuse(chat.CodeInvalid, "the deliveries of feed %s up to event %d are retired, so there is "+
+			"nothing to prove; if their files still exist, give --from", f.Name, f.Retired)
+	}
+	return f.Retired + 1, nil
+}
+
 // feedFormat returns the format for the proof of a feed in a pool that writes format 0.3 or later. It is the earlier
 // one unless the feed was set to name recipients while it made these deliveries.
 func (p *Prover) feedFormat(ctx context.Context, of *proof.Proof) (string, error) {
@@ -244,14 +260,15 @@ func (p *Prover) static(feed string) config.Feed {
 
 // Texts implements adminapi.Prover.
 func (p *Prover) Texts(ctx context.Context, feed string, r adminapi.ProvenRange, visit func(adminapi.ProofPiece) error) error {
-	if fd, _ := p.Views.State().Feed(feed); !fd.IsArchive() {
+	fd, _ := p.Views.State().Feed(feed)
+	if !fd.IsArchive() {
 		return chat.NoArchive(feed)
 	}
 	var file, recipients bytes.Buffer
 	f := disclosure.Feed{Range: disclosure.Range(r), Name: feed, Adapter: p.static(feed).Adapter, Base: p.Base, Context: &file,
 		Text:   func(o event.Offset, b []byte) error { return visit(adminapi.ProofPiece{Offset: o, Text: b}) },
 		Shared: func(f *event.FileUploaded) error { return visit(adminapi.ProofPiece{File: f.File.Name(f.Extension)}) }}
-	f.Recipients, f.Files = &recipients, p.Shared
+	f.Recipients, f.Files, f.Retirement = &recipients, p.Shared, fd.RetiredAt
 	err := f.Write(ctx, p)
 	if errors.Is(err, compliance.ErrErasedLater) { // another node cannot do it either
 		return chat.Refuse(chat.CodeConflict, "read the texts of feed %s: %v", feed, err)

@@ -52,6 +52,8 @@ type Written struct {
 	Last  uint64 `json:"last"`
 	Files int    `json:"files"`
 	Size  int64  `json:"tree_size"`
+	// The deliveries up to this event are retired.
+	Retired event.Offset `json:"retired_up_to,omitempty"`
 	// Only for a case.
 	Rooms   []event.RoomID           `json:"rooms,omitempty"`
 	Later   *adminapi.ImportedLater  `json:"imported_later,omitempty"`
@@ -178,7 +180,7 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 	}
 	var bucket *ReadBack
 	if f.Files == "" && answer.Locked {
-		if bucket, err = readBack(ctx, c, p, f.Out, f.From == 0 && f.To == 0); err != nil {
+		if bucket, err = readBack(ctx, c, p, f.Out, f.From == 0 && f.To == 0 && answer.Retired == 0); err != nil {
 			return out, err
 		}
 		names = slices.DeleteFunc(names, func(name string) bool { return bucket.named[name] })
@@ -192,8 +194,7 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 			return out, fmt.Errorf("a receipt names the file %q, which is not a valid name", name)
 		}
 		if err := place(find(from, name), filepath.Join(f.Out, name), f.Link); err != nil {
-			return out, fmt.Errorf("%w; is the archive mounted on this machine? If each node has the files that it "+
-				"delivered, copy those of all nodes into one directory, and give it with --files", err)
+			return out, adviseOnMissing(err, p.First, answer.Retired)
 		}
 		if !proof.IsList(name) {
 			continue
@@ -216,6 +217,7 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 	}
 	out = Written{Feed: p.Feed, Dir: f.Out, First: uint64(p.First), Last: uint64(p.Last), Files: len(names), Size: p.Size, Shared: len(shared), Missing: missing, Unsalted: listing.Unsalted}
 	out.ClockDoubt = doubtFrom(listing.SureUntil)
+	out.Retired = answer.Retired
 	if out.Bucket = bucket; bucket != nil {
 		out.Files += bucket.files
 	}
@@ -225,6 +227,16 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 		}
 	}
 	return out, nil
+}
+
+// adviseOnMissing adds advice to the error about a file of a proof that begins with the event first.
+func adviseOnMissing(err error, first, retired event.Offset) error {
+	if first <= retired {
+		return fmt.Errorf("%w; the deliveries up to event %d are retired, so their files may be deleted. "+
+			"Without --from, the proof begins after them", err, retired)
+	}
+	return fmt.Errorf("%w; is the archive mounted on this machine? If each node has the files that it "+
+		"delivered, copy those of all nodes into one directory, and give it with --files", err)
 }
 
 // SizeOf returns the size of the checkpoint in a file.

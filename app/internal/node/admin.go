@@ -116,7 +116,7 @@ func (n *Node) adminOptions() admin.Options {
 		Files: n.files,
 		FeedOps: admin.FeedOps{
 			Check: n.archives.Check, Replay: n.archives.Replay, ReplayRefused: n.archives.ReplayRefused,
-			Mailbox:  n.archives.Mailbox,
+			Mailbox: n.archives.Mailbox, MoveWarning: n.archives.MoveWarning, Holdings: n.archives.Holdings,
 			Adapters: n.archives.Adapters(), Locked: n.archives.Locked, Remote: admin.PeerFeeds(n.identity.PeerClient),
 		},
 		Backups: n.backupSource(), Spool: n.spool, Directories: n.directories,

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
+	"parley/app/internal/node/archives"
 	"parley/app/internal/node/drift"
 	"parley/app/internal/node/health"
 	"parley/internal/base/jobs"
@@ -70,7 +71,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "public-certificate", Warn: true, Run: quick(n.publicProblem)}, // failing would take all nodes out at once
 		{Name: "feeds", Warn: true, Run: quick(n.feedsProblem)},
 		{Name: "archive-files", Warn: true, Logged: true, Detail: n.archives.SkippedFiles,
-			Run: given(n.archives.Watched, "the files were not looked at yet", quick(n.archives.WrongFiles))},
+			Run: quick(n.archives.WrongFiles)},
 		{Name: "archive", Warn: true, Run: quick(n.archives.Silencing)},
 		{Name: "deletion", Warn: true, Run: quick(n.deletion.Check)},
 		{Name: "signing-key", Warn: true, Run: quick(n.prover.KeyMissing)}, // clients need no signatures
@@ -144,6 +145,9 @@ func (n *Node) descriptorsProblem() error {
 
 // feedsProblem names the feeds that do not archive.
 func (n *Node) feedsProblem() error {
+	if n.jobs.Trial {
+		return archives.UncheckedInTrial
+	}
 	missing, failing := drift.MissingFeeds(n.views.State(), n.cfg.Feeds), n.archives.Failing()
 	if missing != nil && errors.As(failing, new(ops.Unchecked)) {
 		failing = nil // it would hide the missing feeds

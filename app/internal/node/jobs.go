@@ -68,6 +68,7 @@ func (n *Node) jobTable() []jobs.Job {
 		n.complianceJobs(),
 		n.optionalJobs(),
 		n.webJobs(),
+		n.archives.Jobs(n.deletion.Check),
 		n.backups.Jobs(),
 		n.backupHistory.Jobs(),
 		n.files.Jobs(n.agent, n.archives.Delivered),

@@ -37,14 +37,6 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.openService(); err != nil {
 		return err
 	}
-	n.wg.Go(func() {
-		if err := n.archives.Feeds.Run(ctx); err != nil && ctx.Err() == nil {
-			n.logger.Error("this node delivers nothing to archives any more; restart it", keyError, err)
-		}
-	})
-	n.background(n.archives.Watch)
-	n.background(n.archives.WatchBuckets)
-	n.background(func(ctx context.Context) { n.archives.KeepHolds(ctx, n.deletion.Check) })
 	n.vital(func(ctx context.Context) error {
 		copier.WhenReady(ctx, n.members.Others())
 		return n.finishCopies(ctx)

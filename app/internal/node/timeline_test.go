@@ -30,6 +30,7 @@ import (
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/ops"
 )
 
 // timeTravel is a single server that is restored, recovered and put back to copies of its disk. It always has the same
@@ -246,7 +247,9 @@ func (x *timeTravel) checkArchive() {
 		}
 	}
 	archives := x.nodes[0].archives
-	until(x.t, "the check of the archive's files", archives.Watched)
+	until(x.t, "the check of the archive's files", func() bool {
+		return !errors.As(archives.WrongFiles(), new(ops.Unchecked))
+	})
 	x.must(archives.WrongFiles())
 	if archives.SkippedFiles() == "" {
 		x.t.Error("the files of the lost timelines are not counted")

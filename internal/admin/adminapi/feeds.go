@@ -74,6 +74,9 @@ type Feed struct {
 	LastAt     string             `json:"last_at" doc:"time of the last receipt; empty: none yet"`
 	Configured string             `json:"configured" doc:"where the feed is configured: log, or file (the nodes' configuration files)"`
 	Revision   event.Offset       `json:"revision"`
+
+	RetiredUpTo event.Offset `json:"retired_up_to,omitempty" doc:"deliveries up to this event may be deleted"`
+
 	// Only if the last delivery is in a locked bucket.
 	Folder      string `json:"folder,omitempty" doc:"of the last delivery in a locked bucket, as s3://BUCKET/FOLDER"`
 	LastVersion string `json:"last_version,omitempty" doc:"of last_file there"`
@@ -104,6 +107,20 @@ type FeedPause struct {
 type FeedRelease struct {
 	Mails  uint64 `json:"mails" doc:"how many the server has refused, as the status of the feed says"`
 	Reason string `json:"reason" doc:"where they are archived, or why they are given up"`
+}
+
+// FeedRetire is the body of POST /feeds/{feed}/retire.
+type FeedRetire struct {
+	Until string `json:"until" doc:"a past time, RFC 3339; deliveries whose receipts are not later are retired"`
+}
+
+// FeedRetirement says which deliveries of a feed may be deleted.
+type FeedRetirement struct {
+	Feed       string       `json:"feed"`
+	Deliveries int          `json:"deliveries" doc:"up to the date, including those that were retired before"`
+	Last       event.Offset `json:"last" doc:"the last event in them"`
+	LastAt     string       `json:"last_at" doc:"time of their last receipt"`
+	LastFile   string       `json:"last_file" doc:"the last file that their receipts name; empty: they have none"`
 }
 
 // FeedCut is the body of POST /feeds/{feed}/cut.
@@ -139,7 +156,7 @@ type FeedStatus struct {
 	Backlog          uint64       `json:"backlog" doc:"events after the last receipt"`
 	OldestAgeSeconds float64      `json:"oldest_age_seconds"`
 	LastError        string       `json:"last_error" doc:"error of the last attempt; empty after a success"`
-	FilesError       string       `json:"files_error,omitempty" doc:"files in its directory or bucket that are missing, altered or foreign, and how to mend them; a directory is checked every 5 seconds"`
+	FilesError       string       `json:"files_error,omitempty" doc:"files in its directory or bucket that are missing, altered or foreign, and how to mend them"`
 	Refused          string       `json:"refused,omitempty" doc:"what the target has refused for good and nobody has released, and what to do"`
 	Failures         int          `json:"failures" doc:"attempts that failed since the last success"`
 	Reason           string       `json:"reason" doc:"reason of a pause"`

@@ -258,6 +258,7 @@ type Feed struct {
 
 	Recipients io.Writer // gets the file recipients
 	Files      compliance.SharedFiles
+	Retirement event.Offset // of the feed's last event.FeedRetired; 0: none
 }
 
 // Write writes what is needed to compare the files of the feed with the events.
@@ -280,6 +281,11 @@ func (f *Feed) Write(ctx context.Context, log Log) error {
 		})
 	if err != nil {
 		return err
+	}
+	if o := f.Retirement; o != 0 && o <= event.Offset(f.Size) && (o < f.First || o > f.End) {
+		if i, has := slices.BinarySearch(need.Context, o); !has {
+			need.Context = slices.Insert(need.Context, i, o)
+		}
 	}
 	return t.context(ctx, f.Context, f.Range, need, nil)
 }

@@ -40,6 +40,7 @@ type Holder struct {
 	ledger    *ledger
 	covered   [tracks]spans
 	newest    Delivery     // of the feed
+	retired   Delivery     // the last retired one. A later hold reaches what is left of them, and misses nothing
 	unsealed  []Delivery   // whose proofs may not be stored yet
 	hadBucket bool         // in any of its settings so far
 	revision  event.Offset // of the feed, when hadBucket was found out
@@ -166,6 +167,11 @@ func (h *Holder) plan(ctx context.Context, s *chat.State, fd *chat.Feed) error {
 		}
 		h.newest = newest
 	}
+	if fd.Retired != 0 && (h.retired.FeedReceipt == nil || h.retired.Last != fd.Retired) {
+		if h.retired, err = h.Archive.deliveryOf(ctx, h.Feed, fd.Retired); err != nil {
+			return err
+		}
+	}
 	h.covered, h.epoch = covered, s.Holds().Epoch()
 	return nil
 }
@@ -220,7 +226,8 @@ func obstacle(s *chat.State, fd *chat.Feed) string {
 func (h *Holder) report() {
 	s := h.Pool.State()
 	fd, _ := s.Feed(h.Feed)
-	status, stopped := HoldStatus{Files: h.ledger.files, Missing: h.ledger.missing()}, obstacle(s, &fd)
+	status := HoldStatus{Files: h.ledger.files, Missing: h.ledger.missing(proofPosition(h.retired))}
+	stopped := obstacle(s, &fd)
 	releasing := len(h.uncovered(deliveredTrack))+len(h.uncovered(sharedTrack)) > 0
 	var problems []string
 	switch {

@@ -416,6 +416,31 @@ func TestMissingPermissionAndMissingFileAreCounted(t *testing.T) {
 	}
 }
 
+func TestRetiredFileIsNotMissed(t *testing.T) {
+	p := upgradedPool(t, &jsonl.Kind)
+	gone := p.deliver()
+	p.do(&chatcmd.RetireDeliveries{Feed: feed, Last: gone.Last, Until: p.State().At()})
+	p.deliver()
+	p.server.Set(inBucket + gone.Name)
+	p.hold("A", event.HoldInfo{})
+	h := p.holder("n1")
+	if status := p.sync(h); status.State != HoldsSet || status.Problem != "" {
+		t.Errorf("%+v", status)
+	}
+	p.expectHeld("what is left", p.everything()...)
+	fd, _ := p.State().Feed(feed)
+	for from, want := range []int{0, 1} { // whoever asks for a retired delivery learns that it is gone
+		var faults []Fault
+		err := h.Archive.ReadBack(t.Context(), &fd, event.Offset(from), 0, Reader{Fault: func(f Fault) error {
+			faults = append(faults, f)
+			return nil
+		}})
+		if err != nil || len(faults) != want {
+			t.Errorf("from event %d: %v, %v", from, faults, err)
+		}
+	}
+}
+
 func TestServerThatIgnoresLegalHoldsIsReported(t *testing.T) {
 	p := upgradedPool(t, &jsonl.Kind)
 	p.deliver()

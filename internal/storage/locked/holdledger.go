@@ -124,11 +124,13 @@ func (l *ledger) apply(offset event.Offset, at event.Time, c *event.FeedHoldChan
 	}
 }
 
-// missing returns how many objects were gone when their legal hold was to be set.
-func (l *ledger) missing() (count uint64) {
+// missing returns how many objects were gone when their legal hold was to be set, without the positions up to retired.
+func (l *ledger) missing(retired event.Offset) (count uint64) {
 	for _, t := range l.tracks {
-		for _, n := range t.missing {
-			count += n
+		for position, n := range t.missing {
+			if position > retired {
+				count += n
+			}
 		}
 	}
 	return count

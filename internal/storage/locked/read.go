@@ -58,6 +58,8 @@ type reading struct {
 	last  event.Offset // of what is compared; later deliveries may be under way
 	lists map[place]*list
 	holds *ledger // only if deep
+
+	mayBeGone bool // the present delivery is retired, and the caller has not asked for it
 }
 
 // list is the list of a folder, as far as it was read.
@@ -84,6 +86,7 @@ func (r *reading) run(ctx context.Context, from, to event.Offset) error {
 	r.last = to
 	err := r.Deliveries(ctx, r.feed.Name, max(from, 1), to, func(d Delivery) error {
 		r.last = max(to, d.Last)
+		r.mayBeGone = from == 0 && d.Last <= r.feed.Retired
 		if at := placeOf(d.FeedReceipt); at.bucket != "" && (r.deep || at == now) {
 			if err := r.delivery(ctx, d); err != nil {
 				return err
@@ -94,6 +97,7 @@ func (r *reading) run(ctx context.Context, from, to event.Offset) error {
 		}
 		return r.Delivery(d)
 	})
+	r.mayBeGone = false
 	for _, at := range slices.SortedFunc(maps.Keys(r.lists), func(a, b place) int { return cmp.Compare(a.bucket+"/"+a.folder, b.bucket+"/"+b.folder) }) {
 		switch {
 		case err != nil || !r.Whole:
@@ -107,6 +111,9 @@ func (r *reading) run(ctx context.Context, from, to event.Offset) error {
 }
 
 func (r *reading) fault(l *list, name, what, format string, args ...any) error {
+	if r.mayBeGone && (what == "missing" || what == "marker") {
+		return nil
+	}
 	return r.Fault(Fault{l.String() + name, what, fmt.Sprintf(format, args...)})
 }
 

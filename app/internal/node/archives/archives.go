@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -21,6 +20,7 @@ import (
 	"parley/app/internal/node/views"
 	"parley/compliance"
 	"parley/internal/admin/adminapi"
+	"parley/internal/storage/archivewatch"
 	"parley/internal/storage/destination"
 	"parley/internal/storage/locked"
 	"parley/log"
@@ -44,23 +44,21 @@ type Archives struct {
 
 	Spool        compliance.Spool // for files on their way to a bucket or a client
 	Destinations *destination.Guard
-	Members      func() []event.NodeID // the nodes of the pool; none: not known yet
+	Trial        func() bool // the pool is a copy that must not write outside
+	AskHoldings  func(ctx context.Context, m adminapi.Member, feed string) (archivewatch.Holdings, error)
+	Members      func() []adminapi.Member
 
 	Feeds  *compliance.Feeds
 	Locked *locked.Archive
 
 	wrongFiles *prometheus.GaugeVec
-	watched    atomic.Bool
-	progress   progress // of Watch
-	mu         sync.Mutex
-	wrong      map[string]string // by feed: what is wrong with its files, in one line
-	skipped    int               // files of other timelines, in all directories
-	inBuckets  map[string]looked // by feed
 
-	holders map[string]*locked.Holder // by feed; mu guards the map
+	mu      sync.Mutex
+	reports map[string]*feedReport    // by feed
+	holders map[string]*locked.Holder // by feed
 }
 
-// Open makes the feeds, with their metrics in r. Feeds.Run, Watch, WatchBuckets and KeepHolds must run.
+// Open makes the feeds, with their metrics in r. Their Jobs must run.
 func (a *Archives) Open(r prometheus.Registerer) error {
 	if err := a.openBuckets(); err != nil {
 		return err
@@ -85,7 +83,7 @@ func (a *Archives) Open(r prometheus.Registerer) error {
 		}
 		cfg.Static = append(cfg.Static, compliance.FeedConfig{Name: c.Name, Adapter: adapter, Every: c.Every})
 	}
-	a.wrong, a.holders = map[string]string{}, map[string]*locked.Holder{}
+	a.reports, a.holders = map[string]*feedReport{}, map[string]*locked.Holder{}
 	a.wrongFiles = prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "parley_compliance_wrong_files",
 		Help: "Files in the directory or bucket of a feed that are missing, altered or foreign, as this node sees it."}, []string{"feed"})
 	r.MustRegister(a.wrongFiles)
@@ -123,10 +121,10 @@ func (a *Archives) Check(name string, info *event.FeedInfo, whatIf bool) error {
 	}
 	for _, o := range info.Options {
 		if o.Name == "bucket" {
-			return a.checkBucket(name, info, whatIf)
+			return a.checkBucket(name, info, whatIf || a.Trial())
 		}
 		if o.Name == "dir" {
-			return a.checkDirectory(o.Value, whatIf)
+			return a.checkDirectory(o.Value, whatIf || a.Trial())
 		}
 	}
 	return nil

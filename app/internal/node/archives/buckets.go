@@ -4,11 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"time"
 
 	"parley/compliance"
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 	"parley/internal/storage/locked"
 	"parley/internal/storage/s3"
 	"parley/log/event"
@@ -47,40 +46,38 @@ func (a *Archives) checkBucket(feed string, info *event.FeedInfo, whatIf bool) e
 const (
 	listEvery   = time.Minute
 	listAtLeast = 6 * time.Hour
+	listRest    = 50 // how many times longer the node rests than a listing takes
 )
 
 // looked is what the list of a folder has shown.
 type looked struct {
-	count    int
-	texts    []string
+	fileReport
+	err      error
 	revision event.Offset // of the feed then, or the start of the timeline
 	next     time.Time
 }
 
-// WatchBuckets compares the folders of the feeds that this node owns with their receipts, until ctx ends. Watch reports the result.
-// On the leader, it also stores the last proofs of paused and removed feeds.
-func (a *Archives) WatchBuckets(ctx context.Context) {
-	sealed := map[string]sealAttempt{}
-	for wait.Sleep(ctx, watchEvery) == nil {
-		before, now := a.bucketFaults(), map[string]looked{}
-		for fd := range a.Pool.State().Feeds() {
-			sealed[fd.Name] = a.sealIfStopped(ctx, &fd, sealed[fd.Name])
-			if err := sealed[fd.Name].err; err != nil {
-				now[fd.Name] = looked{texts: []string{err.Error()}}
-				continue
-			}
-			if !locked.Has(&fd) || fd.Owner != a.Pool.Node() {
-				continue
-			}
-			l := before[fd.Name]
-			if l.revision != max(fd.Revision, a.Pool.State().TimelineOffset()) || time.Now().After(l.next) {
-				l = a.look(ctx, &fd)
-			}
-			now[fd.Name] = l
+// watchBucket returns the job that compares a feed's folder with its receipts while this node owns the feed. On the
+// leader, the job also stores the last proof of a paused or removed feed.
+func (a *Archives) watchBucket(feed string) jobs.Func {
+	var sealed sealAttempt
+	var last looked
+	return func(ctx context.Context) error {
+		state := a.Pool.State()
+		fd, _ := state.Feed(feed)
+		sealed = a.sealIfStopped(ctx, &fd, sealed)
+		switch {
+		case sealed.err != nil:
+			last = looked{fileReport: fileReport{texts: []string{sealed.err.Error()}}, err: sealed.err}
+		case !locked.Has(&fd) || fd.Owner != a.Pool.Node():
+			last = looked{}
+		case last.revision != max(fd.Revision, state.TimelineOffset()) || time.Now().After(last.next):
+			last = a.look(ctx, &fd)
 		}
-		a.mu.Lock()
-		a.inBuckets = now
-		a.mu.Unlock()
+		if ctx.Err() == nil {
+			a.report(feed, func(r *feedReport) { r.bucket = last.fileReport })
+		}
+		return last.err
 	}
 }
 
@@ -122,16 +119,16 @@ func (a *Archives) look(ctx context.Context, fd *chat.Feed) looked {
 	if a.Config.Demo {
 		least = 0
 	}
-	rest := min(max(least, watchRest*time.Since(began)), listAtLeast)
+	rest := min(max(least, listRest*time.Since(began)), listAtLeast)
 	if err != nil {
 		l.texts, rest = append(l.texts, fmt.Sprintf("its bucket cannot be checked: %v", err)), least
 	}
-	l.next = time.Now().Add(rest)
+	l.next, l.err = time.Now().Add(rest), err
 	return l
 }
 
-func (a *Archives) bucketFaults() map[string]looked {
+func (a *Archives) hasBucketFindings(feed string) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return maps.Clone(a.inBuckets)
+	return len(a.reportOf(feed).bucket.texts) > 0
 }

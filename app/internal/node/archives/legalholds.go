@@ -2,11 +2,11 @@ package archives
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"sync"
 	"time"
 
-	"parley/internal/base/wait"
+	"parley/internal/base/jobs"
 	"parley/internal/storage/locked"
 )
 
@@ -17,42 +17,24 @@ const (
 	restsPerCheck = 10 // see locked.Holder.CheckEvery
 )
 
-// KeepHolds makes legal holds reach the buckets of all feeds, until ctx ends. mayRelease is as in locked.Holder.
-func (a *Archives) KeepHolds(ctx context.Context, mayRelease func() error) {
-	var running sync.WaitGroup
-	defer running.Wait()
+// keepHolds returns the job that makes legal holds reach the bucket of a feed.
+func (a *Archives) keepHolds(feed string, mayRelease func() error) jobs.Func {
 	rest := holdsRest
 	if a.Config.Demo {
 		rest = 3 * holdsEvery
 	}
-	for wait.Sleep(ctx, holdsEvery) == nil {
-		for fd := range a.Pool.State().Feeds() {
-			if a.holder(fd.Name) != nil || fd.Info.Adapter == "" || !fd.IsArchive() {
-				continue
-			}
-			h := &locked.Holder{Archive: a.Locked, Feed: fd.Name, Pool: a.Pool, MayRelease: mayRelease, Rest: rest,
-				CheckEvery: restsPerCheck * rest}
-			a.mu.Lock()
-			a.holders[fd.Name] = h
-			a.mu.Unlock()
-			running.Go(func() { a.runHolder(ctx, h) })
-		}
-	}
-}
-
-func (a *Archives) runHolder(ctx context.Context, h *locked.Holder) {
-	var logged string
-	for ctx.Err() == nil {
+	h := &locked.Holder{Archive: a.Locked, Feed: feed, Pool: a.Pool, MayRelease: mayRelease, Rest: rest,
+		CheckEvery: restsPerCheck * rest}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.holders[feed] = h
+	return func(ctx context.Context) error {
 		h.SetIndexUnchecked(a.Views.HasCopies())
-		if err := h.Sync(ctx); err != nil && ctx.Err() == nil {
-			a.Logger.Debug("the legal holds in a bucket are not up to date yet", "feed", h.Feed, "error", err)
+		err := h.Sync(ctx)
+		if problem := h.Status().Problem; problem != "" {
+			return errors.New(problem)
 		}
-		if problem := h.Status().Problem; problem != logged && ctx.Err() == nil {
-			if logged = problem; problem != "" {
-				a.Logger.Warn("legal holds do not reach all files of a feed", "feed", h.Feed, "error", problem)
-			}
-		}
-		_ = wait.Sleep(ctx, holdsEvery) // the loop checks ctx
+		return err
 	}
 }
 

@@ -1,7 +1,6 @@
 package archives
 
 import (
-	"fmt"
 	"sync/atomic"
 	"time"
 )
@@ -9,26 +8,17 @@ import (
 // stallsAfter is how long the check of one file or directory may take.
 const stallsAfter = time.Minute
 
-// progress notices that the check of the archives hangs, as it does on a share whose server is gone.
-type progress struct{ step atomic.Pointer[step] }
+// progress notices that the check of an archive hangs, as it does on a share whose server is gone.
+type progress struct{ stepBegan atomic.Pointer[time.Time] }
 
-type step struct {
-	feed  string
-	began time.Time
-}
-
-// note says that the check of a feed takes its next step.
-func (p *progress) note(feed string) { p.step.Store(&step{feed, time.Now()}) }
+// note says that the check takes its next step.
+func (p *progress) note() { p.stepBegan.Store(new(time.Now())) }
 
 // rest says that no check is under way.
-func (p *progress) rest() { p.step.Store(nil) }
+func (p *progress) rest() { p.stepBegan.Store(nil) }
 
-// stalled returns an error if the present step takes too long.
-func (p *progress) stalled() error {
-	s := p.step.Load()
-	if s == nil || time.Since(s.began) < stallsAfter {
-		return nil
-	}
-	return fmt.Errorf("feed %s: the check of its files has not advanced for over a minute; "+
-		"check the server of the share", s.feed)
+// stalled reports whether the present step takes too long.
+func (p *progress) stalled() bool {
+	began := p.stepBegan.Load()
+	return began != nil && time.Since(*began) >= stallsAfter
 }

@@ -1,6 +1,7 @@
 package archives
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -10,19 +11,31 @@ import (
 // A check that hangs in a directory must not leave its last good result standing.
 func TestStalledCheckIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var a Archives
-		a.progress.note("journal")
+		a := Archives{reports: map[string]*feedReport{}}
+		a.progressOf("journal").note()
 		time.Sleep(stallsAfter / 2)
-		if err := a.WrongFiles(); err != nil {
+		if err := a.wrongFilesOf(nil); err != nil {
 			t.Errorf("while a step is under way: %v", err)
 		}
 		time.Sleep(stallsAfter)
-		if err := a.WrongFiles(); err == nil || !strings.Contains(err.Error(), "journal") {
+		if err := a.wrongFilesOf(nil); err == nil || !strings.Contains(err.Error(), "journal") {
 			t.Errorf("while a step hangs: %v", err)
 		}
-		a.progress.rest()
-		if err := a.WrongFiles(); err != nil {
+		a.progressOf("journal").rest()
+		if err := a.wrongFilesOf(nil); err != nil {
 			t.Errorf("after the check has ended: %v", err)
 		}
 	})
+}
+
+func TestTrialCopyLeavesArchivesAlone(t *testing.T) {
+	a := Archives{Trial: func() bool { return true }}
+	if err := a.WrongFiles(); !errors.Is(err, UncheckedInTrial) {
+		t.Errorf("health: %v", err)
+	}
+	for _, job := range a.Jobs(nil) {
+		if !job.Outside {
+			t.Errorf("the job %s would run", job.Name)
+		}
+	}
 }

@@ -14,6 +14,7 @@ import (
 	"parley/internal/front/admission"
 	"parley/internal/front/siptrace"
 	"parley/internal/front/usermail"
+	"parley/internal/storage/archivewatch"
 	"parley/internal/storage/locked"
 	"parley/internal/views/auditindex"
 	"parley/internal/views/erasure/traces"
@@ -192,6 +193,10 @@ type FeedOps struct {
 	// node cannot use, or an interval that this pool does not allow. With whatIf it writes nothing, and may miss that a
 	// directory is not writable.
 	Check func(feed string, info *event.FeedInfo, whatIf bool) error
+	// MoveWarning says which deliveries the directory of a valid configuration lacks, if it is new; otherwise "".
+	MoveWarning func(ctx context.Context, feed string, info *event.FeedInfo) string
+	// Holdings returns which deliveries of a feed this node has in its directories.
+	Holdings func(feed string) archivewatch.Holdings
 	// Mailbox returns the address with which the node signs in to one of its mail servers; "" if there is none.
 	Mailbox func(server string) string
 	// Replay writes again what a feed has delivered of some events, cut by cut.

@@ -14,6 +14,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
+	"parley/internal/storage/archivewatch"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/feeds"
@@ -28,6 +29,9 @@ func (a *API) feedRoutes() []core.Route {
 			Handle: a.listAdapters, Summary: "The archive adapters of the node that answers"},
 		{Method: "GET", Path: "/node/feeds", Right: roles.FeedRead, Nodes: true, Out: []adminapi.FeedStatus{}, Handle: a.listNodeFeeds,
 			Summary: "Compliance feeds with the status on the node that answers; other nodes may use it with their certificate"},
+		{Method: "GET", Path: "/node/feeds/{feed}/files", Right: roles.FeedRead, Nodes: true,
+			Out: archivewatch.Holdings{}, Handle: a.getHoldings,
+			Summary: "The deliveries of a feed that the answering node has in its directories"},
 		{Method: "GET", Path: "/feeds/{feed}", Right: roles.FeedRead, Summary: "One feed with its configuration", Out: adminapi.Feed{}, Handle: a.getFeed},
 		{Method: "PUT", Path: "/feeds/{feed}", Right: roles.FeedChange, In: adminapi.FeedChange{}, Out: adminapi.Feed{},
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.setFeed),
@@ -41,11 +45,15 @@ func (a *API) feedRoutes() []core.Route {
 		{Method: "POST", Path: "/feeds/{feed}/release", Right: roles.FeedChange, In: adminapi.FeedRelease{}, Out: adminapi.Feed{}, Params: []core.Param{core.WhatIf}, Handle: onFeed(a, releaseFeed),
 			Summary: "Say that the mails that a server has refused for good are archived in another way, or " +
 				"given up; then their messages can be erased"},
+		{Method: "POST", Path: "/feeds/{feed}/retire", Right: roles.FeedChange, In: adminapi.FeedRetire{},
+			Out: adminapi.FeedRetirement{}, Params: []core.Param{core.WhatIf},
+			Handle:  core.WithBody(a.Server, a.retireFeed),
+			Summary: "Record that the deliveries up to a time may be deleted; the pool deletes no file itself"},
 		{Method: "POST", Path: "/feeds/{feed}/cut", Right: roles.FeedChange, In: adminapi.FeedCut{}, Out: adminapi.Feed{}, Params: []core.Param{core.WhatIf}, Handle: onFeed(a, cutFeed),
 			Summary: "Split a delivery that keeps failing because it is too large for the archive; the target may then have some events twice"},
 		{Method: "GET", Path: "/feeds/{feed}/replay", Right: roles.LogRead, Recorded: true, Lines: true, Out: adminapi.FeedFile{}, Handle: a.replayFeed,
 			Params: []core.Param{
-				{Name: "from", Kind: "integer", Doc: "first event; default: the first"},
+				{Name: "from", Kind: "integer", Doc: "first event; default: the first that is not retired"},
 				{Name: "to", Kind: "integer", Doc: "last event; default: the last that was delivered"},
 				{Name: "refused", Kind: "boolean", Doc: "only the refused mails that are not released"},
 			},
@@ -71,6 +79,14 @@ func (a *API) listNodeFeeds(w http.ResponseWriter, _ *http.Request) error {
 	return answer.JSON(w, http.StatusOK, append([]adminapi.FeedStatus{}, a.Pool.Feeds()...))
 }
 
+func (a *API) getHoldings(w http.ResponseWriter, r *http.Request) error {
+	var holdings archivewatch.Holdings
+	if a.FeedOps.Holdings != nil {
+		holdings = a.FeedOps.Holdings(a.feedName(r))
+	}
+	return answer.JSON(w, http.StatusOK, holdings)
+}
+
 func (a *API) showFeed(ctx context.Context, name string) (adminapi.Feed, error) {
 	fd, _ := a.Pool.State().Feed(name)
 	list := a.FeedList(ctx)
@@ -84,7 +100,7 @@ func (a *API) showFeed(ctx context.Context, name string) (adminapi.Feed, error) 
 	out := adminapi.Feed{Options: map[string]string{}, Rooms: append([]event.RoomID{}, fd.Info.Rooms...), Categories: append([]event.CategoryID{}, fd.Info.Categories...),
 		Kinds: append([]string{}, fd.Info.Kinds...), Every: time.Duration(fd.Info.Every).String(), MaxEvents: fd.Info.MaxEvents, Template: fd.Info.Template,
 		CutFirst: fd.CutFirst, CutLast: fd.CutLast, LastFile: fd.Last.Name, Configured: "log", Revision: fd.Revision}
-	out.FeedStatus = list[i]
+	out.FeedStatus, out.RetiredUpTo = list[i], fd.Retired
 	for _, o := range fd.Info.Options {
 		out.Options[o.Name] = o.Value
 	}
@@ -129,6 +145,7 @@ func (a *API) setFeed(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 			return err
 		}
 		adviseFraming(w, &cmd.Info)
+		a.warnOfMove(r.Context(), w, cmd)
 		return a.Submit(w, r, o, cmd, func(chat.Outcome) error { return a.answerFeed(w, r, name) })
 	}
 	if c.Revision != nil {
@@ -152,6 +169,16 @@ func adviseFraming(w http.ResponseWriter, info *event.FeedInfo) {
 	repeated := slices.Contains(w.Header().Values(adminapi.WarningHeader), framingAdvice) // after a conflict
 	if info.Adapter == feeds.SyslogAdapter && !chosen && !repeated {
 		core.AddWarnings(w, []string{framingAdvice})
+	}
+}
+
+func (a *API) warnOfMove(ctx context.Context, w http.ResponseWriter, c *chat.SetFeed) {
+	if a.FeedOps.MoveWarning == nil || c.Create {
+		return
+	}
+	warning := a.FeedOps.MoveWarning(ctx, c.Feed, &c.Info)
+	if warning != "" && !slices.Contains(w.Header().Values(adminapi.WarningHeader), warning) {
+		core.AddWarnings(w, []string{warning})
 	}
 }
 
@@ -317,7 +344,10 @@ func (a *API) replayFeed(w http.ResponseWriter, r *http.Request) error {
 	if !fd.IsArchive() {
 		return chat.NoArchive(name)
 	}
-	if from = max(from, 1); to == 0 || to > fd.Receipt {
+	if from == 0 {
+		from = skipRetired(w, &fd)
+	}
+	if to == 0 || to > fd.Receipt {
 		to = fd.Receipt
 	}
 	if err := a.recordDeliveries(r, name, from, to); err != nil {

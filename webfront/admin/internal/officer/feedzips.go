@@ -36,6 +36,7 @@ func (a *API) delivered(r *http.Request) (feed string, from, to event.Offset, er
 	if !ok || a.FeedOps.Replay == nil {
 		v.Fail(chat.Refuse(chat.CodeNotFound, "there is no feed %q", feed))
 	}
+	from = fd.Retired
 	if err, to = v.Err, fd.Receipt; err == nil && p.Since != 0 {
 		from, err = a.Log.At(p.Since - 1)
 	}
@@ -44,6 +45,9 @@ func (a *API) delivered(r *http.Request) (feed string, from, to event.Offset, er
 	}
 	if from, to = from+1, min(to, fd.Receipt); err == nil && from > to {
 		err = chat.Refuse(chat.CodeNotFound, "feed %s has delivered nothing of that period", feed)
+		if p.Since == 0 && fd.Retired != 0 {
+			err = chat.Refuse(chat.CodeNotFound, "the deliveries of feed %s in that period are retired", feed)
+		}
 	}
 	return feed, from, to, err
 }

@@ -1,0 +1,170 @@
+package archivewatch
+
+import (
+	"encoding/hex"
+	"fmt"
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"parley/log/event"
+	"parley/projections/receipts"
+)
+
+// sharedDir is the subdirectory with the copies of shared files.
+const sharedDir = "files"
+
+// isList reports whether a file lists the other files of a delivery, as sha256sum does.
+func isList(name string) bool { return strings.HasSuffix(name, ".sha256") }
+
+// Delivery describes the receipt of a file.
+type Delivery struct {
+	First, Last event.Offset
+	By          event.NodeID
+	To          string // the feed's directory then; empty if the audit log does not name one
+}
+
+// knownFile is a file whose hash the audit log has, directly or through a list.
+type knownFile struct {
+	Delivery
+	name     string
+	sum      []byte
+	expected bool // it was delivered to a directory
+	listed   bool
+	seen     bool
+	present  bool // in the last survey
+	expanded bool // it is a list, and the ledger has its files
+}
+
+func (f *knownFile) fault(what, dir string) Fault {
+	return Fault{Name: f.name, What: what, Dir: dir, Delivery: f.Delivery, Listed: f.listed, Seen: f.seen}
+}
+
+// ledger is what the audit log says about the files of a feed.
+type ledger struct {
+	receipts *receipts.Receipts
+	feed     string
+	next     event.Offset // the first event that was not read yet
+	revision event.Offset // the last event that has changed the ledger
+
+	files      map[string]*knownFile   // by name, without retired files
+	deliveries []*knownFile            // the expected files that receipts name, in their order
+	uploads    map[string]*knownFile   // by name. Filters and removals decide which of them the feed has copied
+	reach      map[uint64]event.Offset // by timeline: the end of its last receipt for a file
+	last       event.Offset            // the end of the last receipt
+	retired    event.Offset
+
+	dirs         []string // all that the feed has had
+	dir          string   // the last of them
+	copies       bool     // the feed has had the option files
+	elsewhere    bool     // the feed's target is no directory
+	cut          Range    // the last one, which may not be delivered yet
+	cutElsewhere bool     // that cut may have gone to another kind of target
+}
+
+func newLedger(list *receipts.Receipts, feed string) ledger {
+	return ledger{receipts: list, feed: feed, next: 1,
+		files: map[string]*knownFile{}, uploads: map[string]*knownFile{}, reach: map[uint64]event.Offset{}}
+}
+
+// follow reads the new receipts, and forgets the retired ones.
+func (l *ledger) follow(retired event.Offset) error {
+	if retired > l.retired {
+		l.retired = retired
+		maps.DeleteFunc(l.files, func(_ string, f *knownFile) bool { return f.Last <= retired })
+		l.deliveries = slices.DeleteFunc(l.deliveries, func(f *knownFile) bool { return f.Last <= retired })
+	}
+	err := l.receipts.From(l.next, func(r *receipts.Row) bool {
+		l.next = r.Offset + 1
+		if r.Feed == l.feed || r.Kind == event.KindFileUploaded {
+			l.add(r)
+		}
+		return true
+	})
+	if err != nil {
+		return fmt.Errorf("cannot read the receipts of feed %s: %w", l.feed, err)
+	}
+	return nil
+}
+
+func (l *ledger) add(r *receipts.Row) {
+	l.revision = r.Offset
+	switch r.Kind {
+	case event.KindFileUploaded:
+		name := path.Join(sharedDir, r.Name)
+		l.uploads[name] = &knownFile{name: name, sum: r.SHA256}
+	case event.KindFeedCut:
+		l.cut, l.cutElsewhere = Range{r.First, r.Last}, l.elsewhere
+	case event.KindFeedSet:
+		l.dir, l.elsewhere, l.copies = "", r.Name == "", l.copies || r.Copies
+		l.cutElsewhere = l.cutElsewhere || l.elsewhere
+		if !l.elsewhere {
+			l.dir = filepath.Clean(r.Name)
+			l.dirs = append(l.dirs, l.dir)
+		}
+	default:
+		l.addReceipt(r)
+	}
+}
+
+func (l *ledger) addReceipt(r *receipts.Row) {
+	l.last = r.Last
+	if r.Name == "" {
+		return
+	}
+	_, timeline, _ := parseName(l.feed, r.Name)
+	l.reach[timeline] = r.Last
+	if r.Last <= l.retired {
+		return
+	}
+	by := event.NodeID(strings.TrimPrefix(string(r.By), string(event.NodePrincipal(""))))
+	f := &knownFile{Delivery: Delivery{r.First, r.Last, by, l.dir}, name: r.Name, sum: r.SHA256}
+	f.expected = !l.cutElsewhere
+	l.files[r.Name] = f
+	if f.expected {
+		l.deliveries = append(l.deliveries, f)
+	}
+}
+
+// expand adds the files of a list whose hash is right.
+func (l *ledger) expand(list *knownFile, content []byte) error {
+	for line := range strings.Lines(string(content)) {
+		hexSum, name, ok := strings.Cut(strings.TrimSuffix(line, "\n"), "  ")
+		sum, err := hex.DecodeString(hexSum)
+		if !ok || err != nil {
+			return fmt.Errorf("%s has a line that is not a hash and a file name", list.name)
+		}
+		if l.files[name] == nil {
+			l.files[name] = &knownFile{Delivery: list.Delivery, name: name, sum: sum,
+				expected: list.expected, listed: true}
+		}
+	}
+	list.expanded = true
+	return nil
+}
+
+// Directories returns the directories that the audit log names for the feed, in their order, as of the last look.
+func (w *Watch) Directories() []string { return w.ledger.dirs }
+
+// Lacking returns the deliveries to any directory whose receipts name a file that dir lacks, without retired ones.
+func Lacking(list *receipts.Receipts, feed, dir string, retired event.Offset) (lacking []Delivery, err error) {
+	l := newLedger(list, feed)
+	if err := l.follow(retired); err != nil {
+		return nil, err
+	}
+	names, _, err := readNames(dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range names {
+		delete(l.files, name)
+	}
+	for _, f := range l.deliveries {
+		if l.files[f.name] != nil {
+			lacking = append(lacking, f.Delivery)
+		}
+	}
+	return lacking, nil
+}

@@ -1,0 +1,169 @@
+package archivewatch
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"parley/log/event"
+	"parley/projections"
+	"parley/projections/projectionstest"
+	"parley/projections/receipts"
+)
+
+// archive is a feed with its log. Each delivery has one event.
+type archive struct {
+	Settings
+	t      *testing.T
+	log    *projectionstest.Log
+	list   *receipts.Receipts
+	runner *projections.Runner
+	last   event.Offset
+}
+
+func newArchive(t *testing.T) *archive {
+	a := &archive{t: t, log: projectionstest.NewLog(t), list: receipts.New()}
+	views, err := projections.OpenStore("views", projections.Options{FS: vfs.NewMem(), CacheBytes: 1 << 20})
+	a.must(err)
+	t.Cleanup(func() { _ = views.Close() }) // in memory
+	a.runner, err = views.Run(t.Context(), a.log, a.list)
+	a.must(err)
+	a.moveTo(t.TempDir())
+	return a
+}
+
+func (a *archive) must(errs ...error) {
+	a.t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		a.t.Fatal(err)
+	}
+}
+
+func (a *archive) moveTo(dir string) {
+	a.Dir = dir
+	info := event.FeedInfo{Options: []event.FeedOption{{Name: "dir", Value: dir}}}
+	a.log.Add(event.Draft{Event: &event.FeedSet{Feed: "arc", Info: info}})
+}
+
+func (a *archive) path(name string) string { return filepath.Join(a.Dir, name) }
+
+func (a *archive) deliver(extension, content string) (name string) {
+	a.last++
+	name = fmt.Sprintf("arc-%020d-%020d.%s", a.last, a.last, extension)
+	if a.Dir != "" {
+		a.must(os.WriteFile(a.path(name), []byte(content), 0o600))
+	}
+	sum := sha256.Sum256([]byte(content))
+	a.log.Add(event.Draft{Event: &event.FeedCut{Feed: "arc", First: a.last, Last: a.last}})
+	a.log.Add(event.Draft{Meta: event.Meta{By: "node:n2"},
+		Event: &event.FeedReceipt{Feed: "arc", First: a.last, Last: a.last, Name: name, SHA256: sum[:]}})
+	return name
+}
+
+// expect looks long after the last look, and compares the faults.
+func (a *archive) expect(w *Watch, want ...string) *Findings {
+	a.t.Helper()
+	projectionstest.Wait(a.t, a.runner, a.log.Head().Offset)
+	w.listedAt, w.readAt = time.Time{}, time.Now().Add(-time.Hour)
+	found, err := w.Look(a.t.Context(), a.Settings, a.log.Head().At)
+	a.must(err)
+	var got []string
+	for _, f := range slices.Concat(found.Missing, found.Wrong) {
+		got = append(got, fmt.Sprint(f.What, " ", f.First))
+	}
+	if !slices.Equal(got, want) {
+		a.t.Fatalf("got %q, want %q", got, want)
+	}
+	return found
+}
+
+func TestEveryReceiptIsExpectedUntilItIsRetired(t *testing.T) {
+	a := newArchive(t)
+	w, old := New(a.list, "arc"), a.Dir
+	first, _, third := a.deliver("csv", "1"), a.deliver("csv", "2"), a.deliver("csv", "3")
+	a.moveTo("") // to a bucket
+	a.deliver("csv", "4")
+	a.moveTo(filepath.Join(t.TempDir(), "new"))
+	if a.expect(w) != a.expect(w) {
+		t.Error("an unchanged archive is surveyed again")
+	}
+	if lacking, err := Lacking(a.list, "arc", a.Dir, 1); err != nil || len(lacking) != 2 || lacking[0].To != old {
+		t.Errorf("the new directory lacks %v, %v", lacking, err)
+	}
+	a.must(os.Rename(old, a.Dir), os.WriteFile(old, nil, 0o600))
+	a.must(a.expect(w).Unreadable)
+	a.must(os.Remove(a.path(first)), os.Remove(a.path(third)))
+	if a.expect(w, "missing 1", "missing 3").Unreadable == nil {
+		t.Error("the earlier directory that cannot be listed is not named")
+	}
+	a.Retired = 2
+	a.expect(w, "missing 3")
+	a.expect(New(a.list, "arc"), "missing 3")
+}
+
+// A forged time hides no change, even in a large file, and if the node restarts after each turn.
+func TestReadingIsEvenAndSurvivesRestarts(t *testing.T) {
+	const size, turns = 2 * newestBytes, 8
+	a := newArchive(t)
+	content := strings.Repeat("x", size)
+	a.deliver("csv", content)
+	second := a.path(a.deliver("csv", content))
+	a.must(os.WriteFile(second, []byte("y"+content[1:]), 0o600))
+	w := New(a.list, "arc")
+	restart := func() {
+		stored, err := json.Marshal(w.Place)
+		w = New(a.list, "arc")
+		w.ReadEvery = turns * mostCatchingUp
+		a.must(err, json.Unmarshal(stored, &w.Place))
+	}
+	for turn := int64(1); turn < turns; turn++ {
+		restart()
+		a.expect(w)
+		if want := turn * (2*size/turns + 1) % size; w.Place.Offset != want {
+			t.Fatalf("turn %d ends at byte %d, want %d", turn, w.Place.Offset, want)
+		}
+	}
+	a.expect(w, "altered 2")
+	restart()
+	a.expect(w, "altered 2")
+	a.must(os.WriteFile(second, []byte(content), 0o600), os.Chtimes(second, time.Time{}, time.Unix(1, 0)))
+	a.expect(w)
+}
+
+func TestFileIsMissingIfNoNodeHasIt(t *testing.T) {
+	a := newArchive(t)
+	a.deliver("csv", "1")
+	lost := a.deliver("csv", "2")
+	a.deliver("sha256", fmt.Sprintf("%x  part.eml\n", sha256.Sum256(nil)))
+	a.must(os.Remove(a.path(lost)))
+	other := a.expect(New(a.list, "arc"), "missing 2", "missing 3")
+	a.must(os.RemoveAll(a.Dir))
+	here := a.expect(New(a.list, "arc"), "missing 1", "missing 2", "missing 3").Missing
+	type members = map[event.NodeID]Holdings
+	for name, c := range map[string]struct {
+		here               []Fault
+		others             members
+		missing, undecided int
+	}{
+		"the deliverer has some":   {here, members{"n2": other.Holdings}, 1, 0},
+		"a third node has some":    {here, members{"n3": other.Holdings}, 1, 0},
+		"the deliverer is silent":  {here, members{"n2": {}}, 0, 3},
+		"the deliverer has left":   {here, members{"n3": {}}, 3, 0},
+		"all have the same share":  {other.Missing, members{"n2": other.Holdings}, 2, 0},
+		"the file was here before": {[]Fault{{Delivery: here[0].Delivery, Seen: true}}, members{"n2": {}}, 1, 0},
+	} {
+		missing, undecided := MissingEverywhere(c.here, c.others)
+		if len(missing) != c.missing || undecided != c.undecided {
+			t.Errorf("%s: %v are missing, %d undecided", name, missing, undecided)
+		}
+	}
+}
