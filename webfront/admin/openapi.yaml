@@ -1646,7 +1646,7 @@ components:
         feed:
           type: string
         files_error:
-          description: files in its directory or bucket that are missing, altered or foreign, and how to mend them; a directory is checked every 5 seconds
+          description: files in its directory or bucket that are missing, altered or foreign, and how to mend them
           type: string
         folder:
           description: of the last delivery in a locked bucket, as s3://BUCKET/FOLDER
@@ -1707,6 +1707,9 @@ components:
         refused:
           description: what the target has refused for good and nobody has released, and what to do
           type: string
+        retired_up_to:
+          description: deliveries up to this event may be deleted
+          type: integer
         revision:
           type: integer
         rooms:
@@ -1889,6 +1892,9 @@ components:
         proof:
           description: proof.json
           type: object
+        retired_up_to:
+          description: deliveries up to this event may be deleted
+          type: integer
       type: object
     FeedRelease:
       properties:
@@ -1897,6 +1903,29 @@ components:
           type: integer
         reason:
           description: where they are archived, or why they are given up
+          type: string
+      type: object
+    FeedRetire:
+      properties:
+        until:
+          description: a past time, RFC 3339; deliveries whose receipts are not later are retired
+          type: string
+      type: object
+    FeedRetirement:
+      properties:
+        deliveries:
+          description: up to the date, including those that were retired before
+          type: integer
+        feed:
+          type: string
+        last:
+          description: the last event in them
+          type: integer
+        last_at:
+          description: time of their last receipt
+          type: string
+        last_file:
+          description: 'the last file that their receipts name; empty: they have none'
           type: string
       type: object
     FeedStatus:
@@ -1914,7 +1943,7 @@ components:
         feed:
           type: string
         files_error:
-          description: files in its directory or bucket that are missing, altered or foreign, and how to mend them; a directory is checked every 5 seconds
+          description: files in its directory or bucket that are missing, altered or foreign, and how to mend them
           type: string
         held_files:
           description: files in the deliveries under legal hold, without proofs
@@ -2301,6 +2330,22 @@ components:
         with_rooms:
           description: also what they received or read in any room
           type: boolean
+      type: object
+    Holdings:
+      properties:
+        named:
+          description: deliveries of which it has the file that the receipt names
+          items:
+            $ref: '#/components/schemas/Range'
+          type: array
+        up_to:
+          description: 'the node has looked for the deliveries up to this event; 0: it cannot tell'
+          type: integer
+        whole:
+          description: deliveries of which it has all files
+          items:
+            $ref: '#/components/schemas/Range'
+          type: array
       type: object
     ImportDirectory:
       properties:
@@ -3345,6 +3390,13 @@ components:
           type: string
         user:
           type: string
+      type: object
+    Range:
+      properties:
+        first:
+          type: integer
+        last:
+          type: integer
       type: object
     Reaction:
       properties:
@@ -7856,7 +7908,7 @@ paths:
           required: true
           schema:
             type: string
-        - description: 'first event; default: the first'
+        - description: 'first event; default: the first that is not retired'
           in: query
           name: from
           schema:
@@ -7965,6 +8017,44 @@ paths:
       x-roles:
         - administrator
         - operator
+  /feeds/{feed}/retire:
+    post:
+      parameters:
+        - in: path
+          name: feed
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/FeedRetire'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/FeedRetirement'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Record that the deliveries up to a time may be deleted; the pool deletes no file itself
+      x-right: feed.change
+      x-roles:
+        - administrator
   /feeds/{feed}/texts:
     get:
       parameters:
@@ -9264,6 +9354,31 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Compliance feeds with the status on the node that answers; other nodes may use it with their certificate
+      x-nodes: other nodes may ask with their certificate
+      x-right: feed.read
+      x-roles:
+        - administrator
+        - auditor
+        - operator
+        - compliance-officer
+  /node/feeds/{feed}/files:
+    get:
+      parameters:
+        - in: path
+          name: feed
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Holdings'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: The deliveries of a feed that the answering node has in its directories
       x-nodes: other nodes may ask with their certificate
       x-right: feed.read
       x-roles:
