@@ -2576,6 +2576,42 @@ components:
         verdict:
           type: string
       type: object
+    JobStatus:
+      properties:
+        deletes:
+          type: boolean
+        does:
+          description: what the job is for
+          type: string
+        every_seconds:
+          description: 'how often the job looks for work; 0: it runs all the time'
+          type: number
+        job:
+          description: empty in the row of a node that has not reported its jobs
+          type: string
+        last_error:
+          description: it stays after a later success
+          type: string
+        last_failure:
+          format: date-time
+          type: string
+        last_success:
+          format: date-time
+          type: string
+        leader_only:
+          type: boolean
+        node:
+          type: string
+        outside:
+          description: whether it writes or sends to something outside the pool
+          type: boolean
+        state:
+          description: running, waiting, failing, not-leader, paused, off-in-trial or unknown
+          type: string
+        subject:
+          description: the feed or directory, if the job runs separately for each
+          type: string
+      type: object
     Key:
       properties:
         key:
@@ -2708,6 +2744,11 @@ components:
         growth_per_day:
           description: bytes by which its data disk fills in a day
           type: integer
+        jobs:
+          description: its background jobs
+          items:
+            $ref: '#/components/schemas/JobStatus'
+          type: array
         last_backup:
           allOf:
             - $ref: '#/components/schemas/BackupRun'
@@ -8461,6 +8502,32 @@ paths:
       x-right: hold.change
       x-roles:
         - administrator
+        - compliance-officer
+  /jobs:
+    get:
+      parameters:
+        - description: list each job for every node
+          in: query
+          name: all_nodes
+          schema:
+            type: boolean
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/JobStatus'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Background jobs with their last success and error; failing ones come first
+      x-right: pool.read
+      x-roles:
+        - administrator
+        - auditor
+        - operator
         - compliance-officer
   /keys:
     get:
