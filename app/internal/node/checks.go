@@ -122,7 +122,8 @@ func (n *Node) checks() []ops.Check {
 		named := func(ctx context.Context) error { return health.NameShortage(n.withFailingJobs(c.Name, c.Run(ctx))) }
 		out[i].Run = unless(n.isStranded, "data fails", named) // what they would find follows from that
 	}
-	return append(out, ops.Check{Name: "data", Logged: true, Run: quick(n.whyStranded)})
+	data := func() error { return n.withFailingJobs("data", n.whyStranded()) }
+	return append(out, ops.Check{Name: "data", Logged: true, Run: quick(data)})
 }
 
 // withFailingJobs makes a check warn of its failing jobs, unless the check has found a problem itself.
