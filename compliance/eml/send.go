@@ -23,6 +23,8 @@ func Send(ctx context.Context, server compliance.MailServer, from, to string, da
 	switch {
 	case err == nil:
 		return nil
+	case errors.As(err, new(afterData)) && !errors.As(err, new(*textproto.Error)):
+		return mailerr.Unconfirmed.Wrap(fmt.Errorf("the mail server %s has not confirmed a mail: %w", server.Address, err))
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return fmt.Errorf("the mail server %s does not answer in time: %w", server.Address, err)
 	}
@@ -45,8 +47,18 @@ func classOf(err error, to string) mailerr.Class {
 		return mailerr.Temporary
 	case cause == perhaps || ofRecipient && refusesMailbox(err, to):
 		return mailerr.Permanent
+	case ofRecipient && mayConcernOneRecipient(err):
+		return mailerr.Temporary
 	}
 	return mailerr.Server
+}
+
+// mayConcernOneRecipient reports whether other mails may succeed after an answer to RCPT. A server that refuses to
+// relay to guests, for example, still accepts mail for the staff.
+func mayConcernOneRecipient(err error) bool {
+	const needsSignInOrTLS = 530
+	answer, ok := errors.AsType[*textproto.Error](err)
+	return ok && answer.Code/100 == 5 && answer.Code != needsSignInOrTLS
 }
 
 var (

@@ -67,7 +67,7 @@ func Job(c Config) jobs.Job {
 	r := &runner{Config: c}
 	return jobs.Job{Name: "retention", Does: "removes expired messages",
 		Every: c.Every, Retry: min(c.Every, time.Minute), HangsAfter: jobs.Never, LeaderOnly: true, Deletes: true,
-		Run: r.pass, Reset: r.forget}
+		Confidential: true, Run: r.pass, Reset: r.forget}
 }
 
 // expiry has what decides which messages of a room have expired, and which of them are held.

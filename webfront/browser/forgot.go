@@ -141,7 +141,7 @@ func (m *resetMail) send(ctx context.Context) error {
 			return nil
 		}
 		if err != nil {
-			return mailerr.Temporary.Wrap(fmt.Errorf("issue a password link for %s: %w", m.user.Address(), err))
+			return mailerr.Temporary.Wrap(fmt.Errorf("issue a password link: %w", err))
 		}
 	}
 	if _, works := pool.State().SignIn(m.user, m.ticket.ID()); !works {

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/doctor"
@@ -22,12 +23,10 @@ func (a *app) writeBundle(ctx context.Context, name, serverLog, backupDir string
 		}
 		from.API = apiclient.Failing(err)
 	}
+	from.Findings = a.findingsForBundle(ctx, from.API, backupDir)
 	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
-	}
-	if from.Findings, err = a.examine(ctx, from.API, backupDir); err != nil {
-		from.Findings = doctor.Unreached(err)
 	}
 	missing, err := bundle.Write(ctx, file, from)
 	if err := errors.Join(err, file.Close()); err != nil {
@@ -41,6 +40,31 @@ func (a *app) writeBundle(ctx context.Context, name, serverLog, backupDir string
 		a.Say("not collected (missing.txt says why): %s", strings.Join(missing, ", "))
 	}
 	return nil
+}
+
+// findingsForBundle does without the backup directory if that cannot be read or hangs.
+func (a *app) findingsForBundle(ctx context.Context, c *apiclient.Client, backupDir string) []doctor.Finding {
+	const within = time.Minute
+	found, failed := make(chan []doctor.Finding, 1), make(chan error, 1)
+	go func() {
+		if findings, err := a.examine(ctx, c, backupDir); err != nil {
+			failed <- err
+		} else {
+			found <- findings
+		}
+	}()
+	var err error
+	select {
+	case findings := <-found:
+		return findings
+	case err = <-failed:
+	case <-time.After(within):
+		err = errors.New("the check has not ended within a minute")
+	}
+	if backupDir == "" {
+		return doctor.Unreached(err)
+	}
+	return append(a.findingsForBundle(ctx, c, ""), doctor.Finding{Check: "backup", Text: err.Error()})
 }
 
 // nodeConfigs returns the configuration files that the global options lead to, even if they are not valid.

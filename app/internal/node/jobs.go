@@ -50,7 +50,7 @@ func (n *Node) startupJobs() []jobs.Job {
 		{Name: "command-key", Does: "renews the key that identifies repeated commands",
 			Every: twiceASecond, LeaderOnly: true, Run: agent.WhileDeciding(agent.KeepFormat)},
 		{Name: "wall-crossings", Does: "ends wall crossings whose time is over",
-			Every: twiceASecond, LeaderOnly: true, Run: agent.WhileDeciding(agent.EndCrossings)},
+			Every: twiceASecond, LeaderOnly: true, Confidential: true, Run: agent.WhileDeciding(agent.EndCrossings)},
 	}
 	if n.provider != nil {
 		table = append(table, n.provider.Job(4*time.Second))
@@ -110,12 +110,12 @@ func (n *Node) complianceJobs() []jobs.Job {
 			Retry: time.Minute, Deletes: true, RunsWhilePaused: true, Run: n.erase},
 		{Name: "leftovers", Does: "erases texts of removed rooms, replaced messages and cleared profiles",
 			Every: every, StartsLate: true, Retry: min(every, time.Minute), HangsAfter: jobs.Never,
-			LeaderOnly: true, Deletes: true, Run: n.agent.EraseLeftovers},
+			LeaderOnly: true, Deletes: true, Confidential: true, Run: n.agent.EraseLeftovers},
 		{Name: "hold-conversations", Does: "adds earlier direct conversations to legal holds",
 			Every: 5 * time.Second, Rest: 10, Retry: 10 * time.Second, HangsAfter: jobs.Never,
-			LeaderOnly: true, Run: n.completeHolds()},
+			LeaderOnly: true, Confidential: true, Run: n.completeHolds()},
 		{Name: "review-periods", Does: "closes the review periods of supervisions",
-			Every: time.Second, LeaderOnly: true, Run: periods.ClosePeriods},
+			Every: time.Second, LeaderOnly: true, Confidential: true, Run: periods.ClosePeriods},
 		{Name: "index-roots", Does: "records the daily root of the verifiable index",
 			Every: time.Minute, StartsLate: true, Retry: time.Minute, HangsAfter: jobs.Never,
 			LeaderOnly: true, Run: n.commitIndexRoot, Check: "proof-index"},

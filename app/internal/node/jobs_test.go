@@ -53,7 +53,7 @@ func (s *standIns) replace(node event.NodeID, job jobs.Job) jobs.Job {
 		case <-ctx.Done():
 		case <-s.fail:
 		}
-		return errors.New("fault of " + key.name + ".")
+		return errors.New("a planted fault")
 	}
 	job.Subjects, job.Problem, job.ProblemOf = nil, nil, nil
 	job.StartsLate, job.Rest, job.Retry, job.HangsAfter = false, 0, time.Millisecond, jobs.Never
@@ -157,7 +157,7 @@ func TestEveryFailingJobShowsInHealth(t *testing.T) {
 		until(t, "the check "+name+" names "+job.Name, func() bool {
 			found := checks[i].Run(t.Context())
 			hasOwnProblem := name == "public-certificate" && found != nil // the stand-in orders no certificate
-			return hasOwnProblem || strings.Contains(fmt.Sprint(found), "fault of "+job.Name+".")
+			return hasOwnProblem || strings.Contains(fmt.Sprint(found), "the job "+job.Name+",")
 		})
 	}
 	if err := x.nodes[0].Err(); err != nil || !x.nodes[0].isReady() {
@@ -177,6 +177,12 @@ func TestNoJobThatWritesOutsideRunsInATrial(t *testing.T) {
 	}
 	x.start()
 	s.awaitRuns(t, func(_ event.NodeID, job *jobs.Job) bool { return !job.Outside })
+	for _, name := range []string{"acme", "archive-files", "backup", "backup-destination", "bucket-holds", "feeds",
+		"file-bucket-cleanup", "file-bucket-move", "mail", "sign-on-renewal", "web-push"} {
+		if !s.rows[jobOnNode{name, "n1"}].Outside {
+			t.Errorf("job %s is not marked as writing outside", name)
+		}
+	}
 	for _, status := range x.nodes[0].jobs.Statuses() {
 		if status.Job.Outside && status.State != jobs.OffInTrial {
 			t.Errorf("job %s is %s", status.Job.Name, status.State)

@@ -28,7 +28,8 @@ func (n *Node) mailObjection() error {
 	}
 	for _, pause := range n.views.State().DeletionPauses() {
 		if pause.Cause == event.PausedByRestore {
-			return errors.New("this pool was restored from a backup, and sends no mail until `parley pool resume`")
+			return errors.New("this pool was restored from a backup, and sends no mail until " +
+				"`parley pool resume` ends its pause")
 		}
 	}
 	return nil

@@ -55,14 +55,17 @@ func (n *Node) erasableUpTo() event.Offset {
 func (n *Node) compareLateDestinations() jobs.Func {
 	const runsPerBucket = 60 // requests to a bucket are billed
 	runs := 0
-	return func(ctx context.Context) error {
+	return func(ctx context.Context) (result error) {
 		runs++
 		for _, place := range n.markedPlaces() {
 			if n.destinations.Uncompared(place) && (place.Bucket == nil || runs%runsPerBucket == 0) {
 				_ = n.destinations.CompareKnown(ctx, place) // the health check of the destination names the cause
 			}
+			if n.destinations.Uncompared(place) {
+				result = jobs.ErrNotDue
+			}
 		}
-		return nil
+		return result
 	}
 }
 

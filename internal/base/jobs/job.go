@@ -60,6 +60,9 @@ type Job struct {
 	Problem func() error
 	// ProblemOf replaces Problem in a job with Subjects.
 	ProblemOf func(subject string) error
+	// Confidential jobs give their errors only to the server log, because those can name legal holds, for example,
+	// which not every reader of the health checks may know of.
+	Confidential bool
 	// Check is the health check that reports the job's failures; empty: DefaultCheck.
 	Check string
 }

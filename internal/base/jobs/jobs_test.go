@@ -3,6 +3,7 @@ package jobs
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -174,5 +175,19 @@ func TestContinuousJobIsStartedAgain(t *testing.T) {
 		wantState(t, r, Failing)
 		pass(time.Hour)
 		wantState(t, r, Running)
+	})
+}
+
+func TestConfidentialErrorIsOnlyLogged(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		r := &Runner{Logger: slog.New(slog.NewTextHandler(&log, nil))}
+		r.Start(t.Context(), Job{Name: "holds", Every: time.Second, Confidential: true,
+			Run: func(context.Context) error { return errors.New("legal hold Merger") }})
+		pass(time.Minute)
+		shown := wantState(t, r, Failing).LastError.Error()
+		if strings.Contains(shown, "Merger") || strings.Count(log.String(), "Merger") != 1 {
+			t.Errorf("the status has %q, and the server log %q", shown, &log)
+		}
 	})
 }

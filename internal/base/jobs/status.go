@@ -32,7 +32,7 @@ type Status struct {
 	LastSuccess time.Time
 	LastFailure time.Time
 	LastError   error
-	Failures    uint64 // all failed runs
+	Failures    uint64 // failed runs, and problems that have begun
 }
 
 // Statuses returns the status of each job, sorted by name and subject.
@@ -87,9 +87,7 @@ func (w *worker) status(now time.Time) Status {
 	case state != Running && state != Waiting:
 	case problem != nil:
 		state, w.lastFailure, w.lastError = Failing, now, problem
-	case w.runsSteadily(now):
-		w.lastSuccess = now
-	case w.streak >= failingFrom:
+	case w.streak >= failingFrom && !w.seemsRepaired(now):
 		state = Failing
 	}
 	return Status{Job: w.job, Subject: w.subject, State: state,

@@ -10,6 +10,8 @@ import (
 	"time"
 )
 
+var errConfidential = errors.New("the server log of the node has the cause")
+
 // worker runs one job, or one subject of a job. It has one goroutine, so two runs never overlap.
 type worker struct {
 	runner  *Runner
@@ -27,6 +29,7 @@ type worker struct {
 	lastError   error
 	streak      int // failed runs in a row
 	failures    uint64
+	hadProblem  bool // after the last run
 }
 
 func (w *worker) work(ctx context.Context) {
@@ -104,9 +107,13 @@ func (w *worker) finish(err error) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	now := time.Now()
-	if w.runsSteadily(now) {
+	if w.job.Every == 0 && w.seemsRepaired(now) {
 		w.streak = 0
 	}
+	if problem != nil && !w.hadProblem && (err == nil || errors.Is(err, ErrNotDue)) {
+		w.failures++
+	}
+	w.hadProblem = problem != nil
 	w.state = Waiting
 	switch {
 	case errors.Is(err, ErrNotDue):
@@ -115,12 +122,14 @@ func (w *worker) finish(err error) time.Duration {
 		if w.streak == 0 {
 			w.log(slog.LevelWarn, "a background job has failed; the node tries again", "error", err)
 		}
+		if w.job.Confidential {
+			err = errConfidential
+		}
 		w.lastFailure, w.lastError = now, err
 		w.streak++
 		w.failures++
 	case problem != nil:
 		w.lastFailure, w.lastError, w.streak = now, problem, 0
-		w.failures++
 	default:
 		if w.streak > 0 {
 			w.log(slog.LevelInfo, "a background job works again")
@@ -130,11 +139,11 @@ func (w *worker) finish(err error) time.Duration {
 	return w.job.pause(now.Sub(w.began), w.streak)
 }
 
-// runsSteadily reports whether a job that returns only after a failure has run for long enough to count as repaired.
-// The caller has locked mu.
-func (w *worker) runsSteadily(now time.Time) bool {
+// seemsRepaired reports whether the present run has lasted for so long that the failures before it are over. Such a run
+// may not end for days. The caller has locked mu.
+func (w *worker) seemsRepaired(now time.Time) bool {
 	const repairedAfter = 10 * time.Minute
-	return w.job.Every == 0 && w.state == Running && (w.streak == 0 || now.Sub(w.began) >= repairedAfter)
+	return w.state == Running && now.Sub(w.began) > repairedAfter
 }
 
 func (w *worker) problem() error {

@@ -9,9 +9,10 @@ type Class int
 
 // The classes.
 const (
-	Server    Class = iota // all mail fails: because of the connection, the sign-in, the sender or a quota
-	Temporary              // this mail may succeed later
-	Permanent              // this mail will never succeed
+	Server      Class = iota // all mail fails: because of the connection, the sign-in, the sender or a quota
+	Temporary                // this mail may succeed later
+	Permanent                // this mail will never succeed
+	Unconfirmed              // the server has got this mail, and has not answered
 )
 
 type classified struct {

@@ -67,7 +67,7 @@ func (s *Sender) record(to string, err error) {
 		if s.refusal.to == to {
 			s.refusal = failure{}
 		}
-	case class == mailerr.Server:
+	case class == mailerr.Server || class == mailerr.Unconfirmed:
 		s.serverFailure = failure{to: to, at: time.Now(), err: err}
 	case class == mailerr.Permanent:
 		s.refusal = failure{to: to, at: time.Now(), err: err}
@@ -77,6 +77,9 @@ func (s *Sender) record(to string, err error) {
 
 // problem returns the worst of the present failures.
 func (s *Sender) problem() error {
+	if objection := s.Check(); objection != nil {
+		return objection
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.serverFailure.isRecent() {

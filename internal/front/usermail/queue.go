@@ -52,6 +52,8 @@ type queued struct {
 	next     time.Time // of the next attempt
 	failures int
 	err      error // of the last attempt
+
+	mayHaveArrived bool
 }
 
 // Enqueue adds a mail to the queue, which is in memory. It never waits.
@@ -94,7 +96,9 @@ func (s *Sender) sendDue(ctx context.Context) error {
 		if ctx.Err() == nil {
 			s.settle(mail, err)
 		}
-		result = nil // problem reports the failures, because the job must not back off for one recipient
+		if err == nil { // problem reports the failures, because the job must not back off for one recipient
+			result = nil
+		}
 	}
 	return result
 }
@@ -136,7 +140,9 @@ func (s *Sender) settle(mail *queued, err error) {
 	case errors.Is(err, ErrNotYet):
 		mail.next, mail.err = time.Now().Add(lastMailPause), nil
 		return
-	case err == nil || class == mailerr.Permanent:
+	case class == mailerr.Unconfirmed && !mail.mayHaveArrived: // the user gets at most two copies
+		mail.mayHaveArrived = true
+	case err == nil || class == mailerr.Permanent || class == mailerr.Unconfirmed:
 		s.queue = slices.DeleteFunc(s.queue, func(other *queued) bool { return other == mail })
 		return
 	case class == mailerr.Server && mail.failures == 0:

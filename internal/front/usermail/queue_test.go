@@ -144,6 +144,17 @@ func TestMailThatHangsTheServerStopsNoOtherAndExpires(t *testing.T) {
 	})
 }
 
+func TestUnconfirmedMailIsSentAtMostTwice(t *testing.T) {
+	answers := map[string]error{"ann": mailerr.Unconfirmed.Wrap(errors.New("no answer"))}
+	withRelay(t, answers, func(t *testing.T, r *relay) {
+		r.enqueue(nil, r.mailTo("ann"))
+		r.after(time.Minute, 0, "no answer")
+		if tried := r.after(time.Hour, 0, ""); tried != 2 {
+			t.Errorf("the relay has got %d copies", tried)
+		}
+	})
+}
+
 func TestFailedInvitationIsNotSentLater(t *testing.T) {
 	withRelay(t, map[string]error{"": errors.New("535")}, func(t *testing.T, r *relay) {
 		if r.sender.Invitation(t.Context(), "ann@mail.test", "link") == nil {
@@ -162,7 +173,7 @@ func TestObjectionStopsAllMail(t *testing.T) {
 	r.sender.Objection = func() error { return objection }
 	r.enqueue(objection, r.mailTo("bob"))
 	err := errors.Join(r.sender.sendDue(t.Context()), r.sender.Invitation(t.Context(), "carl@mail.test", "link"))
-	if !errors.Is(err, objection) || r.tried > 0 || r.sender.problem() != nil {
+	if !errors.Is(err, objection) || r.tried > 0 || !errors.Is(r.sender.problem(), objection) {
 		t.Errorf("%d attempts, the error %v and the problem %v", r.tried, err, r.sender.problem())
 	}
 }

@@ -25,14 +25,14 @@ var poolParts = []part{
 	{"server-log.jsonl", serverLog},
 	fromAPI("pool", "formed format leader node offset file_bytes"),
 	fromAPI("status", "node state applied committed lag version sessions clients ready failing drained idle "+
-		"incarnation timeline vote ~problems ~unchecked"),
+		"incarnation timeline trial vote ~problems ~unchecked"),
 	fromAPI("machines", "node clock_ms asked_ms certificate_not_after public_certificate_not_after disk_free "+
 		"disk_size growth_per_day spare_voters ~error ~unusual"),
 	fromAPI("feeds", "feed adapter state owner epoch offset backlog oldest_age_seconds failures untried "+
 		"~last_error ~files_error ~holds_error"),
 	fromAPI("projections", "projection node version state offset lag ~last_error"),
 	fromAPI("deletion", "pauses cause since offset closed ~text ~objections"),
-	fromAPI("jobs", "job node state last_success last_failure ~last_error"),
+	fromAPI("jobs", "job subject node state last_success last_failure ~last_error"),
 	fromAPI("upgrade", "format newest_format finished oldest_release ~obstacles"),
 }
 

@@ -56,8 +56,7 @@ type Runner struct {
 // Share learns the results of the syncs that other nodes have made, and stores them.
 func (r *Runner) Share(ctx context.Context) error {
 	r.Hear(ctx)
-	r.save()
-	return nil
+	return r.save()
 }
 
 // Scheduled returns the directories that are synced on a schedule.

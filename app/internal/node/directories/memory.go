@@ -44,24 +44,24 @@ func (r *Runner) Load(data string) {
 }
 
 // save writes the results of the last syncs if they have changed.
-func (r *Runner) save() {
+func (r *Runner) save() error {
 	if r.memory == nil {
-		return
+		return nil
 	}
 	r.memory.mu.Lock()
 	defer r.memory.mu.Unlock()
 	last := r.remembered()
 	if maps.EqualFunc(last, r.memory.saved, isSameResult) {
-		return
+		return nil
 	}
-	r.memory.saved = last
 	content, err := json.Marshal(last)
 	if err == nil {
 		err = durable.WriteFile(r.memory.file, content)
 	}
-	if err != nil {
-		r.Logger.Warn("the result of a directory sync cannot be stored", "file", r.memory.file, "error", err)
+	if err == nil {
+		r.memory.saved = last
 	}
+	return err
 }
 
 func isSameResult(a, b adminapi.LastRuns) bool {

@@ -46,7 +46,7 @@ func (r *Runner) note(name string, p *planned, err error) {
 	}
 	r.learn(name, now)
 	r.keepIncomplete(name, p, before.LastRun, now.LastRun)
-	r.save()
+	_ = r.save() // Share repeats it, and reports a failure
 	if out.Meanwhile != nil && out.Offset != 0 {
 		r.Logger.Info("a directory sync has applied the changes that are not in question", "directory", name,
 			"changes", out.Meanwhile.String())

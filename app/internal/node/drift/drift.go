@@ -45,10 +45,8 @@ type Watcher struct {
 	refusal error // why the pool does not record own
 }
 
-// lookEvery is how often Run looks for something to do, and askWithin how long a peer may take to answer.
-const (
-	askWithin = 5 * time.Second
-)
+// askWithin is how long a peer may take to answer.
+const askWithin = 5 * time.Second
 
 // Refresh reads the node's settings, and tells the other nodes if they are new. The caller calls it once before all
 // other methods.

@@ -36,7 +36,7 @@ var (
 	jobFailing = prometheus.NewDesc("parley_job_failing",
 		"1 while a background job keeps failing or hangs.", jobLabels, nil)
 	jobFailures = prometheus.NewDesc("parley_job_failures_total",
-		"Runs of a background job that have failed.", jobLabels, nil)
+		"Failures of a background job.", jobLabels, nil)
 	jobSuccess = prometheus.NewDesc("parley_job_last_success_timestamp_seconds",
 		"When a background job last succeeded on this node, as a Unix time; 0: not since the start.", jobLabels, nil)
 )

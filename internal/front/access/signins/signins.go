@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 	"unicode"
 
@@ -51,6 +52,8 @@ const maxWaiting = 10
 
 // Recorder collects until Run records. Its methods never wait for the pool. A nil Recorder records nothing.
 type Recorder struct {
+	lastRefused atomic.Bool // the pool has refused the last command
+
 	node   event.NodeID
 	pool   Pool
 	logger *slog.Logger
@@ -173,10 +176,18 @@ func (r *Recorder) Jobs() []jobs.Job {
 		return nil
 	}
 	return []jobs.Job{
-		{Name: "sign-in-records", Does: "records refused and ended sign-ins", Every: firstPause / 4, Run: record},
+		{Name: "sign-in-records", Does: "records refused and ended sign-ins", Every: firstPause / 4,
+			Run: record, Problem: r.problem},
 		{Name: "sign-in-file", Does: "keeps refused sign-ins on disk until they are recorded", Every: firstPause / 4,
 			Run: func(context.Context) error { return r.save() }},
 	}
+}
+
+func (r *Recorder) problem() error {
+	if r.lastRefused.Load() {
+		return errors.New("the pool has refused the last record; the server log of the node has the cause")
+	}
+	return nil
 }
 
 // Flush records what was collected without a pause, for a node that stops.
@@ -289,6 +300,7 @@ func (r *Recorder) submit(ctx context.Context, req chat.Request) bool {
 		if err != nil {
 			r.logger.Error("sign-ins could not be recorded", slog.String("error", err.Error()))
 		}
+		r.lastRefused.Store(err != nil)
 		return true
 	}
 }

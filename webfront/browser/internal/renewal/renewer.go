@@ -88,10 +88,12 @@ func (r *Renewer) Round(ctx context.Context) error {
 	case time.Duration(r.Now()-r.leadsSince).Abs() < min(handover, r.Provider.Lifetimes().RenewEvery):
 		return jobs.ErrNotDue
 	}
-	switch due := r.due(); {
-	case len(due) > 0:
-		return r.renewAll(ctx, due)
-	case r.awaitsRetry(): // the failure is not over
+	if due := r.due(); len(due) > 0 {
+		if err := r.renewAll(ctx, due); err != nil {
+			return err
+		}
+	}
+	if r.awaitsRetry() { // the failure is not over
 		return jobs.ErrNotDue
 	}
 	return nil
