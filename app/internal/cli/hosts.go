@@ -157,6 +157,7 @@ func (a *app) poolRenewCmd() *cobra.Command {
 			}
 		}
 		a.Say("A running node takes certificates and keys within seconds; no restart is needed.")
+		a.Say("Each cert.pem contains a series of certificates, so other tools show only the end of the first.")
 		if moved {
 			a.Say("%s of each node has new addresses in peers. A node reads them when it starts.", pooldir.ConfigFile)
 		}

@@ -256,7 +256,10 @@ func ParseTime(name, text string) (event.Time, error) {
 		return 0, nil
 	}
 	t, err := time.Parse(time.RFC3339Nano, text)
-	if err != nil || t.Year() < 1970 || t.Year() > 2261 {
+	if err == nil && (t.Year() < 1970 || t.Year() > 2261) {
+		return 0, chat.Refuse(chat.CodeInvalid, "%s=%q is not a time from 1970 to 2261", name, text).InField(name)
+	}
+	if err != nil {
 		return 0, chat.Refuse(chat.CodeInvalid, "%s=%q is not a time such as 2024-02-29T23:59:59Z", name, text).
 			InField(name)
 	}

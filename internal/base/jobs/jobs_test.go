@@ -191,3 +191,15 @@ func TestConfidentialErrorIsOnlyLogged(t *testing.T) {
 		}
 	})
 }
+
+func TestLastingProblemIsOneFailure(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, began := new(Runner), time.Now()
+		r.Start(t.Context(), Job{Name: "push", Every: time.Second, Run: Infallible(func() {}),
+			Problem: func() error { return errRefused }})
+		pass(time.Minute)
+		if s := wantState(t, r, Failing); s.Failures != 1 || !s.LastFailure.Equal(began) || !s.LastSuccess.IsZero() {
+			t.Errorf("the status is %+v", s)
+		}
+	})
+}

@@ -76,19 +76,21 @@ func label(name, subject string) string {
 }
 
 func (w *worker) status(now time.Time) Status {
-	problem := w.problem()
+	problem, paused := w.problem(), w.isPaused()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	state, limit := w.state, cmp.Or(w.job.HangsAfter, DefaultHangsAfter)
 	if state == Running && w.job.Every > 0 && limit != Never && now.Sub(w.began) > limit {
 		problem = fmt.Errorf("it hangs in a run that began at %s", w.began.UTC().Format(time.RFC3339))
 	}
-	switch {
-	case state != Running && state != Waiting:
-	case problem != nil:
-		state, w.lastFailure, w.lastError = Failing, now, problem
-	case w.streak >= failingFrom && !w.seemsRepaired(now):
-		state = Failing
+	if state == Waiting && paused {
+		state = Paused
+	}
+	if state == Running || state == Waiting {
+		w.noteProblem(problem, now)
+		if problem != nil || w.streak >= failingFrom && !w.seemsRepaired(now) {
+			state = Failing
+		}
 	}
 	return Status{Job: w.job, Subject: w.subject, State: state,
 		LastSuccess: w.lastSuccess, LastFailure: w.lastFailure, LastError: w.lastError, Failures: w.failures}

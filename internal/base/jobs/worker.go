@@ -29,7 +29,7 @@ type worker struct {
 	lastError   error
 	streak      int // failed runs in a row
 	failures    uint64
-	hadProblem  bool // after the last run
+	hadProblem  bool // when it was last asked for one
 }
 
 func (w *worker) work(ctx context.Context) {
@@ -110,10 +110,7 @@ func (w *worker) finish(err error) time.Duration {
 	if w.job.Every == 0 && w.seemsRepaired(now) {
 		w.streak = 0
 	}
-	if problem != nil && !w.hadProblem && (err == nil || errors.Is(err, ErrNotDue)) {
-		w.failures++
-	}
-	w.hadProblem = problem != nil
+	w.noteProblem(problem, now)
 	w.state = Waiting
 	switch {
 	case errors.Is(err, ErrNotDue):
@@ -125,11 +122,10 @@ func (w *worker) finish(err error) time.Duration {
 		if w.job.Confidential {
 			err = errConfidential
 		}
-		w.lastFailure, w.lastError = now, err
+		w.noteFailure(err, now)
 		w.streak++
-		w.failures++
 	case problem != nil:
-		w.lastFailure, w.lastError, w.streak = now, problem, 0
+		w.streak = 0
 	default:
 		if w.streak > 0 {
 			w.log(slog.LevelInfo, "a background job works again")
@@ -137,6 +133,24 @@ func (w *worker) finish(err error) time.Duration {
 		w.lastSuccess, w.streak = now, 0
 	}
 	return w.job.pause(now.Sub(w.began), w.streak)
+}
+
+// noteProblem counts a problem as one failure, at the time when it is first seen. The caller has locked mu.
+func (w *worker) noteProblem(problem error, now time.Time) {
+	switch {
+	case problem != nil && w.hadProblem:
+		w.lastError = problem
+	case problem != nil:
+		w.noteFailure(problem, now)
+	}
+	w.hadProblem = problem != nil
+}
+
+func (w *worker) noteFailure(err error, now time.Time) {
+	if !now.Equal(w.lastFailure) { // a failed run can also be a new problem
+		w.failures++
+	}
+	w.lastFailure, w.lastError = now, err
 }
 
 // seemsRepaired reports whether the present run has lasted for so long that the failures before it are over. Such a run
@@ -158,6 +172,9 @@ func (w *worker) problem() error {
 
 func (w *worker) log(level slog.Level, message string, attributes ...any) {
 	if logger := w.runner.Logger; logger != nil {
-		logger.With("job", label(w.job.Name, w.subject)).Log(context.Background(), level, message, attributes...)
+		if w.subject != "" {
+			logger = logger.With("subject", w.subject)
+		}
+		logger.With("job", w.job.Name).Log(context.Background(), level, message, attributes...)
 	}
 }

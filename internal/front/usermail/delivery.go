@@ -63,6 +63,7 @@ func (s *Sender) record(to string, err error) {
 	defer s.mu.Unlock()
 	switch class := mailerr.ClassOf(err); {
 	case err == nil:
+		s.accepted.Store(true)
 		s.serverFailure, s.serverFailures = failure{}, 0
 		if s.refusal.to == to {
 			s.refusal = failure{}

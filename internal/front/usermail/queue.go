@@ -86,7 +86,6 @@ func (s *Sender) Job() jobs.Job {
 }
 
 func (s *Sender) sendDue(ctx context.Context) error {
-	result := jobs.ErrNotDue
 	for began := time.Now(); ctx.Err() == nil && time.Since(began) < maxRunTime; {
 		mail := s.nextDue(time.Now())
 		if mail == nil {
@@ -96,11 +95,11 @@ func (s *Sender) sendDue(ctx context.Context) error {
 		if ctx.Err() == nil {
 			s.settle(mail, err)
 		}
-		if err == nil { // problem reports the failures, because the job must not back off for one recipient
-			result = nil
-		}
 	}
-	return result
+	if s.accepted.Swap(false) {
+		return nil
+	}
+	return jobs.ErrNotDue // problem reports the failures, because the job must not back off for one recipient
 }
 
 // nextDue drops the mails that have expired, and returns the mail to try now, or nil.

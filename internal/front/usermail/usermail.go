@@ -14,6 +14,7 @@ import (
 	"net/mail"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"parley/internal/text/plain"
@@ -31,6 +32,8 @@ type Sender struct {
 	// Objection returns why no mail may be sent at present, in words for administrators. It may be nil.
 	Objection func() error
 	Logger    *slog.Logger // may be nil
+
+	accepted atomic.Bool // the server has accepted a mail since the last run of the job
 
 	mu             sync.Mutex
 	queue          []*queued // oldest first

@@ -30,9 +30,10 @@ func Explain(dir string, err error) error {
 	case errors.Is(err, syscall.EROFS) && (strings.HasPrefix(dir+"/", "/srv/") || strings.HasPrefix(dir+"/", "/mnt/")):
 		return explained{err, "mount a writable share or volume at " + dir} // the systemd unit allows these places
 	case errors.Is(err, syscall.EROFS):
-		return explained{err, fmt.Sprintf("the systemd service can write only below /srv and /mnt. For another place, "+
+		return explained{err, fmt.Sprintf("mount a writable volume or share there. If it is writable: "+
+			"the systemd service can write only below /srv and /mnt. For another place, "+
 			"create the directory for the user parley, run `systemctl edit parley`, add ReadWritePaths=%s under "+
-			"[Service], and restart the node. Otherwise mount a writable volume or share there", dir)}
+			"[Service], and restart the node", dir)}
 	case !errors.Is(err, syscall.EACCES) && !errors.Is(err, syscall.EPERM):
 		return err
 	}

@@ -48,7 +48,7 @@ const columns = [
   { title: "Node", cell: (job) => job.node },
   { title: "State", cell: stateOf },
   { title: "Last success", cell: (job) => when(job.last_success) },
-  { title: "Last error", cell: (job) => el("span", {}, when(job.last_failure), " ", job.last_error) },
+  { title: "Last error", cell: (job) => el("div", {}, when(job.last_failure), el("div", {}, job.last_error)) },
 ];
 
 /**

@@ -15,6 +15,7 @@ func TestOnlyWhatIsListedIsKept(t *testing.T) {
 		"cannot deliver to https://u:p@h/?k=1: connection refused": `{"text":"cannot deliver to … connection refused"}`,
 
 		`n12: administrator 1234`:                        `{"text":"n12: …"}`,
+		`mx: STARTTLS: 454 "secret"`:                     `{"text":"… STARTTLS: 454 …"}`,
 		`said "a \" connection refused b"`:               `{"text":"…"}`,
 		`x {"time":"1:2","new":"a","msg":"word"}`:        `{"msg":"…","time":"1:2"}`,
 		`{"time":"","feed":"a b","error":{"secret":77}}`: `{"error":{},"feed":"…","time":""}`,

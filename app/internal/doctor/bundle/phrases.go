@@ -24,6 +24,8 @@ const (
 var (
 	quotation = regexp.MustCompile(`"(\\.|[^"\\])*"?`)
 	nodeName  = regexp.MustCompile(`^n\d{1,3}$`)
+	// harmless are error codes of SMTP and HTTP, and steps of protocols.
+	harmless = regexp.MustCompile(`^([45]\d\d|STARTTLS|EOF|tls|x509)$`)
 )
 
 func ownPhrases() (*phrases, error) {
@@ -53,7 +55,8 @@ func phrasesIn(program []byte) *phrases {
 	return &phrases{suffixarray.New(texts)}
 }
 
-// keep returns the program's phrases in a text, and the names of nodes. It keeps nothing between double quotes.
+// keep returns the program's phrases in a text, the names of nodes, and harmless words.
+// It keeps nothing between double quotes.
 func (p *phrases) keep(text string) string {
 	var kept []string
 	for words := strings.Fields(quotation.ReplaceAllString(text, omitted)); len(words) > 0; {
@@ -70,7 +73,7 @@ func (p *phrases) keep(text string) string {
 
 // phraseLength returns how many of the first words may be kept.
 func (p *phrases) phraseLength(words []string) (length int) {
-	if nodeName.MatchString(strings.Trim(words[0], punctuation)) {
+	if first := strings.Trim(words[0], punctuation); nodeName.MatchString(first) || harmless.MatchString(first) {
 		length = 1
 	}
 	for n := 2; n <= len(words); n++ {
