@@ -53,4 +53,6 @@ func TestRetirementRespectsHoldsAndMinimumRetention(t *testing.T) {
 	if again := o.must(admin, retire); len(again.Events) > 0 {
 		t.Errorf("a repetition records %v", again.Events)
 	}
+	o.must(admin, &SetHold{Hold: "later"})
+	refused(retire, "legal hold")
 }

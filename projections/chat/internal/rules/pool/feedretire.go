@@ -22,8 +22,6 @@ func (d Decider) RetireDeliveries(c *chatcmd.RetireDeliveries) (rules.Decision, 
 	case c.Last == 0 || c.Last > f.Receipt || c.Until <= 0 || c.Until > d.Env.At:
 		err = refusal.Refuse(refusal.CodeInvalid, "cannot %s: it had not delivered event %d by %s",
 			what, c.Last, refusal.ToSecond(c.Until))
-	case c.Last <= f.Retired:
-		return rules.Decision{}, nil
 	case f.Refused > 0:
 		err = refusal.Refuse(refusal.CodeConflict, "cannot %s: its server has refused %s; "+
 			"archive them or give them up first, as `parley feed status %s` says",
@@ -31,7 +29,7 @@ func (d Decider) RetireDeliveries(c *chatcmd.RetireDeliveries) (rules.Decision, 
 	default:
 		err = d.checkNotKept(what, c)
 	}
-	if err != nil {
+	if err != nil || c.Last <= f.Retired { // a repetition is checked too, because its answer allows the deletion
 		return rules.Decision{}, err
 	}
 	return d.One("", &event.FeedRetired{Feed: c.Feed, Last: c.Last, Until: c.Until}, rules.Result{})

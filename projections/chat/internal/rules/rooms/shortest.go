@@ -72,8 +72,8 @@ func (d Decider) byBothTimes(room event.RoomID, check func(now event.Time) error
 	}
 	if sure := d.State.SureTime(d.Env.At); sure < d.Env.At && check(sure) != nil {
 		return refusal.InRoom(room, refusal.CodeConflict, "cannot erase in room %s: its minimum retention is over "+
-			"only if the clock is right, and the clock has leapt. Check the clocks of all nodes, and run "+
-			"`parley pool resume` first", room).Breaks(RuleShortest, "")
+			"only if the clock is right, and the pool has recorded nothing for a long time. "+
+			"Check that the nodes show today's date, and run `parley pool resume` first", room).Breaks(RuleShortest, "")
 	}
 	return nil
 }
