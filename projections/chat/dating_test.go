@@ -255,7 +255,7 @@ func TestLeapEndsNoMinimumRetentionBeforeTheResume(t *testing.T) {
 			&RemoveRoom{ID: datedRoom, Look: look},
 		} {
 			_, err := Decide(l.s, Request{Origin: Origin{By: "admin:a", Trusted: true}, Command: c}, Env{At: l.s.At()})
-			if (err != nil) != paused || paused && !strings.Contains(err.Error(), "parley pool resume") {
+			if (err != nil) != paused || paused && !strings.Contains(err.Error(), "date, and run `parley pool resume") {
 				t.Errorf("%T, paused=%t: %v", c, paused, err)
 			}
 		}

@@ -189,6 +189,9 @@ func (a *API) approve(w http.ResponseWriter, r *http.Request, o chat.Origin, _ *
 			return err
 		}
 	}
+	if err := a.core.CheckRetirement(plan.Commands[0]); err != nil {
+		return err
+	}
 	room, removes := s.Room(plan.Removal())
 	if !removes {
 		return a.core.Submit(w, r, o, &chat.Approve{Approval: asked.Number, Plan: plan.Bytes()}, func(out chat.Outcome) error { return done(out.Offset, "") })

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"parley/internal/base/jobs"
-	"parley/internal/storage/destination"
 )
 
 // Between two backups the leader reads the list of files and their headers this often. It rests longer if there are so
@@ -75,10 +74,8 @@ func (s *Schedule) isListingDue() bool {
 func (s *Schedule) lookAtFiles(ctx context.Context) error {
 	defer s.planListing()
 	// A share that hangs would block the listing for ever, and one that is not mounted has lost no file.
-	if s.Place.Bucket == nil {
-		if err := s.Guard.Check(ctx, s.use()); err != nil && !destination.IsUnwritable(err) {
-			return jobs.ErrNotDue // watchDestination reports it
-		}
+	if s.Place.Bucket == nil && s.Guard.CheckMark(ctx, s.use()) != nil {
+		return jobs.ErrNotDue // watchDestination reports it
 	}
 	has, err := s.open(ctx, &s.Place)
 	if err == nil {

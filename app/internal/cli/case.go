@@ -100,6 +100,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 				q[name] = list
 			}
 		}
+		a.WarnOnce() // several requests can bring the same warning
 		w, err := ediscovery.WriteCase(cmd.Context(), c, q, earlier, out)
 		if err != nil {
 			return shell.Failed("case export", err)

@@ -87,6 +87,7 @@ func (a *app) feedProveCmd() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("feed prove: %w", err)
 		}
+		a.WarnOnce() // several requests can bring the same warning
 		p, err := ediscovery.Write(cmd.Context(), c, f)
 		if err != nil {
 			return shell.Failed("feed prove", err)

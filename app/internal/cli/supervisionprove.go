@@ -31,6 +31,7 @@ func (a *app) supervisionProveCmd() *cobra.Command {
 		if err := times.times(cmd); err != nil {
 			return err
 		}
+		a.WarnOnce() // several requests can bring the same warning
 		written, err := ediscovery.WriteSupervision(cmd.Context(), a.Pool(), args[0], times.query(), earlier, out)
 		if err != nil {
 			return shell.Failed("supervision prove", err)

@@ -39,6 +39,7 @@ func (a *app) wallProveCmd() *cobra.Command {
 		if q.Has("since") && !allEvents {
 			q.Set("short", "true")
 		}
+		a.WarnOnce() // several requests can bring the same warning
 		w, err := ediscovery.WriteWall(cmd.Context(), a.Pool(), args[0], q, earlier, out)
 		if err != nil {
 			return shell.Failed("wall prove", err)

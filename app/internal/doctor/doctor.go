@@ -143,10 +143,7 @@ func Examine(f Facts) []Finding {
 	for _, x := range walls.Findings(f.Walls) {
 		out = append(out, Finding{Check: "walls", OK: x.OK, Text: x.Text})
 	}
-	if IsTrial(f.Nodes) {
-		return forTrial(out)
-	}
-	return out
+	return withTrial(f.Nodes, out)
 }
 
 func health(f Facts, out *findings) {

@@ -13,13 +13,26 @@ import (
 const TrialNotice = "This pool is a trial copy: it makes no backups, archives nothing, and sends no mail or " +
 	"notifications. To go live, restore again without --trial"
 
-// IsTrial reports whether the nodes belong to a trial copy.
+// IsTrial reports whether all nodes that answer belong to a trial copy.
 func IsTrial(nodes []adminapi.NodeStatus) bool {
-	return slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.Trial })
+	isTrial := func(n adminapi.NodeStatus) bool { return n.Trial }
+	isReal := func(n adminapi.NodeStatus) bool { return !n.Trial && n.Applied != 0 } // 0: it has not answered
+	return slices.ContainsFunc(nodes, isTrial) && !slices.ContainsFunc(nodes, isReal)
 }
 
-// forTrial puts the notice first, and drops the findings on what a trial copy must not do.
-func forTrial(all findings) findings {
+// withTrial puts the notice of a trial copy first, and drops the findings on what such a copy must not do. In any other
+// pool, it names the nodes that run as a trial copy.
+func withTrial(nodes []adminapi.NodeStatus, all findings) findings {
+	if !IsTrial(nodes) {
+		for _, n := range nodes {
+			if n.Trial {
+				all.bad("trial", n.Node, "the node runs as a trial copy, but other nodes do not. It makes no backups "+
+					"and archives nothing. If this pool is production, remove the file TRIAL from the node's data "+
+					"directory, check that tls.cert is not from a trial copy, and restart the node")
+			}
+		}
+		return all
+	}
 	all = slices.DeleteFunc(all, func(x Finding) bool { return x.Check == "backup" || x.Check == "feeds" })
 	return slices.Insert(all, 0, Finding{Check: "trial", OK: true, Advice: true, Text: TrialNotice})
 }

@@ -19,3 +19,15 @@ func TestEachOtherTimelineIsNamedOnce(t *testing.T) {
 		t.Error(out)
 	}
 }
+
+func TestOneNodeDoesNotMakeATrial(t *testing.T) {
+	nodes := []adminapi.NodeStatus{{Node: "n1", Applied: 9}, {Node: "n2", Applied: 9, Trial: true}}
+	out := withTrial(nodes, findings{{Check: "backup"}})
+	if out.bads() != 2 || out[1].Nodes != "n2" || !strings.Contains(out[1].Text, "TRIAL") {
+		t.Errorf("the nodes disagree: %v", out)
+	}
+	nodes[0].Applied = 0
+	if out = withTrial(nodes, findings{{Check: "backup"}}); len(out) != 1 || out[0].Text != TrialNotice {
+		t.Errorf("a node of a trial copy is down: %v", out)
+	}
+}

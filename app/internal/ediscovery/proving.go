@@ -180,7 +180,7 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 	}
 	var bucket *ReadBack
 	if f.Files == "" && answer.Locked {
-		if bucket, err = readBack(ctx, c, p, f.Out, f.From == 0 && f.To == 0 && answer.Retired == 0); err != nil {
+		if bucket, err = readBack(ctx, c, p, f.Out, f.From == 0 && f.To == 0); err != nil {
 			return out, err
 		}
 		names = slices.DeleteFunc(names, func(name string) bool { return bucket.named[name] })

@@ -40,7 +40,7 @@ func (p adminPool) Submit(ctx context.Context, r chat.Request) (chat.Outcome, er
 		return chat.Outcome{}, errTrial
 	}
 	if _, ok := r.Command.(*chat.PurgeMessages); ok {
-		if err := p.n.checkPurge(); err != nil {
+		if err := p.n.checkDeletion("nothing was purged"); err != nil {
 			return chat.Outcome{}, err
 		}
 	}
@@ -118,6 +118,7 @@ func (n *Node) adminOptions() admin.Options {
 			Check: n.archives.Check, Replay: n.archives.Replay, ReplayRefused: n.archives.ReplayRefused,
 			Mailbox: n.archives.Mailbox, MoveWarning: n.archives.MoveWarning, Holdings: n.archives.Holdings,
 			Adapters: n.archives.Adapters(), Locked: n.archives.Locked, Remote: admin.PeerFeeds(n.identity.PeerClient),
+			MayRetire: func() error { return n.checkDeletion("nothing was retired") },
 		},
 		Backups: n.backupSource(), Spool: n.spool, Directories: n.directories,
 		Mail:    n.mailSender(),

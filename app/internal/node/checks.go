@@ -11,7 +11,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
-	"parley/app/internal/node/archives"
 	"parley/app/internal/node/drift"
 	"parley/app/internal/node/health"
 	"parley/internal/base/jobs"
@@ -146,9 +145,6 @@ func (n *Node) descriptorsProblem() error {
 
 // feedsProblem names the feeds that do not archive.
 func (n *Node) feedsProblem() error {
-	if n.jobs.Trial {
-		return archives.UncheckedInTrial
-	}
 	missing, failing := drift.MissingFeeds(n.views.State(), n.cfg.Feeds), n.archives.Failing()
 	if missing != nil && errors.As(failing, new(ops.Unchecked)) {
 		failing = nil // it would hide the missing feeds

@@ -55,15 +55,15 @@ func (n *Node) pausedSince() (event.Offset, event.Time, bool) {
 	return since.Offset, since.At, paused
 }
 
-// checkPurge refuses `parley category purge` while retention is paused.
-func (n *Node) checkPurge() error {
+// checkDeletion refuses an administrator's command while automatic deletion is paused. outcome begins the refusal.
+func (n *Node) checkDeletion(outcome string) error {
 	switch err := n.deletion.Check(); {
 	case err == nil:
 		return nil
 	case errors.As(err, new(ops.Unchecked)):
-		return chat.Refuse(chat.CodeUnavailable, "nothing was purged: %v; try again", err)
+		return chat.Refuse(chat.CodeUnavailable, "%s: %v; try again", outcome, err)
 	default:
-		return chat.Refuse(chat.CodeConflict, "nothing was purged: %v", err)
+		return chat.Refuse(chat.CodeConflict, "%s: %v", outcome, err)
 	}
 }
 

@@ -173,7 +173,7 @@ func (n *Node) openReaders() error {
 	n.archives.Added, n.archives.Spool, n.prover.Shared = n.adapters, n.spool, n.archives.SharedFiles()
 	n.prover.CommitIndex = n.agent.CommitIndex
 	n.archives.Prove, n.archives.Destinations, n.archives.Members = n.proveDeliveries, n.destinations, n.members.Members
-	n.archives.AskHoldings, n.archives.Trial = n.nodes.FeedHoldings, func() bool { return n.jobs.Trial }
+	n.archives.AskHoldings = n.nodes.FeedHoldings
 	n.comparer = &compare.Comparer{Node: n.id, Data: n.cfg.Data, Log: n.log, Views: n.views, Others: n.members.Others, Ask: n.nodes.Digest, Logger: n.logger}
 	n.directories = &directories.Runner{Pool: n.admin(), Self: n.agent.Request(nil).Origin, Vault: n.vault,
 		Admission: n.admission, Others: n.members.Others, Ask: n.nodes.Directories, Logger: n.logger}

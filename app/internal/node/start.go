@@ -22,7 +22,7 @@ func (n *Node) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := n.stopUnfencedTrial(); err != nil {
+	if err := n.confirmTrial(); err != nil {
 		return err
 	}
 	if err := n.compareDestinations(ctx); err != nil {

@@ -26,24 +26,23 @@ func (n *Node) fenceTrial() error {
 	}
 	n.jobs.Trial, n.cfg = true, n.cfg.ForTrial()
 	n.logger.Info("this pool is a trial copy, and writes nothing outside its own directory")
-	if marked {
-		return nil
-	}
-	return datadir.MarkTrial(n.cfg.Data)
+	return nil
 }
 
-// stopUnfencedTrial ends a node that learns only from the audit log that it has joined a trial copy, because its disk
-// was empty and its certificate is of another CA. Its next start is fenced.
-func (n *Node) stopUnfencedTrial() error {
+// confirmTrial marks the data directory if the audit log is that of a trial copy. A certificate is not enough for that,
+// because it may be on a real node by mistake. confirmTrial ends a node that is not fenced yet, because its disk was
+// empty and its certificate is of another CA. Its next start is fenced.
+func (n *Node) confirmTrial() error {
 	began := n.views.State().TimelineOffset()
-	if n.jobs.Trial || began == 0 {
-		return nil
+	marked, err := datadir.IsTrial(n.cfg.Data)
+	if err != nil || began == 0 || marked && n.jobs.Trial {
+		return err
 	}
 	first, err := n.log.Read(began, 1)
 	if err != nil || len(first) == 0 || !backup.BeginsTrial(first[0].Event) {
 		return err
 	}
-	if err := datadir.MarkTrial(n.cfg.Data); err != nil {
+	if err := datadir.MarkTrial(n.cfg.Data); err != nil || n.jobs.Trial {
 		return err
 	}
 	return errors.New("this node has joined a trial copy; start it again, and it runs as a part of that copy")
@@ -55,4 +54,8 @@ func refuseOutsideWrites(o *admin.Options) {
 		return adminapi.BackupResult{}, errTrial
 	}
 	o.FeedOps.Check = func(string, *event.FeedInfo, bool) error { return errTrial } // the check tries the target
+	o.FeedOps.MayRetire = func() error {
+		return chat.Refuse(chat.CodeConflict, "nothing was retired: this pool is a trial copy, and the files belong "+
+			"to production, which may have newer legal holds; run the command there")
+	}
 }

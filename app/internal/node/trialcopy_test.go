@@ -14,7 +14,9 @@ import (
 
 	"parley/app/internal/backup"
 	"parley/app/internal/config"
+	"parley/app/internal/datadir"
 	"parley/app/internal/pki"
+	"parley/app/internal/pooldir"
 	"parley/internal/storage/s3/s3test"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -45,7 +47,8 @@ func TestTrialCopyLeavesProductionAlone(t *testing.T) {
 	_, backupNow := api.BackUp(t.Context(), "admin:test", false)
 	_, resume := api.Pool.Submit(t.Context(), n.agent.Request(&chat.ResumeFeed{Feed: "jsonl"}))
 	_, byHand := set.CreateFromStopped(t.Context(), n.log, backup.Creating{})
-	for i, err := range []error{backupNow, resume, byHand, api.FeedOps.Check("other", &event.FeedInfo{}, false)} {
+	setFeed := api.FeedOps.Check("other", &event.FeedInfo{}, false)
+	for i, err := range []error{backupNow, resume, byHand, setFeed, api.FeedOps.MayRetire()} {
 		if !strings.Contains(fmt.Sprint(err), "trial copy") {
 			t.Errorf("command %d: %v", i, err)
 		}
@@ -59,8 +62,11 @@ func TestTrialCopyLeavesProductionAlone(t *testing.T) {
 			t.Errorf("%s has no banner", path)
 		}
 	}
+	if marked, err := datadir.IsTrial(c.Data); !marked {
+		t.Errorf("the audit log has not brought the marker back: %v", err)
+	}
 	unfenced := &Node{cfg: *c, parts: parts{log: n.log, views: n.views}}
-	if unfenced.stopUnfencedTrial() == nil {
+	if unfenced.confirmTrial() == nil {
 		t.Error("a node with another CA's certificate would run unfenced")
 	}
 	x.stop(0)
@@ -74,6 +80,26 @@ func TestTrialCopyLeavesProductionAlone(t *testing.T) {
 	x.must(err)
 	if id, err := pki.LoadIdentity(second.TLS.CA, second.TLS.Cert, second.TLS.Key); err != nil || !id.IsTrial() {
 		t.Errorf("an added node is no part of the trial: %v", err)
+	}
+}
+
+func TestTrialCertificateLeavesNoMarkerInRealData(t *testing.T) {
+	t.Parallel()
+	x := newTimeTravel(t)
+	x.stop(0)
+	options := x.options()
+	options.Trial = true
+	trial, err := pooldir.Init(t.TempDir(), options, time.Now())
+	x.must(err)
+	wrong, err := trial.Nodes[0].Load(nil)
+	x.must(err)
+	ownCA, ownErr := os.ReadFile(x.cfg[0].TLS.CA) // without it, the node refuses its data directory
+	trialCA, err := os.ReadFile(wrong.TLS.CA)
+	x.must(ownErr, err, os.WriteFile(wrong.TLS.CA, append(ownCA, trialCA...), 0o600))
+	x.cfg[0].TLS = wrong.TLS
+	x.start()
+	if marked, err := datadir.IsTrial(x.cfg[0].Data); marked || err != nil || !x.nodes[0].jobs.Trial {
+		t.Errorf("marked: %t, %v; fenced: %t", marked, err, x.nodes[0].jobs.Trial)
 	}
 }
 

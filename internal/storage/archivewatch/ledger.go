@@ -34,6 +34,7 @@ type knownFile struct {
 	expected bool // it was delivered to a directory
 	listed   bool
 	seen     bool
+	missed   bool // in any survey
 	present  bool // in the last survey
 	expanded bool // it is a list, and the ledger has its files
 }

@@ -34,6 +34,7 @@ func (w *Watch) takeSurvey(ctx context.Context, listings []listing, at event.Tim
 		case f.present:
 			s.Found++
 		case f.expected && len(listings) > 0: // a feed without any directory has no place to look at
+			f.missed = true
 			s.Missing = append(s.Missing, f.fault(Missing, ""))
 		}
 		if f.isUnreadList() {
@@ -79,10 +80,13 @@ func (w *Watch) findStored(ctx context.Context, listings []listing) {
 					f = &storedFile{knownFile: known, dir: l.dir, path: path}
 					added = w.admit(ctx, f, added)
 				}
-				known.present, known.seen = true, true
+				known.present = true
 				w.stored = append(w.stored, f)
 			}
 		}
+	}
+	for _, f := range w.stored { // only now, or each start would read the files that are in two directories
+		f.seen = true
 	}
 	slices.SortFunc(w.stored, func(a, b *storedFile) int { return strings.Compare(a.path, b.path) })
 	w.readNewest(ctx, added)
@@ -92,7 +96,8 @@ func (w *Watch) findStored(ctx context.Context, listings []listing) {
 func (w *Watch) admit(ctx context.Context, f *storedFile, unread []*storedFile) []*storedFile {
 	w.stat(f)
 	_, wasAltered := slices.BinarySearch(w.Place.Altered, f.path)
-	if !wasAltered && !f.isUnreadList() && f.mode.IsRegular() && w.Thorough == 0 {
+	isCopy := f.seen || f.missed // it was moved or put back, perhaps only in part
+	if !wasAltered && !isCopy && !f.isUnreadList() && f.mode.IsRegular() && w.Thorough == 0 {
 		return append(unread, f)
 	}
 	w.readWhole(ctx, f)

@@ -139,6 +139,23 @@ func TestReadingIsEvenAndSurvivesRestarts(t *testing.T) {
 	a.expect(w)
 }
 
+func TestLargeFileIsReadWhenItIsPutBackOrMoved(t *testing.T) {
+	a := newArchive(t)
+	content := strings.Repeat("x", 2*newestBytes)
+	name := a.deliver("csv", content)
+	present, absent := New(a.list, "arc"), New(a.list, "arc")
+	a.expect(present)
+	a.must(os.Remove(a.path(name)))
+	a.expect(absent, "missing 1")
+	old := a.path(name)
+	a.moveTo(t.TempDir())
+	a.must(os.WriteFile(a.path(name), []byte(content[1:]), 0o600))
+	a.expect(present, "altered 1")
+	a.expect(absent, "altered 1")
+	a.must(os.Link(a.path(name), old))
+	a.expect(New(a.list, "arc")) // a start reads neither copy
+}
+
 func TestFileIsMissingIfNoNodeHasIt(t *testing.T) {
 	a := newArchive(t)
 	a.deliver("csv", "1")

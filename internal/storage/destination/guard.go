@@ -82,9 +82,15 @@ func NewGuard(data string, logger *slog.Logger) *Guard {
 	return g
 }
 
-// Check returns a *MissingError if the destination has no mark and must not get one, and a *ForeignError or a
-// *RollbackError if the pool does not continue what the mark says. It returns an *UnwritableError if all that is wrong
-// is that the destination accepts no new file.
+// CheckMark returns a *MissingError if the destination has no mark and must not get one, and a *ForeignError or a
+// *RollbackError if the pool does not continue what the mark says. It writes nothing to the destination.
+func (g *Guard) CheckMark(ctx context.Context, u Use) error {
+	_, err := g.inspect(ctx, u)
+	return err
+}
+
+// Check is CheckMark with a probe. It returns an *UnwritableError if all that is wrong is that the destination seems to
+// accept no new file. That is a reason to warn, but the probe can be wrong, so writers try all the same.
 func (g *Guard) Check(ctx context.Context, u Use) error {
 	if state, err := g.inspect(ctx, u); err != nil || state == markAbsent {
 		return err

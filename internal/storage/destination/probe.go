@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"time"
@@ -45,9 +46,9 @@ func (g *Guard) probe(ctx context.Context, u Use) (err error) {
 	if until, probed := g.writableUntil.Load(u.String()); probed && time.Now().Before(until.(time.Time)) {
 		return nil
 	}
-	validFor := probeBucketEvery
+	var validFor time.Duration
 	if u.Bucket != nil {
-		err = s3.ProbeWrite(ctx, u.Bucket, u.markObject()+".probe")
+		validFor, err = g.probeBucket(ctx, u.Place)
 	} else {
 		name := MarkName + "." + g.Node + ".probe.tmp"
 		validFor, err = unlessHung(ctx, &disk, filepath.Join(u.Dir, name), func() (time.Duration, error) {
@@ -59,6 +60,19 @@ func (g *Guard) probe(ctx context.Context, u Use) (err error) {
 	}
 	g.writableUntil.Store(u.String(), time.Now().Add(validFor))
 	return nil
+}
+
+// probeBucket ends the probes of a bucket in which each of them would leave an unfinished upload.
+func (g *Guard) probeBucket(ctx context.Context, p Place) (validFor time.Duration, err error) {
+	err = s3.ProbeWrite(ctx, p.Bucket, p.markObject()+".probe")
+	if !errors.Is(err, s3.ErrAbortRefused) {
+		return probeBucketEvery, err
+	}
+	if g.logger != nil {
+		g.logger.Warn("this node no longer tests whether a bucket can be written, until it restarts",
+			"destination", p.String(), "error", err)
+	}
+	return math.MaxInt64, nil
 }
 
 // probeDirectory changes nothing in a healthy directory: WORM storage would keep a file, and an archive's collector

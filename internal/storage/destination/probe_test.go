@@ -29,6 +29,19 @@ func TestProbeOfABucket(t *testing.T) {
 	}
 }
 
+func TestRefusedAbortEndsTheProbes(t *testing.T) {
+	for _, refused := range []bool{false, true} {
+		server, guard := s3test.New(t), newWriter()
+		server.NoAbort = refused
+		use := newUse(Place{Dir: "chat", Bucket: server.Open(t)})
+		must(t, guard.Prepare(t.Context(), use))
+		next, _ := guard.writableUntil.Load(use.String())
+		if ended := next.(time.Time).After(time.Now().AddDate(10, 0, 0)); ended != refused {
+			t.Errorf("refused=%t: the next probe is at %v", refused, next)
+		}
+	}
+}
+
 func TestProbeLeavesAHealthyDirectoryAlone(t *testing.T) {
 	use, longAgo := newUse(Place{Dir: t.TempDir()}), time.Unix(1e9, 0)
 	must(t, newWriter().Prepare(t.Context(), use))

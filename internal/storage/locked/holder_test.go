@@ -441,6 +441,26 @@ func TestRetiredFileIsNotMissed(t *testing.T) {
 	}
 }
 
+func TestRetirementExcusesOnlyDeliveries(t *testing.T) {
+	p := upgradedPool(t, &jsonl.Kind)
+	retired := p.deliver()
+	p.do(&chatcmd.RetireDeliveries{Feed: feed, Last: retired.Last, Until: p.State().At()})
+	kept, files := p.deliver(), map[string]string{}
+	if deep, listed := p.faults(files); deep+listed != "" || len(files) != 1 || files[kept.Name] == "" {
+		t.Errorf("faults %q and %q, and %d files for the proof", deep, listed, len(files))
+	}
+	shared, stored := p.named(".txt")
+	p.server.Set(shared)
+	p.server.Set(inBucket+"zzz", stored)
+	if deep, _ := p.faults(nil); deep != "missing foreign" {
+		t.Errorf("faults: %q", deep)
+	}
+	p.hold("A", event.HoldInfo{})
+	if status := p.sync(p.holder("n1")); status.Missing != 1 {
+		t.Errorf("%+v", status)
+	}
+}
+
 func TestServerThatIgnoresLegalHoldsIsReported(t *testing.T) {
 	p := upgradedPool(t, &jsonl.Kind)
 	p.deliver()

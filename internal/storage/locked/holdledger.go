@@ -124,11 +124,12 @@ func (l *ledger) apply(offset event.Offset, at event.Time, c *event.FeedHoldChan
 	}
 }
 
-// missing returns how many objects were gone when their legal hold was to be set, without the positions up to retired.
+// missing returns how many objects were gone when their legal hold was to be set. It leaves out the deliveries up to
+// the position retired, but not their shared files.
 func (l *ledger) missing(retired event.Offset) (count uint64) {
-	for _, t := range l.tracks {
+	for i, t := range l.tracks {
 		for position, n := range t.missing {
-			if position > retired {
+			if position > retired || track(i) == sharedTrack {
 				count += n
 			}
 		}

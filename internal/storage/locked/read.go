@@ -36,7 +36,8 @@ type Reader struct {
 }
 
 // ReadBack reads the deliveries of a feed with the events from..to from their buckets, and compares versions, contents and locks with the
-// receipts. 0 is the first event, or the last delivered one.
+// receipts. 0 is the first event, or the last delivered one. If from is 0, retired deliveries are skipped: their shared
+// files are compared, and r gets nothing but the faults of those.
 func (a *Archive) ReadBack(ctx context.Context, fd *chat.Feed, from, to event.Offset, r Reader) error {
 	r.Whole = r.Whole && from == 0
 	holds := newLedger(a.State().TimelineOffset())
@@ -59,7 +60,7 @@ type reading struct {
 	lists map[place]*list
 	holds *ledger // only if deep
 
-	mayBeGone bool // the present delivery is retired, and the caller has not asked for it
+	skipping bool // the present delivery is retired, and the caller has not asked for it
 }
 
 // list is the list of a folder, as far as it was read.
@@ -86,18 +87,17 @@ func (r *reading) run(ctx context.Context, from, to event.Offset) error {
 	r.last = to
 	err := r.Deliveries(ctx, r.feed.Name, max(from, 1), to, func(d Delivery) error {
 		r.last = max(to, d.Last)
-		r.mayBeGone = from == 0 && d.Last <= r.feed.Retired
+		r.skipping = from == 0 && d.Last <= r.feed.Retired
 		if at := placeOf(d.FeedReceipt); at.bucket != "" && (r.deep || at == now) {
 			if err := r.delivery(ctx, d); err != nil {
 				return err
 			}
 		}
-		if r.Delivery == nil {
+		if r.Delivery == nil || r.skipping {
 			return nil
 		}
 		return r.Delivery(d)
 	})
-	r.mayBeGone = false
 	for _, at := range slices.SortedFunc(maps.Keys(r.lists), func(a, b place) int { return cmp.Compare(a.bucket+"/"+a.folder, b.bucket+"/"+b.folder) }) {
 		switch {
 		case err != nil || !r.Whole:
@@ -111,9 +111,6 @@ func (r *reading) run(ctx context.Context, from, to event.Offset) error {
 }
 
 func (r *reading) fault(l *list, name, what, format string, args ...any) error {
-	if r.mayBeGone && (what == "missing" || what == "marker") {
-		return nil
-	}
 	return r.Fault(Fault{l.String() + name, what, fmt.Sprintf(format, args...)})
 }
 
@@ -255,6 +252,9 @@ func (r *reading) delivery(ctx context.Context, d Delivery) error {
 		return err
 	}
 	c := &comparison{r, l, d, there}
+	if r.skipping {
+		return c.sharedFiles(ctx) // they are never retired, because a later message can link to them
+	}
 	// The newest proof may be on its way, and in a backlog most deliveries have none of their own.
 	if name := proofName(d.FeedReceipt); there[name].Name != "" || d.Last < r.feed.Receipt && due(d.First, d) {
 		if _, err := c.object(ctx, c.take(name), "", nil, nil); err != nil {
@@ -387,7 +387,7 @@ func (c *comparison) object(ctx context.Context, o s3.Object, version string, su
 		return true, err
 	}
 	got, err := l.read(ctx, o.Name, version, func(content io.Reader) error {
-		if content = io.TeeReader(content, keep); c.File != nil {
+		if content = io.TeeReader(content, keep); c.File != nil && !c.skipping {
 			return c.File(o.Name, content)
 		}
 		_, err := io.Copy(io.Discard, content)

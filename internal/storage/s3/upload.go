@@ -66,12 +66,22 @@ func (u *Upload) WriteAt(p []byte, at int64) (int, error) {
 	return copy(u.first[at:], p), nil
 }
 
+// ErrAbortRefused says that ProbeWrite could write, but has left an unfinished upload.
+var ErrAbortRefused = errors.New("an upload cannot be aborted")
+
 // ProbeWrite returns why an object could not be written. It begins an upload and aborts it, so it leaves no object or
 // version that a lock would keep.
 func ProbeWrite(ctx context.Context, b *Bucket, name string) error {
 	u := b.Upload(ctx, name)
-	defer u.Abort()
-	return u.begin()
+	if err := u.begin(); err != nil {
+		return err
+	}
+	switch err := u.abort(); codeOf(err) {
+	case "", "NoSuchUpload", "SlowDown", "InternalError", "ServiceUnavailable": // the next abort may work
+		return nil
+	default:
+		return fmt.Errorf("%w: %w", ErrAbortRefused, err)
+	}
 }
 
 // begin starts the multipart upload, unless it has begun.
@@ -153,12 +163,19 @@ func (u *Upload) Commit() error {
 
 // Abort removes the parts that were sent, if the server answers.
 func (u *Upload) Abort() {
-	if u.id != "" {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(u.ctx), abortWithin)
-		defer cancel()
-		_ = u.b.ask(ctx, request{method: http.MethodDelete, name: u.name, query: url.Values{"uploadId": {u.id}}}, nil)
-		u.id = ""
+	_ = u.abort() // the caller reports why the upload has failed
+}
+
+func (u *Upload) abort() error {
+	if u.id == "" {
+		return nil
 	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(u.ctx), abortWithin)
+	defer cancel()
+	r := request{method: http.MethodDelete, name: u.name, query: url.Values{"uploadId": {u.id}},
+		right: "s3:AbortMultipartUpload"}
+	u.id = ""
+	return u.b.ask(ctx, r, nil)
 }
 
 // abortWithin is short, because a node that stops waits for it.

@@ -44,7 +44,6 @@ type Archives struct {
 
 	Spool        compliance.Spool // for files on their way to a bucket or a client
 	Destinations *destination.Guard
-	Trial        func() bool // the pool is a copy that must not write outside
 	AskHoldings  func(ctx context.Context, m adminapi.Member, feed string) (archivewatch.Holdings, error)
 	Members      func() []adminapi.Member
 
@@ -121,10 +120,10 @@ func (a *Archives) Check(name string, info *event.FeedInfo, whatIf bool) error {
 	}
 	for _, o := range info.Options {
 		if o.Name == "bucket" {
-			return a.checkBucket(name, info, whatIf || a.Trial())
+			return a.checkBucket(name, info, whatIf)
 		}
 		if o.Name == "dir" {
-			return a.checkDirectory(o.Value, whatIf || a.Trial())
+			return a.checkDirectory(o.Value, whatIf)
 		}
 	}
 	return nil

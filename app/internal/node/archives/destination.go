@@ -91,7 +91,7 @@ func (a *Archives) checkDirectory(dir string, whatIf bool) error {
 	defer cancel()
 	use := a.use("", dir)
 	use.Purpose = "" // the feed does not have the directory yet
-	if err := a.Destinations.Check(ctx, use); err != nil || whatIf {
+	if err := a.Destinations.CheckMark(ctx, use); err != nil || whatIf {
 		return err
 	}
 	// The owner of the feed makes the mark. If it writes to another disk, the nodes that have the share miss the mark.
@@ -100,10 +100,14 @@ func (a *Archives) checkDirectory(dir string, whatIf bool) error {
 
 // lookAtDirectory returns why a feed cannot use its present directory on this node. The owner marks it.
 func (a *Archives) lookAtDirectory(ctx context.Context, feed, dir string) error {
-	if fd, _ := a.Pool.State().Feed(feed); fd.Owner == a.Pool.Node() && !fd.Paused {
+	switch fd, _ := a.Pool.State().Feed(feed); {
+	case fd.Paused || fd.Removed: // its directory may be read-only on purpose
+		return a.Destinations.CheckMark(ctx, a.use(feed, dir))
+	case fd.Owner == a.Pool.Node():
 		return a.Destinations.Prepare(ctx, a.use(feed, dir))
+	default:
+		return a.Destinations.Check(ctx, a.use(feed, dir))
 	}
-	return a.Destinations.Check(ctx, a.use(feed, dir))
 }
 
 // deliveryAdapter is Adapter for deliveries: the result writes nothing to a destination that is missing.
@@ -132,11 +136,11 @@ type markedDirectory struct {
 func (m *markedDirectory) Deliver(ctx context.Context, cut compliance.Cut,
 	run iter.Seq2[event.Envelope, error]) (compliance.Receipt, error) {
 	use := m.archives.use(cut.Feed, m.dir)
-	if err := m.archives.Destinations.Prepare(ctx, use); err != nil {
+	if err := m.archives.Destinations.Prepare(ctx, use); err != nil && !destination.IsUnwritable(err) {
 		return compliance.Receipt{}, err
 	}
 	receipt, err := m.Adapter.Deliver(ctx, cut, run)
-	if gone := m.archives.Destinations.Check(ctx, use); gone != nil { // even if another share was mounted meanwhile
+	if gone := m.archives.Destinations.CheckMark(ctx, use); gone != nil { // another share may be mounted by now
 		return compliance.Receipt{}, gone
 	}
 	return receipt, destination.Explain(m.dir, err)

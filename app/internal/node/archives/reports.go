@@ -107,14 +107,8 @@ func (a *Archives) SkippedFiles() string {
 	return strings.Join(notes, "; ")
 }
 
-// UncheckedInTrial is the result of the feeds' health checks in a trial copy.
-const UncheckedInTrial = ops.Unchecked("feeds do not run in a trial copy")
-
 // WrongFiles names the files of feeds that are missing, altered or foreign, and the checks that hang.
 func (a *Archives) WrongFiles() error {
-	if a.Trial() {
-		return UncheckedInTrial
-	}
 	return a.wrongFilesOf(a.fileFeeds())
 }
 

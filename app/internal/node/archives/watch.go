@@ -31,6 +31,7 @@ type directoryWatch struct {
 
 	guardedDir string
 	nextGuard  time.Time
+	unwritable string // why guardedDir seems to accept no file
 
 	findings *archivewatch.Findings // that were last reported
 	foundAt  time.Time
@@ -51,7 +52,7 @@ func (a *Archives) watchDirectories(feed string) jobs.Func {
 
 // run fails if the files cannot be checked. What a check finds is no failure of the job.
 func (w *directoryWatch) run(ctx context.Context) error {
-	dir := w.dirs()[w.feed]
+	dir, unwritableBefore := w.dirs()[w.feed], w.unwritable
 	found, err := w.lookAtFiles(ctx, dir)
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -68,7 +69,7 @@ func (w *directoryWatch) run(ctx context.Context) error {
 	if found != w.findings {
 		w.findings, w.foundAt = found, time.Now()
 		w.reportFindings(ctx, dir)
-	} else if len(found.Missing) > 0 && time.Now().After(w.nextAsk) {
+	} else if w.unwritable != unwritableBefore || len(found.Missing) > 0 && time.Now().After(w.nextAsk) {
 		w.reportFindings(ctx, dir)
 	}
 	return errors.Join(found.Unreadable, w.savePlace())
@@ -81,17 +82,31 @@ func (w *directoryWatch) lookAtFiles(ctx context.Context, dir string) (*archivew
 	}
 	w.progress.note()
 	defer w.progress.rest()
-	// For a directory without a mark, the guard goes through all receipts.
-	if dir != "" && (dir != w.guardedDir || !time.Now().Before(w.nextGuard)) {
-		if err := w.lookAtDirectory(ctx, w.feed, dir); err != nil {
-			return nil, err
-		}
-		w.guardedDir, w.nextGuard = dir, time.Now().Add(min(w.files.Rest(), watchAtLeast))
+	if err := w.guardDirectory(ctx, dir); err != nil {
+		return nil, err
 	}
 	state := w.Pool.State()
 	fd, _ := state.Feed(w.feed)
 	settings := archivewatch.Settings{Dir: dir, Timeline: state.Timeline(), Retired: fd.Retired}
 	return w.files.Look(ctx, settings, min(head.At, w.Now())) // the log time may be ahead
+}
+
+// guardDirectory returns an error if the present directory is not the feed's archive. An unwritable one is only noted.
+func (w *directoryWatch) guardDirectory(ctx context.Context, dir string) error {
+	// For a directory without a mark, the guard goes through all receipts.
+	if dir == w.guardedDir && time.Now().Before(w.nextGuard) {
+		return nil
+	}
+	w.unwritable = ""
+	if dir != "" {
+		if err := w.lookAtDirectory(ctx, w.feed, dir); destination.IsUnwritable(err) {
+			w.unwritable = err.Error()
+		} else if err != nil {
+			return err
+		}
+	}
+	w.guardedDir, w.nextGuard = dir, time.Now().Add(min(w.files.Rest(), watchAtLeast))
+	return nil
 }
 
 func (w *directoryWatch) reportFindings(ctx context.Context, dir string) {
@@ -105,6 +120,9 @@ func (w *directoryWatch) reportFindings(ctx context.Context, dir string) {
 	}
 	report.count = len(found.Missing) + len(found.Wrong)
 	report.texts = w.describe(ctx, &found, filepath.Clean(dir))
+	if w.unwritable != "" {
+		report.texts = append(report.texts, w.unwritable)
+	}
 	if ctx.Err() == nil {
 		w.report(w.feed, func(r *feedReport) { r.directories = &report })
 	}

@@ -5,8 +5,8 @@ package trialbanner
 import (
 	"bytes"
 	"embed"
+	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 )
 
@@ -16,8 +16,11 @@ var assets embed.FS
 const (
 	sheet  = `<link rel="stylesheet" href="/trial-copy.css">`
 	script = `<script type="module" src="/trial-copy.js"></script>`
-	banner = `<aside id="trial-copy" lang="en" aria-label="Trial copy">` +
-		`This is a trial copy. Nothing here reaches production.</aside>`
+	banner = `<aside id="trial-copy" lang="en" aria-label="Trial copy">This is a trial copy. %s</aside>`
+
+	forUsers = "Nothing here is archived or reaches production."
+	// A browser shows no warning that comes with a download.
+	forOfficers = "Do not hand out its exports and proofs: they may carry production's signature."
 )
 
 // Handler adds the banner to the pages that next serves.
@@ -26,17 +29,19 @@ func Handler(next http.Handler) http.Handler {
 		switch path := r.URL.Path; {
 		case path == "/trial-copy.css" || path == "/trial-copy.js":
 			http.ServeFileFS(w, r, assets, path)
-		case slices.Contains([]string{"/", "/rooms", "/admin"}, path):
-			serveWithBanner(w, r, next, sheet+script)
+		case path == "/" || path == "/rooms":
+			serveWithBanner(w, r, next, sheet+script, forUsers)
+		case path == "/admin":
+			serveWithBanner(w, r, next, sheet+script, forOfficers)
 		case strings.HasPrefix(path+"/", "/help/"): // the manual runs no scripts
-			serveWithBanner(w, r, next, sheet)
+			serveWithBanner(w, r, next, sheet, forUsers)
 		default:
 			next.ServeHTTP(w, r)
 		}
 	})
 }
 
-func serveWithBanner(w http.ResponseWriter, r *http.Request, next http.Handler, head string) {
+func serveWithBanner(w http.ResponseWriter, r *http.Request, next http.Handler, head, advice string) {
 	r = r.Clone(r.Context())
 	for _, name := range []string{"Accept-Encoding", "If-None-Match", "Range"} { // the whole page is needed, as text
 		r.Header.Del(name)
@@ -47,7 +52,7 @@ func serveWithBanner(w http.ResponseWriter, r *http.Request, next http.Handler, 
 	if strings.HasPrefix(w.Header().Get("Content-Type"), "text/html") {
 		// Modules run in their order, and this one must find the banner before the page removes it.
 		body = bytes.Replace(body, []byte("</title>"), []byte("</title>"+head), 1)
-		body = bytes.Replace(body, []byte("</body>"), []byte(banner+"</body>"), 1)
+		body = bytes.Replace(body, []byte("</body>"), fmt.Appendf(nil, banner+"</body>", advice), 1)
 		w.Header().Del("Content-Length")
 		w.Header().Del("ETag")
 	}

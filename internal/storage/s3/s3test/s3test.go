@@ -49,6 +49,8 @@ type Server struct {
 	Retention bool
 	// ReadOnly refuses all changes.
 	ReadOnly bool
+	// NoAbort refuses to abort uploads.
+	NoAbort bool
 
 	mu      sync.Mutex
 	objects map[string]object
@@ -131,6 +133,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case !ok:
 		refuse(http.StatusNotFound, "NoSuchBucket")
 	case s.ReadOnly && r.Method != http.MethodGet && r.Method != http.MethodHead,
+		s.NoAbort && r.Method == http.MethodDelete && q.Has("uploadId"),
 		s.NoSettings && (q.Has("versioning") || q.Has("lifecycle")):
 		refuse(http.StatusForbidden, "AccessDenied")
 	case q.Has("lifecycle") && s.Lifecycle == "":

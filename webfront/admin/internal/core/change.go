@@ -17,6 +17,7 @@ import (
 	"parley/internal/front/access/apart"
 	"parley/internal/front/admission"
 	"parley/internal/front/answer"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -106,6 +107,9 @@ func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 			return err
 		}
 	}
+	if err := a.CheckRetirement(c); err != nil {
+		return err
+	}
 	req, before := chat.Request{Origin: o, Command: c}, a.Pool.State()
 	if AsksWhatIf(r) {
 		return a.Foresee(r.Context(), w, req)
@@ -123,6 +127,14 @@ func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	warnOfPurge(w, before, c)
 	a.Confirmed(r.Context(), w, res.Offset)
 	return done(res)
+}
+
+// CheckRetirement refuses a command that retires deliveries while the node objects. The rules cannot know of that.
+func (a *Server) CheckRetirement(c chat.Command) error {
+	if _, retires := c.(*chatcmd.RetireDeliveries); retires && a.FeedOps.MayRetire != nil {
+		return a.FeedOps.MayRetire()
+	}
+	return nil
 }
 
 // Foresee answers with the events that commands would lead to, and with their effect.

@@ -197,6 +197,8 @@ type FeedOps struct {
 	MoveWarning func(ctx context.Context, feed string, info *event.FeedInfo) string
 	// Holdings returns which deliveries of a feed this node has in its directories.
 	Holdings func(feed string) archivewatch.Holdings
+	// MayRetire returns a refusal while this node cannot allow the deletion of deliveries. It may be nil.
+	MayRetire func() error
 	// Mailbox returns the address with which the node signs in to one of its mail servers; "" if there is none.
 	Mailbox func(server string) string
 	// Replay writes again what a feed has delivered of some events, cut by cut.

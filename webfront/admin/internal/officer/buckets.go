@@ -99,7 +99,7 @@ func (a *API) readBucket(w http.ResponseWriter, r *http.Request) error {
 	if v.Get("check") == "true" {
 		err = a.RecordRead(r, event.Disclosure{Name: fd.Name})
 	} else {
-		err = a.recordDeliveries(r, fd.Name, from, to)
+		err = a.recordDeliveries(r, fd.Name, cmp.Or(from, fd.Retired+1), to)
 	}
 	if err != nil {
 		return err

@@ -95,9 +95,6 @@ func (a *API) proofZip(w http.ResponseWriter, r *http.Request, prover adminapi.P
 		return err
 	}
 	ctx, z := r.Context(), download.NewZip(w, feed+"-proof.zip")
-	if from == 1 {
-		from = 0 // the feed may have begun later
-	}
 	proven, err := prover.Prove(ctx, feed, from, to, 0, 0, true)
 	if err != nil {
 		return err

@@ -30,11 +30,17 @@ func (a *API) proofRoutes() []core.Route {
 	}
 }
 
-// proving returns a handler that refuses on a node that cannot sign.
+const trialWarning = "this pool is a trial copy, but it may sign with production's key, so a recipient can take its " +
+	"exports, proofs and checkpoints for those of production. Do not hand them out"
+
+// proving returns a handler that refuses on a node that cannot sign, and warns in a trial copy.
 func (a *API) proving(prove func(http.ResponseWriter, *http.Request, adminapi.Prover) error) core.Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		if a.Prover == nil {
 			return a.NoKey()
+		}
+		if a.Pool.Node().Trial {
+			core.AddWarnings(w, []string{trialWarning})
 		}
 		return prove(w, r, a.Prover)
 	}

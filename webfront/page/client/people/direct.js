@@ -45,7 +45,7 @@ export function newMessage(me, open) {
     { class: "dim" },
     say("Only these people take part."),
     " ",
-    me.archived && say("Conversations are archived."),
+    me.archived && el("span", { class: "archived" }, say("Conversations are archived.")),
   );
   const buttons = [
     button(say("Cancel"), () => view.close()),

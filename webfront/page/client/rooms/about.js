@@ -83,9 +83,8 @@ function open(state, room, setUp, counts) {
     const members = about?.members ?? [];
     const heading = room.may_enter || room.manager ? say("Members: {0}", about?.total ?? 0) : say("Managers");
     const title = about && !room.direct && el("h3", {}, heading);
-    const kept = room.archived
-      ? [el("p", { class: "dim" }, say("What is said here is archived. Deleting a message does not change that."))]
-      : [];
+    const notice = say("What is said here is archived. Deleting a message does not change that.");
+    const kept = room.archived ? [el("p", { class: "dim archived" }, notice)] : [];
     const setup = [setupButtons(room, setUp) ?? []].flat();
     renew(texts, el("p", { class: "dim" }, kind), ...kept, ...said, ...setup, ...(title ? [title] : []));
     if (room.direct) {
