@@ -93,6 +93,10 @@ func (a *app) feedProveCmd() *cobra.Command {
 			return shell.Failed("feed prove", err)
 		}
 		a.Warn(p.ClockWarnings()...)
+		for _, name := range p.Altered {
+			a.Warn("the proof will not verify, because " + name + " was altered after its delivery; " +
+				"`parley feed replay` writes the file again")
+		}
 		for _, name := range p.Foreign {
 			fmt.Fprintf(a.Stderr, "parley: the proof leaves out %s: it is in the directory of feed %s, but the feed never delivered it; if the pool was put back to an older copy, keep this file\n", name, f.Feed)
 		}

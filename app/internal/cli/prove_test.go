@@ -78,6 +78,7 @@ func proveMail(t *testing.T, dir string) {
 	parley(t, 0, "--dir", dir, "feed", "replay", "post", "--out", again)
 	parley(t, 1, "--dir", dir, "feed", "prove", "--feed", "post", "--files", t.TempDir(), "--out", out) // leaves nothing behind
 	parley(t, 0, "--dir", dir, "feed", "prove", "--feed", "post", "--files", again, "--out", out)
+	proveAlteredMail(t, dir, again)
 	key, err := os.ReadFile(filepath.Join(dir, "pool.vkey"))
 	if err != nil {
 		t.Fatal(err)
@@ -303,5 +304,22 @@ func mailbox(c net.Conn) {
 		default:
 			say("250 mailbox")
 		}
+	}
+}
+
+// proveAlteredMail alters one of the feed's files. `feed prove` must name that file, and no other.
+func proveAlteredMail(t *testing.T, dir, files string) {
+	t.Helper()
+	mails, err := filepath.Glob(filepath.Join(files, "*.eml"))
+	if err != nil || len(mails) == 0 {
+		t.Fatalf("the feed has no mails: %v", err)
+	}
+	if err := os.WriteFile(mails[0], []byte("altered"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	said := parley(t, 0, "--dir", dir, "feed", "prove", "--feed", "post",
+		"--files", files, "--out", t.TempDir(), "--json")
+	if want := `"altered":["` + filepath.Base(mails[0]) + `"]`; !strings.Contains(said, want) {
+		t.Errorf("the result lacks %s: %s", want, said)
 	}
 }

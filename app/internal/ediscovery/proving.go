@@ -75,6 +75,8 @@ type Written struct {
 	Unsalted int `json:"unsalted_events,omitempty"`
 	// Files beside those of the feed that have names as if they were of it, but that it never delivered. The proof is without them.
 	Foreign []string `json:"foreign,omitempty"`
+	// Files in the proof that differ from their receipts, so that the proof will not verify.
+	Altered []string `json:"altered,omitempty"`
 	// Files for the same offsets that other timelines have delivered. They are neither checked nor in the proof.
 	OtherTimelines int `json:"files_of_other_timelines,omitempty"`
 	// Files that users shared, and how many of them the archive does not have.
@@ -209,6 +211,7 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 		}
 		for _, x := range files {
 			names = append(names, x.Name)
+			listing.SHA256[x.Name] = x.SHA256
 		}
 	}
 	missing, err := share(from, f.Out, shared, f.Link)
@@ -218,6 +221,9 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 	out = Written{Feed: p.Feed, Dir: f.Out, First: uint64(p.First), Last: uint64(p.Last), Files: len(names), Size: p.Size, Shared: len(shared), Missing: missing, Unsalted: listing.Unsalted}
 	out.ClockDoubt = doubtFrom(listing.SureUntil)
 	out.Retired = answer.Retired
+	if out.Altered, err = alteredFiles(f.Out, names, listing.SHA256); err != nil {
+		return out, err
+	}
 	if out.Bucket = bucket; bucket != nil {
 		out.Files += bucket.files
 	}
@@ -236,7 +242,8 @@ func adviseOnMissing(err error, first, retired event.Offset) error {
 			"Without --from, the proof begins after them", err, retired)
 	}
 	return fmt.Errorf("%w; is the archive mounted on this machine? If each node has the files that it "+
-		"delivered, copy those of all nodes into one directory, and give it with --files", err)
+		"delivered, copy those of all nodes into one directory, and give it with --files. "+
+		"`parley feed replay` writes lost files again", err)
 }
 
 // SizeOf returns the size of the checkpoint in a file.
