@@ -24,7 +24,8 @@ func Send(ctx context.Context, server compliance.MailServer, from, to string, da
 	case err == nil:
 		return nil
 	case errors.As(err, new(afterData)) && !errors.As(err, new(*textproto.Error)):
-		return mailerr.Unconfirmed.Wrap(fmt.Errorf("the mail server %s has not confirmed a mail: %w", server.Address, err))
+		err = fmt.Errorf("the mail server %s has not confirmed a mail: %w", server.Address, err)
+		return mailerr.Unconfirmed.Wrap(err)
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return fmt.Errorf("the mail server %s does not answer in time: %w", server.Address, err)
 	}

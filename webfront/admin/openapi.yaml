@@ -1646,7 +1646,7 @@ components:
         feed:
           type: string
         files_error:
-          description: files in its directory or bucket that are missing, altered or foreign, and how to mend them
+          description: missing, altered or foreign files, with advice
           type: string
         folder:
           description: of the last delivery in a locked bucket, as s3://BUCKET/FOLDER
@@ -1943,7 +1943,7 @@ components:
         feed:
           type: string
         files_error:
-          description: files in its directory or bucket that are missing, altered or foreign, and how to mend them
+          description: missing, altered or foreign files, with advice
           type: string
         held_files:
           description: files in the deliveries under legal hold, without proofs

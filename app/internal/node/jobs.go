@@ -129,7 +129,7 @@ func (n *Node) optionalJobs() (table []jobs.Job) {
 			Every: every, Retry: min(every, time.Minute), HangsAfter: jobs.Never, Run: n.scrubLog()})
 	}
 	if n.cfg.Scrub.CompareEvery > 0 {
-		table = append(table, jobs.Job{Name: "node-comparison", Does: "compares the node's data with that of the others",
+		table = append(table, jobs.Job{Name: "node-comparison", Does: "compares the node's data with the other nodes",
 			Run: n.compareNodes, Problem: n.comparer.Differing, Check: "nodes-agree"})
 	}
 	if n.acme != nil {

@@ -156,7 +156,7 @@ type FeedStatus struct {
 	Backlog          uint64       `json:"backlog" doc:"events after the last receipt"`
 	OldestAgeSeconds float64      `json:"oldest_age_seconds"`
 	LastError        string       `json:"last_error" doc:"error of the last attempt; empty after a success"`
-	FilesError       string       `json:"files_error,omitempty" doc:"files in its directory or bucket that are missing, altered or foreign, and how to mend them"`
+	FilesError       string       `json:"files_error,omitempty" doc:"missing, altered or foreign files, with advice"`
 	Refused          string       `json:"refused,omitempty" doc:"what the target has refused for good and nobody has released, and what to do"`
 	Failures         int          `json:"failures" doc:"attempts that failed since the last success"`
 	Reason           string       `json:"reason" doc:"reason of a pause"`

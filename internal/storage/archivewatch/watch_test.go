@@ -93,7 +93,7 @@ func TestEveryReceiptIsExpectedUntilItIsRetired(t *testing.T) {
 	a.moveTo("") // to a bucket
 	a.deliver("csv", "4")
 	a.moveTo(filepath.Join(t.TempDir(), "new"))
-	if a.expect(w) != a.expect(w) {
+	if before := a.expect(w); a.expect(w) != before {
 		t.Error("an unchanged archive is surveyed again")
 	}
 	if lacking, err := Lacking(a.list, "arc", a.Dir, 1); err != nil || len(lacking) != 2 || lacking[0].To != old {

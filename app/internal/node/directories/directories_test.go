@@ -43,7 +43,8 @@ func newFirm(t *testing.T) *firm {
 		t.Fatal(err)
 	}
 	pool := admintest.New(t, "")
-	f := (&firm{t: t, pool: pool, Runner: &Runner{Pool: pool, Self: root, Vault: vault, Logger: slog.New(slog.DiscardHandler)}}).another("corp", base)
+	runner := &Runner{Pool: pool, Self: root, Vault: vault, Logger: slog.New(slog.DiscardHandler)}
+	f := (&firm{t: t, pool: pool, Runner: runner}).another("corp", base)
 	f.change(func(c *content) {
 		c.USN, c.Invocation = 100, "0123456789abcdef"
 		c.Unit("Staff", base)
