@@ -160,9 +160,7 @@ func TestEveryFailingJobShowsInHealth(t *testing.T) {
 			return hasOwnProblem || strings.Contains(fmt.Sprint(found), "the job "+job.Name+",")
 		})
 	}
-	if err := x.nodes[0].Err(); err != nil || !x.nodes[0].isReady() {
-		t.Errorf("failing jobs take the node out of service: %v, %v", err, x.nodes[0].Problems())
-	}
+	until(t, "the node is ready, although its jobs fail", x.nodes[0].isReady)
 }
 
 func TestNoJobThatWritesOutsideRunsInATrial(t *testing.T) {

@@ -588,7 +588,7 @@ func poolVerbs() []Verb {
 			Long: "A job is listed for each node on which it fails, or else for one node that runs it.\n" +
 				"A node forgets the results when it restarts.",
 			Method: http.MethodGet, Path: "/jobs", Right: roles.PoolRead,
-			Options: []Option{{Name: "all-nodes", Kind: Switch, Help: "list each job for every node"}},
+			Options: []Option{{Name: "all-nodes", Kind: Flag, Query: true, Help: "list each job for every node"}},
 			Columns: []Column{{"JOB", "job"}, {"FOR", "subject"}, {"NODE", "node"}, {"STATE", "state"},
 				{"SUCCEEDED", "last_success"}, {"FAILED", "last_failure"}, {"ERROR", "last_error"}}},
 		Verb{Words: "pool set", Short: "Set the site of the pool", Method: http.MethodPatch, Path: "/pool", Right: roles.PoolChange,
