@@ -101,7 +101,7 @@ func SayChecklist(sh *shell.Shell, r backup.Restored, backupsScheduled bool) {
 		sh.Say("* Paused archive feeds: %s. Nothing is archived until you check where they write, and run: "+
 			"parley feed resume FEED", strings.Join(r.Feeds, ", "))
 		sh.Say("  The feeds can keep their directories: new files have %s in their names. "+
-			"If this is only a trial, leave the feeds paused", event.TimelineTag(r.Timeline))
+			"For a rehearsal, restore with --trial instead", event.TimelineTag(r.Timeline))
 	}
 	if len(r.Unset) > 0 {
 		sh.Say("  NOTE: these feeds were set in the old nodes' configuration files, under feeds: %s. "+
