@@ -88,7 +88,7 @@ upgrade: ## a pool of each release, built from git, is upgraded node by node whi
 	@scripts/peers.sh upgrade
 soak: ## hours of simulated faults, crashes of feeds, and altered archives and logs
 	@scripts/soak.sh $(STEP)
-drill: ## kill -9 of the leader under load, 20 rounds, separate processes
+drill: ## kill -9 of the leader under load, 20 rounds, separate processes; then the drills at 240 posts a second
 	@scripts/checks.sh drill
 faults: deps ## faults in a pool of processes, which /readyz, pool status, doctor, the console and the alerts must name
 	@scripts/checks.sh faults

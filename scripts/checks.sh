@@ -6,6 +6,7 @@ source "$(dirname "$0")/steps.sh"
 
 step_drill() {
   run_tests ./app/e2e/processes TestKillLeader -drill.rounds=20 -timeout 30m -v
+  run_tests ./app/e2e/processes TestDrillsOnBusyPool -drill.posts=240 -v
 }
 
 # /readyz, pool status, doctor, the console and the alerts name each fault, and are clear after its repair.

@@ -59,7 +59,8 @@ func classOf(err error, to string) mailerr.Class {
 func mayConcernOneRecipient(err error) bool {
 	const needsSignInOrTLS = 530
 	answer, ok := errors.AsType[*textproto.Error](err)
-	return ok && answer.Code/100 == 5 && answer.Code != needsSignInOrTLS
+	return ok && answer.Code/100 == 5 && answer.Code != needsSignInOrTLS &&
+		!strings.Contains(strings.ToLower(answer.Msg), "sender")
 }
 
 var (

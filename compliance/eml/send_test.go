@@ -24,7 +24,7 @@ func TestSendSaysWhomARefusalConcerns(t *testing.T) {
 		{"DATA", "451 4.3.0 try again", mailerr.Temporary},
 		{"RCPT", "554 5.7.1 Relay access denied", mailerr.Temporary},
 		{"RCPT", "550 relay not permitted", mailerr.Temporary},
-		{"RCPT", "550 5.1.0 Sender address rejected: User unknown", mailerr.Temporary},
+		{"RCPT", "550 5.1.0 Sender address rejected: User unknown", mailerr.Server},
 		{"RCPT", "530 Must issue a STARTTLS command first", mailerr.Server},
 		{"RCPT", "421 4.3.2 shutting down", mailerr.Server},
 		{"MAIL", "452 4.3.1 Insufficient system storage", mailerr.Server},

@@ -3,6 +3,7 @@ package processes
 import (
 	"context"
 	"crypto/rand"
+	"flag"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -17,12 +18,14 @@ import (
 	"parley/projections/chat"
 )
 
-// The rate is ten times that of Microsoft's user model. The test logs what the machine has reached.
+var drillPosts = flag.Int("drill.posts", 24, "posts a second during the drills; the default is Microsoft's user model")
+
+// `make drill` posts ten times as much. The test logs the rate that the machine has reached.
 func TestDrillsOnBusyPool(t *testing.T) {
 	suite.Long(t)
 	p := startPool(t, 3)
-	accepted := p.postSteadily(240)
-	p.until("the first posts", time.Minute, func() bool { return accepted.Load() > 500 })
+	accepted := p.postSteadily(*drillPosts)
+	p.until("the first posts", time.Minute, func() bool { return accepted.Load() > 50 })
 	run := func(args ...string) {
 		before, began := accepted.Load(), time.Now()
 		p.parley(append(args, "--dir", p.dir)...)

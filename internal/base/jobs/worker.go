@@ -10,6 +10,9 @@ import (
 	"time"
 )
 
+// logAgainAfter keeps the present cause of a confidential job's failures in the server log.
+const logAgainAfter = 2 * time.Minute
+
 var errConfidential = errors.New("the server log of the node has the cause")
 
 // worker runs one job, or one subject of a job. It has one goroutine, so two runs never overlap.
@@ -27,7 +30,9 @@ type worker struct {
 	lastSuccess time.Time
 	lastFailure time.Time
 	lastError   error
-	streak      int // failed runs in a row
+	failedAfter time.Duration // length of the last run that has failed
+	logged      time.Time     // when a failure was last logged
+	streak      int           // failed runs in a row
 	failures    uint64
 	hadProblem  bool // when it was last asked for one
 }
@@ -116,7 +121,8 @@ func (w *worker) finish(err error) time.Duration {
 	case errors.Is(err, ErrNotDue):
 		return w.job.pause(now.Sub(w.began), 0)
 	case err != nil:
-		if w.streak == 0 {
+		if w.streak == 0 || w.job.Confidential && now.Sub(w.logged) >= logAgainAfter {
+			w.logged = now
 			w.log(slog.LevelWarn, "a background job has failed; the node tries again", "error", err)
 		}
 		if w.job.Confidential {
@@ -124,6 +130,7 @@ func (w *worker) finish(err error) time.Duration {
 		}
 		w.noteFailure(err, now)
 		w.streak++
+		w.failedAfter = now.Sub(w.began)
 	case problem != nil:
 		w.streak = 0
 	default:
@@ -157,7 +164,7 @@ func (w *worker) noteFailure(err error, now time.Time) {
 // may not end for days. The caller has locked mu.
 func (w *worker) seemsRepaired(now time.Time) bool {
 	const repairedAfter = 10 * time.Minute
-	return w.state == Running && now.Sub(w.began) > repairedAfter
+	return w.state == Running && now.Sub(w.began) > repairedAfter+2*w.failedAfter
 }
 
 func (w *worker) problem() error {
@@ -173,7 +180,7 @@ func (w *worker) problem() error {
 func (w *worker) log(level slog.Level, message string, attributes ...any) {
 	if logger := w.runner.Logger; logger != nil {
 		if w.subject != "" {
-			logger = logger.With("subject", w.subject)
+			logger = logger.With("job_subject", w.subject)
 		}
 		logger.With("job", w.job.Name).Log(context.Background(), level, message, attributes...)
 	}

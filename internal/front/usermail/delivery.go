@@ -72,7 +72,7 @@ func (s *Sender) record(to string, err error) {
 		s.serverFailure = failure{to: to, at: time.Now(), err: err}
 	case class == mailerr.Permanent:
 		s.refusal = failure{to: to, at: time.Now(), err: err}
-		s.warn("a mail to a user was refused for good", "to", to, "error", err)
+		s.warn("a mail to a user was refused, and is not sent again", "to", to, "error", err)
 	}
 }
 
@@ -92,7 +92,7 @@ func (s *Sender) problem() error {
 		}
 	}
 	if s.refusal.isRecent() {
-		return fmt.Errorf("a mail to %.100q was refused for good, so check that user's mail address: %w",
+		return fmt.Errorf("a mail to %.100q was refused, and is not sent again: %w",
 			s.refusal.to, s.refusal.err)
 	}
 	return nil

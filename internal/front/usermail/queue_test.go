@@ -155,6 +155,15 @@ func TestUnconfirmedMailIsSentAtMostTwice(t *testing.T) {
 	})
 }
 
+func TestInvitationThatIsNotRelayedShowsInHealth(t *testing.T) {
+	withRelay(t, map[string]error{"": mailerr.Temporary.Wrap(errors.New("554"))}, func(t *testing.T, r *relay) {
+		if r.sender.Invitation(t.Context(), "ann@mail.test", "link") == nil {
+			t.Error("the invitation counts as sent")
+		}
+		r.after(0, 0, "554")
+	})
+}
+
 func TestFailedInvitationIsNotSentLater(t *testing.T) {
 	withRelay(t, map[string]error{"": errors.New("535")}, func(t *testing.T, r *relay) {
 		if r.sender.Invitation(t.Context(), "ann@mail.test", "link") == nil {

@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/mailerr"
 	"parley/internal/text/plain"
 )
 
@@ -44,10 +45,14 @@ type Sender struct {
 
 // Invitation sends a link with which a new user sets a password.
 func (s *Sender) Invitation(ctx context.Context, to, link string) error {
-	return s.send(ctx, to, "Your invitation to the chat of "+s.Organisation,
+	err := s.send(ctx, to, "Your invitation to the chat of "+s.Organisation,
 		"You have an account in the chat of "+s.Organisation+". Open this link to choose your password:",
 		link,
 		"The link works once, for 7 days.")
+	if err != nil && mailerr.ClassOf(err) == mailerr.Temporary { // no queue repeats it, and reports it then
+		s.record(to, mailerr.Permanent.Wrap(err))
+	}
+	return err
 }
 
 // PasswordLink answers somebody who has forgotten their password.

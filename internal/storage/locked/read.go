@@ -111,6 +111,9 @@ func (r *reading) run(ctx context.Context, from, to event.Offset) error {
 }
 
 func (r *reading) fault(l *list, name, what, format string, args ...any) error {
+	if r.skipping && what == "archived" { // the object exists, and the proof does not need its content
+		return nil
+	}
 	return r.Fault(Fault{l.String() + name, what, fmt.Sprintf(format, args...)})
 }
 

@@ -17,7 +17,7 @@ const (
 	serviceConfig = "/etc/parley/parley.yaml"
 	logLines      = 5000
 	logBytes      = 8 << 20
-	logFields     = "time level node feed job subject check projection version offset term ~msg ~error ~reason"
+	logFields     = "time level node feed job job_subject check projection version offset term ~msg ~error ~reason"
 )
 
 // stackFrame matches a place in the source in the trace of a crash.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"parley/internal/base/jobs"
 	"parley/internal/storage/locked"
@@ -24,7 +25,8 @@ func (a *Archives) Jobs(mayRelease func() error) []jobs.Job {
 		Run: a.Feeds.Run, Problem: a.deliveryProblem,
 	}, {
 		Name: "archive-files", Does: "compares a feed's directories with its receipts", Outside: true,
-		Every: watchEvery, Check: filesCheck, Subjects: a.fileFeeds, RunFor: a.watchDirectories,
+		HangsAfter: 12 * time.Hour, // after a move it reads all files; the health check notices a stalled share sooner
+		Every:      watchEvery, Check: filesCheck, Subjects: a.fileFeeds, RunFor: a.watchDirectories,
 	}, {
 		Name: "archive-buckets", Does: "compares a feed's WORM storage with its receipts", Outside: true,
 		Every: watchEvery, HangsAfter: listAtLeast, Check: filesCheck, Subjects: a.bucketFeeds, RunFor: a.watchBucket,
