@@ -118,7 +118,10 @@ func (x *trio) console(t *testing.T) {
 				for method, op := range description.Paths[path] {
 					method, path, status := strings.ToUpper(method), api+regexp.MustCompile(`\{\w+\}`).ReplaceAllString(path, "x")+"?no_such=1", 400
 					if op.Right != "" && !set.May(op.Right) {
-						path, status = path+"&what_if=true", 403 // without a record, which takes time
+						status = 403
+						if !strings.HasPrefix(path, api+"/resume?") { // operators may preview that
+							path += "&what_if=true" // without a record, which takes time
+						}
 					}
 					if byCookie, byToken := s.want(status, method, path, ""), s.want(status, method, path, "", "Authorization", "Bearer "+name); byCookie != byToken {
 						t.Errorf("%s %s as %s: %s, and with a token %s", method, path, role, byCookie, byToken)
