@@ -20,8 +20,8 @@ type Writer struct {
 // noteWriters compares the positions of a mark with those of the last look. That needs no clock of the other writer,
 // and works with writers of release 0.5.
 func (g *Guard) noteWriters(place Place, positions []Position, head Position) {
-	others := slices.DeleteFunc(slices.Clone(positions), func(p Position) bool {
-		return p.Pool != head.Pool || p.Timeline == head.Timeline || g.isOwnPast(p, head)
+	noted := slices.DeleteFunc(slices.Clone(positions), func(p Position) bool {
+		return p.Pool != head.Pool || p.Timeline != head.Timeline && g.isOwnPast(p, head)
 	})
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -33,12 +33,13 @@ func (g *Guard) noteWriters(place Place, positions []Position, head Position) {
 		known = map[uint64]Writer{}
 		g.writers[place.String()] = known
 	}
-	for _, p := range others {
+	for _, p := range noted {
 		if p.Offset <= known[p.Timeline].offset {
 			continue
 		}
 		writer := Writer{Timeline: p.Timeline, offset: p.Offset}
-		if lookedBefore {
+		// The own timeline is noted too, because after a rollback it becomes another one without having advanced.
+		if lookedBefore && p.Timeline != head.Timeline {
 			writer.Seen = time.Now()
 		}
 		known[p.Timeline] = writer

@@ -5,6 +5,21 @@ import (
 	"time"
 )
 
+func TestLostEventsOfARollbackAreNoWriter(t *testing.T) {
+	use, log := newUse(Place{Dir: t.TempDir()}), &fakeLog{pool: "p", events: "abc"}
+	must(t, (&Guard{Log: log}).Prepare(t.Context(), use))
+	log.events = "a"
+	g := &Guard{Log: log}
+	if err := g.CheckMark(t.Context(), use); !IsRefused(err) {
+		t.Fatalf("the rollback is not noticed: %v", err)
+	}
+	log.timeline, log.events = 8, "ax"
+	must(t, g.Prepare(t.Context(), use))
+	if got := g.OtherWriters(use.Place, log.timeline, time.Now()); len(got) > 0 {
+		t.Errorf("the pool's own lost history counts as a writer: %v", got)
+	}
+}
+
 func TestOtherWriters(t *testing.T) {
 	use := newUse(Place{Dir: t.TempDir()})
 	oldLog, newLog := &fakeLog{pool: "p", events: "abc"}, &fakeLog{pool: "p", restore: 7, timeline: 7, events: "ax"}
