@@ -282,10 +282,6 @@ func (a *API) addMember(w http.ResponseWriter, r *http.Request) error {
 	if host, port, err := net.SplitHostPort(b.Addr); err != nil || host == "" || port == "" {
 		return chat.Refuse(chat.CodeInvalid, "cannot add node %s: its address %q is not HOST:PORT, such as 192.0.2.4:15043", b.ID, b.Addr)
 	}
-	if len(a.Pool.Members()) >= adminapi.MaxNodes && !a.known(b.ID) {
-		return chat.Refuse(chat.CodeConflict, "cannot add node %s: a pool has at most %d nodes; first remove one "+
-			"with `parley pool remove`", b.ID, adminapi.MaxNodes)
-	}
 	out := MemberChanged{Action: "add", Node: b.ID}
 	for _, m := range a.Pool.Members() {
 		switch {

@@ -169,7 +169,8 @@ func TestMembership(t *testing.T) {
 	f.refused(503, chat.CodeUnavailable, "DELETE", "/members/n2", "")
 }
 
-func TestNinthMemberIsRefused(t *testing.T) {
+// A script for release 0.5 may replace a node of a full pool by adding the new node first.
+func TestNinthMemberCanBeAddedByAddress(t *testing.T) {
 	f := newFixture(t)
 	f.pool.Change = func(string, event.NodeID) error { return nil }
 	f.pool.Nodes = []admin.Member{{ID: "n1", State: admin.StateLeader}, {ID: "n2"}, {ID: "n3"}, {ID: "n4"}, {ID: "n5"},
@@ -177,7 +178,7 @@ func TestNinthMemberIsRefused(t *testing.T) {
 	const add = "/members?what_if=true"
 	want[admin.MemberChanged](f, 200, "POST", add, `{"id":"n18","addr":"127.0.0.1:18"}`)
 	f.pool.Nodes = append(f.pool.Nodes, admin.Member{ID: "n18"})
-	f.refused(409, chat.CodeConflict, "POST", add, `{"id":"n19","addr":"127.0.0.1:19"}`)
+	want[admin.MemberChanged](f, 200, "POST", add, `{"id":"n19","addr":"127.0.0.1:19"}`)
 	want[admin.MemberChanged](f, 200, "POST", add, `{"id":"n18","addr":"127.0.0.1:19"}`) // a new address
 }
 
