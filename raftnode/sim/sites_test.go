@@ -62,10 +62,11 @@ func TestSites(t *testing.T) {
 	}
 }
 
-// If the first standby gets the vote and keeps it, the same script stops the pool.
+// If the first standby gets the vote and keeps it, the same script stops the pool. About one run in twenty does so, and
+// a seed does not fix the order of goroutines, so the limit is far above the number of runs that are usually needed.
 func TestWanderingVotesAreFound(t *testing.T) {
 	suite.Long(t)
-	for seed := uint64(1); seed <= 50; seed++ {
+	for seed := uint64(1); seed <= 500; seed++ {
 		cfg := twoSites(seed)
 		cfg.wandering = true
 		if _, err := explore(t, cfg, restartsThenLoss); err != nil && strings.Contains(err.Error(), "the site without votes is lost") {
