@@ -27,12 +27,30 @@ func (n *Node) mailObjection() error {
 		return errors.New("this pool is a trial copy, which never sends mail")
 	}
 	for _, pause := range n.views.State().DeletionPauses() {
-		if pause.Cause == event.PausedByRestore {
+		if pause.Cause == event.PausedByRestore && n.restoreCarriedMail(pause.Offset) {
 			return errors.New("this pool was restored from a backup, and sends no mail until " +
 				"`parley pool resume` ends its pause")
 		}
 	}
 	return nil
+}
+
+// restoreCarriedMail reports whether the restore at an offset may have copied the mail settings. A release before 0.6
+// did not, so there the operator has switched mail on, and an upgrade must not stop it.
+func (n *Node) restoreCarriedMail(restore event.Offset) bool {
+	const untilFirstStart = 100 // events; most of them pause a feed
+	events, err := n.log.Read(restore, untilFirstStart)
+	return err != nil || !startedBefore06(events)
+}
+
+// startedBefore06 reports whether the first node that starts in the events has a version before 0.6.
+func startedBefore06(events []event.Envelope) bool {
+	for i := range events {
+		if started, ok := events[i].Event.(*event.NodeStarted); ok {
+			return !event.Knows(started.Version, event.Format06)
+		}
+	}
+	return false
 }
 
 // webMail returns browser.Config.Mail.

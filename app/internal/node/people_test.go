@@ -137,3 +137,15 @@ func TestAPersonIsNotAnAddress(t *testing.T) {
 		t.Errorf("the hold is on %q", hold.UserURI)
 	}
 }
+
+func TestFirstStartTellsWhichReleaseRestored(t *testing.T) {
+	for versions, want := range map[string]bool{"0.5.0 0.6.0": true, "0.6.0-dev 0.5.0": false, "": false} {
+		events := []event.Envelope{{Event: &event.PoolRecovered{}}}
+		for version := range strings.FieldsSeq(versions) {
+			events = append(events, event.Envelope{Event: &event.NodeStarted{Version: version}})
+		}
+		if got := startedBefore06(events); got != want {
+			t.Errorf("starts of %q: %v", versions, got)
+		}
+	}
+}
