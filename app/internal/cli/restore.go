@@ -82,7 +82,7 @@ func (a *app) showRestored(r backup.Restored, apart bool) error {
 		a.Say("The data of node %s has %d files that users share; the other nodes fetch them from it", r.SharedOn, n)
 	}
 	frombackup.SayNotes(&a.Shell, r)
-	for _, step := range frombackup.SettingsToDo(r.Settings, "the parley.yaml of each node") {
+	for _, step := range frombackup.SettingsToDo(r, "the parley.yaml of each node") {
 		a.Say("NOTE: %s", step)
 	}
 	frombackup.SayChecklist(&a.Shell, r, false)

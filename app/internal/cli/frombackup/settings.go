@@ -9,15 +9,20 @@ import (
 
 // SettingsToDo returns what the operator must do about the old pool's settings before the new pool starts. where names
 // the new configuration files.
-func SettingsToDo(s backup.Settings, where string) (steps []string) {
+func SettingsToDo(r backup.Restored, where string) (steps []string) {
+	s := r.Settings
 	if s.From == "" {
 		return []string{"This backup contains no configuration. If you had changed the old parley.yaml, " +
 			"copy those settings into " + where + ". Also copy the files that they name."}
 	}
 	if len(s.Left) > 0 {
+		advice := "Complete them in " + where + ", where they are comments."
+		if r.Trial {
+			advice = "They are comments in " + where + ". Complete only those that you want to try: " +
+				"a trial copy ignores the ones for backups, archives and mail."
+		}
 		steps = append(steps, fmt.Sprintf("These settings were NOT carried over, because they need files, secrets or "+
-			"services of the old pool: %s. Complete them in %s, where they are comments.",
-			strings.Join(s.Left, ", "), where))
+			"services of the old pool: %s. %s", strings.Join(s.Left, ", "), advice))
 	}
 	for _, d := range s.Differences {
 		steps = append(steps, fmt.Sprintf("The old nodes differed: %s. The restore went by %s; check that in %s.",

@@ -151,7 +151,7 @@ func checkArchive(dir string) error {
 // reportRestore prints what was restored, and what remains to do.
 func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored, newPassphrase bool) error {
 	configFile := p.file(pooldir.ConfigFile)
-	toDo := append([]string{}, frombackup.SettingsToDo(r.Settings, configFile)...)
+	toDo := append([]string{}, frombackup.SettingsToDo(r, configFile)...)
 	if !p.trial { // finding these steps writes into the archives
 		toDo = slices.Concat(toDo, p.stepsAfterRestore(r.State, newPassphrase), p.remainingSteps())
 	}
