@@ -1,10 +1,12 @@
 package server
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/config"
@@ -37,6 +39,33 @@ func TestRestartCheckQuotesNothingFromTheFile(t *testing.T) {
 		said := err.Error()
 		if strings.Contains(said, "hunter2") || !strings.Contains(said, want) || !strings.Contains(said, file) {
 			t.Errorf("%q: %s; want %q", text, said, want)
+		}
+	}
+}
+
+func TestRestartCheckSeesEveryEditAtOnce(t *testing.T) {
+	a := runner{Shell: &shell.Shell{}}
+	a.ConfigFile = filepath.Join(t.TempDir(), "parley.yaml")
+	write := func(organisation string, modified time.Time) {
+		err := os.WriteFile(a.ConfigFile, []byte("organisation: "+organisation), 0o600)
+		if err := errors.Join(err, os.Chtimes(a.ConfigFile, modified, modified)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	old, recent := time.Now().Add(-time.Hour), time.Now().Add(time.Hour)
+	write("A", old)
+	running, err := config.Load(config.Sources{File: a.ConfigFile})
+	if err != nil {
+		t.Fatal(err)
+	}
+	changes := a.changesSince(&running, nil)
+	for _, edit := range []struct {
+		organisation string
+		modified     time.Time
+	}{{"A", old}, {"longer", old}, {"A", old}, {"B", recent}, {"A", recent}} {
+		write(edit.organisation, edit.modified)
+		if changed, err := changes(); err != nil || (len(changed) == 0) != (edit.organisation == "A") {
+			t.Errorf("%+v: %v, %v", edit, changed, err)
 		}
 	}
 }
