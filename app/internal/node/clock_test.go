@@ -39,13 +39,18 @@ func newMisdated(t *testing.T) *misdated {
 	rooms := map[string]event.RoomID{}
 	m.alice = m.both("alice", 0, 0, rooms)
 	m.api("POST", "/categories", `{"name":"Brief","allowed_members":{"set":["*"]},"retention_days":10}`, nil)
-	var made struct{ ID event.RoomID }
-	m.api("POST", "/rooms", `{"name":"Desk","category":"Brief","privacy":"open"}`, &made)
-	m.room = made.ID
-	m.do(m.bob(), &chat.Join{Rooms: []event.RoomID{m.room}})
-	rooms["Desk"] = made.ID
+	m.useNewRoom("Desk")
+	rooms["Desk"] = m.room
 	m.alice.enter("Desk")
 	return m
+}
+
+// useNewRoom makes a room in which postAt posts from now on.
+func (m *misdated) useNewRoom(name string) {
+	var made struct{ ID event.RoomID }
+	m.api("POST", "/rooms", `{"name":"`+name+`","category":"Brief","privacy":"open"}`, &made)
+	m.room = made.ID
+	m.do(m.bob(), &chat.Join{Rooms: []event.RoomID{m.room}})
 }
 
 func (m *misdated) api(method, path, body string, into any) {
@@ -250,6 +255,7 @@ func TestOperatorConfirmsAClockThatWentBack(t *testing.T) {
 func TestProofSaysThatItsEndIsMisdated(t *testing.T) {
 	t.Parallel()
 	m := newMisdated(t)
+	m.useNewRoom("Quiet") // an event of Alice's devices could share the batch of the correction, and end the export
 	before := m.postAt(0, "before")
 	sureUntil := func(until event.Time) event.Time {
 		t.Helper()
@@ -283,7 +289,7 @@ func TestProofSaysThatItsEndIsMisdated(t *testing.T) {
 	}
 
 	earlierForm := adminapi.CaseQuery{Until: m.n.log.Corrections()[0].At, Format: "jsonl", Version: 2}
-	earlierForm.Rooms, earlierForm.SelectedOnly = []string{"Desk"}, true
+	earlierForm.Rooms, earlierForm.SelectedOnly = []string{"Quiet"}, true
 	discard := func(string, []byte) error { return nil }
 	_, err := m.n.prover.Case(t.Context(), earlierForm, func() error { return nil }, discard)
 	if err == nil || !strings.Contains(err.Error(), "Leave out --earlier-form") {

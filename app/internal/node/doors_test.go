@@ -181,20 +181,28 @@ func TestEveryDoor(t *testing.T) {
 	t.Parallel()
 	h := newDoorHouse(t, 3)
 	var wg sync.WaitGroup
-	wg.Go(func() { t.Run("no content", func(t *testing.T) { h.blanks(t) }) })
-	wg.Go(func() { t.Run("messages hidden", h.hiding) })
+	slots := make(chan struct{}, 8) // with all scenes at once, the pool is overloaded on a busy machine
+	start := func(name string, scene func(*testing.T)) {
+		slots <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-slots }()
+			t.Run(name, scene)
+		})
+	}
+	start("no content", h.blanks)
+	start("messages hidden", h.hiding)
+	start("across a wall", h.acrossAWall)
+	start("random walls", h.randomWalls)
 	shortForm := []string{"member removed", "account disabled", "role taken", "token revoked"}
 	for i, c := range changes() {
 		if testing.Short() && !slices.Contains(shortForm, c.name) {
 			continue
 		}
-		wg.Go(func() { t.Run(c.name, func(t *testing.T) { h.cross(t, i, &c) }) })
+		start(c.name, func(t *testing.T) { h.cross(t, i, &c) })
 	}
 	for i, c := range wallChanges()[:suite.Size(1, len(wallChanges()))] {
-		wg.Go(func() { t.Run(c.name, func(t *testing.T) { h.cross(t, len(changes())+i, &c.change, c.first...) }) })
+		start(c.name, func(t *testing.T) { h.cross(t, len(changes())+i, &c.change, c.first...) })
 	}
-	wg.Go(func() { t.Run("across a wall", h.acrossAWall) })
-	wg.Go(func() { t.Run("random walls", h.randomWalls) })
 	wg.Wait()
 }
 
