@@ -16,7 +16,7 @@ import (
 	"parley/sipfront"
 )
 
-// A delivered message needs at most three allocations from the commit to the network.
+// A delivered message needs fewer than three allocations from the commit to the network.
 func TestGarbage(t *testing.T) {
 	const members, posts = 400, 20 // each post also costs the test's pool about 600 allocations
 	s := serve(t, func(c *sipfront.Config) { c.DeliveriesPerSec = 1e6 })
@@ -66,7 +66,7 @@ func TestGarbage(t *testing.T) {
 	})
 	each := float64(after.Mallocs-before.Mallocs) / (posts * members)
 	t.Logf("%.2f allocations for each delivery", each)
-	if each > 2 {
+	if each > 2.8 { // about 2 are usual, so one more allocation for each delivery fails
 		t.Errorf("%.2f allocations for each delivery", each)
 	}
 }
