@@ -19,6 +19,8 @@ type UserInfo struct {
 	Origin Origin `wire:"12" json:",omitzero" since:"v0.3" hidden:"label"`
 
 	Title string `wire:"13" json:",omitempty" since:"v0.5" hidden:"label"` // job title; the user cannot change it
+
+	Bot bool `wire:"14" json:",omitempty" since:"v0.6" siem:"send"` // an administrator made the account for a program
 }
 
 // Active reports whether neither an administrator nor its directory has disabled the account.

@@ -2004,6 +2004,7 @@ func (m *UserInfo) Code(c *wire.Coder) {
 	wire.Str(c, 9, &m.ID)
 	c.Sub(12, m.Origin.Code)
 	wire.Str(c, 13, &m.Title)
+	c.Bool(14, &m.Bot)
 }
 
 func (m *UserRemoved) code(c *wire.Coder) {
