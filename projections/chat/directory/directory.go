@@ -102,6 +102,7 @@ type Directory struct {
 
 	// Derived; neither saved nor hashed.
 	members    table.Tree[member]
+	mailboxes  table.Tree[mailbox]
 	refs       table.Map[event.Principal, Ref]
 	nodes      nodes
 	numbered   Number                             // number of the next account
@@ -121,6 +122,7 @@ func New(users, groups, units, members byte) *Directory {
 		units:      table.NewKeyed(units, 0, func(u *Unit) event.UnitID { return u.ID }, (*Unit).code),
 		prefix:     members,
 		members:    table.NewTree(memberLess),
+		mailboxes:  table.NewTree(mailboxLess),
 		refs:       table.NewMap[event.Principal, Ref](),
 		groupNames: table.NewMap[string, event.GroupID](),
 		unitNames:  table.NewMap[string, event.UnitID](),
@@ -139,6 +141,7 @@ func (d *Directory) Copy() *Directory {
 	c.groups = table.Copy(d.groups)
 	c.units = table.Copy(d.units)
 	c.members = table.Copy(d.members)
+	c.mailboxes = table.Copy(d.mailboxes)
 	c.refs = table.Copy(d.refs)
 	c.addresses = d.addresses.Copy()
 	c.groupNames = table.Copy(d.groupNames)

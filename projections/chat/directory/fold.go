@@ -141,6 +141,7 @@ func (d *Directory) putUser(save table.Saver, old *User, u User) error {
 		}
 	}
 	d.move(u.URI, was.Info.Unit, u.Info.Unit, was.Info.Name, u.Info.Name)
+	d.moveMailbox(u.URI, was.Info.Email, u.Info.Email)
 	d.users.Put(save, &u)
 	return nil
 }
@@ -184,6 +185,7 @@ func (d *Directory) removeUser(save table.Saver, p event.Principal, at event.Off
 		d.dropMember(save, g, p)
 	}
 	d.move(p, u.Info.Unit, "", u.Info.Name, "")
+	d.moveMailbox(p, u.Info.Email, "")
 	d.users.Remove(save, p)
 	d.addresses.Set(p, at, false)
 	return nil

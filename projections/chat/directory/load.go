@@ -97,6 +97,7 @@ func (d *Directory) Link() error {
 			u.in = append(u.in, unit)
 		}
 		d.addresses.Set(u.URI, 0, true)
+		d.moveMailbox(u.URI, "", u.Info.Email)
 		d.move(u.URI, "", u.Info.Unit, "", u.Info.Name)
 		return fail(e)
 	})

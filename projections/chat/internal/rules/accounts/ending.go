@@ -41,6 +41,7 @@ func MayEnd(e *event.Envelope) (user event.Principal, anybody bool) {
 
 // WithEndings adds to a decision what follows from the ends of access in it.
 func (d Decider) WithEndings(out rules.Decision) (rules.Decision, error) {
+	out.Events = d.withEndedLinks(out.Events)
 	var users []event.Principal
 	var was map[event.Principal]event.Principal // the addresses that renamed accounts have in the state, by their new ones
 	for i := range out.Events {

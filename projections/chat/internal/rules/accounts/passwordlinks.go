@@ -62,3 +62,44 @@ func (d Decider) ResetPassword(c *chatcmd.ResetPassword) (rules.Decision, error)
 	}
 	return d.IssuePasswordLink((*IssuePasswordLink)(&c.Link))
 }
+
+// The reasons for which a password link ends early.
+const (
+	signOutMailboxChanged event.SignOutReason = "mailbox_changed"
+	signOutProviderUsed   event.SignOutReason = "provider_used"
+)
+
+// withEndedLinks ends the password links that the events of a decision outdate. A link in a former mailbox may be in a
+// stranger's hands, and one that outlasts a single sign-on would readmit somebody whom the provider has disabled.
+//
+// The ends come first, because the last event of a decision stands for its command.
+func (d Decider) withEndedLinks(events []event.Draft) []event.Draft {
+	var ends []event.Draft
+	for i := range events {
+		switch v := events[i].Event.(type) {
+		case *event.UserChanged:
+			u := d.State.Dir.User(v.User)
+			if u != nil && u.Info.Email != "" && directory.Mailbox(u.Info.Email) != directory.Mailbox(v.Info.Email) {
+				ends = append(ends, d.endLink(v.User, signOutMailboxChanged)...)
+			}
+		case *event.SignedIn:
+			if v.Door == event.DoorProvider {
+				ends = append(ends, d.endLink(events[i].By, signOutProviderUsed)...)
+			}
+		}
+	}
+	if len(ends) == 0 {
+		return events
+	}
+	return append(ends, events...)
+}
+
+// endLink returns the event that ends the password link of a user, who has at most one.
+func (d Decider) endLink(user event.Principal, why event.SignOutReason) []event.Draft {
+	for in := range d.State.SignIns(user) {
+		if in.Door == event.DoorLink && !in.Expired(d.Env.At) {
+			return []event.Draft{d.Draft("", &event.SignedOut{User: user, SignIn: in.SignIn, Reason: why})}
+		}
+	}
+	return nil
+}
