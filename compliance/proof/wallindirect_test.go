@@ -83,6 +83,7 @@ func TestReportListsEveryKindOfIndirectAccess(t *testing.T) {
 		},
 			"created the account pat (side B) with a password, at T"},
 		{record(&event.PasswordLinkIssued{User: bea}), "made a link that sets the password of" + used},
+		{record(&event.EnrolmentLinkIssued{User: bea}), "made a link that enrols a second factor for" + used},
 		{record(&event.FactorsReset{User: bea}), "reset the second factors of" + used},
 		{record(&event.AccountUnbound{User: bea}), "let another single sign-on identity claim the account" + used},
 		{record(&event.TokenIssued{Admin: bea}), "issued a token that acts as" + used},

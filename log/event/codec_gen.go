@@ -88,6 +88,7 @@ const (
 	KindDevicePasswordIssued  Kind = 107
 	KindDeviceRuleSet         Kind = 108
 	KindFeedReleased          Kind = 120
+	KindEnrolmentLinkIssued   Kind = 126
 	KindMarked                Kind = 130
 	KindThreadMarked          Kind = 131
 	KindProfileSet            Kind = 132
@@ -229,6 +230,7 @@ var declaredKinds = []row{
 	rowOf[DevicePasswordIssued](),
 	rowOf[DeviceRuleSet](),
 	rowOf[FeedReleased](),
+	rowOf[EnrolmentLinkIssued](),
 	rowOf[Marked](),
 	rowOf[ThreadMarked](),
 	rowOf[ProfileSet](),
@@ -528,6 +530,9 @@ func (*DeviceRuleSet) Kind() Kind { return KindDeviceRuleSet }
 
 // Kind implements Event.
 func (*FeedReleased) Kind() Kind { return KindFeedReleased }
+
+// Kind implements Event.
+func (*EnrolmentLinkIssued) Kind() Kind { return KindEnrolmentLinkIssued }
 
 // Kind implements Event.
 func (*Marked) Kind() Kind { return KindMarked }
@@ -1070,6 +1075,13 @@ func (m *EndpointSet) code(c *wire.Coder) {
 	wire.Str(c, 2, &m.DisplayName)
 }
 
+func (m *EnrolmentLinkIssued) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.SignIn)
+	c.Bytes(3, &m.SHA256)
+	wire.Int(c, 4, &m.Expires)
+}
+
 func (m *FactorAdded) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Factor)
 	wire.Str(c, 2, &m.Type)
@@ -1093,6 +1105,7 @@ func (m *FactorRemoved) code(c *wire.Coder) {
 
 func (m *FactorRuleSet) code(c *wire.Coder) {
 	c.Bool(1, &m.Required)
+	c.Bool(27, &m.Everybody)
 }
 
 func (m *FactorUsed) code(c *wire.Coder) {

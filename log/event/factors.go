@@ -117,6 +117,8 @@ func (*FactorsReset) traits() KindTraits {
 //wiregen:kind 210
 type FactorRuleSet struct {
 	Required bool `wire:"1" siem:"send"`
+	// with Required: so does every person, in every client
+	Everybody bool `wire:"27" json:",omitempty" since:"v0.6" siem:"send"`
 }
 
 func (*FactorRuleSet) traits() KindTraits {
@@ -124,7 +126,30 @@ func (*FactorRuleSet) traits() KindTraits {
 		Since: "v0.4", CausedBy: ByAdmin, About: nobody, Topics: TopicRoles, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
 		SecurityEvent: Yes,
-		Sentence: "{{if .Required}}Required a second factor for all roles" +
+		Sentence: "{{if .Required}}Required a second factor for {{if .Everybody}}everybody{{else}}all roles{{end}}" +
 			"{{else}}Stopped requiring a second factor for roles{{end}}",
+	}
+}
+
+// DoorEnrolment marks the link of an EnrolmentLinkIssued among its user's sign-ins. It admits no client.
+const DoorEnrolment Door = "enrolment"
+
+// EnrolmentLinkIssued says that a browser in which User has signed in may enrol a first second factor with a link, even
+// if the sign-in is not fresh. The link replaces an earlier one. It ends with that factor, or as a sign-in does.
+//
+//wiregen:kind 126
+type EnrolmentLinkIssued struct {
+	User    Principal `wire:"1" siem:"send"`
+	SignIn  SignInID  `wire:"2"`
+	SHA256  []byte    `wire:"3"` // of the secret in the link, which is random and is stored nowhere
+	Expires Time      `wire:"4" siem:"send"`
+}
+
+func (*EnrolmentLinkIssued) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.6", CausedBy: ByAdmin, Topics: TopicPeople, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Made a link that enrols a second factor for {{.User.Address}}",
+		About: about(func(e *EnrolmentLinkIssued) Principal { return e.User }),
 	}
 }

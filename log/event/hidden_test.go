@@ -29,6 +29,8 @@ var open = map[string]string{
 	"signing_key_rotated.Old": "public", "signing_key_rotated.New": "public", "signing_key_rotated.Signatures": "public",
 
 	"index_committed.Root": "a salted hash, with which verifiers compare a proof",
+
+	"enrolment_link_issued.SHA256": "of 256 random bits",
 }
 
 func saltedEntry(t *testing.T, e Event) (*Entry, []byte) {

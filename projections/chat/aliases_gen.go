@@ -422,6 +422,7 @@ const RuleOvertaken = accounts.RuleOvertaken
 type SetDirectory = accounts.SetDirectory
 
 // SetFactorRule says whether accounts with a role need a second factor to use the console.
+// Required leaves a requirement for everybody as it is.
 type SetFactorRule = accounts.SetFactorRule
 
 // SignIn records that By has signed in on Origin.Endpoint. The caller has checked the credentials against the state at
@@ -1130,7 +1131,7 @@ const RuleCodePause = state.RuleCodePause
 // The rules of walls.
 const RuleCrossing = state.RuleCrossing
 
-// where the pool requires it, a role needs a second factor
+// where the pool requires it, a role or every person needs a second factor
 const RuleFactorNeeded = state.RuleFactorNeeded
 
 // a code, or the answer of a passkey, works once
@@ -1250,6 +1251,12 @@ func (s *State) Admits(category event.CategoryID, user event.Principal) bool {
 // AllFactors returns the second factors of all users, by user, to be read only.
 func (s *State) AllFactors() iter.Seq2[event.Principal, *Factor] {
 	return s.state.AllFactors()
+}
+
+// AwaitsFactor reports whether a cookie, token or device password is suspended, because everybody needs a second
+// factor. A browser with such a cookie can only enrol one.
+func (s *State) AwaitsFactor(in *SignedIn) bool {
+	return s.state.AwaitsFactor(in)
 }
 
 // AnnouncesPresence reports whether a room exists and is not quiet, so that its participants learn who comes and goes.
@@ -1484,6 +1491,11 @@ func (s *State) Endpoints() iter.Seq[registry.Endpoint] {
 	return s.state.Endpoints()
 }
 
+// EverybodyNeedsFactor reports whether the pool requires a second factor of all people.
+func (s *State) EverybodyNeedsFactor() bool {
+	return s.state.EverybodyNeedsFactor()
+}
+
 // FactorRequired reports whether the pool requires a second factor for all roles.
 func (s *State) FactorRequired() bool {
 	return s.state.FactorRequired()
@@ -1492,6 +1504,11 @@ func (s *State) FactorRequired() bool {
 // Factors returns the second factors of a user, oldest first, to be read only.
 func (s *State) Factors(user event.Principal) []Factor {
 	return s.state.Factors(user)
+}
+
+// HasFactor reports whether a user has enrolled a second factor, or has a single sign-on that reported one.
+func (s *State) HasFactor(user event.Principal) bool {
+	return s.state.HasFactor(user)
 }
 
 // Feed returns a compliance feed, also one that was removed.
@@ -1666,6 +1683,12 @@ func (s *State) KeepsOfUploads(room event.RoomID) []event.Keep {
 	return s.state.KeepsOfUploads(room)
 }
 
+// IsDeclaredBot reports whether an administrator has said that an account belongs to a program. Having a token is not
+// enough to exempt a password, because people have tokens too.
+func (s *State) IsDeclaredBot(user event.Principal) bool {
+	return s.state.IsDeclaredBot(user)
+}
+
 // LacksFactor reports whether a browser has signed in without the second factor that its user has enrolled.
 func (s *State) LacksFactor(in *SignedIn) bool {
 	return s.state.LacksFactor(in)
@@ -1739,9 +1762,19 @@ func (s *State) Named(p event.Principal) (named bool) {
 	return s.state.Named(p)
 }
 
-// NeedsFactor reports whether that requirement applies to a user.
+// MeetsFactorPolicy reports whether a cookie, token or device password works if everybody needs a second factor.
+func (s *State) MeetsFactorPolicy(in *SignedIn) bool {
+	return s.state.MeetsFactorPolicy(in)
+}
+
+// NeedsFactor reports whether that requirement, or the one for everybody, applies to a user.
 func (s *State) NeedsFactor(user event.Principal) bool {
 	return s.state.NeedsFactor(user)
+}
+
+// PasswordSuffices reports whether the pool lets an account's password alone get a token or admit a SIP device.
+func (s *State) PasswordSuffices(user event.Principal) bool {
+	return s.state.PasswordSuffices(user)
 }
 
 // NextIDFloor returns the id floor for a restore, a recovery or a rollback at the real time now.

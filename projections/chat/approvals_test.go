@@ -269,6 +269,18 @@ var guardedChanges = []struct {
 		o.commit([]event.Draft{{Event: &event.FactorRuleSet{Required: true}}})
 		return &SetFactorRule{}
 	}},
+	{"no second factor for anybody", "second factor of anybody", func(o *office) Command {
+		o.must(o.ann, &chatcmd.SetFactorScope{Everybody: true})
+		return &SetFactorRule{}
+	}},
+	{"second factor only for roles", "of people without a role", func(o *office) Command {
+		o.must(o.ann, &chatcmd.SetFactorScope{Everybody: true})
+		return &chatcmd.SetFactorScope{}
+	}},
+	{"enrolment link", "link that enrols a second factor", func(o *office) Command {
+		return enrolmentLink("ben", 1, o.now+ApprovalFor)
+	}},
+	{"enrolment link of a user", "", func(o *office) Command { return enrolmentLink("cat", 1, o.now+ApprovalFor) }},
 	{"no device passwords", "without a second factor", func(o *office) Command {
 		o.commit([]event.Draft{{Event: &event.DeviceRuleSet{Required: true}}})
 		return &chatcmd.SetDeviceRule{}

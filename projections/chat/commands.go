@@ -150,6 +150,8 @@ var commands = []row{
 	command(208, users(roles.ActAsUser), accounts.Decider.RecordRefusedFactor),
 	command(209, admins(roles.UserChange), accounts.Decider.ResetFactors),
 	command(210, admins(roles.AdminChange), accounts.Decider.SetFactorRule),
+	command(126, admins(roles.UserChange), accounts.Decider.IssueEnrolmentLink),
+	command(127, admins(roles.AdminChange), accounts.Decider.SetFactorScope),
 
 	command(211, users(roles.ActAsUser), accounts.Decider.SubscribePush),
 

@@ -109,10 +109,7 @@ func (d decider) effectOf(e *event.Draft) effect.Effect {
 	case *event.SupervisionSet:
 		return d.selfAssignment(v)
 	case *event.FactorRuleSet:
-		if !v.Required {
-			return effect.OnPool(effect.RelaxFactorRule).
-				Described("stop requiring a second factor of people with a role")
-		}
+		return d.factorRuleChange(v)
 	case *event.DeviceRuleSet:
 		if !v.Required {
 			return effect.OnPool(effect.RelaxDeviceRule).

@@ -51,6 +51,8 @@ func (d decider) describeAccess(e effect.Effect) effect.Effect {
 		return e.Described("get a token that acts as %s", who)
 	case effect.IssuePasswordLink:
 		return e.Described("get a link that sets the password of %s", who)
+	case effect.IssueFactorLink:
+		return e.Described("get a link that enrols a second factor for %s", who)
 	case effect.SetPassword:
 		return e.Described("set the password of %s", who)
 	case effect.ChangeAccountID:
@@ -69,6 +71,20 @@ func (d decider) describeAccess(e effect.Effect) effect.Effect {
 		return e.Described(text, e.Object.Key, e.Details[0])
 	}
 	return e
+}
+
+// factorRuleChange returns the effect of a rule that requires a second factor of fewer people.
+func (d decider) factorRuleChange(v *event.FactorRuleSet) effect.Effect {
+	const text = "stop requiring a second factor of %s"
+	switch wasForEverybody := d.State.EverybodyNeedsFactor(); {
+	case wasForEverybody && !v.Required:
+		return effect.OnPool(effect.RelaxFactorRule, "everybody").Described(text, "anybody")
+	case wasForEverybody && !v.Everybody:
+		return effect.OnPool(effect.RelaxFactorRule, "without_role").Described(text, "people without a role")
+	case !v.Required:
+		return effect.OnPool(effect.RelaxFactorRule).Described(text, "people with a role")
+	}
+	return effect.Effect{}
 }
 
 // roleChange returns the effect of a change of roles. Every first role is an appointment, because one administrator can

@@ -113,6 +113,8 @@ func (p Plan) identity() []byte {
 			c = &ChangeUser{User: v.User, Info: v.Info, To: v.To}
 		case *IssuePasswordLink:
 			c = &IssuePasswordLink{User: v.User}
+		case *chatcmd.IssueEnrolmentLink:
+			c = &chatcmd.IssueEnrolmentLink{User: v.User}
 		case *IssueToken:
 			c = &IssueToken{Admin: v.Admin, Description: v.Description, Roles: v.Roles}
 		}

@@ -34,6 +34,9 @@ func (s *State) DevicePasswords(user event.Principal) []SignedIn {
 // DevicePasswordWorks reports whether a user has a device password, and whether it admits a device at a time.
 func (s *State) DevicePasswordWorks(user event.Principal, id event.SignInID, now event.Time) bool {
 	password := s.state.FindSignIn(user, id)
+	if password != nil && s.state.AwaitsFactor(password) {
+		return false
+	}
 	if password == nil || !password.NeedsProvider {
 		return password != nil
 	}

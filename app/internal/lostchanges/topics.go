@@ -15,7 +15,7 @@ var topics = map[string][]event.Kind{
 	// The archive has no secrets, so it does not tell a new password from another change.
 	"account or password": {event.KindUserChanged},
 	"second factor": {event.KindFactorAdded, event.KindFactorRemoved, event.KindFactorsReset,
-		event.KindFactorRuleSet, event.KindDeviceRuleSet},
+		event.KindFactorRuleSet, event.KindEnrolmentLinkIssued, event.KindDeviceRuleSet},
 	"signing key": {event.KindSigningKeyRotated},
 	"sign-out":    {event.KindSignedOut, event.KindTokenRevoked},
 	"role":        {event.KindAdminChanged, event.KindTokenIssued},

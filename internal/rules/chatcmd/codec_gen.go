@@ -77,6 +77,14 @@ func (m *IssueDevicePassword) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *IssueEnrolmentLink) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.SignIn)
+	c.Bytes(3, &m.SHA256)
+	wire.Int(c, 4, &m.Expires)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *IssueOwnToken) Code(c *wire.Coder) {
 	c.Bytes(1, &m.SHA256)
 	wire.Int(c, 2, &m.Lifetime)
@@ -241,6 +249,11 @@ func (m *SetContentPolicy) Code(c *wire.Coder) {
 // Code reads or writes the fields in the wire format.
 func (m *SetDeviceRule) Code(c *wire.Coder) {
 	c.Bool(1, &m.Required)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *SetFactorScope) Code(c *wire.Coder) {
+	c.Bool(1, &m.Everybody)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -21,7 +21,7 @@ func AccessKinds() []event.Kind {
 	return []event.Kind{
 		event.KindUserCreated, event.KindUserChanged, event.KindUserRenamed, event.KindPasswordLinkIssued,
 		event.KindTokenIssued, event.KindFactorsReset, event.KindAccountUnbound, event.KindDirectorySet,
-		event.KindFeedSet, event.KindFormerAddressImported,
+		event.KindFeedSet, event.KindFormerAddressImported, event.KindEnrolmentLinkIssued,
 	}
 }
 
@@ -53,6 +53,8 @@ func Of(by event.Principal, e event.Event, past Past) Effect {
 		return OnAccount(IssueToken, by, v.Admin)
 	case *event.FactorsReset:
 		return OnAccount(ResetFactors, by, v.User)
+	case *event.EnrolmentLinkIssued:
+		return OnAccount(IssueFactorLink, by, v.User)
 	case *event.AccountUnbound:
 		return OnAccount(UnbindAccount, by, v.User)
 	case *event.DirectorySet:

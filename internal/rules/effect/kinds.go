@@ -20,6 +20,7 @@ const (
 	CreateAccount     Kind = "create_account" // with a password
 	SetPassword       Kind = "set_password"
 	IssuePasswordLink Kind = "issue_password_link"
+	IssueFactorLink   Kind = "issue_enrolment_link"
 	IssueToken        Kind = "issue_token"
 	ResetFactors      Kind = "reset_factors"
 	UnbindAccount     Kind = "unbind_account"
@@ -124,6 +125,7 @@ var rules = map[Kind]rule{
 	CreateAccount:     {opensAccount, never, never, ""},
 	SetPassword:       {opensAccount, ifOtherWithRole, ifRole, roleSignIn},
 	IssuePasswordLink: {opensAccount, ifOtherWithRole, ifRole, roleSignIn},
+	IssueFactorLink:   {opensAccount, ifOtherWithRole, ifRole, roleSignIn},
 	UnbindAccount:     {opensAccount, ifOtherWithRole, ifRole, roleSignIn},
 	RenameAccount:     {opensAccount, ifOtherWithRole, ifRole, roleSignIn},
 	ChangeAccountID:   {opensAccount, ifOtherWithRole, ifRole, roleSignIn},

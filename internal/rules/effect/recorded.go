@@ -42,6 +42,7 @@ var sentences = map[Kind]string{
 	IssuePasswordLink: "made a link that sets the password of %s",
 	IssueToken:        "issued a token that acts as %s",
 	ResetFactors:      "reset the second factors of %s",
+	IssueFactorLink:   "made a link that enrols a second factor for %s",
 	UnbindAccount:     "let another single sign-on identity claim the account %s",
 	RenameAccount:     "changed the address of an account to %s",
 	ChangeAccountID:   "gave another person's id to the account %s",

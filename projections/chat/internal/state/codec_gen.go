@@ -183,6 +183,7 @@ func (m *ending) code(c *wire.Coder) {
 
 func (m *factorRule) code(c *wire.Coder) {
 	wire.Int(c, 1, &m.since)
+	c.Bool(2, &m.everybody)
 }
 
 func (m *head) code(c *wire.Coder) {

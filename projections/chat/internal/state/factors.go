@@ -19,7 +19,7 @@ const (
 	RuleSecondFactor = "I3" // whoever has enrolled a second factor must show one
 	RuleFactorOnce   = "I4" // a code, or the answer of a passkey, works once
 	RuleCodePause    = "I5" // after several wrong codes, codes are refused for a while
-	RuleFactorNeeded = "I6" // where the pool requires it, a role needs a second factor
+	RuleFactorNeeded = "I6" // where the pool requires it, a role or every person needs a second factor
 )
 
 // Limits of second factors.
@@ -121,7 +121,8 @@ func (e *Enrolment) CheckPause(now event.Time) error {
 
 // factorRule is the row of a pool that requires a second factor for all roles.
 type factorRule struct {
-	since event.Time `wire:"1"`
+	since     event.Time `wire:"1"`
+	everybody bool       `wire:"2"` // also of people without a role
 }
 
 // FactorProof is a second factor that a node has checked.
@@ -148,11 +149,13 @@ func (s *State) foldFactor(e *event.Envelope, save Saver) error {
 	switch v := e.Event.(type) {
 	case *event.FactorRuleSet:
 		if v.Required {
-			s.factorRule.Put(save, &factorRule{since: e.At})
+			s.factorRule.Put(save, &factorRule{since: e.At, everybody: v.Everybody})
 		} else {
 			s.factorRule.Remove(save, "")
 		}
 		return nil
+	case *event.EnrolmentLinkIssued:
+		return s.enrolmentLinkIssued(e, v, save)
 	case *event.FactorsReset:
 		s.Enrolments.Remove(save, v.User)
 		return nil
@@ -187,6 +190,17 @@ func (s *State) foldFactor(e *event.Envelope, save Saver) error {
 	} else {
 		s.Enrolments.Put(save, &enrolled)
 	}
+	return nil
+}
+
+func (s *State) enrolmentLinkIssued(e *event.Envelope, v *event.EnrolmentLinkIssued, save Saver) error {
+	account := s.Dir.User(v.User)
+	if account == nil {
+		return contradiction("there is no user %s", v.User)
+	}
+	link := event.SignedIn{SignIn: v.SignIn, Door: event.DoorEnrolment, SHA256: v.SHA256, Expires: v.Expires}
+	s.dropSignIns(save, account.URI, func(x *SignedIn) bool { return x.Door == link.Door })
+	s.signIns.Put(save, &SignedIn{SignedIn: link, User: account.URI, Node: e.Node, Since: e.At, Offset: e.Offset})
 	return nil
 }
 
@@ -246,7 +260,7 @@ func (s *State) LacksFactor(in *SignedIn) bool {
 // FactorRequired reports whether the pool requires a second factor for all roles.
 func (s *State) FactorRequired() bool { return s.factorRule.Len() > 0 }
 
-// NeedsFactor reports whether that requirement applies to a user.
+// NeedsFactor reports whether that requirement, or the one for everybody, applies to a user.
 func (s *State) NeedsFactor(user event.Principal) bool {
-	return s.FactorRequired() && s.Reg.Admin(user) != 0
+	return s.EverybodyNeedsFactor() || s.FactorRequired() && s.Reg.Admin(user) != 0
 }

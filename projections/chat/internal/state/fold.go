@@ -186,7 +186,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 	case *event.SignedIn, *event.SignedOut, *event.SignInsRefused, *event.AccountBound, *event.AccountUnbound, *event.PasswordLinkIssued:
 		return s.foldSignIn(e, save)
 	case *event.FactorAdded, *event.FactorRemoved, *event.FactorUsed, *event.FactorRefused, *event.FactorsReset,
-		*event.FactorRuleSet:
+		*event.FactorRuleSet, *event.EnrolmentLinkIssued:
 		return s.foldFactor(e, save)
 	case *event.PushSubscribed:
 		s.pushSubscribed(e, v, save)

@@ -29,8 +29,7 @@ func (x *SignedIn) Fresh(now event.Time) bool {
 	return shown && time.Duration(now-x.Since) <= FreshSignIn
 }
 
-// FreshButForFactor reports whether the sign-in would be fresh with a second factor. Its user has none, and may enrol
-// one: otherwise a provider that never confirms a sign-in would leave no way to a fresh one.
+// FreshButForFactor reports whether the sign-in would be fresh with a second factor. Its user has none.
 func (x *SignedIn) FreshButForFactor(now event.Time) bool {
 	return x.Scheme == SchemeFreshUnconfirmed && !x.SecondFactor && time.Duration(now-x.Since) <= FreshSignIn
 }

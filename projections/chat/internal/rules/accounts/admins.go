@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections/chat/internal/refusal"
@@ -258,6 +259,8 @@ func (d Decider) SparesAdmins(c rules.Command) error {
 	case *SignOut:
 		touched = []event.Principal{c.User}
 	case *IssuePasswordLink:
+		touched = []event.Principal{c.User}
+	case *chatcmd.IssueEnrolmentLink:
 		touched = []event.Principal{c.User}
 	case *UnbindAccount:
 		touched = []event.Principal{c.User}

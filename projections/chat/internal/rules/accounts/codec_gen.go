@@ -14,6 +14,7 @@ func (m *AddFactor) Code(c *wire.Coder) {
 	c.Sub(2, m.Factor.code)
 	wire.Uint(c, 3, &m.Counter)
 	c.Sub(4, m.Recovery.code)
+	wire.Str(c, 27, &m.Link)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -35,7 +35,7 @@ func (d Decider) IssueDevicePassword(c *chatcmd.IssueDevicePassword) (rules.Deci
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "the device needs a name")
 	case d.State.NeedsFactor(d.By) && !browser.SecondFactor:
 		return rules.Decision{}, refusal.Refuse(refusal.CodeForbidden,
-			"your role needs a second factor: set one up first").Breaks(state.RuleFactorNeeded, d.By)
+			"your account needs a second factor: set one up first").Breaks(state.RuleFactorNeeded, d.By)
 	case len(DevicePasswords(d.State, d.By)) >= maxDevicePasswords:
 		return rules.Decision{}, refusal.Refuse(refusal.CodeTooLarge,
 			"you have %d device passwords, which is the maximum: end one", maxDevicePasswords)

@@ -23,6 +23,8 @@ func MayEnd(e *event.Envelope) (user event.Principal, anybody bool) {
 		return v.User, false
 	case *event.SignedOut:
 		return v.User, false
+	case *event.FactorsReset: // see State.AwaitsFactor
+		return v.User, false
 	case *event.SettingRemoved:
 		if v.Category == state.SignInSetting {
 			return e.By, false
@@ -33,7 +35,7 @@ func MayEnd(e *event.Envelope) (user event.Principal, anybody bool) {
 		}
 		return "", true
 	case *event.PolicySet, *event.PolicyRemoved, *event.PoolPlaced, *event.NodeLost, *event.NodeStarted,
-		*event.DeviceRuleSet:
+		*event.DeviceRuleSet, *event.FactorRuleSet:
 		return "", true
 	}
 	return "", false

@@ -3,6 +3,7 @@ package accounts
 import (
 	"slices"
 
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections/chat/internal/refusal"
@@ -36,6 +37,7 @@ type AddFactor struct {
 	Factor   NewFactor      `wire:"2"`
 	Counter  uint64         `wire:"3"` // as in event.FactorUsed
 	Recovery NewFactor      `wire:"4"`
+	Link     event.SignInID `wire:"27"` // an enrolment link whose secret the node has checked, or empty
 }
 
 // RenewRecoveryCodes replaces the recovery codes of By.
@@ -67,6 +69,7 @@ type ResetFactors struct {
 }
 
 // SetFactorRule says whether accounts with a role need a second factor to use the console.
+// Required leaves a requirement for everybody as it is.
 type SetFactorRule struct {
 	Required bool `wire:"1"`
 }
@@ -80,6 +83,10 @@ func refuseWithoutFactor(user event.Principal) error {
 func (d Decider) checkFactor(c *SignIn) error {
 	enrolled, proof := d.State.Enrolments.Get(d.By), &c.Factor
 	switch {
+	case proof.Type == "" && enrolled == nil && c.Door == event.DoorBot && !d.State.PasswordSuffices(d.By):
+		const text = "%s needs a second factor to get a token: set one up in the web client, " +
+			"or ask an administrator for a bot account"
+		return refusal.Refuse(refusal.CodeForbidden, text, d.By.Address()).Breaks(state.RuleFactorNeeded, d.By)
 	case proof.Type == "" && (enrolled == nil || c.Door == event.DoorSIP):
 		return nil
 	case proof.Type == "":
@@ -143,13 +150,13 @@ func (d Decider) AddFactor(c *AddFactor) (rules.Decision, error) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeTooLarge,
 			"you have %d second factors, which is the maximum", state.MaxFactors)
 	}
+	if err := d.checkMayEnrol(c); err != nil {
+		return rules.Decision{}, err
+	}
 	used := &event.FactorUsed{SignIn: c.SignIn, Factor: c.Factor.Factor, Type: c.Factor.Type, Counter: c.Counter}
 	events := []event.Draft{d.Draft("", new(event.FactorAdded(c.Factor))), d.Draft("", used)}
 	if enrolled.Devices() > 0 {
 		return rules.Decision{Events: events}, nil
-	}
-	if err := d.State.CheckFirstFactor(d.State.FindSignIn(d.By, c.SignIn)); err != nil {
-		return rules.Decision{}, err
 	}
 	if err := c.Recovery.check(event.FactorRecovery); err != nil {
 		return rules.Decision{}, err
@@ -157,7 +164,7 @@ func (d Decider) AddFactor(c *AddFactor) (rules.Decision, error) {
 	events = append(events, d.Draft("", new(event.FactorAdded(c.Recovery))))
 	for in := range d.State.SignIns(d.By) {
 		byPasswordAlone := in.InBrowser() && !in.SecondFactor || in.Door == event.DoorDevice
-		if byPasswordAlone && in.SignIn != c.SignIn {
+		if byPasswordAlone && in.SignIn != c.SignIn || in.Door == event.DoorEnrolment {
 			events = d.endSignIn(events, &in, event.SignOutFactors)
 		}
 	}
@@ -189,7 +196,7 @@ func (d Decider) RemoveFactor(c *RemoveFactor) (rules.Decision, error) {
 	last := enrolled.Devices() == 1
 	if last && d.State.NeedsFactor(d.By) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
-			"your role needs a second factor: add another one first").
+			"your account needs a second factor: add another one first").
 			Breaks(state.RuleFactorNeeded, d.By)
 	}
 	var out rules.Decision
@@ -241,4 +248,11 @@ func (d Decider) SetFactorRule(c *SetFactorRule) (rules.Decision, error) {
 		return rules.Decision{}, nil
 	}
 	return d.One("", &event.FactorRuleSet{Required: c.Required}, rules.Result{})
+}
+
+func (d Decider) SetFactorScope(c *chatcmd.SetFactorScope) (rules.Decision, error) {
+	if d.State.EverybodyNeedsFactor() == c.Everybody {
+		return rules.Decision{}, nil
+	}
+	return d.One("", &event.FactorRuleSet{Required: true, Everybody: c.Everybody}, rules.Result{})
 }

@@ -1,0 +1,54 @@
+package state
+
+import "parley/log/event"
+
+// A pool can require a second factor of everybody. That ends no credential: it suspends those that rest on a password
+// alone, so ending the requirement lets everybody back in.
+
+// EverybodyNeedsFactor reports whether the pool requires a second factor of all people.
+func (s *State) EverybodyNeedsFactor() bool {
+	rule := s.factorRule.Get("")
+	return rule != nil && rule.everybody
+}
+
+// HasFactor reports whether a user has enrolled a second factor, or has a single sign-on that reported one.
+func (s *State) HasFactor(user event.Principal) bool {
+	if s.Enrolments.Get(user) != nil {
+		return true
+	}
+	for in := range s.SignIns(user) {
+		if in.Door == event.DoorProvider && in.SecondFactor {
+			return true
+		}
+	}
+	return false
+}
+
+// AwaitsFactor reports whether a cookie, token or device password is suspended, because everybody needs a second
+// factor. A browser with such a cookie can only enrol one.
+func (s *State) AwaitsFactor(in *SignedIn) bool {
+	return s.EverybodyNeedsFactor() && !s.MeetsFactorPolicy(in)
+}
+
+// MeetsFactorPolicy reports whether a cookie, token or device password works if everybody needs a second factor.
+func (s *State) MeetsFactorPolicy(in *SignedIn) bool {
+	switch in.Door {
+	case event.DoorBot:
+		return s.BelongsToProgram(in.User) || s.HasFactor(in.User)
+	case event.DoorDevice: // enrolling a first factor ends the earlier device passwords
+		return s.Enrolments.Get(in.User) != nil || in.NeedsProvider && s.HasFactor(in.User) || s.IsDeclaredBot(in.User)
+	default:
+		return in.SecondFactor
+	}
+}
+
+// PasswordSuffices reports whether the pool lets an account's password alone get a token or admit a SIP device.
+func (s *State) PasswordSuffices(user event.Principal) bool {
+	return !s.EverybodyNeedsFactor() || s.IsDeclaredBot(user)
+}
+
+// IsDeclaredBot reports whether an administrator has said that an account belongs to a program. Having a token is not
+// enough to exempt a password, because people have tokens too.
+func (s *State) IsDeclaredBot(user event.Principal) bool {
+	return s.BelongsToProgram(user) && s.Dir.User(user).Info.Bot
+}
