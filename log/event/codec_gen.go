@@ -1839,6 +1839,7 @@ func (m *SignInConfirmed) code(c *wire.Coder) {
 	wire.Uint(c, 4, &m.RefreshSeconds)
 	wire.Int(c, 5, &m.Ends)
 	wire.Str(c, 6, &m.Session)
+	wire.Int(c, 25, &m.Lease)
 }
 
 func (m *SignInConfirmed) codeBody(c *wire.Coder) {

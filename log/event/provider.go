@@ -13,7 +13,10 @@ type SignInConfirmed struct {
 	// Only in the first event: when the sign-in ends at the latest, and a hash of the provider's session id.
 	Ends    Time   `wire:"5" json:",omitempty"`
 	Session string `wire:"6" json:",omitempty" hidden:"label"`
-	Secret  Secret `wirebody:"inline"` // body: Sealed is the encrypted refresh token; empty: the earlier one stays
+	// Lease is until when the sign-in works without another confirmation. From then until Expires, it waits for one.
+	// 0: it works until Expires.
+	Lease  Time   `wire:"25" json:",omitempty" since:"v0.6"`
+	Secret Secret `wirebody:"inline"` // body: Sealed is the encrypted refresh token; empty: the earlier one stays
 }
 
 func (*SignInConfirmed) traits() KindTraits {

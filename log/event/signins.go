@@ -129,7 +129,8 @@ const (
 	CauseDirectory    Cause = "directory"     // the account is locked, disabled or expired there, or its password is
 	CauseUnchecked    Cause = "unchecked"     // no directory could be asked
 	CauseLogoutToken  Cause = "logout_token"  // a back-channel logout was not valid, or was sent before
-	CauseSuspended    Cause = "suspended"     // the device password needs a single sign-on, and there is none
+	CauseSuspended    Cause = "suspended"     // the device password or token needs a single sign-on, and there is none
+	CauseProviderOnly Cause = "provider_only" // not checked, because people get in only through single sign-on
 )
 
 // AccountBound says who alone can sign in to an account through OpenID Connect.

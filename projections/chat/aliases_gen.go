@@ -1302,6 +1302,12 @@ func (s *State) Barring(room event.RoomID, user event.Principal) []Wall {
 	return s.state.Barring(room, user)
 }
 
+// BelongsToProgram reports whether an account is that of a bot or an incoming webhook, whose tokens the sign-in policy
+// leaves alone. An ordinary account counts too, if it has a token and nothing shows that a person uses it.
+func (s *State) BelongsToProgram(user event.Principal) bool {
+	return s.state.BelongsToProgram(user)
+}
+
 // Binding returns the binding of an account.
 func (s *State) Binding(user event.Principal) (Binding, bool) {
 	return s.state.Binding(user)
@@ -1348,6 +1354,18 @@ func (s *State) CheckFormat(e event.Event) error {
 // only if the directory changes meanwhile.
 func (s *State) CheckImport(rows []ImportRow) error {
 	return s.state.CheckImport(rows)
+}
+
+// CheckSuspension refuses the tokens and SIP devices of a user who depends on the provider, and has no valid sign-in
+// there.
+func (s *State) CheckSuspension(user event.Principal, now event.Time) error {
+	return s.state.CheckSuspension(user, now)
+}
+
+// CheckWithoutProvider refuses an account's password, a directory's password, a Kerberos ticket or a password link, if
+// oidc.only does not allow it for a type of client. Only declared bots keep their passwords, and not in a browser.
+func (s *State) CheckWithoutProvider(user event.Principal, door event.Door) error {
+	return s.state.CheckWithoutProvider(user, door)
 }
 
 // ChosenVoters returns the voters that operators chose. It is empty while these are the nodes that vote.
@@ -1430,6 +1448,11 @@ func (s *State) Custodians(h *holds.Hold) []event.Principal {
 // DeletionPauses returns the causes for which automatic deletion is paused, oldest first, to be read only.
 func (s *State) DeletionPauses() []DeletionPause {
 	return s.state.DeletionPauses()
+}
+
+// DependsOnProvider reports whether all tokens and SIP devices of a user work only with a valid single sign-on.
+func (s *State) DependsOnProvider(user event.Principal) bool {
+	return s.state.DependsOnProvider(user)
 }
 
 // DevicePasswordsRequired reports whether SIP devices can sign in only with device passwords.
@@ -1847,6 +1870,12 @@ func (s *State) Preferences(user event.Principal) event.Preferences {
 	return s.state.Preferences(user)
 }
 
+// ProviderAllows reports whether a cookie, token, link or device password works at a time, as far as that depends on
+// single sign-on.
+func (s *State) ProviderAllows(in *SignedIn, now event.Time) bool {
+	return s.state.ProviderAllows(in, now)
+}
+
 // PushSubscriptions returns the subscriptions of a user. Their sign-ins may have expired, and before format 0.4 they
 // may have ended.
 func (s *State) PushSubscriptions(user event.Principal) iter.Seq[PushSubscription] {
@@ -2037,6 +2066,13 @@ func (s *State) SigningKeys() *keys.Keys {
 // Silence returns why posts are blocked in a category, or in some of its rooms, at a time; empty if they are not.
 func (s *State) Silence(id event.CategoryID, now event.Time) (why string) {
 	return s.state.Silence(id, now)
+}
+
+// SingleSignOnOnly reports whether people get in only through the provider. That is so on all nodes as soon as one
+// running node has the key oidc.only, so a forgotten file opens no way in. A node that is down counts only while all
+// are, so that it cannot keep the others from ending the policy.
+func (s *State) SingleSignOnOnly() bool {
+	return s.state.SingleSignOnOnly()
 }
 
 // Site returns the site of the pool, "" if none is set.

@@ -34,16 +34,17 @@ func (s *State) DevicePasswords(user event.Principal) []SignedIn {
 // DevicePasswordWorks reports whether a user has a device password, and whether it admits a device at a time.
 func (s *State) DevicePasswordWorks(user event.Principal, id event.SignInID, now event.Time) bool {
 	password := s.state.FindSignIn(user, id)
-	if password != nil && s.state.AwaitsFactor(password) {
-		return false
-	}
-	if password == nil || !password.NeedsProvider {
-		return password != nil
-	}
+	return password != nil && !s.state.AwaitsFactor(password) && s.state.ProviderAllows(password, now)
+}
+
+// LatestSingleSignOn returns the unexpired single sign-on of a user that the provider has confirmed last. It may have
+// lapsed. Using the user's other credentials counts as using this sign-in.
+func (s *State) LatestSingleSignOn(user event.Principal, now event.Time) (latest SignedIn, found bool) {
 	for in := range s.state.SignIns(user) {
-		if in.Door == event.DoorProvider && !in.Expired(now) {
-			return true
+		isLater := !found || in.Renewal.Confirmed > latest.Renewal.Confirmed
+		if in.Door == event.DoorProvider && !in.Expired(now) && isLater {
+			latest, found = in, true
 		}
 	}
-	return false
+	return latest, found
 }

@@ -24,6 +24,7 @@ type ConfirmSignIn struct {
 	Expires        event.Time      `wire:"3"`
 	RefreshSeconds uint64          `wire:"4"`
 	RefreshToken   []byte          `wire:"5"` // encrypted; empty: the earlier one stays
+	Lease          event.Time      `wire:"25"`
 }
 
 // EndProviderSignIns ends sign-ins that the provider no longer vouches for. It skips those that have ended before.

@@ -60,6 +60,7 @@ func (m *ConfirmSignIn) Code(c *wire.Coder) {
 	wire.Int(c, 3, &m.Expires)
 	wire.Uint(c, 4, &m.RefreshSeconds)
 	c.Bytes(5, &m.RefreshToken)
+	wire.Int(c, 25, &m.Lease)
 }
 
 // Code reads or writes the fields in the wire format.

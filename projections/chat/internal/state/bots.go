@@ -15,10 +15,12 @@ func (s *State) BelongsToProgram(user event.Principal) bool {
 	if s.Reg.Admin(user) != 0 || s.Enrolments.Get(user) != nil {
 		return false
 	}
+	hasToken := false
 	for in := range s.SignIns(user) {
-		if in.Door == event.DoorBot {
-			return true
+		if in.InBrowser() || in.Door == event.DoorDevice {
+			return false
 		}
+		hasToken = hasToken || in.Door == event.DoorBot
 	}
-	return false
+	return hasToken
 }

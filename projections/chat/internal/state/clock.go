@@ -206,6 +206,11 @@ func (s *State) redate(e *event.Envelope, by event.Time, save Saver) {
 		}
 		s.signIns.Put(save, &x)
 	}
+	for _, x := range copies(s.signIns.Scan, func(x *SignedIn) bool { return x.Renewal.Confirmed > now }) {
+		x.Renewal.Confirmed -= by
+		x.Renewal.Lease -= by
+		s.signIns.Put(save, &x)
+	}
 	for _, a := range copies(s.ApprovalTable.Scan, func(a *Approval) bool { return a.At > now }) {
 		a.At, a.Expires = now, a.Expires-by
 		s.ApprovalTable.Put(save, &a)

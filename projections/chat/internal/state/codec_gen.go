@@ -134,6 +134,8 @@ func (m *Renewal) Code(c *wire.Coder) {
 	wire.Int(c, 1, &m.Ends)
 	wire.Str(c, 2, &m.Session)
 	wire.Uint(c, 3, &m.RefreshSeconds)
+	wire.Int(c, 25, &m.Lease)
+	wire.Int(c, 26, &m.Confirmed)
 }
 
 func (m *Session) code(c *wire.Coder) {

@@ -54,10 +54,15 @@ type Renewal struct {
 	Ends           event.Time `wire:"1"`
 	Session        string     `wire:"2"`
 	RefreshSeconds uint64     `wire:"3"`
+	Lease          event.Time `wire:"25"`
+	Confirmed      event.Time `wire:"26"` // the time of the last event, if that has a lease
 }
 
+// Lapsed reports whether a single sign-on must be confirmed by the provider before it works again.
+func (x *SignedIn) Lapsed(at event.Time) bool { return x.Renewal.Lease != 0 && x.Renewal.Lease <= at }
+
 // signInConfirmed does nothing if the state lacks the sign-in: see foldSignIn.
-func (s *State) signInConfirmed(v *event.SignInConfirmed, save Saver) {
+func (s *State) signInConfirmed(v *event.SignInConfirmed, at event.Time, save Saver) {
 	in, exists := s.SignIn(v.User, v.SignIn)
 	if !exists {
 		return
@@ -67,6 +72,9 @@ func (s *State) signInConfirmed(v *event.SignInConfirmed, save Saver) {
 		Ends:           cmp.Or(v.Ends, in.Renewal.Ends),
 		Session:        cmp.Or(v.Session, in.Renewal.Session),
 		RefreshSeconds: v.RefreshSeconds,
+	}
+	if v.Lease != 0 {
+		in.Renewal.Lease, in.Renewal.Confirmed = v.Lease, at
 	}
 	s.signIns.Put(save, &in)
 }

@@ -79,6 +79,8 @@ func (x *SignedIn) code(c *wire.Coder) {
 	wire.Str(c, 21, &x.Renewal.Session)
 	wire.Uint(c, 22, &x.Renewal.RefreshSeconds)
 	c.Bool(23, &x.NeedsProvider)
+	wire.Int(c, 25, &x.Renewal.Lease)
+	wire.Int(c, 26, &x.Renewal.Confirmed)
 }
 
 func (x *SignedIn) hint() uint64 { return table.Hint(string(x.User), skipScheme) }
@@ -152,7 +154,7 @@ func (s *State) foldSignIn(e *event.Envelope, save Saver) error {
 	case *event.AccountUnbound:
 		s.unbind(save, v.User)
 	case *event.SignInConfirmed:
-		s.signInConfirmed(v, save)
+		s.signInConfirmed(v, e.At, save)
 	case *event.DevicePasswordIssued:
 		return s.devicePasswordIssued(e, v, save)
 	case *event.DeviceRuleSet:

@@ -35,7 +35,7 @@ func MayEnd(e *event.Envelope) (user event.Principal, anybody bool) {
 		}
 		return "", true
 	case *event.PolicySet, *event.PolicyRemoved, *event.PoolPlaced, *event.NodeLost, *event.NodeStarted,
-		*event.DeviceRuleSet, *event.FactorRuleSet:
+		*event.DeviceRuleSet, *event.FactorRuleSet, *event.NodeSettingsChanged:
 		return "", true
 	}
 	return "", false

@@ -25,6 +25,9 @@ func (m *IssuePasswordLink) Code(c *wire.Coder) {
 }
 
 func (d Decider) IssuePasswordLink(c *IssuePasswordLink) (rules.Decision, error) {
+	if err := d.State.CheckWithoutProvider(c.User, event.DoorLink); err != nil {
+		return rules.Decision{}, err
+	}
 	u := d.State.Dir.User(c.User)
 	switch _, valid := signInNumber(c.SignIn); {
 	case u == nil:

@@ -40,6 +40,7 @@ func (d Decider) firstConfirmation(c *SignIn) ([]event.Draft, error) {
 	confirmed := &event.SignInConfirmed{
 		User: d.By, SignIn: c.ID, Expires: c.Expires, Secret: event.Secret{Sealed: c.RefreshToken},
 		Ends: c.Renewal.Ends, Session: c.Renewal.Session, RefreshSeconds: c.Renewal.RefreshSeconds,
+		Lease: c.Renewal.Lease,
 	}
 	return []event.Draft{d.Draft("", confirmed)}, checkRefreshToken(c.RefreshToken)
 }
@@ -62,7 +63,7 @@ func (d Decider) ConfirmSignIn(c *chatcmd.ConfirmSignIn) (rules.Decision, error)
 	}
 	return d.One("", &event.SignInConfirmed{
 		User: in.User, SignIn: c.ID, Expires: max(min(c.Expires, in.Renewal.Ends), d.Env.At),
-		RefreshSeconds: c.RefreshSeconds, Secret: event.Secret{Sealed: c.RefreshToken},
+		Lease: c.Lease, RefreshSeconds: c.RefreshSeconds, Secret: event.Secret{Sealed: c.RefreshToken},
 	}, rules.Result{})
 }
 

@@ -119,6 +119,11 @@ func (d Decider) SignIn(c *SignIn) (out rules.Decision, err error) {
 			return rules.Decision{}, err
 		}
 	}
+	if c.Door == event.DoorPage || c.Door == event.DoorBot { // the SIP front ends its own sign-ins
+		if err := d.State.CheckWithoutProvider(d.By, c.Door); err != nil {
+			return rules.Decision{}, err
+		}
+	}
 	if c.Scheme == "kerberos" && d.missedPasswordChange() {
 		return rules.Decision{}, refuseOldPassword(d.By)
 	}
@@ -243,7 +248,8 @@ func (d Decider) UnbindAccount(c *UnbindAccount) (rules.Decision, error) {
 	}
 	out, err := d.One("", &event.AccountUnbound{User: c.User}, rules.Result{})
 	for x := range d.State.SignIns(c.User) {
-		if x.Door == event.DoorProvider || x.NeedsProvider {
+		// Without its binding, an account with a token could pass for that of a program.
+		if x.Door == event.DoorProvider || x.NeedsProvider || x.Door == event.DoorBot && d.State.SingleSignOnOnly() {
 			out.Events = d.endSignIn(out.Events, &x, event.SignOutUnbound)
 		}
 	}
