@@ -87,6 +87,8 @@ const (
 	KindProviderLoggedOut     Kind = 106
 	KindDevicePasswordIssued  Kind = 107
 	KindDeviceRuleSet         Kind = 108
+	KindGroupsClaimed         Kind = 115
+	KindGroupsAccepted        Kind = 116
 	KindFeedReleased          Kind = 120
 	KindEnrolmentLinkIssued   Kind = 126
 	KindMarked                Kind = 130
@@ -229,6 +231,8 @@ var declaredKinds = []row{
 	rowOf[ProviderLoggedOut](),
 	rowOf[DevicePasswordIssued](),
 	rowOf[DeviceRuleSet](),
+	rowOf[GroupsClaimed](),
+	rowOf[GroupsAccepted](),
 	rowOf[FeedReleased](),
 	rowOf[EnrolmentLinkIssued](),
 	rowOf[Marked](),
@@ -527,6 +531,12 @@ func (*DevicePasswordIssued) Kind() Kind { return KindDevicePasswordIssued }
 
 // Kind implements Event.
 func (*DeviceRuleSet) Kind() Kind { return KindDeviceRuleSet }
+
+// Kind implements Event.
+func (*GroupsClaimed) Kind() Kind { return KindGroupsClaimed }
+
+// Kind implements Event.
+func (*GroupsAccepted) Kind() Kind { return KindGroupsAccepted }
 
 // Kind implements Event.
 func (*FeedReleased) Kind() Kind { return KindFeedReleased }
@@ -1294,11 +1304,22 @@ func (m *GroupInfo) Code(c *wire.Coder) {
 	wire.Str(c, 3, &m.Email)
 	wire.Str(c, 4, &m.Unit)
 	c.Sub(5, m.Origin.Code)
+	wire.Str(c, 22, &m.ClaimValue)
 }
 
 func (m *GroupRemoved) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Group)
 	wire.Str(c, 2, &m.Name)
+}
+
+func (m *GroupsAccepted) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+}
+
+func (m *GroupsClaimed) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	c.Bool(2, &m.AtSignIn)
+	c.Sub(3, m.Waiting.Code)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -1916,6 +1937,7 @@ func (m *SupervisionSet) code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.Supervision)
 	wire.Str(c, 2, &m.Name)
 	c.Sub(3, m.Info.Code)
+	wire.Strs(c, 22, &m.AtOnce)
 }
 
 func (m *TextsErased) code(c *wire.Coder) {
@@ -2033,6 +2055,13 @@ func (m *UserRenamed) code(c *wire.Coder) {
 
 func (m *VotersChosen) code(c *wire.Coder) {
 	wire.Strs(c, 1, &m.Nodes)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *WaitingChanges) Code(c *wire.Coder) {
+	wire.Strs(c, 1, &m.Groups)
+	wire.Strs(c, 2, &m.Supervisions)
+	wire.Strs(c, 3, &m.ContentPolicies)
 }
 
 // Code reads or writes the fields in the wire format.

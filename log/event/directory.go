@@ -52,6 +52,9 @@ type GroupInfo struct {
 	Unit        UnitID `wire:"4" siem:"send"` // the unit that the group is in; empty: the top
 
 	Origin Origin `wire:"5" json:",omitzero" since:"v0.3" hidden:"label"`
+
+	// Whoever has this value in the single sign-on provider's groups claim is a member.
+	ClaimValue string `wire:"22" json:",omitempty" since:"v0.6" hidden:"label" siem:"send"`
 }
 
 // GroupCreated creates a group. Members are users and groups.

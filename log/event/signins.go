@@ -80,7 +80,7 @@ const (
 
 	SignOutProviderRefused SignOutReason = "provider_refused" // the provider has refused to renew it
 	SignOutProviderLogout  SignOutReason = "provider_logout"  // the provider has sent a back-channel logout
-	SignOutUnconfirmed     SignOutReason = "unconfirmed"      // it has no refresh token that the pool can use
+	SignOutUnconfirmed     SignOutReason = "unconfirmed"      // it has no usable refresh token, or outdated groups
 )
 
 // SignInsRefused sums up the sign-ins that the node Meta.Node has refused since its last event of this kind.

@@ -136,6 +136,7 @@ var commands = []row{
 	command(106, admins(roles.PoolItself), accounts.Decider.EndProviderSignIns),
 	command(107, users(roles.ActAsUser), accounts.Decider.IssueDevicePassword),
 	command(108, admins(roles.AdminChange), accounts.Decider.SetDeviceRule),
+	command(115, admins(roles.UserChange), accounts.Decider.AcceptGroups),
 	command(153, admins(roles.UserChange), accounts.Decider.IssuePasswordLink),
 	command(154, admins(roles.PoolItself), accounts.Decider.ResetPassword),
 

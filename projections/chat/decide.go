@@ -101,6 +101,9 @@ func decide(s *state.State, r Request, env Env) (Decision, error) {
 	if out, err = walls.Decider(d).WithWalls(out, r.Command); err != nil {
 		return out, err
 	}
+	if in, ok := r.Command.(*SignIn); ok && in.Groups.Present { // what would need an approval is left waiting
+		return out, nil
+	}
 	if out, err = d.withSecond(out); err != nil {
 		return out, err
 	}

@@ -30,9 +30,13 @@ func (d decider) effectsOf(events []event.Draft) (effects []effect.Effect, err e
 			effects = append(effects, e)
 		}
 	}
+	remappings, err := coverage.Remappings(d.State, events, d.Env.At)
+	if err != nil {
+		return nil, err
+	}
 	named := rules.SeesHolds(&d.Origin)
 	losses, err := coverage.LossesOf(d.State, events, d.Env.At, named)
-	effects = append(effects, losses...)
+	effects = slices.Concat(effects, losses, remappings)
 	if err != nil || d.Roles.Has(roles.ComplianceOfficer) { // officers get all review items anyway
 		return effects, err
 	}

@@ -46,6 +46,8 @@ type Config struct {
 	ACRValues  []string // that each sign-in asks for
 	AskConsent bool     // some providers give a refresh token only after they have asked the user
 	Lifetimes  Lifetimes
+
+	GroupsClaim string // the claim with a person's groups; empty: groups do not come from the provider
 }
 
 const (

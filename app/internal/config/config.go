@@ -450,6 +450,9 @@ type OIDC struct {
 	CAFile string `koanf:"ca_file" scope:"presence"`
 	// Creates a missing account at the first sign-in, if its address is in the pool's domain.
 	CreateAccounts bool `koanf:"create_accounts" scope:"pool"`
+	// Claim that lists the user's groups, such as groups or roles. It decides who is in each group that has a claim
+	// value. Empty: groups do not come from the provider.
+	GroupsClaim string `koanf:"groups_claim" scope:"pool"`
 	// Values of the claim acr that mean a second factor, if the provider reports none in amr.
 	SecondFactorACR []string `koanf:"second_factor_acr" scope:"pool"`
 	// Values of the claim acr to request at each sign-in.

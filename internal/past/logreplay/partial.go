@@ -58,6 +58,7 @@ var dispensableKinds = slices.Concat(markKinds, []event.Kind{
 	event.KindTokenIssued, event.KindTokenRevoked, event.KindEndpointSet, event.KindEndpointRemoved,
 	event.KindConfigurationSet, event.KindConfigurationRemoved, event.KindComplianceSet, event.KindComplianceRemoved,
 	event.KindDirectorySet, event.KindDirectoryRemoved, event.KindDirectorySynced,
+	event.KindGroupsClaimed, event.KindGroupsAccepted,
 	event.KindActiveServersSet, event.KindVotersChosen, event.KindNodeSettingsChanged,
 	event.KindSigningKeyRotated, event.KindCommandKeySet,
 	event.KindDeletionPaused, event.KindPoolResumed, event.KindTimeSkipped,

@@ -25,6 +25,8 @@ type ConfirmSignIn struct {
 	RefreshSeconds uint64          `wire:"4"`
 	RefreshToken   []byte          `wire:"5"` // encrypted; empty: the earlier one stays
 	Lease          event.Time      `wire:"25"`
+
+	Groups GroupsClaim `wire:"22"`
 }
 
 // EndProviderSignIns ends sign-ins that the provider no longer vouches for. It skips those that have ended before.

@@ -8,6 +8,11 @@ import (
 )
 
 // Code reads or writes the fields in the wire format.
+func (m *AcceptGroups) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *AddColleagues) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Room)
 	wire.Strs(c, 2, &m.Users)
@@ -60,6 +65,7 @@ func (m *ConfirmSignIn) Code(c *wire.Coder) {
 	wire.Int(c, 3, &m.Expires)
 	wire.Uint(c, 4, &m.RefreshSeconds)
 	c.Bytes(5, &m.RefreshToken)
+	c.Sub(22, m.Groups.Code)
 	wire.Int(c, 25, &m.Lease)
 }
 
@@ -67,6 +73,12 @@ func (m *ConfirmSignIn) Code(c *wire.Coder) {
 func (m *EndProviderSignIns) Code(c *wire.Coder) {
 	wire.Subs(c, 1, &m.SignIns, (*SignInKey).Code)
 	wire.Str(c, 2, &m.Reason)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *GroupsClaim) Code(c *wire.Coder) {
+	c.Bool(1, &m.Present)
+	wire.Strs(c, 2, &m.Values)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -54,6 +54,7 @@ const (
 	ContentPolicy ObjectType = "content_policy"
 	Directory     ObjectType = "directory"
 	Feed          ObjectType = "feed"
+	Group         ObjectType = "group"
 	Hold          ObjectType = "hold"
 	Room          ObjectType = "room"
 	Supervision   ObjectType = "supervision"

@@ -39,6 +39,7 @@ const (
 	RedirectFeed  Kind = "redirect_feed" // a feed of content may have another target
 	RemoveBarrier Kind = "remove_barrier"
 	ExemptRooms   Kind = "exempt_rooms"
+	RemapGroup    Kind = "remap_group"    // the provider's groups claim puts other people under a safeguard
 	ChangeAuthors Kind = "change_authors" // earlier imported messages under an address may get another author
 )
 
@@ -142,6 +143,7 @@ var rules = map[Kind]rule{
 	RedirectFeed:  {0, never, never, ""}, // AlterFeed comes with it
 	RemoveBarrier: {0, always, always, "removing an information barrier"},
 	ExemptRooms:   {0, always, always, "exempting a room from an information barrier"},
+	RemapGroup:    {0, always, always, "changing what a claim value means"},
 	ChangeAuthors: {0, never, never, ""}, // under a legal hold, ChangeHeldAuthors comes with it
 
 	ReleaseHold:       {lowersCoverage, always, always, keepingLess},

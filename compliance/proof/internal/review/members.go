@@ -18,6 +18,7 @@ func (c *Check) define(e *event.Head, set *event.SupervisionSet) {
 	for _, address := range set.Info.Reviewers {
 		c.reviewers = append(c.reviewers, c.directory.PersonOf(address))
 	}
+	c.cover(slices.Concat(c.users, set.AtOnce), e.Offset)
 	c.changes = append(c.changes, &e.Envelope)
 }
 

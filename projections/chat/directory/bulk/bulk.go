@@ -41,6 +41,7 @@ const (
 	HasMembers
 	HasOrigin
 	HasTitle
+	HasClaimValue
 )
 
 // Row is one account, group or organisational unit of an import. Accounts are found by ID or else by Address, groups by
@@ -80,6 +81,8 @@ type Row struct {
 	Joining []string `wire:"26"`
 
 	Title string `wire:"27"` // of an account
+
+	ClaimValue string `wire:"40"` // of a group
 }
 
 // BadRow is an invalid row.
@@ -314,6 +317,7 @@ func (m *importer) group(r *Row) *plan.Fault {
 	set(r, HasDescription, &info.Description, r.Description)
 	set(r, HasEmail, &info.Email, r.Email)
 	set(r, HasOrigin, &info.Origin, r.Origin)
+	set(r, HasClaimValue, &info.ClaimValue, r.ClaimValue)
 	return m.PutGroup(id, info)
 }
 

@@ -361,6 +361,9 @@ func (p *Plan) PutGroup(id event.GroupID, info event.GroupInfo) *Fault {
 	if f := line("the description of the group", info.Description, MaxTextBytes); f != nil {
 		return f
 	}
+	if f := name("the claim value of the group", info.ClaimValue); f != nil && info.ClaimValue != "" {
+		return f
+	}
 	if f := line("the e-mail address of the group", info.Email, MaxNameBytes); f != nil {
 		return f
 	}

@@ -41,6 +41,9 @@ func (t *Tables) set(e *event.Envelope, v *event.SupervisionSet, save table.Save
 	s := Supervision{ID: v.Supervision, Name: v.Name, Info: v.Info, Revision: e.Offset, Period: before.Period}
 	s.Info.Users = sorted(v.Info.Users)
 	s.Info.Reviewers = sorted(v.Info.Reviewers)
+	if len(v.AtOnce) > 0 {
+		s.Period.Users = sorted(slices.Concat(s.Period.Users, v.AtOnce))
+	}
 	t.supervisions.Put(save, &s)
 	return nil
 }

@@ -166,6 +166,12 @@ func (m *Wall) code(c *wire.Coder) {
 	wire.Uint(c, 6, &m.slot)
 }
 
+func (m *claimNote) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.user)
+	c.Sub(2, m.waiting.Code)
+	wire.Uint(c, 3, &m.signedIn)
+}
+
 func (m *commandKeyTable) code(c *wire.Coder) {
 	c.Sub(1, m.Present.code)
 	c.Sub(2, m.Previous.code)

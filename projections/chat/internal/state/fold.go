@@ -48,6 +48,7 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 	s.foldCustodians(&e, custodians, save)
 	s.foldReceived(&e, heldBefore, save)
 	s.foldEnding(&e, ended, save)
+	s.foldClaimNotes(&e, save)
 	s.foldPins(&e, save)
 	s.foldClock(&e, save)
 	s.factorsFollowAccount(e.Event, save)
@@ -164,6 +165,8 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 	case *event.CrossingAsked, *event.CrossingApproved, *event.CrossingEnded:
 		return s.foldCrossing(e, save)
 	case *event.TimeSkipped, *event.ClockCorrected: // see foldClock
+		return nil
+	case *event.GroupsClaimed, *event.GroupsAccepted: // see foldClaimNotes
 		return nil
 	case *event.Marked:
 		return s.marked(e, v, save)

@@ -38,6 +38,7 @@ type State struct {
 	signIns       table.Tupled[SignedIn]
 	endings       table.Keyed[event.Principal, ending]
 	Bindings      table.Keyed[event.Principal, Binding]
+	claimNotes    table.Keyed[event.Principal, claimNote]
 	NodeTable     table.Keyed[event.NodeID, Node]
 	nodeSettings  table.Keyed[event.NodeID, nodeSettings]
 	FeedTable     feeds.Feeds
@@ -136,6 +137,8 @@ func NewState() *State {
 		endings:   table.NewKeyed(RowEnding, skipScheme, func(e *ending) event.Principal { return e.user }, (*ending).code),
 		Bindings:  table.NewKeyed(rowBinding, skipScheme, func(b *Binding) event.Principal { return b.User }, (*Binding).code),
 
+		claimNotes: table.NewKeyed(rowClaimNote, skipScheme, (*claimNote).key, (*claimNote).code),
+
 		Personal: personal.New(rowPreferences, rowContacts),
 		Profiles: personal.NewProfiles(rowProfile, rowProfileClearing),
 
@@ -209,6 +212,7 @@ func (s *State) CopyTo(c *State) {
 	c.signIns = table.Copy(s.signIns)
 	c.endings = table.Copy(s.endings)
 	c.Bindings = table.Copy(s.Bindings)
+	c.claimNotes = table.Copy(s.claimNotes)
 	c.Personal = s.Personal.Copy()
 	c.Profiles = s.Profiles.Copy()
 	c.BindingsBySubject = table.Copy(s.BindingsBySubject)

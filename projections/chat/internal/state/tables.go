@@ -94,6 +94,8 @@ const (
 
 	rowDeviceRule byte = 78
 
+	rowClaimNote byte = 81
+
 	rowContentPolicy byte = 90
 	rowSupervision   byte = 91
 	rowRecentVerdict byte = 92
@@ -135,6 +137,7 @@ func (s *State) tables() map[byte]table.Rows {
 	all[RowApprovalRule], all[RowApproval] = s.ApprovalRuleTable, s.ApprovalTable
 	all[rowPoolWide], all[rowAccountNotes] = s.ApprovalNotes.Rows()
 	all[rowNodeSettings] = s.nodeSettings
+	all[rowClaimNote] = s.claimNotes
 	all[rowSource] = s.SourceTable
 	all[rowFeed], all[rowClock] = s.FeedTable.Rows()
 	all[rowInvitation], all[rowInbox] = s.Box.Rows()

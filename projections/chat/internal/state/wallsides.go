@@ -1,6 +1,8 @@
 package state
 
 import (
+	"slices"
+
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/barriers"
@@ -156,3 +158,13 @@ func (s *State) Frozen(room event.RoomID) bool {
 
 // HasStanding reports whether a room belongs to a side of any wall, or is exempt from one.
 func HasStanding(r *Room) bool { return r.standing != nil }
+
+// SidesOfGroup returns the sides on which a group puts its members.
+func (s *State) SidesOfGroup(id event.GroupID) (sides barriers.Sides) {
+	above := s.GroupsAbove(id)
+	for w := range s.Walls() {
+		sides.A.Put(w.slot, slices.Contains(above, w.Info.A))
+		sides.B.Put(w.slot, slices.Contains(above, w.Info.B))
+	}
+	return sides
+}

@@ -72,6 +72,7 @@ func (m *CreateUser) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.User)
 	c.Sub(2, m.Info.Code)
 	c.Sub(3, m.Secret.Code)
+	c.Sub(22, m.Groups.Code)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -180,6 +181,7 @@ func (m *SignIn) Code(c *wire.Coder) {
 	c.Sub(11, m.Factor.Code)
 	c.Bytes(12, &m.RefreshToken)
 	c.Sub(13, m.Renewal.Code)
+	c.Sub(22, m.Groups.Code)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/directory/bulk"
@@ -19,6 +20,8 @@ type CreateUser struct {
 	User   event.Principal `wire:"1"`
 	Info   event.UserInfo  `wire:"2"`
 	Secret event.Secret    `wire:"3"`
+
+	Groups chatcmd.GroupsClaim `wire:"22"` // of an account that single sign-on creates
 }
 
 // ChangeUser replaces the fields of an account. An empty secret keeps the old one. Revision 0 skips the check for a
@@ -100,7 +103,7 @@ func stale(what, show string, seen, now event.Offset) error {
 // rooms, and its removals.
 func (d Decider) follow(what string, p *plan.Plan, r rules.Result) (rules.Decision, error) {
 	changes, removals := p.Events()
-	if err := d.unnamed(what, removals); err != nil {
+	if err := cmp.Or(d.unnamed(what, removals), d.checkClaimValues(what, changes)); err != nil {
 		return rules.Decision{}, err
 	}
 	out := rules.Decision{Result: r}
@@ -173,7 +176,11 @@ func (d Decider) CreateUser(c *CreateUser) (rules.Decision, error) {
 	if d.State.Dir.User(c.User) != nil {
 		return rules.Decision{}, state.Faulty("create the user", plan.Refuse(plan.Conflict, "D2", c.User, "%s exists already", c.User))
 	}
-	return d.putUser("create the user", d.State.Plan(), c.User, c.Info, c.Secret)
+	out, err := d.putUser("create the user", d.State.Plan(), c.User, c.Info, c.Secret)
+	if err == nil {
+		out.Events, err = d.followClaim(out.Events, c.User, c.Groups, true)
+	}
+	return out, err
 }
 
 // ChangeUser replaces the fields. The sessions end of a user who is disabled, or who loses rights with a move to

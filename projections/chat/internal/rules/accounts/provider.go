@@ -61,10 +61,18 @@ func (d Decider) ConfirmSignIn(c *chatcmd.ConfirmSignIn) (rules.Decision, error)
 	if err := checkRefreshToken(c.RefreshToken); err != nil {
 		return rules.Decision{}, err
 	}
-	return d.One("", &event.SignInConfirmed{
+	// Some providers repeat the groups that they had at the sign-in, which would put a mover back on the old side.
+	if c.Groups.Present && d.State.ClaimOvertaken(in) && d.State.ClaimIsNews(in.User, c.Groups.Values) {
+		return d.EndProviderSignIns(&chatcmd.EndProviderSignIns{
+			SignIns: []chatcmd.SignInKey{{User: c.User, ID: string(c.ID)}}, Reason: event.SignOutUnconfirmed,
+		})
+	}
+	confirmed := d.Draft("", &event.SignInConfirmed{
 		User: in.User, SignIn: c.ID, Expires: max(min(c.Expires, in.Renewal.Ends), d.Env.At),
 		Lease: c.Lease, RefreshSeconds: c.RefreshSeconds, Secret: event.Secret{Sealed: c.RefreshToken},
-	}, rules.Result{})
+	})
+	events, err := d.followClaim(nil, in.User, c.Groups, false)
+	return rules.Decision{Events: append(events, confirmed)}, err
 }
 
 func (d Decider) EndProviderSignIns(c *chatcmd.EndProviderSignIns) (out rules.Decision, err error) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
@@ -48,6 +49,8 @@ type SignIn struct {
 	// With event.DoorProvider, since format 0.5:
 	RefreshToken []byte        `wire:"12"` // encrypted
 	Renewal      state.Renewal `wire:"13"`
+
+	Groups chatcmd.GroupsClaim `wire:"22"` // with event.DoorProvider
 }
 
 // SignOut ends a sign-in of a user, or one of the user's tokens for the admin API. Without an ID it ends all. Users
@@ -85,6 +88,7 @@ func (c *SignIn) check() error {
 	default:
 		valid = false
 	}
+	valid = valid && (!c.Groups.Present || c.Door == event.DoorProvider)
 	if provided := c.Door == event.DoorProvider; !valid || provided != (c.Issuer != "") || provided != (c.Subject != "") {
 		return refusal.Refuse(refusal.CodeInvalid, "internal error: the sign-in lacks what its door needs")
 	}
@@ -136,6 +140,9 @@ func (d Decider) SignIn(c *SignIn) (out rules.Decision, err error) {
 	}
 	if oldest != "" {
 		out.Events = d.endSignIn(out.Events, d.State.FindSignIn(d.By, oldest), event.SignOutOldest)
+	}
+	if out.Events, err = d.followClaim(out.Events, d.By, c.Groups, true); err != nil {
+		return rules.Decision{}, err
 	}
 	out.Events = append(out.Events, d.Draft("", &event.SignedIn{SignIn: c.ID, Door: c.Door, Scheme: c.Scheme, Endpoint: d.Endpoint,
 		ForRoom: c.Room, SHA256: c.SHA256, Expires: c.Expires, Address: c.Address, Client: c.Client}))

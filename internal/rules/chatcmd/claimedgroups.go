@@ -1,0 +1,14 @@
+package chatcmd
+
+import "parley/log/event"
+
+// GroupsClaim is what the single sign-on provider says about a person's groups. The zero value changes no group.
+type GroupsClaim struct {
+	Present bool     `wire:"1"` // with no values, the person is in no group
+	Values  []string `wire:"2"`
+}
+
+// AcceptGroups applies the changes from the provider's groups claim that wait for an administrator.
+type AcceptGroups struct {
+	User event.Principal `wire:"1"`
+}

@@ -1,0 +1,237 @@
+package chat
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/internal/rules/chatcmd"
+	"parley/log/event"
+	"parley/projections/chat/roles"
+)
+
+// bank is an office with approvals and a barrier, in which dan signs in through the provider. Each group has its name
+// as its claim value.
+type bank struct {
+	*office
+	signIns uint64
+}
+
+func newBank(t *testing.T) *bank {
+	b := &bank{office: newOffice(t)}
+	for _, name := range strings.Fields("research banking equities bonds sales watched checked temps held chess") {
+		b.must(admin, &CreateGroup{Info: event.GroupInfo{Name: name, ClaimValue: name}})
+	}
+	b.must(admin, b.members(b.id("research"), b.named("equities"), b.named("bonds")))
+	b.must(admin, newBarrier(b.named("research"), b.named("banking")))
+	b.supervise(b.named("watched"), b.named("equities"))
+	b.policyFor(b.named("checked"), b.named("equities"))
+	b.category("Staff", []event.Principal{Everyone}, func(i *event.CategoryInfo) {
+		i.Denied = []event.Principal{b.named("temps")}
+	})
+	b.must(admin, &SetHold{Hold: "case", Info: event.HoldInfo{Authors: []event.Principal{b.named("held")}}})
+	return b
+}
+
+func (b *bank) id(group string) event.GroupID      { return b.s.Directory().GroupByName(group).ID }
+func (b *bank) named(group string) event.Principal { return event.GroupPrincipal(b.id(group)) }
+
+func claimOf(values string) chatcmd.GroupsClaim {
+	return chatcmd.GroupsClaim{Present: values != "(missing)", Values: strings.Fields(values)}
+}
+
+func (b *bank) signIn(values string) Decision {
+	b.signIns++
+	in := cookieSignIn(b.signIns)
+	in.Door, in.Issuer, in.Subject = event.DoorProvider, "https://login.test", "7"
+	in.Renewal, in.Groups = Renewal{Ends: in.Expires, Session: "s"}, claimOf(values)
+	return b.must(as("dan"), in)
+}
+
+func (b *bank) renew(values string) Decision {
+	return b.must(admin, &chatcmd.ConfirmSignIn{
+		User: user("dan"), ID: SignInIDOf(1), Expires: 1 << 62, Groups: claimOf(values),
+	})
+}
+
+// want compares dan's groups in the stored state. Those that he waits to leave have a question mark.
+func (b *bank) want(groups string) {
+	b.t.Helper()
+	var got []string
+	s := b.loaded()
+	for _, p := range s.Directory().MemberOf(user("dan")) {
+		id, _ := p.Group()
+		name := s.Directory().Group(id).Info.Name
+		if slices.Contains(s.WaitingChanges(user("dan")).Groups, id) {
+			name += "?"
+		}
+		got = append(got, name)
+	}
+	slices.Sort(got)
+	if strings.Join(got, " ") != groups {
+		b.t.Errorf("dan is in %q, want %q", got, groups)
+	}
+}
+
+func (b *bank) remap(group, value string) Command {
+	info := b.s.Directory().GroupByName(group).Info
+	info.ClaimValue = value
+	return &ChangeGroup{ID: b.id(group), Info: info}
+}
+
+func (b *bank) mustBeApproved(c Command) {
+	b.t.Helper()
+	b.refused(b.ann, c, CodeForbidden, RuleSecond, "")
+	b.must(b.ben, b.ask(b.ann, c))
+}
+
+func TestGroupsFollowTheClaim(t *testing.T) {
+	ways := map[string]func(*bank, string) Decision{"sign-in": (*bank).signIn, "renewal": (*bank).renew}
+	for _, c := range []struct{ first, then, want string }{
+		{"", "research unknown Banking", "research"},
+		{"research chess", "(missing)", "chess research"},
+		{"research chess", "", "research?"},
+		{"research", "banking", "banking"},
+		{"research watched", "banking", "banking watched?"},
+		{"equities bonds", "banking", "banking"},
+		{"bonds", "research", "research"},
+		{"equities", "bonds", "bonds equities?"},
+		{"research", "research banking", "banking research"},
+		{"research banking", "banking", "banking"},
+		{"research banking", "", "banking? research?"},
+		{"watched", "equities", "equities"},
+		{"checked temps held", "", "checked? temps?"}, // a custodian stays one
+	} {
+		for way, tell := range ways {
+			t.Run(c.first+" to "+c.then+" at "+way, func(t *testing.T) {
+				b := newBank(t)
+				b.signIn(c.first)
+				tell(b, c.then)
+				b.want(c.want)
+				for _, e := range tell(b, c.then).Events {
+					if kind := e.Event.Kind(); kind != event.KindSignedIn && kind != event.KindSignInConfirmed {
+						t.Errorf("the same claim again adds %s", kind)
+					}
+				}
+			})
+		}
+	}
+}
+
+func TestClaimedMoverStaysOnASideAndSupervised(t *testing.T) {
+	b, dan := newBank(t), user("dan")
+	b.signIn("equities")
+	notes := b.make(event.RoomInfo{Name: "Notes", Privacy: event.PrivacyClosed}, give(dan, member))
+	b.must(as("dan"), join(notes))
+	replay := b.s.state.Clone()
+	for _, e := range b.renew("banking").Events {
+		if err := replay.FoldDrafts([]event.Draft{e}, b.now); err != nil {
+			t.Fatal(err)
+		}
+		sides := replay.SidesOf(replay.Dir.User(dan))
+		if !sides.Any() || len(replay.Oversight.SupervisionsOf(replay.Dir, dan)) != 1 {
+			t.Errorf("after %s, dan is on no side or unsupervised", e.Event.Kind())
+		}
+	}
+	if b.in(notes, "dan") || b.s.Rights(notes, dan).Join {
+		t.Error("dan keeps a room of his old side")
+	}
+	wantListed := func(want bool) {
+		t.Helper()
+		policy, _ := b.s.state.Oversight.Policy("Promises")
+		supervision, _ := b.s.state.Oversight.SupervisionByName("Desk")
+		waiting := b.s.AccountsWithWaitingChanges()
+		for _, list := range [][]event.Principal{policy.Info.Users, supervision.Info.Users, waiting} {
+			if slices.Contains(list, dan) != want {
+				t.Errorf("dan in %v: want %t", list, want)
+			}
+		}
+	}
+	wantListed(true)
+	accept := &chatcmd.AcceptGroups{User: dan}
+	b.refused(b.ann.AsAdministrator(rolesNamed(t, roles.UserAdministrator)), accept, CodeForbidden, RuleRole, "")
+	b.mustBeApproved(accept)
+	wantListed(false)
+}
+
+func TestClaimedMoveWaitsIfItEndsAnotherBarrier(t *testing.T) {
+	b := newBank(t)
+	b.must(admin, &SetWall{Info: event.WallInfo{Name: "Second", A: b.named("sales"), B: b.named("banking")}})
+	b.signIn("banking")
+	b.renew("research")
+	b.want("banking? research")
+	b.mustBeApproved(&chatcmd.AcceptGroups{User: user("dan")})
+	b.want("research")
+}
+
+func TestClaimedChangeStopsWaiting(t *testing.T) {
+	for name, end := range map[string]func(*bank){
+		"accepted":          func(b *bank) { b.mustBeApproved(&chatcmd.AcceptGroups{User: user("dan")}) },
+		"claimed again":     func(b *bank) { b.renew("banking") },
+		"on the other side": func(b *bank) { b.renew("research") },
+		"made by hand":      func(b *bank) { b.must(admin, b.members(b.id("banking"))) },
+		"no longer mapped":  func(b *bank) { b.must(admin, b.remap("banking", "")) },
+		"account removed":   func(b *bank) { b.must(admin, &RemoveUser{User: user("dan")}) },
+		"accepted after a rename": func(b *bank) {
+			b.must(admin, &ChangeUser{User: user("dan"), To: user("daniel")})
+			b.must(admin, &chatcmd.AcceptGroups{User: user("daniel")})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := newBank(t)
+			b.signIn("banking")
+			b.renew("")
+			b.want("banking?")
+			end(b)
+			if waiting := b.s.AccountsWithWaitingChanges(); len(waiting) > 0 {
+				t.Errorf("changes of %v still wait", waiting)
+			}
+		})
+	}
+}
+
+// Some providers repeat the groups of the sign-in at each renewal.
+func TestOlderSignInCannotClaimTheOldSide(t *testing.T) {
+	b := newBank(t)
+	b.signIn("research")
+	b.signIn("banking")
+	b.renew("banking")
+	b.renew("research")
+	b.want("banking")
+	if _, lasts := b.s.SignIn(user("dan"), SignInIDOf(1)); lasts {
+		t.Error("the sign-in with the outdated claim lasts")
+	}
+}
+
+func TestNewAccountHasItsClaimedGroups(t *testing.T) {
+	b := newBank(t)
+	b.must(admin, &RemoveUser{User: user("dan")})
+	b.must(admin, &CreateUser{User: user("dan"), Info: event.UserInfo{Enabled: true}, Groups: claimOf("research")})
+	b.want("research")
+}
+
+func TestClaimValuesNeedApprovals(t *testing.T) {
+	b := newBank(t)
+	for _, group := range strings.Fields("banking bonds watched checked temps held") {
+		b.mustBeApproved(b.remap(group, "other"))
+		b.mustBeApproved(b.remap(group, ""))
+	}
+	b.must(b.ann, b.remap("chess", "other"))
+	b.mustBeApproved(b.members(b.id("banking"), b.named("chess")))
+	b.mustBeApproved(&RemoveGroup{ID: b.id("chess")})
+
+	b.signIn("research")
+	own := officer("dan").AsAdministrator(rolesNamed(t, roles.UserAdministrator))
+	b.refused(own, b.remap("research", "other"), CodeForbidden, RuleRole, "")
+}
+
+func TestDirectoryGroupIgnoresTheClaim(t *testing.T) {
+	b := newBank(t)
+	source := event.DirectoryInfo{URL: "ldaps://dc.test", BindDN: "cn=parley", Base: "dc=test"}
+	b.must(admin, &SetDirectory{Directory: "corp", Info: source, Secret: event.Secret{Sealed: []byte{1}}})
+	adopted := event.GroupInfo{Name: "chess", ClaimValue: "chess", Origin: event.Origin{Directory: "corp"}}
+	b.must(admin, &ChangeGroup{ID: b.id("chess"), Info: adopted})
+	b.signIn("chess")
+	b.want("")
+	b.refused(admin, b.remap("chess", "other"), CodeConflict, "D1", b.named("chess"))
+}

@@ -1,0 +1,125 @@
+package state
+
+import (
+	"iter"
+	"slices"
+
+	"parley/log/event"
+	"parley/projections/chat/directory"
+)
+
+// claimNote is what the pool remembers of the provider's groups claims for one account.
+//
+//wiregen:method code
+type claimNote struct {
+	user     event.Principal      `wire:"1"`
+	waiting  event.WaitingChanges `wire:"2"`
+	signedIn event.Offset         `wire:"3"` // when a sign-in last brought other groups
+}
+
+func (n *claimNote) key() event.Principal { return n.user }
+
+// FollowsClaim reports whether the provider's groups claim decides who is in a group. Directory sync has precedence.
+func (s *State) FollowsClaim(g *directory.Group) bool {
+	return g != nil && g.Info.ClaimValue != "" && s.SourceTable.Get(g.Info.Origin.Directory) == nil
+}
+
+// MappedGroups returns the groups that follow the provider's groups claim, by id.
+func (s *State) MappedGroups() iter.Seq[directory.Group] {
+	return func(yield func(directory.Group) bool) {
+		s.Dir.Groups()(func(g directory.Group) bool { return !s.FollowsClaim(&g) || yield(g) })
+	}
+}
+
+// GroupsAbove returns a group and the groups that contain it, sorted. Its members are in all of them.
+func (s *State) GroupsAbove(id event.GroupID) []event.Principal {
+	return slices.DeleteFunc(s.Dir.Containing(event.GroupPrincipal(id)), func(p event.Principal) bool {
+		return !directory.IsGroup(p)
+	})
+}
+
+// CompareClaim returns the groups that an account must join and leave to agree with the values of a claim, by id.
+func (s *State) CompareClaim(user event.Principal, values []string) (joins, leaves []event.GroupID) {
+	memberOf := s.Dir.MemberOf(user)
+	for g := range s.MappedGroups() {
+		isMember := slices.Contains(memberOf, event.GroupPrincipal(g.ID))
+		switch claimed := slices.Contains(values, g.Info.ClaimValue); {
+		case claimed && !isMember:
+			joins = append(joins, g.ID)
+		case !claimed && isMember:
+			leaves = append(leaves, g.ID)
+		}
+	}
+	return joins, leaves
+}
+
+// ClaimIsNews reports whether the values of a claim change the groups of an account, or what waits.
+func (s *State) ClaimIsNews(user event.Principal, values []string) bool {
+	joins, leaves := s.CompareClaim(user, values)
+	return len(joins) > 0 || !slices.Equal(leaves, s.WaitingChanges(user).Groups)
+}
+
+// ClaimOvertaken reports whether a later sign-in than this one has brought other groups.
+func (s *State) ClaimOvertaken(in *SignedIn) bool {
+	note, _ := s.claimNotes.Value(in.User)
+	return in.Offset < note.signedIn
+}
+
+// WaitingChanges returns the changes of an account that wait, without those that somebody has made by hand since.
+func (s *State) WaitingChanges(user event.Principal) event.WaitingChanges {
+	note, _ := s.claimNotes.Value(user)
+	return event.WaitingChanges{
+		Groups: slices.DeleteFunc(slices.Clone(note.waiting.Groups), func(id event.GroupID) bool {
+			return !s.FollowsClaim(s.Dir.Group(id)) || !slices.Contains(s.Dir.MemberOf(user), event.GroupPrincipal(id))
+		}),
+		Supervisions: slices.DeleteFunc(slices.Clone(note.waiting.Supervisions), func(name string) bool {
+			supervision, _ := s.Oversight.SupervisionByName(name)
+			return supervision.Removed || !listsAmongOthers(supervision.Info.Users, user)
+		}),
+		ContentPolicies: slices.DeleteFunc(slices.Clone(note.waiting.ContentPolicies), func(name string) bool {
+			policy, _ := s.Oversight.Policy(name)
+			return !listsAmongOthers(policy.Info.Users, user)
+		}),
+	}
+}
+
+// listsAmongOthers is false for a list that an officer has reduced to this user, who is then meant to stay on it.
+func listsAmongOthers(list []event.Principal, user event.Principal) bool {
+	return len(list) > 1 && slices.Contains(list, user)
+}
+
+// AccountsWithWaitingChanges returns the accounts for which WaitingChanges has something, ascending.
+func (s *State) AccountsWithWaitingChanges() (accounts []event.Principal) {
+	for note := range s.claimNotes.All() {
+		if note.waiting.Any() && s.WaitingChanges(note.user).Any() {
+			accounts = append(accounts, note.user)
+		}
+	}
+	return accounts
+}
+
+// foldClaimNotes follows an event that has been folded.
+func (s *State) foldClaimNotes(e *event.Envelope, save Saver) {
+	switch v := e.Event.(type) {
+	case *event.GroupsClaimed:
+		note, _ := s.claimNotes.Value(v.User)
+		note.user, note.waiting = v.User, v.Waiting
+		if v.AtSignIn {
+			note.signedIn = e.Offset
+		}
+		s.claimNotes.Put(save, &note)
+	case *event.GroupsAccepted:
+		if note, exists := s.claimNotes.Value(v.User); exists {
+			note.waiting = event.WaitingChanges{}
+			s.claimNotes.Put(save, &note)
+		}
+	case *event.UserRenamed:
+		if note, exists := s.claimNotes.Value(v.User); exists {
+			s.claimNotes.Remove(save, v.User)
+			note.user = v.To
+			s.claimNotes.Put(save, &note)
+		}
+	case *event.UserRemoved:
+		s.claimNotes.Remove(save, v.User)
+	}
+}
