@@ -1481,8 +1481,9 @@ func (s *State) Domain() string {
 	return s.state.Domain()
 }
 
-// Earlier returns the id of the newest message of a room that is from before a member's or manager's time: one that was posted
-// before the role was given, or imported before format 0.3; later imports are in Room.Imports. It is 0 if there is none.
+// Earlier returns the id of the newest message of a room that is from before a user's time: one that was posted while
+// the user had no access, or imported before format 0.3; later imports are in Room.Imports. It is 0 if there is none.
+// In an open room, the time of a member or manager begins with the role, unless the user has joined before.
 func (s *State) Earlier(room event.RoomID, member event.Principal) uint64 {
 	return s.state.Earlier(room, member)
 }

@@ -152,35 +152,6 @@ func (s *State) Role(room event.RoomID, p event.Principal) event.Role {
 	return 0
 }
 
-// Earlier returns the id of the newest message of a room that is from before a member's or manager's time: one that was posted
-// before the role was given, or imported before format 0.3; later imports are in Room.Imports. It is 0 if there is none.
-func (s *State) Earlier(room event.RoomID, member event.Principal) uint64 {
-	var imported uint64
-	if t := s.Tallies.Get(room); t != nil && len(t.runs) == 0 {
-		imported = t.Imported
-	}
-	earlier, found := s.LastMessage(room), false
-	through := []event.Principal{member}
-	if r := s.RoomTable.Get(room); r != nil {
-		for _, in := range s.Dir.ReachOf(member, nil) {
-			if r.access.Shared.Role([]directory.Ref{in}) != 0 { // few of a user's 200 groups have a role here
-				through = append(through, s.Dir.Principal(in))
-			}
-		}
-	}
-	for _, role := range []event.Role{event.RoleMember, event.RoleManager} {
-		for _, p := range through {
-			if g := s.Grants.Get(&Grant{Room: room, Principal: p}); g != nil && g.role&role != 0 {
-				earlier, found = min(earlier, g.after), true
-			}
-		}
-		if found {
-			return max(earlier, imported)
-		}
-	}
-	return imported
-}
-
 // SharedIn returns a copy of the shared grants of a room. It is empty for a room that does not exist yet.
 func (s *State) SharedIn(room event.RoomID) collectiveGrants {
 	if r := s.RoomTable.Get(room); r != nil {

@@ -166,6 +166,20 @@ func (m *Wall) code(c *wire.Coder) {
 	wire.Uint(c, 6, &m.slot)
 }
 
+func (m *accessChange) code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.at)
+	wire.Str(c, 2, &m.object)
+	wire.Uint(c, 3, &m.condition)
+	c.Bool(4, &m.began)
+}
+
+func (m *accessHistory) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.subject)
+	wire.Uint(c, 2, &m.created)
+	wire.Subs(c, 3, &m.changes, (*accessChange).code)
+	wire.Subs(c, 4, &m.ended, (*endedGrant).code)
+}
+
 func (m *claimNote) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.user)
 	c.Sub(2, m.waiting.Code)
@@ -182,6 +196,12 @@ func (m *commandKeyTable) code(c *wire.Coder) {
 func (m *crossers) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.room)
 	wire.Subs(c, 2, &m.list, (*Crossing).code)
+}
+
+func (m *endedGrant) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.object)
+	wire.Uint(c, 2, &m.after)
+	wire.Uint(c, 3, &m.last)
 }
 
 func (m *ending) code(c *wire.Coder) {
@@ -216,6 +236,18 @@ func (m *head) code(c *wire.Coder) {
 	c.Bool(32, &m.corrected)
 	wire.Int(c, 33, &m.confirmed)
 	wire.Uint(c, 38, &m.startFloor)
+	wire.Uint(c, 49, &m.lastMessage)
+	wire.Uint(c, 50, &m.accessStamp)
+}
+
+func (m *milestone) code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.stamp)
+	wire.Uint(c, 2, &m.message)
+}
+
+func (m *milestones) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.room)
+	wire.Subs(c, 2, &m.list, (*milestone).code)
 }
 
 func (m *nodeSettings) code(c *wire.Coder) {

@@ -41,10 +41,12 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 	awaited := s.awaited(&e)
 	ended := s.EndedBy(e.Event, e.Erased)
 	custodians, heldBefore := s.beforeCustodianChange(&e), s.holdChangedBy(&e)
+	access := s.beforeAccessChange(&e)
 	notes := s.WithNotes().Prepare(e.Event)
 	if err := s.fold(&e, save); err != nil {
 		return err
 	}
+	s.foldAccessChange(&e, &access, save)
 	s.foldCustodians(&e, custodians, save)
 	s.foldReceived(&e, heldBefore, save)
 	s.foldEnding(&e, ended, save)

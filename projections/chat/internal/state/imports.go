@@ -23,6 +23,7 @@ func (s *State) messageImported(e *event.Envelope, v *event.MessageImported, sav
 	if s.Uses(event.Format03) { // nodes of version 0.2 must get the same hash
 		t.beginRun()
 	}
+	s.noteMilestone(save, e)
 	t.skipToFloor(s.IDFloor())
 	t.came(e.Offset, v.MessageID, v.Replaces)
 	if v.Folded() {

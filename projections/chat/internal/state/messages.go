@@ -17,6 +17,7 @@ func (s *State) posted(e *event.Envelope, v *event.Posted, save Saver) error {
 	if v.Replaces.MessageID >= v.MessageID {
 		return contradiction("message %d replaces the later message %d in room %s", v.MessageID, v.Replaces.MessageID, e.Room)
 	}
+	s.noteMilestone(save, e)
 	t.skipToFloor(s.IDFloor())
 	t.came(e.Offset, v.MessageID, v.Replaces)
 	if v.Folded() {

@@ -63,6 +63,9 @@ type State struct {
 	crossings         table.Keyed[event.RoomID, crossers]
 	Oversight         oversight.Tables // content policies and supervisions
 
+	accessHistories table.Keyed[string, accessHistory]
+	milestones      table.Keyed[event.RoomID, milestones]
+
 	// Derived from the tables above by reindex; neither saved nor hashed.
 	RoomNames     table.Map[string, event.RoomID]
 	CategoryNames table.Map[string, event.CategoryID]
@@ -108,6 +111,9 @@ type head struct {
 
 	timelineOffset  event.Offset `wire:"25"` // see TimelineOffset
 	restoreTimeline uint64       `wire:"26"` // see RestoreTimeline
+
+	lastMessage event.Offset `wire:"49"` // the newest message outside direct conversations, from format 0.6 on
+	accessStamp uint64       `wire:"50"` // the latest result of stampChange
 }
 
 // NewState returns the state before the first event.
@@ -161,6 +167,9 @@ func NewState() *State {
 		HoldTable: holds.New(holdRows),
 		Oversight: oversight.New(rowContentPolicy, rowSupervision, rowRecentVerdict),
 		promises:  table.NewKeyed(rowPromises, 0, func(p *promises) event.RoomID { return p.room }, (*promises).code),
+
+		accessHistories: table.NewHashed(rowAccessHistory, 0, (*accessHistory).key, (*accessHistory).code),
+		milestones:      table.NewHashed(rowMilestones, 0, (*milestones).key, (*milestones).code),
 
 		RoomNames:     table.NewMap[string, event.RoomID](),
 		CategoryNames: table.NewMap[string, event.CategoryID](),
@@ -235,6 +244,8 @@ func (s *State) CopyTo(c *State) {
 	c.Box = s.Box.Copy()
 	c.HoldTable = s.HoldTable.Copy()
 	c.promises = table.Copy(s.promises)
+	c.accessHistories = table.Copy(s.accessHistories)
+	c.milestones = table.Copy(s.milestones)
 	c.RoomNames = table.Copy(s.RoomNames)
 	c.CategoryNames = table.Copy(s.CategoryNames)
 	c.GrantsOf = table.Copy(s.GrantsOf)

@@ -96,6 +96,9 @@ const (
 
 	rowClaimNote byte = 81
 
+	rowAccessHistory byte = 86
+	rowMilestones    byte = 87
+
 	rowContentPolicy byte = 90
 	rowSupervision   byte = 91
 	rowRecentVerdict byte = 92
@@ -125,6 +128,7 @@ func (s *State) tables() map[byte]table.Rows {
 		RowSeen: &s.Memory, rowCommandKeys: &s.CommandKeys, RowSignIn: s.signIns,
 		RowEnding: s.endings, rowBinding: s.Bindings, rowMark: s.MarkTable,
 	}
+	all[rowAccessHistory], all[rowMilestones] = s.accessHistories, s.milestones
 	all[rowPins] = s.pinboards
 	all[rowWall], all[rowCrossers] = s.WallTable, s.crossings
 	all[rowPromises] = s.promises

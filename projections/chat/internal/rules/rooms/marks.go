@@ -51,6 +51,8 @@ func changedMark(s *state.State, old state.Mark, c *ChangeMark) (m state.Mark, d
 		switch listed := s.Listed(&room, m.User); {
 		case listed && room.Info.Direct != 0: // a new message has brought it back
 			m.Standing = ""
+		case listed && !m.Opened && s.Uses(event.Format06): // a look at an old message makes nothing unread
+			m.Read = s.Earlier(m.Room, m.User)
 		case !listed && !m.Opened && c.Change == MarkVisit && s.Uses(event.Format03):
 			m.Standing = event.StandingVisitor
 		}
