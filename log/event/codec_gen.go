@@ -1639,6 +1639,7 @@ func (m *Preferences) Code(c *wire.Coder) {
 	c.Sub(6, m.QuietHours.Code)
 	wire.Subs(c, 7, &m.Saved, (*SavedMessage).Code)
 	c.Bool(8, &m.NoMail)
+	wire.Str(c, 29, &m.ClientLanguage)
 }
 
 func (m *ProfileCleared) code(c *wire.Coder) {

@@ -61,6 +61,9 @@ type Preferences struct {
 	Saved             []SavedMessage `wire:"7" json:",omitempty" hidden:"label" since:"v0.4"` // the latest first
 
 	NoMail bool `wire:"8" json:",omitempty" hidden:"label" since:"v0.5"` // about missed mentions and direct messages
+
+	// of the user's web client; mails use it unless the user has chosen a Language
+	ClientLanguage string `wire:"29" json:",omitempty" hidden:"label" since:"v0.6"`
 }
 
 // QuietHours is the part of each day in which a user does not want to be disturbed. It can span midnight.

@@ -144,6 +144,7 @@ var commands = []row{
 	command(133, users(roles.ActAsUser), accounts.Decider.SetPicture),
 	command(134, adminsBy("R9", roles.MessageRemove), accounts.Decider.ClearProfile),
 	command(135, admins(roles.PoolItself), accounts.Decider.SyncPicture),
+	command(136, users(roles.ActAsUser), accounts.Decider.SetOwnName),
 
 	command(205, users(roles.ActAsUser), accounts.Decider.AddFactor),
 	command(206, users(roles.ActAsUser), accounts.Decider.RenewRecoveryCodes),

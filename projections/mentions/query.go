@@ -34,7 +34,9 @@ func UnseenWindow(st *chat.State, r *chat.Room, user event.Principal) Window {
 		return Window{}
 	}
 	mark := st.Mark(user, r.ID)
-	if st.Listed(r, user) {
+	if !mark.Opened || mark.Standing == event.StandingVisitor {
+		mark.Read = max(mark.Read, chat.BeforeAccess(st, r.ID, user))
+	} else if st.Listed(r, user) {
 		mark.Read = st.ReadUpTo(r, user)
 	}
 	window := Window{First: mark.Read + 1, Last: r.LastMessage}
@@ -96,7 +98,7 @@ func (m *Mentions) OfUser(st *chat.State, user event.Principal, visit func(event
 }
 
 // Newest returns the messages that mention a user: by name, as one of a group, or with @here. The members of groups
-// and rooms are those in st. What was said to a group before the user became a member of the room does not count.
+// and rooms are those in st. What was said to a group before the user got access to the room does not count.
 // With an error it returns what it has found so far.
 func (m *Mentions) Newest(st *chat.State, user event.Principal, q Query) (Found, error) {
 	rows := m.rows.Load()
@@ -237,9 +239,7 @@ func (s *search) byGroup(group event.Principal, room event.RoomID) error {
 	if window.First > window.Last || !s.state.Reaches(spans.Here, room, s.user) {
 		return nil
 	}
-	if s.state.Rights(room, s.user).Member {
-		window.First = max(window.First, s.state.Earlier(room, s.user)+1)
-	}
+	window.First = max(window.First, s.state.Earlier(room, s.user)+1)
 	return s.scan(group, room, window, func(author event.Principal, at event.Time) bool {
 		return !s.person.Has(author, at)
 	})

@@ -60,6 +60,11 @@ type SetProfile struct {
 	Status string `wire:"2"`
 }
 
+// SetOwnName gives By a display name, if the account has none.
+type SetOwnName struct {
+	Name string `wire:"1"`
+}
+
 // SetPicture replaces the profile picture of By. Without a picture it removes the present one.
 type SetPicture struct {
 	JPEG []byte `wire:"1"` // that the node has written itself

@@ -270,6 +270,11 @@ func (m *SetFactorScope) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *SetOwnName) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Name)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *SetPicture) Code(c *wire.Coder) {
 	c.Bytes(1, &m.JPEG)
 }

@@ -44,6 +44,10 @@ func (d Decider) fieldsOf(e *event.Draft) []Field {
 	case *event.ProfileSet:
 		old := d.State.Profiles.Of(e.By)
 		return []Field{changed("job title", old.Title, v.Title), changed("status", old.Status, v.Status)}
+	case *event.UserChanged:
+		if old := d.State.Dir.User(v.User); old != nil && v.User == e.By && !d.Trusted {
+			return []Field{changed("name", old.Info.DisplayName, v.Info.DisplayName)}
+		}
 	case *event.Reacted:
 		if !v.Undone {
 			return []Field{{"reaction", v.Emoji}}

@@ -23,7 +23,7 @@ const MaxSaved = 200
 
 // SetPreferences changes the preferences of By that Fields names, so that two devices do not undo each other's changes.
 type SetPreferences struct {
-	// Fields can have words, theme, language, notify, no_mail, do_not_disturb_until and quiet_hours.
+	// Fields can have words, theme, language, client_language, notify, no_mail, do_not_disturb_until and quiet_hours.
 	// With save or unsave, To.Saved is added to the saved messages or removed from them.
 	Fields []string          `wire:"1"`
 	To     event.Preferences `wire:"2"`
@@ -43,6 +43,8 @@ func (d Decider) SetPreferences(c *SetPreferences) (rules.Decision, error) {
 			p.Theme = c.To.Theme
 		case "language":
 			p.Language = c.To.Language
+		case "client_language":
+			p.ClientLanguage = c.To.ClientLanguage
 		case "notify":
 			p.Notify = c.To.Notify
 		case "do_not_disturb_until":
@@ -116,7 +118,7 @@ func checkPreferences(p *event.Preferences) error {
 		return refusal.Refuse(refusal.CodeTooLarge, "the list has %d words; the maximum is %d", len(p.Words), MaxWords)
 	case p.Theme != "" && p.Theme != "light" && p.Theme != "dark":
 		return refusal.Refuse(refusal.CodeInvalid, "the theme must be light or dark, or empty for that of the device")
-	case !languageTag.MatchString(p.Language):
+	case !languageTag.MatchString(p.Language) || !languageTag.MatchString(p.ClientLanguage):
 		return refusal.Refuse(refusal.CodeInvalid, "the language must be a tag such as de or pt-BR, or empty for that of the device")
 	}
 	var words []string

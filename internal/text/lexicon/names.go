@@ -1,0 +1,160 @@
+package lexicon
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/mtibben/confusables"
+)
+
+// Name finds the names that readers could mistake for one person's name. It ignores case, spacing, punctuation,
+// accents, look-alike and invisible characters, the order of words, initials and titles. Only one goroutine may use it.
+type Name struct {
+	// Two readings are needed because the cases of a letter can look like different Latin letters, as Ν and ν do.
+	plain, latin nameReading
+}
+
+// NewName prepares a name for many comparisons.
+func NewName(name string) *Name {
+	n := &Name{latin: nameReading{asLatin: true}}
+	n.plain.prepare(name)
+	n.latin.prepare(name)
+	return n
+}
+
+// Resembles reports whether another name can be mistaken for n, with or without a remark such as "(London)".
+func (n *Name) Resembles(other string) bool {
+	if n.latin.resembles(other) || n.plain.resembles(other) {
+		return true
+	}
+	bare, rest, hasRemark := strings.Cut(other, "(")
+	_, rest, _ = strings.Cut(rest, ")")
+	return hasRemark && n.Resembles(bare+rest)
+}
+
+// nameReading compares the shapes of names.
+type nameReading struct {
+	asLatin bool
+	ascii   [utf8.RuneSelf]string
+	shapes  map[rune]string // of other characters, as far as they were needed
+	titles  []string
+
+	all, main []string // the words of the name, and those that are no initials or titles
+	letters   string   // contains every word of a resembling name
+}
+
+// sameShapes joins what differs in lower case only, such as I and l, and what Unicode does not list.
+var sameShapes = strings.NewReplacer("i", "l", "m", "rn", "w", "vv", "ß", "ss")
+
+func (n *nameReading) prepare(name string) {
+	n.shapes = map[rune]string{}
+	for r := range rune(utf8.RuneSelf) {
+		n.ascii[r] = n.findShape(r)
+	}
+	n.titles, _ = n.split("dr prof mr mrs ms jr sr")
+	n.all, n.main = n.split(name)
+	n.letters = strings.Join(slices.Concat(n.all, n.all, n.main, n.main, n.titles), "")
+}
+
+// findShape returns the letters that a character looks like: none if it is invisible, and a blank if it is no letter.
+func (n *nameReading) findShape(r rune) string {
+	forms := formsOf(r)
+	characters := forms.plain
+	if n.asLatin {
+		characters = forms.latin
+	}
+	var shape []rune
+	for _, c := range characters {
+		if c.r == 0 {
+			continue
+		}
+		for _, part := range strings.ToLower(confusables.Skeleton(string(c.r))) {
+			switch {
+			case unicode.IsLetter(part), unicode.IsNumber(part):
+				shape = append(shape, part)
+			case !unicode.IsMark(part):
+				return " "
+			case !unicode.Is(unicode.Inherited, part): // a vowel of an Indic script is no accent
+				shape = append(shape, part)
+			}
+		}
+	}
+	return sameShapes.Replace(string(shape))
+}
+
+func (n *nameReading) shape(r rune) string {
+	if r < utf8.RuneSelf {
+		return n.ascii[r]
+	}
+	shape, known := n.shapes[r]
+	if !known {
+		shape = n.findShape(r)
+		n.shapes[r] = shape
+	}
+	return shape
+}
+
+// split returns the shapes of all words of a name, and of those that are no initials or titles.
+func (n *nameReading) split(name string) (all, main []string) {
+	for word := range strings.FieldsFuncSeq(name, func(r rune) bool { return n.shape(r) == " " }) {
+		shape := ""
+		for _, r := range word {
+			shape += n.shape(r)
+		}
+		if shape == "" {
+			continue
+		}
+		all = append(all, shape)
+		isInitial := utf8.RuneCountInString(word) == 1 && isASCII(shape)
+		if !isInitial && !slices.Contains(n.titles, shape) {
+			main = append(main, shape)
+		}
+	}
+	return all, main
+}
+
+// mayResemble rules out most names by their first letters, without allocating: a pool compares a name with all others.
+func (n *nameReading) mayResemble(other string) bool {
+	word, count := make([]byte, 0, 64), 0
+	for _, r := range other {
+		shape := n.shape(r)
+		if shape == " " {
+			word, count = word[:0], 0
+			continue
+		}
+		word, count = append(word, shape...), count+1
+		if count > 1 && !strings.Contains(n.letters, string(word)) {
+			return false
+		}
+	}
+	return true
+}
+
+func (n *nameReading) resembles(other string) bool {
+	if !n.mayResemble(other) {
+		return false
+	}
+	all, main := n.split(other)
+	return sameWords(n.all, all) || len(main) > 1 && (sameWords(n.main, main) || sameWords(n.all, main))
+}
+
+func sameWords(a, b []string) bool {
+	if len(a) == 0 {
+		return false
+	}
+	return isRotation(a, b) || isRotation(b, a) ||
+		slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
+}
+
+// isRotation reports whether a has the letters of b if some of its first words move to the end.
+func isRotation(a, b []string) bool {
+	letters := strings.Join(b, "")
+	for i := range a {
+		if strings.Join(slices.Concat(a[i:], a[:i]), "") == letters {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,59 @@
+package chat
+
+import (
+	"fmt"
+	"testing"
+
+	"parley/internal/rules/chatcmd"
+	"parley/log/event"
+)
+
+func TestOwnName(t *testing.T) {
+	pool, category := demoPool(t, "bob")
+	s := &scene{pool, t, category}
+	for name, info := range map[string]event.UserInfo{
+		"jg42":       {DisplayName: "jg42", Enabled: true},
+		"ann":        {DisplayName: "Lee, Ann (London)", Email: "ann.smith@mail.test", Enabled: true},
+		"left":       {DisplayName: "Jörg Müller"},
+		"nikos":      {DisplayName: "Νίκος Παππάς", GivenName: "Nick", Surname: "Pappas"},
+		"ali":        {DisplayName: "علي حسن"},
+		"taro":       {DisplayName: "山田 太郎"},
+		"bill.gross": {DisplayName: "Dr. William H. Groß"},
+	} {
+		s.must(admin, &CreateUser{User: user(name), Info: info})
+	}
+	s.contentPolicy("secrets", event.ContentPolicyInfo{Action: event.ActionBlock}, "secret")
+	for want, names := range map[Code][]string{
+		CodeConflict: {"Ann Lee", "ann  LEE", "AnnLee", "A n n Lee", "Ánn Lée", "Аnn Lее", "Ａｎｎ Lee", "An\u200dn Lee",
+			"Ann 1ee", "Ann Lee.", "Dr. Ann B. Lee", "Ann Smith", "Bob", "B0b", "bob " + testDomain, "Müller, Jörg",
+			"Jorg MuIIer", "Jørg rnuller", "ΝΙΚΟΣ ΠΑΠΠΑΣ", "Nick Pappas", "علی حسن", "عـلي حَسن", "山田太郎",
+			"Bill Gross", "William Gross"},
+		CodeInvalid: {"", " ", "...", "ann@mail.test", "Jo (CEO)", "\u202eeeL nnA", "Ann\u200b Lee", "\u3164", "A\nB",
+			"\xff"},
+		CodeForbidden: {"Secret Agent"},
+	} {
+		for _, name := range names {
+			_, err := Decide(s.s, Request{Origin: as("jg42"), Command: &chatcmd.SetOwnName{Name: name}}, s.env())
+			if err == nil || AsRefusal(err).Code != want {
+				t.Errorf("%q: %v, want %s", name, err, want)
+			}
+		}
+	}
+	for i, name := range []string{"Anna Lee", "Ann Lee-Jones", "Bob O’Neil", "Jörg Möller", "علي حسين", "山田 花子"} {
+		s.must(admin, &CreateUser{User: user(fmt.Sprint("u", i)), Info: event.UserInfo{Enabled: true}})
+		s.must(as(fmt.Sprint("u", i)), &chatcmd.SetOwnName{Name: name})
+	}
+
+	s.s.state.Head.Format = event.Format05
+	wantCode(t, CheckNameless(s.s, user("jg42")), CodeUnsupported)
+	s.s.state.Head.Format = event.Format06
+	events := s.must(as("jg42"), &chatcmd.SetOwnName{Name: " José  García "}).Events
+	u, _ := s.s.User(user("jg42"))
+	if len(events) != 1 || events[0].By != u.URI || u.Info.DisplayName != "José García" {
+		t.Errorf("the name is %q after %+v", u.Info.DisplayName, events)
+	}
+	for _, named := range []string{"jg42", "ann"} {
+		_, _, err := s.do(as(named), &chatcmd.SetOwnName{Name: "Pepe"})
+		wantCode(t, err, CodeForbidden)
+	}
+}
