@@ -77,7 +77,7 @@ func (*UserChanged) traits() KindTraits {
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
 		SecurityEvent: Yes,
 		Sentence: "Changed the account {{.User.Address}}{{if .Secret.Realm}}, with a new password{{end}}" +
-			"{{if not .Info.Enabled}}, which is disabled{{end}}",
+			"{{if .Info.Bot}}, as a bot account{{end}}{{if not .Info.Enabled}}, which is disabled{{end}}",
 	}
 }
 

@@ -113,6 +113,8 @@ const (
 	KindCrossingApproved      Kind = 164
 	KindCrossingEnded         Kind = 165
 	KindMessagesHidden        Kind = 170
+	KindBotTokenIssued        Kind = 171
+	KindMembersListed         Kind = 172
 	KindApprovalsSet          Kind = 175
 	KindApprovalAsked         Kind = 176
 	KindApprovalGiven         Kind = 177
@@ -257,6 +259,8 @@ var declaredKinds = []row{
 	rowOf[CrossingApproved](),
 	rowOf[CrossingEnded](),
 	rowOf[MessagesHidden](),
+	rowOf[BotTokenIssued](),
+	rowOf[MembersListed](),
 	rowOf[ApprovalsSet](),
 	rowOf[ApprovalAsked](),
 	rowOf[ApprovalGiven](),
@@ -611,6 +615,12 @@ func (*CrossingEnded) Kind() Kind { return KindCrossingEnded }
 func (*MessagesHidden) Kind() Kind { return KindMessagesHidden }
 
 // Kind implements Event.
+func (*BotTokenIssued) Kind() Kind { return KindBotTokenIssued }
+
+// Kind implements Event.
+func (*MembersListed) Kind() Kind { return KindMembersListed }
+
+// Kind implements Event.
 func (*ApprovalsSet) Kind() Kind { return KindApprovalsSet }
 
 // Kind implements Event.
@@ -824,6 +834,13 @@ func (m *Attempts) Code(c *wire.Coder) {
 	wire.Str(c, 3, &m.Cause)
 	wire.Str(c, 4, &m.Address)
 	wire.Uint(c, 5, &m.Count)
+}
+
+func (m *BotTokenIssued) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.SignIn)
+	wire.Str(c, 3, &m.ForRoom)
+	c.Bytes(4, &m.SHA256)
 }
 
 func (m *CategoryChanged) code(c *wire.Coder) {
@@ -1433,6 +1450,10 @@ func (m *Marked) code(c *wire.Coder) {
 	wire.Str(c, 7, &m.Notify)
 	wire.Uint(c, 8, &m.Rewinds)
 	wire.Uints(c, 9, &m.Seen)
+}
+
+func (m *MembersListed) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Endpoint)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -26,6 +26,7 @@ var open = map[string]string{
 	".Feed": "verifiers find the receipts of a feed by it", ".ArchiveFeeds": "names of feeds", ".AddIn": "a GUID",
 	"feed_receipt.Name":       "made of the feed and the offsets; `feed prove` of 0.2 finds the files by it",
 	"message_imported.Source": "the address of a pool", "token_issued.SHA256": "of 256 random bits", "signed_in.SHA256": "the same", "password_link_issued.SHA256": "the same",
+	"bot_token_issued.SHA256": "the same",
 	"signing_key_rotated.Old": "public", "signing_key_rotated.New": "public", "signing_key_rotated.Signatures": "public",
 
 	"index_committed.Root": "a salted hash, with which verifiers compare a proof",

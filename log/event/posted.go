@@ -22,6 +22,9 @@ type Posted struct {
 
 	// Supervisions cover the author, so the message is in the population of their samples. A withdrawal has none.
 	Supervisions []SupervisionID `json:",omitempty" since:"v0.5"`
+
+	// OtherSender says that either this version or the first one was sent with a token, but not both.
+	OtherSender bool `json:",omitempty" since:"v0.6"`
 }
 
 func (*Posted) traits() KindTraits {
@@ -63,6 +66,7 @@ func (e *Posted) code(c *wire.Coder) {
 		c.Sub(6, e.Replaces.Code)
 	}
 	wire.Uints(c, 8, &e.Supervisions)
+	c.Bool(9, &e.OtherSender)
 	e.Traits.code(c)
 }
 func (e *Posted) codeBody(c *wire.Coder) {
@@ -104,6 +108,8 @@ type MessageImported struct {
 
 	// Awaits is Replaces with the ids of the file, if the room did not have that version yet.
 	Awaits Replaced `json:",omitzero" since:"v0.5"`
+
+	Bot bool `json:",omitempty" since:"v0.6"` // it was sent with a token
 }
 
 func (*MessageImported) traits() KindTraits {
@@ -130,6 +136,7 @@ func (e *MessageImported) code(c *wire.Coder) {
 	c.Sub(14, e.Awaits.Code)
 	wire.Str(c, 12, &e.AuthorName)
 	c.Bool(15, &e.Former)
+	c.Bool(13, &e.Bot)
 	e.Traits.code(c)
 }
 func (e *MessageImported) codeBody(c *wire.Coder) {

@@ -120,6 +120,11 @@ var guardedChanges = []struct {
 		return &ClearRoom{Room: o.desk, Until: o.now,
 			Look: Look{Holds: []Seen{{Hold: "case", Revision: o.s.Offset()}}, To: 3}}
 	}},
+	{"the token of a bot with a role", "get a bot token of", func(o *office) Command {
+		o.must(o.ann, newBot("build", o.desk))
+		o.must(admin, &ChangeAdmin{Admin: user("build"), Roles: administrator})
+		return botToken("build", 2, "")
+	}},
 	{"room rm", `remove room "Desk"`, func(o *office) Command { return &RemoveRoom{ID: o.desk} }},
 	{"words of searches", "erase the words", func(o *office) Command { return &EraseTexts{Room: o.desk, Events: []event.Offset{1}} }},
 	{"purge of what has expired", "", func(o *office) Command {

@@ -155,6 +155,10 @@ var commands = []row{
 	command(126, admins(roles.UserChange), accounts.Decider.IssueEnrolmentLink),
 	command(127, admins(roles.AdminChange), accounts.Decider.SetFactorScope),
 
+	command(171, admins(roles.UserChange), decider.createBot),
+	command(172, admins(roles.UserChange), accounts.Decider.IssueBotToken),
+	command(173, users(roles.ActAsUser), rooms.Decider.ListMembers),
+
 	command(211, users(roles.ActAsUser), accounts.Decider.SubscribePush),
 
 	command(183, users(roles.ActAsUser), accounts.Decider.ChangeContacts),

@@ -49,6 +49,8 @@ func (d decider) describeAccess(e effect.Effect) effect.Effect {
 	switch e.Kind {
 	case effect.IssueToken:
 		return e.Described("get a token that acts as %s", who)
+	case effect.IssueBotToken:
+		return e.Described("get a bot token of %s", who)
 	case effect.IssuePasswordLink:
 		return e.Described("get a link that sets the password of %s", who)
 	case effect.IssueFactorLink:

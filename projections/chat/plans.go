@@ -115,6 +115,10 @@ func (p Plan) identity() []byte {
 			c = &IssuePasswordLink{User: v.User}
 		case *chatcmd.IssueEnrolmentLink:
 			c = &chatcmd.IssueEnrolmentLink{User: v.User}
+		case *chatcmd.IssueBotToken:
+			c = &chatcmd.IssueBotToken{User: v.User, ForRoom: v.ForRoom}
+		case *chatcmd.CreateBot:
+			c = &chatcmd.CreateBot{Token: chatcmd.IssueBotToken{User: v.Token.User}}
 		case *IssueToken:
 			c = &IssueToken{Admin: v.Admin, Description: v.Description, Roles: v.Roles}
 		}

@@ -19,14 +19,16 @@ func (s *State) ProfileClearedAt(person event.UserID) event.Offset {
 	return s.state.Profiles.ClearedAt(person)
 }
 
-// IsBot reports whether a program has a token for all rooms of an account.
+// IsBot reports whether an account is a bot account, or has a token for all its rooms now. That says nothing about
+// its messages: see event.Posted.ByBot.
 func (s *State) IsBot(user event.Principal) bool {
 	for in := range s.state.SignIns(user) {
 		if in.ForAllRooms() {
 			return true
 		}
 	}
-	return false
+	account, _ := s.User(user)
+	return account.Info.Bot
 }
 
 // AccountsChangedAt returns an offset after which no account was created, changed or removed. It is for caches, and can

@@ -29,7 +29,7 @@ import (
 const Name = "history"
 
 // version of the rows. Increase it when they change.
-const version = 6
+const version = 7
 
 // Message is a message as it was posted. An imported one has the author and time of its export file.
 type Message struct {
@@ -58,6 +58,8 @@ type Message struct {
 	// has its place at that time, before all that were posted afterwards.
 	Redated event.Time
 
+	Bot bool // it was sent with a token
+
 	Hidden bool // from users. The history has no such message: only auditors get it, from the log
 }
 
@@ -82,6 +84,7 @@ func (m *Message) Code(c *wire.Coder) {
 	}
 	m.CodeTraits(c)
 	wire.Int(c, 64, &m.Redated)
+	c.Bool(65, &m.Bot)
 }
 
 // IDInFile returns the id that the message had where it was posted. With the time it identifies the message in every pool.
@@ -92,8 +95,11 @@ func Of(e *event.Envelope) Message {
 	p, _ := event.MessageOf(e)
 	m := Message{ID: p.ID, Offset: e.Offset, At: p.At, By: p.By, Text: p.Text, RTF: p.RTF, Alert: p.Alert, Erased: e.Erased, Story: p.Story,
 		Title: p.Title, Links: p.Links, Traits: p.Traits, Importer: p.Importer, SourceID: p.SourceID, ByAdmin: p.ByAdmin, Replaces: p.Replaces}
-	if v, ok := e.Event.(*event.MessageImported); ok {
-		m.Answers = v.Answers
+	switch v := e.Event.(type) {
+	case *event.Posted:
+		m.Bot = v.ByBot()
+	case *event.MessageImported:
+		m.Answers, m.Bot = v.Answers, v.Bot
 	}
 	if e.Erased {
 		m.DropBody()

@@ -16,6 +16,7 @@ var topics = map[string][]event.Kind{
 	"account or password": {event.KindUserChanged},
 	"second factor": {event.KindFactorAdded, event.KindFactorRemoved, event.KindFactorsReset,
 		event.KindFactorRuleSet, event.KindEnrolmentLinkIssued, event.KindDeviceRuleSet},
+	"bot token":   {event.KindBotTokenIssued},
 	"signing key": {event.KindSigningKeyRotated},
 	"sign-out":    {event.KindSignedOut, event.KindTokenRevoked},
 	"role":        {event.KindAdminChanged, event.KindTokenIssued},

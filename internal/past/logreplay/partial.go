@@ -54,6 +54,7 @@ var dispensableKinds = slices.Concat(markKinds, []event.Kind{
 	event.KindHoldSet, event.KindHoldReleased, event.KindHoldResolved,
 	event.KindApprovalsSet, event.KindApprovalAsked, event.KindApprovalGiven, event.KindApprovalDropped,
 
+	event.KindBotTokenIssued,
 	event.KindAddInCreated, event.KindAddInChanged, event.KindAddInRemoved, event.KindAdminChanged,
 	event.KindTokenIssued, event.KindTokenRevoked, event.KindEndpointSet, event.KindEndpointRemoved,
 	event.KindConfigurationSet, event.KindConfigurationRemoved, event.KindComplianceSet, event.KindComplianceRemoved,

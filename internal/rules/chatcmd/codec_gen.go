@@ -70,6 +70,13 @@ func (m *ConfirmSignIn) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *CreateBot) Code(c *wire.Coder) {
+	c.Sub(1, m.Token.Code)
+	wire.Str(c, 2, &m.Name)
+	wire.Str(c, 3, &m.Room)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *EndProviderSignIns) Code(c *wire.Coder) {
 	wire.Subs(c, 1, &m.SignIns, (*SignInKey).Code)
 	wire.Str(c, 2, &m.Reason)
@@ -79,6 +86,14 @@ func (m *EndProviderSignIns) Code(c *wire.Coder) {
 func (m *GroupsClaim) Code(c *wire.Coder) {
 	c.Bool(1, &m.Present)
 	wire.Strs(c, 2, &m.Values)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *IssueBotToken) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.SignIn)
+	wire.Str(c, 3, &m.ForRoom)
+	c.Bytes(4, &m.SHA256)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -118,6 +133,11 @@ func (m *ItemFacts) Code(c *wire.Coder) {
 	wire.Str(c, 9, &m.EscalatedBy)
 	wire.Int(c, 10, &m.EscalatedAt)
 	c.Bool(11, &m.WasClosed)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *ListMembers) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
 }
 
 // Code reads or writes the fields in the wire format.

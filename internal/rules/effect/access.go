@@ -21,7 +21,7 @@ func AccessKinds() []event.Kind {
 	return []event.Kind{
 		event.KindUserCreated, event.KindUserChanged, event.KindUserRenamed, event.KindPasswordLinkIssued,
 		event.KindTokenIssued, event.KindFactorsReset, event.KindAccountUnbound, event.KindDirectorySet,
-		event.KindFeedSet, event.KindFormerAddressImported, event.KindEnrolmentLinkIssued,
+		event.KindFeedSet, event.KindFormerAddressImported, event.KindEnrolmentLinkIssued, event.KindBotTokenIssued,
 	}
 }
 
@@ -49,6 +49,8 @@ func Of(by event.Principal, e event.Event, past Past) Effect {
 		return renamed
 	case *event.PasswordLinkIssued:
 		return OnAccount(IssuePasswordLink, by, v.User)
+	case *event.BotTokenIssued:
+		return OnAccount(IssueBotToken, by, v.User)
 	case *event.TokenIssued:
 		return OnAccount(IssueToken, by, v.Admin)
 	case *event.FactorsReset:

@@ -22,6 +22,7 @@ const (
 	IssuePasswordLink Kind = "issue_password_link"
 	IssueFactorLink   Kind = "issue_enrolment_link"
 	IssueToken        Kind = "issue_token"
+	IssueBotToken     Kind = "issue_bot_token"
 	ResetFactors      Kind = "reset_factors"
 	UnbindAccount     Kind = "unbind_account"
 	RenameAccount     Kind = "rename_account"
@@ -127,6 +128,7 @@ var rules = map[Kind]rule{
 	SetPassword:       {opensAccount, ifOtherWithRole, ifRole, roleSignIn},
 	IssuePasswordLink: {opensAccount, ifOtherWithRole, ifRole, roleSignIn},
 	IssueFactorLink:   {opensAccount, ifOtherWithRole, ifRole, roleSignIn},
+	IssueBotToken:     {opensAccount, ifOtherWithRole, ifRole, roleSignIn},
 	UnbindAccount:     {opensAccount, ifOtherWithRole, ifRole, roleSignIn},
 	RenameAccount:     {opensAccount, ifOtherWithRole, ifRole, roleSignIn},
 	ChangeAccountID:   {opensAccount, ifOtherWithRole, ifRole, roleSignIn},

@@ -40,6 +40,7 @@ var sentences = map[Kind]string{
 	CreateAccount:     "created the account %s with a password",
 	SetPassword:       "set the password of %s",
 	IssuePasswordLink: "made a link that sets the password of %s",
+	IssueBotToken:     "got a token of the bot %s",
 	IssueToken:        "issued a token that acts as %s",
 	ResetFactors:      "reset the second factors of %s",
 	IssueFactorLink:   "made a link that enrols a second factor for %s",

@@ -115,7 +115,7 @@ var accessKinds = []event.Kind{
 	event.KindRoomCreated, event.KindRoomChanged, event.KindRoomRemoved,
 	event.KindWallSet, event.KindWallRemoved, event.KindRoomsSided,
 	event.KindCrossingAsked, event.KindCrossingApproved, event.KindCrossingEnded,
-	event.KindFeedSet, event.KindFeedRemoved, event.KindPasswordLinkIssued,
+	event.KindFeedSet, event.KindFeedRemoved, event.KindPasswordLinkIssued, event.KindBotTokenIssued,
 }
 
 // IsAccessChange reports whether events of a kind are in the list AccessChanges.

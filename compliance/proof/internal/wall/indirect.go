@@ -176,7 +176,7 @@ func marksPasswords(format string) bool {
 // lastingKinds are the effects that count even if they are from before the period. A short proof has their events.
 var lastingKinds = []effect.Kind{
 	effect.CreateAccount, effect.SetPassword, effect.IssuePasswordLink, effect.RenameAccount, effect.ChangeAccountID,
-	effect.ChangeMailAddress,
+	effect.ChangeMailAddress, effect.IssueBotToken,
 }
 
 // noteEffect notes the effect of an event on accounts, if it has one.

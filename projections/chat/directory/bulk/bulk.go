@@ -42,6 +42,7 @@ const (
 	HasOrigin
 	HasTitle
 	HasClaimValue
+	HasBot
 )
 
 // Row is one account, group or organisational unit of an import. Accounts are found by ID or else by Address, groups by
@@ -83,6 +84,7 @@ type Row struct {
 	Title string `wire:"27"` // of an account
 
 	ClaimValue string `wire:"40"` // of a group
+	Bot        bool   `wire:"31"` // of an account
 }
 
 // BadRow is an invalid row.
@@ -256,6 +258,7 @@ func (m *importer) user(r *Row) *plan.Fault {
 	set(r, HasSurname, &info.Surname, r.Surname)
 	set(r, HasCompany, &info.Company, r.Company)
 	set(r, HasTitle, &info.Title, r.Title)
+	set(r, HasBot, &info.Bot, r.Bot)
 	set(r, HasEnabled, &info.Enabled, r.Enabled)
 	set(r, HasOrigin, &info.Origin, r.Origin)
 	return m.PutUser(who, info, r.Secret)

@@ -31,5 +31,6 @@ func (m *Row) Code(c *wire.Coder) {
 	wire.Strs(c, 25, &m.Leaves)
 	wire.Strs(c, 26, &m.Joining)
 	wire.Str(c, 27, &m.Title)
+	c.Bool(31, &m.Bot)
 	wire.Str(c, 40, &m.ClaimValue)
 }

@@ -298,6 +298,10 @@ func (p *Plan) PutUser(who event.Principal, info event.UserInfo, secret event.Se
 	if planned, ok := p.users[who]; ok && planned == nil {
 		return removed(who)
 	}
+	if info.Bot && info.Origin.Directory != "" { // its tokens would get the groups of a person
+		return Refuse(Conflict, "D2", who, "%s cannot be both a bot account and an account of directory %q",
+			who.Address(), info.Origin.Directory)
+	}
 	if who.Parked() { // see renamed.User
 		info.Name = ""
 	}

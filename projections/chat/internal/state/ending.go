@@ -30,6 +30,10 @@ func (s *State) EndedBy(ev event.Event, erased bool) []event.Principal {
 		if u := s.Dir.User(v.User); u != nil && (u.Info.Active() && !v.Info.Active() || !directory.NoSecret(&v.Secret) || erased) {
 			return []event.Principal{u.URI}
 		}
+		// An administrator may have the tokens of a bot, and must not keep them for a person's account.
+		if u := s.Dir.User(v.User); u != nil && u.Info.Bot && !v.Info.Bot {
+			return []event.Principal{u.URI}
+		}
 	case *event.UserRemoved:
 		return []event.Principal{v.User}
 	case *event.SignedOut:

@@ -188,6 +188,8 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.foldSignIn(e, save)
 	case *event.SettingPublished, *event.SettingRemoved:
 		return s.foldSetting(e, save)
+	case *event.BotTokenIssued:
+		return s.botTokenIssued(e, v, save)
 	case *event.SignedIn, *event.SignedOut, *event.SignInsRefused, *event.AccountBound, *event.AccountUnbound, *event.PasswordLinkIssued:
 		return s.foldSignIn(e, save)
 	case *event.FactorAdded, *event.FactorRemoved, *event.FactorUsed, *event.FactorRefused, *event.FactorsReset,

@@ -262,6 +262,8 @@ func (d Decider) SparesAdmins(c rules.Command) error {
 		touched = []event.Principal{c.User}
 	case *chatcmd.IssueEnrolmentLink:
 		touched = []event.Principal{c.User}
+	case *chatcmd.IssueBotToken:
+		touched = []event.Principal{c.User}
 	case *UnbindAccount:
 		touched = []event.Principal{c.User}
 	case *pool.GrantPolicy:

@@ -106,6 +106,9 @@ func (d Decider) follow(what string, p *plan.Plan, r rules.Result) (rules.Decisi
 	if err := cmp.Or(d.unnamed(what, removals), d.checkClaimValues(what, changes)); err != nil {
 		return rules.Decision{}, err
 	}
+	if err := d.checkDeclaredBots(changes); err != nil {
+		return rules.Decision{}, err
+	}
 	out := rules.Decision{Result: r}
 	for _, was := range p.Renamed() {
 		for x := range d.State.SessionsOf(was) {

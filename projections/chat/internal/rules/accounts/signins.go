@@ -110,6 +110,9 @@ func (d Decider) SignIn(c *SignIn) (out rules.Decision, err error) {
 	if _, err := d.Actor(); err != nil {
 		return rules.Decision{}, err
 	}
+	if err := d.checkBotSignIn(c); err != nil {
+		return rules.Decision{}, err
+	}
 	if _, twice := d.State.SignIn(d.By, c.ID); twice {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "%s has a sign-in with the id %s already", d.By, c.ID)
 	}

@@ -284,4 +284,5 @@ func (m *Version) code(c *wire.Coder) {
 	c.Bool(6, &m.Imported)
 	wire.Uint(c, 7, &m.Seen)
 	c.Bool(8, &m.ByAdmin)
+	c.Bool(9, &m.Bot)
 }

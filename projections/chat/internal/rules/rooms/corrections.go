@@ -32,6 +32,7 @@ type Version struct {
 	Imported         bool            `wire:"6"`
 	ByAdmin          bool            `wire:"8"` // an administrator has replaced the author's text
 	Seen             event.Offset    `wire:"7"` // the history had all events up to here
+	Bot              bool            `wire:"9"` // the first version was sent with a token
 }
 
 // Correct decides a correction or a withdrawal (rule R16). What the caller's node has read counts only if no message of the room was
@@ -69,5 +70,13 @@ func (d Decider) Correct(c *Correct) (rules.Decision, error) {
 	if c.Withdraw {
 		post = Post{Room: room}
 	}
-	return d.postAs(&post, event.Replaced{MessageID: old.MessageID, Offset: old.Offset, At: old.At, Withdrawn: c.Withdraw, First: old.Replaces.Original()})
+	out, err := d.postAs(&post, event.Replaced{
+		MessageID: old.MessageID, Offset: old.Offset, At: old.At, Withdrawn: c.Withdraw, First: old.Replaces.Original(),
+	})
+	for _, e := range out.Events {
+		if posted, ok := e.Event.(*event.Posted); ok && d.State.Uses(event.Format06) {
+			posted.OtherSender = old.Bot != posted.Endpoint.IsBot()
+		}
+	}
+	return out, err
 }

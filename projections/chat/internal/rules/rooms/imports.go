@@ -58,6 +58,7 @@ type ImportedMessage struct {
 	Pinned    bool
 	Reactions []event.Reaction
 	Hidden    bool // from users
+	Bot       bool // it was sent with a token
 }
 
 func (m *ImportedMessage) code(c *wire.Coder) {
@@ -81,6 +82,7 @@ func (m *ImportedMessage) code(c *wire.Coder) {
 	wire.Subs(c, 65, &m.Reactions, (*event.Reaction).Code)
 	c.Bool(66, &m.Hidden)
 	c.Bool(67, &m.LacksEarlier)
+	c.Bool(68, &m.Bot)
 }
 
 func (d Decider) ImportMessages(c *ImportMessages) (rules.Decision, error) {
@@ -126,7 +128,7 @@ func (d Decider) ImportMessages(c *ImportMessages) (rules.Decision, error) {
 		case anyOrder || m.ID > t.LastMessage:
 			e := &event.MessageImported{MessageID: m.ID, Author: m.Author, PostedAt: m.PostedAt, Alert: m.Alert, Traits: m.Traits,
 				Story: m.Story, Source: c.Source, Text: m.Text, RTF: m.RTF, Title: m.Title, Links: m.Links, Replaces: m.Replaces, ByAdmin: m.ByAdmin,
-				Former: d.State.Former(m.Author, m.PostedAt), Pinned: m.Pinned, Reactions: m.Reactions}
+				Former: d.State.Former(m.Author, m.PostedAt), Pinned: m.Pinned, Reactions: m.Reactions, Bot: m.Bot}
 			if d.State.Uses(event.Format05) && (e.Former || d.State.Dir.User(m.Author) == nil) {
 				_, e.AuthorName = d.State.Author(m.Author, m.PostedAt)
 			}

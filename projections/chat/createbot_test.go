@@ -1,0 +1,105 @@
+package chat
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/internal/rules/chatcmd"
+	"parley/log/event"
+	"parley/projections/chat/directory/bulk"
+	"parley/projections/chat/roles"
+)
+
+func botToken(name string, number uint64, room event.RoomID) *chatcmd.IssueBotToken {
+	return &chatcmd.IssueBotToken{User: user(name), SignIn: SignInIDOf(number), ForRoom: room, SHA256: make([]byte, 32)}
+}
+
+func newBot(name string, room event.RoomID) *chatcmd.CreateBot {
+	return &chatcmd.CreateBot{Token: *botToken(name, 1, room), Name: name, Room: room}
+}
+
+func (o *office) declareBot(name string, isBot bool) *ChangeUser {
+	account, _ := o.s.User(user(name))
+	account.Info.Bot = isBot
+	return &ChangeUser{User: account.URI, Info: account.Info}
+}
+
+func (o *office) refusedSaying(by Origin, c Command, words string) {
+	o.t.Helper()
+	out, err := Decide(o.s, Request{Origin: by, Command: c}, o.env())
+	if err == nil || !strings.Contains(err.Error(), words) || len(out.Events) > 0 {
+		o.t.Errorf("%T: got %d events and %v, want a refusal with %q", c, len(out.Events), err, words)
+	}
+}
+
+func TestBotTokensAreReplacedAndEndWithTheMark(t *testing.T) {
+	o := newOffice(t)
+	stage := o.make(event.RoomInfo{Name: "Stage", Type: event.RoomAuditorium})
+	o.must(o.ann, newBot("build", stage))
+	if !o.s.Rights(stage, user("build")).Post {
+		t.Error("the bot cannot post in its room")
+	}
+	renaming := bulk.Row{Kind: bulk.KindUser, Address: user("build").Address(), Has: bulk.HasDisplayName}
+	o.must(o.ann, &ImportDirectory{Rows: []bulk.Row{renaming}})
+	o.must(o.ann, botToken("build", 2, ""))
+	tokens := slices.Collect(o.s.BotTokens())
+	if len(tokens) != 1 || !tokens[0].ForAllRooms() || !tokens[0].Endpoint.IsBot() {
+		t.Errorf("after a new token: %+v", tokens)
+	}
+	o.must(o.ann, o.declareBot("build", false))
+	if tokens := slices.Collect(o.s.BotTokens()); len(tokens) != 0 {
+		t.Errorf("an ordinary account keeps the administrator's token: %+v", tokens)
+	}
+}
+
+func TestNoBotTokenForAPerson(t *testing.T) {
+	o := newOffice(t)
+	singleSignOn := &SignIn{ID: SignInIDOf(7), Door: event.DoorProvider, SHA256: make([]byte, 32),
+		Expires: o.now + ApprovalFor, Issuer: "https://idp.test", Subject: "1"}
+	o.refusedSaying(o.ann, botToken("cat", 1, ""), "not a bot account")
+	o.refusedSaying(o.ann, newBot("cat", o.desk), "cat@")
+	o.refusedSaying(o.ann, o.declareBot("ann", true), "has a role")
+
+	o.must(o.ann, o.password("cat"))
+	o.must(o.ann, o.declareBot("cat", true))
+	o.refusedSaying(o.ann, botToken("cat", 1, ""), "has a password")
+	o.refusedSaying(as("cat"), singleSignOn, "belongs to a bot")
+
+	o.must(as("dan"), singleSignOn)
+	renamed := o.declareBot("dan", true)
+	renamed.To = user("robot")
+	o.refusedSaying(o.ann, renamed, "single sign-on")
+
+	kerberos := &SignIn{ID: SignInIDOf(8), Door: event.DoorSIP, Scheme: "kerberos/tls"}
+	o.must(o.ann, &CreateUser{User: user("eve"), Info: event.UserInfo{Enabled: true}})
+	o.must(as("eve"), kerberos)
+	o.refusedSaying(o.ann, o.declareBot("eve", true), "a sign-in")
+
+	o.must(o.ann, newBot("build", o.desk))
+	o.refusedSaying(as("build"), kerberos, "belongs to a bot")
+	synced := o.declareBot("build", true)
+	synced.Info.Origin.Directory = "corp"
+	o.refusedSaying(admin, synced, "directory")
+}
+
+func TestBotsStayWithinRolesAndBarriers(t *testing.T) {
+	o := newOffice(t)
+	userAdministrator, err := roles.Of(string(roles.UserAdministrator))
+	if err != nil {
+		t.Fatal(err)
+	}
+	helpdesk := as("dan").AsAdministrator(userAdministrator)
+	o.refusedSaying(helpdesk, newBot("build", o.desk), "may not change rooms")
+	o.must(helpdesk, newBot("build", ""))
+	deal := o.make(event.RoomInfo{Name: "Deal", Privacy: event.PrivacySecret}, give(user("cat"), member))
+	o.refusedSaying(helpdesk, botToken("build", 2, deal), "may not enter")
+	o.must(admin, &ChangeAdmin{Admin: user("build"), Roles: userAdministrator})
+	o.refusedSaying(helpdesk, botToken("build", 2, ""), "account of administrator")
+
+	o.wall()
+	o.refusedSaying(officer("dan"), newBot("alerts", deal), "information barrier")
+	o.refusedSaying(officer("dan"), newBot("alerts", ""), "information barrier")
+	o.must(officer("cat"), newBot("alerts", deal))
+	o.refusedSaying(officer("dan"), botToken("alerts", 2, deal), "information barrier")
+}
