@@ -74,8 +74,9 @@ func (f *Front) forgotPassword(w http.ResponseWriter, r *http.Request) error {
 	case !f.resetsByClient.allow(signins.Address(r.RemoteAddr), resetsPerClient, time.Now()):
 		return chat.Refuse(answer.CodeTooMany, "too many requests for a password link: try again in an hour")
 	}
+	language := usermail.RequesterLanguage(r.Header.Get("Accept-Language"), event.Preferences{})
 	lookUp := func(context.Context) error {
-		f.queuePasswordLinks(typed)
+		f.queuePasswordLinks(typed, language)
 		return nil
 	}
 	if f.cfg.Mail.Enqueue(usermail.Mail{Urgent: true, KeepFor: resetKeptFor, Send: lookUp}) != nil {
@@ -86,12 +87,12 @@ func (f *Front) forgotPassword(w http.ResponseWriter, r *http.Request) error {
 }
 
 // queuePasswordLinks queues a mail for each account that a visitor may mean.
-func (f *Front) queuePasswordLinks(typed string) {
+func (f *Front) queuePasswordLinks(typed string, language usermail.Language) {
 	for _, u := range accountsReachedBy(f.cfg.Pool.State(), typed) {
 		if !f.resetsByAccount.allow(string(u.URI), resetsPerAccount, time.Now()) {
 			continue
 		}
-		reset := &resetMail{front: f, user: u.URI, to: u.Info.Email}
+		reset := &resetMail{front: f, user: u.URI, to: u.Info.Email, language: language}
 		if err := f.cfg.Mail.Enqueue(usermail.Mail{Urgent: true, KeepFor: resetKeptFor, Send: reset.send}); err != nil {
 			f.cfg.Logger.Warn("a user has asked for a password link, which could not be sent",
 				slog.String("user", string(u.URI)), slog.String("error", err.Error()))
@@ -122,6 +123,8 @@ type resetMail struct {
 	user   event.Principal
 	to     string
 	ticket *tickets.Ticket // nil until the link is issued; all attempts send the same link
+
+	language usermail.Language // of the visitor
 }
 
 // send is usermail.Mail.Send.
@@ -132,8 +135,9 @@ func (m *resetMail) send(ctx context.Context) error {
 	if !st.Enabled(m.user) || u.Info.Email != m.to {
 		return nil
 	}
+	to := usermail.To(m.to, st.Preferences(m.user), m.language)
 	if !st.MayResetPassword(&u) {
-		return mail.NoPasswordLink(ctx, m.to, m.user.Address())
+		return mail.NoPasswordLink(ctx, to, m.user.Address())
 	}
 	if m.ticket == nil {
 		err := m.issueLink(ctx)
@@ -147,7 +151,7 @@ func (m *resetMail) send(ctx context.Context) error {
 	if _, works := pool.State().SignIn(m.user, m.ticket.ID()); !works {
 		return nil
 	}
-	return mail.PasswordLink(ctx, m.to, m.user.Address(), mail.PageURL()+"/#password="+m.ticket.String())
+	return mail.PasswordLink(ctx, to, m.user.Address(), mail.PageURL()+"/#password="+m.ticket.String())
 }
 
 func (m *resetMail) issueLink(ctx context.Context) error {

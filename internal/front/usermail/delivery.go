@@ -36,25 +36,25 @@ func (s *Sender) Check() error {
 }
 
 // send makes one attempt. Every mail to a user passes here.
-func (s *Sender) send(ctx context.Context, to, subject string, paragraphs ...string) error {
+func (s *Sender) send(ctx context.Context, to Recipient, subject string, paragraphs ...string) error {
 	if err := s.Check(); err != nil {
 		return mailerr.Permanent.Wrap(err)
 	}
 	err := s.deliver(ctx, to, subject, paragraphs)
 	if ctx.Err() == nil { // otherwise the caller has gone, which says nothing about the server
-		s.record(to, err)
+		s.record(to.Address, err)
 	}
 	return err
 }
 
-func (s *Sender) deliver(ctx context.Context, to, subject string, paragraphs []string) error {
-	recipient, valid := mailaddr.ASCII(to)
+func (s *Sender) deliver(ctx context.Context, to Recipient, subject string, paragraphs []string) error {
+	recipient, valid := mailaddr.ASCII(to.Address)
 	if !valid {
-		return mailerr.Permanent.Wrap(fmt.Errorf("%.100q is no mail address", to))
+		return mailerr.Permanent.Wrap(fmt.Errorf("%.100q is no mail address", to.Address))
 	}
 	ctx, cancel := context.WithTimeout(ctx, sendWithin)
 	defer cancel()
-	return s.Deliver(ctx, s.From, recipient, s.compose(recipient, subject, paragraphs))
+	return s.Deliver(ctx, s.From, recipient, s.compose(Recipient{recipient, to.Language}, subject, paragraphs))
 }
 
 // record notes what an attempt shows about the server and the recipient.

@@ -1,11 +1,13 @@
 // Package usermail writes the mails that the pool sends to its users: invitations, password links, and notes about
 // missed messages. None of them contains the text of a message, or the name of a room.
+// Each text passes Recipient.say, and has an entry in translations.go.
 //
 // Mails wait in one queue (queue.go), which retries them by the class of the server's answer. An invitation does not
 // wait and is not retried, because the administrator is told whether it was sent. Every attempt passes delivery.go.
 package usermail
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"log/slog"
@@ -18,7 +20,6 @@ import (
 	"time"
 
 	"parley/internal/base/mailerr"
-	"parley/internal/text/plain"
 )
 
 // Sender sends mails through one mail server. Set the exported fields before its first use.
@@ -44,62 +45,70 @@ type Sender struct {
 }
 
 // Invitation sends a link with which a new user sets a password.
-func (s *Sender) Invitation(ctx context.Context, to, link string) error {
-	err := s.send(ctx, to, "Your invitation to the chat of "+s.Organisation,
-		"You have an account in the chat of "+s.Organisation+". Open this link to choose your password:",
+func (s *Sender) Invitation(ctx context.Context, to Recipient, link string) error {
+	err := s.send(ctx, to, to.say("Your invitation to the chat of %s", s.Organisation),
+		to.say("You have an account in the chat of %s. Open this link to choose your password:", s.Organisation),
 		link,
-		"The link works once, for 7 days.")
+		to.say("The link works once, for 7 days."))
 	if err != nil && mailerr.ClassOf(err) == mailerr.Temporary { // no queue repeats it, and reports it then
-		s.record(to, mailerr.Permanent.Wrap(err))
+		s.record(to.Address, mailerr.Permanent.Wrap(err))
 	}
 	return err
 }
 
+// Both answers to "Forgot password" have these sentences.
+const (
+	somebodyAsked = "Somebody has asked for a new password for the account %s."
+	ifNotAsked    = "If you did not ask, do nothing: your password stays as it is."
+)
+
 // PasswordLink answers somebody who has forgotten their password.
-func (s *Sender) PasswordLink(ctx context.Context, to, account, link string) error {
-	return s.send(ctx, to, "A new password for the chat of "+s.Organisation,
-		"Somebody has asked for a new password for the account "+account+". Open this link to choose one:",
+func (s *Sender) PasswordLink(ctx context.Context, to Recipient, account, link string) error {
+	return s.send(ctx, to, to.say("A new password for the chat of %s", s.Organisation),
+		to.say(somebodyAsked, account)+" "+to.say("Open this link to choose one:"),
 		link,
-		"The link works once, for an hour. If you did not ask for it, do nothing: your password stays as it is.")
+		to.say("The link works once, for an hour.")+" "+to.say(ifNotAsked))
 }
 
 // NoPasswordLink answers somebody whose password cannot be set by mail.
-func (s *Sender) NoPasswordLink(ctx context.Context, to, account string) error {
-	return s.send(ctx, to, "Your password for the chat of "+s.Organisation,
-		"Somebody has asked for a new password for the account "+account+".",
-		"This account gets no link by mail. It has a role or a second factor, has no password yet, or signs in "+
-			"through another service. Please ask an administrator.",
-		"If you did not ask, do nothing: your password stays as it is.")
+func (s *Sender) NoPasswordLink(ctx context.Context, to Recipient, account string) error {
+	return s.send(ctx, to, to.say("Your password for the chat of %s", s.Organisation),
+		to.say(somebodyAsked, account),
+		to.say("This account gets no link by mail. It has a role or a second factor, has no password yet, or signs in "+
+			"through another service. Please ask an administrator."),
+		to.say(ifNotAsked))
 }
 
 // Missed tells a user how many mentions and direct messages are unread.
-func (s *Sender) Missed(ctx context.Context, to string, mentions, directMessages int) error {
-	var counts []string
-	if mentions > 0 {
-		counts = append(counts, plain.Count(mentions, "unread mention"))
+func (s *Sender) Missed(ctx context.Context, to Recipient, mentions, directMessages int) error {
+	summary := to.count(mentions, "1 unread mention", "%s unread mentions")
+	direct := to.count(directMessages, "1 unread direct message", "%s unread direct messages")
+	if mentions == 0 {
+		summary = direct
+	} else if directMessages > 0 {
+		summary = to.say("%s and %s", summary, direct)
 	}
-	if directMessages > 0 {
-		counts = append(counts, plain.Count(directMessages, "unread direct message"))
-	}
-	summary := strings.Join(counts, " and ")
-	return s.send(ctx, to, summary+" in the chat of "+s.Organisation,
-		"You have "+summary+":",
+	return s.send(ctx, to, to.say("%s in the chat of %s", summary, s.Organisation),
+		to.say("You have %s:", summary),
 		s.PageURL()+"/#/unread",
-		"To stop these mails, open Account and then Notifications in the chat.")
+		to.say("To stop these mails, open Account and then Notifications in the chat."))
 }
 
-func (s *Sender) compose(recipient, subject string, paragraphs []string) []byte {
+func (s *Sender) compose(to Recipient, subject string, paragraphs []string) []byte {
+	// An encoded Arabic subject can be too long for one line.
+	subject = strings.ReplaceAll(mime.QEncoding.Encode("utf-8", subject), "?= =?", "?=\r\n =?")
 	_, domain, _ := strings.Cut(s.From, "@")
 	var message strings.Builder
 	for _, field := range [][2]string{
 		{"From", (&mail.Address{Name: s.Organisation, Address: s.From}).String()},
-		{"To", recipient},
-		{"Subject", mime.QEncoding.Encode("utf-8", subject)},
+		{"To", to.Address},
+		{"Subject", subject},
 		{"Date", time.Now().Format(time.RFC1123Z)},
 		{"Message-ID", "<" + rand.Text() + "@" + domain + ">"},
 		{"Auto-Submitted", "auto-generated"}, // RFC 3834: no automatic replies
 		{"MIME-Version", "1.0"},
 		{"Content-Type", "text/plain; charset=utf-8"},
+		{"Content-Language", string(cmp.Or(to.Language, english))},
 		{"Content-Transfer-Encoding", "quoted-printable"},
 	} {
 		message.WriteString(field[0] + ": " + field[1] + "\r\n")

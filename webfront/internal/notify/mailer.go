@@ -191,7 +191,8 @@ func (m *Mailer) send(ctx context.Context, user event.Principal, messages []miss
 			direct++
 		}
 	}
-	return m.Sender.Missed(ctx, mailAddressOf(st, user), len(messages)-direct, direct)
+	to := usermail.To(mailAddressOf(st, user), st.Preferences(user), "")
+	return m.Sender.Missed(ctx, to, len(messages)-direct, direct)
 }
 
 // isUnread reports whether a user can read a message, wants to be told of it, and has not seen it.

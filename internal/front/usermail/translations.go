@@ -1,0 +1,61 @@
+package usermail
+
+// translations has every text of a mail, by its English form. The names of menus are those of the web client.
+var translations = map[string]map[Language]string{
+	"Your invitation to the chat of %s": {
+		german: "Ihre Einladung zum Chat von %s",
+		arabic: "دعوتك إلى دردشة %s",
+	},
+	"You have an account in the chat of %s. Open this link to choose your password:": {
+		german: "Sie haben ein Konto im Chat von %s. Öffnen Sie diesen Link, um Ihr Passwort zu wählen:",
+		arabic: "لديك حساب في دردشة %s. افتح هذا الرابط لاختيار كلمة المرور:",
+	},
+	"The link works once, for 7 days.": {
+		german: "Der Link ist 7 Tage gültig und funktioniert einmal.",
+		arabic: "يعمل الرابط مرة واحدة، وهو صالح لمدة 7 أيام.",
+	},
+	"A new password for the chat of %s": {
+		german: "Ein neues Passwort für den Chat von %s",
+		arabic: "كلمة مرور جديدة لدردشة %s",
+	},
+	"Somebody has asked for a new password for the account %s.": {
+		german: "Jemand hat ein neues Passwort für das Konto %s angefordert.",
+		arabic: "طلب أحدهم كلمة مرور جديدة للحساب %s.",
+	},
+	"Open this link to choose one:": {
+		german: "Öffnen Sie diesen Link, um eines zu wählen:",
+		arabic: "افتح هذا الرابط لاختيارها:",
+	},
+	"The link works once, for an hour.": {
+		german: "Der Link ist eine Stunde gültig und funktioniert einmal.",
+		arabic: "يعمل الرابط مرة واحدة، وهو صالح لمدة ساعة.",
+	},
+	"If you did not ask, do nothing: your password stays as it is.": {
+		german: "Wenn Sie das nicht waren, müssen Sie nichts tun: Ihr Passwort bleibt unverändert.",
+		arabic: "إن لم تطلب ذلك فلا تفعل شيئًا: ستبقى كلمة مرورك كما هي.",
+	},
+	"Your password for the chat of %s": {
+		german: "Ihr Passwort für den Chat von %s",
+		arabic: "كلمة مرورك في دردشة %s",
+	},
+	"This account gets no link by mail. It has a role or a second factor, has no password yet, or signs in " +
+		"through another service. Please ask an administrator.": {
+		german: "Dieses Konto erhält keinen Link per E-Mail. Es hat eine Rolle, einen zweiten Faktor oder noch kein " +
+			"Passwort, oder die Anmeldung läuft über einen anderen Dienst. Bitte fragen Sie einen Administrator.",
+		arabic: "لا يتلقى هذا الحساب رابطًا بالبريد، لأن له دورًا أو عامل تحقق ثانيًا، أو ليست له كلمة مرور بعد، " +
+			"أو يسجّل الدخول عبر خدمة أخرى. يرجى التواصل مع أحد المسؤولين.",
+	},
+
+	// An Arabic noun has several forms after a number, so the number follows in parentheses.
+	"1 unread mention":          {german: "1 ungelesene Erwähnung", arabic: "إشارة واحدة غير مقروءة"},
+	"%s unread mentions":        {german: "%s ungelesene Erwähnungen", arabic: "إشارات غير مقروءة (%s)"},
+	"1 unread direct message":   {german: "1 ungelesene Direktnachricht", arabic: "رسالة مباشرة واحدة غير مقروءة"},
+	"%s unread direct messages": {german: "%s ungelesene Direktnachrichten", arabic: "رسائل مباشرة غير مقروءة (%s)"},
+	"%s and %s":                 {german: "%s und %s", arabic: "%s و%s"},
+	"%s in the chat of %s":      {german: "%s im Chat von %s", arabic: "%s في دردشة %s"},
+	"You have %s:":              {german: "Sie haben %s:", arabic: "لديك %s:"},
+	"To stop these mails, open Account and then Notifications in the chat.": {
+		german: "Um diese E-Mails abzubestellen, öffnen Sie im Chat „Konto“ und dann „Benachrichtigungen“.",
+		arabic: "لإيقاف هذه الرسائل، افتح «الحساب» ثم «الإشعارات» في الدردشة.",
+	},
+}
