@@ -25,7 +25,7 @@ func (c *client) asked(m *flow.Message, st *chat.State, user event.Principal) *s
 	now := time.Now()
 	return &signin.Request{Message: m, User: user, Secret: &u.Secret, Origin: u.Info.Origin, Domain: st.Domain(), Realm: quoteText(c.front.realm(st)),
 		Now: now, Tag: newTag,
-		DevicePasswords: devicePasswordsOf(st, user, now), OnlyDevicePasswords: st.DevicePasswordsRequired()}
+		DevicePasswords: devicePasswordsOf(st, user, now), OnlyDevicePasswords: onlyDevicePasswords(st, user)}
 }
 
 // authenticate checks the credentials of a request. If they are missing, wrong, or one step of several, it answers
@@ -230,6 +230,9 @@ func (c *client) admit(m *flow.Message, st *chat.State) event.Principal {
 	}
 	c.chargeProven()
 	if c.in == nil {
+		if !c.admitByProvider(m, st, from) {
+			return ""
+		}
 		if _, err := st.Displaced(from, event.DoorSIP, st.At()); err != nil {
 			c.refuse(m, 403, "Too Many Devices", "too_many_devices", c.front.diagnostics(4014, chat.AsRefusal(err).Text))
 			return ""

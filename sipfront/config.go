@@ -1,6 +1,7 @@
 package sipfront
 
 import (
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"parley/internal/front/admission"
 	"parley/internal/front/delivery"
 	"parley/log/event"
+	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/sipfront/commands"
 	"parley/sipfront/flow"
@@ -67,6 +69,9 @@ type Config struct {
 	DisplayName    string             // of the service, for cmd:getserverinfo
 	RoomPages      string             // URL of the pages where users manage rooms, unless the pool's configuration names others
 	Files          commands.Files     // issues tokens for files; nil: there is no file service
+
+	// CheckSignOn has the provider asked about a dormant single sign-on behind a new device's credential; may be nil.
+	CheckSignOn func(context.Context, *chat.SignedIn) error
 
 	// SIPProxies are the addresses behind which login throttling counts for each account.
 	SIPProxies []netip.Prefix

@@ -85,8 +85,8 @@ func needsDevicePassword() Answer {
 	}
 }
 
-// suspended refuses the right device password of a user whose single sign-on has ended.
-func suspended() Answer {
+// Suspended refuses the right device password of a user whose single sign-on has ended.
+func Suspended() Answer {
 	return Answer{
 		Status: 403, Reason: "Sign In to the Web Client First", Cause: "device_suspended", Code: 4017,
 		Text: "This device password works while you are signed in to the web client with single sign-on",

@@ -307,7 +307,7 @@ func (s *Server) checkDigest(f *Flow, r *Request, p *digest.Credentials) Answer 
 	s.old.answered(f, r, p.Old())
 	switch device, verdict := s.digestOfDevice(f, r, p); {
 	case device != nil && device.Suspended:
-		return suspended()
+		return Suspended()
 	case device != nil:
 		return s.answerRightDigest(f, r, p, verdict, device.ID)
 	case r.OnlyDevicePasswords:
@@ -379,7 +379,7 @@ func (s *Server) answerNTLM(f *Flow, r *Request, cred *sipae.Credentials) Answer
 	}
 	switch device, keys := s.ntlmOfDevice(r, question, message); {
 	case device != nil && device.Suspended:
-		return suspended()
+		return Suspended()
 	case device != nil:
 		return s.answerRightNTLM(f, r, cred, keys, device.ID)
 	case r.OnlyDevicePasswords:

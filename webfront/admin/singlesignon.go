@@ -11,7 +11,7 @@ func (a *API) singleSignOn() adminapi.SingleSignOn {
 	s, now := a.Pool.State(), a.Now()
 	out := adminapi.SingleSignOn{
 		Doubles: [][]event.Principal{}, WithPassword: []event.Principal{}, WithToken: []event.Principal{},
-		WithBotToken: []event.Principal{},
+		WithBotToken: []event.Principal{}, Only: new(adminapi.SingleSignOnOnlyOf(s, now)),
 	}
 	hasToken := map[event.Principal]bool{}
 	for token := range s.AdminTokens() {

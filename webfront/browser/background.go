@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"parley/internal/base/jobs"
-	"parley/log/event"
 	"parley/webfront/browser/internal/commands"
 	"parley/webfront/browser/internal/renewal"
 	"parley/webfront/internal/notify"
@@ -27,17 +26,6 @@ func newBackground(c *Config) *background {
 	b := &background{commands: commands.New(c.Node, c.Pool)}
 	b.renewer, b.pusher, b.mailer = b.newRenewer(c), b.newPusher(c), newMailer(c)
 	return b
-}
-
-// newRenewer returns nil if there is no provider.
-func (b *background) newRenewer(c *Config) *renewal.Renewer {
-	if c.Provider == nil || c.Leads == nil {
-		return nil
-	}
-	return &renewal.Renewer{
-		Node: c.Node, Pool: b.commands, Provider: c.Provider, Vault: c.Vault, Leads: c.Leads, Logger: c.Logger,
-		Now: func() event.Time { return b.newest.Load().auth.Now() },
-	}
 }
 
 // Jobs returns the work of Run. The jobs also serve the fronts that follow this one (Config.Previous), so start them

@@ -74,6 +74,7 @@ func TestTokenIsStoredAfterTheLeadership(t *testing.T) {
 	h.restart(func(c *Config) { c.Pool = p })
 	h.changeLeader()
 	h.Advance(time.Hour)
+	h.renewer.RenewsAll = true
 	job := h.renewer.Jobs()[0]
 	job.Run = func(ctx context.Context) error {
 		context.AfterFunc(ctx, func() { close(p.ended) })
@@ -93,14 +94,14 @@ func TestFailureOfRenewalsEndsWithTheSignIns(t *testing.T) {
 	h.signOn("7", "alice")
 	h.idp.Change(func(b *oidcmock.Behaviour) { b.Down = true })
 	h.Advance(time.Hour)
-	if err := h.renewer.Round(t.Context()); err == nil || errors.Is(err, jobs.ErrNotDue) {
+	if err := h.renewer.RenewUsed(t.Context()); err == nil || errors.Is(err, jobs.ErrNotDue) {
 		t.Errorf("during the outage: %v", err)
 	}
-	if err := h.renewer.Round(t.Context()); !errors.Is(err, jobs.ErrNotDue) {
+	if err := h.renewer.RenewUsed(t.Context()); !errors.Is(err, jobs.ErrNotDue) {
 		t.Errorf("between two attempts: %v", err)
 	}
 	h.Advance(48 * time.Hour)
-	if err := h.renewer.Round(t.Context()); err != nil {
-		t.Errorf("after the sign-in has expired: %v", err)
+	if err := h.renewer.RenewUsed(t.Context()); err != nil {
+		t.Errorf("after the sign-in was abandoned: %v", err)
 	}
 }

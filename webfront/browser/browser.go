@@ -111,6 +111,10 @@ type Config struct {
 	SignInLifetime time.Duration
 	// Leads reports whether this node is the leader, which renews single sign-ons; nil: they are not renewed.
 	Leads func() bool
+	// Leader returns the other node that leads, without an address if it has none. It may be nil.
+	Leader func() (Peer, bool)
+	// Unreachable says that other nodes cannot call ServeSignOn. As the leader, this node then renews all sign-ins.
+	Unreachable bool
 
 	// Previous is a drained front with the same configuration, or nil. Its Run or Jobs then serve the new front too,
 	// and no waiting mail or push is lost. Call its Applied until the new front replaces it.
@@ -162,7 +166,7 @@ func New(c Config) *Front {
 		f.background = newBackground(&c)
 	}
 	f.reader = &view.Reader{Pool: c.Pool, Mentions: c.Mentions, Spans: c.Spans, Logger: c.Logger, Now: time.Now}
-	f.auth = newAuth(&c, f.commands)
+	f.auth = newAuth(&c, f.commands, f.CheckSignOn)
 	mux := &routes{ServeMux: http.NewServeMux()}
 	for _, r := range []struct {
 		method, path string
@@ -295,7 +299,7 @@ func (f *Front) Applied(batch []event.Envelope, before, after *chat.State) {
 		f.hub.Applied(batch, before, after)
 	}
 	if f.pusher != nil {
-		f.pusher.Applied(batch)
+		f.pusher.Applied(batch, before, after)
 	}
 	if f.mailer != nil {
 		f.mailer.Applied(batch, after)

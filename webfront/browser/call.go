@@ -88,6 +88,8 @@ func (f *Front) beginCall(c *call, door event.Door, credential string) error {
 	err := f.authenticate(c, credential)
 	if errors.Is(err, signin.ErrSignIn) && credential != "" {
 		f.cfg.SignIns.Refused(door, event.CauseWrong, c.ticket.User, c.r.RemoteAddr)
+	} else if errors.Is(err, signin.ErrSuspended) {
+		f.cfg.SignIns.Refused(door, event.CauseSuspended, c.ticket.User, c.r.RemoteAddr)
 	}
 	if err != nil {
 		return err

@@ -41,10 +41,10 @@ type device struct {
 	left      event.Offset  // where they were ended last
 }
 
-// ended reports whether the sign-in of a device has ended in a state.
+// ended reports whether the sign-in of a device has ended or is suspended in a state.
 func (d *device) ended(st *chat.State) bool {
-	_, ok := st.SignIn(d.user, d.in.SignIn)
-	return !ok && st.Offset() >= d.in.Offset
+	in, ok := st.SignIn(d.user, d.in.SignIn)
+	return (!ok || !st.ProviderAllows(&in, st.At())) && st.Offset() >= d.in.Offset
 }
 
 // sessions yields the sessions of a device on all nodes.

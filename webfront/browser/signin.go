@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"time"
@@ -13,12 +14,13 @@ import (
 	"parley/webfront/browser/internal/view"
 )
 
-func newAuth(c *Config, pool *commands.Client) *signin.Service {
+func newAuth(c *Config, pool *commands.Client, check func(context.Context, *chat.SignedIn) error) *signin.Service {
 	return signin.New(signin.Config{
 		Node: c.Node, Pool: pool, Guard: c.Guard, Vault: c.Vault, Logger: c.Logger, SignIns: c.SignIns,
 		Admission: c.Admission, Attempts: c.Attempts, OtherAttempts: c.OtherAttempts, Unchallenged: c.Unchallenged,
 		Provider: c.Provider, CallbackPath: CallbackPath, Tickets: c.Tickets, CreateAccounts: c.CreateAccounts,
 		PublicURL: c.PublicURL, DigestMD5: c.DigestMD5, Now: c.Now, Lifetime: c.SignInLifetime,
+		CheckSignOn: check,
 	})
 }
 
@@ -41,7 +43,14 @@ func (f *Front) signInRoutes(mux *routes) {
 		"/session/forgot":   f.forgotPassword,
 	} {
 		mux.HandleFunc("POST "+Prefix+path, func(w http.ResponseWriter, r *http.Request) {
-			if err := signIn(w, r); err != nil {
+			var err error
+			if path != "/session/factor" { // which also finishes a single sign-on
+				err = f.auth.CheckWithoutProvider(r, "", event.DoorPage)
+			}
+			if err == nil {
+				err = signIn(w, r)
+			}
+			if err != nil {
 				f.fail(w, r, err)
 			}
 		})
@@ -103,6 +112,8 @@ type Offer struct {
 	// Provider is the name of another service through which users can sign in.
 	Provider string `json:"provider,omitempty"`
 	Said     string `json:"said,omitempty"` // why the last sign-in through the provider failed
+	// ProviderOnly says that there is no other way to sign in.
+	ProviderOnly bool `json:"provider_only,omitempty"`
 	// PublicURL is the address of the page for everybody. A sign-in through the provider begins and ends there.
 	PublicURL string      `json:"public_url,omitempty"`
 	Pools     []OtherPool `json:"other_pools,omitempty"`
@@ -137,10 +148,13 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 	if f.cfg.Provider != nil {
 		o.Provider = f.cfg.Provider.Name()
 	}
+	if st.SingleSignOnOnly() {
+		o.ProviderOnly, o.Kerberos = true, false
+	}
 	c := &call{front: f, w: w, r: r}
 	switch err := f.authenticate(c, signin.CookieOf(r)); {
 	case err == nil:
-		me := view.MeOf(st, c.ticket.User)
+		me := view.MeOf(f.cfg.Pool.State(), c.ticket.User)
 		o.Me, o.SignIn = &me, c.in.SignIn
 		if c.in.Expires != 0 {
 			ends, warnFrom := f.auth.End(&c.in)
@@ -152,7 +166,7 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	o.Challenge = f.auth.OfferChallenge(r)
-	if f.auth.Unchallenged(r) {
+	if f.auth.Unchallenged(r) && !o.ProviderOnly {
 		for u := range st.Users() {
 			if len(o.Users) < 10 && st.Enabled(u.URI) {
 				o.Users = append(o.Users, view.PersonOf(st, u.URI))
@@ -176,6 +190,10 @@ func (c *call) endSignIn() error {
 }
 
 func (c *call) signOut() error {
+	if c.in.Push != "" { // so that it gets no last push; a failure must not keep the user from signing out
+		none := chat.PushSubscription{User: c.in.User, SignIn: c.in.SignIn}
+		_, _ = c.do(c.front.cfg.Pool.State().PushCommand(none), event.CommandID{})
+	}
 	if err := c.endSignIn(); err != nil {
 		return err
 	}

@@ -46,11 +46,15 @@ func newSSOHouse(t *testing.T, pool *admintest.Pool) *ssoHouse {
 
 func (h *ssoHouse) changeLeader() {
 	h.renewer = h.front.newRenewer(&h.front.cfg)
+	h.front.renewer = h.renewer
 	h.round()
 }
 
 // round renews what is due. Some tests make that fail, and look at what follows for users.
-func (h *ssoHouse) round() { _ = h.renewer.Round(h.t.Context()) }
+func (h *ssoHouse) round() {
+	_ = h.renewer.Round(h.t.Context())
+	_ = h.renewer.RenewUsed(h.t.Context())
+}
 
 // signOn sends a new browser through the provider, as a subject with a name in the pool's domain.
 func (h *ssoHouse) signOn(subject, name string, claims ...any) (*tab, Offer) {
@@ -163,6 +167,7 @@ func TestNewLeaderMakesUpForAllRenewals(t *testing.T) {
 	h.idp.Change(func(b *oidcmock.Behaviour) { b.Disabled["7"] = true })
 	h.Advance(time.Hour)
 	h.changeLeader()
+	h.renewer.RenewsAll = true
 	h.pass(5 * time.Minute)
 	if left := slices.Collect(h.State().SignIns(aliceURI)); len(left) > 0 {
 		t.Errorf("the leaver still has %d sign-ins", len(left))
@@ -176,11 +181,14 @@ func TestOrdinaryElectionDoesNotRenewAll(t *testing.T) {
 		h.signOn(fmt.Sprint(i), fmt.Sprint("user", i))
 	}
 	h.Advance(time.Hour)
+	h.changeLeader()
+	h.renewer.RenewsAll = true
 	h.renewer.Jobs()[0].Reset()
 	h.renewer.Leads = func() bool { return false }
 	if err := h.renewer.WatchLeader(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+	h.renewer.Leads = h.front.cfg.Leads
 	h.round()
 	h.pass(5 * time.Minute)
 	if renewals := h.idp.Seen().Refreshes; renewals >= signIns {
@@ -202,6 +210,7 @@ func TestUserIsWarnedBeforeTheProvidersSessionEnds(t *testing.T) {
 		left := func() time.Duration { return end.Sub(h.Now().UTC()) }
 		h.idp.Change(func(b *oidcmock.Behaviour) { behave(b, left()) })
 		alice, _ := h.signOn("7", "alice")
+		alice.listen()
 		isWarnedAt := func(beforeEnd time.Duration) bool {
 			for left() > beforeEnd {
 				h.Advance(2 * time.Minute)
@@ -246,7 +255,8 @@ func TestRenewalsAreSpreadAndMostlyWriteNothing(t *testing.T) {
 	h := newSSOHouse(t, admintest.New(t, ""))
 	h.idp.Change(func(b *oidcmock.Behaviour) { b.KeepsTokens = true })
 	for i := range people {
-		h.signOn(fmt.Sprint(i), fmt.Sprint("user", i))
+		b, _ := h.signOn(fmt.Sprint(i), fmt.Sprint("user", i))
+		b.listen()
 	}
 	for range 24 * 12 {
 		before := h.idp.Seen().Refreshes
@@ -276,6 +286,7 @@ func TestSignInsOutlastAFailureForALimitedTime(t *testing.T) {
 			return h.front.cfg.Provider.CredentialsErr() != nil || h.front.cfg.Provider.RenewalErr() != nil
 		}
 		alice, _ := h.signOn("7", "alice")
+		alice.listen()
 		h.pass(5 * time.Hour)
 		h.idp.Change(func(b *oidcmock.Behaviour) { fail(b, true) })
 		h.pass(12 * time.Hour)

@@ -160,9 +160,12 @@ func (c *call) write(parts [][]byte, oldest event.Time) (why hub.Reason, ok bool
 // expired reports whether the caller's sign-in is too old. A renewal may have extended it since the request came.
 func (c *call) expired(st *chat.State) bool {
 	now := c.front.auth.Now()
-	if expired := c.in.Expired(now); !expired || c.in.Door != event.DoorProvider {
-		return expired
+	if c.in.Door == event.DoorPage {
+		return c.in.Expired(now)
+	}
+	if !c.in.Expired(now) && st.ProviderAllows(&c.in, now) {
+		return false
 	}
 	in, exists := st.SignIn(c.in.User, c.in.SignIn)
-	return !exists || in.Expired(now)
+	return !exists || in.Expired(now) || !st.ProviderAllows(&in, now)
 }

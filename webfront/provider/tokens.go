@@ -69,6 +69,9 @@ var errClient = errors.New("the provider refuses the pool's client id or secret"
 func (p *Provider) Refresh(ctx context.Context, token string) (RefreshToken, error) {
 	ctx, cancel := context.WithTimeout(oidc.ClientContext(ctx, p.cfg.Client), 3*within)
 	defer cancel()
+	if err := p.pauseErr(); err != nil {
+		return RefreshToken{}, err
+	}
 	answer, err := p.askForToken(ctx, "", func(c *oauth2.Config) (*oauth2.Token, error) {
 		return c.TokenSource(ctx, &oauth2.Token{RefreshToken: token}).Token()
 	})

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -34,6 +35,9 @@ func (a *app) configCheckCmd() *cobra.Command {
 			problems = a.serviceProblems(cmd.Context(), a.ConfigFile, &c, poolToAsk(a.ConfigFile, &c))
 		}
 		a.Warn(c.Warnings(time.Now())...)
+		if len(problems) == 0 && c.OIDC.Only {
+			a.warnOfLockouts(cmd.Context(), &c, cmp.Or(a.Dir, poolWithFile(a.ConfigFile)))
+		}
 		if a.JSON {
 			if err := shell.EmitAll(&a.Shell, problems); err != nil {
 				return err
@@ -64,6 +68,7 @@ func (a *app) checkDir(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("config check: %w", err)
 	}
+	namedLockouts := false
 	for _, n := range p.Nodes {
 		if slices.ContainsFunc(found, func(f pooldir.Finding) bool { return f.Node == n && f.Problem != nil }) {
 			continue
@@ -71,6 +76,10 @@ func (a *app) checkDir(ctx context.Context) error {
 		c, err := n.Load(nil)
 		if err != nil {
 			return fmt.Errorf("config check: %w", err)
+		}
+		if c.OIDC.Only && !namedLockouts {
+			a.warnOfLockouts(ctx, &c, p.Dir)
+			namedLockouts = true
 		}
 		for _, problem := range a.serviceProblems(ctx, n.Config, &c, p.Dir) {
 			found = append(found, pooldir.Finding{Node: n, Problem: problem})

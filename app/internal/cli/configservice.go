@@ -57,8 +57,16 @@ func askNode(ctx context.Context, pool, node string) error {
 // poolToAsk returns the pool directory that has a configuration file, or nothing. It also returns nothing to the
 // service's own user: the check is right for that user already, and a node that is asked runs it as that user.
 func poolToAsk(file string, c *config.Config) string {
+	if uid, ok := datadir.OwnerID(c.Data); !ok || uid == os.Geteuid() {
+		return ""
+	}
+	return poolWithFile(file)
+}
+
+// poolWithFile returns the pool directory that has a configuration file, or nothing.
+func poolWithFile(file string) string {
 	file, err := filepath.Abs(file)
-	if uid, ok := datadir.OwnerID(c.Data); err != nil || !ok || uid == os.Geteuid() {
+	if err != nil {
 		return ""
 	}
 	for _, dir := range []string{filepath.Dir(file), filepath.Dir(filepath.Dir(file))} {

@@ -471,6 +471,9 @@ func (k *checker) secret(key, file string) {
 func (c *Config) checkOIDC(k *checker) {
 	o := c.OIDC
 	if o.Issuer == "" {
+		if o.Only {
+			k.add("oidc.only", "nobody could sign in, because oidc.issuer is not set")
+		}
 		if o.ClientID != "" {
 			k.add("oidc.issuer", "oidc.client_id is set, but not the address of the service, such as https://login.contoso.test")
 		}

@@ -453,14 +453,17 @@ type OIDC struct {
 	// Claim that lists the user's groups, such as groups or roles. It decides who is in each group that has a claim
 	// value. Empty: groups do not come from the provider.
 	GroupsClaim string `koanf:"groups_claim" scope:"pool"`
+	// Admits people only through the provider. Their device passwords and tokens work while they have a valid sign-in
+	// there. Before the restart, `parley config check` names whom this locks out.
+	Only bool `koanf:"only" scope:"pool"`
 	// Values of the claim acr that mean a second factor, if the provider reports none in amr.
 	SecondFactorACR []string `koanf:"second_factor_acr" scope:"pool"`
 	// Values of the claim acr to request at each sign-in.
 	ACRValues []string `koanf:"acr_values" scope:"pool,ordered"`
 	// Asks for the user's consent at each sign-in. Some providers give a refresh token only then.
 	AskConsent bool `koanf:"ask_consent" scope:"pool"`
-	// How often the pool asks the provider whether a sign-in is still valid. A user who is disabled there is signed
-	// out within this time.
+	// How often the pool asks the provider whether a sign-in in use is still valid. A user who is disabled there is
+	// signed out within this time.
 	RenewEvery time.Duration `koanf:"renew_every" scope:"pool"`
 	// Minimum time for which sign-ins survive an outage of the provider. The maximum is 1.5 times this, plus
 	// renew_every.

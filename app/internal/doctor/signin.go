@@ -47,6 +47,13 @@ func unsafeSecrets(f Facts, out *findings) {
 
 func singleSignOn(f Facts, out *findings) {
 	sso := f.SignIn.SingleSignOn
+	isOnly := sso != nil && sso.Only != nil && sso.Only.On
+	if isOnly {
+		const names = 20
+		for _, effect := range sso.Only.Sentences(names) {
+			out.hint("sign-in", "%s", effect)
+		}
+	}
 	if sso == nil || sso.Accounts == 0 {
 		return
 	}
@@ -62,7 +69,7 @@ func singleSignOn(f Facts, out *findings) {
 			"in oidc.scopes, some only with oidc.ask_consent", sso.Unrenewed, sso.SignIns)
 	}
 	outlastsProvider := func(credential string, accounts []event.Principal) {
-		if len(accounts) > 0 {
+		if len(accounts) > 0 && !isOnly {
 			out.hint("sign-in", "these accounts also have %s, which works even if they are disabled at the "+
 				"provider: %s. Disable leavers in parley too", credential, adminapi.Examples(accounts, len(accounts)))
 		}

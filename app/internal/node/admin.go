@@ -123,7 +123,7 @@ func (n *Node) adminOptions() admin.Options {
 		Backups: n.backupSource(), Spool: n.spool, Directories: n.directories,
 		Mail:    n.mailSender(),
 		Visitor: n.visitor, Relay: n.relay, PageURL: n.pageURL, Examine: examine, Minutes: n.lastHour.Minutes,
-		SignInOf: browser.SignInOf,
+		SignInOf: browser.SignInOf, CheckVisitor: n.checkVisitor, CheckSignOn: n.checkSignOn,
 		Reviews:  n.views.ReviewQueue,
 		Deletion: deletionView{n},
 		Trace:    n.traceSIP, RemoteTrace: n.nodes.Trace,

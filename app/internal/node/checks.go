@@ -99,6 +99,10 @@ func (n *Node) checks() []ops.Check {
 	if n.provider != nil {
 		out = append(out, ops.Check{Name: "sign-in-service", Warn: true, Run: quick(func() error { return health.Provider(n.provider) })})
 	}
+	if n.cfg.OIDC.Only {
+		out = append(out, ops.Check{Name: "sign-on-only", Warn: true, Run: n.signOnOnlyProblem,
+			Detail: n.describeLockouts})
+	}
 	if n.cfg.SIP.KerberosKeytab != "" || n.cfg.NegotiateKeytab != "" {
 		out = append(out, ops.Check{Name: "kerberos", Warn: true, Run: quick(n.keytabProblem)})
 	}

@@ -3,7 +3,9 @@ package node
 import (
 	"bytes"
 	"crypto/ecdh"
+	"crypto/hmac"
 	"crypto/rand"
+	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -61,8 +63,13 @@ func (p *accessPool) must(err error) {
 
 func newAccessPool(t *testing.T) *accessPool {
 	p := &accessPool{t: t, idp: oidcmock.Start(t)}
+	mac := hmac.New(sha256.New, []byte(base64.RawURLEncoding.EncodeToString(make([]byte, 16))))
+	mac.Write([]byte("parley push topic signed out"))
+	topicOfLastPush := base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:24])
 	push := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		p.pushes.Store(r.URL.Path, true)
+		if r.Header.Get("Topic") != topicOfLastPush {
+			p.pushes.Store(r.URL.Path, true)
+		}
 		w.WriteHeader(http.StatusCreated)
 	}))
 	t.Cleanup(push.Close)

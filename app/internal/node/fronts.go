@@ -53,6 +53,9 @@ func (n *Node) openFront() error {
 		}
 		n.sipKeytab.Store(c.Tickets)
 	}
+	if n.provider != nil {
+		c.CheckSignOn = n.checkSignOn
+	}
 	setSIPLimits(&c, &n.cfg)
 	c.Certificate = n.identity.PeerClient("").GetClientCertificate
 	for _, e := range n.cfg.SIP.FrontEnds {
@@ -132,6 +135,7 @@ func (n *Node) openBrowser(tickets func([]byte) (*logins.Ticket, error)) {
 		Mail: n.webMail(), Picture: n.profilePicture, Console: n.consolePath(), ClientVersion: page.Version(),
 		Reviews: n.views.ReviewQueue, AboutUnlogged: n.views.AboutUnlogged,
 		SignInLifetime: n.cfg.SignInLifetime, Leads: n.agent.IsLeader, Previous: n.newestBrowser.Load(),
+		Leader: n.webLeader, Unreachable: n.cfg.Listen.HTTPS == "",
 		Peers: n.webPeers, CutOff: n.cutOff, PublicURL: n.cfg.PageURL(), Organisation: n.cfg.Organisation, OtherPools: n.otherPages(), Push: n.webPush()})
 	n.newestBrowser.Store(f)
 	n.browser.Store(f)

@@ -127,7 +127,8 @@ type parts struct {
 	destinations  *destination.Guard
 	scannerCheck  *files.ScannerCheck // nil without files.clamd
 	provider      *provider.Provider  // nil: none is configured
-	acme          *acme.Keeper        // nil without tls.acme
+	lockouts      lockouts
+	acme          *acme.Keeper // nil without tls.acme
 	sipKeytab     atomic.Pointer[kerberos.Acceptor]
 	webKeytab     atomic.Pointer[kerberos.Acceptor]
 	health        *ops.Monitor

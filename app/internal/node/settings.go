@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"parley/app/internal/config"
@@ -78,8 +79,13 @@ func (n *Node) restartProblem() error {
 	case err != nil:
 		return fmt.Errorf("the node would not start again: %w", err)
 	case len(keys) > 0:
+		effects := ""
+		if !n.cfg.OIDC.Only && slices.Contains(keys, "oidc.only") && n.describeLockouts() != "" {
+			effects = ". After that, " + n.describeLockouts()
+		}
 		return fmt.Errorf("a restart is pending, because the configuration file has changed in %s: "+
-			"run `parley pool restart`, or on a single server `systemctl restart parley`", strings.Join(keys, ", "))
+			"run `parley pool restart`, or on a single server `systemctl restart parley`%s",
+			strings.Join(keys, ", "), effects)
 	}
 	return nil
 }

@@ -33,6 +33,7 @@ func (n *Node) start(ctx context.Context) error {
 		return err
 	}
 	n.drift.Record(ctx)
+	n.logLockouts()
 	n.wg.Go(func() { n.views.Watch(ctx, n.fail) })
 	if err := n.openService(); err != nil {
 		return err

@@ -115,6 +115,7 @@ func (n *Node) openHTTPS(api http.Handler) (err error) {
 	}
 	mux := http.NewServeMux()
 	mux.Handle(files.Prefix, n.files)
+	mux.HandleFunc("POST "+browser.SignOnPath, n.serveSignOn)
 	n.views.ServeCopies(mux, n.copyObjection)
 	if n.acme != nil {
 		mux.Handle("POST "+acme.Path, n.acme)

@@ -58,6 +58,8 @@ type SingleSignOn struct {
 	WithBotToken []event.Principal `json:"with_bot_token" doc:"the same with a token for a bot or a webhook"`
 	Unrenewed    int               `json:"unrenewed" doc:"sign-ins for which the pool has no refresh token"`
 	SignIns      int               `json:"sign_ins" doc:"all sign-ins through a provider"`
+
+	Only *SingleSignOnOnly `json:"only,omitempty" doc:"whom oidc.only concerns, even while it is off"`
 }
 
 // DeviceRule is the answer to /device-passwords.

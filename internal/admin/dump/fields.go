@@ -92,6 +92,9 @@ func (l *line) fields(ev event.Event, erased bool) {
 		l.add("user", ev.User)
 		l.add("sign_in", ev.SignIn)
 		l.add("expires", valueOf(reflect.ValueOf(ev.Expires)))
+		if ev.Lease != 0 {
+			l.add("lease", valueOf(reflect.ValueOf(ev.Lease)))
+		}
 	case *event.DevicePasswordIssued: // without the sealed hashes
 		l.add("sign_in", ev.SignIn)
 		l.add("name", ev.Name)

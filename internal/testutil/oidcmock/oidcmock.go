@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -45,6 +46,10 @@ type Behaviour struct {
 	Refusal          url.Values // with which the browser is sent back
 	LastAuthorize    url.Values
 	Refreshes, Reuse int // how many requests with a refresh token it has had, and how many had a used one
+
+	RetryAfter   string // the header, while the token endpoint is down
+	Failures     int    // requests while it was down
+	TokenPadding int    // makes refresh tokens longer
 }
 
 // Provider is the server.
@@ -134,6 +139,9 @@ func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
 		answer = p.settings()
 	case "/token":
 		status, answer = p.token(r)
+		if p.behaviour.Down {
+			w.Header().Set("Retry-After", p.behaviour.RetryAfter)
+		}
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
@@ -173,6 +181,7 @@ func (p *Provider) token(r *http.Request) (status int, answer Claims) {
 	}
 	switch {
 	case b.Down:
+		b.Failures++
 		return http.StatusBadGateway, nil
 	case secret != b.Secret:
 		return http.StatusUnauthorized, Claims{"error": "invalid_client", "error_description": "the secret has expired"}
@@ -199,7 +208,7 @@ func (p *Provider) token(r *http.Request) (status int, answer Claims) {
 		p.used[refreshToken] = person
 	}
 	if !b.NoRefreshTokens {
-		next := rand.Text()
+		next := rand.Text() + strings.Repeat("x", b.TokenPadding)
 		p.grants[next], answer["refresh_token"] = person, next
 		maps.Copy(answer, b.WithNewToken)
 	}

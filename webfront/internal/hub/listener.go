@@ -99,8 +99,8 @@ func (l *Listener) poke() {
 }
 
 func (l *Listener) signedIn(st *chat.State) bool {
-	_, ok := st.SignIn(l.in.User, l.in.SignIn)
-	return ok
+	in, ok := st.SignIn(l.in.User, l.in.SignIn)
+	return ok && st.ProviderAllows(&in, st.At())
 }
 
 // join adds the listener to one of the hub's indexes of rooms.

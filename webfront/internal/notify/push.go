@@ -63,12 +63,15 @@ type place struct {
 	Message uint64       `json:"message"`
 
 	Approval event.Offset `json:"approval,omitempty"` // in place of a message: a request that the user can approve
+
+	SignedOut bool `json:"signed_out,omitempty"` // in place of a message: the device gets no more pushes
 }
 
 // push is for one device.
 type push struct {
 	to     chat.PushSubscription
 	device Subscription // the content of to
+	stored bool         // of a last push: the state still has the subscription
 	place
 }
 
@@ -77,14 +80,32 @@ type push struct {
 func (m *push) topic() string {
 	mac := hmac.New(sha256.New, []byte(m.device.Keys.Auth))
 	mac.Write([]byte("parley push topic " + m.Room))
+	if m.SignedOut {
+		mac.Write([]byte("signed out"))
+	}
 	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:topicBytes])
 }
 
 // send sends a push, or drops its subscription if that has ended.
 func (p *Pusher) send(ctx context.Context, m *push) error {
-	if !signedIn(p.State(), m.to) || p.Check(&m.device) != nil { // the configuration may have changed
+	st, now := p.State(), p.Now()
+	switch in, exists := st.SignIn(m.to.User, m.to.SignIn); {
+	case m.SignedOut:
+		return p.sendLast(ctx, m)
+	case !exists || p.Check(&m.device) != nil: // the configuration may have changed
 		return p.drop(ctx, m.to)
+	case in.Expired(now) || !st.ProviderAllows(&in, now): // a last push follows
+		return nil
 	}
+	return p.deliver(ctx, m)
+}
+
+func isStored(st *chat.State, s chat.PushSubscription) bool {
+	return slices.Contains(slices.Collect(st.PushSubscriptions(s.User)), s)
+}
+
+// deliver hands a push to its service.
+func (p *Pusher) deliver(ctx context.Context, m *push) error {
 	private, public, err := p.Key()
 	if err != nil {
 		return err
@@ -135,7 +156,7 @@ func refusal(resp *http.Response) error {
 // drop removes a subscription, unless the browser has got another one meanwhile.
 func (p *Pusher) drop(ctx context.Context, s chat.PushSubscription) error {
 	st := p.State()
-	if !slices.Contains(slices.Collect(st.PushSubscriptions(s.User)), s) {
+	if !isStored(st, s) {
 		return nil
 	}
 	if err := p.Give(ctx, s.User, unsubscribe(st, s)); err != nil && !errors.Is(err, chat.ErrNotFound) {

@@ -28,6 +28,7 @@ type Pusher struct {
 	State  func() *chat.State
 	Give   func(context.Context, event.Principal, chat.Command) error // gives the pool a command of a user
 	Logger *slog.Logger
+	Now    func() event.Time // the pool's clock, by which sign-ins expire
 
 	// Followers returns who follows the thread of a reply, sorted; nil: nobody does.
 	Followers func(room event.RoomID, reply uint64) []event.Principal
@@ -35,9 +36,11 @@ type Pusher struct {
 	// Only Round uses these.
 	users map[event.Principal]bool // all who have a subscription, and some who had one; nil: not looked for yet
 	lines map[string]chan *push    // by service, so that a slow one holds up no other
+	swept time.Time
 
 	mu      sync.Mutex
 	waiting []post
+	endings []ending
 	newer   []event.Principal // who may have got a subscription since the last round
 	asked   []event.Offset    // new requests for approval
 	missed  bool              // events, while another node led
@@ -48,6 +51,7 @@ type Pusher struct {
 
 	tokens  tokenCache
 	sending sync.WaitGroup
+	leaving sync.Map // the subscriptions that sendLast is removing
 }
 
 // post is a new message.
@@ -59,7 +63,7 @@ type post struct {
 }
 
 // Applied notes a run of events. It never waits.
-func (p *Pusher) Applied(run []event.Envelope) {
+func (p *Pusher) Applied(run []event.Envelope, before, after *chat.State) {
 	leads, now := p.Leads(), time.Now()
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -67,6 +71,7 @@ func (p *Pusher) Applied(run []event.Envelope) {
 		p.missed = true
 		return
 	}
+	p.noteEndings(run, before, after, now)
 	for i := range run {
 		switch e := run[i].Event.(type) {
 		case *event.Posted:
@@ -93,6 +98,7 @@ func (p *Pusher) Applied(run []event.Envelope) {
 // Round begins to send the pushes for the messages whose delay is over: one for each device and room. Call it from one goroutine, always
 // with the same context.
 func (p *Pusher) Round(ctx context.Context, now time.Time) {
+	p.sendLastPushes(ctx, now)
 	p.mu.Lock()
 	asked := p.asked
 	p.asked = nil

@@ -98,7 +98,8 @@ func unsubscribe(st *chat.State, s chat.PushSubscription) chat.Command {
 	return st.PushCommand(s)
 }
 
+// signedIn is also true of a sign-in that has expired, because its device is still to get a last push.
 func signedIn(st *chat.State, s chat.PushSubscription) bool {
-	in, ok := st.SignIn(s.User, s.SignIn)
-	return ok && !in.Expired(st.At())
+	_, ok := st.SignIn(s.User, s.SignIn)
+	return ok
 }

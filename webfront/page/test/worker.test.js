@@ -29,3 +29,17 @@ test("the notification of a request opens the console only where there is one", 
   assert.equal(await opened(null), "/admin#/approvals");
   assert.equal(await opened({}), "/");
 });
+
+test("the last push says in the user's language that the sign-in has ended", async () => {
+  const shown = await new Promise((resolve) => {
+    const push = { data: { json: () => ({ signed_out: true }) }, waitUntil() {} };
+    /** @type {(title: string, options: object) => void} */
+    const showNotification = (_, options) => resolve(options);
+    const self = {
+      registration: { showNotification, getNotifications: () => [] },
+      addEventListener: (/** @type {string} */ type, /** @type {any} */ listener) => type === "push" && listener(push),
+    };
+    runInNewContext(source, { self, URLSearchParams, location: { search: "?out=Abgemeldet" } });
+  });
+  assert.deepEqual({ ...shown }, { body: "Abgemeldet", tag: "account" });
+});

@@ -25,7 +25,7 @@ type Caller struct {
 	browser bool
 	// stale says that this sign-in is too old for erasing.
 	stale bool
-	// barred says why the console does not accept this sign-in, although the chat does.
+	// barred says why the credential is not accepted at present, although it has not ended.
 	barred error
 	// Credential is what the request has authenticated with.
 	Credential event.Credential
@@ -126,7 +126,21 @@ func (a *Server) authenticate(r *http.Request, current bool) (c Caller, known bo
 			c.Roles = s.AdminRoles(c.Who)
 		}
 	}
+	if c.Credential.Type == event.CredentialToken && c.barred == nil {
+		c.barred = a.checkSuspension(r, c.Who)
+	}
 	return c, known
+}
+
+// checkSuspension refuses the token of a person who needs a valid single sign-on, and has none.
+func (a *Server) checkSuspension(r *http.Request, owner event.Principal) error {
+	if a.CheckSignOn != nil {
+		token := &chat.SignedIn{User: owner, SignedIn: event.SignedIn{Door: event.DoorAdmin}}
+		if err := a.CheckSignOn(r.Context(), token); err != nil {
+			return err
+		}
+	}
+	return a.Pool.State().CheckSuspension(owner, a.Now())
 }
 
 // firstIssuer returns who has issued a token, or the first of its parents. So an administrator who knows somebody's

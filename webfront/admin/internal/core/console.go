@@ -19,6 +19,11 @@ func (a *Server) visitor(r *http.Request, current bool) (c Caller, known bool) {
 	if a.Visitor == nil || !current {
 		return c, false
 	}
+	if a.CheckVisitor != nil {
+		if err := a.CheckVisitor(r); err != nil {
+			return Caller{barred: err}, false
+		}
+	}
 	user, s, ok := a.Visitor(r)
 	if !ok {
 		return c, false

@@ -171,6 +171,10 @@ type Options struct {
 	Visitor func(r *http.Request) (event.Principal, *chat.State, bool)
 	// SignInOf returns the sign-in of that visitor; nil: its age is not limited, and it has no second factor.
 	SignInOf func(r *http.Request, s *chat.State) (chat.SignedIn, bool)
+	// CheckVisitor and CheckSignOn have the provider asked about a dormant single sign-on: that of a request's cookie,
+	// and that behind a token. Both may be nil.
+	CheckVisitor func(r *http.Request) error
+	CheckSignOn  func(context.Context, *chat.SignedIn) error
 	// Relay lets another node answer a request that only that node can serve; nil: callers with a token are redirected.
 	Relay func(w http.ResponseWriter, r *http.Request, to adminapi.Member)
 	// PageURL returns the address of the chat page, without the last slash; nil: links to it cannot be made.

@@ -150,6 +150,9 @@ func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	if !known && !node {
+		if c.barred != nil {
+			return c.barred
+		}
 		w.Header().Set("WWW-Authenticate", `Bearer realm="parley"`)
 		return chat.Refuse(adminapi.CodeUnauthenticated, "the credential is missing, unknown, expired or revoked; send Authorization: Bearer TOKEN")
 	}

@@ -5,14 +5,12 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"parley/internal/base/jobs"
 	"parley/internal/base/wait"
@@ -25,7 +23,7 @@ import (
 )
 
 const (
-	requestsAtOnce = 32
+	requestsAtOnce = 64
 	// catchUp is how far back a new leader looks for renewals that the former one may have missed. If the pool may
 	// have had no leader for longer, the new one also renews all other sign-ins, spread over this time.
 	catchUp = 5 * time.Minute
@@ -35,96 +33,69 @@ const (
 	storeWithin = 5 * time.Minute
 )
 
-// Renewer renews the sign-ins while its node is the leader.
+// Renewer has the sign-ins renewed that its node serves. While the node leads, it also makes the renewals.
 type Renewer struct {
 	Node     event.NodeID
 	Pool     *commands.Client
 	Provider *provider.Provider
 	Vault    *passwords.Vault
-	Leads    func() bool // for WatchLeader
+	Leads    func() bool
 	Now      func() event.Time
 	Logger   *slog.Logger
 
-	leadsSince event.Time   // 0: the node is not the leader
-	leaderSeen atomic.Int64 // the event.Time when another leader last answered; 0: never
+	Leader    func() (Peer, bool) // if another node leads
+	Peers     func() []Peer
+	Connected func() []*chat.SignedIn // the cookies and tokens that have a stream on this node
+	RenewsAll bool                    // other nodes cannot tell this one what is in use
 
-	mu       sync.Mutex
-	attempts map[chatcmd.SignInKey]attempt // by sign-in
-	failures int                           // in a row, in the present round
+	leadsSince atomic.Int64                    // an event.Time; 0: the node does not lead, or has only just begun to
+	leaderSeen atomic.Int64                    // the event.Time when another leader last answered; 0: never
+	lifetime   atomic.Pointer[context.Context] // ends when the node stops
+	answers    atomic.Uint64                   // counts those of the provider
+	memory     memory
+
+	makeSlots sync.Once
+	slots     chan struct{} // has an element for each request to the provider
 }
 
-// attempt is what the leader remembers of a sign-in's renewals.
-type attempt struct {
-	answered event.Time // when the provider last confirmed it
-	failed   event.Time // when it last gave no answer
-}
-
-func keyOf(in *chat.SignedIn) chatcmd.SignInKey {
-	return chatcmd.SignInKey{User: in.User, ID: string(in.SignIn)}
-}
-
-// Jobs returns the job that renews on the leader, and the job that prepares the other nodes for that.
+// Jobs returns the job of the leader, and those of all nodes.
 func (r *Renewer) Jobs() []jobs.Job {
 	every := min(r.Provider.Lifetimes().RenewEvery/4, 10*time.Second)
 	return []jobs.Job{{
-		Name: "sign-on-renewal", Does: "renews single sign-ons", Every: every, Check: "sign-in-service",
-		LeaderOnly: true, Outside: true, Run: r.Round, Reset: r.forgetLeadership,
+		Name: "sign-on-renewal", Does: "renews the single sign-ons that phones and SIP devices need", Every: every,
+		Check: "sign-in-service", LeaderOnly: true, Outside: true, Run: r.Round, Reset: r.forgetLeadership,
 	}, {
 		Name: "sign-on-standby", Does: "notes that another node renews single sign-ons", Every: time.Minute,
 		Run: r.WatchLeader,
+	}, {
+		Name: "sign-on-use", Does: "has the leader renew the single sign-ons that are in use on this node",
+		Every: every, Check: "sign-in-service", Outside: true, Run: r.RenewUsed,
 	}}
 }
 
-func (r *Renewer) forgetLeadership() { r.leadsSince, r.attempts = 0, nil }
+func (r *Renewer) forgetLeadership() {
+	r.leadsSince.Store(0)
+	r.awaitFlights()
+}
 
-// Round renews the sign-ins that are due. ctx ends with the leadership.
+// Round renews the sign-ins that are due although they make no requests. ctx ends with the leadership.
 func (r *Renewer) Round(ctx context.Context) error {
+	r.lifetime.Store(new(jobs.BeyondLeadership(ctx)))
+	leadsSince := event.Time(r.leadsSince.Load())
 	switch {
 	case !r.Pool.State().Uses(event.Format05):
 		return jobs.ErrNotDue
-	case r.leadsSince == 0:
-		r.leadsSince = r.Now()
+	case leadsSince == 0:
+		r.leadsSince.Store(int64(r.Now()))
 		return jobs.ErrNotDue
-	case time.Duration(r.Now()-r.leadsSince).Abs() < min(handover, r.Provider.Lifetimes().RenewEvery):
-		return jobs.ErrNotDue
-	}
-	if due := r.due(); len(due) > 0 {
-		if err := r.renewAll(ctx, due); err != nil {
-			return err
-		}
-	}
-	if r.awaitsRetry() { // the failure is not over
+	case time.Duration(r.Now()-leadsSince).Abs() < min(handover, r.Provider.Lifetimes().RenewEvery):
 		return jobs.ErrNotDue
 	}
-	return nil
-}
-
-func (r *Renewer) awaitsRetry() bool {
-	for _, last := range r.attempts {
-		if last.failed != 0 {
-			return true
-		}
-	}
-	return false
-}
-
-func (r *Renewer) renewAll(ctx context.Context, due []chatcmd.SignInKey) error {
-	if err := r.awaitNewestState(ctx); err != nil {
-		return err
-	}
-	r.failures = 0
-	var running errgroup.Group
-	running.SetLimit(requestsAtOnce)
-	for _, key := range due {
-		if ctx.Err() != nil || r.providerFails() {
-			break
-		}
-		running.Go(func() error { return r.renew(ctx, key) })
-	}
-	if err := running.Wait(); err != nil {
-		return fmt.Errorf("%w; the sign-ins last until they expire", err)
-	}
-	return nil
+	return r.due(leadsSince).run(ctx, func(q question) error {
+		f := r.join(q)
+		<-f.done
+		return errors.Join(f.err, f.verdict.err())
+	})
 }
 
 // WatchLeader notes that another node leads. So after an ordinary election this node need not renew all sign-ins,
@@ -153,65 +124,40 @@ func (r *Renewer) origin() chat.Origin {
 	return chat.Origin{By: event.NodePrincipal(r.Node), Node: r.Node}.AsPool()
 }
 
-func (r *Renewer) providerFails() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.failures >= requestsAtOnce
-}
-
-// due returns the sign-ins to renew, those that have failed last at the end. It forgets the sign-ins that have ended.
-func (r *Renewer) due() (due []chatcmd.SignInKey) {
-	lifetimes, now := r.Provider.Lifetimes(), r.Now()
-	attempts := make(map[chatcmd.SignInKey]attempt, len(r.attempts))
-	renewsAll := time.Duration(r.leadsSince-event.Time(r.leaderSeen.Load())).Abs() > catchUp
-	for in := range r.Pool.State().SignInsAt(event.DoorProvider) {
+// due returns the renewals of Round. A sign-in without a lease cannot be dormant, because it would expire.
+func (r *Renewer) due(leadsSince event.Time) *round {
+	st, lifetimes, now := r.Pool.State(), r.Provider.Lifetimes(), r.Now()
+	due, behindDevices := new(round), r.behindSIPDevices(st, now)
+	catchesUp := time.Duration(leadsSince-event.Time(r.leaderSeen.Load())).Abs() > catchUp
+	for in := range st.SignInsAt(event.DoorProvider) {
 		tooOld := time.Duration(now-in.Since) > lifetimes.WithoutRenewal
-		if in.Expired(now) || in.Sealed == "" && !tooOld {
+		isNeeded := in.Push != "" || in.Renewal.Lease == 0 || r.RenewsAll || behindDevices[keyOf(&in)]
+		if !isNeeded || in.Expired(now) || in.Sealed == "" && !tooOld {
 			continue
 		}
-		last, known := r.attempts[keyOf(&in)]
-		if !known {
-			last.answered = max(in.Since, r.leadsSince-event.Time(catchUp))
-		}
-		last.answered = min(last.answered, now) // the clock may have been corrected
-		attempts[keyOf(&in)] = last
-		interval := intervalOf(lifetimes, &in)
-		hasTurn := isDue(in.SignIn, interval, last.answered, now) ||
-			renewsAll && last.answered < r.leadsSince && isDue(in.SignIn, catchUp, r.leadsSince, now)
-		if hasTurn && time.Duration(now-last.failed).Abs() >= interval/10 {
-			due = append(due, keyOf(&in))
+		known, interval := r.memory.get(keyOf(&in)), intervalOf(lifetimes, &in)
+		turn := lastTurn(in.SignIn, interval, now)
+		wasLeftToFormerLeader := turn <= leadsSince-event.Time(catchUp) && leadsSince <= now
+		makesUp := catchesUp && lastTurn(in.SignIn, catchUp, now) > leadsSince
+		if known.confirmed(&in, now) < turn && (!wasLeftToFormerLeader || makesUp) {
+			due.add(question{SignIn: keyOf(&in), Since: turn}, known, interval, now)
 		}
 	}
-	r.attempts = attempts
-	slices.SortStableFunc(due, func(a, b chatcmd.SignInKey) int {
-		return cmp.Compare(attempts[a].failed, attempts[b].failed)
-	})
 	return due
 }
 
-// renew asks the provider about one sign-in, and notes when it did.
-func (r *Renewer) renew(ctx context.Context, key chatcmd.SignInKey) error {
-	if err := ctx.Err(); err != nil { // the leadership has ended while this renewal waited for its turn
-		return err
-	}
-	began := r.Now()
-	command, err := r.ask(context.WithoutCancel(ctx), key) // an answer that is not read takes a rotating token away
-	if command != nil {
-		err = r.submit(jobs.BeyondLeadership(ctx), command)
-		if err != nil && ctx.Err() != nil { // the runner does not report an interrupted run
-			r.Logger.Warn("the renewal of a single sign-on could not be stored; the user may be signed out",
-				slog.String("user", string(key.User)), slog.String("error", err.Error()))
+// behindSIPDevices returns the single sign-ons that registered SIP devices keep in use, on any node.
+func (r *Renewer) behindSIPDevices(st *chat.State, now event.Time) map[chatcmd.SignInKey]bool {
+	inUse := map[chatcmd.SignInKey]bool{}
+	for device := range st.SignInsAt(event.DoorSIP) {
+		// The log does not say which of the user's device passwords it has.
+		device.NeedsProvider = strings.HasPrefix(device.Scheme, "device:") &&
+			slices.ContainsFunc(st.DevicePasswords(device.User), func(p chat.SignedIn) bool { return p.NeedsProvider })
+		if in, found := r.signOnBehind(st, &device, now); found {
+			inUse[keyOf(&in)] = true
 		}
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if err != nil {
-		r.attempts[key] = attempt{answered: r.attempts[key].answered, failed: began}
-		r.failures++
-		return err
-	}
-	r.attempts[key], r.failures = attempt{answered: began}, 0
-	return nil
+	return inUse
 }
 
 // ask returns the command that follows from the provider's answer, or nil if nothing changes.
@@ -261,10 +207,15 @@ func (r *Renewer) confirmation(
 	if !isNew && next.Seconds == 0 {
 		confirm.RefreshSeconds = in.Renewal.RefreshSeconds
 	}
-	expiryMoves := in.Expires < in.Renewal.Ends && lifetimes.NeedsExtension(time.Duration(in.Expires-now))
-	if end := endAtProvider(in, next, isNew, now); end > now && end < min(confirm.Expires, in.Renewal.Ends) {
-		confirm.Expires, expiryMoves = end, end != in.Expires
+	lease, until := confirm.Expires, ValidUntil(in)
+	expiryMoves := until < in.Renewal.Ends && lifetimes.NeedsExtension(time.Duration(until-now))
+	if st.Uses(event.Format06) {
+		confirm.Lease, confirm.Expires = lease, in.Renewal.Ends
 	}
+	if end := endAtProvider(in, next, isNew, now); end > now && end < min(lease, in.Renewal.Ends) {
+		confirm.Expires, expiryMoves = end, end != until
+	}
+	expiryMoves = expiryMoves || confirm.Lease != 0 && in.Renewal.Lease == 0 // it began before the upgrade
 	if !tokenUsedUp && !revoked && !expiryMoves {
 		return nil
 	}

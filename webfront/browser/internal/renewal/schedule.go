@@ -1,11 +1,12 @@
 // Package renewal keeps sign-ins through a single sign-on provider alive for as long as the provider vouches for them.
 //
-// Each sign-in expires some time after the provider has last confirmed it. The leader asks the provider regularly, with
-// the sign-in's refresh token, and ends the sign-in if the provider refuses. Browsers take no part, so two tabs cannot
-// use one rotating token twice.
+// Each sign-in works for some time after the provider has last confirmed it: its lease. A node that serves a sign-in
+// asks the leader to renew it at its next turn. A sign-in that nobody uses is dormant: it costs nothing, and is renewed
+// before its next request. Only the leader presents refresh tokens, so two tabs cannot use one rotating token twice.
 package renewal
 
 import (
+	"cmp"
 	"fmt"
 	"hash/fnv"
 	"time"
@@ -42,13 +43,18 @@ func endAtProvider(in *chat.SignedIn, next provider.RefreshToken, isNew bool, no
 	return 0
 }
 
-// isDue reports whether a renewal of a sign-in falls between two times. Its moments follow from its id, so they are
-// spread evenly however the sign-ins began, and each leader knows them.
-func isDue(id event.SignInID, interval time.Duration, checked, now event.Time) bool {
+// lastTurn returns the latest moment at which a renewal of a sign-in was due. Its moments follow from its id, so they
+// are spread evenly however the sign-ins began, and each node knows them.
+func lastTurn(id event.SignInID, interval time.Duration, now event.Time) event.Time {
 	hash := fnv.New64a()
 	_, _ = hash.Write([]byte(id)) // it never fails
 	phase := event.Time(hash.Sum64() % uint64(interval))
-	return (checked+phase)/event.Time(interval) < (now+phase)/event.Time(interval)
+	return now - (now+phase)%event.Time(interval)
+}
+
+// ValidUntil returns when a sign-in ceases to work, unless it is renewed.
+func ValidUntil(in *chat.SignedIn) event.Time {
+	return min(in.Expires, cmp.Or(in.Renewal.Lease, in.Expires))
 }
 
 // purpose ties an encrypted token to its user, and to the pool's present history. A pool that was restored as a trial

@@ -29,9 +29,8 @@ const (
 	challengeCookie = "parley-challenge"
 	challengeLife   = 5 * time.Minute
 
-	// A provider's encrypted refresh token waits in a cookie of its own, because browsers limit each to 4 KB.
-	refreshCookie   = "parley-refresh"
-	maxRefreshBytes = 2400
+	// A provider's refresh token is encrypted already, so it waits in a cookie of its own.
+	refreshCookie = "parley-refresh"
 
 	// CodeHeader has a one-time code or recovery code in the request for a bot's token.
 	CodeHeader = "Parley-Code"
@@ -85,28 +84,22 @@ func (s *Service) setChallenge(
 		Nonce: base64.RawURLEncoding.EncodeToString([]byte(rand.Text())),
 	}
 	step.Renewal = chat.Renewal{Session: in.Renewal.Session, RefreshSeconds: in.Renewal.RefreshSeconds}
-	if len(in.RefreshToken) > maxRefreshBytes {
-		s.cfg.Logger.Warn("a single sign-on will not be renewed, because its refresh token does not fit into a cookie",
-			slog.String("user", string(t.User)), slog.Int("bytes", len(in.RefreshToken)))
-	} else if len(in.RefreshToken) > 0 {
+	if len(in.RefreshToken) > 0 {
 		sum, text := sha256.Sum256(in.RefreshToken), base64.RawURLEncoding.EncodeToString(in.RefreshToken)
 		step.RefreshSum = sum[:]
-		http.SetCookie(w, cookieFor(r, refreshCookie, text, challengeLife))
+		setLongCookie(w, r, refreshCookie, text, challengeLife)
 	}
 	token, err := factors.Issue(s.keeper(), challengeCookie, step, time.Now().Add(challengeLife))
 	if err != nil {
 		return err
 	}
-	http.SetCookie(w, cookieFor(r, challengeCookie, token, challengeLife))
+	setLongCookie(w, r, challengeCookie, token, challengeLife)
 	return nil
 }
 
 func dropChallenge(w http.ResponseWriter, r *http.Request) {
-	for _, name := range []string{challengeCookie, refreshCookie} {
-		if cookieNamed(r, name) != "" {
-			http.SetCookie(w, cookieFor(r, name, "", -1))
-		}
-	}
+	setLongCookie(w, r, challengeCookie, "", -1)
+	setLongCookie(w, r, refreshCookie, "", -1)
 }
 
 // refreshTokenOf returns the token that belongs to a first step. A browser cannot leave it out to escape renewals.
@@ -114,7 +107,7 @@ func refreshTokenOf(r *http.Request, step *firstStep) ([]byte, error) {
 	if len(step.RefreshSum) == 0 {
 		return nil, nil
 	}
-	sealed, err := base64.RawURLEncoding.DecodeString(cookieNamed(r, refreshCookie))
+	sealed, err := base64.RawURLEncoding.DecodeString(longCookie(r, refreshCookie))
 	if sum := sha256.Sum256(sealed); err != nil || !bytes.Equal(sum[:], step.RefreshSum) {
 		return nil, errChallengeExpired
 	}
@@ -129,7 +122,7 @@ func CancelChallenge(w http.ResponseWriter, r *http.Request) {
 
 // firstStepOf returns the step that the browser has passed, and a state in which it still counts.
 func (s *Service) firstStepOf(r *http.Request) (firstStep, *chat.State, error) {
-	step, err := factors.Redeem[firstStep](s.keeper(), challengeCookie, cookieNamed(r, challengeCookie), time.Now())
+	step, err := factors.Redeem[firstStep](s.keeper(), challengeCookie, longCookie(r, challengeCookie), time.Now())
 	if err != nil {
 		return step, nil, errChallengeExpired
 	}

@@ -2,6 +2,8 @@ package signin
 
 import (
 	"net/http"
+	"strconv"
+	"strings"
 	"time"
 )
 
@@ -33,4 +35,42 @@ func cookieNamed(r *http.Request, name string) string {
 		return k.Value
 	}
 	return ""
+}
+
+// cookiePartBytes leaves room for the name and the attributes in the 4,096 bytes that browsers keep of a cookie.
+const cookiePartBytes = 3800
+
+func partName(name string, part int) string {
+	if part == 0 {
+		return name
+	}
+	return name + "-" + strconv.Itoa(part)
+}
+
+// setLongCookie spreads a value over as many cookies as it needs, and removes the further parts of an earlier value.
+func setLongCookie(w http.ResponseWriter, r *http.Request, name, value string, life time.Duration) {
+	part := 0
+	for ; value != ""; part++ {
+		length := min(len(value), cookiePartBytes)
+		http.SetCookie(w, cookieFor(r, partName(name, part), value[:length], life))
+		value = value[length:]
+	}
+	for earlier := len(cookieParts(r, name)); part < earlier; part++ {
+		http.SetCookie(w, cookieFor(r, partName(name, part), "", -1))
+	}
+}
+
+// longCookie returns what setLongCookie has set.
+func longCookie(r *http.Request, name string) string { return strings.Join(cookieParts(r, name), "") }
+
+func cookieParts(r *http.Request, name string) (parts []string) {
+	const most = 16 // about 60 KB, so that many small cookies cost no time
+	for len(parts) < most {
+		part := cookieNamed(r, partName(name, len(parts)))
+		if part == "" {
+			break
+		}
+		parts = append(parts, part)
+	}
+	return parts
 }

@@ -6,6 +6,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/renewal"
 )
 
 // DefaultLifetime is that of a browser's sign-in.
@@ -29,18 +30,21 @@ func (s *Service) setExpiry(in *chat.SignIn) time.Duration {
 	}
 	in.Renewal.Ends = now + event.Time(lifetime)
 	in.Expires = min(in.Renewal.Ends, now+event.Time(lifetimes.Lease()))
+	if s.cfg.Pool.State().Uses(event.Format06) {
+		in.Renewal.Lease, in.Expires = in.Expires, in.Renewal.Ends
+	}
 	return lifetime
 }
 
 // End returns when a browser must expect its sign-in to end, and from when it should warn its user.
 func (s *Service) End(in *chat.SignedIn) (ends, warnFrom event.Time) {
-	ends = in.Expires
+	ends = renewal.ValidUntil(in)
 	if in.Door == event.DoorProvider && s.cfg.Provider != nil {
 		lifetimes := s.cfg.Provider.Lifetimes()
-		switch left := time.Duration(in.Expires - s.Now()); {
+		switch left := time.Duration(ends - s.Now()); {
 		case in.Sealed == "" && s.cfg.Pool.State().Uses(event.Format05): // an earlier release may have given it longer
 			ends = min(ends, in.Since+event.Time(lifetimes.WithoutRenewal))
-		case in.Expires >= in.Renewal.Ends:
+		case ends >= in.Renewal.Ends:
 		case left < lifetimes.OutageGrace/4: // renewals have failed for long, or the provider's session ends
 			return ends, ends - event.Time(lifetimes.OutageGrace/4)
 		default:

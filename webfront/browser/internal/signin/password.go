@@ -78,6 +78,9 @@ func (s *Service) Identify(
 }
 
 func (g *guess) check(typed string) error {
+	if err := g.CheckWithoutProvider(g.r, g.user, g.door); err != nil {
+		return err
+	}
 	if g.Unchallenged(g.r) && g.password == "" {
 		return nil
 	}
@@ -269,6 +272,9 @@ func (s *Service) SetPassword(
 func (s *Service) ConfirmPassword(
 	w http.ResponseWriter, r *http.Request, st *chat.State, user event.Principal, password string,
 ) error {
+	if err := s.CheckWithoutProvider(r, user, event.DoorPage); err != nil {
+		return err
+	}
 	g := &guess{Service: s, w: w, r: r, st: st, door: event.DoorPage, password: password, user: user}
 	err := g.paused()
 	if err == nil {

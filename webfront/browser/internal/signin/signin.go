@@ -13,6 +13,7 @@ import (
 	"parley/internal/front/access/signins"
 	"parley/internal/front/admission"
 	"parley/log/event"
+	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/webfront/browser/internal/commands"
 	"parley/webfront/provider"
@@ -38,6 +39,9 @@ type Config struct {
 	PublicURL      string
 	DigestMD5      bool
 	Lifetime       time.Duration // of a browser's sign-in; 0: DefaultLifetime
+
+	// CheckSignOn is renewal.Renewer.Check.
+	CheckSignOn func(context.Context, *chat.SignedIn) error
 }
 
 // Service signs browsers and bots in on one node.
@@ -60,4 +64,14 @@ func New(c Config) *Service {
 // wait returns when the turn of a request has come, or refuses it.
 func (s *Service) wait(r *http.Request, k admission.Kind, n int) error {
 	return s.cfg.Admission.Wait(r.Context(), k, n, admission.Briefly)
+}
+
+// CheckWithoutProvider refuses and records a way in that oidc.only has closed. Call it before the credential is looked
+// at, so that nobody can test passwords.
+func (s *Service) CheckWithoutProvider(r *http.Request, user event.Principal, door event.Door) error {
+	err := s.cfg.Pool.State().CheckWithoutProvider(user, door)
+	if err != nil {
+		s.cfg.SignIns.Refused(door, event.CauseProviderOnly, user, r.RemoteAddr)
+	}
+	return err
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"time"
 
 	"context"
@@ -37,6 +38,12 @@ func (t *Ticket) SignIn(st *chat.State) (chat.SignedIn, bool) {
 
 // SignInAt is SignIn at a time.
 func (t *Ticket) SignInAt(st *chat.State, now event.Time) (chat.SignedIn, bool) {
+	in, ok := t.find(st, now)
+	return in, ok && st.ProviderAllows(&in, now)
+}
+
+// find is SignInAt, but also returns a sign-in that waits for the provider.
+func (t *Ticket) find(st *chat.State, now event.Time) (chat.SignedIn, bool) {
 	in, ok := st.SignInFrom(t.User, t.ID())
 	if !ok || !hmac.Equal(in.SHA256, t.Shared().Sum()) || in.Expired(now) {
 		return in, false
@@ -69,6 +76,9 @@ func ParseTicket(s string) (Ticket, bool) {
 // ErrSignIn refuses a request without a valid sign-in.
 var ErrSignIn = &chat.Refusal{Code: answer.CodeUnauthenticated, Text: "sign in first"}
 
+// ErrSuspended is in the refusal of a person's token that needs a single sign-on.
+var ErrSuspended = errors.New("suspended")
+
 // elsewhere reports whether a sign-in is later than the end of the log: it is one of another pool under the same host name, or
 // the pool was restored from a backup since.
 func (s *Service) elsewhere(ctx context.Context, t *Ticket) bool {
@@ -94,8 +104,18 @@ func (s *Service) Authenticate(ctx context.Context, credential string, link bool
 		return t, chat.SignedIn{}, err
 	}
 	st := s.cfg.Pool.State()
-	in, ok := t.SignInAt(st, s.Now())
-	if !ok || (in.Door == event.DoorLink) != link {
+	in, ok := t.find(st, s.Now())
+	if !ok || (in.Door == event.DoorLink) != link || in.Door == event.DoorPage && st.SingleSignOnOnly() {
+		return t, chat.SignedIn{}, ErrSignIn
+	}
+	if err := s.cfg.CheckSignOn(ctx, &in); err != nil {
+		return t, chat.SignedIn{}, err
+	}
+	st = s.cfg.Pool.State()
+	if in, ok = t.SignInAt(st, s.Now()); !ok {
+		if err := st.CheckSuspension(in.User, s.Now()); err != nil && in.Door == event.DoorBot {
+			return t, chat.SignedIn{}, errors.Join(err, ErrSuspended)
+		}
 		return t, chat.SignedIn{}, ErrSignIn
 	}
 	t.User = in.User

@@ -229,7 +229,7 @@ function openDoNotDisturb({ state }) {
 export const accountItems = (chat) => [
   { name: say("Do not disturb"), icon: "muted", run: () => openDoNotDisturb(chat) },
   { name: say("Theme and language"), icon: "sun", run: () => appearance(chat) },
-  { name: say("Change password"), icon: "key", run: () => changePassword(chat) },
+  ...(chat.offer.provider_only ? [] : [{ name: say("Change password"), icon: "key", run: () => changePassword(chat) }]),
   { name: say("Second factor"), icon: "shield", run: openFactors },
   { name: say("Device passwords"), icon: "key", run: () => openDevicePasswords(chat) },
   { name: say("Sign-ins"), icon: "device", run: signIns },

@@ -23,10 +23,14 @@ async function replace(title, options) {
 /**
  * show reads the message that a push names. If it cannot, as outside the company's network, it only says that there is one: browsers
  * end a subscription whose pushes show nothing.
- * @param {{room: string, message: number, approval?: number}} data
+ * @param {{room: string, message: number, approval?: number, signed_out?: boolean}} data
  */
 async function show(data) {
   const { registration } = worker;
+  if (data.signed_out) {
+    const body = new URLSearchParams(location.search).get("out") ?? "You have been signed out.";
+    return replace(location.hostname, { body, tag: "account" }); // an open page uses the same tag
+  }
   if (data.approval) {
     const body = `Request ${data.approval} waits for approval in the console.`; // which is in English
     return replace(location.hostname, { body, tag: "approvals", data, renotify: true });

@@ -48,8 +48,18 @@ async function replaceSignIn(why, address) {
   if (!offer.me || !(await askForCredentials(offer, offer.me, why))) {
     return false;
   }
+  await keepPush().catch(() => {}); // the next load subscribes again
   await ask("DELETE", "/me/sign-ins/" + offer.sign_in); // the browser no longer has its cookie
   return true;
+}
+
+/** keepPush moves the browser's subscription to its new sign-in. It would otherwise be told that it is signed out. */
+async function keepPush() {
+  const worker = await navigator.serviceWorker?.getRegistration();
+  const subscription = (await worker?.pushManager?.getSubscription())?.toJSON();
+  if (subscription) {
+    await ask("PUT", "/me/push", { endpoint: subscription.endpoint, keys: subscription.keys });
+  }
 }
 
 /** @param {import("./signin.js").Offer} offer */
@@ -79,6 +89,7 @@ function askForCredentials(offer, me, why) {
     } else if (now.challenge && !inSecondStep) {
       const step = secondStep(now.challenge, () => view.close("yes"));
       inSecondStep = true;
+      go.hidden = false;
       submit = step.submit;
       fill(body, ...step.parts);
       step.first.focus();
@@ -111,19 +122,20 @@ function askForCredentials(offer, me, why) {
   provider?.addEventListener("click", () => {
     watching ||= setInterval(() => follow().catch(report), 1000);
   });
+  const who = el("input", { id: "who", value: me.address, readonly: true, autocomplete: "username" });
   fill(
     body,
     el("p", {}, why),
     provider,
     offer.kerberos && button(say("Sign in as the user of this computer"), useTicket),
-    field(say("Address"), el("input", { id: "who", value: me.address, readonly: true, autocomplete: "username" })),
-    field(say("Password"), password),
+    !offer.provider_only && field(say("Address"), who),
+    !offer.provider_only && field(say("Password"), password),
     said,
   );
   const cancel = button(say("Cancel"), () => view.close());
-  const go = el("button", { type: "submit", class: "main" }, say("Sign in"));
+  const go = el("button", { type: "submit", class: "main", hidden: offer.provider_only }, say("Sign in"));
   const view = dialog(say("Sign in again"), [body], [cancel, go], { onsubmit: () => submit() });
-  password.focus();
+  (offer.provider_only ? provider : password)?.focus();
   return new Promise((done) => {
     view.addEventListener("close", () => {
       clearInterval(watching);

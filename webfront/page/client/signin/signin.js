@@ -12,7 +12,7 @@ import { say } from "../languages/words.js";
 /** @typedef {{domain: string, organisation?: string, me?: import("../server/api.js").Me,
  *   users?: import("../server/api.js").Person[],
  *   kerberos?: boolean, provider?: string, said?: string, public_url?: string, sign_in?: string,
- *   sign_in_ends?: string, warn_from?: string, needs_factor?: boolean,
+ *   sign_in_ends?: string, warn_from?: string, needs_factor?: boolean, provider_only?: boolean,
  *   mail?: boolean, missed_mail?: boolean, console?: string, client?: string,
  *   other_pools?: import("./pools.js").Pool[], challenge?: import("./secondstep.js").Challenge}} Offer */
 
@@ -106,7 +106,7 @@ export function signIn(offer, why = "", unasked = false, what = say("Sign in to 
       el(
         "a",
         {
-          class: "button",
+          class: offer.provider_only ? "button main" : "button",
           href:
             (offer.public_url ?? "") +
             "/chat/v1/provider?to=" +
@@ -178,7 +178,7 @@ export function signIn(offer, why = "", unasked = false, what = say("Sign in to 
           said,
           computer,
           elsewhere,
-          form,
+          !offer.provider_only && form,
           otherPools(offer.other_pools),
           others.length > 0 &&
             el(
@@ -187,11 +187,11 @@ export function signIn(offer, why = "", unasked = false, what = say("Sign in to 
               el("p", { class: "dim" }, say("This is a sandbox. Sign in without a password as:")),
               el("div", { class: "choices" }, ...others),
             ),
-          forgot,
+          !offer.provider_only && forgot,
           el("a", { href: help, target: "_blank" }, say("Help with signing in")),
         ),
       );
-      address.focus();
+      (offer.provider_only && elsewhere ? elsewhere : address).focus();
     };
     if (offer.challenge) {
       showSecondStep(offer.challenge);
