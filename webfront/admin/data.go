@@ -17,6 +17,7 @@ import (
 
 	"parley/internal/admin/objects"
 	"parley/internal/front/access/apart"
+	"parley/internal/front/access/whois"
 	"parley/internal/front/answer"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -310,6 +311,9 @@ func (a *API) importRows(r *http.Request, o chat.Origin, in []ImportRow, progres
 	lines = append(lines, apart.ReportOpenings(s, scratch, core.ViewerOf(r))...)
 	if len(lines) > 0 {
 		out.Walls = &lines
+	}
+	if doubles := whois.Warnings(whois.NewDoubles(s, scratch)); len(doubles) > 0 {
+		out.Doubles = &doubles
 	}
 	warnings, refusal := chat.JudgeImport(&o, s, scratch, a.Now())
 	if len(warnings) > 0 {

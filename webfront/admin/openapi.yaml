@@ -1265,6 +1265,11 @@ components:
           items:
             type: string
           type: array
+        doubles:
+          description: 'for people: who may have a second account afterwards'
+          items:
+            type: string
+          type: array
         offset:
           description: 'offset of the last event; 0: none'
           type: integer
@@ -1327,6 +1332,11 @@ components:
           type: string
         disabled:
           type: integer
+        doubles:
+          description: 'for people: who may have a second account afterwards'
+          items:
+            type: string
+          type: array
         enabled:
           type: integer
         entries:
@@ -1447,6 +1457,17 @@ components:
         total:
           description: imported plus skipped
           type: integer
+      type: object
+    DoubleAccount:
+      properties:
+        other:
+          description: an account that may be the same person's
+          type: string
+        user:
+          type: string
+        why:
+          description: for people
+          type: string
       type: object
     DueDeletion:
       properties:
@@ -2487,6 +2508,66 @@ components:
           description: in words; of an administrator, the purpose
           type: string
       type: object
+    Invitations:
+      properties:
+        outside:
+          description: the domains that the field domains must confirm
+          items:
+            $ref: '#/components/schemas/OutsideDomain'
+          type: array
+        people:
+          description: in the order of the list, with its bad lines
+          items:
+            $ref: '#/components/schemas/Invitee'
+          type: array
+        provider:
+          description: the single sign-on provider, if the links lead there
+          type: string
+        what_if:
+          type: boolean
+      type: object
+    Invite:
+      properties:
+        domains:
+          description: the domains besides the pool's whose people may be invited
+          items:
+            type: string
+          type: array
+        list:
+          description: mail addresses with optional names, as from a mail program or a spreadsheet
+          type: string
+        no_mail:
+          description: return the links instead of sending them
+          type: boolean
+      type: object
+    Invitee:
+      properties:
+        address:
+          description: in the list
+          type: string
+        detail:
+          description: 'for people: why there is no invitation'
+          type: string
+        line:
+          type: integer
+        link:
+          description: to pass on, if no mail is sent
+          type: string
+        mail_to:
+          description: where the invitation is sent
+          type: string
+        name:
+          type: string
+        status:
+          description: new, again, exists, repeated, disabled, renamed, ambiguous, bad or failed
+          type: string
+        text:
+          description: the start of a bad line
+          type: string
+        user:
+          description: the new or existing account
+          type: string
+      type: object
     ItemInContext:
       properties:
         at:
@@ -3111,6 +3192,19 @@ components:
           description: the directory, or s3://BUCKET/DIR
           type: string
       type: object
+    OutsideDomain:
+      properties:
+        domain:
+          type: string
+        examples:
+          description: the names of some of these rooms
+          items:
+            type: string
+          type: array
+        rooms:
+          description: that at least one of them could enter and read
+          type: integer
+      type: object
     OwnToken:
       properties:
         description:
@@ -3625,6 +3719,11 @@ components:
           type: object
         coverage:
           description: 'for people: whose messages are less protected afterwards'
+          items:
+            type: string
+          type: array
+        doubles:
+          description: 'for people: who may have a second account afterwards'
           items:
             type: string
           type: array
@@ -7336,6 +7435,26 @@ paths:
       x-roles:
         - administrator
         - user-administrator
+  /double-accounts:
+    get:
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/DoubleAccount'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Accounts that may belong to one person, by their present, former and mail addresses
+      x-right: user.read
+      x-roles:
+        - administrator
+        - auditor
+        - user-administrator
+        - compliance-officer
   /eligible:
     get:
       parameters:
@@ -8503,6 +8622,45 @@ paths:
       x-roles:
         - administrator
         - compliance-officer
+  /invitations:
+    post:
+      parameters:
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: 'send an empty line every second, so that no proxy closes the request; the last line is the answer, or {"problem": ...}'
+          in: query
+          name: keep_alive
+          schema:
+            type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/Invite'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Invitations'
+          description: with what_if
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Invite a list of people, and create the accounts that they lack; each request makes new links, which replace the last
+      x-right: user.change
+      x-roles:
+        - administrator
+        - user-administrator
   /jobs:
     get:
       parameters:

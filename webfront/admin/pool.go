@@ -78,9 +78,7 @@ func (a *API) poolRoutes() []core.Route {
 		{Method: "POST", Path: "/leader", Right: roles.PoolChange, Only: core.TheLeader, In: Transfer{}, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.transfer, Summary: "Transfer the leadership"},
 		{Method: "GET", Path: "/projections", Right: roles.ProjectionRead, Early: true, Summary: "Projections on the node that answers", Out: []ProjectionStatus{}, Handle: core.Show(a.projections)},
 		{Method: "POST", Path: "/projections/{projection}/rebuild", Right: roles.ProjectionRebuild, Out: ProjectionStatus{}, Handle: a.rebuildProjection,
-			Params: []core.Param{{Name: adminapi.KeepAliveParam, Kind: "boolean",
-				Doc: "send an empty line every second, so that no proxy closes the request; " +
-					`the last line is the answer, or {"problem": ...}`}},
+			Params:  []core.Param{core.KeepAlive},
 			Summary: "Make a projection of the node that answers again from the log; the present data is used until the new data is complete"},
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -21,6 +20,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/internal/invite"
 	"parley/webfront/internal/tickets"
 )
 
@@ -40,6 +40,10 @@ func (a *API) signInRoutes() []core.Route {
 			Out: PasswordLink{}, Handle: a.passwordLink,
 			Params:  []core.Param{{Name: "mail", Kind: "boolean", Doc: "also send the link by mail"}, core.WhatIf},
 			Summary: "Make a link with which a user sets a password, once and within 7 days; each request makes a new one, which replaces the last"},
+		invite.Route(a.core),
+		{Method: "GET", Path: "/double-accounts", Right: roles.UserRead, Out: []adminapi.DoubleAccount{},
+			Summary: "Accounts that may belong to one person, by their present, former and mail addresses",
+			Handle:  core.Show(a.core.DoubleAccounts)},
 		{Method: "DELETE", Path: "/users/{user}/profile", Right: roles.MessageRemove, Out: clearedProfile{},
 			Summary: "Empty the profile of a user, who may have left, and let the pool erase its earlier versions",
 			Params:  []core.Param{core.WhatIf}, Handle: a.clearProfile},
@@ -225,9 +229,6 @@ func (a *API) unbind(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
-// linkLife is how long a link to set a password is good for.
-const linkLife = 7 * 24 * time.Hour
-
 // invitationAddress returns where a request wants a password link to be sent, or "".
 func (a *API) invitationAddress(r *http.Request, user event.Principal) (string, error) {
 	u, _ := a.Pool.State().User(user)
@@ -259,16 +260,17 @@ func (a *API) passwordLink(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	t := tickets.New(user)
-	cmd := &chat.IssuePasswordLink{User: user, SignIn: t.ID(), SHA256: t.Sum(), Expires: a.Now() + event.Time(linkLife)}
-	link := func() string { return a.PageURL() + "/#password=" + t.String() }
+	u, _ := a.Pool.State().User(user)
+	t := tickets.NewLink(user, cmp.Or(mailTo, u.Info.Email))
+	cmd := t.Issue(a.Now())
+	link := func() string { return t.Link(a.PageURL()) }
 	o := a.core.OriginOf(core.CallerOf(r), a.NewID())
 	o.Reason = strings.TrimSpace(r.URL.Query().Get(core.Reason.Name))
 	err = a.core.Submit(w, r, o, cmd, func(out chat.Outcome) error {
 		t.At = out.Offset
 		made := PasswordLink{User: user, Link: link(), Expires: cmd.Expires.String()}
 		if mailTo != "" {
-			if err := a.Mail.Invitation(r.Context(), a.recipient(r, user, mailTo), made.Link); err != nil {
+			if err := a.Mail.Invitation(r.Context(), a.core.MailRecipient(r, user, mailTo), made.Link); err != nil {
 				return chat.Refuse(chat.CodeConflict, "the mail to %s was not sent: %v; correct the cause, or "+
 					"make a link without mail", mailTo, err)
 			}

@@ -12,6 +12,7 @@ import (
 
 	"parley/internal/base/mailerr"
 	"parley/internal/front/access/signins"
+	"parley/internal/front/access/whois"
 	"parley/internal/front/answer"
 	"parley/internal/front/usermail"
 	"parley/internal/rules/chatcmd"
@@ -100,17 +101,20 @@ func (f *Front) queuePasswordLinks(typed string, language usermail.Language) {
 	}
 }
 
-// accountsReachedBy returns the enabled accounts that have a mail address, and have a typed text as that or as their
-// own address.
+// accountsReachedBy returns the enabled accounts with a mail address that a typed text may mean. A former address is
+// enough if nobody has it now, because the link goes to the account's present mailbox.
 func accountsReachedBy(st *chat.State, typed string) (found []*chat.User) {
 	const maxAccounts = 5 // that share a mailbox
-	named := event.UserPrincipal(typed)
 	if !strings.Contains(typed, "@") {
-		named = event.UserPrincipal(typed + "@" + st.Domain())
+		typed += "@" + st.Domain()
 	}
-	for u := range st.Directory().UsersIn(chat.Everyone) {
-		isMeant := u.URI == named || strings.EqualFold(u.Info.Email, typed)
-		if isMeant && u.Info.Email != "" && st.Enabled(u.URI) && len(found) < maxAccounts {
+	matches := whois.Find(st, whois.Clues{Addresses: []string{typed, event.UserPrincipal(typed).Address()}})
+	meant := matches.By(whois.ByAddress, whois.ByMail)
+	if len(meant) == 0 {
+		meant = matches.By(whois.ByFormerAddress)
+	}
+	for _, user := range meant {
+		if u := st.Directory().User(user); u.Info.Email != "" && st.Enabled(user) && len(found) < maxAccounts {
 			found = append(found, u)
 		}
 	}
@@ -151,11 +155,11 @@ func (m *resetMail) send(ctx context.Context) error {
 	if _, works := pool.State().SignIn(m.user, m.ticket.ID()); !works {
 		return nil
 	}
-	return mail.PasswordLink(ctx, to, m.user.Address(), mail.PageURL()+"/#password="+m.ticket.String())
+	return mail.PasswordLink(ctx, to, m.user.Address(), m.ticket.Link(mail.PageURL()))
 }
 
 func (m *resetMail) issueLink(ctx context.Context) error {
-	f, ticket := m.front, tickets.New(m.user)
+	f, ticket := m.front, tickets.NewLink(m.user, m.to)
 	reset := &chatcmd.ResetPassword{To: m.to, Link: chatcmd.PasswordLink{
 		User: m.user, SignIn: ticket.ID(), SHA256: ticket.Sum(), Expires: f.auth.Now() + event.Time(resetLinkLife),
 	}}

@@ -30,7 +30,9 @@ func (f *Front) followLink(w http.ResponseWriter, r *http.Request) error {
 	c := &call{front: f, w: w, r: r, link: true}
 	err := f.authenticate(c, in.Link)
 	st := f.cfg.Pool.State()
-	if _, still := c.ticket.SignInAt(st, c.front.auth.Now()); errors.Is(err, signin.ErrSignIn) || err == nil && !still {
+	link, still := c.ticket.SignInAt(st, c.front.auth.Now())
+	still = still && !c.ticket.Shared().IsOutdatedLink(st, &link)
+	if errors.Is(err, signin.ErrSignIn) || err == nil && !still {
 		f.cfg.SignIns.Refused(event.DoorLink, event.CauseWrong, c.ticket.User, r.RemoteAddr)
 		return errLink
 	}

@@ -155,7 +155,6 @@ func TestNewTeam(t *testing.T) {
 	}
 	s := startNewServer(t)
 	alice := open(t, s.driver, s.PasswordLink, "en")
-	alice.quiet = true // the browser reports the question for an account that does not exist yet
 	alice.choosePassword("alice's password")
 	alice.click(`//nav//button[.="Invite people"]`)
 	alice.enter(fieldNamed("Mail addresses"),

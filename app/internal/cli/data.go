@@ -244,6 +244,7 @@ func (a *app) dataImportCmd() *cobra.Command {
 
 func (a *app) sayImported(res transfer.Result) error {
 	a.Warn(res.Coverage...)
+	a.Warn(res.Doubles...)
 	if a.JSON {
 		return a.Emit(res)
 	}

@@ -139,6 +139,7 @@ func apiCmd(ts *testscript.TestScript, neg bool, args []string) {
 	pool.FeedList = []adminapi.FeedStatus{{Feed: "lyncxml", Adapter: "lyncxml", State: "running", Owner: "n1", Epoch: 1, Offset: 9}}
 	pool.ProjectionList = []adminapi.ProjectionStatus{{Projection: "rooms", Node: "n1", Version: 1, State: "running", Offset: 9}}
 	api, err := admin.New(admin.Options{Pool: pool, Log: pool.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler), Now: pool.Now, NewID: pool.NewID, Timeline: pool.Timeline, History: pool.History, Traces: pool.Traces,
+		PageURL:     func() string { return "https://chat.test" },
 		Credentials: []admin.Credential{{Name: c.Admin.Credentials[0].Name, SHA256: c.Admin.Credentials[0].SHA256}}})
 	ts.Check(err)
 	ln, err := net.Listen("tcp", "127.0.0.1:0")

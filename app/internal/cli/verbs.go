@@ -28,7 +28,8 @@ import (
 // objectCmds returns the commands of the verbs table, and other commands of the same groups.
 func (a *app) objectCmds() []*cobra.Command {
 	more := map[string][]*cobra.Command{
-		"user": {a.directoryImportCmd("user")}, "group": {a.directoryImportCmd("group")}, "ou": {a.directoryImportCmd("ou")},
+		"user":  {a.directoryImportCmd("user"), userInviteCommand(&a.Shell)},
+		"group": {a.directoryImportCmd("group")}, "ou": {a.directoryImportCmd("ou")},
 		"directory": {a.directorySyncCmd()}, "wall": {a.wallProveCmd()}, "supervision": {a.supervisionProveCmd()},
 		"config": {a.configCheckCmd(), a.configReferenceCmd()}, "admin token": {a.tokenNewCmd()},
 		"token": {ownTokenCommand(&a.Shell)},

@@ -18,6 +18,7 @@ type SignInFacts struct {
 	Secrets      []adminapi.UnsafeSecrets
 	SingleSignOn *adminapi.SingleSignOn
 	DeviceRule   *adminapi.DeviceRule
+	Doubles      []adminapi.DoubleAccount
 }
 
 // askSignIn asks what the caller may read. Nodes before release 0.5 know none of it.
@@ -28,6 +29,9 @@ func askSignIn(ctx context.Context, c *apiclient.Client, may []roles.Action) (f 
 	}
 	if err == nil && slices.Contains(may, roles.UserRead) {
 		err = c.Do(ctx, apiclient.Get(nil, "device-passwords"), &f.DeviceRule)
+	}
+	if err == nil && slices.Contains(may, roles.UserRead) {
+		err = c.Do(ctx, apiclient.Get(nil, "double-accounts"), &f.Doubles)
 	}
 	if errors.Is(err, chat.ErrNotFound) || errors.Is(err, apiclient.ErrUnavailable) {
 		return f, nil

@@ -61,7 +61,7 @@ func (p *accessPool) must(err error) {
 	}
 }
 
-func newAccessPool(t *testing.T) *accessPool {
+func newAccessPool(t *testing.T, changes ...func(*config.Config)) *accessPool {
 	p := &accessPool{t: t, idp: oidcmock.Start(t)}
 	mac := hmac.New(sha256.New, []byte(base64.RawURLEncoding.EncodeToString(make([]byte, 16))))
 	mac.Write([]byte("parley push topic signed out"))
@@ -85,6 +85,9 @@ func newAccessPool(t *testing.T) *accessPool {
 	cfg.SIP.LoopbackWithoutChallenge = false
 	cfg.OIDC.ClientSecretFile = filepath.Join(t.TempDir(), "secret")
 	p.must(os.WriteFile(cfg.OIDC.ClientSecretFile, []byte(oidcmock.Secret), 0o600))
+	for _, change := range changes {
+		change(&cfg)
+	}
 	x := &trio{t: t, cfg: []config.Config{cfg}, log: slog.New(slog.DiscardHandler)}
 	p.Node = x.open(0)
 	x.nodes = []*Node{p.Node}

@@ -23,6 +23,7 @@ type Result struct {
 	Totals  []Total  `json:"totals,omitempty" doc:"of a converted file: what its source has of each kind"`
 
 	Coverage []string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
+	Doubles  []string `json:"doubles,omitempty" doc:"for people: who may have a second account afterwards"`
 
 	ConvertedFrom string              `json:"converted_from,omitempty" doc:"the other product; absent for an export"`
 	Contents      *wordcheck.Contents `json:"contents,omitempty" doc:"of all rooms; absent: they were not compared"`

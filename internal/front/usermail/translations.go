@@ -10,6 +10,10 @@ var translations = map[string]map[Language]string{
 		german: "Sie haben ein Konto im Chat von %s. Öffnen Sie diesen Link, um Ihr Passwort zu wählen:",
 		arabic: "لديك حساب في دردشة %s. افتح هذا الرابط لاختيار كلمة المرور:",
 	},
+	"You have an account in the chat of %s. Open this link to sign in with %s:": {
+		german: "Sie haben ein Konto im Chat von %s. Öffnen Sie diesen Link, um sich mit %s anzumelden:",
+		arabic: "لديك حساب في دردشة %s. افتح هذا الرابط لتسجيل الدخول عبر %s:",
+	},
 	"The link works once, for 7 days.": {
 		german: "Der Link ist 7 Tage gültig und funktioniert einmal.",
 		arabic: "يعمل الرابط مرة واحدة، وهو صالح لمدة 7 أيام.",

@@ -46,10 +46,21 @@ type Sender struct {
 
 // Invitation sends a link with which a new user sets a password.
 func (s *Sender) Invitation(ctx context.Context, to Recipient, link string) error {
-	err := s.send(ctx, to, to.say("Your invitation to the chat of %s", s.Organisation),
+	return s.invite(ctx, to,
 		to.say("You have an account in the chat of %s. Open this link to choose your password:", s.Organisation),
 		link,
 		to.say("The link works once, for 7 days."))
+}
+
+// ProviderInvitation sends a link that begins a single sign-on.
+func (s *Sender) ProviderInvitation(ctx context.Context, to Recipient, provider, link string) error {
+	return s.invite(ctx, to,
+		to.say("You have an account in the chat of %s. Open this link to sign in with %s:", s.Organisation, provider),
+		link)
+}
+
+func (s *Sender) invite(ctx context.Context, to Recipient, paragraphs ...string) error {
+	err := s.send(ctx, to, to.say("Your invitation to the chat of %s", s.Organisation), paragraphs...)
 	if err != nil && mailerr.ClassOf(err) == mailerr.Temporary { // no queue repeats it, and reports it then
 		s.record(to.Address, mailerr.Permanent.Wrap(err))
 	}

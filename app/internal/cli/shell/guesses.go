@@ -40,7 +40,7 @@ var Guesses = []struct{ Group, Words, Meant string }{
 	{"user", "deactivate suspend block ban lock offboard", "user disable"},
 	{"user", "activate reactivate unblock", "user enable"},
 	{"user", "password set-password change-password", "user passwd"},
-	{"user", "reset-password invite", "user password-link"},
+	{"user", "reset-password", "user password-link"},
 	{"user", "logout kick", "user sign-out"},
 	{"user", "sessions", "user sign-ins"},
 	{"user", "search find", "user get --filter WORDS"},

@@ -457,6 +457,10 @@ func directory() []Verb {
 			Method: http.MethodGet, Path: "/bot-tokens", Right: roles.UserRead,
 			Options: []Option{filter("only tokens whose user or room contains these words"), resultSize, skip},
 			Columns: []Column{{"USER", "user"}, {"ID", "id"}, {"ROOM", "room"}, {"SINCE", "since"}, {"CLIENT", "client"}}},
+		Verb{Words: "user doubles", Short: "Show accounts that may belong to one person",
+			Long:   "Two accounts are listed if they share a present, former or mail address, and one is enabled.",
+			Method: http.MethodGet, Path: "/double-accounts", Right: roles.UserRead,
+			Columns: []Column{{"USER", "user"}, {"OTHER", "other"}, {"WHY", "why"}}},
 		Verb{Words: "user unbind", Arg: One, ArgWord: "ADDRESS", ArgFlag: "identity",
 			Short: "Undo the binding of an account to a user of the single sign-on (OIDC) provider",
 			Long: "The first single sign-on binds an account to that user of the provider; " +

@@ -15,6 +15,7 @@ import (
 	"parley/app/internal/importer/dirimport"
 	"parley/internal/admin/adminapi"
 	"parley/internal/front/access/apart"
+	"parley/internal/front/access/whois"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
@@ -104,6 +105,7 @@ func (c *comparison) finishPlan() *Plan {
 	c.tell()
 	c.tellOfWalls()
 	c.Report.Coverage = coverageWarnings(c.before, c.after)
+	c.Report.Doubles = whois.Warnings(whois.NewDoubles(c.before, c.after))
 	c.countEntries()
 	c.countMembers()
 	c.findIncompleteGroups()

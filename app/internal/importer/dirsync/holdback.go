@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/front/access/whois"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
 )
@@ -97,6 +98,7 @@ func (h *holdback) plan() (*Plan, error) {
 	part.Report.UnknownState = h.unknownStates()
 	part.Report.Walls = h.wallsReport()
 	part.Report.Coverage = coverageWarnings(h.before, h.after)
+	part.Report.Doubles = whois.Warnings(whois.NewDoubles(h.before, h.after))
 	if len(part.Steps) > 0 {
 		part.Report.Meanwhile = &adminapi.DirectoryChanges{Changed: done.Changed, Created: done.Created,
 			Renamed: done.Renamed, Disabled: done.Disabled, Enabled: done.Enabled, Updated: done.Updated,

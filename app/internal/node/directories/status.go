@@ -57,6 +57,10 @@ func (r *Runner) note(name string, p *planned, err error) {
 	if out.Offset != 0 && len(out.Coverage) > 0 {
 		r.Logger.Warn("a directory sync has lowered compliance coverage", "directory", name, "coverage", out.Coverage)
 	}
+	if out.Offset != 0 && len(out.Doubles) > 0 {
+		r.Logger.Warn("a directory sync may have given somebody a second account", "directory", name,
+			"doubles", out.Doubles)
+	}
 	switch {
 	case now.LastError != "" && now.LastError != before.LastError:
 		r.Logger.Warn("a directory sync has failed or stopped", "directory", name, "error", now.LastError)

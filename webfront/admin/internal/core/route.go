@@ -75,6 +75,11 @@ var (
 	Reason     = Param{Name: "reason", Doc: "why you do this, one line of at most 1024 bytes; the log records it with the change"}
 )
 
+// KeepAlive is the parameter of routes that answer with answer.KeptAlive.
+var KeepAlive = Param{Name: adminapi.KeepAliveParam, Kind: "boolean",
+	Doc: "send an empty line every second, so that no proxy closes the request; " +
+		`the last line is the answer, or {"problem": ...}`}
+
 // Explained adds the parameters with which administrators say why: a purpose to each recorded route, and a reason to the changes that can
 // erase messages or need an approval.
 func Explained(table []Route) []Route {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/front/access/whois"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
@@ -26,12 +27,18 @@ func (s *Service) accountOf(r *http.Request, who *provider.Person) (event.Princi
 		s.cfg.SignIns.Refused(event.DoorProvider, event.CauseUnverified, claimed, r.RemoteAddr)
 		return "", s.cfg.Provider.Unverified(*who)
 	}
-	own := st.AccountsBoundTo(who.Issuer, who.Subject)
+	matches := whois.Find(st, whois.Clues{
+		Addresses: []string{claimed.Address(), who.Email}, Issuer: who.Issuer, Subject: who.Subject,
+	})
+	own := matches.By(whois.BySubject)
 	_, taken := st.User(claimed)
 	switch {
 	case slices.Contains(own, claimed), len(own) == 0 && taken:
 		return claimed, nil
 	case len(own) == 0:
+		if err := s.refuseDouble(r, st, claimed, who, matches); err != nil {
+			return "", err
+		}
 		return claimed, s.createAccount(r, claimed, who)
 	case taken || len(own) > 1:
 		s.cfg.SignIns.Refused(event.DoorProvider, event.CauseOtherSubject, own[0], r.RemoteAddr)
@@ -51,6 +58,25 @@ func (s *Service) accountOf(r *http.Request, who *provider.Person) (event.Princi
 		return "", s.refuseAddress(account.URI, claimed, chat.AsRefusal(commands.Plain(err)).Text)
 	}
 	return claimed, nil
+}
+
+// refuseDouble refuses a newcomer who probably has an account under another address. It does not admit them to that
+// account: a successor may have inherited the address, and one administrator can change a mail address.
+func (s *Service) refuseDouble(
+	r *http.Request, st *chat.State, claimed event.Principal, who *provider.Person, matches whois.Matches,
+) error {
+	for _, m := range matches {
+		if m.By == whois.ByFormerAddress && whois.IsAnotherSubject(st, m.User, who.Issuer, who.Subject) {
+			continue // a successor
+		}
+		s.cfg.SignIns.Refused(event.DoorProvider, event.CauseNotEnabled, m.User, r.RemoteAddr)
+		s.cfg.Logger.Warn("a user of the provider may have an account under another address; "+
+			"rename that account, or create the new one",
+			slog.String("address", claimed.Address()), slog.String("match", m.String()))
+		return chat.Refuse(chat.CodeForbidden, "%s has no account here, but another account is known by %s: "+
+			"ask an administrator to rename that account if it is yours, or to create one", claimed.Address(), m.Clue)
+	}
+	return nil
 }
 
 func hadAddress(st *chat.State, user, address event.Principal) bool {

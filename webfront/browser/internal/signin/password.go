@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -16,6 +17,7 @@ import (
 	"parley/internal/base/ldapconn"
 	"parley/internal/front/access/lockout"
 	"parley/internal/front/access/logins"
+	"parley/internal/front/access/whois"
 	"parley/internal/front/admission"
 	"parley/internal/front/answer"
 	"parley/log/event"
@@ -55,6 +57,17 @@ func userOf(typed, domain string) event.Principal {
 	return event.UserPrincipal(name)
 }
 
+// ownerOfMailbox returns the only enabled account that has a mail address, or "". It only selects whose password is
+// checked, and a login of that name in a directory goes first.
+func ownerOfMailbox(st *chat.State, address string) event.Principal {
+	owners := whois.Find(st, whois.Clues{Addresses: []string{address}}).By(whois.ByMail)
+	owners = slices.DeleteFunc(owners, func(user event.Principal) bool { return !st.Enabled(user) })
+	if len(owners) != 1 {
+		return ""
+	}
+	return owners[0]
+}
+
 // guess is the check of one password.
 type guess struct {
 	*Service
@@ -84,10 +97,13 @@ func (g *guess) check(typed string) error {
 	if g.Unchallenged(g.r) && g.password == "" {
 		return nil
 	}
+	_, known := g.st.User(g.user)
+	if !known && g.door == event.DoorPage { // before the pauses, which count by account and not by its names
+		g.user = cmp.Or(ownerOfMailbox(g.st, typed), g.user)
+	}
 	if err := g.paused(); err != nil {
 		return err
 	}
-	_, known := g.st.User(g.user)
 	if g.password == "" || !logins.Any(g.st) || known && !logins.Keeps(g.st, g.user) {
 		return g.judge(g.ownPassword())
 	}

@@ -1,76 +1,55 @@
-// "Invite people": an administrator creates accounts, and each gets a link to choose a password. The requests go to
-// the admin API, so its rules for roles, second factors and approvals apply.
+// "Invite people". The admin API reads the list and invites, so its rules for roles and second factors apply.
 
 import { ask, Refusal } from "../server/api.js";
 import { button, el, fill } from "../base/dom.js";
-import { parseInvitees } from "./invitees.js";
-import { dialog } from "../base/parts.js";
+import { describeOutside, inviteeRows, isInvited, needsAttention } from "./invitees.js";
+import { dialog, sure } from "../base/parts.js";
 import { say } from "../languages/words.js";
 
-/** @typedef {import("../shell/chat.js").Chat} Chat @typedef {import("./invitees.js").Invitee} Invitee */
+/** @typedef {import("../shell/chat.js").Chat} Chat @typedef {import("./invitees.js").Invitations} Invitations */
 
-const mostInvitees = 100;
+const previewAfter = 400; // milliseconds without typing
+const patience = 30 * 60_000; // for the mails of a long list
+
+/** @param {object} body @param {boolean} preview @returns {Promise<Invitations>} */
+const post = (body, preview) => ask("POST", `/invitations?what_if=${preview}`, body, { prefix: "/api/v1", patience });
+
+/** @param {unknown} e */
+const needsSignIn = (e) => e instanceof Refusal && ["I7", "I8"].includes(e.rule);
 
 /**
- * administer sends a request, and sends it again after the sign-in that it may need.
- * @param {Chat} chat
- * @param {string} method
- * @param {string} path
- * @param {object} [body]
+ * postSignedIn repeats a request after the sign-in that it may need.
+ * @param {Chat} chat @param {object} body @param {boolean} preview
  */
-async function administer(chat, method, path, body) {
-  const request = () => ask(method, path, body, { prefix: "/api/v1" });
+async function postSignedIn(chat, body, preview) {
   try {
-    return await request();
+    return await post(body, preview);
   } catch (e) {
-    const needsSignIn = e instanceof Refusal && ["I7", "I8"].includes(e.rule);
-    if (needsSignIn && (await chat.signInAgain(say("Sign in again to invite people.")))) {
+    if (needsSignIn(e) && (await chat.signInAgain(say("Sign in again to invite people.")))) {
       const { addFactorIfNeeded } = await import("../signin/factors.js");
       await addFactorIfNeeded();
-      return request();
+      return post(body, preview);
     }
     throw e;
   }
 }
 
-/**
- * invite creates an account, and returns what to show of the result. An account that was never used is invited again.
- * @param {Chat} chat
- * @param {Invitee} invitee
- * @param {boolean} byMail
- * @returns {Promise<import("../base/dom.js").Child>}
- */
-async function invite(chat, { address, name }, byMail) {
-  const path = "/users/" + encodeURIComponent(address);
-  const known = await administer(chat, "GET", path).catch((e) => (e.status === 404 ? null : Promise.reject(e)));
-  if (known && (known.password_set || known.directory || known.oidc_subject || known.email !== address)) {
-    return say("Has an account already.");
-  }
-  if (!known) {
-    await administer(chat, "POST", "/users", { user: address, email: address, ...(name && { display_name: name }) });
-  }
-  const { link } = await administer(chat, "POST", `${path}/password-link${byMail ? "?mail=true" : ""}`, {});
-  if (byMail) {
-    return say("The invitation is sent.");
-  }
-  const select = (/** @type {FocusEvent & {target: HTMLInputElement}} */ e) => e.target.select();
-  return el("input", {
-    value: link,
-    readonly: true,
-    dir: "ltr",
-    "aria-label": say("Link for {0}", address),
-    onfocus: select,
-  });
+/** @param {import("./invitees.js").OutsideDomain[]} outside */
+function confirmOutside(outside) {
+  const detail = outside.map(describeOutside).join(" ");
+  return sure(say("Invite people of another domain?"), say("Invite them"), { detail, danger: true });
 }
 
-/** @param {string} text @returns {{invitees: Invitee[], problem: string}} */
-function check(text) {
-  const { invitees, unparsed } = parseInvitees(text);
-  if (unparsed.length > 0) {
-    return { invitees, problem: say("This is no mail address: {0}", unparsed[0]) };
-  }
-  const fits = invitees.length > 0 && invitees.length <= mostInvitees;
-  return { invitees, problem: fits ? "" : say("Enter 1 to {0} mail addresses.", mostInvitees) };
+/**
+ * remainderOf returns the entries of a list that are left to correct.
+ * @param {string} list @param {Invitations} result
+ */
+function remainderOf(list, result) {
+  const lines = list.split("\n");
+  return result.people
+    .filter(needsAttention)
+    .map((person) => (person.address ? `${person.name ?? ""} <${person.address}>`.trim() : lines[person.line - 1]))
+    .join("\n");
 }
 
 /** @param {Chat} chat @param {boolean} byMail the pool sends the links; otherwise the administrator hands them on */
@@ -78,32 +57,56 @@ export function invitePeople(chat, byMail) {
   const example = "Ann Lee <ann@example.com>";
   const list = el("textarea", { id: "invitees", rows: 5, dir: "ltr", placeholder: example, "aria-describedby": "how" });
   const how = byMail
-    ? say("One person a line. Each gets a mail with a link to choose a password.")
+    ? say("One person a line, or a list from Outlook or a spreadsheet. Each gets an invitation by mail.")
     : say("One person a line. This server sends no mail, so you get a link for each to pass on.");
   const label = el("label", { for: "invitees" }, say("Mail addresses"));
   const field = el("div", { class: "field" }, label, list, el("small", { id: "how" }, how));
   const said = el("p", { role: "alert", class: "said" });
-  const results = el("ul", { class: "rows invitations", "aria-live": "polite" });
-  const send = el("button", { type: "submit", class: "main" }, say("Invite"));
-  const onsubmit = async () => {
-    const { invitees, problem } = check(list.value);
-    fill(said, problem);
-    if (problem || list.readOnly) {
+  const pending = el("ul", { class: "rows invitations", "aria-live": "polite" });
+  const invited = el("ul", { class: "rows invitations", "aria-live": "polite" }); // its links cannot be shown again
+  const body = () => ({ list: list.value, no_mail: !byMail });
+  let turn = 0; // a preview is dropped if anything has happened since
+
+  const showPreview = (/** @type {Invitations | null} */ foreseen) => {
+    fill(said, foreseen?.outside.map(describeOutside).join(" ") ?? "");
+    fill(pending, ...inviteeRows(foreseen?.people ?? [], true));
+  };
+  const preview = async (/** @type {number} */ mine) => {
+    // Pressing Invite shows a refusal, and asks for the sign-in that it may need.
+    const foreseen = mine === turn && list.value.trim() ? await post(body(), true).catch(() => null) : null;
+    if (mine === turn) {
+      showPreview(foreseen);
+    }
+  };
+  list.addEventListener("input", () => setTimeout(preview, previewAfter, ++turn));
+
+  const invite = async () => {
+    const foreseen = await postSignedIn(chat, body(), true);
+    showPreview(foreseen);
+    if (
+      !foreseen.people.some(isInvited) ||
+      (foreseen.outside.length > 0 && !(await confirmOutside(foreseen.outside)))
+    ) {
       return;
     }
-    list.readOnly = true;
-    const failed = [];
-    for (const invitee of invitees) {
-      const result = await invite(chat, invitee, byMail).catch((e) => e);
-      const shown = result instanceof Error ? el("span", { class: "said" }, result.message) : el("span", {}, result);
-      results.append(el("li", {}, el("div", { class: "grow" }, el("strong", {}, invitee.address), shown)));
-      if (result instanceof Error) {
-        failed.push(`${invitee.name} <${invitee.address}>`.trim());
-      }
+    const result = await postSignedIn(chat, { ...body(), domains: foreseen.outside.map((o) => o.domain) }, false);
+    const skipped = result.people.filter((person) => !isInvited(person));
+    fill(said, "");
+    fill(pending, ...inviteeRows(skipped, false));
+    invited.prepend(...inviteeRows(result.people.filter(isInvited), false));
+    list.value = remainderOf(list.value, result);
+  };
+  const onsubmit = async () => {
+    if (list.readOnly) {
+      return;
     }
-    list.value = failed.join("\n");
+    turn++;
+    list.readOnly = true;
+    await invite().catch((e) => fill(said, e.message));
     list.readOnly = false;
   };
+  list.required = true;
+  const send = el("button", { type: "submit", class: "main" }, say("Invite"));
   const buttons = [button(say("Close"), () => view.close()), send];
-  const view = dialog(say("Invite people"), [field, said, results], buttons, { onsubmit, class: "lasting" });
+  const view = dialog(say("Invite people"), [field, said, pending, invited], buttons, { onsubmit, class: "lasting" });
 }

@@ -1,32 +1,77 @@
-// Reads the list of people to invite, as mail programs and spreadsheets write it.
+// Shows what the server has understood of a list of people to invite, and what became of each.
 
-/** @typedef {{address: string, name: string}} Invitee name may be empty */
-
-const mailAddress = /<?([^\s<>,;:"()@]+@[^\s<>,;:"()@]+\.[^\s<>,;:"()@.]+)>?/gu;
-const around = /^[\s,;"'(]+|[\s,;"'()]+$/gu;
+import { el } from "../base/dom.js";
+import { say } from "../languages/words.js";
 
 /**
- * parseInvitees takes addresses, each perhaps after a name, in lines or separated by commas or semicolons.
- * @param {string} text
- * @returns {{invitees: Invitee[], unparsed: string[]}} unparsed: text that belongs to no address
+ * Objects of internal/admin/adminapi/invitations.go.
+ * @typedef {{line: number, status: string, text?: string, address?: string, name?: string, detail?: string,
+ *   mail_to?: string, link?: string, user?: string}} Invitee
+ * @typedef {{domain: string, rooms: number, examples: string[]}} OutsideDomain
+ * @typedef {{what_if: boolean, provider?: string, people: Invitee[], outside: OutsideDomain[]}} Invitations
  */
-export function parseInvitees(text) {
-  /** @type {Map<string, Invitee>} */
-  const invitees = new Map();
-  const unparsed = [];
-  for (const line of text.split(/[\r\n;]+/u)) {
-    let from = 0;
-    for (const found of line.matchAll(mailAddress)) {
-      const name = line.slice(from, found.index).replace(around, "").replace(/\s+/gu, " ");
-      const address = found[1].toLowerCase();
-      from = (found.index ?? 0) + found[0].length;
-      if (name.includes("@")) {
-        unparsed.push(name);
-      } else if (!invitees.has(address)) {
-        invitees.set(address, { address, name });
-      }
-    }
-    unparsed.push(line.slice(from).replace(around, ""));
+
+/** @param {Invitee} person */
+export const isInvited = (person) => ["new", "again"].includes(person.status);
+
+/** @param {Invitee} person */
+export const needsAttention = (person) => !isInvited(person) && !["exists", "repeated"].includes(person.status);
+
+/** @param {Invitee} person @returns {string} */
+function statusOf(person) {
+  const account = (person.user ?? "").replace(/^sip:/u, "");
+  switch (person.status) {
+    case "new":
+      return say("Gets a new account.");
+    case "again":
+      return say("Gets an invitation for the account {0}.", account);
+    case "exists":
+      return say("Has an account already: {0}", account);
+    case "repeated":
+      return say("Is in the list twice.");
+    case "disabled":
+      return say("Has a disabled account: {0}", account);
+    case "renamed":
+      return say("This was the address of {0}. For another person, create the account in the console first.", account);
+    case "ambiguous":
+      return say("Several accounts have this address.");
+    case "bad":
+      return say("Line {0} is not understood. Write Name <address>, or add a header row.", person.line);
+    default:
+      return person.detail ?? "";
   }
-  return { invitees: [...invitees.values()], unparsed: unparsed.filter(Boolean) };
+}
+
+/** @param {Invitee} person @param {boolean} preview */
+function outcomeOf(person, preview) {
+  if (person.link) {
+    const onfocus = (/** @type {FocusEvent & {target: HTMLInputElement}} */ e) => e.target.select();
+    const label = say("Link for {0}", person.address ?? "");
+    return el("input", { value: person.link, readonly: true, dir: "ltr", "aria-label": label, onfocus });
+  }
+  return isInvited(person) && !preview ? say("The invitation is sent.") : statusOf(person);
+}
+
+/**
+ * inviteeRows returns the items of a list, with those first that need attention.
+ * @param {Invitee[]} people @param {boolean} preview
+ */
+export function inviteeRows(people, preview) {
+  return [...people.filter(needsAttention), ...people.filter((person) => !needsAttention(person))].map((person) => {
+    const address = person.mail_to ?? person.address ?? person.text;
+    const who = el("strong", {}, el("bdi", {}, person.name ? `${person.name} <${address}>` : address));
+    const outcome = el("span", { class: needsAttention(person) ? "said" : "" }, outcomeOf(person, preview));
+    const cause = person.status === "bad" ? el("small", { lang: "en", dir: "ltr" }, person.detail) : null;
+    return el("li", {}, el("div", { class: "grow" }, who, outcome, cause));
+  });
+}
+
+/** @param {OutsideDomain} outside @returns {string} */
+export function describeOutside({ domain, rooms, examples }) {
+  const warning = say("{0} is another domain. Its invited people can see the directory of users.", domain);
+  if (rooms === 0) {
+    return warning;
+  }
+  const names = [...examples, ...(rooms > examples.length ? ["…"] : [])].join(", ");
+  return warning + " " + say("They can read these rooms ({0}), including earlier messages: {1}.", rooms, names);
 }

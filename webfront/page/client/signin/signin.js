@@ -96,7 +96,7 @@ export function signIn(offer, why = "", unasked = false, what = say("Sign in to 
         { class: "field" },
         el("label", { for: "address" }, say("Address")),
         address,
-        el("small", { id: "address-hint" }, say("The address of your account, or just your user name.")),
+        el("small", { id: "address-hint" }, say("Your account or mail address, or just your user name.")),
       ),
       el("div", { class: "field" }, el("label", { for: "password" }, say("Password")), password),
       button,

@@ -14,6 +14,7 @@ import (
 	"sync"
 
 	"parley/internal/export/exportformat"
+	"parley/internal/front/access/whois"
 	"parley/internal/text/plain"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -115,6 +116,7 @@ func Import(ctx context.Context, file io.ReadSeeker, t Target, dryRun bool, prog
 	last.noteFrozen(before, check.state)
 	last.noteOpenings(before, check.state)
 	last.res.Coverage = lowered
+	last.res.Doubles = whois.Warnings(whois.NewDoubles(before, check.state))
 	if t.Timeline != nil {
 		if err := last.compare(ctx, file, check.state); err != nil {
 			return last.res, fmt.Errorf("compare the pool with the file; repeat the import to try again: %w", err)
