@@ -27,7 +27,8 @@ func devicePasswordsOf(st *chat.State, user event.Principal, now time.Time) (all
 
 // onlyDevicePasswords reports whether neither the password of a user's account nor Kerberos admits a device.
 func onlyDevicePasswords(st *chat.State, user event.Principal) bool {
-	return st.DevicePasswordsRequired() || st.CheckWithoutProvider(user, event.DoorSIP) != nil
+	return st.DevicePasswordsRequired() || !st.PasswordSuffices(user) ||
+		st.CheckWithoutProvider(user, event.DoorSIP) != nil
 }
 
 // noteCredential keeps with a client's sign-in what the client has last proven itself with.

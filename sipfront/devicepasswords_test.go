@@ -81,6 +81,29 @@ func TestDevicePasswords(t *testing.T) {
 	}
 }
 
+func TestSecondFactorOfEverybodyClosesSIP(t *testing.T) {
+	s := signed(t)
+	browser, _ := s.issueDevicePassword("alice", event.DoorPage, "first")
+	byAccount := s.client("alice", withPassword("parley", false))
+	byDevice := s.client("alice", withPassword("first", false))
+	s.must(&chatcmd.SetFactorScope{Everybody: true})
+	byAccount.ExpectClosed()
+	byDevice.ExpectClosed()
+	check(t, byAccount, byDevice)
+	s.wantRefused("alice", "second factor", withPassword("first", false))
+
+	secret := event.Secret{Sealed: s.vault.Secret(principal("alice"), domain, "second", true).Sealed}
+	s.byWeb("alice", &chat.AddFactor{
+		SignIn:   browser,
+		Factor:   chat.NewFactor{Factor: "app", Type: event.FactorTOTP, Secret: secret},
+		Recovery: chat.NewFactor{Factor: "codes", Type: event.FactorRecovery, Secret: secret},
+	})
+	s.byWeb("alice",
+		&chatcmd.IssueDevicePassword{SignIn: browser, ID: chat.SignInIDOf(1), Name: "Phone", Sealed: secret.Sealed})
+	s.wantRefused("alice", "no valid device password", withPassword("parley", false))
+	s.client("alice", withPassword("second", false)).Join(lobby)
+}
+
 func TestDevicePasswordFollowsTheSingleSignOn(t *testing.T) {
 	s := signed(t)
 	browser, _ := s.issueDevicePassword("alice", event.DoorProvider, "first")

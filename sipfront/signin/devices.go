@@ -14,7 +14,7 @@ import (
 type DevicePassword struct {
 	ID     event.SignInID
 	Secret event.Secret
-	// Suspended says that the password needs a single sign-on of its user in some browser, and there is none.
+	// Suspended says that the password needs a single sign-on or a second factor that its user lacks.
 	Suspended bool
 }
 
@@ -85,10 +85,11 @@ func needsDevicePassword() Answer {
 	}
 }
 
-// Suspended refuses the right device password of a user whose single sign-on has ended.
+// Suspended refuses the right device password of a user who lacks a single sign-on or a second factor.
 func Suspended() Answer {
 	return Answer{
 		Status: 403, Reason: "Sign In to the Web Client First", Cause: "device_suspended", Code: 4017,
-		Text: "This device password works while you are signed in to the web client with single sign-on",
+		Text: "This device password works while you are signed in to the web client with single sign-on. " +
+			"If you must set up a second factor there, make a new device password afterwards",
 	}
 }

@@ -63,6 +63,9 @@ func (a *API) setDeviceRule(w http.ResponseWriter, r *http.Request) error {
 		core.AddWarnings(w, []string{"this signs out the SIP devices that use no device password, of " +
 			adminapi.Examples(before.Without, len(before.Without))})
 	}
+	if !required && a.Pool.State().EverybodyNeedsFactor() {
+		core.AddWarnings(w, []string{"people still need device passwords, because everybody needs a second factor"})
+	}
 	return a.core.Submit(w, r, o, &chatcmd.SetDeviceRule{Required: required}, func(chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, a.deviceRule())
 	})

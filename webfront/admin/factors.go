@@ -1,114 +1,120 @@
 package admin
 
 import (
+	"errors"
 	"net/http"
+	"strconv"
+	"strings"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/front/answer"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/chat/passwords"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"
+	"parley/webfront/internal/tickets"
 )
 
 func (a *API) factorRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/second-factor", Right: roles.AdminRead, Out: FactorRule{},
-			Handle:  core.Show(a.factorRule),
+			Params:  []core.Param{{Name: "everybody", Kind: "boolean", Doc: "also list the people without a role"}},
+			Handle:  a.showFactorRule,
 			Summary: "Whether roles need a second factor, and which accounts with a role have one"},
 		{Method: "POST", Path: "/second-factor", Right: roles.AdminChange, Out: FactorRule{},
-			Params:  []core.Param{core.WhatIf},
-			Summary: "Require a second factor for all roles in the console", Handle: a.setFactorRule},
+			Params:  []core.Param{{Name: "everybody", Kind: "boolean", Doc: "of all people, everywhere"}, core.WhatIf},
+			Summary: "Require a second factor for all roles in the console, or of everybody", Handle: a.requireFactor},
 		{Method: "DELETE", Path: "/second-factor", Right: roles.AdminChange, Out: FactorRule{},
-			Params:  []core.Param{core.WhatIf},
-			Summary: "Stop requiring a second factor; whoever has one must still use it", Handle: a.setFactorRule},
+			Params:  []core.Param{{Name: "keep_roles", Kind: "boolean", Doc: "roles still need one"}, core.WhatIf},
+			Summary: "Stop requiring a second factor; whoever has one must still use it", Handle: a.relaxFactorRule},
+		{Method: "POST", Path: "/users/{user}/second-factor-link", Right: roles.UserChange, In: struct{}{},
+			Out: adminapi.EnrolmentLink{}, Params: []core.Param{core.WhatIf}, Handle: a.enrolmentLink,
+			Summary: "Make a link with which a signed-in user enrols a first second factor, once and within 7 days"},
 		{Method: "DELETE", Path: "/users/{user}/second-factors", Right: roles.UserChange, Out: FactorsReset{},
 			Params: []core.Param{core.WhatIf}, Handle: a.resetFactors,
 			Summary: "Remove all second factors and recovery codes of a user, and sign the user's browsers out"},
 	}
 }
 
-func (a *API) factorRule() FactorRule {
-	s := a.Pool.State()
-	rule := FactorRule{Required: s.FactorRequired(), Enrolled: []event.Principal{}, NotEnrolled: []event.Principal{}}
-	for holder := range s.Admins() {
-		_, hasAccount := s.User(holder.Name)
-		switch {
-		case !hasAccount:
-		case len(s.Factors(holder.Name)) > 0:
-			rule.Enrolled = append(rule.Enrolled, holder.Name)
-		default:
-			rule.NotEnrolled = append(rule.NotEnrolled, holder.Name)
-		}
-		if why := a.whyLockedOut(s, holder.Name); hasAccount && why != "" {
-			rule.LockedOut = append(rule.LockedOut, holder.Name.Address()+": "+why)
-		}
-	}
-	return rule
+// hasSwitch reports whether a boolean parameter, which the route has checked, is true.
+func hasSwitch(r *http.Request, name string) bool {
+	on, _ := strconv.ParseBool(r.URL.Query().Get(name))
+	return on
 }
 
-// whyLockedOut says why an account with a role could neither show nor enrol a second factor, or returns "".
-func (a *API) whyLockedOut(s *chat.State, user event.Principal) string {
-	factors, stateOf := s.Factors(user), a.Vault.KeyStates()
-	if len(factors) > 0 {
-		for _, factor := range factors {
-			if stateOf(factor.Secret.Sealed) != passwords.KeyMissing {
-				return ""
-			}
-		}
-		return "the key of the second factors is missing; run `parley second-factor reset`"
-	}
-	binding, bound := s.Binding(user)
-	if !bound {
-		return ""
-	}
-	if a.SingleSignOn == nil || a.SingleSignOn.Issuer() != binding.Issuer {
-		return "cannot enrol, because the account is bound to a provider that the pool does not use; " +
-			"run `parley user unbind`"
-	}
-	if a.SingleSignOn.WithholdsAuthTime() {
-		return "cannot enrol, because the provider does not send the claim auth_time that it announces; " +
-			"add that claim to the ID token"
-	}
-	return ""
+func (a *API) showFactorRule(w http.ResponseWriter, r *http.Request) error {
+	return answer.JSON(w, http.StatusOK, a.factorRule(hasSwitch(r, "everybody")))
 }
 
-// lockoutWarnings names whom the rule locks out of the console, and whom it may.
-func (a *API) lockoutWarnings() (warnings []string) {
-	s, rule := a.Pool.State(), a.factorRule()
-	for _, why := range rule.LockedOut {
-		warnings = append(warnings, "this locks somebody out of the console: "+why)
-	}
-	for in := range s.SignInsAt(event.DoorProvider) {
-		if in.Scheme == chat.SchemeFresh && !in.Expired(a.Now()) {
-			return warnings
-		}
-	}
-	for _, user := range rule.NotEnrolled {
-		if _, bound := s.Binding(user); bound && a.whyLockedOut(s, user) == "" {
-			warnings = append(warnings, "this may lock "+user.Address()+" out of the console: enrolling needs a fresh "+
-				"single sign-on, and nobody has one that shows that it works. Let them enrol first")
-		}
-	}
-	return warnings
-}
-
-func (a *API) setFactorRule(w http.ResponseWriter, r *http.Request) error {
-	required := r.Method == http.MethodPost
-	if required && a.Vault == nil {
+func (a *API) requireFactor(w http.ResponseWriter, r *http.Request) error {
+	if a.Vault == nil {
 		return chat.Refuse(chat.CodeConflict,
 			"cannot require a second factor: nobody could enrol one, because this node has no signing_key")
 	}
+	s := a.Pool.State()
+	if !hasSwitch(r, "everybody") {
+		core.AddWarnings(w, a.roleLockoutWarnings(s))
+		return a.submitFactorRule(w, r, &chat.SetFactorRule{Required: true})
+	}
+	if err := s.CheckFormat(&event.FactorRuleSet{Everybody: true}); err != nil {
+		return err
+	}
+	core.AddWarnings(w, a.everybodyLockoutWarnings(s))
+	return a.submitFactorRule(w, r, &chatcmd.SetFactorScope{Everybody: true})
+}
+
+func (a *API) relaxFactorRule(w http.ResponseWriter, r *http.Request) error {
+	if !hasSwitch(r, "keep_roles") {
+		return a.submitFactorRule(w, r, &chat.SetFactorRule{})
+	}
+	if err := a.Pool.State().CheckFormat(&event.FactorRuleSet{Everybody: true}); err != nil {
+		return err
+	}
+	return a.submitFactorRule(w, r, &chatcmd.SetFactorScope{})
+}
+
+func (a *API) submitFactorRule(w http.ResponseWriter, r *http.Request, cmd chat.Command) error {
 	o, err := a.core.Origin(r, nil)
 	if err != nil {
 		return err
 	}
-	if required {
-		core.AddWarnings(w, a.lockoutWarnings())
-	}
-	return a.core.Submit(w, r, o, &chat.SetFactorRule{Required: required}, func(chat.Outcome) error {
-		return answer.JSON(w, http.StatusOK, a.factorRule())
+	return a.core.Submit(w, r, o, cmd, func(chat.Outcome) error {
+		return answer.JSON(w, http.StatusOK, a.factorRule(false))
 	})
+}
+
+// enrolmentLink ignores the key of a request, as passwordLink does.
+func (a *API) enrolmentLink(w http.ResponseWriter, r *http.Request) error {
+	s := a.Pool.State()
+	user, err := account(s, r)
+	if err != nil {
+		return err
+	}
+	if a.PageURL == nil || a.Vault == nil {
+		return chat.Refuse(chat.CodeUnsupported, "cannot make a link: this node has no web client or no signing_key")
+	}
+	if err := s.CheckFormat(&event.EnrolmentLinkIssued{}); err != nil {
+		return err
+	}
+	ticket, expires := tickets.New(user), a.Now()+event.Time(linkLife)
+	linkAt := func(at event.Offset) string {
+		ticket.At = at
+		return a.PageURL() + "/#enrol=" + ticket.String()
+	}
+	cmd := &chatcmd.IssueEnrolmentLink{User: user, SignIn: ticket.ID(), SHA256: ticket.Sum(), Expires: expires}
+	o := a.core.OriginOf(core.CallerOf(r), a.NewID())
+	o.Reason = strings.TrimSpace(r.URL.Query().Get(core.Reason.Name))
+	err = a.core.Submit(w, r, o, cmd, func(out chat.Outcome) error {
+		made := adminapi.EnrolmentLink{User: user, Link: linkAt(out.Offset), Expires: expires.String()}
+		return answer.JSON(w, http.StatusOK, made)
+	})
+	if waits, ok := errors.AsType[*chat.Refusal](err); ok && waits.Code == answer.CodeWaits {
+		link := linkAt(a.Pool.State().Offset()) // nobody can show it later
+		waits.Text += ". Keep the link " + link + " until then"
+		return waits.Because(chat.CausePasswordLink, link)
+	}
+	return err
 }
 
 func (a *API) resetFactors(w http.ResponseWriter, r *http.Request) error {

@@ -1592,6 +1592,16 @@ components:
           description: required
           type: string
       type: object
+    EnrolmentLink:
+      properties:
+        expires:
+          type: string
+        link:
+          description: shown only here; the pool keeps a hash
+          type: string
+        user:
+          type: string
+      type: object
     EraseSearches:
       properties:
         offset:
@@ -1616,8 +1626,26 @@ components:
           items:
             type: string
           type: array
+        everybody:
+          description: all people need a second factor, in every client
+          type: boolean
         locked_out:
           description: who can neither show nor enrol one, and why
+          items:
+            type: string
+          type: array
+        lose_sip:
+          description: people whose SIP devices need new passwords
+          items:
+            type: string
+          type: array
+        lose_tokens:
+          description: people whose tokens stop until they enrol
+          items:
+            type: string
+          type: array
+        must_enrol:
+          description: people without a known second factor
           items:
             type: string
           type: array
@@ -1629,6 +1657,11 @@ components:
         required:
           description: accounts with a role need a second factor to use the console
           type: boolean
+        undeclared_bots:
+          description: ordinary accounts that count as bots
+          items:
+            type: string
+          type: array
       type: object
     FactorsReset:
       properties:
@@ -11169,6 +11202,11 @@ paths:
   /second-factor:
     delete:
       parameters:
+        - description: roles still need one
+          in: query
+          name: keep_roles
+          schema:
+            type: boolean
         - description: return what the change would write, without writing it
           in: query
           name: what_if
@@ -11194,6 +11232,12 @@ paths:
       x-roles:
         - administrator
     get:
+      parameters:
+        - description: also list the people without a role
+          in: query
+          name: everybody
+          schema:
+            type: boolean
       responses:
         "200":
           content:
@@ -11211,6 +11255,11 @@ paths:
         - compliance-officer
     post:
       parameters:
+        - description: of all people, everywhere
+          in: query
+          name: everybody
+          schema:
+            type: boolean
         - description: return what the change would write, without writing it
           in: query
           name: what_if
@@ -11231,7 +11280,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Require a second factor for all roles in the console
+      summary: Require a second factor for all roles in the console, or of everybody
       x-right: admin.change
       x-roles:
         - administrator
@@ -12163,6 +12212,45 @@ paths:
       x-right: message.remove
       x-roles:
         - administrator
+  /users/{user}/second-factor-link:
+    post:
+      parameters:
+        - in: path
+          name: user
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/EnrolmentLink'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Make a link with which a signed-in user enrols a first second factor, once and within 7 days
+      x-right: user.change
+      x-roles:
+        - administrator
+        - user-administrator
   /users/{user}/second-factors:
     delete:
       parameters:

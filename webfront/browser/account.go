@@ -73,7 +73,7 @@ type ownSignIn struct {
 func (c *call) signIns() error {
 	st, all := c.front.cfg.Pool.State(), []ownSignIn{}
 	for _, in := range slices.SortedFunc(st.SignIns(c.in.User), func(a, b chat.SignedIn) int { return cmp.Compare(b.Offset, a.Offset) }) {
-		if in.Door == event.DoorLink || in.Expired(c.front.auth.Now()) {
+		if in.Door == event.DoorLink || in.Door == event.DoorEnrolment || in.Expired(c.front.auth.Now()) {
 			continue
 		}
 		own := ownSignIn{ID: in.SignIn, Door: in.Door, Since: in.Since.UTC(), Address: in.Address, Client: in.Client, Current: in.SignIn == c.in.SignIn}

@@ -22,7 +22,9 @@ func TestChangePassword(t *testing.T) {
 			here, phone := h.tab(t).signIn("alice"), h.tab(t).signIn("alice")
 			here.listen()
 			here.ask("PUT", "/me/password", passwordChange{"secret bob", "new"}, nil, 403)
-			here.ask("PUT", "/me/password", passwordChange{"secret alice", "grüngrü"}, nil, 400)
+			for _, refused := range []string{"grüngrü", "Password1", "alice@contoso.test"} {
+				here.ask("PUT", "/me/password", passwordChange{"secret alice", refused}, nil, 400)
+			}
 			phone.ask("GET", "/me", nil, nil, 200)
 			here.ask("PUT", "/me/password", passwordChange{"secret alice", "grün ist"}, nil, 200)
 			here.ask("GET", "/me", nil, nil, 200)

@@ -26,6 +26,8 @@ type call struct {
 
 	link bool // the ticket must be that of a link to set a password, which is good for nothing else
 
+	beforeFactor bool // the sign-in awaits a second factor, so the route is one of routesBeforeFactor
+
 	borrowed *chat.Session // on another node, in which that command is given; nil: the session is here
 }
 
@@ -94,10 +96,15 @@ func (f *Front) beginCall(c *call, door event.Door, credential string) error {
 	if err != nil {
 		return err
 	}
+	if err := c.checkFactorPolicy(); err != nil {
+		return err
+	}
 	if err := f.enter(c); err != nil {
 		return err
 	}
-	c.w = whileSignedIn{c.w, c.device, f.cfg.Pool}
+	if !c.beforeFactor {
+		c.w = whileSignedIn{c.w, c.device, f.cfg.Pool}
+	}
 	return nil
 }
 

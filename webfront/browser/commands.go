@@ -29,7 +29,7 @@ func (c *call) do(cmd chat.Command, id event.CommandID) (chat.Outcome, error) {
 		o.Node, o.Incarnation = s.Node, s.Incarnation
 	}
 	for try := 0; ; try++ {
-		if c.device.ended(f.cfg.Pool.State()) { // while the client sent the body
+		if !c.beforeFactor && c.device.ended(f.cfg.Pool.State()) { // while the client sent the body
 			return chat.Outcome{}, signin.ErrSignIn
 		}
 		out, err := f.commands.Give(c.r.Context(), o, cmd)

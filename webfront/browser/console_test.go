@@ -93,7 +93,8 @@ func TestRequiredSecondFactor(t *testing.T) {
 	alice.enrolApp()
 	var rule admin.FactorRule
 	alice.ask("GET", consolePath+"/second-factor", nil, &rule, 200)
-	if got := fmt.Sprint(rule); got != "{true [sip:alice@contoso.test] [sip:bob@contoso.test] []}" {
+	got := fmt.Sprint(rule.Required, rule.Everybody, rule.Enrolled, rule.NotEnrolled, rule.LockedOut)
+	if got != "true false [sip:alice@contoso.test] [sip:bob@contoso.test] []" {
 		t.Errorf("the rule is %s", got)
 	}
 	last := "/me/factors/" + string(h.State().Factors(aliceURI)[0].Factor)

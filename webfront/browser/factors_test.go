@@ -86,8 +86,13 @@ func (a *app) code(t *testing.T, step time.Duration) string {
 
 func (b *tab) enrolApp() *app {
 	b.t.Helper()
+	return b.enrolAppWithLink("")
+}
+
+func (b *tab) enrolAppWithLink(link string) *app {
+	b.t.Helper()
 	var begun signin.EnrolmentBegun
-	b.ask("POST", "/me/factors/begin", body{"type": "totp"}, &begun, 200)
+	b.ask("POST", "/me/factors/begin", body{"type": "totp", "link": link}, &begun, 200)
 	a := &app{key: begun.App.Key, enrolled: time.Now()}
 	b.ask("POST", "/me/factors", body{"token": begun.Token, "code": a.code(b.t, 9)}, nil, 403)
 	var stored signin.RecoveryCodes

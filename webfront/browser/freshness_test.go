@@ -24,6 +24,7 @@ func TestErasingNeedsFreshSignIn(t *testing.T) {
 		{"DELETE", "/rooms/Lobby", nil},
 		{"PATCH", "/users/bob", body{"password": "another one"}},
 		{"POST", "/users/bob/password-link", body{}},
+		{"POST", "/users/bob/second-factor-link", body{}},
 		{"PATCH", "/admins/bob@contoso.test", body{"roles": body{"add": []string{"administrator"}}}},
 	} {
 		h.Advance(chat.FreshSignIn + time.Second)

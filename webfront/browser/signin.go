@@ -87,7 +87,9 @@ func (f *Front) thenAnswerMe(
 }
 
 func (f *Front) answerMe(w http.ResponseWriter, user event.Principal) error {
-	return answer.JSON(w, http.StatusOK, view.MeOf(f.cfg.Pool.State(), user))
+	st := f.cfg.Pool.State()
+	mustEnrol := st.EverybodyNeedsFactor() && len(st.Factors(user)) == 0 // whoever has a factor has just shown it
+	return answer.JSON(w, http.StatusOK, signedInAs(st, user, mustEnrol))
 }
 
 // asFactorRequest adapts a handler for the user's own second factors.
@@ -154,7 +156,8 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 	c := &call{front: f, w: w, r: r}
 	switch err := f.authenticate(c, signin.CookieOf(r)); {
 	case err == nil:
-		me := view.MeOf(f.cfg.Pool.State(), c.ticket.User)
+		st = f.cfg.Pool.State()
+		me := signedInAs(st, c.ticket.User, st.AwaitsFactor(&c.in))
 		o.Me, o.SignIn = &me, c.in.SignIn
 		if c.in.Expires != 0 {
 			ends, warnFrom := f.auth.End(&c.in)

@@ -397,7 +397,8 @@ func TestFreshSignInWithoutAuthTime(t *testing.T) {
 	}
 	phone := body{"name": "Phone"}
 	alice.refusedBy(chat.RuleFreshSignIn, 403, "POST", "/me/device-passwords", phone)
-	app := alice.enrolApp()
+	alice.ask("POST", "/me/factors/begin", body{"type": "totp"}, nil, 403) // the browser may be unattended
+	app := alice.enrolAppWithLink(h.enrolmentLink(t, aliceURI, h.Now()+event.Time(time.Hour)))
 	alice.ask("POST", "/me/device-passwords", phone, nil, 200)
 
 	h.idp.Next("7", "alice@contoso.test", "amr", []string{"mfa"}) // the provider's factor may be days old

@@ -267,6 +267,7 @@ func consoleRoles(t *testing.T, p *place, b *browser) {
 		{"#/rooms/Lobby", "get /rooms", "Take over", "patch /rooms/{room}"}, {"#/rooms/Lobby", "get /rooms", "Remove", "delete /rooms/{room}"},
 		{"#/rooms/Lobby", "get /rooms", "Explain", "get /rooms/{room}/why"}, {"#/policies/user:leave", "get /policies", "Revoke", "post /policies/grant"},
 		{"#/categories/Deals", "get /categories", "Save", "patch /categories/{category}"}, {"#/limits/global", "get /configurations", "Save", "patch /configurations/{scope}"},
+		{"#/users/erin", "get /users", "Make an enrolment link", "post /users/{user}/second-factor-link"},
 		{"#/users/audrey", "get /users", "Save", "patch /admins/{admin}"}, // she has a role
 		{"#/users/audrey", "get /users", "Remove", "patch /admins/{admin}"},
 		{"#/users/audrey", "get /users", "Set a password", "patch /admins/{admin}"},

@@ -152,3 +152,33 @@ func TestSecondFactor(t *testing.T) {
 	b.click(`//button[.="Olivia"]`)
 	b.find(`//section[h2="Second factor"]/p[.="None is enrolled."]`)
 }
+
+func TestSecondFactorOfEverybody(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	p := start(t)
+	p.sandbox(t)
+	b := open(t, p.driver, p.page(1), "en")
+	b.quiet = true // the browser reports each refusal as an error
+	b.click(`//button[.="Olivia"]`)
+	b.find(lobby)
+	p.verb(t, "second-factor", "require", "--everybody")
+	b.find(`//body[not(.//nav)]//dialog[contains(., "Your organisation requires a second factor.")]`)
+	b.answer("Close")
+	b.click(`//main//button[.="Sign out"]`)
+	b.find(`//button[.="Olivia"]`)
+
+	// The link outlasts the sign-in.
+	_, secret, _ := strings.Cut(strings.TrimSpace(p.verb(t, "second-factor", "link", "alice")), "#")
+	b.call("POST", "/url", map[string]string{"url": p.page(2) + "#" + secret}, nil)
+	b.click(`//button[.="Olivia"]`)
+	b.click(`//button[.="Add an authenticator app"]`)
+	b.find(`//*[@role="alert"][.="This link is for another account."]`)
+	_, secret, _ = strings.Cut(strings.TrimSpace(p.verb(t, "second-factor", "link", "olivia")), "#")
+	b.call("POST", "/url", map[string]string{"url": p.page(1) + "#" + secret}, nil)
+	b.addApp()
+	b.saveRecoveryCodes()
+	b.find(`//dialog//li`)
+	b.answer("Close")
+	b.find(lobby)
+}

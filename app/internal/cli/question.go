@@ -19,7 +19,8 @@ func (r *verbRun) confirm(ctx context.Context, req apiclient.Request, arg []stri
 		return nil
 	}
 	count := ""
-	if strings.Contains(r.v.Question, verbs.Count) {
+	question, afterWarnings := strings.CutPrefix(r.v.Question, verbs.AfterWarnings)
+	if afterWarnings || strings.Contains(question, verbs.Count) {
 		preview := req
 		preview.Query = url.Values{"what_if": {"true"}}
 		maps.Copy(preview.Query, req.Query)
@@ -30,7 +31,7 @@ func (r *verbRun) confirm(ctx context.Context, req apiclient.Request, arg []stri
 		}
 		count = answer.count()
 	}
-	question := strings.NewReplacer("%s", strings.Join(arg, " "), verbs.Count, count).Replace(r.v.Question)
+	question = strings.NewReplacer("%s", strings.Join(arg, " "), verbs.Count, count).Replace(question)
 	return shell.Failed(r.v.Words, r.a.Confirm(&r.changes, question))
 }
 

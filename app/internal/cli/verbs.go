@@ -385,7 +385,9 @@ func (r *verbRun) run(ctx context.Context, args []string) error {
 	}
 	for _, o := range r.v.Options {
 		body, _ := req.Body.(map[string]any)
-		if v, given := body[o.Key()]; given && o.Question != "" && v != false && fmt.Sprint(v) != "0" {
+		v, inBody := body[o.Key()]
+		isOn := inBody && v != false && fmt.Sprint(v) != "0" || req.Query.Get(o.Key()) == "true"
+		if isOn && o.Question != "" {
 			r.v.Question, r.v.Done = o.Question, cmp.Or(o.Done, r.v.Done)
 		}
 	}

@@ -24,6 +24,10 @@ func askFactorRule(ctx context.Context, c *apiclient.Client) (*adminapi.FactorRu
 // secondFactor recommends the requirement where accounts have roles. It cannot be set before the upgrade is finished.
 func secondFactor(f Facts, out *findings) {
 	rule := f.FactorRule
+	if rule != nil && rule.Everybody {
+		*out = append(*out, factorOfEverybody(rule))
+		return
+	}
 	if rule == nil || len(rule.Enrolled)+len(rule.NotEnrolled) == 0 || f.Upgrade != nil && !f.Upgrade.Finished {
 		return
 	}
@@ -44,4 +48,18 @@ func secondFactor(f Facts, out *findings) {
 		finding.Text = "roles need a second factor, and all accounts with a role have one"
 	}
 	*out = append(*out, finding)
+}
+
+func factorOfEverybody(rule *adminapi.FactorRule) Finding {
+	const seeStatus = "; `parley second-factor status` lists them"
+	finding := Finding{Check: "sign-in", OK: len(rule.LockedOut) == 0, Text: "everybody needs a second factor"}
+	switch {
+	case !finding.OK:
+		finding.Text += fmt.Sprintf(", which locks people out (%d)"+seeStatus, len(rule.LockedOut))
+	case len(rule.MustEnrol) > 0:
+		const text = ", and some have none yet (%d): whoever has their password can enrol one"
+		finding.Advice = true
+		finding.Text += fmt.Sprintf(text+seeStatus, len(rule.MustEnrol))
+	}
+	return finding
 }

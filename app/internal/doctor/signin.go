@@ -86,10 +86,11 @@ func singleSignOn(f Facts, out *findings) {
 // devicePasswords points out the way round second factors, where the pool requires them.
 func devicePasswords(f Facts, out *findings) {
 	rule := f.SignIn.DeviceRule
-	if rule != nil && rule.Required && rule.ByFrontEnds > 0 {
+	everybody := f.FactorRule != nil && f.FactorRule.Everybody // that includes device passwords
+	if rule != nil && (rule.Required || everybody) && rule.ByFrontEnds > 0 {
 		out.hint("sign-in", "%s", adminapi.FrontEndsNeedNoDevicePassword)
 	}
-	if rule != nil && !rule.Required && f.FactorRule != nil && f.FactorRule.Required &&
+	if rule != nil && !rule.Required && !everybody && f.FactorRule != nil && f.FactorRule.Required &&
 		(f.Upgrade == nil || f.Upgrade.Finished) {
 		out.hint("sign-in", "SIP clients sign in without a second factor: run `parley device-password require`")
 	}

@@ -99,7 +99,7 @@ var adminBlanks = `
 	/sign-ins DELETE; /backup/last GET; /backup/now POST; /upgrade GET; /upgrade/finish POST;
 	/deletion GET; /resume POST;
 	/approval-rule GET POST DELETE; /approvals GET; /approvals/{approval} DELETE; /approvals/{approval}/approve POST;
-	/second-factor GET POST DELETE; /users/{user}/second-factors DELETE;
+	/second-factor GET POST DELETE; /users/{user}/second-factors DELETE; /users/{user}/second-factor-link POST;
 	/device-passwords GET POST DELETE; /keys/secrets GET; /single-sign-on GET;
 	/users/{user}/binding DELETE; /users/{user}/profile DELETE; /searches/erase POST`
 

@@ -64,6 +64,21 @@ type FactorRule struct {
 	Enrolled    []event.Principal `json:"enrolled" doc:"accounts with a role and a passkey or an authenticator app"`
 	NotEnrolled []event.Principal `json:"not_enrolled" doc:"the other accounts with a role"`
 	LockedOut   []string          `json:"locked_out,omitempty" doc:"who can neither show nor enrol one, and why"`
+
+	Everybody bool `json:"everybody" doc:"all people need a second factor, in every client"`
+
+	// These are filled if the rule is for everybody, or the request asks for them.
+	MustEnrol      []event.Principal `json:"must_enrol,omitempty" doc:"people without a known second factor"`
+	LoseSIP        []event.Principal `json:"lose_sip,omitempty" doc:"people whose SIP devices need new passwords"`
+	LoseTokens     []event.Principal `json:"lose_tokens,omitempty" doc:"people whose tokens stop until they enrol"`
+	UndeclaredBots []event.Principal `json:"undeclared_bots,omitempty" doc:"ordinary accounts that count as bots"`
+}
+
+// EnrolmentLink is the answer to POST /users/{user}/second-factor-link.
+type EnrolmentLink struct {
+	User    event.Principal `json:"user"`
+	Link    string          `json:"link" doc:"shown only here; the pool keeps a hash"`
+	Expires string          `json:"expires"`
 }
 
 // FactorsReset is the answer to DELETE /users/{user}/second-factors.

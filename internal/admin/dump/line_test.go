@@ -199,6 +199,7 @@ func everyKind() []event.Event {
 		&event.Received{Receipt: event.Receipt{Shown: []event.MessageRange{{First: 41, Last: 42}}, Next: 43},
 			Present: true, Except: []event.Principal{"sip:bob@contoso.test"}},
 		&event.FeedRetired{Feed: "j", Last: 46, Until: 1_600_000_000_000_000_000},
+		&event.EnrolmentLinkIssued{User: "sip:bob@contoso.test", SignIn: "00000000000000a3", Expires: 1 << 60},
 	}
 }
 

@@ -12,7 +12,14 @@ import { speak } from "./languages/words.js";
 
 document.documentElement.dataset.theme = localStorage.getItem("parley theme") ?? "";
 await speak();
-addEventListener("hashchange", () => location.hash.startsWith("#password=") && location.reload());
+addEventListener("hashchange", () => /^#(?:password|enrol)=/u.test(location.hash) && location.reload());
+
+// The secret of an enrolment link leaves the address, and waits in the tab while the user signs in at the provider.
+const linkKey = "parley enrolment link";
+if (location.hash.startsWith("#enrol=")) {
+  sessionStorage.setItem(linkKey, location.hash.slice("#enrol=".length));
+  history.replaceState(null, "", location.pathname);
+}
 
 /** @type {Chat | undefined} */
 let chat;
@@ -25,6 +32,15 @@ for (let why = await followLink(), last = ""; ; ) {
     chat.notices.signedOut();
   }
   const me = mine && how.me || await signIn(how, afterRestore ? "" : why, !last); // who has signed out is not signed in again unasked
+  const link = sessionStorage.getItem(linkKey) ?? "";
+  if (me.must_enrol || link) {
+    const { enrolFirst } = await import("./signin/enrolment.js");
+    await enrolFirst(me, link);
+    sessionStorage.removeItem(linkKey);
+    why = "";
+    last = me.address;
+    continue;
+  }
   if (wear(me)) {
     location.reload();
     break;

@@ -1,13 +1,23 @@
-// Second factors of others: the pool's requirement, and the reset after a lost device.
+// Second factors of others: the pool's requirement, links for a first one, and the reset after a lost device.
 
 import { el } from "../client/base/dom.js";
-import { action, card, facts, plain } from "./parts.js";
-import { confirm } from "./preview.js";
-import { at, may, send } from "./request.js";
+import { reload } from "./links.js";
+import { action, card, facts, plain, secret, when } from "./parts.js";
+import { change, confirm } from "./preview.js";
+import { at, get, may, send } from "./request.js";
 import { finish } from "./resource.js";
 
 /** @type {Record<string, string>} */
 const typeNames = { passkey: "passkey", totp: "authenticator app", recovery: "recovery codes" };
+
+/** @param {string} user */
+async function enrolmentLink(user) {
+  const made = await send("POST", at`/users/${user}/second-factor-link`, {});
+  const use = `Hand this link to ${plain(user)}, who signs in and enrols a second factor with it.`;
+  const hint = el("span", {}, use, " It works once, until ", when(made.expires), ".");
+  await secret("Link to enrol a second factor", "Link", made.link, hint);
+  reload();
+}
 
 /**
  * factorsOfUser is the card on the page of a user.
@@ -23,25 +33,78 @@ export function factorsOfUser({ user, privileged, second_factors: types = [] }) 
     }
   };
   const enrolled = types.map((type) => typeNames[type] ?? type).join(", ");
+  const button = enrolled ? action("Reset…", reset) : action("Make an enrolment link", () => enrolmentLink(user));
   return card(
     "Second factor",
     el("p", {}, enrolled ? `Enrolled: ${enrolled}.` : "None is enrolled."),
-    types.length > 0 && may(privileged ? "admin.change" : "user.change") && el("div", {}, action("Reset…", reset)),
+    may(privileged ? "admin.change" : "user.change") && el("div", {}, button),
   );
 }
 
 /**
- * factorRule is the card on the page of roles.
- * @param {{required: boolean, enrolled: string[], not_enrolled: string[]}} rule
+ * @typedef {object} Rule
+ * @property {boolean} required
+ * @property {boolean} [everybody]
+ * @property {string[]} enrolled
+ * @property {string[]} not_enrolled
+ * @property {string[]} [locked_out]
+ * @property {string[]} [must_enrol]
+ * @property {string[]} [lose_sip]
+ * @property {string[]} [lose_tokens]
+ * @property {string[]} [undeclared_bots]
  */
-export function factorRule({ required, enrolled, not_enrolled: others }) {
+
+const path = "/second-factor";
+const maxNamed = 50;
+
+/** @param {string[]} [people] */
+const named = (people = []) =>
+  people.slice(0, maxNamed).map(plain).join(", ") +
+  (people.length > maxNamed ? ` and ${people.length - maxNamed} more` : "");
+
+/** @param {Rule} rule */
+const lockouts = (rule) =>
+  facts([
+    ["Locked out until they enrol", named(rule.must_enrol)],
+    ["Need an administrator", named(rule.locked_out)],
+    ["Need new SIP passwords", named(rule.lose_sip)],
+    ["Tokens stop until they enrol", named(rule.lose_tokens)],
+    ["Count as bots, and keep tokens", named(rule.undeclared_bots)],
+  ]);
+
+async function requireOfEverybody() {
+  const query = { everybody: true };
+  const describe = lockouts.bind(null, await get(path, query));
+  const title = "Require a second factor of everybody?";
+  const note =
+    "Whoever has no second factor can then only enrol one, and SIP devices need device passwords. " +
+    "If your single sign-on provider cannot confirm a sign-in, its users need enrolment links.";
+  finish(await change({ method: "POST", path, query, title, verb: "Require", note, describe }), "Saved.");
+}
+
+async function keepOnlyRoles() {
+  const title = "Require a second factor only for roles?";
+  const note = "A password is then enough for those who have no role and no second factor.";
+  finish(await change({ method: "DELETE", path, query: { keep_roles: true }, title, verb: "Save", note }), "Saved.");
+}
+
+/**
+ * factorRule is the card on the page of roles.
+ * @param {Rule} rule
+ */
+export function factorRule(rule) {
+  const { required, enrolled, not_enrolled: others } = rule;
+  if (rule.everybody) {
+    const relax = may("admin.change") && el("div", {}, action("Require only for roles…", keepOnlyRoles));
+    return card("Second factor", el("p", {}, "Everybody needs a second factor."), lockouts(rule), relax);
+  }
   const verb = required ? "Stop requiring" : "Require";
   const effect = required
     ? "A password is then enough for those who have no second factor."
     : "Whoever has a role and no second factor can then only enrol one. Tokens work as before.";
   const toggle = async () => {
     if (await confirm(`${verb} a second factor for all roles?`, verb, el("p", {}, effect))) {
-      finish(await send(required ? "DELETE" : "POST", "/second-factor"), "Saved.");
+      finish(await send(required ? "DELETE" : "POST", path), "Saved.");
     }
   };
   const button = action(verb + "…", toggle);
@@ -52,6 +115,6 @@ export function factorRule({ required, enrolled, not_enrolled: others }) {
       ["Enrolled", enrolled.map(plain).join(", ")],
       ["Not enrolled", others.map(plain).join(", ")],
     ]),
-    may("admin.change") && el("div", {}, button),
+    may("admin.change") && el("div", {}, button, " ", action("Require of everybody…", requireOfEverybody)),
   );
 }

@@ -93,6 +93,7 @@ function signInName(s) {
     sip: "SIP client",
     bot: s.room ? "Bot in " + s.room : "Bot",
     device: "Device password",
+    enrolment: "Link to enrol a second factor",
     admin: "Token for the admin API",
   };
   return s.door === "link"

@@ -37,6 +37,9 @@ const (
 // Count stands in a question for the number of messages that a preview of the request finds, such as "3 messages".
 const Count = "{count}"
 
+// AfterWarnings begins a question before which the warnings of a preview are shown.
+const AfterWarnings = "{warnings}"
+
 // Option is an option of a verb.
 type Option struct {
 	Name     string // in kebab case; an option that several commands have has the same name in all

@@ -123,6 +123,7 @@ func (a *Server) authenticate(r *http.Request, current bool) (c Caller, known bo
 			}
 			c.Who, c.proven, known = t.Admin, s.Offset(), true
 			c.Credential = event.Credential{Type: event.CredentialToken, Token: t.ID, IssuedBy: firstIssuer(s, t)}
+			c.barred = checkOwnToken(s, c.Who, c.Credential.IssuedBy)
 			c.Roles = s.AdminRoles(c.Who)
 		}
 	}
@@ -141,6 +142,19 @@ func (a *Server) checkSuspension(r *http.Request, owner event.Principal) error {
 		}
 	}
 	return a.Pool.State().CheckSuspension(owner, a.Now())
+}
+
+// checkOwnToken refuses a token that a person without a required second factor has issued to themselves, because their
+// password was enough for that. Tokens from another administrator remain a way back in.
+func checkOwnToken(s *chat.State, holder, issuer event.Principal) error {
+	if _, hasAccount := s.User(holder); !hasAccount || issuer != holder {
+		return nil
+	}
+	if s.PasswordSuffices(holder) || s.HasFactor(holder) {
+		return nil
+	}
+	const text = "this pool requires a second factor of everybody: the token works again when %s has set one up"
+	return chat.Refuse(chat.CodeForbidden, text, holder.Address()).Breaks(chat.RuleFactorNeeded, holder)
 }
 
 // firstIssuer returns who has issued a token, or the first of its parents. So an administrator who knows somebody's

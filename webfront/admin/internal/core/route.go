@@ -167,7 +167,7 @@ func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	if !node {
-		if err := c.May(rt.rightFor(r, c)); err != nil {
+		if err := cmp.Or(c.barred, c.May(rt.rightFor(r, c))); err != nil {
 			a.RecordRefused(rt, r, c, err)
 			return err
 		}

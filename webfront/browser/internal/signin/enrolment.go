@@ -11,7 +11,6 @@ import (
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/browser/internal/commands"
 	"parley/webfront/internal/factors"
 )
 
@@ -33,8 +32,9 @@ type FactorRequest struct {
 // OwnFactors is the answer to GET /me/factors.
 type OwnFactors struct {
 	Factors       []ownFactor `json:"factors"`
-	RecoveryCodes int         `json:"recovery_codes"` // that are unused
-	Required      bool        `json:"required"`       // the user has a role, and the pool requires a factor for it
+	RecoveryCodes int         `json:"recovery_codes"`       // that are unused
+	Required      bool        `json:"required"`             // the pool requires a factor of the user
+	NeedsLink     bool        `json:"needs_link,omitempty"` // enrolling needs an administrator's link
 }
 
 type ownFactor struct {
@@ -45,10 +45,11 @@ type ownFactor struct {
 	LastUsed time.Time        `json:"last_used"`
 }
 
-// enrolment is what the browser keeps, sealed, between the two requests that add a factor. One field is set.
+// enrolment is what the browser keeps, sealed, between the two requests that add a factor.
 type enrolment struct {
 	AppKey  string
-	Passkey *factors.Registration
+	Passkey *factors.Registration // nil: it is an app
+	Link    event.SignInID        `json:",omitempty"`
 }
 
 // EnrolmentBegun is the answer to POST /me/factors/begin.
@@ -74,6 +75,7 @@ type RecoveryCodes struct {
 func (s *Service) ListFactors(c *FactorRequest) error {
 	st := s.cfg.Pool.State()
 	own := OwnFactors{Factors: []ownFactor{}, Required: st.NeedsFactor(c.SignedIn.User)}
+	own.NeedsLink = s.needsLink(&c.SignedIn)
 	for _, x := range st.Factors(c.SignedIn.User) {
 		if x.Type == event.FactorRecovery {
 			own.RecoveryCodes = x.CodesLeft()
@@ -95,11 +97,6 @@ func (s *Service) mayChangeFactors(c *FactorRequest) error {
 	return nil
 }
 
-// mayEnrolFirstFactor reports whether a sign-in that is refused as stale needs just a second factor to become fresh.
-func (s *Service) mayEnrolFirstFactor(c *FactorRequest, refusal error) bool {
-	return commands.Breaks(refusal, chat.RuleFreshSignIn) && c.SignedIn.FreshButForFactor(s.Now())
-}
-
 // enrolmentPurpose binds the token of an enrolment to the sign-in that has begun it.
 func (c *FactorRequest) enrolmentPurpose() string {
 	return "enrolment " + string(c.SignedIn.SignIn) + " " + string(c.SignedIn.User)
@@ -109,22 +106,25 @@ func (c *FactorRequest) enrolmentPurpose() string {
 func (s *Service) BeginFactor(c *FactorRequest) error {
 	var asked struct {
 		Type event.FactorType `json:"type"`
+		Link string           `json:"link"` // what follows #enrol= in an administrator's link
 	}
 	if err := answer.Read(c.Request, &asked); err != nil {
 		return err
 	}
-	if err := s.mayChangeFactors(c); err != nil && !s.mayEnrolFirstFactor(c, err) {
+	var kept enrolment
+	var err error
+	if asked.Link == "" {
+		err = s.mayEnrol(c)
+	} else {
+		kept.Link, err = s.checkEnrolmentLink(c, asked.Link)
+	}
+	if err != nil {
 		return err
 	}
 	st, keeper := s.cfg.Pool.State(), s.keeper()
-	if err := st.CheckFirstFactor(&c.SignedIn); err != nil {
-		return err
-	}
 	address := c.SignedIn.User.Address()
 	account, _ := st.User(c.SignedIn.User)
-	var kept enrolment
 	var begun EnrolmentBegun
-	var err error
 	switch asked.Type {
 	case event.FactorTOTP:
 		begun.App = new(factors.AppSetup)
@@ -162,7 +162,7 @@ func (s *Service) AddFactor(c *FactorRequest) error {
 	if err != nil {
 		return chat.Refuse(chat.CodeConflict, "this setup has expired: begin again")
 	}
-	add, wrong := &chat.AddFactor{SignIn: c.SignedIn.SignIn}, errWrongCode
+	add, wrong := &chat.AddFactor{SignIn: c.SignedIn.SignIn, Link: kept.Link}, errWrongCode
 	if kept.Passkey == nil {
 		add.Factor, add.Counter, err = keeper.EnrolApp(name, kept.AppKey, shown.Code, time.Now())
 	} else {

@@ -261,22 +261,19 @@ func (l *locks) lock(key string) (unlock func()) {
 // errOldPassword is not errWrong, whose status would tell the page that its sign-in has ended.
 var errOldPassword = &chat.Refusal{Code: chat.CodeForbidden, Text: "the current password is wrong"}
 
-// minPassword is the least number of characters in a password that a user chooses.
-const minPassword = 8
-
 // SetPassword stores the password of a user who was identified against the state st,
 // and signs the browser in.
 func (s *Service) SetPassword(
 	w http.ResponseWriter, r *http.Request, st *chat.State, user event.Principal, password string,
 ) error {
-	if len([]rune(password)) < minPassword {
-		return chat.Refuse(chat.CodeInvalid, "the password needs at least %d characters", minPassword)
+	account, _ := st.User(user)
+	if err := checkNewPassword(password, user, &account.Info); err != nil {
+		return err
 	}
 	secret, err := (&objects.Env{Vault: s.cfg.Vault, DigestMD5: s.cfg.DigestMD5}).Secret(st, user, password)
 	if err != nil {
 		return err
 	}
-	account, _ := st.User(user)
 	o := chat.Origin{By: user, Node: s.cfg.Node, Proven: st.Offset()}.AsPool()
 	if _, err := s.cfg.Pool.Give(r.Context(), o, &chat.ChangeUser{User: user, Info: account.Info, Secret: secret, Revision: account.Revision}); err != nil {
 		return err

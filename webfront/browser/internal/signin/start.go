@@ -114,6 +114,8 @@ func (s *Service) begin(
 	case err == nil && out.Result.Duplicate && !recorded: // if it is recorded, this node has repeated the command
 		s.cfg.SignIns.Refused(in.Door, event.CauseWrong, user, r.RemoteAddr)
 		err = chat.Refuse(chat.CodeForbidden, "this ticket was already used; sign in again")
+	case commands.Breaks(err, chat.RuleFactorNeeded):
+		s.cfg.SignIns.Refused(in.Door, event.CauseNoFactor, user, r.RemoteAddr)
 	case commands.Breaks(err, chat.RuleBound):
 		s.cfg.SignIns.Refused(in.Door, event.CauseOtherSubject, user, r.RemoteAddr)
 	case commands.Breaks(err, chat.RuleEnded):

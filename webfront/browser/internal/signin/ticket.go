@@ -48,7 +48,7 @@ func (t *Ticket) find(st *chat.State, now event.Time) (chat.SignedIn, bool) {
 	if !ok || !hmac.Equal(in.SHA256, t.Shared().Sum()) || in.Expired(now) {
 		return in, false
 	}
-	if st.LacksFactor(&in) {
+	if st.LacksFactor(&in) || in.Door == event.DoorEnrolment {
 		return in, false
 	}
 	// A leader of version 0.2 also stores a sign-in whose password was replaced after it was checked.

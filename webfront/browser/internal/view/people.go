@@ -76,6 +76,9 @@ type Me struct {
 	MayInvite  bool   `json:"may_invite,omitempty"` // the user may create accounts
 
 	FixedPicture bool `json:"fixed_picture,omitempty"` // it comes from a directory
+
+	// MustEnrol says that the browser can only enrol a second factor. Only Person and Domain are filled then.
+	MustEnrol bool `json:"must_enrol,omitempty"`
 }
 
 // MeOf returns what a user is told about themselves.

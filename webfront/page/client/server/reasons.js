@@ -5,6 +5,9 @@ import { say } from "../languages/words.js";
 
 /** @typedef {{code?: string, rule?: string, detail?: string, cause?: string, subject?: string}} Problem */
 
+export const askForLink = () =>
+  say("Your sign-in cannot be confirmed. Ask an administrator for a link to set up a second factor.");
+
 /**
  * known returns the reasons by rule (docs/reference/rules.md), by code (chat.Code), and by the text of the server.
  * @returns {Record<string, string>}
@@ -15,7 +18,7 @@ const known = () => {
   const change = say("Your password has expired. Change it on your computer first.");
   return {
     I4: say("This code or passkey answer was used before. Each works once."),
-    I6: say("Your role needs a second factor."),
+    I6: say("Your organisation requires a second factor."),
     I8: say("Sign in again to change your second factors."),
     R1: left,
     R2: places,
@@ -53,6 +56,16 @@ const known = () => {
       say("Your password cannot be checked, because the directory does not answer. Try again later."),
     "the code is wrong": say("The code is wrong. If that happens again, check the clock of your device."),
     "this sign-in has expired: sign in again": say("This sign-in has expired. Cancel, and sign in again."),
+    "this link is for another account": say("This link is for another account."),
+    "your account uses single sign-on: sign in that way to set up your first second factor":
+      say("Sign in with single sign-on to set up your first second factor."),
+    "this password is too common: choose another one":
+      say("This password is too common. Choose another one, such as several unrelated words."),
+    "this password is your name or address: choose another one":
+      say("Your name or address is too easy to guess. Choose another password."),
+    "this link has been used or has expired":
+      say("This link has been used or has expired. Ask an administrator for a new one."),
+    "your sign-in cannot be confirmed: ask an administrator for a link to set up a second factor": askForLink(),
     "the current password is wrong": say("The current password is wrong."),
     "there is no such file": say("This file no longer exists."),
     "there is no such room": say("There is no such room."),
@@ -75,5 +88,6 @@ export function reason({ code = "", rule = "", detail = "", cause = "", subject 
     return say("Too many wrong codes. Try again in {0} seconds.", /\d+/u.exec(detail)?.[0] ?? "");
   }
   const all = known();
-  return all[rule] ?? all[code] ?? all[detail] ?? detail.charAt(0).toUpperCase() + detail.slice(1) + (/[.!?]$/u.test(detail) ? "" : ".");
+  const translated = all[detail] ?? all[rule] ?? all[code];
+  return translated ?? detail.charAt(0).toUpperCase() + detail.slice(1) + (/[.!?]$/u.test(detail) ? "" : ".");
 }

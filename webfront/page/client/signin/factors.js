@@ -2,6 +2,7 @@
 
 import { freshly } from "./again.js";
 import { ask } from "../server/api.js";
+import { askForLink } from "../server/reasons.js";
 import { button, el, fill } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { dialog, sure } from "../base/parts.js";
@@ -80,11 +81,12 @@ async function enrol(type, token, body, answer) {
   await showRecoveryCodes(stored);
 }
 
-/** @param {string} type */
-const begin = (type) => freshly(() => ask("POST", "/me/factors/begin", { type }));
+/** @param {string} type @param {string} link */
+const begin = (type, link) => freshly(() => ask("POST", "/me/factors/begin", link ? { type, link } : { type }));
 
-async function addApp() {
-  const { token, app } = await begin("totp");
+/** @param {string} link */
+async function addApp(link) {
+  const { token, app } = await begin("totp", link);
   const code = codeInput();
   const body = [
     el("p", {}, say("Scan this with your authenticator app, or type the key into it.")),
@@ -95,8 +97,9 @@ async function addApp() {
   await enrol("totp", token, body, async () => ({ code: code.value }));
 }
 
-async function addPasskey() {
-  const { token, passkey } = await begin("passkey");
+/** @param {string} link */
+async function addPasskey(link) {
+  const { token, passkey } = await begin("passkey", link);
   if (!window.PublicKeyCredential) {
     throw new Error(say("This browser has no passkeys for this page. They need HTTPS."));
   }
@@ -141,9 +144,10 @@ export async function addFactorIfNeeded() {
 /**
  * manageFactors returns when the user has closed the dialog.
  * @param {string} [why] the user needs a factor
+ * @param {string} [link] the secret of an administrator's link, for the first factor
  * @returns {Promise<boolean>} whether the user has a second factor
  */
-export async function manageFactors(why = "") {
+export async function manageFactors(why = "", link = "") {
   const content = el("div", { class: "steps" });
   const said = el("p", { role: "alert", class: "said" });
   let enrolled = false;
@@ -168,12 +172,14 @@ export async function manageFactors(why = "") {
     const sign = icon(factor.type === "passkey" ? "key" : "device");
     return el("li", {}, sign, el("span", { class: "grow" }, ...about), removal);
   };
-  /** @param {{factors: Factor[], recovery_codes: number, required: boolean}} own */
-  const draw = ({ factors, recovery_codes: left, required }) => {
+  /** @param {{factors: Factor[], recovery_codes: number, required: boolean, needs_link?: boolean}} own */
+  const draw = ({ factors, recovery_codes: left, required, needs_link: needsLink }) => {
     enrolled = factors.length > 0;
+    const unusedLink = enrolled ? "" : link;
+    const lacksLink = needsLink && !link;
     const choices = [
-      button(say("Add a passkey"), () => refresh(addPasskey)),
-      button(say("Add an authenticator app"), () => refresh(addApp)),
+      button(say("Add a passkey"), () => refresh(() => addPasskey(unusedLink))),
+      button(say("Add an authenticator app"), () => refresh(() => addApp(unusedLink))),
       enrolled && button(say("New recovery codes"), () => refresh(renewRecoveryCodes)),
     ];
     fill(
@@ -184,7 +190,7 @@ export async function manageFactors(why = "") {
       el("p", { class: "dim" }, say("With a second factor, your password alone no longer signs a browser in.")),
       enrolled && el("ul", { class: "rows" }, ...factors.map(row)),
       enrolled && el("p", {}, say("Unused recovery codes: {0}", String(left))),
-      el("div", { class: "choices" }, ...choices),
+      lacksLink ? el("p", {}, askForLink()) : el("div", { class: "choices" }, ...choices),
     );
   };
   const close = button(say("Close"), () => view.close(), { class: "main" });
