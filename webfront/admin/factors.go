@@ -97,7 +97,7 @@ func (a *API) enrolmentLink(w http.ResponseWriter, r *http.Request) error {
 	if err := s.CheckFormat(&event.EnrolmentLinkIssued{}); err != nil {
 		return err
 	}
-	ticket, expires := tickets.New(user), a.Now()+event.Time(linkLife)
+	ticket, expires := tickets.New(user), a.Now()+event.Time(tickets.LinkLife)
 	linkAt := func(at event.Offset) string {
 		ticket.At = at
 		return a.PageURL() + "/#enrol=" + ticket.String()
