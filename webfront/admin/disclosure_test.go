@@ -140,7 +140,7 @@ func TestActivityNamesANewMailAddress(t *testing.T) {
 	}
 	f.pool.Indexed(t)
 	deeds := want[[]desk.Deed](f, 200, "GET", "/activity?about=people&result_size=2", "")
-	if len(deeds) != 2 || strings.Contains(deeds[0].What, "mail") ||
+	if len(deeds) != 2 || !strings.HasSuffix(deeds[0].What, "; its name is now “Al”") ||
 		!strings.HasSuffix(deeds[1].What, "; its mail address changed from a@one.test to a@two.test") {
 		t.Errorf("%+v", deeds)
 	}

@@ -134,6 +134,8 @@ type Front struct {
 	reader   *view.Reader
 	auth     *signin.Service
 
+	namesByAccount hourlyCounts
+
 	memberCounts memberCounts
 	people       people.Index
 	drained      atomic.Bool // Drain has returned

@@ -41,7 +41,10 @@ func (f *Front) followLink(w http.ResponseWriter, r *http.Request) error {
 	}
 	account, _ := st.User(c.in.User)
 	if in.Password == nil {
-		return answer.JSON(w, http.StatusOK, view.PersonOf(st, account.URI))
+		return answer.JSON(w, http.StatusOK, struct {
+			view.Person
+			Nameless bool `json:"nameless,omitempty"` // as in Me
+		}{view.PersonOf(st, account.URI), chat.CheckNameless(st, account.URI) == nil})
 	}
 	if err := f.setPassword(w, r, st, account.URI, *in.Password); !commands.Breaks(err, chat.RuleEnded) {
 		return err

@@ -22,7 +22,8 @@ func (c *call) setPreferences() error {
 		Save              *SavedMessage `json:"save"`
 		Unsave            *SavedMessage `json:"unsave"`
 
-		NoMail *bool `json:"no_mail"`
+		NoMail         *bool   `json:"no_mail"`
+		ClientLanguage *string `json:"client_language"`
 	}
 	if err := answer.Read(c.r, &in); err != nil {
 		return err
@@ -31,6 +32,7 @@ func (c *call) setPreferences() error {
 	prefer(cmd, "words", &cmd.To.Words, in.Words)
 	prefer(cmd, "theme", &cmd.To.Theme, in.Theme)
 	prefer(cmd, "language", &cmd.To.Language, in.Language)
+	prefer(cmd, "client_language", &cmd.To.ClientLanguage, in.ClientLanguage)
 	prefer(cmd, "notify", &cmd.To.Notify, in.Notify)
 	prefer(cmd, "no_mail", &cmd.To.NoMail, in.NoMail)
 	prefer(cmd, "quiet_hours", &cmd.To.QuietHours, (*event.QuietHours)(in.QuietHours))

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"strconv"
+	"time"
 
 	"parley/internal/admin/objects"
 	"parley/internal/front/access/apart"
@@ -89,20 +90,40 @@ func (c *call) showPicture() error {
 	return nil
 }
 
-// setProfile changes the user's title or status.
+// setProfile changes the user's name, title or status.
 func (c *call) setProfile() error {
 	var in struct {
+		Name   *string `json:"name"`
 		Title  *string `json:"title"`
 		Status *string `json:"status"`
 	}
 	if err := answer.Read(c.r, &in); err != nil {
 		return err
 	}
+	if in.Name != nil {
+		if err := c.setOwnName(*in.Name); err != nil {
+			return err
+		}
+	}
 	old := c.front.cfg.Pool.State().Profile(c.in.User)
 	set := &chatcmd.SetProfile{Title: old.Title, Status: old.Status}
 	objects.Set(&set.Title, in.Title)
 	objects.Set(&set.Status, in.Status)
 	return c.changeProfile(set)
+}
+
+// namesPerAccount is how many names a user can try in an hour on one node. The leader compares each with all accounts.
+const namesPerAccount = 30
+
+func (c *call) setOwnName(name string) error {
+	if st := c.front.cfg.Pool.State(); !st.Uses(event.Format06) { // the leader may not know the command
+		return chat.CheckNameless(st, c.in.User)
+	}
+	if !c.front.namesByAccount.allow(string(c.in.User), namesPerAccount, time.Now()) {
+		return chat.Refuse(answer.CodeTooMany, "too many names were tried: try again in an hour")
+	}
+	_, err := c.do(&chatcmd.SetOwnName{Name: name}, event.CommandID{})
+	return err
 }
 
 // setPicture makes the picture in the body the user's, or with DELETE removes the present one.

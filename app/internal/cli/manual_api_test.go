@@ -108,7 +108,7 @@ var pageExamples = []example{
 	{route: "POST /chat/v1/provider/logout", purpose: "Where that service sends a back-channel logout", unsent: true},
 	{route: "GET /chat/v1/me", purpose: "The user"},
 	{route: "PATCH /chat/v1/me/preferences", body: `{"theme":"dark"}`,
-		purpose: "Change `words`, `theme`, `language`, `notify`, `no_mail`, " +
+		purpose: "Change `words`, `theme`, `language`, `client_language`, `notify`, `no_mail`, " +
 			"`do_not_disturb_until` (a time, or empty) or " +
 			"`quiet_hours` (`from`, `to` and `zone`, or `{}`), for all devices. " +
 			"`save` and `unsave` take the `room` and `message` of a saved message"},
@@ -117,7 +117,8 @@ var pageExamples = []example{
 		purpose: "Profiles, by a part of a name or address: 50, after the first `skip`"},
 	{route: "GET /chat/v1/people/{address}", purpose: "The profile of a person"},
 	{route: "GET /chat/v1/people/{address}/picture", purpose: "The person's picture, as JPEG", unsent: true},
-	{route: "PATCH /chat/v1/me/profile", purpose: "Change the `title` or the `status`", body: `{"status":"In Lisbon"}`},
+	{route: "PATCH /chat/v1/me/profile", body: `{"status":"In Lisbon"}`,
+		purpose: "Change the `title` or the `status`, or enter a first `name`"},
 	{route: "PUT /chat/v1/me/picture", purpose: "Set the picture to the JPEG, PNG or GIF in the body", unsent: true},
 	{route: "DELETE /chat/v1/me/picture", purpose: "Remove the picture"},
 	{route: "PUT /chat/v1/me/presence", purpose: "Say whether the user is idle", body: `{"away":true}`},

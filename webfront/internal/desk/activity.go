@@ -50,7 +50,8 @@ func (p *DeedPage) Disclosure() event.Disclosure {
 func (p *DeedPage) add(deed Deed, e *event.Envelope) {
 	rooms, quotes := roomsOf(e), quotesSearch(e)
 	if v, ok := e.Event.(*event.UserChanged); ok {
-		p.accountChanges = append(p.accountChanges, accountChange{len(p.Deeds), e.Offset, v.User, v.Info.Email})
+		change := accountChange{len(p.Deeds), e.Offset, v.User, v.Info.Email, v.Info.DisplayName}
+		p.accountChanges = append(p.accountChanges, change)
 	}
 	p.Deeds = append(p.Deeds, deed)
 	p.scope.Rooms = append(p.scope.Rooms, rooms...)
@@ -102,7 +103,7 @@ func (d *Desk) Activity(ctx context.Context, q Inquiry, n int) (*DeedPage, error
 	if err != nil {
 		return nil, err
 	}
-	return page, d.tellMailAddresses(ctx, page)
+	return page, d.tellAccountChanges(ctx, page)
 }
 
 func (d *Desk) deeds(ctx context.Context, q Inquiry, n int) (*DeedPage, error) {

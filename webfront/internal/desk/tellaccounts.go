@@ -15,11 +15,12 @@ type accountChange struct {
 	offset  event.Offset
 	account event.Principal
 	email   string // from then on
+	name    string // likewise
 }
 
-// tellMailAddresses adds new mail addresses to the deeds of a page, because archives find a person's messages by them.
+// tellAccountChanges adds new names and mail addresses to the deeds of a page, because archives show people by them.
 // It reads the events of the page's accounts backwards, until it has the one before each change.
-func (d *Desk) tellMailAddresses(ctx context.Context, page *DeedPage) error {
+func (d *Desk) tellAccountChanges(ctx context.Context, page *DeedPage) error {
 	if len(page.accountChanges) == 0 {
 		return nil
 	}
@@ -33,7 +34,8 @@ func (d *Desk) tellMailAddresses(ctx context.Context, page *DeedPage) error {
 		var run []accountChange
 		err := events.Pop(step).Skim(ctx, d.Log, func(e *event.Envelope) error {
 			if account, info := auditindex.AccountOf(e.Event); info != nil {
-				run = append(run, accountChange{offset: e.Offset, account: account, email: info.Email})
+				change := accountChange{offset: e.Offset, account: account, email: info.Email, name: info.DisplayName}
+				run = append(run, change)
 			}
 			return nil
 		})
@@ -43,6 +45,9 @@ func (d *Desk) tellMailAddresses(ctx context.Context, page *DeedPage) error {
 		for _, earlier := range slices.Backward(run) {
 			changes := pending[earlier.account]
 			for ; len(changes) > 0 && changes[0].offset > earlier.offset; changes = changes[1:] {
+				if name := changes[0].name; name != earlier.name && name != "" {
+					page.Deeds[changes[0].deed].What += "; its name is now “" + name + "”"
+				}
 				page.Deeds[changes[0].deed].What += mailClause(earlier.email, changes[0].email)
 			}
 			if pending[earlier.account] = changes; len(changes) == 0 {

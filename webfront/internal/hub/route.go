@@ -103,6 +103,15 @@ func (h *Hub) tell(of *notices.Notice) {
 // kindsOfMe are the kinds of events by which users change their preferences and their profile.
 var kindsOfMe = []event.Kind{event.KindPreferencesSet, event.KindProfileSet, event.KindPictureSet}
 
+func changesOwnName(e *event.Envelope, before *chat.State) bool {
+	changed, ok := e.Event.(*event.UserChanged)
+	if !ok || changed.User != e.By {
+		return false
+	}
+	old, _ := before.User(e.By)
+	return old.Info.DisplayName != changed.Info.DisplayName
+}
+
 // tellFollowers tells of a reply, and of what a user has done with a thread.
 func (h *Hub) tellFollowers(e *event.Envelope, followers []event.Principal) {
 	var n *Notice
@@ -133,7 +142,7 @@ func (h *Hub) tellUsers(e *event.Envelope, named []event.Principal, before *chat
 	var own notices.News
 	if rooms := chat.MarkedBy(e, before, h.state); len(rooms) > 0 {
 		own = &Marked{rooms, before.Mark(e.By, rooms[0]).Rewinds != h.state.Mark(e.By, rooms[0]).Rewinds}
-	} else if slices.Contains(kindsOfMe, e.Kind()) {
+	} else if slices.Contains(kindsOfMe, e.Kind()) || changesOwnName(e, before) {
 		own = &Preferred{}
 	}
 	if own != nil {

@@ -7,6 +7,8 @@ import { followLink } from "./signin/firstpassword.js";
 import { markTab } from "./shell/frame.js";
 import { linkedPlace } from "./shell/navigation.js";
 import { offer, signIn } from "./signin/signin.js";
+import { reportLanguage } from "./account/maillanguage.js";
+import { saveAskedName } from "./signin/ownname.js";
 import { restored } from "./shell/streamevents.js";
 import { speak } from "./languages/words.js";
 
@@ -31,7 +33,8 @@ for (let why = await followLink(), last = ""; ; ) {
     markTab("•"); // otherwise a tab in the background looks as if all were read
     chat.notices.signedOut();
   }
-  const me = mine && how.me || await signIn(how, afterRestore ? "" : why, !last); // who has signed out is not signed in again unasked
+  // Who has signed out is not signed in again unasked.
+  let me = (mine && how.me) || (await signIn(how, afterRestore ? "" : why, !last));
   const link = sessionStorage.getItem(linkKey) ?? "";
   if (me.must_enrol || link) {
     const { enrolFirst } = await import("./signin/enrolment.js");
@@ -41,6 +44,7 @@ for (let why = await followLink(), last = ""; ; ) {
     last = me.address;
     continue;
   }
+  me = await saveAskedName(me);
   if (wear(me)) {
     location.reload();
     break;
@@ -50,5 +54,6 @@ for (let why = await followLink(), last = ""; ; ) {
   const connection = new Connection(me.address, linkedPlace()[0]);
   await new Promise((next) => setTimeout(next));
   chat = new Chat(me, how, connection);
+  reportLanguage(me);
   why = await chat.run(afterRestore);
 }

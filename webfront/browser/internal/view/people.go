@@ -79,6 +79,9 @@ type Me struct {
 
 	// MustEnrol says that the browser can only enrol a second factor. Only Person and Domain are filled then.
 	MustEnrol bool `json:"must_enrol,omitempty"`
+
+	Nameless      bool `json:"nameless,omitempty"`       // the user may enter their own name
+	KeepsLanguage bool `json:"keeps_language,omitempty"` // the pool can store Preferences.ClientLanguage
 }
 
 // MeOf returns what a user is told about themselves.
@@ -94,6 +97,8 @@ func MeOf(st *chat.State, p event.Principal) Me {
 		Format05: st.Uses(event.Format05), Title: profile.Title, Status: profile.Status, FixedTitle: u.Info.Title != "",
 		Email: u.Info.Email, HasRole: has != 0, MayInvite: has.May(roles.UserChange),
 		FixedPicture: st.HasDirectoryPicture(p),
+
+		Nameless: chat.CheckNameless(st, p) == nil, KeepsLanguage: st.Uses(event.Format06),
 	}
 }
 

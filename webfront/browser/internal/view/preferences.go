@@ -19,6 +19,8 @@ type Preferences struct {
 	Saved             []SavedMessage `json:"saved,omitempty"` // the latest first
 
 	NoMail bool `json:"no_mail,omitempty"` // about missed mentions and direct messages
+
+	ClientLanguage string `json:"client_language,omitempty"` // for mails, unless a Language is chosen
 }
 
 // QuietHours is the part of each day in which a user does not want to be disturbed.
@@ -36,7 +38,8 @@ type SavedMessage struct {
 
 func preferencesOf(st *chat.State, user event.Principal) *Preferences {
 	p := st.Preferences(user)
-	out := &Preferences{Words: p.Words, Theme: p.Theme, Language: p.Language, Notify: p.Notify, NoMail: p.NoMail}
+	out := &Preferences{Words: p.Words, Theme: p.Theme, Language: p.Language, Notify: p.Notify, NoMail: p.NoMail,
+		ClientLanguage: p.ClientLanguage}
 	if p.DoNotDisturbUntil != 0 {
 		out.DoNotDisturbUntil = new(p.DoNotDisturbUntil.UTC())
 	}

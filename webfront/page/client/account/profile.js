@@ -1,10 +1,11 @@
-// The form in which users set their picture, title and status.
+// The form in which users set their picture, title and status, and their name if they have none.
 
 import { ask } from "../server/api.js";
 import { sendForm } from "../server/contentpolicy.js";
 import { form } from "./account.js";
 import { button, el, fill } from "../base/dom.js";
 import { initials, renewPictures } from "../base/parts.js";
+import { nameField } from "../signin/ownname.js";
 import { say } from "../languages/words.js";
 
 const uploadSide = 384; // pixels: twice what the server keeps
@@ -76,14 +77,15 @@ function textField(id, label, attributes, hint) {
 export function editProfile(state) {
   const { me } = state;
   const picture = pictureField(me);
+  const name = me.nameless ? nameField() : undefined;
   const titleHint = me.fixed_title ? say("Your organisation sets it.") : say("What you do, such as Accountant.");
   const title = textField("jobtitle", say("Title"), { value: me.title ?? "", readonly: me.fixed_title }, titleHint);
   const status = textField("statustext", say("Status"), { value: me.status ?? "" }, say("Such as: back on Monday."));
   const note = el("p", { class: "dim" }, say("Colleagues see your profile. It is recorded like a message."));
-  form(say("Profile"), [picture.view, title.view, status.view, note], async () => {
+  form(say("Profile"), [picture.view, name?.view, title.view, status.view, note], async () => {
     await picture.save();
     const texts = { status: status.input.value, ...(!me.fixed_title && { title: title.input.value }) };
-    state.me = await sendForm("PATCH", "/me/profile", texts);
+    state.me = await sendForm("PATCH", "/me/profile", { ...texts, name: name?.input.value.trim() || undefined });
     renewPictures(state.me);
   });
 }

@@ -7,10 +7,11 @@ import { say } from "../languages/words.js";
  * Objects of webfront/browser/internal/view, written by make update.
  * @typedef {{address: string, name: string, picture?: number, bot?: boolean}} Person
  * @typedef {{words?: string[], theme?: string, language?: string, notify?: string, do_not_disturb_until?: string, quiet_hours?: QuietHours,
- *   saved?: SavedMessage[], no_mail?: boolean}} Preferences
+ *   saved?: SavedMessage[], no_mail?: boolean, client_language?: string}} Preferences
  * @typedef {Person & {domain: string, message_bytes: number, file_bytes: number, direct?: boolean, preferences?: Preferences, story_bytes: number,
  *   password?: boolean, directory?: string, archived?: boolean, format_05?: boolean, title?: string, status?: string, fixed_title?: boolean,
- *   email?: string, has_role?: boolean, may_invite?: boolean, fixed_picture?: boolean, must_enrol?: boolean}} Me
+ *   email?: string, has_role?: boolean, may_invite?: boolean, fixed_picture?: boolean, must_enrol?: boolean, nameless?: boolean,
+ *   keeps_language?: boolean}} Me
  * @typedef {{id: string, name: string, size: number, type?: string, width?: number, height?: number}} Shared
  * @typedef {{id: string, name: string, description?: string, topic?: string, category: string, privacy: string, auditorium?: boolean,
  *   people: number, last: number, last_new: number, read: number, skipped?: number[], aside?: number[], imports?: number[][], by_time?: boolean,
@@ -89,13 +90,18 @@ export const actFor = (address) => (user = address);
  */
 export async function ask(method, path, body, options = {}, waited = 0) {
   const { patience = 20_000, prefix = chatPrefix, ...rest } = options;
+  const language = globalThis.document?.documentElement?.lang; // for the mails that a request causes
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), patience);
   let r;
   try {
     r = await fetch(prefix + path, {
       method,
-      headers: { ...(body && !(body instanceof Blob) && { "Content-Type": "application/json" }), ...(user && { "Parley-User": encodeURIComponent(user) }) },
+      headers: {
+        ...(language && { "Accept-Language": language }),
+        ...(body && !(body instanceof Blob) && { "Content-Type": "application/json" }),
+        ...(user && { "Parley-User": encodeURIComponent(user) }),
+      },
       body: body instanceof Blob ? body : body ? JSON.stringify(body) : null,
       signal: late.signal,
       ...rest,

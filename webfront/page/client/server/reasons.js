@@ -46,6 +46,12 @@ const known = () => {
     not_archived: say("Nobody can write in this room at the moment. Try again later."),
     not_joined: left,
     too_fast: say("That was too much at once. Wait a moment."),
+    "you cannot choose this name yourself; if it is yours, ask an administrator to enter it":
+      say("You cannot choose this name yourself. If it is yours, ask an administrator to enter it."),
+    "a name needs letters, and can also have digits, spaces, full stops, commas, hyphens and apostrophes":
+      say("Write your name in letters, without symbols or brackets."),
+    "only an administrator can change your name": say("Only an administrator can change your name."),
+    "too many names were tried: try again in an hour": say("Too many names were tried. Try again in an hour."),
     "nobody has this name": say("Nobody has this name."),
     "sign in first": say("You have been signed out."),
     "the address or the password is wrong": say("The address or the password is wrong."),

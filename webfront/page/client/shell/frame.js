@@ -68,16 +68,12 @@ export class Frame {
       "-",
       { name: say("Sign out"), icon: "leave", run: signOut },
     ];
+    this.ownName = el("strong", { class: "cut", dir: "auto" }, me.name);
     const account = el(
       "div",
       { class: "entry account" },
       avatar(me),
-      el(
-        "span",
-        { class: "grow" },
-        el("strong", { class: "cut", dir: "auto" }, me.name),
-        el("small", { class: "cut" }, me.address),
-      ),
+      el("span", { class: "grow" }, this.ownName, el("small", { class: "cut" }, me.address)),
       menuButton("up", say("Account"), items),
     );
     const side = el(

@@ -112,6 +112,7 @@ export function applyEvent(chat, t) {
     case "me":
       chat.state.me = t.me;
       wear(t.me);
+      chat.frame.ownName.textContent = t.me.name;
       renewPictures(t.me);
       chat.changes.add(chat.state.current ?? ""); // its saved messages
       break;

@@ -2,6 +2,7 @@
 
 import { ask, Refusal } from "../server/api.js";
 import { el, fill } from "../base/dom.js";
+import { askName } from "./ownname.js";
 import { say } from "../languages/words.js";
 
 /**
@@ -29,7 +30,10 @@ export async function followLink() {
   }
 }
 
-/** @param {string} link @param {import("../server/api.js").Person} user @param {(e: unknown) => string} why */
+/**
+ * @param {string} link @param {import("../server/api.js").Person & {nameless?: boolean}} user
+ * @param {(e: unknown) => string} why
+ */
 function choose(link, user, why) {
   const field = (/** @type {string} */ label, /** @type {HTMLInputElement} */ input) =>
     el("div", { class: "field" }, el("label", { for: input.id }, label), input);
@@ -63,10 +67,12 @@ function choose(link, user, why) {
       autocomplete: "username",
       dir: "ltr",
     });
+    const name = user.nameless ? askName(user.address) : undefined;
     const form = el(
       "form",
       { onsubmit },
       field(say("Address"), address),
+      name?.view,
       field(say("New password"), first),
       field(say("Repeat the password"), second),
       said,
@@ -74,6 +80,6 @@ function choose(link, user, why) {
     );
     const header = el("header", {}, el("span", { class: "logo" }), el("h1", {}, say("Choose your password")));
     fill(document.body, el("main", { class: "signin" }, header, form));
-    first.focus();
+    (name?.input ?? first).focus();
   });
 }
