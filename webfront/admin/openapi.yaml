@@ -4589,6 +4589,10 @@ components:
               type: string
             type: array
           type: array
+        only:
+          allOf:
+            - $ref: '#/components/schemas/SingleSignOnOnly'
+          description: whom oidc.only concerns, even while it is off
         sign_ins:
           description: all sign-ins through a provider
           type: integer
@@ -4607,6 +4611,37 @@ components:
           type: array
         with_token:
           description: enabled bound accounts that have a token for this API
+          items:
+            type: string
+          type: array
+      type: object
+    SingleSignOnOnly:
+      properties:
+        no_account:
+          description: administrators who have a token, but no account
+          items:
+            type: string
+          type: array
+        "on":
+          description: a running node has the key
+          type: boolean
+        over_sip:
+          description: people with a SIP client that has no device password
+          items:
+            type: string
+          type: array
+        suspended:
+          description: people with a token or device password, but no single sign-on
+          items:
+            type: string
+          type: array
+        unbound:
+          description: enabled people who have never used single sign-on
+          items:
+            type: string
+          type: array
+        undeclared:
+          description: accounts that are only presumed to be those of programs
           items:
             type: string
           type: array

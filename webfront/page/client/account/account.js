@@ -226,10 +226,14 @@ function openDoNotDisturb({ state }) {
 }
 
 /** @param {Chat} chat @returns {import("../base/parts.js").Item[]} */
+const passwordItems = (chat) =>
+  chat.offer.provider_only ? [] : [{ name: say("Change password"), icon: "key", run: () => changePassword(chat) }];
+
+/** @param {Chat} chat @returns {import("../base/parts.js").Item[]} */
 export const accountItems = (chat) => [
   { name: say("Do not disturb"), icon: "muted", run: () => openDoNotDisturb(chat) },
   { name: say("Theme and language"), icon: "sun", run: () => appearance(chat) },
-  ...(chat.offer.provider_only ? [] : [{ name: say("Change password"), icon: "key", run: () => changePassword(chat) }]),
+  ...passwordItems(chat),
   { name: say("Second factor"), icon: "shield", run: openFactors },
   { name: say("Device passwords"), icon: "key", run: () => openDevicePasswords(chat) },
   { name: say("Sign-ins"), icon: "device", run: signIns },
