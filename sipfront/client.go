@@ -213,11 +213,21 @@ func userOf(addr []byte) event.Principal {
 	return commands.Address(string(addr))
 }
 
+// claimedEndpoint returns the endpoint for the name that a device gives itself. It is never that of a bot's token,
+// which would label the device's messages.
+func claimedEndpoint(name string) event.Endpoint {
+	endpoint := event.Endpoint(strings.ToLower(name))
+	if endpoint.IsBot() {
+		return "sip-" + endpoint
+	}
+	return endpoint
+}
+
 // endpointOf returns the device that sent a request: epid of From, otherwise the instance of the registration,
 // otherwise the host address, which is the same after a reconnect.
 func (c *client) endpointOf(m *flow.Message) event.Endpoint {
 	if epid := flow.Param(m.Get(flow.From), "epid"); len(epid) > 0 {
-		return event.Endpoint(strings.ToLower(string(epid)))
+		return claimedEndpoint(string(epid))
 	}
 	if c.endpoint != "" {
 		return c.endpoint

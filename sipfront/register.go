@@ -60,7 +60,7 @@ func (c *client) register(m *flow.Message, req *sip.Request) {
 	}
 	for i := range wanted {
 		if w := &wanted[i]; w.expires > 0 && w.instance != "" {
-			c.endpoint = event.Endpoint(strings.ToLower(w.instance))
+			c.endpoint = claimedEndpoint(w.instance)
 			break
 		}
 	}

@@ -199,3 +199,17 @@ func TestClosedPoolDisconnectsAFormerAdministrator(t *testing.T) {
 	check(t, alice)
 	check(t, bob)
 }
+
+func TestDeviceCannotPassForABot(t *testing.T) {
+	const name = "BOT-00000000000000a1"
+	s, _ := recorded(t)
+	s.client("alice", byNTLM, func(o *siptest.Options) { o.Epid = name }).Register()
+	phone := s.datagramWire().device("phone", 5001)
+	phone.contact += `;+sip.instance="<` + name + `>"`
+	phone.do(enrolling)
+	for _, e := range s.ofKind(event.KindSignedIn).Await(2) {
+		if endpoint := e.Event.(*event.SignedIn).Endpoint; endpoint.IsBot() {
+			t.Errorf("a SIP device has the endpoint %s", endpoint)
+		}
+	}
+}

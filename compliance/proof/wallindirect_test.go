@@ -87,6 +87,7 @@ func TestReportListsEveryKindOfIndirectAccess(t *testing.T) {
 		{record(&event.FactorsReset{User: bea}), "reset the second factors of" + used},
 		{record(&event.AccountUnbound{User: bea}), "let another single sign-on identity claim the account" + used},
 		{record(&event.TokenIssued{Admin: bea}), "issued a token that acts as" + used},
+		{record(&event.BotTokenIssued{User: bea}), "got a token of the bot" + used},
 		{record(&event.TokenIssued{Admin: oscar}), "issued a token that acts as admin:oscar, at T"},
 		{func(b bank) { b.record(oscar, &event.AdminRead{Credential: event.Credential{IssuedBy: rita}}) },
 			"issued a token that acts as admin:oscar, which was used to read, at T"},

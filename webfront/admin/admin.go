@@ -62,6 +62,7 @@ func (a *API) routes() []core.Route {
 	return slices.Concat(
 		a.poolRoutes(), serve(a, objects.Rooms(&a.core.Env)), a.messageRoutes(), officer.Routes(a.core),
 		serve(a, objects.Categories()), serve(a, objects.AddIns()), a.eligibleRoutes(),
+		a.botRoutes(),
 		serve(a, objects.Users(&a.core.Env)), a.signInRoutes(), serve(a, objects.Groups()), serve(a, objects.Units()),
 		a.directoryRoutes(), a.sourceRoutes(), serve(a, objects.Policies()), a.grantRoutes(),
 		serve(a, objects.Configurations()), serve(a, objects.Compliances()), serve(a, objects.Endpoints()),

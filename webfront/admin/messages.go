@@ -152,6 +152,7 @@ func (a *API) narrow(ctx context.Context, s *chat.State, sel *core.Selection, ty
 
 func showMessage(room string, m *core.StoredMessage) Message {
 	out := Message{Room: room, ID: m.ID, Offset: m.Offset, At: m.At.String(), By: m.By, Alert: m.Alert, Title: m.Title, Body: m.Text, Erased: m.Erased, ImportedBy: m.Importer,
+		Bot:     m.Bot,
 		ByAdmin: m.ByAdmin, Replaces: m.Replaces.MessageID, Withdrawn: m.Replaces.Withdrawn, Newest: m.Newest, Unlogged: m.Unlogged && !m.Hidden, Hidden: m.Hidden, Traits: m.Traits}
 	var links []MessageLink
 	for _, l := range m.Links {

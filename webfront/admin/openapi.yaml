@@ -342,6 +342,47 @@ components:
           description: the directory, or s3://BUCKET/DIR; not recorded before 0.4
           type: string
       type: object
+    Bot:
+      properties:
+        enabled:
+          type: boolean
+        kind:
+          description: 'bot: its newest token is for all rooms; webhook: for one; empty: none'
+          type: string
+        name:
+          type: string
+        password_set:
+          description: then only the password gets it a token
+          type: boolean
+        room:
+          description: of a webhook
+          type: string
+        since:
+          description: when its newest token was issued
+          type: string
+        user:
+          type: string
+      type: object
+    BotRemoved:
+      properties:
+        offset:
+          type: integer
+        user:
+          type: string
+      type: object
+    BotSecret:
+      properties:
+        token:
+          type: string
+        try:
+          description: a shell command that uses the token
+          type: string
+        user:
+          type: string
+        webhook:
+          description: URL of the incoming webhook; it contains the token
+          type: string
+      type: object
     BotToken:
       properties:
         address:
@@ -2067,6 +2108,9 @@ components:
           type: string
         body:
           type: string
+        bot:
+          description: it was sent with a token
+          type: boolean
         by:
           type: string
         by_admin:
@@ -2922,6 +2966,9 @@ components:
           type: string
         body:
           type: string
+        bot:
+          description: it was sent with a token
+          type: boolean
         by:
           type: string
         by_admin:
@@ -3073,6 +3120,27 @@ components:
           type: string
         name:
           description: 'as requests accept it: a name, an address, group:NAME or a distinguished name'
+          type: string
+      type: object
+    NewBot:
+      properties:
+        name:
+          description: shown beside its messages; the address has hyphens in place of its blanks
+          type: string
+        room:
+          description: it becomes a member, which needs the right to change rooms
+          type: string
+        webhook:
+          description: the token is only for that room, and has an incoming webhook
+          type: boolean
+      type: object
+    NewBotToken:
+      properties:
+        all_rooms:
+          description: the token is for all rooms of the account
+          type: boolean
+        room:
+          description: the token is only for this room, and has an incoming webhook
           type: string
       type: object
     NewCrossing:
@@ -5042,7 +5110,10 @@ components:
     User:
       properties:
         bot:
-          description: a program has a token for all its rooms
+          description: it is a bot account, or a program has a token for all its rooms
+          type: boolean
+        bot_account:
+          description: an administrator has made or declared it for a program
           type: boolean
         company:
           type: string
@@ -5126,6 +5197,9 @@ components:
         address:
           description: 'PATCH only: the new address of the same person'
           type: string
+        bot:
+          description: the account belongs to a program; turning this off revokes its tokens
+          type: boolean
         company:
           type: string
         display_name:
@@ -6133,6 +6207,131 @@ paths:
         - auditor
         - user-administrator
         - compliance-officer
+  /bots:
+    get:
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/Bot'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Bot accounts, including those of incoming webhooks, by address
+      x-right: user.read
+      x-roles:
+        - administrator
+        - auditor
+        - user-administrator
+        - compliance-officer
+    post:
+      parameters:
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/NewBot'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotSecret'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: 'Make a bot or an incoming webhook: its account, its membership of a room, and its token'
+      x-right: user.change
+      x-roles:
+        - administrator
+        - user-administrator
+  /bots/{user}:
+    delete:
+      parameters:
+        - in: path
+          name: user
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotRemoved'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Remove a bot account with its tokens; its messages stay
+      x-right: user.change
+      x-roles:
+        - administrator
+        - user-administrator
+  /bots/{user}/token:
+    post:
+      parameters:
+        - in: path
+          name: user
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/NewBotToken'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotSecret'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Replace the token of a bot account
+      x-right: user.change
+      x-roles:
+        - administrator
+        - user-administrator
   /case:
     get:
       parameters:

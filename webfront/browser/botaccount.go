@@ -16,8 +16,7 @@ type accountToken struct {
 	Address string `json:"address"` // of the account
 }
 
-// issueAccountToken gives a program that sends an account's password a token for all its rooms. The account is shown
-// as a bot while it has one.
+// issueAccountToken gives a program that sends an account's password a token for all its rooms.
 func (f *Front) issueAccountToken(w http.ResponseWriter, r *http.Request) error {
 	name, password, _ := r.BasicAuth()
 	st := f.cfg.Pool.State()
@@ -56,8 +55,18 @@ type botRoom struct {
 	MayPost bool         `json:"may_post"`
 }
 
-func botRoomOf(r *Room) botRoom {
-	return botRoom{ID: r.ID, Name: r.Name, Topic: r.Topic, Direct: r.Direct, With: r.With, MayPost: r.MayPost}
+func botRoomOf(st *chat.State, r *Room) botRoom {
+	room := botRoom{ID: r.ID, Name: r.Name, Topic: r.Topic, Direct: r.Direct, MayPost: r.MayPost}
+	for _, partner := range r.With {
+		room.With = append(room.With, personForBots(st, partner))
+	}
+	return room
+}
+
+// personForBots also marks an ordinary account with a token for all rooms, because bots avoid loops by the mark.
+func personForBots(st *chat.State, p Person) Person {
+	p.Bot = st.IsBot(event.UserPrincipal(p.Address))
+	return p
 }
 
 // listedRooms returns the rooms that a user belongs to, by id.
@@ -80,7 +89,7 @@ func (c *call) botRooms() error {
 	view.SortByName(rooms)
 	out := []botRoom{}
 	for i := range rooms {
-		out = append(out, botRoomOf(&rooms[i]))
+		out = append(out, botRoomOf(st, &rooms[i]))
 	}
 	return answer.JSON(c.w, http.StatusOK, map[string][]botRoom{"rooms": out})
 }
@@ -95,5 +104,26 @@ func (c *call) botOpenDirect() error {
 	if err != nil {
 		return err
 	}
-	return answer.JSON(c.w, http.StatusOK, botRoomOf(&room))
+	return answer.JSON(c.w, http.StatusOK, botRoomOf(c.front.cfg.Pool.State(), &room))
+}
+
+// botMembers answers with all members of a room that the account may see, once the read is recorded.
+func (c *call) botMembers() error {
+	room, err := c.room()
+	if err != nil {
+		return err
+	}
+	if err := c.gate().RecordMembers(c.r.Context(), room.ID); err != nil {
+		return err
+	}
+	var out struct {
+		Members   []roomMember `json:"members"`
+		Everybody bool         `json:"everybody,omitempty"`
+	}
+	st := c.front.cfg.Pool.State()
+	out.Members, out.Everybody = c.visibleMembers(st, &room)
+	for i := range out.Members {
+		out.Members[i].Person = personForBots(st, out.Members[i].Person)
+	}
+	return answer.JSON(c.w, http.StatusOK, out)
 }

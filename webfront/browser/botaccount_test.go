@@ -177,7 +177,9 @@ func TestBotAccountConverses(t *testing.T) {
 	b.expect(b.do("POST", "/messages", "to no room"), 400)
 
 	ofOneRoom := h.bot(t, "alice", "secret alice", "Lobby")
-	for _, path := range []string{"/events", "/rooms", "/rooms/Lobby/pins"} {
+	for _, path := range []string{
+		"/events", "/rooms", "/rooms/Lobby/pins", "/rooms/Lobby/members", "/search?text=question", "/files/1/a.txt",
+	} {
 		ofOneRoom.expect(ofOneRoom.do("GET", path, ""), 403)
 	}
 	if h.State().IsBot(accountOf("alice")) {
@@ -192,5 +194,18 @@ func TestBotAccountIsToldOfRoomsWithoutHistory(t *testing.T) {
 	h.changeGeneral(t, func(info *event.CategoryInfo) { info.ChatHistory = false })
 	if e := next(); e.Type != "skipped" || e.Room != h.rooms["Lobby"] || e.Reason != "history_off" {
 		t.Errorf("the bot gets %+v", e)
+	}
+}
+
+func TestBotAccountListsMembersOnRecord(t *testing.T) {
+	h := newHouse(t)
+	h.closedRoom(t, "Plans", accountOf("alice"), accountOf("bob"))
+	b := h.botAccount(t)
+	if got := b.expect(b.do("GET", "/rooms/Plans/members", ""), 200); !strings.Contains(got, `"name":"Alice`) {
+		t.Errorf("the members are %s", got)
+	}
+	b.expect(b.do("GET", "/rooms/Board/members", ""), 404)
+	if reads := auditlog.Of[*event.MembersListed](t, h.Log).Now(); len(reads) != 1 || !reads[0].Endpoint.IsBot() {
+		t.Errorf("the audit log has %+v, want one read with the token", reads)
 	}
 }

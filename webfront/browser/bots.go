@@ -45,6 +45,9 @@ func (f *Front) botRoutes(mux *routes) {
 	withToken("GET "+BotPrefix+"/events", forAccount((*call).botEvents))
 	withToken("GET "+BotPrefix+"/rooms", forAccount(asRoomList((*call).botRooms)))
 	withToken("POST "+BotPrefix+"/direct", forAccount((*call).botOpenDirect))
+	withToken("GET "+BotPrefix+"/search", forAccount(asSearch((*call).searchMessages)))
+	withToken("GET "+BotPrefix+"/files/{file}/{name}", forAccount(inTurn(admission.Read, (*call).download)))
+	withToken("GET "+botRoomPrefix+"/members", forAccount(inNamedRoom(inTurn(admission.Search, (*call).botMembers))))
 	for _, r := range []struct {
 		method, path string
 		handle       func(*call) error

@@ -134,15 +134,23 @@ func (c *call) members() error {
 	if err != nil {
 		return err
 	}
-	st, typed := c.front.cfg.Pool.State(), c.typedName()
+	st := c.front.cfg.Pool.State()
 	own := st.Rights(r.ID, c.ticket.User)
 	out := about{Room: view.RoomOf(st, &r, c.ticket.User), Topic: spans.Parse(r.Info.Topic, nil), Description: spans.Parse(r.Info.Description, nil), Members: []roomMember{}}
 	if c.r.URL.Query().Get("count") == "true" && (own.Join || own.Manager) {
 		out.Total = c.front.memberCounts.of(st, &r, time.Now())
 		return answer.JSON(c.w, http.StatusOK, out)
 	}
-	users, everybody := memberCandidates(st, &r)
-	out.Everybody = everybody && own.Join
+	out.Members, out.Everybody = c.visibleMembers(st, &r)
+	out.Total, out.Members = len(out.Members), out.Members[:min(len(out.Members), maxMembers)]
+	return answer.JSON(c.w, http.StatusOK, out)
+}
+
+// visibleMembers returns the members that the user may see and the request looks for, managers first.
+func (c *call) visibleMembers(st *chat.State, r *chat.Room) (members []roomMember, everybody bool) {
+	own, typed := st.Rights(r.ID, c.ticket.User), c.typedName()
+	users, everybody := memberCandidates(st, r)
+	members = []roomMember{}
 	for _, u := range users {
 		if !typed.Empty() && typed.RankPerson(u.Info.DisplayName, u.URI.Address()) == namematch.None {
 			continue
@@ -150,10 +158,9 @@ func (c *call) members() error {
 		if rights := st.Rights(r.ID, u.URI); rights.Manager || rights.Join && (own.Join || own.Manager) {
 			p := view.PersonOf(st, u.URI)
 			key := strconv.FormatBool(!rights.Manager) + event.FoldName(p.Name) + "\x00" + p.Address
-			out.Members = append(out.Members, roomMember{p, rights.Manager, rights.Presenter, key})
+			members = append(members, roomMember{p, rights.Manager, rights.Presenter, key})
 		}
 	}
-	slices.SortFunc(out.Members, func(a, b roomMember) int { return strings.Compare(a.key, b.key) })
-	out.Total, out.Members = len(out.Members), out.Members[:min(len(out.Members), maxMembers)]
-	return answer.JSON(c.w, http.StatusOK, out)
+	slices.SortFunc(members, func(a, b roomMember) int { return strings.Compare(a.key, b.key) })
+	return members, everybody && own.Join
 }

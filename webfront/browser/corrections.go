@@ -11,7 +11,6 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/browser/internal/view"
 )
 
 // correct replaces a message of the user by another text.
@@ -98,6 +97,7 @@ func (c *call) newest(room event.RoomID, id uint64) (v chat.Version, m history.M
 	}
 	v.MessageRef = event.MessageRef{MessageID: is.ID, Offset: is.Offset}
 	v.By, v.At, v.First, v.Replaces, v.Imported, v.ByAdmin = is.By, is.At, is.At, is.Replaces, is.Importer != "", is.ByAdmin
+	v.Bot = is.Bot
 	if is.Replaces.Any() {
 		v.First = is.Replaces.At
 		first, err := c.one(room, is.Replaces.Original())
@@ -105,7 +105,7 @@ func (c *call) newest(room event.RoomID, id uint64) (v chat.Version, m history.M
 			return v, m, err
 		}
 		if first != nil {
-			v.First = first.At
+			v.First, v.Bot = first.At, first.Bot
 		}
 	}
 	return v, *is, nil
@@ -167,7 +167,7 @@ func (c *call) inPlace(room event.RoomID, list []history.Message) ([]Message, er
 		case !m.Replaces.Any() && versions[m.Newest] != nil:
 			shown = c.front.edited(st, room, m, versions[m.Newest])
 		case m.Newest != 0:
-			shown = Message{ID: m.ID, At: m.At.UTC(), By: view.AuthorOf(st, m.By, m.At), Importer: shown.Importer, Hidden: true}
+			shown = Message{ID: m.ID, At: m.At.UTC(), By: shown.By, Importer: shown.Importer, Hidden: true}
 		}
 		out = append(out, shown)
 	}
@@ -180,6 +180,7 @@ func (f *Front) edited(st *chat.State, room event.RoomID, first, newest *history
 	out.ID, out.At, out.Edited, out.Version, out.Replaces = first.ID, first.At.UTC(), &at, newest.ID, 0
 	out.ReplyTo = cmp.Or(newest.ReplyTo, first.ReplyTo) // an imported correction may lack it
 	out.ThreadOnly = first.ThreadOnly
+	out.By.Bot = first.Bot // before format 0.6, a correction does not store it
 	return out
 }
 

@@ -116,6 +116,7 @@ func TestForgotPasswordWithoutMail(t *testing.T) {
 
 func TestMailAboutMissedMessages(t *testing.T) {
 	h := newMailedHouse(t)
+	h.botAccount(t) // a token does not make Bob a program
 	lobby := h.rooms["Lobby"]
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
 	after := func(wait time.Duration) string {

@@ -32,6 +32,7 @@ func TestBotOfTheGuide(t *testing.T) {
 	alice.click(`//button[.="Alice"]`)
 	alice.click(lobby)
 
+	p.verb(t, "user", "set", "bob", "--bot")
 	var account struct{ Token string }
 	p.asBot(t, "", "/token", "", &account)
 	bot := exec.Command("python3", "-c", program)

@@ -251,7 +251,7 @@ func consoleRoles(t *testing.T, p *place, b *browser) {
 	b.call("POST", "/execute/async", map[string]any{"args": []any{}, "script": `fetch("/api/v1/openapi.json").then((r) => r.json()).then(arguments[0])`}, &description)
 	links := map[string]string{"Overview": "get /status", "Users": "get /users", "Groups": "get /groups", "Categories": "get /categories", "Rooms": "get /rooms",
 		"Policies": "get /policies", "Add-ins": "get /add-ins", "Units": "get /units", "Directories": "get /directories", "Roles": "get /admins",
-		"Bot tokens": "get /bot-tokens", "Limits": "get /configurations", "My tokens": "get /self/tokens",
+		"Bots and webhooks": "get /bots", "Limits": "get /configurations", "My tokens": "get /self/tokens",
 		"Information barriers": "get /walls"}
 	links["Compliance overview"], links["Legal holds"] = "get /compliance-overview", "get /holds"
 	links["Content policies"], links["Supervisions"] = "get /content-policies", "get /supervisions"

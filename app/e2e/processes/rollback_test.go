@@ -90,8 +90,11 @@ func TestUpgradeFrom03(t *testing.T) {
 }
 
 // changedIndexes matches the lines of a server log about the indexes that have a new version in 0.5. An earlier release
-// builds these again, and nothing else.
+// builds these again.
 var changedIndexes = regexp.MustCompile(`(?m)^.*("projection":"(traces|postings|threads)"|"index":"messages").*$`)
+
+// rebuiltHistory matches the lines that say that the history is rebuilt. Its rows have a new version in 0.6.
+var rebuiltHistory = regexp.MustCompile(`(?m)^.*version.*"projection":"history".*$`)
 
 // upgradeWithRollback takes all nodes of a pool of a release forward, back, and forward again while clients post. Then
 // it finishes the upgrade.
@@ -157,6 +160,7 @@ func upgradeWithRollback(t *testing.T, commit, release string) {
 		contains(t, p.succeeds(old, "message", "get", "Lobby", "--filter", "post", "--server", node), "client")
 		p.findFeatures(old, release, "upgraded", node)
 		since := strings.TrimPrefix(p.serverLogs()[node], logged[node])
+		since = rebuiltHistory.ReplaceAllString(since, "")
 		if release < "0.5" {
 			since = changedIndexes.ReplaceAllString(since, "")
 		}

@@ -235,7 +235,10 @@ func botAccountExamples() []example {
 			examples = append(examples, e)
 		}
 	}
-	return examples
+	return append(examples,
+		example{route: "GET /bots/v1/search", purpose: "Search for messages", query: "?text=build"},
+		example{route: "GET /bots/v1/files/{file}/{name}", purpose: "Download a file"},
+		example{route: "GET /bots/v1/rooms/{room}/members", purpose: "The members of a room"})
 }
 
 var opsExamples = []example{
@@ -362,7 +365,7 @@ func (u *apiUser) send(r *http.Request, route string) {
 	switch route {
 	case "POST /chat/v1/rooms":
 		keep("{room}", &answer.ID)
-	case "POST /chat/v1/rooms/{room}/files/{key}":
+	case "POST /chat/v1/rooms/{room}/files/{key}", "POST /bots/v1/rooms/{room}/files":
 		keep("{file}", &answer.File.ID)
 	case "POST /bots/v1/rooms/{room}/token", "POST /bots/v1/token":
 		keep("$TOKEN", &answer.Token)

@@ -54,7 +54,7 @@ var providerBlanks = []string{"GET /chat/v1/provider", "GET /chat/v1/provider/do
 	"PUT /chat/v1/me/push", "PUT /chat/v1/me/password",
 	"POST /chat/v1/session/forgot", "PUT /chat/v1/me/picture", "POST /chat/v1/rooms/{room}/members",
 	"GET /chat/v1/people/{address}", "GET /chat/v1/people/{address}/picture",
-	"POST /bots/v1/token", "GET /bots/v1/rooms", "POST /bots/v1/direct"}
+	"POST /bots/v1/token", "GET /bots/v1/rooms", "GET /bots/v1/rooms/{room}/members", "POST /bots/v1/direct"}
 
 // accountStream needs the token of a bot account. TestBotAccountGetsOnlyWhatItMayRead in webfront/browser tries it.
 const accountStream = "GET /bots/v1/events"
@@ -79,6 +79,7 @@ var adminBlanks = `
 	/feeds/{feed}/release POST; /feeds/{feed}/deliveries GET; /locked-buckets GET; /activity GET; /rooms/{room}/past GET; /rooms/{room}/readers GET;
 	/groups GET POST; /groups/{group} GET PATCH DELETE; /holds GET; /holds/{hold} GET PUT DELETE; /keys GET POST; /leader POST;
 	/jobs GET;
+	/bots GET POST; /bots/{user} DELETE; /bots/{user}/token POST;
 	/log/records GET; /log/verify GET; /machines GET; /members POST; /members/{member} DELETE; /members/{member}/demote POST;
 	/members/{member}/drain POST DELETE; /members/{member}/promote POST; /members/{member}/restart POST; /members/{member}/shed POST;
 	/directories GET; /directories/{directory} GET PUT DELETE; /directories/{directory}/sync POST; /node/directories GET;

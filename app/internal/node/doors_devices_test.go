@@ -48,6 +48,8 @@ type visitor struct {
 	hears   map[string]*inbox // by the route of an ear
 	deaf    [][2]string       // routes of ears, each with a mark that it must not get
 	closers []func()
+
+	botAccount string // a token for all rooms
 }
 
 func (s *scene) visitor(name string, node int, password string) *visitor {
@@ -96,6 +98,9 @@ func (s *scene) visitor(name string, node int, password string) *visitor {
 	var got struct{ Token string }
 	_ = json.Unmarshal([]byte(s.request(v.node, nil, "", "POST", browser.BotPrefix+"/rooms/{room}/token", "", "Authorization", s.basic(password)).text), &got)
 	v.bot, got.Token = got.Token, ""
+	issued := s.request(v.node, nil, "", "POST", browser.BotPrefix+"/token", "", "Authorization", s.basic(password))
+	_ = json.Unmarshal([]byte(issued.text), &got) // a refused visitor has no token
+	v.botAccount, got.Token = got.Token, ""
 	_ = json.Unmarshal([]byte(s.request(v.node, nil, s.boss, "POST", adminapi.Prefix+"/admin-tokens",
 		fmt.Sprintf(`{"admin":%q,"sha256":"%x"}`, s.user.Address(), sha256.Sum256([]byte(v.token)))).text), &got)
 	v.tokenID = got.Token

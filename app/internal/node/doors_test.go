@@ -70,6 +70,12 @@ func doors() (all []door) {
 		page(file+" by a range from the end", aFile, "/files/{file}/a.txt", "Range", "bytes=-1000000"),
 		page(file+" by an old range", aFile, "/files/{file}/a.txt", "Range", "bytes=9-", "If-Range", `"old"`),
 		page(file+" by a picture", aPicture, "/files/{picture}/a.png?show"),
+		door{"GET /bots/v1/search", aMessage, func(v *visitor) string {
+			return v.request(v.node, nil, v.botAccount, "GET", "/bots/v1/search?text=news", "").text
+		}},
+		door{"GET /bots/v1/files/{file}/{name}", aFile, func(v *visitor) string {
+			return v.request(v.node, nil, v.botAccount, "GET", "/bots/v1/files/{file}/a.txt", "").text
+		}},
 		door{"GET /bots/v1/history", aMessage, func(v *visitor) string {
 			return v.request(v.node, nil, v.bot, "GET", "/bots/v1/history?ids=2", "").text
 		}},

@@ -32,7 +32,10 @@ type wayToAnAccount struct {
 	arrive func(p *accessPool, address, mail string) (answer string)
 }
 
-const doubleWarning = "may be a second account"
+const (
+	doubleWarning = "may be a second account"
+	botNameTaken  = "the name is taken: the account"
+)
 
 var waysToAnAccount = []wayToAnAccount{
 	{"user new", "internal/admin/objects/users.go", true, doubleWarning,
@@ -50,6 +53,8 @@ var waysToAnAccount = []wayToAnAccount{
 		func(p *accessPool, _, mail string) string {
 			return p.administer("POST", "/invitations", `{"list":%q}`, mail)
 		}},
+	{"bot new", "projections/chat/createbot.go webfront/admin/bots.go", false, botNameTaken,
+		func(p *accessPool, _, mail string) string { return p.administer("POST", "/bots", `{"name":%q}`, mail) }},
 	{"single sign-on", "webfront/browser/internal/signin/identity.go", false, "another account is known by",
 		func(p *accessPool, _, mail string) string { return p.signOnAt(browser.Prefix+"/provider", mail) }},
 }
@@ -57,7 +62,7 @@ var waysToAnAccount = []wayToAnAccount{
 // notForPeople has the files and folders that name those commands, but give no real person an account.
 const notForPeople = `app/internal/bench/ app/internal/demo/ compliance/adaptertest/ projections/projectionstest/
 	raftnode/sim/ projections/chat/plans.go projections/chat/directory/
-	projections/chat/internal/rules/accounts/directory.go projections/chat/createbot.go`
+	projections/chat/internal/rules/accounts/directory.go`
 
 // statesOfAPerson each make an account, whose owner is also known by another address.
 var statesOfAPerson = map[string]func(p *accessPool, account, other string){
@@ -125,7 +130,7 @@ func TestEveryWayToAnAccountHasARow(t *testing.T) {
 	t.Parallel()
 	commands := []string{
 		"chat.CreateUser{", "&CreateUser{", "new(chat.CreateUser)", "event.UserCreated{User", ".PutUser(",
-		"chat.ImportDirectory{", "chat.SyncDirectory{",
+		"chat.ImportDirectory{", "chat.SyncDirectory{", "chatcmd.CreateBot{",
 	}
 	known := strings.Fields(notForPeople)
 	for _, way := range waysToAnAccount {
@@ -154,7 +159,7 @@ func TestEveryWayToAnAccountHasARow(t *testing.T) {
 	}
 }
 
-// fetch returns the body and the warnings of a request that must succeed.
+// fetch returns the body and the warnings of a request that must succeed, unless a bot's name is taken.
 func (p *accessPool) fetch(jar http.CookieJar, method, path, body string, header http.Header) string {
 	p.t.Helper()
 	transport := &http.Transport{TLSClientConfig: p.identity.PeerClient(p.cfg.Node)}
@@ -168,7 +173,7 @@ func (p *accessPool) fetch(jar http.CookieJar, method, path, body string, header
 	defer answer.Body.Close()
 	content, err := io.ReadAll(answer.Body)
 	p.must(err)
-	if answer.StatusCode/100 != 2 {
+	if answer.StatusCode/100 != 2 && !bytes.Contains(content, []byte(botNameTaken)) {
 		p.t.Fatalf("%s %s: %s", method, path, content)
 	}
 	return fmt.Sprint(string(content), answer.Header.Values(adminapi.WarningHeader))

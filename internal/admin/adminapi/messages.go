@@ -63,6 +63,7 @@ type Message struct {
 	event.Traits
 
 	ImportedBy event.Principal `json:"imported_by,omitempty" doc:"who imported the message; without it, the author posted it here"`
+	Bot        bool            `json:"bot,omitempty" doc:"it was sent with a token"`
 	ByAdmin    bool            `json:"by_admin,omitempty" doc:"an administrator has put this text in the place of the author's"`
 	Replaces   uint64          `json:"replaces,omitempty" doc:"message_id of the message that this one corrects, or that its author has withdrawn"`
 	Withdrawn  bool            `json:"withdrawn,omitempty" doc:"the author has withdrawn the message that is named in replaces"`

@@ -16,6 +16,9 @@ func (l *line) fields(ev event.Event, erased bool) {
 		l.add("alert", ev.Alert)
 		l.add("unlogged", ev.Unlogged)
 		l.text(ev.Story, ev.Title, ev.Text, ev.RTF, ev.Links, ev.Replaces, ev.Traits)
+		if ev.OtherSender {
+			l.add("other_sender", true)
+		}
 	case *event.CategoryCreated:
 		l.category(ev.Category, ev.Info)
 	case *event.CategoryChanged:
@@ -46,6 +49,9 @@ func (l *line) fields(ev event.Event, erased bool) {
 		l.text(ev.Story, ev.Title, ev.Text, ev.RTF, ev.Links, ev.Replaces, ev.Traits)
 		if ev.ByAdmin {
 			l.add("by_admin", true)
+		}
+		if ev.Bot {
+			l.add("bot", true)
 		}
 		if ev.Former {
 			l.add("former", true)
@@ -85,6 +91,10 @@ func (l *line) fields(ev event.Event, erased bool) {
 		l.add("expires", valueOf(reflect.ValueOf(ev.Expires)))
 		l.add("address", ev.Address)
 		l.add("client", ev.Client)
+	case *event.BotTokenIssued: // without the hash of the secret
+		l.add("user", ev.User)
+		l.add("sign_in", ev.SignIn)
+		l.add("for_room", ev.ForRoom)
 	case *event.PushSubscribed: // without the sealed subscription
 		l.add("sign_in", ev.SignIn)
 		l.add("undone", ev.Undone)

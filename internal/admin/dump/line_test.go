@@ -200,6 +200,8 @@ func everyKind() []event.Event {
 			Present: true, Except: []event.Principal{"sip:bob@contoso.test"}},
 		&event.FeedRetired{Feed: "j", Last: 46, Until: 1_600_000_000_000_000_000},
 		&event.EnrolmentLinkIssued{User: "sip:bob@contoso.test", SignIn: "00000000000000a3", Expires: 1 << 60},
+		&event.BotTokenIssued{User: "sip:build@contoso.test", SignIn: "00000000000000b1", SHA256: []byte{1, 2}},
+		&event.MembersListed{Endpoint: "bot-00000000000000b1"},
 	}
 }
 

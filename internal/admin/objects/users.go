@@ -42,7 +42,9 @@ type User struct {
 	SecondFactors []event.FactorType `json:"second_factors,omitempty" doc:"enrolled: passkey, totp or recovery"`
 
 	Title string `json:"title,omitempty" doc:"job title; it replaces the one in the user's profile"`
-	Bot   bool   `json:"bot,omitempty" doc:"a program has a token for all its rooms"`
+	Bot   bool   `json:"bot,omitempty" doc:"it is a bot account, or a program has a token for all its rooms"`
+
+	BotAccount bool `json:"bot_account,omitempty" doc:"an administrator has made or declared it for a program"`
 
 	Privileged bool `json:"privileged,omitempty" doc:"has a role, so only an administrator may change the account"`
 }
@@ -64,6 +66,7 @@ type UserChange struct {
 	Seen
 
 	Title *string `json:"title,omitempty" doc:"job title, which the user then cannot change"`
+	Bot   *bool   `json:"bot,omitempty" doc:"the account belongs to a program; turning this off revokes its tokens"`
 }
 
 // MaxPassword is the maximum length of a password in bytes.
@@ -166,7 +169,7 @@ func showUser(v View, u chat.User) User {
 		MayChat: s.Enabled(u.URI), Policy: s.Policies().Granted(u.URI), PasswordSet: !directory.NoSecret(&u.Secret),
 		Name: u.Info.Name, GivenName: u.Info.GivenName, Surname: u.Info.Surname, Company: u.Info.Company,
 		Unit: unitName(s, u.Info.Unit), MemberOf: v.list(s.Directory().MemberOf(u.URI)),
-		Title: u.Info.Title, Bot: s.IsBot(u.URI),
+		Title: u.Info.Title, Bot: s.IsBot(u.URI), BotAccount: u.Info.Bot,
 		SecondFactors:     factorTypes(s, u.URI),
 		Privileged:        s.AdminRoles(u.URI) != 0,
 		DistinguishedName: s.DistinguishedName(u.URI), Revision: u.Revision}
@@ -249,7 +252,8 @@ func (e *Env) account(s *chat.State, c *UserChange, u event.Principal, i event.U
 	Set(&i.Surname, c.Surname)
 	Set(&i.Company, c.Company)
 	Set(&i.Title, c.Title)
-	if err := s.CheckFormat(&event.UserChanged{Info: event.UserInfo{Title: i.Title}}); err != nil {
+	Set(&i.Bot, c.Bot)
+	if err := s.CheckFormat(&event.UserChanged{Info: event.UserInfo{Title: i.Title, Bot: i.Bot}}); err != nil {
 		return i, event.Secret{}, err
 	}
 	if err := setPlace(s, "cn", &i.Name, c.Name, &i.Unit, c.Unit); err != nil {

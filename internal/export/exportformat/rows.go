@@ -50,6 +50,7 @@ type (
 		Surname     string          `json:"surname,omitempty"`
 		Company     string          `json:"company,omitempty"`
 		Title       string          `json:"title,omitempty"`
+		Bot         bool            `json:"bot,omitempty" doc:"a bot account"`
 		ID          event.UserID    `json:"id,omitempty" doc:"lasting id; that of a directory, or one that begins with 7061726c-"`
 
 		FirstPosted string `json:"first_posted,omitempty" doc:"only from converters: time of the first message in the file"`
@@ -145,6 +146,7 @@ type (
 		Links     []Link          `json:"links,omitempty"`
 		event.Traits
 		Replaces *Replaced `json:"replaces,omitempty" doc:"in a correction or a withdrawal"`
+		Bot      bool      `json:"bot,omitempty" doc:"it was sent with a token"`
 		ByAdmin  bool      `json:"by_admin,omitempty" doc:"an administrator has put this text in the place of the author's"`
 
 		ReplyPostedAt string           `json:"reply_posted_at,omitempty" doc:"with reply_to: posted_at of that message"`

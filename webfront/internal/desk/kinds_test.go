@@ -72,6 +72,7 @@ func TestEveryReadIsConsidered(t *testing.T) {
 		event.KindJoined, event.KindParted, event.KindHistoryRead, event.KindMessageSearched,
 		event.KindFileDownloaded, event.KindAdminRead, event.KindMessagesShown,
 		event.KindFeedSet,
+		event.KindMembersListed, // it shows no message
 	}
 	for _, k := range event.Kinds() {
 		if k.Traits().Reads == event.Yes && !slices.Contains(considered, k) {

@@ -2,6 +2,7 @@
 
 import { activity } from "./activity.js";
 import { approvals } from "./approvals.js";
+import { bots } from "./bots.js";
 import { cases } from "./cases.js";
 import { compliance } from "./compliance.js";
 import { contentPolicies } from "./contentpolicies.js";
@@ -15,7 +16,7 @@ import { addIns, limits, policies } from "./policies.js";
 import { removal } from "./removal.js";
 import { retention } from "./retention.js";
 import { review } from "./review.js";
-import { botTokens, roles } from "./roles.js";
+import { roles } from "./roles.js";
 import { categories, rooms } from "./rooms.js";
 import { search } from "./search.js";
 import { supervisions } from "./supervisions.js";
@@ -53,6 +54,6 @@ export const pages = [
   { ...directories, help: "/help/administer/ldap" },
   { ...roles, help: "/help/administer/users#appoint-an-administrator" },
   { ...ownTokens, help: "/help/compliance/investigations#before-you-begin" },
-  { ...botTokens, help: "/help/administer/bots" },
+  { ...bots, help: "/help/administer/bots" },
   { ...limits, help: "/help/reference/limits" },
 ];

@@ -257,9 +257,9 @@ export function later(promise) {
 
 /**
  * secret shows something that the pool cannot show again.
- * @param {string} title @param {string} label @param {string} value @param {Child} hint
+ * @param {string} title @param {string} label @param {string} value @param {Child} hint @param {Child[]} more
  */
-export function secret(title, label, value, hint) {
+export function secret(title, label, value, hint, ...more) {
   const box = el(
     "textarea",
     { id: "secret", readonly: true, rows: 3, spellcheck: "false", onfocus: () => box.select() },
@@ -274,5 +274,6 @@ export function secret(title, label, value, hint) {
     el("p", {}, hint),
     el("div", { class: "field" }, el("label", { for: "secret" }, label), box),
     el("div", {}, copy),
+    ...more,
   );
 }

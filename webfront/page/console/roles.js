@@ -1,11 +1,11 @@
-// Who is an administrator, and the tokens of administrators and of bots.
+// Who is an administrator, and the tokens of administrators.
 
 import { el, fill } from "../client/base/dom.js";
 import { factorRule } from "./factors.js";
-import { form, formDialog } from "./form.js";
-import { reload, remember } from "./links.js";
-import { action, badge, card, heading, link, paged, person, plain, refusal, secret, table, when } from "./parts.js";
-import { at, get, may, send, some, Waits } from "./request.js";
+import { formDialog } from "./form.js";
+import { reload } from "./links.js";
+import { action, badge, card, heading, person, plain, refusal, secret, table, when } from "./parts.js";
+import { at, get, may, send, Waits } from "./request.js";
 import { ask } from "./resource.js";
 import { newToken, revoke, tokenHint } from "./tokens.js";
 
@@ -119,51 +119,5 @@ export const roles = {
           ),
       ),
     );
-  },
-};
-
-/** @type {import("./frame.js").Page} */
-export const botTokens = {
-  path: "bot-tokens",
-  title: "Bot tokens",
-  right: "user.read",
-  section: "Settings",
-  icon: "bot",
-  show({ main, query, signal }) {
-    /** @type {import("./parts.js").Column[]} */
-    const columns = [
-      { title: "Acts as", cell: (t) => person(t.user) },
-      { title: "Room", cell: (t) => (t.room ? link(t.room, ["rooms", t.room_id]) : badge("Removed")) },
-      { title: "Since", cell: (t) => when(t.since) },
-      { title: "Asked for from", cell: (t) => [t.address, t.client].filter(Boolean).join(", ") },
-      ...(may("user.change")
-        ? [{ title: "", cell: (/** @type {any} */ t) => revoke(at`/users/${t.user}/sign-ins`, { id: t.id }) }]
-        : []),
-    ];
-    const results = el("div");
-    const run = (/** @type {Record<string, string>} */ { filter }) => {
-      remember(["bot-tokens"], { filter });
-      const load = (/** @type {number} */ skip, /** @type {number} */ size) =>
-        some("/bot-tokens", { filter, skip, result_size: size }, signal);
-      fill(results, paged("Bot tokens", columns, load, filter ? "Nothing matches." : "No bot has a token."));
-    };
-    const values = Object.fromEntries(query);
-    fill(
-      main,
-      heading(
-        "Bot tokens",
-        "Each lets a program use one room in the name of a user. Only that user can ask for one, with their password.",
-      ),
-      form({
-        fields: [{ name: "filter", label: "Find", placeholder: "User or room" }],
-        values,
-        submit: "Find",
-        run,
-        inline: true,
-        live: true,
-      }),
-      results,
-    );
-    run(values);
   },
 };

@@ -337,7 +337,7 @@ export const users = resource(
       user: null,
       password: null,
     },
-    values: (u) => ({ address: plain(u.user) }),
+    values: (u) => ({ address: plain(u.user), bot: u.bot_account === true }),
     warning: (changed) =>
       "address" in changed && "With a new address they are signed out, and must sign in with that one.",
     labels: {
@@ -349,6 +349,7 @@ export const users = resource(
       oidc_issuer: null,
       oidc_subject: null,
       privileged: null,
+      bot: null,
       second_factors: null,
     },
     readonly: (u) => !mayChange(u),
@@ -359,7 +360,7 @@ export const users = resource(
       may("user.change") && !mayChange(u) && banner("", "This user has a role. Only an administrator can change them."),
       mayChange(u) &&
         u.may_chat &&
-        !(u.password_set || u.directory || u.oidc_issuer) &&
+        !(u.password_set || u.directory || u.oidc_issuer || u.bot_account) &&
         banner(
           "warn",
           `${nameOf(u)} has no password yet.`,

@@ -34,7 +34,7 @@ var Guesses = []struct{ Group, Words, Meant string }{
 	{"", "migrate", "data convert"},
 	{"", "reindex", "projection rebuild"},
 	{"", "sso oidc saml", "manual administer/single-sign-on"},
-	{"", "bot bots webhook webhooks", "manual administer/bots"},
+	{"", "bots webhook webhooks", "bot"},
 	{"", "cert certs certificate tls", "manual operate/certificates"},
 	{"", "login", "manual reference/commands#choosing-the-pool"},
 	{"user", "deactivate suspend block ban lock offboard", "user disable"},

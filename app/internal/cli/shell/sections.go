@@ -10,7 +10,7 @@ import (
 var sections = []struct{ title, commands string }{
 	{"Start here", "sandbox init manual"},
 	{"Rooms and messages", "room category message addin eligible"},
-	{"Users and access", "user group ou directory policy admin token second-factor device-password"},
+	{"Users and access", "user bot group ou directory policy admin token second-factor device-password"},
 	{"Compliance", "retention hold case feed wall content-policy supervision review approval log compliance"},
 	{"Running servers", "serve doctor pool config backup destination data endpoint sip projection drill test"},
 	{"About the program", "version help man completion"},

@@ -26,6 +26,7 @@ func Groups() []Group {
 		{"device-password", "Passwords of single SIP devices: require them"},
 		{"second-factor", "Multi-factor authentication (2FA): passkeys and one-time codes"},
 		{"addin", "Add-ins: web pages that a room shows beside the conversation"}, {"user", "Accounts of users"}, {"group", "Groups, whose members are users and other groups"},
+		{"bot", "Bots and incoming webhooks"},
 		{"token", "Your own short-lived tokens, for compliance officers and reviewers"},
 		{"directory", "Directory sync with Active Directory or another LDAP server"},
 		{"ou", "Organisational units, which contain accounts and groups"}, {"policy", "Policies: which users may use chat rooms"},
@@ -647,7 +648,7 @@ var sharedTable = sync.OnceValue(buildTable)
 
 func buildTable() []Verb {
 	all := slices.Concat(rooms(), messages(), desk(), categories(), holds(), walls(), approvals(), addIns(), directory(), sources(), policies(), poolVerbs())
-	all = append(all, contentPolicies()...)
+	all = slices.Concat(all, contentPolicies(), bots())
 	all = slices.Concat(all, supervisions(), reviews(), userShortcuts(), retentions())
 	all = append(all, secondFactors()...)
 	all = append(all, devicePasswords()...)

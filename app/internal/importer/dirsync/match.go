@@ -50,6 +50,12 @@ func (c *comparison) elsewhere(it *item) bool {
 	return live
 }
 
+// isBot reports whether an item is a bot account. No entry gets one, because an administrator may have its token.
+func (c *comparison) isBot(it *item) bool {
+	account := c.dir.User(it.was)
+	return account != nil && account.Info.Bot
+}
+
 // take makes the item that of an entry.
 func (c *comparison) take(it *item, o *dirimport.Object) {
 	it.entry, it.own, c.of[o] = o, true, it
@@ -203,6 +209,11 @@ func (w wish) rank() (n int) {
 func (c *comparison) matchAccounts() {
 	var ranks [4][]wish
 	c.identified(c.list.Accounts, c.accounts, func(o *dirimport.Object, it *item) {
+		if it != nil && c.isBot(it) {
+			c.skipped[o] = takenAddress
+			c.setAside(o, "its id is that of the bot %s", it.was)
+			return
+		}
 		hasNoAccount := it == nil || it.old.Origin.DN == ""
 		reason := c.whyNotAdmitted(o)
 		if reason != "" && hasNoAccount && o.Address != "" && !c.restrictsAccount(o, it) {
@@ -303,6 +314,9 @@ func (c *comparison) grant(w wish) bool {
 	it := w.known
 	switch holder := c.inPool[w.address]; {
 	case holder == nil || holder.own:
+	case c.isBot(holder):
+		c.setAside(w.entry, "its address %s is that of a bot; rename or remove the bot", w.address)
+		return false
 	case holder.id == "" && it == nil:
 		it, holder.adopted = holder, true
 	case holder.id == "":

@@ -290,3 +290,12 @@ func TestUncountedEntriesAreInTheReport(t *testing.T) {
 		t.Errorf("%+v, %v", run, f.Problem())
 	}
 }
+
+func TestEntryWithTheAddressOfABotIsSkipped(t *testing.T) {
+	f, bot := newFirm(t), event.UserInfo{Enabled: true, Bot: true}
+	f.must(&chat.CreateUser{User: user("ann"), Info: bot})
+	f.sync()
+	if got, _ := f.pool.State().User(user("ann")); got.Info != bot || !f.pool.State().Enabled(user("cat")) {
+		t.Errorf("after a sync, the bot is %+v, or the others are missing", got.Info)
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"crypto/rand"
 	"slices"
 
+	"parley/internal/rules/chatcmd"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -165,4 +166,13 @@ func (g Gate) Mentioned(ctx context.Context, room event.RoomID, id uint64) ([]ev
 		return nil, err
 	}
 	return spans.Mentioned(g.pool.State().Spans(list[0].Text, list[0].By, list[0].Offset)), nil
+}
+
+// RecordMembers records that a bot is about to get the members of a room.
+func (g Gate) RecordMembers(ctx context.Context, room event.RoomID) error {
+	if err := g.pool.State().CheckFormat(&event.MembersListed{}); err != nil { // the leader may not know the command
+		return err
+	}
+	_, err := g.record(ctx, &chatcmd.ListMembers{Room: room})
+	return err
 }

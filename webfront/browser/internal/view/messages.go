@@ -51,7 +51,8 @@ type Message struct {
 
 // Posted returns a message that was just posted.
 func Posted(st *chat.State, e *event.Envelope, p *event.Posted) Message {
-	return Message{ID: p.MessageID, At: e.At.UTC(), By: AuthorOf(st, e.By, e.At), Title: p.Title, Text: p.Text, Alert: p.Alert, Files: FilesOf(p.Links),
+	return Message{ID: p.MessageID, At: e.At.UTC(), By: SenderOf(st, e.By, e.At, p.ByBot()),
+		Title: p.Title, Text: p.Text, Alert: p.Alert, Files: FilesOf(p.Links),
 		InThread: p.Folded() && !p.Replaces.Any(),
 		Replaces: p.Replaces.Original(), Withdrawn: p.Replaces.Withdrawn, Traits: p.Traits, Spans: NewSpans(st, e.Room, p.Text, e.By, e.Offset, e.At)}
 }

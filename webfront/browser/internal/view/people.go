@@ -17,7 +17,7 @@ type Person struct {
 	Name    string `json:"name"` // the address if there is no display name
 
 	Picture event.Offset `json:"picture,omitempty"` // the version of the profile picture; 0: there is none
-	Bot     bool         `json:"bot,omitempty"`
+	Bot     bool         `json:"bot,omitempty"`     // a bot account; in a Message: it was sent with a token
 }
 
 // Profile is a person with what colleagues may read about them.
@@ -46,10 +46,18 @@ func AuthorOf(st *chat.State, p event.Principal, at event.Time) Person {
 	return NamedPerson(st, author, name)
 }
 
+// SenderOf is AuthorOf for a message, whose label says how it was sent, whatever its account is today.
+func SenderOf(st *chat.State, p event.Principal, at event.Time, byBot bool) Person {
+	sender := AuthorOf(st, p, at)
+	sender.Bot = byBot
+	return sender
+}
+
 // NamedPerson returns a person with a display name, which may be empty.
 func NamedPerson(st *chat.State, p event.Principal, name string) Person {
+	account, _ := st.User(p)
 	name = cmp.Or(name, strings.TrimPrefix(p.Address(), "admin:")) // administrators have no accounts
-	return Person{Address: p.Address(), Name: name, Picture: st.Profile(p).Picture, Bot: st.IsBot(p)}
+	return Person{Address: p.Address(), Name: name, Picture: st.Profile(p).Picture, Bot: account.Info.Bot}
 }
 
 // Me is the user who has signed in, with the limits that matter to clients.

@@ -140,6 +140,7 @@ export class MessageList {
     const group =
       before &&
       before.by.address === m.by.address &&
+      before.by.bot === m.by.bot &&
       before.importer?.address === m.importer?.address &&
       this.#views.get(before);
     const at = new Date(m.at).getTime();

@@ -117,7 +117,8 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 		return putAll(e.w, kind, s.Users(), func(u chat.User) any {
 			i := u.Info
 			return exportformat.User{Row: exportformat.RowUser, User: u.URI, DisplayName: i.DisplayName, Email: i.Email, Enabled: i.Active(), Unit: i.Unit, Name: i.Name,
-				GivenName: i.GivenName, Surname: i.Surname, Company: i.Company, Title: i.Title, ID: e.exportedID(u.URI)}
+				GivenName: i.GivenName, Surname: i.Surname, Company: i.Company, Title: i.Title, Bot: i.Bot,
+				ID: e.exportedID(u.URI)}
 		})
 	case exportformat.RowFormerAddress:
 		return e.formerAddresses()
@@ -237,6 +238,7 @@ func (e *exporter) history(ctx context.Context, r chat.Room) error {
 			return err
 		}
 		row := message(r.ID, m, e.sel.Files != nil)
+		row.Bot = m.Bot && e.s.Uses(event.Format06) // earlier releases refuse unknown fields
 		if err := annotate(id, m, &row); err != nil {
 			return err
 		}

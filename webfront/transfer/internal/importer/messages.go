@@ -53,7 +53,7 @@ func (r *round) full() bool {
 // importedMessage returns the message for the rules.
 func importedMessage(v *exportformat.Message) (m chat.ImportedMessage, err error) {
 	m = chat.ImportedMessage{ID: v.MessageID, Author: v.Author, Alert: v.Alert, Story: v.Story, Text: v.Text, RTF: v.RTF, Title: v.Title, ByAdmin: v.ByAdmin, Traits: v.Traits,
-		Hidden: v.Hidden}
+		Hidden: v.Hidden, Bot: v.Bot}
 	for _, l := range v.Links {
 		m.Links = append(m.Links, event.Link{Kind: l.Kind, URI: l.URI, Name: l.Name, Size: l.Size, Type: l.Type, Width: l.Width, Height: l.Height})
 	}

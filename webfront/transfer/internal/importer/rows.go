@@ -61,6 +61,9 @@ func (d *directoryRows) user(p *pass, line uint32, v *exportformat.User) {
 	if row := &d.rows[len(d.rows)-1]; v.Title != "" { // earlier files lack it
 		row.Title, row.Has = v.Title, row.Has|bulk.HasTitle
 	}
+	if row := &d.rows[len(d.rows)-1]; v.Bot { // a file without the mark does not take it away
+		row.Bot, row.Has = true, row.Has|bulk.HasBot
+	}
 }
 
 func (d *directoryRows) group(p *pass, line uint32, v *exportformat.Group) {

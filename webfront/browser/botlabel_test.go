@@ -1,0 +1,50 @@
+package browser
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestBotLabelSaysHowAMessageWasFirstSent(t *testing.T) {
+	h := newHouse(t)
+	bob, lobby := h.tab(t).signIn("bob"), h.rooms["Lobby"]
+	_, live := h.bot(t, "alice", "secret alice", "Lobby").listen("")
+	check := func(where string, m Message) {
+		t.Helper()
+		if !m.Hidden && m.By.Bot != strings.HasPrefix(m.Text, "scripted") {
+			t.Errorf("%s: %q has bot = %t", where, m.Text, m.By.Bot)
+		}
+	}
+	checkStored := func(when string) {
+		t.Helper()
+		for _, path := range []string{"history", "posts?ids=1,2,3", "posts/1/thread"} {
+			var got struct{ Messages []Message }
+			bob.ask("GET", fmt.Sprintf("/rooms/%s/%s", lobby, path), nil, &got, 200)
+			if len(got.Messages) == 0 {
+				t.Errorf("%s has no messages", path)
+			}
+			for _, m := range got.Messages {
+				check(path+" "+when, m)
+			}
+		}
+	}
+
+	bob.says(lobby, "typed")
+	ofAllRooms, ofOneRoom := h.botAccount(t), h.bot(t, "bob", "secret bob", "Lobby")
+	denial := `{"text":"scripted","reply_to":1,"bot":false,"by":{"bot":false}}`
+	ofAllRooms.expect(ofAllRooms.do("POST", "/rooms/Lobby/messages", denial, "Content-Type", "application/json"), 200)
+	ofOneRoom.expect(ofOneRoom.do("POST", "/messages", "scripted too"), 200)
+	ofOneRoom.expect(ofOneRoom.do("PUT", "/messages/1", "typed, and edited with a token"), 200)
+	for _, key := range []string{"once", "twice"} {
+		bob.ask("PUT", fmt.Sprintf("/rooms/%s/posts/2", lobby), Post{Key: key, Text: "scripted, " + key}, nil, 200)
+	}
+	for range 6 {
+		check("live", live().Message)
+	}
+	checkStored("with tokens")
+	for _, b := range []*bot{ofAllRooms, ofOneRoom} {
+		b.expect(b.do("DELETE", "/token", ""), 204)
+	}
+	checkStored("without tokens")
+}
