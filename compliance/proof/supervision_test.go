@@ -71,6 +71,17 @@ func TestSupervisionReport(t *testing.T) {
 	}
 }
 
+func TestSupervisionCoversSomebodyAtOnce(t *testing.T) {
+	d := &desk{bank: newBank(t)}
+	d.start(event.WholeSample, 0)
+	s, _ := d.state.Supervision(deskID)
+	d.record("node:n1", &event.SupervisionSet{Supervision: deskID, Name: s.Name, Info: s.Info, AtOnce: list(bea)})
+	message := d.post(bea, deal)
+	d.close()
+	d.review(nora, message, event.VerdictNoIssue)
+	d.report(allTime, `^COMPLETE`, " 1 supervised message")
+}
+
 func TestSupervisionReportShowsCorrections(t *testing.T) {
 	d, events := reviewedDesk(t)
 	d.review(oscar, events["block"], event.VerdictNoIssue, asOfficer)

@@ -2212,6 +2212,9 @@ components:
       type: object
     Group:
       properties:
+        claim_value:
+          description: whoever has it in the provider's groups claim is a member
+          type: string
         description:
           type: string
         directory:
@@ -2256,6 +2259,9 @@ components:
       type: object
     GroupChange:
       properties:
+        claim_value:
+          description: whoever has it in the groups claim is a member
+          type: string
         description:
           description: what the group is for
           type: string
@@ -5144,6 +5150,9 @@ components:
           type: array
         given_name:
           type: string
+        groups_waiting:
+          description: to be accepted
+          type: boolean
         id:
           description: stays when the address changes; that of the directory, if the account is from one
           type: string
@@ -5360,6 +5369,13 @@ components:
           description: display name of a user, name of a group or unit
           type: string
         principal:
+          type: string
+      type: object
+    acceptedGroups:
+      properties:
+        offset:
+          type: integer
+        user:
           type: string
       type: object
     clearedProfile:
@@ -12333,6 +12349,45 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Change an account; a disabled user leaves all rooms
+      x-right: user.change
+      x-roles:
+        - administrator
+        - user-administrator
+  /users/{user}/accept-groups:
+    post:
+      parameters:
+        - in: path
+          name: user
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/acceptedGroups'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Apply the changes from the single sign-on provider's groups claim that wait for a user
       x-right: user.change
       x-roles:
         - administrator

@@ -29,16 +29,20 @@ type ssoHouse struct {
 	renewer *renewal.Renewer
 }
 
-func newSSOHouse(t *testing.T, pool *admintest.Pool) *ssoHouse {
+func newSSOHouse(t *testing.T, pool *admintest.Pool, changes ...func(*provider.Config)) *ssoHouse {
 	idp := oidcmock.Start(t)
 	pool.Advance(time.Since(pool.Now().UTC()))
 	h := &ssoHouse{t: t, idp: idp, house: houseOf(t, pool, func(c *Config) {
 		c.Vault, c.CreateAccounts, c.Now, c.Leads = vaultOf(t, "key"), true, pool.Now, func() bool { return true }
-		c.Provider = provider.New(provider.Config{
+		config := provider.Config{
 			Name: "Contoso", Issuer: idp.URL, ClientID: oidcmock.ClientID, Claim: "email", Scopes: []string{"openid"},
 			Client: idp.Client(), Logger: slog.New(slog.DiscardHandler),
 			Secret: func() (string, error) { return oidcmock.Secret, nil },
-		})
+		}
+		for _, change := range changes {
+			change(&config)
+		}
+		c.Provider = provider.New(config)
 	})}
 	h.changeLeader()
 	return h

@@ -27,6 +27,7 @@ type Person struct {
 
 	Session      string // a hash of the id of the person's session at the provider; may be empty
 	RefreshToken RefreshToken
+	Groups       *Groups
 
 	trusted  bool // Address counts as it is
 	verified bool // the provider vouches for Email

@@ -75,6 +75,7 @@ type Provider struct {
 	acceptedStyle  atomic.Int64 // the oauth2.AuthStyle in which the provider has last accepted the client's secret
 
 	withholdsAuthTime atomic.Bool
+	groupsFailure     atomic.Pointer[groupsFailure]
 }
 
 // New returns a provider, without contacting it.
@@ -176,6 +177,9 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, callback string, got u
 	if who.Address == "" {
 		return who, p.failed(fmt.Errorf("the answer has no claim %q (oidc.claim)", p.cfg.Claim), "%s does not send your address: ask an administrator", p.cfg.Name)
 	}
+	if who.Groups, err = p.groupsOf(ctx, found, token, claims); err != nil {
+		return Person{}, p.failed(err, "%s does not answer the request for your groups: try again later", p.cfg.Name)
+	}
 	return who, nil
 }
 
@@ -235,25 +239,32 @@ func (p *Provider) claims(ctx context.Context, found *oidc.Provider, token *oaut
 	if id.Subject == "" {
 		return nil, errors.New("the ID token has no subject")
 	}
-	var all, added claims
+	var all claims
 	if err := id.Claims(&all); err != nil {
 		return nil, err
 	}
 	if all[p.cfg.Claim] != nil && (p.trusts(all) || all.confirm() || all.deny()) || found.UserInfoEndpoint() == "" {
 		return all, nil
 	}
-	more, err := found.UserInfo(ctx, oauth2.StaticTokenSource(token))
+	added, err := userInfo(ctx, found, token, id.Subject)
 	if err != nil {
-		return nil, err
-	}
-	if more.Subject != id.Subject {
-		return nil, fmt.Errorf("the answer is about the user %q instead of %q", more.Subject, id.Subject)
-	}
-	if err := more.Claims(&added); err != nil {
 		return nil, err
 	}
 	all.add(added)
 	return all, nil
+}
+
+// userInfo returns the claims of the userinfo endpoint, which must be about a subject.
+func userInfo(ctx context.Context, found *oidc.Provider, token *oauth2.Token, subject string) (c claims, err error) {
+	info, err := found.UserInfo(ctx, oauth2.StaticTokenSource(token))
+	if err != nil {
+		return nil, err
+	}
+	if info.Subject != subject {
+		return nil, fmt.Errorf("the answer is about the user %q instead of %q", info.Subject, subject)
+	}
+	err = info.Claims(&c)
+	return c, err
 }
 
 func (p *Provider) client(found *oidc.Provider, callback, secret string) *oauth2.Config {

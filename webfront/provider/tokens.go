@@ -67,10 +67,18 @@ var errClient = errors.New("the provider refuses the pool's client id or secret"
 // Refresh asks the provider whether a sign-in is still valid. It returns the token for the next time. Any other error
 // than ErrRefused leaves the question open.
 func (p *Provider) Refresh(ctx context.Context, token string) (RefreshToken, error) {
+	answer, err := p.refresh(ctx, token)
+	if err != nil {
+		return RefreshToken{}, err
+	}
+	return refreshTokenOf(answer), nil
+}
+
+func (p *Provider) refresh(ctx context.Context, token string) (*oauth2.Token, error) {
 	ctx, cancel := context.WithTimeout(oidc.ClientContext(ctx, p.cfg.Client), 3*within)
 	defer cancel()
 	if err := p.pauseErr(); err != nil {
-		return RefreshToken{}, err
+		return nil, err
 	}
 	answer, err := p.askForToken(ctx, "", func(c *oauth2.Config) (*oauth2.Token, error) {
 		return c.TokenSource(ctx, &oauth2.Token{RefreshToken: token}).Token()
@@ -78,10 +86,7 @@ func (p *Provider) Refresh(ctx context.Context, token string) (RefreshToken, err
 	p.mu.Lock()
 	p.renewalErr, p.renewedAt = err, time.Now()
 	p.mu.Unlock()
-	if err != nil {
-		return RefreshToken{}, err
-	}
-	return refreshTokenOf(answer), nil
+	return answer, err
 }
 
 // entraHosts are those of Entra ID. Its refresh tokens stay valid after their use (Microsoft, "Refresh tokens in the

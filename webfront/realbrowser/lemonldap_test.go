@@ -34,7 +34,7 @@ func TestProviderLemonldap(t *testing.T) {
 	})
 }
 
-// lemonldapApp serves the portal. It reads the demo accounts from a file for each request.
+// lemonldapApp serves the portal. It reads the demo accounts and groups from files for each request.
 const lemonldapApp = `use JSON; use Plack::Builder; use Lemonldap::NG::Portal::Main;
 my $portal = Lemonldap::NG::Portal::Main->run({});
 builder {
@@ -44,6 +44,8 @@ builder {
     open my $file, '<', $ENV{ACCOUNTS} or die $!;
     my $names = decode_json(<$file>);
     %Lemonldap::NG::Portal::UserDB::Demo::demoAccounts = map { $_ => { uid => $_, cn => $names->{$_} } } keys %$names;
+    open my $groups, '<', $ENV{GROUPS_FILE} or die $!;
+    %Lemonldap::NG::Portal::UserDB::Demo::demoGroups = %{ decode_json(<$groups>) };
     $portal->(@_);
   }
 };
@@ -68,7 +70,7 @@ func lemonldapCommand(s *providerSite) *exec.Cmd {
 	server := exec.Command("plackup", "--server", "Starman", "--workers", "4", "--listen", s.listen,
 		"--access-log", os.DevNull, app)
 	server.Env = append(os.Environ(), "LLNG_DEFAULTCONFFILE="+ini, "PORTAL="+portal, "ACCOUNTS="+s.accountsFile,
-		"PERL5LIB="+filepath.Join(*lemonldap, "usr/share/perl5"))
+		"GROUPS_FILE="+s.groupsFile, "PERL5LIB="+filepath.Join(*lemonldap, "usr/share/perl5"))
 	return server
 }
 
@@ -100,7 +102,8 @@ func lemonldapConfig(s *providerSite) []byte {
 		"oidcServiceKeyIdSig":             "k",
 		"oidcServicePrivateKeySig":        encode("RSA PRIVATE KEY", x509.MarshalPKCS1PrivateKey(key)),
 		"oidcServicePublicKeySig":         encode("PUBLIC KEY", public),
-		"oidcRPMetaDataExportedVars":      options{"parley": options{"preferred_username": "cn"}},
+		"oidcRPMetaDataExportedVars":      options{"parley": options{"preferred_username": "cn", "groups": "groups"}},
+		"oidcServiceIgnoreScopeForClaims": 1,
 		"oidcRPMetaDataScopeRules":        options{"parley": options{"offline_access": "$uid ne 'leaves'"}},
 		"oidcRPMetaDataOptions": options{"parley": options{
 			"oidcRPMetaDataOptionsClientID": "parley", "oidcRPMetaDataOptionsClientSecret": clientSecret,

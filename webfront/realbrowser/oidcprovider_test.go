@@ -21,7 +21,7 @@ func TestProviderFromNPM(t *testing.T) {
 			server := exec.Command("node", "--input-type=module", "--eval", oidcProviderApp)
 			server.Dir = *oidcProvider
 			server.Env = append(os.Environ(), "ISSUER="+s.issuer, "LISTEN="+s.listen, "PAGE="+s.page,
-				"ACCOUNTS="+s.accountsFile, "SECRET="+clientSecret,
+				"ACCOUNTS="+s.accountsFile, "GROUPS_FILE="+s.groupsFile, "SECRET="+clientSecret,
 				"NODE_EXTRA_CA_CERTS="+filepath.Join(s.pool.dir, "ca.pem"))
 			return server
 		},
@@ -39,7 +39,7 @@ const oidcProviderApp = `
 import { readFileSync } from "node:fs";
 import Provider from "oidc-provider";
 
-const { ISSUER, LISTEN, PAGE, ACCOUNTS, SECRET } = process.env;
+const { ISSUER, LISTEN, PAGE, ACCOUNTS, GROUPS_FILE, SECRET } = process.env;
 const provider = new Provider(ISSUER, {
   clients: [{
     client_id: "parley",
@@ -49,13 +49,16 @@ const provider = new Provider(ISSUER, {
     backchannel_logout_uri: PAGE + "chat/v1/provider/logout",
     backchannel_logout_session_required: true,
   }],
-  claims: { openid: ["sub"], profile: ["preferred_username"] },
+  claims: { openid: ["sub"], profile: ["preferred_username", "groups"] },
   features: { backchannelLogout: { enabled: true } },
   rotateRefreshToken: true,
   fetch: (url, options) => fetch(url, { ...options, dispatcher: undefined }), // the pool is on loopback
   findAccount(context, sub) {
     const name = JSON.parse(readFileSync(ACCOUNTS))[sub];
-    return name && { accountId: sub, claims: () => ({ sub, preferred_username: name }) };
+    const members = JSON.parse(readFileSync(GROUPS_FILE));
+    const groups = Object.keys(members).filter((group) => members[group].includes(sub));
+    const claims = { sub, preferred_username: name, ...(groups.length > 0 && { groups }) };
+    return name && { accountId: sub, claims: () => claims };
   },
 });
 provider.use((context, next) => {

@@ -41,6 +41,7 @@ type providerSite struct {
 	page, issuer string // URLs of the pool and of the reverse proxy
 	listen       string // address of the provider's program
 	accountsFile string // JSON: the user name for each login
+	groupsFile   string // JSON: the logins in each group
 
 	down            atomic.Bool
 	granted, failed atomic.Int64 // requests for tokens
@@ -58,17 +59,18 @@ func (s *providerSite) write(name string, content []byte) (path string) {
 	return path
 }
 
-func startProviderSite(t *testing.T, program providerProgram, accounts string) *providerSite {
+func startProviderSite(t *testing.T, program providerProgram, accounts string, settings ...string) *providerSite {
 	t.Helper()
 	p := start(t)
 	s := &providerSite{providerProgram: program, t: t, dir: t.TempDir(), listen: p.local(1)}
 	s.page = (&nodes{place: p, t: t}).front()
 	s.accountsFile = s.write("accounts.json", []byte(accounts))
+	s.setGroups()
 	s.startReverseProxy()
 	s.pool = p.startPool(t, "oidc:", "  name: Contoso", "  issuer: "+s.issuer, "  client_id: parley",
 		"  client_secret_file: "+s.write("secret", []byte(clientSecret)), "  claim: preferred_username",
 		"  scopes: [openid, profile, offline_access]", "  ask_consent: true", "  create_accounts: true",
-		"  renew_every: "+renewEvery.String())
+		"  renew_every: "+renewEvery.String(), strings.Join(settings, "\n"))
 	run(t, program.command(s))
 	s.pool.until("the provider", func() bool {
 		return s.pool.status(s.issuer+"/.well-known/openid-configuration") == http.StatusOK
@@ -164,8 +166,13 @@ func (b *browser) postInOpenRoom(text string) {
 	b.find(article(text))
 }
 
-// followProvider shows that sign-ins and accounts follow what happens at a provider.
 func followProvider(t *testing.T, program providerProgram) {
+	t.Run("sign-ins", func(t *testing.T) { followSignIns(t, program) })
+	t.Run("groups", func(t *testing.T) { followGroups(t, program) })
+}
+
+// followSignIns shows that sign-ins and accounts follow what happens at a provider.
+func followSignIns(t *testing.T, program providerProgram) {
 	t.Helper()
 	s := startProviderSite(t, program, `{"marries": "ann.lee", "leaves": "lou", "fired": "fred"}`)
 

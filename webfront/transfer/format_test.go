@@ -37,7 +37,8 @@ func town(t *testing.T, p *admintest.Pool, messages int) {
 		}
 		do(&chat.CreateUser{User: event.UserPrincipal(name + "@contoso.test"), Info: u, Secret: event.Secret{Realm: "contoso.test", HA1SHA256: bytes.Repeat([]byte{7}, 32)}})
 	}
-	desk := do(&chat.CreateGroup{Info: event.GroupInfo{Name: "Desk", Unit: ulm}, Members: []event.Principal{"sip:carol@contoso.test"}}).Group
+	desk := do(&chat.CreateGroup{Info: event.GroupInfo{Name: "Desk", Unit: ulm, ClaimValue: "desk"},
+		Members: []event.Principal{"sip:carol@contoso.test"}}).Group
 	// Its name sorts before the group in it, and its id after.
 	all := do(&chat.CreateGroup{Info: event.GroupInfo{Name: "All", Description: "d", Email: "all@x.test"}, Members: []event.Principal{event.GroupPrincipal(desk), "sip:dave@contoso.test"}}).Group
 	do(&chat.SetPolicy{Scope: "global", Info: event.PolicyInfo{Enabled: true}, Create: true})

@@ -98,6 +98,9 @@ func (n *Node) checks() []ops.Check {
 	}
 	if n.provider != nil {
 		out = append(out, ops.Check{Name: "sign-in-service", Warn: true, Run: quick(func() error { return health.Provider(n.provider) })})
+		out = append(out, ops.Check{Name: "provider-groups", Warn: true, Run: quick(func() error {
+			return health.ProviderGroups(n.views.State(), n.provider, n.cfg.OIDC.CreateAccounts)
+		})})
 	}
 	if n.cfg.OIDC.Only {
 		out = append(out, ops.Check{Name: "sign-on-only", Warn: true, Run: n.signOnOnlyProblem,

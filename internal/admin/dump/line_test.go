@@ -202,6 +202,8 @@ func everyKind() []event.Event {
 		&event.EnrolmentLinkIssued{User: "sip:bob@contoso.test", SignIn: "00000000000000a3", Expires: 1 << 60},
 		&event.BotTokenIssued{User: "sip:build@contoso.test", SignIn: "00000000000000b1", SHA256: []byte{1, 2}},
 		&event.MembersListed{Endpoint: "bot-00000000000000b1"},
+		&event.GroupsClaimed{User: "sip:bob@contoso.test", Waiting: event.WaitingChanges{Groups: []event.GroupID{"g"}}},
+		&event.GroupsAccepted{User: "sip:bob@contoso.test"},
 	}
 }
 

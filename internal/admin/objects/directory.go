@@ -29,6 +29,8 @@ type Group struct {
 	Revision          event.Offset    `json:"revision"`
 
 	Walls string `json:"walls,omitempty" doc:"for people: the sides of information barriers that it is, or is part of"`
+
+	ClaimValue string `json:"claim_value,omitempty" doc:"whoever has it in the provider's groups claim is a member"`
 }
 
 // GroupChange is the body of POST and PATCH. Missing fields stay as they are.
@@ -38,6 +40,7 @@ type GroupChange struct {
 	Email       *string     `json:"email,omitempty"`
 	Unit        *string     `json:"unit,omitempty" doc:"organisational unit; empty: the top"`
 	Members     *ListChange `json:"members,omitempty"`
+	ClaimValue  *string     `json:"claim_value,omitempty" doc:"whoever has it in the groups claim is a member"`
 	Seen
 }
 
@@ -46,6 +49,10 @@ func Groups() *Resource[directory.Group, Group, GroupChange, *GroupChange] {
 	apply := func(s *chat.State, c *GroupChange, i event.GroupInfo) (event.GroupInfo, error) {
 		Set(&i.Description, c.Description)
 		Set(&i.Email, c.Email)
+		Set(&i.ClaimValue, c.ClaimValue)
+		if err := s.CheckFormat(&event.GroupChanged{Info: event.GroupInfo{ClaimValue: i.ClaimValue}}); err != nil {
+			return i, err
+		}
 		return i, setPlace(s, "cn", &i.Name, c.Name, &i.Unit, c.Unit)
 	}
 	return &Resource[directory.Group, Group, GroupChange, *GroupChange]{
@@ -83,6 +90,7 @@ func Groups() *Resource[directory.Group, Group, GroupChange, *GroupChange] {
 				Members: v.list(slices.Collect(d.Members(p))), MemberOf: v.list(d.MemberOf(p)), DistinguishedName: v.State.DistinguishedName(p), Revision: g.Revision}
 			out.Users = v.usersIn(p)
 			out.Walls = apart.DescribeSides(v.State, p)
+			out.ClaimValue = g.Info.ClaimValue
 			return out
 		},
 		Make: func(s *chat.State, c *GroupChange) (chat.Command, error) {

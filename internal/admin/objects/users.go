@@ -25,6 +25,7 @@ type User struct {
 	PasswordSet          bool              `json:"password_set"`
 	OIDCIssuer           string            `json:"oidc_issuer,omitempty" doc:"OpenID Connect service to whose user the account is bound"`
 	OIDCSubject          string            `json:"oidc_subject,omitempty" doc:"that user"`
+	GroupsWaiting        bool              `json:"groups_waiting,omitempty" doc:"to be accepted"`
 	Name                 string            `json:"name" doc:"relative name in the unit"`
 	GivenName            string            `json:"given_name"`
 	Surname              string            `json:"surname"`
@@ -165,7 +166,8 @@ func showUser(v View, u chat.User) User {
 	addresses, owners := past(s, u.URI)
 	return User{User: u.URI, ID: s.People().ID(u.URI), FormerAddresses: addresses, EarlierOwners: owners,
 		OIDCIssuer: bound.Issuer, OIDCSubject: bound.Subject, DisplayName: u.Info.DisplayName, Email: u.Info.Email, EnablePersistentChat: u.Info.Enabled,
-		Directory: u.Info.Origin.Directory, DisabledInDirectory: u.Info.Origin.Off,
+		GroupsWaiting: s.WaitingChanges(u.URI).Any(),
+		Directory:     u.Info.Origin.Directory, DisabledInDirectory: u.Info.Origin.Off,
 		MayChat: s.Enabled(u.URI), Policy: s.Policies().Granted(u.URI), PasswordSet: !directory.NoSecret(&u.Secret),
 		Name: u.Info.Name, GivenName: u.Info.GivenName, Surname: u.Info.Surname, Company: u.Info.Company,
 		Unit: unitName(s, u.Info.Unit), MemberOf: v.list(s.Directory().MemberOf(u.URI)),

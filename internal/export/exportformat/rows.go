@@ -66,6 +66,8 @@ type (
 		Email       string            `json:"email,omitempty"`
 		Unit        event.UnitID      `json:"unit,omitempty" doc:"an id"`
 		Members     []event.Principal `json:"members" doc:"direct users and groups; a group may come later"`
+
+		ClaimValue string `json:"claim_value,omitempty" doc:"in the provider's groups claim; missing: it stays"`
 	}
 	// Policy is the policy of a scope.
 	Policy struct {

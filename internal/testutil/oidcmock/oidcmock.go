@@ -37,6 +37,7 @@ type Behaviour struct {
 	Secret        string // that the provider expects
 	Disabled      map[string]bool
 	WithNewToken  Claims // further fields of an answer with a new refresh token
+	UserInfo      Claims // the answer of the userinfo endpoint; nil: there is no such endpoint
 
 	Down             bool // the token endpoint fails
 	NoRefreshTokens  bool
@@ -135,6 +136,8 @@ func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
 	case "/authorize":
 		http.Redirect(w, r, p.authorize(r.URL.Query()), http.StatusSeeOther)
 		return
+	case "/userinfo":
+		answer = p.behaviour.UserInfo
 	case "/.well-known/openid-configuration":
 		answer = p.settings()
 	case "/token":
@@ -152,6 +155,9 @@ func (p *Provider) settings() Claims {
 	settings := Claims{
 		"issuer": p.URL, "authorization_endpoint": p.URL + "/authorize", "token_endpoint": p.URL + "/token",
 		"jwks_uri": p.URL + "/keys", "id_token_signing_alg_values_supported": []string{"ES256"},
+	}
+	if p.behaviour.UserInfo != nil {
+		settings["userinfo_endpoint"] = p.URL + "/userinfo"
 	}
 	if p.behaviour.ListsAuthTime {
 		settings["claims_supported"] = []string{"sub", "auth_time"}

@@ -179,7 +179,8 @@ func (t *teller) composed(e *event.Envelope) (what, why string) {
 	case *event.CategoryChanged:
 		return "Changed the category " + quoted(v.Info.Name) + keeps(&v.Info), ""
 	case *event.GroupChanged:
-		return "Changed the group " + quoted(v.Info.Name) + clause("added", name(v.Added...)) + clause("took out", name(v.Removed...)), ""
+		return "Changed the group " + quoted(v.Info.Name) + clause("added", name(v.Added...)) +
+			clause("took out", name(v.Removed...)) + clause("claim value", v.Info.ClaimValue), ""
 	case *event.ApprovalAsked:
 		return fmt.Sprintf("Asked for approval, as request %d, to %s", e.Offset, strings.Join(v.What, "; ")), v.Reason
 	}

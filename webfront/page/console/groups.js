@@ -44,12 +44,22 @@ export const groups = resource(
     fields: {
       ...named,
       members: { suggest: "members", help: "People and other groups.", placeholder: "Add a person or group…" },
+      claim_value: {
+        help: "Whoever has this value in the single sign-on provider's groups claim is a member.",
+        more: true,
+      },
       email: { label: "E-mail", more: true },
       unit: { suggest: "units", more: true },
     },
     labels: { group: null, users: null, walls: null, member_of: "In the groups" },
     summary: (g) => everybodyIn(g.name, g.users),
-    notices: (g) => [sideNotice(g), directoryNotice(g)],
+    notices: (g) => [
+      sideNotice(g),
+      directoryNotice(g),
+      g.claim_value &&
+        !g.directory &&
+        banner("", "The single sign-on provider decides which of its users are members. Change them there."),
+    ],
     removal: () => "The group goes for good, also from the lists of rooms. The accounts of its members stay.",
   },
 );

@@ -182,6 +182,19 @@ function password(u) {
 }
 
 /** @param {any} u */
+async function acceptGroups(u) {
+  const accepted = await change({
+    method: "POST",
+    path: at`/users/${u.user}/accept-groups`,
+    body: {},
+    title: `Accept the provider's groups for ${nameOf(u)}?`,
+    verb: "Accept",
+    note: "If the change is a mistake, correct the groups at the provider instead.",
+  });
+  finish(accepted, "Accepted.");
+}
+
+/** @param {any} u */
 function memberships(u) {
   const edit = (/** @type {string} */ group, /** @type {object} */ members) =>
     change({
@@ -348,6 +361,7 @@ export const users = resource(
       member_of: null,
       oidc_issuer: null,
       oidc_subject: null,
+      groups_waiting: null,
       privileged: null,
       bot: null,
       second_factors: null,
@@ -355,6 +369,12 @@ export const users = resource(
     readonly: (u) => !mayChange(u),
     summary: (u) => el("span", {}, plain(u.user), " ", state(u)),
     notices: (u) => [
+      u.groups_waiting &&
+        banner(
+          "warn",
+          "A change of groups from the single sign-on provider is waiting, because it would end a compliance rule.",
+          may("user.change") && action("Review the change", () => acceptGroups(u)),
+        ),
       u.directory &&
         banner("", `The directory ${u.directory} keeps this account up to date. Change names and groups there.`),
       may("user.change") && !mayChange(u) && banner("", "This user has a role. Only an administrator can change them."),

@@ -9,7 +9,7 @@ import (
 
 // shownTexts are the settings whose text is included. Other texts can be or contain secrets, so they appear as "(set)".
 var shownTexts = []string{"node", "log_level", "proxy_protocol", "peers.id", "sip.authentication", "backup.at",
-	"feeds.name", "feeds.adapter", "oidc.claim"}
+	"feeds.name", "feeds.adapter", "oidc.claim", "oidc.groups_claim"}
 
 // shownSetting returns what may be included of a setting or a section. The key of the whole configuration is empty.
 func shownSetting(key string, value reflect.Value) any {

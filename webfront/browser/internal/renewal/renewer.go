@@ -180,7 +180,7 @@ func (r *Renewer) ask(ctx context.Context, key chatcmd.SignInKey) (chat.Command,
 	if err = cmp.Or(err, r.Vault.CheckSealing()); err != nil {
 		return nil, err
 	}
-	next, err := r.Provider.Refresh(ctx, token)
+	next, groups, err := r.Provider.Renew(ctx, token, binding.Subject)
 	if errors.Is(err, provider.ErrRefused) {
 		r.Logger.Info("a single sign-on ends, because the provider refuses to renew it",
 			slog.String("user", string(in.User)), slog.String("error", err.Error()))
@@ -190,12 +190,12 @@ func (r *Renewer) ask(ctx context.Context, key chatcmd.SignInKey) (chat.Command,
 	if err != nil {
 		return nil, err
 	}
-	return r.confirmation(st, &in, binding.Subject, token, next), nil
+	return r.confirmation(st, &in, binding.Subject, token, next, groups), nil
 }
 
-// confirmation returns nil if the pool can go on with the token and the expiry that it has.
+// confirmation returns nil if the pool can go on with the token, the expiry and the groups that it has.
 func (r *Renewer) confirmation(
-	st *chat.State, in *chat.SignedIn, subject, used string, next provider.RefreshToken,
+	st *chat.State, in *chat.SignedIn, subject, used string, next provider.RefreshToken, groups *provider.Groups,
 ) chat.Command {
 	lifetimes, now := r.Provider.Lifetimes(), r.Now()
 	isNew := next.Value != used
@@ -216,7 +216,9 @@ func (r *Renewer) confirmation(
 		confirm.Expires, expiryMoves = end, end != until
 	}
 	expiryMoves = expiryMoves || confirm.Lease != 0 && in.Renewal.Lease == 0 // it began before the upgrade
-	if !tokenUsedUp && !revoked && !expiryMoves {
+	confirm.Groups = groups.Mapped(st)
+	groupsDiffer := confirm.Groups.Present && st.ClaimIsNews(in.User, confirm.Groups.Values)
+	if !tokenUsedUp && !revoked && !expiryMoves && !groupsDiffer {
 		return nil
 	}
 	if isNew || revoked {

@@ -16,6 +16,7 @@ import (
 	"parley/internal/front/access/signins"
 	"parley/internal/front/admission"
 	"parley/internal/front/answer"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/commands"
@@ -54,6 +55,7 @@ type firstStep struct {
 
 	Command event.CommandID `json:",omitzero"` // as for startOnce
 
+	Groups     chatcmd.GroupsClaim `json:",omitzero"`
 	Renewal    chat.Renewal
 	RefreshSum []byte // SHA-256 of the refresh token in refreshCookie; empty: there is none
 }
@@ -79,7 +81,7 @@ func (s *Service) setChallenge(
 	w http.ResponseWriter, r *http.Request, st *chat.State, t *Ticket, in *chat.SignIn, id event.CommandID,
 ) error {
 	step := firstStep{
-		User: t.User, Door: in.Door, Scheme: in.Scheme, Issuer: in.Issuer, Subject: in.Subject,
+		User: t.User, Door: in.Door, Scheme: in.Scheme, Issuer: in.Issuer, Subject: in.Subject, Groups: in.Groups,
 		Proven: st.Offset(), At: max(st.Offset(), t.At), Command: id,
 		Nonce: base64.RawURLEncoding.EncodeToString([]byte(rand.Text())),
 	}
@@ -167,6 +169,7 @@ func (s *Service) AnswerChallenge(w http.ResponseWriter, r *http.Request) (event
 		return "", err
 	}
 	in := &chat.SignIn{Door: step.Door, Scheme: step.Scheme, Issuer: step.Issuer, Subject: step.Subject}
+	in.Groups = step.Groups
 	in.Renewal = step.Renewal
 	if in.RefreshToken, err = refreshTokenOf(r, &step); err != nil {
 		return "", err

@@ -122,7 +122,11 @@ func (s *Service) createAccount(r *http.Request, user event.Principal, who *prov
 		return chat.Refuse(chat.CodeForbidden, "%s has no account here: ask an administrator", user.Address())
 	}
 	info := event.UserInfo{DisplayName: who.Name, Email: who.Email, Enabled: true}
-	err := s.submitAsPool(r.Context(), &chat.CreateUser{User: user, Info: info}, "")
+	groups, err := s.groupsOfNewcomer(r, user, who)
+	if err != nil {
+		return err
+	}
+	err = s.submitAsPool(r.Context(), &chat.CreateUser{User: user, Info: info, Groups: groups}, "")
 	if errors.Is(err, chat.ErrConflict) {
 		return nil // another tab was faster
 	}

@@ -134,7 +134,7 @@ func (s *Service) admit(w http.ResponseWriter, r *http.Request, who *provider.Pe
 		return err
 	}
 	st := s.cfg.Pool.State()
-	in := &chat.SignIn{Door: event.DoorProvider, Issuer: who.Issuer, Subject: who.Subject}
+	in := &chat.SignIn{Door: event.DoorProvider, Issuer: who.Issuer, Subject: who.Subject, Groups: who.Groups.Mapped(st)}
 	switch {
 	case who.Fresh:
 		in.Scheme = chat.SchemeFresh

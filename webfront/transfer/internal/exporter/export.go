@@ -128,6 +128,7 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 			return exportformat.Group{
 				Row: exportformat.RowGroup, ID: g.ID, Name: i.Name, Description: i.Description, Email: i.Email,
 				Unit: i.Unit, Members: exportformat.Ordered(slices.Collect(d.Members(event.GroupPrincipal(g.ID)))),
+				ClaimValue: i.ClaimValue,
 			}
 		})
 	case exportformat.RowPolicy:

@@ -87,6 +87,10 @@ func (d *directoryRows) group(p *pass, line uint32, v *exportformat.Group) {
 	}
 	row := chat.ImportRow{Line: line, Kind: bulk.KindGroup, ID: string(exportformat.Mapped(p.ids.Groups, v.ID)), Name: v.Name, Unit: place(exportformat.Mapped(p.ids.Units, v.Unit)),
 		Description: v.Description, Email: v.Email, Has: bulk.HasName | bulk.HasUnit | bulk.HasDescription | bulk.HasEmail}
+	if v.ClaimValue != "" {
+		row.ClaimValue = v.ClaimValue
+		row.Has |= bulk.HasClaimValue
+	}
 	d.rows = append(d.rows, row)
 	row.Has |= bulk.HasMembers
 	for _, m := range v.Members {
