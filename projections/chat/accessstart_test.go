@@ -74,6 +74,10 @@ func (a *arrival) step(word string) Command {
 		return rules
 	case "join":
 		return group([]event.Principal{a.bob}, nil)
+	case "alice-joins":
+		return group([]event.Principal{user("alice")}, nil)
+	case "barrier":
+		return &SetWall{Info: event.WallInfo{Name: "Barrier", A: a.team, B: a.staff}}
 	case "leave":
 		return group(nil, []event.Principal{a.bob})
 	case "team-joins":
@@ -106,31 +110,36 @@ func (a *arrival) step(word string) Command {
 func TestUnreadBeginsWithAccess(t *testing.T) {
 	// A message follows each step, except between steps that + joins. ! marks the step that gives access.
 	for name, steps := range map[string]string{
-		"by name":              "!grant:bob",
-		"everybody":            "!grant:*",
-		"new account":          "remove grant:* !create",
-		"enabled later":        "disable grant:* !enable",
-		"domain":               "grant:domain !rename:bob@branch.test",
-		"unit":                 "grant:desk !move:desk",
-		"unit that moves":      "move:desk grant:floor !desk-moves:floor",
-		"group":                "grant:team !join:team",
-		"group granted later":  "join:team !grant:team",
-		"nested group":         "team-joins:staff grant:staff !join:team",
-		"group nested later":   "join:team grant:staff !team-joins:staff",
-		"group joined again":   "join:team grant:team leave:team !join:team",
-		"allowed by name":      "grant:* allow:team !allow:bob rename:rob@branch.test",
-		"allowed group":        "grant:* allow:team !join:team allow:* leave:team",
-		"no longer denied":     "grant:* deny:bob rename:rob@branch.test !undeny",
-		"left a denied group":  "grant:* deny:team join:team !leave:team",
-		"another category":     "grant:* allow:team !recategorize",
-		"opened room":          "!open",
-		"open room, newcomer":  "remove open !create",
-		"renamed":              "grant:team !join:team rename:rob@branch.test",
-		"second grant":         "grant:team !join:team grant:bob grant:* leave:team",
-		"group replaces name":  "!grant:bob join:team grant:team revoke:bob",
-		"name replaces group":  "grant:team !join:team grant:bob dissolve:team",
-		"group replaces group": "grant:team grant:staff !join:team leave:team+join:staff",
-		"move within a unit":   "desk-moves:floor grant:floor !move:desk move:floor",
+		"by name":               "!grant:bob",
+		"everybody":             "!grant:*",
+		"new account":           "remove grant:* !create",
+		"enabled later":         "remove create+disable grant:* !enable disable enable",
+		"disabled for a while":  "!grant:* disable enable",
+		"changed sides":         "alice-joins:staff barrier grant:* join:team !leave:team+join:staff",
+		"changed sides, open":   "alice-joins:staff barrier open join:team !leave:team+join:staff",
+		"left the room's side":  "alice-joins:staff join:staff barrier !grant:* leave:staff",
+		"left before a barrier": "alice-joins:staff join:team !grant:team grant:bob leave:team barrier",
+		"domain":                "grant:domain !rename:bob@branch.test",
+		"unit":                  "grant:desk !move:desk",
+		"unit that moves":       "move:desk grant:floor !desk-moves:floor",
+		"group":                 "grant:team !join:team",
+		"group granted later":   "join:team !grant:team",
+		"nested group":          "team-joins:staff grant:staff !join:team",
+		"group nested later":    "join:team grant:staff !team-joins:staff",
+		"group joined again":    "join:team grant:team leave:team !join:team",
+		"allowed by name":       "grant:* allow:team !allow:bob rename:rob@branch.test",
+		"allowed group":         "grant:* allow:team !join:team allow:* leave:team",
+		"no longer denied":      "grant:* deny:bob rename:rob@branch.test !undeny",
+		"left a denied group":   "grant:* deny:team join:team !leave:team",
+		"another category":      "grant:* allow:team !recategorize",
+		"opened room":           "!open",
+		"open room, newcomer":   "remove open !create",
+		"renamed":               "grant:team !join:team rename:rob@branch.test",
+		"second grant":          "grant:team !join:team grant:bob grant:* leave:team",
+		"group replaces name":   "!grant:bob join:team grant:team revoke:bob",
+		"name replaces group":   "grant:team !join:team grant:bob dissolve:team",
+		"group replaces group":  "grant:team grant:staff !join:team leave:team+join:staff",
+		"move within a unit":    "desk-moves:floor grant:floor !move:desk move:floor",
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := newArrival(t)
@@ -166,7 +175,7 @@ func TestEarlierIsTheNewestMessageWithoutRights(t *testing.T) {
 	words := strings.Fields(`grant:bob revoke:bob grant:* revoke:* grant:team revoke:team grant:staff revoke:staff
 		grant:floor revoke:floor grant:domain join:team leave:team join:staff leave:staff team-joins:staff
 		team-leaves:staff move:desk move:floor move desk-moves:floor desk-moves allow:* allow:* allow:staff allow:bob
-		deny:desk deny:bob undeny undeny disable enable enable rename:rob@branch.test rename:bob@` + testDomain)
+		deny:desk deny:bob undeny undeny rename:rob@branch.test rename:bob@` + testDomain)
 	for seed := range uint64(60) {
 		random, a := rand.New(rand.NewPCG(seed, 0)), newArrival(t)
 		var want uint64

@@ -16,6 +16,7 @@ func TestOwnName(t *testing.T) {
 		"ann":        {DisplayName: "Lee, Ann (London)", Email: "ann.smith@mail.test", Enabled: true},
 		"left":       {DisplayName: "Jörg Müller"},
 		"nikos":      {DisplayName: "Νίκος Παππάς", GivenName: "Nick", Surname: "Pappas"},
+		"eve":        {DisplayName: "Eve Ash - Tax"},
 		"ali":        {DisplayName: "علي حسن"},
 		"taro":       {DisplayName: "山田 太郎"},
 		"bill.gross": {DisplayName: "Dr. William H. Groß"},
@@ -27,7 +28,8 @@ func TestOwnName(t *testing.T) {
 		CodeConflict: {"Ann Lee", "ann  LEE", "AnnLee", "A n n Lee", "Ánn Lée", "Аnn Lее", "Ａｎｎ Lee", "An\u200dn Lee",
 			"Ann 1ee", "Ann Lee.", "Dr. Ann B. Lee", "Ann Smith", "Bob", "B0b", "bob " + testDomain, "Müller, Jörg",
 			"Jorg MuIIer", "Jørg rnuller", "ΝΙΚΟΣ ΠΑΠΠΑΣ", "Nick Pappas", "علی حسن", "عـلي حَسن", "山田太郎",
-			"Bill Gross", "William Gross"},
+			"Bill Gross", "William Gross", "Ann Lee, CEO", "Ann Lee - London", "Lee, Ann, CEO", "CEO - Ann Lee",
+			"Dr Bob", "Bob, CEO", "Eve Ash"},
 		CodeInvalid: {"", " ", "...", "ann@mail.test", "Jo (CEO)", "\u202eeeL nnA", "Ann\u200b Lee", "\u3164", "A\nB",
 			"\xff"},
 		CodeForbidden: {"Secret Agent"},
@@ -39,7 +41,8 @@ func TestOwnName(t *testing.T) {
 			}
 		}
 	}
-	for i, name := range []string{"Anna Lee", "Ann Lee-Jones", "Bob O’Neil", "Jörg Möller", "علي حسين", "山田 花子"} {
+	for i, name := range []string{"Anna Lee", "Ann Lee-Jones", "Bob O’Neil", "Jörg Möller", "علي حسين", "山田 花子",
+		"Stone, Bob"} {
 		s.must(admin, &CreateUser{User: user(fmt.Sprint("u", i)), Info: event.UserInfo{Enabled: true}})
 		s.must(as(fmt.Sprint("u", i)), &chatcmd.SetOwnName{Name: name})
 	}

@@ -312,8 +312,8 @@ func (a *API) importRows(r *http.Request, o chat.Origin, in []ImportRow, progres
 	if len(lines) > 0 {
 		out.Walls = &lines
 	}
-	if doubles := whois.Warnings(whois.NewDoubles(s, scratch)); len(doubles) > 0 {
-		out.Doubles = &doubles
+	if duplicates := whois.Warnings(whois.NewDuplicates(s, scratch)); len(duplicates) > 0 {
+		out.Duplicates = &duplicates
 	}
 	warnings, refusal := chat.JudgeImport(&o, s, scratch, a.Now())
 	if len(warnings) > 0 {

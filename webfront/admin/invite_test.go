@@ -94,7 +94,8 @@ func TestInviteExistingAccounts(t *testing.T) {
 		want[objects.User](f.fixture, 201, "POST", "/users", account)
 	}
 	var got []string
-	for _, p := range f.invite("", "nomail@contoso.test jdoe@contoso.test jo.doe@mail.test desk@bücher.test").People {
+	const list = "nomail@contoso.test jdoe@contoso.test jo.doe@mail.test desk@bücher.test"
+	for _, p := range f.invite("", list, "mail.test").People {
 		got = append(got, p.Status+" "+p.MailTo+p.Link)
 	}
 	wanted := []string{"again nomail@contoso.test", "again Jo.Doe@mail.test", "repeated ", "ambiguous "}
@@ -163,6 +164,48 @@ func TestInviteStopsOnlyWhenAllMailFails(t *testing.T) {
 		}
 		if (f.accounts() == 5) != goesOn {
 			t.Errorf("class %d: %d accounts", class, f.accounts())
+		}
+	}
+}
+
+func TestInviteNamesOnlyTheNameless(t *testing.T) {
+	f := newInviter(t, nil)
+	for _, name := range []string{"", "Jo Doe", "Somebody Else"} {
+		f.invite("", name+" <jd@contoso.test>")
+	}
+	if account, _ := f.pool.State().User("sip:jd@contoso.test"); account.Info.DisplayName != "Jo Doe" {
+		t.Errorf("the name is %q", account.Info.DisplayName)
+	}
+}
+
+func TestInviteAsksAboutUnusualMailboxes(t *testing.T) {
+	f := newInviter(t, nil)
+	for i, questions := range []int{1, 1, 0} {
+		want[objects.User](f.fixture, 201, "POST", "/users", fmt.Sprintf(`{"user":"u%d","email":"u%[1]d@x.test"}`, i))
+		if got := f.invite("?what_if=true", "u0@contoso.test").Outside; len(got) != questions {
+			t.Errorf("with %d colleagues in that mail domain: %v", i, got)
+		}
+	}
+}
+
+func TestInviteWarns(t *testing.T) {
+	for _, c := range []struct{ claim, invitee, warning string }{
+		{"email", "new", ""},
+		{"email", "john.doe", "user set jd@contoso.test --address john.doe@contoso.test"},
+		{"upn", "new", "by the claim upn"},
+		{"upn", "john.doe", ""},
+		{"upn", "one", "may be a second account"},
+	} {
+		f := newInviter(t, provider.New(provider.Config{Name: "Okta", Claim: c.claim}))
+		for user, mail := range map[string]string{"jd": "john.doe", "one": "pat", "two": "pat"} {
+			want[any](f.fixture, 201, "POST", "/users",
+				fmt.Sprintf(`{"user":%q,"email":"%s@contoso.test"}`, user, mail))
+		}
+		for _, query := range []string{"?what_if=true", ""} {
+			got := strings.Join(f.invite(query, c.invitee+"@contoso.test").Warnings, " ")
+			if !strings.Contains(got, c.warning) || c.warning == "" && got != "" {
+				t.Errorf("%+v%s: %q", c, query, got)
+			}
 		}
 	}
 }

@@ -1306,7 +1306,7 @@ components:
           items:
             type: string
           type: array
-        doubles:
+        duplicates:
           description: 'for people: who may have a second account afterwards'
           items:
             type: string
@@ -1373,7 +1373,7 @@ components:
           type: string
         disabled:
           type: integer
-        doubles:
+        duplicates:
           description: 'for people: who may have a second account afterwards'
           items:
             type: string
@@ -1499,17 +1499,6 @@ components:
           description: imported plus skipped
           type: integer
       type: object
-    DoubleAccount:
-      properties:
-        other:
-          description: an account that may be the same person's
-          type: string
-        user:
-          type: string
-        why:
-          description: for people
-          type: string
-      type: object
     DueDeletion:
       properties:
         backups:
@@ -1559,6 +1548,17 @@ components:
         waiting:
           description: those of them that are purged only after a feed has delivered them
           type: integer
+      type: object
+    DuplicateAccount:
+      properties:
+        other:
+          description: an account that may be the same person's
+          type: string
+        user:
+          type: string
+        why:
+          description: for people
+          type: string
       type: object
     EarlyClock:
       properties:
@@ -2593,6 +2593,9 @@ components:
       type: object
     Invitations:
       properties:
+        bad_lines:
+          description: the bad lines with their header rows, to be corrected
+          type: string
         outside:
           description: the domains that the field domains must confirm
           items:
@@ -2606,6 +2609,11 @@ components:
         provider:
           description: the single sign-on provider, if the links lead there
           type: string
+        warnings:
+          description: 'for people: who may be refused, or have two accounts'
+          items:
+            type: string
+          type: array
         what_if:
           type: boolean
       type: object
@@ -3829,13 +3837,13 @@ components:
           items:
             type: string
           type: array
-        doubles:
+        dry_run:
+          type: boolean
+        duplicates:
           description: 'for people: who may have a second account afterwards'
           items:
             type: string
           type: array
-        dry_run:
-          type: boolean
         events:
           description: 'events that were written, or would be with what_if; 0: everything exists already'
           type: integer
@@ -7718,7 +7726,7 @@ paths:
       x-roles:
         - administrator
         - user-administrator
-  /double-accounts:
+  /duplicate-accounts:
     get:
       responses:
         "200":
@@ -7726,7 +7734,7 @@ paths:
             application/json:
               schema:
                 items:
-                  $ref: '#/components/schemas/DoubleAccount'
+                  $ref: '#/components/schemas/DuplicateAccount'
                 type: array
           description: done
         default:

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -109,6 +110,7 @@ func accountsReachedBy(st *chat.State, typed string) (found []*chat.User) {
 		typed += "@" + st.Domain()
 	}
 	matches := whois.Find(st, whois.Clues{Addresses: []string{typed, event.UserPrincipal(typed).Address()}})
+	matches = slices.DeleteFunc(matches, func(m whois.Match) bool { return st.Directory().User(m.User).Info.Bot })
 	meant := matches.By(whois.ByAddress, whois.ByMail)
 	if len(meant) == 0 {
 		meant = matches.By(whois.ByFormerAddress)

@@ -144,3 +144,15 @@ func TestMailAboutMissedMessages(t *testing.T) {
 		t.Errorf("Bob wants no mail, and got %q", mails)
 	}
 }
+
+func TestMissedMessagesOfProgramsAndInvitees(t *testing.T) {
+	h := newMailedHouse(t)
+	h.botAccount(t)                                                   // Bob has only a token
+	info := event.UserInfo{Email: "invited@mail.test", Enabled: true} // an invitation to the provider stores no more
+	h.Must(t, root, &chat.CreateUser{User: accountOf("invited"), Info: info})
+	h.tab(t).signIn("alice").says(h.rooms["Lobby"], "@bob and @invited")
+	h.front.mailer.Round(time.Now().Add(2 * time.Hour))
+	if mails := h.sendQueued(t); strings.Contains(mails, "bob@") || !strings.Contains(mails, "invited@") {
+		t.Errorf("the mails are %q, want only one to the invited person", mails)
+	}
+}

@@ -84,9 +84,32 @@ func TestSuccessorAtTheProvider(t *testing.T) {
 	h := newSSOHouse(t, admintest.New(t, ""))
 	h.signOn("7", "ann.berg")
 	h.signOn("7", "ann.lund")
+	h.changeAccount(t, "ann.lund", func(c *chat.ChangeUser) { c.Info.Email = accountOf("ann.berg").Address() })
 	h.signOn("8", "ann.berg")
 	if got := h.State().AccountsBoundTo(h.idp.URL, "8"); !slices.Equal(got, []event.Principal{accountOf("ann.berg")}) {
 		t.Errorf("the successor has the accounts %v", got)
+	}
+}
+
+func TestDuplicateIsRecordedForTheClaimedAddress(t *testing.T) {
+	h := newSSOHouse(t, admintest.New(t, ""))
+	h.signOn("7", "jd")
+	h.changeAccount(t, "jd", func(c *chat.ChangeUser) { c.Info.Email = accountOf("jo.doe").Address() })
+	h.signOn("8", "jo.doe")
+	if got := h.refused(t); len(got) != 1 || got[0].User == accountOf("jd") {
+		t.Errorf("the refusals are %+v", got)
+	}
+}
+
+func TestFirstBindingNamesTheNameless(t *testing.T) {
+	h := newSSOHouse(t, admintest.New(t, ""))
+	for name, c := range map[string]struct{ before, after string }{"inv": {"inv", "Jo Doe"}, "pat": {"Ng", "Ng"}} {
+		info := event.UserInfo{DisplayName: c.before, Enabled: true}
+		h.Must(t, root, &chat.CreateUser{User: accountOf(name), Info: info})
+		h.signOn(name, name, "name", "Jo Doe")
+		if account, _ := h.State().User(accountOf(name)); account.Info.DisplayName != c.after {
+			t.Errorf("%s is called %q", name, account.Info.DisplayName)
+		}
 	}
 }
 

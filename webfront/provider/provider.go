@@ -87,6 +87,9 @@ func (p *Provider) Name() string { return p.cfg.Name }
 // Issuer returns the provider's address.
 func (p *Provider) Issuer() string { return p.cfg.Issuer }
 
+// Claim returns the name of the claim that has the address of an account.
+func (p *Provider) Claim() string { return p.cfg.Claim }
+
 // Attempt is a sign-in that has begun. Only the browser has it.
 type Attempt struct {
 	State    string `json:"s"`

@@ -30,11 +30,15 @@ func TestNewcomersEnterTheirNames(t *testing.T) {
 	namesake.find(`//p[@role="alert"][contains(., "ask an administrator")]`)
 	namesake.photograph("refused-name")
 	namesake.click(`//button[.="Continue without a name"]`)
-	namesake.account("Profile")
+	const prompt = `//nav//button[.="Enter your name"]`
+	namesake.find(prompt)
+	namesake.photograph("name-prompt")
+	namesake.click(prompt)
 	namesake.enter(fieldNamed("Your name"), "Pepe Garcia")
 	namesake.photograph("profile-name")
 	namesake.answer("Save")
 	namesake.find(`//nav//strong[.="Pepe Garcia"]`)
+	namesake.find(`//nav[.//button[@hidden][.="Enter your name"]]`)
 	namesake.wait("the name, and the languages of both", func() bool {
 		return len(p.audited(t, "user_changed", "Pepe Garcia").Now()) == 1 &&
 			len(p.audited(t, "preferences_set", "jg4").Now()) == 2

@@ -244,7 +244,7 @@ func (a *app) dataImportCmd() *cobra.Command {
 
 func (a *app) sayImported(res transfer.Result) error {
 	a.Warn(res.Coverage...)
-	a.Warn(res.Doubles...)
+	a.Warn(res.Duplicates...)
 	if a.JSON {
 		return a.Emit(res)
 	}

@@ -103,7 +103,7 @@ func (a *app) showRun(r *adminapi.DirectoryRun) {
 	}
 	a.Warn(r.Walls...)
 	a.Warn(r.Coverage...)
-	a.Warn(r.Doubles...)
+	a.Warn(r.Duplicates...)
 	a.Warn(r.UnavailableServers...)
 	a.Warn(r.KeptAccess...)
 	if r.FilterDoubt != "" {

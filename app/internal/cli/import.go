@@ -120,8 +120,8 @@ func (d *directoryImport) run(ctx context.Context, file string) error {
 	if res.Coverage != nil {
 		d.a.Warn(*res.Coverage...)
 	}
-	if res.Doubles != nil {
-		d.a.Warn(*res.Doubles...)
+	if res.Duplicates != nil {
+		d.a.Warn(*res.Duplicates...)
 	}
 	if res.Walls != nil {
 		d.a.Warn(*res.Walls...)

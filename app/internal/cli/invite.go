@@ -136,6 +136,7 @@ func (u *userInvite) report(result *adminapi.Invitations) error {
 	} else if len(good) > 0 {
 		u.printInvitees(good, result.WhatIf)
 	}
+	u.Warn(result.Warnings...)
 	for _, person := range bad {
 		u.Warn(strings.TrimSuffix(fmt.Sprintf("line %d, %s", person.Line, person.Address), ", ") + ": " + person.Detail)
 	}

@@ -136,7 +136,7 @@ func Examine(f Facts) []Finding {
 	secondFactor(f, &out)
 	devicePasswords(f, &out)
 	singleSignOn(f, &out)
-	doubleAccounts(f, &out)
+	duplicateAccounts(f, &out)
 	unsafeSecrets(f, &out)
 	legalHolds(f, &out)
 	reviewQueues(f, &out)

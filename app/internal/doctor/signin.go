@@ -18,7 +18,7 @@ type SignInFacts struct {
 	Secrets      []adminapi.UnsafeSecrets
 	SingleSignOn *adminapi.SingleSignOn
 	DeviceRule   *adminapi.DeviceRule
-	Doubles      []adminapi.DoubleAccount
+	Duplicates   []adminapi.DuplicateAccount
 }
 
 // askSignIn asks what the caller may read. Nodes before release 0.5 know none of it.
@@ -31,7 +31,7 @@ func askSignIn(ctx context.Context, c *apiclient.Client, may []roles.Action) (f 
 		err = c.Do(ctx, apiclient.Get(nil, "device-passwords"), &f.DeviceRule)
 	}
 	if err == nil && slices.Contains(may, roles.UserRead) {
-		err = c.Do(ctx, apiclient.Get(nil, "double-accounts"), &f.Doubles)
+		err = c.Do(ctx, apiclient.Get(nil, "duplicate-accounts"), &f.Duplicates)
 	}
 	if errors.Is(err, chat.ErrNotFound) || errors.Is(err, apiclient.ErrUnavailable) {
 		return f, nil

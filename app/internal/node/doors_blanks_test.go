@@ -96,7 +96,7 @@ var adminBlanks = `
 	/supervisions GET; /supervisions/{supervision} GET PUT DELETE; /supervisions/{supervision}/proof GET;
 	/review/queues GET; /review/items GET; /review/close POST; /review/items/{item}/escalate POST;
 	/bot-tokens GET; /findings GET; /openapi.json GET; /pulse GET; /rooms/{room}/why GET; /upkeep GET; /users/{user}/password-link POST;
-	/invitations POST; /double-accounts GET;
+	/invitations POST; /duplicate-accounts GET;
 	/sign-ins DELETE; /backup/last GET; /backup/now POST; /upgrade GET; /upgrade/finish POST;
 	/deletion GET; /resume POST;
 	/approval-rule GET POST DELETE; /approvals GET; /approvals/{approval} DELETE; /approvals/{approval}/approve POST;

@@ -33,22 +33,22 @@ type wayToAnAccount struct {
 }
 
 const (
-	doubleWarning = "may be a second account"
-	botNameTaken  = "the name is taken: the account"
+	duplicateWarning = "may be a second account"
+	botNameTaken     = "the name is taken: the account"
 )
 
 var waysToAnAccount = []wayToAnAccount{
-	{"user new", "internal/admin/objects/users.go", true, doubleWarning,
+	{"user new", "internal/admin/objects/users.go", true, duplicateWarning,
 		func(p *accessPool, address, mail string) string {
 			return p.administer("POST", "/users", `{"user":%q,"email":%q}`, address, mail)
 		}},
-	{"user import", "webfront/admin/data.go", true, doubleWarning,
+	{"user import", "webfront/admin/data.go", true, duplicateWarning,
 		func(p *accessPool, address, mail string) string {
 			const rows = `{"rows":[{"line":1,"kind":"user","address":%q,"email":%q}]}`
 			return p.administer("POST", "/directory/import", rows, address, mail)
 		}},
-	{"data import", "webfront/transfer/internal/importer/", true, doubleWarning, (*accessPool).importAccount},
-	{"directory sync", "app/internal/importer/dirsync/", true, doubleWarning, (*accessPool).syncAccount},
+	{"data import", "webfront/transfer/internal/importer/", true, duplicateWarning, (*accessPool).importAccount},
+	{"directory sync", "app/internal/importer/dirsync/", true, duplicateWarning, (*accessPool).syncAccount},
 	{"user invite", "webfront/admin/internal/invite/plan.go", false, `"user":"sip:known`,
 		func(p *accessPool, _, mail string) string {
 			return p.administer("POST", "/invitations", `{"list":%q}`, mail)
@@ -68,6 +68,10 @@ const notForPeople = `app/internal/bench/ app/internal/demo/ compliance/adaptert
 var statesOfAPerson = map[string]func(p *accessPool, account, other string){
 	"active": func(p *accessPool, account, other string) {
 		p.administer("POST", "/users", `{"user":%q,"email":%q,"password":%q}`, account, other, holderPassword)
+	},
+	"declared": func(p *accessPool, account, other string) {
+		p.administer("POST", "/users", `{"user":%q,"email":%q,"password":%q}`, account, other, holderPassword)
+		p.administer("PATCH", "/users/"+account, `{"bot":true}`)
 	},
 	"renamed": func(p *accessPool, account, other string) {
 		p.administer("POST", "/users", `{"user":%q}`, other)
@@ -117,11 +121,35 @@ func TestNoSecondAccountInSilence(t *testing.T) {
 				if !made && strings.Contains(answer, "its address has changed hands") {
 					continue // an import of history does not guess whom a former address means
 				}
-				listed := strings.Contains(p.administer("GET", "/double-accounts", ""), "known"+suffix)
+				listed := strings.Contains(p.administer("GET", "/duplicate-accounts", ""), "known"+suffix)
 				if made != way.warns || listed != made || !strings.Contains(answer, way.says) {
 					t.Errorf("%s, %s: made an account: %v, listed: %v, said %s", way.name, suffix, made, listed, answer)
 				}
 			}
+		}
+	}
+}
+
+func TestMailAddressWithDirectoryPassword(t *testing.T) {
+	t.Parallel()
+	p := newAccessPool(t)
+	p.syncAccount("jdoe@contoso.test", "jo.doe@mail.test")
+	credentials := fmt.Sprintf(`{"address":"Jo.Doe@mail.test","password":%q}`, ldaptest.UserPassword)
+	header := http.Header{"Content-Type": {"application/json"}}
+	if me := p.fetch(nil, "POST", browser.Prefix+"/session", credentials, header); !strings.Contains(me, "jdoe@") {
+		t.Errorf("signed in as %s", me)
+	}
+}
+
+func TestInviteUserWhosePasswordIsRefused(t *testing.T) {
+	t.Parallel()
+	p := newAccessPool(t, func(c *config.Config) { c.OIDC.Only = true })
+	until(t, "the policy", func() bool { return p.views.State().SingleSignOnOnly() })
+	for _, state := range []string{"active", "synced"} {
+		statesOfAPerson[state](p, state+"@contoso.test", state+"@mail.test")
+		answer := p.administer("POST", "/invitations", `{"list":"%s@contoso.test"}`, state)
+		if !strings.Contains(answer, browser.Prefix+"/provider") {
+			t.Errorf("%s gets no invitation: %s", state, answer)
 		}
 	}
 }

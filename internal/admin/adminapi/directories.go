@@ -55,8 +55,8 @@ type DirectoryImported struct {
 
 	Walls *[]string `json:"walls,omitempty" doc:"for people: who is on both sides of a barrier, or changes side"`
 
-	Coverage *[]string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
-	Doubles  *[]string `json:"doubles,omitempty" doc:"for people: who may have a second account afterwards"`
+	Coverage   *[]string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
+	Duplicates *[]string `json:"duplicates,omitempty" doc:"for people: who may have a second account afterwards"`
 }
 
 // Directories reads the LDAP directories of the pool.
@@ -165,8 +165,8 @@ type DirectoryRun struct {
 
 	Walls []string `json:"walls,omitempty" doc:"who is on both sides of a barrier or changes side; missing sides"`
 
-	Coverage []string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
-	Doubles  []string `json:"doubles,omitempty" doc:"for people: who may have a second account afterwards"`
+	Coverage   []string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
+	Duplicates []string `json:"duplicates,omitempty" doc:"for people: who may have a second account afterwards"`
 
 	Entries      DirectoryTotals   `json:"entries,omitzero" doc:"that the server has sent"`
 	Members      DirectoryTotals   `json:"members,omitzero" doc:"of the groups that the server has sent"`

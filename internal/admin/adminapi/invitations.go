@@ -15,6 +15,8 @@ type Invitations struct {
 	Provider string          `json:"provider,omitempty" doc:"the single sign-on provider, if the links lead there"`
 	People   []Invitee       `json:"people" doc:"in the order of the list, with its bad lines"`
 	Outside  []OutsideDomain `json:"outside" doc:"the domains that the field domains must confirm"`
+	Warnings []string        `json:"warnings,omitempty" doc:"for people: who may be refused, or have two accounts"`
+	BadLines string          `json:"bad_lines,omitempty" doc:"the bad lines with their header rows, to be corrected"`
 }
 
 // The values of Invitee.Status. Only people with the first two are invited.
@@ -54,8 +56,8 @@ type OutsideDomain struct {
 	Examples []string `json:"examples" doc:"the names of some of these rooms"`
 }
 
-// DoubleAccount is an element of the answer to GET /double-accounts.
-type DoubleAccount struct {
+// DuplicateAccount is an element of the answer to GET /duplicate-accounts.
+type DuplicateAccount struct {
 	User  event.Principal `json:"user"`
 	Other event.Principal `json:"other" doc:"an account that may be the same person's"`
 	Why   string          `json:"why" doc:"for people"`

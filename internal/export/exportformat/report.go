@@ -22,8 +22,8 @@ type Result struct {
 	Notes   []Note   `json:"notes,omitempty" doc:"what the converter or the import has left out or changed, and why"`
 	Totals  []Total  `json:"totals,omitempty" doc:"of a converted file: what its source has of each kind"`
 
-	Coverage []string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
-	Doubles  []string `json:"doubles,omitempty" doc:"for people: who may have a second account afterwards"`
+	Coverage   []string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
+	Duplicates []string `json:"duplicates,omitempty" doc:"for people: who may have a second account afterwards"`
 
 	ConvertedFrom string              `json:"converted_from,omitempty" doc:"the other product; absent for an export"`
 	Contents      *wordcheck.Contents `json:"contents,omitempty" doc:"of all rooms; absent: they were not compared"`

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/text/plain"
 	"parley/internal/text/userinput"
 )
 
@@ -25,6 +24,9 @@ type Line struct {
 	Text   string
 	People []Person
 	Err    error
+
+	raw    string
+	header *columns
 }
 
 // separators divide a line, the strongest first.
@@ -35,14 +37,15 @@ var (
 	separatorHint = regexp.MustCompile(`^"?sep=.?"?$`) // Excel's first line
 	brokenAddress = regexp.MustCompile(`\.[a-z]{2,}$`)
 
-	errColumns = errors.New("it is unclear which column has the name; add a header row with Name and Email")
+	errLineBreak = errors.New("a cell has several lines; add a header row with Name and Email")
+	errColumns   = errors.New("it is unclear which column has the name; add a header row with Name and Email")
 )
 
 // Parse reads a list. After a header row, it reads only the columns of the name and the mail address.
 func Parse(text string) (lines []Line) {
 	var header *columns
-	for i, raw := range plain.Split(text) {
-		line := Line{Number: i + 1, Text: userinput.Trim(raw)}
+	for number, raw := range rows(text) {
+		line := Line{Number: number, Text: userinput.Trim(raw), raw: raw, header: header}
 		if userinput.NamesNothing(strings.ReplaceAll(raw, `""`, "")) || separatorHint.MatchString(line.Text) {
 			continue
 		}
@@ -50,9 +53,12 @@ func Parse(text string) (lines []Line) {
 			header = found
 			continue
 		}
-		if header != nil && header.count > 1 && strings.ContainsRune(raw, header.separator) {
+		switch {
+		case header != nil && header.count > 1 && strings.ContainsRune(raw, header.separator):
 			line.People, line.Err = header.parseRow(raw)
-		} else {
+		case strings.Contains(raw, "\n"):
+			line.Err = errLineBreak
+		default:
 			line.People, line.Err = parseList(fieldName.ReplaceAllString(line.Text, ""), separators)
 		}
 		lines = append(lines, line)

@@ -30,6 +30,11 @@ var lists = [][2]string{
 	{"Name\tTeam\tE-mail Address\tManager\nAnn Lee\tTax\tann@x.test\tboss@x.test", ann},
 	{"sep=;\nE-Mail;Name;Vorname\n;;\nann@x.test;Lee;Ann", ann},
 	{"Last name,First name,Address,Email\nLee,Ann,\"1, High St\",ann@x.test", ann},
+	{"Bob (Sales) <bob@x.test<mailto:bob@x.test>>; a@x.test", "Bob (Sales)=bob@x.test|=a@x.test"},
+	{"Bob <bob@x.test<mailto:boss@x.test>>", "line 1"},
+	{"Name,Email,Note\nAnn Lee,ann@x.test,\"Assistant:\npat@x.test\nmornings\"\nTom", ann + "|line 5"},
+	{"Ann,ann@x.test,\"Assistant:\npat@x.test\nmornings\"\nb@x.test", "line 1|=b@x.test"},
+	{"\"Tom <t@x.test>\nb@x.test\n\"Cy <c@x.test>", "line 1|=b@x.test|line 3"},
 	{"Staff\nEmail,Name\nb@x.test,Bo, Jr\n,Cy\nann@x.test,Ann Lee", "line 1|line 3|line 4|" + ann},
 }
 
@@ -64,6 +69,13 @@ func TestParse(t *testing.T) {
 		if got := summary("\n" + line + "\nAnn Lee <ann@x.test>"); got != "line 2|"+ann {
 			t.Errorf("the bad line %q is read as %q", line, got)
 		}
+	}
+}
+
+func TestBadLinesKeepTheirHeader(t *testing.T) {
+	const header, bad = "Name\tEmail\tManager\n", "Tom Baker\t\tboss@x.test\n\t\t\"a\nboss@x.test\""
+	if got := BadLines(Parse("Staff\n" + header + "Ann\tann@x.test\n" + bad)); got != "Staff\n"+header+bad {
+		t.Errorf("got %q", got)
 	}
 }
 

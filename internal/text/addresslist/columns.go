@@ -18,6 +18,7 @@ const (
 
 // columns is what a header row says.
 type columns struct {
+	text                       string
 	separator                  rune
 	count                      int
 	mail, name, given, surname int // -1: there is no such column
@@ -40,7 +41,7 @@ func parseHeader(line string) *columns {
 		if mail := findColumn(headings, mailHeadings); mail >= 0 {
 			return &columns{
 				separator: separator, count: len(headings), mail: mail, name: findColumn(headings, nameHeadings),
-				given: findColumn(headings, givenHeadings), surname: findColumn(headings, surnameHeadings),
+				given: findColumn(headings, givenHeadings), surname: findColumn(headings, surnameHeadings), text: line,
 			}
 		}
 	}

@@ -24,6 +24,7 @@ const (
 
 var (
 	addressInText = regexp.MustCompile(strings.ReplaceAll(`< ?A ?>|\(A\)|\[A\]|A`, "A", addressWord))
+	nestedLink    = regexp.MustCompile(strings.ReplaceAll(`< ?(A) ?<((?i:mailto):A)> ?>`, "A", addressWord))
 	// usualAddress is narrower than the RFC, which also allows what is nearly always a slip, such as a leading quote.
 	usualAddress = regexp.MustCompile(
 		`^\w([\w.+'&=-]{0,62}[\w-])?@([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)+([a-z]{2,63}|xn--[a-z0-9-]+)$`)
@@ -35,6 +36,7 @@ var (
 // parseEntry reads an address with its name, or addresses with only spaces between them.
 func parseEntry(text string) (people []Person, err error) {
 	text = strings.Join(strings.Fields(unquote(text)), " ")
+	text = nestedLink.ReplaceAllString(text, "<$1> <$2>")
 	bracketed := false
 	for _, found := range addressInText.FindAllString(text, -1) {
 		bare := strings.Trim(found, "<>()[] ")

@@ -14,10 +14,37 @@ import (
 type Name struct {
 	// Two readings are needed because the cases of a letter can look like different Latin letters, as Ν and ν do.
 	plain, latin nameReading
+
+	parts []*Name // what is left without an addition, as in "Ann Lee, CEO"
 }
 
 // NewName prepares a name for many comparisons.
 func NewName(name string) *Name {
+	n := wholeName(name)
+	for i, part := range withoutAddition(name) {
+		if part != "" && (i == 0 || strings.Contains(part, " ")) { // "Smith, Bob" does not imitate Bob
+			n.parts = append(n.parts, wholeName(part))
+		}
+	}
+	return n
+}
+
+// withoutAddition returns the texts before and after the first and the last comma or dash of a name, if it has one.
+func withoutAddition(name string) (parts [4]string) {
+	for _, dash := range [...]string{" -", "- ", "–", "—", " ·", " ・"} {
+		name = strings.ReplaceAll(name, dash, ",")
+	}
+	first, last := strings.IndexByte(name, ','), strings.LastIndexByte(name, ',')
+	if first < 0 {
+		return parts
+	}
+	for i, part := range [...]string{name[:first], name[first+1:], name[:last], name[last+1:]} {
+		parts[i] = strings.TrimSpace(part)
+	}
+	return parts
+}
+
+func wholeName(name string) *Name {
 	n := &Name{latin: nameReading{asLatin: true}}
 	n.plain.prepare(name)
 	n.latin.prepare(name)
@@ -26,12 +53,21 @@ func NewName(name string) *Name {
 
 // Resembles reports whether another name can be mistaken for n, with or without a remark such as "(London)".
 func (n *Name) Resembles(other string) bool {
-	if n.latin.resembles(other) || n.plain.resembles(other) {
+	if n.readsLike(other) || slices.ContainsFunc(n.parts, func(part *Name) bool { return part.readsLike(other) }) {
 		return true
+	}
+	for _, part := range withoutAddition(other) {
+		if strings.Contains(part, " ") && n.readsLike(part) {
+			return true
+		}
 	}
 	bare, rest, hasRemark := strings.Cut(other, "(")
 	_, rest, _ = strings.Cut(rest, ")")
 	return hasRemark && n.Resembles(bare+rest)
+}
+
+func (n *Name) readsLike(other string) bool {
+	return n.latin.resembles(other) || n.plain.resembles(other)
 }
 
 // nameReading compares the shapes of names.
@@ -137,7 +173,12 @@ func (n *nameReading) resembles(other string) bool {
 		return false
 	}
 	all, main := n.split(other)
-	return sameWords(n.all, all) || len(main) > 1 && (sameWords(n.main, main) || sameWords(n.all, main))
+	return sameWords(n.all, all) || sameWords(n.withoutTitles(n.all), n.withoutTitles(all)) ||
+		len(main) > 1 && (sameWords(n.main, main) || sameWords(n.all, main))
+}
+
+func (n *nameReading) withoutTitles(words []string) []string {
+	return slices.DeleteFunc(slices.Clone(words), func(word string) bool { return slices.Contains(n.titles, word) })
 }
 
 func sameWords(a, b []string) bool {

@@ -130,7 +130,7 @@ func mailAddressOf(st *chat.State, user event.Principal) string {
 		return ""
 	}
 	u, _ := st.User(user)
-	if !st.Enabled(user) || st.Preferences(user).NoMail || u.Info.Bot || st.CheckOpen(user) != nil {
+	if !st.Enabled(user) || st.Preferences(user).NoMail || st.BelongsToProgram(user) || st.CheckOpen(user) != nil {
 		return ""
 	}
 	for in := range st.SignIns(user) {

@@ -105,7 +105,7 @@ func (c *comparison) finishPlan() *Plan {
 	c.tell()
 	c.tellOfWalls()
 	c.Report.Coverage = coverageWarnings(c.before, c.after)
-	c.Report.Doubles = whois.Warnings(whois.NewDoubles(c.before, c.after))
+	c.Report.Duplicates = whois.Warnings(whois.NewDuplicates(c.before, c.after))
 	c.countEntries()
 	c.countMembers()
 	c.findIncompleteGroups()

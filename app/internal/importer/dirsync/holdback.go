@@ -98,7 +98,7 @@ func (h *holdback) plan() (*Plan, error) {
 	part.Report.UnknownState = h.unknownStates()
 	part.Report.Walls = h.wallsReport()
 	part.Report.Coverage = coverageWarnings(h.before, h.after)
-	part.Report.Doubles = whois.Warnings(whois.NewDoubles(h.before, h.after))
+	part.Report.Duplicates = whois.Warnings(whois.NewDuplicates(h.before, h.after))
 	if len(part.Steps) > 0 {
 		part.Report.Meanwhile = &adminapi.DirectoryChanges{Changed: done.Changed, Created: done.Created,
 			Renamed: done.Renamed, Disabled: done.Disabled, Enabled: done.Enabled, Updated: done.Updated,

@@ -57,9 +57,9 @@ func (r *Runner) note(name string, p *planned, err error) {
 	if out.Offset != 0 && len(out.Coverage) > 0 {
 		r.Logger.Warn("a directory sync has lowered compliance coverage", "directory", name, "coverage", out.Coverage)
 	}
-	if out.Offset != 0 && len(out.Doubles) > 0 {
+	if out.Offset != 0 && len(out.Duplicates) > 0 {
 		r.Logger.Warn("a directory sync may have given somebody a second account", "directory", name,
-			"doubles", out.Doubles)
+			"duplicates", out.Duplicates)
 	}
 	switch {
 	case now.LastError != "" && now.LastError != before.LastError:

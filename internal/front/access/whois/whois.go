@@ -103,7 +103,7 @@ func findAddress(st *chat.State, address string) (found Matches) {
 		found = append(found, Match{named, ByAddress, address})
 	}
 	for _, user := range st.Directory().UsersWithMail(address, maxSharing) {
-		if !st.Directory().User(user).Info.Bot { // the mailbox is that of whoever looks after the bot
+		if account := st.Directory().User(user); !isOnlyBot(&account.Info, &account.Secret) {
 			found = append(found, Match{user, ByMail, address})
 		}
 	}
@@ -114,6 +114,11 @@ func findAddress(st *chat.State, address string) (found Matches) {
 	}
 	// An account is parked when its address is known to be another person's.
 	return slices.DeleteFunc(found, func(m Match) bool { return m.User.Parked() })
+}
+
+// isOnlyBot reports whether no person can sign in to an account. Its mailbox is that of whoever looks after the bot.
+func isOnlyBot(info *event.UserInfo, secret *event.Secret) bool {
+	return info.Bot && directory.NoSecret(secret)
 }
 
 // spellings returns the forms in which an address may be stored, and none for a text that is no address.

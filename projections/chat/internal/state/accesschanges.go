@@ -119,9 +119,9 @@ func (s *State) decisiveAbove(places []event.Principal) []event.Principal {
 	return slices.DeleteFunc(Sorted(all), func(p event.Principal) bool { return !s.decidesAccess(p) })
 }
 
-// decidesAccess reports whether a room or a category names a collective, or has named it.
+// decidesAccess reports whether a collective is a side of a barrier, or a room or a category has ever named it.
 func (s *State) decidesAccess(p event.Principal) bool {
-	named := s.accessHistories.Get(string(p)) != nil
+	named := s.accessHistories.Get(string(p)) != nil || len(s.WallsNaming(p)) > 0
 	s.GrantsOf.From(&Grant{Principal: p}, func(g *Grant) bool {
 		named = named || g.Principal == p
 		return false
@@ -180,8 +180,13 @@ func (s *State) noteAccountChanges(save Saver, before *accessBefore) {
 			s.noteChange(save, string(user), accessChange{s.stampChange(), "", accountEnabled, now[0]})
 		}
 		for i, p := range before.collectives {
-			if inside := now[i+1]; inside != was[i+1] {
-				s.noteChange(save, string(user), accessChange{s.stampChange(), string(p), accountInside, inside})
+			inside := now[i+1]
+			if inside == was[i+1] {
+				continue
+			}
+			s.noteChange(save, string(user), accessChange{s.stampChange(), string(p), accountInside, inside})
+			if len(s.WallsNaming(p)) > 0 {
+				s.noteChange(save, string(user), accessChange{s.stampChange(), string(p), accountOnSide, inside})
 			}
 		}
 	}

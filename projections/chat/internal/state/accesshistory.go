@@ -31,6 +31,7 @@ const (
 	categoryDenies           // likewise
 	roomOpen
 	roomInCategory // only its end is stored
+	accountOnSide  // accountInside, for a collective that is a side of a barrier at that time
 )
 
 // accessChange says that a condition began or ended.

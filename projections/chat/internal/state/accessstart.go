@@ -6,6 +6,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
+	"parley/projections/chat/internal/barriers"
 )
 
 // Earlier returns the id of the newest message of a room that is from before a user's time: one that was posted while
@@ -56,7 +57,7 @@ func (s *State) newestWithoutAccess(room event.RoomID, user event.Principal, fro
 	if isOpen(r) && fromRole && role&p.roles != 0 || !isOpen(r) && len(p.ofRoom.changes) > 0 {
 		p.openAfter = joinedAfter(s.Mark(user, room))
 	}
-	for p.message > 0 && p.wasEnabled() && (p.wasOpen() || p.hadRole(in)) && p.wasAdmitted(in) {
+	for p.message > 0 && p.hadArrived() && (p.wasOpen() || p.hadRole(in)) && p.wasAdmitted(in) && !p.wasBarred() {
 		p.message, p.previous = p.previous, 0
 	}
 	return p.message
@@ -139,8 +140,33 @@ func (p *pastAccess) nextRoomChange(c condition) (accessChange, bool) {
 	return accessChange{}, false
 }
 
-func (p *pastAccess) wasEnabled() bool {
-	return p.isAfterStamp(p.ofUser.created) && p.held(&p.ofUser, accountEnabled, "", true)
+// hadArrived reports whether the account had been enabled for the first time. A later pause makes nothing read.
+func (p *pastAccess) hadArrived() bool {
+	first := slices.IndexFunc(p.ofUser.changes, func(c accessChange) bool { return c.condition == accountEnabled })
+	if first >= 0 && p.ofUser.changes[first].began {
+		return p.isAfterStamp(p.ofUser.changes[first].at)
+	}
+	return p.isAfterStamp(p.ofUser.created)
+}
+
+// wasBarred reports whether the user was on a side, since left, whose people a barrier keeps out of the room.
+func (p *pastAccess) wasBarred() bool {
+	for _, change := range p.ofUser.changes {
+		leftSide := change.condition == accountOnSide && !change.began
+		if !leftSide || !p.held(&p.ofUser, accountOnSide, change.object, false) {
+			continue
+		}
+		var sides barriers.Sides
+		left := event.Principal(change.object)
+		for _, w := range p.s.WallsNaming(left) {
+			sides.A.Put(w.slot, w.Info.A == left)
+			sides.B.Put(w.slot, w.Info.B == left)
+		}
+		if binding := p.s.BindingSides(p.room, p.user.URI, &sides); !StandingOf(p.room).Admits(&binding) {
+			return true
+		}
+	}
+	return false
 }
 
 func (p *pastAccess) wasOpen() bool {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/front/access/apart"
@@ -17,8 +18,13 @@ const maxExamples = 5 // rooms of one domain
 // outsideDomains says what the invited people of other domains can read in a state that has their accounts.
 func (q *request) outsideDomains(ctx context.Context, st *chat.State) ([]adminapi.OutsideDomain, error) {
 	people := map[string][]event.Principal{}
+	ownMail := q.ownMailDomains(st)
 	for _, v := range q.invitations {
 		if domain := directory.Domain(v.User); domain != st.Domain() {
+			people[domain] = append(people[domain], v.User)
+		}
+		// Whoever reads the mailbox gets the account, unless the link only leads to the provider.
+		if domain := mailDomain(v.mailbox); v.ticket != nil && !ownMail[domain] {
 			people[domain] = append(people[domain], v.User)
 		}
 	}
@@ -43,4 +49,30 @@ func (q *request) outsideDomains(ctx context.Context, st *chat.State) ([]adminap
 		domains = append(domains, outside)
 	}
 	return domains, nil
+}
+
+func mailDomain(address string) string {
+	return directory.Mailbox(address[strings.LastIndexByte(address, '@')+1:])
+}
+
+// ownMailDomains returns the pool's domain, and those in which many colleagues outside the list have their mailboxes.
+func (q *request) ownMailDomains(st *chat.State) map[string]bool {
+	const minColleagues, minPercent = 2, 25
+	invited := map[event.Principal]bool{}
+	for _, v := range q.invitations {
+		invited[v.User] = true
+	}
+	counts, total := map[string]int{}, 0
+	for u := range st.Directory().UsersIn(event.DomainPrincipal(st.Domain())) {
+		if st.Enabled(u.URI) && !u.Info.Bot && !invited[u.URI] {
+			counts[mailDomain(u.Info.Email)]++
+			total++
+		}
+	}
+	own := map[string]bool{}
+	for domain, count := range counts {
+		own[domain] = count >= minColleagues && 100*count >= minPercent*total
+	}
+	own[st.Domain()] = true
+	return own
 }

@@ -28,12 +28,13 @@ var errNeedsApproval = errors.New("a link for this account needs four-eyes appro
 // invitation is what is to be done for one person.
 type invitation struct {
 	*adminapi.Invitee
+	mailbox  string // of the account, even if no mail is sent
 	commands []chat.Command
 	ticket   *tickets.Ticket // of the password link, which the last command issues; nil with single sign-on
 }
 
-func readList(list string) (people []adminapi.Invitee, err error) {
-	for _, line := range addresslist.Parse(list) {
+func entriesOf(lines []addresslist.Line) (people []adminapi.Invitee, err error) {
+	for _, line := range lines {
 		if line.Err != nil {
 			people = append(people, adminapi.Invitee{
 				Line: line.Number, Status: adminapi.InviteeBad, Text: plain.Truncate(line.Text, maxQuotedBytes),
@@ -53,7 +54,9 @@ func readList(list string) (people []adminapi.Invitee, err error) {
 
 // plan decides what happens to each entry of a list, and changes nothing.
 func (q *request) plan(ctx context.Context, list string) (err error) {
-	if q.out.People, err = readList(list); err != nil {
+	lines := addresslist.Parse(list)
+	q.out.BadLines = addresslist.BadLines(lines)
+	if q.out.People, err = entriesOf(lines); err != nil {
 		return err
 	}
 	scratch := q.server.Pool.Scratch()
@@ -85,6 +88,7 @@ func (q *request) plan(ctx context.Context, list string) (err error) {
 		scratch, lineOf[person.User] = after, person.Line
 		q.invitations = append(q.invitations, planned)
 	}
+	q.out.Warnings = append(q.providerWarnings(), q.duplicateWarnings(scratch)...)
 	q.out.Outside, err = q.outsideDomains(ctx, scratch)
 	return err
 }
@@ -104,38 +108,43 @@ func identify(st *chat.State, person *adminapi.Invitee) {
 	best := matches[0]
 	account, _ := st.User(best.User)
 	_, bound := st.Binding(best.User)
+	hasPassword := logins.Keeps(st, best.User) || !directory.NoSecret(&account.Secret)
 	person.User, person.Detail = best.User, best.String()
 	switch {
 	case matches.Ambiguous():
 		person.User, person.Status = "", adminapi.InviteeAmbiguous
-		person.Detail += fmt.Sprintf(", and %s; see `parley user doubles`", matches[1])
+		person.Detail += fmt.Sprintf(", and %s; see `parley user duplicates`", matches[1])
 	case best.By == whois.ByFormerAddress:
 		person.Status = adminapi.InviteeRenamed
 		person.Detail += "; if this is another person, create the account with `parley user new`, and invite again"
 	case !st.Enabled(best.User):
 		person.Status = adminapi.InviteeDisabled
 		person.Detail += ", and is disabled or may not chat"
-	case bound || account.Info.Bot || logins.Keeps(st, best.User) || !directory.NoSecret(&account.Secret):
+	case bound || account.Info.Bot || hasPassword && !st.SingleSignOnOnly():
 		person.Status = adminapi.InviteeExists
 		person.Detail += ", and needs no invitation"
 	default:
 		person.Status, person.Detail = adminapi.InviteeAgain, ""
-		person.Name = account.Info.DisplayName
+		if person.Name == "" || errors.Is(chat.CheckNameless(st, best.User), chat.ErrForbidden) {
+			person.Name = account.Info.DisplayName
+		}
 	}
 }
 
-// prepare returns the commands for a person. It never replaces the mail address or the name of an account.
+// prepare returns the commands for a person. It fills in the mail address and the name that an account lacks.
 func (q *request) prepare(st *chat.State, person *adminapi.Invitee) *invitation {
 	v := &invitation{Invitee: person}
 	account, exists := st.User(person.User)
 	info := account.Info
 	info.Email = cmp.Or(info.Email, person.Address)
+	v.mailbox = directory.Mailbox(info.Email)
 	switch {
 	case !exists:
 		localPart, _, _ := strings.Cut(person.Address, "@")
 		info.DisplayName, info.Enabled = cmp.Or(person.Name, localPart), true
 		v.commands = append(v.commands, &chat.CreateUser{User: person.User, Info: info})
-	case account.Info.Email == "":
+	case account.Info.Email == "" || info.DisplayName != person.Name:
+		info.DisplayName = person.Name
 		v.commands = append(v.commands, &chat.ChangeUser{User: person.User, Info: info, Revision: account.Revision})
 	}
 	if q.byMail {

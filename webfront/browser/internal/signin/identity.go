@@ -33,10 +33,13 @@ func (s *Service) accountOf(r *http.Request, who *provider.Person) (event.Princi
 	own := matches.By(whois.BySubject)
 	_, taken := st.User(claimed)
 	switch {
-	case slices.Contains(own, claimed), len(own) == 0 && taken:
+	case slices.Contains(own, claimed):
+		return claimed, nil
+	case len(own) == 0 && taken:
+		s.takeName(r.Context(), st, claimed, who)
 		return claimed, nil
 	case len(own) == 0:
-		if err := s.refuseDouble(r, st, claimed, who, matches); err != nil {
+		if err := s.refuseDuplicate(r, st, claimed, who, matches); err != nil {
 			return "", err
 		}
 		return claimed, s.createAccount(r, claimed, who)
@@ -60,16 +63,17 @@ func (s *Service) accountOf(r *http.Request, who *provider.Person) (event.Princi
 	return claimed, nil
 }
 
-// refuseDouble refuses a newcomer who probably has an account under another address. It does not admit them to that
+// refuseDuplicate refuses a newcomer who probably has an account under another address. It does not admit them to that
 // account: a successor may have inherited the address, and one administrator can change a mail address.
-func (s *Service) refuseDouble(
+func (s *Service) refuseDuplicate(
 	r *http.Request, st *chat.State, claimed event.Principal, who *provider.Person, matches whois.Matches,
 ) error {
 	for _, m := range matches {
-		if m.By == whois.ByFormerAddress && whois.IsAnotherSubject(st, m.User, who.Issuer, who.Subject) {
+		gaveUp := m.By == whois.ByFormerAddress || m.By == whois.ByMail && hadAddress(st, m.User, claimed)
+		if gaveUp && whois.IsAnotherSubject(st, m.User, who.Issuer, who.Subject) {
 			continue // a successor
 		}
-		s.cfg.SignIns.Refused(event.DoorProvider, event.CauseNotEnabled, m.User, r.RemoteAddr)
+		s.cfg.SignIns.Refused(event.DoorProvider, event.CauseNotEnabled, claimed, r.RemoteAddr)
 		s.cfg.Logger.Warn("a user of the provider may have an account under another address; "+
 			"rename that account, or create the new one",
 			slog.String("address", claimed.Address()), slog.String("match", m.String()))
@@ -77,6 +81,22 @@ func (s *Service) refuseDouble(
 			"ask an administrator to rename that account if it is yours, or to create one", claimed.Address(), m.Clue)
 	}
 	return nil
+}
+
+// takeName gives a nameless account the provider's name before its first binding. The sign-in does not depend on it.
+func (s *Service) takeName(ctx context.Context, st *chat.State, user event.Principal, who *provider.Person) {
+	account, _ := st.User(user)
+	_, bound := st.Binding(user)
+	isNews := who.Name != "" && who.Name != account.Info.DisplayName
+	if bound || !isNews || !st.Enabled(user) || chat.CheckNameless(st, user) != nil {
+		return
+	}
+	account.Info.DisplayName = who.Name
+	change := &chat.ChangeUser{User: user, Info: account.Info, Revision: account.Revision}
+	if err := s.submitAsPool(ctx, change, "the single sign-on provider has a name for this user"); err != nil {
+		s.cfg.Logger.Warn("an account could not get the provider's name",
+			slog.String("user", string(user)), slog.String("error", err.Error()))
+	}
 }
 
 func hadAddress(st *chat.State, user, address event.Principal) bool {

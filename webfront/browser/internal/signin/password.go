@@ -61,7 +61,9 @@ func userOf(typed, domain string) event.Principal {
 // checked, and a login of that name in a directory goes first.
 func ownerOfMailbox(st *chat.State, address string) event.Principal {
 	owners := whois.Find(st, whois.Clues{Addresses: []string{address}}).By(whois.ByMail)
-	owners = slices.DeleteFunc(owners, func(user event.Principal) bool { return !st.Enabled(user) })
+	owners = slices.DeleteFunc(owners, func(user event.Principal) bool {
+		return !st.Enabled(user) || st.Directory().User(user).Info.Bot
+	})
 	if len(owners) != 1 {
 		return ""
 	}

@@ -572,6 +572,7 @@ export const words = {
   "Threads that you write in, are mentioned in or follow are listed here.": "تظهر هنا السلاسل التي تكتب فيها أو يُشار إليك فيها أو تتابعها.",
   "Title": "المسمى الوظيفي",
   "Unfollow thread": "إلغاء متابعة السلسلة",
+  "Enter your name": "أدخل اسمك",
   "Your name": "اسمك",
   "Optional. Afterwards, only an administrator can change it.": "اختياري. بعد ذلك لا يمكن تغييره إلا من قِبل مسؤول.",
   "Continue without a name": "المتابعة دون اسم",

@@ -572,6 +572,7 @@ export const words = {
   "Threads that you write in, are mentioned in or follow are listed here.": "Hier stehen Threads, in denen Sie schreiben, erwähnt werden oder denen Sie folgen.",
   "Title": "Funktion",
   "Unfollow thread": "Thread nicht mehr folgen",
+  "Enter your name": "Namen eingeben",
   "Your name": "Ihr Name",
   "Optional. Afterwards, only an administrator can change it.": "Optional. Danach kann ihn nur ein Administrator ändern.",
   "Continue without a name": "Ohne Namen fortfahren",

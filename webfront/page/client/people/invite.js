@@ -2,7 +2,7 @@
 
 import { ask, Refusal } from "../server/api.js";
 import { button, el, fill } from "../base/dom.js";
-import { describeOutside, inviteeRows, isInvited, needsAttention } from "./invitees.js";
+import { describeOutside, inviteeRows, isInvited, needsAttention, warningRows } from "./invitees.js";
 import { dialog, sure } from "../base/parts.js";
 import { say } from "../languages/words.js";
 
@@ -42,14 +42,12 @@ function confirmOutside(outside) {
 
 /**
  * remainderOf returns the entries of a list that are left to correct.
- * @param {string} list @param {Invitations} result
+ * @param {Invitations} result
  */
-function remainderOf(list, result) {
-  const lines = list.split("\n");
-  return result.people
-    .filter(needsAttention)
-    .map((person) => (person.address ? `${person.name ?? ""} <${person.address}>`.trim() : lines[person.line - 1]))
-    .join("\n");
+function remainderOf(result) {
+  const people = result.people.filter((person) => person.address && needsAttention(person));
+  const entries = people.map((person) => `${person.name ?? ""} <${person.address}>`.trim());
+  return [...entries, result.bad_lines].filter(Boolean).join("\n"); // a header row applies to all that follows it
 }
 
 /** @param {Chat} chat @param {boolean} byMail the pool sends the links; otherwise the administrator hands them on */
@@ -69,7 +67,7 @@ export function invitePeople(chat, byMail) {
 
   const showPreview = (/** @type {Invitations | null} */ foreseen) => {
     fill(said, foreseen?.outside.map(describeOutside).join(" ") ?? "");
-    fill(pending, ...inviteeRows(foreseen?.people ?? [], true));
+    fill(pending, ...warningRows(foreseen), ...inviteeRows(foreseen?.people ?? [], true));
   };
   const preview = async (/** @type {number} */ mine) => {
     // Pressing Invite shows a refusal, and asks for the sign-in that it may need.
@@ -92,9 +90,9 @@ export function invitePeople(chat, byMail) {
     const result = await postSignedIn(chat, { ...body(), domains: foreseen.outside.map((o) => o.domain) }, false);
     const skipped = result.people.filter((person) => !isInvited(person));
     fill(said, "");
-    fill(pending, ...inviteeRows(skipped, false));
+    fill(pending, ...warningRows(result), ...inviteeRows(skipped, false));
     invited.prepend(...inviteeRows(result.people.filter(isInvited), false));
-    list.value = remainderOf(list.value, result);
+    list.value = remainderOf(result);
   };
   const onsubmit = async () => {
     if (list.readOnly) {

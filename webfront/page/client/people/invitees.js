@@ -8,7 +8,8 @@ import { say } from "../languages/words.js";
  * @typedef {{line: number, status: string, text?: string, address?: string, name?: string, detail?: string,
  *   mail_to?: string, link?: string, user?: string}} Invitee
  * @typedef {{domain: string, rooms: number, examples: string[]}} OutsideDomain
- * @typedef {{what_if: boolean, provider?: string, people: Invitee[], outside: OutsideDomain[]}} Invitations
+ * @typedef {{what_if: boolean, provider?: string, people: Invitee[], outside: OutsideDomain[],
+ *   warnings?: string[], bad_lines?: string}} Invitations
  */
 
 /** @param {Invitee} person */
@@ -64,6 +65,11 @@ export function inviteeRows(people, preview) {
     const cause = person.status === "bad" ? el("small", { lang: "en", dir: "ltr" }, person.detail) : null;
     return el("li", {}, el("div", { class: "grow" }, who, outcome, cause));
   });
+}
+
+/** @param {Invitations | null} result */
+export function warningRows(result) {
+  return (result?.warnings ?? []).map((text) => el("li", { class: "said", lang: "en", dir: "ltr" }, text));
 }
 
 /** @param {OutsideDomain} outside @returns {string} */

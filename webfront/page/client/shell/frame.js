@@ -1,7 +1,8 @@
 // The layout of the page: the side bar, and beside it the conversation with its panel, or another view.
 
 import { redrawQuestions } from "../search/questions.js";
-import { el, fill } from "../base/dom.js";
+import { editProfile } from "../account/profile.js";
+import { button, el, fill } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { iconButton, menuButton } from "../base/parts.js";
 import { otherPools } from "../signin/pools.js";
@@ -69,6 +70,9 @@ export class Frame {
       { name: say("Sign out"), icon: "leave", run: signOut },
     ];
     this.ownName = el("strong", { class: "cut", dir: "auto" }, me.name);
+    this.namePrompt = button(say("Enter your name"), () => editProfile(state), { class: "entry" });
+    this.namePrompt.prepend(icon("user"));
+    this.namePrompt.hidden = !me.nameless;
     const account = el(
       "div",
       { class: "entry account" },
@@ -92,7 +96,7 @@ export class Frame {
       this.foot,
     );
     const archived = me.archived && el("p", { class: "archived" }, icon("archive"), say("Conversations are archived."));
-    fill(this.foot, otherPools(offer.other_pools), archived, account);
+    fill(this.foot, this.namePrompt, otherPools(offer.other_pools), archived, account);
     this.view = el("div", { class: "chat" }, side, conversation.view, conversation.panel.view);
     signal.addEventListener("abort", () => this.shown?.close?.());
     signal.addEventListener("abort", () => markTab(0));

@@ -113,6 +113,7 @@ export function applyEvent(chat, t) {
       chat.state.me = t.me;
       wear(t.me);
       chat.frame.ownName.textContent = t.me.name;
+      chat.frame.namePrompt.hidden = !t.me.nameless;
       renewPictures(t.me);
       chat.changes.add(chat.state.current ?? ""); // its saved messages
       break;

@@ -116,7 +116,7 @@ func Import(ctx context.Context, file io.ReadSeeker, t Target, dryRun bool, prog
 	last.noteFrozen(before, check.state)
 	last.noteOpenings(before, check.state)
 	last.res.Coverage = lowered
-	last.res.Doubles = whois.Warnings(whois.NewDoubles(before, check.state))
+	last.res.Duplicates = whois.Warnings(whois.NewDuplicates(before, check.state))
 	if t.Timeline != nil {
 		if err := last.compare(ctx, file, check.state); err != nil {
 			return last.res, fmt.Errorf("compare the pool with the file; repeat the import to try again: %w", err)

@@ -25,6 +25,8 @@ import (
 const (
 	BindDN   = "CN=reader,DC=contoso,DC=test"
 	Password = "Reader-Secret-1"
+
+	UserPassword = "User-Secret-1" // of everybody else, who may not search
 )
 
 // Entry is an entry of a directory.
@@ -163,7 +165,8 @@ func (s *Server) serve(c net.Conn) {
 		switch op := req.Children[1]; {
 		case op.Tag == tagBind:
 			known = op.Children[1].Value == BindDN && op.Children[2].Data.String() == Password
-			send(result(bound, map[bool]int{false: ldap.LDAPResultInvalidCredentials}[known]))
+			isUser := op.Children[1].Value != BindDN && op.Children[2].Data.String() == UserPassword
+			send(result(bound, map[bool]int{false: ldap.LDAPResultInvalidCredentials}[known || isUser]))
 		case op.Tag == tagCompare:
 			send(result(compared, s.compare(op)))
 		case op.Tag != tagSearch:
