@@ -206,8 +206,11 @@ func (s *Server) search(req *ber.Packet, searches int, send func(...[]byte)) boo
 		page = nil
 	}
 	if op.Children[1].Value == int64(ldap.ScopeWholeSubtree) {
-		asked, _ := ldap.DecodeControl(req.Children[2].Children[0])
-		paging := asked.(*ldap.ControlPaging)
+		paging := ldap.NewControlPaging(1000)
+		if len(req.Children) > 2 { // a sign-in searches without pages
+			asked, _ := ldap.DecodeControl(req.Children[2].Children[0])
+			paging = asked.(*ldap.ControlPaging)
+		}
 		next, _ := strconv.Atoi(string(paging.Cookie))
 		for page = nil; next < len(c.Entries) && len(page) < min(int(paging.PagingSize), cmp.Or(c.Page, 1000)); next++ {
 			if strings.HasSuffix(c.Entries[next].DN, base) && c.evaluate(filter, c.Entries[next]) == isTrue {
