@@ -50,6 +50,7 @@ var unwritten = map[string]string{
 	"format_raised.Oldest": "the program", "approval_asked.Right": "the program",
 	"approval_asked.Action": "the program", "trace_started.Address": "an IP address",
 	"content_matched.Written": "a fixed list", "approval_asked.Effects.Kind": "a fixed list",
+	".ClientLanguage": "the tag of a language",
 }
 
 // marked is a pool with marked texts. Those with "canary" are in other rooms or in none. Those with "sibling" are in the lobby,
@@ -291,6 +292,7 @@ func newMarked(t *testing.T) *marked {
 	admin(&chat.RemoveWall{ID: wall})
 
 	m.supervise(mallory, board, x)
+	m.moveByClaim()
 
 	hold := x()
 	admin(&chat.SetHold{Hold: hold, Info: event.HoldInfo{Reason: x(), Authors: []event.Principal{mallory}}})
@@ -325,6 +327,28 @@ func (m *marked) supervise(user event.Principal, room event.RoomID, x func() str
 	m.do("admin:root", &chatcmd.RemoveContentPolicy{Name: policy})
 	m.do("admin:root", &chatcmd.RemoveSupervision{Name: supervision})
 	m.do("node:n1", &chatcmd.CloseReviewPeriod{Supervision: 1, Period: 1, Last: m.Head(), Seed: seed})
+}
+
+// moveByClaim lets the provider move a supervised person to the other side of an information barrier.
+func (m *marked) moveByClaim() {
+	const mover, wall = "sip:mover@contoso.test", event.WallID(adaptertest.Empty)
+	admin := func(c chat.Command) chat.Result { return m.do("admin:root", c) }
+	group := func(claim string, members ...event.Principal) event.Principal {
+		info := event.GroupInfo{Name: m.mark(), ClaimValue: claim}
+		return event.GroupPrincipal(admin(&chat.CreateGroup{Info: info, Members: members}).Group)
+	}
+	admin(&chat.CreateUser{User: mover, Info: event.UserInfo{Enabled: true}})
+	claim, oldSide := m.mark(), []event.Principal{group(m.mark(), mover)}
+	admin(&chat.SetWall{ID: wall, Info: event.WallInfo{Name: m.mark(), A: oldSide[0], B: group(claim)}})
+	seed := sha256.Sum256(nil)
+	admin(&chatcmd.SetSupervision{Name: m.mark(),
+		Seed: chatcmd.SealedSeed{SHA256: seed[:], Secret: event.Secret{Sealed: m.hash()}},
+		Info: event.SupervisionInfo{Users: oldSide, EverySeconds: 1, DueSeconds: 1}})
+	admin(&chatcmd.SetContentPolicy{Name: m.mark(),
+		Info: event.ContentPolicyInfo{Action: event.ActionFlag, Terms: []string{m.mark()}, Users: oldSide}})
+	m.do(mover, &chat.SignIn{ID: "00000000000000d1", Door: event.DoorProvider, SHA256: seed[:], Expires: 1 << 62,
+		Issuer: m.mark(), Subject: m.mark(), Groups: chatcmd.GroupsClaim{Present: true, Values: []string{claim}}})
+	admin(&chat.RemoveWall{ID: wall})
 }
 
 // approved turns approvals on, and has a command asked for, asked for again, and approved.
