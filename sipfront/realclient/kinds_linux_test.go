@@ -17,7 +17,8 @@ import (
 // withoutRow has the names in the code that are nothing that a person sends, by reason.
 var withoutRow = map[string]string{
 	"it says which message is meant, or where it came from": "Posted.Endpoint Posted.MessageID Reacted.Endpoint " +
-		"Reacted.Under Reacted.Ordinal Pinned.Endpoint Replaced.MessageID Replaced.Offset Replaced.At Replaced.First",
+		"Posted.OtherSender Reacted.Under Reacted.Ordinal Pinned.Endpoint " +
+		"Replaced.MessageID Replaced.Offset Replaced.At Replaced.First",
 	"it follows from a setting of the room":      "Posted.Unlogged",
 	"only Microsoft's clients write and show it": "Posted.RTF",
 	"no client gets it":                          "Posted.Supervisions",

@@ -348,8 +348,8 @@ func TestEveryValueOfAListReachesTheNode(t *testing.T) {
 // These select among many. An option with such a name that takes one value must say here why.
 func TestSelectorsAddUp(t *testing.T) {
 	selectors := []string{"room", "user", "category", "id", "group", "kind", "member", "member-of", "manager"}
-	aboutOne := regexp.MustCompile(
-		`^(room (new|set|why)|eligible|message (context|readers)|wall (cross|approve|end)|sip trace)$`)
+	aboutOne := regexp.MustCompile(`^(room (new|set|why)|eligible|message (context|readers)|` +
+		`bot (new|token)|wall (cross|approve|end)|sip trace)$`)
 	eachOption(t, func(*cobra.Command) {}, func(p *parser, c *cobra.Command, words string, f *pflag.Flag) {
 		if slices.Contains(selectors, f.Name) && !aboutOne.MatchString(words) {
 			if _, said := p.run(c, "--"+f.Name+"=71", "--"+f.Name+"=72"); said != "" {

@@ -56,7 +56,7 @@ var kindsOfList8 = strings.Fields(`pool_formed pool_placed format_raised clock_c
 	group_created group_changed group_removed unit_created unit_changed unit_removed
 	policy_set policy_removed policy_granted category_created category_changed category_removed
 	room_created room_changed room_removed wall_set wall_removed rooms_sided
-	crossing_asked crossing_approved crossing_ended feed_set feed_removed password_link_issued`)
+	crossing_asked crossing_approved crossing_ended feed_set feed_removed password_link_issued bot_token_issued`)
 
 type naiveIndex struct {
 	events  []event.Envelope
