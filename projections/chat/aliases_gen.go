@@ -1303,7 +1303,7 @@ func (s *State) Barring(room event.RoomID, user event.Principal) []Wall {
 }
 
 // BelongsToProgram reports whether an account is that of a bot or an incoming webhook, whose tokens the sign-in policy
-// leaves alone. An ordinary account counts too, if it has a token and nothing shows that a person uses it.
+// leaves alone. An ordinary account counts too, if it has a token and nothing has shown that a person uses it.
 func (s *State) BelongsToProgram(user event.Principal) bool {
 	return s.state.BelongsToProgram(user)
 }
@@ -1425,6 +1425,11 @@ func (s *State) Creatable(user event.Principal) iter.Seq[Category] {
 	return s.state.Creatable(user)
 }
 
+// CredentialWorks reports whether a cookie, token or device password is neither expired nor suspended at a time.
+func (s *State) CredentialWorks(in *SignedIn, now event.Time) bool {
+	return s.state.CredentialWorks(in, now)
+}
+
 // Crossing returns the crossing of a user into a room, approved or not.
 func (s *State) Crossing(room event.RoomID, user event.Principal) (Crossing, bool) {
 	return s.state.Crossing(room, user)
@@ -1531,6 +1536,7 @@ func (s *State) Factors(user event.Principal) []Factor {
 }
 
 // HasFactor reports whether a user has enrolled a second factor, or has a single sign-on that reported one.
+// A lapsed sign-in counts, because it may only be dormant.
 func (s *State) HasFactor(user event.Principal) bool {
 	return s.state.HasFactor(user)
 }

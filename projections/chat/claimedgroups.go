@@ -5,6 +5,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
+	"parley/projections/chat/internal/barriers"
 )
 
 // MappedGroups returns the groups that follow the single sign-on provider's groups claim, by id.
@@ -23,4 +24,35 @@ func (s *State) WaitingChanges(user event.Principal) event.WaitingChanges {
 // AccountsWithWaitingChanges returns the accounts for which WaitingChanges has something, ascending.
 func (s *State) AccountsWithWaitingChanges() []event.Principal {
 	return s.state.AccountsWithWaitingChanges()
+}
+
+// NeedsGroupsClaim reports whether groups follow the claim, and an account is neither in one of them nor on a side of
+// an information barrier.
+func (s *State) NeedsGroupsClaim(user event.Principal) bool {
+	anyMapped := false
+	for g := range s.MappedGroups() {
+		if s.state.Dir.Contains(event.GroupPrincipal(g.ID), user) {
+			return false
+		}
+		anyMapped = true
+	}
+	sides := s.state.SidesOf(s.state.Dir.User(user))
+	return anyMapped && !sides.Any()
+}
+
+// BoundAccountsOnNoSide returns the enabled accounts of the provider's users that are on neither side of some
+// information barrier with a mapped side, ascending.
+func (s *State) BoundAccountsOnNoSide() (accounts []event.Principal) {
+	var mapped barriers.Set
+	for g := range s.MappedGroups() {
+		sides := s.state.SidesOfGroup(g.ID)
+		mapped = mapped.Or(sides.A).Or(sides.B)
+	}
+	for binding := range s.state.Bindings.All() {
+		own := s.state.SidesOf(s.state.Dir.User(binding.User))
+		if mapped.But(own.A.Or(own.B)).Any() && s.Enabled(binding.User) {
+			accounts = append(accounts, binding.User)
+		}
+	}
+	return accounts
 }

@@ -235,3 +235,40 @@ func TestDirectoryGroupIgnoresTheClaim(t *testing.T) {
 	b.want("")
 	b.refused(admin, b.remap("chess", "other"), CodeConflict, "D1", b.named("chess"))
 }
+
+func TestStaleClaimDoesNotUndoAMove(t *testing.T) {
+	for name, move := range map[string]func(*bank){
+		"by hand": func(b *bank) {
+			b.must(admin, b.members(b.id("banking"), user("dan")))
+			b.must(admin, b.members(b.id("equities")))
+			b.signIn("banking")
+		},
+		"by a renewal": func(b *bank) {
+			b.signIn("equities")
+			b.must(admin, &chatcmd.ConfirmSignIn{
+				User: user("dan"), ID: SignInIDOf(2), Expires: 1 << 62, Groups: claimOf("banking"),
+			})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := newBank(t)
+			b.signIn("equities")
+			move(b)
+			b.renew("equities")
+			b.want("banking")
+		})
+	}
+}
+
+func TestAccountsOnNoSideAreKnown(t *testing.T) {
+	b := newBank(t)
+	b.signIn("chess")
+	b.signIn("chess")
+	if got := b.s.BoundAccountsOnNoSide(); !slices.Equal(got, []event.Principal{user("dan")}) {
+		t.Errorf("on no side: %v", got)
+	}
+	b.renew("bonds") // an ordinary change, which the older sign-in may bring
+	if got := b.s.BoundAccountsOnNoSide(); len(got) > 0 {
+		t.Errorf("on no side after joining one: %v", got)
+	}
+}

@@ -33,6 +33,9 @@ func (d decider) createBot(c *chatcmd.CreateBot) (all Decision, err error) {
 		}
 		all.Events = append(all.Events, out.Events...)
 	}
+	if err := accounts.Decider(d).CheckBotName(c.Name); err != nil {
+		return Decision{}, err
+	}
 	return all, nil
 }
 

@@ -62,7 +62,13 @@ func TestNoBotTokenForAPerson(t *testing.T) {
 	o.refusedSaying(o.ann, o.declareBot("ann", true), "has a role")
 
 	o.must(o.ann, o.password("cat"))
-	o.must(o.ann, o.declareBot("cat", true))
+	o.must(as("cat"), cookieSignIn(1))
+	o.refusedSaying(o.ann, o.declareBot("cat", true), "signed in to the web client")
+	o.must(as("cat"), &SignOut{User: user("cat")})
+	o.refusedSaying(o.ann, o.declareBot("cat", true), "approv")
+	o.must(admin, o.declareBot("cat", true))
+	o.refusedSaying(as("cat"), cookieSignIn(2), "belongs to a bot")
+	o.refusedSaying(o.ann, &IssuePasswordLink{User: user("cat")}, "belongs to a bot")
 	o.refusedSaying(o.ann, botToken("cat", 1, ""), "has a password")
 	o.refusedSaying(as("cat"), singleSignOn, "belongs to a bot")
 
@@ -73,8 +79,7 @@ func TestNoBotTokenForAPerson(t *testing.T) {
 
 	kerberos := &SignIn{ID: SignInIDOf(8), Door: event.DoorSIP, Scheme: "kerberos/tls"}
 	o.must(o.ann, &CreateUser{User: user("eve"), Info: event.UserInfo{Enabled: true}})
-	o.must(as("eve"), kerberos)
-	o.refusedSaying(o.ann, o.declareBot("eve", true), "a sign-in")
+	o.refusedSaying(o.ann, o.declareBot("eve", true), "no password")
 
 	o.must(o.ann, newBot("build", o.desk))
 	o.refusedSaying(as("build"), kerberos, "belongs to a bot")
@@ -102,4 +107,32 @@ func TestBotsStayWithinRolesAndBarriers(t *testing.T) {
 	o.refusedSaying(officer("dan"), newBot("alerts", ""), "information barrier")
 	o.must(officer("cat"), newBot("alerts", deal))
 	o.refusedSaying(officer("dan"), botToken("alerts", 2, deal), "information barrier")
+}
+
+func TestBotCannotImitateAPerson(t *testing.T) {
+	o := newOffice(t)
+	o.must(admin, &ChangeUser{User: user("ann"), Info: event.UserInfo{DisplayName: "Ann Lee", Enabled: true}})
+	for _, name := range []string{"Ann Lee.", "\u0410nn Lee"} {
+		o.refusedSaying(o.ann, &chatcmd.CreateBot{Token: *botToken("build", 1, ""), Name: name}, "resembles")
+	}
+}
+
+func TestPersonNeverPassesForAProgram(t *testing.T) {
+	o := newOffice(t)
+	wantProgram := func(name string, want bool) {
+		t.Helper()
+		o.must(as(name), &SignIn{ID: SignInIDOf(uint64(o.s.Offset())), Door: event.DoorBot, SHA256: make([]byte, 32)})
+		if got := o.loaded().BelongsToProgram(user(name)); got != want {
+			t.Errorf("%s counts as a program: %t", name, got)
+		}
+	}
+	wantProgram("cat", true)
+	o.must(as("cat"), cookieSignIn(1))
+	o.must(as("cat"), &SignOut{User: user("cat")})
+	wantProgram("cat", false)
+	o.must(admin, &ChangeUser{User: user("cat"), To: user("kit"), Info: event.UserInfo{Enabled: true}})
+	wantProgram("kit", false)
+	o.must(admin, &ChangeAdmin{Admin: user("dan"), Roles: rolesNamed(t, roles.Auditor)})
+	o.must(admin, &ChangeAdmin{Admin: user("dan")})
+	wantProgram("dan", false)
 }

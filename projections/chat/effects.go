@@ -36,7 +36,7 @@ func (d decider) effectsOf(events []event.Draft) (effects []effect.Effect, err e
 	}
 	named := rules.SeesHolds(&d.Origin)
 	losses, err := coverage.LossesOf(d.State, events, d.Env.At, named)
-	effects = slices.Concat(effects, losses, remappings)
+	effects = slices.Concat(effects, d.botDeclarations(events), losses, remappings)
 	if err != nil || d.Roles.Has(roles.ComplianceOfficer) { // officers get all review items anyway
 		return effects, err
 	}

@@ -10,6 +10,7 @@ import (
 	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/coverage"
 	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/rules/accounts"
 	"parley/projections/chat/internal/state"
 	"parley/projections/chat/roles"
 )
@@ -73,6 +74,19 @@ func (d decider) describeAccess(e effect.Effect) effect.Effect {
 		return e.Described(text, e.Object.Key, e.Details[0])
 	}
 	return e
+}
+
+// botDeclarations is no part of effectOf, because the same event may also set a password.
+func (d decider) botDeclarations(events []event.Draft) (effects []effect.Effect) {
+	changes := make([]event.Event, len(events))
+	for i := range events {
+		changes[i] = events[i].Event
+	}
+	for _, account := range accounts.DeclaredBots(d.State, changes) {
+		effects = append(effects, effect.OnAccount(effect.DeclareBot, d.By, account.URI).
+			Described("declare %s a bot, whose password needs neither single sign-on nor a second factor", account.URI))
+	}
+	return effects
 }
 
 // factorRuleChange returns the effect of a rule that requires a second factor of fewer people.

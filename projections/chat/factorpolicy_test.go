@@ -31,8 +31,11 @@ func TestFactorForEverybodySuspendsCredentials(t *testing.T) {
 		return &SignIn{ID: SignInIDOf(id), Door: event.DoorBot, SHA256: make([]byte, sha256.Size)}
 	}
 	o := newOffice(t)
-	o.must(admin, &CreateUser{User: user("bot"), Info: event.UserInfo{Enabled: true, Bot: true}})
-	for _, name := range []string{"ann", "cat", "dan", "bot"} {
+	o.must(admin, &CreateUser{
+		User: user("bot"), Info: event.UserInfo{Enabled: true, Bot: true},
+		Secret: o.password("cat").(*ChangeUser).Secret,
+	})
+	for _, name := range []string{"ann", "cat", "dan"} {
 		in := cookieSignIn(cookie)
 		if name == "dan" {
 			in.Door, in.Issuer, in.Subject = event.DoorProvider, "https://login.test", "7"
@@ -43,6 +46,7 @@ func TestFactorForEverybodySuspendsCredentials(t *testing.T) {
 		o.must(as(name),
 			&chatcmd.IssueDevicePassword{SignIn: in.ID, ID: SignInIDOf(device), Name: "Phone", Sealed: []byte{1}})
 	}
+	o.must(as("bot"), newToken(token))
 	wantWorking := func(name string, want map[uint64]bool) {
 		t.Helper()
 		stored := o.loaded()
@@ -57,9 +61,9 @@ func TestFactorForEverybodySuspendsCredentials(t *testing.T) {
 	o.must(o.ann, &chatcmd.SetFactorScope{Everybody: true})
 	o.must(o.ann, &SetFactorRule{Required: true}) // it must not weaken the rule
 	wantWorking("ann", map[uint64]bool{cookie: false, token: false, device: false})
-	wantWorking("cat", map[uint64]bool{cookie: false, token: true, device: false}) // perhaps a program
+	wantWorking("cat", map[uint64]bool{cookie: false, token: false, device: false})
 	wantWorking("dan", map[uint64]bool{cookie: true, token: true, device: true})
-	wantWorking("bot", map[uint64]bool{cookie: false, token: true, device: true})
+	wantWorking("bot", map[uint64]bool{token: true})
 
 	o.must(as("bot"), newToken(4))
 	for _, name := range []string{"ann", "cat", "dan"} {

@@ -34,7 +34,7 @@ func (s *State) DevicePasswords(user event.Principal) []SignedIn {
 // DevicePasswordWorks reports whether a user has a device password, and whether it admits a device at a time.
 func (s *State) DevicePasswordWorks(user event.Principal, id event.SignInID, now event.Time) bool {
 	password := s.state.FindSignIn(user, id)
-	return password != nil && !s.state.AwaitsFactor(password) && s.state.ProviderAllows(password, now)
+	return password != nil && s.state.CredentialWorks(password, now)
 }
 
 // LatestSingleSignOn returns the unexpired single sign-on of a user that the provider has confirmed last. It may have

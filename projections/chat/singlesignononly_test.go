@@ -2,6 +2,7 @@ package chat
 
 import (
 	"testing"
+	"time"
 
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
@@ -28,5 +29,19 @@ func TestLapsedSignInWaitsForTheProvider(t *testing.T) {
 	p.must(admin.AsPool(), confirm)
 	if !works() {
 		t.Error("the sign-in does not work after a confirmation")
+	}
+}
+
+func TestExpiredSignOnShowsNoFactor(t *testing.T) {
+	o := newOffice(t)
+	in := cookieSignIn(1)
+	in.Door, in.Issuer, in.Subject = event.DoorProvider, "https://login.test", "7"
+	in.Factor.Type, in.Expires = event.FactorProvider, o.now+event.Time(time.Minute)
+	o.must(as("dan"), in)
+	before := o.s.HasFactor(user("dan"))
+	o.now = in.Expires
+	o.must(as("cat"), cookieSignIn(1))
+	if after := o.s.HasFactor(user("dan")); !before || after {
+		t.Errorf("has a factor: %t before the expiry, %t after it", before, after)
 	}
 }

@@ -3,7 +3,6 @@ package admin
 import (
 	"net/http"
 	"slices"
-	"strings"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/front/answer"
@@ -35,9 +34,9 @@ func (a *API) deviceRule() adminapi.DeviceRule {
 		hasPassword[password.User] = true
 	}
 	for device := range s.SignInsAt(event.DoorSIP) {
-		if strings.HasPrefix(device.Scheme, "asserted:") {
+		if device.ByFrontEnd() {
 			rule.ByFrontEnds++
-		} else if !strings.HasPrefix(device.Scheme, "device:") {
+		} else if !device.ByDevicePassword() {
 			rule.Without = append(rule.Without, device.User)
 		}
 	}

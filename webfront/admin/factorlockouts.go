@@ -5,12 +5,12 @@ package admin
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
+	"parley/webfront/admin/internal/core"
 )
 
 // maxNamedInWarning keeps the warnings, which are headers, small enough for proxies.
@@ -54,7 +54,7 @@ func (a *API) listLosses(rule *FactorRule, s *chat.State, user event.Principal) 
 	signIns := slices.Collect(s.SignIns(user))
 	losesSIP := func(in chat.SignedIn) bool {
 		if in.Door == event.DoorSIP {
-			return !strings.HasPrefix(in.Scheme, "device:") && !strings.HasPrefix(in.Scheme, "asserted:")
+			return !in.ByDevicePassword() && !in.ByFrontEnd()
 		}
 		return in.Door == event.DoorDevice && !s.MeetsFactorPolicy(&in)
 	}
@@ -64,9 +64,18 @@ func (a *API) listLosses(rule *FactorRule, s *chat.State, user event.Principal) 
 	losesToken := func(in chat.SignedIn) bool {
 		return in.Door == event.DoorBot && !in.Expired(a.Now()) && !s.MeetsFactorPolicy(&in)
 	}
-	if slices.ContainsFunc(signIns, losesToken) {
+	if slices.ContainsFunc(signIns, losesToken) || a.losesAdminToken(s, user) {
 		rule.LoseTokens = append(rule.LoseTokens, user)
 	}
+}
+
+func (a *API) losesAdminToken(s *chat.State, user event.Principal) bool {
+	for token := range s.AdminTokens() {
+		if token.Admin == user && (token.Expires == 0 || a.Now() < token.Expires) && core.RestsOnPassword(s, token) {
+			return true
+		}
+	}
+	return false
 }
 
 // whyLockedOut says why an account could neither show nor enrol a second factor, or returns "".
@@ -131,7 +140,7 @@ func (a *API) everybodyLockoutWarnings(s *chat.State) (warnings []string) {
 	rule := a.factorRule(true)
 	warn := func(format string, people []event.Principal) {
 		if len(people) > 0 {
-			warnings = append(warnings, fmt.Sprintf(format, firstAddresses(people)))
+			warnings = append(warnings, fmt.Sprintf(format, adminapi.FirstNames(people, maxNamedInWarning, len(people))))
 		}
 	}
 	warn("these people are locked out until they enrol a second factor in the web client, "+
@@ -139,9 +148,10 @@ func (a *API) everybodyLockoutWarnings(s *chat.State) (warnings []string) {
 	warn("these people need `parley second-factor link` if their provider cannot confirm a sign-in: %s",
 		a.mayNeedLink(s, rule.MustEnrol))
 	warn("the SIP devices of these people need new device passwords: %s", rule.LoseSIP)
-	warn("the bot tokens and webhooks of these people stop until they enrol: %s", rule.LoseTokens)
+	warn("the bot tokens, webhooks and self-issued admin tokens of these people stop until they enrol: %s",
+		rule.LoseTokens)
 	warn("these accounts count as bots, so their tokens keep working: %s. "+
-		"For new tokens, declare each with `parley user set ADDRESS --bot`", rule.UndeclaredBots)
+		"For new tokens and for SIP, declare each with `parley user set ADDRESS --bot`", rule.UndeclaredBots)
 	if len(rule.LockedOut) > 0 {
 		warnings = append(warnings, fmt.Sprintf("some people cannot get back in by themselves (%d), such as %s",
 			len(rule.LockedOut), rule.LockedOut[0]))
@@ -154,15 +164,4 @@ func (a *API) everybodyLockoutWarnings(s *chat.State) (warnings []string) {
 			"back in, run `parley second-factor optional` with a credential from the configuration file")
 	}
 	return warnings
-}
-
-func firstAddresses(people []event.Principal) string {
-	var named []string
-	for _, user := range people[:min(len(people), maxNamedInWarning)] {
-		named = append(named, user.Address())
-	}
-	if more := len(people) - len(named); more > 0 {
-		named = append(named, fmt.Sprintf("and %d more", more))
-	}
-	return strings.Join(named, ", ")
 }

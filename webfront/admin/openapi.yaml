@@ -4671,6 +4671,11 @@ components:
               type: string
             type: array
           type: array
+        on_no_side:
+          description: bound accounts on neither side of a mapped barrier
+          items:
+            type: string
+          type: array
         only:
           allOf:
             - $ref: '#/components/schemas/SingleSignOnOnly'

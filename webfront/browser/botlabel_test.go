@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"parley/internal/rules/chatcmd"
+	"parley/webfront/internal/tickets"
 )
 
 func TestBotLabelSaysHowAMessageWasFirstSent(t *testing.T) {
@@ -47,4 +50,21 @@ func TestBotLabelSaysHowAMessageWasFirstSent(t *testing.T) {
 		b.expect(b.do("DELETE", "/token", ""), 204)
 	}
 	checkStored("without tokens")
+}
+
+func TestIncomingWebhookOnlyPosts(t *testing.T) {
+	h, ticket := newHouse(t), tickets.New(accountOf("alerts"))
+	lobby := h.rooms["Lobby"]
+	token := chatcmd.IssueBotToken{User: ticket.User, SignIn: ticket.ID(), SHA256: ticket.Sum(), ForRoom: lobby}
+	ticket.At = h.Must(t, root, &chatcmd.CreateBot{Token: token, Name: "Alerts", Room: lobby}).Offset
+	webhook := &bot{t: t, h: h, token: ticket.String()}
+	h.tab(t).signIn("bob").says(lobby, "merger")
+	reply := webhook.do("POST", "/messages", `{"text":"hi","reply_to":1}`, "Content-Type", "application/json")
+	if got := webhook.expect(reply, 200); strings.Contains(got, "merger") {
+		t.Errorf("the answer quotes the room: %s", got)
+	}
+	for _, path := range []string{"/history", "/pins", "/messages/1/thread", "/messages"} {
+		webhook.expect(webhook.do("GET", path, ""), 403)
+	}
+	webhook.expect(webhook.do("DELETE", "/token", ""), 204)
 }

@@ -75,6 +75,9 @@ func (f *Front) serveBot(w http.ResponseWriter, r *http.Request, token string, h
 		if c.in.Door != event.DoorBot {
 			return errToken
 		}
+		if c.in.OnlyPosts() && r.Method != http.MethodPost && r.URL.Path != BotPrefix+"/token" {
+			return chat.Refuse(chat.CodeForbidden, "an incoming webhook can only post: use the token of a bot")
+		}
 		return handle(c)
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"parley/internal/testutil/oidcmock"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/roles"
 	"parley/webfront/admin/admintest"
 	"parley/webfront/provider"
 )
@@ -132,4 +133,25 @@ func TestGroupsClaimWaitsForTheUpgrade(t *testing.T) {
 	if _, offer := h.signOn("8", "nina", "groups", "a"); !strings.Contains(offer.Said, "pool upgrade finish") {
 		t.Errorf("a newcomer is told %q", offer.Said)
 	}
+}
+
+func TestFirstBindingNeedsGroups(t *testing.T) {
+	h := newGroupsHouse(t)
+	signOn := func(name string, admitted bool) {
+		t.Helper()
+		b, _ := h.signOn(name, name)
+		b.wantSignedIn(admitted)
+	}
+	signOn("alice", false)
+	signOn("bob", false)
+	administrator, err := roles.Of(string(roles.Administrator))
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.Must(t, root, &chat.ChangeAdmin{Admin: accountOf("alice"), Roles: administrator})
+	h.Must(t, root, &chat.CreateGroup{
+		Info: event.GroupInfo{Name: "c", ClaimValue: "c"}, Members: []event.Principal{accountOf("bob")},
+	})
+	signOn("alice", true)
+	signOn("bob", true)
 }

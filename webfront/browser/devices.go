@@ -44,7 +44,7 @@ type device struct {
 // ended reports whether the sign-in of a device has ended or is suspended in a state.
 func (d *device) ended(st *chat.State) bool {
 	in, ok := st.SignIn(d.user, d.in.SignIn)
-	return (!ok || st.AwaitsFactor(&in) || !st.ProviderAllows(&in, st.At())) && st.Offset() >= d.in.Offset
+	return (!ok || !st.CredentialWorks(&in, st.At())) && st.Offset() >= d.in.Offset
 }
 
 // sessions yields the sessions of a device on all nodes.

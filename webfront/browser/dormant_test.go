@@ -234,5 +234,14 @@ func TestTokenOfAPersonFollowsTheProvider(t *testing.T) {
 	}
 	sure(io.ReadAll(stream)) // it ends
 	h.Must(t, root, &chat.UnbindAccount{User: aliceURI})
-	send("GET", "/rooms", bearer, 401)
+	send("GET", "/rooms", bearer, 403)
+}
+
+func TestRestoreEndsSingleSignOnsAtOnce(t *testing.T) {
+	h := newSSOHouse(t, admintest.New(t, ""))
+	alice, _ := h.signOn("7", "alice")
+	h.Must(t, root, &chat.RecordRecovery{Recovery: event.PoolRecovered{Lost: []event.NodeID{"n2"}}})
+	alice.wantSignedIn(true)
+	h.Must(t, root, &chat.RecordRecovery{})
+	alice.wantSignedIn(false)
 }

@@ -47,6 +47,17 @@ func TestWithoutRequiredFactorABrowserCanOnlyEnrol(t *testing.T) {
 	earlier.ask("GET", "/rooms", nil, nil, 401)
 }
 
+func TestPreviewNamesOwnAdminTokens(t *testing.T) {
+	h, own := withConsole(t), root
+	own.By = aliceURI
+	h.Must(t, own, &chatcmd.IssueOwnToken{SHA256: make([]byte, sha256.Size)})
+	var rule adminapi.FactorRule
+	h.tab(t).signIn("alice").ask("GET", consolePath+"/second-factor?everybody=true", nil, &rule, 200)
+	if !slices.Contains(rule.LoseTokens, aliceURI) {
+		t.Errorf("the preview is %+v", rule)
+	}
+}
+
 func TestRequiredFactorSuspendsTokensOfPeople(t *testing.T) {
 	h := withConsole(t)
 	h.setPassword(t, "carol", "secret carol", true)

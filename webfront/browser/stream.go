@@ -160,12 +160,9 @@ func (c *call) write(parts [][]byte, oldest event.Time) (why hub.Reason, ok bool
 // expired reports whether the caller's sign-in is too old. A renewal may have extended it since the request came.
 func (c *call) expired(st *chat.State) bool {
 	now := c.front.auth.Now()
-	if c.in.Door == event.DoorPage {
-		return c.in.Expired(now)
-	}
-	if !c.in.Expired(now) && st.ProviderAllows(&c.in, now) {
+	if st.CredentialWorks(&c.in, now) {
 		return false
 	}
 	in, exists := st.SignIn(c.in.User, c.in.SignIn)
-	return !exists || in.Expired(now) || !st.ProviderAllows(&in, now)
+	return !exists || !st.CredentialWorks(&in, now)
 }

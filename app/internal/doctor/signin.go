@@ -50,10 +50,10 @@ func unsafeSecrets(f Facts, out *findings) {
 }
 
 func singleSignOn(f Facts, out *findings) {
+	const names = 20
 	sso := f.SignIn.SingleSignOn
 	isOnly := sso != nil && sso.Only != nil && sso.Only.On
 	if isOnly {
-		const names = 20
 		for _, effect := range sso.Only.Sentences(names) {
 			out.hint("sign-in", "%s", effect)
 		}
@@ -71,6 +71,11 @@ func singleSignOn(f Facts, out *findings) {
 		out.hint("sign-in", "%d of %d single sign-ons have no refresh token, so somebody who is disabled at the "+
 			"provider keeps access for oidc.lifetime_without_renewal. Providers give one for the scope offline_access "+
 			"in oidc.scopes, some only with oidc.ask_consent", sso.Unrenewed, sso.SignIns)
+	}
+	if len(sso.OnNoSide) > 0 {
+		out.hint("sign-in", "the provider puts these people on no side of an information barrier, so they can read "+
+			"the open rooms of both sides: %s. If that is wrong, correct their groups at the provider",
+			adminapi.FirstNames(sso.OnNoSide, names, len(sso.OnNoSide)))
 	}
 	outlastsProvider := func(credential string, accounts []event.Principal) {
 		if len(accounts) > 0 && !isOnly {

@@ -236,3 +236,27 @@ func TestSingleSignOnOnly(t *testing.T) {
 	wantTokens(200)
 	ann.want(200, "POST", browser.Prefix+"/session", credentials)
 }
+
+func TestDormantSignOnShowsTheStatusWithoutALeader(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	p := newSignOnPool(t)
+	ann := p.newAccount("ann", false).signOn()
+	ann.makeAuditor()
+	password := ann.issueDevicePassword()
+	for i, n := range p.nodes {
+		if n != ann.Node {
+			p.stop(i)
+		}
+	}
+	until(t, "the loss of the leader", func() bool {
+		_, _, known := ann.raft.Leader()
+		return !known
+	})
+	p.awaitDormancy()
+	ann.want(200, "GET", adminapi.Prefix+"/status", nil, "Parley-User", ann.account().Address())
+	if got := ann.send("GET", adminapi.Prefix+"/rooms", nil, nil, "Parley-User", ann.account().Address()); got != 503 {
+		t.Errorf("the list of rooms has the status %d", got)
+	}
+	ann.wantSIP(200, password)
+}

@@ -139,3 +139,20 @@ func TestRestoredPoolGetsSettingsWithWhichItStarts(t *testing.T) {
 		}
 	}
 }
+
+func TestRestoredPoolAdmitsOnlySingleSignOn(t *testing.T) {
+	old := checked(t, poolWithSettings(t).Nodes[0])
+	old.OIDC.Only, old.OIDC.CAFile = true, "provider.pem"
+	p, err := Init(t.TempDir(), Options{Nodes: 3, Domain: "a.test", BasePort: 20000}, time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := p.TakeSettings(old.PoolWide([]byte("key")), time.Now()); err != nil {
+		t.Fatal(err)
+	}
+	for _, n := range p.Nodes {
+		if c := checked(t, n); !c.OIDC.Only || c.OIDC.ClientSecretFile != "" {
+			t.Errorf("%s has %+v", n.ID, c.OIDC)
+		}
+	}
+}

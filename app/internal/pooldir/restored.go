@@ -56,6 +56,11 @@ func (p *Pool) TakeSettings(old config.Settings, now time.Time) (c Carried, err 
 		} else {
 			left, c.Left = append(left, group.keys...), append(c.Left, group.name)
 		}
+		// Without the policy, leavers' passwords would work again. The provider then only lacks its files.
+		if !isUsable && group.name == "oidc" && old["oidc.only"] == "true" {
+			taken = append(taken, slices.DeleteFunc(slices.Clone(group.keys), old.Withholds)...)
+			c.Taken = append(c.Taken, "oidc.only")
+		}
 	}
 	for i, n := range p.Nodes {
 		if i > 0 {

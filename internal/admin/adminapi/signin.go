@@ -34,6 +34,11 @@ func (u UnsafeSecrets) String() string {
 // Examples names the first of count accounts or directories, or only their number if names is empty.
 func Examples[T ~string](names []T, count int) string {
 	const named = 3
+	return FirstNames(names, named, count)
+}
+
+// FirstNames is Examples with another limit.
+func FirstNames[T ~string](names []T, named, count int) string {
 	var first []string
 	for _, name := range names[:min(len(names), named)] {
 		first = append(first, strings.TrimPrefix(string(name), "sip:"))
@@ -58,6 +63,8 @@ type SingleSignOn struct {
 	WithBotToken []event.Principal `json:"with_bot_token" doc:"the same with a token for a bot or a webhook"`
 	Unrenewed    int               `json:"unrenewed" doc:"sign-ins for which the pool has no refresh token"`
 	SignIns      int               `json:"sign_ins" doc:"all sign-ins through a provider"`
+
+	OnNoSide []event.Principal `json:"on_no_side,omitempty" doc:"bound accounts on neither side of a mapped barrier"`
 
 	Only *SingleSignOnOnly `json:"only,omitempty" doc:"whom oidc.only concerns, even while it is off"`
 }

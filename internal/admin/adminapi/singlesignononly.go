@@ -1,9 +1,6 @@
 package adminapi
 
 import (
-	"fmt"
-	"strings"
-
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -53,7 +50,7 @@ func (o *SingleSignOnOnly) addPerson(s *chat.State, user event.Principal, hasCre
 	}
 	overSIP := false
 	for in := range s.SignIns(user) {
-		lasts := strings.HasPrefix(in.Scheme, "device:") || strings.HasPrefix(in.Scheme, "asserted:")
+		lasts := in.ByDevicePassword() || in.ByFrontEnd()
 		hasCredential = hasCredential || lasts || in.Door == event.DoorBot || in.Door == event.DoorDevice
 		overSIP = overSIP || in.Door == event.DoorSIP && !lasts
 	}
@@ -68,21 +65,15 @@ func (o *SingleSignOnOnly) addPerson(s *chat.State, user event.Principal, hasCre
 // Sentences describes each list that is not empty, with at most some names.
 func (o *SingleSignOnOnly) Sentences(most int) (all []string) {
 	add := func(effect string, accounts []event.Principal) {
-		var names []string
-		for _, account := range accounts[:min(most, len(accounts))] {
-			names = append(names, strings.TrimPrefix(string(account), "sip:"))
-		}
-		if len(accounts) > most {
-			names = append(names, fmt.Sprintf("and %d more", len(accounts)-most))
-		}
-		if len(names) > 0 {
-			all = append(all, "oidc.only "+effect+": "+strings.Join(names, ", "))
+		if len(accounts) > 0 {
+			all = append(all, "oidc.only "+effect+": "+FirstNames(accounts, most, len(accounts)))
 		}
 	}
 	add("locks out these people, who have never used single sign-on, unless the provider knows them", o.Unbound)
 	add("suspends the tokens and SIP devices of these people until their next single sign-on", o.Suspended)
 	add("signs out the SIP clients of these people, which need device passwords", o.OverSIP)
-	add("takes these accounts for programs, so their tokens work without the provider "+
+	add("takes these accounts for programs, so their tokens work without the provider, "+
+		"but their passwords get no new tokens and admit no SIP client "+
 		"(confirm each with `parley user set ADDRESS --bot`, or revoke its tokens)", o.Undeclared)
 	add("does not apply to the tokens of these administrators, who have no account", o.NoAccount)
 	return all

@@ -100,7 +100,7 @@ func (l *Listener) poke() {
 
 func (l *Listener) signedIn(st *chat.State) bool {
 	in, ok := st.SignIn(l.in.User, l.in.SignIn)
-	return ok && !st.AwaitsFactor(&in) && st.ProviderAllows(&in, st.At())
+	return ok && st.CredentialWorks(&in, st.At())
 }
 
 // join adds the listener to one of the hub's indexes of rooms.

@@ -113,8 +113,8 @@ func (p *Pusher) sweep(now time.Time) (due []*push) {
 	st, poolTime := p.State(), p.Now()
 	for _, door := range []event.Door{event.DoorPage, event.DoorProvider} {
 		for in := range st.SignInsAt(door) {
-			isBarred := st.AwaitsFactor(&in) || door == event.DoorPage && !st.ProviderAllows(&in, poolTime)
-			if in.Push != "" && (in.Expired(poolTime) || isBarred) {
+			awaitsRenewal := in.Lapsed(poolTime) && !in.Expired(poolTime)
+			if in.Push != "" && !awaitsRenewal && !st.CredentialWorks(&in, poolTime) {
 				due = append(due, &push{to: subscriptionOf(&in), stored: true})
 			}
 		}

@@ -94,7 +94,7 @@ func (p *Pusher) send(ctx context.Context, m *push) error {
 		return p.sendLast(ctx, m)
 	case !exists || p.Check(&m.device) != nil: // the configuration may have changed
 		return p.drop(ctx, m.to)
-	case in.Expired(now) || st.AwaitsFactor(&in) || !st.ProviderAllows(&in, now): // a last push follows
+	case !st.CredentialWorks(&in, now): // a last push follows
 		return nil
 	}
 	return p.deliver(ctx, m)

@@ -2,6 +2,7 @@ package frombackup
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"parley/app/internal/backup"
@@ -23,6 +24,10 @@ func SettingsToDo(r backup.Restored, where string) (steps []string) {
 		}
 		steps = append(steps, fmt.Sprintf("These settings were NOT carried over, because they need files, secrets or "+
 			"services of the old pool: %s. %s", strings.Join(s.Left, ", "), advice))
+	}
+	if slices.Contains(s.Taken, "oidc.only") {
+		steps = append(steps, "oidc.only stays in force, so no person can sign in until you complete the section oidc "+
+			"in "+where+". If you remove the key instead, the passwords and tokens of leavers work again.")
 	}
 	for _, d := range s.Differences {
 		steps = append(steps, fmt.Sprintf("The old nodes differed: %s. The restore went by %s; check that in %s.",

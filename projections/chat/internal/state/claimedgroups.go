@@ -14,7 +14,9 @@ import (
 type claimNote struct {
 	user     event.Principal      `wire:"1"`
 	waiting  event.WaitingChanges `wire:"2"`
-	signedIn event.Offset         `wire:"3"` // when a sign-in last brought other groups
+	signedIn event.Offset         `wire:"3"` // sign-ins before it may repeat outdated groups
+	changed  event.Offset         `wire:"4"` // when the account last joined or left a mapped group, also by hand
+	renewing bool                 `wire:"5"` // the sign-in that is confirmed next has brought other groups
 }
 
 func (n *claimNote) key() event.Principal { return n.user }
@@ -59,7 +61,7 @@ func (s *State) ClaimIsNews(user event.Principal, values []string) bool {
 	return len(joins) > 0 || !slices.Equal(leaves, s.WaitingChanges(user).Groups)
 }
 
-// ClaimOvertaken reports whether a later sign-in than this one has brought other groups.
+// ClaimOvertaken reports whether a later sign-in than this one has changed the groups, or has confirmed a change.
 func (s *State) ClaimOvertaken(in *SignedIn) bool {
 	note, _ := s.claimNotes.Value(in.User)
 	return in.Offset < note.signedIn
@@ -103,11 +105,24 @@ func (s *State) foldClaimNotes(e *event.Envelope, save Saver) {
 	switch v := e.Event.(type) {
 	case *event.GroupsClaimed:
 		note, _ := s.claimNotes.Value(v.User)
-		note.user, note.waiting = v.User, v.Waiting
+		note.user, note.waiting, note.renewing = v.User, v.Waiting, !v.AtSignIn
 		if v.AtSignIn {
 			note.signedIn = e.Offset
 		}
 		s.claimNotes.Put(save, &note)
+	case *event.GroupChanged:
+		s.noteChangedMembers(v, e.Offset, save)
+	case *event.SignedIn:
+		if note, _ := s.claimNotes.Value(e.By); v.Door == event.DoorProvider && note.signedIn < note.changed {
+			note.signedIn = note.changed
+			s.claimNotes.Put(save, &note)
+		}
+	case *event.SignInConfirmed:
+		if note, _ := s.claimNotes.Value(v.User); note.renewing {
+			in, _ := s.SignIn(v.User, v.SignIn)
+			note.signedIn, note.renewing = max(note.signedIn, in.Offset), false
+			s.claimNotes.Put(save, &note)
+		}
 	case *event.GroupsAccepted:
 		if note, exists := s.claimNotes.Value(v.User); exists {
 			note.waiting = event.WaitingChanges{}
@@ -121,5 +136,18 @@ func (s *State) foldClaimNotes(e *event.Envelope, save Saver) {
 		}
 	case *event.UserRemoved:
 		s.claimNotes.Remove(save, v.User)
+	}
+}
+
+func (s *State) noteChangedMembers(v *event.GroupChanged, at event.Offset, save Saver) {
+	if v.Info.ClaimValue == "" {
+		return
+	}
+	for _, user := range slices.Concat(v.Added, v.Removed) {
+		if s.Bindings.Get(user) != nil {
+			note, _ := s.claimNotes.Value(user)
+			note.user, note.changed = user, at
+			s.claimNotes.Put(save, &note)
+		}
 	}
 }

@@ -184,6 +184,8 @@ func (m *claimNote) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.user)
 	c.Sub(2, m.waiting.Code)
 	wire.Uint(c, 3, &m.signedIn)
+	wire.Uint(c, 4, &m.changed)
+	c.Bool(5, &m.renewing)
 }
 
 func (m *commandKeyTable) code(c *wire.Coder) {
@@ -253,6 +255,10 @@ func (m *milestones) code(c *wire.Coder) {
 func (m *nodeSettings) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.node)
 	wire.Subs(c, 2, &m.values, (*settingValue).code)
+}
+
+func (m *personMark) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.user)
 }
 
 func (m *pinboard) code(c *wire.Coder) {

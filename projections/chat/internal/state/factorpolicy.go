@@ -12,12 +12,13 @@ func (s *State) EverybodyNeedsFactor() bool {
 }
 
 // HasFactor reports whether a user has enrolled a second factor, or has a single sign-on that reported one.
+// A lapsed sign-in counts, because it may only be dormant.
 func (s *State) HasFactor(user event.Principal) bool {
 	if s.Enrolments.Get(user) != nil {
 		return true
 	}
 	for in := range s.SignIns(user) {
-		if in.Door == event.DoorProvider && in.SecondFactor {
+		if in.Door == event.DoorProvider && in.SecondFactor && !in.Expired(s.Head.at) {
 			return true
 		}
 	}

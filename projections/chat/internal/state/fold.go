@@ -54,6 +54,7 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 	s.foldPins(&e, save)
 	s.foldClock(&e, save)
 	s.factorsFollowAccount(e.Event, save)
+	s.foldPersonMarks(&e, save)
 	s.WithNotes().Fold(e.Event, e.By, e.At, &notes, save)
 	switch e.Event.(type) {
 	case *event.UserCreated, *event.UserChanged, *event.UserRenamed, *event.UserRemoved:

@@ -45,6 +45,7 @@ func (s *State) beginTimeline(e *event.Envelope, v *event.PoolRecovered, save Sa
 	if v.IsRestore() {
 		s.Head.closed, s.Head.restoreTimeline = v.Closed, v.Timeline
 		s.pauseDeletion(e, event.PausedByRestore, "")
+		s.dropSingleSignOns(save)
 		return
 	}
 	s.Head.closed = s.Head.closed || v.Closed

@@ -78,3 +78,13 @@ func (s *State) signInConfirmed(v *event.SignInConfirmed, at event.Time, save Sa
 	}
 	s.signIns.Put(save, &in)
 }
+
+// dropSingleSignOns follows a restore. Only the old pool may present the refresh tokens, so nobody could check them.
+func (s *State) dropSingleSignOns(save Saver) {
+	if !s.Uses(event.Format06) {
+		return
+	}
+	for binding := range s.Bindings.All() {
+		s.dropSignIns(save, binding.User, func(in *SignedIn) bool { return in.Door == event.DoorProvider })
+	}
+}

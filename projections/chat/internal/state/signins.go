@@ -45,6 +45,17 @@ type SignedIn struct {
 // Expired reports whether the sign-in is too old at a time.
 func (x *SignedIn) Expired(at event.Time) bool { return x.Expires != 0 && x.Expires <= at }
 
+// ByDevicePassword reports whether a SIP device has signed in with a device password.
+func (x *SignedIn) ByDevicePassword() bool { return strings.HasPrefix(x.Scheme, "device:") }
+
+// ByFrontEnd reports whether a trusted front end has authenticated a SIP device.
+func (x *SignedIn) ByFrontEnd() bool { return strings.HasPrefix(x.Scheme, "asserted:") }
+
+// CredentialWorks reports whether a cookie, token or device password is neither expired nor suspended at a time.
+func (s *State) CredentialWorks(in *SignedIn, now event.Time) bool {
+	return !in.Expired(now) && !s.AwaitsFactor(in) && s.ProviderAllows(in, now)
+}
+
 // MayRestOnOldPassword reports whether the sign-in, or perhaps its Kerberos ticket, is older than the account's
 // password in the directory. The sync that has noticed the change ends such a sign-in a moment later.
 func (x *SignedIn) MayRestOnOldPassword(account *directory.User) bool {

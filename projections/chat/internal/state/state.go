@@ -39,6 +39,7 @@ type State struct {
 	endings       table.Keyed[event.Principal, ending]
 	Bindings      table.Keyed[event.Principal, Binding]
 	claimNotes    table.Keyed[event.Principal, claimNote]
+	personMarks   table.Keyed[event.Principal, personMark]
 	NodeTable     table.Keyed[event.NodeID, Node]
 	nodeSettings  table.Keyed[event.NodeID, nodeSettings]
 	FeedTable     feeds.Feeds
@@ -143,7 +144,8 @@ func NewState() *State {
 		endings:   table.NewKeyed(RowEnding, skipScheme, func(e *ending) event.Principal { return e.user }, (*ending).code),
 		Bindings:  table.NewKeyed(rowBinding, skipScheme, func(b *Binding) event.Principal { return b.User }, (*Binding).code),
 
-		claimNotes: table.NewKeyed(rowClaimNote, skipScheme, (*claimNote).key, (*claimNote).code),
+		claimNotes:  table.NewKeyed(rowClaimNote, skipScheme, (*claimNote).key, (*claimNote).code),
+		personMarks: table.NewKeyed(rowPersonMark, skipScheme, (*personMark).key, (*personMark).code),
 
 		Personal: personal.New(rowPreferences, rowContacts),
 		Profiles: personal.NewProfiles(rowProfile, rowProfileClearing),
@@ -222,6 +224,7 @@ func (s *State) CopyTo(c *State) {
 	c.endings = table.Copy(s.endings)
 	c.Bindings = table.Copy(s.Bindings)
 	c.claimNotes = table.Copy(s.claimNotes)
+	c.personMarks = table.Copy(s.personMarks)
 	c.Personal = s.Personal.Copy()
 	c.Profiles = s.Profiles.Copy()
 	c.BindingsBySubject = table.Copy(s.BindingsBySubject)

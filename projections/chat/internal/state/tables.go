@@ -94,7 +94,8 @@ const (
 
 	rowDeviceRule byte = 78
 
-	rowClaimNote byte = 81
+	rowClaimNote  byte = 81
+	rowPersonMark byte = 82
 
 	rowAccessHistory byte = 86
 	rowMilestones    byte = 87
@@ -142,6 +143,7 @@ func (s *State) tables() map[byte]table.Rows {
 	all[rowPoolWide], all[rowAccountNotes] = s.ApprovalNotes.Rows()
 	all[rowNodeSettings] = s.nodeSettings
 	all[rowClaimNote] = s.claimNotes
+	all[rowPersonMark] = s.personMarks
 	all[rowSource] = s.SourceTable
 	all[rowFeed], all[rowClock] = s.FeedTable.Rows()
 	all[rowInvitation], all[rowInbox] = s.Box.Rows()

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"crypto/subtle"
 	"net"
@@ -27,14 +28,16 @@ type Caller struct {
 	stale bool
 	// barred says why the credential is not accepted at present, although it has not ended.
 	barred error
+	// unchecked says why the provider could not be asked about a dormant single sign-on, as without a leader.
+	unchecked error
 	// Credential is what the request has authenticated with.
 	Credential event.Credential
 }
 
 // May refuses a request if the caller has no role for it.
 func (c Caller) May(right roles.Action) error {
-	if c.barred != nil {
-		return c.barred
+	if err := cmp.Or(c.barred, c.unchecked); err != nil {
+		return err
 	}
 	if right == AnyAdmin || c.Roles.May(right) {
 		return nil
@@ -123,34 +126,38 @@ func (a *Server) authenticate(r *http.Request, current bool) (c Caller, known bo
 			}
 			c.Who, c.proven, known = t.Admin, s.Offset(), true
 			c.Credential = event.Credential{Type: event.CredentialToken, Token: t.ID, IssuedBy: firstIssuer(s, t)}
-			c.barred = checkOwnToken(s, c.Who, c.Credential.IssuedBy)
+			c.barred = checkOwnToken(s, t)
 			c.Roles = s.AdminRoles(c.Who)
 		}
 	}
 	if c.Credential.Type == event.CredentialToken && c.barred == nil {
-		c.barred = a.checkSuspension(r, c.Who)
+		a.checkSuspension(r, &c)
 	}
 	return c, known
 }
 
-// checkSuspension refuses the token of a person who needs a valid single sign-on, and has none.
-func (a *Server) checkSuspension(r *http.Request, owner event.Principal) error {
+// checkSuspension bars the token of a person who needs a valid single sign-on, and has none.
+func (a *Server) checkSuspension(r *http.Request, c *Caller) {
 	if a.CheckSignOn != nil {
-		token := &chat.SignedIn{User: owner, SignedIn: event.SignedIn{Door: event.DoorAdmin}}
-		if err := a.CheckSignOn(r.Context(), token); err != nil {
-			return err
-		}
+		token := &chat.SignedIn{User: c.Who, SignedIn: event.SignedIn{Door: event.DoorAdmin}}
+		c.unchecked = a.CheckSignOn(r.Context(), token)
 	}
-	return a.Pool.State().CheckSuspension(owner, a.Now())
+	if err := a.Pool.State().CheckSuspension(c.Who, a.Now()); err != nil {
+		c.barred = cmp.Or(c.unchecked, err)
+	}
 }
 
-// checkOwnToken refuses a token that a person without a required second factor has issued to themselves, because their
-// password was enough for that. Tokens from another administrator remain a way back in.
-func checkOwnToken(s *chat.State, holder, issuer event.Principal) error {
-	if _, hasAccount := s.User(holder); !hasAccount || issuer != holder {
-		return nil
-	}
-	if s.PasswordSuffices(holder) || s.HasFactor(holder) {
+// RestsOnPassword reports whether a person without a second factor has issued a token to themselves.
+func RestsOnPassword(s *chat.State, token registry.Token) bool {
+	_, hasAccount := s.User(token.Admin)
+	return hasAccount && firstIssuer(s, token) == token.Admin && !s.HasFactor(token.Admin)
+}
+
+// checkOwnToken refuses a token that rests on a password where that is not enough. Tokens from another administrator
+// remain a way back in.
+func checkOwnToken(s *chat.State, token registry.Token) error {
+	holder := token.Admin
+	if s.PasswordSuffices(holder) || !RestsOnPassword(s, token) {
 		return nil
 	}
 	const text = "this pool requires a second factor of everybody: the token works again when %s has set one up"

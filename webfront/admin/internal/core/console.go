@@ -19,19 +19,18 @@ func (a *Server) visitor(r *http.Request, current bool) (c Caller, known bool) {
 	if a.Visitor == nil || !current {
 		return c, false
 	}
+	var unchecked error
 	if a.CheckVisitor != nil {
-		if err := a.CheckVisitor(r); err != nil {
-			return Caller{barred: err}, false
-		}
+		unchecked = a.CheckVisitor(r)
 	}
 	user, s, ok := a.Visitor(r)
 	if !ok {
-		return c, false
+		return Caller{barred: unchecked}, false
 	}
 	if meant, err := url.PathUnescape(r.Header.Get(userHeader)); err != nil || meant != "" && meant != user.Address() {
 		return c, false // somebody else has signed in since, in another tab
 	}
-	c = Caller{Who: user, Roles: s.AdminRoles(user), proven: s.Offset(), browser: true}
+	c = Caller{Who: user, Roles: s.AdminRoles(user), proven: s.Offset(), browser: true, unchecked: unchecked}
 	now := a.Now()
 	in := chat.SignedIn{Since: now} // a program without SignInOf limits the age of its sign-ins itself
 	if a.SignInOf != nil {

@@ -43,6 +43,11 @@ type Route struct {
 	Handle       Handler
 }
 
+// showsStatus reports whether a route helps to find out why the pool has no leader.
+func (rt Route) showsStatus() bool {
+	return rt.Early || rt.Right == roles.PoolRead || rt.Path == "/self" || rt.Path == "/openapi.json"
+}
+
 // Handler answers a request. Server.Handler turns its error into a problem.
 type Handler = func(w http.ResponseWriter, r *http.Request) error
 
@@ -146,6 +151,9 @@ func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 				"try again, or use another node")
 	}
 	c, known := a.authenticate(r, current)
+	if rt.showsStatus() {
+		c.unchecked = nil // the lease decides, as in an outage of the provider
+	}
 	if known || node { // a long request must not lose its connection to a stranger at the same address
 		httpd.Attribute(r.Context(), cmp.Or(string(c.Who), "node"))
 	}

@@ -15,6 +15,7 @@ import (
 const patience = 5 * time.Second
 
 var (
+	errNoLeader  = errors.New("no leader is known")
 	errNotLeader = errors.New("the node no longer leads")
 	errUnderWay  = errors.New("the renewal is still under way")
 )
@@ -29,7 +30,7 @@ type flight struct {
 }
 
 // join returns the renewal of a sign-in, and begins one if there is none.
-func (r *Renewer) join(q question) *flight {
+func (r *Renewer) join(q query) *flight {
 	return r.memory.update(q.SignIn, func(m *record) {
 		if m.flight == nil {
 			m.flight = &flight{done: make(chan struct{})}
@@ -38,7 +39,7 @@ func (r *Renewer) join(q question) *flight {
 	}).flight
 }
 
-func (r *Renewer) fly(f *flight, q question) {
+func (r *Renewer) fly(f *flight, q query) {
 	defer close(f.done)
 	lifetime := context.Background()
 	if ofNode := r.lifetime.Load(); ofNode != nil {
@@ -55,7 +56,7 @@ func (r *Renewer) fly(f *flight, q question) {
 }
 
 // renew asks the provider about one sign-in, unless a node has just done so, and stores what follows.
-func (r *Renewer) renew(ctx context.Context, f *flight, q question) (verdict, error) {
+func (r *Renewer) renew(ctx context.Context, f *flight, q query) (verdict, error) {
 	elsewhere, err := r.askFormerLeaders(ctx, q)
 	if err != nil {
 		return verdict{}, err
@@ -104,7 +105,7 @@ func (r *Renewer) endLapsedSubscriber(ctx context.Context, key chatcmd.SignInKey
 }
 
 // recall returns what this node knows of a sign-in.
-func (r *Renewer) recall(q question) verdict {
+func (r *Renewer) recall(q query) verdict {
 	known, now := r.memory.get(q.SignIn), r.Now()
 	in, _ := r.Pool.State().SignIn(q.SignIn.User, event.SignInID(q.SignIn.ID))
 	v := verdict{Confirmed: known.confirmed(&in, now), Busy: known.flight != nil}
@@ -115,7 +116,7 @@ func (r *Renewer) recall(q question) verdict {
 }
 
 // answerAsLeader has the provider asked if that is needed, and waits a limited time for it.
-func (r *Renewer) answerAsLeader(ctx context.Context, q question) (verdict, error) {
+func (r *Renewer) answerAsLeader(ctx context.Context, q query) (verdict, error) {
 	if known := r.recall(q); known.Confirmed >= q.Since || known.Outage != "" {
 		return known, nil
 	}

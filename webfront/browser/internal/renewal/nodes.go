@@ -33,19 +33,19 @@ type Peer struct {
 	Via   http.RoundTripper // with the certificate of this node
 }
 
-// question asks the leader for a word of the provider that is not older than a time.
-type question struct {
+// query asks the leader for an answer of the provider that is not older than a time.
+type query struct {
 	SignIn chatcmd.SignInKey `json:"sign_in"`
 	Since  event.Time        `json:"since"`
 	Recall bool              `json:"recall,omitempty"` // any node only says what it knows
 }
 
-// verdict answers a question. If the provider has refused, the log has the end of the sign-in.
+// verdict answers a query. If the provider has refused, the log has the end of the sign-in.
 type verdict struct {
 	Confirmed event.Time   `json:"confirmed"`
 	Outage    string       `json:"outage,omitempty"` // why the provider could not be asked
 	Busy      bool         `json:"busy,omitempty"`   // the node is renewing the sign-in
-	Offset    event.Offset `json:"offset"`           // up to which the log has what follows from the provider's word
+	Offset    event.Offset `json:"offset"`           // up to which the log has what follows from the provider's answer
 }
 
 func (v verdict) err() error {
@@ -56,7 +56,7 @@ func (v verdict) err() error {
 }
 
 // consultLeader asks whichever node leads, and remembers the verdict once this node has applied it.
-func (r *Renewer) consultLeader(ctx context.Context, q question) (verdict, error) {
+func (r *Renewer) consultLeader(ctx context.Context, q query) (verdict, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience+commands.CatchUp)
 	defer cancel()
 	if r.Leads() {
@@ -64,7 +64,7 @@ func (r *Renewer) consultLeader(ctx context.Context, q question) (verdict, error
 	}
 	leader, known := r.Leader()
 	if !known {
-		return verdict{}, errors.New("no leader is known")
+		return verdict{}, errNoLeader
 	}
 	v, err := leader.ask(ctx, q)
 	if err != nil {
@@ -80,7 +80,7 @@ func (r *Renewer) consultLeader(ctx context.Context, q question) (verdict, error
 
 // askFormerLeaders returns when other nodes last had a sign-in confirmed, if this node has only just begun to lead. It
 // fails if one of them may be using the refresh token.
-func (r *Renewer) askFormerLeaders(ctx context.Context, q question) (event.Time, error) {
+func (r *Renewer) askFormerLeaders(ctx context.Context, q query) (event.Time, error) {
 	st, since := r.Pool.State(), event.Time(r.leadsSince.Load())
 	if !st.Uses(event.Format06) || since != 0 && time.Duration(r.Now()-since).Abs() > handover {
 		return 0, nil
@@ -106,7 +106,7 @@ func (r *Renewer) askFormerLeaders(ctx context.Context, q question) (event.Time,
 	return slices.Max(confirmed), err
 }
 
-func (p Peer) ask(ctx context.Context, q question) (v verdict, err error) {
+func (p Peer) ask(ctx context.Context, q query) (v verdict, err error) {
 	if p.HTTPS == "" {
 		return verdict{Outage: fmt.Sprintf("%s cannot be asked, because it has no listen.https", p.ID)}, nil
 	}
@@ -131,17 +131,17 @@ func (p Peer) ask(ctx context.Context, q question) (v verdict, err error) {
 	return v, fmt.Errorf("%s answers %s", p.ID, response.Status)
 }
 
-// Serve answers the question of another node. r is nil on a node without a provider.
+// Serve answers the query of another node. r is nil on a node without a provider.
 func (r *Renewer) Serve(w http.ResponseWriter, request *http.Request) error {
 	if request.TLS == nil || len(request.TLS.VerifiedChains) == 0 {
 		return chat.Refuse(chat.CodeForbidden, "only the nodes of the pool may ask this")
 	}
-	var q question
+	var q query
 	err := json.NewDecoder(io.LimitReader(request.Body, maxMessageBytes)).Decode(&q)
 	var v verdict
 	switch {
 	case err != nil:
-		return chat.Refuse(chat.CodeInvalid, "the question is not valid: %v", err)
+		return chat.Refuse(chat.CodeInvalid, "the query is not valid: %v", err)
 	case r == nil:
 		return answer.JSON(w, http.StatusOK, verdict{Outage: "the leader has no oidc.issuer"})
 	case q.Recall:

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -91,7 +90,7 @@ func (r *Renewer) Round(ctx context.Context) error {
 	case time.Duration(r.Now()-leadsSince).Abs() < min(handover, r.Provider.Lifetimes().RenewEvery):
 		return jobs.ErrNotDue
 	}
-	return r.due(leadsSince).run(ctx, func(q question) error {
+	return r.due(leadsSince).run(ctx, func(q query) error {
 		f := r.join(q)
 		<-f.done
 		return errors.Join(f.err, f.verdict.err())
@@ -140,7 +139,7 @@ func (r *Renewer) due(leadsSince event.Time) *round {
 		wasLeftToFormerLeader := turn <= leadsSince-event.Time(catchUp) && leadsSince <= now
 		makesUp := catchesUp && lastTurn(in.SignIn, catchUp, now) > leadsSince
 		if known.confirmed(&in, now) < turn && (!wasLeftToFormerLeader || makesUp) {
-			due.add(question{SignIn: keyOf(&in), Since: turn}, known, interval, now)
+			due.add(query{SignIn: keyOf(&in), Since: turn}, known, interval, now)
 		}
 	}
 	return due
@@ -151,7 +150,7 @@ func (r *Renewer) behindSIPDevices(st *chat.State, now event.Time) map[chatcmd.S
 	inUse := map[chatcmd.SignInKey]bool{}
 	for device := range st.SignInsAt(event.DoorSIP) {
 		// The log does not say which of the user's device passwords it has.
-		device.NeedsProvider = strings.HasPrefix(device.Scheme, "device:") &&
+		device.NeedsProvider = device.ByDevicePassword() &&
 			slices.ContainsFunc(st.DevicePasswords(device.User), func(p chat.SignedIn) bool { return p.NeedsProvider })
 		if in, found := r.signOnBehind(st, &device, now); found {
 			inUse[keyOf(&in)] = true

@@ -24,12 +24,12 @@ type round struct {
 }
 
 type dueRenewal struct {
-	question
+	query
 	failed event.Time
 }
 
 // add takes a renewal whose turn has come, unless it has just failed.
-func (d *round) add(q question, known record, interval time.Duration, now event.Time) {
+func (d *round) add(q query, known record, interval time.Duration, now event.Time) {
 	if known.failedWithin(interval/retriesPerInterval, now) {
 		d.awaitsRetry = true
 		return
@@ -38,7 +38,7 @@ func (d *round) add(q question, known record, interval time.Duration, now event.
 }
 
 // run makes the renewals, those that have failed last at the end. It gives up if many fail in a row.
-func (d *round) run(ctx context.Context, renew func(question) error) error {
+func (d *round) run(ctx context.Context, renew func(query) error) error {
 	slices.SortStableFunc(d.due, func(a, b dueRenewal) int { return cmp.Compare(a.failed, b.failed) })
 	var failures atomic.Int32
 	var running errgroup.Group
@@ -48,7 +48,7 @@ func (d *round) run(ctx context.Context, renew func(question) error) error {
 			break
 		}
 		running.Go(func() error {
-			if err := renew(next.question); err != nil {
+			if err := renew(next.query); err != nil {
 				failures.Add(1)
 				return err
 			}

@@ -29,7 +29,12 @@ func (r *Renewer) Check(ctx context.Context, credential *chat.SignedIn) error {
 		if known.confirmed(&in, now) > since || known.failedWithin(interval, now) { // RenewUsed tries again
 			return nil
 		}
-		if _, err := r.consultLeader(ctx, question{SignIn: keyOf(&in), Since: since}); err != nil {
+		_, err := r.consultLeader(ctx, query{SignIn: keyOf(&in), Since: since})
+		registers := credential.Door == event.DoorSIP || credential.Door == event.DoorDevice
+		if registers && errors.Is(err, errNoLeader) && !in.Lapsed(now) { // it can join no room without a leader
+			return nil
+		}
+		if err != nil {
 			return errUnchecked
 		}
 		if _, lasts := r.Pool.State().SignIn(in.User, in.SignIn); lasts { // otherwise the user may have another one
@@ -70,10 +75,10 @@ func (r *Renewer) RenewUsed(ctx context.Context) error {
 		confirmed, interval := known.confirmed(&in, now), intervalOf(r.Provider.Lifetimes(), &in)
 		isAbandoned := known.used < confirmed || time.Duration(now-known.used) > r.Provider.Lifetimes().Lease()
 		if turn := lastTurn(in.SignIn, interval, now); exists && !in.Expired(now) && !isAbandoned && confirmed < turn {
-			due.add(question{SignIn: key, Since: turn}, known, interval, now)
+			due.add(query{SignIn: key, Since: turn}, known, interval, now)
 		}
 	}
-	return due.run(ctx, func(q question) error {
+	return due.run(ctx, func(q query) error {
 		v, err := r.consultLeader(ctx, q)
 		return errors.Join(err, v.err())
 	})

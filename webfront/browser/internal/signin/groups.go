@@ -6,6 +6,7 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/roles"
 	"parley/webfront/provider"
 )
 
@@ -23,5 +24,18 @@ func (s *Service) groupsOfNewcomer(r *http.Request, user event.Principal, who *p
 		return claim, err
 	}
 	return claim, chat.Refuse(chat.CodeForbidden,
-		"%s does not send your groups, so you get no account here: ask an administrator", s.cfg.Provider.Name())
+		"%s does not send your groups, so you cannot sign in: ask an administrator", s.cfg.Provider.Name())
+}
+
+// checkFirstClaim treats an invited or prepared account as a newcomer's at its first single sign-on.
+// An administrator gets in, to correct the setup.
+func (s *Service) checkFirstClaim(r *http.Request, st *chat.State, user event.Principal, who *provider.Person) error {
+	if _, bound := st.Binding(user); bound || st.AdminRoles(user).Has(roles.Administrator) {
+		return nil
+	}
+	if !st.NeedsGroupsClaim(user) {
+		return nil
+	}
+	_, err := s.groupsOfNewcomer(r, user, who)
+	return err
 }

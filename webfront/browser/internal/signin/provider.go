@@ -134,6 +134,9 @@ func (s *Service) admit(w http.ResponseWriter, r *http.Request, who *provider.Pe
 		return err
 	}
 	st := s.cfg.Pool.State()
+	if err := s.checkFirstClaim(r, st, user, who); err != nil {
+		return err
+	}
 	in := &chat.SignIn{Door: event.DoorProvider, Issuer: who.Issuer, Subject: who.Subject, Groups: who.Groups.Mapped(st)}
 	switch {
 	case who.Fresh:

@@ -15,58 +15,60 @@ import (
 	"parley/projections/chat/internal/state"
 )
 
-// checkDeclaredBots refuses changes that make a bot account of a person's account.
-func (d Decider) checkDeclaredBots(changes []event.Event) error {
+// DeclaredBots returns the ordinary accounts that some changes make bot accounts.
+func DeclaredBots(s *state.State, changes []event.Event) (declared []*state.User) {
 	renamedFrom := map[event.Principal]event.Principal{}
 	for _, change := range changes {
 		switch v := change.(type) {
 		case *event.UserRenamed:
 			renamedFrom[v.To] = cmp.Or(renamedFrom[v.User], v.User)
 		case *event.UserChanged:
-			old := d.State.Dir.User(cmp.Or(renamedFrom[v.User], v.User))
-			if !v.Info.Bot || old == nil || old.Info.Bot {
-				continue
+			if old := s.Dir.User(cmp.Or(renamedFrom[v.User], v.User)); v.Info.Bot && old != nil && !old.Info.Bot {
+				declared = append(declared, old)
 			}
-			if sign := d.signOfPerson(old); sign != "" {
-				return refusal.Refuse(refusal.CodeConflict,
-					"%s cannot become a bot account, because it %s; make a new one with `parley bot new`",
-					old.URI.Address(), sign).About(old.URI).InField("bot")
-			}
+		}
+	}
+	return declared
+}
+
+// checkDeclaredBots refuses changes that make a bot account of a person's account.
+func (d Decider) checkDeclaredBots(changes []event.Event) error {
+	for _, account := range DeclaredBots(d.State, changes) {
+		if why := cmp.Or(d.State.SignOfPerson(account.URI, d.Env.At), d.whyUndeclarable(account)); why != "" {
+			return refusal.Refuse(refusal.CodeConflict,
+				"%s cannot become a bot account, because it %s; make a new one with `parley bot new`",
+				account.URI.Address(), why).About(account.URI).InField("bot")
 		}
 	}
 	return nil
 }
 
-// signOfPerson says what shows that an account is a person's, or returns "".
-func (d Decider) signOfPerson(account *state.User) string {
-	switch user := account.URI; {
-	case d.State.Reg.Admin(user) != 0, slices.Contains(rules.AdministratorsIn(d.Configured), user):
+// whyUndeclarable says why an account may be meant for a person, although none uses it, or returns "".
+func (d Decider) whyUndeclarable(account *state.User) string {
+	switch {
+	case slices.Contains(rules.AdministratorsIn(d.Configured), account.URI):
 		return "has a role"
-	case d.State.Bindings.Get(user) != nil:
-		return "is bound to single sign-on"
-	case d.State.Enrolments.Get(user) != nil:
-		return "has a second factor"
 	case account.Info.Origin.Directory != "":
 		return "comes from a directory"
-	case directory.NoSecret(&account.Secret) && d.isInUse(user): // with a password, IssueBotToken refuses it
-		return "has an invitation, a sign-in, read markers or direct conversations"
+	case directory.NoSecret(&account.Secret):
+		return "has no password that a program could use"
 	}
 	return ""
 }
 
-func (d Decider) isInUse(user event.Principal) bool {
-	for room := range d.State.RoomsOf(user, event.RoleMember) {
-		if room.Info.Direct != 0 {
-			return true
-		}
+// CheckBotName refuses a name with which a new bot could pass for a person.
+func (d Decider) CheckBotName(name string) error {
+	if d.imitatesColleague(name, func(u *state.User) bool { return !u.Info.Bot }) {
+		return refusal.Refuse(refusal.CodeConflict, "the name is taken: it resembles that of a person").InField("name")
 	}
-	return rules.Count(d.State.SignIns(user))+rules.Count(d.State.Marks(user)) > 0
+	return nil
 }
 
-// checkBotSignIn keeps out a person whom a provider, Kerberos or a front end knows under the address of a bot.
+// checkBotSignIn keeps a bot account out of the web client, where its posts would lack the label. It also keeps out a
+// person whom Kerberos or a front end knows under the address of a bot.
 func (d Decider) checkBotSignIn(c *SignIn) error {
-	account := d.State.Dir.User(d.By)
-	if account.Info.Bot && (c.Door == event.DoorProvider || directory.NoSecret(&account.Secret)) {
+	account, inBrowser := d.State.Dir.User(d.By), c.Door == event.DoorProvider || c.Door == event.DoorPage
+	if account.Info.Bot && (inBrowser || directory.NoSecret(&account.Secret)) {
 		return refusal.Refuse(refusal.CodeForbidden,
 			"the account %s belongs to a bot: ask an administrator", d.By.Address()).Breaks(RuleBound, d.By)
 	}

@@ -56,7 +56,7 @@ func (d Decider) SetOwnName(c *chatcmd.SetOwnName) (rules.Decision, error) {
 	if err := CheckNameless(d.State, d.By); err != nil {
 		return rules.Decision{}, err
 	}
-	if d.imitatesColleague(name) {
+	if d.imitatesColleague(name, func(u *state.User) bool { return u.URI != d.By }) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
 			"you cannot choose this name yourself; if it is yours, ask an administrator to enter it")
 	}
@@ -80,7 +80,7 @@ func checkOwnName(name string) error {
 }
 
 // imitatesColleague reports whether a name resembles a name or an address of another account, even a disabled one.
-func (d Decider) imitatesColleague(name string) bool {
+func (d Decider) imitatesColleague(name string, isColleague func(*state.User) bool) bool {
 	wanted := lexicon.NewName(name)
 	resembles := func(text string) bool {
 		local, _, isAddress := strings.Cut(text, "@")
@@ -91,7 +91,7 @@ func (d Decider) imitatesColleague(name string) bool {
 		if u.Info.GivenName != "" && u.Info.Surname != "" {
 			known[len(known)-1] = u.Info.GivenName + " " + u.Info.Surname
 		}
-		if u.URI != d.By && slices.ContainsFunc(known[:], resembles) {
+		if isColleague(u) && slices.ContainsFunc(known[:], resembles) {
 			return true
 		}
 	}

@@ -32,6 +32,9 @@ func (d Decider) IssuePasswordLink(c *IssuePasswordLink) (rules.Decision, error)
 	switch _, valid := signInNumber(c.SignIn); {
 	case u == nil:
 		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound, "cannot make a link: there is no user %q", c.User).About(c.User)
+	case u.Info.Bot:
+		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
+			"cannot make a link: %s belongs to a bot", c.User.Address()).About(c.User)
 	case !d.State.IsEnabled(u):
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot make a link: %s may not use persistent chat; enable the account, or grant a policy that allows it", c.User).Breaks("R15", c.User)
 	case !valid || len(c.SHA256) != sha256.Size || c.Expires == 0 || d.State.FindSignIn(c.User, c.SignIn) != nil:
@@ -50,7 +53,7 @@ const resetPause = event.Time(5 * time.Minute)
 func MayResetPassword(s *state.State, u *state.User) bool {
 	_, singleSignOn := s.Binding(u.URI)
 	isLocal := !directory.NoSecret(&u.Secret) && u.Info.Origin.Directory == "" && !singleSignOn
-	return isLocal && s.Reg.Admin(u.URI) == 0 && s.Enrolments.Get(u.URI) == nil
+	return isLocal && !u.Info.Bot && s.Reg.Admin(u.URI) == 0 && s.Enrolments.Get(u.URI) == nil
 }
 
 func (d Decider) ResetPassword(c *chatcmd.ResetPassword) (rules.Decision, error) {

@@ -258,8 +258,7 @@ func (d Decider) UnbindAccount(c *UnbindAccount) (rules.Decision, error) {
 	}
 	out, err := d.One("", &event.AccountUnbound{User: c.User}, rules.Result{})
 	for x := range d.State.SignIns(c.User) {
-		// Without its binding, an account with a token could pass for that of a program.
-		if x.Door == event.DoorProvider || x.NeedsProvider || x.Door == event.DoorBot && d.State.SingleSignOnOnly() {
+		if x.Door == event.DoorProvider || x.NeedsProvider {
 			out.Events = d.endSignIn(out.Events, &x, event.SignOutUnbound)
 		}
 	}
