@@ -112,7 +112,7 @@ func TestBotsStayWithinRolesAndBarriers(t *testing.T) {
 func TestBotCannotImitateAPerson(t *testing.T) {
 	o := newOffice(t)
 	o.must(admin, &ChangeUser{User: user("ann"), Info: event.UserInfo{DisplayName: "Ann Lee", Enabled: true}})
-	for _, name := range []string{"Ann Lee.", "\u0410nn Lee"} {
+	for _, name := range []string{"Ann Lee.", "Ann Lee (CEO)", "\u0410nn Lee"} {
 		o.refusedSaying(o.ann, &chatcmd.CreateBot{Token: *botToken("build", 1, ""), Name: name}, "resembles")
 	}
 }

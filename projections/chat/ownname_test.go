@@ -29,7 +29,7 @@ func TestOwnName(t *testing.T) {
 			"Ann 1ee", "Ann Lee.", "Dr. Ann B. Lee", "Ann Smith", "Bob", "B0b", "bob " + testDomain, "Müller, Jörg",
 			"Jorg MuIIer", "Jørg rnuller", "ΝΙΚΟΣ ΠΑΠΠΑΣ", "Nick Pappas", "علی حسن", "عـلي حَسن", "山田太郎",
 			"Bill Gross", "William Gross", "Ann Lee, CEO", "Ann Lee - London", "Lee, Ann, CEO", "CEO - Ann Lee",
-			"Dr Bob", "Bob, CEO", "Eve Ash"},
+			"Dr Bob", "Bob, CEO", "Eve Ash", "Eve Ash, CEO"},
 		CodeInvalid: {"", " ", "...", "ann@mail.test", "Jo (CEO)", "\u202eeeL nnA", "Ann\u200b Lee", "\u3164", "A\nB",
 			"\xff"},
 		CodeForbidden: {"Secret Agent"},

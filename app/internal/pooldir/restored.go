@@ -51,15 +51,20 @@ func (p *Pool) TakeSettings(old config.Settings, now time.Time) (c Carried, err 
 			tried, err := first.Load(nil)
 			isUsable = err == nil && tried.Check(now) == nil
 		}
-		if isUsable {
+		switch {
+		case isUsable:
 			taken, c.Taken = append(taken, group.keys...), append(c.Taken, group.name)
-		} else {
+		case group.name == "oidc" && old["oidc.only"] == "true":
+			// Without the policy, leavers' passwords would work again. So the provider lacks only its files.
+			for _, key := range group.keys {
+				if old.Withholds(key) {
+					left, c.Left = append(left, key), append(c.Left, key)
+				} else {
+					taken, c.Taken = append(taken, key), append(c.Taken, key)
+				}
+			}
+		default:
 			left, c.Left = append(left, group.keys...), append(c.Left, group.name)
-		}
-		// Without the policy, leavers' passwords would work again. The provider then only lacks its files.
-		if !isUsable && group.name == "oidc" && old["oidc.only"] == "true" {
-			taken = append(taken, slices.DeleteFunc(slices.Clone(group.keys), old.Withholds)...)
-			c.Taken = append(c.Taken, "oidc.only")
 		}
 	}
 	for i, n := range p.Nodes {

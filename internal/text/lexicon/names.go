@@ -29,9 +29,9 @@ func NewName(name string) *Name {
 	return n
 }
 
-// withoutAddition returns the texts before and after the first and the last comma or dash of a name, if it has one.
+// withoutAddition returns the texts before and after the first and the last comma, dash or "(" of a name.
 func withoutAddition(name string) (parts [4]string) {
-	for _, dash := range [...]string{" -", "- ", "–", "—", " ·", " ・"} {
+	for _, dash := range [...]string{" -", "- ", "–", "—", " ·", " ・", "("} {
 		name = strings.ReplaceAll(name, dash, ",")
 	}
 	first, last := strings.IndexByte(name, ','), strings.LastIndexByte(name, ',')
@@ -57,7 +57,7 @@ func (n *Name) Resembles(other string) bool {
 		return true
 	}
 	for _, part := range withoutAddition(other) {
-		if strings.Contains(part, " ") && n.readsLike(part) {
+		if strings.Contains(part, " ") && (n.readsLike(part) || len(n.parts) > 0 && n.parts[0].readsLike(part)) {
 			return true
 		}
 	}

@@ -130,7 +130,9 @@ func mailAddressOf(st *chat.State, user event.Principal) string {
 		return ""
 	}
 	u, _ := st.User(user)
-	if !st.Enabled(user) || st.Preferences(user).NoMail || st.BelongsToProgram(user) || st.CheckOpen(user) != nil {
+	// A token for one room does not count, because a person who uses only SIP clients may have one.
+	isProgram := u.Info.Bot || st.IsBot(user) && st.BelongsToProgram(user)
+	if !st.Enabled(user) || st.Preferences(user).NoMail || isProgram || st.CheckOpen(user) != nil {
 		return ""
 	}
 	for in := range st.SignIns(user) {

@@ -34,11 +34,12 @@ async function showSecret(made) {
     return;
   }
   const command = el("textarea", { id: "try", readonly: true, rows: 5, onfocus: () => command.select() }, made.try);
+  const rights = made.webhook ? "post" : "post and read";
   await secret(
     made.webhook ? "The webhook is ready" : "The bot is ready",
     made.webhook ? "Webhook URL" : "Token",
     made.webhook ?? made.token,
-    "Copy this secret now. It is shown only once, and whoever has it can post and read as the bot.",
+    `Copy this secret now. It is shown only once, and whoever has it can ${rights} as the bot.`,
     el("div", { class: "field" }, el("label", { for: "try" }, "Try it in a shell"), command),
   );
   reload();

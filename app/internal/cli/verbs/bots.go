@@ -26,7 +26,7 @@ func bots() []Verb {
 			Long:   "The earlier token ends at once. Without an option, the new token is for the same rooms.",
 			Method: http.MethodPost, Path: "/bots/{}/token", Right: roles.UserChange,
 			Options: []Option{
-				{Name: "room", Value: "ROOM", Help: "the token is only for this room, and has an incoming webhook"},
+				{Name: "room", Value: "ROOM", Help: "make an incoming webhook, which can only post into this room"},
 				{Name: "all-rooms", Kind: Switch, Help: "the token is for all rooms of the account"},
 			}},
 		{Words: "bot rm", Arg: One, ArgWord: "NAME", ArgFlag: "identity",

@@ -32,9 +32,6 @@ func (a *Server) inspection(r *http.Request, right roles.Action) *gate.Inspectio
 		if !known {
 			return chat.Refuse(adminapi.CodeUnauthenticated, "the credential has expired or was revoked since the request began")
 		}
-		if c.barred != nil && chat.AsRefusal(c.barred).Rule != chat.RuleConsoleSession { // a download may outlast that
-			return c.barred
-		}
 		if err := c.May(right); err != nil {
 			return err
 		}
