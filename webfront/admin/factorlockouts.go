@@ -140,7 +140,8 @@ func (a *API) everybodyLockoutWarnings(s *chat.State) (warnings []string) {
 	rule := a.factorRule(true)
 	warn := func(format string, people []event.Principal) {
 		if len(people) > 0 {
-			warnings = append(warnings, fmt.Sprintf(format, adminapi.FirstNames(people, maxNamedInWarning, len(people))))
+			names := adminapi.FirstNames(people, maxNamedInWarning, len(people))
+			warnings = append(warnings, fmt.Sprintf(format, names))
 		}
 	}
 	warn("these people are locked out until they enrol a second factor in the web client, "+

@@ -144,8 +144,9 @@ func (c *call) page(st *chat.State, t history.Timeline, room event.RoomID, in hi
 
 func (f *Front) kept(st *chat.State, room event.RoomID, m *history.Message) Message {
 	out := Message{ID: m.ID, At: m.At.UTC(), By: view.SenderOf(st, m.By, m.At, m.Bot),
-		Title: m.Title, Text: m.Text, Alert: m.Alert, Erased: m.Erased, ByAdmin: m.ByAdmin, Files: view.FilesOf(m.Links),
-		Replaces: m.Replaces.Original(), Withdrawn: m.Replaces.Withdrawn, Traits: m.Traits, Spans: f.spansOf(st, room, m)}
+		Title: m.Title, Text: m.Text, Alert: m.Alert, Erased: m.Erased, ByAdmin: m.ByAdmin,
+		Files: view.FilesOf(m.Links), Replaces: m.Replaces.Original(), Withdrawn: m.Replaces.Withdrawn,
+		Traits: m.Traits, Spans: f.spansOf(st, room, m)}
 	if m.Importer != "" {
 		p := view.PersonOf(st, m.Importer)
 		out.Importer = &p

@@ -40,7 +40,8 @@ func (n *Node) openProvider() error {
 		return fmt.Errorf("oidc.ca_file: %w", err)
 	}
 	n.provider = provider.New(provider.Config{Name: cmp.Or(o.Name, u.Hostname()), Issuer: o.Issuer, ClientID: o.ClientID, Claim: o.Claim, Trusted: o.TrustClaim, Scopes: o.Scopes,
-		SecondFactorACR: o.SecondFactorACR, ACRValues: o.ACRValues, AskConsent: o.AskConsent, GroupsClaim: o.GroupsClaim,
+		SecondFactorACR: o.SecondFactorACR, ACRValues: o.ACRValues, AskConsent: o.AskConsent,
+		GroupsClaim: o.GroupsClaim,
 		Lifetimes: provider.Lifetimes{
 			RenewEvery: o.RenewEvery, OutageGrace: o.OutageGrace, WithoutRenewal: o.LifetimeWithoutRenewal,
 		},

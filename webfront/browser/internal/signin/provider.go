@@ -137,7 +137,8 @@ func (s *Service) admit(w http.ResponseWriter, r *http.Request, who *provider.Pe
 	if err := s.checkFirstClaim(r, st, user, who); err != nil {
 		return err
 	}
-	in := &chat.SignIn{Door: event.DoorProvider, Issuer: who.Issuer, Subject: who.Subject, Groups: who.Groups.Mapped(st)}
+	in := &chat.SignIn{Door: event.DoorProvider, Issuer: who.Issuer, Subject: who.Subject}
+	in.Groups = who.Groups.Mapped(st)
 	switch {
 	case who.Fresh:
 		in.Scheme = chat.SchemeFresh

@@ -25,7 +25,7 @@ func (d Decider) IssueEnrolmentLink(c *chatcmd.IssueEnrolmentLink) (rules.Decisi
 	return d.One("", new(event.EnrolmentLinkIssued(*c)), rules.Result{})
 }
 
-// checkMayEnrol refuses a factor whose link has ended during the setup. With a link, any sign-in of the account will do.
+// checkMayEnrol refuses a factor whose link has ended during the setup. With a link, the sign-in need not be fresh.
 func (d Decider) checkMayEnrol(c *AddFactor) error {
 	if c.Link == "" {
 		return d.State.CheckFirstFactor(d.State.FindSignIn(d.By, c.SignIn))
