@@ -143,7 +143,7 @@ func (m *resetMail) send(ctx context.Context) error {
 	}
 	to := usermail.To(m.to, st.Preferences(m.user), m.language)
 	if !st.MayResetPassword(&u) {
-		return mail.NoPasswordLink(ctx, to, m.user.Address())
+		return mail.SendNoPasswordLink(ctx, to, m.user.Address())
 	}
 	if m.ticket == nil {
 		err := m.issueLink(ctx)
@@ -157,7 +157,7 @@ func (m *resetMail) send(ctx context.Context) error {
 	if _, works := pool.State().SignIn(m.user, m.ticket.ID()); !works {
 		return nil
 	}
-	return mail.PasswordLink(ctx, to, m.user.Address(), m.ticket.Link(mail.PageURL()))
+	return mail.SendPasswordLink(ctx, to, m.user.Address(), m.ticket.Link(mail.PageURL()))
 }
 
 func (m *resetMail) issueLink(ctx context.Context) error {

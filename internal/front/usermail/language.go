@@ -67,7 +67,7 @@ func (r Recipient) say(text string, values ...any) string {
 // count is say for a number of things.
 func (r Recipient) count(n int, one, several string) string {
 	if n == 1 {
-		return r.say(one)
+		return cmp.Or(translations[one][r.Language], one)
 	}
 	return r.say(several, strconv.Itoa(n))
 }

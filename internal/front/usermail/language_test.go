@@ -27,7 +27,7 @@ func readMail(message []byte) (string, error) {
 	return subject + "\n" + string(text), errors.Join(headerErr, err)
 }
 
-// Every method with a context writes a mail. No value has letters, so a Latin letter in Arabic lacks its translation.
+// Every method with a recipient writes a mail. No value has letters, so a Latin letter in Arabic is untranslated.
 func TestEveryMailIsTranslated(t *testing.T) {
 	var text string
 	sender := &Sender{Organisation: "1", PageURL: func() string { return "2" }}
@@ -37,7 +37,7 @@ func TestEveryMailIsTranslated(t *testing.T) {
 	}
 	untranslated := regexp.MustCompile(`[A-Za-z%]`)
 	for method, write := range reflect.ValueOf(sender).Methods() {
-		if write.Type().NumIn() < 2 || write.Type().In(0) != reflect.TypeFor[context.Context]() {
+		if write.Type().NumIn() < 2 || write.Type().In(1) != reflect.TypeFor[Recipient]() {
 			continue
 		}
 		for n := 1; n <= 2; n++ {

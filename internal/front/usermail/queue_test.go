@@ -69,7 +69,7 @@ func (r *relay) repair() {
 func mailbox(name string) Recipient { return Recipient{Address: name + "@mail.test"} }
 
 func (r *relay) mailTo(name string) Mail {
-	send := func(ctx context.Context) error { return r.sender.NoPasswordLink(ctx, mailbox(name), name) }
+	send := func(ctx context.Context) error { return r.sender.SendNoPasswordLink(ctx, mailbox(name), name) }
 	return Mail{KeepFor: 24 * time.Hour, Send: send}
 }
 
@@ -159,7 +159,7 @@ func TestUnconfirmedMailIsSentAtMostTwice(t *testing.T) {
 
 func TestInvitationThatIsNotRelayedShowsInHealth(t *testing.T) {
 	withRelay(t, map[string]error{"": mailerr.Temporary.Wrap(errors.New("554"))}, func(t *testing.T, r *relay) {
-		if r.sender.Invitation(t.Context(), mailbox("ann"), "link") == nil {
+		if r.sender.SendInvitation(t.Context(), mailbox("ann"), "link") == nil {
 			t.Error("the invitation counts as sent")
 		}
 		r.after(0, 0, "554")
@@ -168,7 +168,7 @@ func TestInvitationThatIsNotRelayedShowsInHealth(t *testing.T) {
 
 func TestFailedInvitationIsNotSentLater(t *testing.T) {
 	withRelay(t, map[string]error{"": errors.New("535")}, func(t *testing.T, r *relay) {
-		if r.sender.Invitation(t.Context(), mailbox("ann"), "link") == nil {
+		if r.sender.SendInvitation(t.Context(), mailbox("ann"), "link") == nil {
 			t.Error("the invitation counts as sent")
 		}
 		r.after(0, 0, "535")
@@ -183,7 +183,7 @@ func TestObjectionStopsAllMail(t *testing.T) {
 	r.enqueue(nil, r.mailTo("ann"))
 	r.sender.Objection = func() error { return objection }
 	r.enqueue(objection, r.mailTo("bob"))
-	err := errors.Join(r.sender.sendDue(t.Context()), r.sender.Invitation(t.Context(), mailbox("carl"), "link"))
+	err := errors.Join(r.sender.sendDue(t.Context()), r.sender.SendInvitation(t.Context(), mailbox("carl"), "link"))
 	if !errors.Is(err, objection) || r.tried > 0 || !errors.Is(r.sender.problem(), objection) {
 		t.Errorf("%d attempts, the error %v and the problem %v", r.tried, err, r.sender.problem())
 	}

@@ -44,16 +44,16 @@ type Sender struct {
 	refusal        failure   // the last mail that was refused for good
 }
 
-// Invitation sends a link with which a new user sets a password.
-func (s *Sender) Invitation(ctx context.Context, to Recipient, link string) error {
+// SendInvitation sends a link with which a new user sets a password.
+func (s *Sender) SendInvitation(ctx context.Context, to Recipient, link string) error {
 	return s.invite(ctx, to,
 		to.say("You have an account in the chat of %s. Open this link to choose your password:", s.Organisation),
 		link,
 		to.say("The link works once, for 7 days."))
 }
 
-// ProviderInvitation sends a link that begins a single sign-on.
-func (s *Sender) ProviderInvitation(ctx context.Context, to Recipient, provider, link string) error {
+// SendProviderInvitation sends a link that begins a single sign-on.
+func (s *Sender) SendProviderInvitation(ctx context.Context, to Recipient, provider, link string) error {
 	return s.invite(ctx, to,
 		to.say("You have an account in the chat of %s. Open this link to sign in with %s:", s.Organisation, provider),
 		link)
@@ -73,16 +73,16 @@ const (
 	ifNotAsked    = "If you did not ask, do nothing: your password stays as it is."
 )
 
-// PasswordLink answers somebody who has forgotten their password.
-func (s *Sender) PasswordLink(ctx context.Context, to Recipient, account, link string) error {
+// SendPasswordLink answers somebody who has forgotten their password.
+func (s *Sender) SendPasswordLink(ctx context.Context, to Recipient, account, link string) error {
 	return s.send(ctx, to, to.say("A new password for the chat of %s", s.Organisation),
 		to.say(somebodyAsked, account)+" "+to.say("Open this link to choose one:"),
 		link,
 		to.say("The link works once, for an hour.")+" "+to.say(ifNotAsked))
 }
 
-// NoPasswordLink answers somebody whose password cannot be set by mail.
-func (s *Sender) NoPasswordLink(ctx context.Context, to Recipient, account string) error {
+// SendNoPasswordLink answers somebody whose password cannot be set by mail.
+func (s *Sender) SendNoPasswordLink(ctx context.Context, to Recipient, account string) error {
 	return s.send(ctx, to, to.say("Your password for the chat of %s", s.Organisation),
 		to.say(somebodyAsked, account),
 		to.say("This account gets no link by mail. It has a role or a second factor, has no password yet, or signs in "+
@@ -90,8 +90,8 @@ func (s *Sender) NoPasswordLink(ctx context.Context, to Recipient, account strin
 		to.say(ifNotAsked))
 }
 
-// Missed tells a user how many mentions and direct messages are unread.
-func (s *Sender) Missed(ctx context.Context, to Recipient, mentions, directMessages int) error {
+// SendMissed tells a user how many mentions and direct messages are unread.
+func (s *Sender) SendMissed(ctx context.Context, to Recipient, mentions, directMessages int) error {
 	summary := to.count(mentions, "1 unread mention", "%s unread mentions")
 	direct := to.count(directMessages, "1 unread direct message", "%s unread direct messages")
 	if mentions == 0 {

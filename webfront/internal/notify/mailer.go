@@ -194,7 +194,7 @@ func (m *Mailer) send(ctx context.Context, user event.Principal, messages []miss
 		}
 	}
 	to := usermail.To(mailAddressOf(st, user), st.Preferences(user), "")
-	return m.Sender.Missed(ctx, to, len(messages)-direct, direct)
+	return m.Sender.SendMissed(ctx, to, len(messages)-direct, direct)
 }
 
 // isUnread reports whether a user can read a message, wants to be told of it, and has not seen it.

@@ -52,9 +52,9 @@ func (q *request) sendOne(r *http.Request, v *invitation, stop func(error)) erro
 		v.Link = link
 		return nil
 	case v.ticket == nil:
-		err = q.server.Mail.ProviderInvitation(ctx, to, q.out.Provider, link)
+		err = q.server.Mail.SendProviderInvitation(ctx, to, q.out.Provider, link)
 	default:
-		err = q.server.Mail.Invitation(ctx, to, link)
+		err = q.server.Mail.SendInvitation(ctx, to, link)
 	}
 	if err == nil {
 		return nil
