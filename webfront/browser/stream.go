@@ -160,6 +160,9 @@ func (c *call) write(parts [][]byte, oldest event.Time) (why hub.Reason, ok bool
 // expired reports whether the caller's sign-in is too old. A renewal may have extended it since the request came.
 func (c *call) expired(st *chat.State) bool {
 	now := c.front.auth.Now()
+	if c.in.Door == event.DoorPage && c.in.Expired(now) { // nothing renews it
+		return true
+	}
 	if st.CredentialWorks(&c.in, now) {
 		return false
 	}
