@@ -38,7 +38,8 @@ func TestLostDirectory(t *testing.T) {
 	if err := os.Mkdir(block, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.RemoveAll(s.messages.path(s.messages.number)); err != nil {
+	// A removal would fail if the index wrote a file meanwhile.
+	if err := os.Rename(s.messages.path(s.messages.number), filepath.Join(t.TempDir(), "lost")); err != nil {
 		t.Fatal(err)
 	}
 	deadline := time.Now().Add(30 * time.Second)
