@@ -28,6 +28,7 @@ fi
 missing=
 have node || missing+=" nodejs"
 have python3 || missing+=" python3"
+have curl || missing+=" curl"
 have npm || missing+=" npm"
 have promtool || missing+=" prometheus"
 if [ -n "$missing" ] && can_install; then

@@ -4683,6 +4683,11 @@ components:
         sign_ins:
           description: all sign-ins through a provider
           type: integer
+        unchecked_groups:
+          description: signed in, but not through the provider
+          items:
+            type: string
+          type: array
         unrenewed:
           description: sign-ins for which the pool has no refresh token
           type: integer

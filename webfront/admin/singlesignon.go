@@ -12,7 +12,7 @@ func (a *API) singleSignOn() adminapi.SingleSignOn {
 	out := adminapi.SingleSignOn{
 		Doubles: [][]event.Principal{}, WithPassword: []event.Principal{}, WithToken: []event.Principal{},
 		WithBotToken: []event.Principal{}, Only: new(adminapi.SingleSignOnOnlyOf(s, now)),
-		OnNoSide: s.BoundAccountsOnNoSide(),
+		OnNoSide: s.BoundAccountsOnNoSide(), UncheckedGroups: adminapi.AccountsWithUncheckedGroups(s, now),
 	}
 	hasToken := map[event.Principal]bool{}
 	for token := range s.AdminTokens() {

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/oidcmock"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -98,6 +99,29 @@ func TestGroupsFollowRenewals(t *testing.T) {
 			alice.wantSignedIn(true) // the rotating token was stored
 		})
 	}
+}
+
+func TestMoverWhoUsesAPassword(t *testing.T) {
+	h := newGroupsHouse(t)
+	wantUnchecked := func(count int) {
+		t.Helper()
+		if got := adminapi.AccountsWithUncheckedGroups(h.State(), h.Now()); len(got) != count {
+			t.Errorf("the groups of %v are unchecked, want %d accounts", got, count)
+		}
+	}
+	h.signOn("7", "alice", "groups", "a")
+	h.pass(weekend)
+	h.idp.Change(func(b *oidcmock.Behaviour) {
+		b.WithNewToken = oidcmock.Claims{"id_token": h.idp.Sign(oidcmock.Claims{"sub": "7", "groups": "b"})}
+	})
+	h.tab(t).signIn("alice").wantSignedIn(true)
+	h.wantGroups("alice", "b") // the dormant single sign-on was renewed
+	wantUnchecked(0)
+
+	h.Must(t, root, &chat.SignOut{User: accountOf("alice")})
+	wantUnchecked(0)
+	h.tab(t).signIn("alice")
+	wantUnchecked(1)
 }
 
 func TestUnchangedGroupsClaimAddsNoEvent(t *testing.T) {

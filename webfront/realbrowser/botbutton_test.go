@@ -13,7 +13,7 @@ import (
 func TestBotButton(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
-	if _, err := exec.LookPath("curl"); err != nil {
+	if _, err := exec.LookPath("curl"); err != nil && os.Getenv("CI") != "true" {
 		t.Skip(err)
 	}
 	p := start(t)

@@ -77,6 +77,11 @@ func singleSignOn(f Facts, out *findings) {
 			"the open rooms of both sides: %s. If that is wrong, correct their groups at the provider",
 			adminapi.FirstNames(sso.OnNoSide, names, len(sso.OnNoSide)))
 	}
+	if len(sso.UncheckedGroups) > 0 {
+		out.hint("sign-in", "these people are signed in without single sign-on, so their groups do not follow the "+
+			"provider: %s. Set oidc.only, or change their groups in parley too",
+			adminapi.FirstNames(sso.UncheckedGroups, names, len(sso.UncheckedGroups)))
+	}
 	outlastsProvider := func(credential string, accounts []event.Principal) {
 		if len(accounts) > 0 && !isOnly {
 			out.hint("sign-in", "these accounts also have %s, which works even if they are disabled at the "+

@@ -66,6 +66,8 @@ type SingleSignOn struct {
 
 	OnNoSide []event.Principal `json:"on_no_side,omitempty" doc:"bound accounts on neither side of a mapped barrier"`
 
+	UncheckedGroups []event.Principal `json:"unchecked_groups,omitempty" doc:"signed in, but not through the provider"`
+
 	Only *SingleSignOnOnly `json:"only,omitempty" doc:"whom oidc.only concerns, even while it is off"`
 }
 
