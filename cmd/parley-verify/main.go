@@ -33,6 +33,7 @@ import (
 	"parley/compliance/proof"
 	"parley/compliance/proof/witness"
 	"parley/internal/text/plain"
+	"parley/internal/text/typos"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 )
@@ -197,7 +198,7 @@ func suggestOption(flags *flag.FlagSet, args []string) string {
 	for _, arg := range args {
 		typed, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
 		if strings.HasPrefix(arg, "-") && flags.Lookup(typed) == nil {
-			return userinput.DidYouMean(userinput.Closest("--"+typed, names))
+			return typos.DidYouMean(typos.Closest("--"+typed, names))
 		}
 	}
 	return ""

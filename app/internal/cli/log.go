@@ -18,6 +18,7 @@ import (
 	"parley/app/internal/ediscovery"
 	"parley/internal/admin/dump"
 	"parley/internal/admin/objects"
+	"parley/internal/text/typos"
 	"parley/internal/text/userinput"
 	"parley/internal/views/eventindex"
 	"parley/log"
@@ -99,7 +100,7 @@ func (f *logFlags) check(cmd *cobra.Command) error {
 				kinds = append(kinds, kind.String())
 			}
 			return shell.Usagef("%s: %q is not a kind of event; 'parley manual spec/events' lists the kinds%s",
-				cmd.CommandPath(), k, userinput.DidYouMean(userinput.Closest(k, kinds)))
+				cmd.CommandPath(), k, typos.DidYouMean(typos.Closest(k, kinds)))
 		}
 	}
 	return nil

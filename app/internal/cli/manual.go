@@ -10,7 +10,7 @@ import (
 
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/manual"
-	"parley/internal/text/userinput"
+	"parley/internal/text/typos"
 )
 
 func (a *app) manualCmd() *cobra.Command {
@@ -57,7 +57,7 @@ func (a *app) printManualPage(pointer string) error {
 	found := manual.Find(name)
 	if len(found) == 0 {
 		return shell.Usagef("manual: there is no page %q; 'parley manual' lists the pages%s",
-			name, userinput.DidYouMean(similarPages(name)))
+			name, typos.DidYouMean(similarPages(name)))
 	}
 	if len(found) > 1 {
 		var names []string
@@ -86,7 +86,7 @@ func similarPages(typed string) []string {
 			names = append(names, entry.Page.Name, path.Base(entry.Page.Name))
 		}
 	}
-	return userinput.Closest(typed, names)
+	return typos.Closest(typed, names)
 }
 
 func completeManualPage(_ *cobra.Command, args []string, _ string) (pages []string, _ cobra.ShellCompDirective) {

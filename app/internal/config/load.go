@@ -18,6 +18,7 @@ import (
 	"github.com/knadh/koanf/v2"
 	"github.com/spf13/pflag"
 
+	"parley/internal/text/typos"
 	"parley/internal/text/userinput"
 )
 
@@ -80,7 +81,7 @@ func Load(src Sources) (Config, error) {
 		DecodeHook:       mapstructure.DecodeHookFuncType(value),
 	}})
 	if err != nil {
-		hint := cmp.Or(userinput.DidYouMean(meantKeys(k.Raw(), "")), ";")
+		hint := cmp.Or(typos.DidYouMean(meantKeys(k.Raw(), "")), ";")
 		whole := fmt.Errorf("read configuration %s: %s%s `parley config reference` lists the keys",
 			src.File, doc.place(err), hint)
 		return Config{}, placedError{whole, strings.Join(doc.faults(err), "; ")}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/text/userinput"
+	"parley/internal/text/typos"
 )
 
 // maxSections is the number of sections with the typed key above which naming them all would not help.
@@ -37,7 +37,7 @@ func meantKeys(values map[string]any, prefix string) (meant []string) {
 			meant = append(meant, "the nested keys `"+nested+"`")
 			continue
 		}
-		similar := userinput.Closest(name, here)
+		similar := typos.Closest(name, here)
 		for _, known := range similar {
 			meant = append(meant, prefix+known)
 		}

@@ -12,14 +12,6 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf16"
-
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/japanese"
-	"golang.org/x/text/encoding/korean"
-	"golang.org/x/text/encoding/simplifiedchinese"
-	"golang.org/x/text/encoding/traditionalchinese"
-	"golang.org/x/text/encoding/unicode"
 )
 
 // Words returns all words of an RTF form: those that a client shows, and on further lines those that it does not, such as
@@ -28,6 +20,9 @@ func Words(source string) string {
 	r := read(source)
 	return strings.TrimSpace(strings.TrimSpace(r.shown.String()) + "\n" + strings.Join(r.hidden, "\n"))
 }
+
+// Shown returns the words that a client or an editor shows.
+func Shown(source string) string { return strings.TrimSpace(read(source).shown.String()) }
 
 // Other reports whether an RTF form may say something else than the text of its message, and then describes it for people.
 // It says the same only if it has the same words in one size and colour, and nothing else but usual formatting.
@@ -193,13 +188,9 @@ func (r *reader) decode() {
 	if !ok {
 		page = r.page
 	}
-	e := codePages[page]
-	if e == nil {
-		e, r.unusual = charmap.Windows1252, true
-	}
-	text, err := e.NewDecoder().Bytes(r.bytes)
-	r.unusual = r.unusual || err != nil
-	r.write(string(text))
+	text, ok := decodePage(page, r.bytes)
+	r.unusual = r.unusual || !ok
+	r.write(text)
 	r.bytes = r.bytes[:0]
 }
 
@@ -306,7 +297,3 @@ var destinations = map[string]destination{"*": aside, "fldinst": aside, "info": 
 
 // charsets has the code pages of \fcharset.
 var charsets = map[int]int{0: 1252, 77: 10000, 128: 932, 129: 949, 134: 936, 136: 950, 161: 1253, 162: 1254, 163: 1258, 177: 1255, 178: 1256, 186: 1257, 204: 1251, 222: 874, 238: 1250}
-
-var codePages = map[int]encoding.Encoding{874: charmap.Windows874, 932: japanese.ShiftJIS, 936: simplifiedchinese.GBK, 949: korean.EUCKR, 950: traditionalchinese.Big5,
-	1250: charmap.Windows1250, 1251: charmap.Windows1251, 1252: charmap.Windows1252, 1253: charmap.Windows1253, 1254: charmap.Windows1254, 1255: charmap.Windows1255,
-	1256: charmap.Windows1256, 1257: charmap.Windows1257, 1258: charmap.Windows1258, 10000: charmap.Macintosh, 65001: unicode.UTF8}

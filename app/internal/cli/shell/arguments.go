@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"parley/app/internal/cli/verbs"
+	"parley/internal/text/typos"
 	"parley/internal/text/userinput"
 )
 
@@ -125,10 +126,10 @@ func wrongOption(cmd *cobra.Command, err error) error {
 		return fmt.Errorf("--%s %w", value.GetFlag().Name, why)
 	case errors.As(err, &unknown) && unknown.GetSpecifiedShortnames() == "":
 		name := unknown.GetSpecifiedName()
-		return fmt.Errorf("there is no option --%s%s", name, userinput.DidYouMean(meantOptions(cmd, name)))
+		return fmt.Errorf("there is no option --%s%s", name, typos.DidYouMean(meantOptions(cmd, name)))
 	case errors.As(err, &unknown):
 		name, _, _ := strings.Cut(unknown.GetSpecifiedShortnames(), "=")
-		hint := userinput.DidYouMean(meantOptions(cmd, name))
+		hint := typos.DidYouMean(meantOptions(cmd, name))
 		return fmt.Errorf("there is no option -%s: options begin with two dashes%s", name, hint)
 	case errors.As(err, &empty) && empty.GetSpecifiedShortnames() == "":
 		return fmt.Errorf("--%s needs a value", empty.GetSpecifiedName())

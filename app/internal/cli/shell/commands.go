@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"parley/internal/text/userinput"
+	"parley/internal/text/typos"
 )
 
 // Group returns a command that only groups others.
@@ -76,10 +76,10 @@ func unknownCommand(group *cobra.Command, args []string) error {
 		meant = meantCommands(group, strings.ToLower(args[0]))
 	}
 	if !group.HasParent() {
-		return Usagef("there is no command %q%s", args[0], userinput.DidYouMean(meant))
+		return Usagef("there is no command %q%s", args[0], typos.DidYouMean(meant))
 	}
 	words := strings.TrimPrefix(group.CommandPath(), "parley ")
-	return Usagef("%s has no command %q%s", words, args[0], userinput.DidYouMean(meant))
+	return Usagef("%s has no command %q%s", words, args[0], typos.DidYouMean(meant))
 }
 
 // swappedCommand returns the command for words in the wrong order, such as "room list" for "list rooms", or nil.
@@ -120,7 +120,7 @@ func meantCommands(group *cobra.Command, word string) []string {
 	case nested != nil && len(nested) <= maxSuggestions:
 		return nested
 	}
-	return userinput.Closest(word, names)
+	return typos.Closest(word, names)
 }
 
 // maxSuggestions is the number of groups with the typed command above which naming them all would not help.

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/internal/admin/adminapi"
-	"parley/internal/text/userinput"
+	"parley/internal/text/typos"
 	"parley/log/event"
 )
 
@@ -147,7 +147,7 @@ func withNearestChoice(line string) string {
 	if isNumber || slices.Contains(choices, typed) {
 		return line
 	}
-	return line + userinput.DidYouMean(userinput.Closest(typed, choices))
+	return line + typos.DidYouMean(typos.Closest(typed, choices))
 }
 
 // withoutFirst removes the first bad row from the text of a refusal, because all of them are printed before it.

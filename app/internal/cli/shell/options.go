@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"parley/internal/text/userinput"
+	"parley/internal/text/typos"
 )
 
 // AcceptAlso lets the option name be given by another name too, usually the one that it had in an earlier release.
@@ -60,9 +60,9 @@ func meantOptions(cmd *cobra.Command, typed string) []string {
 	if name, _, _ := strings.Cut(usual, "="); slices.Contains(names, name) {
 		return []string{"--" + usual}
 	}
-	meant := userinput.Closest(typed, names)
+	meant := typos.Closest(typed, names)
 	if first, rest, ok := strings.Cut(typed, "-"); ok && meant == nil {
-		meant = userinput.Closest(rest+"-"+first, names) // swapped words, such as add-members
+		meant = typos.Closest(rest+"-"+first, names) // swapped words, such as add-members
 	}
 	for i := range meant {
 		meant[i] = "--" + meant[i]

@@ -11,7 +11,7 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/internal/text/userinput"
+	"parley/internal/text/typos"
 )
 
 // Drill is one thing that may happen to a pool.
@@ -99,7 +99,7 @@ func unknownDrill(name string) error {
 	for _, d := range All() {
 		names = append(names, d.Name)
 	}
-	hint := userinput.DidYouMean(userinput.Closest(name, names))
+	hint := typos.DidYouMean(typos.Closest(name, names))
 	return fmt.Errorf("there is no drill %q%s", name, cmp.Or(hint, "; `parley drill list` shows them"))
 }
 

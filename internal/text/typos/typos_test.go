@@ -1,4 +1,4 @@
-package userinput
+package typos
 
 import (
 	"strings"

@@ -1,4 +1,5 @@
-package userinput
+// Package typos suggests what a mistyped command, option or key may mean.
+package typos
 
 import (
 	"slices"
