@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"parley/compliance/proof"
+	verdicts "parley/internal/export/verdict"
 	"parley/internal/text/plain"
 )
 
@@ -22,56 +23,9 @@ func why(reason string) string {
 }
 
 // gaps says, in one line each, why the answer to "is everything that was said in the archive?" is not a plain yes.
-func gaps(r *proof.Report) (out []string) {
-	if r.Supervision != nil {
-		return r.Supervision.Gaps
-	}
-	if r.Wall != nil {
-		for _, g := range r.WallGaps {
-			out = append(out, fmt.Sprintf("the pool was restored or recovered, and any events from %s to %s are lost", g.Since, g.Until))
-		}
-		for _, p := range r.WallNotInForce {
-			const text = "the wall was not in force from %s to %s, which is a part of the requested period"
-			out = append(out, fmt.Sprintf(text, p.Since, p.Until))
-		}
-		return out
-	}
-	said := &r.Said
-	if r.Selection != nil && !isIndexed(r) {
-		out = append(out, "it has only the selected events, so it proves what it has, and not that this is all")
-	}
-	if !said.Compared {
-		out = append(out, "the contents of the files were not compared with the log: this proof has the first format, without texts")
-	}
-	if said.Unread > 0 {
-		by := ""
-		if said.Unsigned {
-			by = "according to proof.json, which nobody has signed, "
-		}
-		out = append(out, fmt.Sprintf("the contents of %d deliveries were not compared with the log: %s%s", said.Unread, by, said.UnreadWhy))
-	}
-	if said.Lost > 0 {
-		out = append(out, fmt.Sprintf("the texts of %d messages were erased from the log after the delivery, so nothing is left to compare those in the files with", said.Lost))
-	}
-	if said.LostOthers > 0 {
-		out = append(out, fmt.Sprintf("the texts of %d events that are no messages, such as topics and searches, were erased from the log after the delivery, so nothing is left to compare those in the files with", said.LostOthers))
-	}
-	if said.Omitted > 0 {
-		out = append(out, fmt.Sprintf("%d imported messages are missing, which earlier versions did not archive", said.Omitted))
-	}
-	if n := said.Shared.Filtered; n > 0 {
-		out = append(out, fmt.Sprintf("the archive lacks the contents of %d files that messages link to: the feed has files=true, but its kinds leave out file_uploaded", n))
-	}
-	if n := said.Shared.Unselected; n > 0 {
-		out = append(out, fmt.Sprintf("it lacks the contents of %d files that its messages link to: before format 0.3 a case has only those whose uploads it selects", n))
-	}
-	if n := said.Addressed.Missing; n > 0 {
-		out = append(out, fmt.Sprintf("it lacks %d attachments, whose contents the pool did not have", n))
-	}
-	if n := len(r.Refused); n > 0 {
-		out = append(out, fmt.Sprintf("the archive lacks %d mails, which its server refused for good", n))
-	}
-	return out
+func gaps(r *proof.Report) []string {
+	v := r.Verdict()
+	return v.PartialLines()
 }
 
 // statement is what is proven, in clauses.
@@ -188,16 +142,20 @@ func state(r *proof.Report) statement {
 		texts += fmt.Sprintf(" except for %d messages whose texts were erased before and are not in the files", n)
 	}
 	s.proven = "nothing added, " + texts + ", order exact"
+	v := r.Verdict()
+	lost := len(slices.DeleteFunc(v.Gaps, func(gap verdicts.Gap) bool { return !gap.IsLoss() }))
+	if lost == 0 && (r.Selection == nil || isIndexed(r)) {
+		s.proven = missing + ", " + s.proven
+	}
 	switch {
 	case isIndexed(r):
-		s.proven = missing + ", " + s.proven
 		s.notes = slices.Concat(indexNotes(r), lacks, others(r), unshared(r), around(r))
 	case r.Selection != nil:
 		s.notes = slices.Concat(notes{vouched(r.Selection)}, lacks, others(r), unshared(r))
-	case len(s.but) > 0:
+	case len(s.but) > lost:
 		s.proven, s.notes = "every file is there and as it was delivered", slices.Concat(lacks, unshared(r), around(r))
 	default:
-		s.proven, s.notes = missing+", "+s.proven, slices.Concat(lacks, others(r), unshared(r), around(r))
+		s.notes = slices.Concat(lacks, others(r), unshared(r), around(r))
 	}
 	if x := r.Retired; x.Last != 0 {
 		s.notes = append(s.notes, fmt.Sprintf("the deliveries up to event %d, made until %s, may be deleted: "+
@@ -434,6 +392,13 @@ func unshared(r *proof.Report) (out notes) {
 
 // summary prints what follows the verdict, for the auditor's records.
 func summary(w io.Writer, r *proof.Report, continues bool) {
+	for _, gap := range r.Verdict().Gaps {
+		if gap.Kind == verdicts.TrialCopy {
+			fmt.Fprintf(w, "trial copy: %s\n", gap.Text)
+		} else if r.Supervision != nil && gap.Partial && !slices.Contains(r.Supervision.Gaps, gap.Line) {
+			fmt.Fprintf(w, "not covered: %s\n", gap.Text)
+		}
+	}
 	if paged(r) { // the page has the rest
 		fmt.Fprintf(w, "rooms: %d with %d messages\n", len(r.Rooms), r.Said.Messages)
 		fmt.Fprintf(w, "files that users shared: %d with %d bytes, as uploaded\n", r.Said.Shared.Files, r.Said.Shared.Bytes)

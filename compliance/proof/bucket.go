@@ -141,6 +141,10 @@ func (r *Report) add(next *Report) {
 	r.Checkpoint, r.Rotations, r.Followed = next.Checkpoint, next.Rotations, next.Followed
 	r.Files, r.Bytes, r.Unsalted = r.Files+next.Files, r.Bytes+next.Bytes, r.Unsalted+next.Unsalted
 	r.locked(next.LockedUntil)
+	r.signer, r.trial = next.signer, r.trial || next.trial
+	for _, loss := range next.losses {
+		r.noteLoss(loss)
+	}
 	if next.Retired.Last > r.Retired.Last {
 		r.Retired = next.Retired
 	}

@@ -115,6 +115,7 @@ func (v *verifier) see(e event.Head) {
 	v.feed.follow(r.Feed, &e)
 	v.removals.add(&e)
 	v.withdrawn.add(&e)
+	v.losses.Follow(&e.Envelope)
 	v.leaps.follow(&e, r.Last)
 	r.SureUntil = v.leaps.sureUntil(v.proof)
 	if v.vouched == nil { // a selection has the parts of its removals in the file texts

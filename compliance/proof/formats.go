@@ -10,7 +10,7 @@ func (p *Proof) needsVerifier05() bool {
 	if settings := p.settings(); contents.NamesRecipients(&settings) {
 		return true
 	}
-	return p.Case.Page == PageFormat3 || len(p.Case.Hidden) > 0
+	return p.Case.Page == PageFormat3 || p.Case.Page == PageFormat4 || len(p.Case.Hidden) > 0
 }
 
 // RaiseCaseFormat gives the finished proof of a case the earliest format that has all its fields, so that as many

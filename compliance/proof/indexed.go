@@ -10,6 +10,7 @@ import (
 
 	"parley/compliance/proof/contents"
 	"parley/compliance/proof/internal/index"
+	"parley/internal/export/verdict"
 	"parley/log/event"
 )
 
@@ -45,6 +46,9 @@ type indexCheck struct {
 	cut        *contents.Cut
 	lastAt     event.Time // of the event with which the range of the case ends; 0: not shown
 	err        error
+
+	lastAct      event.Offset        // the last selected event of a person so far
+	beforeStarts []event.OffsetRange // from after such an event to each start of a node
 }
 
 // indexedEvents reads the events of a selection, and checks with the file index that they are all.
@@ -136,6 +140,7 @@ func (x *indexCheck) followedByCommit(next func() (event.Head, error, bool)) fun
 // follow takes the next event, and reports whether it is one of the case. hasPath says that the file tree proves it.
 func (x *indexCheck) follow(e *event.Head, hasPath bool, counts *Selection) (isOfCase bool) {
 	for ; len(x.nodeEvents) > 0 && x.nodeEvents[0].Offset <= e.Offset; x.nodeEvents = x.nodeEvents[1:] {
+		x.noteStart(&x.nodeEvents[0])
 		switch n := &x.nodeEvents[0]; {
 		case x.err != nil:
 		case n.Offset == e.Offset:
@@ -152,6 +157,7 @@ func (x *indexCheck) follow(e *event.Head, hasPath bool, counts *Selection) (isO
 	}
 	x.events.Add(e)
 	x.scene.Follow(e)
+	x.noteStart(e)
 	counts.Events++
 	if _, isMessage := event.MessageOf(&e.Envelope); !hasPath && !e.Salted {
 		counts.Vouched++
@@ -159,6 +165,14 @@ func (x *indexCheck) follow(e *event.Head, hasPath bool, counts *Selection) (isO
 		counts.WithoutPath++
 	}
 	return true
+}
+
+func (x *indexCheck) noteStart(e *event.Head) {
+	if e.Kind() == event.KindNodeStarted {
+		x.beforeStarts = append(x.beforeStarts, event.OffsetRange{First: x.lastAct + 1, Last: e.Offset})
+	} else if verdict.IsByPerson(&e.Envelope) {
+		x.lastAct = e.Offset
+	}
 }
 
 // scope returns what the proofs of a selection must cover.

@@ -17,6 +17,7 @@ import (
 
 	"parley/compliance/proof/contents"
 	"parley/compliance/proof/internal/page"
+	"parley/internal/export/verdict"
 	"parley/log/event"
 )
 
@@ -28,23 +29,31 @@ const (
 	PageFormat2 = page.Format2
 	// PageFormat3 also shows the additions of FormatCase4.
 	PageFormat3 = page.Format3
+	// PageFormat4 prints the verdict on its cover.
+	PageFormat4 = page.Format4
 	PageDir     = "proof"
 )
 
-var pageFormats = []string{PageFormat, PageFormat2, PageFormat3}
+var pageFormats = []string{PageFormat, PageFormat2, PageFormat3, PageFormat4}
 
 // WritePage checks the directory of a case whose Page is set, and calls out with each file that belongs beside PageDir. The shared
 // files are among them, so SharedDir does not belong into PageDir.
 func WritePage(dir fs.FS, key note.Verifier, out func(name string, content io.Reader) error) error {
+	_, err := CheckAndWritePage(dir, key, out)
+	return err
+}
+
+// CheckAndWritePage is WritePage, and returns the verdict that the recipient will get.
+func CheckAndWritePage(dir fs.FS, key note.Verifier, out func(string, io.Reader) error) (verdict.Verdict, error) {
 	v := newVerifier(dir)
 	v.out = out
 	if err := v.run(nil, []note.Verifier{key}); err != nil {
-		return err
+		return verdict.Verdict{}, err
 	}
 	if f := v.report.Findings; len(f) > 0 {
-		return fmt.Errorf("the case does not pass its own check: %s", f[0])
+		return verdict.Verdict{}, fmt.Errorf("the case does not pass its own check: %s", f[0])
 	}
-	return nil
+	return v.report.Verdict(), nil
 }
 
 // proofIn returns the directory of the proof, and whether it is PageDir.
@@ -73,6 +82,8 @@ type paging struct {
 	*page.Book
 	scene  func(event.RoomID) string // the last names of rooms
 	shared []upload                  // whose contents the case must have
+
+	needs06 bool // verifiers of version 0.5 do not know a selected event in full
 }
 
 // newPaging returns the page of a case, in the format that the case names.
@@ -174,6 +185,7 @@ func (v *verifier) draw(put func(name string, b []byte) error, share func(name s
 	}
 	facts.WithheldOutside, facts.FilesElsewhere = said.WithheldOutside, about.FilesElsewhere
 	facts.FilesLacking -= about.FilesElsewhere
+	facts.Verdict, facts.Needs06 = r.coverVerdict(), p.needs06
 	return p.End(&facts)
 }
 

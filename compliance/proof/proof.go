@@ -47,6 +47,7 @@ import (
 
 	"parley/compliance/proof/contents"
 	"parley/compliance/proof/internal/review"
+	"parley/internal/export/verdict"
 	"parley/internal/text/jsonerror"
 	"parley/log/event"
 )
@@ -118,6 +119,10 @@ type Proof struct {
 	Corrections []event.Correction `json:"clock_corrections,omitempty"`
 	// SureUntil is set if the events at the end have later times, from a clock that was or may be ahead.
 	SureUntil event.Time `json:"sure_until,omitempty"`
+	// Losses touch the period of a report with a cover.
+	Losses []verdict.Loss `json:"losses,omitempty"`
+
+	cover string // the format of a report's cover; empty: it has none
 }
 
 // Case says what an auditor has selected, and which files have it. It need not be trusted: the events between Since and Until
@@ -199,7 +204,13 @@ func (p *Proof) Encode() ([]byte, error) {
 		c.Rooms, c.People, c.Parts = append([]event.RoomID{}, c.Rooms...), append([]event.Principal{}, c.People...), append([]CasePart{}, c.Parts...)
 		x.Case = &c
 	}
-	b, err := json.MarshalIndent(x, "", "  ")
+	var fields any = x
+	if p.cover != "" {
+		covered := withCover{Proof: x}
+		covered.Case.Page = p.cover
+		fields = covered
+	}
+	b, err := json.MarshalIndent(fields, "", "  ")
 	if err != nil {
 		return nil, err
 	}
@@ -229,9 +240,12 @@ func ParseProof(b []byte) (*Proof, error) {
 	isWholeWall := isWall && p.Format != formatShortWall
 	isSupervision := p.Format == review.Format
 	isReport := isWall || isSupervision
+	if isReport && p.Case != nil && p.Case.Page == PageFormat4 {
+		p.cover, p.Case = p.Case.Page, nil
+	}
 	if (p.Format == FormatFiles || isReport) != (p.Chain == nil) || p.Chain == nil && p.Adapter != "" ||
 		isCase != (p.Case != nil) || isSupervision != (p.Supervision != nil) ||
-		!isWall && len(p.Corrections) > 0 ||
+		!isWall && len(p.Corrections) > 0 || p.cover == "" && len(p.Losses) > 0 ||
 		isWall != (p.Wall != nil) || isWall && (p.Feed != wallFeed || p.Last != p.End) ||
 		isWholeWall && (p.First != 1 || len(p.Frontier) > 0) {
 		return nil, fmt.Errorf("%s does not have the fields of format %q", FileProof, p.Format)

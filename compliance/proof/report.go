@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 
+	"parley/internal/export/verdict"
 	"parley/log/event"
 )
 
@@ -52,6 +53,15 @@ type Report struct {
 
 	// Supervision is set for the report of a supervision that says what the events say, even if that is INCOMPLETE.
 	Supervision *SupervisionResult
+
+	// For the verdict.
+	signer         string // name and id of the key
+	subject        string // name of the barrier or the supervision, in quotation marks
+	trial          bool
+	shortWall      bool
+	losses         []verdict.Loss
+	lossesUnstated bool // a selection of release 0.5 or earlier
+	looksRestored  bool // such a selection has the trace of a restore
 }
 
 // Selection counts the events of a case that tells nothing of other events.

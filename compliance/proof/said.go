@@ -355,6 +355,7 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 		if c.paging != nil {
 			entries = c.files.Entries(e)
 			c.paging.Learn(e, entries)
+			c.paging.needs06 = c.paging.needs06 || event.Since(e.Event) == event.Format06
 		}
 	} else if c.files.Case && c.files.Contents() {
 		c.shared.other(e)

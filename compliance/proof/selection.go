@@ -16,6 +16,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"parley/compliance/proof/contents"
+	"parley/internal/export/verdict"
 	"parley/internal/text/jsonerror"
 	"parley/log/event"
 )
@@ -41,6 +42,8 @@ type Vouched struct {
 	Changes []VouchedChange `json:"changes,omitempty"`
 	Files   []VouchedFile   `json:"linked_files,omitempty"`
 	Removed []event.FileID  `json:"removed_files,omitempty"` // that selected events have uploaded, or link to
+	// Losses touch the period of the case. Releases up to 0.5 omit the field, and their verifiers ignore it.
+	Losses []verdict.Loss `json:"losses,omitzero"`
 }
 
 // VouchedFile is a file that a selected message links to, and whose upload is not selected.

@@ -14,6 +14,7 @@ import (
 
 	"parley/compliance/proof/internal/index"
 	"parley/compliance/proof/internal/review"
+	"parley/internal/export/verdict"
 	"parley/internal/text/jsonerror"
 	"parley/log/event"
 )
@@ -37,6 +38,8 @@ type SupervisionResult struct {
 	Complete bool
 	Text     string   // the report, which begins with COMPLETE or INCOMPLETE
 	Gaps     []string // its warnings
+
+	limits []verdict.Gap
 }
 
 func (p *Proof) supervisionCheck() *review.Check {
@@ -111,6 +114,11 @@ func (v *verifier) compareSupervision(report *review.Report) error {
 	if report.Complete != v.proof.Supervision.Complete {
 		v.find(FileProof, "does not say what the events say")
 	}
+	if v.proof.cover != "" {
+		result := *v.report
+		result.setSupervision(report, v.knownLosses())
+		report.PrintVerdict(result.coverVerdict())
+	}
 	names := append([]string{FileProof, FileCheckpoint, FileKeys}, supervisionEvidence...)
 	for _, file := range report.Files {
 		names = append(names, file.Name)
@@ -121,8 +129,7 @@ func (v *verifier) compareSupervision(report *review.Report) error {
 	if err := v.onlyFiles(names); err != nil || len(v.report.Findings) > 0 {
 		return err
 	}
-	v.report.From, v.report.To = report.From, report.To
-	v.report.Supervision = &SupervisionResult{Complete: report.Complete, Text: report.Text, Gaps: report.Gaps}
+	v.report.setSupervision(report, v.knownLosses())
 	if !report.Complete {
 		v.find(FileEntries, "the review is not complete")
 	}
@@ -195,6 +202,7 @@ func (r *supervisionReplay) add(e *event.Head, hasPath bool) error {
 		r.inIndex.Add(e)
 	}
 	r.verifier.rotated(e)
+	r.verifier.losses.Follow(&e.Envelope)
 	label, err := r.labels.of(e.Offset)
 	if err != nil {
 		return fmt.Errorf("does not agree with the file %s: %w", fileLabels, err)

@@ -33,6 +33,8 @@ type SupervisionSource struct {
 	Key        note.Signer
 	Keys       *Keys // nil: the pool has its first key
 	Earlier    int64 // size of an earlier checkpoint that it must continue; 0: none
+
+	Covering
 }
 
 // WriteSupervision works out the report of a supervision as Verify will, and passes its files to out, one after the
@@ -47,6 +49,9 @@ func WriteSupervision(ctx context.Context, src *SupervisionSource, id event.Supe
 		return err
 	}
 	if err := w.makeReport(); err != nil {
+		return err
+	}
+	if err := w.addVerdict(); err != nil {
 		return err
 	}
 	evidence := []review.File{
@@ -164,6 +169,22 @@ func (w *supervisionWriter) makeReport() error {
 	return err
 }
 
+func (w *supervisionWriter) addVerdict() error {
+	if err := w.proof.place(w.ctx, w.Source, w.Earlier); err != nil { // it finds doubts about the clock
+		return err
+	}
+	result, err := signedReport(w.proof, w.Checkpoint, w.Key, w.Keys)
+	if err != nil {
+		return err
+	}
+	result.setSupervision(w.report, w.Losses)
+	w.conclude(w.proof, result)
+	if w.proof.cover != "" {
+		w.report.PrintVerdict(result.coverVerdict())
+	}
+	return nil
+}
+
 func (w *supervisionWriter) writeEntries(to io.Writer) error {
 	for _, o := range w.events {
 		at, stored, _, err := w.Stored(o)
@@ -214,9 +235,6 @@ func (w *supervisionWriter) sign() error {
 		}
 	}
 	p := w.proof
-	if err := p.place(w.ctx, w.Source, w.Earlier); err != nil {
-		return err
-	}
 	p.Frontier, p.Consistency = nil, nil // the file tree takes their place
 	p.Supervision.Complete = w.report.Complete
 	statement, err := p.Encode()

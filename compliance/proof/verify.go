@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
+	"parley/internal/export/verdict"
 	"parley/log/event"
 )
 
@@ -70,6 +71,7 @@ type verifier struct {
 	removals   removals
 	withdrawn  withdrawn
 	leaps      leaps
+	losses     verdict.LossFinder
 
 	places map[string]event.Offset // of receipts, by file
 	lacks  event.Offset            // a receipt or the settings of a delivery, whose parts are not disclosed
@@ -154,6 +156,7 @@ func (v *verifier) check(since []byte, keys []note.Verifier) error {
 		v.find(FileCheckpoint, "%v%s", err, hint)
 		return nil // nothing that follows could be proven
 	}
+	v.report.noteSigner(signers[0].Name(), signers[0].KeyHash(), signed)
 	bare := v.rotations != nil && v.rotations.Format == FormatBareKeys
 	if v.rotations != nil && !bare {
 		if err := v.rotations.included(v.report.Checkpoint); err != nil {
@@ -205,6 +208,7 @@ func (v *verifier) check(since []byte, keys []note.Verifier) error {
 	if err := entries(); err != nil {
 		return err
 	}
+	v.findLosses()
 	if err := v.opened.check(); err != nil && len(r.Findings) == 0 {
 		v.find(FileContext, "%v", err)
 		return nil

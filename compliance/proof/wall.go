@@ -79,6 +79,8 @@ type WallSource struct {
 
 	// Past, unless nil, makes the proof a short one. It then has version 3 of the report.
 	Past WallPast
+
+	Covering
 }
 
 // WriteWall checks a wall in a period as Verify will, and passes the files of the proof to out, one after the other and in
@@ -182,6 +184,15 @@ func (src *WallSource) files(p *Proof, report *wall.Report) (files map[string][]
 			return nil, err
 		}
 	}
+	result, err := signedReport(p, src.Checkpoint, src.Key, src.Keys)
+	if err != nil {
+		return nil, err
+	}
+	result.setWall(p, report, src.Losses)
+	src.conclude(p, result)
+	if p.cover != "" {
+		files[fileCover] = result.wallCover()
+	}
 	if files[FileProof], err = p.Encode(); err == nil && src.Keys != nil {
 		files[FileKeys], err = src.Keys.Encode()
 	}
@@ -219,21 +230,21 @@ func (v *verifier) wall(checkpoint, proof, since []byte) error {
 	if report == nil {
 		return err
 	}
-	r, w := v.report, *v.proof.Wall
-	r.First, r.Last, r.From, r.To, r.Unsalted = report.First, report.Last, report.From, report.To, report.Unsalted
-	if w.Held, w.Unsalted = report.Breaches == 0, report.Unsalted; w != *v.proof.Wall {
+	r := v.report
+	r.setWall(v.proof, report, v.knownLosses())
+	if *r.Wall != *v.proof.Wall {
 		v.find(FileProof, "does not say what the events say")
 	}
 	if !bytes.Equal(lines(said), report.Text) {
 		v.find(FileReport, "does not say what the events say: %s", difference(lines(said), report.Text))
 	}
-	if !w.Held {
+	if v.proof.cover != "" && len(r.Findings) == 0 {
+		err = v.compareFile(coverFile(r.wallCover()))
+	}
+	if !r.Wall.Held {
 		v.find(FileEntries, "the wall did not hold; breaches: %d", report.Breaches)
 	}
-	r.Wall, r.WallReport, r.WallGaps = &w, string(report.Text), report.Gaps
-	r.WallNotInForce, r.WallIndirect = report.NotInForce, report.IndirectToReview()
-	r.WallOmitsIndirect = v.proof.Format == formatWall1 || v.proof.Format == formatWall2
-	return nil
+	return err
 }
 
 // onlyWall reports files that the proof of a wall does not have.
@@ -241,6 +252,9 @@ func (v *verifier) onlyWall() error {
 	names := []string{FileProof, FileCheckpoint, FileKeys, FileEntries, FileReport, fileLabels}
 	if v.proof.Format == formatShortWall {
 		names = append(names, fileEarlier, FileIndex, FileTree, fileVouched)
+	}
+	if v.proof.cover != "" {
+		names = append(names, fileCover)
 	}
 	return v.onlyFiles(names)
 }
@@ -284,6 +298,7 @@ func (v *verifier) replay(labels []byte) (_ *wall.Report, err error) {
 			v.newer = new(e)
 		}
 		v.rotated(&e)
+		v.losses.Follow(&e.Envelope)
 	}
 	if p.Format == formatShortWall {
 		if ok, err := v.wallPast(check, see); !ok {

@@ -42,6 +42,9 @@ type Case struct {
 
 	// Knows05 says that the reader knows the additions of version 0.5, so that the case may use them unasked.
 	Knows05 bool
+	// Cover asks for the page that prints the verdict. A case with a loss gets it anyway, because the earlier pages say
+	// that nothing is missing.
+	Cover bool
 
 	// Index, unless nil, lets a case of only the selected events prove that they are all. Its marker is after Last,
 	// and the checkpoint has its commit.
@@ -167,6 +170,9 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	}
 	if c.Salted || asked.SelectedOnly {
 		c.Format = event.Format03
+	}
+	if err := w.findLosses(ctx, Range{First: asked.First, Last: c.Last, Size: c.Size}, asked.Until); err != nil {
+		return Written{}, err
 	}
 	write, keys := w.complete, c.Keys
 	if asked.SelectedOnly {

@@ -16,6 +16,7 @@ import (
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
 	"parley/compliance/render"
+	"parley/internal/export/verdict"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -77,6 +78,7 @@ type teller struct {
 
 	recipients   *recipientWriter
 	fileRemovals []event.Offset // of files that are not attached for that reason
+	losses       []verdict.Loss // that touch the proof
 }
 
 // talk is a conversation: that of a room, or that of its imported messages of one day.
@@ -215,8 +217,12 @@ func (t *teller) context(ctx context.Context, w io.Writer, r Range, need *compli
 	if err != nil {
 		return err
 	}
+	ofLosses, err := t.laterLossEvents(ctx, r.End)
+	if err != nil {
+		return err
+	}
 	named := slices.Sorted(maps.Keys(t.named))
-	outside := slices.AppendSeq(slices.Concat(need.Context, named, t.fileRemovals), maps.Values(erasures))
+	outside := slices.AppendSeq(slices.Concat(need.Context, named, t.fileRemovals, ofLosses), maps.Values(erasures))
 	slices.Sort(outside)
 	outside = slices.DeleteFunc(slices.Compact(outside), func(o event.Offset) bool { return o == 0 || o >= r.First && o <= r.End })
 	if t.seal != nil {
@@ -286,6 +292,9 @@ func (f *Feed) Write(ctx context.Context, log Log) error {
 		if i, has := slices.BinarySearch(need.Context, o); !has {
 			need.Context = slices.Insert(need.Context, i, o)
 		}
+	}
+	if err := t.findFeedLosses(ctx, f.Range); err != nil {
+		return err
 	}
 	return t.context(ctx, f.Context, f.Range, need, nil)
 }

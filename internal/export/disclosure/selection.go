@@ -50,6 +50,7 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 		}
 	}
 	names.Removed = slices.Sorted(maps.Keys(w.removed))
+	names.Losses = w.losses
 	out := json.NewEncoder(w.context)
 	out.SetIndent("", "  ")
 	if err := out.Encode(names.Vouched); err != nil {

@@ -27,6 +27,9 @@ func (w *writing) describeOmissions() {
 	if w.Page != "" && (hasLists || w.about.FilesElsewhere > 0 || hasPlaceholders || w.Index != nil) {
 		w.about.Page = proof.PageFormat3
 	}
+	if w.Page != "" && (w.Cover || len(w.losses) > 0) {
+		w.about.Page = proof.PageFormat4
+	}
 }
 
 // sealWithheld keeps the names and topics of withheld rooms out of the file context, whatever has asked for them.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/export/verdict"
 	"parley/log/event"
 )
 
@@ -51,6 +52,9 @@ type Facts struct {
 
 	Indexed     bool // it is a Selection, and the pool's index shows that no selected event is missing
 	WithoutPath int  // messages that only the index shows to be in the log
+
+	Needs06 bool            // its events need a newer verifier than the format of the page does
+	Verdict verdict.Verdict // only in Format4
 }
 
 // A list with more than coverRows rows has pages of its own, of listRows each.
@@ -66,6 +70,9 @@ func (b *Book) End(f *Facts) error {
 	s.line(`<header><p class="over">Export of chat records</p><h1>Case from %s</h1>`, own(pool))
 	s.line(`<p class="dim">Unpack the whole zip file before you follow a link. The pages need no network, and run no scripts.</p></header>`)
 	s.line("<main>")
+	if b.format == Format4 {
+		writeVerdict(s, &f.Verdict)
+	}
 	rooms := 0
 	for _, r := range b.order {
 		rooms += min(r.messages, 1)
@@ -78,13 +85,20 @@ func (b *Book) End(f *Facts) error {
 	}
 	s.line("</ul>")
 	b.chosen(s, f)
+	if b.format == Format4 {
+		writeList(s, verdict.SelectionTitle, f.Verdict.Selection)
+	}
 	for _, l := range []list{b.roomList(), b.fileList(), b.peopleList()} {
 		if err := b.list(s, l); err != nil {
 			return err
 		}
 	}
-	b.proven(s, f)
-	b.check(s, f)
+	if b.format == Format4 {
+		writeCheck(s, &f.Verdict)
+	} else {
+		b.proven(s, f)
+		b.check(s, f)
+	}
 	s.line("</main>")
 	s.line(`<footer><p>Signed with the key %s, when the log had %s events. Their root hash is <code>%s</code>. The folder <code>proof</code> has the proof, and the records as %s.</p></footer>`,
 		own(f.Key), number(int(f.Size)), f.Root, f.Adapter)
@@ -216,7 +230,7 @@ func (b *Book) list(cover *sheet, l list) error {
 	return nil
 }
 
-// proven says what a check proves, and what it does not.
+// proven says what a check proves, and what it does not, in the formats before Format4.
 func (b *Book) proven(s *sheet, f *Facts) {
 	item := func(applies bool, text html) {
 		if applies {
@@ -277,6 +291,9 @@ func (b *Book) proven(s *sheet, f *Facts) {
 
 func (b *Book) check(s *sheet, f *Facts) {
 	version := map[string]string{Format: "0.3", Format2: "0.4", Format3: "0.5"}[b.format]
+	if f.Needs06 {
+		version = "0.6"
+	}
 	s.line(`<section id="check"><h2>How to check it</h2><p>Anybody can write a page like this one. Trust it only after this check, which needs no network.</p><ol>`)
 	s.line("<li><b>Get the server’s public key</b>, the file <code>pool.vkey</code>, from the organisation that runs it, and not together with this case. "+
 		"Whoever forges a case can also forge a key that fits it. That is why the key is not in here. The key that signed is called %s.</li>", markup("<code>%s</code>", f.Key))

@@ -1,11 +1,17 @@
 package page
 
+import "parley/internal/export/verdict"
+
 // Document is a report on one page, in the style of the page of a case. All its strings are plain text.
 type Document struct {
 	Format, Kind, Title string
 	Summary             []string
 	Figures             []Figure
 	Sections            []Section
+
+	// Only in Format4.
+	Verdict *verdict.Verdict
+	Text    string // a report that keeps its lines
 }
 
 // Figure is a number at the top of a Document.
@@ -27,17 +33,24 @@ func (d *Document) HTML() []byte {
 	for _, sentence := range d.Summary {
 		s.line(`<p>%s</p>`, sentence)
 	}
-	s.line(`</header><main><ul class="figures">`)
+	s.WriteString(`</header><main>`)
+	if d.Verdict != nil {
+		writeVerdict(s, d.Verdict)
+		writeList(s, verdict.SelectionTitle, d.Verdict.Selection)
+	}
+	s.line(`<ul class="figures">`)
 	for _, figure := range d.Figures {
 		s.line(`<li><b>%s</b> %s</li>`, number(figure.Value), figure.Name)
 	}
 	s.line(`</ul>`)
 	for _, section := range d.Sections {
-		s.line(`<h2>%s</h2><ul>`, section.Title)
-		for _, line := range section.Lines {
-			s.line(`<li>%s</li>`, line)
-		}
-		s.line(`</ul>`)
+		writeList(s, section.Title, section.Lines)
+	}
+	if d.Text != "" {
+		s.line(`<h2>The report</h2><pre><code>%s</code></pre>`, escape(d.Text, true))
+	}
+	if d.Verdict != nil {
+		writeCheck(s, d.Verdict)
 	}
 	s.line(`</main>`)
 	return s.end()

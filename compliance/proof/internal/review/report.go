@@ -9,6 +9,8 @@ import (
 	"maps"
 	"slices"
 
+	"parley/compliance/proof/internal/page"
+	verdicts "parley/internal/export/verdict"
 	"parley/internal/text/plain"
 	"parley/log/event"
 )
@@ -23,7 +25,10 @@ const closingGraceSeconds = 60 * 60
 type Report struct {
 	Complete bool       // no item waits for a verdict, and the pool has broken no rule
 	From, To event.Time // the report has all supervised messages of this time
-	Gaps     []string   // what limits the result
+	Gaps     []string   // the warnings in its text
+	Name     string
+	Lost     []event.Period // in restores and recoveries
+	Limits   []verdicts.Gap // all other gaps
 	Text     string
 	Files    []File
 	Labels   []event.Offset // the events whose labels it needs, ascending. Those from before format 0.3 have none
@@ -46,7 +51,7 @@ func (c *Check) End(vouched *Vouched, imported uint64) (*Report, error) {
 	if err := c.applyErasures(vouched.Erased); err != nil {
 		return nil, err
 	}
-	r := &Report{check: c, vouched: vouched, imported: imported}
+	r := &Report{check: c, vouched: vouched, imported: imported, Name: c.name, Lost: c.restores}
 	r.periods, r.items = c.reportedPeriods(), sortedItems(c.items)
 	last := r.periods[len(r.periods)-1]
 	r.From, r.To = c.timeOf(r.periods[0].began), c.timeOf(last.end)
@@ -74,6 +79,18 @@ func (c *Check) End(vouched *Vouched, imported uint64) (*Report, error) {
 	return r, nil
 }
 
+// PrintVerdict replaces the page by one with the verdict on the report, which has the warnings among its gaps.
+func (r *Report) PrintVerdict(v verdicts.Verdict) {
+	document := r.document()
+	document.Format, document.Verdict = page.Format4, &v
+	if len(r.Gaps) > 0 {
+		document.Sections = document.Sections[1:]
+	}
+	howToCheck := &document.Sections[len(document.Sections)-1]
+	howToCheck.Title, howToCheck.Lines = "The other files", howToCheck.Lines[1:]
+	r.Files[0].Write = content(document.HTML())
+}
+
 func content(b []byte) func(io.Writer) error {
 	return func(w io.Writer) error {
 		_, err := w.Write(b)
@@ -83,41 +100,54 @@ func content(b []byte) func(io.Writer) error {
 
 func (r *Report) findGaps() {
 	c := r.check
-	add := func(format string, args ...any) { r.Gaps = append(r.Gaps, fmt.Sprintf(format, args...)) }
+	add := func(kind verdicts.GapKind, format string, args ...any) {
+		text := fmt.Sprintf(format, args...)
+		r.Gaps = append(r.Gaps, text)
+		r.Limits = append(r.Limits, verdicts.Gap{Kind: kind, Text: text, Partial: true, Line: text})
+	}
 	const notInForce = "The supervision was not in force from %s to %s."
 	coveredUntil := cmp.Or(c.asked.Since, r.From)
 	for _, p := range r.periods {
 		if began := c.timeOf(p.began); began > coveredUntil {
-			add(notInForce, when(coveredUntil), when(began))
+			add(verdicts.TimeNotCovered, notInForce, when(coveredUntil), when(began))
 		}
 		coveredUntil = c.timeOf(p.end)
 		if p.closed == nil && len(p.population) > 0 {
-			add("Period %d is open until %s, so no sample of its %s is drawn yet.",
+			add(verdicts.Sampling, "Period %d is open until %s, so no sample of its %s is drawn yet.",
 				p.Period, when(p.Ends), plain.Count(len(p.population), "message"))
 		}
 		early, late := p.spansOutsideSchedule()
 		if early > after(0, closingGraceSeconds) {
-			add("People wrote in period %d for more than an hour before it was opened.", p.Period)
+			add(verdicts.Sampling, "People wrote in period %d for more than an hour before it was opened.", p.Period)
 		}
 		if p.closed != nil && late > after(0, closingGraceSeconds) {
-			add("People wrote in period %d for more than an hour after its end, %s.", p.Period, when(p.Ends))
+			add(verdicts.Sampling, "People wrote in period %d for more than an hour after its end, %s.",
+				p.Period, when(p.Ends))
 		}
 		if p.closed != nil && len(p.closed.Seed) == 0 {
-			add("Period %d was drawn without its seed, which the pool could not decrypt. "+
+			add(verdicts.Sampling, "Period %d was drawn without its seed, which the pool could not decrypt. "+
 				"The last author may have influenced that sample.", p.Period)
 		}
 	}
 	last := r.periods[len(r.periods)-1]
 	switch until := min(c.asked.Until, c.asOf); {
 	case last.closed != nil && last.closed.Final && until > coveredUntil:
-		add(notInForce, when(coveredUntil), when(until))
+		add(verdicts.TimeNotCovered, notInForce, when(coveredUntil), when(until))
 	case c.asked.Until > r.To:
-		add("The report does not cover the time after %s.", when(r.To))
+		add(verdicts.TimeNotCovered, "The report does not cover the time after %s.", when(r.To))
 	}
 	for _, lost := range c.restores {
-		add("The pool was restored or recovered. Any events from %s to %s are lost.",
-			when(lost.Since), when(lost.Until))
+		r.Gaps = append(r.Gaps, LossWarning(lost.Since, lost.Until))
 	}
+	if n := len(r.erasedLines()); n > 0 {
+		r.Limits = append(r.Limits, verdicts.Gap{Kind: verdicts.Erased,
+			Text: fmt.Sprintf("Sampled or flagged texts that were erased before their review: %d.", n)})
+	}
+}
+
+// LossWarning returns the warning about a restore or a recovery.
+func LossWarning(since, until event.Time) string {
+	return fmt.Sprintf("The pool was restored or recovered. Any events from %s to %s are lost.", when(since), when(until))
 }
 
 // unsupervisedAuthors returns those with the most messages first.

@@ -28,7 +28,8 @@ type Report struct {
 	UnlistedPart event.Offset
 	Recalled     []Act // those of the acts given to Shorten that the report depends on
 	// Text is the report for people. Verifiers compare it byte for byte, so another wording needs another format.
-	Text []byte
+	Text   []byte
+	Called string // the name of the wall in quotation marks, or its id
 	Findings
 
 	name         name
@@ -161,6 +162,7 @@ func (c *Check) spells(all []*spell) (lines []string) {
 func (c *Check) write() {
 	var t text
 	wall := c.called(c.name, string(c.id))
+	c.Called = wall
 	if c.Breaches == 0 {
 		reservation := ""
 		if c.IndirectToReview() > 0 {

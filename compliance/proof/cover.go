@@ -1,0 +1,107 @@
+package proof
+
+// This file gives the report of a barrier or a supervision its verdict, and the cover that prints it.
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"golang.org/x/mod/sumdb/note"
+
+	"parley/compliance/proof/internal/page"
+	"parley/compliance/proof/internal/review"
+	"parley/compliance/proof/internal/wall"
+	"parley/internal/export/verdict"
+	"parley/internal/text/plain"
+	"parley/log/event"
+)
+
+const fileCover = "index.html"
+
+// Covering has what the writer of a report needs for its verdict.
+type Covering struct {
+	// Cover asks for the cover with the verdict, which needs parley-verify 0.6. A report also gets it if its own text
+	// could conceal a loss or a trial copy.
+	Cover  bool
+	Losses []verdict.Loss // all of the log
+	// Concluded, unless nil, gets the verdict that the recipient will get.
+	Concluded func(verdict.Verdict)
+}
+
+// conclude adds the cover to proof.json if the report gets one.
+func (c *Covering) conclude(p *Proof, r *Report) {
+	isUnreported := func(loss verdict.Loss) bool { return loss.Cause != verdict.Restore }
+	if c.Cover || r.trial || slices.ContainsFunc(r.lossesInPeriod(c.Losses), isUnreported) {
+		p.cover, p.Losses = PageFormat4, r.losses
+	}
+	if c.Concluded != nil {
+		c.Concluded(r.coverVerdict())
+	}
+}
+
+// signedReport returns what a verifier knows of a report before it reads the events.
+func signedReport(p *Proof, checkpoint []byte, by note.Signer, keys *Keys) (*Report, error) {
+	r := &Report{Checkpoint: Checkpoint{Size: p.Size}, SureUntil: p.SureUntil}
+	if keys != nil {
+		for _, rotation := range keys.Rotations {
+			e, err := event.ParseHead(rotation.Offset, rotation.At, rotation.Event)
+			if err != nil {
+				return nil, fmt.Errorf("read the change of the key in event %d: %w", rotation.Offset, err)
+			}
+			if rotated, ok := e.Event.(*event.SigningKeyRotated); ok {
+				r.Rotations = append(r.Rotations, Rotated{SigningKeyRotated: *rotated})
+			}
+		}
+	}
+	r.noteSigner(by.Name(), by.KeyHash(), checkpoint)
+	return r, nil
+}
+
+// knownLosses returns the losses for a report.
+func (v *verifier) knownLosses() []verdict.Loss {
+	if v.proof.cover != "" {
+		return v.proof.Losses
+	}
+	return v.losses.Losses
+}
+
+func (r *Report) setWall(p *Proof, report *wall.Report, losses []verdict.Loss) {
+	r.First, r.Last, r.From, r.To, r.Unsalted = report.First, report.Last, report.From, report.To, report.Unsalted
+	r.Wall = new(*p.Wall)
+	r.Wall.Held, r.Wall.Unsalted = report.Breaches == 0, report.Unsalted
+	r.WallReport, r.WallGaps, r.subject = string(report.Text), report.Gaps, report.Called
+	r.WallNotInForce, r.WallIndirect = report.NotInForce, report.IndirectToReview()
+	r.WallOmitsIndirect = p.Format == formatWall1 || p.Format == formatWall2
+	r.shortWall = p.Format == formatShortWall
+	r.noteReportedLosses(losses, report.Gaps)
+}
+
+func (r *Report) setSupervision(report *review.Report, losses []verdict.Loss) {
+	r.From, r.To, r.subject = report.From, report.To, plain.Quote(report.Name)
+	r.Supervision = &SupervisionResult{Complete: report.Complete, Text: report.Text, Gaps: report.Gaps,
+		limits: report.Limits}
+	r.noteReportedLosses(losses, report.Lost)
+}
+
+func (r *Report) wallCover() []byte {
+	document := page.Document{Format: PageFormat4, Kind: "Report on an information barrier",
+		Title: "Barrier " + r.subject, Verdict: new(r.coverVerdict()), Text: r.WallReport}
+	return document.HTML()
+}
+
+func coverFile(content []byte) review.File {
+	return review.File{Name: fileCover, Write: func(w io.Writer) error {
+		_, err := w.Write(content)
+		return err
+	}}
+}
+
+// withCover is the proof.json of a report with a cover. It names the cover's format where earlier verifiers look for
+// that of a page, so they say that they are too old, and not that the proof was altered.
+type withCover struct {
+	Proof
+	Case struct {
+		Page string `json:"page"`
+	} `json:"case"`
+}

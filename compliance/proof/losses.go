@@ -1,0 +1,111 @@
+package proof
+
+// This file finds out whether the pool may have lost events of a proof's period, and whether it is a trial copy.
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/base64"
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/sumdb/note"
+
+	"parley/internal/export/verdict"
+	"parley/log/event"
+)
+
+// periodEnd returns the last time that a reader may take as covered. 0 is an open end.
+func (r *Report) periodEnd() event.Time {
+	if r.Case != nil {
+		return r.Case.Until
+	}
+	return max(r.To, r.After-1)
+}
+
+// noteLoss adds a loss, unless the report has it.
+func (r *Report) noteLoss(loss verdict.Loss) {
+	if !slices.ContainsFunc(r.losses, func(known verdict.Loss) bool { return known.Event == loss.Event }) {
+		r.losses = append(r.losses, loss)
+	}
+}
+
+// findLosses sets the losses of a feed or a case, once its entries are read.
+func (v *verifier) findLosses() {
+	r := v.report
+	if v.vouched != nil {
+		r.losses, r.lossesUnstated = v.vouched.Losses, v.vouched.Losses == nil
+	}
+	for i := range v.before {
+		e := &v.before[i]
+		if e.Offset > v.proof.End && (e.Kind() == event.KindNodeStarted || e.Kind() == event.KindPoolRecovered) {
+			v.losses.Follow(&e.Envelope)
+		}
+	}
+	for _, loss := range v.losses.Losses {
+		if loss.Touches(r.First, r.Last, r.periodEnd()) {
+			r.noteLoss(loss)
+		}
+	}
+	if r.lossesUnstated && v.indexed != nil && len(r.losses) == 0 {
+		r.looksRestored = slices.ContainsFunc(r.Rotations, v.looksLikeRestore)
+	}
+}
+
+// looksLikeRestore judges the only trace of a restore in a selection of release 0.5. A restore replaces the key in its
+// second event, and nobody acts until a node has started.
+func (v *verifier) looksLikeRestore(rotation Rotated) bool {
+	const maxOpening = 64 // events from a restore to the first start, most of which pause feeds
+	r, at := v.report, rotation.Offset
+	if rotation.RevokedFrom != 0 || at <= r.First || at > r.Last+2 {
+		return false
+	}
+	return at == r.Last+2 || slices.ContainsFunc(v.indexed.beforeStarts, func(quiet event.OffsetRange) bool {
+		return quiet.First < at && at < quiet.Last && quiet.Last-at <= maxOpening
+	})
+}
+
+// noteReportedLosses sets the losses of a barrier or a supervision. known has those that the pool states, or else those
+// among the events. reported has the periods that the text of the report names, which count in any case.
+func (r *Report) noteReportedLosses(known []verdict.Loss, reported []event.Period) {
+	r.losses = r.lossesInPeriod(known)
+	for _, period := range reported {
+		isSame := func(loss verdict.Loss) bool { return loss.Until == period.Until || loss.Since == period.Since }
+		if !slices.ContainsFunc(r.losses, isSame) {
+			loss := verdict.Loss{Cause: verdict.Recovery, Since: period.Since, Until: period.Until}
+			if i := slices.IndexFunc(known, isSame); i >= 0 {
+				loss = known[i]
+			}
+			r.losses = append(r.losses, loss)
+		}
+	}
+	slices.SortStableFunc(r.losses, func(a, b verdict.Loss) int { return cmp.Compare(a.Until, b.Until) })
+}
+
+func (r *Report) lossesInPeriod(all []verdict.Loss) []verdict.Loss {
+	return slices.DeleteFunc(slices.Clone(all), func(l verdict.Loss) bool { return l.Until < r.From || l.Since > r.To })
+}
+
+// signsTrial ends the name in the signature line that marks a trial copy. Other programs ignore such a line.
+const signsTrial = "/trial"
+
+// TrialMark returns the line that a trial copy adds to the signatures of its checkpoints, and of the rotation to its
+// key. Only that rotation leads from production's key to the copy's, so a sender cannot leave it out.
+func TrialMark(by note.Signer) (string, error) {
+	signature, err := by.Sign([]byte("parley-trial-copy\n"))
+	if err != nil {
+		return "", fmt.Errorf("cannot sign the mark of a trial copy: %w", err)
+	}
+	signature = append(binary.BigEndian.AppendUint32(nil, by.KeyHash()), signature...)
+	return fmt.Sprintf("— %s%s %s\n", by.Name(), signsTrial, base64.StdEncoding.EncodeToString(signature)), nil
+}
+
+// noteSigner records who has signed the checkpoint. A damaged mark of a trial copy counts too.
+func (r *Report) noteSigner(name string, hash uint32, checkpoint []byte) {
+	mark := "— " + name + signsTrial + " "
+	r.signer = keyName(name, hash)
+	r.trial = bytes.Contains(checkpoint, []byte(mark)) ||
+		slices.ContainsFunc(r.Rotations, func(x Rotated) bool { return strings.Contains(x.Signatures, mark) })
+}

@@ -1,0 +1,127 @@
+package verdict
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"parley/log/event"
+)
+
+// Gap is something that a proof lacks or may lack, although its reader could expect it.
+type Gap struct {
+	Kind    GapKind `json:"kind"`
+	Text    string  `json:"text"`
+	Partial bool    `json:"partial" doc:"the gap makes the result proven in part"`
+	// Line is the clause that programs read from parley-verify for a partial gap.
+	Line string `json:"-"`
+}
+
+// GapKind is the cause of a gap.
+type GapKind string
+
+// The kinds of gap.
+const (
+	Restore        GapKind = "restore"
+	Rollback       GapKind = "rollback"
+	Recovery       GapKind = "recovery"
+	LossUnknown    GapKind = "loss_unknown" // releases up to 0.5 named no restores in a SelectedExport
+	TrialCopy      GapKind = "trial_copy"
+	DoubtedClock   GapKind = "doubted_clock"
+	Erased         GapKind = "erased"
+	Retired        GapKind = "retired"
+	Withheld       GapKind = "withheld"
+	MissingFiles   GapKind = "missing_files"
+	RefusedMail    GapKind = "refused_mail"
+	NotCompared    GapKind = "not_compared"
+	MaybeNotAll    GapKind = "maybe_not_all"
+	LeftOut        GapKind = "left_out"
+	TimeNotCovered GapKind = "time_not_covered"
+	Sampling       GapKind = "sampling"
+)
+
+// gapNames has each kind, with the words for it in a summary.
+var gapNames = map[GapKind]string{
+	Restore:        "possible loss in a restore",
+	Rollback:       "possible loss in a rollback",
+	Recovery:       "possible loss after disk failures",
+	LossUnknown:    "data loss not ruled out",
+	TrialCopy:      "made by a trial copy",
+	DoubtedClock:   "a doubtful clock",
+	Erased:         "erased texts",
+	Retired:        "retired older files",
+	Withheld:       "withheld content",
+	MissingFiles:   "missing attachments",
+	RefusedMail:    "undelivered mails",
+	NotCompared:    "unchecked contents",
+	MaybeNotAll:    "no proof of completeness",
+	LeftOut:        "omitted content",
+	TimeNotCovered: "time not covered",
+	Sampling:       "limits of the sample",
+}
+
+// GapKinds lists all kinds of gap.
+func GapKinds() []GapKind { return slices.Sorted(maps.Keys(gapNames)) }
+
+// TrialGap returns the gap of every proof from a trial copy.
+func TrialGap() Gap {
+	return Gap{Kind: TrialCopy, Text: "This comes from a trial copy of the server, which was made from a backup " +
+		"for tests. It can contain test data, and lacks what the real server recorded after that backup. " +
+		"Ask for a proof from the real server."}
+}
+
+// ClockGap returns the gap of a proof whose times are doubtful from some time on.
+func ClockGap(sureUntil event.Time) Gap {
+	return Gap{Kind: DoubtedClock, Text: "The server was stopped for long, or its clock was ahead. So records from " +
+		Moment(sureUntil) + " on can have wrong times, or lie outside this proof. " +
+		"If that time matters, ask for a new proof that reaches to the present."}
+}
+
+// Conclude sets the result and the summary of a proof without findings, from its gaps. shown is a sentence that holds
+// in spite of them. whole is one that holds only without gaps, and may be empty.
+func (v *Verdict) Conclude(shown, whole string) {
+	const maxNamed = 3
+	slices.SortStableFunc(v.Gaps, func(a, b Gap) int { return a.rank() - b.rank() })
+	v.Result = Proven
+	var names []string
+	for _, gap := range v.Gaps {
+		if gap.Partial {
+			v.Result = ProvenInPart
+		}
+		if !slices.Contains(names, gapNames[gap.Kind]) {
+			names = append(names, gapNames[gap.Kind])
+		}
+	}
+	if len(names) > maxNamed {
+		names = append(names[:maxNamed], "and more")
+	}
+	reservation := whole
+	switch listed := strings.Join(names, "; ") + "."; {
+	case v.Result == ProvenInPart:
+		reservation = "But these gaps limit the proof: " + listed
+	case len(names) > 0:
+		reservation = "It is complete except for these gaps: " + listed
+	}
+	v.Summary = strings.TrimSpace(v.Result.Title() + ". " + shown + " " + reservation)
+}
+
+// Reject sets the result NotProven, with some sentences that say why.
+func (v *Verdict) Reject(why string) {
+	v.Result, v.Summary = NotProven, NotProven.Title()+". "+why
+}
+
+// IsLoss reports whether the records of some time are or may be gone.
+func (g *Gap) IsLoss() bool {
+	return g.Partial && slices.Contains([]GapKind{Restore, Rollback, Recovery, LossUnknown, Retired}, g.Kind)
+}
+
+// rank is low for the gaps that a reader must see first.
+func (g *Gap) rank() int {
+	switch {
+	case g.Kind == TrialCopy:
+		return 0
+	case g.Partial:
+		return 1
+	}
+	return 2
+}

@@ -1,0 +1,96 @@
+package verdict
+
+import (
+	"fmt"
+	"strings"
+
+	"parley/log/event"
+)
+
+// Loss is a time of which the audit log may lack confirmed events, because the pool continued from older data.
+type Loss struct {
+	Event event.Offset `json:"event"` // the PoolRecovered
+	Cause GapKind      `json:"cause"` // Restore, Rollback or Recovery
+	Since event.Time   `json:"since"` // 0: not known
+	Until event.Time   `json:"until"`
+}
+
+// Touches reports whether the loss concerns a proof of the events first to last, whose period ends at until. 0 is an
+// open end. A loss is recorded afterwards, so its event can be far beyond the period.
+func (l Loss) Touches(first, last event.Offset, until event.Time) bool {
+	return l.Event >= first && (l.Event <= last || until == 0 || l.Since <= until)
+}
+
+// Gap returns the loss as a gap.
+func (l Loss) Gap() Gap {
+	kind, cause := Recovery, "was recovered after it had lost data"
+	switch l.Cause {
+	case Restore:
+		kind, cause = Restore, "was restored from a backup"
+	case Rollback:
+		kind, cause = Rollback, "was rolled back to an older copy of its data"
+	default:
+	}
+	since, exactSince := "an unknown time", "an unknown time"
+	if l.Since != 0 {
+		since, exactSince = Moment(l.Since), l.Since.String()
+	}
+	return Gap{Kind: kind, Partial: true,
+		Text: fmt.Sprintf("The server %s. Messages and other records from %s to %s may be lost. "+
+			"The proof cannot show how many.", cause, since, Moment(l.Until)),
+		Line: fmt.Sprintf("the pool was restored or recovered, and any events from %s to %s are lost",
+			exactSince, l.Until)}
+}
+
+// LossFinder finds the losses in events, which it gets in order. It needs the recoveries, the starts of nodes, and
+// before each start the last event that IsByPerson.
+type LossFinder struct {
+	Losses []Loss
+
+	lastAct     event.Time // of a person
+	beforeStart event.Time // lastAct before the earliest start that can have been on an old copy
+	acted       bool       // since the last start
+	doubtful    bool       // a start since the last act could not rule out an old copy
+}
+
+// IsByPerson reports whether an event shows that the pool was serving. Nodes write some before they record their start.
+func IsByPerson(e *event.Envelope) bool {
+	return e.By != "" && !strings.HasPrefix(string(e.By), string(event.NodePrincipal("")))
+}
+
+// IsNoticedRollback reports whether a pool has noticed by itself that it runs on an old copy. By then it has written
+// new events, so the field After is not where the copy ended.
+func IsNoticedRollback(e event.Event) bool {
+	recovered, ok := e.(*event.PoolRecovered)
+	return ok && recovered.RolledBack && len(recovered.Kept) == 0
+}
+
+// Follow takes the next event.
+func (f *LossFinder) Follow(e *event.Envelope) {
+	switch v := e.Event.(type) {
+	case *event.NodeStarted:
+		if f.acted && !f.doubtful {
+			f.beforeStart = f.lastAct
+		}
+		f.doubtful = v.IDFloor != 0 || f.doubtful && !f.acted
+		f.acted = false
+	case *event.PoolRecovered:
+		loss := Loss{Event: e.Offset, Cause: Recovery, Since: v.After, Until: e.At}
+		if v.RolledBack {
+			loss.Cause = Rollback
+		} else if v.IsRestore() {
+			loss.Cause = Restore
+		}
+		if IsNoticedRollback(v) {
+			loss.Since, f.doubtful = f.beforeStart, false
+		}
+		if loss.Since > loss.Until { // the clock was ahead
+			loss.Since = 0
+		}
+		f.Losses = append(f.Losses, loss)
+	default:
+		if IsByPerson(e) {
+			f.lastAct, f.acted = e.At, true
+		}
+	}
+}
