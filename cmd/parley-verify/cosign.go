@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"parley/compliance/proof/witness"
-	"parley/internal/text/userinput"
+	"parley/internal/export/proofcheck"
 )
 
 // cosign is the command of a witness: it signs the checkpoint of a request if that continues the last one it signed.
@@ -27,7 +27,7 @@ func cosign(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		flags.Usage()
 		return 2
 	}
-	secret, err := userinput.File(*private)
+	secret, err := readKeyText(*private)
 	if err != nil {
 		return failed(stderr, 2, "cosign", err)
 	}
@@ -55,15 +55,15 @@ func cosign(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		defer f.Close() //nolint:errcheck // read only
 		stdin = f
 	}
-	in, err := userinput.NewReader(io.LimitReader(stdin, witness.MaxRequest+1), "")
+	saved, err := io.ReadAll(io.LimitReader(stdin, proofcheck.MaxTextFile))
 	if err != nil {
 		return failed(stderr, 2, "cosign", err)
 	}
-	request, err := io.ReadAll(in)
+	request, err := proofcheck.Text(saved)
 	if err != nil {
 		return failed(stderr, 2, "cosign", err)
 	}
-	out, own, err := w.Cosign(request, pool, *first)
+	out, own, err := w.Cosign([]byte(request), pool, *first)
 	switch {
 	case errors.Is(err, witness.ErrOld):
 		size, _ := w.LastSize(pool)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"archive/zip"
 	"bytes"
 	"errors"
 	"fmt"
@@ -40,9 +41,14 @@ func loadSample(t testing.TB, name, keyFile string) sample {
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir, err := open(name)
-	if err != nil {
-		t.Fatal(err)
+	dir := os.DirFS(name)
+	if filepath.Ext(name) == ".zip" {
+		z, err := zip.OpenReader(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer z.Close()
+		dir = z
 	}
 	s := sample{filepath.Base(name), fstest.MapFS{}, key}
 	err = fs.WalkDir(dir, ".", func(name string, entry fs.DirEntry, err error) error {
@@ -53,7 +59,7 @@ func loadSample(t testing.TB, name, keyFile string) sample {
 		s.files[name] = &fstest.MapFile{Data: data}
 		return err
 	})
-	if err := errors.Join(err, dir.close()); err != nil {
+	if err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -177,7 +183,7 @@ func FuzzZip(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	random, list := rand.New(rand.NewPCG(3, 4)), bytes.Index(whole, []byte(centralHeader))
+	random, list := rand.New(rand.NewPCG(3, 4)), bytes.Index(whole, []byte("PK\x01\x02"))
 	for range 25 {
 		f.Add(random.Uint32(), uint16(1), []byte{byte(random.Uint32())})
 		f.Add(uint32(list+random.IntN(len(whole)-list)), uint16(1), []byte{byte(random.Uint32())})

@@ -7,10 +7,11 @@
 //	parley-verify --key pool.vkey DIR|ZIP
 //
 // It takes what `parley feed prove`, `parley case export`, `parley wall prove` or the console has written;
-// docs/spec/proof.md describes its format. The command writes no files. It prints one line for each problem that
-// it finds and exits with 1, or prints what is proven and exits with 0. Exit code 2 means a mistake in the command
-// line. If the command finds no problem, but cannot compare everything in the files with the log, the first line begins
-// with "proven in part". The exit code is then 0, or 1 with --complete.
+// docs/spec/proof.md describes its format. The command writes no files. On a terminal it prints a short summary.
+//
+// Elsewhere it prints what is proven and exits with 0, or prints one line for each problem and exits with 1. Exit code
+// 2 means a mistake in the command line. If a gap limits the proof, the first line begins with "proven in part". The
+// exit code is then 0, or 1 with --complete.
 //
 //	parley-verify cosign --witness witness.key --key pool.vkey --state DIR REQUEST
 //
@@ -24,206 +25,132 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
+	"slices"
 	"time"
 
-	"golang.org/x/mod/sumdb/note"
-	"golang.org/x/term"
-
-	"parley/compliance/proof"
-	"parley/compliance/proof/witness"
+	"parley/internal/export/proofcheck"
 	"parley/internal/text/plain"
-	"parley/internal/text/typos"
-	"parley/internal/text/userinput"
-	"parley/log/event"
+	"parley/internal/version"
 )
+
+const usage = `usage: parley-verify --key FILE [OPTION ...] DIR|ZIP
+       parley-verify cosign ...       sign checkpoints as a witness
+       parley-verify witness-key ...  make the key of a witness`
 
 func main() { os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) }
 
 // run is main with its environment as arguments.
 func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	screen, ok := stdout.(*os.File)
-	terminal := ok && term.IsTerminal(int(screen.Fd()))
+	c := command{summary: isTerminal(stdout)}
 	stdout, stderr = plain.Writer{To: stdout}, plain.Writer{To: stderr} // names and texts in a proof are other people's
-	if len(args) > 0 {
-		switch args[0] {
-		case "cosign":
-			return cosign(args[1:], stdin, stdout, stderr)
-		case "witness-key":
-			return witnessKey(args[1:], stdout, stderr)
-		}
+	switch name, rest := subcommand(args); name {
+	case "cosign":
+		return cosign(rest, stdin, stdout, stderr)
+	case "witness-key":
+		return witnessKey(rest, stdout, stderr)
 	}
-	var keys, witnesses []note.Verifier
-	flags := newFlags(stderr, "parley-verify", "usage: parley-verify --key FILE [--witness-key FILE ...] [--since FILE] [--from WHEN] [--to WHEN] [--complete] [--quiet] DIR|ZIP\n"+
-		"       parley-verify cosign ...       sign checkpoints as a witness\n       parley-verify witness-key ...  make the key of a witness")
-	flags.Func("key", "`FILE` with the pool's public key (pool.vkey); more keys: witnesses that must have signed too", func(name string) error {
-		v, err := readKey(name)
-		if err != nil && len(keys) > 0 {
-			v, err = readWitness(name)
-		}
-		keys = append(keys, v)
-		return err
-	})
-	flags.Func("witness-key", "`FILE` with the public key of a witness that must have signed too; may be repeated", func(name string) error {
-		v, err := readWitness(name)
-		witnesses = append(witnesses, v)
-		return err
-	})
-	since := flags.String("since", "", "`FILE` with an earlier checkpoint that you kept: the proof must show that the log continues it")
-	from := flags.String("from", "", "the proof must begin at `WHEN` or earlier: an event's offset, a date or a time (RFC 3339)")
-	to := flags.String("to", "", "the proof must end at `WHEN` or later: an event's offset, a date (to the end of the day) or a time")
-	complete := flags.Bool("complete", false, "exit with 1 also if only a part can be proven, as for files that a "+
-		"template or a program wrote, texts that were erased after their delivery, or a case of only the selected "+
-		"events in its earlier form")
-	quiet := flags.Bool("quiet", false, "print only what is wrong")
+	flags := c.flags(stderr)
 	if code, done := parse(flags, args); done {
 		return code
 	}
-	if len(keys) == 0 || flags.NArg() != 1 {
+	switch {
+	case c.version:
+		fmt.Fprintln(stdout, "parley-verify", version.Number)
+		return 0
+	case len(args) == 0:
 		flags.Usage()
 		return 2
 	}
-	var earlier []byte
-	if *since != "" {
-		text, err := userinput.File(*since)
-		if err != nil {
-			fmt.Fprintf(stderr, "parley-verify: read the earlier checkpoint: %v\n", err)
-			return 2
-		}
-		earlier = []byte(text)
+	outcome, err := c.check(flags.Args())
+	if outcome.Mistake {
+		err = outcome.Err
 	}
-	wanted, err := parseSpan(*from, *to)
-	if err != nil {
+	switch {
+	case err != nil:
 		fmt.Fprintf(stderr, "parley-verify: %v\n", err)
 		return 2
-	}
-	dir, err := open(flags.Arg(0))
-	if err != nil {
-		fmt.Fprintf(stderr, "parley-verify: %v\n", err)
-		return 2
-	}
-	defer dir.close() //nolint:errcheck // read only
-	r := &proof.Report{Findings: dir.findings}
-	if len(r.Findings) == 0 {
-		if r, err = proof.Verify(dir.FS, earlier, append(keys, witnesses...)...); err != nil {
-			fmt.Fprintf(stdout, "%s could not be read: %v\n", flags.Arg(0), err)
-			return 1
-		}
-		r.Ignored += dir.ignored
-	}
-	if r.Wall != nil || r.Supervision != nil {
-		r.Findings = append(r.Findings, wanted.outside(r)...)
-	} else if len(r.Findings) == 0 {
-		if err := wanted.check(func(o event.Offset) (event.Time, error) { return proof.TimeOf(dir.FS, r, o) }); err != nil {
-			fmt.Fprintf(stderr, "parley-verify: %v\n", err)
-			return 2
-		}
-		r.Findings = wanted.missing(r)
-	}
-	if len(r.Findings) == 0 {
-		r.Findings = wanted.doubted(r, event.Time(time.Now().UnixNano()))
-	}
-	if *complete && len(r.Findings) == 0 {
-		for _, what := range gaps(r) {
-			r.Findings = append(r.Findings, proof.Finding{Where: r.Feed, What: what})
+	case (c.summary || c.details) && !c.quiet:
+		c.printSummary(stdout, outcome)
+	default:
+		c.printLines(stdout, outcome)
+		if outcome.Advice != "" {
+			fmt.Fprintln(stderr, "parley-verify:", outcome.Advice)
 		}
 	}
-	if s := r.Supervision; s != nil && !s.Complete && !*quiet {
-		fmt.Fprintln(stdout, s.Text)
-	}
-	for _, f := range r.Findings {
-		fmt.Fprintln(stdout, plain.Line(f.String()))
-	}
-	if len(r.Findings) > 0 {
-		if r.Wall != nil && !r.Wall.Held && !*quiet {
-			fmt.Fprintf(stdout, "\n%s", r.WallReport)
-		}
+	if outcome.Err != nil || len(outcome.Report.Findings) > 0 {
 		return 1
-	}
-	if !*quiet {
-		if r.Supervision != nil {
-			fmt.Fprintf(stdout, "%s\nproven: the page and the CSV files say what the events say\n", r.Supervision.Text)
-		} else if r.Wall != nil && len(gaps(r)) > 0 {
-			fmt.Fprintf(stdout, "proven in part: the wall held in the events that the log has, but %s\n\n%s\n", strings.Join(gaps(r), "; "), r.WallReport)
-		} else if r.WallIndirect > 0 {
-			fmt.Fprintf(stdout, "proven: the wall held in its rooms, but there is indirect access to review; "+
-				"the report says what the events say\n\n%s\n", r.WallReport)
-		} else if r.Wall != nil {
-			fmt.Fprintf(stdout, "proven: the wall held, and the report says what the events say\n\n%s\n", r.WallReport)
-		} else if terminal || paged(r) {
-			fmt.Fprintf(stdout, "%s\n\n", inLines(r))
-		} else {
-			fmt.Fprintln(stdout, verdict(r))
-		}
-		summary(stdout, r, earlier != nil)
-		for _, w := range append(keys[1:], witnesses...) {
-			fmt.Fprintf(stdout, "also signed by %s\n", w.Name())
-		}
 	}
 	return 0
 }
 
-// newFlags returns the options of a command, whose help begins with usage.
-func newFlags(stderr io.Writer, name, usage string) *flag.FlagSet {
-	flags := flag.NewFlagSet(name, flag.ContinueOnError)
-	flags.SetOutput(stderr)
-	flags.Usage = func() {
-		fmt.Fprintln(stderr, usage)
-		flags.PrintDefaults()
+// isTerminal takes every character device for a terminal. An exact answer needs a library of system calls.
+func isTerminal(w io.Writer) bool {
+	f, ok := w.(*os.File)
+	if !ok {
+		return false
 	}
+	info, err := f.Stat()
+	return err == nil && info.Mode()&os.ModeCharDevice != 0
+}
+
+// command is the command line of a check.
+type command struct {
+	proof, sinceFile       string
+	keyFiles, witnessFiles []string
+	options                proofcheck.Options
+
+	summary, details, quiet, version bool
+}
+
+func (c *command) flags(stderr io.Writer) *flag.FlagSet {
+	appendTo := func(names *[]string) func(string) error {
+		return func(name string) error {
+			*names = append(*names, name)
+			return nil
+		}
+	}
+	flags := newFlags(stderr, "parley-verify", usage)
+	flags.Func("key", "`FILE` with the pool's public key (pool.vkey); more keys: witnesses that must have signed too",
+		appendTo(&c.keyFiles))
+	flags.Func("witness-key", "`FILE` with the public key of a witness that must have signed too; may be repeated",
+		appendTo(&c.witnessFiles))
+	flags.StringVar(&c.sinceFile, "since", "",
+		"`FILE` with an earlier checkpoint that you kept: the proof must show that the log continues it")
+	flags.StringVar(&c.options.From, "from", "",
+		"the proof must begin at `WHEN` or earlier: an event's offset, a date or a time (RFC 3339)")
+	flags.StringVar(&c.options.To, "to", "",
+		"the proof must end at `WHEN` or later: an event's offset, a date (to the end of the day) or a time")
+	flags.BoolVar(&c.options.Complete, "complete", false, `exit with 1 if the result is only "proven in part"`)
+	flags.BoolVar(&c.summary, "summary", c.summary, "print the short summary, even if the output is not a terminal")
+	flags.BoolVar(&c.details, "details", false, "print the summary with all details")
+	flags.BoolVar(&c.quiet, "quiet", false, "print only what is wrong")
+	flags.BoolVar(&c.version, "version", false, "print the version of this program")
 	return flags
 }
 
-// parse reads the options. done says that the command ends, with the exit code. After a mistake parse prints only that,
-// because the list of options would hide it.
-func parse(flags *flag.FlagSet, args []string) (code int, done bool) {
-	usage := flags.Usage
-	flags.Usage = func() {}
-	defer func() { flags.Usage = usage }()
-	switch err := flags.Parse(args); {
-	case errors.Is(err, flag.ErrHelp):
-		usage()
-		return 0, true
-	case err != nil:
-		fmt.Fprintf(flags.Output(), "%s -h lists the options%s\n", flags.Name(), suggestOption(flags, args))
-		return 2, true
+// check reads the files that the command line names, and checks the proof. An error is a mistake in that line.
+func (c *command) check(operands []string) (outcome proofcheck.Outcome, err error) {
+	switch {
+	case len(c.keyFiles) == 0:
+		return outcome, errors.New("give the organisation's public key with --key\n" + usage)
+	case len(operands) != 1:
+		return outcome, errors.New("give one zip file or folder, in quotation marks if its name has spaces\n" + usage)
 	}
-	return 0, false
-}
-
-// suggestOption returns a suggestion for the first unknown option in args, or "".
-func suggestOption(flags *flag.FlagSet, args []string) string {
-	var names []string
-	flags.VisitAll(func(f *flag.Flag) { names = append(names, "--"+f.Name) })
-	for _, arg := range args {
-		typed, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
-		if strings.HasPrefix(arg, "-") && flags.Lookup(typed) == nil {
-			return typos.DidYouMean(typos.Closest("--"+typed, names))
+	if c.options.Key, err = readSmall(c.keyFiles[0]); err != nil {
+		return outcome, fmt.Errorf("read the key: %w", err)
+	}
+	for _, name := range slices.Concat(c.keyFiles[1:], c.witnessFiles) {
+		key, err := readWitness(name)
+		if err != nil {
+			return outcome, fmt.Errorf("read the key of a witness: %w", err)
+		}
+		c.options.Witnesses = append(c.options.Witnesses, key)
+	}
+	if c.sinceFile != "" {
+		if c.options.Since, err = readSmall(c.sinceFile); err != nil {
+			return outcome, fmt.Errorf("read the earlier checkpoint: %w", err)
 		}
 	}
-	return ""
-}
-
-// readWitness reads the key of a witness: the key for cosignatures, or a plain note key.
-func readWitness(name string) (note.Verifier, error) {
-	text, err := userinput.File(name)
-	if err != nil {
-		return nil, err
-	}
-	if v, err := witness.ParseVerifier(userinput.Trim(text)); err == nil {
-		return v, nil
-	}
-	return readKey(name)
-}
-
-func readKey(name string) (note.Verifier, error) {
-	text, err := userinput.File(name)
-	if err != nil {
-		return nil, err
-	}
-	v, err := note.NewVerifier(userinput.Trim(text))
-	if err != nil {
-		return nil, fmt.Errorf("%s is not a public key of a pool, such as pool.vkey", name)
-	}
-	return v, nil
+	c.proof, c.options.Now = operands[0], time.Now()
+	return checkFile(c.proof, c.options)
 }

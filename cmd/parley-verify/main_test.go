@@ -64,32 +64,6 @@ func TestSpan(t *testing.T) {
 	}
 }
 
-// All messages of an import have one time. A proof that begins or ends between them does not cover this time.
-func TestEqualTimes(t *testing.T) {
-	for _, c := range []struct {
-		before, after event.Time
-		want          int
-	}{{0, 11, 1}, {10, 11, 1}, {9, 11, 0}, {9, 10, 1}, {10, 10, 2}, {9, 0, 1}} {
-		at := bound{at: 10}
-		r := &proof.Report{First: 304, Last: 306, From: 10, To: 10, Before: c.before, After: c.after}
-		if got := (span{at, at}).missing(r); len(got) != c.want {
-			t.Errorf("%+v: %v", c, got)
-		}
-	}
-}
-
-func TestEndFromAClockThatWasAhead(t *testing.T) {
-	for _, c := range []struct {
-		to, sure, now event.Time
-		want          int
-	}{{10, 0, 99, 0}, {10, 11, 99, 0}, {10, 10, 99, 1}, {10, 0, 9, 1}, {0, 5, 99, 0}} {
-		r := &proof.Report{First: 1, Last: 9, To: 900, SureUntil: c.sure}
-		if got := (span{to: bound{at: c.to}}).doubted(r, c.now); len(got) != c.want {
-			t.Errorf("%+v: %v", c, got)
-		}
-	}
-}
-
 // What a link leads to can change after the verification.
 func TestLink(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "proof")
@@ -326,9 +300,6 @@ func TestOtherEvents(t *testing.T) {
 		!strings.Contains(v, "2 of the events") || len(gaps(r)) != 1 {
 		t.Error(v)
 	}
-	if len((span{from: bound{text: "1", offset: 1}}).missing(r)) != 1 {
-		t.Error("it covers a span")
-	}
 	var out strings.Builder
 	summary(&out, &proof.Report{Case: new(proof.Case), Unsalted: 7, Said: proof.Said{Compared: true}}, false)
 	if !strings.Contains(out.String(), "7 events in this directory are from before format 0.3") {
@@ -339,5 +310,16 @@ func TestOtherEvents(t *testing.T) {
 func TestMistypedOptionGetsASuggestion(t *testing.T) {
 	if code, _, said := verify("--kye", "x"); code != 2 || !strings.Contains(said, "did you mean --key?") {
 		t.Errorf("exit code %d: %s", code, said)
+	}
+}
+
+// The verdict says if the signed log goes on after the index and the event that commits it.
+func TestVerdictNamesTheEndOfAnEarlierIndex(t *testing.T) {
+	for size, want := range map[int64]bool{101: false, 5000: true} {
+		r := &proof.Report{Case: new(proof.Case), Checkpoint: proof.Checkpoint{Size: size},
+			Selection: &proof.Selection{Indexed: true, Marker: 100, Committed: 101}}
+		if got := strings.Join(indexNotes(r), "\n"); strings.Contains(got, "imported after event 100") != want {
+			t.Errorf("with %d events: %s", size, got)
+		}
 	}
 }

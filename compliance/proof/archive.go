@@ -64,7 +64,7 @@ func (v *verifier) archive() error {
 		}
 		shared := v.proof.Format != FormatFiles && strings.HasPrefix(name, SharedDir+"/") // said looks at them
 		if !d.IsDir() && !want[name] && !shared && !Litter(name) {
-			v.find(name, "the proof does not cover it")
+			v.find(name, uncovered)
 		}
 		return nil
 	})

@@ -52,6 +52,7 @@ func (v *verifier) folder(proofs []string, since []byte, keys []note.Verifier) e
 			v.tooOld(name, errors.New(r.Findings[0].String()))
 			return nil
 		case len(r.Findings) > 0:
+			v.report.OtherKey = r.OtherKey && (v.report.OtherKey || len(v.report.Findings) == 0)
 			for _, f := range r.Findings {
 				if slices.Contains(zipped, f.Where) {
 					f.Where = name + "/" + f.Where

@@ -288,7 +288,7 @@ func (v *verifier) continues(since []byte) {
 		} else if v.proof.Supervision != nil {
 			flag = "supervision prove --since-checkpoint"
 		}
-		v.find(FileProof, "does not prove that the checkpoint continues the earlier one with %d events: make it with `parley %s FILE`", old.Size, flag)
+		v.find(FileProof, notContinued+" with %d events: make it with `parley %s FILE`", old.Size, flag)
 		return
 	}
 	if err := prefix(s.Consistency, c.Size, c.Root, old.Size, old.Root); err != nil {

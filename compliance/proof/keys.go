@@ -130,6 +130,9 @@ type link struct {
 // short hash is not mistaken for it.
 type chain []link
 
+// otherKeyError says that the trusted key is not in the chain.
+type otherKeyError struct{ error }
+
 // follow reads the rotations of a proof. If the trusted key comes before the last one, it vouches for the next, and so
 // on to the last. Whether the events are in the log is checked by included.
 func follow(k *Keys, trusted note.Verifier) (c chain, told []Rotated, err error) {
@@ -143,7 +146,8 @@ func follow(k *Keys, trusted note.Verifier) (c chain, told []Rotated, err error)
 			return nil, fmt.Errorf("public key %q: %w", public, err)
 		}
 		if v.Name() != trusted.Name() {
-			return nil, fmt.Errorf("the key belongs to %q, but the given key belongs to %q", v.Name(), trusted.Name())
+			const text = "the key belongs to %q, but the given key belongs to %q"
+			return nil, otherKeyError{fmt.Errorf(text, v.Name(), trusted.Name())}
 		}
 		if v.KeyHash() == trusted.KeyHash() {
 			found++
@@ -187,7 +191,8 @@ func follow(k *Keys, trusted note.Verifier) (c chain, told []Rotated, err error)
 		told = append(told, Rotated{Offset: r.Offset, At: r.At, By: h.By, SigningKeyRotated: *e})
 	}
 	if found != 1 {
-		return nil, nil, fmt.Errorf("the given key, %s, is not a key of this pool", keyName(trusted.Name(), trusted.KeyHash()))
+		given := keyName(trusted.Name(), trusted.KeyHash())
+		return nil, nil, otherKeyError{fmt.Errorf("the given key, %s, is not a key of this pool", given)}
 	}
 	return c, told, nil
 }
@@ -242,6 +247,7 @@ func (v *verifier) keys(trusted note.Verifier) (ok bool, err error) {
 		return false, v.missing(FileKeys, err)
 	}
 	if v.chain, v.report.Rotations, err = follow(v.rotations, trusted); err != nil {
+		v.report.OtherKey = errors.As(err, new(otherKeyError))
 		v.find(FileKeys, "%v", err)
 		return false, nil
 	}

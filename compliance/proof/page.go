@@ -129,7 +129,7 @@ func (v *verifier) beside() error {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Values(there)) {
-		v.find(name, "the proof does not cover it")
+		v.find(name, uncovered)
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"errors"
 	"io/fs"
+	"strings"
 
 	"parley/internal/export/verdict"
 	"parley/log/event"
@@ -34,6 +35,9 @@ type Report struct {
 	Before, After event.Time
 	// SureUntil, unless 0, says that the clock was or may be ahead. Events from this time on can follow the proof.
 	SureUntil event.Time
+
+	// OtherKey says that the cause of the findings is a signature by another key than the given one.
+	OtherKey bool
 
 	Ignored int // files that are Litter
 
@@ -122,6 +126,23 @@ type Finding struct {
 
 // String returns the finding on one line.
 func (f Finding) String() string { return f.Where + ": " + f.What }
+
+// Findings that callers can tell from others.
+const (
+	uncovered    = "the proof does not cover it"
+	notContinued = "does not prove that the checkpoint continues the earlier one"
+)
+
+// IsMissingFile reports whether the finding is that the file Where is not there.
+func (f Finding) IsMissingFile() bool { return f.What == incomplete }
+
+// IsAddedFile reports whether the finding is that the file Where does not belong to the proof.
+func (f Finding) IsAddedFile() bool { return f.What == uncovered }
+
+// IsOfEarlierCheckpoint reports whether the finding is about the checkpoint that the proof was to continue.
+func (f Finding) IsOfEarlierCheckpoint() bool {
+	return f.Where == earlierCheckpoint || strings.HasPrefix(f.What, notContinued)
+}
 
 // TimeOf returns the time of an event in the entries of a proof that was verified; 0: it is not there.
 func TimeOf(dir fs.FS, r *Report, o event.Offset) (at event.Time, err error) {

@@ -186,7 +186,7 @@ func (v *verifier) sameContent(dir fs.FS, name string, f upload) error {
 func (v *verifier) unshared(seen map[string]bool) error {
 	err := fs.WalkDir(v.dir, SharedDir, func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() && !seen[name] && !Litter(name) {
-			v.find(name, "the proof does not cover it")
+			v.find(name, uncovered)
 		}
 		return err
 	})

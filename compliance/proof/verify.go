@@ -151,6 +151,7 @@ func (v *verifier) check(since []byte, keys []note.Verifier) error {
 	if v.report.Checkpoint, err = OpenCheckpoint(lines(signed), signers...); err != nil {
 		hint := ""
 		if errors.Is(err, ErrOtherKey) && v.rotations == nil {
+			v.report.OtherKey = true
 			hint = ". Check with the public key of this pool (pool.vkey). If the pool has replaced that key, " + FileKeys + " is missing here"
 		}
 		v.find(FileCheckpoint, "%v%s", err, hint)

@@ -55,9 +55,10 @@ var exceptions = map[set]set{
 }
 
 const (
-	verifier      set = "cmd/parley-verify compliance/proof/..."
-	verifierParts     = base + " compliance/proof/... internal/rules/effect internal/export/regroup internal/export/verdict"
-	adapters      set = `compliance/* -compliance/adaptertest -compliance/proof -compliance/render
+	verifier      set = "cmd/parley-verify compliance/proof/... internal/export/proofcheck"
+	verifierParts     = base + ` compliance/proof/... internal/rules/effect internal/export/regroup
+		internal/export/verdict internal/export/proofcheck internal/version`
+	adapters set = `compliance/* -compliance/adaptertest -compliance/proof -compliance/render
 		-compliance/retention`
 	nodeUsers set = "app/internal/node app/internal/cli app/internal/cli/server app/internal/bench"
 )

@@ -1,4 +1,4 @@
-package main
+package proofcheck
 
 import (
 	"strings"
@@ -55,13 +55,35 @@ func TestSpanBeyondThePeriodOfAnIndexedSelection(t *testing.T) {
 	}
 }
 
-// The verdict says if the signed log goes on after the index and the event that commits it.
-func TestVerdictNamesTheEndOfAnEarlierIndex(t *testing.T) {
-	for size, want := range map[int64]bool{101: false, 5000: true} {
-		r := &proof.Report{Case: new(proof.Case), Checkpoint: proof.Checkpoint{Size: size},
-			Selection: &proof.Selection{Indexed: true, Marker: 100, Committed: 101}}
-		if got := strings.Join(indexNotes(r), "\n"); strings.Contains(got, "imported after event 100") != want {
-			t.Errorf("with %d events: %s", size, got)
+// All messages of an import have one time. A proof that begins or ends between them does not cover this time.
+func TestEqualTimes(t *testing.T) {
+	for _, c := range []struct {
+		before, after event.Time
+		want          int
+	}{{0, 11, 1}, {10, 11, 1}, {9, 11, 0}, {9, 10, 1}, {10, 10, 2}, {9, 0, 1}} {
+		at := bound{at: 10}
+		r := &proof.Report{First: 304, Last: 306, From: 10, To: 10, Before: c.before, After: c.after}
+		if got := (span{at, at}).missing(r); len(got) != c.want {
+			t.Errorf("%+v: %v", c, got)
 		}
+	}
+}
+
+func TestEndFromAClockThatWasAhead(t *testing.T) {
+	for _, c := range []struct {
+		to, sure, now event.Time
+		want          int
+	}{{10, 0, 99, 0}, {10, 11, 99, 0}, {10, 10, 99, 1}, {10, 0, 9, 1}, {0, 5, 99, 0}} {
+		r := &proof.Report{First: 1, Last: 9, To: 900, SureUntil: c.sure}
+		if got := (span{to: bound{at: c.to}}).doubted(r, c.now); len(got) != c.want {
+			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}
+
+func TestSelectionWithoutIndexCoversNoSpan(t *testing.T) {
+	r := &proof.Report{Case: new(proof.Case), Selection: &proof.Selection{Events: 5}}
+	if len((span{from: bound{text: "1", offset: 1}}).missing(r)) != 1 {
+		t.Error("it covers a span")
 	}
 }

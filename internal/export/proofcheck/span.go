@@ -1,4 +1,4 @@
-package main
+package proofcheck
 
 import (
 	"fmt"
@@ -26,7 +26,8 @@ func parseSpan(from, to string) (s span, err error) {
 	if s.to, err = parseBound("--to", to, 24*time.Hour-1); err != nil {
 		return s, err
 	}
-	if s.from.offset != 0 && s.to.offset != 0 && s.from.offset > s.to.offset || s.from.at != 0 && s.to.at != 0 && s.from.at > s.to.at {
+	if s.from.offset != 0 && s.to.offset != 0 && s.from.offset > s.to.offset ||
+		s.from.at != 0 && s.to.at != 0 && s.from.at > s.to.at {
 		return s, s.backwards()
 	}
 	return s, nil
@@ -36,7 +37,7 @@ func (s span) backwards() error {
 	return fmt.Errorf("--from %s is after --to %s", s.from.text, s.to.text)
 }
 
-// check refuses a span of an event and a time in the wrong order. at returns the time of an event, 0 if it is not known.
+// check refuses a span of an event and a time in the wrong order. at returns the time of an event, or 0.
 func (s span) check(at func(event.Offset) (event.Time, error)) error {
 	from, to := s.from.at, s.to.at
 	var err error
@@ -65,13 +66,14 @@ func parseBound(flag, s string, day time.Duration) (bound, error) {
 	}
 	t, err := time.Parse(time.RFC3339Nano, s)
 	if err != nil {
-		return bound{}, fmt.Errorf("%s %q is not an event's offset, a date like 2026-01-31 or a time like 2026-01-31T12:00:00Z", flag, s)
+		return bound{}, fmt.Errorf("%s %q is not an event's offset, a date like 2026-01-31 "+
+			"or a time like 2026-01-31T12:00:00Z", flag, s)
 	}
 	return bound{text: s, at: event.Time(t.UnixNano())}, nil
 }
 
-// missing returns findings if a proof does not cover the span. Several events can have the same time, so only an earlier event before
-// the range, or a later one after it, shows that the range has all events of a time.
+// missing returns findings if a proof does not cover the span. Several events can have the same time, so only an
+// earlier event before the range, or a later one after it, shows that the range has all events of a time.
 func (s span) missing(r *proof.Report) (out []proof.Finding) {
 	find := func(format string, args ...any) {
 		out = append(out, proof.Finding{Where: proof.FileProof, What: fmt.Sprintf(format, args...)})
@@ -101,7 +103,8 @@ func (s span) missing(r *proof.Report) (out []proof.Finding) {
 		}
 		return out
 	}
-	if f := s.from; f.offset != 0 && r.First > f.offset || f.at != 0 && r.First > 1 && r.From >= f.at && (r.Before == 0 || r.Before >= f.at) {
+	if f := s.from; f.offset != 0 && r.First > f.offset ||
+		f.at != 0 && r.First > 1 && r.From >= f.at && (r.Before == 0 || r.Before >= f.at) {
 		find("begins with event %d, at %s, so it can lack events since %s", r.First, r.From, f.text)
 	}
 	if f := s.from; f.offset != 0 && r.Last < f.offset || f.at != 0 && r.To < f.at && r.After <= f.at {
@@ -146,3 +149,5 @@ func (s span) outside(r *proof.Report) (out []proof.Finding) {
 	}
 	return out
 }
+
+func isIndexed(r *proof.Report) bool { return r.Selection != nil && r.Selection.Indexed }

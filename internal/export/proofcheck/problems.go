@@ -1,0 +1,124 @@
+package proofcheck
+
+import (
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"parley/compliance/proof"
+)
+
+// problem tells an examiner why the input cannot be checked, and what to do. It quotes nothing of the input, and never
+// calls unchecked records sound: a forger can cause most of these.
+type problem string
+
+func (p problem) Error() string { return string(p) }
+
+const (
+	useKey = " Use the organisation's public key, usually named pool.vkey."
+
+	swapped         problem = "The key and the proof are swapped. The proof is the zip file; the key is pool.vkey."
+	keyIsZip        problem = "The key file is a zip file or an Office document, not a key." + useKey
+	keyIsEmpty      problem = "The key file is empty." + useKey
+	keyIsCheckpoint problem = "The key file contains a checkpoint, not a key." + useKey
+	keyIsOtherFile  problem = "The key file is another kind of file: a key is one line of text." + useKey
+	keyIsSeveral    problem = "The key file contains several keys. Save each in a file of its own, and check with one."
+	keyIsPrivate    problem = "The key file contains a private key, which must stay secret: tell its owner." + useKey
+	keyIsDamaged    problem = "The key is cut off, mistyped, mixed with other text, or a witness's key." + useKey
+
+	proofIsKey problem = "The file given as the proof is a key. Give the zip file that you received as the proof."
+	otherFile  problem = "The file given as the proof is not a zip file. Give the whole zip file or folder that you " +
+		"received. Unpack any other kind of archive first."
+	errorPage problem = "This file is named like a zip file, but is none. The download may have saved an error page. " +
+		"Get the file again."
+	cutOff    problem = "The zip file is incomplete: its download or copy was probably cut off. Get the file again."
+	damaged   problem = "The zip file was damaged or changed after it was packed. Get the file again."
+	encrypted problem = "The zip file is protected by a password. Unpack it, and check the folder."
+
+	otherCompression problem = "The zip file was packed again with a compression that this check cannot read, such " +
+		"as Deflate64 of Windows. Check the original zip file, or unpack this one and check the folder."
+	ambiguousZip problem = "Unpacking this zip file may give other files than this check reads, or write outside " +
+		"its folder. Do not rely on it. Ask the sender for the original zip file."
+	otherNames problem = "Some file names differ from those in the proof, as happens when Windows packs a folder " +
+		"again. Check the original zip file, or the folder."
+
+	zipInside   problem = "This is not itself a proof, but it contains a zip file. Take that out, and check it."
+	proofInside problem = "The proof is in a subfolder, beside other files or proofs. Check that subfolder alone, or " +
+		"the original zip file."
+	noProof    problem = "There is no proof in these files. Ask the sender for the whole export with its proof."
+	unreadable problem = "A file could not be read, so the check did not finish. Copy the proof to this computer, " +
+		"and check it again."
+
+	otherKey problem = "This key did not sign this proof. Either it is the wrong key, or the proof is forged. " +
+		"Ask the organisation, by a way that you trust, for the key that it used at that time."
+	addedFiles problem = "Files were added to this proof, so do not rely on it. If you added them yourself, such as " +
+		"the key or notes, move them out and check again."
+	notContinued problem = "This proof does not show that it continues your earlier checkpoint. " +
+		"Do not rely on it: the history may have been rewritten."
+	tooShort    problem = "The files are genuine, but they may not cover the whole period that you require."
+	onlyInPart  problem = "The files are genuine, but gaps limit the proof, and you require a complete one."
+	wrongOption problem = "Nothing was checked, because an option is wrong."
+)
+
+// causeOf returns what explains all findings of a report, or "" if the report's own verdict says it best.
+func causeOf(report *proof.Report, files []file) problem {
+	all := func(matches func(proof.Finding) bool) bool {
+		return !slices.ContainsFunc(report.Findings, func(f proof.Finding) bool { return !matches(f) })
+	}
+	switch {
+	case len(report.Findings) == 0 || report.TooOld:
+		return ""
+	case report.OtherKey:
+		return otherKey
+	case all(proof.Finding.IsAddedFile):
+		return addedFiles
+	case all(proof.Finding.IsOfEarlierCheckpoint):
+		return notContinued
+	case len(misnamed(report.Findings)) > 0:
+		return otherNames
+	}
+	return misplaced(files)
+}
+
+// misplaced says what files contain that have no proof where it must be. It returns "" if a proof is there.
+func misplaced(files []file) problem {
+	has := func(matches func(name string) bool) bool {
+		return slices.ContainsFunc(files, func(f file) bool { return matches(f.name) })
+	}
+	isOfProof := func(name string) bool {
+		return slices.Contains([]string{proof.FileProof, proof.FileCheckpoint, proof.FileEntries}, name) ||
+			strings.HasSuffix(name, proof.ProofSuffix) && !strings.Contains(name, "/")
+	}
+	switch {
+	case has(func(name string) bool { return isOfProof(strings.TrimPrefix(name, proof.PageDir+"/")) }):
+		return ""
+	case has(func(name string) bool { return isOfProof(path.Base(name)) }):
+		return proofInside
+	case has(func(name string) bool { return isZipName(name) && !strings.HasPrefix(name, proof.SharedDir+"/") }):
+		return zipInside
+	}
+	return noProof
+}
+
+func isZipName(name string) bool { return strings.EqualFold(path.Ext(name), ".zip") }
+
+type file struct {
+	name string
+	size int64
+}
+
+// list returns the files in a folder, except for those that macOS and Windows add.
+func list(folder fs.FS) (files []file, err error) {
+	err = fs.WalkDir(folder, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() || proof.Litter(name) {
+			return err
+		}
+		info, err := entry.Info()
+		if err == nil {
+			files = append(files, file{name, info.Size()})
+		}
+		return err
+	})
+	return files, err
+}
