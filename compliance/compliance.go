@@ -136,24 +136,32 @@ func (c Cut) Limit() uint64 { return c.limit }
 type form int
 
 const (
-	form03 form = iota - 1 // only for cuts that the log says so of; see In
+	form06 form = iota - 2 // this and form03 are only for cuts that the log says so of; see In
+	form03
 	form02
 	formBackslash
 	formMixed
 	formFirst
 )
 
-// In returns the cut for the format that its files must have: that of its event.FeedCut.
+// In returns the cut for the format that its files must have: the CutFormat of its feed.
 func (c Cut) In(format string) Cut {
-	if format == event.Format03 {
+	switch format {
+	case event.Format03:
 		c.form = form03
+	case event.Format06:
+		c.form = form06
 	}
 	return c
 }
 
+// FilesApart reports whether each shared file must be a mail of its own, so that a mail filter that refuses the file
+// refuses nothing else.
+func (c Cut) FilesApart() bool { return c.form == form06 }
+
 // Full reports whether the output has the form of 0.3, with all that a room saw: RTF forms that differ from the text, names of files,
 // links, topics, and replacements. In that form a guarded cell can be turned back, and any line end in a text ends a line of a mail.
-func (c Cut) Full() bool { return c.form == form03 }
+func (c Cut) Full() bool { return c.form <= form03 }
 
 // forms has the forms that a cut without a format can have, the newest first.
 var forms = []form{form02, formBackslash, formMixed, formFirst}

@@ -169,7 +169,7 @@ func (f *firm) deliver(a compliance.Adapter, options ...event.FeedOption) (compl
 	feed := feedOf(f.World, "f")
 	open := f.onNode(&chat.CutFeed{Feed: "f", Epoch: feed.Epoch, First: feed.Receipt + 1, Last: f.Head()}).Result
 	cut, run := adaptertest.Cut(f.t, f.World, "f", event.Offset(open.First), event.Offset(open.Last))
-	r, err := a.Deliver(f.t.Context(), cut.In(event.Format03), run)
+	r, err := a.Deliver(f.t.Context(), cut.In(feedOf(f.World, "f").CutFormat), run)
 	if err != nil {
 		return r, err
 	}

@@ -152,8 +152,8 @@ func (p replay) run(ctx context.Context, src Source, each func(Replayed) error) 
 func (p replay) inAnyForm(ctx context.Context, src Source, state *chat.State, fd *chat.Feed,
 	r *event.FeedReceipt) (out Replayed, next *chat.State, err error) {
 	info := &fd.CutInfo
-	if fd.CutFormat == event.Format03 {
-		return p.inForm(ctx, src, state, info, r, form03)
+	if recorded := (Cut{}).In(fd.CutFormat); recorded.Full() {
+		return p.inForm(ctx, src, state, info, r, recorded.form)
 	}
 	var first error
 	for _, f := range forms {

@@ -191,7 +191,8 @@ type part struct {
 }
 
 // split implements unsplit. The transcript is split at its lines, and the files follow it. A line or a file that is too
-// long for any mail gets a part of its own, which exceeds the limit.
+// long for any mail gets a part of its own, which exceeds the limit. If the cut has its files apart, every file
+// gets a part of its own.
 func (m *addressed) split(limit uint64) []message {
 	limit = min(cmp.Or(limit, maxMail), maxMail)
 	const mostParts = 999999
@@ -202,19 +203,30 @@ func (m *addressed) split(limit uint64) []message {
 		parts = append(parts, part{text: text, size: encodedSize(uint64(len(text)))})
 	}
 	for _, file := range m.files {
-		if last := &parts[len(parts)-1]; last.size+file.size() > space || len(last.files) == maxAttachments {
-			parts = append(parts, part{})
-		}
 		last := &parts[len(parts)-1]
+		if m.cut.FilesApart() || last.size+file.size() > space || len(last.files) == maxAttachments {
+			parts = append(parts, part{})
+			last = &parts[len(parts)-1]
+		}
 		last.files, last.size = append(last.files, file), last.size+file.size()
 	}
 	if len(parts) == 1 {
-		return []message{newMessage(m.cut.PartName(m.name, "eml"), m.header(0, 0), m.text, m.files)}
+		return []message{m.partMessage(m.name, m.header(0, 0), parts[0])}
 	}
 	var out []message
 	for i, p := range parts {
-		name := m.cut.PartName(fmt.Sprintf("%s.%04d", m.name, i+1), "eml")
-		out = append(out, newMessage(name, m.header(i+1, len(parts)), p.text, p.files))
+		out = append(out, m.partMessage(fmt.Sprintf("%s.%04d", m.name, i+1), m.header(i+1, len(parts)), p))
+	}
+	return out
+}
+
+func (m *addressed) partMessage(name, header string, p part) message {
+	out := newMessage(m.cut.PartName(name, "eml"), header, p.text, p.files)
+	switch {
+	case m.name == journal.ActivityName:
+		out.role = activity
+	case len(p.text) == 0 && len(p.files) == 1:
+		out.role = sharedFile
 	}
 	return out
 }

@@ -4,6 +4,7 @@
 // There are two forms. With the option participants=recipients, each conversation is a mail to its recipients with
 // the shared files attached, and one more mail has all other acts (addressed.go). In the earlier form, each room in
 // which something happened has one mail, addressed to the people who were in the room or acted there.
+// By SMTP, each shared file is a mail of its own (filemails.go).
 //
 // Archives keep and find mail by its date. So chat messages that were imported from another pool go into separate
 // mails: one for each room and each day (UTC) on which they were posted. These mails carry the times of the original

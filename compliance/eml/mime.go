@@ -33,6 +33,7 @@ type message struct {
 	name  string // of the file
 	data  []byte // the header and the text
 	files []attachment
+	role  role
 }
 
 func newMessage(name, header string, text []byte, files []attachment) message {
@@ -42,7 +43,7 @@ func newMessage(name, header string, text []byte, files []attachment) message {
 	}
 	data := make([]byte, 0, len(header)+len(start)+len(textStart)+int(encodedSize(uint64(len(text)))))
 	data = append(append(append(data, header...), start...), textStart...)
-	return message{name, appendEncoded(data, text), files}
+	return message{name: name, data: appendEncoded(data, text), files: files}
 }
 
 func (m *message) size() uint64 {

@@ -72,7 +72,8 @@ func (a *SMTP) transmit(ctx context.Context, c *connection, from string, m *mess
 	if err != nil {
 		return err
 	}
-	if pause > longPause {
+	reconnect := pause > longPause || c.spent
+	if reconnect {
 		c.quit()
 	}
 	if pause > 0 {
@@ -80,7 +81,7 @@ func (a *SMTP) transmit(ctx context.Context, c *connection, from string, m *mess
 			return err
 		}
 	}
-	if pause > longPause {
+	if reconnect {
 		fresh, err := a.connect(ctx)
 		if err != nil {
 			return notSent{err.Error()}
@@ -88,7 +89,9 @@ func (a *SMTP) transmit(ctx context.Context, c *connection, from string, m *mess
 		*c = *fresh
 	}
 	defer func() { a.pace.count(time.Now()) }()
-	return c.message(ctx, from, a.cfg.To, m)
+	err = c.message(ctx, from, a.cfg.To, m)
+	c.spent = err != nil && m.role == sharedFile
+	return err
 }
 
 // notSent is a failure to connect. It hides the server's answer, which is not about the message.

@@ -213,9 +213,9 @@ func (a *SMTP) send(ctx context.Context, from string, drafts []unsplit) error {
 		switch err := a.offer(ctx, c, from, m); {
 		case err == nil:
 			witnessed = witnessed || a.sent.taken[m.name]
-		case causeOf(err) == notNow:
+		case m.causeOf(err) == notNow:
 			later = cmp.Or(later, err)
-		case causeOf(err) == perhaps:
+		case m.causeOf(err) == perhaps:
 			a.sent.doubted[m.name], doubtful, witnessed = reasonOf(err), append(doubtful, m), false
 		case reasonOf(err) != "":
 			return fmt.Errorf("%w; this answer concerns all mail (the sender, a recipient, a quota or the server), so the feed waits", err)
@@ -265,7 +265,7 @@ func (a *SMTP) judge(
 		m := doubtful[0]
 		return fmt.Errorf("%s: %s; %s, so the feed waits. If the answer is only about this mail, set the option pass_over to some of its words", m.name, a.sent.doubted[m.name], because)
 	}
-	if len(a.sent.taken) == 0 && (len(doubtful) > 1 || a.passed >= maxPassed) {
+	if len(a.sent.taken) == 0 && (countTexts(doubtful) > 1 || a.passed >= maxPassed) {
 		return wait("the server refuses one transcript after the other")
 	}
 	if !witnessed {
@@ -275,7 +275,7 @@ func (a *SMTP) judge(
 	}
 	for _, m := range doubtful {
 		err := a.offer(ctx, c, from, m)
-		if err != nil && causeOf(err) == perhaps {
+		if err != nil && m.causeOf(err) == perhaps {
 			err = a.sent.refuse(m, reasonOf(err))
 		}
 		if err != nil {
@@ -288,8 +288,8 @@ func (a *SMTP) judge(
 	return nil
 }
 
-// waiting returns the messages that the server has neither taken nor refused for good. Doubted ones are first, so that
-// the others can be their witnesses.
+// waiting returns the messages that the server has neither taken nor refused for good. Doubted ones are first among
+// their role, so that the others can be their witnesses.
 func (s *sent) waiting(all []message) []message {
 	var first, rest []message
 	for _, m := range all {
@@ -301,7 +301,7 @@ func (s *sent) waiting(all []message) []message {
 			rest = append(rest, m)
 		}
 	}
-	return append(first, rest...)
+	return slices.SortedStableFunc(slices.Values(append(first, rest...)), byRole)
 }
 
 // witness returns a message that shows whether the server takes mail at the moment: one that it has already, or else a probe.
@@ -314,7 +314,9 @@ func (s *sent) witness(all []message, d unsplit) message {
 
 func (s *sent) refuse(m message, why string) error {
 	if len(s.refused) >= compliance.MaxRefused {
-		return fmt.Errorf("the mail server has permanently refused %d messages of one delivery, so the cause is probably the server or its settings, not the messages: %s", len(s.refused), why)
+		return fmt.Errorf("the mail server has permanently refused %d messages of one delivery, so the cause is "+
+			"probably the server or its settings, not the messages: %s. If it is the messages, make the delivery "+
+			"smaller with `parley feed cut`", len(s.refused), why)
 	}
 	s.refused[m.name] = why
 	return nil

@@ -32,7 +32,7 @@ type Feed struct {
 	Revision  event.Offset   `wire:"9"`
 	Info      event.FeedInfo `wire:"10"` // the present configuration; empty without a revision
 	CutInfo   event.FeedInfo `wire:"11"` // the configuration when the open cut was made
-	CutFormat string         `wire:"18"` // of the files of the open cut; see event.FeedCut
+	CutFormat string         `wire:"18"` // of the files of the open cut; see event.FeedCut and SendFilesApart
 	Paused    bool           `wire:"12"`
 	Reason    string         `wire:"13"` // of the pause
 	Removed   bool           `wire:"14"`
@@ -171,6 +171,16 @@ func (t *Feeds) DropOpenCuts(save table.Saver) {
 			f.CutFirst, f.CutLast, f.CutInfo, f.CutFormat = 0, 0, event.FeedInfo{}, ""
 			t.rows.Put(save, &f)
 		}
+	}
+}
+
+// SendFilesApart gives the cut that a feed has just begun the form of 0.6, if the feed sends mail: each shared file is
+// a mail of its own. The event of the cut keeps event.Format03, because earlier verifiers can check such mails, but
+// would take another format for an alteration.
+func (t *Feeds) SendFilesApart(name string, save table.Saver) {
+	if f := t.copyOf(name); f.CutInfo.Adapter == "smtp" {
+		f.CutFormat = event.Format06
+		t.rows.Put(save, f)
 	}
 }
 

@@ -27,6 +27,9 @@ func (s *State) foldPool(e *event.Envelope, save Saver) (known bool, err error) 
 	}
 	if !known && err == nil {
 		known, err = s.FeedTable.Fold(e, save)
+		if cut, ok := e.Event.(*event.FeedCut); ok && err == nil && s.Uses(event.Format06) {
+			s.FeedTable.SendFilesApart(cut.Feed, save)
+		}
 	}
 	if !known && err == nil {
 		known, err = s.Keys.Fold(e, save)
