@@ -107,11 +107,21 @@ step_clamav() {
   run_tests ./webfront/files 'TestClamd$' -clamd "$bin/clamav/usr/sbin/clamd" -v
 }
 
-# versitygw has the files, the backups and a locked archive.
+# versitygw has the files, the backups and a locked archive with legal holds.
 step_s3() {
   local gateway=${VERSITY:-github.com/versity/versitygw/cmd/versitygw@v1.8.0}
   [ -x "$bin/versitygw" ] || GOBIN=$bin "$GO" install -p 2 "$gateway"
   run_tests ./webfront/realbrowser TestS3 -s3gateway "$bin/versitygw" -v
+}
+
+# Legal holds reach SeaweedFS. Debian has no package of it.
+step_seaweedfs() {
+  PATH=$PATH:$bin/seaweedfs/bin
+  if ! have weed; then
+    have micromamba || not_tried "install SeaweedFS, or micromamba, which gets it from conda-forge"
+    micromamba create -q -y -p "$bin/seaweedfs" -c conda-forge seaweedfs
+  fi
+  run_tests ./webfront/realbrowser 'TestSeaweedFS$' -seaweedfs weed -v
 }
 
 # A new team is invited through the mail server aiosmtpd.
@@ -189,4 +199,4 @@ step_upgrade() {
 }
 
 run_steps "softphones interruptions kamailio openldap samba rsyslog ejabberd prometheus lemonldap oidc firefox \
-clamav s3 proxies acme mail notmuch rsmf powershell image systemd compose upgrade" "$@"
+clamav s3 seaweedfs proxies acme mail notmuch rsmf powershell image systemd compose upgrade" "$@"

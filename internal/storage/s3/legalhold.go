@@ -19,11 +19,11 @@ func (b *Bucket) LegalHold(ctx context.Context, name, version string) (on bool, 
 	}
 	err = b.ask(ctx, legalHoldRequest(http.MethodGet, name, version, "s3:GetObjectLegalHold"), &answer)
 	switch {
-	case codeOf(err) == "NoSuchObjectLockConfiguration": // it never had one
+	case neverSet(err):
 		return false, nil
 	case err != nil:
 		return false, orGone(err)
-	case !strings.HasSuffix(answer.XMLName.Local, "LegalHold"):
+	case !strings.Contains(answer.XMLName.Local, "LegalHold"):
 		return false, fmt.Errorf("the S3 server %s does not support legal holds", b.cfg.Endpoint.Host)
 	}
 	return answer.Status == "ON", nil

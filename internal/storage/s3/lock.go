@@ -100,10 +100,23 @@ func (b *Bucket) GetVersion(ctx context.Context, name, version string) (io.ReadC
 // LockOf returns the lock of a version.
 func (b *Bucket) LockOf(ctx context.Context, name, version string) (l Lock, err error) {
 	err = b.ask(ctx, request{method: http.MethodGet, name: name, query: url.Values{"retention": {""}, "versionId": {version}}, right: "s3:GetObjectRetention"}, &l)
-	if codeOf(err) == "NoSuchObjectLockConfiguration" {
+	if neverSet(err) {
 		return Lock{}, nil
 	}
 	return l, err
+}
+
+// neverSet reports whether an error says that a version exists, but has never had the lock or the legal hold that was
+// asked for. Servers have their own codes for that. A 404 without a code may be a proxy's, so it proves nothing.
+func neverSet(err error) bool {
+	answer, _ := errors.AsType[refusal](err)
+	switch answer.code {
+	case "NoSuchObjectLockConfiguration", "NoSuchObjectLegalHold": // with any status
+		return true
+	case "", "NoSuchBucket", "NoSuchKey", "NoSuchVersion":
+		return false
+	}
+	return answer.status == http.StatusNotFound
 }
 
 // Extend gives a version a longer lock.

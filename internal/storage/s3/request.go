@@ -79,7 +79,8 @@ type failure struct{ Code, Message string }
 // refusal is an error with the code of a failure.
 type refusal struct {
 	error
-	code string
+	code   string
+	status int
 }
 
 func codeOf(err error) string {
@@ -142,7 +143,8 @@ func (b *Bucket) do(caller context.Context, r request) (resp *http.Response, err
 	if hint := r.hint(why.Code); hint != "" {
 		why.Message = strings.TrimSuffix(why.Message, ".") + hint
 	}
-	return nil, refusal{fmt.Errorf("the S3 server %s answers %s: %s %s", b.cfg.Endpoint.Host, resp.Status, why.Code, why.Message), why.Code}
+	err = fmt.Errorf("the S3 server %s answers %s: %s %s", b.cfg.Endpoint.Host, resp.Status, why.Code, why.Message)
+	return nil, refusal{err, why.Code, resp.StatusCode}
 }
 
 // ask sends a request, and reads the XML of the answer into a value, unless that is nil.

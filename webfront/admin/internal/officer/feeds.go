@@ -146,6 +146,9 @@ func (a *API) setFeed(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 		}
 		adviseFraming(w, &cmd.Info)
 		a.warnOfMove(r.Context(), w, cmd)
+		if a.FeedOps.Locked != nil {
+			warnOnce(w, a.FeedOps.Locked.HoldWarning(r.Context(), name, &cmd.Info, core.AsksWhatIf(r)))
+		}
 		return a.Submit(w, r, o, cmd, func(chat.Outcome) error { return a.answerFeed(w, r, name) })
 	}
 	if c.Revision != nil {
@@ -166,9 +169,8 @@ const framingAdvice = "no framing was chosen, so the feed uses octet-counting. S
 
 func adviseFraming(w http.ResponseWriter, info *event.FeedInfo) {
 	chosen := slices.ContainsFunc(info.Options, func(o event.FeedOption) bool { return o.Name == "framing" })
-	repeated := slices.Contains(w.Header().Values(adminapi.WarningHeader), framingAdvice) // after a conflict
-	if info.Adapter == feeds.SyslogAdapter && !chosen && !repeated {
-		core.AddWarnings(w, []string{framingAdvice})
+	if info.Adapter == feeds.SyslogAdapter && !chosen {
+		warnOnce(w, framingAdvice)
 	}
 }
 
@@ -176,7 +178,11 @@ func (a *API) warnOfMove(ctx context.Context, w http.ResponseWriter, c *chat.Set
 	if a.FeedOps.MoveWarning == nil || c.Create {
 		return
 	}
-	warning := a.FeedOps.MoveWarning(ctx, c.Feed, &c.Info)
+	warnOnce(w, a.FeedOps.MoveWarning(ctx, c.Feed, &c.Info))
+}
+
+// warnOnce adds a warning to an answer, unless it is empty, or an attempt before a conflict has added it.
+func warnOnce(w http.ResponseWriter, warning string) {
 	if warning != "" && !slices.Contains(w.Header().Values(adminapi.WarningHeader), warning) {
 		core.AddWarnings(w, []string{warning})
 	}
