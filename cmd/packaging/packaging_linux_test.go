@@ -349,7 +349,9 @@ func TestVerifyPage(t *testing.T) {
 		}
 		for line := range strings.Lines(string(b)) {
 			_, call, ok := strings.Cut(line, "flags.")
-			kind, rest, quoted := strings.Cut(call, `("`)
+			kind, _, _ := strings.Cut(call, "(")
+			kind = strings.TrimSuffix(kind, "Var")
+			_, rest, quoted := strings.Cut(call, `"`)
 			if !ok || !quoted || !slices.Contains([]string{"String", "Bool", "Func"}, kind) {
 				continue
 			}

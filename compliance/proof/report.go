@@ -134,7 +134,7 @@ const (
 )
 
 // IsMissingFile reports whether the finding is that the file Where is not there.
-func (f Finding) IsMissingFile() bool { return f.What == incomplete }
+func (f Finding) IsMissingFile() bool { return strings.HasPrefix(f.What, incomplete) }
 
 // IsAddedFile reports whether the finding is that the file Where does not belong to the proof.
 func (f Finding) IsAddedFile() bool { return f.What == uncovered }

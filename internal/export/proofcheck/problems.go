@@ -1,6 +1,7 @@
 package proofcheck
 
 import (
+	"archive/zip"
 	"io/fs"
 	"path"
 	"slices"
@@ -71,6 +72,8 @@ func causeOf(report *proof.Report, files []file) problem {
 		return ""
 	case report.OtherKey:
 		return otherKey
+	case strings.HasSuffix(report.Findings[0].What, zip.ErrChecksum.Error()):
+		return damaged
 	case all(proof.Finding.IsAddedFile):
 		return addedFiles
 	case all(proof.Finding.IsOfEarlierCheckpoint):
