@@ -104,6 +104,7 @@ func (l *ledger) write(t *testing.T, k *compliance.Kind, options []event.FeedOpt
 			return nil
 		}}
 	d.Knows05, d.RSMFLimits = l.knows05, l.limits
+	d.Knows06 = k == rsmfKind && !l.withoutJoins
 	if c.Asked().SelectedOnly {
 		d.Index = l.index
 	}

@@ -44,10 +44,13 @@ type ledger struct {
 	page       string // of the cases that it writes
 	custodians bool   // its cases may have proof.Custodians
 	knows05    bool   // and the additions of version 0.5
-	limits     rsmf.Limits
-	files      compliance.SharedFiles
-	index      *disclosure.CommittedIndex // for its selections
-	read       *int                       // unless nil, it counts the events and entries that are read
+
+	withoutJoins bool // RSMF has the form of version 0.5
+
+	limits rsmf.Limits
+	files  compliance.SharedFiles
+	index  *disclosure.CommittedIndex // for its selections
+	read   *int                       // unless nil, it counts the events and entries that are read
 }
 
 func newLedger(t *testing.T, w *adaptertest.World, erased event.Offset) *ledger {

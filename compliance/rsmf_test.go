@@ -7,7 +7,6 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"hash"
 	"io"
@@ -15,9 +14,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"mime"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -32,8 +28,6 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 )
-
-var rsmfSchema = flag.String("rsmf.schema", "", "Relativity's rsmf_schema_2_0_0.json, to check exports against")
 
 // rsmfKind has only a name, because an export needs no adapter for this format.
 var rsmfKind = &compliance.Kind{Name: rsmf.Name}
@@ -258,6 +252,9 @@ func outline(t *testing.T, f *rsmfFile) string {
 	out := fmt.Sprintln(m.Conversations)
 	for _, e := range m.Events {
 		line := fmt.Sprintf("%s %s %s %.22q", e.Type, e.ID, e.Participant, e.Body)
+		if e.Type == "join" || e.Type == "leave" {
+			line = e.Type + " " + e.Participant
+		}
 		if e.Parent != "" {
 			line += " in " + e.Parent
 		}
@@ -283,22 +280,32 @@ func TestRSMFDays(t *testing.T) {
 	}
 	const want = `2026-01-04.rsmf [{direct [alice carol]}]
 message 1 alice "psst"
-2026-01-02.rsmf [{channel [admin:root alice bob carol eve yves@old.test zoe@old.test]}]
+2026-01-02.rsmf [{channel [admin:root alice bob carol]}]
 history admin:root "topic: price"
+leave admin:root
 message 1 bob "" deleted
-message 2 alice "buy?" [{👍 [bob eve]}] [{2-1.csv ../list.csv}]
+message 2 alice "buy?" [{👍 [bob]}] [{2-1.csv ../list.csv}]
+join eve
+join yves@old.test
+join zoe@old.test
 message 100 zoe@old.test "imported" [{👀 [yves@old.test]}]
+leave eve
+leave yves@old.test
+leave zoe@old.test
 message 3 bob "at 43" in 2 [{at 40 at 41} {at 41 at 42} {at 42 at 43}]
 message 5 alice "fine\n[2026-01-02T03:00" in 2
 message 6 bob "regretted" deleted
 message 8 bob "rude" deleted
 message 9 bob "" deleted
+join eve
 message 10 eve "hello"
-2026-01-03.rsmf [{channel [admin:root alice bob carol eve]}]
+2026-01-03.rsmf [{channel [alice bob carol]}]
 message 2 alice "buy?"
+join eve
 message 11 bob "done" in 2
 history eve "reacted with 👍 to mess"
 message 12 bob "at 43" [{at 42 at 43}]
+join admin:root
 history admin:root "messages 8 hidden from"
 history admin:root "messages 9 removed"
 history admin:root "all messages up to 202"
@@ -323,7 +330,7 @@ history admin:root "all messages up to 202"
 
 	dir, _ = l.exportAs(t, rsmfKind, nil, compliance.Asked{First: w.secondDay}, w.Head())
 	got = outline(t, rsmfFiles(t, dir)[boardFile("2026-01-03")])
-	if !strings.Contains(got, `history 2 "message 2 is`) {
+	if !strings.Contains(got, `history 2 bob "replies to message 2,`) {
 		t.Errorf("nothing stands for a parent that the export lacks:\n%s", got)
 	}
 }
@@ -360,7 +367,7 @@ func TestRSMFOfImportedDirectMessages(t *testing.T) {
 
 // eachRSMFExport calls visit with proven exports of many kinds.
 func eachRSMFExport(t *testing.T, visit func(name string, limits rsmf.Limits, dir fstest.MapFS)) {
-	review := newReviewWorld(t)
+	review, _ := comingAndGoing(t)
 	scene, marks := adaptertest.Scene()
 	for _, more := range []func(*adaptertest.World){adaptertest.Late, adaptertest.Imported, adaptertest.Corrected,
 		adaptertest.Days} {
@@ -370,6 +377,7 @@ func eachRSMFExport(t *testing.T, visit func(name string, limits rsmf.Limits, di
 	for first, l := range map[event.Offset]*ledger{review.secondDay: newLedger(t, review.World, 0),
 		marks.Renamed: saltedLedger(t, scene, 0, marks.Talk)} {
 		l.page, l.custodians = proof.PageFormat, true
+		l.commitIndex(t)
 		for i, asked := range []compliance.Asked{{First: 1}, {First: first}, {First: 1, People: []string{"bob"}},
 			{First: 1, People: []string{"carol"}, WithConversations: true},
 			{First: 1, People: []string{"carol"}, WithRooms: true},
@@ -389,8 +397,10 @@ func eachRSMFExport(t *testing.T, visit func(name string, limits rsmf.Limits, di
 func TestRSMFIsProven(t *testing.T) {
 	eachRSMFExport(t, func(name string, limits rsmf.Limits, dir fstest.MapFS) {
 		for file, f := range rsmfFiles(t, dir) {
+			presentAt(t, f)
 			events := strings.Count(outline(t, f), "\n") - 1
-			if limits.Events != 0 && events > limits.Events || limits.Bytes != 0 && events > 2 {
+			divisible := bytes.Count(f.zipped[manifestName], []byte(`{"name":"Event"`)) > 1
+			if divisible && (limits.Events != 0 && events > limits.Events || limits.Bytes != 0) {
 				t.Errorf("%s: %s has %d events", name, file, events)
 			}
 			if limits.Events == 0 && limits.Bytes == 0 && strings.Count(file, ".") > 1 {
@@ -398,26 +408,6 @@ func TestRSMFIsProven(t *testing.T) {
 			}
 		}
 	})
-}
-
-func TestRSMFSchema(t *testing.T) {
-	if *rsmfSchema == "" {
-		t.Skip("needs -rsmf.schema")
-	}
-	arguments, folder := []string{"testdata/check_rsmf.py", *rsmfSchema}, t.TempDir()
-	eachRSMFExport(t, func(_ string, _ rsmf.Limits, dir fstest.MapFS) {
-		for name := range rsmfFiles(t, dir) {
-			path := filepath.Join(folder, fmt.Sprint(len(arguments), name))
-			if err := os.WriteFile(path, dir[name].Data, 0o600); err != nil {
-				t.Fatal(err)
-			}
-			arguments = append(arguments, path)
-		}
-	})
-	if out, err := exec.CommandContext(t.Context(), "/usr/bin/python3", arguments...).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out[max(0, len(out)-2000):])
-	}
-	t.Logf("%d files pass", len(arguments)-2)
 }
 
 // rehash makes the list, proof.json and the signature of a case fit its files, as a pool with a faulty adapter would.

@@ -57,13 +57,14 @@ step_rsyslog() {
   run_tests ./app/e2e/processes TestRsyslog -rsyslog /usr/sbin/rsyslogd -v
 }
 
-# Debian's jsonschema checks RSMF exports against Relativity's schema, which is not part of this project. RSMF_SCHEMA
-# names RSMFManifestSchema/rsmf_schema_2_0_0.json in a clone of github.com/relativitydev/rsmf-validator-samples.
+# Relativity's validator checks RSMF exports under Mono. It is not part of this project. RSMF_VALIDATOR names the
+# sample program of github.com/relativitydev/rsmf-validator-samples, and RSMF_SCHEMA its rsmf_schema_2_0_0.json.
 step_rsmf() {
-  [ -f "${RSMF_SCHEMA:-}" ] ||
-    not_tried "set RSMF_SCHEMA to rsmf_schema_2_0_0.json of github.com/relativitydev/rsmf-validator-samples"
-  need python3-jsonschema
-  run_tests ./compliance 'TestRSMFSchema$' -rsmf.schema "$(realpath "$RSMF_SCHEMA")" -v
+  [[ -f ${RSMF_VALIDATOR:-} && -f ${RSMF_SCHEMA:-} ]] ||
+    not_tried "set RSMF_VALIDATOR and RSMF_SCHEMA, as scripts/peers.sh describes"
+  need mono-devel python3-jsonschema
+  run_tests ./compliance 'TestRSMFValidator$' -rsmf.validator "$(realpath "$RSMF_VALIDATOR")" -v \
+    -rsmf.schema "$(realpath "$RSMF_SCHEMA")"
 }
 
 step_ejabberd() {

@@ -30,6 +30,9 @@ func (p *Proof) RaiseCaseFormat() {
 
 // fitsCaseFormat reports whether the format of a case has all its fields.
 func (p *Proof) fitsCaseFormat() bool {
+	if p.hasJoins() {
+		return p.Adapter == contents.RSMF
+	}
 	if p.Format == FormatCase4 || p.Format == FormatSelection3 || p.Format == FormatSelection4 {
 		return true
 	}
@@ -39,5 +42,12 @@ func (p *Proof) fitsCaseFormat() bool {
 
 func isSelectionFormat(format string) bool {
 	return format == FormatSelection || format == FormatSelectionWithCustodians || format == FormatSelection3 ||
-		format == FormatSelection4
+		isIndexedFormat(format)
 }
+
+func isIndexedFormat(format string) bool {
+	return format == FormatSelection4 || format == FormatSelection5
+}
+
+// IsIndexed reports whether the proof is of a selection with FileIndex.
+func (p *Proof) IsIndexed() bool { return isIndexedFormat(p.Format) }

@@ -81,6 +81,10 @@ const (
 	FormatSelection3 = "parley-selection/3"
 	FormatRecipients = "parley-proof/4"     // of a feed, with FileRecipients
 	FormatSelection4 = "parley-selection/4" // with FileIndex, which shows that no selected event is missing
+	// FormatCase4 and FormatSelection4 with RSMF files that have joins and leaves. Verifiers of version 0.5 would call
+	// such files altered, so these names make them say that they are too old.
+	FormatCase5      = "parley-case/5"
+	FormatSelection5 = "parley-selection/5"
 )
 
 // formatWall1 is the format in which version 0.3 wrote the proof of an information barrier.
@@ -89,7 +93,7 @@ const formatWall1 = "parley-wall/1"
 // formats are the names that this version knows.
 var formats = []string{FormatFiles, Format, FormatSalted, FormatCase, FormatSaltedCase, FormatSelection, formatWall,
 	formatWall1, formatWall2, FormatCaseWithCustodians, FormatSelectionWithCustodians, FormatCase4, FormatSelection3,
-	FormatRecipients, FormatSelection4, formatShortWall, review.Format}
+	FormatRecipients, FormatSelection4, formatShortWall, review.Format, FormatCase5, FormatSelection5}
 
 // maxProof is the maximum size of proof.json in bytes. It has at most a few hundred hashes, and some lines for each
 // part of a case and for each range of received messages.
@@ -234,7 +238,7 @@ func ParseProof(b []byte) (*Proof, error) {
 	if !slices.Contains(formats, p.Format) {
 		return nil, fmt.Errorf("%s has format %q, but this program supports %q", FileProof, p.Format, formats)
 	}
-	isCase := p.IsSelection() ||
+	isCase := p.IsSelection() || p.Format == FormatCase5 ||
 		slices.Contains([]string{FormatCase, FormatSaltedCase, FormatCaseWithCustodians, FormatCase4}, p.Format)
 	isWall := slices.Contains([]string{formatWall, formatWall1, formatWall2, formatShortWall}, p.Format)
 	isWholeWall := isWall && p.Format != formatShortWall

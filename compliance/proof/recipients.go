@@ -30,7 +30,7 @@ type Addressed struct {
 // hasRecipients reports whether a format can have FileRecipients.
 func hasRecipients(format string) bool {
 	return format == FormatRecipients || format == FormatCase4 || format == FormatSelection3 ||
-		format == FormatSelection4
+		format == FormatCase5 || isIndexedFormat(format)
 }
 
 // settings returns the adapter of a case with its options and rooms.

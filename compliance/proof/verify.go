@@ -183,7 +183,7 @@ func (v *verifier) check(since []byte, keys []note.Verifier) error {
 	context, entries := v.context, v.entries
 	if p.IsSelection() {
 		context, entries, r.Selection = v.vouchedFor, v.selected, new(Selection)
-		if p.Format == FormatSelection4 {
+		if p.IsIndexed() {
 			entries = v.indexedEvents
 		}
 	} else if bare {

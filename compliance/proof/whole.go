@@ -46,11 +46,11 @@ func SignFiles(checkpoint, proof []byte, files map[string]hash.Hash, by note.Sig
 // signedFiles returns the files that the signature covers, besides proof.json.
 func signedFiles(format string) []string {
 	switch {
-	case format == FormatSelection4:
+	case isIndexedFormat(format):
 		return []string{FileContext, FileEntries, FileTree, FileKeys, FileRecipients, FileIndex}
 	case format == FormatSelection3:
 		return []string{FileContext, FileEntries, FileTree, FileKeys, FileRecipients}
-	case format == FormatCase4:
+	case format == FormatCase4, format == FormatCase5:
 		return []string{FileContext, FileRecipients}
 	case isSelectionFormat(format):
 		return []string{FileContext, FileEntries, FileTree, FileKeys}

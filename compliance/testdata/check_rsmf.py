@@ -32,10 +32,10 @@ def check(path, validator):
     ids = [event["id"] for event in events if "id" in event]
     files = [file for event in events for file in event.get("attachments", [])]
     assert len(set(people)) == len(people) and len(set(ids)) == len(ids)
-    assert conversation["participants"] == people and conversation.get("custodian", people[0]) in people
+    assert set(conversation["participants"]) <= set(people) and conversation.get("custodian", people[0]) in people
     for event in events:
         named = [edit["participant"] for edit in event.get("edits", [])]
-        named += [who for reaction in event.get("reactions", []) for who in reaction["participants"]]
+        named += [who for reaction in event.get("reactions", []) for who in reaction.get("participants", [])]
         assert set(named + [event.get("participant", people[0])]) <= set(people)
         assert event["conversation"] == conversation["id"]
         assert "parent" not in event or event["parent"] in ids and event["parent"] != event["id"]
@@ -43,8 +43,9 @@ def check(path, validator):
     assert all(archive.getinfo(file["id"]).file_size == file["size"] for file in files)
     assert mail["X-RSMF-Version"] == manifest["version"]
     assert int(mail["X-RSMF-EventCount"]) == len(events) and int(mail["X-RSMF-AttachmentCount"]) == len(files)
-    assert mail["X-RSMF-BeginDate"] == min(event["timestamp"] for event in events)
-    assert mail["X-RSMF-EndDate"] == max(event["timestamp"] for event in events)
+    times = [event["timestamp"] for event in events]
+    assert times == sorted(times, key=datetime.datetime.fromisoformat)
+    assert mail["X-RSMF-BeginDate"] == times[0] and mail["X-RSMF-EndDate"] == times[-1]
 
 
 def main():

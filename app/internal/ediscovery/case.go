@@ -163,7 +163,7 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 	w.Withheld, w.FilesElsewhere = p.Case.Withheld, p.Case.FilesElsewhere
 	w.ClockDoubt = doubtFrom(cmp.Or(listing.SureUntil, p.SureUntil))
 	w.Hidden = len(p.Case.Hidden)
-	w.Indexed = p.Format == proof.FormatSelection4
+	w.Indexed = p.IsIndexed()
 	w.needsVerifier05 = w.Indexed || p.Format == proof.FormatCase4 || p.Format == proof.FormatSelection3
 	if p.Case.WithRooms {
 		w.RoomsReceived = len(p.Case.Conversations)
@@ -189,7 +189,8 @@ func (w *Written) EarlierFormWarnings(selectedOnly bool) (warnings []string) {
 	}
 	if w.needsVerifier05 {
 		return append(warnings, "despite --earlier-form, this export needs parley-verify 0.5, because 0.4 lacks "+
-			"--with-rooms, --withhold-room, the format rsmf and the option participants=recipients")
+			"--with-rooms, --withhold-room, the format rsmf and the option participants=recipients. As rsmf, it has no "+
+			"joins and leaves")
 	}
 	return append(warnings,
 		"the earlier form does not mark hidden messages or restored rooms, and does not say how many linked files "+
@@ -209,7 +210,7 @@ func streamCase(ctx context.Context, c *apiclient.Client, q url.Values, line fun
 func inNewestFormat(q url.Values, ask func(url.Values) error) error {
 	newest := maps.Clone(q)
 	if !q.Has("version") {
-		newest.Set("version", strconv.Itoa(adminapi.CaseVersionIndex))
+		newest.Set("version", strconv.Itoa(adminapi.CaseVersion06))
 	}
 	err := ask(newest)
 	if apiclient.IsUnknownParameter(err, "version") {

@@ -37,6 +37,8 @@ const daysBudget = 64 << 20
 type DayCheck struct {
 	// Hidden has the messages that the files must mark as hidden from users, ascending. Set it before Measure.
 	Hidden []event.Offset
+	// Joins says that the files have the form with the events join and leave.
+	Joins bool
 
 	dir      fs.FS
 	unseen   map[string]bool // files of the case that no day has claimed yet
@@ -146,7 +148,7 @@ func (k *DayCheck) Measure(c *Cut, e *event.Head) error {
 		}
 		if a.what == chat && k.recent[room].date != own.date {
 			k.recent[room] = recentMessages{own.date, map[uint64]bool{}}
-			weight += 300 * len(c.Recipients.Audience)
+			weight += 400 * len(c.Recipients.Audience)
 		}
 		k.days.Measure(own, uint64(e.Offset), weight)
 		if a.what != chat {
@@ -218,7 +220,7 @@ func (k *DayCheck) Add(c *Cut, e *event.Head) error {
 		if a.what == chat {
 			for _, key := range k.repliers[roomMessage{room, a.id}] {
 				if day := k.days.Open(key); day != nil {
-					day.keepParent(x)
+					day.keepParent(c, x)
 				}
 			}
 		}
@@ -272,7 +274,8 @@ func (k *DayCheck) compareDay(key roomDay, day *rsmfDay, domain string) error {
 		return nil
 	}
 	_, day.importedDirect = slices.BinarySearch(k.importedDirect, key.room)
-	names := k.claim(key)
+	day.joins = k.Joins
+	names, limit := k.claim(key), day.limit()
 	if !k.unseen[names[0]] {
 		k.differ(names[0], "is missing, although the log has events for it, the first is event %d", rest[0].offset)
 		return nil
@@ -281,7 +284,7 @@ func (k *DayCheck) compareDay(key roomDay, day *rsmfDay, domain string) error {
 		delete(k.unseen, name)
 	}
 	for i, name := range names {
-		file, err := readRSMF(k.dir, name, day.limit())
+		file, err := readRSMF(k.dir, name, limit)
 		if malformed := new(malformedError); errors.As(err, &malformed) {
 			k.differ(name, "cannot be read: %v", malformed.error)
 			return nil

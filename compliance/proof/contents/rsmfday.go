@@ -87,9 +87,9 @@ func (x *rsmfAct) body() string {
 	return x.title + "\n\n" + x.text
 }
 
-// rsmfEvent is an event of a manifest: a message with all its versions, or history.
+// rsmfEvent is an event of a manifest: a message with all its versions, history, a join or a leave.
 type rsmfEvent struct {
-	offset    event.Offset // 0: it is there only as the parent of a reply
+	offset    event.Offset // 0: it is a move, or there only as the parent of a reply
 	kind      event.Kind
 	id        uint64
 	parent    uint64
@@ -106,6 +106,12 @@ type rsmfEvent struct {
 	reactors  map[string][]string // by emoji
 	files     []rsmfFile
 	notes     []note
+
+	shift       event.Time // of its timestamp, which keeps joins and leaves in order
+	move        *rsmfMove
+	moment      rsmfMoment
+	nextMoments []rsmfMoment // of the acts that follow it in the log, and have no event of their own
+	absent      []string     // those of people whom its reactions count, but do not list
 }
 
 type rsmfEdit struct {
@@ -121,8 +127,9 @@ type rsmfFile struct {
 
 func millis(t event.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000") + "Z" }
 
-func newRSMFEvent(x *rsmfAct) *rsmfEvent {
-	e := &rsmfEvent{offset: x.event.Offset, kind: x.event.Kind(), at: x.said(), people: []rsmfPerson{x.author}}
+func newRSMFEvent(x *rsmfAct, moment rsmfMoment) *rsmfEvent {
+	e := &rsmfEvent{offset: x.event.Offset, kind: x.event.Kind(), at: x.said(), people: []rsmfPerson{x.author},
+		moment: moment}
 	e.note("Event", fmt.Sprint(x.event.Offset))
 	switch {
 	case x.what != chat:
@@ -245,6 +252,10 @@ type rsmfDay struct {
 
 	importedDirect bool // its room has imported direct messages
 
+	joins        bool // see DayCheck
+	audiences    rsmfAudiences
+	lastAudience int // it also counts for the next acts without recipients
+
 	addressed int
 	audience  []event.Principal // of the last events
 	members   []*rsmfPerson     // who had these addresses
@@ -264,13 +275,17 @@ func (d *rsmfDay) add(c *Cut, x *rsmfAct) {
 	for _, reader := range x.readers {
 		d.enter(reader)
 	}
+	moment := d.momentOf(c, x)
 	if Addressed(x.event.Event) {
+		d.setAudience(moment.audience)
 		d.address(c, x)
 	}
 	if d.apply(x) {
+		last := d.events[len(d.events)-1]
+		last.nextMoments = append(last.nextMoments, moment)
 		return
 	}
-	e := newRSMFEvent(x)
+	e := newRSMFEvent(x, moment)
 	d.events = append(d.events, e)
 	if !e.isMessage {
 		return
@@ -285,6 +300,16 @@ func (d *rsmfDay) add(c *Cut, x *rsmfAct) {
 	for _, id := range []uint64{x.id, x.replaces.MessageID, x.replaces.First} {
 		if id != 0 {
 			d.versions[id] = e
+		}
+	}
+}
+
+// setAudience notes the audience of an act with recipients. The first of a day also counts for the acts before it.
+func (d *rsmfDay) setAudience(number int) {
+	d.lastAudience = number
+	if d.addressed == 0 {
+		for _, e := range d.events {
+			e.moment.audience = number
 		}
 	}
 }
@@ -329,13 +354,13 @@ func (d *rsmfDay) apply(x *rsmfAct) bool {
 }
 
 // keepParent keeps a message to which this day replies.
-func (d *rsmfDay) keepParent(x *rsmfAct) {
+func (d *rsmfDay) keepParent(c *Cut, x *rsmfAct) {
 	if d.parents == nil {
 		d.parents = map[uint64]*rsmfEvent{}
 	}
 	d.weigh(x)
 	if !x.replaces.Withdrawn {
-		d.parents[x.id] = newRSMFEvent(x)
+		d.parents[x.id] = newRSMFEvent(x, d.momentOf(c, x))
 	}
 }
 
@@ -347,7 +372,17 @@ func (d *rsmfDay) weigh(x *rsmfAct) {
 }
 
 // limit returns more bytes than the text or the manifest of a file of this day can have.
-func (d *rsmfDay) limit() int64 { return 1<<20 + 20*d.bytes + 8000*int64(len(d.people)) }
+func (d *rsmfDay) limit() int64 {
+	const mostMoves = 10_000 // a file has more only if it cannot be split
+	items := len(d.people)
+	if d.joins {
+		items += min(mostMoves, 2*len(d.people)*(len(d.events)+d.addressed))
+		for _, difference := range d.audiences.differences {
+			items += len(difference)
+		}
+	}
+	return 1<<20 + 20*d.bytes + 8000*int64(items)
+}
 
 // enter returns a participant of the day, who keeps the names of their first event.
 func (d *rsmfDay) enter(p rsmfPerson) *rsmfPerson {
@@ -366,8 +401,7 @@ func (d *rsmfDay) address(c *Cut, x *rsmfAct) {
 	}
 	at := x.said()
 	now := c.Recipients.Audience
-	unchanged := len(now) == len(d.audience) && (len(now) == 0 || &now[0] == &d.audience[0])
-	if !unchanged || d.changes != c.Recipients.changes {
+	if !sameList(now, d.audience) || d.changes != c.Recipients.changes {
 		d.countAudience()
 		d.audience, d.changes, d.members = now, c.Recipients.changes, nil
 		for _, p := range now {
@@ -429,8 +463,14 @@ func (d *rsmfDay) parentOf(reply *rsmfEvent) *rsmfEvent {
 	if p := cmp.Or(d.versions[reply.parent], d.parents[reply.parent]); p != nil {
 		const text = "copy of the parent of a reply; another file has its edits, reactions and attachments"
 		return &rsmfEvent{id: reply.parent, isMessage: true, at: p.at, people: p.people[:1], body: p.body,
-			erased: p.erased, retracted: p.retracted, hidden: p.hidden, notes: []note{{"Context", text}}}
+			erased: p.erased, retracted: p.retracted, hidden: p.hidden, notes: []note{{"Context", text}},
+			moment: p.moment}
 	}
-	return &rsmfEvent{id: reply.parent, at: reply.at, notes: []note{{"Context", "stands for the parent of a reply"}},
+	e := &rsmfEvent{id: reply.parent, at: reply.at, notes: []note{{"Context", "stands for the parent of a reply"}},
 		body: fmt.Sprintf("message %d is not in this export", reply.parent)}
+	if d.joins {
+		e.people, e.moment = reply.people[:1], reply.moment
+		e.body = fmt.Sprintf("replies to message %d, which is not in this export", reply.parent)
+	}
+	return e
 }

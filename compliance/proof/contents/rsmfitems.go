@@ -43,7 +43,9 @@ func (d *rsmfDay) expect(part rsmfPart, own []*rsmfEvent) []item {
 	for _, p := range people {
 		out = append(out, d.participantItem(p))
 	}
-	out = append(out, d.conversationItem(people))
+	conversation := d.conversation(events, byID)
+	events = conversation.events
+	out = append(out, d.conversationItem(conversation, people))
 	var files []item
 	for _, e := range events {
 		out = append(out, e.item(part.room))
@@ -51,7 +53,7 @@ func (d *rsmfDay) expect(part rsmfPart, own []*rsmfEvent) []item {
 			files = append(files, attachmentItem(f.id, f.SHA256, f.Size))
 		}
 	}
-	header := rsmfHeader(part, subject, own[0], events, people)
+	header := d.header(part, subject, own[0], events, people)
 	header.add("X-Rsmf-Attachmentcount", fmt.Sprint(len(files)))
 	return slices.Concat(sorted(append(out, header)), files, rsmfText(subject, events, byID))
 }
@@ -94,16 +96,17 @@ func (d *rsmfDay) participantItem(p *rsmfPerson) item {
 	return i
 }
 
-func (d *rsmfDay) conversationItem(people []*rsmfPerson) item {
+func (d *rsmfDay) conversationItem(c rsmfConversation, people []*rsmfPerson) item {
 	i := item{name: "conversation"}
 	i.add("id", string(d.room.id))
 	i.add("display", d.room.name)
 	i.add("platform", "parley")
-	if d.room.Direct != 0 || d.importedDirect {
+	if c.direct {
 		i.add("type", "direct")
 	} else {
 		i.add("type", "channel")
 	}
+	people = slices.DeleteFunc(slices.Clone(people), func(p *rsmfPerson) bool { return !c.listed[p.id] })
 	for k, p := range people {
 		i.add(member("participants", k), p.id)
 	}
@@ -121,13 +124,21 @@ func (e *rsmfEvent) author() string {
 	return e.people[0].id
 }
 
+func (e *rsmfEvent) typeName() string {
+	switch {
+	case e.isMessage:
+		return "message"
+	case e.move == nil:
+		return "history"
+	case e.move.joins:
+		return "join"
+	}
+	return "leave"
+}
+
 func (e *rsmfEvent) item(room event.RoomID) item {
 	i := item{name: "event", e: e.head()}
-	if e.isMessage {
-		i.add("type", "message")
-	} else {
-		i.add("type", "history")
-	}
+	i.add("type", e.typeName())
 	if e.id != 0 {
 		i.add("id", fmt.Sprint(e.id))
 	}
@@ -136,7 +147,7 @@ func (e *rsmfEvent) item(room event.RoomID) item {
 	}
 	i.add("conversation", string(room))
 	i.some("participant", e.author())
-	i.add("timestamp", millis(e.at))
+	i.add("timestamp", e.timestamp())
 	i.some("body", e.body)
 	if e.erased || e.retracted || e.hidden {
 		i.put("deleted", "true", boolean)
@@ -155,7 +166,8 @@ func (e *rsmfEvent) item(room event.RoomID) item {
 		path := member("reactions", k)
 		i.add(path+".value", emoji)
 		i.put(path+".count", fmt.Sprint(len(e.reactors[emoji])), number)
-		for n, by := range e.reactors[emoji] {
+		isAbsent := func(id string) bool { return slices.Contains(e.absent, id) }
+		for n, by := range slices.DeleteFunc(slices.Clone(e.reactors[emoji]), isAbsent) {
 			i.add(member(path+".participants", n), by)
 		}
 	}
@@ -169,12 +181,14 @@ func (e *rsmfEvent) item(room event.RoomID) item {
 	return i
 }
 
-// rsmfHeader returns the header of the mail. first is its first event that is not only a parent.
-func rsmfHeader(part rsmfPart, subject string, first *rsmfEvent, events []*rsmfEvent, people []*rsmfPerson) item {
+// header returns the header of the mail. first is its first event that is not only a parent.
+func (d *rsmfDay) header(
+	part rsmfPart, subject string, first *rsmfEvent, events []*rsmfEvent, people []*rsmfPerson,
+) item {
 	h := item{name: "header"}
 	acts := map[string]bool{}
 	for _, e := range events {
-		acts[e.author()] = true
+		acts[e.author()] = acts[e.author()] || e.move == nil
 	}
 	few, addressed := len(people) <= rsmfListed, 0
 	var names, custodians []string
@@ -187,7 +201,7 @@ func rsmfHeader(part rsmfPart, subject string, first *rsmfEvent, events []*rsmfE
 			h.add("To", name+" <"+p.email+">")
 			addressed++
 		}
-		if few {
+		if few && !d.joins {
 			names = append(names, name)
 		}
 		if p.custodian && len(custodians) < rsmfListed {
@@ -203,7 +217,7 @@ func rsmfHeader(part rsmfPart, subject string, first *rsmfEvent, events []*rsmfE
 	h.add("X-Rsmf-Generator", "parley")
 	h.add("X-Rsmf-Application", "parley")
 	h.add("X-Rsmf-Begindate", millis(events[0].at))
-	h.add("X-Rsmf-Enddate", millis(events[len(events)-1].at))
+	h.add("X-Rsmf-Enddate", events[len(events)-1].timestamp())
 	h.add("X-Rsmf-Eventcount", fmt.Sprint(len(events)))
 	h.add("X-Rsmf-Eventcollectionid", string(part.room))
 	h.some("X-Rsmf-Participants", strings.Join(names, ", "))
@@ -225,7 +239,7 @@ func rsmfText(subject string, events []*rsmfEvent, people map[string]*rsmfPerson
 			who = oneLine(" " + p.name + " <" + p.id + ">")
 		}
 		line("")
-		line("[" + millis(e.at) + "]" + who)
+		line("[" + e.timestamp() + "]" + who)
 		for _, text := range lineEnd.Split(e.body, -1) {
 			line("  " + text)
 		}

@@ -28,7 +28,7 @@ type malformedError struct{ error }
 // rsmfContent is what a file of the format RSMF says.
 type rsmfContent struct {
 	items     []item // the manifest, the header, the attachments, and the lines of the text
-	ownEvents int    // in the manifest, without those that are there only as parents
+	ownEvents int    // in the manifest, without joins, leaves, and those that are there only as parents
 }
 
 // readRSMF reads a file. Its text and its manifest have at most limit bytes. Attachments are only hashed.
@@ -122,7 +122,7 @@ func (c *rsmfContent) readManifest(f *zip.File, limit int64) error {
 		lists["participant"][k].name += " " + oneLine(lists["participant"][k].get("id"))
 	}
 	for _, e := range lists["event"] {
-		if e.get("custom[0].name") != "Context" {
+		if e.get("custom[0].name") != "Context" && e.get("type") != "join" && e.get("type") != "leave" {
 			c.ownEvents++
 		}
 	}

@@ -81,6 +81,10 @@ const CaseVersion05 = 4
 // complete, by the pool's index.
 const CaseVersionIndex = 5
 
+// CaseVersion06 is the CaseQuery.Version of callers who can check the additions of version 0.6, such as joins and
+// leaves in RSMF. An export has them once the pool writes format 0.6.
+const CaseVersion06 = 6
+
 // WallVersionShort stands for the short proof of an information barrier, which has version 3 of the report.
 const WallVersionShort = 4
 

@@ -45,6 +45,8 @@ type Case struct {
 	// Cover asks for the page that prints the verdict. A case with a loss gets it anyway, because the earlier pages say
 	// that nothing is missing.
 	Cover bool
+	// Knows06 says that the reader knows the additions of version 0.6.
+	Knows06 bool
 
 	// Index, unless nil, lets a case of only the selected events prove that they are all. Its marker is after Last,
 	// and the checkpoint has its commit.
@@ -179,6 +181,9 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 		write = w.selection
 	}
 	made, err := write(ctx)
+	if err == nil && c.hasJoins() {
+		made.UseJoins()
+	}
 	if err == nil && keys != nil && asked.SelectedOnly {
 		keys, err = keys.Bare()
 	}
@@ -284,7 +289,7 @@ func (w *writing) rsmfAdapter(ctx context.Context) compliance.Adapter {
 	return &rsmf.Adapter{Create: func(name string) io.WriteCloser { return w.file(name) }, Limits: w.RSMFLimits,
 		Files: w.Files, Attach: contents.Attaches(&w.Settings), Custodians: w.People, During: w.During,
 		Roster: w.recipients.roster, FindImportedDirect: findImportedDirect, Restored: w.restored,
-		Hidden: w.about.Hidden}
+		Hidden: w.about.Hidden, Joins: w.hasJoins()}
 }
 
 // contents writes the file that a selected event uploads, or those of its room that it links to. Somebody else may have uploaded

@@ -10,6 +10,11 @@ import (
 	"parley/log/event"
 )
 
+// hasJoins reports whether the case gets RSMF files with joins and leaves.
+func (c *Case) hasJoins() bool {
+	return c.Knows06 && c.Settings.Adapter == rsmf.Name && (c.Index != nil || !c.Asked().SelectedOnly)
+}
+
 // startRoster prepares what the files of the format RSMF and the file recipients say about participants.
 func (w *writing) startRoster(ctx context.Context) error {
 	if err := w.CatchUp(ctx, w.Log, event.Offset(w.Size)); err != nil {

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"sort"
 	"strconv"
 
 	"parley/compliance"
@@ -36,18 +37,30 @@ type day struct {
 	entries []*entry
 	byID    map[uint64]*entry // by the id of each version
 	parents map[uint64]*entry // messages of other days to which this day replies
+
+	joins        bool // see Adapter
+	audiences    audiences
+	lastAudience int // of its own acts
 }
 
 // add adds an act of this day.
-func (d *day) add(r *record) {
+func (d *day) add(r *record, there presence) {
+	d.lastAudience = there.audience
+	if isAddressed(r.Act) && d.people.addressed == 0 { // the export has no earlier audience of this day
+		for _, e := range d.entries {
+			e.presence.audience = there.audience
+		}
+	}
 	d.people.enter(r.by)
 	for _, who := range r.readers {
 		d.people.enter(who)
 	}
 	if d.amend(r) {
+		last := d.entries[len(d.entries)-1]
+		last.followedBy = append(last.followedBy, there)
 		return
 	}
-	e := newEntry(r)
+	e := newEntry(r, there)
 	d.entries = append(d.entries, e)
 	if e.ID == "" {
 		return
@@ -97,7 +110,7 @@ func (d *day) amend(r *record) bool {
 		target.noteAct("Deleted", r, r.Replacing())
 		return true
 	}
-	target.Edits = append(target.Edits, edit{r.by.ID, stamp(r.time), target.Body, bodyOf(r)})
+	target.Edits = append(target.Edits, edit{r.by.ID, stamp(r.time), target.Body, bodyOf(r), r.time})
 	target.people = append(target.people, r.by)
 	target.noteAct("Edit", r, fmt.Sprintf("message %d %s", r.MessageID, r.Replacing()))
 	target.setVersion(r)
@@ -105,18 +118,18 @@ func (d *day) amend(r *record) bool {
 }
 
 // addContext keeps a message of another day, because this day replies to it.
-func (d *day) addContext(r *record) {
+func (d *day) addContext(r *record, there presence) {
 	if d.parents == nil {
 		d.parents = map[uint64]*entry{}
 	}
-	if e := newEntry(r); e.ID != "" {
+	if e := newEntry(r, there); e.ID != "" {
 		d.parents[r.MessageID] = e
 	}
 }
 
-func newEntry(r *record) *entry {
+func newEntry(r *record, there presence) *entry {
 	e := &entry{Type: "history", Participant: r.by.ID, Timestamp: stamp(r.time), time: r.time,
-		people: []*participant{r.by}}
+		people: []*participant{r.by}, presence: there}
 	e.note("Event", fmt.Sprint(r.Offset))
 	if r.What != render.Chat || r.Replaces.Withdrawn {
 		e.Body = historyOf(r)
@@ -270,29 +283,34 @@ func (e *entry) size() int64 {
 
 func byTime(a, b *entry) int { return cmp.Compare(a.time, b.time) }
 
-// split returns the entries of each file, by time. It leaves room for a copy of each parent.
-func (d *day) split(maxEvents int, maxBytes int64) (parts [][]*entry) {
+// split returns the entries of each file, by time.
+func (d *day) split(key dayKey, maxEvents int, maxBytes int64) (parts [][]*entry) {
 	slices.SortStableFunc(d.entries, byTime)
-	var events int
-	var size int64
-	var has map[uint64]bool
-	cost := func(e *entry) (int, int64) {
-		if e.thread == 0 || has[e.thread] {
-			return 1, e.size()
+	for rest := d.entries; len(rest) > 0; {
+		n := d.countFitting(rest, maxEvents, maxBytes)
+		exceeds := func(last int) bool { return len(d.manifest(key, rest[:last+1]).Events) > maxEvents }
+		if d.joins && exceeds(n-1) { // joins and leaves depend on the whole file
+			n = max(1, sort.Search(n, exceeds))
 		}
-		return 2, e.size() + d.contextFor(e).size()
-	}
-	for _, e := range d.entries {
-		moreEvents, moreBytes := cost(e)
-		if len(parts) == 0 || events+moreEvents > maxEvents || size+moreBytes > maxBytes {
-			parts, events, size, has = append(parts, nil), 0, 0, map[uint64]bool{}
-			moreEvents, moreBytes = cost(e)
-		}
-		parts[len(parts)-1] = append(parts[len(parts)-1], e)
-		events, size = events+moreEvents, size+moreBytes
-		has[e.thread], has[e.number()] = true, true
+		parts, rest = append(parts, rest[:n]), rest[n:]
 	}
 	return parts
+}
+
+// countFitting returns how many entries fit into a file with a copy of each parent, and at least 1.
+func (d *day) countFitting(entries []*entry, maxEvents int, maxBytes int64) int {
+	events, size, has := 0, int64(0), map[uint64]bool{0: true}
+	for i, e := range entries {
+		events, size = events+1, size+e.size()
+		if !has[e.thread] {
+			events, size = events+1, size+d.contextFor(e).size()
+		}
+		if events > maxEvents || size > maxBytes {
+			return max(i, 1)
+		}
+		has[e.thread], has[e.number()] = true, true
+	}
+	return len(entries)
 }
 
 // contextFor returns what stands for the parent of a reply in a file that lacks it. The format requires a parent.
@@ -303,9 +321,13 @@ func (d *day) contextFor(reply *entry) *entry {
 		e.Type, e.time, e.Timestamp = "history", reply.time, reply.Timestamp
 		e.Body = fmt.Sprintf("message %s is not in this export", e.ID)
 		e.note("Context", "stands for the parent of a reply")
+		if d.joins { // every event needs a participant
+			e.Participant, e.presence = reply.Participant, reply.presence
+			e.Body = fmt.Sprintf("replies to message %s, which is not in this export", e.ID)
+		}
 		return e
 	}
-	e.Type, e.time, e.Timestamp = parent.Type, parent.time, parent.Timestamp
+	e.Type, e.time, e.Timestamp, e.presence = parent.Type, parent.time, parent.Timestamp, parent.presence
 	e.Participant, e.people, e.Body, e.Deleted = parent.Participant, parent.people[:1], parent.Body, parent.Deleted
 	e.note("Context", "copy of the parent of a reply; another file has its edits, reactions and attachments")
 	return e
@@ -329,7 +351,6 @@ func (d *day) manifest(key dayKey, entries []*entry) *manifest {
 	d.people.settle()
 	all := people{byID: maps.Clone(d.people.byID)}
 	for _, e := range m.Events {
-		e.Conversation = string(key.room)
 		if e.thread != 0 {
 			e.Parent = strconv.FormatUint(e.thread, 10)
 		}
@@ -337,13 +358,21 @@ func (d *day) manifest(key dayKey, entries []*entry) *manifest {
 			all.enter(who)
 		}
 	}
-	talk := conversation{ID: string(key.room), Display: d.room, Platform: "parley", Type: "channel",
+	talk := conversation{ID: string(key.room), Display: d.room, Platform: "parley", Type: typeChannel,
 		Participants: slices.Sorted(maps.Keys(all.byID))}
 	if d.direct {
 		talk.Type = "direct"
 	}
 	for _, id := range talk.Participants {
 		m.Participants = append(m.Participants, d.people.described(*all.byID[id]))
+	}
+	if d.joins {
+		d.addJoins(m, &talk, all.byID)
+	}
+	for _, e := range m.Events {
+		e.Conversation = talk.ID
+	}
+	for _, id := range talk.Participants {
 		if all.byID[id].custodian && talk.Custodian == "" {
 			talk.Custodian = id
 		}

@@ -32,6 +32,7 @@ type file struct {
 	key         dayKey
 	part, parts int // from 1
 	domain      string
+	joins       bool          // see Adapter
 	compressor  *flate.Writer // shared by the files of an export
 }
 
@@ -79,10 +80,10 @@ func (f *file) writeHeader(w io.Writer) {
 			fmt.Fprintf(w, "%s: %s\r\n", name, value)
 		}
 	}
-	first := f.Events[slices.IndexFunc(f.Events, func(e *entry) bool { return !e.context })]
+	first := f.Events[slices.IndexFunc(f.Events, func(e *entry) bool { return !e.context && !e.isMove() })]
 	acting, attachments := map[string]bool{}, 0
 	for _, e := range f.Events {
-		acting[e.Participant] = true
+		acting[e.Participant] = acting[e.Participant] || !e.isMove()
 		attachments += len(e.Attachments)
 	}
 	var to, names, custodians []string
@@ -93,7 +94,7 @@ func (f *file) writeHeader(w io.Writer) {
 		if p.Email != "" && len(to) < maxListed && (len(f.Participants) <= maxListed || acting[p.ID] || p.custodian) {
 			to = append(to, mailbox(p.Display, p.Email))
 		}
-		if len(f.Participants) <= maxListed {
+		if !f.joins && len(f.Participants) <= maxListed { // this header cannot quote the comma in "Berg, Björn"
 			names = append(names, oneLine(p.Display))
 		}
 		if p.custodian && len(custodians) < maxListed {

@@ -1,6 +1,8 @@
 package rsmf
 
 import (
+	"time"
+
 	"parley/compliance"
 	"parley/log/event"
 )
@@ -8,6 +10,13 @@ import (
 // The types of rsmf_manifest.json. Their unexported fields are not written.
 
 const version = "2.0.0"
+
+// Types of conversations and events.
+const (
+	typeChannel = "channel"
+	typeJoin    = "join"
+	typeLeave   = "leave"
+)
 
 type manifest struct {
 	Version       string         `json:"version"`
@@ -57,19 +66,27 @@ type entry struct {
 	people    []*participant // whom it names, its Participant first
 	withdrawn bool           // or hidden
 	context   bool           // it is there only as the parent of a reply
+
+	shift      time.Duration // of Timestamp; see timeline
+	presence   presence
+	followedBy []presence // at the next acts of the day, as long as they only amend messages
 }
+
+func (e *entry) isMove() bool { return e.Type == typeJoin || e.Type == typeLeave }
 
 type edit struct {
 	Participant string `json:"participant"`
 	Timestamp   string `json:"timestamp"`
 	Previous    string `json:"previous"`
 	New         string `json:"new"`
+
+	time event.Time
 }
 
 type reaction struct {
 	Value        string   `json:"value"`
 	Count        int      `json:"count"`
-	Participants []string `json:"participants"`
+	Participants []string `json:"participants,omitempty"`
 }
 
 type attachment struct {

@@ -40,7 +40,7 @@ const (
 	maxMemory = 64 << 20
 
 	// About the bytes that an act has in memory besides its texts, and those of a participant.
-	actWeight, personWeight = 600, 200
+	actWeight, personWeight = 700, 250
 )
 
 // Adapter implements compliance.Adapter for one cut.
@@ -55,6 +55,8 @@ type Adapter struct {
 	During     event.Tenures
 	Roster     *Roster
 	Limits     Limits
+	// Joins selects the form with the events join and leave, which verifiers of version 0.5 cannot check.
+	Joins bool
 	// Restored has the events that created removed rooms again, ascending.
 	Restored map[event.RoomID][]event.Offset
 	// Hidden has the messages to mark as hidden from users even if the cut lacks the event that hid them, ascending.
@@ -231,7 +233,7 @@ func (x *export) add(ctx context.Context, e *event.Envelope, act *render.Act) er
 		d.amend(r)
 	}
 	for _, d := range replying {
-		d.addContext(r)
+		d.addContext(r, x.presenceAt(d, r))
 	}
 	if own == nil {
 		return nil
@@ -244,7 +246,7 @@ func (x *export) add(ctx context.Context, e *event.Envelope, act *render.Act) er
 		own.room = act.Place(x.cut).Name
 		own.direct = room.Info.Direct != 0 || x.isImportedDirect != nil && x.isImportedDirect(e.Room)
 	}
-	own.add(r)
+	own.add(r, x.presenceAt(own, r))
 	if isAddressed(act) {
 		lookUp := func(p event.Principal) *participant {
 			return x.participant(Person{x.cut.Person(p), x.Roster.ID(p, e.At)}, e.At)
@@ -292,10 +294,11 @@ func (x *export) participant(p Person, at event.Time) *participant {
 
 // writeDay writes the files of a day. That is one file, unless the day exceeds the limits.
 func (x *export) writeDay(ctx context.Context, key dayKey, d *day) error {
-	parts := d.split(cmp.Or(x.Limits.Events, maxEvents), cmp.Or(x.Limits.Bytes, maxBytes))
+	d.joins = x.Joins
+	parts := d.split(key, cmp.Or(x.Limits.Events, maxEvents), cmp.Or(x.Limits.Bytes, maxBytes))
 	for i, entries := range parts {
 		f := &file{key: key, part: i + 1, parts: len(parts), manifest: d.manifest(key, entries),
-			domain: x.cut.State().Domain(), compressor: x.compressor}
+			domain: x.cut.State().Domain(), joins: x.Joins, compressor: x.compressor}
 		receipt, err := x.put(f.name(), func(w io.Writer) error { return f.write(ctx, w) })
 		if err != nil {
 			return err

@@ -23,7 +23,7 @@ export const cases = {
   },
 };
 
-const version = 5; // of the format: an export of only the selected events proves that they are all
+const version = 6; // of the format: the newest, as the command asks for
 
 const formats = [
   ["csv", "CSV, for spreadsheets"],
