@@ -17,6 +17,7 @@ import (
 	"parley/compliance/csv"
 	"parley/compliance/jsonl"
 	"parley/compliance/proof"
+	"parley/internal/export/verdict"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -248,6 +249,14 @@ func TestUnsigned(t *testing.T) {
 			func(u unsigned) { u.Corrections = []event.Correction{{Offset: 1}} }, nil},
 		{"clock_corrections.at", "claimed", inCSV, key,
 			func(u unsigned) { u.Corrections = []event.Correction{{At: 1}} }, nil},
+		{"losses.event", "claimed", set.dir, set.key,
+			func(u unsigned) { u.Losses = []verdict.Loss{{Event: 1}} }, nil},
+		{"losses.cause", "claimed", set.dir, set.key,
+			func(u unsigned) { u.Losses = []verdict.Loss{{Cause: verdict.Restore}} }, nil},
+		{"losses.since", "claimed", set.dir, set.key,
+			func(u unsigned) { u.Losses = []verdict.Loss{{Since: 1}} }, nil},
+		{"losses.until", "claimed", set.dir, set.key,
+			func(u unsigned) { u.Losses = []verdict.Loss{{Until: 1}} }, nil},
 		{"sure_until", "claimed", set.dir, set.key, func(u unsigned) { u.SureUntil = 1 },
 			func(r *proof.Report) bool { return r.SureUntil == 1 }},
 		{"case.page", "claimed", inCSV, key, func(u unsigned) { u.Case.Page = proof.PageFormat }, nil},
@@ -313,6 +322,7 @@ func fieldsOf(t reflect.Type, prefix string) (out []string) {
 			inner = inner.Elem()
 		}
 		switch {
+		case !f.IsExported():
 		case f.Anonymous && name == "":
 			out = append(out, fieldsOf(inner, prefix)...)
 		case inner.Kind() == reflect.Struct:

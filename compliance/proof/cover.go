@@ -25,18 +25,13 @@ type Covering struct {
 	// could conceal a loss or a trial copy.
 	Cover  bool
 	Losses []verdict.Loss // all of the log
-	// Concluded, unless nil, gets the verdict that the recipient will get.
-	Concluded func(verdict.Verdict)
 }
 
-// conclude adds the cover to proof.json if the report gets one.
-func (c *Covering) conclude(p *Proof, r *Report) {
+// addCover adds the cover to proof.json if the report gets one.
+func (c *Covering) addCover(p *Proof, r *Report) {
 	isUnreported := func(loss verdict.Loss) bool { return loss.Cause != verdict.Restore }
 	if c.Cover || r.trial || slices.ContainsFunc(r.lossesInPeriod(c.Losses), isUnreported) {
 		p.cover, p.Losses = PageFormat4, r.losses
-	}
-	if c.Concluded != nil {
-		c.Concluded(r.coverVerdict())
 	}
 }
 

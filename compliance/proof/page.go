@@ -17,7 +17,6 @@ import (
 
 	"parley/compliance/proof/contents"
 	"parley/compliance/proof/internal/page"
-	"parley/internal/export/verdict"
 	"parley/log/event"
 )
 
@@ -39,21 +38,15 @@ var pageFormats = []string{PageFormat, PageFormat2, PageFormat3, PageFormat4}
 // WritePage checks the directory of a case whose Page is set, and calls out with each file that belongs beside PageDir. The shared
 // files are among them, so SharedDir does not belong into PageDir.
 func WritePage(dir fs.FS, key note.Verifier, out func(name string, content io.Reader) error) error {
-	_, err := CheckAndWritePage(dir, key, out)
-	return err
-}
-
-// CheckAndWritePage is WritePage, and returns the verdict that the recipient will get.
-func CheckAndWritePage(dir fs.FS, key note.Verifier, out func(string, io.Reader) error) (verdict.Verdict, error) {
 	v := newVerifier(dir)
 	v.out = out
 	if err := v.run(nil, []note.Verifier{key}); err != nil {
-		return verdict.Verdict{}, err
+		return err
 	}
 	if f := v.report.Findings; len(f) > 0 {
-		return verdict.Verdict{}, fmt.Errorf("the case does not pass its own check: %s", f[0])
+		return fmt.Errorf("the case does not pass its own check: %s", f[0])
 	}
-	return v.report.Verdict(), nil
+	return nil
 }
 
 // proofIn returns the directory of the proof, and whether it is PageDir.

@@ -178,7 +178,7 @@ func (w *supervisionWriter) addVerdict() error {
 		return err
 	}
 	result.setSupervision(w.report, w.Losses)
-	w.conclude(w.proof, result)
+	w.addCover(w.proof, result)
 	if w.proof.cover != "" {
 		w.report.PrintVerdict(result.coverVerdict())
 	}

@@ -20,6 +20,8 @@ import (
 
 // pool makes a log with the real rules, or with a part of them switched off.
 type pool struct {
+	covering proof.Covering // of its reports on walls
+
 	t      testing.TB
 	state  *chat.State
 	free   *chat.State // has no walls and crossings; nil: it is not needed
@@ -222,7 +224,7 @@ func (p *pool) corrections() (all []event.Correction) {
 func (p *pool) write(wall event.WallID, period event.Period, earlier int64) (fstest.MapFS, error) {
 	dir := fstest.MapFS{}
 	return dir, proof.WriteWall(context.Background(), &proof.WallSource{Source: p, Checkpoint: p.checkpoint(), Size: int64(len(p.log)), Key: p.signer, Earlier: earlier,
-		Version: p.version, Corrections: p.corrections(),
+		Version: p.version, Corrections: p.corrections(), Covering: p.covering,
 		Stored: func(o event.Offset) (event.Time, []byte, []byte, error) {
 			return p.log[o-1].at, p.log[o-1].stored, p.log[o-1].label, nil
 		}}, wall, period, func(name string, piece []byte) error {

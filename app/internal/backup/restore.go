@@ -20,6 +20,7 @@ import (
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/compliance"
+	"parley/compliance/proof"
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/secrets"
 	"parley/internal/base/durable"
@@ -428,9 +429,14 @@ func (r *Restored) rotation(p *pooldir.Pool) (event.Event, error) {
 		return nil, nil
 	}
 	e := event.SigningKeyRotated{Old: old, New: keys[0].Public, Reason: "the pool was restored from a backup"}
-	if !r.NewKey {
-		e, err = pki.SignRotation(keys, e)
+	if r.NewKey {
+		return &e, nil
 	}
+	if e, err = pki.SignRotation(keys, e); err != nil || !r.Trial {
+		return &e, err
+	}
+	mark, err := proof.TrialMark(keys[0])
+	e.Signatures += mark
 	return &e, err
 }
 

@@ -39,6 +39,7 @@ type Prover struct {
 	Files    *files.Service
 	Shared   compliance.SharedFiles // the same files, for formats that attach them
 	Keys     pki.KeyFile
+	Trial    bool          // the pool is a trial copy
 	Static   []config.Feed // the feeds of the node's configuration
 	Adapter  func(settings *event.FeedInfo, fs compliance.FS, dir string) (compliance.Adapter, error)
 	Spool    func() (dir string, free uint64) // for the files of a case on their way
@@ -113,7 +114,11 @@ func (p *Prover) sign(ctx context.Context) (size int64, signed []byte, by note.S
 		return 0, nil, nil, fmt.Errorf("compute the root of the first %d events: %w", size, err)
 	}
 	signed, err = proof.Checkpoint{Origin: key.Name(), Size: size, Root: root}.Sign(key)
-	return size, signed, key, err
+	if err != nil || !p.Trial {
+		return size, signed, key, err
+	}
+	mark, err := proof.TrialMark(key)
+	return size, append(signed, mark...), key, err
 }
 
 // tooLong refuses a checkpoint that the caller has, because this log cannot continue it.
@@ -268,7 +273,7 @@ func (p *Prover) Texts(ctx context.Context, feed string, r adminapi.ProvenRange,
 	f := disclosure.Feed{Range: disclosure.Range(r), Name: feed, Adapter: p.static(feed).Adapter, Base: p.Base, Context: &file,
 		Text:   func(o event.Offset, b []byte) error { return visit(adminapi.ProofPiece{Offset: o, Text: b}) },
 		Shared: func(f *event.FileUploaded) error { return visit(adminapi.ProofPiece{File: f.File.Name(f.Extension)}) }}
-	f.Recipients, f.Files, f.Retirement = &recipients, p.Shared, fd.RetiredAt
+	f.Recipients, f.Files, f.Retirement, f.Index = &recipients, p.Shared, fd.RetiredAt, p.Index
 	err := f.Write(ctx, p)
 	if errors.Is(err, compliance.ErrErasedLater) { // another node cannot do it either
 		return chat.Refuse(chat.CodeConflict, "read the texts of feed %s: %v", feed, err)

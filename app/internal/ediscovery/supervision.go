@@ -23,7 +23,7 @@ import (
 // ProveSupervision passes the files of the report of a supervision to write. The supervision may have been removed.
 // earlier and begin are as in ProveWall.
 func (p *Prover) ProveSupervision(ctx context.Context, name string, period event.Period, earlier int64,
-	begin func() error, write func(name string, piece []byte) error,
+	cover bool, begin func() error, write func(name string, piece []byte) error,
 ) error {
 	if err := p.Views.Settle(ctx); err != nil {
 		return err
@@ -62,6 +62,9 @@ func (p *Prover) ProveSupervision(ctx context.Context, name string, period event
 		return tooLong(earlier, src.Size)
 	}
 	if src.Keys, err = p.rotations(ctx, p.Views.State(), src.Size); err != nil {
+		return err
+	}
+	if src.Covering, err = p.covering(ctx, src.Size, cover); err != nil {
 		return err
 	}
 	err = proof.WriteSupervision(ctx, src, supervision.ID, period, write)
@@ -113,7 +116,7 @@ func WriteSupervision(ctx context.Context, c *apiclient.Client, name string, que
 		}
 		query.Set("earlier", strconv.FormatInt(size, 10))
 	}
-	err = download(ctx, c, apiclient.Get(query, "supervisions", name, "proof"), out, func(zip fs.FS) error {
+	err = downloadReport(ctx, c, query, "supervisions", name, out, func(zip fs.FS) error {
 		p, report, err := readReport(zip, earlier)
 		if err != nil {
 			return err

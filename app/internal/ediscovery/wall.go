@@ -23,7 +23,7 @@ import (
 // answer. name is the name or the id of a wall, which may have been removed. earlier is the size of an earlier checkpoint, or 0.
 // version is that of the report, or adminapi.WallVersionShort.
 func (p *Prover) ProveWall(ctx context.Context, name string, period event.Period, earlier int64, version int,
-	begin func() error, write func(name string, piece []byte) error) error {
+	cover bool, begin func() error, write func(name string, piece []byte) error) error {
 	if err := p.Views.Settle(ctx); err != nil {
 		return err
 	}
@@ -52,6 +52,9 @@ func (p *Prover) ProveWall(ctx context.Context, name string, period event.Period
 			period.Since)
 	}
 	if src.Keys, err = p.rotations(ctx, p.Views.State(), src.Size); err != nil {
+		return err
+	}
+	if src.Covering, err = p.covering(ctx, src.Size, cover); err != nil {
 		return err
 	}
 	src.Corrections = p.Log.Corrections()
@@ -165,7 +168,7 @@ func WriteWall(ctx context.Context, c *apiclient.Client, wall string, q url.Valu
 		return nil
 	}
 	q.Set("version", strconv.Itoa(proof.WallVersion3))
-	err = download(ctx, c, apiclient.Get(q, "walls", wall, "proof"), out, read)
+	err = downloadReport(ctx, c, q, "walls", wall, out, read)
 	if isBefore05(err) {
 		q.Del("short")
 		q.Set("version", strconv.Itoa(proof.WallVersion))

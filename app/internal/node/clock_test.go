@@ -172,7 +172,7 @@ func TestCorrectedClockGivesTrueTimes(t *testing.T) {
 		t.Errorf("the export of %s has:\n%s", after.At, archived)
 	}
 	report, _ := m.verified(func(write func(string, []byte) error) error {
-		return m.n.prover.ProveWall(ctx, "Deal", event.Period{Until: after.At}, 0, proof.WallVersion, begin, write)
+		return m.n.prover.ProveWall(ctx, "Deal", event.Period{Until: after.At}, 0, proof.WallVersion, true, begin, write)
 	})
 	if report.Last < after.Offset || report.Last >= later.Offset {
 		t.Errorf("the proof of the barrier ends with event %d, want %d", report.Last, after.Offset)
@@ -180,7 +180,7 @@ func TestCorrectedClockGivesTrueTimes(t *testing.T) {
 	for since, first := range map[event.Time]event.Offset{before.At + 1: ahead.Offset, later.At: later.Offset} {
 		report, files = m.verified(func(write func(string, []byte) error) error {
 			period := event.Period{Since: since}
-			return m.n.prover.ProveWall(ctx, "Deal", period, 0, adminapi.WallVersionShort, begin, write)
+			return m.n.prover.ProveWall(ctx, "Deal", period, 0, adminapi.WallVersionShort, true, begin, write)
 		})
 		if files[proof.FileIndex] == nil || report.First > first || report.First <= before.Offset {
 			t.Errorf("the short proof since %s begins with event %d, want %d", since, report.First, first)
@@ -333,7 +333,7 @@ func TestSupervisionReportWaitsForAnOverdueDraw(t *testing.T) {
 	m.postAt(0, "before the stop")
 	m.postAt(40*oneDay, "after the stop")
 	var report []byte
-	err := m.n.prover.ProveSupervision(t.Context(), "Desk", event.Period{}, 0, func() error { return nil },
+	err := m.n.prover.ProveSupervision(t.Context(), "Desk", event.Period{}, 0, true, func() error { return nil },
 		func(name string, piece []byte) error {
 			if name == proof.FileReport {
 				report = append(report, piece...)

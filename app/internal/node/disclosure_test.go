@@ -87,11 +87,11 @@ var disclosingRoutes = []disclosing{
 		body:     `{"action":"flag","terms":["news"],"category":["{category}"]}`},
 	{route: "POST /walls", base: "what_if=true&since={began}", variants: "what_if=true since={then} result_size=1" +
 		" reason=trial", body: `{"name":"tried","between":"{group}","and":"domain:right.test"}`},
-	{route: "GET /supervisions/{supervision}/proof", variants: "since={began} until={tomorrow} earlier=1"},
+	{route: "GET /supervisions/{supervision}/proof", variants: "since={began} until={tomorrow} earlier=1 cover=true"},
 	{route: "GET /walls", variants: "brief=true list_size=1"},
 	{route: "GET /walls/{wall}", variants: "brief=true list_size=1"},
 	{route: "GET /walls/{wall}/proof",
-		variants: "since={walled} until={tomorrow} earlier=1 version=2 since={walled}&short=true"},
+		variants: "since={walled} until={tomorrow} earlier=1 version=2 since={walled}&short=true cover=true"},
 }
 
 // Whoever gets a planted text from a recorded route is named by "Who saw this" for it, whatever parameter was used.

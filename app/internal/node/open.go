@@ -171,7 +171,7 @@ func (n *Node) openReaders() error {
 		Files: n.files, Keys: pki.KeyFile(n.cfg.SigningKey), Static: n.cfg.Feeds, Adapter: n.archives.Adapter, Spool: n.spool}
 	n.prover.AwaitReceipts = n.views.Receipts.WaitFor
 	n.archives.Added, n.archives.Spool, n.prover.Shared = n.adapters, n.spool, n.archives.SharedFiles()
-	n.prover.CommitIndex = n.agent.CommitIndex
+	n.prover.CommitIndex, n.prover.Trial = n.agent.CommitIndex, n.jobs.Trial
 	n.archives.Prove, n.archives.Destinations, n.archives.Members = n.proveDeliveries, n.destinations, n.members.Members
 	n.archives.AskHoldings = n.nodes.FeedHoldings
 	n.comparer = &compare.Comparer{Node: n.id, Data: n.cfg.Data, Log: n.log, Views: n.views, Others: n.members.Others, Ask: n.nodes.Digest, Logger: n.logger}

@@ -159,7 +159,11 @@ function showWall({ main, signal }, w) {
     crossings(w.crossings),
     exempt(w),
     review(w.id, signal),
-    proofCard("Proof that it held", "Download the proof", at`/walls/${w.id}/proof`, { version: 3, short: true }),
+    proofCard("Proof that it held", "Download the proof", at`/walls/${w.id}/proof`, {
+      version: 3,
+      short: true,
+      cover: true,
+    }),
   ];
   fill(main, ...parts);
 }

@@ -16,7 +16,7 @@ import (
 type supervisionProver interface {
 	// ProveSupervision is like Prover.Case. The pieces of each file follow each other.
 	ProveSupervision(ctx context.Context, name string, period event.Period, earlier int64,
-		begin func() error, write func(name string, piece []byte) error) error
+		cover bool, begin func() error, write func(name string, piece []byte) error) error
 }
 
 func (a *API) supervisionProofRoutes() []core.Route {
@@ -27,6 +27,7 @@ func (a *API) supervisionProofRoutes() []core.Route {
 			{Name: "since", Kind: "date-time", Doc: "begin with the period that was open then; default: the first"},
 			{Name: "until", Kind: "date-time", Doc: "end with the period that was open then; default: the latest"},
 			{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"},
+			coverParam,
 		},
 		Summary: "A signed report of a supervision, also a removed one, as one zip file for parley-verify. " +
 			"It has no texts. If the rest cannot be written, the connection is aborted",
@@ -51,5 +52,6 @@ func (a *API) proveSupervision(w http.ResponseWriter, r *http.Request, p adminap
 	name := r.PathValue("supervision")
 	zip := download.NewZip(w, a.Now().UTC().Format("supervision-2006-01-02-150405.zip"))
 	begin := func() error { return a.RecordRead(r, event.Disclosure{Name: name}) }
-	return a.endZip(r, zip, prover.ProveSupervision(r.Context(), name, period, earlier, begin, zip.Piece))
+	cover := query.Get("cover") == "true"
+	return a.endZip(r, zip, prover.ProveSupervision(r.Context(), name, period, earlier, cover, begin, zip.Piece))
 }

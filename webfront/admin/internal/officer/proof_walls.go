@@ -17,8 +17,11 @@ import (
 type wallProver interface {
 	// ProveWall is like Prover.Case. The pieces of each file follow each other.
 	ProveWall(ctx context.Context, wall string, period event.Period, earlier int64, version int,
-		begin func() error, write func(name string, piece []byte) error) error
+		cover bool, begin func() error, write func(name string, piece []byte) error) error
 }
+
+var coverParam = core.Param{Name: "cover", Kind: "boolean",
+	Doc: "print the verdict in index.html, once the pool writes format 0.6. It needs parley-verify 0.6"}
 
 func (a *API) wallProofRoutes() []core.Route {
 	return []core.Route{{Method: "GET", Path: "/walls/{wall}/proof", Right: roles.WallRead, Recorded: true, Zip: true, Handle: a.proving(a.proveWall),
@@ -26,6 +29,7 @@ func (a *API) wallProofRoutes() []core.Route {
 			{Name: "since", Kind: "date-time", Doc: "start of the period; default: since the barrier was set"},
 			{Name: "until", Kind: "date-time", Doc: "its end; default: now, or the removal of the barrier"},
 			{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"},
+			coverParam,
 			{Name: "version", Values: []string{"1", "2", "3"},
 				Doc: "of the report; use 3. 2 lacks indirect access and refused attempts, and is for release 0.4. " +
 					"The default, 1, lacks all lists for examiners, and is for release 0.3"},
@@ -59,5 +63,6 @@ func (a *API) proveWall(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 		version = adminapi.WallVersionShort
 	}
 	begin := func() error { return a.RecordRead(r, event.Disclosure{Details: true, Name: name}) }
-	return a.endZip(r, z, prover.ProveWall(r.Context(), name, period, earlier, version, begin, z.Piece))
+	cover := v.Get("cover") == "true"
+	return a.endZip(r, z, prover.ProveWall(r.Context(), name, period, earlier, version, cover, begin, z.Piece))
 }

@@ -1,0 +1,33 @@
+package ediscovery
+
+import (
+	"context"
+	"io/fs"
+	"maps"
+	"net/url"
+
+	"parley/app/internal/apiclient"
+	"parley/compliance/proof"
+	"parley/internal/export/disclosure"
+	"parley/log/event"
+)
+
+// covering returns what a report under a checkpoint of some size needs for its verdict. Until the upgrade is finished,
+// reports stay readable for the previous release.
+func (p *Prover) covering(ctx context.Context, size int64, wanted bool) (proof.Covering, error) {
+	losses, err := disclosure.Losses(ctx, p, p.Index, event.Offset(size))
+	return proof.Covering{Cover: wanted && p.Views.State().Uses(event.Format06), Losses: losses}, err
+}
+
+// downloadReport gets the report on a barrier or a supervision, with its cover unless the node is too old for that.
+func downloadReport(ctx context.Context, c *apiclient.Client, query url.Values, collection, name, out string,
+	read func(fs.FS) error,
+) error {
+	withCover := url.Values{"cover": {"true"}}
+	maps.Copy(withCover, query)
+	err := download(ctx, c, apiclient.Get(withCover, collection, name, "proof"), out, read)
+	if apiclient.IsUnknownParameter(err, "cover") {
+		return download(ctx, c, apiclient.Get(query, collection, name, "proof"), out, read)
+	}
+	return err
+}

@@ -1,0 +1,40 @@
+package proof_test
+
+import (
+	"bytes"
+	"testing"
+	"testing/fstest"
+
+	"parley/compliance/proof"
+	"parley/internal/export/verdict"
+	"parley/log/event"
+)
+
+// A rollback can be recorded long after a report's last event. The report then gets its cover unasked.
+func TestCoversOfReports(t *testing.T) {
+	b := newBank(t)
+	b.must(olivia, wallOfDeals())
+	d, _ := reviewedDesk(t)
+	late := []verdict.Loss{{Event: 9999, Cause: verdict.Rollback, Since: 1, Until: d.now + hour}}
+	for want, covering := range map[verdict.Result]proof.Covering{
+		verdict.Proven:       {Cover: true, Losses: []verdict.Loss{{Cause: verdict.Restore, Since: 1, Until: 2}}},
+		verdict.ProvenInPart: {Losses: late},
+	} {
+		source := d.source()
+		b.covering, source.Covering = covering, covering
+		supervision, err := d.writeReport(source, allTime)
+		d.check(err)
+		for _, dir := range []fstest.MapFS{b.prove(deals, event.Period{}), supervision} {
+			v, cover := b.verify(dir).Verdict(), dir["index.html"]
+			if v.Result != want || !bytes.Contains(cover.Data, []byte("<b>"+want.Title()+".</b>")) {
+				t.Fatalf("want %s, got %+v", want, v)
+			}
+			cover.Data = bytes.Replace(cover.Data, []byte("not from the sender"), []byte("from the sender"), 1)
+			altered := b.verify(dir).Verdict()
+			delete(dir, "index.html")
+			if altered.Result != verdict.NotProven || b.verify(dir).Verdict().Result != verdict.NotProven {
+				t.Errorf("the cover of a %s can be altered or removed", v.Proof)
+			}
+		}
+	}
+}
