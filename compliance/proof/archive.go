@@ -149,9 +149,6 @@ type Listing struct {
 	Unsalted int      // as in Report
 	// Reach has the last event that was delivered on each timeline.
 	Reach map[uint64]event.Offset
-
-	SureUntil event.Time        // as in Report
-	SHA256    map[string][]byte // of each of Files, as its receipt says
 }
 
 // List reads the events in the directory of a proof. It checks nothing.
@@ -182,14 +179,11 @@ func List(dir fs.FS) (out Listing, err error) {
 		}
 		v.see(e)
 	}
-	out.SHA256 = map[string][]byte{}
 	for _, x := range v.files {
 		if x.Name != "" {
 			out.Files = append(out.Files, x.Name)
-			out.SHA256[x.Name] = x.SHA256
 		}
 	}
-	out.SureUntil = v.report.SureUntil
 	out.Unsalted, out.Reach = v.report.Unsalted, map[uint64]event.Offset{}
 	for i := range v.deliveries {
 		out.Reach[v.timelineOf(&v.deliveries[i])] = v.deliveries[i].Last

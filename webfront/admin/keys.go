@@ -12,6 +12,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/admin/secrets"
+	"parley/internal/export/verdict"
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -91,7 +92,21 @@ func (a *API) listKeys(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return answer.JSON(w, http.StatusOK, objects.SigningKeys(a.Pool.State(), all))
+	keys := objects.SigningKeys(a.Pool.State(), all)
+	for i, key := range keys {
+		keys[i].Fingerprint = verdict.Fingerprint(key.Key)
+		if key.Until == 0 {
+			continue
+		}
+		run, err := a.Log.Read(key.Until, 1)
+		if err != nil {
+			return err
+		}
+		if len(run) > 0 {
+			keys[i].ReplacedAt = run[0].At.String()
+		}
+	}
+	return answer.JSON(w, http.StatusOK, keys)
 }
 
 func (a *API) rotateKey(w http.ResponseWriter, r *http.Request, o chat.Origin, c *RotateKey) error {

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/export/handover"
 	"parley/internal/front/access/lockout"
 	"parley/internal/front/answer"
 	"parley/internal/storage/archivewatch"
@@ -154,6 +155,12 @@ func (e *statusError) Error() string { return fmt.Sprintf("node %s answers %s", 
 // FeedHoldings asks a node which deliveries of a feed it has in its directories.
 func (n *Nodes) FeedHoldings(ctx context.Context, m Member, feed string) (out archivewatch.Holdings, err error) {
 	err = n.askUpTo(ctx, m, "/node/feeds/"+feed+"/files", nil, 16<<20, &out)
+	return out, err
+}
+
+// Download asks a node for one of its downloads.
+func (n *Nodes) Download(ctx context.Context, m Member, id string) (out handover.Status, err error) {
+	err = n.askUpTo(ctx, m, "/downloads/"+id, nil, 16<<20, &out)
 	return out, err
 }
 

@@ -15,6 +15,8 @@ import (
 	"parley/internal/testutil/suite"
 )
 
+const provenDownload = `//*[h3[starts-with(., "What the recipient of ")]]//p[starts-with(., "Proven")]`
+
 // An officer exports a case in the console, and its receiver reads and checks it without the pool.
 func TestCase(t *testing.T) {
 	suite.Long(t)
@@ -86,7 +88,21 @@ func TestCase(t *testing.T) {
 	b.find(`//a[.="Download"][contains(@href, "format=rsmf") and contains(@href, "withhold_room=Lobby")]`)
 	b.click(`//button[@aria-label="Remove Lobby"]`)
 	b.click(field("Format of the records") + `/option[@value="csv"]`)
+	switches := func(want string) {
+		t.Helper()
+		b.wait("the switches "+want, func() bool {
+			var got string
+			b.run(&got, `return [...document.querySelectorAll("[name^=with_]")].map((e) => e.checked).join()`)
+			return got == want
+		})
+	}
+	switches("true,true")
 	b.click(field("With what they received"))
+	switches("false,false")
+	b.click(`//button[@aria-label="Remove alice"]`)
+	switches("true,true") // an export of everybody has all that anybody received
+	b.enter(field("People"), "alice"+enterKey)
+	switches("false,false")
 	b.click(count)
 	b.find(`//a[.="Download"][not(contains(@href, "with_rooms"))]`)
 	b.enter(field("Rooms"), "Lobby"+enterKey)
@@ -95,6 +111,7 @@ func TestCase(t *testing.T) {
 	}
 	b.click(count)
 	exported, key := download("Download", "case-*.zip"), download("Download the key", "pool.vkey")
+	b.find(provenDownload)
 	counted := texts(".figure")
 	p.audited(t, "admin_read", "/case/zip", "audrey", "Request 114").Await(1)
 

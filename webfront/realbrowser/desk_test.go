@@ -110,6 +110,8 @@ func TestDesk(t *testing.T) {
 	page("Archive feeds")
 	b.click(feed + `//button[.="Prove…"]`)
 	saved(`//dialog//button[.="Download"]`, "archive-proof.zip")
+	b.find(provenDownload)
+	b.click(`//dialog//button[.="Close"]`)
 	if out, err := exec.Command(verifier, "--key", filepath.Join(p.dir, "pool.vkey"), filepath.Join(downloads, "archive-proof.zip")).CombinedOutput(); err != nil {
 		t.Errorf("the proof: %v\n%s", err, out)
 	}

@@ -230,6 +230,8 @@ func TestLockedArchive(t *testing.T) {
 	b.call("POST", "/goog/cdp/execute", map[string]any{"cmd": "Browser.setDownloadBehavior", "params": map[string]any{"behavior": "allow", "downloadPath": downloads}}, nil)
 	b.click(card + `//button[.="Prove…"]`)
 	b.click(`//dialog//button[.="Download"]`)
+	b.find(provenDownload)
+	b.click(`//dialog//button[.="Close"]`)
 	saved := filepath.Join(downloads, "vault-proof.zip")
 	b.wait("the proof", func() bool { info, err := os.Stat(saved); return err == nil && info.Size() > 0 })
 	v.says(0, []string{"verify", "--complete", saved}, "files that users shared: 1")

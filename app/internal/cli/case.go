@@ -105,7 +105,8 @@ func (a *app) caseExportCmd() *cobra.Command {
 		if err != nil {
 			return shell.Failed("case export", err)
 		}
-		a.Warn(w.ClockWarnings()...)
+		w.Checked = a.checkProof(cmd.Context(), out)
+		defer a.printVerdict(w.Checked)
 		if earlierForm {
 			a.Warn(w.EarlierFormWarnings(only)...)
 		}

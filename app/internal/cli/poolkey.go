@@ -71,6 +71,11 @@ func (a keyCommands) showKeys(keys []objects.Key) {
 			row(k.Key, k.State, k.Since, k.Until, k.RevokedFrom, cmp.Or(strings.Join(nodes, ","), "-"))
 		}
 	})
+	for _, k := range keys { // on standard error, because scripts read the table
+		if k.Fingerprint != "" && k.State != objects.KeyReady && !a.Quiet {
+			a.Complain("", "the key "+objects.KeyHash(k.Key)+" has the fingerprint "+k.Fingerprint)
+		}
+	}
 }
 
 func (a keyCommands) list() *cobra.Command {

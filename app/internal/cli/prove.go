@@ -92,11 +92,11 @@ func (a *app) feedProveCmd() *cobra.Command {
 		if err != nil {
 			return shell.Failed("feed prove", err)
 		}
-		a.Warn(p.ClockWarnings()...)
-		for _, name := range p.Altered {
-			a.Warn("the proof will not verify, because " + name + " was altered after its delivery; " +
-				"`parley feed replay` writes the file again")
+		p.Checked = a.checkProof(cmd.Context(), f.Out)
+		if p.IsDamaged() {
+			p.Advice = append(p.Advice, "`parley feed replay` writes altered or lost deliveries again.")
 		}
+		defer a.printVerdict(p.Checked)
 		for _, name := range p.Foreign {
 			fmt.Fprintf(a.Stderr, "parley: the proof leaves out %s: it is in the directory of feed %s, but the feed never delivered it; if the pool was put back to an older copy, keep this file\n", name, f.Feed)
 		}
@@ -108,9 +108,6 @@ func (a *app) feedProveCmd() *cobra.Command {
 		if b := p.Bucket; b != nil && faults == nil {
 			a.Say("read back from WORM storage: %d deliveries, each as its receipt says, and locked until %s or later",
 				b.Deliveries, b.LockedUntil)
-		}
-		if p.Retired != 0 {
-			a.Say("NOTE: the deliveries up to event %d are retired, so their files may be deleted", p.Retired)
 		}
 		if p.OtherTimelines > 0 {
 			a.Say("NOTE: the proof leaves out %d files that other timelines have delivered for the same offsets. "+

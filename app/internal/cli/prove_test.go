@@ -319,7 +319,7 @@ func proveAlteredMail(t *testing.T, dir, files string) {
 	}
 	said := parley(t, 0, "--dir", dir, "feed", "prove", "--feed", "post",
 		"--files", files, "--out", t.TempDir(), "--json")
-	if want := `"altered":["` + filepath.Base(mails[0]) + `"]`; !strings.Contains(said, want) {
+	if want := `"findings":["` + filepath.Base(mails[0]); !strings.Contains(said, want) {
 		t.Errorf("the result lacks %s: %s", want, said)
 	}
 }

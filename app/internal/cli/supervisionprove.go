@@ -36,7 +36,8 @@ func (a *app) supervisionProveCmd() *cobra.Command {
 		if err != nil {
 			return shell.Failed("supervision prove", err)
 		}
-		a.Warn(written.ClockWarnings()...)
+		written.Checked = a.checkProof(cmd.Context(), out)
+		defer a.printVerdict(written.Checked)
 		if a.JSON {
 			err = a.Emit(written)
 		} else {

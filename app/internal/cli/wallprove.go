@@ -44,7 +44,8 @@ func (a *app) wallProveCmd() *cobra.Command {
 		if err != nil {
 			return shell.Failed("wall prove", err)
 		}
-		a.Warn(w.ClockWarnings()...)
+		w.Checked = a.checkProof(cmd.Context(), out)
+		defer a.printVerdict(w.Checked)
 		if a.JSON {
 			err = a.Emit(w)
 		} else {

@@ -2,7 +2,6 @@ package ediscovery
 
 import (
 	"archive/zip"
-	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -161,7 +160,6 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 	w = Written{Feed: p.Feed, Dir: out, First: uint64(p.First), Last: uint64(p.Last), Files: len(files), Size: p.Size, Rooms: p.Case.Rooms, Unsalted: listing.Unsalted}
 	w.Conversations, w.EarlierOwners = p.Case.Conversations, p.Case.EarlierOwners
 	w.Withheld, w.FilesElsewhere = p.Case.Withheld, p.Case.FilesElsewhere
-	w.ClockDoubt = doubtFrom(cmp.Or(listing.SureUntil, p.SureUntil))
 	w.Hidden = len(p.Case.Hidden)
 	w.Indexed = p.IsIndexed()
 	w.needsVerifier05 = w.Indexed || p.Format == proof.FormatCase4 || p.Format == proof.FormatSelection3

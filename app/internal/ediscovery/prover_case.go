@@ -247,9 +247,6 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 	if asksForIndex(&q) && !now.Uses(event.Format05) {
 		n.Notes = strings.TrimSpace(n.Notes + "\n" + NoIndexNote)
 	}
-	for _, warning := range p.expectedDoubt(&q).ClockWarnings() {
-		n.Notes = strings.TrimSpace(n.Notes + "\n" + warning)
-	}
 	return n, err
 }
 

@@ -27,6 +27,7 @@ import (
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
 	"parley/internal/admin/adminapi"
+	"parley/internal/export/handover"
 	"parley/internal/storage/destination"
 	"parley/internal/text/userinput"
 	"parley/log/event"
@@ -75,8 +76,6 @@ type Written struct {
 	Unsalted int `json:"unsalted_events,omitempty"`
 	// Files beside those of the feed that have names as if they were of it, but that it never delivered. The proof is without them.
 	Foreign []string `json:"foreign,omitempty"`
-	// Files in the proof that differ from their receipts, so that the proof will not verify.
-	Altered []string `json:"altered,omitempty"`
 	// Files for the same offsets that other timelines have delivered. They are neither checked nor in the proof.
 	OtherTimelines int `json:"files_of_other_timelines,omitempty"`
 	// Files that users shared, and how many of them the archive does not have.
@@ -84,7 +83,7 @@ type Written struct {
 	Missing int `json:"shared_missing,omitempty"`
 	// Only if files were read from a locked bucket.
 	Bucket *ReadBack `json:"bucket,omitempty"`
-	ClockDoubt
+	handover.Checked
 
 	needsVerifier05 bool
 }
@@ -211,7 +210,6 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 		}
 		for _, x := range files {
 			names = append(names, x.Name)
-			listing.SHA256[x.Name] = x.SHA256
 		}
 	}
 	missing, err := share(from, f.Out, shared, f.Link)
@@ -219,11 +217,7 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 		return out, err
 	}
 	out = Written{Feed: p.Feed, Dir: f.Out, First: uint64(p.First), Last: uint64(p.Last), Files: len(names), Size: p.Size, Shared: len(shared), Missing: missing, Unsalted: listing.Unsalted}
-	out.ClockDoubt = doubtFrom(listing.SureUntil)
 	out.Retired = answer.Retired
-	if out.Altered, err = alteredFiles(f.Out, names, listing.SHA256); err != nil {
-		return out, err
-	}
 	if out.Bucket = bucket; bucket != nil {
 		out.Files += bucket.files
 	}

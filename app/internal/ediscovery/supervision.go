@@ -15,6 +15,7 @@ import (
 	"parley/internal/admin/objects"
 	"parley/internal/base/wait"
 	"parley/internal/export/disclosure"
+	"parley/internal/export/handover"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -102,7 +103,7 @@ type SupervisionProof struct {
 	Complete    bool                `json:"complete"`
 	Size        int64               `json:"tree_size"`
 	Report      string              `json:"report"`
-	ClockDoubt
+	handover.Checked
 }
 
 // WriteSupervision gets the report of a supervision from a node and writes its zip file. query and earlier are as in
@@ -126,7 +127,6 @@ func WriteSupervision(ctx context.Context, c *apiclient.Client, name string, que
 		}
 		written = SupervisionProof{
 			Supervision: p.Supervision.ID, File: out, Complete: p.Supervision.Complete, Size: p.Size, Report: report,
-			ClockDoubt: doubtFrom(p.SureUntil),
 		}
 		return nil
 	})

@@ -13,6 +13,7 @@ import (
 	"parley/compliance/proof"
 	"parley/internal/admin/adminapi"
 	"parley/internal/export/disclosure"
+	"parley/internal/export/handover"
 	"parley/internal/past/logreplay"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -142,7 +143,7 @@ type WallProof struct {
 	Unsalted int          `json:"unsalted_events,omitempty"` // from before format 0.3, which give texts away
 	Report   string       `json:"report"`
 	Short    bool         `json:"short,omitempty"` // it lacks the activity before its period
-	ClockDoubt
+	handover.Checked
 }
 
 // WriteWall gets the proof of a wall from a node and writes its zip file. q and earlier are as in WriteCase.
@@ -163,7 +164,7 @@ func WriteWall(ctx context.Context, c *apiclient.Client, wall string, q url.Valu
 			return errors.New("the answer of the node is not the proof of an information barrier")
 		}
 		w = WallProof{Wall: p.Wall.ID, File: out, Held: p.Wall.Held, Size: p.Size, Unsalted: p.Wall.Unsalted,
-			Report: report, ClockDoubt: doubtFrom(p.SureUntil)}
+			Report: report}
 		w.Short = p.First > 1
 		return nil
 	}

@@ -270,10 +270,6 @@ func TestProofSaysThatItsEndIsMisdated(t *testing.T) {
 	if sure := sureUntil(before.At + event.Time(oneDay)); sure == 0 || sure > trueTime() {
 		t.Errorf("during the leap, a proof is sure until %s", sure)
 	}
-	count, countErr := m.n.prover.Count(t.Context(), adminapi.CaseQuery{Since: before.At, Format: "jsonl", Version: 2})
-	if countErr != nil || !strings.Contains(count.Notes, "parley pool resume") {
-		t.Errorf("the preview of an export notes %q: %v", count.Notes, countErr)
-	}
 	if pause := m.n.deletion.Check(); pause == nil || !strings.Contains(pause.Error(), "recorded nothing for a long") {
 		t.Errorf("a gap, which can be a stop, is described as: %v", pause)
 	}

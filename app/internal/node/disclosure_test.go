@@ -231,7 +231,7 @@ func (s *scene) checkDisclosing(route string, parameters []string) {
 	}
 	tried := s.queryOf(strings.Join(strings.Fields(disclosingRoutes[i].variants), "&"))
 	for _, name := range parameters {
-		if name != "purpose" && !tried.Has(name) {
+		if name != "purpose" && name != "download" && !tried.Has(name) {
 			s.t.Errorf("%s has the parameter %s; give it a variant in disclosingRoutes", route, name)
 		}
 	}

@@ -75,7 +75,7 @@ var adminBlanks = `
 	/case/count GET; /checkpoint GET; /compliance GET POST; /compliance/{scope} GET PATCH DELETE; /configurations GET POST; /configurations/{scope} GET PATCH DELETE;
 	/data/import POST; /directory/import POST; /eligible GET; /endpoints GET POST; /endpoints/{endpoint} GET DELETE;
 	/feeds GET; /feeds/{feed} GET PUT DELETE; /feeds/{feed}/cut POST; /feeds/{feed}/pause POST; /feeds/{feed}/proof GET; /feeds/{feed}/resume POST;
-	/feeds/{feed}/retire POST; /node/feeds/{feed}/files GET;
+	/feeds/{feed}/retire POST; /node/feeds/{feed}/files GET; /downloads/{download} GET;
 	/feeds/{feed}/release POST; /feeds/{feed}/deliveries GET; /locked-buckets GET; /activity GET; /rooms/{room}/past GET; /rooms/{room}/readers GET;
 	/groups GET POST; /groups/{group} GET PATCH DELETE; /holds GET; /holds/{hold} GET PUT DELETE; /keys GET POST; /leader POST;
 	/jobs GET;
@@ -225,6 +225,7 @@ func (v *visitor) adminBlanks(silent func(route, answer string)) (offered []stri
 	if _, err := v.node.Do(v.t.Context(), chat.Request{Origin: chat.Origin{By: "admin:boss", Trusted: true}, Command: directory}); err != nil {
 		v.t.Fatal(err)
 	}
+	v.names["{download}"] = "blanks"
 	v.names["{policy}"] = "blanks"
 	v.must(`PUT /content-policies/{policy} {"action":"flag","terms":["unwritten"]}`)
 	for entry := range strings.SplitSeq(adminBlanks, ";") {

@@ -30,6 +30,10 @@ type Key struct {
 	RevokedFrom event.Offset   `json:"revoked_from" doc:"its checkpoints of this size or more are not valid; 0: it is not revoked"`
 	Reason      string         `json:"reason" doc:"reason why it was replaced"`
 	Nodes       []event.NodeID `json:"nodes" doc:"nodes that have it, among those that answered"`
+
+	Fingerprint string `json:"fingerprint,omitempty" doc:"as a verdict shows it"`
+	ReplacedAt  string `json:"replaced_at,omitempty" doc:"time of the event that replaced it"`
+	SignedNext  bool   `json:"signed_next,omitempty" doc:"it signed its successor, and so checks that key's proofs too"`
 }
 
 // SigningKeys returns the keys of a pool in the order of their use. all has the keys of each node.
@@ -49,6 +53,7 @@ func SigningKeys(s *chat.State, all []NodeKeys) []Key {
 		if k.Until, k.Reason, k.State = r.Offset, r.Reason, KeyReplaced; r.RevokedFrom > 0 {
 			k.RevokedFrom, k.State = r.RevokedFrom, KeyRevoked
 		}
+		k.SignedNext = r.Signatures != ""
 		k = entry(r.New)
 		k.Since, k.State = r.Offset, KeySigns
 	}

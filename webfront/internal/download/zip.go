@@ -23,7 +23,7 @@ const (
 	held = 256 << 10
 	// writeWithin is how long a client may take to read that many.
 	writeWithin = 60 * time.Second
-	// abortAfter lets a page read the reason for an abort: a browser discards what is unread when an answer breaks off.
+	// abortAfter lets a client read the reason for an abort: some discard what is unread when an answer breaks off.
 	abortAfter = 250 * time.Millisecond
 )
 
@@ -54,6 +54,9 @@ func NewZip(w http.ResponseWriter, name string) *Zip {
 	})
 	return z
 }
+
+// CopyTo also gives the bytes of the zip file to w. Call it before anything is written.
+func (z *Zip) CopyTo(w io.Writer) { z.buffer.Reset(io.MultiWriter(z.to, w)) }
 
 // Piece appends bytes to a file. The pieces of a file must follow each other.
 func (z *Zip) Piece(name string, piece []byte) error {

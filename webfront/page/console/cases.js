@@ -1,14 +1,16 @@
 // eDiscovery exports: choose people, rooms and dates, see the count, and download one zip file.
 
 import { el, fill } from "../client/base/dom.js";
+import { contentsOf } from "./casecontents.js";
 import { dayFields, endOf, startOf } from "./days.js";
-import { linkButton, warningText, withRooms } from "./deskparts.js";
+import { linkButton, warningText, withConversations, withRooms } from "./deskparts.js";
+import { downloadLink, outcomeArea } from "./downloads.js";
 import { form } from "./form.js";
 import { remember } from "./links.js";
-import { action, banner, bytes, card, count, done, facts, heading, later, number, plain } from "./parts.js";
+import { banner, bytes, card, count, facts, heading, later, number, plain } from "./parts.js";
 import { purpose } from "./purpose.js";
-import { address, get, may, Problem } from "./request.js";
-import { readZip } from "./zips.js";
+import { get, may, Problem } from "./request.js";
+import { signingKeys } from "./signingkeys.js";
 
 /** @type {import("./frame.js").Page} */
 export const cases = {
@@ -34,10 +36,14 @@ const formats = [
   ["jsonl", "JSON Lines, for programs"],
 ];
 
+/** @param {Record<string, any>} values of the form */
+const ofEverybody = (values) => !values.user?.length;
+
 /** @param {import("./frame.js").View} view */
 function show({ main, query, signal }) {
   const [since, until] = [query.get("since") ?? "", query.get("until") ?? ""];
   const result = el("div", { class: "stack", role: "status" });
+  const outcome = outcomeArea(); // it outlasts a change of the form, as the download does
   let choice = 0; // a count is shown only while the form is as it was counted
   const forget = () => {
     choice++;
@@ -54,13 +60,8 @@ function show({ main, query, signal }) {
         suggest: "members",
         help: "What they did and wrote, also under earlier addresses. Of a group: its members now. Empty: everybody.",
       },
-      withRooms,
-      {
-        name: "with_conversations",
-        label: "With their direct conversations",
-        kind: "switch",
-        help: "Also what others wrote to these people in direct conversations.",
-      },
+      { ...withRooms, implied: ofEverybody },
+      { ...withConversations, implied: (values) => values.with_rooms || ofEverybody(values) },
       {
         name: "room",
         label: "Rooms",
@@ -97,7 +98,8 @@ function show({ main, query, signal }) {
         kind: "switch",
         help:
           "The pool's index then proves that nothing is missing. Turn it off for a recipient who will not rely on " +
-          "that index: the export then lists all events of its period.",
+          "that index: the export then lists all events of its period. " +
+          "RSMF, EML and Actiance XML always name who received the exported messages.",
       },
     ],
     values: {
@@ -113,9 +115,10 @@ function show({ main, query, signal }) {
       purpose: query.get("purpose") ?? purpose(),
     },
     async run({ purpose: why, format, selected_only: only, with_conversations: conversations, ...values }) {
-      const what = { ...values, selected_only: only || null, with_conversations: conversations || null };
+      const direct = (conversations && !ofEverybody(values)) || null;
+      const what = { ...values, selected_only: only || null, with_conversations: direct };
       const [from, to] = [startOf(values.since), endOf(values.until)];
-      const received = (values.with_rooms && values.user?.length > 0) || null;
+      const received = (values.with_rooms && !ofEverybody(values)) || null;
       const asked = { ...what, with_rooms: received, since: from, until: to, purpose: why };
       if (Date.parse(from) > Date.parse(to)) {
         throw Object.assign(new Problem({ detail: "the end is before the start" }), { field: "until" });
@@ -125,7 +128,7 @@ function show({ main, query, signal }) {
       const mine = choice;
       const n = await get("/case/count", { ...asked, version }, signal);
       if (mine === choice) {
-        fill(result, ...counted(n, { ...asked, format }));
+        fill(result, ...counted(n, { ...asked, format }, outcome));
         result.scrollIntoView({ block: "nearest" });
       }
     },
@@ -141,30 +144,22 @@ function show({ main, query, signal }) {
       "div",
       { class: "columns" },
       card("Choose", chosen),
-      el("div", { class: "stack" }, card("The export", result), may("pool.read") && later(signingKey(signal))),
+      el(
+        "div",
+        { class: "stack" },
+        card("The export", result, outcome),
+        may("pool.read") && later(signingKeys(signal)),
+      ),
     ),
   );
 }
 
 /**
- * The browser saves an export itself, because it can be larger than a page may hold. But it does not say why a download
- * fails, so the second button makes the export again and discards it.
- * @param {string} href
- */
-const downloadButtons = (href) => [
-  el("a", { class: "button main", href, download: "" }, "Download"),
-  action("Check a failed download", async () => {
-    await readZip(await fetch(href));
-    done("The export works now. Download it again.");
-  }),
-];
-
-/**
  * @param {{messages: number, rooms: number, people: number, files: number, file_bytes: number, withheld?: number,
  *   notes?: string}} n
- * @param {Record<string, any>} asked
+ * @param {Record<string, any>} asked @param {HTMLElement} outcome
  */
-const counted = (n, asked) => [
+const counted = (n, asked, outcome) => [
   el("p", { class: "figure" }, count(n.messages, "message")),
   n.messages > 0 && el("p", { class: "dim" }, "Each edit and each withdrawal counts as one."),
   asked.withhold_room?.length > 0 && el("p", {}, `Withheld: ${count(n.withheld ?? 0, "message")}.`),
@@ -176,54 +171,13 @@ const counted = (n, asked) => [
         ["Authors", number(n.people)],
         ["Files", n.files > 0 ? `${number(n.files)}, with ${bytes(n.file_bytes)}` : "none"],
       ]),
-  !asked.selected_only &&
-    (asked.user || asked.room || asked.withhold_room) &&
-    banner(
-      "",
-      "To prove that nothing is missing, it also tells who did what and when in all other rooms, " +
-        "and who their members are.",
-    ),
-  el("div", { class: "choices" }, ...downloadButtons(address("/case/zip", { ...asked, version }))),
-  el("p", { class: "dim" }, "Unpack it and open index.html. The audit log records the download with your purpose."),
+  el("h3", {}, "It contains"),
+  el("ul", { class: "bullets" }, ...contentsOf(asked).map((line) => el("li", {}, line))),
+  el("div", { class: "choices" }, downloadLink("/case/zip", { ...asked, version }, outcome)),
+  el(
+    "p",
+    { class: "dim" },
+    "After the download, you see here what the recipient’s check will say. To read the export, unpack it and open " +
+      "index.html. The audit log records the download with your purpose.",
+  ),
 ];
-
-/**
- * signingKey returns a card with the public key that checks exports and reports.
- * @param {AbortSignal} signal
- */
-export const signingKey = async (signal) => card("The key for the check", await key(signal));
-
-/** @param {AbortSignal} signal */
-async function key(signal) {
-  /** @type {{key: string, state: string}[]} */
-  const all = await get("/keys", {}, signal);
-  const signs = all.find((k) => k.state === "signs")?.key;
-  if (!signs) {
-    return banner("warn", "This pool has no key to sign with, so it cannot make eDiscovery exports.");
-  }
-  return el(
-    "div",
-    { class: "stack" },
-    el(
-      "p",
-      {},
-      "Whoever gets an export checks it with the program parley-verify and this public key. " +
-        "Hand the key over by another way than the export, and best before it: " +
-        "whoever can forge an export can also forge a key that comes with it.",
-    ),
-    el("p", { class: "dim" }, el("code", {}, signs)),
-    el(
-      "div",
-      { class: "choices" },
-      el(
-        "a",
-        {
-          class: "button",
-          href: "data:application/octet-stream," + encodeURIComponent(signs + "\n"),
-          download: "pool.vkey",
-        },
-        "Download the key",
-      ),
-    ),
-  );
-}

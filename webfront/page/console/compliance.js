@@ -1,11 +1,11 @@
 // The compliance overview: which controls are in force, where they have gaps, and what waits for a decision.
 
 import { el } from "../client/base/dom.js";
-import { signingKey } from "./cases.js";
 import { linkButton } from "./deskparts.js";
 import { feedTable } from "./feeds.js";
 import { badge, banner, card, count, heading, later, link, number, pagesOf } from "./parts.js";
 import { get, may, self, sentence } from "./request.js";
+import { signingKeys } from "./signingkeys.js";
 
 /**
  * @typedef {{category: string, id: string, archive: string, keep_at_least_days: number}} Gap
@@ -103,6 +103,6 @@ export const compliance = {
     const overview = await get("/compliance-overview", {}, signal);
     const feeds = card("Feeds to archives and to a SIEM", later(get("/feeds", {}, signal).then(feedTable)));
     const problems = (overview.review_problems ?? []).map((problem) => banner("warn", sentence(problem)));
-    main.append(tiles(overview), ...problems, gaps(overview), feeds, later(signingKey(signal)));
+    main.append(tiles(overview), ...problems, gaps(overview), feeds, later(signingKeys(signal)));
   },
 };

@@ -57,6 +57,15 @@ export const withRooms = {
   help: "Also what these people received or read in rooms and direct conversations, even if they have left.",
 };
 
+/** @type {import("./fields.js").Field} */
+export const withConversations = {
+  name: "with_conversations",
+  label: "With the direct messages they received",
+  kind: "switch",
+  help: "A part of what they received. The direct messages that they wrote are always included.",
+  implied: (form) => form.with_rooms,
+};
+
 /**
  * warningText returns a warning of the server as a sentence, with the console's switch in the place of an option.
  * @param {string} text

@@ -4,13 +4,13 @@ import { el } from "../client/base/dom.js";
 import { empty } from "../client/base/parts.js";
 import { checkBucket, deliveries, lockDate, newLockedFeed } from "./buckets.js";
 import { linkButton, stamp } from "./deskparts.js";
+import { downloadLink, outcomeArea } from "./downloads.js";
 import { formDialog } from "./form.js";
 import { reload } from "./links.js";
-import { action, badge, banner, count, done, facts, heading, link, number, table } from "./parts.js";
+import { action, badge, banner, count, done, facts, heading, inform, link, number, table } from "./parts.js";
 import { purpose, purposeField } from "./purpose.js";
 import { reason } from "./removal.js";
-import { address, at, get, may, send } from "./request.js";
-import { readZip } from "./zips.js";
+import { at, get, may, send } from "./request.js";
 
 /** @type {import("./frame.js").Page} */
 export const feeds = { path: "feeds", title: "Archive feeds", right: "feed.read", section: "Compliance", show };
@@ -187,17 +187,7 @@ const zips = {
 };
 
 /** @param {string} name of the feed @param {keyof typeof zips} what */
-function take(name, what) {
-  const run = async (/** @type {Record<string, any>} */ v) => {
-    // A link would leave a refusal to the browser, which does not say why.
-    const r = await fetch(address(at`/feeds/${name}/${what}/zip`, { ...v, purpose: purpose() }));
-    /** @type {Blob[]} */
-    const pieces = [];
-    await readZip(r, (piece) => pieces.push(new Blob([piece])));
-    const file = URL.createObjectURL(new Blob(pieces, { type: "application/zip" }));
-    el("a", { href: file, download: `${name}-${what}.zip` }).click();
-    setTimeout(() => URL.revokeObjectURL(file), 60_000);
-  };
+async function take(name, what) {
   const [verb, text] = zips[what];
   const hint = el(
     "p",
@@ -205,9 +195,13 @@ function take(name, what) {
     text,
     " The zip has whole deliveries, so it may begin earlier and end later than the period.",
   );
-  return formDialog(
-    `${verb} the feed ${name}`,
-    { fields: [...period(), purposeField()], submit: "Download", run },
-    hint,
-  );
+  const title = `${verb} the feed ${name}`;
+  const fields = [...period(), purposeField()];
+  const chosen = await formDialog(title, { fields, submit: "Download", run: (values) => values }, hint);
+  if (chosen) {
+    const outcome = outcomeArea();
+    const closed = inform(title, outcome);
+    downloadLink(at`/feeds/${name}/${what}/zip`, { ...chosen, purpose: purpose() }, outcome).click();
+    await closed;
+  }
 }

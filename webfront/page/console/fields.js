@@ -21,12 +21,15 @@ import { isInputMethodKey } from "../client/base/keyboard.js";
  *   who can be added to the room that these parameters of /eligible describe
  * @property {string} [placeholder]
  * @property {string} [submit] of a switch: the name of the form's button while it is on
+ * @property {(form: Record<string, any>) => boolean} [implied] of a switch: other fields include what it stands for.
+ *   It is then shown as on and locked, and its value stays what the user had chosen
  * @property {boolean} [more] it is under "More settings"
  *
  * @typedef {{principal: string, kind: string, name: string, exists: boolean}} Who
  * @typedef {() => Record<string, any>} ReadForm returns what all fields of the form have now
  * @typedef {{input: HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement, parts: Element[], value: () => any,
- *   chosen?: () => string[]}} Widget chosen: the entries of a list, without what is being typed
+ *   chosen?: () => string[], imply?: (on: boolean) => void}} Widget
+ *   chosen: the entries of a list, without what is being typed
  * @typedef {Widget & {field: Field, label: string, view: HTMLElement, say: (text: string) => void}} Control
  */
 
@@ -149,6 +152,21 @@ function filePicker(attributes) {
   return { input, parts: [el("div", { class: "choices" }, input, remove)], value: () => input.files?.[0] };
 }
 
+/** @param {boolean} start @param {Record<string, any>} attributes @returns {Widget} */
+function checkbox(start, attributes) {
+  const input = el("input", { ...attributes, type: "checkbox", checked: start });
+  let choice = start;
+  let implied = false;
+  const value = () => (implied ? choice : input.checked);
+  const imply = (/** @type {boolean} */ on) => {
+    choice = value();
+    implied = on;
+    input.checked = on || choice;
+    input.disabled = on;
+  };
+  return { input, parts: [input], value, imply };
+}
+
 /** @param {string} time in RFC 3339 @returns {string} as a field of the type datetime-local has it, in UTC */
 function forInput(time) {
   const t = new Date(time);
@@ -171,10 +189,8 @@ function widget(field, start, readForm, attributes) {
       return chips(field, [start ?? []].flat(), attributes, readForm);
     case "file":
       return filePicker(attributes);
-    case "switch": {
-      const box = el("input", { ...attributes, type: "checkbox", checked: start === true || start === "true" });
-      return one(box, () => box.checked);
-    }
+    case "switch":
+      return checkbox(start === true || start === "true", attributes);
     case "choice": {
       const options = (field.choices ?? []).map(([value, label]) =>
         el("option", { value, selected: value === String(start) }, label),

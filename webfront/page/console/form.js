@@ -64,6 +64,27 @@ function keep(key, signal, unsaved) {
     : [];
 }
 
+/**
+ * showImplied keeps each switch on while other fields include what it stands for.
+ * @param {Control[]} controls
+ */
+function showImplied(controls) {
+  const switches = controls.filter((c) => c.field.implied);
+  if (switches.length === 0) {
+    return;
+  }
+  const update = () => {
+    const values = Object.fromEntries(controls.map((c) => [c.field.name, c.value()]));
+    switches.forEach((c) => c.imply?.(Boolean(c.field.implied?.(values))));
+  };
+  const lists = new MutationObserver(update); // removing an entry is no input
+  for (const { view } of controls) {
+    view.addEventListener("input", update);
+    lists.observe(view, { childList: true, subtree: true });
+  }
+  update();
+}
+
 /** @param {Options} options */
 function prepare({ fields, values = {}, submit, run, other, inline, danger, draft }) {
   const key = draft ? self.admin + " " + draft.of : "";
@@ -75,6 +96,7 @@ function prepare({ fields, values = {}, submit, run, other, inline, danger, draf
     c instanceof Element ? c : (drafts.get(key)?.find((old) => old.field.name === c.field.name) ?? c),
   );
   const controls = items.flatMap((c) => (c instanceof Element ? [] : c));
+  showImplied(controls);
   const rare = controls.filter((c) => c.field.more);
   const more = el(
     "details",

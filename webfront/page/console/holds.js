@@ -3,14 +3,14 @@
 import { el } from "../client/base/dom.js";
 import { empty } from "../client/base/parts.js";
 import { dayFields, endOf, periodOf, spoken, startOf } from "./days.js";
-import { actor, leftOut, linkButton, look, stamp, valuesOf, withRooms } from "./deskparts.js";
+import { actor, leftOut, linkButton, look, stamp, valuesOf, withConversations, withRooms } from "./deskparts.js";
 import { form, formDialog } from "./form.js";
 import { go, href, reload } from "./links.js";
 import { action, badge, banner, card, count, done, facts, heading, link, plain, table } from "./parts.js";
 import { coverageNotes } from "./preview.js";
 import { reason } from "./removal.js";
 import { at, get, may, Problem, send } from "./request.js";
-import { messages, withConversations } from "./search.js";
+import { messages } from "./search.js";
 
 /**
  * @typedef {import("./frame.js").View} View

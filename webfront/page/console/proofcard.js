@@ -2,10 +2,10 @@
 
 import { el } from "../client/base/dom.js";
 import { dayFields, endOf, startOf } from "./days.js";
-import { download } from "./deskparts.js";
+import { downloadLink, outcomeArea } from "./downloads.js";
 import { form } from "./form.js";
 import { card, link } from "./parts.js";
-import { purposeField } from "./purpose.js";
+import { purpose, purposeField } from "./purpose.js";
 import { Problem } from "./request.js";
 
 /**
@@ -13,14 +13,15 @@ import { Problem } from "./request.js";
  * @param {string} path of the route @param {object} [query] its parameters besides the period
  */
 export function proofCard(title, submit, path, query) {
+  const outcome = outcomeArea();
   const run = (/** @type {Record<string, string>} */ { since, until }) => {
     if (since > until) {
       throw Object.assign(new Problem({ detail: "the end is before the start" }), { field: "until" });
     }
-    download(path, { since: startOf(since), until: endOf(until), ...query }, {}).click();
+    downloadLink(path, { since: startOf(since), until: endOf(until), ...query, purpose: purpose() }, outcome).click();
   };
   const view = form({ fields: [...dayFields("since", "until"), purposeField()], submit, label: "Proof", run });
   view.classList.add("asking");
   const about = "A signed report without messages. The program parley-verify checks it without this server, with the ";
-  return card(title, el("p", {}, about, link("key of the pool", ["cases"]), "."), view);
+  return card(title, el("p", {}, about, link("key of the pool", ["cases"]), "."), view, outcome);
 }

@@ -7,7 +7,7 @@ import { deeds } from "./activity.js";
 import { showConversation } from "./conversation.js";
 import { dayFields, endOf, startOf } from "./days.js";
 import { actor, answered, content, face, further, leftOut, linkButton, look } from "./deskparts.js";
-import { marks, numbered, stamp, valuesOf, withRooms } from "./deskparts.js";
+import { marks, numbered, stamp, valuesOf, withConversations, withRooms } from "./deskparts.js";
 import { form } from "./form.js";
 import { go, href, remember } from "./links.js";
 import { badge, banner, card, count, heading, link, plain, tabs } from "./parts.js";
@@ -53,14 +53,6 @@ export const search = {
 };
 
 const withoutWords = "Legal holds and exports ignore the words: they take all of these people, rooms and days.";
-
-/** @type {import("./fields.js").Field} */
-export const withConversations = {
-  name: "with_conversations",
-  label: "With their direct conversations",
-  kind: "switch",
-  help: "Also what others wrote to them there.",
-};
 
 /** The server counts up to one more than this. */
 const counted = 10_000;

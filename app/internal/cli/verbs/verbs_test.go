@@ -84,6 +84,7 @@ var elsewhere = map[string]string{
 	"post /members/{}/drain": "pool drain", "delete /members/{}/drain": "pool drain --undo", "post /members/{}/restart": "pool restart", "post /members/{}/shed": "pool balance", "get /case": "case export",
 	"get /feeds": "feed list", "get /projections": "projection list", "get /log/events": "log dump and tail", "get /log/verify": "log verify",
 	"get /feeds/{}": "feed status", "put /feeds/{}": "feed set", "delete /feeds/{}": "feed rm", "post /feeds/{}/pause": "feed pause",
+	"get /downloads/{}":     "none: commands check their own files",
 	"post /feeds/{}/retire": "feed retire", "get /node/feeds/{}/files": "none: nodes ask each other",
 	"post /feeds/{}/resume": "feed resume", "post /feeds/{}/release": "feed release", "post /feeds/{}/cut": "feed cut", "get /feeds/{}/replay": "feed replay", "get /node/feeds": "none: nodes ask each other",
 	"get /feeds/{}/proof": "feed prove", "get /feeds/{}/texts": "feed prove", "get /log/records": "feed prove", "get /checkpoint": "log checkpoint", "get /log/state": "log state",

@@ -9,6 +9,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/dump"
 	"parley/internal/admin/objects"
+	"parley/internal/export/handover"
 	"parley/internal/front/access/lockout"
 	"parley/internal/front/access/signins"
 	"parley/internal/front/admission"
@@ -136,6 +137,8 @@ type Options struct {
 	Keys KeyRing
 	// RemoteKeys asks another node for its keys; see Nodes. nil: other nodes are not asked.
 	RemoteKeys func(ctx context.Context, m adminapi.Member) (objects.NodeKeys, error)
+	// RemoteDownload asks another node for one of its downloads; see Nodes. nil: other nodes are not asked.
+	RemoteDownload func(ctx context.Context, m adminapi.Member, id string) (handover.Status, error)
 	// FeedOps has the operations on feeds. Fields that are nil are not available.
 	FeedOps FeedOps
 	// Backups copies the log; nil: this node makes no backups.

@@ -167,6 +167,7 @@ func questionOf(r *http.Request) string {
 	path = strings.TrimPrefix(path, adminapi.Prefix)
 	query := r.URL.Query()
 	query.Del(Purpose.Name)
+	query.Del(DownloadID.Name)
 	if len(query) == 0 {
 		return path
 	}

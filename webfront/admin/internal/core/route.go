@@ -80,6 +80,9 @@ var (
 	Reason     = Param{Name: "reason", Doc: "why you do this, one line of at most 1024 bytes; the log records it with the change"}
 )
 
+// DownloadID is the parameter of routes that answer with a zip file.
+var DownloadID = Param{Name: "download", Doc: "a new id of your choice, for GET /downloads/{download}"}
+
 // KeepAlive is the parameter of routes that answer with answer.KeptAlive.
 var KeepAlive = Param{Name: adminapi.KeepAliveParam, Kind: "boolean",
 	Doc: "send an empty line every second, so that no proxy closes the request; " +

@@ -17,7 +17,6 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"
-	"parley/webfront/internal/download"
 )
 
 // caseCounter is a Prover that can count a case without making it.
@@ -141,7 +140,7 @@ func (a *API) countCase(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 func (a *API) zipCase(w http.ResponseWriter, r *http.Request, p adminapi.Prover, q adminapi.CaseQuery) error {
 	q.Page, q.Version = true, max(q.Version, zipVersion)
 	q.Format, q.Options["files"] = cmp.Or(q.Format, "csv"), cmp.Or(q.Options["files"], "true")
-	z := download.NewZip(w, a.Now().UTC().Format("case-2006-01-02-150405.zip"))
+	z := a.newProofZip(w, r, a.Now().UTC().Format("case-2006-01-02-150405.zip"))
 	export := &caseExport{api: a, request: r, query: &q}
 	_, err := p.Case(r.Context(), q, func() error { return export.begin(w) }, export.showing(z.Piece))
 	return a.endZip(r, z, err)

@@ -94,7 +94,7 @@ func (a *API) proofZip(w http.ResponseWriter, r *http.Request, prover adminapi.P
 	if err := a.recordDeliveries(r, feed, from, to); err != nil {
 		return err
 	}
-	ctx, z := r.Context(), download.NewZip(w, feed+"-proof.zip")
+	ctx, z := r.Context(), a.newProofZip(w, r, feed+"-proof.zip")
 	proven, err := prover.Prove(ctx, feed, from, to, 0, 0, true)
 	if err != nil {
 		return err
@@ -120,14 +120,6 @@ func (a *API) proofZip(w http.ResponseWriter, r *http.Request, prover adminapi.P
 			adminapi.ProvenRange{First: p.First, Last: p.Last, End: p.End, Size: p.Size}, len(replayed) > 0)
 	}
 	return a.endZip(r, z, err)
-}
-
-// endZip logs why a zip file breaks off, because a browser does not show that.
-func (a *API) endZip(r *http.Request, z *download.Zip, err error) error {
-	if err != nil && z.Begun() && r.Context().Err() == nil {
-		a.Logger.Warn("a download broke off", core.KeyAdmin, core.CallerOf(r).Who, core.KeyErr, err)
-	}
-	return z.End(err)
 }
 
 // into writes one file of a zip file.

@@ -5,22 +5,24 @@ package officer
 import (
 	"slices"
 
+	"parley/internal/export/handover"
 	"parley/webfront/admin/internal/core"
 )
 
 // API has the handlers of this package.
 type API struct {
 	*core.Server
+	downloads handover.Downloads
 }
 
 // Routes returns the routes of this package.
 func Routes(server *core.Server) []core.Route {
 	a := &API{Server: server}
-	return slices.Concat(
+	return a.followZips(slices.Concat(
 		a.contentPolicyRoutes(),
 		a.supervisionRoutes(), a.reviewRoutes(),
 		a.feedRoutes(), a.searchRoutes(), a.deskRoutes(), a.feedZipRoutes(), a.bucketRoutes(), a.holdRoutes(),
-		a.supervisionProofRoutes(),
+		a.supervisionProofRoutes(), a.downloadRoutes(),
 		a.wallRoutes(), a.proofRoutes(), a.caseRoutes(), a.wallProofRoutes(), a.overviewRoutes(),
-	)
+	))
 }

@@ -9,7 +9,6 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"
-	"parley/webfront/internal/download"
 )
 
 // supervisionProver is a Prover that can write the report of a supervision.
@@ -50,7 +49,7 @@ func (a *API) proveSupervision(w http.ResponseWriter, r *http.Request, p adminap
 	}
 	defer done()
 	name := r.PathValue("supervision")
-	zip := download.NewZip(w, a.Now().UTC().Format("supervision-2006-01-02-150405.zip"))
+	zip := a.newProofZip(w, r, a.Now().UTC().Format("supervision-2006-01-02-150405.zip"))
 	begin := func() error { return a.RecordRead(r, event.Disclosure{Name: name}) }
 	cover := query.Get("cover") == "true"
 	return a.endZip(r, zip, prover.ProveSupervision(r.Context(), name, period, earlier, cover, begin, zip.Piece))

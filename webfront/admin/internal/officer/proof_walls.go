@@ -10,7 +10,6 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"
-	"parley/webfront/internal/download"
 )
 
 // wallProver is a Prover that can prove walls.
@@ -54,7 +53,7 @@ func (a *API) proveWall(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 		return err
 	}
 	defer done()
-	z := download.NewZip(w, a.Now().UTC().Format("wall-2006-01-02-150405.zip"))
+	z := a.newProofZip(w, r, a.Now().UTC().Format("wall-2006-01-02-150405.zip"))
 	name, version := r.PathValue("wall"), 1
 	if asked, err := strconv.Atoi(v.Get("version")); err == nil {
 		version = asked

@@ -1,0 +1,31 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"parley/app/internal/ediscovery"
+	"parley/internal/export/handover"
+	"parley/internal/text/plain"
+)
+
+// checkProof checks a written proof as its recipient will. The files stay if that is not possible.
+func (a *app) checkProof(ctx context.Context, name string) handover.Checked {
+	checked, err := ediscovery.Check(ctx, a.Pool(), name)
+	if err != nil {
+		a.Warn(fmt.Sprintf("%s is written, but not checked: %v. Run parley-verify before you hand it over", name, err))
+	}
+	return checked
+}
+
+// printVerdict prints on standard error, because scripts read the output. Commands defer it, so that no long report
+// pushes it off the screen.
+func (a *app) printVerdict(checked handover.Checked) {
+	for _, line := range checked.Lines() {
+		if !checked.IsClean() {
+			a.Warn(plain.Line(line))
+		} else if !a.JSON && !a.Quiet {
+			a.Complain("", line)
+		}
+	}
+}

@@ -1,0 +1,161 @@
+package node
+
+import (
+	"encoding/json"
+	"html"
+	"io/fs"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/internal/export/handover"
+	"parley/internal/export/verdict"
+	"parley/internal/testutil/binaries"
+	"parley/internal/testutil/suite"
+)
+
+var verdictColumns = []verdict.ProofKind{
+	verdict.Archive, verdict.Bucket, verdict.Export, verdict.SelectedExport, verdict.Barrier, verdict.Supervision,
+}
+
+// gapRow says what each kind of proof makes of a kind of gap.
+type gapRow struct {
+	// cells has a word for each of verdictColumns: "part" if the gap gives "proven in part", "list" if it is only
+	// listed, and "-" if it does not concern that proof.
+	cells string
+	cause func(*provingPool)
+}
+
+var verdictTable = map[verdict.GapKind]gapRow{
+	verdict.Restore:        {"part part part part part part", (*provingPool).restoreBackup},
+	verdict.Rollback:       {"part part part part part part", (*provingPool).rollBackDisk},
+	verdict.Recovery:       {"part part part part part part", (*provingPool).recoverOldDisk},
+	verdict.TrialCopy:      {"list -    list list list list", (*provingPool).becomeTrialCopy},
+	verdict.DoubtedClock:   {"list list list list list list", (*provingPool).stopForLong},
+	verdict.Erased:         {"part -    list list -    list", (*provingPool).eraseSampledMessage},
+	verdict.Retired:        {"part part -    -    -    -   ", (*provingPool).retireDeliveries},
+	verdict.Withheld:       {"-    -    list list -    -   ", (*provingPool).withholdRoom},
+	verdict.MissingFiles:   {"list list list list -    -   ", (*provingPool).omitSharedFile},
+	verdict.RefusedMail:    {"part -    -    -    -    -   ", (*provingPool).refuseMail},
+	verdict.NotCompared:    {"part part -    -    -    -   ", (*provingPool).useTemplates},
+	verdict.MaybeNotAll:    {"-    -    -    part -    -   ", (*provingPool).useEarlierForm},
+	verdict.LeftOut:        {"-    -    list list -    -   ", (*provingPool).correctAfterPeriod},
+	verdict.TimeNotCovered: {"-    -    -    -    part part", (*provingPool).askForEarlierTime},
+	verdict.Sampling:       {"-    -    -    -    -    part", (*provingPool).postInOpenPeriod},
+	// Only exports of earlier releases have this gap. So this row shows that a sound pool's proofs have none.
+	verdict.LossUnknown: {"- - - - - -", func(*provingPool) {}},
+}
+
+func TestVerdictTableHasEveryKind(t *testing.T) {
+	if kinds := verdict.ProofKinds(); !slices.Equal(verdictColumns, kinds) {
+		t.Errorf("verdictColumns needs the kinds of proof %q", kinds)
+	}
+	for _, kind := range verdict.GapKinds() {
+		if len(strings.Fields(verdictTable[kind].cells)) != len(verdictColumns) {
+			t.Errorf("verdictTable needs a row for %s, with a cell for each kind of proof", kind)
+		}
+	}
+}
+
+// The recipient's verdict, the cover, the command's warning and the console agree about each gap in each proof.
+func TestSenderSeesTheRecipientsVerdict(t *testing.T) {
+	t.Parallel()
+	program := binaries.Parley(t)
+	for _, gap := range slices.Sorted(maps.Keys(verdictTable)) {
+		t.Run(string(gap), func(t *testing.T) {
+			if gap != verdict.Restore {
+				suite.Long(t)
+			}
+			t.Parallel()
+			p := newProvingPool(t, program)
+			verdictTable[gap].cause(p)
+			p.deliver()
+			for i, cell := range strings.Fields(verdictTable[gap].cells) {
+				p.checkCell(verdictColumns[i], gap, cell)
+			}
+		})
+	}
+}
+
+func (p *provingPool) checkCell(kind verdict.ProofKind, gap verdict.GapKind, cell string) {
+	if kind == verdict.Bucket { // its recipient copies the folder, so it has no sender and no cover
+		p.checkGap(p.verdictOn(p.copyOfBucket(), p.firstKey), kind, gap, cell)
+		return
+	}
+	files, said := p.byCommand(kind)
+	received := p.verdictOn(files, p.publicKey())
+	p.checkGap(received, kind, gap, cell)
+	p.checkCover(files, received)
+	for _, text := range append(received.GapTexts(), received.Summary) {
+		if !strings.Contains(said, text) {
+			p.t.Errorf("%s: the command does not say %q:\n%s", kind, text, said)
+		}
+	}
+	if warns := strings.Contains(said, "warning: the recipient's"); warns != (len(received.Gaps) > 0) {
+		p.t.Errorf("%s has %d gaps, and the command says:\n%s", kind, len(received.Gaps), said)
+	}
+
+	files, status := p.byConsole(kind)
+	if kind == verdict.Archive && gap == verdict.Erased { // the console writes the deliveries again from the log
+		if status.State != handover.Failed || !strings.Contains(status.Reason, "erased") {
+			p.t.Errorf("the console says of an archive with erased texts: %+v", status)
+		}
+		return
+	}
+	if status.State != handover.Done {
+		p.t.Fatalf("%s: the console says %+v", kind, status)
+	}
+	received = p.verdictOn(files, p.publicKey())
+	p.checkGap(received, kind, gap, cell)
+	p.checkCover(files, received)
+	shown, shownErr := json.Marshal(status.Verdict)
+	want, wantErr := json.Marshal(received)
+	p.must(shownErr, wantErr)
+	if string(shown) != string(want) {
+		p.t.Errorf("%s: the console shows\n%s\nbut the recipient gets\n%s", kind, shown, want)
+	}
+}
+
+func (p *provingPool) checkGap(v verdict.Verdict, kind verdict.ProofKind, gap verdict.GapKind, cell string) {
+	got, result := "-", verdict.Proven
+	for _, found := range v.Gaps {
+		if found.Partial {
+			result = verdict.ProvenInPart
+		}
+		switch {
+		case slices.Contains(p.sideEffects, found.Kind):
+		case found.Kind != gap:
+			p.t.Errorf("%s has another gap: %+v", kind, found)
+		case found.Partial:
+			got = "part"
+		case got == "-":
+			got = "list"
+		}
+	}
+	if got != cell || v.Result != result || v.Proof != kind {
+		p.t.Errorf("%s: got %q, want %q:\n%s", kind, got, cell, v.Text(false))
+	}
+}
+
+var markup = regexp.MustCompile(`<[^>]*>`)
+
+func (p *provingPool) checkCover(files fs.FS, v verdict.Verdict) {
+	isExport := v.Proof == verdict.Export || v.Proof == verdict.SelectedExport
+	if v.Proof == verdict.Archive || isExport && p.earlierForm { // no cover, or that of an earlier release
+		return
+	}
+	page, err := fs.ReadFile(files, "index.html")
+	p.must(err)
+	cover := html.UnescapeString(markup.ReplaceAllString(string(page), ""))
+	for _, text := range append(v.GapTexts(), v.Summary) {
+		if !strings.Contains(cover, text) {
+			p.t.Errorf("%s: the cover does not say %q", v.Proof, text)
+		}
+	}
+	claimsAll := strings.Contains(cover, "Nothing is missing")
+	if n := strings.Count(string(page), "<li data-gap="); n != len(v.Gaps) || n > 0 && claimsAll {
+		p.t.Errorf("%s has %d gaps. Its cover has %d, and claims to be whole: %t", v.Proof, len(v.Gaps), n, claimsAll)
+	}
+}

@@ -1,0 +1,169 @@
+package handover
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"sync"
+	"time"
+
+	"parley/internal/export/proofcheck"
+	"parley/internal/storage/spool"
+)
+
+// The states of a download.
+const (
+	Unknown   = "unknown"
+	Sending   = "sending"
+	Checking  = "checking"
+	Done      = "done"
+	Unchecked = "unchecked" // the file is whole, but it has no verdict
+	Failed    = "failed"
+)
+
+// Status says what has become of a download.
+type Status struct {
+	State  string `json:"state" doc:"unknown, sending, checking, done, unchecked (sent, but not checked) or failed"`
+	File   string `json:"file,omitempty" doc:"the name of the zip file"`
+	Reason string `json:"reason,omitempty" doc:"why the download has failed, or is unchecked"`
+	Checked
+}
+
+const (
+	keptFor   = 15 * time.Minute // after the end of a download
+	maxKept   = 1000
+	maxCopies = 4 // of proofs on the disk
+)
+
+var errBusy = errors.New("the node is checking too many other proofs")
+
+// Downloads has the recent downloads of a node. A browser saves a large file itself, and tells the page neither its
+// content nor why it has failed. So the node checks a copy of the bytes that it sends, and the page asks for the
+// result. The zero value is ready for use.
+type Downloads struct {
+	mu     sync.Mutex
+	all    map[string]*Download
+	copies int
+
+	checking sync.Mutex // one check at a time leaves the processors to the chat
+}
+
+// Download is a zip file on its way. Only the goroutine of its request calls its methods.
+type Download struct {
+	of     *Downloads
+	status Status    // guarded by of.mu
+	ended  time.Time // guarded by of.mu
+
+	name    string
+	sent    bool
+	spool   *spool.Spool
+	copy    *spool.File
+	copyErr error
+	keys    []string
+}
+
+// Begin notes a download. It replaces an earlier one with the same id, which the browser is trying again.
+func (d *Downloads) Begin(id string) *Download {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.all == nil {
+		d.all = map[string]*Download{}
+	}
+	maps.DeleteFunc(d.all, func(_ string, old *Download) bool {
+		return old.expired() || len(d.all) >= maxKept && !old.ended.IsZero()
+	})
+	d.all[id] = &Download{of: d, status: Status{State: Sending}}
+	return d.all[id]
+}
+
+// Status returns the status of a download from this node.
+func (d *Downloads) Status(id string) Status {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	download, ok := d.all[id]
+	if !ok || download.expired() {
+		return Status{State: Unknown}
+	}
+	return download.status
+}
+
+func (d *Download) expired() bool { return !d.ended.IsZero() && time.Since(d.ended) > keptFor }
+
+// ExpectProof makes Write keep a copy, which End checks. keys are as for Check.
+func (d *Download) ExpectProof(name string, disk spool.Disk, keys []string) {
+	d.name, d.keys = name, keys
+	d.of.mu.Lock()
+	defer d.of.mu.Unlock()
+	if d.of.copies >= maxCopies {
+		d.copyErr = errBusy
+		return
+	}
+	d.of.copies++
+	d.spool = spool.New(func() (string, uint64) {
+		dir, free := disk()
+		return dir, free / 2 // an export with a page can take half of the disk itself
+	})
+	d.copy = d.spool.Create()
+}
+
+// Write takes the bytes that were sent. It never fails, because a download is of use without its verdict.
+func (d *Download) Write(b []byte) (int, error) {
+	if d.copy != nil && d.copyErr == nil {
+		_, d.copyErr = d.copy.Write(b)
+	}
+	return len(b), nil
+}
+
+// End says that the file was sent, or why it was not. Only the first call counts. The check runs afterwards, because a
+// proxy would give up an answer that is silent for so long.
+func (d *Download) End(failure error) {
+	if d.sent {
+		return
+	}
+	d.sent = true
+	switch {
+	case failure != nil:
+		d.finish(Status{State: Failed, Reason: failure.Error()})
+	case errors.Is(d.copyErr, spool.ErrFull):
+		d.finish(Status{State: Unchecked, Reason: "the node has too little free disk space for a copy"})
+	case d.copyErr != nil:
+		d.finish(Status{State: Unchecked, Reason: d.copyErr.Error()})
+	case d.copy == nil:
+		d.finish(Status{State: Done})
+	default:
+		d.of.mu.Lock()
+		d.status = Status{State: Checking, File: d.name}
+		d.of.mu.Unlock()
+		go d.check()
+	}
+}
+
+func (d *Download) check() {
+	d.of.checking.Lock()
+	defer d.of.checking.Unlock()
+	defer func() { // the files of a bucket come from outside, and must not be able to end the node
+		if cause := recover(); cause != nil {
+			d.finish(Status{State: Unchecked, Reason: fmt.Sprint("the check has crashed: ", cause)})
+		}
+	}()
+	checked, err := Check(proofcheck.Input{Name: d.name, Zip: d.copy, Size: d.copy.Reader().Size()}, d.keys)
+	if err != nil {
+		d.finish(Status{State: Unchecked, Reason: err.Error()})
+		return
+	}
+	d.finish(Status{State: Done, Checked: checked})
+}
+
+func (d *Download) finish(status Status) {
+	if d.spool != nil {
+		_ = d.spool.Close() // nothing reads the copy any more
+	}
+	d.of.mu.Lock()
+	defer d.of.mu.Unlock()
+	if d.spool != nil {
+		d.of.copies--
+	}
+	d.spool, d.copy = nil, nil
+	status.File = d.name
+	d.status, d.ended = status, time.Now()
+}

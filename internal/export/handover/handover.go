@@ -1,0 +1,76 @@
+// Package handover tells the sender of a proof the verdict that its recipient will get. It runs the recipient's own
+// check on the finished files, so the two cannot differ.
+package handover
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"parley/internal/export/proofcheck"
+	"parley/internal/export/verdict"
+)
+
+// Checked is what the sender learns about a proof.
+type Checked struct {
+	Verdict *verdict.Verdict `json:"verdict,omitempty" doc:"what the recipient's parley-verify will say"`
+	Advice  []string         `json:"advice,omitempty" doc:"what the sender can do about it"`
+}
+
+// maxFindings keeps the verdict on a thoroughly damaged archive readable.
+const maxFindings = 20
+
+// Check checks a proof with the first of the pool's public keys that fits. An error means that there is no verdict.
+func Check(in proofcheck.Input, keys []string) (Checked, error) {
+	for _, key := range keys {
+		outcome := proofcheck.Check(in, proofcheck.Options{Key: []byte(key)})
+		if outcome.Report != nil && outcome.Report.OtherKey {
+			continue
+		}
+		v := &outcome.Verdict
+		if more := len(v.Findings) - maxFindings; more > 0 {
+			v.Findings = append(v.Findings[:maxFindings:maxFindings], fmt.Sprintf("parley-verify lists %d more", more))
+		}
+		return Checked{Verdict: v, Advice: adviceOn(v)}, nil
+	}
+	return Checked{}, errors.New("none of the pool's known keys has signed it")
+}
+
+const adviceOnLoss = "Tell the recipient about the lost time. Your archive feeds may still have its messages."
+
+// remedies has the gaps about which a sender can do more than their own texts say.
+var remedies = map[verdict.GapKind]string{
+	verdict.Restore:  adviceOnLoss,
+	verdict.Rollback: adviceOnLoss,
+	verdict.Recovery: adviceOnLoss,
+	verdict.DoubtedClock: "The recipient's `parley-verify --to` will refuse the doubtful times. If the clock is " +
+		"right, let an administrator run `parley pool resume`, and export again. If the gap stays, choose a later end.",
+}
+
+func adviceOn(v *verdict.Verdict) (advice []string) {
+	for _, gap := range v.Gaps {
+		if remedy, ok := remedies[gap.Kind]; ok && !slices.Contains(advice, remedy) {
+			advice = append(advice, remedy)
+		}
+	}
+	return advice
+}
+
+// IsClean reports whether the proof is proven, and has no gaps.
+func (c Checked) IsClean() bool {
+	return c.Verdict != nil && c.Verdict.Result == verdict.Proven && len(c.Verdict.Gaps) == 0
+}
+
+// IsDamaged reports whether the files fail the check. A genuine report of a breach is not proven, but not damaged.
+func (c Checked) IsDamaged() bool {
+	return c.Verdict != nil && c.Verdict.Result == verdict.NotProven && c.Verdict.Proof == ""
+}
+
+// Lines returns the verdict and the advice for a terminal, or nothing if there is no verdict.
+func (c Checked) Lines() []string {
+	v := c.Verdict
+	if v == nil {
+		return nil
+	}
+	return slices.Concat([]string{"the recipient's check will say: " + v.Summary}, v.Findings, v.GapTexts(), c.Advice)
+}

@@ -1,0 +1,21 @@
+package admin_test
+
+import (
+	"testing"
+
+	"parley/internal/export/handover"
+	"parley/projections/chat"
+)
+
+func TestOnlyItsCallerLearnsWhyADownloadFailed(t *testing.T) {
+	f := newFixture(t)
+	refusal := f.refused(404, chat.CodeNotFound, "GET", "/case/zip?room=nowhere&download=one", "")
+	own := want[handover.Status](f, 200, "GET", "/downloads/one", "")
+	if own.State != handover.Failed || own.Reason != refusal.Detail {
+		t.Errorf("the caller gets %+v", own)
+	}
+	other := want[handover.Status](f, 200, "GET", "/downloads/one", "", as(f.issue("ann", "auditor"))...)
+	if other.State != handover.Unknown {
+		t.Errorf("another auditor gets %+v", other)
+	}
+}
