@@ -40,6 +40,7 @@ func TestZipsOfReleases(t *testing.T) {
 	}{
 		{"v0.3.0-case", "v0.3.0", []string{"proven: case as csv", "nothing missing that this filter selects"}},
 		{"v0.3.0-selection", "v0.3.0", []string{"proven in part: case as csv"}},
+		{"v0.5.0-rtf", "v0.5.0-rtf", []string{"proven: case as jsonl"}}, // RTF in each East Asian code page
 		{"page2", "page2", []string{"proven: case as csv", "or written by others in their direct conversations (1)",
 			"3 messages are by others", `were the members of group "Traders"`,
 			`left out: an earlier owner of "ann@example.com"`, "which addresses belong to one author"}},
