@@ -16,6 +16,7 @@ NFPM       := github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
 PAGE_TOOLS := webfront/page/node_modules/.package-lock.json
 STATIC     := $(BIN)/static
 PROGRAMS   := $(STATIC)/parley $(STATIC)/parley-verify
+PAGE       := parley-verify.html
 # After `make build`, `sudo make install` takes its programs, so root needs no Go.
 INSTALLED  := $(if $(wildcard $(BIN)/parley),$(BIN),$(STATIC))
 SOURCES     = go.mod manual.go $(wildcard *.md .git/logs/HEAD) \
@@ -32,18 +33,23 @@ help: ## print the targets
 sandbox: ## build parley, and start four nodes with rooms and users. ARGS has the options of `parley sandbox`
 	@$(BUILD) "$(BIN)" parley parley-verify
 	@exec "$(BIN)/parley" sandbox $(ARGS)
-build: ## build the programs into bin/
+build: ## build the programs and parley-verify.html into bin/
 	@$(BUILD) "$(BIN)" parley parley-verify parley-bench
-install: $(INSTALLED)/parley $(INSTALLED)/parley-verify ## install below PREFIX (/usr/local): programs, manual, completions, systemd unit
+	@scripts/verifier.sh page "$(VERSION)" "$(BIN)"
+install: $(INSTALLED)/parley $(INSTALLED)/parley-verify $(INSTALLED)/$(PAGE) ## install below PREFIX (/usr/local): programs, manual, completions, systemd unit
 	@DESTDIR="$(DESTDIR)" PREFIX="$(PREFIX)" cmd/packaging/install.sh "$(INSTALLED)"
-package: $(PROGRAMS) ## write a .deb, an .rpm and a .tar.gz into dist/
+package: $(PROGRAMS) $(STATIC)/$(PAGE) ## write a .deb, an .rpm and a .tar.gz into dist/
 	@VERSION="$(VERSION)" cmd/packaging/package.sh "$(STATIC)" "$(DIST)" $(GO) $(NFPM)
-image: $(PROGRAMS) ## write a container image into dist/, with umoci and skopeo
+image: $(PROGRAMS) $(STATIC)/$(PAGE) ## write a container image into dist/, with umoci and skopeo
 	@VERSION="$(VERSION)" cmd/packaging/image.sh "$(STATIC)" "$(DIST)" $(GO)
+verifier: ## write parley-verify.html, and parley-verify for Windows and macOS, with checksums into dist/
+	@scripts/verifier.sh all "$(VERSION)" "$(DIST)"
 man: $(BIN)/parley ## write the manual pages into bin/man
 	"$(BIN)/parley" man bin/man
 $(BIN)/parley $(BIN)/parley-verify $(PROGRAMS): $(SOURCES)
 	@$(BUILD) "$(@D)" $(@F)
+$(BIN)/$(PAGE) $(STATIC)/$(PAGE): $(SOURCES)
+	@scripts/verifier.sh page "$(VERSION)" "$(@D)"
 
 quick: ## the tests that need only Go and start no pools
 	@scripts/test.sh quick
@@ -92,7 +98,7 @@ drill: ## kill -9 of the leader under load, 20 rounds, separate processes; then 
 	@scripts/checks.sh drill
 faults: deps ## faults in a pool of processes, which /readyz, pool status, doctor, the console and the alerts must name
 	@scripts/checks.sh faults
-accessible: deps ## axe-core looks at the chat page (npm gets it)
+accessible: deps ## axe-core looks at the chat page and parley-verify.html (npm gets it)
 	@scripts/checks.sh accessible
 fuzz: ## fuzz each target that the tests have, for FUZZTIME (60s)
 	@scripts/checks.sh fuzz

@@ -22,6 +22,7 @@ step_accessible() {
   (cd "$bin" && npm pack --silent axe-core@4.14.1 >/dev/null && tar xzf axe-core-4.14.1.tgz package/axe.min.js)
   run_tests ./webfront/realbrowser 'TestAccessible|TestContentPolicyPages|TestWarnBlockAndReport|TestReviewersHour' \
     -axe "$bin/package/axe.min.js" -v
+  run_tests ./cmd/parley-verify/pagetest 'TestPageIsAccessible$' -axe "$bin/package/axe.min.js" -v
 }
 
 step_fuzz() {

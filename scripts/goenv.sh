@@ -5,4 +5,5 @@
 # The programs need no C library, and contain neither paths of this machine nor data for debuggers.
 export CGO_ENABLED=0
 GOFLAGS=$(GOTOOLCHAIN=local "${GO:-go}" env GOFLAGS 2>/dev/null || true)
-export GOFLAGS="-trimpath -gcflags=all=-dwarf=false $GOFLAGS"
+shared_flags="-trimpath -gcflags=all=-dwarf=false"
+export GOFLAGS="$shared_flags $GOFLAGS"

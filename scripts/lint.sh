@@ -21,6 +21,7 @@ step_tidy() {
 
 step_vet() {
   "$GO" vet ./...
+  GOOS=js GOARCH=wasm "$GO" vet ./cmd/parley-verify/wasm
 }
 
 step_staticcheck() {

@@ -99,6 +99,7 @@ step_oidc() {
 step_firefox() {
   have firefox-esr || apt_install firefox-esr
   run_tests ./webfront/realbrowser 'TestFirefox$' -firefox firefox-esr -v
+  run_tests ./cmd/parley-verify/pagetest 'TestPageInFirefox$' -firefox firefox-esr
 }
 
 step_clamav() {

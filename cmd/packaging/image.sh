@@ -16,9 +16,10 @@ umask 022
 
 root=$work/root
 install -D -t "$root/usr/bin" "$bin/parley" "$bin/parley-verify"
+install -D -m 644 -t "$root/usr/share/parley" "$bin/parley-verify.html"
 install -D -m 644 -t "$root/usr/share/doc/parley" LICENSE
 "$here/manual.sh" "$root/usr/share/doc/parley"
-"$here/licenses.sh" "$go" >"$root/usr/share/doc/parley/LICENSES"
+"$here/licenses.sh" "$go" ./cmd/parley ./cmd/parley-verify >"$root/usr/share/doc/parley/LICENSES"
 install -D -m 644 "${CA_BUNDLE:-/etc/ssl/certs/ca-certificates.crt}" "$root/etc/ssl/certs/ca-certificates.crt" # for outside services
 install -d "$root/etc/parley" "$root/var/lib/parley" "$root/mnt/archive" "$root/mnt/backup"
 install -d -m 1777 "$root/tmp"

@@ -17,7 +17,7 @@ contents:
   - src: usr
     dst: /usr
     type: tree
-    disown_subtree: ["/usr/lib/*", "/usr/lib/systemd/*", "/usr/share/*", "/usr/share/[!d]*/*"]
+    disown_subtree: ["/usr/lib/*", "/usr/lib/systemd/*", "/usr/share/[^p]*", "/usr/share/[^dp]*/*"]
   - {src: _parley, dst: /usr/share/zsh/vendor-completions/_parley, packager: deb}
   - {src: _parley, dst: /usr/share/zsh/site-functions/_parley, packager: rpm}
   - {src: usr/share/doc/parley/LICENSE, dst: /usr/share/doc/parley/copyright, packager: deb}

@@ -15,7 +15,7 @@ trap 'rm -rf "$work"' EXIT
 name=parley-$VERSION-linux-$arch out=$work/out
 mkdir "$out"
 DESTDIR=$work/$name PREFIX=/usr "$here/install.sh" "$bin"
-"$here/licenses.sh" "$go" >"$work/$name/usr/share/doc/parley/LICENSES"
+"$here/licenses.sh" "$go" ./cmd/parley ./cmd/parley-verify >"$work/$name/usr/share/doc/parley/LICENSES"
 install -m 644 "$here/INSTALL" "$work/$name/INSTALL"
 gzip -9n "$work/$name"/usr/share/man/man1/*.1
 find "$work/$name" -exec touch -hd "@$SOURCE_DATE_EPOCH" {} +

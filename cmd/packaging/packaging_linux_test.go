@@ -110,6 +110,7 @@ func TestPackages(t *testing.T) {
 	for _, name := range []string{"bin/parley-verify", "share/man/man1/parley.1.gz", "share/man/man1/parley-serve.1.gz", "share/man/man1/parley-verify.1.gz",
 		"share/bash-completion/completions/parley", "share/fish/vendor_completions.d/parley.fish", "share/doc/parley/parley.yaml", "share/doc/parley/LICENSES",
 		"share/doc/parley/CHANGELOG.md", "share/doc/parley/docs/operate/backup.md", "share/doc/parley/compose.yaml",
+		"share/parley/parley-verify.html",
 		"lib/systemd/system/parley.service", "lib/sysusers.d/parley.conf", "lib/tmpfiles.d/parley.conf"} {
 		if info, err := os.Stat(filepath.Join(root, "usr", name)); err != nil || info.Size() == 0 {
 			t.Errorf("%s is missing or empty: %v", name, err)

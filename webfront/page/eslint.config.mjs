@@ -17,12 +17,14 @@ const unfitForBundle = [
   },
 ];
 
+const inBrowser = ["client/**", "console/**", "verifier/**"];
+
 export default [
   { ignores: ["client/markup/hljs-*.min.js"] },
   { ...js.configs.recommended, ignores: exempt },
-  { files: ["client/**", "console/**"], languageOptions: { ecmaVersion: 2022, globals: globals.browser } },
+  { files: inBrowser, languageOptions: { ecmaVersion: 2022, globals: globals.browser } },
   { files: ["client/**"], rules: { "no-restricted-syntax": ["error", ...unfitForBundle], "no-var": "error" } },
-  { ignores: ["client/**", "console/**"], languageOptions: { globals: globals.node } },
+  { ignores: inBrowser, languageOptions: { globals: globals.node } },
   {
     ignores: exempt,
     rules: {

@@ -55,7 +55,7 @@ var exceptions = map[set]set{
 }
 
 const (
-	verifier      set = "cmd/parley-verify compliance/proof/... internal/export/proofcheck"
+	verifier      set = "cmd/parley-verify compliance/proof/... internal/export/proofcheck internal/export/pagecheck"
 	verifierParts     = base + ` compliance/proof/... internal/rules/effect internal/export/regroup
 		internal/export/verdict internal/export/proofcheck internal/version`
 	adapters set = `compliance/* -compliance/adaptertest -compliance/proof -compliance/render

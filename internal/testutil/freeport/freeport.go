@@ -27,7 +27,8 @@ var (
 	Processes = &Range{from: 30000, to: 32000, next: os.Getpid() * 40} // app/e2e/processes
 	Setup     = &Range{from: 32000, to: 32100, next: os.Getpid() * 40} // app/internal/cli/setup
 	Node      = &Range{from: 32100, to: 32700, next: os.Getpid() * 40} // app/internal/node
-	Packaging = &Range{from: 25500, to: 25900, next: os.Getpid() * 40} // cmd/packaging
+	Packaging = &Range{from: 25500, to: 25860, next: os.Getpid() * 40} // cmd/packaging
+	Verifier  = &Range{from: 25860, to: 25900, next: os.Getpid() * 40} // cmd/parley-verify/pagetest
 	OwnBuild  = &Range{from: 25900, to: 26000, next: os.Getpid() * 40} // app/e2e/ownbuild
 	Browser   = &Range{from: 10000, to: 12000, next: os.Getpid() * 40} // webfront/realbrowser
 )

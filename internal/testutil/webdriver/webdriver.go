@@ -1,4 +1,4 @@
-// Package webdriver starts Chromium for tests, and sends it the commands of the W3C WebDriver protocol.
+// Package webdriver starts Chromium or Firefox for tests, and sends it the commands of the W3C WebDriver protocol.
 package webdriver
 
 import (
