@@ -41,7 +41,7 @@ func main() { os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) }
 
 // run is main with its environment as arguments.
 func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	c := command{summary: isTerminal(stdout)}
+	c := command{onTerminal: isTerminal(stdout)}
 	stdout, stderr = plain.Writer{To: stdout}, plain.Writer{To: stderr} // names and texts in a proof are other people's
 	switch name, rest := subcommand(args); name {
 	case "cosign":
@@ -69,7 +69,7 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	case err != nil:
 		fmt.Fprintf(stderr, "parley-verify: %v\n", err)
 		return 2
-	case (c.summary || c.details) && !c.quiet:
+	case (c.onTerminal || c.summary || c.details) && !c.quiet:
 		c.printSummary(stdout, outcome)
 	default:
 		c.printLines(stdout, outcome)
@@ -99,7 +99,7 @@ type command struct {
 	keyFiles, witnessFiles []string
 	options                proofcheck.Options
 
-	summary, details, quiet, version bool
+	onTerminal, summary, details, quiet, version bool
 }
 
 func (c *command) flags(stderr io.Writer) *flag.FlagSet {
@@ -121,7 +121,7 @@ func (c *command) flags(stderr io.Writer) *flag.FlagSet {
 	flags.StringVar(&c.options.To, "to", "",
 		"the proof must end at `WHEN` or later: an event's offset, a date (to the end of the day) or a time")
 	flags.BoolVar(&c.options.Complete, "complete", false, `exit with 1 if the result is only "proven in part"`)
-	flags.BoolVar(&c.summary, "summary", c.summary, "print the short summary, even if the output is not a terminal")
+	flags.BoolVar(&c.summary, "summary", false, "print the short summary, even if the output is not a terminal")
 	flags.BoolVar(&c.details, "details", false, "print the summary with all details")
 	flags.BoolVar(&c.quiet, "quiet", false, "print only what is wrong")
 	flags.BoolVar(&c.version, "version", false, "print the version of this program")

@@ -15,6 +15,7 @@ import (
 
 	"parley/compliance/proof"
 	"parley/internal/export/verdict"
+	"parley/internal/text/plain"
 	"parley/log/event"
 )
 
@@ -70,6 +71,10 @@ func Check(in Input, options Options) Outcome {
 		for _, witness := range c.Witnesses {
 			v.Selection = append(v.Selection, "The witness "+witness.Name()+" has signed too.")
 		}
+		if n := outcome.Report.Ignored; n > 0 {
+			v.Selection = append(v.Selection, "Not checked, and no part of the proof: "+plain.Count(n, "file")+
+				" named as macOS and Windows name their own (.DS_Store, Thumbs.db, desktop.ini, ._*).")
+		}
 	}
 	return outcome
 }
@@ -105,6 +110,9 @@ func (c *checker) verify(files *opened) Outcome {
 	if len(files.findings) > 0 {
 		return explained(&proof.Report{Findings: files.findings}, files.problem)
 	}
+	if files.err != nil {
+		return unfinished(files.err)
+	}
 	folder := files.FS
 	listed, err := list(folder)
 	if err != nil {
@@ -117,8 +125,8 @@ func (c *checker) verify(files *opened) Outcome {
 	if err != nil {
 		return unfinished(err)
 	}
-	report.Ignored += files.ignored
-	outcome := explained(report, causeOf(report, listed))
+	report.Ignored = files.ignored
+	outcome := explained(report, c.causeOf(report, listed))
 	cause, unmet, err := c.unmet(folder, outcome)
 	if err != nil {
 		return mistake(err)

@@ -100,6 +100,8 @@ func TestProofsAsTheyArrive(t *testing.T) {
 		"key inside":     {repacked(t, unchanged, "pool.vkey"), addedFiles},
 		"key beside":     {repacked(t, wrapped, "pool.vkey"), proofInside},
 		"a name twice":   {repacked(t, unchanged, "index.html"), ambiguousZip},
+		"in __MACOSX":    {repacked(t, wrapped, "__MACOSX/index.html"), addedFiles},
+		"NUL in a name":  {repacked(t, unchanged, "index.html\x00/._a"), ambiguousZip},
 		"half":           {received("case.zip.crdownload", whole[:len(whole)/2]), cutOff},
 		"empty":          {received("case.zip", nil), cutOff},
 		"flipped byte":   {received("case.zip", flipped), damaged},
@@ -118,6 +120,15 @@ func TestProofsAsTheyArrive(t *testing.T) {
 		if got.Mistake != (c.want == otherFile || c.want == proofIsKey) || got.Verdict.Fingerprint == "" {
 			t.Errorf("%s: %+v", name, got)
 		}
+	}
+}
+
+func TestUncheckedFilesAreInTheSummary(t *testing.T) {
+	wrapped := func(h *zip.FileHeader) { h.Name = "case/" + h.Name }
+	in := repacked(t, wrapped, "__MACOSX/._a", "__MACOSX/._b", "case/._room.html")
+	v := Check(in, Options{Key: stored("page1.vkey")}).Verdict
+	if text := v.Text(false); !strings.Contains(text, "no part of the proof: 3 files") {
+		t.Error(text)
 	}
 }
 
@@ -189,7 +200,9 @@ func TestRequirements(t *testing.T) {
 	for want, options := range map[problem]Options{
 		tooShort:     {To: "999"},
 		onlyInPart:   {Complete: true},
-		notContinued: {Since: []byte{}},
+		noCheckpoint: {Since: []byte{}},
+		notContinued: {Since: stored("v2.since")},
+		notWitnessed: {Witnesses: []note.Verifier{must(ParseKey(stored("wall1.vkey"))).Verifier}},
 		wrongOption:  {From: "yesterday"},
 	} {
 		options.Key = stored("v1.vkey")

@@ -3,6 +3,7 @@ package proofcheck
 import (
 	"io"
 	"io/fs"
+	"path"
 	"slices"
 
 	"golang.org/x/text/encoding/charmap"
@@ -33,9 +34,10 @@ func (in Input) isKey() bool {
 // opened is what is to be checked.
 type opened struct {
 	fs.FS                        // the files of the proof or case
-	findings     []proof.Finding // about the zip file; then there are no files
+	findings     []proof.Finding // about the packing; then the files are not checked
 	problem      problem         // the cause of the findings
-	ignored      int             // files of macOS and Windows beside the top folder
+	err          error           // of listing the files
+	ignored      int             // files of macOS and Windows
 	encodedNames []string        // the names in the zip file that are not UTF-8
 }
 
@@ -46,17 +48,31 @@ func open(in Input, page *charmap.Charmap) *opened {
 		o.unzip(in, page)
 	}
 	if len(o.findings) == 0 {
+		o.countIgnored()
 		o.descend()
 	}
 	return o
 }
 
+// countIgnored counts the files that macOS and Windows add. macOS puts no other files into its folder __MACOSX.
+func (o *opened) countIgnored() {
+	o.err = fs.WalkDir(o.FS, ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil || entry.IsDir() || !proof.Litter(name):
+		case proof.Litter(path.Base(name)):
+			o.ignored++
+		default:
+			o.find(addedFiles, name, "the proof does not cover it")
+		}
+		return err
+	})
+}
+
 // descend enters the folder that has everything, as Finder and Explorer make one when they pack or unpack.
-// If a directory cannot be read, the check says so.
 func (o *opened) descend() {
 	for {
 		all, err := fs.ReadDir(o.FS, ".")
-		rest := slices.DeleteFunc(slices.Clone(all), func(d fs.DirEntry) bool {
+		rest := slices.DeleteFunc(all, func(d fs.DirEntry) bool {
 			return d.IsDir() && d.Name() == "__MACOSX" || d.Type().IsRegular() && proof.Litter(d.Name())
 		})
 		if err != nil || len(rest) != 1 || !rest[0].IsDir() {
@@ -66,6 +82,6 @@ func (o *opened) descend() {
 		if err != nil {
 			return
 		}
-		o.FS, o.ignored = below, o.ignored+len(all)-1
+		o.FS = below
 	}
 }

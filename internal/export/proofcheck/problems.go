@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/mod/sumdb/note"
+
 	"parley/compliance/proof"
 )
 
@@ -31,7 +33,7 @@ const (
 	proofIsKey problem = "The file given as the proof is a key. Give the zip file that you received as the proof."
 	otherFile  problem = "The file given as the proof is not a zip file. Give the whole zip file or folder that you " +
 		"received. Unpack any other kind of archive first."
-	errorPage problem = "This file is named like a zip file, but is none. The download may have saved an error page. " +
+	errorPage problem = "This file is named like a zip file, but is not one. The download may have saved an error page. " +
 		"Get the file again."
 	cutOff    problem = "The zip file is incomplete: its download or copy was probably cut off. Get the file again."
 	damaged   problem = "The zip file was damaged or changed after it was packed. Get the file again."
@@ -52,18 +54,20 @@ const (
 		"and check it again."
 
 	otherKey problem = "This key did not sign this proof. Either it is the wrong key, or the proof is forged. " +
-		"Ask the organisation, by a way that you trust, for the key that it used at that time."
+		"Ask the organisation, through a contact that you trust, for the key that it used at that time."
 	addedFiles problem = "Files were added to this proof, so do not rely on it. If you added them yourself, such as " +
 		"the key or notes, move them out and check again."
 	notContinued problem = "This proof does not show that it continues your earlier checkpoint. " +
-		"Do not rely on it: the history may have been rewritten."
-	tooShort    problem = "The files are genuine, but they may not cover the whole period that you require."
-	onlyInPart  problem = "The files are genuine, but gaps limit the proof, and you require a complete one."
-	wrongOption problem = "Nothing was checked, because an option is wrong."
+		"Ask for a proof made with that checkpoint. If this is one, the history may have been rewritten."
+	noCheckpoint problem = "The file given as your earlier checkpoint is empty, damaged or another kind of file."
+	notWitnessed problem = "A witness that you require has not signed this proof. Ask the sender for that signature."
+	tooShort     problem = "The files are genuine, but they may not cover the whole period that you require."
+	onlyInPart   problem = "The files are genuine, but gaps limit the proof, and you require a complete one."
+	wrongOption  problem = "Nothing was checked, because an option is wrong."
 )
 
 // causeOf returns what explains all findings of a report, or "" if the report's own verdict says it best.
-func causeOf(report *proof.Report, files []file) problem {
+func (c *checker) causeOf(report *proof.Report, files []file) problem {
 	all := func(matches func(proof.Finding) bool) bool {
 		return !slices.ContainsFunc(report.Findings, func(f proof.Finding) bool { return !matches(f) })
 	}
@@ -77,11 +81,22 @@ func causeOf(report *proof.Report, files []file) problem {
 	case all(proof.Finding.IsAddedFile):
 		return addedFiles
 	case all(proof.Finding.IsOfEarlierCheckpoint):
+		if _, err := proof.SizeOf(c.earlier); err != nil {
+			return noCheckpoint
+		}
 		return notContinued
+	case all(c.isMissingWitness):
+		return notWitnessed
 	case len(misnamed(report.Findings)) > 0:
 		return otherNames
 	}
 	return misplaced(files)
+}
+
+func (c *checker) isMissingWitness(finding proof.Finding) bool {
+	return slices.ContainsFunc(c.Witnesses, func(witness note.Verifier) bool {
+		return strings.HasPrefix(finding.What, "the checkpoint is not signed by "+witness.Name()+"+")
+	})
 }
 
 // misplaced says what files contain that have no proof where it must be. It returns "" if a proof is there.

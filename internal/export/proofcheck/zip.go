@@ -2,12 +2,9 @@ package proofcheck
 
 import (
 	"archive/zip"
-	"bytes"
 	"cmp"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"path"
 	"regexp"
@@ -39,7 +36,7 @@ func (o *opened) unzip(in Input, page *charmap.Charmap) {
 		o.refuse(in)
 		return
 	}
-	if cause, err := unbroken(in.Zip, z.File); err != nil {
+	if cause, err := checkLayout(in.Zip, z.File); err != nil {
 		o.find(cause, in.Name, err.Error())
 		return
 	}
@@ -50,7 +47,7 @@ func (o *opened) unzip(in Input, page *charmap.Charmap) {
 		name := strings.TrimSuffix(x.Name, "/")
 		switch folded := event.FoldName(name); {
 		case x.Name == "": // the root
-		case !fs.ValidPath(name) || strings.Contains(name, ":") || dots.MatchString(name):
+		case !fs.ValidPath(name) || strings.ContainsAny(name, ":\x00") || dots.MatchString(name):
 			o.find(ambiguousZip, x.Name, "has a name that can lead out of the folder when the zip file is unpacked")
 		case x.Mode().Type()&^fs.ModeDir != 0: // even among unchecked files, because others could be written through it
 			o.find(ambiguousZip, x.Name, "is a link or a device; a proof must have only files")
@@ -69,12 +66,13 @@ func (o *opened) unzip(in Input, page *charmap.Charmap) {
 		}
 	}
 	z.File = slices.DeleteFunc(z.File, func(x *zip.File) bool { return x.Name == "" })
+	z.RegisterDecompressor(zip.Deflate, newExactInflater)
 	o.FS = bounded{z}
 }
 
 // refuse says what a file is that has no list of files at its end.
 func (o *opened) refuse(in Input) {
-	switch beginsAsZip := at(in.Zip, 0, localHeader); {
+	switch beginsAsZip := hasAt(in.Zip, 0, localHeader); {
 	case !beginsAsZip && !isZipName(in.Name):
 		o.find(otherFile, in.Name, "is neither a zip file nor a directory")
 	case !beginsAsZip && in.Size >= int64(len(localHeader)):
@@ -87,18 +85,20 @@ func (o *opened) refuse(in Input) {
 
 // nameOf returns the path of an entry in UTF-8.
 func (o *opened) nameOf(entry *zip.File, page *charmap.Charmap) string {
-	name, second := entry.Name, secondName(entry.Extra)
+	name, others := entry.Name, unicodePaths(entry.Extra)
 	switch {
 	case utf8.ValidString(name):
-	case spells(name, second):
-		name = second
+	case len(others) > 0 && spells(name, others[0]):
+		name = others[0]
 	default:
 		o.encodedNames = append(o.encodedNames, name)
 		name = decodeName(name, page)
 	}
-	if second != "" && second != name {
-		const text = "has the second name %q, which some programs take. Unpack the zip file, and check the folder"
-		o.find(ambiguousZip, name, fmt.Sprintf(text, second))
+	const text = "has the second name %q, which some programs take. Unpack the zip file, and check the folder"
+	for _, other := range others {
+		if other != name {
+			o.find(ambiguousZip, name, fmt.Sprintf(text, other))
+		}
 	}
 	return strings.TrimPrefix(strings.ReplaceAll(name, `\`, "/"), "./") // PowerShell 5 writes backslashes
 }
@@ -108,58 +108,6 @@ var dots = regexp.MustCompile(`(^|/)[. ]+(/|$)`)
 
 // maxRatio is more than deflate can reach.
 const maxRatio = 1100
-
-// at reports whether a file has a text at an offset.
-func at(f io.ReaderAt, offset int64, text string) bool {
-	b := make([]byte, len(text))
-	n, _ := f.ReadAt(b, offset)
-	return string(b[:n]) == text
-}
-
-// unbroken checks that the files which a program finds when it reads a zip file from the start are those of
-// the list at its end.
-func unbroken(f io.ReaderAt, files []*zip.File) (problem, error) {
-	data := map[*zip.File]int64{}
-	for _, x := range files {
-		var err error
-		if data[x], err = x.DataOffset(); err != nil {
-			return damaged, fmt.Errorf("is damaged at its file %q: %w. Get it again", x.Name, err)
-		}
-	}
-	next := int64(0)
-	files = slices.SortedFunc(slices.Values(files), func(a, b *zip.File) int { return cmp.Compare(data[a], data[b]) })
-	for i, x := range files {
-		var h [30]byte
-		n, _ := f.ReadAt(h[:], next)
-		name, extra := int64(binary.LittleEndian.Uint16(h[26:])), int64(binary.LittleEndian.Uint16(h[28:]))
-		sound := bytes.HasPrefix(h[:n], []byte(localHeader)) && name == int64(len(x.Name)) &&
-			at(f, next+30, x.Name) && next+30+name+extra == data[x]
-		follows, end := localHeader, data[x]+int64(x.CompressedSize64)
-		if i == len(files)-1 {
-			follows = centralHeader
-		}
-		gaps := []int64{0, 12, 16, 20, 24} // the sizes of a data descriptor
-		k := slices.IndexFunc(gaps, func(gap int64) bool { return at(f, end+gap, follows) })
-		if !sound || k < 0 {
-			return ambiguousZip, fmt.Errorf("has other files or bytes than its list says, at its file %q, "+
-				"so what is unpacked need not be what was checked", x.Name)
-		}
-		next = end + gaps[k]
-	}
-	return "", nil
-}
-
-// secondName returns the name in the extra field "Unicode Path" (APPNOTE 4.6.9), or "".
-func secondName(extra []byte) string {
-	for len(extra) >= 4 {
-		n := min(4+int(binary.LittleEndian.Uint16(extra[2:])), len(extra))
-		if binary.LittleEndian.Uint16(extra) == 0x7075 && n > 9 {
-			return string(extra[9:n])
-		}
-		extra = extra[n:]
-	}
-	return ""
-}
 
 // bounded is a zip file in which a small entry cannot ask for all memory.
 type bounded struct{ *zip.Reader }
