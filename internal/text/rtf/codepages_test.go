@@ -48,6 +48,7 @@ func TestEastAsianCodePages(t *testing.T) {
 		}
 		for code := range 1 << 16 {
 			compare(byte(code>>8), byte(code))
+			compare(byte(code>>8), byte(code), 0xb0, 0xa1) // an invalid pair must shift what follows in the same way
 		}
 		for i := range 2000 {
 			encoded := make([]byte, i%40)
