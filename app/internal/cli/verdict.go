@@ -3,10 +3,10 @@ package cli
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"parley/app/internal/ediscovery"
 	"parley/internal/export/handover"
-	"parley/internal/text/plain"
 )
 
 // checkProof checks a written proof as its recipient will. The files stay if that is not possible.
@@ -21,11 +21,16 @@ func (a *app) checkProof(ctx context.Context, name string) handover.Checked {
 // printVerdict prints on standard error, because scripts read the output. Commands defer it, so that no long report
 // pushes it off the screen.
 func (a *app) printVerdict(checked handover.Checked) {
-	for _, line := range checked.Lines() {
-		if !checked.IsClean() {
-			a.Warn(plain.Line(line))
-		} else if !a.JSON && !a.Quiet {
-			a.Complain("", line)
-		}
+	if checked.Verdict == nil {
+		return
+	}
+	text := "the recipient's check will say:\n" + strings.TrimSpace(checked.Verdict.Text(false))
+	if !checked.IsClean() {
+		a.Warn(text)
+	} else if !a.JSON && !a.Quiet {
+		a.Complain("", text)
+	}
+	for _, advice := range checked.Advice {
+		a.Complain("note: ", advice)
 	}
 }

@@ -135,8 +135,8 @@ func (h *doorHouse) acrossAWall(t *testing.T) {
 	secret := v.snoop()
 	s.enter("00000000-0000-4000-8000-000000000000")
 	for route, answer := range v.snoop() {
-		if want := verdict(answer); verdict(secret[route]) != want {
-			t.Errorf("%s tells a secret room from none: %q, not %q", route, verdict(secret[route]), want)
+		if want := resultOf(answer); resultOf(secret[route]) != want {
+			t.Errorf("%s tells a secret room from none: %q, not %q", route, resultOf(secret[route]), want)
 		}
 	}
 	s.enter(news.room)
@@ -157,8 +157,8 @@ var (
 	results = regexp.MustCompile(`<resp .*</resp>|^SIP/2.0 \d+|^[45]\d\d .*|^\d+`)
 )
 
-// verdict returns how a question has ended, without ids.
-func verdict(answer string) string { return guids.ReplaceAllString(results.FindString(answer), "") }
+// resultOf returns how a question has ended, without ids.
+func resultOf(answer string) string { return guids.ReplaceAllString(results.FindString(answer), "") }
 
 // enter makes the scene be about another room.
 func (s *scene) enter(room event.RoomID) {

@@ -211,7 +211,7 @@ func (p *provingPool) verdictOn(files fs.FS, key []byte) verdict.Verdict {
 	return proofcheck.Check(proofcheck.Input{Name: "proof", Folder: files}, proofcheck.Options{Key: key}).Verdict
 }
 
-func (p *provingPool) restoreAs(trial bool) *backup.Restored {
+func (p *provingPool) restoreAs(trial bool) backup.Restored {
 	p.talk(1) // the backup then has a receipt of each feed
 	p.copyOfBucket()
 	p.stop(0)

@@ -88,10 +88,8 @@ func (p *provingPool) checkCell(kind verdict.ProofKind, gap verdict.GapKind, cel
 	received := p.verdictOn(files, p.publicKey())
 	p.checkGap(received, kind, gap, cell)
 	p.checkCover(files, received)
-	for _, text := range append(received.GapTexts(), received.Summary) {
-		if !strings.Contains(said, text) {
-			p.t.Errorf("%s: the command does not say %q:\n%s", kind, text, said)
-		}
+	if want := received.Text(false); !strings.Contains(said, want) {
+		p.t.Errorf("%s: the command says\n%s\nbut the recipient gets\n%s", kind, said, want)
 	}
 	if warns := strings.Contains(said, "warning: the recipient's"); warns != (len(received.Gaps) > 0) {
 		p.t.Errorf("%s has %d gaps, and the command says:\n%s", kind, len(received.Gaps), said)

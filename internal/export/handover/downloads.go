@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"parley/internal/export/proofcheck"
@@ -33,9 +34,14 @@ const (
 	keptFor   = 15 * time.Minute // after the end of a download
 	maxKept   = 1000
 	maxCopies = 4 // of proofs on the disk
+	// All copies together take at most a quarter of the free disk space, because an export can take half of it.
+	diskShare = 4
 )
 
-var errBusy = errors.New("the node is checking too many other proofs")
+var (
+	errBusy    = errors.New("the node is checking too many other proofs")
+	errNoSpace = errors.New("the node has too little free disk space for a copy")
+)
 
 // Downloads has the recent downloads of a node. A browser saves a large file itself, and tells the page neither its
 // content nor why it has failed. So the node checks a copy of the bytes that it sends, and the page asks for the
@@ -45,7 +51,8 @@ type Downloads struct {
 	all    map[string]*Download
 	copies int
 
-	checking sync.Mutex // one check at a time leaves the processors to the chat
+	copied   atomic.Int64 // bytes in all copies
+	checking sync.Mutex   // one check at a time leaves the processors to the chat
 }
 
 // Download is a zip file on its way. Only the goroutine of its request calls its methods.
@@ -58,7 +65,9 @@ type Download struct {
 	sent    bool
 	spool   *spool.Spool
 	copy    *spool.File
-	copyErr error
+	copyErr error // why the copy was given up
+	copied  int64
+	limit   int64 // for of.copied
 	keys    []string
 }
 
@@ -91,7 +100,8 @@ func (d *Download) expired() bool { return !d.ended.IsZero() && time.Since(d.end
 
 // ExpectProof makes Write keep a copy, which End checks. keys are as for Check.
 func (d *Download) ExpectProof(name string, disk spool.Disk, keys []string) {
-	d.name, d.keys = name, keys
+	_, free := disk()
+	d.name, d.keys, d.limit = name, keys, int64(free/diskShare)
 	d.of.mu.Lock()
 	defer d.of.mu.Unlock()
 	if d.of.copies >= maxCopies {
@@ -99,17 +109,23 @@ func (d *Download) ExpectProof(name string, disk spool.Disk, keys []string) {
 		return
 	}
 	d.of.copies++
-	d.spool = spool.New(func() (string, uint64) {
-		dir, free := disk()
-		return dir, free / 2 // an export with a page can take half of the disk itself
-	})
+	d.spool = spool.New(disk)
 	d.copy = d.spool.Create()
 }
 
 // Write takes the bytes that were sent. It never fails, because a download is of use without its verdict.
 func (d *Download) Write(b []byte) (int, error) {
-	if d.copy != nil && d.copyErr == nil {
+	if d.copy == nil {
+		return len(b), nil
+	}
+	d.copied += int64(len(b))
+	if d.of.copied.Add(int64(len(b))) > d.limit {
+		d.copyErr = errNoSpace
+	} else {
 		_, d.copyErr = d.copy.Write(b)
+	}
+	if d.copyErr != nil {
+		d.dropCopy()
 	}
 	return len(b), nil
 }
@@ -124,8 +140,6 @@ func (d *Download) End(failure error) {
 	switch {
 	case failure != nil:
 		d.finish(Status{State: Failed, Reason: failure.Error()})
-	case errors.Is(d.copyErr, spool.ErrFull):
-		d.finish(Status{State: Unchecked, Reason: "the node has too little free disk space for a copy"})
 	case d.copyErr != nil:
 		d.finish(Status{State: Unchecked, Reason: d.copyErr.Error()})
 	case d.copy == nil:
@@ -154,16 +168,22 @@ func (d *Download) check() {
 	d.finish(Status{State: Done, Checked: checked})
 }
 
-func (d *Download) finish(status Status) {
-	if d.spool != nil {
-		_ = d.spool.Close() // nothing reads the copy any more
+func (d *Download) dropCopy() {
+	if d.copy == nil {
+		return
 	}
+	_ = d.spool.Close() // nothing reads the copy any more
+	d.spool, d.copy = nil, nil
+	d.of.copied.Add(-d.copied)
 	d.of.mu.Lock()
 	defer d.of.mu.Unlock()
-	if d.spool != nil {
-		d.of.copies--
-	}
-	d.spool, d.copy = nil, nil
+	d.of.copies--
+}
+
+func (d *Download) finish(status Status) {
+	d.dropCopy()
+	d.of.mu.Lock()
+	defer d.of.mu.Unlock()
 	status.File = d.name
 	d.status, d.ended = status, time.Now()
 }

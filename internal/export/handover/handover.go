@@ -27,6 +27,9 @@ func Check(in proofcheck.Input, keys []string) (Checked, error) {
 		if outcome.Report != nil && outcome.Report.OtherKey {
 			continue
 		}
+		if outcome.Err != nil { // such as a failing disk, which says nothing about the proof
+			return Checked{}, outcome.Err
+		}
 		v := &outcome.Verdict
 		if more := len(v.Findings) - maxFindings; more > 0 {
 			v.Findings = append(v.Findings[:maxFindings:maxFindings], fmt.Sprintf("parley-verify lists %d more", more))
@@ -64,13 +67,4 @@ func (c Checked) IsClean() bool {
 // IsDamaged reports whether the files fail the check. A genuine report of a breach is not proven, but not damaged.
 func (c Checked) IsDamaged() bool {
 	return c.Verdict != nil && c.Verdict.Result == verdict.NotProven && c.Verdict.Proof == ""
-}
-
-// Lines returns the verdict and the advice for a terminal, or nothing if there is no verdict.
-func (c Checked) Lines() []string {
-	v := c.Verdict
-	if v == nil {
-		return nil
-	}
-	return slices.Concat([]string{"the recipient's check will say: " + v.Summary}, v.Findings, v.GapTexts(), c.Advice)
 }
