@@ -1,52 +1,146 @@
 package compliance_test
 
 import (
+	"bytes"
+	"regexp"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"parley/compliance"
 	"parley/compliance/csv"
+	"parley/compliance/eml"
+	"parley/compliance/proof"
 	"parley/internal/export/verdict"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 )
 
+// sayAndWait returns the time of a new message.
+func (f *firm) sayAndWait() event.Time {
+	posted := f.say("ann", firmDesk, "hello")
+	f.Wait(time.Minute)
+	return f.Events()[posted-1].At
+}
+
+// loseData records a loss some events after the last message that was kept, and returns the time of that message.
+func (f *firm) loseData(cause verdict.GapKind) (kept event.Time) {
+	kept = f.sayAndWait()
+	for range 3 {
+		f.Must(chat.Request{Origin: chat.Origin{By: event.NodePrincipal("n2"), Node: "n2", Trusted: true},
+			Command: &chat.StartNode{}})
+	}
+	if cause == verdict.Rollback {
+		f.sayAndWait()
+		f.Must(trusted(&chatcmd.RecordRollback{Evidence: "a backup is ahead"}))
+	} else {
+		f.Must(trusted(&chat.RecordRecovery{Recovery: event.PoolRecovered{After: kept, Lost: []event.NodeID{"n3"}}}))
+	}
+	f.Wait(time.Minute)
+	return kept
+}
+
 // An export names a loss exactly if its period overlaps the lost time, wherever the log has the record of it.
 func TestExportsNameTheLossesOfTheirPeriod(t *testing.T) {
 	for _, cause := range []verdict.GapKind{verdict.Recovery, verdict.Rollback} {
 		f := newFirm(t)
-		say := func() event.Time {
-			posted := f.say("ann", firmDesk, "hello")
-			f.Wait(time.Minute)
-			return f.Events()[posted-1].At
-		}
-		early, kept := say(), say()
-		for range 3 {
-			f.Must(chat.Request{Origin: chat.Origin{By: event.NodePrincipal("n2"), Node: "n2", Trusted: true},
-				Command: &chat.StartNode{}})
-		}
-		if cause == verdict.Rollback {
-			say()
-			f.Must(trusted(&chatcmd.RecordRollback{Evidence: "a backup is ahead"}))
-		} else {
-			f.Must(trusted(&chat.RecordRecovery{Recovery: event.PoolRecovered{After: kept, Lost: []event.NodeID{"n3"}}}))
-		}
-		f.Wait(time.Minute)
-		later := say()
-		l := saltedLedger(t, f.World, 0, 1)
-		l.commitIndex(t)
-		for period, lost := range map[event.Period]bool{
-			{Until: later}: true, {Until: kept + event.Time(time.Second)}: true, {Until: early}: false,
-			{Since: later, Until: later}: false,
-		} {
-			q := compliance.Asked{People: []string{"ann"}, Since: period.Since, Until: period.Until}
-			for _, q.SelectedOnly = range []bool{false, true} {
-				dir, key := l.exportPeriod(t, &csv.Kind, q)
-				if v := verified(t, dir, key).Verdict(); v.Has(cause) != lost || (v.Result == verdict.Proven) == lost {
-					t.Errorf("%s, %+v: %s %v", cause, q, v.Summary, v.Gaps)
+		early, kept, later := f.sayAndWait(), f.loseData(cause), f.sayAndWait()
+		check := func() {
+			t.Helper()
+			l := saltedLedger(t, f.World, 0, 1)
+			l.commitIndex(t)
+			for period, lost := range map[event.Period]bool{
+				{Until: later}: true, {Until: kept + event.Time(time.Second)}: true, {Until: early}: false,
+				{Since: later, Until: later}: false,
+			} {
+				q := compliance.Asked{People: []string{"ann"}, Since: period.Since, Until: period.Until}
+				for _, q.SelectedOnly = range []bool{false, true} {
+					dir, key := l.exportPeriod(t, &csv.Kind, q)
+					v := verified(t, dir, key).Verdict()
+					if v.Has(cause) != lost || (v.Result == verdict.Proven) == lost {
+						t.Errorf("%s, %+v: %s %v", cause, q, v.Summary, v.Gaps)
+					}
 				}
 			}
+		}
+		check()
+		// The export of the early period now reaches beyond the loss.
+		f.Must(trusted(&chat.ImportMessages{Room: firmLobby, Source: "old.test", Sifted: true,
+			Messages: []chat.ImportedMessage{{ID: 1, Author: staff("ann"), PostedAt: early, Text: "imported"}}}))
+		check()
+	}
+}
+
+func TestSenderCannotStripALossThatWasRecordedLater(t *testing.T) {
+	f := newFirm(t)
+	q := compliance.Asked{People: []string{"ann"}, Until: f.loseData(verdict.Recovery) + event.Time(time.Second)}
+	l := saltedLedger(t, f.World, 0, 1)
+	l.commitIndex(t)
+	for _, q.SelectedOnly = range []bool{false, true} {
+		dir, key := l.exportPeriod(t, &csv.Kind, q)
+		context := dir[proof.FileContext].Data
+		stripped := regexp.MustCompile(`"losses": \[[^]]*]`).ReplaceAll(context, []byte(`"losses": []`))
+		if !q.SelectedOnly {
+			var later []event.Offset // the entries end with the first start of n2
+			for _, e := range l.events[verified(t, dir, key).Last+1:] {
+				if e.Kind() == event.KindNodeStarted || e.Kind() == event.KindPoolRecovered {
+					later = append(later, e.Offset)
+				}
+			}
+			labels, found := bytes.CutPrefix(context, l.context(t, later))
+			if !found {
+				t.Fatalf("the context has other events than %v", later)
+			}
+			stripped = slices.Concat(l.context(t, nil), labels)
+		}
+		found := findings(t, dir, key, proof.FileContext, stripped)
+		if !strings.Contains(found, "was changed after the pool wrote the case") {
+			t.Errorf("only the selected events: %t: %q", q.SelectedOnly, found)
+		}
+	}
+}
+
+// Earlier covers say that nothing is missing, so a loss brings the newest one, even in a pool of the first format.
+func TestLossBringsTheCoverWithTheVerdict(t *testing.T) {
+	f := newFirm(t)
+	f.loseData(verdict.Recovery)
+	for _, salted := range []bool{false, true} {
+		l := &ledger{World: f.World, page: proof.PageFormat}
+		var chain event.Chain
+		for _, e := range f.Events() {
+			e.Salted = salted
+			chain = l.add(t, e, chain)
+		}
+		dir, key := l.exportAs(t, &csv.Kind, nil, compliance.Asked{First: 1}, f.Head())
+		if _, pages := withPage(t, dir, key); !strings.Contains(pages, `data-gap="recovery"`) {
+			t.Errorf("salted: %t: the cover does not name the loss", salted)
+		}
+	}
+}
+
+func TestVerdictCountsFilesThatTheSettingsLeaveOut(t *testing.T) {
+	f := newFirm(t)
+	f.say("ann", firmDesk, "see this", f.upload("ben", firmDesk, "linked.csv", []byte("a")))
+	f.upload("ben", firmDesk, "never posted.csv", []byte("b"))
+	l := saltedLedger(t, f.World, 0, 1)
+	l.files = f
+	for _, c := range []struct {
+		name    string
+		kind    *compliance.Kind
+		options []event.FeedOption
+		people  []string
+		want    string
+	}{
+		{"a link to another person's upload", &csv.Kind, nil, []string{"ann"}, "1."},
+		{"an upload and its link count once", &csv.Kind, nil, nil, "2."},
+		{"only one file is attached", &eml.Kind, []event.FeedOption{byRecipients}, nil, "1."},
+	} {
+		dir, key := l.exportAs(t, c.kind, c.options, compliance.Asked{First: 1, People: c.people}, f.Head())
+		v := verified(t, dir, key).Verdict()
+		if !slices.Contains(v.GapTexts(), "Attachments whose contents the sender did not include: "+c.want) {
+			t.Errorf("%s: %q", c.name, v.GapTexts())
 		}
 	}
 }

@@ -203,5 +203,5 @@ func (s *Said) counts() []*int {
 	return []*int{&s.Messages, &s.LeftOut.Events, &s.LeftOut.Messages, &s.LeftOut.Moved, &s.Erased, &s.Lost, &s.Omitted, &s.Unread, &s.ErasedOthers, &s.LostOthers,
 		&s.Shared.Files, &s.Shared.Removed, &s.Shared.Missing, &s.Shared.Without, &s.Shared.Filtered,
 		&s.Addressed.Events, &s.Addressed.FewerDirect, &s.Addressed.Attached, &s.Addressed.Removed,
-		&s.Addressed.Foreign}
+		&s.Addressed.Foreign, &s.excludedFiles}
 }

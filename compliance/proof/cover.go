@@ -27,9 +27,13 @@ type Covering struct {
 	Losses []verdict.Loss // all of the log
 }
 
-// addCover adds the cover to proof.json if the report gets one.
-func (c *Covering) addCover(p *Proof, r *Report) {
-	isUnreported := func(loss verdict.Loss) bool { return loss.Cause != verdict.Restore }
+// addCover adds the cover to proof.json if the report gets one. reported has the lost times that its text names.
+func (c *Covering) addCover(p *Proof, r *Report, reported []event.Period) {
+	isUnreported := func(loss verdict.Loss) bool {
+		return !slices.ContainsFunc(reported, func(named event.Period) bool {
+			return named.Since <= loss.Since && loss.Until <= named.Until
+		})
+	}
 	if c.Cover || r.trial || slices.ContainsFunc(r.lossesInPeriod(c.Losses), isUnreported) {
 		p.cover, p.Losses = PageFormat4, r.losses
 	}

@@ -38,3 +38,20 @@ func TestCoversOfReports(t *testing.T) {
 		}
 	}
 }
+
+// A program that does not ask for the cover keeps its earlier verifier, as long as the report's text names each loss.
+func TestReportThatNamesItsLossNeedsNoCover(t *testing.T) {
+	b := newBank(t)
+	b.must(olivia, wallOfDeals())
+	kept := b.now
+	b.now += hour
+	b.commit(draft("node:n1", "", &event.PoolRecovered{After: kept, Lost: []event.NodeID{"n2"}}))
+	for since, wantsCover := range map[event.Time]bool{kept: false, kept - 1: true} {
+		b.covering.Losses = []verdict.Loss{{Cause: verdict.Recovery, Since: since, Until: b.now}}
+		dir := b.prove(deals, event.Period{})
+		_, hasCover := dir["index.html"]
+		if v := b.verify(dir).Verdict(); hasCover != wantsCover || len(v.Gaps) != 1 || !v.Has(verdict.Recovery) {
+			t.Errorf("cover: %t, want %t; gaps: %v", hasCover, wantsCover, v.Gaps)
+		}
+	}
+}

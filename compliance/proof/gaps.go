@@ -27,7 +27,7 @@ func (l *gapList) listCount(kind verdict.GapKind, n int, what string) {
 	}
 }
 
-// limitCount is limit for n things, unless there are none. line has a verb for n.
+// limitCount is limit for n things, unless there are none. line has a %d for n.
 func (l *gapList) limitCount(kind verdict.GapKind, n int, what, line string) {
 	if n > 0 {
 		l.limit(kind, fmt.Sprintf("%s: %d.", what, n), fmt.Sprintf(line, n))
@@ -137,7 +137,7 @@ func (l *gapList) addRetired(r *Report) {
 		verdict.Moment(x.Until), x.By.Address(), verdict.Moment(x.At))
 	switch {
 	case r.First == 1:
-		l.list(verdict.Retired, text+" This proof lacks none of its period.")
+		l.list(verdict.Retired, text+" This proof still contains all files of its period.")
 	case r.First > x.Last+1:
 		l.list(verdict.Retired, text+" This proof is of a later period.")
 	default:
@@ -151,9 +151,7 @@ func (l *gapList) addOmitted(r *Report) {
 	said := &r.Said
 	l.listCount(verdict.Erased, said.Erased, "Messages whose texts were erased, so that only author and time remain")
 	l.listCount(verdict.Erased, said.ErasedOthers, "Topics, searches and other texts that were erased")
-	if said.Addressed.Attached == 0 {
-		l.listCount(verdict.MissingFiles, said.Shared.Without, "Attachments whose contents the sender did not include")
-	}
+	l.listCount(verdict.MissingFiles, said.excludedFiles, "Attachments whose contents the sender did not include")
 	l.listCount(verdict.MissingFiles, max(said.Shared.Removed, said.Addressed.Removed),
 		"Attachments that are missing because they were deleted on the server")
 	foreign := max(said.Shared.Foreign, said.Addressed.Foreign)
@@ -186,7 +184,8 @@ func (l *gapList) addOmittedFromCase(r *Report) {
 	for _, owner := range c.EarlierOwners {
 		l.list(verdict.LeftOut, "An earlier owner of "+plain.Quote(owner.Had)+" is not included.")
 	}
-	if !c.WithRooms && len(c.ImportedConversations) == 0 && c.Page != PageFormat4 {
+	mayBeEarlierForm := c.Page != PageFormat4 || r.trial || len(r.losses) > 0 // these get the newest cover unasked
+	if mayBeEarlierForm && !c.WithRooms && len(c.ImportedConversations) == 0 {
 		l.listCount(verdict.LeftOut, said.UnlistedImports,
 			"Imported rooms that may be direct conversations, of which an older export lacks what others wrote")
 	}

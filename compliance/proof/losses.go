@@ -44,8 +44,10 @@ func (v *verifier) findLosses() {
 			v.losses.Follow(&e.Envelope)
 		}
 	}
+	span := verdict.Span{First: r.First, Last: r.Last, Until: r.periodEnd(),
+		WithLaterImports: r.Case != nil && r.Case.ByPosting}
 	for _, loss := range v.losses.Losses {
-		if loss.Touches(r.First, r.Last, r.periodEnd()) {
+		if loss.Touches(span) {
 			r.noteLoss(loss)
 		}
 	}

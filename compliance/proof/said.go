@@ -60,6 +60,8 @@ type Said struct {
 	// that were created secret and with no role other than member. Direct messages from Slack look like that in a case
 	// in the form of 0.4.
 	UnlistedImports int
+
+	excludedFiles int // uploaded or linked, and left out by the settings
 }
 
 // Selected describes which events a feed archives from an event on. Only is a text for people; "" means all events.

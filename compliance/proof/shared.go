@@ -51,6 +51,7 @@ type sharing struct {
 
 	attached map[event.FileID]bool // files that are inside the files of the feed or case
 	uncopied []event.FileID        // selected uploads whose contents are not in SharedDir
+	excluded map[event.FileID]bool // selected or linked files whose contents are missing unless they are attached
 }
 
 // upload is what a file must be. by says for a finding who uploaded it.
@@ -62,7 +63,7 @@ type upload struct {
 
 func newSharing() *sharing {
 	return &sharing{seen: map[string]bool{}, done: map[event.FileID]bool{}, linked: map[event.FileID][]event.RoomID{},
-		uploads: map[event.FileID]upload{}, attached: map[event.FileID]bool{}}
+		uploads: map[event.FileID]upload{}, attached: map[event.FileID]bool{}, excluded: map[event.FileID]bool{}}
 }
 
 func uploadOf(e *event.Head, f *event.FileUploaded) upload {
@@ -78,6 +79,7 @@ func (s *sharing) other(e *event.Head) {
 
 // share compares the content of the file that a selected event uploads, and notes those that it links to.
 func (v *verifier) share(e *event.Head, cut *contents.Cut, d *delivery, s *sharing) error {
+	v.noteExcluded(e, cut, s)
 	if cut.Case && cut.Contents() {
 		for _, id := range contents.Linked(&e.Envelope) {
 			if !slices.Contains(s.linked[id], e.Room) {
@@ -100,6 +102,22 @@ func (v *verifier) share(e *event.Head, cut *contents.Cut, d *delivery, s *shari
 	return v.content(uploadOf(e, f), d, s.seen)
 }
 
+// noteExcluded notes the files of a selected event whose contents the settings leave out.
+func (v *verifier) noteExcluded(e *event.Head, cut *contents.Cut, s *sharing) {
+	if cut.Contents() {
+		return
+	}
+	attaches := contents.Attaches(&cut.Settings)
+	if uploaded, ok := e.Event.(*event.FileUploaded); ok {
+		// A feed attaches the file to its message, which can be in a later proof. Removed files have their own count.
+		s.excluded[uploaded.File] = !attaches || cut.Case && v.withdrawn[uploaded.File] == 0
+	} else if cut.Case && !attaches {
+		for _, id := range contents.Linked(&e.Envelope) {
+			s.excluded[id] = true
+		}
+	}
+}
+
 // links compares the files that the messages of a case link to, and whose uploads it does not select.
 func (v *verifier) links(s *sharing) error {
 	if v.vouched != nil {
@@ -111,6 +129,11 @@ func (v *verifier) links(s *sharing) error {
 	for _, id := range s.uncopied {
 		if !s.attached[id] {
 			count.Without++
+		}
+	}
+	for id, isExcluded := range s.excluded {
+		if isExcluded && !s.attached[id] {
+			v.report.Said.excludedFiles++
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(s.linked)) {

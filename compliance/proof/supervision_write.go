@@ -178,7 +178,7 @@ func (w *supervisionWriter) addVerdict() error {
 		return err
 	}
 	result.setSupervision(w.report, w.Losses)
-	w.addCover(w.proof, result)
+	w.addCover(w.proof, result, w.report.Lost)
 	if w.proof.cover != "" {
 		w.report.PrintVerdict(result.coverVerdict())
 	}

@@ -29,10 +29,9 @@ func (r *Report) Verdict() verdict.Verdict {
 	for _, finding := range r.Findings {
 		v.Findings = append(v.Findings, finding.String())
 	}
-	details := sentences(v.Details)
-	details.addIf(r.Followed && r.isGenuine(), "The key that you gave was replaced, and vouches for the one that signed.")
-	details.count(r.Ignored, "Files that macOS or Windows added, which were not checked")
-	v.Details = details
+	if r.Followed && r.isGenuine() {
+		v.Details = append(v.Details, "The key that you gave was replaced, and vouches for the one that signed.")
+	}
 	return v
 }
 
@@ -131,6 +130,12 @@ func (r *Report) coverage() sentences {
 		out.addIf(!c.WithConversations, "What others wrote to these people was not selected.")
 		out.addIf(c.WithConversations && !c.WithRooms, "What others wrote in rooms was not selected.")
 	}
+	imported := 0
+	for _, n := range r.Said.Imported {
+		imported += n
+	}
+	out.count(imported, "Messages imported from another system, whose authors the server cannot confirm")
+	out.addIf(len(r.Said.Unshown) > 0, "This format cannot show "+r.Said.Unshown.Events()+".")
 	return out
 }
 
@@ -174,7 +179,7 @@ func (r *Report) vouchedFacts() (out sentences) {
 	imported := r.Said.UnknownConversations + len(c.ImportedConversations) + len(c.ImportedDirect)
 	out.addIf(imported > 0 || c.WithConversations && r.Selection != nil,
 		"Which imported rooms were direct conversations, and whose.")
-	out.addIf(c.ByPosting, "That no more messages of this period were imported later.")
+	out.addIf(c.ByPosting || r.isIndexed(), "That no more messages of this period were imported later.")
 	out.count(len(c.Restored), "Which rooms were removed and created again")
 	out.count(len(c.Hidden), "Which messages were hidden from users")
 	out.count(r.Said.Unheld, "That no legal hold applied to erased messages")
@@ -188,12 +193,6 @@ func (r *Report) details() sentences {
 		"No proof alone shows that the server's owner never signed another history. " +
 			"That needs a checkpoint that you kept from before, or the signature of a witness.",
 	}
-	imported := 0
-	for _, n := range r.Said.Imported {
-		imported += n
-	}
-	out.count(imported, "Messages imported from another system, whose authors the server cannot confirm")
-	out.addIf(len(r.Said.Unshown) > 0, "This format cannot show "+r.Said.Unshown.Events()+".")
 	out.count(r.Said.Addressed.FewerDirect, "Direct messages that are not addressed to every member")
 	out.addIf(r.WallOmitsIndirect, "This older report does not look for indirect access or refused attempts.")
 	if c := r.Case; c != nil {
@@ -204,8 +203,8 @@ func (r *Report) details() sentences {
 		out.addIf(r.Selection == nil && r.Unsalted > 0, "Its records from before parley 0.3 reveal names and "+
 			"topics, and confirm a guess at a message.")
 	} else if r.Said.Compared {
-		out = append(out, "The server signed the records, but not the background that comes with them. "+
-			"The sender could omit earlier names and settings, or notices from after this period.")
+		out = append(out, "The sender of an archive could omit records from outside its period: "+
+			"earlier names and settings, or the later discovery of a rollback.")
 	}
 	for _, rotation := range r.Rotations {
 		out.addIf(rotation.RevokedFrom > 0, "The key "+verdict.Fingerprint(rotation.Old)+" was revoked. "+

@@ -189,7 +189,7 @@ func (src *WallSource) files(p *Proof, report *wall.Report) (files map[string][]
 		return nil, err
 	}
 	result.setWall(p, report, src.Losses)
-	src.addCover(p, result)
+	src.addCover(p, result, report.Gaps)
 	if p.cover != "" {
 		files[fileCover] = result.wallCover()
 	}

@@ -16,6 +16,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/export/disclosure"
 	"parley/internal/export/rsmf"
+	"parley/internal/export/verdict"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -158,6 +159,9 @@ func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance
 	if none != nil && !errors.Is(none, chat.ErrNotFound) {
 		return nil, false, none
 	}
+	if none != nil {
+		none = p.explainEmptyPeriod(ctx, none, verdict.Span{First: first, Last: last, Until: q.Until}, head)
+	}
 	first = min(first, head)
 	if last == head { // the period may not be over
 		last = 0
@@ -189,6 +193,20 @@ func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance
 	q.SetLimits(c.Limits())
 	p.messagesOf(c, q, salted).tellLeftOut(ctx, q)
 	return c, salted, nil
+}
+
+// explainEmptyPeriod adds to the refusal of a period without events that they may be lost, if that is so.
+func (p *Prover) explainEmptyPeriod(ctx context.Context, refusal error, span verdict.Span, head event.Offset) error {
+	losses, err := disclosure.Losses(ctx, p, p.Index, head)
+	if err != nil {
+		return err
+	}
+	for _, loss := range losses {
+		if loss.Touches(span) {
+			return chat.Refuse(chat.CodeNotFound, "%v, but %s", refusal, loss.Gap().Line)
+		}
+	}
+	return refusal
 }
 
 // Count says how much a case has. It reads only the messages of the case, as far as the index has them.

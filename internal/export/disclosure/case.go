@@ -18,6 +18,7 @@ import (
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
 	"parley/internal/export/rsmf"
+	"parley/internal/export/verdict"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -170,11 +171,13 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 		}
 		w.about.Options[o.Name] = o.Value
 	}
+	span := verdict.Span{First: asked.First, Last: c.Last, Until: asked.Until, WithLaterImports: c.ByPosting}
+	if err := w.findLosses(ctx, span, c.Size); err != nil {
+		return Written{}, err
+	}
+	c.Salted = c.Salted || w.printsVerdict() // the first format of a case cannot have that cover
 	if c.Salted || asked.SelectedOnly {
 		c.Format = event.Format03
-	}
-	if err := w.findLosses(ctx, Range{First: asked.First, Last: c.Last, Size: c.Size}, asked.Until); err != nil {
-		return Written{}, err
 	}
 	write, keys := w.complete, c.Keys
 	if asked.SelectedOnly {

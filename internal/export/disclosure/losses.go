@@ -21,14 +21,16 @@ func Losses(ctx context.Context, log Log, index *auditindex.Index, size event.Of
 		return nil, err
 	}
 	var finder verdict.LossFinder
-	var previous event.Offset
+	var previousStart event.Offset
 	for i := range events {
 		e := &events[i]
-		if err := followLastAct(log, &finder, previous, e.Offset); err != nil {
-			return nil, err
+		if e.Kind() == event.KindNodeStarted {
+			if err := followLastAct(log, &finder, previousStart, e.Offset); err != nil {
+				return nil, err
+			}
+			previousStart = e.Offset
 		}
 		finder.Follow(e)
-		previous = e.Offset
 	}
 	return finder.Losses, nil
 }
@@ -64,17 +66,20 @@ func eventsOfKinds(ctx context.Context, log Log, index *auditindex.Index, first,
 	return found, nil
 }
 
-// findLosses notes the losses that concern some events, whose period ends at until.
-func (t *teller) findLosses(ctx context.Context, r Range, until event.Time) error {
-	all, err := Losses(ctx, t.Log, t.index, event.Offset(r.Size))
+// findLosses notes the losses that concern a span of a log of some size.
+func (t *teller) findLosses(ctx context.Context, span verdict.Span, size int64) error {
+	all, err := Losses(ctx, t.Log, t.index, event.Offset(size))
 	t.losses = []verdict.Loss{} // a selection also states that there are none
 	for _, loss := range all {
-		if loss.Touches(r.First, r.Last, until) {
+		if loss.Touches(span) {
 			t.losses = append(t.losses, loss)
 		}
 	}
 	return err
 }
+
+// printsVerdict reports whether the case gets the cover with the verdict.
+func (w *writing) printsVerdict() bool { return w.Page != "" && (w.Cover || len(w.losses) > 0) }
 
 // findFeedLosses is findLosses for the proof of a feed, which covers the time before its next event.
 func (t *teller) findFeedLosses(ctx context.Context, r Range) error {
@@ -85,7 +90,7 @@ func (t *teller) findFeedLosses(ctx context.Context, r Range) error {
 	if err != nil {
 		return err
 	}
-	return t.findLosses(ctx, r, next.at-1)
+	return t.findLosses(ctx, verdict.Span{First: r.First, Last: r.Last, Until: next.at - 1}, r.Size)
 }
 
 // laterLossEvents returns the events after the entries from which a verifier learns of the losses.

@@ -8,7 +8,7 @@ import (
 	"parley/log/event"
 )
 
-// describeOmissions adds to proof.json what the case leaves out, once the files are written. It chooses the third
+// describeOmissions adds to proof.json what the case leaves out, once the files are written. It chooses a later
 // format of the page only if the case needs it.
 func (w *writing) describeOmissions() {
 	for _, room := range w.Withheld {
@@ -27,7 +27,7 @@ func (w *writing) describeOmissions() {
 	if w.Page != "" && (hasLists || w.about.FilesElsewhere > 0 || hasPlaceholders || w.Index != nil) {
 		w.about.Page = proof.PageFormat3
 	}
-	if w.Page != "" && (w.Cover || len(w.losses) > 0) {
+	if w.printsVerdict() {
 		w.about.Page = proof.PageFormat4
 	}
 }

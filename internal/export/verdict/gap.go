@@ -46,10 +46,10 @@ var gapNames = map[GapKind]string{
 	Rollback:       "possible loss in a rollback",
 	Recovery:       "possible loss after disk failures",
 	LossUnknown:    "data loss not ruled out",
-	TrialCopy:      "made by a trial copy",
+	TrialCopy:      "not from the real server",
 	DoubtedClock:   "a doubtful clock",
 	Erased:         "erased texts",
-	Retired:        "retired older files",
+	Retired:        "older files released for deletion",
 	Withheld:       "withheld content",
 	MissingFiles:   "missing attachments",
 	RefusedMail:    "undelivered mails",
@@ -72,8 +72,8 @@ func TrialGap() Gap {
 
 // ClockGap returns the gap of a proof whose times are doubtful from some time on.
 func ClockGap(sureUntil event.Time) Gap {
-	return Gap{Kind: DoubtedClock, Text: "The server was stopped for long, or its clock was ahead. So records from " +
-		Moment(sureUntil) + " on can have wrong times, or lie outside this proof. " +
+	return Gap{Kind: DoubtedClock, Text: "The server was switched off for a long time, or its clock was ahead. " +
+		"So records from " + Moment(sureUntil) + " on can have wrong times, or be missing from this proof. " +
 		"If that time matters, ask for a new proof that reaches to the present."}
 }
 
@@ -100,7 +100,7 @@ func (v *Verdict) Conclude(shown, whole string) {
 	case v.Result == ProvenInPart:
 		reservation = "But these gaps limit the proof: " + listed
 	case len(names) > 0:
-		reservation = "It is complete except for these gaps: " + listed
+		reservation = "Note these gaps: " + listed
 	}
 	v.Summary = strings.TrimSpace(v.Result.Title() + ". " + shown + " " + reservation)
 }

@@ -15,10 +15,18 @@ type Loss struct {
 	Until event.Time   `json:"until"`
 }
 
-// Touches reports whether the loss concerns a proof of the events first to last, whose period ends at until. 0 is an
-// open end. A loss is recorded afterwards, so its event can be far beyond the period.
-func (l Loss) Touches(first, last event.Offset, until event.Time) bool {
-	return l.Event >= first && (l.Event <= last || until == 0 || l.Since <= until)
+// Span is the part of the audit log that an archive or an export covers.
+type Span struct {
+	First, Last event.Offset
+	Until       event.Time // 0: an open end
+	// WithLaterImports says that Last can be far beyond Until, to reach messages that were imported afterwards.
+	WithLaterImports bool
+}
+
+// Touches reports whether the loss concerns a span. A loss is recorded afterwards, so its event can be far beyond it.
+func (l Loss) Touches(s Span) bool {
+	isInside := l.Event <= s.Last && !s.WithLaterImports
+	return l.Event >= s.First && (isInside || s.Until == 0 || l.Since <= s.Until)
 }
 
 // Gap returns the loss as a gap.

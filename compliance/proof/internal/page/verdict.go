@@ -45,11 +45,12 @@ func writeCheck(s *sheet, v *verdict.Verdict) {
 	s.line(`<section id="check"><h2>How to check it</h2><ol>`)
 	s.line("<li><b>Get the verifier, but not from the sender</b>, because a forged verifier accepts anything. " +
 		"It is one file, <code>parley-verify.html</code>, version 0.6 or later. Ask your own IT staff to take it " +
-		"from a package of the open chat server parley, or to build it from parley’s source code with " +
+		"from a package of the open-source chat server parley, or to build it from parley’s source code with " +
 		"<code>make verifier</code>.</li>")
 	s.line("<li><b>Check any other copy before you use it.</b> With the same versions of parley and Go, that build " +
-		"always gives the same file, and writes its checksum to <code>parley-verify.SHA256SUMS</code>. " +
-		"Compare that with the output of <code>certutil -hashfile parley-verify.html SHA256</code> on Windows, " +
+		"always gives the same file. Get its checksum, in <code>parley-verify.SHA256SUMS</code>, from somebody " +
+		"other than the sender. It must match the output of " +
+		"<code>certutil -hashfile parley-verify.html SHA256</code> on Windows, " +
 		"or <code>shasum -a 256 parley-verify.html</code> on macOS and Linux.</li>")
 	s.line("<li><b>Get the server’s public key</b>, the file <code>pool.vkey</code>, from the organisation that "+
 		"runs the server, and not together with this proof: a forger can also forge a key. "+

@@ -81,11 +81,10 @@ func (c *Check) End(vouched *Vouched, imported uint64) (*Report, error) {
 
 // PrintVerdict replaces the page by one with the verdict on the report, which has the warnings among its gaps.
 func (r *Report) PrintVerdict(v verdicts.Verdict) {
-	document := r.document()
+	withoutWarnings := *r
+	withoutWarnings.Gaps = nil
+	document := withoutWarnings.document()
 	document.Format, document.Verdict = page.Format4, &v
-	if len(r.Gaps) > 0 {
-		document.Sections = document.Sections[1:]
-	}
 	howToCheck := &document.Sections[len(document.Sections)-1]
 	howToCheck.Title, howToCheck.Lines = "The other files", howToCheck.Lines[1:]
 	r.Files[0].Write = content(document.HTML())
