@@ -126,7 +126,7 @@ func (c *checker) verify(files *opened) Outcome {
 		return unfinished(err)
 	}
 	report.Ignored = files.ignored
-	outcome := explained(report, c.causeOf(report, listed))
+	outcome := explained(report, c.causeOf(report, files.FS, listed))
 	cause, unmet, err := c.unmet(folder, outcome)
 	if err != nil {
 		return mistake(err)

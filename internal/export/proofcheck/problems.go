@@ -2,6 +2,8 @@ package proofcheck
 
 import (
 	"archive/zip"
+	"errors"
+	"io"
 	"io/fs"
 	"path"
 	"slices"
@@ -33,7 +35,7 @@ const (
 	proofIsKey problem = "The file given as the proof is a key. Give the zip file that you received as the proof."
 	otherFile  problem = "The file given as the proof is not a zip file. Give the whole zip file or folder that you " +
 		"received. Unpack any other kind of archive first."
-	errorPage problem = "This file is named like a zip file, but is not one. The download may have saved an error page. " +
+	errorPage problem = "This is named like a zip file, but is not one. The download may have saved an error page. " +
 		"Get the file again."
 	cutOff    problem = "The zip file is incomplete: its download or copy was probably cut off. Get the file again."
 	damaged   problem = "The zip file was damaged or changed after it was packed. Get the file again."
@@ -67,7 +69,7 @@ const (
 )
 
 // causeOf returns what explains all findings of a report, or "" if the report's own verdict says it best.
-func (c *checker) causeOf(report *proof.Report, files []file) problem {
+func (c *checker) causeOf(report *proof.Report, folder fs.FS, files []file) problem {
 	all := func(matches func(proof.Finding) bool) bool {
 		return !slices.ContainsFunc(report.Findings, func(f proof.Finding) bool { return !matches(f) })
 	}
@@ -76,7 +78,7 @@ func (c *checker) causeOf(report *proof.Report, files []file) problem {
 		return ""
 	case report.OtherKey:
 		return otherKey
-	case strings.HasSuffix(report.Findings[0].What, zip.ErrChecksum.Error()):
+	case hasWrongChecksum(folder, report.Findings[0].Where):
 		return damaged
 	case all(proof.Finding.IsAddedFile):
 		return addedFiles
@@ -91,6 +93,20 @@ func (c *checker) causeOf(report *proof.Report, files []file) problem {
 		return otherNames
 	}
 	return misplaced(files)
+}
+
+// hasWrongChecksum reports whether a file in a zip file is not as it was packed.
+func hasWrongChecksum(folder fs.FS, name string) bool {
+	if info, err := fs.Stat(folder, name); err != nil || !info.Mode().IsRegular() {
+		return false // reading a pipe or a device may never end
+	}
+	f, err := folder.Open(name)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	_, err = io.Copy(io.Discard, f)
+	return errors.Is(err, zip.ErrChecksum)
 }
 
 func (c *checker) isMissingWitness(finding proof.Finding) bool {

@@ -58,6 +58,18 @@ func TestHeadersMustAgreeWithTheList(t *testing.T) {
 	}
 }
 
+func TestDamageToAnyFileIsNamed(t *testing.T) {
+	sound := received("", stored("page1.zip"))
+	for _, entry := range must(zip.NewReader(sound.Zip, sound.Size)).File {
+		in := repacked(t, func(h *zip.FileHeader) {
+			if h.Name == entry.Name {
+				h.CRC32++
+			}
+		})
+		expect(t, entry.Name, Check(in, Options{Key: stored("page1.vkey")}), damaged)
+	}
+}
+
 func TestNoEntryCanHideInAnother(t *testing.T) {
 	sound := received("", deflated(t, "", ""))
 	for _, entry := range must(zip.NewReader(sound.Zip, sound.Size)).File {
