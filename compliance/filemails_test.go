@@ -84,6 +84,20 @@ func TestTranscriptsDoNotWaitForAFile(t *testing.T) {
 	}
 }
 
+func TestFeedWaitsIfOnlyFilesArrive(t *testing.T) {
+	f, mailbox := filtered(t, "")
+	mailbox.Refuse = func(mail string) string {
+		if strings.Contains(mail, "multipart/mixed") {
+			return ""
+		}
+		return "550 5.7.1 content refused"
+	}
+	_, err := f.deliver(f.smtp(mailbox, 0))
+	if err == nil || !strings.Contains(err.Error(), "refuses one transcript after the other") {
+		t.Errorf("the feed does not wait for its transcripts: %v", err)
+	}
+}
+
 func TestServerHangsUpAfterARefusedFile(t *testing.T) {
 	f, mailbox := filtered(t, "554 5.7.1 virus")
 	var refused atomic.Bool

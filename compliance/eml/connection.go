@@ -33,8 +33,8 @@ type connection struct {
 	*smtp.Client
 	conn   net.Conn
 	failed bool // the server has not taken the last message, and may remember its sender
-	// spent says that the server has refused a file. Servers hang up after a virus, or after some refusals in a row.
-	spent bool
+	// fileRefused asks for a new connection, because servers hang up after a virus, or after some refusals in a row.
+	fileRefused bool
 
 	release func() bool // ends the watch over the context
 }

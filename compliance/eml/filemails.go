@@ -21,7 +21,7 @@ func byRole(a, b message) int { return cmp.Compare(a.role, b.role) }
 // quotaStatuses say that a mailbox or a server is full or congested (RFC 3463 section 3).
 var quotaStatuses = []string{"2.2", "3.1", "4.5"}
 
-// causeOf is the function causeOf for an answer to this mail. The words of an answer to a file do not count: filters
+// causeOf judges an error of sending this mail. The words of an answer to a file do not count: filters
 // speak of the recipient's policy, and quote the file's name, with which a user could stop the feed.
 func (m *message) causeOf(err error) cause {
 	answer, answered := errors.AsType[*textproto.Error](err)

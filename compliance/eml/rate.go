@@ -72,7 +72,7 @@ func (a *SMTP) transmit(ctx context.Context, c *connection, from string, m *mess
 	if err != nil {
 		return err
 	}
-	reconnect := pause > longPause || c.spent
+	reconnect := pause > longPause || c.fileRefused
 	if reconnect {
 		c.quit()
 	}
@@ -90,7 +90,7 @@ func (a *SMTP) transmit(ctx context.Context, c *connection, from string, m *mess
 	}
 	defer func() { a.pace.count(time.Now()) }()
 	err = c.message(ctx, from, a.cfg.To, m)
-	c.spent = err != nil && m.role == sharedFile
+	c.fileRefused = err != nil && m.role == sharedFile
 	return err
 }
 

@@ -142,6 +142,7 @@ type sent struct {
 	known   bool
 	limit   uint64 // at the first attempt, 0: none. Another one later would make other parts
 	taken   map[string]bool
+	anyText bool              // a taken message has a text. A filter that refuses all texts may still take files
 	doubted map[string]string // by name: a refusal that may be about the message or about all mail
 	refused map[string]string // by name: why the server will never take it
 }
@@ -245,7 +246,10 @@ func (a *SMTP) offer(ctx context.Context, c *connection, from string, m message)
 	err := a.transmit(ctx, c, from, &m)
 	switch why := reasonOf(err); {
 	case err == nil:
-		a.sent.taken[m.name], a.passed = true, 0
+		a.sent.taken[m.name] = true
+		if m.role != sharedFile {
+			a.sent.anyText, a.passed = true, 0
+		}
 		return nil
 	case why != "" && a.cfg.PassOver != "" && strings.Contains(why, a.cfg.PassOver):
 		return a.sent.refuse(m, why)
@@ -265,7 +269,7 @@ func (a *SMTP) judge(
 		m := doubtful[0]
 		return fmt.Errorf("%s: %s; %s, so the feed waits. If the answer is only about this mail, set the option pass_over to some of its words", m.name, a.sent.doubted[m.name], because)
 	}
-	if len(a.sent.taken) == 0 && (countTexts(doubtful) > 1 || a.passed >= maxPassed) {
+	if !a.sent.anyText && (countTexts(doubtful) > 1 || a.passed >= maxPassed) {
 		return wait("the server refuses one transcript after the other")
 	}
 	if !witnessed {
@@ -282,7 +286,7 @@ func (a *SMTP) judge(
 			return err
 		}
 	}
-	if len(a.sent.taken) == 0 {
+	if !a.sent.anyText {
 		a.passed++
 	}
 	return nil
