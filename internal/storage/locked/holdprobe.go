@@ -11,19 +11,22 @@ import (
 	"parley/log/event"
 )
 
-// probeWithin limits the setting of a test hold, and again its removal. An administrator's request waits for both.
-const probeWithin = 3 * time.Second
+// HoldProbe says how to test legal holds.
+type HoldProbe struct {
+	OnlyRead bool
+	Within   time.Duration // limits the setting of the test hold, and again its removal
+}
 
 // HoldWarning tests whether legal holds reach the folder that a feed has claimed, and says why they do not. It returns
-// "" if they do, or if the feed has no bucket. With whatIf it only reads.
-func (a *Archive) HoldWarning(ctx context.Context, feed string, info *event.FeedInfo, whatIf bool) string {
+// "" if they do, or if the feed has no bucket.
+func (a *Archive) HoldWarning(ctx context.Context, feed string, info *event.FeedInfo, probe HoldProbe) string {
 	settings := Read(compliance.OptionsOf(info))
 	if a.Buckets[settings.Bucket] == nil {
 		return ""
 	}
 	f, err := a.open(settings.place(feed, a.State().Timeline()))
 	if err == nil {
-		err = f.probeHold(ctx, whatIf)
+		err = f.probeHold(ctx, probe)
 	}
 	if err == nil {
 		return ""
@@ -34,8 +37,8 @@ func (a *Archive) HoldWarning(ctx context.Context, feed string, info *event.Feed
 }
 
 // probeHold sets and removes a legal hold on the file that says whose folder it is, which no hold of the pool covers.
-func (f *folder) probeHold(ctx context.Context, onlyRead bool) error {
-	ctx, cancel := context.WithTimeout(ctx, probeWithin)
+func (f *folder) probeHold(ctx context.Context, probe HoldProbe) error {
+	ctx, cancel := context.WithTimeout(ctx, probe.Within)
 	defer cancel()
 	o, err := f.object(ctx, proof.FileOwner)
 	if err != nil || len(o.Versions) == 0 {
@@ -46,12 +49,12 @@ func (f *folder) probeHold(ctx context.Context, onlyRead bool) error {
 	if err != nil {
 		return fmt.Errorf("cannot read a hold: %w", err)
 	}
-	if held || onlyRead { // somebody else's hold must stay
+	if held || probe.OnlyRead { // somebody else's hold must stay
 		return nil
 	}
 	notSet := f.switchHold(ctx, o.Name, version, true)
 	// A request that has failed or was cancelled may still have set the hold.
-	cleanup, done := context.WithTimeout(context.WithoutCancel(ctx), probeWithin)
+	cleanup, done := context.WithTimeout(context.WithoutCancel(ctx), probe.Within)
 	defer done()
 	notRemoved := f.switchHold(cleanup, o.Name, version, false)
 	switch {

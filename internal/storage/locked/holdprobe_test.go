@@ -1,10 +1,12 @@
 package locked
 
 import (
+	"context"
 	"net/http"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"parley/compliance/jsonl"
 	"parley/compliance/proof"
@@ -48,7 +50,7 @@ func TestHoldWarning(t *testing.T) {
 				t.Fatal(err)
 			}
 			p.setLegalHold(owner, c.before)
-			got := p.HoldWarning(t.Context(), feed, &p.feed().Info, c.whatIf)
+			got := p.HoldWarning(t.Context(), feed, &p.feed().Info, HoldProbe{OnlyRead: c.whatIf, Within: time.Hour})
 			if (got == "") != (c.warning == "") || !strings.Contains(got, c.warning) {
 				t.Errorf("the warning is %q, want %q", got, c.warning)
 			}
@@ -56,5 +58,24 @@ func TestHoldWarning(t *testing.T) {
 				t.Errorf("the hold is %q afterwards, want %q", hold, c.after)
 			}
 		})
+	}
+}
+
+func TestCancelledProbeLeavesNoHold(t *testing.T) {
+	p := newPool(t, &jsonl.Kind)
+	if err := p.Claim(t.Context(), p.settings(), feed, false); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	p.server.Intercept(func(w http.ResponseWriter, r *http.Request, serve http.HandlerFunc) {
+		serve(w, r)
+		if r.Method == http.MethodPut {
+			cancel()
+		}
+	})
+	p.HoldWarning(ctx, feed, &p.feed().Info, HoldProbe{Within: time.Hour})
+	if hold := p.server.Objects()[inBucket+proof.FileOwner][0].LegalHold; hold != "OFF" {
+		t.Errorf("the hold is %q afterwards", hold)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
 	"parley/internal/storage/archivewatch"
+	"parley/internal/storage/locked"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/feeds"
@@ -137,6 +138,9 @@ func (a *API) getFeed(w http.ResponseWriter, r *http.Request) error {
 	return a.answerFeed(w, r, a.feedName(r))
 }
 
+// holdProbeWithin is short, so that a server that never answers about legal holds cannot make the client give up.
+const holdProbeWithin = 3 * time.Second
+
 func (a *API) setFeed(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.FeedChange) error {
 	name := r.PathValue("feed")
 	change := func() error {
@@ -147,7 +151,8 @@ func (a *API) setFeed(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 		adviseFraming(w, &cmd.Info)
 		a.warnOfMove(r.Context(), w, cmd)
 		if a.FeedOps.Locked != nil {
-			warnOnce(w, a.FeedOps.Locked.HoldWarning(r.Context(), name, &cmd.Info, core.AsksWhatIf(r)))
+			probe := locked.HoldProbe{OnlyRead: core.AsksWhatIf(r), Within: holdProbeWithin}
+			warnOnce(w, a.FeedOps.Locked.HoldWarning(r.Context(), name, &cmd.Info, probe))
 		}
 		return a.Submit(w, r, o, cmd, func(chat.Outcome) error { return a.answerFeed(w, r, name) })
 	}
