@@ -1,9 +1,13 @@
 package compliance_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"maps"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -158,4 +162,41 @@ func TestOpenDeliveryKeepsItsFormAtTheUpgrade(t *testing.T) {
 	f.onNode(&chat.ReceiptFeed{Receipt: event.FeedReceipt{Feed: "f", Epoch: 1, First: 1, Last: 2}})
 	f.onNode(&chat.CutFeed{Feed: "f", Epoch: 1, First: 3, Last: 4})
 	want(event.Format06)
+}
+
+// formedBy05 is the log of a pool that has not finished its upgrade from release 0.5.
+type formedBy05 struct{ compliance.Source }
+
+func (s formedBy05) Read(from event.Offset, limit int) ([]event.Envelope, error) {
+	run, err := s.Source.Read(from, limit)
+	run = slices.Clone(run)
+	for i, e := range run {
+		if formed, ok := e.Event.(*event.PoolFormed); ok {
+			run[i].Event = &event.PoolFormed{Domain: formed.Domain, PoolURI: formed.PoolURI, Format: event.Format05}
+		}
+	}
+	return run, err
+}
+
+// sentBy05 keeps the files in their transcript's mail.
+type sentBy05 struct{ compliance.Adapter }
+
+func (a sentBy05) Deliver(
+	ctx context.Context, cut compliance.Cut, run iter.Seq2[event.Envelope, error],
+) (compliance.Receipt, error) {
+	return a.Adapter.Deliver(ctx, cut.In(event.Format03), run)
+}
+
+func TestReplayHasTheFormOfItsDelivery(t *testing.T) {
+	f, mailbox := filtered(t, "")
+	_, err := f.deliver(sentBy05{f.smtp(mailbox, 0)})
+	noError(t, err)
+	adapter := func(to compliance.FS, _ *event.FeedInfo) (compliance.Adapter, error) {
+		return f.adapter(&eml.Kind, to), nil
+	}
+	ignore := func(compliance.Replayed) error { return nil } // a replay compares its bytes with the receipt
+	noError(t, compliance.Replay(t.Context(), formedBy05{f}, "f", 1, f.Head(), nil, adapter, ignore))
+	if _, err := f.replay(); !errors.Is(err, compliance.ErrReplay) {
+		t.Errorf("a replay in the form of 0.6 must differ: %v", err)
+	}
 }
