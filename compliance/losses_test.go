@@ -59,7 +59,7 @@ func TestExportsNameTheLossesOfTheirPeriod(t *testing.T) {
 				for _, q.SelectedOnly = range []bool{false, true} {
 					dir, key := l.exportPeriod(t, &csv.Kind, q)
 					v := verified(t, dir, key).Verdict()
-					if v.Has(cause) != lost || (v.Result == verdict.Proven) == lost {
+					if v.Has(cause) != lost || (v.Result == verdict.Proven) == lost || v.Has(verdict.LeftOut) {
 						t.Errorf("%s, %+v: %s %v", cause, q, v.Summary, v.Gaps)
 					}
 				}
@@ -116,6 +116,20 @@ func TestLossBringsTheCoverWithTheVerdict(t *testing.T) {
 		dir, key := l.exportAs(t, &csv.Kind, nil, compliance.Asked{First: 1}, f.Head())
 		if _, pages := withPage(t, dir, key); !strings.Contains(pages, `data-gap="recovery"`) {
 			t.Errorf("salted: %t: the cover does not name the loss", salted)
+		}
+	}
+}
+
+func TestEarlierCoverAsksForTheVerifierThatItsEventsNeed(t *testing.T) {
+	f := newFirm(t)
+	f.say("ann", firmDesk, "hello")
+	l := saltedLedger(t, f.World, 0, 1)
+	l.page = proof.PageFormat
+	last := l.appendOfNode(t, &event.FeedRetired{Feed: "f", Last: 1})
+	for version, people := range map[string][]string{"0.3": {"ann"}, "0.6": nil} {
+		dir, key := l.exportAs(t, &csv.Kind, nil, compliance.Asked{First: 1, People: people}, last)
+		if _, pages := withPage(t, dir, key); !strings.Contains(pages, "version "+version+" or later") {
+			t.Errorf("the cover does not ask for version %s", version)
 		}
 	}
 }

@@ -17,6 +17,13 @@ import (
 // Verdict returns what the report means for its reader.
 func (r *Report) Verdict() verdict.Verdict {
 	v := r.coverVerdict()
+	if r.Case != nil && r.Case.Page != "" && r.Case.Page != PageFormat4 {
+		for i := range v.Gaps {
+			if gap := &v.Gaps[i]; gap.IsLoss() {
+				gap.Text += " The export's own cover page is from an older version, which did not look for this."
+			}
+		}
+	}
 	if !r.isGenuine() {
 		v = verdict.Verdict{Key: r.signer}
 		v.Reject("The files are not as the server signed them, or do not cover what was asked for. " +

@@ -393,12 +393,7 @@ func (w *writing) complete(ctx context.Context) (*proof.Proof, error) {
 	}); err != nil {
 		return nil, err
 	}
-	if l := w.Later(); l.Messages > 0 {
-		w.about.Later = &proof.CaseLater{Messages: l.Messages, First: l.First, Last: l.Last}
-	}
-	if l := w.Corrected(); l.Messages > 0 {
-		w.about.Newer = &proof.CaseLater{Messages: l.Messages, First: l.First, Last: l.Last}
-	}
+	w.describeLaterChanges()
 	made, err := proof.ProveCase(ctx, w.Log, &w.about, w.Settings.Adapter, r.First, r.Last, w.Size, w.Earlier)
 	if err == nil && w.Salted {
 		made.Format = proof.FormatSaltedCase

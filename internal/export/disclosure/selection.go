@@ -64,6 +64,9 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 	w.signed[proof.FileTree] = tree.to.hash
 	w.describePeople(true)
 	w.describeOmissions()
+	if w.Knows06 {
+		w.describeLaterChanges()
+	}
 	made := proof.SelectionProof(&w.about, w.Settings.Adapter, w.Asked().First, w.Last, w.Size)
 	made.RaiseCaseFormat()
 	if w.Index == nil {

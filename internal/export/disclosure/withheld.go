@@ -32,6 +32,16 @@ func (w *writing) describeOmissions() {
 	}
 }
 
+// describeLaterChanges adds to proof.json how many messages of the period were imported or corrected after it.
+func (w *writing) describeLaterChanges() {
+	if l := w.Later(); l.Messages > 0 {
+		w.about.Later = &proof.CaseLater{Messages: l.Messages, First: l.First, Last: l.Last}
+	}
+	if l := w.Corrected(); l.Messages > 0 {
+		w.about.Newer = &proof.CaseLater{Messages: l.Messages, First: l.First, Last: l.Last}
+	}
+}
+
 // sealWithheld keeps the names and topics of withheld rooms out of the file context, whatever has asked for them.
 // outside has the events of that file. It returns those of named whose labels may be disclosed.
 func (w *writing) sealWithheld(outside, named []event.Offset) ([]event.Offset, error) {

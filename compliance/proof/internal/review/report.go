@@ -85,6 +85,7 @@ func (r *Report) PrintVerdict(v verdicts.Verdict) {
 	withoutWarnings.Gaps = nil
 	document := withoutWarnings.document()
 	document.Format, document.Verdict = page.Format4, &v
+	document.Title = "Supervision " + plain.Quote(r.Name) // COMPLETE would contradict a verdict with gaps
 	howToCheck := &document.Sections[len(document.Sections)-1]
 	howToCheck.Title, howToCheck.Lines = "The other files", howToCheck.Lines[1:]
 	r.Files[0].Write = content(document.HTML())
