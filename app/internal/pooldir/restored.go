@@ -55,7 +55,7 @@ func (p *Pool) TakeSettings(old config.Settings, now time.Time) (c Carried, err 
 		case isUsable:
 			taken, c.Taken = append(taken, group.keys...), append(c.Taken, group.name)
 		case group.name == "oidc" && old["oidc.only"] == "true":
-			// Without the policy, leavers' passwords would work again. So the provider lacks only its files.
+			// Without the policy, leavers' passwords would work again. So only the keys of files are left out.
 			for _, key := range group.keys {
 				if old.Withholds(key) {
 					left, c.Left = append(left, key), append(c.Left, key)
