@@ -153,6 +153,7 @@ func TestNoPushOfMessagesWithoutRequiredFactor(t *testing.T) {
 	phone.ask("GET", "/me/push", nil, &offer, 200)
 	service.pool = offer.Key
 	phone.ask("PUT", "/me/push", service.subscription("/phone"), nil, 204)
+	h.Advance(time.Hour) // however slow the machine is, no message is too old for a push
 	for _, required := range []bool{false, true} {
 		h.Must(t, root, &chatcmd.SetFactorScope{Everybody: required})
 		alice.says(h.rooms["Lobby"], fmt.Sprint("@bob, ", required))

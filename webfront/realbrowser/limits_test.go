@@ -11,7 +11,7 @@ import (
 // Messages of a user who is over the rate wait in the page, and are sent later, in their order.
 func TestOverTheRate(t *testing.T) {
 	suite.Long(t)
-	const limit = 20
+	const limit = 6 // even a busy machine posts faster
 	t.Setenv("PARLEY_LIMITS_POSTS_PER_MINUTE", fmt.Sprint(limit))
 	p := start(t)
 	p.startPool(t)
@@ -41,7 +41,9 @@ func TestOverTheRate(t *testing.T) {
 		}
 		return page.Refused
 	})
-	alice.find(article(want[len(want)-1]))
+	for _, text := range want[limit:] { // each waits for the limit anew
+		alice.find(article(text))
+	}
 	if got := p.posted(t, "burst ").Await(len(want)); !slices.Equal(got, want) {
 		t.Errorf("the log has %q", got)
 	}

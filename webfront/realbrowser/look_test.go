@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"os/exec"
 	"testing"
+	"time"
 
 	"parley/internal/testutil/auditlog"
 	"parley/internal/testutil/suite"
@@ -41,18 +42,7 @@ func TestLook(t *testing.T) {
 	alice.click(operations)
 	alice.find(`//title[contains(., "Operations · Contoso")]`)
 	alice.find(`//main/header//*[.="Private"]`)
-	alice.run(nil, `return (async () => {
-		const room = "/chat/v1/rooms/" + location.hash.slice(1);
-		const post = (body) => fetch(room + "/posts", { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) });
-		const upload = async (name, body) => (await (await fetch(room + "/files/" + name + "?name=" + name + "&size=" + body.size, { method: "POST", body })).json()).file;
-		const plan = await upload("plan.txt", new Blob(["1. swim"])), canvas = new OffscreenCanvas(400, 2400);
-		canvas.getContext("2d");
-		for (let i = 0; i < 24; i++) { // in turn: a page of files takes in all that were posted in the millisecond of its last one
-			await post({ key: "f" + i, text: "", files: [{ ...plan, name: "plan" + i + ".txt" }] });
-			await new Promise((done) => setTimeout(done, 2));
-		}
-		await post({ key: "tall", text: "a zeppelin, upright", alert: true, files: [await upload("tall.png", await canvas.convertToBlob())] });
-	})()`)
+	postFiles(t, p, alice)
 	alice.find(article("a zeppelin, upright") + `[@aria-label="Alice, Important"]/header[contains(., "Important")]`)
 
 	tool("projection", "wait") // the index of searches
@@ -61,6 +51,30 @@ func TestLook(t *testing.T) {
 	t.Run("filters", func(*testing.T) { filters(alice) })
 	t.Run("files", func(t *testing.T) { roomFiles(t, alice, tool) })
 	t.Run("add-in", func(t *testing.T) { addIn(t, alice, tool) })
+}
+
+// postFiles posts 24 files and a tall picture into the open room. Its requests are repeated while the node is busy.
+func postFiles(t *testing.T, p *place, b *browser) {
+	var room string
+	var picture []byte
+	b.run(&room, `return "/rooms/" + location.hash.slice(1)`)
+	b.run(&picture, `const canvas = Object.assign(document.createElement("canvas"), { width: 400, height: 2400 });
+		return canvas.toDataURL().split(",")[1]`)
+	alice := roomAuthor{user: client(t, p.page(1), "alice"), room: room}
+	upload := func(name string, content []byte) map[string]any {
+		var answer struct{ File map[string]any }
+		path := fmt.Sprintf("%s/files/%s?name=%[2]s&size=%d", room, name, len(content))
+		alice.ask("POST", path, "application/octet-stream", content, &answer)
+		return answer.File
+	}
+	plan := upload("plan.txt", []byte("1. swim"))
+	for i := range 24 {
+		plan["name"] = fmt.Sprintf("plan%d.txt", i)
+		alice.post(map[string]any{"text": "", "files": []any{plan}})
+		time.Sleep(2 * time.Millisecond) // a page of files takes in all that have the millisecond of its last one
+	}
+	tall := upload("tall.png", picture)
+	alice.post(map[string]any{"text": "a zeppelin, upright", "alert": true, "files": []any{tall}})
 }
 
 // zoom opens a picture that is higher than the window. It fits, and a click shows it in its own size.
@@ -134,6 +148,7 @@ func roomFiles(t *testing.T, b *browser, tool func(...string) []byte) {
 	listed := func(n int) { b.find(fmt.Sprintf(`//aside[@aria-label="Files"]//ul[count(li) = %d]`, n)) }
 	searches := func() string { return string(tool("log", "dump", "--kind", "message_searched", "--json")) }
 	b.click(operations)
+	b.find(`//main[.//h1="Operations"]`) // the Lobby has the same button
 	b.click(`//main/header//button[@aria-label="Files"]`)
 	listed(20)
 	b.click(`//aside//button[.="More"]`)

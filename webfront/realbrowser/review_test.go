@@ -22,19 +22,19 @@ const (
 	endOfQueue    = `//main[not(.//*[@aria-busy])]//h2[.="You have reached the end"]`
 )
 
-// lobbyAuthor writes in the Lobby without a browser.
-type lobbyAuthor struct {
+// roomAuthor writes in a room without a browser.
+type roomAuthor struct {
 	*user
 	room string // its path
 }
 
-func (p *place) author(t *testing.T, name string) lobbyAuthor {
+func (p *place) author(t *testing.T, name string) roomAuthor {
 	t.Helper()
 	room := jsonLines[struct{ ID string }](t, p, "room", "get", "Lobby")[0]
-	return lobbyAuthor{user: client(t, p.page(1), name), room: "/rooms/" + room.ID}
+	return roomAuthor{user: client(t, p.page(1), name), room: "/rooms/" + room.ID}
 }
 
-func (a lobbyAuthor) write(method, path string, message map[string]any) (id int) {
+func (a roomAuthor) write(method, path string, message map[string]any) (id int) {
 	a.t.Helper()
 	message["key"] = rand.Text()
 	body, err := json.Marshal(message)
@@ -46,7 +46,7 @@ func (a lobbyAuthor) write(method, path string, message map[string]any) (id int)
 	return posted.ID
 }
 
-func (a lobbyAuthor) post(message map[string]any) (id int) {
+func (a roomAuthor) post(message map[string]any) (id int) {
 	a.t.Helper()
 	return a.write("POST", "/posts", message)
 }
@@ -62,7 +62,7 @@ func (b *browser) decide(keys string) {
 type reviewScene struct {
 	*place
 	t                 *testing.T
-	authors           []lobbyAuthor
+	authors           []roomAuthor
 	officer, reviewer *browser
 }
 
@@ -228,11 +228,14 @@ func (s *reviewScene) closeInBulk() {
 	b.find(underReview + `/strong[contains(., "of 50 items")][not(starts-with(., "50"))][not(starts-with(., "0"))]`)
 	b.press(tabKey + " ")
 	b.inspect("review-bulk")
-	b.wait("the other items to be ticked", func() bool {
-		b.run(nil, `document.querySelector(".context").scrollBy(0, 100);
-			return new Promise((done) => requestAnimationFrame(() => setTimeout(done)))`)
-		return len(b.texts(".context :checked")) == 49
-	})
+	ticked := func() int { return len(b.texts(".context :checked")) }
+	for before := ticked(); before != 49; before = ticked() { // on a busy machine, all the steps outlast one wait
+		b.wait("another item to be ticked", func() bool {
+			b.run(nil, `document.querySelector(".context").scrollBy(0, 100);
+				return new Promise((done) => requestAnimationFrame(() => setTimeout(done)))`)
+			return ticked() > before
+		})
+	}
 	for range 3 {
 		b.decide("n")
 	}

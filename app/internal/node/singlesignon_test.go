@@ -162,10 +162,19 @@ func TestDormantSignOnIsCheckedOnEveryNode(t *testing.T) {
 		tabs.Go(func() { p.at(i%3, stayer).want(200, "GET", browser.Prefix+"/me", nil) })
 	}
 	tabs.Wait()
-	stream, err := stayer.web.Get("https://" + stayer.Addresses().HTTPS + browser.Prefix + "/events")
-	stayer.must(err)
-	defer stream.Body.Close()
-	p.stop(slices.IndexFunc(p.nodes, func(n *Node) bool { return n.agent.IsLeader() }))
+	var leader int
+	until(t, "a leader", func() bool {
+		leader = slices.IndexFunc(p.nodes, func(n *Node) bool { return n.agent.IsLeader() })
+		return leader >= 0
+	})
+	stayer = p.at((leader+1)%3, stayer) // its first node may have been elected meanwhile
+	until(t, "an open stream", func() bool {
+		stream, err := stayer.web.Get("https://" + stayer.Addresses().HTTPS + browser.Prefix + "/events")
+		stayer.must(err)
+		t.Cleanup(func() { _ = stream.Body.Close() })
+		return stream.StatusCode == http.StatusOK
+	})
+	p.stop(leader)
 	before := p.idp.Seen().Refreshes
 	until(t, "renewals for an open stream", func() bool { return p.idp.Seen().Refreshes > before+3 })
 	if reused := p.idp.Seen().Reuse; reused > 0 {
