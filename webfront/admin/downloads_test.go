@@ -10,11 +10,11 @@ import (
 func TestOnlyItsCallerLearnsWhyADownloadFailed(t *testing.T) {
 	f := newFixture(t)
 	refusal := f.refused(404, chat.CodeNotFound, "GET", "/case/zip?room=nowhere&download=one", "")
-	own := want[handover.Status](f, 200, "GET", "/downloads/one", "")
+	own := want[handover.DownloadStatus](f, 200, "GET", "/downloads/one", "")
 	if own.State != handover.Failed || own.Reason != refusal.Detail {
 		t.Errorf("the caller gets %+v", own)
 	}
-	other := want[handover.Status](f, 200, "GET", "/downloads/one", "", as(f.issue("ann", "auditor"))...)
+	other := want[handover.DownloadStatus](f, 200, "GET", "/downloads/one", "", as(f.issue("ann", "auditor"))...)
 	if other.State != handover.Unknown {
 		t.Errorf("another auditor gets %+v", other)
 	}

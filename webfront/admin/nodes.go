@@ -159,7 +159,7 @@ func (n *Nodes) FeedHoldings(ctx context.Context, m Member, feed string) (out ar
 }
 
 // Download asks a node for one of its downloads.
-func (n *Nodes) Download(ctx context.Context, m Member, id string) (out handover.Status, err error) {
+func (n *Nodes) Download(ctx context.Context, m Member, id string) (out handover.DownloadStatus, err error) {
 	err = n.askUpTo(ctx, m, "/downloads/"+id, nil, 16<<20, &out)
 	return out, err
 }

@@ -2188,6 +2188,18 @@ components:
             type: string
           type: array
       type: object
+    Gap:
+      properties:
+        '-':
+          type: string
+        kind:
+          type: string
+        partial:
+          description: the gap makes the result proven in part
+          type: boolean
+        text:
+          type: string
+      type: object
     GrantPolicy:
       properties:
         policy:
@@ -2786,6 +2798,9 @@ components:
       type: object
     Key:
       properties:
+        fingerprint:
+          description: as a verdict shows it
+          type: string
         key:
           description: public key (C2SP note key)
           type: string
@@ -2797,9 +2812,15 @@ components:
         reason:
           description: reason why it was replaced
           type: string
+        replaced_at:
+          description: time of the event that replaced it
+          type: string
         revoked_from:
           description: 'its checkpoints of this size or more are not valid; 0: it is not revoked'
           type: integer
+        signed_next:
+          description: it signed its successor, and so checks that key's proofs too
+          type: boolean
         since:
           description: 'event that made it the active key; 0: the first key'
           type: integer
@@ -4747,6 +4768,27 @@ components:
         reason:
           type: string
       type: object
+    Status:
+      properties:
+        advice:
+          description: what the sender can do about it
+          items:
+            type: string
+          type: array
+        file:
+          description: the name of the zip file
+          type: string
+        reason:
+          description: why the download has failed, or is unchecked
+          type: string
+        state:
+          description: unknown, sending, checking, done, unchecked (sent, but not checked) or failed
+          type: string
+        verdict:
+          allOf:
+            - $ref: '#/components/schemas/Verdict'
+          description: what the recipient's parley-verify will say
+      type: object
     Supervision:
       properties:
         at_least:
@@ -5255,6 +5297,48 @@ components:
           type: string
         user:
           description: 'POST only: SIP address, or a name in the pool''s domain'
+          type: string
+      type: object
+    Verdict:
+      properties:
+        details:
+          items:
+            type: string
+          type: array
+        findings:
+          description: why it is not proven
+          items:
+            type: string
+          type: array
+        fingerprint:
+          description: of the key that the proof was checked with
+          type: string
+        gaps:
+          description: what is or may be missing
+          items:
+            $ref: '#/components/schemas/Gap'
+          type: array
+        key:
+          description: the name and id of the key that signed
+          type: string
+        proof:
+          description: the kind of proof
+          type: string
+        rests_on_signature:
+          description: what only the pool's signature says
+          items:
+            type: string
+          type: array
+        result:
+          description: proven, proven in part or not proven
+          type: string
+        selection:
+          description: what the proof covers
+          items:
+            type: string
+          type: array
+        summary:
+          description: at most 60 words, which begin with the result
           type: string
       type: object
     VerifyResult:
@@ -6610,6 +6694,11 @@ paths:
           name: version
           schema:
             type: integer
+        - description: a new id of your choice, for GET /downloads/{download}
+          in: query
+          name: download
+          schema:
+            type: string
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
@@ -7736,6 +7825,30 @@ paths:
       x-roles:
         - administrator
         - user-administrator
+  /downloads/{download}:
+    get:
+      parameters:
+        - in: path
+          name: download
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Status'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: What has become of a zip file that you asked any node for, and the verdict that the recipient of a proof will get. Nodes forget a download 15 minutes after its end, and when they stop
+      x-nodes: other nodes may ask with their certificate
+      x-right: feed.prove
+      x-roles:
+        - administrator
+        - auditor
+        - compliance-officer
   /duplicate-accounts:
     get:
       responses:
@@ -8309,6 +8422,11 @@ paths:
           schema:
             format: date-time
             type: string
+        - description: a new id of your choice, for GET /downloads/{download}
+          in: query
+          name: download
+          schema:
+            type: string
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
@@ -8424,6 +8542,11 @@ paths:
           name: until
           schema:
             format: date-time
+            type: string
+        - description: a new id of your choice, for GET /downloads/{download}
+          in: query
+          name: download
+          schema:
             type: string
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
@@ -11888,6 +12011,16 @@ paths:
           name: earlier
           schema:
             type: integer
+        - description: print the verdict in index.html, once the pool writes format 0.6. It needs parley-verify 0.6
+          in: query
+          name: cover
+          schema:
+            type: boolean
+        - description: a new id of your choice, for GET /downloads/{download}
+          in: query
+          name: download
+          schema:
+            type: string
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
@@ -12923,6 +13056,11 @@ paths:
           name: earlier
           schema:
             type: integer
+        - description: print the verdict in index.html, once the pool writes format 0.6. It needs parley-verify 0.6
+          in: query
+          name: cover
+          schema:
+            type: boolean
         - description: of the report; use 3. 2 lacks indirect access and refused attempts, and is for release 0.4. The default, 1, lacks all lists for examiners, and is for release 0.3
           in: query
           name: version
@@ -12937,6 +13075,11 @@ paths:
           name: short
           schema:
             type: boolean
+        - description: a new id of your choice, for GET /downloads/{download}
+          in: query
+          name: download
+          schema:
+            type: string
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose

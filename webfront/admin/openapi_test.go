@@ -91,7 +91,7 @@ func (s schemas) fields(t reflect.Type, properties map[string]any) {
 			s.fields(f.Type, properties)
 			continue
 		}
-		if !f.IsExported() {
+		if !f.IsExported() || f.Tag.Get("json") == "-" {
 			continue // encoding/json skips it
 		}
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
@@ -248,7 +248,7 @@ func TestRoutesAreDescribed(t *testing.T) {
 		seen[t.String()] = true
 		for i := range t.NumField() {
 			f := t.Field(i)
-			if !f.IsExported() && !f.Anonymous {
+			if !f.IsExported() && !f.Anonymous || f.Tag.Get("json") == "-" {
 				continue // encoding/json skips it
 			}
 			if tag, _, _ := strings.Cut(f.Tag.Get("json"), ","); !f.Anonymous && !name.MatchString(tag) {

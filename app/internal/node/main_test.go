@@ -1,12 +1,14 @@
 package node
 
 import (
+	"os"
 	"testing"
 
 	"parley/app/internal/backup"
+	"parley/internal/testutil/binaries"
 )
 
 func TestMain(m *testing.M) {
 	backup.ScryptWorkFactor = 10
-	m.Run()
+	os.Exit(binaries.Run(m))
 }

@@ -23,6 +23,7 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/backup"
 	"parley/app/internal/config"
+	"parley/app/internal/datadir/stopped"
 	"parley/app/internal/pooldir"
 	"parley/compliance/adaptertest"
 	"parley/compliance/proof"
@@ -65,7 +66,7 @@ func newProvingPool(t *testing.T, program string) *provingPool {
 	p.restart(nil)
 	p.run("feed set vault --adapter jsonl --every 0s --option lock=30d --option bucket=" + s3test.Bucket)
 	p.run("wall new Deals --between domain:a.test --and domain:b.test")
-	p.run("supervision set Desk --user bob --sample 100% --every 30d")
+	p.run("supervision set Desk --user bob --sample 100% --every 366d")
 	p.talk(1)
 	return p
 }
@@ -140,14 +141,19 @@ func (p *provingPool) byCommand(kind verdict.ProofKind) (files fs.FS, said strin
 	return p.unzip(content), said
 }
 
-func (p *provingPool) byConsole(kind verdict.ProofKind) (fs.FS, handover.Status) {
+func (p *provingPool) apiClient() *apiclient.Client {
 	client, err := apiclient.New(apiclient.Options{Dir: p.poolDir()})
 	p.must(err)
+	return client
+}
+
+func (p *provingPool) byConsole(kind verdict.ProofKind) (fs.FS, handover.DownloadStatus) {
+	client := p.apiClient()
 	_, route := p.request(kind)
 	id := rand.Text()
 	route.Query.Set("download", id)
 	var content bytes.Buffer
-	err = client.Download(p.t.Context(), route, &content)
+	err := client.Download(p.t.Context(), route, &content)
 	status := endOfDownload(p.t, client, id)
 	if err != nil {
 		p.t.Logf("the download of %s: %v", kind, err)
@@ -156,7 +162,7 @@ func (p *provingPool) byConsole(kind verdict.ProofKind) (fs.FS, handover.Status)
 	return p.unzip(content.Bytes()), status
 }
 
-func endOfDownload(t *testing.T, client *apiclient.Client, id string) (status handover.Status) {
+func endOfDownload(t *testing.T, client *apiclient.Client, id string) (status handover.DownloadStatus) {
 	t.Helper()
 	until(t, "the end of the download", func() bool {
 		if err := client.Do(t.Context(), apiclient.Get(nil, "downloads", id), &status); err != nil {
@@ -173,13 +179,20 @@ func (p *provingPool) unzip(content []byte) fs.FS {
 	return files
 }
 
+func (p *provingPool) lastFileInBucket() string {
+	receipts := auditlog.Of[*event.FeedReceipt](p.t, p.nodes[0].log).Where(func(r *event.FeedReceipt) bool {
+		return r.Feed == p.vault && r.Name != ""
+	}).Await(1)
+	return receipts[len(receipts)-1].Name
+}
+
 // copyOfBucket returns the folder of the feed's last delivery, once each delivery there has its proof.
 func (p *provingPool) copyOfBucket() (files fstest.MapFS) {
 	until(p.t, "the proofs in the bucket", func() bool {
-		vault, _ := p.state().Feed(p.vault)
+		lastFile := p.lastFileInBucket()
 		objects, folder := p.bucket.Objects(), ""
 		for name := range objects {
-			if path.Base(name) == vault.Last.Name {
+			if path.Base(name) == lastFile {
 				folder = path.Dir(name) + "/"
 			}
 		}
@@ -192,7 +205,7 @@ func (p *provingPool) copyOfBucket() (files fstest.MapFS) {
 			}
 			files[name] = &fstest.MapFile{Data: versions[0].Content}
 			stem := strings.TrimSuffix(name, path.Ext(name))
-			if path.Ext(name) == path.Ext(vault.Last.Name) && objects[folder+stem+proof.ProofSuffix] == nil {
+			if path.Ext(name) == path.Ext(lastFile) && objects[folder+stem+proof.ProofSuffix] == nil {
 				unproven++
 			}
 		}
@@ -239,15 +252,23 @@ func (p *provingPool) becomeTrialCopy() {
 	p.sideEffects = []verdict.GapKind{verdict.Restore}
 }
 
-func (p *provingPool) rollBackDisk()   { p.loseMessageBy(p.rollBack) }
-func (p *provingPool) recoverOldDisk() { p.loseMessageBy(p.recover) }
-
-func (p *provingPool) loseMessageBy(goBack func(*mathrand.Rand)) {
+func (p *provingPool) rollBackDisk() {
 	p.copyOfBucket()
 	p.copyDisk()
 	p.talk(1)
 	p.copyOfBucket()
-	goBack(mathrand.New(mathrand.NewPCG(0, 0)))
+	p.rollBack(mathrand.New(mathrand.NewPCG(0, 0)))
+}
+
+// loseOtherDisks recovers the node as the last one of a cluster. The recovery of a single server is a rollback.
+func (p *provingPool) loseOtherDisks() {
+	p.copyOfBucket()
+	p.stop(0)
+	survey, err := stopped.Look([]string{p.cfg[0].Data})
+	p.must(err)
+	survey.Recovery.RolledBack, survey.Recovery.Lost = false, []event.NodeID{"n2", "n3"}
+	p.must(survey.Recover("a fire"))
+	p.startOnNewTimeline(event.PausedByRecovery)
 }
 
 func (p *provingPool) stopForLong() {
@@ -269,22 +290,29 @@ func (p *provingPool) postInOpenPeriod() {
 	bob.ask("POST", lobby+"/posts", browser.Post{Key: "key", Text: "zebra"})
 }
 
-// endSupervision draws the sample of the open period.
-func (p *provingPool) endSupervision() {
-	p.run("supervision rm Desk --force")
-	auditlog.From(p.t, p.nodes[0].log, 1).Where(func(e event.Envelope) bool {
-		return e.Kind() == event.KindReviewPeriodClosed
-	}).Await(1)
-}
-
-// The bucket has no gap, because its proofs were locked with their texts.
-func (p *provingPool) eraseSampledMessage() {
+// eraseFlaggedMessage erases a message before its review. The bucket has no gap, because its proofs were locked with
+// their texts.
+func (p *provingPool) eraseFlaggedMessage() {
+	terms := filepath.Join(p.share, "terms")
+	p.must(os.WriteFile(terms, []byte("zebra\n"), 0o600))
+	p.run("content-policy set Animals --action flag --terms-file", terms)
 	p.postInOpenPeriod()
-	p.endSupervision()
+	p.sideEffects = []verdict.GapKind{verdict.Sampling}
 	p.deliver()
 	p.copyOfBucket()
 	p.run("message rm Lobby --user bob --remove --reason test --force")
-	auditlog.From(p.t, p.nodes[0].log, 1).Where(func(e event.Envelope) bool { return e.Erased }).Await(1)
+	auditlog.All(p.t, p.nodes[0].log).Where(func(e event.Envelope) bool {
+		return e.Erased && e.Kind() == event.KindPosted
+	}).Await(1)
+
+	var items []adminapi.ReviewItem
+	client := p.apiClient()
+	until(p.t, "the item in the review queue", func() bool {
+		p.must(client.Do(p.t.Context(), apiclient.Get(nil, "review", "items"), &items))
+		return len(items) > 0
+	})
+	p.run("review get", items[0].Item)
+	p.run("review close --verdict no-issue", items[0].Item)
 }
 
 func (p *provingPool) retireDeliveries() {
@@ -321,7 +349,7 @@ func (p *provingPool) omitSharedFile() {
 func (p *provingPool) refuseMail() {
 	mailbox := adaptertest.NewMailbox(p.t)
 	mailbox.Refuse = func(mail string) string {
-		if strings.Contains(mail, "message 0") {
+		if strings.Contains(mail, "Subject: Lobby") {
 			return "554 5.7.1 virus found"
 		}
 		return ""

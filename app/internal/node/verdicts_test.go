@@ -31,10 +31,10 @@ type gapRow struct {
 var verdictTable = map[verdict.GapKind]gapRow{
 	verdict.Restore:        {"part part part part part part", (*provingPool).restoreBackup},
 	verdict.Rollback:       {"part part part part part part", (*provingPool).rollBackDisk},
-	verdict.Recovery:       {"part part part part part part", (*provingPool).recoverOldDisk},
+	verdict.Recovery:       {"part part part part part part", (*provingPool).loseOtherDisks},
 	verdict.TrialCopy:      {"list -    list list list list", (*provingPool).becomeTrialCopy},
 	verdict.DoubtedClock:   {"list list list list list list", (*provingPool).stopForLong},
-	verdict.Erased:         {"part -    list list -    list", (*provingPool).eraseSampledMessage},
+	verdict.Erased:         {"part -    list list -    list", (*provingPool).eraseFlaggedMessage},
 	verdict.Retired:        {"part part -    -    -    -   ", (*provingPool).retireDeliveries},
 	verdict.Withheld:       {"-    -    list list -    -   ", (*provingPool).withholdRoom},
 	verdict.MissingFiles:   {"list list list list -    -   ", (*provingPool).omitSharedFile},

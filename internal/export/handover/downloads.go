@@ -22,8 +22,8 @@ const (
 	Failed    = "failed"
 )
 
-// Status says what has become of a download.
-type Status struct {
+// DownloadStatus says what has become of a download.
+type DownloadStatus struct {
 	State  string `json:"state" doc:"unknown, sending, checking, done, unchecked (sent, but not checked) or failed"`
 	File   string `json:"file,omitempty" doc:"the name of the zip file"`
 	Reason string `json:"reason,omitempty" doc:"why the download has failed, or is unchecked"`
@@ -58,8 +58,8 @@ type Downloads struct {
 // Download is a zip file on its way. Only the goroutine of its request calls its methods.
 type Download struct {
 	of     *Downloads
-	status Status    // guarded by of.mu
-	ended  time.Time // guarded by of.mu
+	status DownloadStatus // guarded by of.mu
+	ended  time.Time      // guarded by of.mu
 
 	name    string
 	sent    bool
@@ -81,17 +81,17 @@ func (d *Downloads) Begin(id string) *Download {
 	maps.DeleteFunc(d.all, func(_ string, old *Download) bool {
 		return old.expired() || len(d.all) >= maxKept && !old.ended.IsZero()
 	})
-	d.all[id] = &Download{of: d, status: Status{State: Sending}}
+	d.all[id] = &Download{of: d, status: DownloadStatus{State: Sending}}
 	return d.all[id]
 }
 
 // Status returns the status of a download from this node.
-func (d *Downloads) Status(id string) Status {
+func (d *Downloads) Status(id string) DownloadStatus {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	download, ok := d.all[id]
 	if !ok || download.expired() {
-		return Status{State: Unknown}
+		return DownloadStatus{State: Unknown}
 	}
 	return download.status
 }
@@ -139,14 +139,14 @@ func (d *Download) End(failure error) {
 	d.sent = true
 	switch {
 	case failure != nil:
-		d.finish(Status{State: Failed, Reason: failure.Error()})
+		d.finish(DownloadStatus{State: Failed, Reason: failure.Error()})
 	case d.copyErr != nil:
-		d.finish(Status{State: Unchecked, Reason: d.copyErr.Error()})
+		d.finish(DownloadStatus{State: Unchecked, Reason: d.copyErr.Error()})
 	case d.copy == nil:
-		d.finish(Status{State: Done})
+		d.finish(DownloadStatus{State: Done})
 	default:
 		d.of.mu.Lock()
-		d.status = Status{State: Checking, File: d.name}
+		d.status = DownloadStatus{State: Checking, File: d.name}
 		d.of.mu.Unlock()
 		go d.check()
 	}
@@ -157,15 +157,15 @@ func (d *Download) check() {
 	defer d.of.checking.Unlock()
 	defer func() { // the files of a bucket come from outside, and must not be able to end the node
 		if cause := recover(); cause != nil {
-			d.finish(Status{State: Unchecked, Reason: fmt.Sprint("the check has crashed: ", cause)})
+			d.finish(DownloadStatus{State: Unchecked, Reason: fmt.Sprint("the check has crashed: ", cause)})
 		}
 	}()
 	checked, err := Check(proofcheck.Input{Name: d.name, Zip: d.copy, Size: d.copy.Reader().Size()}, d.keys)
 	if err != nil {
-		d.finish(Status{State: Unchecked, Reason: err.Error()})
+		d.finish(DownloadStatus{State: Unchecked, Reason: err.Error()})
 		return
 	}
-	d.finish(Status{State: Done, Checked: checked})
+	d.finish(DownloadStatus{State: Done, Checked: checked})
 }
 
 func (d *Download) dropCopy() {
@@ -180,7 +180,7 @@ func (d *Download) dropCopy() {
 	d.of.copies--
 }
 
-func (d *Download) finish(status Status) {
+func (d *Download) finish(status DownloadStatus) {
 	d.dropCopy()
 	d.of.mu.Lock()
 	defer d.of.mu.Unlock()

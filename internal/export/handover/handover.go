@@ -39,7 +39,7 @@ func Check(in proofcheck.Input, keys []string) (Checked, error) {
 	return Checked{}, errors.New("none of the pool's known keys has signed it")
 }
 
-const adviceOnLoss = "Tell the recipient about the lost time. Your archive feeds may still have its messages."
+const adviceOnLoss = "Tell the recipient about the possible loss. Your archives may still have the lost messages."
 
 // remedies has the gaps about which a sender can do more than their own texts say.
 var remedies = map[verdict.GapKind]string{

@@ -18,7 +18,7 @@ export function contentsOf({ user, room, withhold_room, with_rooms, with_convers
     "The files that were shared with these messages",
     namesRecipients.includes(format) && "The names and addresses of everybody who received these messages",
     hasEventsOutsideRooms.includes(format) &&
-      `What else ${user ? "they" : "anybody"} did, such as joins, reads and searches`,
+      `What else ${user ? "they" : "anybody"} did${room ? " there" : ""}, such as joins, reads and searches`,
     !selected_only &&
       (user || room || withhold_room) &&
       "For the proof: who did what and when in all other rooms, and who their members are, but no texts",

@@ -62,7 +62,7 @@ export const withConversations = {
   name: "with_conversations",
   label: "With the direct messages they received",
   kind: "switch",
-  help: "A part of what they received. The direct messages that they wrote are always included.",
+  help: "Stays on while all that they received is included. The direct messages that they wrote are always included.",
   implied: (form) => form.with_rooms,
 };
 

@@ -138,7 +138,7 @@ type Options struct {
 	// RemoteKeys asks another node for its keys; see Nodes. nil: other nodes are not asked.
 	RemoteKeys func(ctx context.Context, m adminapi.Member) (objects.NodeKeys, error)
 	// RemoteDownload asks another node for one of its downloads; see Nodes. nil: other nodes are not asked.
-	RemoteDownload func(ctx context.Context, m adminapi.Member, id string) (handover.Status, error)
+	RemoteDownload func(ctx context.Context, m adminapi.Member, id string) (handover.DownloadStatus, error)
 	// FeedOps has the operations on feeds. Fields that are nil are not available.
 	FeedOps FeedOps
 	// Backups copies the log; nil: this node makes no backups.

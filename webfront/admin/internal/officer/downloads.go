@@ -20,7 +20,7 @@ import (
 func (a *API) downloadRoutes() []core.Route {
 	return []core.Route{{
 		Method: "GET", Path: "/downloads/{download}", Right: roles.FeedProve, Nodes: true,
-		Out: handover.Status{}, Handle: a.getDownload,
+		Out: handover.DownloadStatus{}, Handle: a.getDownload,
 		Summary: "What has become of a zip file that you asked any node for, and the verdict that the recipient of " +
 			"a proof will get. Nodes forget a download 15 minutes after its end, and when they stop",
 	}}
@@ -122,11 +122,11 @@ func (a *API) getDownload(w http.ResponseWriter, r *http.Request) error {
 }
 
 // downloadElsewhere asks the other nodes, because a load balancer can have given the download to any of them.
-func (a *API) downloadElsewhere(ctx context.Context, id string) handover.Status {
+func (a *API) downloadElsewhere(ctx context.Context, id string) handover.DownloadStatus {
 	ctx, cancel := context.WithTimeout(ctx, core.RemoteTimeout)
 	defer cancel()
 	type reply struct {
-		status handover.Status
+		status handover.DownloadStatus
 		err    error
 	}
 	members, asked := a.Pool.Members(), 0
@@ -146,5 +146,5 @@ func (a *API) downloadElsewhere(ctx context.Context, id string) handover.Status 
 			return got.status
 		}
 	}
-	return handover.Status{State: handover.Unknown}
+	return handover.DownloadStatus{State: handover.Unknown}
 }
