@@ -1499,6 +1499,27 @@ components:
           description: imported plus skipped
           type: integer
       type: object
+    DownloadStatus:
+      properties:
+        advice:
+          description: what the sender can do about it
+          items:
+            type: string
+          type: array
+        file:
+          description: the name of the zip file
+          type: string
+        reason:
+          description: why the download has failed, or is unchecked
+          type: string
+        state:
+          description: unknown, sending, checking, done, unchecked (sent, but not checked) or failed
+          type: string
+        verdict:
+          allOf:
+            - $ref: '#/components/schemas/Verdict'
+          description: what the recipient's parley-verify will say
+      type: object
     DueDeletion:
       properties:
         backups:
@@ -2190,8 +2211,6 @@ components:
       type: object
     Gap:
       properties:
-        '-':
-          type: string
         kind:
           type: string
         partial:
@@ -4767,27 +4786,6 @@ components:
           type: string
         reason:
           type: string
-      type: object
-    Status:
-      properties:
-        advice:
-          description: what the sender can do about it
-          items:
-            type: string
-          type: array
-        file:
-          description: the name of the zip file
-          type: string
-        reason:
-          description: why the download has failed, or is unchecked
-          type: string
-        state:
-          description: unknown, sending, checking, done, unchecked (sent, but not checked) or failed
-          type: string
-        verdict:
-          allOf:
-            - $ref: '#/components/schemas/Verdict'
-          description: what the recipient's parley-verify will say
       type: object
     Supervision:
       properties:
@@ -7838,7 +7836,7 @@ paths:
           content:
             application/json:
               schema:
-                $ref: '#/components/schemas/Status'
+                $ref: '#/components/schemas/DownloadStatus'
           description: done
         default:
           $ref: '#/components/responses/Problem'
