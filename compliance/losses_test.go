@@ -120,14 +120,15 @@ func TestLossBringsTheCoverWithTheVerdict(t *testing.T) {
 	}
 }
 
+// The accounts of bots are new in format 0.6.
 func TestEarlierCoverAsksForTheVerifierThatItsEventsNeed(t *testing.T) {
 	f := newFirm(t)
 	f.say("ann", firmDesk, "hello")
+	f.Must(trusted(&chat.CreateUser{User: staff("robot"), Info: event.UserInfo{Enabled: true, Bot: true}}))
 	l := saltedLedger(t, f.World, 0, 1)
 	l.page = proof.PageFormat
-	last := l.appendOfNode(t, &event.FeedRetired{Feed: "f", Last: 1})
 	for version, people := range map[string][]string{"0.3": {"ann"}, "0.6": nil} {
-		dir, key := l.exportAs(t, &csv.Kind, nil, compliance.Asked{First: 1, People: people}, last)
+		dir, key := l.exportAs(t, &csv.Kind, nil, compliance.Asked{First: 1, People: people}, f.Head())
 		if _, pages := withPage(t, dir, key); !strings.Contains(pages, "version "+version+" or later") {
 			t.Errorf("the cover does not ask for version %s", version)
 		}

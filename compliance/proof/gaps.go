@@ -72,13 +72,13 @@ func (l *gapList) addLosses(r *Report) {
 		}
 		*l = append(*l, gap)
 	}
-	const older = "An export of this older kind does not say whether the server lost data in its period. " +
-		"Ask for a new export if that matters."
 	if r.looksRestored {
-		l.limit(verdict.LossUnknown, "The server's key was replaced as in a restore from a backup, so messages "+
-			"may be lost. "+older, "the key was replaced as in a restore, so events of this time may be lost")
+		l.limit(verdict.Restore, "The server's key was replaced as in a restore from a backup, so messages "+
+			"may be lost. Ask for a new export, which names any lost time.",
+			"the key was replaced as in a restore, so events of this time may be lost")
 	} else if r.lossesUnstated && r.isIndexed() {
-		l.list(verdict.LossUnknown, older)
+		l.list(verdict.LossUnknown, "An export of this older kind does not say whether the server lost data in its "+
+			"period. Ask for a new export if that matters.")
 	}
 }
 

@@ -26,7 +26,10 @@ func TestResultOfEachGap(t *testing.T) {
 		{verdict.Restore, partial, lose(verdict.Restore)},
 		{verdict.Rollback, partial, lose(verdict.Rollback)},
 		{verdict.Recovery, partial, lose("a cause of a later version")},
-		{verdict.LossUnknown, partial, func(r *Report) { r.looksRestored = true }},
+		{verdict.LossUnknown, listed, func(r *Report) {
+			r.lossesUnstated, r.Selection = true, &Selection{Indexed: true}
+		}},
+		{verdict.Restore, partial, func(r *Report) { r.looksRestored = true }},
 		{verdict.TrialCopy, listed, func(r *Report) { r.trial = true }},
 		{verdict.DoubtedClock, listed, func(r *Report) { r.SureUntil, r.To = 5, 6 }},
 		{verdict.Erased, listed, func(r *Report) { r.Said.Erased = 1 }},

@@ -112,7 +112,7 @@ func (v *Verdict) Reject(why string) {
 
 // IsLoss reports whether the records of some time are or may be gone.
 func (g *Gap) IsLoss() bool {
-	return g.Partial && slices.Contains([]GapKind{Restore, Rollback, Recovery, LossUnknown, Retired}, g.Kind)
+	return g.Partial && slices.Contains([]GapKind{Restore, Rollback, Recovery, Retired}, g.Kind)
 }
 
 // rank is low for the gaps that a reader must see first.
