@@ -45,7 +45,8 @@ func (r *Report) gaps() (l gapList) {
 	l.addLosses(r)
 	for _, p := range r.WallNotInForce {
 		l.limit(verdict.TimeNotCovered,
-			fmt.Sprintf("The barrier was not in force from %s to %s.", verdict.Moment(p.Since), verdict.Moment(p.Until)),
+			fmt.Sprintf("The barrier was not in force from %s to %s.",
+				verdict.Moment(p.Since), verdict.Moment(p.Until)),
 			fmt.Sprintf("the wall was not in force from %s to %s, which is a part of the requested period",
 				p.Since, p.Until))
 	}
@@ -175,12 +176,14 @@ func (l *gapList) addOmittedFromCase(r *Report) {
 	l.listCount(verdict.Withheld, said.WithheldOutside, "Other records withheld because they can quote such a room")
 	l.listCount(verdict.Withheld, said.Withheld, "Searches whose words are withheld because they covered other rooms")
 	if c.Later != nil {
-		l.listCount(verdict.LeftOut, c.Later.Messages, "Messages of this period omitted because they were imported later")
+		l.listCount(verdict.LeftOut, c.Later.Messages,
+			"Messages of this period omitted because they were imported later")
 	}
 	if c.Newer != nil {
 		l.listCount(verdict.LeftOut, c.Newer.Messages, "Messages whose later correction or withdrawal is not included")
 	}
-	l.listCount(verdict.LeftOut, said.Earlier, "Corrections whose originals are older than this period, and not included")
+	l.listCount(verdict.LeftOut, said.Earlier,
+		"Corrections whose originals are older than this period, and not included")
 	for _, owner := range c.EarlierOwners {
 		l.list(verdict.LeftOut, "An earlier owner of "+plain.Quote(owner.Had)+" is not included.")
 	}

@@ -147,7 +147,8 @@ func (r *Report) findGaps() {
 
 // LossWarning returns the warning about a restore or a recovery.
 func LossWarning(since, until event.Time) string {
-	return fmt.Sprintf("The pool was restored or recovered. Any events from %s to %s are lost.", when(since), when(until))
+	return fmt.Sprintf("The pool was restored or recovered. Any events from %s to %s are lost.",
+		when(since), when(until))
 }
 
 // unsupervisedAuthors returns those with the most messages first.
