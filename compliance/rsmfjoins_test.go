@@ -57,6 +57,7 @@ func presentAt(t *testing.T, f *rsmfFile) map[string]string {
 			byText[e.Body] = strings.ReplaceAll(ids, "@contoso.test", "")
 		}
 		for _, r := range e.Reactions {
+			valid = valid && r.Participants != nil
 			valid = valid && !slices.ContainsFunc(r.Participants, func(id string) bool { return !present[id] })
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -45,6 +46,7 @@ func TestRSMFValidator(t *testing.T) {
 	out, err := validator.CombinedOutput()
 	if passed := strings.Count(string(out), ": Passed\n"); err != nil || passed != files {
 		warnings, unread := os.ReadFile(filepath.Join(validator.Dir, "rsmf.validation.log.txt"))
+		out = regexp.MustCompile(`.*: Passed\n`).ReplaceAll(out, nil)
 		t.Fatalf("%d of %d files pass (%v, %v):\n%.4000s\n%.1000s", passed, files, err, unread, warnings, out)
 	}
 	paths, err := filepath.Glob(filepath.Join(folder, "*"))

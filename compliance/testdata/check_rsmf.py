@@ -35,7 +35,7 @@ def check(path, validator):
     assert set(conversation["participants"]) <= set(people) and conversation.get("custodian", people[0]) in people
     for event in events:
         named = [edit["participant"] for edit in event.get("edits", [])]
-        named += [who for reaction in event.get("reactions", []) for who in reaction.get("participants", [])]
+        named += [who for reaction in event.get("reactions", []) for who in reaction["participants"]]
         assert set(named + [event.get("participant", people[0])]) <= set(people)
         assert event["conversation"] == conversation["id"]
         assert "parent" not in event or event["parent"] in ids and event["parent"] != event["id"]

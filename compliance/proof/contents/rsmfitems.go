@@ -167,7 +167,11 @@ func (e *rsmfEvent) item(room event.RoomID) item {
 		i.add(path+".value", emoji)
 		i.put(path+".count", fmt.Sprint(len(e.reactors[emoji])), number)
 		isAbsent := func(id string) bool { return slices.Contains(e.absent, id) }
-		for n, by := range slices.DeleteFunc(slices.Clone(e.reactors[emoji]), isAbsent) {
+		present := slices.DeleteFunc(slices.Clone(e.reactors[emoji]), isAbsent)
+		if len(present) == 0 {
+			i.put(path+".participants", "[]", list)
+		}
+		for n, by := range present {
 			i.add(member(path+".participants", n), by)
 		}
 	}

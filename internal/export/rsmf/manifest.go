@@ -86,7 +86,7 @@ type edit struct {
 type reaction struct {
 	Value        string   `json:"value"`
 	Count        int      `json:"count"`
-	Participants []string `json:"participants,omitempty"`
+	Participants []string `json:"participants"` // even if empty: Relativity's validator crashes without it
 }
 
 type attachment struct {
