@@ -18,9 +18,10 @@ export GOFLAGS="$shared_flags -buildvcs=false" GOWORK=off GOAMD64=v1 GOARM64=v8.
 unset GOOS GOARCH GOEXPERIMENT GOWASM
 
 # compile SYSTEM ARCHITECTURE PACKAGE FILE
+# The build ID stays: it is reproducible, and without it a program for macOS gets no UUID.
 compile() {
   echo "Building the verifier for $1/$2." >&2
-  GOOS=$1 GOARCH=$2 "$GO" build -ldflags "-s -w -buildid= -X parley/internal/version.Number=$version" -o "$4" "$3"
+  GOOS=$1 GOARCH=$2 "$GO" build -ldflags "-s -w -X parley/internal/version.Number=$version" -o "$4" "$3"
 }
 
 checksums() {

@@ -27,6 +27,7 @@ func TestImage(t *testing.T) {
 	}
 	t.Run("sandbox", func(t *testing.T) {
 		e := newEngine(t, *imageFile, "box")
+		must(t, e.root, "test", "-s", "usr/share/parley/parley-verify.html")
 		c := container{host: "box", args: []string{"sandbox", "--no-chatter"}, mounts: []mount{{from: e.volume("/var/lib/parley"), to: "/var/lib/parley"}}}
 		pool := e.start(e.command(c))
 		e.until(c, "test message --timeout 60s")

@@ -134,6 +134,9 @@ func TestPackages(t *testing.T) {
 func install(t *testing.T, src string) {
 	to := filepath.Join(t.TempDir(), "my programs, 100%")
 	must(t, src, "make", "install", "PREFIX="+to, "VERSION=1.2.3-rc.1")
+	must(t, src, "make", "build", "VERSION=1.2.3-rc.1")
+	must(t, src, "make", "install", "PREFIX="+to, "GO=false") // root needs no Go
+	must(t, src, "cmp", "bin/parley-verify.html", to+"/share/parley/parley-verify.html")
 	if out := must(t, "/", to+"/bin/parley", "version"); !strings.HasPrefix(out, "parley 1.2.3-rc.1 (") {
 		t.Errorf("version: %s", out)
 	}
