@@ -77,14 +77,17 @@ type tab struct {
 	testing.TB
 	send     sender
 	patience time.Duration
+	key      string // the one that check has chosen last
 }
 
 func openPage(t testing.TB, send sender) *tab {
 	t.Helper()
 	page, err := builtPage()
 	must(t, err)
+	const patience = 5 * time.Minute
+	must(t, send("/timeouts", map[string]int64{"script": patience.Milliseconds()}, nil))
 	must(t, send("/url", map[string]string{"url": "file://" + page}, nil))
-	return &tab{t, send, 3 * time.Minute}
+	return &tab{TB: t, send: send, patience: patience}
 }
 
 func (t *tab) run(out any, script string, args ...any) {
@@ -92,9 +95,9 @@ func (t *tab) run(out any, script string, args ...any) {
 	must(t, t.send("/execute/sync", map[string]any{"script": script, "args": append([]any{}, args...)}, out))
 }
 
-func (t *tab) devtools(command string, parameters map[string]any) {
+func (t *tab) devtools(out any, command string, parameters map[string]any) {
 	t.Helper()
-	must(t, t.send("/goog/cdp/execute", map[string]any{"cmd": command, "params": parameters}, nil))
+	must(t, t.send("/goog/cdp/execute", map[string]any{"cmd": command, "params": parameters}, out))
 }
 
 func (t *tab) text(selector string) (text string) {
@@ -133,7 +136,10 @@ func (t *tab) check(proof, key string) string {
 	t.Helper()
 	info, err := os.Stat(proof)
 	must(t, err)
-	t.choose("Key", key, "#key-name")
+	if key != t.key { // choosing it again would start a check of the previous proof
+		t.choose("Key", key, "#key-name")
+		t.key = key
+	}
 	if info.IsDir() {
 		t.choose("Choose a folder", proof, "#proof-name")
 	} else {

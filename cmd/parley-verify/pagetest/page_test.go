@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -49,6 +50,7 @@ func testPage(t *testing.T, browser sender) {
 	for name, test := range map[string]func(*tab){
 		"releases": agreesOnProofsOfReleases,
 		"altered":  agreesOnBadInput,
+		"order":    showsProgressThenResultThenGaps,
 		"hostile":  keepsTextAsText,
 		"requests": makesNoRequest,
 		"print":    printsOneSheet,
@@ -78,11 +80,16 @@ func (t *tab) agrees(proof, key, want string) {
 	command := exec.Command(program, "--summary", "--details", "--key", key, filepath.Base(proof))
 	command.Dir = filepath.Dir(proof)
 	printed, err := command.CombinedOutput()
-	var shown string
-	t.run(&shown, asOnTerminal+` + " " + (document.querySelector("main pre")?.textContent ?? "")`)
+	var shown, report string
+	t.run(&shown, asOnTerminal)
+	t.run(&report, `return document.querySelector("main pre")?.textContent ?? ""`)
+	said, record, _ := strings.Cut(string(printed), "\nTechnical record:\n")
 	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
-	if words(shown) != words(string(printed)) || (err == nil) != strings.HasPrefix(status, "Proven") {
-		t.Errorf("%s: the page says\n%s\nand the command (%v)\n%s", proof, words(shown), err, words(string(printed)))
+	if words(shown) != words(said) || (err == nil) != strings.HasPrefix(status, "Proven") {
+		t.Errorf("%s: the page says\n%s\nand the command (%v)\n%s", proof, words(shown), err, words(said))
+	}
+	if !strings.Contains(words(record), words(report)) {
+		t.Errorf("%s: the page has the report\n%s\nand the command\n%s", proof, report, record)
 	}
 }
 
@@ -157,11 +164,39 @@ func agreesOnBadInput(t *tab) {
 	t.agrees(dir, exportKey, "Proven")
 	must(t, os.Remove(filepath.Join(dir, "proof/texts")))
 	t.agrees(dir, exportKey, "Not proven.")
+	writeFile(t, dir, "proof/proof.json", []byte(`{"format":"parley-case/99"}`))
+	t.agrees(dir, exportKey, "Not proven.")
+	if status := t.finalStatus(); !strings.Contains(status, "newer version") {
+		t.Error(status)
+	}
 	t.agrees(export, stored+"wall1.vkey", "Not proven.")
 	t.agrees(writeFile(t, t.TempDir(), "cut.zip", readFile(t, export)[:5000]), exportKey, "Not proven.")
 	t.agrees(writeFile(t, t.TempDir(), "empty.zip", nil), exportKey, "Not proven.")
 	if status := t.check(exportKey, export); !strings.Contains(status, "swapped") {
 		t.Error(status)
+	}
+}
+
+func showsProgressThenResultThenGaps(t *tab) {
+	t.run(nil, `const bar = document.querySelector("progress");
+		new MutationObserver(() => {
+			if (bar.checkVisibility() && bar.value > 0 && bar.value < 1) {
+				document.body.dataset.progressed = "";
+			}
+		}).observe(bar, { attributes: true })`)
+	large := unpackedExport(t)
+	must(t, os.Truncate(filepath.Join(large, "files/list.csv"), 4<<20))
+	t.check(large, exportKey)
+	t.await(`"progressed" in document.body.dataset`)
+
+	t.check(stored+"wall1-restored.zip", stored+"wall1.vkey")
+	var visible []string
+	t.run(&visible, `return [...document.querySelectorAll("progress, h2, .fingerprint code, h3")]
+		.filter((e) => e.checkVisibility()).map((e) => e.textContent)`)
+	fingerprint := verdict.Fingerprint(string(readFile(t, stored+"wall1.vkey")))
+	want := []string{"Proven in part.", fingerprint, verdict.GapsTitle, verdict.SelectionTitle}
+	if !slices.Equal(visible, want) {
+		t.Errorf("the page shows %q, want %q", visible, want)
 	}
 }
 
@@ -204,8 +239,16 @@ func makesNoRequest(t *tab) {
 // sheets prints on paper as narrow as A4 and as short as Letter.
 func (t *tab) sheets() int {
 	t.Helper()
+	const width, height, inch = 21, 27.94, 2.54
 	var pdf []byte
-	must(t, t.send("/print", map[string]any{"page": map[string]float64{"width": 21, "height": 27.94}}, &pdf))
+	var isChromium bool
+	t.run(&isChromium, `return navigator.userAgent.includes("Chrome/")`)
+	if isChromium { // chromedriver gives the standard command only a fixed time
+		paper := map[string]any{"paperWidth": width / inch, "paperHeight": height / inch}
+		t.devtools(&struct{ Data *[]byte }{&pdf}, "Page.printToPDF", paper)
+	} else {
+		must(t, t.send("/print", map[string]any{"page": map[string]any{"width": width, "height": height}}, &pdf))
+	}
 	return len(regexp.MustCompile(`/Type\s*/Page\b`).FindAll(pdf, -1))
 }
 
@@ -217,7 +260,7 @@ func printsOneSheet(t *tab) {
 	}
 	longName := writeFile(t, t.TempDir(), strings.Repeat("W", 250), nil)
 	for _, text := range []string{"Short.", strings.Repeat("WWWW ", 39), strings.Repeat("長い", 500)} {
-		crowded := verdict.Verdict{Result: verdict.ProvenInPart, Fingerprint: "0",
+		crowded := verdict.Verdict{Result: verdict.ProvenInPart, Proof: verdict.Export, Fingerprint: "0",
 			Summary: "Proven in part." + strings.Repeat(" something", 49)}
 		for range 50 {
 			crowded.Gaps = append(crowded.Gaps, verdict.Gap{Kind: verdict.Restore, Text: text, Partial: true})
@@ -240,7 +283,7 @@ func printsOneSheet(t *tab) {
 }
 
 func declinesWhatIsTooLarge(t *tab) {
-	// The list of files tells.
+	// The sizes of the files already show it.
 	estimated := unpackedExport(t)
 	must(t, os.Truncate(filepath.Join(estimated, "proof/context"), 1<<30))
 	// Only the check finds out: the first text has this length, after its offset.
@@ -287,7 +330,7 @@ func takesDroppedFiles(t *tab) {
 		}
 		data := map[string]any{"items": []any{}, "files": c.files, "dragOperationsMask": 1}
 		for _, step := range []string{"dragEnter", "dragOver", "drop"} {
-			t.devtools("Input.dispatchDragEvent", map[string]any{"type": step, "x": 20, "y": 20, "data": data})
+			t.devtools(nil, "Input.dispatchDragEvent", map[string]any{"type": step, "x": 20, "y": 20, "data": data})
 		}
 		t.await(`document.querySelector("[role=status]").textContent.startsWith(arguments[0])`, c.want)
 	}
@@ -300,7 +343,7 @@ func TestPageIsAccessible(t *testing.T) {
 	browser := startChromium(t)
 	for _, theme := range []string{"light", "dark"} {
 		page := openPage(t, browser)
-		page.devtools("Emulation.setEmulatedMedia", map[string]any{
+		page.devtools(nil, "Emulation.setEmulatedMedia", map[string]any{
 			"features": []map[string]string{{"name": "prefers-color-scheme", "value": theme}}})
 		page.run(nil, string(readFile(t, *axe)))
 		inspect := func(state string) {

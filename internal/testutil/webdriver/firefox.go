@@ -72,7 +72,7 @@ func StartFirefox(t testing.TB, program string) *Firefox {
 // marionetteNames has the names of WebDriver's commands. Those without a slash are about an element.
 var marionetteNames = map[string]string{
 	"/url": "Navigate", "/element": "FindElement", "/execute/sync": "ExecuteScript", "/print": "Print",
-	"click": "ElementClick", "value": "ElementSendKeys",
+	"/timeouts": "SetTimeouts", "click": "ElementClick", "value": "ElementSendKeys",
 }
 
 // Send sends a command of WebDriver, and decodes the value of the answer into out unless that is nil.

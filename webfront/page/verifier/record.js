@@ -115,7 +115,7 @@ export function showAnswer({ verdict, report, titles }) {
   showStatus(verdict.result, verdict.summary);
   if (verdict.fingerprint) {
     byId("status").append(element("p", "fingerprint", " Key fingerprint: ", element("code", "", verdict.fingerprint)));
-    byId("confirm").hidden = false;
+    byId("confirm").hidden = !verdict.proof; // only a genuine proof has a kind
   }
   byId("lists").append(
     listSection(titles.findings, findings, printed),

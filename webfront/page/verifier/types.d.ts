@@ -18,7 +18,7 @@ interface VerifierAnswer {
   verdict: {
     result: string;
     summary: string;
-    key?: string;
+    proof?: string;
     fingerprint?: string;
     findings?: string[];
     selection?: string[];
