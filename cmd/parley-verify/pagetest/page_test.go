@@ -30,6 +30,7 @@ const (
 	stored    = "../testdata/"
 	export    = stored + "page3-eml.zip"
 	exportKey = stored + "page3.vkey"
+	otherKey  = stored + "page2.vkey"
 )
 
 func TestPageInChromium(t *testing.T) {
@@ -169,7 +170,7 @@ func agreesOnBadInput(t *tab) {
 	if status := t.finalStatus(); !strings.Contains(status, "newer version") {
 		t.Error(status)
 	}
-	t.agrees(export, stored+"wall1.vkey", "Not proven.")
+	t.agrees(export, otherKey, "Not proven.")
 	t.agrees(writeFile(t, t.TempDir(), "cut.zip", readFile(t, export)[:5000]), exportKey, "Not proven.")
 	t.agrees(writeFile(t, t.TempDir(), "empty.zip", nil), exportKey, "Not proven.")
 	if status := t.check(exportKey, export); !strings.Contains(status, "swapped") {
@@ -319,7 +320,7 @@ func takesDroppedFiles(t *tab) {
 		want  string
 	}{
 		{[]string{exportKey, export}, "Proven"},
-		{[]string{stored + "wall1.vkey"}, "Not proven."},
+		{[]string{otherKey}, "Not proven."},
 		{[]string{crowded, exportKey}, "Proven"},
 		{[]string{export, stored + "wall1.zip"}, "Not proven yet. Drop one proof"},
 	} {
