@@ -23,7 +23,7 @@ var megabytes = flag.Int("page.megabytes", 1000, "about how large the exports of
 func BenchmarkPage(b *testing.B) {
 	size := *megabytes * 1e6
 	if testing.Short() {
-		size = attachmentSize
+		size = 40e6 // enough messages to exhaust the memory, unless the page frees each batch
 	}
 	dir, key := largeExports(b, size)
 	table := "| Export of | Unpacked | Checked by | Time | Memory |\n|---|---|---|---|---|\n"
@@ -67,7 +67,7 @@ func unpackedSize(t testing.TB, name string) (size uint64) {
 // measurePage includes the checksum of the zip file, which the page computes after it has shown the result.
 func measurePage(t testing.TB, browser sender, proof, key string) cost {
 	page := openPage(t, browser)
-	page.patience = time.Hour
+	page.patience = 3 * time.Hour
 	return measure("--type=renderer|-isForBrowser", func() {
 		if status := page.check(proof, key); !strings.HasPrefix(status, "Proven") {
 			t.Error(status)

@@ -95,6 +95,12 @@ func (t *tab) run(out any, script string, args ...any) {
 	must(t, t.send("/execute/sync", map[string]any{"script": script, "args": append([]any{}, args...)}, out))
 }
 
+func (t *tab) isChromium() (is bool) {
+	t.Helper()
+	t.run(&is, `return navigator.userAgent.includes("Chrome/")`)
+	return is
+}
+
 func (t *tab) devtools(out any, command string, parameters map[string]any) {
 	t.Helper()
 	must(t, t.send("/goog/cdp/execute", map[string]any{"cmd": command, "params": parameters}, out))
@@ -140,10 +146,13 @@ func (t *tab) check(proof, key string) string {
 		t.choose("Key", key, "#key-name")
 		t.key = key
 	}
-	if info.IsDir() {
-		t.choose("Choose a folder", proof, "#proof-name")
-	} else {
+	switch {
+	case !info.IsDir():
 		t.choose("Proof", proof, "#proof-name")
+	case t.isChromium():
+		t.choose("Choose a folder", proof, "#proof-name")
+	default: // Marionette cannot choose a folder
+		t.choose("Proof", pack(t, proof), "#proof-name")
 	}
 	return t.finalStatus()
 }

@@ -3,9 +3,11 @@ package pagetest
 import (
 	"archive/zip"
 	"bytes"
+	"compress/zlib"
 	"crypto/sha256"
 	"flag"
 	"fmt"
+	"io"
 	"io/fs"
 	"net/http"
 	"net/http/httptest"
@@ -242,13 +244,19 @@ func (t *tab) sheets() int {
 	t.Helper()
 	const width, height, inch = 21, 27.94, 2.54
 	var pdf []byte
-	var isChromium bool
-	t.run(&isChromium, `return navigator.userAgent.includes("Chrome/")`)
-	if isChromium { // chromedriver gives the standard command only a fixed time
+	if t.isChromium() { // chromedriver gives the standard command only a fixed time
 		paper := map[string]any{"paperWidth": width / inch, "paperHeight": height / inch}
 		t.devtools(&struct{ Data *[]byte }{&pdf}, "Page.printToPDF", paper)
 	} else {
 		must(t, t.send("/print", map[string]any{"page": map[string]any{"width": width, "height": height}}, &pdf))
+	}
+	// Firefox puts the pages into compressed streams of objects.
+	for _, header := range regexp.MustCompile(`(?s)/ObjStm.*?stream\r?\n`).FindAllIndex(pdf, -1) {
+		stream, err := zlib.NewReader(bytes.NewReader(pdf[header[1]:]))
+		must(t, err)
+		objects, err := io.ReadAll(stream)
+		must(t, err)
+		pdf = append(pdf, objects...)
 	}
 	return len(regexp.MustCompile(`/Type\s*/Page\b`).FindAll(pdf, -1))
 }
@@ -286,12 +294,12 @@ func printsOneSheet(t *tab) {
 func declinesWhatIsTooLarge(t *tab) {
 	// The sizes of the files already show it.
 	estimated := unpackedExport(t)
-	must(t, os.Truncate(filepath.Join(estimated, "proof/context"), 1<<30))
+	must(t, os.Truncate(filepath.Join(estimated, "proof/context"), 30<<20))
 	// Only the check finds out: the first text has this length, after its offset.
 	surprising := unpackedExport(t)
 	texts := readFile(t, filepath.Join(surprising, "proof/texts"))
-	copy(texts[8:], "\x30\x00\x00\x00")
-	must(t, os.Truncate(writeFile(t, surprising, "proof/texts", texts), 1<<30))
+	copy(texts[8:], "\x12\x00\x00\x00")
+	must(t, os.Truncate(writeFile(t, surprising, "proof/texts", texts), 300<<20))
 	for _, proof := range []string{estimated, surprising} {
 		if status := t.check(proof, exportKey); !strings.HasPrefix(status, "Not proven yet. This proof is too large") {
 			t.Error(status)

@@ -90,7 +90,7 @@ function receive(message, { proof, key }) {
  */
 async function check(proof, key) {
   const { signal } = running;
-  showStatus("checking", "Checking. A large proof takes some minutes. Keep this page open.");
+  showStatus("checking", "Checking. A large proof can take many minutes. Keep this page open.");
   byId("progress").removeAttribute("value");
   const job = { proof, key, program: await compiled };
   if (signal.aborted) {

@@ -40,6 +40,7 @@ type VerifierMessage =
 
 /** From Go's wasm_exec.js. */
 declare class Go {
+  env: Record<string, string>;
   importObject: { gojs: Record<string, (stack: number) => void> };
   run(instance: WebAssembly.Instance): Promise<void>;
 }

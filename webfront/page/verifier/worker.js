@@ -51,6 +51,8 @@ function hostFor({ proof, key }) {
 /** @param {VerifierJob} job */
 async function runProgram(job) {
   const go = new Go();
+  // WebAssembly has one thread, and the check never yields it. So a collection in the background may never end.
+  go.env.GODEBUG = "gcstoptheworld=1";
   // Go calls this function when its memory has grown, before it uses the new part.
   const afterGrowth = go.importObject.gojs["runtime.resetMemoryDataView"];
   go.importObject.gojs["runtime.resetMemoryDataView"] = (stack) => {
