@@ -51,7 +51,7 @@ export function addFact(name, value) {
 }
 
 // The room for lists on a sheet of A4 or Letter. The style cuts an item that is longer than the lines it was given.
-const sheet = { lines: 32, charactersInLine: 90, linesInItem: 5, linesAroundList: 3 };
+const sheet = { lines: 28, charactersInLine: 90, linesInItem: 5, linesAroundList: 3 };
 
 /**
  * Shares out the lines of the sheet. The start of each list goes first, and then one gap of each kind.
