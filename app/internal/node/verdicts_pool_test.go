@@ -205,7 +205,8 @@ func (p *provingPool) copyOfBucket() (files fstest.MapFS) {
 			}
 			files[name] = &fstest.MapFile{Data: versions[0].Content}
 			stem := strings.TrimSuffix(name, path.Ext(name))
-			if path.Ext(name) == path.Ext(lastFile) && objects[folder+stem+proof.ProofSuffix] == nil {
+			isDelivery := strings.HasPrefix(name, p.vault+"-") && path.Ext(name) == path.Ext(lastFile)
+			if isDelivery && objects[folder+stem+proof.ProofSuffix] == nil {
 				unproven++
 			}
 		}
