@@ -35,8 +35,9 @@ func BenchmarkPage(b *testing.B) {
 				b.ReportMetric(float64(used.time), "ns/op")
 				table += fmt.Sprintf("| %s | %d MB | %s | %.1f s | %d MB |\n",
 					room, unpackedSize(b, proof)/1e6, checker, used.time.Seconds(), used.memory/1e6)
-				if used.memory > 500e6 {
-					b.Error("more than 500 MB")
+				missed := used.memory == 0 && !testing.Short() // a short check can end before the first sample
+				if missed || used.memory > 500e6 {
+					b.Errorf("measured %d bytes, want some and at most 500 MB", used.memory)
 				}
 			})
 		}

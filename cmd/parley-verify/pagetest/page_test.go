@@ -319,17 +319,14 @@ func namesAFileThatVanished(t *tab) {
 }
 
 func takesDroppedFiles(t *tab) {
-	crowded := unpackedExport(t)
-	for i := range 120 { // Chromium lists a folder in steps of 100
-		writeFile(t, crowded, fmt.Sprint("proof/._", i), nil)
-	}
 	for _, c := range []struct {
 		files []string
 		want  string
 	}{
 		{[]string{exportKey, export}, "Proven"},
 		{[]string{otherKey}, "Not proven."},
-		{[]string{crowded, exportKey}, "Proven"},
+		{[]string{unpackedExport(t), exportKey}, "Not proven yet. A folder cannot be dropped"},
+		{[]string{export}, "Proven"},
 		{[]string{export, stored + "wall1.zip"}, "Not proven yet. Drop one proof"},
 	} {
 		for i, name := range c.files {

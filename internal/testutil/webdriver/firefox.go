@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -41,7 +42,7 @@ func StartFirefox(t testing.TB, program string) *Firefox {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = browser.Process.Signal(os.Interrupt) // it may have ended
+		_ = browser.Process.Signal(syscall.SIGTERM) // it may have ended. In a background job it would ignore SIGINT
 		defer time.AfterFunc(firefoxPatience, func() { _ = browser.Process.Kill() }).Stop()
 		err := browser.Wait()
 		if t.Failed() {

@@ -15,29 +15,6 @@ export function folderProof(files) {
   return { name, isFolder: true, files: inside };
 }
 
-/**
- * @param {FileSystemEntry} directory
- * @param {string} prefix of the paths
- * @param {ChosenProof["files"]} files gets all that is below the directory
- */
-async function collectFiles(directory, prefix, files) {
-  const reader = /** @type {FileSystemDirectoryEntry} */ (directory).createReader();
-  /** @type {() => Promise<FileSystemEntry[]>} */
-  const nextEntries = () => new Promise((resolve, reject) => reader.readEntries(resolve, reject));
-  for (let entries = await nextEntries(); entries.length > 0; entries = await nextEntries()) {
-    for (const entry of entries) {
-      const path = prefix + entry.name;
-      if (entry.isDirectory) {
-        await collectFiles(entry, `${path}/`, files);
-      } else {
-        const fileEntry = /** @type {FileSystemFileEntry} */ (entry);
-        files.push({ path, file: await new Promise((resolve, reject) => fileEntry.file(resolve, reject)) });
-      }
-    }
-  }
-  return files;
-}
-
 /** @param {File} file */
 function looksLikeKey(file) {
   const longestKey = 4096;
@@ -45,23 +22,21 @@ function looksLikeKey(file) {
 }
 
 /**
- * Sorts what was dropped. A key inside a folder is never used: it would come from the proof's sender.
+ * Sorts what was dropped. A folder is declined, because Chromium lets no page from disk read its entries.
  * @param {DataTransfer} transfer
- * @returns {Promise<Choice | undefined>} undefined for several proofs or several keys
+ * @returns {Choice & {advice?: string}} with advice, there is no proof
  */
-export async function droppedChoice(transfer) {
-  // The browser empties the transfer at the first await.
-  const dropped = [...transfer.items].map((item) => ({ entry: item.webkitGetAsEntry(), file: item.getAsFile() }));
-  const proofs = [];
-  const keys = [];
-  for (const { entry, file } of dropped) {
-    if (entry?.isDirectory) {
-      proofs.push({ name: entry.name, isFolder: true, files: await collectFiles(entry, "", []) });
-    } else if (file && looksLikeKey(file)) {
-      keys.push(file);
-    } else if (file) {
-      proofs.push(zipProof(file));
-    }
+export function droppedChoice(transfer) {
+  const items = [...transfer.items];
+  const others = items.filter((item) => !item.webkitGetAsEntry()?.isDirectory);
+  const files = others.flatMap((item) => item.getAsFile() ?? []);
+  const keys = files.filter(looksLikeKey);
+  const proofs = files.filter((file) => !looksLikeKey(file)).map(zipProof);
+  if (proofs.length > 1 || keys.length > 1) {
+    return { advice: "Drop one proof and one key. If the proof is unpacked, use “Choose a folder”." };
   }
-  return proofs.length > 1 || keys.length > 1 ? undefined : { proof: proofs[0], key: keys[0] };
+  if (others.length < items.length) {
+    return { key: keys[0], advice: "A folder cannot be dropped. Use “Choose a folder”." };
+  }
+  return { proof: proofs[0], key: keys[0] };
 }

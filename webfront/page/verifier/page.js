@@ -132,14 +132,14 @@ function watchInput(id, toChoice) {
 }
 
 /** @param {DataTransfer} transfer */
-async function takeDrop(transfer) {
-  endCheck();
-  showStatus("checking", "Reading the files.");
-  const choice = await droppedChoice(transfer);
-  if (choice) {
-    choose(choice);
-  } else {
-    showStatus("unchecked", "Not proven yet. Drop one proof and one key. If the proof is unpacked, drop its folder.");
+function takeDrop(transfer) {
+  const { advice, ...choice } = droppedChoice(transfer);
+  if (advice) {
+    chosen.proof = undefined; // or its result would be taken for that of the declined files
+  }
+  choose(choice);
+  if (advice) {
+    showStatus("unchecked", `Not proven yet. ${advice}`);
   }
 }
 
@@ -156,7 +156,7 @@ addEventListener("drop", (event) => {
   event.preventDefault();
   document.body.classList.remove("dragging");
   if (event.dataTransfer?.types.includes("Files")) {
-    takeDrop(event.dataTransfer).catch((error) => showObstacle("unreadable", String(error)));
+    takeDrop(event.dataTransfer);
   }
 });
 
