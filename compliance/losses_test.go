@@ -28,8 +28,8 @@ func (f *firm) sayAndWait() event.Time {
 // loseData records a loss some events after the last message that was kept, and returns the time of that message.
 func (f *firm) loseData(cause verdict.GapKind) (kept event.Time) {
 	kept = f.sayAndWait()
-	for range 3 {
-		f.Must(chat.Request{Origin: chat.Origin{By: event.NodePrincipal("n2"), Node: "n2", Trusted: true},
+	for _, node := range []event.NodeID{"n2", "n3", "n2"} {
+		f.Must(chat.Request{Origin: chat.Origin{By: event.NodePrincipal(node), Node: node, Trusted: true},
 			Command: &chat.StartNode{}})
 	}
 	if cause == verdict.Rollback {
@@ -58,9 +58,15 @@ func TestExportsNameTheLossesOfTheirPeriod(t *testing.T) {
 				q := compliance.Asked{People: []string{"ann"}, Since: period.Since, Until: period.Until}
 				for _, q.SelectedOnly = range []bool{false, true} {
 					dir, key := l.exportPeriod(t, &csv.Kind, q)
-					v := verified(t, dir, key).Verdict()
+					r := verified(t, dir, key)
+					v := r.Verdict()
 					if v.Has(cause) != lost || (v.Result == verdict.Proven) == lost || v.Has(verdict.LeftOut) {
 						t.Errorf("%s, %+v: %s %v", cause, q, v.Summary, v.Gaps)
+					}
+					// Release 0.5 wrote the same files even if a later event recorded a loss in their period.
+					endsEarly := !q.SelectedOnly && int64(r.Last)+1 < r.Checkpoint.Size
+					if v.Has(verdict.LossUnknown) != (endsEarly && !lost) {
+						t.Errorf("%s, %+v: %v", cause, q, v.Gaps)
 					}
 				}
 			}
@@ -157,5 +163,18 @@ func TestVerdictCountsFilesThatTheSettingsLeaveOut(t *testing.T) {
 		if !slices.Contains(v.GapTexts(), "Attachments whose contents the sender did not include: "+c.want) {
 			t.Errorf("%s: %q", c.name, v.GapTexts())
 		}
+	}
+}
+
+func TestEmptySelectionNamesItsRoom(t *testing.T) {
+	f := newFirm(t)
+	f.loseData(verdict.Recovery) // brings the cover
+	l := saltedLedger(t, f.World, 0, 1)
+	l.page, l.custodians = proof.PageFormat, true
+	l.commitIndex(t)
+	q := compliance.Asked{People: []string{"eve"}, Rooms: []string{"Lobby"}, SelectedOnly: true}
+	dir, key := l.exportPeriod(t, &csv.Kind, q)
+	if _, pages := withPage(t, dir, key); !strings.Contains(pages, "Lobby") {
+		t.Error("the cover does not name the room")
 	}
 }

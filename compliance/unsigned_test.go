@@ -257,6 +257,8 @@ func TestUnsigned(t *testing.T) {
 			func(u unsigned) { u.Losses = []verdict.Loss{{Since: 1}} }, nil},
 		{"losses.until", "claimed", set.dir, set.key,
 			func(u unsigned) { u.Losses = []verdict.Loss{{Until: 1}} }, nil},
+		{"losses.noticed", "claimed", set.dir, set.key,
+			func(u unsigned) { u.Losses = []verdict.Loss{{Noticed: true}} }, nil},
 		{"sure_until", "claimed", set.dir, set.key, func(u unsigned) { u.SureUntil = 1 },
 			func(r *proof.Report) bool { return r.SureUntil == 1 }},
 		{"case.page", "claimed", inCSV, key, func(u unsigned) { u.Case.Page = proof.PageFormat }, nil},

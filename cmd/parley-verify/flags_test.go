@@ -87,3 +87,13 @@ func TestPipeIsNoTerminal(t *testing.T) {
 		t.Error("programs would get the summary")
 	}
 }
+
+func TestPipeLearnsThatALossIsNotRuledOut(t *testing.T) {
+	const stored = "../../compliance/proof/testdata/v0.5.0/"
+	for name, want := range map[string]bool{"selection-before.zip": true, "export-after.zip": false} {
+		code, out, errs := verify("--key", stored+"pool.vkey", stored+name)
+		if code != 0 || strings.Contains(out, "\ndata loss not ruled out: ") != want {
+			t.Errorf("%s: exit code %d\n%s%s", name, code, out, errs)
+		}
+	}
+}

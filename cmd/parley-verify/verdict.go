@@ -91,9 +91,6 @@ func inLines(r *proof.Report) string {
 // paged reports whether a case has a page.
 func paged(r *proof.Report) bool { return r.Case != nil && r.Case.Page != "" }
 
-// isIndexed reports whether a case of only the selected events shows by the pool's index that they are all.
-func isIndexed(r *proof.Report) bool { return r.Selection != nil && r.Selection.Indexed }
-
 // state says what is proven, and what the feed was to archive.
 func state(r *proof.Report) statement {
 	s := statement{word: "proven", what: "feed " + r.Feed, but: gaps(r)}
@@ -144,11 +141,11 @@ func state(r *proof.Report) statement {
 	s.proven = "nothing added, " + texts + ", order exact"
 	v := r.Verdict()
 	lost := len(slices.DeleteFunc(v.Gaps, func(gap verdicts.Gap) bool { return !gap.IsLoss() }))
-	if lost == 0 && (r.Selection == nil || isIndexed(r)) {
+	if lost == 0 && (r.Selection == nil || r.IsIndexed()) {
 		s.proven = missing + ", " + s.proven
 	}
 	switch {
-	case isIndexed(r):
+	case r.IsIndexed():
 		s.notes = slices.Concat(indexNotes(r), lacks, others(r), unshared(r), around(r))
 	case r.Selection != nil:
 		s.notes = slices.Concat(notes{vouched(r.Selection)}, lacks, others(r), unshared(r))
@@ -332,7 +329,7 @@ func vouched(x *proof.Selection) string {
 
 // revealed says what the directory tells of events that are not in its files.
 func revealed(r *proof.Report) string {
-	if isIndexed(r) {
+	if r.IsIndexed() {
 		return "how many there were, and a few offsets and times, but no other room, person or text"
 	}
 	if r.Selection != nil {
@@ -368,7 +365,7 @@ func around(r *proof.Report) (out notes) {
 		if c.Until != 0 {
 			period += ", until " + c.Until.String()
 		}
-		if out = append(out, period); int64(r.Last) < r.Checkpoint.Size && !isIndexed(r) {
+		if out = append(out, period); int64(r.Last) < r.Checkpoint.Size && !r.IsIndexed() {
 			out = append(out, fmt.Sprintf("only the pool's signature says that none of them was imported after event %d", r.Last))
 		}
 	} else if l := c.Later; l != nil {
@@ -393,9 +390,13 @@ func unshared(r *proof.Report) (out notes) {
 // summary prints what follows the verdict, for the auditor's records.
 func summary(w io.Writer, r *proof.Report, continues bool) {
 	for _, gap := range r.Verdict().Gaps {
-		if gap.Kind == verdicts.TrialCopy {
+		switch {
+		case gap.Kind == verdicts.TrialCopy:
 			fmt.Fprintf(w, "trial copy: %s\n", gap.Text)
-		} else if r.Supervision != nil && gap.Partial && !slices.Contains(r.Supervision.Gaps, gap.Line) {
+		case gap.Kind == verdicts.LossUnknown:
+			fmt.Fprintf(w, "data loss not ruled out: %s\n", gap.Text)
+		case r.Supervision != nil && gap.Partial && !slices.Contains(r.Supervision.Gaps, gap.Line) &&
+			!slices.Contains(r.Supervision.Gaps, gap.Text):
 			fmt.Fprintf(w, "not covered: %s\n", gap.Text)
 		}
 	}

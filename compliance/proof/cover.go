@@ -27,14 +27,18 @@ type Covering struct {
 	Losses []verdict.Loss // all of the log
 }
 
-// addCover adds the cover to proof.json if the report gets one. reported has the lost times that its text names.
-func (c *Covering) addCover(p *Proof, r *Report, reported []event.Period) {
-	isUnreported := func(loss verdict.Loss) bool {
+// understates reports whether the lost times that the text of a report names omit a part of a loss.
+func understates(reported []event.Period, losses []verdict.Loss) bool {
+	return slices.ContainsFunc(losses, func(loss verdict.Loss) bool {
 		return !slices.ContainsFunc(reported, func(named event.Period) bool {
 			return named.Since <= loss.Since && loss.Until <= named.Until
 		})
-	}
-	if c.Cover || r.trial || slices.ContainsFunc(r.lossesInPeriod(c.Losses), isUnreported) {
+	})
+}
+
+// addCover adds the cover to proof.json if the report gets one. reported has the lost times that its text names.
+func (c *Covering) addCover(p *Proof, r *Report, reported []event.Period) {
+	if c.Cover || r.trial || understates(reported, r.lossesInPeriod(c.Losses)) {
 		p.cover, p.Losses = PageFormat4, r.losses
 	}
 }
@@ -81,6 +85,29 @@ func (r *Report) setSupervision(report *review.Report, losses []verdict.Loss) {
 	r.Supervision = &SupervisionResult{Complete: report.Complete, Text: report.Text, Gaps: report.Gaps,
 		limits: report.Limits}
 	r.noteReportedLosses(losses, report.Lost)
+}
+
+func (r *Report) lossSentences() (out sentences) {
+	for _, loss := range r.losses {
+		out = append(out, loss.Gap().Text)
+	}
+	return out
+}
+
+// correctWall makes the text of a report with a cover agree with its verdict.
+func (r *Report) correctWall(p *Proof, report *wall.Report) {
+	if p.cover != "" && understates(report.Gaps, r.losses) {
+		report.RestateLosses(r.lossSentences())
+		r.WallReport = string(report.Text)
+	}
+}
+
+// coverSupervision gives a report its cover, and makes its text agree with the verdict.
+func (r *Report) coverSupervision(report *review.Report) {
+	if understates(report.Lost, r.losses) {
+		report.RestateLosses(r.lossSentences())
+	}
+	report.PrintVerdict(r.coverVerdict())
 }
 
 func (r *Report) wallCover() []byte {

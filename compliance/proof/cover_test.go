@@ -29,6 +29,10 @@ func TestCoversOfReports(t *testing.T) {
 			if v.Result != want || !bytes.Contains(cover.Data, []byte("<b>"+want.Title()+".</b>")) {
 				t.Fatalf("want %s, got %+v", want, v)
 			}
+			text := dir[proof.FileReport].Data
+			if bytes.Contains(text, []byte("rolled back")) != v.Has(verdict.Rollback) {
+				t.Errorf("the gaps are %v, but the report says:\n%s", v.Gaps, text)
+			}
 			cover.Data = bytes.Replace(cover.Data, []byte("not from the sender"), []byte("from the sender"), 1)
 			altered := b.verify(dir).Verdict()
 			delete(dir, "index.html")
@@ -49,6 +53,9 @@ func TestReportThatNamesItsLossNeedsNoCover(t *testing.T) {
 	for since, wantsCover := range map[event.Time]bool{kept: false, kept - 1: true} {
 		b.covering.Losses = []verdict.Loss{{Cause: verdict.Recovery, Since: since, Until: b.now}}
 		dir := b.prove(deals, event.Period{})
+		if text := dir[proof.FileReport].Data; bytes.Count(text, []byte("NOT COVERED")) != 1 {
+			t.Errorf("want one line about the loss:\n%s", text)
+		}
 		_, hasCover := dir["index.html"]
 		if v := b.verify(dir).Verdict(); hasCover != wantsCover || len(v.Gaps) != 1 || !v.Has(verdict.Recovery) {
 			t.Errorf("cover: %t, want %t; gaps: %v", hasCover, wantsCover, v.Gaps)

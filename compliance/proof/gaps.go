@@ -77,7 +77,7 @@ func (l *gapList) addLosses(r *Report) {
 		l.limit(verdict.Restore, "The server's key was replaced as in a restore from a backup, so messages "+
 			"may be lost. Ask for a new export, which names any lost time.",
 			"the key was replaced as in a restore, so events of this time may be lost")
-	} else if r.lossesUnstated && r.isIndexed() {
+	} else if r.lossesUnstated && len(r.losses) == 0 && (r.Selection == nil || r.IsIndexed()) {
 		l.list(verdict.LossUnknown, "An export of this older kind does not say whether the server lost data in its "+
 			"period. Ask for a new export if that matters.")
 	}
@@ -86,7 +86,7 @@ func (l *gapList) addLosses(r *Report) {
 // addUnchecked adds what the verifier had no means to check.
 func (l *gapList) addUnchecked(r *Report) {
 	said := &r.Said
-	if r.Selection != nil && !r.isIndexed() {
+	if r.Selection != nil && !r.IsIndexed() {
 		l.limit(verdict.MaybeNotAll, "This kind of export proves what it contains, but not that this is all. "+
 			"Messages could have been left out.",
 			"it has only the selected events, so it proves what it has, and not that this is all")
@@ -139,7 +139,7 @@ func (l *gapList) addRetired(r *Report) {
 	switch {
 	case r.First == 1:
 		l.list(verdict.Retired, text+" This proof still contains all files of its period.")
-	case r.First > x.Last+1:
+	case r.First > x.Last+1 && r.Proofs == 0: // nobody chooses a period for the copy of a bucket
 		l.list(verdict.Retired, text+" This proof is of a later period.")
 	default:
 		l.limit(verdict.Retired, text+" This proof lacks what was recorded before "+verdict.Moment(r.From)+".",
@@ -190,6 +190,6 @@ func (l *gapList) addOmittedFromCase(r *Report) {
 	mayBeEarlierForm := c.Page != PageFormat4 || r.trial || len(r.losses) > 0 // these get the newest cover unasked
 	if mayBeEarlierForm && !c.WithRooms && len(c.ImportedConversations) == 0 {
 		l.listCount(verdict.LeftOut, said.UnlistedImports,
-			"Imported rooms that may be direct conversations, of which an older export lacks what others wrote")
+			"Imported rooms that may be direct conversations, where messages to these people may be missing")
 	}
 }

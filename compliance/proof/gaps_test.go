@@ -37,6 +37,7 @@ func TestResultOfEachGap(t *testing.T) {
 		{verdict.Retired, listed, retire(1)},
 		{verdict.Retired, partial, retire(10)},
 		{verdict.Retired, listed, retire(11)},
+		{verdict.Retired, partial, func(r *Report) { r.Retired.Last, r.First, r.Proofs = 9, 11, 1 }},
 		{verdict.Withheld, listed, func(r *Report) { r.Case = &Case{Withheld: []WithheldRoom{{}}} }},
 		{verdict.MissingFiles, listed, func(r *Report) { r.Said.Shared.Removed = 1 }},
 		{verdict.MissingFiles, partial, func(r *Report) { r.Said.Addressed.Missing = 1 }},
@@ -79,5 +80,19 @@ func TestBucketHasTheGapsOfAllItsProofs(t *testing.T) {
 	}
 	if v := bucket.Verdict(); v.Proof != verdict.Bucket || len(v.Gaps) != 2 || v.Result != verdict.ProvenInPart {
 		t.Errorf("%+v", v)
+	}
+}
+
+func TestWhatASummarySays(t *testing.T) {
+	for want, r := range map[string]*Report{
+		"only a subfolder":               {Findings: []Finding{{fileCover, onlyPageDir}}},
+		"The proof ends on 2 Jan 1970":   {To: exampleDay},
+		"The remaining records show":     {Wall: &Wall{Held: true}, losses: []verdict.Loss{{}}},
+		"limit the proof: erased texts.": {Said: Said{Lost: 1, excludedFiles: 1}},
+	} {
+		r.Said.Compared = true
+		if got := r.Verdict().Summary; !strings.Contains(got, want) {
+			t.Errorf("want %q in %q", want, got)
+		}
 	}
 }

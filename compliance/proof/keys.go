@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
 
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/mod/sumdb/tlog"
@@ -253,5 +254,10 @@ func (v *verifier) keys(trusted note.Verifier) (ok bool, err error) {
 	}
 	last := v.chain[len(v.chain)-1]
 	v.report.Followed = last.KeyHash() != trusted.KeyHash()
+	isFollowed := false
+	for _, rotation := range v.report.Rotations {
+		isFollowed = isFollowed || strings.HasPrefix(rotation.Old, keyName(trusted.Name(), trusted.KeyHash())+"+")
+		v.report.viaRevokedKey = v.report.viaRevokedKey || isFollowed && rotation.RevokedFrom > 0
+	}
 	return true, nil
 }

@@ -85,6 +85,11 @@ func TestFollowed(t *testing.T) {
 		if len(r.Findings) > 0 || r.Followed != (i < 2) || len(r.Rotations) != 2 || r.Rotations[1].RevokedFrom != 73 {
 			t.Errorf("with key %d: %+v", i, r)
 		}
+		v := r.Verdict()
+		if strings.Contains(v.Summary, "revoked") != r.Followed ||
+			strings.Contains(v.Text(false), "was replaced") != r.Followed {
+			t.Errorf("with key %d: %s", i, v.Text(false))
+		}
 	}
 	_, stranger := keys(t, "contoso.test", 30)
 	if r := verify(t, dir, nil, stranger); len(r.Findings) == 0 {

@@ -37,6 +37,8 @@ func (v *verifier) findLosses() {
 	r := v.report
 	if v.vouched != nil {
 		r.losses, r.lossesUnstated = v.vouched.Losses, v.vouched.Losses == nil
+	} else if c := r.Case; c != nil && c.Page != PageFormat4 { // release 0.5 gave no record from after the entries
+		r.lossesUnstated = c.Until != 0 && int64(v.proof.End) < v.proof.Size
 	}
 	for i := range v.before {
 		e := &v.before[i]
@@ -47,6 +49,9 @@ func (v *verifier) findLosses() {
 	span := verdict.Span{First: r.First, Last: r.Last, Until: r.periodEnd(),
 		WithLaterImports: r.Case != nil && r.Case.ByPosting}
 	for _, loss := range v.losses.Losses {
+		if loss.Noticed && v.vouched == nil && r.First > 1 && !loss.Touches(span) {
+			loss.Since = 0 // the start on the old copy can precede the entries
+		}
 		if loss.Touches(span) {
 			r.noteLoss(loss)
 		}

@@ -67,7 +67,7 @@ func proofIn(dir fs.FS) (_ fs.FS, below bool) {
 // files. No page leads to one, because no shared file gets such a name.
 func Litter(name string) bool {
 	base := strings.ToLower(path.Base(name))
-	return base == ".ds_store" || base == "thumbs.db" || base == "desktop.ini" || strings.HasPrefix(base, "._") || strings.Contains("/"+name, "/__MACOSX/")
+	return base == ".ds_store" || base == "thumbs.db" || base == "desktop.ini" || strings.HasPrefix(base, "._")
 }
 
 // paging is the page of a case while it is checked or written.

@@ -62,11 +62,15 @@ type Report struct {
 	signer         string // name and id of the key
 	subject        string // name of the barrier or the supervision, in quotation marks
 	trial          bool
+	viaRevokedKey  bool // the given key, or one between it and the signer, is revoked
 	shortWall      bool
 	losses         []verdict.Loss
-	lossesUnstated bool // a selection of release 0.5 or earlier
-	looksRestored  bool // such a selection has the trace of a restore
+	lossesUnstated bool // an export that can be of release 0.5 or earlier, and then need not show a loss
+	looksRestored  bool // a selection of such a release has the trace of a restore
 }
+
+// IsIndexed reports whether a case of only the selected events shows by the pool's index that they are all.
+func (r *Report) IsIndexed() bool { return r.Selection != nil && r.Selection.Indexed }
 
 // Selection counts the events of a case that tells nothing of other events.
 type Selection struct {
@@ -129,7 +133,9 @@ func (f Finding) String() string { return f.Where + ": " + f.What }
 
 // Findings that callers can tell from others.
 const (
-	uncovered    = "the proof does not cover it"
+	uncovered   = "the proof does not cover it"
+	onlyPageDir = "is missing: this is only the folder " + PageDir + " of a case. " +
+		"Give the zip file, or the folder that has this one"
 	notContinued = "does not prove that the checkpoint continues the earlier one"
 )
 

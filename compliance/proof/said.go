@@ -230,6 +230,7 @@ func (c *comparison) walk() (err error) {
 	defer func() { err = errors.Join(err, f.Close()) }()
 	if c.vouched != nil {
 		defer func(all Vouched) { *c.vouched = all }(*c.vouched) // tell forgets
+		c.vouched.tell(c.scene, 0)                               // the names of rooms without events
 	}
 	c.texts = &texts{in: bufio.NewReaderSize(f, 1<<20)}
 	done, err := c.openRecipients()

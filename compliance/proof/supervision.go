@@ -117,7 +117,7 @@ func (v *verifier) compareSupervision(report *review.Report) error {
 	if v.proof.cover != "" {
 		result := *v.report
 		result.setSupervision(report, v.knownLosses())
-		report.PrintVerdict(result.coverVerdict())
+		result.coverSupervision(report)
 	}
 	names := append([]string{FileProof, FileCheckpoint, FileKeys}, supervisionEvidence...)
 	for _, file := range report.Files {

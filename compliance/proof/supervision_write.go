@@ -180,7 +180,7 @@ func (w *supervisionWriter) addVerdict() error {
 	result.setSupervision(w.report, w.Losses)
 	w.addCover(w.proof, result, w.report.Lost)
 	if w.proof.cover != "" {
-		w.report.PrintVerdict(result.coverVerdict())
+		result.coverSupervision(w.report)
 	}
 	return nil
 }

@@ -16,7 +16,13 @@ import (
 
 // Verdict returns what the report means for its reader.
 func (r *Report) Verdict() verdict.Verdict {
+	if r.TooOld || !r.isGenuine() {
+		return r.rejection()
+	}
 	v := r.coverVerdict()
+	for _, badOutcome := range r.Findings {
+		v.Findings = append(v.Findings, badOutcome.What)
+	}
 	if r.Case != nil && r.Case.Page != "" && r.Case.Page != PageFormat4 {
 		for i := range v.Gaps {
 			if gap := &v.Gaps[i]; gap.IsLoss() {
@@ -24,20 +30,31 @@ func (r *Report) Verdict() verdict.Verdict {
 			}
 		}
 	}
-	if !r.isGenuine() {
-		v = verdict.Verdict{Key: r.signer}
-		v.Reject("The files are not as the server signed them, or do not cover what was asked for. " +
-			"Do not rely on them. Ask the sender for a new copy.")
+	if r.Followed {
+		v.Selection = append(v.Selection, "The key that you gave was replaced, and vouches for the one that signed. "+
+			"The fingerprint is that of your key.")
 	}
-	if r.TooOld {
+	if r.viaRevokedKey && v.Result != verdict.NotProven {
+		v.Summary = v.Result.Title() + ". But this check relies on a revoked key, and a thief of that key could have " +
+			"forged the proof. Get the server's current key from the organisation, and check again."
+	}
+	return v
+}
+
+// rejection returns the verdict on a proof that is not genuine.
+func (r *Report) rejection() verdict.Verdict {
+	v := verdict.Verdict{Key: r.signer}
+	switch {
+	case r.TooOld:
 		v.Reject("A newer version of parley wrote this proof. That is no sign of an alteration. " +
 			"Check it with a newer verifier.")
+	case len(r.Findings) == 1 && r.Findings[0].What == onlyPageDir:
+		v.Reject("This is only a subfolder of an export. Check the zip file, or the folder that contains this one.")
+	default:
+		v.Reject("The files are not as the server signed them. Do not rely on them. Ask the sender for a new copy.")
 	}
 	for _, finding := range r.Findings {
 		v.Findings = append(v.Findings, finding.String())
-	}
-	if r.Followed && r.isGenuine() {
-		v.Details = append(v.Details, "The key that you gave was replaced, and vouches for the one that signed.")
 	}
 	return v
 }
@@ -52,24 +69,33 @@ func (r *Report) isGenuine() bool {
 func (r *Report) coverVerdict() verdict.Verdict {
 	v := verdict.Verdict{Proof: r.kind(), Key: r.signer, Selection: r.coverage(), Gaps: r.gaps(),
 		Vouched: r.vouchedFacts(), Details: r.details()}
-	const genuine, whole = "This report is genuine. ", "Nothing is missing from what was selected."
+	const genuine = "This report is genuine. "
+	records := "The records"
+	if len(r.losses) > 0 {
+		records = "The remaining records"
+	}
+	whole := "Nothing is missing from what was selected."
+	if len(r.Said.Unshown) > 0 {
+		whole = "No selected message is missing."
+	}
 	switch {
 	case r.Wall != nil && !r.Wall.Held:
 		v.Reject(genuine + "It shows that the information barrier did not hold, and lists the breaches.")
 	case r.WallIndirect > 0:
-		v.Conclude(genuine+"The records show that the information barrier held in its rooms, "+
+		v.Conclude(genuine+records+" show that the information barrier held in its rooms, "+
 			"but there is indirect access to review.", "")
 	case r.Wall != nil:
-		v.Conclude(genuine+"The records show that the information barrier held, "+
+		v.Conclude(genuine+records+" show that the information barrier held, "+
 			"apart from any approved exceptions that it lists.", "")
 	case r.Supervision != nil && !r.Supervision.Complete:
 		v.Reject(genuine + "It shows that the supervisory review is not complete, and lists what is open.")
 	case r.Supervision != nil:
-		v.Conclude(genuine+"The records show that no sampled or flagged message still awaits its review.", "")
+		v.Conclude(genuine+records+" show that no sampled or flagged message still awaits its review.", "")
 	case r.Case != nil:
 		v.Conclude("This export is genuine: nothing was added or changed since the server recorded it.", whole)
 	default:
-		v.Conclude("This archive is genuine: nothing was added or changed since the server delivered it.", whole)
+		v.Conclude("This archive is genuine: nothing was added or changed since the server delivered it.",
+			whole+" The proof ends on "+verdict.Moment(r.To)+".")
 	}
 	return v
 }
@@ -89,8 +115,6 @@ func (r *Report) kind() verdict.ProofKind {
 	}
 	return verdict.Archive
 }
-
-func (r *Report) isIndexed() bool { return r.Selection != nil && r.Selection.Indexed }
 
 type sentences []string
 
@@ -126,6 +150,9 @@ func (r *Report) coverage() sentences {
 		only := "All people and rooms."
 		if selected.Only != "" {
 			only = guidAfterName.ReplaceAllString(selected.Only, `"`)
+			if strings.HasPrefix(only, "by ") {
+				only = "what was written or done " + only
+			}
 			only = "Only " + preciseTime.ReplaceAllString(only, "$1 $2 UTC") + "."
 		}
 		if i > 0 {
@@ -152,7 +179,7 @@ func (r *Report) casePeriod() string {
 		from = verdict.Moment(r.Case.Since)
 	}
 	var reached event.Time // a period can have been asked for before it was over
-	if r.Selection == nil || r.isIndexed() {
+	if r.Selection == nil || r.IsIndexed() {
 		reached = max(r.To, r.After)
 	}
 	if until := earlierOf(r.Case.Until, reached); until != 0 {
@@ -163,7 +190,7 @@ func (r *Report) casePeriod() string {
 
 // vouchedFacts lists what the verifier cannot work out from the events.
 func (r *Report) vouchedFacts() (out sentences) {
-	out.addIf(r.isIndexed() || r.shortWall || r.Supervision != nil,
+	out.addIf(r.IsIndexed() || r.shortWall || r.Supervision != nil,
 		"That the server's index of its records is right. Whoever has the whole audit log can check that.")
 	out.addIf(r.shortWall, "Who was connected when the period began, and who had used which room before.")
 	out.addIf(r.Supervision != nil, "That all unsupervised authors, erasures, roles and data losses are listed.")
@@ -177,7 +204,9 @@ func (r *Report) vouchedFacts() (out sentences) {
 		out.addIf(!r.lossesUnstated, "That each known data loss in this period is listed.")
 		out.addIf(len(c.Withheld) > 0, "How many messages are withheld.")
 		out.addIf(r.Said.Addressed.Attached > 0, "Which files are attached.")
-		out.count(x.Vouched+x.WithoutPath, "The content of records from, or next to, the time before parley 0.3")
+		old := x.Vouched + x.WithoutPath
+		out.addIf(old > 0, "The content of "+plain.Count(old, "old record")+
+			". A full proof would reveal other records, which a version before parley 0.3 stored.")
 	}
 	out.addIf(c.WithRooms, "Which messages these people received. They need not have seen them.")
 	out.addIf(len(c.Groups) > 0, "Who was in the selected groups at the export. Former members are not included.")
@@ -186,10 +215,11 @@ func (r *Report) vouchedFacts() (out sentences) {
 	imported := r.Said.UnknownConversations + len(c.ImportedConversations) + len(c.ImportedDirect)
 	out.addIf(imported > 0 || c.WithConversations && r.Selection != nil,
 		"Which imported rooms were direct conversations, and whose.")
-	out.addIf(c.ByPosting || r.isIndexed(), "That no more messages of this period were imported later.")
-	out.count(len(c.Restored), "Which rooms were removed and created again")
-	out.count(len(c.Hidden), "Which messages were hidden from users")
-	out.count(r.Said.Unheld, "That no legal hold applied to erased messages")
+	out.addIf(c.ByPosting || r.IsIndexed(), "That no more messages of this period were imported later.")
+	out.addIf(len(c.Restored) > 0, "That "+plain.Count(len(c.Restored), "room")+" had been removed and created again.")
+	out.addIf(len(c.Hidden) > 0, "That users could no longer see "+plain.Count(len(c.Hidden), "message")+
+		" of this export.")
+	out.addIf(r.Said.Unheld > 0, "That no legal hold applied to "+plain.Count(r.Said.Unheld, "erased message")+".")
 	return out
 }
 
@@ -204,7 +234,8 @@ func (r *Report) details() sentences {
 	out.addIf(r.WallOmitsIndirect, "This older report does not look for indirect access or refused attempts.")
 	if c := r.Case; c != nil {
 		out = append(out, "Each correction and each withdrawal counts as a message.")
-		out.addIf(r.isIndexed() && len(c.Rooms)+len(c.Withheld) > 0, "It can lack searches in several rooms at once.")
+		out.addIf(r.IsIndexed() && len(c.Rooms)+len(c.Withheld) > 0,
+			"If somebody searched several rooms at once, this export may lack the record of that search.")
 		out.addIf(r.Selection == nil, "The proof also reveals who did what and when in all other rooms, "+
 			"and who their members are.")
 		out.addIf(r.Selection == nil && r.Unsalted > 0, "Its records from before parley 0.3 reveal names and "+

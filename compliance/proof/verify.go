@@ -128,7 +128,7 @@ func (v *verifier) run(since []byte, keys []note.Verifier) error {
 	case v.top != nil || v.out != nil:
 		return v.beside()
 	case v.paging != nil:
-		v.find("index.html", "is missing: this is only the folder %s of a case. Give the zip file, or the folder that has this one", PageDir)
+		v.find("index.html", onlyPageDir)
 	}
 	return nil
 }

@@ -178,7 +178,7 @@ func (src *WallSource) files(p *Proof, report *wall.Report) (files map[string][]
 			return nil, err
 		}
 	}
-	files = map[string][]byte{fileLabels: labels.Bytes(), FileReport: report.Text}
+	files = map[string][]byte{fileLabels: labels.Bytes()}
 	if p.Format == formatShortWall {
 		if files[fileVouched], err = encodeActs(report.Recalled); err != nil {
 			return nil, err
@@ -190,6 +190,8 @@ func (src *WallSource) files(p *Proof, report *wall.Report) (files map[string][]
 	}
 	result.setWall(p, report, src.Losses)
 	src.addCover(p, result, report.Gaps)
+	result.correctWall(p, report)
+	files[FileReport] = report.Text
 	if p.cover != "" {
 		files[fileCover] = result.wallCover()
 	}
@@ -232,6 +234,7 @@ func (v *verifier) wall(checkpoint, proof, since []byte) error {
 	}
 	r := v.report
 	r.setWall(v.proof, report, v.knownLosses())
+	r.correctWall(v.proof, report)
 	if *r.Wall != *v.proof.Wall {
 		v.find(FileProof, "does not say what the events say")
 	}

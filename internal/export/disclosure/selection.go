@@ -20,6 +20,7 @@ import (
 func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 	var selected, messages []event.Offset
 	var lastAt event.Time
+	hasEvents := map[event.RoomID]bool{}
 	names := &vouching{settings: &w.Settings, people: map[event.Principal]proof.VouchedPerson{}, rooms: map[event.RoomID]proof.VouchedRoom{}}
 	if _, err := w.files(ctx, w.Last, func(cut compliance.Cut, e *event.Envelope) error {
 		s, withBody, err := w.parts(w.Settings.Adapter, e)
@@ -32,6 +33,7 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 		}
 		names.tell(cut, e, people, append(rooms, w.learnNames(cut, e)...), w.retold)
 		selected, lastAt = append(selected, e.Offset), e.At
+		hasEvents[e.Room] = true
 		if _, isMessage := event.MessageOf(e); isMessage {
 			messages = append(messages, e.Offset)
 		}
@@ -51,6 +53,7 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 	}
 	names.Removed = slices.Sorted(maps.Keys(w.removed))
 	names.Losses = w.losses
+	names.Rooms = append(w.silentRooms(names, hasEvents), names.Rooms...)
 	out := json.NewEncoder(w.context)
 	out.SetIndent("", "  ")
 	if err := out.Encode(names.Vouched); err != nil {
@@ -79,6 +82,21 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 		return nil, err
 	}
 	return made, tree.end()
+}
+
+// silentRooms names the selected rooms that no selected event names, so that the cover can say where nothing was found.
+func (w *writing) silentRooms(names *vouching, hasEvents map[event.RoomID]bool) (rooms []proof.VouchedRoom) {
+	if !w.printsVerdict() || w.Now == nil {
+		return nil
+	}
+	for _, id := range w.about.Rooms {
+		_, isNamed := names.rooms[id]
+		room, exists := w.Now.Room(id)
+		if exists && !isNamed && !hasEvents[id] && !slices.Contains(w.Withheld, id) {
+			rooms = append(rooms, proof.VouchedRoom{Room: id, Name: room.Info.Name})
+		}
+	}
+	return rooms
 }
 
 // firstSalted returns the offset from which on the events have salts. A pool never goes back to an older format.

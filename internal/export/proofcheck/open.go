@@ -3,7 +3,6 @@ package proofcheck
 import (
 	"io"
 	"io/fs"
-	"path"
 	"slices"
 
 	"golang.org/x/text/encoding/charmap"
@@ -54,15 +53,11 @@ func open(in Input, page *charmap.Charmap) *opened {
 	return o
 }
 
-// countIgnored counts the files that macOS and Windows add. macOS puts no other files into its folder __MACOSX.
+// countIgnored counts the files that macOS and Windows add.
 func (o *opened) countIgnored() {
 	o.err = fs.WalkDir(o.FS, ".", func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil || entry.IsDir() || !proof.Litter(name):
-		case proof.Litter(path.Base(name)):
+		if err == nil && !entry.IsDir() && proof.Litter(name) {
 			o.ignored++
-		default:
-			o.find(addedFiles, name, "the proof does not cover it")
 		}
 		return err
 	})
@@ -72,9 +67,7 @@ func (o *opened) countIgnored() {
 func (o *opened) descend() {
 	for {
 		all, err := fs.ReadDir(o.FS, ".")
-		rest := slices.DeleteFunc(all, func(d fs.DirEntry) bool {
-			return d.IsDir() && d.Name() == "__MACOSX" || d.Type().IsRegular() && proof.Litter(d.Name())
-		})
+		rest := slices.DeleteFunc(all, o.isLitter)
 		if err != nil || len(rest) != 1 || !rest[0].IsDir() {
 			return
 		}
@@ -84,4 +77,17 @@ func (o *opened) descend() {
 		}
 		o.FS = below
 	}
+}
+
+// isLitter reports whether an entry of the top folder is only what macOS or Windows have added.
+func (o *opened) isLitter(entry fs.DirEntry) bool {
+	if !entry.IsDir() || entry.Name() != "__MACOSX" {
+		return entry.Type().IsRegular() && proof.Litter(entry.Name())
+	}
+	folder, err := fs.Sub(o.FS, entry.Name())
+	if err != nil {
+		return false
+	}
+	others, err := list(folder)
+	return err == nil && len(others) == 0
 }

@@ -78,12 +78,12 @@ func (s span) missing(r *proof.Report) (out []proof.Finding) {
 	find := func(format string, args ...any) {
 		out = append(out, proof.Finding{Where: proof.FileProof, What: fmt.Sprintf(format, args...)})
 	}
-	if r.Selection != nil && !isIndexed(r) && (s.from.text != "" || s.to.text != "") {
+	if r.Selection != nil && !r.IsIndexed() && (s.from.text != "" || s.to.text != "") {
 		find("is of a case with only the selected events, so it can lack events of any time")
 		return out
 	}
 	// Imports, and events after a corrected clock, can be of any time. They are covered only for the case's own period.
-	if c := r.Case; c != nil && (c.ByPosting || isIndexed(r)) {
+	if c := r.Case; c != nil && (c.ByPosting || r.IsIndexed()) {
 		if f := s.from; f.at != 0 && f.at < c.Since {
 			find("has the messages that were posted from %s on, so it can lack those since %s", c.Since, f.text)
 		}
@@ -91,7 +91,7 @@ func (s span) missing(r *proof.Report) (out []proof.Finding) {
 			find("has the messages that were posted until %s, so it can lack later ones", c.Until)
 		}
 	}
-	if isIndexed(r) { // it has no events at the ends of its range, but the times of those before and after
+	if r.IsIndexed() { // it has no events at the ends of its range, but the times of those before and after
 		if f := s.from; f.offset != 0 && r.First > f.offset || f.at != 0 && r.First > 1 && r.Before >= f.at {
 			find("begins with event %d, after %s, so it can lack events since %s", r.First, r.Before, f.text)
 		}
@@ -149,5 +149,3 @@ func (s span) outside(r *proof.Report) (out []proof.Finding) {
 	}
 	return out
 }
-
-func isIndexed(r *proof.Report) bool { return r.Selection != nil && r.Selection.Indexed }

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -25,7 +26,7 @@ const (
 	Restore        GapKind = "restore"
 	Rollback       GapKind = "rollback"
 	Recovery       GapKind = "recovery"
-	LossUnknown    GapKind = "loss_unknown" // releases up to 0.5 named no restores in a SelectedExport
+	LossUnknown    GapKind = "loss_unknown" // exports of releases up to 0.5 do not name every loss
 	TrialCopy      GapKind = "trial_copy"
 	DoubtedClock   GapKind = "doubted_clock"
 	Erased         GapKind = "erased"
@@ -87,9 +88,11 @@ func (v *Verdict) Conclude(shown, whole string) {
 	for _, gap := range v.Gaps {
 		if gap.Partial {
 			v.Result = ProvenInPart
+		} else if v.Result == ProvenInPart { // the remaining gaps do not limit the proof
+			break
 		}
-		if !slices.Contains(names, gapNames[gap.Kind]) {
-			names = append(names, gapNames[gap.Kind])
+		if name := cmp.Or(gapNames[gap.Kind], string(gap.Kind)); !slices.Contains(names, name) {
+			names = append(names, name)
 		}
 	}
 	if len(names) > maxNamed {

@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"parley/log/event"
@@ -13,6 +14,8 @@ type Loss struct {
 	Cause GapKind      `json:"cause"` // Restore, Rollback or Recovery
 	Since event.Time   `json:"since"` // 0: not known
 	Until event.Time   `json:"until"`
+	// Noticed says that the pool found a rollback by itself. Since is then an estimate, and a clone looks the same.
+	Noticed bool `json:"noticed,omitempty"`
 }
 
 // Span is the part of the audit log that an archive or an export covers.
@@ -43,9 +46,16 @@ func (l Loss) Gap() Gap {
 	if l.Since != 0 {
 		since, exactSince = Moment(l.Since), l.Since.String()
 	}
+	earlier := ""
+	if l.Noticed {
+		cause += ", or a copy of it ran at the same time"
+		if l.Since != 0 {
+			earlier = ", and possibly earlier ones"
+		}
+	}
 	return Gap{Kind: kind, Partial: true,
-		Text: fmt.Sprintf("The server %s. Messages and other records from %s to %s may be lost. "+
-			"The proof cannot show how many.", cause, since, Moment(l.Until)),
+		Text: fmt.Sprintf("The server %s. Messages and other records from %s to %s may be lost%s. "+
+			"The proof cannot show how many.", cause, since, Moment(l.Until), earlier),
 		Line: fmt.Sprintf("the pool was restored or recovered, and any events from %s to %s are lost",
 			exactSince, l.Until)}
 }
@@ -56,9 +66,11 @@ type LossFinder struct {
 	Losses []Loss
 
 	lastAct     event.Time // of a person
-	beforeStart event.Time // lastAct before the earliest start that can have been on an old copy
-	acted       bool       // since the last start
-	doubtful    bool       // a start since the last act could not rule out an old copy
+	beforeStart event.Time // lastAct before the start that is taken to have been on an old copy
+	doubtful    bool       // that start could not rule out an old copy
+
+	nodes     []event.Principal // that have ever started
+	restarted []event.Principal // since lastAct
 }
 
 // IsByPerson reports whether an event shows that the pool was serving. Nodes write some before they record their start.
@@ -77,11 +89,7 @@ func IsNoticedRollback(e event.Event) bool {
 func (f *LossFinder) Follow(e *event.Envelope) {
 	switch v := e.Event.(type) {
 	case *event.NodeStarted:
-		if f.acted && !f.doubtful {
-			f.beforeStart = f.lastAct
-		}
-		f.doubtful = v.IDFloor != 0 || f.doubtful && !f.acted
-		f.acted = false
+		f.followStart(e.By, v)
 	case *event.PoolRecovered:
 		loss := Loss{Event: e.Offset, Cause: Recovery, Since: v.After, Until: e.At}
 		if v.RolledBack {
@@ -90,7 +98,7 @@ func (f *LossFinder) Follow(e *event.Envelope) {
 			loss.Cause = Restore
 		}
 		if IsNoticedRollback(v) {
-			loss.Since, f.doubtful = f.beforeStart, false
+			loss.Since, loss.Noticed, f.doubtful = f.beforeStart, true, false
 		}
 		if loss.Since > loss.Until { // the clock was ahead
 			loss.Since = 0
@@ -98,7 +106,22 @@ func (f *LossFinder) Follow(e *event.Envelope) {
 		f.Losses = append(f.Losses, loss)
 	default:
 		if IsByPerson(e) {
-			f.lastAct, f.acted = e.At, true
+			f.lastAct, f.restarted = e.At, nil
 		}
+	}
+}
+
+// followStart looks for a start of the whole pool, which every rollback needs. No later start clears a doubt, because
+// a node that joins a running pool records none.
+func (f *LossFinder) followStart(node event.Principal, started *event.NodeStarted) {
+	if !slices.Contains(f.nodes, node) {
+		f.nodes = append(f.nodes, node)
+	}
+	if !slices.Contains(f.restarted, node) {
+		f.restarted = append(f.restarted, node)
+	}
+	hasDoubt, isMajority := started.IDFloor != 0, 2*len(f.restarted) > len(f.nodes)
+	if !f.doubtful && (hasDoubt || isMajority) {
+		f.beforeStart, f.doubtful = f.lastAct, hasDoubt
 	}
 }

@@ -79,6 +79,13 @@ func (c *Check) End(vouched *Vouched, imported uint64) (*Report, error) {
 	return r, nil
 }
 
+// RestateLosses replaces the warnings about Lost, which are the last ones, in the text. Call it at most once.
+func (r *Report) RestateLosses(warnings []string) {
+	r.Gaps = slices.Concat(r.Gaps[:len(r.Gaps)-len(r.Lost)], warnings)
+	r.Text = plainText(r.document())
+	r.Files[1].Write = content([]byte(r.Text))
+}
+
 // PrintVerdict replaces the page by one with the verdict on the report, which has the warnings among its gaps.
 func (r *Report) PrintVerdict(v verdicts.Verdict) {
 	withoutWarnings := *r

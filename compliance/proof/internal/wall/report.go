@@ -43,6 +43,17 @@ type Report struct {
 	movers       []*person // in the order of their first moves
 	reads        map[reader]*reading
 	labels       set[event.Offset]
+	lossLines    struct{ start, end int } // in Text
+}
+
+// RestateLosses replaces the lines about Gaps by one for each of the sentences.
+func (r *Report) RestateLosses(sentences []string) {
+	var t text
+	for _, sentence := range sentences {
+		t.line("NOT COVERED: %s", sentence)
+	}
+	r.Text = slices.Concat(r.Text[:r.lossLines.start], t.Bytes(), r.Text[r.lossLines.end:])
+	r.lossLines.end = r.lossLines.start + t.Len()
 }
 
 type breach struct {
@@ -179,9 +190,11 @@ func (c *Check) write() {
 	if n := c.IndirectToReview(); n > 0 {
 		t.line("TO REVIEW: cases of indirect access to accounts or content of a side: %d.", n)
 	}
+	c.lossLines.start = t.Len()
 	for _, g := range c.Gaps {
 		t.line("NOT COVERED: from %s to %s. The pool was then restored or recovered, and any events in between are lost.", when(g.Since), when(g.Until))
 	}
+	c.lossLines.end = t.Len()
 	if since := c.period.Since; since != 0 && since < c.From {
 		t.line("NOT COVERED: from %s, as was asked for, until this wall was set.", when(since))
 		c.NotInForce = append(c.NotInForce, event.Period{Since: since, Until: c.From})
