@@ -17,7 +17,7 @@ PAGE_TOOLS := webfront/page/node_modules/.package-lock.json
 STATIC     := $(BIN)/static
 PROGRAMS   := $(STATIC)/parley $(STATIC)/parley-verify
 PAGE       := parley-verify.html
-# After `make build`, `sudo make install` takes its programs, so root needs no Go.
+# After `make build` or `make sandbox`, `sudo make install` takes its programs, so root needs no Go.
 INSTALLED  := $(if $(wildcard $(BIN)/parley),$(BIN),$(STATIC))
 SOURCES     = go.mod manual.go $(wildcard *.md .git/logs/HEAD) \
               $(shell find app cmd compliance docs internal log projections raftnode search sipfront webfront \
@@ -36,8 +36,10 @@ sandbox: ## build parley, and start four nodes with rooms and users. ARGS has th
 build: ## build the programs and parley-verify.html into bin/
 	@$(BUILD) "$(BIN)" parley parley-verify parley-bench
 	@scripts/verifier.sh page "$(VERSION)" "$(BIN)"
-install: $(INSTALLED)/parley $(INSTALLED)/parley-verify $(INSTALLED)/$(PAGE) ## install below PREFIX (/usr/local): programs, manual, completions, systemd unit
+install: $(INSTALLED)/parley $(INSTALLED)/parley-verify $(filter $(STATIC)/%,$(INSTALLED)/$(PAGE)) ## install below PREFIX (/usr/local): programs, manual, completions, systemd unit
 	@DESTDIR="$(DESTDIR)" PREFIX="$(PREFIX)" cmd/packaging/install.sh "$(INSTALLED)"
+	@$(MAKE) -sq "$(INSTALLED)/$(PAGE)" || \
+		echo "make install: $(PAGE) is missing or out of date. To get it, run 'make build', and install again." >&2
 package: $(PROGRAMS) $(STATIC)/$(PAGE) ## write a .deb, an .rpm and a .tar.gz into dist/
 	@VERSION="$(VERSION)" cmd/packaging/package.sh "$(STATIC)" "$(DIST)" $(GO) $(NFPM)
 image: $(PROGRAMS) $(STATIC)/$(PAGE) ## write a container image into dist/, with umoci and skopeo

@@ -116,7 +116,7 @@ func TestRSMFShowsWhoWasPresent(t *testing.T) {
 			t.Errorf("%+v: the files lack %v", l.limits, missing)
 		}
 		for _, text := range []string{": draft\r\n", "berg@contoso.test: reacted with 👍",
-			"<carol@contoso.test>\r\n  belongs to the room"} {
+			"<carol@contoso.test>\r\n  was a member"} {
 			if !strings.Contains(texts, text) {
 				t.Errorf("%+v: the files lack %q:\n%s", l.limits, text, texts)
 			}
@@ -171,7 +171,7 @@ func TestRSMFWithFalsePresenceIsNotProven(t *testing.T) {
 		`"participant":"carol@`:                 `"participant":"alice@`,
 		`"participants":["alice@contoso.test"]`: `"participants":["alice@contoso.test","berg@contoso.test"]`,
 		`"events":[`:                            `"events":[{"type":"join","participant":"berg@contoso.test"},`,
-		`Z","body":"no longer`:                  `+01:00","body":"no longer`,
+		`Z","body":"was no longer`:                  `+01:00","body":"was no longer`,
 		`Z","value":"draft"`:                    `Z","value":"other"`,
 	} {
 		dir, key := l.exportAs(t, rsmfKind, nil, compliance.Asked{First: first}, w.Head())

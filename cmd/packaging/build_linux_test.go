@@ -1,10 +1,12 @@
 package packaging
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 )
 
 // makeSandbox runs `make sandbox` with a shell script in place of Go, and returns the lines that are not make's own.
@@ -53,5 +55,24 @@ func TestSandboxShowsProgressAndCompilerErrors(t *testing.T) {
 		esac`)
 	if len(lines) != 3 || !strings.Contains(lines[1], "package 1 of 2") || lines[2] != "log.go:1: syntax error" {
 		t.Errorf("got %q, want a heading, the progress and the error", lines)
+	}
+}
+
+func TestInstallAfterSandboxNeedsNoGo(t *testing.T) {
+	bin, prefix := t.TempDir(), t.TempDir()
+	for _, built := range [][]string{{"parley", "parley-verify"}, {"parley-verify.html"}} {
+		for _, name := range built {
+			file, afterAllSources := filepath.Join(bin, name), time.Now().Add(time.Hour)
+			err := os.WriteFile(file, []byte("#!/bin/sh\n"), 0o755)
+			if err := errors.Join(err, os.Chtimes(file, afterAllSources, afterAllSources)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		out := must(t, "../..", "make", "install", "GO=false", "BIN="+bin, "PREFIX="+prefix)
+		_, err := os.Stat(filepath.Join(prefix, "share/parley/parley-verify.html"))
+		hasPage := built[0] == "parley-verify.html"
+		if (err == nil) != hasPage || strings.Contains(out, "parley-verify.html is missing") == hasPage {
+			t.Errorf("after building %s: %v\n%s", built, err, out)
+		}
 	}
 }

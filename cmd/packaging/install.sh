@@ -17,7 +17,9 @@ put() { # put MODE FILE PLACE: a file of ours
 }
 put 755 "$bin/parley" bin/parley
 put 755 "$bin/parley-verify" bin/parley-verify
-put 644 "$bin/parley-verify.html" share/parley/parley-verify.html # minimal systems leave out share/doc
+if [ -e "$bin/parley-verify.html" ]; then # `make sandbox` does not build it
+	put 644 "$bin/parley-verify.html" share/parley/parley-verify.html # minimal systems leave out share/doc
+fi
 put 644 "$here/parley-verify.1" share/man/man1/parley-verify.1
 "$bin/parley" --quiet man "$to/share/man/man1"
 mkdir -p "$to/share/bash-completion/completions" "$to/share/zsh/site-functions" "$to/share/fish/vendor_completions.d"

@@ -32,12 +32,23 @@ func (a *API) adminRoutes() []core.Route {
 func (a *API) getSelf(w http.ResponseWriter, r *http.Request) error {
 	c := core.CallerOf(r)
 	out := Self{Admin: c.Who, Roles: names(c.Roles), May: []roles.Action{}}
+	if a.allNodesRun06() { // else the console leaves out the parameters download and cover, which older nodes refuse
+		w.Header().Set("Parley-Follows-Downloads", "true")
+	}
 	for _, x := range roles.Actions() {
 		if c.Roles.May(x) {
 			out.May = append(out.May, x)
 		}
 	}
 	return answer.JSON(w, http.StatusOK, out)
+}
+
+func (a *API) allNodesRun06() bool {
+	s := a.Pool.State()
+	return s.Uses(event.Format06) || !slices.ContainsFunc(a.Pool.Members(), func(member Member) bool {
+		node, started := s.Node(member.ID)
+		return !started || !event.Knows(node.Version, event.Format06)
+	})
 }
 
 func names(s roles.Set) []string { return append([]string{}, s.Names()...) }

@@ -19,3 +19,14 @@ func TestOnlyItsCallerLearnsWhyADownloadFailed(t *testing.T) {
 		t.Errorf("another auditor gets %+v", other)
 	}
 }
+
+func TestConsoleFollowsDownloadsOnceAllNodesCan(t *testing.T) {
+	u := newUpgrading(t)
+	for _, version := range []string{"0.5.0", "0.6.0", "0.5.0"} {
+		u.startN2(version)
+		got := u.do("GET", "/self", "").Header().Get("Parley-Follows-Downloads")
+		if (got != "") != (version == "0.6.0") {
+			t.Errorf("n2 runs %s, and the header is %q", version, got)
+		}
+	}
+}

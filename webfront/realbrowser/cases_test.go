@@ -105,6 +105,12 @@ func TestCase(t *testing.T) {
 	switches("false,false")
 	b.click(count)
 	b.find(`//a[.="Download"][not(contains(@href, "with_rooms"))]`)
+	b.run(nil, `document.querySelector("[name=until]").focus()`)
+	b.press("1")
+	b.wait("half a date to remove the count", func() bool { return len(texts(".figure")) == 0 })
+	b.run(nil, `document.querySelector("[name=until]").value = ""`)
+	b.click(count)
+	b.find(`//a[.="Download"]`)
 	b.enter(field("Rooms"), "Lobby"+enterKey)
 	if counted := texts(".figure"); len(counted) > 0 {
 		t.Errorf("the choice is another, and the page still says %q", counted)

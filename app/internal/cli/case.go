@@ -28,6 +28,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 	var format, out, earlier string
 	var groups, withhold []string
 	var only, earlierForm, withConversations, withRooms bool
+	var verifier verifierRelease
 	cmd := &cobra.Command{Use: "export", Short: "Write an eDiscovery export, with a proof that nothing is missing",
 		Args: cobra.NoArgs,
 		Example: `  parley case export --user alice --since 2026-01-01 --out alice.zip
@@ -56,8 +57,9 @@ func (a *app) caseExportCmd() *cobra.Command {
 		"('parley manual reference/feeds' lists the options of each format); can be repeated")
 	cmd.Flags().BoolVar(&only, "selected-only", false, "reveal nothing of other rooms and people, as for the other "+
 		"party of a dispute; the pool's index proves that nothing is missing")
-	cmd.Flags().BoolVar(&earlierForm, "earlier-form", false, "export as parley 0.4 did, for a recipient with an "+
-		"older parley-verify; a warning says what such an export lacks")
+	verifier.addTo(cmd)
+	cmd.Flags().BoolVar(&earlierForm, "earlier-form", false, "export as parley 0.4 did, for a recipient with "+
+		"parley-verify 0.4; a warning says what such an export lacks")
 	cmd.Flags().StringVar(&out, "out", "", "new `DIR` for the files and the proof, or NAME.zip for one file with a page")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if out == "" {
@@ -75,6 +77,9 @@ func (a *app) caseExportCmd() *cobra.Command {
 		if withRooms && len(f.users)+len(groups) == 0 {
 			return shell.Usagef("case export: --with-rooms needs --user or --group")
 		}
+		if earlierForm && verifier != "" {
+			return shell.Usagef("case export: give either --for-verifier, or --earlier-form for parley-verify 0.4")
+		}
 		q := f.query()
 		if withRooms {
 			q.Set("with_rooms", "true")
@@ -87,6 +92,9 @@ func (a *app) caseExportCmd() *cobra.Command {
 		}
 		if earlierForm {
 			q.Set("version", strconv.Itoa(adminapi.CaseVersionCustodians))
+		}
+		if verifier == verifier05 {
+			q.Set("version", strconv.Itoa(adminapi.CaseVersionIndex))
 		}
 		c, err := a.Client()
 		if err != nil {
@@ -108,7 +116,13 @@ func (a *app) caseExportCmd() *cobra.Command {
 		w.Checked = a.checkProof(cmd.Context(), out)
 		defer a.printVerdict(w.Checked)
 		if earlierForm {
-			a.Warn(w.EarlierFormWarnings(only)...)
+			a.Warn(w.EarlierFormWarnings(format, only)...)
+		}
+		if verifier == verifier05 && strings.EqualFold(format, adminapi.CaseFormatRSMF) {
+			a.Warn(ediscovery.NoJoinsWarning)
+		}
+		if earlierForm || verifier == verifier05 {
+			a.warnOfOlderVerifier(w.VerdictCover, w.Checked)
 		}
 		if a.JSON {
 			return a.Emit(w)
@@ -120,9 +134,11 @@ func (a *app) caseExportCmd() *cobra.Command {
 				w.First, w.Last, w.Dir)
 		} else {
 			a.Say("events %d to %d, %d files in %s, with the pool's signed proof", w.First, w.Last, w.Files, w.Dir)
-			a.Say("next, check that the files match the proof: `parley-verify --key pool.vkey %s`", w.Dir)
+			a.Say("the recipient checks it with: `parley-verify --key pool.vkey %s`", w.Dir)
 		}
-		if w.Indexed {
+		if w.Indexed && (w.Verdict == nil || w.IsDamaged() || w.HasLoss()) {
+			a.Say("the export has only the selected events, but may lack some; see the warning")
+		} else if w.Indexed {
 			a.Say("the export has only the selected events, and proves by the pool's index that these are all")
 		} else if only {
 			a.Say("NOTE: the export has only the selected events, so it proves what it has, but not that this is all")

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -97,6 +98,9 @@ func (a *app) feedProveCmd() *cobra.Command {
 			p.Advice = append(p.Advice, "`parley feed replay` writes altered or lost deliveries again.")
 		}
 		defer a.printVerdict(p.Checked)
+		if f.To == 0 {
+			a.warnOfStalledFeed(cmd.Context(), p.Feed)
+		}
 		for _, name := range p.Foreign {
 			fmt.Fprintf(a.Stderr, "parley: the proof leaves out %s: it is in the directory of feed %s, but the feed never delivered it; if the pool was put back to an older copy, keep this file\n", name, f.Feed)
 		}
@@ -125,6 +129,20 @@ func (a *app) feedProveCmd() *cobra.Command {
 		return faults
 	}
 	return cmd
+}
+
+// warnOfStalledFeed tells a sender who has chosen no end that the proof does not reach the present.
+func (a *app) warnOfStalledFeed(ctx context.Context, name string) {
+	var feeds []adminapi.FeedStatus
+	if err := a.Pool().Do(ctx, apiclient.Get(nil, "feeds"), &feeds); err != nil {
+		a.Warn(fmt.Sprintf("cannot tell whether feed %s is up to date: %v", name, err))
+	}
+	for _, feed := range feeds {
+		if feed.Feed == name && (feed.State == "paused" || feed.State == "failing") {
+			a.Warn(plain.Line(fmt.Sprintf("the proof ends with the last recorded delivery, and says nothing of later "+
+				"events or files. Feed %s is %s: %s", name, feed.State, cmp.Or(feed.Reason, feed.LastError))))
+		}
+	}
 }
 
 // bucketFaults prints what is wrong in a bucket. Foreign objects are no error, as in a directory.

@@ -195,6 +195,8 @@ func exportCase(t *testing.T, dir string) {
 	exportInEarlierForm(t, dir)
 	only := filepath.Join(t.TempDir(), "only")
 	parley(t, 2, "--dir", dir, "case", "export", "--selected-only", "--since-checkpoint", file, "--out", only)
+	parley(t, 2, "--dir", dir, "case", "export", "--for-verifier", "0.4", "--out", only)
+	parley(t, 2, "--dir", dir, "case", "export", "--for-verifier", "0.5", "--earlier-form", "--out", only)
 	for _, earlierForm := range []bool{false, true} {
 		out := fmt.Sprint(only, earlierForm)
 		parley(t, 0, "--dir", dir, "case", "export", "--room", "lobby", "--user", "alice", "--selected-only",

@@ -21,14 +21,14 @@ func (a *app) checkProof(ctx context.Context, name string) handover.Checked {
 // printVerdict prints on standard error, because scripts read the output. Commands defer it, so that no long report
 // pushes it off the screen.
 func (a *app) printVerdict(checked handover.Checked) {
-	if checked.Verdict == nil {
+	if checked.Verdict == nil || checked.IsClean() && (a.JSON || a.Quiet) {
 		return
 	}
 	text := "the recipient's check will say:\n" + strings.TrimSpace(checked.Verdict.Text(false))
-	if !checked.IsClean() {
-		a.Warn(text)
-	} else if !a.JSON && !a.Quiet {
+	if checked.IsClean() {
 		a.Complain("", text)
+	} else {
+		a.Warn(text)
 	}
 	for _, advice := range checked.Advice {
 		a.Complain("note: ", advice)

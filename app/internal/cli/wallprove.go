@@ -13,6 +13,7 @@ func (a *app) wallProveCmd() *cobra.Command {
 	var f logFlags
 	var out, earlier string
 	var allEvents bool
+	var verifier verifierRelease
 	cmd := &cobra.Command{Use: "prove NAME",
 		Short:   "Write a signed report on whether an information barrier held, which anybody can check",
 		Args:    cobra.ExactArgs(1),
@@ -27,6 +28,7 @@ func (a *app) wallProveCmd() *cobra.Command {
 		"`FILE` with an earlier checkpoint, to prove that the audit log still begins with what was signed then")
 	cmd.Flags().BoolVar(&allEvents, "all-events", false, "with --since: include all earlier events too, for a "+
 		"recipient who does not rely on the pool's index and signature")
+	verifier.addTo(cmd)
 	cmd.Flags().StringVar(&out, "out", "", "new zip `FILE`")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !ediscovery.IsZip(out) {
@@ -39,6 +41,9 @@ func (a *app) wallProveCmd() *cobra.Command {
 		if q.Has("since") && !allEvents {
 			q.Set("short", "true")
 		}
+		if verifier == verifier05 {
+			q.Set("cover", "false")
+		}
 		a.WarnOnce() // several requests can bring the same warning
 		w, err := ediscovery.WriteWall(cmd.Context(), a.Pool(), args[0], q, earlier, out)
 		if err != nil {
@@ -46,6 +51,9 @@ func (a *app) wallProveCmd() *cobra.Command {
 		}
 		w.Checked = a.checkProof(cmd.Context(), out)
 		defer a.printVerdict(w.Checked)
+		if verifier == verifier05 {
+			a.warnOfOlderVerifier(w.VerdictCover, w.Checked)
+		}
 		if a.JSON {
 			err = a.Emit(w)
 		} else {

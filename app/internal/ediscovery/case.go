@@ -161,7 +161,7 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 	w.Conversations, w.EarlierOwners = p.Case.Conversations, p.Case.EarlierOwners
 	w.Withheld, w.FilesElsewhere = p.Case.Withheld, p.Case.FilesElsewhere
 	w.Hidden = len(p.Case.Hidden)
-	w.Indexed = p.IsIndexed()
+	w.Indexed, w.VerdictCover = p.IsIndexed(), hasVerdictCover(dir)
 	w.needsVerifier05 = w.Indexed || p.Format == proof.FormatCase4 || p.Format == proof.FormatSelection3
 	if p.Case.WithRooms {
 		w.RoomsReceived = len(p.Case.Conversations)
@@ -180,22 +180,25 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 	return w, err
 }
 
+// NoJoinsWarning is for RSMF files in the form of version 0.5.
+const NoJoinsWarning = "these RSMF files have no joins and leaves, so they show a latecomer as present all day"
+
 // EarlierFormWarnings says what an export lacks that was requested in the form of version 0.4.
-func (w *Written) EarlierFormWarnings(selectedOnly bool) (warnings []string) {
+func (w *Written) EarlierFormWarnings(format string, selectedOnly bool) (warnings []string) {
 	if selectedOnly {
 		warnings = append(warnings, "with --selected-only, the earlier form does not prove that nothing is missing")
 	}
-	if w.needsVerifier05 {
+	if strings.EqualFold(format, adminapi.CaseFormatRSMF) {
+		warnings = append(warnings, NoJoinsWarning)
+	}
+	if w.needsVerifier05 && !w.VerdictCover {
 		return append(warnings, "despite --earlier-form, this export needs parley-verify 0.5, because 0.4 lacks "+
-			"--with-rooms, --withhold-room, the format rsmf and the option participants=recipients. As rsmf, it has no "+
-			"joins and leaves")
+			"--with-rooms, --withhold-room, the format rsmf and the option participants=recipients")
 	}
 	return append(warnings,
 		"the earlier form does not mark hidden messages or restored rooms, and does not say how many linked files "+
 			"are left out because they belong to other rooms. As eml or actiance, it names no recipients who were "+
-			"offline",
-		"check the export with parley-verify 0.4 before you send it. If that version says that it is too old, the "+
-			"export has features of 0.5, and the recipient needs parley-verify 0.5")
+			"offline")
 }
 
 // streamCase asks for the directory of a case.

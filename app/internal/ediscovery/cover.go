@@ -2,6 +2,7 @@ package ediscovery
 
 import (
 	"context"
+	"encoding/json"
 	"io/fs"
 	"maps"
 	"net/url"
@@ -19,15 +20,24 @@ func (p *Prover) covering(ctx context.Context, size int64, wanted bool) (proof.C
 	return proof.Covering{Cover: wanted && p.Views.State().Uses(event.Format06), Losses: losses}, err
 }
 
-// downloadReport gets the report on a barrier or a supervision, with its cover unless the node is too old for that.
+// downloadReport gets the report on a barrier or a supervision, with its cover unless the query declines it, or the
+// node is too old for that.
 func downloadReport(ctx context.Context, c *apiclient.Client, query url.Values, collection, name, out string,
 	read func(fs.FS) error,
 ) error {
-	withCover := url.Values{"cover": {"true"}}
-	maps.Copy(withCover, query)
-	err := download(ctx, c, apiclient.Get(withCover, collection, name, "proof"), out, read)
+	asked := url.Values{"cover": {"true"}}
+	maps.Copy(asked, query)
+	err := download(ctx, c, apiclient.Get(asked, collection, name, "proof"), out, read)
 	if apiclient.IsUnknownParameter(err, "cover") {
-		return download(ctx, c, apiclient.Get(query, collection, name, "proof"), out, read)
+		asked.Del("cover")
+		return download(ctx, c, apiclient.Get(asked, collection, name, "proof"), out, read)
 	}
 	return err
+}
+
+// hasVerdictCover reports whether a proof of any kind has the cover that verifiers before 0.6 refuse.
+func hasVerdictCover(dir fs.FS) bool {
+	var statement struct{ Case struct{ Page string } }
+	content, err := fs.ReadFile(dir, proof.FileProof)
+	return err == nil && json.Unmarshal(content, &statement) == nil && statement.Case.Page == proof.PageFormat4
 }

@@ -85,6 +85,7 @@ type Written struct {
 	Bucket *ReadBack `json:"bucket,omitempty"`
 	handover.Checked
 
+	VerdictCover    bool `json:"-"` // it needs parley-verify 0.6
 	needsVerifier05 bool
 }
 

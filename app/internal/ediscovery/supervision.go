@@ -104,6 +104,8 @@ type SupervisionProof struct {
 	Size        int64               `json:"tree_size"`
 	Report      string              `json:"report"`
 	handover.Checked
+
+	VerdictCover bool `json:"-"` // it needs parley-verify 0.6
 }
 
 // WriteSupervision gets the report of a supervision from a node and writes its zip file. query and earlier are as in
@@ -127,6 +129,7 @@ func WriteSupervision(ctx context.Context, c *apiclient.Client, name string, que
 		}
 		written = SupervisionProof{
 			Supervision: p.Supervision.ID, File: out, Complete: p.Supervision.Complete, Size: p.Size, Report: report,
+			VerdictCover: hasVerdictCover(zip),
 		}
 		return nil
 	})

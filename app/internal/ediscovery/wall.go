@@ -144,6 +144,8 @@ type WallProof struct {
 	Report   string       `json:"report"`
 	Short    bool         `json:"short,omitempty"` // it lacks the activity before its period
 	handover.Checked
+
+	VerdictCover bool `json:"-"` // it needs parley-verify 0.6
 }
 
 // WriteWall gets the proof of a wall from a node and writes its zip file. q and earlier are as in WriteCase.
@@ -164,7 +166,7 @@ func WriteWall(ctx context.Context, c *apiclient.Client, wall string, q url.Valu
 			return errors.New("the answer of the node is not the proof of an information barrier")
 		}
 		w = WallProof{Wall: p.Wall.ID, File: out, Held: p.Wall.Held, Size: p.Size, Unsalted: p.Wall.Unsalted,
-			Report: report}
+			Report: report, VerdictCover: hasVerdictCover(z)}
 		w.Short = p.First > 1
 		return nil
 	}
@@ -172,6 +174,7 @@ func WriteWall(ctx context.Context, c *apiclient.Client, wall string, q url.Valu
 	err = downloadReport(ctx, c, q, "walls", wall, out, read)
 	if isBefore05(err) {
 		q.Del("short")
+		q.Del("cover")
 		q.Set("version", strconv.Itoa(proof.WallVersion))
 		err = download(ctx, c, apiclient.Get(q, "walls", wall, "proof"), out, read)
 	}

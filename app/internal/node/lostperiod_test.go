@@ -27,3 +27,13 @@ func TestExportOfALostPeriodNamesTheRestore(t *testing.T) {
 		}
 	}
 }
+
+func TestProofOfAFeedThatARestoreHasPausedWarns(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	p := newProvingPool(t, binaries.Parley(t))
+	p.restoreAs(false)
+	if said := p.run("feed prove --feed jsonl --out", t.TempDir()); !strings.Contains(said, "Feed jsonl is paused") {
+		t.Error(said)
+	}
+}

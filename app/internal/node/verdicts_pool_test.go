@@ -74,13 +74,20 @@ func newProvingPool(t *testing.T, program string) *provingPool {
 // run runs a command, and returns its standard error.
 func (p *provingPool) run(words string, more ...string) string {
 	p.t.Helper()
+	_, said := p.runWithOutput(words, more...)
+	return said
+}
+
+func (p *provingPool) runWithOutput(words string, more ...string) (printed, said string) {
+	p.t.Helper()
 	var stderr strings.Builder
 	cmd := exec.Command(p.program, append(append(strings.Fields(words), more...), "--dir", p.poolDir())...)
 	cmd.Stderr = &stderr
-	if out, err := cmd.Output(); err != nil {
+	out, err := cmd.Output()
+	if err != nil {
 		p.t.Fatalf("parley %s: %v\n%s%s", words, err, out, &stderr)
 	}
-	return stderr.String()
+	return string(out), stderr.String()
 }
 
 // deliver waits until the feeds have all that has happened.

@@ -54,6 +54,7 @@ func testPage(t *testing.T, browser sender) {
 		"releases": agreesOnProofsOfReleases,
 		"altered":  agreesOnBadInput,
 		"order":    showsProgressThenResultThenGaps,
+		"trial":    givesATrialCopyNoTick,
 		"hostile":  keepsTextAsText,
 		"requests": makesNoRequest,
 		"print":    printsOneSheet,
@@ -200,6 +201,22 @@ func showsProgressThenResultThenGaps(t *tab) {
 	want := []string{"Proven in part.", fingerprint, verdict.GapsTitle, verdict.SelectionTitle}
 	if !slices.Equal(visible, want) {
 		t.Errorf("the page shows %q, want %q", visible, want)
+	}
+}
+
+func givesATrialCopyNoTick(t *tab) {
+	dir, key := t.TempDir(), stored+"v3.vkey"
+	must(t, os.CopyFS(dir, os.DirFS(stored+"v3")))
+	checkpoint := string(readFile(t, filepath.Join(dir, "checkpoint")))
+	pool, _, _ := strings.Cut(checkpoint, "\n")
+	for mark, want := range map[string]string{"": "✓", "— " + pool + "/trial AAAAAAAA\n": "!"} {
+		writeFile(t, dir, "checkpoint", []byte(checkpoint+mark))
+		status := t.check(pack(t, dir), key)
+		var sign string
+		t.run(&sign, `return getComputedStyle(document.body).getPropertyValue("--sign")`)
+		if !strings.Contains(sign, want) {
+			t.Errorf("the sign is %s, want %s: %s", sign, want, status)
+		}
 	}
 }
 

@@ -15,8 +15,8 @@ type rsmfMove struct {
 }
 
 var rsmfMoveTexts = map[rsmfMove]string{
-	{joins: true, ofMember: true}:   "belongs to the room by now",
-	{joins: false, ofMember: true}:  "no longer belongs to the room by now",
+	{joins: true, ofMember: true}:   "was a member at this time",
+	{joins: false, ofMember: true}:  "was no longer a member at this time",
 	{joins: true, ofMember: false}:  "acts or is mentioned here, and is not listed as a member",
 	{joins: false, ofMember: false}: "is not listed as a member",
 }

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"parley/internal/export/pagecheck"
 	"parley/internal/export/proofcheck"
 	"parley/internal/storage/spool"
 )
@@ -36,11 +37,15 @@ const (
 	maxCopies = 4 // of proofs on the disk
 	// All copies together take at most a quarter of the free disk space, because an export can take half of it.
 	diskShare = 4
+	// A lack of memory would end the node, so it does not begin a check that is estimated to keep more.
+	memoryBudget = 512 << 20
 )
 
 var (
-	errBusy    = errors.New("the node is checking too many other proofs")
-	errNoSpace = errors.New("the node has too little free disk space for a copy")
+	errBusy      = errors.New("the node is checking too many other proofs")
+	errNoSpace   = errors.New("the node has too little free disk space for a copy")
+	errTooLarge  = errors.New("the check would take too much of the node's memory")
+	errAbandoned = errors.New("nobody was waiting for the verdict")
 )
 
 // Downloads has the recent downloads of a node. A browser saves a large file itself, and tells the page neither its
@@ -59,6 +64,7 @@ type Downloads struct {
 type Download struct {
 	of     *Downloads
 	status DownloadStatus // guarded by of.mu
+	wanted time.Time      // when the file was sent, or its status last asked for; guarded by of.mu
 	ended  time.Time      // guarded by of.mu
 
 	name    string
@@ -93,6 +99,7 @@ func (d *Downloads) Status(id string) DownloadStatus {
 	if !ok || download.expired() {
 		return DownloadStatus{State: Unknown}
 	}
+	download.wanted = time.Now()
 	return download.status
 }
 
@@ -146,7 +153,7 @@ func (d *Download) End(failure error) {
 		d.finish(DownloadStatus{State: Done})
 	default:
 		d.of.mu.Lock()
-		d.status = DownloadStatus{State: Checking, File: d.name}
+		d.status, d.wanted = DownloadStatus{State: Checking, File: d.name}, time.Now()
 		d.of.mu.Unlock()
 		go d.check()
 	}
@@ -160,12 +167,41 @@ func (d *Download) check() {
 			d.finish(DownloadStatus{State: Unchecked, Reason: fmt.Sprint("the check has crashed: ", cause)})
 		}
 	}()
-	checked, err := Check(proofcheck.Input{Name: d.name, Zip: d.copy, Size: d.copy.Reader().Size()}, d.keys)
+	checked, err := d.checkCopy()
 	if err != nil {
 		d.finish(DownloadStatus{State: Unchecked, Reason: err.Error()})
 		return
 	}
 	d.finish(DownloadStatus{State: Done, Checked: checked})
+}
+
+func (d *Download) checkCopy() (Checked, error) {
+	if pagecheck.EstimateZipMemory(d.copy.Reader()) > memoryBudget {
+		return Checked{}, errTooLarge
+	}
+	file := &wantedCopy{download: d}
+	checked, err := Check(proofcheck.Input{Name: d.name, Zip: file, Size: d.copy.Reader().Size()}, d.keys)
+	if file.abandoned.Load() {
+		return Checked{}, errAbandoned
+	}
+	return checked, err
+}
+
+// wantedCopy reads the copy of a download, and ends its check once nobody asks for the verdict any more.
+type wantedCopy struct {
+	download  *Download
+	abandoned atomic.Bool
+}
+
+func (c *wantedCopy) ReadAt(b []byte, offset int64) (int, error) {
+	c.download.of.mu.Lock()
+	wanted := c.download.wanted
+	c.download.of.mu.Unlock()
+	if time.Since(wanted) > keptFor {
+		c.abandoned.Store(true)
+		return 0, errAbandoned
+	}
+	return c.download.copy.ReadAt(b, offset)
 }
 
 func (d *Download) dropCopy() {

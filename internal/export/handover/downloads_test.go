@@ -1,6 +1,7 @@
 package handover
 
 import (
+	"archive/zip"
 	"errors"
 	"fmt"
 	"os"
@@ -71,6 +72,35 @@ func TestCopiesAreLimitedAndVerdictsExpire(t *testing.T) {
 		time.Sleep(keptFor + time.Second)
 		if ended, slow := all.Status("cut"), all.Status("0"); ended.State != Unknown || slow.State != Sending {
 			t.Errorf("later an ended download is %s, and a slow one %s", ended.State, slow.State)
+		}
+	})
+}
+
+func TestNodeDeclinesACheckThatNeedsTooMuchMemory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var all Downloads
+		download := beginProof(t, &all, "large", 0)
+		archive := zip.NewWriter(download)
+		_, err := archive.CreateRaw(&zip.FileHeader{Name: "proof/index", UncompressedSize64: memoryBudget})
+		download.End(errors.Join(err, archive.Close()))
+		synctest.Wait()
+		if got := all.Status("large"); got.State != Unchecked || got.Reason != errTooLarge.Error() || all.copies != 0 {
+			t.Errorf("%+v, with %d copies left", got, all.copies)
+		}
+	})
+}
+
+func TestCheckEndsWhenNobodyAsksForIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var all Downloads
+		download := beginProof(t, &all, "one", 100)
+		all.Status("one")
+		if _, err := download.checkCopy(); err != nil {
+			t.Errorf("just after a question: %v", err)
+		}
+		time.Sleep(keptFor + time.Second)
+		if _, err := download.checkCopy(); !errors.Is(err, errAbandoned) {
+			t.Errorf("much later: %v", err)
 		}
 	})
 }

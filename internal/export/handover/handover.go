@@ -34,12 +34,19 @@ func Check(in proofcheck.Input, keys []string) (Checked, error) {
 		if more := len(v.Findings) - maxFindings; more > 0 {
 			v.Findings = append(v.Findings[:maxFindings:maxFindings], fmt.Sprintf("parley-verify lists %d more", more))
 		}
-		return Checked{Verdict: v, Advice: adviceOn(v)}, nil
+		advice := adviceOn(v)
+		if outcome.Report != nil && len(outcome.Report.Rotations) > 0 {
+			advice = append(advice, adviceOnKeys)
+		}
+		return Checked{Verdict: v, Advice: advice}, nil
 	}
 	return Checked{}, errors.New("none of the pool's known keys has signed it")
 }
 
 const adviceOnLoss = "Tell the recipient about the possible loss. Your archives may still have the lost messages."
+
+const adviceOnKeys = "The pool's key has changed. A recipient who checks with an earlier key sees that key's " +
+	"fingerprint. `parley pool key list` and the console's page for exports show all fingerprints."
 
 // remedies has the gaps about which a sender can do more than their own texts say.
 var remedies = map[verdict.GapKind]string{
@@ -51,6 +58,9 @@ var remedies = map[verdict.GapKind]string{
 }
 
 func adviceOn(v *verdict.Verdict) (advice []string) {
+	if v.Proof == verdict.Supervision && v.Result == verdict.NotProven {
+		advice = append(advice, "If the report lists open items, have them reviewed, and make a new report.")
+	}
 	for _, gap := range v.Gaps {
 		if remedy, ok := remedies[gap.Kind]; ok && !slices.Contains(advice, remedy) {
 			advice = append(advice, remedy)
@@ -62,6 +72,11 @@ func adviceOn(v *verdict.Verdict) (advice []string) {
 // IsClean reports whether the proof is proven, and has no gaps.
 func (c Checked) IsClean() bool {
 	return c.Verdict != nil && c.Verdict.Result == verdict.Proven && len(c.Verdict.Gaps) == 0
+}
+
+// HasLoss reports whether the records of some time that the proof covers may be gone.
+func (c Checked) HasLoss() bool {
+	return c.Verdict != nil && slices.ContainsFunc(c.Verdict.Gaps, func(gap verdict.Gap) bool { return gap.IsLoss() })
 }
 
 // IsDamaged reports whether the files fail the check. A genuine report of a breach is not proven, but not damaged.

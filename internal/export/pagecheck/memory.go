@@ -71,6 +71,9 @@ func estimateMemory(files []File) int64 {
 	return kept + perBatch + largestBatch*perBatchByte
 }
 
+// EstimateZipMemory returns about how many bytes the check of a zip file keeps at once.
+func EstimateZipMemory(archive *io.SectionReader) int64 { return estimateMemory(listZip(archive)) }
+
 // listZip returns the paths and unpacked sizes in a zip file. If it is damaged, the check says so.
 func listZip(archive *io.SectionReader) (files []File) {
 	const absurdSize = 1 << 40 // keeps the sums from overflowing

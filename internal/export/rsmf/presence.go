@@ -11,11 +11,11 @@ import (
 	"parley/log/event"
 )
 
-// The texts of joins and leaves. They say "by now", because an export has the recipients of each message, but not the
-// events that changed them.
+// The texts of joins and leaves. They say "at this time", because an export has the recipients of each message, but
+// not the events that changed them.
 const (
-	memberJoins  = "belongs to the room by now"
-	memberLeaves = "no longer belongs to the room by now"
+	memberJoins  = "was a member at this time"
+	memberLeaves = "was no longer a member at this time"
 	guestJoins   = "acts or is mentioned here, and is not listed as a member"
 	guestLeaves  = "is not listed as a member"
 )

@@ -134,6 +134,11 @@ function show({ main, query, signal }) {
     },
   });
   chosen.addEventListener("input", forget);
+  // Half a date has no value, so it causes no input event.
+  chosen.addEventListener(
+    "keyup",
+    (e) => e.target instanceof HTMLInputElement && e.target.validity.badInput && forget(),
+  );
   const chips = new MutationObserver(forget);
   chosen.querySelectorAll(".chips").forEach((list) => chips.observe(list, { childList: true }));
   forget();

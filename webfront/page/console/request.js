@@ -66,7 +66,12 @@ export class Problem extends Error {
 }
 
 /** self is who has signed in. */
-export const self = { admin: "", roles: /** @type {string[]} */ ([]), may: /** @type {string[]} */ ([]) };
+export const self = {
+  admin: "",
+  roles: /** @type {string[]} */ ([]),
+  may: /** @type {string[]} */ ([]),
+  followsDownloads: false,
+};
 
 /** @param {string} right as in package roles, such as "room.change" */
 export const may = (right) => self.may.includes(right);
@@ -195,6 +200,12 @@ async function ask(method, path, options) {
 
 /** @param {string} path @param {Query} [query] @param {AbortSignal} [signal] @returns {Promise<any>} */
 export const get = async (path, query, signal) => (await ask("GET", path, { query, signal })).json();
+
+/** getSelf returns the fields of self. */
+export async function getSelf() {
+  const r = await ask("GET", "/self", {});
+  return { ...(await r.json()), followsDownloads: r.headers.has("Parley-Follows-Downloads") };
+}
 
 /**
  * some returns a part of a list, and the length of the whole.

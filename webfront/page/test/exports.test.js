@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { contentsOf } from "../console/casecontents.js";
-import { statuses } from "../console/downloads.js";
-import { Problem } from "../console/request.js";
+import { downloadLink, outcomeArea, statuses } from "../console/downloads.js";
+import { Problem, self } from "../console/request.js";
 import { usedKeys } from "../console/signingkeys.js";
 
 async function shown(...answers) {
@@ -21,6 +21,27 @@ test("a download is followed to its end, or until no node knows it", async () =>
   assert.deepEqual(await shown("unknown", "sending", "checking", "unknown", "checking", "done"), ["checking", "done"]);
   assert.deepEqual(await shown("sending", "failed", "done"), ["failed"]);
   assert.deepEqual(await shown("checking"), ["checking", "unknown"]);
+});
+
+test("during an upgrade, a download has no parameter that an older node refuses", () => {
+  globalThis.Node = class extends EventTarget {
+    setAttribute = (name, value) => (this[name] = value);
+    replaceChildren = (...children) => (this.children = children);
+    append = this.replaceChildren;
+    prepend = this.replaceChildren;
+    classList = { toggle: () => null };
+    scrollIntoView = () => null;
+  };
+  const createElement = () => new globalThis.Node();
+  globalThis.document = { createElement, createElementNS: createElement };
+  const parameters = (followsDownloads) => {
+    Object.assign(self, { followsDownloads });
+    const link = downloadLink("/walls/1/proof", { version: 3, cover: true }, outcomeArea());
+    link.dispatchEvent(new Event("click"));
+    return [...new URL(link.href, "https://parley.test").searchParams.keys()];
+  };
+  assert.deepEqual(parameters(false), ["version"]);
+  assert.deepEqual(parameters(true), ["version", "cover", "download"]);
 });
 
 test("a key checks later exports up to a lost or revoked key", () => {

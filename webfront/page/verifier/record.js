@@ -112,7 +112,8 @@ export function showAnswer({ verdict, report, titles }) {
   const selection = asItems(verdict.selection);
   const printed = fitOnSheet([findings, gaps, selection]);
 
-  showStatus(verdict.result, verdict.summary);
+  const isTrial = verdict.result === "proven" && gaps.some((gap) => gap.kind === "trial_copy");
+  showStatus(isTrial ? "trial copy" : verdict.result, verdict.summary);
   if (verdict.fingerprint) {
     byId("status").append(element("p", "fingerprint", " Key fingerprint: ", element("code", "", verdict.fingerprint)));
     byId("confirm").hidden = !verdict.proof; // only a genuine proof has a kind

@@ -42,8 +42,9 @@ func (a *API) caseRoutes() []core.Route {
 		"the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify " +
 		"0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages " +
 		"for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that " +
-		"nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, rsmf has " +
-		"joins and leaves, once the pool writes format 0.6, and needs parley-verify 0.6. with_conversations and " +
+		"nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, once the pool " +
+		"writes format 0.6, a zip file has the verdict on its cover, and rsmf has joins and leaves; both need " +
+		"parley-verify 0.6. A loss or a trial copy gets that cover with any version. with_conversations and " +
 		"groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file"}}
 	return []core.Route{
 		{Method: "GET", Path: "/case", Right: roles.LogRead, Recorded: true, Lines: true, Out: adminapi.FeedFile{}, Handle: a.ofCase(a.exportCase),

@@ -1,0 +1,48 @@
+package cli
+
+import (
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"parley/internal/export/handover"
+	"parley/internal/export/verdict"
+)
+
+// verifierRelease is the value of --for-verifier. Without the option it is empty.
+type verifierRelease string
+
+const (
+	verifier05 verifierRelease = "0.5"
+	verifier06 verifierRelease = "0.6"
+)
+
+func (r *verifierRelease) addTo(cmd *cobra.Command) {
+	cmd.Flags().Var(r, "for-verifier", "`RELEASE` of the recipient's parley-verify: 0.5 leaves out the cover with "+
+		"the verdict, unless that would conceal a loss or a trial copy; default: 0.6")
+}
+
+func (r *verifierRelease) String() string { return string(*r) }
+func (*verifierRelease) Type() string     { return "string" }
+
+func (r *verifierRelease) Set(value string) error {
+	if *r = verifierRelease(value); *r != verifier05 && *r != verifier06 {
+		return errors.New("use 0.5 or 0.6")
+	}
+	return nil
+}
+
+// warnOfOlderVerifier says why a verifier before 0.6 will not do for a proof that was requested for one.
+func (a *app) warnOfOlderVerifier(hasVerdictCover bool, checked handover.Checked) {
+	switch {
+	case hasVerdictCover:
+		a.Warn("this proof still needs parley-verify 0.6, because an older cover would conceal a possible loss of " +
+			"events, or that it is from a trial copy")
+	case checked.HasLoss() || checked.Verdict != nil && checked.Verdict.Has(verdict.TrialCopy):
+		a.Warn("this proof has a gap that an older verifier may not report. Tell the recipient of it, or give them " +
+			"parley-verify 0.6")
+	default:
+		a.Warn("try the recipient's parley-verify before you send this proof. It says that it is too old if the " +
+			"proof has newer features or events, such as receipts of SIP devices")
+	}
+}

@@ -1,0 +1,57 @@
+package node
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"parley/compliance/proof"
+	"parley/internal/testutil/binaries"
+	"parley/internal/testutil/suite"
+)
+
+func TestProofsForAnOlderVerifierConcealNothing(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	p := newProvingPool(t, binaries.Parley(t))
+	check := func(command string, needs06 bool) {
+		t.Helper()
+		out := filepath.Join(t.TempDir(), "proof.zip")
+		said := p.run(command, "--out", out)
+		content, err := os.ReadFile(out)
+		p.must(err)
+		name := proof.FileProof
+		if strings.HasPrefix(command, "case") {
+			name = proof.PageDir + "/" + name
+		}
+		statement, err := fs.ReadFile(p.unzip(content), name)
+		p.must(err)
+		if strings.Contains(string(statement), proof.PageFormat4) != needs06 {
+			t.Errorf("%s: want the new cover: %t, got %s", command, needs06, statement)
+		}
+		for words, want := range map[string]bool{
+			"needs parley-verify 0.6": needs06, "needs parley-verify 0.5": false, "joins and leaves": false,
+			"Proven in part": needs06, "with an earlier key": needs06,
+		} {
+			if strings.Contains(said, words) != want {
+				t.Errorf("%s: want %q: %t, got\n%s", command, words, want, said)
+			}
+		}
+	}
+	const selection = "case export --user alice --selected-only"
+	checkAll := func(needs06 bool) {
+		for _, command := range []string{"case export", selection, "wall prove Deals", "supervision prove Desk"} {
+			check(command+" --for-verifier 0.5", needs06)
+		}
+		check("case export --earlier-form", needs06)
+		printed, said := p.runWithOutput(selection+" --for-verifier 0.5", "--out", t.TempDir())
+		if strings.Contains(printed, "these are all") == needs06 || strings.Contains(said, "not report") != needs06 {
+			t.Errorf("a directory, with a loss: %t\n%s%s", needs06, printed, said)
+		}
+	}
+	checkAll(false)
+	p.becomeTrialCopy()
+	checkAll(true)
+}
