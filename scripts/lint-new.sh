@@ -35,8 +35,10 @@ git diff --no-ext-diff --no-color --no-renames --unified=0 "$base" -- '*.go' | s
 awk -f scripts/requalified.awk "$work/removed" "$work/changed.patch" >"$work/new.patch"
 
 if [ $# = 0 ]; then
+  # Files for WebAssembly do not compile for this system. The step vet checks them.
   # shellcheck disable=SC2046 # folders of Go packages have no spaces
-  set -- $(sed -n 's|^+++ b/|./|p' "$work/new.patch" | sed -e '\|/testdata/|d' -e 's|/[^/]*$||' | sort -u)
+  set -- $(sed -n 's|^+++ b/|./|p' "$work/new.patch" |
+    sed -e '\|/testdata/|d' -e '/_js\.go$/d' -e 's|/[^/]*$||' | sort -u)
 fi
 if [ $# = 0 ]; then
   echo "golangci-lint: no Go code is new since $base"
