@@ -73,9 +73,7 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		c.printSummary(stdout, outcome)
 	default:
 		c.printLines(stdout, outcome)
-		if outcome.Advice != "" {
-			fmt.Fprintln(stderr, "parley-verify:", outcome.Advice)
-		}
+		c.printNotes(stderr, outcome)
 	}
 	if outcome.Err != nil || len(outcome.Report.Findings) > 0 {
 		return 1

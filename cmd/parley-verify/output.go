@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"parley/internal/export/proofcheck"
+	verdicts "parley/internal/export/verdict"
 	"parley/internal/text/plain"
 )
 
@@ -66,5 +67,17 @@ func (c *command) printLines(w io.Writer, outcome proofcheck.Outcome) {
 	summary(w, r, c.options.Since != nil)
 	for _, witness := range c.options.Witnesses {
 		fmt.Fprintf(w, "also signed by %s\n", witness.Name())
+	}
+}
+
+// printNotes prints what a person should know, but the released lines do not say.
+func (c *command) printNotes(w io.Writer, outcome proofcheck.Outcome) {
+	if outcome.Advice != "" {
+		fmt.Fprintln(w, "parley-verify:", outcome.Advice)
+	}
+	for _, gap := range outcome.Verdict.Gaps {
+		if gap.Kind == verdicts.LossUnknown && !c.quiet {
+			fmt.Fprintln(w, "parley-verify: data loss not ruled out:", gap.Text)
+		}
 	}
 }

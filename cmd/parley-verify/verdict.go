@@ -393,8 +393,6 @@ func summary(w io.Writer, r *proof.Report, continues bool) {
 		switch {
 		case gap.Kind == verdicts.TrialCopy:
 			fmt.Fprintf(w, "trial copy: %s\n", gap.Text)
-		case gap.Kind == verdicts.LossUnknown:
-			fmt.Fprintf(w, "data loss not ruled out: %s\n", gap.Text)
 		case r.Supervision != nil && gap.Partial && !slices.Contains(r.Supervision.Gaps, gap.Line) &&
 			!slices.Contains(r.Supervision.Gaps, gap.Text):
 			fmt.Fprintf(w, "not covered: %s\n", gap.Text)
