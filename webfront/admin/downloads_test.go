@@ -1,10 +1,12 @@
 package admin_test
 
 import (
+	"strings"
 	"testing"
 
 	"parley/internal/export/handover"
 	"parley/projections/chat"
+	"parley/webfront/admin"
 )
 
 func TestOnlyItsCallerLearnsWhyADownloadFailed(t *testing.T) {
@@ -27,6 +29,19 @@ func TestConsoleFollowsDownloadsOnceAllNodesCan(t *testing.T) {
 		got := u.do("GET", "/self", "").Header().Get("Parley-Follows-Downloads")
 		if (got != "") != (version == "0.6.0") {
 			t.Errorf("n2 runs %s, and the header is %q", version, got)
+		}
+	}
+}
+
+func TestSenderIsWarnedOfAPossibleRollback(t *testing.T) {
+	for _, possible := range []bool{false, true} {
+		f := newFixture(t, func(o *admin.Options) { o.MayBeRolledBack = func() bool { return possible } })
+		f.prover.feed(f)
+		header := f.do("GET", "/case?format=jsonl", "").Header().Get(admin.WarningHeader)
+		f.do("GET", "/case/zip?room=nowhere&download=one", "") // a refusal ends the download at once
+		status := want[handover.DownloadStatus](f, 200, "GET", "/downloads/one", "")
+		if strings.Contains(header, "old copy") != possible || status.Warning != header {
+			t.Errorf("possible=%t: the command gets %q, and the console %q", possible, header, status.Warning)
 		}
 	}
 }

@@ -1519,6 +1519,9 @@ components:
           allOf:
             - $ref: '#/components/schemas/Verdict'
           description: what the recipient's parley-verify will say
+        warning:
+          description: what the node knows, but the verdict cannot show
+          type: string
       type: object
     DueDeletion:
       properties:

@@ -138,3 +138,8 @@ func (n *Node) unrecordedRollback() error {
 	return fmt.Errorf("%s, so the pool runs on an old copy of its data, and new messages can get "+
 		"the ids of lost ones. A new timeline needs format 0.5: run `parley pool upgrade finish`", found.Finding())
 }
+
+// mayBeRolledBack reports whether a rollback is possible or known, but not in the audit log.
+func (n *Node) mayBeRolledBack() bool {
+	return n.uncomparedDestination() != nil || n.unrecordedRollback() != nil
+}

@@ -25,9 +25,10 @@ const (
 
 // DownloadStatus says what has become of a download.
 type DownloadStatus struct {
-	State  string `json:"state" doc:"unknown, sending, checking, done, unchecked (sent, but not checked) or failed"`
-	File   string `json:"file,omitempty" doc:"the name of the zip file"`
-	Reason string `json:"reason,omitempty" doc:"why the download has failed, or is unchecked"`
+	State   string `json:"state" doc:"unknown, sending, checking, done, unchecked (sent, but not checked) or failed"`
+	File    string `json:"file,omitempty" doc:"the name of the zip file"`
+	Reason  string `json:"reason,omitempty" doc:"why the download has failed, or is unchecked"`
+	Warning string `json:"warning,omitempty" doc:"what the node knows, but the verdict cannot show"`
 	Checked
 }
 
@@ -68,6 +69,7 @@ type Download struct {
 	ended  time.Time      // guarded by of.mu
 
 	name    string
+	warning string
 	sent    bool
 	spool   *spool.Spool
 	copy    *spool.File
@@ -119,6 +121,9 @@ func (d *Download) ExpectProof(name string, disk spool.Disk, keys []string) {
 	d.spool = spool.New(disk)
 	d.copy = d.spool.Create()
 }
+
+// Warn sets the warning of the last status.
+func (d *Download) Warn(warning string) { d.warning = warning }
 
 // Write takes the bytes that were sent. It never fails, because a download is of use without its verdict.
 func (d *Download) Write(b []byte) (int, error) {
@@ -220,6 +225,6 @@ func (d *Download) finish(status DownloadStatus) {
 	d.dropCopy()
 	d.of.mu.Lock()
 	defer d.of.mu.Unlock()
-	status.File = d.name
+	status.File, status.Warning = d.name, d.warning
 	d.status, d.ended = status, time.Now()
 }

@@ -16,7 +16,13 @@ import { address, at, get, Problem, self, sentence } from "./request.js";
  * @property {string[]} [rests_on_signature]
  * @property {string[]} [details]
  *
- * @typedef {{state: string, file?: string, reason?: string, verdict?: Verdict, advice?: string[]}} Status
+ * @typedef {object} Status
+ * @property {string} state
+ * @property {string} [file]
+ * @property {string} [reason]
+ * @property {string} [warning]
+ * @property {Verdict} [verdict]
+ * @property {string[]} [advice]
  */
 
 /** How often in a row no node may know a download. A busy node lets it wait before it begins. */
@@ -105,7 +111,7 @@ async function follow(id, href, area) {
   /** @type {() => Promise<boolean>} */
   const pause = () => new Promise((resume) => setTimeout(() => resume(view.isConnected), 1000));
   for await (const status of statuses(() => get(at`/downloads/${id}`), pause)) {
-    fill(view, ...statusView(status, href));
+    fill(view, status.warning && banner("warn", sentence(status.warning)), ...statusView(status, href));
     view.scrollIntoView({ block: "nearest" });
   }
 }

@@ -77,6 +77,14 @@ func (a *API) newProofZip(w http.ResponseWriter, r *http.Request, name string) *
 	return z
 }
 
+// warnSender also puts the warning into the status of a download, because a page cannot read that answer's headers.
+func warnSender(w http.ResponseWriter, r *http.Request, warning string) {
+	core.AddWarnings(w, []string{warning})
+	if followed, ok := r.Context().Value(downloadKey{}).(*handover.Download); ok {
+		followed.Warn(warning)
+	}
+}
+
 // signingKeys returns the public keys with which this node may sign now.
 func (a *API) signingKeys() []string {
 	if active := a.Pool.State().SigningKeys().Active(); active != "" {
