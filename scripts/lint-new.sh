@@ -34,8 +34,12 @@ GIT_INDEX_FILE=$work/index git -c color.diff.new=green -c color.diff.newMoved=cy
 git diff --no-ext-diff --no-color --no-renames --unified=0 "$base" -- '*.go' | sed -n 's/^-//p' >"$work/removed"
 awk -f scripts/requalified.awk "$work/removed" "$work/changed.patch" >"$work/new.patch"
 
+lint() {
+  "$linter" run --allow-parallel-runners --new-from-patch "$work/new.patch" "$@"
+}
+
 if [ $# = 0 ]; then
-  # Files for WebAssembly do not compile for this system. The step vet checks them.
+  GOOS=js GOARCH=wasm lint ./cmd/parley-verify/wasm
   # shellcheck disable=SC2046 # folders of Go packages have no spaces
   set -- $(sed -n 's|^+++ b/|./|p' "$work/new.patch" |
     sed -e '\|/testdata/|d' -e '/_js\.go$/d' -e 's|/[^/]*$||' | sort -u)
@@ -44,4 +48,4 @@ if [ $# = 0 ]; then
   echo "golangci-lint: no Go code is new since $base"
   exit
 fi
-"$linter" run --allow-parallel-runners --new-from-patch "$work/new.patch" "$@"
+lint "$@"
