@@ -78,8 +78,8 @@ func (l *gapList) addLosses(r *Report) {
 			"may be lost. Ask for a new export, which names any lost time.",
 			"the key was replaced as in a restore, so events of this time may be lost")
 	} else if r.lossesUnstated && len(r.losses) == 0 && (r.Selection == nil || r.IsIndexed()) {
-		l.list(verdict.LossUnknown, "An export of this older kind does not say whether the server lost data in its "+
-			"period. Ask for a new export if that matters.")
+		l.list(verdict.LossUnknown, "This form of export does not say whether the server lost data in its period. "+
+			"If that matters, ask for a zip file from parley 0.6 or later.")
 	}
 }
 

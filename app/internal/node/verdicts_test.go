@@ -44,7 +44,7 @@ var verdictTable = map[verdict.GapKind]gapRow{
 	verdict.LeftOut:        {"-    -    list list -    -   ", (*provingPool).correctAfterPeriod},
 	verdict.TimeNotCovered: {"-    -    -    -    part part", (*provingPool).askForEarlierTime},
 	verdict.Sampling:       {"-    -    -    -    -    part", (*provingPool).postInOpenPeriod},
-	// Only exports of earlier releases have this gap. So this row shows that a sound pool's proofs have none.
+	// Only exports in earlier forms have this gap. So this row shows that a sound pool's proofs have none.
 	verdict.LossUnknown: {"- - - - - -", func(*provingPool) {}},
 }
 
