@@ -16,7 +16,11 @@ import (
 	"parley/internal/testutil/webdriver"
 )
 
-var megabytes = flag.Int("page.megabytes", 1000, "about how large the exports of BenchmarkPage are when unpacked")
+var (
+	megabytes = flag.Int("page.megabytes", 1000, "about how large the exports of BenchmarkPage are when unpacked")
+	prepared  = flag.String("page.exports", "", "directory with attachments.zip, messages.zip and pool.vkey, "+
+		"which BenchmarkPage then does not make")
+)
 
 // BenchmarkPage prints a table with the time and memory of the page beside the command's. Run it with -benchtime 1x.
 // With -firefox it measures that browser too.
@@ -25,7 +29,10 @@ func BenchmarkPage(b *testing.B) {
 	if testing.Short() {
 		size = 40e6 // enough messages to exhaust the memory, unless the page frees each batch
 	}
-	dir, key := largeExports(b, size)
+	dir, key := *prepared, filepath.Join(*prepared, "pool.vkey")
+	if dir == "" {
+		dir, key = largeExports(b, size)
+	}
 	table := "| Export of | Unpacked | Checked by | Time | Memory |\n|---|---|---|---|---|\n"
 	for _, room := range []string{attachmentsRoom, messagesRoom} {
 		proof := filepath.Join(dir, room+".zip")

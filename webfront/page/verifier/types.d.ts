@@ -48,3 +48,8 @@ declare class Go {
 declare class FileReaderSync {
   readAsArrayBuffer(blob: Blob): ArrayBuffer;
 }
+
+interface ArrayBuffer {
+  /** Older browsers lack it. */
+  transfer?(newLength: number): ArrayBuffer;
+}

@@ -11,6 +11,17 @@ function tellPage(message) {
 }
 
 /**
+ * Frees what a read has taken. Chromium keeps a hidden buffer for each read until its next garbage collection, and
+ * lets a gigabyte of them pile up. A large array makes it collect early, and takes no memory while it is untouched.
+ * @param {ArrayBuffer} slice
+ */
+function release(slice) {
+  const ballastFactor = 32;
+  Object.assign(globalThis, { ballast: new ArrayBuffer(ballastFactor * slice.byteLength) });
+  slice.transfer?.(0);
+}
+
+/**
  * Returns what the Go program calls.
  * @param {VerifierJob} job
  */
@@ -29,6 +40,7 @@ function hostFor({ proof, key }) {
       try {
         const slice = reader.readAsArrayBuffer(files[index].slice(offset, offset + length));
         into.set(new Uint8Array(slice, 0, length)); // throws if the file has become shorter
+        release(slice);
       } catch (error) {
         tellPage({ type: "stopped", obstacle: "unreadable", detail: files[index].name });
         throw error;
