@@ -201,7 +201,8 @@ func yearOfPosts(t *testing.T, c config.Config, events int, began time.Time) (se
 		}
 		records = nil
 	}
-	b.Events = []event.Draft{{Meta: event.Meta{By: event.NodePrincipal("n1"), Node: "n1"}, Event: &event.PoolRecovered{Kept: []event.NodeID{"n1"}, Reason: "a log made for a test"}}}
+	recovered := &event.PoolRecovered{Kept: []event.NodeID{"n1"}, After: b.At - every, Reason: "a log made for a test"}
+	b.Events = []event.Draft{{Meta: event.Meta{By: event.NodePrincipal("n1"), Node: "n1"}, Event: recovered}}
 	if err := raftnode.Restore(filepath.Join(c.Data, datadir.Raft), l, []raftnode.Server{{ID: "n1", Addr: c.Peers[0].Addr}}, seal()); err != nil {
 		t.Fatal(err)
 	}
