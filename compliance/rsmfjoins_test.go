@@ -171,7 +171,7 @@ func TestRSMFWithFalsePresenceIsNotProven(t *testing.T) {
 		`"participant":"carol@`:                 `"participant":"alice@`,
 		`"participants":["alice@contoso.test"]`: `"participants":["alice@contoso.test","berg@contoso.test"]`,
 		`"events":[`:                            `"events":[{"type":"join","participant":"berg@contoso.test"},`,
-		`Z","body":"was no longer`:                  `+01:00","body":"was no longer`,
+		`Z","body":"was no longer`:              `+01:00","body":"was no longer`,
 		`Z","value":"draft"`:                    `Z","value":"other"`,
 	} {
 		dir, key := l.exportAs(t, rsmfKind, nil, compliance.Asked{First: first}, w.Head())

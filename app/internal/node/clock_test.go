@@ -172,7 +172,8 @@ func TestCorrectedClockGivesTrueTimes(t *testing.T) {
 		t.Errorf("the export of %s has:\n%s", after.At, archived)
 	}
 	report, _ := m.verified(func(write func(string, []byte) error) error {
-		return m.n.prover.ProveWall(ctx, "Deal", event.Period{Until: after.At}, 0, proof.WallVersion, true, begin, write)
+		period := event.Period{Until: after.At}
+		return m.n.prover.ProveWall(ctx, "Deal", period, 0, proof.WallVersion, true, begin, write)
 	})
 	if report.Last < after.Offset || report.Last >= later.Offset {
 		t.Errorf("the proof of the barrier ends with event %d, want %d", report.Last, after.Offset)

@@ -74,9 +74,10 @@ func writeHistory(t testing.TB, name string, number int, room string, size int) 
 	guid := func(kind, i int) string { return fmt.Sprintf("%08d-4444-4444-8444-%012d", kind, i) }
 	category, roomID := guid(1, 0), guid(2, number)
 	post := func(i int, links ...row) {
+		text := fmt.Sprint("A message of the length that people write: a sentence or two, and the number ", i)
 		write("message", row{"room": roomID, "message_id": i + 1, "author": "sip:alice@contoso.test", "links": links,
 			"posted_at": time.Date(2020, 1, 1, 0, 0, 30*i, 0, time.UTC),
-			"text":      fmt.Sprint("A message of the length that people write: a sentence or two, and the number ", i)})
+			"text":      text})
 	}
 	write("header", row{"format": "parley-data", "version": 1, "domain": "contoso.test", "level": "all"})
 	clear(counts)

@@ -292,13 +292,15 @@ func printsOneSheet(t *tab) {
 			crowded.Gaps = append(crowded.Gaps, verdict.Gap{Kind: verdict.Restore, Text: text, Partial: true})
 			crowded.Selection = append(crowded.Selection, text)
 		}
-		t.run(nil, `const answer = { verdict: arguments[0], report: "", titles: { gaps: "Gaps", selection: "Covered" } };
+		t.run(nil, `const titles = { gaps: "Gaps", selection: "Covered" };
+			const answer = { verdict: arguments[0], report: "", titles };
 			window.Worker.prototype.postMessage = function () {
 				this.dispatchEvent(new MessageEvent("message", { data: { type: "answer", answer } }));
 				this.dispatchEvent(new MessageEvent("message", { data: { type: "finished", checksum: "0" } }));
 			}`, crowded)
 		t.check(longName, longName)
-		if sheets, note := t.sheets(), t.text(".omitted"); sheets != 1 || !strings.Contains(note, "limiting the proof") {
+		sheets, note := t.sheets(), t.text(".omitted")
+		if sheets != 1 || !strings.Contains(note, "limiting the proof") {
 			t.Errorf("gaps of %d bytes: %d sheets, %q", len(text), sheets, note)
 		}
 	}
