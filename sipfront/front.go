@@ -236,14 +236,18 @@ func (f *Front) Serve(ctx context.Context) error {
 			} else if len(f.cfg.FrontEnds) > 0 || conf.ClientAuth == tls.VerifyClientCertIfGiven { // a proxy shows its own, listed or not
 				conf = askingAnybody(conf)
 			}
-			errs <- f.flows.Serve(l.tcp, tlsFloor(conf), l)
+			err := f.flows.Serve(l.tcp, tlsFloor(conf), l)
+			if errors.Is(err, flow.ErrStopped) { // the front was stopped before this listener began
+				err = nil
+			}
+			errs <- err
 		}()
 	}
 	var all error
 	for range f.listeners {
 		select {
 		case err := <-errs:
-			if err != nil && !errors.Is(err, flow.ErrStopped) {
+			if err != nil {
 				all = errors.Join(all, err)
 				f.close() // without this listener the node would still look healthy
 			}
