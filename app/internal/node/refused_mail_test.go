@@ -123,8 +123,8 @@ func TestRefusedMailDelaysOnlyItsOwnErasure(t *testing.T) {
 		t.Errorf("the admin API replays %q first", line.File)
 	}
 	asSent := replay()
-	if len(asSent) != 1 {
-		t.Fatalf("%d mails were refused, want 1", len(asSent))
+	if len(asSent) != 2 {
+		t.Fatalf("%d mails were refused, want the transcript and its file", len(asSent))
 	}
 
 	post("Refused", "later")
@@ -139,7 +139,7 @@ func TestRefusedMailDelaysOnlyItsOwnErasure(t *testing.T) {
 		t.Error("after the erasure, a replay gives another mail")
 	}
 
-	api("POST", "/feeds/mail/release", `{"mails":1,"reason":"imported"}`, nil)
+	api("POST", "/feeds/mail/release", `{"mails":2,"reason":"imported"}`, nil)
 	onlyLeft()
 	if mails := replay(); len(mails) != 0 {
 		t.Errorf("a replay gives %d mails that were released", len(mails))
