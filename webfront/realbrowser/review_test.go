@@ -295,7 +295,8 @@ func (s *reviewScene) wantReport(result string) {
 }
 
 func (s *reviewScene) changeAndRemoveSupervision() {
-	b := s.officer
+	b := openConsole(s.t, s.place, "Carol") // these changes need a sign-in of the last five minutes
+	b.visit("#/supervisions/supervision/Desk")
 	b.enter(labelled("//main", "Sample"), consoleAll+"5%"+enterKey)
 	b.answer("Save anyway")
 	b.find(labelled("//main", "Sample") + `[@value="5%"]`)
