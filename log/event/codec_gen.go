@@ -1787,6 +1787,7 @@ func (m *ReviewPeriodOpened) code(c *wire.Coder) {
 	wire.Uint(c, 5, &m.AtLeast)
 	wire.Uint(c, 6, &m.DueSeconds)
 	c.Bytes(7, &m.SeedSHA256)
+	c.Bool(8, &m.Files)
 }
 
 func (m *ReviewPeriodOpened) codeBody(c *wire.Coder) {
@@ -1948,6 +1949,7 @@ func (m *SupervisionInfo) Code(c *wire.Coder) {
 	wire.Uint(c, 4, &m.AtLeast)
 	wire.Uint(c, 5, &m.EverySeconds)
 	wire.Uint(c, 6, &m.DueSeconds)
+	c.Bool(7, &m.Files)
 }
 
 func (m *SupervisionRemoved) code(c *wire.Coder) {

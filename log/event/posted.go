@@ -25,6 +25,10 @@ type Posted struct {
 
 	// OtherSender says that either this version or the first one was sent with a token, but not both.
 	OtherSender bool `json:",omitempty" since:"v0.6"`
+
+	// FileToReview says that the message has a file, and that one of Supervisions queues such messages. Unlike Links,
+	// it outlasts an erasure, and a verifier sees it.
+	FileToReview bool `json:",omitempty" since:"v0.6"`
 }
 
 func (*Posted) traits() KindTraits {
@@ -67,6 +71,7 @@ func (e *Posted) code(c *wire.Coder) {
 	}
 	wire.Uints(c, 8, &e.Supervisions)
 	c.Bool(9, &e.OtherSender)
+	c.Bool(10, &e.FileToReview)
 	e.Traits.code(c)
 }
 func (e *Posted) codeBody(c *wire.Coder) {

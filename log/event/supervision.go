@@ -20,6 +20,9 @@ type SupervisionInfo struct {
 
 	EverySeconds uint64 `wire:"5" hidden:"label" siem:"send"` // the length of a period
 	DueSeconds   uint64 `wire:"6" hidden:"label" siem:"send"` // an item is overdue after this time in the queue
+
+	// Files puts every message with a file into the queue, because no content policy reads files.
+	Files bool `wire:"7" json:",omitempty" since:"v0.6" hidden:"label" siem:"send"`
 }
 
 // SupervisionSet creates a supervision or replaces its definition. The reviewers change at once, and everything else
@@ -73,6 +76,8 @@ type ReviewPeriodOpened struct {
 	DueSeconds  uint64        `wire:"6" hidden:"label" siem:"send"`
 	SeedSHA256  []byte        `wire:"7" hidden:"label"`
 	Secret      Secret        `wirebody:"inline"` // body: the seed, encrypted with the pool's key
+
+	Files bool `wire:"8" json:",omitempty" since:"v0.6" hidden:"label" siem:"send"` // as in SupervisionInfo
 }
 
 func (*ReviewPeriodOpened) traits() KindTraits {

@@ -15,7 +15,7 @@ func TestNewFieldsOfMessagesAreTraits(t *testing.T) {
 	const older = " Endpoint MessageID Alert Unlogged Text RTF Story Title Links Replaces Author PostedAt Source ByAdmin Traits "
 	const ofTheImport = " Former SourceID AuthorName Answers Awaits Pinned Reactions " // a post cannot have these
 	// Clients choose traits, and must not choose these.
-	const notForClients = " Supervisions OtherSender Bot "
+	const notForClients = " Supervisions OtherSender FileToReview Bot "
 	for _, in := range []reflect.Type{reflect.TypeFor[Posted](), reflect.TypeFor[MessageImported]()} {
 		for i := range in.NumField() {
 			if name := in.Field(i).Name; !strings.Contains(older+ofTheImport+notForClients, " "+name+" ") {

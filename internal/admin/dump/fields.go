@@ -19,6 +19,9 @@ func (l *line) fields(ev event.Event, erased bool) {
 		if ev.OtherSender {
 			l.add("other_sender", true)
 		}
+		if ev.FileToReview {
+			l.add("file_to_review", true)
+		}
 	case *event.CategoryCreated:
 		l.category(ev.Category, ev.Info)
 	case *event.CategoryChanged:
@@ -118,6 +121,9 @@ func (l *line) fields(ev event.Event, erased bool) {
 		l.add("at_least", ev.AtLeast)
 		l.add("due_seconds", ev.DueSeconds)
 		l.add("seed_sha256", valueOf(reflect.ValueOf(ev.SeedSHA256)))
+		if ev.Files {
+			l.add("files", true)
+		}
 	case *event.FactorAdded: // without the sealed secret
 		l.add("factor", ev.Factor)
 		l.add("type", ev.Type)

@@ -22,6 +22,7 @@ type Supervision struct {
 	Reviewers  []Who               `json:"reviewers"`
 	Sample     string              `json:"sample" doc:"share of the messages that is drawn, such as 2%"`
 	AtLeast    uint64              `json:"at_least" doc:"messages of each author in the sample of a period"`
+	Files      bool                `json:"files" doc:"every message with a file enters the queue"`
 	Every      string              `json:"every" doc:"length of a period"`
 	Due        string              `json:"due" doc:"time in the queue after which an item is overdue"`
 	Period     uint64              `json:"period" doc:"number of the latest period"`
@@ -39,6 +40,7 @@ type SupervisionChange struct {
 	Reviewers *ListChange   `json:"reviewers,omitempty" doc:"addresses, or admin:NAME"`
 	Sample    *string       `json:"sample,omitempty" doc:"0% to 100%; default 2%"`
 	AtLeast   *uint64       `json:"at_least,omitempty" doc:"messages of each author in a sample; default 1"`
+	Files     *bool         `json:"files,omitempty" doc:"also queue every message with a file; default false"`
 	Every     *string       `json:"every,omitempty" doc:"length of a period; default 1d"`
 	Due       *string       `json:"due,omitempty" doc:"time to review an item; default 7d"`
 	Create    bool          `json:"create,omitempty" doc:"fail if the supervision exists"`
@@ -69,7 +71,7 @@ func FindSupervision(s *chat.State, identity string) (chat.Supervision, error) {
 func ShowSupervision(v View, s *chat.Supervision) Supervision {
 	out := Supervision{
 		Name: s.Name, ID: s.ID, Users: v.list(s.Info.Users), Reviewers: v.list(s.Info.Reviewers),
-		Sample: showRate(s.Info.Rate), AtLeast: s.Info.AtLeast,
+		Sample: showRate(s.Info.Rate), AtLeast: s.Info.AtLeast, Files: s.Info.Files,
 		Every: showSeconds(s.Info.EverySeconds), Due: showSeconds(s.Info.DueSeconds),
 		Period: s.Period.Number, Removed: s.Removed, Revision: s.Revision,
 	}
@@ -80,6 +82,9 @@ func ShowSupervision(v View, s *chat.Supervision) Supervision {
 	sameSample := s.Period.Rate == s.Info.Rate && s.Period.AtLeast == s.Info.AtLeast
 	if !s.Removed && (!sameSample || !slices.Equal(s.Period.Users, s.Info.Users)) {
 		out.Notes = []string{"the current period still has the earlier users and sample"}
+	}
+	if !s.Removed && s.Period.Files != s.Info.Files {
+		out.Notes = append(out.Notes, "the change for messages with a file applies from the next period")
 	}
 	return out
 }
@@ -93,6 +98,7 @@ func SupervisionCommand(s *chat.State, name string, c *SupervisionChange) (*chat
 		cmd.Info, cmd.Revision = present.Info, present.Revision
 	}
 	Set(&cmd.Revision, c.Revision)
+	Set(&cmd.Info.Files, c.Files)
 	if err := c.applyPeople(s, &cmd.Info); err != nil {
 		return nil, err
 	}

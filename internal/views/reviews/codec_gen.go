@@ -17,6 +17,7 @@ func (m *Item) Code(c *wire.Coder) {
 	wire.Uints(c, 7, &m.Verdicts)
 	wire.Str(c, 8, &m.LastReviewer)
 	wire.Uint(c, 9, &m.Repeats)
+	c.Bool(20, &m.ForFile)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -40,4 +41,5 @@ func (m *period) Code(c *wire.Coder) {
 	wire.Uint(c, 2, &m.atLeast)
 	wire.Int(c, 3, &m.dueAfter)
 	wire.Uint(c, 4, &m.drawnTo)
+	c.Bool(5, &m.files)
 }

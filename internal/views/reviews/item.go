@@ -26,6 +26,8 @@ type Item struct {
 	LastReviewer event.Principal `wire:"8"` // who gave the latest verdict
 	// Repeats is the offset of the reporter's previous report of any version of the message, or 0.
 	Repeats event.Offset `wire:"9"`
+	// ForFile says that the message has a file, and that its supervision queues all such messages.
+	ForFile bool `wire:"20"`
 }
 
 // IsOpen reports whether the item still needs a verdict. An escalated one does.

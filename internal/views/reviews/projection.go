@@ -53,14 +53,14 @@ func (q *Queue) Apply(w projections.Writer, e event.Envelope) error {
 	}
 	switch v := e.Event.(type) {
 	case *event.Posted:
-		return addToPopulations(rows, &e, v)
+		return errors.Join(addToPopulations(rows, &e, v), addForFile(rows, &e, v))
 	case *event.ContentMatched:
 		return addMatch(rows, &e, v)
 	case *event.MessageReported:
 		return addReport(rows, &e, &v.Report)
 	case *event.ReviewPeriodOpened:
 		return withPeriod(rows, v.Supervision, func(p *period) error {
-			p.rate, p.atLeast = v.Rate, v.AtLeast
+			p.rate, p.atLeast, p.files = v.Rate, v.AtLeast, v.Files
 			p.dueAfter = event.Time(v.DueSeconds) * event.Time(time.Second)
 			return nil
 		})
@@ -81,6 +81,31 @@ func addToPopulations(rows store, e *event.Envelope, posted *event.Posted) error
 			return err
 		}
 		if err := rows.Set(neededKey(e.Room, e.Offset, event.ReviewItem{Supervision: queue}), nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addForFile queues a message with a file in the supervisions that ask for that.
+func addForFile(rows store, e *event.Envelope, posted *event.Posted) error {
+	if !posted.FileToReview {
+		return nil
+	}
+	room, by, at, offset := e.Room, e.By, e.At, e.Offset
+	for _, queue := range posted.Supervisions {
+		err := withPeriod(rows, queue, func(p *period) error {
+			if !p.files {
+				return nil
+			}
+			return changeItem(rows, event.ReviewItem{Supervision: queue, Offset: offset}, func(item *Item) {
+				item.Room, item.MessageID, item.Text = room, posted.MessageID, offset
+				item.Author, item.WrittenAt = by, at
+				item.QueuedAt, item.Due = at, at+p.dueAfter
+				item.ForFile = true
+			})
+		})
+		if err != nil {
 			return err
 		}
 	}
@@ -147,7 +172,7 @@ func addSample(rows store, e *event.Envelope, closed *event.ReviewPeriodClosed) 
 				item.Room, item.MessageID, item.Text = message.room, message.messageID, message.offset
 				item.Author, item.WrittenAt = message.author, message.postedAt
 				item.Period = closed.Period
-				if item.Match == 0 { // otherwise it is in the queue already
+				if item.Match == 0 && !item.ForFile { // otherwise it is in the queue already
 					item.QueuedAt, item.Due = at, at+p.dueAfter
 				}
 			})

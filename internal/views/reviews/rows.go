@@ -112,6 +112,7 @@ type period struct {
 	atLeast  uint64       `wire:"2"`
 	dueAfter event.Time   `wire:"3"`
 	drawnTo  event.Offset `wire:"4"` // the last offset of the period before
+	files    bool         `wire:"5"`
 }
 
 // candidate is a message in the population of an open period.

@@ -124,6 +124,9 @@ func sourcesOf(item *reviews.Item) []string {
 	if item.Outcome != "" {
 		sources = append(sources, string(item.Outcome))
 	}
+	if item.ForFile {
+		sources = append(sources, "file")
+	}
 	if item.Period != 0 {
 		sources = append(sources, "sample")
 	}

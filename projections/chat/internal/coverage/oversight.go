@@ -122,6 +122,9 @@ func weakerSampling(was, is *event.SupervisionInfo) (ways []string) {
 		const text = "at least %s of each person instead of %d"
 		ways = append(ways, fmt.Sprintf(text, plain.Count(is.AtLeast, "message"), was.AtLeast))
 	}
+	if was.Files && !is.Files {
+		ways = append(ways, "no longer every message with a file")
+	}
 	if is.EverySeconds > was.EverySeconds {
 		ways = append(ways, "periods of "+duration(is.EverySeconds)+" instead of "+duration(was.EverySeconds))
 	}

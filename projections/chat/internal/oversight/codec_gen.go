@@ -26,6 +26,7 @@ func (m *Period) Code(c *wire.Coder) {
 	wire.Uint(c, 8, &m.AtLeast)
 	c.Bytes(9, &m.SeedSHA256)
 	c.Sub(10, m.SealedSeed.Code)
+	c.Bool(11, &m.Files)
 }
 
 func (m *RecentVerdict) code(c *wire.Coder) {

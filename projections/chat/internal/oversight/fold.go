@@ -65,7 +65,7 @@ func (t *Tables) openPeriod(e *event.Envelope, v *event.ReviewPeriodOpened, save
 	}
 	s.Period = Period{
 		Number: v.Period, Open: true, Offset: e.Offset, Began: e.At, Ends: v.Ends, Users: s.Info.Users,
-		Rate: v.Rate, AtLeast: v.AtLeast, SeedSHA256: v.SeedSHA256, SealedSeed: v.Secret,
+		Rate: v.Rate, AtLeast: v.AtLeast, Files: v.Files, SeedSHA256: v.SeedSHA256, SealedSeed: v.Secret,
 	}
 	t.supervisions.Put(save, &s)
 	return nil

@@ -47,6 +47,7 @@ type Period struct {
 	AtLeast    uint64            `wire:"8"`
 	SeedSHA256 []byte            `wire:"9"`
 	SealedSeed event.Secret      `wire:"10"`
+	Files      bool              `wire:"11"`
 }
 
 // IsOver reports whether an open period is to be closed. So is one that began in the future: a wrong clock has opened
@@ -152,6 +153,12 @@ func (t *Tables) SupervisionsOf(dir *directory.Directory, user event.Principal) 
 		return true
 	})
 	return covering
+}
+
+// QueuesFiles reports whether the open period of a supervision queues every message with a file.
+func (t *Tables) QueuesFiles(id event.SupervisionID) bool {
+	s, _ := t.Supervision(id)
+	return s.Period.Files
 }
 
 // ListsAny reports whether a sorted list has one of some principals. The tables keep their lists of principals sorted.

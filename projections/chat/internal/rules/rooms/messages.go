@@ -137,6 +137,7 @@ func (d Decider) postAs(c *Post, replaces event.Replaced) (rules.Decision, error
 	}
 	if !replaces.Withdrawn {
 		posted.Supervisions = d.State.Oversight.SupervisionsOf(d.State.Dir, d.By)
+		posted.FileToReview = slices.ContainsFunc(posted.Supervisions, d.State.Oversight.QueuesFiles) && sharesFile(c)
 	}
 	return d.One(c.Room, posted, rules.Result{Room: c.Room, MessageID: id})
 }
@@ -150,6 +151,9 @@ func (d Decider) unarchived(r *state.Room, cat *state.CategoryRow) bool {
 func hasFile(links []event.Link) bool {
 	return slices.ContainsFunc(links, func(l event.Link) bool { return l.Kind == event.LinkFile })
 }
+
+// sharesFile reports whether a message has a file, or the address of one in its text.
+func sharesFile(c *Post) bool { return hasFile(c.Links) || strings.Contains(c.Text, fileLink) }
 
 // silent refuses a caller who may read a room, but not post (R6).
 func (d Decider) silent(what string, r *state.Room) *refusal.Refusal {
@@ -205,12 +209,11 @@ func checkPost(c *Post, limits event.ConfigurationInfo, files bool) error {
 	case len(c.Links) > MaxLinks:
 		return refuse(refusal.CodeTooLarge, "the message has %d links; the maximum is %d", len(c.Links), MaxLinks)
 	}
-	anyFile := strings.Contains(c.Text, fileLink)
 	for i := range c.Links {
 		l := &c.Links[i]
 		switch l.Kind {
 		case event.LinkFile:
-			if anyFile = true; l.Size > limits.MaxFileSizeKB<<10 {
+			if l.Size > limits.MaxFileSizeKB<<10 {
 				return refuse(refusal.CodeTooLarge, "a file has %d bytes; the maximum is %d KB", l.Size, limits.MaxFileSizeKB)
 			}
 		case event.LinkURL, event.LinkRoom:
@@ -227,7 +230,7 @@ func checkPost(c *Post, limits event.ConfigurationInfo, files bool) error {
 			return err
 		}
 	}
-	if anyFile && !files {
+	if !files && sharesFile(c) {
 		return refuse(refusal.CodeForbidden, "the category of the room does not allow files")
 	}
 	return nil

@@ -45,7 +45,7 @@ func (d Decider) nextPeriod(s *oversight.Supervision, seed *chatcmd.SealedSeed) 
 	}
 	return d.Draft("", &event.ReviewPeriodOpened{
 		Supervision: s.ID, Period: s.Period.Number + 1, Ends: periodEnd(d.Env.At, s.Info.EverySeconds),
-		Rate: s.Info.Rate, AtLeast: s.Info.AtLeast, DueSeconds: s.Info.DueSeconds,
+		Rate: s.Info.Rate, AtLeast: s.Info.AtLeast, DueSeconds: s.Info.DueSeconds, Files: s.Info.Files,
 		SeedSHA256: seed.SHA256, Secret: seed.Secret,
 	}), nil
 }

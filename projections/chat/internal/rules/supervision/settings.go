@@ -28,7 +28,7 @@ const (
 
 // Set decides a SetSupervision.
 func (d Decider) Set(c *chatcmd.SetSupervision) (rules.Decision, error) {
-	if err := d.State.CheckFormat(&event.SupervisionSet{}); err != nil {
+	if err := d.State.CheckFormat(&event.SupervisionSet{Info: c.Info}); err != nil {
 		return rules.Decision{}, err
 	}
 	if err := rules.CheckTitle("supervision", c.Name, rules.MaxNameCharacters); err != nil {
