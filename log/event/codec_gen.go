@@ -97,6 +97,8 @@ const (
 	KindPictureSet            Kind = 133
 	KindProfileCleared        Kind = 134
 	KindPictureSynced         Kind = 135
+	KindErasureOrdered        Kind = 136
+	KindNotificationWordsSet  Kind = 137
 	KindDirectorySet          Kind = 140
 	KindDirectoryRemoved      Kind = 141
 	KindDirectorySynced       Kind = 142
@@ -243,6 +245,8 @@ var declaredKinds = []row{
 	rowOf[PictureSet](),
 	rowOf[ProfileCleared](),
 	rowOf[PictureSynced](),
+	rowOf[ErasureOrdered](),
+	rowOf[NotificationWordsSet](),
 	rowOf[DirectorySet](),
 	rowOf[DirectoryRemoved](),
 	rowOf[DirectorySynced](),
@@ -565,6 +569,12 @@ func (*ProfileCleared) Kind() Kind { return KindProfileCleared }
 
 // Kind implements Event.
 func (*PictureSynced) Kind() Kind { return KindPictureSynced }
+
+// Kind implements Event.
+func (*ErasureOrdered) Kind() Kind { return KindErasureOrdered }
+
+// Kind implements Event.
+func (*NotificationWordsSet) Kind() Kind { return KindNotificationWordsSet }
 
 // Kind implements Event.
 func (*DirectorySet) Kind() Kind { return KindDirectorySet }
@@ -1109,6 +1119,13 @@ func (m *EnrolmentLinkIssued) code(c *wire.Coder) {
 	wire.Int(c, 4, &m.Expires)
 }
 
+func (m *ErasureOrdered) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.Person)
+	wire.Subs(c, 3, &m.Addresses, (*Tenure).Code)
+	wire.Uint(c, 4, &m.UpTo)
+}
+
 func (m *FactorAdded) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Factor)
 	wire.Str(c, 2, &m.Type)
@@ -1527,6 +1544,10 @@ func (m *NodeStarted) code(c *wire.Coder) {
 	wire.Uint(c, 3, &m.IDFloor)
 }
 
+func (m *NotificationWordsSet) code(c *wire.Coder) {
+	wire.Strs(c, 1, &m.Words)
+}
+
 // Code reads or writes the fields in the wire format.
 func (m *OffsetRange) Code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.First)
@@ -1708,6 +1729,13 @@ func (m *Reaction) Code(c *wire.Coder) {
 	wire.Strs(c, 2, &m.By)
 }
 
+// Code reads or writes the fields in the wire format.
+func (m *ReactionRef) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.MessageID)
+	wire.Str(c, 2, &m.By)
+	wire.Int(c, 3, &m.At)
+}
+
 func (m *ReasonGiven) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Reason)
 }
@@ -1762,6 +1790,7 @@ func (m *ReportNoted) code(c *wire.Coder) {
 
 func (m *ReportNoted) codeBody(c *wire.Coder) {
 	wire.Str(c, 1, &m.Note)
+	c.Bool(2, &m.ByReporter)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -1964,9 +1993,17 @@ func (m *SupervisionSet) code(c *wire.Coder) {
 	wire.Strs(c, 22, &m.AtOnce)
 }
 
+// Code reads or writes the fields in the wire format.
+func (m *Tenure) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Address)
+	wire.Int(c, 2, &m.From)
+	wire.Int(c, 3, &m.To)
+}
+
 func (m *TextsErased) code(c *wire.Coder) {
 	wire.Uints(c, 1, &m.Events)
 	wire.Uints(c, 2, &m.Deferred)
+	wire.Subs(c, 3, &m.Reactions, (*ReactionRef).Code)
 }
 
 func (m *ThreadMarked) code(c *wire.Coder) {

@@ -129,11 +129,7 @@ func (d *Disclosure) code(c *wire.Coder) {
 }
 
 func (d *Disclosure) codeBody(c *wire.Coder) {
-	wire.Subs(c, 20, (*[]Tenure)(&d.People), func(t *Tenure, c *wire.Coder) {
-		wire.Str(c, 1, &t.Address)
-		wire.Int(c, 2, &t.From)
-		wire.Int(c, 3, &t.To)
-	})
+	wire.Subs(c, 20, (*[]Tenure)(&d.People), (*Tenure).Code)
 	wire.Strs(c, 21, &d.Conversations)
 	wire.Str(c, 22, &d.Words)
 	wire.Str(c, 23, &d.Match)

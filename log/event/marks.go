@@ -79,7 +79,7 @@ type SavedMessage struct {
 	Message uint64 `wire:"2"`
 }
 
-// PreferencesSet replaces the preferences of Meta.By.
+// PreferencesSet replaces the preferences of Meta.By. From Format06 on, it leaves Words to NotificationWordsSet.
 //
 //wiregen:kind 148
 type PreferencesSet Preferences
@@ -93,3 +93,18 @@ func (*PreferencesSet) traits() KindTraits {
 }
 
 func (e *PreferencesSet) code(c *wire.Coder) { (*Preferences)(e).Code(c) }
+
+// NotificationWordsSet replaces Preferences.Words of Meta.By. Unlike a PreferencesSet, it can be erased.
+//
+//wiregen:kind 137
+type NotificationWordsSet struct {
+	Words []string `wire:"1" hidden:"body"`
+}
+
+func (*NotificationWordsSet) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.6", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: ContentSearch, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
+}

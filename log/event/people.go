@@ -87,9 +87,9 @@ func (p Principal) ParkedID() UserID {
 
 // Tenure is the period in which somebody had an address.
 type Tenure struct {
-	Address Principal `json:"address" siem:"send"`
-	From    Time      `json:"from,omitempty" siem:"send"` // included; 0: open
-	To      Time      `json:"to,omitempty" siem:"send"`   // included; 0: open
+	Address Principal `wire:"1" json:"address" siem:"send"`
+	From    Time      `wire:"2" json:"from,omitempty" siem:"send"` // included; 0: open
+	To      Time      `wire:"3" json:"to,omitempty" siem:"send"`   // included; 0: open
 }
 
 // Always reports whether both ends are open.

@@ -11,6 +11,15 @@ type TextsErased struct {
 	// Deferred are searches and reads, ascending, that keep their words while a legal hold or a minimum retention
 	// covers them. This event does not erase them; a later one does.
 	Deferred []Offset `wire:"2" json:",omitempty" since:"v0.5" siem:"send"`
+	// Reactions leave messages of the room Meta.Room that stay. Their emoji are among Events.
+	Reactions []ReactionRef `wire:"3" json:",omitempty" since:"v0.6"`
+}
+
+// ReactionRef names a reaction without its emoji.
+type ReactionRef struct {
+	MessageID uint64    `wire:"1"`
+	By        Principal `wire:"2"`
+	At        Time      `wire:"3"` // of an imported reaction: that of its message
 }
 
 func (*TextsErased) traits() KindTraits {
@@ -51,4 +60,30 @@ func RemovalOf(e *Envelope) func(m MessageRef, by Principal, at Time) bool {
 		return func(m MessageRef, _ Principal, _ Time) bool { return named[m] }
 	}
 	return nil
+}
+
+// ErasureOrdered releases the texts of a person for erasure, and empties their notification words. The pool erases each
+// text with MessagesRemoved or TextsErased as soon as nothing protects it.
+//
+//wiregen:kind 136
+type ErasureOrdered struct {
+	User   Principal `wire:"1" siem:"send"` // the account may be removed
+	Person UserID    `wire:"2" siem:"send"` // empty for an author of imported messages who never had an id
+	// Addresses and UpTo limit the order: it covers the events up to that offset that were written under them.
+	Addresses []Tenure `wire:"3" hidden:"label"`
+	UpTo      Offset   `wire:"4" siem:"send"`
+}
+
+func (*ErasureOrdered) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.6", CausedBy: ByAdmin, Topics: TopicRemovals, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Ordered the erasure of the texts of {{.User.Address}}",
+		About: about(func(e *ErasureOrdered) Principal { return e.User }),
+	}
+}
+
+// Covers reports whether the order means a text with an offset, an author and a time.
+func (e *ErasureOrdered) Covers(o Offset, by Principal, at Time) bool {
+	return o <= e.UpTo && Tenures(e.Addresses).Has(by, at)
 }

@@ -132,7 +132,7 @@ type Report struct {
 	Author    Principal    `wire:"6"`
 	PostedAt  Time         `wire:"7"`
 	Reason    ReportReason `wire:"8"`
-	Note      string       `wire:"9"`
+	Note      string       `wire:"9"` // from Format06 on, a ReportNoted has it, so that it can be erased
 }
 
 // MessageReported says that somebody has reported a message to the compliance officers. Meta.By is the pool, and
@@ -202,16 +202,18 @@ func (*MessageReviewed) traits() KindTraits {
 }
 
 // ReportNoted has the note of the verdict on a report, which is the event before it. Such a note may name the reporter,
-// so it is as secret as the report.
+// so it is as secret as the report. It is erased only from Format06 on.
 //
 //wiregen:kind 199
 type ReportNoted struct {
 	Note string `wirebody:"1"`
+	// ByReporter says that it is the reporter's own note. The event before it is then the MessageReported.
+	ByReporter bool `wirebody:"2" json:",omitempty" since:"v0.6"`
 }
 
 func (*ReportNoted) traits() KindTraits {
 	return KindTraits{
-		Since: "v0.5", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: KeptSecret,
+		Since: "v0.5", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableSecret,
 		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
 		SecurityEvent: No, Sentence: "Added a note to a report",
 	}

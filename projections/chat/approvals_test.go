@@ -266,6 +266,9 @@ var guardedChanges = []struct {
 		o.commit([]event.Draft{{Meta: event.Meta{By: o.ann.By}, Event: added}})
 		return &ResetFactors{User: o.ann.By}
 	}},
+	{"person", "other texts of cat", func(o *office) Command {
+		return &chatcmd.OrderErasure{User: user("cat"), Addresses: o.s.People().Find(user("cat")), UpTo: 1}
+	}},
 	{"profile", "clear the profile of cat", func(o *office) Command {
 		cat, _ := o.s.People().At(user("cat"), o.now)
 		return &chatcmd.ClearProfile{Person: cat.ID}

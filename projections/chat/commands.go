@@ -145,6 +145,8 @@ var commands = []row{
 	command(134, adminsBy("R9", roles.MessageRemove), accounts.Decider.ClearProfile),
 	command(135, admins(roles.PoolItself), accounts.Decider.SyncPicture),
 	command(136, users(roles.ActAsUser), accounts.Decider.SetOwnName),
+	command(137, adminsBy("R9", roles.MessageRemove), accounts.Decider.OrderErasure),
+	command(138, admins(roles.PoolItself), rooms.Decider.EraseReactions),
 
 	command(205, users(roles.ActAsUser), accounts.Decider.AddFactor),
 	command(206, users(roles.ActAsUser), accounts.Decider.RenewRecoveryCodes),

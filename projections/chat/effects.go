@@ -66,6 +66,10 @@ func (d decider) effectOf(e *event.Draft) effect.Effect {
 		}
 		return effect.OnPool(effect.EraseTexts).
 			Described("erase the words of searches and other texts that go with removed messages")
+	case *event.ErasureOrdered:
+		return effect.OnAccount(effect.ErasePerson, d.By, v.User, uint64(v.UpTo)).
+			Described("erase the messages, files and other texts of %s up to event %d, each once nothing protects it",
+				v.User.Address(), v.UpTo)
 	case *event.ProfileCleared:
 		return effect.OnAccount(effect.ClearProfile, d.By, v.User).
 			Described("clear the profile of %s, and erase all its earlier texts and pictures", v.User.Address())

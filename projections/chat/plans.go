@@ -107,6 +107,8 @@ func (p Plan) identity() []byte {
 			c = &SetHold{Hold: v.Hold, Info: info}
 		case *chatcmd.SetSupervision:
 			c = &chatcmd.SetSupervision{Name: v.Name, Info: v.Info}
+		case *chatcmd.OrderErasure:
+			c = &chatcmd.OrderErasure{User: v.User, Person: v.Person}
 		case *CreateUser:
 			c = &CreateUser{User: v.User, Info: v.Info}
 		case *ChangeUser:

@@ -19,6 +19,19 @@ func (s *State) ProfileClearedAt(person event.UserID) event.Offset {
 	return s.state.Profiles.ClearedAt(person)
 }
 
+// IsErased reports whether the erasure of a person was ever ordered. A directory gives such a person no picture.
+func (s *State) IsErased(person event.UserID) bool { return s.state.Profiles.IsErased(person) }
+
+// NotificationWordsAt returns the offset of the event.NotificationWordsSet that is in force for a user, or 0.
+func (s *State) NotificationWordsAt(user event.Principal) event.Offset {
+	return s.state.Personal.WordsAt(user)
+}
+
+// ForgetNotificationWords is ForgetTexts for the notification words of a user.
+func (s *State) ForgetNotificationWords(user event.Principal) {
+	s.state.Personal.SetWords(nil, user, nil, s.NotificationWordsAt(user))
+}
+
 // IsBot reports whether an account is a bot account, or has a token for all its rooms now. That says nothing about
 // its messages: see event.Posted.ByBot.
 func (s *State) IsBot(user event.Principal) bool {

@@ -70,9 +70,15 @@ var errUpdater = errors.New("internal error: a reaction needs a projections.Upda
 func react(w projections.Writer, e *event.Envelope) error {
 	switch v := e.Event.(type) {
 	case *event.Reacted:
-		if !e.Erased { // otherwise a later event removes the message
+		if !e.Erased { // otherwise a later event removes the message or the reaction
 			return count(w, e, v.MessageID, e.At, v.Undone, v.Ordinal,
 				event.Reaction{Emoji: v.Emoji, By: []event.Principal{cmp.Or(v.Under, e.By)}})
+		}
+	case *event.TextsErased:
+		for _, ref := range v.Reactions {
+			if err := takeBack(w, e, ref); err != nil {
+				return err
+			}
 		}
 	case *event.MessageImported:
 		if len(v.Reactions) > 0 {
@@ -80,6 +86,30 @@ func react(w projections.Writer, e *event.Envelope) error {
 		}
 	}
 	return nil
+}
+
+// takeBack removes a reaction, if its message has it.
+func takeBack(w projections.Writer, e *event.Envelope, ref event.ReactionRef) error {
+	rows, ok := w.(projections.ReadWriter)
+	if !ok {
+		return errUpdater
+	}
+	var found []Reactor
+	first := reactorKey(e.Room, ref.MessageID, ref.By, "", 0)
+	err := rows.Scan(first, append(slices.Clip(first), 0xff), func(k, v []byte) bool {
+		if len(v) == 8 && event.Time(binary.BigEndian.Uint64(v)) == ref.At {
+			emoji, suffix, _ := strings.Cut(string(k[len(first):]), "\x00")
+			ordinal, _ := binary.Uvarint([]byte(suffix))
+			found = append(found, Reactor{Emoji: emoji, Ordinal: ordinal})
+		}
+		return true
+	})
+	for _, r := range found {
+		reaction := event.Reaction{Emoji: r.Emoji, By: []event.Principal{ref.By}}
+		err = errors.Join(err, count(w, e, ref.MessageID, 0, true, r.Ordinal, reaction))
+	}
+	// A node that has never seen the emoji must give clients the same offset of the last change.
+	return errors.Join(err, count(w, e, ref.MessageID, 0, true, 0))
 }
 
 // count adds reactions, or takes them away. One that is so already does not count.

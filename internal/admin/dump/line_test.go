@@ -204,6 +204,9 @@ func everyKind() []event.Event {
 		&event.MembersListed{Endpoint: "bot-00000000000000b1"},
 		&event.GroupsClaimed{User: "sip:bob@contoso.test", Waiting: event.WaitingChanges{Groups: []event.GroupID{"g"}}},
 		&event.GroupsAccepted{User: "sip:bob@contoso.test"},
+		&event.ErasureOrdered{User: "sip:bob@contoso.test", Person: "7061726c-1", UpTo: 46,
+			Addresses: []event.Tenure{{Address: "sip:bob@contoso.test"}}},
+		&event.NotificationWordsSet{Words: []string{"outage"}},
 	}
 }
 

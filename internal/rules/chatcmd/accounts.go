@@ -75,6 +75,23 @@ type ClearProfile struct {
 	Person event.UserID `wire:"1"`
 }
 
+// OrderErasure clears the profile of a person, and lets the pool erase their texts. The fields are as in
+// event.ErasureOrdered.
+type OrderErasure struct {
+	User      event.Principal `wire:"1"`
+	Person    event.UserID    `wire:"2"`
+	Addresses []event.Tenure  `wire:"3"`
+	UpTo      event.Offset    `wire:"4"`
+}
+
+// EraseReactions is chat.EraseTexts for reactions to messages that stay.
+type EraseReactions struct {
+	Room      event.RoomID        `wire:"1"`
+	Events    []event.Offset      `wire:"2"`
+	Holds     event.Offset        `wire:"3"`
+	Reactions []event.ReactionRef `wire:"4"`
+}
+
 // SyncPicture gives an account the picture that its directory has. The fields are as in event.PictureSynced.
 type SyncPicture struct {
 	Person   event.UserID `wire:"1"`

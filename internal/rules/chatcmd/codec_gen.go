@@ -83,6 +83,14 @@ func (m *EndProviderSignIns) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *EraseReactions) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	wire.Uints(c, 2, &m.Events)
+	wire.Uint(c, 3, &m.Holds)
+	wire.Subs(c, 4, &m.Reactions, (*event.ReactionRef).Code)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *GroupsClaim) Code(c *wire.Coder) {
 	c.Bool(1, &m.Present)
 	wire.Strs(c, 2, &m.Values)
@@ -152,6 +160,14 @@ func (m *MarkThread) Code(c *wire.Coder) {
 	wire.Str(c, 3, &m.Change)
 	wire.Uint(c, 4, &m.Read)
 	wire.Strs(c, 5, &m.Mentioned)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *OrderErasure) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.User)
+	wire.Str(c, 2, &m.Person)
+	wire.Subs(c, 3, &m.Addresses, (*event.Tenure).Code)
+	wire.Uint(c, 4, &m.UpTo)
 }
 
 // Code reads or writes the fields in the wire format.

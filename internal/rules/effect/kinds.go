@@ -9,6 +9,7 @@ const (
 	ClearRoom        Kind = "clear_room"
 	RemoveRoom       Kind = "remove_room"
 	EraseTexts       Kind = "erase_texts"
+	ErasePerson      Kind = "erase_person"
 	ClearProfile     Kind = "clear_profile"
 	PurgeExpired     Kind = "purge_expired"
 	ShortenRetention Kind = "shorten_retention"
@@ -120,6 +121,7 @@ var rules = map[Kind]rule{
 	ClearRoom:        {erases, always, always, erasing},
 	RemoveRoom:       {erases, always, always, erasing},
 	EraseTexts:       {erases, always, always, erasing},
+	ErasePerson:      {erases, always, always, erasing},
 	ClearProfile:     {erases, always, always, erasing},
 	PurgeExpired:     {erases, never, always, erasing}, // the pool would do it by itself
 	ShortenRetention: {erases, always, always, "a shorter retention"},

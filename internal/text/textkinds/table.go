@@ -16,6 +16,11 @@ const (
 
 func isBlocked(e event.Event) bool { return !event.FollowsItsText(e) }
 
+func isByReporter(e event.Event) bool {
+	noted, ok := e.(*event.ReportNoted)
+	return !ok || noted.ByReporter
+}
+
 // The kinds of text. A new kind also needs a planter in TestEveryKindOfText.
 var (
 	Messages = declare(Kind{
@@ -88,9 +93,9 @@ var (
 	})
 	NotificationWords = declare(Kind{
 		Name:   "notification words",
-		Fields: Fields{event.KindPreferencesSet: "Words"},
+		Fields: Fields{event.KindNotificationWordsSet: "Words", event.KindPreferencesSet: "Words"},
 		Owner:  Author, SeenBy: OwnerOnly, Searched: NotSearched, Exported: Always,
-		Erased: Never, Stays: notErasable,
+		Held: true, Erased: WithPerson,
 	})
 	Contacts = declare(Kind{
 		Name:   "contact lists",
@@ -144,19 +149,21 @@ var (
 		Fields: Fields{event.KindMessageReviewed: "Note"},
 		Owner:  Organisation, SeenBy: Supervisors, Searched: NotSearched, Exported: WithMatches,
 		QuotesRooms: true,
-		Held:        true, Erased: WithMessage | ByRetention | WithRoom | WithPerson,
+		Held:        true, Erased: WithMessage | WithRoom | WithPerson,
 	})
 	Reports = declare(Kind{
 		Name:   "reports",
-		Fields: Fields{event.KindMessageReported: "Report.Note"},
+		Fields: Fields{event.KindMessageReported: "Report.Note", event.KindReportNoted: "Note"},
+		When:   isByReporter,
 		Owner:  Author, SeenBy: UninvolvedOfficers, Searched: NotSearched, Exported: NotExported,
-		Erased: Never, Stays: ofOrganisation,
+		Held: true, Erased: WithMessage | WithRoom | WithPerson,
 	})
 	ReportNotes = declare(Kind{
 		Name:   "notes on reports",
 		Fields: Fields{event.KindReportNoted: "Note"},
+		When:   func(e event.Event) bool { return !isByReporter(e) },
 		Owner:  Organisation, SeenBy: UninvolvedOfficers, Searched: NotSearched, Exported: NotExported,
-		Erased: Never, Stays: ofOrganisation,
+		Held: true, Erased: WithMessage | WithRoom | WithPerson,
 	})
 	AdminQueries = declare(Kind{
 		Name: "administrators' queries and purposes",

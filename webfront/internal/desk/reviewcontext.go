@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -110,10 +111,14 @@ func (r *Review) reportOf(item *reviews.Item) (*adminapi.ReviewReport, error) {
 	if err != nil {
 		return nil, err
 	}
+	note, err := r.noteAfter(e.Offset)
+	if err != nil {
+		return nil, err
+	}
 	reporter := r.actor(item.Reporter, e.At)
 	report := &adminapi.ReviewReport{
 		Reporter: reporter.By, ReporterName: reporter.Name, At: e.At.String(),
-		Reason: reported.Report.Reason, Note: reported.Report.Note,
+		Reason: reported.Report.Reason, Note: cmp.Or(reported.Report.Note, note),
 	}
 	if item.Repeats != 0 {
 		report.Repeats = event.ReviewItem{Offset: item.Repeats}.String()
@@ -143,15 +148,34 @@ func (r *Review) verdictsOn(item *reviews.Item) ([]adminapi.ReviewVerdict, error
 
 // noteOf returns the note of the verdict at an offset. That on a report is in the next event, if there is one.
 func (r *Review) noteOf(verdict *event.MessageReviewed, offset event.Offset) (string, error) {
-	if !verdict.OfReport || offset >= r.State.Offset() {
-		return verdict.Note, nil
+	if verdict.OfReport {
+		return r.noteAfter(offset)
+	}
+	e, err := r.event(offset)
+	if err != nil {
+		return "", err
+	}
+	return noteOrErased(e, verdict.Note), nil
+}
+
+func noteOrErased(e *event.Envelope, note string) string {
+	if e.Erased {
+		return "(note erased)"
+	}
+	return note
+}
+
+// noteAfter returns the note of the report, or of the verdict on a report, at an offset.
+func (r *Review) noteAfter(offset event.Offset) (string, error) {
+	if offset >= r.State.Offset() {
+		return "", nil
 	}
 	next, err := r.event(offset + 1)
 	if err != nil {
 		return "", err
 	}
 	if noted, ok := next.Event.(*event.ReportNoted); ok {
-		return noted.Note, nil
+		return noteOrErased(next, noted.Note), nil
 	}
 	return "", nil
 }

@@ -116,7 +116,7 @@ func (s *pictureSync) update(ctx context.Context, pictures *ldapread.Pictures, e
 	var withoutPicture, withPicture []accountEntry
 	for _, entry := range entries {
 		user, exists := st.UserByID(entry.person)
-		if !exists || user.Info.Origin.Directory != s.directory {
+		if !exists || user.Info.Origin.Directory != s.directory || st.IsErased(entry.person) {
 			continue
 		}
 		switch profile, inDirectory := st.Profile(user.URI), pictures.Entries[entry.dn]; {

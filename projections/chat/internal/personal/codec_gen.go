@@ -18,9 +18,11 @@ func (m *Profile) code(c *wire.Coder) {
 func (m *clearing) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.person)
 	wire.Uint(c, 2, &m.offset)
+	c.Bool(3, &m.erased)
 }
 
 func (m *preferences) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.user)
 	c.Sub(2, m.Preferences.Code)
+	wire.Uint(c, 3, &m.wordsAt)
 }

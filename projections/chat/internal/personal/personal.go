@@ -14,6 +14,7 @@ const skipScheme = len("sip:") // all users have it
 type preferences struct {
 	user              event.Principal `wire:"1"`
 	event.Preferences `wire:"2"`
+	wordsAt           event.Offset `wire:"3"` // of the event.NotificationWordsSet; 0: there is none
 }
 
 // contacts is the row of a user who has changed the contact list.
@@ -56,16 +57,35 @@ func (b *Book) Len() int { return b.preferences.Len() + b.contacts.Len() }
 func (b *Book) Fold(save table.Saver, user event.Principal, e event.Event) {
 	switch v := e.(type) {
 	case *event.PreferencesSet:
-		b.preferences.Put(save, &preferences{user, event.Preferences(*v)})
+		b.preferences.Put(save, &preferences{user: user, Preferences: event.Preferences(*v)})
 	case *event.ContactsChanged:
 		b.contacts.Put(save, &contacts{user, b.Contacts(user).After(&v.Change)})
 	}
 }
 
+// SetAllButWords applies a PreferencesSet of format 0.6.
+func (b *Book) SetAllButWords(save table.Saver, user event.Principal, to event.Preferences) {
+	to.Words = b.Preferences(user).Words
+	b.preferences.Put(save, &preferences{user, to, b.WordsAt(user)})
+}
+
+// SetWords replaces the notification words of a user with those of the event at an offset.
+func (b *Book) SetWords(save table.Saver, user event.Principal, words []string, at event.Offset) {
+	changed := b.Preferences(user)
+	changed.Words = words
+	b.preferences.Put(save, &preferences{user, changed, at})
+}
+
+// WordsAt returns the offset of the NotificationWordsSet that is in force for a user, 0 if there is none.
+func (b *Book) WordsAt(user event.Principal) event.Offset {
+	p, _ := b.preferences.Value(user)
+	return p.wordsAt
+}
+
 // Rename moves the rows of a user to a new address.
 func (b *Book) Rename(save table.Saver, from, to event.Principal) {
 	if p := b.preferences.Get(from); p != nil {
-		b.preferences.Put(save, &preferences{to, p.Preferences})
+		b.preferences.Put(save, &preferences{to, p.Preferences, p.wordsAt})
 	}
 	if c := b.contacts.Get(from); c != nil {
 		b.contacts.Put(save, &contacts{to, c.list})

@@ -25,6 +25,7 @@ type Profile struct {
 type clearing struct {
 	person event.UserID `wire:"1"`
 	offset event.Offset `wire:"2"`
+	erased bool         `wire:"3"` // an event.ErasureOrdered names the person
 }
 
 // Profiles has the profiles of all users. It is a copy-on-write value: Copy takes O(1).
@@ -73,7 +74,7 @@ func (p *Profiles) Fold(save table.Saver, user event.Principal, e *event.Envelop
 // Clear applies a ProfileCleared at an offset.
 func (p *Profiles) Clear(save table.Saver, v *event.ProfileCleared, at event.Offset) {
 	p.Forget(save, v.User)
-	p.clearings.Put(save, &clearing{v.Person, at})
+	p.clearings.Put(save, &clearing{v.Person, at, p.IsErased(v.Person)})
 }
 
 // Rename moves the profile of a user to a new address.
@@ -88,7 +89,7 @@ func (p *Profiles) Rename(save table.Saver, from, to event.Principal) {
 // ChangeID keeps the clearing of a person who gets another id, as from a directory. An empty id changes nothing.
 func (p *Profiles) ChangeID(save table.Saver, from, to event.UserID) {
 	if at := p.ClearedAt(from); at != 0 && to != "" && to != from {
-		p.clearings.Put(save, &clearing{to, max(at, p.ClearedAt(to))})
+		p.clearings.Put(save, &clearing{to, max(at, p.ClearedAt(to)), p.IsErased(from) || p.IsErased(to)})
 		p.clearings.Remove(save, from)
 	}
 }
@@ -114,4 +115,15 @@ func (p *Profiles) Of(user event.Principal) Profile {
 func (p *Profiles) ClearedAt(person event.UserID) event.Offset {
 	last, _ := p.clearings.Value(person)
 	return last.offset
+}
+
+// MarkErased notes an ErasureOrdered.
+func (p *Profiles) MarkErased(save table.Saver, person event.UserID) {
+	p.clearings.Put(save, &clearing{person, p.ClearedAt(person), true})
+}
+
+// IsErased reports whether the erasure of a person was ever ordered.
+func (p *Profiles) IsErased(person event.UserID) bool {
+	last, _ := p.clearings.Value(person)
+	return last.erased
 }

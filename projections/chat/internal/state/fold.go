@@ -177,10 +177,14 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.delivered(e, v, save)
 	case *event.Received:
 		return s.received(e, v, save)
-	case *event.PreferencesSet, *event.ContactsChanged, *event.ProfileSet, *event.PictureSet:
+	case *event.PreferencesSet, *event.ContactsChanged, *event.ProfileSet, *event.PictureSet,
+		*event.NotificationWordsSet:
 		return s.foldPersonal(e, save)
 	case *event.PictureSynced:
 		return s.pictureSynced(e, v, save)
+	case *event.ErasureOrdered:
+		s.erasureOrdered(v, save)
+		return nil
 	case *event.ProfileCleared:
 		s.Profiles.Clear(save, v, e.Offset)
 		return nil

@@ -11,13 +11,29 @@ func (s *State) foldPersonal(e *event.Envelope, save Saver) error {
 	if u == nil {
 		return contradiction("there is no user %s", e.By)
 	}
-	switch e.Event.(type) {
+	if v, ok := e.Event.(*event.PreferencesSet); ok && s.Uses(event.Format06) {
+		s.Personal.SetAllButWords(save, u.URI, event.Preferences(*v))
+		return nil
+	}
+	switch v := e.Event.(type) {
+	case *event.NotificationWordsSet:
+		s.Personal.SetWords(save, u.URI, v.Words, e.Offset)
 	case *event.ProfileSet, *event.PictureSet:
 		s.Profiles.Fold(save, u.URI, e)
 	default:
 		s.Personal.Fold(save, u.URI, e.Event)
 	}
 	return nil
+}
+
+func (s *State) erasureOrdered(v *event.ErasureOrdered, save Saver) {
+	if v.Person == "" {
+		return
+	}
+	s.Profiles.MarkErased(save, v.Person)
+	if u := s.Dir.User(v.User); u != nil && s.Personal.WordsAt(u.URI) <= v.UpTo {
+		s.Personal.SetWords(save, u.URI, nil, 0)
+	}
 }
 
 // Preferences returns what a user has chosen. The caller must not change the lists.

@@ -75,7 +75,7 @@ func (d Decider) SyncPicture(c *chatcmd.SyncPicture) (rules.Decision, error) {
 	if err := checkPicture(c.JPEG); err != nil {
 		return rules.Decision{}, err
 	}
-	if d.State.Profiles.Of(u.URI).Checksum == c.Checksum {
+	if d.State.Profiles.Of(u.URI).Checksum == c.Checksum || d.State.Profiles.IsErased(c.Person) {
 		return rules.Decision{}, nil
 	}
 	return d.One("", &event.PictureSynced{User: u.URI, Checksum: c.Checksum, JPEG: c.JPEG}, rules.Result{})
@@ -88,4 +88,21 @@ func (d Decider) ClearProfile(c *chatcmd.ClearProfile) (rules.Decision, error) {
 			"cannot clear the profile: nobody has had the id %.64q", c.Person)
 	}
 	return d.One("", &event.ProfileCleared{User: user, Person: c.Person}, rules.Result{})
+}
+
+func (d Decider) OrderErasure(c *chatcmd.OrderErasure) (rules.Decision, error) {
+	if len(c.Addresses) == 0 || c.UpTo == 0 || c.UpTo > d.State.Offset() {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid,
+			"an erasure needs the addresses of a person, and an offset that is in the audit log")
+	}
+	order := event.ErasureOrdered(*c)
+	if c.Person == "" {
+		return d.One("", &order, rules.Result{})
+	}
+	cleared, err := d.ClearProfile(&chatcmd.ClearProfile{Person: c.Person})
+	if err != nil {
+		return rules.Decision{}, err
+	}
+	order.User = d.State.PeopleTable.Name(c.Person)
+	return rules.Decision{Events: append([]event.Draft{d.Draft("", &order)}, cleared.Events...)}, nil
 }

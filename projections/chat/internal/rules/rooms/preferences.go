@@ -69,7 +69,18 @@ func (d Decider) SetPreferences(c *SetPreferences) (rules.Decision, error) {
 	if err := checkPreferences(&p); err != nil || bytes.Equal(wire.Marshal(&p), wire.Marshal(&old)) {
 		return rules.Decision{}, err
 	}
-	return d.One("", (*event.PreferencesSet)(&p), rules.Result{})
+	if !d.State.Uses(event.Format06) {
+		return d.One("", (*event.PreferencesSet)(&p), rules.Result{})
+	}
+	var events []event.Draft
+	if !slices.Equal(p.Words, old.Words) {
+		events = append(events, d.Draft("", &event.NotificationWordsSet{Words: p.Words}))
+	}
+	p.Words, old.Words = nil, nil
+	if !bytes.Equal(wire.Marshal(&p), wire.Marshal(&old)) {
+		events = append(events, d.Draft("", (*event.PreferencesSet)(&p)))
+	}
+	return rules.Decision{Events: events}, nil
 }
 
 // withSaved returns a list of saved messages with further ones at its front.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"parley/internal/rules/chatcmd"
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/holds"
@@ -76,6 +77,13 @@ func (d Decider) EraseTexts(c *EraseTexts) (rules.Decision, error) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot erase the texts: legal holds were changed meanwhile; try again")
 	}
 	return d.One(c.Room, &event.TextsErased{Events: c.Events, Deferred: c.Deferred}, rules.Result{})
+}
+
+func (d Decider) EraseReactions(c *chatcmd.EraseReactions) (rules.Decision, error) {
+	if _, err := d.EraseTexts(&EraseTexts{Room: c.Room, Events: c.Events, Holds: c.Holds}); err != nil {
+		return rules.Decision{}, err
+	}
+	return d.One(c.Room, &event.TextsErased{Events: c.Events, Reactions: c.Reactions}, rules.Result{})
 }
 
 // ascendInLog reports whether some offsets are sorted, and are those of events.

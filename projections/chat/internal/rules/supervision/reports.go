@@ -36,7 +36,13 @@ func (d Decider) ReportMessage(c *chatcmd.ReportMessage) (rules.Decision, error)
 		return rules.Decision{}, err
 	}
 	pool := event.Meta{By: event.Principal(d.State.PoolURI())}
-	return rules.Decision{Events: []event.Draft{{Meta: pool, Event: &event.MessageReported{Report: report}}}}, nil
+	reported := &event.MessageReported{Report: report}
+	events := []event.Draft{{Meta: pool, Event: reported}}
+	if report.Note != "" && d.State.Uses(event.Format06) {
+		reported.Report.Note = ""
+		events = append(events, event.Draft{Meta: pool, Event: &event.ReportNoted{Note: report.Note, ByReporter: true}})
+	}
+	return rules.Decision{Events: events}, nil
 }
 
 var lineEndsToBlanks = strings.NewReplacer("\n", " ", "\r", " ", "\t", " ")
