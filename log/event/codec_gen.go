@@ -993,6 +993,8 @@ func (m *ContentPolicyInfo) Code(c *wire.Coder) {
 	wire.Strs(c, 3, &m.Categories)
 	wire.Strs(c, 4, &m.Terms)
 	wire.Str(c, 5, &m.Notice)
+	c.Bool(6, &m.Operators)
+	c.Bool(7, &m.ExactCase)
 }
 
 func (m *ContentPolicyRemoved) code(c *wire.Coder) {

@@ -32,6 +32,10 @@ type ContentPolicyInfo struct {
 	// policy without its watch list.
 	Terms  []string `wire:"4" hidden:"body"`
 	Notice string   `wire:"5" hidden:"body"` // for the author of a text that is warned of or blocked
+
+	// Operators lets a line combine terms with AND, OR, NOT and NEAR/5.
+	Operators bool `wire:"6" json:",omitempty" since:"v0.6" hidden:"label" siem:"send"`
+	ExactCase bool `wire:"7" json:",omitempty" since:"v0.6" hidden:"label" siem:"send"` // of words and phrases
 }
 
 // ContentPolicySet creates a content policy or replaces its definition. Its offset is the policy's revision.
