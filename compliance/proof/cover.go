@@ -83,7 +83,7 @@ func (r *Report) setWall(p *Proof, report *wall.Report, losses []verdict.Loss) {
 func (r *Report) setSupervision(report *review.Report, losses []verdict.Loss) {
 	r.From, r.To, r.subject = report.From, report.To, plain.Quote(report.Name)
 	r.Supervision = &SupervisionResult{Complete: report.Complete, Text: report.Text, Gaps: report.Gaps,
-		limits: report.Limits}
+		limits: report.Limits, violations: report.Violations, queuesFiles: report.QueuesFiles}
 	r.noteReportedLosses(losses, report.Lost)
 }
 

@@ -39,7 +39,9 @@ type SupervisionResult struct {
 	Text     string   // the report, which begins with COMPLETE or INCOMPLETE
 	Gaps     []string // its warnings
 
-	limits []verdict.Gap
+	limits      []verdict.Gap
+	violations  int
+	queuesFiles bool
 }
 
 func (p *Proof) supervisionCheck() *review.Check {

@@ -64,7 +64,8 @@ func (d *desk) open() {
 	s, _ := d.state.Supervision(deskID)
 	hash := sha256.Sum256(d.seed())
 	d.record("node:n1", &event.ReviewPeriodOpened{Supervision: deskID, Period: d.period, Ends: d.ends,
-		Rate: s.Info.Rate, AtLeast: s.Info.AtLeast, DueSeconds: s.Info.DueSeconds, SeedSHA256: hash[:]})
+		Rate: s.Info.Rate, AtLeast: s.Info.AtLeast, DueSeconds: s.Info.DueSeconds, SeedSHA256: hash[:],
+		Files: s.Info.Files})
 }
 
 // close ends the period at its time, and opens the next one unless it was the final one.

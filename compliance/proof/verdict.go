@@ -138,7 +138,9 @@ func (r *Report) coverage() sentences {
 	case r.Wall != nil:
 		return sentences{"The information barrier " + r.subject + ".", period}
 	case r.Supervision != nil:
-		return sentences{"The supervision " + r.subject + ".", period}
+		return sentences{"The supervision " + r.subject + ".", period,
+			fmt.Sprintf("Violations that its review has found, apart from reported messages: %d.",
+				r.Supervision.violations)}
 	case r.Case != nil:
 		out = sentences{fmt.Sprintf("An export of %s, in the format %s.",
 			plain.Count(r.Said.Messages, "message"), r.Said.Adapter), r.casePeriod()}
@@ -194,6 +196,7 @@ func (r *Report) vouchedFacts() (out sentences) {
 		"That the server's index of its records is right. Whoever has the whole audit log can check that.")
 	out.addIf(r.shortWall, "Who was connected when the period began, and who had used which room before.")
 	out.addIf(r.Supervision != nil, "That all unsupervised authors, erasures, roles and data losses are listed.")
+	out.addIf(r.Supervision != nil && r.Supervision.queuesFiles, "Which messages have a file.")
 	out.addIf(r.Said.Addressed.Events > 0, "Who the recipients of the messages are, and their names and addresses.")
 	c := r.Case
 	if c == nil {

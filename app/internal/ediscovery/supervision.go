@@ -2,8 +2,10 @@ package ediscovery
 
 import (
 	"context"
+	"encoding/csv"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"net/url"
 	"slices"
@@ -101,6 +103,7 @@ type SupervisionProof struct {
 	Supervision event.SupervisionID `json:"supervision"`
 	File        string              `json:"file"`
 	Complete    bool                `json:"complete"`
+	Violations  int                 `json:"violations"` // items whose latest verdict is a violation
 	Size        int64               `json:"tree_size"`
 	Report      string              `json:"report"`
 	handover.Checked
@@ -131,9 +134,36 @@ func WriteSupervision(ctx context.Context, c *apiclient.Client, name string, que
 			Supervision: p.Supervision.ID, File: out, Complete: p.Supervision.Complete, Size: p.Size, Report: report,
 			VerdictCover: hasVerdictCover(zip),
 		}
-		return nil
+		written.Violations, err = countViolations(zip)
+		return err
 	})
 	return written, err
+}
+
+// countViolations reads items.csv, which reports for the verifier of release 0.5 have too.
+func countViolations(zip fs.FS) (violations int, err error) {
+	file, err := zip.Open("items.csv")
+	if err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, file.Close()) }()
+	rows := csv.NewReader(file)
+	header, err := rows.Read()
+	column := slices.Index(header, "verdict")
+	if err != nil || column < 0 {
+		return 0, errors.Join(errors.New("items.csv of the report lacks the column verdict"), err)
+	}
+	for {
+		row, err := rows.Read()
+		switch {
+		case errors.Is(err, io.EOF):
+			return violations, nil
+		case err != nil:
+			return 0, fmt.Errorf("read items.csv of the report: %w", err)
+		case row[column] == string(event.VerdictViolation):
+			violations++
+		}
+	}
 }
 
 // readReport returns proof.json and report.txt from the answer of a node, whose log must continue the checkpoint in the

@@ -30,6 +30,7 @@ type Text struct {
 type Item struct {
 	Text
 	drawn     bool
+	forFile   bool               // it has a file, and the open period queued all such messages
 	outcome   event.MatchOutcome // empty: it matched no policy
 	match     event.Offset
 	queued    event.Time
@@ -59,10 +60,14 @@ func (c *Check) addMessage(e *event.Head, posted *event.Posted) {
 		return
 	}
 	c.checkMarked(e, posted.Supervisions)
-	c.undrawn = append(c.undrawn, &Text{
+	message := &Text{
 		Offset: e.Offset, At: e.At, Author: e.By, Room: e.Room, MessageID: posted.MessageID,
 		person: c.directory.PersonOf(e.By),
-	})
+	}
+	c.undrawn = append(c.undrawn, message)
+	if period := c.latestPeriod(); posted.FileToReview && period != nil && period.Files {
+		c.enqueue(message, e.At).forFile = true
+	}
 }
 
 func (c *Check) addMatch(e *event.Head, match *event.ContentMatched) {
@@ -185,6 +190,12 @@ func (i *Item) sinceFirstClosed() []*verdict {
 }
 
 func (i *Item) isCorrected() bool { return len(i.sinceFirstClosed()) > 1 }
+
+func (i *Item) isForFile() bool { return i.forFile }
+
+func (i *Item) isViolation() bool {
+	return i.latest() != nil && i.latest().Verdict == event.VerdictViolation
+}
 
 // isOverturned reports whether the item was a violation, and is none by its latest verdict.
 func (i *Item) isOverturned() bool {

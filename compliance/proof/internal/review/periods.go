@@ -73,7 +73,7 @@ func (c *Check) openPeriod(e *event.Head, opened *event.ReviewPeriodOpened) erro
 	if !c.events.has(p.first) {
 		return nil
 	}
-	if p.Rate != set.Rate || p.AtLeast != set.AtLeast || p.DueSeconds != set.DueSeconds {
+	if p.Rate != set.Rate || p.AtLeast != set.AtLeast || p.DueSeconds != set.DueSeconds || p.Files != set.Files {
 		c.fault("Period %d does not have the settings of the supervision.", p.Period)
 	}
 	if !isScheduledEnd(p.Ends, e.At, set.EverySeconds) {

@@ -33,6 +33,10 @@ type Report struct {
 	Files    []File
 	Labels   []event.Offset // the events whose labels it needs, ascending. Those from before format 0.3 have none
 
+	Violations  int  // items whose latest verdict is a violation. Reported messages are no items
+	QueuesFiles bool // for some of the time, every message with a file became an item
+
+	hasCover bool // only then may the words differ from those that the verifier of release 0.5 expects
 	check    *Check
 	vouched  *Vouched
 	imported uint64
@@ -62,15 +66,18 @@ func (c *Check) End(vouched *Vouched, imported uint64) (*Report, error) {
 		c.fault("Period %d ended at %s, and its sample is still not drawn.", last.Period, when(last.Ends))
 	}
 	r.Complete = len(c.faults) == 0 && count(r.items, (*Item).isWaiting) == 0
+	r.Violations = count(r.items, (*Item).isViolation)
+	r.QueuesFiles = slices.ContainsFunc(r.periods, func(p *period) bool { return p.Files }) ||
+		slices.ContainsFunc(r.items, (*Item).isForFile) // the first messages can precede the first period's opening
 	r.findGaps()
 	document := r.document()
 	r.Text = plainText(document)
 	r.Files = []File{
 		{"index.html", content(document.HTML())},
 		{"report.txt", content([]byte(r.Text))},
-		{"periods.csv", table(periodColumns, r.periodRows)},
+		{"periods.csv", table(r.withFileColumn(periodColumns, "files"), r.periodRows)},
 		{"population.csv", table(populationColumns, r.populationRows)},
-		{"items.csv", table(itemColumns, r.itemRows)},
+		{"items.csv", table(r.withFileColumn(itemColumns, "file"), r.itemRows)},
 		{"verdicts.csv", table(verdictColumns, r.verdictRows)},
 		{"unsupervised.csv", table(unsupervisedColumns, r.unsupervisedRows)},
 	}
@@ -79,15 +86,17 @@ func (c *Check) End(vouched *Vouched, imported uint64) (*Report, error) {
 	return r, nil
 }
 
-// RestateLosses replaces the warnings about Lost, which are the last ones, in the text. Call it at most once.
+// RestateLosses replaces the warnings about Lost, which are the last ones, for PrintVerdict. Call it at most once.
 func (r *Report) RestateLosses(warnings []string) {
 	r.Gaps = slices.Concat(r.Gaps[:len(r.Gaps)-len(r.Lost)], warnings)
-	r.Text = plainText(r.document())
-	r.Files[1].Write = content([]byte(r.Text))
 }
 
 // PrintVerdict replaces the page by one with the verdict on the report, which has the warnings among its gaps.
+// The page and the text then also count the violations.
 func (r *Report) PrintVerdict(v verdicts.Verdict) {
+	r.hasCover = true
+	r.Text = plainText(r.document())
+	r.Files[1].Write = content([]byte(r.Text))
 	withoutWarnings := *r
 	withoutWarnings.Gaps = nil
 	document := withoutWarnings.document()
@@ -148,7 +157,7 @@ func (r *Report) findGaps() {
 	}
 	if n := len(r.erasedLines()); n > 0 {
 		r.Limits = append(r.Limits, verdicts.Gap{Kind: verdicts.Erased,
-			Text: fmt.Sprintf("Sampled or flagged texts that were erased before their review: %d.", n)})
+			Text: fmt.Sprintf("Queued texts that were erased before their review: %d.", n)})
 	}
 }
 

@@ -46,6 +46,25 @@ func cellOf(value any) string {
 	return fmt.Sprint(value)
 }
 
+// withFileColumn adds a last column if files were queued. Other reports keep the columns of release 0.5.
+func (r *Report) withFileColumn(columns, name string) string {
+	if r.QueuesFiles {
+		return columns + "," + name
+	}
+	return columns
+}
+
+// withFileCell adds the cell of that column to a row, which may lack its last cells.
+func (r *Report) withFileCell(columns string, cells []any, value bool) []any {
+	if !r.QueuesFiles {
+		return cells
+	}
+	for len(cells) <= strings.Count(columns, ",") {
+		cells = append(cells, "")
+	}
+	return append(cells, value)
+}
+
 const periodColumns = "period,opened_at,rate,at_least,due_seconds,seed_sha256,first,last,population," +
 	"closed_at,seed,chain"
 
@@ -56,7 +75,7 @@ func (r *Report) periodRows(add func(...any)) {
 		if p.closed != nil {
 			cells = append(cells, p.end.at, p.closed.Seed, p.closed.LastChain)
 		}
-		add(cells...)
+		add(r.withFileCell(periodColumns, cells, p.Files)...)
 	}
 }
 
@@ -83,7 +102,7 @@ func (r *Report) itemRows(add func(...any)) {
 		if v := i.latest(); v != nil {
 			cells = append(cells, string(v.Verdict), v.by, v.at, v.Bulk)
 		}
-		add(cells...)
+		add(r.withFileCell(itemColumns, cells, i.forFile)...)
 	}
 }
 

@@ -39,6 +39,7 @@ func (r *Report) document() *page.Document {
 		{Title: "Warnings", Lines: r.Gaps},
 		{Title: "Broken rules", Lines: shorten(c.faults, "")},
 		{Title: "Items that wait for a verdict", Lines: shorten(r.waitingLines(), " in items.csv")},
+		{Title: "Violations", Lines: shorten(r.violationLines(), " in items.csv")},
 		{Title: "Overturned violations", Lines: overturned},
 		{Title: "Other corrected verdicts", Lines: shorten(corrected, " in verdicts.csv")},
 		{Title: "Erased before review", Lines: shorten(r.erasedLines(), " in items.csv")},
@@ -46,7 +47,7 @@ func (r *Report) document() *page.Document {
 		{Title: "Supervision and content policies: at the start, and each change", Lines: r.changeLines()},
 		{Title: "Authors whom no supervision covered", Lines: shorten(r.unsupervisedLines(), " in unsupervised.csv")},
 		{Title: "In the whole pool", Lines: r.poolLines()},
-		{Title: "What this report cannot prove", Lines: limits},
+		{Title: "What this report cannot prove", Lines: r.limitLines()},
 		{Title: "What it reveals", Lines: r.revealedLines()},
 		{Title: "How to check it", Lines: []string{
 			"Trust this report only after this check, which needs no network: parley-verify --key pool.vkey FILE.zip",
@@ -101,19 +102,26 @@ func (r *Report) figures() []page.Figure {
 		return page.Figure{Name: name, Value: count(r.items, matches)}
 	}
 	isClosed := func(i *Item) bool { return i.status() == statusClosed }
-	return []page.Figure{
+	figures := []page.Figure{
 		{Name: "supervised messages", Value: population},
 		figure("drawn", func(i *Item) bool { return i.drawn }),
 		figure("flagged or blocked", func(i *Item) bool { return i.outcome != "" }),
-		{Name: "items in all", Value: len(r.items)},
-		figure("reviewed", isClosed),
+	}
+	if r.QueuesFiles {
+		figures = append(figures, figure("queued for a file", (*Item).isForFile))
+	}
+	figures = append(figures, page.Figure{Name: "items in all", Value: len(r.items)}, figure("reviewed", isClosed))
+	if r.hasCover {
+		figures = append(figures, page.Figure{Name: "violations", Value: r.Violations})
+	}
+	return append(figures,
 		figure("closed in bulk", func(i *Item) bool { return isClosed(i) && i.latest().Bulk }),
 		figure("closed late", func(i *Item) bool { return isClosed(i) && i.isLate(r.check.asOf) }),
 		figure("corrected", (*Item).isCorrected),
 		figure(statusErased, func(i *Item) bool { return i.status() == statusErased }),
 		figure("waiting", (*Item).isWaiting),
 		figure("overdue", r.isOverdue),
-	}
+	)
 }
 
 func (r *Report) isOverdue(i *Item) bool { return i.isWaiting() && i.isLate(r.check.asOf) }
@@ -126,6 +134,24 @@ func (r *Report) waitingLines() (lines []string) {
 	for _, i := range r.items {
 		if i.isWaiting() {
 			lines = append(lines, fmt.Sprintf("%s: %s, due at %s", r.nameOfItem(i), i.status(), when(i.due)))
+		}
+	}
+	return lines
+}
+
+// violationLines only counts reported messages, for the whole pool: to assign one to a supervision would locate it.
+func (r *Report) violationLines() (lines []string) {
+	if !r.hasCover {
+		return nil
+	}
+	if n := count(sortedItems(r.check.reports), (*Item).isViolation); n > 0 {
+		lines = append(lines, fmt.Sprintf("Not in the figure: %s among the reported messages of the whole pool.",
+			plain.Count(n, "violation")))
+	}
+	for _, i := range r.items {
+		if i.isViolation() {
+			v := i.latest()
+			lines = append(lines, fmt.Sprintf("%s: decided by %s at %s", r.nameOfItem(i), v.by.Address(), when(v.at)))
 		}
 	}
 	return lines
@@ -233,18 +259,28 @@ func (r *Report) change(e *event.Envelope) string {
 		return fmt.Sprintf("set the supervision of %s: %g%% and at least %d of each author, every %s, due in %s, "+
 			"reviewed by %s", r.names(v.Info.Users), float64(v.Info.Rate)/onePercent, v.Info.AtLeast,
 			duration(v.Info.EverySeconds), duration(v.Info.DueSeconds),
-			cmp.Or(r.names(v.Info.Reviewers), "compliance officers"))
+			cmp.Or(r.names(v.Info.Reviewers), "compliance officers")) +
+			option(v.Info.Files, "with every message that has a file")
 	case *event.ContentPolicySet:
 		where := "everywhere"
 		if len(v.Info.Categories) > 0 {
 			where = fmt.Sprintf("in %d of the categories", len(v.Info.Categories))
 		}
 		return fmt.Sprintf(`set the content policy "%s": %s, for %s, %s`,
-			v.Policy, v.Info.Action, cmp.Or(r.names(v.Info.Users), "everybody"), where)
+			v.Policy, v.Info.Action, cmp.Or(r.names(v.Info.Users), "everybody"), where) +
+			option(v.Info.ExactCase, "with exact case") + option(v.Info.Operators, "with operators")
 	case *event.ContentPolicyRemoved:
 		return fmt.Sprintf(`removed the content policy "%s"`, v.Policy)
 	}
 	return "removed the supervision"
+}
+
+// option returns the words for a setting that is on.
+func option(isOn bool, words string) string {
+	if isOn {
+		return ", " + words
+	}
+	return ""
 }
 
 // names lists some principals, and notes the labels that this needs.
@@ -309,9 +345,19 @@ var limits = []string{
 		"signature says so.",
 }
 
+func (r *Report) limitLines() []string {
+	if !r.QueuesFiles {
+		return limits
+	}
+	return append(slices.Clip(limits), "That the pool marked every message with a file, or that a reviewer opened it.")
+}
+
 func (r *Report) revealedLines() []string {
 	lines := []string{
 		"Addresses, groups, and when and where the supervised people wrote. It has no texts, notes or reporters.",
+	}
+	if r.QueuesFiles {
+		lines = append(lines, "Which supervised messages have a file, without its name.")
 	}
 	if n := r.check.unsalted; n > 0 {
 		lines = append(lines, fmt.Sprintf("The names and descriptions in %s of the directory from "+

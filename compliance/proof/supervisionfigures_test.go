@@ -1,0 +1,77 @@
+package proof_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+func TestSupervisionReportCountsViolations(t *testing.T) {
+	d, events := reviewedDesk(t)
+	check := func(violations string) {
+		t.Helper()
+		src := d.source()
+		src.Cover = true
+		dir, err := d.writeReport(src, allTime)
+		d.check(err)
+		r := d.verify(dir)
+		if len(r.Findings) > 0 {
+			t.Fatal(r.Findings)
+		}
+		v := r.Verdict()
+		for _, c := range [][2]string{
+			{r.Supervision.Text, " " + violations + " violations\n"},
+			{string(dir["report.txt"].Data), "1 violation among the reported messages of the whole pool"},
+			{string(dir["index.html"].Data), ": decided by nora@contoso.test"},
+			{v.Text(false), "reported messages: " + violations + "."},
+		} {
+			if !strings.Contains(c[0], c[1]) {
+				t.Errorf("%q is not in\n%s", c[1], c[0])
+			}
+		}
+	}
+	check("2")
+	d.review(oscar, events["block"], event.VerdictNoIssue, asOfficer)
+	check("1")
+	d.record(olivia, &event.TextsErased{Events: list(events["correcting verdict"])})
+	check("1")
+}
+
+func TestSupervisionReportHasMessagesWithFiles(t *testing.T) {
+	d := newDesk(t, 0, 0)
+	postFile := func() event.Offset {
+		mark := edit(func(_ *event.Meta, posted *event.Posted) { posted.FileToReview = true })
+		d.must(ravi, &chat.Post{Room: notes, Text: "SECRET text"}, mark)
+		return d.head()
+	}
+	s, _ := d.state.Supervision(deskID)
+	s.Info.Files, s.Info.Rate = true, event.WholeSample
+	d.record(olivia, &event.SupervisionSet{Supervision: deskID, Name: s.Name, Info: s.Info})
+	postFile() // the mark is for another supervision, because the change waits for the next period
+	d.close()
+	message := postFile()
+	dir := d.report(allTime, "^INCOMPLETE", " 1 queued for a file", " 0 drawn", "with every message that has a file",
+		"That the pool marked every message with a file")
+	for name, pattern := range map[string]string{
+		"items.csv": ",bulk,file\n.*,open,false,,,,,true\n$", "periods.csv": ",chain,files\n.*,false\n.*,,,,true\n$",
+	} {
+		if !regexp.MustCompile(pattern).Match(dir[name].Data) {
+			t.Errorf("%s:\n%s", name, dir[name].Data)
+		}
+	}
+	d.review(nora, message, event.VerdictNoIssue)
+	d.close()
+	d.report(allTime, "^COMPLETE", " 1 queued for a file", " 1 drawn", " 1 items in all")
+}
+
+func TestSupervisionReportShowsTheOptionsOfPolicies(t *testing.T) {
+	d := newDesk(t, 0, 0)
+	for _, info := range []event.ContentPolicyInfo{{}, {ExactCase: true}, {Operators: true}} {
+		info.Action, info.Terms = event.ActionFlag, list("ALL")
+		d.record(olivia, &event.ContentPolicySet{Policy: "Tickers", Info: info})
+	}
+	d.report(allTime, "everywhere\n", "everywhere, with exact case\n", "everywhere, with operators\n")
+}
