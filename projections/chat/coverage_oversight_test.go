@@ -2,6 +2,7 @@ package chat
 
 import (
 	"crypto/sha256"
+	"strings"
 	"testing"
 
 	"parley/internal/rules/chatcmd"
@@ -145,6 +146,13 @@ var oversightChanges = []struct {
 		changedSupervision(func(i *event.SupervisionInfo) { i.Rate = 5000 })},
 	{"lower minimum sample", "at least 0 messages",
 		changedSupervision(func(i *event.SupervisionInfo) { i.AtLeast = 0 })},
+	{"files not queued", "no longer every message with a file", func(o *office) Command {
+		withoutFiles := o.supervise(user("cat"))
+		withFiles := *withoutFiles
+		withFiles.Info.Files = true
+		o.must(admin, &withFiles)
+		return withoutFiles
+	}},
 	{"longer periods", "periods of 2 days instead of 1 day",
 		changedSupervision(func(i *event.SupervisionInfo) { i.EverySeconds *= 2 })},
 	{"due later", "due after 14 days", changedSupervision(func(i *event.SupervisionInfo) { i.DueSeconds *= 2 })},
@@ -355,4 +363,15 @@ func TestOfficersAssignThemselvesAlone(t *testing.T) {
 	c := o.supervise(user("cat"))
 	c.Name = "Mine"
 	o.must(o.ann, c)
+}
+
+func TestQueueingFilesWaitsForTheUpgrade(t *testing.T) {
+	o := newOffice(t)
+	set := o.supervise(user("cat"))
+	set.Info.Files = true
+	o.s.state.Head.Format = event.Format05
+	_, err := Decide(o.s, Request{Origin: admin, Command: set}, Env{At: o.s.At()})
+	if err == nil || !strings.Contains(err.Error(), "parley pool upgrade finish") {
+		t.Errorf("got %v", err)
+	}
 }

@@ -142,3 +142,13 @@ func TestReviewProblemsAreInTheOverview(t *testing.T) {
 	check(2, 2, "officers has 1 overdue item", "wait for a compliance officer",
 		`"Desk" has 1 overdue item`, "has no reviewer", "should have closed")
 }
+
+func TestSupervisionKeepsQueueingFiles(t *testing.T) {
+	s := newSupervised(t)
+	if got := s.set(`{"files":true}`); !strings.Contains(fmt.Sprint(got.Notes), "from the next period") {
+		t.Errorf("%+v", got)
+	}
+	if !s.set(`{"sample":"1%"}`).Files || s.set(`{"files":false}`).Files {
+		t.Error("the setting must change if, and only if, a change names it")
+	}
+}

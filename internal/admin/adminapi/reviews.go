@@ -17,7 +17,7 @@ const (
 type ReviewItem struct {
 	Item        string          `json:"item" doc:"its id, such as 1-4711"`
 	Supervision string          `json:"supervision" doc:"name; empty: the queue of the compliance officers"`
-	Sources     []string        `json:"sources" doc:"sample, flagged, overridden, blocked, reported or repeated"`
+	Sources     []string        `json:"sources" doc:"sample, file, flagged, overridden, blocked, reported or repeated"`
 	Status      string          `json:"status" doc:"open, escalated or closed"`
 	Verdict     event.Verdict   `json:"verdict,omitempty" doc:"the latest one"`
 	Room        string          `json:"room" doc:"name; empty if the text is of no room"`

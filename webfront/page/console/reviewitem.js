@@ -31,6 +31,7 @@ import { verdictBadge } from "./verdicts.js";
 /** @type {Record<string, Parameters<typeof badge>>} */
 const sources = {
   sample: ["Sample"],
+  file: ["Has a file"],
   flagged: ["Flagged", "warn"],
   overridden: ["Sent anyway", "warn"],
   blocked: ["Blocked", "bad"],

@@ -63,7 +63,7 @@ const columns = [
   { title: "State", cell: state },
   { title: "People", cell: (row) => whoList(row.users) },
   { title: "Reviewers", cell: (row) => whoList(row.reviewers) || "Compliance officers" },
-  { title: "Sample", cell: (row) => `${row.sample} every ${row.every}` },
+  { title: "Sample", cell: (row) => `${row.sample} every ${row.every}${row.files ? ", and all files" : ""}` },
   { title: "Open items", cell: (row) => number(row.open), number: true },
 ];
 
@@ -94,6 +94,12 @@ const fields = [
   { name: "at_least", kind: "number", required: true, help: "Messages of each author in the sample of a period." },
   { name: "every", required: true, help: "The length of a period, such as 1d or 1 week." },
   { name: "due", label: "Due after", required: true, help: "An item is overdue after this time in the queue." },
+  {
+    name: "files",
+    label: "Queue every message with a file",
+    kind: "switch",
+    help: "Content policies and searches do not read the contents of files.",
+  },
 ];
 
 const defaults = { sample: "2%", at_least: 1, every: "1d", due: "7d" };

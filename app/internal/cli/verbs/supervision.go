@@ -25,6 +25,7 @@ func supervisions() []Verb {
 				{Name: "sample", Value: "PERCENT", Help: "share of the messages that is drawn, such as 2% or 0.5%"},
 				{Name: "at-least", Kind: Number, Value: "N",
 					Help: "minimum number of each author's messages in the sample of a period"},
+				{Name: "files", Kind: Flag, Help: "also queue every message with a file, which no policy can read"},
 				{Name: "every", Value: "DURATION", Help: "length of a period, such as 1d"},
 				{Name: "due", Value: "DURATION", Help: "time in the queue after which an item is overdue, such as 7d"},
 				{Name: "create", Kind: Switch, Help: "fail if the supervision exists"},

@@ -137,7 +137,8 @@ func (d Decider) postAs(c *Post, replaces event.Replaced) (rules.Decision, error
 	}
 	if !replaces.Withdrawn {
 		posted.Supervisions = d.State.Oversight.SupervisionsOf(d.State.Dir, d.By)
-		posted.FileToReview = slices.ContainsFunc(posted.Supervisions, d.State.Oversight.QueuesFiles) && sharesFile(c)
+		posted.FileToReview = slices.ContainsFunc(posted.Supervisions, d.State.Oversight.QueuesFiles) &&
+			(sharesFile(c) || linksToDownload(c))
 	}
 	return d.One(c.Room, posted, rules.Result{Room: c.Room, MessageID: id})
 }
@@ -154,6 +155,15 @@ func hasFile(links []event.Link) bool {
 
 // sharesFile reports whether a message has a file, or the address of one in its text.
 func sharesFile(c *Post) bool { return hasFile(c.Links) || strings.Contains(c.Text, fileLink) }
+
+// linksToDownload reports whether a message has the address from which browsers or bots download a file.
+func linksToDownload(c *Post) bool {
+	has := func(text string) bool {
+		return strings.Contains(text, "/chat/v1/files/") || strings.Contains(text, "/bots/v1/files/")
+	}
+	return has(c.Text) || has(c.Title) || has(c.RTF) ||
+		slices.ContainsFunc(c.Links, func(l event.Link) bool { return has(l.URI) })
+}
 
 // silent refuses a caller who may read a room, but not post (R6).
 func (d Decider) silent(what string, r *state.Room) *refusal.Refusal {
