@@ -34,7 +34,7 @@ type SupervisionSet struct {
 	Name        string          `wire:"2" hidden:"label" siem:"send"`
 	Info        SupervisionInfo `wire:"3" siem:"send"`
 
-	// AtOnce has accounts that the open period also covers from now on.
+	// AtOnce has those of Users that the open period also covers from now on.
 	AtOnce []Principal `wire:"22" json:",omitempty" since:"v0.6" hidden:"label" siem:"send"`
 }
 

@@ -71,7 +71,7 @@ func (a *app) showWall(w *walls.Wall) {
 	if w.Review != nil {
 		a.showReview(w)
 	}
-	for _, text := range w.ToDo() {
+	for _, text := range append(w.ToDo(), w.Notes...) {
 		a.Say("\nTO DO: %s", show.Line(text))
 	}
 }

@@ -45,10 +45,7 @@ func Ask(ctx context.Context, c *apiclient.Client) (f Facts, err error) {
 		f.Resume = askResumePreview(ctx, c, f.Nodes)
 	}
 	if err == nil && slices.Contains(self.May, roles.HoldRead) {
-		f.Holds, err = askHolds(ctx, c)
-	}
-	if err == nil && slices.Contains(self.May, roles.SupervisionRead) {
-		f.Reviews, err = askReviews(ctx, c)
+		f.Compliance, err = askCompliance(ctx, c)
 	}
 	if err == nil && slices.Contains(self.May, roles.AdminRead) {
 		f.FactorRule, err = askFactorRule(ctx, c)

@@ -11,7 +11,6 @@ import (
 
 	"parley/app/internal/config"
 	"parley/internal/admin/adminapi"
-	"parley/internal/admin/objects"
 	"parley/internal/past/walls"
 	"parley/log/event"
 	chatfeeds "parley/projections/chat/feeds"
@@ -38,8 +37,7 @@ type Facts struct {
 
 	FactorRule *adminapi.FactorRule
 	SignIn     SignInFacts
-	Reviews    adminapi.ReviewSummary
-	Holds      []objects.Hold // the active ones
+	Compliance adminapi.ComplianceOverview
 	// MailFeeds are those of Feeds whose adapters can name recipients, with their settings.
 	MailFeeds []adminapi.Feed
 	// Resume is the preview of `parley pool resume`, if deletion is paused after a long stop.
@@ -138,8 +136,7 @@ func Examine(f Facts) []Finding {
 	singleSignOn(f, &out)
 	duplicateAccounts(f, &out)
 	unsafeSecrets(f, &out)
-	legalHolds(f, &out)
-	reviewQueues(f, &out)
+	complianceControls(f, &out)
 	participants(f, &out)
 	for _, x := range walls.Findings(f.Walls) {
 		out = append(out, Finding{Check: "walls", OK: x.OK, Text: x.Text})

@@ -15,6 +15,8 @@ type ContentPolicy struct {
 	TermCount  int           `json:"term_count"`
 	Terms      []string      `json:"terms,omitempty" doc:"not in a list of policies"`
 	Revision   event.Offset  `json:"revision"`
+
+	Notes []string `json:"notes,omitempty" doc:"for people: what it names, but no longer covers"`
 }
 
 // ContentPolicyChange creates or changes a content policy. A field that is left out keeps its value.

@@ -211,6 +211,8 @@ type ComplianceOverview struct {
 	Categories       int           `json:"categories" doc:"all categories"`
 	Gaps             []CategoryGap `json:"gaps" doc:"categories without an archive or a minimum retention, by name"`
 
+	SubjectProblems []Finding `json:"subject_problems" doc:"controls that no longer cover what they name"`
+
 	ReviewSummary
 }
 

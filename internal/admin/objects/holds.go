@@ -3,11 +3,11 @@ package objects
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"parley/compliance/retention"
+	"parley/internal/views/subjects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/holds"
@@ -39,7 +39,7 @@ type Hold struct {
 
 	Groups  []HeldGroup       `json:"groups,omitempty" doc:"the groups in user_uri"`
 	Members []event.Principal `json:"members,omitempty" doc:"who has been in these groups since the hold named them"`
-	Notes   []string          `json:"notes,omitempty" doc:"for people: who is not held, although one may expect it"`
+	Notes   []string          `json:"notes,omitempty" doc:"for people: what is not held, although one may expect it"`
 }
 
 // HeldGroup is a group that a legal hold names.
@@ -99,27 +99,9 @@ func ShowHoldIn(s *chat.State, h holds.Hold) Hold {
 	slices.Sort(out.Members)
 	if !h.Released {
 		out.Unresolved = h.Info.WithRooms && !s.Holds().IsResolved(h.Name)
-		out.Notes = holdGaps(s, &h, &out)
+		out.Notes = subjects.OfHold(&h).Notes(s)
 	}
 	return out
-}
-
-// holdGaps describes where a hold no longer covers what its names suggest.
-func holdGaps(s *chat.State, h *holds.Hold, shown *Hold) []string {
-	var notes []string
-	for _, address := range h.People(s.People()).Addresses() {
-		if _, hasAccount := s.User(address); hasAccount && !s.IsCustodian(h, address) {
-			notes = append(notes, fmt.Sprintf("%s was a custodian's address, and has a new owner who is not held; "+
-				"if it is the same person, add the address to the hold", address.Address()))
-		}
-	}
-	for _, group := range shown.Groups {
-		if !group.Exists {
-			notes = append(notes, fmt.Sprintf("%s was removed: its former members are still held, but nobody can "+
-				"join them; if another group has replaced it, add that group to the hold", group.Group))
-		}
-	}
-	return notes
 }
 
 // filled returns an empty list for nil.

@@ -10,6 +10,7 @@ import (
 
 	"parley/internal/rules/chatcmd"
 	"parley/internal/text/userinput"
+	"parley/internal/views/subjects"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -74,19 +75,25 @@ func ShowSupervision(v View, s *chat.Supervision) Supervision {
 		Sample: showRate(s.Info.Rate), AtLeast: s.Info.AtLeast, Files: s.Info.Files,
 		Every: showSeconds(s.Info.EverySeconds), Due: showSeconds(s.Info.DueSeconds),
 		Period: s.Period.Number, Removed: s.Removed, Revision: s.Revision,
+		Notes: subjects.OfSupervision(s).Notes(v.State),
 	}
 	if !s.Period.Open {
 		return out
 	}
 	out.PeriodEnds = s.Period.Ends.String()
 	sameSample := s.Period.Rate == s.Info.Rate && s.Period.AtLeast == s.Info.AtLeast
-	if !s.Removed && (!sameSample || !slices.Equal(s.Period.Users, s.Info.Users)) {
-		out.Notes = []string{"the current period still has the earlier users and sample"}
+	sameUsers := slices.Equal(existing(v.State, s.Period.Users), existing(v.State, s.Info.Users))
+	if !s.Removed && (!sameSample || !sameUsers) {
+		out.Notes = append(out.Notes, "the current period still has the earlier users and sample")
 	}
 	if !s.Removed && s.Period.Files != s.Info.Files {
 		out.Notes = append(out.Notes, "the change for messages with a file applies from the next period")
 	}
 	return out
+}
+
+func existing(s *chat.State, list []event.Principal) []event.Principal {
+	return slices.DeleteFunc(slices.Clone(list), func(p event.Principal) bool { return !s.Directory().Exists(p) })
 }
 
 // SupervisionCommand applies a change to a supervision, or to the defaults. The caller adds the seed.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"parley/internal/admin/objects"
+	"parley/internal/views/subjects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -31,6 +32,7 @@ type Wall struct {
 	SetBy       event.Principal `json:"set_by"`
 	SetAt       string          `json:"set_at"`
 	Revision    event.Offset    `json:"revision"`
+	Notes       []string        `json:"notes,omitempty" doc:"for people: sides that cover nobody"`
 
 	Review *Review `json:"review,omitempty" doc:"what the barrier did not stop; only when one barrier is read"`
 }
@@ -163,6 +165,7 @@ func show(s *chat.State, w *chat.Wall, census *chat.WallCensus, most int) Wall {
 	out := Wall{Wall: w.Info.Name, ID: w.ID, Between: side(0, w.Info.A), And: side(1, w.Info.B), Exempt: first(named(w.Info.Exempt), All),
 		Frozen: first(named(census.Frozen), most), FrozenCount: len(census.Frozen), Both: []PersonName{}, BothCount: len(census.Both), Readers: []WallReader{},
 		Crossings: Crossings(s, func(c *chat.Crossing) bool { return slices.Contains(c.Walls, w.ID) }), SetBy: w.SetBy, SetAt: w.SetAt.String(), Revision: w.Revision}
+	out.Notes = subjects.OfBarrier(w).Notes(s)
 	for _, p := range first(census.Both, most) {
 		out.Both = append(out.Both, person(s, p))
 	}
@@ -228,13 +231,6 @@ func (r RoomName) String() string { return fmt.Sprintf("%q", r.Name) }
 
 // ToDo returns what somebody has to decide about a wall, in words.
 func (w *Wall) ToDo() (out []string) {
-	for _, side := range []WallSide{w.Between, w.And} {
-		if side.People == 0 {
-			out = append(out,
-				fmt.Sprintf("information barrier %q keeps nobody apart, because %s %q has no people. Add them, or "+
-					"remove the barrier if the name is wrong", w.Wall, side.Kind, side.Name))
-		}
-	}
 	if w.FrozenCount > 0 {
 		out = append(out,
 			fmt.Sprintf("information barrier %q has frozen rooms: %s. Give each to a side with `parley wall "+

@@ -4,7 +4,7 @@ import { el, fill } from "../client/base/dom.js";
 import { empty } from "../client/base/parts.js";
 import { form } from "./form.js";
 import { go, href } from "./links.js";
-import { action, badge, count, done, facts, heading, inform, link, number, plain, table } from "./parts.js";
+import { action, badge, banner, count, done, facts, heading, inform, link, number, plain, table } from "./parts.js";
 import { askForTrial, trialResult } from "./policytrial.js";
 import { change } from "./preview.js";
 import { at, get, may, Problem, send, sentence, warningOf } from "./request.js";
@@ -19,6 +19,7 @@ import { at, get, may, Problem, send, sentence, warningOf } from "./request.js";
  * @property {string[]} categories
  * @property {string} notice
  * @property {number} revision
+ * @property {string[]} [notes]
  */
 
 const path = "content-policies";
@@ -232,6 +233,7 @@ function showPolicy({ main, signal }, policy) {
   main.append(
     el("a", { class: "back", href: href([path]) }, "All content policies"),
     heading(policy?.name ?? "New content policy", "It applies to what people write after you save it.", removal),
+    ...(policy?.notes ?? []).map((note) => banner("warn", sentence(note))),
     editor,
     result,
   );

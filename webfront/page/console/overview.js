@@ -158,6 +158,9 @@ function plots(minutes) {
  */
 const checkPages = {
   walls: { title: "Information barriers", page: "walls", right: "wall.read" },
+  holds: { title: "Legal holds", page: "holds", right: "hold.read" },
+  policies: { title: "Content policies", page: "content-policies", right: "supervision.read" },
+  supervisions: { title: "Supervisions", page: "supervisions", right: "supervision.read" },
   feeds: { title: "Archive feeds", page: "feeds", right: "feed.read" },
   review: { title: "Review", page: "review", right: "review.decide" },
 };

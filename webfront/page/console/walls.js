@@ -26,7 +26,7 @@ import {
 } from "./parts.js";
 import { change } from "./preview.js";
 import { proofCard } from "./proofcard.js";
-import { at, get, may, self } from "./request.js";
+import { at, get, may, self, sentence } from "./request.js";
 import { finish } from "./resource.js";
 import { above, showNewWall } from "./trial.js";
 import { review } from "./wallreview.js";
@@ -140,6 +140,7 @@ function showWall({ main, signal }, w) {
   const parts = [
     el("a", { class: "back", href: href(["walls"]) }, "All information barriers"),
     heading(w.wall, toDo(w), may("wall.change") && action("Remove…", remove, { class: "warns" })),
+    ...(w.notes ?? []).map((/** @type {string} */ note) => banner("warn", sentence(note))),
     card(
       "Sides",
       facts([

@@ -15,6 +15,7 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/internal/text/termlist"
 	"parley/internal/text/userinput"
+	"parley/internal/views/subjects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -55,6 +56,7 @@ func showContentPolicy(s *chat.State, policy *chat.ContentPolicy) adminapi.Conte
 		category, _ := s.Category(id)
 		out.Categories = append(out.Categories, cmp.Or(category.Info.Name, string(id)))
 	}
+	out.Notes = subjects.OfPolicy(policy).Notes(s)
 	return out
 }
 

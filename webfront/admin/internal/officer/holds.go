@@ -84,7 +84,7 @@ func warnOfGaps(w http.ResponseWriter, list []objects.Hold) {
 		}
 	}
 	if len(names) > 0 {
-		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("legal holds that may miss a custodian: %d, such as %+q; "+
+		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("legal holds that may have a gap: %d, such as %+q; "+
 			"`parley hold get NAME` says why", len(names), names[0]))
 	}
 }

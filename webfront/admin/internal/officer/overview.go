@@ -33,6 +33,7 @@ func (a *API) getComplianceOverview(w http.ResponseWriter, r *http.Request) erro
 	s, now := a.Pool.State(), a.Now()
 	out := adminapi.ComplianceOverview{Gaps: []adminapi.CategoryGap{}, OpenRequests: a.CountOpen(r)}
 	out.ReviewSummary = a.ReviewSummary(r)
+	out.SubjectProblems = a.SubjectProblems(r)
 	_, out.ApprovalsOn = s.ApprovalRule()
 	for crossing := range s.Crossings() {
 		if crossing.ApprovedBy == "" && crossing.Until > now {

@@ -60,7 +60,12 @@ func (d Decider) Set(c *chatcmd.SetSupervision) (rules.Decision, error) {
 	if active && reflect.DeepEqual(info, present.Info) {
 		return rules.Decision{}, nil
 	}
-	events := []event.Draft{d.Draft("", &event.SupervisionSet{Supervision: present.ID, Name: present.Name, Info: info})}
+	set := &event.SupervisionSet{Supervision: present.ID, Name: present.Name, Info: info}
+	if d.State.Uses(event.Format06) && slices.ContainsFunc(present.Period.Users, d.isRemovedGroupOrUnit) {
+		// Its people would otherwise stay unsupervised for the rest of the period.
+		set.AtOnce = append(set.AtOnce, added(info.Users, present.Period.Users)...)
+	}
+	events := []event.Draft{d.Draft("", set)}
 	if !present.Period.Open {
 		present.Info = info
 		opened, err := d.nextPeriod(&present, &c.Seed)
@@ -70,6 +75,10 @@ func (d Decider) Set(c *chatcmd.SetSupervision) (rules.Decision, error) {
 		events = append(events, opened)
 	}
 	return rules.Decision{Events: events}, nil
+}
+
+func (d Decider) isRemovedGroupOrUnit(p event.Principal) bool {
+	return !state.IsUser(p) && !d.State.Dir.Exists(p)
 }
 
 // Remove decides a RemoveSupervision.

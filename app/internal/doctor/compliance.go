@@ -1,0 +1,27 @@
+package doctor
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"parley/app/internal/apiclient"
+	"parley/internal/admin/adminapi"
+	"parley/projections/chat"
+)
+
+// askCompliance returns an empty overview if the node that answers is of an earlier release.
+func askCompliance(ctx context.Context, c *apiclient.Client) (adminapi.ComplianceOverview, error) {
+	var overview adminapi.ComplianceOverview
+	err := c.Do(ctx, apiclient.Get(nil, "compliance-overview"), &overview)
+	if errors.Is(err, chat.ErrNotFound) {
+		return adminapi.ComplianceOverview{}, nil
+	}
+	return overview, err
+}
+
+func complianceControls(f Facts, out *findings) {
+	for _, x := range slices.Concat(f.Compliance.SubjectProblems, f.Compliance.Findings()) {
+		*out = append(*out, Finding{Check: x.Check, OK: x.OK, Skipped: x.Skipped, Text: x.Text})
+	}
+}
