@@ -104,7 +104,7 @@ var commands = []row{
 	command(73, admins(roles.HoldChange), rooms.Decider.ReleaseHold),
 	command(74, adminsBy("R9", roles.MessageRemove), rooms.Decider.PurgeMessages),
 	command(75, adminsBy("R9", roles.MessageRemove), rooms.Decider.EraseTexts),
-	command(170, adminsBy("R9", roles.MessageRemove), rooms.Decider.HideMessages),
+	command(170, adminsBy("R9", roles.MessageHide), rooms.Decider.HideMessages),
 
 	command(160, admins(roles.WallChange), walls.Decider.SetWall),
 	command(161, admins(roles.WallChange), walls.Decider.RemoveWall),

@@ -101,6 +101,7 @@ const (
 
 	MessageRead   Action = "message.read"
 	MessageRemove Action = "message.remove" // single messages, and a room up to a date
+	MessageHide   Action = "message.hide"   // the message of a review item
 	ActAsUser     Action = "user.act"       // join, post and read in the name of a user
 
 	UserRead   Action = "user.read"
@@ -153,7 +154,7 @@ var granted = map[Action][]Role{
 	CategoryRead: {Auditor, UserAdministrator}, CategoryChange: nil, AddInRead: {Auditor}, AddInChange: nil,
 	EligibleRead: {Auditor, UserAdministrator},
 
-	MessageRead: {Auditor}, MessageRemove: nil, ActAsUser: nil,
+	MessageRead: {Auditor}, MessageRemove: nil, MessageHide: nil, ActAsUser: nil,
 
 	UserRead: {Auditor, UserAdministrator}, UserChange: {UserAdministrator}, DirectoryChange: nil,
 
@@ -175,7 +176,7 @@ var granted = map[Action][]Role{
 // ofOfficer reports whether a compliance officer may do an action. A backup contains the hashes of passwords.
 func ofOfficer(a Action) bool {
 	changes := a == HoldChange || a == WallChange || a == ApprovalDecide || a == SupervisionChange || a == Review
-	return changes || a == OwnToken || a != BackupRun && slices.Contains(granted[a], Auditor)
+	return changes || a == MessageHide || a == OwnToken || a != BackupRun && slices.Contains(granted[a], Auditor)
 }
 
 // Actions returns every action, by name.
@@ -231,6 +232,7 @@ var words = map[Action]string{
 	AddInRead: "see add-ins", AddInChange: "create, change or remove add-ins", EligibleRead: "see who can be added to rooms",
 
 	MessageRead: "read messages", MessageRemove: "remove messages of others", ActAsUser: "join, post or read as a user",
+	MessageHide: "hide messages of others",
 
 	UserRead: "see users, groups and units", UserChange: "create, change or remove users, groups and units",
 	DirectoryChange: "set or remove the directories that users come from",
