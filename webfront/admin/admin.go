@@ -61,6 +61,7 @@ func New(o Options) (*API, error) {
 func (a *API) routes() []core.Route {
 	return slices.Concat(
 		a.poolRoutes(), serve(a, objects.Rooms(&a.core.Env)), a.messageRoutes(), officer.Routes(a.core),
+		a.reviewActionRoutes(),
 		serve(a, objects.Categories()), serve(a, objects.AddIns()), a.eligibleRoutes(),
 		a.botRoutes(),
 		serve(a, objects.Users(&a.core.Env)), a.signInRoutes(), serve(a, objects.Groups()), serve(a, objects.Units()),

@@ -11,13 +11,13 @@ import (
 	"parley/projections/chat/roles"
 )
 
-// toldOfApprovals counts the notices of requests since the last call.
-func (b *tab) toldOfApprovals() (count int) {
+// toldOf counts the notices of a type since the last call.
+func (b *tab) toldOf(kind string) (count int) {
 	b.t.Helper()
 	b.ask("PATCH", "/me/preferences", body{"language": "de"}, nil, 200) // its event is the last
 	for told := range b.events {
 		switch told.Type {
-		case "approval":
+		case kind:
 			count++
 		case "me":
 			return count
@@ -55,7 +55,7 @@ func TestApproversAreNotified(t *testing.T) {
 	h.Must(t, applicant, &chat.AskApproval{Plan: plan.Bytes(), Reason: "enough"})
 	request := h.State().Offset()
 
-	if own, other := alice.toldOfApprovals(), bob.toldOfApprovals(); own != 0 || other != 1 {
+	if own, other := alice.toldOf("approval"), bob.toldOf("approval"); own != 0 || other != 1 {
 		t.Errorf("the applicant got %d notices, and the approver %d", own, other)
 	}
 	h.front.pusher.Round(t.Context(), time.Now())

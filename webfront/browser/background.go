@@ -48,6 +48,9 @@ func (f *Front) Jobs() []jobs.Job {
 	if f.cfg.Mail != nil {
 		table = append(table, f.cfg.Mail.Job())
 	}
+	if f.cfg.Mail != nil && f.cfg.Reviews != nil {
+		table = append(table, newReportMailer(&f.cfg).Job())
+	}
 	return table
 }
 

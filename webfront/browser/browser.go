@@ -167,7 +167,8 @@ func New(c Config) *Front {
 	} else {
 		f.background = newBackground(&c)
 	}
-	f.reader = &view.Reader{Pool: c.Pool, Mentions: c.Mentions, Spans: c.Spans, Logger: c.Logger, Now: time.Now}
+	f.reader = &view.Reader{Pool: c.Pool, Mentions: c.Mentions, Spans: c.Spans, Logger: c.Logger, Now: time.Now,
+		Reviews: c.Reviews}
 	f.auth = newAuth(&c, f.commands, f.CheckSignOn)
 	mux := &routes{ServeMux: http.NewServeMux()}
 	for _, r := range []struct {

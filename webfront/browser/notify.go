@@ -31,6 +31,14 @@ func newMailer(c *Config) *notify.Mailer {
 	return &notify.Mailer{After: mail.MissedAfter, State: c.Pool.State, Leads: mail.Leads, Sender: mail.Sender}
 }
 
+func newReportMailer(c *Config) *notify.ReportMailer {
+	mailer := &notify.ReportMailer{State: c.Pool.State, Reviews: c.Reviews, Sender: c.Mail.Sender}
+	if c.Console != "" {
+		mailer.Path = c.Console + "#/review"
+	}
+	return mailer
+}
+
 func (b *background) newPusher(c *Config) *notify.Pusher {
 	if c.Push == nil {
 		return nil

@@ -11,6 +11,7 @@ import (
 
 	"parley/internal/front/answer"
 	"parley/internal/rules/chatcmd"
+	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -21,6 +22,10 @@ const (
 	reportBurst    = 10
 	reportInterval = time.Minute
 )
+
+// noRecipient does not say whether there are no compliance officers, or only involved ones.
+const noRecipient = "nobody can receive the report at present; it is kept until an uninvolved compliance officer is " +
+	"appointed, so also tell a person or office that you trust"
 
 // reporter is what a node keeps of somebody who has reported a message.
 type reporter struct {
@@ -77,6 +82,10 @@ func (c *call) report() error {
 	}
 	if err := c.reportOnce(report); err != nil {
 		return err
+	}
+	report.Reporter = c.in.User
+	if st := c.front.cfg.Pool.State(); len(reviews.Recipients(st, &report, st.At())) == 0 {
+		c.w.Header().Set("Parley-Warning", noRecipient)
 	}
 	c.w.WriteHeader(http.StatusNoContent)
 	return nil

@@ -164,7 +164,8 @@ var pageExamples = []example{
 	{route: "GET /chat/v1/threads", purpose: "The threads that the user follows, those with unread replies first"},
 	{route: "PUT /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}", purpose: "React"},
 	{route: "DELETE /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}", purpose: "Take a reaction back"},
-	{route: "POST /chat/v1/reports", purpose: "Report a message to the compliance officers",
+	{route: "POST /chat/v1/reports", purpose: "Report a message to the compliance officers. " +
+		"The header `Parley-Warning` says if nobody can receive the report",
 		body: `{"room":"{room}","message":1,"reason":"misconduct"}`},
 	{route: "PUT /chat/v1/rooms/{room}/pins/{message}", purpose: "Pin a message"},
 	{route: "DELETE /chat/v1/rooms/{room}/pins/{message}", purpose: "Unpin it"},

@@ -390,6 +390,9 @@ func (r *verbRun) run(ctx context.Context, args []string) error {
 		if isOn && o.Question != "" {
 			r.v.Question, r.v.Done = o.Question, cmp.Or(o.Done, r.v.Done)
 		}
+		if o.Columns != nil && r.isGiven(&o) {
+			r.v.Columns = o.Columns
+		}
 	}
 	if err := r.confirm(ctx, req, arg); err != nil {
 		return err

@@ -70,7 +70,8 @@ var disclosingRoutes = []disclosing{
 	{route: "GET /messages/page", messages: true,
 		variants: "category={category} oldest_first=true after={posted}" + bySearch},
 	{route: "GET /review/context", base: "item={item}", messages: true, variants: "item={item} around=0 around=1"},
-	{route: "GET /review/items", variants: "supervision=0 status=closed after={item} result_size=1"},
+	{route: "GET /review/items", variants: "supervision=0 status=closed after={item} result_size=1 " +
+		"verdict=violation author={user} policy= since=2020-01-01T00:00:00Z until=2020-01-01T00:00:00Z csv=true"},
 	{route: "GET /review/items/{item}/file", base: "file={file}", messages: true, variants: "file={picture}"},
 	{route: "GET /rooms/{room}/conversation", messages: true,
 		variants: "id=1 id=3&result_size=0 before=2 after=2 file={file} at={then} result_size=1 all_texts=true" +

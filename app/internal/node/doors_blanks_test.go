@@ -95,6 +95,7 @@ var adminBlanks = `
 	/compliance-overview GET;
 	/supervisions GET; /supervisions/{supervision} GET PUT DELETE; /supervisions/{supervision}/proof GET;
 	/review/queues GET; /review/items GET; /review/close POST; /review/items/{item}/escalate POST;
+	/review/items/{item}/hide POST; /review/items/{item}/hold POST;
 	/bot-tokens GET; /findings GET; /openapi.json GET; /pulse GET; /rooms/{room}/why GET; /upkeep GET; /users/{user}/password-link POST;
 	/invitations POST; /duplicate-accounts GET;
 	/sign-ins DELETE; /backup/last GET; /backup/now POST; /upgrade GET; /upgrade/finish POST;

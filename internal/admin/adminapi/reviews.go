@@ -29,18 +29,44 @@ type ReviewItem struct {
 	Due         string          `json:"due"`
 	Overdue     bool            `json:"overdue"`
 	BulkAllowed bool            `json:"bulk_allowed" doc:"it can be closed together with other items"`
+
+	Policies      []string        `json:"policies,omitempty" doc:"content policies that match; erased with the text"`
+	Verdicts      []ReviewVerdict `json:"verdicts" doc:"oldest first; the last one counts"`
+	Note          string          `json:"note,omitempty" doc:"of the last verdict, for people"`
+	Actions       []ReviewAction  `json:"actions" doc:"what was done with the text, here or elsewhere; oldest first"`
+	ActionSummary string          `json:"action_summary,omitempty" doc:"the kinds of these actions, for people"`
+}
+
+// ReviewAction is something that was done with the text of an item.
+type ReviewAction struct {
+	Action string          `json:"action" doc:"hidden, held, removed, replaced, or expired: by retention"`
+	By     event.Principal `json:"by"`
+	Name   string          `json:"name"`
+	At     string          `json:"at"`
+	Hold   string          `json:"hold,omitempty" doc:"a legal hold in force; by and at say who has set it, and when"`
+}
+
+// String describes the action for people, without who and when.
+func (a ReviewAction) String() string {
+	if a.Hold != "" {
+		return a.Action + " (" + a.Hold + ")"
+	}
+	return a.Action
 }
 
 // ReviewDetails is an item with what was written, and why it is in the queue.
 type ReviewDetails struct {
 	ReviewItem
-	Written     string          `json:"written" doc:"what kind of text it is, such as message or topic"`
-	Texts       []ReviewText    `json:"texts" doc:"the texts under review; none if they were erased"`
-	Erased      bool            `json:"erased,omitempty"`
-	RoomRemoved bool            `json:"room_removed,omitempty"`
-	Matches     []ReviewMatch   `json:"matches"`
-	Report      *ReviewReport   `json:"report,omitempty"`
-	Verdicts    []ReviewVerdict `json:"verdicts" doc:"oldest first; the last one counts"`
+	Written     string        `json:"written" doc:"what kind of text it is, such as message or topic"`
+	Texts       []ReviewText  `json:"texts" doc:"the texts under review; none if they were erased"`
+	Erased      bool          `json:"erased,omitempty"`
+	RoomRemoved bool          `json:"room_removed,omitempty"`
+	Matches     []ReviewMatch `json:"matches"`
+	Report      *ReviewReport `json:"report,omitempty"`
+
+	MayHide       bool   `json:"may_hide,omitempty" doc:"the caller can hide the message from users"`
+	MayHold       bool   `json:"may_hold,omitempty" doc:"the caller can put the text under a legal hold"`
+	ActionWarning string `json:"action_warning,omitempty" doc:"how these actions can reveal a reporter"`
 }
 
 // ReviewText is one text of an item, cut where matches begin and end.
@@ -107,6 +133,7 @@ type ReviewQueue struct {
 	Supervision string              `json:"supervision" doc:"name; empty for the queue of the compliance officers"`
 	Open        uint64              `json:"open" doc:"including escalated and overdue items"`
 	Overdue     uint64              `json:"overdue"`
+	Reports     int                 `json:"reports,omitempty" doc:"the reported messages that wait for the caller"`
 }
 
 // ReviewSummary is the part of a ComplianceOverview about all review queues.

@@ -35,7 +35,7 @@ func (s *Sender) Check() error {
 	return s.Objection()
 }
 
-// send makes one attempt. Every mail to a user passes here.
+// send makes one attempt. Every mail to a user passes here, except that of SendReportsWait.
 func (s *Sender) send(ctx context.Context, to Recipient, subject string, paragraphs ...string) error {
 	if err := s.Check(); err != nil {
 		return mailerr.Permanent.Wrap(err)

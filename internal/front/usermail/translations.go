@@ -49,6 +49,18 @@ var translations = map[string]map[Language]string{
 		arabic: "لا يتلقى هذا الحساب رابطًا بالبريد، لأن له دورًا أو عامل تحقق ثانيًا، أو ليست له كلمة مرور بعد، " +
 			"أو يسجّل الدخول عبر خدمة أخرى. يرجى التواصل مع أحد المسؤولين.",
 	},
+	"Reported messages wait for your review in the console.": {
+		german: "In der Konsole warten gemeldete Nachrichten auf Ihre Prüfung.",
+		arabic: "هناك رسائل مُبلَّغ عنها تنتظر مراجعتك في وحدة التحكم.",
+	},
+	"Reports wait in the chat of %s": {
+		german: "Im Chat von %s warten Meldungen",
+		arabic: "بلاغات تنتظر في دردشة %s",
+	},
+	"You get this mail as a compliance officer. Do not forward it.": {
+		german: "Sie erhalten diese E-Mail, weil Sie für Compliance zuständig sind. Leiten Sie sie nicht weiter.",
+		arabic: "تصلك هذه الرسالة بصفتك مسؤول امتثال. لا تُعِد توجيهها.",
+	},
 
 	// An Arabic noun has several forms after a number, so the number follows in parentheses.
 	"1 unread mention":          {german: "1 ungelesene Erwähnung", arabic: "إشارة واحدة غير مقروءة"},

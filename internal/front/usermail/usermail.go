@@ -1,5 +1,5 @@
 // Package usermail writes the mails that the pool sends to its users: invitations, password links, and notes about
-// missed messages. None of them contains the text of a message, or the name of a room.
+// missed and reported messages. None of them contains the text of a message, or the name of a room.
 // Each text passes Recipient.say, and has an entry in translations.go.
 //
 // Mails wait in one queue (queue.go), which retries them by the class of the server's answer. An invitation does not
@@ -103,6 +103,21 @@ func (s *Sender) SendMissed(ctx context.Context, to Recipient, mentions, directM
 		to.say("You have %s:", summary),
 		s.PageURL()+"/#/unread",
 		to.say("To stop these mails, open Account and then Notifications in the chat."))
+}
+
+// SendReportsWait tells a compliance officer that reported messages wait. path leads to them, and is empty if the
+// console has an address of its own. Neither the server log nor the job's state shows the attempt, because an officer
+// who gets no mail is involved in a report.
+func (s *Sender) SendReportsWait(ctx context.Context, to Recipient, path string) error {
+	if err := s.Check(); err != nil {
+		return mailerr.Temporary.Wrap(err)
+	}
+	paragraphs := []string{to.say("Reported messages wait for your review in the console.")}
+	if path != "" {
+		paragraphs = append(paragraphs, s.PageURL()+path)
+	}
+	paragraphs = append(paragraphs, to.say("You get this mail as a compliance officer. Do not forward it."))
+	return s.deliver(ctx, to, to.say("Reports wait in the chat of %s", s.Organisation), paragraphs)
 }
 
 func (s *Sender) compose(to Recipient, subject string, paragraphs []string) []byte {

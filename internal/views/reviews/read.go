@@ -34,7 +34,25 @@ const (
 	Escalated Status = rowEscalated // oldest first
 	Overdue   Status = rowDue       // by due time
 	Closed    Status = rowClosed    // latest verdict first
+	All       Status = rowItem      // oldest first
 )
+
+// Includes reports whether an item has a status at a time.
+func (s Status) Includes(item *Item, now event.Time) bool {
+	switch s {
+	case Open:
+		return item.IsOpen()
+	case OpenReports:
+		return item.IsOpen() && item.IsReport()
+	case Escalated:
+		return item.Verdict == event.VerdictEscalated
+	case Overdue:
+		return item.IsOverdue(now)
+	case Closed:
+		return !item.IsOpen()
+	}
+	return s == All
+}
 
 // Selection says which items List visits.
 type Selection struct {

@@ -209,17 +209,25 @@ func (r *room) said(all []version, at event.Time) (out Said, err error) {
 
 func (d *Desk) removal(e *event.Envelope) (*Removal, error) {
 	reason, err := d.reasonOf(e)
-	out := &Removal{Actor: d.actor(e.By, e.At), At: e.At.String(), How: "removed", Reason: reason}
-	if v, ok := e.Event.(*event.MessagesPurged); ok && v.Days > 0 {
-		out.How, out.Days = "expired", v.Days
-	}
-	if v, ok := e.Event.(*event.MessagesRemoved); ok && v.Replaced {
-		out.How = "replaced"
-	}
-	if e.Kind() == event.KindMessagesHidden {
-		out.How = "hidden"
+	out := &Removal{Actor: d.actor(e.By, e.At), At: e.At.String(), How: howRemoved(e), Reason: reason}
+	if v, ok := e.Event.(*event.MessagesPurged); ok {
+		out.Days = v.Days
 	}
 	return out, err
+}
+
+// howRemoved returns Removal.How for an event.
+func howRemoved(e *event.Envelope) string {
+	if v, ok := e.Event.(*event.MessagesPurged); ok && v.Days > 0 {
+		return "expired"
+	}
+	if v, ok := e.Event.(*event.MessagesRemoved); ok && v.Replaced {
+		return "replaced"
+	}
+	if e.Kind() == event.KindMessagesHidden {
+		return "hidden"
+	}
+	return "removed"
 }
 
 // Shown lists the versions whose authors' texts are in a conversation.

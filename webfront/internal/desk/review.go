@@ -1,7 +1,6 @@
 package desk
 
 import (
-	"cmp"
 	"context"
 
 	"parley/internal/admin/adminapi"
@@ -19,6 +18,7 @@ type Review struct {
 	Roles    roles.Set
 	Now      event.Time
 
+	fates      fates
 	names      teller                    // remembers the names of removed rooms
 	exceptions map[event.Offset][]string // by the revision of their content policy
 }
@@ -54,49 +54,7 @@ func (r *Review) Item(id event.ReviewItem) (*reviews.Item, error) {
 	return &item, nil
 }
 
-// ItemPage selects a page of review items.
-type ItemPage struct {
-	Queues []event.SupervisionID // ascending
-	Status reviews.Status
-	After  event.ReviewItem // the last item of the page before, if any
-	Size   int
-}
-
-// List returns a page of items, and whether more follow.
-func (r *Review) List(ctx context.Context, page ItemPage) (_ []adminapi.ReviewItem, more bool, err error) {
-	if page.After != (event.ReviewItem{}) {
-		if _, err := r.Item(page.After); err != nil { // its place in the list would reveal its room
-			return nil, false, err
-		}
-	}
-	var found []*reviews.Item
-	for _, queue := range page.Queues {
-		if queue < page.After.Supervision || len(found) > page.Size {
-			continue
-		}
-		selection := reviews.Selection{Queue: queue, Status: page.Status, Now: r.Now}
-		if queue == page.After.Supervision {
-			selection.After = page.After.Offset
-		}
-		err := r.Queue.List(selection, func(item *reviews.Item) bool {
-			if r.maySee(item) {
-				found = append(found, item)
-			}
-			return len(found) <= page.Size && ctx.Err() == nil
-		})
-		if err := cmp.Or(err, ctx.Err()); err != nil {
-			return nil, false, err
-		}
-	}
-	items := make([]adminapi.ReviewItem, min(len(found), page.Size))
-	for i := range items {
-		if items[i], err = r.summary(ctx, found[i]); err != nil {
-			return nil, false, err
-		}
-	}
-	return items, len(found) > page.Size, nil
-}
-
+// summary returns an item without its texts. The notes on a report may name the reporter.
 func (r *Review) summary(ctx context.Context, item *reviews.Item) (out adminapi.ReviewItem, err error) {
 	supervision, _ := r.State.Supervision(item.ID.Supervision)
 	author := r.actor(item.Author, item.WrittenAt)
@@ -108,8 +66,21 @@ func (r *Review) summary(ctx context.Context, item *reviews.Item) (out adminapi.
 	}
 	if item.Room != "" {
 		r.names.Desk = r.Desk
-		_, out.Room, err = r.names.room(ctx, item.Room)
+		if _, out.Room, err = r.names.room(ctx, item.Room); err != nil {
+			return out, err
+		}
 	}
+	if out.Policies, err = r.policiesOf(item); err != nil {
+		return out, err
+	}
+	if out.Verdicts, err = r.verdictsOn(item); err != nil {
+		return out, err
+	}
+	if len(out.Verdicts) > 0 {
+		out.Note = out.Verdicts[len(out.Verdicts)-1].Note
+	}
+	out.Actions, err = r.actionsOn(ctx, item)
+	out.ActionSummary = kindsOfActions(out.Actions)
 	return out, err
 }
 

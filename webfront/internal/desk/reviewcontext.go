@@ -11,6 +11,7 @@ import (
 	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/holds"
 	"parley/projections/chat/roles"
 )
 
@@ -19,7 +20,18 @@ type ItemInContext struct {
 	adminapi.ReviewDetails
 	Surroundings
 
-	id event.ReviewItem
+	id      event.ReviewItem
+	author  event.Principal // the address at that time
+	written event.Period    // from the first version to the last
+}
+
+// HoldInfo returns a legal hold that keeps all versions of the text: one on all that its author wrote on these days.
+// It has neither a room nor an exact time, because these would locate a reported message.
+func (i *ItemInContext) HoldInfo() event.HoldInfo {
+	return event.HoldInfo{
+		Reason: "Supervisory review", Authors: []event.Principal{i.author},
+		From: i.written.Since / holds.Day * holds.Day, To: (i.written.Until/holds.Day+1)*holds.Day - 1,
+	}
 }
 
 // ID returns the item's id.
@@ -44,12 +56,12 @@ func (r *Review) InContext(ctx context.Context, id event.ReviewItem, eachSide in
 	if out.Report, err = r.reportOf(item); err != nil {
 		return out, err
 	}
-	if out.Verdicts, err = r.verdictsOn(item); err != nil {
-		return out, err
-	}
 	_, roomExists := r.State.Room(item.Room)
 	out.RoomRemoved = out.Room != "" && !roomExists
-	err = r.addTexts(&out, item)
+	if err := r.addTexts(&out, item); err != nil {
+		return out, err
+	}
+	err = r.offerActions(&out, item)
 	return out, err
 }
 
@@ -59,10 +71,7 @@ func (r *Review) UpdateVerdicts(ctx context.Context, shown *ItemInContext) error
 	if err != nil || len(item.Verdicts) == len(shown.Verdicts) {
 		return err
 	}
-	if shown.ReviewItem, err = r.summary(ctx, item); err != nil {
-		return err
-	}
-	shown.Verdicts, err = r.verdictsOn(item)
+	shown.ReviewItem, err = r.summary(ctx, item)
 	return err
 }
 

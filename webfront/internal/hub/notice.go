@@ -50,6 +50,8 @@ type (
 	PictureChanged struct{ User event.Principal }
 	// Asked says that the user can approve a new request. Its number is the offset of the notice.
 	Asked struct{}
+	// Reported says that the user can review a new report of a message.
+	Reported struct{}
 	// Searched says that a search has shown messages to the listener's browser. The listener now watches their rooms.
 	Searched struct{ Hits []event.Hit }
 	// Digest sums up what may have changed in the user's list of rooms since the last tick.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/internal/front/delivery"
+	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"
@@ -34,7 +35,7 @@ func (h *Hub) route(batch []event.Envelope, before, after *chat.State) {
 		}
 		h.tellUsers(e, named, before)
 		h.tellFollowers(e, followers)
-		h.tellApprovers(e)
+		h.tellDeciders(e)
 		h.tellOfPicture(e)
 		h.note(e, before)
 		h.notePins(e, before)
@@ -184,13 +185,18 @@ func (h *Hub) tellAllOfPicture(at event.Offset, user event.Principal) {
 	}
 }
 
-// tellApprovers tells of a new request for approval.
-func (h *Hub) tellApprovers(e *event.Envelope) {
-	if e.Kind() != event.KindApprovalAsked {
-		return
+// tellDeciders tells of a new request for approval, or of a new report.
+func (h *Hub) tellDeciders(e *event.Envelope) {
+	switch v := e.Event.(type) {
+	case *event.ApprovalAsked:
+		h.tellEach(h.state.ToBeTold(e.Offset), &Notice{Offset: e.Offset, News: &Asked{}})
+	case *event.MessageReported:
+		h.tellEach(reviews.Recipients(h.state, &v.Report, e.At), &Notice{Offset: e.Offset, News: &Reported{}})
 	}
-	n := &Notice{Offset: e.Offset, News: &Asked{}}
-	for _, user := range h.state.ToBeTold(e.Offset) {
+}
+
+func (h *Hub) tellEach(users []event.Principal, n *Notice) {
+	for _, user := range users {
 		for l := range h.users.of(user) {
 			if l.in.ForRoom == "" { // a bot's token is for one room
 				l.put(n)

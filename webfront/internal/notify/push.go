@@ -64,6 +64,8 @@ type place struct {
 
 	Approval event.Offset `json:"approval,omitempty"` // in place of a message: a request that the user can approve
 
+	Reports bool `json:"reports,omitempty"` // in place of a message: reported messages wait for the user
+
 	SignedOut bool `json:"signed_out,omitempty"` // in place of a message: the device gets no more pushes
 }
 
@@ -83,6 +85,9 @@ func (m *push) topic() string {
 	if m.SignedOut {
 		mac.Write([]byte("signed out"))
 	}
+	if m.Reports {
+		mac.Write([]byte("reports"))
+	}
 	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:topicBytes])
 }
 
@@ -93,7 +98,7 @@ func (p *Pusher) send(ctx context.Context, m *push) error {
 	case m.SignedOut:
 		return p.sendLast(ctx, m)
 	case !exists || p.Check(&m.device) != nil: // the configuration may have changed
-		return p.drop(ctx, m.to)
+		return p.dropAfter(ctx, m)
 	case !st.CredentialWorks(&in, now): // a last push follows
 		return nil
 	}
@@ -131,7 +136,7 @@ func (p *Pusher) deliver(ctx context.Context, m *push) error {
 	defer func() { _ = resp.Body.Close() }() // read only
 	switch {
 	case resp.StatusCode == http.StatusNotFound || resp.StatusCode == http.StatusGone:
-		return p.drop(ctx, m.to)
+		return p.dropAfter(ctx, m)
 	case resp.StatusCode >= http.StatusMultipleChoices:
 		return refusal(resp)
 	}
@@ -151,6 +156,14 @@ func refusal(resp *http.Response) error {
 		reason = strings.ReplaceAll(reason, device, "/...")
 	}
 	return fmt.Errorf("%s answers %s: %q", endpoint.Host, resp.Status, reason)
+}
+
+// dropAfter drops the subscription that a push could not use. After a report, the event would show who was told.
+func (p *Pusher) dropAfter(ctx context.Context, m *push) error {
+	if m.Reports {
+		return nil
+	}
+	return p.drop(ctx, m.to)
 }
 
 // drop removes a subscription, unless the browser has got another one meanwhile.

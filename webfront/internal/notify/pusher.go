@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"parley/internal/text/spans"
+	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -38,14 +39,15 @@ type Pusher struct {
 	lines map[string]chan *push    // by service, so that a slow one holds up no other
 	swept time.Time
 
-	mu      sync.Mutex
-	waiting []post
-	endings []ending
-	newer   []event.Principal // who may have got a subscription since the last round
-	asked   []event.Offset    // new requests for approval
-	missed  bool              // events, while another node led
-	failed  int
-	warned  time.Time
+	mu       sync.Mutex
+	waiting  []post
+	endings  []ending
+	newer    []event.Principal // who may have got a subscription since the last round
+	asked    []event.Offset    // new requests for approval
+	officers []event.Principal // who receive new reports
+	missed   bool              // events, while another node led
+	failed   int
+	warned   time.Time
 
 	failures map[string]pushFailure // by service; mu guards it
 
@@ -83,6 +85,10 @@ func (p *Pusher) Applied(run []event.Envelope, before, after *chat.State) {
 			if now.Sub(run[i].At.UTC()) < time.Minute {
 				p.asked = append(p.asked, run[i].Offset)
 			}
+		case *event.MessageReported:
+			if now.Sub(run[i].At.UTC()) < time.Minute {
+				p.officers = append(p.officers, reviews.Recipients(after, &e.Report, run[i].At)...)
+			}
 		case *event.PushSubscribed:
 			p.newer = append(p.newer, run[i].By)
 		case *event.SettingPublished:
@@ -100,11 +106,11 @@ func (p *Pusher) Applied(run []event.Envelope, before, after *chat.State) {
 func (p *Pusher) Round(ctx context.Context, now time.Time) {
 	p.sendLastPushes(ctx, now)
 	p.mu.Lock()
-	asked := p.asked
-	p.asked = nil
+	asked, officers := p.asked, p.officers
+	p.asked, p.officers = nil, nil
 	p.mu.Unlock()
 	st, rooms := p.due(now)
-	if len(rooms)+len(asked) == 0 {
+	if len(rooms)+len(asked)+len(officers) == 0 {
 		return
 	}
 	keys, err := p.sealer()
@@ -126,6 +132,12 @@ func (p *Pusher) Round(ctx context.Context, now time.Time) {
 			if !silenced(st, approver) {
 				tell(approver, place{Approval: request})
 			}
+		}
+	}
+	slices.Sort(officers)
+	for _, officer := range slices.Compact(officers) {
+		if !silenced(st, officer) {
+			tell(officer, place{Reports: true})
 		}
 	}
 	for id, posts := range rooms {
@@ -279,7 +291,8 @@ func (p *Pusher) work(ctx context.Context, line <-chan *push) {
 		case <-ctx.Done():
 			return
 		case m := <-line:
-			if err := p.send(ctx, m); err != nil && ctx.Err() == nil {
+			// After a report, the service in a failure could show which officer was told.
+			if err := p.send(ctx, m); err != nil && ctx.Err() == nil && !m.Reports {
 				p.noteFailure(p.serviceOf(m.device.Endpoint), err)
 			}
 			p.sending.Done()

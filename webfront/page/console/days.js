@@ -52,3 +52,14 @@ export const dayFields = (since, until, ends = []) => [
     ? { name: until, label: "To", kind: "time" }
     : { name: until, label: "To", kind: "date", help: "This day included." },
 ];
+
+/**
+ * quarter returns the first and the last day of a calendar quarter.
+ * @param {Date} now @param {number} back 0: the present quarter; 1: the one before
+ */
+export function quarter(now, back) {
+  const month = 3 * (Math.floor(now.getUTCMonth() / 3) - back);
+  const day = (/** @type {number} */ inMonth, /** @type {number} */ date) =>
+    new Date(Date.UTC(now.getUTCFullYear(), inMonth, date)).toISOString().slice(0, 10);
+  return { since: day(month, 1), until: day(month + 3, 0) };
+}

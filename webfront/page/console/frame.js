@@ -5,7 +5,7 @@ import { el, fill } from "../client/base/dom.js";
 import { manageFactors } from "../client/signin/factors.js";
 import { icon } from "../client/base/icons.js";
 import { empty, iconButton, initials } from "../client/base/parts.js";
-import { href, parse, remember } from "./links.js";
+import { href, parse, reload, remember } from "./links.js";
 import { action, heading, refusal } from "./parts.js";
 import { get, may, self } from "./request.js";
 
@@ -20,6 +20,7 @@ import { get, may, self } from "./request.js";
  * @property {(view: View) => unknown} show
  * @property {import("../client/base/icons.js").Icon} [icon]
  * @property {() => boolean} [isStart] the user begins here, and not at the first page of the navigation
+ * @property {() => Promise<string>} [notice] what waits for the user there, if anything; all pages show it
  * @property {boolean} [hidden] it has no link in the navigation
  * @property {Record<string, (object: any) => Child>} [about] by the path of another page: what that shows in the head of an object
  */
@@ -64,6 +65,30 @@ function navigation(label, pages) {
   return pages.length > 0 && el("nav", { "aria-label": label }, ...lines);
 }
 
+const noticeEvery = 30_000; // milliseconds
+
+/**
+ * noticeOf keeps the notice of a page current. The window's event "noticeschanged" renews it at once.
+ * @param {Page} page @param {AbortSignal} signal
+ */
+function noticeOf(page, signal) {
+  const view = el("div", { class: "waits", "aria-live": "polite" });
+  const renew = async () => {
+    const text = await page.notice?.().catch(() => view.textContent); // the next attempt may reach the server
+    if (text !== view.textContent) {
+      fill(view, text && el("a", { class: "entry", href: href([page.path]) }, icon(page.icon ?? "info"), text));
+    }
+  };
+  view.addEventListener("click", () => location.hash === href([page.path]) && reload());
+  const timer = setInterval(renew, noticeEvery);
+  signal.addEventListener("abort", () => clearInterval(timer));
+  for (const name of ["hashchange", "noticeschanged"]) {
+    addEventListener(name, renew, { signal });
+  }
+  renew();
+  return view;
+}
+
 /**
  * run shows the console until the user is signed out or has other roles, and returns what the sign-in should say then.
  * @param {(Page & {help: string})[]} pages help: the address of its page of the manual
@@ -101,6 +126,7 @@ export function run(pages, me, organisation) {
       el("div", { class: "grow" }, el("strong", { class: "cut" }, organisation), el("small", {}, "Console")),
       opener,
     ),
+    ...mine.filter((p) => p.notice).map((p) => noticeOf(p, running.signal)),
     el(
       "div",
       { class: "links" },

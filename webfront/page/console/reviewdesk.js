@@ -6,6 +6,7 @@ import { empty } from "../client/base/parts.js";
 import { reload } from "./links.js";
 import { count, refusal } from "./parts.js";
 import { get } from "./request.js";
+import { offers, takeAction } from "./reviewactions.js";
 import { DisplayGuard } from "./reviewguard.js";
 import { bulkDisplay, itemBadges, itemDisplay, placeOf } from "./reviewitem.js";
 import { isReport, ReviewQueue } from "./reviewqueue.js";
@@ -48,6 +49,10 @@ export class ReviewDesk {
     const decide = () => this.#applies(verdict) && this.#guard.admits() && this.#work(() => this.#decide(verdict));
     return { verdict, view: keyButton(label, key, decide) };
   });
+  #actionButtons = /** @type {(keyof typeof offers)[]} */ (Object.keys(offers)).map((kind) => ({
+    kind,
+    view: button(offers[kind].label + "…", () => this.#work(() => this.#act(kind)), { hidden: true, class: "acts" }),
+  }));
   #bulkButton = keyButton("Bulk", "B", () => this.#work(() => this.#toggleBulk()));
   #moreButton = button("Show more", () => this.#work(() => this.#loadMore()));
   #list = el("div");
@@ -62,6 +67,7 @@ export class ReviewDesk {
     el(
       "div",
       { class: "choices" },
+      ...this.#actionButtons.map(({ view }) => view),
       this.#status,
       keyButton("Previous", "K", () => this.#work(() => this.#step(-1))),
       keyButton("Next", "J", () => this.#work(() => this.#step(1))),
@@ -149,6 +155,14 @@ export class ReviewDesk {
     fill(this.#status, `${what}: ${verdicts[verdict].name}`);
     this.onVerdict();
     await this.#advance();
+  }
+
+  /** @param {keyof typeof offers} kind */
+  async #act(kind) {
+    const [item] = this.#display?.chosen() ?? [];
+    if (item && this.#current && (await takeAction(item, kind))) {
+      await this.#open(this.#current);
+    }
   }
 
   async #loadMore() {
@@ -244,6 +258,10 @@ export class ReviewDesk {
     this.#moreButton.hidden = !this.#cursor;
     centre(this.#listArea, "[aria-current]");
     const bulk = Boolean(this.#display?.bulk);
+    const single = bulk ? undefined : this.#display?.chosen()[0];
+    for (const { kind, view } of this.#actionButtons) {
+      view.hidden = !single?.[`may_${kind}`];
+    }
     this.#bulkButton.setAttribute("aria-pressed", String(bulk));
     this.#bulkButton.disabled = !bulk && (!this.#current || this.#queue.bulkWith(this.#current).length < 2);
   }

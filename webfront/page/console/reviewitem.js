@@ -5,6 +5,7 @@ import { drawMessage, has } from "./conversation.js";
 import { drawContent, face, stamp } from "./deskparts.js";
 import { badge, banner, count, plain, when } from "./parts.js";
 import { address, at } from "./request.js";
+import { actionList } from "./reviewactions.js";
 import { fitsBulk } from "./reviewqueue.js";
 import { inThreads, replyList } from "./threads.js";
 import { verdictBadge } from "./verdicts.js";
@@ -18,8 +19,8 @@ import { verdictBadge } from "./verdicts.js";
  * @typedef {{verdict: import("./reviewqueue.js").Verdict, name: string, at: string, note?: string, bulk?: boolean}}
  *   EarlierVerdict
  * @typedef {Item & {written: string, texts: Text[], erased?: boolean, room_removed?: boolean, report?: Report,
- *   matches: {policy: string, term: string}[], verdicts: EarlierVerdict[], conversation: Said[], thread: Said[]}}
- *   Details an item with its context
+ *   matches: {policy: string, term: string}[], verdicts: EarlierVerdict[], conversation: Said[], thread: Said[],
+ *   may_hide?: boolean, may_hold?: boolean, action_warning?: string}} Details an item with its context
  *
  * @typedef {object} Display what a reviewer looks at
  * @property {HTMLElement} head
@@ -89,24 +90,26 @@ function matchList({ matches }) {
   return lines.length > 0 && el("ul", { class: "fate", "aria-label": "Matches" }, ...lines);
 }
 
+/** @param {Report | EarlierVerdict} noted */
+const noteOf = ({ note }) => note && el("q", { class: "written", dir: "auto" }, note);
+
 /** @param {Report} report */
 function reportBanner(report) {
   const reporter = el("bdi", { title: plain(report.reporter) }, report.reporter_name);
   const why = ` reported this for ${reasons[report.reason] ?? report.reason} on `;
-  const note = report.note && el("q", { class: "written" }, report.note);
   const repeats = report.repeats && `It repeats their report ${report.repeats}. `;
-  return banner("warn", el("span", {}, reporter, why, when(report.at), ". ", repeats, note));
+  return banner("warn", el("span", {}, reporter, why, when(report.at), ". ", repeats, noteOf(report)));
 }
 
 /** @param {EarlierVerdict} earlier */
-const verdictLine = (earlier) =>
+export const verdictLine = (earlier) =>
   el(
     "li",
     { class: "fate" },
     verdictBadge(earlier.verdict),
     el("span", {}, "by ", el("bdi", {}, earlier.name), earlier.bulk && ", in bulk"),
     stamp(earlier.at),
-    earlier.note && el("q", {}, earlier.note),
+    noteOf(earlier),
   );
 
 /**
@@ -179,6 +182,7 @@ export function itemDisplay(item) {
     matchList(item),
     item.report && reportBanner(item.report),
     item.verdicts.length > 0 && el("ul", { "aria-label": "Earlier verdicts" }, ...item.verdicts.map(verdictLine)),
+    actionList(item),
   );
   const thread = item.thread.map((message) => contextMessage(item, message));
   const none = item.room_removed ? "The room was removed." : "There are no messages around it.";

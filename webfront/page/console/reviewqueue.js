@@ -17,13 +17,14 @@
  * @property {string} due
  * @property {boolean} overdue
  * @property {boolean} bulk_allowed
+ * @property {import("./reviewactions.js").Action[]} [actions]
  */
 
 /** The server closes at most so many items together. */
 const bulkLimit = 50;
 
-/** @param {Item} item @returns its room and its day in UTC */
-const groupOf = (item) => item.room_id + " " + new Date(item.at).toISOString().slice(0, 10);
+/** @param {Item} item @returns its room and its day in UTC. Reports stay apart, so that all of them come first */
+const groupOf = (item) => [isReport(item), item.room_id, new Date(item.at).toISOString().slice(0, 10)].join(" ");
 
 /** @param {Item} item */
 export const fitsBulk = (item) => item.bulk_allowed && item.status === "open";

@@ -57,6 +57,7 @@ async function eligible(room, words) {
 }
 
 const sources = {
+  contentPolicies: source("supervision.read", "/content-policies", (p) => ({ value: p.name, label: p.name }), false),
   users,
   groups,
   units,

@@ -62,7 +62,11 @@ export async function recordVerdict(items, verdict) {
     { fields, submit: verdict === "escalated" ? label : "Record the verdict", run },
     corrected && el("p", {}, `“${name}” replaces “${corrected}”. The audit log keeps both verdicts.`),
     isReport(first) &&
-      banner("", "Only uninvolved compliance officers can read the note on a report here. Backups contain it too."),
+      banner(
+        "",
+        "Only uninvolved compliance officers can read the note on a report here. " +
+          "Backups and their CSV files contain it too, so do not describe the reporter.",
+      ),
   );
   // Closing the dialog does not stop a verdict that is on its way. If its item stayed, the next key would replace it.
   return lastAttempt.catch(() => undefined);

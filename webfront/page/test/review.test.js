@@ -3,10 +3,11 @@ import { Browser } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { quarter } from "../console/days.js";
 import { DisplayGuard, quietTime } from "../console/reviewguard.js";
 import { ReviewQueue } from "../console/reviewqueue.js";
 
-const usual = { room_id: "lobby", at: "2026-03-01T23:59:00Z", status: "open", bulk_allowed: true };
+const usual = { room_id: "lobby", at: "2026-03-01T23:59:00Z", status: "open", bulk_allowed: true, sources: ["sample"] };
 const item = (id, fields) => ({ item: id, ...usual, ...fields });
 const ids = (items) => items.map((one) => one.item).join(" ");
 
@@ -58,4 +59,17 @@ test("the time that one item was displayed does not count for the next", async (
   guard.lock();
   await browser.pass(10 * quietTime);
   assert.equal(guard.admits(), false);
+});
+
+test("reports stay before the other items of their rooms", () => {
+  const queue = new ReviewQueue();
+  const sources = ["reported"];
+  queue.add([item("a", { sources }), item("b", { sources, room_id: "desk" }), item("c")]);
+  assert.equal(ids(queue.items), "a b c");
+});
+
+test("quarters are those of the calendar, in UTC", () => {
+  const now = new Date("2028-03-31T23:59:59Z");
+  assert.deepEqual(quarter(now, 0), { since: "2028-01-01", until: "2028-03-31" });
+  assert.deepEqual(quarter(now, 1), { since: "2027-10-01", until: "2027-12-31" });
 });

@@ -95,6 +95,9 @@ func writeDetails(out *strings.Builder, item *adminapi.ReviewDetails) {
 		}
 		field("verdict", "%s%s by %s at %s %s", verdict.Verdict, how, verdict.By, verdict.At, quoted(verdict.Note))
 	}
+	for _, action := range item.Actions {
+		field("action", "%s by %s at %s", action, action.By, action.At)
+	}
 }
 
 func quoted(note string) string {

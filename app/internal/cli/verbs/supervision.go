@@ -53,12 +53,26 @@ func supervisions() []Verb {
 func reviews() []Verb {
 	return []Verb{
 		{Words: "review list", Short: "List the items that you can review",
-			Method: http.MethodGet, Path: "/review/items", Right: roles.Review,
+			Long: "Reported messages that wait come first. With --verdict, the table has notes and actions.\n" +
+				"--csv writes all selected items, with their notes, earlier verdicts and actions.",
+			Method: http.MethodGet, Path: "/review/items", Right: roles.Review, Slow: true,
 			Options: []Option{
 				{Name: "supervision", Value: "NAME", Query: true,
 					Help: "only the items of this supervision; 0 is the queue of the compliance officers"},
 				{Name: "status", Value: "STATUS", Query: true, Default: "open",
-					Values: []string{"open", "escalated", "overdue", "closed"}, Help: "which items"},
+					Values: []string{"open", "escalated", "overdue", "closed", "all"}, Help: "which items"},
+				{Name: "verdict", Value: "VERDICT", Query: true,
+					Values: []string{"no-issue", "false-positive", "violation", "escalated"},
+					Help:   "only items with this latest verdict; it implies their status",
+					Columns: []Column{{"ITEM", "item"}, {"SOURCES", "sources[]"}, {"AUTHOR", "author"},
+						{"WRITTEN", "at"}, {"VERDICT", "verdict"}, {"ACTIONS", "action_summary"}, {"NOTE", "note"}}},
+				{Name: "author", Also: "user", Kind: Words, Value: "AUTHORS", Query: true,
+					Help: "only texts by these people, separated by commas"},
+				{Name: "policy", Value: "NAME", Query: true, Help: "only matches of this content policy"},
+				{Name: "since", Kind: Time, Value: "TIME", Query: true, Help: "only texts written from this time on"},
+				{Name: "until", Kind: End, Value: "TIME", Query: true,
+					Help: "only texts written up to this time; a date alone includes that day"},
+				{Name: csv.Name, Kind: Switch, Query: true, Help: csv.Help},
 				{Name: "after", Value: "ITEM", Query: true, Help: "continue after this item"},
 				{Name: "result-size", Kind: Number, Value: "N", Max: 500, Query: true, Default: "25",
 					Help: "maximum number of results"},
@@ -102,5 +116,19 @@ func reviews() []Verb {
 				{Name: "note", Value: "TEXT", Required: true, Help: "what the next person should look at"},
 			},
 			Done: "the item is escalated: another reviewer or a compliance officer closes it (event {offset})"},
+		{Words: "review hide", Arg: One, ArgWord: "ITEM", ArgFlag: "identity",
+			Short: "Hide the message of an item from users",
+			Long: "All versions and files are hidden, and nothing is erased. The item still needs a verdict.\n" +
+				"The command warns if hiding can reveal who reported the message.",
+			Method: http.MethodPost, Path: "/review/items/{}/hide", Right: roles.MessageHide, Slow: true,
+			Question: AfterWarnings + "Hide the message of item %s from users, for good?",
+			Done:     "the message is hidden from users; auditors, exports and feeds still get it"},
+		{Words: "review hold", Arg: One, ArgWord: "ITEM", ArgFlag: "identity",
+			Short: "Keep the text of an item with a legal hold",
+			Long: "The hold keeps all that the author wrote on that day (UTC), so it names no room or message.\n" +
+				"Set it before you close the item: retention waits only for open items.",
+			Method: http.MethodPost, Path: "/review/items/{}/hold", Right: roles.HoldChange, Slow: true,
+			Question: AfterWarnings + "Hold what the author of item %s wrote on that day?",
+			Done:     `the legal hold "{hold}" keeps the text`},
 	}
 }

@@ -61,6 +61,9 @@ type Option struct {
 	Repeated bool // a Text that may be given several times; its values are joined with commas
 	Split    bool // lists of Names are split here, because a node of release 0.4 takes one for a name without matches
 
+	// Columns replace those of the verb if the option is given.
+	Columns []Column
+
 	// Synonyms maps further accepted words to one of Values.
 	Synonyms map[string]string
 

@@ -27,7 +27,7 @@ func (a *Server) guardCopies(rt *Route, w http.ResponseWriter, r *http.Request) 
 
 func (rt *Route) needsCheckedProjections() bool {
 	switch rt.Right {
-	case roles.LogRead, roles.FeedProve, roles.DataExport, roles.MessageRemove, roles.RoomRemove:
+	case roles.LogRead, roles.FeedProve, roles.DataExport, roles.MessageRemove, roles.MessageHide, roles.RoomRemove:
 		return true
 	case roles.ApprovalDecide:
 		return rt.Method != http.MethodDelete // a request can always be declined

@@ -18,7 +18,6 @@ import (
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/chat/roles"
 )
 
 // recordWithin is how long a refused request waits for its record.
@@ -51,14 +50,15 @@ func (a *Server) RecordRefused(rt Route, r *http.Request, c Caller, err error) {
 		return
 	}
 	request := r.Method + " " + questionOf(r)
-	if rt.Right == roles.Review { // the request could link a report to a file of the reported message
-		request = r.Method + " " + rt.Path
+	room := f.Room
+	if strings.HasPrefix(rt.Path, "/review/") { // the record could link a report to its message's room or file
+		request, room = r.Method+" "+rt.Path, ""
 	}
 	o := a.OriginOf(c, "refused", request, f.Text, a.hour())
 	o.Roles, o.Proven = 0, 0 // the pool records it, and the administrator needs no right for that
 	cmd := &chat.RecordRefusal{
 		What:    cmp.Or(string(rt.Right), "any"), // some routes need no particular right
-		Room:    f.Room,
+		Room:    room,
 		Rule:    cmp.Or(f.Rule, string(f.Code)),
 		Reason:  oneLine(f.Text),
 		Request: oneLine(request),

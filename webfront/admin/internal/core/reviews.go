@@ -7,6 +7,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/views/reviews"
 	"parley/projections/chat"
+	"parley/webfront/internal/desk"
 )
 
 // ReviewQueue returns the review queue. It has all events of a state that was taken before the call.
@@ -15,6 +16,14 @@ func (a *Server) ReviewQueue(ctx context.Context) (*reviews.Queue, error) {
 		return nil, chat.Refuse(chat.CodeUnsupported, "this node has no review queue")
 	}
 	return a.Reviews(ctx)
+}
+
+// ReviewFor returns the review queue as the caller of a request may see it.
+func (a *Server) ReviewFor(r *http.Request) (*desk.Review, error) {
+	d, caller := a.Desk(), CallerOf(r)
+	d.Threads = a.ThreadIndex(r.Context())
+	queue, err := a.ReviewQueue(r.Context())
+	return &desk.Review{Desk: d, Queue: queue, Reviewer: caller.Who, Roles: caller.Roles, Now: a.Now()}, err
 }
 
 // ReviewInquiry returns the caller's question about the health of the review queues.

@@ -198,7 +198,7 @@ func (a *API) readers(w http.ResponseWriter, r *http.Request) error {
 	}
 	// A file is passed on, and an exact list would show its readers which message was reported.
 	if v.Get("csv") != "true" && core.CallerOf(r).Roles.Has(roles.ComplianceOfficer) {
-		if review, err := a.reviewFor(r); err == nil { // without the queue, the list only has more possible readers
+		if review, err := a.ReviewFor(r); err == nil { // without the queue, the list only has more possible readers
 			of.Review = review
 		}
 	}

@@ -1,7 +1,6 @@
 package officer
 
 import (
-	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -19,22 +18,14 @@ import (
 	"parley/webfront/internal/desk"
 )
 
-var itemStatuses = map[string]reviews.Status{
-	"open": reviews.Open, "escalated": reviews.Escalated, "overdue": reviews.Overdue, "closed": reviews.Closed,
-}
-
 func (a *API) reviewRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/review/queues", Right: roles.Review, Out: []adminapi.ReviewQueue{},
 			Summary: "The review queues of the caller, with their numbers of items", Handle: a.listReviewQueues},
 		{Method: "GET", Path: "/review/items", Right: roles.Review, Recorded: true, Out: []adminapi.ReviewItem{},
-			Summary: "Items that the caller can review, without texts; open ones by queue, day and room",
-			Params: []core.Param{
-				{Name: "supervision", Doc: "its name or number; 0: the queue of the compliance officers"},
-				{Name: "status", Values: []string{"open", "escalated", "overdue", "closed"}, Doc: "default: open"},
-				{Name: "after", Doc: "the last item of the page before"},
-				{Name: core.ResultSize.Name, Kind: "integer", Doc: "0 to 500; default 25"},
-			}, Handle: a.listReviewItems},
+			Summary: "Items that the caller can review, with notes and actions but without texts; " +
+				"of open ones first the reports, then the others by queue, day and room",
+			Params: itemListParams, Handle: a.listReviewItems},
 		{Method: "GET", Path: "/review/context", Right: roles.Review, Recorded: true, Out: []desk.ItemInContext{},
 			Summary: "Display review items with their texts and context; only displayed items can be decided",
 			Params:  []core.Param{{Name: "item", Many: true, Doc: "1 to 50 ids, such as 1-4711"}, aroundParam},
@@ -53,16 +44,8 @@ func (a *API) reviewRoutes() []core.Route {
 	}
 }
 
-// reviewFor returns the review queue as the caller of a request may see it.
-func (a *API) reviewFor(r *http.Request) (*desk.Review, error) {
-	d, caller := a.Desk(), core.CallerOf(r)
-	d.Threads = a.ThreadIndex(r.Context())
-	queue, err := a.ReviewQueue(r.Context())
-	return &desk.Review{Desk: d, Queue: queue, Reviewer: caller.Who, Roles: caller.Roles, Now: a.Now()}, err
-}
-
 func (a *API) listReviewQueues(w http.ResponseWriter, r *http.Request) error {
-	review, err := a.reviewFor(r)
+	review, err := a.ReviewFor(r)
 	if err != nil {
 		return err
 	}
@@ -73,57 +56,17 @@ func (a *API) listReviewQueues(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		s, _ := review.State.Supervision(id)
-		out = append(out, adminapi.ReviewQueue{ID: id, Supervision: s.Name, Open: counts.Open, Overdue: counts.Overdue})
+		queue := adminapi.ReviewQueue{ID: id, Supervision: s.Name, Open: counts.Open, Overdue: counts.Overdue}
+		if id == event.OfficersQueue && review.Roles.Has(roles.ComplianceOfficer) {
+			reports, err := review.Queue.WaitingReports(review.State, review.Reviewer)
+			if err != nil {
+				return err
+			}
+			queue.Reports = len(reports)
+		}
+		out = append(out, queue)
 	}
 	return answer.JSON(w, http.StatusOK, out)
-}
-
-func (a *API) listReviewItems(w http.ResponseWriter, r *http.Request) error {
-	review, err := a.reviewFor(r)
-	if err != nil {
-		return err
-	}
-	v := core.QueryOf(r)
-	page := desk.ItemPage{Status: itemStatuses[cmp.Or(objects.Lower(v.Get("status")), "open")], Size: v.PageSize()}
-	page.Queues, err = queuesNamed(review, v.Get("supervision"))
-	v.Fail(err)
-	if v.Get("after") != "" {
-		page.After, err = reviews.ParseID(v.Get("after"))
-		v.Fail(err)
-	}
-	if v.Err != nil {
-		return v.Err
-	}
-	items, more, err := review.List(r.Context(), page)
-	if err != nil {
-		return err
-	}
-	if more {
-		next := adminapi.MoreBySize
-		if len(items) > 0 {
-			next = "after=" + items[len(items)-1].Item
-		}
-		w.Header().Add(adminapi.MoreHeader, next)
-	}
-	// The record names no rooms, because the room of a report can identify the reporter.
-	return a.answerPage(w, r, event.Disclosure{Details: true}, items)
-}
-
-// queuesNamed returns the reviewer's queue with a name or number, or without a name all of them.
-func queuesNamed(review *desk.Review, name string) ([]event.SupervisionID, error) {
-	assigned := review.Queues()
-	if name == "" {
-		return assigned, nil
-	}
-	queue, known := event.OfficersQueue, true
-	if name != "0" {
-		found, err := objects.FindSupervision(review.State, name)
-		queue, known = found.ID, err == nil
-	}
-	if !known || !slices.Contains(assigned, queue) {
-		return nil, chat.Refuse(chat.CodeNotFound, "you review no supervision %q", name)
-	}
-	return []event.SupervisionID{queue}, nil
 }
 
 // parseItemIDs reads ids that are separated by commas or blanks. A repeated id counts once.
@@ -168,7 +111,7 @@ func (a *API) submitVerdict(
 	if err != nil {
 		return err
 	}
-	review, err := a.reviewFor(r)
+	review, err := a.ReviewFor(r)
 	if err != nil {
 		return err
 	}

@@ -28,7 +28,7 @@ func (a *API) displayItems(w http.ResponseWriter, r *http.Request) error {
 		return chat.Refuse(chat.CodeInvalid,
 			"around=%q is not a number from 0 to %d", v.Get("around"), desk.ContextReach).InField("around")
 	}
-	review, err := a.reviewFor(r)
+	review, err := a.ReviewFor(r)
 	if err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func (a *API) displayItems(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	// The records count as a display of all verdicts before them, so the answer must have these.
-	if review, err = a.reviewFor(r); err != nil {
+	if review, err = a.ReviewFor(r); err != nil {
 		return err
 	}
 	for i := range items {
@@ -127,7 +127,7 @@ func (a *API) getFileOfItem(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	review, err := a.reviewFor(r)
+	review, err := a.ReviewFor(r)
 	if err != nil {
 		return err
 	}

@@ -62,6 +62,7 @@ func (p *Stream) state(st *chat.State) *Told {
 	for _, list := range p.relist(st, p.candidates(listable), false) {
 		t.Rooms = list.Rooms
 	}
+	t.ReportsWait = p.reader.ReportsWait(p.ctx, st, p.user)
 	t.LastAt = p.lastActivity(st, t.Rooms)
 	return t
 }

@@ -37,6 +37,7 @@ type Told struct {
 	// people: who is in the room that the tab shows. It replaces joined and left in a stream with a tab.
 	// access: the user may have lost rooms that are not in the list, as when a wall crossing ends.
 	// approval: the user can approve or, as a compliance officer, see a new request in the console.
+	// reports: the user, a compliance officer, can review a new report in the console.
 	// picture: the first of People has another profile picture, or none any more.
 	// presence: the status of each person whom the tab has named with PUT /presence.
 	// expired: retention has removed messages up to Until, unless something keeps them.
@@ -77,6 +78,9 @@ type Told struct {
 
 	// IDFloor comes with state. It changes when the pool is restored or recovered: what the client has may be gone.
 	IDFloor uint64 `json:"id_floor,omitempty"`
+
+	// ReportsWait comes with state: reported messages wait for the user in the console.
+	ReportsWait bool `json:"reports_wait,omitempty"`
 
 	Until time.Time `json:"until,omitzero"` // with expired
 }
@@ -171,6 +175,8 @@ func (p *Stream) Encode(n *hub.Notice) (out []byte) {
 		}
 	case *hub.Asked:
 		own = []Told{{Type: "approval"}}
+	case *hub.Reported:
+		own = []Told{{Type: "reports"}}
 	case *hub.Preferred:
 		own = []Told{{Type: "me", Me: new(view.MeOf(st, p.user))}}
 		if slices.Contains(p.observed, p.user) { // one's own do not disturb shows at once

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"parley/internal/text/spans"
+	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -22,6 +23,8 @@ type Reader struct {
 	Spans  func(text string, by event.Principal, at event.Offset) ([]spans.Span, bool)
 	Logger *slog.Logger
 	Now    func() time.Time // the clock of presence: time.Now, but for tests
+
+	Reviews reviews.Source // may be nil
 
 	Headers HeaderCache
 }

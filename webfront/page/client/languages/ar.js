@@ -604,5 +604,9 @@ export const words = {
   "Uninvolved compliance officers see your name.": "يرى اسمك مسؤولو الامتثال من غير الأطراف.",
   "Administrators and auditors could find it in a backup.": "قد يجده مسؤولو النظام والمدققون في نسخة احتياطية.",
   "The author is not told.": "لن يتم إخطار كاتب الرسالة.",
+  "Reported messages wait for your review in the console.": "هناك رسائل مُبلَّغ عنها تنتظر مراجعتك في وحدة التحكم.",
+  "Nobody can receive your report yet": "لا يمكن لأحد استلام بلاغك بعد",
+  "Your report is kept until an uninvolved compliance officer is appointed.": "يُحفظ بلاغك إلى أن يُعيَّن مسؤول امتثال غير معني بالأمر.",
+  "Please also tell somebody whom you trust, such as human resources or your whistleblowing office.": "يرجى أيضًا إبلاغ جهة تثق بها، مثل الموارد البشرية أو مكتب الإبلاغ عن المخالفات.",
   "Your report was sent.": "تم إرسال بلاغك.",
 };

@@ -604,5 +604,9 @@ export const words = {
   "Uninvolved compliance officers see your name.": "Unbeteiligte Compliance-Beauftragte sehen Ihren Namen.",
   "Administrators and auditors could find it in a backup.": "Administratoren und Prüfer könnten ihn in einer Sicherung finden.",
   "The author is not told.": "Wer die Nachricht geschrieben hat, wird nicht benachrichtigt.",
+  "Reported messages wait for your review in the console.": "In der Konsole warten gemeldete Nachrichten auf Ihre Prüfung.",
+  "Nobody can receive your report yet": "Noch kann niemand Ihre Meldung entgegennehmen",
+  "Your report is kept until an uninvolved compliance officer is appointed.": "Ihre Meldung bleibt gespeichert, bis eine unbeteiligte Person für Compliance benannt ist.",
+  "Please also tell somebody whom you trust, such as human resources or your whistleblowing office.": "Bitte wenden Sie sich auch an eine Stelle Ihres Vertrauens, etwa die Personalabteilung oder Ihre Meldestelle.",
   "Your report was sent.": "Ihre Meldung wurde gesendet.",
 };

@@ -2,8 +2,8 @@
 
 import { choices, form } from "../account/account.js";
 import { ask } from "../server/api.js";
-import { el } from "../base/dom.js";
-import { toast } from "../base/parts.js";
+import { button, el } from "../base/dom.js";
+import { dialog, toast } from "../base/parts.js";
 import { firstWords, stands } from "./replies.js";
 import { say } from "../languages/words.js";
 
@@ -53,8 +53,18 @@ function askForReport(m, room) {
     if (!reason.value()) {
       throw new Error(say("Choose a reason."));
     }
-    await ask("POST", "/reports", { ...reported, reason: reason.value(), note: note.value.trim() });
-    toast(say("Your report was sent."));
+    const onHeaders = (/** @type {Headers} */ headers) =>
+      headers.has("Parley-Warning") ? sayNobodyReceives() : toast(say("Your report was sent."));
+    await ask("POST", "/reports", { ...reported, reason: reason.value(), note: note.value.trim() }, { onHeaders });
   };
   form(say("Report this message"), body, send, say("Report"));
+}
+
+function sayNobodyReceives() {
+  const advice = [
+    say("Your report is kept until an uninvolved compliance officer is appointed."),
+    say("Please also tell somebody whom you trust, such as human resources or your whistleblowing office."),
+  ];
+  const close = button(say("Close"), () => view.close());
+  const view = dialog(say("Nobody can receive your report yet"), [el("p", {}, advice.join(" "))], [close]);
 }

@@ -23,7 +23,7 @@ async function replace(title, options) {
 /**
  * show reads the message that a push names. If it cannot, as outside the company's network, it only says that there is one: browsers
  * end a subscription whose pushes show nothing.
- * @param {{room: string, message: number, approval?: number, signed_out?: boolean}} data
+ * @param {{room: string, message: number, approval?: number, reports?: boolean, signed_out?: boolean}} data
  */
 async function show(data) {
   const { registration } = worker;
@@ -34,6 +34,9 @@ async function show(data) {
   if (data.approval) {
     const body = `Request ${data.approval} waits for approval in the console.`; // which is in English
     return replace(location.hostname, { body, tag: "approvals", data, renotify: true });
+  }
+  if (data.reports) {
+    return replace(location.hostname, { body: "Items wait for your review in the console.", tag: "reports", data });
   }
   const tag = data.room;
   const shown = (await registration.getNotifications({ tag })).at(-1);
@@ -55,12 +58,13 @@ async function show(data) {
   return replace(title, { body: body ?? "", tag, data: place, renotify: true });
 }
 
-/** @param {{room: string, message: number, approval?: number} | null} data null: the user was signed out */
+/** @param {{room: string, message: number, approval?: number, reports?: boolean} | null} data null: signed out */
 async function lead(data) {
-  if (data?.approval) {
+  if (data?.approval || data?.reports) {
     const offer = await get("/session").catch(() => null);
     const isElsewhere = offer && !offer.console; // the console has a listener of its own
-    return worker.clients.openWindow(isElsewhere ? "/" : "/admin#/approvals");
+    const page = data.reports ? "/admin#/review" : "/admin#/approvals";
+    return worker.clients.openWindow(isElsewhere ? "/" : page);
   }
   const windows = await worker.clients.matchAll({ type: "window", includeUncontrolled: true });
   const page = windows.find((/** @type {{url: string}} */ w) => new URL(w.url).pathname === "/");

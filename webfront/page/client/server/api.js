@@ -39,7 +39,7 @@ import { say } from "../languages/words.js";
  *   last: Record<string, number>, mentions?: Record<string, number[]>, gone?: string[], aside: Record<string, number[]>,
  *   reactions: Record<string, Reactions>, threads?: Record<string, Replies>, followed?: FollowedThread[],
  *   folded?: Record<string, number[]>,
- *   reason?: string, last_at?: Record<string, string>, id_floor?: number,
+ *   reason?: string, last_at?: Record<string, string>, id_floor?: number, reports_wait?: boolean,
  *   presence?: Record<string, string>, until: string}} Told
  */
 
@@ -83,13 +83,14 @@ export const actFor = (address) => (user = address);
  * @param {string} method
  * @param {string} path
  * @param {object} [body] a Blob is sent as it is
- * @param {{keepalive?: boolean, patience?: number, prefix?: string}} [options] patience: milliseconds until the request
- *   is given up; prefix: of another API than that of the chat
+ * @param {{keepalive?: boolean, patience?: number, prefix?: string, onHeaders?: (headers: Headers) => void}} [options]
+ *   patience: milliseconds until the request is given up; prefix: of another API than that of the chat; onHeaders gets
+ *   those of a success
  * @param {number} [waited] seconds, after earlier tries
  * @returns {Promise<any>}
  */
 export async function ask(method, path, body, options = {}, waited = 0) {
-  const { patience = 20_000, prefix = chatPrefix, ...rest } = options;
+  const { patience = 20_000, prefix = chatPrefix, onHeaders, ...rest } = options;
   const language = globalThis.document?.documentElement?.lang; // for the mails that a request causes
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), patience);
@@ -107,6 +108,7 @@ export async function ask(method, path, body, options = {}, waited = 0) {
       ...rest,
     });
     if (r.ok) {
+      onHeaders?.(r.headers);
       return r.status === 204 ? null : await r.json();
     }
   } catch {

@@ -85,6 +85,7 @@ export class Chat {
     this.putOut = ""; // the room that was shown when the user was put out of it
     /** @type {number | null} of the pool when this page first connected; a restore or a recovery changes it */
     this.idFloor = null;
+    this.toldOfReports = false; // so that a new connection does not repeat it
     this.status = el("p", { role: "status", class: "status" });
     this.spoken = el("p", { "aria-live": "polite", class: "unseen" });
     this.list = new RoomList(this);

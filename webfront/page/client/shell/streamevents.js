@@ -12,7 +12,7 @@ import { say } from "../languages/words.js";
  * @typedef {import("../server/api.js").Told} Told
  */
 
-const approvalShownFor = 15000; // milliseconds
+const taskShownFor = 15000; // milliseconds
 
 /** restored is why a Chat ends when the pool was restored or recovered. The next one loads everything again. */
 export const restored = "restored";
@@ -51,7 +51,10 @@ export function applyEvent(chat, t) {
       chat.notices.notify(t);
       break;
     case "approval":
-      toast(say("A request waits for approval in the console."), approvalShownFor);
+      toast(say("A request waits for approval in the console."), taskShownFor);
+      break;
+    case "reports":
+      tellOfReports(chat);
       break;
     case "last":
       chat.state.known(Object.keys(t.last)).forEach((r) => (r.last_new = r.last = Math.max(r.last, t.last[r.id])));
@@ -145,6 +148,10 @@ function applyState(chat, t) {
     chat.end(restored); // the pool may lack any message, room, read marker or search result that this page shows
     return;
   }
+  if (t.reports_wait && !chat.toldOfReports) {
+    tellOfReports(chat);
+  }
+  chat.toldOfReports = Boolean(t.reports_wait);
   chat.state.me = t.me;
   chat.compose.hidden = !t.me.direct;
   chat.state.rooms.forEach((r) => (r.gone = true));
@@ -255,4 +262,10 @@ function applyMessage(chat, t) {
       : say("{0} edited a message:", by.name) + " " + text;
     fill(chat.spoken, replaces ? change : [by.name + ":", text, ...(files ?? []).map((f) => f.name)].join(" "));
   }
+}
+
+/** @param {Chat} chat */
+function tellOfReports(chat) {
+  chat.toldOfReports = true;
+  toast(say("Reported messages wait for your review in the console."), taskShownFor);
 }

@@ -1,0 +1,55 @@
+// Hiding and holding the text of a review item, and the list of what was done with it.
+
+import { el } from "../client/base/dom.js";
+import { stamp } from "./deskparts.js";
+import { formDialog } from "./form.js";
+import { badge, banner } from "./parts.js";
+import { at, send } from "./request.js";
+
+/** @typedef {{action: string, name: string, at: string, hold?: string}} Action as in the API */
+
+export const offers = {
+  hide: {
+    label: "Hide",
+    effect:
+      "Users no longer see this message, its versions or its files. You cannot undo this. " +
+      "Nothing is erased: auditors, exports and feeds still get the message.",
+  },
+  hold: {
+    label: "Hold",
+    effect:
+      "A legal hold keeps all that the author wrote on that day (UTC) from retention and removal. " +
+      "It names the author and the day, but no room or message. You can change or release it under Legal holds.",
+  },
+};
+
+/**
+ * takeAction asks for a confirmation, and then hides or holds.
+ * @param {import("./reviewitem.js").Details} item @param {keyof typeof offers} kind
+ * @returns {Promise<unknown>} undefined if the user has cancelled
+ */
+export function takeAction(item, kind) {
+  const { label, effect } = offers[kind];
+  const run = () => send("POST", at`/review/items/${item.item}/${kind}`);
+  return formDialog(
+    `${label}: item ${item.item}`,
+    { fields: [], submit: item.action_warning ? label + " anyway" : label, danger: kind === "hide", run },
+    el("p", {}, effect),
+    item.action_warning && banner("warn", item.action_warning),
+  );
+}
+
+/** @param {Action} taken */
+const actionLine = (taken) =>
+  el(
+    "li",
+    { class: "fate" },
+    badge(taken.action[0].toUpperCase() + taken.action.slice(1), "warn"),
+    el("span", {}, "by ", el("bdi", {}, taken.name)),
+    stamp(taken.at),
+    taken.hold && el("q", {}, taken.hold),
+  );
+
+/** @param {{actions?: Action[]}} item */
+export const actionList = ({ actions = [] }) =>
+  actions.length > 0 && el("ul", { "aria-label": "Actions" }, ...actions.map(actionLine));
