@@ -15,7 +15,7 @@
 // The router uses one lane at a time. When a request must be sent again, the router waits until all requests on the
 // lane have a result. Then it opens the next lane, and resends the affected requests on that lane before any new
 // requests. So requests take effect in the order in which they were submitted, even if the router is wrong about who
-// leads.
+// leads. If the leader postpones a request, all this holds only among the requests of its sender.
 //
 // The package knows nothing about Raft or rooms: requests and replies are type parameters.
 package router

@@ -7,6 +7,8 @@ package sequencer
 //
 // Other errors, such as ErrBusy, are final answers to one command and do not break the lane.
 //
+// A command that the Decider postpones keeps its order only with the commands of the same Config.Sender.
+//
 // A lane belongs to the call of Lead in which it was opened. So a command that was meant for an earlier leadership of
 // this node cannot take effect in a later one.
 type Lane[C, R any] struct {

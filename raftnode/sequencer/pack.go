@@ -1,6 +1,7 @@
 package sequencer
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"runtime/debug"
@@ -52,7 +53,15 @@ func (p *packer[C, R]) pack() *batch[C, R] {
 			b.waiters = slices.Grow(b.waiters, min(waiting, limit)) // most commands lead to one event
 			b.Events = slices.Grow(b.Events, min(waiting, limit))
 		}
+		if p.seq.followsPostponed(w.command) {
+			p.seq.postpone(w, p.seq.postponed.ready)
+			continue
+		}
 		drafts, result, size, err := p.decide(w.command, dating.At)
+		if later, ok := errors.AsType[postponement](err); ok {
+			p.seq.postpone(w, later.Ready())
+			continue
+		}
 		w.out, w.err = Outcome[R]{Last: p.head.Offset, At: dating.At, Result: result}, err
 		if len(b.Events) > 0 && (len(b.Events)+len(drafts) > maxPacked || bytes+size > MaxBytes) {
 			p.seq.putBack(w) // it is decided again for the next entry, with the time of that entry

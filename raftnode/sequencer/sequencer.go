@@ -62,6 +62,9 @@ type Decider[C, R any] interface {
 	// Decide returns the events of a command that is decided at the time at, and a result for its caller. It does not
 	// change the state, and may be called again for the same command. An error refuses the command. Events that come
 	// with an error record the attempt, and are committed before the caller gets the error.
+	//
+	// An error with the method Ready() <-chan struct{} postpones the command until that channel is closed. Later
+	// commands of its sender wait behind it, and all others overtake it.
 	Decide(c C, at event.Time) ([]event.Draft, R, error)
 	// Fold applies one event to the scratch state. The entry is not sealed yet, so Chain, Index and Leaf are zero.
 	Fold(event.Envelope) error
@@ -94,7 +97,7 @@ type Outcome[R any] struct {
 	Result R
 }
 
-// Config configures a sequencer. All fields except QueueLimit, Patient, Logger and Metrics are required.
+// Config configures a sequencer. All fields except QueueLimit, Patient, Sender, Logger and Metrics are required.
 type Config[C, R any] struct {
 	Proposer Proposer
 	// Open returns a scratch state that has folded all committed events, and its position. It is called after the
@@ -106,6 +109,8 @@ type Config[C, R any] struct {
 	Metrics    *Metrics
 	// Patient reports whether a command may wait a moment for others while entries follow each other closely.
 	Patient func(C) bool
+	// Sender names whose commands keep their order when one is postponed. nil: all commands have the same sender.
+	Sender func(C) string
 }
 
 // Sequencer has a queue of commands, and decides them while this node leads.
@@ -121,6 +126,8 @@ type Sequencer[C, R any] struct {
 	wake    chan struct{} // one token: the queue may have become non-empty
 	urgent  bool          // the queue may have a command that is not patient, or enough for an entry
 	hurry   chan struct{} // one token: urgent may have become true
+
+	postponed postponed[C, R]
 }
 
 // waiter is a caller whose done has not been called.
@@ -147,8 +154,9 @@ func New[C, R any](cfg Config[C, R]) *Sequencer[C, R] {
 		clockWarnings: rate.Sometimes{Interval: warnEvery}, clock: newClock()}
 }
 
-// Enqueue queues a command. Commands are decided in the order of the calls. Enqueue never blocks. It calls done
-// exactly once, and done must not block. After ErrBusy and ErrNotLeader done is called before Enqueue returns;
+// Enqueue queues a command. Commands are decided in the order of the calls, unless the Decider postpones one.
+// Enqueue never blocks. It calls done exactly once, and done must not block.
+// After ErrBusy and ErrNotLeader done is called before Enqueue returns;
 // otherwise it is called on a goroutine of the sequencer, in the order of the decisions.
 //
 // The Outcome of a refused command has the Result that Decide returned with the refusal.
@@ -165,7 +173,7 @@ func (s *Sequencer[C, R]) enqueue(l *Lane[C, R], c C, done func(Outcome[R], erro
 	case !s.leading || l.closedLocked():
 		l.breakLocked()
 		err = ErrNotLeader
-	case s.queue.len() >= s.cfg.QueueLimit:
+	case s.queue.len()+len(s.postponed.waiters) >= s.cfg.QueueLimit:
 		err = ErrBusy
 	default:
 		s.queue.push(waiter[C, R]{lane: l, command: c, done: done})
@@ -203,6 +211,7 @@ func (s *Sequencer[C, R]) Lead(ctx context.Context) error {
 	defer s.close()
 	for {
 		err := s.leadOnce(ctx)
+		s.requeuePostponed() // they fail or stay like all undecided commands
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -364,6 +373,11 @@ func (s *Sequencer[C, R]) await(ctx context.Context) bool {
 		if ctx.Err() != nil {
 			return false
 		}
+		select {
+		case <-s.postponed.ready:
+			s.requeuePostponed()
+		default:
+		}
 		s.mu.Lock()
 		n := s.queue.len()
 		s.mu.Unlock()
@@ -372,6 +386,7 @@ func (s *Sequencer[C, R]) await(ctx context.Context) bool {
 		}
 		select {
 		case <-s.wake:
+		case <-s.postponed.ready:
 		case <-ctx.Done():
 		}
 	}

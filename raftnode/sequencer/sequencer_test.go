@@ -170,6 +170,8 @@ type cmd struct {
 	refuse bool
 	panic  bool
 	text   string
+	sender string
+	awaits notYet // postpones it until this is closed
 }
 
 type rules struct {
@@ -182,6 +184,8 @@ var errRefused = errors.New("refused by the rules")
 
 func (r *rules) Decide(c cmd, _ event.Time) ([]event.Draft, string, error) {
 	switch {
+	case c.awaits.isOpen():
+		return nil, "", c.awaits
 	case c.refuse:
 		return nil, "", errRefused
 	case c.panic:
@@ -243,6 +247,7 @@ func newRig(t testing.TB, limit int) *rig {
 		},
 		Now:        func() event.Time { return r.now() },
 		QueueLimit: limit,
+		Sender:     func(c cmd) string { return c.sender },
 		Metrics:    r.metrics,
 	})
 	return r
