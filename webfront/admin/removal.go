@@ -255,7 +255,7 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 	}
 	second := false
 	for _, req := range slices.Backward(reqs) { // so that a refusal leaves everything as it is
-		d, err := chat.Decide(s, req, chat.Env{At: x.a.Now(), NewID: x.a.NewID, Trial: true})
+		d, err := chat.Decide(s, req, x.a.core.TrialEnv())
 		if err != nil {
 			return heldRefusal(looked, heldRefusal(held, err))
 		}

@@ -220,7 +220,7 @@ func TestContentPolicyPages(t *testing.T) {
 	b.click(`//a[.="New policy"]`)
 	b.enter(field("Name"), "Returns")
 	b.enter(field("People"), "alice"+enterKey)
-	b.enter(field("Terms"), "guarantee*\n\n/(open/\n!no guarantee\nriskless")
+	b.enter(field("Terms"), "guarantee*\n\n/(open/\n!no guarantee\nriskless OR safe")
 	b.click(save)
 	b.find(`//*[@role="alert"][contains(., "Line 3: ")]`)
 	b.inspect("policy-bad-line")
@@ -232,7 +232,10 @@ func TestContentPolicyPages(t *testing.T) {
 	b.click(save)
 	b.find(`//tr[td="Returns"][td="alice@contoso.test"]`)
 	b.inspect("policies")
-	wantTerms("guarantee*", "off the record", "!no guarantee", "riskless")
+	wantTerms("guarantee*", "off the record", "!no guarantee", "riskless OR safe")
+	if !jsonLines[struct{ Operators bool }](t, p, "content-policy", "get", "Returns")[0].Operators {
+		t.Error("a new policy has no operators")
+	}
 
 	// Excel saves CSV in the code page of Windows.
 	b.click(policyLink)

@@ -22,7 +22,7 @@ func comparePolicy(ctx context.Context, o *options, r *report, bots []*bot, node
 			if _, err := nodes[0].do(order{Do: "policy", N: policies}); err != nil {
 				return err
 			}
-			if _, err := postFor(ctx, 0, bots, nodes, new(answers)); err != nil { // the leader compiles the terms
+			if _, err := postFor(ctx, 0, bots, nodes, new(answers)); err != nil { // warms up
 				return err
 			}
 			m, _, err := postAndWatch(ctx, o.period, bots, nodes)

@@ -37,6 +37,12 @@ func printPolicy(a *shell.Shell, policy *adminapi.ContentPolicy) {
 	field("users", cmp.Or(strings.Join(users, ", "), "all"))
 	field("categories", cmp.Or(strings.Join(policy.Categories, ", "), "all"))
 	field("notice", cmp.Or(policy.Notice, "-"))
+	if policy.Operators {
+		field("operators", "yes")
+	}
+	if policy.ExactCase {
+		field("exact case", "yes")
+	}
 	label := "terms"
 	for _, term := range policy.Terms {
 		field(label, term)
@@ -55,6 +61,9 @@ func printPolicyTrial(a *shell.Shell, trial *adminapi.ContentPolicyTrial) {
 		}
 	}
 	a.Say("terms without hits: %d", trial.TermsWithoutHits)
+	if trial.ImportedChecked > 0 {
+		a.Say("imported messages among those checked: %d", trial.ImportedChecked)
+	}
 	if trial.Imported+trial.Erased > 0 {
 		a.Say("messages that were not checked: %d imported, %d erased", trial.Imported, trial.Erased)
 	}

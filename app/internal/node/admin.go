@@ -128,6 +128,7 @@ func (n *Node) adminOptions() admin.Options {
 		SignInOf: browser.SignInOf, CheckVisitor: n.checkVisitor, CheckSignOn: n.checkSignOn,
 		Reviews:  n.views.ReviewQueue,
 		Deletion: deletionView{n},
+		Policies: &n.agent.Policies,
 		Trace:    n.traceSIP, RemoteTrace: n.nodes.Trace,
 
 		AwaitChecked: n.views.AwaitChecked,

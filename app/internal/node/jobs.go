@@ -114,6 +114,8 @@ func (n *Node) complianceJobs() []jobs.Job {
 		{Name: "hold-conversations", Does: "adds earlier direct conversations to legal holds",
 			Every: 5 * time.Second, Rest: 10, Retry: 10 * time.Second, HangsAfter: jobs.Never,
 			LeaderOnly: true, Confidential: true, Run: n.completeHolds()},
+		{Name: "content-policies", Does: "compiles the terms of content policies",
+			Every: time.Second, Confidential: true, Run: n.agent.CompilePolicies},
 		{Name: "review-periods", Does: "closes the review periods of supervisions",
 			Every: time.Second, LeaderOnly: true, Confidential: true, Run: periods.ClosePeriods},
 		{Name: "index-roots", Does: "records the daily root of the verifiable index",

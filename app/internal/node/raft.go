@@ -106,6 +106,7 @@ func (n *Node) openSequencer() {
 		Logger:  n.logger,
 		Metrics: metrics,
 		Patient: duties.Patient,
+		Sender:  duties.Sender,
 	})
 }
 

@@ -12,6 +12,8 @@ type ContentPolicy struct {
 	Users      []objects.Who `json:"users" doc:"whose texts it checks; none: everybody's"`
 	Categories []string      `json:"categories" doc:"where it applies; none: everywhere"`
 	Notice     string        `json:"notice" doc:"for the author of a text that is warned of or blocked"`
+	Operators  bool          `json:"operators" doc:"a line may have AND, OR, NOT and NEAR/5"`
+	ExactCase  bool          `json:"exact_case" doc:"words and phrases match only in their own case"`
 	TermCount  int           `json:"term_count"`
 	Terms      []string      `json:"terms,omitempty" doc:"not in a list of policies"`
 	Revision   event.Offset  `json:"revision"`
@@ -25,6 +27,8 @@ type ContentPolicyChange struct {
 	Terms     *[]string     `json:"terms,omitempty" doc:"each a word, prefix*, phrase, /pattern/ or !exception"`
 	TermsFile *string       `json:"terms_file,omitempty" doc:"instead of terms: a text or CSV file, in base64"`
 	Encoding  string        `json:"encoding,omitempty" doc:"code page of that file, if it is not UTF-8 or UTF-16"`
+	Operators *bool         `json:"operators,omitempty" doc:"a line may have AND, OR, NOT and NEAR/5"`
+	ExactCase *bool         `json:"exact_case,omitempty" doc:"words and phrases match only in their own case"`
 	User      *[]string     `json:"user,omitempty" doc:"accounts, groups, units or domains; none: everybody"`
 	Category  *[]string     `json:"category,omitempty" doc:"names or GUIDs; none: everywhere"`
 	Notice    *string       `json:"notice,omitempty" doc:"for the author of a text that is warned of or blocked"`
@@ -38,7 +42,8 @@ type ContentPolicyTrial struct {
 	Since            string     `json:"since"`
 	Messages         int        `json:"messages" doc:"versions of messages that were checked"`
 	Matched          int        `json:"matched" doc:"of these, those that match"`
-	Imported         int        `json:"imported" doc:"skipped, because no policy checks imports"`
+	Imported         int        `json:"imported" doc:"imported messages that were skipped: 0 since release 0.6"`
+	ImportedChecked  int        `json:"imported_checked" doc:"of the checked messages, those that were imported"`
 	Erased           int        `json:"erased" doc:"skipped, because the author's text was erased or replaced"`
 	Terms            []TermHits `json:"terms" doc:"those that occur, with the most hits first"`
 	TermsWithoutHits int        `json:"terms_without_hits" doc:"the others, without exceptions"`

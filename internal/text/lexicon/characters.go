@@ -34,6 +34,7 @@ func (c class) separates() bool { return c <= stop }
 type character struct {
 	r          rune
 	class      class
+	capital    bool  // in the original text
 	start, end int32 // the bytes of the original text that it stands for
 }
 
@@ -59,7 +60,7 @@ func classOf(r rune) class {
 
 var asciiForms = func() (forms [utf8.RuneSelf]character) {
 	for r := range rune(utf8.RuneSelf) {
-		forms[r] = character{r: unicode.ToLower(r), class: classOf(unicode.ToLower(r))}
+		forms[r] = character{r: unicode.ToLower(r), class: classOf(unicode.ToLower(r)), capital: unicode.IsUpper(r)}
 	}
 	return forms
 }()
@@ -82,8 +83,11 @@ func formsOf(r rune) forms {
 		invisible := []character{{class: seam}}
 		return forms{plain: invisible, latin: invisible}
 	}
-	if r == brailleBlank {
+	switch r {
+	case brailleBlank:
 		r = ' '
+	case '´': // many keyboards make it easier to type than the apostrophe
+		r = '\''
 	}
 	var plain string
 	for _, part := range norm.NFKD.String(string(r)) {
@@ -100,12 +104,13 @@ func formsOf(r rune) forms {
 // them another word.
 func charactersOf(original rune, folded string, standIn class) (out []character) {
 	isSymbol := !unicode.IsLetter(original) && !unicode.IsDigit(original) || original == letterEmoji
+	capital := unicode.In(original, unicode.Upper, unicode.Title, unicode.Other_Uppercase)
 	for _, r := range folded {
 		c := classOf(r)
 		if isSymbol && (c == letter || c == single && r != original) {
 			c = standIn
 		}
-		out = append(out, character{r: r, class: c})
+		out = append(out, character{r: r, class: c, capital: capital})
 	}
 	return out
 }
@@ -134,6 +139,22 @@ func latinSkeleton(r rune) string {
 		return ""
 	}
 	return strings.ReplaceAll(skeleton, "rn", "m") // the skeleton of every m
+}
+
+// composeHangul returns the syllable that a Korean letter forms with the character before it (Unicode, section 3.12).
+func composeHangul(before, r rune) (syllable rune, ok bool) {
+	const (
+		firstInitial, initials = 0x1100, 19
+		firstVowel, vowels     = 0x1161, 21
+		noFinal, finals        = 0x11a7, 28
+	)
+	switch {
+	case r >= firstVowel && r < firstVowel+vowels && before >= firstInitial && before < firstInitial+initials:
+		return '가' + ((before-firstInitial)*vowels+r-firstVowel)*finals, true
+	case r > noFinal && r < noFinal+finals && before >= '가' && before <= '힣' && (before-'가')%finals == 0:
+		return before + r - noFinal, true
+	}
+	return 0, false
 }
 
 func isMarkup(r rune) bool { return strings.ContainsRune("*_~`\\[]", r) }

@@ -5,19 +5,21 @@
 //	off the record   a phrase
 //	/\d{3}-\d{4}/    an RE2 pattern
 //	!no guarantee    an exception, which cancels the matches that it overlaps
+//	gift NEAR/5 cash a query, with Options.Operators
 //
 // Case, accents, width, invisible characters, markup and look-alike letters hide no term, nor do emoji and signs
 // between its words. The log records matches, and nothing decides them again, so a later version may find more.
 package lexicon
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"parley/internal/text/words"
+	"parley/log/event"
 )
 
 // Limits of a lexicon.
@@ -32,10 +34,21 @@ const (
 	maxFaults = 100
 )
 
+// Options say how the lines of a list are meant. They change neither patterns nor exceptions.
+type Options struct {
+	Operators bool // a line may have AND, OR, NOT and NEAR/5
+	ExactCase bool
+}
+
+// OptionsOf returns the options of a content policy.
+func OptionsOf(info *event.ContentPolicyInfo) Options {
+	return Options{Operators: info.Operators, ExactCase: info.ExactCase}
+}
+
 // Lexicon is a compiled list of terms. It is safe for concurrent use.
 type Lexicon struct {
-	phrases       [tracks][]phrase
-	phraseFinders [tracks]finder
+	phrases [tracks]trie
+	queries map[string][]*query // by each of their operands
 
 	patterns      []*pattern
 	literalFinder finder
@@ -46,7 +59,9 @@ type Lexicon struct {
 type Match struct {
 	Term       string
 	Start, End int // bytes of the original text
+	Text       int // which of the texts of a Search, from 0
 
+	role       role
 	unfinished bool // the search has ended here, so the match also stands for later ones, and no exception cancels it
 }
 
@@ -65,31 +80,31 @@ func (f Faults) Error() string { return fmt.Sprintf("line %d: %s", f[0].Line, f[
 // IsException reports whether a term is an exception.
 func IsException(term string) bool { return strings.HasPrefix(term, "!") }
 
-// Check returns the terms of some lines: trimmed, and without empty and repeated lines. Its error is Faults.
-func Check(lines []string) ([]string, error) {
-	var p parser
-	err := p.parse(lines)
-	return p.terms, err
+// Clean returns the terms of some lines: trimmed, and without empty and repeated lines. It also returns the line of
+// each term, from 1. It stops at the first term above MaxTerms.
+func Clean(lines []string) (terms []string, numbers []int) {
+	seen := make(map[string]bool, min(len(lines), MaxTerms))
+	for i := 0; i < len(lines) && len(terms) <= MaxTerms; i++ {
+		term := strings.TrimSpace(strings.ReplaceAll(lines[i], "\t", " "))
+		if term != "" && !seen[term] {
+			seen[term] = true
+			terms, numbers = append(terms, term), append(numbers, i+1)
+		}
+	}
+	return terms, numbers
 }
 
-// Compile returns the lexicon of the lines that Check accepts.
-func Compile(lines []string) (*Lexicon, error) {
-	var p parser
+// Compile returns the lexicon of some lines. The error for invalid lines is Faults.
+func Compile(lines []string, options Options) (*Lexicon, error) {
+	p := parser{Options: options, queries: map[string][]*query{}}
 	err := p.parse(lines)
 	if err != nil {
 		return nil, err
 	}
 	literals := numberLiterals(p.patterns)
-	l := &Lexicon{patterns: p.patterns, literals: len(literals)}
-	var keys [tracks][][]byte
-	for _, form := range p.phrases {
-		l.phrases[form.track] = append(l.phrases[form.track], form)
-		keys[form.track] = append(keys[form.track], form.key)
-	}
-	for n := range keys {
-		if l.phraseFinders[n], err = newFinder(keys[n]); err != nil {
-			return nil, err
-		}
+	l := &Lexicon{queries: p.queries, patterns: p.patterns, literals: len(literals)}
+	for n, phrases := range p.phrases {
+		l.phrases[n] = newTrie(phrases)
 	}
 	if l.literalFinder, err = newFinder(literals); err != nil {
 		return nil, err
@@ -99,27 +114,23 @@ func Compile(lines []string) (*Lexicon, error) {
 
 // parser collects the terms of a list.
 type parser struct {
-	terms        []string
-	phrases      []phrase
-	patterns     []*pattern
-	bytes, steps int
-	scratch      Text
+	Options
+	phrases             [tracks][]phrase
+	queries             map[string][]*query
+	patterns            []*pattern
+	terms, bytes, steps int
+	scratch             Text
 }
 
 func (p *parser) parse(lines []string) error {
 	var faults Faults
-	seen := map[string]bool{"": true}
-	for i, line := range lines {
-		term := strings.TrimSpace(strings.ReplaceAll(line, "\t", " "))
-		if seen[term] {
-			continue
-		}
-		seen[term] = true
+	terms, numbers := Clean(lines)
+	for i, term := range terms {
 		if err := p.add(term); err != nil {
-			faults = append(faults, Fault{Line: i + 1, Text: err.Error()})
+			faults = append(faults, Fault{Line: numbers[i], Text: err.Error()})
 		}
 		if limit := p.exceededLimit(); limit != "" {
-			return append(faults, Fault{Line: i + 1, Text: "the list is too long: the maximum is " + limit})
+			return append(faults, Fault{Line: numbers[i], Text: "the list is too long: the maximum is " + limit})
 		}
 		if len(faults) == maxFaults {
 			break
@@ -132,6 +143,8 @@ func (p *parser) parse(lines []string) error {
 }
 
 func (p *parser) add(term string) error {
+	p.terms++
+	p.bytes += len(term)
 	body := strings.TrimSpace(strings.TrimPrefix(term, "!"))
 	switch {
 	case len(term) > MaxTermBytes:
@@ -147,21 +160,49 @@ func (p *parser) add(term string) error {
 		}
 		p.patterns = append(p.patterns, compiled)
 		p.steps += compiled.steps
-	default:
-		forms, err := parsePhrase(term, body, &p.scratch)
-		if err != nil {
-			return err
-		}
-		p.phrases = append(p.phrases, forms...)
+		return nil
+	case IsException(term):
+		return p.addPhrase(term, body, exception)
+	case p.Operators:
+		return p.addQuery(term)
 	}
-	p.terms = append(p.terms, term)
-	p.bytes += len(term)
+	return p.addPhrase(term, body, wholeLine)
+}
+
+func (p *parser) addPhrase(term, body string, as role) error {
+	forms, err := parsePhrase(phrase{term: term, role: as, exactCase: p.ExactCase && as != exception}, body, &p.scratch)
+	for _, form := range forms {
+		p.phrases[form.track] = append(p.phrases[form.track], form)
+	}
+	return err
+}
+
+func (p *parser) addQuery(line string) error {
+	root, err := words.ParseLine(line)
+	switch {
+	case err != nil:
+		return err
+	case words.LooksLikePattern(line):
+		return errors.New("this looks like a pattern; write it between slashes on a line of its own, " +
+			"or put it in quotes to find it as text")
+	case root.Op == words.Leaf:
+		return p.addPhrase(line, root.Term, wholeLine)
+	}
+	q := &query{line: line, root: root}
+	for _, term := range operandsOf(&root) {
+		if p.queries[term] == nil {
+			if err := p.addPhrase(term, term, operand); err != nil {
+				return err
+			}
+		}
+		p.queries[term] = append(p.queries[term], q)
+	}
 	return nil
 }
 
 func (p *parser) exceededLimit() string {
 	switch {
-	case len(p.terms) > MaxTerms:
+	case p.terms > MaxTerms:
 		return fmt.Sprintf("%d terms", MaxTerms)
 	case p.bytes > MaxBytes:
 		return fmt.Sprintf("%d bytes", MaxBytes)
@@ -171,39 +212,4 @@ func (p *parser) exceededLimit() string {
 		return fmt.Sprintf("%d steps in all patterns", MaxSteps)
 	}
 	return ""
-}
-
-// Find returns the matches in a text that no exception cancels, in the order of their starts.
-func (l *Lexicon) Find(text string) []Match {
-	var t Text
-	t.Set(text)
-	matches, _ := l.Scan(&t)
-	return matches
-}
-
-// Scan is Find for a prepared text. It also returns the matches that exceptions have cancelled.
-func (l *Lexicon) Scan(t *Text) (matches, cancelled []Match) {
-	found := l.findPatterns(l.findPhrases(nil, t), t)
-	slices.SortFunc(found, func(a, b Match) int {
-		return cmp.Or(a.Start-b.Start, a.End-b.End, strings.Compare(a.Term, b.Term))
-	})
-	var exceptions []Match
-	for _, m := range found {
-		if IsException(m.Term) {
-			exceptions = append(exceptions, m)
-		}
-	}
-	for _, m := range slices.Compact(found) {
-		for len(exceptions) > 0 && exceptions[0].End <= m.Start {
-			exceptions = exceptions[1:]
-		}
-		switch {
-		case IsException(m.Term):
-		case len(exceptions) > 0 && exceptions[0].Start < m.End && !m.unfinished:
-			cancelled = append(cancelled, m)
-		default:
-			matches = append(matches, m)
-		}
-	}
-	return matches, cancelled
 }

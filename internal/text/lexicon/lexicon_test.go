@@ -16,7 +16,7 @@ import (
 
 func compile(t testing.TB, lines ...string) *Lexicon {
 	t.Helper()
-	l, err := Compile(lines)
+	l, err := Compile(lines, Options{})
 	if err != nil {
 		t.Fatalf("%q: %v", lines, err)
 	}
@@ -34,24 +34,34 @@ func TestFind(t *testing.T) {
 			"⟦ⓖ🆄arantee⟧", "⟦guar\x01an\u3164tee⟧", "⟦ɢᴜᴀʀᴀɴᴛᴇᴇ⟧",
 			"⟦guar\u200b\u0e3aantee⟧", "\u0e3a⟦guarantee⟧", "I \u0e3a⟦guarantee⟧", "hope≠⟦guarantee⟧",
 		},
-		"guarant*":           {"⟦Guaranteed⟧ ⟦guarant⟧", "unguaranteed"},
-		"no risk":            {"⟦no \n risk⟧", "⟦No-Risk⟧", "⟦no\u200brisk⟧", "*⟦no* _risk⟧_", "norisk", "casino risk"},
-		"illegal\nloss":      {"⟦iIIegal⟧ ⟦i11egal⟧ ⟦l0ss⟧ ⟦ІLLEGAL⟧"},
-		"mall\nmodem\nshell": {"MAIL mail modern she'll"},
-		"100%\nC++\n$ACME":   {"⟦100 %⟧ ⟦c++⟧ ⟦$acme⟧", "100 c acme 1100%"},
-		"don't tell":         {"⟦Don’t tell⟧"},
-		"Straße":             {"⟦STRASSE⟧"},
-		"гарантия":           {"⟦ГАРАНТИЯ⟧ ⟦гapaнтия⟧ ⟦ГAPAHTИЯ⟧"},
-		"вред":               {"⟦Вред⟧ ⟦Bpeд⟧", "бред БРЕД"},
-		"401(k)":             {"⟦401 k⟧"},
-		"εγγύηση":            {"⟦ΕΓΓΥΗΣΗ⟧ ⟦EΓΓYHΣH⟧"},
-		"保证":                 {"我们⟦保证⟧收益", "⟦保 证⟧", "担保。证券"},
-		"インサイダー":             {"これは⟦ｲﾝｻｲﾀﾞｰ⟧です"},
-		"รับประกัน":          {"เรา⟦รับประกัน⟧ผล"},
-		"보장*":                {"수익을 ⟦보장합니다⟧"},
-		"ضمان":               {"⟦ضَمـان⟧"},
-		"🚀":                  {"up⟦🚀⟧"},
-		"bot\n!вот":          {"вот ⟦bot⟧"},
+		"guarant*": {"⟦Guaranteed⟧ ⟦guarant⟧", "unguaranteed"},
+		"no risk": {
+			"⟦no \n risk⟧", "⟦No-Risk⟧", "⟦no\u200brisk⟧", "*⟦no* _risk⟧_", "norisk", "casino risk",
+		},
+		"illegal\nloss":         {"⟦iIIegal⟧ ⟦i11egal⟧ ⟦l0ss⟧ ⟦ІLLEGAL⟧"},
+		"mall\nmodem\nshell":    {"MAIL mail modern"},
+		"100%\nC++\n$ACME":      {"⟦100 %⟧ ⟦c++⟧ ⟦$acme⟧", "100 c acme 1100%"},
+		"don't tell":            {"⟦Don’t tell⟧ ⟦dont tell⟧ ⟦don t tell⟧ ⟦don´t tell⟧ ⟦donʼt tell⟧", "donttell"},
+		"can’t lose\nlets go":   {"⟦cant lose⟧ ⟦can't lose⟧ ⟦let's go⟧ ⟦let´s go⟧", "let s go"},
+		"won\nt\nll\nbribe":     {"won't WON’T won´t won`t we'll", "'⟦won⟧' ⟦won⟧'s ⟦bribe⟧'s ⟦bribe⟧’ll ⟦b.r.i.b.e⟧"},
+		"argent\nS&P\nmafia":    {"l'⟦argent⟧ l'⟦S&P⟧ l'⟦m**afia⟧"},
+		"e-mail\ncoverup":       {"⟦email⟧ ⟦e mail⟧ ⟦e.mail⟧ ⟦cover-up⟧", "cover up, cover. Up"},
+		"25%\n1000\n12-34\n1.5": {"2.5% 10.00 15", "⟦1,000⟧ ⟦1234⟧ ⟦1,5⟧"},
+		"shell\n!she'll":        {"she'll ⟦shell⟧"},
+		"tell\n!don't tell":     {"don’t tell, dont ⟦tell⟧"},
+		"주가*\n/매수/":             {"⟦주가가⟧ ⟦매수⟧를", "주간 매순간", "⟦\u110c\u116e\u1100\u200b\u1161⟧ 주\u1100\u1161\u11ab"},
+		"Straße":                {"⟦STRASSE⟧"},
+		"гарантия":              {"⟦ГАРАНТИЯ⟧ ⟦гapaнтия⟧ ⟦ГAPAHTИЯ⟧"},
+		"вред":                  {"⟦Вред⟧ ⟦Bpeд⟧", "бред БРЕД"},
+		"401(k)":                {"⟦401 k⟧"},
+		"εγγύηση":               {"⟦ΕΓΓΥΗΣΗ⟧ ⟦EΓΓYHΣH⟧"},
+		"保证":                    {"我们⟦保证⟧收益", "⟦保 证⟧", "担保。证券"},
+		"インサイダー":                {"これは⟦ｲﾝｻｲﾀﾞｰ⟧です"},
+		"รับประกัน":             {"เรา⟦รับประกัน⟧ผล"},
+		"보장*":                   {"수익을 ⟦보장합니다⟧"},
+		"ضمان":                  {"⟦ضَمـان⟧"},
+		"🚀":                     {"up⟦🚀⟧"},
+		"bot\n!вот":             {"вот ⟦bot⟧"},
 		"risk free": {
 			"⟦risk 🙂 free⟧", "🙂⟦risk🙂free⟧🙂", "⟦risk + free⟧", "⟦risk&€free⟧", "⟦risk™ free⟧", "⟦risk ≠ free⟧",
 			"⟦risk 👨🏽\u200d👩\u200d👧 🇺🇸 free⟧", "⟦risk ❤\ufe0f 1\ufe0f\u20e3 ℹ\ufe0f 🈵 free⟧", "⟦rіsk 🙂 fr**ee⟧",
@@ -71,20 +81,32 @@ func TestFind(t *testing.T) {
 		`/prämie \d+/`:          {"⟦PRÄMIE 5⟧", "⟦prä\u200bmiе   5⟧"},
 		"/\\d+%/\n!/vat \\d+%/": {"VAT 19% and ⟦30%⟧"},
 	} {
-		l := compile(t, strings.Split(terms, "\n")...)
-		for _, want := range texts {
-			got := strings.NewReplacer("⟦", "", "⟧", "").Replace(want)
-			for _, m := range slices.Backward(l.Find(got)) {
-				got = got[:m.Start] + "⟦" + got[m.Start:m.End] + "⟧" + got[m.End:]
-			}
-			if got != want {
-				t.Errorf("%q: got %q, want %q", terms, got, want)
-			}
+		checkMarks(t, terms, Options{}, texts)
+	}
+}
+
+// checkMarks compares the matches with the marks in each text. A ¶ divides it into the texts of one message.
+func checkMarks(t *testing.T, terms string, options Options, texts []string) {
+	t.Helper()
+	l, err := Compile(strings.Split(terms, "\n"), options)
+	if err != nil {
+		t.Errorf("%q: %v", terms, err)
+		return
+	}
+	for _, want := range texts {
+		parts := strings.Split(strings.NewReplacer("⟦", "", "⟧", "").Replace(want), "¶")
+		matches, _ := FindInAll(l, parts, new(Text))
+		for _, m := range slices.Backward(matches) {
+			text := parts[m.Text]
+			parts[m.Text] = text[:m.Start] + "⟦" + text[m.Start:m.End] + "⟧" + text[m.End:]
+		}
+		if got := strings.Join(parts, "¶"); got != want {
+			t.Errorf("%q: got %q, want %q", terms, got, want)
 		}
 	}
 }
 
-// Terms whose keys in the automaton are equal, or end alike, are all found.
+// Terms whose keys in the trie are equal, or end alike, are all found.
 func TestOverlappingTerms(t *testing.T) {
 	terms := []string{"a sure win", "sure win", "sure win*", "win"}
 	var got []string
@@ -110,7 +132,7 @@ func TestBadLines(t *testing.T) {
 		"*": "no letter", "!": "no letter", "\u200b": "no letter", "a\nb": "line break", "pr\xe4mie": "UTF-8",
 		strings.Repeat("a", MaxTermBytes+1): "the maximum is 500",
 	} {
-		_, err := Compile([]string{"good", "", line})
+		_, err := Compile([]string{"good", "", line}, Options{})
 		faults, _ := errors.AsType[Faults](err)
 		if len(faults) != 1 || faults[0].Line != 3 || !strings.Contains(faults[0].Text, want) {
 			t.Errorf("%q: got %v, want %q in line 3", line, err, want)
@@ -123,7 +145,7 @@ func TestBadLines(t *testing.T) {
 		for i := range lines {
 			lines[i] = fmt.Sprintf(format, i)
 		}
-		if _, err := Check(lines); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Compile(lines, Options{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("many lines like %q: got %v, want %q", format, err, want)
 		}
 	}
@@ -169,7 +191,7 @@ func TestPrefilterAgreesWithRegexp(t *testing.T) {
 	compared := 0
 	for range suite.Size(1000, 30_000) {
 		source := randomPattern(rng, 1+rng.IntN(3))
-		l, err := Compile([]string{"/" + source + "/"})
+		l, err := Compile([]string{"/" + source + "/"}, Options{})
 		if err != nil { // it matches the empty text
 			continue
 		}
@@ -198,8 +220,9 @@ func FuzzFind(f *testing.F) {
 	f.Add("ﷺ*\n/.é/\n!a b", "\u0301a%e2%80 ](( ﷺ xé%")
 	f.Add("$a 1\u20e3\n≠", "$€a + 1\ufe0f\u20e3 ≠")
 	f.Add("/\\pL+/\nß", "\xffẞ\u200b\u0e49")
+	f.Add(`(a* OR "b c") NEAR/2 d NOT e`, "b c d's.")
 	f.Fuzz(func(t *testing.T, terms, text string) {
-		l, err := Compile(strings.Split(terms, "\n"))
+		l, err := Compile(strings.Split(terms, "\n"), Options{Operators: len(text)%2 == 0})
 		if err != nil {
 			if !errors.As(err, new(Faults)) {
 				t.Fatalf("the error names no line: %v", err)

@@ -193,6 +193,9 @@ func (p *pattern) find(found []Match, s *subject) []Match {
 		from, to := max(start-1, 0), min(end+1, len(s.text)) // \b, ^ and $ look at the neighbours
 		for i, at := range p.regexp.FindAllStringIndex(s.text[from:to], maxRepeats) {
 			m := Match{Term: p.term, unfinished: i+1 == maxRepeats}
+			if IsException(p.term) {
+				m.role = exception
+			}
 			m.Start, m.End = s.originalRange(from+at[0], from+at[1])
 			found = append(found, m)
 		}

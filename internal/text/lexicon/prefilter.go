@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/coregx/ahocorasick"
 )
 
 // needs says what every match of a pattern contains. Most texts lack it, and so the pattern need not run.
@@ -124,4 +126,22 @@ func countDigits(text string) (n int) {
 		}
 	}
 	return n
+}
+
+// finder finds many keys in one pass. Unlike the library's automaton, it may have no key.
+type finder struct{ automaton *ahocorasick.Automaton }
+
+func newFinder(keys [][]byte) (finder, error) {
+	if len(keys) == 0 {
+		return finder{}, nil
+	}
+	automaton, err := ahocorasick.NewBuilder().AddPatterns(keys).Build()
+	return finder{automaton}, err
+}
+
+func (f finder) findAll(text []byte) []ahocorasick.Match {
+	if f.automaton == nil || len(text) == 0 {
+		return nil
+	}
+	return f.automaton.FindAllOverlapping(text)
 }

@@ -48,26 +48,26 @@ const (
 	tracks
 )
 
-// track is the input of one automaton: either the signs of a reading, or all its other units.
+// track is the input of one trie: either the signs of a reading, or all its other units.
 type track struct {
 	key   []byte  // a byte for each of these units
 	units []int32 // and its index in reading.units
 }
 
-// unit is a character that is no separator.
+// symbol is what terms and texts are compared by: a character that is no separator, and what precedes it.
+type symbol struct {
+	r       rune
+	class   class
+	capital bool
+	before  class // the strongest separator since the previous symbol
+	link    link
+}
+
+// unit is a symbol at its place in a text.
 type unit struct {
-	character
-	before class // the strongest separator since the previous unit
+	symbol
+	start, end int32 // the bytes of the original text
 }
-
-// equals ignores the separators and the positions.
-func (u *unit) equals(other *unit) bool {
-	return u.r == other.r && (u.class == sign) == (other.class == sign)
-}
-
-// keyValues is the size of the automaton's alphabet. The automaton needs memory for each value in each state, so it
-// only finds candidates by a hash of each character. No two Latin letters share a value.
-const keyValues = 31
 
 // Set replaces the text.
 func (t *Text) Set(text string) {
@@ -140,8 +140,27 @@ func (r *reading) add(form []character, start, end int) {
 		}
 	}
 	for _, c := range form {
-		r.addCharacter(c, start, end)
+		if c.class != letter || !r.extendSyllable(c.r, end) {
+			r.addCharacter(c, start, end)
+		}
 	}
+}
+
+// extendSyllable adds a Korean letter to the last visible character if they form a syllable, and reports that.
+func (r *reading) extendSyllable(next rune, end int) bool {
+	last := len(r.characters) - 1
+	for last >= 0 && r.characters[last].class == seam {
+		last--
+	}
+	if last < 0 {
+		return false
+	}
+	syllable, ok := composeHangul(r.characters[last].r, next)
+	if ok {
+		r.characters = r.characters[:last+1]
+		r.characters[last].r, r.characters[last].end = syllable, int32(end)
+	}
+	return ok
 }
 
 func (r *reading) addCharacter(c character, start, end int) {
@@ -176,13 +195,21 @@ func (r *reading) replaceASCIILookalikes(text string) {
 		afterLetter = isLatin(c.r)
 		switch {
 		case c.r == '0' && besideLetter:
-			c.r = 'o'
+			c.r, c.capital = 'o', isAmongCapitals(all, i)
 		case c.r == '1' && besideLetter, text[c.start] == 'I' && afterSmall:
-			c.r = 'l'
+			c.r, c.capital = 'l', false
 		default:
 			afterSmall = isLatin(rune(text[c.start]))
 		}
 	}
+}
+
+// isAmongCapitals reports whether the letter after a character is a capital, or else the character before it.
+func isAmongCapitals(all []character, i int) bool {
+	if i+1 < len(all) && isLatin(all[i+1].r) {
+		return all[i+1].capital
+	}
+	return i > 0 && all[i-1].capital
 }
 
 func (r *reading) findUnits() {
@@ -191,7 +218,12 @@ func (r *reading) findUnits() {
 		r.tracks[i] = track{old.key[:0], old.units[:0]}
 	}
 	before, previous := stop, letter
-	for _, c := range r.characters {
+	gapStart := 0 // the index after the character of the previous unit
+	for i, c := range r.characters {
+		linked := unlinked
+		if c.class == letter && previous == letter && gapStart > 0 && gapStart < i {
+			linked = linkOf(r.characters[gapStart-1].r, r.characters[gapStart:i], r.characters[i:])
+		}
 		switch {
 		case c.class.separates():
 			before = max(before, c.class)
@@ -209,8 +241,8 @@ func (r *reading) findUnits() {
 			own = &r.tracks[signTrack]
 		}
 		own.key, own.units = append(own.key, byte(c.r%keyValues)), append(own.units, int32(len(r.units)))
-		r.units = append(r.units, unit{character: c, before: before})
-		before = joined
+		r.units = append(r.units, unit{symbol{c.r, c.class, c.capital, before, linked}, c.start, c.end})
+		before, gapStart = joined, i+1
 	}
 }
 

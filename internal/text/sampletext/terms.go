@@ -1,6 +1,10 @@
 package sampletext
 
-import "fmt"
+import (
+	"fmt"
+	"math/rand/v2"
+	"unicode"
+)
 
 // Terms makes up the list of a content policy: words, prefixes, phrases and exceptions, followed by patterns. Phrases
 // and patterns have frequent words of Text, so they often begin to match. Few messages match a whole term.
@@ -33,4 +37,29 @@ func Terms(terms, patterns int) []string {
 		list = append(list, shapes[i%len(shapes)])
 	}
 	return list
+}
+
+// WatchList makes up names of two words, in Latin, Cyrillic, Greek and Arabic letters by turns.
+func WatchList(count int) []string {
+	scripts := [][2][]rune{ // consonants and vowels
+		{[]rune("bcdfghjklmnprstvwz"), []rune("aeiouy")},
+		{[]rune("бвгджзклмнпрстфхцчш"), []rune("аеиоуыюя")},
+		{[]rune("βγδζθκλμνξπρστφχ"), []rune("αεηιουω")},
+		{[]rune("بتثجحخدذرزسشصضطعغفقكلمنه"), []rune("اوي")},
+	}
+	rng := rand.New(rand.NewPCG(1, 1))
+	word := func(script [2][]rune, length int) string {
+		letters := make([]rune, length)
+		for i := range letters {
+			letters[i] = script[i%2][rng.IntN(len(script[i%2]))]
+		}
+		letters[0] = unicode.ToUpper(letters[0])
+		return string(letters)
+	}
+	names := make([]string, count)
+	for i := range names {
+		script := scripts[i%len(scripts)]
+		names[i] = word(script, 6) + " " + word(script, 8)
+	}
+	return names
 }

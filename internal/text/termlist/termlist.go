@@ -18,6 +18,8 @@ import (
 type List struct {
 	Lines  []string // the term in each line of the file, or ""
 	Header int      // the line, from 1, that names the column; no line up to it is a term. 0: there is none
+	// Quoted has the indexes of the Lines that were in quotes which a person may have typed, rather than a spreadsheet.
+	Quoted []int
 }
 
 // maxHeaderLine is the last line in which a table can have its header.
@@ -82,6 +84,9 @@ func readLines(lines []string) (List, error) {
 			return List{}, fmt.Errorf("line %d does not close its double quote; a term cannot have a line break", i+1)
 		}
 		list.Lines[i] = strings.Join(cells, "")
+		if userinput.Trim(line) == `"`+list.Lines[i]+`"` {
+			list.Quoted = append(list.Quoted, i)
+		}
 	}
 	return withoutHeader(list)
 }
@@ -95,6 +100,9 @@ func withoutHeader(list List) (List, error) {
 	case first < 0:
 	case columnName.MatchString(list.Lines[first]):
 		list.Lines[first], list.Header = "", first+1
+		if slices.Contains(list.Quoted, first) { // a program has quoted every cell
+			list.Quoted = nil
+		}
 	case header >= 0:
 		return List{}, fmt.Errorf("line %d, %q, looks like the header; delete the lines above it. %s",
 			header+1, list.Lines[header], ifAllAreTerms)

@@ -94,11 +94,12 @@ func checkTokens(tokens []token) error {
 
 // parser has a method for each rule of the grammar.
 type parser struct {
-	rest    []token
-	last    token // that was taken
-	part    Part
-	depth   int  // of brackets
-	negated bool // by an odd number of NOTs
+	rest     []token
+	last     token // that was taken
+	part     Part
+	depth    int  // of brackets
+	negated  bool // by an odd number of NOTs
+	verbatim bool // leaves have a Term, and no Pattern
 }
 
 func (p *parser) next(want token) bool { return len(p.rest) > 0 && p.rest[0] == want }
@@ -143,17 +144,25 @@ func (p *parser) list(op Op, operand func() (Query, error), another func() bool)
 }
 
 func (p *parser) one() (Query, error) {
-	switch {
-	case p.take(notToken):
+	if p.take(notToken) {
 		p.negated = !p.negated
 		q, err := p.one()
 		p.negated = !p.negated
 		return Query{Op: Not, Operands: []Query{q}}, err
+	}
+	return p.near()
+}
+
+func (p *parser) operand() (Query, error) {
+	switch {
 	case p.take(openToken):
 		return p.inBrackets()
 	case len(p.rest) > 0 && p.rest[0].kind == termToken:
 		term := p.rest[0]
 		p.take(term)
+		if p.verbatim {
+			return Query{Op: Leaf, Term: unquoted(term.text)}, nil
+		}
 		return AllOf(term.text, p.partOf(term.text)), nil
 	case p.last.kind == operatorToken:
 		return Query{}, fmt.Errorf("%s needs a word after it; add one, %s", p.last.text, orQuote)

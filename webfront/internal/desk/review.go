@@ -19,8 +19,8 @@ type Review struct {
 	Now      event.Time
 
 	fates      fates
-	names      teller                    // remembers the names of removed rooms
-	exceptions map[event.Offset][]string // by the revision of their content policy
+	names      teller                            // remembers the names of removed rooms
+	exceptions map[event.Offset]policyExceptions // by the revision of their content policy
 }
 
 // Queues returns the reviewer's queues, ascending.

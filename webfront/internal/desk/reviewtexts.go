@@ -23,9 +23,11 @@ func (r *Review) addTexts(out *ItemInContext, item *reviews.Item) (err error) {
 		return err
 	}
 	out.Written, out.Texts, out.Matches = match.Written, []adminapi.ReviewText{}, []adminapi.ReviewMatch{}
+	var texts []string
 	add := func(field, text string) {
 		if text != "" {
-			out.Texts = append(out.Texts, adminapi.ReviewText{Field: field, Parts: highlight(text, lexicons)})
+			out.Texts = append(out.Texts, adminapi.ReviewText{Field: field})
+			texts = append(texts, text)
 		}
 	}
 	if item.MessageID == 0 {
@@ -39,6 +41,9 @@ func (r *Review) addTexts(out *ItemInContext, item *reviews.Item) (err error) {
 		for _, more := range version.More {
 			add("more", more)
 		}
+	}
+	for i, matches := range matchesByText(texts, lexicons) {
+		out.Texts[i].Parts = highlight(texts[i], matches)
 	}
 	out.Erased = len(out.Texts) == 0
 	if out.Erased { // the terms are a part of the text
@@ -62,7 +67,7 @@ func (r *Review) lexiconsOf(matches []event.PolicyMatch) ([]*lexicon.Lexicon, er
 		if err != nil {
 			return nil, err
 		}
-		compiled, err := lexicon.Compile(append(matched, exceptions...))
+		compiled, err := lexicon.Compile(append(matched, exceptions.terms...), exceptions.options)
 		if err != nil {
 			return nil, err
 		}
@@ -71,33 +76,49 @@ func (r *Review) lexiconsOf(matches []event.PolicyMatch) ([]*lexicon.Lexicon, er
 	return lexicons, nil
 }
 
-func (r *Review) exceptionsOf(revision event.Offset) ([]string, error) {
+// policyExceptions is what highlighting needs of a policy, beside the terms that matched.
+type policyExceptions struct {
+	terms   []string
+	options lexicon.Options
+}
+
+func (r *Review) exceptionsOf(revision event.Offset) (policyExceptions, error) {
 	exceptions, known := r.exceptions[revision]
 	if known {
 		return exceptions, nil
 	}
 	_, policy, err := eventAt[*event.ContentPolicySet](r.Desk, revision)
 	if err != nil {
-		return nil, err
+		return exceptions, err
 	}
+	exceptions.options = lexicon.OptionsOf(&policy.Info)
 	for _, term := range policy.Info.Terms {
 		if lexicon.IsException(term) {
-			exceptions = append(exceptions, term)
+			exceptions.terms = append(exceptions.terms, term)
 		}
 	}
 	if r.exceptions == nil {
-		r.exceptions = map[event.Offset][]string{}
+		r.exceptions = map[event.Offset]policyExceptions{}
 	}
 	r.exceptions[revision] = exceptions
 	return exceptions, nil
 }
 
-// highlight cuts a text where matches begin and end. Matches that overlap become one part.
-func highlight(text string, lexicons []*lexicon.Lexicon) []adminapi.TextPart {
-	var matches []lexicon.Match
+// matchesByText returns the matches in each text of one item.
+func matchesByText(texts []string, lexicons []*lexicon.Lexicon) [][]lexicon.Match {
+	var scratch lexicon.Text
+	byText := make([][]lexicon.Match, len(texts))
 	for _, l := range lexicons {
-		matches = append(matches, l.Find(text)...)
+		matches, _ := lexicon.FindInAll(l, texts, &scratch)
+		for _, match := range matches {
+			byText[match.Text] = append(byText[match.Text], match)
+		}
 	}
+	return byText
+}
+
+// highlight cuts a text where matches begin and end. Matches that overlap become one part.
+func highlight(text string, matches []lexicon.Match) []adminapi.TextPart {
 	slices.SortFunc(matches, func(a, b lexicon.Match) int { return cmp.Compare(a.Start, b.Start) })
 	var parts []adminapi.TextPart
 	done := 0

@@ -5,7 +5,7 @@ import { empty } from "../client/base/parts.js";
 import { form } from "./form.js";
 import { go, href } from "./links.js";
 import { action, badge, banner, count, done, facts, heading, inform, link, number, plain, table } from "./parts.js";
-import { askForTrial, trialResult } from "./policytrial.js";
+import { askForTrial, trialResult, warningsAboutTerms } from "./policytrial.js";
 import { change } from "./preview.js";
 import { at, get, may, Problem, send, sentence, warningOf } from "./request.js";
 
@@ -15,6 +15,8 @@ import { at, get, may, Problem, send, sentence, warningOf } from "./request.js";
  * @property {"flag" | "warn" | "block"} action
  * @property {number} term_count
  * @property {string[]} [terms]
+ * @property {boolean} operators
+ * @property {boolean} exact_case
  * @property {string[]} users
  * @property {string[]} categories
  * @property {string} notice
@@ -76,6 +78,8 @@ function syntax() {
     ["A phrase", "off the record"],
     ["A pattern (RE2)", String.raw`/ACC-\d{6}/`],
     ["An exception", "!no guarantee"],
+    ["With operators", "(bribe OR kickback) NOT training"],
+    ["At most 5 words between", "guarant* NEAR/5 return*"],
   ];
   return el(
     "div",
@@ -104,6 +108,8 @@ const fields = () => [
   { name: "notice", help: "The author reads it after a warning or a block." },
   { name: "terms", kind: "long", help: "One on each line." },
   syntax(),
+  { name: "operators", kind: "switch", help: "A line can combine words and phrases with AND, OR, NOT and NEAR/5." },
+  { name: "exact_case", label: "Exact case", kind: "switch", help: "For tickers: NOW does not match “now”." },
   {
     name: "terms_file",
     label: "Or a file with the terms",
@@ -170,14 +176,16 @@ async function remove({ name }) {
 /** @type {Request} */
 async function save(name, body) {
   const title = `Save the content policy ${name}?`;
-  const saved = await change({ method: "PUT", path: at`/content-policies/${name}`, body, title, verb: "Save anyway" });
+  const request = { method: "PUT", path: at`/content-policies/${name}`, body };
+  const hints = (/** @type {any} */ preview) => (preview.needs_approval ? warningsAboutTerms(preview) : []);
+  const saved = await change({ ...request, title, verb: "Save anyway", hints });
   if (!saved) {
     return;
   }
   go([path]);
   const result = `${name} is in force, with ${count(saved.term_count, "term")}`;
   if (warningOf(saved)) {
-    await inform(result, el("p", {}, sentence(warningOf(saved))));
+    await inform(result, el("div", { class: "stack" }, ...warningsAboutTerms(saved)));
   } else {
     done(result + ".");
   }
@@ -198,9 +206,9 @@ function showPolicy({ main, signal }, policy) {
     }
   };
   const submitWith = (/** @type {Request} */ request) => async (/** @type {Record<string, any>} */ values) => {
-    const { action, notice = "", user = [], category = [] } = values;
+    const { action, notice = "", user = [], category = [], operators = false, exact_case = false } = values;
     const base = policy ? { revision: policy.revision } : { create: true };
-    const body = { ...base, action, notice, user, category, ...(await termsOf(values)) };
+    const body = { ...base, action, notice, user, category, operators, exact_case, ...(await termsOf(values)) };
     try {
       await request(policy?.name ?? values.name, body);
     } catch (error) {
@@ -220,7 +228,9 @@ function showPolicy({ main, signal }, policy) {
   };
   const editor = form({
     fields: policy ? fields() : [nameField, ...fields()],
-    values: policy && { ...policy, terms: policy.terms?.join("\n"), user: policy.users, category: policy.categories },
+    values: policy
+      ? { ...policy, terms: policy.terms?.join("\n"), user: policy.users, category: policy.categories }
+      : { operators: true },
     label: "Content policy",
     submit: policy ? "Save" : "Create",
     run: submitWith(save),

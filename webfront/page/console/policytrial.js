@@ -6,12 +6,13 @@ import { stamp } from "./deskparts.js";
 import { formDialog } from "./form.js";
 import { card, count, link, number, pagesOf, plain } from "./parts.js";
 import { purpose, purposeField } from "./purpose.js";
+import { sentence, warningOf } from "./request.js";
 
 /**
  * @typedef {{room: string, room_id: string, message_id: number, at: string, author: string, before: string,
  *   match: string, after: string}} Example
  * @typedef {{term: string, hits: number, excepted: number, examples: Example[]}} TermHits
- * @typedef {{since: string, messages: number, matched: number, imported: number, erased: number,
+ * @typedef {{since: string, messages: number, matched: number, imported_checked: number, erased: number,
  *   terms_without_hits: number, terms: TermHits[]}} Trial
  */
 
@@ -59,17 +60,25 @@ const columns = [
   { title: "Examples", cell: (row) => el("ul", { class: "examples" }, ...(row.examples ?? []).map(exampleView)) },
 ];
 
+/** @param {object} answer to a change or trial @returns a paragraph for each warning, which fetch joins by commas */
+export const warningsAboutTerms = (answer) =>
+  warningOf(answer)
+    .split(/, (?=line \d|lines that|more lines)/)
+    .filter(Boolean)
+    .map((/** @type {string} */ text) => el("p", {}, sentence(text)));
+
 /** @param {Trial} trial */
 export function trialResult(trial) {
   const summary = `${number(trial.matched)} of ${count(trial.messages, "message")} would have matched.`;
   const notes = [
     trial.terms_without_hits > 0 && `${count(trial.terms_without_hits, "term")} had no hits.`,
-    trial.imported > 0 && `Skipped: ${count(trial.imported, "imported message")}.`,
+    trial.imported_checked > 0 && `The trial included ${count(trial.imported_checked, "imported message")}.`,
     trial.erased > 0 && `Skipped: ${count(trial.erased, "erased message")}.`,
   ];
   return card(
     "Your last trial, on the messages since " + spoken(trial.since),
     el("p", { role: "status" }, el("strong", {}, summary), " ", notes.filter(Boolean).join(" ")),
+    ...warningsAboutTerms(trial),
     trial.terms.length > 0 && pagesOf("Hits for each term", columns, trial.terms),
   );
 }

@@ -171,9 +171,10 @@ export function coverageNotes({ lowers_coverage: losses = [], short_locks: locks
  * @param {Child} [request.note] is said first, and makes it ask
  * @param {boolean} [request.reason] it asks for one, which the log keeps
  * @param {(answer: any) => Child} [request.describe] instead of the console's reading of the answer
+ * @param {(answer: any) => Child[]} [request.hints] are added if it asks anyway
  * @returns {Promise<any>} the answer, or false if the user has cancelled
  */
-export async function change({ method, path, body, query, title, verb, always, note, reason, describe }) {
+export async function change({ method, path, body, query, title, verb, always, note, reason, describe, hints }) {
   const foreseen = await send(method, path, body, { ...query, what_if: true });
   const harm = [note && el("p", {}, note), ...(describe ? [describe(foreseen)] : consequences(foreseen))].filter(
     Boolean,
@@ -185,6 +186,9 @@ export async function change({ method, path, body, query, title, verb, always, n
   if (foreseen.needs_approval) {
     harm.push(banner("", "It needs a second administrator. Nothing is changed until one approves it."));
     verb = "Ask for approval";
+  }
+  if (hints && harm.length > 0) {
+    harm.push(...hints(foreseen));
   }
   if (reason || foreseen.needs_approval) {
     const fields = [{ name: "reason", help: "The audit log keeps it, with your name.", required: true }];

@@ -14,6 +14,11 @@ const contentPolicyHelp = `A content policy checks what people write. Each line 
   /\d{3}-\d{4}/    an RE2 pattern
   !no guarantee    an exception, which cancels the matches that it overlaps
 
+With --operators, a line can combine words and phrases:
+
+  (bribe OR kickback) NOT training
+  guarant* NEAR/5 return*
+
 A new policy needs an action and terms. In a change, an option that you leave out keeps its value.
 Warnings and blocks let authors guess the terms, so only flag a confidential list.`
 
@@ -25,6 +30,8 @@ func contentPolicies() []Verb {
 			Help: "with one term a line, or a CSV table with the column term; - reads standard input"},
 		{Name: "encoding", Value: "CODE PAGE",
 			Help: "code page of the file, if it is neither UTF-8 nor UTF-16: for example windows-1252"},
+		{Name: "operators", Kind: Flag, Help: "let a line combine words and phrases with AND, OR, NOT and NEAR/5"},
+		{Name: "exact-case", Kind: Flag, Help: "match words and phrases only in their own case, as for tickers"},
 		{Name: "user", Kind: Words, Value: "PEOPLE",
 			Help: "check only these people, separated by commas: addresses, group:NAME or domain:NAME; \"\" for all"},
 		{Name: "category", Kind: Words, Value: "CATEGORIES",

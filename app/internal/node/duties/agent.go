@@ -11,6 +11,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/app/internal/node/views"
+	"parley/internal/views/policycache"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -30,6 +31,8 @@ type Agent struct {
 	Logger    *slog.Logger
 	// Do submits a request, and waits until its outcome is visible on this node.
 	Do func(context.Context, chat.Request) (chat.Outcome, error)
+
+	Policies policycache.Cache // of this node, whether or not it leads
 
 	deciding   atomic.Bool    // this node leads, and the pool is formed
 	silent     []event.NodeID // at the last run of RecordLostNodes

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"parley/app/internal/node/rates"
+	"parley/internal/views/policycache"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -24,6 +25,7 @@ type decider struct {
 	since event.Offset // at which state was cloned from rooms
 
 	lexicons chat.Lexicons
+	awaited  *policycache.Entry // the terms that the present decision has lacked
 
 	rebuilds      func() uint64 // counts the rebuilds of rooms; nil: there are none
 	knownRebuilds uint64        // when state was cloned
@@ -95,6 +97,10 @@ func (d *decider) Decide(r chat.Request, at event.Time) ([]event.Draft, chat.Res
 		return err
 	}
 	dec, err := chat.Decide(d.state, r, env)
+	if awaited := d.awaited; awaited != nil {
+		d.awaited = nil
+		return nil, chat.Result{}, compilingError{awaited}
+	}
 	if charged {
 		d.rates.SpendOnMatching(&r.Origin, matchingSince, uptime())
 	}
@@ -122,6 +128,9 @@ func Patient(r chat.Request) bool {
 func (d *decider) Fold(e event.Envelope) error {
 	if err := d.state.Fold(e, nil); err != nil {
 		return err
+	}
+	if kind := e.Event.Kind(); kind == event.KindContentPolicySet || kind == event.KindContentPolicyRemoved {
+		clear(d.lexicons.ByRevision) // frees the ended revision even if nobody posts
 	}
 	if d.cloneIsDue() {
 		if len(d.recent) == mostRecent {
@@ -157,6 +166,9 @@ func (d *decider) shareMemory() {
 		return
 	}
 	inFlight := d.recent[len(d.recent)-int(now-clone.Offset()):]
+	if rebuilds != d.knownRebuilds { // the terms may have been wrong
+		clear(d.lexicons.ByRevision)
+	}
 	d.since, d.recent, d.knownRebuilds = now, nil, rebuilds
 	for _, e := range inFlight {
 		if clone.Fold(e, nil) != nil { // the log has another leader's events, so nothing decided here takes effect
@@ -184,5 +196,6 @@ func (a *Agent) Scratch(
 	d := &decider{state: s, rates: limiter, rooms: v.Rooms.Rows, since: s.Offset(), recovery: a.Raft.Recovery,
 		rebuilds: v.StateRebuilds, knownRebuilds: rebuilds, wasWrong: v.StateWasWrong, isCopied: v.StateIsCopied,
 		node: a.Node(), leapt: func(leap string) { a.unrecordedLeap.Store(&leap) }}
+	d.takeLexiconsFrom(a.Policies.Get)
 	return d, sequencer.Head{Offset: head.Offset, Chain: head.Chain, At: head.At}, nil
 }

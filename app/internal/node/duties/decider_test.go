@@ -2,6 +2,7 @@ package duties
 
 import (
 	"errors"
+	"reflect"
 	"testing"
 	"time"
 
@@ -73,7 +74,7 @@ func TestTextsAreLimitedBeforeMatching(t *testing.T) {
 		if _, err := setStatus("third", text+" again"); !errors.Is(err, chat.ErrTooFast) {
 			t.Errorf("%s, over the limit: %v", text, err)
 		}
-		if len(d.lexicons.ByRevision) > 0 {
+		if !reflect.ValueOf(d.lexicons.Text).IsZero() {
 			t.Errorf("%s, over the limit: the text was matched", text)
 		}
 		if result, err := setStatus("first", "hello"); err != nil || !result.Duplicate {
@@ -86,7 +87,7 @@ const ann event.Principal = "sip:ann@a.test"
 
 // deciderWithPolicies has the account ann, and for each action a content policy whose term is the action's name.
 func deciderWithPolicies(
-	t *testing.T, limits rates.Limits,
+	t testing.TB, limits rates.Limits,
 ) (*decider, func(chat.Origin, chat.Command) (chat.Result, error)) {
 	d := &decider{state: chat.NewState(), rates: rates.New(limits)}
 	fold := func(e event.Draft) {

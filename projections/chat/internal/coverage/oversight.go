@@ -57,6 +57,27 @@ func weakerPolicy(was, is *event.ContentPolicyInfo) (ways []string) {
 	if fewerPlaces(nil, was.Categories, nil, state.Sorted(is.Categories)) {
 		ways = append(ways, "fewer categories")
 	}
+	return append(ways, weakerOptions(was, is)...)
+}
+
+// weakerOptions says which changes of its options can make a policy find less.
+func weakerOptions(was, is *event.ContentPolicyInfo) (ways []string) {
+	used := func(operators ...string) bool {
+		return was.Operators &&
+			slices.ContainsFunc(was.Terms, func(term string) bool { return lexicon.HasOperator(term, operators...) })
+	}
+	switch {
+	case is.Operators && !was.Operators:
+		ways = append(ways, "operators switched on")
+	case !is.Operators && used("AND", "OR", "NOT", "NEAR"): // such lines become phrases
+		ways = append(ways, "operators switched off")
+	}
+	switch {
+	case is.ExactCase && !was.ExactCase:
+		ways = append(ways, "exact case switched on")
+	case was.ExactCase && !is.ExactCase && used("NOT"):
+		ways = append(ways, "exact case switched off, so that NOT excludes more")
+	}
 	return ways
 }
 

@@ -32,7 +32,8 @@ func (a *Server) Waiting(s *chat.State, r *http.Request) []chat.Approval {
 
 // Review returns what a request would do now, and why it has lapsed, if it has. The caller must own s.
 func (a *Server) Review(s *chat.State, x *chat.Approval, plan chat.Plan) (would chat.Decision, lapsed string) {
-	return s.Review(x, plan, chat.CredentialsOf(a.Configured()), chat.Env{At: a.Now(), NewID: a.NewID})
+	env := chat.Env{At: a.Now(), NewID: a.NewID, Lexicons: a.Policies.Waiting()}
+	return s.Review(x, plan, chat.CredentialsOf(a.Configured()), env)
 }
 
 // slotWithin is how long the list of requests waits for its turn to count the effect of one.

@@ -138,6 +138,11 @@ func (a *Server) CheckRetirement(c chat.Command) error {
 	return nil
 }
 
+// TrialEnv returns what a decision needs that is only a preview.
+func (a *Server) TrialEnv() chat.Env {
+	return chat.Env{At: a.Now(), NewID: a.NewID, Trial: true, Lexicons: a.Policies.Waiting()}
+}
+
 // Foresee answers with the events that commands would lead to, and with their effect.
 func (a *Server) Foresee(ctx context.Context, w http.ResponseWriter, reqs ...chat.Request) error {
 	return a.foresee(ctx, w, adminapi.WhatIf{WhatIf: true}, reqs)
@@ -152,7 +157,7 @@ func (a *Server) foresee(ctx context.Context, w http.ResponseWriter, out adminap
 	s := a.Pool.Scratch()
 	var all chat.Decision
 	for _, req := range reqs {
-		d, err := chat.Decide(s, req, chat.Env{At: a.Now(), NewID: a.NewID, Trial: true})
+		d, err := chat.Decide(s, req, a.TrialEnv())
 		if err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package core
 import (
 	"context"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -12,17 +13,24 @@ import (
 	"parley/projections/chat/roles"
 )
 
-// warnOfCoverage says how a change lowers coverage. Headers have only ASCII.
+// warnOfCoverage says how a change lowers coverage.
 func warnOfCoverage(w http.ResponseWriter, losses []string) {
 	for _, text := range chat.CoverageWarnings(losses) {
-		var ascii strings.Builder
-		for _, r := range text {
-			if r <= unicode.MaxASCII {
-				ascii.WriteRune(r)
-			} else {
-				ascii.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
-			}
+		AddWarning(w, text)
+	}
+}
+
+// AddWarning adds a warning to an answer, unless that has it already. Headers have only ASCII.
+func AddWarning(w http.ResponseWriter, text string) {
+	var ascii strings.Builder
+	for _, r := range text {
+		if r <= unicode.MaxASCII {
+			ascii.WriteRune(r)
+		} else {
+			ascii.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
 		}
+	}
+	if !slices.Contains(w.Header().Values(adminapi.WarningHeader), ascii.String()) {
 		w.Header().Add(adminapi.WarningHeader, ascii.String())
 	}
 }

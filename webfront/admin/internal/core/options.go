@@ -19,6 +19,7 @@ import (
 	"parley/internal/storage/locked"
 	"parley/internal/views/auditindex"
 	"parley/internal/views/erasure/traces"
+	"parley/internal/views/policycache"
 	"parley/internal/views/reviews"
 	"parley/internal/views/threads"
 	"parley/log/event"
@@ -96,6 +97,8 @@ type Options struct {
 	Logger      *slog.Logger
 	Now         func() event.Time
 	NewID       func() string // returns a new GUID in lower case
+	// Policies has the compiled content policies of the node; nil: each request compiles those that it needs.
+	Policies *policycache.Cache
 	// History returns the messages of a room with first <= id <= last, including those of all events in State.
 	History func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error)
 	// Timeline returns the order of posting of those messages; nil: rooms are in the order of ids, and take no older messages.

@@ -2,9 +2,6 @@ package officer
 
 import (
 	"cmp"
-	"encoding/base64"
-	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -13,8 +10,6 @@ import (
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
 	"parley/internal/rules/chatcmd"
-	"parley/internal/text/termlist"
-	"parley/internal/text/userinput"
 	"parley/internal/views/subjects"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -48,6 +43,7 @@ func showContentPolicy(s *chat.State, policy *chat.ContentPolicy) adminapi.Conte
 	out := adminapi.ContentPolicy{
 		Name: policy.Name, Action: string(policy.Info.Action), Notice: policy.Info.Notice, Revision: policy.Revision,
 		TermCount: len(policy.Info.Terms), Users: []objects.Who{}, Categories: []string{},
+		Operators: policy.Info.Operators, ExactCase: policy.Info.ExactCase,
 	}
 	for _, user := range policy.Info.Users {
 		out.Users = append(out.Users, objects.Who{Principal: user})
@@ -89,12 +85,15 @@ func (a *API) setContentPolicy(
 		return chat.Refuse(chat.CodeInvalid,
 			"a content policy applies from when it is set; since is only for a trial: add --what-if (what_if=true)")
 	}
-	if err := cmp.Or(a.Pool.State().CheckFormat(&event.ContentPolicySet{}), readTermsFile(w, c)); err != nil {
-		return err
-	}
 	change := func() error {
 		cmd, err := contentPolicyCommand(a.Pool.State(), name, c)
 		if err != nil {
+			return err
+		}
+		if err := checkPolicyFormat(a.Pool.State(), &cmd.Info); err != nil {
+			return err
+		}
+		if err := a.setTerms(w, &cmd.Info, c); err != nil {
 			return err
 		}
 		if trial {
@@ -111,49 +110,31 @@ func (a *API) setContentPolicy(
 	}, change)
 }
 
-// readTermsFile sets the terms of a change to the lines of its file, if it has one.
-func readTermsFile(w http.ResponseWriter, c *adminapi.ContentPolicyChange) error {
-	if c.TermsFile == nil {
-		return nil
+// checkPolicyFormat does not rely on the leader, because an older one does not know the options.
+func checkPolicyFormat(s *chat.State, info *event.ContentPolicyInfo) error {
+	if err := s.CheckFormat(&event.ContentPolicySet{}); err != nil {
+		return err
 	}
-	if c.Terms != nil {
-		return chat.Refuse(chat.CodeInvalid, "give either terms or a file of terms, not both")
+	if err := s.CheckFormat(&event.ContentPolicySet{Info: *info}); err != nil {
+		return chat.Refuse(chat.CodeUnsupported, "cannot switch on operators or exact case yet: %s",
+			chat.AsRefusal(err).Text)
 	}
-	file, err := base64.StdEncoding.DecodeString(*c.TermsFile)
-	if err != nil {
-		return chat.Refuse(chat.CodeInvalid, "terms_file is not in base64: %v", err).InField("terms_file")
-	}
-	list, err := termlist.Read(file, c.Encoding)
-	if fault, ok := errors.AsType[*userinput.Fault](err); ok && fault.CodePage {
-		err = fmt.Errorf("%w; save it as UTF-8, or name its code page, as in --encoding windows-1252", err)
-	}
-	if err != nil {
-		return chat.Refuse(chat.CodeInvalid, "cannot read the file of terms: %v", err).InField("terms_file")
-	}
-	if list.Header > 0 {
-		w.Header().Add(adminapi.WarningHeader,
-			fmt.Sprintf("line %d is taken for the header; the terms begin below it", list.Header))
-	}
-	c.Terms = &list.Lines
 	return nil
 }
 
-// contentPolicyCommand applies a change to the present definition of a policy.
+// contentPolicyCommand applies a change, except for its terms, to the present definition of a policy.
 func contentPolicyCommand(s *chat.State, name string, c *adminapi.ContentPolicyChange,
 ) (*chatcmd.SetContentPolicy, error) {
 	old, _ := s.ContentPolicy(name)
 	cmd := &chatcmd.SetContentPolicy{Name: name, Info: old.Info, Revision: old.Revision, Create: c.Create}
 	objects.Set(&cmd.Revision, c.Revision)
 	objects.SetLower(&cmd.Info.Action, c.Action)
+	objects.Set(&cmd.Info.Operators, c.Operators)
+	objects.Set(&cmd.Info.ExactCase, c.ExactCase)
 	if c.Notice != nil {
 		cmd.Info.Notice = strings.Join(strings.Fields(*c.Notice), " ")
 	}
 	var err error
-	if c.Terms != nil {
-		if cmd.Info.Terms, err = chat.CheckTerms(*c.Terms); err != nil {
-			return nil, err
-		}
-	}
 	if c.User != nil {
 		find := func(name string) (event.Principal, error) { return policyUser(s, name, old.Info.Users) }
 		if cmd.Info.Users, err = objects.ApplyTo(&objects.ListChange{Set: c.User}, nil, find); err != nil {

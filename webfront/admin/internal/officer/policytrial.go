@@ -40,8 +40,7 @@ func (a *API) tryContentPolicy(w http.ResponseWriter, r *http.Request, o chat.Or
 	if query.Err != nil {
 		return query.Err
 	}
-	env := chat.Env{At: a.Now(), NewID: a.NewID, Trial: true}
-	would, err := chat.Decide(a.Pool.Scratch(), chat.Request{Origin: o, Command: c}, env)
+	would, err := chat.Decide(a.Pool.Scratch(), chat.Request{Origin: o, Command: c}, a.TrialEnv())
 	if err != nil {
 		return err
 	}
@@ -75,7 +74,7 @@ func (a *API) tryContentPolicy(w http.ResponseWriter, r *http.Request, o chat.Or
 func (a *API) runPolicyTrial(
 	ctx context.Context, info *event.ContentPolicyInfo, since event.Time,
 ) (*policyTrial, error) {
-	terms, err := lexicon.Compile(info.Terms)
+	_, terms, err := a.Policies.Waiting().Compile(info)
 	if err != nil {
 		return nil, err
 	}
@@ -98,8 +97,6 @@ func (a *API) runPolicyTrial(
 			}
 			switch {
 			case m.Replaces.Withdrawn || !s.ContentPolicyCovers(info, author, room.Info.Category):
-			case m.Importer != "":
-				trial.out.Imported++
 			case m.Erased || m.ByAdmin:
 				trial.out.Erased++
 			default:
@@ -121,24 +118,23 @@ type policyTrial struct {
 // check counts a message once for each term that it contains.
 func (t *policyTrial) check(room *chat.Room, m *core.StoredMessage) {
 	counted := map[string]bool{}
-	var excepted []lexicon.Match
-	for _, text := range chat.ScreenedTexts(m.Title, m.Text, m.RTF, m.Links) {
-		t.text.Set(text)
-		matches, cancelled := t.terms.Scan(&t.text)
-		excepted = append(excepted, cancelled...)
-		for _, match := range matches {
-			if counted[match.Term] {
-				continue
-			}
-			counted[match.Term] = true
-			hits := t.hitsOf(match.Term)
-			hits.Hits++
-			if len(hits.Examples) < examplesPerTerm {
-				hits.Examples = append(hits.Examples, termExample(room, m, text, match))
-			}
+	texts := chat.ScreenedTexts(m.Title, m.Text, m.RTF, m.Links)
+	matches, excepted := lexicon.FindInAll(t.terms, texts, &t.text)
+	for _, match := range matches {
+		if counted[match.Term] {
+			continue
+		}
+		counted[match.Term] = true
+		hits := t.hitsOf(match.Term)
+		hits.Hits++
+		if len(hits.Examples) < examplesPerTerm {
+			hits.Examples = append(hits.Examples, termExample(room, m, texts[match.Text], match))
 		}
 	}
 	t.out.Messages++
+	if m.Importer != "" {
+		t.out.ImportedChecked++
+	}
 	if len(counted) > 0 {
 		t.out.Matched++
 	}

@@ -2,6 +2,7 @@ package content
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
@@ -28,10 +29,16 @@ func (d Decider) Enforce(out rules.Decision) (rules.Decision, error) {
 	if d.State.Oversight.PolicyCount() == 0 || d.Screening == rules.ScreenNothing {
 		return out, nil
 	}
+	if !slices.ContainsFunc(out.Events, d.needsMatching) {
+		return out, nil
+	}
 	if d.Env.Lexicons == nil {
 		d.Env.Lexicons = new(rules.Lexicons)
 	}
-	if d.Env.BeforeMatching != nil && slices.ContainsFunc(out.Events, d.needsMatching) {
+	if err := d.loadLexicons(); err != nil {
+		return rules.Decision{}, err
+	}
+	if d.Env.BeforeMatching != nil {
 		if err := d.Env.BeforeMatching(out.Events); err != nil {
 			return rules.Decision{}, err
 		}
@@ -83,49 +90,81 @@ type findings struct {
 	field  string
 }
 
+// screen matches the texts of an event together, because the operands of a line can be in different ones.
 func (d Decider) screen(e *event.Draft) (found findings, err error) {
+	fields := slices.DeleteFunc(d.fieldsOf(e), func(field Field) bool { return field.Text == "" })
+	if len(fields) == 0 {
+		return found, nil
+	}
+	checks, err := d.checksOf(e)
+	if err != nil || len(checks) == 0 {
+		return found, err
+	}
 	text := &d.Env.Lexicons.Text
-	for _, field := range d.fieldsOf(e) {
-		if field.Text == "" {
-			continue
-		}
-		category := d.categoryOf(e)
+	for _, field := range fields {
 		text.Set(field.Text)
-		for policy := range d.State.Oversight.Policies() {
-			if !Covers(d.State, &policy.Info, e.By, category) {
-				continue
-			}
-			terms, err := d.lexiconOf(&policy)
-			if err != nil {
-				return found, err
-			}
-			if matches, _ := terms.Scan(text); len(matches) > 0 {
-				found.add(&policy, field.Name, matches)
-			}
+		for i := range checks {
+			checks[i].search.Add(text)
+		}
+	}
+	for i := range checks {
+		if matches, _ := checks[i].search.Finish(); len(matches) > 0 {
+			found.add(&checks[i].policy, fields[matches[0].Text].Name, matches)
 		}
 	}
 	return found, nil
 }
 
-// lexiconOf compiles a policy once for each revision.
-func (d Decider) lexiconOf(policy *oversight.ContentPolicy) (*lexicon.Lexicon, error) {
+// check is the search for the terms of one policy.
+type check struct {
+	policy oversight.ContentPolicy
+	search lexicon.Search
+}
+
+// checksOf returns a check for each policy that covers an event.
+func (d Decider) checksOf(e *event.Draft) ([]check, error) {
+	var checks []check
+	category := d.categoryOf(e)
+	for policy := range d.State.Oversight.Policies() {
+		if !Covers(d.State, &policy.Info, e.By, category) {
+			continue
+		}
+		compiled := d.Env.Lexicons.ByRevision[policy.Revision]
+		if compiled == nil { // the reason would quote a term to the author
+			return nil, refusal.Refuse(refusal.CodeInternal,
+				"this version cannot apply the content policy of event %d; a compliance officer must set it again",
+				policy.Revision)
+		}
+		checks = append(checks, check{policy, lexicon.Search{Lexicon: compiled}})
+	}
+	return checks, nil
+}
+
+// loadLexicons gets the lexicon of each policy in force, or nil for an invalid one. It does not ask which policies
+// cover the author, so that a delay does not reveal this.
+func (d Decider) loadLexicons() error {
 	cache := d.Env.Lexicons
-	if known := cache.ByRevision[policy.Revision]; known != nil {
-		return known, nil
+	if cache.ByRevision == nil {
+		cache.ByRevision = map[event.Offset]*lexicon.Lexicon{}
 	}
-	compiled, err := lexicon.Compile(policy.Info.Terms)
-	if err != nil { // the error would quote a term to the author
-		return nil, refusal.Refuse(refusal.CodeInternal,
-			"this version cannot apply the content policy of event %d; a compliance officer must set it again",
-			policy.Revision)
+	for policy := range d.State.Oversight.Policies() {
+		if _, known := cache.ByRevision[policy.Revision]; known {
+			continue
+		}
+		compiled, err := rules.LexiconOf(cache, policy.Info.Terms, lexicon.OptionsOf(&policy.Info))
+		if refused, ok := errors.AsType[*refusal.Refusal](err); ok && refused.Code == refusal.CodeUnavailable {
+			return err
+		}
+		cache.ByRevision[policy.Revision] = compiled
 	}
-	inForce := map[event.Offset]*lexicon.Lexicon{}
-	for other := range d.State.Oversight.Policies() {
-		inForce[other.Revision] = cache.ByRevision[other.Revision]
+	if len(cache.ByRevision) > d.State.Oversight.PolicyCount() {
+		inForce := map[event.Offset]*lexicon.Lexicon{}
+		for policy := range d.State.Oversight.Policies() {
+			inForce[policy.Revision] = cache.ByRevision[policy.Revision]
+		}
+		cache.ByRevision = inForce
 	}
-	inForce[policy.Revision] = compiled
-	cache.ByRevision = inForce
-	return compiled, nil
+	return nil
 }
 
 func (f *findings) add(policy *oversight.ContentPolicy, field string, matches []lexicon.Match) {
@@ -136,11 +175,6 @@ func (f *findings) add(policy *oversight.ContentPolicy, field string, matches []
 		f.notice = cmp.Or(f.notice, policy.Info.Notice)
 	}
 	recorded := map[string]bool{}
-	for _, m := range f.matches {
-		if m.Revision == policy.Revision {
-			recorded[m.Term] = true
-		}
-	}
 	for _, m := range matches {
 		if !recorded[m.Term] && len(recorded) < maxRecordedTerms {
 			recorded[m.Term] = true

@@ -4,7 +4,6 @@ package content
 
 import (
 	"cmp"
-	"errors"
 	"slices"
 	"strings"
 
@@ -19,7 +18,7 @@ import (
 const (
 	MaxPolicies    = 50
 	MaxNoticeBytes = 500
-	// maxTotalBytes bounds the terms of all policies, and so the leader's memory for them.
+	// maxTotalBytes bounds the terms of all policies, and so each node's memory for them.
 	maxTotalBytes = 2 * lexicon.MaxBytes
 )
 
@@ -37,7 +36,7 @@ func (d Decider) SetContentPolicy(c *chatcmd.SetContentPolicy) (rules.Decision, 
 	info.Users = slices.Compact(slices.Sorted(slices.Values(info.Users)))
 	info.Categories = slices.Compact(slices.Sorted(slices.Values(info.Categories)))
 	var badTerms error
-	info.Terms, badTerms = CheckTerms(info.Terms)
+	info.Terms, _, badTerms = d.Env.Lexicons.Compile(&info)
 	err := cmp.Or(
 		rules.CheckName("content policy", name),
 		refusal.Changed("the content policy", "content-policy get", c.Revision, old.Revision),
@@ -62,17 +61,7 @@ func (d Decider) RemoveContentPolicy(c *chatcmd.RemoveContentPolicy) (rules.Deci
 
 // CheckTerms returns the terms of some lines as a policy stores them. Its refusal lists the bad lines.
 func CheckTerms(lines []string) ([]string, error) {
-	terms, err := lexicon.Check(lines)
-	if faults, ok := errors.AsType[lexicon.Faults](err); ok {
-		refused := refusal.Refuse(refusal.CodeInvalid, "nothing was changed, because of a bad term; %v", faults)
-		for _, fault := range faults {
-			refused.Rows = append(refused.Rows, refusal.RowFault{Line: uint32(fault.Line), Text: fault.Text})
-		}
-		return nil, refused
-	}
-	if !slices.ContainsFunc(terms, func(term string) bool { return !lexicon.IsException(term) }) {
-		return nil, refusal.Refuse(refusal.CodeInvalid, "a content policy needs at least one term that is no exception")
-	}
+	terms, _, err := new(rules.Lexicons).Compile(&event.ContentPolicyInfo{Terms: lines})
 	return terms, err
 }
 
@@ -126,5 +115,6 @@ func sizeOf(terms []string) (bytes int) {
 
 func sameDefinition(a, b *event.ContentPolicyInfo) bool {
 	return a.Action == b.Action && a.Notice == b.Notice && slices.Equal(a.Terms, b.Terms) &&
+		lexicon.OptionsOf(a) == lexicon.OptionsOf(b) &&
 		slices.Equal(a.Users, b.Users) && slices.Equal(a.Categories, b.Categories)
 }

@@ -1,0 +1,100 @@
+package lexicon
+
+import (
+	"errors"
+	"strings"
+	"testing"
+)
+
+func TestExactCase(t *testing.T) {
+	for terms, texts := range map[string][]string{
+		"NOW": {
+			"now Now nOW n0w ｎｏｗ nоw", "⟦NOW⟧ $⟦NOW⟧ ⟦NOW⟧'s ⟦ＮＯＷ⟧ ⟦𝐍𝐎𝐖⟧ ⟦NОW⟧ ⟦N0W⟧ ⟦N\u200bOW⟧",
+		},
+		"$NOW\nBRK.B":            {"⟦$NOW⟧ $now NOW ⟦BRKB⟧ ⟦BRK-B⟧ brk.b"},
+		"GOOG*\neBay":            {"⟦GOOGL⟧ ⟦GOOGs⟧ Google ⟦eBay⟧ EBAY ebay"},
+		"TM\nDE\nL\nO\nT":        {"brand™ 🇩🇪 file_1 file_0 DON'T"},
+		"СБЕР\n收益":               {"⟦СБЕР⟧ ⟦CБEP⟧ сбер ⟦收益⟧"},
+		"NOW\n!right now\n/ALL/": {"RIGHT NOW ⟦all⟧"},
+	} {
+		checkMarks(t, terms, Options{ExactCase: true}, texts)
+	}
+	both := Options{ExactCase: true, Operators: true}
+	checkMarks(t, `"OR" NEAR/1 buy`, both, []string{"⟦buy⟧ ⟦OR⟧", "buy or sell"})
+}
+
+func TestOperators(t *testing.T) {
+	for terms, texts := range map[string][]string{
+		"bribe OR kickback":               {"a ⟦bribe⟧'s size", "⟦kick-back⟧", "or"},
+		"delete AND chat":                 {"⟦chat⟧, ⟦delete⟧", "⟦delete⟧¶the ⟦chat⟧.txt", "delete"},
+		"(bribe OR gift*) NOT training":   {"⟦gifts⟧", "bribe training", "training¶bribe"},
+		"a OR b AND c":                    {"⟦a⟧ b", "⟦b⟧ ⟦c⟧"},
+		"off the record OR “no risk*”":    {"⟦off the record⟧ ⟦no risks⟧", "the record is off"},
+		"do not tell\nAcme (UK) Ltd\nC++": {"⟦do not tell⟧ ⟦Acme UK Ltd⟧ ⟦c++⟧", "do", "Ltd Acme UK"},
+		`"now or never"`:                  {"⟦now or never⟧", "now"},
+		"sure NEAR/2 win": {
+			"⟦sure⟧ you won't ⟦win⟧", "⟦win⟧, 🙂 for s**ome ⟦sure⟧", "sure a b c win", "sure¶win",
+			"sure a b c ⟦sure⟧ ⟦win⟧",
+		},
+		"a NEAR/0 a":              {"a", "⟦a⟧ ⟦a⟧"},
+		"a NEAR/0 b NEAR/1 c":     {"a ⟦b⟧ x ⟦c⟧", "a x b c"},
+		"a NOT a NEAR/0 b":        {"a b", "⟦a⟧ x b"},
+		"保证 NEAR/2 收益":            {"⟦保证⟧很高⟦收益⟧", "保证有很高收益"},
+		"sure AND win\n!not sure": {"not sure, win", "not sure, ⟦sure⟧ ⟦win⟧"},
+		"win NOT sure\n!not sure": {"not sure, win"},
+		"/a OR b/\nc\n!c OR d":    {"a ⟦c⟧", "⟦a or b⟧ c or d"},
+	} {
+		checkMarks(t, terms, Options{Operators: true}, texts)
+	}
+	checkMarks(t, "bribe OR kickback", Options{}, []string{"bribe", "⟦bribe or kickback⟧"})
+}
+
+func TestUnknownNotationsAreRefused(t *testing.T) {
+	for want, lines := range map[string][]string{
+		"unknown notation": {
+			"a NEAR(5) b", "a near(5) b", "NEAR(a, b)", "a NEAR b", "a near/5 b", "a NEAR/x b", "a NEAR/-1 b",
+			"a NEAR/ b", "a NEAR/1000 b", "a NEAR5 b", "a w/5 b", "a W/5 b", "a /s b", "a PRE/2 b", "a AROUND(3) b",
+			"a WITHIN 5 b", `"a b"~5`, "bribe~", "a && b", "a&&b", "a || b", "a XOR b", "a -b", "+a +b", "br?be",
+			"a AND/OR b", "a AND !b",
+		},
+		"no operator":     {"a or b", "a Or b", `"a" and "b"`, "a AND not b"},
+		"only narrows":    {"NOT a", "a OR NOT b", "NOT (a AND b)"},
+		"needs a word":    {"a OR", "AND a", "NOT", "a NEAR/5", "a NEAR/5 NOT b"},
+		"bracket":         {"(a OR b", "a OR b)", "[a OR b] AND c", "a OR ()"},
+		"quot":            {`"a OR b`, `"a", "b"`},
+		"side of NEAR":    {"(a AND b) NEAR/5 c"},
+		"like a pattern":  {`\d{3}-\d{4}`, "payoff(s)?", "a|b", "a OR /b/", "gr[ae]y"},
+		"only at the end": {"a*b OR c"},
+		"no letter":       {"a OR ..."},
+	} {
+		for _, line := range lines {
+			_, err := Compile([]string{"good", "", line}, Options{Operators: true})
+			faults, _ := errors.AsType[Faults](err)
+			if len(faults) != 1 || faults[0].Line != 3 || !strings.Contains(faults[0].Text, want) {
+				t.Errorf("%q: got %v, want %q in line 3", line, err, want)
+			}
+		}
+	}
+}
+
+func TestDoubts(t *testing.T) {
+	for _, c := range []struct {
+		operators bool
+		want      string
+		terms     []string
+	}{
+		{false, "like a query", []string{"a OR b", "NOT a", "a NEAR/5 b", "a NEAR(5) b", "a w/5 b", `"a b"~5`, "a&&b"}},
+		{false, "like a pattern", []string{`\d{3}`, `\bword\b`, "payoff(s)?", "(a|b)", "[0-9]+", "brib.*", "^word"}},
+		{false, "", []string{"now or never", "401(k)", "C++", "OR", "US$", "why?", "AT&T", "24/7", `/\d+/`, "brib*"}},
+		{true, "", []string{"a OR b", "A AND NOT B", `"pump and dump"`, "do not tell"}},
+		{true, "no operators", []string{"!a OR b", "/a/ OR /b/"}},
+		{true, "in quotes", []string{"DO NOT TELL", "delete and chat"}},
+	} {
+		for _, term := range c.terms {
+			got := Doubt(term, Options{Operators: c.operators})
+			if !strings.Contains(got, c.want) || c.want == "" && got != "" {
+				t.Errorf("%q: got %q, want %q", term, got, c.want)
+			}
+		}
+	}
+}

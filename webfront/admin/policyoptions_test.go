@@ -1,0 +1,100 @@
+package admin_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"parley/internal/admin/adminapi"
+	"parley/internal/rules/chatcmd"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+	"parley/webfront/admin/admintest"
+)
+
+func TestPolicyOptionsSurviveOtherAndBadChanges(t *testing.T) {
+	p := newPlace(t, true)
+	p.setContentPolicy(`{"action":"block","terms":["a"],"operators":true,"exact_case":true}`)
+	set := p.setContentPolicy(termsFile("NOW OR ALL\n\"DO NOT TELL\"\n\"safe, really\"\n"))
+	terms := []string{"NOW OR ALL", `"DO NOT TELL"`, "safe, really"}
+	if !set.Operators || !set.ExactCase || !slices.Equal(set.Terms, terms) {
+		t.Errorf("%+v", set)
+	}
+	bad := p.refused(400, chat.CodeInvalid, "PUT", promises, termsFile("a\n\na\nb w/5 c\n"))
+	if len(bad.Rows) != 1 || bad.Rows[0].Line != 4 || !strings.Contains(bad.Detail, "line 4: w/5") {
+		t.Errorf("%+v", bad)
+	}
+	p.say("alice", "DO it now")
+	p.blockedPost("alice", "buy NOW")
+	if table := p.setContentPolicy(termsFile("\"Term\"\n\"a OR b\"\n")); table.Terms[0] != "a OR b" {
+		t.Errorf("a table that quotes every cell: %q", table.Terms)
+	}
+}
+
+func TestDoubtfulTermsAreNamed(t *testing.T) {
+	p := newPlace(t, true)
+	w := p.do("PUT", promises, `{"action":"flag","terms":["fine","","prämie OR b","\\d{3}",
+		"a|1","a|2","a|3","a|4","a|5","a|6","a|7","a|8"]}`)
+	got := strings.Join(w.Header().Values(admin.WarningHeader), "\n")
+	for _, part := range []string{
+		`line 3, "pr\u00e4mie OR b", looks like a query`, `line 4, "\d{3}", looks like a pattern`, "line 11, 12",
+	} {
+		if w.Code != 200 || !strings.Contains(got, part) {
+			t.Errorf("status %d; the warnings lack %q:\n%s", w.Code, part, got)
+		}
+	}
+	p.refused(400, chat.CodeInvalid, "PUT", promises, `{"operators":true}`)
+}
+
+func TestPolicyOptionsThatWeakenNeedApproval(t *testing.T) {
+	for _, option := range []string{"operators", "exact_case"} {
+		p, second := twoAdmins(t)
+		on, off := `{"`+option+`":true}`, `{"`+option+`":false}`
+		p.setContentPolicy(blockSecrets)
+		request := p.asks("PUT", promises+"?reason=asked", on)
+		want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+		p.setContentPolicy(off)
+
+		want[adminapi.ContentPolicy](p.fixture, 200, "PUT", "/content-policies/Queries",
+			`{"action":"flag","terms":["a NOT B"],"operators":true,"exact_case":true}`)
+		p.asks("PUT", "/content-policies/Queries?reason=asked", off)
+	}
+}
+
+func TestPolicyOptionsWaitForTheUpgrade(t *testing.T) {
+	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f.pool.RaiseFormat(t, event.Format05)
+	f.setContentPolicy(`{"action":"flag","terms":["a"],"operators":false}`)
+	for _, body := range []string{`{"operators":true}`, `{"exact_case":true}`} {
+		if w := f.do("PUT", promises, body); !strings.Contains(w.Body.String(), "pool upgrade finish") {
+			t.Errorf("%s: %d %s", body, w.Code, w.Body)
+		}
+	}
+}
+
+func TestTrialReadsImportedMessages(t *testing.T) {
+	p := newPlace(t, true)
+	p.imports(1, 72*time.Hour, "an old bribe")
+	p.imports(2, time.Hour, "a bribe")
+	p.say("alice", "a kickback")
+	since := p.pool.Now() - event.Time(24*time.Hour)
+	got := want[adminapi.ContentPolicyTrial](p.fixture, 200, "PUT", promises+"?what_if=true&since="+since.String(),
+		`{"action":"flag","operators":true,"terms":["bribe OR kickback"]}`)
+	if got.Messages != 2 || got.Matched != 2 || got.ImportedChecked != 1 || got.Imported != 0 {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestReviewHighlightsOperands(t *testing.T) {
+	s := newSupervised(t)
+	info := event.ContentPolicyInfo{
+		Action: event.ActionFlag, Terms: []string{"NOW AND (buy OR sell)"}, Operators: true, ExactCase: true,
+	}
+	s.pool.Must(t, chat.Origin{By: "admin:boss"}.AsPool(), &chatcmd.SetContentPolicy{Name: "Tickers", Info: info})
+	s.write("alice", chat.Post{Title: "NOW:", Text: "buy now"})
+	if got := textUnderReview(s.display(s.listed("", s.carol)[0], s.carol)); got != "[NOW]:[buy] now" {
+		t.Error(got)
+	}
+}
