@@ -16,8 +16,7 @@ import (
 
 // Attribute keys.
 const (
-	keyRoom     = "room"
-	keyMessages = "messages"
+	keyRoom = "room"
 )
 
 // Pool is the node, as this package uses it.
@@ -83,6 +82,7 @@ type looked struct {
 	expiry
 	limit         event.Offset // later messages had to wait for a feed or a review
 	held, waiting int
+	undelivered   int // those that wait for a feed. Only they are shown: the others would locate a report
 }
 
 type runner struct {
@@ -121,7 +121,7 @@ func (r *runner) pass(ctx context.Context) error {
 			unpurged = fmt.Errorf("room %s: %w", room.ID, err)
 			continue
 		}
-		held, waiting = held+at.held, waiting+at.waiting
+		held, waiting = held+at.held, waiting+at.undelivered
 		rooms[room.ID] = at
 	}
 	r.rooms = rooms
@@ -140,19 +140,24 @@ func (r *runner) purgeIfChanged(ctx context.Context, s *chat.State, room chat.Ro
 	if present == before.expiry && before.waiting == 0 {
 		return before, nil
 	}
-	limit, err := r.Reviewed.Limit(ctx, room.ID, r.Slowest())
+	receipts := r.Slowest()
+	limit, err := r.Reviewed.Limit(ctx, room.ID, receipts)
 	if err != nil {
 		return looked{}, err
 	}
-	if present == before.expiry && limit == before.limit {
+	if present == before.expiry && limit == before.limit && (before.undelivered == 0 || limit == receipts) {
 		return before, nil
 	}
 	p, err := r.purge(ctx, s, room, until, limit)
-	return looked{expiry: present, limit: limit, held: p.Held, waiting: p.Waiting}, err
+	found := looked{expiry: present, limit: limit, held: p.Held, waiting: p.Waiting}
+	if err == nil && p.Waiting > 0 && limit < receipts {
+		p, err = r.plan(ctx, s, room, until, receipts)
+	}
+	found.undelivered = p.Waiting
+	return found, err
 }
 
-// purge purges the expired messages of a room up to an offset.
-func (r *runner) purge(
+func (r *runner) plan(
 	ctx context.Context, s *chat.State, room chat.Room, until event.Time, limit event.Offset,
 ) (Plan, error) {
 	now := r.Now()
@@ -160,6 +165,14 @@ func (r *runner) purge(
 	if err == nil && r.Unlogged != nil {
 		err = p.CountUnlogged(ctx, s, room.ID, now, limit, r.Unlogged)
 	}
+	return p, err
+}
+
+// purge purges the expired messages of a room up to an offset.
+func (r *runner) purge(
+	ctx context.Context, s *chat.State, room chat.Room, until event.Time, limit event.Offset,
+) (Plan, error) {
+	p, err := r.plan(ctx, s, room, until, limit)
 	if err != nil {
 		return p, err
 	}
@@ -173,7 +186,7 @@ func (r *runner) purge(
 	}
 	if p.Due > 0 {
 		r.Metrics.purged.Add(float64(p.Due))
-		r.Logger.Info("expired messages were removed", keyRoom, string(room.ID), keyMessages, p.Due)
+		r.Logger.Info("expired messages were removed", keyRoom, string(room.ID)) // a count could locate a report
 	}
 	return p, nil
 }
@@ -198,7 +211,7 @@ func NewMetrics(state func() *chat.State) *Metrics {
 		passes: counter("passes_total", "Passes over all rooms by this node as the leader."),
 		held: gauge("held_messages", "Expired messages kept by legal holds or an earlier minimum retention, "+
 			"as of the leader's last pass; 0 on other nodes."),
-		waiting: gauge("waiting_messages", "Expired messages that wait for a feed or a review, "+
+		waiting: gauge("waiting_messages", "Expired messages that wait for a feed, "+
 			"as of the leader's last pass; 0 on other nodes."),
 		holds: prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_retention_holds", Help: "Active legal holds."}, func() float64 {
 			n := 0

@@ -12,6 +12,7 @@ import (
 
 	"parley/internal/front/answer"
 	"parley/internal/past/walls"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -194,7 +195,17 @@ func (a *API) approve(w http.ResponseWriter, r *http.Request, o chat.Origin, _ *
 	}
 	room, removes := s.Room(plan.Removal())
 	if !removes {
-		return a.core.Submit(w, r, o, &chat.Approve{Approval: asked.Number, Plan: plan.Bytes()}, func(out chat.Outcome) error { return done(out.Offset, "") })
+		approval := &chat.Approve{Approval: asked.Number, Plan: plan.Bytes()}
+		if err := a.eraseNotesOnBlockedTexts(r, chat.Request{Origin: o, Command: approval}, plan); err != nil {
+			return err
+		}
+		return a.core.Submit(w, r, o, approval, func(out chat.Outcome) error {
+			if _, erases := plan.Commands[0].(*chatcmd.OrderErasure); erases {
+				a.startErasure(r.Context(), w, out.Offset)
+				return done(out.Offset, copiesStay)
+			}
+			return done(out.Offset, "")
+		})
 	}
 	// What holds keep, which versions the messages have and which searches quote them has to be looked up again.
 	x, sel := a.newRemoval(s, room, o), core.Selection{}

@@ -113,7 +113,7 @@ func TestPurgeCategory(t *testing.T) {
 	reviewed := receipts
 	receipts = 1 << 40
 	f.pool.Traces.ReviewedUpTo = func(context.Context, event.RoomID) (event.Offset, error) { return reviewed, nil }
-	if got := count("", `{}`); got != "rooms 0, messages 0, held 1, waiting 1, event false" {
+	if got := count("", `{}`); got != "rooms 1, messages 1, held 1, waiting 0, event true" { // the message stays
 		t.Error(got)
 	}
 	reviewed = receipts

@@ -15,7 +15,7 @@ import (
 // would select if they were messages.
 func (x *removal) matchedTexts(ctx context.Context, w http.ResponseWriter, sel core.Selection) ([]chat.Request, error) {
 	_, wholeRoom := x.whole.(*chat.RemoveRoom) // they become leftovers
-	if x.hide || x.a.Traces == nil || len(sel.IDs) > 0 || wholeRoom {
+	if x.hide || x.quotes == nil || len(sel.IDs) > 0 || wholeRoom {
 		return nil, nil
 	}
 	filter := sel.Filter(x.s)
@@ -32,6 +32,9 @@ func (x *removal) matchedTexts(ctx context.Context, w http.ResponseWriter, sel c
 	erased := 0
 	for _, c := range commands {
 		erased += len(c.Events)
+		if err := x.quotes.AddMatched(ctx, c.Events); err != nil {
+			return nil, err
+		}
 		reqs = append(reqs, chat.Request{Origin: core.PartOrigin(x.o, fmt.Sprint("matches ", c.Events)), Command: c})
 	}
 	const texts = "blocked messages and other texts of content policies"

@@ -21,7 +21,8 @@ import (
 // copiesStay is part of the answer to each removal.
 const copiesStay = "Backups, exports and archives that were made before still have the texts, " +
 	"and feeds deliver them before they are erased. Until then new backups have them too. " +
-	"A guess of a short erased text can be tested against an archive feed's receipt in the audit log."
+	"A guess of a short erased text can be tested against an archive feed's receipt in the audit log. " +
+	"Review notes that quote an erased text go with it, unless they are protected."
 
 // removal takes messages out of a room: those that a query selects with all their versions, and the copies of their texts in
 // other events. Or it only hides them.
@@ -237,6 +238,7 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 	}
 	reqs = append(matched, reqs...)
 	var words []chat.Request
+	var notes []*chat.EraseTexts
 	_, wholeRoom := x.whole.(*chat.RemoveRoom)
 	var doubtful, keptByHold, keptByRetention []event.Offset
 	if x.quotes != nil {
@@ -244,6 +246,7 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 		if err != nil {
 			return err
 		}
+		notes = x.quotes.Notes()
 		doubtful = x.quotes.Doubtful()
 		keptByHold, keptByRetention = x.quotes.Protected()
 		words, x.quotes = x.erasing(commands), nil
@@ -261,7 +264,7 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 		}
 		second = second || len(d.Needs) > 0
 		if d.Result.Duplicate { // they were erased before it, and what was posted since stays
-			words = nil
+			words, notes = nil, nil
 		}
 	}
 	if held != nil {
@@ -283,6 +286,9 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 	}
 	paused, err := x.pausedLeftovers(ctx)
 	if err != nil {
+		return err
+	}
+	if err := x.a.eraseNotesBefore(ctx, reqs, notes); err != nil {
 		return err
 	}
 	for _, req := range words {
@@ -359,8 +365,7 @@ func warnOfErasedWords(w http.ResponseWriter, words []chat.Request) {
 // deletion keeps them.
 func (x *removal) pausedLeftovers(ctx context.Context) (map[event.Offset]bool, error) {
 	paused := map[event.Offset]bool{}
-	status := x.a.deletionStatus(x.s)
-	if x.hide || x.a.Traces == nil || len(status.Pauses)+len(status.Objections) == 0 {
+	if x.hide || x.a.Traces == nil || !x.a.isDeletionPaused() {
 		return paused, nil
 	}
 	commands, err := x.a.Traces.Leftovers(ctx, x.s, x.room.ID)

@@ -28,7 +28,7 @@ import (
 // objectCmds returns the commands of the verbs table, and other commands of the same groups.
 func (a *app) objectCmds() []*cobra.Command {
 	more := map[string][]*cobra.Command{
-		"user":  {a.directoryImportCmd("user"), userInviteCommand(&a.Shell)},
+		"user":  {a.directoryImportCmd("user"), userInviteCommand(&a.Shell), userEraseCommand(&a.Shell)},
 		"group": {a.directoryImportCmd("group")}, "ou": {a.directoryImportCmd("ou")},
 		"directory": {a.directorySyncCmd()}, "wall": {a.wallProveCmd()}, "supervision": {a.supervisionProveCmd()},
 		"config": {a.configCheckCmd(), a.configReferenceCmd()}, "admin token": {a.tokenNewCmd()},

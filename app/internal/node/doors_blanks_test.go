@@ -103,7 +103,8 @@ var adminBlanks = `
 	/approval-rule GET POST DELETE; /approvals GET; /approvals/{approval} DELETE; /approvals/{approval}/approve POST;
 	/second-factor GET POST DELETE; /users/{user}/second-factors DELETE; /users/{user}/second-factor-link POST;
 	/device-passwords GET POST DELETE; /keys/secrets GET; /single-sign-on GET;
-	/users/{user}/accept-groups POST; /users/{user}/binding DELETE; /users/{user}/profile DELETE; /searches/erase POST`
+	/users/{user}/accept-groups POST; /users/{user}/binding DELETE; /users/{user}/profile DELETE; /searches/erase POST;
+	/users/{user}/erase POST`
 
 // adminQuestions has the query or body of the requests that need one.
 var adminQuestions = map[string]string{

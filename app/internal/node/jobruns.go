@@ -10,10 +10,12 @@ import (
 	"parley/internal/base/shortage"
 	"parley/internal/past/recipients"
 	"parley/internal/rules/chatcmd"
+	"parley/internal/views/erasure/traces"
 	"parley/log"
 	"parley/log/eraser"
 	"parley/log/event"
 	"parley/log/scrub"
+	"parley/projections/chat"
 	"parley/projections/chat/holds"
 )
 
@@ -30,6 +32,18 @@ func (n *Node) erase(ctx context.Context) error {
 		return err // the reason would be the same on every node and after every start, so the node must not end
 	}
 	return n.failOn(err)
+}
+
+// erasureExecutor returns an executor that asks the deletion guard before each command: a run can take minutes.
+func (n *Node) erasureExecutor() *traces.Executor {
+	submit := func(ctx context.Context, c chat.Command) error {
+		if err := n.deletion.Check(); err != nil {
+			return err
+		}
+		_, err := n.agent.Submit(ctx, c)
+		return err
+	}
+	return &traces.Executor{Finder: n.views.Finder, State: n.views.State, Submit: submit}
 }
 
 // retentionJob returns the job that purges expired messages.

@@ -260,9 +260,9 @@ type Purged struct {
 	RetentionDays uint64       `json:"retention_days"`
 	Until         string       `json:"until" doc:"messages up to this time have expired"`
 	Rooms         int          `json:"rooms" doc:"rooms with expired messages"`
-	Messages      int          `json:"messages" doc:"purged messages"`
+	Messages      int          `json:"messages" doc:"purged messages; those that an open review needs go later"`
 	Held          int          `json:"held" doc:"expired messages kept by a legal hold, or by an earlier shortest retention"`
-	Waiting       int          `json:"waiting" doc:"expired messages that wait for a feed or a review"`
+	Waiting       int          `json:"waiting" doc:"expired messages that wait for a feed"`
 	Offset        event.Offset `json:"offset" doc:"offset of the last event; 0: none"`
 }
 
@@ -301,9 +301,15 @@ func (e *Env) PlanPurge(ctx context.Context, s *chat.State, category string, c *
 			out.Rooms++
 		}
 		out.Messages, out.Held, out.Waiting = out.Messages+p.Due, out.Held+p.Held, out.Waiting+p.Waiting
-		if !whatIf {
-			cmds = append(cmds, p.Commands...)
+		if whatIf || len(p.Commands) == 0 {
+			continue
 		}
+		purges, err := e.sparingReviews(ctx, s, room, &p, now, receipts)
+		if err != nil {
+			return out, nil, err
+		}
+		cmds = append(cmds, purges...)
+		out.Offset = s.Offset() // 0 would reveal that a review keeps the first message
 	}
 	return out, cmds, nil
 }

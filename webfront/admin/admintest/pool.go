@@ -119,6 +119,8 @@ func form(t testing.TB, dir string, before03 bool) *Pool {
 		t.Fatal(err)
 	}
 	p.Index = auditindex.New(l, 8)
+	p.Traces.Postings = p.Index
+	p.Traces.Reviews = func(ctx context.Context, _ event.Offset) (*reviews.Queue, error) { return p.ReviewQueue(ctx) }
 	if p.indexed, err = views.Run(context.Background(), l, p.Index); err != nil {
 		t.Fatal(err)
 	}

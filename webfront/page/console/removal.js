@@ -8,6 +8,7 @@ import { reload } from "./links.js";
 import { banner, card, count, done, heading, inform, number, plain, table } from "./parts.js";
 import { confirm, removalNotes } from "./preview.js";
 import { at, get, may, Problem, send } from "./request.js";
+import { erasureCard } from "./usererase.js";
 
 /**
  * @typedef {import("./fields.js").Field} Field
@@ -216,6 +217,7 @@ export const removal = {
     main.append(
       heading("Removal", "Erase messages for good, or hide them from users.", earlier),
       may("message.remove") ? removalView() : banner("", "Only an administrator can remove or hide messages."),
+      erasureCard(),
     );
   },
 };

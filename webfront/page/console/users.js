@@ -11,6 +11,7 @@ import { at, get, may, send } from "./request.js";
 import { ask, finish, resource, whoLink, whoList } from "./resource.js";
 import { editRoles, roleNames } from "./roles.js";
 import { policyName } from "./policies.js";
+import { erasureCard } from "./usererase.js";
 import { why } from "./why.js";
 
 /** @param {any} u */
@@ -395,6 +396,7 @@ export const users = resource(
       card("Rights", later(rights(u, signal))),
       memberships(u),
       why({ user: u.user }),
+      erasureCard(u.user),
     ],
     removal: () =>
       "The account goes for good, with its sign-ins, roles and memberships. What they wrote stays. To keep the account, disable it instead.",

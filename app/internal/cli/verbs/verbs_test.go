@@ -102,7 +102,8 @@ var elsewhere = map[string]string{
 	"get /node/directories": "none: nodes ask each other", "post /directories/{}/sync": "directory sync",
 	"get /node/guesses": "none: nodes ask each other",
 	"get /data/export":  "data export", "post /data/import": "data import", "post /directory/import": "user, group and ou import", "post /admin-tokens": "admin token new",
-	"post /invitations": "user invite",
+	"post /invitations":    "user invite",
+	"post /users/{}/erase": "user erase",
 }
 
 // Every verb uses a route of the API with the same right, and its options are parameters and fields of that route

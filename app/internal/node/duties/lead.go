@@ -144,13 +144,3 @@ func (a *Agent) decideHere(ctx context.Context, q chat.Request) error {
 		return ctx.Err()
 	}
 }
-
-// EraseLeftovers erases the topics and replacement texts that no removal has erased: a hold covered them, their
-// messages have expired, or the removal was interrupted.
-func (a *Agent) EraseLeftovers(ctx context.Context) error {
-	commands, err := a.Views.Finder.Leftovers(ctx, a.State(), "")
-	for i := 0; i < len(commands) && err == nil; i++ {
-		_, err = a.Submit(ctx, commands[i])
-	}
-	return err
-}

@@ -42,31 +42,55 @@ func (v *Views) purgeIndex(ctx context.Context, to event.Offset) error {
 	return err
 }
 
-// purgeSnapshots takes the texts of removed rooms and cleared profiles out of the snapshots of the room state. Reading
+// purgeSnapshots takes erased topics, profiles and notification words out of the snapshots of the room state. Reading
 // them takes seconds in a large pool, so it is done only if other texts than those of messages were erased.
 func (v *Views) purgeSnapshots(ctx context.Context, to event.Offset) error {
 	purged := min(v.snapshotsPurged, v.log.Erased()) // a text that was spared may have been erased only now
 	if last, err := v.Finder.LastErasure(); err != nil || last <= purged {
 		return err
 	}
-	err := v.Snapshots.Rewrite(ctx, to, func(old *chat.State) (bool, error) {
-		ofRooms, roomsErr := v.forgetErasedTexts(old)
-		ofProfiles, profilesErr := v.forgetErasedProfiles(old)
-		return ofRooms || ofProfiles, errors.Join(roomsErr, profilesErr)
-	})
+	err := v.Snapshots.Rewrite(ctx, to, v.forgetErasedTexts)
 	if err == nil {
 		v.snapshotsPurged = to
 	}
 	return err
 }
 
-// forgetErasedTexts takes the topics and descriptions that the log has erased out of an earlier room state.
-func (v *Views) forgetErasedTexts(old *chat.State) (changed bool, err error) {
+// forgetErasedTexts takes what the log has erased out of an earlier room state.
+func (v *Views) forgetErasedTexts(old *chat.State) (bool, error) {
+	topics, topicsErr := v.forgetErasedTopics(old)
+	profiles, profilesErr := v.forgetErasedProfiles(old)
+	words, wordsErr := v.forgetErasedWords(old)
+	return topics || profiles || words, errors.Join(topicsErr, profilesErr, wordsErr)
+}
+
+// forgetErasedWords takes the notification words that the log has erased out of an earlier room state.
+func (v *Views) forgetErasedWords(old *chat.State) (changed bool, err error) {
+	now := v.State()
+	for u := range old.Users() {
+		at := old.NotificationWordsAt(u.URI)
+		if at == 0 || at == now.NotificationWordsAt(u.URI) || len(old.Preferences(u.URI).Words) == 0 {
+			continue
+		}
+		run, err := v.log.Read(at, 1)
+		if err != nil {
+			return false, err
+		}
+		if len(run) > 0 && run[0].Erased {
+			old.ForgetNotificationWords(u.URI)
+			changed = true
+		}
+	}
+	return changed, nil
+}
+
+// forgetErasedTopics takes the topics and descriptions that the log has erased out of an earlier room state.
+func (v *Views) forgetErasedTopics(old *chat.State) (changed bool, err error) {
 	now := v.State()
 	var erased []event.RoomID
 	for r := range old.Rooms() {
 		is, ok := now.Room(r.ID)
-		if ok && is.CreatedAt == r.CreatedAt || r.Info.Topic == "" && r.Info.Description == "" {
+		if ok && is.Revision == r.Revision || r.Info.Topic == "" && r.Info.Description == "" {
 			continue
 		}
 		run, err := v.log.Read(r.Revision, 1)

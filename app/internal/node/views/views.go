@@ -20,6 +20,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
 	"parley/internal/views/erasure/traces"
+	"parley/internal/views/reviews"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections"
@@ -115,6 +116,10 @@ func (v *Views) open(ctx context.Context, data string, load projections.BusyRepo
 	}
 	v.Finder = &traces.Finder{Index: v.Traces.Rows, Run: v.Traces.Runner, Log: v.log, History: v.History, Timeline: v.Timeline}
 	v.Finder.ReviewedUpTo = v.ReviewedUpTo
+	v.Finder.Postings = v.Postings.Rows
+	v.Finder.Reviews = func(ctx context.Context, upTo event.Offset) (*reviews.Queue, error) {
+		return v.Reviews.Rows, v.Reviews.WaitFor(ctx, upTo)
+	}
 	options := search.Options{Logger: v.logger, Hold: true, YieldTo: load}
 	if v.Search, err = search.New(ctx, filepath.Join(data, datadir.Search), v.log, options); err != nil {
 		return fmt.Errorf("open the search indexes: %w", err)

@@ -7,6 +7,15 @@ import (
 )
 
 // Code reads or writes the fields in the wire format.
+func (m *note) Code(c *wire.Coder) {
+	c.Sub(1, m.written.Code)
+	wire.Strs(c, 2, &m.words)
+	c.Sub(3, m.item.Code)
+	c.Bool(4, &m.byReporter)
+	c.Bool(5, &m.deferred)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *question) Code(c *wire.Coder) {
 	wire.Strs(c, 1, &m.words)
 	c.Bool(2, &m.any)

@@ -12,9 +12,12 @@ import (
 	"parley/projections/chat"
 )
 
-// noteDeferred notes the questions whose words a removal had to leave, unless they were erased meanwhile.
+// noteDeferred notes the questions and notes that a removal had to leave, unless they were erased meanwhile.
 func noteDeferred(rows projections.ReadWriter, deferred []event.Offset) error {
 	for _, offset := range deferred {
+		if err := deferNote(rows, offset); err != nil {
+			return err
+		}
 		var row []byte
 		from, end := span(rowQuestion, "", offset, offset)
 		err := each(rows, from, end, func(_ []byte, asked *question) error {

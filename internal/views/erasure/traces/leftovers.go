@@ -13,7 +13,7 @@ import (
 // rooms, replacement texts that no message has, reactions to messages that are gone, and the texts and pictures of
 // cleared profiles. The records of content policies go with their message, room or profile, or when they expire.
 // It leaves those that a hold or a shortest retention covers. An empty room means all rooms, and also the words
-// of searches that a removal has deferred.
+// of searches and the notes that a removal has deferred.
 func (f *Finder) Leftovers(ctx context.Context, s *chat.State, room event.RoomID) (out []*chat.EraseTexts, err error) {
 	rows, err := f.rows(ctx, s)
 	if err != nil {
@@ -32,13 +32,7 @@ func (f *Finder) Leftovers(ctx context.Context, s *chat.State, room event.RoomID
 		if used, err := f.used(ctx, s, room, t); used || err != nil {
 			return err
 		}
-		var by *event.Keep
-		var err error
-		if room == "" {
-			by = holds.coverProfile(t)
-		} else {
-			by, err = holds.cover(room, t)
-		}
+		by, err := holds.coverAny(room, *t)
 		if err == nil && by == nil {
 			out = add(out, s, room, t.offset)
 		}
@@ -48,15 +42,18 @@ func (f *Finder) Leftovers(ctx context.Context, s *chat.State, room event.RoomID
 		return out, err
 	}
 	released, err := f.releasedQuestions(ctx, &holds)
-	return append(out, released...), err
+	if err != nil {
+		return nil, err
+	}
+	notes, err := f.releasedNotes(ctx, &holds)
+	return slices.Concat(out, released, notes), err
 }
 
 // used reports whether the room of a text still exists, and for a replacement text, whether a message has it.
 // A reaction is used while a hold keeps its message, and a part of a profile until that profile is cleared.
 func (f *Finder) used(ctx context.Context, s *chat.State, room event.RoomID, t *trace) (bool, error) {
 	if room == "" {
-		author, known := s.People().At(t.by, t.at)
-		return !known || s.ProfileClearedAt(author.ID) < t.offset, nil
+		return f.usedInProfile(ctx, s, t)
 	}
 	if r, ok := s.Room(room); !ok || r.CreatedAt > t.at { // an import can make another room with the same id
 		return false, nil
@@ -84,6 +81,19 @@ func (f *Finder) used(ctx context.Context, s *chat.State, room event.RoomID, t *
 		}
 	}
 	return false, nil
+}
+
+// usedInProfile is used for a text without a room. The erasure of a person leaves what an open review needs.
+func (f *Finder) usedInProfile(ctx context.Context, s *chat.State, t *trace) (bool, error) {
+	author, known := s.People().At(t.by, t.at)
+	if used := !known || s.ProfileClearedAt(author.ID) < t.offset; used || !s.IsErased(author.ID) {
+		return used, nil
+	}
+	e, err := f.event(t.offset)
+	if err != nil {
+		return false, err
+	}
+	return f.isInReview(ctx, s, e)
 }
 
 // add adds an event to the last command, or to a new one. The events of a room must ascend.
@@ -148,6 +158,18 @@ func (h *holdings) cover(room event.RoomID, t *trace) (*event.Keep, error) {
 		h.keeps[room] = keeps
 	}
 	return covering(keeps, t), nil
+}
+
+// coverAny returns what covers one of some events of a room, or nil. Those without a room count as a part of a profile.
+func (h *holdings) coverAny(room event.RoomID, events ...trace) (keep *event.Keep, err error) {
+	for i := 0; i < len(events) && keep == nil && err == nil; i++ {
+		if room == "" {
+			keep = h.coverProfile(&events[i])
+		} else {
+			keep, err = h.cover(room, &events[i])
+		}
+	}
+	return keep, err
 }
 
 // coverInAny returns what covers an event in one of some rooms, or nil.

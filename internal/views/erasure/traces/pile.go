@@ -52,6 +52,14 @@ func readings(text string) []string {
 	return []string{text, words.ReplaceInvisible(text, ""), words.ReplaceInvisible(text, " ")}
 }
 
+// textOf returns the lines of the message at a position.
+func (p *pile) textOf(i int) []byte {
+	if i+1 < len(p.starts) {
+		return p.text[p.starts[i]:p.starts[i+1]]
+	}
+	return p.text[p.starts[i]:]
+}
+
 func (p *pile) has(text string) bool { return len(p.index.Lookup([]byte(text), 1)) > 0 }
 
 // Lengths in characters from which the words of a question are taken for a quotation.
@@ -141,10 +149,7 @@ func (p *pile) hasAll(words []string, among reach) bool {
 	longest := slices.MaxFunc(words, func(a, b string) int { return len(a) - len(b) })
 	return slices.ContainsFunc(p.index.Lookup([]byte(longest), -1), func(at int) bool {
 		next, _ := slices.BinarySearch(p.starts, at) // no word begins where a message does
-		text := p.text[p.starts[next-1]:]
-		if next < len(p.starts) {
-			text = p.text[p.starts[next-1]:p.starts[next]]
-		}
+		text := p.textOf(next - 1)
 		return among(&p.messages[next-1]) &&
 			!slices.ContainsFunc(words, func(w string) bool { return !bytes.Contains(text, []byte(w)) })
 	})

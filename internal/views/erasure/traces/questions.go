@@ -133,6 +133,7 @@ type Quotes struct {
 
 	held, young []event.Offset
 	doubtful    map[event.Offset]bool
+	notes       map[event.Offset]bool // of verdicts and reports; as in found
 }
 
 // Hits returns the rooms in which a query finds a message from before an offset. It may leave out those that keep nothing.
@@ -148,7 +149,7 @@ const pileBytes = 4 << 20
 // does not say where it found something, so hits is asked.
 func (f *Finder) Quotes(s *chat.State, room event.RoomID, hits Hits) *Quotes {
 	return &Quotes{f: f, s: s, room: room, hits: hits, found: map[event.Offset]bool{},
-		doubtful: map[event.Offset]bool{}}
+		doubtful: map[event.Offset]bool{}, notes: map[event.Offset]bool{}}
 }
 
 // Add adds a message.
@@ -199,8 +200,12 @@ func (q *Quotes) compare(ctx context.Context, wholeRoom bool) error {
 	if err != nil {
 		return err
 	}
-	p, protectionOf := q.pile, q.f.protection(&holdings{s: q.s, rows: rows}, q.hits)
+	holds := &holdings{s: q.s, rows: rows}
+	p, protectionOf := q.pile, q.f.protection(holds, q.hits)
 	p.index, q.pile = suffixarray.New(p.text), pile{}
+	if err := q.compareNotes(ctx, &p, holds, wholeRoom); err != nil {
+		return err
+	}
 	from, end := span(rowQuestion, "", 0, q.s.Offset())
 	return each(rows, from, end, func(k []byte, asked *question) error {
 		o := event.Offset(numberOf(k))

@@ -1,6 +1,7 @@
 // Package traces finds what a removal must take besides the messages in the history: messages of rooms without history,
 // the words of searches and reads, replacement texts, the emoji of reactions, and the topics and descriptions of removed rooms. Its projection
-// knows where these are, so that nobody has to read the whole log.
+// knows where these are, so that nobody has to read the whole log. The package also plans and executes the erasure
+// of all texts of a person (event.ErasureOrdered).
 package traces
 
 import (
@@ -14,6 +15,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"parley/internal/views/auditindex"
+	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections"
@@ -25,7 +28,7 @@ import (
 const Name = "traces"
 
 // version of the rows. Increase it when they change.
-const version = 2
+const version = 3
 
 // Rows. Numbers have 8 bytes, big-endian.
 const (
@@ -36,6 +39,9 @@ const (
 	rowQuestion = 'q' // NUL, offset: question
 	rowDeferred = 'd' // NUL, offset: question whose words go when nothing covers them any more
 	rowCategory = 'c' // room, NUL, a category that it is or was in
+	rowNote     = 'n' // NUL, offset: note
+	rowOrder    = 'o' // NUL, offset: trace of an event.ErasureOrdered
+	rowWords    = 'w' // NUL, offset: trace of an event.NotificationWordsSet
 	rowErasure  = 'e' // NUL: offset of the newest event.TextsErased of a room
 )
 
@@ -148,6 +154,14 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 		return w.Set(k, wire.Marshal(&trace{offset: e.Offset, by: e.By, at: e.At, reaction: v.Subject}))
 	case *event.ContentMatched:
 		return noteMatch(w, &e, v)
+	case *event.MessageReviewed:
+		return storeNote(w, &e, v.Note, note{item: v.Item})
+	case *event.ReportNoted:
+		return storeNote(w, &e, v.Note, note{byReporter: v.ByReporter})
+	case *event.ErasureOrdered:
+		return w.Set(key(rowOrder, "", e.Offset), wire.Marshal(&trace{offset: e.Offset}))
+	case *event.NotificationWordsSet:
+		return w.Set(key(rowWords, "", e.Offset), wire.Marshal(&trace{offset: e.Offset}))
 	case *event.RoomCreated:
 		return noteCategory(w, e.Room, v.Info.Category)
 	case *event.RoomChanged:
@@ -181,8 +195,11 @@ func noteErasure(w projections.Writer, e *event.Envelope, v *event.TextsErased) 
 	}
 	erased, wasInState := v.Events, e.Room != ""
 	var err error
-	if !wasInState { // the words of searches, or parts of profiles
-		from, end := span(rowText, "", uint64(erased[0]), uint64(erased[len(erased)-1]))
+	for _, row := range []byte{rowText, rowWords} { // parts of profiles, and notification words
+		if wasInState || err != nil {
+			break
+		}
+		from, end := span(row, "", uint64(erased[0]), uint64(erased[len(erased)-1]))
 		err = each(rows, from, end, func(_ []byte, t *trace) error {
 			_, isErased := slices.BinarySearch(erased, t.offset)
 			wasInState = wasInState || isErased
@@ -191,7 +208,7 @@ func noteErasure(w projections.Writer, e *event.Envelope, v *event.TextsErased) 
 	}
 	for _, o := range erased {
 		err = errors.Join(err, w.Delete(key(rowQuestion, "", o)), w.Delete(key(rowDeferred, "", o)),
-			w.Delete(key(rowText, e.Room, o)))
+			w.Delete(key(rowText, e.Room, o)), w.Delete(key(rowNote, "", o)), w.Delete(key(rowWords, "", o)))
 	}
 	if err != nil || !wasInState {
 		return err
@@ -255,6 +272,10 @@ type Finder struct {
 	Timeline func(context.Context) (history.Timeline, error)
 	// ReviewedUpTo returns the offset before a room's first text that a review needs. nil: there is no review queue.
 	ReviewedUpTo func(context.Context, event.RoomID) (event.Offset, error)
+	// Reviews returns the review queue once it has the event at an offset. nil: there is none.
+	Reviews func(context.Context, event.Offset) (*reviews.Queue, error)
+	// Postings finds the events of a person. nil: the whole log is read.
+	Postings *auditindex.Index
 }
 
 // rows returns the rows once they have the events of a state.

@@ -47,7 +47,7 @@ func (a *Server) ListedEffect(ctx context.Context, s *chat.State, would *chat.De
 	}
 	counter := a.newEffectCounter(s)
 	removal, _ := counter.removalIn(would.Events)
-	if removal == nil && !slices.ContainsFunc(would.Events, changesRoomRules) {
+	if removal == nil && orderIn(would.Events) == nil && !slices.ContainsFunc(would.Events, changesRoomRules) {
 		return counter.effectOf(ctx, would.Events, would.Losses)
 	}
 	select {

@@ -13,6 +13,7 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/text/plain"
 	"parley/internal/views/auditindex"
+	"parley/internal/views/erasure/traces"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -43,7 +44,8 @@ type roomChange struct {
 	listed  int        // messages that it erases by their ids
 	until   event.Time // it erases those up to this time; 0: none
 	spared  []event.Keep
-	was, is roomRules // set if holds or the retention change
+	was, is roomRules     // set if holds or the retention change
+	orders  traces.Orders // they erase the messages that leave their last protection
 }
 
 // roomRules is what decides how long the messages of a room stay.
@@ -53,8 +55,11 @@ type roomRules struct {
 }
 
 func (r *roomRules) expires(m *StoredMessage, now event.Time) bool {
-	keeps := func(k event.Keep) bool { return k.Covers(m.Offset, m.By, m.At) }
-	return r.days != 0 && m.At <= retention.Over(now, r.days) && !slices.ContainsFunc(r.keeps, keeps)
+	return r.days != 0 && m.At <= retention.Over(now, r.days) && !r.protects(m)
+}
+
+func (r *roomRules) protects(m *StoredMessage) bool {
+	return slices.ContainsFunc(r.keeps, func(k event.Keep) bool { return k.Covers(m.Offset, m.By, m.At) })
 }
 
 // releases reports whether a hold keeps a message before the change, and not after it.
@@ -68,7 +73,8 @@ func (c *roomChange) releases(m *StoredMessage) bool {
 func (c *roomChange) erases(m *StoredMessage, now event.Time) bool {
 	spares := func(k event.Keep) bool { return k.Covers(m.Offset, m.By, m.At) }
 	cleared := c.until != 0 && m.At <= c.until && !slices.ContainsFunc(c.spared, spares)
-	return cleared || c.is.expires(m, now) && !c.was.expires(m, now)
+	ordered := c.was.protects(m) && !c.is.protects(m) && c.orders.Cover(m.Offset, m.By, m.At)
+	return cleared || ordered || c.is.expires(m, now) && !c.was.expires(m, now)
 }
 
 // changedHolds returns the legal holds on the room that the change alters or ends, as they are before it.
@@ -86,6 +92,9 @@ func (c *roomChange) expiresSooner() bool {
 // effectOf counts what some events would do.
 func (x *effectCounter) effectOf(ctx context.Context, events []event.Draft, losses []chat.CoverageLoss,
 ) (*adminapi.Effect, error) {
+	if order := orderIn(events); order != nil {
+		return x.effectOfOrder(ctx, order)
+	}
 	out := &adminapi.Effect{Rooms: []adminapi.RoomEffect{}, People: []adminapi.PersonEffect{}}
 	released := map[event.Principal]int{}
 	for _, loss := range losses {
@@ -171,8 +180,14 @@ func (x *effectCounter) ruleChanges(ctx context.Context, events []event.Draft) (
 	if err := x.resolveInScratch(ctx, after, head); err != nil {
 		return nil, err
 	}
+	var orders traces.Orders
+	if x.api.Traces != nil {
+		if orders, err = x.api.Traces.Orders(ctx, x.before); err != nil {
+			return nil, err
+		}
+	}
 	for room := range x.before.Rooms() {
-		c := &roomChange{room: room,
+		c := &roomChange{room: room, orders: orders,
 			was: roomRules{before.KeepsAt(room.ID, x.now), before.Retention(room.ID)},
 			is:  roomRules{after.KeepsAt(room.ID, x.now), after.Retention(room.ID)}}
 		if c.expiresSooner() || len(c.changedHolds()) > 0 {

@@ -223,6 +223,9 @@ func (a *API) purgeCategory(w http.ResponseWriter, r *http.Request, o chat.Origi
 	if err != nil {
 		return err
 	}
+	if out.Messages > 0 {
+		w.Header().Add(adminapi.WarningHeader, "the counts ignore reviews: messages that an open one needs go later")
+	}
 	for i, cmd := range cmds {
 		res, err := a.Persist(r.Context(), chat.Request{
 			Origin:  core.PartOrigin(o, fmt.Sprintf("%s %d to %d", cmd.Room, cmd.First.Offset, cmd.Last.Offset)),

@@ -1,0 +1,116 @@
+package traces
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/holds"
+)
+
+// Order is an order to erase the texts of a person, with the offset of its event.
+type Order struct {
+	*event.ErasureOrdered
+	Offset event.Offset
+}
+
+// Orders is a list of orders, oldest first.
+type Orders []Order
+
+// Cover reports whether one of the orders means a text.
+func (all Orders) Cover(offset event.Offset, by event.Principal, at event.Time) bool {
+	return slices.ContainsFunc(all, func(o Order) bool { return o.Covers(offset, by, at) })
+}
+
+// Orders returns the orders of a state. No event says that one is finished: a late end would reveal a review.
+func (f *Finder) Orders(ctx context.Context, s *chat.State) (all Orders, err error) {
+	rows, err := f.rows(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	from, end := span(rowOrder, "", 0, s.Offset())
+	err = each(rows, from, end, func(_ []byte, t *trace) error {
+		e, err := f.event(t.offset)
+		if err == nil {
+			all = append(all, Order{e.Event.(*event.ErasureOrdered), e.Offset})
+		}
+		return err
+	})
+	return all, err
+}
+
+// Executor carries out orders. Each run finds what is left by itself, so any node can continue an interrupted one.
+// It is not safe for concurrent use.
+type Executor struct {
+	Finder *Finder
+	State  func() *chat.State
+	// Submit gives a command in the name of the pool. It must fail while automatic deletion is paused.
+	Submit func(context.Context, chat.Command) error
+
+	// The offsets of the orders that Continue can skip: for ever, or until a protection may have ended.
+	finished map[event.Offset]bool
+	waiting  map[event.Offset]protections
+}
+
+// protections changes whenever a legal hold or a minimum retention may have ended.
+type protections struct {
+	epoch event.Offset
+	day   event.Time
+}
+
+// Execute erases what an order covers and nothing protects. Profiles and the matches of messages become Leftovers.
+func (x *Executor) Execute(ctx context.Context, order Order) (*PersonPlan, error) {
+	plan, err := x.Finder.planPerson(ctx, x.State(), order.ErasureOrdered, true)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range plan.commands {
+		if err := x.Submit(ctx, c); err != nil {
+			return nil, err
+		}
+	}
+	return plan, nil
+}
+
+// Continue executes the orders of which something may have become erasable. It goes on after one that fails.
+func (x *Executor) Continue(ctx context.Context) error {
+	s := x.State()
+	orders, err := x.Finder.Orders(ctx, s)
+	if err != nil {
+		return err
+	}
+	if x.finished == nil {
+		x.finished, x.waiting = map[event.Offset]bool{}, map[event.Offset]protections{}
+	}
+	now := protections{s.KeepEpoch(), s.At() / holds.Day}
+	var failures []error
+	for _, order := range orders {
+		if x.finished[order.Offset] || x.waiting[order.Offset] == now {
+			continue
+		}
+		switch plan, err := x.Execute(ctx, order); {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case err != nil:
+			failures = append(failures, fmt.Errorf("the erasure that event %d has ordered: %w", order.Offset, err))
+		case plan.awaitsReview:
+		case plan.awaitsRelease:
+			x.waiting[order.Offset] = now
+		default:
+			x.finished[order.Offset] = true
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// EraseLeftovers erases the Leftovers of all rooms.
+func (x *Executor) EraseLeftovers(ctx context.Context) error {
+	commands, err := x.Finder.Leftovers(ctx, x.State(), "")
+	for i := 0; i < len(commands) && err == nil; i++ {
+		err = x.Submit(ctx, commands[i])
+	}
+	return err
+}

@@ -1,0 +1,351 @@
+package traces
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/RoaringBitmap/roaring/v2/roaring64"
+
+	"parley/internal/text/textkinds"
+	"parley/internal/views/auditindex"
+	"parley/internal/views/reviews"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// Cause says why a text of a person stays. The values are those of the admin API.
+type Cause string
+
+// The causes.
+const (
+	CauseHold           Cause = "hold"
+	CauseRetention      Cause = "minimum_retention"
+	CauseInUse          Cause = "in_use"          // it is the present topic or description of a room
+	CauseEarlierRelease Cause = "earlier_release" // it was stored outside the body of its event
+	CauseImport         Cause = "imported"        // it is a part of somebody else's imported message
+)
+
+// Stay is a reason for which texts of a kind stay.
+type Stay struct {
+	Kind  *textkinds.Kind
+	Cause Cause
+	Name  string // of the hold, or with CauseInUse of the room
+	Days  uint64 // of the minimum retention
+}
+
+// PersonPlan says what an order erases. Nothing that it exports depends on a report, a flag or a review:
+//
+//   - confidential kinds are not counted (see IsCounted);
+//   - a text that only a review keeps counts as erased;
+//   - a text that an earlier order covers does not count as erased again.
+type PersonPlan struct {
+	Erased     map[*textkinds.Kind]int
+	Rooms      map[event.RoomID]int // the erased messages
+	Stays      map[Stay]int
+	Earlier    Orders // that cover some of the same texts
+	HasWritten bool   // the person is the author of a message, which may be gone
+
+	commands                    []chat.Command
+	awaitsReview, awaitsRelease bool
+}
+
+// IsCounted reports whether an answer may say how many texts of a kind a person has.
+func IsCounted(k *textkinds.Kind) bool {
+	return k.SeenBy != textkinds.Supervisors && k.SeenBy != textkinds.UninvolvedOfficers
+}
+
+func goesWithPerson(k *textkinds.Kind) bool { return k.Erased.Has(textkinds.WithPerson) }
+
+// planner makes a PersonPlan.
+type planner struct {
+	PersonPlan
+	f        *Finder
+	s        *chat.State
+	order    *event.ErasureOrdered
+	holds    *holdings
+	executes bool // the commands are needed, and not only the counts
+
+	hits          Hits
+	coverQuestion func(context.Context, event.Offset, *question) (*event.Keep, error)
+
+	rooms  map[event.RoomID]*roomTexts // the empty id has the texts outside rooms
+	items  map[event.Offset]bool       // the person's texts that can be review items
+	erased map[event.Offset]bool       // events that a TextsErased names, even if this node still has their bodies
+}
+
+// roomTexts has what a person has written in a room.
+type roomTexts struct {
+	messages  roaring64.Bitmap
+	reactions map[uint64][]event.Envelope // by message
+	hasTopics bool
+	erasable  []event.Offset // other events whose bodies go now
+}
+
+func (p *planner) in(room event.RoomID) *roomTexts {
+	if p.rooms[room] == nil {
+		p.rooms[room] = &roomTexts{reactions: map[uint64][]event.Envelope{}}
+	}
+	return p.rooms[room]
+}
+
+// PreviewPerson counts what an order would erase and keep.
+func (f *Finder) PreviewPerson(ctx context.Context, s *chat.State, order *event.ErasureOrdered) (*PersonPlan, error) {
+	return f.planPerson(ctx, s, order, false)
+}
+
+func (f *Finder) planPerson(ctx context.Context, s *chat.State, order *event.ErasureOrdered, executes bool,
+) (*PersonPlan, error) {
+	rows, err := f.rows(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	p := &planner{f: f, s: s, order: order, holds: &holdings{s: s, rows: rows}, executes: executes,
+		rooms: map[event.RoomID]*roomTexts{}, items: map[event.Offset]bool{}, erased: map[event.Offset]bool{}}
+	p.Erased, p.Rooms, p.Stays = map[*textkinds.Kind]int{}, map[event.RoomID]int{}, map[Stay]int{}
+	protectedRooms := sync.OnceValues(p.holds.protectedRooms)
+	p.hits = func(context.Context, event.Query, event.Offset) ([]event.RoomID, error) { return protectedRooms() }
+	p.coverQuestion = f.protection(p.holds, p.hits)
+	for _, step := range []func(context.Context) error{p.findEarlierOrders, p.readEvents, p.planNotes, p.planRooms} {
+		if err := step(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return &p.PersonPlan, nil
+}
+
+func (p *planner) findEarlierOrders(ctx context.Context) error {
+	if p.executes {
+		return nil
+	}
+	all, err := p.f.Orders(ctx, p.s)
+	p.Earlier = slices.DeleteFunc(all, func(o Order) bool {
+		return !slices.ContainsFunc(o.Addresses, func(t event.Tenure) bool { return p.isPerson(t.Address, t.From) })
+	})
+	return err
+}
+
+func (p *planner) isPerson(by event.Principal, at event.Time) bool {
+	return event.Tenures(p.order.Addresses).Has(by, at)
+}
+
+// readEvents reads the person's events that can have a text which the table of kinds lets go with them.
+func (p *planner) readEvents(ctx context.Context) error {
+	kinds := append(textkinds.Events(goesWithPerson), event.KindPictureSet, event.KindPictureSynced)
+	addresses := event.Tenures(p.order.Addresses).Addresses()
+	found := p.f.Postings.Find(1, p.s.Offset(),
+		auditindex.All{auditindex.People(addresses...), auditindex.Kinds(kinds...)},
+		auditindex.All{auditindex.Reactors(addresses...)})
+	if err := p.findErased(ctx, found); err != nil {
+		return err
+	}
+	return found.Each(ctx, p.f.Log, func(e *event.Envelope) error { return p.readEvent(ctx, e) })
+}
+
+func (p *planner) findErased(ctx context.Context, among auditindex.Candidates) error {
+	return p.f.Postings.Erasures(among, p.s.Offset()).Each(ctx, p.f.Log, func(e *event.Envelope) error {
+		if v, ok := e.Event.(*event.TextsErased); ok {
+			for _, offset := range v.Events {
+				p.erased[offset] = true
+			}
+		}
+		return nil
+	})
+}
+
+func (p *planner) readEvent(ctx context.Context, e *event.Envelope) error {
+	if m, ok := event.MessageOf(e); ok {
+		p.readMessage(e, &m)
+		return nil
+	}
+	written := traceOf(e)
+	picture, pictured := event.PictureOf(e)
+	if pictured != "" {
+		written.by = pictured
+	}
+	if !p.order.Covers(written.offset, written.by, written.at) {
+		return nil
+	}
+	if v, ok := e.Event.(*event.ContentMatched); ok {
+		p.items[v.ItemOffset(e.Offset)] = true
+	}
+	switch {
+	case slices.Contains(roomChanges, e.Kind()):
+		p.in(e.Room).hasTopics = goesWithPerson(textkinds.Topics)
+	case e.Erased || p.erased[e.Offset]:
+	case len(picture) > 0:
+		p.count(textkinds.Profiles, written, p.holds.coverProfile(&written))
+	default:
+		for text := range textkinds.Of(e) {
+			if goesWithPerson(text.Kind) && text.Kind.Owner != textkinds.Organisation {
+				return p.planText(ctx, e, text.Kind) // the texts of an event share one body
+			}
+		}
+	}
+	return nil
+}
+
+func traceOf(e *event.Envelope) trace { return trace{offset: e.Offset, by: e.By, at: e.At} }
+
+// isInBody reports whether the erasure of an event's body takes all its texts of a kind.
+func isInBody(e *event.Envelope, kind *textkinds.Kind) bool {
+	for text := range textkinds.Of(&event.Envelope{Event: event.WithoutBody(e.Event, e.Salted)}) {
+		if text.Kind == kind {
+			return false
+		}
+	}
+	return e.Kind().Erasable()
+}
+
+// planText decides about a text that is neither a message nor a topic.
+func (p *planner) planText(ctx context.Context, e *event.Envelope, kind *textkinds.Kind) error {
+	if !isInBody(e, kind) {
+		p.stay(Stay{Kind: kind, Cause: CauseEarlierRelease})
+		return nil
+	}
+	room := textkinds.RoomOf(e)
+	switch v := e.Event.(type) {
+	case *event.Reacted:
+		reactions := p.in(room).reactions
+		reactions[v.MessageID] = append(reactions[v.MessageID], *e)
+		return nil
+	case *event.ContentMatched:
+		if v.MessageID != 0 { // it becomes a leftover of its message
+			return nil
+		}
+	case *event.MessagesRemoved:
+		if e.Salted && v.Replaced { // the history needs the replacement text in the same body
+			p.stay(Stay{Kind: kind, Cause: CauseEarlierRelease})
+			return nil
+		}
+	case *event.NotificationWordsSet:
+		if owner, _ := p.s.Author(e.By, e.At); p.executes && p.s.NotificationWordsAt(owner) == e.Offset {
+			return nil // never erase what the room state has
+		}
+	}
+	keep, err := p.coverText(ctx, e)
+	if err != nil || !p.count(kind, traceOf(e), keep) || kind == textkinds.Profiles { // those become leftovers
+		return err
+	}
+	return p.eraseUnlessInReview(ctx, room, e)
+}
+
+func (p *planner) coverText(ctx context.Context, e *event.Envelope) (*event.Keep, error) {
+	if e.Kind() == event.KindMessageSearched {
+		return p.coverQuestion(ctx, e.Offset, new(questionOf(e)))
+	}
+	return p.holds.coverAny(textkinds.RoomOf(e), traceOf(e))
+}
+
+func (p *planner) eraseUnlessInReview(ctx context.Context, room event.RoomID, e *event.Envelope) error {
+	needed, err := p.f.isInReview(ctx, p.s, e)
+	if needed {
+		p.awaitsReview = true
+	} else {
+		p.in(room).erasable = append(p.in(room).erasable, e.Offset)
+	}
+	return err
+}
+
+// isInReview reports whether an open review item is about the text in an event.
+func (f *Finder) isInReview(ctx context.Context, s *chat.State, e *event.Envelope) (bool, error) {
+	if f.Reviews == nil {
+		return false, nil
+	}
+	queue, err := f.Reviews(ctx, s.Offset())
+	if err != nil {
+		return false, err
+	}
+	if v, ok := e.Event.(*event.ContentMatched); ok {
+		return queue.Needs(v.ForRoom, v.ItemOffset(e.Offset))
+	}
+	return queue.Needs(e.Room, e.Offset)
+}
+
+// count counts a text that keep covers, or that nothing covers if keep is nil. It reports whether the text may go.
+func (p *planner) count(kind *textkinds.Kind, written trace, keep *event.Keep) bool {
+	switch {
+	case keep == nil || !kind.Held:
+		if IsCounted(kind) && !p.Earlier.Cover(written.offset, written.by, written.at) {
+			p.Erased[kind]++
+		}
+		return true
+	case keep.Days > 0:
+		p.stay(Stay{Kind: kind, Cause: CauseRetention, Days: keep.Days})
+	default:
+		p.stay(Stay{Kind: kind, Cause: CauseHold, Name: keep.Hold})
+	}
+	p.awaitsRelease = true
+	return false
+}
+
+func (p *planner) stay(why Stay) {
+	if IsCounted(why.Kind) {
+		p.Stays[why]++
+	}
+}
+
+// planNotes erases the notes on the person's texts and on their reports. What they noted as a reviewer stays.
+func (p *planner) planNotes(ctx context.Context) error {
+	if !p.executes {
+		return nil
+	}
+	mayGo := func(n *note) bool {
+		return n.written.offset <= p.order.UpTo && goesWithPerson(n.kind()) &&
+			(n.isOfReport() || p.items[n.item.Offset])
+	}
+	return p.f.eachNote(ctx, p.holds, mayGo, func(n *note, item *reviews.Item) error {
+		if !p.isPerson(item.Author, item.WrittenAt) && !p.isPerson(item.Reporter, item.QueuedAt) {
+			return nil
+		}
+		kept, err := p.holds.keepsNote(n, item)
+		switch {
+		case kept:
+			p.awaitsRelease = true
+		case item.IsOpen():
+			p.awaitsReview = true
+		default:
+			p.in("").erasable = append(p.in("").erasable, n.written.offset)
+		}
+		return err
+	})
+}
+
+func (p *planner) planRooms(ctx context.Context) error {
+	for _, room := range slices.Sorted(maps.Keys(p.rooms)) {
+		if err := p.planRoom(ctx, room); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// planRoom adds the commands for a room. Quotations go first, because only the quoted texts tell which they are.
+func (p *planner) planRoom(ctx context.Context, room event.RoomID) error {
+	if err := p.planTopics(ctx, room); err != nil {
+		return err
+	}
+	if err := p.planReactions(room); err != nil {
+		return err
+	}
+	quotes := p.f.Quotes(p.s, room, p.hits)
+	removals, err := p.planMessages(ctx, room, quotes)
+	if err != nil || !p.executes {
+		return err
+	}
+	erasable := slices.Sorted(slices.Values(p.in(room).erasable))
+	if err := quotes.AddMatched(ctx, erasable); err != nil {
+		return err
+	}
+	searches, _, err := quotes.Commands(ctx, false)
+	var own []*chat.EraseTexts
+	for _, offset := range erasable {
+		own = add(own, p.s, room, offset)
+	}
+	for _, c := range slices.Concat(searches, quotes.Notes(), own) {
+		p.commands = append(p.commands, c)
+	}
+	p.commands = append(p.commands, removals...)
+	return err
+}

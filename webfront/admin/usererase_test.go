@@ -1,0 +1,286 @@
+package admin_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
+	"parley/internal/rules/chatcmd"
+	"parley/internal/views/erasure/traces"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+	"parley/webfront/admin"
+)
+
+func (f *fixture) eraseUser(user, query string) adminapi.UserErased {
+	f.t.Helper()
+	return want[adminapi.UserErased](f, 200, "POST", "/users/"+user+"/erase"+query, "{}")
+}
+
+func (f *fixture) expectInAnswer(answer any, parts ...string) {
+	f.t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(fmt.Sprint(answer), part) {
+			f.t.Errorf("%q is missing in %v", part, answer)
+		}
+	}
+}
+
+// leaderJob returns what a leader runs to continue erasures.
+func (f *fixture) leaderJob() *traces.Executor {
+	submit := func(ctx context.Context, c chat.Command) error {
+		_, err := f.pool.Submit(ctx, chat.Request{Origin: chat.Origin{By: "node:n1"}.AsPool(), Command: c})
+		return err
+	}
+	return &traces.Executor{Finder: f.pool.Traces, State: f.pool.State, Submit: submit}
+}
+
+func (f *fixture) runJob(job *traces.Executor) {
+	f.t.Helper()
+	if err := errors.Join(job.Continue(f.t.Context()), job.EraseLeftovers(f.t.Context())); err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+// reportAlice lets bob report a message of alice. It returns the offset of the item, which the note follows.
+func (p *place) reportAlice(id uint64, note string) event.Offset {
+	p.t.Helper()
+	m := p.target(id)
+	report := event.Report{Room: p.id, MessageID: id, Original: id, Offset: m.MessageOffset,
+		Author: userOrigin("alice").By, PostedAt: m.PostedAt, Reason: event.ReportOther, Note: note}
+	return p.pool.Must(p.t, userOrigin("bob"), &chatcmd.ReportMessage{Report: report}).Offset - 1
+}
+
+// closeWithNote lets an officer close an item of the officers' queue, and returns the offset of the note.
+func (f *fixture) closeWithNote(offset event.Offset, note string) event.Offset {
+	f.t.Helper()
+	if f.pool.State().AdminRoles("admin:olga") == 0 {
+		f.issue("olga", "compliance-officer")
+	}
+	queue, err := f.pool.ReviewQueue(f.t.Context())
+	item, _, itemErr := queue.Item(event.ReviewItem{Offset: offset})
+	if err := errors.Join(err, itemErr); err != nil {
+		f.t.Fatal(err)
+	}
+	officer, _ := roles.Of("compliance-officer")
+	verdict := &chatcmd.ReviewItems{Items: []chatcmd.ReviewedItem{{Facts: item.ItemFacts, Shown: 1}},
+		Verdict: event.VerdictViolation, Note: note, AsOf: f.head()}
+	return f.pool.Must(f.t, chat.Origin{By: "admin:olga"}.AsAdministrator(officer), verdict).Offset
+}
+
+func (p *place) setTopic(user, topic string) event.Offset {
+	p.t.Helper()
+	room, _ := p.pool.State().Room(p.id)
+	room.Info.Topic = topic
+	change := &chat.ChangeRoom{ID: p.id, Info: room.Info, Revision: room.Revision}
+	return p.pool.Must(p.t, userOrigin(user).AsPool(), change).Offset
+}
+
+func TestUserEraseTakesOnlyThePersonsTexts(t *testing.T) {
+	p := newPlace(t, true)
+	quiet := p.place("Quiet", false)
+	quiet.say("alice", "without history")
+	p.correct(p.say("alice", "first"), "second")
+	p.hides(1, fmt.Sprintf(`"id":%d`, p.say("alice", "hidden")))
+	ofBob := p.say("bob", "stays")
+	p.react("bob", ofBob, "👍", false)
+	p.search("bob", "oak")
+	words := &chat.SetPreferences{Fields: []string{"words"}, To: event.Preferences{Words: []string{"elm"}}}
+	going := []event.Offset{
+		p.react("alice", ofBob, "👍", false), p.react("alice", ofBob, "🎉", false), p.react("alice", ofBob, "🎉", true),
+		p.search("alice", "oak"), p.pool.Must(t, userOrigin("alice"), words).Offset,
+		p.pool.Must(t, userOrigin("alice"), &chatcmd.SetProfile{Status: "away"}).Offset, p.setTopic("alice", "old"),
+		want[objects.Room](p.fixture, 200, "PATCH", "/rooms/Desk", `{"description":"repeats the topic"}`).Revision,
+	}
+	p.setTopic("bob", "by bob")
+	present := p.setTopic("alice", "present")
+
+	preview := p.eraseUser("alice", "?what_if=true")
+	p.erased()
+	p.expectInAnswer(preview, "messages: 4", "reactions: 3", "search words: 1", `room "Desk" shows them`)
+	if done := p.eraseUser("alice", ""); !reflect.DeepEqual(done.Erased, preview.Erased) {
+		t.Errorf("the answer %v differs from the preview %v", done, preview)
+	}
+	p.has("stays")
+	quiet.has()
+	p.erased(going...)
+	timeline, err := p.pool.Timeline(t.Context())
+	left, readErr := timeline.AllReactions(p.id, ofBob)
+	if err != nil || readErr != nil || fmt.Sprint(left) != "[{👍 [sip:bob@contoso.test]}]" {
+		t.Errorf("the reactions are %v: %v, %v", left, err, readErr)
+	}
+
+	alice := userOrigin("alice").By
+	photo := &chatcmd.SyncPicture{Person: p.pool.State().People().ID(alice), Checksum: 1, JPEG: []byte("photo")}
+	p.pool.Must(t, chat.Origin{By: "node:n1"}.AsPool(), photo)
+	if s := p.pool.State(); s.Profile(alice).Picture != 0 || len(s.Preferences(alice).Words) > 0 {
+		t.Error("the account has a picture or notification words")
+	}
+	p.setTopic("bob", "replaced")
+	p.runJob(p.leaderJob())
+	p.erased(append(going, present)...)
+}
+
+func TestUserEraseContinuesWhenProtectionEnds(t *testing.T) {
+	p := newPlace(t, true)
+	kept, free, job := p.place("Kept", true), p.place("Free", true), p.leaderJob()
+	kept.keep(`"keep_at_least_days":2`)
+	p.pool.Must(t, chat.Origin{By: "admin:boss"}.AsPool(),
+		&chat.SetHold{Hold: "matter", Info: event.HoldInfo{Rooms: []event.RoomID{p.id}}})
+	for _, room := range []*place{p, kept, free} {
+		room.say("alice", "hello")
+	}
+	searched := p.search("alice", "oak")
+	p.expectInAnswer(p.eraseUser("alice", ""), "messages: 1", `messages (1): they go when legal hold "matter"`,
+		"messages (1): they go after a minimum retention of 2 days")
+	p.runJob(job)
+	free.has()
+	p.has("hello")
+	p.erased()
+
+	want[admin.Removed](p.fixture, 200, "DELETE", "/holds/matter", "")
+	p.eraseUser("alice", "")
+	p.has()
+	p.erased(searched)
+	p.runJob(job)
+	kept.has("hello")
+	p.pool.Advance(3 * 24 * time.Hour)
+	free.say("alice", "after the order")
+	p.runJob(job)
+	kept.has()
+	free.has("after the order")
+}
+
+func TestUserEraseRevealsNoReview(t *testing.T) {
+	answersWith := func(review bool) (answers []string) {
+		p := newPlace(t, true)
+		p.pool.Traces.ReviewedUpTo = func(ctx context.Context, room event.RoomID) (event.Offset, error) {
+			queue, err := p.pool.ReviewQueue(ctx)
+			reviewed, readErr := queue.ReviewedUpTo(room)
+			return reviewed, errors.Join(err, readErr)
+		}
+		p.setContentPolicy(blockSecrets)
+		p.say("alice", "before")
+		rude := p.say("alice", "rude")
+		var report, blocked event.Offset
+		if review {
+			report, blocked = p.reportAlice(rude, "why"), p.blockedPost("alice", "secret")
+		} else {
+			for range 3 { // the same number of events
+				p.search("bob", "oak")
+			}
+		}
+		for _, query := range []string{"?what_if=true", "", "?what_if=true", ""} {
+			answer := p.eraseUser("alice", query)
+			answers = append(answers, fmt.Sprint(answer.Erased, answer.Stays))
+		}
+		if job := p.leaderJob(); review {
+			p.runJob(job)
+			p.has("rude")
+			p.erased()
+			p.closeWithNote(report, "warned")
+			p.closeWithNote(blocked, "warned")
+			p.runJob(job)
+			p.erased(report+1, blocked)
+		}
+		p.has()
+		return answers
+	}
+	if with, without := answersWith(true), answersWith(false); !slices.Equal(with, without) {
+		t.Errorf("with a report and a flag:\n%q\nwithout:\n%q", with, without)
+	}
+}
+
+func TestUserEraseNeedsOneApproval(t *testing.T) {
+	p, second := twoAdmins(t)
+	other := p.place("Other", true)
+	p.say("alice", "here")
+	other.say("alice", "there")
+	p.pool.Must(t, chat.Origin{By: "admin:boss"}.AsPool(),
+		&chat.SetHold{Hold: "matter", Info: event.HoldInfo{Rooms: []event.RoomID{other.id}}})
+	p.expectInAnswer(p.eraseUser("alice", "?what_if=true").NeedsApproval, "texts of alice@")
+	p.refused(400, chat.CodeInvalid, "POST", "/users/alice/erase", "{}")
+	request := p.asks("POST", "/users/alice/erase?reason=GDPR", "{}")
+	p.expectInAnswer(request.Effect.Summary, "in 1 room: 1 message erased", `legal hold "matter"`)
+	p.say("alice", "later")
+	p.refused(403, chat.CodeForbidden, "POST", approval(request), "{}")
+	p.has("here", "later")
+	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+	p.has("later")
+	release := p.asks("DELETE", "/holds/matter?reason=settled", "")
+	p.expectInAnswer(release.Effect.Summary, "1 message erased")
+}
+
+func TestUserEraseFollowsThePerson(t *testing.T) {
+	p := newPlace(t, true)
+	p.say("alice", "first owner")
+	first := p.pool.State().People().ID(userOrigin("alice").By)
+	p.remake("alice")
+	p.write(p.id, "alice", "second owner")
+	p.say("bob", "renamed")
+	want[any](p.fixture, 200, "PATCH", "/users/bob", `{"address":"robert"}`)
+	p.imports(1, time.Hour, "imported")
+	want[any](p.fixture, 200, "DELETE", "/users/carol", "")
+
+	p.eraseUser("carol", "")
+	p.eraseUser("robert", "")
+	p.expectInAnswer(p.eraseUser("alice", "?what_if=true"), "messages: 1", string(first))
+	p.eraseUser(string(first), "")
+	p.has("second owner")
+	p.refused(404, chat.CodeNotFound, "POST", "/users/nobody/erase", "{}")
+}
+
+func TestInterruptedUserEraseIsContinued(t *testing.T) {
+	p := newPlace(t, true)
+	for range 1001 { // more than one command takes
+		p.say("alice", "hello")
+	}
+	alice := userOrigin("alice").By
+	p.pool.Must(t, chat.Origin{By: "admin:boss"}.AsPool(),
+		&chatcmd.OrderErasure{User: alice, Addresses: []event.Tenure{{Address: alice}}, UpTo: p.head()})
+	dying := p.leaderJob()
+	dying.Submit = func(ctx context.Context, c chat.Command) error {
+		return errors.Join(p.leaderJob().Submit(ctx, c), chat.ErrUnavailable)
+	}
+	if err := dying.Continue(t.Context()); !errors.Is(err, chat.ErrUnavailable) {
+		t.Fatal(err)
+	}
+	p.has("hello")
+	p.runJob(p.leaderJob())
+	p.has()
+}
+
+func TestNotesThatQuoteGoWithTheirMessage(t *testing.T) {
+	p := newPlace(t, true)
+	p.setContentPolicy(blockSecrets)
+	id := p.say("alice", "her account is 998877, keep it away from the desk")
+	report := p.reportAlice(id, "she posted 998877")
+	action := p.closeWithNote(report, "warned her about the account")
+	quoting := p.closeWithNote(report, "she wrote: Keep it away from the desk!")
+	blocked := p.blockedPost("bob", "secret 4000 1234 1234 1234")
+	onBlocked := p.closeWithNote(blocked, "tried 4000 1234 1234 1234")
+
+	body := fmt.Sprintf(`{"id":%d,"remove":true}`, id)
+	preview := want[admin.WhatIf](p.fixture, 200, "POST", "/rooms/Desk"+rm+"?what_if=true", body)
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/reporter", `{"user_uri":["bob"]}`)
+	if warnings := p.takes(1, rm, body); warnings != "" || len(preview.Events) != 1 {
+		t.Errorf("the removal reveals the report: %q, %v", warnings, preview.Events)
+	}
+	p.eraseLeftovers()
+	p.erased(quoting)
+	want[admin.Removed](p.fixture, 200, "DELETE", "/holds/reporter", "")
+	p.eraseLeftovers()
+	p.erased(quoting, report+1)
+	p.takes(0, rm, `{"user_uri":["bob"],"remove":true}`)
+	p.erased(quoting, report+1, blocked, onBlocked)
+	want[admin.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", "")
+	p.erased(quoting, report+1, blocked, onBlocked, action)
+}
