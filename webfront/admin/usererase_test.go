@@ -89,7 +89,7 @@ func TestUserEraseTakesOnlyThePersonsTexts(t *testing.T) {
 	quiet := p.place("Quiet", false)
 	quiet.say("alice", "without history")
 	p.correct(p.say("alice", "first"), "second")
-	p.hides(1, fmt.Sprintf(`"id":%d`, p.say("alice", "hidden")))
+	p.hides(1, fmt.Sprintf(`,"id":%d`, p.say("alice", "hidden")))
 	ofBob := p.say("bob", "stays")
 	p.react("bob", ofBob, "👍", false)
 	p.search("bob", "oak")
@@ -236,6 +236,15 @@ func TestUserEraseFollowsThePerson(t *testing.T) {
 	p.eraseUser(string(first), "")
 	p.has("second owner")
 	p.refused(404, chat.CodeNotFound, "POST", "/users/nobody/erase", "{}")
+}
+
+func TestUserEraseWaitsForTheDeletionGuard(t *testing.T) {
+	f := newFixture(t, func(o *admin.Options) { o.Deletion = objectingGuard{} })
+	f.town()
+	p := f.place("Desk", true)
+	p.say("alice", "a lost hold may cover this")
+	p.expectInAnswer(p.eraseUser("alice", ""), "pause of automatic deletion")
+	p.has("a lost hold may cover this")
 }
 
 func TestInterruptedUserEraseIsContinued(t *testing.T) {

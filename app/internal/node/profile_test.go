@@ -59,7 +59,33 @@ func TestClearedProfileIsErased(t *testing.T) {
 	c.do(admin, &chat.ReleaseHold{Hold: "matter"})
 	awaitErased(8)
 	c.left("after the hold", profilesOf("dave")...)
+	c.checkRebuiltState()
+}
 
+// The leader erases the texts of a person that snapshots of the room state have, although no request is running.
+func TestErasedPersonLeavesTheSnapshots(t *testing.T) {
+	t.Parallel()
+	c := newCanaries(t)
+	node, _ := c.n.views.State().Node(c.n.id)
+	bob := chat.Origin{By: "sip:bob@contoso.test", Node: c.n.id, Incarnation: node.Incarnation}
+	for _, field := range []string{"old topic", "present topic"} {
+		lobby, _ := c.n.views.State().RoomByName("Lobby")
+		lobby.Info.Topic = c.mark(field)
+		c.do(bob.AsPool(), &chat.ChangeRoom{ID: lobby.ID, Info: lobby.Info, Revision: lobby.Revision})
+		words := event.Preferences{Words: []string{c.mark("word with " + field)}, Theme: "dark"}
+		c.do(bob, &chat.SetPreferences{Fields: []string{"words", "theme"}, To: words})
+		c.settle()
+	}
+	s := c.n.views.State()
+	c.do(chat.Origin{By: "admin:test"}.AsPool(),
+		&chatcmd.OrderErasure{Person: s.People().ID(bob.By), Addresses: s.People().Find(bob.By), UpTo: s.Offset()})
+	c.events().Where(func(e event.Envelope) bool { return e.Erased }).Await(3)
+	c.left("after the order", "present topic")
+	c.checkRebuiltState()
+}
+
+func (c *canaries) checkRebuiltState() {
+	t := c.t
 	now, rebuilt := c.n.views.State(), chat.NewState()
 	for _, e := range c.events().Now()[:now.Offset()] {
 		if err := rebuilt.Fold(e, nil); err != nil {
