@@ -223,6 +223,7 @@ func TestWallSides(t *testing.T) {
 	f.refused(400, chat.CodeInvalid, "POST", "/walls", `{"name":"x","between":"ann","and":"desk"}`)
 	w := want[walls.Wall](f.fixture, 201, "POST", "/walls", `{"name":"x","between":"ann","and":"research"}`)
 	f.refused(409, chat.CodeConflict, "DELETE", "/users/ann", "") // or the next owner of the address would be on the side
+	f.is("all is well", walls.Findings([]walls.Wall{w}), "[]")
 	f.wantNotes("/walls/"+w.Wall, `parley wall rm "x"`)
 	f.wantSubjectProblems(`information barrier "x": it keeps nobody apart, because unit "Research" has no people`)
 }

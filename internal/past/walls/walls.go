@@ -271,7 +271,8 @@ func Findings(all []Wall) (out []Finding) {
 			out = append(out, Finding{Text: text})
 		}
 	}
-	if len(all) > 0 && len(out) == 0 {
+	hasGap := func(w Wall) bool { return len(w.Notes) > 0 } // package subjects has that line
+	if len(all) > 0 && len(out) == 0 && !slices.ContainsFunc(all, hasGap) {
 		return []Finding{{true,
 			"no room is frozen, nobody is on both sides of an information barrier, and no crossing waits"}}
 	}

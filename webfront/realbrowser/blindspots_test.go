@@ -1,0 +1,49 @@
+package realbrowser
+
+import (
+	"testing"
+
+	"parley/internal/testutil/suite"
+)
+
+// An officer has files queued. Then the supervised group is removed, and each page names the gap.
+func TestBlindSpotsInTheConsole(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	p := start(t)
+	p.sandbox(t)
+	p.verb(t, "admin", "set", "carol@contoso.test", "--roles-add", "compliance-officer")
+	p.verb(t, "group", "new", "Floor", "--members-add", "dave")
+	b := openConsole(t, p, "Carol")
+	b.visit("#/supervisions/new")
+	b.enter(labelled("//main", "Name"), "Desk")
+	b.enter(labelled("//main", "Supervised people"), "dave"+enterKey)
+	b.click(labelled("//main", "Queue every message with a file"))
+	b.click(`//button[.="Create"]`)
+	b.find(`//h1[.="Desk"]`)
+
+	dave := p.author(t, "dave")
+	var upload struct{ File any }
+	dave.ask("POST", dave.room+"/files/1?name=fees.txt&size=4", "application/octet-stream", []byte("fees"), &upload)
+	dave.post(map[string]any{"files": []any{upload.File}})
+	b.click(`//a[.="Review its items"]`)
+	b.find(`//main[contains(., "Has a file")][contains(., "fees.txt")]`)
+
+	p.setContentPolicy(t, "Returns", "flag", "guarantee*", warningNotice)
+	p.verb(t, "content-policy", "set", "Returns", "--user", "group:Floor")
+	p.verb(t, "supervision", "set", "Desk", "--user", "group:Floor")
+	p.verb(t, "hold", "set", "Case", "--user", "group:Floor")
+	p.verb(t, "wall", "new", "Deals", "--between", "domain:a.test", "--and", "domain:b.test")
+	p.verb(t, "group", "rm", "Floor", "--force")
+	for _, page := range []struct{ path, title, command string }{
+		{"supervisions/supervision/Desk", "Desk", "supervision set"},
+		{"content-policies/policy/Returns", "Returns", "content-policy set"},
+		{"holds/hold/Case", "Case", "hold set"},
+		{"walls/wall/Deals", "Deals", "wall rm"},
+		{"compliance", "Compliance overview", "content-policy set"},
+		{"overview", "Overview", "hold set"},
+	} {
+		b.visit("#/" + page.path)
+		b.find(`//main[.//h1[.="` + page.title + `"]][contains(., "parley ` + page.command + `")]`)
+	}
+}
