@@ -67,6 +67,8 @@ type Asked struct {
 	WithImportedConversations bool
 	// WithRooms adds what People received or read in any room. It includes the two options above.
 	WithRooms bool
+	// WithoutMatches leaves out all kinds of events that can reveal a content policy or its matches.
+	WithoutMatches bool
 }
 
 // implied returns the question with the options that follow from others.
@@ -375,7 +377,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 	if c.withheld != nil && !c.asked.SelectedOnly { // the reader counts the withheld messages among the received ones
 		c.withheld.note = c.received.note
 	}
-	filter.selectedOnly = c.asked.SelectedOnly
+	filter.selectedOnly, filter.withoutMatches = c.asked.SelectedOnly, c.asked.WithoutMatches
 	if c.ByPosting {
 		filter.period = &event.Period{Since: c.asked.Since, Until: c.asked.Until}
 	}

@@ -5,8 +5,15 @@ import (
 
 	"parley/internal/past/logreplay"
 	"parley/internal/past/recipients"
+	"parley/internal/text/textkinds"
 	"parley/log/event"
 	"parley/projections/chat"
+)
+
+// The events whose texts need care in exports.
+var (
+	withMatchesOnly = set(textkinds.EventsExported(textkinds.WithMatches))
+	notExported     = set(textkinds.EventsExported(textkinds.NotExported))
 )
 
 // Filter selects the events for a feed: those in one of the rooms, or in a room that is in one of the categories at
@@ -20,7 +27,8 @@ type Filter struct {
 	// byOthers says where a case also selects what others wrote.
 	byOthers recipients.Received
 	// selectedOnly says that the case must reveal nothing of other events.
-	selectedOnly bool
+	selectedOnly   bool
+	withoutMatches bool // see Asked
 
 	period *event.Period // of a case that goes by the time of posting
 	isCase bool
@@ -93,8 +101,10 @@ func (f *Filter) shown(e event.Envelope) event.Envelope {
 	if f.alone() {
 		e.Unlink()
 	}
-	e.Event = event.WithoutReport(e.Event) // here, so that a firm's own adapter does not get it either
-	if e.Kind().SecretBody() {             // no output has it, so none lacks it, and none depends on when it was erased
+	if notExported[e.Kind()] { // here, so that a firm's own adapter does not get it either
+		e.Event = event.New(e.Kind())
+	}
+	if e.Kind().SecretBody() { // no output has it, so none lacks it, and none depends on when it was erased
 		e.Erased = false
 	}
 	if f.withholds(&e) {
@@ -122,6 +132,9 @@ func (f *Filter) by(e event.Envelope) bool {
 func (f *Filter) wants(at *cursor, e *event.Envelope) bool {
 	if f == nil {
 		return true
+	}
+	if f.withoutMatches && withMatchesOnly[e.Kind()] {
+		return false
 	}
 	before := at.state
 	if f.period != nil && !f.period.Has(e, f.people[e.By]) {

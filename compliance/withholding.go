@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"parley/internal/text/textkinds"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -13,12 +14,7 @@ import (
 
 // quotingKinds are the events outside of rooms whose free texts can name a room or quote its messages. Nothing says
 // which room that is, so a case that withholds any room withholds all of them.
-var quotingKinds = []event.Kind{
-	event.KindAdminRead, event.KindAdminRefused, event.KindReasonGiven, event.KindHoldSet, event.KindHoldReleased,
-	event.KindHoldResolved, event.KindApprovalAsked, event.KindApprovalGiven, event.KindApprovalDropped,
-	event.KindSettingPublished, event.KindContentPolicySet, event.KindContentPolicyRemoved, event.KindContentMatched,
-	event.KindMessageReviewed,
-}
+var quotingKinds = textkinds.Events(func(k *textkinds.Kind) bool { return k.QuotesRooms })
 
 // withholding has the rooms that a case leaves out although it selects them.
 type withholding struct {

@@ -176,6 +176,9 @@ func withheldClauses(r *proof.Report) (out notes) {
 		out = append(out, fmt.Sprintf("withheld: %s, %s", withheld, source))
 	}
 	out.count(r.Said.WithheldOutside, "withheld: %d events outside rooms, whose texts can name or quote such a room")
+	if r.Case.WithoutMatches {
+		out = append(out, "not selected: the kinds of events that can reveal a content policy or its matches")
+	}
 	return out
 }
 

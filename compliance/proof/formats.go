@@ -28,10 +28,25 @@ func (p *Proof) RaiseCaseFormat() {
 	}
 }
 
+// UseFormat06 gives the finished proof of a case the format that can have WithoutMatches, and whose RSMF files have
+// joins and leaves. A selection needs FileIndex.
+func (p *Proof) UseFormat06() {
+	if p.IsSelection() {
+		p.Format = FormatSelection5
+	} else {
+		p.Format = FormatCase5
+	}
+}
+
+func (p *Proof) hasFormat06() bool { return p.Format == FormatCase5 || p.Format == FormatSelection5 }
+
 // fitsCaseFormat reports whether the format of a case has all its fields.
 func (p *Proof) fitsCaseFormat() bool {
-	if p.hasJoins() {
-		return p.Adapter == contents.RSMF
+	if p.hasFormat06() {
+		return p.Adapter == contents.RSMF || p.Case.WithoutMatches
+	}
+	if p.Case.WithoutMatches {
+		return false
 	}
 	if p.Format == FormatCase4 || p.Format == FormatSelection3 || p.Format == FormatSelection4 {
 		return true

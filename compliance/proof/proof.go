@@ -81,8 +81,8 @@ const (
 	FormatSelection3 = "parley-selection/3"
 	FormatRecipients = "parley-proof/4"     // of a feed, with FileRecipients
 	FormatSelection4 = "parley-selection/4" // with FileIndex, which shows that no selected event is missing
-	// FormatCase4 and FormatSelection4 with RSMF files that have joins and leaves. Verifiers of version 0.5 would call
-	// such files altered, so these names make them say that they are too old.
+	// FormatCase4 and FormatSelection4 with RSMF files that have joins and leaves, or with WithoutMatches. Verifiers of
+	// version 0.5 would call such cases altered, so these names make them say that they are too old.
 	FormatCase5      = "parley-case/5"
 	FormatSelection5 = "parley-selection/5"
 )
@@ -159,6 +159,8 @@ type Case struct {
 	// Hidden has the selected messages that were hidden from users by events which the case does not select, ascending.
 	// The page and the format RSMF mark them. Only the pool's signature vouches for it.
 	Hidden []event.Offset `json:"hidden,omitempty"`
+	// WithoutMatches says that the case selects no kind of event that can reveal a content policy or its matches.
+	WithoutMatches bool `json:"without_policy_matches,omitempty"`
 
 	Custodians
 }

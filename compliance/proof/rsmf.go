@@ -17,17 +17,6 @@ func (p *Proof) checkImportedDirect() error {
 	return nil
 }
 
-// UseJoins says in the finished proof of a case that its RSMF files have joins and leaves. A selection needs FileIndex.
-func (p *Proof) UseJoins() {
-	if p.IsSelection() {
-		p.Format = FormatSelection5
-	} else {
-		p.Format = FormatCase5
-	}
-}
-
-func (p *Proof) hasJoins() bool { return p.Format == FormatCase5 || p.Format == FormatSelection5 }
-
 // compareDays compares the files of a case in the format RSMF with the events, whose first reading was sound.
 func (v *verifier) compareDays() error {
 	var names []string
@@ -39,7 +28,7 @@ func (v *verifier) compareDays() error {
 		names = append(names, listed...)
 	}
 	check := contents.NewDayCheck(v.dir, names, v.proof.Case.ImportedDirect, v.proof.Case.Restored)
-	check.Hidden, check.Joins = v.proof.Case.Hidden, v.proof.hasJoins()
+	check.Hidden, check.Joins = v.proof.Case.Hidden, v.proof.hasFormat06()
 	for visit := check.Measure; ; visit = check.Add {
 		if err := v.readAgain(visit); err != nil {
 			return err

@@ -283,6 +283,7 @@ func (c *comparison) reach(o event.Offset) error {
 			if c.proof.Case != nil {
 				c.files.Selection.People, c.files.Selection.During, c.files.Case = c.proof.Case.People, c.proof.Case.During, true
 				c.files.Selection.Conversations, c.files.Selection.Received = c.proof.Case.Conversations, c.received
+				c.files.Selection.WithoutMatches = c.proof.Case.WithoutMatches
 			}
 			c.files.Selection.Withheld = c.proof.Case.withheldRooms()
 			if x := c.proof.Case; x != nil && x.ByPosting {

@@ -105,11 +105,19 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	return a.narrow(r.Context(), l.state, &l.own, q.Filter, l.roomIDs())
 }
 
-// matchingTexts returns the texts beside messages that a search selects, oldest first.
-func (a *API) matchingTexts(ctx context.Context, l *listing) ([]desk.OtherText, error) {
+// matchingTexts returns the texts beside messages that a search selects, oldest first. It warns of unsearched files.
+func (a *API) matchingTexts(w http.ResponseWriter, r *http.Request, l *listing) ([]desk.OtherText, error) {
 	d := a.core.Desk()
 	d.State = l.state
-	texts, err := a.core.OtherTexts(ctx, d, l.roomIDs())
+	texts, err := a.core.OtherTexts(r.Context(), d, l.roomIDs())
+	if err != nil {
+		return nil, err
+	}
+	asked := desk.Question{Query: l.own.Query, Rooms: l.roomIDs()}
+	asked.Text = r.URL.Query().Get(core.SearchWords.Name)
+	if err := core.WarnOfUnsearchedFiles(w, r, d, asked, l.byOthers, texts); err != nil {
+		return nil, err
+	}
 	own, anybody := l.own.Filter(l.state), l.anybody.Filter(l.state)
 	return slices.DeleteFunc(texts, func(t desk.OtherText) bool {
 		filter := own
@@ -117,7 +125,7 @@ func (a *API) matchingTexts(ctx context.Context, l *listing) ([]desk.OtherText, 
 			filter = anybody
 		}
 		return !filter.Means(t.Author, t.Written, t.Texts...) || !l.own.Has(t.Texts)
-	}), err
+	}), nil
 }
 
 // showMessages answers with a line for each message that a request selects. A search can add other texts.
@@ -131,7 +139,7 @@ func (a *API) showMessages(w http.ResponseWriter, r *http.Request, l *listing) e
 	}
 	var others []desk.OtherText
 	if l.search {
-		if others, err = a.matchingTexts(r.Context(), l); err != nil {
+		if others, err = a.matchingTexts(w, r, l); err != nil {
 			return err
 		}
 	}

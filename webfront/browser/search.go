@@ -18,6 +18,7 @@ import (
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/history"
 	"parley/search"
 )
 
@@ -32,6 +33,11 @@ type Found struct {
 	Hint string `json:"hint,omitempty"`
 	// Doubt explains why what looks like a query with operators was searched for as plain words.
 	Doubt string `json:"doubt,omitempty"`
+	// UnsearchedFiles counts the files that the filters select: no search reads their contents. Only the first page of
+	// a search for words has it.
+	UnsearchedFiles int `json:"unsearched_files,omitempty"`
+	// MoreUnsearched says that counting these files has ended early.
+	MoreUnsearched bool `json:"more_unsearched,omitempty"`
 }
 
 // Hit is a message that was found.
@@ -110,6 +116,9 @@ func (c *call) searchMessages() error {
 			return err
 		}
 	}
+	if len(searched) > 0 && ask.Text != "" && ask.Before == 0 {
+		out.UnsearchedFiles, out.MoreUnsearched = c.countFiles(ctx, st, ask)
+	}
 	var shown []gate.Hit
 	found.Record(chat.SearchMessages{Rooms: searched, Everywhere: len(searched) == 0 || len(searched) == chat.MaxJoinRooms,
 		Query: asked.Recorded(), HasFile: asked.HasFile, Limit: hitsPerPage},
@@ -178,15 +187,7 @@ func zoneOfDays(name, offset string) (*time.Location, error) {
 
 // find looks for words that begin with the given ones. If all of those do not fill a page, it looks inside of words too.
 func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery) ([]search.Hit, error) {
-	seen := map[event.RoomID]bool{}
-	visible := func(id event.RoomID) bool {
-		may, known := seen[id]
-		if !known {
-			may = gate.Searchable(st, id, c.ticket.User)
-			seen[id] = may
-		}
-		return may
-	}
+	visible := c.searchable(st)
 	hits, err := c.front.cfg.Pool.FindMessages(ctx, ask, visible)
 	if err != nil || len(hits) == ask.Limit {
 		return hits, err
@@ -199,4 +200,40 @@ func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery
 	}
 	ask.Parts = search.AnyPart
 	return c.front.cfg.Pool.FindMessages(ctx, ask, visible)
+}
+
+// searchable returns a function that reports whether the user may search a room.
+func (c *call) searchable(st *chat.State) func(event.RoomID) bool {
+	seen := map[event.RoomID]bool{}
+	return func(id event.RoomID) bool {
+		may, known := seen[id]
+		if !known {
+			may = gate.Searchable(st, id, c.ticket.User)
+			seen[id] = may
+		}
+		return may
+	}
+}
+
+// countFiles counts the files of the messages that the user would find with has:file in the place of the words. A
+// failure only ends the count, because the hits are still of use.
+func (c *call) countFiles(ctx context.Context, st *chat.State, ask search.MessageQuery) (count int, more bool) {
+	ask.Text, ask.Match, ask.HasFile, ask.Limit = "", search.AllWords, true, search.MaxMessages
+	hits, err := c.front.cfg.Pool.FindMessages(ctx, ask, c.searchable(st))
+	files := map[event.Link]bool{}
+	note := func(m *history.Message) (keep bool) {
+		for _, link := range m.Links {
+			if link.Kind == event.LinkFile {
+				files[link] = true
+			}
+		}
+		return false
+	}
+	counting := c.gate().Search()
+	for _, hit := range hits {
+		if counting.Add(ctx, hit.Room, hit.MessageID, note) != nil {
+			return len(files), true
+		}
+	}
+	return len(files), err != nil || len(hits) == ask.Limit
 }

@@ -27,7 +27,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 	var options []string
 	var format, out, earlier string
 	var groups, withhold []string
-	var only, earlierForm, withConversations, withRooms bool
+	var only, earlierForm, withConversations, withRooms, withoutMatches bool
 	var verifier verifierRelease
 	cmd := &cobra.Command{Use: "export", Short: "Write an eDiscovery export, with a proof that nothing is missing",
 		Args: cobra.NoArgs,
@@ -45,6 +45,8 @@ func (a *app) caseExportCmd() *cobra.Command {
 	cmd.Flags().StringArrayVar(&withhold, "withhold-room", nil, "leave out this `ROOM`, such as a privileged "+
 		"conversation, and only count its messages; named as for --room, but a name must mean one room; "+
 		"can be repeated")
+	cmd.Flags().BoolVar(&withoutMatches, "without-policy-matches", false, "leave out content policies, their "+
+		"matches, blocked texts, reviews, and the records of administrators that can name them")
 	cmd.Flags().StringVar(&f.since, "since", "", "only what happened at this `TIME` or later: a date (UTC), or a time such as 2026-01-31T08:15:00Z")
 	cmd.Flags().StringVar(&f.until, "until", "",
 		"only what happened at this `TIME` or earlier; a date includes the whole day (UTC)")
@@ -86,6 +88,9 @@ func (a *app) caseExportCmd() *cobra.Command {
 		}
 		if withConversations {
 			q.Set("with_conversations", "true")
+		}
+		if withoutMatches {
+			q.Set("without_policy_matches", "true")
 		}
 		if only {
 			q.Set("selected_only", "true")

@@ -102,7 +102,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 		}
 	}
 	out.Knows05 = salted && q.Version >= adminapi.CaseVersion05
-	out.Knows06 = q.Version >= adminapi.CaseVersion06 && now.Uses(event.Format06)
+	out.Knows06 = q.Version >= adminapi.CaseVersion06 && now.Uses(event.Format06) || c.Asked().WithoutMatches
 	out.Cover = out.Knows06 || p.Trial
 	var made disclosure.Written
 	if q.Page {
@@ -176,7 +176,8 @@ func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance
 		WithConversations: q.WithConversations && salted, // before format 0.3 there are no direct conversations
 		WithRooms:         q.WithRooms, WithImportedConversations: q.Version >= adminapi.CaseVersion05,
 		Withhold: q.Withhold, Last: last,
-		Index: p.Index}, head, p.Base)
+		WithoutMatches: q.WithoutMatches && p.Views.State().Uses(event.Format05), // earlier formats have no policies
+		Index:          p.Index}, head, p.Base)
 	if err != nil {
 		return nil, false, err
 	}
@@ -191,8 +192,12 @@ func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance
 		return nil, false, chat.Refuse(chat.CodeNotFound, "%v, but %d messages that were posted then were imported later: to get them, use --since %s --until %s", none, l.Messages, l.First, l.Last)
 	}
 	q.SetLimits(c.Limits())
-	p.messagesOf(c, q, salted).tellLeftOut(ctx, q)
-	return c, salted, nil
+	messages := p.messagesOf(c, q, salted)
+	messages.tellLeftOut(ctx, q)
+	if q.HasMatches != nil {
+		*q.HasMatches, err = messages.hasMatches(ctx)
+	}
+	return c, salted, err
 }
 
 // explainEmptyPeriod adds to the refusal of a period without events that they may be lost, if that is so.

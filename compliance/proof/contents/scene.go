@@ -174,6 +174,8 @@ type Selection struct {
 	Received map[event.RoomID]event.OffsetRanges
 
 	Withheld []event.RoomID // rooms that a case leaves out, even if it selects them
+
+	WithoutMatches bool // no events that can reveal a content policy or its matches
 }
 
 // Written reports whether an event puts something before the readers of a room: a message, a file, a reaction, a pin
@@ -289,6 +291,9 @@ func (x *Selection) person(p event.Principal, at event.Time) bool {
 
 // has reports whether the archive has an event. s is the scene before it.
 func (x *Selection) has(s *Scene, e *event.Head) bool {
+	if x.WithoutMatches && canRevealMatches(e.Event) {
+		return false
+	}
 	if x.Period != nil && !x.Period.Has(&e.Envelope, slices.Contains(x.People, e.By)) {
 		return false
 	}

@@ -35,3 +35,15 @@ func (x *Selection) withholds(s *Scene, e *event.Head) bool {
 	}
 	return x.isWithheld(e.Room)
 }
+
+// canRevealMatches reports whether a case without policy matches leaves an event out. The list is a part of the format.
+func canRevealMatches(e event.Event) bool {
+	switch e.(type) {
+	case *event.ContentMatched, *event.ContentPolicySet, *event.ContentPolicyRemoved, *event.MessageReviewed,
+		*event.MessagesShown, *event.GroupsClaimed, *event.AdminRead, *event.AdminRefused, *event.ReasonGiven,
+		*event.HoldSet, *event.HoldReleased, *event.HoldResolved,
+		*event.ApprovalAsked, *event.ApprovalGiven, *event.ApprovalDropped:
+		return true
+	}
+	return false
+}

@@ -21,12 +21,16 @@ type CaseQuery struct {
 	EarlierOwners     []CaseEarlierOwner
 
 	Withhold []string // rooms that are left out and counted
+	// WithoutMatches leaves out what can reveal a content policy or its matches. It needs CaseVersion06.
+	WithoutMatches bool
 
 	// The server sets these.
 	Notes  []string          // for the caller: who is left out
 	Limits *event.Disclosure // see SetLimits
 	// LeftOut, unless nil, gets the count of a Prover before it begins.
 	LeftOut *ReceivedLeftOut
+	// HasMatches, unless nil, learns in the same way whether the people and the period have records of supervision.
+	HasMatches *bool
 }
 
 // SetLimits tells the API to which rooms, people and times a Prover has resolved the query. A Prover calls it before

@@ -158,6 +158,7 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 		teller: newTeller(log, true, func(o event.Offset, b []byte) error { return proof.WriteText(texts, o, b) }),
 		about:  proof.Case{Rooms: c.Rooms, People: c.People, During: c.During, Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting, Page: c.Page}}
 	w.index, w.elsewhere = asked.Index, map[event.FileID]bool{}
+	w.about.WithoutMatches = asked.WithoutMatches
 	if len(c.Withheld) > 0 {
 		w.seal = w.sealWithheld
 	}
@@ -184,8 +185,8 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 		write = w.selection
 	}
 	made, err := write(ctx)
-	if err == nil && c.hasJoins() {
-		made.UseJoins()
+	if err == nil && (c.hasJoins() || asked.WithoutMatches) {
+		made.UseFormat06()
 	}
 	if err == nil && keys != nil && asked.SelectedOnly {
 		keys, err = keys.Bare()

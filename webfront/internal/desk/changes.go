@@ -103,7 +103,7 @@ func (r *room) neighbours(ctx context.Context, first, last *Said, at event.Time)
 
 // changesUpTo returns the changes of the room's texts up to a time, 0 for now. Its first name is no change.
 func (r *room) changesUpTo(ctx context.Context, at event.Time) ([]OtherText, error) {
-	texts, err := r.RoomTexts(ctx, []event.RoomID{r.ID})
+	texts, err := r.textsOf(ctx, []event.RoomID{r.ID}, event.KindRoomCreated, event.KindRoomChanged)
 	for i := range texts {
 		if texts[i].creates {
 			texts[i].setChanged(slices.DeleteFunc(texts[i].Changed, func(c RoomText) bool { return c.Field == "name" }))

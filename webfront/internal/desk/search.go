@@ -26,7 +26,8 @@ type Question struct {
 	Oldest      bool           // first
 	After       event.Offset   // of the last hit of the page before; 0: none
 
-	within func(event.RoomID, event.Offset) bool // nil: all messages
+	within  func(event.RoomID, event.Offset) bool // nil: all messages
+	hasFile bool                                  // only messages with a file
 }
 
 // SearchHit is a version of a message that was found, or another text.
@@ -84,6 +85,9 @@ func (a *asked) means(room event.RoomID, m *history.Message) bool {
 	if m.Erased || m.Replaces.Withdrawn || a.within != nil && !a.within(room, m.Offset) {
 		return false
 	}
+	if a.hasFile && !slices.ContainsFunc(m.Links, func(l event.Link) bool { return l.Kind == event.LinkFile }) {
+		return false
+	}
 	return a.words.Size() == 0 ||
 		a.words.Finds([]byte(words.FoldText(strings.Join(match.Texts(m.Title, m.Text, m.RTF, m.Links), "\n"))))
 }
@@ -107,7 +111,7 @@ func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []se
 	var upTo event.Offset
 	if d.Search != nil {
 		q := search.MessageQuery{Text: a.Text, Parts: search.AnyPart, Rooms: a.Rooms, From: a.From, Oldest: a.Oldest, Before: a.After, After: a.After,
-			Match: indexMatches[a.Match]}
+			Match: indexMatches[a.Match], HasFile: a.hasFile}
 		if q.By, q.During = a.people.Split(); a.To != 0 {
 			q.To = a.To + 1
 		}
@@ -145,7 +149,7 @@ func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []se
 			}
 		}
 		v, ok := e.Event.(*event.MessagesRemoved)
-		byAnybody := asked{words: a.words, rooms: a.rooms}
+		byAnybody := asked{Question: Question{hasFile: a.hasFile}, words: a.words, rooms: a.rooms}
 		if !ok || !v.Replaced || len(v.Messages) == 0 || !byAnybody.means(e.Room, &history.Message{Text: v.Text}) {
 			return nil
 		}

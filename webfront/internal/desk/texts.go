@@ -2,9 +2,11 @@ package desk
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"parley/internal/past/recipients"
+	"parley/internal/text/textkinds"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 )
@@ -13,12 +15,13 @@ import (
 const (
 	KindRoomChange = "room_change"
 	KindUpload     = "upload"
-	KindText       = "text" // of a kind of event with only event.ContentRoomText
+	KindText       = "text" // any other text that is declared as searched
+	KindBlocked    = "blocked"
 )
 
 // Other describes an entry of a search or a conversation that is no message. It is empty for a message.
 type Other struct {
-	Kind    string     `json:"kind,omitempty" doc:"with all_texts, if it is no message: room_change, upload or text"`
+	Kind    string     `json:"kind,omitempty" doc:"with all_texts, for no message: room_change, upload, blocked or text"`
 	Changed []RoomText `json:"changed,omitempty" doc:"of a room_change; text has the same for people"`
 }
 
@@ -29,7 +32,7 @@ type RoomText struct {
 }
 
 // OtherText is something that somebody wrote and that is no message: a name, topic or description of a room,
-// another text in a room, or an upload that was never posted.
+// a blocked or other text, or an upload that was never posted.
 type OtherText struct {
 	SearchHit
 	Author  event.Principal // the address at that time
@@ -40,24 +43,35 @@ type OtherText struct {
 }
 
 // ReceivedIn reports whether the text is among what some people received. As in an export, they do not receive the
-// names, topics and descriptions of rooms.
+// names, topics and descriptions of rooms. Nobody receives a blocked text.
 func (t *OtherText) ReceivedIn(byOthers recipients.Received) bool {
-	return t.Kind != KindRoomChange && byOthers.Has(t.Room, t.Offset)
+	return t.Kind != KindRoomChange && t.Kind != KindBlocked && byOthers.Has(t.Room, t.Offset)
 }
 
-// RoomTexts returns all versions of the names, topics and descriptions of some rooms, or of all rooms, including
-// removed ones, oldest first. An event that changes several of them is one entry. Erased texts are left out.
-// It includes the texts of all other kinds with event.ContentRoomText.
-func (d *Desk) RoomTexts(ctx context.Context, rooms []event.RoomID) ([]OtherText, error) {
+func isSearched(k *textkinds.Kind) bool { return k.Searched == textkinds.AsOtherText }
+
+var searchedEvents = textkinds.Events(isSearched)
+
+// SearchedTexts returns all versions of the texts that are declared as textkinds.AsOtherText, oldest first. They are
+// those of some rooms, or with no rooms all, including those of removed rooms. Each event is one entry.
+func (d *Desk) SearchedTexts(ctx context.Context, rooms []event.RoomID) ([]OtherText, error) {
+	return d.textsOf(ctx, rooms, searchedEvents...)
+}
+
+// textsOf is SearchedTexts for some kinds of events.
+func (d *Desk) textsOf(ctx context.Context, rooms []event.RoomID, kinds ...event.Kind) ([]OtherText, error) {
 	asked := map[event.RoomID]bool{}
 	for _, room := range rooms {
-		asked[room] = true
+		asked[room] = room != ""
 	}
 	var out []OtherText
-	kinds := event.KindsWith(func(t event.KindTraits) bool { return t.Content.Has(event.ContentRoomText) })
+	candidates := []auditindex.All{{auditindex.Rooms(rooms...), auditindex.Kinds(kinds...)}}
+	if slices.Contains(kinds, event.KindContentMatched) { // the index has no room for a match
+		candidates = append(candidates, auditindex.All{auditindex.Kinds(event.KindContentMatched)})
+	}
 	latest := map[event.RoomID]event.RoomInfo{}
 	err := d.each(ctx, 1, d.State.Offset(), func(e *event.Envelope) error {
-		if len(rooms) > 0 && !asked[e.Room] {
+		if !slices.Contains(kinds, e.Kind()) || len(rooms) > 0 && !asked[textkinds.RoomOf(e)] {
 			return nil
 		}
 		var before, after event.RoomInfo
@@ -69,9 +83,11 @@ func (d *Desk) RoomTexts(ctx context.Context, rooms []event.RoomID) ([]OtherText
 			}
 		case *event.RoomChanged:
 			before, after = latest[e.Room], v.Info
+		case *event.RoomRemoved: // it only repeats the name
+			return nil
 		default:
-			if texts := event.RoomTexts(e.Event); len(texts) > 0 {
-				out = append(out, d.roomText(e, texts))
+			if text := d.declaredText(e); len(text.Texts) > 0 {
+				out = append(out, text)
 			}
 			return nil
 		}
@@ -83,12 +99,11 @@ func (d *Desk) RoomTexts(ctx context.Context, rooms []event.RoomID) ([]OtherText
 			out = append(out, d.roomChange(e, changed))
 		}
 		return nil
-	}, auditindex.All{auditindex.Rooms(rooms...), auditindex.Kinds(kinds...)})
+	}, candidates...)
 	for i := range out {
-		_, exists := d.State.Room(out[i].Room)
-		out[i].RoomName, out[i].RoomRemoved = latest[out[i].Room].Name, !exists
-		if out[i].Room == "" {
-			out[i].RoomName, out[i].RoomRemoved = event.ProfilesName, false
+		if room := out[i].Room; room != "" {
+			_, exists := d.State.Room(room)
+			out[i].RoomName, out[i].RoomRemoved = latest[room].Name, !exists
 		}
 	}
 	return out, err
@@ -108,10 +123,28 @@ func changedTexts(before, after *event.RoomInfo) []RoomText {
 	return changed
 }
 
-func (d *Desk) roomText(e *event.Envelope, texts []string) OtherText {
-	text := d.otherText(e.Room, e.By, e.At, e.Offset)
-	text.Kind, text.Text, text.Texts = KindText, "["+e.Kind().String()+"] "+strings.Join(texts, "; "), texts
-	return text
+// declaredText returns the entry for an event. It is empty if the event has no text that is searched.
+func (d *Desk) declaredText(e *event.Envelope) OtherText {
+	var texts []string
+	var kind *textkinds.Kind
+	for text := range textkinds.Of(e) {
+		if isSearched(text.Kind) {
+			texts, kind = append(texts, text.Value), text.Kind
+		}
+	}
+	if kind == nil {
+		return OtherText{}
+	}
+	entry, label := d.otherText(textkinds.RoomOf(e), e.By, e.At, e.Offset), e.Kind().String()
+	entry.Kind = KindText
+	switch kind {
+	case textkinds.BlockedTexts:
+		entry.Kind, label = KindBlocked, "blocked, never posted"
+	case textkinds.Profiles:
+		entry.RoomName = event.ProfilesName
+	}
+	entry.Text, entry.Texts = "["+label+"] "+strings.Join(texts, "; "), texts
+	return entry
 }
 
 func (d *Desk) roomChange(e *event.Envelope, changed []RoomText) OtherText {

@@ -8,7 +8,8 @@ const hasEventsOutsideRooms = ["csv", "jsonl"];
  * @param {Record<string, any>} asked the parameters of the export
  * @returns {string[]}
  */
-export function contentsOf({ user, room, withhold_room, with_rooms, with_conversations, selected_only, format }) {
+export function contentsOf(asked) {
+  const { user, room, withhold_room, with_rooms, with_conversations, selected_only, format } = asked;
   const chosen = room ? "the chosen rooms" : "all rooms and direct conversations";
   const places = withhold_room ? chosen + ", except the withheld ones" : chosen;
   return [
@@ -19,6 +20,9 @@ export function contentsOf({ user, room, withhold_room, with_rooms, with_convers
     namesRecipients.includes(format) && "The names and addresses of everybody who received these messages",
     hasEventsOutsideRooms.includes(format) &&
       `What else ${user ? "they" : "anybody"} did${room ? " there" : ""}, such as joins, reads and searches`,
+    hasEventsOutsideRooms.includes(format) &&
+      !(asked.without_policy_matches || room || withhold_room) &&
+      "Policy matches with the names and terms of their policies, blocked texts and review notes",
     !selected_only &&
       (user || room || withhold_room) &&
       "For the proof: who did what and when in all other rooms, and who their members are, but no texts",

@@ -3,7 +3,7 @@
 import { el, fill } from "../client/base/dom.js";
 import { contentsOf } from "./casecontents.js";
 import { dayFields, endOf, startOf } from "./days.js";
-import { linkButton, warningText, withConversations, withRooms } from "./deskparts.js";
+import { linkButton, warningText, withConversations, withMatches, withRooms } from "./deskparts.js";
 import { downloadLink, outcomeArea } from "./downloads.js";
 import { form } from "./form.js";
 import { remember } from "./links.js";
@@ -78,6 +78,7 @@ function show({ main, query, signal }) {
           "Such as privileged conversations. " +
           "The export counts their messages, and has neither their names nor their content.",
       },
+      withMatches,
       ...dayFields("since", "until", [since, until]),
       {
         name: "format",
@@ -112,18 +113,27 @@ function show({ main, query, signal }) {
       selected_only: query.get("selected_only") ?? true,
       with_rooms: query.get("with_rooms") ?? true,
       with_conversations: query.get("with_conversations"),
+      policy_matches: query.get("policy_matches"),
       purpose: query.get("purpose") ?? purpose(),
     },
-    async run({ purpose: why, format, selected_only: only, with_conversations: conversations, ...values }) {
-      const direct = (conversations && !ofEverybody(values)) || null;
+    async run({ purpose: why, format, selected_only: only, policy_matches: matches, ...values }) {
+      const direct = (values.with_conversations && !ofEverybody(values)) || null;
       const what = { ...values, selected_only: only || null, with_conversations: direct };
       const [from, to] = [startOf(values.since), endOf(values.until)];
       const received = (values.with_rooms && !ofEverybody(values)) || null;
-      const asked = { ...what, with_rooms: received, since: from, until: to, purpose: why };
+      const asked = {
+        ...what,
+        with_rooms: received,
+        without_policy_matches: !matches || null,
+        since: from,
+        until: to,
+        purpose: why,
+      };
       if (Date.parse(from) > Date.parse(to)) {
         throw Object.assign(new Problem({ detail: "the end is before the start" }), { field: "until" });
       }
-      remember(["cases"], { ...what, selected_only: only, format: format === "csv" ? null : format });
+      const switches = { selected_only: only, policy_matches: matches || null };
+      remember(["cases"], { ...what, ...switches, format: format === "csv" ? null : format });
       forget();
       const mine = choice;
       const n = await get("/case/count", { ...asked, version }, signal);

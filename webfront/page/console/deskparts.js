@@ -31,7 +31,7 @@ import { address, at, may, some } from "./request.js";
  * @property {boolean} [imported]
  * @property {boolean} [by_admin]
  * @property {boolean} [hidden]
- * @property {"room_change" | "upload" | "text"} [kind] if it is no message
+ * @property {"room_change" | "upload" | "text" | "blocked"} [kind] if it is no message
  */
 
 /**
@@ -66,12 +66,26 @@ export const withConversations = {
   implied: (form) => form.with_rooms,
 };
 
+/** @type {import("./fields.js").Field} */
+export const withMatches = {
+  name: "policy_matches",
+  label: "With policy matches",
+  kind: "switch",
+  help:
+    "This can reveal confidential watch lists. It also adds blocked texts, reviews, " +
+    "and administrators’ reads, refusals, reasons, approvals and legal holds.",
+};
+
 /**
  * warningText returns a warning of the server as a sentence, with the console's switch in the place of an option.
  * @param {string} text
  */
 export const warningText = (text) =>
-  text[0].toUpperCase() + text.slice(1).replace(/add --with-rooms, .*? API/u, `turn on “${withRooms.label}”.`);
+  text[0].toUpperCase() +
+  text
+    .slice(1)
+    .replace(/add --with-rooms, .*? API/u, `turn on “${withRooms.label}”.`)
+    .replace(/add --without-policy-matches, .*? API/u, `turn off “${withMatches.label}”.`);
 
 /** @param {string} time in RFC 3339 */
 export const stamp = (time) => el("time", { datetime: new Date(time).toISOString(), title: time }, spoken(time));
@@ -165,7 +179,8 @@ export const content = (room, v, words = "") =>
 /** @param {Version} v is named by this number in refusals and cases */
 export function numbered(v) {
   if (v.kind) {
-    return badge({ upload: "Upload", text: "Other text", room_change: "Change of the room" }[v.kind]);
+    const names = { upload: "Upload", text: "Other text", room_change: "Change of the room", blocked: "Blocked text" };
+    return badge(names[v.kind]);
   }
   return el("small", { class: "dim" }, "Message " + v.message_id);
 }

@@ -42,7 +42,7 @@ export const search = {
       ["A room", href(["search", "room"]), what === "room"],
       ["A person", href(["search", "person"]), what === "person"],
     ]);
-    const finds = "Messages, file names, topics and room names, in all rooms: also what was edited or withdrawn later.";
+    const finds = "Messages, file names, topics and room names, in all rooms: also edited, withdrawn or blocked texts.";
     view.main.append(heading("Search", finds), ways);
     return what === "room" ? chooseRoom(view) : what === "person" ? choosePerson(view) : showSearch(view);
   },
@@ -191,7 +191,8 @@ async function hits(values, signal) {
     return { first: items[0], more: page.total > page.rows.length };
   });
   more.hidden = total <= rows.length;
-  const everything = total === rows.length && !user_uri && !room; // then a case is about the rooms of the hits
+  const inRooms = rows.every((h) => h.room_id && h.kind !== "blocked");
+  const everything = total === rows.length && inRooms && !user_uri && !room; // then a case is about these rooms
   const rooms = everything ? [...new Set(rows.map((h) => h.room_name))] : room;
   const period = { since: start_date, until: end_date };
   const toHold = { user_uri, with_rooms, with_conversations, rooms: room, start_date, end_date };
@@ -209,6 +210,9 @@ async function hits(values, signal) {
 
 /** @param {Hit} h */
 function roomOf(h) {
+  if (!h.room_id) {
+    return h.room_name || "no room";
+  }
   return h.room_removed ? el("bdi", {}, h.room_name + " (removed)") : link(h.room_name, ["search", "room", h.room_id]);
 }
 
@@ -243,7 +247,7 @@ const hit = (h, words) =>
         threadLink(h.room_id, h, { words }),
       ),
       content(h.room_id, h, words),
-      !h.room_removed && el("p", { class: "leads" }, ...leadsOf(h, words)),
+      Boolean(h.room_id) && !h.room_removed && el("p", { class: "leads" }, ...leadsOf(h, words)),
     ),
   );
 

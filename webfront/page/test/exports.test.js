@@ -63,5 +63,7 @@ test("the contents of an export follow its switches and its format", () => {
   assert.doesNotMatch(contents({}), /received|other rooms/u);
   assert.match(contents({ with_conversations: true }), /direct messages that they received/u);
   assert.match(contents({ format: "rsmf" }), /everybody who received/u);
+  assert.match(contents({}), /Policy matches/u);
+  assert.doesNotMatch(contents({ without_policy_matches: true }), /Policy matches/u);
   assert.match(contents({ selected_only: null }), /other rooms/u);
 });

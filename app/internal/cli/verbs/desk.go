@@ -21,7 +21,7 @@ var (
 
 // AllTexts is an option of the compliance searches. Output for people implies it.
 var AllTexts = Option{Name: "all-texts", Kind: Switch, Query: true,
-	Help: "with --json: also list what is no message, such as topics and names of rooms; other output always has it"}
+	Help: "with --json: also list what is no message, such as topics and blocked texts; other output always has it"}
 
 var matchClause = Option{Name: "match-clause", Value: "CLAUSE", Values: []string{"all", "or", "exact"},
 	Help: "instead of operators: every word (all), any of the words (or), or the words as one phrase (exact)"}

@@ -6,9 +6,12 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"sync"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/past/recipients"
+	"parley/internal/text/plain"
 	"parley/internal/views/threads"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -18,7 +21,8 @@ import (
 
 // AllTexts is a parameter, because programs that were written for earlier releases take each entry for a message.
 var AllTexts = Param{Name: "all_texts", Kind: "boolean",
-	Doc: "also entries that are no messages: names, topics and descriptions of rooms, and uploads never posted"}
+	Doc: "also entries that are no messages: names, topics and descriptions of rooms, profiles, " +
+		"blocked texts, and uploads never posted"}
 
 // Among returns those of some conversations that are among the rooms of a query. No rooms means all.
 func Among(conversations, rooms []event.RoomID) []event.RoomID {
@@ -29,7 +33,7 @@ func Among(conversations, rooms []event.RoomID) []event.RoomID {
 
 // OtherTexts returns what people wrote beside messages in some rooms, or in all, oldest first.
 func (a *Server) OtherTexts(ctx context.Context, d *desk.Desk, rooms []event.RoomID) ([]desk.OtherText, error) {
-	texts, err := d.RoomTexts(ctx, rooms)
+	texts, err := d.SearchedTexts(ctx, rooms)
 	if err != nil {
 		return nil, err
 	}
@@ -48,9 +52,34 @@ func (a *Server) OtherTexts(ctx context.Context, d *desk.Desk, rooms []event.Roo
 func WarnOfOtherTexts(w http.ResponseWriter, matching int) {
 	if matching > 0 {
 		w.Header().Add(adminapi.WarningHeader,
-			fmt.Sprintf("left out: matches that are no messages, such as topics and names "+
+			fmt.Sprintf("left out: matches that are no messages, such as blocked texts, topics and names "+
 				"of rooms (%d). To include them, add --all-texts, or all_texts=true in the API", matching))
 	}
+}
+
+// UnsearchedHeader has the number of files into which a search did not look, with a plus sign if there may be more.
+const UnsearchedHeader = "Parley-Unsearched-Files"
+
+// WarnOfUnsearchedFiles tells into how many files a search for words did not look. Record the search first.
+func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk, q desk.Question,
+	byOthers recipients.Received, texts []desk.OtherText,
+) error {
+	if q.Text == "" || q.After != 0 {
+		return nil
+	}
+	count, complete, err := d.UnsearchedFiles(r.Context(), q, byOthers, texts)
+	if err != nil {
+		return err
+	}
+	number, files := strconv.Itoa(count), plain.Count(count, "file")
+	if !complete {
+		number, files = number+"+", "at least "+files
+	}
+	w.Header().Set(UnsearchedHeader, number)
+	if count > 0 {
+		w.Header().Add(adminapi.WarningHeader, "left out: the contents of "+files+"; a search reads only file names")
+	}
+	return nil
 }
 
 // Desk returns the desk for one request, whose state is from before the request's record.

@@ -32,6 +32,8 @@ func (a *API) caseRoutes() []core.Route {
 		core.WithConversations, core.WithRooms,
 		{Name: "withhold_room", Many: true, Doc: "a room to leave out, such as a privileged conversation; the export " +
 			"counts its messages. A name must mean one room. It implies version 4"},
+		{Name: "without_policy_matches", Kind: "boolean", Doc: "leave out content policies, their matches, blocked " +
+			"texts, reviews, and the records of administrators that can name them. It needs parley-verify 0.6"},
 		{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, {Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"}}
 	form := []core.Param{{Name: "format", Doc: "jsonl, csv, eml, lyncxml, actiance, or rsmf, which implies version 4"},
 		{Name: "option", Many: true, Doc: "option of the format, as NAME=VALUE"},
@@ -77,7 +79,7 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 			return err
 		}
 		core.AddWarnings(w, q.Notes)
-		q.Limits, q.LeftOut = new(event.Disclosure), new(adminapi.ReceivedLeftOut)
+		q.Limits, q.LeftOut, q.HasMatches = new(event.Disclosure), new(adminapi.ReceivedLeftOut), new(bool)
 		select {
 		case a.Rebuilds <- struct{}{}:
 			defer func() { <-a.Rebuilds }()
@@ -100,6 +102,14 @@ func caseQueryOf(r *http.Request) (q adminapi.CaseQuery, err error) {
 	if q.Version, err = strconv.ParseInt(cmp.Or(v.Get("version"), "1"), 10, 64); err != nil || q.Version < 1 {
 		return q, chat.Refuse(chat.CodeInvalid, "version=%q is not the number of a format, such as 2", v.Get("version"))
 	}
+	q.WithoutMatches = v.Get("without_policy_matches") == "true"
+	if q.WithoutMatches && q.Version < adminapi.CaseVersion06 {
+		if v.Has("version") {
+			return q, chat.Refuse(chat.CodeInvalid, "an export without policy matches needs parley-verify 0.6: "+
+				"leave out --for-verifier and --earlier-form, or give version=6 in the API")
+		}
+		q.Version = adminapi.CaseVersion06
+	}
 	if q.Withhold = v.Values["withhold_room"]; len(q.Withhold) > 0 || q.Format == adminapi.CaseFormatRSMF {
 		q.Version = max(q.Version, adminapi.CaseVersion05)
 	}
@@ -114,6 +124,21 @@ func caseQueryOf(r *http.Request) (q adminapi.CaseQuery, err error) {
 		q.Options[name] = value
 	}
 	return q, nil
+}
+
+// caseWarnings says what a Prover has found that the exporter may not expect.
+func caseWarnings(q *adminapi.CaseQuery) []string {
+	warnings := q.LeftOut.Warnings("message")
+	switch {
+	case !*q.HasMatches:
+		return warnings
+	case q.WithoutMatches || len(q.Withhold) > 0:
+		return append(warnings, "policy matches are left out. An expert can still infer from the proof which "+
+			"messages were flagged, but no policy, term or note")
+	}
+	return append(warnings, "this export includes policy matches or other records of supervision. As csv or jsonl, "+
+		"it reveals the names and terms of content policies, blocked texts and review notes. "+
+		"To leave them out, add --without-policy-matches, or without_policy_matches=true in the API")
 }
 
 // zipVersion is the lowest CaseQuery.Version of zip files. Only verifiers that know it can read them.
@@ -132,9 +157,9 @@ func (a *API) countCase(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 	if err != nil {
 		return err
 	}
-	leftOut := q.LeftOut.Warnings("message")
-	core.AddWarnings(w, leftOut)
-	n.Notes = strings.TrimSpace(strings.Join(slices.Concat(q.Notes, leftOut, []string{n.Notes}), "\n"))
+	warnings := caseWarnings(&q)
+	core.AddWarnings(w, warnings)
+	n.Notes = strings.TrimSpace(strings.Join(slices.Concat(q.Notes, warnings, []string{n.Notes}), "\n"))
 	return answer.JSON(w, http.StatusOK, n)
 }
 
@@ -160,7 +185,7 @@ func (x *caseExport) begin(w http.ResponseWriter) error {
 	if err := x.record(); err != nil {
 		return err
 	}
-	core.AddWarnings(w, x.query.LeftOut.Warnings("message"))
+	core.AddWarnings(w, caseWarnings(x.query))
 	return nil
 }
 

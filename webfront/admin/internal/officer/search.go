@@ -98,9 +98,10 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 		return d.FurtherHits(ctx, q, among)
 	})
 	withOthers := v.Get(core.AllTexts.Name) == "true"
+	var texts []desk.OtherText
 	var others []desk.SearchHit
 	if withOthers || q.Text != "" && q.After == 0 {
-		texts, err := a.OtherTexts(r.Context(), d, q.Rooms)
+		texts, err = a.OtherTexts(r.Context(), d, q.Rooms)
 		if err != nil {
 			return err
 		}
@@ -124,6 +125,9 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	core.AddWarnings(w, leftOut.Warnings("hit")) // counts reveal something too, so they follow the record
 	if !withOthers {
 		core.WarnOfOtherTexts(w, len(others))
+	}
+	if err := core.WarnOfUnsearchedFiles(w, r, d, q, byOthers, texts); err != nil {
+		return err
 	}
 	w.Header().Set(core.TotalHeader, strconv.Itoa(hits.Total))
 	if len(hits.Page) == n && hits.Total > n {

@@ -351,6 +351,7 @@ export const words = {
   "Nothing found": "لم يُعثر على شيء",
   "More actions": "إجراءات أخرى",
   "Messages with this sign were imported by {0}.": "الرسائل التي تحمل هذه العلامة استوردها {0}.",
+  "Files whose contents were not searched: {0}": "الملفات التي لم يُبحث في محتواها: {0}",
   "Messages found: {0}": "الرسائل التي عُثر عليها: {0}",
   "It finds messages and files in all rooms that you may read.": "يشمل البحث الرسائل والملفات في كل الغرف التي يحق لك قراءتها.",
   "In": "في",

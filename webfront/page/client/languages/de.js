@@ -351,6 +351,7 @@ export const words = {
   "Nothing found": "Nichts gefunden",
   "More actions": "Weitere Aktionen",
   "Messages with this sign were imported by {0}.": "Nachrichten mit diesem Zeichen wurden von {0} importiert.",
+  "Files whose contents were not searched: {0}": "Dateien, deren Inhalt nicht durchsucht wurde: {0}",
   "Messages found: {0}": "Gefundene Nachrichten: {0}",
   "It finds messages and files in all rooms that you may read.": "Gefunden werden Nachrichten und Dateien in allen Räumen, die Sie lesen dürfen.",
   "In": "In",

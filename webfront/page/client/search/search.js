@@ -42,6 +42,7 @@ export class Search {
   #hint = "";
   #whyPlain = ""; // why the operators were taken as words
   #status = el("p", { role: "status", class: "dim" });
+  #unsearched = el("p", { class: "dim", "aria-live": "polite", hidden: true });
   #list = el("ul", { class: "hits" });
   #end = el("div");
 
@@ -80,7 +81,7 @@ export class Search {
         el("button", { type: "submit", class: "main" }, say("Search")),
       ),
       filterBar(filters, state, go),
-      el("section", { "aria-label": say("Search results") }, this.#status, this.#list, this.#end),
+      el("section", { "aria-label": say("Search results") }, this.#status, this.#unsearched, this.#list, this.#end),
     );
     this.#ask(0);
   }
@@ -128,10 +129,15 @@ export class Search {
       this.#show();
       if (before) {
         this.#list.children[known.length]?.querySelector("a")?.focus(); // the button is gone
+      } else {
+        const files = `${found.unsearched_files ?? 0}${found.more_unsearched ? "+" : ""}`;
+        this.#unsearched.hidden = !found.unsearched_files;
+        fill(this.#unsearched, found.unsearched_files > 0 && say("Files whose contents were not searched: {0}", files));
       }
     } catch (e) {
       if (!before) {
         this.#hits = []; // they may be outdated
+        this.#unsearched.hidden = true;
         fill(this.#list);
       }
       reloadWhenConnected(e, this.#end, () => this.#ask(before));
