@@ -22,6 +22,7 @@ step_goldens() {
 # These pages are made from openapi.yaml, which the step before writes.
 step_pages() {
   run_tests ./compliance 'Page$' -update
+  run_tests ./internal/text/textkinds 'Page$' -update
   run_tests ./app/internal/cli 'Page$' -update
   run_tests ./app/internal/manual 'Page$' -update
   run_tests ./app/internal/node 'TestMetricsPage$|TestJobsPage$' -update

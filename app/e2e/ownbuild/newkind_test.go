@@ -85,13 +85,14 @@ import (
 )
 `
 
-// buildWithKnocks follows the manual's steps for a kind of event, its command and its CLI command, in seven files of
+// buildWithKnocks follows the manual's steps for a kind of event, its command and its CLI command, in eight files of
 // a copy of the source. It returns a directory with the programs.
 func buildWithKnocks(t *testing.T) string {
 	t.Helper()
 	module, programs := copyOfSource(t), t.TempDir()
 	for _, edit := range []struct{ file, anchor, inserted, appended string }{
 		{file: "log/event/rooms.go", appended: codeOfManual(t, "//wiregen:kind")},
+		{file: "internal/text/textkinds/table.go", appended: "var " + codeOfManual(t, "declare(Kind{")},
 		{file: "internal/rules/chatcmd/rooms.go", appended: codeOfManual(t, "type Knock struct")},
 		{file: "projections/chat/commands.go", anchor: "\tcommand(1, ", inserted: codeOfManual(t, "Decider.Knock")},
 		{file: "webfront/admin/messages.go", anchor: `{Method: "POST", Path: "/rooms/{room}/clear"`,

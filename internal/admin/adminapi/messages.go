@@ -93,5 +93,5 @@ type FoundMessage struct {
 	Author   event.Principal `json:"author" doc:"the same as by"`
 	Text     string          `json:"text" doc:"the same as body"`
 
-	Kind string `json:"kind,omitempty" doc:"with all_texts, for no message: room_change, upload, blocked or text"`
+	Kind string `json:"kind,omitempty" doc:"if it is no message: room_change, upload, blocked or text"`
 }

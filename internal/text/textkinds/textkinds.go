@@ -65,7 +65,7 @@ type Search uint8
 // The searches.
 const (
 	NotSearched Search = iota + 1
-	AsMessage          // all searches, by the search index
+	AsMessage          // every compliance search, as a part of a message
 	AsOtherText        // the compliance search of all texts
 )
 

@@ -21,7 +21,7 @@ const (
 
 // Other describes an entry of a search or a conversation that is no message. It is empty for a message.
 type Other struct {
-	Kind    string     `json:"kind,omitempty" doc:"with all_texts, for no message: room_change, upload, blocked or text"`
+	Kind    string     `json:"kind,omitempty" doc:"if it is no message: room_change, upload, blocked or text"`
 	Changed []RoomText `json:"changed,omitempty" doc:"of a room_change; text has the same for people"`
 }
 
