@@ -13,8 +13,9 @@ import (
 func TestSearchesCountUnsearchedFiles(t *testing.T) {
 	t.Parallel()
 	p := newTextPool(t, 1)
-	edited := p.post(p.alice, "two files", p.upload("a.txt"), p.upload("b.txt"))
-	p.asAlice(`PUT %s/posts/%d {"key":"edit","text":"the same two"}`, p.room, edited)
+	two := p.upload("a.txt") + "," + p.upload("b.txt")
+	edited := p.post(p.alice, "two files", two)
+	p.asAlice(`PUT %s/posts/%d {"key":"edit","text":"the same two","files":[%s]}`, p.room, edited, two)
 	for _, action := range []string{"hide", "remove"} {
 		id := p.post(p.alice, action, p.upload(action+".txt"))
 		p.admin(`POST %s/messages/remove {"id":%d,%q:true}`, p.room, id, action)
