@@ -61,7 +61,8 @@ func TestContentPoliciesDecide(t *testing.T) {
 	expect(alice, 0, post("a discount for lunch"), "posted")
 	s.contentPolicy("traces", event.ContentPolicyInfo{Action: event.ActionFlag, Operators: true}, "delete AND chat")
 	expect(alice, 0, post("this chat"), "posted")
-	expect(alice, 0, &Post{Room: room, Title: "Delete", Text: "this chat"}, "posted delete AND chat flagged()")
+	story := &Post{Room: room, Story: true, Title: "Delete", Text: "this chat"}
+	expect(alice, 0, story, "posted delete AND chat flagged()")
 	expect(alice, 0, post("oak oak"), "posted oak flagged()")
 	expect(alice, ScreenOverridden, post("oak"), "posted oak flagged()")
 	expect(alice, 0, post("oak, sure"), "content_warning:think")

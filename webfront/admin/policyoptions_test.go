@@ -93,7 +93,7 @@ func TestReviewHighlightsOperands(t *testing.T) {
 		Action: event.ActionFlag, Terms: []string{"NOW AND (buy OR sell)"}, Operators: true, ExactCase: true,
 	}
 	s.pool.Must(t, chat.Origin{By: "admin:boss"}.AsPool(), &chatcmd.SetContentPolicy{Name: "Tickers", Info: info})
-	s.write("alice", chat.Post{Title: "NOW:", Text: "buy now"})
+	s.write("alice", chat.Post{Story: true, Title: "NOW:", Text: "buy now"})
 	if got := textUnderReview(s.display(s.listed("", s.carol)[0], s.carol)); got != "[NOW]:[buy] now" {
 		t.Error(got)
 	}
