@@ -51,6 +51,8 @@ var unwritten = map[string]string{
 	"approval_asked.Action": "the program", "trace_started.Address": "an IP address",
 	"content_matched.Written": "a fixed list", "approval_asked.Effects.Kind": "a fixed list",
 	".ClientLanguage": "the tag of a language",
+
+	"preferences_set.Words": "empty since format 0.6", "message_reported.Report.Note": "empty since format 0.6",
 }
 
 // marked is a pool with marked texts. Those with "canary" are in other rooms or in none. Those with "sibling" are in the lobby,
@@ -320,7 +322,7 @@ func (m *marked) supervise(user event.Principal, room event.RoomID, x func() str
 	item := chatcmd.ItemFacts{ID: event.ReviewItem{Supervision: 1, Offset: m.Head()}, Author: user}
 	m.do(user, &chatcmd.ReportMessage{
 		Report: event.Report{Room: room, MessageID: 1, Offset: 1, Reason: event.ReportOther, Note: x()}})
-	report := chatcmd.ItemFacts{ID: event.ReviewItem{Offset: m.Head()}, Reporter: user}
+	report := chatcmd.ItemFacts{ID: event.ReviewItem{Offset: m.Head() - 1}, Reporter: user} // its note follows
 	for _, facts := range []chatcmd.ItemFacts{item, report} {
 		m.Must(chat.Request{Origin: chat.Origin{By: "admin:officer", Node: "n1"}.AsAdministrator(officer),
 			Command: &chatcmd.ReviewItems{

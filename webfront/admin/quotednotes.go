@@ -15,9 +15,10 @@ func (a *API) eraseNotesBefore(ctx context.Context, removals []chat.Request, not
 	if len(notes) == 0 {
 		return nil
 	}
-	s := a.Pool.Scratch()
+	s, env := a.Pool.Scratch(), a.core.TrialEnv()
+	env.Trial = false // a trial needs neither an approval nor a fresh sign-in
 	for _, request := range removals {
-		if _, err := chat.Decide(s, request, chat.Env{At: a.Now(), NewID: a.NewID}); err != nil {
+		if _, err := chat.Decide(s, request, env); err != nil {
 			return err
 		}
 	}

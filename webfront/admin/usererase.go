@@ -56,8 +56,7 @@ func (a *API) eraseUser(w http.ResponseWriter, r *http.Request, o chat.Origin, _
 	}
 	command := (*chatcmd.OrderErasure)(order)
 	if core.AsksWhatIf(r) {
-		env := chat.Env{At: a.Now(), NewID: a.NewID, Trial: true}
-		would, err := chat.Decide(a.Pool.Scratch(), chat.Request{Origin: o, Command: command}, env)
+		would, err := chat.Decide(a.Pool.Scratch(), chat.Request{Origin: o, Command: command}, a.core.TrialEnv())
 		if err != nil {
 			return err
 		}

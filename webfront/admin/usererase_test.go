@@ -284,7 +284,7 @@ func TestNotesThatQuoteGoWithTheirMessage(t *testing.T) {
 		t.Errorf("the removal reveals the report: %q, %v", warnings, preview.Events)
 	}
 	p.eraseLeftovers()
-	p.erased(quoting)
+	p.erased()
 	want[admin.Removed](p.fixture, 200, "DELETE", "/holds/reporter", "")
 	p.eraseLeftovers()
 	p.erased(quoting, report+1)

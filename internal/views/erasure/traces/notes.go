@@ -111,16 +111,16 @@ func (f *Finder) itemOf(ctx context.Context, n *note) (reviews.Item, error) {
 	return item, err
 }
 
-// keepsNote reports whether a note must stay for now. It counts as a text of its writer and of the item's author.
+// keepsNote reports whether a note must stay for now. What covers its item's text or its report also covers it.
 func (h *holdings) keepsNote(n *note, item *reviews.Item) (bool, error) {
 	if n.isOfReport() && !h.s.Uses(event.Format06) { // release 0.5 takes its absence for damage
 		return true, nil
 	}
-	written := n.written
-	if n.byReporter {
-		written.by = item.Reporter
+	related := []trace{n.written, {offset: item.Text, by: item.Author, at: item.WrittenAt}}
+	if item.IsReport() {
+		related = append(related, trace{offset: item.ID.Offset, by: item.Reporter, at: item.QueuedAt})
 	}
-	keep, err := h.coverAny(item.Room, written, trace{offset: item.Text, by: item.Author, at: item.WrittenAt})
+	keep, err := h.coverAny(item.Room, related...)
 	return keep != nil && n.kind().Held, err
 }
 
