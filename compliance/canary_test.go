@@ -197,7 +197,6 @@ func newMarked(t *testing.T) *marked {
 	person, _ := m.State().People().At(mallory, m.State().At())
 	admin(&chatcmd.SyncPicture{Person: person.ID, Checksum: 1, JPEG: []byte(x())})
 	admin(&chatcmd.ClearProfile{Person: person.ID})
-	m.do(mallory, &chat.SetPreferences{Fields: []string{"theme"}, To: event.Preferences{Theme: "dark"}})
 	admin(&chatcmd.OrderErasure{Person: person.ID, Addresses: m.State().People().Find(mallory), UpTo: 1})
 	m.do(mallory, &chat.PublishSetting{Setting: setting})
 	m.do(mallory, &chat.RemoveSetting{Category: setting.Category, Instance: 1})

@@ -102,9 +102,7 @@ func (h *Hub) tell(of *notices.Notice) {
 }
 
 // kindsOfMe are the kinds of events by which users change their preferences and their profile.
-var kindsOfMe = []event.Kind{
-	event.KindPreferencesSet, event.KindNotificationWordsSet, event.KindProfileSet, event.KindPictureSet,
-}
+var kindsOfMe = []event.Kind{event.KindPreferencesSet, event.KindProfileSet, event.KindPictureSet}
 
 func changesOwnName(e *event.Envelope, before *chat.State) bool {
 	changed, ok := e.Event.(*event.UserChanged)

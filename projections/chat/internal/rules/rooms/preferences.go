@@ -76,10 +76,8 @@ func (d Decider) SetPreferences(c *SetPreferences) (rules.Decision, error) {
 	if !slices.Equal(p.Words, old.Words) {
 		events = append(events, d.Draft("", &event.NotificationWordsSet{Words: p.Words}))
 	}
-	p.Words, old.Words = nil, nil
-	if !bytes.Equal(wire.Marshal(&p), wire.Marshal(&old)) {
-		events = append(events, d.Draft("", (*event.PreferencesSet)(&p)))
-	}
+	p.Words = nil
+	events = append(events, d.Draft("", (*event.PreferencesSet)(&p))) // it tells the user's devices of any change
 	return rules.Decision{Events: events}, nil
 }
 
