@@ -67,6 +67,7 @@ func TestExaminersQuestion(t *testing.T) {
 
 // reportBeforeAnyOfficer returns the console of Carol, who becomes an officer after the report.
 func reportBeforeAnyOfficer(t *testing.T, p *place) *browser {
+	p.verb(t, "admin", "set", "connie@contoso.test", "--roles-set", "auditor")
 	b := open(t, p.driver, p.page(1), "en")
 	b.click(`//button[.="Bob"]`)
 	b.click(lobby)
