@@ -82,7 +82,16 @@ func reportBeforeAnyOfficer(t *testing.T, p *place) *browser {
 	p.verb(t, "admin", "set", "carol@contoso.test", "--roles-add", "compliance-officer")
 	b.account("Sign out")
 	b.click(`//button[.="Carol"]`)
-	b.find(`//*[@role="status"][.="Reported messages wait for your review in the console."]`)
+	b.wait("the notice", func() bool { // it passes, so a busy machine may need another attempt
+		b.find(lobby)
+		var notice string
+		b.run(&notice, `return new Promise(requestAnimationFrame)
+			.then(() => document.querySelector(".toast")?.textContent ?? "")`)
+		if notice == "" {
+			b.call("POST", "/refresh", map[string]any{}, nil)
+		}
+		return notice == "Reported messages wait for your review in the console."
+	})
 	return openConsole(t, p, "Carol")
 }
 

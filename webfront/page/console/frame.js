@@ -126,7 +126,6 @@ export function run(pages, me, organisation) {
       el("div", { class: "grow" }, el("strong", { class: "cut" }, organisation), el("small", {}, "Console")),
       opener,
     ),
-    ...mine.filter((p) => p.notice).map((p) => noticeOf(p, running.signal)),
     el(
       "div",
       { class: "links" },
@@ -139,6 +138,7 @@ export function run(pages, me, organisation) {
         mine.filter((p) => p.section === "Settings"),
       ),
     ),
+    ...mine.filter((p) => p.notice).map((p) => noticeOf(p, running.signal)),
     help,
     el(
       "div",

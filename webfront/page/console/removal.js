@@ -216,7 +216,7 @@ export const removal = {
     const earlier = linkButton("See what was removed", ["activity"], { about: "removals" });
     main.append(
       heading("Removal", "Erase messages for good, or hide them from users.", earlier),
-      may("message.remove") ? removalView() : banner("", "Only an administrator can remove or hide messages."),
+      may("message.remove") ? removalView() : banner("", "Only an administrator can remove or hide messages here."),
       erasureCard(),
     );
   },

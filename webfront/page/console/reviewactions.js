@@ -11,12 +11,14 @@ import { at, send } from "./request.js";
 export const offers = {
   hide: {
     label: "Hide",
+    result: "hidden",
     effect:
       "Users no longer see this message, its versions or its files. You cannot undo this. " +
       "Nothing is erased: auditors, exports and feeds still get the message.",
   },
   hold: {
     label: "Hold",
+    result: "held",
     effect:
       "A legal hold keeps all that the author wrote on that day (UTC) from retention and removal. " +
       "It names the author and the day, but no room or message. You can change or release it under Legal holds.",
@@ -24,13 +26,22 @@ export const offers = {
 };
 
 /**
- * takeAction asks for a confirmation, and then hides or holds.
+ * takeAction asks for a confirmation, and then hides or holds. It adds the action to the item without asking the
+ * server: in the audit log, a read of a report right after the action would link the two.
  * @param {import("./reviewitem.js").Details} item @param {keyof typeof offers} kind
  * @returns {Promise<unknown>} undefined if the user has cancelled
  */
 export function takeAction(item, kind) {
-  const { label, effect } = offers[kind];
-  const run = () => send("POST", at`/review/items/${item.item}/${kind}`);
+  const { label, result, effect } = offers[kind];
+  const run = async () => {
+    const { hold } = await send("POST", at`/review/items/${item.item}/${kind}`);
+    item.actions ??= [];
+    if (!item.actions.some((taken) => taken.action === result && taken.hold === hold)) {
+      item.actions.push({ action: result, name: "you", at: new Date().toISOString(), hold });
+    }
+    item[`may_${kind}`] = false;
+    return true;
+  };
   return formDialog(
     `${label}: item ${item.item}`,
     { fields: [], submit: item.action_warning ? label + " anyway" : label, danger: kind === "hide", run },

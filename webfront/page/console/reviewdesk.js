@@ -160,8 +160,8 @@ export class ReviewDesk {
   /** @param {keyof typeof offers} kind */
   async #act(kind) {
     const [item] = this.#display?.chosen() ?? [];
-    if (item && this.#current && (await takeAction(item, kind))) {
-      await this.#open(this.#current);
+    if (item && (await takeAction(item, kind))) {
+      this.#present(itemDisplay(item));
     }
   }
 
@@ -240,8 +240,13 @@ export class ReviewDesk {
     /** @type {Details[]} */
     const items = await get("/review/context", query, this.signal).finally(() => fill(this.#shown));
     items.forEach(({ item, verdict }) => verdict && this.#queue.update(item, verdict));
-    this.#display = draw(items);
-    const { head, body } = this.#display;
+    this.#present(draw(items));
+  }
+
+  /** @param {import("./reviewitem.js").Display} display */
+  #present(display) {
+    this.#display = display;
+    const { head, body } = display;
     fill(this.#shown, head, body);
     centre(head, "mark");
     centre(body, "[aria-current]");
