@@ -150,3 +150,31 @@ func TestReviewQueuesCountWaitingReports(t *testing.T) {
 		}
 	}
 }
+
+func TestReviewListAfterAnErasure(t *testing.T) {
+	s := newSupervised(t)
+	s.succeeds("PUT", "/content-policies/Cards", `{"action":"flag","terms":["card"]}`)
+	s.write("alice", chat.Post{Text: "card 4000123412341234"})
+	s.decide(s.listed("", s.officer)[0], "violation", "she posted card 4000123412341234")
+	s.succeeds("POST", "/rooms/Lobby/messages/remove", `{"id":4,"remove":true}`)
+	if _, err := s.pool.Log.Erase(t.Context(), s.head()); err != nil {
+		t.Fatal(err)
+	}
+	row := s.table("verdict=violation", s.officer)[0]
+	if row["Note"] != "(note erased)" || !strings.HasPrefix(row["Actions"], "removed by ") {
+		t.Errorf("%q", row)
+	}
+	w := s.do("GET", "/review/items?status=all&policy=Cards", "", s.officer...)
+	if warning := w.Header().Get(adminapi.WarningHeader); !strings.Contains(warning, "erased with their texts: 1.") {
+		t.Errorf("the filter by policy warns %q, and finds %s", warning, w.Body)
+	}
+}
+
+func TestReviewListEndsAtABarrier(t *testing.T) {
+	s := newSupervised(t)
+	item := s.write("alice", chat.Post{Text: "a deal"})
+	s.drawSample()
+	s.wantItems("status=all", s.carol, item)
+	s.succeeds("POST", "/walls", `{"name":"Deals","between":"alice","and":"carol"}`)
+	s.wantItems("status=all", s.carol)
+}
