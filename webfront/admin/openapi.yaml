@@ -761,6 +761,11 @@ components:
         review_unknown:
           description: why the items could not be counted
           type: string
+        subject_problems:
+          description: controls that no longer cover what they name
+          items:
+            $ref: '#/components/schemas/Finding'
+          type: array
         waiting_crossings:
           description: wall crossings that wait for an approval
           type: integer
@@ -859,11 +864,22 @@ components:
           items:
             type: string
           type: array
+        exact_case:
+          description: words and phrases match only in their own case
+          type: boolean
         name:
           type: string
+        notes:
+          description: 'for people: what it names, but no longer covers'
+          items:
+            type: string
+          type: array
         notice:
           description: for the author of a text that is warned of or blocked
           type: string
+        operators:
+          description: a line may have AND, OR, NOT and NEAR/5
+          type: boolean
         revision:
           type: integer
         term_count:
@@ -897,9 +913,15 @@ components:
         encoding:
           description: code page of that file, if it is not UTF-8 or UTF-16
           type: string
+        exact_case:
+          description: words and phrases match only in their own case
+          type: boolean
         notice:
           description: for the author of a text that is warned of or blocked
           type: string
+        operators:
+          description: a line may have AND, OR, NOT and NEAR/5
+          type: boolean
         revision:
           description: fail if the policy has another revision
           type: integer
@@ -923,7 +945,10 @@ components:
           description: skipped, because the author's text was erased or replaced
           type: integer
         imported:
-          description: skipped, because no policy checks imports
+          description: 'imported messages that were skipped: 0 since release 0.6'
+          type: integer
+        imported_checked:
+          description: of the checked messages, those that were imported
           type: integer
         matched:
           description: of these, those that match
@@ -1678,6 +1703,14 @@ components:
             type: integer
           type: array
       type: object
+    ErasedTexts:
+      properties:
+        count:
+          description: missing if it could reveal a report or a flag
+          type: integer
+        kind:
+          type: string
+      type: object
     EscalateItem:
       properties:
         note:
@@ -2149,7 +2182,7 @@ components:
           description: who imported the message; without it, the author posted it here
           type: string
         kind:
-          description: 'with all_texts, if it is no message: room_change, upload or text'
+          description: 'if it is no message: room_change, upload, blocked or text'
           type: string
         links:
           description: its files and other links
@@ -2379,7 +2412,7 @@ components:
             type: string
           type: array
         notes:
-          description: 'for people: who is not held, although one may expect it'
+          description: 'for people: what is not held, although one may expect it'
           items:
             type: string
           type: array
@@ -2695,6 +2728,17 @@ components:
       type: object
     ItemInContext:
       properties:
+        action_summary:
+          description: the kinds of these actions, for people
+          type: string
+        action_warning:
+          description: how these actions can reveal a reporter
+          type: string
+        actions:
+          description: what was done with the text, here or elsewhere; oldest first
+          items:
+            $ref: '#/components/schemas/ReviewAction'
+          type: array
         at:
           description: when the text was written
           type: string
@@ -2721,11 +2765,25 @@ components:
           items:
             $ref: '#/components/schemas/ReviewMatch'
           type: array
+        may_hide:
+          description: the caller can hide the message from users
+          type: boolean
+        may_hold:
+          description: the caller can put the text under a legal hold
+          type: boolean
         message_id:
           description: the version under review, if the text was posted
           type: integer
+        note:
+          description: of the last verdict, for people
+          type: string
         overdue:
           type: boolean
+        policies:
+          description: content policies that match; erased with the text
+          items:
+            type: string
+          type: array
         report:
           $ref: '#/components/schemas/ReviewReport'
         room:
@@ -2736,7 +2794,7 @@ components:
         room_removed:
           type: boolean
         sources:
-          description: sample, flagged, overridden, blocked, reported or repeated
+          description: sample, file, flagged, overridden, blocked, reported or repeated
           items:
             type: string
           type: array
@@ -2816,6 +2874,20 @@ components:
           type: string
         subject:
           description: the feed or directory, if the job runs separately for each
+          type: string
+      type: object
+    KeptTexts:
+      properties:
+        cause:
+          description: a fixed word, such as hold, minimum_retention, feed or review
+          type: string
+        count:
+          description: missing if they are not counted; there may then be none
+          type: integer
+        kind:
+          type: string
+        why:
+          description: for people
           type: string
       type: object
     Key:
@@ -3646,7 +3718,7 @@ components:
           description: expired messages kept by a legal hold, or by an earlier shortest retention
           type: integer
         messages:
-          description: purged messages
+          description: purged messages; those that an open review needs go later
           type: integer
         offset:
           description: 'offset of the last event; 0: none'
@@ -3660,7 +3732,7 @@ components:
           description: messages up to this time have expired
           type: string
         waiting:
-          description: expired messages that wait for a feed or a review
+          description: expired messages that wait for a feed
           type: integer
         what_if:
           description: nothing was purged; the other fields say what would be
@@ -3981,8 +4053,31 @@ components:
           description: why the node could not make the lists
           type: string
       type: object
+    ReviewAction:
+      properties:
+        action:
+          description: 'hidden, held, removed, replaced, or expired: by retention'
+          type: string
+        at:
+          type: string
+        by:
+          type: string
+        hold:
+          description: a legal hold in force; by and at say who has set it, and when
+          type: string
+        name:
+          type: string
+      type: object
     ReviewItem:
       properties:
+        action_summary:
+          description: the kinds of these actions, for people
+          type: string
+        actions:
+          description: what was done with the text, here or elsewhere; oldest first
+          items:
+            $ref: '#/components/schemas/ReviewAction'
+          type: array
         at:
           description: when the text was written
           type: string
@@ -4001,15 +4096,23 @@ components:
         message_id:
           description: the version under review, if the text was posted
           type: integer
+        note:
+          description: of the last verdict, for people
+          type: string
         overdue:
           type: boolean
+        policies:
+          description: content policies that match; erased with the text
+          items:
+            type: string
+          type: array
         room:
           description: name; empty if the text is of no room
           type: string
         room_id:
           type: string
         sources:
-          description: sample, flagged, overridden, blocked, reported or repeated
+          description: sample, file, flagged, overridden, blocked, reported or repeated
           items:
             type: string
           type: array
@@ -4022,6 +4125,11 @@ components:
         verdict:
           description: the latest one
           type: string
+        verdicts:
+          description: oldest first; the last one counts
+          items:
+            $ref: '#/components/schemas/ReviewVerdict'
+          type: array
       type: object
     ReviewMatch:
       properties:
@@ -4039,6 +4147,9 @@ components:
           description: including escalated and overdue items
           type: integer
         overdue:
+          type: integer
+        reports:
+          description: the reported messages that wait for the caller
           type: integer
         supervision:
           description: name; empty for the queue of the compliance officers
@@ -4425,7 +4536,7 @@ components:
           description: it was posted in another system
           type: boolean
         kind:
-          description: 'with all_texts, if it is no message: room_change, upload or text'
+          description: 'if it is no message: room_change, upload, blocked or text'
           type: string
         message_id:
           type: integer
@@ -4532,7 +4643,7 @@ components:
           description: it was posted in another system
           type: boolean
         kind:
-          description: 'with all_texts, if it is no message: room_change, upload or text'
+          description: 'if it is no message: room_change, upload, blocked or text'
           type: string
         message_id:
           type: integer
@@ -4801,6 +4912,9 @@ components:
         every:
           description: length of a period
           type: string
+        files:
+          description: every message with a file enters the queue
+          type: boolean
         id:
           description: the ids of its items begin with this number
           type: integer
@@ -4858,6 +4972,9 @@ components:
         every:
           description: length of a period; default 1d
           type: string
+        files:
+          description: also queue every message with a file; default false
+          type: boolean
         reviewers:
           allOf:
             - $ref: '#/components/schemas/ListChange'
@@ -5300,6 +5417,31 @@ components:
           description: 'POST only: SIP address, or a name in the pool''s domain'
           type: string
       type: object
+    UserErased:
+      properties:
+        erased:
+          description: includes what an open review still needs, which goes later
+          items:
+            $ref: '#/components/schemas/ErasedTexts'
+          type: array
+        needs_approval:
+          description: what would need a second administrator, in words
+          items:
+            type: string
+          type: array
+        offset:
+          description: of the last event of the order; 0 with what_if
+          type: integer
+        stays:
+          items:
+            $ref: '#/components/schemas/KeptTexts'
+          type: array
+        user:
+          type: string
+        what_if:
+          description: nothing was erased; the other fields say what would be
+          type: boolean
+      type: object
     Verdict:
       properties:
         details:
@@ -5397,6 +5539,11 @@ components:
           type: integer
         id:
           type: string
+        notes:
+          description: 'for people: sides that cover nobody'
+          items:
+            type: string
+          type: array
         readers:
           description: people on a side whose role can still read all rooms
           items:
@@ -6485,6 +6632,11 @@ paths:
             items:
               type: string
             type: array
+        - description: leave out content policies, their matches, blocked texts, reviews, and the records of administrators that can name them. It needs parley-verify 0.6
+          in: query
+          name: without_policy_matches
+          schema:
+            type: boolean
         - description: not earlier, RFC 3339
           in: query
           name: since
@@ -6579,6 +6731,11 @@ paths:
             items:
               type: string
             type: array
+        - description: leave out content policies, their matches, blocked texts, reviews, and the records of administrators that can name them. It needs parley-verify 0.6
+          in: query
+          name: without_policy_matches
+          schema:
+            type: boolean
         - description: not earlier, RFC 3339
           in: query
           name: since
@@ -6656,6 +6813,11 @@ paths:
             items:
               type: string
             type: array
+        - description: leave out content policies, their matches, blocked texts, reviews, and the records of administrators that can name them. It needs parley-verify 0.6
+          in: query
+          name: without_policy_matches
+          schema:
+            type: boolean
         - description: not earlier, RFC 3339
           in: query
           name: since
@@ -9728,7 +9890,7 @@ paths:
             items:
               type: string
             type: array
-        - description: 'also entries that are no messages: names, topics and descriptions of rooms, and uploads never posted'
+        - description: 'also entries that are no messages: names, topics and descriptions of rooms, profiles, blocked texts, and uploads never posted'
           in: query
           name: all_texts
           schema:
@@ -9824,7 +9986,7 @@ paths:
           name: result_size
           schema:
             type: integer
-        - description: 'also entries that are no messages: names, topics and descriptions of rooms, and uploads never posted'
+        - description: 'also entries that are no messages: names, topics and descriptions of rooms, profiles, blocked texts, and uploads never posted'
           in: query
           name: all_texts
           schema:
@@ -10564,7 +10726,7 @@ paths:
           name: supervision
           schema:
             type: string
-        - description: 'default: open'
+        - description: 'default: open, or the status that the verdict implies'
           in: query
           name: status
           schema:
@@ -10573,6 +10735,41 @@ paths:
               - escalated
               - overdue
               - closed
+              - all
+            type: string
+        - description: the latest one
+          in: query
+          name: verdict
+          schema:
+            enum:
+              - no-issue
+              - false-positive
+              - violation
+              - escalated
+            type: string
+        - description: written by these people, under any address
+          in: query
+          name: author
+          schema:
+            items:
+              type: string
+            type: array
+        - description: matches of this content policy, even a removed one
+          in: query
+          name: policy
+          schema:
+            type: string
+        - description: not written earlier, RFC 3339
+          in: query
+          name: since
+          schema:
+            format: date-time
+            type: string
+        - description: not written later, RFC 3339
+          in: query
+          name: until
+          schema:
+            format: date-time
             type: string
         - description: the last item of the page before
           in: query
@@ -10584,6 +10781,11 @@ paths:
           name: result_size
           schema:
             type: integer
+        - description: answer with all selected items as a CSV file for a spreadsheet
+          in: query
+          name: csv
+          schema:
+            type: boolean
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
@@ -10600,7 +10802,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Items that the caller can review, without texts; open ones by queue, day and room
+      summary: Items that the caller can review, with notes and actions but without texts; of open ones first the reports, then the others by queue, day and room
       x-recorded: true
       x-right: review.decide
       x-roles:
@@ -10673,6 +10875,62 @@ paths:
       x-roles:
         - administrator
         - reviewer
+        - compliance-officer
+  /review/items/{item}/hide:
+    post:
+      parameters:
+        - in: path
+          name: item
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/MessagesRemoved'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Hide the message of a review item from users, with all its versions and files
+      x-right: message.hide
+      x-roles:
+        - administrator
+        - compliance-officer
+  /review/items/{item}/hold:
+    post:
+      parameters:
+        - in: path
+          name: item
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Hold'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Set a legal hold on what the author of a review item wrote on that day
+      x-right: hold.change
+      x-roles:
+        - administrator
         - compliance-officer
   /review/queues:
     get:
@@ -12577,6 +12835,44 @@ paths:
       x-roles:
         - administrator
         - user-administrator
+  /users/{user}/erase:
+    post:
+      parameters:
+        - in: path
+          name: user
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/UserErased'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Erase what a person has written, and list what stays; what_if gets the same answer
+      x-right: message.remove
+      x-roles:
+        - administrator
   /users/{user}/password-link:
     post:
       parameters:
