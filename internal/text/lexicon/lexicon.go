@@ -48,7 +48,7 @@ func OptionsOf(info *event.ContentPolicyInfo) Options {
 // Lexicon is a compiled list of terms. It is safe for concurrent use.
 type Lexicon struct {
 	phrases [tracks]trie
-	queries map[string][]*query // by each of their operands
+	queries map[string][]*query // by each of their triggers
 
 	patterns      []*pattern
 	literalFinder finder
@@ -96,13 +96,13 @@ func Clean(lines []string) (terms []string, numbers []int) {
 
 // Compile returns the lexicon of some lines. The error for invalid lines is Faults.
 func Compile(lines []string, options Options) (*Lexicon, error) {
-	p := parser{Options: options, queries: map[string][]*query{}}
+	p := parser{Options: options, uses: operandUses{}}
 	err := p.parse(lines)
 	if err != nil {
 		return nil, err
 	}
 	literals := numberLiterals(p.patterns)
-	l := &Lexicon{queries: p.queries, patterns: p.patterns, literals: len(literals)}
+	l := &Lexicon{queries: p.uses.index(p.queries), patterns: p.patterns, literals: len(literals)}
 	for n, phrases := range p.phrases {
 		l.phrases[n] = newTrie(phrases)
 	}
@@ -116,7 +116,8 @@ func Compile(lines []string, options Options) (*Lexicon, error) {
 type parser struct {
 	Options
 	phrases             [tracks][]phrase
-	queries             map[string][]*query
+	queries             []*query
+	uses                operandUses
 	patterns            []*pattern
 	terms, bytes, steps int
 	scratch             Text
@@ -188,14 +189,14 @@ func (p *parser) addQuery(line string) error {
 	case root.Op == words.Leaf:
 		return p.addPhrase(line, root.Term, wholeLine)
 	}
-	q := &query{line: line, root: root}
+	p.queries = append(p.queries, &query{line: line, root: root})
 	for _, term := range operandsOf(&root) {
-		if p.queries[term] == nil {
+		if p.uses[term] == 0 {
 			if err := p.addPhrase(term, term, operand); err != nil {
 				return err
 			}
 		}
-		p.queries[term] = append(p.queries[term], q)
+		p.uses[term]++
 	}
 	return nil
 }

@@ -36,6 +36,9 @@ func TestOperators(t *testing.T) {
 			"⟦sure⟧ you won't ⟦win⟧", "⟦win⟧, 🙂 for s**ome ⟦sure⟧", "sure a b c win", "sure¶win",
 			"sure a b c ⟦sure⟧ ⟦win⟧",
 		},
+		"401(k) OR S & P":         {"⟦401k⟧ ⟦S&P⟧", "k 401"},
+		"NOT (NOT a OR b)":        {"⟦a⟧", "a b"},
+		"(a OR NOT b) AND c":      {"⟦c⟧", "b c"},
 		"a NEAR/0 a":              {"a", "⟦a⟧ ⟦a⟧"},
 		"a NEAR/0 b NEAR/1 c":     {"a ⟦b⟧ x ⟦c⟧", "a x b c"},
 		"a NOT a NEAR/0 b":        {"a b", "⟦a⟧ x b"},
@@ -57,15 +60,16 @@ func TestUnknownNotationsAreRefused(t *testing.T) {
 			"a WITHIN 5 b", `"a b"~5`, "bribe~", "a && b", "a&&b", "a || b", "a XOR b", "a -b", "+a +b", "br?be",
 			"a AND/OR b", "a AND !b",
 		},
-		"no operator":     {"a or b", "a Or b", `"a" and "b"`, "a AND not b"},
-		"only narrows":    {"NOT a", "a OR NOT b", "NOT (a AND b)"},
-		"needs a word":    {"a OR", "AND a", "NOT", "a NEAR/5", "a NEAR/5 NOT b"},
-		"bracket":         {"(a OR b", "a OR b)", "[a OR b] AND c", "a OR ()"},
-		"quot":            {`"a OR b`, `"a", "b"`},
-		"side of NEAR":    {"(a AND b) NEAR/5 c"},
-		"like a pattern":  {`\d{3}-\d{4}`, "payoff(s)?", "a|b", "a OR /b/", "gr[ae]y"},
-		"only at the end": {"a*b OR c"},
-		"no letter":       {"a OR ..."},
+		"operator is missing": {"(a OR b) the chat", "Acme (UK) Ltd OR b", `"a" "b" OR c`, "(a OR b) (c OR d)"},
+		"no operator":         {"a or b", "a Or b", `"a" and "b"`, "a AND not b"},
+		"only narrows":        {"NOT a", "a OR NOT b", "NOT (a AND b)"},
+		"needs a word":        {"a OR", "AND a", "NOT", "a NEAR/5", "a NEAR/5 NOT b"},
+		"bracket":             {"(a OR b", "a OR b)", "[a OR b] AND c", "a OR ()"},
+		"quot":                {`"a OR b`, `"a", "b"`},
+		"side of NEAR":        {"(a AND b) NEAR/5 c"},
+		"like a pattern":      {`\d{3}-\d{4}`, "payoff(s)?", "a|b", "a OR /b/", "gr[ae]y"},
+		"only at the end":     {"a*b OR c"},
+		"no letter":           {"a OR ..."},
 	} {
 		for _, line := range lines {
 			_, err := Compile([]string{"good", "", line}, Options{Operators: true})
@@ -77,7 +81,7 @@ func TestUnknownNotationsAreRefused(t *testing.T) {
 	}
 }
 
-func TestDoubts(t *testing.T) {
+func TestWarnings(t *testing.T) {
 	for _, c := range []struct {
 		operators bool
 		want      string
@@ -91,10 +95,23 @@ func TestDoubts(t *testing.T) {
 		{true, "in quotes", []string{"DO NOT TELL", "delete and chat"}},
 	} {
 		for _, term := range c.terms {
-			got := Doubt(term, Options{Operators: c.operators})
+			got := WarningAbout(term, Options{Operators: c.operators})
 			if !strings.Contains(got, c.want) || c.want == "" && got != "" {
 				t.Errorf("%q: got %q, want %q", term, got, c.want)
 			}
+		}
+	}
+}
+
+func TestSharedOperandTriggersNoLine(t *testing.T) {
+	for _, form := range []string{"(buy OR sell) NEAR/5 NAME", "NAME NOT buy", "buy AND NAME"} {
+		lines := []string{strings.Replace(form, "NAME", "Oak", 1), strings.Replace(form, "NAME", "Elm", 1)}
+		l, err := Compile(lines, Options{Operators: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(l.queries["buy"]) != 0 || len(l.queries["Oak"]) != 1 {
+			t.Errorf("%s: the triggers are %v", form, l.queries)
 		}
 	}
 }

@@ -91,8 +91,8 @@ func (p *phrase) matchAt(text []unit) (Match, bool) {
 	if text[0].before == joined || !p.equal(p.symbols[0], text[0].symbol) {
 		return Match{}, false
 	}
-	asTyped := p.role != exception // an exception counts only as it is written
-	skipsSigns := p.track == wordTrack && asTyped
+	isLenient := p.role != exception // an exception counts only as it is written
+	skipsSigns := p.track == wordTrack && isLenient
 	end := 1
 	for _, want := range p.symbols[1:] {
 		got := joined
@@ -102,18 +102,18 @@ func (p *phrase) matchAt(text []unit) (Match, bool) {
 		if end == len(text) || !p.equal(want, text[end].symbol) {
 			return Match{}, false
 		}
-		sameWord := asTyped && continuesWord(want) && continuesWord(text[end].symbol)
+		sameWord := isLenient && continuesWord(want) && continuesWord(text[end].symbol)
 		if !sameWord && !p.accepts(want.before, max(got, text[end].before)) {
 			return Match{}, false
 		}
 		end++
 	}
-	for ; end < len(text) && (text[end].before == joined || asTyped && text[end].link == negation); end++ {
+	for ; end < len(text) && (text[end].before == joined || isLenient && text[end].link == negation); end++ {
 		if !p.prefix {
 			return Match{}, false
 		}
 	}
-	if asTyped && text[0].link >= contraction && (end == 1 || end == 2 && text[1].before == joined) {
+	if isLenient && text[0].link >= contraction && (end == 1 || end == 2 && text[1].before == joined) {
 		return Match{}, false // only the t of won't, or the ll of we'll
 	}
 	return Match{Term: p.term, Start: int(text[0].start), End: int(text[end-1].end), role: p.role}, true

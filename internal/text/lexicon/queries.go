@@ -28,6 +28,54 @@ func operandsOf(q *words.Query) (terms []string) {
 	return slices.Compact(terms)
 }
 
+// operandUses counts the lines that have each word or phrase.
+type operandUses map[string]int
+
+// index lists each line under its triggers. So "buy" alone tries none of the lines "NAME AND buy" of a watch list.
+func (u operandUses) index(queries []*query) map[string][]*query {
+	byTrigger := map[string][]*query{}
+	for _, q := range queries {
+		for _, term := range u.triggers(&q.root, false) {
+			byTrigger[term] = append(byTrigger[term], q)
+		}
+	}
+	return byTrigger
+}
+
+// triggers returns operands of which a text needs at least one to make a query true, or false if it is negated. It
+// prefers those that few lines share, and returns nil if a text needs none.
+func (u operandUses) triggers(q *words.Query, negated bool) []string {
+	switch {
+	case q.Op == words.Not:
+		return u.triggers(&q.Operands[0], !negated)
+	case q.Op == words.Leaf && negated:
+		return nil
+	case q.Op == words.Leaf:
+		return []string{q.Term}
+	}
+	var sides [][]string
+	for i := range q.Operands {
+		if side := u.triggers(&q.Operands[i], negated); side != nil {
+			sides = append(sides, side)
+		}
+	}
+	oneIsEnough := (q.Op == words.Or) != negated
+	switch {
+	case len(sides) == 0, oneIsEnough && len(sides) < len(q.Operands):
+		return nil
+	case oneIsEnough:
+		return slices.Concat(sides...)
+	}
+	return slices.MinFunc(sides, func(a, b []string) int { return u.total(a) - u.total(b) })
+}
+
+func (u operandUses) total(terms []string) (lines int) {
+	for _, term := range terms {
+		lines += u[term]
+	}
+	return lines
+}
+
 // position is a place between two bytes of a text.
 type position struct {
 	text, offset int

@@ -24,12 +24,15 @@ var (
 
 	errNearOperand = errors.New("each side of NEAR must be a word, a phrase, or several of them with OR in brackets")
 	errLineOnlyNot = errors.New("NOT only narrows a line; add a word that the text must have, as in: gift NOT birthday")
+	errNoOperator  = errors.New("an operator is missing beside a bracket or a phrase in quotes; " +
+		"add AND, OR or NEAR/0, or put the whole phrase in quotes")
 )
 
 // ParseLine reads a line of a content policy. The caller matches the leaves, so the result is not for Finds. The
 // grammar is that of Parse, with these differences:
 //
 //   - Words that follow each other are one phrase, and so is a whole line without an operator.
+//   - AND may be left out only before NOT.
 //   - NEAR/5 is an operator, and binds most tightly.
 //   - More notations of other tools are refused, because nobody notices that a line never matches.
 func ParseLine(line string) (Query, error) {
@@ -43,13 +46,16 @@ func ParseLine(line string) (Query, error) {
 	if slices.ContainsFunc(tokens, groupsWithOtherBracket) {
 		return Query{}, errOtherBracket
 	}
-	p := parser{rest: joinWords(tokens), verbatim: true}
+	tokens = joinWords(tokens)
+	p := parser{rest: tokens, verbatim: true}
 	q, err := p.any()
 	switch {
 	case err != nil:
 		return Query{}, err
 	case len(p.rest) > 0:
 		return Query{}, errStrayBracket
+	case lacksOperator(tokens):
+		return Query{}, errNoOperator
 	case holdsWithoutWords(q):
 		return Query{}, errLineOnlyNot
 	}
@@ -150,6 +156,17 @@ func joinWords(tokens []token) (joined []token) {
 		}
 	}
 	return joined
+}
+
+// lacksOperator reports whether an operand follows another one directly.
+func lacksOperator(tokens []token) bool {
+	for i := 1; i < len(tokens); i++ {
+		before, after := tokens[i-1].kind, tokens[i].kind
+		if (before == termToken || before == closeBracket) && (after == termToken || after == openBracket) {
+			return true
+		}
+	}
+	return false
 }
 
 // near reads one operand, and those that NEAR joins to it. A search has no such token.

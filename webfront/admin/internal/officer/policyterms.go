@@ -96,7 +96,7 @@ func warnOfDoubtfulLines(w http.ResponseWriter, info *event.ContentPolicyInfo) {
 	var doubtful []int
 	terms, lines := lexicon.Clean(info.Terms)
 	for i, term := range terms {
-		doubt := lexicon.Doubt(term, lexicon.OptionsOf(info))
+		doubt := lexicon.WarningAbout(term, lexicon.OptionsOf(info))
 		if doubt == "" {
 			continue
 		}

@@ -9,8 +9,8 @@ import (
 
 var operatorAfterPattern = regexp.MustCompile(`/i? (AND|OR|NOT|NEAR/\d+) `)
 
-// Doubt says how a valid term may not mean what its author thinks, or returns "". The term is the sentence's subject.
-func Doubt(term string, options Options) string {
+// WarningAbout says how a valid term may not mean what its author thinks, or returns "". The term is the subject.
+func WarningAbout(term string, options Options) string {
 	body := strings.TrimSpace(strings.TrimPrefix(term, "!"))
 	switch {
 	case strings.HasPrefix(body, "/"):
