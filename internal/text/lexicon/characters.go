@@ -151,11 +151,13 @@ func composeHangul(before, r rune) (syllable rune, ok bool) {
 	switch {
 	case r >= firstVowel && r < firstVowel+vowels && before >= firstInitial && before < firstInitial+initials:
 		return '가' + ((before-firstInitial)*vowels+r-firstVowel)*finals, true
-	case r > noFinal && r < noFinal+finals && before >= '가' && before <= '힣' && (before-'가')%finals == 0:
+	case r > noFinal && r < noFinal+finals && isHangulSyllable(before) && (before-'가')%finals == 0:
 		return before + r - noFinal, true
 	}
 	return 0, false
 }
+
+func isHangulSyllable(r rune) bool { return r >= '가' && r <= '힣' }
 
 func isMarkup(r rune) bool { return strings.ContainsRune("*_~`\\[]", r) }
 

@@ -229,7 +229,8 @@ func (r *reading) findUnits() {
 			before = max(before, c.class)
 			continue
 		case c.class != mark:
-			if c.class >= single || previous >= single {
+			isKoreanEnding := isHangulSyllable(c.r) && i > 0 && isLatin(r.characters[i-1].r) // AAPL을
+			if c.class >= single || previous >= single || isKoreanEnding {
 				before = max(before, seam)
 			}
 			previous = c.class

@@ -7,7 +7,10 @@ import (
 	"parley/internal/text/words"
 )
 
-var operatorAfterPattern = regexp.MustCompile(`/i? (AND|OR|NOT|NEAR/\d+) `)
+var (
+	operatorAfterPattern = regexp.MustCompile(`/i? (AND|OR|NOT|NEAR/\d+) `)
+	watchListHeader      = regexp.MustCompile(`(?i)^(ticker|symbol|isin|cusip|issuer)s?$`)
+)
 
 // WarningAbout says how a valid term may not mean what its author thinks, or returns "". The term is the subject.
 func WarningAbout(term string, options Options) string {
@@ -17,6 +20,8 @@ func WarningAbout(term string, options Options) string {
 		if operatorAfterPattern.MatchString(body) {
 			return "is one pattern, because patterns take no operators; write one on each line"
 		}
+	case watchListHeader.MatchString(term):
+		return `is matched as a term; if it is the header of a column, change it to "term"`
 	case options.Operators && !IsException(term):
 		return words.LineHint(term)
 	case words.LooksLikeQuery(body):

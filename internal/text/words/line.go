@@ -17,7 +17,11 @@ var (
 	nearOperator = regexp.MustCompile(`^NEAR/\d{1,3}$`)
 	// What supervision tools have beyond foreignOperator: proximity, fuzzy words, weights, signs and wildcards.
 	foreignNotation = regexp.MustCompile(`^(?i:o?near|around|within|adj|pre|w|n)[/(:=~{\[]-?\d|^O?NEAR[/:=]|` +
-		`^(?i:o?near)\(|^(?:FOLLOWED_?BY|NOTNEAR|AND[/_](?:OR|NOT))\b|.[~^]\d*$|^[-+!]["“„«(\pL]|&&|^\pL+\?+\pL+\*?$`)
+		`^(?i:o?near)\(|^(?:FOLLOWED_?BY|NOTNEAR|AND[/_](?:OR|NOT))\b|.[~^]\d*$|^[-+!]["“„«(\pL]|&&|^\pL+\?+\pL+\*?$|` +
+		`^\pL+%$|^\pL{3,}\(e?s\)$|^(?i:body|content|text|subject|title|from|to):\S`)
+	// Notations that also occur in phrases and names: wear N95 masks, pump & dump, why?
+	ambiguousNotation = regexp.MustCompile(`^[^"“„«]*(?:\S [WN]\d{1,2} \S|\b\p{Ll}+\*? [&+] \p{Ll})|` +
+		`(?:^|\(|OR |AND |NOT |/\d+ )\p{Ll}+[!?](?:$|[ )])`)
 	patternNotation = regexp.MustCompile(
 		`\\[dwsbDWSB](?:\PL|$)|^\\b|\\[.+?(]|\\p[L{]|\{\d+(?:,\d*)?\}|[)\].][?+]|[)\].]\*.|\.\*|\(\?|\||` +
 			`\[\^?\w-\w|\pL\[\S+\]|\[\S+\]\pL|^\^\S|\pL{4}\$$|^/.+/i?$`)
@@ -95,6 +99,9 @@ func LineHint(line string) string {
 		return "excludes the words after NOT; write AND NOT if you mean that, or put the phrase in quotes"
 	case innerWord(tokens, "and") != "":
 		return "is one phrase; write AND for the operator, or put the phrase in quotes"
+	case ambiguousNotation.MatchString(line):
+		return "has a word or sign that is an operator in other tools, but text here; " +
+			"use AND, NEAR/5 or *, or put the phrase in quotes"
 	}
 	return ""
 }
@@ -103,7 +110,13 @@ func LineHint(line string) string {
 func scanLine(line string) []token {
 	tokens := scan(line)
 	for i, t := range tokens {
+		pair := ""
+		if i+1 < len(tokens) {
+			pair = t.text + " " + tokens[i+1].text
+		}
 		switch {
+		case pair == "BUT NOT", pair == "FOLLOWED BY", pair == "PRECEDED BY":
+			tokens[i] = token{foreignToken, pair}
 		case t.kind == foreignToken && nearOperator.MatchString(t.text):
 			tokens[i].kind = operatorToken
 		case t.text == "WITHIN" && !inCapitals(tokens), isWord(t) && foreignNotation.MatchString(t.text):
@@ -115,6 +128,9 @@ func scanLine(line string) []token {
 
 func checkLine(tokens []token) error {
 	if i := slices.IndexFunc(tokens, func(t token) bool { return t.kind == foreignToken }); i >= 0 {
+		if tokens[i].text == "NEAR" {
+			return errors.New("NEAR without a slash and a number is an unknown notation; write NEAR/5, " + orQuote)
+		}
 		return fmt.Errorf("%s is an unknown notation; use AND, OR, NOT or NEAR/5, %s", tokens[i].text, orQuote)
 	}
 	isQuoted := func(t token) bool { return isPhrase(t.text) }
