@@ -245,6 +245,9 @@ func (p *textPool) checkErasure(stays []string) {
 	}
 	// The key of a reaction has its emoji, and Pebble's manifest has the first and last key of deleted tables.
 	const manifest = "views/MANIFEST"
+	if !strings.Contains(strings.Join(stays, " "), manifest) {
+		p.t.Errorf("the answer does not name %s", manifest)
+	}
 	for _, disk := range p.disks() {
 		for name, files := range disk.where() {
 			if name == textkinds.Reactions.Name {
