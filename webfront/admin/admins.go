@@ -35,6 +35,9 @@ func (a *API) getSelf(w http.ResponseWriter, r *http.Request) error {
 	if a.allNodesRun06() { // else the console leaves out the parameters download and cover, which older nodes refuse
 		w.Header().Set("Parley-Follows-Downloads", "true")
 	}
+	if a.Pool.State().Uses(event.Format06) { // else the console does not preset what the pool would refuse
+		w.Header().Set("Parley-Format-06", "true")
+	}
 	for _, x := range roles.Actions() {
 		if c.Roles.May(x) {
 			out.May = append(out.May, x)

@@ -72,6 +72,12 @@ func TestPolicyOptionsWaitForTheUpgrade(t *testing.T) {
 			t.Errorf("%s: %d %s", body, w.Code, w.Body)
 		}
 	}
+	toldToConsole := func() string { return f.do("GET", "/self", "").Header().Get("Parley-Format-06") }
+	before := toldToConsole()
+	f.pool.RaiseFormat(t, event.Format06)
+	if after := toldToConsole(); before != "" || after == "" {
+		t.Errorf("the console is told %q, and then %q", before, after)
+	}
 }
 
 func TestTrialReadsImportedMessages(t *testing.T) {

@@ -1,7 +1,7 @@
 package admin
 
 // This file hides and holds the text of a review item. The routes take no reason and no name, and their events are the
-// same for every source of items, so that nothing in the audit log links an action to a report.
+// same for every source of items. The officer's preceding read can still link an action to a report, hence the warning.
 
 import (
 	"fmt"
@@ -18,6 +18,9 @@ import (
 	"parley/webfront/admin/internal/core"
 	"parley/webfront/internal/desk"
 )
+
+// holdsLeftForCases is how many of the pool's legal holds a review cannot take, so that litigation never has to wait.
+const holdsLeftForCases = 100
 
 func (a *API) reviewActionRoutes() []core.Route {
 	return []core.Route{
@@ -72,11 +75,25 @@ func (a *API) hideItem(w http.ResponseWriter, r *http.Request, o chat.Origin, it
 
 func (a *API) holdItem(w http.ResponseWriter, r *http.Request, o chat.Origin, item *desk.ItemInContext) error {
 	command := holdCommand(a.Pool.State(), item.HoldInfo())
+	if active := activeHolds(a.Pool.State()); command.Create && active >= chat.MaxHolds-holdsLeftForCases {
+		return chat.Refuse(chat.CodeConflict, "cannot hold item %s: %d of %d legal holds are in use, and the rest is "+
+			"kept for legal cases; release some, or add the author to a hold with `parley hold set`",
+			item.Item, active, chat.MaxHolds)
+	}
 	return a.core.Submit(w, r, o, command, func(chat.Outcome) error {
 		state := a.Pool.State()
 		hold, _ := state.Holds().Hold(command.Hold)
 		return answer.JSON(w, http.StatusOK, objects.ShowHoldIn(state, hold))
 	})
+}
+
+func activeHolds(state *chat.State) (count int) {
+	for hold := range state.Holds().All() {
+		if !hold.Released {
+			count++
+		}
+	}
+	return count
 }
 
 // holdCommand names a hold after its author and day. If that hold exists, the command changes nothing. A hold that has

@@ -12,6 +12,8 @@ import (
 	"parley/webfront/admin"
 )
 
+const heldAndReleased = "held by officer, released by boss"
+
 func (s *supervised) wantActions(item string, header []string, actions string) {
 	s.t.Helper()
 	var got []string
@@ -64,12 +66,13 @@ func TestReviewHideAndHold(t *testing.T) {
 	release := s.asks("DELETE", "/holds/"+strings.ReplaceAll(hold.Hold, " ", "%20")+"?reason=settled", "")
 	s.succeeds("POST", approval(release), "{}", second...)
 	removal := s.asks("POST", "/rooms/Lobby/messages/remove?reason=rude", `{"id":4,"remove":true}`)
-	s.wantActions(report, s.officer, "hidden by officer")
+	s.wantActions(report, s.officer, "hidden by officer, "+heldAndReleased)
+	s.wantActions(sampled, s.carol, "hidden by officer")
 	s.succeeds("POST", approval(removal), "{}", second...)
-	s.wantActions(report, s.officer, "hidden by officer, removed by boss")
+	s.wantActions(report, s.officer, "hidden by officer, "+heldAndReleased+", removed by boss")
 	s.refused(409, chat.CodeConflict, "POST", "/review/items/"+report+"/hold", "", s.officer...)
 	s.succeeds("POST", approval(s.asks("DELETE", "/rooms/Lobby?reason=unused", "")), "{}", second...)
-	s.wantActions(other, s.officer, "removed by boss")
+	s.wantActions(other, s.officer, heldAndReleased+", removed by boss")
 }
 
 func TestReviewHoldOutlastsRetention(t *testing.T) {
@@ -115,5 +118,53 @@ func TestReviewActionsOnABlockedText(t *testing.T) {
 	s.wantActions(item, s.officer, "held by officer")
 	s.succeeds("DELETE", "/holds/"+strings.ReplaceAll(hold.Hold, " ", "%20"), "")
 	s.succeeds("POST", remove, body)
+	s.wantActions(item, s.officer, heldAndReleased+", removed by boss")
+}
+
+func TestReviewLeavesHoldsForLegalCases(t *testing.T) {
+	s := newSupervised(t)
+	first := s.write("alice", chat.Post{Text: "rude"})
+	s.drawSample()
+	second := s.write("alice", chat.Post{Text: "rude on the next day"})
+	s.drawSample()
+	for i := range 399 {
+		s.succeeds("PUT", fmt.Sprint("/holds/case", i), `{"user_uri":["carol"]}`)
+	}
+	for range 2 {
+		s.succeeds("POST", "/review/items/"+first+"/hold", "", s.officer...)
+	}
+	s.refused(409, chat.CodeConflict, "POST", "/review/items/"+second+"/hold", "", s.officer...)
+	s.succeeds("DELETE", "/holds/case0", "")
+	s.succeeds("POST", "/review/items/"+second+"/hold", "", s.officer...)
+	s.succeeds("PUT", "/holds/Lawsuit", `{"user_uri":["bob"]}`)
+}
+
+func TestOlderHoldIsNoAnswerToAnItem(t *testing.T) {
+	s := newSupervised(t)
+	s.succeeds("PUT", "/holds/Lawsuit", `{"user_uri":["alice"]}`)
+	item := s.write("alice", chat.Post{Text: "rude"})
+	s.drawSample()
+	s.wantActions(item, s.officer, "already held by boss")
+}
+
+func TestReviewWarnsOfAnAuthorWhoSeesHolds(t *testing.T) {
+	for role, sees := range map[string]bool{"reviewer": false, "auditor": true} {
+		s := newSupervised(t)
+		s.write("alice", chat.Post{Text: "rude"})
+		report := s.reportLast()
+		s.issue("alice@contoso.test", role)
+		if got := s.display(report, s.officer).ActionWarning; strings.Contains(got, "can see legal holds") != sees {
+			t.Errorf("%s: %s", role, got)
+		}
+	}
+}
+
+func TestReviewNamesWhoErasedTheAuthor(t *testing.T) {
+	s := newSupervised(t)
+	item := s.write("alice", chat.Post{Text: "rude"})
+	s.drawSample()
+	s.eraseUser("alice", "")
+	s.decide(item, "violation", "warned")
+	s.runJob(s.leaderJob())
 	s.wantActions(item, s.officer, "removed by boss")
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/suite"
@@ -115,12 +116,25 @@ func TestReviewNotesStayTextInTheCSV(t *testing.T) {
 	s.decide(report, "no-issue", "asked bob@contoso.test")
 	s.decide(report, "violation", "Bob was right")
 	row := s.table("status=closed", s.officer)[0]
-	if row["Note"] != "[reporter] was right" || !strings.HasSuffix(row["Earlier verdicts"], "asked [reporter]") ||
+	if row["Note"] != "[name] was right" || !strings.HasSuffix(row["Earlier verdicts"], "asked [name]") ||
 		row["Room"]+row["Message"] != "" || strings.Contains(strings.ToLower(fmt.Sprint(row)), "bob") {
 		t.Errorf("the report is %q", row)
 	}
 	if note := s.display(report, s.officer).Note; note != "Bob was right" {
 		t.Errorf("the opened report has the note %q", note)
+	}
+}
+
+func TestReviewCSVIsTheSameForEveryReporter(t *testing.T) {
+	s := newSupervised(t)
+	s.write("alice", chat.Post{Text: "rude"})
+	report := s.reportLast()
+	s.decide(report, "violation", "Alice insulted Carol and her assistant Bob")
+	s.succeeds("POST", "/review/items/"+report+"/hide", "", s.officer...)
+	day := s.last().At.UTC().Format(time.DateOnly)
+	row := s.table("status=closed", s.officer)[0]
+	if row["Note"] != "Alice insulted [name] and her assistant [name]" || !strings.HasSuffix(row["Actions"], day) {
+		t.Errorf("%q", row)
 	}
 }
 
@@ -157,6 +171,10 @@ func TestReviewListAfterAnErasure(t *testing.T) {
 	s.write("alice", chat.Post{Text: "card 4000123412341234"})
 	s.decide(s.listed("", s.officer)[0], "violation", "she posted card 4000123412341234")
 	s.succeeds("POST", "/rooms/Lobby/messages/remove", `{"id":4,"remove":true}`)
+	stillOnDisk := s.display(s.listed("status=all", s.officer)[0], s.officer).Verdicts[0]
+	if stillOnDisk.Note != "" || !stillOnDisk.NoteErased {
+		t.Errorf("before the erasure, the removed note is %+v", stillOnDisk)
+	}
 	if _, err := s.pool.Log.Erase(t.Context(), s.head()); err != nil {
 		t.Fatal(err)
 	}

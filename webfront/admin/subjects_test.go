@@ -74,7 +74,7 @@ func TestRemovedSubjectIsNamedUntilItIsReplaced(t *testing.T) {
 				t.Helper()
 				s.wantSubjectProblems(phrases...)
 				s.wantNotes(c.path, phrases...)
-				if got := subjects.AnyRemoved(s.pool.State()); got != (len(phrases) > 0) {
+				if got := subjects.AnyRemoved(s.pool.State()); got != (len(phrases) > 0 && c.path != secretHold) {
 					t.Errorf("the health check warns: %t", got)
 				}
 			}
@@ -136,6 +136,15 @@ func TestMendedSupervisionCoversItsNewGroupAtOnce(t *testing.T) {
 		}
 		s.succeeds("DELETE", "/groups/Old", "")
 	}
+}
+
+func TestHoldOnARemovedRoom(t *testing.T) {
+	s := newSupervised(t)
+	s.succeeds("POST", "/rooms", `{"name":"Old","category":"General"}`)
+	old := want[objects.Hold](s.fixture, 200, "PUT", secretHold, `{"rooms":["Old"]}`).Rooms[0]
+	s.succeeds("DELETE", "/rooms/Old", "")
+	s.cover(secretHold, "rooms", string(old), "Lobby")
+	s.wantNotes(secretHold, "held only while the list has its id")
 }
 
 func TestHoldOnARemovedCategory(t *testing.T) {

@@ -83,7 +83,7 @@ func reportBeforeAnyOfficer(t *testing.T, p *place) *browser {
 	b.account("Sign out")
 	b.click(`//button[.="Carol"]`)
 	b.wait("the notice", func() bool { // it passes, so a busy machine may need another attempt
-		b.find(lobby)
+		b.find(lobby) // the event that brings the rooms shows the notice first
 		var notice string
 		b.run(&notice, `return new Promise(requestAnimationFrame)
 			.then(() => document.querySelector(".toast")?.textContent ?? "")`)

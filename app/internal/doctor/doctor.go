@@ -37,7 +37,7 @@ type Facts struct {
 
 	FactorRule *adminapi.FactorRule
 	SignIn     SignInFacts
-	Compliance adminapi.ComplianceOverview
+	Compliance *adminapi.ComplianceOverview // nil: not asked for
 	// MailFeeds are those of Feeds whose adapters can name recipients, with their settings.
 	MailFeeds []adminapi.Feed
 	// Resume is the preview of `parley pool resume`, if deletion is paused after a long stop.

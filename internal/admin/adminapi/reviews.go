@@ -39,11 +39,11 @@ type ReviewItem struct {
 
 // ReviewAction is something that was done with the text of an item.
 type ReviewAction struct {
-	Action string          `json:"action" doc:"hidden, held, removed, replaced, or expired: by retention"`
+	Action string          `json:"action" doc:"hidden, held, already held, released, removed, replaced or expired"`
 	By     event.Principal `json:"by"`
 	Name   string          `json:"name"`
 	At     string          `json:"at"`
-	Hold   string          `json:"hold,omitempty" doc:"a legal hold in force; by and at say who has set it, and when"`
+	Hold   string          `json:"hold,omitempty" doc:"the legal hold that was set or released"`
 }
 
 // String describes the action for people, without who and when.
@@ -93,8 +93,22 @@ type ReviewReport struct {
 	ReporterName string             `json:"reporter_name"`
 	At           string             `json:"at"`
 	Reason       event.ReportReason `json:"reason" doc:"misconduct, confidential, harassment or other"`
-	Note         string             `json:"note,omitempty"`
-	Repeats      string             `json:"repeats,omitempty" doc:"this person's previous report of the same message"`
+	ReviewNote
+	Repeats string `json:"repeats,omitempty" doc:"this person's previous report of the same message"`
+}
+
+// ReviewNote is what a reporter or a reviewer has written.
+type ReviewNote struct {
+	Note       string `json:"note,omitempty"`
+	NoteErased bool   `json:"note_erased,omitempty" doc:"there was a note"`
+}
+
+// ShownNote returns the note for people.
+func (n ReviewNote) ShownNote() string {
+	if n.NoteErased {
+		return "(note erased)"
+	}
+	return n.Note
 }
 
 // ReviewVerdict is a decision on an item.
@@ -103,8 +117,8 @@ type ReviewVerdict struct {
 	By      event.Principal `json:"by"`
 	Name    string          `json:"name"`
 	At      string          `json:"at"`
-	Note    string          `json:"note,omitempty"`
-	Bulk    bool            `json:"bulk,omitempty"`
+	ReviewNote
+	Bulk bool `json:"bulk,omitempty"`
 }
 
 // CloseItems is the body of POST /review/close.

@@ -271,7 +271,7 @@ func Findings(all []Wall) (out []Finding) {
 			out = append(out, Finding{Text: text})
 		}
 	}
-	hasGap := func(w Wall) bool { return len(w.Notes) > 0 } // package subjects has that line
+	hasGap := func(w Wall) bool { return w.Between.People == 0 || w.And.People == 0 } // package subjects has that line
 	if len(all) > 0 && len(out) == 0 && !slices.ContainsFunc(all, hasGap) {
 		return []Finding{{true,
 			"no room is frozen, nobody is on both sides of an information barrier, and no crossing waits"}}

@@ -124,9 +124,9 @@ func (c *Cache) compile(entry *Entry) {
 	entry.lexicon, entry.err = lexicon.Compile(entry.terms, entry.options)
 }
 
-// Waiting returns lexicons for decisions outside the sequencer, which can wait. If c is nil, they compile for
+// BlockingLexicons returns lexicons for decisions outside the sequencer, which can wait. If c is nil, they compile for
 // themselves.
-func (c *Cache) Waiting() *chat.Lexicons {
+func (c *Cache) BlockingLexicons() *chat.Lexicons {
 	if c == nil {
 		return new(chat.Lexicons)
 	}

@@ -33,9 +33,9 @@ func Problems(s *chat.State, may func(roles.Action) bool) (problems []Problem) {
 }
 
 // AnyRemoved reports whether a control names a removed group, unit, category or room. It ignores accounts, so the
-// answer does not reveal who is held or supervised.
+// answer does not reveal who is supervised. It ignores legal holds, which must go on naming what they keep.
 func AnyRemoved(s *chat.State) bool {
-	return slices.ContainsFunc(inForce(s), func(c Control) bool { return len(c.removed(s)) > 0 })
+	return slices.ContainsFunc(inForce(s), func(c Control) bool { return c.kind != legalHold && len(c.removed(s)) > 0 })
 }
 
 // Notes describes the gaps of a control, and the leavers in its list, who need no action.
@@ -43,7 +43,7 @@ func (c Control) Notes(s *chat.State) []string {
 	notes := c.gaps(s)
 	if left := c.leavers(s); len(left) > 0 && c.kind != barrier {
 		notes = append(notes, fmt.Sprintf("there is no account for %s any more; a new account with the same "+
-			"address is covered again", some(left)))
+			"address is covered again", shortList(left)))
 	}
 	return notes
 }

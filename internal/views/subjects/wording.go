@@ -13,6 +13,7 @@ import (
 var stillHeld = map[string]string{
 	"user":     " Its former members are still held, so name them in its place: `parley hold get` lists them.",
 	"category": " Earlier messages of its former rooms are still held, so name those rooms with --room.",
+	"room":     " Its topics, blocked texts and review notes are held only while the list has its id.",
 }
 
 // describeRemoved returns the gap, if any, in the list of a command-line option.
@@ -20,7 +21,7 @@ func (c Control) describeRemoved(removed []string, option string) []string {
 	if len(removed) == 0 {
 		return nil
 	}
-	text := some(removed) + " was removed, and a new one with the same name is not covered."
+	text := shortList(removed) + " was removed, and a new one with the same name is not covered."
 	if len(removed) > 1 {
 		text = "each of " + text
 	}
@@ -63,7 +64,7 @@ func describe(s *chat.State, p event.Principal) string {
 	return fmt.Sprintf("the side %q", p.Address())
 }
 
-func some(names []string) string {
+func shortList(names []string) string {
 	const maxNamed = 5
 	if len(names) > maxNamed {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNamed], ", "), len(names)-maxNamed)

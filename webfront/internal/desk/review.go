@@ -18,9 +18,10 @@ type Review struct {
 	Roles    roles.Set
 	Now      event.Time
 
-	fates      fates
-	names      teller                            // remembers the names of removed rooms
-	exceptions map[event.Offset]policyExceptions // by the revision of their content policy
+	actionCache  actionCache
+	accountNames nameSet                           // nil until a note needs them
+	names        teller                            // remembers the names of removed rooms
+	exceptions   map[event.Offset]policyExceptions // by the revision of their content policy
 }
 
 // Queues returns the reviewer's queues, ascending.
@@ -73,11 +74,11 @@ func (r *Review) summary(ctx context.Context, item *reviews.Item) (out adminapi.
 	if out.Policies, err = r.policiesOf(item); err != nil {
 		return out, err
 	}
-	if out.Verdicts, err = r.verdictsOn(item); err != nil {
+	if out.Verdicts, err = r.verdictsOn(ctx, item); err != nil {
 		return out, err
 	}
 	if len(out.Verdicts) > 0 {
-		out.Note = out.Verdicts[len(out.Verdicts)-1].Note
+		out.Note = out.Verdicts[len(out.Verdicts)-1].ShownNote()
 	}
 	out.Actions, err = r.actionsOn(ctx, item)
 	out.ActionSummary = kindsOfActions(out.Actions)

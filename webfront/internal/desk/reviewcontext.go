@@ -29,7 +29,7 @@ type ItemInContext struct {
 // It has neither a room nor an exact time, because these would locate a reported message.
 func (i *ItemInContext) HoldInfo() event.HoldInfo {
 	return event.HoldInfo{
-		Reason: "Supervisory review", Authors: []event.Principal{i.author},
+		Reason: "Preservation of records", Authors: []event.Principal{i.author},
 		From: i.written.Since / holds.Day * holds.Day, To: (i.written.Until/holds.Day+1)*holds.Day - 1,
 	}
 }
@@ -53,7 +53,7 @@ func (r *Review) InContext(ctx context.Context, id event.ReviewItem, eachSide in
 	if !r.Roles.May(roles.MessageRead) {
 		out.dropRemovalReasons()
 	}
-	if out.Report, err = r.reportOf(item); err != nil {
+	if out.Report, err = r.reportOf(ctx, item); err != nil {
 		return out, err
 	}
 	_, roomExists := r.State.Room(item.Room)
@@ -112,7 +112,7 @@ func (s *Surroundings) versionAt(offset event.Offset) *MessageVersion {
 	return nil
 }
 
-func (r *Review) reportOf(item *reviews.Item) (*adminapi.ReviewReport, error) {
+func (r *Review) reportOf(ctx context.Context, item *reviews.Item) (*adminapi.ReviewReport, error) {
 	if !item.IsReport() {
 		return nil, nil
 	}
@@ -120,73 +120,76 @@ func (r *Review) reportOf(item *reviews.Item) (*adminapi.ReviewReport, error) {
 	if err != nil {
 		return nil, err
 	}
-	note, err := r.noteAfter(e.Offset)
+	note, err := r.noteAfter(ctx, e.Offset)
 	if err != nil {
 		return nil, err
 	}
 	reporter := r.actor(item.Reporter, e.At)
 	report := &adminapi.ReviewReport{
 		Reporter: reporter.By, ReporterName: reporter.Name, At: e.At.String(),
-		Reason: reported.Report.Reason, Note: cmp.Or(reported.Report.Note, note),
+		Reason: reported.Report.Reason, ReviewNote: note,
 	}
+	report.Note = cmp.Or(reported.Report.Note, note.Note)
 	if item.Repeats != 0 {
 		report.Repeats = event.ReviewItem{Offset: item.Repeats}.String()
 	}
 	return report, nil
 }
 
-func (r *Review) verdictsOn(item *reviews.Item) ([]adminapi.ReviewVerdict, error) {
+func (r *Review) verdictsOn(ctx context.Context, item *reviews.Item) ([]adminapi.ReviewVerdict, error) {
 	verdicts := []adminapi.ReviewVerdict{}
 	for _, offset := range item.Verdicts {
 		e, reviewed, err := eventAt[*event.MessageReviewed](r.Desk, offset)
 		if err != nil {
 			return nil, err
 		}
-		note, err := r.noteOf(reviewed, offset)
+		note, err := r.noteOf(ctx, e, reviewed)
 		if err != nil {
 			return nil, err
 		}
 		reviewer := r.actor(e.By, e.At)
 		verdicts = append(verdicts, adminapi.ReviewVerdict{
 			Verdict: reviewed.Verdict, By: reviewer.By, Name: reviewer.Name, At: e.At.String(),
-			Note: note, Bulk: reviewed.Bulk,
+			ReviewNote: note, Bulk: reviewed.Bulk,
 		})
 	}
 	return verdicts, nil
 }
 
-// noteOf returns the note of the verdict at an offset. That on a report is in the next event, if there is one.
-func (r *Review) noteOf(verdict *event.MessageReviewed, offset event.Offset) (string, error) {
+// noteOf returns the note of a verdict. That on a report is in the next event, if there is one.
+func (r *Review) noteOf(
+	ctx context.Context, e *event.Envelope, verdict *event.MessageReviewed,
+) (adminapi.ReviewNote, error) {
 	if verdict.OfReport {
-		return r.noteAfter(offset)
+		return r.noteAfter(ctx, e.Offset)
 	}
-	e, err := r.event(offset)
-	if err != nil {
-		return "", err
-	}
-	return noteOrErased(e, verdict.Note), nil
+	return r.unlessErased(ctx, e, verdict.Note)
 }
 
-func noteOrErased(e *event.Envelope, note string) string {
-	if e.Erased {
-		return "(note erased)"
+// unlessErased also withholds a removed note that is still on the disk, because a feed has not delivered it.
+func (r *Review) unlessErased(ctx context.Context, e *event.Envelope, note string) (adminapi.ReviewNote, error) {
+	if note == "" {
+		return adminapi.ReviewNote{NoteErased: e.Erased}, nil
 	}
-	return note
+	if erasure, err := r.erasureOf(ctx, e.Offset); err != nil || erasure != nil {
+		return adminapi.ReviewNote{NoteErased: true}, err
+	}
+	return adminapi.ReviewNote{Note: note}, nil
 }
 
 // noteAfter returns the note of the report, or of the verdict on a report, at an offset.
-func (r *Review) noteAfter(offset event.Offset) (string, error) {
+func (r *Review) noteAfter(ctx context.Context, offset event.Offset) (adminapi.ReviewNote, error) {
 	if offset >= r.State.Offset() {
-		return "", nil
+		return adminapi.ReviewNote{}, nil
 	}
 	next, err := r.event(offset + 1)
 	if err != nil {
-		return "", err
+		return adminapi.ReviewNote{}, err
 	}
 	if noted, ok := next.Event.(*event.ReportNoted); ok {
-		return noteOrErased(next, noted.Note), nil
+		return r.unlessErased(ctx, next, noted.Note)
 	}
-	return "", nil
+	return adminapi.ReviewNote{}, nil
 }
 
 // eventAt reads an event whose kind is known.

@@ -50,7 +50,7 @@ func (r *Review) List(ctx context.Context, filter *ItemFilter, size int) (ItemPa
 func (r *Review) listed(ctx context.Context, item *reviews.Item) (adminapi.ReviewItem, error) {
 	out, err := r.summary(ctx, item)
 	if item.IsReport() {
-		r.maskReporter(&out, item)
+		r.maskNotes(&out, item)
 	}
 	return out, err
 }

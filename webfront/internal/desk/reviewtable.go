@@ -55,12 +55,16 @@ func itemRow(item *adminapi.ReviewItem, isReport bool) []string {
 			bulk = "yes"
 		}
 		for _, v := range item.Verdicts[:count-1] {
-			line := fmt.Sprintf("%s by %s at %s: %s", v.Verdict, v.By.Address(), second(v.At), v.Note)
+			line := fmt.Sprintf("%s by %s at %s: %s", v.Verdict, v.By.Address(), second(v.At), v.ShownNote())
 			earlier = append(earlier, strings.TrimSuffix(line, ": "))
 		}
 	}
 	for _, action := range item.Actions {
-		actions = append(actions, fmt.Sprintf("%s by %s at %s", action, action.By.Address(), second(action.At)))
+		when := "at " + second(action.At)
+		if isReport { // the time would lead to one event, which names the message
+			when = "on " + second(action.At)[:len(time.DateOnly)]
+		}
+		actions = append(actions, fmt.Sprintf("%s by %s %s", action, action.By.Address(), when))
 	}
 	return []string{
 		item.Item, item.Supervision, strings.Join(item.Sources, ", "), strings.Join(item.Policies, ", "), written,

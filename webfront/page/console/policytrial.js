@@ -63,7 +63,7 @@ const columns = [
 /** @param {object} answer to a change or trial @returns a paragraph for each warning, which fetch joins by commas */
 export const warningsAboutTerms = (answer) =>
   warningOf(answer)
-    .split(/, (?=line \d|lines that|more lines)/)
+    .split(/, (?=line \d|lines that|more lines)/u)
     .filter(Boolean)
     .map((/** @type {string} */ text) => el("p", {}, sentence(text)));
 

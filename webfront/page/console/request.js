@@ -71,6 +71,7 @@ export const self = {
   roles: /** @type {string[]} */ ([]),
   may: /** @type {string[]} */ ([]),
   followsDownloads: false,
+  hasFormat06: false,
 };
 
 /** @param {string} right as in package roles, such as "room.change" */
@@ -204,7 +205,11 @@ export const get = async (path, query, signal) => (await ask("GET", path, { quer
 /** getSelf returns the fields of self. */
 export async function getSelf() {
   const r = await ask("GET", "/self", {});
-  return { ...(await r.json()), followsDownloads: r.headers.has("Parley-Follows-Downloads") };
+  return {
+    ...(await r.json()),
+    followsDownloads: r.headers.has("Parley-Follows-Downloads"),
+    hasFormat06: r.headers.has("Parley-Format-06"),
+  };
 }
 
 /**

@@ -21,6 +21,7 @@ export const offers = {
     result: "held",
     effect:
       "A legal hold keeps all that the author wrote on that day (UTC) from retention and removal. " +
+      "While it lasts, archive deliveries from that day on cannot be retired. " +
       "It names the author and the day, but no room or message. You can change or release it under Legal holds.",
   },
 };
@@ -36,7 +37,8 @@ export function takeAction(item, kind) {
   const run = async () => {
     const { hold } = await send("POST", at`/review/items/${item.item}/${kind}`);
     item.actions ??= [];
-    if (!item.actions.some((taken) => taken.action === result && taken.hold === hold)) {
+    const latest = item.actions.filter((taken) => taken.hold === hold).at(-1);
+    if (!latest?.action.endsWith(result)) {
       item.actions.push({ action: result, name: "you", at: new Date().toISOString(), hold });
     }
     item[`may_${kind}`] = false;

@@ -90,8 +90,13 @@ function matchList({ matches }) {
   return lines.length > 0 && el("ul", { class: "fate", "aria-label": "Matches" }, ...lines);
 }
 
-/** @param {Report | EarlierVerdict} noted */
-const noteOf = ({ note }) => note && el("q", { class: "written", dir: "auto" }, note);
+/** @param {{note?: string, note_erased?: boolean}} noted */
+function noteOf({ note, note_erased }) {
+  if (note_erased) {
+    return el("span", { class: "dim" }, "The note was erased.");
+  }
+  return note && el("q", { class: "written", dir: "auto" }, note);
+}
 
 /** @param {Report} report */
 function reportBanner(report) {

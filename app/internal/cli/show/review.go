@@ -83,7 +83,8 @@ func writeDetails(out *strings.Builder, item *adminapi.ReviewDetails) {
 		field("match", "%q of the content policy %q", match.Term, match.Policy)
 	}
 	if report := item.Report; report != nil {
-		field("report", "%s by %s at %s %s", report.Reason, report.Reporter.Address(), report.At, quoted(report.Note))
+		field("report", "%s by %s at %s %s", report.Reason, report.Reporter.Address(), report.At,
+			quotedNote(report.ReviewNote))
 		if report.Repeats != "" {
 			field("repeats", "item %s", report.Repeats)
 		}
@@ -93,7 +94,8 @@ func writeDetails(out *strings.Builder, item *adminapi.ReviewDetails) {
 		if verdict.Bulk {
 			how = " (bulk)"
 		}
-		field("verdict", "%s%s by %s at %s %s", verdict.Verdict, how, verdict.By, verdict.At, quoted(verdict.Note))
+		field("verdict", "%s%s by %s at %s %s", verdict.Verdict, how, verdict.By, verdict.At,
+			quotedNote(verdict.ReviewNote))
 	}
 	for _, action := range item.Actions {
 		field("action", "%s by %s at %s", action, action.By, action.At)
@@ -156,4 +158,11 @@ func (v *messageVersion) content() string {
 		parts = append(parts, fmt.Sprintf("also %q", more))
 	}
 	return strings.Join(parts, "  ")
+}
+
+func quotedNote(note adminapi.ReviewNote) string {
+	if note.Note == "" {
+		return note.ShownNote()
+	}
+	return quoted(note.Note)
 }

@@ -15,6 +15,8 @@ import (
 	"parley/projections/chat"
 )
 
+const maxSequencerTime = 50 * time.Millisecond
+
 func threadTime(b *testing.B) time.Duration {
 	var now unix.Timespec
 	if err := unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &now); err != nil {
@@ -70,5 +72,8 @@ func BenchmarkFirstPost(b *testing.B) {
 	}
 	for unit, spent := range worst {
 		b.ReportMetric(spent.Seconds()*1000, unit)
+		if spent > maxSequencerTime {
+			b.Errorf("%s: %v of processor time; the limit is %v", unit, spent, maxSequencerTime)
+		}
 	}
 }

@@ -12,6 +12,6 @@ func Subjects(s *chat.State) error {
 	if !subjects.AnyRemoved(s) {
 		return nil
 	}
-	return errors.New("a legal hold, content policy, supervision or information barrier names something that was " +
+	return errors.New("a content policy, supervision or information barrier names something that was " +
 		"removed. `parley doctor` shows a compliance officer which one, and how to mend it")
 }

@@ -32,7 +32,7 @@ func (a *Server) Waiting(s *chat.State, r *http.Request) []chat.Approval {
 
 // Review returns what a request would do now, and why it has lapsed, if it has. The caller must own s.
 func (a *Server) Review(s *chat.State, x *chat.Approval, plan chat.Plan) (would chat.Decision, lapsed string) {
-	env := chat.Env{At: a.Now(), NewID: a.NewID, Lexicons: a.Policies.Waiting()}
+	env := chat.Env{At: a.Now(), NewID: a.NewID, Lexicons: a.Policies.BlockingLexicons()}
 	return s.Review(x, plan, chat.CredentialsOf(a.Configured()), env)
 }
 

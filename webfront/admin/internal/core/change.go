@@ -140,7 +140,7 @@ func (a *Server) CheckRetirement(c chat.Command) error {
 
 // TrialEnv returns what a decision needs that is only a preview.
 func (a *Server) TrialEnv() chat.Env {
-	return chat.Env{At: a.Now(), NewID: a.NewID, Trial: true, Lexicons: a.Policies.Waiting()}
+	return chat.Env{At: a.Now(), NewID: a.NewID, Trial: true, Lexicons: a.Policies.BlockingLexicons()}
 }
 
 // Foresee answers with the events that commands would lead to, and with their effect.

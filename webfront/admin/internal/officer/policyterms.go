@@ -46,7 +46,7 @@ func (a *API) setTerms(w http.ResponseWriter, info *event.ContentPolicyInfo, c *
 	case c.Operators == nil: // the lines keep their meaning
 		return nil
 	}
-	terms, _, err := a.Policies.Waiting().Compile(info)
+	terms, _, err := a.Policies.BlockingLexicons().Compile(info)
 	if err != nil {
 		return err
 	}

@@ -74,7 +74,7 @@ func (a *API) tryContentPolicy(w http.ResponseWriter, r *http.Request, o chat.Or
 func (a *API) runPolicyTrial(
 	ctx context.Context, info *event.ContentPolicyInfo, since event.Time,
 ) (*policyTrial, error) {
-	_, terms, err := a.Policies.Waiting().Compile(info)
+	_, terms, err := a.Policies.BlockingLexicons().Compile(info)
 	if err != nil {
 		return nil, err
 	}

@@ -83,8 +83,8 @@ func (a *API) answerItemTable(w http.ResponseWriter, r *http.Request, review *de
 	}
 	warnOfUnknownPolicies(w, table.PolicyUnknown)
 	if table.NotedReports > 0 {
-		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("reported messages with notes: %d. The reporters' names "+
-			"are replaced, but a note can describe a person, so read the notes before you pass the file on",
+		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("reported messages with notes: %d. Colleagues' names "+
+			"are replaced, but a note can describe a reporter, so read the notes before you pass the file on",
 			table.NotedReports))
 	}
 	return download.Table(w, "review-items.csv", table.Rows)
