@@ -4056,14 +4056,14 @@ components:
     ReviewAction:
       properties:
         action:
-          description: 'hidden, held, removed, replaced, or expired: by retention'
+          description: hidden, held, already held, released, removed, replaced or expired
           type: string
         at:
           type: string
         by:
           type: string
         hold:
-          description: a legal hold in force; by and at say who has set it, and when
+          description: the legal hold that was set or released
           type: string
         name:
           type: string
@@ -4161,6 +4161,9 @@ components:
           type: string
         note:
           type: string
+        note_erased:
+          description: there was a note
+          type: boolean
         reason:
           description: misconduct, confidential, harassment or other
           type: string
@@ -4195,6 +4198,9 @@ components:
           type: string
         note:
           type: string
+        note_erased:
+          description: there was a note
+          type: boolean
         verdict:
           description: no-issue, false-positive, violation or escalated
           type: string
