@@ -13,11 +13,7 @@ const contentPolicyHelp = `A content policy checks what people write. Each line 
   off the record   a phrase
   /\d{3}-\d{4}/    an RE2 pattern
   !no guarantee    an exception, which cancels the matches that it overlaps
-
-With --operators, a line can combine words and phrases:
-
-  (bribe OR kickback) NOT training
-  guarant* NEAR/5 return*
+  gift NEAR/5 cash a query, with --operators
 
 A new policy needs an action and terms. In a change, an option that you leave out keeps its value.
 Warnings and blocks let authors guess the terms, so only flag a confidential list.`
