@@ -166,8 +166,8 @@ func (r *Report) coverage() sentences {
 		out.addIf(!c.WithConversations, "What others wrote to these people was not selected.")
 		out.addIf(c.WithConversations && !c.WithRooms, "What others wrote in rooms was not selected.")
 	}
-	out.addIf(r.Case != nil && r.Case.WithoutMatches, "Records of supervision were not selected, whether or not there "+
-		"are any: content policies, their matches, blocked texts and reviews. Nor were the records that can name "+
+	out.addIf(r.Case != nil && r.Case.WithoutMatches, "Policy matches were not selected, whether or not there "+
+		"are any. Nor were content policies, blocked texts, verdicts, and the records that can name "+
 		"them: administrators' reads, refusals, reasons, approvals and legal holds, and group claims at sign-ins.")
 	imported := 0
 	for _, n := range r.Said.Imported {

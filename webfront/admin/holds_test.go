@@ -1,7 +1,6 @@
 package admin_test
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -110,13 +109,7 @@ func TestPurgeCategory(t *testing.T) {
 	if got := count("", `{}`); got != "rooms 1, messages 1, held 1, waiting 1, event true" {
 		t.Error(got)
 	}
-	reviewed := receipts
 	receipts = 1 << 40
-	f.pool.Traces.ReviewedUpTo = func(context.Context, event.RoomID) (event.Offset, error) { return reviewed, nil }
-	if got := count("", `{}`); got != "rooms 1, messages 1, held 1, waiting 0, event true" { // the message stays
-		t.Error(got)
-	}
-	reviewed = receipts
 	if got := count("", `{}`); got != "rooms 1, messages 1, held 1, waiting 0, event true" {
 		t.Error(got)
 	}

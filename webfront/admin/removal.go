@@ -22,7 +22,8 @@ import (
 const copiesStay = "Backups, exports and archives that were made before still have the texts, " +
 	"and feeds deliver them before they are erased. Until then new backups have them too. " +
 	"A guess of a short erased text can be tested against an archive feed's receipt in the audit log. " +
-	"Review notes that quote an erased text go with it, unless they are protected."
+	"Review notes on an erased text go if they quote it, once they are unprotected and their item is closed. " +
+	"Notes on other texts stay."
 
 // removal takes messages out of a room: those that a query selects with all their versions, and the copies of their texts in
 // other events. Or it only hides them.

@@ -177,6 +177,7 @@ func (a *API) dueDeletion(ctx context.Context, s *chat.State) (*adminapi.DueDele
 		}
 		due.Backups = append(due.Backups, backups...)
 	}
+	due.Uncounted = append(due.Uncounted, a.orderedErasures(ctx, s)...)
 	for _, room := range due.rooms {
 		due.Rooms = append(due.Rooms, *room)
 	}
@@ -184,6 +185,22 @@ func (a *API) dueDeletion(ctx context.Context, s *chat.State) (*adminapi.DueDele
 		return cmp.Or(cmp.Compare(x.Name, y.Name), cmp.Compare(x.Room, y.Room))
 	})
 	return &due.DueDeletion, nil
+}
+
+// orderedErasures names each `user erase`. Saying which of them are finished would reveal reviews.
+func (a *API) orderedErasures(ctx context.Context, s *chat.State) (lines []string) {
+	if a.Traces == nil {
+		return nil
+	}
+	orders, err := a.Traces.Orders(ctx, s)
+	if err != nil {
+		return []string{"texts of erased people: " + err.Error()}
+	}
+	for _, order := range orders.Distinct() {
+		const text = "unprotected texts of %s, if `user erase` (event %d) has left any"
+		lines = append(lines, fmt.Sprintf(text, order.User.Address(), order.Offset))
+	}
+	return lines
 }
 
 // countExpired adds the expired messages of a room, and the files that only they link to.

@@ -97,7 +97,7 @@ func (a *API) executeOrder(ctx context.Context, upTo event.Offset) error {
 	}
 	orders = slices.DeleteFunc(orders, func(o traces.Order) bool { return o.Offset > upTo })
 	if len(orders) == 0 {
-		return chat.Refuse(chat.CodeUnavailable, "this node does not have the order yet")
+		return chat.Refuse(chat.CodeUnavailable, "this node does not have the record of the erasure yet")
 	}
 	executor := traces.Executor{Finder: a.Traces, State: a.Pool.State, Submit: a.deleteAsNode}
 	if _, err := executor.Execute(ctx, orders[len(orders)-1]); err != nil {

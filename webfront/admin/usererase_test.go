@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
+	"parley/projections/history"
 	"parley/webfront/admin"
 )
 
@@ -74,6 +76,22 @@ func (f *fixture) closeWithNote(offset event.Offset, note string) event.Offset {
 	verdict := &chatcmd.ReviewItems{Items: []chatcmd.ReviewedItem{{Facts: item.ItemFacts, Shown: 1}},
 		Verdict: event.VerdictViolation, Note: note, AsOf: f.head()}
 	return f.pool.Must(f.t, chat.Origin{By: "admin:olga"}.AsAdministrator(officer), verdict).Offset
+}
+
+// obeyReviews lets open items delay purges and erasures, as on a node.
+func (f *fixture) obeyReviews() {
+	f.pool.Traces.ReviewedUpTo = func(ctx context.Context, room event.RoomID) (event.Offset, error) {
+		queue, err := f.pool.ReviewQueue(ctx)
+		reviewed, readErr := queue.ReviewedUpTo(room)
+		return reviewed, errors.Join(err, readErr)
+	}
+}
+
+// orderErasure records the erasure of alice without beginning it.
+func (f *fixture) orderErasure() {
+	alice := userOrigin("alice").By
+	f.pool.Must(f.t, chat.Origin{By: "admin:boss"}.AsPool(),
+		&chatcmd.OrderErasure{User: alice, Addresses: []event.Tenure{{Address: alice}}, UpTo: f.head()})
 }
 
 func (p *place) setTopic(user, topic string) event.Offset {
@@ -139,8 +157,8 @@ func TestUserEraseContinuesWhenProtectionEnds(t *testing.T) {
 		room.say("alice", "hello")
 	}
 	searched := p.search("alice", "oak")
-	p.expectInAnswer(p.eraseUser("alice", ""), "messages: 1", `messages (1): they go when legal hold "matter"`,
-		"messages (1): they go after a minimum retention of 2 days")
+	p.expectInAnswer(p.eraseUser("alice", ""), "messages: 1", `messages (1): they stay at least while legal hold`,
+		`"matter"`, "uploads that were never posted", "messages (1): they go after a minimum retention of 2 days")
 	p.runJob(job)
 	free.has()
 	p.has("hello")
@@ -162,14 +180,11 @@ func TestUserEraseContinuesWhenProtectionEnds(t *testing.T) {
 func TestUserEraseRevealsNoReview(t *testing.T) {
 	answersWith := func(review bool) (answers []string) {
 		p := newPlace(t, true)
-		p.pool.Traces.ReviewedUpTo = func(ctx context.Context, room event.RoomID) (event.Offset, error) {
-			queue, err := p.pool.ReviewQueue(ctx)
-			reviewed, readErr := queue.ReviewedUpTo(room)
-			return reviewed, errors.Join(err, readErr)
-		}
+		p.obeyReviews()
 		p.setContentPolicy(blockSecrets)
 		p.say("alice", "before")
 		rude := p.say("alice", "rude")
+		reaction := p.react("alice", p.say("bob", "stop"), "🎉", false)
 		var report, blocked event.Offset
 		if review {
 			report, blocked = p.reportAlice(rude, "why"), p.blockedPost("alice", "secret")
@@ -182,16 +197,21 @@ func TestUserEraseRevealsNoReview(t *testing.T) {
 			answer := p.eraseUser("alice", query)
 			answers = append(answers, fmt.Sprint(answer.Erased, answer.Stays))
 		}
+		want[objects.Hold](p.fixture, 200, "PUT", "/holds/probe", `{"user_uri":["alice"]}`)
+		for _, kept := range p.eraseUser("alice", "?what_if=true").Stays {
+			answers = append(answers, fmt.Sprint(kept.Cause, kept.Count))
+		}
+		want[admin.Removed](p.fixture, 200, "DELETE", "/holds/probe", "")
 		if job := p.leaderJob(); review {
 			p.runJob(job)
-			p.has("rude")
+			p.has("before", "rude", "stop")
 			p.erased()
 			p.closeWithNote(report, "warned")
 			p.closeWithNote(blocked, "warned")
 			p.runJob(job)
-			p.erased(report+1, blocked)
+			p.erased(reaction, blocked)
 		}
-		p.has()
+		p.has("stop")
 		return answers
 	}
 	if with, without := answersWith(true), answersWith(false); !slices.Equal(with, without) {
@@ -252,9 +272,7 @@ func TestInterruptedUserEraseIsContinued(t *testing.T) {
 	for range 1001 { // more than one command takes
 		p.say("alice", "hello")
 	}
-	alice := userOrigin("alice").By
-	p.pool.Must(t, chat.Origin{By: "admin:boss"}.AsPool(),
-		&chatcmd.OrderErasure{User: alice, Addresses: []event.Tenure{{Address: alice}}, UpTo: p.head()})
+	p.orderErasure()
 	dying := p.leaderJob()
 	dying.Submit = func(ctx context.Context, c chat.Command) error {
 		return errors.Join(p.leaderJob().Submit(ctx, c), chat.ErrUnavailable)
@@ -270,9 +288,9 @@ func TestInterruptedUserEraseIsContinued(t *testing.T) {
 func TestNotesThatQuoteGoWithTheirMessage(t *testing.T) {
 	p := newPlace(t, true)
 	p.setContentPolicy(blockSecrets)
-	id := p.say("alice", "her account is 998877, keep it away from the desk")
+	id := p.say("alice", "her confidential account is 998877, keep it away from the desk")
 	report := p.reportAlice(id, "she posted 998877")
-	action := p.closeWithNote(report, "warned her about the account")
+	action := p.closeWithNote(report, "warned her about confidential data")
 	quoting := p.closeWithNote(report, "she wrote: Keep it away from the desk!")
 	blocked := p.blockedPost("bob", "secret 4000 1234 1234 1234")
 	onBlocked := p.closeWithNote(blocked, "tried 4000 1234 1234 1234")
@@ -292,4 +310,104 @@ func TestNotesThatQuoteGoWithTheirMessage(t *testing.T) {
 	p.erased(quoting, report+1, blocked, onBlocked)
 	want[admin.Removed](p.fixture, 200, "DELETE", "/rooms/Desk", "")
 	p.erased(quoting, report+1, blocked, onBlocked, action)
+}
+
+func TestUserEraseLeavesNotesOfReports(t *testing.T) {
+	p := newPlace(t, true)
+	p.closeWithNote(p.reportAlice(p.say("alice", "pay to 998877"), "she posted 998877"), "dismissed for 998877")
+	for _, user := range []string{"bob", "alice"} {
+		p.expectInAnswer(p.eraseUser(user, "").Stays, "reporters' notes", "officers' notes", "who reported")
+		p.runJob(p.leaderJob())
+		p.erased()
+	}
+	p.has()
+}
+
+func TestRemovalsLeaveNotesOfOpenAndOtherItems(t *testing.T) {
+	p := newPlace(t, true)
+	const isin = "US0378331005"
+	id := p.say("alice", "buy "+isin)
+	open := p.reportAlice(id, "she pushes "+isin)
+	p.closeWithNote(p.reportAlice(p.say("alice", "you know what"), "she means "+isin), "traded "+isin)
+	p.takes(1, rm, fmt.Sprintf(`{"id":%d,"remove":true}`, id))
+	p.eraseLeftovers()
+	p.erased()
+	p.closeWithNote(open, "warned")
+	p.eraseLeftovers()
+	p.erased(open + 1)
+}
+
+// interruptedJob returns a leader's job that lets something happen just before its first command.
+func (f *fixture) interruptedJob(meanwhile func()) *traces.Executor {
+	job := f.leaderJob()
+	var once sync.Once
+	job.Submit = func(ctx context.Context, c chat.Command) error {
+		once.Do(meanwhile)
+		return f.leaderJob().Submit(ctx, c)
+	}
+	return job
+}
+
+func TestUserEraseNoticesAReportMadeMeanwhile(t *testing.T) {
+	p := newPlace(t, true)
+	p.obeyReviews()
+	id := p.say("alice", "rude")
+	p.search("alice", "oak") // goes first
+	p.orderErasure()
+	p.runJob(p.interruptedJob(func() { p.reportAlice(id, "why") }))
+	p.has("rude")
+}
+
+func TestUserEraseTakesAnEditMadeMeanwhile(t *testing.T) {
+	p := newPlace(t, true)
+	id := p.say("alice", "first")
+	p.orderErasure()
+	job := p.interruptedJob(func() { p.correct(id, "second") })
+	p.runJob(job)
+	p.runJob(job)
+	p.has()
+}
+
+func TestUserEraseDuringAPause(t *testing.T) {
+	p := newPlace(t, true)
+	p.say("alice", "a lost hold may cover this")
+	p.pool.Must(t, chat.Origin{By: "node:n1"}.AsPool(), &chatcmd.PauseDeletion{Cause: event.PausedByRollback})
+	p.eraseUser("alice", "")
+	p.eraseUser("alice", "")
+	p.expectInAnswer(p.leaderJob().Continue(t.Context()), "paused")
+	p.has("a lost hold may cover this")
+	due := want[adminapi.PoolResumed](p.fixture, 200, "POST", "/resume?what_if=true", "{}").Due
+	if len(due.Uncounted) != 1 || !strings.Contains(due.Uncounted[0], "texts of alice@") {
+		t.Errorf("the preview names %q", due.Uncounted)
+	}
+}
+
+func TestWaitingUserEraseReadsNoMessages(t *testing.T) {
+	p := newPlace(t, true)
+	p.obeyReviews()
+	kept, job := p.place("Kept", true), p.leaderJob()
+	kept.keep(`"keep_at_least_days":30`)
+	kept.say("alice", "young")
+	p.reportAlice(p.say("alice", "rude"), "why")
+	p.orderErasure()
+	p.runJob(job)
+	p.pool.Advance(3 * 24 * time.Hour)
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/other", `{"user_uri":["bob"]}`)
+	p.pool.Traces.History = func(context.Context, event.RoomID, uint64, uint64) ([]history.Message, error) {
+		return nil, errors.New("the messages were read again")
+	}
+	p.runJob(job)
+}
+
+func TestDescriptionKeepsItsAuthorAfterUserErase(t *testing.T) {
+	p := newPlace(t, true)
+	topic := p.setTopic("alice", "old")
+	described := want[objects.Room](p.fixture, 200, "PATCH", "/rooms/Desk", `{"description":"walnut"}`).Revision
+	p.setTopic("bob", "new")
+	p.eraseUser("alice", "")
+	p.erased(topic, described)
+	found := streamed[struct{ Offset event.Offset }](p.fixture, "/messages?all_texts=true&filter=walnut")
+	if len(found) != 1 || found[0].Offset != described {
+		t.Errorf("found the events %v, want %d", found, described)
+	}
 }

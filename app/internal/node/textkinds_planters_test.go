@@ -12,6 +12,9 @@ import (
 	"parley/webfront/browser"
 )
 
+// card is in messages, and makes the searches and notes that have it quotations.
+const card = "4000123412341234"
+
 // planters store a word in each kind of text. Alice writes it, or it concerns her, if the kind allows that.
 var planters = map[*textkinds.Kind]func(p *textPool, word string){
 	textkinds.Messages:       func(p *textPool, word string) { p.post(p.alice, word) },
@@ -30,9 +33,11 @@ var planters = map[*textkinds.Kind]func(p *textPool, word string){
 		p.asAlice(`PATCH %s {"topic":%q}`, p.room, word)
 		p.admin(`PATCH %s {"topic":"a later topic"}`, p.room)
 	},
-	textkinds.Profiles:    func(p *textPool, word string) { p.asAlice(`PATCH /me/profile {"status":%q}`, word) },
-	textkinds.Identities:  func(p *textPool, word string) { p.admin(`PATCH /users/alice {"surname":%q}`, word) },
-	textkinds.SearchWords: func(p *textPool, word string) { p.asAlice("GET /messages?text=%s", word) },
+	textkinds.Profiles:   func(p *textPool, word string) { p.asAlice(`PATCH /me/profile {"status":%q}`, word) },
+	textkinds.Identities: func(p *textPool, word string) { p.admin(`PATCH /users/alice {"surname":%q}`, word) },
+	textkinds.SearchWords: func(p *textPool, word string) {
+		p.asAlice("GET /messages?text=%s+%s", word, card)
+	},
 	textkinds.NotificationWords: func(p *textPool, word string) {
 		p.asAlice(`PATCH /me/preferences {"words":[%q]}`, word)
 	},
@@ -51,8 +56,9 @@ var planters = map[*textkinds.Kind]func(p *textPool, word string){
 		p.request(p.nodes[0], p.alice, "", "POST", browser.Prefix+p.room+"/posts", body)
 	},
 	textkinds.FlaggedCopies: func(p *textPool, word string) {
-		p.admin(`PUT /content-policies/Statuses {"action":"flag","terms":["abroad"]}`)
-		p.asAlice(`PATCH /me/profile {"status":"abroad %s"}`, word)
+		p.admin(`PUT /content-policies/Topics {"action":"flag","terms":["abroad"]}`)
+		p.asAlice(`PATCH %s {"topic":"abroad %s"}`, p.room, word)
+		p.admin(`PATCH %s {"topic":"a later topic"}`, p.room)
 	},
 	textkinds.Matches: func(p *textPool, word string) {
 		p.admin(`PUT /content-policies/%s {"action":"flag","terms":["takeover"]}`, word)
@@ -63,7 +69,7 @@ var planters = map[*textkinds.Kind]func(p *textPool, word string){
 	},
 	textkinds.Notes: func(p *textPool, word string) {
 		p.admin(`PUT /content-policies/Promises {"action":"flag","terms":["guarantee"]}`)
-		p.post(p.alice, "a guarantee")
+		p.post(p.alice, "a guarantee for "+card)
 		p.closeItems(word)
 	},
 	textkinds.Reports: func(p *textPool, word string) { p.reportBob(word) },
@@ -71,7 +77,9 @@ var planters = map[*textkinds.Kind]func(p *textPool, word string){
 		p.reportBob("")
 		p.closeItems(word)
 	},
-	textkinds.AdminQueries: func(p *textPool, word string) { p.admin("GET /messages?filter=%s", word) },
+	textkinds.AdminQueries: func(p *textPool, word string) {
+		p.admin("GET /messages?filter=%s+%s", word, card)
+	},
 	textkinds.Reasons: func(p *textPool, word string) {
 		p.admin(`POST %s/messages/remove?reason=%s {"id":%d,"hide":true}`, p.room, word, p.post(p.bob, "rude"))
 	},
@@ -83,7 +91,8 @@ func (p *textPool) byAlicesDevice(c chat.Command) {
 }
 
 func (p *textPool) reportBob(note string) {
-	p.asAlice(`POST /reports {"room":"{room}","message":%d,"reason":"other","note":%q}`, p.post(p.bob, "rude"), note)
+	id := p.post(p.bob, "her card is "+card)
+	p.asAlice(`POST /reports {"room":"{room}","message":%d,"reason":"other","note":"%s %s"}`, id, note, card)
 }
 
 // closeItems closes all items of the review queue with a note.
@@ -92,6 +101,6 @@ func (p *textPool) closeItems(note string) {
 	p.decode(p.admin("GET /review/items"), &items)
 	for _, item := range items {
 		p.admin("GET /review/context?item=%s", item.Item)
-		p.admin(`POST /review/close {"items":[%q],"verdict":"violation","note":%q}`, item.Item, note)
+		p.admin(`POST /review/close {"items":[%q],"verdict":"violation","note":"%s %s"}`, item.Item, note, card)
 	}
 }

@@ -18,6 +18,8 @@ import (
 	"parley/internal/export/verdict"
 	"parley/internal/testutil/suite"
 	"parley/internal/text/textkinds"
+	"parley/log/event"
+	"parley/projections/chat"
 )
 
 func TestEveryKindOfTextHasAPlanter(t *testing.T) {
@@ -33,15 +35,7 @@ func TestEveryKindOfText(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	p := newTextPool(t, 3)
-	for _, kind := range textkinds.All() {
-		if plant := planters[kind]; plant != nil {
-			plant(p, wordOf(kind))
-		}
-		p.closeItems("seen") // an open item delays erasures
-		if !slices.Contains(p.kindsWithWordOf(kind), kind) {
-			t.Fatalf("no planter has stored a word in %s", kind.Name)
-		}
-	}
+	p.plantAll()
 	p.checkSearches()
 	p.checkExports()
 	p.checkDisksAreReadable()
@@ -55,6 +49,57 @@ func TestEveryKindOfText(t *testing.T) {
 	}
 	p.admin("DELETE /holds/Matter")
 	p.checkErasure(p.eraseAlice())
+}
+
+func (p *textPool) plantAll() {
+	for _, kind := range textkinds.All() {
+		if plant := planters[kind]; plant != nil {
+			plant(p, wordOf(kind))
+		}
+		p.closeItems("seen") // an open item delays erasures
+		if !slices.Contains(p.kindsWithWordOf(kind), kind) {
+			p.t.Fatalf("no planter has stored a word in %s", kind.Name)
+		}
+	}
+}
+
+// awaitErased waits until just the kinds of text that meet a condition have lost their words.
+func (p *textPool) awaitErased(declared func(*textkinds.Kind) bool) {
+	isErased := func(kind *textkinds.Kind) bool { return !slices.Contains(p.kindsWithWordOf(kind), kind) }
+	for _, kind := range textkinds.All() {
+		until(p.t, "the erasure of "+kind.Name, func() bool { return !declared(kind) || isErased(kind) })
+	}
+	head := p.head()
+	until(p.t, "the erasure", func() bool { return p.nodes[0].log.Erased() >= head })
+	for _, kind := range textkinds.All() {
+		if isErased(kind) && !declared(kind) {
+			p.t.Errorf("%s are erased, against their declaration", kind.Name)
+		}
+	}
+}
+
+func TestRoomRemovalErasesTheDeclaredKindsOfText(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	p := newTextPool(t, 1)
+	p.plantAll()
+	p.admin("DELETE %s", p.room)
+	p.awaitErased(func(k *textkinds.Kind) bool { return k.Erased.Has(textkinds.WithRoom) })
+}
+
+// The hold is on the administrator, whose texts `user erase` never takes.
+func TestMessageRemovalErasesTheDeclaredKindsOfText(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	p := newTextPool(t, 1)
+	p.plantAll()
+	p.do(chat.Origin{By: "admin:test", Trusted: true},
+		&chat.SetHold{Hold: "Matter", Info: event.HoldInfo{Authors: []event.Principal{"admin:boss"}}})
+	p.admin(`POST %s/messages/remove {"user_uri":["alice","bob"],"remove":true}`, p.room)
+	goes := func(k *textkinds.Kind) bool { return k.Erased.Has(textkinds.WithMessage) }
+	p.awaitErased(func(k *textkinds.Kind) bool { return goes(k) && (!k.Held || k.Owner != textkinds.Organisation) })
+	p.admin("DELETE /holds/Matter")
+	p.awaitErased(goes)
 }
 
 // wordOf returns the word for a kind of text. It repeats nothing, so compression leaves it whole.
@@ -115,9 +160,8 @@ func (p *textPool) checkSearches() {
 	})
 }
 
-// provenExport returns all files of an export, which must be proven without gaps other than erased texts.
-func (p *textPool) provenExport(query string) string {
-	zipped := p.admin("GET /case/zip?version=6&%s", query).text
+// proven checks that a zip file is proven without gaps other than erased texts.
+func (p *textPool) proven(name, zipped string) (selection string) {
 	files, err := zip.NewReader(strings.NewReader(zipped), int64(len(zipped)))
 	if err != nil {
 		p.t.Fatal(err)
@@ -128,10 +172,18 @@ func (p *textPool) provenExport(query string) string {
 	}
 	got := proofcheck.Check(proofcheck.Input{Name: "export", Folder: files}, proofcheck.Options{Key: key}).Verdict
 	isUnexpected := func(gap verdict.Gap) bool { return gap.Kind != verdict.Erased }
-	admits := strings.Contains(strings.Join(got.Selection, " "), "Records of supervision were not selected")
-	if got.Result == verdict.NotProven || slices.ContainsFunc(got.Gaps, isUnexpected) ||
-		admits != strings.Contains(query, withoutMatches) {
-		p.t.Errorf("%s: %+v", query, got)
+	if got.Result == verdict.NotProven || slices.ContainsFunc(got.Gaps, isUnexpected) {
+		p.t.Errorf("%s: %+v", name, got)
+	}
+	return strings.Join(got.Selection, " ")
+}
+
+// provenExport returns all files of an export, which must be proven.
+func (p *textPool) provenExport(query string) string {
+	zipped := p.admin("GET /case/zip?version=6&%s", query).text
+	selection := p.proven(query, zipped)
+	if strings.Contains(selection, "Policy matches were not selected") != strings.Contains(query, withoutMatches) {
+		p.t.Errorf("%s: %s", query, selection)
 	}
 	return decoded(zipped)
 }
@@ -176,6 +228,20 @@ func TestExportsWithoutPolicyMatches(t *testing.T) {
 	}
 	if got := p.try("GET /case/zip?version=5" + withoutMatches); got.status != http.StatusBadRequest {
 		t.Errorf("an export for parley-verify 0.5 has the status %d", got.status)
+	}
+}
+
+func TestExportWarnsOfAPolicyTrial(t *testing.T) {
+	t.Parallel()
+	p := newTextPool(t, 1)
+	warns := func() bool {
+		return strings.Contains(p.headerOf("/case/count?user=admin:boss", adminapi.WarningHeader), "policy matches")
+	}
+	p.admin("GET /messages?filter=oak")
+	before := warns()
+	p.admin(`PUT /content-policies/Deals?what_if=true&since=2020-01-01T00:00:00Z {"action":"flag","terms":["oak"]}`)
+	if after := warns(); before || !after {
+		t.Errorf("it warns before the trial: %t, and after it: %t", before, after)
 	}
 }
 

@@ -14,7 +14,7 @@ type UserErased struct {
 	Stays  []KeptTexts     `json:"stays"`
 
 	NeedsApproval []string     `json:"needs_approval,omitempty" doc:"what would need a second administrator, in words"`
-	Offset        event.Offset `json:"offset" doc:"of the last event of the order; 0 with what_if"`
+	Offset        event.Offset `json:"offset" doc:"of the last event that records the request; 0 with what_if"`
 }
 
 // ErasedTexts counts the texts of a kind that an erasure takes.

@@ -2,23 +2,106 @@ package objects
 
 import (
 	"context"
+	"slices"
 
 	"parley/compliance/retention"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/history"
 )
 
 // PlanRetention returns the expired messages of a room, also those in no history, for a retention in days. receipts is
-// the offset up to which all feeds have receipts. It ignores reviews, because their effect would locate a report.
+// the offset up to which all feeds have receipts.
+//
+// No count may locate a report. So a message that only a review keeps counts like any other until a purge has skipped
+// it, and from then on as gone.
 func (e *Env) PlanRetention(ctx context.Context, s *chat.State, room chat.Room, days uint64, now event.Time,
 	receipts event.Offset,
 ) (retention.Plan, error) {
-	p, err := retention.LookAt(ctx, s, room, now, retention.Over(now, days), receipts, e.History)
-	if err != nil || e.Traces == nil {
-		return p, err
+	until := retention.Over(now, days)
+	if e.Traces == nil {
+		return retention.LookAt(ctx, s, room, now, until, receipts, e.History)
 	}
-	err = p.CountUnlogged(ctx, s, room.ID, now, receipts, e.Traces.VisitUnlogged)
-	return p, err
+	skipped, err := e.skippedForReviews(ctx, s, room, now, receipts)
+	if err != nil {
+		return retention.Plan{}, err
+	}
+	return e.planWithout(ctx, s, room, now, until, receipts, skipped)
+}
+
+// messageTest selects messages by their offset, author and time.
+type messageTest func(event.Offset, event.Principal, event.Time) bool
+
+func noMessage(event.Offset, event.Principal, event.Time) bool { return false }
+
+// skippedForReviews selects the messages of a room that would be purged already if there were no reviews.
+func (e *Env) skippedForReviews(ctx context.Context, s *chat.State, room chat.Room, now event.Time,
+	receipts event.Offset,
+) (messageTest, error) {
+	limit, err := retention.Reviewed(e.Traces.ReviewedUpTo).Limit(ctx, room.ID, receipts)
+	if err != nil || limit == receipts {
+		return noMessage, err
+	}
+	recorded, recordedAt, err := e.Traces.LastPurge(ctx, s, room.ID)
+	if err != nil {
+		return nil, err
+	}
+	assumed, err := e.assumedPurge(ctx, s, room, now, limit)
+	return func(offset event.Offset, by event.Principal, at event.Time) bool {
+		covers := func(k event.Keep) bool { return k.Covers(offset, by, at) }
+		meant := func(p *event.MessagesPurged) bool { return at <= p.Until && !slices.ContainsFunc(p.Keeps, covers) }
+		return limit < offset && offset <= receipts && (offset < recordedAt && meant(&recorded) || meant(&assumed))
+	}, err
+}
+
+// assumedPurge stands for a purge that had to skip everything, which leaves no event. It is empty if a message up to
+// limit is still due, because then the leader has not come by yet.
+func (e *Env) assumedPurge(ctx context.Context, s *chat.State, room chat.Room, now event.Time, limit event.Offset,
+) (event.MessagesPurged, error) {
+	days := s.Retention(room.ID)
+	if days == 0 {
+		return event.MessagesPurged{}, nil
+	}
+	for _, pause := range s.DeletionPauses() {
+		now = min(now, pause.Since)
+	}
+	plan, err := e.planWithout(ctx, s, room, now, retention.Over(now, days), limit, noMessage)
+	if err != nil || plan.Due > 0 {
+		return event.MessagesPurged{}, err
+	}
+	return event.MessagesPurged{Until: plan.Until, Keeps: s.KeepsAt(room.ID, now)}, nil
+}
+
+// planWithout plans the purge of a room as if some of its messages were gone.
+func (e *Env) planWithout(ctx context.Context, s *chat.State, room chat.Room, now, until event.Time,
+	receipts event.Offset, isGone messageTest,
+) (retention.Plan, error) {
+	logged := func(ctx context.Context, id event.RoomID, first, last uint64) ([]history.Message, error) {
+		page, err := e.History(ctx, id, first, last)
+		gone := func(m history.Message) bool { return isGone(m.Offset, m.By, m.At) }
+		return slices.DeleteFunc(slices.Clone(page), gone), err
+	}
+	lacksUnlogged := false
+	unlogged := func(ctx context.Context, s *chat.State, id event.RoomID,
+		visit func(event.Offset, event.Principal, event.Time),
+	) error {
+		return e.Traces.VisitUnlogged(ctx, s, id, func(offset event.Offset, by event.Principal, at event.Time) {
+			if isGone(offset, by, at) {
+				lacksUnlogged = true
+			} else {
+				visit(offset, by, at)
+			}
+		})
+	}
+	plan, err := retention.LookAt(ctx, s, room, now, until, receipts, logged)
+	if err != nil {
+		return plan, err
+	}
+	err = plan.CountUnlogged(ctx, s, room.ID, now, receipts, unlogged)
+	if lacksUnlogged && plan.Due+plan.Waiting == 0 {
+		plan.Unseen, plan.Commands = false, nil
+	}
+	return plan, err
 }
 
 // sparingReviews returns the purges of a room without the messages that its open reviews need.

@@ -17,8 +17,8 @@ var (
 		Administrators: "administrators", Auditors: "only auditors", Supervisors: "reviewers of the item",
 		UninvolvedOfficers: "only uninvolved officers",
 	}
-	searchWords  = map[Search]string{NotSearched: "no", AsMessage: "yes", AsOtherText: "with all texts"}
-	exportWords  = map[Export]string{Always: "yes", WithMatches: "with policy matches", NotExported: "no"}
+	searchWords  = map[Search]string{NotSearched: "no", AsMessage: "yes", AsOtherText: "yes, not by users"}
+	exportWords  = map[Export]string{Always: "yes", WithMatches: "optional", NotExported: "no"}
 	erasureWords = map[Erasure]string{
 		Never: "never", WithMessage: "`message rm`", ByRetention: "retention", WithRoom: "`room rm`",
 		WithPerson: "`user erase`",
@@ -33,6 +33,9 @@ func TestTextsPage(t *testing.T) {
 			if k.Erased.Has(occasion) {
 				occasions = append(occasions, erasureWords[occasion])
 			}
+		}
+		if k.Command != "" {
+			occasions = append(occasions, "`"+k.Command+"`")
 		}
 		held := "no"
 		if k.Held || k.Erased == Never {

@@ -12,6 +12,7 @@ var fieldsByEvent = map[event.Kind][]field{}
 const (
 	ofOrganisation = "they are records of the organisation"
 	notErasable    = "they are in a part of the audit log that cannot be erased"
+	ofReport       = "if there are any, erasing them would show in the audit log whom a report involves"
 )
 
 func isBlocked(e event.Event) bool { return !event.FollowsItsText(e) }
@@ -74,7 +75,7 @@ var (
 		Name:   "profiles",
 		Fields: Fields{event.KindProfileSet: "Title Status"},
 		Owner:  Author, SeenBy: Colleagues, Searched: AsOtherText, Exported: Always,
-		Held: true, Erased: WithPerson,
+		Held: true, Erased: WithPerson, Command: "user clear-profile",
 	})
 	Identities = declare(Kind{
 		Name: "names and addresses of people",
@@ -89,7 +90,7 @@ var (
 		Name:   "search words",
 		Fields: Fields{event.KindMessageSearched: "Query.Text", event.KindMessagesRemoved: "Query.Text"},
 		Owner:  Author, SeenBy: Auditors, Searched: NotSearched, Exported: Always,
-		Held: true, Erased: WithMessage | WithRoom | WithPerson,
+		Held: true, Erased: WithMessage | WithRoom | WithPerson, Command: "message erase-search",
 	})
 	NotificationWords = declare(Kind{
 		Name:   "notification words",
@@ -121,14 +122,14 @@ var (
 		Fields: Fields{event.KindContentMatched: "Text"},
 		Owner:  Author, SeenBy: Supervisors, Searched: AsOtherText, Exported: WithMatches,
 		QuotesRooms: true, When: isBlocked,
-		Held: true, Erased: ByRetention | WithRoom | WithPerson,
+		Held: true, Erased: WithMessage | ByRetention | WithRoom | WithPerson,
 	})
 	FlaggedCopies = declare(Kind{
 		Name:   "copies of flagged texts other than messages",
 		Fields: Fields{event.KindContentMatched: "Text"},
 		Owner:  Author, SeenBy: Supervisors, Searched: NotSearched, Exported: WithMatches,
 		QuotesRooms: true, When: event.FollowsItsText,
-		Held: true, Erased: ByRetention | WithRoom | WithPerson,
+		Held: true, Erased: WithMessage | ByRetention | WithRoom | WithPerson,
 	})
 	Matches = declare(Kind{
 		Name:   "policy matches",
@@ -140,7 +141,7 @@ var (
 	Policies = declare(Kind{
 		Name:   "content policies",
 		Fields: Fields{event.KindContentPolicySet: "Policy Info", event.KindContentPolicyRemoved: "Policy"},
-		Owner:  Organisation, SeenBy: Supervisors, Searched: NotSearched, Exported: WithMatches,
+		Owner:  Organisation, SeenBy: Auditors, Searched: NotSearched, Exported: WithMatches,
 		QuotesRooms: true, RevealedBy: []event.Kind{event.KindGroupsClaimed},
 		Erased: Never, Stays: ofOrganisation,
 	})
@@ -152,18 +153,18 @@ var (
 		Held:        true, Erased: WithMessage | WithRoom | WithPerson,
 	})
 	Reports = declare(Kind{
-		Name:   "reports",
+		Name:   "reporters' notes",
 		Fields: Fields{event.KindMessageReported: "Report.Note", event.KindReportNoted: "Note"},
 		When:   isByReporter,
 		Owner:  Author, SeenBy: UninvolvedOfficers, Searched: NotSearched, Exported: NotExported,
-		Held: true, Erased: WithMessage | WithRoom | WithPerson,
+		Held: true, Erased: WithMessage | WithRoom, Stays: ofReport,
 	})
 	ReportNotes = declare(Kind{
-		Name:   "notes on reports",
+		Name:   "officers' notes on reports",
 		Fields: Fields{event.KindReportNoted: "Note"},
 		When:   func(e event.Event) bool { return !isByReporter(e) },
 		Owner:  Organisation, SeenBy: UninvolvedOfficers, Searched: NotSearched, Exported: NotExported,
-		Held: true, Erased: WithMessage | WithRoom | WithPerson,
+		Held: true, Erased: WithMessage | WithRoom, Stays: ofReport,
 	})
 	AdminQueries = declare(Kind{
 		Name: "administrators' queries and purposes",
@@ -173,7 +174,7 @@ var (
 		},
 		Owner: Organisation, SeenBy: Auditors, Searched: NotSearched, Exported: WithMatches,
 		QuotesRooms: true,
-		Held:        true, Erased: WithMessage | WithRoom, Stays: ofOrganisation,
+		Held:        true, Erased: WithMessage | WithRoom, Command: "message erase-search", Stays: ofOrganisation,
 	})
 	Reasons = declare(Kind{
 		Name: "reasons, approval requests and legal holds",

@@ -26,9 +26,10 @@ type Kind struct {
 	// RevealedBy are further events from which a reader can infer the text. Exports treat them like its own events.
 	RevealedBy []event.Kind
 
-	Held   bool // legal holds and minimum retention delay its erasure
-	Erased Erasure
-	Stays  string // why `user erase` keeps it; empty with WithPerson
+	Held    bool // legal holds and minimum retention delay its erasure
+	Erased  Erasure
+	Command string // another command that erases it, for the manual
+	Stays   string // why `user erase` keeps it; empty with WithPerson
 }
 
 // Fields says where texts are stored. Each kind of event has paths such as "Info.Topic", separated by blanks. A path
@@ -87,7 +88,7 @@ type Erasure uint8
 // The occasions.
 const (
 	Never       Erasure = 1 << iota
-	WithMessage         // the message that it belongs to, or quotes, is removed
+	WithMessage         // the message that it belongs to or quotes is removed, or `message rm` selects it
 	ByRetention         // the maximum retention of its room has passed
 	WithRoom            // its room is removed
 	WithPerson          // `user erase`

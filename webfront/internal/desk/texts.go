@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -69,58 +70,83 @@ func (d *Desk) textsOf(ctx context.Context, rooms []event.RoomID, kinds ...event
 	if slices.Contains(kinds, event.KindContentMatched) { // the index has no room for a match
 		candidates = append(candidates, auditindex.All{auditindex.Kinds(event.KindContentMatched)})
 	}
-	latest := map[event.RoomID]event.RoomInfo{}
+	latest := map[event.RoomID]roomTexts{}
 	err := d.each(ctx, 1, d.State.Offset(), func(e *event.Envelope) error {
 		if !slices.Contains(kinds, e.Kind()) || len(rooms) > 0 && !asked[textkinds.RoomOf(e)] {
 			return nil
 		}
-		var before, after event.RoomInfo
-		switch v := e.Event.(type) {
-		case *event.RoomCreated:
-			after = v.Info
-			if after.Direct != 0 { // the pool has made up the name
-				before.Name = after.Name
-			}
-		case *event.RoomChanged:
-			before, after = latest[e.Room], v.Info
+		switch e.Event.(type) {
+		case *event.RoomCreated, *event.RoomChanged:
+			room := latest[e.Room]
+			room.apply(e, func(written *event.Envelope, text RoomText) { out = d.addRoomText(out, written, text) })
+			latest[e.Room] = room
 		case *event.RoomRemoved: // it only repeats the name
-			return nil
 		default:
 			if text := d.declaredText(e); len(text.Texts) > 0 {
 				out = append(out, text)
 			}
-			return nil
-		}
-		if e.Erased {
-			after.Topic, after.Description = before.Topic, before.Description
-		}
-		latest[e.Room] = after
-		if changed := changedTexts(&before, &after); len(changed) > 0 {
-			out = append(out, d.roomChange(e, changed))
 		}
 		return nil
 	}, candidates...)
 	for i := range out {
 		if room := out[i].Room; room != "" {
 			_, exists := d.State.Room(room)
-			out[i].RoomName, out[i].RoomRemoved = latest[room].Name, !exists
+			out[i].RoomName, out[i].RoomRemoved = latest[room].name, !exists
 		}
 	}
 	return out, err
 }
 
-func changedTexts(before, after *event.RoomInfo) []RoomText {
-	var changed []RoomText
-	if after.Name != before.Name {
-		changed = append(changed, RoomText{"name", after.Name})
+// roomTexts follows the name, the topic and the description of a room through its events.
+type roomTexts struct {
+	name  string
+	texts [2]string // the topic and the description
+	// erasedIn has the erased event in which each of them was written. A later event can repeat the text.
+	erasedIn [2]*event.Envelope
+}
+
+// apply passes each text that an event is the first to show to found, with the event in which it was written.
+func (r *roomTexts) apply(e *event.Envelope, found func(written *event.Envelope, text RoomText)) {
+	var info event.RoomInfo
+	var isNew [2]bool
+	switch v := e.Event.(type) {
+	case *event.RoomCreated:
+		*r, info, isNew = roomTexts{}, v.Info, [2]bool{v.NewTopic, v.NewDescription}
+		if info.Direct != 0 { // the pool has made up the name
+			r.name = info.Name
+		}
+	case *event.RoomChanged:
+		info, isNew = v.Info, [2]bool{v.NewTopic, v.NewDescription}
 	}
-	if after.Topic != before.Topic {
-		changed = append(changed, RoomText{"topic", after.Topic})
+	if info.Name != r.name {
+		r.name = info.Name
+		found(e, RoomText{"name", info.Name})
 	}
-	if after.Description != before.Description {
-		changed = append(changed, RoomText{"description", after.Description})
+	for i, text := range []RoomText{{"topic", info.Topic}, {"description", info.Description}} {
+		if e.Erased {
+			if isNew[i] {
+				r.erasedIn[i] = new(*e)
+			}
+			continue
+		}
+		if !isNew[i] && r.erasedIn[i] != nil {
+			found(r.erasedIn[i], text)
+		} else if isNew[i] || text.Text != r.texts[i] { // events before format 0.3 do not say what is new
+			found(e, text)
+		}
+		r.texts[i], r.erasedIn[i] = text.Text, nil
 	}
-	return changed
+}
+
+// addRoomText adds a text to the entry of an event, in a list that is sorted by offset.
+func (d *Desk) addRoomText(list []OtherText, e *event.Envelope, text RoomText) []OtherText {
+	byOffset := func(t OtherText, offset event.Offset) int { return cmp.Compare(t.Offset, offset) }
+	i, exists := slices.BinarySearchFunc(list, e.Offset, byOffset)
+	if !exists {
+		return slices.Insert(list, i, d.roomChange(e, []RoomText{text}))
+	}
+	list[i].setChanged(append(list[i].Changed, text))
+	return list
 }
 
 // declaredText returns the entry for an event. It is empty if the event has no text that is searched.

@@ -83,7 +83,7 @@ func (f *Finder) used(ctx context.Context, s *chat.State, room event.RoomID, t *
 	return false, nil
 }
 
-// usedInProfile is used for a text without a room. The erasure of a person leaves what an open review needs.
+// usedInProfile reports whether a profile has not been cleared since a text, or an erased person's text is in review.
 func (f *Finder) usedInProfile(ctx context.Context, s *chat.State, t *trace) (bool, error) {
 	author, known := s.People().At(t.by, t.at)
 	if used := !known || s.ProfileClearedAt(author.ID) < t.offset; used || !s.IsErased(author.ID) {

@@ -116,6 +116,9 @@ func (h *holdings) keepsNote(n *note, item *reviews.Item) (bool, error) {
 	if n.isOfReport() && !h.s.Uses(event.Format06) { // release 0.5 takes its absence for damage
 		return true, nil
 	}
+	if item.IsOpen() {
+		return true, nil
+	}
 	related := []trace{n.written, {offset: item.Text, by: item.Author, at: item.WrittenAt}}
 	if item.IsReport() {
 		related = append(related, trace{offset: item.ID.Offset, by: item.Reporter, at: item.QueuedAt})
@@ -137,41 +140,35 @@ func (f *Finder) releasedNotes(ctx context.Context, holds *holdings) (out []*cha
 	return out, err
 }
 
-// compareNotes finds the notes that quote their own item's text in a pile, or have a unique word of any text in it.
-// Other notes stay, because they are the evidence of what was done.
+// compareNotes finds the notes that quote their own item's text in a pile. Other notes stay, whatever they share with
+// the pile, because they are the evidence of what was done.
 func (q *Quotes) compareNotes(ctx context.Context, p *pile, holds *holdings, wholeRoom bool) error {
 	texts := map[event.Offset][]byte{}
 	for i, m := range p.messages {
 		texts[m.offset] = p.textOf(i)
 	}
-	hasSecret := func(n *note) bool {
-		return p.hasUniqueWord(n.words) || sharesPhrase(n.words, p.has, func(phrase string) bool {
-			return countDigits(phrase) >= uniqueNumber
-		})
+	occasion := q.occasion
+	if wholeRoom {
+		occasion = textkinds.WithRoom
 	}
-	mayGo := func(n *note) bool { return wholeRoom || n.isOfReport() || texts[n.item.Offset] != nil || hasSecret(n) }
+	mayGo := func(n *note) bool {
+		return n.kind().Erased.Has(occasion) && (wholeRoom || n.isOfReport() || texts[n.item.Offset] != nil)
+	}
 	return q.f.eachNote(ctx, holds, mayGo, func(n *note, item *reviews.Item) (err error) {
-		erased := n.kind().Erased
-		withRoom := erased.Has(textkinds.WithRoom) && wholeRoom && item.Room == q.room
-		if withRoom || erased.Has(textkinds.WithMessage) && (hasSecret(n) || n.quotes(string(texts[item.Text]))) {
+		if wholeRoom && item.Room == q.room || n.quotes(string(texts[item.Text])) {
 			q.notes[n.written.offset], err = holds.keepsNote(n, item)
 		}
 		return err
 	})
 }
 
-// quotedWord is the length in characters from which a single word of a note quotes the text of its item.
-const quotedWord = 12
-
-// quotes reports whether the note repeats a number, a long word, a long phrase or the whole of a text of a pile.
+// quotes reports whether the note repeats a number, a long phrase or the whole of a text of a pile.
 func (n *note) quotes(text string) bool {
 	occurs := func(phrase string) bool { return strings.Contains(text, phrase) }
 	return sharesPhrase(n.words, occurs, func(phrase string) bool {
-		length := utf8.RuneCountInString(phrase)
-		if !strings.Contains(phrase, " ") && (length >= quotedWord || isNumber(phrase, quotedNumber)) {
-			return true
-		}
-		return length >= quotedPhrase || countDigits(phrase) >= quotedNumber || occurs("\n"+phrase+"\n")
+		isCode := !strings.Contains(phrase, " ") && isNumber(phrase, quotedNumber)
+		isLong := utf8.RuneCountInString(phrase) >= quotedPhrase || countDigits(phrase) >= quotedNumber
+		return isCode || isLong || occurs("\n"+phrase+"\n")
 	})
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/chat/holds"
 )
 
 // Order is an order to erase the texts of a person, with the offset of its event.
@@ -23,6 +22,17 @@ type Orders []Order
 // Cover reports whether one of the orders means a text.
 func (all Orders) Cover(offset event.Offset, by event.Principal, at event.Time) bool {
 	return slices.ContainsFunc(all, func(o Order) bool { return o.Covers(offset, by, at) })
+}
+
+// Distinct leaves out each order that a later one repeats.
+func (all Orders) Distinct() (out Orders) {
+	for i, o := range all {
+		repeats := func(later Order) bool { return later.UpTo >= o.UpTo && slices.Equal(later.Addresses, o.Addresses) }
+		if !slices.ContainsFunc(all[i+1:], repeats) {
+			out = append(out, o)
+		}
+	}
+	return out
 }
 
 // Orders returns the orders of a state. No event says that one is finished: a late end would reveal a review.
@@ -50,60 +60,46 @@ type Executor struct {
 	// Submit gives a command in the name of the pool. It must fail while automatic deletion is paused.
 	Submit func(context.Context, chat.Command) error
 
-	// The offsets of the orders that Continue can skip: for ever, or until a protection may have ended.
-	finished map[event.Offset]bool
-	waiting  map[event.Offset]protections
-}
-
-// protections changes whenever a legal hold or a minimum retention may have ended.
-type protections struct {
-	epoch event.Offset
-	day   event.Time
+	executed map[event.Offset]pending // by the offset of the order
 }
 
 // Execute erases what an order covers and nothing protects. Profiles and the matches of messages become Leftovers.
 func (x *Executor) Execute(ctx context.Context, order Order) (*PersonPlan, error) {
-	plan, err := x.Finder.planPerson(ctx, x.State(), order.ErasureOrdered, true)
-	if err != nil {
-		return nil, err
-	}
-	for _, c := range plan.commands {
-		if err := x.Submit(ctx, c); err != nil {
-			return nil, err
-		}
-	}
-	return plan, nil
+	return x.Finder.planPerson(ctx, x.State(), order.ErasureOrdered, x.Submit)
 }
 
 // Continue executes the orders of which something may have become erasable. It goes on after one that fails.
 func (x *Executor) Continue(ctx context.Context) error {
-	s := x.State()
-	orders, err := x.Finder.Orders(ctx, s)
+	orders, err := x.Finder.Orders(ctx, x.State())
 	if err != nil {
 		return err
 	}
-	if x.finished == nil {
-		x.finished, x.waiting = map[event.Offset]bool{}, map[event.Offset]protections{}
+	if x.executed == nil {
+		x.executed = map[event.Offset]pending{}
 	}
-	now := protections{s.KeepEpoch(), s.At() / holds.Day}
 	var failures []error
-	for _, order := range orders {
-		if x.finished[order.Offset] || x.waiting[order.Offset] == now {
-			continue
-		}
-		switch plan, err := x.Execute(ctx, order); {
+	for _, order := range orders.Distinct() {
+		switch err := x.executeIfDue(ctx, order); {
 		case ctx.Err() != nil:
 			return ctx.Err()
 		case err != nil:
 			failures = append(failures, fmt.Errorf("the erasure that event %d has ordered: %w", order.Offset, err))
-		case plan.awaitsReview:
-		case plan.awaitsRelease:
-			x.waiting[order.Offset] = now
-		default:
-			x.finished[order.Offset] = true
 		}
 	}
 	return errors.Join(failures...)
+}
+
+func (x *Executor) executeIfDue(ctx context.Context, order Order) error {
+	if left, known := x.executed[order.Offset]; known {
+		if due, err := left.isDue(ctx, x.Finder, x.State()); !due || err != nil {
+			return err
+		}
+	}
+	plan, err := x.Execute(ctx, order)
+	if err == nil {
+		x.executed[order.Offset] = plan.pending
+	}
+	return err
 }
 
 // EraseLeftovers erases the Leftovers of all rooms.

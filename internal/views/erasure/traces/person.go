@@ -39,7 +39,7 @@ type Stay struct {
 //
 //   - confidential kinds are not counted (see IsCounted);
 //   - a text that only a review keeps counts as erased;
-//   - a text that an earlier order covers does not count as erased again.
+//   - a text that an earlier order covers is not counted again, neither as erased nor as protected.
 type PersonPlan struct {
 	Erased     map[*textkinds.Kind]int
 	Rooms      map[event.RoomID]int // the erased messages
@@ -47,8 +47,7 @@ type PersonPlan struct {
 	Earlier    Orders // that cover some of the same texts
 	HasWritten bool   // the person is the author of a message, which may be gone
 
-	commands                    []chat.Command
-	awaitsReview, awaitsRelease bool
+	pending pending
 }
 
 // IsCounted reports whether an answer may say how many texts of a kind a person has.
@@ -58,14 +57,14 @@ func IsCounted(k *textkinds.Kind) bool {
 
 func goesWithPerson(k *textkinds.Kind) bool { return k.Erased.Has(textkinds.WithPerson) }
 
-// planner makes a PersonPlan.
+// planner makes a PersonPlan, and can carry it out room by room.
 type planner struct {
 	PersonPlan
-	f        *Finder
-	s        *chat.State
-	order    *event.ErasureOrdered
-	holds    *holdings
-	executes bool // the commands are needed, and not only the counts
+	f      *Finder
+	s      *chat.State
+	order  *event.ErasureOrdered
+	holds  *holdings
+	submit submitFunc // nil in a preview
 
 	hits          Hits
 	coverQuestion func(context.Context, event.Offset, *question) (*event.Keep, error)
@@ -75,9 +74,15 @@ type planner struct {
 	erased map[event.Offset]bool       // events that a TextsErased names, even if this node still has their bodies
 }
 
+type submitFunc = func(context.Context, chat.Command) error
+
+func (p *planner) executes() bool { return p.submit != nil }
+
 // roomTexts has what a person has written in a room.
 type roomTexts struct {
 	messages  roaring64.Bitmap
+	covered   roaring64.Bitmap            // the messages from before the order, also the erased ones
+	lastEdit  event.Offset                // of the newest version of a covered message
 	reactions map[uint64][]event.Envelope // by message
 	hasTopics bool
 	erasable  []event.Offset // other events whose bodies go now
@@ -92,18 +97,19 @@ func (p *planner) in(room event.RoomID) *roomTexts {
 
 // PreviewPerson counts what an order would erase and keep.
 func (f *Finder) PreviewPerson(ctx context.Context, s *chat.State, order *event.ErasureOrdered) (*PersonPlan, error) {
-	return f.planPerson(ctx, s, order, false)
+	return f.planPerson(ctx, s, order, nil)
 }
 
-func (f *Finder) planPerson(ctx context.Context, s *chat.State, order *event.ErasureOrdered, executes bool,
+func (f *Finder) planPerson(ctx context.Context, s *chat.State, order *event.ErasureOrdered, submit submitFunc,
 ) (*PersonPlan, error) {
 	rows, err := f.rows(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	p := &planner{f: f, s: s, order: order, holds: &holdings{s: s, rows: rows}, executes: executes,
+	p := &planner{f: f, s: s, order: order, holds: &holdings{s: s, rows: rows}, submit: submit,
 		rooms: map[event.RoomID]*roomTexts{}, items: map[event.Offset]bool{}, erased: map[event.Offset]bool{}}
 	p.Erased, p.Rooms, p.Stays = map[*textkinds.Kind]int{}, map[event.RoomID]int{}, map[Stay]int{}
+	p.pending = pending{since: s.At(), holds: s.KeepEpoch(), reviews: map[event.RoomID]event.Offset{}}
 	protectedRooms := sync.OnceValues(p.holds.protectedRooms)
 	p.hits = func(context.Context, event.Query, event.Offset) ([]event.RoomID, error) { return protectedRooms() }
 	p.coverQuestion = f.protection(p.holds, p.hits)
@@ -116,7 +122,7 @@ func (f *Finder) planPerson(ctx context.Context, s *chat.State, order *event.Era
 }
 
 func (p *planner) findEarlierOrders(ctx context.Context) error {
-	if p.executes {
+	if p.executes() {
 		return nil
 	}
 	all, err := p.f.Orders(ctx, p.s)
@@ -220,7 +226,7 @@ func (p *planner) planText(ctx context.Context, e *event.Envelope, kind *textkin
 			return nil
 		}
 	case *event.NotificationWordsSet:
-		if owner, _ := p.s.Author(e.By, e.At); p.executes && p.s.NotificationWordsAt(owner) == e.Offset {
+		if owner, _ := p.s.Author(e.By, e.At); p.executes() && p.s.NotificationWordsAt(owner) == e.Offset {
 			return nil // never erase what the room state has
 		}
 	}
@@ -241,7 +247,7 @@ func (p *planner) coverText(ctx context.Context, e *event.Envelope) (*event.Keep
 func (p *planner) eraseUnlessInReview(ctx context.Context, room event.RoomID, e *event.Envelope) error {
 	needed, err := p.f.isInReview(ctx, p.s, e)
 	if needed {
-		p.awaitsReview = true
+		p.pending.nextRun = true
 	} else {
 		p.in(room).erasable = append(p.in(room).erasable, e.Offset)
 	}
@@ -265,18 +271,21 @@ func (f *Finder) isInReview(ctx context.Context, s *chat.State, e *event.Envelop
 
 // count counts a text that keep covers, or that nothing covers if keep is nil. It reports whether the text may go.
 func (p *planner) count(kind *textkinds.Kind, written trace, keep *event.Keep) bool {
-	switch {
-	case keep == nil || !kind.Held:
-		if IsCounted(kind) && !p.Earlier.Cover(written.offset, written.by, written.at) {
+	isNew := IsCounted(kind) && !p.Earlier.Cover(written.offset, written.by, written.at)
+	if keep == nil || !kind.Held {
+		if isNew {
 			p.Erased[kind]++
 		}
 		return true
-	case keep.Days > 0:
-		p.stay(Stay{Kind: kind, Cause: CauseRetention, Days: keep.Days})
-	default:
-		p.stay(Stay{Kind: kind, Cause: CauseHold, Name: keep.Hold})
 	}
-	p.awaitsRelease = true
+	why := Stay{Kind: kind, Cause: CauseHold, Name: keep.Hold}
+	if keep.Days > 0 {
+		why = Stay{Kind: kind, Cause: CauseRetention, Days: keep.Days}
+	}
+	if isNew {
+		p.stay(why)
+	}
+	p.pending.awaitEndOf(keep, written.at)
 	return false
 }
 
@@ -286,25 +295,21 @@ func (p *planner) stay(why Stay) {
 	}
 }
 
-// planNotes erases the notes on the person's texts and on their reports. What they noted as a reviewer stays.
+// planNotes erases the notes on the person's texts. What they noted as a reviewer stays.
 func (p *planner) planNotes(ctx context.Context) error {
-	if !p.executes {
+	if !p.executes() {
 		return nil
 	}
 	mayGo := func(n *note) bool {
-		return n.written.offset <= p.order.UpTo && goesWithPerson(n.kind()) &&
-			(n.isOfReport() || p.items[n.item.Offset])
+		return n.written.offset <= p.order.UpTo && goesWithPerson(n.kind()) && p.items[n.item.Offset]
 	}
 	return p.f.eachNote(ctx, p.holds, mayGo, func(n *note, item *reviews.Item) error {
-		if !p.isPerson(item.Author, item.WrittenAt) && !p.isPerson(item.Reporter, item.QueuedAt) {
-			return nil
-		}
 		kept, err := p.holds.keepsNote(n, item)
 		switch {
-		case kept:
-			p.awaitsRelease = true
 		case item.IsOpen():
-			p.awaitsReview = true
+			p.pending.nextRun = true
+		case kept:
+			p.pending.daily = true
 		default:
 			p.in("").erasable = append(p.in("").erasable, n.written.offset)
 		}
@@ -321,17 +326,19 @@ func (p *planner) planRooms(ctx context.Context) error {
 	return nil
 }
 
-// planRoom adds the commands for a room. Quotations go first, because only the quoted texts tell which they are.
+// planRoom counts or erases the texts of a room. Quotations go first: only the quoted texts tell which they are.
 func (p *planner) planRoom(ctx context.Context, room event.RoomID) error {
 	if err := p.planTopics(ctx, room); err != nil {
 		return err
 	}
-	if err := p.planReactions(room); err != nil {
+	reactions, err := p.planReactions(room)
+	if err != nil {
 		return err
 	}
 	quotes := p.f.Quotes(p.s, room, p.hits)
+	quotes.occasion = textkinds.WithPerson
 	removals, err := p.planMessages(ctx, room, quotes)
-	if err != nil || !p.executes {
+	if err != nil || !p.executes() {
 		return err
 	}
 	erasable := slices.Sorted(slices.Values(p.in(room).erasable))
@@ -339,13 +346,40 @@ func (p *planner) planRoom(ctx context.Context, room event.RoomID) error {
 		return err
 	}
 	searches, _, err := quotes.Commands(ctx, false)
+	if err != nil {
+		return err
+	}
 	var own []*chat.EraseTexts
 	for _, offset := range erasable {
 		own = add(own, p.s, room, offset)
 	}
 	for _, c := range slices.Concat(searches, quotes.Notes(), own) {
-		p.commands = append(p.commands, c)
+		if err := p.submit(ctx, c); err != nil {
+			return err
+		}
 	}
-	p.commands = append(p.commands, removals...)
-	return err
+	for _, c := range slices.Concat(reactions, removals) {
+		if waits, err := p.waitsForReview(ctx, room); waits || err != nil { // somebody may have just made a report
+			return err
+		}
+		if err := p.submit(ctx, c); err != nil {
+			return err
+		}
+		p.pending.nextRun = true // the author may have just edited a message
+	}
+	return nil
+}
+
+// waitsForReview reports whether a review needs a text of a room from before the order. All of the person's messages
+// and reactions there then stay: they are its context, and the first one left would point to the reported message.
+func (p *planner) waitsForReview(ctx context.Context, room event.RoomID) (bool, error) {
+	if p.f.ReviewedUpTo == nil || !p.executes() {
+		return false, nil
+	}
+	last := max(p.order.UpTo, p.in(room).lastEdit)
+	reviewed, err := p.f.ReviewedUpTo(ctx, room)
+	if reviewed < last {
+		p.pending.reviews[room] = last
+	}
+	return reviewed < last, err
 }

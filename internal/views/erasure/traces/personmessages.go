@@ -23,6 +23,9 @@ func (p *planner) readMessage(e *event.Envelope, m *event.ChatMessage) {
 	if p.isPerson(m.By, m.At) {
 		p.items[e.Offset] = true
 		p.HasWritten = true
+		if e.Offset <= p.order.UpTo {
+			p.in(e.Room).covered.Add(m.ID)
+		}
 		if !e.Erased && goesWithPerson(textkinds.Messages) {
 			p.in(e.Room).messages.Add(m.ID)
 		}
@@ -70,19 +73,24 @@ func (f *Finder) storedMessages(ctx context.Context, s *chat.State, room event.R
 // versions describes all versions of a message. They go or stay together.
 type versions struct {
 	first trace
-	last  event.Offset
 	keep  *event.Keep
 }
 
 func originalOf(m *history.Message) uint64 { return cmp.Or(m.Replaces.Original(), m.ID) }
 
+// versionsIn returns the messages of a room whose first version the order covers, by the id of that version.
 func (p *planner) versionsIn(ctx context.Context, room *chat.Room) (map[uint64]*versions, error) {
 	all := map[uint64]*versions{}
 	return all, p.eachMessage(ctx, room, func(m *history.Message) error {
+		texts := p.in(room.ID)
+		if !texts.covered.Contains(originalOf(m)) {
+			return nil
+		}
+		texts.lastEdit = max(texts.lastEdit, m.Offset)
 		written := trace{offset: m.Offset, by: m.By, at: m.At}
 		v := cmp.Or(all[originalOf(m)], &versions{first: written})
 		keep, err := p.holds.cover(room.ID, &written)
-		v.last, v.keep = m.Offset, cmp.Or(v.keep, keep)
+		v.keep = cmp.Or(v.keep, keep)
 		all[originalOf(m)] = v
 		return err
 	})
@@ -95,28 +103,23 @@ func (p *planner) planMessages(ctx context.Context, id event.RoomID, quotes *Quo
 		return nil, nil
 	}
 	all, err := p.versionsIn(ctx, &room)
-	reviewed := p.s.Offset()
-	if err == nil && p.f.ReviewedUpTo != nil {
-		reviewed, err = p.f.ReviewedUpTo(ctx, id)
+	if err != nil || len(all) == 0 {
+		return nil, err
 	}
-	if err != nil {
+	if waits, err := p.waitsForReview(ctx, id); waits || err != nil {
 		return nil, err
 	}
 	var part *chat.RemoveMessages
 	before := p.Erased[textkinds.Messages]
 	err = p.eachMessage(ctx, &room, func(m *history.Message) error {
 		v := all[originalOf(m)]
-		if v == nil || v.first.offset > p.order.UpTo {
+		if v == nil {
 			return nil
 		}
 		for range m.Links {
 			p.count(textkinds.FileNames, v.first, v.keep)
 		}
-		if !p.count(textkinds.Messages, v.first, v.keep) || !p.executes {
-			return nil
-		}
-		if v.last > reviewed {
-			p.awaitsReview = true
+		if !p.count(textkinds.Messages, v.first, v.keep) || !p.executes() {
 			return nil
 		}
 		if part == nil || len(part.Messages) == partSize {
@@ -133,14 +136,14 @@ func (p *planner) planMessages(ctx context.Context, id event.RoomID, quotes *Quo
 	return out, err
 }
 
-// planReactions erases the person's reactions in a room. Those to one message go or stay together: without the event
-// that took a reaction back, a rebuilt history would show it again.
-func (p *planner) planReactions(room event.RoomID) error {
+// planReactions returns the commands that erase the person's reactions in a room. Those to one message go or stay
+// together: without the event that took a reaction back, a rebuilt history would show it again.
+func (p *planner) planReactions(room event.RoomID) (out []chat.Command, err error) {
 	var going []event.Envelope
 	for reactions := range maps.Values(p.in(room).reactions) {
 		keep, err := p.coverReactions(room, reactions)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for i := range reactions {
 			if p.count(textkinds.Reactions, traceOf(&reactions[i]), keep) {
@@ -160,9 +163,9 @@ func (p *planner) planReactions(room event.RoomID) error {
 			c.Events = append(c.Events, e.Offset)
 			c.Reactions = append(c.Reactions, ref)
 		}
-		p.commands = append(p.commands, c)
+		out = append(out, c)
 	}
-	return nil
+	return out, nil
 }
 
 // coverReactions returns what covers one of the reactions to a message, or that message.

@@ -81,7 +81,7 @@ func (p *planner) planTopics(ctx context.Context, id event.RoomID) error {
 	for _, t := range present {
 		if p.wrote(t) {
 			p.stay(Stay{Kind: textkinds.Topics, Cause: CauseInUse, Name: room.Info.Name})
-			p.awaitsRelease = true
+			p.pending.daily = true
 		}
 	}
 	isPast := func(t roomText) bool { return p.wrote(t) && !slices.Contains(present[:], t) }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"parley/internal/text/textkinds"
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/log/wire"
@@ -134,6 +135,7 @@ type Quotes struct {
 	held, young []event.Offset
 	doubtful    map[event.Offset]bool
 	notes       map[event.Offset]bool // of verdicts and reports; as in found
+	occasion    textkinds.Erasure     // decides which kinds of notes go
 }
 
 // Hits returns the rooms in which a query finds a message from before an offset. It may leave out those that keep nothing.
@@ -149,7 +151,7 @@ const pileBytes = 4 << 20
 // does not say where it found something, so hits is asked.
 func (f *Finder) Quotes(s *chat.State, room event.RoomID, hits Hits) *Quotes {
 	return &Quotes{f: f, s: s, room: room, hits: hits, found: map[event.Offset]bool{},
-		doubtful: map[event.Offset]bool{}, notes: map[event.Offset]bool{}}
+		doubtful: map[event.Offset]bool{}, notes: map[event.Offset]bool{}, occasion: textkinds.WithMessage}
 }
 
 // Add adds a message.

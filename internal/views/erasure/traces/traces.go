@@ -297,6 +297,22 @@ func (f *Finder) event(o event.Offset) (*event.Envelope, error) {
 	return &run[0], nil
 }
 
+// LastPurge returns the newest purge of a room by its retention, with its offset. It is empty if there is none.
+func (f *Finder) LastPurge(ctx context.Context, s *chat.State, room event.RoomID,
+) (event.MessagesPurged, event.Offset, error) {
+	offsets, err := f.Postings.InRoom(ctx, f.Log, room, s.Offset(), event.KindMessagesPurged)
+	for i := len(offsets) - 1; i >= 0 && err == nil; i-- {
+		e, err := f.event(offsets[i])
+		if err != nil {
+			return event.MessagesPurged{}, 0, err
+		}
+		if purge, ok := e.Event.(*event.MessagesPurged); ok && e.Room == room && purge.Days > 0 {
+			return *purge, e.Offset, nil
+		}
+	}
+	return event.MessagesPurged{}, 0, err
+}
+
 // LastErasure returns the offset of the newest event.TextsErased of a room that the index has, 0 if there is none.
 func (f *Finder) LastErasure() (event.Offset, error) {
 	v, ok, err := (*f.Index.rows.Load()).Get(prefix(rowErasure, ""))

@@ -50,14 +50,16 @@ func alwaysListed() []adminapi.KeptTexts {
 		}
 	}
 	return []adminapi.KeptTexts{
-		{Kind: "texts that an open review needs, and later messages of their rooms", Cause: "review",
+		{Kind: "texts that an open review needs, and messages and reactions in their rooms", Cause: "review",
 			Why: "if there are any, they go when the review ends. Every answer has this line"},
 		{Kind: strings.Join(uncounted, ", "), Cause: "uncounted",
 			Why: "if there are any, they stay while a legal hold or a minimum retention covers them"},
-		{Kind: "verdicts, and notes that the person wrote as a reviewer", Cause: "declared",
+		{Kind: "verdicts, and notes on other people's texts", Cause: "declared",
 			Why: "they are records of the organisation"},
-		{Kind: "reporters' notes from release 0.5", Cause: string(traces.CauseEarlierRelease),
-			Why: "if there are any, they cannot be erased"},
+		{Kind: "uploads that were never posted", Cause: "uncounted",
+			Why: "if there are any, they expire as usual, unless a legal hold or a minimum retention covers them"},
+		{Kind: "who reported which message, and for which reason", Cause: "declared",
+			Why: "reports, if there are any, are records of the organisation"},
 		{Kind: "who did what and when, with network addresses", Cause: "identity",
 			Why: "the audit log keeps its events, so that proofs stay valid"},
 		{Kind: "stray copies of a few reactions", Cause: "uncounted",
@@ -73,7 +75,7 @@ func countedStays(plan *traces.PersonPlan) (out []adminapi.KeptTexts) {
 		kept := adminapi.KeptTexts{Kind: stay.Kind.Name, Cause: string(stay.Cause), Count: count}
 		switch stay.Cause {
 		case traces.CauseHold:
-			kept.Why = fmt.Sprintf("they go when legal hold %q no longer covers them", stay.Name)
+			kept.Why = fmt.Sprintf("they stay at least while legal hold %q covers them", stay.Name)
 		case traces.CauseRetention:
 			kept.Why = "they go after a minimum retention of " + plain.Count(stay.Days, "day")
 		case traces.CauseInUse:
@@ -103,7 +105,7 @@ func delaysOf(s *chat.State, plan *traces.PersonPlan) (out []adminapi.KeptTexts)
 		out = append(out, adminapi.KeptTexts{Kind: "erased texts on the nodes' disks", Cause: "feed", Why: why})
 	}
 	if n := len(plan.Earlier); n > 0 {
-		const why = "what nothing protects any more goes now, and is not counted again"
+		const why = "they are not counted again, and stay while a legal hold or a minimum retention covers them"
 		kind := fmt.Sprintf("texts that the erasure in event %d has covered", plan.Earlier[n-1].Offset)
 		out = append(out, adminapi.KeptTexts{Kind: kind, Cause: "earlier_order", Why: why})
 	}

@@ -58,12 +58,18 @@ type EraseTexts struct {
 	Deferred []event.Offset `wire:"4"` // as in the event; they count towards MaxRemoved
 }
 
-func (d Decider) EraseTexts(c *EraseTexts) (rules.Decision, error) {
-	// An administrator's removal is not automatic, even where it uses the rights of the pool.
+// checkAutomatic refuses a node's own removal during a pause. An administrator's removal is not automatic, even where
+// it uses the rights of the pool.
+func (d Decider) checkAutomatic(what string) error {
 	if d.IsPool() && strings.HasPrefix(string(d.By), string(event.NodePrincipal(""))) {
-		if err := d.CheckNotPaused("erase the texts"); err != nil {
-			return rules.Decision{}, err
-		}
+		return d.CheckNotPaused(what)
+	}
+	return nil
+}
+
+func (d Decider) EraseTexts(c *EraseTexts) (rules.Decision, error) {
+	if err := d.checkAutomatic("erase the texts"); err != nil {
+		return rules.Decision{}, err
 	}
 	switch n := len(c.Events) + len(c.Deferred); {
 	case n == 0 || n > MaxRemoved:
@@ -123,7 +129,7 @@ func (d Decider) RemoveMessages(c *RemoveMessages) (rules.Decision, error) {
 	if d.State.RoomTable.Get(c.Room) == nil {
 		return rules.Decision{}, refusal.InRoom(c.Room, refusal.CodeNotFound, "cannot remove the messages: there is no room %s", c.Room)
 	}
-	if err := checkQuery("remove the messages", &c.Query); err != nil {
+	if err := cmp.Or(d.checkAutomatic("remove the messages"), checkQuery("remove the messages", &c.Query)); err != nil {
 		return rules.Decision{}, err
 	}
 	refuse := func(code refusal.Code, format string, args ...any) (rules.Decision, error) {
