@@ -202,6 +202,8 @@ func TestUnsigned(t *testing.T) {
 			func(u unsigned) { u.Case.Hidden = []event.Offset{u.Last} }, nil},
 		{"case.files_of_other_rooms", "negative", inRooms, roomsKey,
 			func(u unsigned) { u.Case.FilesElsewhere = -1 }, nil},
+		{"case.without_policy_matches", "in an earlier format", inRooms, roomsKey,
+			func(u unsigned) { u.Case.WithoutMatches = true }, nil},
 		{"case.with_rooms", "denied", inRooms, roomsKey, func(u unsigned) { u.Case.WithRooms = false }, nil},
 		{"case.with_rooms", "in the format of 0.4", inRooms, roomsKey,
 			func(u unsigned) { u.Format = proof.FormatCaseWithCustodians }, nil},

@@ -5436,7 +5436,7 @@ components:
             type: string
           type: array
         offset:
-          description: of the last event of the order; 0 with what_if
+          description: of the last event that records the request; 0 with what_if
           type: integer
         stays:
           items:

@@ -12,8 +12,8 @@ import (
 	"parley/webfront/browser"
 )
 
-// card is in messages, and makes the searches and notes that have it quotations.
-const card = "4000123412341234"
+// Bob posts the card and Alice the account. Searches and notes with these numbers are quotations.
+const card, account = "4000123412341234", "998877"
 
 // planters store a word in each kind of text. Alice writes it, or it concerns her, if the kind allows that.
 var planters = map[*textkinds.Kind]func(p *textPool, word string){
@@ -69,7 +69,7 @@ var planters = map[*textkinds.Kind]func(p *textPool, word string){
 	},
 	textkinds.Notes: func(p *textPool, word string) {
 		p.admin(`PUT /content-policies/Promises {"action":"flag","terms":["guarantee"]}`)
-		p.post(p.alice, "a guarantee for "+card)
+		p.post(p.alice, "a guarantee for "+account)
 		p.closeItems(word)
 	},
 	textkinds.Reports: func(p *textPool, word string) { p.reportBob(word) },
@@ -97,10 +97,11 @@ func (p *textPool) reportBob(note string) {
 
 // closeItems closes all items of the review queue with a note.
 func (p *textPool) closeItems(note string) {
+	note += " " + card + " " + account
 	var items []adminapi.ReviewItem
 	p.decode(p.admin("GET /review/items"), &items)
 	for _, item := range items {
 		p.admin("GET /review/context?item=%s", item.Item)
-		p.admin(`POST /review/close {"items":[%q],"verdict":"violation","note":"%s %s"}`, item.Item, note, card)
+		p.admin(`POST /review/close {"items":[%q],"verdict":"violation","note":%q}`, item.Item, note)
 	}
 }

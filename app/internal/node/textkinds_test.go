@@ -69,8 +69,11 @@ func (p *textPool) awaitErased(declared func(*textkinds.Kind) bool) {
 	for _, kind := range textkinds.All() {
 		until(p.t, "the erasure of "+kind.Name, func() bool { return !declared(kind) || isErased(kind) })
 	}
-	head := p.head()
-	until(p.t, "the erasure", func() bool { return p.nodes[0].log.Erased() >= head })
+	for _, e := range p.eventsAfter(0) {
+		if e.Kind().Traits().Erases == event.Yes {
+			until(p.t, "the erasure", func() bool { return p.nodes[0].log.Erased() >= e.Offset })
+		}
+	}
 	for _, kind := range textkinds.All() {
 		if isErased(kind) && !declared(kind) {
 			p.t.Errorf("%s are erased, against their declaration", kind.Name)
@@ -87,17 +90,21 @@ func TestRoomRemovalErasesTheDeclaredKindsOfText(t *testing.T) {
 	p.awaitErased(func(k *textkinds.Kind) bool { return k.Erased.Has(textkinds.WithRoom) })
 }
 
-// The hold is on the administrator, whose texts `user erase` never takes.
+// The hold covers only the two kinds of text that `user erase` does not take.
 func TestMessageRemovalErasesTheDeclaredKindsOfText(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	p := newTextPool(t, 1)
 	p.plantAll()
+	id := p.post(p.bob, "wrong")
 	p.do(chat.Origin{By: "admin:test", Trusted: true},
-		&chat.SetHold{Hold: "Matter", Info: event.HoldInfo{Authors: []event.Principal{"admin:boss"}}})
+		&chat.SetHold{Hold: "Matter", Info: event.HoldInfo{FromOffset: p.head() + 1}})
+	p.admin(`POST %s/messages/remove {"id":%d,"replace_message":%q}`, p.room, id, wordOf(textkinds.Replacements))
+	planters[textkinds.AdminQueries](p, wordOf(textkinds.AdminQueries))
+	covered := []*textkinds.Kind{textkinds.Replacements, textkinds.AdminQueries}
 	p.admin(`POST %s/messages/remove {"user_uri":["alice","bob"],"remove":true}`, p.room)
 	goes := func(k *textkinds.Kind) bool { return k.Erased.Has(textkinds.WithMessage) }
-	p.awaitErased(func(k *textkinds.Kind) bool { return goes(k) && (!k.Held || k.Owner != textkinds.Organisation) })
+	p.awaitErased(func(k *textkinds.Kind) bool { return goes(k) && (!k.Held || !slices.Contains(covered, k)) })
 	p.admin("DELETE /holds/Matter")
 	p.awaitErased(goes)
 }
@@ -160,7 +167,7 @@ func (p *textPool) checkSearches() {
 	})
 }
 
-// proven checks that a zip file is proven without gaps other than erased texts.
+// proven checks that a zip file is proven without gaps other than erased texts and files.
 func (p *textPool) proven(name, zipped string) (selection string) {
 	files, err := zip.NewReader(strings.NewReader(zipped), int64(len(zipped)))
 	if err != nil {
@@ -171,7 +178,7 @@ func (p *textPool) proven(name, zipped string) (selection string) {
 		p.t.Fatal(err)
 	}
 	got := proofcheck.Check(proofcheck.Input{Name: "export", Folder: files}, proofcheck.Options{Key: key}).Verdict
-	isUnexpected := func(gap verdict.Gap) bool { return gap.Kind != verdict.Erased }
+	isUnexpected := func(gap verdict.Gap) bool { return gap.Kind != verdict.Erased && gap.Kind != verdict.MissingFiles }
 	if got.Result == verdict.NotProven || slices.ContainsFunc(got.Gaps, isUnexpected) {
 		p.t.Errorf("%s: %+v", name, got)
 	}
