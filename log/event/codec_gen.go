@@ -775,6 +775,7 @@ func (m *AddInCreated) code(c *wire.Coder) {
 func (m *AddInInfo) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Name)
 	wire.Str(c, 2, &m.URL)
+	c.Bool(3, &m.Trusted)
 }
 
 func (m *AddInRemoved) code(c *wire.Coder) {
@@ -1694,6 +1695,7 @@ func (m *ProfileCleared) code(c *wire.Coder) {
 func (m *ProfileSet) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Title)
 	wire.Str(c, 2, &m.Status)
+	wire.Int(c, 3, &m.StatusUntil)
 }
 
 func (m *ProviderLoggedOut) code(c *wire.Coder) {

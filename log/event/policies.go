@@ -7,6 +7,8 @@ type AddInID string
 type AddInInfo struct {
 	Name string `wire:"1" hidden:"label"` // unique in the pool, ignoring case
 	URL  string `wire:"2" hidden:"label"` // http or https
+	// Trusted lets the page learn the room, the user and the theme from the web client, and add text to the draft.
+	Trusted bool `wire:"3" json:",omitempty" since:"v0.6" siem:"send"`
 }
 
 // AddInCreated registers an add-in.

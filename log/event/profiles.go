@@ -12,6 +12,8 @@ const (
 type ProfileSet struct {
 	Title  string `wire:"1" hidden:"body"` // job title
 	Status string `wire:"2" hidden:"body"`
+	// StatusUntil is when clients stop showing the status; 0: never.
+	StatusUntil Time `wire:"3" json:",omitempty" hidden:"label" since:"v0.6"`
 }
 
 func (*ProfileSet) traits() KindTraits {

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"golang.org/x/mod/semver"
+
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/log/wire"
@@ -43,9 +45,11 @@ type mention struct {
 // Rows: 'm', room, NUL, id of the newest version (8 bytes): message. 'n', name, NUL, room, NUL, message id: its time (8 bytes) and
 // author. A name is the principal that a user had then, that of a group, or spans.Here. 'a', offset (8 bytes), principal: whether the account
 // exists from then on, or the name that the group has. 'd': the pool's domain.
+// 'f': the offset (8 bytes) at which the pool reached format 0.6.
 const (
 	rowAccount = 'a'
 	rowDomain  = 'd'
+	rowFormat  = 'f'
 	rowMessage = 'm'
 	rowName    = 'n'
 )
@@ -67,6 +71,7 @@ type Mentions struct {
 	accounts addresses.Book
 	groups   *map[event.GroupID]string // their names; a pointer, because Mentions of version 0.2 is comparable
 	domain   string
+	allFrom  event.Offset // see addresses.Book.WithAllFrom
 	at       event.Offset // of the last event that they know
 }
 
@@ -94,7 +99,8 @@ func (m *Mentions) Version() int { return version }
 func (m *Mentions) Load(r projections.Reader, at event.Offset) error {
 	accounts, groups := addresses.New(), map[event.GroupID]string{}
 	domain, _, err := r.Get([]byte{rowDomain})
-	err = errors.Join(err, r.Scan([]byte{rowAccount}, []byte{rowAccount + 1}, func(k, v []byte) bool {
+	allFrom, hasAll, formatErr := r.Get([]byte{rowFormat})
+	err = errors.Join(err, formatErr, r.Scan([]byte{rowAccount}, []byte{rowAccount + 1}, func(k, v []byte) bool {
 		who, from := event.Principal(k[9:]), event.Offset(binary.BigEndian.Uint64(k[1:]))
 		if id, ok := who.Group(); ok {
 			accounts.SetGroup(id, from, groups[id], string(v))
@@ -110,6 +116,10 @@ func (m *Mentions) Load(r projections.Reader, at event.Offset) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.accounts, m.groups, m.domain, m.at = accounts, &groups, string(domain), at
+	m.allFrom = 0
+	if hasAll {
+		m.allFrom = event.Offset(binary.BigEndian.Uint64(allFrom))
+	}
 	m.rows.Store(&r)
 	return nil
 }
@@ -137,7 +147,9 @@ func (m *Mentions) learn(w projections.Writer, e *event.Envelope) error {
 	switch v := e.Event.(type) {
 	case *event.PoolFormed:
 		m.domain = v.Domain
-		return w.Set([]byte{rowDomain}, []byte(v.Domain))
+		return errors.Join(w.Set([]byte{rowDomain}, []byte(v.Domain)), m.learnFormat(w, v.Format))
+	case *event.FormatRaised:
+		return m.learnFormat(w, v.Format)
 	case *event.UserCreated:
 		return account(v.User, true)
 	case *event.UserRenamed:
@@ -154,6 +166,15 @@ func (m *Mentions) learn(w projections.Writer, e *event.Envelope) error {
 	return nil
 }
 
+// learnFormat notes from which event on @all is a mention. The caller has the lock.
+func (m *Mentions) learnFormat(w projections.Writer, format string) error {
+	if m.allFrom != 0 || semver.Compare(format, event.Format06) < 0 {
+		return nil
+	}
+	m.allFrom = m.at
+	return w.Set([]byte{rowFormat}, binary.BigEndian.AppendUint64(nil, uint64(m.at)))
+}
+
 // Spans returns the spans of a message that an author posted at an event, with the accounts of that time. ok is false if the projection
 // has not come so far.
 func (m *Mentions) Spans(text string, by event.Principal, at event.Offset) (all []spans.Span, ok bool) {
@@ -162,7 +183,7 @@ func (m *Mentions) Spans(text string, by event.Principal, at event.Offset) (all 
 	if at > m.at {
 		return nil, false
 	}
-	return spans.Parse(text, m.accounts.For(by, at, m.domain)), true
+	return spans.Parse(text, m.accounts.WithAllFrom(m.allFrom).For(by, at, m.domain)), true
 }
 
 // Apply implements Projection.

@@ -58,6 +58,8 @@ type ResetPassword struct {
 type SetProfile struct {
 	Title  string `wire:"1"`
 	Status string `wire:"2"`
+	// StatusUntil is when the status ends; 0: never.
+	StatusUntil event.Time `wire:"3"`
 }
 
 // SetOwnName gives By a display name, if the account has none.

@@ -319,6 +319,7 @@ func (m *SetPicture) Code(c *wire.Coder) {
 func (m *SetProfile) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Title)
 	wire.Str(c, 2, &m.Status)
+	wire.Int(c, 3, &m.StatusUntil)
 }
 
 // Code reads or writes the fields in the wire format.

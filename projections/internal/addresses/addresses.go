@@ -18,11 +18,14 @@ type change struct {
 }
 
 // Book has the changes of accounts, the newest of each account first.
-type Book struct{ changes table.Tree[change] }
+type Book struct {
+	changes table.Tree[change]
+	allFrom event.Offset // see WithAllFrom
+}
 
 // New returns an empty Book.
 func New() Book {
-	return Book{table.NewTree(func(a, b change) bool {
+	return Book{changes: table.NewTree(func(a, b change) bool {
 		if a.key != b.key {
 			return a.key < b.key
 		}
@@ -31,7 +34,19 @@ func New() Book {
 }
 
 // Copy returns an independent copy in O(1). Only the owner may call it.
-func (b Book) Copy() Book { return Book{table.Copy(b.changes)} }
+func (b Book) Copy() Book { return Book{table.Copy(b.changes), b.allFrom} }
+
+// WithAllFrom returns the book in which "all" means the same as "here" from an event on, or with 0 never. That event
+// starts format 0.6, so earlier messages keep their meaning, and nodes of earlier releases never disagree.
+func (b Book) WithAllFrom(at event.Offset) Book { return Book{b.changes, at} }
+
+// wordsForHere returns the names that mean all people of a room at an event.
+func (b Book) wordsForHere(at event.Offset) []string {
+	if b.allFrom == 0 || at < b.allFrom {
+		return []string{"here", "channel"}
+	}
+	return []string{"here", "channel", "all"}
+}
 
 // Set notes that an event has created or removed an account.
 func (b Book) Set(user event.Principal, at event.Offset, exists bool) {
@@ -53,7 +68,7 @@ func (b Book) SetGroup(id event.GroupID, at event.Offset, was, is string) {
 
 // For returns the accounts for a message of an author, in the pool of a domain. Of namesakes, a name without a domain means the one in the
 // author's domain, else the one in the pool's. If that leaves several, it means the one that is spelled like it, else nobody. Accounts go before
-// groups, and both before "here" and "channel".
+// groups, and both before "here", "channel" and "all".
 func (b Book) For(author event.Principal, at event.Offset, pool string) spans.Accounts {
 	_, home, _ := strings.Cut(author.Address(), "@")
 	return func(name string) (user event.Principal, known, more bool) {
@@ -88,7 +103,7 @@ func (b Book) For(author event.Principal, at event.Offset, pool string) spans.Ac
 				return true
 			})
 		}
-		for _, word := range [...]string{"here", "channel"} {
+		for _, word := range b.wordsForHere(at) {
 			if more = more || strings.HasPrefix(word, key); key == word && best < 0 {
 				user, best = spans.Here, 0
 			}

@@ -13,6 +13,7 @@ func (m *Profile) code(c *wire.Coder) {
 	wire.Uint(c, 4, &m.Picture)
 	wire.Uint(c, 5, &m.Texts)
 	wire.Uint(c, 6, &m.Checksum)
+	wire.Int(c, 7, &m.StatusUntil)
 }
 
 func (m *clearing) code(c *wire.Coder) {

@@ -17,6 +17,16 @@ type Profile struct {
 	Texts   event.Offset `wire:"5"` // of the event.ProfileSet that contains the title and the status
 	// Checksum is that of the event.PictureSynced; 0: the picture is not from a directory.
 	Checksum uint64 `wire:"6"`
+	// StatusUntil is when the status ends; 0: never. No event follows then, so readers use StatusAt.
+	StatusUntil event.Time `wire:"7"`
+}
+
+// StatusAt returns the status and its end, or nothing if it has ended by a time.
+func (p Profile) StatusAt(now event.Time) (status string, until event.Time) {
+	if p.Status == "" || p.StatusUntil != 0 && p.StatusUntil <= now {
+		return "", 0
+	}
+	return p.Status, p.StatusUntil
 }
 
 // clearing is the row of a person whose profile an administrator has cleared. It outlives the account.
@@ -57,6 +67,7 @@ func (p *Profiles) Fold(save table.Saver, user event.Principal, e *event.Envelop
 	switch v := e.Event.(type) {
 	case *event.ProfileSet:
 		profile.Title, profile.Status, profile.Texts = v.Title, v.Status, e.Offset
+		profile.StatusUntil = v.StatusUntil
 	case *event.PictureSet:
 		profile.Picture, profile.Checksum = e.Offset, 0
 		if v.Removed {

@@ -240,6 +240,7 @@ func (m *head) code(c *wire.Coder) {
 	wire.Uint(c, 38, &m.startFloor)
 	wire.Uint(c, 49, &m.lastMessage)
 	wire.Uint(c, 50, &m.accessStamp)
+	wire.Uint(c, 51, &m.format06At)
 }
 
 func (m *milestone) code(c *wire.Coder) {

@@ -188,7 +188,7 @@ func (s *State) User(p event.Principal) (User, bool) {
 // Spans returns the spans of a message that an author posted at an event. For events before the state was loaded, names mean the accounts
 // that it was loaded with: the projection of mentions knows the earlier ones.
 func (s *State) Spans(text string, by event.Principal, at event.Offset) []spans.Span {
-	return spans.Parse(text, s.Dir.Addresses().For(by, at, s.Head.Domain))
+	return spans.Parse(text, s.Dir.Addresses().WithAllFrom(s.Head.format06At).For(by, at, s.Head.Domain))
 }
 
 // Users returns all accounts, by URI.

@@ -83,7 +83,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		if s.Head.Formed {
 			return contradiction("the pool of the domain %s exists already", s.Head.Domain)
 		}
-		if err := s.setFormat(v.Format); err != nil {
+		if err := s.setFormat(v.Format, e.Offset); err != nil {
 			return err
 		}
 		s.Head.Formed, s.Head.Domain, s.Head.PoolURI = true, v.Domain, v.PoolURI
@@ -92,7 +92,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 	case *event.CommandKeySet: // see Fold
 		return nil
 	case *event.FormatRaised:
-		if err := s.setFormat(v.Format); err != nil {
+		if err := s.setFormat(v.Format, e.Offset); err != nil {
 			return err
 		}
 		s.dropOrphans(save, "")

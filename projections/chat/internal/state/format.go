@@ -63,11 +63,14 @@ func (s *State) Uses(format string) bool {
 // Format returns the format that the pool writes, for people: 0.3.
 func (s *State) Format() string { return cmp.Or(s.Head.Format, "v0.2")[1:] }
 
-func (s *State) setFormat(format string) error {
+func (s *State) setFormat(format string, at event.Offset) error {
 	if !event.Supported(format) {
 		return UnknownKind{}
 	}
 	s.Head.Format = format
+	if s.Head.format06At == 0 && s.Uses(event.Format06) {
+		s.Head.format06At = at
+	}
 	return nil
 }
 

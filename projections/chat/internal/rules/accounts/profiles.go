@@ -27,7 +27,11 @@ func (d Decider) SetProfile(c *chatcmd.SetProfile) (rules.Decision, error) {
 	if err := checkProfileText("the status", set.Status); err != nil {
 		return rules.Decision{}, err
 	}
-	if old := d.State.Profiles.Of(d.By); old.Title == set.Title && old.Status == set.Status {
+	if set.Status != "" {
+		set.StatusUntil = c.StatusUntil
+	}
+	old := d.State.Profiles.Of(d.By)
+	if old.Title == set.Title && old.Status == set.Status && old.StatusUntil == set.StatusUntil {
 		return rules.Decision{}, nil
 	}
 	return d.One("", set, rules.Result{})
