@@ -265,3 +265,17 @@ test("expired messages go, and those that the server has kept stay", async () =>
   await browser.requests[0].answer({ messages: [message(2)], first: 1, last: 3 });
   assert.deepEqual(ids(line), [2]);
 });
+
+test("a room that is heard all day and never opened keeps few messages, and more if it has no history", () => {
+  for (const [history, kept] of [
+    [true, 20],
+    [false, 400],
+  ]) {
+    const line = new Timeline(room({ history }));
+    for (let id = 1; id <= 500; id++) {
+      line.heard(message(id));
+      line.narrow(Infinity);
+    }
+    assert.deepEqual([line.messages.length, line.messages.at(-1).id], [kept, 500]);
+  }
+});

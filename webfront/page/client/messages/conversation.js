@@ -7,13 +7,14 @@ import { atMidnight, floatDay } from "./dividers.js";
 import { el, fill, renew, setText } from "../base/dom.js";
 import { filesTab } from "../files/files.js";
 import { LinkFocus } from "../shell/focus.js";
+import { Following } from "../reading/following.js";
 import { Header } from "../rooms/header.js";
 import { mayCorrect } from "./message.js";
 import { MessageList } from "./messagelist.js";
 import { Panel } from "../shell/panel.js";
 import { leaverNotice } from "../people/partners.js";
 import { empty, sure, toast } from "../base/parts.js";
-import { ReadPosition } from "../reading/position.js";
+import { glance, ReadPosition } from "../reading/position.js";
 import { showPreviews } from "./previews.js";
 import { saveItem, showSavedSign } from "./saved.js";
 import { Signposts } from "../reading/signposts.js";
@@ -26,6 +27,7 @@ import { dialogCoversMessages, onUserReturn, userIsIdle, userIsWatching } from "
 export class Conversation {
   #fetching = false; // older or newer messages are being fetched
   #hasReadOn = false; // the user has read unread messages in this view, since it was opened
+  #askedForUnread = false; // the user has gone to the first unread message, which is like scrolling there
 
   /**
    * @param {import("../shell/state.js").State} state
@@ -81,6 +83,8 @@ export class Conversation {
       scrolled: () => this.#scrolled(),
       leave: (forward) => (forward ? this.composer : this.header.more).focus({ preventScroll: true }),
     });
+    this.following = new Following(this.list.viewport, () => this.#read());
+    signal.addEventListener("abort", () => this.following.reset());
     this.signposts = new Signposts({
       toUnread: () => this.#toUnread(),
       toNewest: () => this.toNewest(),
@@ -107,6 +111,9 @@ export class Conversation {
     this.composer.takeFilesFrom(this.view);
     onUserReturn(() => this.show(), signal);
     addEventListener("close", () => this.#read(), { signal, capture: true }); // of a dialog
+    // A user who switches to the tab gives it the focus a moment after it is visible.
+    const showSoon = () => setTimeout(() => signal.aborted || document.hidden || this.show(), glance);
+    document.addEventListener("visibilitychange", showSoon, { signal });
     atMidnight(() => this.show(), signal);
     new ResizeObserver(() => this.#scrolled()).observe(this.list.view);
   }
@@ -125,7 +132,7 @@ export class Conversation {
       return null;
     }
     const left = unread(room) > 0;
-    const message = atEnd && !left ? null : anchor.id;
+    const message = atEnd && (!left || userIsIdle()) ? null : anchor.id;
     const { read, rewinds } = room;
     const visited = this.position.target !== null && !this.#hasReadOn;
     return { room: room.id, message, offset: anchor.offset, read, rewinds, unread: left, visited };
@@ -145,7 +152,11 @@ export class Conversation {
   }
 
   get #watching() {
-    return userIsWatching() && !this.#covered;
+    return userIsWatching() && !this.#covered && !this.following.rushing;
+  }
+
+  get #visible() {
+    return !document.hidden && this.list.viewport.visible;
   }
 
   /** showsNewest reports whether a message that arrives comes into view. */
@@ -160,6 +171,8 @@ export class Conversation {
   open(target, place) {
     this.position = new ReadPosition(this.state.me.address, target, place);
     this.list.clear();
+    this.following.reset();
+    this.#askedForUnread = false;
     this.state.linked.forgetUnlisted();
     fill(this.said, "");
     fill(this.instead);
@@ -254,9 +267,14 @@ export class Conversation {
     if (!line) {
       return;
     }
+    const follows = position.placed && viewport.atEnd && !viewport.partial && this.#visible;
+    if (follows && line.apart) {
+      this.#beginAnew(line, true); // more was missed than a timeline holds
+      return;
+    }
     const anchor = viewport.atEnd ? undefined : viewport.anchor;
     if (position.placed) {
-      line.narrow((anchor ? anchor.id : news.ids[0]) ?? Infinity);
+      line.narrow(follows ? Infinity : (anchor?.id ?? news.ids[0] ?? Infinity));
     }
     if (position.begunAt && viewport.beginsAbove(position.begunAt)) {
       position.begunAt = undefined; // the user has gone on
@@ -266,10 +284,12 @@ export class Conversation {
     if (!position.placed) {
       this.#place(line);
     } else if (viewport.atEnd) {
-      const unseen = position.firstUnseen(line, news, document.hidden || userIsIdle() || this.#covered, Date.now());
-      this.#followEnd(line, unseen ?? position.begunAt);
+      this.#followEnd(line, position.firstUnseen(line, news, !this.#visible, Date.now()));
     } else {
       viewport.restore();
+    }
+    if (this.following.resumes({ visible: this.#visible, watching: userIsWatching(), idle: userIsIdle() })) {
+      this.#beginAnew(line, true);
     }
     this.#read();
   }
@@ -282,16 +302,26 @@ export class Conversation {
   }
 
   /**
-   * followEnd scrolls to the end, or only as far as a message stays in view that the user cannot have seen. The line "New" goes there.
-   * @param {Timeline} line @param {number} [unseen]
+   * followEnd scrolls to the end. A hidden list stops at the line "New", where the user will want to read on.
+   * @param {Timeline} line @param {number} [unseen] the first message that the user cannot have seen
    */
   #followEnd(line, unseen) {
-    const { viewport } = this.list;
+    const { list, position, following } = this;
+    const { viewport } = list;
+    const first = unseen ?? position.begunAt;
     viewport.toEnd();
-    if (unseen && viewport.beginsAbove(unseen)) {
-      this.position.newAfter = unseen - 1;
+    if (!first || !viewport.beginsAbove(first)) {
+      return;
+    }
+    if (!unseen || !this.#visible) {
+      position.newAfter = first - 1;
       this.#drawList(line);
-      viewport.bring(this.list.mark ?? this.list.find(unseen) ?? this.list.view, 0);
+      viewport.bring(list.mark ?? list.find(first) ?? list.view, 0);
+      following.noteStop(!this.#visible);
+    } else if (following.noteRush()) {
+      position.newAfter = line.room.read;
+      this.#drawList(line);
+      viewport.toEnd();
     }
   }
 
@@ -338,6 +368,9 @@ export class Conversation {
     }
     if (first) {
       list.viewport.bring(first, message ? 0.5 : 0);
+      if (!message && !this.#askedForUnread) {
+        this.following.noteStop(false);
+      }
       this.linkFocus.give("room", message);
       this.#scrolled();
     } else {
@@ -413,6 +446,8 @@ export class Conversation {
   #beginAnew(line, atEnd) {
     this.position = new ReadPosition(this.state.me.address, null);
     this.position.seeksMentions = false;
+    this.following.reset();
+    this.#askedForUnread = !atEnd;
     line.latest(atEnd);
     this.on.refill(line.room.id);
   }
@@ -465,6 +500,8 @@ export class Conversation {
     const atNewest = viewport.atEnd && !line.apart;
     if (!this.#watching) {
       position.lookAway();
+      const top = screen.begun.find((id) => !line.byTime(line.find(id)));
+      signposts.showAbove(top && unread(room) > 0 ? line.countUnseen(room.read, top, me.address) : 0);
     } else {
       position.see(line, screen);
       const mentions = position.meet(line, this.state.mentionsIn(room.id), (id) => viewport.side(id));

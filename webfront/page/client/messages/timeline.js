@@ -23,6 +23,7 @@ import { noteFolded, unread } from "../reading/unread.js";
 const unreadAtOnce = 280; // with more unread messages, a room begins with those around the first unread one
 const most = 400; // messages that a timeline has
 const kept = 300; // messages that are left when it has more
+const keptUnopened = 20; // of a room that is only heard: opening it fetches its history anyway
 const atOnce = 500; // messages that the server gives in one answer
 
 /**
@@ -212,7 +213,10 @@ export class Timeline {
    */
   narrow(id) {
     this.inView = id;
-    if (this.messages.length <= most || !this.begun) {
+    if (!this.begun) {
+      this.messages = this.messages.slice(this.room.history ? -keptUnopened : -most);
+    }
+    if (this.messages.length <= most) {
       return;
     }
     const all = this.messages.filter((m) => this.fetched(m) || !this.room.history); // those after a gap are being fetched
