@@ -91,6 +91,7 @@ const (
 	KindGroupsAccepted        Kind = 116
 	KindFeedReleased          Kind = 120
 	KindEnrolmentLinkIssued   Kind = 126
+	KindReadMarkersMoved      Kind = 129
 	KindMarked                Kind = 130
 	KindThreadMarked          Kind = 131
 	KindProfileSet            Kind = 132
@@ -239,6 +240,7 @@ var declaredKinds = []row{
 	rowOf[GroupsAccepted](),
 	rowOf[FeedReleased](),
 	rowOf[EnrolmentLinkIssued](),
+	rowOf[ReadMarkersMoved](),
 	rowOf[Marked](),
 	rowOf[ThreadMarked](),
 	rowOf[ProfileSet](),
@@ -551,6 +553,9 @@ func (*FeedReleased) Kind() Kind { return KindFeedReleased }
 
 // Kind implements Event.
 func (*EnrolmentLinkIssued) Kind() Kind { return KindEnrolmentLinkIssued }
+
+// Kind implements Event.
+func (*ReadMarkersMoved) Kind() Kind { return KindReadMarkersMoved }
 
 // Kind implements Event.
 func (*Marked) Kind() Kind { return KindMarked }
@@ -1740,6 +1745,12 @@ func (m *ReactionRef) Code(c *wire.Coder) {
 	wire.Int(c, 3, &m.At)
 }
 
+func (m *ReadMarkersMoved) code(c *wire.Coder) {
+	wire.Subs(c, 1, &m.Rooms, (*RoomMarker).Code)
+	wire.Subs(c, 2, &m.Threads, (*ThreadMarker).Code)
+	c.Bool(3, &m.Back)
+}
+
 func (m *ReasonGiven) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Reason)
 }
@@ -1857,6 +1868,15 @@ func (m *RoomInfo) Code(c *wire.Coder) {
 	c.Bool(11, &m.NoGroupMentions)
 	wire.Uint(c, 13, &m.Direct)
 	c.Bool(15, &m.ReadOnly)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *RoomMarker) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	wire.Uint(c, 2, &m.Read)
+	wire.Uints(c, 3, &m.Skipped)
+	wire.Uints(c, 4, &m.Seen)
+	wire.Str(c, 5, &m.Standing)
 }
 
 func (m *RoomRemoved) code(c *wire.Coder) {
@@ -2017,6 +2037,14 @@ func (m *ThreadMarked) code(c *wire.Coder) {
 	wire.Uint(c, 4, &m.Read)
 	wire.Strs(c, 5, &m.Mentioned)
 	wire.Uint(c, 6, &m.Reply)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *ThreadMarker) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	wire.Uint(c, 2, &m.Root)
+	wire.Uint(c, 3, &m.Read)
+	wire.Uint(c, 4, &m.After)
 }
 
 func (m *TimeSkipped) code(c *wire.Coder) {

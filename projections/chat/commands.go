@@ -171,6 +171,7 @@ var commands = []row{
 	command(130, users(roles.ActAsUser), rooms.Decider.ChangeMark),
 	command(148, users(roles.ActAsUser), rooms.Decider.SetPreferences),
 	command(149, users(roles.ActAsUser), rooms.Decider.MarkAllRead),
+	command(129, users(roles.ActAsUser), rooms.Decider.MoveReadMarkers),
 	command(150, users(roles.ActAsUser), rooms.Decider.OpenDirect),
 	command(151, users(roles.ActAsUser), rooms.Decider.AddColleagues),
 	command(131, users(roles.ActAsUser), rooms.Decider.MarkThread),

@@ -19,6 +19,8 @@ type Query struct {
 	PerRoom int                       // only the newest so many of each room are returned
 	Window  func(event.RoomID) Window // nil: all messages
 
+	Personal bool // leaves out the calls to everybody in a room
+
 	Listable []event.RoomID // the result of chat.State.Listable for the user, if the caller has it already
 }
 
@@ -119,6 +121,9 @@ func (m *Mentions) Newest(st *chat.State, user event.Principal, q Query) (Found,
 		if err := s.eachRoom(group, s.byGroup); err != nil {
 			return s.found, err
 		}
+	}
+	if q.Personal {
+		return s.found, nil
 	}
 	if q.Listable == nil {
 		q.Listable = st.Listable(user)

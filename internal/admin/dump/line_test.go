@@ -206,6 +206,7 @@ func everyKind() []event.Event {
 		&event.GroupsAccepted{User: "sip:bob@contoso.test"},
 		&event.ErasureOrdered{User: "sip:bob@contoso.test", Person: "7061726c-1", UpTo: 46,
 			Addresses: []event.Tenure{{Address: "sip:bob@contoso.test"}}},
+		&event.ReadMarkersMoved{Rooms: []event.RoomMarker{{Room: room, Read: 42, Skipped: []uint64{7}}}},
 		&event.NotificationWordsSet{Words: []string{"outage"}},
 	}
 }

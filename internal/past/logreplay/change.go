@@ -84,6 +84,8 @@ func AudienceChange(before *chat.State, e *event.Envelope) Change {
 		c = changeOf(e.Room, e.By)
 	case *event.Marked:
 		c = changeOf(v.ForRoom, e.By)
+	case *event.ReadMarkersMoved:
+		c = changeOf("", e.By)
 	case *event.SettingPublished, *event.SettingRemoved: // SIP clients follow a room with a setting
 		c = changeOf("", e.By)
 	case *event.NodeStarted, *event.NodeLost:

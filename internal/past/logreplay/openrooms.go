@@ -92,7 +92,7 @@ func (p *Partial) findMarkers(ctx context.Context, rooms []event.RoomID) error {
 		}
 	}
 	for setting := range p.state.Unreadable() { // a later setting can make it count
-		if p.open[auditindex.MarkedRoom(&event.SettingPublished{Setting: setting.Setting})] {
+		if p.marksOpenRoom(&event.SettingPublished{Setting: setting.Setting}) {
 			p.markOwners[setting.User] = true
 		}
 	}
@@ -102,7 +102,7 @@ func (p *Partial) findMarkers(ctx context.Context, rooms []event.RoomID) error {
 	err := events.Skim(ctx, p.log, func(e *event.Envelope) error {
 		if renamed, ok := e.Event.(*event.UserRenamed); ok {
 			renames = append(renames, renamed)
-		} else if p.open[auditindex.MarkedRoom(e.Event)] {
+		} else if p.marksOpenRoom(e.Event) {
 			p.markOwners[e.By] = true
 		}
 		return nil
@@ -118,6 +118,10 @@ func (p *Partial) findMarkers(ctx context.Context, rooms []event.RoomID) error {
 	return err
 }
 
+func (p *Partial) marksOpenRoom(e event.Event) bool {
+	return slices.ContainsFunc(auditindex.MarkedRooms(e), func(room event.RoomID) bool { return p.open[room] })
+}
+
 // eventsOfPeople returns the candidates for the sessions, marks and settings that ForPeople needs.
 //
 // Joins, parts and read markers are most of what people do, but they change an audience only in an open room.
@@ -131,7 +135,8 @@ func (p *Partial) eventsOfPeople(ctx context.Context) (auditindex.Candidates, er
 }
 
 func (p *Partial) sessionsAndMarks(ctx context.Context, people auditindex.Any) (auditindex.Candidates, error) {
-	sessions, marks := auditindex.Kinds(event.KindJoined, event.KindParted), auditindex.Kinds(event.KindMarked)
+	sessions := auditindex.Kinds(event.KindJoined, event.KindParted)
+	marks := auditindex.Kinds(event.KindMarked, event.KindReadMarkersMoved)
 	allMarks := auditindex.All{people, marks}
 
 	// Finding the open rooms pays only if it reads fewer events than it can save. Counting without a filter by kind

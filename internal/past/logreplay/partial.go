@@ -32,7 +32,8 @@ func Start(ctx context.Context, base Base, first event.Offset) (*chat.State, err
 
 // markKinds are the kinds of events that change the marks of their Meta.By.
 var markKinds = []event.Kind{
-	event.KindMarked, event.KindDelivered, event.KindSettingPublished, event.KindSettingRemoved,
+	event.KindMarked, event.KindReadMarkersMoved, event.KindDelivered,
+	event.KindSettingPublished, event.KindSettingRemoved,
 }
 
 // dispensableKinds change the state, but nothing that ForRooms promises, apart from the sessions, messages and marks
@@ -203,7 +204,7 @@ func (p *Partial) needs(e *event.Envelope) bool {
 		return p.wholeRooms && p.open[e.Room] || p.hasSessions(e.Room, e.By)
 	case *event.Posted, *event.MessageImported: // a read marker counts only if its message exists
 		return p.wholeRooms && p.open[e.Room]
-	case *event.Marked, *event.SettingPublished, *event.SettingRemoved:
+	case *event.Marked, *event.ReadMarkersMoved, *event.SettingPublished, *event.SettingRemoved:
 		return p.markOwners[e.By]
 	case *event.Delivered: // it changes an audience only by displacing another mark: see eventsOfPeople
 		return p.wholeRooms && p.markOwners[e.By]

@@ -163,6 +163,13 @@ func (m *MarkThread) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *MoveReadMarkers) Code(c *wire.Coder) {
+	wire.Subs(c, 1, &m.Rooms, (*event.RoomMarker).Code)
+	wire.Subs(c, 2, &m.Threads, (*event.ThreadMarker).Code)
+	c.Bool(3, &m.Back)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *OrderErasure) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.User)
 	wire.Str(c, 2, &m.Person)

@@ -31,6 +31,16 @@ type MarkThread struct {
 	Mentioned []event.Principal  `wire:"5"`
 }
 
+// MaxReadMarkers is how many rooms, and how many threads, one MoveReadMarkers can name.
+const MaxReadMarkers = 1000
+
+// MoveReadMarkers marks rooms and threads as read by By, or with Back as unread again. It puts no room into the list.
+type MoveReadMarkers struct {
+	Rooms   []event.RoomMarker   `wire:"1"`
+	Threads []event.ThreadMarker `wire:"2"`
+	Back    bool                 `wire:"3"`
+}
+
 // ConfirmDelivery says that the device of the origin has acknowledged the instant messages of at most MaxJoinRooms
 // direct conversations, each up to its id in UpTo. It skips rooms that are no direct conversations of By, and never
 // moves a position back. It is for format 0.5; later formats have RecordReceipts.

@@ -30,7 +30,7 @@ const (
 	tagMention                      // see mentionKey
 	tagReplies                      // messages that answer another one
 	tagAccount                      // hash of the principal: see AccountOf
-	tagMarked                       // hash of the id of a room: see MarkedRoom
+	tagMarked                       // hash of the id of a room: see MarkedRooms
 	tagErased                       // the offset of an event whose body a TextsErased erases
 	tagGranted                      // hash of a principal whose role in a room an event sets
 	tagReactor                      // hash of a principal whose reaction an imported message has
@@ -82,7 +82,7 @@ func keysOf(e *event.Envelope, visit func(key)) {
 	if strings.HasPrefix(string(e.By), "admin:") {
 		visit(tagAdmins)
 	}
-	if id := MarkedRoom(e.Event); id != "" {
+	for _, id := range MarkedRooms(e.Event) {
 		visit(hashed(tagMarked, id))
 	}
 	grants := func(access []event.Access) {
@@ -143,21 +143,23 @@ func keysOf(e *event.Envelope, visit func(key)) {
 
 func erasedKey(o event.Offset) key { return tagErased | key(min(o, 1<<56-1)) }
 
-// MarkedRoom returns the room that a mark names, also if a SIP client publishes it as a setting; "" for other events.
-func MarkedRoom(e event.Event) event.RoomID {
+// MarkedRooms returns the rooms whose marks an event names, also if a SIP client publishes a mark as a setting.
+func MarkedRooms(e event.Event) []event.RoomID {
 	switch v := e.(type) {
 	case *event.Marked:
-		return v.ForRoom
+		return []event.RoomID{v.ForRoom}
+	case *event.ReadMarkersMoved:
+		return v.RoomIDs()
 	case *event.SettingPublished:
 		if v.Setting.Category != roomxml.Follow && v.Setting.Category != roomxml.Read {
-			return ""
+			return nil
 		}
 		content, _ := roomxml.Parse(v.Setting.Content)
 		if _, id, err := chat.ParseRoomURI(content.Get("url")); err == nil {
-			return id
+			return []event.RoomID{id}
 		}
 	}
-	return ""
+	return nil
 }
 
 // WalledRooms returns the rooms that an event exempts from a wall, gives to a side, or freezes. Rooms holds for it.
@@ -251,7 +253,7 @@ func Rooms(list ...event.RoomID) Any {
 	return anyOf(list, func(id event.RoomID) key { return hashed(tagRoom, id) })
 }
 
-// Marks holds for the events whose MarkedRoom is one of some rooms.
+// Marks holds for the events whose MarkedRooms include one of some rooms.
 func Marks(list ...event.RoomID) Any {
 	return anyOf(list, func(id event.RoomID) key { return hashed(tagMarked, id) })
 }

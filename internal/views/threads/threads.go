@@ -83,6 +83,8 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 		return room.forget()
 	case *event.ThreadMarked:
 		return roomWriter{rows, v.ForRoom, e.Offset}.mark(e.By, v)
+	case *event.ReadMarkersMoved:
+		return moveMarkers(rows, &e, v)
 	case *event.UserRenamed:
 		return moveUser(rows, v.User, v.To, e.Offset)
 	case *event.UserRemoved:

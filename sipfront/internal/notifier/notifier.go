@@ -111,7 +111,7 @@ func (n *Notifier) Applied(batch []event.Envelope, before, after *chat.State) {
 		switch v := e.Event.(type) {
 		case *event.ContactsChanged:
 			user, what = e.By, concernsContacts
-		case *event.Marked, *event.SettingPublished, *event.SettingRemoved:
+		case *event.Marked, *event.ReadMarkersMoved, *event.SettingPublished, *event.SettingRemoved:
 			user, what = e.By, concernsSettings
 		case *event.UserRenamed:
 			n.note(v.To, concernsPresence)

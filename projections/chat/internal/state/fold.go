@@ -173,6 +173,8 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return nil
 	case *event.Marked:
 		return s.marked(e, v, save)
+	case *event.ReadMarkersMoved:
+		return s.readMarkersMoved(e, v, save)
 	case *event.Delivered:
 		return s.delivered(e, v, save)
 	case *event.Received:

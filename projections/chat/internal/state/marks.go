@@ -111,6 +111,26 @@ func (s *State) marked(e *event.Envelope, v *event.Marked, save Saver) error {
 	return nil
 }
 
+func (s *State) readMarkersMoved(e *event.Envelope, v *event.ReadMarkersMoved, save Saver) error {
+	for _, to := range v.Rooms {
+		if s.RoomTable.Get(to.Room) == nil {
+			return contradiction("there is no room %s", to.Room)
+		}
+	}
+	for _, to := range v.Rooms {
+		old := s.Mark(e.By, to.Room)
+		marked := &event.Marked{ForRoom: to.Room, Opened: true, Read: to.Read, Skipped: to.Skipped, Seen: to.Seen,
+			Standing: to.Standing, Followed: old.Followed, Notify: old.Notify, Rewinds: old.Rewinds}
+		if v.Back {
+			marked.Rewinds++
+		}
+		if err := s.marked(e, marked, save); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (s *State) delivered(e *event.Envelope, v *event.Delivered, save Saver) error {
 	if s.Dir.User(e.By) == nil || s.RoomTable.Get(v.ForRoom) == nil {
 		return contradiction("there is no user %s or no room %s", e.By, v.ForRoom)

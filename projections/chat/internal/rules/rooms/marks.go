@@ -149,6 +149,8 @@ func MarkedBy(e *event.Envelope, before, after *state.State) (rooms []event.Room
 	switch v := e.Event.(type) {
 	case *event.Marked:
 		return []event.RoomID{v.ForRoom}
+	case *event.ReadMarkersMoved:
+		return v.RoomIDs()
 	case *event.SettingPublished:
 		category, instance = v.Setting.Category, v.Setting.Instance
 	case *event.SettingRemoved:

@@ -50,7 +50,7 @@ func (d Decider) PublishSetting(c *PublishSetting) (rules.Decision, error) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot publish setting %s/%d: it is not UTF-8", p.Category, p.Instance)
 	}
 	next := &state.PublishedSetting{Setting: p, User: d.By}
-	d.State.Link(next)
+	content := d.State.Link(next)
 	old := d.State.FindSetting(d.By, p.Category, p.Instance)
 	if err := d.placeFor(next, old); err != nil {
 		return rules.Decision{}, err
@@ -61,7 +61,11 @@ func (d Decider) PublishSetting(c *PublishSetting) (rules.Decision, error) {
 			refusal.Refuse(refusal.CodeConflict, "cannot publish setting %s/%d: the client has version %d, but the present one is %d", p.Category, p.Instance, p.Version, version)
 	}
 	p.Version++
-	return d.One("", &event.SettingPublished{Setting: p}, rules.Result{Version: p.Version})
+	published, err := d.One("", &event.SettingPublished{Setting: p}, rules.Result{Version: p.Version})
+	if replies := d.repliesReadBy(next, content); replies != nil {
+		published.Events = append(published.Events, d.Draft("", replies))
+	}
+	return published, err
 }
 
 // placeFor refuses a setting that is one too many. old is the one that it replaces, or nil.
