@@ -56,18 +56,25 @@ func (d Decider) movedMark(to event.RoomMarker, back bool) (m state.Mark, differ
 	return m, old.Opened && !state.MarkReadsAs(&m, &old)
 }
 
-// repliesReadBy returns the event for the folded replies that the new read marker of a SIP client passes, or nil. SIP
-// clients show such replies among the messages of the room.
-func (d Decider) repliesReadBy(marker *state.PublishedSetting, content roomxml.List) *event.ReadMarkersMoved {
-	if marker.Category != roomxml.Read || marker.Room == "" || !d.State.Uses(event.Format06) {
+// readRepliesByMarker is readReplies for the read marker that a SIP client publishes.
+func (d Decider) readRepliesByMarker(marker *state.PublishedSetting, content roomxml.List) []event.Draft {
+	if marker.Category != roomxml.Read || marker.Room == "" {
 		return nil
 	}
 	room, _ := d.State.Room(marker.Room)
-	before := d.State.Mark(d.By, room.ID).Read
 	read, _, _ := content.Mark()
-	isPassed := func(folded [2]uint64) bool { return folded[0] <= read }
-	if read <= before || !slices.ContainsFunc(room.Folded(before), isPassed) {
+	return d.readReplies(d.By, &room, d.State.Mark(d.By, room.ID).Read, read)
+}
+
+// readReplies marks the folded replies among the messages that a user has read on a SIP device, because such a device
+// shows them in the room. It returns no event if there are none.
+func (d Decider) readReplies(user event.Principal, room *state.Room, after, upTo uint64) []event.Draft {
+	isRead := func(folded [2]uint64) bool { return folded[0] <= upTo }
+	if upTo <= after || !d.State.Uses(event.Format06) || !slices.ContainsFunc(room.Folded(after), isRead) {
 		return nil
 	}
-	return &event.ReadMarkersMoved{Threads: []event.ThreadMarker{{Room: room.ID, Read: read, After: before}}}
+	marker := event.ThreadMarker{Room: room.ID, Read: upTo, After: after}
+	moved := d.Draft("", &event.ReadMarkersMoved{Threads: []event.ThreadMarker{marker}})
+	moved.By = user
+	return []event.Draft{moved}
 }

@@ -69,6 +69,11 @@ func (d Decider) markAnswered(room *state.Room, group *chatcmd.ReceiptGroup) (ev
 			marked := d.Draft("", markedEvent(&m))
 			marked.By = user
 			events = append(events, marked)
+			after, upTo := readBefore, change.Read
+			if len(change.Seen) > 0 { // one run of messages, after some that were only counted
+				after, upTo = slices.Min(change.Seen)-1, slices.Max(change.Seen)
+			}
+			events = append(events, d.readReplies(user, room, after, upTo)...)
 		}
 	}
 	return events

@@ -62,9 +62,7 @@ func (d Decider) PublishSetting(c *PublishSetting) (rules.Decision, error) {
 	}
 	p.Version++
 	published, err := d.One("", &event.SettingPublished{Setting: p}, rules.Result{Version: p.Version})
-	if replies := d.repliesReadBy(next, content); replies != nil {
-		published.Events = append(published.Events, d.Draft("", replies))
-	}
+	published.Events = append(published.Events, d.readRepliesByMarker(next, content)...)
 	return published, err
 }
 
