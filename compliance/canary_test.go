@@ -193,6 +193,10 @@ func newMarked(t *testing.T) *marked {
 	m.do(mallory, &chatcmd.PublishStatus{SignIn: "00000000000000c1", Status: event.DeviceStatus{Chosen: "busy"}})
 	m.do(mallory, &chatcmd.SetProfile{Title: x(), Status: x()})
 	m.do(mallory, &chatcmd.SetPicture{JPEG: []byte(x())})
+	named := chatcmd.SidebarChange{ID: "a", Create: true, Rename: true, Name: x()}
+	m.do(mallory, &chatcmd.ChangeTopicFeed{SidebarChange: named, SetSearch: true, Search: event.SavedSearch{Text: x()}})
+	m.do(mallory, &chatcmd.ChangeSection{SidebarChange: named})
+	m.do(mallory, &chatcmd.SeeTopicFeed{ID: event.TopicFeedImportant, UpTo: 1})
 	m.do(mallory, &chatcmd.MarkThread{Room: board, Root: rude.MessageID, Change: event.ThreadFollow})
 	person, _ := m.State().People().At(mallory, m.State().At())
 	admin(&chatcmd.SyncPicture{Person: person.ID, Checksum: 1, JPEG: []byte(x())})

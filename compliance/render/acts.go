@@ -198,6 +198,9 @@ func searched(v *event.MessageSearched, erased bool) string {
 		}
 		out += " " + p.Address()
 	}
+	if v.Important {
+		out += " of high importance"
+	}
 	if v.HasFile {
 		out += " with a file"
 	}

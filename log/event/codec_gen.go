@@ -105,6 +105,8 @@ const (
 	KindDirectorySynced       Kind = 142
 	KindReacted               Kind = 143
 	KindPinned                Kind = 144
+	KindSidebarSet            Kind = 146
+	KindTopicFeedSeen         Kind = 147
 	KindPreferencesSet        Kind = 148
 	KindPasswordLinkIssued    Kind = 153
 	KindReasonGiven           Kind = 158
@@ -254,6 +256,8 @@ var declaredKinds = []row{
 	rowOf[DirectorySynced](),
 	rowOf[Reacted](),
 	rowOf[Pinned](),
+	rowOf[SidebarSet](),
+	rowOf[TopicFeedSeen](),
 	rowOf[PreferencesSet](),
 	rowOf[PasswordLinkIssued](),
 	rowOf[ReasonGiven](),
@@ -595,6 +599,12 @@ func (*Reacted) Kind() Kind { return KindReacted }
 
 // Kind implements Event.
 func (*Pinned) Kind() Kind { return KindPinned }
+
+// Kind implements Event.
+func (*SidebarSet) Kind() Kind { return KindSidebarSet }
+
+// Kind implements Event.
+func (*TopicFeedSeen) Kind() Kind { return KindTopicFeedSeen }
 
 // Kind implements Event.
 func (*PreferencesSet) Kind() Kind { return KindPreferencesSet }
@@ -1690,6 +1700,10 @@ func (m *Preferences) Code(c *wire.Coder) {
 	wire.Subs(c, 7, &m.Saved, (*SavedMessage).Code)
 	c.Bool(8, &m.NoMail)
 	wire.Str(c, 29, &m.ClientLanguage)
+	c.Bool(30, &m.Compact)
+	wire.Strs(c, 31, &m.Collapsed)
+	c.Bool(32, &m.MuteWords)
+	c.Bool(33, &m.NotifyImportant)
 }
 
 func (m *ProfileCleared) code(c *wire.Coder) {
@@ -1895,12 +1909,28 @@ func (m *SavedMessage) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *SavedSearch) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Text)
+	wire.Strs(c, 2, &m.Rooms)
+	wire.Strs(c, 3, &m.Authors)
+	wire.Int(c, 4, &m.At)
+	wire.Str(c, 5, &m.Zone)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *Secret) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Realm)
 	c.Bytes(2, &m.HA1SHA256)
 	c.Bytes(3, &m.HA1MD5)
 	c.Bytes(4, &m.Sealed)
 	wire.Str(c, 5, &m.User)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *Section) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.ID)
+	wire.Str(c, 2, &m.Name)
+	wire.Strs(c, 3, &m.Rooms)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -1927,6 +1957,11 @@ func (m *SettingPublished) code(c *wire.Coder) {
 func (m *SettingRemoved) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Category)
 	wire.Uint(c, 2, &m.Instance)
+}
+
+func (m *SidebarSet) code(c *wire.Coder) {
+	wire.Subs(c, 1, &m.TopicFeeds, (*TopicFeed).Code)
+	wire.Subs(c, 2, &m.Sections, (*Section).Code)
 }
 
 func (m *SignInConfirmed) code(c *wire.Coder) {
@@ -2062,6 +2097,20 @@ func (m *TokenIssued) code(c *wire.Coder) {
 
 func (m *TokenRevoked) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Token)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *TopicFeed) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.ID)
+	wire.Str(c, 2, &m.Name)
+	c.Sub(3, m.Search.Code)
+	c.Bool(4, &m.Notify)
+	wire.Uint(c, 5, &m.Since)
+}
+
+func (m *TopicFeedSeen) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.TopicFeed)
+	wire.Uint(c, 2, &m.UpTo)
 }
 
 func (m *TraceStarted) code(c *wire.Coder) {

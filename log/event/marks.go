@@ -64,6 +64,13 @@ type Preferences struct {
 
 	// of the user's web client; mails use it unless the user has chosen a Language
 	ClientLanguage string `wire:"29" json:",omitempty" hidden:"label" since:"v0.6"`
+
+	Compact   bool     `wire:"30" json:",omitempty" hidden:"label" since:"v0.6"` // the style of rooms and messages
+	Collapsed []string `wire:"31" json:",omitempty" hidden:"label" since:"v0.6"` // ids of sections
+
+	// whether the built-in topic feeds notify
+	MuteWords       bool `wire:"32" json:",omitempty" hidden:"label" since:"v0.6"`
+	NotifyImportant bool `wire:"33" json:",omitempty" hidden:"label" since:"v0.6"`
 }
 
 // QuietHours is the part of each day in which a user does not want to be disturbed. It can span midnight.

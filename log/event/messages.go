@@ -77,6 +77,7 @@ type MessageSearched struct {
 	// with hits.
 	Everywhere bool `json:",omitempty" since:"v0.3"`
 	HasFile    bool `json:",omitempty" since:"v0.5"` // only messages with a file were searched
+	Important  bool `json:",omitempty" since:"v0.6"` // only messages with high importance were searched
 }
 
 func (*MessageSearched) traits() KindTraits {
@@ -171,6 +172,7 @@ func (e *MessageSearched) code(c *wire.Coder) {
 	wire.Subs(c, 6, &e.Shown, (*Hit).Code)
 	c.Bool(7, &e.Everywhere)
 	c.Bool(8, &e.HasFile)
+	c.Bool(9, &e.Important)
 }
 func (e *MessageSearched) codeBody(c *wire.Coder) { wire.Str(c, 1, &e.Query.Text) }
 func (e *MessagesRemoved) code(c *wire.Coder) {

@@ -170,6 +170,9 @@ var commands = []row{
 
 	command(130, users(roles.ActAsUser), rooms.Decider.ChangeMark),
 	command(148, users(roles.ActAsUser), rooms.Decider.SetPreferences),
+	command(146, users(roles.ActAsUser), rooms.Decider.ChangeTopicFeed),
+	command(147, users(roles.ActAsUser), rooms.Decider.SeeTopicFeed),
+	command(152, users(roles.ActAsUser), rooms.Decider.ChangeSection),
 	command(149, users(roles.ActAsUser), rooms.Decider.MarkAllRead),
 	command(129, users(roles.ActAsUser), rooms.Decider.MoveReadMarkers),
 	command(150, users(roles.ActAsUser), rooms.Decider.OpenDirect),

@@ -202,6 +202,9 @@ func searched(v *event.MessageSearched, erased bool) string {
 		}
 		b.WriteString(" " + p.Address())
 	}
+	if v.Important {
+		b.WriteString(" of high importance")
+	}
 	if v.HasFile {
 		b.WriteString(" with a file")
 	}

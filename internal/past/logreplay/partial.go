@@ -44,6 +44,7 @@ var dispensableKinds = slices.Concat(markKinds, []event.Kind{
 	event.KindMessagesRemoved, event.KindMessagesPurged, event.KindMessagesHidden,
 	event.KindInvited, event.KindInvitationsRead, event.KindPreferencesSet, event.KindContactsChanged,
 	event.KindStatusPublished, event.KindPushSubscribed, event.KindReceived, event.KindNotificationWordsSet,
+	event.KindSidebarSet, event.KindTopicFeedSeen,
 
 	event.KindSignedIn, event.KindSignedOut, event.KindSignInsRefused, event.KindAccountBound, event.KindAccountUnbound,
 	event.KindPasswordLinkIssued, event.KindFactorAdded, event.KindFactorRemoved, event.KindFactorUsed,

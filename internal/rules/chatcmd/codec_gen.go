@@ -31,6 +31,22 @@ func (m *ChangeFeedHold) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *ChangeSection) Code(c *wire.Coder) {
+	c.Sub(1, m.SidebarChange.Code)
+	wire.Strs(c, 2, &m.AddRooms)
+	wire.Strs(c, 3, &m.RemoveRooms)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *ChangeTopicFeed) Code(c *wire.Coder) {
+	c.Sub(1, m.SidebarChange.Code)
+	c.Bool(2, &m.SetSearch)
+	c.Sub(3, m.Search.Code)
+	c.Bool(4, &m.SetNotify)
+	c.Bool(5, &m.Notify)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *ClearProfile) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Person)
 }
@@ -295,6 +311,12 @@ func (m *SealedSeed) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *SeeTopicFeed) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.ID)
+	wire.Uint(c, 2, &m.UpTo)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *SetContentPolicy) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Name)
 	c.Sub(2, m.Info.Code)
@@ -336,6 +358,17 @@ func (m *SetSupervision) Code(c *wire.Coder) {
 	wire.Uint(c, 3, &m.Revision)
 	c.Bool(4, &m.Create)
 	c.Sub(5, m.Seed.Code)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *SidebarChange) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.ID)
+	c.Bool(2, &m.Create)
+	c.Bool(3, &m.Remove)
+	c.Bool(4, &m.Rename)
+	wire.Str(c, 5, &m.Name)
+	c.Bool(6, &m.Move)
+	wire.Str(c, 7, &m.Before)
 }
 
 // Code reads or writes the fields in the wire format.

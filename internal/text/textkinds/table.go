@@ -98,6 +98,12 @@ var (
 		Owner:  Author, SeenBy: OwnerOnly, Searched: NotSearched, Exported: Always,
 		Held: true, Erased: WithPerson,
 	})
+	Sidebars = declare(Kind{
+		Name:   "topic feeds and sections",
+		Fields: Fields{event.KindSidebarSet: "TopicFeeds Sections"},
+		Owner:  Author, SeenBy: OwnerOnly, Searched: NotSearched, Exported: Always,
+		Held: true, Erased: WithPerson,
+	})
 	Contacts = declare(Kind{
 		Name:   "contact lists",
 		Fields: Fields{event.KindContactsChanged: "Change"},

@@ -25,6 +25,7 @@ var notTyped = map[string]string{
 	"a waiting command, whose texts get their own events": "ApprovalAsked.Plan",
 	"fixed words": `PoolFormed.Format FormatRaised.Format FormatRaised.Oldest FeedCut.Format AdminRead.What
 		AdminRead.Disclosed.Route AdminRefused.What AdminRefused.Rule AdminChanged.Roles SignedIn.Scheme
+		PreferencesSet.Collapsed TopicFeedSeen.TopicFeed
 		PreferencesSet.Theme PreferencesSet.*Language PreferencesSet.QuietHours.* ApprovalAsked.Right
 		ApprovalAsked.Action ApprovalAsked.Effects.Kind ApprovalDropped.Outcome ContentMatched.Written`,
 	"written by programs": `NodeStarted.Version NodeLost.Reason *.Links.Type FileUploaded.Type FileUploaded.Scanner

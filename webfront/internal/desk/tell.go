@@ -157,6 +157,9 @@ func (t *teller) composed(e *event.Envelope) (what, why string) {
 		if v.HasFile {
 			verb = "Searched messages with files"
 		}
+		if v.Important {
+			verb += " (high importance only)"
+		}
 		return verb + sought(v.Query.Text, e.Erased) + ", and got " + plain.Count(v.Found, "message"), ""
 	case *event.MessagesRemoved:
 		if v.Until != 0 {

@@ -61,7 +61,28 @@ func (v *Views) forgetErasedTexts(old *chat.State) (bool, error) {
 	topics, topicsErr := v.forgetErasedTopics(old)
 	profiles, profilesErr := v.forgetErasedProfiles(old)
 	words, wordsErr := v.forgetErasedWords(old)
-	return topics || profiles || words, errors.Join(topicsErr, profilesErr, wordsErr)
+	sidebars, sidebarsErr := v.forgetErasedSidebars(old)
+	return topics || profiles || words || sidebars, errors.Join(topicsErr, profilesErr, wordsErr, sidebarsErr)
+}
+
+// forgetErasedSidebars takes the topic feeds and sections that the log has erased out of an earlier room state.
+func (v *Views) forgetErasedSidebars(old *chat.State) (changed bool, err error) {
+	now := v.State()
+	for u := range old.Users() {
+		sidebar, at := old.Sidebar(u.URI)
+		if _, inForce := now.Sidebar(u.URI); at == inForce || len(sidebar.TopicFeeds)+len(sidebar.Sections) == 0 {
+			continue
+		}
+		run, err := v.log.Read(at, 1)
+		if err != nil {
+			return false, err
+		}
+		if len(run) > 0 && run[0].Erased {
+			old.ForgetSidebar(u.URI)
+			changed = true
+		}
+	}
+	return changed, nil
 }
 
 // forgetErasedWords takes the notification words that the log has erased out of an earlier room state.

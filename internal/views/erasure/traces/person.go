@@ -225,6 +225,11 @@ func (p *planner) planText(ctx context.Context, e *event.Envelope, kind *textkin
 			p.stay(Stay{Kind: kind, Cause: CauseEarlierRelease})
 			return nil
 		}
+	case *event.SidebarSet:
+		owner, _ := p.s.Author(e.By, e.At)
+		if _, inForce := p.s.Sidebar(owner); p.executes() && inForce == e.Offset {
+			return nil // never erase what the room state has
+		}
 	case *event.NotificationWordsSet:
 		if owner, _ := p.s.Author(e.By, e.At); p.executes() && p.s.NotificationWordsAt(owner) == e.Offset {
 			return nil // never erase what the room state has

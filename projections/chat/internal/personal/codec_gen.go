@@ -3,6 +3,7 @@
 package personal
 
 import (
+	"parley/log/event"
 	"parley/log/wire"
 )
 
@@ -26,4 +27,13 @@ func (m *preferences) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.user)
 	c.Sub(2, m.Preferences.Code)
 	wire.Uint(c, 3, &m.wordsAt)
+	wire.Subs(c, 4, &m.topicFeeds, (*event.TopicFeed).Code)
+	wire.Subs(c, 5, &m.sections, (*event.Section).Code)
+	wire.Uint(c, 6, &m.sidebarAt)
+	wire.Subs(c, 7, &m.seen, (*seenPosition).code)
+}
+
+func (m *seenPosition) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.topicFeed)
+	wire.Uint(c, 2, &m.upTo)
 }

@@ -15,6 +15,11 @@ type preferences struct {
 	user              event.Principal `wire:"1"`
 	event.Preferences `wire:"2"`
 	wordsAt           event.Offset `wire:"3"` // of the event.NotificationWordsSet; 0: there is none
+
+	topicFeeds []event.TopicFeed `wire:"4"`
+	sections   []event.Section   `wire:"5"`
+	sidebarAt  event.Offset      `wire:"6"` // of the event.SidebarSet; 0: there is none
+	seen       []seenPosition    `wire:"7"`
 }
 
 // contacts is the row of a user who has changed the contact list.
@@ -66,14 +71,20 @@ func (b *Book) Fold(save table.Saver, user event.Principal, e event.Event) {
 // SetAllButWords applies a PreferencesSet of format 0.6.
 func (b *Book) SetAllButWords(save table.Saver, user event.Principal, to event.Preferences) {
 	to.Words = b.Preferences(user).Words
-	b.preferences.Put(save, &preferences{user, to, b.WordsAt(user)})
+	b.change(save, user, func(p *preferences) { p.Preferences = to })
 }
 
 // SetWords replaces the notification words of a user with those of the event at an offset.
 func (b *Book) SetWords(save table.Saver, user event.Principal, words []string, at event.Offset) {
-	changed := b.Preferences(user)
-	changed.Words = words
-	b.preferences.Put(save, &preferences{user, changed, at})
+	b.change(save, user, func(p *preferences) { p.Words, p.wordsAt = words, at })
+}
+
+// change replaces the row of a user with an edited copy.
+func (b *Book) change(save table.Saver, user event.Principal, edit func(*preferences)) {
+	row, _ := b.preferences.Value(user)
+	edit(&row)
+	row.user = user
+	b.preferences.Put(save, &row)
 }
 
 // WordsAt returns the offset of the NotificationWordsSet that is in force for a user, 0 if there is none.
@@ -85,7 +96,7 @@ func (b *Book) WordsAt(user event.Principal) event.Offset {
 // Rename moves the rows of a user to a new address.
 func (b *Book) Rename(save table.Saver, from, to event.Principal) {
 	if p := b.preferences.Get(from); p != nil {
-		b.preferences.Put(save, &preferences{to, p.Preferences, p.wordsAt})
+		b.change(save, to, func(moved *preferences) { *moved = *p })
 	}
 	if c := b.contacts.Get(from); c != nil {
 		b.contacts.Put(save, &contacts{to, c.list})

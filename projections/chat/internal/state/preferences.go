@@ -18,6 +18,10 @@ func (s *State) foldPersonal(e *event.Envelope, save Saver) error {
 	switch v := e.Event.(type) {
 	case *event.NotificationWordsSet:
 		s.Personal.SetWords(save, u.URI, v.Words, e.Offset)
+	case *event.SidebarSet:
+		s.Personal.SetSidebar(save, u.URI, *v, e.Offset)
+	case *event.TopicFeedSeen:
+		s.Personal.SetSeen(save, u.URI, v)
 	case *event.ProfileSet, *event.PictureSet:
 		s.Profiles.Fold(save, u.URI, e)
 	default:
@@ -31,6 +35,9 @@ func (s *State) erasureOrdered(v *event.ErasureOrdered, save Saver) {
 		return
 	}
 	s.Profiles.MarkErased(save, v.Person)
+	if _, at := s.Personal.Sidebar(v.User); at != 0 && at <= v.UpTo {
+		s.Personal.SetSidebar(save, v.User, event.SidebarSet{}, 0)
+	}
 	if u := s.Dir.User(v.User); u != nil && s.Personal.WordsAt(u.URI) <= v.UpTo {
 		s.Personal.SetWords(save, u.URI, nil, 0)
 	}

@@ -230,6 +230,7 @@ func (m *SearchMessages) Code(c *wire.Coder) {
 	wire.Subs(c, 5, &m.Shown, (*event.Hit).Code)
 	c.Bool(6, &m.Everywhere)
 	c.Bool(7, &m.HasFile)
+	c.Bool(8, &m.Important)
 }
 
 func (m *Seen) code(c *wire.Coder) {

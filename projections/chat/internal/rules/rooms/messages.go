@@ -85,6 +85,7 @@ type SearchMessages struct {
 	Shown      []event.Hit `wire:"5"` // in Rooms; since format 0.3
 	Everywhere bool        `wire:"6"` // as in the event; Rooms may be empty then
 	HasFile    bool        `wire:"7"` // as in the event; it is recorded since format 0.5
+	Important  bool        `wire:"8"` // the same, since format 0.6
 }
 
 // Post decides a message (rules R6 and R14).
@@ -399,5 +400,6 @@ func (d Decider) SearchMessages(c *SearchMessages) (rules.Decision, error) {
 		room = shown[0]
 	}
 	return d.One(room, &event.MessageSearched{Endpoint: d.Endpoint, Rooms: shown, Query: c.Query, Limit: c.Limit, Found: found,
-		Shown: hits, Everywhere: c.Everywhere, HasFile: c.HasFile && d.State.Uses(event.Format05)}, out)
+		Shown: hits, Everywhere: c.Everywhere, HasFile: c.HasFile && d.State.Uses(event.Format05),
+		Important: c.Important && d.State.Uses(event.Format06)}, out)
 }

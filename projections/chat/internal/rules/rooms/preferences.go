@@ -23,8 +23,9 @@ const MaxSaved = 200
 
 // SetPreferences changes the preferences of By that Fields names, so that two devices do not undo each other's changes.
 type SetPreferences struct {
-	// Fields can have words, theme, language, client_language, notify, no_mail, do_not_disturb_until and quiet_hours.
-	// With save or unsave, To.Saved is added to the saved messages or removed from them.
+	// Fields can have words, theme, language, client_language, notify, no_mail, do_not_disturb_until, quiet_hours,
+	// compact, mute_words and notify_important. With save or unsave, To.Saved is added to the saved messages or removed
+	// from them. collapse and expand do the same with To.Collapsed.
 	Fields []string          `wire:"1"`
 	To     event.Preferences `wire:"2"`
 }
@@ -53,6 +54,17 @@ func (d Decider) SetPreferences(c *SetPreferences) (rules.Decision, error) {
 			p.NoMail = c.To.NoMail
 		case "quiet_hours":
 			p.QuietHours = c.To.QuietHours
+		case "compact":
+			p.Compact = c.To.Compact
+		case "mute_words":
+			p.MuteWords = c.To.MuteWords
+		case "notify_important":
+			p.NotifyImportant = c.To.NotifyImportant
+		case "collapse", "expand":
+			var err error
+			if p.Collapsed, err = withCollapsed(p.Collapsed, c.To.Collapsed, field == "collapse"); err != nil {
+				return rules.Decision{}, err
+			}
 		case "save":
 			var err error
 			if p.Saved, err = d.withSaved(p.Saved, c.To.Saved); err != nil {
