@@ -23,6 +23,8 @@ step_accessible() {
   run_tests ./webfront/realbrowser \
     'TestAccessible|TestContentPolicyPages|TestWarnBlockAndReport|TestReviewersHour|TestExaminersQuestion' \
     -axe "$bin/package/axe.min.js" -v
+  run_tests ./webfront/realbrowser 'TestDesksDay|TestSideBarSections' -day.messages 200 \
+    -axe "$bin/package/axe.min.js" -v
   run_tests ./cmd/parley-verify/pagetest 'TestPageIsAccessible$' -axe "$bin/package/axe.min.js" -v
 }
 

@@ -189,8 +189,8 @@ func markNew(t *testing.T, reader *browser, write func(string)) {
 	}
 }
 
-// gap loses the connection while the user reads the end of a room. Nobody has seen what comes in one go afterwards: the view stays at the
-// first message, and the others are unread.
+// gap loses the connection while the user reads the end of a room. The view follows what comes in one go afterwards,
+// which stays unread.
 func gap(reader *browser, write func(string)) {
 	reader.offline(true)
 	reader.find(`//*[@role="status"][contains(., "connection is lost")]`)
@@ -200,6 +200,8 @@ func gap(reader *browser, write func(string)) {
 	reader.offline(false)
 	reader.find(article("gap 29"))
 	reader.find(newLine + `/following-sibling::article[1][p="gap 0"]`)
+	reader.inView("gap 29")
+	reader.click(unreadAboveButton)
 	reader.inView("gap 0")
 	reader.click(`//nav//a[@aria-label="Announcements"]`)
 	reader.find(lobby + `[contains(@aria-description, "unread")]`)

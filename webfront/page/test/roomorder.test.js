@@ -26,3 +26,17 @@ test("unread direct conversations come first, the newest on top, and the open on
   ben.last_new++;
   assert.deepEqual(list("Ben"), ["Cy", "", "Lobby", "Ben Ann"]);
 });
+
+test("own sections keep their order, take favourites, and give up unread direct conversations", () => {
+  const named = (name, fields) => room({ id: name, name, ...fields });
+  const all = [named("fx", { followed: true }), named("bonds"), named("lunch"), named("Ann", { direct: true })];
+  const own = [
+    { id: "rooms", name: "Desk", rooms: ["fx", "left long ago", "bonds"] },
+    { id: "2", name: "People", rooms: ["Ann"] },
+    { id: "1", name: "Empty" },
+  ];
+  const list = (unread) =>
+    Object.values(new RoomOrder().arrange(all, null, () => unread, own)).map((rooms) => rooms.map((r) => r.id).join());
+  assert.deepEqual(list(false), ["", "", "bonds,fx", "Ann", "", "lunch", ""]);
+  assert.deepEqual(list(true), ["Ann", "", "bonds,fx", "", "", "lunch", ""]);
+});

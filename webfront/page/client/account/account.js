@@ -49,19 +49,23 @@ export function choices(legend, name, labels, chosen) {
   return { view, value: () => [...view.querySelectorAll("input")].find((i) => i.checked)?.value ?? chosen };
 }
 
-/** @param {import("../shell/state.js").State} state @param {import("../server/api.js").Preferences} change */
+/**
+ * @param {import("../shell/state.js").State} state
+ * @param {import("../server/api.js").Preferences & {collapse?: string, expand?: string}} change
+ */
 export async function prefer(state, change) {
   state.me = await ask("PATCH", "/me/preferences", change);
 }
 
 /**
- * wear gives the page the user's theme. The browser keeps it and the language, for the time before the next sign-in.
+ * wear gives the page the user's theme and density. The browser keeps theme and language for the next sign-in.
  * @param {import("../server/api.js").Me} me
  * @returns whether the page must be loaded again, for another language
  */
-export function wear({ preferences: { theme = "", language = "" } = {} }) {
+export function wear({ preferences: { theme = "", language = "", compact = false } = {} }) {
   const before = localStorage.getItem("parley language") ?? "";
   document.documentElement.dataset.theme = theme;
+  document.documentElement.classList.toggle("compact", compact);
   try {
     localStorage.setItem("parley theme", theme);
     localStorage.setItem("parley language", language);
@@ -69,6 +73,17 @@ export function wear({ preferences: { theme = "", language = "" } = {} }) {
     return false; // the storage is full
   }
   return before !== language;
+}
+
+/** @param {Chat} chat @returns {import("../base/parts.js").Item} */
+export function compactItem({ state, list }) {
+  const checked = Boolean(state.me.preferences?.compact);
+  const run = async () => {
+    await prefer(state, { compact: !checked }).catch((e) => toast(why(e)));
+    wear(state.me);
+    list.show();
+  };
+  return state.me.keeps_sidebar && { name: say("Compact"), icon: "menu", checked, run };
 }
 
 /** @param {Chat} chat */
@@ -233,6 +248,7 @@ const passwordItems = (chat) =>
 export const accountItems = (chat) => [
   { name: say("Do not disturb"), icon: "muted", run: () => openDoNotDisturb(chat) },
   { name: say("Theme and language"), icon: "sun", run: () => appearance(chat) },
+  compactItem(chat),
   ...passwordItems(chat),
   { name: say("Second factor"), icon: "shield", run: openFactors },
   { name: say("Device passwords"), icon: "key", run: () => openDevicePasswords(chat) },

@@ -1,18 +1,21 @@
 // The list of the user's rooms, and the keys that go from one to the next.
 
+import { compactItem, prefer } from "../account/account.js";
 import { invitePeople } from "../people/invite.js";
 import { ask } from "../server/api.js";
-import { el, renew } from "../base/dom.js";
+import { el, fill, renew } from "../base/dom.js";
 import { roomIcon } from "./header.js";
 import { icon } from "../base/icons.js";
+import { count, counts, draggedRoom, ListSection } from "./listsection.js";
 import { afterPaint } from "../base/paint.js";
 import { allHaveLeft, onlyPartner } from "../people/partners.js";
-import { menuButton, toast } from "../base/parts.js";
+import { iconButton, menuButton, toast } from "../base/parts.js";
 import { avatar } from "../people/presence.js";
-import { RoomOrder } from "./roomorder.js";
+import { ownKey, RoomOrder } from "./roomorder.js";
 import { Switcher } from "../search/switcher.js";
 import { due, muted, unread, weight } from "../reading/unread.js";
 import { UnreadHints } from "../reading/unreadhints.js";
+import { userIsIdle } from "../reading/watching.js";
 import { say } from "../languages/words.js";
 
 /** @typedef {import("../server/api.js").Room} Room */
@@ -32,14 +35,9 @@ const entry = (sign, name, attributes) =>
     el("span", { class: "name cut" }, name),
   );
 
-/** @param {number} n */
-const count = (n) => el("span", { class: "count", "data-count": n > 99 ? "99+" : n, hidden: n === 0 });
-
-/** @param {string} title @param {...Element} tools */
-function section(title, ...tools) {
-  const items = el("ul", { class: "rooms", "aria-label": title });
-  return { items, view: el("div", {}, el("header", {}, el("h2", { class: "grow" }, title), ...tools), items) };
-}
+/** @param {(module: typeof import("./ownsections.js")) => unknown} use */
+const withOwnSections = (use) =>
+  import("./ownsections.js").then(use, () => toast(say("The server cannot be reached.")));
 
 /** RoomList is the navigation. */
 export class RoomList {
@@ -54,6 +52,8 @@ export class RoomList {
   /** @type {Set<string>} rooms with a draft */
   #drafted = new Set();
   #namesInvitations = true;
+  /** @type {Map<string, ListSection>} by the keys of RoomOrder */
+  #parts = new Map();
   order = new RoomOrder();
 
   /** @param {import("../shell/chat.js").Chat} chat */
@@ -62,8 +62,6 @@ export class RoomList {
     this.switcher = new Switcher(chat, (r) => this.item(r));
     this.box = this.switcher.box;
     this.allUnread = entry("unread", say("All unread"), { href: "#/unread" });
-    this.waiting = section(say("Unread direct messages"));
-    this.waiting.items.setAttribute("aria-label", say("Direct messages"));
     this.mentions = entry("at", say("Mentions"), { href: "#/mentions" });
     this.mentions.append(count(0));
     this.threads = entry("chat", say("Threads"), { href: "#/threads" });
@@ -74,34 +72,92 @@ export class RoomList {
     this.invite = mayInvite && entry("plus", say("Invite people"), { type: "button", onclick: invite });
     this.saved = entry("bookmark", say("Saved messages"), { href: "#/saved" });
     this.browse = entry("browse", say("Browse rooms"), { href: "#/browse" });
-    this.favourites = section(say("Favourites"));
-    this.rooms = section(
-      say("Rooms"),
-      menuButton("more", say("Options of the list"), () => this.#menu()),
-    );
-    this.rooms.view.append(entry("plus", say("Create room"), { type: "button", onclick: () => chat.edit(null) }));
-    this.direct = section(say("Direct messages"));
-    this.offers = section(say("Rooms to join"));
+    this.links = el("div", { class: "list-links" }, this.saved, this.browse, this.directory, this.invite);
+    this.#addSection("waiting", "", say("Unread direct messages")).items.ariaLabel = say("Direct messages");
+    this.#addSection("favourites", "favourites", say("Favourites"));
+    this.rooms = this.#addSection("rooms", "rooms", say("Rooms"));
+    this.rooms.header.append(menuButton("more", say("Options of the list"), () => this.#menu()));
+    this.newSection = entry("folder", say("New section"), { type: "button", onclick: () => this.#createSection() });
+    const createRoom = entry("plus", say("Create room"), { type: "button", onclick: () => chat.edit(null) });
+    this.rooms.view.append(createRoom, this.newSection);
+    for (const part of [this.rooms, this.#addSection("direct", "direct", say("Direct messages"))]) {
+      part.acceptRooms((room) => withOwnSections((own) => own.moveRoom(chat, room, "")));
+    }
+    this.offers = this.#addSection("offers", "", say("Rooms to join"));
     this.offers.view.className = "offers";
     this.offers.items.addEventListener("click", (e) => {
       const id = e.target instanceof Element && e.target.closest("a")?.hash.slice(1);
       return id && chat.marks.set(id, { joined: true });
     });
-    const sections = [this.waiting, this.favourites, this.rooms, this.direct, this.offers].map((s) => s.view);
-    sections.forEach((view) => (view.hidden = view !== this.rooms.view));
     this.inboxes = el("div", { class: "inboxes" }, this.allUnread, this.mentions, this.threads); // they do not scroll
-    this.all = el("div", {}, this.saved, this.browse, this.directory, this.invite, ...sections);
+    this.all = el("div", {}, this.links, this.rooms.view);
     this.view = el("div", { class: "roomlist" }, this.all, this.switcher.view);
     this.hints = new UnreadHints(this.view);
+  }
+
+  /** @param {string} key @param {string} id @param {string} name */
+  #addSection(key, id, name) {
+    const part = new ListSection(id, name);
+    part.toggle.addEventListener("click", async () => {
+      const change = this.#isCollapsed(key) ? { expand: id } : { collapse: id };
+      await prefer(this.chat.state, change).catch((e) => toast(e.message));
+      this.show();
+    });
+    this.#parts.set(key, part);
+    return part;
+  }
+
+  get ownSections() {
+    return this.chat.state.me.preferences?.sections ?? [];
+  }
+
+  /** @param {import("./roomorder.js").OwnSection} section gets its element, or its new name */
+  #prepareOwnSection({ id, name }) {
+    let part = this.#parts.get(ownKey(id));
+    if (!part) {
+      part = this.#addSection(ownKey(id), id, name);
+      const open = (/** @type {Element} */ at) => withOwnSections((own) => own.openSectionMenu(this.chat, id, at));
+      const label = say("Options of the section");
+      part.header.append(iconButton("more", label, (e) => open(e.currentTarget), { "aria-haspopup": "menu" }));
+      part.acceptRooms((room) => withOwnSections((own) => own.moveRoom(this.chat, room, id)));
+    }
+    part.rename(name);
+    part.header.lastElementChild?.setAttribute("aria-description", name);
+  }
+
+  #createSection() {
+    withOwnSections((own) => own.editSection(this.chat));
+  }
+
+  /** @param {string} id of one of the user's sections, which is scrolled into view */
+  reveal(id) {
+    afterPaint(() => this.#parts.get(ownKey(id))?.header.scrollIntoView({ block: "nearest" }));
+  }
+
+  /** @param {Room} room @param {Element} anchor of the next menu @returns {import("../base/parts.js").Item} */
+  moveItem(room, anchor) {
+    const run = () => withOwnSections((own) => own.openMoveMenu(this.chat, room.id, anchor));
+    return this.chat.state.me.keeps_sidebar && !room.visitor && { name: say("Move to section"), icon: "folder", run };
+  }
+
+  /** @param {string} key of a section */
+  #isCollapsed(key) {
+    return Boolean(this.chat.state.me.preferences?.collapsed?.includes(this.#parts.get(key)?.id ?? ""));
+  }
+
+  /** @param {Room} r @returns whether it is archived, and nothing waits there. Only a search finds it then. */
+  #isFinished(r) {
+    const { current, timelines } = this.chat.state;
+    return r.read_only && r.id !== current && this.#weight(r) === 0 && !timelines.get(r.id)?.unsent.length;
   }
 
   #sections() {
     const { state, drafts } = this.chat;
     const all = [...state.rooms.values()].filter((r) => state.lists(r) || r.id === state.current || drafts.in(r.id));
-    return this.order.arrange(all, state.current, (r) => this.#weight(r) > 0);
+    return this.order.arrange(all, state.current, (r) => this.#weight(r) > 0, this.ownSections);
   }
 
-  /** mine has the rooms of the list, in its order. */
+  /** mine has the user's rooms in the order of the list, including those that it hides. */
   get mine() {
     return Object.values(this.#sections()).flat();
   }
@@ -127,7 +183,7 @@ export class RoomList {
    * It skips unread direct messages, whose senders expect an answer: the user opens those.
    */
   first() {
-    const open = this.mine.filter((r) => r.may_enter && !(r.direct && this.#weight(r) > 0));
+    const open = this.mine.filter((r) => r.may_enter && !this.#isFinished(r) && !(r.direct && this.#weight(r) > 0));
     return open.sort((a, b) => Number(this.#weight(b) > 0) - Number(this.#weight(a) > 0) || b.people - a.people)[0];
   }
 
@@ -147,8 +203,6 @@ export class RoomList {
     const { state, frame, drafts } = this.chat;
     const sections = this.#sections();
     const mine = Object.values(sections).flat();
-    const brief = drafts.read("unread only");
-    const shown = (/** @type {Room} */ r) => !brief || r.id === state.current || r.invited || this.#weight(r) > 0;
     this.#drafted = new Set([...drafts.rooms().keys()].filter((id) => drafts.writing(id)));
     this.#namesInvitations = mine.filter((r) => r.invited_by_name).length <= fewInvitations;
     this.switcher.show(mine);
@@ -156,25 +210,8 @@ export class RoomList {
     this.#offers = this.#offers.filter((r) => state.rooms.get(r.id)?.visitor ?? true);
     this.all.hidden = this.switcher.active;
     this.inboxes.hidden = this.switcher.active;
-    /** @type {[ReturnType<section>, Room[]][]} */
-    const parts = [
-      [this.waiting, sections.waiting],
-      [this.favourites, sections.favourites.filter(shown)],
-      [this.rooms, sections.rooms.filter(shown)],
-      [this.direct, sections.direct.filter(shown)],
-      [this.offers, this.#offers.filter((r) => !ids.has(r.id))],
-    ];
-    const limit = this.#lineLimit || firstLines;
-    for (const [part, rooms] of parts) {
-      part.view.hidden = rooms.length === 0 && part !== this.rooms;
-      const drawn = this.switcher.active ? [] : rooms.slice(0, limit);
-      renew(part.items, ...drawn.map((r) => this.item(r)));
-    }
-    if (parts.some(([, rooms]) => rooms.length > limit)) {
-      afterPaint(() => this.#growTo(limit + Math.max(linesAtOnce, Math.ceil(limit / 2))));
-    } else {
-      this.#scrollToCurrent();
-    }
+    const unreadLines = this.#drawSections({ ...sections, offers: this.#offers.filter((r) => !ids.has(r.id)) });
+    this.hints.show(this.switcher.active ? [] : unreadLines);
     const withUnread = mine.filter((r) => this.#weight(r) > 0);
     this.#pointToUnread(withUnread.filter((r) => r.id !== state.current));
     frame.shown?.listChanged?.();
@@ -190,6 +227,55 @@ export class RoomList {
     }
     const number = withUnread.reduce((n, r) => n + this.#due(r), 0);
     frame.count(number || (withUnread.length + replies > 0 ? "•" : 0));
+  }
+
+  /** @param {Record<string, Room[]>} sections @returns the lines that stand for unread messages, in their order */
+  #drawSections(sections) {
+    const { me } = this.chat.state;
+    const focused = this.all.querySelector(":focus");
+    const limit = this.#lineLimit || firstLines;
+    this.ownSections.forEach((section) => this.#prepareOwnSection(section));
+    this.#parts.forEach((_, key) => key in sections || this.#parts.delete(key));
+    this.newSection.hidden = !me.keeps_sidebar;
+    const drawn = Object.entries(sections).map(([key, rooms]) => this.#drawSection(key, rooms, limit));
+    const views = [...drawn.map(({ view }) => view)];
+    renew(this.all, ...(me.preferences?.compact ? [...views, this.links] : [this.links, ...views]));
+    if (focused instanceof HTMLElement && focused !== document.activeElement) {
+      focused.focus({ preventScroll: true }); // it has moved
+    }
+    if (drawn.some(({ complete }) => !complete)) {
+      afterPaint(() => this.#growTo(limit + Math.max(linesAtOnce, Math.ceil(limit / 2))));
+    } else {
+      this.#scrollToCurrent();
+    }
+    return drawn.flatMap(({ unreadLines }) => unreadLines);
+  }
+
+  /**
+   * drawSection leaves only the open room in a collapsed section. The heading counts for the others.
+   * @param {string} key @param {Room[]} all @param {number} limit of lines
+   */
+  #drawSection(key, all, limit) {
+    const { state, drafts } = this.chat;
+    const part = /** @type {ListSection} */ (this.#parts.get(key));
+    const collapsed = this.#isCollapsed(key);
+    const unreadOnly = part.id !== "" && Boolean(drafts.read("unread only"));
+    const wanted = (/** @type {Room} */ r) => !unreadOnly || r.id === state.current || r.invited || this.#weight(r) > 0;
+    const rooms = all.filter((r) => wanted(r) && !this.#isFinished(r));
+    const shown = collapsed ? rooms.filter((r) => r.id === state.current) : rooms;
+    const waiting = rooms.filter((r) => r.id !== state.current && this.#weight(r) > 0);
+    part.view.hidden = rooms.length === 0 && part !== this.rooms && (unreadOnly || key !== ownKey(part.id));
+    renew(part.items, ...(this.switcher.active ? [] : shown.slice(0, limit)).map((r) => this.item(r)));
+    if (part.id && state.me.keeps_sidebar) {
+      const sum = (/** @type {(r: Room) => number} */ of) => (collapsed ? waiting.reduce((n, r) => n + of(r), 0) : 0);
+      const mentions = sum((r) => state.mentionsIn(r.id).length);
+      part.showToggle(collapsed, { unread: sum((r) => this.#weight(r)), due: sum((r) => this.#due(r)), mentions });
+    }
+    const unreadLines = waiting.flatMap((r) => {
+      const line = collapsed ? part.header : this.#lines.get(r)?.item;
+      return line?.parentElement ? { line, number: this.#due(r) } : [];
+    });
+    return { view: part.view, complete: shown.length <= limit, unreadLines };
   }
 
   /** waitsForMessages reports whether a long list is not drawn yet, because the first messages go before it. */
@@ -227,7 +313,7 @@ export class RoomList {
   }
 
   /**
-   * pointToUnread shows that other rooms have unread messages: at the edges of the list, and on a phone's back arrow
+   * pointToUnread shows that other rooms have unread messages: on All unread, and on a phone's back arrow
    * and the button that closes the panel above it.
    * @param {Room[]} others
    */
@@ -235,11 +321,6 @@ export class RoomList {
     const { frame, conversation } = this.chat;
     const { closeButton } = conversation.panel;
     const phone = matchMedia("(max-width: 45em)").matches;
-    const lines = others.flatMap((r) => {
-      const line = this.#lines.get(r)?.item;
-      return line?.isConnected && !this.switcher.active ? { line, number: this.#due(r) } : [];
-    });
-    this.hints.show(lines);
     const says = others.length > 0 ? say("Conversations with unread messages: {0}", others.length) : "";
     const number = others.reduce((n, r) => n + this.#due(r), 0);
     this.allUnread.classList.toggle("unread", others.length > 0);
@@ -255,13 +336,13 @@ export class RoomList {
   }
 
   /**
-   * item returns the line of a room. It stays the same element until something in it changes, because there may be thousands.
+   * item returns the line of a room. It is drawn only when something in it changes, because there may be thousands.
    * @param {Room} r
    */
   item(r) {
     const { state, marks } = this.chat;
     const current = r.id === state.current;
-    const away = !current || marks.held === r.id;
+    const away = !current || marks.held === r.id || userIsIdle();
     const has = {
       current,
       unread: away && !muted(r) ? unread(r) : 0,
@@ -284,9 +365,13 @@ export class RoomList {
       onlyPartner(r)?.picture,
     ].join("\n");
     let line = this.#lines.get(r);
-    if (line?.says !== says) {
-      line = { says, item: el("li", { onclick: () => this.chat.state.know(r) }, link(r, has)) };
+    if (!line) {
+      const ondragstart = (/** @type {DragEvent} */ e) => e.dataTransfer?.setData(draggedRoom, r.id);
+      line = { says, item: el("li", { onclick: () => state.know(r), ondragstart }, link(r, has)) };
       this.#lines.set(r, line);
+    } else if (line.says !== says) {
+      line.says = says;
+      updateLink(line.item.children[0], link(r, has));
     }
     return line.item;
   }
@@ -306,7 +391,10 @@ export class RoomList {
 
   /** @param {number} by @param {boolean} onlyUnread */
   #go(by, onlyUnread) {
-    const all = by > 0 ? this.mine : this.mine.reverse();
+    const reachable = Object.entries(this.#sections()).flatMap(([key, rooms]) =>
+      onlyUnread || !this.#isCollapsed(key) ? rooms : rooms.filter((r) => r.id === this.chat.state.current),
+    );
+    const all = (by > 0 ? reachable : reachable.reverse()).filter((r) => !this.#isFinished(r));
     const at = all.findIndex((r) => r.id === this.chat.state.current);
     const next = [...all.slice(at + 1), ...all.slice(0, Math.max(at, 0))].find(
       (r) => !onlyUnread || this.#weight(r) > 0,
@@ -330,6 +418,12 @@ export class RoomList {
       { name: say("Next unread room (Alt+Shift+↓)"), icon: "down", run: () => this.#go(1, true) },
       { name: say("Mark all as read"), icon: "check", run: () => this.#markAllAsRead() },
       { name: say("Show only unread rooms"), icon: "unread", checked, run: toggle },
+      compactItem(this.chat),
+      this.chat.state.me.keeps_sidebar && {
+        name: say("New section"),
+        icon: "folder",
+        run: () => this.#createSection(),
+      },
     ];
   }
 
@@ -348,7 +442,18 @@ export class RoomList {
 }
 
 /**
- * link shows a room in bold if it has unread messages, and with a number if they are meant for the user.
+ * updateLink changes a link in place. In a busy room, a new element would lose the focus, or a click that has begun.
+ * @param {Element} shown @param {Element} fresh
+ */
+function updateLink(shown, fresh) {
+  shown.getAttributeNames().forEach((name) => fresh.hasAttribute(name) || shown.removeAttribute(name));
+  [...fresh.attributes].forEach(({ name, value }) => shown.setAttribute(name, value));
+  const replace = fresh.querySelector(".avatar") ? fill : renew; // a new dot adds its status to the description
+  replace(shown, ...fresh.children);
+}
+
+/**
+ * link shows a room with the number of its unread messages, and in red those that are meant for the user.
  * @param {Room} r
  * @param {Record<"unread" | "mentions", number> &
  *   Record<"current" | "failed" | "draft" | "invited" | "personal" | "left", boolean>} has
@@ -382,6 +487,6 @@ function link(r, { current, unread: n, mentions, failed, draft, invited, persona
     badge && el("span", { class: "badge", "data-text": badge }),
     (failed || draft || muted(r)) && icon(failed ? "alert" : draft ? "edit" : "muted"),
     invited && !badge && number === 0 && el("span", { class: "invited-dot", title: say("Invited") }),
-    number > 0 && count(number),
+    ...counts(n, number),
   );
 }

@@ -1,9 +1,13 @@
-// The order of the list of rooms: unread direct conversations, favourites, rooms, and the other direct conversations.
+// The order of the list of rooms: unread direct conversations, favourites, the user's own sections, rooms, and the other
+// direct conversations.
 
 import { compare } from "../languages/words.js";
 
 /** @typedef {import("../server/api.js").Room} Room */
-/** @typedef {Record<"waiting" | "favourites" | "rooms" | "direct", Room[]>} Sections */
+/** @typedef {{id: string, name: string, rooms?: string[]}} OwnSection */
+
+/** @param {string} id of one of the user's sections @returns its key, which no built-in section has */
+export const ownKey = (id) => "own " + id;
 
 export class RoomOrder {
   /** @type {Map<string, {message: number, time: number}>} the newest message of each direct conversation */
@@ -41,19 +45,25 @@ export class RoomOrder {
   /**
    * arrange sorts rooms into sections. The open conversation stays in its section, so it does not move while it is read.
    * @param {Room[]} all @param {string | null} current @param {(room: Room) => boolean} isUnread
-   * @returns {Sections}
+   * @param {OwnSection[]} [own]
+   * @returns {Record<string, Room[]>} by the keys of the sections, in their order
    */
-  arrange(all, current, isUnread) {
+  arrange(all, current, isUnread, own = []) {
     const byName = [...all].sort((a, b) => compare(a.name, b.name));
     const timed = byName.filter((r) => r.direct).map((room) => ({ room, time: this.#timeOf(room) }));
     const direct = timed.sort((a, b) => b.time - a.time).map(({ room }) => room);
     const waiting = direct.filter((r) => (r.id === current ? this.#waiting.has(r.id) : isUnread(r)));
     this.#waiting = new Set(waiting.map((r) => r.id));
+    const homes = new Map(own.flatMap(({ id, rooms = [] }) => rooms.map((room) => [room, id])));
+    const within = (/** @type {Room[]} */ rooms, /** @type {string | undefined} */ section) =>
+      rooms.filter((r) => homes.get(r.id) === section && !this.#waiting.has(r.id));
+    const others = within(byName, undefined);
     return {
       waiting,
-      favourites: byName.filter((r) => r.followed && !this.#waiting.has(r.id)),
-      rooms: byName.filter((r) => !r.followed && !r.direct),
-      direct: direct.filter((r) => !r.followed && !this.#waiting.has(r.id)),
+      favourites: others.filter((r) => r.followed),
+      ...Object.fromEntries(own.map(({ id }) => [ownKey(id), within(byName, id)])),
+      rooms: others.filter((r) => !r.followed && !r.direct),
+      direct: within(direct, undefined).filter((r) => !r.followed),
     };
   }
 }

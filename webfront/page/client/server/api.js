@@ -7,11 +7,12 @@ import { say } from "../languages/words.js";
  * Objects of webfront/browser/internal/view, written by make update.
  * @typedef {{address: string, name: string, picture?: number, bot?: boolean}} Person
  * @typedef {{words?: string[], theme?: string, language?: string, notify?: string, do_not_disturb_until?: string, quiet_hours?: QuietHours,
- *   saved?: SavedMessage[], no_mail?: boolean, client_language?: string}} Preferences
+ *   saved?: SavedMessage[], no_mail?: boolean, client_language?: string, compact?: boolean, collapsed?: string[],
+ *   sections?: import("../rooms/roomorder.js").OwnSection[]}} Preferences
  * @typedef {Person & {domain: string, message_bytes: number, file_bytes: number, direct?: boolean, preferences?: Preferences, story_bytes: number,
  *   password?: boolean, directory?: string, archived?: boolean, format_05?: boolean, title?: string, status?: string, fixed_title?: boolean,
  *   email?: string, has_role?: boolean, may_invite?: boolean, fixed_picture?: boolean, must_enrol?: boolean, nameless?: boolean,
- *   keeps_language?: boolean}} Me
+ *   keeps_language?: boolean, keeps_sidebar?: boolean}} Me
  * @typedef {{id: string, name: string, size: number, type?: string, width?: number, height?: number}} Shared
  * @typedef {{id: string, name: string, description?: string, topic?: string, category: string, privacy: string, auditorium?: boolean,
  *   people: number, last: number, last_new: number, read: number, skipped?: number[], aside?: number[], imports?: number[][], by_time?: boolean,

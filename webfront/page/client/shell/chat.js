@@ -151,6 +151,7 @@ export class Chat {
     ]);
     this.conversation.panel.tabs.about = aboutTab(this.state, this.conversation.on.setUp, this.memberCounts);
     this.conversation.header.buttons.push((room) => listButton(this.marks, room));
+    this.conversation.header.items.push((room) => [this.list.moveItem(room, this.conversation.header.more)]);
     this.conversation.header.items.push((room) => listItems(this.marks, room));
     this.conversation.header.items.push((room) => [jumpItem(room, this.conversation.header.more)]);
     this.conversation.header.items.push((room) => roomActions(this, room));

@@ -153,6 +153,7 @@ function applyState(chat, t) {
   }
   chat.toldOfReports = Boolean(t.reports_wait);
   chat.state.me = t.me;
+  wear(t.me);
   chat.compose.hidden = !t.me.direct;
   chat.state.rooms.forEach((r) => (r.gone = true));
   for (const r of t.rooms ?? []) {
