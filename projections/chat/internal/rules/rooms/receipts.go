@@ -70,8 +70,8 @@ func (d Decider) markAnswered(room *state.Room, group *chatcmd.ReceiptGroup) (ev
 			marked.By = user
 			events = append(events, marked)
 			after, upTo := readBefore, change.Read
-			if len(change.Seen) > 0 { // one run of messages, after some that were only counted
-				after, upTo = slices.Min(change.Seen)-1, slices.Max(change.Seen)
+			if run := change.Seen[:len(change.Seen)-1]; len(run) > 0 { // after messages that were only counted
+				after, upTo = run[0]-1, run[len(run)-1]
 			}
 			events = append(events, d.readReplies(user, room, after, upTo)...)
 		}
