@@ -10,6 +10,7 @@ import { ask, Refusal, roomPath } from "../server/api.js";
 
 const retryAfter = 5000; // milliseconds
 const atOnce = 500; // messages that the server gives in one answer
+const mostKept = 1000; // messages, beyond which those that are not drawn can be forgotten
 const trustedFor = 60_000; // milliseconds, in rooms of which the stream tells nothing
 
 /**
@@ -73,6 +74,10 @@ export class LinkedMessages {
       this.#changed(t.room, [t.message.replaces], Boolean(t.message.withdrawn));
     } else if (t.type === "removed") {
       this.#changed(t.room, t.messages, true);
+    } else if (t.type === "revised" && t.messages && this.#isUnlisted(t.room)) {
+      this.#changed(t.room, t.messages, true);
+    } else if (t.type === "revised" && !t.messages) {
+      this.#refresh([t.room], true);
     } else if (t.type === "aside") {
       this.#refresh(Object.keys(t.aside));
     } else if (t.type === "room" || t.type === "invited") {
@@ -91,6 +96,21 @@ export class LinkedMessages {
   /** forgetUnlisted makes the next view read anew from rooms outside the user's list, whose changes nobody tells. */
   forgetUnlisted() {
     [...this.#rooms.keys()].filter((id) => this.#isUnlisted(id)).forEach((id) => this.#rooms.delete(id));
+  }
+
+  /** limitMemory forgets the messages that are no longer drawn, if there are many. */
+  limitMemory() {
+    const lists = [...this.#rooms.values()].map((known) => known.entries);
+    if (lists.reduce((sum, entries) => sum + entries.size, 0) > mostKept) {
+      lists.forEach((entries) => entries.forEach((entry) => (entry.wanted = false)));
+      this.#keepDrawn(lists);
+    }
+  }
+
+  /** @param {Map<number, Entry>[]} lists lose the entries that are still not wanted after drawing */
+  #keepDrawn(lists) {
+    this.redraw();
+    lists.forEach((entries) => entries.forEach((entry, id) => entry.wanted || entries.delete(id)));
   }
 
   /** @param {string} id */
@@ -123,8 +143,7 @@ export class LinkedMessages {
       }
     }
     if (any) {
-      this.redraw();
-      lists.forEach((entries) => entries.forEach((entry, id) => entry.wanted || entries.delete(id)));
+      this.#keepDrawn(lists);
     }
   }
 

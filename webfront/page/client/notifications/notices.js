@@ -1,14 +1,33 @@
 // Notifications. The server says which messages the user wants to be told of; each browser is turned on by itself. A notification follows
 // the changes of its message, and goes when that is read, on whatever device.
 
+import { aboutRoom } from "../rooms/about.js";
 import { ask, roomPath } from "../server/api.js";
 import { Device, permission } from "./device.js";
 import { excerpt } from "../markup/spans.js";
 import { isRead } from "../reading/unread.js";
 import { say } from "../languages/words.js";
+import { topicFeedName } from "../topicfeeds/topicfeeds.js";
 import { userIsWatching } from "../reading/watching.js";
 
 /** @typedef {import("../server/api.js").Message} Message @typedef {import("../server/api.js").Told} Told */
+
+const claimLasts = 10_000; // milliseconds, within which all tabs have heard of a message
+
+/**
+ * claim reports whether this is the first of the browser's tabs and windows to deal with a message.
+ * @param {string} room @param {number} message @returns {Promise<boolean>}
+ */
+function claim(room, message) {
+  return new Promise((answer) => {
+    const hold = async (/** @type {Lock | null} */ lock) => {
+      answer(lock !== null);
+      await (lock && new Promise((release) => setTimeout(release, claimLasts)));
+    };
+    const held = navigator.locks?.request(`parley notice ${room} ${message}`, { ifAvailable: true }, hold);
+    Promise.allSettled([held]).then(() => answer(true)); // without locks, each tab is the first
+  });
+}
 
 /** Notices shows them. */
 export class Notices {
@@ -74,12 +93,16 @@ export class Notices {
   }
 
   /** @param {Told} t says that the user wants to be told of a message */
-  notify({ room, messages: [message], people: [by], reason }) {
-    const { state, conversation, thread } = this.chat;
+  notify({ room, messages: [message], people: [by], reason, topic_feed }) {
+    const { state, conversation, thread, topicFeeds } = this.chat;
     const heard = this.#heard?.room === room && this.#heard.message.id === message ? this.#heard.message : null;
     const showsInRoom = conversation.showsNewest && !heard?.in_thread;
     const inView = room === state.current && userIsWatching() && (showsInRoom || thread.includes(heard));
     if (!this.on || inView || this.#last.get(room)?.message === message) {
+      return;
+    }
+    if (topic_feed && topic_feed === topicFeeds.watched && userIsWatching()) {
+      claim(room, message); // so that no other window notifies of it
       return;
     }
     this.#last.set(room, { message, by: by.name });
@@ -88,18 +111,27 @@ export class Notices {
       if (this.#last.get(room)?.message !== message || earlier?.data.message === message) {
         return;
       }
+      if (!(await claim(room, message))) {
+        return; // without a service worker, a window cannot see the notifications of the others
+      }
+      const title = await this.#title(room, reason === "topic_feed" ? topicFeeds.find(topic_feed) : undefined);
       /** @type {Message | undefined} */
       const m = heard ?? (await ask("GET", `${roomPath(room)}/posts?ids=${message}`).catch(() => null))?.messages[0];
       const text = m && [m.title, excerpt(m), ...(m.files ?? []).map((f) => f.name)].join(" ").trim();
       const body = by.name + ": " + (text || say("New message"));
       if (!this.signal.aborted && !m?.withdrawn) {
-        const name = state.rooms.get(room)?.name ?? say("Rooms");
         const alerts = reason !== "all" || Boolean(state.rooms.get(room)?.direct);
         const place = { room, message: m?.replaces ?? m?.id ?? message, ...(m?.in_thread && { thread: m.thread }) };
-        await this.device.show(name, body, place, alerts);
+        await this.device.show(title, body, place, alerts);
       }
     };
     this.#then(() => (navigator.locks ? navigator.locks.request("parley notices", show) : show())); // tabs take turns
+  }
+
+  /** @param {string} id of a room @param {import("../server/api.js").TopicFeed} [feed] that notifies */
+  async #title(id, feed) {
+    const room = this.chat.state.rooms.get(id) ?? (await aboutRoom(id, "~"))?.room; // the query matches no member
+    return [feed && topicFeedName(feed), room?.name].filter(Boolean).join(" · ") || say("Rooms");
   }
 
   /**

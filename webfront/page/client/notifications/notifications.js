@@ -25,15 +25,12 @@ function inBrowser({ notices }) {
   return { view, save };
 }
 
-/** @param {Chat} chat */
-export function chooseNotifications(chat) {
-  const now = chat.state.me.preferences ?? {};
-  const here = inBrowser(chat);
-  const level = choices(say("In my rooms, tell me of"), "level", levels(), now.notify ?? "mentions");
+/** @param {import("../server/api.js").Me} me */
+export function myWordsField(me) {
   const words = el("input", {
     id: "words",
     dir: "auto",
-    value: now.words?.join(", ") ?? "",
+    value: me.preferences?.words?.join(", ") ?? "",
     autocomplete: "off",
     "aria-describedby": "wordhint",
   });
@@ -42,16 +39,25 @@ export function chooseNotifications(chat) {
     { id: "wordhint" },
     say("Whole words or phrases, separated by commas. They count in all your rooms that are not muted."),
   );
+  const view = el("div", { class: "field" }, el("label", { for: "words" }, say("My words")), words, hint);
+  return { view, value: () => words.value.split(/[,،、，]/u) };
+}
+
+/** @param {Chat} chat */
+export function chooseNotifications(chat) {
+  const now = chat.state.me.preferences ?? {};
+  const here = inBrowser(chat);
+  const level = choices(say("In my rooms, tell me of"), "level", levels(), now.notify ?? "mentions");
+  const words = myWordsField(chat.state.me);
   const note = say(
     "This holds on all your devices. Direct conversations tell of every message, and each room can have its own choice.",
   );
-  const field = el("div", { class: "field" }, el("label", { for: "words" }, say("My words")), words, hint);
   const { email, format_05 } = chat.state.me;
   const byMail = el("input", { type: "checkbox", checked: !now.no_mail });
   const mailLabel = say("Send a mail to {0} when I miss a mention or a direct message", email ?? "");
   const mail = chat.offer.missed_mail && email && format_05 && el("label", { class: "check" }, byMail, " ", mailLabel);
-  form(say("Notifications"), [here.view, mail, level.view, field, el("p", { class: "dim" }, note)], () => {
-    const chosen = { notify: level.value(), words: words.value.split(/[,،、，]/u) };
+  form(say("Notifications"), [here.view, mail, level.view, words.view, el("p", { class: "dim" }, note)], () => {
+    const chosen = { notify: level.value(), words: words.value() };
     return Promise.all([here.save(), prefer(chat.state, { ...chosen, ...(mail && { no_mail: !byMail.checked }) })]);
   });
 }

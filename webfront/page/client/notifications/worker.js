@@ -67,7 +67,10 @@ async function lead(data) {
     return worker.clients.openWindow(isElsewhere ? "/" : page);
   }
   const windows = await worker.clients.matchAll({ type: "window", includeUncontrolled: true });
-  const page = windows.find((/** @type {{url: string}} */ w) => new URL(w.url).pathname === "/");
+  const page = windows.find((/** @type {{url: string}} */ w) => {
+    const { pathname, searchParams } = new URL(w.url);
+    return pathname === "/" && !searchParams.has("window"); // that window stays with its topic feed
+  });
   if (!data) {
     return page ? page.focus() : worker.clients.openWindow("/");
   }

@@ -15,7 +15,8 @@ import { compare, say } from "../languages/words.js";
  */
 
 // As the server reads it (internal/front/access/gate): an operator with its value, a phrase in quotes, or a word.
-const typed = /(from|in|before|after|on|has):\s*(?:["“„«]([^"“”»]*)["“”»]|(\S+))|\(*["“„«][^"“”»]*["“”»]\)*|\S+/giu;
+const typed =
+  /(from|in|before|after|on|has|is(?=:important(?!\S))):\s*(?:["“„«]([^"“”»]*)["“”»]|(\S+))|\(*["“„«][^"“”»]*["“”»]\)*|\S+/giu;
 
 /**
  * parse takes the filters out of a text. One that is combined with AND, OR or NOT stays among the words, because
@@ -84,11 +85,11 @@ export const written = ({ words, filters }) =>
 export function filterBar(filters, state, change) {
   /** @type {Record<string, string>} */
   const names = { from: say("From"), in: say("In"), after: say("After"), before: say("Before"), on: say("Day") };
+  /** @type {Record<string, string>} filters that are only on or off */
+  const switches = { "has,file": say("With a file"), "is,important": say("High importance") };
   const active = filters.map((filter) => {
     const [operator, value] = filter;
-    const text = /^has,file$/iu.test(String(filter))
-      ? say("With a file")
-      : (names[operator] ?? operator) + ": " + value;
+    const text = switches[String(filter).toLowerCase()] ?? (names[operator] ?? operator) + ": " + value;
     const remove = iconButton("close", say("Remove {0}", text), () => change(filters.filter((f) => f !== filter)));
     return el("li", { class: "on" }, el("bdi", {}, text), remove);
   });
@@ -114,12 +115,11 @@ export function filterBar(filters, state, change) {
     return el("li", {}, view);
   };
   const lacks = (/** @type {string} */ operator) => !filters.some((f) => f[0] === operator);
-  const files = el(
-    "button",
-    { type: "button", class: "chip", onclick: () => change([...filters, ["has", "file"]]) },
-    icon("clip"),
-    say("With a file"),
-  );
+  /** @param {Filter} filter @param {import("../base/icons.js").Icon} sign */
+  const switchOn = (filter, sign) => {
+    const onclick = () => change([...filters, filter]);
+    return el("li", {}, el("button", { type: "button", class: "chip", onclick }, icon(sign), switches[String(filter)]));
+  };
   return el(
     "ul",
     { class: "chips filters", "aria-label": say("Filters") },
@@ -128,7 +128,8 @@ export function filterBar(filters, state, change) {
     adder("in", "hash", (chosen) => picker(say("Room"), async (text) => rooms(state, text), chosen)),
     lacks("after") && adder("after", "clock", dayPicker),
     lacks("before") && adder("before", "clock", dayPicker),
-    lacks("has") && el("li", {}, files),
+    lacks("has") && switchOn(["has", "file"], "clip"),
+    lacks("is") && Boolean(state.me.topic_feeds) && switchOn(["is", "important"], "alert"),
   );
 }
 

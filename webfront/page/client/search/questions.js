@@ -31,7 +31,7 @@ function drawQuestion(view) {
   }
 }
 
-/** @param {string} room @param {import("../server/api.js").Message} m @returns the line above it, if it is a reply */
+/** @param {string} room @param {{reply_to?: number, thread?: number}} m @returns the line above it, if it is a reply */
 export function questionView(room, m) {
   if (!m.reply_to) {
     return null;

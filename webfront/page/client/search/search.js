@@ -37,6 +37,7 @@ export class Search {
   #hits = [];
   /** @type {Promise<unknown>} requests take turns, so that an older answer does not bring a text back */
   #requests = Promise.resolve();
+  #submitted = false; // a room alone is searched only on request: the user usually goes on to type words
   #before = 0;
   #incomplete = "";
   #hint = "";
@@ -46,8 +47,11 @@ export class Search {
   #list = el("ul", { class: "hits" });
   #end = el("div");
 
-  /** @param {import("../shell/state.js").State} state @param {string} text */
-  constructor(state, text) {
+  /**
+   * @param {import("../shell/state.js").State} state @param {string} text
+   * @param {(query: string) => void} saveAsTopicFeed
+   */
+  constructor(state, text, saveAsTopicFeed) {
     this.state = state;
     this.text = text.trim();
     const { words, filters } = parse(this.text);
@@ -62,6 +66,7 @@ export class Search {
     const go = (/** @type {import("./filters.js").Filter[]} */ chosen) => {
       const to = written({ words: box.value, filters: chosen });
       if (to === this.text) {
+        this.#submitted = true;
         this.#ask(0);
       } else {
         location.hash = address(to);
@@ -71,6 +76,10 @@ export class Search {
       e.preventDefault();
       go(filters);
     };
+    this.tools = button(say("Save as topic feed"), () => saveAsTopicFeed(written({ words: box.value, filters })), {
+      hidden: !state.me.topic_feeds,
+    });
+    this.tools.prepend(icon("feed"));
     this.view = el(
       "div",
       { class: "found" },
@@ -97,7 +106,7 @@ export class Search {
   /** @param {number} before */
   async #search(before) {
     const { words, filters } = parse(this.text);
-    if (!words && filters.every(([operator]) => operator === "in")) {
+    if (!words && filters.every(([operator]) => operator === "in" && !this.#submitted)) {
       fill(
         this.#end,
         empty(

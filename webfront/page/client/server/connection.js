@@ -88,7 +88,7 @@ export class Connection {
 
   open() {
     const room = this.on.room();
-    const query = new URLSearchParams({ user: this.user, tab: this.tab, ...(room && { room }) });
+    const query = new URLSearchParams({ user: this.user, tab: this.tab, topic_feeds: "1", ...(room && { room }) });
     const source = new EventSource("/chat/v1/events?" + query);
     this.source = source;
     source.addEventListener("message", (e) => {

@@ -35,6 +35,7 @@ import { applyEvent } from "./streamevents.js";
 import { ThreadPanel } from "../threads/thread.js";
 import { threadsView } from "../threads/threadlist.js";
 import { UnreadView } from "../reading/unreadview.js";
+import { TopicFeeds } from "../topicfeeds/topicfeeds.js";
 import { Upkeep } from "./upkeep.js";
 import { ThreadMarks } from "../threads/threadmarks.js";
 import { roomActions } from "../rooms/roomactions.js";
@@ -88,6 +89,7 @@ export class Chat {
     this.toldOfReports = false; // so that a new connection does not repeat it
     this.status = el("p", { role: "status", class: "status" });
     this.spoken = el("p", { "aria-live": "polite", class: "unseen" });
+    this.topicFeeds = new TopicFeeds(this);
     this.list = new RoomList(this);
     this.listeners = new AbortController(); // on the window, until the user is signed out
     followUserInput(this.listeners.signal);
@@ -107,7 +109,7 @@ export class Chat {
       changed: (id) => this.showRoom(id),
       sent: (d, room, stored) => {
         this.thread.sent(room, stored);
-        this.sent(d);
+        this.sent(d, room);
       },
       refill: (id) => this.refill(id),
       rests: () => this.list.show(),
@@ -126,7 +128,8 @@ export class Chat {
     this.frame = new Frame(this.state, offer, this.list, this.conversation, this.listeners.signal, () =>
       this.signOut(),
     );
-    this.frame.views.search = (text) => new Search(this.state, text);
+    this.frame.views.search = (text) => new Search(this.state, text, (query) => this.topicFeeds.create(query));
+    this.frame.views.topicfeed = (id) => this.topicFeeds.open(id);
     this.conversation.panel.toggled = (covering) => this.navigation.setPanel(covering);
     this.conversation.panel.tabs.pins = pinsTab(this.state, this.conversation);
     this.frame.account.push(() => [
@@ -310,8 +313,11 @@ export class Chat {
     this.list.show();
   }
 
-  /** @param {import("../messages/timeline.js").Draft} d which the server has now */
-  sent(d) {
+  /** @param {import("../messages/timeline.js").Draft} d which the server has now @param {string} room */
+  sent(d, room) {
+    if (this.frame.shown?.writesTo?.(room)) {
+      toast(say("Sent to {0}", this.state.timeline(room).room.name)); // the view need not show the message
+    }
     if (d.replaces) {
       fill(this.spoken, d.withdraws ? say("Your message is deleted.") : say("Your message is changed."));
     }
@@ -324,6 +330,8 @@ export class Chat {
   showRoom(id) {
     if (id === this.state.current) {
       this.conversation.show();
+    } else if (this.frame.shown?.writesTo?.(id)) {
+      this.frame.shown.listChanged?.();
     }
   }
 
@@ -452,7 +460,8 @@ export class Chat {
   /** tidy takes rooms that are gone out of the list. The room that is shown stays, and so do rooms with texts that were not sent. */
   tidy() {
     for (const [id, r] of this.state.rooms) {
-      if (!this.state.lists(r) && id !== this.state.current && !this.drafts.in(id)) {
+      const inUse = id === this.state.current || this.frame.shown?.writesTo?.(id);
+      if (!this.state.lists(r) && !inUse && !this.drafts.in(id)) {
         this.state.rooms.delete(id);
         this.state.timelines.delete(id);
         this.state.people.delete(id);

@@ -14,6 +14,9 @@ import { say } from "../languages/words.js";
  * @property {string} title
  * @property {import("../base/icons.js").Icon} icon
  * @property {Element} view
+ * @property {Element} [heading] stands in the place of a title that can change
+ * @property {Element} [tools] stand beside the title
+ * @property {(room: string) => boolean} [writesTo] the user writes to this room from the view
  * @property {() => void} [close]
  * @property {() => void} [resume] the user is back: a view that has this is kept as it is for Back and Forward
  * @property {(room: string, messages: number[], text?: string) => void} [changed] messages have a new text, or none
@@ -191,10 +194,10 @@ export class Frame {
       fill(this.#main);
       return;
     }
-    const title = el("h1", { class: "cut", tabindex: "-1" }, icon(shown.icon), shown.title);
+    const title = el("h1", { class: "cut", tabindex: "-1" }, icon(shown.icon), shown.heading ?? shown.title);
     const back = iconButton("back", say("Back to the rooms"), this.conversation.on.back, { class: "back" });
     this.#content = el("div", { class: "content" }, shown.view);
-    fill(this.#main, el("header", {}, back, el("div", { class: "titles" }, title)), this.#content);
+    fill(this.#main, el("header", {}, back, el("div", { class: "titles" }, title), shown.tools), this.#content);
     const field = matchMedia("(pointer: coarse)").matches ? null : shown.view.querySelector("input"); // a keyboard would cover the view
     this.view.classList.add("inroom");
     (field ?? title).focus();

@@ -25,6 +25,7 @@ export function applyEvent(chat, t) {
   const line = chat.state.timelines.get(t.room);
   Object.entries(t.threads ?? {}).forEach(([id, replies]) => line?.related.replied(Number(id), replies));
   chat.thread.told(t);
+  chat.topicFeeds.told(t);
   chat.frame.told(t);
   chat.marks.heard(t);
   switch (t.type) {

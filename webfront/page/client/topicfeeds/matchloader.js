@@ -1,0 +1,168 @@
+// Reads what an open topic feed lacks, one request at a time. Each read is recorded, so a hidden tab reads nothing.
+
+import { ask, Refusal } from "../server/api.js";
+import { keptWhileReadingBack, MatchList } from "./matchlist.js";
+
+/** @typedef {import("../server/api.js").Told} Told */
+
+const textsAtOnce = 50; // the server's limit
+const hitsPerPage = 20;
+const shortestPause = 500; // milliseconds between two requests that the user has not asked for
+const longestPause = 30_000;
+
+export class MatchLoader {
+  loaded = false;
+  incomplete = ""; // why the search may have missed matches
+  /** @type {Error | null} */
+  error = null;
+  seen = 0; // the offset up to which the user had seen the topic feed, at the last search
+  asOf = 0; // the offset up to which that search has looked
+  #stale = true;
+  #wantsEarlier = false;
+  /** @type {Told[] | null} the events since the current request began; null: there is no request */
+  #crossed = null;
+  #pause = shortestPause;
+  #timer = 0;
+
+  /**
+   * @param {string} id of the topic feed
+   * @param {object} view
+   * @param {() => boolean} view.isShown
+   * @param {() => number} view.readingAt the offset of the first match on the screen
+   * @param {() => void} view.changed
+   */
+  constructor(id, view) {
+    this.list = new MatchList(id);
+    this.view = view;
+  }
+
+  /** isCurrent reports whether the list ends with the newest match, and that has its text. */
+  get isCurrent() {
+    const { lacksNewest, withoutText } = this.list;
+    return this.loaded && !this.#stale && !this.#crossed && !lacksNewest && withoutText.length === 0;
+  }
+
+  /** @param {Told} t is any event of the stream */
+  told(t) {
+    if (t.type === "revised" || t.type === "topic_matches") {
+      this.#crossed?.push(t);
+    }
+    this.#apply(t);
+    if (t.type === "state") {
+      this.reload();
+    } else {
+      this.resume();
+    }
+  }
+
+  /** @param {Told} t */
+  #apply(t) {
+    if (this.list.apply(t)) {
+      this.#stale = true;
+    }
+  }
+
+  reload() {
+    this.#stale = true;
+    this.#endPause();
+  }
+
+  loadEarlier() {
+    this.#wantsEarlier = true;
+    this.#endPause();
+  }
+
+  #endPause() {
+    clearTimeout(this.#timer);
+    this.#timer = 0;
+    this.resume();
+  }
+
+  /** resume makes the next request, if one is due. */
+  async resume() {
+    if (this.#crossed || this.#timer || !this.view.isShown()) {
+      return;
+    }
+    const request = this.#nextRequest();
+    if (!request) {
+      return;
+    }
+    this.#crossed = [];
+    try {
+      await request();
+      this.error = null;
+    } catch (e) {
+      this.error = /** @type {Error} */ (e);
+    }
+    this.#crossed = null;
+    const repeats = this.error || this.incomplete === "index_behind";
+    this.#pause = repeats ? Math.min(2 * this.#pause, longestPause) : shortestPause;
+    this.#timer = setTimeout(() => this.#endPause(), this.#pause);
+    this.view.changed();
+  }
+
+  #nextRequest() {
+    if (this.#stale) {
+      return () => this.#readNewest();
+    }
+    if (this.#wantsEarlier) {
+      return () => this.#readEarlier();
+    }
+    return this.list.withoutText.length > 0 ? () => this.#readTexts() : null;
+  }
+
+  /** @param {number} before */
+  #search(before) {
+    return ask("GET", "/messages?" + new URLSearchParams({ topic_feed: this.list.id, before: String(before) }));
+  }
+
+  /** readNewest replaces the list. It reads as far back as the user is reading. */
+  async #readNewest() {
+    const { list } = this;
+    const reach = list.following ? Infinity : this.view.readingAt();
+    const pages = [];
+    this.#stale = false;
+    try {
+      do {
+        pages.push(await this.#search(pages.at(-1)?.before ?? 0));
+      } while (pages.at(-1).before > reach && pages.length < keptWhileReadingBack / hitsPerPage);
+    } catch (e) {
+      this.#stale ||= e instanceof Refusal && e.again;
+      this.loaded = false;
+      list.clear(); // the user may have lost the right to these matches
+      throw e;
+    }
+    list.clear();
+    this.#addPage({ hits: pages.flatMap((page) => page.hits), before: pages.at(-1).before });
+    this.loaded = true;
+    this.seen = pages[0].seen ?? 0;
+    this.asOf = pages[0].as_of ?? 0;
+    this.incomplete = pages[0].incomplete ?? "";
+    this.#stale ||= this.incomplete === "index_behind";
+  }
+
+  async #readEarlier() {
+    const { before } = this.list;
+    const page = await (before > 0 ? this.#search(before) : Promise.resolve()).finally(() => {
+      this.#wantsEarlier = false;
+    });
+    // If the list has dropped its oldest matches meanwhile, the page would leave a gap.
+    if (page && before === this.list.before) {
+      this.incomplete = page.incomplete === "time_over" ? page.incomplete : "";
+      this.#addPage(page);
+    }
+  }
+
+  /** @param {Parameters<MatchList["addPage"]>[0]} page */
+  #addPage(page) {
+    this.list.addPage(page);
+    this.#crossed?.forEach((t) => this.#apply(t));
+  }
+
+  async #readTexts() {
+    const asked = this.list.withoutText.slice(-textsAtOnce);
+    const matches = asked.map(({ room, message }) => ({ room, message }));
+    const { hits } = await ask("POST", "/me/topic-matches", { matches });
+    this.list.addTexts(asked, hits ?? []);
+  }
+}

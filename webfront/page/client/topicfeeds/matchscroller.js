@@ -1,0 +1,83 @@
+// The scrolling list of a topic feed. It stays at its end, or else keeps the match in place that the user is reading.
+
+import { el, renew } from "../base/dom.js";
+import { say } from "../languages/words.js";
+
+const nearEnd = 8; // pixels
+
+export class MatchScroller {
+  #rows = el("ul", { class: "hits" });
+  #top = 0; // where the list was scrolled to when it was last looked at
+
+  /**
+   * @param {import("./matchlist.js").MatchList} list @param {Element} above stands before the matches
+   * @param {() => void} moved the user has left the end, or has reached it @param {AbortSignal} signal
+   */
+  constructor(list, above, moved, signal) {
+    this.list = list;
+    const region = { class: "messages", role: "region", "aria-label": say("Matches"), tabindex: "0" };
+    this.view = el("div", region, above, this.#rows);
+    this.view.addEventListener("scroll", () => this.#followScrolling() && moved());
+    this.view.addEventListener("keydown", (e) => this.#step(e));
+    const sizes = new ResizeObserver(() => list.following && this.#scrollTo(this.view.scrollHeight));
+    [this.view, above, this.#rows].forEach((part) => sizes.observe(part));
+    signal.addEventListener("abort", () => sizes.disconnect());
+  }
+
+  /** rowsFromTop has the rows that are not above the screen. */
+  get rowsFromTop() {
+    const { top } = this.view.getBoundingClientRect();
+    return [...this.#rows.children].filter((row) => row.getBoundingClientRect().bottom > top);
+  }
+
+  /** @param {Element[]} rows */
+  show(rows) {
+    const { view, list } = this;
+    this.#followScrolling(); // its event may still be on the way
+    const anchor = list.following ? undefined : this.rowsFromTop.find((row) => rows.includes(row));
+    const anchorTop = anchor?.getBoundingClientRect().top ?? 0;
+    const hadFocus = view.contains(document.activeElement);
+    renew(this.#rows, ...rows);
+    const shift = (anchor?.getBoundingClientRect().top ?? 0) - anchorTop;
+    if (list.following || shift !== 0) {
+      this.#scrollTo(list.following ? view.scrollHeight : view.scrollTop + shift);
+    }
+    if (hadFocus && !view.contains(document.activeElement)) {
+      view.focus({ preventScroll: true });
+    }
+  }
+
+  /** @param {number} top */
+  #scrollTo(top) {
+    this.view.scrollTop = top;
+    this.#top = this.view.scrollTop;
+  }
+
+  /** followScrolling reports whether the user has left the end, or has reached it. */
+  #followScrolling() {
+    const { view, list } = this;
+    const { following } = list;
+    if (view.scrollHeight - view.scrollTop - view.clientHeight <= nearEnd) {
+      list.following ||= !list.lacksNewest;
+    } else if (view.scrollTop < this.#top) {
+      list.following = false;
+    }
+    this.#top = view.scrollTop;
+    return following !== list.following;
+  }
+
+  /** @param {KeyboardEvent} e the arrows lead from match to match, beginning with the newest */
+  #step(e) {
+    const direction = { ArrowUp: -1, ArrowDown: 1 }[e.key];
+    if (direction && !e.altKey && !e.ctrlKey && !e.metaKey && !e.shiftKey) {
+      const rows = [...this.#rows.children];
+      const at = rows.findIndex((row) => row.contains(document.activeElement));
+      const first = this.list.following ? rows.at(-1) : this.rowsFromTop[0];
+      const link = (at < 0 ? first : rows[at + direction])?.querySelector("a");
+      if (link) {
+        e.preventDefault();
+        link.focus();
+      }
+    }
+  }
+}

@@ -1,0 +1,240 @@
+// An open topic feed: its matches with their rooms, the newest last, and the box for an answer.
+// Looking at it marks its matches as seen, but no message of a room as read.
+
+import { button, el, fill, renew, setText } from "../base/dom.js";
+import { icon } from "../base/icons.js";
+import { empty, iconButton, menuButton } from "../base/parts.js";
+import { say } from "../languages/words.js";
+import { excerpt } from "../markup/spans.js";
+import { dialogCoversMessages, onUserReturn, userIsWatching } from "../reading/watching.js";
+import { hitView } from "../search/hits.js";
+import { refused } from "../search/search.js";
+import { AnswerBox } from "./answerbox.js";
+import { matchKey } from "./matchlist.js";
+import { MatchLoader } from "./matchloader.js";
+import { MatchScroller } from "./matchscroller.js";
+import { SeenMarker } from "./seenmarker.js";
+import { editMyWords, topicFeedItems } from "./topicfeedforms.js";
+import { topicFeedAddress } from "./topicfeeds.js";
+
+/** @typedef {import("./matchlist.js").Match} Match @typedef {import("../search/hits.js").Hit} Hit */
+
+const inOwnWindow = () => new URLSearchParams(location.search).has("window");
+
+export class TopicFeedView {
+  /** @type {Map<string, {shows: string, row: HTMLElement}>} by matchKey */
+  #rows = new Map();
+  #query = el("bdi");
+  #status = el("p", { role: "status", class: "dim" });
+  #retry = button(say("Try again"), () => this.loader.reload(), { hidden: true });
+  #earlier = button(say("Show earlier messages"), () => this.#showEarlier());
+  #none = el("div");
+  #newest = button(icon("down"), () => this.#showNewest(), { class: "newest", "aria-label": say("Newest messages") });
+  #newestDrawn = 0; // an offset
+
+  /**
+   * @param {import("../shell/chat.js").Chat} chat @param {string} id
+   * @param {{view: HTMLElement, tools: HTMLElement}} parts of the page that it fills
+   * @param {AbortSignal} closed
+   */
+  constructor(chat, id, { view, tools }, closed) {
+    this.chat = chat;
+    this.id = id;
+    this.tools = tools;
+    this.closed = closed;
+    this.marker = new SeenMarker(id);
+    /** @type {MatchLoader} */
+    this.loader = new MatchLoader(id, {
+      isShown: () => !closed.aborted && !document.hidden && Boolean(this.#feed),
+      readingAt: () => Number(this.scroller.rowsFromTop[0]?.getAttribute("data-offset") ?? Infinity),
+      changed: () => this.draw(),
+    });
+    const above = el("div", { class: "start" }, this.#none, this.#earlier);
+    /** @type {MatchScroller} */
+    this.scroller = new MatchScroller(this.loader.list, above, () => this.draw(), closed);
+    this.answer = new AnswerBox(chat, id, (key) => this.#answerEnded(key), closed);
+    const about = el("div", { class: "about" }, el("p", { class: "dim cut" }, this.#query), this.#status, this.#retry);
+    view.classList.toggle("own-window", inOwnWindow());
+    fill(view, about, this.scroller.view, this.#newest, this.answer.view);
+    const openWindow = () => open("/?window" + topicFeedAddress(id), "topicfeed-" + id, "width=560,height=760")?.focus();
+    fill(
+      tools,
+      !inOwnWindow() && iconButton("open", say("Open in its own window"), openWindow, { class: "to-window" }),
+      menuButton("more", say("Options of the topic feed"), () => topicFeedItems(chat, id)),
+    );
+    this.#listen();
+    this.draw();
+  }
+
+  #listen() {
+    const signal = this.closed;
+    const draw = () => this.draw();
+    onUserReturn(draw, signal);
+    document.addEventListener("visibilitychange", draw, { signal });
+    addEventListener("blur", draw, { signal });
+    addEventListener("close", draw, { signal, capture: true }); // of a dialog
+    addEventListener("pagehide", () => this.marker.flush(), { signal });
+    signal.addEventListener("abort", () => {
+      this.chat.topicFeeds.watched = "";
+      if (!this.chat.listeners.signal.aborted) {
+        this.marker.flush();
+      }
+      this.marker.close();
+    });
+  }
+
+  get #feed() {
+    return this.chat.topicFeeds.find(this.id);
+  }
+
+  /** words is the search whose words are marked. */
+  get #words() {
+    const mine = this.chat.state.me.preferences?.words ?? [];
+    return this.id === "words" ? mine.map((word) => `"${word}"`).join(" OR ") : (this.#feed?.query ?? "");
+  }
+
+  /** @param {import("../server/api.js").Told} t is any event of the stream, after which the page is drawn */
+  told(t) {
+    this.loader.told(t);
+    if (t.type === "state" || t.type === "topic_stale") {
+      this.answer.checkRights();
+    }
+  }
+
+  #showEarlier() {
+    this.scroller.view.focus({ preventScroll: true }); // the button may go
+    this.loader.loadEarlier();
+  }
+
+  #showNewest() {
+    const { list } = this.loader;
+    list.following = true;
+    if (list.lacksNewest) {
+      this.loader.reload();
+    }
+    this.scroller.view.focus({ preventScroll: true });
+    this.draw();
+  }
+
+  /** @param {string} key of the match that the user was answering */
+  #answerEnded(key) {
+    (this.#rows.get(key)?.row.querySelector("a") ?? this.scroller.view).focus({ preventScroll: true });
+    this.draw();
+  }
+
+  draw() {
+    if (this.closed.aborted) {
+      return;
+    }
+    const { list, loaded } = this.loader;
+    const matches = this.#feed && loaded ? list.matches : [];
+    this.loader.resume();
+    this.answer.draw();
+    this.#rows = new Map(matches.flatMap((m) => (m.hit ? [[matchKey(m), this.#row(m, m.hit)]] : [])));
+    this.#rows.forEach(({ row }, key) => row.classList.toggle("answered", key === this.answer.matchKey));
+    this.#drawNotes(matches.length);
+    this.scroller.show([...this.#rows.values()].map(({ row }) => row));
+    this.#newest.hidden = list.following;
+    this.#announce(matches.at(-1));
+    this.#noteSeen();
+  }
+
+  /** @param {Match} match @param {Hit} hit */
+  #row(match, hit) {
+    const { state, topicFeeds } = this.chat;
+    const room = state.rooms.get(match.room);
+    const name = room?.name ?? hit.name;
+    const shows = JSON.stringify([match.offset, name, this.#words, hit.message.by.name, hit.message.files]);
+    const known = this.#rows.get(matchKey(match));
+    if (known?.shows === shows) {
+      return known;
+    }
+    const row = hitView({ ...hit, name }, { words: this.#words, room, me: state.me.address });
+    const head = /** @type {HTMLAnchorElement} */ (row.querySelector("a.head"));
+    const arrivesInView = match.offset > this.loader.asOf && topicFeeds.watched === this.id && userIsWatching();
+    if (this.#isNew(match) && !arrivesInView) {
+      head.append(el("span", { class: "badge fresh" }, say("New")));
+    }
+    if (inOwnWindow()) {
+      head.target = "rooms"; // this window stays with its topic feed
+    }
+    const reply = () => {
+      this.answer.begin({ ...hit, name });
+      this.draw();
+    };
+    row.append(iconButton("reply", say("Reply"), reply, { "aria-description": `${hit.message.by.name}, ${name}` }));
+    row.dataset.offset = String(match.offset);
+    // An equal row stays in the page, and must remain the one that is known here.
+    return { shows, row: known?.row.isEqualNode(row) ? known.row : row };
+  }
+
+  /** @param {Match} match */
+  #isNew({ offset, hit }) {
+    return offset > this.loader.seen && hit?.message.by.address !== this.chat.state.me.address;
+  }
+
+  /** @param {number} count of the matches */
+  #drawNotes(count) {
+    const { list, loaded, error, incomplete } = this.loader;
+    const exists = Boolean(this.#feed);
+    this.tools.hidden = !exists;
+    this.#earlier.hidden = !exists || list.before === 0;
+    this.#retry.hidden = !exists || !error;
+    setText(this.#query, this.#words);
+    setText(this.#status, exists ? this.#statusText() : "");
+    const isEmpty = !exists || (loaded && count === 0 && list.before === 0 && !incomplete);
+    renew(this.#none, ...(isEmpty ? [this.#whyEmpty()] : []));
+  }
+
+  #statusText() {
+    const { loaded, error, incomplete } = this.loader;
+    if (error) {
+      return refused(error);
+    }
+    if (!loaded) {
+      return say("Searching…");
+    }
+    if (incomplete === "index_behind") {
+      return say("The search is still catching up. Newer messages may be missing.");
+    }
+    return incomplete && say("The search took too long. Choose Show earlier messages to go on.");
+  }
+
+  #whyEmpty() {
+    if (!this.#feed) {
+      return empty("feed", say("You have no such topic feed"));
+    }
+    const choose = this.id === "words" && button(say("Choose my words"), () => editMyWords(this.chat));
+    return empty("feed", say("No matches yet"), say("Matching messages appear here as they arrive."), choose);
+  }
+
+  /** @param {Match | undefined} newest is spoken by screen readers, if it has just arrived */
+  #announce(newest) {
+    if (!newest?.hit || newest.offset <= this.#newestDrawn) {
+      return;
+    }
+    this.#newestDrawn = newest.offset;
+    if (newest.offset > this.loader.asOf && this.#isNew(newest)) {
+      const { name, message } = newest.hit;
+      fill(this.chat.spoken, `${name}, ${message.by.name}: ${message.title || excerpt(message)}`);
+    }
+    queueMicrotask(() => this.chat.state.linked.limitMemory()); // it has the first messages of the replies' threads
+  }
+
+  #noteSeen() {
+    const { topicFeeds } = this.chat;
+    const { list, loaded, error, isCurrent, asOf } = this.loader;
+    const inView = this.#feed && loaded && !error && list.following && !dialogCoversMessages();
+    const watched = inView && userIsWatching() ? this.id : "";
+    if (watched && isCurrent) {
+      const newest = list.matches.filter((match) => this.#isNew(match)).at(-1)?.offset ?? 0;
+      this.marker.advance(Math.max(newest, topicFeeds.counts[this.id] > 0 ? asOf : 0));
+    } else if (!watched && this.#feed) {
+      this.marker.flush();
+    }
+    if (watched !== topicFeeds.watched) {
+      topicFeeds.watched = watched;
+      topicFeeds.show();
+    }
+  }
+}
