@@ -108,9 +108,9 @@ func (o *office) room(name string, members ...string) string {
 	return o.ask("POST", "/rooms", map[string]any{"name": name, "category": "General", "privacy": "open", "members": map[string]any{"add": members}}).(string)
 }
 
-func TestOwnRooms(t *testing.T) {
-	suite.Long(t)
-	t.Parallel()
+// newOffice starts the pool, and signs in Alice and one or two devices of Bob.
+func newOffice(t *testing.T, devices int) *office {
+	t.Helper()
 	p := start(t)
 	o := &office{nodes: p.startPool(t)}
 	o.page = o.front()
@@ -118,12 +118,19 @@ func TestOwnRooms(t *testing.T) {
 	roots.AppendCertsFromPEM([]byte(o.read(filepath.Join(p.dir, "ca.pem"))))
 	jar, _ := cookiejar.New(nil) // it never fails
 	o.alice = &http.Client{Jar: jar, Timeout: 15 * time.Second, Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}}
-	for i := range o.devices {
+	for i := range devices {
 		o.devices[i] = openLate(t, p, o.page)
 		o.devices[i].quiet = true // the browser reports refusals and lost connections
 		o.devices[i].click(`//button[.="Bob"]`)
 	}
 	o.ask("POST", "/session", map[string]any{"address": "alice", "password": "parley"})
+	return o
+}
+
+func TestOwnRooms(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	o := newOffice(t, 2)
 	o.joining()
 	o.writingDirectly()
 	o.managing()

@@ -77,6 +77,7 @@ export class MatchList {
       match.hit = hits.find((hit) => hit.room === match.room && hit.message.id === match.original);
     }
     this.matches = this.matches.filter((match) => match.hit || !asked.includes(match));
+    this.#dropOldest();
   }
 
   /** @param {Match[]} added */
@@ -89,11 +90,18 @@ export class MatchList {
     }
     this.matches = [...byKey.values()].sort((a, b) => a.offset - b.offset);
     if (this.following && this.matches.length > keptWhileFollowing) {
-      this.matches = this.matches.slice(-keptWhileFollowing);
-      this.before = this.matches[0].offset;
+      this.before = Math.max(this.before, this.matches[this.matches.length - keptWhileFollowing].offset);
     } else if (this.matches.length > keptWhileReadingBack) {
       this.matches.length = keptWhileReadingBack;
       this.lacksNewest = true;
     }
+    this.#dropOldest();
+  }
+
+  /** dropOldest keeps old texts until a newer match has one. Otherwise a burst of matches would blank the view. */
+  #dropOldest() {
+    const kept = this.matches.filter((match) => match.offset >= this.before);
+    const awaitsTexts = kept.length > 0 && kept.every((match) => !match.hit);
+    this.matches = awaitsTexts ? [...this.matches.filter((match) => match.hit), ...kept] : kept;
   }
 }

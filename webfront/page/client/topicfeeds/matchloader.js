@@ -36,10 +36,9 @@ export class MatchLoader {
     this.view = view;
   }
 
-  /** isCurrent reports whether the list ends with the newest match, and that has its text. */
+  /** isCurrent reports whether the list ends with the newest match. */
   get isCurrent() {
-    const { lacksNewest, withoutText } = this.list;
-    return this.loaded && !this.#stale && !this.#crossed && !lacksNewest && withoutText.length === 0;
+    return this.loaded && !this.#stale && !this.#crossed && !this.list.lacksNewest;
   }
 
   /** @param {Told} t is any event of the stream */

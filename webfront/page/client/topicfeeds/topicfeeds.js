@@ -26,7 +26,7 @@ export class TopicFeeds {
   counts = {};
   watched = ""; // the topic feed whose newest match the user is looking at
   #list = el("ul", { "aria-label": say("Topic feeds") });
-  #toggle = button("", () => this.#collapse(), { class: "entry" });
+  #toggle = button("", () => this.#collapse(), { class: "entry fold" });
   /** @type {Map<string, HTMLLIElement>} a line outlasts its count, and so keeps the focus */
   #lines = new Map();
 
@@ -83,7 +83,7 @@ export class TopicFeeds {
     this.#toggle.setAttribute("aria-expanded", String(!collapsed));
     this.#toggle.setAttribute("aria-description", countText(total));
     const title = el("span", { class: "name cut" }, say("Topic feeds"));
-    renew(this.#toggle, icon(collapsed ? "next" : "down"), title, countBadge(total));
+    renew(this.#toggle, icon("down"), title, countBadge(total));
     this.#lines = new Map(this.all.map((feed) => [feed.id, this.#line(feed)]));
     renew(this.#list, ...this.#lines.values());
   }

@@ -135,7 +135,7 @@ export class TopicFeedView {
     this.#drawNotes(matches.length);
     this.scroller.show([...this.#rows.values()].map(({ row }) => row));
     this.#newest.hidden = list.following;
-    this.#announce(matches.at(-1));
+    this.#announce(matches.filter((match) => match.hit).at(-1));
     this.#noteSeen();
   }
 
@@ -227,7 +227,7 @@ export class TopicFeedView {
     const inView = this.#feed && loaded && !error && list.following && !dialogCoversMessages();
     const watched = inView && userIsWatching() ? this.id : "";
     if (watched && isCurrent) {
-      const newest = list.matches.filter((match) => this.#isNew(match)).at(-1)?.offset ?? 0;
+      const newest = list.matches.filter((match) => match.hit && this.#isNew(match)).at(-1)?.offset ?? 0;
       this.marker.advance(Math.max(newest, topicFeeds.counts[this.id] > 0 ? asOf : 0));
     } else if (!watched && this.#feed) {
       this.marker.flush();
