@@ -8,7 +8,12 @@ import { keptWhileFollowing, keptWhileReadingBack, MatchList } from "../client/t
 import { MatchLoader } from "../client/topicfeeds/matchloader.js";
 import { SeenMarker } from "../client/topicfeeds/seenmarker.js";
 
-const hit = (id, version = id) => ({ room: "lobby", name: "Lobby", offset: version, message: message(id, { version }) });
+const hit = (id, version = id) => ({
+  room: "lobby",
+  name: "Lobby",
+  offset: version,
+  message: message(id, { version }),
+});
 
 function arrival(found, withText = true) {
   const { room, offset } = found;
@@ -16,7 +21,8 @@ function arrival(found, withText = true) {
   return { type: "topic_matches", matches: [{ ...match, hit: withText ? found : undefined }] };
 }
 
-const loaderOf = (isShown = () => true) => new MatchLoader("bonds", { isShown, readingAt: () => 0, changed: () => null });
+const loaderOf = (isShown = () => true) =>
+  new MatchLoader("bonds", { isShown, readingAt: () => 0, changed: () => null });
 
 test("50,000 arrivals leave a bounded list, which continues where it was cut", () => {
   const list = new MatchList("bonds");

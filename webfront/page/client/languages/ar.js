@@ -355,8 +355,6 @@ export const words = {
   "The search took too long. Choose Show earlier messages to go on.": "استغرق البحث وقتًا طويلًا. اعرض الرسائل الأقدم للمتابعة.",
   "To the thread in {0}": "إلى سلسلة الردود في {0}",
   "Sent to {0}": "أُرسلت إلى {0}",
-  "Move up": "نقل لأعلى",
-  "Move down": "نقل لأسفل",
   "With a file": "مع ملف",
   "Welcome, {0}": "مرحباً، {0}",
   "Try fewer or shorter words, or remove a filter.": "جرّب كلمات أقل أو أقصر، أو أزل أحد عوامل التصفية.",

@@ -355,8 +355,6 @@ export const words = {
   "The search took too long. Choose Show earlier messages to go on.": "Die Suche hat zu lange gedauert. Lassen Sie frühere Nachrichten anzeigen, um sie fortzusetzen.",
   "To the thread in {0}": "An den Thread in {0}",
   "Sent to {0}": "An {0} gesendet",
-  "Move up": "Nach oben",
-  "Move down": "Nach unten",
   "With a file": "Mit Datei",
   "Welcome, {0}": "Willkommen, {0}",
   "Try fewer or shorter words, or remove a filter.": "Versuchen Sie weniger oder kürzere Wörter, oder entfernen Sie einen Filter.",

@@ -215,6 +215,7 @@ export class RoomList {
     const withUnread = mine.filter((r) => this.#weight(r) > 0);
     this.#pointToUnread(withUnread.filter((r) => r.id !== state.current));
     frame.shown?.listChanged?.();
+    this.chat.topicFeeds.show();
     const mentions = mine.reduce((n, r) => n + state.mentionsIn(r.id).length, 0);
     renew(this.mentions, ...[...this.mentions.children].slice(0, -1), count(mentions));
     this.mentions.setAttribute("aria-description", mentions > 0 ? say("{0} unread", mentions) : "");
@@ -238,7 +239,7 @@ export class RoomList {
     this.#parts.forEach((_, key) => key in sections || this.#parts.delete(key));
     this.newSection.hidden = !me.keeps_sidebar;
     const drawn = Object.entries(sections).map(([key, rooms]) => this.#drawSection(key, rooms, limit));
-    const views = [...drawn.map(({ view }) => view)];
+    const views = [this.chat.topicFeeds.view, ...drawn.map(({ view }) => view)];
     renew(this.all, ...(me.preferences?.compact ? [...views, this.links] : [this.links, ...views]));
     if (focused instanceof HTMLElement && focused !== document.activeElement) {
       focused.focus({ preventScroll: true }); // it has moved

@@ -3,7 +3,11 @@
 import { ask, Refusal } from "../server/api.js";
 import { keptWhileReadingBack, MatchList } from "./matchlist.js";
 
-/** @typedef {import("../server/api.js").Told} Told */
+/**
+ * @typedef {import("../server/api.js").Told} Told
+ * @typedef {{hits: import("./matchlist.js").Hit[], before?: number, incomplete?: string, seen?: number,
+ *   as_of?: number}} Page
+ */
 
 const textsAtOnce = 50; // the server's limit
 const hitsPerPage = 20;
@@ -110,7 +114,7 @@ export class MatchLoader {
     return this.list.withoutText.length > 0 ? () => this.#readTexts() : null;
   }
 
-  /** @param {number} before */
+  /** @param {number} before @returns {Promise<Page>} */
   #search(before) {
     return ask("GET", "/messages?" + new URLSearchParams({ topic_feed: this.list.id, before: String(before) }));
   }
@@ -119,12 +123,16 @@ export class MatchLoader {
   async #readNewest() {
     const { list } = this;
     const reach = list.following ? Infinity : this.view.readingAt();
+    /** @type {Page[]} */
     const pages = [];
+    let before = 0;
     this.#stale = false;
     try {
       do {
-        pages.push(await this.#search(pages.at(-1)?.before ?? 0));
-      } while (pages.at(-1).before > reach && pages.length < keptWhileReadingBack / hitsPerPage);
+        const page = await this.#search(before);
+        pages.push(page);
+        before = page.before ?? 0;
+      } while (before > reach && pages.length < keptWhileReadingBack / hitsPerPage);
     } catch (e) {
       this.#stale ||= e instanceof Refusal && e.again;
       this.loaded = false;
@@ -132,7 +140,7 @@ export class MatchLoader {
       throw e;
     }
     list.clear();
-    this.#addPage({ hits: pages.flatMap((page) => page.hits), before: pages.at(-1).before });
+    this.#addPage({ hits: pages.flatMap((page) => page.hits), before });
     this.loaded = true;
     this.seen = pages[0].seen ?? 0;
     this.asOf = pages[0].as_of ?? 0;
@@ -152,7 +160,7 @@ export class MatchLoader {
     }
   }
 
-  /** @param {Parameters<MatchList["addPage"]>[0]} page */
+  /** @param {Page} page */
   #addPage(page) {
     this.list.addPage(page);
     this.#crossed?.forEach((t) => this.#apply(t));

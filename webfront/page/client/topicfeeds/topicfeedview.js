@@ -56,7 +56,8 @@ export class TopicFeedView {
     const about = el("div", { class: "about" }, el("p", { class: "dim cut" }, this.#query), this.#status, this.#retry);
     view.classList.toggle("own-window", inOwnWindow());
     fill(view, about, this.scroller.view, this.#newest, this.answer.view);
-    const openWindow = () => open("/?window" + topicFeedAddress(id), "topicfeed-" + id, "width=560,height=760")?.focus();
+    const openWindow = () =>
+      open("/?window" + topicFeedAddress(id), "topicfeed-" + id, "width=560,height=760")?.focus();
     fill(
       tools,
       !inOwnWindow() && iconButton("open", say("Open in its own window"), openWindow, { class: "to-window" }),
