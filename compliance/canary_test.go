@@ -52,7 +52,7 @@ var unwritten = map[string]string{
 	"content_matched.Written": "a fixed list", "approval_asked.Effects.Kind": "a fixed list",
 	".ClientLanguage": "the tag of a language",
 
-	"preferences_set.Words": "empty since format 0.6", "message_reported.Report.Note": "empty since format 0.6",
+	"message_reported.Report.Note": "empty since format 0.6",
 }
 
 // marked is a pool with marked texts. Those with "canary" are in other rooms or in none. Those with "sibling" are in the lobby,

@@ -99,7 +99,6 @@ const (
 	KindProfileCleared        Kind = 134
 	KindPictureSynced         Kind = 135
 	KindErasureOrdered        Kind = 136
-	KindNotificationWordsSet  Kind = 137
 	KindDirectorySet          Kind = 140
 	KindDirectoryRemoved      Kind = 141
 	KindDirectorySynced       Kind = 142
@@ -250,7 +249,6 @@ var declaredKinds = []row{
 	rowOf[ProfileCleared](),
 	rowOf[PictureSynced](),
 	rowOf[ErasureOrdered](),
-	rowOf[NotificationWordsSet](),
 	rowOf[DirectorySet](),
 	rowOf[DirectoryRemoved](),
 	rowOf[DirectorySynced](),
@@ -581,9 +579,6 @@ func (*PictureSynced) Kind() Kind { return KindPictureSynced }
 
 // Kind implements Event.
 func (*ErasureOrdered) Kind() Kind { return KindErasureOrdered }
-
-// Kind implements Event.
-func (*NotificationWordsSet) Kind() Kind { return KindNotificationWordsSet }
 
 // Kind implements Event.
 func (*DirectorySet) Kind() Kind { return KindDirectorySet }
@@ -1562,10 +1557,6 @@ func (m *NodeStarted) code(c *wire.Coder) {
 	wire.Uint(c, 3, &m.IDFloor)
 }
 
-func (m *NotificationWordsSet) code(c *wire.Coder) {
-	wire.Strs(c, 1, &m.Words)
-}
-
 // Code reads or writes the fields in the wire format.
 func (m *OffsetRange) Code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.First)
@@ -1699,6 +1690,7 @@ func (m *Preferences) Code(c *wire.Coder) {
 	c.Sub(6, m.QuietHours.Code)
 	wire.Subs(c, 7, &m.Saved, (*SavedMessage).Code)
 	c.Bool(8, &m.NoMail)
+	c.Bool(28, &m.ErasableWords)
 	wire.Str(c, 29, &m.ClientLanguage)
 	c.Bool(30, &m.Compact)
 	wire.Strs(c, 31, &m.Collapsed)

@@ -45,10 +45,25 @@ var hidden = func() map[Kind]*hiddenFields {
 	return out
 }()
 
+// hiddenWithErasableWords are the hidden fields of a PreferencesSet with ErasableWords. Words is its first field.
+var hiddenWithErasableWords = &hiddenFields{
+	body:  hidden[KindPreferencesSet].label[:1],
+	label: hidden[KindPreferencesSet].label[1:],
+}
+
+// hiddenOf returns the hidden fields of an event, or nil if it has none.
+func hiddenOf(e Event) *hiddenFields {
+	if preferences, ok := e.(*PreferencesSet); ok && preferences.ErasableWords {
+		return hiddenWithErasableWords
+	}
+	return hidden[e.Kind()]
+}
+
 // HasBody reports whether an event is stored with a body.
 func HasBody(e Event, salted bool) bool {
 	_, bodied := e.(Bodied)
-	return bodied || salted && hidden[e.Kind()] != nil && hidden[e.Kind()].body != nil
+	fields := hiddenOf(e)
+	return bodied || salted && fields != nil && fields.body != nil
 }
 
 // WithoutBody returns a copy of an event as it is read after its body was erased.
@@ -58,7 +73,7 @@ func WithoutBody(e Event, salted bool) Event {
 	if out == nil || err != nil || new(wire.Coder).Read(payload, out.code) != nil {
 		return e // of an unknown kind, or never stored: it has no body to erase
 	}
-	if h := hidden[e.Kind()]; salted && h != nil {
+	if h := hiddenOf(e); salted && h != nil {
 		for _, f := range h.body {
 			reflect.ValueOf(out).Elem().FieldByIndex(f.index).SetZero()
 		}
@@ -114,7 +129,7 @@ func (e *encoder) encode(d *Draft) (out encoded, err error) {
 	meta, kind := d.Meta, d.Event.Kind()
 	meta.Salted = meta.Salted && e.salts != nil
 	open, label, texts := d.Event, Event(nil), Event(nil)
-	if h := hidden[kind]; h != nil && meta.Salted && !needsNoLabel(d.Event) {
+	if h := hiddenOf(d.Event); h != nil && meta.Salted && !needsNoLabel(d.Event) {
 		open, label, texts = h.split(d.Event)
 	}
 	var labelSum, bodySum [sha256.Size]byte // zero: not written

@@ -244,3 +244,14 @@ func TestTold(t *testing.T) {
 		}
 	}
 }
+
+// Readers of dumps and feeds find the words in preferences_set in every format.
+func TestOnlyMarkedNotificationWordsAreErasable(t *testing.T) {
+	for _, erasable := range []bool{false, true} {
+		stored := &PreferencesSet{Words: []string{"outage"}, Theme: "dark", ErasableWords: erasable}
+		left := WithoutBody(stored, true).(*PreferencesSet)
+		if HasBody(stored, true) != erasable || (len(left.Words) == 0) != erasable || left.Theme != "dark" {
+			t.Errorf("the erasure of %+v leaves %+v", stored, left)
+		}
+	}
+}

@@ -37,6 +37,9 @@ func TestTraitsAgreeWithEachOtherAndTheFields(t *testing.T) {
 				t.Errorf("%T: %s", e, otherwise)
 			}
 		}
+		if k == KindPreferencesSet {
+			e = &PreferencesSet{ErasableWords: true}
+		}
 		check(HasBody(e, true) == (traits.Body != NoBody),
 			`Body must be NoBody exactly if no field has the tag wirebody or hidden:"body"`)
 		check(traits.Topics == NoTopic || !traits.Topics.Has(NoTopic), "NoTopic must be alone")

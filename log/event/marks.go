@@ -62,6 +62,9 @@ type Preferences struct {
 
 	NoMail bool `wire:"8" json:",omitempty" hidden:"label" since:"v0.5"` // about missed mentions and direct messages
 
+	// ErasableWords says that a PreferencesSet stores Words in its body, and not in its label.
+	ErasableWords bool `wire:"28" json:",omitempty" since:"v0.6"`
+
 	// of the user's web client; mails use it unless the user has chosen a Language
 	ClientLanguage string `wire:"29" json:",omitempty" hidden:"label" since:"v0.6"`
 
@@ -86,32 +89,17 @@ type SavedMessage struct {
 	Message uint64 `wire:"2"`
 }
 
-// PreferencesSet replaces the preferences of Meta.By. From Format06 on, it leaves Words to NotificationWordsSet.
+// PreferencesSet replaces the preferences of Meta.By.
 //
 //wiregen:kind 148
 type PreferencesSet Preferences
 
 func (*PreferencesSet) traits() KindTraits {
 	return KindTraits{
-		Since: "v0.3", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Since: "v0.3", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: ContentSearch, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
 		SecurityEvent: No, Sentence: SentenceFromName,
 	}
 }
 
 func (e *PreferencesSet) code(c *wire.Coder) { (*Preferences)(e).Code(c) }
-
-// NotificationWordsSet replaces Preferences.Words of Meta.By. Unlike a PreferencesSet, it can be erased.
-//
-//wiregen:kind 137
-type NotificationWordsSet struct {
-	Words []string `wire:"1" hidden:"body"`
-}
-
-func (*NotificationWordsSet) traits() KindTraits {
-	return KindTraits{
-		Since: "v0.6", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: ContentSearch, Body: ErasableBody,
-		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
-	}
-}

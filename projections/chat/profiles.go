@@ -22,7 +22,7 @@ func (s *State) ProfileClearedAt(person event.UserID) event.Offset {
 // IsErased reports whether the erasure of a person was ever ordered. A directory gives such a person no picture.
 func (s *State) IsErased(person event.UserID) bool { return s.state.Profiles.IsErased(person) }
 
-// NotificationWordsAt returns the offset of the event.NotificationWordsSet that is in force for a user, or 0.
+// NotificationWordsAt returns the offset of the event whose body has the notification words of a user, or 0.
 func (s *State) NotificationWordsAt(user event.Principal) event.Offset {
 	return s.state.Personal.WordsAt(user)
 }

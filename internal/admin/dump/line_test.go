@@ -207,7 +207,6 @@ func everyKind() []event.Event {
 		&event.ErasureOrdered{User: "sip:bob@contoso.test", Person: "7061726c-1", UpTo: 46,
 			Addresses: []event.Tenure{{Address: "sip:bob@contoso.test"}}},
 		&event.ReadMarkersMoved{Rooms: []event.RoomMarker{{Room: room, Read: 42, Skipped: []uint64{7}}}},
-		&event.NotificationWordsSet{Words: []string{"outage"}},
 		&event.SidebarSet{Sections: []event.Section{{ID: "a", Name: "Rates"}}},
 		&event.TopicFeedSeen{TopicFeed: event.TopicFeedWords, UpTo: 7},
 	}

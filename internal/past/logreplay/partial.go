@@ -43,7 +43,7 @@ var dispensableKinds = slices.Concat(markKinds, []event.Kind{
 	event.KindReacted, event.KindPinned, event.KindFileUploaded, event.KindFilesRemoved,
 	event.KindMessagesRemoved, event.KindMessagesPurged, event.KindMessagesHidden,
 	event.KindInvited, event.KindInvitationsRead, event.KindPreferencesSet, event.KindContactsChanged,
-	event.KindStatusPublished, event.KindPushSubscribed, event.KindReceived, event.KindNotificationWordsSet,
+	event.KindStatusPublished, event.KindPushSubscribed, event.KindReceived,
 	event.KindSidebarSet, event.KindTopicFeedSeen,
 
 	event.KindSignedIn, event.KindSignedOut, event.KindSignInsRefused, event.KindAccountBound, event.KindAccountUnbound,

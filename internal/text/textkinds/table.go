@@ -94,7 +94,7 @@ var (
 	})
 	NotificationWords = declare(Kind{
 		Name:   "notification words",
-		Fields: Fields{event.KindNotificationWordsSet: "Words", event.KindPreferencesSet: "Words"},
+		Fields: Fields{event.KindPreferencesSet: "Words"},
 		Owner:  Author, SeenBy: OwnerOnly, Searched: NotSearched, Exported: Always,
 		Held: true, Erased: WithPerson,
 	})

@@ -230,7 +230,7 @@ func (p *planner) planText(ctx context.Context, e *event.Envelope, kind *textkin
 		if _, inForce := p.s.Sidebar(owner); p.executes() && inForce == e.Offset {
 			return nil // never erase what the room state has
 		}
-	case *event.NotificationWordsSet:
+	case *event.PreferencesSet:
 		if owner, _ := p.s.Author(e.By, e.At); p.executes() && p.s.NotificationWordsAt(owner) == e.Offset {
 			return nil // never erase what the room state has
 		}

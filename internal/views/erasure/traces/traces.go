@@ -41,7 +41,7 @@ const (
 	rowCategory = 'c' // room, NUL, a category that it is or was in
 	rowNote     = 'n' // NUL, offset: note
 	rowOrder    = 'o' // NUL, offset: trace of an event.ErasureOrdered
-	rowWords    = 'w' // NUL, offset: trace of an event.NotificationWordsSet or an event.SidebarSet
+	rowWords    = 'w' // NUL, offset: trace of an event.PreferencesSet with erasable words, or an event.SidebarSet
 	rowErasure  = 'e' // NUL: offset of the newest event.TextsErased of a room
 )
 
@@ -160,8 +160,10 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 		return storeNote(w, &e, v.Note, note{byReporter: v.ByReporter})
 	case *event.ErasureOrdered:
 		return w.Set(key(rowOrder, "", e.Offset), wire.Marshal(&trace{offset: e.Offset}))
-	case *event.NotificationWordsSet, *event.SidebarSet:
-		return w.Set(key(rowWords, "", e.Offset), wire.Marshal(&trace{offset: e.Offset}))
+	case *event.PreferencesSet, *event.SidebarSet:
+		if event.HasBody(e.Event, e.Salted) {
+			return w.Set(key(rowWords, "", e.Offset), wire.Marshal(&trace{offset: e.Offset}))
+		}
 	case *event.RoomCreated:
 		return noteCategory(w, e.Room, v.Info.Category)
 	case *event.RoomChanged:

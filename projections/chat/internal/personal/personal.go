@@ -14,7 +14,7 @@ const skipScheme = len("sip:") // all users have it
 type preferences struct {
 	user              event.Principal `wire:"1"`
 	event.Preferences `wire:"2"`
-	wordsAt           event.Offset `wire:"3"` // of the event.NotificationWordsSet; 0: there is none
+	wordsAt           event.Offset `wire:"3"` // of the event that has the Words in its body; 0: there is none
 
 	topicFeeds []event.TopicFeed `wire:"4"`
 	sections   []event.Section   `wire:"5"`
@@ -59,19 +59,20 @@ func (b *Book) Copy() Book { return Book{table.Copy(b.preferences), table.Copy(b
 func (b *Book) Len() int { return b.preferences.Len() + b.contacts.Len() }
 
 // Fold applies a PreferencesSet or a ContactsChanged of a user.
-func (b *Book) Fold(save table.Saver, user event.Principal, e event.Event) {
-	switch v := e.(type) {
+func (b *Book) Fold(save table.Saver, user event.Principal, e *event.Envelope) {
+	switch v := e.Event.(type) {
 	case *event.PreferencesSet:
-		b.preferences.Put(save, &preferences{user: user, Preferences: event.Preferences(*v)})
+		b.change(save, user, func(p *preferences) {
+			p.Preferences = event.Preferences(*v)
+			p.ErasableWords = false // it describes the event, and is no preference
+			p.wordsAt = 0
+			if v.ErasableWords {
+				p.wordsAt = e.Offset
+			}
+		})
 	case *event.ContactsChanged:
 		b.contacts.Put(save, &contacts{user, b.Contacts(user).After(&v.Change)})
 	}
-}
-
-// SetAllButWords applies a PreferencesSet of format 0.6.
-func (b *Book) SetAllButWords(save table.Saver, user event.Principal, to event.Preferences) {
-	to.Words = b.Preferences(user).Words
-	b.change(save, user, func(p *preferences) { p.Preferences = to })
 }
 
 // SetWords replaces the notification words of a user with those of the event at an offset.
@@ -87,7 +88,7 @@ func (b *Book) change(save table.Saver, user event.Principal, edit func(*prefere
 	b.preferences.Put(save, &row)
 }
 
-// WordsAt returns the offset of the NotificationWordsSet that is in force for a user, 0 if there is none.
+// WordsAt returns the offset of the event whose body has the notification words of a user, 0 if there is none.
 func (b *Book) WordsAt(user event.Principal) event.Offset {
 	p, _ := b.preferences.Value(user)
 	return p.wordsAt

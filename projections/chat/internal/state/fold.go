@@ -180,7 +180,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 	case *event.Received:
 		return s.received(e, v, save)
 	case *event.PreferencesSet, *event.ContactsChanged, *event.ProfileSet, *event.PictureSet,
-		*event.NotificationWordsSet, *event.SidebarSet, *event.TopicFeedSeen:
+		*event.SidebarSet, *event.TopicFeedSeen:
 		return s.foldPersonal(e, save)
 	case *event.PictureSynced:
 		return s.pictureSynced(e, v, save)

@@ -11,13 +11,7 @@ func (s *State) foldPersonal(e *event.Envelope, save Saver) error {
 	if u == nil {
 		return contradiction("there is no user %s", e.By)
 	}
-	if v, ok := e.Event.(*event.PreferencesSet); ok && s.Uses(event.Format06) {
-		s.Personal.SetAllButWords(save, u.URI, event.Preferences(*v))
-		return nil
-	}
 	switch v := e.Event.(type) {
-	case *event.NotificationWordsSet:
-		s.Personal.SetWords(save, u.URI, v.Words, e.Offset)
 	case *event.SidebarSet:
 		s.Personal.SetSidebar(save, u.URI, *v, e.Offset)
 	case *event.TopicFeedSeen:
@@ -25,7 +19,7 @@ func (s *State) foldPersonal(e *event.Envelope, save Saver) error {
 	case *event.ProfileSet, *event.PictureSet:
 		s.Profiles.Fold(save, u.URI, e)
 	default:
-		s.Personal.Fold(save, u.URI, e.Event)
+		s.Personal.Fold(save, u.URI, e)
 	}
 	return nil
 }

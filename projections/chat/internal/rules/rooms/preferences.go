@@ -81,16 +81,8 @@ func (d Decider) SetPreferences(c *SetPreferences) (rules.Decision, error) {
 	if err := checkPreferences(&p); err != nil || bytes.Equal(wire.Marshal(&p), wire.Marshal(&old)) {
 		return rules.Decision{}, err
 	}
-	if !d.State.Uses(event.Format06) {
-		return d.One("", (*event.PreferencesSet)(&p), rules.Result{})
-	}
-	var events []event.Draft
-	if !slices.Equal(p.Words, old.Words) {
-		events = append(events, d.Draft("", &event.NotificationWordsSet{Words: p.Words}))
-	}
-	p.Words = nil
-	events = append(events, d.Draft("", (*event.PreferencesSet)(&p))) // it tells the user's devices of any change
-	return rules.Decision{Events: events}, nil
+	p.ErasableWords = len(p.Words) > 0 && d.State.Uses(event.Format06)
+	return d.One("", (*event.PreferencesSet)(&p), rules.Result{})
 }
 
 // withSaved returns a list of saved messages with further ones at its front.
