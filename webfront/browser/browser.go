@@ -207,6 +207,8 @@ func New(c Config) *Front {
 		{"GET", "/threads", asSearch((*call).listThreads)},
 		{"POST", "/direct", (*call).openDirect},
 		{"POST", "/read", (*call).markAllRead},
+		{"POST", "/catch-up", (*call).markRoomsAndThreads},
+		{"POST", "/catch-up/undo", (*call).undoCatchUp},
 		{"GET", "/categories", (*call).categories},
 		{"GET", "/rooms", asRoomList((*call).findRooms)},
 		{"POST", "/rooms", (*call).createRoom},

@@ -18,9 +18,11 @@ import (
 type threadChange struct {
 	Following *bool  `json:"following"`
 	Read      uint64 `json:"read"` // id of the last reply that the user has read
+
+	UnreadFrom uint64 `json:"unread_from"` // id of a folded reply; the user follows the thread from now on
 }
 
-// markThread follows the thread of the message of the path, stops that, or marks its replies as read.
+// markThread follows the thread of the message of the path, stops that, or marks its replies as read or unread.
 func (c *call) markThread() error {
 	var in threadChange
 	if err := answer.Read(c.r, &in); err != nil {
@@ -42,16 +44,11 @@ func (c *call) markThread() error {
 	if err != nil {
 		return err
 	}
-	mark := &chatcmd.MarkThread{Room: room.ID, Root: root, Change: event.ThreadRead, Read: in.Read}
-	if in.Following != nil && *in.Following {
-		mark.Change = event.ThreadFollow
-	} else if in.Following != nil {
-		mark.Change = event.ThreadUnfollow
-	}
-	if _, err := c.do(mark, event.CommandID{}); err != nil {
+	if err := c.changeThread(room.ID, root, in); err != nil {
 		return err
 	}
-	if mark.Change == event.ThreadFollow && !st.Listed(&room, c.in.User) { // only a room's people are told of replies
+	follows := in.UnreadFrom > 0 || in.Following != nil && *in.Following
+	if follows && !st.Listed(&room, c.in.User) { // only a room's people are told of replies
 		if err := c.mark(&chat.ChangeMark{Room: room.ID, Change: chat.MarkJoin}); err != nil {
 			return err
 		}
@@ -61,6 +58,23 @@ func (c *call) markThread() error {
 		return err
 	}
 	return answer.JSON(c.w, http.StatusOK, followed)
+}
+
+func (c *call) changeThread(room event.RoomID, root uint64, change threadChange) error {
+	mark := &chatcmd.MarkThread{Room: room, Root: root, Change: event.ThreadRead, Read: change.Read}
+	switch {
+	case change.UnreadFrom > 0 && !c.front.cfg.Pool.State().Rights(room, c.in.User).ReadHistory:
+		return chat.Refuse(chat.CodeForbidden, "cannot mark the thread: you may not read this room's history")
+	case change.UnreadFrom > 0:
+		marker := event.ThreadMarker{Room: room, Root: root, Read: change.UnreadFrom - 1}
+		return c.moveReadMarkers(chatcmd.MoveReadMarkers{Threads: []event.ThreadMarker{marker}, Back: true})
+	case change.Following != nil && *change.Following:
+		mark.Change = event.ThreadFollow
+	case change.Following != nil:
+		mark.Change = event.ThreadUnfollow
+	}
+	_, err := c.do(mark, event.CommandID{})
+	return err
 }
 
 // rootOf returns the first message of the thread that a message is in, or would begin.

@@ -26,6 +26,7 @@ const (
 type mention struct {
 	room event.RoomID
 	*history.Message
+	personal bool // it is more than a call to everybody
 }
 
 // version returns the id of the newest version of the message.
@@ -33,8 +34,18 @@ func (m mention) version() uint64 { return cmp.Or(m.Newest, m.ID) }
 
 func newestFirst(a, b mention) int { return cmp.Compare(b.Offset, a.Offset) }
 
-// listMentions answers with messages that mention the user, the newest first. Unseen ones get their places before the
-// others. It is recorded as a search.
+func personalFirst(a, b mention) int {
+	switch {
+	case a.personal == b.personal:
+		return newestFirst(a, b)
+	case a.personal:
+		return -1
+	}
+	return 1
+}
+
+// listMentions answers with messages that mention the user: personal mentions, then calls to everybody, each the newest
+// first. Unseen ones get their places before the others. It is recorded as a search.
 func (c *call) listMentions() error {
 	ctx, cancel := context.WithTimeout(c.r.Context(), searchWithin)
 	defer cancel()
@@ -51,7 +62,7 @@ func (c *call) listMentions() error {
 	if err != nil {
 		return err
 	}
-	slices.SortFunc(listed, newestFirst)
+	slices.SortFunc(listed, personalFirst)
 	found := c.gate().Search()
 	for _, m := range listed {
 		if err := found.Add(ctx, m.room, m.version(), nil); err != nil {
@@ -72,11 +83,22 @@ func (c *call) listMentions() error {
 	return answer.JSON(c.w, http.StatusOK, out)
 }
 
-// fillMentions fills the free places of a list with the newest mentions in the windows of all rooms.
+// fillMentions fills the free places of a list from the windows of all rooms, with personal mentions first.
 func (c *call) fillMentions(ctx context.Context, st *chat.State, listed []mention, limit int,
 	window func(event.RoomID) mentions.Window) ([]mention, error) {
-	candidates, complete := c.front.reader.FindMentions(c.in.User,
-		mentions.Query{PerRoom: maxMentioned, Window: window})
+	query := mentions.Query{PerRoom: maxMentioned, Window: window, Personal: true}
+	listed, err := c.fillWithNewest(ctx, st, listed, limit, query)
+	if err != nil || len(listed) >= limit {
+		return listed, err
+	}
+	query.Personal = false
+	return c.fillWithNewest(ctx, st, listed, limit, query)
+}
+
+// fillWithNewest fills the free places of a list with the newest mentions that a query finds.
+func (c *call) fillWithNewest(ctx context.Context, st *chat.State, listed []mention, limit int,
+	query mentions.Query) ([]mention, error) {
+	candidates, complete := c.front.reader.FindMentions(c.in.User, query)
 	if !complete {
 		return nil, errMentionsNotReady()
 	}
@@ -84,7 +106,7 @@ func (c *call) fillMentions(ctx context.Context, st *chat.State, listed []mentio
 	var heads []mention
 	advance := func(room event.RoomID) error {
 		for len(candidates[room]) > 0 {
-			id, err := c.takeNewestMention(candidates, room, window(room))
+			id, err := c.takeNewestMention(candidates, room, query)
 			if err != nil {
 				return err
 			}
@@ -93,7 +115,7 @@ func (c *call) fillMentions(ctx context.Context, st *chat.State, listed []mentio
 				return err
 			}
 			if m != nil && !st.Wrote(c.ticket.User, m.By, m.At) {
-				head := mention{room, m}
+				head := mention{room, m, query.Personal}
 				i, _ := slices.BinarySearchFunc(heads, head, newestFirst)
 				heads = slices.Insert(heads, i, head)
 				break
@@ -128,18 +150,18 @@ func errMentionsNotReady() error {
 }
 
 // takeNewestMention removes the newest mention of a room from a list. If it was the last one there, it loads the
-// mentions of the window before it.
-func (c *call) takeNewestMention(list mentions.Found, room event.RoomID, window mentions.Window) (uint64, error) {
+// mentions of the query before it.
+func (c *call) takeNewestMention(list mentions.Found, room event.RoomID, query mentions.Query) (uint64, error) {
 	ids := list[room]
 	newest := ids[len(ids)-1]
 	list[room] = ids[:len(ids)-1]
 	if len(ids) > 1 {
 		return newest, nil
 	}
+	window := query.Window(room)
 	window.Last = newest - 1
-	earlier, complete := c.front.reader.FindMentions(c.in.User,
-		mentions.Query{Rooms: []event.RoomID{room}, PerRoom: maxMentioned,
-			Window: func(event.RoomID) mentions.Window { return window }})
+	query.Rooms, query.Window = []event.RoomID{room}, func(event.RoomID) mentions.Window { return window }
+	earlier, complete := c.front.reader.FindMentions(c.in.User, query)
 	if !complete {
 		return 0, errMentionsNotReady()
 	}

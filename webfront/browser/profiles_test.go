@@ -229,6 +229,7 @@ func TestBeforeFormat05(t *testing.T) {
 	}
 	alice.ask("PUT", "/me/presence", body{"away": true}, nil, 204)
 	alice.ask("PUT", threadPath(lobby, question), body{"following": false}, nil, 501)
+	alice.ask("POST", "/catch-up", body{"rooms": body{string(lobby): 1}}, nil, 501)
 	alice.ask("PATCH", "/me/profile", body{"status": "early"}, nil, 501)
 	alice.ask("POST", "/rooms/"+string(lobby)+"/members", body{"people": []string{"bob"}}, nil, 501)
 	likeCategory := &chat.CreateRoom{Info: room(h, "Lobby")}

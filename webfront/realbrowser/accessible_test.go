@@ -177,7 +177,7 @@ func accessibleViews(b *browser, check func(*browser, string)) (link string) {
 
 	b.inRoom("Lobby", "PUT", "/mark", map[string]any{"unread_from": 1})
 	b.click(`//nav//a[.="All unread"]`)
-	b.find(`//main//li[@data-room]//li`)
+	b.find(`//main//li[@data-room]/a`)
 	check(b, "all unread messages")
 
 	b.click(`//nav//button[@aria-label="New message"]`)

@@ -217,15 +217,12 @@ func TestThreads(t *testing.T) {
 		alice.find(threadsLink + `[@aria-description=""]`)
 		alice.lacks(threadNewest)
 	})
-	t.Run("the panel stops at the first reply of a burst", func(t *testing.T) {
+	t.Run("the panel follows a burst, which stays unread", func(t *testing.T) {
 		// The clock stands, so these come at once on a slow machine too.
 		alice.run(nil, `const now = Date.now(); window.realNow = Date.now; Date.now = () => now`)
 		manyReplies("burst")
 		alice.find(threadLine + `[starts-with(., "40 new")][following-sibling::article[1]/p="burst 0"]`)
 		alice.run(nil, `Date.now = window.realNow`)
-		alice.threadBeginsAt("burst 0")
-		alice.unreadBelow()
-		alice.run(nil, `const list = document.querySelector(".thread > .messages"); list.scrollTop = list.scrollHeight`)
 		alice.lacks(threadNewest)
 		alice.click(threadPanel + `/*[@class="above"]/button[not(@hidden)][starts-with(., "Unread above")]`)
 		alice.unreadBelow()

@@ -43,6 +43,11 @@ func (o *office) plainCount(names map[string]string) map[string]string {
 			Messages                        []ref
 			Read                            uint64
 			Skipped                         []uint64
+			Rooms                           []struct {
+				Room    string
+				Read    uint64
+				Skipped []uint64
+			}
 		}
 		var line json.RawMessage
 		if err := dec.Decode(&line); err != nil {
@@ -53,6 +58,10 @@ func (o *office) plainCount(names map[string]string) map[string]string {
 		switch {
 		case e.Kind == "marked" && strings.HasPrefix(e.By, "sip:bob@"):
 			read[e.ForRoom], skipped[e.ForRoom] = e.Read, e.Skipped
+		case e.Kind == "read_markers_moved" && strings.HasPrefix(e.By, "sip:bob@"):
+			for _, marker := range e.Rooms {
+				read[path.Base(marker.Room)], skipped[path.Base(marker.Room)] = marker.Read, marker.Skipped
+			}
 		case e.Kind == "posted" && e.Replaces.ID == 0:
 			there[room] = append(there[room], message{e.ID, e.At, strings.Contains(e.Body, "@bob")})
 		case e.Kind == "posted" && e.Replaces.Withdrawn:

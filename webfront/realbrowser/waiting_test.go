@@ -3,7 +3,6 @@ package realbrowser
 import (
 	"crypto/rand"
 	"fmt"
-	"math"
 	"testing"
 
 	"parley/internal/testutil/suite"
@@ -107,32 +106,11 @@ func TestWhatWaits(t *testing.T) {
 	})
 	step("all unread", func() {
 		bob.click(`//nav//a[.="All unread"]`)
-		const cards = `//main//*[@class="all-unread"]/ul/li`
-		bob.find(cards + `[1][contains(., "Got a minute?")]`)
-		bob.find(cards + `[2][contains(., "The run has stopped")]`)
-		bob.click(cards + `[1]//button[.="Mark as read"]`)
+		bob.find(unreadLines + `[1][.//bdi="Alice"][.//small="2 unread"]`)
+		bob.find(unreadLines + `[2][.//bdi="team-60"]`)
+		bob.click(unreadLines + `[1]/button[@aria-label="Mark as read"]`)
 		bob.find(listed("Direct messages", "Alice") + `[not(contains(@aria-description, "unread"))]`)
 		bob.find(listed("Rooms", "team-60") + `[contains(@aria-description, "1 unread")]`)
-		bob.click(`//main//button[.="Mark all as read"]`)
-		bob.find(`//main//*[not(@hidden)]/h2[.="You have read everything"]`)
-	})
-	step("all unread leaves what came meanwhile", func() {
-		const cards = `//main//*[@class="all-unread"]/ul/li`
-		post("team-60", "The run goes on")
-		card := map[string]string{elementKey: bob.find(cards + `[contains(., "The run goes on")]`)}
-		var before, after float64
-		bob.run(&before, `return arguments[0].getBoundingClientRect().top`, card)
-		post("direct", "The decision has changed")
-		bob.find(cards + `[1][contains(., "The decision has changed")]`)
-		bob.run(&after, `return arguments[0].getBoundingClientRect().top`, card)
-		if math.Abs(after-before) > 2 {
-			bob.t.Errorf("the card has moved from %v to %v", before, after)
-		}
-		bob.find(`//main//button[.="Unread above"][not(@hidden)]`)
-		bob.activate(`//main//button[.="Mark all as read"]`)
-		bob.find(listed("Rooms", "team-60") + `[not(contains(@aria-description, "unread"))]`)
-		bob.find(`//main//button[.="Unread above"][@hidden]`) // it has come into view
-		bob.find(listed("Direct messages", "Alice") + `[contains(@aria-description, "1 unread")]`)
 		bob.click(`//main//button[.="Mark all as read"]`)
 		bob.find(`//main//*[not(@hidden)]/h2[.="You have read everything"]`)
 	})

@@ -160,7 +160,8 @@ var pageExamples = []example{
 		purpose: "The thread of a message: its first message and 100 replies, or those `before` one. " +
 			"`outline=true` adds the ids of earlier replies by others"},
 	{route: "PUT /chat/v1/rooms/{room}/posts/{message}/thread", body: `{"following":true}`,
-		purpose: "Follow a thread or stop that, or mark its replies up to the id `read` as read"},
+		purpose: "Follow a thread or stop that, or mark its replies up to the id `read` as read, " +
+			"or as `unread_from` an id"},
 	{route: "GET /chat/v1/threads", purpose: "The threads that the user follows, those with unread replies first"},
 	{route: "PUT /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}", purpose: "React"},
 	{route: "DELETE /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}", purpose: "Take a reaction back"},
@@ -176,6 +177,9 @@ var pageExamples = []example{
 		purpose: "Mark messages as read: all up to `id`, and the later ones in `seen`. " +
 			"That joins the room, unless `visit` is true"},
 	{route: "POST /chat/v1/read", purpose: "The same for up to 1,000 `rooms`, each id with that of a message", body: `{"rooms":{}}`},
+	{route: "POST /chat/v1/catch-up", body: `{"rooms":{},"keep_mentions":true}`,
+		purpose: "The same with their threads. The answer says what was unread"},
+	{route: "POST /chat/v1/catch-up/undo", purpose: "Make unread again what that answer names", body: `{}`},
 	{route: "GET /chat/v1/mentions", purpose: "The unread and the newest messages that mention the user"},
 	{route: "DELETE /chat/v1/rooms/{room}/posts/{message}", purpose: "Withdraw a message", query: "?key=k3"},
 	{route: "POST /chat/v1/rooms/{room}/files/{key}", purpose: "Upload a file, or its part from `offset` on", query: "?name=a.txt&size=5&offset=0", body: "Hello"},

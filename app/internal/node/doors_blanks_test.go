@@ -26,6 +26,7 @@ var pageBlanks = []string{
 	`GET /chat/v1/session`, `GET /chat/v1/me`, `GET /chat/v1/people ?find=w`, `GET /chat/v1/categories`, `GET /chat/v1/rooms`, `GET /chat/v1/rooms/{room}`,
 	`POST /chat/v1/rooms {"name":"{name}new","category":"{category}"}`, `PATCH /chat/v1/rooms/{room} {"topic":"new"}`,
 	`POST /chat/v1/rooms/{room}/enter`, `PUT /chat/v1/rooms/{room}/follow {"follow":true}`, `PUT /chat/v1/rooms/{room}/read {"id":2}`,
+	`POST /chat/v1/catch-up {"rooms":{"{room}":2}}`, `POST /chat/v1/catch-up/undo {"rooms":[{"room":"{room}"}]}`,
 	`PUT /chat/v1/rooms/{room}/mark {"unread_from":1}`, `POST /chat/v1/read {"rooms":{"{room}":2}}`, `GET /chat/v1/rooms/{room}/members`,
 	`PUT /chat/v1/presence ?tab=1&person=somebody@example.com`,
 	`GET /chat/v1/directory`, `PATCH /chat/v1/me/profile {"status":"here"}`, `DELETE /chat/v1/me/picture`,

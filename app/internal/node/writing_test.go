@@ -50,6 +50,7 @@ var writingRequests = []string{
 var withoutTexts = slices.Concat(
 	prefixed("POST /chat/v1", `/session /session/factor /session/forgot /session/kerberos /session/link
 		/provider/logout /me/device-passwords /me/factors /me/factors/begin /me/factors/recovery-codes /direct /read
+		/catch-up /catch-up/undo
 		/rooms/{room}/enter /rooms/{room}/leave /rooms/{room}/members /rooms/{room}/files/{key}
 		/reports`),
 	prefixed("PUT /chat/v1", `/me/password /me/picture /me/presence /me/push /presence /rooms/{room}/follow

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"parley/internal/past/recipients"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -179,7 +180,11 @@ func (f *firm) chat() {
 			chat.MarkFollow, chat.MarkUnfollow, chat.MarkRead, chat.MarkVisit, chat.MarkLeave, chat.MarkForget,
 		}
 		mark := &chat.ChangeMark{Room: room, Change: pick(f, changes), Read: known.LastMessage}
-		f.try(device, s.MarkCommand(user, mark))
+		command := s.MarkCommand(user, mark)
+		if mark.Change == chat.MarkVisit && s.Uses(event.Format06) && s.Offset()%2 == 0 {
+			command = &chatcmd.MoveReadMarkers{Rooms: []event.RoomMarker{{Room: room, Read: mark.Read}}}
+		}
+		f.try(device, command)
 	case 4:
 		f.try(device, &chat.Join{Rooms: rooms})
 		f.try(device, &chat.ReadHistory{Room: room, Last: 2, From: someID, UpTo: someID + 1})

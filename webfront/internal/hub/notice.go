@@ -3,6 +3,7 @@ package hub
 import (
 	"sync"
 
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/notices"
 )
@@ -33,11 +34,17 @@ func (e *encoding) get(encode func() []byte) []byte {
 type (
 	// Mentioned says that a message names the listener's user. The user may not be in the room, nor have the right to
 	// read it.
-	Mentioned notices.Posted
+	Mentioned struct {
+		Event   *event.Envelope
+		Message *event.Posted
+		Spans   []spans.Span // of its text
+	}
 	// Replied is like Mentioned, for a reply in a thread that the user follows.
 	Replied notices.Posted
 	// ThreadMarked says that the user follows a thread, has stopped doing so, or has read it.
 	ThreadMarked struct{ Root uint64 }
+	// ThreadsMoved says that the user has marked any number of threads as read or unread.
+	ThreadsMoved struct{}
 	// Marked says that the user has read, joined, left or muted rooms, on any device.
 	Marked struct {
 		Rooms   []event.RoomID

@@ -119,6 +119,8 @@ func (h *Hub) tellFollowers(e *event.Envelope, followers []event.Principal) {
 	if marked, ok := e.Event.(*event.ThreadMarked); ok && marked.Reply == 0 { // otherwise the reply tells them
 		n = &Notice{Offset: e.Offset, Room: marked.ForRoom, News: &ThreadMarked{Root: marked.Root}}
 		followers = append([]event.Principal{e.By}, marked.Mentioned...)
+	} else if moved, ok := e.Event.(*event.ReadMarkersMoved); ok && len(moved.Threads) > 0 {
+		n, followers = &Notice{Offset: e.Offset, News: &ThreadsMoved{}}, []event.Principal{e.By}
 	} else if len(followers) > 0 {
 		n = &Notice{Offset: e.Offset, Room: e.Room, News: &Replied{Event: e, Message: e.Event.(*event.Posted)}}
 	}
@@ -132,7 +134,9 @@ func (h *Hub) tellFollowers(e *event.Envelope, followers []event.Principal) {
 // tellUsers sends the notices of an event that only this package has. named are the users whom it mentions.
 func (h *Hub) tellUsers(e *event.Envelope, named []event.Principal, before *chat.State) {
 	if len(named) > 0 {
-		n := &Notice{Offset: e.Offset, Room: e.Room, News: &Mentioned{Event: e, Message: e.Event.(*event.Posted)}}
+		mention := &Mentioned{Event: e, Message: e.Event.(*event.Posted)}
+		mention.Spans = h.state.Spans(mention.Message.Text, e.By, e.Offset)
+		n := &Notice{Offset: e.Offset, Room: e.Room, News: mention}
 		for _, user := range named {
 			for l := range h.users.of(user) {
 				l.put(n)

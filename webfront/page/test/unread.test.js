@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { State } from "../client/shell/state.js";
-import { due, firstUnreadIds, listedUpTo, unread, weight } from "../client/reading/unread.js";
+import { due, firstUnreadIds, unread, weight } from "../client/reading/unread.js";
 
 const mine = (fields) => room({ may_enter: true, history: true, last_new: fields.last, ...fields });
 
@@ -53,10 +53,4 @@ test("the read position goes back only when the user has marked messages as unre
 test("the tab counts what the list shows as numbers", () => {
   const number = (fields) => due(mine({ last: 9, ...fields }), 2);
   assert.deepEqual([number({}), number({ direct: true }), number({ direct: true, notify: "none" })], [2, 9, 2]);
-});
-
-test("a list marks later messages as read only as far as they were on the screen", () => {
-  const upTo = (counted, ...shown) => listedUpTo(mine({ read: 2, last: 9, aside: [6] }), counted, new Set(shown));
-  assert.deepEqual([upTo(0), upTo(4), upTo(4, 3), upTo(0, 3, 4)], [0, 4, 4, 4]);
-  assert.deepEqual([upTo(4, 5, 7), upTo(4, 5, 9), upTo(4, 9)], [7, 5, 4]);
 });

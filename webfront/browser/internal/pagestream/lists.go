@@ -57,7 +57,8 @@ func (p *Stream) roomOf(st *chat.State, r *chat.Room) view.Room {
 func (p *Stream) state(st *chat.State) *Told {
 	listable := st.Listable(p.user)
 	t := &Told{Type: "state", Me: new(view.MeOf(st, p.user)), IDFloor: st.RecoveryIDFloor()}
-	t.Mentions = p.loadMentions(st, mentions.Query{Listable: listable})
+	unseen := p.loadMentions(st, mentions.Query{Listable: listable})
+	t.Mentions, t.Personal = unseen.Mentions, unseen.Personal
 	t.Followed = p.loadUnreadThreads(st)
 	for _, list := range p.relist(st, p.candidates(listable), false) {
 		t.Rooms = list.Rooms
@@ -84,7 +85,7 @@ func (p *Stream) marked(st *chat.State, m *hub.Marked) []Told {
 		return p.relist(st, m.Rooms, true)
 	}
 	all := p.loadMentions(st, mentions.Query{Rooms: m.Rooms})
-	return append(p.relist(st, m.Rooms, true), Told{Type: "mentions", Mentions: all})
+	return append(p.relist(st, m.Rooms, true), all)
 }
 
 // digest returns the events for what has changed in the list.
@@ -101,14 +102,14 @@ func (p *Stream) digest(st *chat.State, d *hub.Digest) (out []Told) {
 		out = p.relist(st, stale, true)
 	}
 	if d.Any {
-		var found map[event.RoomID][]uint64
+		var found Told
 		listable := st.Listable(p.user)
 		if d.Walled || apart.HasWalls(st) { // a room may come back with mentions
 			found = p.loadMentions(st, mentions.Query{Listable: listable})
 			out = append(out, Told{Type: "access"}) // a view may show messages of lost rooms that are not listed
 		}
-		if out = append(out, p.relist(st, p.candidates(listable), false)...); len(found) > 0 {
-			out = append(out, Told{Type: "mentions", Mentions: found})
+		if out = append(out, p.relist(st, p.candidates(listable), false)...); len(found.Mentions) > 0 {
+			out = append(out, found)
 		}
 	}
 	last, aside := map[event.RoomID]uint64{}, map[event.RoomID][]uint64{}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/mentions"
@@ -16,14 +17,9 @@ import (
 // reloadPause keeps all tabs from asking a failing list of mentions at every tick.
 const reloadPause = time.Minute
 
-// loadMentions reads which messages mention the user and were not in view: in the rooms of a query.
-func (p *Stream) loadMentions(st *chat.State, query mentions.Query) map[event.RoomID][]uint64 {
-	query.PerRoom = view.MaxUnseen
-	query.Window = func(id event.RoomID) mentions.Window {
-		room, _ := st.Room(id)
-		return mentions.UnseenWindow(st, &room, p.user)
-	}
-	found, complete := p.reader.FindMentions(p.user, query)
+// loadMentions returns the event with the messages that mention the user and were not in view: in the rooms of a query.
+func (p *Stream) loadMentions(st *chat.State, query mentions.Query) Told {
+	found, personal, complete := p.reader.UnseenMentions(st, p.user, query)
 	p.retryMentionsUnless(complete, st)
 	for room, ids := range found {
 		if !complete { // the tab keeps what it was told
@@ -31,7 +27,7 @@ func (p *Stream) loadMentions(st *chat.State, query mentions.Query) map[event.Ro
 		}
 		p.mentions[room] = slices.Clone(ids)
 	}
-	return found
+	return Told{Type: "mentions", Mentions: found, Personal: personal}
 }
 
 // retryMentionsUnless has a later digest read all mentions again, if the list of mentions has failed to answer.
@@ -56,9 +52,9 @@ func (p *Stream) reloadMentions(st *chat.State) (out []Told) {
 		out = append(out, p.recheckMentions(st, room)...)
 	}
 	found := p.loadMentions(st, mentions.Query{})
-	out = append(out, p.relist(st, slices.Collect(maps.Keys(found)), false)...)
-	if len(found) > 0 {
-		out = append(out, Told{Type: "mentions", Mentions: found})
+	out = append(out, p.relist(st, slices.Collect(maps.Keys(found.Mentions)), false)...)
+	if len(found.Mentions) > 0 {
+		out = append(out, found)
 	}
 	return out
 }
@@ -95,6 +91,10 @@ func (p *Stream) mentioned(st *chat.State, m *hub.Mentioned) []Told {
 	p.mentions[e.Room] = told[max(0, len(told)-view.MaxUnseen):]
 	mention := Told{Type: "mention", Room: e.Room, People: []view.Person{view.PersonOf(st, e.By)},
 		Messages: []uint64{id}}
+	isOwnGroup := func(group event.Principal) bool { return view.IsGroupOf(st, group, p.user) }
+	if slices.Contains(spans.Mentioned(m.Spans), p.user) || slices.ContainsFunc(spans.Groups(m.Spans), isOwnGroup) {
+		mention.Personal = map[event.RoomID][]uint64{e.Room: {id}}
+	}
 	out := append(p.relist(st, []event.RoomID{e.Room}, false), mention)
 	if r, _ := st.Room(e.Room); notify.WishOf(st, &r, p.user, false).Mentions {
 		out = append(out, notification(st, e, id, notify.Mention))

@@ -58,6 +58,9 @@ type Told struct {
 
 	Reactions map[uint64]*view.Reactions `json:"reactions,omitempty"` // with the type reactions: all that these messages have now
 
+	// Personal comes with state, mention and mentions: those of the mentions that are more than calls to everybody.
+	Personal map[event.RoomID][]uint64 `json:"personal,omitempty"`
+
 	// LastAt comes with state: when the newest message of each direct conversation was posted.
 	LastAt map[event.RoomID]time.Time `json:"last_at,omitempty"`
 
@@ -164,6 +167,8 @@ func (p *Stream) Encode(n *hub.Notice) (out []byte) {
 		own = p.replied(st, news)
 	case *hub.ThreadMarked:
 		own = p.threadChanged(st, n.Room, news.Root)
+	case *hub.ThreadsMoved:
+		own = p.threadsMoved(st)
 	case *hub.Marked:
 		own = p.marked(st, news)
 	case *notices.Posted:

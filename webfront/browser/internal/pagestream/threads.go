@@ -44,6 +44,22 @@ func (p *Stream) threadChanged(st *chat.State, room event.RoomID, root uint64) [
 	return []Told{{Type: "followed", Room: room, Followed: []view.FollowedThread{thread}}}
 }
 
+// threadsMoved returns the event with the threads that had unread replies, or have some now.
+func (p *Stream) threadsMoved(st *chat.State) []Told {
+	before := p.unreadThreads
+	told := Told{Type: "followed", Followed: p.loadUnreadThreads(st)}
+	for _, old := range before {
+		isSame := func(thread view.FollowedThread) bool { return thread.Room == old.Room && thread.Root == old.Root }
+		if slices.ContainsFunc(told.Followed, isSame) {
+			continue
+		}
+		for _, changed := range p.threadChanged(st, old.Room, old.Root) {
+			told.Followed = append(told.Followed, changed.Followed...)
+		}
+	}
+	return []Told{told}
+}
+
 // replied returns the events for a reply in a thread that the user follows.
 func (p *Stream) replied(st *chat.State, reply *hub.Replied) []Told {
 	e, id := reply.Event, reply.Message.MessageID

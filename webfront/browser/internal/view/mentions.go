@@ -2,6 +2,7 @@ package view
 
 import (
 	"log/slog"
+	"maps"
 	"slices"
 
 	"parley/internal/text/spans"
@@ -16,7 +17,7 @@ type MentionFinder interface {
 	NewestMentions(user event.Principal, q mentions.Query) (mentions.Found, error)
 }
 
-// MaxUnseen is how many unseen mentions a page is told of in one room: the newest ones.
+// MaxUnseen is how many unseen mentions a page is told of in one room.
 const MaxUnseen = chat.MaxSkipped
 
 // HasMentions reports whether there is a list of mentions.
@@ -66,6 +67,30 @@ func (v *Reader) FindMentions(user event.Principal, q mentions.Query) (found men
 			slog.String("user", string(user)), slog.String("error", err.Error()))
 	}
 	return found, err == nil
+}
+
+// UnseenMentions returns the mentions in the rooms of a query that were not in view, and the personal ones among them.
+// Calls to everybody get those of the MaxUnseen places of a room that personal mentions leave.
+func (v *Reader) UnseenMentions(
+	st *chat.State, user event.Principal, query mentions.Query,
+) (all, personal mentions.Found, complete bool) {
+	query.PerRoom = MaxUnseen
+	query.Window = func(id event.RoomID) mentions.Window {
+		room, _ := st.Room(id)
+		return mentions.UnseenWindow(st, &room, user)
+	}
+	all, complete = v.FindMentions(user, query)
+	if len(all) == 0 || !complete {
+		return all, nil, complete
+	}
+	query.Personal, query.Rooms = true, slices.Collect(maps.Keys(all))
+	personal, complete = v.FindMentions(user, query)
+	for room, ids := range personal {
+		calls := slices.DeleteFunc(all[room], func(id uint64) bool { return slices.Contains(ids, id) })
+		all[room] = slices.Concat(ids, calls[max(0, len(calls)+len(ids)-MaxUnseen):])
+		slices.Sort(all[room])
+	}
+	return all, personal, complete
 }
 
 // StillMentioned returns those of some messages of a room that mention the user. ids must not be empty.

@@ -79,6 +79,7 @@ type FollowedThread struct {
 	From      uint64       `json:"from,omitempty"`   // the folded replies of others from this id on are unread
 	Unread    int          `json:"unread,omitempty"` // their number, up to maxUnreadReplies
 	Offset    event.Offset `json:"offset"`           // all this is at least as new: answers can overtake events
+	Last      uint64       `json:"last,omitempty"`   // with Unread: id of the room's newest message
 }
 
 const (
@@ -110,7 +111,8 @@ func WithUnread(
 	out = FollowedThread{Room: thread.Room, Root: thread.Root, Following: thread.Following, Offset: st.Offset()}
 	out.Unread, err = index.CountUnread(thread, st.People().Find(user), maxUnreadReplies)
 	if out.Unread > 0 {
-		out.From = thread.Unread
+		room, _ := st.Room(thread.Room)
+		out.From, out.Last = thread.Unread, room.LastMessage
 	}
 	return out, err
 }

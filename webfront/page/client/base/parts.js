@@ -92,12 +92,16 @@ export const empty = (sign, title, text, ...buttons) =>
     buttons.some(Boolean) && el("div", { class: "choices" }, ...buttons),
   );
 
-/** @param {string} text is shown, and spoken, for a moment @param {number} [milliseconds] how long it stays */
-export function toast(text, milliseconds = 3000) {
+/**
+ * @param {string} text is shown, and spoken, for a moment @param {number} [milliseconds] how long it stays
+ * @param {...Element} buttons
+ */
+export function toast(text, milliseconds = 3000, ...buttons) {
   document.querySelector(".toast")?.remove();
   const view = el("p", { class: "toast", role: "status" });
   document.body.append(view);
-  requestAnimationFrame(() => view.append(text)); // screen readers say what changes in a status, not what it begins with
+  // Screen readers say what changes in a status, not what it begins with.
+  requestAnimationFrame(() => view.append(text, ...buttons));
   setTimeout(() => view.remove(), milliseconds);
 }
 

@@ -39,6 +39,7 @@ export class Conversation {
    * @param {(room: string, message: number) => void} on.unread it and those after it are to be unread again
    * @param {(room: string) => void} on.refill the timeline lacks messages
    * @param {(room: import("../server/api.js").Room) => void} on.skip the user wants all its messages to count as read
+   * @param {(room: import("../server/api.js").Room) => void} on.readReplies and the replies in its threads
    * @param {(field: import("./dividers.js").Field) => void} on.setUp opens the room's settings at a field
    * @param {(root: number, how?: import("../threads/thread.js").Opening) => void} on.openThread in the panel
    * @param {() => void} on.back @param {() => void} on.settings
@@ -452,7 +453,7 @@ export class Conversation {
     this.on.refill(line.room.id);
   }
 
-  /** markAsRead reads all messages and mentions of the room. The view stays where it is. */
+  /** markAsRead reads all messages, mentions and replies of the room. The view stays where it is. */
   markAsRead() {
     const { room } = this.state;
     if (!room) {
@@ -460,6 +461,7 @@ export class Conversation {
     }
     this.on.skip(room);
     this.on.saw(room.id, this.state.mentionsIn(room.id));
+    this.on.readReplies(room);
     this.position.newAfter = room.last;
     this.show();
     if (!this.composer.view.contains(document.activeElement)) {

@@ -112,7 +112,7 @@ export function addActions(view, m, room, me, on) {
 }
 
 /**
- * @param {Message} m @param {Room} room @param {Person} me @param {MessageActions} on
+ * @param {Message} m @param {Room} room @param {Person & {format_06?: boolean}} me @param {MessageActions} on
  * @returns {import("../base/parts.js").Item[]}
  */
 function more(m, room, me, on) {
@@ -124,6 +124,7 @@ function more(m, room, me, on) {
       on.tell(say("The browser does not let this page copy."));
     }
   };
+  const canBeUnread = !m.in_thread || (Boolean(me.format_06) && m.by.address !== me.address);
   return [
     pinItem(m, room, on),
     on.saveItem(m, room),
@@ -131,7 +132,7 @@ function more(m, room, me, on) {
     m.text !== "" && { name: say("Copy text"), icon: "copy", run: () => copy(m.text) },
     room.history &&
       !m.importer &&
-      !m.in_thread && { name: say("Mark as unread"), icon: "unread", run: () => on.unread(m) },
+      canBeUnread && { name: say("Mark as unread"), icon: "unread", run: () => on.unread(m) },
     "-",
     reportItem(m, room, me),
   ];

@@ -15,7 +15,28 @@ export class MessageKeys {
     this.leave = leave;
     this.view.addEventListener("keydown", (e) => this.#walk(e));
     this.view.addEventListener("focusin", (e) => this.#focused(e));
+    this.view.addEventListener("click", (e) => this.#tapped(e));
     revealByTap(this.view);
+  }
+
+  /**
+   * tapped gives the row of buttons to a message on a touch screen. It waits for the click, because a row that came
+   * and went with the focus would move a link from under the finger.
+   * @param {MouseEvent} e
+   */
+  #tapped({ target }) {
+    if (!(target instanceof Element) || target.closest("a, button") || !matchMedia("(pointer: coarse)").matches) {
+      return;
+    }
+    const message = target.closest("article");
+    const { top } = target.getBoundingClientRect();
+    this.view.querySelector("[data-tapped]")?.removeAttribute("data-tapped");
+    message?.setAttribute("data-tapped", "");
+    this.view.scrollTop += target.getBoundingClientRect().top - top;
+    const hidden = (message?.getBoundingClientRect().bottom ?? 0) - this.view.getBoundingClientRect().bottom;
+    if (hidden > 0 && hidden < this.view.clientHeight / 2) {
+      this.view.scrollTop += hidden;
+    }
   }
 
   reset() {
@@ -102,7 +123,7 @@ function revealByTap(list) {
   const touched = (/** @type {PointerEvent} */ e) => {
     visible =
       e.pointerType === "touch"
-        ? [...list.querySelectorAll("article:is(:hover, :focus-within)")].map((a) => a.id)
+        ? [...list.querySelectorAll("article:is(:hover, :focus-within, [data-tapped])")].map((a) => a.id)
         : null;
   };
   const clicked = (/** @type {MouseEvent} */ e) => {

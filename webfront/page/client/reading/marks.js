@@ -1,13 +1,13 @@
 // What the user does with rooms, and tells the server for all devices: reading, joining, leaving, muting.
 
 import { ask, roomPath } from "../server/api.js";
+import { newestKnown, sendRead, sendReadBeforeUpgrade } from "./catchup.js";
 import { toast } from "../base/parts.js";
 import { firstUnreadIds } from "./unread.js";
 
 /** @typedef {import("../server/api.js").Room} Room */
 
 const retryAfter = 2000; // milliseconds, if the server was busy
-const atOnce = 1000; // rooms in one request
 const maxSeen = 500; // of the messages after a read marker, the server keeps so many
 
 /**
@@ -31,11 +31,16 @@ export class Marks {
   #late = new Map();
   /** @type {Map<string, number>} the newest message of each room that the stream has told of */
   #streamed = new Map();
+  /** @type {import("./catchup.js").Undo[]} the requests that undo the last readAll */
+  #undo = [];
   held = ""; // the room that is shown, if messages were marked as unread there: they stay so until the user leaves it or writes
 
   /**
    * @param {import("../shell/state.js").State} state
-   * @param {{room: (r: Room) => void, changed: () => void}} on room: the server has answered with one; changed: something was read
+   * @param {object} on
+   * @param {(r: Room) => void} on.room the server has answered with one
+   * @param {() => void} on.changed something was read
+   * @param {() => Promise<void>} on.flushThreads the server must learn at once what the user has read in threads
    */
   constructor(state, on) {
     this.state = state;
@@ -144,6 +149,7 @@ export class Marks {
 
   /** @param {import("../server/api.js").Told} t is any event of the stream */
   heard(t) {
+    Object.entries(t.personal ?? {}).forEach(([id, mentions]) => this.state.notePersonal(id, mentions));
     t.rooms?.forEach((r) => this.#streamHas(r.id, r.last));
     Object.entries(t.last ?? {}).forEach(([id, last]) => this.#streamHas(id, last));
     Object.entries(t.aside ?? {}).forEach(([id, all]) => this.#streamHas(id, Math.max(...all)));
@@ -255,31 +261,62 @@ export class Marks {
     await this.set(id, { unread_from: message });
   }
 
-  /** @param {Room} room @returns its newest message that this tab knows of */
-  newestIn(room) {
-    return Math.max(room.last, ...this.state.mentionsIn(room.id));
-  }
-
   /**
-   * readAll marks rooms as read, and reports whether it has succeeded.
-   * @param {Room[]} rooms @param {(room: Room) => number} [upTo] returns the last message that is to be read
+   * readAll marks rooms and their threads as read, but not what arrives after the call. The stream tells the result.
+   * @param {Room[]} rooms
+   * @returns {Promise<boolean>} whether it has succeeded with something that can be undone
    */
-  async readAll(rooms, upTo = (room) => this.newestIn(room)) {
-    const waiting = (/** @type {Room} */ r) => [...firstUnreadIds(r, 1), ...this.state.mentionsIn(r.id)];
-    const due = rooms.filter((r) => waiting(r).some((id) => id <= upTo(r)));
+  async readAll(rooms, { keepMentions = false } = {}) {
+    const upTo = newestKnown(this.state, rooms);
+    const undo = [];
     try {
-      for (let i = 0; i < due.length; i += atOnce) {
-        const part = due.slice(i, i + atOnce).map((r) => [r.id, upTo(r)]);
-        await ask("POST", "/read", { rooms: Object.fromEntries(part) }); // the stream tells the result
+      await Promise.all([this.flush(), this.on.flushThreads()]); // what the user has really read is not undone
+      if (this.state.me.format_06) {
+        for await (const request of sendRead(upTo, keepMentions)) {
+          undo.push(request);
+          this.#undo = undo;
+        }
+      } else {
+        await sendReadBeforeUpgrade(this.state, upTo, keepMentions);
       }
-      if (due.some((r) => r.id === this.held)) {
+      if (upTo.has(this.held)) {
         this.held = "";
       }
-      return true;
+      return undo.length > 0;
     } catch (e) {
       failed(e);
       return false;
+    } finally {
+      this.on.changed();
     }
+  }
+
+  /** @param {Room} room that the user has marked as read in its conversation: its threads follow */
+  readReplies(room) {
+    if (this.state.threads.withUnread.some((thread) => thread.room === room.id)) {
+      this.readAll([room]);
+    }
+  }
+
+  get canUndo() {
+    return this.#undo.length > 0;
+  }
+
+  /** undo makes unread again what the last readAll has marked. After a failure, it can be called for the rest. */
+  async undo() {
+    const requests = this.#undo;
+    this.#undo = [];
+    try {
+      await this.flush(); // a read marker that came later would pass the messages again
+      while (requests.length > 0) {
+        await ask("POST", "/catch-up/undo", requests[0]);
+        requests.shift();
+      }
+    } catch (e) {
+      this.#undo = requests;
+      failed(e);
+    }
+    this.on.changed();
   }
 
   close() {

@@ -5,6 +5,21 @@ import { revisedHits } from "../search/results.js";
 
 /** @typedef {import("../search/search.js").Hit} Hit */
 
+/**
+ * groupMentions divides a list into unseen personal mentions, unseen calls to everybody, and the seen ones.
+ * @param {import("../shell/state.js").State} state @param {Hit[]} hits
+ */
+export function groupMentions(state, hits) {
+  /** @type {Record<"personal" | "calls" | "seen", Hit[]>} */
+  const groups = { personal: [], calls: [], seen: [] };
+  for (const hit of hits) {
+    const unseen = state.mentionsIn(hit.room).filter((id) => id === hit.message.id || id === hit.message.version);
+    const kind = unseen.some((id) => state.personalMentions.get(hit.room)?.has(id)) ? "personal" : "calls";
+    groups[unseen.length > 0 ? kind : "seen"].push(hit);
+  }
+  return groups;
+}
+
 /** Mentions never keeps a text that was changed, or that the user may no longer read. */
 export class Mentions {
   /** @type {Hit[]} */

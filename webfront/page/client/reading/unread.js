@@ -78,15 +78,3 @@ export const weight = (r, mentions) => Math.max(muted(r) ? 0 : unread(r), mentio
  * @param {Room} r @param {number} mentions that were not in view
  */
 export const due = (r, mentions) => (r.direct ? weight(r, mentions) : mentions);
-
-/**
- * listedUpTo returns how far a list of unread messages may mark a room as read: not past a message that came after the
- * list was drawn, unless it was on the screen.
- * @param {Room} r @param {number} counted its newest message when the list was drawn
- * @param {Set<number>} shown the messages that were on the screen
- */
-export function listedUpTo(r, counted, shown) {
-  const later = firstUnreadIds({ ...r, read: Math.max(r.read, counted) }, shown.size + 1);
-  const firstHidden = later.find((id) => !shown.has(id)) ?? Infinity;
-  return Math.max(counted, ...[...shown].filter((id) => id < firstHidden));
-}

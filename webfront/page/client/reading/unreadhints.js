@@ -31,7 +31,7 @@ class Hint {
   #reveal() {
     const { line } = this.#lines.find(({ number }) => number > 0) ?? this.#lines[0];
     line.scrollIntoView({ block: "center" });
-    line.querySelector("a")?.focus({ preventScroll: true });
+    (line.querySelector("a") ?? line.querySelector("button"))?.focus({ preventScroll: true });
   }
 }
 

@@ -4,7 +4,7 @@ import { ask } from "../server/api.js";
 import { button, el, fill } from "../base/dom.js";
 import { roomIcon, roomKind } from "./header.js";
 import { hitView } from "../search/hits.js";
-import { Mentions } from "../reading/mentions.js";
+import { groupMentions, Mentions } from "../reading/mentions.js";
 import { empty } from "../base/parts.js";
 import { reloadWhenConnected } from "../server/retry.js";
 import { say } from "../languages/words.js";
@@ -109,20 +109,28 @@ function row(chat, first) {
 /** @param {import("../shell/state.js").State} state @returns {View} */
 export function mentionsView(state) {
   const view = el("div");
+  /** @param {string} title @param {import("../search/search.js").Hit[]} hits @param {boolean} unseen */
+  const group = (title, hits, unseen) => {
+    const items = hits.map((hit) => hitView(hit, { room: state.rooms.get(hit.room), me: state.me.address }));
+    if (unseen) {
+      items.forEach((item) => item.querySelector("a")?.append(el("span", { class: "badge note" }, say("Unread"))));
+    }
+    const list = el("ul", { class: "hits" }, ...items);
+    return items.length > 0 && el("div", { class: "mention-group" }, el("h2", {}, title), list);
+  };
   const show = (/** @type {import("../search/search.js").Hit[]} */ hits) => {
-    const items = hits.map((hit) => {
-      const item = hitView(hit, { room: state.rooms.get(hit.room), me: state.me.address });
-      if (state.mentionsIn(hit.room).some((id) => id === hit.message.id || id === hit.message.version)) {
-        item.querySelector("a")?.append(el("span", { class: "badge note" }, say("Unread")));
-      }
-      return item;
-    });
+    const { personal, calls, seen } = groupMentions(state, hits);
+    const groups = [
+      group(say("To you: {0}", personal.length), personal, true),
+      group(say("To everybody: {0}", calls.length), calls, true),
+      group(say("Already read"), seen, false),
+    ];
     const none = empty(
       "at",
       say("No mentions yet"),
       say("When somebody writes @ and your name, you find the message here."),
     );
-    fill(view, items.length > 0 ? el("ul", { class: "hits" }, ...items) : none);
+    fill(view, ...groups, hits.length === 0 && none);
   };
   const fail = (/** @type {unknown} */ e) => {
     fill(view, el("p", { role: "alert", class: "said" }, e instanceof Error ? e.message : ""));

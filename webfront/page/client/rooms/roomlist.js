@@ -16,6 +16,7 @@ import { Switcher } from "../search/switcher.js";
 import { due, muted, unread, weight } from "../reading/unread.js";
 import { UnreadHints } from "../reading/unreadhints.js";
 import { userIsIdle } from "../reading/watching.js";
+import { markAllAsRead } from "../reading/unreadview.js";
 import { say } from "../languages/words.js";
 
 /** @typedef {import("../server/api.js").Room} Room */
@@ -160,12 +161,6 @@ export class RoomList {
   /** mine has the user's rooms in the order of the list, including those that it hides. */
   get mine() {
     return Object.values(this.#sections()).flat();
-  }
-
-  /** unreadRooms has those with unread messages: direct conversations, then rooms with mentions, then the others. */
-  get unreadRooms() {
-    const urgent = (/** @type {Room} */ r) => Number(this.#due(r) > 0);
-    return this.mine.filter((r) => this.#weight(r) > 0).sort((a, b) => urgent(b) - urgent(a));
   }
 
   /** @param {Room} r */
@@ -417,7 +412,7 @@ export class RoomList {
     };
     return [
       { name: say("Next unread room (Alt+Shift+↓)"), icon: "down", run: () => this.#go(1, true) },
-      { name: say("Mark all as read"), icon: "check", run: () => this.#markAllAsRead() },
+      { name: say("Mark all as read"), icon: "check", run: () => markAllAsRead(this.chat) },
       { name: say("Show only unread rooms"), icon: "unread", checked, run: toggle },
       compactItem(this.chat),
       this.chat.state.me.keeps_sidebar && {
@@ -426,12 +421,6 @@ export class RoomList {
         run: () => this.#createSection(),
       },
     ];
-  }
-
-  async #markAllAsRead() {
-    const { marks, threadMarks, state } = this.chat;
-    const newest = (/** @type {string} */ room) => state.rooms.get(room)?.last ?? 0;
-    await Promise.all([marks.readAll(this.mine), threadMarks.markAllAsRead(newest)]);
   }
 
   find() {

@@ -11,6 +11,7 @@ import { say } from "../languages/words.js";
  *   sections?: import("../rooms/roomorder.js").OwnSection[]}} Preferences
  * @typedef {Person & {domain: string, message_bytes: number, file_bytes: number, direct?: boolean, preferences?: Preferences, story_bytes: number,
  *   password?: boolean, directory?: string, archived?: boolean, format_05?: boolean, title?: string, status?: string, fixed_title?: boolean,
+ *   format_06?: boolean,
  *   email?: string, has_role?: boolean, may_invite?: boolean, fixed_picture?: boolean, must_enrol?: boolean, nameless?: boolean,
  *   keeps_language?: boolean, keeps_sidebar?: boolean}} Me
  * @typedef {{id: string, name: string, size: number, type?: string, width?: number, height?: number}} Shared
@@ -29,7 +30,8 @@ import { say } from "../languages/words.js";
  * @typedef {{emoji: string, count: number, people?: Person[]}} Reaction
  * @typedef {{offset: number, list: Reaction[], mine?: string[]}} Reactions
  * @typedef {{offset: number, count: number, last_at?: string, people?: Person[]}} Replies
- * @typedef {{room: string, root: number, following: boolean, from?: number, unread?: number, offset: number}} FollowedThread
+ * @typedef {{room: string, root: number, following: boolean, from?: number, unread?: number, last?: number,
+ *   offset: number}} FollowedThread
  * @typedef {Person & {title?: string, status?: string}} Profile
  * @typedef {{from: string, to: string, zone: string}} QuietHours
  * @typedef {{room: string, message: number}} SavedMessage
@@ -39,7 +41,7 @@ import { say } from "../languages/words.js";
  * @typedef {{type: string, room: string, me: Me, rooms: Room[], message: Message, people: Person[], messages: number[], text?: string, spans?: Span[],
  *   last: Record<string, number>, mentions?: Record<string, number[]>, gone?: string[], aside: Record<string, number[]>,
  *   reactions: Record<string, Reactions>, threads?: Record<string, Replies>, followed?: FollowedThread[],
- *   folded?: Record<string, number[]>,
+ *   folded?: Record<string, number[]>, personal?: Record<string, number[]>,
  *   reason?: string, last_at?: Record<string, string>, id_floor?: number, reports_wait?: boolean,
  *   counts?: Record<string, number>, topic_feed?: string,
  *   matches?: (import("../topicfeeds/matchlist.js").Match & {topic_feeds: string[]})[],

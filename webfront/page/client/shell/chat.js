@@ -72,7 +72,9 @@ export class Chat {
       this.notices.read();
       this.list.show();
     };
-    this.marks = new Marks(this.state, { room: (r) => this.took(r), changed: read });
+    /** @type {() => Promise<void>} */
+    const flushThreads = () => this.threadMarks.flush();
+    this.marks = new Marks(this.state, { room: (r) => this.took(r), changed: read, flushThreads });
     this.threadMarks = new ThreadMarks(this.state.threads, (id) => {
       this.changes.add(id);
       this.draw();
@@ -120,6 +122,7 @@ export class Chat {
       unread: (id, message) => this.marks.unreadFrom(id, message),
       refill: (id) => this.refill(id),
       skip: (room) => this.marks.skip(room),
+      readReplies: (room) => this.marks.readReplies(room),
       setUp: (field) => this.edit(this.state.current, field),
       openThread: (root, how) => this.thread.show(root, how),
       back: () => this.backToList(),

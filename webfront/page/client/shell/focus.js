@@ -48,6 +48,18 @@ function scrollMessages(e) {
   }
 }
 
+/**
+ * enterListFromBelow lets Shift+Tab stop at the list of messages, and not at a button far above its newest message.
+ * Tab leads on to such buttons.
+ * @param {FocusEvent} e
+ */
+function enterListFromBelow({ target, relatedTarget }) {
+  const list = target instanceof Element && !target.closest("article") ? target.closest(".messages") : null;
+  if (list instanceof HTMLElement && relatedTarget instanceof Node && !list.contains(relatedTarget)) {
+    list.focus({ preventScroll: true });
+  }
+}
+
 /** @param {AbortSignal} signal ends the listeners on the window */
 export function keepBoxReady(signal) {
   let device = "keyboard"; // or the type of the pointer, with which the last action has begun
@@ -88,7 +100,14 @@ export function keepBoxReady(signal) {
     }
   };
 
+  let tabsBack = false; // Shift+Tab is down
+  const noteKey = (/** @type {Event} */ e) => {
+    tabsBack = e instanceof KeyboardEvent && e.type === "keydown" && e.key === "Tab" && e.shiftKey;
+  };
+
   const early = { signal, capture: true };
+  ["keydown", "keyup", "pointerdown"].forEach((type) => addEventListener(type, noteKey, early));
+  addEventListener("focusin", (e) => tabsBack && enterListFromBelow(e), early);
   addEventListener("pointerdown", used, early);
   addEventListener("keydown", used, early);
   addEventListener("pointerdown", entered, early);

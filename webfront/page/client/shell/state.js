@@ -1,7 +1,7 @@
 // What this tab knows of the user's rooms. Chat writes what the server tells; the parts of the page draw from it.
 
 import { FollowedThreads } from "../threads/followed.js";
-import { noteFolded, noteRanges } from "../reading/unread.js";
+import { muted, noteFolded, noteRanges } from "../reading/unread.js";
 import { LinkedMessages } from "../messages/linked.js";
 import { Timeline } from "../messages/timeline.js";
 
@@ -16,6 +16,8 @@ export class State {
   people = new Map();
   /** @type {Map<string, number[]>} messages that mention the user and were not in view yet, by room */
   mentions = new Map();
+  /** @type {Map<string, Set<number>>} those of them that are more than calls to everybody */
+  personalMentions = new Map();
   threads = new FollowedThreads();
   /** @type {string | null} id of the room that is shown */
   current = null;
@@ -59,7 +61,18 @@ export class State {
 
   /** unreadReplies is the number of unread replies in the threads that the user follows in their rooms. */
   get unreadReplies() {
-    return this.threads.total((id) => this.known([id]).some((r) => !r.gone && !r.visitor && r.may_enter));
+    return this.threads.total((id) => this.countsRepliesIn(id));
+  }
+
+  /** @param {string} room */
+  countsRepliesIn(room) {
+    return this.known([room]).some((r) => !r.gone && !r.visitor && r.may_enter && !muted(r));
+  }
+
+  /** @param {string} room @param {number[]} mentions */
+  notePersonal(room, mentions) {
+    const unseen = this.mentionsIn(room).filter((id) => this.personalMentions.get(room)?.has(id));
+    this.personalMentions.set(room, new Set([...unseen, ...mentions]));
   }
 
   /** @param {string} room @param {(id: number) => boolean} over the mention needs no attention any more */

@@ -46,7 +46,10 @@ export function applyEvent(chat, t) {
       chat.frame.shown?.mentioned?.();
       break;
     case "followed":
-      t.followed?.forEach((thread) => chat.state.threads.take(thread));
+      for (const thread of t.followed ?? []) {
+        chat.state.threads.take(thread);
+        chat.changes.add(thread.room);
+      }
       break;
     case "notify":
       chat.notices.notify(t);

@@ -23,7 +23,15 @@ export class FollowedThreads {
     const key = keyOf(thread.room, thread.root);
     if (thread.offset >= (this.#told.get(key)?.offset ?? 0)) {
       this.#told.set(key, thread);
+      // What the server takes for read can be marked as unread again, on any device.
+      this.keepSeen(thread.room, thread.root, (id) => id >= (thread.from || Infinity));
     }
+  }
+
+  /** @param {string} room @param {number} root @param {(id: number) => boolean} keeps a reply that was in view */
+  keepSeen(room, root, keeps) {
+    const seen = this.#seen.get(keyOf(room, root));
+    seen?.forEach((id) => keeps(id) || seen.delete(id));
   }
 
   /** @param {string} room @param {number} root */

@@ -66,6 +66,7 @@ export class ThreadPanel {
       ...conversation.list.on,
       reply: (m) => this.composer.reply(m),
       edit: (m) => this.composer.beginEdit(m),
+      unread: (m) => (m.in_thread ? this.reader.markAsUnread(m.id) : conversation.list.on.unread(m)),
       rewrite: (d) => this.#rewrite(d),
       sendAnew: (d) => {
         chat.outbox.drop(d);
@@ -372,6 +373,7 @@ export class ThreadPanel {
   #send(what) {
     const { state, outbox } = this.chat;
     const line = state.timeline(state.current ?? ""); // the panel may have closed while the box loaded the emoji
+    this.reader.held = false;
     if (!what.replaces && this.reader.catchingUp) {
       toast(say("Your message goes below the unread ones."));
     } else if (!what.replaces) {

@@ -10,6 +10,8 @@ export class ThreadMarks {
   #untold = new Map();
   #timer = 0;
   #toldAt = 0;
+  /** @type {Promise<unknown>} the positions that are on their way */
+  #sent = Promise.resolve();
 
   /** @param {import("./followed.js").FollowedThreads} followed @param {(room: string) => void} changed */
   constructor(followed, changed) {
@@ -17,7 +19,10 @@ export class ThreadMarks {
     this.changed = changed;
   }
 
-  /** @param {string} room @param {number} root @param {{following?: boolean, read?: number}} change */
+  /**
+   * @param {string} room @param {number} root
+   * @param {{following?: boolean, read?: number, unread_from?: number}} change
+   */
   async #send(room, root, change) {
     const path = `${roomPath(room)}/posts/${root}/thread`;
     this.followed.take(await ask("PUT", path, change, { keepalive: true }));
@@ -34,12 +39,11 @@ export class ThreadMarks {
     return this.#send(room, root, { read: upTo }).catch(failed);
   }
 
-  /** @param {(room: string) => number} newest returns the id of the last message that the tab knows of */
-  async markAllAsRead(newest) {
-    const due = this.followed.withUnread.map(({ room, root }) => ({ room, root, upTo: newest(room) }));
-    for (const { room, root, upTo } of due) {
-      await this.markAsRead(room, root, upTo);
-    }
+  /** @param {string} room @param {number} root @param {number} first reply that is unread again */
+  async markAsUnread(room, root, first) {
+    await this.flush(); // a read position must not overtake
+    this.followed.keepSeen(room, root, (id) => id < first);
+    await this.#send(room, root, { unread_from: first }).catch(failed);
   }
 
   /** @param {string} room @param {number} root @param {number} read id of the reply up to which all were in view */
@@ -62,7 +66,8 @@ export class ThreadMarks {
     this.#untold.clear();
     const tell = (/** @type {typeof due[0]} */ { room, root, read }) =>
       this.#send(room, root, { read }).catch((e) => e.again && this.read(room, root, read));
-    await Promise.all(due.map(tell));
+    this.#sent = Promise.all([this.#sent, ...due.map(tell)]).then(() => {});
+    await this.#sent;
   }
 
   close() {

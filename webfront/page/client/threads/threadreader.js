@@ -3,11 +3,12 @@
 
 import { NewLine } from "../messages/dividers.js";
 import { el, fill, renew } from "../base/dom.js";
+import { Following } from "../reading/following.js";
 import { Signposts } from "../reading/signposts.js";
 import { ThreadPosition } from "./threadposition.js";
 import { isRead, unread } from "../reading/unread.js";
 import { Viewport } from "../reading/viewport.js";
-import { dialogCoversMessages, onUserReturn, userIsWatching } from "../reading/watching.js";
+import { dialogCoversMessages, onUserReturn, userIsIdle, userIsWatching } from "../reading/watching.js";
 
 /**
  * @typedef {import("../server/api.js").Message} Message
@@ -26,6 +27,7 @@ export class ThreadReader {
   #position = new ThreadPosition();
   /** @type {Anchor | undefined} where the user was before */
   #resumed;
+  held = false; // replies were marked as unread: they stay so until the user leaves the thread or writes
 
   /**
    * @param {import("../shell/chat.js").Chat} chat
@@ -38,6 +40,7 @@ export class ThreadReader {
     this.loadEarlier = loadEarlier;
     this.list = el("div", { class: "messages", tabindex: "0", onscroll: () => this.#read() });
     this.viewport = new Viewport(this.list, "t");
+    this.following = new Following(this.viewport, () => this.#read());
     this.newLine = new NewLine(() => this.markAsRead());
     this.signposts = new Signposts({
       toUnread: () => this.#toUnread(),
@@ -56,7 +59,9 @@ export class ThreadReader {
     this.#resumed = resumed;
     this.#position = new ThreadPosition();
     this.#position.newFrom = resumed?.newFrom ?? 0;
+    this.held = false;
     this.viewport.reset();
+    this.following.reset();
     this.signposts.clear();
     fill(this.list);
   }
@@ -96,7 +101,7 @@ export class ThreadReader {
     );
   }
 
-  /** draw shows the thread. What the user reads stays put, and the end is followed only up to an unseen reply. */
+  /** draw shows the thread. What the user reads stays put, and a hidden list stops at the first unseen reply. */
   draw() {
     const { list, viewport } = this;
     const thread = this.#thread;
@@ -115,13 +120,33 @@ export class ThreadReader {
     if (resumeAt) {
       viewport.put(resumeAt.id, resumed.offset);
     } else if (unseen && viewport.atEnd && viewport.beginsAbove(unseen)) {
-      this.#stopAt(thread, unseen);
+      this.#leavesView(thread, unseen);
     }
     if (!position.placed) {
       position.placed = true;
       this.chat.conversation.linkFocus.give("thread", list.querySelector("#t" + viewport.anchor?.id));
     }
+    if (this.following.resumes({ visible: this.#visible, watching: userIsWatching(), idle: userIsIdle() })) {
+      viewport.toEnd();
+    }
     this.#read();
+  }
+
+  /** @param {ThreadMessages} thread @param {number} unseen a reply that newer ones push out of the view */
+  #leavesView(thread, unseen) {
+    const { placed } = this.#position;
+    if (!placed || !this.#visible) {
+      this.#stopAt(thread, unseen);
+      this.following.noteStop(placed);
+    } else if (this.following.noteRush() && this.#watching) {
+      this.#position.newFrom = unseen;
+      renew(this.list, ...this.elements(thread));
+      this.viewport.toEnd();
+    }
+  }
+
+  get #visible() {
+    return !document.hidden && this.viewport.visible;
   }
 
   /** @param {ThreadMessages} thread @param {number} id of the reply that goes to the top, below the line "New" */
@@ -200,7 +225,7 @@ export class ThreadReader {
     const { ended } = viewport.seen();
     if (this.#watching) {
       position.see(ended);
-      if (this.chat.marks.held !== this.#thread.line.room.id) {
+      if (!this.held && !this.following.rushing && this.chat.marks.held !== this.#thread.line.room.id) {
         this.#markSeen(this.#unread().filter((m) => ended.includes(m.id)));
       }
     }
@@ -237,6 +262,7 @@ export class ThreadReader {
   #readAll() {
     const thread = this.#thread;
     const newest = [...(thread?.outline ?? []), ...this.#messages().filter((m) => this.#isReplyOfOthers(m))].at(-1);
+    this.held = false;
     this.chat.marks.held = "";
     this.#markSeen([...this.unreadEarlier(), ...this.#unread()]);
     if (thread && newest && this.chat.state.threads.unreadFrom(thread.line.room.id, thread.root) < thread.earlier) {
@@ -251,6 +277,15 @@ export class ThreadReader {
   markAsRead() {
     this.#position.newFrom = 0;
     this.#readAll();
+  }
+
+  /** @param {number} first folded reply that is unread again */
+  markAsUnread(first) {
+    if (this.#thread) {
+      this.held = true;
+      this.#position.newFrom = first;
+      this.chat.threadMarks.markAsUnread(this.#thread.line.room.id, this.#thread.root, first);
+    }
   }
 
   #toNewest() {
@@ -268,6 +303,7 @@ export class ThreadReader {
     }
     const [first] = this.#unreadReplies();
     if (this.#thread && first) {
+      this.following.reset();
       this.#stopAt(this.#thread, first);
       this.#read();
     }

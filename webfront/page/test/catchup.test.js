@@ -1,0 +1,84 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { alice, room } from "./browser.mjs";
+
+import { inParts, newestKnown, waitingIn } from "../client/reading/catchup.js";
+import { Marks } from "../client/reading/marks.js";
+import { State } from "../client/shell/state.js";
+
+function desk(me = { ...alice, format_06: true }) {
+  const state = new State(me);
+  const rooms = {
+    plain: {},
+    read: { read: 3 },
+    muted: { notify: "none" },
+    replies: { read: 3 },
+    called: {},
+    named: {},
+    direct: { direct: true },
+  };
+  Object.entries(rooms).forEach(([id, more]) =>
+    state.setRoom(room({ id, last: 3, last_new: 3, may_enter: true, ...more })),
+  );
+  state.mentions.set("called", [1, 2]).set("named", [2]);
+  state.notePersonal("named", [2]);
+  for (const id of ["replies", "muted"]) {
+    state.threads.take({ room: id, root: 1, following: true, from: 2, unread: 2, last: 4, offset: 1 });
+  }
+  const marks = new Marks(state, { room() {}, changed() {}, async flushThreads() {} });
+  return { state, marks, rooms: [...state.rooms.values()] };
+}
+
+function recordRequests(t) {
+  const requests = [];
+  t.mock.method(globalThis, "fetch", async (url, { body }) => {
+    requests.push([url.replace("/chat/v1", ""), JSON.parse(body)]);
+    return Response.json({ rooms: [{ part: requests.length }] });
+  });
+  return requests;
+}
+
+test("personal mentions come before calls to everybody, and the replies of a muted room do not count", () => {
+  const { state, rooms } = desk();
+  const order = waitingIn(state, rooms).map((waiting) => waiting.room.id);
+  assert.deepEqual(order, ["direct", "named", "called", "plain", "replies"]);
+  assert.equal(state.unreadReplies, 2);
+});
+
+test("a reply that is counted already is marked, even if its room has not heard of it", () => {
+  const { state, rooms } = desk();
+  assert.equal(newestKnown(state, rooms).get("replies"), 4);
+});
+
+test("large items make smaller requests", () => {
+  const sizes = inParts(Array(5).fill("x".repeat(90_000))).map((part) => part.length);
+  assert.deepEqual(sizes, [2, 2, 1]);
+});
+
+test("all of 1,001 rooms are marked as they were at the click, and all are undone", async (t) => {
+  const { marks } = desk();
+  const requests = recordRequests(t);
+  const rooms = Array.from({ length: 1001 }, (_, i) => room({ id: "r" + i, last: 3 }));
+  const marked = marks.readAll(rooms, { keepMentions: true });
+  rooms[1000].last = 4;
+  assert.equal(await marked, true);
+  await marks.undo();
+  assert.deepEqual(requests.slice(1), [
+    ["/catch-up", { rooms: { r1000: 3 }, keep_mentions: true }],
+    ["/catch-up/undo", { rooms: [{ part: 1 }] }],
+    ["/catch-up/undo", { rooms: [{ part: 2 }] }],
+  ]);
+  assert.equal(marks.canUndo, false);
+});
+
+test("before the upgrade is finished, mentions are kept and threads are read, without undo", async (t) => {
+  const { state, marks } = desk(alice);
+  const requests = recordRequests(t);
+  assert.equal(await marks.readAll(state.known(["plain", "named", "replies"]), { keepMentions: true }), false);
+  assert.deepEqual(requests, [
+    ["/read", { rooms: { plain: 3 } }],
+    ["/rooms/named/read", { id: 3, skipped: [2], visit: true }],
+    ["/rooms/replies/posts/1/thread", { read: 4 }],
+  ]);
+});
