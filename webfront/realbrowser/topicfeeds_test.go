@@ -56,6 +56,7 @@ func TestTopicFeedsInTheBrowser(t *testing.T) {
 	s.saveSearch()
 	s.builtIn()
 	s.whileIdle()
+	s.backFromRoom()
 	s.ownWindow()
 	s.noErrors()
 	s.quiet = true // the browser reports each refusal as an error
@@ -102,17 +103,32 @@ func (s *topicScene) whileIdle() {
 	}
 	s.find(topicMatch("coupon 30"))
 	s.find(topicFeedLink("Bonds", 30))
-	s.wait("the newest match to be in view", func() (inView bool) {
-		s.run(&inView, `const newest = document.querySelector(".topic-feed .hits > li:last-child");
-			return newest.getBoundingClientRect().bottom <= innerHeight`)
-		return inView
-	})
+	s.matchInView("coupon 30")
 	s.press(shiftKey)
 	s.find(topicFeedLink("Bonds", 0))
 }
 
-// countNotifications makes the page note its notifications in the storage that all windows share. It has no service
-// worker then, through which windows would see each other's notifications.
+func (s *topicScene) matchInView(text string) {
+	s.t.Helper()
+	row := map[string]string{elementKey: s.find(topicMatch(text))}
+	s.wait(text+" to be in view", func() (inView bool) {
+		s.run(&inView, `const { top, bottom } = arguments[0].getBoundingClientRect();
+			return top >= 0 && bottom <= innerHeight`, row)
+		return inView
+	})
+}
+
+func (s *topicScene) backFromRoom() {
+	s.click(topicMatch("coupon 2") + "//a")
+	s.find(article("coupon 2"))
+	s.call("POST", "/back", nil, nil)
+	s.matchInView("coupon 2")
+	s.click(`//button[@aria-label="Newest messages"]`)
+	s.matchInView("coupon 30")
+}
+
+// countNotifications makes the page note its notifications in the storage that all windows share. As without a service
+// worker, windows do not see each other's notifications.
 func (s *topicScene) countNotifications() {
 	s.run(nil, `ServiceWorkerRegistration.prototype.getNotifications = async () => [];
 		ServiceWorkerRegistration.prototype.showNotification = async (title, { body }) =>

@@ -22,7 +22,7 @@ function arrival(found, withText = true) {
 }
 
 const loaderOf = (isShown = () => true) =>
-  new MatchLoader("bonds", { isShown, readingAt: () => 0, changed: () => null });
+  new MatchLoader("bonds", { isShown, readingAt: () => Infinity, changed: () => null });
 
 test("50,000 arrivals leave a bounded list, which continues where it was cut", () => {
   const list = new MatchList("bonds");

@@ -32,7 +32,7 @@ export class MatchLoader {
    * @param {string} id of the topic feed
    * @param {object} view
    * @param {() => boolean} view.isShown
-   * @param {() => number} view.readingAt the offset of the first match on the screen
+   * @param {() => number} view.readingAt the offset of the first match on the screen; Infinity: the newest suffice
    * @param {() => void} view.changed
    */
   constructor(id, view) {
@@ -122,7 +122,7 @@ export class MatchLoader {
   /** readNewest replaces the list. It reads as far back as the user is reading. */
   async #readNewest() {
     const { list } = this;
-    const reach = list.following ? Infinity : this.view.readingAt();
+    const reach = this.view.readingAt();
     /** @type {Page[]} */
     const pages = [];
     let before = 0;
@@ -140,6 +140,7 @@ export class MatchLoader {
       throw e;
     }
     list.clear();
+    list.following &&= reach === Infinity; // so that it keeps all pages
     this.#addPage({ hits: pages.flatMap((page) => page.hits), before });
     this.loaded = true;
     this.seen = pages[0].seen ?? 0;

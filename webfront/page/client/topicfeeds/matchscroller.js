@@ -5,6 +5,9 @@ import { say } from "../languages/words.js";
 
 const nearEnd = 8; // pixels
 
+/** @param {Element | undefined} row */
+const offsetOf = (row) => Number(row?.getAttribute("data-offset") ?? Infinity);
+
 export class MatchScroller {
   #rows = el("ul", { class: "hits" });
   #top = 0; // where the list was scrolled to when it was last looked at
@@ -28,6 +31,17 @@ export class MatchScroller {
   get rowsFromTop() {
     const { top } = this.view.getBoundingClientRect();
     return [...this.#rows.children].filter((row) => row.getBoundingClientRect().bottom > top);
+  }
+
+  /** readingAt is the offset of the first match on the screen, or Infinity at the end. */
+  get readingAt() {
+    return this.list.following ? Infinity : offsetOf(this.rowsFromTop[0]);
+  }
+
+  /** @param {number} offset that readingAt had */
+  returnTo(offset) {
+    [...this.#rows.children].find((row) => offsetOf(row) >= offset)?.scrollIntoView();
+    this.#followScrolling();
   }
 
   /** @param {Element[]} rows */

@@ -1,13 +1,13 @@
 // The user's topic feeds in the side bar. The server counts their new matches. Views and forms are loaded on demand.
 
+import { prefer } from "../account/account.js";
 import { button, el, fill, renew, setText } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { empty, iconButton, toast } from "../base/parts.js";
 import { say } from "../languages/words.js";
+import { count as countBadge, ListSection } from "../rooms/listsection.js";
 
 /** @typedef {import("../server/api.js").TopicFeed} TopicFeed */
-
-const collapsedKey = "topic-feeds-collapsed";
 
 /** @param {string} id */
 export const topicFeedAddress = (id) => "#/topicfeed/" + id;
@@ -16,26 +16,27 @@ export const topicFeedAddress = (id) => "#/topicfeed/" + id;
 export const topicFeedName = (feed) => feed.name || (feed.id === "words" ? say("My words") : say("High importance"));
 
 /** @param {number} n */
-const countBadge = (n) => el("span", { class: "count", "data-count": n > 99 ? "99+" : n, hidden: n === 0 });
-
-/** @param {number} n */
 const countText = (n) => (n > 0 ? say("New matches: {0}", n > 99 ? "99+" : n) : "");
 
 export class TopicFeeds {
   /** @type {Record<string, number>} new matches, by the id of a topic feed */
   counts = {};
   watched = ""; // the topic feed whose newest match the user is looking at
-  #list = el("ul", { "aria-label": say("Topic feeds") });
-  #toggle = button("", () => this.#collapse(), { class: "entry fold" });
+  /** @type {{entry: string, readingAt: number, seen: number} | undefined} where Back leads in the last one shown */
+  lastVisit;
+  #section = new ListSection("topic-feeds", say("Topic feeds"));
+  view = this.#section.view;
   /** @type {Map<string, HTMLLIElement>} a line outlasts its count, and so keeps the focus */
   #lines = new Map();
 
   /** @param {import("../shell/chat.js").Chat} chat */
   constructor(chat) {
     this.chat = chat;
-    const add = iconButton("plus", say("New topic feed"), () => this.create(""));
-    const header = el("header", {}, el("h2", { class: "grow" }, this.#toggle), add);
-    this.view = el("div", { class: "topic-feeds", hidden: true }, header, this.#list);
+    const { header, items, toggle } = this.#section;
+    header.append(iconButton("plus", say("New topic feed"), () => this.create("")));
+    toggle.addEventListener("click", () => this.#toggle());
+    items.className = "";
+    this.view.className = "topic-feeds";
   }
 
   /** all is empty until the pool's upgrade is finished. */
@@ -65,8 +66,13 @@ export class TopicFeeds {
     }
   }
 
-  #collapse() {
-    this.chat.drafts.write(collapsedKey, this.#list.hidden ? "" : "yes");
+  get #collapsed() {
+    return Boolean(this.chat.state.me.preferences?.collapsed?.includes(this.#section.id));
+  }
+
+  async #toggle() {
+    const { id } = this.#section;
+    await prefer(this.chat.state, this.#collapsed ? { expand: id } : { collapse: id }).catch((e) => toast(e.message));
     this.show();
   }
 
@@ -76,16 +82,12 @@ export class TopicFeeds {
   }
 
   show() {
-    const collapsed = Boolean(this.chat.drafts.read(collapsedKey));
+    const collapsed = this.#collapsed;
     const total = collapsed ? this.all.reduce((sum, feed) => sum + this.#count(feed), 0) : 0;
     this.view.hidden = this.all.length === 0;
-    this.#list.hidden = collapsed;
-    this.#toggle.setAttribute("aria-expanded", String(!collapsed));
-    this.#toggle.setAttribute("aria-description", countText(total));
-    const title = el("span", { class: "name cut" }, say("Topic feeds"));
-    renew(this.#toggle, icon("down"), title, countBadge(total));
+    this.#section.showToggle(collapsed, { unread: total, due: total, mentions: 0 });
     this.#lines = new Map(this.all.map((feed) => [feed.id, this.#line(feed)]));
-    renew(this.#list, ...this.#lines.values());
+    renew(this.#section.items, ...(collapsed ? [] : this.#lines.values()));
   }
 
   /** @param {TopicFeed} feed */

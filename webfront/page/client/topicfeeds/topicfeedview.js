@@ -31,6 +31,9 @@ export class TopicFeedView {
   #none = el("div");
   #newest = button(icon("down"), () => this.#showNewest(), { class: "newest", "aria-label": say("Newest messages") });
   #newestDrawn = 0; // an offset
+  /** @type {import("./topicfeeds.js").TopicFeeds["lastVisit"]} to which Back has led, until its matches are drawn */
+  #resumed;
+  #newAfter = Infinity; // the offset up to which the user had seen the matches before this visit
 
   /**
    * @param {import("../shell/chat.js").Chat} chat @param {string} id
@@ -42,11 +45,13 @@ export class TopicFeedView {
     this.id = id;
     this.tools = tools;
     this.closed = closed;
+    this.entry = chat.navigation.key;
+    this.#resumed = chat.topicFeeds.lastVisit?.entry === this.entry ? chat.topicFeeds.lastVisit : undefined;
     this.marker = new SeenMarker(id);
     /** @type {MatchLoader} */
     this.loader = new MatchLoader(id, {
       isShown: () => !closed.aborted && !document.hidden && Boolean(this.#feed),
-      readingAt: () => Number(this.scroller.rowsFromTop[0]?.getAttribute("data-offset") ?? Infinity),
+      readingAt: () => this.#resumed?.readingAt ?? this.scroller.readingAt,
       changed: () => this.draw(),
     });
     const above = el("div", { class: "start" }, this.#none, this.#earlier);
@@ -77,6 +82,7 @@ export class TopicFeedView {
     addEventListener("pagehide", () => this.marker.flush(), { signal });
     signal.addEventListener("abort", () => {
       this.chat.topicFeeds.watched = "";
+      this.chat.topicFeeds.lastVisit = { entry: this.entry, readingAt: this.scroller.readingAt, seen: this.#newAfter };
       if (!this.chat.listeners.signal.aborted) {
         this.marker.flush();
       }
@@ -129,12 +135,19 @@ export class TopicFeedView {
     }
     const { list, loaded } = this.loader;
     const matches = this.#feed && loaded ? list.matches : [];
+    if (loaded) {
+      this.#newAfter = Math.min(this.#newAfter, this.loader.seen, this.#resumed?.seen ?? Infinity);
+    }
     this.loader.resume();
     this.answer.draw();
     this.#rows = new Map(matches.flatMap((m) => (m.hit ? [[matchKey(m), this.#row(m, m.hit)]] : [])));
     this.#rows.forEach(({ row }, key) => row.classList.toggle("answered", key === this.answer.matchKey));
     this.#drawNotes(matches.length);
     this.scroller.show([...this.#rows.values()].map(({ row }) => row));
+    if (loaded && this.#resumed) {
+      this.scroller.returnTo(this.#resumed.readingAt);
+      this.#resumed = undefined;
+    }
     this.#newest.hidden = list.following;
     this.#announce(matches.filter((match) => match.hit).at(-1));
     this.#noteSeen();
@@ -153,7 +166,7 @@ export class TopicFeedView {
     const row = hitView({ ...hit, name }, { words: this.#words, room, me: state.me.address });
     const head = /** @type {HTMLAnchorElement} */ (row.querySelector("a.head"));
     const arrivesInView = match.offset > this.loader.asOf && topicFeeds.watched === this.id && userIsWatching();
-    if (this.#isNew(match) && !arrivesInView) {
+    if (this.#isNew(match, this.#newAfter) && !arrivesInView) {
       head.append(el("span", { class: "badge fresh" }, say("New")));
     }
     if (inOwnWindow()) {
@@ -169,9 +182,9 @@ export class TopicFeedView {
     return { shows, row: known?.row.isEqualNode(row) ? known.row : row };
   }
 
-  /** @param {Match} match */
-  #isNew({ offset, hit }) {
-    return offset > this.loader.seen && hit?.message.by.address !== this.chat.state.me.address;
+  /** @param {Match} match @param {number} [seen] an offset */
+  #isNew({ offset, hit }, seen = this.loader.seen) {
+    return offset > seen && hit?.message.by.address !== this.chat.state.me.address;
   }
 
   /** @param {number} count of the matches */
