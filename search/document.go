@@ -30,6 +30,8 @@ const (
 	tagAside  = "\x07" // only auditors find the document
 	tagSplit  = "\x08" // invisible characters split a word so often that the document lacks some of its terms
 	firstTerm = " "
+
+	tagImportant = "\x09"
 )
 
 const (
@@ -136,6 +138,18 @@ func textsOf(m *event.ChatMessage) (users, auditors string) {
 	return users, users
 }
 
+// filterTags returns the tags by which filters select a message. The first is that of its room.
+func filterTags(room event.RoomID, m *event.ChatMessage) []string {
+	tags := []string{roomTag(room), authorTag(m.By)}
+	if slices.ContainsFunc(m.Links, func(l event.Link) bool { return l.Kind == event.LinkFile }) {
+		tags = append(tags, tagFile)
+	}
+	if m.Alert {
+		tags = append(tags, tagImportant)
+	}
+	return tags
+}
+
 // messageDocument does without Bleve's mapping and analyzers, which cost more than the indexing itself.
 func messageDocument(e *event.Envelope, m *event.ChatMessage, text string, aside bool) *document.Document {
 	f := &field{terms: make(index_api.TokenFrequencies, min(len(text)/5, 100)+4), row: make([]byte, 0, len(text)+32)}
@@ -151,14 +165,11 @@ func messageDocument(e *event.Envelope, m *event.ChatMessage, text string, aside
 	for _, t := range joined {
 		f.terms[t] = present
 	}
-	for _, t := range []string{roomTag(e.Room), authorTag(m.By), periodTag(m.At), blockTag(e.Offset)} {
+	for _, t := range append(filterTags(e.Room, m), periodTag(m.At), blockTag(e.Offset)) {
 		f.terms[t] = present
 	}
 	if e.Kind() == event.KindMessageImported {
 		f.terms[tagImport], f.terms[eraTag(m.At)] = present, present
-	}
-	if slices.ContainsFunc(m.Links, func(l event.Link) bool { return l.Kind == event.LinkFile }) {
-		f.terms[tagFile] = present
 	}
 	if aside {
 		f.terms[tagAside] = present

@@ -33,7 +33,7 @@ const (
 )
 
 // MessageQuery selects messages. It ignores case, accents and variants of letters. Without a word it selects all messages
-// of the authors, of the period, or with a file.
+// that pass its filters.
 type MessageQuery struct {
 	Text    string // words, and phrases in quotes
 	Match   Match
@@ -51,6 +51,49 @@ type MessageQuery struct {
 	Count   bool              // count all matches, for Result.Total
 	// AsOf is the last event that the answer is to know. Find waits a little for the index to get there. 0: whatever it has.
 	AsOf event.Offset
+
+	Important   bool            // only messages with high importance
+	AnyPhrase   []string        // in the place of Text: any of these, as whole words
+	NotBy       event.Principal // not under this address
+	PostedAfter event.Offset    // only messages of later events, and no imported ones; 0: all
+
+	synonyms map[string][]string
+}
+
+// SetSynonyms lets each word or phrase of Text also find the phrases that a function returns for its folded form.
+func (q *MessageQuery) SetSynonyms(of func(word string) []string) {
+	parsed, err := q.parse()
+	if err != nil { // the search will report it
+		return
+	}
+	q.synonyms = map[string][]string{}
+	parsed.WithAlternatives(func(word string) []string {
+		if phrases := of(word); len(phrases) > 0 {
+			q.synonyms[word] = phrases
+		}
+		return nil
+	})
+}
+
+func (q *MessageQuery) parse() (words.Query, error) {
+	if len(q.AnyPhrase) > 0 {
+		return words.AnyPhrase(q.AnyPhrase), nil
+	}
+	switch q.Match {
+	case AllWords:
+		return words.AllOf(q.Text, words.Part(q.Parts)), nil
+	case AnyWord:
+		return words.AnyOf(q.Text, words.Part(q.Parts)), nil
+	case Phrase:
+		return words.Exactly(q.Text), nil
+	case Boolean:
+		parsed, err := words.Parse(q.Text, words.Part(q.Parts))
+		if err != nil {
+			return parsed, invalid("%v", err)
+		}
+		return parsed, nil
+	}
+	return words.Query{}, invalid("there is no match with the number %d", q.Match)
 }
 
 // Hit is a message that was found. Its text is in the history and in the log at Offset.
@@ -74,7 +117,7 @@ type Result struct {
 }
 
 // Find returns matching messages by the time of posting, newest first. visible, if not nil, says which rooms the caller may read; if these are
-// few, name them in the query too. A query that selects by nothing but rooms is an ErrInvalidQuery. Options.Within and
+// few, name them in the query too. A query that selects by nothing is an ErrInvalidQuery. Options.Within and
 // the deadline of ctx bound the time, and the result says if they did.
 func (s *Search) Find(ctx context.Context, q MessageQuery, visible func(event.RoomID) bool) (Result, error) {
 	which, err := q.selection()
@@ -164,29 +207,31 @@ func (q *MessageQuery) selectionFor(users bool) (*selection, error) {
 		return nil, invalid("the words to find have %d bytes; the maximum is %d", len(q.Text), MaxQueryBytes)
 	}
 	s := selecting(q.Rooms, q.By)
-	s.during, s.forUsers = q.During, users
-	switch q.Match {
-	case AllWords:
-		s.words = words.AllOf(q.Text, words.Part(q.Parts))
-	case AnyWord:
-		s.words = words.AnyOf(q.Text, words.Part(q.Parts))
-	case Phrase:
-		s.words = words.Exactly(q.Text)
-	case Boolean:
-		var err error
-		if s.words, err = words.Parse(q.Text, words.Part(q.Parts)); err != nil {
-			return nil, invalid("%v", err)
-		}
-	default:
-		return nil, invalid("there is no match with the number %d", q.Match)
+	s.during = q.During
+	if users {
+		s.without = append(s.without, tagAside)
 	}
+	if q.NotBy != "" {
+		s.without = append(s.without, authorTag(q.NotBy))
+	}
+	if q.PostedAfter != 0 {
+		s.without = append(s.without, tagImport)
+	}
+	var err error
+	if s.words, err = q.parse(); err != nil {
+		return nil, err
+	}
+	hasFilter := len(q.Rooms)+len(q.By) > 0 || q.HasFile || q.Important || q.From != 0 || q.To != 0
 	switch n := s.words.Size(); {
-	case n == 0 && (q.Text != "" || users && len(q.By) == 0 && !q.HasFile && q.From == 0 && q.To == 0):
+	case n == 0 && (q.Text != "" || len(q.AnyPhrase) > 0 || users && !hasFilter):
 		return nil, invalid("there is no word to find; add one with a letter or a digit")
-	case n > maxWords:
+	case n > maxWords && len(q.AnyPhrase) == 0:
 		return nil, invalid("there are %d words to find; the maximum is %d", n, maxWords)
 	}
-	s.file = q.HasFile
+	if len(q.synonyms) > 0 {
+		s.words = s.words.WithAlternatives(func(word string) []string { return q.synonyms[word] })
+	}
+	s.file, s.important = q.HasFile, q.Important
 	if q.From != 0 {
 		s.from = q.From
 	}

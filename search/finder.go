@@ -59,6 +59,7 @@ func (f *finder) posted(at event.Time, o event.Offset) moment {
 // begin finds where the page begins.
 func (f *finder) begin(src projections.Source) (err error) {
 	f.corrections = event.CorrectionsOf(src)
+	f.first = f.q.PostedAfter + 1
 	from := f.q.Before
 	if f.q.Oldest {
 		from = f.q.After
@@ -85,7 +86,7 @@ func (f *finder) begin(src projections.Source) (err error) {
 		after = before + 1
 	}
 	if f.q.Oldest {
-		f.first = after
+		f.first = max(f.first, after)
 	} else {
 		f.last = before
 	}

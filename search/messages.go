@@ -15,7 +15,7 @@ import (
 
 const (
 	messagesName    = "messages"
-	messagesVersion = 10
+	messagesVersion = 11
 )
 
 func messagesKind(log projections.Source) kind {

@@ -20,14 +20,15 @@ const (
 
 // selection says which messages are wanted. It is not safe for concurrent use.
 type selection struct {
-	words    words.Query
-	rooms    map[string]bool // by their tags; empty: all
-	authors  []string        // tags; empty: all
-	during   event.Tenures   // narrows authors
-	file     bool
-	forUsers bool       // without the documents for auditors
-	from, to event.Time // both included
-	text     []byte     // for has
+	words     words.Query
+	rooms     map[string]bool // by their tags; empty: all
+	authors   []string        // tags; empty: all
+	during    event.Tenures   // narrows authors
+	file      bool
+	important bool
+	without   []string   // tags that exclude a document
+	from, to  event.Time // both included
+	text      []byte     // for has
 }
 
 // selecting returns the selection of all messages in some rooms by some authors.
@@ -64,16 +65,19 @@ type candidates struct {
 // candidates narrows down no further when ctx has ended.
 func (s *selection) candidates(ctx context.Context, in *segment) *candidates {
 	c := &candidates{segment: in, docs: in.DocNumbersLive(), exact: true}
-	if s.forUsers {
-		aside := *c
-		aside.keep(tagAside)
-		c.docs, c.err = roaring.AndNot(c.docs, aside.docs), aside.err
+	if len(s.without) > 0 {
+		excluded := *c
+		excluded.keep(s.without...)
+		c.docs, c.err = roaring.AndNot(c.docs, excluded.docs), excluded.err
 	}
 	if len(s.authors) > 0 {
 		c.keep(s.authors...)
 	}
 	if s.file {
 		c.keep(tagFile)
+	}
+	if s.important {
+		c.keep(tagImportant)
 	}
 	split := *c
 	required, others := s.words.Required()

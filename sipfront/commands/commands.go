@@ -72,6 +72,8 @@ type MessageQuery struct {
 	Limit   int
 	Now     bool // do not wait until the newest posts can be found: an earlier query of the same search has waited
 	HasFile bool // only messages with a file
+
+	Important bool // only messages with high importance
 }
 
 // Files issues tokens of the pool's file service.

@@ -95,7 +95,8 @@ func (d *Desk) searchMessages(k *Call) {
 			s.found, s.uris = append(s.found, f), append(s.uris, d.spelling(k, room))
 		}
 		searched := chat.SearchMessages{Rooms: s.rooms, Query: s.query.Recorded(), HasFile: s.query.HasFile,
-			Limit: uint64(s.limit)}
+			Important: s.query.Important,
+			Limit:     uint64(s.limit)}
 		s.hits.Record(searched, func(at event.Offset, hits []gate.Hit, err error) {
 			if err != nil {
 				k.fail(chat.AsRefusal(err))
@@ -149,6 +150,7 @@ func (s *searching) read() *chat.Refusal {
 func (d *Desk) find(ctx context.Context, s *searching, room event.RoomID, budget *int) (f foundIn, err error) {
 	means := match.New(event.Query{Text: s.cased(), Match: s.query.Match, CaseSensitive: true})
 	ask := MessageQuery{Room: room, Query: s.query.Query, HasFile: s.query.HasFile, Newest: s.q.NewestFirst, Limit: s.limit + 1}
+	ask.Important = s.query.Important
 	if s.q.MsgID != nil {
 		ask.From = max(s.q.MsgID.ID, 1)
 	}

@@ -37,6 +37,7 @@ import (
 	"parley/webfront/files"
 	"parley/webfront/files/preview"
 	"parley/webfront/internal/hub"
+	"parley/webfront/internal/topicfeeds"
 	"parley/webfront/provider"
 )
 
@@ -133,6 +134,7 @@ type Front struct {
 	beat     time.Duration // heartbeat, but for tests
 	reader   *view.Reader
 	auth     *signin.Service
+	counter  *topicfeeds.Counter
 
 	namesByAccount hourlyCounts
 
@@ -161,6 +163,7 @@ func New(c Config) *Front {
 	c.Previous = nil // so that it can be freed
 	f := &Front{cfg: c, previews: preview.New(), hub: hub.New(c.Node, c.Pool.State, c.Admission.Busy), beat: heartbeat,
 		devices: map[key]*device{}, idle: map[*device]struct{}{}, streams: map[event.Principal]int{}}
+	f.counter = topicfeeds.NewCounter(c.Pool, c.Logger)
 	f.hub.Followers = f.followers
 	if previous != nil {
 		f.background = previous.background
@@ -180,6 +183,14 @@ func New(c Config) *Front {
 		{"GET", "/me", inTurn(admission.SignIn, (*call).me)},
 		{"DELETE", "/session", (*call).signOut},
 		{"PATCH", "/me/preferences", (*call).setPreferences},
+		{"PUT", "/me/sections/{id}", (*call).changeSection},
+		{"PATCH", "/me/sections/{id}", (*call).changeSection},
+		{"DELETE", "/me/sections/{id}", (*call).changeSection},
+		{"PUT", "/me/topic-feeds/{id}", asSearch((*call).changeTopicFeed)},
+		{"PATCH", "/me/topic-feeds/{id}", asSearch((*call).changeTopicFeed)},
+		{"DELETE", "/me/topic-feeds/{id}", (*call).changeTopicFeed},
+		{"POST", "/me/topic-feeds/{id}/seen", (*call).seeTopicFeed},
+		{"POST", "/me/topic-matches", inTurn(admission.Read, (*call).readMatches)},
 		{"POST", "/me/device-passwords", asFactorRequest(f.auth.IssueDevicePassword)},
 		{"PUT", "/me/password", inTurn(admission.SignIn, (*call).changePassword)},
 		{"GET", "/me/sign-ins", inTurn(admission.Read, (*call).signIns)},

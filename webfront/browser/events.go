@@ -42,5 +42,8 @@ func (c *call) openPage() (p *pagestream.Stream, first []byte, err error) {
 	c.w.Header().Set("Content-Type", "text/event-stream")
 	answer.Unbuffered(c.w)
 	p, first = pagestream.Open(c.r.Context(), c.front.reader, c.in.User, l, st)
+	if c.r.URL.Query().Has("topic_feeds") {
+		p.ShowTopicFeeds(c.front.counter, c.front.cfg.Pool, c.in.Endpoint)
+	}
 	return p, first, nil
 }

@@ -180,7 +180,7 @@ func (c *call) hits(st *chat.State, shown []gate.Hit) ([]Hit, error) {
 		}
 		view.SetMyGroups(st, &m, c.in.User)
 		r, _ := st.Room(h.Room)
-		all = append(all, Hit{h.Room, gate.RoomName(st, &r, c.ticket.User), m})
+		all = append(all, Hit{h.Room, gate.RoomName(st, &r, c.ticket.User), m, h.Offset})
 	}
 	return all, c.addRoots(all)
 }

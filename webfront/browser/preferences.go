@@ -24,11 +24,27 @@ func (c *call) setPreferences() error {
 
 		NoMail         *bool   `json:"no_mail"`
 		ClientLanguage *string `json:"client_language"`
+
+		Compact  *bool  `json:"compact"`
+		Collapse string `json:"collapse"` // the id of a section
+		Expand   string `json:"expand"`
 	}
 	if err := answer.Read(c.r, &in); err != nil {
 		return err
 	}
 	cmd := new(chat.SetPreferences)
+	prefer(cmd, "compact", &cmd.To.Compact, in.Compact)
+	switch {
+	case in.Collapse != "" && in.Expand != "":
+		return chat.Refuse(chat.CodeInvalid, "send collapse and expand in separate requests")
+	case in.Collapse != "":
+		prefer(cmd, "collapse", &cmd.To.Collapsed, &[]string{in.Collapse})
+	case in.Expand != "":
+		prefer(cmd, "expand", &cmd.To.Collapsed, &[]string{in.Expand})
+	}
+	if err := c.checkKeepsSidebar(); err != nil && len(cmd.Fields) > 0 {
+		return err
+	}
 	prefer(cmd, "words", &cmd.To.Words, in.Words)
 	prefer(cmd, "theme", &cmd.To.Theme, in.Theme)
 	prefer(cmd, "language", &cmd.To.Language, in.Language)
@@ -54,10 +70,7 @@ func (c *call) setPreferences() error {
 	case in.Unsave != nil:
 		prefer(cmd, "unsave", &cmd.To.Saved, &[]event.SavedMessage{event.SavedMessage(*in.Unsave)})
 	}
-	if _, err := c.do(cmd, event.CommandID{}); err != nil {
-		return err
-	}
-	return c.me()
+	return c.changeMe(cmd)
 }
 
 // endOfDoNotDisturb parses a time as in RFC 3339. It returns 0 for the empty text.

@@ -20,6 +20,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/search"
+	"parley/webfront/internal/topicfeeds"
 )
 
 // Found is the answer to a search for messages, newest first.
@@ -38,6 +39,10 @@ type Found struct {
 	UnsearchedFiles int `json:"unsearched_files,omitempty"`
 	// MoreUnsearched says that counting these files has ended early.
 	MoreUnsearched bool `json:"more_unsearched,omitempty"`
+
+	// Only for a topic feed.
+	Seen event.Offset `json:"seen,omitempty"`  // later hits by other people are new
+	AsOf event.Offset `json:"as_of,omitempty"` // the search has seen the log up to here
 }
 
 // Hit is a message that was found.
@@ -45,6 +50,7 @@ type Hit struct {
 	Room    event.RoomID `json:"room"`
 	Name    string       `json:"name"` // of the room
 	Message Message      `json:"message"`
+	Offset  event.Offset `json:"offset"` // of the version that was found
 }
 
 const (
@@ -65,35 +71,50 @@ func readable(st *chat.State, user event.Principal, limit int) (rooms []event.Ro
 // searchMessages finds messages in one room or in all that the user may read. What was searched and what was shown is
 // an event, so nobody reads by searching without a trace.
 func (c *call) searchMessages() error {
-	ctx, cancel := context.WithTimeout(c.r.Context(), searchWithin)
-	defer cancel()
 	st, q := c.front.cfg.Pool.State(), c.r.URL.Query()
+	if q.Has("topic_feed") {
+		return c.searchTopicFeed(st, q.Get("topic_feed"))
+	}
 	asked, err := c.asked(st, q)
 	if err != nil {
 		return err
 	}
-	ask := search.MessageQuery{Text: asked.Text, By: asked.Authors, From: asked.From, HasFile: asked.HasFile, Parts: search.Beginnings, Limit: hitsPerPage + 1}
-	if asked.Match == event.MatchBoolean {
-		ask.Match = search.Boolean
+	ask := topicfeeds.QueryOf(st, c.ticket.User, &asked, &c.front.reader.Names)
+	if _, err := search.NewMatcher(ask); err != nil { // before the user's rooms count as a filter
+		return chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
-	if asked.To != 0 {
-		ask.To = asked.To + 1 // the index excludes the end
+	if c.hasTopicFeedFor(st, &asked) { // both must show the same
+		ask.Parts = search.AnyPart
 	}
-	if v := q.Get("before"); v != "" {
+	out, err := c.search(st, &asked, ask)
+	if err != nil {
+		return err
+	}
+	return answer.JSON(c.w, http.StatusOK, out)
+}
+
+// search returns the page that the request asks for, once it is recorded.
+func (c *call) search(st *chat.State, asked *gate.Asked, ask search.MessageQuery) (Found, error) {
+	ctx, cancel := context.WithTimeout(c.r.Context(), searchWithin)
+	defer cancel()
+	ask.Limit = hitsPerPage + 1
+	if v := c.r.URL.Query().Get("before"); v != "" {
 		n, err := strconv.ParseUint(v, 10, 63)
 		if err != nil {
-			return chat.Refuse(chat.CodeInvalid, "before=%q is not a number", v)
+			return Found{}, chat.Refuse(chat.CodeInvalid, "before=%q is not a number", v)
 		}
 		ask.Before = event.Offset(n)
 	}
-	searched := asked.Rooms
-	if len(searched) == 0 {
+	isLost := func(room event.RoomID) bool { return !st.Rights(room, c.ticket.User).ReadHistory }
+	searched := slices.DeleteFunc(slices.Clone(asked.Rooms), isLost) // since a topic feed was saved
+	if len(asked.Rooms) == 0 {
 		searched = readable(st, c.ticket.User, chat.MaxJoinRooms)
 	}
 	if len(searched) < chat.MaxJoinRooms { // otherwise there are more, and the hits are filtered
 		ask.Rooms = searched
 	}
 	var hits []search.Hit
+	var err error
 	if len(searched) > 0 {
 		hits, err = c.find(ctx, st, ask)
 	}
@@ -104,7 +125,7 @@ func (c *call) searchMessages() error {
 	if part := (*gate.Incomplete)(nil); errors.As(err, &part) {
 		out.Incomplete, out.Before = part.Error(), part.Next
 	} else if err != nil {
-		return err
+		return Found{}, err
 	}
 	if len(hits) > hitsPerPage {
 		hits = hits[:hitsPerPage]
@@ -113,7 +134,7 @@ func (c *call) searchMessages() error {
 	found := c.gate().Search()
 	for _, h := range hits {
 		if err := found.Add(ctx, h.Room, h.MessageID, nil); err != nil {
-			return err
+			return Found{}, err
 		}
 	}
 	if len(searched) > 0 && ask.Text != "" && ask.Before == 0 {
@@ -121,15 +142,30 @@ func (c *call) searchMessages() error {
 	}
 	var shown []gate.Hit
 	found.Record(chat.SearchMessages{Rooms: searched, Everywhere: len(searched) == 0 || len(searched) == chat.MaxJoinRooms,
-		Query: asked.Recorded(), HasFile: asked.HasFile, Limit: hitsPerPage},
+		Query: asked.Recorded(), HasFile: asked.HasFile, Important: asked.Important, Limit: hitsPerPage},
 		func(_ event.Offset, hits []gate.Hit, refused error) { shown, err = hits, refused })
 	if err != nil {
-		return err
+		return Found{}, err
 	}
-	if out.Hits, err = c.hits(st, shown); err != nil {
-		return err
+	out.Hits, err = c.presentHits(shown)
+	return out, err
+}
+
+// presentHits is hits without what has gone while the record was written. Streams tell only of later changes.
+func (c *call) presentHits(recorded []gate.Hit) ([]Hit, error) {
+	st := c.front.cfg.Pool.State()
+	var shown []gate.Hit
+	for i := range recorded {
+		hit := &recorded[i]
+		now, err := c.gate().About(c.r.Context(), hit.Room, hit.ID)
+		if err != nil {
+			return nil, err
+		}
+		if gate.Findable(now) && gate.Searchable(st, hit.Room, c.ticket.User) {
+			shown = append(shown, *hit)
+		}
 	}
-	return answer.JSON(c.w, http.StatusOK, out)
+	return c.hits(st, shown)
 }
 
 // withAccountNames returns a search text with its mentions as they are stored, so that "@Tom Baker" finds them. Quoted
@@ -189,7 +225,7 @@ func zoneOfDays(name, offset string) (*time.Location, error) {
 func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery) ([]search.Hit, error) {
 	visible := c.searchable(st)
 	hits, err := c.front.cfg.Pool.FindMessages(ctx, ask, visible)
-	if err != nil || len(hits) == ask.Limit {
+	if err != nil || len(hits) == ask.Limit || ask.Parts == search.AnyPart {
 		return hits, err
 	}
 	if first := ask; ask.Before != 0 { // all pages of a search are of one kind, or the last would suggest that the others lack nothing

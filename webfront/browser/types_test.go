@@ -25,6 +25,7 @@ var pageTypes = []struct {
 	{reflect.TypeFor[Reaction](), "Reaction"}, {reflect.TypeFor[Reactions](), "Reactions"},
 	{reflect.TypeFor[Replies](), "Replies"}, {reflect.TypeFor[view.FollowedThread](), "FollowedThread"},
 	{reflect.TypeFor[view.Profile](), "Profile"},
+	{reflect.TypeFor[view.TopicFeed](), "TopicFeed"}, {reflect.TypeFor[view.Section](), "Section"},
 	{reflect.TypeFor[QuietHours](), "QuietHours"}, {reflect.TypeFor[SavedMessage](), "SavedMessage"},
 }
 

@@ -155,6 +155,7 @@ func (h *Hub) noteFrozen(batch []event.Envelope, before *chat.State) {
 	for room := range h.watching.sets {
 		if before.Frozen(room) != h.state.Frozen(room) {
 			h.noteRoom(room, nil)
+			h.noteRights(h.watching.of(room))
 		}
 	}
 }
@@ -227,6 +228,7 @@ func (h *Hub) digest(l *Listener) *Digest {
 func (h *Hub) sendDigests() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	h.noteRenamed()
 	for room, g := range h.grown {
 		for l := range h.watching.of(room) {
 			if g.stale { // lists must know which ids are not unread

@@ -16,6 +16,7 @@ import (
 	"parley/internal/front/delivery"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/internal/topicfeeds"
 )
 
 // maxQueued is how many events may wait for the hub. A run counts for runWeight more, because it keeps its states in memory.
@@ -55,6 +56,10 @@ type Hub struct {
 	showing  index[event.RoomID] // those that get the roster of the room
 	grown    map[event.RoomID]*Growth
 	due      map[*Listener]*Digest
+
+	subscribers  topicfeeds.Subscribers[*Listener]
+	renamed      bool // people have other names or addresses, and no digest has said so
+	renamedPause int  // ticks until one may
 
 	reactions map[event.RoomID]*Notice // of large rooms, since the last tick
 
@@ -163,6 +168,7 @@ func (l *Listener) Close() {
 	}
 	h.showing.remove(l.shown, l)
 	h.setObserved(l, nil)
+	h.subscribers.Set(l, nil)
 	delete(h.due, l)
 }
 

@@ -6,6 +6,7 @@ import (
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/notices"
+	"parley/search"
 )
 
 // Notice is one thing to tell listeners, which share it and must not change it. It has no room state, so that a slow listener
@@ -18,6 +19,15 @@ type Notice struct {
 	forms  [Groups + 1]encoding
 
 	variants sync.Map // an *encoding for each key of Variant
+
+	prepare  sync.Once
+	prepared *search.Prepared
+}
+
+// Prepared returns the message of a notices.Posted for the matchers of all listeners.
+func (n *Notice) Prepared() *search.Prepared {
+	n.prepare.Do(func() { n.prepared = search.Prepare(n.News.(*notices.Posted).Event) })
+	return n.prepared
 }
 
 // encoding is computed by the first listener that needs it.
@@ -70,6 +80,12 @@ type (
 
 		Expired map[event.RoomID]event.Time // retention has removed messages up to this time, in rooms that it hears
 
+		// For topic feeds.
+		Candidates   []*Notice      // new messages that may match, also of rooms that the user may not read
+		Rights       bool           // the user may be able to search other rooms
+		Renamed      bool           // people have other names or addresses
+		RenamedRooms []event.RoomID // among those that it watches
+
 		requested bool // it is sent even if nothing has happened since the listener began
 	}
 )
@@ -93,7 +109,6 @@ type Form int
 const (
 	Page Form = iota
 	Bot
-	Folded // the text of a post, to find words in it
 	Groups // that a post mentions, separated by spaces
 )
 
@@ -129,7 +144,7 @@ func (n *Notice) size() int {
 	case *Searched:
 		return fixed + item*len(news.Hits)
 	case *Digest:
-		size := fixed + item*(len(news.Grown)+len(news.Stale))
+		size := fixed + item*(len(news.Grown)+len(news.Stale)+len(news.Candidates))
 		for _, g := range news.Grown {
 			size += min(g.bytes, maxWaiting/256) // all listeners share them, and a flood must not end those that keep up
 		}

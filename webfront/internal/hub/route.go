@@ -38,6 +38,7 @@ func (h *Hub) route(batch []event.Envelope, before, after *chat.State) {
 		h.tellDeciders(e)
 		h.tellOfPicture(e)
 		h.note(e, before)
+		h.noteTopicFeeds(e, before)
 		h.notePins(e, before)
 		h.noteLeaver(e, before)
 		h.mu.Unlock()
@@ -102,7 +103,7 @@ func (h *Hub) tell(of *notices.Notice) {
 }
 
 // kindsOfMe are the kinds of events by which users change their preferences and their profile.
-var kindsOfMe = []event.Kind{event.KindPreferencesSet, event.KindProfileSet, event.KindPictureSet}
+var kindsOfMe = []event.Kind{event.KindPreferencesSet, event.KindProfileSet, event.KindPictureSet, event.KindSidebarSet}
 
 func changesOwnName(e *event.Envelope, before *chat.State) bool {
 	changed, ok := e.Event.(*event.UserChanged)
@@ -143,6 +144,9 @@ func (h *Hub) tellUsers(e *event.Envelope, named []event.Principal, before *chat
 				l.join(&h.watching, e.Room) // the mention may be taken back
 			}
 		}
+	}
+	if order, ok := e.Event.(*event.ErasureOrdered); ok {
+		h.tellOfOwnProfile(e.Offset, order.User)
 	}
 	var own notices.News
 	if rooms := chat.MarkedBy(e, before, h.state); len(rooms) > 0 {

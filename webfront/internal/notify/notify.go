@@ -3,10 +3,12 @@
 package notify
 
 import (
+	"parley/internal/front/access/gate"
 	"parley/internal/front/presence"
-	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/search"
+	"parley/webfront/internal/topicfeeds"
 )
 
 // Reason says why a user is told of a message.
@@ -18,6 +20,8 @@ const (
 	Reply   Reason = "reply" // in a thread that the user follows
 	Word    Reason = "word"
 	All     Reason = "all"
+
+	TopicFeed Reason = "topic_feed"
 )
 
 // Covers reports whether there is a reason, and it counts for a message. Somebody who wants all messages of a room does
@@ -28,8 +32,11 @@ func (r Reason) Covers(p *event.Posted) bool { return r != "" && (r != All || !p
 type Wish struct {
 	Mentions bool
 	all      bool
-	words    []string
-	patterns []words.Pattern // of words, from their first use
+
+	state *chat.State
+	room  *chat.Room
+	user  event.Principal
+	heard bool
 }
 
 // WishOf returns the wish of a user. heard says that the messages reach the device anyway; otherwise the user must be able to read them later.
@@ -38,12 +45,7 @@ func WishOf(st *chat.State, r *chat.Room, user event.Principal, heard bool) Wish
 	if level == event.NotifyNone || silenced(st, user) {
 		return Wish{}
 	}
-	w := Wish{Mentions: true}
-	own := st.Preferences(user).Words
-	if (level == event.NotifyAll || len(own) > 0) && st.Listed(r, user) && (heard || st.Rights(r.ID, user).ReadHistory && st.ShowsHistory(r.ID)) {
-		w.all, w.words = level == event.NotifyAll, own
-	}
-	return w
+	return Wish{Mentions: true, all: level == event.NotifyAll, state: st, room: r, user: user, heard: heard}
 }
 
 // silenced reports whether a user does not want to be disturbed at the time of the state's newest event.
@@ -51,20 +53,28 @@ func silenced(st *chat.State, user event.Principal) bool {
 	return presence.DoNotDisturb(st.Preferences(user), st.At().UTC())
 }
 
-// Of returns why the user is told of a new message of somebody else that is no mention, "" if not. folded returns Fold of the message.
-func (w *Wish) Of(folded func() []byte) Reason {
-	for _, word := range w.words {
-		w.patterns = append(w.patterns, words.Phrase(word)...)
+// Of returns why the user is told of a new message of somebody else that is no mention, "" if not, and which of the
+// user's notifying topic feeds is the reason. The built-in ones notify only in the rooms of the user's list.
+func (w *Wish) Of(feeds []*topicfeeds.Feed, message func() *search.Prepared) (why Reason, topicFeed string) {
+	if !w.Mentions {
+		return "", ""
 	}
-	w.words = nil
-	switch {
-	case len(w.patterns) > 0 && words.Finds(w.patterns, true, folded()):
-		return Word
-	case w.all:
-		return All
+	for _, feed := range feeds {
+		switch {
+		case !feed.Matches(message()) || !w.reaches(feed.BuiltIn):
+		case feed.ID == event.TopicFeedWords:
+			return Word, feed.ID
+		default:
+			return TopicFeed, feed.ID
+		}
 	}
-	return ""
+	if w.all && w.reaches(true) {
+		return All, ""
+	}
+	return "", ""
 }
 
-// Fold returns the text in which words are looked for.
-func Fold(p *event.Posted) []byte { return []byte(words.FoldText(p.Title + "\n" + p.Text)) }
+// reaches reports whether the user can get the messages of the room.
+func (w *Wish) reaches(onlyIfListed bool) bool {
+	return (!onlyIfListed || w.state.Listed(w.room, w.user)) && (w.heard || gate.Searchable(w.state, w.room.ID, w.user))
+}

@@ -8,10 +8,12 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/front/people"
 	"parley/internal/text/spans"
 	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/search"
 )
 
 const (
@@ -38,11 +40,14 @@ type Pusher struct {
 	users map[event.Principal]bool // all who have a subscription, and some who had one; nil: not looked for yet
 	lines map[string]chan *push    // by service, so that a slow one holds up no other
 	swept time.Time
+	feeds pushFeeds
+	names people.NameWords
 
 	mu       sync.Mutex
 	waiting  []post
 	endings  []ending
 	newer    []event.Principal // who may have got a subscription since the last round
+	changed  []event.Principal // who may have other topic feeds since then
 	asked    []event.Offset    // new requests for approval
 	officers []event.Principal // who receive new reports
 	missed   bool              // events, while another node led
@@ -62,6 +67,7 @@ type post struct {
 	*event.Posted
 	offset event.Offset
 	seen   time.Time
+	at     event.Time
 }
 
 // Applied notes a run of events. It never waits.
@@ -79,7 +85,7 @@ func (p *Pusher) Applied(run []event.Envelope, before, after *chat.State) {
 		case *event.Posted:
 			// A node that catches up sees old messages again.
 			if !e.Replaces.Any() && len(p.waiting) < maxPosts && now.Sub(run[i].At.UTC()) < time.Minute {
-				p.waiting = append(p.waiting, post{run[i].Meta, e, run[i].Offset, now})
+				p.waiting = append(p.waiting, post{run[i].Meta, e, run[i].Offset, now, run[i].At})
 			}
 		case *event.ApprovalAsked:
 			if now.Sub(run[i].At.UTC()) < time.Minute {
@@ -89,6 +95,10 @@ func (p *Pusher) Applied(run []event.Envelope, before, after *chat.State) {
 			if now.Sub(run[i].At.UTC()) < time.Minute {
 				p.officers = append(p.officers, reviews.Recipients(after, &e.Report, run[i].At)...)
 			}
+		case *event.PreferencesSet, *event.SidebarSet:
+			p.changed = append(p.changed, run[i].By)
+		case *event.ErasureOrdered:
+			p.changed = append(p.changed, e.User)
 		case *event.PushSubscribed:
 			p.newer = append(p.newer, run[i].By)
 		case *event.SettingPublished:
@@ -147,7 +157,7 @@ func (p *Pusher) Round(ctx context.Context, now time.Time) {
 		}
 		news := p.read(st, &r, posts)
 		for user := range p.audience(st, &r, news) {
-			if id := newest(st, &r, user, news); id != 0 {
+			if id := p.newest(st, &r, user, news); id != 0 {
 				tell(user, place{Room: r.ID, Message: id})
 			}
 		}
@@ -162,12 +172,13 @@ func (p *Pusher) due(now time.Time) (*chat.State, map[event.RoomID][]post) {
 	for ; n < len(p.waiting) && now.Sub(p.waiting[n].seen) >= Delay; n++ {
 		rooms[p.waiting[n].Room] = append(rooms[p.waiting[n].Room], p.waiting[n])
 	}
-	newer, missed := p.newer, p.missed
+	newer, changed, missed := p.newer, p.changed, p.missed
+	p.changed = nil
 	p.waiting, p.newer, p.missed = slices.Delete(p.waiting, 0, n), nil, false
 	p.mu.Unlock()
 	st := p.State()
 	if missed {
-		p.users = nil
+		p.users, p.feeds = nil, pushFeeds{}
 	}
 	if p.users == nil && n > 0 {
 		p.users = map[event.Principal]bool{}
@@ -182,6 +193,7 @@ func (p *Pusher) due(now time.Time) (*chat.State, map[event.RoomID][]post) {
 			p.users[user] = true
 		}
 	}
+	p.updateFeeds(st, slices.Concat(newer, changed), now)
 	return st, rooms
 }
 
@@ -190,7 +202,7 @@ type message struct {
 	id       uint64
 	by       event.Principal
 	mentions []spans.Span
-	folded   func() []byte
+	prepared func() *search.Prepared
 	posted   *event.Posted
 
 	followers []event.Principal // of its thread
@@ -211,7 +223,9 @@ func (p *Pusher) read(st *chat.State, r *chat.Room, posts []post) (all []message
 		if !slices.Contains(aside, id) {
 			mentions := slices.DeleteFunc(st.Spans(m.Text, m.By, m.offset), func(s spans.Span) bool { return s.Address == "" })
 			one := message{id: id, by: m.By, mentions: mentions, posted: m.Posted}
-			one.folded = sync.OnceValue(func() []byte { return Fold(m.Posted) })
+			one.prepared = sync.OnceValue(func() *search.Prepared {
+				return search.Prepare(&event.Envelope{Offset: m.offset, At: m.at, Meta: m.Meta, Event: m.Posted})
+			})
 			if m.ReplyTo != 0 && p.Followers != nil {
 				one.followers = p.Followers(r.ID, id)
 			}
@@ -233,6 +247,9 @@ func (p *Pusher) audience(st *chat.State, r *chat.Room, news []message) map[even
 		return left >= 0
 	}
 	for _, m := range news {
+		for user := range p.feeds.subscribers.Candidates(m.prepared()) {
+			add(user)
+		}
 		for _, user := range slices.Concat(spans.Mentioned(m.mentions), m.followers) {
 			add(user)
 		}
@@ -251,10 +268,11 @@ func (p *Pusher) audience(st *chat.State, r *chat.Room, news []message) map[even
 }
 
 // newest returns the id of the newest unread message that a user wants to be told of, 0 if there is none.
-func newest(st *chat.State, r *chat.Room, user event.Principal, news []message) uint64 {
+func (p *Pusher) newest(st *chat.State, r *chat.Room, user event.Principal, news []message) uint64 {
 	wish := WishOf(st, r, user, false)
 	for _, m := range slices.Backward(news) {
-		if m.by != user && (wish.Mentions && m.addresses(st, r, user) || wish.Of(m.folded).Covers(m.posted)) {
+		why, _ := wish.Of(p.feeds.byUser[user], m.prepared)
+		if m.by != user && (wish.Mentions && m.addresses(st, r, user) || why.Covers(m.posted)) {
 			if mark := st.Mark(user, r.ID); st.Rights(r.ID, user).ReadHistory && !mark.HasSeen(m.id) {
 				return m.id
 			}

@@ -97,7 +97,7 @@ func answerable(err error) error {
 // FindMessages searches messages. It finds all earlier posts, or says that it may not.
 func (v *Views) FindMessages(ctx context.Context, q commands.MessageQuery) (ids []uint64, total uint64, err error) {
 	m := search.MessageQuery{Text: q.Query.Text, Match: matchOf(q.Query.Match), Rooms: []event.RoomID{q.Room}, By: q.Query.Authors,
-		From: q.Query.From, Oldest: !q.Newest, Limit: q.Limit, HasFile: q.HasFile, Count: true}
+		From: q.Query.From, Oldest: !q.Newest, Limit: q.Limit, HasFile: q.HasFile, Important: q.Important, Count: true}
 	if !q.Now {
 		m.AsOf = v.State().Offset()
 	}
@@ -164,7 +164,9 @@ func (v *Views) catchesUp(ctx context.Context, waitFor func(context.Context, eve
 
 // Hits asks the search index; it finds what was posted before, or says that it may not.
 func (v *Views) Hits(ctx context.Context, q search.MessageQuery, visible func(event.RoomID) bool) ([]search.Hit, error) {
-	q.AsOf = v.State().Offset()
+	if q.AsOf == 0 {
+		q.AsOf = v.State().Offset()
+	}
 	res, err := v.find(ctx, q, visible)
 	return res.Hits, err
 }

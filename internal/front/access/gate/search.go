@@ -42,6 +42,11 @@ func Searchable(st *chat.State, room event.RoomID, user event.Principal) bool {
 	return st.Rights(room, user).ReadHistory && st.ShowsHistory(room)
 }
 
+// Findable reports whether a search still finds a message that it has once found. The message may be nil.
+func Findable(m *history.Message) bool {
+	return m != nil && !m.Erased && m.Newest == 0 && !m.Replaces.Withdrawn && (!m.ByAdmin || m.Importer != "")
+}
+
 // Add adds a message to the hits, unless it was removed, replaced or withdrawn since the index saw it, or keep rejects it. keep may be nil.
 func (s *Search) Add(ctx context.Context, room event.RoomID, id uint64, keep func(*history.Message) bool) error {
 	list, err := s.gate.pool.History(ctx, room, id, id)

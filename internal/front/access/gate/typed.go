@@ -19,8 +19,12 @@ type Asked struct {
 	event.Query                // its Text has what is not an operator
 	Rooms       []event.RoomID // empty: any
 	HasFile     bool
+	Important   bool
 	Doubt       error // why what looks like a query with operators is only words
 }
+
+// OnlyImportant is the filter for messages with high importance. Any other "is:" is text, as in "the plan is: sell".
+const OnlyImportant = "is:important"
 
 // typedWord is an operator with its value, a phrase in quotes, or a word.
 var typedWord = regexp.MustCompile(`(?i)(from|in|before|after|on|has):[\s\p{Z}]*` +
@@ -35,6 +39,7 @@ var typedWord = regexp.MustCompile(`(?i)(from|in|before|after|on|has):[\s\p{Z}]*
 //	after:DAY     after this day or time
 //	on:DAY        on this day
 //	has:file      with a file
+//	is:important  with high importance
 //
 // With event.MatchBoolean the other words may have AND, OR, NOT and brackets. If they have none, the match becomes
 // event.MatchAll.
@@ -49,6 +54,10 @@ func Ask(st *chat.State, user event.Principal, q event.Query, zone *time.Locatio
 	var text, people []string
 	var filters []int
 	for _, m := range typedWord.FindAllStringSubmatch(q.Text, -1) {
+		if strings.EqualFold(m[0], OnlyImportant) {
+			a.Important, filters = true, append(filters, len(text))
+			continue
+		}
 		var refusal *chat.Refusal
 		switch operator, value := strings.ToLower(m[1]), m[2]+m[3]; operator {
 		case "from":
@@ -173,7 +182,11 @@ func RoomName(st *chat.State, r *chat.Room, user event.Principal) string {
 // in adds a room, or else the user's direct conversations of this name. One that the user may not read does not exist.
 func (a *Asked) in(st *chat.State, user event.Principal, name string) *chat.Refusal {
 	for _, name := range []string{name, strings.TrimPrefix(name, "#")} {
-		if r, ok := st.RoomByName(name); ok && st.Rights(r.ID, user).ReadHistory {
+		r, ok := st.RoomByName(name)
+		if !ok {
+			r, ok = st.Room(event.RoomID(name))
+		}
+		if ok && st.Rights(r.ID, user).ReadHistory {
 			if !slices.Contains(a.Rooms, r.ID) {
 				a.Rooms = append(a.Rooms, r.ID)
 			}

@@ -19,6 +19,9 @@ func notification(st *chat.State, e *event.Envelope, id uint64, why notify.Reaso
 // wanted returns the event for the newest of some new messages of a room that the user wants to be told of, if any. Mentions have
 // their own.
 func (p *Stream) wanted(st *chat.State, room event.RoomID, heard bool, posts ...*hub.Notice) []Told {
+	if !p.hasCompiled {
+		p.compileFeeds(st)
+	}
 	r, _ := st.Room(room)
 	wish := notify.WishOf(st, &r, p.user, heard)
 	for _, n := range slices.Backward(posts) {
@@ -27,7 +30,7 @@ func (p *Stream) wanted(st *chat.State, room event.RoomID, heard bool, posts ...
 		if id <= p.notified[room] || m.Event.By == p.user || m.Message.Replaces.Any() {
 			continue
 		}
-		why := wish.Of(func() []byte { return n.Encoded(hub.Folded, func() []byte { return notify.Fold(m.Message) }) })
+		why, topicFeed := wish.Of(p.notifying, n.Prepared)
 		if !why.Covers(m.Message) {
 			continue
 		}
@@ -35,7 +38,9 @@ func (p *Stream) wanted(st *chat.State, room event.RoomID, heard bool, posts ...
 		if slices.Contains(p.mentions[room], id) {
 			return nil
 		}
-		return []Told{notification(st, m.Event, id, why)}
+		t := notification(st, m.Event, id, why)
+		t.TopicFeed = topicFeed
+		return []Told{t}
 	}
 	return nil
 }

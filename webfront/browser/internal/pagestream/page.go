@@ -22,6 +22,7 @@ import (
 	"parley/webfront/browser/internal/commands"
 	"parley/webfront/browser/internal/view"
 	"parley/webfront/internal/hub"
+	"parley/webfront/internal/topicfeeds"
 )
 
 // Told is an event of the stream. Which fields it has depends on its type.
@@ -42,6 +43,8 @@ type Told struct {
 	// presence: the status of each person whom the tab has named with PUT /presence.
 	// expired: retention has removed messages up to Until, unless something keeps them.
 	// revised: these messages have changed in a room where a search has found some. Without messages, any may be gone.
+	// topic_matches: messages have arrived in topic feeds. topic_counts: the new matches of all topic feeds.
+	// topic_stale: topic feeds may have other matches than the tab was told.
 	Room     event.RoomID              `json:"room,omitempty"`
 	Me       *view.Me                  `json:"me,omitempty"`
 	Rooms    []view.Room               `json:"rooms,omitempty"`
@@ -86,6 +89,10 @@ type Told struct {
 	ReportsWait bool `json:"reports_wait,omitempty"`
 
 	Until time.Time `json:"until,omitzero"` // with expired
+
+	Matches   []Match        `json:"matches,omitempty"`
+	Counts    map[string]int `json:"counts,omitzero"`      // by topic feed, up to 100
+	TopicFeed string         `json:"topic_feed,omitempty"` // with notify
 }
 
 // frame returns an event in the form of the stream (HTML standard, Server-sent events). Its id is the offset in the log.
@@ -108,7 +115,11 @@ type Stream struct {
 	mentions map[event.RoomID][]uint64 // the messages that it was told of because they mention the user
 	notified map[event.RoomID]uint64   // the newest message that the user has wanted for another reason
 
-	searched map[event.RoomID]bool // rooms in which the browser's searches have found messages
+	searched map[event.RoomID]bool // rooms in which the browser's searches or topic feeds have found messages
+
+	notifying   []*topicfeeds.Feed
+	hasCompiled bool       // notifying is filled
+	live        *liveFeeds // nil: the tab shows no topic feeds
 
 	historyBehind  bool         // the last wait for the history has failed
 	mentionsBehind event.Offset // the list of mentions has failed to answer for the state at this offset; 0: it has not
@@ -184,6 +195,9 @@ func (p *Stream) Encode(n *hub.Notice) (out []byte) {
 		own = []Told{{Type: "reports"}}
 	case *hub.Preferred:
 		own = []Told{{Type: "me", Me: new(view.MeOf(st, p.user))}}
+		if p.compileFeeds(st) {
+			own = append(own, Told{Type: "topic_stale"})
+		}
 		if slices.Contains(p.observed, p.user) { // one's own do not disturb shows at once
 			own = append(own, p.presenceOf(st, p.observed)...)
 		}
@@ -194,7 +208,7 @@ func (p *Stream) Encode(n *hub.Notice) (out []byte) {
 	case *hub.PresenceDue:
 		own = p.presenceOf(st, news.People)
 	case *hub.Digest:
-		own = p.digest(st, news)
+		own = append(p.digest(st, news), p.topicFeeds(st, news)...)
 	default:
 		return p.shared(st, n)
 	}

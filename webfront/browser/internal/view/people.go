@@ -91,6 +91,9 @@ type Me struct {
 
 	Nameless      bool `json:"nameless,omitempty"`       // the user may enter their own name
 	KeepsLanguage bool `json:"keeps_language,omitempty"` // the pool can store Preferences.ClientLanguage
+
+	KeepsSidebar bool        `json:"keeps_sidebar,omitempty"` // the pool can store sections and the compact style
+	TopicFeeds   []TopicFeed `json:"topic_feeds,omitempty"`   // none until the pool can store them
 }
 
 // MeOf returns what a user is told about themselves.
@@ -109,6 +112,7 @@ func MeOf(st *chat.State, p event.Principal) Me {
 		FixedPicture: st.HasDirectoryPicture(p),
 
 		Nameless: chat.CheckNameless(st, p) == nil, KeepsLanguage: st.Uses(event.Format06),
+		KeepsSidebar: st.Uses(event.Format06), TopicFeeds: topicFeedsOf(st, p),
 	}
 }
 

@@ -21,6 +21,10 @@ type Preferences struct {
 	NoMail bool `json:"no_mail,omitempty"` // about missed mentions and direct messages
 
 	ClientLanguage string `json:"client_language,omitempty"` // for mails, unless a Language is chosen
+
+	Compact   bool      `json:"compact,omitempty"`
+	Sections  []Section `json:"sections,omitempty"`
+	Collapsed []string  `json:"collapsed,omitempty"` // ids of sections, also of the client's own
 }
 
 // QuietHours is the part of each day in which a user does not want to be disturbed.
@@ -39,7 +43,7 @@ type SavedMessage struct {
 func preferencesOf(st *chat.State, user event.Principal) *Preferences {
 	p := st.Preferences(user)
 	out := &Preferences{Words: p.Words, Theme: p.Theme, Language: p.Language, Notify: p.Notify, NoMail: p.NoMail,
-		ClientLanguage: p.ClientLanguage}
+		ClientLanguage: p.ClientLanguage, Compact: p.Compact, Collapsed: p.Collapsed, Sections: sectionsOf(st, user)}
 	if p.DoNotDisturbUntil != 0 {
 		out.DoNotDisturbUntil = new(p.DoNotDisturbUntil.UTC())
 	}

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"time"
 
+	"parley/internal/front/people"
 	"parley/internal/text/spans"
 	"parley/internal/views/reviews"
 	"parley/log/event"
@@ -27,4 +28,5 @@ type Reader struct {
 	Reviews reviews.Source // may be nil
 
 	Headers HeaderCache
+	Names   people.NameWords
 }

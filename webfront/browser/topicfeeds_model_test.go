@@ -1,0 +1,148 @@
+package browser
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"net/url"
+	"slices"
+	"testing"
+
+	"parley/internal/testutil/suite"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// deskDay changes a pool at random. Alice writes, and Bob watches.
+type deskDay struct {
+	*house
+	t          *testing.T
+	random     *rand.Rand
+	alice, bob *tab
+	places     []event.RoomID
+	posts      []SavedMessage // Alice's that are untouched
+}
+
+func pickOne[T any](random *rand.Rand, from ...T) T { return from[random.IntN(len(from))] }
+
+func (d *deskDay) draft() Post {
+	word := func() string {
+		return pickOne(d.random, "Bond", "Eurobonds", "bo\u200bnd", "rate", "grüne Welle", "障害が", "@alice", "lunch")
+	}
+	return Post{Key: fmt.Sprint(d.random.Uint64()), Text: word() + " " + word(), Alert: d.random.IntN(4) == 0}
+}
+
+func (d *deskDay) step() {
+	place := pickOne(d.random, d.places...)
+	switch n := d.random.IntN(12); {
+	case n == 0:
+		d.bob.says(d.rooms["Lobby"], d.draft().Text)
+	case n < 3:
+		d.changeSurroundings()
+	case n < 6 && len(d.posts) > 0:
+		d.changeMessage()
+	default:
+		var out Committed
+		d.alice.ask("POST", fmt.Sprintf("/rooms/%s/posts", place), d.draft(), &out, 200)
+		d.posts = append(d.posts, SavedMessage{Room: place, Message: out.ID})
+	}
+}
+
+func (d *deskDay) changeMessage() {
+	i := d.random.IntN(len(d.posts))
+	place, id := d.posts[i].Room, d.posts[i].Message
+	d.posts = slices.Delete(d.posts, i, i+1)
+	m := sure(d.History(d.t.Context(), place, id, id))[0]
+	ref, draft := event.MessageRef{MessageID: id, Offset: m.Offset}, d.draft()
+	switch path := fmt.Sprintf("/rooms/%s/posts", place); d.random.IntN(6) {
+	case 0:
+		d.alice.ask("DELETE", fmt.Sprintf("%s/%d?key=%s", path, id, draft.Key), nil, nil, 200)
+	case 1:
+		d.Must(d.t, root, &chat.RemoveMessages{Room: place, Messages: []event.MessageRef{ref}, Replace: id%2 == 0})
+	case 2:
+		hidden := []event.Posting{{MessageRef: ref, By: m.By, At: m.At}}
+		d.Must(d.t, root, &chat.HideMessages{Room: place, Messages: hidden, Seen: d.State().Offset()})
+	case 3:
+		draft.ReplyTo, draft.ThreadOnly = id, true
+		d.alice.ask("POST", path, draft, nil, 200)
+	default:
+		d.alice.ask("PUT", fmt.Sprintf("%s/%d", path, id), draft, nil, 200)
+	}
+}
+
+func (d *deskDay) changeSurroundings() {
+	change := &chat.ChangeRoom{ID: d.rooms["Deal"], Info: room(d.house, "Deal")}
+	switch d.random.IntN(5) {
+	case 0:
+		change.Access = []event.Access{{Principal: accountOf("bob"), Role: pickOne(d.random, 0, event.RoleMember)}}
+	case 1:
+		change.Info.Privacy = pickOne(d.random, event.PrivacyOpen, event.PrivacySecret)
+	case 2:
+		d.changeAccount(d.t, "alice", func(c *chat.ChangeUser) {
+			c.Info.DisplayName = pickOne(d.random, "Alice Rossi", "Alice Lee")
+		})
+	case 3:
+		d.changeGeneral(d.t, func(info *event.CategoryInfo) { info.ChatHistory = false })
+		d.alice.says(d.rooms["Lobby"], "a bond without history")
+		d.changeGeneral(d.t, func(info *event.CategoryInfo) { info.ChatHistory = true })
+	default:
+		seen := body{"up_to": d.State().Offset()}
+		d.bob.ask("POST", "/me/topic-feeds/"+pickOne(d.random, "words", "word")+"/seen", seen, nil, 204)
+	}
+	d.Must(d.t, root, change)
+}
+
+// compare waits until the tab shows and counts what typed searches on another device find.
+func (d *deskDay) compare(live *feedTab, other *tab, queries map[string]string) {
+	fresh, counts := map[string]hitsByMessage{}, map[string]int{}
+	for id, query := range queries {
+		fresh[id] = other.allHits("text=" + url.QueryEscape(query))
+		for _, hit := range fresh[id] {
+			if hit.Message.By.Name != "Bob" && hit.Offset > d.State().TopicFeedSeen(accountOf("bob"), id) {
+				counts[id]++
+			}
+		}
+	}
+	isSame := func(a, b hitsByMessage) bool {
+		return maps.EqualFunc(a, b, func(x, y Hit) bool {
+			return x.Offset == y.Offset && x.Message.Text == y.Message.Text && x.Message.Thread == y.Message.Thread
+		})
+	}
+	live.until(fmt.Sprint("want ", counts, fresh), func() bool {
+		return maps.Equal(live.counts, counts) && maps.EqualFunc(live.open, fresh, isSame)
+	})
+}
+
+func TestLiveTopicFeedsEqualFreshSearches(t *testing.T) {
+	for seed := range uint64(suite.Size(1, 10)) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			h, _ := newIndexedHouse(t)
+			h.closedRoom(t, "Deal", accountOf("alice"), accountOf("bob"))
+			d := &deskDay{house: h, t: t, random: rand.New(rand.NewPCG(seed, 81)),
+				alice: h.tab(t).signIn("alice"), bob: h.tab(t).signIn("bob"),
+				places: append(h.open(t, "Hall"), h.rooms["Lobby"], h.rooms["Deal"])}
+			queries := map[string]string{"word": "bond", "person": "from:alice", "room": "in:Hall", "name": "rossi",
+				"mixed": "is:important (rate OR 障害) NOT lunch"}
+			for id, query := range queries {
+				d.bob.saveTopicFeed(id, query)
+			}
+			d.bob.ask("PATCH", "/me/preferences", body{"words": []string{"bond", "Grune Welle"}}, nil, 200)
+			queries["words"], queries["important"] = `"bond" OR "Grune Welle"`, "is:important"
+			live, other := d.bob.withTopicFeeds(slices.Collect(maps.Keys(queries))...), h.tab(t).signIn("bob")
+			for range 30 {
+				for range 1 + d.random.IntN(3) {
+					d.step()
+				}
+				d.compare(live, other, queries)
+			}
+			if live.arrived == 0 {
+				t.Error("no match has arrived live")
+			}
+			wall := h.Must(t, root, &chat.SetWall{Info: event.WallInfo{Name: "Deals",
+				A: accountOf("alice"), B: accountOf("bob"), Exempt: d.places[:1]}})
+			d.compare(live, other, queries)
+			h.Must(t, root, &chat.RemoveWall{ID: wall.Result.Wall})
+			d.compare(live, other, queries)
+		})
+	}
+}

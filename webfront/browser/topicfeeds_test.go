@@ -1,0 +1,198 @@
+package browser
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"parley/internal/rules/chatcmd"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+func TestLiveMatchIsRecordedWithoutASearch(t *testing.T) {
+	h, indexed := newIndexedHouse(t)
+	alice, bob, hall := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.open(t, "Hall")[0]
+	h.closedRoom(t, "Deal", accountOf("alice"))
+	bob.saveTopicFeed("bonds", "bond")
+	live := bob.withTopicFeeds("bonds")
+	bob.inLobby("enter")
+	live.wantCounts(nil)
+	searches := indexed.searches.Load()
+	secret := SavedMessage{Room: h.rooms["Deal"], Message: alice.says(h.rooms["Deal"], "a secret bond")}
+	alice.says(h.rooms["Lobby"], "a bond that his session receives")
+	alice.says(hall, "lunch")
+	id := alice.says(hall, "a bond elsewhere")
+	events := h.during(t, func() { live.wantCounts(map[string]int{"bonds": 2}) })
+	if len(events) != 1 || len(live.open["bonds"]) != 2 || live.arrived != 2 || indexed.searches.Load() != searches {
+		t.Fatalf("events %v, %d searches, shown %v", events, indexed.searches.Load()-searches, live.open)
+	}
+	if read, ok := events[0].(*event.HistoryRead); !ok || read.First != id || read.Last != id {
+		t.Errorf("the record is %+v", events[0])
+	}
+	var found Found
+	bob.ask("POST", "/me/topic-matches", body{"matches": []SavedMessage{secret}}, &found, 200)
+	if len(found.Hits) > 0 {
+		t.Errorf("Bob gets %v", found.Hits)
+	}
+	events = h.during(t, func() { live.load("bonds") })
+	if page, ok := events[0].(*event.MessageSearched); !ok || len(page.Shown) != 2 || page.Query.Text != "bond" {
+		t.Errorf("the record of a page is %+v", events[0])
+	}
+}
+
+func TestSignInCountsMissedMatchesWithoutAnEvent(t *testing.T) {
+	h, indexed := newIndexedHouse(t)
+	alice, bob, lobby := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.rooms["Lobby"]
+	alice.says(lobby, "a coupon before there is a topic feed")
+	want := map[string]int{"words": 1, "important": 1}
+	for i, query := range []string{"coupon", "from:alice", "in:Lobby", "is:important", "missed OR late"} {
+		bob.saveTopicFeed(fmt.Sprint(i), query)
+		want[fmt.Sprint(i)] = 1
+	}
+	bob.ask("PATCH", "/me/preferences", body{"words": []string{"coupon"}}, nil, 200)
+	alice.ask("POST", "/rooms/"+string(lobby)+"/posts", Post{Key: "k", Text: "missed coupon", Alert: true}, nil, 200)
+	bob.says(lobby, "my own coupon")
+	indexed.behind.Store(true)
+	phone := h.tab(t).signIn("bob")
+	var live *feedTab
+	events := h.during(t, func() {
+		live = phone.withTopicFeeds()
+		live.until("the first attempt", func() bool { return indexed.searches.Load() > 0 })
+		indexed.behind.Store(false)
+		live.wantCounts(want)
+	})
+	if len(events) > 0 {
+		t.Errorf("counting leads to %v", events)
+	}
+	upTo := h.State().Offset()
+	events = h.during(t, func() {
+		for _, offset := range []event.Offset{upTo, upTo, 1} {
+			bob.ask("POST", "/me/topic-feeds/words/seen", body{"up_to": offset}, nil, 204)
+		}
+	})
+	if len(events) != 1 {
+		t.Errorf("marking as seen leads to %v", events)
+	}
+	delete(want, "words")
+	live.wantCounts(want)
+}
+
+func TestTopicFeedKeepsItsRoomsAndPeople(t *testing.T) {
+	h, _ := newIndexedHouse(t)
+	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
+	h.closedRoom(t, "Deal", accountOf("alice"), accountOf("bob"))
+	change := &chat.ChangeRoom{ID: h.rooms["Deal"], Info: room(h, "Deal")}
+	bob.saveTopicFeed("deal", "bond in:deal from:alice")
+	alice.says(change.ID, "bond")
+	alice.says(h.rooms["Lobby"], "bond")
+	want := func(query string, hits int) {
+		t.Helper()
+		var me Me
+		bob.ask("GET", "/me", nil, &me, 200)
+		if got := bob.allHits("topic_feed=deal"); len(got) != hits || me.TopicFeeds[2].Query != query {
+			t.Errorf("%+v has %v", me.TopicFeeds[2], got)
+		}
+	}
+	change.Info.Name = "Big deal"
+	h.Must(t, root, change)
+	h.changeAccount(t, "alice", func(c *chat.ChangeUser) { c.To = accountOf("ally") })
+	h.addPerson(t, "alice", "Another Alice")
+	want(`in:"Big deal" from:ally@contoso.test bond`, 1)
+	change.Access = []event.Access{{Principal: accountOf("bob")}}
+	h.Must(t, root, change)
+	want(fmt.Sprintf("in:%s from:ally@contoso.test bond", change.ID), 0)
+}
+
+func TestTopicFeedsNotify(t *testing.T) {
+	h, _ := newIndexedHouse(t)
+	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
+	lobby, hall := h.rooms["Lobby"], h.open(t, "Hall")[0]
+	bob.saveTopicFeed("bonds", "bond")
+	bob.withTopicFeeds()
+	for i, c := range []struct {
+		path   string
+		change body
+		room   event.RoomID
+		want   string
+	}{
+		{"topic-feeds/bonds", body{}, lobby, ""},
+		{"preferences", body{"words": []string{"bond"}}, lobby, "word"},
+		{"topic-feeds/words", body{"notify": false}, lobby, ""},
+		{"topic-feeds/important", body{"notify": true}, lobby, "topic_feed"},
+		{"topic-feeds/bonds", body{}, hall, ""},
+		{"topic-feeds/bonds", body{"notify": true}, hall, "topic_feed"},
+		{"preferences", body{"do_not_disturb_until": time.Now().Add(time.Hour)}, hall, ""},
+	} {
+		bob.ask("PATCH", "/me/"+c.path, c.change, nil, 200)
+		post := Post{Key: fmt.Sprint(i), Text: "bond", Alert: true}
+		alice.ask("POST", "/rooms/"+string(c.room)+"/posts", post, nil, 200)
+		if got := bob.notified(false); got != c.want {
+			t.Errorf("%+v: told for %q", c, got)
+		}
+	}
+}
+
+func TestSearchByNameFindsMentions(t *testing.T) {
+	h, _ := newIndexedHouse(t)
+	h.addPerson(t, "u4711", "Sofía Rossi")
+	alice := h.tab(t).signIn("alice")
+	alice.says(h.rooms["Lobby"], "@Sofía Rossi the plan is: approve the invoice")
+	alice.says(h.rooms["Lobby"], "another invoice")
+	for _, text := range []string{"Rossi invoice", "sofia rossi", `"Sofia Rossi"`, "invoice NOT rossi", "is: approve"} {
+		if got := alice.allHits("text=" + url.QueryEscape(text)); len(got) != 1 {
+			t.Errorf("%s finds %v", text, got)
+		}
+	}
+	alice.ask("GET", "/messages?text=", nil, nil, 400)
+}
+
+func TestTwoDevicesChangeSections(t *testing.T) {
+	h := newHouse(t)
+	laptop, phone, rooms := h.tab(t).signIn("bob"), h.tab(t).signIn("bob"), h.open(t, "A", "B")
+	phone.listen()
+	laptop.ask("PUT", "/me/sections/a", body{"name": "Rates", "add": rooms}, nil, 200)
+	if got := phone.want("me").Me.Preferences.Sections; len(got) != 1 {
+		t.Errorf("the phone is told of %v", got)
+	}
+	phone.ask("PUT", "/me/sections/b", body{"name": "Credit", "add": rooms[1:]}, nil, 200)
+	laptop.ask("PATCH", "/me/sections/b", body{"before": "a"}, nil, 200)
+	phone.ask("PATCH", "/me/preferences", body{"collapse": "a"}, nil, 200)
+	laptop.ask("PATCH", "/me/preferences", body{"collapse": "b", "compact": true}, nil, 200)
+	var me Me
+	phone.ask("PATCH", "/me/preferences", body{"expand": "b"}, &me, 200)
+	got, want := me.Preferences, fmt.Sprintf("[{b Credit %v} {a Rates %v}]", rooms[1:], rooms[:1])
+	if fmt.Sprint(got.Sections) != want || !got.Compact || !slices.Equal(got.Collapsed, []string{"a"}) {
+		t.Errorf("Bob has %+v", got)
+	}
+}
+
+func TestLimitsOfTheSidebar(t *testing.T) {
+	h := newHouse(t)
+	bob := h.tab(t).signIn("bob")
+	for i := range chatcmd.MaxTopicFeeds {
+		bob.saveTopicFeed(fmt.Sprint(i), "bond")
+	}
+	for i := range chatcmd.MaxSections {
+		bob.ask("PUT", fmt.Sprint("/me/sections/", i), body{"name": fmt.Sprint(i)}, nil, 200)
+	}
+	for _, list := range []string{"/me/topic-feeds/", "/me/sections/"} {
+		bob.ask("PUT", list+"more", body{"name": "more"}, nil, 413)
+		bob.ask("PUT", list+"A_B", body{"name": "more"}, nil, 400)
+		for name, status := range map[string]int{"2": 409, " ": 400, "a\nb": 400, strings.Repeat("ü", 61): 413} {
+			bob.ask("PATCH", list+"1", body{"name": name}, nil, status)
+		}
+		bob.ask("DELETE", list+"1", nil, nil, 200)
+		bob.ask("PATCH", list+"1", body{"name": "back"}, nil, 404)
+	}
+	for query, status := range map[string]int{"": 400, "?!": 400, "(a OR b": 400, "in:Board": 404} {
+		bob.ask("PATCH", "/me/topic-feeds/0", body{"query": query}, nil, status)
+	}
+	bob.ask("DELETE", "/me/topic-feeds/words", nil, nil, 400)
+	bob.ask("POST", "/me/topic-feeds/0/seen", body{"up_to": 1 << 40}, nil, 400)
+	bob.ask("PATCH", "/me/sections/0", body{"add": []event.RoomID{h.rooms["Board"]}}, nil, 404)
+	bob.ask("PATCH", "/me/sections/0", body{"add": make([]string, chatcmd.MaxSectionRooms+1)}, nil, 413)
+}
