@@ -138,10 +138,12 @@ func TestLiveTopicFeedsEqualFreshSearches(t *testing.T) {
 			if live.arrived == 0 {
 				t.Error("no match has arrived live")
 			}
-			wall := h.Must(t, root, &chat.SetWall{Info: event.WallInfo{Name: "Deals",
+			h.Must(t, root, &chat.SetWall{Info: event.WallInfo{Name: "Deals",
 				A: accountOf("alice"), B: accountOf("bob"), Exempt: d.places[:1]}})
 			d.compare(live, other, queries)
-			h.Must(t, root, &chat.RemoveWall{ID: wall.Result.Wall})
+			for wall := range h.State().Walls() {
+				h.Must(t, root, &chat.RemoveWall{ID: wall.ID})
+			}
 			d.compare(live, other, queries)
 		})
 	}

@@ -111,7 +111,22 @@ var pageExamples = []example{
 		purpose: "Change `words`, `theme`, `language`, `client_language`, `notify`, `no_mail`, " +
 			"`do_not_disturb_until` (a time, or empty) or " +
 			"`quiet_hours` (`from`, `to` and `zone`, or `{}`), for all devices. " +
-			"`save` and `unsave` take the `room` and `message` of a saved message"},
+			"`save` and `unsave` take the `room` and `message` of a saved message. " +
+			"`compact` sets the style; `collapse` and `expand` take the id of a section"},
+	{route: "PUT /chat/v1/me/sections/{id}", unsent: true,
+		purpose: "Create a section with a `name`. The client chooses the id: up to 40 of `a-z`, `0-9` and `-`"},
+	{route: "PATCH /chat/v1/me/sections/{id}", unsent: true,
+		purpose: "Change its `name`, `add` or `remove` rooms, or move it `before` another (empty: to the end)"},
+	{route: "DELETE /chat/v1/me/sections/{id}", purpose: "Remove it", unsent: true},
+	{route: "PUT /chat/v1/me/topic-feeds/{id}", unsent: true,
+		purpose: "Create a topic feed with `name`, `query`, `time_zone` and `notify`. " +
+			"`/messages?topic_feed=ID` has its pages, and `/events?topic_feeds=1` its counts and matches"},
+	{route: "PATCH /chat/v1/me/topic-feeds/{id}", unsent: true,
+		purpose: "Change these, or move it `before` another. The built-in `words` and `important` take only `notify`"},
+	{route: "DELETE /chat/v1/me/topic-feeds/{id}", purpose: "Remove it", unsent: true},
+	{route: "POST /chat/v1/me/topic-feeds/{id}/seen", purpose: "Mark matches `up_to` an offset as seen", unsent: true},
+	{route: "POST /chat/v1/me/topic-matches", unsent: true,
+		purpose: "Read up to 50 `matches` that the stream has named, each by `room` and `message`"},
 	{route: "GET /chat/v1/people", purpose: "Users, by a part of their name or address; with `groups=true` also groups", query: "?find=bo"},
 	{route: "GET /chat/v1/directory", query: "?find=bo",
 		purpose: "Profiles, by a part of a name or address: 50, after the first `skip`"},

@@ -65,6 +65,9 @@ func doors() (all []door) {
 		page("GET /chat/v1/threads", aMessage, "/threads"),
 		page("GET /chat/v1/messages", aMessage, "/messages?text=news"),
 		page("GET /chat/v1/messages by room", aMessage, "/messages?text=news&room={room}"),
+		door{"POST /chat/v1/me/topic-matches", aMessage, func(v *visitor) string {
+			return v.page("POST", "/me/topic-matches", `{"matches":[{"room":"{room}","message":2}]}`).text
+		}},
 		page("GET /chat/v1/mentions", aMention, "/mentions"),
 		page(file, aFile, "/files/{file}/a.txt"),
 		page(file+" by a range from the end", aFile, "/files/{file}/a.txt", "Range", "bytes=-1000000"),

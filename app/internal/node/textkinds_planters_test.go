@@ -41,6 +41,10 @@ var planters = map[*textkinds.Kind]func(p *textPool, word string){
 	textkinds.NotificationWords: func(p *textPool, word string) {
 		p.asAlice(`PATCH /me/preferences {"words":[%q]}`, word)
 	},
+	textkinds.Sidebars: func(p *textPool, word string) {
+		p.asAlice(`PUT /me/topic-feeds/a {"name":%q,"query":%[1]q}`, word)
+		p.asAlice(`PUT /me/sections/a {"name":%q}`, word)
+	},
 	textkinds.Contacts: func(p *textPool, word string) {
 		contacts := []event.Contact{{Address: "sip:bob@contoso.test", Name: word}}
 		p.byAlicesDevice(&chatcmd.ChangeContacts{Change: event.ContactChange{Contacts: contacts}})

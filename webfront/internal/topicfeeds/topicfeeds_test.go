@@ -41,7 +41,8 @@ func TestEveryMatchIsACandidate(t *testing.T) {
 	matches := 0
 	for range 10_000 {
 		typed, message := text(1+random.IntN(4)), text(20)
-		matcher, err := search.NewMatcher(search.MessageQuery{Text: typed, Match: search.Boolean, Parts: search.AnyPart})
+		query := search.MessageQuery{Text: typed, Match: search.Boolean, Parts: search.AnyPart}
+		matcher, err := search.NewMatcher(query)
 		if err != nil || !matcher.Matches(prepared(message)) {
 			continue
 		}

@@ -7,13 +7,11 @@ import { say } from "../languages/words.js";
  * Objects of webfront/browser/internal/view, written by make update.
  * @typedef {{address: string, name: string, picture?: number, bot?: boolean}} Person
  * @typedef {{words?: string[], theme?: string, language?: string, notify?: string, do_not_disturb_until?: string, quiet_hours?: QuietHours,
- *   saved?: SavedMessage[], no_mail?: boolean, client_language?: string, compact?: boolean, collapsed?: string[],
- *   sections?: import("../rooms/roomorder.js").OwnSection[]}} Preferences
+ *   saved?: SavedMessage[], no_mail?: boolean, client_language?: string, compact?: boolean, sections?: Section[], collapsed?: string[]}} Preferences
  * @typedef {Person & {domain: string, message_bytes: number, file_bytes: number, direct?: boolean, preferences?: Preferences, story_bytes: number,
- *   password?: boolean, directory?: string, archived?: boolean, format_05?: boolean, title?: string, status?: string, fixed_title?: boolean,
- *   format_06?: boolean,
- *   email?: string, has_role?: boolean, may_invite?: boolean, fixed_picture?: boolean, must_enrol?: boolean, nameless?: boolean,
- *   keeps_language?: boolean, keeps_sidebar?: boolean}} Me
+ *   password?: boolean, directory?: string, archived?: boolean, format_05?: boolean, format_06?: boolean, title?: string, status?: string,
+ *   fixed_title?: boolean, email?: string, has_role?: boolean, may_invite?: boolean, fixed_picture?: boolean, must_enrol?: boolean,
+ *   nameless?: boolean, keeps_language?: boolean, keeps_sidebar?: boolean, topic_feeds?: TopicFeed[]}} Me
  * @typedef {{id: string, name: string, size: number, type?: string, width?: number, height?: number}} Shared
  * @typedef {{id: string, name: string, description?: string, topic?: string, category: string, privacy: string, auditorium?: boolean,
  *   people: number, last: number, last_new: number, read: number, skipped?: number[], aside?: number[], imports?: number[][], by_time?: boolean,
@@ -30,9 +28,10 @@ import { say } from "../languages/words.js";
  * @typedef {{emoji: string, count: number, people?: Person[]}} Reaction
  * @typedef {{offset: number, list: Reaction[], mine?: string[]}} Reactions
  * @typedef {{offset: number, count: number, last_at?: string, people?: Person[]}} Replies
- * @typedef {{room: string, root: number, following: boolean, from?: number, unread?: number, last?: number,
- *   offset: number}} FollowedThread
+ * @typedef {{room: string, root: number, following: boolean, from?: number, unread?: number, offset: number, last?: number}} FollowedThread
  * @typedef {Person & {title?: string, status?: string}} Profile
+ * @typedef {{id: string, built_in?: boolean, name?: string, query?: string, notify: boolean}} TopicFeed
+ * @typedef {{id: string, name: string, rooms: string[]}} Section
  * @typedef {{from: string, to: string, zone: string}} QuietHours
  * @typedef {{room: string, message: number}} SavedMessage
  */
