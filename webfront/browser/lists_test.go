@@ -194,7 +194,8 @@ func TestPreferences(t *testing.T) {
 	laptop.want("me")
 	phone.ask("PATCH", "/me/preferences", body{"theme": "", "language": "de"}, nil, 200)
 	phone.ask("PATCH", "/me/preferences", body{"theme": "pink"}, nil, 400)
-	if got := laptop.want("me").Me.Preferences; fmt.Sprint(*got) != "{[outage]  de  <nil> <nil> [] false }" {
+	want := Preferences{Words: []string{"outage"}, Language: "de"}
+	if got := laptop.want("me").Me.Preferences; fmt.Sprint(*got) != fmt.Sprint(want) {
 		t.Errorf("on the laptop: %+v", got)
 	}
 }

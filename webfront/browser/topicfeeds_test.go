@@ -48,7 +48,7 @@ func TestSignInCountsMissedMatchesWithoutAnEvent(t *testing.T) {
 	h, indexed := newIndexedHouse(t)
 	alice, bob, lobby := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.rooms["Lobby"]
 	alice.says(lobby, "a coupon before there is a topic feed")
-	want := map[string]int{"words": 1, "important": 1}
+	want := map[string]int{"words": 2, "important": 1}
 	for i, query := range []string{"coupon", "from:alice", "in:Lobby", "is:important", "missed OR late"} {
 		bob.saveTopicFeed(fmt.Sprint(i), query)
 		want[fmt.Sprint(i)] = 1
@@ -56,6 +56,7 @@ func TestSignInCountsMissedMatchesWithoutAnEvent(t *testing.T) {
 	bob.ask("PATCH", "/me/preferences", body{"words": []string{"coupon"}}, nil, 200)
 	alice.ask("POST", "/rooms/"+string(lobby)+"/posts", Post{Key: "k", Text: "missed coupon", Alert: true}, nil, 200)
 	bob.says(lobby, "my own coupon")
+	bob.ask("PATCH", "/me/preferences", body{"compact": true}, nil, 200) // it stores the words again
 	indexed.behind.Store(true)
 	phone := h.tab(t).signIn("bob")
 	var live *feedTab

@@ -43,9 +43,7 @@ func (b *Book) Seen(user event.Principal, topicFeed string) (upTo event.Offset, 
 	switch i := slices.IndexFunc(p.topicFeeds, func(f event.TopicFeed) bool { return f.ID == topicFeed }); {
 	case i >= 0:
 		upTo = p.topicFeeds[i].Since
-	case topicFeed == event.TopicFeedWords:
-		upTo = p.wordsAt
-	case topicFeed != event.TopicFeedImportant:
+	case topicFeed != event.TopicFeedWords && topicFeed != event.TopicFeedImportant:
 		return 0, false
 	}
 	for _, s := range p.seen {
