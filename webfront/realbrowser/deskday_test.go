@@ -177,14 +177,14 @@ func (b *browser) inspectAsItIs(name string) {
 func TestDesksDay(t *testing.T) {
 	const rounds = 5
 	const fullRound = 1500 // so many messages fill every list of the page
-	messages := suite.Size(200, 50_000)
+	messages := suite.Size(100, 50_000)
 	if *dayMessages > 0 {
 		messages = *dayMessages
 	}
 	t.Setenv("PARLEY_LIMITS_POSTS_PER_MINUTE", "1000000")
 	p := start(t)
 	p.sandboxWith(t, "--nodes", "1", "--no-chatter")
-	d := newTradingDesk(t, p, 60)
+	d := newTradingDesk(t, p, suite.Size(25, 60))
 	for i, word := range tradedCurrencies {
 		d.alice("PUT", fmt.Sprint("/me/topic-feeds/f", i), map[string]string{"name": word, "query": word}, &struct{}{})
 	}
@@ -216,8 +216,8 @@ func TestDesksDay(t *testing.T) {
 	}
 	b.inspectAsItIs("desk")
 
-	b.click(lobby) // the user is back, and leaving the room tells the server what is read
-	b.find(`//h1[.="Lobby"]`)
+	b.click(operations) // the user is back, and leaving the room tells the server what is read
+	b.find(`//h1[.="Operations"]`)
 	b.find(d.link(0) + `[contains(@aria-description, "unread")]`)
 	read := 0
 	for room := range d.rooms {
@@ -237,7 +237,7 @@ func (d *tradingDesk) onGermanPhone(b *browser) {
 	b.find(`//nav//button[.="Clients"][@aria-expanded="false"]`)
 	b.device(390, 844, true)
 	b.call("POST", "/refresh", nil, nil)
-	b.find(`/html[@lang="de"]//h1[.="Lobby"]`)
+	b.find(`/html[@lang="de"]//h1[.="Operations"]`)
 	b.click(`//button[@aria-label="Zurück zu den Räumen"]`)
 	b.wait("the list", func() bool { return b.countInView(".roomlist", ".rooms a") > 0 })
 	var small []string

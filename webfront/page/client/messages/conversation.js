@@ -318,7 +318,9 @@ export class Conversation {
       position.newAfter = first - 1;
       this.#drawList(line);
       viewport.bring(list.mark ?? list.find(first) ?? list.view, 0);
-      following.noteStop(!this.#visible);
+      if (unseen || !this.#askedForUnread) {
+        following.noteStop(!this.#visible);
+      }
     } else if (following.noteRush()) {
       position.newAfter = line.room.read;
       this.#drawList(line);
