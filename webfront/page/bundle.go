@@ -31,9 +31,13 @@ func dropFolders(source []byte) []byte {
 // No string can contain it: ESLint refuses a string or a template literal of several lines.
 var leadingSpace = regexp.MustCompile(`(?m)^(?:\s|//.*|/\*(?s:.*?)\*/)+`)
 
+// trailingComment matches a comment after code. It cannot be part of a string or a regular expression, because the rest
+// of its line has nothing that could end one.
+var trailingComment = regexp.MustCompile("(?m)([;,{]) // (?:[^\"'`/\n]|'s)*$")
+
 // minify drops indentation and most comments from a script or a style sheet. They are a quarter of its compressed size.
 func minify(source []byte) []byte {
-	return leadingSpace.ReplaceAll(source, nil)
+	return trailingComment.ReplaceAll(leadingSpace.ReplaceAll(source, nil), []byte("$1"))
 }
 
 // bundle joins JavaScript modules. One file needs one request, and compresses better than its parts.

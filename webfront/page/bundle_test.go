@@ -69,7 +69,10 @@ func TestMinify(t *testing.T) {
 		"// one\n\n  a();\n  // two /*\n  b();\n":        "a();\nb();\n",
 		"/**\n * one\n */\na();\n/** two */\nb();":       "a();\nb();",
 		"a(\n  /** @type {T} */ (b) /* stays */,\n);":    "a(\n(b) /* stays */,\n);",
-		"a(\"https://x/*\",\n  /\\/\\*/u, \"*/\"); // b": "a(\"https://x/*\",\n/\\/\\*/u, \"*/\"); // b",
+		"a(\"https://x/*\",\n  /\\/\\*/u, \"*/\"); // b": "a(\"https://x/*\",\n/\\/\\*/u, \"*/\");",
+		"a(); // the user's\nb();":                       "a();\nb();",
+		"a(\"; // b\");\na('; // b');\na(`; // b`);":     "a(\"; // b\");\na('; // b');\na(`; // b`);",
+		"a(/[; // ]/u); /* b, // c */":                   "a(/[; // ]/u); /* b, // c */",
 		"a,\n  * > b {\n  c: d;\n}":                      "a,\n* > b {\nc: d;\n}",
 	} {
 		if got := string(minify([]byte(source))); got != want {
