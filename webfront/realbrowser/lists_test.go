@@ -108,8 +108,8 @@ func (o *office) room(name string, members ...string) string {
 	return o.ask("POST", "/rooms", map[string]any{"name": name, "category": "General", "privacy": "open", "members": map[string]any{"add": members}}).(string)
 }
 
-// newOffice starts the pool, and signs in Alice and one or two devices of Bob.
-func newOffice(t *testing.T, devices int) *office {
+// newOffice starts the pool, and signs in Alice and both devices of Bob.
+func newOffice(t *testing.T) *office {
 	t.Helper()
 	p := start(t)
 	o := &office{nodes: p.startPool(t)}
@@ -118,7 +118,7 @@ func newOffice(t *testing.T, devices int) *office {
 	roots.AppendCertsFromPEM([]byte(o.read(filepath.Join(p.dir, "ca.pem"))))
 	jar, _ := cookiejar.New(nil) // it never fails
 	o.alice = &http.Client{Jar: jar, Timeout: 15 * time.Second, Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}}
-	for i := range devices {
+	for i := range o.devices {
 		o.devices[i] = openLate(t, p, o.page)
 		o.devices[i].quiet = true // the browser reports refusals and lost connections
 		o.devices[i].click(`//button[.="Bob"]`)
@@ -130,7 +130,7 @@ func newOffice(t *testing.T, devices int) *office {
 func TestOwnRooms(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
-	o := newOffice(t, 2)
+	o := newOffice(t)
 	o.joining()
 	o.writingDirectly()
 	o.managing()

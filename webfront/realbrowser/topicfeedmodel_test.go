@@ -52,8 +52,12 @@ func TestTopicFeedsAreTrue(t *testing.T) {
 		{"a withdrawal", m.withdraw}, {"an erasure", m.erase}, {"membership", m.toggleMembership},
 		{"a barrier", m.toggleBarrier}, {"sleep", m.sleep}, {"killed nodes", m.killNodes},
 	}
+	m.write("public", false, 0)
 	m.postEverywhere()
 	m.check()
+	if m.bobSaw("public", m.messages[0].id) {
+		t.Error("Bob is on record for a message that does not match")
+	}
 	for range *topicRounds {
 		for _, i := range m.rng.Perm(len(changes)) {
 			t.Log(changes[i].name)
@@ -64,9 +68,12 @@ func TestTopicFeedsAreTrue(t *testing.T) {
 }
 
 func newTopicModel(t *testing.T) *topicModel {
-	m := &topicModel{office: newOffice(t, 1), rng: rand.New(rand.NewPCG(*topicSeed, 0)),
+	m := &topicModel{office: newOffice(t), rng: rand.New(rand.NewPCG(*topicSeed, 0)),
 		rooms: map[string]string{}, barred: map[string]bool{}}
 	m.bob = m.devices[0]
+	// The other device only searches. A search on the first one would make its stream follow the hits.
+	m.devices[1].find(lobby)
+	m.devices[1].call("POST", "/url", map[string]string{"url": m.page + "assets/none"}, nil)
 	m.rooms["public"] = m.room("public", "alice")
 	for _, name := range topicRooms[:3] {
 		m.rooms[name] = fmt.Sprint(m.ask("POST", "/rooms", map[string]any{"name": name, "category": "General",
@@ -224,22 +231,26 @@ func (m *topicModel) check() {
 			newest[message.room] = message.id
 		}
 	}
-	m.awaitMatches("the topic feed", shownMatches, want)
+	m.awaitMatches(m.bob, "the topic feed", shownMatches, want)
 	// This comes before the search, which would make Bob a reader too.
 	for room, id := range newest {
 		m.bob.wait(fmt.Sprintf("Bob among the readers of message %d in %s", id, room), func() bool {
-			readers := m.admin("message", "readers", room, "--id", fmt.Sprint(id), "--purpose", "Test")
-			return strings.Contains(string(readers), "bob@contoso.test")
+			return m.bobSaw(room, id)
 		})
 	}
-	m.awaitMatches("a new search", searchedMatches, want)
+	m.awaitMatches(m.devices[1], "a new search", searchedMatches, want)
 }
 
-func (m *topicModel) awaitMatches(where, script string, want []string) {
+func (m *topicModel) bobSaw(room string, id uint64) bool {
+	readers := m.admin("message", "readers", room, "--id", fmt.Sprint(id), "--purpose", "Test")
+	return strings.Contains(string(readers), "bob@contoso.test")
+}
+
+func (m *topicModel) awaitMatches(b *browser, where, script string, want []string) {
 	m.t.Helper()
-	m.bob.wait(fmt.Sprintf("%s to have %q", where, want), func() bool {
+	b.wait(fmt.Sprintf("%s to have %q", where, want), func() bool {
 		var got []string
-		m.bob.run(&got, script, topicQuery)
+		b.run(&got, script, topicQuery)
 		return slices.Equal(got, want)
 	})
 }
