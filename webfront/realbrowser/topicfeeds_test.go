@@ -178,6 +178,8 @@ func (s *topicScene) answerMatch() {
 	s.press("We guarantee")
 	s.post("Credit", "another coupon")
 	s.find(topicMatch("another coupon"))
+	s.run(nil, `document.querySelector(".topic-feed .hits > li:last-child > button")
+		.dispatchEvent(new MouseEvent("click", { detail: 2 }))`) // the end of a double click, after the list has moved
 	s.press(" that")
 	s.find(destination)
 	s.call("POST", "/refresh", nil, nil)

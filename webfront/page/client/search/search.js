@@ -77,6 +77,7 @@ export class Search {
       go(filters);
     };
     this.tools = button(say("Save as topic feed"), () => saveAsTopicFeed(written({ words: box.value, filters })), {
+      class: "save-search",
       hidden: !state.me.topic_feeds,
     });
     this.tools.prepend(icon("feed"));

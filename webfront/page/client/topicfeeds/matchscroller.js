@@ -8,6 +8,13 @@ const nearEnd = 8; // pixels
 /** @param {Element | undefined} row */
 const offsetOf = (row) => Number(row?.getAttribute("data-offset") ?? Infinity);
 
+/** @param {MouseEvent} e the box for the answer moves the list, so a double click on Reply ends on another match */
+function ignoreSecondClick(e) {
+  if (e.detail > 1) {
+    e.stopPropagation();
+  }
+}
+
 export class MatchScroller {
   #rows = el("ul", { class: "hits" });
   #top = 0; // where the list was scrolled to when it was last looked at
@@ -22,6 +29,7 @@ export class MatchScroller {
     this.view = el("div", region, above, this.#rows);
     this.view.addEventListener("scroll", () => this.#followScrolling() && moved());
     this.view.addEventListener("keydown", (e) => this.#step(e));
+    this.#rows.addEventListener("click", ignoreSecondClick, { capture: true });
     const sizes = new ResizeObserver(() => list.following && this.#scrollTo(this.view.scrollHeight));
     [this.view, above, this.#rows].forEach((part) => sizes.observe(part));
     signal.addEventListener("abort", () => sizes.disconnect());
