@@ -77,8 +77,8 @@ export class UnreadView {
   /** @param {Chat} chat */
   constructor(chat) {
     this.chat = chat;
-    const head = el("header", {}, this.#summary, this.#undo, this.#markAll, this.#markMentions);
-    this.view = el("div", { class: "all-unread" }, head, this.#list, this.#none);
+    const head = el("header", {}, this.#summary, this.#undo, this.#markAll);
+    this.view = el("div", { class: "all-unread" }, head, this.#list, this.#markMentions, this.#none);
     // The second half of a double click would hit the button that has taken the place of the first.
     head.addEventListener("click", (e) => e.detail > 1 && e.stopPropagation(), true);
     this.#list.addEventListener("click", (e) => e.detail === 2 && e.stopPropagation(), true);
