@@ -46,6 +46,8 @@ var unwritten = map[string]string{
 	".Realm": "the pool's", ".Old": "a public key", ".New": "a public key", ".Signatures": "public",
 	"messages_removed.Query.Text": "not recorded", ".Emoji": "a fixed list", "approval_dropped.Outcome": "a fixed list",
 	"preferences_set.Theme": "a fixed list", "preferences_set.Language": "the tag of a language",
+	".TopicFeeds.ID": "the client's id", ".Sections.ID": "the client's id", ".Search.Zone": "a fixed list",
+	"topic_feed_seen.TopicFeed": "the client's id", "preferences_set.Collapsed": "the client's ids",
 	".QuietHours.From": "a time of day", ".QuietHours.To": "a time of day", ".QuietHours.Zone": "a fixed list",
 	"format_raised.Oldest": "the program", "approval_asked.Right": "the program",
 	"approval_asked.Action": "the program", "trace_started.Address": "an IP address",
