@@ -16,6 +16,15 @@ type Order struct {
 	Offset event.Offset
 }
 
+// coversEvent is Covers for an event of a kind. Each change of a setting copies the user's words or topic feeds, also
+// while the order waits for its approval. So these are covered up to the event of the order, which empties them.
+func (o Order) coversEvent(kind event.Kind, written trace) bool {
+	if kind == event.KindPreferencesSet || kind == event.KindSidebarSet {
+		return written.offset < o.Offset && event.Tenures(o.Addresses).Has(written.by, written.at)
+	}
+	return o.Covers(written.offset, written.by, written.at)
+}
+
 // Orders is a list of orders, oldest first.
 type Orders []Order
 
@@ -65,7 +74,7 @@ type Executor struct {
 
 // Execute erases what an order covers and nothing protects. Profiles and the matches of messages become Leftovers.
 func (x *Executor) Execute(ctx context.Context, order Order) (*PersonPlan, error) {
-	return x.Finder.planPerson(ctx, x.State(), order.ErasureOrdered, x.Submit)
+	return x.Finder.planPerson(ctx, x.State(), order, x.Submit)
 }
 
 // Continue executes the orders of which something may have become erasable. It goes on after one that fails.

@@ -62,7 +62,7 @@ type planner struct {
 	PersonPlan
 	f      *Finder
 	s      *chat.State
-	order  *event.ErasureOrdered
+	order  Order
 	holds  *holdings
 	submit submitFunc // nil in a preview
 
@@ -72,6 +72,9 @@ type planner struct {
 	rooms  map[event.RoomID]*roomTexts // the empty id has the texts outside rooms
 	items  map[event.Offset]bool       // the person's texts that can be review items
 	erased map[event.Offset]bool       // events that a TextsErased names, even if this node still has their bodies
+
+	lastWords     []string // the notification words that were counted last
+	lastWordsKept bool
 }
 
 type submitFunc = func(context.Context, chat.Command) error
@@ -97,11 +100,10 @@ func (p *planner) in(room event.RoomID) *roomTexts {
 
 // PreviewPerson counts what an order would erase and keep.
 func (f *Finder) PreviewPerson(ctx context.Context, s *chat.State, order *event.ErasureOrdered) (*PersonPlan, error) {
-	return f.planPerson(ctx, s, order, nil)
+	return f.planPerson(ctx, s, Order{order, s.Offset() + 1}, nil)
 }
 
-func (f *Finder) planPerson(ctx context.Context, s *chat.State, order *event.ErasureOrdered, submit submitFunc,
-) (*PersonPlan, error) {
+func (f *Finder) planPerson(ctx context.Context, s *chat.State, order Order, submit submitFunc) (*PersonPlan, error) {
 	rows, err := f.rows(ctx, s)
 	if err != nil {
 		return nil, err
@@ -170,7 +172,7 @@ func (p *planner) readEvent(ctx context.Context, e *event.Envelope) error {
 	if pictured != "" {
 		written.by = pictured
 	}
-	if !p.order.Covers(written.offset, written.by, written.at) {
+	if !p.order.coversEvent(e.Kind(), written) {
 		return nil
 	}
 	if v, ok := e.Event.(*event.ContentMatched); ok {
@@ -236,10 +238,24 @@ func (p *planner) planText(ctx context.Context, e *event.Envelope, kind *textkin
 		}
 	}
 	keep, err := p.coverText(ctx, e)
-	if err != nil || !p.count(kind, traceOf(e), keep) || kind == textkinds.Profiles { // those become leftovers
+	if err != nil || !p.executes() && p.repeatsWords(e, keep != nil) {
 		return err
 	}
+	if !p.count(kind, traceOf(e), keep) || kind == textkinds.Profiles { // those become leftovers
+		return nil
+	}
 	return p.eraseUnlessInReview(ctx, room, e)
+}
+
+// repeatsWords reports whether an event only copies the notification words before it, and shares their fate.
+func (p *planner) repeatsWords(e *event.Envelope, isKept bool) bool {
+	v, ok := e.Event.(*event.PreferencesSet)
+	if !ok || p.Earlier.Cover(e.Offset, e.By, e.At) {
+		return false
+	}
+	repeats := slices.Equal(v.Words, p.lastWords) && isKept == p.lastWordsKept
+	p.lastWords, p.lastWordsKept = v.Words, isKept
+	return repeats
 }
 
 func (p *planner) coverText(ctx context.Context, e *event.Envelope) (*event.Keep, error) {

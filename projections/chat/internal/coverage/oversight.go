@@ -15,6 +15,7 @@ import (
 
 // This file compares the definitions of content policies and supervisions.
 
+// comparePolicies must keep the words `content policy "`: by them, package ediscovery recognises stored approvals.
 func (c *comparison) comparePolicies() {
 	for old := range c.before.Oversight.Policies() {
 		now, exists := c.after.Oversight.Policy(old.Name)

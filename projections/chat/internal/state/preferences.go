@@ -29,10 +29,10 @@ func (s *State) erasureOrdered(v *event.ErasureOrdered, save Saver) {
 		return
 	}
 	s.Profiles.MarkErased(save, v.Person)
-	if _, at := s.Personal.Sidebar(v.User); at != 0 && at <= v.UpTo {
+	if _, at := s.Personal.Sidebar(v.User); at != 0 {
 		s.Personal.SetSidebar(save, v.User, event.SidebarSet{}, 0)
 	}
-	if u := s.Dir.User(v.User); u != nil && s.Personal.WordsAt(u.URI) <= v.UpTo {
+	if u := s.Dir.User(v.User); u != nil {
 		s.Personal.SetWords(save, u.URI, nil, 0)
 	}
 }
