@@ -175,7 +175,7 @@ func (b *browser) inspectAsItIs(name string) {
 
 // An untouched tab with 60 rooms and five topic feeds shows the newest message, reads nothing, and stops growing.
 func TestDesksDay(t *testing.T) {
-	const rounds = 5
+	const rounds, burst = 5, 1000
 	const fullRound = 1500 // so many messages fill every list of the page
 	messages := suite.Size(100, 50_000)
 	if *dayMessages > 0 {
@@ -200,7 +200,9 @@ func TestDesksDay(t *testing.T) {
 	d.write(t, 3, "@alice your price?")
 	var used []tabMemory
 	for range rounds {
-		b.inView(d.quote(t, messages/rounds))
+		for left := messages / rounds; left > 0; left -= burst {
+			b.inView(d.quote(t, min(left, burst)))
+		}
 		used = append(used, b.memory())
 	}
 	t.Logf("heap and nodes after each %d messages: %v", messages/rounds, used)

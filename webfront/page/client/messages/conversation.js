@@ -27,6 +27,7 @@ import { dialogCoversMessages, onUserReturn, userIsIdle, userIsWatching } from "
 export class Conversation {
   #fetching = false; // older or newer messages are being fetched
   #hasReadOn = false; // the user has read unread messages in this view, since it was opened
+  #wasAtEnd = false; // the place that is resumed followed the newest message, as before an unattended reload
   #askedForUnread = false; // the user has gone to the first unread message, which is like scrolling there
 
   /**
@@ -133,10 +134,10 @@ export class Conversation {
       return null;
     }
     const left = unread(room) > 0;
-    const message = atEnd && (!left || userIsIdle()) ? null : anchor.id;
+    const message = atEnd && !left ? null : anchor.id;
     const { read, rewinds } = room;
     const visited = this.position.target !== null && !this.#hasReadOn;
-    return { room: room.id, message, offset: anchor.offset, read, rewinds, unread: left, visited };
+    return { room: room.id, message, offset: anchor.offset, read, rewinds, unread: left, visited, atEnd };
   }
 
   /** catchingUp reports whether the view has got as far as the unread messages. */
@@ -174,6 +175,7 @@ export class Conversation {
     this.list.clear();
     this.following.reset();
     this.#askedForUnread = false;
+    this.#wasAtEnd = Boolean(place?.atEnd);
     this.state.linked.forgetUnlisted();
     fill(this.said, "");
     fill(this.instead);
@@ -355,6 +357,9 @@ export class Conversation {
     const { target, resumed } = position;
     if (resumed) {
       list.viewport.put(line.nearest(resumed.id), resumed.offset);
+      if (this.#wasAtEnd) {
+        this.following.noteStop(false);
+      }
       this.#scrolled();
       return;
     }

@@ -11,6 +11,7 @@ import { unread } from "./unread.js";
  * @property {number} read the room's read marker at that time
  * @property {number} [rewinds] how often messages of the room had been marked as unread
  * @property {boolean} unread messages were left
+ * @property {boolean} [atEnd] the newest message was in view
  * @property {boolean} [held] the user had marked them as unread
  * @property {boolean} [visited] a link had led there, and the user has not read on from there
  */

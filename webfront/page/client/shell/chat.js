@@ -54,10 +54,14 @@ const retryAfter = 2000; // milliseconds, if the server was busy
 const importPause = 3000; // milliseconds without imported messages, after which the open room shows them
 const restoreNoticeFor = 20_000; // milliseconds
 const rest = 100; // milliseconds between two times that the page is drawn: in a busy room, several messages are drawn together
+const flood = 10; // with more events between two drawings, a slow device rests longer, or it would fall behind
+const longestRest = 3000; // milliseconds
 
 /** Chat is the page of a user who has signed in. */
 export class Chat {
   #importTimer = 0;
+  #undrawn = 0; // events since the page was drawn
+  #drawingTook = 0; // milliseconds
 
   /**
    * @param {import("../server/api.js").Me} me @param {import("../signin/signin.js").Offer} offer
@@ -491,7 +495,10 @@ export class Chat {
   /** draw shows what has happened: at once, or a moment later if the page has just been drawn. */
   draw() {
     clearTimeout(this.timer);
-    const wait = this.drawn + rest - performance.now();
+    this.#undrawn++;
+    const began = performance.now();
+    const floodRest = this.#undrawn > flood ? Math.min(4 * this.#drawingTook, longestRest) : 0;
+    const wait = this.drawn + Math.max(rest, floodRest) - began;
     if (wait > 0) {
       this.timer = setTimeout(() => this.draw(), wait);
       return;
@@ -507,6 +514,8 @@ export class Chat {
     this.changes.clear();
     this.removed = false;
     this.drawn = performance.now();
+    this.#drawingTook = this.drawn - began;
+    this.#undrawn = 0;
   }
 
   /**

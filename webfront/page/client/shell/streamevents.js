@@ -235,15 +235,16 @@ function applyMessage(chat, t) {
   if (!room) {
     return;
   }
-  if (!chat.state.timeline(t.room).heard(t.message)) {
-    chat.refill(t.room);
+  const line = chat.state.timeline(t.room);
+  if (!line.heard(t.message) && !line.filling) {
+    chat.refill(t.room); // it goes on to the newest message, and then draws the room once
   }
   renewPictures(t.message.by);
   if (t.message.replaces) {
     chat.changed(t.room, [t.message.replaces], t.message.withdrawn ? undefined : t.message.text);
   }
   if (t.room !== chat.state.current) {
-    chat.state.timeline(t.room).narrow(Infinity);
+    line.narrow(Infinity);
   }
   if (t.message.by.address === chat.state.me.address) {
     if (room.id === chat.marks.held) {
@@ -251,7 +252,7 @@ function applyMessage(chat, t) {
     }
     if (room.visitor) {
       chat.marks.set(room.id, { joined: true }); // who writes in a room wants the answers
-    } else if (chat.state.timeline(t.room).firstUnread === t.message.id) {
+    } else if (line.firstUnread === t.message.id) {
       room.read = t.message.id; // what the user wrote is not new, also if it was on another device
       chat.marks.tell(t.room);
     } else if (t.message.id > room.read) {
