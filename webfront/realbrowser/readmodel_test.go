@@ -58,6 +58,7 @@ func (s *readScene) model() {
 	for _, d := range devices {
 		d.device(d.sizes[0][0], d.sizes[0][1], d.touch)
 		d.run(nil, `sessionStorage.setItem("slow", arguments[0])`, 1+m.random.IntN(1<<30))
+		d.press(shiftKey)
 		m.enter(d, m.rooms[0])
 	}
 	var deck []modelStep
@@ -67,6 +68,9 @@ func (s *readScene) model() {
 		}
 		step, d := deck[0], devices[m.random.IntN(len(devices))]
 		deck = deck[1:]
+		for _, device := range devices {
+			device.press(shiftKey) // a slow run must not make Alice idle, because her view would move on
+		}
 		before := d.showing(d.room)
 		d.t.Logf("seed %d, step %d: %s on the %s, at message %d", *readSeed, i, step.name, d.name, before.first().ID)
 		step.take(d, before)
