@@ -71,6 +71,20 @@ func TestGroups(t *testing.T) {
 	post("@night shift", "@nights", "@here")
 	check(map[event.Principal][]uint64{bob: {1, 2, 3, 6, 7}, late: {7}})
 
+	post("@all")
+	early := st.Offset()
+	add("", &event.FormatRaised{Format: event.Format06})
+	check(map[event.Principal][]uint64{bob: {1, 2, 3, 6, 7}, late: {7}})
+	if st.Spans("@all", ann, early) != nil || st.Spans("@all", ann, st.Offset()) == nil {
+		t.Error("in the state, @all must be a mention from format 0.6 on, and not before")
+	}
+	post("@All, look", "@allen")
+	add("", &event.GroupChanged{Group: group, Info: event.GroupInfo{Name: "All"}})
+	post("@all")
+	add("", &event.UserCreated{User: "sip:all@a.test", Info: event.UserInfo{Enabled: true}})
+	post("@all")
+	check(map[event.Principal][]uint64{bob: {1, 2, 3, 6, 7, 9, 11}, late: {7, 9}})
+
 	info.NoGroupMentions = true
 	add(room, &event.RoomChanged{Info: info})
 	check(map[event.Principal][]uint64{bob: {3}})

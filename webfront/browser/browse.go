@@ -36,6 +36,7 @@ type Rooms struct {
 
 // findRooms lists the rooms that a user sees, also closed ones, and whose name or description contains a text: the best matches first,
 // without the first skip. With suggest it lists the busiest open rooms that the user has neither joined nor left.
+// With archived=false it leaves out archived rooms.
 func (c *call) findRooms() error {
 	st, user, q := c.front.cfg.Pool.State(), c.ticket.User, c.r.URL.Query()
 	skip, err := strconv.ParseUint(cmp.Or(q.Get("skip"), "0"), 10, 31)
@@ -49,9 +50,10 @@ func (c *call) findRooms() error {
 	}
 	var found []match
 	typed, suggest, most := c.typedName(), q.Get("suggest") == "true", maxFound
+	hidesArchived := q.Get("archived") == "false"
 	for r := range st.Rooms() {
 		invitesJoining := r.Info.Privacy == event.PrivacyOpen && !r.Info.Disabled && !r.Info.ReadOnly
-		if r.Info.Direct != 0 || suggest && !invitesJoining {
+		if r.Info.Direct != 0 || suggest && !invitesJoining || hidesArchived && r.Info.ReadOnly {
 			continue
 		}
 		rank := typed.Rank(r.Info.Name) // a room that only its description matches comes last

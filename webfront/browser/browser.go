@@ -221,6 +221,7 @@ func New(c Config) *Front {
 		{"POST", "/catch-up", (*call).markRoomsAndThreads},
 		{"POST", "/catch-up/undo", (*call).undoCatchUp},
 		{"GET", "/categories", (*call).categories},
+		{"GET", "/add-ins", (*call).listAddIns},
 		{"GET", "/rooms", asRoomList((*call).findRooms)},
 		{"POST", "/rooms", (*call).createRoom},
 		{"GET", "/rooms/{room}", (*call).roomDetails},

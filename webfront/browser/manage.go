@@ -29,6 +29,20 @@ func (c *call) categories() error {
 	return answer.JSON(c.w, http.StatusOK, out)
 }
 
+// addInChoice is an add-in that a manager can choose. Only those who may enter a room with it get its address.
+type addInChoice struct {
+	ID   event.AddInID `json:"id"`
+	Name string        `json:"name"`
+}
+
+func (c *call) listAddIns() error {
+	out := []addInChoice{}
+	for addIn := range c.front.cfg.Pool.State().AddIns() {
+		out = append(out, addInChoice{addIn.ID, addIn.Info.Name})
+	}
+	return answer.JSON(c.w, http.StatusOK, out)
+}
+
 // rooms are the rooms as objects of the admin API: fields, lists of people and the check for concurrent changes are the same.
 var rooms = objects.Rooms(&objects.Env{})
 

@@ -18,9 +18,8 @@ import (
 
 // suggestion is whom a user can mention.
 type suggestion struct {
-	Person
+	view.Profile
 	Mention string `json:"mention"` // what the user writes, with the @
-	Title   string `json:"title,omitempty"`
 	Group   bool   `json:"group,omitempty"`
 	Outside bool   `json:"outside,omitempty"` // cannot read the room, and will not be told
 }
@@ -69,13 +68,12 @@ func (c *call) suggestNames() error {
 		return answer.JSON(c.w, http.StatusOK, c.previewMentions(st, &room, strings.Join(written, "\n")))
 	}
 	listable := apart.Listable(st, c.in.User, room.ID)
-	groups := suggestGroups(st, &room, typed, listable)
+	groups := c.suggestGroups(st, &room, typed, listable)
 	candidates := c.mentionCandidates(st, &room, typed, listable)
 	writer := c.front.people.At(st).WriterIn(st, room.ID, c.in.User)
 	var near, far []suggestion
 	for _, one := range candidates[:min(len(candidates), mostSuggestions-len(groups))] {
-		profile := view.ProfileOf(st, one.user.URI)
-		person := suggestion{Person: profile.Person, Mention: writer.MentionOf(one.user), Title: profile.Title}
+		person := suggestion{Profile: view.ProfileOf(st, one.user.URI), Mention: writer.MentionOf(one.user)}
 		person.Outside = one.closeness == outside
 		if one.closeness == inRoom || one.rank == namematch.Whole {
 			near = append(near, person)
@@ -179,18 +177,21 @@ func peopleOf(st *chat.State, room event.RoomID) iter.Seq[*chat.User] {
 }
 
 // suggestGroups returns the first groups that match, beginning with everybody in the room.
-func suggestGroups(
+func (c *call) suggestGroups(
 	st *chat.State, room *chat.Room, typed namematch.Query, listable func(event.Principal) bool,
 ) (groups []suggestion) {
 	if room.Info.NoGroupMentions {
 		return nil
 	}
 	add := func(address, name string) {
-		group := Person{Address: address, Name: name}
-		groups = append(groups, suggestion{Person: group, Mention: "@" + address, Group: true})
+		group := view.Profile{Person: Person{Address: address, Name: name}}
+		groups = append(groups, suggestion{Profile: group, Mention: "@" + address, Group: true})
 	}
 	if typed.Empty() || typed.Rank(string(spans.Here)) <= namematch.Beginning {
 		add(string(spans.Here), "")
+	}
+	if !typed.Empty() && typed.Rank("all") <= namematch.Beginning && c.meansEverybody(st, room.ID, "@all") {
+		add("all", "")
 	}
 	for g := range st.Directory().Groups() {
 		if typed.Empty() || len(groups) == mostSuggestedGroups {
@@ -201,4 +202,10 @@ func suggestGroups(
 		}
 	}
 	return groups
+}
+
+// meansEverybody reports whether a mention that the user writes now is for all people of the room.
+func (c *call) meansEverybody(st *chat.State, room event.RoomID, mention string) bool {
+	stored, err := c.front.people.At(st).WriterIn(st, room, c.in.User).Resolve(mention)
+	return err == nil && slices.Contains(spans.Groups(st.Spans(stored, c.in.User, st.Offset())), spans.Here)
 }

@@ -96,20 +96,48 @@ func (c *call) setProfile() error {
 		Name   *string `json:"name"`
 		Title  *string `json:"title"`
 		Status *string `json:"status"`
+
+		StatusUntil *string `json:"status_until"` // empty: never
 	}
 	if err := answer.Read(c.r, &in); err != nil {
 		return err
+	}
+	st, now := c.front.cfg.Pool.State(), time.Now()
+	old := st.Profile(c.in.User)
+	set := &chatcmd.SetProfile{Title: old.Title}
+	set.Status, set.StatusUntil = old.StatusAt(event.Time(now.UnixNano()))
+	objects.Set(&set.Title, in.Title)
+	if in.Status != nil && *in.Status != set.Status {
+		set.Status, set.StatusUntil = *in.Status, 0
+	}
+	if in.StatusUntil != nil {
+		var err error
+		if set.StatusUntil, err = endOfStatus(st, *in.StatusUntil, now); err != nil {
+			return err
+		}
 	}
 	if in.Name != nil {
 		if err := c.setOwnName(*in.Name); err != nil {
 			return err
 		}
 	}
-	old := c.front.cfg.Pool.State().Profile(c.in.User)
-	set := &chatcmd.SetProfile{Title: old.Title, Status: old.Status}
-	objects.Set(&set.Title, in.Title)
-	objects.Set(&set.Status, in.Status)
 	return c.changeProfile(set)
+}
+
+const longestStatusYears = 10
+
+// endOfStatus parses the time at which a status is to end. An empty text gives 0.
+func endOfStatus(st *chat.State, text string, now time.Time) (event.Time, error) {
+	if text == "" {
+		return 0, nil
+	}
+	end, err := time.Parse(time.RFC3339, text)
+	if err != nil || !end.After(now) || end.After(now.AddDate(longestStatusYears, 0, 0)) {
+		return 0, chat.Refuse(chat.CodeInvalid,
+			"the end of the status, %.40q, is not a time (RFC 3339) in the next %d years", text, longestStatusYears)
+	}
+	until := event.Time(end.UnixNano())
+	return until, st.CheckFormat(&event.ProfileSet{StatusUntil: until})
 }
 
 // namesPerAccount is how many names a user can try in an hour on one node. The leader compares each with all accounts.

@@ -76,6 +76,9 @@ func TestGroupsAndSuggestions(t *testing.T) {
 		}
 	}
 	suggests("", "@bob (bob@contoso.test, group false, outside false); @here (here, group true, outside false)")
+	suggests("all", "@all (all, group true, outside false)")
+	h.addPerson(t, "all", "Al Long")
+	suggests("all", "@Al Long (all@contoso.test, group false, outside true)")
 	suggests("B", "@bob (bob@contoso.test, group false, outside false); "+
 		"@Build Team (Build Team, group true, outside false); @bea (bea@contoso.test, group false, outside true)")
 	h.tab(t).signIn("bea").ask("GET", ops+"/names", nil, nil, 403)

@@ -49,7 +49,7 @@ func town(t *testing.T, p *admintest.Pool, messages int) {
 	do(&chat.SetCompliance{Scope: "site:ulm", Create: true, Info: event.ComplianceInfo{AdapterName: "n", AdapterType: "lyncxml", OutputDirectory: "/x", RunInterval: 60e9,
 		OneRoomPerFile: true, AddRoomDetails: true, AddUserDetails: true, AttachmentsManifest: true, CustomConfiguration: "<x/>"}})
 	do(&chat.SetEndpoint{Address: "sip:old@contoso.test", DisplayName: "Old"})
-	addIn := do(&chat.CreateAddIn{Info: event.AddInInfo{Name: "Wiki", URL: "https://wiki.test/"}}).AddIn
+	addIn := do(&chat.CreateAddIn{Info: event.AddInInfo{Name: "Wiki", URL: "https://wiki.test/", Trusted: true}}).AddIn
 	open := do(&chat.CreateCategory{Info: event.CategoryInfo{Name: "Open", Allowed: []event.Principal{"*"}, ChatHistory: true, FileUpload: true}}).Category
 	wall := do(&chat.CreateCategory{Info: event.CategoryInfo{Name: "Wall", Description: "d", Allowed: []event.Principal{event.GroupPrincipal(all), event.UnitPrincipal(europe), "domain:contoso.test"},
 		Denied: []event.Principal{"sip:dave@contoso.test"}, Creators: []event.Principal{"sip:carol@contoso.test"}, Invitations: true, ChatHistory: true}}).Category

@@ -138,6 +138,7 @@ var pageExamples = []example{
 	{route: "DELETE /chat/v1/me/picture", purpose: "Remove the picture"},
 	{route: "PUT /chat/v1/me/presence", purpose: "Say whether the user is idle", body: `{"away":true}`},
 	{route: "GET /chat/v1/categories", purpose: "Categories in which the user may create rooms"},
+	{route: "GET /chat/v1/add-ins", purpose: "Names of the add-ins that managers can choose"},
 	{route: "POST /chat/v1/rooms", purpose: "Create a room", body: `{"name":"Plans","category":"General","privacy":"open"}`},
 	{route: "GET /chat/v1/rooms", purpose: "Rooms, by a part of their name or description: 100, after the first `skip`", query: "?find=lobby", shown: true},
 	{route: "GET /chat/v1/rooms/{room}", purpose: "Settings of a room, for its managers"},

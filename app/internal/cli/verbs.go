@@ -469,6 +469,9 @@ func (r *verbRun) show(raw json.RawMessage) {
 		return
 	}
 	columns := withHiddenColumn(r.v.Columns, list)
+	if shell.Terminal(r.a.Stdout) { // scripts may count the columns
+		columns = withSwitchColumn(columns, list, switchColumns[r.v.Name()])
+	}
 	var head []string
 	for _, c := range columns {
 		head = append(head, c.Head)
@@ -489,6 +492,21 @@ func (r *verbRun) show(raw json.RawMessage) {
 			row(cells...)
 		}
 	})
+}
+
+// switchColumns has the columns that the tables of some commands have only on a terminal.
+var switchColumns = map[string]verbs.Column{
+	"room get":  {Head: "ARCHIVED", Key: "read_only"},
+	"addin get": {Head: "TRUSTED", Key: "trusted"},
+}
+
+// withSwitchColumn adds a column before the last one, if its switch is on in some row.
+func withSwitchColumn(columns []verbs.Column, rows []map[string]json.RawMessage, added verbs.Column) []verbs.Column {
+	isOn := func(row map[string]json.RawMessage) bool { return show.Plain(row[added.Key]) == "true" }
+	if !slices.ContainsFunc(rows, isOn) {
+		return columns
+	}
+	return slices.Insert(slices.Clone(columns), len(columns)-1, added)
 }
 
 // withHiddenColumn adds the column HIDDEN to a table of messages, if one of them is hidden from users.

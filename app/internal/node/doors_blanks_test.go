@@ -23,6 +23,7 @@ import (
 
 // pageBlanks are requests that succeed in this order, as "ROUTE [QUERY-OR-BODY]".
 var pageBlanks = []string{
+	`GET /chat/v1/add-ins`,
 	`GET /chat/v1/session`, `GET /chat/v1/me`, `GET /chat/v1/people ?find=w`, `GET /chat/v1/categories`, `GET /chat/v1/rooms`, `GET /chat/v1/rooms/{room}`,
 	`POST /chat/v1/rooms {"name":"{name}new","category":"{category}"}`, `PATCH /chat/v1/rooms/{room} {"topic":"new"}`,
 	`POST /chat/v1/rooms/{room}/enter`, `PUT /chat/v1/rooms/{room}/follow {"follow":true}`, `PUT /chat/v1/rooms/{room}/read {"id":2}`,

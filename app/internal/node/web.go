@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"syscall"
 
+	"parley/app/internal/demo"
 	"parley/app/internal/node/acme"
 	"parley/app/internal/node/health"
 	"parley/app/internal/node/members"
@@ -186,6 +187,9 @@ func (n *Node) pages(others http.Handler) http.Handler {
 	files := page.Handler()
 	mux := http.NewServeMux()
 	mux.Handle("/", others)
+	if n.cfg.DemoAdmins {
+		mux.HandleFunc(demo.AddInHost+"/", demo.ServeAddIn)
+	}
 	mux.Handle("GET /{$}", files)
 	mux.Handle("GET /rooms", files)
 	mux.Handle("GET /worker.js", files)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/url"
 	"slices"
+	"strings"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -18,6 +19,8 @@ type AddIn struct {
 	URL      string        `json:"url"`
 	Rooms    int           `json:"rooms" doc:"number of rooms that use it"`
 	Revision event.Offset  `json:"revision"`
+
+	Trusted bool `json:"trusted" doc:"the page learns the room, the user and the theme, and can add text to the draft"`
 }
 
 // AddInChange is the body of POST and PATCH. Missing fields stay as they are.
@@ -25,15 +28,29 @@ type AddInChange struct {
 	Name *string `json:"name,omitempty" doc:"unique in the pool; required in a new add-in"`
 	URL  *string `json:"url,omitempty" doc:"http or https; required in a new add-in"`
 	Seen
+
+	Trusted *bool `json:"trusted,omitempty" doc:"tell the page the room and the user, and let it add text to drafts"`
+}
+
+// apply returns the changed add-in. Trust is for one origin, so a move ends it, unless it is given again.
+func (c *AddInChange) apply(s *chat.State, info event.AddInInfo) (event.AddInInfo, error) {
+	if c.URL != nil && !sameOrigin(info.URL, *c.URL) {
+		info.Trusted = false
+	}
+	Set(&info.Name, c.Name)
+	Set(&info.URL, c.URL)
+	Set(&info.Trusted, c.Trusted)
+	return info, s.CheckFormat(&event.AddInChanged{Info: info})
+}
+
+func sameOrigin(a, b string) bool {
+	first, errA := url.Parse(a)
+	second, errB := url.Parse(b)
+	return errA == nil && errB == nil && first.Scheme == second.Scheme && strings.EqualFold(first.Host, second.Host)
 }
 
 // AddIns is a type of object.
 func AddIns() *Resource[registry.AddIn, AddIn, AddInChange, *AddInChange] {
-	apply := func(c *AddInChange, i event.AddInInfo) event.AddInInfo {
-		Set(&i.Name, c.Name)
-		Set(&i.URL, c.URL)
-		return i
-	}
 	return &Resource[registry.AddIn, AddIn, AddInChange, *AddInChange]{
 		Path: "/add-ins", Key: "add_in", Noun: "add-in", Identity: "GUID or name",
 		Read: roles.AddInRead, Create: roles.AddInChange, Change: roles.AddInChange, Remove: roles.AddInChange,
@@ -47,7 +64,7 @@ func AddIns() *Resource[registry.AddIn, AddIn, AddInChange, *AddInChange] {
 		Name:     func(x registry.AddIn) string { return x.Info.Name },
 		Revision: func(x registry.AddIn) event.Offset { return x.Revision },
 		Show: func(v View, x registry.AddIn) AddIn {
-			out := AddIn{AddIn: x.Info.Name, ID: x.ID, URL: x.Info.URL, Revision: x.Revision}
+			out := AddIn{AddIn: x.Info.Name, ID: x.ID, URL: x.Info.URL, Revision: x.Revision, Trusted: x.Info.Trusted}
 			for r := range v.State.Rooms() {
 				if r.Info.AddIn == string(x.ID) {
 					out.Rooms++
@@ -55,15 +72,17 @@ func AddIns() *Resource[registry.AddIn, AddIn, AddInChange, *AddInChange] {
 			}
 			return out
 		},
-		Make: func(_ *chat.State, c *AddInChange) (chat.Command, error) {
+		Make: func(s *chat.State, c *AddInChange) (chat.Command, error) {
 			if c.Name == nil || c.URL == nil {
 				return nil, chat.Refuse(chat.CodeInvalid, "a new add-in needs a name and a url")
 			}
-			return &chat.CreateAddIn{Info: apply(c, event.AddInInfo{})}, nil
+			info, err := c.apply(s, event.AddInInfo{})
+			return &chat.CreateAddIn{Info: info}, err
 		},
 		Made: func(_ *chat.State, _ *AddInChange, out chat.Result) string { return string(out.AddIn) },
-		Alter: func(_ *chat.State, x registry.AddIn, c *AddInChange, revision event.Offset) (chat.Command, error) {
-			return &chat.ChangeAddIn{ID: x.ID, Info: apply(c, x.Info), Revision: revision}, nil
+		Alter: func(s *chat.State, x registry.AddIn, c *AddInChange, revision event.Offset) (chat.Command, error) {
+			info, err := c.apply(s, x.Info)
+			return &chat.ChangeAddIn{ID: x.ID, Info: info, Revision: revision}, err
 		},
 		Drop: func(x registry.AddIn, _ url.Values) (chat.Command, error) { return &chat.RemoveAddIn{ID: x.ID}, nil },
 	}

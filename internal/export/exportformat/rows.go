@@ -121,6 +121,8 @@ type (
 		ID   event.AddInID `json:"id"`
 		Name string        `json:"name"`
 		URL  string        `json:"url"`
+
+		Trusted bool `json:"trusted,omitempty"`
 	}
 	// File is a piece of a file that users share. The pieces of a file follow one another.
 	File struct {

@@ -127,12 +127,27 @@ func (h *Hub) noteLeaver(e *event.Envelope, before *chat.State) {
 	if h.state.Enabled(person) {
 		enabled = h.state
 	}
-	for r := range enabled.RoomsOf(person, event.RoleMember) {
+	h.noteConversationsOf(enabled, person)
+}
+
+// noteProfile is noteLeaver for a changed title or status.
+func (h *Hub) noteProfile(e *event.Envelope) {
+	switch v := e.Event.(type) {
+	case *event.ProfileSet:
+		h.noteConversationsOf(h.state, e.By)
+	case *event.ProfileCleared:
+		h.noteConversationsOf(h.state, v.User)
+	}
+}
+
+// noteConversationsOf has the direct conversations of a person sent again to the others in them.
+func (h *Hub) noteConversationsOf(st *chat.State, person event.Principal) {
+	for r := range st.RoomsOf(person, event.RoleMember) {
 		if r.Info.Direct == 0 {
 			continue
 		}
 		for l := range h.watching.of(r.ID) {
-			if apart.Nameable(enabled, l.in.User)(person) {
+			if l.in.User != person && apart.Nameable(st, l.in.User)(person) {
 				h.digest(l).Stale[r.ID] = true
 			}
 		}

@@ -41,8 +41,10 @@ func (h *Hub) route(batch []event.Envelope, before, after *chat.State) {
 		h.noteTopicFeeds(e, before)
 		h.notePins(e, before)
 		h.noteLeaver(e, before)
+		h.noteProfile(e)
 		h.mu.Unlock()
 	}
+	h.tellOfRoomPage(before, after)
 	h.noteFrozen(batch, before)
 	h.noteRosters(batch)
 	h.notePresence(batch, before, after)
@@ -184,6 +186,21 @@ func (h *Hub) tellOfOwnProfile(at event.Offset, user event.Principal) {
 
 func (h *Hub) tellAllOfPicture(at event.Offset, user event.Principal) {
 	n := &Notice{Offset: at, News: &PictureChanged{User: user}}
+	for l := range h.users.all {
+		if l.in.InBrowser() {
+			l.putIn(n, h.presence.Add)
+		}
+	}
+}
+
+// tellOfRoomPage tells open tabs that "Create room" leads to another page. It takes the lock.
+func (h *Hub) tellOfRoomPage(before, after *chat.State) {
+	if before.Limits().RoomManagementURL == after.Limits().RoomManagementURL {
+		return
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	n := &Notice{Offset: after.Offset(), News: &Preferred{}}
 	for l := range h.users.all {
 		if l.in.InBrowser() {
 			l.putIn(n, h.presence.Add)

@@ -130,11 +130,18 @@ export const addIns = resource(
     name: (a) => a.add_in,
     columns: [
       { title: "Address", cell: (a) => a.url },
+      { title: "Trusted", cell: (a) => (a.trusted ? "Yes" : "No") },
       { title: "Rooms", cell: (a) => number(a.rooms), number: true },
     ],
     fields: {
       name: { help: "", required: true },
       url: { label: "Web address", help: "", placeholder: "https://", required: true },
+      trusted: {
+        label: "Trusted",
+        help:
+          "The page learns the room, the user and the theme, and can add text to the user's draft. " +
+          "An address with another scheme, host or port turns this off.",
+      },
     },
     values: (a) => ({ name: a.add_in }),
     labels: { add_in: null, rooms: null },

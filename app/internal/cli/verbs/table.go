@@ -367,9 +367,12 @@ func holds() []Verb {
 
 func addIns() []Verb {
 	url := Option{Name: "url", Value: "URL", Help: "http or https address of the page"}
+	trusted := Option{Name: "trusted", Kind: Flag, Default: "false",
+		Help: "tell the page the room and the user, and let it add text to drafts; a URL of another origin ends this"}
 	out := object{word: "addin", noun: "add-in", arg: "ADDIN", find: "name or GUID", path: "/add-ins", nameKey: "name", nameFlag: "name", read: roles.AddInRead, create: roles.AddInChange,
 		makes: "Register an add-in", shows: "Show an add-in, or all", alters: "Change an add-in", drops: "Remove an add-in that no room uses", question: "Remove add-in %s?",
-		fields: []Option{url}, onSet: []Option{newName}, columns: []Column{{"NAME", "add_in"}, {"URL", "url"}, {"ROOMS", "rooms"}, {"ID", "id"}}}.verbs()
+		fields: []Option{url, trusted}, onSet: []Option{newName},
+		columns: []Column{{"NAME", "add_in"}, {"URL", "url"}, {"ROOMS", "rooms"}, {"ID", "id"}}}.verbs()
 	out[0].Options[0].Required = true
 	return out
 }

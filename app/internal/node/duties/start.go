@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 
 	"parley/app/internal/demo"
 	"parley/internal/base/wait"
@@ -106,6 +107,9 @@ func (a *Agent) MakeDemo(ctx context.Context) error {
 	requests := demo.Requests(a.Config.Domain, secret)
 	if a.Config.DemoAdmins {
 		requests = append(requests, demo.Admins(a.Config.Domain, secret)...)
+		if _, port, err := net.SplitHostPort(a.Config.Listen.Ops); err == nil { // the listener may be turned off
+			requests = append(requests, demo.AddIn(a.Config.Domain, port))
+		}
 	}
 	if err := demo.Create(requests, submit, leftOut); err != nil {
 		return fmt.Errorf("create the demo users and rooms: %w", err)

@@ -3,6 +3,7 @@ package view
 import (
 	"cmp"
 	"strings"
+	"time"
 
 	"parley/internal/front/access/logins"
 	"parley/log/event"
@@ -25,13 +26,25 @@ type Profile struct {
 	Person
 	Title  string `json:"title,omitempty"`
 	Status string `json:"status,omitempty"`
+
+	StatusUntil *time.Time `json:"status_until,omitempty"` // no event follows then: clients hide the status themselves
+}
+
+// statusOf returns the status of a user and its end, unless that has passed.
+func statusOf(st *chat.State, user event.Principal) (string, *time.Time) {
+	status, until := st.Profile(user).StatusAt(event.Time(time.Now().UnixNano()))
+	if until == 0 {
+		return status, nil
+	}
+	return status, new(until.UTC())
 }
 
 // ProfileOf returns the profile of a user. A title of the account, such as from a directory, goes before the user's.
 func ProfileOf(st *chat.State, p event.Principal) Profile {
 	u, _ := st.User(p)
-	own := st.Profile(p)
-	return Profile{Person: PersonOf(st, p), Title: cmp.Or(u.Info.Title, own.Title), Status: own.Status}
+	profile := Profile{Person: PersonOf(st, p), Title: cmp.Or(u.Info.Title, st.Profile(p).Title)}
+	profile.Status, profile.StatusUntil = statusOf(st, p)
+	return profile
 }
 
 // PersonOf returns a user with today's name.
@@ -86,6 +99,11 @@ type Me struct {
 
 	FixedPicture bool `json:"fixed_picture,omitempty"` // it comes from a directory
 
+	StatusUntil *time.Time `json:"status_until,omitempty"`
+	TimedStatus bool       `json:"timed_status,omitempty"` // the pool can store StatusUntil
+
+	RoomManagementURL string `json:"room_management_url,omitempty"` // the organisation's own page for creating rooms
+
 	// MustEnrol says that the browser can only enrol a second factor. Only Person and Domain are filled then.
 	MustEnrol bool `json:"must_enrol,omitempty"`
 
@@ -110,6 +128,8 @@ func MeOf(st *chat.State, p event.Principal) Me {
 		Format05: st.Uses(event.Format05), Title: profile.Title, Status: profile.Status, FixedTitle: u.Info.Title != "",
 		Email: u.Info.Email, HasRole: has != 0, MayInvite: has.May(roles.UserChange),
 		FixedPicture: st.HasDirectoryPicture(p),
+
+		StatusUntil: profile.StatusUntil, TimedStatus: st.Uses(event.Format06), RoomManagementURL: l.RoomManagementURL,
 
 		Nameless: chat.CheckNameless(st, p) == nil, KeepsLanguage: st.Uses(event.Format06),
 		KeepsSidebar: st.Uses(event.Format06), TopicFeeds: topicFeedsOf(st, p),

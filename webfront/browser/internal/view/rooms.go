@@ -39,6 +39,10 @@ type Room struct {
 	AddIn       string       `json:"add_in,omitempty"` // name of the page that is shown beside the conversation, for those who may enter
 	AddInURL    string       `json:"add_in_url,omitempty"`
 
+	AddInTrusted bool     `json:"add_in_trusted,omitempty"` // see event.AddInInfo
+	Everybody    bool     `json:"everybody,omitempty"`      // all whom the category admits are members
+	Partner      *Profile `json:"partner,omitempty"`        // the only one of With, if they have a title or a status
+
 	Pins     []uint64 `json:"pins,omitempty"` // ids of messages, the oldest pin first
 	MayPin   bool     `json:"may_pin,omitempty"`
 	MayReact bool     `json:"may_react,omitempty"`
@@ -88,8 +92,10 @@ func RoomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		LastNew: cmp.Or(r.LastNew, r.LastMessage), Read: read, Skipped: m.Skipped, Aside: r.Aside(read),
 		Folds: Folds(st, r), Folded: r.Folded(read), ReadOnly: r.Info.ReadOnly,
 		TopicSpans: spans.Parse(r.Info.Topic, nil),
-		MayAdd:     st.Uses(event.Format05) && st.MayAddColleagues(r, user),
-		Seen:       m.Seen, Imports: r.Unposted(read), ByTime: ByTime(st, r),
+		Everybody:  rights.Join && isForEverybody(st, r), Partner: partnerOf(st, user, with, left),
+		AddInTrusted: addIn.Trusted,
+		MayAdd:       st.Uses(event.Format05) && st.MayAddColleagues(r, user),
+		Seen:         m.Seen, Imports: r.Unposted(read), ByTime: ByTime(st, r),
 		Invited: invited, InvitedByName: invited && st.Role(r.ID, user)&event.RoleMember != 0,
 		Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join,
 		Files:       rights.Post && cat.Info.FileUpload,
@@ -98,6 +104,26 @@ func RoomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		Visitor: !st.Listed(r, user), Removed: r.Removed(read), Rewinds: m.Rewinds, Notify: m.Notify,
 		Disabled: r.Info.Disabled, Direct: r.Info.Direct != 0, With: with, Left: left,
 		Revision: r.Revision, Offset: st.Offset(), AddIn: addIn.Name, AddInURL: addIn.URL, NoGroupMentions: r.Info.NoGroupMentions, Archived: archived(st, r), Frozen: frozen}
+}
+
+// isForEverybody reports whether all users, or all of the pool's domain, are members of a room.
+func isForEverybody(st *chat.State, r *chat.Room) bool {
+	roles := st.Role(r.ID, chat.Everyone) | st.Role(r.ID, event.DomainPrincipal(st.Domain()))
+	return roles&event.RoleMember != 0
+}
+
+// partnerOf returns the profile of the other person in a conversation of two. It is nil if the profile is empty, if
+// that person has left, and across an information barrier.
+func partnerOf(st *chat.State, user event.Principal, with, left []Person) *Profile {
+	if len(with) != 1 || len(left) != 0 {
+		return nil
+	}
+	partner := event.UserPrincipal(with[0].Address)
+	profile := ProfileOf(st, partner)
+	if profile.Title+profile.Status == "" || !apart.Nameable(st, user)(partner) {
+		return nil
+	}
+	return &profile
 }
 
 // SortByName sorts rooms by their folded names. Folding is costly, so each name is folded once.

@@ -6,6 +6,8 @@ import { form } from "./account.js";
 import { button, el, fill } from "../base/dom.js";
 import { initials, renewPictures } from "../base/parts.js";
 import { nameField } from "../signin/ownname.js";
+import { statusEndField } from "./statusend.js";
+import { currentStatus } from "../people/userstatus.js";
 import { say } from "../languages/words.js";
 
 const uploadSide = 384; // pixels: twice what the server keeps
@@ -80,11 +82,16 @@ export function editProfile(state) {
   const name = me.nameless ? nameField() : undefined;
   const titleHint = me.fixed_title ? say("Your organisation sets it.") : say("What you do, such as Accountant.");
   const title = textField("jobtitle", say("Title"), { value: me.title ?? "", readonly: me.fixed_title }, titleHint);
-  const status = textField("statustext", say("Status"), { value: me.status ?? "" }, say("Such as: back on Monday."));
+  const status = textField("statustext", say("Status"), { value: currentStatus(me) }, say("Such as: back on Monday."));
+  const end = me.timed_status ? statusEndField(status.input.value ? me.status_until : undefined) : undefined;
   const note = el("p", { class: "dim" }, say("Colleagues see your profile. It is recorded like a message."));
-  form(say("Profile"), [picture.view, name?.view, title.view, status.view, note], async () => {
+  form(say("Profile"), [picture.view, name?.view, title.view, status.view, end?.view, note], async () => {
     await picture.save();
-    const texts = { status: status.input.value, ...(!me.fixed_title && { title: title.input.value }) };
+    const texts = {
+      status: status.input.value,
+      status_until: status.input.value && end?.value(),
+      ...(!me.fixed_title && { title: title.input.value }),
+    };
     state.me = await sendForm("PATCH", "/me/profile", { ...texts, name: name?.input.value.trim() || undefined });
     renewPictures(state.me);
   });

@@ -53,7 +53,7 @@ export class Conversation {
     this.linkFocus = new LinkFocus(signal);
     this.panel = new Panel(() => this.show());
     this.panel.tabs.files = filesTab(state, (why) => this.tell(why));
-    this.panel.tabs.addin = addInTab();
+    this.panel.tabs.addin = addInTab(state, (text) => this.composer.addToDraft(text));
     this.header = new Header(on, this.panel);
     this.composer = new Composer(state, outbox.drafts, outbox.attachments, {
       send: (what) => this.#send(what),

@@ -5,6 +5,7 @@ import { button, el, fill } from "../base/dom.js";
 import { botBadge } from "./partners.js";
 import { avatar } from "./presence.js";
 import { reloadWhenConnected } from "../server/retry.js";
+import { statusView } from "./userstatus.js";
 import { say } from "../languages/words.js";
 
 /** @typedef {import("../shell/chat.js").Chat} Chat @typedef {import("../server/api.js").Profile} Profile */
@@ -62,7 +63,7 @@ function personRow(chat, person) {
     { class: "grow" },
     name,
     el("small", { class: "cut" }, person.title && el("bdi", {}, person.title), person.title && " · ", person.address),
-    person.status && el("span", { class: "cut" }, el("bdi", {}, person.status)),
+    person.status && el("span", { class: "cut" }, statusView(person)),
   );
   const attributes = { "aria-label": say("Message to {0}", person.name) };
   const write =

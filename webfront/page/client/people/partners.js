@@ -3,6 +3,7 @@
 import { el } from "../base/dom.js";
 import { initials } from "../base/parts.js";
 import { presenceDot } from "./presence.js";
+import { statusView } from "./userstatus.js";
 import { say } from "../languages/words.js";
 
 /** @typedef {import("../server/api.js").Room} Room @typedef {import("../server/api.js").Person} Person */
@@ -39,7 +40,6 @@ export const leftBadge = () => el("span", { class: "badge left" }, say("Has left
 export function personSummary(person, status, action) {
   const name = el("strong", { dir: "auto" }, person.name);
   const title = person.title && el("small", { dir: "auto" }, person.title);
-  const text = person.status && el("p", { dir: "auto" }, person.status);
-  const about = el("div", {}, name, title, el("small", { class: "dim" }, person.address), status, text);
+  const about = el("div", {}, name, title, el("small", { class: "dim" }, person.address), status, statusView(person));
   return el("div", { class: "person" }, initials(person, "large"), about, action);
 }

@@ -41,7 +41,7 @@ function row(p, room) {
 function participants(room, me) {
   const partner = onlyPartner(room);
   if (partner) {
-    return personSummary(partner, partnerStatus(room, partner));
+    return personSummary(room.partner ?? partner, partnerStatus(room, partner));
   }
   return el("ul", { class: "rows" }, ...[...(room.with ?? []), me].map((p) => row(p, room)));
 }
@@ -81,7 +81,8 @@ function open(state, room, setUp, counts) {
       ...passage(say("Description"), room.description, spans("description")),
     ];
     const members = about?.members ?? [];
-    const heading = room.may_enter || room.manager ? say("Members: {0}", about?.total ?? 0) : say("Managers");
+    const total = room.everybody && !box.value ? say("Everybody") : (about?.total ?? 0);
+    const heading = room.may_enter || room.manager ? say("Members: {0}", total) : say("Managers");
     const title = about && !room.direct && el("h3", {}, heading);
     const notice = say("What is said here is archived. Deleting a message does not change that.");
     const kept = room.archived ? [el("p", { class: "dim archived" }, notice)] : [];
@@ -133,6 +134,6 @@ function open(state, room, setUp, counts) {
 export const aboutTab = (state, setUp, counts) => ({
   icon: "users",
   name: say("People"),
-  count: (room) => (onlyPartner(room) ? 0 : counts.of(room)),
+  count: (room) => (room.everybody ? say("Everybody") : onlyPartner(room) ? 0 : counts.of(room)),
   open: (room) => open(state, room, setUp, counts),
 });

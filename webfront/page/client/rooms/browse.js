@@ -30,9 +30,8 @@ export function browseView(chat) {
   let timer = 0;
   const look = async (/** @type {number} */ skip) => {
     const mine = ++turn;
-    const found = await ask("GET", "/rooms?" + new URLSearchParams({ find: box.value, skip: String(skip) })).catch(
-      (e) => e,
-    );
+    const query = { find: box.value, skip: String(skip), archived: String(box.value.trim() !== "") };
+    const found = await ask("GET", "/rooms?" + new URLSearchParams(query)).catch((e) => e);
     if (mine !== turn) {
       return;
     }

@@ -5,6 +5,7 @@ import { icon } from "../base/icons.js";
 import { onlyPartner, partnerStatus } from "../people/partners.js";
 import { iconButton, initials, menuButton } from "../base/parts.js";
 import { withLinks } from "../markup/spans.js";
+import { statusView } from "../people/userstatus.js";
 import { say } from "../languages/words.js";
 
 /** @typedef {import("../server/api.js").Room} Room @typedef {import("../base/parts.js").Item} Item */
@@ -81,7 +82,8 @@ export class Header {
     this.kind.hidden = !this.kind.textContent;
     this.about.title = partner?.address ?? room.topic ?? room.description ?? "";
     const about = { text: this.about.title, spans: partner ? undefined : room.topic_spans };
-    renew(this.about, ...(about.text ? withLinks(about) : []));
+    const status = statusView(room.partner); // it hides the address while it lasts
+    renew(this.about, ...(status ? [status] : []), ...(about.text ? withLinks(about) : []));
     this.settings.hidden = !room.manager;
     const focused = [...this.tools.children].findIndex((b) => b === document.activeElement);
     renew(

@@ -5,14 +5,16 @@ import { sendForm } from "../server/contentpolicy.js";
 import { button, el, fill } from "../base/dom.js";
 import { dialog, sure } from "../base/parts.js";
 import { People } from "../people/people.js";
-import { say } from "../languages/words.js";
+import { compare, say } from "../languages/words.js";
 import { isInputMethodKey } from "../base/keyboard.js";
 
 /**
  * @typedef {import("../server/api.js").Me} Me
  * @typedef {{principal: string, kind: string, name: string}} Who
  * @typedef {{id: string, name: string, description: string, topic: string, category: string, category_id: string, type: string, privacy: string,
- *   invitations: string, disabled: boolean, members: Who[], managers: Who[], presenters: Who[], revision: number, group_mentions: boolean}} Details
+ *   invitations: string, disabled: boolean, members: Who[], managers: Who[], presenters: Who[], revision: number,
+ *   group_mentions: boolean, add_in: string}} Details
+ * @typedef {{id: string, name: string}} Choice a category or an add-in
  */
 
 /** @param {string} text @param {HTMLElement} field */
@@ -44,11 +46,23 @@ function person({ principal, name }) {
   return { address, name: name || (address === "*" ? say("Everybody") : address) };
 }
 
+/** @param {Choice[]} addIns @param {string} [chosen] the name of the room's add-in */
+function addInField(addIns, chosen) {
+  const sorted = [...addIns].sort((a, b) => compare(a.name, b.name));
+  const options = sorted.map(({ id, name }) => el("option", { value: id, selected: name === chosen }, name));
+  const select = el("select", { id: "room-addin" }, el("option", { value: "" }, say("No add-in")), ...options);
+  const first = select.value;
+  return {
+    view: addIns.length > 0 && label(say("Add-in"), select),
+    change: () => (select.value === first ? {} : { add_in: select.value }),
+  };
+}
+
 /**
  * fields returns the body of the form, and a function that reads it. That returns null if a field has said what is missing.
- * @param {Me} me @param {{id: string, name: string}[]} places @param {Details | null} old
+ * @param {Me} me @param {Choice[]} places @param {Choice[]} addIns @param {Details | null} old
  */
-function fields(me, places, old) {
+function fields(me, places, addIns, old) {
   const name = el("input", {
     id: "room-name",
     required: true,
@@ -77,10 +91,12 @@ function fields(me, places, old) {
   auditorium.addEventListener("change", shown);
   shown();
   const category = label(say("Category"), place);
+  const addIn = addInField(addIns, old?.add_in);
   const more = [
     label(say("Topic"), topic),
     label(say("Description"), about),
     places.length === 1 && category,
+    addIn.view,
     managers.view,
     check(auditorium, say("Only presenters write")),
     presenters.view,
@@ -108,6 +124,7 @@ function fields(me, places, old) {
           presenters: { set: auditorium.checked ? presenters.addresses : [] },
           invitations: invited.checked ? "inherit" : "false",
           group_mentions: groups.checked,
+          ...addIn.change(),
           ...(old && { disabled: disabled.checked, revision: old.revision }),
         }
       : null;
@@ -122,8 +139,12 @@ function fields(me, places, old) {
  * @returns {Promise<import("../server/api.js").Room | null>}
  */
 export async function editRoom(me, id, field) {
-  /** @type {[{id: string, name: string}[], Details | null]} */
-  const [places, old] = await Promise.all([ask("GET", "/categories"), id ? ask("GET", roomPath(id)) : null]);
+  /** @type {[Choice[], Choice[], Details | null]} */
+  const [places, addIns, old] = await Promise.all([
+    ask("GET", "/categories"),
+    ask("GET", "/add-ins").catch(() => []), // a node of release 0.5 lacks the route
+    id ? ask("GET", roomPath(id)) : null,
+  ]);
   if (old && !places.some((p) => p.id === old.category_id)) {
     places.unshift({ id: old.category_id, name: old.category });
   }
@@ -131,7 +152,7 @@ export async function editRoom(me, id, field) {
     throw new Error(say("You may not create rooms in any category. Ask an administrator."));
   }
   return new Promise((done) => {
-    const { body, read } = fields(me, places, old);
+    const { body, read } = fields(me, places, addIns, old);
     const said = el("p", { role: "alert", class: "said" });
     const onsubmit = async () => {
       try {

@@ -114,7 +114,12 @@ export class Switcher {
     const byAddress = personMatcher(this.text.replace(/^@(?=.)/u, ""));
     const personFit = (/** @type {Person} */ p) => Math.min(fit(p.name), byAddress(p));
     const isGroup = (/** @type {Room} */ r) => (r.with?.length ?? 0) > 1;
-    const roomMatch = (/** @type {Room} */ room) => ({ room, fit: fit(room.name), line: () => this.item(room) });
+    const roomFit = (/** @type {Room} */ r) => {
+      const byPerson = Math.min(...(r.with ?? []).map(byAddress));
+      // One of its people is never the whole name of a group.
+      return Math.min(fit(r.name), isGroup(r) ? Math.max(byPerson, Rank.wordBeginnings) : byPerson);
+    };
+    const roomMatch = (/** @type {Room} */ room) => ({ room, fit: roomFit(room), line: () => this.item(room) });
     // The name of a group begins with that of a person, who comes first.
     const all = [
       ...rooms.filter((r) => !isGroup(r)).map(roomMatch),

@@ -28,7 +28,7 @@ export const overriding = (path) => path + (path.includes("?") ? "&" : "?") + "s
  * @param {string} notice
  * @returns {Promise<boolean>}
  */
-function confirmWarning(notice) {
+export function confirmWarning(notice) {
   const buttons = [
     button(say("Send anyway"), () => view.close("send")),
     button(say("Edit"), () => view.close(), { class: "main", autofocus: true }),

@@ -615,15 +615,25 @@ export class Chat {
     if (location.pathname === "/rooms") {
       const id = new URLSearchParams(location.search).get("id");
       history.replaceState(history.state, "", "/" + (id ? "#" + id.toLowerCase() : location.hash));
-      this.edit(id?.toLowerCase() ?? null);
+      this.#showRoomForm(id?.toLowerCase() ?? null); // the organisation's own page may lead here too
     }
   }
 
   /**
-   * edit lets the user create a room, or change one.
+   * edit lets the user change a room, or create one: on the organisation's own page, if there is one.
    * @param {string | null} id @param {import("../messages/dividers.js").Field} [field] gets the focus
    */
   async edit(id, field) {
+    const ownPage = this.state.me.room_management_url ?? "";
+    if (id === null && /^https?:\/\//iu.test(ownPage)) {
+      window.open(ownPage, "_blank", "noopener,noreferrer");
+    } else {
+      await this.#showRoomForm(id, field);
+    }
+  }
+
+  /** @param {string | null} id @param {import("../messages/dividers.js").Field} [field] */
+  async #showRoomForm(id, field) {
     try {
       const room = await editRoom(this.state.me, id, field);
       if (room) {

@@ -16,7 +16,7 @@ import { isInputMethodKey } from "../base/keyboard.js";
  * @property {string} name
  * @property {(room: Room) => unknown} [offered] false: the room does not have it
  * @property {boolean} [eager] it opens with the room if there is space beside it, until the user closes it there
- * @property {(room: Room) => number} [count] stands beside its icon
+ * @property {(room: Room) => number | string} [count] stands beside its icon
  * @property {(room: Room) => Content} open
  */
 

@@ -2,6 +2,8 @@
 
 import { bytes, pasted } from "../files/attachments.js";
 import { button, el, fill } from "../base/dom.js";
+import { confirmWarning } from "../server/contentpolicy.js";
+import { additionTo, slashWord } from "./drafttext.js";
 import { keyOf } from "./drafts.js";
 import { emojiNames, lacksEmoji, loadEmoji, pickEmoji, withEmoji } from "./emoji.js";
 import { Extras } from "./extras.js";
@@ -29,6 +31,8 @@ const over = (text, limit) => [...text.slice(new TextEncoder().encodeInto(text, 
 export class Composer {
   #toldTooLong = false; // the page says that the text is too long
   #enteredWhileComposing = false; // Enter was pressed while an input method was composing
+  #composing = false; // an input method has unfinished text in the box
+  #submitting = false; // the user has sent the text, and it is still in the box
 
   /**
    * @param {import("../shell/state.js").State} state @param {import("./drafts.js").Drafts} drafts
@@ -80,7 +84,11 @@ export class Composer {
       (e) => e.key === "Enter" && !isInputMethodKey(e) && (e.preventDefault(), this.focus()),
     );
     this.box.addEventListener("keydown", (e) => this.suggestions.key(e) || this.#key(e));
-    this.box.addEventListener("compositionstart", () => (this.#enteredWhileComposing = false));
+    this.box.addEventListener("compositionstart", () => {
+      this.#composing = true;
+      this.#enteredWhileComposing = false;
+    });
+    this.box.addEventListener("blur", () => (this.#composing = false));
     this.box.addEventListener("compositionend", (e) => this.#composed(e));
     const pick = el("input", { type: "file", multiple: true, hidden: true });
     pick.addEventListener("change", () => {
@@ -309,6 +317,32 @@ export class Composer {
     this.focus();
   }
 
+  /**
+   * addToDraft appends the text of an add-in, and reports whether it could. Somebody who is typing keeps their place.
+   * @param {string} text
+   */
+  addToDraft(text) {
+    const { box, drafts, draftKey, edit } = this;
+    const draft = edit ? drafts.get(draftKey) : box.value;
+    const addition = additionTo(draft, text, this.#limit);
+    if (!addition || !this.state.room?.may_post || this.#composing || this.#submitting) {
+      return false;
+    }
+    const extra = drafts.extra(draftKey);
+    const literal = [...new Set([...(extra.literal ?? []), ...emojiNames(addition)])];
+    if (literal.length > 0) {
+      drafts.setExtra(draftKey, { ...extra, literal }); // not through the extras, which would take the focus
+    }
+    if (edit) {
+      drafts.set(draftKey, draft + addition); // it comes back after the correction
+      return true;
+    }
+    const isTyping = document.activeElement === box && draft !== "";
+    box.setRangeText(addition, draft.length, draft.length, isTyping ? "preserve" : "end");
+    box.dispatchEvent(new InputEvent("input", { inputType: "insertReplacementText" }));
+    return true;
+  }
+
   #typed() {
     const { edit } = this;
     const { room } = this.state;
@@ -399,6 +433,7 @@ export class Composer {
    * @param {CompositionEvent} e
    */
   #composed(e) {
+    this.#composing = false;
     // With suggestions, the browser's next key event takes one.
     if (this.#enteredWhileComposing && !this.suggestions.shown && /\p{Script=Hangul}$/u.test(e.data)) {
       setTimeout(() => this.#submit()); // after the text is in the box
@@ -433,8 +468,20 @@ export class Composer {
   async #submit() {
     const { room } = this.state;
     const { draftKey } = this;
-    if (lacksEmoji(this.box.value)) {
+    const command = !this.edit && !this.extras.story && slashWord(this.box.value);
+    if (this.#submitting) {
+      return;
+    }
+    this.#submitting = true;
+    const meant =
+      !command || (await confirmWarning(say("{0} is not a command here. Others will see your text.", command)));
+    if (meant && lacksEmoji(this.box.value)) {
       await Promise.race([loadEmoji(), new Promise((done) => setTimeout(done, 2000))]);
+    }
+    this.#submitting = false;
+    if (!meant) {
+      this.focus();
+      return;
     }
     if (room !== this.state.room || draftKey !== this.draftKey) {
       return; // the text stays a draft

@@ -6,6 +6,7 @@ import { findEmoji, loadEmoji } from "./emoji.js";
 import { inCode, insert } from "./format.js";
 import { icon } from "../base/icons.js";
 import { initials } from "../base/parts.js";
+import { statusView } from "../people/userstatus.js";
 import { say } from "../languages/words.js";
 import { isInputMethodKey } from "../base/keyboard.js";
 import { matcher, Rank, spellsOut } from "../search/match.js";
@@ -13,14 +14,15 @@ import { mentionByAddress, personMatcher } from "../people/person.js";
 
 /**
  * @typedef {import("../shell/state.js").State} State
- * @typedef {import("../server/api.js").Person &
- *   {mention?: string, title?: string, group?: boolean, outside?: boolean}} Named
+ * @typedef {import("../server/api.js").Profile &
+ *   {mention?: string, group?: boolean, outside?: boolean}} Named
  * @typedef {object} Option
  * @property {string} key is the same for all forms of an option, and can be typed in the place of text
  * @property {string} text replaces what the user has begun
  * @property {Node | string} sign
  * @property {string} name
  * @property {string} [hint]
+ * @property {Named} [person]
  * @property {string} [warning]
  * @typedef {{begun: RegExp, known: (text: string, state: State) => Option[], ask: (text: string, state: State) => Promise<Option[]>}} Source
  *   begun matches the end of a text; known answers at once
@@ -47,7 +49,7 @@ function person(p, { me }) {
   const key = mentionByAddress(p, me);
   const hint = [key, p.bot && say("Bot"), p.title].filter(Boolean).join(" · ");
   const warning = p.outside ? say("{0} cannot read this room, and is not told.", p.name) : undefined;
-  return { key, text: p.mention ?? key, sign: initials(p, "small"), name: p.name, hint, warning };
+  return { key, text: p.mention ?? key, sign: initials(p, "small"), name: p.name, hint, warning, person: p };
 }
 
 /** @param {Named[]} all @param {string} text @param {State} state @returns {Option[]} those that match */
@@ -203,7 +205,7 @@ export class Suggestions {
         { id: this.view.id + "-" + i, role: "option", "aria-selected": String(i === this.#chosen) },
         o.sign,
         el("bdi", { class: "cut" }, o.name),
-        o.hint && el("small", { dir: "auto", class: "cut" }, " " + o.hint),
+        o.hint && el("small", { dir: "auto", class: "cut" }, " " + o.hint, statusView(o.person)),
         o.warning && el("span", { class: "badge note" }, say("Cannot read this room")),
       );
     fill(this.view, ...this.#options.map(line));

@@ -169,7 +169,8 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 		})
 	case exportformat.RowAddIn:
 		return putAll(e.w, kind, s.AddIns(), func(a registry.AddIn) any {
-			return exportformat.AddIn{Row: exportformat.RowAddIn, ID: a.ID, Name: a.Info.Name, URL: a.Info.URL}
+			return exportformat.AddIn{Row: exportformat.RowAddIn, ID: a.ID, Name: a.Info.Name, URL: a.Info.URL,
+				Trusted: a.Info.Trusted}
 		})
 	case exportformat.RowCategory:
 		covered := slices.DeleteFunc(slices.Collect(s.Categories()), func(c chat.Category) bool { return !e.covers(c.ID) })

@@ -191,7 +191,7 @@ func (p *pass) compliance(s *chat.State, v *exportformat.Compliance) (chat.Comma
 }
 
 func (p *pass) addIn(s *chat.State, v *exportformat.AddIn) chat.Command {
-	info := event.AddInInfo{Name: v.Name, URL: v.URL}
+	info := event.AddInInfo{Name: v.Name, URL: v.URL, Trusted: v.Trusted}
 	old, ok := s.AddIn(v.ID)
 	if !ok && p.overwrites() {
 		old, ok = s.AddInByName(v.Name)

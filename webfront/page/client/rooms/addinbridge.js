@@ -1,0 +1,59 @@
+// The messages between the web client and a trusted add-in (docs/reference/web-client.md, Add-ins).
+
+/**
+ * @typedef {object} Context
+ * @property {{id: string, name: string, topic: string}} room
+ * @property {{address: string, name: string}} user
+ * @property {string} theme
+ * @property {string} language
+ */
+
+/** AddInBridge talks to one frame, and only while that frame shows one origin. */
+export class AddInBridge {
+  #told = ""; // the last context, as JSON
+
+  /**
+   * @param {Pick<HTMLIFrameElement, "contentWindow">} frame @param {string} origin
+   * @param {() => Context | null} context null: the add-in is not trusted
+   * @param {(text: string) => boolean} addToDraft
+   */
+  constructor(frame, origin, context, addToDraft) {
+    this.frame = frame;
+    this.origin = origin;
+    this.context = context;
+    this.addToDraft = addToDraft;
+  }
+
+  /** greet sends the context to a page that has just loaded. */
+  greet() {
+    const context = this.context();
+    this.#told = JSON.stringify(context);
+    if (context) {
+      this.#post({ type: "parley.context", ...context });
+    }
+  }
+
+  /** update sends the context if it has changed since the greeting. */
+  update() {
+    if (this.#told && this.#told !== JSON.stringify(this.context())) {
+      this.greet();
+    }
+  }
+
+  /** @param {Pick<MessageEvent, "source" | "origin" | "data">} message any that the window has received */
+  receive({ source, origin, data }) {
+    if (!source || source !== this.frame.contentWindow || origin !== this.origin || !this.context()) {
+      return;
+    }
+    if (data?.type === "parley.ready") {
+      this.greet();
+    } else if (data?.type === "parley.draft") {
+      this.#post({ type: "parley.drafted", added: typeof data.text === "string" && this.addToDraft(data.text) });
+    }
+  }
+
+  /** @param {object} message is dropped by the browser if the frame has gone to another origin */
+  #post(message) {
+    this.frame.contentWindow?.postMessage(message, this.origin);
+  }
+}
