@@ -56,15 +56,18 @@ func TestAddInKnowsItsRoom(t *testing.T) {
 	alice.click(`//select[@id="room-addin"]/option[.="Handover"]`)
 	alice.answer("Save")
 	alice.inAddIn(func() { alice.find(`//p[.="Alice in Operations"]`) })
+	alice.find(`//body[not(.//dialog)]`)
 	alice.enter(box, "typed")
+	alice.waitForScript(draftIs, "typed")
 	command("room", "set", "Operations", "--name", "<b>Desk :smile:")
 	client(t, p.page(1), "alice").ask("PATCH", "/me/preferences", "application/json", []byte(`{"theme":"dark"}`), nil)
 	alice.inAddIn(func() {
 		alice.find(`/html[contains(@style, "dark")]//p[.="Alice in <b>Desk :smile:"]`)
-		alice.click(`//button`)
+		alice.enter(`//button`, enterKey)
 	})
 	const draft = "typed\nHandover of <b>Desk :smile:: nothing is open."
-	alice.waitForScript(draftIs+` && document.activeElement.localName === "iframe"`, draft)
+	alice.waitForScript(draftIs, draft)
+	alice.waitForScript(`document.activeElement.localName === "iframe"`)
 
 	elsewhere := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = io.WriteString(w, `<!doctype html><title>Elsewhere</title><script>
@@ -102,6 +105,11 @@ func TestDailyHabits(t *testing.T) {
 	bob := client(t, p.page(1), "bob")
 	var direct struct{ ID string }
 	bob.ask("POST", "/direct", "application/json", []byte(`{"with":["alice"]}`), &direct)
+	alice.enter(box, "only for Operations")
+	alice.run(nil, `location.hash = arguments[0]`, direct.ID) // the tab does not know that room yet
+	alice.find(`//main//h1[.="Robert Ode"]`)
+	alice.waitForScript(draftIs, "")
+	alice.click(operations)
 	bob.ask("POST", "/rooms/"+direct.ID+"/posts", "application/json", []byte(`{"key":"k","text":"Hello"}`), nil)
 	alice.find(`//nav//a[@aria-label="Robert Ode"]`)
 	alice.enter(`//input[@aria-controls="switcher"]`, "bob"+enterKey)

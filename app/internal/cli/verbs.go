@@ -470,7 +470,7 @@ func (r *verbRun) show(raw json.RawMessage) {
 	}
 	columns := withHiddenColumn(r.v.Columns, list)
 	if shell.Terminal(r.a.Stdout) { // scripts may count the columns
-		columns = withSwitchColumn(columns, list, switchColumns[r.v.Name()])
+		columns = withSwitchColumn(columns, list, switchColumns[r.v.Words])
 	}
 	var head []string
 	for _, c := range columns {

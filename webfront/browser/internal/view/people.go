@@ -100,7 +100,6 @@ type Me struct {
 	FixedPicture bool `json:"fixed_picture,omitempty"` // it comes from a directory
 
 	StatusUntil *time.Time `json:"status_until,omitempty"`
-	TimedStatus bool       `json:"timed_status,omitempty"` // the pool can store StatusUntil
 
 	RoomManagementURL string `json:"room_management_url,omitempty"` // the organisation's own page for creating rooms
 
@@ -129,7 +128,7 @@ func MeOf(st *chat.State, p event.Principal) Me {
 		Email: u.Info.Email, HasRole: has != 0, MayInvite: has.May(roles.UserChange),
 		FixedPicture: st.HasDirectoryPicture(p),
 
-		StatusUntil: profile.StatusUntil, TimedStatus: st.Uses(event.Format06), RoomManagementURL: l.RoomManagementURL,
+		StatusUntil: profile.StatusUntil, RoomManagementURL: l.RoomManagementURL,
 
 		Nameless: chat.CheckNameless(st, p) == nil, KeepsLanguage: st.Uses(event.Format06),
 		KeepsSidebar: st.Uses(event.Format06), TopicFeeds: topicFeedsOf(st, p),

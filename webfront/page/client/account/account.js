@@ -4,7 +4,7 @@ import { ask } from "../server/api.js";
 import { button, el, fill } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { dialog, toast } from "../base/parts.js";
-import { careful } from "../rooms/settings.js";
+import { careful } from "../base/careful.js";
 import { locales, say } from "../languages/words.js";
 
 /**

@@ -3,10 +3,10 @@
 import { ask, Refusal, roomPath } from "../server/api.js";
 import { sendForm } from "../server/contentpolicy.js";
 import { button, el, fill } from "../base/dom.js";
-import { dialog, sure } from "../base/parts.js";
+import { dialog } from "../base/parts.js";
 import { People } from "../people/people.js";
 import { compare, say } from "../languages/words.js";
-import { isInputMethodKey } from "../base/keyboard.js";
+import { careful } from "../base/careful.js";
 
 /**
  * @typedef {import("../server/api.js").Me} Me
@@ -215,30 +215,4 @@ function refused(e, me) {
     reasons[/** @type {"R1"} */ (e.rule)] ??
     (who && !/^[RV]/u.test(e.rule) ? say("Nobody is called {0}.", who) : e.message)
   );
-}
-
-/** @param {HTMLElement} view */
-function content(view) {
-  const value = (/** @type {any} */ e) =>
-    e.matches("li") ? e.title : e.matches("[type=checkbox], [type=radio]") ? e.checked : e.value;
-  return [...view.querySelectorAll("input, select, textarea, .chips > li")].map(value).join("\n");
-}
-
-/**
- * careful asks before the Escape key, or the back button of a phone, closes a dialog in which the user has changed something.
- * @param {HTMLDialogElement} view
- */
-export function careful(view) {
-  const before = content(view);
-  const guard = async (/** @type {Event} */ e) => {
-    if (content(view) !== before) {
-      e.preventDefault();
-      if (await sure(say("Discard what you have entered?"), say("Discard"), { danger: true })) {
-        view.close();
-      }
-    }
-  };
-  // To cancel the event "cancel" works only once.
-  view.addEventListener("keydown", (e) => e.key === "Escape" && !isInputMethodKey(e) && guard(e));
-  view.addEventListener("cancel", (e) => e.target === view && guard(e));
 }

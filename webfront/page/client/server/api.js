@@ -10,16 +10,18 @@ import { say } from "../languages/words.js";
  *   saved?: SavedMessage[], no_mail?: boolean, client_language?: string, compact?: boolean, sections?: Section[], collapsed?: string[]}} Preferences
  * @typedef {Person & {domain: string, message_bytes: number, file_bytes: number, direct?: boolean, preferences?: Preferences, story_bytes: number,
  *   password?: boolean, directory?: string, archived?: boolean, format_05?: boolean, format_06?: boolean, title?: string, status?: string,
- *   fixed_title?: boolean, email?: string, has_role?: boolean, may_invite?: boolean, fixed_picture?: boolean, must_enrol?: boolean,
- *   nameless?: boolean, keeps_language?: boolean, keeps_sidebar?: boolean, topic_feeds?: TopicFeed[]}} Me
+ *   fixed_title?: boolean, email?: string, has_role?: boolean, may_invite?: boolean, fixed_picture?: boolean, status_until?: string,
+ *   room_management_url?: string, must_enrol?: boolean, nameless?: boolean, keeps_language?: boolean, keeps_sidebar?: boolean,
+ *   topic_feeds?: TopicFeed[]}} Me
  * @typedef {{id: string, name: string, size: number, type?: string, width?: number, height?: number}} Shared
  * @typedef {{id: string, name: string, description?: string, topic?: string, category: string, privacy: string, auditorium?: boolean,
  *   people: number, last: number, last_new: number, read: number, skipped?: number[], aside?: number[], imports?: number[][], by_time?: boolean,
  *   invited?: boolean, followed: boolean, history: boolean, may_post: boolean, may_enter: boolean, files?: boolean, corrections?: boolean,
- *   manager?: boolean, add_in?: string, add_in_url?: string, pins?: number[], may_pin?: boolean, may_react?: boolean, visitor?: boolean,
- *   removed?: number[][], rewinds?: number, notify?: string, disabled?: boolean, direct?: boolean, with?: Person[], revision?: number,
- *   offset?: number, no_group_mentions?: boolean, archived?: boolean, frozen?: boolean, invited_by_name?: boolean, left?: Person[], seen?: number[],
- *   folds?: boolean, folded?: number[][], read_only?: boolean, may_add?: boolean, topic_spans?: Span[]}} Listed
+ *   manager?: boolean, add_in?: string, add_in_url?: string, add_in_trusted?: boolean, everybody?: boolean, partner?: Profile, pins?: number[],
+ *   may_pin?: boolean, may_react?: boolean, visitor?: boolean, removed?: number[][], rewinds?: number, notify?: string, disabled?: boolean,
+ *   direct?: boolean, with?: Person[], revision?: number, offset?: number, no_group_mentions?: boolean, archived?: boolean, frozen?: boolean,
+ *   invited_by_name?: boolean, left?: Person[], seen?: number[], folds?: boolean, folded?: number[][], read_only?: boolean, may_add?: boolean,
+ *   topic_spans?: Span[]}} Listed
  * @typedef {{type: string, text: string, url?: string, address?: string, name?: string, style?: string}} Span
  * @typedef {{id: number, at: string, by: Person, title?: string, text: string, alert?: boolean, erased?: boolean, files?: Shared[],
  *   reply_to?: number, thread_only?: boolean, spans?: Span[], importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean,
@@ -29,7 +31,7 @@ import { say } from "../languages/words.js";
  * @typedef {{offset: number, list: Reaction[], mine?: string[]}} Reactions
  * @typedef {{offset: number, count: number, last_at?: string, people?: Person[]}} Replies
  * @typedef {{room: string, root: number, following: boolean, from?: number, unread?: number, offset: number, last?: number}} FollowedThread
- * @typedef {Person & {title?: string, status?: string}} Profile
+ * @typedef {Person & {title?: string, status?: string, status_until?: string}} Profile
  * @typedef {{id: string, built_in?: boolean, name?: string, query?: string, notify: boolean}} TopicFeed
  * @typedef {{id: string, name: string, rooms: string[]}} Section
  * @typedef {{from: string, to: string, zone: string}} QuietHours

@@ -28,7 +28,6 @@ import { RoomList } from "../rooms/roomlist.js";
 import { jumpItem, listButton, listItems } from "../rooms/roommenu.js";
 import { savedView } from "../messages/saved.js";
 import { Search } from "../search/search.js";
-import { editRoom } from "../rooms/settings.js";
 import { showShortcuts } from "./shortcuts.js";
 import { State } from "./state.js";
 import { applyEvent } from "./streamevents.js";
@@ -635,6 +634,8 @@ export class Chat {
   /** @param {string | null} id @param {import("../messages/dividers.js").Field} [field] */
   async #showRoomForm(id, field) {
     try {
+      const unreachable = () => Promise.reject(new Error(say("The server cannot be reached.")));
+      const { editRoom } = await import("../rooms/settings.js").catch(unreachable);
       const room = await editRoom(this.state.me, id, field);
       if (room) {
         this.took(room, true);

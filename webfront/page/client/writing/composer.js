@@ -31,6 +31,7 @@ const over = (text, limit) => [...text.slice(new TextEncoder().encodeInto(text, 
 export class Composer {
   #toldTooLong = false; // the page says that the text is too long
   #enteredWhileComposing = false; // Enter was pressed while an input method was composing
+  #loadedKey = ""; // of the draft that is in the box
   #composing = false; // an input method has unfinished text in the box
   #submitting = false; // the user has sent the text, and it is still in the box
 
@@ -203,7 +204,8 @@ export class Composer {
     const inThreads = room.gone || !may ? this.drafts.threads(room.id) : [];
     this.lostDraft.show(this.thread ? [] : [...(may ? [] : [room.id]), ...inThreads]);
     this.extras.show();
-    if (this.box.disabled === may) {
+    // A link can lead to a room that the tab learns of only later.
+    if (this.box.disabled === may || this.#loadedKey !== this.draftKey) {
       this.box.disabled = !may;
       this.load();
     }
@@ -213,6 +215,7 @@ export class Composer {
   load() {
     const { edit } = this;
     const { room } = this.state;
+    this.#loadedKey = room ? this.draftKey : "";
     if (room?.may_post) {
       this.undo.load(this.draftKey + " " + (edit?.id ?? ""), edit?.text ?? this.drafts.get(this.draftKey));
     } else {
@@ -475,15 +478,15 @@ export class Composer {
     this.#submitting = true;
     const meant =
       !command || (await confirmWarning(say("{0} is not a command here. Others will see your text.", command)));
+    if (command) {
+      this.box.blur(); // after a click in the dialog, Chromium returns the focus without a cursor, and drops the keys
+      this.focus();
+    }
     if (meant && lacksEmoji(this.box.value)) {
       await Promise.race([loadEmoji(), new Promise((done) => setTimeout(done, 2000))]);
     }
     this.#submitting = false;
-    if (!meant) {
-      this.focus();
-      return;
-    }
-    if (room !== this.state.room || draftKey !== this.draftKey) {
+    if (!meant || room !== this.state.room || draftKey !== this.draftKey) {
       return; // the text stays a draft
     }
     const literal = new Set([...(this.extras.value.literal ?? []), ...emojiNames(this.edit?.was ?? "")]);
