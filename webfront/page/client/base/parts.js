@@ -110,8 +110,17 @@ export function toast(text, milliseconds = 3000, ...buttons) {
  * @param {Record<string, any>} attributes @param {...Child} children
  */
 export function modal(attributes, ...children) {
+  const opener = document.activeElement;
   const view = el("dialog", attributes, ...children);
-  view.addEventListener("close", () => view.remove());
+  view.addEventListener("close", () => {
+    view.remove();
+    // After a click in a dialog, Chromium returns the focus to a box without its cursor, and drops what is typed.
+    const box = document.activeElement;
+    if (box instanceof HTMLTextAreaElement && box === opener) {
+      box.blur();
+      box.focus({ preventScroll: true });
+    }
+  });
   document.body.append(view);
   view.showModal();
   return view;

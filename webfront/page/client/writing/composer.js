@@ -478,10 +478,6 @@ export class Composer {
     this.#submitting = true;
     const meant =
       !command || (await confirmWarning(say("{0} is not a command here. Others will see your text.", command)));
-    if (command) {
-      this.box.blur(); // after a click in the dialog, Chromium returns the focus without a cursor, and drops the keys
-      this.focus();
-    }
     if (meant && lacksEmoji(this.box.value)) {
       await Promise.race([loadEmoji(), new Promise((done) => setTimeout(done, 2000))]);
     }
