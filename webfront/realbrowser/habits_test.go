@@ -40,7 +40,7 @@ func (b *browser) inAddIn(steps func()) {
 	b.call("POST", "/frame/parent", struct{}{}, nil)
 }
 
-func (b *browser) waitForScript(condition string, args ...any) {
+func (b *browser) waitUntilTrue(condition string, args ...any) {
 	b.t.Helper()
 	b.wait(condition, func() (met bool) {
 		b.run(&met, "return Boolean("+condition+")", args...)
@@ -58,7 +58,7 @@ func TestAddInKnowsItsRoom(t *testing.T) {
 	alice.inAddIn(func() { alice.find(`//p[.="Alice in Operations"]`) })
 	alice.find(`//body[not(.//dialog)]`)
 	alice.enter(box, "typed")
-	alice.waitForScript(draftIs, "typed")
+	alice.waitUntilTrue(draftIs, "typed")
 	command("room", "set", "Operations", "--name", "<b>Desk :smile:")
 	client(t, p.page(1), "alice").ask("PATCH", "/me/preferences", "application/json", []byte(`{"theme":"dark"}`), nil)
 	alice.inAddIn(func() {
@@ -66,8 +66,8 @@ func TestAddInKnowsItsRoom(t *testing.T) {
 		alice.enter(`//button`, enterKey)
 	})
 	const draft = "typed\nHandover of <b>Desk :smile:: nothing is open."
-	alice.waitForScript(draftIs, draft)
-	alice.waitForScript(`document.activeElement.localName === "iframe"`)
+	alice.waitUntilTrue(draftIs, draft)
+	alice.waitUntilTrue(`document.activeElement.localName === "iframe"`)
 
 	elsewhere := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = io.WriteString(w, `<!doctype html><title>Elsewhere</title><script>
@@ -77,11 +77,11 @@ func TestAddInKnowsItsRoom(t *testing.T) {
 	alice.quiet = true // the browser reports the context that it has not delivered
 	alice.run(nil, `addEventListener("message", (e) => (window.heard = e.data.text))`)
 	alice.inAddIn(func() { alice.run(nil, `setTimeout(() => (location = arguments[0]))`, elsewhere.URL) })
-	alice.waitForScript(`window.heard === "foreign" && `+draftIs, draft)
+	alice.waitUntilTrue(`window.heard === "foreign" && `+draftIs, draft)
 
 	alice.run(nil, `window.heard = ""`)
 	command("addin", "set", "Handover", "--url", elsewhere.URL) // that ends the trust
-	alice.waitForScript(`window.heard === "foreign" && `+draftIs, draft)
+	alice.waitUntilTrue(`window.heard === "foreign" && `+draftIs, draft)
 	alice.find(messages + `[not(.//article)]`)
 	alice.enter(box, enterKey)
 	alice.find(messages + `//article[contains(., "<b>Desk :smile:")]`)
@@ -101,15 +101,17 @@ func TestDailyHabits(t *testing.T) {
 	command("room", "set", "Operations", "--members-add", "*")
 	alice.find(`//main//button[@data-count="Everybody"]`)
 
+	var unlisted struct{ ID string }
+	client(t, p.page(1), "carol").ask("POST", "/direct", "application/json", []byte(`{"with":["alice"]}`), &unlisted)
+	alice.enter(box, "only for Operations")
+	alice.run(nil, `location.hash = arguments[0]`, unlisted.ID) // the tab does not know that room yet
+	alice.find(`//main//h1[.="Carol"]`)
+	alice.waitUntilTrue(draftIs, "")
+
 	command("user", "set", "bob", "--display-name", "Robert Ode")
 	bob := client(t, p.page(1), "bob")
 	var direct struct{ ID string }
 	bob.ask("POST", "/direct", "application/json", []byte(`{"with":["alice"]}`), &direct)
-	alice.enter(box, "only for Operations")
-	alice.run(nil, `location.hash = arguments[0]`, direct.ID) // the tab does not know that room yet
-	alice.find(`//main//h1[.="Robert Ode"]`)
-	alice.waitForScript(draftIs, "")
-	alice.click(operations)
 	bob.ask("POST", "/rooms/"+direct.ID+"/posts", "application/json", []byte(`{"key":"k","text":"Hello"}`), nil)
 	alice.find(`//nav//a[@aria-label="Robert Ode"]`)
 	alice.enter(`//input[@aria-controls="switcher"]`, "bob"+enterKey)
