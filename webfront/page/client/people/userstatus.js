@@ -28,6 +28,8 @@ export function statusView(person = {}) {
   }
   const end = until && new Date(until).toLocaleString(locales, { dateStyle: "medium", timeStyle: "short" });
   const title = end ? status + " · " + say("Until {0}", end) : status;
-  timer ||= setTimeout(removeEnded, checkEvery);
+  if (timer === 0) {
+    timer = setTimeout(removeEnded, checkEvery);
+  }
   return el("span", { class: "userstatus", title, "data-until": until }, el("bdi", {}, status));
 }
