@@ -3,7 +3,7 @@ import { test } from "node:test";
 
 import { alice, room } from "./browser.mjs";
 
-import { inParts, newestKnown, waitingIn } from "../client/reading/catchup.js";
+import { inParts, isFinished, keepOrder, newestKnown, waitingIn } from "../client/reading/catchup.js";
 import { Marks } from "../client/reading/marks.js";
 import { State } from "../client/shell/state.js";
 
@@ -69,7 +69,7 @@ test("all of 1,001 rooms are marked as they were at the click, and all are undon
     ["/catch-up/undo", { rooms: [{ part: 1 }] }],
     ["/catch-up/undo", { rooms: [{ part: 2 }] }],
   ]);
-  assert.equal(marks.canUndo, false);
+  assert.equal(marks.undoable, 0);
 });
 
 test("before the upgrade is finished, mentions are kept and threads are read, without undo", async (t) => {
@@ -81,4 +81,33 @@ test("before the upgrade is finished, mentions are kept and threads are read, wi
     ["/rooms/named/read", { id: 3, skipped: [2], visit: true }],
     ["/rooms/replies/posts/1/thread", { read: 4 }],
   ]);
+});
+
+test("markings are undone one by one, or back to an earlier one, but not the threads of the open room", async (t) => {
+  const { state, marks } = desk();
+  const requests = recordRequests(t);
+  const undone = () => requests.filter(([path]) => path.endsWith("undo")).map(([, body]) => body.rooms[0].part);
+  for (const id of ["plain", "named", "called"]) {
+    await marks.readAll(state.known([id]));
+  }
+  await new Promise((done) => {
+    marks.on.changed = done;
+    marks.readReplies(state.rooms.get("replies"));
+  });
+  await marks.undo();
+  assert.deepEqual(undone(), [3]);
+  await marks.undo(0);
+  assert.deepEqual(undone(), [3, 2, 1]);
+});
+
+test("an archived room stays in the list while replies are unread", () => {
+  const { state, rooms } = desk();
+  const finished = rooms.filter((one) => isFinished(state, { ...one, read_only: true })).map((one) => one.id);
+  assert.deepEqual(finished, ["read", "muted"]);
+});
+
+test("under the pointer, a new direct message moves no line", () => {
+  const { state, rooms } = desk();
+  const order = keepOrder(waitingIn(state, rooms), ["called", "plain", "named"]).map((waiting) => waiting.room.id);
+  assert.deepEqual(order, ["called", "plain", "named", "direct", "replies"]);
 });

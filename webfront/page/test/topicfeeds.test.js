@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { LinkedMessages } from "../client/messages/linked.js";
-import { keptWhileFollowing, keptWhileReadingBack, MatchList } from "../client/topicfeeds/matchlist.js";
+import { keptWhileFollowing, keptWhileReadingBack, MatchList, placeOf } from "../client/topicfeeds/matchlist.js";
 import { MatchLoader } from "../client/topicfeeds/matchloader.js";
 import { SeenMarker } from "../client/topicfeeds/seenmarker.js";
 
@@ -15,14 +15,16 @@ const hit = (id, version = id) => ({
   message: message(id, { version }),
 });
 
+const imported = (id) => ({ ...hit(id), message: message(id, { at: "2019-01-01T00:00:00Z", importer: {} }) });
+
 function arrival(found, withText = true) {
   const { room, offset } = found;
   const match = { topic_feeds: ["bonds"], room, original: found.message.id, message: offset, offset };
   return { type: "topic_matches", matches: [{ ...match, hit: withText ? found : undefined }] };
 }
 
-const loaderOf = (isShown = () => true) =>
-  new MatchLoader("bonds", { isShown, readingAt: () => Infinity, changed: () => null });
+const loaderOf = (isShown = () => true, place) =>
+  new MatchLoader("bonds", { isShown, readingAt: () => place, keepPlace: () => null, changed: () => null });
 
 test("50,000 arrivals leave a bounded list, which continues where it was cut", () => {
   const list = new MatchList("bonds");
@@ -70,11 +72,66 @@ test("a hidden tab reads nothing, and a live match causes no search", async () =
   assert.equal(browser.requests[0].url.pathname, "/chat/v1/me/topic-matches");
 });
 
+test("imported matches keep the order of the search, and are read back to the user's place", async () => {
+  const browser = new Browser();
+  const loader = loaderOf(() => true, placeOf(imported(9001)));
+  loader.resume();
+  await browser.requests[0].answer({ hits: [hit(200), hit(100)], before: 100 });
+  await browser.requests[0].answer({ hits: [imported(9002), imported(9000)], before: 9000 });
+  loader.told(arrival(hit(9500)));
+  const offsets = loader.list.matches.map((match) => match.offset);
+  assert.deepEqual(offsets, [9000, 9002, 100, 200, 9500]);
+});
+
+for (const type of ["state", "topic_stale"]) {
+  test(`a hidden tab forgets its matches at the event ${type}`, async () => {
+    const browser = new Browser();
+    let shown = true;
+    const loader = loaderOf(() => shown);
+    loader.resume();
+    await browser.requests[0].answer({ hits: [hit(1)] });
+    shown = false;
+    loader.told({ type });
+    assert.deepEqual([loader.loaded, loader.list.matches], [false, []]);
+  });
+}
+
+test("in a flood, a window reads at most 1,500 matches a minute", async () => {
+  const [browser, loader] = [new Browser(), loaderOf()];
+  loader.resume();
+  await browser.requests[0].answer({ hits: [] });
+  let read = 0;
+  for (let id = 1; id <= 6000; id++) {
+    loader.told(arrival(hit(id), false));
+    if (id % 50 === 0) {
+      await browser.pass(500);
+      read += browser.requests[0]?.body.matches.length ?? 0;
+      await browser.requests[0]?.answer({ hits: [] });
+    }
+  }
+  assert.equal(read, 1500);
+});
+
 /** Server has the messages that match. It answers as of the time at which it takes a request. */
 class Server {
   hits = []; // the newest first
   stream = [];
   offset = 0;
+  order = []; // the offsets of all versions that have ever matched, the newest first
+
+  /** begin makes a history in which imported messages stand before and between the others. */
+  begin(draw) {
+    for (let i = draw(20); i > 0; i--) {
+      const isImported = draw(2) === 0;
+      this.offset++;
+      this.hits.splice(isImported ? draw(this.hits.length + 1) : 0, 0, (isImported ? imported : hit)(this.offset));
+    }
+    this.order = this.hits.map((found) => found.offset);
+  }
+
+  olderThan(cursor) {
+    return this.hits.filter((found) => this.order.indexOf(found.offset) > this.order.indexOf(cursor));
+  }
 
   change(draw) {
     const old = draw(3) === 0 ? this.hits[draw(this.hits.length)] : undefined;
@@ -86,6 +143,7 @@ class Server {
     }
     if (!old || (!isErased && draw(2) === 0)) {
       this.hits.unshift(hit(old?.message.id ?? this.offset, this.offset));
+      this.order.unshift(this.offset);
       this.stream.push(arrival(this.hits[0], draw(2) === 0));
     }
   }
@@ -94,8 +152,8 @@ class Server {
     if (body) {
       return { hits: this.hits.filter((found) => body.matches.some((match) => match.message === found.offset)) };
     }
-    const older = this.hits.filter((found) => found.offset < (Number(url.searchParams.get("before")) || Infinity));
-    return { hits: older.slice(0, 5), before: older.length > 5 ? older[4].offset : 0 };
+    const older = this.olderThan(Number(url.searchParams.get("before")));
+    return { hits: older.slice(0, 5), before: older.length > 5 ? older[4].offset : 0, as_of: this.offset };
   }
 }
 
@@ -117,6 +175,7 @@ test("however answers, failures and events cross, the list ends as the search do
       () => (draw(3) === 0 ? browser.requests[0]?.fail() : loader.loadEarlier()),
       respond,
     ];
+    server.begin(draw);
     loader.resume();
     for (let i = 0; i < 200; i++) {
       await steps[draw(steps.length)]();
@@ -127,7 +186,8 @@ test("however answers, failures and events cross, the list ends as the search do
       await respond();
     }
     const shown = loader.list.matches.map((match) => match.hit);
-    assert.deepEqual(shown, server.hits.filter((found) => found.offset >= loader.list.before).reverse());
+    const unloaded = loader.list.before ? server.olderThan(loader.list.before) : [];
+    assert.deepEqual(shown, server.hits.filter((found) => !unloaded.includes(found)).reverse());
   }));
 
 test("what was seen is reported at once, and then twice a minute", async () => {
@@ -139,6 +199,14 @@ test("what was seen is reported at once, and then twice a minute", async () => {
   await browser.pass(30_000);
   await browser.pass(30_000);
   assert.deepEqual(reports(), [5, 9]);
+});
+
+test("a report that has failed is repeated", async () => {
+  const browser = new Browser();
+  new SeenMarker("bonds").advance(5);
+  await browser.requests[0].fail();
+  await browser.pass(30_000);
+  assert.equal(browser.requests[0].body.up_to, 5);
 });
 
 test("the first messages of threads are forgotten once their replies have left the list", async () => {

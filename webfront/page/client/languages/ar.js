@@ -41,7 +41,7 @@ export const words = {
   "You sign in with the password of the directory {0}. Change it on your computer.": "تسجّل الدخول بكلمة مرور الدليل {0}. غيّرها على حاسوبك.",
   "You are told while this page is open.": "تصلك الإشعارات ما دامت هذه الصفحة مفتوحة.",
   "You are told also while this page is closed.": "تصلك الإشعارات حتى عندما تكون هذه الصفحة مغلقة.",
-  "Whole words or phrases, separated by commas. They count in all your rooms that are not muted.": "كلمات أو عبارات كاملة تفصل بينها فواصل. تسري في كل غرفك غير المكتومة.",
+  "Whole words or phrases, separated by commas. They notify you in all your rooms that are not muted.": "كلمات أو عبارات كاملة تفصل بينها فواصل. تصلك إشعارات بها في كل غرفك غير المكتومة.",
   "What is said here is archived. Deleting a message does not change that.": "يُؤرشَف ما يُقال هنا. وحذف الرسالة لا يغيّر ذلك.",
   "Unknown program": "برنامج غير معروف",
   "Turn on notifications": "تفعيل الإشعارات",

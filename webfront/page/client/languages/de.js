@@ -41,7 +41,7 @@ export const words = {
   "You sign in with the password of the directory {0}. Change it on your computer.": "Sie melden sich mit dem Passwort des Verzeichnisses {0} an. Ändern Sie es an Ihrem Computer.",
   "You are told while this page is open.": "Sie werden benachrichtigt, solange diese Seite geöffnet ist.",
   "You are told also while this page is closed.": "Sie werden auch benachrichtigt, wenn diese Seite geschlossen ist.",
-  "Whole words or phrases, separated by commas. They count in all your rooms that are not muted.": "Ganze Wörter oder Wendungen, durch Kommas getrennt. Sie gelten in allen Ihren Räumen, die nicht stummgeschaltet sind.",
+  "Whole words or phrases, separated by commas. They notify you in all your rooms that are not muted.": "Ganze Wörter oder Wendungen, durch Kommas getrennt. Benachrichtigt werden Sie in allen Ihren Räumen, die nicht stummgeschaltet sind.",
   "What is said here is archived. Deleting a message does not change that.": "Was hier gesagt wird, wird archiviert. Das Löschen einer Nachricht ändert daran nichts.",
   "Unknown program": "Unbekanntes Programm",
   "Turn on notifications": "Benachrichtigungen einschalten",

@@ -7,7 +7,7 @@ import { atMidnight, floatDay } from "./dividers.js";
 import { el, fill, renew, setText } from "../base/dom.js";
 import { filesTab } from "../files/files.js";
 import { LinkFocus } from "../shell/focus.js";
-import { Following } from "../reading/following.js";
+import { AutoScroll } from "../reading/autoscroll.js";
 import { Header } from "../rooms/header.js";
 import { mayCorrect } from "./message.js";
 import { MessageList } from "./messagelist.js";
@@ -85,8 +85,8 @@ export class Conversation {
       scrolled: () => this.#scrolled(),
       leave: (forward) => (forward ? this.composer : this.header.more).focus({ preventScroll: true }),
     });
-    this.following = new Following(this.list.viewport, () => this.#read());
-    signal.addEventListener("abort", () => this.following.reset());
+    this.autoScroll = new AutoScroll(this.list.viewport, () => this.#read());
+    signal.addEventListener("abort", () => this.autoScroll.reset());
     this.signposts = new Signposts({
       toUnread: () => this.#toUnread(),
       toNewest: () => this.toNewest(),
@@ -154,7 +154,7 @@ export class Conversation {
   }
 
   get #watching() {
-    return userIsWatching() && !this.#covered && !this.following.rushing;
+    return userIsWatching() && !this.#covered && !this.autoScroll.rushing;
   }
 
   get #visible() {
@@ -173,7 +173,7 @@ export class Conversation {
   open(target, place) {
     this.position = new ReadPosition(this.state.me.address, target, place);
     this.list.clear();
-    this.following.reset();
+    this.autoScroll.reset();
     this.#askedForUnread = false;
     this.#wasAtEnd = Boolean(place?.atEnd);
     this.state.linked.forgetUnlisted();
@@ -291,7 +291,7 @@ export class Conversation {
     } else {
       viewport.restore();
     }
-    if (this.following.resumes({ visible: this.#visible, watching: userIsWatching(), idle: userIsIdle() })) {
+    if (this.autoScroll.resumes({ visible: this.#visible, watching: userIsWatching(), idle: userIsIdle() })) {
       this.#beginAnew(line, true);
     }
     this.#read();
@@ -309,7 +309,7 @@ export class Conversation {
    * @param {Timeline} line @param {number} [unseen] the first message that the user cannot have seen
    */
   #followEnd(line, unseen) {
-    const { list, position, following } = this;
+    const { list, position, autoScroll } = this;
     const { viewport } = list;
     const first = unseen ?? position.begunAt;
     viewport.toEnd();
@@ -321,9 +321,9 @@ export class Conversation {
       this.#drawList(line);
       viewport.bring(list.mark ?? list.find(first) ?? list.view, 0);
       if (unseen || !this.#askedForUnread) {
-        following.noteStop(!this.#visible);
+        autoScroll.noteStop(!this.#visible);
       }
-    } else if (following.noteRush()) {
+    } else if (autoScroll.noteRush()) {
       position.newAfter = line.room.read;
       this.#drawList(line);
       viewport.toEnd();
@@ -377,7 +377,7 @@ export class Conversation {
     if (first) {
       list.viewport.bring(first, message ? 0.5 : 0);
       if (!message && !this.#askedForUnread) {
-        this.following.noteStop(false);
+        this.autoScroll.noteStop(false);
       }
       this.linkFocus.give("room", message);
       this.#scrolled();
@@ -454,7 +454,7 @@ export class Conversation {
   #beginAnew(line, atEnd) {
     this.position = new ReadPosition(this.state.me.address, null);
     this.position.seeksMentions = false;
-    this.following.reset();
+    this.autoScroll.reset();
     this.#askedForUnread = !atEnd;
     line.latest(atEnd);
     this.on.refill(line.room.id);

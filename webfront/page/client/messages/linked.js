@@ -1,7 +1,7 @@
 // Messages of other rooms that links and bookmarks refer to. Each is read from the server, which checks the right
 // and records the read. A message is read again when it may have changed, if it is still drawn.
 
-import { ask, Refusal, roomPath } from "../server/api.js";
+import { ask, fetchRoom, Refusal, roomPath } from "../server/api.js";
 
 /**
  * @typedef {import("../server/api.js").Message} Message
@@ -169,9 +169,7 @@ export class LinkedMessages {
     /** @type {Message[]} */
     const found = answer.messages ?? [];
     if (found.length > 0 && !this.roomName(room)) {
-      // Only the room's name is needed, so the query matches no member.
-      const about = await ask("GET", roomPath(room) + "/members?find=~").catch(() => null);
-      known.name = about?.room.name;
+      known.name = (await fetchRoom(room).catch(() => null))?.name;
     }
     due.forEach(([id, entry]) => (entry.message = found.find((m) => m.id === id || m.version === id) ?? null));
     this.redraw();

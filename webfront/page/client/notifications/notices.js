@@ -1,8 +1,7 @@
 // Notifications. The server says which messages the user wants to be told of; each browser is turned on by itself. A notification follows
 // the changes of its message, and goes when that is read, on whatever device.
 
-import { aboutRoom } from "../rooms/about.js";
-import { ask, roomPath } from "../server/api.js";
+import { ask, fetchRoom, roomPath } from "../server/api.js";
 import { Device, permission } from "./device.js";
 import { excerpt } from "../markup/spans.js";
 import { isRead } from "../reading/unread.js";
@@ -130,7 +129,7 @@ export class Notices {
 
   /** @param {string} id of a room @param {import("../server/api.js").TopicFeed} [feed] that notifies */
   async #title(id, feed) {
-    const room = this.chat.state.rooms.get(id) ?? (await aboutRoom(id, "~"))?.room; // the query matches no member
+    const room = this.chat.state.rooms.get(id) ?? (await fetchRoom(id).catch(() => null));
     return [feed && topicFeedName(feed), room?.name].filter(Boolean).join(" · ") || say("Rooms");
   }
 

@@ -37,7 +37,7 @@ export function myWordsField(me) {
   const hint = el(
     "small",
     { id: "wordhint" },
-    say("Whole words or phrases, separated by commas. They count in all your rooms that are not muted."),
+    say("Whole words or phrases, separated by commas. They notify you in all your rooms that are not muted."),
   );
   const view = el("div", { class: "field" }, el("label", { for: "words" }, say("My words")), words, hint);
   return { view, value: () => words.value.split(/[,،、，]/u) };

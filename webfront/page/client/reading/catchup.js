@@ -40,6 +40,22 @@ export function waitingIn(state, rooms) {
   return all.filter((w) => w.messages + w.personal + w.calls + w.replies > 0).sort((a, b) => rank(a) - rank(b));
 }
 
+/**
+ * keepOrder leaves the rooms that are shown in their order, and puts others after them.
+ * @param {Waiting[]} waiting @param {string[]} shown
+ */
+export function keepOrder(waiting, shown) {
+  const places = new Map(shown.map((id, i) => [id, i]));
+  const place = (/** @type {Waiting} */ { room }) => places.get(room.id) ?? shown.length;
+  return [...waiting].sort((a, b) => place(a) - place(b));
+}
+
+/** @param {State} state @param {Room} room @returns whether it is archived and nothing waits, so the list hides it */
+export function isFinished(state, room) {
+  const inUse = room.id === state.current || state.timelines.get(room.id)?.unsent.length;
+  return Boolean(room.read_only) && !inUse && waitingIn(state, [room]).length === 0;
+}
+
 /** @param {State} state @param {Room[]} rooms @returns the newest message of each that this tab has heard of */
 export function newestKnown(state, rooms) {
   const newest = new Map(rooms.map((room) => [room.id, Math.max(room.last, ...state.mentionsIn(room.id))]));

@@ -31,7 +31,7 @@ export class Marks {
   #late = new Map();
   /** @type {Map<string, number>} the newest message of each room that the stream has told of */
   #streamed = new Map();
-  /** @type {import("./catchup.js").Undo[]} the requests that undo the last readAll */
+  /** @type {import("./catchup.js").Undo[][]} for each readAll the requests that undo it, the newest last */
   #undo = [];
   held = ""; // the room that is shown, if messages were marked as unread there: they stay so until the user leaves it or writes
 
@@ -266,7 +266,7 @@ export class Marks {
    * @param {Room[]} rooms
    * @returns {Promise<boolean>} whether it has succeeded with something that can be undone
    */
-  async readAll(rooms, { keepMentions = false } = {}) {
+  async readAll(rooms, { keepMentions = false, offerUndo = true } = {}) {
     const upTo = newestKnown(this.state, rooms);
     const undo = [];
     try {
@@ -274,7 +274,6 @@ export class Marks {
       if (this.state.me.format_06) {
         for await (const request of sendRead(upTo, keepMentions)) {
           undo.push(request);
-          this.#undo = undo;
         }
       } else {
         await sendReadBeforeUpgrade(this.state, upTo, keepMentions);
@@ -287,6 +286,9 @@ export class Marks {
       failed(e);
       return false;
     } finally {
+      if (offerUndo && undo.length > 0) {
+        this.#undo.push(undo);
+      }
       this.on.changed();
     }
   }
@@ -294,26 +296,31 @@ export class Marks {
   /** @param {Room} room that the user has marked as read in its conversation: its threads follow */
   readReplies(room) {
     if (this.state.threads.withUnread.some((thread) => thread.room === room.id)) {
-      this.readAll([room]);
+      this.readAll([room], { offerUndo: false }); // it would restore the threads without their room
     }
   }
 
-  get canUndo() {
-    return this.#undo.length > 0;
+  /** undoable is the number of markings that can be undone. */
+  get undoable() {
+    return this.#undo.length;
   }
 
-  /** undo makes unread again what the last readAll has marked. After a failure, it can be called for the rest. */
-  async undo() {
-    const requests = this.#undo;
-    this.#undo = [];
+  /**
+   * undo makes unread again what readAll has marked, the newest first. After a failure, it can be called for the rest.
+   * @param {number} [keep] so many of the oldest markings stay; by default, all but the last
+   */
+  async undo(keep = this.undoable - 1) {
+    const markings = this.#undo.splice(keep);
     try {
       await this.flush(); // a read marker that came later would pass the messages again
-      while (requests.length > 0) {
-        await ask("POST", "/catch-up/undo", requests[0]);
-        requests.shift();
+      for (const requests of [...markings].reverse()) {
+        while (requests.length > 0) {
+          await ask("POST", "/catch-up/undo", requests[0]);
+          requests.shift();
+        }
       }
     } catch (e) {
-      this.#undo = requests;
+      this.#undo.splice(keep, 0, ...markings.filter((requests) => requests.length > 0));
       failed(e);
     }
     this.on.changed();

@@ -1,6 +1,6 @@
 // The view "All unread": one line for each room in which something waits. It shows no messages.
 
-import { waitingIn } from "./catchup.js";
+import { keepOrder, waitingIn } from "./catchup.js";
 import { button, el, fill, renew, setText } from "../base/dom.js";
 import { roomIcon } from "../rooms/header.js";
 import { empty, iconButton, toast } from "../base/parts.js";
@@ -17,9 +17,10 @@ const undoOfferedFor = 15_000; // milliseconds; the view offers it for as long a
 export async function markAllAsRead({ state, marks, frame }) {
   const rooms = [...state.rooms.values()].filter((room) => state.lists(room));
   if ((await marks.readAll(rooms, { keepMentions: true })) && !(frame.shown instanceof UnreadView)) {
+    const earlier = marks.undoable - 1;
     const undo = button(say("Undo"), () => {
       undo.parentElement?.remove();
-      marks.undo();
+      marks.undo(earlier);
     });
     toast(say("Marked as read. Unseen mentions are kept."), undoOfferedFor, undo);
   }
@@ -82,6 +83,7 @@ export class UnreadView {
     // The second half of a double click would hit the button that has taken the place of the first.
     head.addEventListener("click", (e) => e.detail > 1 && e.stopPropagation(), true);
     this.#list.addEventListener("click", (e) => e.detail === 2 && e.stopPropagation(), true);
+    this.#list.addEventListener("mouseleave", () => this.listChanged());
     this.listChanged();
   }
 
@@ -100,8 +102,10 @@ export class UnreadView {
     const focusedLine = [...this.#list.children].findIndex((line) => line.contains(focused));
     const waiting = waitingIn(this.chat.state, this.chat.list.mine);
     const known = this.#lines;
+    // Another room's button must not move under the pointer. On a touch screen, :hover outlasts the touch.
+    const pointedAt = this.#list.matches(":hover") && !matchMedia("(pointer: coarse)").matches;
     this.#lines = new Map();
-    for (const one of waiting) {
+    for (const one of pointedAt ? keepOrder(waiting, [...known.keys()]) : waiting) {
       const { id } = one.room;
       const line = known.get(id) ?? new Line(id, () => this.#markAsRead([id]));
       line.show(one);
@@ -128,7 +132,7 @@ export class UnreadView {
     this.#summary.classList.toggle("unseen", waiting.length === 0);
     this.#markAll.hidden = !hasMessages;
     this.#markMentions.hidden = !onlyMentions;
-    this.#undo.hidden = !this.chat.marks.canUndo;
+    this.#undo.hidden = this.chat.marks.undoable === 0;
     this.#none.hidden = waiting.length > 0;
   }
 }

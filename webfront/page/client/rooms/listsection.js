@@ -1,7 +1,9 @@
 // One section of the side bar: a heading that collapses it, and the lines of its rooms.
 
+import { prefer } from "../account/account.js";
 import { el, renew, setText } from "../base/dom.js";
 import { icon } from "../base/icons.js";
+import { toast } from "../base/parts.js";
 import { say } from "../languages/words.js";
 
 /** @param {number} n @param {boolean} [quiet] the messages are unread, but not meant for the user */
@@ -35,6 +37,20 @@ export class ListSection {
   rename(name) {
     setText(this.#name, name);
     this.items.setAttribute("aria-label", name);
+  }
+
+  /** @param {import("../shell/state.js").State} state */
+  isCollapsed(state) {
+    return Boolean(state.me.preferences?.collapsed?.includes(this.id));
+  }
+
+  /** @param {import("../shell/state.js").State} state @param {() => void} changed */
+  collapseOnClick(state, changed) {
+    this.toggle.addEventListener("click", async () => {
+      const change = this.isCollapsed(state) ? { expand: this.id } : { collapse: this.id };
+      await prefer(state, change).catch((e) => toast(e.message));
+      changed();
+    });
   }
 
   /**

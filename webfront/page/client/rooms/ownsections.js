@@ -9,7 +9,7 @@ import { compare, say } from "../languages/words.js";
 
 /**
  * @typedef {import("../shell/chat.js").Chat} Chat
- * @typedef {import("./roomorder.js").OwnSection} OwnSection
+ * @typedef {import("../server/api.js").Section} Section
  */
 
 const maxSections = 20;
@@ -48,7 +48,7 @@ function roomChoices(chat, ticked) {
 
 /**
  * editSection asks for the name and the rooms of a section.
- * @param {Chat} chat @param {OwnSection} [section] without it, a new one is made @param {string[]} [ticked] rooms
+ * @param {Chat} chat @param {Section} [section] without it, a new one is made @param {string[]} [ticked] rooms
  */
 export function editSection(chat, section, ticked = section?.rooms ?? []) {
   const id = section?.id ?? "s-" + crypto.getRandomValues(new Uint32Array(1))[0].toString(36);
@@ -81,7 +81,7 @@ export function editSection(chat, section, ticked = section?.rooms ?? []) {
   input.select();
 }
 
-/** @param {Chat} chat @param {OwnSection} section */
+/** @param {Chat} chat @param {Section} section */
 async function deleteSection(chat, { id, name }) {
   const detail = say("Its rooms stay in your list.");
   if (await sure(say("Delete the section {0}?", name), say("Delete"), { detail, danger: true })) {

@@ -1,6 +1,6 @@
 // The list of the user's rooms, and the keys that go from one to the next.
 
-import { compactItem, prefer } from "../account/account.js";
+import { compactItem } from "../account/account.js";
 import { invitePeople } from "../people/invite.js";
 import { ask } from "../server/api.js";
 import { el, fill, renew } from "../base/dom.js";
@@ -13,9 +13,10 @@ import { iconButton, menuButton, toast } from "../base/parts.js";
 import { avatar } from "../people/presence.js";
 import { ownKey, RoomOrder } from "./roomorder.js";
 import { Switcher } from "../search/switcher.js";
+import { isFinished } from "../reading/catchup.js";
 import { due, muted, unread, weight } from "../reading/unread.js";
 import { UnreadHints } from "../reading/unreadhints.js";
-import { userIsIdle } from "../reading/watching.js";
+import { userIsWatching } from "../reading/watching.js";
 import { markAllAsRead } from "../reading/unreadview.js";
 import { say } from "../languages/words.js";
 
@@ -99,11 +100,7 @@ export class RoomList {
   /** @param {string} key @param {string} id @param {string} name */
   #addSection(key, id, name) {
     const part = new ListSection(id, name);
-    part.toggle.addEventListener("click", async () => {
-      const change = this.#isCollapsed(key) ? { expand: id } : { collapse: id };
-      await prefer(this.chat.state, change).catch((e) => toast(e.message));
-      this.show();
-    });
+    part.collapseOnClick(this.chat.state, () => this.show());
     this.#parts.set(key, part);
     return part;
   }
@@ -112,7 +109,7 @@ export class RoomList {
     return this.chat.state.me.preferences?.sections ?? [];
   }
 
-  /** @param {import("./roomorder.js").OwnSection} section gets its element, or its new name */
+  /** @param {import("../server/api.js").Section} section gets its element, or its new name */
   #prepareOwnSection({ id, name }) {
     let part = this.#parts.get(ownKey(id));
     if (!part) {
@@ -143,13 +140,7 @@ export class RoomList {
 
   /** @param {string} key of a section */
   #isCollapsed(key) {
-    return Boolean(this.chat.state.me.preferences?.collapsed?.includes(this.#parts.get(key)?.id ?? ""));
-  }
-
-  /** @param {Room} r @returns whether it is archived, and nothing waits there. Only a search finds it then. */
-  #isFinished(r) {
-    const { current, timelines } = this.chat.state;
-    return r.read_only && r.id !== current && this.#weight(r) === 0 && !timelines.get(r.id)?.unsent.length;
+    return Boolean(this.#parts.get(key)?.isCollapsed(this.chat.state));
   }
 
   #sections() {
@@ -178,7 +169,9 @@ export class RoomList {
    * It skips unread direct messages, whose senders expect an answer: the user opens those.
    */
   first() {
-    const open = this.mine.filter((r) => r.may_enter && !this.#isFinished(r) && !(r.direct && this.#weight(r) > 0));
+    const open = this.mine.filter(
+      (r) => r.may_enter && !isFinished(this.chat.state, r) && !(r.direct && this.#weight(r) > 0),
+    );
     return open.sort((a, b) => Number(this.#weight(b) > 0) - Number(this.#weight(a) > 0) || b.people - a.people)[0];
   }
 
@@ -257,7 +250,7 @@ export class RoomList {
     const collapsed = this.#isCollapsed(key);
     const unreadOnly = part.id !== "" && Boolean(drafts.read("unread only"));
     const wanted = (/** @type {Room} */ r) => !unreadOnly || r.id === state.current || r.invited || this.#weight(r) > 0;
-    const rooms = all.filter((r) => wanted(r) && !this.#isFinished(r));
+    const rooms = all.filter((r) => wanted(r) && !isFinished(this.chat.state, r));
     const shown = collapsed ? rooms.filter((r) => r.id === state.current) : rooms;
     const waiting = rooms.filter((r) => r.id !== state.current && this.#weight(r) > 0);
     part.view.hidden = rooms.length === 0 && part !== this.rooms && (unreadOnly || key !== ownKey(part.id));
@@ -338,7 +331,7 @@ export class RoomList {
   item(r) {
     const { state, marks } = this.chat;
     const current = r.id === state.current;
-    const away = !current || marks.held === r.id || userIsIdle();
+    const away = !current || marks.held === r.id || !userIsWatching();
     const has = {
       current,
       unread: away && !muted(r) ? unread(r) : 0,
@@ -390,7 +383,7 @@ export class RoomList {
     const reachable = Object.entries(this.#sections()).flatMap(([key, rooms]) =>
       onlyUnread || !this.#isCollapsed(key) ? rooms : rooms.filter((r) => r.id === this.chat.state.current),
     );
-    const all = (by > 0 ? reachable : reachable.reverse()).filter((r) => !this.#isFinished(r));
+    const all = (by > 0 ? reachable : reachable.reverse()).filter((r) => !isFinished(this.chat.state, r));
     const at = all.findIndex((r) => r.id === this.chat.state.current);
     const next = [...all.slice(at + 1), ...all.slice(0, Math.max(at, 0))].find(
       (r) => !onlyUnread || this.#weight(r) > 0,

@@ -4,7 +4,6 @@
 import { compare } from "../languages/words.js";
 
 /** @typedef {import("../server/api.js").Room} Room */
-/** @typedef {{id: string, name: string, rooms?: string[]}} OwnSection */
 
 /** @param {string} id of one of the user's sections @returns its key, which no built-in section has */
 export const ownKey = (id) => "own " + id;
@@ -45,7 +44,7 @@ export class RoomOrder {
   /**
    * arrange sorts rooms into sections. The open conversation stays in its section, so it does not move while it is read.
    * @param {Room[]} all @param {string | null} current @param {(room: Room) => boolean} isUnread
-   * @param {OwnSection[]} [own]
+   * @param {import("../server/api.js").Section[]} [own]
    * @returns {Record<string, Room[]>} by the keys of the sections, in their order
    */
   arrange(all, current, isUnread, own = []) {

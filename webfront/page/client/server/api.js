@@ -143,3 +143,6 @@ export const newKey = () => crypto.randomUUID?.() ?? String(Math.random()).slice
 
 /** @param {string} id */
 export const roomPath = (id) => "/rooms/" + encodeURIComponent(id);
+
+/** @param {string} id @returns {Promise<Room>} also one outside the user's list. The query matches no member. */
+export const fetchRoom = async (id) => (await ask("GET", roomPath(id) + "/members?find=~")).room;

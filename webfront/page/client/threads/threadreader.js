@@ -3,7 +3,7 @@
 
 import { NewLine } from "../messages/dividers.js";
 import { el, fill, renew } from "../base/dom.js";
-import { Following } from "../reading/following.js";
+import { AutoScroll } from "../reading/autoscroll.js";
 import { Signposts } from "../reading/signposts.js";
 import { ThreadPosition } from "./threadposition.js";
 import { isRead, unread } from "../reading/unread.js";
@@ -40,7 +40,7 @@ export class ThreadReader {
     this.loadEarlier = loadEarlier;
     this.list = el("div", { class: "messages", tabindex: "0", onscroll: () => this.#read() });
     this.viewport = new Viewport(this.list, "t");
-    this.following = new Following(this.viewport, () => this.#read());
+    this.autoScroll = new AutoScroll(this.viewport, () => this.#read());
     this.newLine = new NewLine(() => this.markAsRead());
     this.signposts = new Signposts({
       toUnread: () => this.#toUnread(),
@@ -61,7 +61,7 @@ export class ThreadReader {
     this.#position.newFrom = resumed?.newFrom ?? 0;
     this.held = false;
     this.viewport.reset();
-    this.following.reset();
+    this.autoScroll.reset();
     this.signposts.clear();
     fill(this.list);
   }
@@ -126,7 +126,7 @@ export class ThreadReader {
       position.placed = true;
       this.chat.conversation.linkFocus.give("thread", list.querySelector("#t" + viewport.anchor?.id));
     }
-    if (this.following.resumes({ visible: this.#visible, watching: userIsWatching(), idle: userIsIdle() })) {
+    if (this.autoScroll.resumes({ visible: this.#visible, watching: userIsWatching(), idle: userIsIdle() })) {
       viewport.toEnd();
     }
     this.#read();
@@ -137,8 +137,8 @@ export class ThreadReader {
     const { placed } = this.#position;
     if (!placed || !this.#visible) {
       this.#stopAt(thread, unseen);
-      this.following.noteStop(placed);
-    } else if (this.following.noteRush() && this.#watching) {
+      this.autoScroll.noteStop(placed);
+    } else if (this.autoScroll.noteRush() && this.#watching) {
       this.#position.newFrom = unseen;
       renew(this.list, ...this.elements(thread));
       this.viewport.toEnd();
@@ -225,7 +225,7 @@ export class ThreadReader {
     const { ended } = viewport.seen();
     if (this.#watching) {
       position.see(ended);
-      if (!this.held && !this.following.rushing && this.chat.marks.held !== this.#thread.line.room.id) {
+      if (!this.held && !this.autoScroll.rushing && this.chat.marks.held !== this.#thread.line.room.id) {
         this.#markSeen(this.#unread().filter((m) => ended.includes(m.id)));
       }
     }
@@ -303,7 +303,7 @@ export class ThreadReader {
     }
     const [first] = this.#unreadReplies();
     if (this.#thread && first) {
-      this.following.reset();
+      this.autoScroll.reset();
       this.#stopAt(this.#thread, first);
       this.#read();
     }

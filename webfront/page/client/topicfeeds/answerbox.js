@@ -8,7 +8,7 @@ import { say } from "../languages/words.js";
 import { unsentView } from "../messages/message.js";
 import { roomIcon } from "../rooms/header.js";
 import { questionView } from "../search/questions.js";
-import { ask, Refusal, roomPath } from "../server/api.js";
+import { fetchRoom, Refusal } from "../server/api.js";
 import { Composer } from "../writing/composer.js";
 import { matchKey } from "./matchlist.js";
 
@@ -116,8 +116,7 @@ export class AnswerBox {
       return;
     }
     try {
-      const about = await ask("GET", roomPath(room.id) + "/members?find=~"); // the query matches no member
-      this.chat.state.setRoom(about.room);
+      this.chat.state.setRoom(await fetchRoom(room.id));
     } catch (e) {
       room.may_post &&= e instanceof Refusal && e.again; // during an outage, the answer waits in the outbox
     }

@@ -1,4 +1,5 @@
 // The matches of a topic feed that a tab keeps: a bounded run without gaps, from pages of the search and the stream.
+// They are in the order of the search. That is the order of their offsets, except for imported messages.
 
 /**
  * @typedef {import("../search/hits.js").Hit & {offset: number}} Hit offset: its place in the audit log
@@ -8,6 +9,8 @@
  * @property {number} message the id of the version that matches
  * @property {number} offset of that version
  * @property {import("../search/hits.js").Hit} [hit] without it, the text is still to be read
+ * @property {boolean} [leaving] it is older than the run, and stays only until a newer match has its text
+ * @typedef {{time: number, offset: number}} Place in the order of the search; it outlasts its match
  */
 
 export const keptWhileFollowing = 100;
@@ -22,19 +25,34 @@ function matchOf(hit) {
   return { room: hit.room, original: id, message: version, offset: hit.offset, hit };
 }
 
+/** @param {Match} match */
+export const isImported = ({ hit }) => Boolean(hit?.message.importer);
+
+/** @param {Pick<Hit, "message" | "offset">} hit @returns {Place} */
+export const placeOf = ({ message, offset }) => ({ time: Date.parse(message.edited ?? message.at), offset });
+
+/** @param {Place} a @param {Place} b */
+export const comparePlaces = (a, b) => a.time - b.time || a.offset - b.offset;
+
+/** @param {Match[]} matches */
+const postedOffsets = (matches) => matches.filter((match) => !isImported(match)).map((match) => match.offset);
+
 export class MatchList {
   /** @type {Match[]} the oldest first */
   matches = [];
-  before = 0; // the offset at which the search continues with older matches; 0: there are none
+  before = 0; // the cursor with which the search continues with older matches; 0: there are none
   following = true; // the user is at the newest match
   lacksNewest = false; // newer matches were given up for those that the user is reading
+  #liveFrom = 0; // a match of the stream below this offset is older than the run
 
   /** @param {string} id of the topic feed */
   constructor(id) {
     this.id = id;
   }
 
-  clear() {
+  /** @param {number} [asOf] the offset up to which the search has looked whose pages follow */
+  clear(asOf = 0) {
+    this.#liveFrom = asOf + 1;
     this.matches = [];
     this.before = 0;
     this.lacksNewest = false;
@@ -43,7 +61,12 @@ export class MatchList {
   /** @param {{hits: Hit[], before?: number}} page of the search: the first one, or the one at this.before */
   addPage(page) {
     this.before = page.before ?? 0;
-    this.#merge(page.hits.map(matchOf));
+    const older = page.hits.map(matchOf).reverse();
+    const newer = this.matches.filter((match) => !match.leaving);
+    const known = new Set(newer.map(matchKey));
+    this.#liveFrom = this.before === 0 ? 0 : (postedOffsets(older)[0] ?? this.#liveFrom);
+    this.matches = [...older.filter((match) => !known.has(matchKey(match))), ...newer];
+    this.#trim();
   }
 
   /**
@@ -53,7 +76,8 @@ export class MatchList {
    */
   apply(t) {
     if (t.type === "topic_matches" && !this.lacksNewest) {
-      this.#merge((t.matches ?? []).filter((m) => m.topic_feeds.includes(this.id) && m.offset >= this.before));
+      t.matches?.filter((match) => match.topic_feeds.includes(this.id)).forEach((match) => this.#addLive(match));
+      this.#trim();
     } else if (t.type === "revised") {
       const { length } = this.matches;
       this.matches = this.matches.filter((m) => m.room !== t.room || (t.messages && !t.messages.includes(m.original)));
@@ -80,17 +104,24 @@ export class MatchList {
     this.#dropOldest();
   }
 
-  /** @param {Match[]} added */
-  #merge(added) {
-    const byKey = new Map(this.matches.map((match) => [matchKey(match), match]));
-    for (const match of added) {
-      if (match.offset > (byKey.get(matchKey(match))?.offset ?? 0)) {
-        byKey.set(matchKey(match), { ...match });
-      }
+  /** @param {Match} match is the newest, unless a page has overtaken the stream */
+  #addLive(match) {
+    const known = this.matches.find((other) => other.original === match.original && other.room === match.room);
+    if (match.offset < this.#liveFrom || (known && known.offset >= match.offset)) {
+      return;
     }
-    this.matches = [...byKey.values()].sort((a, b) => a.offset - b.offset);
-    if (this.following && this.matches.length > keptWhileFollowing) {
-      this.before = Math.max(this.before, this.matches[this.matches.length - keptWhileFollowing].offset);
+    this.matches = this.matches.filter((other) => other !== known);
+    const next = this.matches.findIndex((other) => other.offset > match.offset && !isImported(other));
+    this.matches.splice(next < 0 ? this.matches.length : next, 0, { ...match });
+  }
+
+  #trim() {
+    const run = this.matches.filter((match) => !match.leaving);
+    if (this.following && run.length > keptWhileFollowing) {
+      const oldest = run.splice(0, run.length - keptWhileFollowing);
+      oldest.forEach((match) => (match.leaving = true));
+      this.before = run[0].offset;
+      this.#liveFrom = postedOffsets(run)[0] ?? Math.max(this.#liveFrom - 1, ...postedOffsets(oldest)) + 1;
     } else if (this.matches.length > keptWhileReadingBack) {
       this.matches.length = keptWhileReadingBack;
       this.lacksNewest = true;
@@ -100,7 +131,7 @@ export class MatchList {
 
   /** dropOldest keeps old texts until a newer match has one. Otherwise a burst of matches would blank the view. */
   #dropOldest() {
-    const kept = this.matches.filter((match) => match.offset >= this.before);
+    const kept = this.matches.filter((match) => !match.leaving);
     const awaitsTexts = kept.length > 0 && kept.every((match) => !match.hit);
     this.matches = awaitsTexts ? [...this.matches.filter((match) => match.hit), ...kept] : kept;
   }

@@ -1,18 +1,24 @@
 // Reads what an open topic feed lacks, one request at a time. Each read is recorded, so a hidden tab reads nothing.
 
 import { ask, Refusal } from "../server/api.js";
-import { keptWhileReadingBack, MatchList } from "./matchlist.js";
+import { comparePlaces, keptWhileReadingBack, MatchList, placeOf } from "./matchlist.js";
 
 /**
  * @typedef {import("../server/api.js").Told} Told
+ * @typedef {import("./matchlist.js").Place} Place
  * @typedef {{hits: import("./matchlist.js").Hit[], before?: number, incomplete?: string, seen?: number,
  *   as_of?: number}} Page
  */
 
 const textsAtOnce = 50; // the server's limit
 const hitsPerPage = 20;
+const maxPages = keptWhileReadingBack / hitsPerPage;
 const shortestPause = 500; // milliseconds between two requests that the user has not asked for
 const longestPause = 30_000;
+const pausePerText = 40; // at most 1,500 a minute, so that a flood leaves most of limits.reads_per_minute for rooms
+
+/** @param {Page} page @param {Place} place */
+const reaches = (page, place) => page.hits.some((hit) => comparePlaces(placeOf(hit), place) <= 0);
 
 export class MatchLoader {
   loaded = false;
@@ -32,7 +38,8 @@ export class MatchLoader {
    * @param {string} id of the topic feed
    * @param {object} view
    * @param {() => boolean} view.isShown
-   * @param {() => number} view.readingAt the offset of the first match on the screen; Infinity: the newest suffice
+   * @param {() => Place | undefined} view.readingAt the first match on the screen, unless the newest suffice
+   * @param {() => void} view.keepPlace the list is about to be empty until the next search
    * @param {() => void} view.changed
    */
   constructor(id, view) {
@@ -83,6 +90,10 @@ export class MatchLoader {
 
   /** resume makes the next request, if one is due. */
   async resume() {
+    if (this.#stale && this.loaded && !this.view.isShown()) {
+      this.view.keepPlace();
+      this.#forget();
+    }
     if (this.#crossed || this.#timer || !this.view.isShown()) {
       return;
     }
@@ -91,17 +102,24 @@ export class MatchLoader {
       return;
     }
     this.#crossed = [];
+    let texts = 0;
     try {
-      await request();
+      texts = (await request()) ?? 0;
       this.error = null;
     } catch (e) {
       this.error = /** @type {Error} */ (e);
     }
     this.#crossed = null;
     const repeats = this.error || this.incomplete === "index_behind";
-    this.#pause = repeats ? Math.min(2 * this.#pause, longestPause) : shortestPause;
+    this.#pause = repeats ? Math.min(2 * this.#pause, longestPause) : Math.max(shortestPause, texts * pausePerText);
     this.#timer = setTimeout(() => this.#endPause(), this.#pause);
     this.view.changed();
+  }
+
+  /** forget drops matches that may have been erased, or to which the user may have lost the right. */
+  #forget() {
+    this.loaded = false;
+    this.list.clear();
   }
 
   #nextRequest() {
@@ -132,15 +150,14 @@ export class MatchLoader {
         const page = await this.#search(before);
         pages.push(page);
         before = page.before ?? 0;
-      } while (before > reach && pages.length < keptWhileReadingBack / hitsPerPage);
+      } while (before > 0 && reach && !pages.some((page) => reaches(page, reach)) && pages.length < maxPages);
     } catch (e) {
       this.#stale ||= e instanceof Refusal && e.again;
-      this.loaded = false;
-      list.clear(); // the user may have lost the right to these matches
+      this.#forget();
       throw e;
     }
-    list.clear();
-    list.following &&= reach === Infinity; // so that it keeps all pages
+    list.clear(pages[0].as_of);
+    list.following &&= !reach; // so that it keeps all pages
     this.#addPage({ hits: pages.flatMap((page) => page.hits), before });
     this.loaded = true;
     this.seen = pages[0].seen ?? 0;
@@ -167,10 +184,12 @@ export class MatchLoader {
     this.#crossed?.forEach((t) => this.#apply(t));
   }
 
+  /** readTexts returns how many it has asked for. */
   async #readTexts() {
     const asked = this.list.withoutText.slice(-textsAtOnce);
     const matches = asked.map(({ room, message }) => ({ room, message }));
     const { hits } = await ask("POST", "/me/topic-matches", { matches });
     this.list.addTexts(asked, hits ?? []);
+    return asked.length;
   }
 }

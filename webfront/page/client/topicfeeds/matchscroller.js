@@ -2,11 +2,15 @@
 
 import { el, renew } from "../base/dom.js";
 import { say } from "../languages/words.js";
+import { comparePlaces } from "./matchlist.js";
 
 const nearEnd = 8; // pixels
 
-/** @param {Element | undefined} row */
-const offsetOf = (row) => Number(row?.getAttribute("data-offset") ?? Infinity);
+/** @param {Element} row @returns {import("./matchlist.js").Place} */
+const placeOfRow = (row) => ({
+  time: Number(row.getAttribute("data-time")),
+  offset: Number(row.getAttribute("data-offset")),
+});
 
 /** @param {MouseEvent} e the box for the answer moves the list, so a double click on Reply ends on another match */
 function ignoreSecondClick(e) {
@@ -41,14 +45,15 @@ export class MatchScroller {
     return [...this.#rows.children].filter((row) => row.getBoundingClientRect().bottom > top);
   }
 
-  /** readingAt is the offset of the first match on the screen, or Infinity at the end. */
+  /** readingAt is the place of the first match on the screen, unless the list is at its end. */
   get readingAt() {
-    return this.list.following ? Infinity : offsetOf(this.rowsFromTop[0]);
+    const first = this.list.following ? undefined : this.rowsFromTop[0];
+    return first && placeOfRow(first);
   }
 
-  /** @param {number} offset that readingAt had */
-  returnTo(offset) {
-    [...this.#rows.children].find((row) => offsetOf(row) >= offset)?.scrollIntoView();
+  /** @param {import("./matchlist.js").Place | undefined} place that readingAt had */
+  returnTo(place) {
+    [...this.#rows.children].find((row) => place && comparePlaces(placeOfRow(row), place) >= 0)?.scrollIntoView();
     this.#followScrolling();
   }
 

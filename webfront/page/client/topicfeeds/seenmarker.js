@@ -22,7 +22,7 @@ export class SeenMarker {
     }
   }
 
-  /** flush reports at once. After a failure, the next report makes up for it. */
+  /** flush reports at once. If the server is busy or away, the timer repeats the report. */
   flush() {
     if (this.#seen <= this.#reported) {
       return;
@@ -33,9 +33,10 @@ export class SeenMarker {
       this.#timer = 0;
       this.flush();
     }, reportEvery);
-    ask("POST", this.path, { up_to: this.#seen }, { keepalive: true }).catch(() => {
-      this.#seen = 0;
-      this.#reported = 0;
+    ask("POST", this.path, { up_to: this.#seen }, { keepalive: true }).catch((e) => {
+      if (e.again) {
+        this.#reported = 0;
+      }
     });
   }
 

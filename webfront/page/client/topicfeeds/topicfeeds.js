@@ -1,6 +1,5 @@
 // The user's topic feeds in the side bar. The server counts their new matches. Views and forms are loaded on demand.
 
-import { prefer } from "../account/account.js";
 import { button, el, fill, renew, setText } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { empty, iconButton, toast } from "../base/parts.js";
@@ -22,7 +21,7 @@ export class TopicFeeds {
   /** @type {Record<string, number>} new matches, by the id of a topic feed */
   counts = {};
   watched = ""; // the topic feed whose newest match the user is looking at
-  /** @type {{entry: string, readingAt: number, seen: number} | undefined} where Back leads in the last one shown */
+  /** @type {{entry: string, readingAt?: import("./matchlist.js").Place, seen: number} | undefined} for Back */
   lastVisit;
   #section = new ListSection("topic-feeds", say("Topic feeds"));
   view = this.#section.view;
@@ -32,9 +31,9 @@ export class TopicFeeds {
   /** @param {import("../shell/chat.js").Chat} chat */
   constructor(chat) {
     this.chat = chat;
-    const { header, items, toggle } = this.#section;
+    const { header, items } = this.#section;
     header.append(iconButton("plus", say("New topic feed"), () => this.create("")));
-    toggle.addEventListener("click", () => this.#toggle());
+    this.#section.collapseOnClick(chat.state, () => this.show());
     items.className = "";
     this.view.className = "topic-feeds";
   }
@@ -61,19 +60,11 @@ export class TopicFeeds {
   told(t) {
     if (t.type === "topic_counts") {
       this.counts = t.counts ?? {};
+    } else if (t.type === "state") {
+      this.counts = {}; // a new stream counts afresh
     } else if (t.type === "revised" && !this.chat.state.timelines.has(t.room)) {
       this.chat.notices.changed(t.room, t.messages); // no other event tells of rooms that the tab has not entered
     }
-  }
-
-  get #collapsed() {
-    return Boolean(this.chat.state.me.preferences?.collapsed?.includes(this.#section.id));
-  }
-
-  async #toggle() {
-    const { id } = this.#section;
-    await prefer(this.chat.state, this.#collapsed ? { expand: id } : { collapse: id }).catch((e) => toast(e.message));
-    this.show();
   }
 
   /** @param {TopicFeed} feed */
@@ -82,7 +73,7 @@ export class TopicFeeds {
   }
 
   show() {
-    const collapsed = this.#collapsed;
+    const collapsed = this.#section.isCollapsed(this.chat.state);
     const total = collapsed ? this.all.reduce((sum, feed) => sum + this.#count(feed), 0) : 0;
     this.view.hidden = this.all.length === 0;
     this.#section.showToggle(collapsed, { unread: total, due: total, mentions: 0 });

@@ -10,7 +10,7 @@ import { dialogCoversMessages, onUserReturn, userIsWatching } from "../reading/w
 import { hitView } from "../search/hits.js";
 import { refused } from "../search/search.js";
 import { AnswerBox } from "./answerbox.js";
-import { matchKey } from "./matchlist.js";
+import { isImported, matchKey, placeOf } from "./matchlist.js";
 import { MatchLoader } from "./matchloader.js";
 import { MatchScroller } from "./matchscroller.js";
 import { SeenMarker } from "./seenmarker.js";
@@ -19,6 +19,7 @@ import { topicFeedAddress } from "./topicfeeds.js";
 
 /** @typedef {import("./matchlist.js").Match} Match @typedef {import("../search/hits.js").Hit} Hit */
 
+const mainWindow = "parley-rooms"; // the name of the window in which a topic feed's own window opens rooms
 const inOwnWindow = () => new URLSearchParams(location.search).has("window");
 
 export class TopicFeedView {
@@ -31,7 +32,7 @@ export class TopicFeedView {
   #none = el("div");
   #newest = button(icon("down"), () => this.#showNewest(), { class: "newest", "aria-label": say("Newest messages") });
   #newestDrawn = 0; // an offset
-  /** @type {import("./topicfeeds.js").TopicFeeds["lastVisit"]} to which Back has led, until its matches are drawn */
+  /** @type {import("./topicfeeds.js").TopicFeeds["lastVisit"]} where to go on once the matches are drawn */
   #resumed;
   #newAfter = Infinity; // the offset up to which the user had seen the matches before this visit
 
@@ -52,6 +53,7 @@ export class TopicFeedView {
     this.loader = new MatchLoader(id, {
       isShown: () => !closed.aborted && !document.hidden && Boolean(this.#feed),
       readingAt: () => this.#resumed?.readingAt ?? this.scroller.readingAt,
+      keepPlace: () => (this.#resumed ??= this.#visit),
       changed: () => this.draw(),
     });
     const above = el("div", { class: "start" }, this.#none, this.#earlier);
@@ -61,8 +63,10 @@ export class TopicFeedView {
     const about = el("div", { class: "about" }, el("p", { class: "dim cut" }, this.#query), this.#status, this.#retry);
     view.classList.toggle("own-window", inOwnWindow());
     fill(view, about, this.scroller.view, this.#newest, this.answer.view);
-    const openWindow = () =>
+    const openWindow = () => {
+      window.name = mainWindow;
       open("/?window" + topicFeedAddress(id), "topicfeed-" + id, "width=560,height=760")?.focus();
+    };
     fill(
       tools,
       !inOwnWindow() && iconButton("open", say("Open in its own window"), openWindow, { class: "to-window" }),
@@ -82,12 +86,16 @@ export class TopicFeedView {
     addEventListener("pagehide", () => this.marker.flush(), { signal });
     signal.addEventListener("abort", () => {
       this.chat.topicFeeds.watched = "";
-      this.chat.topicFeeds.lastVisit = { entry: this.entry, readingAt: this.scroller.readingAt, seen: this.#newAfter };
+      this.chat.topicFeeds.lastVisit = this.#visit;
       if (!this.chat.listeners.signal.aborted) {
         this.marker.flush();
       }
       this.marker.close();
     });
+  }
+
+  get #visit() {
+    return { entry: this.entry, readingAt: this.scroller.readingAt, seen: this.#newAfter };
   }
 
   get #feed() {
@@ -133,12 +141,12 @@ export class TopicFeedView {
     if (this.closed.aborted) {
       return;
     }
+    this.loader.resume();
     const { list, loaded } = this.loader;
     const matches = this.#feed && loaded ? list.matches : [];
     if (loaded) {
       this.#newAfter = Math.min(this.#newAfter, this.loader.seen, this.#resumed?.seen ?? Infinity);
     }
-    this.loader.resume();
     this.answer.draw();
     this.#rows = new Map(matches.flatMap((m) => (m.hit ? [[matchKey(m), this.#row(m, m.hit)]] : [])));
     this.#rows.forEach(({ row }, key) => row.classList.toggle("answered", key === this.answer.matchKey));
@@ -170,21 +178,22 @@ export class TopicFeedView {
       head.append(el("span", { class: "badge fresh" }, say("New")));
     }
     if (inOwnWindow()) {
-      head.target = "rooms"; // this window stays with its topic feed
+      head.href = "/" + head.hash;
+      head.target = mainWindow;
     }
     const reply = () => {
       this.answer.begin({ ...hit, name });
       this.draw();
     };
     row.append(iconButton("reply", say("Reply"), reply, { "aria-description": `${hit.message.by.name}, ${name}` }));
-    row.dataset.offset = String(match.offset);
+    Object.assign(row.dataset, placeOf({ ...hit, offset: match.offset }));
     // An equal row stays in the page, and must remain the one that is known here.
     return { shows, row: known?.row.isEqualNode(row) ? known.row : row };
   }
 
   /** @param {Match} match @param {number} [seen] an offset */
-  #isNew({ offset, hit }, seen = this.loader.seen) {
-    return offset > seen && hit?.message.by.address !== this.chat.state.me.address;
+  #isNew(match, seen = this.loader.seen) {
+    return match.offset > seen && !isImported(match) && match.hit?.message.by.address !== this.chat.state.me.address;
   }
 
   /** @param {number} count of the matches */

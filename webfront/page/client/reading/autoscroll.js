@@ -3,7 +3,7 @@
 
 import { glance } from "./position.js";
 
-export class Following {
+export class AutoScroll {
   rushing = false; // messages leave the view faster than anybody reads
   #timer = 0;
   /** @type {{id: number, offset: number, wasFollowing: boolean} | undefined} */
