@@ -173,10 +173,22 @@ func (b *browser) inspectAsItIs(name string) {
 	}
 }
 
+// fullRound is the number of messages that fill every list of the page.
+const fullRound = 1500
+
+// checkGrowth allows for a swing, because the open room has 300 to 400 messages.
+func checkGrowth(t *testing.T, perRound int, used []tabMemory) {
+	t.Helper()
+	t.Logf("heap and nodes after each %d messages: %v", perRound, used)
+	early, late := used[1], used[len(used)-1]
+	if perRound >= fullRound && (late.UsedSize > early.UsedSize+2<<20 || late.Nodes > early.Nodes*3/2) {
+		t.Errorf("the tab has grown from %+v to %+v", early, late)
+	}
+}
+
 // An untouched tab with 60 rooms and five topic feeds shows the newest message, reads nothing, and stops growing.
 func TestDesksDay(t *testing.T) {
 	const rounds, burst = 5, 1000
-	const fullRound = 1500 // so many messages fill every list of the page
 	messages := suite.Size(100, 50_000)
 	if *dayMessages > 0 {
 		messages = *dayMessages
@@ -205,11 +217,9 @@ func TestDesksDay(t *testing.T) {
 		}
 		used = append(used, b.memory())
 	}
-	t.Logf("heap and nodes after each %d messages: %v", messages/rounds, used)
-	// The open room has 300 to 400 messages, so both figures swing.
-	early, late := used[1], used[rounds-1]
-	if messages/rounds >= fullRound && (late.UsedSize > early.UsedSize+2<<20 || late.Nodes > early.Nodes*3/2) {
-		t.Errorf("the tab has grown from %+v to %+v", early, late)
+	checkGrowth(t, messages/rounds, used)
+	for i, word := range tradedCurrencies {
+		b.find(topicFeedLink(word, (d.posted-i-1)/len(tradedCurrencies)+1))
 	}
 	rooms, lines := b.countInView(".roomlist", ".rooms a"), b.countInView(".messages", "article")
 	t.Logf("%d rooms and %d messages are in view", rooms, lines)
@@ -218,7 +228,8 @@ func TestDesksDay(t *testing.T) {
 	}
 	b.inspectAsItIs("desk")
 
-	b.click(operations) // the user is back, and leaving the room tells the server what is read
+	d.watchTopicFeed(t, b, min(messages/rounds, fullRound)) // leaving the room tells the server what is read
+	b.click(operations)
 	b.find(`//h1[.="Operations"]`)
 	b.find(d.link(0) + `[contains(@aria-description, "unread")]`)
 	read := 0
@@ -231,6 +242,29 @@ func TestDesksDay(t *testing.T) {
 	if !testing.Short() {
 		d.onGermanPhone(b)
 	}
+}
+
+// watchTopicFeed leaves a topic feed open. Each round ends in a room that the tab has not joined, so it reads the text.
+func (d *tradingDesk) watchTopicFeed(t *testing.T, b *browser, perRound int) {
+	var other struct{ ID string }
+	d.alice("POST", "/rooms", map[string]any{
+		"name": "Overnight", "category": "General", "privacy": "closed",
+		"members": map[string]any{"set": []string{"alice", "bob"}},
+	}, &other)
+	b.click(`//nav//a[.="Sterling"]`)
+	b.find(matchList + "//li")
+	b.leaveUntouched()
+	var used []tabMemory
+	for round := range suite.Size(2, 4) {
+		d.quote(t, perRound)
+		last := fmt.Sprint("Sterling fixing ", round)
+		if err := d.post(d.writers[0], other.ID, last); err != nil {
+			t.Fatal(err)
+		}
+		b.matchInView(last)
+		used = append(used, b.memory())
+	}
+	checkGrowth(t, perRound, used)
 }
 
 // onGermanPhone checks that the compact style leaves targets for fingers.

@@ -1,6 +1,7 @@
 package realbrowser
 
 import (
+	"encoding/json"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -22,6 +23,7 @@ const topicQuery = "(coupon OR yield) NOT rumour"
 type topicMessage struct {
 	room, text string
 	id         uint64
+	edits      int
 }
 
 // topicModel changes messages and rights, and knows what Bob's topic feed must show.
@@ -32,6 +34,8 @@ type topicModel struct {
 	rooms    map[string]string // ids by name
 	barred   map[string]bool   // names of the rooms that Bob cannot read now
 	messages []topicMessage    // in the order of their newest versions
+
+	checked map[string]bool // texts whose readers were checked; since then, the other device has found them too
 }
 
 // Bob has entered the first room, has the next two in his list, and has not joined the last one.
@@ -55,7 +59,7 @@ func TestTopicFeedsAreTrue(t *testing.T) {
 	m.write("public", false, 0)
 	m.postEverywhere()
 	m.check()
-	if m.bobSaw("public", m.messages[0].id) {
+	if m.bobSaw(m.messages[0]) {
 		t.Error("Bob is on record for a message that does not match")
 	}
 	for range *topicRounds {
@@ -69,7 +73,7 @@ func TestTopicFeedsAreTrue(t *testing.T) {
 
 func newTopicModel(t *testing.T) *topicModel {
 	m := &topicModel{office: newOffice(t), rng: rand.New(rand.NewPCG(*topicSeed, 0)),
-		rooms: map[string]string{}, barred: map[string]bool{}}
+		rooms: map[string]string{}, barred: map[string]bool{}, checked: map[string]bool{}}
 	m.bob = m.devices[0]
 	// The other device only searches. A search on the first one would make its stream follow the hits.
 	m.devices[1].find(lobby)
@@ -108,7 +112,7 @@ func (m *topicModel) write(room string, matches bool, replyTo uint64) {
 	text := m.text(matches)
 	id, _ := m.ask("POST", "/rooms/"+m.rooms[room]+"/posts",
 		map[string]any{"key": m.key(), "text": text, "reply_to": replyTo, "thread_only": replyTo != 0}).(float64)
-	m.messages = append(m.messages, topicMessage{room, text, uint64(id)})
+	m.messages = append(m.messages, topicMessage{room, text, uint64(id), 0})
 }
 
 // pick returns the index of a message that the topic feed shows, or of one that it does not show.
@@ -142,6 +146,7 @@ func (m *topicModel) editSome() {
 	for _, edit := range []struct{ matched, matches bool }{{true, true}, {true, false}, {false, true}} {
 		message, path := m.takeOut(edit.matched)
 		message.text = m.text(edit.matches)
+		message.edits++
 		m.ask("PUT", path, map[string]any{"key": m.key(), "text": message.text})
 		m.messages = append(m.messages, message)
 	}
@@ -224,26 +229,39 @@ const (
 func (m *topicModel) check() {
 	m.t.Helper()
 	var want []string
-	newest := map[string]uint64{} // by room
 	for _, message := range m.messages {
 		if m.isShown(message) {
 			want = append(want, message.room+": "+message.text)
-			newest[message.room] = message.id
 		}
 	}
 	m.awaitMatches(m.bob, "the topic feed", shownMatches, want)
 	// This comes before the search, which would make Bob a reader too.
-	for room, id := range newest {
-		m.bob.wait(fmt.Sprintf("Bob among the readers of message %d in %s", id, room), func() bool {
-			return m.bobSaw(room, id)
-		})
+	for _, message := range m.messages {
+		if m.isShown(message) && !m.checked[message.text] {
+			m.bob.wait(fmt.Sprintf("Bob among the readers of %+v", message), func() bool { return m.bobSaw(message) })
+			m.checked[message.text] = true
+		}
 	}
 	m.awaitMatches(m.devices[1], "a new search", searchedMatches, want)
 }
 
-func (m *topicModel) bobSaw(room string, id uint64) bool {
-	readers := m.admin("message", "readers", room, "--id", fmt.Sprint(id), "--purpose", "Test")
-	return strings.Contains(string(readers), "bob@contoso.test")
+// bobSaw reports whether Bob is on record for the newest version of a message.
+func (m *topicModel) bobSaw(message topicMessage) bool {
+	var readers []struct {
+		By       string
+		Versions []int
+	}
+	printed := m.admin("message", "readers", message.room, "--id", fmt.Sprint(message.id), "--purpose", "Test")
+	if err := json.Unmarshal(printed, &readers); err != nil {
+		m.t.Fatalf("%v: %s", err, printed)
+	}
+	for _, reader := range readers {
+		hasVersion := message.edits == 0 || slices.Contains(reader.Versions, message.edits+1)
+		if hasVersion && strings.Contains(reader.By, "bob@contoso.test") {
+			return true
+		}
+	}
+	return false
 }
 
 func (m *topicModel) awaitMatches(b *browser, where, script string, want []string) {

@@ -18,7 +18,11 @@ const (
 
 // topicFeedLink is the XPath of a topic feed in the side bar, with so many new matches.
 func topicFeedLink(name string, count int) string {
-	return fmt.Sprintf(`//nav//ul[@aria-label="Topic feeds"]//a[.=%q][span/@data-count="%d"]`, name, count)
+	shown := fmt.Sprint(count)
+	if count > 99 {
+		shown = "99+"
+	}
+	return fmt.Sprintf(`//nav//ul[@aria-label="Topic feeds"]//a[.=%q][span/@data-count=%q]`, name, shown)
 }
 
 // topicMatch is the XPath of a match in the open topic feed.
@@ -97,7 +101,7 @@ func (s *topicScene) builtIn() {
 func (s *topicScene) whileIdle() {
 	s.click(topicFeedLink("Bonds", 0))
 	s.find(topicMatch("The coupon is fixed at noon"))
-	s.run(nil, `const { now } = Date; Date.now = () => now() + 6 * 60_000`)
+	s.leaveUntouched()
 	for i := 1; i <= 30; i++ {
 		s.post("Rates", fmt.Sprint("coupon ", i))
 	}
@@ -108,11 +112,11 @@ func (s *topicScene) whileIdle() {
 	s.find(topicFeedLink("Bonds", 0))
 }
 
-func (s *topicScene) matchInView(text string) {
-	s.t.Helper()
-	row := map[string]string{elementKey: s.find(topicMatch(text))}
-	s.wait(text+" to be in view", func() (inView bool) {
-		s.run(&inView, `const { top, bottom } = arguments[0].getBoundingClientRect();
+func (b *browser) matchInView(text string) {
+	b.t.Helper()
+	row := map[string]string{elementKey: b.find(topicMatch(text))}
+	b.wait(text+" to be in view", func() (inView bool) {
+		b.run(&inView, `const { top, bottom } = arguments[0].getBoundingClientRect();
 			return top >= 0 && bottom <= innerHeight`, row)
 		return inView
 	})
@@ -149,7 +153,8 @@ func (s *topicScene) ownWindow() {
 		s.call("GET", "/window/handles", nil, &windows)
 		return len(windows) == 2
 	})
-	s.call("POST", "/window", map[string]string{"handle": windows[1-slices.Index(windows, first)]}, nil)
+	second := windows[1-slices.Index(windows, first)]
+	s.call("POST", "/window", map[string]string{"handle": second}, nil)
 	s.find(topicMatch("coupon 30"))
 	s.call("POST", "/refresh", nil, nil)
 	s.find(topicMatch("coupon 30"))
@@ -167,8 +172,14 @@ func (s *topicScene) ownWindow() {
 		})
 	}
 	s.inspect("topic-window")
+	s.click(topicMatch("the last coupon") + "//a")
+	s.call("POST", "/window", map[string]string{"handle": first}, nil)
+	s.find(article("the last coupon"))
+	s.call("POST", "/window", map[string]string{"handle": second}, nil)
+	s.find(topicMatch("the last coupon"))
 	s.call("DELETE", "/window", nil, nil)
 	s.call("POST", "/window", map[string]string{"handle": first}, nil)
+	s.click(`//nav//a[.="Bonds"]`)
 }
 
 func (s *topicScene) answerMatch() {
