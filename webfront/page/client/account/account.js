@@ -4,7 +4,7 @@ import { ask } from "../server/api.js";
 import { button, el, fill } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { dialog, toast } from "../base/parts.js";
-import { careful } from "../base/careful.js";
+import { confirmDiscard } from "../base/confirmdiscard.js";
 import { locales, say } from "../languages/words.js";
 
 /**
@@ -37,7 +37,7 @@ export function form(title, body, save, submit = say("Save")) {
   };
   const buttons = [button(say("Cancel"), () => view.close()), el("button", { type: "submit", class: "main" }, submit)];
   const view = dialog(title, [...body, said], buttons, { onsubmit });
-  careful(view);
+  confirmDiscard(view);
 }
 
 /** @param {string} legend @param {string} name @param {Record<string, string>} labels by value @param {string} chosen */

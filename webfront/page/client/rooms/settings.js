@@ -6,7 +6,7 @@ import { button, el, fill } from "../base/dom.js";
 import { dialog } from "../base/parts.js";
 import { People } from "../people/people.js";
 import { compare, say } from "../languages/words.js";
-import { careful } from "../base/careful.js";
+import { confirmDiscard } from "../base/confirmdiscard.js";
 
 /**
  * @typedef {import("../server/api.js").Me} Me
@@ -179,7 +179,7 @@ export async function editRoom(me, id, field) {
       class: "roomform",
     });
     view.addEventListener("close", () => done(null));
-    careful(view);
+    confirmDiscard(view);
     if (field) {
       const selector = field === "topic" ? "#room-topic" : `[aria-label="${say("Add to members")}"]`;
       /** @type {HTMLElement | null} */ (view.querySelector(selector))?.focus();

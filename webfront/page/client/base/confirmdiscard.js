@@ -12,11 +12,11 @@ function content(view) {
 }
 
 /**
- * careful asks before the Escape key, or the back button of a phone, closes a dialog in which the user
+ * confirmDiscard asks before the Escape key, or the back button of a phone, closes a dialog in which the user
  * has changed something.
  * @param {HTMLDialogElement} view
  */
-export function careful(view) {
+export function confirmDiscard(view) {
   const before = content(view);
   const guard = async (/** @type {Event} */ e) => {
     if (content(view) !== before) {
