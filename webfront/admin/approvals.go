@@ -199,13 +199,10 @@ func (a *API) approve(w http.ResponseWriter, r *http.Request, o chat.Origin, _ *
 		if err := a.eraseNotesOnBlockedTexts(r, chat.Request{Origin: o, Command: approval}, plan); err != nil {
 			return err
 		}
-		return a.core.Submit(w, r, o, approval, func(out chat.Outcome) error {
-			if _, erases := plan.Commands[0].(*chatcmd.OrderErasure); erases {
-				a.startErasure(r.Context(), w, out.Offset)
-				return done(out.Offset, copiesStay)
-			}
-			return done(out.Offset, "")
-		})
+		if order, erases := plan.Commands[0].(*chatcmd.OrderErasure); erases && !core.AsksWhatIf(r) {
+			return a.approveErasure(w, r, o, approval, (*event.ErasureOrdered)(order))
+		}
+		return a.core.Submit(w, r, o, approval, func(out chat.Outcome) error { return done(out.Offset, "") })
 	}
 	// What holds keep, which versions the messages have and which searches quote them has to be looked up again.
 	x, sel := a.newRemoval(s, room, o), core.Selection{}

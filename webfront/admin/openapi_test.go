@@ -46,7 +46,7 @@ func (s schemas) of(t reflect.Type) any {
 	switch t {
 	case reflect.TypeFor[objects.Who]():
 		return map[string]any{"oneOf": []any{map[string]any{"type": "string"}, s.of(reflect.TypeFor[objects.WhoObject]())}}
-	case reflect.TypeFor[json.RawMessage]():
+	case reflect.TypeFor[json.RawMessage](), reflect.TypeFor[struct{}]():
 		return map[string]any{"type": "object"}
 	case reflect.TypeFor[time.Time]():
 		return map[string]any{"type": "string", "format": "date-time"}

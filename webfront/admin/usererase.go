@@ -43,16 +43,12 @@ func (a *API) eraseUser(w http.ResponseWriter, r *http.Request, o chat.Origin, _
 	if err != nil {
 		return err
 	}
-	out, plan, err := a.core.PreviewErasure(ctx, s, order)
+	out, plan, err := a.previewErasure(ctx, s, order)
 	if err != nil {
 		return err
 	}
 	if order.Person == "" && !plan.HasWritten {
 		return chat.Refuse(chat.CodeNotFound, "nobody has had the address %s", order.User.Address())
-	}
-	if a.isDeletionPaused() {
-		out.Stays = slices.Insert(out.Stays, 0, adminapi.KeptTexts{Kind: "all texts", Cause: "pause",
-			Why: "they go when the pause of automatic deletion ends; see `parley pool resume --what-if`"})
 	}
 	command := (*chatcmd.OrderErasure)(order)
 	if core.AsksWhatIf(r) {
@@ -68,6 +64,32 @@ func (a *API) eraseUser(w http.ResponseWriter, r *http.Request, o chat.Origin, _
 		out.Offset = ordered.Offset
 		return answer.JSON(w, http.StatusOK, out)
 	})
+}
+
+// approveErasure gives the approver the answer that eraseUser gives where no approval is needed.
+func (a *API) approveErasure(w http.ResponseWriter, r *http.Request, o chat.Origin, approval *chat.Approve,
+	order *event.ErasureOrdered,
+) error {
+	erasure, _, err := a.previewErasure(r.Context(), a.Pool.State(), order)
+	if err != nil {
+		return err
+	}
+	return a.core.Submit(w, r, o, approval, func(out chat.Outcome) error {
+		a.startErasure(r.Context(), w, out.Offset)
+		erasure.Offset = out.Offset
+		return answer.JSON(w, http.StatusOK,
+			ApprovalEnded{Approval: approval.Approval, Offset: out.Offset, Note: copiesStay, Erasure: &erasure})
+	})
+}
+
+func (a *API) previewErasure(ctx context.Context, s *chat.State, order *event.ErasureOrdered,
+) (adminapi.UserErased, *traces.PersonPlan, error) {
+	out, plan, err := a.core.PreviewErasure(ctx, s, order)
+	if a.isDeletionPaused() {
+		out.Stays = slices.Insert(out.Stays, 0, adminapi.KeptTexts{Kind: "all texts", Cause: "pause",
+			Why: "they go when the pause of automatic deletion ends; see `parley pool resume --what-if`"})
+	}
+	return out, plan, err
 }
 
 func (a *API) isDeletionPaused() bool {

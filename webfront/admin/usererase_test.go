@@ -233,10 +233,37 @@ func TestUserEraseNeedsOneApproval(t *testing.T) {
 	p.say("alice", "later")
 	p.refused(403, chat.CodeForbidden, "POST", approval(request), "{}")
 	p.has("here", "later")
-	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+	approved := want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+	p.expectInAnswer(approved.Erasure, "messages: 1", `legal hold "matter"`)
 	p.has("later")
 	release := p.asks("DELETE", "/holds/matter?reason=settled", "")
 	p.expectInAnswer(release.Effect.Summary, "1 message erased")
+}
+
+func TestUserEraseTakesSettingsThatWereCopiedBeforeTheApproval(t *testing.T) {
+	p, second := twoAdmins(t)
+	alice := userOrigin("alice")
+	prefer := func(field string, to event.Preferences) event.Offset {
+		return p.pool.Must(t, alice, &chat.SetPreferences{Fields: []string{field}, To: to}).Offset
+	}
+	addSection := func(name string) event.Offset {
+		change := chatcmd.SidebarChange{ID: name, Create: true, Rename: true, Name: name}
+		return p.pool.Must(t, alice, &chatcmd.ChangeSection{SidebarChange: change}).Offset
+	}
+	copies := []event.Offset{prefer("words", event.Preferences{Words: []string{"merger"}}), addSection("rates"),
+		prefer("theme", event.Preferences{Theme: "dark"})}
+	request := p.asks("POST", "/users/alice/erase?reason=GDPR", "{}")
+	p.expectInAnswer(request.Effect.Summary, "notification words: 1")
+	copies = append(copies, prefer("theme", event.Preferences{Theme: "light"}), addSection("credit"))
+	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+	sidebar, _ := p.pool.State().Sidebar(alice.By)
+	if words := p.pool.State().Preferences(alice.By).Words; len(words)+len(sidebar.Sections) > 0 {
+		t.Errorf("Alice still has %v and %v", words, sidebar.Sections)
+	}
+	addSection("after")
+	addSection("later")
+	p.runJob(p.leaderJob())
+	p.erased(copies...)
 }
 
 func TestUserEraseFollowsThePerson(t *testing.T) {

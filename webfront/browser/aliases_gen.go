@@ -14,6 +14,9 @@ type Told = pagestream.Told
 // Challenge says how a browser can finish its sign-in. A recovery code is always possible.
 type Challenge = signin.Challenge
 
+// Hit is a message that was found.
+type Hit = view.Hit
+
 // File is a file in a message.
 type File = view.File
 

@@ -124,7 +124,8 @@ func TestCallsToEverybodyPushNoPersonalMentionOut(t *testing.T) {
 	}
 	var found Found
 	alice.ask("GET", "/mentions", nil, &found, 200)
-	if len(found.Hits) != maxUnseenMentions || found.Hits[0].Message.ID != 1 || found.Hits[1].Message.ID != last {
+	n := len(found.Hits)
+	if n != maxUnseenMentions || found.Hits[0].Message.ID != last || found.Hits[n-1].Message.ID != 1 {
 		t.Errorf("the list has %d messages, and begins with %+v", len(found.Hits), found.Hits[:2])
 	}
 }

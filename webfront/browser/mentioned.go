@@ -26,7 +26,6 @@ const (
 type mention struct {
 	room event.RoomID
 	*history.Message
-	personal bool // it is more than a call to everybody
 }
 
 // version returns the id of the newest version of the message.
@@ -34,18 +33,8 @@ func (m mention) version() uint64 { return cmp.Or(m.Newest, m.ID) }
 
 func newestFirst(a, b mention) int { return cmp.Compare(b.Offset, a.Offset) }
 
-func personalFirst(a, b mention) int {
-	switch {
-	case a.personal == b.personal:
-		return newestFirst(a, b)
-	case a.personal:
-		return -1
-	}
-	return 1
-}
-
-// listMentions answers with messages that mention the user: personal mentions, then calls to everybody, each the newest
-// first. Unseen ones get their places before the others. It is recorded as a search.
+// listMentions answers with messages that mention the user, the newest first. Unseen ones get their places before the
+// others, and personal ones before calls to everybody. It is recorded as a search.
 func (c *call) listMentions() error {
 	ctx, cancel := context.WithTimeout(c.r.Context(), searchWithin)
 	defer cancel()
@@ -62,7 +51,7 @@ func (c *call) listMentions() error {
 	if err != nil {
 		return err
 	}
-	slices.SortFunc(listed, personalFirst)
+	slices.SortFunc(listed, newestFirst)
 	found := c.gate().Search()
 	for _, m := range listed {
 		if err := found.Add(ctx, m.room, m.version(), nil); err != nil {
@@ -115,7 +104,7 @@ func (c *call) fillWithNewest(ctx context.Context, st *chat.State, listed []ment
 				return err
 			}
 			if m != nil && !st.Wrote(c.ticket.User, m.By, m.At) {
-				head := mention{room, m, query.Personal}
+				head := mention{room, m}
 				i, _ := slices.BinarySearchFunc(heads, head, newestFirst)
 				heads = slices.Insert(heads, i, head)
 				break
@@ -180,7 +169,7 @@ func (c *call) hits(st *chat.State, shown []gate.Hit) ([]Hit, error) {
 		}
 		view.SetMyGroups(st, &m, c.in.User)
 		r, _ := st.Room(h.Room)
-		all = append(all, Hit{h.Room, gate.RoomName(st, &r, c.ticket.User), m, h.Offset})
+		all = append(all, Hit{Room: h.Room, Name: gate.RoomName(st, &r, c.ticket.User), Message: m, Offset: h.Offset})
 	}
 	return all, c.addRoots(all)
 }

@@ -45,14 +45,6 @@ type Found struct {
 	AsOf event.Offset `json:"as_of,omitempty"` // the search has seen the log up to here
 }
 
-// Hit is a message that was found.
-type Hit struct {
-	Room    event.RoomID `json:"room"`
-	Name    string       `json:"name"` // of the room
-	Message Message      `json:"message"`
-	Offset  event.Offset `json:"offset"` // of the version that was found
-}
-
 const (
 	hitsPerPage  = 20
 	searchWithin = 5 * time.Second
@@ -72,7 +64,7 @@ func readable(st *chat.State, user event.Principal, limit int) (rooms []event.Ro
 // an event, so nobody reads by searching without a trace.
 func (c *call) searchMessages() error {
 	st, q := c.front.cfg.Pool.State(), c.r.URL.Query()
-	if q.Has("topic_feed") {
+	if c.asksForTopicFeed() {
 		return c.searchTopicFeed(st, q.Get("topic_feed"))
 	}
 	asked, err := c.asked(st, q)
@@ -82,9 +74,6 @@ func (c *call) searchMessages() error {
 	ask := topicfeeds.QueryOf(st, c.ticket.User, &asked, &c.front.reader.Names)
 	if _, err := search.NewMatcher(ask); err != nil { // before the user's rooms count as a filter
 		return chat.Refuse(chat.CodeInvalid, "%v", err)
-	}
-	if c.hasTopicFeedFor(st, &asked) { // both must show the same
-		ask.Parts = search.AnyPart
 	}
 	out, err := c.search(st, &asked, ask)
 	if err != nil {
@@ -137,7 +126,7 @@ func (c *call) search(st *chat.State, asked *gate.Asked, ask search.MessageQuery
 			return Found{}, err
 		}
 	}
-	if len(searched) > 0 && ask.Text != "" && ask.Before == 0 {
+	if len(searched) > 0 && ask.Text != "" && ask.Before == 0 && !c.asksForTopicFeed() {
 		out.UnsearchedFiles, out.MoreUnsearched = c.countFiles(ctx, st, ask)
 	}
 	var shown []gate.Hit
@@ -222,10 +211,11 @@ func zoneOfDays(name, offset string) (*time.Location, error) {
 }
 
 // find looks for words that begin with the given ones. If all of those do not fill a page, it looks inside of words too.
+// A topic feed never does, because whether a message matches must not depend on how many others do.
 func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery) ([]search.Hit, error) {
-	visible := c.searchable(st)
+	visible := gate.SearchableBy(st, c.ticket.User)
 	hits, err := c.front.cfg.Pool.FindMessages(ctx, ask, visible)
-	if err != nil || len(hits) == ask.Limit || ask.Parts == search.AnyPart {
+	if err != nil || len(hits) == ask.Limit || c.asksForTopicFeed() {
 		return hits, err
 	}
 	if first := ask; ask.Before != 0 { // all pages of a search are of one kind, or the last would suggest that the others lack nothing
@@ -238,24 +228,11 @@ func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery
 	return c.front.cfg.Pool.FindMessages(ctx, ask, visible)
 }
 
-// searchable returns a function that reports whether the user may search a room.
-func (c *call) searchable(st *chat.State) func(event.RoomID) bool {
-	seen := map[event.RoomID]bool{}
-	return func(id event.RoomID) bool {
-		may, known := seen[id]
-		if !known {
-			may = gate.Searchable(st, id, c.ticket.User)
-			seen[id] = may
-		}
-		return may
-	}
-}
-
 // countFiles counts the files of the messages that the user would find with has:file in the place of the words. A
 // failure only ends the count, because the hits are still of use.
 func (c *call) countFiles(ctx context.Context, st *chat.State, ask search.MessageQuery) (count int, more bool) {
 	ask.Text, ask.Match, ask.HasFile, ask.Limit = "", search.AllWords, true, search.MaxMessages
-	hits, err := c.front.cfg.Pool.FindMessages(ctx, ask, c.searchable(st))
+	hits, err := c.front.cfg.Pool.FindMessages(ctx, ask, gate.SearchableBy(st, c.ticket.User))
 	files := map[event.Link]bool{}
 	note := func(m *history.Message) (keep bool) {
 		for _, link := range m.Links {

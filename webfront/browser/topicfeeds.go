@@ -5,6 +5,9 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"parley/internal/front/access/gate"
 	"parley/internal/front/answer"
@@ -15,7 +18,10 @@ import (
 	"parley/webfront/internal/topicfeeds"
 )
 
-const maxMatchesToRead = 50 // in one request
+const (
+	maxMatchesToRead = 50 // in one request
+	roomsReadAtOnce  = 10
+)
 
 // searchTopicFeed answers with a page of a topic feed.
 func (c *call) searchTopicFeed(st *chat.State, id string) error {
@@ -42,14 +48,7 @@ func (c *call) searchTopicFeed(st *chat.State, id string) error {
 	return answer.JSON(c.w, http.StatusOK, out)
 }
 
-// hasTopicFeedFor reports whether the user has a topic feed with the words of a search.
-func (c *call) hasTopicFeedFor(st *chat.State, asked *gate.Asked) bool {
-	own, _ := st.Sidebar(c.ticket.User)
-	return slices.ContainsFunc(own.TopicFeeds, func(feed event.TopicFeed) bool {
-		saved, refusal := gate.AskSaved(st, c.ticket.User, &feed.Search)
-		return refusal == nil && saved.Text == asked.Text
-	})
-}
+func (c *call) asksForTopicFeed() bool { return c.r.URL.Query().Has("topic_feed") }
 
 func (c *call) seeTopicFeed() error {
 	var in struct {
@@ -84,18 +83,9 @@ func (c *call) readMatches() error {
 	for _, match := range in.Matches {
 		byRoom[match.Room] = append(byRoom[match.Room], match.Message)
 	}
-	var shown []gate.Hit
-	for room, ids := range byRoom {
-		if !gate.Searchable(c.front.cfg.Pool.State(), room, c.ticket.User) {
-			continue
-		}
-		messages, err := c.gate().Some(c.r.Context(), room, ids)
-		if err != nil && !errors.Is(err, chat.ErrForbidden) && !errors.Is(err, chat.ErrNotFound) {
-			return err
-		}
-		for i := range messages {
-			shown = append(shown, gate.Hit{Room: room, Message: messages[i]})
-		}
+	shown, err := c.readInRooms(byRoom)
+	if err != nil {
+		return err
 	}
 	slices.SortFunc(shown, func(a, b gate.Hit) int { return cmp.Compare(b.Offset, a.Offset) })
 	hits, err := c.presentHits(shown)
@@ -103,4 +93,31 @@ func (c *call) readMatches() error {
 		return err
 	}
 	return answer.JSON(c.w, http.StatusOK, Found{Hits: hits})
+}
+
+// readInRooms reads messages of the rooms that the user may search. It reads several rooms at once, so that their
+// records share commits, and begins no further room after a failure.
+func (c *call) readInRooms(byRoom map[event.RoomID][]uint64) (shown []gate.Hit, err error) {
+	var mu sync.Mutex
+	reads, ctx := errgroup.WithContext(c.r.Context())
+	reads.SetLimit(roomsReadAtOnce)
+	for room, ids := range byRoom {
+		reads.Go(func() error {
+			if ctx.Err() != nil || !gate.Searchable(c.front.cfg.Pool.State(), room, c.ticket.User) {
+				return ctx.Err()
+			}
+			messages, err := c.gate().Some(ctx, room, ids)
+			if errors.Is(err, chat.ErrForbidden) || errors.Is(err, chat.ErrNotFound) {
+				return nil
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			for i := range messages {
+				shown = append(shown, gate.Hit{Room: room, Message: messages[i]})
+			}
+			return err
+		})
+	}
+	err = reads.Wait()
+	return shown, err
 }

@@ -27,7 +27,7 @@ func pickOne[T any](random *rand.Rand, from ...T) T { return from[random.IntN(le
 
 func (d *deskDay) draft() Post {
 	word := func() string {
-		return pickOne(d.random, "Bond", "Eurobonds", "bo\u200bnd", "rate", "grüne Welle", "障害が", "@alice", "lunch")
+		return pickOne(d.random, "Bond", "Euro-bonds", "bo\u200bnd", "rate", "grüne Welle", "障害が", "@alice", "lunch")
 	}
 	return Post{Key: fmt.Sprint(d.random.Uint64()), Text: word() + " " + word(), Alert: d.random.IntN(4) == 0}
 }

@@ -19,6 +19,7 @@ type indexedPool struct {
 	index    *search.Search
 	searches atomic.Int64
 	behind   atomic.Bool
+	timeOver atomic.Bool
 }
 
 func (p *indexedPool) FindMessages(ctx context.Context, q search.MessageQuery, visible func(event.RoomID) bool,
@@ -32,7 +33,11 @@ func (p *indexedPool) FindMessages(ctx context.Context, q search.MessageQuery, v
 		return nil, err
 	}
 	q.By, q.During = p.State().People().Find(q.By...).Split()
-	return p.index.Messages(ctx, q, visible)
+	hits, err := p.index.Messages(ctx, q, visible)
+	if p.timeOver.Load() {
+		return hits, &gate.Incomplete{}
+	}
+	return hits, err
 }
 
 func newIndexedHouse(t *testing.T) (*house, *indexedPool) {
@@ -135,7 +140,7 @@ func (f *feedTab) apply(told *Told) {
 		f.arrived++
 		var read Found
 		if match.Hit != nil {
-			read.Hits = []Hit{Hit(*match.Hit)}
+			read.Hits = []Hit{*match.Hit}
 		} else if len(f.open) > 0 {
 			wanted := []SavedMessage{{Room: match.Room, Message: match.Message}}
 			f.ask("POST", "/me/topic-matches", body{"matches": wanted}, &read, 200)

@@ -11,6 +11,7 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/admin/admintest"
 )
 
 func TestLiveMatchIsRecordedWithoutASearch(t *testing.T) {
@@ -39,6 +40,9 @@ func TestLiveMatchIsRecordedWithoutASearch(t *testing.T) {
 		t.Errorf("Bob gets %v", found.Hits)
 	}
 	events = h.during(t, func() { live.load("bonds") })
+	if len(events) != 1 || indexed.searches.Load() != searches+1 {
+		t.Fatalf("a page leads to %v and %d searches", events, indexed.searches.Load()-searches)
+	}
 	if page, ok := events[0].(*event.MessageSearched); !ok || len(page.Shown) != 2 || page.Query.Text != "bond" {
 		t.Errorf("the record of a page is %+v", events[0])
 	}
@@ -80,6 +84,79 @@ func TestSignInCountsMissedMatchesWithoutAnEvent(t *testing.T) {
 	}
 	delete(want, "words")
 	live.wantCounts(want)
+}
+
+func TestSlowSearchStillGivesACount(t *testing.T) {
+	h, indexed := newIndexedHouse(t)
+	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
+	bob.saveTopicFeed("bonds", "bond")
+	alice.says(h.rooms["Lobby"], "bond")
+	indexed.timeOver.Store(true)
+	bob.withTopicFeeds().wantCounts(map[string]int{"bonds": 1})
+}
+
+func TestTopicFeedMatchesBeginningsOfWords(t *testing.T) {
+	h, _ := newIndexedHouse(t)
+	alice, bob, lobby := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.rooms["Lobby"]
+	bob.saveTopicFeed("rates", "rate")
+	live := bob.withTopicFeeds()
+	alice.says(lobby, "corporate")
+	if got := bob.allHits("topic_feed=rates"); len(got) > 0 {
+		t.Errorf("the topic feed has %v", got)
+	}
+	const matches = hitsPerPage + 1
+	for i := range matches {
+		alice.says(lobby, fmt.Sprint("rates ", i))
+	}
+	live.wantCounts(map[string]int{"rates": matches})
+	if got := bob.allHits("text=rate"); len(got) != matches {
+		t.Errorf("the search has %d hits", len(got))
+	}
+}
+
+func TestImportedMatchesAreShownButNotNew(t *testing.T) {
+	h, _ := newIndexedHouse(t)
+	alice, bob, hall := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.open(t, "Hall")[0]
+	bob.saveTopicFeed("bonds", "bond")
+	alice.says(h.rooms["Lobby"], "bond")
+	load := &chat.ImportMessages{Room: hall}
+	for i := range uint64(30) {
+		old := chat.ImportedMessage{ID: i + 1, Author: accountOf("alice"), PostedAt: event.Time(i + 1), Text: "bond"}
+		load.Messages = append(load.Messages, old)
+	}
+	h.Must(t, root, load)
+	live := bob.withTopicFeeds("bonds")
+	live.wantCounts(map[string]int{"bonds": 1})
+	if got := len(live.open["bonds"]); got != 31 {
+		t.Errorf("the topic feed has %d matches", got)
+	}
+}
+
+func TestMatchesOfManyRoomsAreReadAndRecorded(t *testing.T) {
+	h := newHouse(t)
+	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
+	var matches []SavedMessage
+	for i := range 2 * roomsReadAtOnce {
+		id := h.open(t, fmt.Sprint("Desk ", i))[0]
+		matches = append(matches, SavedMessage{Room: id, Message: alice.says(id, fmt.Sprint("bond ", i))})
+	}
+	var found Found
+	events := h.during(t, func() { bob.ask("POST", "/me/topic-matches", body{"matches": matches}, &found, 200) })
+	reads := slices.DeleteFunc(events, func(e event.Event) bool { return e.Kind() != event.KindHistoryRead })
+	if len(found.Hits) != len(matches) || len(reads) != len(matches) {
+		t.Errorf("%d hits have %d records", len(found.Hits), len(reads))
+	}
+}
+
+func TestOpenTabLearnsOfTheFinishedUpgrade(t *testing.T) {
+	pool := admintest.NewBefore03(t, "")
+	pool.RaiseFormat(t, event.Format05)
+	bob := houseOf(t, pool).tab(t).signIn("bob")
+	bob.withTopicFeeds()
+	pool.RaiseFormat(t, event.Format06)
+	if me := bob.want("me").Me; !me.Format06 || len(me.TopicFeeds) != 2 {
+		t.Errorf("the tab is told %+v", me)
+	}
 }
 
 func TestTopicFeedKeepsItsRoomsAndPeople(t *testing.T) {
@@ -149,6 +226,14 @@ func TestSearchByNameFindsMentions(t *testing.T) {
 		}
 	}
 	alice.ask("GET", "/messages?text=", nil, nil, 400)
+	h.changeAccount(t, "u4711", func(c *chat.ChangeUser) { c.To = accountOf("u4712") })
+	if got := alice.allHits("text=rossi"); len(got) != 1 {
+		t.Errorf("with a new address, the name finds %v", got)
+	}
+	h.changeAccount(t, "u4712", func(c *chat.ChangeUser) { c.Info.DisplayName = "Sofía Lee" })
+	if old, now := alice.allHits("text=rossi"), alice.allHits("text=lee"); len(old) != 0 || len(now) != 1 {
+		t.Errorf("the old name finds %v, and the new one %v", old, now)
+	}
 }
 
 func TestTwoDevicesChangeSections(t *testing.T) {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 
 	"github.com/spf13/cobra"
@@ -76,5 +77,13 @@ func (u *userErase) show(answer adminapi.UserErased) {
 	}
 	if len(answer.NeedsApproval) > 0 {
 		u.Say("this needs --reason, and the approval of a second administrator")
+	}
+}
+
+// showApprovedErasure prints what goes and what stays, if an answer is that to the approval of a `user erase`.
+func showApprovedErasure(sh *shell.Shell, raw json.RawMessage) {
+	var ended adminapi.ApprovalEnded
+	if json.Unmarshal(raw, &ended) == nil && ended.Erasure != nil {
+		(&userErase{Shell: sh}).show(*ended.Erasure)
 	}
 }

@@ -434,8 +434,12 @@ func (r *verbRun) show(raw json.RawMessage) {
 	if show.Fill("{messages}", raw) == "0" {
 		text = strings.TrimSuffix(text, verbs.CopiesStay)
 	}
+	if shell.Terminal(r.a.Stdout) {
+		text = strings.Replace(text, verbs.OrAReview, "", 1)
+	}
 	if text != "" {
 		r.a.Say("%s", show.Fill(text, raw))
+		showApprovedErasure(&r.a.Shell, raw)
 		return
 	}
 	if strings.HasPrefix(r.v.Path, "/walls") {

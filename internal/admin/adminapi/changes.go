@@ -40,6 +40,7 @@ type ApprovalEnded struct {
 	Approval event.Offset `json:"approval"`
 	Offset   event.Offset `json:"offset"`
 	Note     string       `json:"note,omitempty" doc:"of a removal, for people: where copies stay"`
+	Erasure  *UserErased  `json:"erasure,omitempty" doc:"of the erasure of a person: what goes, and what stays"`
 }
 
 // WhatIf is the answer to a request with what_if.

@@ -18,36 +18,79 @@ const maxNamesakes = 200
 // use it.
 type NameWords struct {
 	mu       sync.Mutex
-	accounts map[string][]event.Principal // never changed in place
-	offset   event.Offset                 // of the state that they are from
+	accounts map[string][]event.Principal // by word; sorted
+	names    map[event.Principal]string   // the display names that the words are from
+	offset   event.Offset                 // of the state that these are from
 }
 
-func (x *NameWords) at(st *chat.State) map[string][]event.Principal {
+// wordsOf returns the folded words of a display name, and the whole of it.
+func wordsOf(name string) []string {
+	words := strings.FieldsFunc(namematch.Fold(name), func(r rune) bool { return strings.ContainsRune(" ,()", r) })
+	whole := strings.Join(words, " ")
+	words = slices.Concat(words, strings.Fields(strings.ReplaceAll(whole, "-", " ")), []string{whole})
+	slices.Sort(words)
+	return slices.Compact(words)
+}
+
+// called returns the accounts with a word in their names, in a state or a later one.
+func (x *NameWords) called(st *chat.State, word string) []event.Principal {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if st.AccountsChangedAt() <= x.offset {
-		return x.accounts
+	if st.AccountsChangedAt() > x.offset {
+		x.update(st)
 	}
-	x.accounts, x.offset = map[string][]event.Principal{}, st.Offset()
-	for u := range st.Users() {
-		keys := strings.FieldsFunc(namematch.Fold(u.Info.DisplayName), func(r rune) bool {
-			return strings.ContainsRune(" ,()", r)
-		})
-		whole := strings.Join(keys, " ")
-		keys = slices.Concat(keys, strings.Fields(strings.ReplaceAll(whole, "-", " ")), []string{whole})
-		slices.Sort(keys)
-		for _, key := range slices.Compact(keys) {
-			x.accounts[key] = append(x.accounts[key], u.URI)
+	return slices.Clone(x.accounts[word])
+}
+
+// update folds only the names of changed accounts, because nearly each call during a directory sync finds a change.
+func (x *NameWords) update(st *chat.State) {
+	if x.names == nil {
+		x.accounts, x.names = map[string][]event.Principal{}, map[event.Principal]string{}
+	}
+	for u := range st.Directory().UsersIn(chat.Everyone) {
+		if u.Revision > x.offset {
+			x.remove(u.URI)
+			x.add(u.URI, u.Info.DisplayName)
 		}
 	}
-	return x.accounts
+	if accounts, _, _ := st.Directory().Counts(); len(x.names) > accounts {
+		for user := range x.names {
+			if st.Directory().User(user) == nil {
+				x.remove(user)
+			}
+		}
+	}
+	x.offset = st.Offset()
+}
+
+func (x *NameWords) add(user event.Principal, name string) {
+	x.names[user] = name
+	for _, word := range wordsOf(name) {
+		i, _ := slices.BinarySearch(x.accounts[word], user)
+		x.accounts[word] = slices.Insert(x.accounts[word], i, user)
+	}
+}
+
+func (x *NameWords) remove(user event.Principal) {
+	name, known := x.names[user]
+	if !known {
+		return
+	}
+	delete(x.names, user)
+	for _, word := range wordsOf(name) {
+		i, _ := slices.BinarySearch(x.accounts[word], user)
+		x.accounts[word] = slices.Delete(x.accounts[word], i, i+1)
+		if len(x.accounts[word]) == 0 {
+			delete(x.accounts, word)
+		}
+	}
 }
 
 // Mentions returns how messages mention the people with a folded name or word of a name: "@sofia" for "rossi". It
 // includes their former addresses, and leaves out those across an information barrier from the user.
 func (x *NameWords) Mentions(st *chat.State, user event.Principal, name string) (mentions []string) {
 	mayName := apart.Nameable(st, user)
-	for _, person := range x.at(st)[name] {
+	for _, person := range x.called(st, name) {
 		if len(mentions) >= maxNamesakes || !mayName(person) {
 			continue
 		}

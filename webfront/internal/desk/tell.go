@@ -97,6 +97,8 @@ func quotesSearch(e *event.Envelope) bool {
 		return v.Query.Text != ""
 	case *event.AdminRead:
 		return v.Disclosed == nil || v.Disclosed.Words != ""
+	case *event.PreferencesSet:
+		return len(v.Words) > 0
 	}
 	return e.Kind().Traits().Content.Has(event.ContentSearch)
 }

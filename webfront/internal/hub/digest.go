@@ -121,19 +121,6 @@ func (h *Hub) noteExpired(e *event.Envelope) {
 	}
 }
 
-// watchHits makes the tabs of a browser watch the rooms in which it has found messages, through whichever node.
-func (h *Hub) watchHits(e *event.Envelope, search *event.MessageSearched) {
-	for l := range h.users.of(e.By) {
-		if l.in.Endpoint != search.Endpoint {
-			continue
-		}
-		for _, hit := range search.Shown {
-			l.join(&h.watching, hit.Room)
-		}
-		l.put(&Notice{Offset: e.Offset, News: &Searched{Hits: search.Shown}})
-	}
-}
-
 // noteWall notes that the people on the sides of a wall may have other rooms.
 func (h *Hub) noteWall(st *chat.State, id event.WallID) {
 	w, _ := st.Wall(id)
@@ -158,12 +145,20 @@ func (h *Hub) noteFrozen(batch []event.Envelope, before *chat.State) {
 			h.noteRights(h.watching.of(room))
 		}
 	}
+	for room := range h.finding.sets {
+		if before.Frozen(room) != h.state.Frozen(room) {
+			h.noteRights(h.finding.of(room))
+		}
+	}
 }
 
 // noteRoom makes a room stale for those who watch it, and for those who may have it in their lists from now on.
 func (h *Hub) noteRoom(room event.RoomID, access []event.Access) {
 	for l := range h.watching.of(room) {
 		h.digest(l).Stale[room] = true
+	}
+	for l := range h.finding.of(room) { // they may have lost the right to search it
+		h.digest(l).requested = true
 	}
 	for _, a := range access {
 		for l := range h.within(h.state, a.Principal) {
@@ -230,6 +225,7 @@ func (h *Hub) sendDigests() {
 	defer h.mu.Unlock()
 	h.noteRenamed()
 	for room, g := range h.grown {
+		h.noteRevisions(g)
 		for l := range h.watching.of(room) {
 			if g.stale { // lists must know which ids are not unread
 				h.digest(l).Stale[room] = true

@@ -53,6 +53,7 @@ type Hub struct {
 	users    index[event.Principal]
 	hearing  index[event.RoomID] // those with a session in the room
 	watching index[event.RoomID] // those that get digests of the room
+	finding  index[event.RoomID] // those that have found messages in the room; see WatchFound
 	showing  index[event.RoomID] // those that get the roster of the room
 	grown    map[event.RoomID]*Growth
 	due      map[*Listener]*Digest
@@ -165,6 +166,7 @@ func (l *Listener) Close() {
 	for _, room := range l.rooms {
 		h.hearing.remove(room, l)
 		h.watching.remove(room, l)
+		h.finding.remove(room, l)
 	}
 	h.showing.remove(l.shown, l)
 	h.setObserved(l, nil)

@@ -105,7 +105,7 @@ func (l *Listener) signedIn(st *chat.State) bool {
 
 // join adds the listener to one of the hub's indexes of rooms.
 func (l *Listener) join(x *index[event.RoomID], room event.RoomID) {
-	if !l.hub.hearing.has(room, l) && !l.hub.watching.has(room, l) {
+	if !l.hub.hearing.has(room, l) && !l.hub.watching.has(room, l) && !l.hub.finding.has(room, l) {
 		l.rooms = append(l.rooms, room)
 	}
 	x.add(room, l)

@@ -44,7 +44,7 @@ func (h *Hub) route(batch []event.Envelope, before, after *chat.State) {
 		h.noteProfile(e)
 		h.mu.Unlock()
 	}
-	h.tellOfRoomPage(before, after)
+	h.tellOfPoolSettings(before, after)
 	h.noteFrozen(batch, before)
 	h.noteRosters(batch)
 	h.notePresence(batch, before, after)
@@ -193,9 +193,10 @@ func (h *Hub) tellAllOfPicture(at event.Offset, user event.Principal) {
 	}
 }
 
-// tellOfRoomPage tells open tabs that "Create room" leads to another page. It takes the lock.
-func (h *Hub) tellOfRoomPage(before, after *chat.State) {
-	if before.Limits().RoomManagementURL == after.Limits().RoomManagementURL {
+// tellOfPoolSettings tells open tabs that "Create room" leads to another page, or that a finished upgrade has brought
+// new features. It takes the lock.
+func (h *Hub) tellOfPoolSettings(before, after *chat.State) {
+	if before.Limits().RoomManagementURL == after.Limits().RoomManagementURL && before.Format() == after.Format() {
 		return
 	}
 	h.mu.Lock()

@@ -40,10 +40,8 @@ func (h *Hub) noteTopicFeeds(e *event.Envelope, before *chat.State) {
 	case *event.RoomChanged:
 		h.noteReaders(e.Room, v, before)
 		if was, _ := before.Room(e.Room); was.Info.Name != v.Info.Name {
-			for l := range h.watching.of(e.Room) {
-				d := h.digest(l)
-				d.RenamedRooms = append(d.RenamedRooms, e.Room)
-			}
+			h.noteRoomName(e.Room, h.watching.of(e.Room))
+			h.noteRoomName(e.Room, h.finding.of(e.Room))
 		}
 	case *event.CategoryChanged:
 		if was, _ := before.Category(v.Category); was.Info.ChatHistory != v.Info.ChatHistory {
@@ -54,6 +52,13 @@ func (h *Hub) noteTopicFeeds(e *event.Envelope, before *chat.State) {
 		h.renamed = h.renamed || was.Info.DisplayName != v.Info.DisplayName
 	case *event.UserCreated, *event.UserRenamed, *event.UserRemoved:
 		h.renamed = true
+	}
+}
+
+func (h *Hub) noteRoomName(room event.RoomID, listeners iter.Seq[*Listener]) {
+	for l := range listeners {
+		d := h.digest(l)
+		d.RenamedRooms = append(d.RenamedRooms, room)
 	}
 }
 

@@ -2,6 +2,7 @@ package topicfeeds
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"time"
 
@@ -23,8 +24,8 @@ type Index interface {
 	FindMessages(ctx context.Context, q search.MessageQuery, visible func(event.RoomID) bool) ([]search.Hit, error)
 }
 
-// Counter finds the matches that users have missed. It serves one at a time, so that many sign-ins leave room for the
-// searches that people wait for. Users learn only the number, so there is no read to record.
+// Counter finds the matches that users have missed. It makes one search at a time, so that many sign-ins leave room for
+// those that people wait for. Users learn only the number, so there is no read to record.
 type Counter struct {
 	index  Index
 	logger *slog.Logger
@@ -59,29 +60,38 @@ func (c *Counter) Find(ctx context.Context, user event.Principal, feeds []*Feed)
 
 func (c *Counter) fill(ctx context.Context, missed Missed, user event.Principal, feeds []*Feed, asOf event.Offset,
 ) error {
-	select {
-	case c.turn <- struct{}{}:
-		defer func() { <-c.turn }()
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-	st := c.index.State()
-	visible := func(room event.RoomID) bool { return gate.Searchable(st, room, user) }
 	for _, feed := range feeds {
 		if _, done := missed[feed.Version]; done {
 			continue
 		}
-		query := feed.Query
-		query.AsOf, query.Limit, query.NotBy = asOf, maxKept+1, user
-		query.PostedAfter = st.TopicFeedSeen(user, feed.ID)
-		if query.PostedAfter == 0 {
-			query.PostedAfter, query.From = 1, st.At()-event.Time(firstLookBack)
-		}
-		hits, err := c.index.FindMessages(ctx, query, visible)
+		hits, err := c.search(ctx, user, feed, asOf)
 		if err != nil {
 			return err
 		}
 		missed[feed.Version] = hits
 	}
 	return nil
+}
+
+// search waits for its turn. If its time is over, it returns the newest matches: another try would get no further.
+func (c *Counter) search(ctx context.Context, user event.Principal, feed *Feed, asOf event.Offset,
+) ([]search.Hit, error) {
+	select {
+	case c.turn <- struct{}{}:
+		defer func() { <-c.turn }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	st, query := c.index.State(), feed.Query
+	query.AsOf, query.Limit, query.NotBy = asOf, maxKept+1, user
+	query.PostedAfter = st.TopicFeedSeen(user, feed.ID)
+	if query.PostedAfter == 0 {
+		query.PostedAfter, query.From = 1, st.At()-event.Time(firstLookBack)
+	}
+	hits, err := c.index.FindMessages(ctx, query, gate.SearchableBy(st, user))
+	if part := (*gate.Incomplete)(nil); errors.As(err, &part) && !part.Behind {
+		c.logger.Info("the search for a topic feed has taken too long, so its count may be too low")
+		return hits, nil
+	}
+	return hits, err
 }

@@ -21,7 +21,7 @@ type Feed struct {
 	ID      string
 	BuiltIn bool
 	Notify  bool
-	Asked   gate.Asked          // for the record
+	Asked   gate.Asked          // what the audit log gets
 	Query   search.MessageQuery // for the index
 	Version uint64              // changes with what the topic feed selects
 }
@@ -62,7 +62,6 @@ func Compile(st *chat.State, user event.Principal, stored *event.TopicFeed, name
 	}
 	feed := &Feed{ID: stored.ID, BuiltIn: stored.Name == "", Notify: stored.Notify, Asked: asked}
 	feed.Query = QueryOf(st, user, &asked, names)
-	feed.Query.Parts = search.AnyPart // whether a message matches must not depend on how many others do
 	if stored.ID == event.TopicFeedWords {
 		feed.Query.AnyPhrase = st.Preferences(user).Words
 		text := `"` + strings.Join(feed.Query.AnyPhrase, `" "`) + `"`

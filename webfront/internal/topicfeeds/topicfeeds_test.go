@@ -41,7 +41,7 @@ func TestEveryMatchIsACandidate(t *testing.T) {
 	matches := 0
 	for range 10_000 {
 		typed, message := text(1+random.IntN(4)), text(20)
-		query := search.MessageQuery{Text: typed, Match: search.Boolean, Parts: search.AnyPart}
+		query := search.MessageQuery{Text: typed, Match: search.Boolean, Parts: search.Beginnings}
 		matcher, err := search.NewMatcher(query)
 		if err != nil || !matcher.Matches(prepared(message)) {
 			continue

@@ -314,9 +314,10 @@ func categories() []Verb {
 			Min: 1, Max: 36_525,
 			Help: "with --what-if: the retention to assume, in days"}},
 		Done: "category {category}, up to {until}: {messages} messages in {rooms} rooms; " +
-			"a legal hold or a minimum retention keeps {held}, {waiting} wait for a feed or a review (event {offset})",
+			"a legal hold or a minimum retention keeps {held}, {waiting} wait for a feed" + OrAReview +
+			" (event {offset})",
 		Foreseen: "what if: category {category}, up to {until}: {messages} messages in {rooms} rooms " +
-			"would be purged; a legal hold or a minimum retention keeps {held}, {waiting} wait for a feed or a review"})
+			"would be purged; a legal hold or a minimum retention keeps {held}, {waiting} wait for a feed" + OrAReview})
 }
 
 func holds() []Verb {
@@ -690,3 +691,6 @@ A bare NAME means admin:NAME if that administrator exists, or if there is no suc
   operator            keeps the pool running, but sees no content
   reviewer            reads and decides only the review items that are assigned to them
   user-administrator  manages accounts and groups, and decides who may chat`
+
+// OrAReview is a part of the answer to a purge that only pipes get, as in release 0.5. No count reveals a review.
+const OrAReview = " or a review"

@@ -42,6 +42,19 @@ func Searchable(st *chat.State, room event.RoomID, user event.Principal) bool {
 	return st.Rights(room, user).ReadHistory && st.ShowsHistory(room)
 }
 
+// SearchableBy returns Searchable for one user, with a cache. The function is not safe for concurrent use.
+func SearchableBy(st *chat.State, user event.Principal) func(event.RoomID) bool {
+	seen := map[event.RoomID]bool{}
+	return func(room event.RoomID) bool {
+		may, known := seen[room]
+		if !known {
+			may = Searchable(st, room, user)
+			seen[room] = may
+		}
+		return may
+	}
+}
+
 // Findable reports whether a search still finds a message that it has once found. The message may be nil.
 func Findable(m *history.Message) bool {
 	return m != nil && !m.Erased && m.Newest == 0 && !m.Replaces.Withdrawn && (!m.ByAdmin || m.Importer != "")

@@ -100,13 +100,18 @@ func Ask(st *chat.State, user event.Principal, q event.Query, zone *time.Locatio
 	return a, nil
 }
 
-// Recorded returns the query as the log gets it. A search without words has has:file as its text, because the event
-// has no field for that before format 0.5. With words it is left out, or a removal would not recognise them.
+// Recorded returns the query as the log gets it. A search without words has has:file and is:important as its text,
+// because older formats have no fields for them. With words they are left out, or a removal would not recognise those.
 func (a *Asked) Recorded() event.Query {
-	q := a.Query
-	if q.Text == "" && a.HasFile {
-		q.Text = "has:file"
+	var filters []string
+	if a.HasFile {
+		filters = append(filters, "has:file")
 	}
+	if a.Important {
+		filters = append(filters, OnlyImportant)
+	}
+	q := a.Query
+	q.Text = cmp.Or(q.Text, strings.Join(filters, " "))
 	return q
 }
 

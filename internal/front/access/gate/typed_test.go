@@ -61,6 +61,17 @@ func TestAsk(t *testing.T) {
 	}
 }
 
+func TestSearchWithoutWordsRecordsItsFilters(t *testing.T) {
+	for typed, want := range map[string]string{
+		"is:important": "is:important", "is:important has:file": "has:file is:important", "is:important sell": "sell",
+	} {
+		asked, refusal := gate.Ask(chat.NewState(), bob.By, event.Query{Text: typed}, time.UTC)
+		if got := asked.Recorded().Text; refusal != nil || got != want {
+			t.Errorf("%s is recorded as %q, %v", typed, got, refusal)
+		}
+	}
+}
+
 func TestAskWithOperators(t *testing.T) {
 	p := newPool(t, admintest.New)
 	for typed, want := range map[string]string{

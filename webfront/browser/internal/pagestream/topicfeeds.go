@@ -29,15 +29,7 @@ type Match struct {
 	Original   uint64       `json:"original"` // id of its first version
 	Offset     event.Offset `json:"offset"`
 	// Hit has the text if the browser's session in the room is its record. Otherwise the tab has to read it.
-	Hit *MatchHit `json:"hit,omitempty"`
-}
-
-// MatchHit is like a hit of a search.
-type MatchHit struct {
-	Room    event.RoomID `json:"room"`
-	Name    string       `json:"name"`
-	Message view.Message `json:"message"`
-	Offset  event.Offset `json:"offset"`
+	Hit *view.Hit `json:"hit,omitempty"`
 }
 
 // liveFeeds is what a stream knows of the topic feeds that its tab shows.
@@ -163,7 +155,7 @@ func (p *Stream) lookUp(st *chat.State, hit search.Hit) (isThere, isOwn bool) {
 	}
 	if !p.searched[hit.Room] {
 		p.searched[hit.Room] = true
-		p.listener.Watch(st, []event.RoomID{hit.Room})
+		p.listener.WatchFound(st, hit.Room)
 	}
 	ctx, cancel := context.WithTimeout(p.ctx, lookUpWithin)
 	defer cancel()
@@ -219,7 +211,7 @@ func (p *Stream) match(st *chat.State, n *hub.Notice) (Match, bool) {
 		room, _ := st.Room(n.Room)
 		message := p.withThreads(told(st, n)).Message
 		view.SetMyGroups(st, message, p.user)
-		match.Hit = &MatchHit{n.Room, gate.RoomName(st, &room, p.user), *message, n.Offset}
+		match.Hit = &view.Hit{Room: n.Room, Name: gate.RoomName(st, &room, p.user), Message: *message, Offset: n.Offset}
 	}
 	return match, true
 }
@@ -247,7 +239,7 @@ func (p *Stream) prune(st *chat.State, d *hub.Digest) map[string]int {
 			isThere, _ := p.lookUp(st, hit)
 			return !isThere
 		}
-		return !p.searched[hit.Room] // revised has dropped the rooms that the user has lost
+		return !p.searched[hit.Room] // the user has lost the room
 	}
 	counts := map[string]int{}
 	for _, feed := range p.live.feeds {

@@ -108,3 +108,11 @@ func WithNames(st *chat.State, room event.RoomID, text string, by event.Principa
 		return string(r.ID), r.Info.Name
 	})
 }
+
+// Hit is a message that was found.
+type Hit struct {
+	Room    event.RoomID `json:"room"`
+	Name    string       `json:"name"` // of the room
+	Message Message      `json:"message"`
+	Offset  event.Offset `json:"offset"` // of the version that was found
+}

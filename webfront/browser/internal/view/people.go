@@ -106,11 +106,9 @@ type Me struct {
 	// MustEnrol says that the browser can only enrol a second factor. Only Person and Domain are filled then.
 	MustEnrol bool `json:"must_enrol,omitempty"`
 
-	Nameless      bool `json:"nameless,omitempty"`       // the user may enter their own name
-	KeepsLanguage bool `json:"keeps_language,omitempty"` // the pool can store Preferences.ClientLanguage
+	Nameless bool `json:"nameless,omitempty"` // the user may enter their own name
 
-	KeepsSidebar bool        `json:"keeps_sidebar,omitempty"` // the pool can store sections and the compact style
-	TopicFeeds   []TopicFeed `json:"topic_feeds,omitempty"`   // none until the pool can store them
+	TopicFeeds []TopicFeed `json:"topic_feeds,omitempty"` // none until the pool can store them
 }
 
 // MeOf returns what a user is told about themselves.
@@ -129,9 +127,7 @@ func MeOf(st *chat.State, p event.Principal) Me {
 		FixedPicture: st.HasDirectoryPicture(p),
 
 		StatusUntil: profile.StatusUntil, RoomManagementURL: l.RoomManagementURL,
-
-		Nameless: chat.CheckNameless(st, p) == nil, KeepsLanguage: st.Uses(event.Format06),
-		KeepsSidebar: st.Uses(event.Format06), TopicFeeds: topicFeedsOf(st, p),
+		Nameless: chat.CheckNameless(st, p) == nil, TopicFeeds: topicFeedsOf(st, p),
 	}
 }
 

@@ -83,7 +83,7 @@ export function compactItem({ state, list }) {
     wear(state.me);
     list.show();
   };
-  return state.me.keeps_sidebar && { name: say("Compact"), icon: "menu", checked, run };
+  return state.me.format_06 && { name: say("Compact"), icon: "menu", checked, run };
 }
 
 /** @param {Chat} chat */

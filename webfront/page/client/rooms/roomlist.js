@@ -135,7 +135,7 @@ export class RoomList {
   /** @param {Room} room @param {Element} anchor of the next menu @returns {import("../base/parts.js").Item} */
   moveItem(room, anchor) {
     const run = () => withOwnSections((own) => own.openMoveMenu(this.chat, room.id, anchor));
-    return this.chat.state.me.keeps_sidebar && !room.visitor && { name: say("Move to section"), icon: "folder", run };
+    return this.chat.state.me.format_06 && !room.visitor && { name: say("Move to section"), icon: "folder", run };
   }
 
   /** @param {string} key of a section */
@@ -225,7 +225,7 @@ export class RoomList {
     const limit = this.#lineLimit || firstLines;
     this.ownSections.forEach((section) => this.#prepareOwnSection(section));
     this.#parts.forEach((_, key) => key in sections || this.#parts.delete(key));
-    this.newSection.hidden = !me.keeps_sidebar;
+    this.newSection.hidden = !me.format_06;
     const drawn = Object.entries(sections).map(([key, rooms]) => this.#drawSection(key, rooms, limit));
     const views = [this.chat.topicFeeds.view, ...drawn.map(({ view }) => view)];
     renew(this.all, ...(me.preferences?.compact ? [...views, this.links] : [this.links, ...views]));
@@ -255,7 +255,7 @@ export class RoomList {
     const waiting = rooms.filter((r) => r.id !== state.current && this.#weight(r) > 0);
     part.view.hidden = rooms.length === 0 && part !== this.rooms && (unreadOnly || key !== ownKey(part.id));
     renew(part.items, ...(this.switcher.active ? [] : shown.slice(0, limit)).map((r) => this.item(r)));
-    if (part.id && state.me.keeps_sidebar) {
+    if (part.id && state.me.format_06) {
       const sum = (/** @type {(r: Room) => number} */ of) => (collapsed ? waiting.reduce((n, r) => n + of(r), 0) : 0);
       const mentions = sum((r) => state.mentionsIn(r.id).length);
       part.showToggle(collapsed, { unread: sum((r) => this.#weight(r)), due: sum((r) => this.#due(r)), mentions });
@@ -408,7 +408,7 @@ export class RoomList {
       { name: say("Mark all as read"), icon: "check", run: () => markAllAsRead(this.chat) },
       { name: say("Show only unread rooms"), icon: "unread", checked, run: toggle },
       compactItem(this.chat),
-      this.chat.state.me.keeps_sidebar && {
+      this.chat.state.me.format_06 && {
         name: say("New section"),
         icon: "folder",
         run: () => this.#createSection(),
