@@ -102,11 +102,16 @@ func TestDailyHabits(t *testing.T) {
 	alice.find(`//main//button[@data-count="Everybody"]`)
 
 	var unlisted struct{ ID string }
-	client(t, p.page(1), "carol").ask("POST", "/direct", "application/json", []byte(`{"with":["alice"]}`), &unlisted)
+	carol := client(t, p.page(1), "carol")
+	carol.ask("POST", "/direct", "application/json", []byte(`{"with":["alice"]}`), &unlisted)
 	alice.enter(box, "only for Operations")
 	alice.run(nil, `location.hash = arguments[0]`, unlisted.ID) // the tab does not know that room yet
 	alice.find(`//main//h1[.="Carol"]`)
 	alice.waitUntilTrue(draftIs, "")
+	alice.click(operations)
+	alice.find(`//nav[not(.//a[@aria-label="Carol"])]`)
+	carol.ask("POST", "/rooms/"+unlisted.ID+"/posts", "application/json", []byte(`{"key":"k","text":"Hello"}`), nil)
+	alice.find(`//nav//a[@aria-label="Carol"]`)
 
 	command("user", "set", "bob", "--display-name", "Robert Ode")
 	bob := client(t, p.page(1), "bob")

@@ -44,6 +44,18 @@ func (p *Stream) relist(st *chat.State, ids []event.RoomID, changed bool) []Told
 	return slices.DeleteFunc([]Told{there, gone}, func(t Told) bool { return len(t.Rooms)+len(t.Gone) == 0 })
 }
 
+// listAfterPost lists a direct conversation that a live message has made unread. Digests do that only for the rooms
+// that the browser has not entered.
+func (p *Stream) listAfterPost(st *chat.State, id event.RoomID) []Told {
+	if _, listed := p.listed[id]; listed {
+		return nil
+	}
+	if room, _ := st.Room(id); !st.Listed(&room, p.user) {
+		return nil
+	}
+	return p.relist(st, []event.RoomID{id}, false)
+}
+
 // roomOf returns a room for the stream. A visitor has read all of it, but for the mentions.
 func (p *Stream) roomOf(st *chat.State, r *chat.Room) view.Room {
 	out := view.RoomOf(st, r, p.user)

@@ -184,7 +184,7 @@ func (p *Stream) Encode(n *hub.Notice) (out []byte) {
 		own = p.marked(st, news)
 	case *notices.Posted:
 		out = slices.Clip(p.posted(st, n, news))
-		own = p.wanted(st, n.Room, true, n)
+		own = append(p.listAfterPost(st, n.Room), p.wanted(st, n.Room, true, n)...)
 	case *hub.Searched:
 		for _, hit := range news.Hits {
 			p.searched[hit.Room] = true
