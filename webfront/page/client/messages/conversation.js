@@ -358,7 +358,7 @@ export class Conversation {
     if (resumed) {
       list.viewport.put(line.nearest(resumed.id), resumed.offset);
       if (this.#wasAtEnd) {
-        this.following.noteStop(false);
+        this.autoScroll.noteStop(false);
       }
       this.#scrolled();
       return;
