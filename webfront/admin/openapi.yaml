@@ -71,6 +71,9 @@ components:
         rooms:
           description: number of rooms that use it
           type: integer
+        trusted:
+          description: the page learns the room, the user and the theme, and can add text to the draft
+          type: boolean
         url:
           type: string
       type: object
@@ -82,6 +85,9 @@ components:
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
           type: integer
+        trusted:
+          description: tell the page the room and the user, and let it add text to drafts
+          type: boolean
         url:
           description: http or https; required in a new add-in
           type: string
