@@ -43,6 +43,8 @@ type Found struct {
 	// Only for a topic feed.
 	Seen event.Offset `json:"seen,omitempty"`  // later hits by other people are new
 	AsOf event.Offset `json:"as_of,omitempty"` // the search has seen the log up to here
+	// LostRooms counts the rooms that the topic feed names, and that the user can no longer search.
+	LostRooms int `json:"lost_rooms,omitempty"`
 }
 
 const (

@@ -41,6 +41,7 @@ func (c *call) searchTopicFeed(st *chat.State, id string) error {
 	if err != nil {
 		return err
 	}
+	out.LostRooms = len(slices.DeleteFunc(slices.Clone(all[i].Search.Rooms), gate.SearchableBy(st, user)))
 	out.Seen = st.TopicFeedSeen(user, id)
 	if out.Incomplete == "" {
 		out.AsOf = st.Offset()

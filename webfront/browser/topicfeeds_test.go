@@ -167,11 +167,13 @@ func TestTopicFeedKeepsItsRoomsAndPeople(t *testing.T) {
 	bob.saveTopicFeed("deal", "bond in:deal from:alice")
 	alice.says(change.ID, "bond")
 	alice.says(h.rooms["Lobby"], "bond")
-	want := func(query string, hits int) {
+	want := func(query string, hits, lostRooms int) {
 		t.Helper()
 		var me Me
 		bob.ask("GET", "/me", nil, &me, 200)
-		if got := bob.allHits("topic_feed=deal"); len(got) != hits || me.TopicFeeds[2].Query != query {
+		var got Found
+		bob.ask("GET", "/messages?topic_feed=deal", nil, &got, 200)
+		if len(got.Hits) != hits || got.LostRooms != lostRooms || me.TopicFeeds[2].Query != query {
 			t.Errorf("%+v has %v", me.TopicFeeds[2], got)
 		}
 	}
@@ -179,10 +181,10 @@ func TestTopicFeedKeepsItsRoomsAndPeople(t *testing.T) {
 	h.Must(t, root, change)
 	h.changeAccount(t, "alice", func(c *chat.ChangeUser) { c.To = accountOf("ally") })
 	h.addPerson(t, "alice", "Another Alice")
-	want(`in:"Big deal" from:ally@contoso.test bond`, 1)
+	want(`in:"Big deal" from:ally@contoso.test bond`, 1, 0)
 	change.Access = []event.Access{{Principal: accountOf("bob")}}
 	h.Must(t, root, change)
-	want(fmt.Sprintf("in:%s from:ally@contoso.test bond", change.ID), 0)
+	want(fmt.Sprintf("in:%s from:ally@contoso.test bond", change.ID), 0, 1)
 }
 
 func TestTopicFeedsNotify(t *testing.T) {
