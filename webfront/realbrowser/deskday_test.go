@@ -275,7 +275,7 @@ func (d *tradingDesk) onGermanPhone(b *browser) {
 	b.call("POST", "/refresh", nil, nil)
 	b.find(`/html[@lang="de"]//h1[.="Operations"]`)
 	b.click(`//button[@aria-label="Zurück zu den Räumen"]`)
-	b.wait("the list", func() bool { return b.countInView(".roomlist", ".rooms a") > 0 })
+	b.wait("the list", func() bool { return b.countInView(".roomlist", ".entry") > 0 })
 	var small []string
 	b.run(&small, `return [...document.querySelectorAll(".roomlist :is(.entry, .icon)")]
 		.filter((e) => e.offsetWidth > 0 && Math.min(e.offsetWidth, e.offsetHeight) < 44).map((e) => e.outerHTML)`)
