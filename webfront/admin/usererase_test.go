@@ -114,7 +114,7 @@ func TestUserEraseTakesOnlyThePersonsTexts(t *testing.T) {
 	words := &chat.SetPreferences{Fields: []string{"words"}, To: event.Preferences{Words: []string{"elm"}}}
 	going := []event.Offset{
 		p.react("alice", ofBob, "👍", false), p.react("alice", ofBob, "🎉", false), p.react("alice", ofBob, "🎉", true),
-		p.search("alice", "oak"), p.pool.Must(t, userOrigin("alice"), words).Offset - 1,
+		p.search("alice", "oak"), p.pool.Must(t, userOrigin("alice"), words).Offset,
 		p.pool.Must(t, userOrigin("alice"), &chatcmd.SetProfile{Status: "away"}).Offset, p.setTopic("alice", "old"),
 		want[objects.Room](p.fixture, 200, "PATCH", "/rooms/Desk", `{"description":"repeats the topic"}`).Revision,
 	}
@@ -263,7 +263,7 @@ func TestUserEraseTakesSettingsThatWereCopiedBeforeTheApproval(t *testing.T) {
 	addSection("after")
 	addSection("later")
 	p.runJob(p.leaderJob())
-	p.erased(copies...)
+	p.erased(append(copies, request.Approval)...) // the plan of a request goes when it ends
 }
 
 func TestUserEraseFollowsThePerson(t *testing.T) {
