@@ -229,6 +229,7 @@ func TestDesksDay(t *testing.T) {
 	b.inspectAsItIs("desk")
 
 	d.watchTopicFeed(t, b, min(messages/rounds, fullRound)) // leaving the room tells the server what is read
+	d.aimAtReply(t, b)
 	b.click(operations)
 	b.find(`//h1[.="Operations"]`)
 	b.find(d.link(0) + `[contains(@aria-description, "unread")]`)
@@ -265,6 +266,19 @@ func (d *tradingDesk) watchTopicFeed(t *testing.T, b *browser, perRound int) {
 		used = append(used, b.memory())
 	}
 	checkGrowth(t, perRound, used)
+}
+
+// aimAtReply keeps the mouse moving on a button while a match arrives.
+func (d *tradingDesk) aimAtReply(t *testing.T, b *browser) {
+	b.run(nil, `const button = document.querySelector(".topic-feed .hits > li:last-child > button");
+		const aim = () => button.dispatchEvent(new MouseEvent("mousemove", { bubbles: true }));
+		window.aiming = setInterval(aim, 100);
+		aim()`)
+	d.write(t, 1, "Sterling closes")
+	b.find(`//*[.="Credit 02, Bob: Sterling closes"]`) // for screen readers
+	b.find(matchList + `/ul/li[last()][contains(., "Sterling fixing")]`)
+	b.run(nil, `clearInterval(aiming); document.querySelector(".topic-feed .hits").click()`)
+	b.matchInView("Sterling closes")
 }
 
 // onGermanPhone checks that the compact style leaves targets for fingers.

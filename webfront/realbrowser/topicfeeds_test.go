@@ -66,6 +66,7 @@ func TestTopicFeedsInTheBrowser(t *testing.T) {
 	s.quiet = true // the browser reports each refusal as an error
 	s.answerMatch()
 	s.changeAndDelete()
+	s.warnings()
 }
 
 func (s *topicScene) saveSearch() {
@@ -204,6 +205,12 @@ func (s *topicScene) answerMatch() {
 	s.click(warned + `//button[.="Send anyway"]`)
 	s.find(topicMatch("We guarantee that coupon") + `[.//*[@class="question"][contains(., "the last coupon")]]`)
 	s.pool.audited(s.t, "posted", "We guarantee", s.rooms["Rates"], `"thread_only":true`).AwaitExactly(1)
+	s.find(topicMatch("the last coupon") + `[.//span="You replied"]`)
+	s.call("POST", "/refresh", nil, nil)
+	s.find(topicMatch("the last coupon"))
+	s.find(`//section[@aria-label="Reply"][@hidden]`)
+	s.click(topicMatch("the last coupon") + `/button[@aria-label="Reply"]`)
+	s.find(destination)
 
 	s.run(nil, `document.documentElement.classList.add("compact")`)
 	s.inspect("topic-compact")
@@ -235,4 +242,13 @@ func (s *topicScene) changeAndDelete() {
 	s.choose(topicFeedOptions, "Delete topic feed")
 	s.answer("Delete")
 	s.lacks(`//a[.="<b>Late</b>"]`)
+}
+
+func (s *topicScene) warnings() {
+	s.request("PUT", "/me/topic-feeds/n2", map[string]any{"name": "Euro", "query": "EURUSD NOT GBPUSD in:Rates"})
+	s.click(topicFeedLink("Euro", 0))
+	s.find(`//main//*[@role="status"][contains(., "The search took it as plain words.")]`)
+	s.pool.verb(s.t, "room", "set", "Rates", "--privacy", "closed")
+	s.call("POST", "/refresh", nil, nil)
+	s.find(`//main//*[@role="status"][contains(., "that you can no longer read: 1")]`)
 }

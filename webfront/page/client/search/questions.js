@@ -21,7 +21,8 @@ function drawQuestion(view) {
   if (question && !question.erased && !question.withdrawn) {
     const words = question.title || excerpt(question) || question.files?.[0]?.name;
     const author = [el("bdi", {}, question.by.name), botBadge(question.by) ?? []].flat();
-    renew(view, ...head, ...author, el("bdi", { class: "cut" }, words));
+    const edited = question.edited ? [el("span", { class: "badge warn" }, say("Edited"))] : [];
+    renew(view, ...head, ...author, el("bdi", { class: "cut" }, words), ...edited);
   } else {
     renew(
       view,

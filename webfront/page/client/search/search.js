@@ -135,7 +135,7 @@ export class Search {
       this.#before = found.before ?? 0;
       this.#incomplete = found.incomplete ?? "";
       this.#hint = queryAdvice(found.hint ?? "");
-      this.#whyPlain = found.doubt ? `${queryAdvice(found.doubt)} ${say("The search took it as plain words.")}` : "";
+      this.#whyPlain = whyPlain(found.doubt);
       this.#show();
       if (before) {
         this.#list.children[known.length]?.querySelector("a")?.focus(); // the button is gone
@@ -244,3 +244,11 @@ export function refused(error) {
   }
   return error.cause === "search_operator" ? queryAdvice(error.message) : error.message;
 }
+
+/** @param {string | undefined} doubt of the server about a query */
+function whyPlain(doubt) {
+  return doubt ? `${queryAdvice(doubt)} ${say("The search took it as plain words.")}` : "";
+}
+
+/** @param {{doubt?: string, hint?: string}} found @returns why a query may not find what the user means */
+export const queryWarning = ({ doubt, hint }) => whyPlain(doubt) || queryAdvice(hint ?? "");

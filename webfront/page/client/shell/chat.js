@@ -321,8 +321,12 @@ export class Chat {
 
   /** @param {import("../messages/timeline.js").Draft} d which the server has now @param {string} room */
   sent(d, room) {
+    if (d.reply_to) {
+      this.topicFeeds.replied.add(`${room}/${d.reply_to}`);
+    }
     if (this.frame.shown?.writesTo?.(room)) {
       toast(say("Sent to {0}", this.state.timeline(room).room.name)); // the view need not show the message
+      this.frame.shown.listChanged?.();
     }
     if (d.replaces) {
       fill(this.spoken, d.withdraws ? say("Your message is deleted.") : say("Your message is changed."));

@@ -68,7 +68,15 @@ export class AnswerBox {
     addEventListener("storage", (e) => this.#stored(e), { signal: closed });
     closed.addEventListener("abort", () => attachments.views.delete(this.composer.files));
     // The box can measure its text only once it is in the page.
-    queueMicrotask(() => this.#setDestination(JSON.parse(sessionStorage.getItem(this.storageKey) ?? "null")));
+    queueMicrotask(() => this.#resumeDraft());
+  }
+
+  /** resumeDraft returns to the last destination only if an answer is unfinished there. */
+  #resumeDraft() {
+    this.#setDestination(JSON.parse(sessionStorage.getItem(this.storageKey) ?? "null"));
+    if (!this.composer.box.value) {
+      this.#setDestination(null);
+    }
   }
 
   /** matchKey names the match that is answered. */

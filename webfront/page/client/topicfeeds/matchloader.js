@@ -7,7 +7,8 @@ import { comparePlaces, keptWhileReadingBack, MatchList, placeOf } from "./match
  * @typedef {import("../server/api.js").Told} Told
  * @typedef {import("./matchlist.js").Place} Place
  * @typedef {{hits: import("./matchlist.js").Hit[], before?: number, incomplete?: string, seen?: number,
- *   as_of?: number}} Page
+ *   as_of?: number} & Warnings} Page
+ * @typedef {{doubt?: string, hint?: string, lost_rooms?: number}} Warnings
  */
 
 const textsAtOnce = 50; // the server's limit
@@ -25,6 +26,8 @@ export class MatchLoader {
   incomplete = ""; // why the search may have missed matches
   /** @type {Error | null} */
   error = null;
+  /** @type {Warnings} */
+  warnings = {};
   seen = 0; // the offset up to which the user had seen the topic feed, at the last search
   asOf = 0; // the offset up to which that search has looked
   #stale = true;
@@ -160,6 +163,8 @@ export class MatchLoader {
     list.following &&= !reach; // so that it keeps all pages
     this.#addPage({ hits: pages.flatMap((page) => page.hits), before });
     this.loaded = true;
+    const [{ doubt, hint, lost_rooms }] = pages;
+    this.warnings = { doubt, hint, lost_rooms };
     this.seen = pages[0].seen ?? 0;
     this.asOf = pages[0].as_of ?? 0;
     this.incomplete = pages[0].incomplete ?? "";

@@ -5,6 +5,8 @@ import { say } from "../languages/words.js";
 import { comparePlaces } from "./matchlist.js";
 
 const nearEnd = 8; // pixels
+const holdOnMatch = 2000; // milliseconds after the mouse has moved; a resting one must not stop the list
+const holdOnButton = 10_000;
 
 /** @param {Element} row @returns {import("./matchlist.js").Place} */
 const placeOfRow = (row) => ({
@@ -22,10 +24,12 @@ function ignoreSecondClick(e) {
 export class MatchScroller {
   #rows = el("ul", { class: "hits" });
   #top = 0; // where the list was scrolled to when it was last looked at
+  #holdTimer = 0;
+  holdsBack = false; // new matches wait, because they would move another one under the mouse
 
   /**
    * @param {import("./matchlist.js").MatchList} list @param {Element} above stands before the matches
-   * @param {() => void} moved the user has left the end, or has reached it @param {AbortSignal} signal
+   * @param {() => void} moved the user has left the end, has reached it, or lets it move on @param {AbortSignal} signal
    */
   constructor(list, above, moved, signal) {
     this.list = list;
@@ -34,9 +38,28 @@ export class MatchScroller {
     this.view.addEventListener("scroll", () => this.#followScrolling() && moved());
     this.view.addEventListener("keydown", (e) => this.#step(e));
     this.#rows.addEventListener("click", ignoreSecondClick, { capture: true });
+    this.#holdWhileAiming(moved);
     const sizes = new ResizeObserver(() => list.following && this.#scrollTo(this.view.scrollHeight));
     [this.view, above, this.#rows].forEach((part) => sizes.observe(part));
     signal.addEventListener("abort", () => sizes.disconnect());
+  }
+
+  /** @param {() => void} released */
+  #holdWhileAiming(released) {
+    const release = () => {
+      clearTimeout(this.#holdTimer);
+      this.#holdTimer = 0;
+      if (this.holdsBack) {
+        released();
+      }
+    };
+    this.#rows.addEventListener("mousemove", ({ target }) => {
+      const onButton = target instanceof Element && target.closest("button");
+      clearTimeout(this.#holdTimer);
+      this.#holdTimer = setTimeout(release, onButton ? holdOnButton : holdOnMatch);
+    });
+    this.#rows.addEventListener("mouseleave", release);
+    this.#rows.addEventListener("click", release);
   }
 
   /** rowsFromTop has the rows that are not above the screen. */
@@ -57,10 +80,13 @@ export class MatchScroller {
     this.#followScrolling();
   }
 
-  /** @param {Element[]} rows */
-  show(rows) {
+  /** @param {Element[]} all rows */
+  show(all) {
     const { view, list } = this;
     this.#followScrolling(); // its event may still be on the way
+    const lastShown = this.#holdTimer && list.following ? all.map((row) => row.isConnected).lastIndexOf(true) : -1;
+    const rows = lastShown < 0 ? all : all.slice(0, lastShown + 1);
+    this.holdsBack = rows.length < all.length;
     const anchor = list.following ? undefined : this.rowsFromTop.find((row) => rows.includes(row));
     const anchorTop = anchor?.getBoundingClientRect().top ?? 0;
     const hadFocus = view.contains(document.activeElement);

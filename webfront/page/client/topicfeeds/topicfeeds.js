@@ -23,6 +23,8 @@ export class TopicFeeds {
   watched = ""; // the topic feed whose newest match the user is looking at
   /** @type {{entry: string, readingAt?: import("./matchlist.js").Place, seen: number} | undefined} for Back */
   lastVisit;
+  /** @type {Set<string>} the messages that the user has answered in this tab, as matchKey names them */
+  replied = new Set();
   #section = new ListSection("topic-feeds", say("Topic feeds"));
   view = this.#section.view;
   /** @type {Map<string, HTMLLIElement>} a line outlasts its count, and so keeps the focus */

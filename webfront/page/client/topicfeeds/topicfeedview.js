@@ -8,7 +8,7 @@ import { say } from "../languages/words.js";
 import { excerpt } from "../markup/spans.js";
 import { dialogCoversMessages, onUserReturn, userIsWatching } from "../reading/watching.js";
 import { hitView } from "../search/hits.js";
-import { refused } from "../search/search.js";
+import { queryWarning, refused } from "../search/search.js";
 import { AnswerBox } from "./answerbox.js";
 import { isImported, matchKey, placeOf } from "./matchlist.js";
 import { MatchLoader } from "./matchloader.js";
@@ -27,6 +27,7 @@ export class TopicFeedView {
   #rows = new Map();
   #query = el("bdi");
   #status = el("p", { role: "status", class: "dim" });
+  #warning = el("p", { role: "status", class: "said" });
   #retry = button(say("Try again"), () => this.loader.reload(), { hidden: true });
   #earlier = button(say("Show earlier messages"), () => this.#showEarlier());
   #none = el("div");
@@ -62,7 +63,7 @@ export class TopicFeedView {
     this.answer = new AnswerBox(chat, id, (key) => this.#answerEnded(key), closed);
     const about = el("div", { class: "about" }, el("p", { class: "dim cut" }, this.#query), this.#status, this.#retry);
     view.classList.toggle("own-window", inOwnWindow());
-    fill(view, about, this.scroller.view, this.#newest, this.answer.view);
+    fill(view, about, this.#warning, this.scroller.view, this.#newest, this.answer.view);
     const openWindow = () => {
       window.name = mainWindow;
       open("/?window" + topicFeedAddress(id), "topicfeed-" + id, "width=560,height=760")?.focus();
@@ -166,7 +167,18 @@ export class TopicFeedView {
     const { state, topicFeeds } = this.chat;
     const room = state.rooms.get(match.room);
     const name = room?.name ?? hit.name;
-    const shows = JSON.stringify([match.offset, name, this.#words, hit.message.by.name, hit.message.files]);
+    const replied = topicFeeds.replied.has(matchKey(match));
+    const { by, files } = hit.message;
+    const shows = JSON.stringify([
+      match.offset,
+      name,
+      room?.read_only,
+      room?.privacy,
+      this.#words,
+      by.name,
+      files,
+      replied,
+    ]);
     const known = this.#rows.get(matchKey(match));
     if (known?.shows === shows) {
       return known;
@@ -176,6 +188,9 @@ export class TopicFeedView {
     const arrivesInView = match.offset > this.loader.asOf && topicFeeds.watched === this.id && userIsWatching();
     if (this.#isNew(match, this.#newAfter) && !arrivesInView) {
       head.append(el("span", { class: "badge fresh" }, say("New")));
+    }
+    if (replied) {
+      head.append(el("span", { class: "badge" }, say("You replied")));
     }
     if (inOwnWindow()) {
       head.href = "/" + head.hash;
@@ -205,8 +220,10 @@ export class TopicFeedView {
     this.#retry.hidden = !exists || !error;
     setText(this.#query, this.#words);
     setText(this.#status, exists ? this.#statusText() : "");
+    const warning = exists && loaded ? this.#warningText() : "";
+    setText(this.#warning, warning);
     const isEmpty = !exists || (loaded && count === 0 && list.before === 0 && !incomplete);
-    renew(this.#none, ...(isEmpty ? [this.#whyEmpty()] : []));
+    renew(this.#none, ...(isEmpty ? [this.#whyEmpty(warning)] : []));
   }
 
   #statusText() {
@@ -223,9 +240,20 @@ export class TopicFeedView {
     return incomplete && say("The search took too long. Choose Show earlier messages to go on.");
   }
 
-  #whyEmpty() {
+  #warningText() {
+    const { warnings } = this.loader;
+    const lost =
+      warnings.lost_rooms && say("Rooms of this topic feed that you can no longer read: {0}", warnings.lost_rooms);
+    return [queryWarning(warnings), lost].filter(Boolean).join(" ");
+  }
+
+  /** @param {string} warning */
+  #whyEmpty(warning) {
     if (!this.#feed) {
       return empty("feed", say("You have no such topic feed"));
+    }
+    if (warning) {
+      return empty("feed", say("Check your search"));
     }
     const choose = this.id === "words" && button(say("Choose my words"), () => editMyWords(this.chat));
     return empty("feed", say("No matches yet"), say("Matching messages appear here as they arrive."), choose);
@@ -249,7 +277,7 @@ export class TopicFeedView {
     const { list, loaded, error, isCurrent, asOf } = this.loader;
     const inView = this.#feed && loaded && !error && list.following && !dialogCoversMessages();
     const watched = inView && userIsWatching() ? this.id : "";
-    if (watched && isCurrent) {
+    if (watched && isCurrent && !this.scroller.holdsBack) {
       const newest = list.matches.filter((match) => match.hit && this.#isNew(match)).at(-1)?.offset ?? 0;
       this.marker.advance(Math.max(newest, topicFeeds.counts[this.id] > 0 ? asOf : 0));
     } else if (!watched && this.#feed) {
