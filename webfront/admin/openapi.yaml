@@ -15,9 +15,6 @@ components:
             $ref: '#/components/schemas/Problem'
       description: refused or failed; 503 means try again
   schemas:
-    "":
-      properties: {}
-      type: object
     Account:
       properties:
         address:
@@ -207,6 +204,10 @@ components:
       properties:
         approval:
           type: integer
+        erasure:
+          allOf:
+            - $ref: '#/components/schemas/UserErased'
+          description: 'of the erasure of a person: what goes, and what stays'
         note:
           description: 'of a removal, for people: where copies stay'
           type: string
@@ -6243,7 +6244,7 @@ paths:
         content:
           application/json:
             schema:
-              $ref: '#/components/schemas/'
+              type: object
         required: true
       responses:
         "200":
@@ -6339,7 +6340,7 @@ paths:
         content:
           application/json:
             schema:
-              $ref: '#/components/schemas/'
+              type: object
         required: true
       responses:
         "200":
@@ -8760,7 +8761,7 @@ paths:
         content:
           application/json:
             schema:
-              $ref: '#/components/schemas/'
+              type: object
         required: true
       responses:
         "200":
@@ -12798,7 +12799,7 @@ paths:
         content:
           application/json:
             schema:
-              $ref: '#/components/schemas/'
+              type: object
         required: true
       responses:
         "200":
@@ -12870,7 +12871,7 @@ paths:
         content:
           application/json:
             schema:
-              $ref: '#/components/schemas/'
+              type: object
         required: true
       responses:
         "200":
@@ -12913,7 +12914,7 @@ paths:
         content:
           application/json:
             schema:
-              $ref: '#/components/schemas/'
+              type: object
         required: true
       responses:
         "200":
@@ -12984,7 +12985,7 @@ paths:
         content:
           application/json:
             schema:
-              $ref: '#/components/schemas/'
+              type: object
         required: true
       responses:
         "200":

@@ -244,7 +244,7 @@ func TestPush(t *testing.T) {
 	alice.says(lobby, "an outage")
 	want("two words", alice.says(lobby, "another outage"), "laptop", "phone")
 	phone.ask("PUT", "/me/topic-feeds/a", body{"name": "Bonds", "query": "bond", "notify": true}, nil, 200)
-	want("a topic feed", alice.says(lobby, "Eurobonds"), "laptop", "phone")
+	want("a topic feed", alice.says(lobby, "two bonds"), "laptop", "phone")
 	want("his own", laptop.says(lobby, "what outage?"))
 	laptop.ask("PUT", "/rooms/"+string(lobby)+"/read", Read{ID: alice.says(lobby, "this outage")}, nil, 204)
 	want("read meanwhile", 0)
