@@ -1,6 +1,7 @@
 package realbrowser
 
 import (
+	"bytes"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -247,15 +248,15 @@ func (m *topicModel) check() {
 
 // bobSaw reports whether Bob is on record for the newest version of a message.
 func (m *topicModel) bobSaw(message topicMessage) bool {
-	var readers []struct {
-		By       string
-		Versions []int
-	}
 	printed := m.admin("message", "readers", message.room, "--id", fmt.Sprint(message.id), "--purpose", "Test")
-	if err := json.Unmarshal(printed, &readers); err != nil {
-		m.t.Fatalf("%v: %s", err, printed)
-	}
-	for _, reader := range readers {
+	for line := range bytes.Lines(printed) {
+		var reader struct {
+			By       string
+			Versions []int
+		}
+		if err := json.Unmarshal(line, &reader); err != nil {
+			m.t.Fatalf("%v: %s", err, printed)
+		}
 		hasVersion := message.edits == 0 || slices.Contains(reader.Versions, message.edits+1)
 		if hasVersion && strings.Contains(reader.By, "bob@contoso.test") {
 			return true
