@@ -154,7 +154,7 @@ func TestOpenTabLearnsOfTheFinishedUpgrade(t *testing.T) {
 	bob := houseOf(t, pool).tab(t).signIn("bob")
 	bob.withTopicFeeds()
 	pool.RaiseFormat(t, event.Format06)
-	if me := bob.want("me").Me; !me.Format06 || len(me.TopicFeeds) != 2 {
+	if me := bob.want("me").Me; !me.Format06 || len(*me.TopicFeeds) != 2 {
 		t.Errorf("the tab is told %+v", me)
 	}
 }
@@ -173,8 +173,8 @@ func TestTopicFeedKeepsItsRoomsAndPeople(t *testing.T) {
 		bob.ask("GET", "/me", nil, &me, 200)
 		var got Found
 		bob.ask("GET", "/messages?topic_feed=deal", nil, &got, 200)
-		if len(got.Hits) != hits || got.LostRooms != lostRooms || me.TopicFeeds[2].Query != query {
-			t.Errorf("%+v has %v", me.TopicFeeds[2], got)
+		if len(got.Hits) != hits || got.LostRooms != lostRooms || (*me.TopicFeeds)[2].Query != query {
+			t.Errorf("%+v has %v", (*me.TopicFeeds)[2], got)
 		}
 	}
 	change.Info.Name = "Big deal"

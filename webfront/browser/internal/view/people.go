@@ -108,7 +108,8 @@ type Me struct {
 
 	Nameless bool `json:"nameless,omitempty"` // the user may enter their own name
 
-	TopicFeeds []TopicFeed `json:"topic_feeds,omitempty"` // none until the pool can store them
+	// TopicFeeds is nil until the pool can store them. The pointer keeps Me comparable, as it was released.
+	TopicFeeds *[]TopicFeed `json:"topic_feeds,omitempty"`
 }
 
 // MeOf returns what a user is told about themselves.
