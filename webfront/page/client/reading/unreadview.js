@@ -103,7 +103,7 @@ export class UnreadView {
     const waiting = waitingIn(this.chat.state, this.chat.list.mine);
     const known = this.#lines;
     // Another room's button must not move under the pointer. On a touch screen, :hover outlasts the touch.
-    const pointedAt = this.#list.matches(":hover") && !matchMedia("(pointer: coarse)").matches;
+    const pointedAt = this.#list.querySelector("button:hover") && !matchMedia("(pointer: coarse)").matches;
     this.#lines = new Map();
     for (const one of pointedAt ? keepOrder(waiting, [...known.keys()]) : waiting) {
       const { id } = one.room;
