@@ -93,8 +93,9 @@ func TestUpgradeFrom03(t *testing.T) {
 // builds these again.
 var changedIndexes = regexp.MustCompile(`(?m)^.*("projection":"(traces|postings|threads)"|"index":"messages").*$`)
 
-// rebuiltHistory matches the lines that say that the history is rebuilt. Its rows have a new version in 0.6.
-var rebuiltHistory = regexp.MustCompile(`(?m)^.*version.*"projection":"history".*$`)
+// changedIn06 matches the lines that say that a projection or index is rebuilt because it has a new version in 0.6.
+var changedIn06 = regexp.MustCompile(
+	`(?m)^.*(version.*"projection":"(history|traces)"|"index":"messages".*it has version).*$`)
 
 // upgradeWithRollback takes all nodes of a pool of a release forward, back, and forward again while clients post. Then
 // it finishes the upgrade.
@@ -160,7 +161,7 @@ func upgradeWithRollback(t *testing.T, commit, release string) {
 		contains(t, p.succeeds(old, "message", "get", "Lobby", "--filter", "post", "--server", node), "client")
 		p.findFeatures(old, release, "upgraded", node)
 		since := strings.TrimPrefix(p.serverLogs()[node], logged[node])
-		since = rebuiltHistory.ReplaceAllString(since, "")
+		since = changedIn06.ReplaceAllString(since, "")
 		if release < "0.5" {
 			since = changedIndexes.ReplaceAllString(since, "")
 		}
