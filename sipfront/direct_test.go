@@ -231,6 +231,13 @@ func TestMentionByFullName(t *testing.T) {
 	}
 }
 
+func TestCallToAllFromASoftphone(t *testing.T) {
+	s := serveDirect(t, true)
+	s.byWeb("dave", &chat.ChangeMark{Room: s.id(lobby), Change: chat.MarkJoin})
+	s.messenger("alice", "phone", "").write(lobbyAddress, "@all stop")
+	s.messenger("dave", "phone", "").expect(poolURI, `[parley] Alice mentioned you in the room "Lobby".…`)
+}
+
 func TestMissedDirectMessages(t *testing.T) {
 	s := serveDirect(t, true)
 	room, bob := s.conversation("bob", "alice"), addressOf("bob")

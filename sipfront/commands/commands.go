@@ -74,6 +74,9 @@ type MessageQuery struct {
 	HasFile bool // only messages with a file
 
 	Important bool // only messages with high importance
+
+	// Searcher is the user for whom a name also finds the mentions of that person. Empty: names are only words.
+	Searcher event.Principal
 }
 
 // Files issues tokens of the pool's file service.

@@ -45,6 +45,7 @@ func linkable(s string) bool {
 
 // searching is a search of messages: the query, and the results in each room.
 type searching struct {
+	user   event.Principal
 	rooms  []event.RoomID
 	uris   []string // URIs of the rooms, as in the query
 	query  gate.Asked
@@ -67,7 +68,7 @@ type foundIn struct {
 // searchMessages searches messages by words and authors. The query and the shown messages are an event, and the reply
 // waits for it, so that auditors see every search. A search that a client repeats is a new one with new results.
 func (d *Desk) searchMessages(k *Call) {
-	s := searching{q: k.data().Context, hits: gate.For(d.Pool, k.Origin).Search()}
+	s := searching{user: k.user(), q: k.data().Context, hits: gate.For(d.Pool, k.Origin).Search()}
 	var refusal *chat.Refusal
 	if s.rooms, refusal = d.roomsOf(k); refusal == nil {
 		refusal = s.read()
@@ -151,6 +152,9 @@ func (d *Desk) find(ctx context.Context, s *searching, room event.RoomID, budget
 	means := match.New(event.Query{Text: s.cased(), Match: s.query.Match, CaseSensitive: true})
 	ask := MessageQuery{Room: room, Query: s.query.Query, HasFile: s.query.HasFile, Newest: s.q.NewestFirst, Limit: s.limit + 1}
 	ask.Important = s.query.Important
+	if !s.query.CaseSensitive { // a mention lacks the letters of the name, so their case cannot match
+		ask.Searcher = s.user
+	}
 	if s.q.MsgID != nil {
 		ask.From = max(s.q.MsgID.ID, 1)
 	}

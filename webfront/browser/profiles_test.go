@@ -146,6 +146,21 @@ func TestBotMentionsByFullName(t *testing.T) {
 	}
 }
 
+func TestBotCallsAll(t *testing.T) {
+	h := newHouse(t)
+	h.addPerson(t, "tom", "Tom Becker")
+	h.addPerson(t, "lee", "Ann Lee")
+	tom, lee, b := h.tab(t).signIn("tom"), h.tab(t).signIn("lee"), h.botAccount(t)
+	tom.ask("PUT", "/rooms/"+string(h.rooms["Lobby"])+"/mark", body{"joined": true}, nil, 200)
+	b.expect(b.do("POST", "/rooms/Lobby/messages", "@all stop"), 200)
+	var joined, outside Found
+	tom.ask("GET", "/mentions", nil, &joined, 200)
+	lee.ask("GET", "/mentions", nil, &outside, 200)
+	if len(joined.Hits) != 1 || len(outside.Hits) != 0 {
+		t.Errorf("Tom, who has joined, has the mentions %v, and Ann has %v", joined.Hits, outside.Hits)
+	}
+}
+
 func TestPreviewOfTooManyMentions(t *testing.T) {
 	h := newHouse(t)
 	alice, query := h.tab(t).signIn("alice"), "/rooms/"+string(h.rooms["Lobby"])+"/names?"

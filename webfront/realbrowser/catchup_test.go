@@ -18,6 +18,7 @@ const (
 type catchUpScene struct {
 	laptop, phone *browser
 	rooms         []string
+	post          func(room int, text string, replyTo int) // as Bob
 }
 
 func newCatchUpScene(t *testing.T) *catchUpScene {
@@ -27,7 +28,7 @@ func newCatchUpScene(t *testing.T) *catchUpScene {
 	s := &catchUpScene{laptop: open(t, p.driver, p.page(1)+"#/unread", "en"),
 		phone: open(t, p.driver, p.page(1)+"#/unread", "de")}
 	alice, bob := p.apiClient(t, "alice"), p.apiClient(t, "bob")
-	post := func(room int, text string, replyTo int) {
+	s.post = func(room int, text string, replyTo int) {
 		message := map[string]any{"key": rand.Text(), "text": text, "reply_to": replyTo, "thread_only": replyTo > 0}
 		bob("POST", "/rooms/"+s.rooms[room]+"/posts", message, &struct{}{})
 	}
@@ -36,16 +37,16 @@ func newCatchUpScene(t *testing.T) *catchUpScene {
 		alice("POST", "/rooms", map[string]any{"name": fmt.Sprint("Devisenhandel Frankfurt und Luxemburg ", 10+i),
 			"category": "General", "privacy": "open"}, &room)
 		s.rooms = append(s.rooms, room.ID)
-		post(i, "Good morning", 0)
+		s.post(i, "Good morning", 0)
 	}
 	alice("PUT", threadOf(s.rooms[0]), map[string]bool{"following": true}, &struct{}{})
-	post(0, "First reply", 1)
-	post(0, "Second reply", 1)
-	post(0, "A follow-up that is long enough to fill the whole first line of a phone", 0)
+	s.post(0, "First reply", 1)
+	s.post(0, "Second reply", 1)
+	s.post(0, "A follow-up that is long enough to fill the whole first line of a phone", 0)
 	s.laptop.click(`//button[.="Alice"]`)
 	s.laptop.find(unreadLines)
-	post(9, "@alice please sign", 0) // the laptop hears these live, and the phone with its first state
-	post(5, "@here lunch", 0)
+	s.post(9, "@alice please sign", 0) // the laptop hears these live, and the phone with its first state
+	s.post(5, "@here lunch", 0)
 	s.phone.click(`//button[.="Alice"]`)
 	s.phone.device(360, 740, true)
 	return s
@@ -64,14 +65,6 @@ func (s *catchUpScene) wantLines(count int) {
 	}
 }
 
-func (b *browser) waitForScript(what, script string) {
-	b.t.Helper()
-	b.wait(what, func() (met bool) {
-		b.run(&met, script)
-		return met
-	})
-}
-
 func TestCatchingUp(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
@@ -79,6 +72,7 @@ func TestCatchingUp(t *testing.T) {
 	s.markAllAndUndo()
 	s.roomAndReplies()
 	s.keysAndTouch()
+	s.mentionInThread()
 	s.laptop.noErrors()
 	s.phone.noErrors()
 }
@@ -86,7 +80,7 @@ func TestCatchingUp(t *testing.T) {
 func (s *catchUpScene) markAllAndUndo() {
 	b := s.laptop
 	s.wantLines(waitingDesk)
-	s.phone.waitForScript("whole names, and a summary that no button covers", `
+	s.phone.waitUntilTrue(`// whole names, and a summary that no button covers
 		const [summary, button] = [...document.querySelectorAll(".all-unread > header > :not([hidden])")]
 			.map((e) => e.getBoundingClientRect());
 		return summary.bottom <= button.top &&
@@ -139,13 +133,20 @@ func (s *catchUpScene) keysAndTouch() {
 	b.click(box)
 	b.chord(shiftKey + tabKey)
 	b.press(upKey)
-	b.waitForScript("the focus on the newest message", `return document.activeElement.id === "m4"`)
+	b.waitUntilTrue(`return document.activeElement.id === "m4"`)
 
 	s.phone.run(nil, `location.hash = arguments[0]`, s.rooms[0])
 	s.phone.find(`//article[@id="m4"]/*[@class="actions"]/button`)
 	s.phone.tap(`document.querySelector("#m4 > p")`)
-	s.phone.waitForScript("buttons in view, below the tapped text", `
+	s.phone.waitUntilTrue(`// buttons in view, below the tapped text
 		const [text, bar, list] = ["#m4 > p", "#m4 > .actions", "main .messages"]
 			.map((selector) => document.querySelector(selector).getBoundingClientRect());
 		return bar.top >= text.bottom && bar.bottom <= list.bottom`)
+}
+
+func (s *catchUpScene) mentionInThread() {
+	s.laptop.click(allUnread)
+	s.post(3, "@alice your turn", 1)
+	s.laptop.click(s.line(3) + `/a[contains(., "To you: 1")][contains(@href, "/2")]`)
+	s.laptop.find(threadPanel + `//article[contains(., "your turn")]`)
 }

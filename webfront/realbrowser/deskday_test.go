@@ -227,6 +227,7 @@ func TestDesksDay(t *testing.T) {
 		t.Error("the compact style must show at least 22 of each")
 	}
 	b.inspectAsItIs("desk")
+	d.checkBothStyles(t, b)
 
 	d.watchTopicFeed(t, b, min(messages/rounds, fullRound)) // leaving the room tells the server what is read
 	d.aimAtReply(t, b)
@@ -243,6 +244,20 @@ func TestDesksDay(t *testing.T) {
 	if !testing.Short() {
 		d.onGermanPhone(b)
 	}
+}
+
+// checkBothStyles checks that the topic feeds have whole names, and leave space for rooms without the compact style.
+func (d *tradingDesk) checkBothStyles(t *testing.T, b *browser) {
+	const hasWholeNames = `return document.documentElement.matches(".compact") === arguments[0] &&
+		[...document.querySelectorAll(".topic-feeds li .name")].every((name) => name.scrollWidth <= name.clientWidth)`
+	d.alice("PATCH", "/me/preferences", map[string]bool{"compact": false}, &struct{}{})
+	b.waitUntilTrue(hasWholeNames, false)
+	b.inspectAsItIs("desk-roomy")
+	if rooms := b.countInView(".roomlist", ".rooms a"); rooms < 10 {
+		t.Errorf("without the compact style, %d rooms are in view, want at least 10", rooms)
+	}
+	d.alice("PATCH", "/me/preferences", map[string]bool{"compact": true}, &struct{}{})
+	b.waitUntilTrue(hasWholeNames, true)
 }
 
 // watchTopicFeed leaves a topic feed open. Each round ends in a room that the tab has not joined, so it reads the text.

@@ -40,15 +40,7 @@ func (b *browser) inAddIn(steps func()) {
 	b.call("POST", "/frame/parent", struct{}{}, nil)
 }
 
-func (b *browser) waitUntilTrue(condition string, args ...any) {
-	b.t.Helper()
-	b.wait(condition, func() (met bool) {
-		b.run(&met, "return Boolean("+condition+")", args...)
-		return met
-	})
-}
-
-const draftIs = `document.querySelector("main textarea").value === arguments[0]`
+const draftIs = `return document.querySelector("main textarea").value === arguments[0]`
 
 func TestAddInKnowsItsRoom(t *testing.T) {
 	p, alice, command := signedInSandbox(t)
@@ -67,7 +59,7 @@ func TestAddInKnowsItsRoom(t *testing.T) {
 	})
 	const draft = "typed\nHandover of <b>Desk :smile:: nothing is open."
 	alice.waitUntilTrue(draftIs, draft)
-	alice.waitUntilTrue(`document.activeElement.localName === "iframe"`)
+	alice.waitUntilTrue(`return document.activeElement.localName === "iframe"`)
 
 	elsewhere := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = io.WriteString(w, `<!doctype html><title>Elsewhere</title><script>
@@ -77,11 +69,11 @@ func TestAddInKnowsItsRoom(t *testing.T) {
 	alice.quiet = true // the browser reports the context that it has not delivered
 	alice.run(nil, `addEventListener("message", (e) => (window.heard = e.data.text))`)
 	alice.inAddIn(func() { alice.run(nil, `setTimeout(() => (location = arguments[0]))`, elsewhere.URL) })
-	alice.waitUntilTrue(`window.heard === "foreign" && `+draftIs, draft)
+	alice.waitUntilTrue(draftIs+` && window.heard === "foreign"`, draft)
 
 	alice.run(nil, `window.heard = ""`)
 	command("addin", "set", "Handover", "--url", elsewhere.URL) // that ends the trust
-	alice.waitUntilTrue(`window.heard === "foreign" && `+draftIs, draft)
+	alice.waitUntilTrue(draftIs+` && window.heard === "foreign"`, draft)
 	alice.find(messages + `[not(.//article)]`)
 	alice.enter(box, enterKey)
 	alice.find(messages + `//article[contains(., "<b>Desk :smile:")]`)
@@ -137,6 +129,13 @@ func TestDailyHabits(t *testing.T) {
 	alice.find(`//div[@class="browse"][.//a[.="Lobby"]][not(` + archived + `)]`)
 	alice.enter(`//div[@class="browse"]//input`, "announ")
 	alice.find(`//div[@class="browse"][` + archived + `]`)
+}
+
+func TestLanguageIsReportedAfterTheFirstMessages(t *testing.T) {
+	_, alice, _ := signedInSandbox(t)
+	alice.waitUntilTrue(`const [messages, report] = ["/history", "/me/preferences"].map((path) =>
+			performance.getEntriesByType("resource").find((request) => request.name.includes(path)));
+		return report?.startTime >= messages?.responseEnd`)
 }
 
 func TestCreateRoomOpensTheOwnPage(t *testing.T) {

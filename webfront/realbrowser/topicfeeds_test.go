@@ -251,4 +251,5 @@ func (s *topicScene) warnings() {
 	s.pool.verb(s.t, "room", "set", "Rates", "--privacy", "closed")
 	s.call("POST", "/refresh", nil, nil)
 	s.find(`//main//*[@role="status"][contains(., "that you can no longer read: 1")]`)
+	s.find(`//main//*[@class="about"][contains(., "EURUSD")][not(contains(., "` + s.rooms["Rates"] + `"))]`)
 }

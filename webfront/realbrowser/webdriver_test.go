@@ -142,3 +142,12 @@ func (b *browser) noErrors() {
 		}
 	}
 }
+
+// waitUntilTrue waits until a script returns true.
+func (b *browser) waitUntilTrue(script string, args ...any) {
+	b.t.Helper()
+	b.wait(script, func() (met bool) {
+		b.run(&met, script, args...)
+		return met
+	})
+}

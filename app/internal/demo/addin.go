@@ -21,7 +21,8 @@ const AddInHost = "addin.localhost"
 //go:embed addin.html
 var addInPage string
 
-// AddIn returns the command that registers the example at a node's port for plain HTTP. The first node's counts.
+// AddIn returns the command that registers the example at a node's port for plain HTTP. All nodes send the same
+// command id, so only the first one registers its port.
 func AddIn(domain, port string) chat.Request {
 	sum := sha256.Sum256([]byte("parley demo add-in\x00" + domain))
 	url := "http://" + net.JoinHostPort(AddInHost, port) + "/"

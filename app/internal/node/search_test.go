@@ -49,6 +49,8 @@ func TestSearchAtBothDoors(t *testing.T) {
 	alice.ask("POST", day+"/posts", browser.Post{Key: "1", Text: "plan b", Files: []browser.File{*up.File}})
 	c.do(bob, &chat.Post{Room: rooms["Day"], Text: "b plan"})
 	c.do(bob, &chat.Post{Room: rooms["Night Shift"], Text: "plan отчёт"})
+	api("POST", "/users", `{"user":"u4711@contoso.test","display_name":"Sofia Rossi"}`, nil)
+	c.do(bob, &chat.Post{Room: rooms["Night Shift"], Text: "ask @u4711"})
 	caughtUp := func() {
 		t.Helper()
 		if err := errors.Join(c.n.views.Settle(t.Context()), c.n.views.Search.WaitFor(t.Context(), c.n.log.Head().Offset)); err != nil {
@@ -85,7 +87,7 @@ func TestSearchAtBothDoors(t *testing.T) {
 	for typed, want := range map[string]string{
 		"plan": "[D1 D2 N1]", `"plan b"`: "[D1]", "plan from:bob": "[D2 N1]", `plan in:"night shift"`: "[N1]", "has:file": "[D1]",
 		"plan before:2020-01-01": "[]", "from:bob in:Day after:2020-01-01": "[D2]", "ОТЧЕТ": "[N1]",
-		"plan has:file": "[D1]",
+		"plan has:file": "[D1]", "Rossi": "[N2]", `"sofia rossi"`: "[N2]",
 	} {
 		caughtUp()
 		if got := find(typed); got != want {

@@ -54,6 +54,6 @@ for (let why = await followLink(), last = ""; ; ) {
   const connection = new Connection(me.address, linkedPlace()[0]);
   await new Promise((next) => setTimeout(next));
   chat = new Chat(me, how, connection);
-  reportLanguage(me);
+  chat.firstView.then(() => reportLanguage(me));
   why = await chat.run(afterRestore);
 }

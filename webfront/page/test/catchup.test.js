@@ -111,3 +111,9 @@ test("under the pointer, a new direct message moves no line", () => {
   const order = keepOrder(waitingIn(state, rooms), ["called", "plain", "named"]).map((waiting) => waiting.room.id);
   assert.deepEqual(order, ["called", "plain", "named", "direct", "replies"]);
 });
+
+test("a line leads to a personal mention that reading the room would not show", () => {
+  const { state } = desk();
+  const target = (more) => waitingIn(state, [{ ...state.rooms.get("named"), ...more }])[0].mention;
+  assert.deepEqual([{}, { folded: [[2, 2]] }, { read: 3 }].map(target), [0, 2, 2]);
+});

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { Refusal } from "../client/server/api.js";
-import { parse, written } from "../client/search/filters.js";
+import { parse, shownQuery, written } from "../client/search/filters.js";
 import { passage, places } from "../client/search/matches.js";
 import { rereadHits, revisedHits } from "../client/search/results.js";
 import { refused } from "../client/search/search.js";
@@ -133,4 +133,10 @@ test("revised hits get their new text, and go if they are deleted, removed or un
   const failure = assert.rejects(rereadHits(hits), Refusal);
   await browser.requests[0].answer({ code: "internal" }, 500);
   await failure;
+});
+
+test("a query shows no id of a room, but keeps an id among its words", () => {
+  const id = "0aa0a000-0000-4000-8000-000000000001";
+  assert.equal(shownQuery(`in:${id} in:Rates ${id}`, { rooms: new Map() }), `in:"Unknown room" in:Rates ${id}`);
+  assert.equal(shownQuery("in:" + id, { rooms: new Map([[id, { name: "Deal" }]]) }), "in:Deal");
 });

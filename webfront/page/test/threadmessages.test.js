@@ -3,7 +3,7 @@ import { message, room } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ThreadMessages } from "../client/threads/threadmessages.js";
+import { maxOutlined, maxReplies, ThreadMessages } from "../client/threads/threadmessages.js";
 import { Timeline } from "../client/messages/timeline.js";
 
 const reply = (id, to, fields) => message(id, { text: "reply " + id, reply_to: to, thread: 1, ...fields });
@@ -98,4 +98,61 @@ test("expired replies go, even if the room still has them", async () => {
   assert.equal(told({ type: "expired", until: "2025-01-01T00:00:00Z" }), false);
   assert.equal(told({ type: "expired", until: message(2).at }), true);
   assert.deepEqual(texts(thread), []);
+});
+
+/** busy returns a thread that has heard so many replies while the user stayed at one place. */
+function busy(count, place) {
+  const { thread, told } = begin();
+  const all = [];
+  globalThis.fetch = async (path) => {
+    const before = Number(new URLSearchParams(path.split("?")[1]).get("before") ?? Infinity);
+    const page = all.filter((m) => m.id < before).slice(-100);
+    return Response.json({ root: 1, messages: [message(1), ...page], earlier: page[0] === all[0] ? 0 : page[0].id });
+  };
+  const post = () => {
+    all.push(reply(all.length + 2, 1));
+    thread.line.room.last = all.at(-1).id;
+    told({ type: "message", message: all.at(-1) });
+    thread.narrow(place);
+  };
+  Array.from({ length: count }, post);
+  const wantNoGap = () => {
+    const ids = [...thread.outline, ...thread.current().replies, ...thread.later].map((m) => m.id);
+    assert.deepEqual(
+      ids,
+      all.slice(-ids.length).map((m) => m.id),
+    );
+  };
+  return { thread, post, wantNoGap };
+}
+
+test("a thread that follows its end stops growing, and can be read back", async () => {
+  const { thread, post, wantNoGap } = busy(maxReplies + 1, Infinity);
+  assert.ok(texts(thread).length <= maxReplies);
+  await thread.load(true);
+  wantNoGap();
+  thread.outline = Array(maxOutlined).fill({ id: 2 });
+  Array.from({ length: 200 }, post);
+  assert.equal(thread.outline.length, maxOutlined);
+});
+
+test("a busy thread keeps the user's place, and can be read on to its end", async () => {
+  const { thread, wantNoGap } = busy(1550, 2);
+  assert.deepEqual([texts(thread)[0], thread.later.length, thread.count], ["reply 2", 550, 1550]);
+  for (let page = 0; page < 6; page++) {
+    await thread.loadLater();
+    thread.narrow(Infinity);
+    assert.ok(texts(thread).length <= maxReplies);
+    wantNoGap();
+  }
+  assert.equal(texts(thread).at(-1), "reply 1551");
+});
+
+test("a reply that arrives during the jump to the end is shown", async () => {
+  const { thread, post, wantNoGap } = busy(1550, 2);
+  const loading = thread.load();
+  post();
+  await loading;
+  assert.equal(texts(thread).at(-1), "reply 1552");
+  wantNoGap();
 });

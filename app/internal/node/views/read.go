@@ -98,6 +98,9 @@ func answerable(err error) error {
 func (v *Views) FindMessages(ctx context.Context, q commands.MessageQuery) (ids []uint64, total uint64, err error) {
 	m := search.MessageQuery{Text: q.Query.Text, Match: matchOf(q.Query.Match), Rooms: []event.RoomID{q.Room}, By: q.Query.Authors,
 		From: q.Query.From, Oldest: !q.Newest, Limit: q.Limit, HasFile: q.HasFile, Important: q.Important, Count: true}
+	if q.Searcher != "" {
+		m.SetSynonyms(func(name string) []string { return v.nameWords.Mentions(v.State(), q.Searcher, name) })
+	}
 	if !q.Now {
 		m.AsOf = v.State().Offset()
 	}

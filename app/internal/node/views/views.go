@@ -19,6 +19,7 @@ import (
 	"parley/app/internal/datadir"
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
+	"parley/internal/front/people"
 	"parley/internal/views/erasure/traces"
 	"parley/internal/views/reviews"
 	"parley/log"
@@ -46,6 +47,8 @@ type Views struct {
 	threadWaits waitBreaker // all deliveries of the node stand still while one waits for the threads
 
 	steps longSteps
+
+	nameWords people.NameWords // for the searches of SIP clients
 
 	// What is left to do after a copy.
 	unpurged, unchecked, wrong reminder

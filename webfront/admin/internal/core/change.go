@@ -123,6 +123,7 @@ func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	}
 	a.warnOfPeriod(w, before, c)
 	warnOfMailAddress(w, before, c)
+	warnOfUnencryptedAddIn(w, c)
 	warnOfDuplicates(w, before, c)
 	warnOfCoverage(w, res.Result.Lowered)
 	warnOfPurge(w, before, c)
@@ -166,6 +167,7 @@ func (a *Server) foresee(ctx context.Context, w http.ResponseWriter, out adminap
 		out.LowersCoverage = append(out.LowersCoverage, d.Result.Lowered...)
 		a.warnOfPeriod(w, s, req.Command)
 		warnOfMailAddress(w, s, req.Command)
+		warnOfUnencryptedAddIn(w, req.Command)
 		warnOfDuplicates(w, s, req.Command)
 		warnOfPurge(w, s, req.Command)
 		if _, words := req.Command.(*chat.EraseTexts); !words || len(reqs) == 1 { // they go with their removal

@@ -43,6 +43,7 @@ type liveFeeds struct {
 	told   map[string]int                // the last counts
 
 	needsCount bool
+	mayCount   bool                   // false in the first digest, which can come while the tab loads its first messages
 	counting   chan topicfeeds.Missed // nil: no count is under way
 	lookUpErr  error                  // in this digest
 }
@@ -118,6 +119,11 @@ func (p *Stream) namesRenamedRoom(d *hub.Digest) bool {
 // beginCount looks for missed matches if that is needed, beside the stream. A later digest takes them.
 func (p *Stream) beginCount() {
 	live := p.live
+	if !live.mayCount {
+		live.mayCount = true
+		p.listener.RequestDigest()
+		return
+	}
 	if !live.needsCount || live.counting != nil {
 		return
 	}

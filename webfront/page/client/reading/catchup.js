@@ -13,6 +13,7 @@ import { muted, unread } from "./unread.js";
  * @property {number} calls to everybody
  * @property {number} replies in the threads that the user follows
  * @property {number} root of one of those threads
+ * @property {number} mention to open, because reading the room would not lead to it, as in a thread; 0: none
  * @typedef {{rooms?: object[], threads?: object[]}} Undo as the server has answered
  */
 
@@ -21,6 +22,9 @@ const maxBytes = 200_000;
 
 /** @param {Waiting} waiting */
 const rank = ({ room, personal, calls }) => [room.direct, personal, calls, true].findIndex(Boolean);
+
+/** @param {Room} room @param {number} id of a message */
+const isUnreadInRoom = (room, id) => unread({ ...room, read: Math.max(room.read, id - 1), last: id }) > 0;
 
 /**
  * waitingIn returns direct conversations first, then rooms with personal mentions, with calls to everybody, and others.
@@ -31,11 +35,14 @@ export function waitingIn(state, rooms) {
   const threads = state.threads.withUnread.filter(({ room, root }) => state.threads.unread(room, root) > 0);
   const all = rooms.map((room) => {
     const mentions = state.mentionsIn(room.id);
-    const personal = mentions.filter((id) => state.personalMentions.get(room.id)?.has(id)).length;
+    const toUser = mentions.filter((id) => state.personalMentions.get(room.id)?.has(id));
+    const personal = toUser.length;
     const own = state.countsRepliesIn(room.id) ? threads.filter((thread) => thread.room === room.id) : [];
     const replies = own.reduce((sum, { root }) => sum + state.threads.unread(room.id, root), 0);
     const messages = muted(room) ? 0 : unread(room);
-    return { room, messages, personal, calls: mentions.length - personal, replies, root: own[0]?.root ?? 0 };
+    const [first] = personal + messages > 0 ? toUser : mentions;
+    const mention = first && !isUnreadInRoom(room, first) ? first : 0;
+    return { room, messages, personal, mention, calls: mentions.length - personal, replies, root: own[0]?.root ?? 0 };
   });
   return all.filter((w) => w.messages + w.personal + w.calls + w.replies > 0).sort((a, b) => rank(a) - rank(b));
 }

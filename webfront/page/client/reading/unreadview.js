@@ -44,7 +44,7 @@ class Line {
       return;
     }
     this.#drawn = shows;
-    const { messages, personal, calls, replies, root } = counts;
+    const { messages, personal, calls, replies, root, mention } = counts;
     const facts = [
       personal > 0 && el("span", { class: "badge warn" }, say("To you: {0}", personal)),
       calls > 0 && el("span", { class: "badge" }, say("To everybody: {0}", calls)),
@@ -54,7 +54,7 @@ class Line {
     fill(this.#link, roomIcon(room), el("div", {}, el("bdi", {}, room.name), el("div", {}, ...facts)));
     this.button.setAttribute("aria-description", room.name);
     if (messages + personal + calls > 0) {
-      this.#link.href = "#" + room.id;
+      this.#link.href = mention ? `#${room.id}/${mention}` : "#" + room.id;
       delete this.#link.dataset.thread;
     } else {
       this.#link.href = `#${room.id}/${root}`;

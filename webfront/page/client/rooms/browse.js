@@ -7,6 +7,7 @@ import { hitView } from "../search/hits.js";
 import { groupMentions, Mentions } from "../reading/mentions.js";
 import { empty } from "../base/parts.js";
 import { reloadWhenConnected } from "../server/retry.js";
+import { editOrCreateRoom } from "./roomform.js";
 import { say } from "../languages/words.js";
 
 /**
@@ -62,7 +63,7 @@ export function browseView(chat) {
     "div",
     { class: "choices" },
     box,
-    button(say("Create room"), () => chat.edit(null)),
+    button(say("Create room"), () => editOrCreateRoom(chat, null)),
   );
   return {
     title: say("Browse rooms"),

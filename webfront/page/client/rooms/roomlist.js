@@ -1,7 +1,6 @@
 // The list of the user's rooms, and the keys that go from one to the next.
 
 import { compactItem } from "../account/account.js";
-import { invitePeople } from "../people/invite.js";
 import { ask } from "../server/api.js";
 import { el, fill, renew } from "../base/dom.js";
 import { roomIcon } from "./header.js";
@@ -18,6 +17,7 @@ import { due, muted, unread, weight } from "../reading/unread.js";
 import { UnreadHints } from "../reading/unreadhints.js";
 import { userIsWatching } from "../reading/watching.js";
 import { markAllAsRead } from "../reading/unreadview.js";
+import { editOrCreateRoom } from "./roomform.js";
 import { say } from "../languages/words.js";
 
 /** @typedef {import("../server/api.js").Room} Room */
@@ -70,7 +70,11 @@ export class RoomList {
     this.threads.append(count(0));
     this.directory = entry("users", say("Directory"), { href: "#/directory" });
     const mayInvite = chat.state.me.may_invite && chat.offer.console;
-    const invite = () => invitePeople(chat, Boolean(chat.offer.mail));
+    const invite = () =>
+      import("../people/invite.js").then(
+        ({ invitePeople }) => invitePeople(chat, Boolean(chat.offer.mail)),
+        () => toast(say("The server cannot be reached.")),
+      );
     this.invite = mayInvite && entry("plus", say("Invite people"), { type: "button", onclick: invite });
     this.saved = entry("bookmark", say("Saved messages"), { href: "#/saved" });
     this.browse = entry("browse", say("Browse rooms"), { href: "#/browse" });
@@ -80,7 +84,10 @@ export class RoomList {
     this.rooms = this.#addSection("rooms", "rooms", say("Rooms"));
     this.rooms.header.append(menuButton("more", say("Options of the list"), () => this.#menu()));
     this.newSection = entry("folder", say("New section"), { type: "button", onclick: () => this.#createSection() });
-    const createRoom = entry("plus", say("Create room"), { type: "button", onclick: () => chat.edit(null) });
+    const createRoom = entry("plus", say("Create room"), {
+      type: "button",
+      onclick: () => editOrCreateRoom(chat, null),
+    });
     this.rooms.view.append(createRoom, this.newSection);
     for (const part of [this.rooms, this.#addSection("direct", "direct", say("Direct messages"))]) {
       part.acceptRooms((room) => withOwnSections((own) => own.moveRoom(chat, room, "")));
@@ -228,7 +235,8 @@ export class RoomList {
     this.newSection.hidden = !me.format_06;
     const drawn = Object.entries(sections).map(([key, rooms]) => this.#drawSection(key, rooms, limit));
     const views = [this.chat.topicFeeds.view, ...drawn.map(({ view }) => view)];
-    renew(this.all, ...(me.preferences?.compact ? [...views, this.links] : [this.links, ...views]));
+    const needsSpace = me.preferences?.compact || me.topic_feeds?.some((feed) => !feed.built_in);
+    renew(this.all, ...(needsSpace ? [...views, this.links] : [this.links, ...views]));
     if (focused instanceof HTMLElement && focused !== document.activeElement) {
       focused.focus({ preventScroll: true }); // it has moved
     }

@@ -1,5 +1,5 @@
-// The order of the list of rooms: unread direct conversations, favourites, the user's own sections, rooms, and the other
-// direct conversations.
+// The order of the list of rooms: unread direct conversations, favourites, the user's own sections, rooms, and the
+// other direct conversations.
 
 import { compare } from "../languages/words.js";
 
@@ -42,7 +42,8 @@ export class RoomOrder {
   }
 
   /**
-   * arrange sorts rooms into sections. The open conversation stays in its section, so it does not move while it is read.
+   * arrange sorts rooms into sections. The open conversation stays in its section, so it does not move while it is
+   * read.
    * @param {Room[]} all @param {string | null} current @param {(room: Room) => boolean} isUnread
    * @param {import("../server/api.js").Section[]} [own]
    * @returns {Record<string, Room[]>} by the keys of the sections, in their order

@@ -15,8 +15,14 @@ import { compare, say } from "../languages/words.js";
  */
 
 // As the server reads it (internal/front/access/gate): an operator with its value, a phrase in quotes, or a word.
-const typed =
-  /(from|in|before|after|on|has|is(?=:important(?!\S))):\s*(?:["“„«]([^"“”»]*)["“”»]|(\S+))|\(*["“„«][^"“”»]*["“”»]\)*|\S+/giu;
+const typed = new RegExp(
+  [
+    /(from|in|before|after|on|has|is(?=:important(?!\S))):\s*(?:["“„«]([^"“”»]*)["“”»]|(\S+))/u.source,
+    /\(*["“„«][^"“”»]*["“”»]\)*/u.source,
+    /\S+/u.source,
+  ].join("|"),
+  "giu",
+);
 
 /**
  * parse takes the filters out of a text. One that is combined with AND, OR or NOT stays among the words, because
@@ -67,14 +73,30 @@ export function soughtWords(text) {
   return sought;
 }
 
+/** @param {string} value of a filter @returns it in quotes, if it needs them */
+const quoted = (value) => (/\s|^["“„«]|^$/u.test(value) ? `"${value}"` : value);
+
 /**
  * written returns the text of a query. The operators come first: a quote that the words leave open would take them in.
  * @param {Query} query
  */
 export const written = ({ words, filters }) =>
-  [...filters.map(([operator, value]) => operator + ":" + (/\s|^["“„«]|^$/u.test(value) ? `"${value}"` : value)), words]
-    .join(" ")
-    .trim();
+  [...filters.map(([operator, value]) => operator + ":" + quoted(value)), words].join(" ").trim();
+
+/**
+ * shownValue returns the value of a filter for people. In a topic feed, a room that the user has lost is only an id.
+ * @param {Filter} filter @param {import("../shell/state.js").State} state
+ */
+function shownValue([operator, value], state) {
+  const isRoomID = operator === "in" && /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/u.test(value);
+  return isRoomID ? (state.rooms.get(value)?.name ?? say("Unknown room")) : value;
+}
+
+/** @param {string} text of a query @param {import("../shell/state.js").State} state @returns it without ids of rooms */
+export function shownQuery(text, state) {
+  const { words, filters } = parse(text);
+  return written({ words, filters: filters.map((filter) => [filter[0], shownValue(filter, state)]) });
+}
 
 /**
  * filterBar shows the filters of a search, and buttons for more.
@@ -88,7 +110,8 @@ export function filterBar(filters, state, change) {
   /** @type {Record<string, string>} filters that are only on or off */
   const switches = { "has,file": say("With a file"), "is,important": say("High importance") };
   const active = filters.map((filter) => {
-    const [operator, value] = filter;
+    const [operator] = filter;
+    const value = shownValue(filter, state);
     const text = switches[String(filter).toLowerCase()] ?? (names[operator] ?? operator) + ": " + value;
     const remove = iconButton("close", say("Remove {0}", text), () => change(filters.filter((f) => f !== filter)));
     return el("li", { class: "on" }, el("bdi", {}, text), remove);

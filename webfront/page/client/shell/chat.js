@@ -1,66 +1,51 @@
 // The chat page: its parts, and how the user moves between rooms and views.
 
-import { aboutRoom, aboutTab } from "../rooms/about.js";
-import { accountItems } from "../account/account.js";
-import { actFor, ask, Refusal, roomPath } from "../server/api.js";
+import { actFor } from "../server/api.js";
 import { Attachments } from "../files/attachments.js";
-import { browseView, mentionsView } from "../rooms/browse.js";
 import { Conversation } from "../messages/conversation.js";
-import { conversationWith, newMessage, personCard } from "../people/direct.js";
+import { conversationWith, newMessage } from "../people/direct.js";
 import { el, fill } from "../base/dom.js";
 import { Drafts } from "../writing/drafts.js";
-import { keepBoxReady } from "./focus.js";
 import { Frame } from "./frame.js";
-import { isInputMethodKey, shortcutLetter } from "../base/keyboard.js";
 import { Marks } from "../reading/marks.js";
 import { MemberCounts } from "../rooms/membercounts.js";
 import { linkedPlace, Navigation } from "./navigation.js";
 import { Notices } from "../notifications/notices.js";
-import { chooseNotifications, offerNotifications, roomNotifications } from "../notifications/notifications.js";
 import { Outbox } from "../writing/outbox.js";
-import { iconButton, sure, toast } from "../base/parts.js";
+import { iconButton, toast } from "../base/parts.js";
 import { closeRemoved } from "../files/picture.js";
 import { Presence } from "../people/presence.js";
-import { pollLinkedMessages } from "../messages/previews.js";
-import { pinsTab } from "../messages/replies.js";
 import { cancelRetries, retryNow } from "../server/retry.js";
 import { RoomList } from "../rooms/roomlist.js";
-import { jumpItem, listButton, listItems } from "../rooms/roommenu.js";
-import { savedView } from "../messages/saved.js";
-import { Search } from "../search/search.js";
-import { showShortcuts } from "./shortcuts.js";
 import { State } from "./state.js";
 import { applyEvent } from "./streamevents.js";
 import { ThreadPanel } from "../threads/thread.js";
-import { threadsView } from "../threads/threadlist.js";
-import { UnreadView } from "../reading/unreadview.js";
 import { TopicFeeds } from "../topicfeeds/topicfeeds.js";
 import { Upkeep } from "./upkeep.js";
 import { ThreadMarks } from "../threads/threadmarks.js";
-import { roomActions } from "../rooms/roomactions.js";
-import { readQuestionsFrom, redrawQuestions } from "../search/questions.js";
-import { directoryView } from "../people/directory.js";
-import { editProfile } from "../account/profile.js";
-import { reportAway } from "../people/away.js";
 import { followUserInput } from "../reading/watching.js";
 import { say } from "../languages/words.js";
-import { copyWithMarkup } from "../clipboard/copy.js";
 import { takeKeysUntilOpen } from "../writing/opening.js";
+import { afterPaint } from "../base/paint.js";
+import { addFeatures } from "./features.js";
+import { listenToPage } from "./pageevents.js";
+import { enterRoom, refillRoom } from "./entering.js";
+import { DrawingPace } from "./drawingpace.js";
+import { editOrCreateRoom } from "../rooms/roomform.js";
+import { signOut } from "../signin/signout.js";
 
 /** @typedef {import("../server/api.js").Room} Room */
 
-const retryAfter = 2000; // milliseconds, if the server was busy
 const importPause = 3000; // milliseconds without imported messages, after which the open room shows them
 const restoreNoticeFor = 20_000; // milliseconds
-const rest = 100; // milliseconds between two times that the page is drawn: in a busy room, several messages are drawn together
-const flood = 10; // with more events between two drawings, a slow device rests longer, or it would fall behind
-const longestRest = 3000; // milliseconds
 
 /** Chat is the page of a user who has signed in. */
 export class Chat {
   #importTimer = 0;
-  #undrawn = 0; // events since the page was drawn
-  #drawingTook = 0; // milliseconds
+  #pace = new DrawingPace(() => this.#drawNow());
+  noteFirstView = () => {};
+  /** @type {Promise<void>} the first messages, or a view without a room, are on the screen. Other requests wait. */
+  firstView = new Promise((done) => (this.noteFirstView = () => afterPaint(done)));
 
   /**
    * @param {import("../server/api.js").Me} me @param {import("../signin/signin.js").Offer} offer
@@ -83,9 +68,7 @@ export class Chat {
       this.draw();
     });
     this.navigation = new Navigation(me.address);
-    this.drawn = -rest; // when the page was drawn
-    this.timer = 0; // until it is drawn again
-    /** @type {Set<string>} rooms in which something has happened since then */
+    /** @type {Set<string>} rooms in which something has happened since the page was drawn */
     this.changes = new Set();
     this.removed = false; // since then, a message was changed or removed
     this.putOut = ""; // the room that was shown when the user was put out of it
@@ -126,58 +109,14 @@ export class Chat {
       refill: (id) => this.refill(id),
       skip: (room) => this.marks.skip(room),
       readReplies: (room) => this.marks.readReplies(room),
-      setUp: (field) => this.edit(this.state.current, field),
+      setUp: (field) => editOrCreateRoom(this, this.state.current, field),
       openThread: (root, how) => this.thread.show(root, how),
       back: () => this.backToList(),
-      settings: () => this.edit(this.state.current),
+      settings: () => editOrCreateRoom(this, this.state.current),
     });
-    this.frame = new Frame(this.state, offer, this.list, this.conversation, this.listeners.signal, () =>
-      this.signOut(),
-    );
-    this.frame.views.search = (text) => new Search(this.state, text, (query) => this.topicFeeds.create(query));
-    this.frame.views.topicfeed = (id) => this.topicFeeds.open(id);
-    this.conversation.panel.toggled = (covering) => this.navigation.setPanel(covering);
-    this.conversation.panel.tabs.pins = pinsTab(this.state, this.conversation);
-    this.frame.account.push(() => [
-      this.state.me.format_05 && { name: say("Profile"), icon: "user", run: () => editProfile(this.state) },
-      { name: say("Notifications"), icon: "bell", run: () => chooseNotifications(this) },
-      ...accountItems(this),
-    ]);
-    const openTab = (/** @type {string | undefined} */ path) => () => open(path, "_blank", "noopener");
-    this.frame.account.push(() => [
-      "-",
-      { name: say("Keyboard shortcuts"), icon: "info", run: showShortcuts },
-      { name: say("Help"), icon: "story", run: openTab("/help/use/web-client") },
-      Boolean(this.state.me.has_role && offer.console) && {
-        name: say("Console"),
-        icon: "settings",
-        run: openTab(offer.console),
-      },
-    ]);
-    this.frame.foot.prepend(offerNotifications(this));
-    this.conversation.header.items.push((room) => [
-      !room.visitor && { name: say("Notifications"), icon: "bell", run: () => roomNotifications(this, room) },
-    ]);
-    this.conversation.panel.tabs.about = aboutTab(this.state, this.conversation.on.setUp, this.memberCounts);
-    this.conversation.header.buttons.push((room) => listButton(this.marks, room));
-    this.conversation.header.items.push((room) => [this.list.moveItem(room, this.conversation.header.more)]);
-    this.conversation.header.items.push((room) => listItems(this.marks, room));
-    this.conversation.header.items.push((room) => [jumpItem(room, this.conversation.header.more)]);
-    this.conversation.header.items.push((room) => roomActions(this, room));
+    this.frame = new Frame(this.state, offer, this.list, this.conversation, this.listeners.signal, () => signOut(this));
     this.thread = new ThreadPanel(this);
-    this.conversation.panel.tabs.thread = this.thread;
-    this.frame.views.threads = () => threadsView(this);
-    this.frame.views.saved = () => savedView(this.state);
-    this.state.linked.redraw = () => {
-      this.conversation.show();
-      this.frame.shown?.listChanged?.();
-      redrawQuestions();
-    };
-    readQuestionsFrom(this.state.linked);
-    this.frame.views.directory = () => directoryView(this);
-    this.frame.views.browse = () => browseView(this);
-    this.frame.views.unread = () => new UnreadView(this);
-    this.frame.views.mentions = () => mentionsView(this.state);
+    addFeatures(this);
     this.compose = iconButton("compose", say("New message"), () => newMessage(me, (r) => this.took(r, true)), {
       hidden: !me.direct,
     });
@@ -203,55 +142,7 @@ export class Chat {
     if (afterRestore) {
       toast(say("The server was restored. The latest messages may be missing."), restoreNoticeFor);
     }
-    const moved = (/** @type {Event} */ e) => {
-      if (this.navigation.moved || !e.isTrusted) {
-        this.followAddress();
-      } else if (this.navigation.leftPanel() && this.conversation.panel.covering) {
-        this.conversation.panel.close();
-      }
-    };
-    const keys = (/** @type {KeyboardEvent} */ e) => {
-      if (shortcutLetter(e) === "k") {
-        e.preventDefault();
-        this.list.find();
-      } else if (["/", "slash"].includes(shortcutLetter(e))) {
-        e.preventDefault();
-        showShortcuts();
-      } else if (e.key === "Escape" && e.shiftKey && !document.querySelector("dialog[open]")) {
-        (this.thread.view.contains(document.activeElement) ? this.thread.reader : this.conversation).markAsRead();
-      } else if (e.key === "Escape" && !isInputMethodKey(e) && e.target === this.list.box && this.state.current) {
-        this.view?.classList.add("inroom");
-        this.conversation.focus();
-      }
-    };
-    const clicked = (/** @type {MouseEvent} */ e) => {
-      const name = e.target instanceof Element ? e.target.closest("[data-person]") : null;
-      if (name instanceof HTMLElement) {
-        personCard(name, this.state.me, (person) => this.writeTo(person));
-      }
-      const link = e.target instanceof Element ? e.target.closest("a") : null;
-      if (link?.hash && link.href === location.href && !e.ctrlKey && !e.metaKey && !e.shiftKey) {
-        e.preventDefault(); // the browser would drop the entry's state, and tell nothing
-        this.followAddress();
-      }
-    };
-    const { signal } = this.listeners;
-    addEventListener("hashchange", moved, { signal });
-    addEventListener("popstate", (e) => e.state && moved(e), { signal }); // two entries may have the same address
-    addEventListener("pagehide", () => this.rememberPlace(), { signal });
-    document.addEventListener("visibilitychange", () => document.hidden && this.#tellWhatWasRead(), { signal });
-    reportAway(() => Boolean(this.state.me.format_05), signal);
-    addEventListener("keydown", keys, { signal });
-    addEventListener("keydown", (e) => this.list.step(e), { signal, capture: true });
-    document.addEventListener("copy", copyWithMarkup, { signal });
-    keepBoxReady(signal);
-    pollLinkedMessages(this.state, signal);
-    addEventListener("beforeunload", (e) => this.outbox.files.some((f) => f.uploading) && e.preventDefault(), {
-      signal,
-    });
-    addEventListener("storage", (e) => this.stored(e), { signal });
-    addEventListener("focus", () => this.outbox.restore(), { signal });
-    this.view.addEventListener("click", clicked);
+    listenToPage(this);
     this.connection.listen({
       room: () => this.state.current ?? linkedPlace()[0],
       told: (t) => {
@@ -277,13 +168,13 @@ export class Chat {
       this.threadMarks.close();
       this.connection.close();
       this.outbox.close();
-      clearTimeout(this.timer);
+      this.#pace.cancel();
       clearTimeout(this.#importTimer);
       this.listeners.abort();
     });
   }
 
-  #tellWhatWasRead() {
+  tellWhatWasRead() {
     return Promise.all([this.marks.flush(), this.threadMarks.flush()]);
   }
 
@@ -297,26 +188,6 @@ export class Chat {
     const signedIn = signInAgain(why);
     this.renewing = signedIn.catch(() => {});
     return signedIn;
-  }
-
-  /** @param {StorageEvent} e tells what the user has written, sent or taken back in another tab */
-  stored(e) {
-    const what = this.drafts.heard(e);
-    if (!what) {
-      return;
-    }
-    if (what.kind === "unsent" && what.gone) {
-      this.outbox.forget(what.id);
-    } else if (what.kind === "files") {
-      this.attachments.renew(what.id);
-    }
-    if (what.id === this.state.current) {
-      this.conversation.loadDraft();
-    }
-    if (what.kind !== "draft") {
-      this.conversation.show();
-    }
-    this.list.show();
   }
 
   /** @param {import("../messages/timeline.js").Draft} d which the server has now @param {string} room */
@@ -365,7 +236,7 @@ export class Chat {
     if (r.id === state.current && (was.may_enter === false || r.id === this.putOut) && now.may_enter) {
       this.putOut = "";
       this.conversation.tell("");
-      this.enter(r.id);
+      enterRoom(this, r.id);
     } else if (r.id === state.current && was.id && !was.gone && !was.visitor && now.visitor && now.may_enter) {
       this.drafts.setLastRoom(""); // the user has left it, perhaps on another device
       this.open(null);
@@ -429,29 +300,6 @@ export class Chat {
     return "opened";
   }
 
-  async signOut() {
-    if (
-      this.drafts.any() &&
-      !(await sure(say("Some messages are not sent yet and will be lost. Sign out?"), say("Sign out"), {
-        danger: true,
-      }))
-    ) {
-      return;
-    }
-    await this.#tellWhatWasRead();
-    try {
-      await ask("DELETE", "/session");
-    } catch (e) {
-      if (!(e instanceof Refusal) || e.status !== 401) {
-        this.conversation.tell(say("You are still signed in. Try again when the connection is back."));
-        return;
-      }
-    }
-    this.drafts.clear();
-    this.notices.device.unsubscribe().catch(() => {}); // the pool sends nothing more anyway
-    this.end("");
-  }
-
   /** @param {boolean} yes */
   connected(yes) {
     if (!yes || this.view?.classList.contains("lost")) {
@@ -467,7 +315,7 @@ export class Chat {
     }
   }
 
-  /** tidy takes rooms that are gone out of the list. The room that is shown stays, and so do rooms with texts that were not sent. */
+  /** tidy takes rooms that are gone out of the list, except the open room and rooms with unsent texts. */
   tidy() {
     for (const [id, r] of this.state.rooms) {
       const inUse = id === this.state.current || this.frame.shown?.writesTo?.(id);
@@ -480,7 +328,7 @@ export class Chat {
   }
 
   /**
-   * lose takes the messages of a room that the user cannot read out of the page. If it is the one that is shown, the reason stands there.
+   * lose takes the messages of a room that the user cannot read out of the page. The open room shows the reason.
    * @param {string} id @param {string} why
    */
   lose(id, why) {
@@ -497,15 +345,10 @@ export class Chat {
 
   /** draw shows what has happened: at once, or a moment later if the page has just been drawn. */
   draw() {
-    clearTimeout(this.timer);
-    this.#undrawn++;
-    const began = performance.now();
-    const floodRest = this.#undrawn > flood ? Math.min(4 * this.#drawingTook, longestRest) : 0;
-    const wait = this.drawn + Math.max(rest, floodRest) - began;
-    if (wait > 0) {
-      this.timer = setTimeout(() => this.draw(), wait);
-      return;
-    }
+    this.#pace.request();
+  }
+
+  #drawNow() {
     this.notices.read();
     this.list.show();
     if (this.state.current && this.changes.has(this.state.current)) {
@@ -516,13 +359,10 @@ export class Chat {
     }
     this.changes.clear();
     this.removed = false;
-    this.drawn = performance.now();
-    this.#drawingTook = this.drawn - began;
-    this.#undrawn = 0;
   }
 
   /**
-   * changed passes on that messages were corrected, deleted, removed or replaced, to what shows them beside the conversation.
+   * changed tells notifications and views that messages were corrected, deleted, removed or replaced.
    * @param {string} room @param {number[]} messages @param {string} [text] the new one, undefined: there is none
    */
   changed(room, messages, text) {
@@ -606,140 +446,15 @@ export class Chat {
       }
       this.drafts.setLastRoom(id);
       this.list.switcher.remember(id);
-      this.enter(id, sought);
+      enterRoom(this, id, sought);
     }
     this.list.show();
     this.thread.resume();
     this.conversation.open(message, before);
   }
 
-  /** provisioned opens the form that Microsoft's clients lead to: /rooms, for an existing room with its id. */
-  provisioned() {
-    if (location.pathname === "/rooms") {
-      const id = new URLSearchParams(location.search).get("id");
-      history.replaceState(history.state, "", "/" + (id ? "#" + id.toLowerCase() : location.hash));
-      this.#showRoomForm(id?.toLowerCase() ?? null); // the organisation's own page may lead here too
-    }
-  }
-
-  /**
-   * edit lets the user change a room, or create one: on the organisation's own page, if there is one.
-   * @param {string | null} id @param {import("../messages/dividers.js").Field} [field] gets the focus
-   */
-  async edit(id, field) {
-    const ownPage = this.state.me.room_management_url ?? "";
-    if (id === null && /^https?:\/\//iu.test(ownPage)) {
-      window.open(ownPage, "_blank", "noopener,noreferrer");
-    } else {
-      await this.#showRoomForm(id, field);
-    }
-  }
-
-  /** @param {string | null} id @param {import("../messages/dividers.js").Field} [field] */
-  async #showRoomForm(id, field) {
-    try {
-      const unreachable = () => Promise.reject(new Error(say("The server cannot be reached.")));
-      const { editRoom } = await import("../rooms/settings.js").catch(unreachable);
-      const room = await editRoom(this.state.me, id, field);
-      if (room) {
-        this.took(room, true);
-      }
-    } catch (e) {
-      this.conversation.tell(e instanceof Error ? e.message : String(e));
-    }
-  }
-
-  /**
-   * present notes who is in the room that is shown. The server tells it of no other.
-   * @param {string} id @param {import("../server/api.js").Person[]} people
-   */
-  present(id, people) {
-    if (id === this.state.current) {
-      this.state.people.clear();
-      this.state.people.set(id, new Map(people.map((p) => [p.address, p])));
-    }
-  }
-
-  /**
-   * subscribe enters a room, and makes the stream tell who is in it. If the user has opened another room meanwhile, the
-   * requests may have overtaken each other, so that one is asked for again.
-   * @param {string} id
-   * @returns {Promise<{room: import("../server/api.js").Room, people: import("../server/api.js").Person[], members?:
-   *   number}>}
-   */
-  async subscribe(id) {
-    const inside = await ask("POST", `${roomPath(id)}/enter?tab=${this.connection.tab}`);
-    const shown = this.state.current;
-    if (shown && shown !== id) {
-      this.subscribe(shown).catch(() => {}); // its own request reports a refusal
-    }
-    return inside;
-  }
-
-  /** @param {string} id @param {number | null} [message] */
-  async enter(id, message = null) {
-    const fetched = () => (message ? this.state.timeline(id).around(message) : this.state.timeline(id).fill());
-    // The messages of a known room are fetched meanwhile.
-    const early = this.state.rooms.has(id) ? fetched().then(() => this.showRoom(id)) : null;
-    early?.catch(() => {}); // it is awaited below
-    try {
-      const inside = await this.subscribe(id);
-      this.state.setRoom(inside.room);
-      this.memberCounts.set(inside.room, inside.members);
-      if (!this.state.people.has(id)) {
-        this.present(id, inside.people); // until the stream tells it
-      }
-      await (early ?? fetched());
-      await this.state.timeline(id).fill(); // what was posted before this browser heard the room
-    } catch (e) {
-      if (e instanceof Refusal && !e.again && id === this.state.current) {
-        await this.refused(id, e);
-        return;
-      }
-      // Without a connection the next one enters the room again.
-      setTimeout(
-        () => this.connection.connected && id === this.state.current && this.enter(id, this.conversation.sought),
-        retryAfter,
-      );
-    }
-    this.list.show();
-    this.showRoom(id);
-  }
-
-  /**
-   * refused says why the user cannot enter a room, and whom to ask.
-   * @param {string} id @param {Refusal} why
-   */
-  async refused(id, why) {
-    const about = why.status === 404 ? null : await aboutRoom(id);
-    if (id !== this.state.current) {
-      return;
-    }
-    if (about) {
-      this.state.setRoom(about.room);
-      this.list.show();
-      this.conversation.show();
-    }
-    const managers = (about?.members ?? []).flatMap((m) => (m.manager ? m.name : [])).slice(0, 5);
-    const whom =
-      managers.length > 0
-        ? say("Only members may enter this room. Ask {0}.", managers.join(", "))
-        : say("You may not enter this room. Ask an administrator.");
-    const advice = this.state.room?.manager
-      ? say("Only members may enter this room. You manage it: add yourself to its members in the settings.")
-      : whom;
-    this.lose(id, why.status === 403 ? advice : why.message);
-    this.changes.add(id);
-    this.draw();
-  }
-
-  /** @param {string} id */
-  async refill(id) {
-    try {
-      await this.state.timeline(id).fill();
-    } catch {
-      setTimeout(() => this.connection.connected && this.state.timelines.has(id) && this.refill(id), retryAfter);
-    }
-    this.showRoom(id);
+  /** @param {string} id of a room whose missing messages are fetched @returns {Promise<void>} */
+  refill(id) {
+    return refillRoom(this, id);
   }
 }

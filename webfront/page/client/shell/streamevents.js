@@ -2,6 +2,8 @@
 
 import { wear } from "../account/account.js";
 import { fill } from "../base/dom.js";
+import { enterRoom, notePresent } from "./entering.js";
+import { openLinkedRoomForm } from "../rooms/roomform.js";
 import { linkedPlace } from "./navigation.js";
 import { forgetPictures, renewPictures, toast } from "../base/parts.js";
 import { isRead, noteFolded } from "../reading/unread.js";
@@ -85,7 +87,7 @@ export function applyEvent(chat, t) {
       t.people.forEach((p) => chat.state.people.get(t.room)?.delete(p.address));
       break;
     case "people":
-      chat.present(t.room, t.people ?? []);
+      notePresent(chat, t.room, t.people ?? []);
       break;
     case "reactions":
       Object.entries(t.reactions).forEach(([id, all]) => line?.related.reacted(Number(id), all));
@@ -171,7 +173,7 @@ function applyState(chat, t) {
   chat.state.mentions.clear();
   chat.marks.mentioned(t.mentions);
   chat.state.threads.begin(t.followed ?? []);
-  chat.upkeep.check();
+  chat.firstView.then(() => chat.upkeep.check());
   for (const [id, name] of chat.drafts.rooms()) {
     if (!chat.state.rooms.has(id)) {
       // It is removed, or the user had found it by a search: to enter it or to send there tells.
@@ -202,10 +204,11 @@ function applyState(chat, t) {
     } else {
       chat.frame.show(chat.navigation.key);
       chat.conversation.show();
+      chat.noteFirstView();
     }
-    chat.provisioned();
+    openLinkedRoomForm(chat);
   } else {
-    chat.enter(chat.state.current, chat.conversation.sought);
+    enterRoom(chat, chat.state.current, chat.conversation.sought);
   }
   chat.list.show();
   chat.list.offer();

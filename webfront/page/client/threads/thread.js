@@ -77,11 +77,12 @@ export class ThreadPanel {
     this.reader = new ThreadReader(
       chat,
       (thread) => this.#elements(thread),
-      () => this.#load(true),
+      (part) => this.#load(part),
     );
     const { list, viewport, signposts } = this.reader;
     this.keys = new MessageKeys(viewport, () => this.#leaveList());
-    this.earlier = button(say("Show earlier messages"), () => this.#load(true), { class: "earlier" });
+    this.earlier = button(say("Show earlier messages"), () => this.#load("earlier"), { class: "earlier" });
+    this.later = button(say("Show later messages"), () => this.#load("later"), { class: "later" });
     const region = { role: "region", class: "thread", "aria-label": this.name };
     this.view = el("section", region, signposts.above, list, signposts.newest, this.said, this.composer.view);
     this.view.addEventListener("click", (e) => this.#clickedInside(e));
@@ -212,7 +213,7 @@ export class ThreadPanel {
 
   /** @param {Room} room @returns {import("../shell/panel.js").Content} */
   open(room) {
-    this.#thread = new ThreadMessages(this.chat.state.timeline(room.id), this.#asked);
+    this.#thread = new ThreadMessages(this.chat.state.timeline(room.id), this.#asked, this.chat.state.me.address);
     this.reader.open(this.#thread, this.#resumed);
     this.keys.reset();
     fill(this.said);
@@ -245,23 +246,28 @@ export class ThreadPanel {
     }
   }
 
-  /** @param {boolean} [earlier] the replies before those that are shown */
-  async #load(earlier = false) {
+  /** @param {"newest" | "earlier" | "later"} [part] of the replies */
+  async #load(part = "newest") {
+    const earlier = part === "earlier";
     const thread = this.#thread;
     const { draftKey } = this.composer;
-    const focused = document.activeElement === this.earlier;
+    const focused = [this.earlier, this.later].find((more) => more === document.activeElement);
     const firstUnread = this.reader.unreadEarlier().at(0)?.id ?? Infinity;
     try {
-      await thread?.load(earlier, (root, before) =>
-        earlier ? firstUnread < before : this.reader.needs(thread.line.room, root, before),
-      );
+      if (part === "later") {
+        await thread?.loadLater();
+      } else {
+        await thread?.load(earlier, (root, before) =>
+          earlier ? firstUnread < before : this.reader.needs(thread.line.room, root, before),
+        );
+      }
     } catch (e) {
       if (thread === this.#thread) {
         fill(
           this.said,
           e instanceof Error ? e.message : String(e),
           " ",
-          button(say("Try again"), () => this.#load(earlier)),
+          button(say("Try again"), () => this.#load(part)),
         );
       }
       return;
@@ -273,7 +279,7 @@ export class ThreadPanel {
       }
       this.#followRoot(thread.root, draftKey);
       this.chat.showRoom(thread.line.room.id);
-      if (focused && !this.earlier.isConnected) {
+      if (focused && !focused.isConnected) {
         this.reader.list.focus({ preventScroll: true });
       }
     }
@@ -341,6 +347,9 @@ export class ThreadPanel {
       }
       add(m, replies[i - 1]);
     });
+    if (thread.later.length > 0) {
+      all.push(this.later);
+    }
     for (const d of unsent) {
       const view = unsentView(d, line, this.chat.state.me, this.actions);
       view.id = "t" + d.key;
@@ -377,7 +386,7 @@ export class ThreadPanel {
     if (!what.replaces && this.reader.catchingUp) {
       toast(say("Your message goes below the unread ones."));
     } else if (!what.replaces) {
-      this.reader.viewport.toEnd();
+      this.reader.showEnd();
     }
     const folded = what.replaces ? !line.find(what.replaces) : !what.also_in_room;
     const placed = { ...what, foldedUnder: line.room.folds && folded ? this.#asked : undefined };
@@ -387,7 +396,7 @@ export class ThreadPanel {
   /** editLast edits the user's last reply, and reports whether there is one. */
   #editLast() {
     const { room, me } = this.chat.state;
-    if (!this.#thread) {
+    if (!this.#thread || this.#thread.later.length > 0) {
       return false;
     }
     const { replies, unsent } = this.#thread.current();

@@ -1,4 +1,5 @@
-// The messages of one thread. They are read once, and then follow the events of the stream.
+// The messages of one thread. They are read once, and then follow the events of the stream. Of the replies that are
+// far from the user's place, only the ids are kept.
 
 import { ask, roomPath } from "../server/api.js";
 import { isUpTo, Timeline } from "../messages/timeline.js";
@@ -11,7 +12,11 @@ import { isUpTo, Timeline } from "../messages/timeline.js";
  * @typedef {(root: number, before: number) => boolean} Needs whether the replies before one have to be read too
  */
 
-const maxPages = 10; // that are read at once, with 100 replies each
+const perPage = 100; // replies in one answer of the server
+const maxPages = 10; // that are read at once
+const keptReplies = maxPages * perPage; // are left when there are more than maxReplies
+export const maxReplies = 1200;
+export const maxOutlined = 10_000; // replies of which only the ids are kept, before and after the loaded ones
 
 export class ThreadMessages {
   loaded = false;
@@ -20,14 +25,22 @@ export class ThreadMessages {
   followed;
   /** @type {Outlined[]} the replies of others before earlier, if more were needed than are read at once */
   outline = [];
+  /** @type {(Outlined & {canBeUnread: boolean})[]} all replies after the loaded ones */
+  later = [];
+  /** @type {Message[]} those of later that have arrived during a request, whose answer may lack them */
+  #arrivals = [];
   #turn = 0; // an answer to an earlier request may have a text that is removed
   #expiredUntil = ""; // up to this time, the room's timeline may have replies that retention has removed
   #requests = 0; // that are on their way
   /** @type {Timeline} has copies of the messages, and applies edits and removals to them */
   #own;
 
-  /** @param {Timeline} line of the room @param {number} root id of the first message, or of a reply until load */
-  constructor(line, root) {
+  /**
+   * @param {Timeline} line of the room @param {number} root id of the first message, or of a reply until load
+   * @param {string} user the reader's address
+   */
+  constructor(line, root, user) {
+    this.user = user;
     this.line = line;
     this.root = root;
     this.#own = new Timeline(line.room, true);
@@ -40,6 +53,9 @@ export class ThreadMessages {
   async load(earlier = false, needs = () => false) {
     const turn = earlier ? this.#turn : ++this.#turn;
     const newest = this.line.room.last;
+    if (!earlier) {
+      this.#arrivals = [];
+    }
     /** @type {Needs} */
     const goOn = (root, before) => turn === this.#turn && needs(root, before);
     this.#requests++;
@@ -52,6 +68,10 @@ export class ThreadMessages {
       this.#own.messages = this.#own.messages.filter((m) => m.id > newest && !read.has(m.id)); // were heard meanwhile
     }
     this.#own.add(thread.messages);
+    if (!earlier) {
+      this.later = [];
+      this.#arrivals.splice(0).forEach((m) => this.#take(m));
+    }
     this.line.related.read(thread.messages);
     if (thread.replies) {
       this.line.related.replied(thread.root, thread.replies);
@@ -61,6 +81,66 @@ export class ThreadMessages {
     this.earlier = thread.earlier ?? 0;
     this.outline = thread.outline ?? (earlier ? this.outline.filter((m) => m.id < this.earlier) : []);
     this.loaded = true;
+  }
+
+  /** loadLater reads the next page of the replies after the loaded ones. */
+  async loadLater() {
+    const turn = this.#turn;
+    const wanted = this.later.slice(0, perPage).map((m) => m.id);
+    if (wanted.length === 0) {
+      return;
+    }
+    const [first, last] = [wanted[0], Math.max(...wanted)];
+    this.#requests++;
+    const page = await this.#readPages(last + 1, (_, before) => before > first).finally(() => this.#requests--);
+    if (turn === this.#turn) {
+      this.#own.add(page.messages.filter((m) => m.id >= first));
+      this.line.related.read(page.messages);
+      this.later = this.later.filter((m) => m.id > last);
+    }
+  }
+
+  /**
+   * narrow keeps only the ids of the replies that are farthest from one, if too many are loaded.
+   * @param {number} id of the reply that stays in the middle; Infinity keeps the newest ones
+   */
+  narrow(id) {
+    if (this.#requests > 0) {
+      return; // the answer must join the loaded replies without a gap
+    }
+    this.#arrivals = [];
+    const replies = this.#own.messages.filter((m) => m.id !== this.root);
+    if (replies.length <= maxReplies) {
+      return;
+    }
+    const middle = replies.filter((m) => m.id < id).length;
+    const from = Math.max(Math.min(middle - keptReplies / 2, replies.length - keptReplies), 0);
+    const kept = replies.slice(from, from + keptReplies);
+    if (from > 0) {
+      const dropped = this.#outlined(replies.slice(0, from)).filter((m) => m.canBeUnread);
+      this.outline = [...this.outline, ...dropped].slice(-maxOutlined);
+      this.earlier = kept[0].id;
+    }
+    this.later = [...this.#outlined(replies.slice(from + keptReplies)), ...this.later];
+    this.#own.messages = [...this.#own.messages.filter((m) => m.id === this.root), ...kept];
+  }
+
+  /** @param {Message[]} replies */
+  #outlined(replies) {
+    return replies
+      .filter((m) => !m.withdrawn && !m.erased)
+      .map(({ id, version, thread_only, importer, by }) => ({
+        id,
+        version,
+        thread_only,
+        canBeUnread: !importer && by.address !== this.user,
+      }));
+  }
+
+  /** @param {(m: Outlined) => boolean} isGone */
+  #dropOutlined(isGone) {
+    this.outline = this.outline.filter((m) => !isGone(m));
+    this.later = this.later.filter((m) => !isGone(m));
   }
 
   /**
@@ -97,11 +177,11 @@ export class ThreadMessages {
         return false;
       case "removed":
         this.#own.removed(t.messages, t.text, t.spans);
-        this.outline = this.outline.filter((m) => t.text || !t.messages.includes(m.version ?? m.id));
+        this.#dropOutlined((m) => !t.text && t.messages.includes(m.version ?? m.id));
         return this.#requests > 0;
       case "cleared":
         this.#own.messages = [];
-        this.outline = [];
+        this.#dropOutlined(() => true);
         this.earlier = 0;
         return true;
       case "expired": {
@@ -127,9 +207,9 @@ export class ThreadMessages {
 
   /** @param {Message} correction */
   #correctOutline({ id, replaces, withdrawn }) {
-    const reply = this.outline.find((m) => m.id === replaces);
+    const reply = [...this.outline, ...this.later].find((m) => m.id === replaces);
     if (withdrawn) {
-      this.outline = this.outline.filter((m) => m !== reply);
+      this.#dropOutlined((m) => m === reply);
     } else if (reply) {
       reply.version = id;
     }
@@ -137,8 +217,17 @@ export class ThreadMessages {
 
   /** @param {Message} m is added if it belongs to the thread */
   #take(m) {
-    if (m.thread === this.root || this.#has(m.reply_to)) {
+    if (m.thread !== this.root && !this.#has(m.reply_to)) {
+      return;
+    }
+    if (m.id < (this.later[0]?.id ?? Infinity)) {
       this.#own.add([{ ...m }]);
+    } else if (!this.later.some((known) => known.id === m.id)) {
+      const next = this.later.findIndex((known) => known.id > m.id); // the user's own can overtake the stream
+      this.later.splice(next < 0 ? this.later.length : next, 0, ...this.#outlined([m]));
+      if (this.#requests > 0) {
+        this.#arrivals.push(m);
+      }
     }
   }
 
@@ -155,12 +244,12 @@ export class ThreadMessages {
   /** count is the number of replies, with those that are not loaded. */
   get count() {
     const all = this.earlier > 0 ? this.line.related.replies(this.root) : undefined;
-    return all?.count ?? this.current().replies.length;
+    return all?.count ?? this.current().replies.length + this.later.length;
   }
 
   /** current returns what there is to show. The room can have replies before the stream has them. */
   current() {
-    const last = this.#own.messages.reduce((id, m) => Math.max(id, m.id), this.root);
+    const last = this.#own.messages.reduce((id, m) => Math.max(id, m.id), this.later.at(-1)?.id ?? this.root);
     const later = this.line.messages.filter((m) => m.id > last && !m.replaces && !m.hidden);
     later.filter((m) => !isUpTo(m, this.#expiredUntil)).forEach((m) => this.#take(m));
     return {

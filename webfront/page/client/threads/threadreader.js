@@ -5,6 +5,7 @@ import { NewLine } from "../messages/dividers.js";
 import { el, fill, renew } from "../base/dom.js";
 import { AutoScroll } from "../reading/autoscroll.js";
 import { Signposts } from "../reading/signposts.js";
+import { maxOutlined } from "./threadmessages.js";
 import { ThreadPosition } from "./threadposition.js";
 import { isRead, unread } from "../reading/unread.js";
 import { Viewport } from "../reading/viewport.js";
@@ -27,17 +28,19 @@ export class ThreadReader {
   #position = new ThreadPosition();
   /** @type {Anchor | undefined} where the user was before */
   #resumed;
+  /** @type {"" | "unread" | "end"} where the view goes as soon as those replies are loaded */
+  #seeks = "";
   held = false; // replies were marked as unread: they stay so until the user leaves the thread or writes
 
   /**
    * @param {import("../shell/chat.js").Chat} chat
    * @param {(thread: ThreadMessages) => Element[]} elements returns the content of the list
-   * @param {() => Promise<void>} loadEarlier
+   * @param {(part: "newest" | "earlier") => Promise<void>} load
    */
-  constructor(chat, elements, loadEarlier) {
+  constructor(chat, elements, load) {
     this.chat = chat;
     this.elements = elements;
-    this.loadEarlier = loadEarlier;
+    this.load = load;
     this.list = el("div", { class: "messages", tabindex: "0", onscroll: () => this.#read() });
     this.viewport = new Viewport(this.list, "t");
     this.autoScroll = new AutoScroll(this.viewport, () => this.#read());
@@ -57,6 +60,7 @@ export class ThreadReader {
   open(thread, resumed) {
     this.#thread = thread;
     this.#resumed = resumed;
+    this.#seeks = "";
     this.#position = new ThreadPosition();
     this.#position.newFrom = resumed?.newFrom ?? 0;
     this.held = false;
@@ -85,7 +89,7 @@ export class ThreadReader {
 
   /** catchingUp reports whether there are unread replies below the view. */
   get catchingUp() {
-    return this.#outOfView().below.length > 0;
+    return this.#outOfView().below.length + this.#unreadLater().length > 0;
   }
 
   /**
@@ -110,6 +114,7 @@ export class ThreadReader {
       return;
     }
     this.#read(); // what was in view before
+    this.#limitReplies(thread);
     const replies = idsOf(this.#messages().filter((m) => this.#isReplyOfOthers(m)));
     const view = { atEnd: viewport.atEnd, watching: this.#watching };
     const unseen = position.take(replies, this.#unreadReplies(), view, Date.now());
@@ -127,9 +132,34 @@ export class ThreadReader {
       this.chat.conversation.linkFocus.give("thread", list.querySelector("#t" + viewport.anchor?.id));
     }
     if (this.autoScroll.resumes({ visible: this.#visible, watching: userIsWatching(), idle: userIsIdle() })) {
-      viewport.toEnd();
+      this.showEnd();
     }
     this.#read();
+  }
+
+  /** @param {ThreadMessages} thread gives up the replies that are far from the view */
+  #limitReplies(thread) {
+    const { viewport } = this;
+    if (this.#position.placed && !this.#seeks) {
+      thread.narrow(viewport.atEnd ? Infinity : (viewport.anchor?.id ?? Infinity));
+    }
+    viewport.partial = thread.later.length > 0;
+    if (this.#seeks === "end" && !viewport.partial) {
+      this.#seeks = "";
+      viewport.toEnd();
+    } else if (thread.later.length > maxOutlined && !this.#seeks) {
+      this.showEnd();
+    }
+  }
+
+  /** showEnd goes to the newest reply, and loads it if necessary. What it skips stays unread. */
+  showEnd() {
+    if (this.#thread?.later.length) {
+      this.#seeks = "end";
+      this.load("newest");
+    } else {
+      this.viewport.toEnd();
+    }
   }
 
   /** @param {ThreadMessages} thread @param {number} unseen a reply that newer ones push out of the view */
@@ -179,9 +209,13 @@ export class ThreadReader {
     return this.#unreadAmong(this.#messages(), (m) => (m.thread_only ? this.#isReplyOfOthers(m) : !m.importer));
   }
 
-  /** unreadEarlier is unread for the replies that are not loaded. */
+  /** unreadEarlier is unread for the replies before the loaded ones. */
   unreadEarlier() {
     return this.#unreadAmong(this.#thread?.outline ?? [], () => true);
+  }
+
+  #unreadLater() {
+    return this.#unreadAmong(this.#thread?.later ?? [], (m) => m.canBeUnread);
   }
 
   /**
@@ -231,7 +265,7 @@ export class ThreadReader {
     }
     const { above, below } = this.#outOfView();
     signposts.showAbove(above.length + this.unreadEarlier().length);
-    signposts.showBelow(viewport.atEnd, below.length);
+    signposts.showBelow(viewport.atEnd, below.length + this.#unreadLater().length);
     this.newLine.button.hidden = this.#unreadReplies().length === 0;
   }
 
@@ -261,11 +295,14 @@ export class ThreadReader {
   /** readAll marks the whole thread as read, after a click on a button that goes away with that. */
   #readAll() {
     const thread = this.#thread;
-    const newest = [...(thread?.outline ?? []), ...this.#messages().filter((m) => this.#isReplyOfOthers(m))].at(-1);
+    const later = this.#unreadLater();
+    const loaded = this.#messages().filter((m) => this.#isReplyOfOthers(m));
+    const newest = [...(thread?.outline ?? []), ...loaded, ...later].at(-1);
     this.held = false;
     this.chat.marks.held = "";
-    this.#markSeen([...this.unreadEarlier(), ...this.#unread()]);
-    if (thread && newest && this.chat.state.threads.unreadFrom(thread.line.room.id, thread.root) < thread.earlier) {
+    this.#markSeen([...this.unreadEarlier(), ...this.#unread(), ...later]);
+    const hasEarlier = thread && this.chat.state.threads.unreadFrom(thread.line.room.id, thread.root) < thread.earlier;
+    if (thread && newest && (hasEarlier || later.some((m) => m.thread_only))) {
       this.chat.threadMarks.markAsRead(thread.line.room.id, thread.root, newest.id); // also those that are not loaded
     }
     this.draw();
@@ -289,23 +326,25 @@ export class ThreadReader {
   }
 
   #toNewest() {
-    this.viewport.toEnd();
+    this.showEnd();
     this.#readAll();
   }
 
   async #toUnread() {
     const thread = this.#thread;
     if (this.unreadEarlier().length > 0) {
-      await this.loadEarlier();
+      this.#seeks = "unread";
+      await this.load("earlier");
       if (thread !== this.#thread) {
         return;
       }
+      this.#seeks = "";
     }
     const [first] = this.#unreadReplies();
     if (this.#thread && first) {
       this.autoScroll.reset();
       this.#stopAt(this.#thread, first);
-      this.#read();
+      this.draw();
     }
     this.list.focus({ preventScroll: true }); // the button is gone
   }

@@ -8,6 +8,8 @@ import { count as countBadge, ListSection } from "../rooms/listsection.js";
 
 /** @typedef {import("../server/api.js").TopicFeed} TopicFeed */
 
+const halfLine = 8; // letters that fit beside a count, where two topic feeds share a line
+
 /** @param {string} id */
 export const topicFeedAddress = (id) => "#/topicfeed/" + id;
 
@@ -79,7 +81,9 @@ export class TopicFeeds {
     const total = collapsed ? this.all.reduce((sum, feed) => sum + this.#count(feed), 0) : 0;
     this.view.hidden = this.all.length === 0;
     this.#section.showToggle(collapsed, { unread: total, due: total, mentions: 0 });
-    this.#lines = new Map(this.all.map((feed) => [feed.id, this.#line(feed)]));
+    // "High importance" needs a whole line, so it comes first and leaves no gap between two columns.
+    const feeds = [...this.all].sort((a, b) => Number(b.id === "important") - Number(a.id === "important"));
+    this.#lines = new Map(feeds.map((feed) => [feed.id, this.#line(feed)]));
     renew(this.#section.items, ...(collapsed ? [] : this.#lines.values()));
   }
 
@@ -88,6 +92,7 @@ export class TopicFeeds {
     const [href, name, count] = [topicFeedAddress(feed.id), topicFeedName(feed), this.#count(feed)];
     const line = this.#lines.get(feed.id) ?? el("li", {}, el("a", { class: "entry", href }));
     const link = line.children[0];
+    line.classList.toggle("long-name", name.length > halfLine);
     link.classList.toggle("unread", count > 0);
     link.setAttribute("title", name);
     link.setAttribute("aria-description", countText(count));

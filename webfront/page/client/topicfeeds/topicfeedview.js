@@ -7,6 +7,7 @@ import { empty, iconButton, menuButton } from "../base/parts.js";
 import { say } from "../languages/words.js";
 import { excerpt } from "../markup/spans.js";
 import { dialogCoversMessages, onUserReturn, userIsWatching } from "../reading/watching.js";
+import { shownQuery } from "../search/filters.js";
 import { hitView } from "../search/hits.js";
 import { queryWarning, refused } from "../search/search.js";
 import { AnswerBox } from "./answerbox.js";
@@ -218,7 +219,7 @@ export class TopicFeedView {
     this.tools.hidden = !exists;
     this.#earlier.hidden = !exists || list.before === 0;
     this.#retry.hidden = !exists || !error;
-    setText(this.#query, this.#words);
+    setText(this.#query, shownQuery(this.#words, this.chat.state));
     setText(this.#status, exists ? this.#statusText() : "");
     const warning = exists && loaded ? this.#warningText() : "";
     setText(this.#warning, warning);
