@@ -64,16 +64,38 @@ type Number uint32
 // Number returns the number of the account. Only accounts of a Directory have one, planned accounts do not.
 func (u *User) Number() Number { return u.number }
 
+// shareStrings saves the objects of texts that mostly repeat a part of the address.
+func (u *User) shareStrings() {
+	for _, text := range []*string{&u.Info.Email, &u.Secret.Realm} {
+		if before, repeats := strings.CutSuffix(string(u.URI), *text); repeats && *text != "" {
+			*text = string(u.URI[len(before):])
+		}
+	}
+}
+
 // Everyone is the number of event.Everyone.
 const Everyone Ref = 0
 
 // node is a group, unit or domain in the graph. Nodes are immutable.
 type node struct {
-	above     []Ref // itself and everything that contains it, ascending
+	above     []Ref // itself and everything that contains it, ascending; or nil, see inherits
 	near      [fewAbove]Ref
 	principal event.Principal
 	in        []Ref // the groups it is a direct member of; the parent of a unit
 	kids      []Ref // the nodes whose in lists this one, ascending
+}
+
+// inherits reports whether a node has one parent and no children, as most have. It needs no list of what is above it,
+// so changes further up cost nothing for it.
+func (n *node) inherits() bool { return len(n.in) == 1 && len(n.kids) == 0 }
+
+// appendAbove appends a number and those of everything that contains it, in any order.
+func (d *Directory) appendAbove(buf []Ref, r Ref) []Ref {
+	n := d.nodes.get(r)
+	if n.above == nil {
+		buf, n = append(buf, r), d.nodes.get(n.in[0])
+	}
+	return append(buf, n.above...)
 }
 
 // fewAbove is how many numbers a node stores inside itself, so that a rights check reads one cache line for each group
@@ -284,7 +306,7 @@ func (d *Directory) Reach(u *User, buf []Ref) []Ref {
 			buf = append(buf, r)
 			continue
 		}
-		buf = append(buf, d.nodes.get(r).above...)
+		buf = d.appendAbove(buf, r)
 	}
 	return buf
 }
@@ -296,12 +318,13 @@ func (d *Directory) ReachOf(p event.Principal, buf []Ref) []Ref {
 		return d.Reach(u, buf)
 	}
 	buf = append(buf, Everyone)
-	if n := d.node(p); n != nil {
-		buf = append(buf, n.above...)
+	if r, ok := d.refs.Get(p); ok {
+		buf = d.appendAbove(buf, r)
 	}
 	if id, ok := p.Group(); ok {
 		if g := d.groups.Get(id); g != nil && g.Info.Unit != "" {
-			buf = append(buf, d.node(event.UnitPrincipal(g.Info.Unit)).above...)
+			unit, _ := d.refs.Get(event.UnitPrincipal(g.Info.Unit))
+			buf = d.appendAbove(buf, unit)
 		}
 	} else if domain := Domain(p); domain != "" {
 		if r, ok := d.refs.Get(event.DomainPrincipal(domain)); ok {
@@ -380,12 +403,14 @@ func (d *Directory) isNested(r Ref) bool {
 
 // putNode stores a node and updates nested.
 func (d *Directory) putNode(r Ref, n *node) {
-	if len(n.above) <= fewAbove {
+	if n.inherits() {
+		n.above = nil
+	} else if len(n.above) <= fewAbove {
 		k := copy(n.near[:], n.above)
 		n.above = n.near[:k:k]
 	}
 	d.nodes.set(r, n)
-	if is := len(n.above) > 1; is != d.isNested(r) {
+	if is := len(n.in) > 0; is != d.isNested(r) {
 		words := make([]uint64, max(len(d.nested), int(r/64)+1))
 		copy(words, d.nested)
 		words[r/64] ^= 1 << (r % 64)
@@ -433,14 +458,14 @@ func (d *Directory) setIn(r Ref, in []Ref) {
 	for _, p := range in {
 		if _, had := slices.BinarySearch(old.in, p); !had {
 			d.changeKids(p, With, r)
-			gained = union(gained, d.nodes.get(p).above)
+			gained = union(gained, d.Above(p))
 		}
 	}
 	n := d.nodes.get(r) // setIn may have changed it as its own child
 	c := *n
-	c.in = in
+	c.in, c.above = in, d.Above(r)
 	d.nodes.set(r, &c)
-	for _, b := range d.below(r) {
+	for _, b := range d.walk(r, d.kidsWithOwnList) {
 		n := d.nodes.get(b)
 		c := *n
 		if lost { // there may be other ways to what it has lost
@@ -450,6 +475,15 @@ func (d *Directory) setIn(r Ref, in []Ref) {
 		}
 		d.putNode(b, &c)
 	}
+}
+
+func (d *Directory) kidsWithOwnList(n *node) (kids []Ref) {
+	for _, kid := range n.kids {
+		if d.nodes.get(kid).above != nil {
+			kids = append(kids, kid)
+		}
+	}
+	return kids
 }
 
 // union merges two ascending lists into a new one.
@@ -468,7 +502,7 @@ func union(a, b []Ref) []Ref {
 func (d *Directory) changeKids(r Ref, change func([]Ref, Ref) []Ref, kid Ref) {
 	n := d.nodes.get(r)
 	c := *n
-	c.kids = change(n.kids, kid)
+	c.kids, c.above = change(n.kids, kid), d.Above(r)
 	d.nodes.set(r, &c)
 }
 

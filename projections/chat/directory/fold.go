@@ -124,6 +124,7 @@ func (d *Directory) putUser(save table.Saver, old *User, u User) error {
 	if err != nil {
 		return err
 	}
+	u.shareStrings()
 	var was User
 	if old != nil {
 		was = *old

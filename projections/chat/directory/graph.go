@@ -40,6 +40,9 @@ func (d *Directory) InOf(r Ref) []Ref {
 // Above returns a number and those of everything that contains it, ascending.
 func (d *Directory) Above(r Ref) []Ref {
 	n := d.nodes.get(r)
+	if n.above == nil {
+		return With(d.nodes.get(n.in[0]).above, r)
+	}
 	return n.above
 }
 

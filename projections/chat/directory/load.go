@@ -91,6 +91,7 @@ func (d *Directory) Link() error {
 	})
 	d.users.Scan(func(u *User) bool {
 		unit, lives, e := d.place(&u.Info.Unit)
+		u.shareStrings()
 		u.number = d.number()
 		u.in = append(make([]Ref, 0, 8), d.Intern(event.DomainPrincipal(Domain(u.URI))))
 		if lives {
@@ -119,7 +120,9 @@ func (d *Directory) Link() error {
 	}
 	for r := range d.nodes.size {
 		n := d.nodes.get(r)
-		n.above = d.climb(r)
+		if !n.inherits() {
+			n.above = d.climb(r)
+		}
 		d.putNode(r, n)
 	}
 	return nil

@@ -203,23 +203,20 @@ type Effect struct {
 // Effect returns whose rights the plan may change.
 func (p *Plan) Effect() Effect {
 	e := Effect{Changed: slices.Sorted(maps.Keys(p.users)), Through: map[directory.Ref]bool{}}
-	differ := func(before, after []directory.Ref) bool {
-		return !slices.Equal(slices.Sorted(slices.Values(before)), slices.Sorted(slices.Values(after)))
-	}
-	note := func(who event.Principal, before, after []directory.Ref) {
-		if !differ(before, after) {
+	note := func(who event.Principal, before, after []directory.Ref) { // both lists are ascending
+		if slices.Equal(before, after) {
 			return
 		}
 		e.Moved = append(e.Moved, who)
 		for _, r := range before {
-			if !slices.Contains(after, r) {
+			if _, stays := slices.BinarySearch(after, r); !stays {
 				for _, up := range p.above(r) {
 					e.Through[up] = true
 				}
 			}
 		}
 		for _, r := range after {
-			if !slices.Contains(before, r) {
+			if _, had := slices.BinarySearch(before, r); !had {
 				for _, up := range p.climb([]directory.Ref{r}) {
 					e.Through[up] = true
 				}
