@@ -26,15 +26,13 @@ func PositionOf(s *State, device Origin, room event.RoomID) received.Position {
 // people are members of those, so it does not look at the rooms of the user's groups.
 func (s *State) DirectConversations(user event.Principal) iter.Seq[Room] {
 	return func(yield func(Room) bool) {
-		s.state.GrantsOf.From(&state.Grant{Principal: user}, func(g *state.Grant) bool {
-			if g.Principal != user {
-				return false
-			}
+		for g := range s.state.Grants.Of(user) {
 			if s.state.RoomTable.Get(g.Room).Info.Direct == 0 {
-				return true
+				continue
 			}
-			room, _ := s.Room(g.Room)
-			return yield(room)
-		})
+			if room, _ := s.Room(g.Room); !yield(room) {
+				return
+			}
+		}
 	}
 }

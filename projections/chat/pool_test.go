@@ -192,11 +192,10 @@ func derived(s *State) string {
 	s.state.MarksIn.Scan(func(m *Mark) bool { fmt.Fprintln(&b, *m); return true })
 	s.state.MarkCounts.Scan(func(u event.Principal, n int) bool { fmt.Fprintln(&b, u, n); return true })
 	s.state.SettingsIn.Scan(func(p *PublishedSetting) bool { fmt.Fprintln(&b, *p); return true })
-	s.state.GrantsOf.Scan(func(g *state.Grant) bool { fmt.Fprintln(&b, *g); return true })
-	s.state.SessionIndex.Scan(func(x *state.CompactSession) bool {
-		fmt.Fprintln(&b, x.Session())
-		return true
-	})
+	for u := range s.Users() {
+		fmt.Fprintln(&b, slices.Collect(s.state.Grants.Of(u.URI)), slices.Collect(s.SessionsOf(u.URI)))
+	}
+	fmt.Fprintln(&b, s.state.SessionIndex.Len(), s.PeoplePresent(), slices.Collect(s.Sessions()))
 	for node := range s.Nodes() {
 		fmt.Fprintln(&b, node.ID, s.CountSessionsOn(node.ID))
 	}

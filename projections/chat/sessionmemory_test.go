@@ -3,11 +3,11 @@ package chat
 import (
 	"bytes"
 	"fmt"
+	"runtime"
 	"slices"
 	"testing"
 
 	"parley/log/event"
-	"parley/projections/chat/internal/state"
 )
 
 // poolWithSessions returns a state in which each user is in all rooms, on two endpoints. The users join in turns. Each
@@ -26,7 +26,7 @@ func poolWithSessions(t *testing.T, users, rooms int) *State {
 	join := func(room int, endpoint event.Endpoint) {
 		for u := range users {
 			meta := event.Meta{By: benchUser(u), Room: benchRoom(room), Node: "n1"}
-			fold(t, s, meta, &event.Joined{Endpoint: endpoint, Incarnation: 1})
+			fold(t, s, meta, &event.Joined{Endpoint: endpoint + event.Endpoint(fmt.Sprint(u)), Incarnation: 1})
 		}
 	}
 	for r := range rooms {
@@ -38,24 +38,68 @@ func poolWithSessions(t *testing.T, users, rooms int) *State {
 	return s
 }
 
-func TestSessionsOfAClientShareTheirMemory(t *testing.T) {
-	const users, rooms = 5, 8
-	folded, loaded := poolWithSessions(t, users, rooms), NewState()
-	if err := loaded.Load(folded.Rows()); err != nil {
-		t.Fatal(err)
+// The garbage collector must not have an object to mark for each session, role and invitation.
+func TestLinksWithRoomsTakeFewObjects(t *testing.T) {
+	const users, rooms = 500, 24
+	const links = 4 * users * rooms // two sessions, a role and an invitation
+	measure := func(name string, build func() *State) *State {
+		var before, after runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&before)
+		s := build()
+		runtime.GC()
+		runtime.ReadMemStats(&after)
+		objects, size := int64(after.HeapObjects-before.HeapObjects), int64(after.HeapAlloc-before.HeapAlloc)
+		if objects > links/3 || size > 64*links {
+			t.Errorf("%s: %d links and their accounts take %d objects and %d bytes", name, links, objects, size)
+		}
+		return s
 	}
-	for name, s := range map[string]*State{"folded": folded, "loaded": loaded} {
-		clients := map[*event.Principal]bool{}
-		s.state.SessionIndex.Scan(func(x *state.CompactSession) bool {
-			clients[&x.User] = true
-			return true
-		})
-		if sessions := s.state.SessionIndex.Len(); sessions != 2*users*rooms || len(clients) != 2*users {
-			t.Errorf("%s: %d sessions have %d clients, want %d", name, sessions, len(clients), 2*users)
+	folded := measure("folded", func() *State {
+		s := poolWithSessions(t, users, rooms)
+		inviteAllAsMembers(t, s)
+		return s
+	})
+	loaded := measure("loaded", func() *State {
+		s := NewState()
+		if err := s.Load(folded.Rows()); err != nil {
+			t.Fatal(err)
+		}
+		return s
+	})
+	if loaded.Hash() != folded.Hash() {
+		t.Error("the loaded state differs")
+	}
+}
+
+func inviteAllAsMembers(t *testing.T, s *State) {
+	for n, room := range slices.Collect(s.Rooms()) {
+		changed, invited := &event.RoomChanged{Info: room.Info}, &event.Invited{}
+		for u := range s.Users() {
+			changed.Access = append(changed.Access, event.Access{Principal: u.URI, Role: event.RoleMember})
+			invited.Invitations = append(invited.Invitations, event.Invitation{User: u.URI, ID: uint64(n + 1)})
+		}
+		fold(t, s, event.Meta{Room: room.ID}, changed)
+		fold(t, s, event.Meta{Room: room.ID}, invited)
+	}
+}
+
+// Counters of sessions are changed in place, but only until the next clone.
+func TestPartsLeaveClonesAlone(t *testing.T) {
+	const users = 5
+	first := poolWithSessions(t, users, 1)
+	second, third := first.Clone(), first.Clone()
+	for _, s := range []*State{first, second} {
+		for _, endpoint := range []event.Endpoint{"desk0", "phone0"} {
+			fold(t, s, event.Meta{By: benchUser(0), Room: benchRoom(0), Node: "n1"}, &event.Parted{Endpoint: endpoint})
 		}
 	}
-	if !slices.Equal(slices.Collect(folded.Sessions()), slices.Collect(loaded.Sessions())) {
-		t.Error("the loaded sessions differ")
+	for s, want := range map[*State]int{first: users - 1, second: users - 1, third: users} {
+		room, _ := s.Room(benchRoom(0))
+		got := [3]int{room.Participants, s.PeoplePresent(), s.CountSessionsOn("n1")}
+		if got != [3]int{want, want, 2 * want} {
+			t.Errorf("participants, people and sessions are %v, want %d people with two sessions each", got, want)
+		}
 	}
 }
 
@@ -63,6 +107,7 @@ func TestSessionsOfAClientShareTheirMemory(t *testing.T) {
 func TestRowsAreScannedWithLittleGarbage(t *testing.T) {
 	const users, rooms = 100, 20
 	s := poolWithSessions(t, users, rooms)
+	inviteAllAsMembers(t, s)
 	var kept, copied [][]byte
 	for key, value := range s.RowsToRead() {
 		kept = append(kept, key, value)

@@ -34,37 +34,15 @@ type inbox struct {
 
 // Box has all invitations. It is a copy-on-write value: Copy takes O(1).
 type Box struct {
-	rows    table.Tupled[Invitation]
-	byRoom  table.Index[Invitation] // derived
-	inboxes table.Keyed[event.Principal, inbox]
-}
-
-const skipScheme = len("sip:")
-
-func (i *Invitation) userHint() uint64 { return table.Hint(string(i.User), skipScheme) }
-func (i *Invitation) roomHint() uint64 { return table.Hint(string(i.Room), 0) }
-func (i *Invitation) parts() []string  { return []string{string(i.User), string(i.Room)} }
-
-func byUser(a, b *Invitation) bool {
-	if a.User != b.User {
-		return a.User < b.User
-	}
-	return a.Room < b.Room
-}
-
-func byRoom(a, b *Invitation) bool {
-	if a.Room != b.Room {
-		return a.Room < b.Room
-	}
-	return a.User < b.User
+	rows    invitationTable
+	inboxes table.Unordered[event.Principal, inbox]
 }
 
 // NewBox returns an empty box. The arguments are the row prefixes of its two tables.
 func NewBox(rows, inboxes byte) Box {
 	return Box{
-		rows:    table.NewTupled(rows, (*Invitation).userHint, byUser, (*Invitation).parts, (*Invitation).code),
-		byRoom:  table.NewIndex((*Invitation).roomHint, byRoom),
-		inboxes: table.NewKeyed(inboxes, skipScheme, func(i *inbox) event.Principal { return i.user }, (*inbox).code),
+		rows:    invitationTable{table.NewRelation[link](nil), rows},
+		inboxes: table.NewUnordered(inboxes, func(i *inbox) event.Principal { return i.user }, (*inbox).code),
 	}
 }
 
@@ -72,22 +50,21 @@ func NewBox(rows, inboxes byte) Box {
 func (b *Box) Rows() (rows, inboxes table.Rows) { return b.rows, b.inboxes }
 
 // Copy returns an independent copy in O(1). Only the owner of b may call it.
-func (b *Box) Copy() Box { return Box{table.Copy(b.rows), table.Copy(b.byRoom), table.Copy(b.inboxes)} }
+func (b *Box) Copy() Box {
+	return Box{invitationTable{table.Copy(b.rows.links), b.rows.prefix}, table.Copy(b.inboxes)}
+}
 
-// Link builds what is derived, after the rows are loaded. room and user may replace a string by an equal one that is
-// shared; each is called with equal strings in a row.
+// Link saves memory after the rows are loaded. room and user may replace a string by an equal one that is shared.
 func (b *Box) Link(room func(*event.RoomID), user func(*event.Principal)) {
-	all := make([]*Invitation, 0, b.rows.Len())
-	b.rows.Scan(func(i *Invitation) bool {
-		user(&i.User)
-		all = append(all, i)
-		return true
-	})
-	b.byRoom.Fill(all, func(i *Invitation) { room(&i.Room) })
+	b.rows.links.ShareStrings(user, room)
+	for _, box := range b.inboxes.Sorted() {
+		user(&box.user)
+		b.inboxes.Put(nil, box) // the table keeps the key too
+	}
 }
 
 // Len returns how many invitations there are.
-func (b *Box) Len() int { return b.rows.Len() }
+func (b *Box) Len() int { return b.rows.links.Len() }
 
 // Next returns the number of the next invitation of a user.
 func (b *Box) Next(user event.Principal) uint64 { return b.inbox(user).last + 1 }
@@ -100,11 +77,11 @@ func (b *Box) Last(user event.Principal) (last, read uint64) {
 
 // Of returns the invitations of a user above a number, in the order of their numbers.
 func (b *Box) Of(user event.Principal, above uint64) (out []Invitation) {
-	b.rows.From(&Invitation{User: user}, func(i *Invitation) bool {
-		if i.User == user && i.ID > above {
-			out = append(out, *i)
+	b.rows.links.UnsortedOf(user, func(room event.RoomID, l link) bool {
+		if l.id > above {
+			out = append(out, l.invitation(user, room))
 		}
-		return i.User == user
+		return true
 	})
 	slices.SortFunc(out, func(x, y Invitation) int { return cmp.Compare(x.ID, y.ID) })
 	return out
@@ -112,11 +89,7 @@ func (b *Box) Of(user event.Principal, above uint64) (out []Invitation) {
 
 // Has reports whether a user has an invitation to a room.
 func (b *Box) Has(user event.Principal, room event.RoomID) (has bool) {
-	b.rows.From(&Invitation{User: user, Room: room}, func(i *Invitation) bool {
-		has = i.User == user && i.Room == room
-		return false
-	})
-	return has
+	return len(b.rows.links.Between(user, room)) > 0
 }
 
 func (b *Box) inbox(user event.Principal) inbox {
@@ -138,41 +111,31 @@ func (b *Box) Invite(v *event.Invited, room event.RoomID, at event.Time, share f
 			return fmt.Errorf("invitation %d of %s is not the next one, %d", i.ID, i.User, next)
 		}
 	}
-	for n := range v.Invitations {
-		i := &Invitation{User: v.Invitations[n].User, Room: room, ID: v.Invitations[n].ID, At: at}
-		share(i)
-		box := b.inbox(i.User)
+	i := &Invitation{Room: room, At: at}
+	for n, invited := range v.Invitations {
+		box := b.inbox(invited.User)
+		i.User, i.ID = box.user, invited.ID
+		if n == 0 || box.last == 0 { // otherwise both strings are shared already
+			share(i)
+		}
 		box.user, box.last = i.User, i.ID
 		b.inboxes.Put(save, &box)
-		b.byRoom.Remove(i)
-		b.rows.Put(save, i)
-		b.byRoom.Set(i)
-		b.bound(i.User, save)
+		b.rows.put(save, *i)
+		if b.rows.links.CountOf(i.User) > PerUser {
+			b.rows.drop(save, b.oldest(i.User))
+		}
 	}
 	return nil
 }
 
-// bound drops the oldest invitation of a user who has too many.
-func (b *Box) bound(user event.Principal, save table.Saver) {
-	n := 0
-	var oldest *Invitation
-	b.rows.From(&Invitation{User: user}, func(i *Invitation) bool {
-		if i.User != user {
-			return false
-		}
-		if n++; oldest == nil || i.ID < oldest.ID {
-			oldest = i
+func (b *Box) oldest(user event.Principal) (oldest Invitation) {
+	b.rows.links.UnsortedOf(user, func(room event.RoomID, l link) bool {
+		if oldest.ID == 0 || l.id < oldest.ID {
+			oldest = l.invitation(user, room)
 		}
 		return true
 	})
-	if n > PerUser {
-		b.drop(oldest, save)
-	}
-}
-
-func (b *Box) drop(i *Invitation, save table.Saver) {
-	b.rows.Drop(save, i)
-	b.byRoom.Remove(i)
+	return oldest
 }
 
 // Read records up to which number a user has seen the invitations.
@@ -188,16 +151,20 @@ func (b *Box) Read(user event.Principal, upTo uint64, save table.Saver) error {
 
 // DropRoom removes the invitations to a removed room.
 func (b *Box) DropRoom(room event.RoomID, save table.Saver) {
-	gone := table.While(b.byRoom.From, &Invitation{Room: room}, func(i *Invitation) bool { return i.Room == room })
+	var gone []Invitation
+	b.rows.links.In(room, func(user event.Principal, l link) bool {
+		gone = append(gone, l.invitation(user, room))
+		return true
+	})
 	for _, i := range gone {
-		b.drop(i, save)
+		b.rows.drop(save, i)
 	}
 }
 
 // DropUser removes the invitations and counters of a removed account.
 func (b *Box) DropUser(user event.Principal, save table.Saver) {
 	for _, i := range b.Of(user, 0) {
-		b.drop(&i, save)
+		b.rows.drop(save, i)
 	}
 	b.inboxes.Remove(save, user)
 }
@@ -209,8 +176,7 @@ func (b *Box) Rename(from, to event.Principal, save table.Saver) {
 	b.DropUser(to, save) // an address can have been invited before it had an account
 	for _, i := range all {
 		i.User = to
-		b.rows.Put(save, &i)
-		b.byRoom.Set(&i)
+		b.rows.put(save, i)
 	}
 	if box.user = to; box.last != 0 {
 		b.inboxes.Put(save, &box)

@@ -20,9 +20,6 @@ func EachIn(buffer *Buffer, t Rows, yield func(key, value []byte) bool) bool {
 
 // Hash finds a row by the hash of its key, next to a table that keeps the rows in order. It needs fewer cache misses
 // than an ordered tree. A copy takes O(1) and shares what neither copy changes (docs/develop/decisions/0002).
-//
-// Hash is a trie with four bits of the hash at each level. Rows with equal hashes share a list, so finding them is only
-// slower.
 type Hash = table.Hash
 
 // HashText returns a hash of a string, eight bytes at a time. Somebody who produces equal hashes only makes lookups

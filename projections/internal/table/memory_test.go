@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The indexes of sessions, roles and invitations have millions of rows in a large pool.
+// The indexes of read markers can have millions of rows in a large pool.
 func TestIndexWastesLittleMemory(t *testing.T) {
 	type session struct{ user, room uint64 }
 	const users, rooms, most = 5000, 16, 30 // an entry has 16 bytes

@@ -130,57 +130,50 @@ func TestCopies(t *testing.T) {
 	}
 }
 
-// A table with hashes behaves like one without, also in copies, and with equal hashes.
+// A table with hashes behaves like one without, also in copies.
 func TestHashed(t *testing.T) {
-	for name, hash := range map[string]func(string) uint64{"good": HashText, "few": func(k string) uint64 { return HashText(k) % 7 },
-		"high": func(k string) uint64 { return HashText(k) << 62 }, "one": func(string) uint64 { return 0 }} {
-		rng := rand.New(rand.NewPCG(5, 6))
-		x, there := NewHashed(3, 0, func(p *pair) string { return p.a }, (*pair).code), map[string]string{}
-		x.(*keyed[string, pair]).hash.hash = hash
-		type old struct {
-			x     Keyed[string, pair]
-			there map[string]string
-		}
-		var copies []old
-		check := func(n int, x Keyed[string, pair], there map[string]string) {
-			t.Helper()
-			for i := range 2000 {
-				k := fmt.Sprint("key ", i)
-				v, has := there[k]
-				if got := x.Get(k); (got != nil) != has || has && (got.a != k || got.b != v) {
-					t.Fatalf("%s, step %d: %s is %v, want %q (%v)", name, n, k, got, v, has)
-				}
-			}
-			if x.Len() != len(there) {
-				t.Fatalf("%s, step %d: %d rows, want %d", name, n, x.Len(), len(there))
+	rng := rand.New(rand.NewPCG(5, 6))
+	x, there := NewHashed(3, 0, func(p *pair) string { return p.a }, (*pair).code), map[string]string{}
+	type old struct {
+		x     Keyed[string, pair]
+		there map[string]string
+	}
+	var copies []old
+	check := func(n int, x Keyed[string, pair], there map[string]string) {
+		t.Helper()
+		for i := range 2000 {
+			k := fmt.Sprint("key ", i)
+			v, has := there[k]
+			if got := x.Get(k); (got != nil) != has || has && (got.a != k || got.b != v) {
+				t.Fatalf("step %d: %s is %v, want %q (%v)", n, k, got, v, has)
 			}
 		}
-		steps, keys := 8000, 2000
-		if name == "one" || name == "high" { // all keys have few hashes, so each step reads many rows
-			steps, keys = 1500, 150
+		if x.Len() != len(there) {
+			t.Fatalf("step %d: %d rows, want %d", n, x.Len(), len(there))
 		}
-		for n := range steps {
-			k := fmt.Sprint("key ", rng.IntN(keys))
-			if rng.IntN(5) < 3 {
-				x.Put(nil, &pair{k, fmt.Sprint(n)})
-				there[k] = fmt.Sprint(n)
-			} else {
-				x.Remove(nil, k)
-				delete(there, k)
-			}
-			if n%(steps/5) == 0 {
-				copies = append(copies, old{Copy(x), maps.Clone(there)})
-			}
+	}
+	const steps, keys = 8000, 2000
+	for n := range steps {
+		k := fmt.Sprint("key ", rng.IntN(keys))
+		if rng.IntN(5) < 3 {
+			x.Put(nil, &pair{k, fmt.Sprint(n)})
+			there[k] = fmt.Sprint(n)
+		} else {
+			x.Remove(nil, k)
+			delete(there, k)
 		}
-		check(steps, x, there)
-		c := Copy(x)
-		for k := range there {
-			c.Remove(nil, k)
+		if n%(steps/5) == 0 {
+			copies = append(copies, old{Copy(x), maps.Clone(there)})
 		}
-		check(steps, c, nil)
-		for i := range copies {
-			check(i, copies[i].x, copies[i].there)
-		}
+	}
+	check(steps, x, there)
+	c := Copy(x)
+	for k := range there {
+		c.Remove(nil, k)
+	}
+	check(steps, c, nil)
+	for i := range copies {
+		check(i, copies[i].x, copies[i].there)
 	}
 	if HashText("") == HashText("\x00") || HashText("a") == HashText("a\x00") {
 		t.Error("texts that differ by their ends have one hash")

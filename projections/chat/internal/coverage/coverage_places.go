@@ -287,12 +287,9 @@ func membersOf(s *state.State, room event.RoomID) (people []event.Principal) {
 
 // roomsGivenTo returns the rooms in which an account has a role of its own, even if their category keeps it out.
 func roomsGivenTo(s *state.State, user event.Principal) (rooms []event.RoomID) {
-	s.GrantsOf.From(&state.Grant{Principal: user}, func(g *state.Grant) bool {
-		if g.Principal == user {
-			rooms = append(rooms, g.Room)
-		}
-		return g.Principal == user
-	})
+	for g := range s.Grants.Of(user) {
+		rooms = append(rooms, g.Room)
+	}
 	return rooms
 }
 

@@ -70,18 +70,15 @@ type Losing struct {
 	S     *state.State
 	P     *plan.Plan
 	After map[event.Principal]*state.User // as planned; nil: removed
-	out   []*state.CompactSession
+	out   []state.Session
 }
 
 // Sessions returns the collected sessions without duplicates.
-func (l *Losing) Sessions() (out []state.Session) {
-	slices.SortFunc(l.out, func(a, b *state.CompactSession) int {
+func (l *Losing) Sessions() []state.Session {
+	slices.SortFunc(l.out, func(a, b state.Session) int {
 		return cmp.Or(cmp.Compare(a.Room, b.Room), cmp.Compare(a.User, b.User), cmp.Compare(a.Endpoint, b.Endpoint), cmp.Compare(a.Node, b.Node))
 	})
-	for _, x := range slices.Compact(l.out) { // an account may be both changed and moved
-		out = append(out, x.Session())
-	}
-	return out
+	return slices.Compact(l.out) // an account may be both changed and moved
 }
 
 func (l *Losing) OfUsers(users []event.Principal) {
@@ -92,20 +89,20 @@ func (l *Losing) OfUsers(users []event.Principal) {
 
 func (l *Losing) InRooms(rooms []event.RoomID) {
 	for _, room := range rooms {
-		for x := range l.S.OpenIn(l.S.Tallies.Get(room)) {
+		for x := range l.S.SessionsIn(room) {
 			l.look(x)
 		}
 	}
 }
 
 func (l *Losing) ofUser(u event.Principal) {
-	for x := range l.S.CompactSessionsOf(u) {
+	for x := range l.S.SessionsOf(u) {
 		l.look(x)
 	}
 }
 
-func (l *Losing) look(x *state.CompactSession) {
-	if l.S.Over(x) || l.P.After(x.User) != x.User { // a rename ends all sessions
+func (l *Losing) look(x state.Session) {
+	if l.P.After(x.User) != x.User { // a rename ends all sessions
 		return
 	}
 	u, known := l.After[x.User]
@@ -143,12 +140,9 @@ func RoomsThrough(s *state.State, through map[directory.Ref]bool) (rooms []event
 			continue // new, so no room refers to it
 		}
 		p := s.Dir.Principal(r)
-		s.GrantsOf.From(&state.Grant{Principal: p}, func(g *state.Grant) bool {
-			if g.Principal == p {
-				found[g.Room] = true
-			}
-			return g.Principal == p
-		})
+		for g := range s.Grants.Of(p) {
+			found[g.Room] = true
+		}
 	}
 	concerned := map[event.CategoryID]bool{}
 	s.CategoryTable.Scan(func(g *state.CategoryRow) bool {

@@ -8,7 +8,6 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
-	"parley/projections/internal/table"
 )
 
 // RoleEdit changes who has a role in a room. First all principals lose it if All is set, then those in Remove lose it,
@@ -55,56 +54,18 @@ func (s *State) EditRoles(room event.RoomID, edits []RoleEdit) []event.Access {
 	return EditRoles(s.Access(room), edits)
 }
 
-// Grant gives a principal roles in a room.
-type Grant struct {
-	Room      event.RoomID    `wire:"1"`
-	Principal event.Principal `wire:"2"`
-	role      event.Role      `wire:"3"`
-	after     uint64          `wire:"4"` // id of the newest message when the principal became a member
-}
-
-func (g *Grant) hint() uint64 { return table.Hint(string(g.Room), 0) }
-
-func (g *Grant) userHint() uint64 { return table.Hint(string(g.Principal), skipScheme) }
-
-func (g *Grant) parts() []string { return []string{string(g.Room), string(g.Principal)} }
-
-func grantsByRoom(a, b *Grant) bool {
-	if a.Room != b.Room {
-		return a.Room < b.Room
-	}
-	return a.Principal < b.Principal
-}
-
-func grantsByPrincipal(a, b *Grant) bool {
-	if a.Principal != b.Principal {
-		return a.Principal < b.Principal
-	}
-	return a.Room < b.Room
-}
-
-// shareGrant replaces the strings of a grant by equal ones of the state, to save memory.
-func (s *State) shareGrant(g *Grant) {
-	if r := s.RoomTable.Get(g.Room); r != nil {
-		g.Room = r.ID
-	}
-	if u := s.Dir.User(g.Principal); u != nil {
-		g.Principal = u.URI
-	}
-}
-
 // Access returns the roles that are given in a room, by principal.
 func (s *State) Access(room event.RoomID) iter.Seq[event.Access] {
 	return func(yield func(event.Access) bool) {
-		s.Grants.From(&Grant{Room: room}, func(g *Grant) bool {
-			return g.Room == room && yield(event.Access{Principal: g.Principal, Role: g.role})
+		s.Grants.links.In(room, func(p event.Principal, l grantLink) bool {
+			return yield(event.Access{Principal: p, Role: l.role})
 		})
 	}
 }
 
 // dropRoles takes all roles in all rooms from a principal.
 func (s *State) dropRoles(p event.Principal, save Saver) {
-	for _, g := range table.While(s.GrantsOf.From, &Grant{Principal: p}, func(g *Grant) bool { return g.Principal == p }) {
+	for _, g := range slices.Collect(s.Grants.Of(p)) {
 		s.setRoles(save, g.Room, []event.Access{{Principal: p}})
 	}
 }
@@ -146,10 +107,7 @@ func (s *State) Role(room event.RoomID, p event.Principal) event.Role {
 	if u := s.Dir.User(p); listed(u) {
 		return r.access.Own.Role(u.Number())
 	}
-	if g := s.Grants.Get(&Grant{Room: room, Principal: p}); g != nil {
-		return g.role
-	}
-	return 0
+	return s.Grants.get(room, p).role
 }
 
 // SharedIn returns a copy of the shared grants of a room. It is empty for a room that does not exist yet.
@@ -167,60 +125,49 @@ func (s *State) setRoles(save Saver, room event.RoomID, list []event.Access) {
 	}
 	r := *s.RoomTable.Get(room)
 	r.access = r.access.edit()
+	lastMessage := s.LastMessage(room)
 	for _, a := range list {
-		g := &Grant{Room: r.ID, Principal: a.Principal, role: a.Role}
-		old := s.Grants.Get(g)
-		switch {
-		case old == nil && a.Role == 0 || old != nil && old.role == a.Role:
+		g := s.Grants.get(r.ID, a.Principal)
+		if g.role == a.Role {
 			continue
-		case old != nil && old.role&event.RoleMember != 0:
-			g.after = old.after
-		default:
-			g.after = s.LastMessage(room)
 		}
-		if a.Role != 0 {
-			s.shareGrant(g)
-			s.Grants.Put(save, g)
-			s.GrantsOf.Set(g)
+		if g.role&event.RoleMember == 0 {
+			g.after = lastMessage
+		}
+		if u := s.Dir.User(g.Principal); u != nil {
+			g.Principal = u.URI // rows share the string
+		}
+		g.role = a.Role
+		if g.role != 0 {
+			s.Grants.put(save, g)
 		} else {
-			s.Grants.Drop(save, g)
-			s.GrantsOf.Remove(g)
+			s.Grants.drop(save, g)
 		}
 		s.note(&r.access, a.Principal, a.Role)
 	}
 	s.RoomTable.Put(nil, &r) // roles are not saved in the row of the room
 }
 
-// linkGrants builds the access lists and the index from the loaded grants.
+// linkGrants builds the access lists from the loaded grants.
 func (s *State) linkGrants() {
-	room, user := s.roomText(), s.userText()
-	all := make([]*Grant, 0, s.Grants.Len())
-	s.Grants.Scan(func(g *Grant) bool {
-		room(&g.Room)
-		all = append(all, g)
+	s.Grants.links.ShareStrings(s.userText(), s.roomText())
+	var list []event.Access
+	s.RoomTable.Scan(func(r *Room) bool { // in place: the state is not shared while it loads
+		list = slices.AppendSeq(list[:0], s.Access(r.ID))
+		if len(list) > 0 {
+			r.access.Own.Fit(len(list))
+		}
+		for _, a := range list {
+			s.note(&r.access, a.Principal, a.Role)
+		}
+		r.access.Shared.List = slices.Clip(r.access.Shared.List)
 		return true
 	})
-	s.GrantsOf.Fill(all, func(g *Grant) { user(&g.Principal) })
-	for len(all) > 0 { // room by room
-		n := 1
-		for n < len(all) && all[n].Room == all[0].Room {
-			n++
-		}
-		if r := s.RoomTable.Get(all[0].Room); r != nil { // in place: the state is not shared while it loads
-			r.access.Own.Fit(n)
-			for _, g := range all[:n] {
-				s.note(&r.access, g.Principal, g.role)
-			}
-			r.access.Shared.List = slices.Clip(r.access.Shared.List)
-		}
-		all = all[n:]
-	}
 }
 
 // noteAccount enters the roles that were given to a principal before its account existed into the access lists.
 func (s *State) noteAccount(u *User) {
-	given := table.While(s.GrantsOf.From, &Grant{Principal: u.URI}, func(g *Grant) bool { return g.Principal == u.URI })
-	for _, g := range given {
+	for g := range s.Grants.Of(u.URI) {
 		if r := s.RoomTable.Get(g.Room); r != nil && listed(u) {
 			c := *r
 			c.access = r.access.edit()

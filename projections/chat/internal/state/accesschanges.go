@@ -15,7 +15,7 @@ type accessBefore struct {
 
 	room     *Room
 	category *CategoryRow
-	grants   []*Grant
+	grants   []Grant
 }
 
 // beforeAccessChange prepares foldAccessChange. The event has not been checked yet.
@@ -35,12 +35,7 @@ func (s *State) beforeAccessChange(e *event.Envelope) (before accessBefore) {
 	case *event.GroupRemoved:
 		group := event.GroupPrincipal(v.Group)
 		before = s.watchMove([]event.Principal{group}, group)
-		s.GrantsOf.From(&Grant{Principal: group}, func(g *Grant) bool {
-			if g.Principal == group {
-				before.grants = append(before.grants, g)
-			}
-			return g.Principal == group
-		})
+		before.grants = slices.Collect(s.Grants.Of(group))
 	case *event.UnitChanged:
 		if old := s.Dir.Unit(v.Unit); old != nil && old.Info.Parent != v.Info.Parent {
 			return s.watchMove([]event.Principal{event.UnitPrincipal(v.Unit)},
@@ -51,7 +46,7 @@ func (s *State) beforeAccessChange(e *event.Envelope) (before accessBefore) {
 	case *event.RoomChanged:
 		before.room = s.RoomTable.Get(e.Room)
 		for _, a := range v.Access {
-			if g := s.Grants.Get(&Grant{Room: e.Room, Principal: a.Principal}); g != nil {
+			if g := s.Grants.get(e.Room, a.Principal); g.role != 0 {
 				before.grants = append(before.grants, g)
 			}
 		}
@@ -121,11 +116,7 @@ func (s *State) decisiveAbove(places []event.Principal) []event.Principal {
 
 // decidesAccess reports whether a collective is a side of a barrier, or a room or a category has ever named it.
 func (s *State) decidesAccess(p event.Principal) bool {
-	named := s.accessHistories.Get(string(p)) != nil || len(s.WallsNaming(p)) > 0
-	s.GrantsOf.From(&Grant{Principal: p}, func(g *Grant) bool {
-		named = named || g.Principal == p
-		return false
-	})
+	named := s.accessHistories.Get(string(p)) != nil || len(s.WallsNaming(p)) > 0 || s.Grants.hasAny(p)
 	if ref, known := s.Dir.Find(p); known && !named {
 		s.CategoryTable.Scan(func(c *CategoryRow) bool {
 			named = c.Allowed.lists(ref) || c.Denied.lists(ref)
@@ -256,10 +247,10 @@ func (s *State) noteRoomChange(save Saver, old *Room) {
 }
 
 // noteEndedGrant remembers a role if it has ended, because its people may go on reading by another one.
-func (s *State) noteEndedGrant(save Saver, old *Grant) {
+func (s *State) noteEndedGrant(save Saver, old Grant) {
 	reading, last := readingRoles(s.RoomTable.Get(old.Room)), s.LastMessage(old.Room)
-	now := s.Grants.Get(old)
-	goesOn := now != nil && now.role&reading != 0 && now.after == old.after
+	now := s.Grants.get(old.Room, old.Principal)
+	goesOn := now.role&reading != 0 && now.after == old.after
 	if goesOn || old.role&reading == 0 || old.after == last {
 		return
 	}

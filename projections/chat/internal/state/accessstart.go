@@ -40,10 +40,7 @@ func (s *State) newestWithoutAccess(room event.RoomID, user event.Principal, fro
 		return 0
 	}
 	if r.access.Gate.direct { // all of it is addressed to the user
-		if g := s.Grants.Get(&Grant{Room: room, Principal: user}); g != nil {
-			return g.after
-		}
-		return 0
+		return s.Grants.get(room, user).after
 	}
 	p := pastAccess{s: s, room: r, user: u, last: last, message: last, roles: readingRoles(r),
 		ofUser: s.historyOf(string(user)), ofRoom: s.historyOf(roomSubject(room))}
@@ -183,8 +180,8 @@ func (p *pastAccess) wasInside(collective event.Principal, in []directory.Ref) b
 }
 
 func (p *pastAccess) wasGranted(to event.Principal) bool {
-	g := p.s.Grants.Get(&Grant{Room: p.room.ID, Principal: to})
-	return g != nil && g.role&p.roles != 0 && p.isAfter(g.after)
+	g := p.s.Grants.get(p.room.ID, to)
+	return g.role&p.roles != 0 && p.isAfter(g.after)
 }
 
 func (p *pastAccess) hadRole(in []directory.Ref) bool {

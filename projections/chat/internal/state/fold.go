@@ -114,8 +114,8 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 	case *event.Joined:
 		return s.joined(e, v, save)
 	case *event.Parted:
-		x := s.FindSession(e.Room, e.By, v.Endpoint, e.Node)
-		if x == nil {
+		x, open := s.FindSession(e.Room, e.By, v.Endpoint, e.Node)
+		if !open {
 			return contradiction("%s is not in room %s on endpoint %q of node %s", e.By, e.Room, v.Endpoint, e.Node)
 		}
 		s.noteLiveSent(save, x)

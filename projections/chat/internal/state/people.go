@@ -6,7 +6,6 @@ import (
 	"parley/log/event"
 	"parley/projections/chat/directory/plan"
 	"parley/projections/internal/people"
-	"parley/projections/internal/table"
 )
 
 // A person is not an address. The tables of the state go by the present address, and a rename moves their rows. Events and
@@ -94,20 +93,14 @@ func (s *State) userRenamed(e *event.Envelope, v *event.UserRenamed, save Saver)
 
 // moveRoles leaves the access lists as they are, because they go by the account's number.
 func (s *State) moveRoles(save Saver, from, to event.Principal) {
-	given := s.GrantsOf.From
-	early := table.While(given, &Grant{Principal: to}, func(g *Grant) bool { return g.Principal == to }) // before an account had the address
-	for _, old := range table.While(given, &Grant{Principal: from}, func(g *Grant) bool { return g.Principal == from }) {
-		g := *old
-		s.Grants.Drop(save, old)
-		s.GrantsOf.Remove(old)
+	hadRoles := s.Grants.hasAny(to) // before an account had the address
+	for _, g := range slices.Collect(s.Grants.Of(from)) {
+		s.Grants.drop(save, g)
 		g.Principal = to
-		if has := s.Grants.Get(&g); has != nil {
-			g.role |= has.role
-		}
-		s.Grants.Put(save, &g)
-		s.GrantsOf.Set(&g)
+		g.role |= s.Grants.get(g.Room, to).role
+		s.Grants.put(save, g)
 	}
-	if len(early) > 0 {
+	if hadRoles {
 		s.noteAccount(s.Dir.User(to))
 	}
 }

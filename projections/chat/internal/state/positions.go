@@ -10,7 +10,7 @@ import (
 
 // PresentBySIP returns the users who have a SIP session in a room on a node, ascending.
 func (s *State) PresentBySIP(room event.RoomID, node event.NodeID) (users []event.Principal) {
-	for x := range s.OpenIn(s.Tallies.Get(room)) {
+	for x := range s.SessionsIn(room) {
 		if x.Node == node && received.IsSIP(x.Endpoint) {
 			users = append(users, x.User)
 		}
@@ -56,7 +56,7 @@ func (s *State) noteHistorySent(save Saver, e *event.Envelope, read *event.Histo
 }
 
 // noteLiveSent notes that a SIP session which ends may have got all messages of its room.
-func (s *State) noteLiveSent(save Saver, x *CompactSession) {
+func (s *State) noteLiveSent(save Saver, x Session) {
 	if !received.IsSIP(x.Endpoint) {
 		return
 	}
@@ -73,15 +73,11 @@ func PositionOf(s *State, user event.Principal, room event.RoomID, isOwn func(Se
 		return s.positionOfDevices(&mark)
 	}
 	position := mark.Position
-	s.SessionIndex.From(Session{Room: room, User: user}.searchKey(), func(x *CompactSession) bool {
-		if x.User != user || x.Room != room {
-			return false
-		}
-		if received.IsSIP(x.Endpoint) && !s.Over(x) && !isOwn(x.Session()) {
+	for _, link := range s.SessionIndex.Between(user, room) {
+		if l := link.Value; received.IsSIP(l.endpoint) && !s.hasEnded(l) && !isOwn(l.session(room, user)) {
 			position = position.AfterSending(s.LastMessage(room))
 		}
-		return true
-	})
+	}
 	return position
 }
 

@@ -95,7 +95,7 @@ func audienceCandidates(s *State, r *Room) iter.Seq[*User] {
 				return
 			}
 		}
-		for session := range s.OpenIn(s.Tallies.Get(r.ID)) {
+		for session := range s.SessionsIn(r.ID) {
 			if !yield(s.Dir.User(session.User)) {
 				return
 			}
@@ -107,12 +107,9 @@ func audienceCandidates(s *State, r *Room) iter.Seq[*User] {
 func RoomsWithAudience(s *State, user event.Principal) []event.RoomID {
 	var rooms []event.RoomID
 	for _, principal := range s.Dir.Containing(user) {
-		s.GrantsOf.From(&Grant{Principal: principal}, func(g *Grant) bool {
-			if g.Principal == principal {
-				rooms = append(rooms, g.Room)
-			}
-			return g.Principal == principal
-		})
+		for g := range s.Grants.Of(principal) {
+			rooms = append(rooms, g.Room)
+		}
 	}
 	for mark := range s.Marks(user) {
 		rooms = append(rooms, mark.Room)

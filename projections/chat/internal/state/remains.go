@@ -13,8 +13,8 @@ import (
 // remains are the ended sessions of a node that are still in the tables.
 type remains struct {
 	node   event.NodeID
-	before event.Offset    // sessions that began before this event have ended
-	next   *CompactSession // the first session that is still to be looked at; nil: the first of all
+	before event.Offset // sessions that began before this event have ended
+	next   table.Cursor // the first session that is still to be looked at
 }
 
 // How many sessions are looked at with the event that ends them, and with each later one.
@@ -23,10 +23,10 @@ const (
 	sweptLater  = 8
 )
 
-// Over reports whether a session of the tables has ended.
-func (s *State) Over(x *CompactSession) bool {
+// hasEnded reports whether a session of the tables has ended.
+func (s *State) hasEnded(l sessionLink) bool {
 	for i := range s.Remains {
-		if r := &s.Remains[i]; x.Since < r.before && x.Node == r.node {
+		if r := &s.Remains[i]; l.since < r.before && l.node == r.node {
 			return true
 		}
 	}
@@ -39,31 +39,27 @@ func (s *State) endSessions(node event.NodeID, at event.Offset, save Saver) {
 	if s.CountSessionsOn(node) == 0 {
 		return
 	}
-	s.sessionsOn = s.sessionsOn.plus(node, -s.CountSessionsOn(node))
-	s.Tallies.Visit(func(t *tally) {
-		for x := range s.OpenIn(t) {
-			if x.Node == node {
-				s.noteLiveSent(save, x)
-			}
+	s.sessionsOn.add(node, -s.CountSessionsOn(node))
+	staying := map[event.RoomID]int{}
+	var counted table.Cursor
+	s.visitSessions(func(userInRoom table.Cursor, x Session) {
+		if x.Node == node {
+			s.noteLiveSent(save, x)
+		} else if userInRoom != counted {
+			counted = userInRoom
+			staying[x.Room]++
 		}
 	})
 	s.leave(node, at)
-	s.countParticipants(save)
+	s.setParticipants(save, staying)
 	s.Sweep(save, sweptAtOnce)
 }
 
-// countParticipants corrects the number of participants of each room, in one pass over the sessions.
-func (s *State) countParticipants(save Saver) {
+// setParticipants corrects the number of participants of each room.
+func (s *State) setParticipants(save Saver, counts map[event.RoomID]int) {
 	var changed []*tally
 	s.Tallies.Visit(func(t *tally) {
-		var user event.Principal
-		present := 0
-		for x := range s.OpenIn(t) {
-			if present == 0 || x.User != user {
-				user, present = x.User, present+1
-			}
-		}
-		if present != t.Participants {
+		if present := counts[t.room]; present != t.Participants {
 			corrected := *t
 			corrected.count(present-t.Participants, s.quietAbove())
 			changed = append(changed, &corrected)
@@ -80,66 +76,69 @@ func (s *State) leave(node event.NodeID, at event.Offset) {
 	s.Remains = append(others, remains{node: node, before: at})
 }
 
-// Sweep looks at up to n sessions for each node with remains, and removes those that have ended.
+// Sweep looks at about n sessions for each node with remains, and removes those that have ended.
 func (s *State) Sweep(save Saver, n int) {
 	var later []remains
 	for _, r := range s.Remains {
-		some := make([]*CompactSession, 0, min(n, s.SessionIndex.Len())+1)
-		take := func(x *CompactSession) bool {
-			some = append(some, x)
-			return len(some) <= n
+		ended, next := s.findRemains(r, n)
+		for _, x := range ended {
+			s.dropSession(save, x)
 		}
-		if r.next == nil {
-			s.SessionIndex.Scan(take)
-		} else {
-			s.SessionIndex.From(r.next, take)
-		}
-		if len(some) > n {
-			later, some = append(later, remains{r.node, r.before, some[n]}), some[:n]
-		}
-		for _, x := range some {
-			if x.Node == r.node && x.Since < r.before {
-				s.dropSession(save, x)
-			}
+		if next != (table.Cursor{}) {
+			later = append(later, remains{r.node, r.before, next})
 		}
 	}
 	s.Remains = later
 }
 
-// linkSessions gives the loaded sessions to their rooms, and finds the remains among them.
-func (s *State) linkSessions() {
-	shareRoom, inRoom := s.roomText(), map[event.RoomID][]occupant{}
-	clients := map[sessionClient]*sessionClient{}
-	s.SessionIndex.Scan(func(x *CompactSession) bool {
-		shareRoom(&x.Room)
-		shared := clients[*x.sessionClient]
-		if shared == nil {
-			shared = s.newClient(*x.sessionClient)
-			clients[*shared] = shared
+// findRemains returns the ended ones among the next n sessions, and where to go on, which is zero at the end.
+func (s *State) findRemains(r remains, n int) (ended []Session, next table.Cursor) {
+	var last table.Cursor
+	s.SessionIndex.Scan(r.next, func(at table.Cursor, user event.Principal, room event.RoomID, l sessionLink) bool {
+		if n <= 0 && at != last { // a cursor cannot point between the sessions of one user in one room
+			next = at
+			return false
 		}
-		x.sessionClient = shared
-		inRoom[x.Room] = append(inRoom[x.Room], occupantOf(x))
-		if n := s.NodeTable.Get(x.Node); n != nil && x.Since < n.Since && !s.Over(x) {
-			s.leave(n.ID, n.Since)
-		}
-		if !s.Over(x) {
-			s.sessionsOn = s.sessionsOn.plus(x.Node, +1)
+		n, last = n-1, at
+		if l.node == r.node && l.since < r.before {
+			ended = append(ended, l.session(room, user))
 		}
 		return true
 	})
-	for room, occupants := range inRoom {
-		if t := s.Tallies.Get(room); t != nil { // in place: the state is not shared while it loads
-			t.sessions = occupancyOf(occupants)
-		}
+	return ended, next
+}
+
+// linkSessions counts the loaded sessions, and finds the remains among them.
+func (s *State) linkSessions() {
+	s.SessionIndex.ShareStrings(s.userText(), s.roomText())
+	for _, client := range s.loadedClients { // in place: the state is not shared while it loads
+		s.shareNodeID(&client.node)
 	}
+	s.loadedClients = nil
+	s.visitSessions(func(_ table.Cursor, x Session) {
+		if n := s.NodeTable.Get(x.Node); n != nil && x.Since < n.Since {
+			s.leave(n.ID, n.Since)
+		} else {
+			s.sessionsOn.add(x.Node, +1)
+		}
+	})
 }
 
 // sessionTable is the table of sessions without the remains, so that hashes and snapshots do not depend on the sweep.
 type sessionTable State
 
 func (t *sessionTable) Load(key, value []byte) error {
-	add := func(x *Session) { t.SessionIndex.Set(x.compact()) }
-	return table.Decode(key, value, (*Session).key, (*Session).code, add)
+	if t.loadedClients == nil {
+		t.loadedClients = map[sessionClient]*sessionClient{}
+	}
+	return table.Decode(key, value, (*Session).key, (*Session).code, func(x *Session) {
+		client := t.loadedClients[x.client()]
+		if client == nil {
+			client = new(x.client())
+			t.loadedClients[*client] = client
+		}
+		t.SessionIndex.Set(x.User, x.Room, sessionLink{client, x.Since})
+	})
 }
 
 func (t *sessionTable) Each(yield func(key, value []byte) bool) bool { return t.EachIn(nil, yield) }

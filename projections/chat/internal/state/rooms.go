@@ -234,16 +234,14 @@ func (s *State) Rooms() iter.Seq[Room] {
 func (s *State) RoomsOf(by event.Principal, role event.Role) iter.Seq[Room] {
 	return func(yield func(Room) bool) {
 		var ids []event.RoomID
+		collect := func(room event.RoomID, l grantLink) bool {
+			if l.role&role != 0 {
+				ids = append(ids, room)
+			}
+			return true
+		}
 		for _, p := range s.Dir.Containing(by) {
-			s.GrantsOf.From(&Grant{Principal: p}, func(g *Grant) bool {
-				if g.Principal != p {
-					return false
-				}
-				if g.role&role != 0 {
-					ids = append(ids, g.Room)
-				}
-				return true
-			})
+			s.Grants.links.UnsortedOf(p, collect)
 		}
 		slices.Sort(ids)
 		for _, id := range slices.Compact(ids) {
@@ -271,7 +269,7 @@ type tally struct {
 	removed      []uint64     `wire:"11"` // as in Room
 	gaps         []uint64     `wire:"12"` // as in Room
 	folded       []uint64     `wire:"13"` // as in Room
-	sessions     occupancy    `wire:"-"`  // not in the row: they have rows of their own
+	madeIn       *generation  `wire:"-"`  // see countParticipant
 }
 
 // came counts a message.

@@ -1,7 +1,7 @@
 package state
 
 import (
-	"hash/maphash"
+	"cmp"
 	"iter"
 	"slices"
 
@@ -21,46 +21,31 @@ type Session struct {
 	Since       event.Offset      `wire:"6"`
 }
 
-// CompactSession is the form of a Session in memory. A large pool has more than a million sessions, so those of one
-// client share their sessionClient. Never assign its fields: that would change other sessions, also in clones.
-type CompactSession struct {
-	Room event.RoomID
+// sessionLink is the form of a Session in memory.
+type sessionLink struct {
 	*sessionClient
-	Since event.Offset
+	since event.Offset
 }
 
-// sessionClient contains the fields that are equal in all sessions of one client.
+// sessionClient contains the fields that all sessions of one client share. Never assign them: that would change other
+// sessions, also in clones.
 type sessionClient struct {
-	User        event.Principal
-	Endpoint    event.Endpoint
-	Node        event.NodeID
-	Incarnation event.Incarnation
+	endpoint    event.Endpoint
+	node        event.NodeID
+	incarnation event.Incarnation
 }
 
-// Session returns the session as a value of its own.
-func (x *CompactSession) Session() Session {
+func (l sessionLink) session(room event.RoomID, user event.Principal) Session {
 	return Session{
-		Room: x.Room, User: x.User, Endpoint: x.Endpoint, Node: x.Node, Incarnation: x.Incarnation, Since: x.Since,
+		Room: room, User: user, Endpoint: l.endpoint, Node: l.node, Incarnation: l.incarnation, Since: l.since,
 	}
 }
 
-func (x Session) client() sessionClient {
-	return sessionClient{User: x.User, Endpoint: x.Endpoint, Node: x.Node, Incarnation: x.Incarnation}
-}
+func (x *Session) client() sessionClient { return sessionClient{x.Endpoint, x.Node, x.Incarnation} }
 
-// compact returns the session with a client of its own, which the caller may replace by a shared one.
-func (x Session) compact() *CompactSession {
-	return &CompactSession{Room: x.Room, sessionClient: new(x.client()), Since: x.Since}
-}
-
-// searchKey is compact in one allocation, for lookups in the index.
-func (x Session) searchKey() *CompactSession {
-	both := &struct {
-		session CompactSession
-		client  sessionClient
-	}{client: x.client()}
-	both.session = CompactSession{Room: x.Room, sessionClient: &both.client}
-	return &both.session
+// compareClients orders the sessions of one user in one room like the keys of their rows.
+func compareClients(a, b sessionLink) int {
+	return cmp.Or(cmp.Compare(a.endpoint, b.endpoint), cmp.Compare(a.node, b.node))
 }
 
 // Participant is a user in the roster of a room.
@@ -72,37 +57,40 @@ type Participant struct {
 }
 
 func (s *State) joined(e *event.Envelope, v *event.Joined, save Saver) error {
-	t := s.Tally(e.Room)
-	if t.Participants <= 0 && s.RoomTable.Get(e.Room) == nil { // a room with participants cannot be removed
+	t := s.Tallies.Get(e.Room)
+	if (t == nil || t.Participants <= 0) && s.RoomTable.Get(e.Room) == nil { // an occupied room cannot be removed
 		return contradiction("there is no room %s", e.Room)
 	}
-	client := sessionClient{User: e.By, Endpoint: v.Endpoint, Node: e.Node, Incarnation: v.Incarnation}
-	x := &CompactSession{Room: t.room, sessionClient: s.sharedClient(client), Since: e.Offset}
-	participates := s.Participates(x.Room, x.User)
-	if participates && s.Joined(x.Room, x.User, x.Endpoint, x.Node) {
+	switch {
+	case !s.Participates(e.Room, e.By):
+		s.countParticipant(save, e.Room, +1)
+	case s.Joined(e.Room, e.By, v.Endpoint, e.Node):
 		return contradiction("%s has already joined room %s on this endpoint", e.By, e.Room)
 	}
-	t.sessions = t.sessions.With(occupantOf(x))
-	if participates {
-		s.Tallies.Put(nil, t)
-	} else {
-		t.count(+1, s.quietAbove())
-		s.Tallies.Put(save, t)
-	}
+	user, client := s.sharedClient(e.By, sessionClient{v.Endpoint, e.Node, v.Incarnation})
+	link := sessionLink{client, e.Offset}
+	s.SessionIndex.Set(user, e.Room, link)
+	s.sessionsOn.add(client.node, +1)
 	if save != nil {
-		row := x.Session()
+		row := link.session(e.Room, user)
 		save.Set(row.key(), table.Encode(&row, (*Session).code))
 	}
-	s.SessionIndex.Set(x)
-	s.sessionsOn, s.lastClient = s.sessionsOn.plus(x.Node, +1), x.sessionClient
 	return nil
 }
 
-// userHint is a hash, because many addresses begin alike. The order of users differs between nodes, so only the
-// sweep of remains, which readers and hashes do not see, may depend on it.
-func (x *CompactSession) userHint() uint64 { return maphash.String(hintSeed, string(x.User)) }
-
-var hintSeed = maphash.MakeSeed()
+// countParticipant changes a room's number of participants, in place unless a clone has the tally too.
+func (s *State) countParticipant(save Saver, room event.RoomID, change int) {
+	if s.generation == nil {
+		s.generation = new(generation)
+	}
+	t := s.Tallies.Get(room)
+	if t == nil || t.madeIn != s.generation {
+		t = s.Tally(room)
+		t.madeIn = s.generation
+	}
+	t.count(change, s.quietAbove())
+	s.Tallies.Put(save, t)
+}
 
 // key returns the key of the session's row.
 func (x *Session) key() []byte { return x.keyIn(nil) }
@@ -111,20 +99,7 @@ func (x *Session) keyIn(buffer *table.Buffer) []byte {
 	return buffer.Key(rowSession, string(x.Room), string(x.User), string(x.Endpoint), string(x.Node))
 }
 
-func sessionsByUser(a, b *CompactSession) bool {
-	if a.User != b.User {
-		return a.User < b.User
-	}
-	if a.Room != b.Room {
-		return a.Room < b.Room
-	}
-	if a.Endpoint != b.Endpoint {
-		return a.Endpoint < b.Endpoint
-	}
-	return a.Node < b.Node
-}
-
-// sessionCounts says how many open sessions each node has. Clones of a state share it, so a change makes a new one.
+// sessionCounts says how many open sessions each node has.
 type sessionCounts []sessionCount
 
 type sessionCount struct {
@@ -141,86 +116,64 @@ func (c sessionCounts) of(node event.NodeID) int {
 	return 0
 }
 
-func (c sessionCounts) plus(node event.NodeID, change int) sessionCounts {
-	changed := append(make(sessionCounts, 0, len(c)+1), sessionCount{node, c.of(node) + change})
-	for _, count := range c {
-		if count.node != node {
-			changed = append(changed, count)
+func (c *sessionCounts) add(node event.NodeID, change int) {
+	for i, count := range *c {
+		if count.node == node {
+			(*c)[i].open += change
+			return
 		}
 	}
-	return changed
+	*c = append(*c, sessionCount{node, change})
 }
 
-// sharedClient returns an equal client of another session, to save memory, or a new one with strings of the state.
-func (s *State) sharedClient(client sessionClient) *sessionClient {
+// sharedClient saves memory. It returns an equal client of another session, or a user and a new client with strings
+// of the state.
+func (s *State) sharedClient(user event.Principal, client sessionClient) (event.Principal, *sessionClient) {
 	if s.lastClient != nil && *s.lastClient == client {
-		return s.lastClient
+		return user, s.lastClient
 	}
-	const mostCompared = 64 // the sessions of a few clients; beyond them, a new client is cheaper than the search
-	compared := 0
-	for x := range s.CompactSessionsOf(client.User) {
-		if *x.sessionClient == client {
-			return x.sessionClient
-		}
-		if compared++; compared == mostCompared {
-			break
+	for _, link := range s.SessionIndex.SomeOf(user) {
+		if *link.Value.sessionClient == client {
+			return user, link.Value.sessionClient
 		}
 	}
-	return s.newClient(client)
+	if u := s.Dir.User(user); u != nil {
+		user = u.URI
+	}
+	s.lastClient = new(client)
+	s.shareNodeID(&s.lastClient.node)
+	return user, s.lastClient
 }
 
-// newClient returns a copy of a client, with the strings that the state has for its user and its node.
-func (s *State) newClient(client sessionClient) *sessionClient {
-	if u := s.Dir.User(client.User); u != nil {
-		client.User = u.URI
-	}
-	if n := s.NodeTable.Get(client.Node); n != nil {
-		client.Node = n.ID
-	}
-	return &client
-}
-
-// CompactSessionsOf returns the sessions of a user by room, also those that have ended and are not yet swept.
-func (s *State) CompactSessionsOf(user event.Principal) iter.Seq[*CompactSession] {
-	return func(yield func(*CompactSession) bool) {
-		s.SessionIndex.From(Session{User: user}.searchKey(), func(x *CompactSession) bool {
-			return x.User == user && yield(x)
-		})
+func (s *State) shareNodeID(id *event.NodeID) {
+	if n := s.NodeTable.Get(*id); n != nil {
+		*id = n.ID
 	}
 }
 
-func (s *State) closeSession(save Saver, x *CompactSession) {
-	s.sessionsOn = s.sessionsOn.plus(x.Node, -1)
-	if s.dropSession(save, x); !s.Participates(x.Room, x.User) {
-		t := s.Tally(x.Room)
-		t.count(-1, s.quietAbove())
-		s.Tallies.Put(save, t)
+func (s *State) closeSession(save Saver, x Session) {
+	s.sessionsOn.add(x.Node, -1)
+	s.dropSession(save, x)
+	if !s.Participates(x.Room, x.User) {
+		s.countParticipant(save, x.Room, -1)
 	}
 }
 
-func (s *State) dropSession(save Saver, x *CompactSession) {
-	s.SessionIndex.Remove(x)
+func (s *State) dropSession(save Saver, x Session) {
+	s.SessionIndex.Remove(x.User, x.Room, sessionLink{sessionClient: new(x.client())})
 	if save != nil {
-		row := x.Session()
-		save.Delete(row.key())
-	}
-	if old := s.Tallies.Get(x.Room); old != nil { // remains can outlast their room
-		t := *old
-		t.sessions = t.sessions.Without(occupantOf(x))
-		s.Tallies.Put(nil, &t)
+		save.Delete(x.key())
 	}
 }
 
 // Participates reports whether a user has a session in a room, on any endpoint and node.
 func (s *State) Participates(room event.RoomID, user event.Principal) (found bool) {
-	s.SessionIndex.From(Session{Room: room, User: user}.searchKey(), func(x *CompactSession) bool {
-		if x.User != user || x.Room != room {
-			return false
+	for _, link := range s.SessionIndex.Between(user, room) {
+		if !s.hasEnded(link.Value) {
+			return true
 		}
-		found = !s.Over(x)
-		return !found
-	})
-	return found
+	}
+	return false
 }
 
 // AnnouncesPresence reports whether a room exists and is not quiet, so that its participants learn who comes and goes.
@@ -231,59 +184,47 @@ func (s *State) AnnouncesPresence(room event.RoomID) bool {
 	return s.RoomTable.Get(room) != nil
 }
 
-// FindSession finds a session through its user, who has few; a room may have thousands.
+// FindSession returns a session if it is open.
 func (s *State) FindSession(room event.RoomID, user event.Principal, endpoint event.Endpoint,
-	node event.NodeID) *CompactSession {
-	wanted := Session{Room: room, User: user, Endpoint: endpoint, Node: node}
-	if x := s.SessionIndex.Get(wanted.searchKey()); x != nil && !s.Over(x) {
-		return x
+	node event.NodeID) (x Session, open bool) {
+	for _, link := range s.SessionIndex.Between(user, room) {
+		if l := link.Value; l.endpoint == endpoint && l.node == node && !s.hasEnded(l) {
+			return l.session(room, user), true
+		}
 	}
-	return nil
+	return Session{}, false
 }
 
 // Joined reports whether this session exists.
 func (s *State) Joined(room event.RoomID, user event.Principal, endpoint event.Endpoint, node event.NodeID) bool {
-	return s.FindSession(room, user, endpoint, node) != nil
-}
-
-// OpenIn returns the open sessions of a room, by user. t may be nil.
-func (s *State) OpenIn(t *tally) iter.Seq[*CompactSession] {
-	return func(yield func(*CompactSession) bool) {
-		if t == nil {
-			return
-		}
-		for x := range t.sessions.All() {
-			if !s.Over(x.CompactSession) && !yield(x.CompactSession) {
-				return
-			}
-		}
-	}
+	_, open := s.FindSession(room, user, endpoint, node)
+	return open
 }
 
 // Sessions returns all sessions, by room.
 func (s *State) Sessions() iter.Seq[Session] {
 	return func(yield func(Session) bool) {
-		for _, t := range s.Tallies.Sorted() {
-			for x := range s.OpenIn(t) {
-				if !yield(x.Session()) {
-					return
-				}
-			}
-		}
+		s.SessionIndex.ByRoom(func(user event.Principal, room event.RoomID, l sessionLink) bool {
+			return s.hasEnded(l) || yield(l.session(room, user))
+		})
 	}
 }
 
 // SessionsIn returns the sessions of a room, by user.
 func (s *State) SessionsIn(room event.RoomID) iter.Seq[Session] {
 	return func(yield func(Session) bool) {
-		s.OpenIn(s.Tallies.Get(room))(func(x *CompactSession) bool { return yield(x.Session()) })
+		s.SessionIndex.In(room, func(user event.Principal, l sessionLink) bool {
+			return s.hasEnded(l) || yield(l.session(room, user))
+		})
 	}
 }
 
 // SessionsOf returns the sessions of a user, by room.
 func (s *State) SessionsOf(user event.Principal) iter.Seq[Session] {
 	return func(yield func(Session) bool) {
-		s.CompactSessionsOf(user)(func(x *CompactSession) bool { return s.Over(x) || yield(x.Session()) })
+		s.SessionIndex.Of(user, func(room event.RoomID, l sessionLink) bool {
+			return s.hasEnded(l) || yield(l.session(room, user))
+		})
 	}
 }
 
@@ -307,11 +248,12 @@ func (s *State) Roster(room event.RoomID) []Participant {
 		return nil
 	}
 	roster := make([]Participant, 0, max(t.Participants, 0))
-	for x := range s.OpenIn(t) {
-		if n := len(roster); n == 0 || roster[n-1].User != x.User {
-			roster = append(roster, s.participant(r, x.User))
+	s.SessionIndex.PrincipalsIn(room, func(user event.Principal) bool {
+		if len(s.Remains) == 0 || s.Participates(room, user) {
+			roster = append(roster, s.participant(r, user))
 		}
-	}
+		return true
+	})
 	return roster
 }
 
@@ -337,18 +279,31 @@ func (s *State) participant(r *Room, user event.Principal) Participant {
 
 // Heard reports whether a session was open at an event, and so has got the message that this one posted.
 func (s *State) Heard(room event.RoomID, user event.Principal, endpoint event.Endpoint, node event.NodeID, posted event.Offset) bool {
-	x := s.FindSession(room, user, endpoint, node)
-	return x != nil && x.Since < posted
+	x, open := s.FindSession(room, user, endpoint, node)
+	return open && x.Since < posted
 }
 
 // PeoplePresent returns the number of users who are in a room.
 func (s *State) PeoplePresent() (n int) {
+	if len(s.Remains) == 0 {
+		return s.SessionIndex.CountPrincipals()
+	}
 	var last event.Principal
-	s.SessionIndex.Scan(func(x *CompactSession) bool {
-		if x.User != last && !s.Over(x) {
+	s.visitSessions(func(_ table.Cursor, x Session) {
+		if x.User != last {
 			n, last = n+1, x.User
 		}
-		return true
 	})
 	return n
+}
+
+// visitSessions visits the open sessions in the order of table.Relation.Scan.
+func (s *State) visitSessions(visit func(table.Cursor, Session)) {
+	visitIfOpen := func(at table.Cursor, user event.Principal, room event.RoomID, l sessionLink) bool {
+		if !s.hasEnded(l) {
+			visit(at, l.session(room, user))
+		}
+		return true
+	}
+	s.SessionIndex.Scan(table.Cursor{}, visitIfOpen)
 }

@@ -52,7 +52,7 @@ func (s *State) Sources() iter.Seq[Source] { return s.SourceTable.All() }
 
 // Named reports whether a group or unit has a role in a room, or a category or a wall names it.
 func (s *State) Named(p event.Principal) (named bool) {
-	s.GrantsOf.From(&Grant{Principal: p}, func(g *Grant) bool { named = g.Principal == p; return false })
+	named = s.Grants.hasAny(p)
 	if r, ok := s.Dir.Find(p); ok && !named {
 		s.CategoryTable.Scan(func(g *CategoryRow) bool {
 			named = slices.Contains(g.Allowed.Shared, r) || slices.Contains(g.Denied.Shared, r) || slices.Contains(g.Creators.Shared, r)

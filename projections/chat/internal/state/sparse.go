@@ -35,8 +35,8 @@ func FoldAfterGap(s *State, e *event.Envelope) error {
 	var ended []Session
 	switch v := e.Event.(type) {
 	case *event.Joined:
-		if session := s.FindSession(e.Room, e.By, v.Endpoint, e.Node); session != nil {
-			ended = append(ended, session.Session())
+		if session, open := s.FindSession(e.Room, e.By, v.Endpoint, e.Node); open {
+			ended = append(ended, session)
 		}
 	case *event.Parted:
 		if !s.Joined(e.Room, e.By, v.Endpoint, e.Node) {

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"slices"
+
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/feeds"
@@ -31,8 +33,8 @@ type State struct {
 	RoomTable     table.Keyed[event.RoomID, Room]
 	Tallies       table.Unordered[event.RoomID, tally]
 	pinboards     table.Keyed[event.RoomID, pinboard]
-	Grants        table.Tupled[Grant]
-	SessionIndex  table.Index[CompactSession] // by user; each tally has those of its room
+	Grants        grantTable
+	SessionIndex  table.Relation[sessionLink] // with the remains
 	SettingTable  table.Tupled[PublishedSetting]
 	MarkTable     table.Tupled[Mark]
 	signIns       table.Tupled[SignedIn]
@@ -64,14 +66,14 @@ type State struct {
 	crossings         table.Keyed[event.RoomID, crossers]
 	Oversight         oversight.Tables // content policies and supervisions
 
-	accessHistories table.Keyed[string, accessHistory]
+	accessHistories table.Unordered[string, accessHistory]
 	milestones      table.Keyed[event.RoomID, milestones]
 
 	// Derived from the tables above by reindex; neither saved nor hashed.
 	RoomNames     table.Map[string, event.RoomID]
 	CategoryNames table.Map[string, event.CategoryID]
-	GrantsOf      table.Index[Grant] // by principal
-	lastClient    *sessionClient     // of the latest join, because a client mostly joins many rooms at once
+	lastClient    *sessionClient                   // the newest, because a client mostly joins many rooms at once
+	loadedClients map[sessionClient]*sessionClient // only during Load
 	sessionsOn    sessionCounts
 	Remains       []remains         // never changed in place
 	MarksIn       table.Index[Mark] // by room
@@ -83,7 +85,12 @@ type State struct {
 	BindingsBySubject table.Index[Binding]
 
 	AccountsChanged event.Offset // no account was created, changed or removed after it
+
+	generation *generation // nil until it is needed
 }
+
+// generation identifies one state between two clones. It has a size so that two never have the same address.
+type generation struct{ _ byte }
 
 // head is the position in the log and the fields of the pool itself.
 type head struct {
@@ -129,8 +136,8 @@ func NewState() *State {
 		RoomTable:    table.NewHashed(rowRoom, 0, func(r *Room) event.RoomID { return r.ID }, (*Room).code),
 		Tallies:      table.NewUnordered(rowTally, func(t *tally) event.RoomID { return t.room }, (*tally).code),
 		pinboards:    table.NewKeyed(rowPins, 0, func(b *pinboard) event.RoomID { return b.room }, (*pinboard).code),
-		Grants:       table.NewTupled(rowGrant, (*Grant).hint, grantsByRoom, (*Grant).parts, (*Grant).Code),
-		SessionIndex: table.NewIndex((*CompactSession).userHint, sessionsByUser),
+		Grants:       grantTable{table.NewRelation[grantLink](nil)},
+		SessionIndex: table.NewRelation(compareClients),
 		SettingTable: table.NewTupled(rowSetting, (*PublishedSetting).hint, settingsByUser, (*PublishedSetting).parts,
 			(*PublishedSetting).code),
 		NodeTable: table.NewKeyed(rowNode, 0, func(n *Node) event.NodeID { return n.ID }, (*Node).code),
@@ -171,12 +178,11 @@ func NewState() *State {
 		Oversight: oversight.New(rowContentPolicy, rowSupervision, rowRecentVerdict),
 		promises:  table.NewKeyed(rowPromises, 0, func(p *promises) event.RoomID { return p.room }, (*promises).code),
 
-		accessHistories: table.NewHashed(rowAccessHistory, 0, (*accessHistory).key, (*accessHistory).code),
+		accessHistories: table.NewUnordered(rowAccessHistory, (*accessHistory).key, (*accessHistory).code),
 		milestones:      table.NewHashed(rowMilestones, 0, (*milestones).key, (*milestones).code),
 
 		RoomNames:     table.NewMap[string, event.RoomID](),
 		CategoryNames: table.NewMap[string, event.CategoryID](),
-		GrantsOf:      table.NewIndex((*Grant).userHint, grantsByPrincipal),
 		MarksIn:       table.NewIndex((*Mark).roomHint, marksByRoom),
 		MarkCounts:    table.NewMap[event.Principal, int](),
 		SettingsIn:    table.NewIndex((*PublishedSetting).roomHint, settingsByRoom),
@@ -206,7 +212,11 @@ func (s *State) Clone() *State {
 
 // CopyTo is Clone into a state that the caller has allocated.
 func (s *State) CopyTo(c *State) {
+	if s.generation != nil { // a snapshot is not written to
+		s.generation = nil
+	}
 	*c = *s
+	c.sessionsOn = slices.Clone(s.sessionsOn)
 	c.Dir = s.Dir.Copy()
 	c.PeopleTable = s.PeopleTable.Copy()
 	c.SourceTable = table.Copy(s.SourceTable)
@@ -214,7 +224,7 @@ func (s *State) CopyTo(c *State) {
 	c.RoomTable = table.Copy(s.RoomTable)
 	c.Tallies = table.Copy(s.Tallies)
 	c.pinboards = table.Copy(s.pinboards)
-	c.Grants = table.Copy(s.Grants)
+	c.Grants.links = table.Copy(s.Grants.links)
 	c.SessionIndex = table.Copy(s.SessionIndex)
 	c.SettingTable = table.Copy(s.SettingTable)
 	c.SettingsIn = table.Copy(s.SettingsIn)
@@ -252,7 +262,6 @@ func (s *State) CopyTo(c *State) {
 	c.milestones = table.Copy(s.milestones)
 	c.RoomNames = table.Copy(s.RoomNames)
 	c.CategoryNames = table.Copy(s.CategoryNames)
-	c.GrantsOf = table.Copy(s.GrantsOf)
 }
 
 // Offset returns the offset of the last event folded, 0 before the first.

@@ -101,9 +101,8 @@ func (d Decider) Part(c *Part) (rules.Decision, error) {
 			continue
 		}
 		asked[id] = struct{}{}
-		x := d.State.FindSession(id, d.By, d.Endpoint, d.Node)
-		if x != nil {
-			out.Events = append(out.Events, d.Parted(new(x.Session()), reason))
+		if x, open := d.State.FindSession(id, d.By, d.Endpoint, d.Node); open {
+			out.Events = append(out.Events, d.Parted(&x, reason))
 			continue
 		}
 		if reason != event.PartAsked {

@@ -189,7 +189,9 @@ func arrive(s *state.State, all arrivals, people map[event.Principal]*state.User
 	s.RoomTable.Scan(func(r *state.Room) bool { return !state.AccessOf(r).Gate.Open || look(r) })
 	for p := range people {
 		for _, in := range s.Dir.Containing(p) {
-			s.GrantsOf.From(&state.Grant{Principal: in}, func(g *state.Grant) bool { return g.Principal == in && look(s.RoomTable.Get(g.Room)) })
+			for g := range s.Grants.Of(in) {
+				look(s.RoomTable.Get(g.Room))
+			}
 		}
 	}
 }
