@@ -67,6 +67,7 @@ type firm struct {
 
 	label    string        // begins the names of its figures
 	spent    time.Duration // processor time of all nodes in the last phase
+	took     time.Duration // that phase, by the clock
 	times    nodeTimes
 	notified int // changes of presence that SIP clients were told of
 }
@@ -131,16 +132,16 @@ func (f *firm) playDays(ctx context.Context, r *report) error {
 		d := day{name: fmt.Sprintf("%v times the posts", rate), Period: o.day / 10, Rate: rate}
 		if i == 0 {
 			d.name, d.Period = "the day", o.day
-		} else if rate <= held || rate >= missed {
+		} else if rate != tenfold && (rate <= held || rate >= missed) {
 			continue
 		}
 		switch holds, err := f.phase(ctx, r, d); {
 		case err != nil:
 			return err
 		case holds:
-			held = rate
+			held = max(held, rate)
 		default:
-			missed = rate
+			missed = min(missed, rate)
 		}
 		if i == 0 {
 			f.times.day = f.spent
@@ -314,7 +315,8 @@ func (f *firm) cost(r *report, name string, within *target, do func() error) err
 	if err := do(); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	errs := []error{r.state(name, time.Since(began).Seconds(), "s", within)}
+	f.took = time.Since(began)
+	errs := []error{r.state(name, f.took.Seconds(), "s", within)}
 	after, err := f.status()
 	term := func(all []answer) uint64 {
 		return slices.MaxFunc(all, func(a, b answer) int { return cmp.Compare(a.Term, b.Term) }).Term
@@ -351,6 +353,8 @@ func (f *firm) sumUp(r *report, d day, killed time.Time) (holds bool, err error)
 	state := func(name string, v float64, unit string, t *target) {
 		errs = append(errs, r.state(f.label+d.name+": "+name, v, unit, t))
 	}
+	targets := f.targetsOf(d)
+	state("cores that the nodes use", f.spent.Seconds()/f.took.Seconds(), "", targets.cores)
 	holds = true
 	spread := func(name string, waits []time.Duration, p99 *target) {
 		if len(waits) > 0 {
@@ -373,10 +377,7 @@ func (f *firm) sumUp(r *report, d day, killed time.Time) (holds bool, err error)
 	if deliveries > 0 {
 		state("deliveries, none lost, doubled or out of order", float64(deliveries), "messages", nil)
 	}
-	for size, p99 := range []*target{company.Small: atMost("value", 250), company.Medium: nil, company.Large: atMost("value", 2000)} {
-		if d.kill { // the targets are for a day without that
-			p99 = nil
-		}
+	for size, p99 := range []*target{company.Small: targets.smallRooms, company.Large: targets.largeRooms} {
 		spread(fmt.Sprintf("from post to last reader, %v rooms", company.Size(size)), bySize[company.Size(size)], p99)
 	}
 	for _, step := range []company.Step{company.SignIn, company.Join, company.History, company.Searching} {
@@ -390,7 +391,7 @@ func (f *firm) sumUp(r *report, d day, killed time.Time) (holds bool, err error)
 	holds = holds && t.Dropped == 0
 	if d.kill {
 		state("longest wait of the others, from post to last reader", longest.Seconds()*1000, "ms", atMost("value", 2000))
-		state("all are back", time.Unix(0, t.Back).Sub(killed).Seconds(), "s", nil)
+		state("all are back", time.Unix(0, t.Back).Sub(killed).Seconds(), "s", targets.allBack)
 	}
 	all, err := f.status()
 	var clients int64
@@ -399,7 +400,8 @@ func (f *firm) sumUp(r *report, d day, killed time.Time) (holds bool, err error)
 			clients += a.Peak
 		} else {
 			state(fmt.Sprintf("peak memory of n%d", i+1), float64(a.Peak)/(1<<20), "MiB", atMost("value", 3<<10))
-			state(fmt.Sprintf("heap and stacks in use on n%d", i+1), float64(a.Live+a.Stack)/(1<<20), "MiB", nil)
+			inUse := float64(a.Live+a.Stack) / (1 << 20)
+			state(fmt.Sprintf("heap and stacks in use on n%d", i+1), inUse, "MiB", targets.heap)
 		}
 	}
 	state("peak memory of the clients", float64(clients)/(1<<20), "MiB", nil)

@@ -27,7 +27,7 @@ func TestCompany(t *testing.T) {
 	}
 	for _, name := range []string{"the day: deliveries, none lost, doubled or out of order", "a killed leader: deliveries, none lost, doubled or out of order",
 		"with 80 contacts, signing 760 people in: changes of presence that arrived; every list is right",
-		"processor time of all nodes, the day, with / without",
+		"processor time of all nodes, the day, with / without", "the day: cores that the nodes use",
 		"signing 760 people in: sign-in, p99", "the day: search, p50", "the day: processor time of the clients"} {
 		if got[name] <= 0 {
 			t.Errorf("%s: %v", name, got[name])

@@ -150,7 +150,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	fs.DurationVar(&o.day, "for", time.Minute,
 		"company: how long its day is played; age: how long a node rests before its memory is read")
 	o.rates = []float64{1}
-	fs.Func("rate", "company: `MULTIPLES` of the model's posts, such as 1,4,8,0.5 (default 1). The first is that of the day; each other one is played for a tenth of it if it is above those that met the targets and below those that missed them", o.setRates)
+	fs.Func("rate", "company: `MULTIPLES` of the model's posts, such as 1,4,8,0.5 (default 1). "+
+		"The first is that of the day; each other one is played for a tenth of it if it is 10, "+
+		"or above those that met the targets and below those that missed them", o.setRates)
 	fs.BoolVar(&o.kill, "kill", false, "company: in the end play half a day more, and kill the leader early in it")
 	fs.BoolVar(&o.oneNode, "one-node", false,
 		"company: run one real node with a quarter of the clients; stand-ins forward the commands of the other people")

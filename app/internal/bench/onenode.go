@@ -10,11 +10,12 @@ import (
 // Targets of a node that has its full share of the company.
 const (
 	allSignedInWithin = 600 // seconds
-	mostSignInGrowth  = 1.5 // of its cost, from a tenth of the size
+	mostSignInGrowth  = 1.3 // of its cost, from a tenth of the size
+	mostMakingGrowth  = 11  // of the cost of making ten times the accounts and rooms
 )
 
 // oneNodeBench plays the company on one real node. First it signs a tenth of the people in to a pool of their own, to
-// show how the cost of a sign-in grows.
+// show how the costs of a sign-in and of making the company grow.
 func oneNodeBench(ctx context.Context, o *options, r *report) error {
 	smaller := *o
 	smaller.percent = max(1, o.percent/10)
@@ -35,10 +36,13 @@ func oneNodeBench(ctx context.Context, o *options, r *report) error {
 	const name = "processor time of n1 for a sign-in"
 	var err error
 	if smaller.percent < o.percent {
-		var cost series
+		var cost, making series
 		cost.add(f.signInMillis(), small.signInMillis())
+		making.add(f.times.making.Seconds(), small.times.making.Seconds())
+		mostMaking := atMost("ratio", float64(mostMakingGrowth*o.percent)/float64(10*smaller.percent))
 		against := fmt.Sprintf("--scale %d", smaller.percent)
-		err = r.add(name, "ms", against, cost, atMost("ratio", mostSignInGrowth), "")
+		err = errors.Join(r.add(name, "ms", against, cost, atMost("ratio", mostSignInGrowth), ""),
+			r.add("processor time of n1 for making accounts and rooms", "s", against, making, mostMaking, ""))
 	} else {
 		err = r.state(name, f.signInMillis(), "ms", nil)
 	}

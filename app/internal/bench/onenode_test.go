@@ -20,7 +20,7 @@ import (
 func TestOneNode(t *testing.T) {
 	suite.Long(t)
 	var out bytes.Buffer
-	args := strings.Fields("company --scale 2 --one-node --for 2s --rate 40 --json --dir")
+	args := strings.Fields("company --scale 2 --one-node --for 2s --rate 40,10 --json --dir")
 	if code := run(t.Context(), append(args, t.TempDir()), &out, testLog{t}); code != exitDone {
 		t.Fatalf("exit %d", code)
 	}
@@ -33,6 +33,8 @@ func TestOneNode(t *testing.T) {
 		got[f.Name] = f
 	}
 	for _, name := range []string{"signing 1520 people in", "processor time of n1 for a sign-in",
+		"processor time of n1 for making accounts and rooms",
+		"10 times the posts: from post to last reader, small rooms, p99",
 		"the day: from post to last reader, small rooms, p99", "the day: from post to last reader, large rooms, p99"} {
 		if f := got[name]; f.Value <= 0 || f.Met == nil {
 			t.Errorf("%s: %+v", name, f)
