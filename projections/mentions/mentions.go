@@ -65,7 +65,8 @@ func nameKey(name event.Principal, room event.RoomID, id uint64) []byte {
 
 // Mentions is the projection and its reader.
 type Mentions struct {
-	rows atomic.Pointer[projections.Reader]
+	rows  atomic.Pointer[projections.Reader]
+	calls atomic.Pointer[calls]
 
 	mu       sync.RWMutex
 	accounts addresses.Book
@@ -83,7 +84,9 @@ var (
 
 // New returns a projection without rows, for a projections.Store to run.
 func New() *Mentions {
-	return &Mentions{accounts: addresses.New(), groups: &map[event.GroupID]string{}}
+	m := &Mentions{accounts: addresses.New(), groups: &map[event.GroupID]string{}}
+	m.calls.Store(newCalls())
+	return m
 }
 
 // Fork implements Forker.
@@ -110,7 +113,8 @@ func (m *Mentions) Load(r projections.Reader, at event.Offset) error {
 		}
 		return true
 	}))
-	if err != nil {
+	stored := newCalls()
+	if err := errors.Join(err, stored.load(r)); err != nil {
 		return err
 	}
 	m.mu.Lock()
@@ -120,6 +124,7 @@ func (m *Mentions) Load(r projections.Reader, at event.Offset) error {
 	if hasAll {
 		m.allFrom = event.Offset(binary.BigEndian.Uint64(allFrom))
 	}
+	m.calls.Store(stored)
 	m.rows.Store(&r)
 	return nil
 }
@@ -217,6 +222,7 @@ func (m *Mentions) Apply(w projections.Writer, e event.Envelope) error {
 		return nil
 	}
 	for _, is := range row.mentions {
+		m.calls.Load().note(is.name, e.Room)
 		if err := w.Set(nameKey(is.name, e.Room, is.id), append(binary.BigEndian.AppendUint64(nil, uint64(p.At)), p.By...)); err != nil {
 			return err
 		}

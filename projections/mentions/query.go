@@ -1,7 +1,6 @@
 package mentions
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"math"
@@ -113,10 +112,8 @@ func (m *Mentions) Newest(st *chat.State, user event.Principal, q Query) (Found,
 			return s.found, err
 		}
 	}
-	groups, err := s.mentionedGroups()
-	if err != nil {
-		return s.found, err
-	}
+	known := m.calls.Load()
+	groups := called(known, known.groups, func() []event.Principal { return st.Directory().Containing(user) })
 	for _, group := range groups {
 		if err := s.eachRoom(group, s.byGroup); err != nil {
 			return s.found, err
@@ -125,34 +122,21 @@ func (m *Mentions) Newest(st *chat.State, user event.Principal, q Query) (Found,
 	if q.Personal {
 		return s.found, nil
 	}
-	if q.Listable == nil {
-		q.Listable = st.Listable(user)
-	}
-	rooms := slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(q.Listable))), func(room event.RoomID) bool {
-		return q.Rooms != nil && !slices.Contains(q.Rooms, room)
+	rooms := called(known, known.rooms, func() []event.RoomID {
+		if q.Listable != nil {
+			return q.Listable
+		}
+		return st.Listable(user)
 	})
-	return s.found, s.toEverybody(rooms)
-}
-
-// toEverybody finds the mentions of everybody in some rooms, which are sorted. Most rooms have none, so each look at
-// the rows skips all rooms before the next one that has any.
-func (s *search) toEverybody(rooms []event.RoomID) error {
-	prefix := namePrefix(spans.Here)
-	for len(rooms) > 0 {
-		next, err := s.firstRoom(prefix, slices.Concat(prefix, []byte(rooms[0])))
-		if err != nil || next == "" {
-			return err
+	for _, room := range rooms {
+		if q.Rooms != nil && !slices.Contains(q.Rooms, room) {
+			continue
 		}
-		i, found := slices.BinarySearch(rooms, next)
-		if found {
-			if err := s.byGroup(spans.Here, next); err != nil {
-				return err
-			}
-			i++
+		if err := s.byGroup(spans.Here, room); err != nil {
+			return s.found, err
 		}
-		rooms = rooms[i:]
 	}
-	return nil
+	return s.found, nil
 }
 
 // search is one call of Newest.
@@ -165,35 +149,6 @@ type search struct {
 	found  Found
 }
 
-// mentionedGroups returns the user's groups that were mentioned anywhere. People are in hundreds of groups and few of
-// them are mentioned, so each look at the rows skips all groups before the next one that has any.
-func (s *search) mentionedGroups() (mentioned []event.Principal, err error) {
-	var groups []event.Principal
-	for _, container := range s.state.Directory().Containing(s.user) {
-		if _, isGroup := container.Group(); isGroup {
-			groups = append(groups, container)
-		}
-	}
-	slices.Sort(groups)
-	for len(groups) > 0 {
-		var next event.Principal
-		err := s.rows.Scan(append([]byte{rowName}, groups[0]...), []byte{rowName + 1}, func(key, _ []byte) bool {
-			name, _, _ := bytes.Cut(key[1:], []byte{0})
-			next = event.Principal(name)
-			return false
-		})
-		if err != nil || next == "" {
-			return mentioned, err
-		}
-		i, found := slices.BinarySearch(groups, next)
-		if found {
-			mentioned, i = append(mentioned, next), i+1
-		}
-		groups = groups[i:]
-	}
-	return mentioned, nil
-}
-
 // eachRoom calls read for the rooms of the query, or else for each room in which a name was mentioned.
 func (s *search) eachRoom(name event.Principal, read func(event.Principal, event.RoomID) error) error {
 	if s.Rooms != nil {
@@ -203,32 +158,12 @@ func (s *search) eachRoom(name event.Principal, read func(event.Principal, event
 		}
 		return err
 	}
-	prefix := namePrefix(name)
-	for from := prefix; ; {
-		room, err := s.firstRoom(prefix, from)
-		if err != nil || room == "" {
-			return err
-		}
-		if err := read(name, room); err != nil {
-			return err
-		}
-		from = slices.Concat(prefix, []byte(room), []byte{1})
-	}
+	return eachPart(s.rows, namePrefix(name), func(room string) error { return read(name, event.RoomID(room)) })
 }
 
 // namePrefix returns how the keys of a name's mentions begin. The room follows.
 func namePrefix(name event.Principal) []byte {
 	return slices.Concat([]byte{rowName}, []byte(name), []byte{0})
-}
-
-// firstRoom returns the room of the first mention with a namePrefix at or after a key, or "" if there is none.
-func (s *search) firstRoom(prefix, from []byte) (room event.RoomID, err error) {
-	const afterRoom = 1 + 8 // bytes of a key: NUL and the id
-	err = s.rows.Scan(from, slices.Concat(prefix, []byte{0xff}), func(key, _ []byte) bool {
-		room = event.RoomID(key[len(prefix) : len(key)-afterRoom])
-		return false
-	})
-	return room, err
 }
 
 // byName finds the mentions of an address from the time when it was the user's.

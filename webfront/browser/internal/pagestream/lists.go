@@ -25,6 +25,9 @@ func (p *Stream) candidates(listable []event.RoomID) []event.RoomID {
 func (p *Stream) relist(st *chat.State, ids []event.RoomID, changed bool) []Told {
 	there, gone := Told{Type: "room"}, Told{Type: "gone"}
 	ids = slices.Compact(slices.Sorted(slices.Values(ids)))
+	if len(p.listed) == 0 { // a new stream lists most of them
+		there.Rooms = make([]view.Room, 0, len(ids))
+	}
 	for _, id := range ids {
 		r, _ := st.Room(id)
 		belongs := st.Listed(&r, p.user) || len(p.unseen(st, &r)) > 0
