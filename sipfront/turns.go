@@ -1,10 +1,12 @@
 package sipfront
 
 import (
+	"fmt"
 	"sync"
 	"time"
 
 	"parley/internal/front/admission"
+	"parley/projections/chat"
 	"parley/sipfront/flow"
 	"parley/sipfront/xccos"
 )
@@ -13,9 +15,10 @@ import (
 // a flow must have a user within 30 s.
 const signInWithin = 20 * time.Second
 
-// Handshake holds a TLS handshake until its turn has come.
-func (h *handler) Handshake() bool {
-	return h.cfg.Admission.Wait(h.ctx, admission.ConnectSIP, 1, admission.Connecting) == nil
+// HandshakeAfter holds a TLS handshake until its turn has come. The time that the client has waited to be accepted
+// counts. Otherwise, an overloaded node would serve only clients that have given up, and would never recover.
+func (h *handler) HandshakeAfter(waited time.Duration) bool {
+	return h.cfg.Admission.Wait(h.ctx, admission.ConnectSIP, 1, admission.Connecting-waited) == nil
 }
 
 // maySignIn holds a request that may begin a sign-in until its turn has come, or refuses it. What follows the sign-in counts,
@@ -29,6 +32,9 @@ func (c *client) maySignIn(m *flow.Message, method string) bool {
 		if method != "MESSAGE" {
 			_ = q.Hurry(admission.SignIn)
 		}
+	case c.conn.Surplus() || q.MemoryFull():
+		c.refuseNewcomer(m)
+		return false
 	case c.shared() || c.overUDP(): // the posts of others need this goroutine
 		err = q.Hurry(admission.SignIn)
 	default:
@@ -38,6 +44,21 @@ func (c *client) maySignIn(m *flow.Message, method string) bool {
 		c.busy(m, "overload")
 	}
 	return err == nil
+}
+
+// refuseNewcomer refuses a sign-in for which the node has no room, and closes the connection unless others use it.
+func (c *client) refuseNewcomer(m *flow.Message) {
+	const cause = "full"
+	status, reason := 503, "Service Unavailable"
+	if c.shared() && !c.conn.Surplus() { // see tooMuch
+		status, reason = sipStatus(chat.CodeTooFast)
+	}
+	refusal := c.front.cfg.Admission.RefuseNewcomer()
+	pause := fmt.Sprintf("Retry-After: %d\r\n", refusal.RetryAfter)
+	c.refuse(m, status, reason, cause, pause, c.front.diagnostics(20000, refusal.Text))
+	if !c.blind() {
+		c.conn.After(func() { c.conn.Finish(cause) })
+	}
 }
 
 // job is a command or a post of a client.

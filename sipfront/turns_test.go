@@ -1,6 +1,7 @@
 package sipfront_test
 
 import (
+	"sync/atomic"
 	"testing"
 
 	"parley/internal/front/admission"
@@ -73,4 +74,26 @@ func TestTooBusy(t *testing.T) {
 		t.Errorf("join of pidgin-sipe: %+v", reply)
 	}
 	check(t, alice, registered, sipe)
+}
+
+func TestFullMemoryRefusesOnlyNewClients(t *testing.T) {
+	node := admissiontest.New(t)
+	s := serve(t, func(c *sipfront.Config) { c.Admission = node.Queue })
+	alice := s.client("alice")
+	node.Full.Store(true)
+	var closed atomic.Bool
+	refused := s.dial("bob", func(o *siptest.Options) { o.OnEnd = func() { closed.Store(true) } })
+	if m := refused.Register(); m == nil || m.Status() != 503 || m.Header("Retry-After") == "" {
+		t.Errorf("a new client got %v", m)
+	}
+	eventually(t, "the refused connection is closed", closed.Load)
+	if m := alice.Register(); m == nil || m.Status() != 200 {
+		t.Errorf("a renewal got %v", m)
+	}
+	alice.Join(lobby)
+	if status := alice.Post(lobby, "still here"); status != 200 {
+		t.Errorf("a post got %d", status)
+	}
+	node.Full.Store(false)
+	check(t, alice, s.client("bob"))
 }

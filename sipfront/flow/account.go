@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"parley/internal/base/shortage"
 )
 
 // account counts all flows. It also counts those whose user is not known yet, because everyone can open such a flow.
@@ -22,8 +24,9 @@ type account struct {
 	queued int                            // their number; they count only in all
 }
 
-// The reasons for refusals at Limits.Unknown and Limits.UnknownPerHost.
+// The reasons for refusals at Limits.Conns, Limits.Unknown and Limits.UnknownPerHost.
 const (
+	tooMany        = "too_many"
 	tooManyUnknown = "too_many_unknown"
 	tooManyOfHost  = "too_many_of_host"
 )
@@ -99,8 +102,8 @@ func (c *Conn) awaitTurn() bool {
 func (a *account) openLocked(remote net.Addr) (refused string) {
 	host, exempt := hostOf(remote), a.limits.Exempts(remote)
 	switch {
-	case a.all >= a.limits.Conns:
-		return "too_many"
+	case a.all >= a.limits.Conns+a.limits.Surplus:
+		return tooMany
 	case a.unknown >= a.limits.Unknown:
 		return tooManyUnknown
 	case !exempt && a.perHost[host] >= a.limits.UnknownPerHost:
@@ -112,6 +115,27 @@ func (a *account) openLocked(remote net.Addr) (refused string) {
 		a.perHost[host]++
 	}
 	return ""
+}
+
+// Surplus reports whether the server has no room for a flow without a known user. The application must refuse its
+// sign-in, and close it.
+func (c *Conn) Surplus() bool {
+	if c.known.Load() || c.account == nil {
+		return false
+	}
+	if c.supply() != shortage.Plenty {
+		return true
+	}
+	c.account.mu.Lock()
+	defer c.account.mu.Unlock()
+	return c.account.all > c.account.limits.Conns
+}
+
+func (c *Conn) supply() shortage.Supply {
+	if socket, ok := socketOf(c.tcp); ok {
+		return shortage.SupplyAt(socket)
+	}
+	return shortage.Plenty
 }
 
 // known removes a flow from the count of those without a known user. It must be called once for each flow, at the

@@ -25,6 +25,7 @@ import (
 // Opened and last Closed. While a method blocks, nothing more is read.
 //
 // If it has a method Handshake() bool, that is called before each TLS handshake. It may block; false closes the connection.
+// A method HandshakeAfter(waited time.Duration) bool takes its place, and learns how long the client has waited.
 type Handler interface {
 	Opened(*Conn)
 	// Message handles one message. m and its slices are invalid after it returns. A malformed message has m.Err; if

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"parley/internal/base/shortage"
 )
 
 // Limits are the limits for all flows of a server. The UDP flows of each address have limits of their own. Zero
@@ -23,6 +25,7 @@ type Limits struct {
 	Handshake      time.Duration // time for the TLS handshake; default 10 s
 	Ticket         int           // bytes of one line with credentials that may exceed MaxLine and MaxHead on a stream; default 0
 	LimitLoopback  bool          // peers on loopback addresses have the same limits as others
+	Surplus        int           // flows above Conns, so that they can be told when to try again; default 0
 }
 
 // Exempts reports whether a peer is exempt from the limits for one host or one flow.
@@ -134,7 +137,7 @@ func (s *Server) start(c *Conn, app any) {
 			return
 		}
 		if c.secure {
-			if h, ok := s.handler.(interface{ Handshake() bool }); ok && !h.Handshake() {
+			if !s.mayShakeHands(c) {
 				c.Close(ClosedHandshake)
 				explain(s.handler, c.remote, c.Transport(), "overload", nil)
 				s.handler.Refused("overload")
@@ -173,6 +176,17 @@ func newConn(nc net.Conn, conf *tls.Config) *Conn {
 	return c
 }
 
+// mayShakeHands lets a handler hold or refuse a TLS handshake. HandshakeAfter learns how long the client has waited.
+func (s *Server) mayShakeHands(c *Conn) bool {
+	switch h := s.handler.(type) {
+	case interface{ HandshakeAfter(time.Duration) bool }:
+		return h.HandshakeAfter(c.waited())
+	case interface{ Handshake() bool }:
+		return h.Handshake()
+	}
+	return true
+}
+
 // socketOf returns the socket of a connection without TLS, also below the PROXY protocol. It is not for reads.
 func socketOf(nc net.Conn) (*net.TCPConn, bool) {
 	if layer, ok := nc.(interface{ NetConn() net.Conn }); ok {
@@ -199,6 +213,9 @@ func (s *Server) admitInTurn(c *Conn) string {
 func (s *Server) admit(c *Conn) string {
 	if s.holds() {
 		return "held"
+	}
+	if c.supply() == shortage.Reserved {
+		return tooMany
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -101,5 +101,8 @@ func (c *call) endOwn() error {
 }
 
 func (c *call) me() error {
+	if err := c.front.checkCapacity(c.in.User); err != nil { // a browser cannot read why its stream was refused
+		return err
+	}
 	return answer.JSON(c.w, http.StatusOK, view.MeOf(c.front.cfg.Pool.State(), c.ticket.User))
 }

@@ -69,6 +69,9 @@ func (c *call) botEvents() error {
 	if err != nil {
 		return err
 	}
+	if err := f.checkCapacity(c.in.User); err != nil {
+		return err
+	}
 	if err := f.attend(c.device); err != nil {
 		return err
 	}

@@ -172,7 +172,7 @@ func New(c Config) *Front {
 	}
 	f.reader = &view.Reader{Pool: c.Pool, Mentions: c.Mentions, Spans: c.Spans, Logger: c.Logger, Now: time.Now,
 		Reviews: c.Reviews}
-	f.auth = newAuth(&c, f.commands, f.CheckSignOn)
+	f.auth = f.newAuth()
 	mux := &routes{ServeMux: http.NewServeMux()}
 	for _, r := range []struct {
 		method, path string

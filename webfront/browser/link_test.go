@@ -58,7 +58,7 @@ func TestProviderFromConsole(t *testing.T) {
 	if got := signin.OwnPage("https://other.test/admin#/users"); got != "/admin#/users" {
 		t.Errorf("it leads to %q", got)
 	}
-	auth := newAuth(&Config{PublicURL: "https://chat.contoso.test"}, nil, nil)
+	auth := signin.New(signin.Config{PublicURL: "https://chat.contoso.test", CallbackPath: CallbackPath})
 	var got string
 	front := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { got = auth.CallbackURL(r) })
 	ForConsole(front, http.NotFoundHandler()).

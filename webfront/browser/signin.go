@@ -1,7 +1,6 @@
 package browser
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"time"
@@ -9,18 +8,18 @@ import (
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/browser/internal/commands"
 	"parley/webfront/browser/internal/signin"
 	"parley/webfront/browser/internal/view"
 )
 
-func newAuth(c *Config, pool *commands.Client, check func(context.Context, *chat.SignedIn) error) *signin.Service {
+func (f *Front) newAuth() *signin.Service {
+	c := &f.cfg
 	return signin.New(signin.Config{
-		Node: c.Node, Pool: pool, Guard: c.Guard, Vault: c.Vault, Logger: c.Logger, SignIns: c.SignIns,
+		Node: c.Node, Pool: f.commands, Guard: c.Guard, Vault: c.Vault, Logger: c.Logger, SignIns: c.SignIns,
 		Admission: c.Admission, Attempts: c.Attempts, OtherAttempts: c.OtherAttempts, Unchallenged: c.Unchallenged,
 		Provider: c.Provider, CallbackPath: CallbackPath, Tickets: c.Tickets, CreateAccounts: c.CreateAccounts,
 		PublicURL: c.PublicURL, DigestMD5: c.DigestMD5, Now: c.Now, Lifetime: c.SignInLifetime,
-		CheckSignOn: check,
+		CheckSignOn: f.CheckSignOn, CheckCapacity: f.checkCapacity,
 	})
 }
 

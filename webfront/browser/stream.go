@@ -45,6 +45,9 @@ func (c *call) listen(rooms []event.RoomID, batch bool) (*hub.Listener, *chat.St
 	if f.cutOff() {
 		return nil, nil, chat.Refuse(chat.CodeUnavailable, "this server has lost the others: try again")
 	}
+	if err := f.checkCapacity(c.in.User); err != nil {
+		return nil, nil, err
+	}
 	if err := f.wait(c.r, admission.Join, len(rooms)); err != nil {
 		return nil, nil, err
 	}

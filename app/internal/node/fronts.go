@@ -110,7 +110,7 @@ func (n *Node) openFront() error {
 func setSIPLimits(c *sipfront.Config, from *config.Config) {
 	sip := &from.SIP
 	c.Limits = flow.Limits{Conns: sip.MaxConnections, UnknownPerHost: sip.MaxConnectionsPerSource,
-		LimitLoopback: !from.Limits.ExemptLoopback}
+		LimitLoopback: !from.Limits.ExemptLoopback, Surplus: 256}
 	c.UserRate, c.UserBurst = float64(sip.RequestsPerSecond), float64(sip.RequestBurst)
 	c.FlowRate, c.FlowBurst = float64(sip.AnonymousRequestsPerSecond), float64(sip.AnonymousRequestBurst)
 	c.DeliveriesPerSec = float64(sip.DeliveriesPerSecond)

@@ -61,6 +61,7 @@ func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind, ti
 	n.browserMetrics = browser.NewMetrics()
 	n.run, n.cancel = context.WithCancel(context.Background())
 	n.admission = admission.New(n.catchUp)
+	n.admission.WatchMemory(heap.Full)
 	n.registry.MustRegister(n.admission.Collectors()...)
 	n.registry.MustRegister(health.Jobs{Runner: &n.jobs})
 	steps := []func() error{n.claimData, n.openVault, n.openStores, n.openRaft, n.openSettings, n.openFiles,

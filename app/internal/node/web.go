@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"strings"
 	"syscall"
 
 	"parley/app/internal/demo"
@@ -149,8 +150,18 @@ func (n *Node) serveHTTPS(name string, ln net.Listener, h http.Handler) {
 		}
 		h.ServeHTTP(w, r)
 	})
-	chatPrefixes := []string{browser.Prefix + "/", browser.BotPrefix + "/", browser.WebhookPrefix + "/"}
-	n.serveHTTP(secure, httpd.RefuseSurplus(withReadiness, chatPrefixes...))
+	n.serveHTTP(secure, httpd.RefuseSurplus(withReadiness, n.servesSurplus))
+}
+
+// servesSurplus reports whether a request is served on a connection for which the node has no room.
+func (n *Node) servesSurplus(r *http.Request) bool {
+	for _, prefix := range []string{browser.Prefix, browser.BotPrefix, browser.WebhookPrefix} {
+		if strings.HasPrefix(r.URL.Path, prefix+"/") {
+			front := n.browser.Load()
+			return front != nil && front.ServesSurplus(r)
+		}
+	}
+	return true
 }
 
 // readiness tells a load balancer whether to send browsers and bots here, or with ?sip new SIP clients.

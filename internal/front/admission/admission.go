@@ -73,6 +73,8 @@ type Queue struct {
 	searches chan struct{} // has an element for each search that runs
 	metrics  metrics
 
+	memoryFull func() bool // nil: never
+
 	mu      sync.Mutex
 	waiting [kinds][]*waiter
 	size    int       // of this round; 0: none runs

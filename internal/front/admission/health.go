@@ -13,8 +13,13 @@ const (
 const overloadAdvice = "People who are chatting go first. " +
 	"This passes when the crowd is in; if it stays, add a node or processors"
 
-// Problem returns an error while clients wait long for their turn, and for a while after one was turned away.
+// Problem returns an error while the memory is full or clients wait long for their turn, and for a while after one was
+// turned away.
 func (q *Queue) Problem() error {
+	if q.MemoryFull() {
+		return errors.New("this node refuses new sign-ins, because its memory is nearly full: " +
+			"add memory or a node, or raise GOMEMLIMIT")
+	}
 	if last := q.lastRefusal.Load(); last != nil && time.Since(*last) < recentRefusal {
 		return errors.New("this node is overloaded, and has just told clients to try again. " + overloadAdvice)
 	}

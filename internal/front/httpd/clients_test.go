@@ -22,7 +22,8 @@ func TestOneClientCannotUseUpTheConnections(t *testing.T) {
 				Attribute(r.Context(), r.URL.RawQuery)
 			}
 		}
-		server := httptest.NewUnstartedServer(RefuseSurplus(http.HandlerFunc(signIn), "/"))
+		never := func(*http.Request) bool { return false }
+		server := httptest.NewUnstartedServer(RefuseSurplus(http.HandlerFunc(signIn), never))
 		server.Listener, server.Config.ConnContext = limit.Listener(server.Listener), ConnContext
 		server.Start()
 		t.Cleanup(server.Close)

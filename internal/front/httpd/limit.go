@@ -8,14 +8,13 @@ import (
 	"net"
 	"net/http"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/internal/base/shortage"
+	"parley/internal/front/admission"
 	"parley/internal/front/answer"
-	"parley/projections/chat"
 )
 
 // maxSurplus is how many connections above the limit are open at a time.
@@ -25,7 +24,7 @@ const maxSurplus = 256
 //
 // A few surplus connections are accepted above the limit, each for one request. So load balancers, administrators and
 // other nodes still get answers, and other clients learn why they are refused. A new surplus connection displaces the
-// oldest one that has no request in progress.
+// oldest one that has no request in progress. A connection is also surplus if file descriptors are scarce.
 //
 // One client cannot keep the others out: while the port is full, each new connection displaces one of a client that has
 // more than its share.
@@ -130,9 +129,10 @@ func (ln limitedListener) Accept() (net.Conn, error) {
 			return nil, err
 		}
 		conn := &limitedConn{Conn: socket, limit: ln.limit, client: networkOf(socket.RemoteAddr())}
+		conn.supply = shortage.SupplyAt(socket)
 		displaced := ln.limit.admit(conn)
 		if displaced != nil {
-			ln.limit.countRefusal()
+			conn.countRefusal()
 			_ = displaced.Close() // its client may be gone
 		}
 		if displaced != conn {
@@ -143,15 +143,18 @@ func (ln limitedListener) Accept() (net.Conn, error) {
 
 // admit counts a new connection. It returns the connection that must be closed for it, which may be conn itself.
 func (l *ConnectionLimit) admit(conn *limitedConn) (displaced *limitedConn) {
+	if conn.supply == shortage.Reserved {
+		return conn
+	}
 	regular, surplus := l.limits()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.clients.share = shareOf(regular)
-	if l.regular < regular {
+	if l.regular < regular && conn.supply == shortage.Plenty {
 		l.addRegular(conn)
 		return nil
 	}
-	if displaced, _ = l.clients.oldestAboveShare(); displaced != nil {
+	if displaced, _ = l.clients.oldestAboveShare(); displaced != nil && conn.supply == shortage.Plenty {
 		l.removeRegular(displaced)
 		l.addRegular(conn)
 		return displaced
@@ -166,7 +169,7 @@ func (l *ConnectionLimit) admit(conn *limitedConn) (displaced *limitedConn) {
 // promote makes a surplus connection a regular one if there is room. The caller holds l.mu.
 func (l *ConnectionLimit) promote(conn *limitedConn) bool {
 	at := slices.Index(l.surplus, conn)
-	if regular, _ := l.limits(); at < 0 || l.regular >= regular {
+	if regular, _ := l.limits(); at < 0 || l.regular >= regular || conn.supply != shortage.Plenty {
 		return false
 	}
 	l.surplus = slices.Delete(l.surplus, at, at+1)
@@ -186,16 +189,24 @@ func (l *ConnectionLimit) removeRegular(conn *limitedConn) {
 	l.clients.remove(conn)
 }
 
-func (l *ConnectionLimit) countRefusal() {
+// countRefusal counts and logs that the port had no room for c, and returns the reason for clients.
+func (c *limitedConn) countRefusal() string {
+	l := c.limit
 	l.refused.Inc()
+	if c.supply != shortage.Plenty {
+		l.logger.Warn("HTTPS connections are refused, because this node has nearly run out of file descriptors")
+		return "this server is full"
+	}
 	limit, _ := l.limits()
 	l.logger.Warn("HTTPS connections are refused, because this node has its maximum", "limit", limit)
+	return fmt.Sprintf("this server has its maximum of %d connections", limit)
 }
 
 // limitedConn is a connection that counts until it is closed.
 type limitedConn struct {
 	net.Conn
-	limit *ConnectionLimit
+	limit  *ConnectionLimit
+	supply shortage.Supply
 
 	// Guarded by limit.mu:
 	regular  bool // it counts in limit.regular
@@ -252,27 +263,26 @@ func ConnContext(ctx context.Context, conn net.Conn) context.Context {
 	}
 }
 
-// RefuseSurplus closes surplus connections after their request, and refuses it if its path has one of the prefixes.
-func RefuseSurplus(next http.Handler, refusedPrefixes ...string) http.Handler {
+// RefuseSurplus closes surplus connections after their request, and refuses it unless serves returns true.
+func RefuseSurplus(next http.Handler, serves func(*http.Request) bool) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		conn, limited := r.Context().Value(limitedConnKey{}).(*limitedConn)
 		if !limited || !conn.beginSurplusRequest() {
 			next.ServeHTTP(w, r) // streams rest below this frame: keep it small
 			return
 		}
-		conn.serveSurplus(w, r, next, refusedPrefixes)
+		conn.serveSurplus(w, r, next, serves)
 	})
 }
 
-func (c *limitedConn) serveSurplus(w http.ResponseWriter, r *http.Request, next http.Handler, refused []string) {
+func (c *limitedConn) serveSurplus(
+	w http.ResponseWriter, r *http.Request, next http.Handler, serves func(*http.Request) bool,
+) {
 	defer c.endSurplusRequest()
 	w.Header().Set("Connection", "close") // HTTP/2 sends GOAWAY instead
-	if !slices.ContainsFunc(refused, func(prefix string) bool { return strings.HasPrefix(r.URL.Path, prefix) }) {
+	if serves(r) {
 		next.ServeHTTP(w, r)
 		return
 	}
-	c.limit.countRefusal()
-	limit, _ := c.limit.limits()
-	answer.WriteProblem(w, chat.Refuse(chat.CodeUnavailable,
-		"this server has its maximum of %d connections: try again later", limit))
+	answer.WriteProblem(w, admission.Full(c.countRefusal()))
 }

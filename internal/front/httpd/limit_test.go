@@ -22,7 +22,7 @@ func TestConnectionLimit(t *testing.T) {
 			close(working)
 			<-finish
 		}
-	}), "/chat/"))
+	}), func(r *http.Request) bool { return !strings.HasPrefix(r.URL.Path, "/chat/") }))
 	server.Listener, server.Config.ConnContext = limit.Listener(server.Listener), ConnContext
 	server.Start()
 	defer server.Close()

@@ -22,3 +22,17 @@ test("a request whose outcome is unknown is not repeated", async () => {
   await browser.requests[0].answer({ code: "unavailable" }, 503);
   await refused;
 });
+
+test("a caller that shows the pause waits for a full server as long as it takes", async () => {
+  const browser = new Browser();
+  /** @type {string[]} */
+  const notices = [];
+  const asked = ask("POST", "/session", {}, { onBusy: (notice) => notices.push(notice) });
+  for (let i = 0; i < 10; i++) {
+    await browser.requests[0].answer({ code: "unavailable", retry_after: 15 }, 503);
+    assert.match(notices[i], /busy.*15/u);
+    await browser.pass(16_000);
+  }
+  await browser.requests[0].answer({ name: "Alice" });
+  assert.deepEqual(await asked, { name: "Alice" });
+});

@@ -14,6 +14,8 @@ import (
 // Node is a queue whose rounds a test can stop.
 type Node struct {
 	*admission.Queue
+	Full atomic.Bool // its memory
+
 	t     testing.TB
 	stall atomic.Pointer[func()]
 }
@@ -26,6 +28,7 @@ func New(t testing.TB) *Node {
 			(*stall)()
 		}
 	})
+	n.WatchMemory(n.Full.Load)
 	return n
 }
 

@@ -47,6 +47,9 @@ func (s *Service) Negotiate(w http.ResponseWriter, r *http.Request) (event.Princ
 		return "", chat.Refuse(chat.CodeForbidden,
 			"the Kerberos ticket is older than your password; sign in to the computer again, or run kinit")
 	}
+	if err := s.cfg.CheckCapacity(user); err != nil {
+		return "", err
+	}
 	in := &chat.SignIn{Door: event.DoorPage, Scheme: "kerberos"}
 	if err := s.startOnce(w, r, st, user, in, signins.KerberosCommandID(t.TokenID)); err != nil {
 		return "", err

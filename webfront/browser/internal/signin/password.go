@@ -310,6 +310,9 @@ func (s *Service) WithPassword(
 	if err != nil {
 		return "", err
 	}
+	if err := s.cfg.CheckCapacity(user); err != nil {
+		return "", err
+	}
 	if err := s.start(w, r, st, user, &chat.SignIn{Door: event.DoorPage, Scheme: scheme}); err != nil {
 		return "", err
 	}

@@ -3,6 +3,7 @@ package signin
 import (
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"log/slog"
 	"net/http"
 	"net/url"
@@ -65,6 +66,9 @@ func (s *Service) GoToProvider(w http.ResponseWriter, r *http.Request) {
 	begin := s.cfg.Provider.Begin
 	if r.URL.Query().Has("fresh") {
 		begin = s.cfg.Provider.BeginFresh
+	} else if s.cfg.Admission.MemoryFull() && !strings.HasPrefix(a.To, "/admin") {
+		s.retryLater(w, &a, s.cfg.Admission.RefuseNewcomer())
+		return
 	}
 	next, begun, err := begin(r.Context(), s.CallbackURL(r))
 	if err != nil {
@@ -93,6 +97,10 @@ func (s *Service) ComeFromProvider(w http.ResponseWriter, r *http.Request) {
 	switch user, _ := who.User(s.cfg.Pool.State().Domain()); {
 	case err == nil:
 		err = s.admit(w, r, &who, a.Fresh)
+		if busy, ok := errors.AsType[*chat.Refusal](err); ok && isOverload(busy) {
+			s.retryLater(w, &a, busy)
+			return
+		}
 		if err != nil && !commands.Breaks(err, chat.RuleSecondFactor) {
 			s.cfg.Logger.Warn("a user of the OpenID Connect service was not admitted",
 				slog.String("subject", who.Subject), slog.String("error", err.Error()))
@@ -135,6 +143,9 @@ func (s *Service) admit(w http.ResponseWriter, r *http.Request, who *provider.Pe
 	}
 	st := s.cfg.Pool.State()
 	if err := s.checkFirstClaim(r, st, user, who); err != nil {
+		return err
+	}
+	if err := s.cfg.CheckCapacity(user); err != nil {
 		return err
 	}
 	in := &chat.SignIn{Door: event.DoorProvider, Issuer: who.Issuer, Subject: who.Subject}

@@ -42,6 +42,8 @@ type Config struct {
 
 	// CheckSignOn is renewal.Renewer.Check.
 	CheckSignOn func(context.Context, *chat.SignedIn) error
+	// CheckCapacity refuses a user for whom the node has no room.
+	CheckCapacity func(event.Principal) error
 }
 
 // Service signs browsers and bots in on one node.

@@ -1,5 +1,6 @@
 /** Arabic. @type {Record<string, string>} */
 export const words = {
+  "The server is busy. Trying again in {0} s…": "الخادم مشغول. ستُعاد المحاولة بعد {0} ث…",
   "The server cannot be reached.": "تعذّر الوصول إلى الخادم.",
   "The server was restored. The latest messages may be missing.": "تمت استعادة الخادم. قد تكون أحدث الرسائل مفقودة.",
   "You have been signed out.": "تم تسجيل خروجك.",

@@ -1,5 +1,6 @@
 /** German. @type {Record<string, string>} */
 export const words = {
+  "The server is busy. Trying again in {0} s…": "Der Server ist ausgelastet. Neuer Versuch in {0} s…",
   "The server cannot be reached.": "Der Server ist nicht erreichbar.",
   "The server was restored. The latest messages may be missing.": "Der Server wurde wiederhergestellt. Die neuesten Nachrichten können fehlen.",
   "You have been signed out.": "Sie wurden abgemeldet.",

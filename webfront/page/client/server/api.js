@@ -74,6 +74,9 @@ export class Refusal extends Error {
   }
 }
 
+/** @param {number} seconds */
+export const busyNotice = (seconds) => say("The server is busy. Trying again in {0} s…", String(seconds));
+
 let user = "";
 
 /**
@@ -88,14 +91,15 @@ export const actFor = (address) => (user = address);
  * @param {string} method
  * @param {string} path
  * @param {object} [body] a Blob is sent as it is
- * @param {{keepalive?: boolean, patience?: number, prefix?: string, onHeaders?: (headers: Headers) => void}} [options]
+ * @param {{keepalive?: boolean, patience?: number, prefix?: string, onHeaders?: (headers: Headers) => void,
+ *   onBusy?: (notice: string) => void}} [options]
  *   patience: milliseconds until the request is given up; prefix: of another API than that of the chat; onHeaders gets
- *   those of a success
+ *   those of a success; onBusy shows that the server is busy, and the request is then repeated without a limit
  * @param {number} [waited] seconds, after earlier tries
  * @returns {Promise<any>}
  */
 export async function ask(method, path, body, options = {}, waited = 0) {
-  const { patience = 20_000, prefix = chatPrefix, onHeaders, ...rest } = options;
+  const { patience = 20_000, prefix = chatPrefix, onHeaders, onBusy, ...rest } = options;
   const language = globalThis.document?.documentElement?.lang; // for the mails that a request causes
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), patience);
@@ -126,10 +130,11 @@ export async function ask(method, path, body, options = {}, waited = 0) {
   }
   const problem = await r.json().catch(() => ({ detail: say("The server cannot be reached.") })); // a proxy has answered
   if (r.status === 503 && problem.retry_after > 0) {
+    onBusy?.(busyNotice(problem.retry_after));
     await new Promise((done) => {
       setTimeout(done, (problem.retry_after + Math.random()) * 1000); // also after the last try: some callers ask again
     });
-    if (waited < 60) {
+    if (waited < 60 || onBusy) {
       return ask(method, path, body, options, waited + problem.retry_after);
     }
   }

@@ -9,7 +9,7 @@ const longest = 15_000;
  * @typedef {object} Listener
  * @property {() => string | null} room the room that is shown
  * @property {(t: import("./api.js").Told) => void} told
- * @property {(connected: boolean) => void} status
+ * @property {(connected: boolean, notice?: string) => void} status
  * @property {() => void} signedOut
  */
 
@@ -33,7 +33,7 @@ export class Connection {
     this.on = {
       room: () => room,
       told: (t) => this.#missed.push((on) => on.told(t)),
-      status: (connected) => this.#missed.push((on) => on.status(connected)),
+      status: (connected, notice) => this.#missed.push((on) => on.status(connected, notice)),
       signedOut: () => this.#missed.push((on) => on.signedOut()),
     };
     this.pause = shortest;
@@ -156,8 +156,10 @@ export class Connection {
 
   /** check finds out whether the user is still signed in: a stream does not say why it was refused. */
   async check() {
+    /** @param {string} notice */
+    const onBusy = (notice) => this.connected || this.closed || this.on.status(false, notice);
     try {
-      await ask("GET", "/me");
+      await ask("GET", "/me", undefined, { onBusy });
     } catch (e) {
       if (e instanceof Refusal && (e.status === 401 || e.status === 403)) {
         this.close();

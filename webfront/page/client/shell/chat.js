@@ -150,7 +150,7 @@ export class Chat {
         this.state.linked.told(t);
         this.presence.told(t);
       },
-      status: (connected) => this.connected(connected),
+      status: (connected, notice) => this.connected(connected, notice),
       signedOut: async () => {
         await this.renewing;
         this.end(
@@ -300,13 +300,13 @@ export class Chat {
     return "opened";
   }
 
-  /** @param {boolean} yes */
-  connected(yes) {
+  /** @param {boolean} yes @param {string} [notice] why not */
+  connected(yes, notice = say("The connection is lost. Trying again…")) {
     if (!yes || this.view?.classList.contains("lost")) {
       this.state.timelines.forEach((line) => line.interrupted());
       this.frame.forget();
     }
-    fill(this.status, yes ? "" : say("The connection is lost. Trying again…"));
+    fill(this.status, yes ? "" : notice);
     this.view?.classList.toggle("lost", !yes);
     if (yes) {
       this.outbox.send();

@@ -28,14 +28,13 @@ export async function offer() {
     fill(document.body, el("main", { class: "signin" }, el("p", { role: "status" }, text)));
     await new Promise(() => {});
   }
+  /** @param {string} notice */
+  const show = (notice) => fill(document.body, el("p", { role: "status", class: "notice" }, notice));
   for (let pause = 500; ; pause = Math.min(2 * pause, 10_000)) {
     try {
-      return await ask("GET", "/session");
+      return await ask("GET", "/session", undefined, { onBusy: show });
     } catch {
-      fill(
-        document.body,
-        el("p", { role: "status", class: "notice" }, say("The server cannot be reached. Trying again…")),
-      );
+      show(say("The server cannot be reached. Trying again…"));
       await new Promise((r) => setTimeout(r, pause));
     }
   }
@@ -71,11 +70,12 @@ export function signIn(offer, why = "", unasked = false, what = say("Sign in to 
       autocomplete: "current-password",
     });
     const button = el("button", { type: "submit", class: "main" }, say("Sign in"));
+    const onBusy = (/** @type {string} */ notice) => fill(said, notice);
     /** @param {string} user @param {string} secret */
     const attempt = async (user, secret) => {
       button.disabled = true;
       try {
-        done(await ask("POST", "/session", { address: user, password: secret }));
+        done(await ask("POST", "/session", { address: user, password: secret }, { onBusy }));
       } catch (e) {
         const challenged = e instanceof Refusal && e.rule === "I3" && (await resume());
         fill(said, !challenged && (e instanceof Refusal ? e.message : String(e)));
@@ -119,7 +119,7 @@ export function signIn(offer, why = "", unasked = false, what = say("Sign in to 
     );
     /** @param {string} none what is said if the browser has no ticket */
     const ticket = async (none) => {
-      const got = await byTicket();
+      const got = await byTicket(onBusy);
       if (typeof got === "string") {
         if (got && (await resume())) {
           return true;
