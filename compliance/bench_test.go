@@ -89,3 +89,29 @@ func BenchmarkExport(b *testing.B) {
 		})
 	}
 }
+
+// BenchmarkSignInsAsXML writes a cut of joins in as many rooms as a large pool has them, to a real file.
+func BenchmarkSignInsAsXML(b *testing.B) {
+	src, base := newBench(b)
+	for i := range src.tail {
+		e := &src.tail[i]
+		e.Room, e.Event = event.RoomID(fmt.Sprintf("44444444-4444-4444-8444-%012d", i%7000)), &event.Joined{}
+	}
+	cut, _, err := compliance.NewCut("f", src.Head()+1, src.Head()+benchEvents, base, src, nil)
+	if err != nil {
+		b.Fatal(err)
+	}
+	unfolded := func(yield func(event.Envelope, error) bool) {
+		for _, e := range src.tail {
+			if !yield(e, nil) {
+				return
+			}
+		}
+	}
+	b.ReportAllocs()
+	for b.Loop() {
+		if _, err := lyncxml.New(lyncxml.Config{Dir: b.TempDir()}).Deliver(b.Context(), cut, unfolded); err != nil {
+			b.Fatal(err)
+		}
+	}
+}

@@ -63,8 +63,10 @@ func TestSenderID(t *testing.T) {
 
 // An error of the file is returned.
 func TestFailedWrite(t *testing.T) {
+	page := make([]byte, pageSize)
+	rooms := []*conversation{{room: compliance.Place{Name: "x"}, messages: [][]byte{page, page}}}
 	for n := range 3 {
-		if err := write(&failing{after: n}, []*conversation{{room: compliance.Place{Name: "x"}}}); err != errWrite {
+		if err := write(&failing{after: n}, rooms); err != errWrite {
 			t.Errorf("write %d failed, and the document says %v", n+1, err)
 		}
 	}

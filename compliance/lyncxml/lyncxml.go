@@ -36,7 +36,6 @@
 package lyncxml
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
@@ -48,6 +47,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"parley/compliance"
 	"parley/compliance/render"
@@ -166,14 +166,40 @@ type document struct {
 	order []*conversation // by first event
 
 	scratch []byte // for one message
+	page    []byte // has the latest messages of all rooms; a full one is replaced, so that no message is moved
+
+	// Somebody who signs in joins many rooms at once.
+	lastSender   event.Principal
+	lastSenderID int64
+}
+
+// pageSize is the size of the pieces in which a document is kept and written.
+const pageSize = 64 << 10
+
+// keep returns a copy of a message.
+func (d *document) keep(message []byte) []byte {
+	if len(message) > pageSize/8 {
+		return slices.Clone(message)
+	}
+	if len(message) > cap(d.page)-len(d.page) {
+		d.page = make([]byte, 0, pageSize)
+	}
+	d.page = append(d.page, message...)
+	return d.page[len(d.page)-len(message):]
+}
+
+func (d *document) senderID(p event.Principal) int64 {
+	if p != d.lastSender || d.lastSenderID == 0 {
+		d.lastSender, d.lastSenderID = p, senderID(p)
+	}
+	return d.lastSenderID
 }
 
 // conversation has the messages of one room in the range.
 type conversation struct {
 	room        compliance.Place // as it was at the first event
 	details     bool
-	first       []byte // attributes and children of the first message
-	messages    bytes.Buffer
+	messages    [][]byte // the attributes and children of each
 	start, end  event.Time
 	attachments []attachment
 	entries     []Message // for a template
@@ -268,7 +294,7 @@ func (d *document) message(a render.Act, typ string, t text) {
 	p := a.Actor(d.cut)
 	b = append(b, ">\n        <Sender"...)
 	b = attr(b, "UserName", p.DisplayName)
-	b = numberAttr(b, "id", senderID(a.By))
+	b = numberAttr(b, "id", d.senderID(a.By))
 	b = attr(b, "email", p.Email)
 	b = attr(b, "internal", strconv.FormatBool(p.Internal))
 	b = attr(b, "uri", a.By.Address())
@@ -281,14 +307,7 @@ func (d *document) message(a render.Act, typ string, t text) {
 	b = instant(b, "DateTimeUTC", said)
 	b = append(b, '\n')
 	d.scratch = b
-	const opening, closing = "      <Message", "      </Message>\n"
-	c.messages.Grow(len(opening) + len(b) + len(closing))
-	c.messages.WriteString(opening)
-	c.messages.Write(b)
-	if c.first == nil {
-		c.first = c.messages.Bytes()[len(opening):] // the buffer only grows, so these bytes stay
-	}
-	c.messages.WriteString(closing)
+	c.messages = append(c.messages, d.keep(b))
 	c.start, c.end = min(c.start, a.At), max(c.end, a.At) // a correction of the clock sets the time back
 	if d.cfg.Transform != nil {
 		d.entry(c, a, typ, t, &p)
@@ -344,15 +363,18 @@ func write(w io.Writer, rooms []*conversation) error {
 			b = some(b, "privacy", string(c.room.Privacy))
 		}
 		b = append(b, " />\n    <FirstMessage"...)
-		b = append(b, c.first...)
+		b = append(b, c.messages[0]...)
 		b = append(b, "    </FirstMessage>\n    <Messages>\n"...)
-		if _, err := w.Write(b); err != nil {
-			return err
+		for _, message := range c.messages {
+			if len(b) >= pageSize {
+				if _, err := w.Write(b); err != nil {
+					return err
+				}
+				b = b[:0]
+			}
+			b = append(append(append(b, "      <Message"...), message...), "      </Message>\n"...)
 		}
-		if _, err := w.Write(c.messages.Bytes()); err != nil {
-			return err
-		}
-		b = append(b[:0], "    </Messages>\n    "...)
+		b = append(b, "    </Messages>\n    "...)
 		b = instant(b, "StartTimeUTC", c.start)
 		b = append(b, "\n    "...)
 		b = instant(b, "EndTimeUTC", c.end)
@@ -379,9 +401,20 @@ func instant(b []byte, element string, t event.Time) []byte {
 	b = append(b, '<')
 	b = append(b, element...)
 	b = numberAttr(b, "since1970", floor(int64(t), 1e6))
-	b = append(t.UTC().AppendFormat(append(b, ` string="`...), instantLayout), '"')
+	b = append(appendInstantText(append(b, ` string="`...), t), '"')
 	b = numberAttr(b, "long", floor(int64(t), 100)+ticksAt1970)
 	return append(b, " />"...)
+}
+
+// appendInstantText appends a time in instantLayout. Package time formats only RFC 3339 quickly.
+func appendInstantText(b []byte, t event.Time) []byte {
+	const leadingOne = 10_000_000 // keeps the zeros of the fraction, and is replaced by the point
+	utc := t.UTC()
+	b = utc.AppendFormat(b, time.RFC3339)
+	point := len(b) - len("Z")
+	b = strconv.AppendInt(b[:point], leadingOne+int64(utc.Nanosecond()/100), 10)
+	b[point] = '.'
+	return append(b, 'Z')
 }
 
 // numberAttr appends an attribute with a number.
