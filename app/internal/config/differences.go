@@ -70,6 +70,9 @@ func (d Difference) String() string {
 // differingKeys returns the keys in which some settings differ, sorted. It skips the keys of a newer version, and those
 // of items if their list differs.
 func differingKeys(all []Settings) (keys []string) {
+	if !slices.ContainsFunc(all, func(s Settings) bool { return !maps.Equal(s, all[0]) }) {
+		return nil // the usual case, for which jobs and health checks ask several times a second
+	}
 	union := Settings{}
 	for _, s := range all {
 		maps.Copy(union, s)
