@@ -22,22 +22,28 @@ type pending struct {
 	oldest event.Time // the first of these
 }
 
-// share replaces the base by a copy of the node's state now and then. The two then have most of their memory in common.
-func (f *Feed) share(receipt event.Offset) {
-	switch {
-	case f.next != nil && f.next.Offset() <= receipt:
-		f.base, f.next, f.pending = f.next, nil, pending{seen: receipt}
-		f.base.Forget()
-	case f.next == nil && f.cfg.Newest != nil && receipt > f.shared+chat.ShareAfter && f.pool.State().Offset() < receipt+chat.ShareAfter:
-		if f.next = f.cfg.Newest(); f.next != nil {
-			f.shared = f.next.Offset()
+// shareWithin is how many events a feed may be behind and still keep a copy of the node's state for later. The copy
+// keeps the rows in memory that change until then.
+const shareWithin = 4 * chat.ShareAfter
+
+// sharedState returns a copy of the node's state after the base, or nil. The delivery that reaches the copy continues
+// with it, so the feed has rows of its own only for the events since.
+func (f *Feed) sharedState() *chat.State {
+	if f.next == nil && f.cfg.Newest != nil && f.pool.State().Offset() < f.base.Offset()+shareWithin {
+		f.next = f.cfg.Newest()
+		if f.next != nil {
+			f.next.Forget()
 		}
 	}
+	return f.next
 }
 
 // rebase brings the base to the last receipt.
 func (f *Feed) rebase(ctx context.Context, at event.Offset) error {
-	if f.share(at); f.base != nil && f.base.Offset() == at {
+	if f.next != nil && f.next.Offset() <= at {
+		f.next = nil
+	}
+	if f.base != nil && f.base.Offset() == at {
 		return nil
 	}
 	base := f.base
@@ -74,7 +80,7 @@ func (f *Feed) look(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		run, err := f.src.Read(p.seen+1, readEvents)
+		run, err := f.src.peek(p.seen + 1)
 		if err != nil {
 			return fmt.Errorf("cannot read the log from event %d on: %w", p.seen+1, err)
 		}

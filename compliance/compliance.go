@@ -194,6 +194,8 @@ type cursor struct {
 	ended bool    // the run was read to its end
 	log   without // zero if no text counts as erased
 
+	shared *chat.State // takes the place of an equal state at its offset, to save memory; may be nil
+
 	source       Source
 	audiences    recipients.Audiences
 	accounts     []event.Principal // see Cut.ChangedAccounts
@@ -345,7 +347,8 @@ func (c Cut) run(
 ) iter.Seq2[event.Envelope, error] {
 	return func(yield func(event.Envelope, error) bool) {
 		s := base.Clone()
-		*c.dir = cursor{state: s, log: c.dir.log, source: c.dir.source, shownAtStart: c.dir.shownAtStart}
+		*c.dir = cursor{state: s, log: c.dir.log, source: c.dir.source, shownAtStart: c.dir.shownAtStart,
+			shared: c.dir.shared}
 		if c.filter.alone() {
 			c.dir.shown = c.dir.shownAtStart.Clone()
 		}
@@ -367,6 +370,10 @@ func (c Cut) run(
 			if err := apply(s, &e); err != nil {
 				yield(event.Envelope{}, err)
 				return
+			}
+			if shared := c.dir.shared; shared != nil && shared.Offset() == e.Offset {
+				s = shared.Clone()
+				c.dir.state = s
 			}
 		}
 		c.dir.ended = true

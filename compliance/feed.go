@@ -89,10 +89,9 @@ type Feed struct {
 	err  error // an invalid configuration
 
 	// Only Run's goroutine uses these.
-	base    *chat.State  // at the last receipt, nil if this node is not the owner
-	next    *chat.State  // a copy of the node's state, to become the base when the feed has reached it
-	shared  event.Offset // of the last such copy
-	spares  spareStates  // while another node owns the feed
+	base    *chat.State // at the last receipt, nil if this node is not the owner
+	next    *chat.State // a copy of the node's state, with which a delivery continues when it has reached it
+	spares  spareStates // while another node owns the feed
 	pending pending
 	lastCut time.Time
 	every   time.Duration
@@ -131,6 +130,7 @@ func NewFeed(cfg FeedConfig, pool Pool, src Source, logger *slog.Logger) *Feed {
 	}
 	source := &throttled{Source: src, head: func() (event.Index, event.Offset) { s := pool.State(); return s.Index(), s.Offset() }, feeds: func() int { return 1 }}
 	f := &Feed{cfg: cfg, pool: pool, src: source, log: logger.With(keyFeed, cfg.Name)}
+	source.limit = func(pause time.Duration) time.Duration { return withinArchiveLag(pool.State(), cfg.Name, pause) }
 	if b, ok := pool.(Busy); ok {
 		f.src.busy = b.Busy
 	}
@@ -247,6 +247,7 @@ func (f *Feed) pace(fd *chat.Feed) {
 // round does one step: claim the feed, wait, or deliver one cut.
 func (f *Feed) round(ctx context.Context) error {
 	f.src.begin(ctx)
+	defer f.src.dropPeeked()
 	state := f.pool.State()
 	fd, known := state.Feed(f.cfg.Name)
 	f.pace(&fd)
@@ -303,6 +304,8 @@ func (f *Feed) round(ctx context.Context) error {
 		}
 		f.report(StateWaiting)
 		if wait := f.due(); wait > 0 {
+			f.src.dropPeeked()
+			f.src.rule.CaughtUp()
 			f.await(ctx, wait)
 			return nil
 		}

@@ -523,36 +523,6 @@ func TestBase(t *testing.T) {
 	}
 }
 
-// A feed that goes on from a copy of the node's state delivers each event once, on the state before it.
-func TestSharedState(t *testing.T) {
-	suite.SlowWithRace(t)
-	if testing.Short() {
-		t.Skip("needs 50,000 events")
-	}
-	synctest.Test(t, func(t *testing.T) {
-		w, _ := adaptertest.Scene()
-		ad, copies := &script{}, make(chan *chat.State, 10)
-		start(t, compliance.NewFeed(compliance.FeedConfig{Name: "f", Adapter: ad, Every: time.Second, Newest: func() *chat.State {
-			s, err := compliance.StateAt(t.Context(), w, w.Head())
-			if err != nil {
-				t.Error(err)
-			}
-			copies <- s
-			return s
-		}}, w.Node("n1"), w, nil))
-		var at event.Offset
-		for _, posts := range []int{chat.ShareAfter + 100, 1, 1} {
-			for range posts {
-				at = post(w, "x")
-			}
-			time.Sleep(time.Minute)
-		}
-		if gapless(t, ad.got()); len(copies) != 1 || feedOf(w, "f").Receipt < at {
-			t.Fatalf("%d copies; delivered up to event %d of %d", len(copies), feedOf(w, "f").Receipt, at)
-		}
-	})
-}
-
 func TestConfig(t *testing.T) {
 	w := adaptertest.NewWorld()
 	for _, c := range []compliance.FeedConfig{

@@ -49,6 +49,7 @@ func (f *Feed) deliver(ctx context.Context, epoch uint64, first, last event.Offs
 		return err
 	}
 	cut.previous, cut.Timeline = fd.Last.Name, state.Timeline() // a new timeline drops the open cut
+	cut.dir.shared = f.sharedState()
 	if fd.Configured() {
 		cut.current = &feedOwnership{feed: f, epoch: epoch}
 	}

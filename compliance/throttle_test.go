@@ -33,11 +33,11 @@ func TestThrottled(t *testing.T) {
 			}
 			return time.Since(start)
 		}
-		if took, least := blocks(20), 20*work*busyRest*3; took < least {
+		if took, least := blocks(20), 20*work*wait.RestWhileBusy*3; took < least {
 			t.Errorf("20 blocks on a busy node took %v, want %v at least", took, least)
 		}
 		time.Sleep(time.Hour) // waiting for the next cut is no work, so it needs no rest
-		if took := blocks(1); took > work*(busyRest*3+1) {
+		if took := blocks(1); took > work*(wait.RestWhileBusy*3+1) {
 			t.Errorf("a block after a long wait took %v", took)
 		}
 		busy = false
@@ -56,11 +56,13 @@ func TestThrottled(t *testing.T) {
 			t.Errorf("20 blocks on a pool that is used took %v, want %v", took, want)
 		}
 		full = fullEntry
-		if took, want := blocks(20), 20*work*(1+busyRest*3); took != want {
+		if took, want := blocks(20), 20*work*(1+wait.RestWhileBusy*3); took != want {
 			t.Errorf("20 blocks while commands wait on another node took %v, want %v", took, want)
 		}
+		m.head = nil
+		time.Sleep(busyFor)
 		wait.HoldBackgroundWork(func() {
-			if took, want := blocks(2), 2*(work+time.Second); took != want {
+			if took, want := blocks(2), 2*(work+100*time.Millisecond); took != want {
 				t.Errorf("2 blocks while background work is held took %v, want %v", took, want)
 			}
 		})

@@ -99,7 +99,8 @@ func (s *timedSink) Beside() (projections.Sink, error) { return &timedSink{perRu
 func (s *timedSink) Swap(projections.Sink) error       { return nil }
 func (s *timedSink) Discard() error                    { return nil }
 
-func follow(t *testing.T, src projections.Source, sink *timedSink, o projections.RunnerOptions) *projections.Runner {
+func follow(t *testing.T, src projections.Source, sink projections.Sink, o projections.RunnerOptions,
+) *projections.Runner {
 	r := projections.Follow(t.Context(), src, sink, o)
 	t.Cleanup(func() { _ = r.Close() })
 	return r

@@ -86,7 +86,12 @@ func (r *rows) endReplay() error {
 
 // saveUnlessReplaying is save for the regular sync.
 func (r *rows) saveUnlessReplaying() error {
-	r.writing.Lock()
+	if _, resident := r.p.(Resident); resident {
+		r.writing.Lock()
+	} else if !r.writing.TryLock() { // its run may be yielding, and the sync of the others must not wait for that
+		r.s.touch()
+		return nil
+	}
 	defer r.writing.Unlock()
 	if r.replay != nil {
 		return nil

@@ -46,12 +46,9 @@ type RunnerOptions struct {
 	AfterImports bool
 	// ReuseRuns says that the sink does not keep a run after Apply, so that its memory can take the next one.
 	ReuseRuns bool
-	// YieldTo makes a runner that is catching up pause while users wait for the node. It may be nil.
+	// YieldTo is the argument for Runner.YieldTo. It may be nil.
 	YieldTo BusyReporter
 }
-
-// BusyReporter tells whether users wait for the node.
-type BusyReporter interface{ Busy() bool }
 
 // Runner reads a log into a Sink, on its own goroutine.
 type Runner struct {
@@ -79,11 +76,12 @@ type Runner struct {
 	rebuilding atomic.Bool
 	imports    importWatch  // only for the goroutine
 	urgency    wait.Urgency // see Hurry
+	yielding   yielding
 
 	mu      sync.Mutex // guards the fields below
 	waiters waiters
 	wake    context.CancelFunc // ends the current wait for the log
-	hurry   context.CancelFunc // ends the current linger, or the wait for other runners
+	hurry   context.CancelFunc // ends the current linger or pause, or the wait for other runners
 	err     error              // why it stopped, or why it does not get on
 	ended   bool
 }
@@ -99,6 +97,7 @@ func Follow(ctx context.Context, src Source, sink Sink, o RunnerOptions) *Runner
 	ctx, cancel := context.WithCancel(ctx)
 	r := &Runner{src: src, sink: sink, o: o, life: ctx, cancel: cancel, done: make(chan struct{})}
 	r.visible.Store(uint64(sink.Checkpoint().Offset))
+	r.YieldTo(o.YieldTo)
 	r.work.Add(1)
 	go func() {
 		defer r.work.Done()
@@ -341,19 +340,6 @@ func (r *Runner) untilAwaited(ctx context.Context) (_ context.Context, done func
 		cancel()
 	}
 	return ctx, cancel
-}
-
-// yieldingStep is step, followed by a pause if there is much more to do and the node is busy.
-func (r *Runner) yieldingStep(ctx context.Context) error {
-	const restPerWork, longestRest = 3, time.Second
-	began := time.Now()
-	if err := r.step(ctx); err != nil {
-		return err
-	}
-	if r.o.YieldTo == nil || r.Lag() < uint64(r.o.MaxRun) || !r.o.YieldTo.Busy() {
-		return nil
-	}
-	return r.rest(ctx, min(restPerWork*time.Since(began), longestRest))
 }
 
 // waitsForImport reports whether the runner should rest because of AfterImports.

@@ -230,7 +230,12 @@ func (s *Store) syncLoop() {
 }
 
 // saveAll writes what the projections have held back.
-func (s *Store) saveAll() error { return s.saveEach((*rows).save) }
+func (s *Store) saveAll() error {
+	for _, r := range s.Runners() {
+		defer r.Hurry()() // it may be yielding within a run
+	}
+	return s.saveEach((*rows).save)
+}
 
 func (s *Store) saveEach(save func(*rows) error) (err error) {
 	for _, r := range s.Runners() {

@@ -5,6 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/projectionstest"
@@ -30,40 +31,56 @@ func (s *slowSink) Apply(run []event.Envelope) error {
 	return nil
 }
 
+// followSlowly starts a runner that has ten runs to apply.
+func followSlowly(t *testing.T, busy fixedLoad) *projections.Runner {
+	l := projectionstest.NewLog(t)
+	l.Add(posts(100)...)
+	return follow(t, l, new(slowSink), projections.RunnerOptions{Name: "slow", MaxRun: 10, YieldTo: busy})
+}
+
 func TestCatchingUpYieldsToABusyNode(t *testing.T) {
-	for busy, want := range map[fixedLoad]time.Duration{false: 100 * time.Millisecond, true: 370 * time.Millisecond} {
+	for busy, want := range map[fixedLoad]event.Offset{false: 100, true: 30} {
 		synctest.Test(t, func(t *testing.T) {
-			l := projectionstest.NewLog(t)
-			l.Add(posts(100)...)
-			began := time.Now()
-			options := projections.RunnerOptions{Name: "slow", MaxRun: 10, YieldTo: busy}
-			runner := projections.Follow(t.Context(), l, new(slowSink), options)
-			projectionstest.Wait(t, runner, 100)
-			if took := time.Since(began); took != want {
-				t.Errorf("busy is %v: ten runs took %v, want %v", busy, took, want)
+			runner := followSlowly(t, busy)
+			time.Sleep(200 * time.Millisecond)
+			if runner.Offset() != want || runner.Yielding() != bool(busy) {
+				t.Errorf("busy %v: at event %d, want %d; yielding %v", busy, runner.Offset(), want, runner.Yielding())
 			}
-			if err := runner.Close(); err != nil {
-				t.Error(err)
+			time.Sleep(time.Second + wait.LongestYield)
+			if runner.Lag() > 0 || runner.Yielding() {
+				t.Errorf("busy is %v: in the end %d events behind; yielding: %v", busy, runner.Lag(), runner.Yielding())
 			}
 		})
 	}
 }
 
-func TestHurriedRunnerDoesNotYield(t *testing.T) {
+func TestAwaitedRunnerDoesNotYield(t *testing.T) {
+	for name, await := range map[string]func(*testing.T, *projections.Runner){
+		"Hurry":   func(t *testing.T, r *projections.Runner) { t.Cleanup(r.Hurry()) },
+		"WaitFor": func(t *testing.T, r *projections.Runner) { go projectionstest.Wait(t, r, 100) },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			runner := followSlowly(t, true)
+			time.Sleep(15 * time.Millisecond) // in the first pause
+			await(t, runner)
+			time.Sleep(91 * time.Millisecond)
+			if runner.Lag() > 0 {
+				t.Errorf("after %s the runner is %d events behind", name, runner.Lag())
+			}
+		})
+	}
+}
+
+func TestYieldingDoesNotExcuseALongBacklog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := projectionstest.NewLog(t)
-		l.Add(posts(100)...)
-		began := time.Now()
-		options := projections.RunnerOptions{Name: "slow", MaxRun: 10, YieldTo: fixedLoad(true)}
-		runner := projections.Follow(t.Context(), l, new(slowSink), options)
-		time.Sleep(15 * time.Millisecond) // in the first pause
-		defer runner.Hurry()()
-		projectionstest.Wait(t, runner, 100)
-		if took, want := time.Since(began), 105*time.Millisecond; took != want {
-			t.Errorf("ten runs took %v, want %v", took, want)
+		for range 5 {
+			l.Add(posts(100)...)
 		}
-		if err := runner.Close(); err != nil {
-			t.Error(err)
+		runner := follow(t, l, new(slowSink), projections.RunnerOptions{MaxRun: 1, YieldTo: fixedLoad(true)})
+		time.Sleep(2*wait.LongestYield + time.Second)
+		if runner.Lag() == 0 || runner.Yielding() {
+			t.Errorf("%d events behind; yielding: %v", runner.Lag(), runner.Yielding())
 		}
 	})
 }

@@ -9,6 +9,8 @@ import (
 const (
 	workBetweenPauses = 2 * time.Millisecond
 	longestPause      = time.Second
+	heldPause         = 100 * time.Millisecond // short, so that work does not sleep through the time between two holds
+	stepsPerLook      = 256                    // small steps between two looks at the clock
 )
 
 // holds counts the running calls of HoldBackgroundWork.
@@ -21,15 +23,13 @@ func HoldBackgroundWork(f func()) {
 	f()
 }
 
-// BackgroundWorkIsHeld reports whether work that paces itself should call PauseWhileHeld.
+// BackgroundWorkIsHeld reports whether work in the background should pause.
 func BackgroundWorkIsHeld() bool { return holds.Load() > 0 }
 
-// PauseWhileHeld calls pause until background work is no longer held, for a second at most. The pauses are short, so
-// that the work does not sleep through the time between two holds.
-func PauseWhileHeld(pause func(time.Duration)) {
-	const step = 100 * time.Millisecond
-	for paused := time.Duration(0); paused < longestPause && BackgroundWorkIsHeld(); paused += step {
-		pause(step)
+// pauseWhileHeld pauses until background work is no longer held, for a second at most.
+func (p *Pace) pauseWhileHeld() {
+	for paused := time.Duration(0); paused < longestPause && BackgroundWorkIsHeld(); paused += heldPause {
+		p.pause(heldPause)
 	}
 }
 
@@ -61,7 +61,7 @@ func (p *Pace) Step() {
 		return
 	}
 	if BackgroundWorkIsHeld() {
-		PauseWhileHeld(p.pause)
+		p.pauseWhileHeld()
 	} else {
 		// worked is too long if the work has waited for a disk, or the process was stopped.
 		p.pause(min(time.Duration(p.rest*float64(worked)), longestPause))
@@ -73,7 +73,6 @@ func (p *Pace) pause(d time.Duration) { p.urgency.Pause(p.hurry, d) }
 
 // forSmallSteps returns a Step that seldom reads the clock, and after a time pauses only while work is held.
 func (p *Pace) forSmallSteps(patience time.Duration) (step func()) {
-	const stepsPerLook = 256
 	began, steps := time.Now(), 0
 	return func() {
 		steps++
@@ -92,4 +91,22 @@ func Gently(hurry <-chan struct{}) (step func()) {
 // Slowly is Gently at the pace of NewSlowPace, for up to five minutes.
 func Slowly(hurry <-chan struct{}, urgency *Urgency) (step func()) {
 	return NewSlowPace(hurry, urgency).forSmallSteps(5 * time.Minute)
+}
+
+// SpreadOver is Gently for work with a deadline. The work begins with a thirteenth of one processor, and its pauses get
+// shorter until there are none after d. By then it has had a fifth of that time, unless background work was held.
+func SpreadOver(d time.Duration, hurry <-chan struct{}) (step func()) {
+	const firstRest = 12
+	pace := &Pace{hurry: hurry, resumed: time.Now()}
+	end, steps := time.Now().Add(d), 0
+	return func() {
+		steps++
+		if steps%stepsPerLook != 0 {
+			return
+		}
+		if left := time.Until(end); left > 0 {
+			pace.rest = firstRest * float64(left) / float64(d)
+			pace.Step()
+		}
+	}
 }

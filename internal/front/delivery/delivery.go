@@ -7,6 +7,7 @@ package delivery
 import (
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -57,7 +58,17 @@ func (l *Line[T]) Add(c T) {
 	}
 }
 
+// sendingToCrowds counts the lines of Crowds that have work. It is for the whole process, as the processors are.
+var sendingToCrowds atomic.Int32
+
+// CrowdsWait reports whether a message to many is being sent. Background work yields to it.
+func CrowdsWait() bool { return sendingToCrowds.Load() > 0 }
+
 func (l *Line[T]) run() {
+	if !l.paced {
+		sendingToCrowds.Add(1)
+		defer sendingToCrowds.Add(-1)
+	}
 	for next := l.take(); next != nil; next = l.take() {
 		began := time.Now()
 		for _, c := range next {

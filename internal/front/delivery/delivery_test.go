@@ -78,3 +78,18 @@ func TestCrowdsRestOnlyAfterSlowSteps(t *testing.T) {
 		})
 	}
 }
+
+func TestCrowdsWaitOnlyWhileTheirLineSends(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		send := func(int) { time.Sleep(time.Second) }
+		for line, want := range map[*Line[int]]bool{Crowds(send): true, Presence(send): false} {
+			line.Add(1)
+			synctest.Wait()
+			during := CrowdsWait()
+			time.Sleep(time.Minute)
+			if after := CrowdsWait(); during != want || after {
+				t.Errorf("crowds wait: %v during the delivery, want %v; %v after it", during, want, after)
+			}
+		}
+	})
+}

@@ -1,7 +1,9 @@
 package eventindex
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"parley/log/event"
 )
@@ -9,7 +11,9 @@ import (
 // store has the rows to which blocks are added. It reads its own writes.
 type store interface {
 	Set(key, value []byte) error
-	// Update replaces the value of a row, which is nil if there is none.
+	// Prefetch announces the keys of the next calls of Update, ascending.
+	Prefetch(keys [][]byte) error
+	// Update replaces the value of a row, which is nil if there is none, by a copy of what change returns.
 	Update(key []byte, change func(old []byte) ([]byte, error)) error
 	Scan(first, end []byte, visit func(key, value []byte) bool) error
 }
@@ -20,7 +24,19 @@ type block struct {
 	records  []pendingRecord
 	subjects map[Subject]*pendingSubject
 	order    []*pendingSubject // by first appearance
+
+	pause func() // is called during a flush, every few milliseconds; may be nil
+	items int    // that the flush has hashed
+
+	// A flush reuses these for all subjects.
+	head    head
+	encoded []byte
 }
+
+const (
+	itemsPerPause    = 256
+	headsPerPrefetch = 512
+)
 
 type pendingRecord struct {
 	record
@@ -76,51 +92,67 @@ func (b *block) flush(rows store) error {
 		*b = block{records: b.records[:0]}
 	}()
 	// Rooms come first: the other lists need their secrets, and the members of direct conversations.
-	for _, p := range b.order {
-		if p.Type != TypeRoom {
-			continue
-		}
-		if err := b.extend(rows, p); err != nil {
-			return err
-		}
+	if err := b.extendAll(rows, func(p *pendingSubject) bool { return p.Type == TypeRoom }); err != nil {
+		return err
 	}
-	for _, p := range b.order {
-		if p.Type == TypeRoom {
-			continue
+	return b.extendAll(rows, func(p *pendingSubject) bool { return p.Type != TypeRoom })
+}
+
+// extendAll extends some subjects in the order of their rows, in which the store reads and writes them fastest.
+func (b *block) extendAll(rows store, wanted func(*pendingSubject) bool) error {
+	subjects := slices.DeleteFunc(slices.Clone(b.order), func(p *pendingSubject) bool { return !wanted(p) })
+	slices.SortFunc(subjects, func(p, q *pendingSubject) int {
+		return cmp.Or(cmp.Compare(p.Type, q.Type), strings.Compare(p.Name, q.Name))
+	})
+	var keys [][]byte
+	for some := range slices.Chunk(subjects, headsPerPrefetch) {
+		keys = keys[:0]
+		for _, p := range some {
+			keys = append(keys, headKey(p.Subject))
 		}
-		if p.Type == TypeAddress {
-			slices.Sort(p.lists[p.slot(DirectContent)])
-		}
-		if err := b.extend(rows, p); err != nil {
+		if err := rows.Prefetch(keys); err != nil {
 			return err
+		}
+		for i, p := range some {
+			if err := b.extend(rows, keys[i], p); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
 // extend appends the items of one subject to its lists.
-func (b *block) extend(rows store, p *pendingSubject) error {
-	return rows.Update(headKey(p.Subject), func(old []byte) ([]byte, error) {
-		var h head
-		if old != nil {
-			if err := h.decode(p.Subject, old); err != nil {
-				return nil, err
-			}
+func (b *block) extend(rows store, key []byte, p *pendingSubject) error {
+	if p.Type == TypeAddress {
+		slices.Sort(p.lists[p.slot(DirectContent)])
+	}
+	return rows.Update(key, func(old []byte) ([]byte, error) {
+		h := &b.head
+		if old == nil {
+			h.reset()
+		} else if err := h.decode(p.Subject, old); err != nil {
+			return nil, err
 		}
 		if p.Type == TypeRoom {
-			b.prepareRoom(p, &h, old == nil)
+			b.prepareRoom(p, h, old == nil)
 		}
 		for slot, list := range p.Subject.lists() {
 			if err := b.extendList(rows, p, list, &h.lists[slot]); err != nil {
 				return nil, err
 			}
 		}
-		return h.encode(p.Subject), nil
+		b.encoded = h.appendTo(b.encoded[:0], p.Subject)
+		return b.encoded, nil
 	})
 }
 
 func (b *block) extendList(rows store, p *pendingSubject, list List, l *listHead) error {
 	for _, position := range p.lists[p.slot(list)] {
+		b.items++
+		if b.items%itemsPerPause == 0 && b.pause != nil {
+			b.pause()
+		}
 		r := &b.records[position]
 		var room *roomFacts
 		if r.room != nil {

@@ -528,7 +528,12 @@ func TestProveFailsClosed(t *testing.T) {
 
 // BenchmarkProjection applies joins of many people in many rooms, and reports the bytes that stay for each event.
 func BenchmarkProjection(b *testing.B) {
-	const people, rooms, events = 3000, 1400, 4 * eventindex.Block
+	b.Run("small", func(b *testing.B) { benchmarkProjection(b, 3000, 1400) })
+	b.Run("largest", func(b *testing.B) { benchmarkProjection(b, 76_000, 33_000) })
+}
+
+func benchmarkProjection(b *testing.B, people, rooms int) {
+	const events = 4 * eventindex.Block
 	random := rand.New(rand.NewPCG(1, 2))
 	l := projectionstest.NewLog(b)
 	for l.Appended() < events {
@@ -550,7 +555,9 @@ func BenchmarkProjection(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		projectionstest.Wait(b, runner, last)
+		if err := runner.WaitFor(b.Context(), last); err != nil {
+			b.Fatal(err)
+		}
 		size := 0
 		err = index.rows.Scan(nil, nil, func(key, value []byte) bool {
 			size += len(key) + len(value)

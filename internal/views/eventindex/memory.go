@@ -3,6 +3,7 @@ package eventindex
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"parley/log/event"
 )
@@ -20,10 +21,12 @@ func (m *memoryRows) Set(key, value []byte) error {
 	return nil
 }
 
+func (m *memoryRows) Prefetch([][]byte) error { return nil }
+
 func (m *memoryRows) Update(key []byte, change func([]byte) ([]byte, error)) error {
 	value, err := change(m.heads[string(key)])
 	if err == nil {
-		m.heads[string(key)] = value
+		m.heads[string(key)] = slices.Clone(value)
 	}
 	return err
 }

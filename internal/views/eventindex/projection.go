@@ -28,6 +28,7 @@ type Index struct {
 
 	latest atomic.Pointer[Snapshot]
 	checks atomic.Pointer[Checks]
+	pause  atomic.Pointer[func()]
 
 	// Only the runner's goroutine uses these.
 	rows    projections.Reader
@@ -64,6 +65,9 @@ func (x *Index) Linger() time.Duration { return time.Second }
 
 // Fork implements Forker.
 func (x *Index) Fork() projections.Projection { return New(x.log, x.blockSize) }
+
+// PauseWith sets the function that Apply calls now and then while it hashes a block, which takes seconds.
+func (x *Index) PauseWith(pause func()) { x.pause.Store(&pause) }
 
 // Latest returns the index at the last marker that was applied since the rows were loaded, or nil.
 func (x *Index) Latest() *Snapshot { return x.latest.Load() }
@@ -148,6 +152,9 @@ func (x *Index) flush(rows store, last event.Offset) error {
 		if err != nil {
 			return err
 		}
+	}
+	if pause := x.pause.Load(); pause != nil {
+		x.pending.pause = *pause
 	}
 	if err := x.pending.flush(rows); err != nil {
 		return err

@@ -60,13 +60,13 @@ type chunk struct {
 	nodes   []node // the top of the chunk, and each higher node that ends with it
 }
 
-// push appends a leaf, and returns the chunk that it completes, if any.
+// push appends a leaf, and returns the chunk that it completes, if any. The next call overwrites that chunk.
 func (l *listHead) push(leaf *node) *chunk {
 	l.peaks, l.tail = append(l.peaks, *leaf), append(l.tail, leaf.bounds.First)
 	l.size++
 	var full *chunk
 	if len(l.tail) == chunkSize {
-		full, l.tail = &chunk{offsets: l.tail}, nil
+		full, l.tail = &chunk{offsets: l.tail}, l.tail[:0]
 	}
 	for level := 1; level <= bits.TrailingZeros64(l.size); level++ {
 		left := len(l.peaks) - 2
@@ -87,8 +87,15 @@ func (h *head) facts() *roomFacts {
 	return facts
 }
 
-func (h *head) encode(s Subject) []byte {
-	var b []byte
+// reset empties the head, and keeps its memory.
+func (h *head) reset() {
+	for i, l := range h.lists {
+		h.lists[i] = listHead{peaks: l.peaks[:0], tail: l.tail[:0]}
+	}
+	h.secret, h.direct = salt{}, nil
+}
+
+func (h *head) appendTo(b []byte, s Subject) []byte {
 	for i := range s.lists() {
 		l := &h.lists[i]
 		b = appendOffsets(appendNodes(binary.AppendUvarint(b, l.size), l.peaks), l.tail)
@@ -129,7 +136,10 @@ func (h *head) decode(s Subject, row []byte) error {
 	return d.finish(s.String())
 }
 
-func (c *chunk) encode() []byte { return appendNodes(appendOffsets(nil, c.offsets), c.nodes) }
+func (c *chunk) encode() []byte {
+	const usualSize = 320
+	return appendNodes(appendOffsets(make([]byte, 0, usualSize), c.offsets), c.nodes)
+}
 
 func decodeChunk(s Subject, number uint64, row []byte) (*chunk, error) {
 	d := decoder{rest: row}

@@ -208,9 +208,11 @@ func (s *State) Hash() [32]byte { return s.HashInSteps(func() {}) }
 // HashInSteps is Hash, and calls step before each row.
 func (s *State) HashInSteps(step func()) [32]byte {
 	h := sha256.New()
-	var n [8]byte
+	const hashedAtOnce = 16 << 10 // SHA-256 is faster with long inputs
+	input, hasOldRows := make([]byte, 0, 2*hashedAtOnce), !s.Uses(event.Format03)
 	for k, v := range s.content(new(table.Buffer)) {
-		if step(); !s.Uses(event.Format03) { // nodes of version 0.2 must get the same hash
+		step()
+		if hasOldRows { // nodes of version 0.2 must get the same hash
 			switch k[0] {
 			case RowSignIn, RowEnding, RowOwner, rowMark:
 				continue
@@ -221,12 +223,14 @@ func (s *State) HashInSteps(step func()) [32]byte {
 				}) // it was encoded just now
 			}
 		}
-		for _, b := range [][]byte{k, v} {
-			binary.BigEndian.PutUint64(n[:], uint64(len(b)))
-			h.Write(n[:])
-			h.Write(b)
+		input = append(binary.BigEndian.AppendUint64(input, uint64(len(k))), k...)
+		input = append(binary.BigEndian.AppendUint64(input, uint64(len(v))), v...)
+		if len(input) >= hashedAtOnce {
+			h.Write(input)
+			input = input[:0]
 		}
 	}
+	h.Write(input)
 	return [32]byte(h.Sum(nil))
 }
 
