@@ -95,7 +95,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "directory", Warn: true, Logged: true, Run: quick(n.directories.Problem), Detail: n.directories.Ages},
 		{Name: "jobs", Warn: true, Run: quick(func() error { return n.jobs.Problem(jobs.DefaultCheck) })},
 		{Name: "subjects", Warn: true, Run: quick(func() error { return health.Subjects(n.views.State()) })},
-		{Name: "search", Warn: true, Run: quick(func() error { return health.Search(n.views.Search.Lag()) })},
+		{Name: "search", Warn: true, Run: quick(func() error { return health.Search(n.views.SearchLag()) })},
 	}
 	if n.provider != nil {
 		out = append(out, ops.Check{Name: "sign-in-service", Warn: true, Run: quick(func() error { return health.Provider(n.provider) })})

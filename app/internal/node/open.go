@@ -121,7 +121,8 @@ func (n *Node) openStores() (err error) {
 	if n.log, err = log.Open(filepath.Join(n.cfg.Data, datadir.Log), log.Options{Logger: n.logger}); err != nil {
 		return fmt.Errorf("open the log: %w", datadir.Damaged(n.cfg.Data, err))
 	}
-	if n.views, err = views.Open(n.run, n.cfg.Data, n.log, n.logger, n.admission, n.applied); err != nil {
+	n.views, err = views.Open(n.run, n.cfg.Data, n.log, n.logger, peopleWaiting{n.admission}, n.applied)
+	if err != nil {
 		return err
 	}
 	context.AfterFunc(n.run, heap.AddCache(n.views.DropCaches))
@@ -175,7 +176,8 @@ func (n *Node) openReaders() error {
 	n.prover.CommitIndex, n.prover.Trial = n.agent.CommitIndex, n.jobs.Trial
 	n.archives.Prove, n.archives.Destinations, n.archives.Members = n.proveDeliveries, n.destinations, n.members.Members
 	n.archives.AskHoldings = n.nodes.FeedHoldings
-	n.comparer = &compare.Comparer{Node: n.id, Data: n.cfg.Data, Log: n.log, Views: n.views, Others: n.members.Others, Ask: n.nodes.Digest, Logger: n.logger}
+	n.comparer = &compare.Comparer{Node: n.id, Data: n.cfg.Data, Log: n.log, Views: n.views, Others: n.members.Others,
+		Ask: n.nodes.Digest, Logger: n.logger, Busy: n.admission.Busy}
 	n.directories = &directories.Runner{Pool: n.admin(), Self: n.agent.Request(nil).Origin, Vault: n.vault,
 		Admission: n.admission, Others: n.members.Others, Ask: n.nodes.Directories, Logger: n.logger}
 	n.directories.Load(n.cfg.Data)

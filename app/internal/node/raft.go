@@ -33,7 +33,7 @@ func (n *Node) openRaft() error {
 		founders = append(founders, raftnode.Server{ID: event.NodeID(p.ID), Addr: p.Addr, Standby: p.Standby})
 	}
 	n.agent = &duties.Agent{Config: &n.cfg, Sequencer: n.seq, Views: n.views, Vault: n.vault, Logger: n.logger,
-		Do: n.Do, Crowded: n.admission.Busy}
+		Do: n.Do, Crowded: peopleWaiting{n.admission}.Busy}
 	t := n.cfg.Raft
 	n.raft, err = raftnode.Open(raftnode.Config{
 		ID:  n.id,

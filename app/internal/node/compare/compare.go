@@ -33,6 +33,7 @@ type Comparer struct {
 	Others func() []adminapi.Member
 	Ask    func(context.Context, adminapi.Member, event.Offset) (adminapi.Digest, error)
 	Logger *slog.Logger
+	Busy   func() bool // reports whether many people are signing in; may be nil
 
 	// For tests. If the pool becomes quiet, the offset may never be reached, and the next comparison uses another one.
 	Within time.Duration              // limits the wait for the offset; 0: 8 s. The other nodes wait for 5 s
@@ -47,8 +48,12 @@ type Comparer struct {
 // ahead is how far in the future the compared offset is on a busy pool: all nodes must get the question before they reach it.
 const ahead = 2 * time.Second
 
-// hashWithin limits the hashing after the wait: the largest allowed state takes some 10 s on every node, and 35 with its pauses.
+// hashWithin limits the hashing after the wait. Released versions have the same limit, so hashing must not get slower.
 const hashWithin = time.Minute
+
+// hashPausesFor is the time over which the hashing of a large state is spread. The rows that change meanwhile are in
+// memory twice.
+const hashPausesFor = 40 * time.Second
 
 // Run compares regularly until ctx ends, with metrics in r. It returns an error if it has put the node into quarantine.
 func (c *Comparer) Run(ctx context.Context, every time.Duration, r prometheus.Registerer) error {
@@ -58,7 +63,12 @@ func (c *Comparer) Run(ctx context.Context, every time.Duration, r prometheus.Re
 		Help: "Comparisons of this node's digest with that of another node. If the number does not grow, the nodes are not compared."})
 	r.MustRegister(differs, compared)
 	var known []event.NodeID
+	c.rounds.busy = c.Busy
 	for at := range c.rounds.all(ctx, every) {
+		if len(c.Others()) == 0 { // nobody would look at the hash
+			c.compared.Store(false)
+			continue
+		}
 		v, err := c.at(ctx, at)
 		if at > c.Log.Head().Offset { // a log that differs does not grow: the others must be asked where it ends
 			v, err = c.Once(ctx)
@@ -177,7 +187,9 @@ func (c *Comparer) digest(ctx context.Context, at event.Offset) (adminapi.Digest
 	case err == nil:
 		hash := c.Hash
 		if hash == nil {
-			hash = func(s *chat.State) [32]byte { return s.HashInSteps(wait.Gently(c.rounds.stopped())) }
+			hash = func(s *chat.State) [32]byte {
+				return s.HashInSteps(wait.SpreadOver(hashPausesFor, c.rounds.stopped()))
+			}
 		}
 		d.Chain, d.State = s.Chain().String(), fmt.Sprintf("%x", hash(s))
 		return d, nil

@@ -3,6 +3,7 @@ package compare
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
@@ -35,21 +36,35 @@ func align(mine, other adminapi.Digest, chainAt func(event.Offset) (event.Chain,
 	return other, err == nil
 }
 
+// sameRowsAs begins the versions of an earlier release whose room state has the same rows and hash as ours.
+const sameRowsAs = "0.5."
+
 // judge compares digests at one offset. It compares the logs of all nodes, but the states only of nodes with the same
-// version: another version may have more in its state, and so another hash. If the two sides are equally large, it
+// rows: another version may have more in its state, and so another hash. If the two sides are equally large, it
 // does not decide, and the operators must.
 func judge(mine adminapi.Digest, others []adminapi.Digest) Verdict {
 	v := count("log", mine, others, func(d adminapi.Digest) string { return d.Chain })
 	if v.Err != nil {
 		return v
 	}
-	withState := slices.DeleteFunc(slices.Clone(others), func(d adminapi.Digest) bool {
-		return d.Version != mine.Version || d.State == "" || mine.State == ""
-	})
-	if v = count("room state", mine, withState, func(d adminapi.Digest) string { return d.State }); v.Err != nil {
+	v = judgeState(mine, others, func(version string) bool { return version == mine.Version })
+	if v.Err != nil {
 		return v
 	}
-	return judgeIndex(mine, others)
+	v = judgeIndex(mine, others)
+	earlier := judgeState(mine, others, func(version string) bool { return strings.HasPrefix(version, sameRowsAs) })
+	if v.Err == nil { // only a warning: a fault of one version must not end each node that is upgraded
+		v.Err, v.differ = earlier.Err, earlier.differ
+	}
+	return v
+}
+
+// judgeState compares the room state with that of the nodes of some versions.
+func judgeState(mine adminapi.Digest, others []adminapi.Digest, counts func(version string) bool) Verdict {
+	others = slices.DeleteFunc(slices.Clone(others), func(d adminapi.Digest) bool {
+		return !counts(d.Version) || d.State == "" || mine.State == ""
+	})
+	return count("room state", mine, others, func(d adminapi.Digest) string { return d.State })
 }
 
 // judgeIndex compares the roots of the verifiable index with those of the nodes that are at the same marker. The root

@@ -7,6 +7,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
+	"parley/projections/state"
 )
 
 // Each letter is the digest of a node; the first one is that of this node.
@@ -133,6 +134,20 @@ func TestJudgeIndex(t *testing.T) {
 		v := judge(at(7, "a"), c.others)
 		if (v.Err != nil) != c.differs || v.outvoted != c.outvoted || v.confirmedMarker != c.confirmed {
 			t.Errorf("%s: %+v", name, v)
+		}
+	}
+}
+
+func TestStatesAreComparedWithNodesOf05(t *testing.T) {
+	if version := state.New().Version(); version != 12 {
+		t.Fatalf("the rows have version %d, and those of 0.5 have 12: change sameRowsAs", version)
+	}
+	mine := adminapi.Digest{Node: "n1", Version: "0.6.0", State: "a"}
+	for theirs, differing := range map[string]int{"a": 0, "": 0, "b": 2} {
+		old := adminapi.Digest{Node: "n2", Version: "0.5.0", State: theirs}
+		v := judge(mine, []adminapi.Digest{old, old})
+		if len(v.differ) != differing || (v.Err != nil) != (differing > 0) || v.outvoted {
+			t.Errorf("their state is %q: %+v", theirs, v)
 		}
 	}
 }

@@ -14,6 +14,8 @@ import (
 // rounds makes the nodes compare at one offset, so that each hashes its state once in a period, and not once for each node.
 // That takes seconds in a large pool. The node whose time comes first chooses the offset, and those that it asks join in.
 type rounds struct {
+	busy func() bool // while it returns true, this node puts off choosing, for up to one more period; may be nil
+
 	mu      sync.Mutex
 	lasts   time.Duration     // how long a round takes in questions; 0: there are no rounds
 	invited chan event.Offset // by the question of another node
@@ -31,15 +33,29 @@ func (r *rounds) all(ctx context.Context, every time.Duration) iter.Seq[event.Of
 	r.lasts, r.invited, r.done = every/2, invited, ctx.Done()
 	r.mu.Unlock()
 	return func(yield func(event.Offset) bool) {
-		for more := true; more; {
-			select {
-			case <-ctx.Done():
+		for {
+			at := r.next(ctx, every, invited)
+			if ctx.Err() != nil || !yield(at) {
 				return
-			case at := <-invited:
-				more = yield(at)
-			case <-time.After(every - rand.N(every/10+1)): // nodes that started together must not choose together
-				more = yield(0)
 			}
+		}
+	}
+}
+
+// next waits for the next round, or for the end of ctx.
+func (r *rounds) next(ctx context.Context, every time.Duration, invited <-chan event.Offset) event.Offset {
+	jitter := rand.N(every/10 + 1) // nodes that started together must not choose together
+	latest := time.Now().Add(2*every - jitter)
+	for pause := every - jitter; ; pause = every / 10 {
+		select {
+		case <-ctx.Done():
+			return 0
+		case at := <-invited:
+			return at
+		case <-time.After(pause):
+		}
+		if r.busy == nil || !r.busy() || !time.Now().Before(latest) {
+			return 0
 		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
 )
@@ -91,4 +93,31 @@ func TestOffsetThatIsReachedAfterItsRound(t *testing.T) {
 			t.Errorf("at event %d: %+v, %v", reached, d, err)
 		}
 	}
+}
+
+func TestBusyNodePutsOffARoundForOnePeriodAtMost(t *testing.T) {
+	const every = 10 * time.Minute
+	for busyFor, earliest := range map[time.Duration]time.Duration{
+		0: 9 * time.Minute, 14 * time.Minute: 14 * time.Minute, time.Hour: 19 * time.Minute,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			node := rounds{busy: func() bool { return time.Since(began) < busyFor }}
+			node.next(t.Context(), every, nil)
+			if waited := time.Since(began); waited < earliest || waited > earliest+time.Minute {
+				t.Errorf("busy for %v: the round began after %v", busyFor, waited)
+			}
+		})
+	}
+}
+
+func TestSingleNodeHashesNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		withoutState := Comparer{Others: func() []adminapi.Member { return nil }}
+		if err := withoutState.Run(ctx, time.Minute, prometheus.NewRegistry()); err != nil || withoutState.Compared() {
+			t.Errorf("%v; compared: %v", err, withoutState.Compared())
+		}
+	})
 }

@@ -64,17 +64,20 @@ func (a *Agent) CommitDueRoot(ctx context.Context, confirmed func(marker event.O
 	if !st.Uses(event.Format05) {
 		return nil
 	}
-	if err := index.WaitFor(ctx, st.Offset()); err != nil {
-		return err
-	}
 	formed, err := a.Views.TimeOf(1)
 	if err != nil {
 		return err
 	}
-	checks := index.Rows.Checks()
-	settles := checks.Disputed() && confirmed(checks.Last.Marker)
-	if !settles && !dailyRootDue(checks.Last, formed, st.Offset(), a.Raft.Now()) {
+	isDue := func() bool {
+		checks := index.Rows.Checks()
+		settles := checks.Disputed() && confirmed(checks.Last.Marker)
+		return settles || dailyRootDue(checks.Last, formed, st.Offset(), a.Raft.Now())
+	}
+	if index.Yielding() && !isDue() { // waiting for the index would end its yielding
 		return nil
+	}
+	if err := index.WaitFor(ctx, st.Offset()); err != nil || !isDue() {
+		return err
 	}
 	snapshot, err := a.markIndex(ctx)
 	if err != nil {

@@ -173,8 +173,22 @@ func (v *Views) measureLags() {
 	goal := max(head, v.steps.expected())
 	v.steps.follow(auditLog, receiving, head, goal)
 	for _, r := range v.Runners() {
-		v.steps.follow(r.Name(), catchingUp, r.Offset(), goal)
+		done := r.Offset()
+		if r.Yielding() { // that is normal, and nothing for the server log
+			done = head
+		}
+		v.steps.follow(r.Name(), catchingUp, done, goal)
 	}
+}
+
+// SearchLag returns how many events the slower search index is behind, unless that is because it yields to users.
+func (v *Views) SearchLag() (lag uint64) {
+	for _, r := range v.Search.Runners() {
+		if !r.Yielding() {
+			lag = max(lag, r.Lag())
+		}
+	}
+	return lag
 }
 
 // Progress returns the progress of the long step of a projection or an index; zero: there is none.

@@ -117,6 +117,8 @@ func (v *Views) open(ctx context.Context, data string, load projections.BusyRepo
 			return err
 		}
 	}
+	v.Tree.YieldTo(load)
+	v.ProofIndex.Rows.PauseWith(v.ProofIndex.YieldTo(load))
 	v.Finder = &traces.Finder{Index: v.Traces.Rows, Run: v.Traces.Runner, Log: v.log, History: v.History, Timeline: v.Timeline}
 	v.Finder.ReviewedUpTo = v.ReviewedUpTo
 	v.Finder.Postings = v.Postings.Rows

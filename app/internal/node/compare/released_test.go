@@ -1,0 +1,44 @@
+package compare
+
+import (
+	"fmt"
+	"path/filepath"
+	"testing"
+
+	"parley/internal/past/logreplay"
+	"parley/internal/testutil/released"
+	"parley/log"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// The hashes are those that "parley log state" of release 0.5 prints.
+func TestStatesHaveTheHashesOf05(t *testing.T) {
+	for _, c := range []struct {
+		writtenBy string
+		at        event.Offset
+		hash      string
+	}{
+		{"0.1.0", 85, "bab7b89e21b5f5a2209daa97113ab0a7826fb364a4ea6ae943fd732eb77b2027"},
+		{"0.2.0", 118, "02c5ef28129b31c003f0568013731861b202ab3c68aa947f784b97e15616c461"},
+		{"0.3.0", 174, "1fc9c2cf5341ffb70fac9d953b8a5e3137cfe1f3fa87c331dc10b83bdfc58f70"},
+		{"0.4.0", 163, "4dd66244291fb57ed116069917548ebd8690799449d0c675270a7938e2e2f0f4"},
+		{"0.5.0", 257, "c019aa363818dbf81a40c2ff6683fe138f65102ef406a33ac6f2fa5187aa6bba"},
+	} {
+		l, err := log.Open(filepath.Join(released.UnpackAll(t, c.writtenBy), "data", "log"), log.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = l.Close() })
+		if _, err := l.Commit(l.LastIndex()); err != nil {
+			t.Fatal(err)
+		}
+		s := chat.NewState()
+		if err := logreplay.Advance(t.Context(), l, s, c.at, nil); err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprintf("%x", s.Hash()); got != c.hash {
+			t.Errorf("the log of %s leads to the hash %s, want %s", c.writtenBy, got, c.hash)
+		}
+	}
+}
