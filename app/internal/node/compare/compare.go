@@ -65,10 +65,6 @@ func (c *Comparer) Run(ctx context.Context, every time.Duration, r prometheus.Re
 	var known []event.NodeID
 	c.rounds.busy = c.Busy
 	for at := range c.rounds.all(ctx, every) {
-		if len(c.Others()) == 0 { // nobody would look at the hash
-			c.compared.Store(false)
-			continue
-		}
 		v, err := c.at(ctx, at)
 		if at > c.Log.Head().Offset { // a log that differs does not grow: the others must be asked where it ends
 			v, err = c.Once(ctx)

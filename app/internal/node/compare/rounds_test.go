@@ -8,8 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
 )
@@ -109,15 +107,4 @@ func TestBusyNodePutsOffARoundForOnePeriodAtMost(t *testing.T) {
 			}
 		})
 	}
-}
-
-func TestSingleNodeHashesNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
-		defer cancel()
-		withoutState := Comparer{Others: func() []adminapi.Member { return nil }}
-		if err := withoutState.Run(ctx, time.Minute, prometheus.NewRegistry()); err != nil || withoutState.Compared() {
-			t.Errorf("%v; compared: %v", err, withoutState.Compared())
-		}
-	})
 }

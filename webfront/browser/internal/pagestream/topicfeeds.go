@@ -43,7 +43,7 @@ type liveFeeds struct {
 	told   map[string]int                // the last counts
 
 	needsCount bool
-	mayCount   bool                   // false in the first digest, which can come while the tab loads its first messages
+	mayCount   bool                   // false in the first digest, while the tab may load its first messages
 	counting   chan topicfeeds.Missed // nil: no count is under way
 	lookUpErr  error                  // in this digest
 }
