@@ -52,6 +52,13 @@ func Notifying(feeds []*Feed) []*Feed {
 	return slices.DeleteFunc(slices.Clone(feeds), func(f *Feed) bool { return !f.Notify })
 }
 
+// MayNotify reports, without compiling them, whether Notifying may find any among the topic feeds of a user.
+func MayNotify(st *chat.State, user event.Principal) bool {
+	return slices.ContainsFunc(Stored(st, user), func(feed event.TopicFeed) bool {
+		return feed.Notify && (feed.ID != event.TopicFeedWords || len(st.Preferences(user).Words) > 0)
+	})
+}
+
 var versionSeed = maphash.MakeSeed()
 
 // Compile refuses a topic feed whose search is not valid.

@@ -131,12 +131,15 @@ func authors(st *chat.State, user event.Principal, names []string) (out []event.
 			out = append(out, address)
 		}
 	}
+	if len(wanted) == 0 { // the loops below go through all people
+		return out
+	}
 	called := func(name string) bool {
 		folded := []byte(words.Fold(name))
 		return slices.ContainsFunc(wanted, func(all []words.Pattern) bool { return words.Finds(all, false, folded) })
 	}
 	for u := range st.Users() {
-		if len(wanted) == 0 || len(out) > chat.MaxAuthors {
+		if len(out) > chat.MaxAuthors {
 			break
 		}
 		if called(u.Info.DisplayName) && mayName(u.URI) {
@@ -144,7 +147,7 @@ func authors(st *chat.State, user event.Principal, names []string) (out []event.
 		}
 	}
 	for o := range st.People().Former() {
-		if len(wanted) == 0 || len(out) > chat.MaxAuthors {
+		if len(out) > chat.MaxAuthors {
 			break
 		}
 		if called(o.Name) && mayName(st.People().Name(o.ID)) {

@@ -104,7 +104,7 @@ func frame(at event.Offset, t *Told) []byte {
 	return slices.Concat([]byte("id: "+strconv.FormatUint(uint64(at), 10)+"\ndata: "), b, []byte("\n\n"))
 }
 
-// Stream is the stream of a tab, with what it has been told. Only the request's goroutine uses it.
+// Stream is the stream of a tab, with what it has been told. One goroutine at a time uses it.
 type Stream struct {
 	ctx      context.Context // of the request
 	reader   *view.Reader

@@ -56,6 +56,10 @@ func (p *Stream) ShowTopicFeeds(counter *topicfeeds.Counter, pool gate.Pool, end
 
 // compileFeeds brings the topic feeds up to a state. It reports whether one of them is new, or selects other messages.
 func (p *Stream) compileFeeds(st *chat.State) (changed bool) {
+	if p.live == nil && !topicfeeds.MayNotify(st, p.user) {
+		p.notifying, p.hasCompiled = nil, true
+		return false
+	}
 	feeds, live := topicfeeds.Of(st, p.user, &p.reader.Names), p.live
 	p.notifying, p.hasCompiled = topicfeeds.Notifying(feeds), true
 	if live == nil || !st.Uses(event.Format06) {
