@@ -17,10 +17,9 @@ const maxNamesakes = 200
 // NameWords finds accounts by their display name, or by a word of it. The zero value is ready, and any goroutine may
 // use it.
 type NameWords struct {
-	mu       sync.Mutex
-	accounts map[string][]event.Principal // by word; sorted
-	names    map[event.Principal]string   // the display names that the words are from
-	offset   event.Offset                 // of the state that these are from
+	mu     sync.Mutex
+	index  wordIndex
+	offset event.Offset // of the state that the index is from
 }
 
 // wordsOf returns the folded words of a display name, and the whole of it.
@@ -39,51 +38,22 @@ func (x *NameWords) called(st *chat.State, word string) []event.Principal {
 	if st.AccountsChangedAt() > x.offset {
 		x.update(st)
 	}
-	return slices.Clone(x.accounts[word])
+	return x.index.find(word)
 }
 
 // update folds only the names of changed accounts, because nearly each call during a directory sync finds a change.
 func (x *NameWords) update(st *chat.State) {
-	if x.names == nil {
-		x.accounts, x.names = map[string][]event.Principal{}, map[event.Principal]string{}
-	}
+	changed := map[event.Principal]string{}
 	for u := range st.Directory().UsersIn(chat.Everyone) {
 		if u.Revision > x.offset {
-			x.remove(u.URI)
-			x.add(u.URI, u.Info.DisplayName)
+			changed[u.URI] = u.Info.DisplayName
 		}
 	}
-	if accounts, _, _ := st.Directory().Counts(); len(x.names) > accounts {
-		for user := range x.names {
-			if st.Directory().User(user) == nil {
-				x.remove(user)
-			}
-		}
+	x.index.set(changed)
+	if accounts, _, _ := st.Directory().Counts(); len(x.index.accounts) > accounts {
+		x.index.remove(func(user event.Principal) bool { return st.Directory().User(user) == nil })
 	}
 	x.offset = st.Offset()
-}
-
-func (x *NameWords) add(user event.Principal, name string) {
-	x.names[user] = name
-	for _, word := range wordsOf(name) {
-		i, _ := slices.BinarySearch(x.accounts[word], user)
-		x.accounts[word] = slices.Insert(x.accounts[word], i, user)
-	}
-}
-
-func (x *NameWords) remove(user event.Principal) {
-	name, known := x.names[user]
-	if !known {
-		return
-	}
-	delete(x.names, user)
-	for _, word := range wordsOf(name) {
-		i, _ := slices.BinarySearch(x.accounts[word], user)
-		x.accounts[word] = slices.Delete(x.accounts[word], i, i+1)
-		if len(x.accounts[word]) == 0 {
-			delete(x.accounts, word)
-		}
-	}
 }
 
 // Mentions returns how messages mention the people with a folded name or word of a name: "@sofia" for "rossi". It
