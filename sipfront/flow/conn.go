@@ -48,7 +48,8 @@ type Conn struct {
 	App any // data of the application; set in Opened, used on the reader goroutine or with the application's locks
 
 	nc      net.Conn
-	tcp     net.Conn // the connection below TLS; otherwise the same as nc
+	tcp     net.Conn // as it was accepted
+	socket  socket   // between nc and tcp, except in a connection of Adopt
 	secure  bool
 	raw     syscall.RawConn // plain TCP only
 	remote  net.Addr
@@ -261,7 +262,7 @@ func (c *Conn) drainedLocked() {
 	c.tcp.SetReadDeadline(time.Now().Add(time.Second)) //nolint:errcheck // an error means that it is already closed
 	switch nc := c.nc.(type) {
 	default:
-		if t, ok := socketOf(nc); ok {
+		if t, ok := socketOf(c.tcp); ok {
 			t.CloseWrite() //nolint:errcheck // the same
 		}
 	case *tls.Conn:
@@ -278,118 +279,6 @@ func (c *Conn) Open() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.state == open
-}
-
-const (
-	firstBuffer = 1 << 10  // initial size; it grows if a message needs more
-	smallBuffer = 4 << 10  // up to this size the buffer of a busy connection grows, to save reads
-	keepBuffer  = 16 << 10 // a larger buffer is released when it is empty
-	readLimit   = 64 << 10 // maximum size of one read
-)
-
-// read is the reader goroutine: it finds messages, passes them to the handler and sends answers until the connection ends.
-func (c *Conn) read(h Handler) {
-	h.Opened(c)
-	buf := make([]byte, 0, firstBuffer)
-	var f framer
-	m := Message{ticket: c.account.limits.Ticket}
-	for {
-		n, err := c.nc.Read(buf[len(buf):min(cap(buf), len(buf)+readLimit)])
-		if n > 0 {
-			now := time.Now().UnixNano()
-			c.lastRead.Store(now)
-			buf = buf[:len(buf)+n]
-			full := len(buf) == cap(buf)
-			c.reading.Lock()
-			used := c.handle(h, &f, &m, buf)
-			c.reading.Unlock()
-			buf = refit(buf, used, f.need, full)
-			if !f.partial() {
-				c.halfSince.Store(0)
-			} else if c.halfSince.Load() == 0 {
-				c.halfSince.Store(now)
-			}
-		}
-		if err != nil || !c.Open() {
-			break
-		}
-	}
-	c.detach()
-	c.discard(buf[:cap(buf)])
-	c.mu.Lock()
-	c.closeLocked(ClosedByPeer)
-	reason := c.reason
-	c.mu.Unlock()
-	c.reading.Lock()
-	defer c.reading.Unlock()
-	h.Closed(c, reason)
-}
-
-// handle passes all complete messages in b to the handler, and returns the number of their bytes.
-func (c *Conn) handle(h Handler, f *framer, m *Message, b []byte) int {
-	used := 0
-	for {
-		f.shared, m.signedIn = c.shared.Load(), c.known.Load()
-		kind, n := f.cut(b[used:], m)
-		used += n
-		switch kind {
-		case needMore:
-			c.runAfter()
-			return used
-		case gotPing:
-			c.Answer([]byte("\r\n"))
-		case gotMsg:
-			m.Source = c.source
-			c.halfSince.Store(0) // the next message cannot have started before now
-			c.pass(h, m)
-			if m.length > 0 && c.shared.Load() {
-				used, *f = used-n, framer{skip: m.length}
-			} else if m.Err != nil && m.Err.Fatal {
-				c.runAfter()
-				c.Finish(ClosedMalformed)
-				return used
-			}
-		}
-	}
-}
-
-// refit moves the unread bytes to the start and adapts the size of the buffer. It doubles a buffer that is full, or a
-// small one that was full. It releases a large one that is empty. If the length of an incomplete message is known,
-// the buffer gets the needed size at once.
-func refit(buf []byte, used, need int, full bool) []byte {
-	left := len(buf) - used
-	want := cap(buf)
-	switch {
-	case left == 0 && cap(buf) > keepBuffer:
-		want = firstBuffer
-	case need > cap(buf):
-		want = need
-	case left == cap(buf), full && cap(buf) < smallBuffer:
-		want = min(2*cap(buf), MaxMessage)
-	}
-	if want == cap(buf) {
-		copy(buf, buf[used:])
-		return buf[:left]
-	}
-	fresh := make([]byte, left, want)
-	copy(fresh, buf[used:])
-	return fresh
-}
-
-// discard reads and discards what a peer sends to a finishing connection. On a shared one that is an answer to each BYE.
-func (c *Conn) discard(buf []byte) {
-	for total := 0; total < MaxMessage || c.shared.Load(); {
-		c.mu.Lock()
-		s := c.state
-		c.mu.Unlock()
-		if s != finishing {
-			return
-		}
-		n, err := c.tcp.Read(buf)
-		if total += n; err != nil {
-			return
-		}
-	}
 }
 
 func isTimeout(err error) bool { return errors.Is(err, os.ErrDeadlineExceeded) }

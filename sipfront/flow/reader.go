@@ -34,6 +34,8 @@ func (c *Conn) AsReader(fn func()) {
 	defer c.reading.Unlock()
 	fn()
 	c.runAfter()
+	c.flushAnswers()
+	c.answers = nil // an idle connection keeps no buffer
 }
 
 // Pause sends the answers so far, and then reads nothing for some time. Only the reader goroutine may call it.

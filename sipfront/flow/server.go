@@ -127,41 +127,53 @@ func (s *Server) start(c *Conn, app any) {
 		c.tcp.Close()             //nolint:errcheck // nothing was written to it
 		return
 	}
+	ended := func() {
+		s.forget(c)
+		s.wg.Done()
+	}
 	go func() {
-		defer s.wg.Done()
-		defer s.forget(c)
-		if !c.awaitTurn() {
-			c.Close(ClosedSilent)
-			explain(s.handler, c.remote, c.Transport(), tooManyOfHost, nil)
-			s.handler.Refused(tooManyOfHost)
+		if !s.prepare(c) {
+			ended()
 			return
 		}
-		if c.secure {
-			if !s.mayShakeHands(c) {
-				c.Close(ClosedHandshake)
-				explain(s.handler, c.remote, c.Transport(), "overload", nil)
-				s.handler.Refused("overload")
-				return
-			}
-			c.probed.Store(time.Now().UnixNano()) // its wait does not count against Limits.First
-			ctx, cancel := context.WithTimeout(context.Background(), s.limits.Handshake)
-			err := c.nc.(*tls.Conn).HandshakeContext(ctx)
-			cancel()
-			if err != nil {
-				c.Close(ClosedHandshake)
-				if !isProbe(c.nc.(*tls.Conn), err) {
-					explain(s.handler, c.remote, c.Transport(), ClosedHandshake, err)
-				}
-				s.handler.Refused(ClosedHandshake)
-				return
-			}
-		}
-		c.read(s.handler)
+		c.read(s.handler, ended)
 	}()
 }
 
+// prepare waits for the turn of a connection and does its TLS handshake. If that fails, it closes the connection.
+func (s *Server) prepare(c *Conn) bool {
+	if !c.awaitTurn() {
+		c.Close(ClosedSilent)
+		explain(s.handler, c.remote, c.Transport(), tooManyOfHost, nil)
+		s.handler.Refused(tooManyOfHost)
+		return false
+	}
+	if c.secure {
+		if !s.mayShakeHands(c) {
+			c.Close(ClosedHandshake)
+			explain(s.handler, c.remote, c.Transport(), "overload", nil)
+			s.handler.Refused("overload")
+			return false
+		}
+		c.probed.Store(time.Now().UnixNano()) // its wait does not count against Limits.First
+		ctx, cancel := context.WithTimeout(context.Background(), s.limits.Handshake)
+		err := c.nc.(*tls.Conn).HandshakeContext(ctx)
+		cancel()
+		if err != nil {
+			c.Close(ClosedHandshake)
+			if !isProbe(c.nc.(*tls.Conn), err) {
+				explain(s.handler, c.remote, c.Transport(), ClosedHandshake, err)
+			}
+			s.handler.Refused(ClosedHandshake)
+			return false
+		}
+	}
+	return true
+}
+
 func newConn(nc net.Conn, conf *tls.Config) *Conn {
-	c := &Conn{nc: nc, tcp: nc, remote: nc.RemoteAddr(), local: nc.LocalAddr(), opened: time.Now()}
+	c := &Conn{tcp: nc, socket: socket{Conn: nc}, remote: nc.RemoteAddr(), local: nc.LocalAddr(), opened: time.Now()}
+	c.nc = &c.socket
 	c.lastRead.Store(c.opened.UnixNano())
 	c.source = sourceOf(c.remote)
 	if t, ok := socketOf(nc); ok {
@@ -171,7 +183,7 @@ func newConn(nc net.Conn, conf *tls.Config) *Conn {
 		}
 	}
 	if conf != nil {
-		c.secure, c.nc = true, tls.Server(nc, conf)
+		c.secure, c.nc = true, tls.Server(&c.socket, conf)
 	}
 	return c
 }

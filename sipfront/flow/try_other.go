@@ -15,3 +15,5 @@ func (c *Conn) tryWrite([]byte) (int, error) { return 0, errors.ErrUnsupported }
 func tune(t *net.TCPConn) {
 	_ = t.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: 15 * time.Second, Interval: 5 * time.Second, Count: 3})
 }
+
+func inputWaiter(*net.TCPConn) func() { return nil }

@@ -3,6 +3,7 @@
 package flow
 
 import (
+	"errors"
 	"net"
 	"syscall"
 	"time"
@@ -47,5 +48,27 @@ func tune(t *net.TCPConn) {
 	_ = t.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: 15 * time.Second, Interval: 5 * time.Second, Count: 3})
 	if raw, err := t.SyscallConn(); err == nil {
 		_ = raw.Control(func(fd uintptr) { setUserTimeout(fd, 30*time.Second) })
+	}
+}
+
+// inputWaiter returns a function that waits until a read of t would not block, or nil.
+func inputWaiter(t *net.TCPConn) func() {
+	raw, err := t.SyscallConn()
+	if err != nil {
+		return nil
+	}
+	hasWaited := false
+	isReadable := func(fd uintptr) bool {
+		if hasWaited {
+			return true
+		}
+		hasWaited = true
+		var first [1]byte
+		_, _, err := syscall.Recvfrom(int(fd), first[:], syscall.MSG_PEEK)
+		return !errors.Is(err, syscall.EAGAIN)
+	}
+	return func() {
+		hasWaited = false
+		_ = raw.Read(isReadable) // the next read fails too
 	}
 }
