@@ -22,6 +22,7 @@ import (
 	"parley/internal/front/access/signins"
 	"parley/internal/front/admission"
 	"parley/internal/front/answer"
+	"parley/internal/front/httpd"
 	"parley/internal/front/people"
 	"parley/internal/text/spans"
 	"parley/internal/views/reviews"
@@ -298,7 +299,7 @@ func (f *Front) Routes() []string { return slices.Sorted(slices.Values(f.routes)
 func (f *Front) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
-	f.handler.ServeHTTP(w, r)
+	f.handler.ServeHTTP(httpd.SmallFrames(w, r), r)
 }
 
 func (f *Front) fail(w http.ResponseWriter, r *http.Request, err error) {

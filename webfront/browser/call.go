@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strings"
 
+	"parley/internal/base/stacks"
 	"parley/internal/front/admission"
 	"parley/internal/front/httpd"
 	"parley/log/event"
@@ -84,9 +85,18 @@ func (f *Front) serve(c *call, door event.Door, credential string, h func(*call)
 	}
 }
 
-// beginCall checks the credential of a call, and enters its device. It is apart from serve to keep the stacks of idle
-// streams small (see stream).
+// beginCall is checkAndEnter, without letting the stack of a tab's stream grow (see stream).
 func (f *Front) beginCall(c *call, door event.Door, credential string) error {
+	if !strings.HasSuffix(c.r.URL.Path, "/events") {
+		return f.checkAndEnter(c, door, credential)
+	}
+	var err error
+	stacks.Separate(func() { err = f.checkAndEnter(c, door, credential) })()
+	return err
+}
+
+// checkAndEnter checks the credential of a call, and enters its device.
+func (f *Front) checkAndEnter(c *call, door event.Door, credential string) error {
 	err := f.authenticate(c, credential)
 	if errors.Is(err, signin.ErrSignIn) && credential != "" {
 		f.cfg.SignIns.Refused(door, event.CauseWrong, c.ticket.User, c.r.RemoteAddr)

@@ -3,6 +3,7 @@ package browser
 import (
 	"slices"
 
+	"parley/internal/base/stacks"
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/webfront/browser/internal/pagestream"
@@ -10,7 +11,7 @@ import (
 
 // events is the stream of a tab.
 func (c *call) events() error {
-	p, first, err := c.openPage()
+	p, first, err := c.openPageSeparately()
 	if err != nil {
 		return err
 	}
@@ -19,6 +20,14 @@ func (c *call) events() error {
 		_, _ = c.w.Write(p.End(why)) // the client may have gone
 	}
 	return nil
+}
+
+// openPageSeparately is openPage without its deep stack, which the stream would keep.
+//
+//go:noinline
+func (c *call) openPageSeparately() (p *pagestream.Stream, first []byte, err error) {
+	stacks.Separate(func() { p, first, err = c.openPage() })()
+	return p, first, err
 }
 
 // openPage begins a stream with the present state. The browser is in the rooms that the user follows, in the room that the tab shows,

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/base/stacks"
 	"parley/internal/front/admission"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -31,6 +32,13 @@ func (c *call) beatEvery() time.Duration {
 		return c.front.beat
 	}
 	return min(c.front.beat, time.Duration(seconds)*time.Second)
+}
+
+// untilBeat shortens a silence by less than one per cent, so that many streams send their heartbeats together.
+// Waking an idle processor costs more than a heartbeat.
+func untilBeat(every time.Duration, now time.Time) time.Duration {
+	const momentsPerPeriod = 128
+	return now.Add(every).Truncate(every / momentsPerPeriod).Sub(now)
 }
 
 // noLeader ends the streams of a node that is cut off. With beats they would look alive, and their clients would not try another node.
@@ -86,41 +94,74 @@ func (c *call) hangUp(l *hub.Listener) {
 // stream writes first, and then what encode makes of each notice, or beat when there was nothing for a while. It returns why the
 // listener can hear no more, "" if the client has gone. From then on c.w writes also if the sign-in has ended.
 //
-// The request's goroutine rests here. It keeps a stack of 16 KiB instead of 8 if it uses more than 3.2 KiB of it meanwhile, so the
-// work is done in functions that return (parley-bench memory).
-func (c *call) stream(l *hub.Listener, first, beat []byte, encode func(*hub.Notice) []byte) (reason hub.Reason) {
-	defer func() {
-		if reason != "" {
-			c.front.cfg.Metrics.ended.WithLabelValues(string(reason)).Inc()
-		}
-	}()
-	c.w = c.unguarded() // write checks the sign-in itself, to tell the reason
-	every := c.beatEvery()
-	quiet := time.NewTimer(every)
-	defer quiet.Stop()
-	var oldest event.Time // of the posts in out
-	for out, ended := [][]byte{first}, hub.Reason(""); ; {
-		if len(out) > 0 {
-			if why, ok := c.write(out, oldest); !ok {
-				return why
-			}
-			quiet.Reset(every)
-		}
-		if ended != "" {
-			return ended
-		}
+// The request's goroutine only rests here, so that a stack of 8 KiB is enough. If it uses more than 3.2 KiB for that, a
+// stack that has grown never shrinks again (parley-bench memory).
+func (c *call) stream(l *hub.Listener, first, beat []byte, encode func(*hub.Notice) []byte) hub.Reason {
+	s := c.newSender(l, first, encode)
+	for s.sendSeparately(); !s.ended; {
 		select {
 		case <-c.r.Context().Done():
-			return ""
-		case <-quiet.C:
-			if c.front.cutOff() {
-				return noLeader
-			}
-			out, oldest = [][]byte{beat}, 0
+			s.ended = true
+		case <-s.quiet.C:
+			s.sendBeat(beat)
 		case <-l.Wake():
-			out, oldest, ended = take(l, encode)
+			s.sendSeparately()
 		}
 	}
+	return s.finish()
+}
+
+// sender writes a stream.
+type sender struct {
+	call           *call
+	listener       *hub.Listener
+	encode         func(*hub.Notice) []byte
+	sendSeparately func()        // send, on a stack of its own
+	every          time.Duration // the longest silence
+	quiet          *time.Timer   // for the next heartbeat
+	next           [][]byte      // is sent instead of the notices: the first event or a heartbeat
+	ended          bool
+	reason         hub.Reason // of the end; "": the client has gone
+}
+
+func (c *call) newSender(l *hub.Listener, first []byte, encode func(*hub.Notice) []byte) *sender {
+	c.w = c.unguarded() // write checks the sign-in itself, to tell the reason
+	s := &sender{call: c, listener: l, encode: encode, every: c.beatEvery(), next: [][]byte{first}}
+	s.quiet, s.sendSeparately = time.NewTimer(s.every), stacks.Separate(s.send)
+	return s
+}
+
+func (s *sender) sendBeat(beat []byte) {
+	if s.call.front.cutOff() {
+		s.ended, s.reason = true, noLeader
+		return
+	}
+	s.next = [][]byte{beat}
+	s.sendSeparately()
+}
+
+func (s *sender) send() {
+	parts, oldest := s.next, event.Time(0)
+	s.next = nil
+	if parts == nil {
+		parts, oldest, s.reason = take(s.listener, s.encode)
+		s.ended = s.reason != ""
+	}
+	if len(parts) == 0 {
+		return
+	}
+	if why, ok := s.call.write(parts, oldest); !ok {
+		s.ended, s.reason = true, why
+	}
+	s.quiet.Reset(untilBeat(s.every, time.Now()))
+}
+
+func (s *sender) finish() hub.Reason {
+	s.quiet.Stop()
+	if s.reason != "" {
+		s.call.front.cfg.Metrics.ended.WithLabelValues(string(s.reason)).Inc()
+	}
+	return s.reason
 }
 
 // take encodes what waits for a listener. oldest is the time of the first post in it, 0 if there is none.
@@ -153,7 +194,6 @@ func (c *call) write(parts [][]byte, oldest event.Time) (why hub.Reason, ok bool
 			return "", false
 		}
 	}
-	clear(parts) // an idle stream must not keep them
 	if ok = rc.Flush() == nil; ok && oldest != 0 {
 		c.front.cfg.Metrics.deliver.Observe(max(0, time.Since(oldest.UTC()).Seconds()))
 	}

@@ -59,8 +59,14 @@ type ahead struct {
 	by   time.Duration
 }
 
+// usualNodes is the size of a pool up to which Now allocates nothing. Each delivery to a browser calls it, and during a
+// garbage collection an allocation under the lock would hold up all of them.
+const usualNodes = 8
+
 // compare returns the clock of this node, and how far those are ahead that were read within maxAge, in order.
-func (c *Clocks) compare(maxAge time.Duration) (own event.Time, others []ahead) {
+// It uses the memory of scratch.
+func (c *Clocks) compare(maxAge time.Duration, scratch []ahead) (own event.Time, others []ahead) {
+	others = scratch[:0]
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	own, now := c.Own(), time.Now()
@@ -82,7 +88,7 @@ func (c *Clocks) compare(maxAge time.Duration) (own event.Time, others []ahead) 
 // choose returns by how much the clock that counts is ahead of that of this node, and whether most clocks agree with
 // it. If they do not, the earliest one counts: the log can wait for a clock, but a late time stays on a message.
 func choose(others []ahead) (by time.Duration, agreed bool) {
-	all := []time.Duration{0}
+	all := append(make([]time.Duration, 0, usualNodes), 0)
 	for _, o := range others {
 		all = append(all, o.by)
 	}
@@ -97,9 +103,10 @@ func choose(others []ahead) (by time.Duration, agreed bool) {
 
 // Now returns the time for the log: that of most clocks, or else that of the earliest one.
 func (c *Clocks) Now() event.Time {
-	own, others := c.compare(c.maxAge)
+	var scratch [usualNodes]ahead
+	own, others := c.compare(c.maxAge, scratch[:])
 	if len(others) == 0 {
-		own, others = c.compare(lastResort)
+		own, others = c.compare(lastResort, scratch[:])
 	}
 	by, _ := choose(others)
 	return own + event.Time(by)
@@ -107,7 +114,7 @@ func (c *Clocks) Now() event.Time {
 
 // Problem says how the clock of this node differs from the others, or nothing.
 func (c *Clocks) Problem() string {
-	_, others := c.compare(c.maxAge)
+	_, others := c.compare(c.maxAge, nil)
 	const advice = "check its time synchronisation, for example with `timedatectl`"
 	by, agreed := choose(others)
 	if agreed && by != 0 {

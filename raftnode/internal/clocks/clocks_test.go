@@ -42,3 +42,13 @@ func TestPausedLeaderKeepsItsReadings(t *testing.T) {
 		}
 	})
 }
+
+func TestNowAllocatesNothing(t *testing.T) {
+	c := New(func() event.Time { return 1 }, time.Hour)
+	for _, node := range []event.NodeID{"n2", "n3", "n4", "n5"} {
+		c.Learn(node, 1, time.Now())
+	}
+	if n := testing.AllocsPerRun(100, func() { c.Now() }); n != 0 {
+		t.Errorf("%v allocations", n)
+	}
+}
