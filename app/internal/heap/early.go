@@ -28,7 +28,7 @@ const (
 const (
 	calmFor   = 8 * time.Second
 	calmBurst = 10 // per cent of the headroom may be used at once
-	calmUntil = 95 // per cent of the headroom
+	calmUntil = 95 // per cent of a tight headroom
 )
 
 // KeepCollectionsSmooth keeps the garbage collection of a large heap from delaying posts, until ctx ends. It returns at
@@ -98,12 +98,14 @@ func (w *cycleWatch) next(now usage, at time.Time) (collect bool, spare int64) {
 		return false, 0
 	}
 	used := 100 * (now.allocated - w.allocated) / headroom
-	if collect = !w.begun && headroom <= now.live/2 && used >= earlyFrom && used < earlyUntil; collect {
+	isTight := headroom <= now.live/2
+	if collect = !w.begun && isTight && used >= earlyFrom && used < earlyUntil; collect {
 		w.begun, w.measuredFrom, w.usedBefore = true, at, used
 	}
 	calmUse := w.usedBefore + calmBurst + int64(100*at.Sub(w.measuredFrom)/calmFor)
-	if used > min(calmUse, calmUntil) {
+	// Go begins the collection of a calm heap just before the end of its headroom, unless that was done early.
+	if used > min(calmUse, 100) || isTight && used > calmUntil {
 		return collect, 0
 	}
-	return collect, headroom * (100 - used) / 100
+	return collect, headroom * (100 - min(used, calmUntil)) / 100
 }

@@ -18,7 +18,10 @@ const (
 	mostPercent    = 400
 )
 
-// shareForGarbage limits the headroom of any heap to this part of the memory that the process may use. Objects that
+// mostPercentWithinLimit is for a large heap below a generous GOMEMLIMIT.
+const mostPercentWithinLimit = 150
+
+// shareForGarbage limits the usual headroom of a heap to this part of the memory that the process may use. Objects that
 // last are scattered among the garbage and never move, so much of the largest headroom remains as gaps for good.
 const (
 	shareForGarbage = 5
@@ -74,6 +77,7 @@ func tune() {
 // usage describes the heap, in bytes.
 type usage struct {
 	live      int64 // after the last collection
+	stacks    int64 // of all goroutines; they are no part of the other figures
 	held      int64 // live objects, garbage, and free memory that was not given back
 	allocated int64 // since the start
 	goal      int64 // the size at which the next collection is to end
@@ -85,12 +89,14 @@ func readUsage() usage {
 		{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"},
 		{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/free:bytes"},
 		{Name: "/gc/heap/goal:bytes"}, {Name: "/gc/cycles/total:gc-cycles"},
+		{Name: "/memory/classes/heap/stacks:bytes"},
 	}
 	settings.Lock() // otherwise the goal may be that of grantAssistCredit
 	metrics.Read(samples)
 	settings.Unlock()
 	value := func(i int) int64 { return int64(samples[i].Value.Uint64()) }
-	return usage{live: value(0), allocated: value(1), held: value(2) + value(3), goal: value(4), cycles: value(5)}
+	return usage{live: value(0), allocated: value(1), held: value(2) + value(3), goal: value(4), cycles: value(5),
+		stacks: value(6)}
 }
 
 // policy decides how much memory the heap keeps.
@@ -111,7 +117,8 @@ func (p *policy) next(now usage) (percent int, free bool) {
 	}
 	p.allocated = now.allocated
 	if p.quietFor < quietSeconds || now.live >= mostHeadroom {
-		return min(gcPercent(now.live, p.memory), mostPercentFor(now.live, min(p.memory, p.limit))), false
+		percent = min(gcPercent(now.live, p.memory), mostPercentFor(now.live, min(p.memory, p.limit)))
+		return max(percent, p.percentWithinLimit(now)), false
 	}
 	// What was live at the last collection may be garbage now that the work has ended.
 	afterWork := p.worked > now.held && now.held > worthFreeing
@@ -120,6 +127,16 @@ func (p *policy) next(now usage) (percent int, free bool) {
 		p.worked = 0
 	}
 	return quietPercent, free
+}
+
+// percentWithinLimit returns the value of GOGC with which a large heap uses the memory that GOMEMLIMIT leaves, or 0. A
+// third of that memory remains for gaps and for the runtime.
+func (p *policy) percentWithinLimit(now usage) int {
+	if p.limit >= p.memory || now.live < mostHeadroom {
+		return 0
+	}
+	headroom := (p.limit - now.live - now.stacks) * 2 / 3
+	return int(min(100*headroom/now.live, mostPercentWithinLimit))
 }
 
 // gcPercent returns by how many per cent a heap may grow before its garbage is collected.

@@ -77,9 +77,9 @@ func TestOnlyASmallQuietHeapGivesMemoryBack(t *testing.T) {
 
 func TestLimitedMemoryLimitsTheHeadroom(t *testing.T) {
 	const mib = 1 << 20
-	for live, want := range map[int64]int{100: 400, 250: 204, 1000: 60, 2000: 30, 9000: leastPercent} {
+	for live, want := range map[int64]int{100: 400, 250: 204, 600: 150, 1000: 113, 2000: 30, 9000: leastPercent} {
 		p := policy{memory: 24 << 30, limit: 3000 * mib}
-		if got, _ := p.next(usage{live: live * mib, allocated: 1000 * mib}); got != want {
+		if got, _ := p.next(usage{live: live * mib, stacks: 300 * mib, allocated: 1000 * mib}); got != want {
 			t.Errorf("with %d MiB in use, GOGC is %d, want %d", live, got, want)
 		}
 	}
@@ -131,6 +131,19 @@ func TestOnlyACalmHeapHasSpareHeadroom(t *testing.T) {
 			if _, spare := w.next(now, began.Add(time.Duration(m.second)*time.Second)); spare != m.wantSpare*mib {
 				t.Errorf("%s, second %d: %d MiB are spare, want %d", name, m.second, spare/mib, m.wantSpare)
 			}
+		}
+	}
+}
+
+func TestALateCollectionOfACalmHeapNeedsNoHelp(t *testing.T) {
+	const mib = 1 << 20
+	var w cycleWatch
+	now, began := usage{live: 1000 * mib, goal: 2000 * mib, cycles: 7}, time.Unix(1e9, 0)
+	w.next(now, began)
+	for garbage, want := range map[int64]int64{800: 200, 990: 50, 1020: 0} {
+		now.allocated = garbage * mib
+		if _, spare := w.next(now, began.Add(time.Minute)); spare != want*mib {
+			t.Errorf("after %d MiB, %d MiB are spare, want %d", garbage, spare/mib, want)
 		}
 	}
 }
