@@ -12,7 +12,7 @@ import (
 	"parley/internal/testutil/suite"
 )
 
-// TestAge runs all tasks on a tiny pool, and one of them again on the stored pool, beside a pool of format 0.4.
+// TestAge runs all tasks on a tiny pool, and one of them again on the stored pool, with a baseline.
 func TestAge(t *testing.T) {
 	suite.Long(t)
 	program, store := binaries.Parley(t), t.TempDir()
@@ -41,16 +41,22 @@ func TestAge(t *testing.T) {
 		"rebuilding all projections: peak memory", "restoring until chat is served: time",
 		"a new node until it is ready: time", "console, Activity: time", "restart after importing 500 messages: time",
 		"memory of the node when the work is done", "proof of a barrier for the last days: size",
-		"search in all that a person received: time",
+		"search in all that a person received: time", "a new node without copies until it is ready: time",
+		"a start without projections on that log until all are complete: processor time",
 	} {
 		if figures[name].Value <= 0 {
 			t.Errorf("%s: %+v", name, figures[name])
 		}
 	}
 
+	const joinsAndParts = 10 * 2 * 4 * 28
+	if events := figures["a log that clients wrote"].Value; events < joinsAndParts {
+		t.Errorf("the clients wrote %v events", events)
+	}
+
 	figures, progress := measure("--tasks", "export", "--earlier", program)
-	if made := strings.Count(progress, "making a pool"); made != 1 || len(figures) == 0 {
-		t.Errorf("%d figures, and %d new pools; only that of format 0.4 was missing", len(figures), made)
+	if made := strings.Count(progress, "making a pool"); made != 0 || len(figures) == 0 {
+		t.Errorf("%d figures, and %d new pools; none was missing", len(figures), made)
 	}
 	for name, f := range figures {
 		if !strings.HasPrefix(name, "complete export of a room:") || f.Ratio <= 0 {

@@ -4,6 +4,7 @@ package age
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -13,6 +14,9 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/mod/semver"
+
+	"parley/internal/version"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -28,14 +32,16 @@ type Options struct {
 	Rest     time.Duration // between the end of the work and the task memory
 
 	Program string // parley, with parley-verify beside it; empty: the one beside this program, or in the PATH
-	Earlier string // parley of release 0.4, for the baselines; empty: none
+	Earlier string // parley of release 0.4 or later, for the baselines; empty: none
 
 	Work     string // an empty directory, which the caller removes
 	Store    string // the directory that keeps the pools for later runs, on the same file system; empty: Work
-	BasePort int    // of new pools; the ports of two nodes must be free
+	BasePort int    // of new pools; the ports of three nodes must be free
 
 	Progress func(format string, args ...any)
 	Report   func(Figure) error
+
+	oldest release // of those that are measured
 }
 
 // Figure is one result.
@@ -82,7 +88,7 @@ type release struct {
 
 // Run measures the earlier release, if there is one, and then reports each figure of the present one.
 func Run(ctx context.Context, o Options) error {
-	present, earlier, err := findReleases(&o)
+	present, earlier, err := findReleases(ctx, &o)
 	if err := errors.Join(err, checkSystem()); err != nil {
 		return err
 	}
@@ -90,7 +96,9 @@ func Run(ctx context.Context, o Options) error {
 		o.Store = o.Work
 	}
 	baselines := map[string]float64{}
+	o.oldest = present
 	if o.Earlier != "" {
+		o.oldest = earlier
 		keep := func(f Figure) error {
 			baselines[f.Name] = f.Value
 			return nil
@@ -119,7 +127,7 @@ func withBaseline(f Figure, earlier map[string]float64) Figure {
 	return f
 }
 
-func findReleases(o *Options) (present, earlier release, err error) {
+func findReleases(ctx context.Context, o *Options) (present, earlier release, err error) {
 	program := o.Program
 	if program == "" {
 		program = "parley"
@@ -141,24 +149,43 @@ func findReleases(o *Options) (present, earlier release, err error) {
 		return present, earlier, fmt.Errorf(advice, err)
 	}
 	present.format = "v" + chat.NewestFormat()
-	earlier = release{verifier: present.verifier, format: event.Format04, isEarlier: true}
+	earlier = release{program: o.Earlier, verifier: present.verifier, isEarlier: true}
 	if o.Earlier != "" {
-		if earlier.program, err = exec.LookPath(o.Earlier); err != nil {
-			return present, earlier, fmt.Errorf("%w; give --earlier the program parley of release 0.4", err)
+		if earlier.format, err = formatOf(ctx, o.Earlier); err != nil {
+			return present, earlier, fmt.Errorf("%w; give --earlier the program parley of release 0.4 or later", err)
 		}
 	}
 	return present, earlier, nil
 }
 
-func runTasks(ctx context.Context, o *Options, r release, report func(Figure) error) (err error) {
-	t, err := newTrial(ctx, o, r, o.Size, report)
+// formatOf returns the newest format that a program knows.
+func formatOf(ctx context.Context, program string) (string, error) {
+	printed, err := exec.CommandContext(ctx, program, "version", "--json").Output()
 	if err != nil {
-		return err
+		return "", err
 	}
+	var build version.Build
+	if err := json.Unmarshal(printed, &build); err != nil {
+		return "", fmt.Errorf("read the version of %s: %w", program, err)
+	}
+	format := semver.MajorMinor("v" + build.Version)
+	if semver.Compare(format, event.Format04) < 0 || semver.Compare(format, "v"+chat.NewestFormat()) > 0 {
+		return "", fmt.Errorf("%s has the version %q", program, build.Version)
+	}
+	return format, nil
+}
+
+func runTasks(ctx context.Context, o *Options, r release, report func(Figure) error) (err error) {
+	t := newTrial(o, r, report)
 	defer func() { err = errors.Join(err, t.close()) }()
 	for _, task := range tasks {
 		if len(o.Tasks) > 0 && !slices.Contains(o.Tasks, task.name) || r.isEarlier && task.presentOnly {
 			continue
+		}
+		if t.pool == "" && task.name != clientsTask {
+			if err := t.open(ctx, r, recipe{Size: o.Size}); err != nil {
+				return err
+			}
 		}
 		o.Progress("age: %s, with %s", task.name, r.program)
 		if err := errors.Join(task.run(t, ctx), t.reportErr); err != nil {

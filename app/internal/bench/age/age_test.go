@@ -21,7 +21,8 @@ var monday = time.Date(2026, 3, 16, 11, 30, 0, 0, time.UTC)
 func TestGeneratedLog(t *testing.T) {
 	for _, format := range []string{event.Format04, event.Format05} {
 		dir, size := filepath.Join(t.TempDir(), "pool"), Size{People: LeastPeople, Days: 9}
-		if _, err := generate(t.Context(), dir, recipe{size, format, monday}, 15000, func(int) {}); err != nil {
+		wanted := recipe{Size: size, Format: format, Made: monday}
+		if _, err := generate(t.Context(), dir, wanted, 15000, func(int) {}); err != nil {
 			t.Fatal(err)
 		}
 		l, err := log.Open(filepath.Join(dir, firstNode, "data", datadir.Log), log.Options{ReadOnly: true})

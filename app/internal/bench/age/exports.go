@@ -13,6 +13,7 @@ import (
 	"parley/app/internal/bench/company"
 	"parley/app/internal/pooldir"
 	"parley/internal/base/wait"
+	"parley/log/event"
 )
 
 const (
@@ -138,7 +139,7 @@ func (t *trial) exportSelected(ctx context.Context) error {
 	}
 	size := s.size(selectedExport)
 	wall, cpu, peak := s.figures(selectedExport)
-	size.AtMost, cpu.RatioAtMost = 2, 1.0/15
+	size.AtMost, cpu = 2, t.withTarget(cpu, 1.0/15, event.Format04)
 	size.earlierName, cpu.earlierName = completeExport+": size", completeExport+": processor time"
 	t.add(size, wall, cpu, peak, verification(selectedExport, s.verified), s.completeness(selectedExport))
 	return nil
@@ -172,8 +173,8 @@ func (t *trial) exportFromLargerPools(ctx context.Context) error {
 }
 
 func (t *trial) exportFromPool(ctx context.Context, size Size) (selection, error) {
-	other, err := newTrial(ctx, t.options, t.release, size, t.report)
-	if err != nil {
+	other := newTrial(t.options, t.release, t.report)
+	if err := other.open(ctx, t.release, recipe{Size: size}); err != nil {
 		return selection{}, err
 	}
 	s, err := other.selected(ctx)

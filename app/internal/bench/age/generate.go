@@ -30,6 +30,8 @@ type recipe struct {
 	Size
 	Format string    `json:"format"`
 	Made   time.Time `json:"made"` // the history ends then
+	// ByClients says that only the accounts and rooms are generated. Real clients then play the days.
+	ByClients bool `json:"by_clients,omitempty"`
 }
 
 // generate writes a stopped pool of one node that has an audit log, but no projections yet. It returns the number of
@@ -81,6 +83,9 @@ func fillLog(ctx context.Context, l *log.Log, cfg *config.Config, r recipe, play
 	dates := workingDates(r.Days, r.Made)
 	if err := h.begin(dates[0].Add(-day/2), cfg.PoolURI, secret); err != nil {
 		return err
+	}
+	if r.ByClients {
+		dates = nil
 	}
 	for i, date := range dates {
 		if err := h.playDay(ctx, date, len(dates)-1-i); err != nil {

@@ -15,6 +15,7 @@ import (
 	"parley/app/internal/pooldir"
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/wait"
+	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/siptest"
 )
@@ -27,11 +28,17 @@ type node struct {
 	*process
 	settings config.Config
 	api      *apiclient.Client
+	applied  event.Offset // the last event that awaitProjections has seen in a projection
 }
 
 // startNode starts a node of the pool in a directory, and returns when it is ready.
 func startNode(ctx context.Context, ps *processes, program, dir, name string) (*node, error) {
-	file := pooldir.Node{Config: filepath.Join(dir, name, pooldir.ConfigFile)}
+	return startNodeWith(ctx, ps, program, dir, name, pooldir.ConfigFile)
+}
+
+// startNodeWith is startNode with another configuration file in the node's directory.
+func startNodeWith(ctx context.Context, ps *processes, program, dir, name, configFile string) (*node, error) {
+	file := pooldir.Node{Config: filepath.Join(dir, name, configFile)}
 	settings, err := file.Load(nil)
 	if err != nil {
 		return nil, err
@@ -83,6 +90,7 @@ func (n *node) awaitProjections(ctx context.Context) error {
 			return false, err
 		}
 		for _, p := range all {
+			n.applied = max(n.applied, p.Offset)
 			if p.State == "stopped" {
 				return false, fmt.Errorf("the projection %s has stopped: %s", p.Projection, p.LastError)
 			}

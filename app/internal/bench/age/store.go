@@ -24,8 +24,12 @@ type record struct {
 }
 
 // storedPool returns the directory of a stopped pool with its projections. It makes the pool unless an earlier run has.
-func storedPool(ctx context.Context, o *Options, r release, size Size) (dir string, rec record, err error) {
+func storedPool(ctx context.Context, o *Options, r release, wanted recipe) (dir string, rec record, err error) {
+	size := wanted.Size
 	dir = filepath.Join(o.Store, fmt.Sprintf("age-%dx%d-%s", size.People, size.Days, r.format))
+	if wanted.ByClients {
+		dir += "-clients"
+	}
 	text, err := os.ReadFile(filepath.Join(dir, recordFile))
 	if err == nil {
 		if err := json.Unmarshal(text, &rec); err != nil || rec.Size != size || rec.Format != r.format {
@@ -38,23 +42,25 @@ func storedPool(ctx context.Context, o *Options, r release, size Size) (dir stri
 		return "", rec, fmt.Errorf("%s is no complete pool of this benchmark; remove it, or use another --dir", dir)
 	}
 	unfinished := filepath.Join(o.Work, "unfinished")
-	if rec, err = makePool(ctx, o, r, size, unfinished); err != nil {
+	if rec, err = makePool(ctx, o, r, wanted, unfinished); err != nil {
 		return "", rec, fmt.Errorf("make a pool of %s: %w", size, err)
 	}
 	return dir, rec, os.Rename(unfinished, dir)
 }
 
-func makePool(ctx context.Context, o *Options, r release, size Size, dir string) (rec record, err error) {
-	rec.recipe = recipe{Size: size, Format: r.format, Made: time.Now().UTC()}
+func makePool(ctx context.Context, o *Options, r release, wanted recipe, dir string) (rec record, err error) {
+	size := wanted.Size
+	wanted.Format, wanted.Made = r.format, time.Now().UTC()
+	rec.recipe = wanted
 	o.Progress("age: making a pool of %s in format %s", size, r.format)
 	reported := time.Now()
-	rec.Events, err = generate(ctx, dir, rec.recipe, o.BasePort, func(days int) {
+	played := func(days int) {
 		if time.Since(reported) > 30*time.Second {
 			reported = time.Now()
 			o.Progress("age: %d of %d days are played", days, size.Days)
 		}
-	})
-	if err != nil {
+	}
+	if rec.Events, err = generate(ctx, dir, rec.recipe, o.BasePort, played); err != nil {
 		return rec, err
 	}
 	o.Progress("age: a node builds the projections of %d events", rec.Events)
@@ -64,9 +70,15 @@ func makePool(ctx context.Context, o *Options, r release, size Size, dir string)
 	if err != nil {
 		return rec, err
 	}
+	if wanted.ByClients {
+		if err := n.playClients(ctx, size, played); err != nil {
+			return rec, err
+		}
+	}
 	if err := errors.Join(n.awaitProjections(ctx), n.awaitIdle(ctx), n.stop()); err != nil {
 		return rec, err
 	}
+	rec.Events = n.applied
 	text, err := json.Marshal(rec)
 	if err != nil {
 		return rec, err

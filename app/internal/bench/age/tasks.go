@@ -21,11 +21,14 @@ import (
 
 const workingDaysPerYear = 250
 
+// clientsTask has a pool of its own.
+const clientsTask = "clients"
+
 // tasks run in this order on one copy of the pool, so those that change it much come last.
 var tasks = []struct {
 	name        string
 	run         func(*trial, context.Context) error
-	presentOnly bool // release 0.4 cannot do it, or is not its baseline
+	presentOnly bool // an earlier release is not its baseline
 }{
 	{"disk", (*trial).reportDisk, false},
 	{"renewals", (*trial).reportRenewals, true},
@@ -39,6 +42,8 @@ var tasks = []struct {
 	{"growth", (*trial).exportFromLargerPools, true},
 	{"restore", (*trial).restore, false},
 	{"newnode", (*trial).addNode, false},
+	{"nocopies", (*trial).addNodeWithoutCopies, true},
+	{clientsTask, (*trial).rebuildAfterClients, false},
 	{"import", (*trial).restartAfterImport, false},
 }
 
@@ -69,6 +74,20 @@ func (t *trial) reportYearlyDisk(name, dir string) error {
 }
 
 func (t *trial) rebuild(ctx context.Context) error {
+	if err := t.startWithoutProjections(ctx, "a start without projections"); err != nil {
+		return err
+	}
+	if t.format == event.Format04 { // that release lacks the command
+		return nil
+	}
+	c, err := t.measureSettled(ctx, func() error { return t.parley(ctx, "projection", "rebuild", "--all") })
+	if err == nil {
+		t.add(c.figures("rebuilding all projections"))
+	}
+	return err
+}
+
+func (t *trial) startWithoutProjections(ctx context.Context, task string) error {
 	data := filepath.Join(t.pool, firstNode, "data")
 	err := errors.Join(t.stopFirstNode(),
 		os.RemoveAll(filepath.Join(data, datadir.Views)), os.RemoveAll(filepath.Join(data, datadir.Search)))
@@ -83,17 +102,8 @@ func (t *trial) rebuild(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.add(ready.figures("a start without projections until it is ready"))
-	t.add(ready.plus(rest).figures("a start without projections until all are complete"))
-	// Release 0.4 can rebuild all projections at once only by such a start.
-	c := ready.plus(rest)
-	if !t.isEarlier {
-		c, err = t.measureSettled(ctx, func() error { return t.parley(ctx, "projection", "rebuild", "--all") })
-		if err != nil {
-			return err
-		}
-	}
-	wall, cpu, peak := c.figures("rebuilding all projections")
+	t.add(ready.figures(task + " until it is ready"))
+	wall, cpu, peak := ready.plus(rest).figures(task + " until all are complete")
 	cpu.RatioAtMost = 1.0 / 2
 	t.add(wall, cpu, peak)
 	return nil
@@ -171,8 +181,7 @@ func (t *trial) restore(ctx context.Context) error {
 		return err
 	}
 	wall, cpu, peak := c.figures("restoring until chat is served")
-	cpu.RatioAtMost = 1.0 / 3
-	t.add(wall, cpu, peak)
+	t.add(wall, t.withTarget(cpu, 1.0/3, event.Format04), peak)
 	if err := t.reportCatchUp(ctx, n, "restoring", c); err != nil {
 		return err
 	}
@@ -194,28 +203,6 @@ func (t *trial) reportCatchUp(ctx context.Context, n *node, task string, first c
 		t.add(first.plus(rest).figures(task + " until all projections are complete"))
 	}
 	return err
-}
-
-func (t *trial) addNode(ctx context.Context) error {
-	const name = "n2"
-	var n *node
-	c, err := t.measureSettled(ctx, func() error {
-		err := t.parley(ctx, "pool", "add", name, "--force")
-		if err == nil {
-			n, err = t.startAndChat(ctx, t.pool, name)
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	wall, cpu, peak := c.figures("a new node until it is ready")
-	wall.AtMost = 5 * 60
-	t.add(wall, cpu, peak)
-	if err := errors.Join(t.reportCatchUp(ctx, n, "a new node", c), n.stop()); err != nil {
-		return err
-	}
-	return errors.Join(t.parley(ctx, "pool", "remove", name, "--force"), os.RemoveAll(n.settings.Data))
 }
 
 func (t *trial) restartAfterImport(ctx context.Context) error {

@@ -11,6 +11,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/internal/admin/adminapi"
+	"parley/log/event"
 )
 
 const (
@@ -35,17 +36,21 @@ type trial struct {
 	reportErr error
 }
 
-func newTrial(ctx context.Context, o *Options, r release, size Size, report func(Figure) error) (*trial, error) {
-	stored, rec, err := storedPool(ctx, o, r, size)
-	if err != nil {
-		return nil, err
+func newTrial(o *Options, r release, report func(Figure) error) *trial {
+	return &trial{options: o, release: r, report: report}
+}
+
+// open gives the trial a copy of a pool that a release has made.
+func (t *trial) open(ctx context.Context, maker release, wanted recipe) (err error) {
+	var stored string
+	if stored, t.record, err = storedPool(ctx, t.options, maker, wanted); err != nil {
+		return err
 	}
-	t := &trial{options: o, release: r, record: rec, report: report}
-	if t.work, err = os.MkdirTemp(o.Work, "trial-"); err != nil {
-		return nil, err
+	if t.work, err = os.MkdirTemp(t.options.Work, "trial-"); err != nil {
+		return err
 	}
 	t.pool = t.path("pool")
-	return t, copyPool(stored, t.pool)
+	return copyPool(stored, t.pool)
 }
 
 func (t *trial) close() error {
@@ -89,7 +94,7 @@ func (t *trial) settle(ctx context.Context) error {
 
 // checkDeletion makes sure that retention runs, as in a pool that has never stopped.
 func (t *trial) checkDeletion(ctx context.Context) error {
-	if t.isEarlier {
+	if t.format == event.Format04 {
 		return nil // it has no pauses
 	}
 	var status adminapi.DeletionStatus
@@ -116,6 +121,14 @@ func (t *trial) add(figures ...Figure) {
 	for _, f := range figures {
 		t.reportErr = errors.Join(t.reportErr, t.report(f))
 	}
+}
+
+// withTarget gives a figure a target for its ratio, if the earlier release is the one with a format.
+func (t *trial) withTarget(f Figure, ratio float64, format string) Figure {
+	if t.options.oldest.format == format {
+		f.RatioAtMost = ratio
+	}
+	return f
 }
 
 // figures returns the wall time, the processor time and the memory of a task.
