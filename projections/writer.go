@@ -21,6 +21,9 @@ type writer struct {
 	changes []change
 	earlier int               // changes that are of earlier runs
 	updated map[string][]byte // the values that Update has set in this run
+
+	probed  []byte // the last prefix that MayHave has looked up in this run; empty: none
+	mayHave bool   // the answer for it
 }
 
 // writers keeps their buffers.
@@ -63,7 +66,7 @@ func (w *writer) close() {
 func (w *writer) empty() bool { return len(w.changes) == 0 && batchOf(w).Empty() }
 
 // beginRun marks the place to which undoRun returns. Earlier runs must not have used Scan or Update for changes.
-func (w *writer) beginRun() { w.earlier, w.updated = len(w.changes), nil }
+func (w *writer) beginRun() { w.earlier, w.updated, w.probed = len(w.changes), nil, nil }
 
 func (w *writer) undoRun() {
 	batchOf(w).Reset()
@@ -74,6 +77,7 @@ func (w *writer) undoRun() {
 const lookBack = 6
 
 func (w *writer) add(key, value []byte, kind changeKind) {
+	w.mayHave = w.mayHave || bytes.HasPrefix(key, w.probed)
 	for i := len(w.changes) - 1; i >= max(w.earlier, len(w.changes)-lookBack); i-- {
 		c := &w.changes[i]
 		if !bytes.Equal(w.bytes[c.key:c.value], key) {
@@ -136,6 +140,35 @@ func (w *writer) Get(key []byte) (value []byte, ok bool, err error) {
 		return false
 	})
 	return value, ok, err
+}
+
+// MayHave returns false only if no row begins with a prefix. Asking again for the same prefix costs nothing, so it
+// spares a Get for each event where such rows are rare.
+func (w *writer) MayHave(prefix []byte) (bool, error) {
+	if len(prefix) > 0 && bytes.Equal(prefix, w.probed) {
+		return w.mayHave, nil
+	}
+	found := !batchOf(w).Empty() || w.changesAny(prefix, successor(prefix))
+	if !found {
+		full := slices.Concat(w.prefix, prefix)
+		err := w.s.scan(full, successor(full), func(_, _ []byte) bool {
+			found = true
+			return false
+		})
+		if err != nil {
+			return false, err
+		}
+	}
+	w.probed, w.mayHave = append(w.probed[:0], prefix...), found
+	return found, nil
+}
+
+// changesAny reports whether a change that is not in the batch has a key in a range, which is as in Scan.
+func (w *writer) changesAny(first, end []byte) bool {
+	return slices.ContainsFunc(w.changes, func(c change) bool {
+		key := w.bytes[c.key:c.value]
+		return bytes.Compare(key, first) >= 0 && (end == nil || bytes.Compare(key, end) < 0)
+	})
 }
 
 // flush moves the changes into the batch.

@@ -70,3 +70,28 @@ func TestUpdateThatIsHeldBackIsAnError(t *testing.T) {
 		t.Error("a row was written without its value")
 	}
 }
+
+func TestMayHaveSeesStoredAndNewRows(t *testing.T) {
+	w := newTestWriter(t)
+	expect := func(prefix string, want bool) {
+		t.Helper()
+		if got, err := w.MayHave([]byte(prefix)); got != want || err != nil {
+			t.Errorf("%s: got %v, %v", prefix, got, err)
+		}
+	}
+	if err := dbOf(w.s).Set([]byte("ps1"), nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	expect("s", true)
+	expect("a", false)
+	w.add([]byte("b1"), nil, sets)
+	expect("a", false)
+	w.add([]byte("a1"), nil, sets)
+	expect("a", true)
+	expect("b", true)
+	expect("c", false)
+	if err := w.flush(); err != nil {
+		t.Fatal(err)
+	}
+	expect("b", true)
+}

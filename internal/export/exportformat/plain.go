@@ -62,12 +62,34 @@ func (s *scanner) text(after string) string {
 			s.rest = from[i+1:]
 			return from[1:i]
 		default:
-			var text string
-			if json.Unmarshal([]byte(from[:i+1]), &text) == nil {
+			text, ok := unquote(from[:i+1])
+			if ok {
 				s.rest = from[i+1:]
 			}
 			return text
 		}
 	}
 	return ""
+}
+
+// unquote decodes a JSON string that has no control characters. It leaves the rare escapes to package json.
+func unquote(quoted string) (string, bool) {
+	const escapes, meanings = `"\nrt`, "\"\\\n\r\t"
+	var text strings.Builder
+	text.Grow(len(quoted))
+	for rest := quoted[1 : len(quoted)-1]; ; {
+		plain, escaped, found := strings.Cut(rest, `\`)
+		text.WriteString(plain)
+		if !found {
+			return text.String(), true
+		}
+		which := strings.IndexByte(escapes, escaped[0])
+		if which < 0 {
+			var decoded string
+			err := json.Unmarshal([]byte(quoted), &decoded)
+			return decoded, err == nil
+		}
+		text.WriteByte(meanings[which])
+		rest = escaped[1:]
+	}
 }

@@ -68,7 +68,7 @@ func (noExport) Is(class error) bool { return class == ErrDamaged }
 // NewReader reads the header.
 func NewReader(r io.Reader) (*Reader, error) {
 	a := &Reader{sum: sha256.New(), saved: newSaved()}
-	return a.begin(io.TeeReader(r, a.saved))
+	return a.begin(a.saved.watch(r))
 }
 
 // ReadAgain is NewReader for a file whose hash has been checked.
@@ -263,11 +263,27 @@ func (a *Reader) finish(b []byte) (Row, error) {
 			return Row{}, damaged(a.Lines+1, "there is data after the last row")
 		}
 	}
-	if a.sum != nil {
-		if sum := hex.EncodeToString(a.sum.Sum(nil)); !strings.EqualFold(sum, end.SHA256) && !a.saved.has(end.SHA256) {
-			return Row{}, damaged(a.Lines, "wrong checksum: the rows have the SHA-256 %s, but the last row says %.80s", sum, end.SHA256)
-		}
+	if err := a.checkSum(end.SHA256); err != nil {
+		return Row{}, err
 	}
 	a.ended, a.Totals = true, end.Totals
 	return Row{}, io.EOF
+}
+
+// checkSum compares the hash in the last row with that of the text, or else with that of the file as it is saved.
+func (a *Reader) checkSum(want string) error {
+	if a.sum == nil {
+		return nil
+	}
+	sum := hex.EncodeToString(a.sum.Sum(nil))
+	if strings.EqualFold(sum, want) {
+		return nil
+	}
+	if err := a.saved.complete(); err != nil {
+		return unreadable(err)
+	}
+	if a.saved.has(want) {
+		return nil
+	}
+	return damaged(a.Lines, "wrong checksum: the rows have the SHA-256 %s, but the last row says %.80s", sum, want)
 }

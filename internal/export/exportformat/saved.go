@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"hash"
+	"io"
 	"strings"
 )
 
@@ -13,12 +14,38 @@ import (
 type saved struct {
 	sum  hash.Hash
 	tail []byte
+
+	file  io.ReadSeeker // nil: the bytes are hashed while they are read
+	start int64
 }
 
 // tailBytes has room for the last line in any encoding, and for empty lines after it.
 const tailBytes = 16 << 10
 
 func newSaved() *saved { return &saved{sum: sha256.New()} }
+
+// watch returns the reader to use instead of r. Few files need this hash, so it is put off if r can be read again.
+func (s *saved) watch(r io.Reader) io.Reader {
+	if file, ok := r.(io.ReadSeeker); ok {
+		if start, err := file.Seek(0, io.SeekCurrent); err == nil { // a pipe fails
+			s.file, s.start = file, start
+			return r
+		}
+	}
+	return io.TeeReader(r, s)
+}
+
+// complete hashes the file, if that was put off.
+func (s *saved) complete() error {
+	if s.file == nil {
+		return nil
+	}
+	if _, err := s.file.Seek(s.start, io.SeekStart); err != nil {
+		return err
+	}
+	_, err := io.Copy(s, s.file)
+	return err
+}
 
 func (s *saved) Write(b []byte) (int, error) {
 	s.tail = append(s.tail, b...)

@@ -28,8 +28,18 @@ func (w roomWriter) linkEarlyReplies(imported *event.MessageImported) error {
 	return w.rows.Set(k, withID(ids, imported.MessageID))
 }
 
+// prefixProber is implemented by the writer of a projections.Store.
+type prefixProber interface {
+	MayHave(prefix []byte) (bool, error)
+}
+
 func (w roomWriter) adoptWaiting(answered *event.MessageImported) error {
 	k := w.earlyKey(nameInFile(answered))
+	if rows, ok := w.rows.(prefixProber); ok { // in most rooms no reply waits
+		if some, err := rows.MayHave(k[:len(earlyReplies)+len(w.room)+1]); err != nil || !some {
+			return err
+		}
+	}
 	ids, exists, err := w.rows.Get(k)
 	if err != nil || !exists {
 		return err

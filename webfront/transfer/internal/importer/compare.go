@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -38,7 +39,7 @@ type tally struct {
 	sum         hash.Hash
 }
 
-// add adds a message. It returns buf, which it has used as its buffer.
+// add counts a message, and appends to buf what is to be hashed of it.
 func (t *tally) add(buf []byte, m identity, title, text string) []byte {
 	if t.messages == 0 || m.compare(t.first) < 0 {
 		t.first = m
@@ -47,14 +48,12 @@ func (t *tally) add(buf []byte, m identity, title, text string) []byte {
 		t.last = m
 	}
 	t.messages++
-	b := append(strconv.AppendUint(buf[:0], m.id, 10), ' ')
+	b := append(strconv.AppendUint(buf, m.id, 10), ' ')
 	b = append(strconv.AppendInt(b, int64(m.at), 10), ' ')
 	b = append(append(b, m.by...), ' ')
 	b = append(strconv.AppendInt(b, int64(len(title)), 10), ' ')
 	b = append(strconv.AppendInt(b, int64(len(text)), 10), '\n')
-	b = append(append(append(b, title...), text...), '\n')
-	t.sum.Write(b)
-	return b
+	return append(append(append(b, title...), text...), '\n')
 }
 
 func (t *tally) result() exportformat.Tally {
@@ -73,6 +72,22 @@ type sides struct {
 	matched      idSet // the pool's messages that the file has
 }
 
+// hash adds bytes to the hashes of both sides. The sides share one hash for as long as they are equal.
+func (s *sides) hash(source, pool []byte) error {
+	if s.pool.sum == s.source.sum && !bytes.Equal(source, pool) {
+		own, err := s.source.sum.(hash.Cloner).Clone()
+		if err != nil {
+			return err
+		}
+		s.pool.sum = own
+	}
+	s.source.sum.Write(source)
+	if s.pool.sum != s.source.sum {
+		s.pool.sum.Write(pool)
+	}
+	return nil
+}
+
 // comparer is the last reading of the file.
 type comparer struct {
 	*pass             // the one before it, for its ids and notes
@@ -81,8 +96,9 @@ type comparer struct {
 	order []*sides
 
 	ledger *wordcheck.Ledger
-	buf    []byte // for the tallies
 	period period
+
+	ofSource, ofPool []byte // what the tallies have yet to hash of a batch
 }
 
 // compare reads the file's messages back from the pool, and adds what it finds to the result of the pass.
@@ -117,8 +133,10 @@ func (p *pass) compare(ctx context.Context, file io.ReadSeeker, named *chat.Stat
 // read compares the messages of the file round by round.
 func (c *comparer) read(ctx context.Context, a *exportformat.Reader) error {
 	var last wordcheck.Message // of the last row of the kind expected
+	next, stop := exportformat.ReadAhead(a)
+	defer stop()
 	for {
-		row, err := a.Next()
+		row, err := next()
 		if errors.Is(err, io.EOF) {
 			return c.endRound(ctx)
 		}
@@ -148,7 +166,7 @@ func (c *comparer) read(ctx context.Context, a *exportformat.Reader) error {
 		if err != nil {
 			return err
 		}
-		c.progress("compare", min(int(a.Lines)-1, c.res.Rows))
+		c.progress("compare", min(int(row.Line)-1, c.res.Rows))
 	}
 }
 
@@ -167,8 +185,9 @@ func (c *comparer) room(id event.RoomID) *sides {
 	if c.rooms[id] == nil {
 		r, _ := c.named.Room(id)
 		name := cmp.Or(c.walled.rooms[id].name, r.Info.Name, c.removed.rooms[id])
+		shared := sha256.New()
 		c.rooms[id] = &sides{Comparison: exportformat.Comparison{Room: id, Name: name},
-			source: tally{sum: sha256.New()}, pool: tally{sum: sha256.New()}, matched: idSet{}}
+			source: tally{sum: shared}, pool: tally{sum: shared}, matched: idSet{}}
 		c.order = append(c.order, c.rooms[id])
 	}
 	return c.rooms[id]
@@ -188,6 +207,7 @@ func (c *comparer) batch(ctx context.Context, b *batch) error {
 	if err != nil {
 		return err
 	}
+	c.ofSource, c.ofPool = c.ofSource[:0], c.ofPool[:0]
 	var unlike []chat.ImportedMessage
 	days := c.named.Retention(b.room)
 	due := c.t.Now() - event.Time(days)*event.Time(24*time.Hour)
@@ -200,7 +220,7 @@ func (c *comparer) batch(ctx context.Context, b *batch) error {
 		}
 		row := fileVersion{b.room, m.ID, m.PostedAt}
 		if c.versions.leftOut[row] {
-			c.buf = r.source.add(c.buf, who, m.Title, m.Text)
+			c.ofSource = r.source.add(c.ofSource, who, m.Title, m.Text)
 			c.noteMessage(r, m, whyOlderOfErased, true)
 			c.findInFile(b.room, m, whyMessageLacks)
 			continue
@@ -223,7 +243,7 @@ func (c *comparer) batch(ctx context.Context, b *batch) error {
 			c.noteMessage(r, m, "its correction or withdrawal was imported first, so only auditors see it", false)
 		}
 		if !m.Hidden || len(copies) > 0 {
-			c.buf = r.source.add(c.buf, who, m.Title, m.Text)
+			c.ofSource = r.source.add(c.ofSource, who, m.Title, m.Text)
 		}
 		for _, h := range copies {
 			r.matched.add(h.ID)
@@ -241,7 +261,7 @@ func (c *comparer) batch(ctx context.Context, b *batch) error {
 				}
 				c.noteMessage(r, m, whyOtherAuthor, true)
 			}
-			c.buf = r.pool.add(c.buf, identity{h.At, h.IDInFile(), by}, h.Title, h.Text)
+			c.ofPool = r.pool.add(c.ofPool, identity{h.At, h.IDInFile(), by}, h.Title, h.Text)
 			if err := c.findInPool(ctx, firstVersion(b.room, m), h); err != nil {
 				return fmt.Errorf("read the files of room %q back: %w", r.Name, err)
 			}
@@ -266,8 +286,8 @@ func (c *comparer) batch(ctx context.Context, b *batch) error {
 			c.noteMessage(r, m, "it is older than its category keeps messages, so retention will erase it unless it is held", false)
 		}
 	}
-	if len(unlike) == 0 {
-		return ctx.Err()
+	if err := r.hash(c.ofSource, c.ofPool); err != nil || len(unlike) == 0 {
+		return cmp.Or(err, ctx.Err())
 	}
 	fates, err := t.Sift(s, &chat.ImportMessages{Room: b.room, Messages: unlike})
 	for i, fate := range fates {

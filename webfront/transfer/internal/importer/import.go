@@ -238,8 +238,10 @@ func (p *pass) run(ctx context.Context, a *exportformat.Reader) error {
 	for _, note := range a.Header.Omitted.Notes() {
 		p.notes.add(note)
 	}
+	next, stop := exportformat.ReadAhead(a)
+	defer stop()
 	for len(p.bad) < tooMany {
-		row, err := a.Next()
+		row, err := next()
 		if err == nil {
 			err = ctx.Err()
 		}
@@ -267,6 +269,7 @@ func (p *pass) run(ctx context.Context, a *exportformat.Reader) error {
 		p.next = row.Line + 1
 		p.progress(p.name, p.done())
 	}
+	stop()
 	err := p.addUp()
 	if err == nil && len(p.bad) == 0 {
 		err = p.takeTotals(a.Lines, a.Totals)

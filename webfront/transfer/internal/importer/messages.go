@@ -38,6 +38,9 @@ func (r *round) add(room event.RoomID, line uint32, m chat.ImportedMessage) {
 		i, r.batches = len(r.batches), append(r.batches, &batch{room: room})
 	}
 	b := r.batches[i]
+	if len(b.list) == cap(b.list) { // append would grow a long list by only a quarter
+		b.list = slices.Grow(b.list, min(3*len(b.list), chat.MaxImportMessages-r.messages))
+	}
 	b.list, b.lines = append(b.list, m), append(b.lines, line)
 	r.messages++
 	r.bytes += len(m.Text) + len(m.RTF) + reactionBytes(&m)
