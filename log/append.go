@@ -2,6 +2,7 @@ package log
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -30,27 +31,26 @@ func (l *Log) Append(records []Record) error {
 	}
 	start := time.Now()
 	last := l.LastIndex()
-	if records[0].Index != last+1 {
-		return gap(records[0].Index, last)
+	for i := range records {
+		if records[i].Index != last+1+event.Index(i) {
+			return gap(records[i].Index, last+event.Index(i))
+		}
+	}
+	entries, err := l.verifyAll(records)
+	if err != nil {
+		return err
 	}
 	b := dbOf(l).NewBatch()
 	defer releaseBatch(l, b)
 	size := 0
-	entries := make([]*entry, 0, len(records))
 	for i := range records {
-		r := &records[i]
-		if r.Index != last+1+event.Index(i) {
-			return gap(r.Index, last+event.Index(i))
-		}
-		e, n, err := putRecord(b, r, l.expected.take(r.Data))
+		n, err := putRecord(b, &records[i], entries[i] != nil && entries[i].hasErased())
 		if err != nil {
-			return fmt.Errorf("cannot append entry %d: %w", r.Index, err)
+			return fmt.Errorf("cannot append entry %d: %w", records[i].Index, err)
 		}
 		size += n
-		if e != nil {
-			entries = append(entries, e)
-		}
 	}
+	entries = slices.DeleteFunc(entries, func(e *entry) bool { return e == nil })
 	if err := putRequirements(l, b, entries); err != nil {
 		return fmt.Errorf("cannot record the format of the log: %w", err)
 	}
@@ -58,7 +58,7 @@ func (l *Log) Append(records []Record) error {
 		return fmt.Errorf("cannot append the entries %d to %d: %w", records[0].Index, records[len(records)-1].Index, err)
 	}
 	for _, e := range entries {
-		l.entries.put(e, l.entries.generation()) // not committed, so Erase does not touch it
+		l.entries.putAppended(e)
 	}
 	l.mu.Lock()
 	l.last = records[len(records)-1].Index
@@ -70,37 +70,31 @@ func (l *Log) Append(records []Record) error {
 	return nil
 }
 
-// putRecord adds the rows of a record to a batch. s is the sealed batch if this node has sealed the data, otherwise
-// nil. It returns the decoded entry of a command, and the size of the rows.
-func putRecord(b *pebble.Batch, r *Record, s *event.Sealed) (e *entry, size int, err error) {
+// putRecord adds the rows of a verified record to a batch, and returns their size.
+func putRecord(b *pebble.Batch, r *Record, hasErased bool) (size int, err error) {
 	row := entryRow{term: r.Term, kind: r.Type, appendedAt: r.AppendedAt, extensions: r.Extensions, head: r.Data}
 	var bodies []byte
 	if r.Type == typeCommand {
 		if row.head, bodies, err = event.Split(r.Data); err != nil {
-			return nil, 0, invalid(err)
+			return 0, invalid(err)
 		}
-		if e = readBack(r.Index, s); e == nil {
-			if e, err = decodeEntry(r.Index, row.head, bodies); err != nil {
-				return nil, 0, invalid(err)
-			}
-		}
-		row.hasBody, row.came = len(bodies) > 0, e.hasErased()
+		row.hasBody, row.came = len(bodies) > 0, hasErased
 	}
 	key := entryKey(r.Index, partEntry)
 	v := row.row(key)
 	size = len(key) + len(v)
 	if err := b.Set(key, v, nil); err != nil {
-		return nil, 0, err
+		return 0, err
 	}
 	if row.hasBody {
 		key = entryKey(r.Index, partBody)
 		v = bodyRow(key, r.Term, bodies)
 		size += len(key) + len(v)
 		if err := b.Set(key, v, nil); err != nil {
-			return nil, 0, err
+			return 0, err
 		}
 	}
-	return e, size, nil
+	return size, nil
 }
 
 // gap returns the error for an entry that does not follow the last one.

@@ -90,7 +90,11 @@ func (l *Log) commitSome(m *mark, until event.Index) ([]Committed, error) {
 
 // placeEntry moves the mark over the entry at index i, and adds the row that says where its events are to a batch.
 func placeEntry(l *Log, b *pebble.Batch, m *mark, i event.Index) (Committed, error) {
-	e, err := readEntry(l, dbOf(l), i)
+	var err error
+	e := l.entries.takeEnds(i)
+	if e == nil {
+		e, err = readEntry(l, dbOf(l), i)
+	}
 	if err != nil {
 		return Committed{}, err
 	}

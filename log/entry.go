@@ -3,6 +3,7 @@ package log
 import (
 	"container/list"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -107,10 +108,15 @@ type entryCache struct {
 	confirmed map[event.Offset]*list.Element
 
 	latest runCache
+
+	// ends has the first and the last event of large entries that are not committed yet. Commit needs no more, and a
+	// node that catches up appends more at once than fits into the cache.
+	ends map[event.Index]*entry
 }
 
 func newEntryCache(limit int) *entryCache {
-	return &entryCache{limit: limit, at: map[event.Index]*list.Element{}, confirmed: map[event.Offset]*list.Element{}}
+	return &entryCache{limit: limit, at: map[event.Index]*list.Element{}, confirmed: map[event.Offset]*list.Element{},
+		ends: map[event.Index]*entry{}}
 }
 
 func (c *entryCache) get(i event.Index) *entry {
@@ -182,11 +188,33 @@ func (c *entryCache) put(e *entry, gen uint64) {
 	}
 }
 
+// putAppended adds an entry that is not committed yet, so Erase does not touch it.
+func (c *entryCache) putAppended(e *entry) {
+	const largeFrom = 16 // events
+	c.put(e, c.generation())
+	if n := len(e.envelopes); n >= largeFrom {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		ends := []event.Envelope{e.envelopes[0], e.envelopes[n-1]}
+		c.ends[e.index] = &entry{index: e.index, prev: e.prev, envelopes: ends}
+	}
+}
+
+// takeEnds removes and returns an element of ends, or nil.
+func (c *entryCache) takeEnds(i event.Index) *entry {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e := c.ends[i]
+	delete(c.ends, i)
+	return e
+}
+
 // dropFrom removes the entries from an index on, as after a truncation.
 func (c *entryCache) dropFrom(i event.Index) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.latest = runCache{}
+	maps.DeleteFunc(c.ends, func(k event.Index, _ *entry) bool { return k >= i })
 	for k, el := range c.at {
 		if k >= i {
 			c.remove(el)

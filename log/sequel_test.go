@@ -96,7 +96,8 @@ func TestReadRuns(t *testing.T) {
 	// An entry of another log, valid in itself.
 	other := chain{base: c.base - 5, at: c.at, prev: event.Chain{9}}
 	b := dbOf(l).NewBatch()
-	if _, _, err := putRecord(b, &Record{Index: last, Term: 1, Data: other.seal(t, "a", "b", "c", "d", "e")}, nil); err != nil {
+	foreign := Record{Index: last, Term: 1, Data: other.seal(t, "a", "b", "c", "d", "e")}
+	if _, err := putRecord(b, &foreign, false); err != nil {
 		t.Fatal(err)
 	}
 	if err := b.Commit(nil); err != nil {

@@ -14,8 +14,8 @@ import (
 
 // Most entries have some KiB. Together the two limits bound the memory of the cache to 64 MiB.
 const (
-	logCacheEntries = 256
-	logCacheBytes   = 256 << 10 // of an entry
+	logCacheEntries = CallEntries // a follower asks for the entries of a call again, to commit them
+	logCacheBytes   = 128 << 10   // of an entry
 )
 
 // Cache is raft's cache of new entries, but without large ones: the entries of an import would use too much memory.
