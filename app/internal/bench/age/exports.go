@@ -25,7 +25,7 @@ const (
 )
 
 // archivesCheckedAfter is the time after a start by which a node has begun to look for the files of its feeds. Most of
-// them are missing here, so it replays their events. That must not count for an export.
+// them are missing here, so it replays their events. That must not count for an export or a new node.
 const archivesCheckedAfter = 6 * time.Second
 
 // export is what writing a proof has cost.

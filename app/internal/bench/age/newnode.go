@@ -11,6 +11,7 @@ import (
 
 	"parley/app/internal/datadir"
 	"parley/app/internal/pooldir"
+	"parley/internal/base/wait"
 	"parley/log/event"
 )
 
@@ -80,6 +81,9 @@ func (t *trial) writeSettingsWithPeer(file string, peer map[string]string) error
 
 // timeNewNode adds a node, and removes it again. copied says whether it had unchecked copies when it was ready.
 func (t *trial) timeNewNode(ctx context.Context, task, name string) (copied bool, err error) {
+	if err := errors.Join(t.settle(ctx), wait.Sleep(ctx, min(t.options.Rest, archivesCheckedAfter))); err != nil {
+		return false, err
+	}
 	var n *node
 	c, err := t.measureSettled(ctx, func() error {
 		err := t.parley(ctx, "pool", "add", name, "--force")
