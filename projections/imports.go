@@ -9,8 +9,8 @@ import (
 
 // When an import outruns a projection, and how long that rests before it looks again.
 const (
-	importLag  = 10_000 // events
-	importRate = 2000   // events a second
+	importLag  = 4000 // events; with more, the search index keeps up by slowing the import down
+	importRate = 2000 // events a second
 	importRest = time.Second
 )
 
