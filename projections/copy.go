@@ -59,7 +59,7 @@ func (r *Runner) Send(w io.Writer) error {
 		return err
 	}
 	defer own.s.leave()
-	own.writing.Lock() // so that the checkpoint is that of the rows which the iterator sees
+	r.lockBetweenRuns(&own.writing) // so that the checkpoint is that of the rows which the iterator sees
 	cp, unsaved := own.cp, own.saveLocked()
 	it, prefix, err := iterateRows(own, nil, nil)
 	own.writing.Unlock()

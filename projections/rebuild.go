@@ -104,7 +104,7 @@ func (r *Runner) replace(ctx context.Context, how origin, fill func(context.Cont
 	defer cancel()
 	defer context.AfterFunc(r.life, cancel)()
 
-	r.applying.Lock()
+	r.lockBetweenRuns(&r.applying)
 	beside, err := r.sink.Beside()
 	r.applying.Unlock()
 	if err != nil {
@@ -126,7 +126,7 @@ func (r *Runner) replace(ctx context.Context, how origin, fill func(context.Cont
 
 // swap stops the runner, brings beside up to it, and goes on with that. Unless it says swapped, the runner's sink is unchanged.
 func (r *Runner) swap(ctx context.Context, beside Sink, mayBeAhead bool) (swapped bool, err error) {
-	r.applying.Lock()
+	r.lockBetweenRuns(&r.applying)
 	defer r.applying.Unlock()
 	goal := r.sink.Checkpoint().Offset
 	if err := r.extend(ctx, r.src.Read, beside, goal); err != nil {

@@ -133,7 +133,7 @@ func (r *Runner) Settled() bool { return r.settled.Load() }
 // Alone reports whether there are no other rows than those that readers see: no rebuild is running, and no rows of an
 // older version are kept. Other rows may still contain removed messages.
 func (r *Runner) Alone() bool {
-	r.applying.Lock()
+	r.lockBetweenRuns(&r.applying)
 	defer r.applying.Unlock()
 	return !r.rebuilding.Load() && r.sink.Alone()
 }
@@ -515,7 +515,7 @@ func (r *Runner) apply(run []event.Envelope) error {
 // after its first barrier, or when it has caught up with its leader. Before that, a checkpoint ahead of the log is
 // normal after a crash. Afterwards it means that the sink belongs to another log, and it is deleted and rebuilt.
 func (r *Runner) LogIsCurrent() error {
-	r.applying.Lock()
+	r.lockBetweenRuns(&r.applying)
 	defer r.applying.Unlock()
 	select {
 	case <-r.done:

@@ -2,6 +2,7 @@ package projections
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -33,6 +34,15 @@ func (r *Runner) YieldTo(load BusyReporter) (pause func()) {
 func (r *Runner) Yielding() bool {
 	last := r.yielding.lastPause.Load()
 	return last != nil && time.Since(*last) < wait.LongestYield
+}
+
+// lockBetweenRuns takes a lock that the runner holds during a run. Meanwhile the run does not yield.
+func (r *Runner) lockBetweenRuns(lock *sync.Mutex) {
+	if lock.TryLock() {
+		return
+	}
+	defer r.Hurry()()
+	lock.Lock()
 }
 
 // yieldingStep is step, followed by a pause if there is much more to do and the node is busy.

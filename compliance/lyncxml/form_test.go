@@ -1,6 +1,7 @@
 package lyncxml
 
 import (
+	"errors"
 	"math"
 	"strings"
 	"testing"
@@ -66,7 +67,7 @@ func TestFailedWrite(t *testing.T) {
 	page := make([]byte, pageSize)
 	rooms := []*conversation{{room: compliance.Place{Name: "x"}, messages: [][]byte{page, page}}}
 	for n := range 3 {
-		if err := write(&failing{after: n}, rooms); err != errWrite {
+		if err := write(&failing{after: n}, rooms); !errors.Is(err, errWrite) {
 			t.Errorf("write %d failed, and the document says %v", n+1, err)
 		}
 	}

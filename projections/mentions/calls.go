@@ -10,8 +10,9 @@ import (
 	"parley/projections"
 )
 
-// calls knows which groups were ever mentioned, and in which rooms everybody was. People are in hundreds of groups and
-// few of those are mentioned, so this spares each sign-in most reads of rows. Removed mentions may still count.
+// calls knows which groups were ever mentioned, and which rooms have a mention of everybody. People are in hundreds of
+// groups and few of those are mentioned, so this spares each sign-in most reads of rows. Removed mentions may still
+// count.
 type calls struct {
 	mu     sync.RWMutex
 	groups map[event.Principal]bool
@@ -72,11 +73,15 @@ func eachPart(rows projections.Reader, prefix []byte, visit func(string) error) 
 // called returns the candidates that are in a set of c, each once. It does not ask for them if the set is empty.
 func called[T ~string](c *calls, set map[T]bool, candidates func() []T) (found []T) {
 	c.mu.RLock()
-	defer c.mu.RUnlock()
-	if len(set) == 0 {
+	isEmpty := len(set) == 0
+	c.mu.RUnlock()
+	if isEmpty {
 		return nil
 	}
-	for _, candidate := range candidates() {
+	all := candidates() // without the lock: listing thousands of rooms must not hold up a post
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	for _, candidate := range all {
 		if set[candidate] {
 			found = append(found, candidate)
 		}

@@ -56,3 +56,18 @@ func TestCallsAreLoadedFromOneRowEach(t *testing.T) {
 		t.Errorf("%d reads gave %v and %v; want %v and %v", rows.reads, loaded.groups, loaded.rooms, groups, rooms)
 	}
 }
+
+func TestListingCandidatesDoesNotHoldUpMentions(t *testing.T) {
+	c := newCalls()
+	c.note(spans.Here, "b")
+	found := called(c, c.rooms, func() []event.RoomID {
+		if !c.mu.TryLock() {
+			t.Fatal("a new mention would have to wait")
+		}
+		defer c.mu.Unlock()
+		return []event.RoomID{"b", "a", "b"}
+	})
+	if !slices.Equal(found, []event.RoomID{"b"}) {
+		t.Errorf("found %v", found)
+	}
+}

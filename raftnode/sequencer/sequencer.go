@@ -294,7 +294,7 @@ func (s *Sequencer[C, R]) leadOnce(ctx context.Context) error {
 		if !s.await(rctx) {
 			break
 		}
-		if len(slots) > 1 || time.Since(lastCrowd) < crowdLasts { // with more slots, an entry is on its way
+		if len(slots) > 1 || time.Since(lastCrowd) < crowdLasts { // a second slot: an entry is on its way
 			s.gather(rctx, last)
 		}
 		last = time.Now()

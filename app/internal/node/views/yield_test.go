@@ -14,7 +14,10 @@ import (
 
 type alwaysBusy struct{}
 
-func (alwaysBusy) Busy() bool { return true }
+func (alwaysBusy) Busy() bool {
+	time.Sleep(time.Millisecond) // counts as work: no pause follows a very short run
+	return true
+}
 
 func TestOnlyIndexesThatChatDoesNotNeedYield(t *testing.T) {
 	const events = 3 * projections.DefaultRun
@@ -27,9 +30,11 @@ func TestOnlyIndexesThatChatDoesNotNeedYield(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer v.Close()
+	resume := v.ProofIndex.Pause() // otherwise it might keep up with the steps of Commit
 	if _, err := l.Commit(l.LastIndex()); err != nil {
 		t.Fatal(err)
 	}
+	resume()
 	yielded := map[*projections.Runner]bool{}
 	for behind := true; behind; time.Sleep(5 * time.Millisecond) { // WaitFor would end the yielding
 		behind = false
@@ -53,7 +58,7 @@ type stopsAtItsPause struct{ *projections.Runner }
 
 func (r stopsAtItsPause) Busy() bool {
 	r.Pause()
-	return true
+	return alwaysBusy{}.Busy()
 }
 
 func TestYieldingSearchIndexCausesNoWarning(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"encoding"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -75,7 +76,7 @@ type sides struct {
 // hash adds bytes to the hashes of both sides. The sides share one hash for as long as they are equal.
 func (s *sides) hash(source, pool []byte) error {
 	if s.pool.sum == s.source.sum && !bytes.Equal(source, pool) {
-		own, err := s.source.sum.(hash.Cloner).Clone()
+		own, err := cloneSHA256(s.source.sum)
 		if err != nil {
 			return err
 		}
@@ -86,6 +87,16 @@ func (s *sides) hash(source, pool []byte) error {
 		s.pool.sum.Write(pool)
 	}
 	return nil
+}
+
+// cloneSHA256 does without hash.Cloner, which a program lacks if it is built with GOFIPS140=v1.0.0.
+func cloneSHA256(sum hash.Hash) (hash.Hash, error) {
+	state, err := sum.(encoding.BinaryMarshaler).MarshalBinary()
+	if err != nil {
+		return nil, err
+	}
+	clone := sha256.New()
+	return clone, clone.(encoding.BinaryUnmarshaler).UnmarshalBinary(state)
 }
 
 // comparer is the last reading of the file.

@@ -229,7 +229,7 @@ func (p *pass) run(ctx context.Context, a *exportformat.Reader) error {
 	p.sources = sources{rows: map[event.RoomID]int{}, leftOut: map[event.RoomID]int{}, skipped: map[string]int{}}
 	p.from, p.ids = a.Header.Domain, exportformat.NewIDs()
 	p.slots, p.open = make(chan struct{}, inFlight), map[uint32]bool{}
-	p.res = exportformat.Result{Counts: a.Counts, Source: a.Header.Domain, AsOf: a.Header.Offset,
+	p.res = exportformat.Result{Counts: map[string]int{}, Source: a.Header.Domain, AsOf: a.Header.Offset,
 		ConvertedFrom: p.guest}
 	p.groups, p.edited = fileGroups{}, map[event.Time]bool{}
 	p.hidden = map[event.RoomID]map[history.Place]bool{}
@@ -242,6 +242,9 @@ func (p *pass) run(ctx context.Context, a *exportformat.Reader) error {
 	defer stop()
 	for len(p.bad) < tooMany {
 		row, err := next()
+		if err == nil && exportformat.Stage(row.Kind) >= 0 {
+			p.res.Counts[row.Kind]++ // a.Counts is ahead, and belongs to another goroutine
+		}
 		if err == nil {
 			err = ctx.Err()
 		}
