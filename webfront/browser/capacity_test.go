@@ -25,8 +25,8 @@ func TestFullMemoryRefusesOnlyNewcomers(t *testing.T) {
 	returning.ask("GET", "/events", nil, &problems[1], 503)
 	returning.ask("GET", "/me", nil, &problems[2], 503)
 	for _, p := range problems {
-		if p.RetryAfter < 5 {
-			t.Errorf("no time to retry: %+v", p)
+		if p.RetryAfter < 1 || p.RetryAfter > 5 {
+			t.Errorf("want 1 to 5 seconds until a retry: %+v", p)
 		}
 	}
 	alice.ask("POST", lobby+"/enter", nil, nil, 200)

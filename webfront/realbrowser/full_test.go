@@ -1,14 +1,12 @@
 package realbrowser
 
 import (
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
-	"os"
-	"os/exec"
 	"path"
-	"path/filepath"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -16,52 +14,37 @@ import (
 	"parley/internal/testutil/suite"
 )
 
-// The page says that a node has no memory for its user, and gets in by itself when a node with room answers.
+// The page says that a node is full, and gets in by itself when a node with room answers. A proxy plays the full node.
 func TestFullNode(t *testing.T) {
 	suite.Long(t)
-	p, secret := start(t), filepath.Join(t.TempDir(), "secret")
-	if err := os.WriteFile(secret, []byte(clientSecret), 0o600); err != nil {
+	p := start(t)
+	p.sandboxWith(t, "--nodes", "1", "--no-chatter")
+	target, err := url.Parse(p.page(1))
+	if err != nil {
 		t.Fatal(err)
 	}
-	provider := httptest.NewServer(http.NotFoundHandler())
-	defer provider.Close()
-	pool := p.startPool(t, "oidc:", "  name: Contoso", "  issuer: "+provider.URL, "  client_id: parley",
-		"  client_secret_file: "+secret)
-	awaitNode := func(node int) {
-		pool.until("a node", func() bool { return pool.status(p.page(node)+"chat/v1/session") == http.StatusOK })
-	}
-	awaitNode(1)
-	awaitNode(3)
-	pool.kill(2)
-	pool.cmd[2] = exec.Command(p.parley, "serve", "--config", pool.config(2))
-	pool.cmd[2].Env = append(os.Environ(), "GOMEMLIMIT=4MiB")
-	if err := pool.cmd[2].Start(); err != nil {
-		t.Fatal(err)
-	}
-	awaitNode(3)
-
-	var toFullNode atomic.Value // the last elements of paths
-	toFullNode.Store([]string{"provider"})
-	balancer := httptest.NewServer(&httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
-		node := 1
-		if slices.Contains(toFullNode.Load().([]string), path.Base(r.In.URL.Path)) {
-			node = 3
-		}
-		target, _ := url.Parse(p.page(node)) // the test has made it
+	node := &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 		r.Out.URL.Scheme, r.Out.URL.Host = target.Scheme, target.Host
-	}})
+	}}
+	var toFullNode atomic.Value // methods, each with the last element of a path
+	toFullNode.Store([]string{"POST session"})
+	balancer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !slices.Contains(toFullNode.Load().([]string), r.Method+" "+path.Base(r.URL.Path)) {
+			node.ServeHTTP(w, r)
+			return
+		}
+		w.WriteHeader(http.StatusServiceUnavailable)
+		_, _ = io.WriteString(w, `{"code": "unavailable", "retry_after": 1}`) // the browser may have gone
+	}))
 	t.Cleanup(balancer.Close)
 
 	const busy = `[starts-with(., "The server is busy. Trying again in")]`
 	b := open(t, p.driver, balancer.URL, "en")
 	b.quiet = true // the console shows each 503
-	b.click(providerButton)
-	b.find(`//p` + busy)
-	toFullNode.Store([]string{"session"})
-	b.enter(address, "bob") // the second attempt has led back to the form, because the provider is broken
+	b.enter(address, "bob")
 	b.enter(password, "parley"+enterKey)
 	b.find(`//p[@role="alert"]` + busy)
-	toFullNode.Store([]string{"events", "me"})
+	toFullNode.Store([]string{"GET events", "GET me"})
 	b.find(`//*[@role="status"]` + busy)
 	toFullNode.Store([]string{})
 	b.click(lobby)

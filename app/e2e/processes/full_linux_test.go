@@ -113,7 +113,7 @@ func (n *newcomers) byBrowser() error {
 }
 
 func refusalWith(retryAfter string) error {
-	if seconds, err := strconv.Atoi(retryAfter); err != nil || seconds < 5 {
+	if seconds, err := strconv.Atoi(retryAfter); err != nil || seconds < 1 || seconds > 5 {
 		return errors.New("refused with Retry-After: " + retryAfter)
 	}
 	return errToldToRetry

@@ -1,39 +1,33 @@
 package heap
 
 import (
-	"cmp"
-	"runtime/debug"
 	"runtime/metrics"
 	"sync"
 )
 
-// With too little room for garbage, a node does nothing but collect it. Gaps between objects count against GOMEMLIMIT,
-// so that can happen before fullShare of the memory is in use.
+// Gaps between objects can fill the memory before the objects themselves do. The node then does nothing but collect
+// garbage, if GOMEMLIMIT keeps it from growing.
 const (
-	fullShare    = 0.85
-	crampedShare = 0.5  // below it, only a low GOGC leaves so little room
-	leastGrowth  = 1.05 // of the heap between two collections
+	fullShare   = 0.85
+	leastGrowth = 1.05 // of the heap between two collections
 )
 
-// memoryLimit returns the least of GOMEMLIMIT, the limits of the control groups, and the machine's memory.
-var memoryLimit = sync.OnceValue(func() int64 {
-	settings.Lock()
-	defer settings.Unlock()
-	limit := debug.SetMemoryLimit(-1)
-	return min(limit, cmp.Or(usableMemory(), limit))
-})
+var memoryOfProcess = sync.OnceValue(usableMemory)
 
-// Full reports whether the live objects and the stacks leave no memory for more clients.
+// Full reports whether the machine or the control group has no memory for more clients. A low GOMEMLIMIT alone does not
+// count, because Go exceeds that limit when it must.
 func Full() bool {
 	samples := []metrics.Sample{
 		{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"}, {Name: "/gc/heap/goal:bytes"},
+		{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"},
 	}
 	metrics.Read(samples)
 	value := func(i int) float64 { return float64(samples[i].Value.Uint64()) }
-	return isFull(value(0), value(1), value(2), float64(memoryLimit()))
+	return isFull(value(0), value(1), value(2), value(3)-value(4), float64(memoryOfProcess()))
 }
 
-func isFull(live, stacks, goal, limit float64) bool {
-	used := (live + stacks) / limit
-	return used >= fullShare || used >= crampedShare && goal < live*leastGrowth
+// isFull takes bytes. resident is all that Go holds, and memory is 0 if it is not known.
+func isFull(live, stacks, goal, resident, memory float64) bool {
+	most := fullShare * memory
+	return memory > 0 && (live+stacks >= most || resident >= most && goal < live*leastGrowth)
 }

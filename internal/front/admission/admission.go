@@ -8,7 +8,6 @@ package admission
 
 import (
 	"context"
-	"math/rand/v2"
 	"runtime"
 	"slices"
 	"sync"
@@ -214,7 +213,8 @@ func (q *Queue) spend(k Kind, cost int) {
 func (q *Queue) refuse(k Kind) error {
 	q.metrics.refused[k].Inc()
 	q.lastRefusal.Store(new(time.Now()))
-	return &chat.Refusal{Code: chat.CodeUnavailable, Text: "the server is busy: try again in a few seconds", RetryAfter: 1 + rand.Uint32N(5)}
+	const text = "the server is busy: try again in a few seconds"
+	return &chat.Refusal{Code: chat.CodeUnavailable, Text: text, RetryAfter: retryPause()}
 }
 
 // begin starts the rounds, unless they run.

@@ -6,11 +6,13 @@ import (
 	"parley/projections/chat"
 )
 
-// Full returns the refusal of a node that has no room for another client. Its pause is longer than that of a busy node,
-// because somebody has to leave first.
+// Full returns the refusal of a node that has no room for another client.
 func Full(why string) *chat.Refusal {
-	return &chat.Refusal{Code: chat.CodeUnavailable, Text: why + ": try again later", RetryAfter: 5 + rand.Uint32N(11)}
+	return &chat.Refusal{Code: chat.CodeUnavailable, Text: why + ": try again later", RetryAfter: retryPause()}
 }
+
+// retryPause returns the seconds for Retry-After. Clients rely on 1 to 5 in every 503.
+func retryPause() uint32 { return 1 + rand.Uint32N(5) }
 
 // WatchMemory names the function that reports whether the node's memory is full. Call it before the queue is used.
 func (q *Queue) WatchMemory(full func() bool) { q.memoryFull = full }

@@ -17,8 +17,7 @@ const overloadAdvice = "People who are chatting go first. " +
 // turned away.
 func (q *Queue) Problem() error {
 	if q.MemoryFull() {
-		return errors.New("this node refuses new sign-ins, because its memory is nearly full: " +
-			"add memory or a node, or raise GOMEMLIMIT")
+		return errors.New("this node refuses new sign-ins, because its memory is nearly full: add memory or a node")
 	}
 	if last := q.lastRefusal.Load(); last != nil && time.Since(*last) < recentRefusal {
 		return errors.New("this node is overloaded, and has just told clients to try again. " + overloadAdvice)
