@@ -47,3 +47,9 @@ func (s *State) IsBot(user event.Principal) bool {
 // AccountsChangedAt returns an offset after which no account was created, changed or removed. It is for caches, and can
 // differ between nodes.
 func (s *State) AccountsChangedAt() event.Offset { return s.state.AccountsChanged }
+
+// AccountsChangedAfter returns the addresses of the accounts that were created, changed or removed after an offset,
+// some of them twice. It is for caches. A node remembers only recent changes: if known is false, read all accounts.
+func (s *State) AccountsChangedAfter(offset event.Offset) (accounts []event.Principal, known bool) {
+	return s.state.AccountsChangedAfter(offset)
+}

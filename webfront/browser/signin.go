@@ -170,7 +170,10 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 	o.Challenge = f.auth.OfferChallenge(r)
 	if f.auth.Unchallenged(r) && !o.ProviderOnly {
 		for u := range st.Users() {
-			if len(o.Users) < 10 && st.Enabled(u.URI) {
+			if len(o.Users) == 10 {
+				break
+			}
+			if st.Enabled(u.URI) {
 				o.Users = append(o.Users, view.PersonOf(st, u.URI))
 			}
 		}

@@ -14,12 +14,20 @@ import (
 // maxNamesakes bounds the mentions that one word of a search stands for.
 const maxNamesakes = 200
 
+// maxRecent is how many accounts can change before all accounts are read again.
+const maxRecent = 2048
+
 // NameWords finds accounts by their display name, or by a word of it. The zero value is ready, and any goroutine may
 // use it.
 type NameWords struct {
-	mu     sync.Mutex
-	index  wordIndex
-	offset event.Offset // of the state that the index is from
+	mu      sync.Mutex
+	offset  event.Offset // of the newest state that it has seen
+	visited int          // accounts that it has read: the measure of its work in tests
+
+	index     wordIndex // of all accounts
+	indexedAt event.Offset
+	outdated  map[event.Principal]bool // the accounts that have changed since then
+	recent    wordIndex                // of the outdated accounts that exist
 }
 
 // wordsOf returns the folded words of a display name, and the whole of it.
@@ -38,14 +46,39 @@ func (x *NameWords) called(st *chat.State, word string) []event.Principal {
 	if st.AccountsChangedAt() > x.offset {
 		x.update(st)
 	}
-	return x.index.find(word)
+	found := slices.DeleteFunc(x.index.find(word), func(account event.Principal) bool { return x.outdated[account] })
+	found = append(found, x.recent.find(word)...)
+	slices.Sort(found)
+	return found
 }
 
-// update folds only the names of changed accounts, because nearly each call during a directory sync finds a change.
+// update mostly reads only the changed accounts, because nearly each tab's call during a directory sync finds a change.
 func (x *NameWords) update(st *chat.State) {
+	changed, known := st.AccountsChangedAfter(x.offset)
+	x.offset = st.Offset()
+	if !known || x.outdated == nil || len(x.outdated)+len(changed) > maxRecent {
+		x.readAllAccounts(st)
+		return
+	}
+	names, gone := map[event.Principal]string{}, map[event.Principal]bool{}
+	for _, account := range changed {
+		x.visited++
+		x.outdated[account] = true
+		if u := st.Directory().User(account); u != nil {
+			names[account] = u.Info.DisplayName
+		} else {
+			gone[account] = true
+		}
+	}
+	x.recent.set(names)
+	x.recent.remove(func(account event.Principal) bool { return gone[account] })
+}
+
+func (x *NameWords) readAllAccounts(st *chat.State) {
 	changed := map[event.Principal]string{}
 	for u := range st.Directory().UsersIn(chat.Everyone) {
-		if u.Revision > x.offset {
+		x.visited++
+		if u.Revision > x.indexedAt {
 			changed[u.URI] = u.Info.DisplayName
 		}
 	}
@@ -53,7 +86,7 @@ func (x *NameWords) update(st *chat.State) {
 	if accounts, _, _ := st.Directory().Counts(); len(x.index.accounts) > accounts {
 		x.index.remove(func(user event.Principal) bool { return st.Directory().User(user) == nil })
 	}
-	x.offset = st.Offset()
+	x.indexedAt, x.outdated, x.recent = st.Offset(), map[event.Principal]bool{}, wordIndex{}
 }
 
 // Mentions returns how messages mention the people with a folded name or word of a name: "@sofia" for "rossi". It

@@ -56,10 +56,7 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 	s.factorsFollowAccount(e.Event, save)
 	s.foldPersonMarks(&e, save)
 	s.WithNotes().Fold(e.Event, e.By, e.At, &notes, save)
-	switch e.Event.(type) {
-	case *event.UserCreated, *event.UserChanged, *event.UserRenamed, *event.UserRemoved:
-		s.AccountsChanged = e.Offset
-	}
+	s.listChangedAccounts(&e)
 	if awaited {
 		s.FeedTable.Note(&e, s.Head.Awaited, save)
 		s.Head.Awaited = e.Offset

@@ -84,7 +84,8 @@ type State struct {
 
 	BindingsBySubject table.Index[Binding]
 
-	AccountsChanged event.Offset // no account was created, changed or removed after it
+	AccountsChanged   event.Offset // no account was created, changed or removed after it
+	lastAccountChange *accountChange
 
 	generation *generation // nil until it is needed
 }

@@ -275,7 +275,7 @@ func (s *State) reindex() error {
 	s.HoldTable.Link(&s.PeopleTable)
 	s.indexWalls()
 	s.timeCrossings()
-	s.AccountsChanged = s.Head.Offset
+	s.AccountsChanged, s.lastAccountChange = s.Head.Offset, nil
 	s.linkGrants()
 	s.linkSessions()
 	s.linkMarks()
