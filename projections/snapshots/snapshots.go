@@ -28,6 +28,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
+
 	"parley/internal/base/shortage"
 	"parley/internal/base/wait"
 	"parley/log/event"
@@ -56,13 +58,20 @@ const newest = 4
 const bytesPerEvent = 16
 
 // A file is the magic, the version of the rows (8 bytes), then for each row the lengths of key and value (4 bytes each) and
-// both, then a key of length 0, then the SHA-256 of all that. Integers are big-endian.
+// both, then a key of length 0, then the checksum of all that. Integers are big-endian.
 const (
-	magic  = "parley-state/1\n"
-	maxRow = 64 << 20
-	prefix = "state-"
-	tmpExt = ".tmp"
+	magicSHA256 = "parley-state/1\n"
+	magicXXH64  = "parley-state/2\n" // since format 0.6
+	maxRow      = 64 << 20
+	prefix      = "state-"
+	tmpExt      = ".tmp"
 )
+
+// checksums has the checksum for each magic. It only has to detect damage.
+var checksums = map[string]func() hash.Hash{
+	magicSHA256: sha256.New,
+	magicXXH64:  func() hash.Hash { return xxhash.New() },
+}
 
 // Options of a Store.
 type Options struct {
@@ -262,7 +271,11 @@ func (s *Store) take(now *chat.State, step func()) (err error) {
 }
 
 func write(f io.Writer, version int, now *chat.State, step func()) error {
-	sum := sha256.New()
+	magic := magicSHA256
+	if now.Uses(event.Format06) {
+		magic = magicXXH64
+	}
+	sum := checksums[magic]()
 	w := bufio.NewWriterSize(io.MultiWriter(f, sum), 1<<18)
 	var n [8]byte
 	if _, err := w.WriteString(magic); err != nil {
@@ -384,10 +397,17 @@ func (s *Store) load(at event.Offset, step func()) (_ *chat.State, err error) {
 // decode reads a snapshot, and checks that it is the one of this log at an offset.
 func (s *Store) decode(from io.Reader, at event.Offset, step func()) (_ *chat.State, err error) {
 	r := &reader{sum: sha256.New(), in: bufio.NewReaderSize(from, 1<<18)}
-	head := r.take(len(magic) + 8)
-	if r.err == nil && (!bytes.HasPrefix(head, []byte(magic)) || binary.BigEndian.Uint64(head[len(magic):]) != uint64(s.o.Version)) {
+	head := r.take(len(magicSHA256) + 8)
+	if r.err != nil {
+		return nil, r.err
+	}
+	magic, version := head[:len(magicSHA256)], head[len(magicSHA256):]
+	newChecksum, known := checksums[string(magic)]
+	if !known || binary.BigEndian.Uint64(version) != uint64(s.o.Version) {
 		return nil, errors.New("another version of parley wrote it")
 	}
+	r.sum = newChecksum()
+	r.sum.Write(head)
 	state := chat.NewStateToRead()
 	err = state.Load(r.rows(step))
 	if r.err != nil {
@@ -397,7 +417,7 @@ func (s *Store) decode(from io.Reader, at event.Offset, step func()) (_ *chat.St
 		return nil, err
 	}
 	sum := r.sum.Sum(nil)
-	if tail := r.take(sha256.Size); r.err != nil || !bytes.Equal(tail, sum) {
+	if tail := r.take(len(sum)); r.err != nil || !bytes.Equal(tail, sum) {
 		return nil, fmt.Errorf("its hash is wrong: %w", event.ErrCorrupt)
 	}
 	if _, err := r.in.ReadByte(); err != io.EOF {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -26,12 +27,17 @@ type past struct {
 
 func newPast(t *testing.T, n int, text string) *past {
 	t.Helper()
+	return newPastIn(t, "", n, text)
+}
+
+func newPastIn(t testing.TB, format string, n int, text string) *past {
+	t.Helper()
 	p := &past{}
 	s := chat.NewStateToRead()
 	for i := range n {
 		ev := event.Event(&event.UserCreated{User: event.Principal(fmt.Sprintf("sip:u%d@contoso.test", i)), Info: event.UserInfo{DisplayName: text, Enabled: true}})
 		if i == 0 {
-			ev = &event.PoolFormed{Domain: "contoso.test", PoolURI: "sip:parley@contoso.test"}
+			ev = &event.PoolFormed{Domain: "contoso.test", PoolURI: "sip:parley@contoso.test", Format: format}
 		}
 		b := event.Batch{Base: s.Offset() + 1, At: event.Time(i + 1), Prev: s.Chain(), Events: []event.Draft{{Meta: event.Meta{By: "admin:test"}, Event: ev}}}
 		data, _, err := b.Seal()
@@ -174,7 +180,26 @@ func TestSomeAreKeptForGood(t *testing.T) {
 
 // A damaged file is never loaded; the previous one is used.
 func TestDamaged(t *testing.T) {
-	p, dir := newPast(t, 6, "a"), t.TempDir()
+	t.Run("0.5", func(t *testing.T) { testDamaged(t, event.Format05, "parley-state/1\n") })
+	t.Run("0.6", func(t *testing.T) { testDamaged(t, event.Format06, "parley-state/2\n") })
+}
+
+func BenchmarkWrite(b *testing.B) {
+	const users = 2000
+	for _, format := range []string{event.Format05, event.Format06} {
+		b.Run(format, func(b *testing.B) {
+			state := newPastIn(b, format, users, "a name of the usual length").at(users)
+			for b.Loop() {
+				if err := write(io.Discard, 1, state, func() {}); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
+	}
+}
+
+func testDamaged(t *testing.T, format, magic string) {
+	p, dir := newPastIn(t, format, 6, "a"), t.TempDir()
 	s := p.open(t, dir)
 	if err := s.Take(p.at(2)); err != nil {
 		t.Fatal(err)
@@ -186,6 +211,9 @@ func TestDamaged(t *testing.T) {
 	whole, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
+	}
+	if !bytes.HasPrefix(whole, []byte(magic)) {
+		t.Fatalf("the file begins with %.15q", whole)
 	}
 	with := func(b []byte) {
 		t.Helper()
