@@ -37,7 +37,7 @@ func (r *rows) write(run []event.Envelope) error {
 		return r.continueReplay(run)
 	}
 	if r.unsaved == nil {
-		r.unsaved = newWriter(r.s, genKey(regionData, r.name, r.gen))
+		r.unsaved = newWriter(r.s, genKey(regionData, r.name, r.gen), &r.writers)
 	}
 	w := r.unsaved
 	w.beginRun()
@@ -95,6 +95,9 @@ func (r *rows) saveLocked() error {
 	}
 	defer r.dropUnsaved()
 	checkpoint := genKey(regionCheckpoint, r.name, r.gen)
+	if batchOf(w).Empty() && w.size() >= leastIngested {
+		return ingestChanges(w, checkpoint, wire.Marshal(&r.cp))
+	}
 	if err := errors.Join(w.flush(), batchOf(w).Set(checkpoint, wire.Marshal(&r.cp), nil)); err != nil {
 		return r.s.fail(fmt.Errorf("cannot make a batch: %w", err))
 	}

@@ -1,7 +1,9 @@
 package projections
 
 import (
+	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -10,15 +12,42 @@ import (
 	"parley/log/guard"
 )
 
-// mostFlushesBehind is how many flushed tables may wait for a compaction before compactions run at full speed. Readers
-// have to look into each of them.
-const mostFlushesBehind = 6
+// Readers have to look into each flushed table that waits for a compaction. So compactions run at full speed if
+// mostFlushesBehind wait, or half as many during a flood of writes, with which slow compactions would never catch up.
+const (
+	mostFlushesBehind = 12
+	floodFlushes      = 4 // within floodPeriod
+	floodPeriod       = time.Minute
+)
 
 // compactionPacer slows compactions down. Rows change all over the store, so a compaction rewrites most of it, and
 // would keep a processor from the users for seconds.
 type compactionPacer struct {
 	urgency wait.Urgency // raised by the calls that wait for compactions: Purge and Close
 	flushes atomic.Int32 // whose tables no compaction has taken yet
+
+	mu     sync.Mutex
+	latest [floodFlushes]time.Time // the last flushes, the oldest first
+}
+
+func (p *compactionPacer) flushed(flush pebble.FlushInfo) {
+	if flush.Ingest { // the flush of the memtable before it was counted
+		return
+	}
+	p.flushes.Add(1)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	copy(p.latest[:], p.latest[1:])
+	p.latest[floodFlushes-1] = time.Now()
+}
+
+func (p *compactionPacer) mayPause() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if time.Since(p.latest[0]) < floodPeriod {
+		return p.flushes.Load() < mostFlushesBehind/2
+	}
+	return p.flushes.Load() < mostFlushesBehind
 }
 
 func (p *compactionPacer) begin(compaction pebble.CompactionInfo) {
@@ -49,7 +78,7 @@ type pacedFile struct {
 }
 
 func (f *pacedFile) Write(b []byte) (int, error) {
-	if f.pacer.flushes.Load() < mostFlushesBehind {
+	if f.pacer.mayPause() {
 		f.pace.Step()
 	}
 	return f.File.Write(b)

@@ -24,6 +24,14 @@ func TestOnlyCompactionsThatCanWaitArePaced(t *testing.T) {
 			p.begin(pebble.CompactionInfo{Input: []pebble.LevelInfo{{Level: level}}})
 		}
 	}
+	flushEvery := func(interval time.Duration) func(*compactionPacer) {
+		return func(p *compactionPacer) {
+			for range mostFlushesBehind / 2 {
+				time.Sleep(interval)
+				p.flushed(pebble.FlushInfo{})
+			}
+		}
+	}
 	for name, c := range map[string]struct {
 		category vfs.DiskWriteCategory
 		prepare  func(*compactionPacer)
@@ -32,6 +40,8 @@ func TestOnlyCompactionsThatCanWaitArePaced(t *testing.T) {
 		"a compaction":                 {guard.CompactionWrites, takeLevel(0), true},
 		"a flush":                      {"pebble-memtable-flush", takeLevel(0), false},
 		"flushed tables pile up":       {guard.CompactionWrites, takeLevel(5), false},
+		"a flood of writes":            {guard.CompactionWrites, flushEvery(time.Second), false},
+		"as many writes, but slowly":   {guard.CompactionWrites, flushEvery(floodPeriod), true},
 		"an erasure waits for the end": {guard.CompactionWrites, func(p *compactionPacer) { p.urgency.Raise() }, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {

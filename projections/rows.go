@@ -62,6 +62,7 @@ type rows struct {
 	writing sync.Mutex // locked while cp or unsaved change, because the store calls save at any time
 	unsaved *writer    // the changes between the checkpoint in the store and cp; nil: there are no events between them
 	replay  *replay    // instead of unsaved; nil: there is none
+	writers sync.Pool  // closed ones, for their buffers
 
 	mu  sync.RWMutex // locked while gen or its rows are replaced
 	gen uint32

@@ -94,6 +94,8 @@ func OpenStore(dir string, o Options) (*Store, error) {
 // the previous release would have to rebuild all views.
 const storeFormat = pebble.FormatValueSeparation
 
+const memTableBytes = 32 << 20
+
 // ErrDamaged says that the contents of a store are damaged. The next OpenStore makes it again.
 var ErrDamaged = errors.New("the views are damaged, and the next start rebuilds them from the log")
 
@@ -140,7 +142,7 @@ func (s *Store) open() (err error) {
 	p := &pebble.Options{
 		FS:                    guardFS{pacedFS{s.o.FS, &s.compactions}, s},
 		Cache:                 blockCacheOf(s),
-		MemTableSize:          32 << 20,
+		MemTableSize:          memTableBytes,
 		L0CompactionThreshold: 8, // rows change all over the store, so each compaction rewrites most of it
 		L0StopWritesThreshold: 48,
 		FormatMajorVersion:    storeFormat,
@@ -150,7 +152,7 @@ func (s *Store) open() (err error) {
 			// Pebble retries a failed flush at once and for ever, so we stop at the first failure.
 			BackgroundError: func(err error) { _ = s.fail(fmt.Errorf("a job in the background failed: %w", err)) },
 			DataCorruption:  func(i pebble.DataCorruptionInfo) { s.condemn(fmt.Errorf("%s: %w", i.Path, i.Details)) },
-			FlushEnd:        func(pebble.FlushInfo) { s.compactions.flushes.Add(1) },
+			FlushEnd:        s.compactions.flushed,
 			CompactionBegin: s.compactions.begin,
 		},
 	}

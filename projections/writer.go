@@ -17,6 +17,9 @@ type writer struct {
 	batch  any // see batchOf
 	prefix []byte
 
+	spares *sync.Pool // of the projection, because projections need very different sizes
+	needed int        // the greatest length of bytes at a flush
+
 	bytes   []byte // keys and values of the changes
 	changes []change
 	earlier int               // changes that are of earlier runs
@@ -26,8 +29,12 @@ type writer struct {
 	mayHave bool   // the answer for it
 }
 
-// writers keeps their buffers.
-var writers = sync.Pool{New: func() any { return new(writer) }}
+// A writer's buffers are used again unless they are larger than alwaysKept bytes, and mostUnused times as large as it
+// needed them. Otherwise they would stay as large as the busiest second has made them.
+const (
+	alwaysKept = 128 << 10
+	mostUnused = 16
+)
 
 type change struct {
 	place           int // among the changes
@@ -51,16 +58,24 @@ func (w *writer) value(c change) []byte {
 	return w.bytes[c.value:c.end]
 }
 
-func newWriter(s *Store, prefix []byte) *writer {
-	w := writers.Get().(*writer)
-	*w = writer{s: s, batch: dbOf(s).NewBatch(), prefix: prefix, bytes: w.bytes[:0], changes: w.changes[:0]}
+func newWriter(s *Store, prefix []byte, spares *sync.Pool) *writer {
+	w, ok := spares.Get().(*writer)
+	if !ok {
+		w = new(writer)
+	}
+	*w = writer{
+		s: s, batch: dbOf(s).NewBatch(), prefix: prefix, spares: spares, bytes: w.bytes[:0], changes: w.changes[:0],
+	}
 	return w
 }
 
 func (w *writer) close() {
 	_ = batchOf(w).Close() // never committed twice, so there is no error
 	w.batch, w.updated = nil, nil
-	writers.Put(w)
+	if cap(w.bytes) > max(alwaysKept, mostUnused*w.needed) {
+		w.bytes, w.changes = nil, nil
+	}
+	w.spares.Put(w)
 }
 
 func (w *writer) empty() bool { return len(w.changes) == 0 && batchOf(w).Empty() }
@@ -91,8 +106,16 @@ func (w *writer) add(key, value []byte, kind changeKind) {
 		return
 	}
 	at := len(w.bytes)
-	w.bytes = append(append(w.bytes, key...), value...)
-	w.changes = append(w.changes, change{len(w.changes), at, at + len(key), len(w.bytes), kind})
+	w.bytes = append(append(withRoom(w.bytes, len(key)+len(value)), key...), value...)
+	w.changes = append(withRoom(w.changes, 1), change{len(w.changes), at, at + len(key), len(w.bytes), kind})
+}
+
+// withRoom doubles a buffer that has no room for more elements. The small steps of append leave much more garbage.
+func withRoom[T any](buffer []T, more int) []T {
+	if len(buffer)+more <= cap(buffer) {
+		return buffer
+	}
+	return slices.Grow(buffer, len(buffer)+more)
 }
 
 // Set implements Writer.
@@ -171,8 +194,26 @@ func (w *writer) changesAny(first, end []byte) bool {
 	})
 }
 
+// size returns about how much of a memtable Pebble would reserve for the changes that are not in the batch.
+func (w *writer) size() int {
+	const bytesPerRow = 200
+	size := len(w.bytes) + (bytesPerRow+len(w.prefix))*len(w.changes)
+	for _, value := range w.updated {
+		size += len(value)
+	}
+	return size
+}
+
 // flush moves the changes into the batch.
-func (w *writer) flush() (err error) {
+func (w *writer) flush() error { return w.flushTo(batchWriter{batchOf(w)}) }
+
+type batchWriter struct{ batch *pebble.Batch }
+
+func (b batchWriter) Set(key, value []byte) error { return b.batch.Set(key, value, nil) }
+func (b batchWriter) Delete(key []byte) error     { return b.batch.Delete(key, nil) }
+
+// flushTo hands over the last change of each key, in the order of the keys.
+func (w *writer) flushTo(to Writer) (err error) {
 	key := func(c change) []byte { return w.bytes[c.key:c.value] }
 	slices.SortFunc(w.changes, func(a, b change) int { return cmp.Or(bytes.Compare(key(a), key(b)), a.place-b.place) })
 	full := slices.Clip(w.prefix)
@@ -183,13 +224,14 @@ func (w *writer) flush() (err error) {
 		full = append(full[:len(w.prefix)], key(c)...)
 		switch value := w.value(c); {
 		case c.kind == deletes:
-			err = batchOf(w).Delete(full, nil)
+			err = to.Delete(full)
 		case c.kind == updates && value == nil:
 			err = errors.New("internal error: an updated row was held back beyond its run")
 		default:
-			err = batchOf(w).Set(full, value, nil)
+			err = to.Set(full, value)
 		}
 	}
+	w.needed = max(w.needed, len(w.bytes))
 	w.bytes, w.changes, w.earlier = w.bytes[:0], w.changes[:0], 0
 	return err
 }

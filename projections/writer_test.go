@@ -1,6 +1,7 @@
 package projections
 
 import (
+	"sync"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -11,7 +12,7 @@ func newTestWriter(t *testing.T) *writer {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := newWriter(s, []byte("p"))
+	w := newWriter(s, []byte("p"), new(sync.Pool))
 	t.Cleanup(func() {
 		w.close()
 		_ = s.Close()
@@ -94,4 +95,20 @@ func TestMayHaveSeesStoredAndNewRows(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect("b", true)
+}
+
+func TestLargeBuffersStayOnlyWhileTheyAreNeeded(t *testing.T) {
+	store := newTestWriter(t).s
+	for written, stays := range map[int]bool{100: false, mostUnsaved / 2: true} {
+		w := newWriter(store, []byte("p"), new(sync.Pool))
+		w.bytes = make([]byte, 0, mostUnsaved)
+		w.add([]byte("key"), make([]byte, written), sets)
+		if err := w.flush(); err != nil {
+			t.Fatal(err)
+		}
+		w.close()
+		if (cap(w.bytes) > 0) != stays {
+			t.Errorf("after a write of %d bytes, %d stay", written, cap(w.bytes))
+		}
+	}
 }

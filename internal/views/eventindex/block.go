@@ -21,7 +21,8 @@ type store interface {
 // block collects consecutive events, so that the head of a subject is read and written once for many of them. The zero
 // value is empty.
 type block struct {
-	records  []pendingRecord
+	pages    []*[recordsPerPage]pendingRecord // so that the memory grows with the events, and is never copied
+	events   int
 	subjects map[Subject]*pendingSubject
 	order    []*pendingSubject // by first appearance
 
@@ -34,18 +35,21 @@ type block struct {
 }
 
 const (
+	recordsPerPage   = 1024
 	itemsPerPause    = 256
 	headsPerPrefetch = 512
 )
 
+// pendingRecord has no pointers, so the garbage collector does not read the pages.
 type pendingRecord struct {
 	record
-	room *pendingSubject // nil: none
+	room uint32 // the number of a subject; 0: none
 }
 
 type pendingSubject struct {
 	Subject
-	lists  [maxLists][]uint32 // positions in records
+	number uint32             // in order, from 1
+	lists  [maxLists][]uint32 // positions of records
 	direct *conversation      // the first that the block creates in this room
 	facts  *roomFacts         // of a room, once its head was read
 }
@@ -56,19 +60,19 @@ func (b *block) subject(s Subject) *pendingSubject {
 		if b.subjects == nil {
 			b.subjects = map[Subject]*pendingSubject{}
 		}
-		p = &pendingSubject{Subject: s}
+		p = &pendingSubject{Subject: s, number: uint32(len(b.order) + 1)}
 		b.subjects[s], b.order = p, append(b.order, p)
 	}
 	return p
 }
 
 func (b *block) add(e *event.Envelope) {
-	position, r := uint32(len(b.records)), pendingRecord{record: recordOf(e)}
+	position, r := uint32(b.events), pendingRecord{record: recordOf(e)}
 	eachList(e, func(s Subject, list List) {
 		p := b.subject(s)
 		p.lists[s.slot(list)] = append(p.lists[s.slot(list)], position)
 		if s.Type == TypeRoom {
-			r.room = p
+			r.room = p.number
 		}
 	})
 	for _, address := range introduced(e) {
@@ -79,18 +83,23 @@ func (b *block) add(e *event.Envelope) {
 	if e.Kind() == event.KindSupervisionSet { // its report must be able to show that these lists are empty
 		b.subject(Supervision(event.OfficersQueue))
 	}
-	if direct := conversationOf(e); direct != nil && r.room.direct == nil {
-		r.room.direct = direct
+	if direct := conversationOf(e); direct != nil && b.order[r.room-1].direct == nil {
+		b.order[r.room-1].direct = direct
 	}
-	b.records = append(b.records, r)
+	if position%recordsPerPage == 0 {
+		b.pages = append(b.pages, new([recordsPerPage]pendingRecord))
+	}
+	*b.record(position) = r
+	b.events++
+}
+
+func (b *block) record(position uint32) *pendingRecord {
+	return &b.pages[position/recordsPerPage][position%recordsPerPage]
 }
 
 // flush adds the events to the rows, and empties the block, even after an error.
 func (b *block) flush(rows store) error {
-	defer func() {
-		clear(b.records)
-		*b = block{records: b.records[:0]}
-	}()
+	defer func() { *b = block{} }()
 	// Rooms come first: the other lists need their secrets, and the members of direct conversations.
 	if err := b.extendAll(rows, func(p *pendingSubject) bool { return p.Type == TypeRoom }); err != nil {
 		return err
@@ -153,10 +162,10 @@ func (b *block) extendList(rows store, p *pendingSubject, list List, l *listHead
 		if b.items%itemsPerPause == 0 && b.pause != nil {
 			b.pause()
 		}
-		r := &b.records[position]
+		r := b.record(position)
 		var room *roomFacts
-		if r.room != nil {
-			room = r.room.facts
+		if r.room != 0 {
+			room = b.order[r.room-1].facts
 		}
 		leaf := newItem(&r.record, p.Name, list, l.size, room)
 		full := l.push(&leaf.node)
@@ -175,7 +184,7 @@ func (b *block) prepareRoom(p *pendingSubject, h *head, isNew bool) {
 	content, other := p.lists[p.slot(RoomContent)], p.lists[p.slot(RoomOther)]
 	if isNew {
 		first := slices.Min(slices.Concat(content, other))
-		h.secret = roomSecret(&b.records[first].chain)
+		h.secret = roomSecret(&b.record(first).chain)
 	}
 	if h.direct == nil {
 		h.direct = p.direct
@@ -184,7 +193,7 @@ func (b *block) prepareRoom(p *pendingSubject, h *head, isNew bool) {
 	if h.direct == nil {
 		return
 	}
-	for len(content) > 0 && b.records[content[0]].offset < h.direct.offset {
+	for len(content) > 0 && b.record(content[0]).offset < h.direct.offset {
 		content = content[1:]
 	}
 	if len(content) == 0 && h.direct != p.direct {

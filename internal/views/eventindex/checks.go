@@ -100,7 +100,7 @@ func Verify(ctx context.Context, log Log, last event.Offset, progress func(event
 				return err
 			}
 		}
-		if len(pending.records) < Block {
+		if pending.events < Block {
 			return nil
 		}
 		return pending.flush(rows)

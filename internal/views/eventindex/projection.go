@@ -138,7 +138,7 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 
 // hasPendingBefore reports whether the pending block has all events between the rows and an offset.
 func (x *Index) hasPendingBefore(o event.Offset) bool {
-	return x.stored+event.Offset(len(x.pending.records)) == o-1
+	return x.stored+event.Offset(x.pending.events) == o-1
 }
 
 // flush writes the events up to an offset into the rows.

@@ -25,7 +25,7 @@ func (r *Roots) At(ctx context.Context, marker event.Offset) (root Hash, err err
 	err = eachEvent(ctx, r.log, r.read+1, marker, func(e *event.Envelope) error {
 		pending.add(e)
 		r.read, last = e.Offset, *e
-		if len(pending.records) < Block && e.Offset < marker {
+		if pending.events < Block && e.Offset < marker {
 			return nil
 		}
 		return pending.flush(r.rows)
