@@ -27,7 +27,7 @@ func (r *Runner) YieldTo(load BusyReporter) (pause func()) {
 	if load != nil {
 		r.yielding.to.Store(&load)
 	}
-	return r.yield
+	return r.yieldWithinRun
 }
 
 // Yielding reports whether the runner's lag is explained by recent pauses for users, and so is no sign of a problem.
@@ -58,16 +58,27 @@ func (r *Runner) yieldingStep(ctx context.Context) error {
 		r.yielding.rule.CaughtUp()
 		return nil
 	}
-	r.yield()
+	r.yield(0)
 	return ctx.Err()
 }
 
-func (r *Runner) yield() {
+// yieldWithinRun also pauses while the node is not busy, unless the runner has to catch up. Otherwise a post that comes
+// during a long run would find one processor less.
+func (r *Runner) yieldWithinRun() {
+	const restWhileCurrent = 2
+	if r.Settled() && r.Lag() < farBehind {
+		r.yield(restWhileCurrent)
+		return
+	}
+	r.yield(0)
+}
+
+// yield pauses. rest applies unless the node is busy, and is a multiple of the work since the last pause.
+func (r *Runner) yield(rest int) {
 	load, rule := r.yielding.to.Load(), &r.yielding.rule
 	if load == nil {
 		return
 	}
-	rest := 0
 	if (*load).Busy() {
 		rest = wait.RestWhileBusy
 	}

@@ -18,7 +18,8 @@ func (l fixedLoad) Busy() bool { return bool(l) }
 // slowSink needs 10 ms for each run.
 type slowSink struct {
 	projections.Sink
-	at projections.Checkpoint
+	at    projections.Checkpoint
+	pause func() // may be nil
 }
 
 func (s *slowSink) Checkpoint() projections.Checkpoint { return s.at }
@@ -26,6 +27,9 @@ func (s *slowSink) Settled() error                     { return nil }
 
 func (s *slowSink) Apply(run []event.Envelope) error {
 	time.Sleep(10 * time.Millisecond)
+	if s.pause != nil {
+		s.pause()
+	}
 	last := run[len(run)-1]
 	s.at = projections.Checkpoint{Offset: last.Offset, Chain: last.Chain}
 	return nil
@@ -83,4 +87,22 @@ func TestYieldingDoesNotExcuseALongBacklog(t *testing.T) {
 			t.Errorf("%d events behind; yielding: %v", runner.Lag(), runner.Yielding())
 		}
 	})
+}
+
+func TestLongRunPausesOnAQuietNodeUnlessItIsBehind(t *testing.T) {
+	for entries, pauses := range map[int]bool{1: true, 250: false} {
+		synctest.Test(t, func(t *testing.T) {
+			l, sink := projectionstest.NewLog(t), new(slowSink)
+			runner := follow(t, l, sink, projections.RunnerOptions{})
+			sink.pause = runner.YieldTo(fixedLoad(false))
+			synctest.Wait()
+			for range entries {
+				l.Add(posts(100)...)
+			}
+			time.Sleep(15 * time.Millisecond)
+			if (runner.Offset() == 0) != pauses {
+				t.Errorf("with %d entries the runner is at event %d", entries, runner.Offset())
+			}
+		})
+	}
 }
