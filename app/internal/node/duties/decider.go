@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -23,6 +24,8 @@ type decider struct {
 	rates *rates.Limiter
 	rooms *state.Rooms
 	since event.Offset // at which state was cloned from rooms
+
+	firstFolded, lastFolded event.Time // the log times of the events that state has folded since then; 0: none
 
 	lexicons chat.Lexicons
 	awaited  *policycache.Entry // the terms that the present decision has lacked
@@ -132,6 +135,7 @@ func (d *decider) Fold(e event.Envelope) error {
 	if kind := e.Event.Kind(); kind == event.KindContentPolicySet || kind == event.KindContentPolicyRemoved {
 		clear(d.lexicons.ByRevision) // frees the ended revision even if nobody posts
 	}
+	d.firstFolded, d.lastFolded = cmp.Or(d.firstFolded, e.LogTime()), e.LogTime()
 	if d.cloneIsDue() {
 		if len(d.recent) == mostRecent {
 			d.recent = nil
@@ -143,8 +147,12 @@ func (d *decider) Fold(e event.Envelope) error {
 
 // cloneIsDue reports whether the scratch state is old, or stems from a state that was rebuilt, and so may be wrong.
 func (d *decider) cloneIsDue() bool {
-	return d.state.Offset() > d.since+chat.ShareAfter || d.rebuilds != nil && d.rebuilds() != d.knownRebuilds
+	isOld := d.state.Offset() > d.since+chat.ShareAfter || d.lastFolded-d.firstFolded > maxScratchAge
+	return isOld || d.rebuilds != nil && d.rebuilds() != d.knownRebuilds
 }
+
+// maxScratchAge limits the drift of the scratch state while events are few. One of them may change thousands of rows.
+const maxScratchAge = event.Time(15 * time.Second)
 
 // mostRecent limits the events that shareMemory folds again, while commands wait.
 const mostRecent = 8192
@@ -170,6 +178,7 @@ func (d *decider) shareMemory() {
 		clear(d.lexicons.ByRevision)
 	}
 	d.since, d.recent, d.knownRebuilds = now, nil, rebuilds
+	d.firstFolded, d.lastFolded = 0, 0
 	for _, e := range inFlight {
 		if clone.Fold(e, nil) != nil { // the log has another leader's events, so nothing decided here takes effect
 			return

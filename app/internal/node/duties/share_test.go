@@ -19,12 +19,16 @@ func (discardingWriter) Delete([]byte) error   { return nil }
 // have every session twice in memory.
 func TestBusyLeaderSharesItsScratchState(t *testing.T) {
 	const events = 2*chat.ShareAfter + 5000
-	for _, c := range []struct{ inFlight, clones int }{{0, 2}, {300, 2}, {mostRecent + 1, 0}} {
+	for _, c := range []struct {
+		inFlight, clones int
+		interval         event.Time
+	}{{0, 2, 0}, {300, 2, 0}, {mostRecent + 1, 0, 0}, {300, 5, maxScratchAge / 20_000}} {
 		rooms := state.New()
 		d := &decider{state: rooms.Clone(), rooms: rooms}
 		all := []event.Envelope{{Offset: 1, Event: &event.PoolFormed{Domain: "a.test"}}}
 		for len(all) < events {
 			e := event.Envelope{Offset: event.Offset(len(all) + 1), Event: &event.ActiveServersSet{}}
+			e.At = event.Time(len(all)) * c.interval
 			if len(all)%100 == 0 {
 				e.Event = &event.UserCreated{User: event.UserPrincipal(fmt.Sprintf("user%d@a.test", len(all)))}
 			}
