@@ -189,8 +189,11 @@ func derived(s *State) string {
 		fmt.Fprintln(&b, p, s.state.Dir.Containing(p), slices.Collect(s.state.Dir.Members(p)), s.state.Dir.UnitByName(u.Info.Parent, u.Info.Name).ID)
 	}
 	fmt.Fprintln(&b, s.state.Memory.Len(), s.state.Memory.Oldest())
-	s.state.MarksIn.Scan(func(m *Mark) bool { fmt.Fprintln(&b, *m); return true })
-	s.state.MarkCounts.Scan(func(u event.Principal, n int) bool { fmt.Fprintln(&b, u, n); return true })
+	for room := range s.Rooms() {
+		for user := range s.state.Markers(room.ID) {
+			fmt.Fprintln(&b, s.Mark(user, room.ID))
+		}
+	}
 	s.state.SettingsIn.Scan(func(p *PublishedSetting) bool { fmt.Fprintln(&b, *p); return true })
 	for u := range s.Users() {
 		fmt.Fprintln(&b, slices.Collect(s.state.Grants.Of(u.URI)), slices.Collect(s.SessionsOf(u.URI)))

@@ -21,9 +21,7 @@ func (s *State) Bindings() iter.Seq[Binding] {
 
 // SignInsAt returns the sign-ins of one type of client, by user. Some may have expired.
 func (s *State) SignInsAt(door event.Door) iter.Seq[SignedIn] {
-	return func(yield func(SignedIn) bool) {
-		s.state.AllSignIns()(func(in SignedIn) bool { return in.Door != door || yield(in) })
-	}
+	return s.state.SignInsAt(door)
 }
 
 // DevicePasswords returns those of a user, by id.

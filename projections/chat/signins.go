@@ -24,3 +24,8 @@ func (s *State) SignInCommands(user event.Principal, in *SignIn, proof string, n
 func (s *State) SignOutCommand(user event.Principal, id event.SignInID) Command {
 	return accounts.SignOutCommand(&s.state, user, id)
 }
+
+// HasSession reports whether a user is in some room on an accepted endpoint. It is much faster than SessionsOf.
+func (s *State) HasSession(user event.Principal, accept func(event.Endpoint) bool) bool {
+	return s.state.HasSession(user, accept)
+}

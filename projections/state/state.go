@@ -13,6 +13,7 @@ import (
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat"
+	"parley/projections/internal/table"
 )
 
 // Name is the projection's name in the store.
@@ -24,7 +25,8 @@ const version = 12 // 2: how far feeds are behind, legal holds; 3: sealed passwo
 // Rooms is the projection. Its current state can be read at any time, without a lock.
 type Rooms struct {
 	// live is the state that is updated. Only the runner's goroutine uses it, or Rebuild while the runner waits.
-	live *chat.State
+	live  *chat.State
+	saver saver // of live
 
 	current   atomic.Pointer[chat.State] // a clone of live that nobody changes
 	cloning   sync.Mutex                 // Clone changes the state that it copies from
@@ -78,10 +80,12 @@ func (r *Rooms) Fork() projections.Projection { return New() }
 
 // Apply implements Projection.
 func (r *Rooms) Apply(w projections.Writer, e event.Envelope) error {
-	s := saver{w: w}
+	s := &r.saver
+	s.w, s.err = w, nil
+	defer func() { s.w = nil }() // the writer may have large buffers
 	var save chat.Saver
 	if w != nil { // see projections.Replayer
-		save = &s
+		save = s
 	}
 	if err := r.live.Fold(e, save); err != nil {
 		return err
@@ -130,8 +134,17 @@ func (r *Rooms) Load(rows projections.Reader, at event.Offset) error {
 
 // saver keeps the first error, because Fold does not check errors.
 type saver struct {
-	w   projections.Writer
-	err error
+	w      projections.Writer
+	err    error
+	buffer table.Buffer
+}
+
+// RowBuffer is for table.BufferOf. Only the writer of a Store is known to copy keys and values.
+func (s *saver) RowBuffer() *table.Buffer {
+	if _, isOfStore := s.w.(projections.Updater); isOfStore {
+		return &s.buffer
+	}
+	return nil
 }
 
 // Set implements chat.Saver.

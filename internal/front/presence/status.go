@@ -60,12 +60,12 @@ func ofDevices(st *chat.State, person event.Principal) Status {
 	if stronger(status, Connected) == status {
 		return status
 	}
-	for session := range st.SessionsOf(person) {
-		if slices.Contains(idle, session.Endpoint) {
-			status = stronger(status, Away)
-		} else if !slices.Contains(accounted, session.Endpoint) {
-			return Connected
-		}
+	isIdle := func(e event.Endpoint) bool { return slices.Contains(idle, e) }
+	switch {
+	case st.HasSession(person, func(e event.Endpoint) bool { return !isIdle(e) && !slices.Contains(accounted, e) }):
+		return Connected
+	case len(idle) > 0 && st.HasSession(person, isIdle):
+		return stronger(status, Away)
 	}
 	return status
 }

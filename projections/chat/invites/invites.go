@@ -35,14 +35,14 @@ type inbox struct {
 // Box has all invitations. It is a copy-on-write value: Copy takes O(1).
 type Box struct {
 	rows    invitationTable
-	inboxes table.Unordered[event.Principal, inbox]
+	inboxes inboxTable
 }
 
 // NewBox returns an empty box. The arguments are the row prefixes of its two tables.
 func NewBox(rows, inboxes byte) Box {
 	return Box{
 		rows:    invitationTable{table.NewRelation[link](nil), rows},
-		inboxes: table.NewUnordered(inboxes, func(i *inbox) event.Principal { return i.user }, (*inbox).code),
+		inboxes: inboxTable{table.NewDict[counters](), inboxes},
 	}
 }
 
@@ -51,16 +51,19 @@ func (b *Box) Rows() (rows, inboxes table.Rows) { return b.rows, b.inboxes }
 
 // Copy returns an independent copy in O(1). Only the owner of b may call it.
 func (b *Box) Copy() Box {
-	return Box{invitationTable{table.Copy(b.rows.links), b.rows.prefix}, table.Copy(b.inboxes)}
+	c := *b
+	c.rows.links, c.inboxes.byUser = table.Copy(b.rows.links), table.Copy(b.inboxes.byUser)
+	return c
 }
 
 // Link saves memory after the rows are loaded. room and user may replace a string by an equal one that is shared.
 func (b *Box) Link(room func(*event.RoomID), user func(*event.Principal)) {
 	b.rows.links.ShareStrings(user, room)
-	for _, box := range b.inboxes.Sorted() {
+	b.inboxes.byUser.Visit(func(stored string, c *counters) {
+		box := c.inbox(stored)
 		user(&box.user)
-		b.inboxes.Put(nil, box) // the table keeps the key too
-	}
+		b.inboxes.put(nil, box)
+	})
 }
 
 // Len returns how many invitations there are.
@@ -93,8 +96,8 @@ func (b *Box) Has(user event.Principal, room event.RoomID) (has bool) {
 }
 
 func (b *Box) inbox(user event.Principal) inbox {
-	if i := b.inboxes.Get(user); i != nil {
-		return *i
+	if stored, c := b.inboxes.byUser.Find(string(user)); c != nil {
+		return c.inbox(stored)
 	}
 	return inbox{user: user}
 }
@@ -119,7 +122,7 @@ func (b *Box) Invite(v *event.Invited, room event.RoomID, at event.Time, share f
 			share(i)
 		}
 		box.user, box.last = i.User, i.ID
-		b.inboxes.Put(save, &box)
+		b.inboxes.put(save, box)
 		b.rows.put(save, *i)
 		if b.rows.links.CountOf(i.User) > PerUser {
 			b.rows.drop(save, b.oldest(i.User))
@@ -145,7 +148,7 @@ func (b *Box) Read(user event.Principal, upTo uint64, save table.Saver) error {
 		return fmt.Errorf("%s has read the invitations up to %d, and is to have read them up to %d, but the last one is %d", user, box.read, upTo, box.last)
 	}
 	box.read = upTo
-	b.inboxes.Put(save, &box)
+	b.inboxes.put(save, box)
 	return nil
 }
 
@@ -166,7 +169,7 @@ func (b *Box) DropUser(user event.Principal, save table.Saver) {
 	for _, i := range b.Of(user, 0) {
 		b.rows.drop(save, i)
 	}
-	b.inboxes.Remove(save, user)
+	b.inboxes.drop(save, user)
 }
 
 // Rename moves the invitations and counters of an account to its new address.
@@ -179,6 +182,6 @@ func (b *Box) Rename(from, to event.Principal, save table.Saver) {
 		b.rows.put(save, i)
 	}
 	if box.user = to; box.last != 0 {
-		b.inboxes.Put(save, &box)
+		b.inboxes.put(save, box)
 	}
 }

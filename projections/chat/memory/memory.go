@@ -184,7 +184,8 @@ func (m *Memory) RememberAfterSkip(save table.Saver, id event.CommandID, offset 
 	m.rows.push(x)
 	m.index.add(x.id, offset)
 	if save != nil {
-		save.Set(m.key(&x), table.Encode(&x, (*seen).code))
+		buffer := table.BufferOf(save)
+		save.Set(buffer.Key(m.prefix, string(id[:])), table.Value(buffer, x.code))
 	}
 }
 

@@ -1,6 +1,11 @@
 package table
 
-import "parley/log/wire"
+import (
+	"slices"
+	"sync"
+
+	"parley/log/wire"
+)
 
 // Buffer encodes one row after the other with the same memory. Hashes and snapshots of a large state would otherwise
 // be a third of a node's garbage. The zero value is ready. With a nil Buffer, each row gets new memory.
@@ -39,4 +44,25 @@ func EncodeIn[V any](b *Buffer, v *V, code func(*V, *wire.Coder)) []byte {
 	}
 	value, _ := b.value.Write(func(c *wire.Coder) { code(v, c) }) // Encode ignores the error too
 	return value
+}
+
+// BufferOf returns the buffer of a saver that keeps neither keys nor values, and nil for other savers.
+func BufferOf(save Saver) *Buffer {
+	if copying, ok := save.(interface{ RowBuffer() *Buffer }); ok {
+		return copying.RowBuffer()
+	}
+	return nil
+}
+
+var spareBuffers = sync.Pool{New: func() any { return new(Buffer) }}
+
+// Value is EncodeIn for a bound method. The method's row can stay on the stack.
+func Value(b *Buffer, code func(*wire.Coder)) []byte {
+	if b != nil {
+		value, _ := b.value.Write(code) // Encode ignores the error too
+		return value
+	}
+	spare, _ := spareBuffers.Get().(*Buffer)
+	defer spareBuffers.Put(spare)
+	return slices.Clone(Value(spare, code))
 }

@@ -161,7 +161,8 @@ func (t *tupled[V]) clone() any {
 func (t *tupled[V]) Put(save Saver, v *V) {
 	t.Set(v)
 	if save != nil {
-		save.Set(t.key(v), Encode(v, t.code))
+		buffer := BufferOf(save)
+		save.Set(buffer.Key(t.prefix, t.parts(v)...), EncodeIn(buffer, v, t.code))
 	}
 }
 

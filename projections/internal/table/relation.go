@@ -13,6 +13,7 @@ import (
 // numbers of its principals. A change copies these two arrays, or a part of a long one.
 //
 // The methods that take a function stop when it returns false. The function must not change the relation.
+// Returned links are valid until the next change.
 type Relation[V any] interface {
 	copier
 	// Len returns the number of links.
@@ -25,6 +26,8 @@ type Relation[V any] interface {
 	Between(event.Principal, event.RoomID) []Link[V]
 	// SomeOf returns up to a few dozen of a principal's links. The caller must not change them.
 	SomeOf(event.Principal) []Link[V]
+	// AllOf is SomeOf without a limit. The order differs between nodes.
+	AllOf(event.Principal) []Link[V]
 	// Of yields the links of a principal, by room and value.
 	Of(principal event.Principal, yield func(event.RoomID, V) bool)
 	// UnsortedOf is a faster Of, whose order differs between nodes.
@@ -65,6 +68,11 @@ type relation[V any] struct {
 	rooms      numbered[sortedList[uint32]]  // the numbers are ordered by the principal's name
 	links      int
 	compare    func(a, b V) int
+
+	// A client joins its rooms one after the other. Meanwhile its links are in a scratch array, which changes in place.
+	latest    uint32    // the principal of the latest Set
+	inScratch bool      // whether the links of latest may be in a scratch array
+	scratch   []Link[V] // no copy of the relation has this array
 }
 
 // NewRelation returns an empty relation. compare orders the values between one principal and one room. If it is nil,
@@ -72,7 +80,12 @@ type relation[V any] struct {
 func NewRelation[V any](compare func(a, b V) int) Relation[V] { return &relation[V]{compare: compare} }
 
 func (r *relation[V]) clone() any {
-	return &relation[V]{r.principals.copy(), r.rooms.copy(), r.links, r.compare}
+	if r.scratch != nil { // a snapshot is not written to
+		r.scratch = nil
+	}
+	c := *r
+	c.principals, c.rooms = r.principals.copy(), r.rooms.copy()
+	return &c
 }
 
 func (r *relation[V]) Len() int             { return r.links }
@@ -80,6 +93,14 @@ func (r *relation[V]) CountPrincipals() int { return int(r.principals.count) }
 
 func (r *relation[V]) CountOf(principal event.Principal) int      { return r.linksOf(principal).len() }
 func (r *relation[V]) SomeOf(principal event.Principal) []Link[V] { return r.linksOf(principal).items }
+
+func (r *relation[V]) AllOf(principal event.Principal) []Link[V] {
+	links := r.linksOf(principal)
+	if links.parts == nil {
+		return links.items
+	}
+	return slices.Collect(links.all)
+}
 
 func (r *relation[V]) linksOf(principal event.Principal) sortedList[Link[V]] {
 	_, links := r.principals.find(string(principal))
@@ -131,12 +152,41 @@ func (r *relation[V]) Set(principal event.Principal, room event.RoomID, value V)
 	links := &r.principals.entries.edit(number).value
 	if len(linksWith(*links, link.room)) == 0 {
 		inRoom := &r.rooms.entries.edit(link.room).value
-		*inRoom, _ = inRoom.with(number, func(other uint32) int { return r.compareName(other, principal) })
+		byName := func(other uint32) int { return r.compareName(other, principal) }
+		*inRoom, _ = inRoom.withOwned(r.rooms.entries.owner, number, byName)
 	}
 	var added bool
-	*links, added = links.with(link, func(other Link[V]) int { return r.compareLinks(other, link) })
+	compare := func(other Link[V]) int { return r.compareLinks(other, link) }
+	if number == r.latest && links.parts == nil && len(links.items) < maxLeafItems {
+		added = r.setInScratch(links, link, compare)
+	} else {
+		r.releaseScratch()
+		*links, added = links.withOwned(r.principals.entries.owner, link, compare)
+	}
+	r.latest = number
 	if added {
 		r.links++
+	}
+}
+
+// setInScratch moves a short list to the scratch array, unless it is there, and sets a link.
+func (r *relation[V]) setInScratch(links *sortedList[Link[V]], link Link[V], compare func(Link[V]) int) (added bool) {
+	place, found := links.search(compare)
+	r.scratch = append(r.scratch[:0], links.items...)
+	if found {
+		r.scratch[place] = link
+	} else {
+		r.scratch = slices.Insert(r.scratch, place, link)
+	}
+	links.items, r.inScratch = r.scratch, true
+	return !found
+}
+
+// releaseScratch moves the links of the latest principal to an array of their own size.
+func (r *relation[V]) releaseScratch() {
+	if r.inScratch {
+		links := &r.principals.entries.edit(r.latest).value
+		links.items, r.inScratch = slices.Clone(links.items), false
 	}
 }
 

@@ -64,7 +64,7 @@ func (model naiveRelation) check(t *testing.T, r Relation[testValue]) {
 		r.UnsortedOf(p, func(room event.RoomID, v testValue) bool { return collect(p, room, v) })
 		slices.SortFunc(got, roomFirst)
 		expect("UnsortedOf", want)
-		if r.CountOf(p) != len(want) || len(r.Between(p, "nowhere")) != 0 {
+		if r.CountOf(p) != len(want) || len(r.AllOf(p)) != len(want) || len(r.Between(p, "nowhere")) != 0 {
 			t.Fatalf("%s has %d links, want %d, and none with an unknown room", p, r.CountOf(p), len(want))
 		}
 	}
@@ -93,6 +93,7 @@ func (model naiveRelation) check(t *testing.T, r Relation[testValue]) {
 func TestRelationIsLikeAMap(t *testing.T) {
 	for name, size := range map[string]struct{ principals, rooms, devices int }{
 		"mixed": {60, 60, 2}, "large rooms": {20_000, 2, 1}, "many rooms": {2, 20_000, 1}, "many devices": {2, 2, 2000},
+		"bursts of few links": {2, 4, 1}, "bursts that fill a leaf": {2, 28, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(1, 2))
@@ -115,6 +116,9 @@ func TestRelationIsLikeAMap(t *testing.T) {
 					model[key] = testLink{key.principal, key.room, testValue{key.device, step}}
 					r.Set(key.principal, key.room, model[key].testValue)
 					keys = append(keys, key)
+				}
+				if step%37 == 0 && len(model) < 120 {
+					versions[Copy(r)] = maps.Clone(model)
 				}
 				switch step % 4000 { // the original and the copy go on in turns
 				case 0:

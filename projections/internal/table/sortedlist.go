@@ -10,8 +10,13 @@ import (
 //
 // Its methods take a function that compares an item with the wanted one, as cmp.Compare(item, wanted) does.
 type sortedList[T any] struct {
-	items []T              // with parts: those of the first leaf
-	parts *[]sortedList[T] // at least two, and none is empty; nil: the list is a leaf
+	items []T           // with parts: those of the first leaf
+	parts *listParts[T] // nil: the list is a leaf
+}
+
+type listParts[T any] struct {
+	lists []sortedList[T] // at least two, and none is empty
+	owner *owner          // who may change lists in place; nil: nobody
 }
 
 const (
@@ -24,7 +29,7 @@ func joinLists[T any](parts []sortedList[T]) sortedList[T] {
 	if len(parts) == 1 {
 		return parts[0]
 	}
-	return sortedList[T]{parts[0].items, &parts}
+	return sortedList[T]{parts[0].items, &listParts[T]{lists: parts}}
 }
 
 func (l sortedList[T]) isEmpty() bool { return len(l.items) == 0 }
@@ -33,7 +38,7 @@ func (l sortedList[T]) len() (n int) {
 	if l.parts == nil {
 		return len(l.items)
 	}
-	for _, part := range *l.parts {
+	for _, part := range l.parts.lists {
 		n += part.len()
 	}
 	return n
@@ -46,20 +51,25 @@ func (l sortedList[T]) search(compare func(T) int) (place int, found bool) {
 
 // lastPartFrom returns the place of the last part whose first item is accepted, or 0.
 func (l sortedList[T]) lastPartFrom(accept func(T) bool) int {
-	later := (*l.parts)[1:]
+	later := l.parts.lists[1:]
 	return sort.Search(len(later), func(i int) bool { return !accept(later[i].items[0]) })
 }
 
 // with returns the list after an item was added, or has replaced an equal one.
 func (l sortedList[T]) with(item T, compare func(T) int) (changed sortedList[T], added bool) {
-	changed, added = l.withUnsplit(item, compare)
+	return l.withOwned(nil, item, compare)
+}
+
+// withOwned is with for a caller that drops the old list. It reuses the branches that were made for the same owner.
+func (l sortedList[T]) withOwned(by *owner, item T, compare func(T) int) (changed sortedList[T], added bool) {
+	changed, added = l.withUnsplit(by, item, compare)
 	if halves := changed.halvesIfTooLong(); halves != nil {
 		return joinLists(halves), added
 	}
 	return changed, added
 }
 
-func (l sortedList[T]) withUnsplit(item T, compare func(T) int) (changed sortedList[T], added bool) {
+func (l sortedList[T]) withUnsplit(by *owner, item T, compare func(T) int) (changed sortedList[T], added bool) {
 	if l.parts == nil {
 		place, found := l.search(compare)
 		if found {
@@ -68,11 +78,15 @@ func (l sortedList[T]) withUnsplit(item T, compare func(T) int) (changed sortedL
 		return sortedList[T]{items: spliced(l.items, place, 0, item)}, true
 	}
 	place := l.lastPartFrom(func(first T) bool { return compare(first) <= 0 })
-	part, added := (*l.parts)[place].withUnsplit(item, compare)
+	part, added := l.parts.lists[place].withUnsplit(by, item, compare)
 	if halves := part.halvesIfTooLong(); halves != nil {
-		return joinLists(spliced(*l.parts, place, 1, halves...)), added
+		return joinLists(spliced(l.parts.lists, place, 1, halves...)), added
 	}
-	return joinLists(spliced(*l.parts, place, 1, part)), added
+	if by == nil || l.parts.owner != by {
+		l.parts = &listParts[T]{slices.Clone(l.parts.lists), by}
+	}
+	l.parts.lists[place] = part
+	return sortedList[T]{l.parts.lists[0].items, l.parts}, added
 }
 
 func (l sortedList[T]) halvesIfTooLong() []sortedList[T] {
@@ -80,8 +94,8 @@ func (l sortedList[T]) halvesIfTooLong() []sortedList[T] {
 	case len(l.items) > maxLeafItems:
 		front, back := halve(l.items)
 		return []sortedList[T]{{items: front}, {items: back}}
-	case l.parts != nil && len(*l.parts) > maxParts:
-		front, back := halve(*l.parts)
+	case l.parts != nil && len(l.parts.lists) > maxParts:
+		front, back := halve(l.parts.lists)
 		return []sortedList[T]{joinLists(front), joinLists(back)}
 	}
 	return nil
@@ -97,11 +111,11 @@ func (l sortedList[T]) without(compare func(T) int) (changed sortedList[T], remo
 		return sortedList[T]{items: spliced(l.items, place, 1)}, true
 	}
 	place := l.lastPartFrom(func(first T) bool { return compare(first) <= 0 })
-	part, removed := (*l.parts)[place].without(compare)
+	part, removed := l.parts.lists[place].without(compare)
 	if part.isEmpty() {
-		return joinLists(spliced(*l.parts, place, 1)), removed
+		return joinLists(spliced(l.parts.lists, place, 1)), removed
 	}
-	return joinLists(spliced(*l.parts, place, 1, part)), removed
+	return joinLists(spliced(l.parts.lists, place, 1, part)), removed
 }
 
 // equalTo returns all items that are equal to the wanted one. The caller must not change them.
@@ -128,7 +142,7 @@ func (l sortedList[T]) leavesFrom(compare func(T) int, yield func([]T) bool) boo
 		return yield(l.items[place:])
 	}
 	place := l.lastPartFrom(func(first T) bool { return compare(first) < 0 })
-	return (*l.parts)[place].leavesFrom(compare, yield) && leavesOf((*l.parts)[place+1:], yield)
+	return l.parts.lists[place].leavesFrom(compare, yield) && leavesOf(l.parts.lists[place+1:], yield)
 }
 
 // leaves yields the items in order, several at a time, and reports whether yield always returned true.
@@ -136,7 +150,7 @@ func (l sortedList[T]) leaves(yield func([]T) bool) bool {
 	if l.parts == nil {
 		return yield(l.items)
 	}
-	return leavesOf(*l.parts, yield)
+	return leavesOf(l.parts.lists, yield)
 }
 
 func leavesOf[T any](parts []sortedList[T], yield func([]T) bool) bool {

@@ -230,7 +230,8 @@ func (t *keyed[K, V]) set(v *V) {
 func (t *keyed[K, V]) Put(save Saver, v *V) {
 	t.set(v)
 	if save != nil {
-		save.Set(t.key(v), Encode(v, t.code))
+		buffer := BufferOf(save)
+		save.Set(buffer.Key(t.prefix, string(t.id(v))), EncodeIn(buffer, v, t.code))
 	}
 }
 

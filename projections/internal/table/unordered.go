@@ -59,7 +59,8 @@ func (t *unordered[K, V]) Sorted() (rows []*V) {
 func (t *unordered[K, V]) Put(save Saver, v *V) {
 	t.hash.Set(v)
 	if save != nil {
-		save.Set(t.key(v), Encode(v, t.code))
+		buffer := BufferOf(save)
+		save.Set(buffer.Key(t.prefix, string(t.id(v))), EncodeIn(buffer, v, t.code))
 	}
 }
 

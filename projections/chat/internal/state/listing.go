@@ -43,7 +43,7 @@ func (s *State) Listable(user event.Principal) (ids []event.RoomID) {
 // Markers returns the users who have a mark of a room. Those for whom it is Listed are among them, or have a role.
 func (s *State) Markers(room event.RoomID) iter.Seq[event.Principal] {
 	return func(yield func(event.Principal) bool) {
-		s.MarksIn.From(&Mark{Room: room}, func(m *Mark) bool { return m.Room == room && yield(m.User) })
+		s.MarkTable.links.PrincipalsIn(room, yield)
 	}
 }
 

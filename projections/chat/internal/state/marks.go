@@ -5,11 +5,9 @@ import (
 	"iter"
 	"math"
 	"slices"
-	"strconv"
 
 	"parley/internal/rules/received"
 	"parley/log/event"
-	"parley/projections/internal/table"
 )
 
 // Limits of the marks of one user.
@@ -21,7 +19,7 @@ const (
 )
 
 // Mark is what one user has of one room. Its fields are those of event.Marked. Another one needs a MarkChange that sets
-// it, and a place in empty.
+// it, and a place in empty and in markLink.
 //
 //wiregen:method code
 type Mark struct {
@@ -79,23 +77,6 @@ func AdvanceMark(m *Mark, read uint64, skipped []uint64) {
 	SeeMark(m, nil, math.MaxUint64)
 }
 
-func (m *Mark) userHint() uint64 { return table.Hint(string(m.User), skipScheme) }
-func (m *Mark) roomHint() uint64 { return table.Hint(string(m.Room), 0) }
-
-// The followed rooms of a user come after the others, so they are found without those.
-func (m *Mark) parts() []string {
-	return []string{string(m.User), strconv.FormatBool(m.Followed), string(m.Room)}
-}
-
-func marksByUser(a, b *Mark) bool {
-	if a.User == b.User && a.Followed != b.Followed {
-		return b.Followed
-	}
-	return a.User < b.User || a.User == b.User && a.Room < b.Room
-}
-
-func marksByRoom(a, b *Mark) bool { return a.Room < b.Room || a.Room == b.Room && a.User < b.User }
-
 func (s *State) marked(e *event.Envelope, v *event.Marked, save Saver) error {
 	if s.Dir.User(e.By) == nil || s.RoomTable.Get(v.ForRoom) == nil {
 		return contradiction("there is no user %s or no room %s", e.By, v.ForRoom)
@@ -144,24 +125,17 @@ func (s *State) delivered(e *event.Envelope, v *event.Delivered, save Saver) err
 // putMark stores a mark, or drops an empty one, and drops the settings of what it no longer has.
 func (s *State) putMark(save Saver, m *Mark) {
 	s.dropSettingsBeyond(save, m)
-	n, _ := s.MarkCounts.Get(m.User)
-	if old := s.MarksIn.Get(m); old != nil {
-		if n--; old.Followed != m.Followed || m.empty() {
-			s.MarkTable.Drop(save, old)
-			s.MarksIn.Remove(old)
-		}
+	old, exists := s.MarkTable.get(m.User, m.Room)
+	if exists && (old.Followed != m.Followed || m.empty()) {
+		s.MarkTable.drop(save, &old)
 	}
-	if !m.empty() {
-		n++
-		s.userText()(&m.User)
-		s.roomText()(&m.Room)
-		s.MarkTable.Put(save, m)
-		s.MarksIn.Set(m)
+	if m.empty() {
+		return
 	}
-	if s.MarkCounts.Set(m.User, n); n == 0 {
-		s.MarkCounts.Delete(m.User)
-	}
-	if n > MaxMarks { // many at once, because that takes a look at all
+	s.userText()(&m.User)
+	s.roomText()(&m.Room)
+	s.MarkTable.put(save, m)
+	if !exists && s.MarkTable.links.CountOf(m.User) > MaxMarks { // many at once, because that takes a look at all
 		all := slices.DeleteFunc(slices.Collect(s.Marks(m.User)), func(m Mark) bool { return m.Followed })
 		slices.SortStableFunc(all, func(a, b Mark) int { return cmp.Compare(a.At, b.At) })
 		s.dropMarks(save, all[:MaxMarks/100])
@@ -181,26 +155,23 @@ func (s *State) dropOrphans(save Saver, room event.RoomID) {
 		return
 	}
 	var gone []Mark
-	s.MarksIn.From(&Mark{Room: room}, func(m *Mark) bool {
-		if s.RoomTable.Get(m.Room) == nil {
-			gone = append(gone, *m)
+	collect := func(user event.Principal, in event.RoomID, _ markLink) bool {
+		if s.RoomTable.Get(in) == nil {
+			gone = append(gone, Mark{User: user, Room: in})
 		}
-		return room == "" || m.Room == room
-	})
+		return true
+	}
+	if room == "" {
+		s.MarkTable.links.ByRoom(collect)
+	} else {
+		s.MarkTable.links.In(room, func(user event.Principal, l markLink) bool { return collect(user, room, l) })
+	}
 	s.dropMarks(save, gone)
 }
 
 // linkMarks builds what is derived from the marks and their settings, after the rows are loaded.
 func (s *State) linkMarks() {
-	all, user, room := make([]*Mark, 0, s.MarkTable.Len()), s.userText(), s.roomText()
-	s.MarkTable.Scan(func(m *Mark) bool {
-		user(&m.User)
-		n, _ := s.MarkCounts.Get(m.User)
-		s.MarkCounts.Set(m.User, n+1)
-		all = append(all, m)
-		return true
-	})
-	s.MarksIn.Fill(all, func(m *Mark) { room(&m.Room) })
+	s.MarkTable.links.ShareStrings(s.userText(), s.roomText())
 	s.SettingTable.Scan(func(p *PublishedSetting) bool {
 		if p.Room != "" {
 			s.SettingsIn.Set(p)
@@ -211,20 +182,35 @@ func (s *State) linkMarks() {
 
 // Mark returns what a user has of a room. It is empty if there is nothing.
 func (s *State) Mark(user event.Principal, room event.RoomID) Mark {
-	none := Mark{User: user, Room: room}
-	return *cmp.Or(s.MarksIn.Get(&none), &none)
+	m, _ := s.MarkTable.get(user, room)
+	return m
 }
 
 // Marks returns the marks of a user. Until the pool uses format 0.3, some may be of removed rooms.
 func (s *State) Marks(user event.Principal) iter.Seq[Mark] {
 	return func(yield func(Mark) bool) {
-		s.MarkTable.From(&Mark{User: user}, func(m *Mark) bool { return m.User == user && yield(*m) })
+		inKeyOrder(func(visit func(event.Principal, event.RoomID, markLink) bool) bool {
+			more := true
+			s.MarkTable.links.Of(user, func(room event.RoomID, l markLink) bool {
+				more = visit(user, room, l)
+				return more
+			})
+			return more
+		}, yield)
 	}
 }
 
 // Followed returns the rooms of the Marks that a user follows.
 func (s *State) Followed(user event.Principal) iter.Seq[event.RoomID] {
 	return func(yield func(event.RoomID) bool) {
-		s.MarkTable.From(&Mark{User: user, Followed: true}, func(m *Mark) bool { return m.User == user && yield(m.Room) })
+		var rooms []event.RoomID
+		s.MarkTable.links.UnsortedOf(user, func(room event.RoomID, l markLink) bool {
+			if l.followed {
+				rooms = append(rooms, room)
+			}
+			return true
+		})
+		slices.Sort(rooms)
+		slices.Values(rooms)(yield)
 	}
 }

@@ -18,15 +18,14 @@ func settingsByRoom(a, b *PublishedSetting) bool {
 }
 
 // SettingsOf returns the settings of a category that are linked to a mark.
-func (s *State) SettingsOf(m *Mark, category string) (all []*PublishedSetting) {
-	s.SettingsIn.From(&PublishedSetting{Room: m.Room, User: m.User, Setting: event.Setting{Category: category}}, func(p *PublishedSetting) bool {
-		more := p.Room == m.Room && p.User == m.User && p.Category == category
-		if more {
-			all = append(all, p)
-		}
-		return more
+func (s *State) SettingsOf(m *Mark, category string) []*PublishedSetting {
+	if s.SettingsIn.Len() == 0 {
+		return nil
+	}
+	first := &PublishedSetting{Room: m.Room, User: m.User, Setting: event.Setting{Category: category}}
+	return table.While(s.SettingsIn.From, first, func(p *PublishedSetting) bool {
+		return p.Room == first.Room && p.User == first.User && p.Category == category
 	})
-	return all
 }
 
 // Link sets the room of a setting that is a mark and can be read, and returns its content.

@@ -40,8 +40,7 @@ func (s *State) setPosition(save Saver, old Mark, position received.Position) {
 	m := old
 	m.Position, m.At = position, cmp.Or(m.At, s.Head.at)
 	if !old.empty() { // a post moves thousands of positions, and nothing else depends on them
-		s.MarkTable.Put(save, &m)
-		s.MarksIn.Set(&m)
+		s.MarkTable.put(save, &m)
 	} else if s.Dir.User(m.User) != nil {
 		s.putMark(save, &m)
 	}
@@ -99,9 +98,9 @@ func (s *State) migratePositions(save Saver) {
 		return
 	}
 	var marks []Mark
-	s.MarkTable.Scan(func(m *Mark) bool {
+	inKeyOrder(s.MarkTable.links.ByPrincipal, func(m Mark) bool {
 		if len(m.Deliveries) > 0 {
-			marks = append(marks, *m)
+			marks = append(marks, m)
 		}
 		return true
 	})

@@ -163,7 +163,7 @@ func (s *State) roomRemoved(e *event.Envelope, save Saver) error {
 		return contradiction("there is no room %s", e.Room)
 	}
 	for x := range s.SessionsIn(e.Room) {
-		return contradiction("%s is still in room %s", x.User, e.Room)
+		return contradiction("%s is still in room %s", x.User, x.Room)
 	}
 	var none []event.Access
 	for a := range s.Access(e.Room) {

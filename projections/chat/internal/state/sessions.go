@@ -57,23 +57,28 @@ type Participant struct {
 }
 
 func (s *State) joined(e *event.Envelope, v *event.Joined, save Saver) error {
-	t := s.Tallies.Get(e.Room)
-	if (t == nil || t.Participants <= 0) && s.RoomTable.Get(e.Room) == nil { // an occupied room cannot be removed
-		return contradiction("there is no room %s", e.Room)
+	room := e.Room
+	if t := s.Tallies.Get(room); t == nil || t.Participants <= 0 { // an occupied room cannot be removed
+		r := s.RoomTable.Get(room)
+		if r == nil {
+			return contradiction("there is no room %s", room)
+		}
+		room = r.ID // the tables keep the string of the first session
 	}
 	switch {
 	case !s.Participates(e.Room, e.By):
-		s.countParticipant(save, e.Room, +1)
+		s.countParticipant(save, room, +1)
 	case s.Joined(e.Room, e.By, v.Endpoint, e.Node):
 		return contradiction("%s has already joined room %s on this endpoint", e.By, e.Room)
 	}
 	user, client := s.sharedClient(e.By, sessionClient{v.Endpoint, e.Node, v.Incarnation})
 	link := sessionLink{client, e.Offset}
-	s.SessionIndex.Set(user, e.Room, link)
+	s.SessionIndex.Set(user, room, link)
 	s.sessionsOn.add(client.node, +1)
 	if save != nil {
 		row := link.session(e.Room, user)
-		save.Set(row.key(), table.Encode(&row, (*Session).code))
+		buffer := table.BufferOf(save)
+		save.Set(row.keyIn(buffer), table.Value(buffer, row.code))
 	}
 	return nil
 }
@@ -162,7 +167,7 @@ func (s *State) closeSession(save Saver, x Session) {
 func (s *State) dropSession(save Saver, x Session) {
 	s.SessionIndex.Remove(x.User, x.Room, sessionLink{sessionClient: new(x.client())})
 	if save != nil {
-		save.Delete(x.key())
+		save.Delete(x.keyIn(table.BufferOf(save)))
 	}
 }
 
@@ -226,6 +231,16 @@ func (s *State) SessionsOf(user event.Principal) iter.Seq[Session] {
 			return s.hasEnded(l) || yield(l.session(room, user))
 		})
 	}
+}
+
+// HasSession reports whether a user is in some room on an accepted endpoint. It is much faster than SessionsOf.
+func (s *State) HasSession(user event.Principal, accept func(event.Endpoint) bool) bool {
+	for _, link := range s.SessionIndex.AllOf(user) {
+		if !s.hasEnded(link.Value) && accept(link.Value.endpoint) {
+			return true
+		}
+	}
+	return false
 }
 
 // SessionsOn returns the sessions that a node serves, by room. It passes those of all nodes: an index by node would be

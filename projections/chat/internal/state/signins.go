@@ -3,14 +3,12 @@ package state
 import (
 	"fmt"
 	"iter"
-	"slices"
 	"strings"
 
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/refusal"
-	"parley/projections/internal/table"
 )
 
 // Limits of the sign-ins of one user.
@@ -94,17 +92,6 @@ func (x *SignedIn) code(c *wire.Coder) {
 	wire.Int(c, 26, &x.Renewal.Confirmed)
 }
 
-func (x *SignedIn) hint() uint64 { return table.Hint(string(x.User), skipScheme) }
-
-func (x *SignedIn) parts() []string { return []string{string(x.User), string(x.SignIn)} }
-
-func signInsByUser(a, b *SignedIn) bool {
-	if a.User != b.User {
-		return a.User < b.User
-	}
-	return a.SignIn < b.SignIn
-}
-
 // SignInIDOf returns the id of a sign-in for a random number.
 func SignInIDOf(random uint64) event.SignInID { return event.SignInID(fmt.Sprintf("%016x", random)) }
 
@@ -175,7 +162,7 @@ func (s *State) foldSignIn(e *event.Envelope, save Saver) error {
 }
 
 func (s *State) dropSignIns(save Saver, user event.Principal, which func(*SignedIn) bool) {
-	for _, x := range slices.Collect(s.SignIns(user)) {
+	for x := range s.SignIns(user) {
 		if which(&x) {
 			s.signIns.Drop(save, &x)
 		}
@@ -185,25 +172,29 @@ func (s *State) dropSignIns(save Saver, user event.Principal, which func(*Signed
 // dropConnections ends the SIP sign-ins of a node.
 func (s *State) dropConnections(save Saver, node event.NodeID) {
 	var gone []*SignedIn
-	s.signIns.Scan(func(x *SignedIn) bool {
-		if x.Door == event.DoorSIP && x.Node == node {
-			gone = append(gone, x)
+	for x := range s.SignInsAt(event.DoorSIP) {
+		if x.Node == node {
+			gone = append(gone, new(x))
 		}
-		return true
-	})
+	}
 	for _, x := range gone {
 		s.signIns.Drop(save, x)
 	}
 }
 
+// FindSignIn returns a new copy of a sign-in, or nil.
 func (s *State) FindSignIn(user event.Principal, id event.SignInID) *SignedIn {
-	return s.signIns.Get(&SignedIn{User: user, SignedIn: event.SignedIn{SignIn: id}})
+	if x, found := s.SignIn(user, id); found {
+		return new(x)
+	}
+	return nil
 }
 
 // SignIn returns a sign-in that has not ended. It may have expired.
 func (s *State) SignIn(user event.Principal, id event.SignInID) (SignedIn, bool) {
-	if x := s.FindSignIn(user, id); x != nil {
-		return *x, true
+	user, list := s.signIns.of(user)
+	if place, found := searchSignIn(list, id); found {
+		return list[place].unpack(user), true
 	}
 	return SignedIn{}, false
 }
@@ -211,13 +202,23 @@ func (s *State) SignIn(user event.Principal, id event.SignInID) (SignedIn, bool)
 // SignIns returns the sign-ins of a user that have not ended, by id. Some may have expired.
 func (s *State) SignIns(user event.Principal) iter.Seq[SignedIn] {
 	return func(yield func(SignedIn) bool) {
-		s.signIns.From(&SignedIn{User: user}, func(x *SignedIn) bool { return x.User == user && yield(*x) })
+		stored, list := s.signIns.of(user)
+		for _, p := range list {
+			if !yield(p.unpack(stored)) {
+				return
+			}
+		}
 	}
 }
 
-// AllSignIns returns the sign-ins of all users, by user.
-func (s *State) AllSignIns() iter.Seq[SignedIn] {
-	return func(yield func(SignedIn) bool) { s.signIns.Scan(func(x *SignedIn) bool { return yield(*x) }) }
+// SignInsAt returns the sign-ins of one type of client, by user.
+func (s *State) SignInsAt(door event.Door) iter.Seq[SignedIn] {
+	return func(yield func(SignedIn) bool) {
+		s.signIns.scanPacked(func(user event.Principal, p packedSignIn) bool {
+			_, its := p.idAndDoor()
+			return its != door || yield(p.unpack(user))
+		})
+	}
 }
 
 func (s *State) foldPasswordLink(e *event.Envelope, v *event.PasswordLinkIssued, save Saver) error {

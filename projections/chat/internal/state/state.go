@@ -36,12 +36,12 @@ type State struct {
 	Grants        grantTable
 	SessionIndex  table.Relation[sessionLink] // with the remains
 	SettingTable  table.Tupled[PublishedSetting]
-	MarkTable     table.Tupled[Mark]
-	signIns       table.Tupled[SignedIn]
+	MarkTable     markTable
+	signIns       signInTable
 	endings       table.Keyed[event.Principal, ending]
 	Bindings      table.Keyed[event.Principal, Binding]
 	claimNotes    table.Keyed[event.Principal, claimNote]
-	personMarks   table.Keyed[event.Principal, personMark]
+	personMarks   table.Unordered[event.Principal, personMark]
 	NodeTable     table.Keyed[event.NodeID, Node]
 	nodeSettings  table.Keyed[event.NodeID, nodeSettings]
 	FeedTable     feeds.Feeds
@@ -75,9 +75,7 @@ type State struct {
 	lastClient    *sessionClient                   // the newest, because a client mostly joins many rooms at once
 	loadedClients map[sessionClient]*sessionClient // only during Load
 	sessionsOn    sessionCounts
-	Remains       []remains         // never changed in place
-	MarksIn       table.Index[Mark] // by room
-	MarkCounts    table.Map[event.Principal, int]
+	Remains       []remains                     // never changed in place
 	SettingsIn    table.Index[PublishedSetting] // those of marks, by room
 	Sides         *sideIndex
 	crossingEnds  event.Time // the first end of a crossing; 0: there is none
@@ -148,13 +146,13 @@ func NewState() *State {
 
 		nodeSettings: table.NewKeyed(rowNodeSettings, 0, (*nodeSettings).key, (*nodeSettings).code),
 
-		MarkTable: table.NewTupled(rowMark, (*Mark).userHint, marksByUser, (*Mark).parts, (*Mark).code),
-		signIns:   table.NewTupled(RowSignIn, (*SignedIn).hint, signInsByUser, (*SignedIn).parts, (*SignedIn).code),
+		MarkTable: markTable{table.NewRelation[markLink](nil)},
+		signIns:   signInTable{table.NewSortedDict[[]packedSignIn]()},
 		endings:   table.NewKeyed(RowEnding, skipScheme, func(e *ending) event.Principal { return e.user }, (*ending).code),
 		Bindings:  table.NewKeyed(rowBinding, skipScheme, func(b *Binding) event.Principal { return b.User }, (*Binding).code),
 
 		claimNotes:  table.NewKeyed(rowClaimNote, skipScheme, (*claimNote).key, (*claimNote).code),
-		personMarks: table.NewKeyed(rowPersonMark, skipScheme, (*personMark).key, (*personMark).code),
+		personMarks: table.NewUnordered(rowPersonMark, (*personMark).key, (*personMark).code),
 
 		Personal: personal.New(rowPreferences, rowContacts),
 		Profiles: personal.NewProfiles(rowProfile, rowProfileClearing),
@@ -184,8 +182,6 @@ func NewState() *State {
 
 		RoomNames:     table.NewMap[string, event.RoomID](),
 		CategoryNames: table.NewMap[string, event.CategoryID](),
-		MarksIn:       table.NewIndex((*Mark).roomHint, marksByRoom),
-		MarkCounts:    table.NewMap[event.Principal, int](),
 		SettingsIn:    table.NewIndex((*PublishedSetting).roomHint, settingsByRoom),
 
 		BindingsBySubject: table.NewIndex((*Binding).subjectHint, bindingsBySubject),
@@ -229,10 +225,8 @@ func (s *State) CopyTo(c *State) {
 	c.SessionIndex = table.Copy(s.SessionIndex)
 	c.SettingTable = table.Copy(s.SettingTable)
 	c.SettingsIn = table.Copy(s.SettingsIn)
-	c.MarkTable = table.Copy(s.MarkTable)
-	c.MarksIn = table.Copy(s.MarksIn)
-	c.MarkCounts = table.Copy(s.MarkCounts)
-	c.signIns = table.Copy(s.signIns)
+	c.MarkTable.links = table.Copy(s.MarkTable.links)
+	c.signIns.lists = table.Copy(s.signIns.lists)
 	c.endings = table.Copy(s.endings)
 	c.Bindings = table.Copy(s.Bindings)
 	c.claimNotes = table.Copy(s.claimNotes)

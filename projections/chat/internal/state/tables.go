@@ -241,7 +241,8 @@ func headKey(*head) []byte { return []byte{RowHead} }
 
 func (t *headTable) save(save Saver) {
 	if save != nil {
-		save.Set(headKey(nil), table.Encode(&t.Head, (*head).code))
+		buffer := table.BufferOf(save)
+		save.Set(buffer.Key(RowHead), table.Value(buffer, t.Head.code))
 	}
 }
 

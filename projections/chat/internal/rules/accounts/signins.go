@@ -219,10 +219,11 @@ func (d Decider) CloseSignIns(c *CloseSignIns) (out rules.Decision, err error) {
 	if len(c.SignIns) > MaxClosed {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeTooLarge, "cannot end %d sign-ins in one command; the maximum is %d", len(c.SignIns), MaxClosed)
 	}
-	ended := map[*state.SignedIn]bool{}
+	ended := map[[2]string]bool{}
 	for _, o := range c.SignIns {
-		if x := d.State.FindSignIn(o.User, event.SignInID(o.ID)); x != nil && x.Door == event.DoorSIP && !ended[x] {
-			ended[x] = true
+		key := [2]string{string(o.User), o.ID}
+		if x := d.State.FindSignIn(o.User, event.SignInID(o.ID)); x != nil && x.Door == event.DoorSIP && !ended[key] {
+			ended[key] = true
 			e := d.Draft("", &event.SignedOut{User: x.User, SignIn: x.SignIn, Reason: event.SignOutClosed})
 			e.By = x.User
 			out.Events = append(out.Events, e)

@@ -135,7 +135,7 @@ func (d Decider) MarkAllRead(c *MarkAllRead) (out rules.Decision, err error) {
 }
 
 func (d Decider) mayFollow() error {
-	if n := rules.Count(d.State.Followed(d.By)); n >= state.MaxFollowed {
+	if n := d.State.MarkTable.CountFollowed(d.By); n >= state.MaxFollowed {
 		return refusal.Refuse(refusal.CodeTooLarge, "%s follows %d rooms, which is the maximum: stop following one", d.By.Address(), n)
 	}
 	return nil

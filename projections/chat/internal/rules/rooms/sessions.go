@@ -76,6 +76,9 @@ func (d Decider) Join(c *Join) (rules.Decision, error) {
 		if d.State.Joined(id, d.By, d.Endpoint, d.Node) {
 			continue
 		}
+		if out.Events == nil {
+			out.Events = make([]event.Draft, 0, len(c.Rooms))
+		}
 		out.Events = append(out.Events, d.Draft(id, &event.Joined{Endpoint: d.Endpoint, Incarnation: d.Incarnation}))
 	}
 	return out, nil
