@@ -74,6 +74,17 @@ func (rs *resource[V, J, C, P]) getAll(w http.ResponseWriter, r *http.Request) e
 		return err
 	}
 	v = v.OfList()
+	if rs.MatchIDs != nil {
+		ids, err := rs.pageOfIDs(w, r, v.State)
+		if err != nil {
+			return err
+		}
+		out := make([]J, len(ids))
+		for i, id := range ids {
+			out[i] = rs.Show(v, rs.ByID(v.State, id))
+		}
+		return answer.JSON(w, http.StatusOK, out)
+	}
 	all, err := rs.matching(r, v.State)
 	if err != nil {
 		return err
@@ -100,6 +111,29 @@ func (rs *resource[V, J, C, P]) getAll(w http.ResponseWriter, r *http.Request) e
 		out = append(out, rs.Show(v, *all[p.at]))
 	}
 	return answer.JSON(w, http.StatusOK, out)
+}
+
+// pageOfIDs returns the ids on the page that a request selects. The values of a repeated parameter add up.
+func (rs *resource[V, J, C, P]) pageOfIDs(w http.ResponseWriter, r *http.Request, s *chat.State) ([]string, error) {
+	queries, err := core.Alternatives(r.URL.Query())
+	if err != nil {
+		return nil, err
+	}
+	var ids []string
+	for _, q := range queries {
+		found, err := rs.MatchIDs(s, q)
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, found...)
+		slices.Sort(ids)
+		ids = slices.Compact(ids)
+	}
+	from, to, err := core.PageOf(w, r, len(ids))
+	if err != nil {
+		return nil, err
+	}
+	return ids[from:to], nil
 }
 
 // matching returns the objects that a request selects. The values of a repeated parameter add up.
@@ -129,9 +163,6 @@ func (rs *resource[V, J, C, P]) matching(r *http.Request, s *chat.State) (all []
 
 // matchingOne is matching for a query without repeated parameters.
 func (rs *resource[V, J, C, P]) matchingOne(r *http.Request, s *chat.State, q url.Values) ([]*V, error) {
-	if rs.Match != nil {
-		return rs.Match(s, q)
-	}
 	list, err := rs.list(r, s, q)
 	all := make([]*V, len(list))
 	for i := range list {

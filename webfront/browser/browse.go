@@ -153,12 +153,12 @@ func (c *call) visibleMembers(st *chat.State, r *chat.Room) (members []roomMembe
 	own, typed := st.Rights(r.ID, c.ticket.User), c.typedName()
 	users, everybody := memberCandidates(st, r)
 	members = []roomMember{}
-	for _, u := range users {
-		if !typed.Empty() && typed.RankPerson(u.Info.DisplayName, u.URI.Address()) == namematch.None {
+	for user, name := range users {
+		if !typed.Empty() && typed.RankPerson(name, user.Address()) == namematch.None {
 			continue
 		}
-		if rights := st.Rights(r.ID, u.URI); rights.Manager || rights.Join && (own.Join || own.Manager) {
-			p := view.PersonOf(st, u.URI)
+		if rights := st.Rights(r.ID, user); rights.Manager || rights.Join && (own.Join || own.Manager) {
+			p := view.PersonOf(st, user)
 			key := strconv.FormatBool(!rights.Manager) + event.FoldName(p.Name) + "\x00" + p.Address
 			members = append(members, roomMember{p, rights.Manager, rights.Presenter, key})
 		}

@@ -13,20 +13,21 @@ import (
 
 // memberCandidates returns the users who have a role in a room, also through groups, or have joined it. Some may lack
 // the right to enter. everybody says that a whole domain has a role too; its users are not returned for that.
-func memberCandidates(st *chat.State, r *chat.Room) (users map[event.Principal]*chat.User, everybody bool) {
-	users = map[event.Principal]*chat.User{}
+// The values are display names.
+func memberCandidates(st *chat.State, r *chat.Room) (users map[event.Principal]string, everybody bool) {
+	users = map[event.Principal]string{}
 	for a := range st.Access(r.ID) {
 		if _, domain := a.Principal.Domain(); domain || a.Principal == chat.Everyone {
 			everybody = true
 			continue
 		}
 		for u := range st.Directory().UsersIn(a.Principal) {
-			users[u.URI] = u
+			users[u.URI] = u.Info.DisplayName
 		}
 	}
 	for p := range st.Markers(r.ID) {
-		if u := st.Directory().User(p); u != nil && users[p] == nil && st.Listed(r, p) {
-			users[p] = u
+		if u := st.Directory().User(p); u != nil && users[p] == "" && st.Listed(r, p) {
+			users[p] = u.Info.DisplayName
 		}
 	}
 	return users, everybody

@@ -106,8 +106,12 @@ type Resource[V, J, C any, P Changer[C]] struct {
 	Drop                        func(o V, q url.Values) (chat.Command, error)
 	Made                        func(s *chat.State, c *C, out chat.Result) string // id of the new object
 	Altered                     func(chat.Command) string                         // id of the object after a command of Alter; nil: ID finds it
-	Match                       func(s *chat.State, q url.Values) ([]*V, error)   // is List in any order, without copies; nil: List is used
 	Place                       func(s *chat.State, o *V) string                  // returns what Order would, at less cost than Show; nil: the lists are short
+
+	// MatchIDs is List in any order, for long lists that are ordered by ID. ByID then reads only the objects of one
+	// page. If they are nil, List is used.
+	MatchIDs func(s *chat.State, q url.Values) ([]string, error)
+	ByID     func(s *chat.State, id string) V
 
 	// FindAs and ListAs are Find and List for an administrator from whom an information barrier may hide objects. They
 	// are nil if barriers hide no objects of this type.

@@ -90,9 +90,9 @@ func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 		},
 		Find:     findUser,
 		List:     listUsers,
-		Match:    matchUsers,
+		MatchIDs: matchUsers,
+		ByID:     userByID,
 		Order:    func(u User) string { return string(u.User) },
-		Place:    func(_ *chat.State, u *chat.User) string { return string(u.URI) },
 		ID:       func(u chat.User) string { return string(u.URI) },
 		Name:     func(u chat.User) string { return string(u.URI) },
 		Revision: func(u chat.User) event.Offset { return u.Revision },
@@ -201,14 +201,19 @@ func findUser(s *chat.State, identity string) (chat.User, error) {
 
 func listUsers(_ context.Context, s *chat.State, q url.Values) (out []chat.User, err error) {
 	all, err := matchUsers(s, q)
-	for _, u := range all {
-		out = append(out, *u)
+	for _, id := range all {
+		out = append(out, userByID(s, id))
 	}
 	slices.SortFunc(out, func(a, b chat.User) int { return cmp.Compare(a.URI, b.URI) })
 	return out, err
 }
 
-func matchUsers(s *chat.State, q url.Values) (out []*chat.User, err error) {
+func userByID(s *chat.State, id string) chat.User {
+	u, _ := s.User(event.Principal(id))
+	return u
+}
+
+func matchUsers(s *chat.State, q url.Values) (out []string, err error) {
 	in := event.Everyone
 	if v := q.Get("member_of"); v != "" {
 		if in, err = Principal(s, v); err != nil {
@@ -221,7 +226,7 @@ func matchUsers(s *chat.State, q url.Values) (out []*chat.User, err error) {
 		if (filter == "" || HasWords(filter, string(u.URI)+"\n"+u.Info.DisplayName)) &&
 			(!byPolicy || slices.Contains([]event.Scope{named, "user:" + named}, s.Policies().Granted(u.URI))) &&
 			(enabled == "" || (enabled == "true") == s.Enabled(u.URI)) {
-			out = append(out, u)
+			out = append(out, string(u.URI))
 		}
 	}
 	return out, nil

@@ -47,13 +47,12 @@ func (x *Index) At(st *chat.State) Names {
 func updated(old []entry, since event.Offset, st *chat.State) []entry {
 	var changed []entry
 	outdated := map[event.Principal]bool{}
-	for u := range st.Directory().UsersIn(chat.Everyone) {
-		if u.Revision <= since {
-			continue
+	for _, user := range changedAccounts(st, since) {
+		if u := st.Directory().User(user); u != nil {
+			changed = append(changed, entry{u.URI, namematch.FoldPerson(u.Info.DisplayName, u.URI.Address())})
 		}
-		changed = append(changed, entry{u.URI, namematch.FoldPerson(u.Info.DisplayName, u.URI.Address())})
 		if len(old) > 0 {
-			outdated[u.URI] = true
+			outdated[user] = true
 		}
 	}
 	slices.SortFunc(changed, byName)
@@ -72,6 +71,22 @@ func updated(old []entry, since event.Offset, st *chat.State) []entry {
 		merged = slices.DeleteFunc(merged, func(e entry) bool { return st.Directory().User(e.user) == nil })
 	}
 	return merged
+}
+
+// changedAccounts returns the accounts that have changed after an event, and perhaps some that were removed.
+func changedAccounts(st *chat.State, since event.Offset) []event.Principal {
+	changed, known := st.AccountsChangedAfter(since)
+	if known && since > 0 {
+		slices.Sort(changed)
+		return slices.Compact(changed)
+	}
+	changed = nil
+	for u := range st.Directory().UsersIn(chat.Everyone) {
+		if u.Revision > since {
+			changed = append(changed, u.URI)
+		}
+	}
+	return changed
 }
 
 // Matching yields the accounts that match a query, the best matches first, and those of one rank by name.

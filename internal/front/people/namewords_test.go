@@ -3,6 +3,7 @@ package people
 import (
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"testing"
 
@@ -16,6 +17,7 @@ func TestNameWordsReadOnlyChangedAccounts(t *testing.T) {
 	word := func() string { return fmt.Sprint("w", random.IntN(20)) }
 	account := func() event.Principal { return event.UserPrincipal(fmt.Sprintf("u%d@contoso.test", random.IntN(300))) }
 	var eager, seldom NameWords
+	var index Index
 	for step := range changes {
 		user, other, info := account(), account(), event.UserInfo{DisplayName: word()}
 		e := event.Envelope{Offset: st.Offset() + 1, At: st.At() + 1}
@@ -37,6 +39,9 @@ func TestNameWordsReadOnlyChangedAccounts(t *testing.T) {
 		wantSameAsScan(t, &eager, st, word())
 		if step%100 == 0 {
 			wantSameAsScan(t, &seldom, st, word())
+			if !reflect.DeepEqual(index.At(st), new(Index).At(st)) {
+				t.Fatalf("at event %d, an updated index differs from a new one", st.Offset())
+			}
 		}
 	}
 	if eager.visited > 2*changes {

@@ -64,15 +64,6 @@ type Number uint32
 // Number returns the number of the account. Only accounts of a Directory have one, planned accounts do not.
 func (u *User) Number() Number { return u.number }
 
-// shareStrings saves the objects of texts that mostly repeat a part of the address.
-func (u *User) shareStrings() {
-	for _, text := range []*string{&u.Info.Email, &u.Secret.Realm} {
-		if before, repeats := strings.CutSuffix(string(u.URI), *text); repeats && *text != "" {
-			*text = string(u.URI[len(before):])
-		}
-	}
-}
-
 // Everyone is the number of event.Everyone.
 const Everyone Ref = 0
 
@@ -117,7 +108,7 @@ func memberLess(a, b member) bool {
 
 // Directory is the state of accounts, groups and units. Use New to make one.
 type Directory struct {
-	users  table.Keyed[event.Principal, User]
+	users  accountTable
 	groups table.Keyed[event.GroupID, Group]
 	units  table.Keyed[event.UnitID, Unit]
 	prefix byte // of the rows of members
@@ -125,7 +116,8 @@ type Directory struct {
 	// Derived; neither saved nor hashed.
 	members    table.Tree[member]
 	mailboxes  table.Tree[mailbox]
-	refs       table.Map[event.Principal, Ref]
+	refs       table.Dict[Ref]
+	sids       table.Tree[sidHolder]
 	nodes      nodes
 	numbered   Number                             // number of the next account
 	nested     []uint64                           // bit set of the nodes that are inside other nodes; never changed in place
@@ -139,13 +131,14 @@ type Directory struct {
 // New returns an empty directory. The arguments are the row prefixes of its four tables.
 func New(users, groups, units, members byte) *Directory {
 	d := &Directory{
-		users:      table.NewHashed(users, len("sip:"), func(u *User) event.Principal { return u.URI }, (*User).code),
+		users:      accountTable{table.NewSortedDict[account](), users},
 		groups:     table.NewKeyed(groups, 0, func(g *Group) event.GroupID { return g.ID }, (*Group).code),
 		units:      table.NewKeyed(units, 0, func(u *Unit) event.UnitID { return u.ID }, (*Unit).code),
 		prefix:     members,
 		members:    table.NewTree(memberLess),
 		mailboxes:  table.NewTree(mailboxLess),
-		refs:       table.NewMap[event.Principal, Ref](),
+		refs:       table.NewDict[Ref](),
+		sids:       table.NewTree(sidHolderLess),
 		groupNames: table.NewMap[string, event.GroupID](),
 		unitNames:  table.NewMap[string, event.UnitID](),
 		entryNames: table.NewMap[string, event.Principal](),
@@ -159,11 +152,12 @@ func New(users, groups, units, members byte) *Directory {
 func (d *Directory) Copy() *Directory {
 	c := *d
 	c.nodes = d.nodes.copy()
-	c.users = table.Copy(d.users)
+	c.users.packed = table.Copy(d.users.packed)
 	c.groups = table.Copy(d.groups)
 	c.units = table.Copy(d.units)
 	c.members = table.Copy(d.members)
 	c.mailboxes = table.Copy(d.mailboxes)
+	c.sids = table.Copy(d.sids)
 	c.refs = table.Copy(d.refs)
 	c.addresses = d.addresses.Copy()
 	c.groupNames = table.Copy(d.groupNames)
@@ -172,11 +166,16 @@ func (d *Directory) Copy() *Directory {
 	return &c
 }
 
-// User returns an account, or nil. The caller must not change it.
-func (d *Directory) User(p event.Principal) *User { return d.users.Get(p) }
+// User returns an account, or nil. The caller must not change it. Each call returns another pointer, which
+// costs an allocation only if the caller keeps it.
+func (d *Directory) User(p event.Principal) *User { return d.users.read(p, new(User)) }
 
 // Users returns all accounts, by URI.
-func (d *Directory) Users() iter.Seq[User] { return d.users.All() }
+func (d *Directory) Users() iter.Seq[User] {
+	return func(yield func(User) bool) {
+		d.users.packed.Scan(func(uri string, a *account) bool { return yield(*a.unpack(uri, new(User))) })
+	}
+}
 
 // Addresses returns the accounts by the names that mention them. The caller must not change it.
 func (d *Directory) Addresses() addresses.Book { return d.addresses }
@@ -195,11 +194,17 @@ func (d *Directory) Units() iter.Seq[Unit] { return d.units.All() }
 
 // Counts returns how many accounts, groups and units there are.
 func (d *Directory) Counts() (users, groups, units int) {
-	return d.users.Len(), d.groups.Len(), d.units.Len()
+	return d.users.packed.Len(), d.groups.Len(), d.units.Len()
 }
 
 // Exists reports whether a principal exists. Domains and everyone always do.
-func (d *Directory) Exists(p event.Principal) bool { return Known(d, p) }
+func (d *Directory) Exists(p event.Principal) bool {
+	if IsCollective(p) {
+		return Known(d, p)
+	}
+	_, a := d.users.packed.Find(string(p))
+	return a != nil
+}
 
 // Lookup finds accounts, groups and units: in a Directory or in a plan.
 type Lookup interface {
@@ -225,7 +230,7 @@ func Known(l Lookup, p event.Principal) bool {
 // Members returns the direct members of a group, or the accounts and groups directly in a unit, by principal.
 func (d *Directory) Members(p event.Principal) iter.Seq[event.Principal] {
 	return func(yield func(event.Principal) bool) {
-		if r, ok := d.refs.Get(p); ok {
+		if r, ok := d.Find(p); ok {
 			d.membersOf(r, yield)
 		}
 	}
@@ -248,7 +253,7 @@ func (d *Directory) MemberOf(p event.Principal) []event.Principal {
 }
 
 func (d *Directory) node(p event.Principal) *node {
-	if r, ok := d.refs.Get(p); ok {
+	if r, ok := d.Find(p); ok {
 		return d.nodes.get(r)
 	}
 	return nil
@@ -282,12 +287,12 @@ func Domain(p event.Principal) string {
 // Intern returns the number of a group, unit or domain, and assigns one if necessary. Only the owner of d may call it;
 // others use Find.
 func (d *Directory) Intern(p event.Principal) Ref {
-	if r, ok := d.refs.Get(p); ok {
+	if r, ok := d.Find(p); ok {
 		return r
 	}
 	r := d.nodes.size
 	p = event.Principal(strings.Clone(string(p)))
-	d.refs.Set(p, r)
+	d.refs.Set(string(p), r)
 	d.nodes.set(r, &node{principal: p, above: []Ref{r}})
 	return r
 }
@@ -314,20 +319,20 @@ func (d *Directory) Reach(u *User, buf []Ref) []Ref {
 // ReachOf is Reach for any principal. The result includes its own number if it has one. For an account that does not
 // exist it has only the domain.
 func (d *Directory) ReachOf(p event.Principal, buf []Ref) []Ref {
-	if u := d.users.Get(p); u != nil {
+	if u := d.User(p); u != nil {
 		return d.Reach(u, buf)
 	}
 	buf = append(buf, Everyone)
-	if r, ok := d.refs.Get(p); ok {
+	if r, ok := d.Find(p); ok {
 		buf = d.appendAbove(buf, r)
 	}
 	if id, ok := p.Group(); ok {
 		if g := d.groups.Get(id); g != nil && g.Info.Unit != "" {
-			unit, _ := d.refs.Get(event.UnitPrincipal(g.Info.Unit))
+			unit, _ := d.Find(event.UnitPrincipal(g.Info.Unit))
 			buf = d.appendAbove(buf, unit)
 		}
 	} else if domain := Domain(p); domain != "" {
-		if r, ok := d.refs.Get(event.DomainPrincipal(domain)); ok {
+		if r, ok := d.Find(event.DomainPrincipal(domain)); ok {
 			buf = append(buf, r)
 		}
 	}
@@ -356,7 +361,7 @@ func (d *Directory) Contains(p, who event.Principal) bool {
 	case p == event.DomainPrincipal(Domain(who)):
 		return true
 	}
-	r, ok := d.refs.Get(p)
+	r, ok := d.Find(p)
 	return ok && slices.Contains(d.ReachOf(who, nil), r)
 }
 
@@ -364,34 +369,41 @@ func (d *Directory) Contains(p, who event.Principal) bool {
 // accounts.
 func (d *Directory) UsersIn(p event.Principal) iter.Seq[*User] {
 	return func(yield func(*User) bool) {
-		if domain, ok := p.Domain(); ok || p == event.Everyone {
-			d.users.Scan(func(u *User) bool { return ok && Domain(u.URI) != domain || yield(u) })
-			return
+		d.accountsIn(p, func(uri string, a *account) bool { return yield(a.unpack(uri, new(User))) })
+	}
+}
+
+// accountsIn keeps UsersIn short enough to be inlined, so that the unpacked accounts can be on the stack.
+func (d *Directory) accountsIn(p event.Principal, yield func(string, *account) bool) {
+	if domain, ok := p.Domain(); ok || p == event.Everyone {
+		d.users.packed.Scan(func(uri string, a *account) bool {
+			return ok && Domain(event.Principal(uri)) != domain || yield(uri, a)
+		})
+		return
+	}
+	r, ok := d.Find(p)
+	if !ok {
+		if uri, a := d.users.packed.Find(string(p)); a != nil {
+			yield(uri, a)
 		}
-		r, ok := d.refs.Get(p)
-		if !ok {
-			if u := d.users.Get(p); u != nil {
-				yield(u)
+		return
+	}
+	below := d.below(r)
+	seen := map[event.Principal]bool{}
+	for _, b := range below {
+		more := true
+		d.membersOf(b, func(who event.Principal) bool {
+			if IsGroup(who) || len(below) > 1 && seen[who] {
+				return true
 			}
+			if len(below) > 1 {
+				seen[who] = true
+			}
+			more = yield(d.users.packed.Find(string(who)))
+			return more
+		})
+		if !more {
 			return
-		}
-		below := d.below(r)
-		seen := map[event.Principal]bool{}
-		for _, b := range below {
-			more := true
-			d.membersOf(b, func(who event.Principal) bool {
-				if IsGroup(who) || len(below) > 1 && seen[who] {
-					return true
-				}
-				if len(below) > 1 {
-					seen[who] = true
-				}
-				more = yield(d.users.Get(who))
-				return more
-			})
-			if !more {
-				return
-			}
 		}
 	}
 }

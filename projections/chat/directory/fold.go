@@ -23,12 +23,12 @@ func Folds(e event.Event) bool {
 func (d *Directory) Fold(e event.Envelope, save table.Saver) error {
 	switch v := e.Event.(type) {
 	case *event.UserCreated:
-		if d.users.Get(v.User) != nil {
+		if d.User(v.User) != nil {
 			return fmt.Errorf("user %s exists already", v.User)
 		}
 		return d.putUser(save, nil, User{URI: v.User, Info: v.Info, Secret: v.Secret, Revision: e.Offset})
 	case *event.UserChanged:
-		old := d.users.Get(v.User)
+		old := d.User(v.User)
 		if old == nil {
 			return fmt.Errorf("there is no user %s", v.User)
 		}
@@ -124,7 +124,6 @@ func (d *Directory) putUser(save table.Saver, old *User, u User) error {
 	if err != nil {
 		return err
 	}
-	u.shareStrings()
 	var was User
 	if old != nil {
 		was = *old
@@ -143,14 +142,15 @@ func (d *Directory) putUser(save table.Saver, old *User, u User) error {
 	}
 	d.move(u.URI, was.Info.Unit, u.Info.Unit, was.Info.Name, u.Info.Name)
 	d.moveMailbox(u.URI, was.Info.Email, u.Info.Email)
-	d.users.Put(save, &u)
+	d.users.put(save, &u)
+	d.moveSID(u.URI, was.Info.Origin.SID, d.User(u.URI).Info.Origin.SID) // shares the packed string
 	return nil
 }
 
 // renameUser moves an account with its number, its password and its memberships.
 func (d *Directory) renameUser(save table.Saver, v *event.UserRenamed, at event.Offset) error {
-	old := d.users.Get(v.User)
-	if old == nil || d.users.Get(v.To) != nil {
+	old := d.User(v.User)
+	if old == nil || d.User(v.To) != nil {
 		return fmt.Errorf("there is no user %s, or user %s exists already", v.User, v.To)
 	}
 	u := User{URI: v.To, Info: v.Info, Secret: old.Secret, Revision: at}
@@ -178,7 +178,7 @@ func (d *Directory) renameUser(save table.Saver, v *event.UserRenamed, at event.
 }
 
 func (d *Directory) removeUser(save table.Saver, p event.Principal, at event.Offset) error {
-	u := d.users.Get(p)
+	u := d.User(p)
 	if u == nil {
 		return fmt.Errorf("there is no user %s", p)
 	}
@@ -187,7 +187,8 @@ func (d *Directory) removeUser(save table.Saver, p event.Principal, at event.Off
 	}
 	d.move(p, u.Info.Unit, "", u.Info.Name, "")
 	d.moveMailbox(p, u.Info.Email, "")
-	d.users.Remove(save, p)
+	d.moveSID(p, u.Info.Origin.SID, "")
+	d.users.remove(save, u)
 	d.addresses.Set(p, at, false)
 	return nil
 }
@@ -209,7 +210,8 @@ func (d *Directory) putGroup(save table.Saver, old *Group, g Group, added, remov
 			d.groupNames.Delete(event.FoldName(was.Info.Name))
 		}
 	}
-	d.Intern(p)
+	p = d.Principal(d.Intern(p)) // rows share the string
+	g.ID, _ = p.Group()
 	d.groupNames.Set(event.FoldName(g.Info.Name), g.ID)
 	d.addresses.SetGroup(g.ID, g.Revision, was.Info.Name, g.Info.Name)
 	d.move(p, was.Info.Unit, g.Info.Unit, was.Info.Name, g.Info.Name)
@@ -231,11 +233,8 @@ func (d *Directory) memberKey(group, who event.Principal) []byte {
 // addMember adds an account or a group to a group. It has no effect if it is a member already.
 func (d *Directory) addMember(save table.Saver, group, who event.Principal) {
 	g := d.Intern(group)
-	if u := d.users.Get(who); u != nil {
-		c := *u
-		c.in = With(u.in, g)
-		d.users.Put(nil, &c) // groups are not saved in the row of the account
-		who = u.URI
+	if stored, isAccount := d.users.changeGroups(who, With, g); isAccount {
+		who = stored
 	} else {
 		r := d.Intern(who)
 		n := d.nodes.get(r)
@@ -256,11 +255,10 @@ func (d *Directory) dropMember(save table.Saver, group, who event.Principal) {
 	if save != nil {
 		save.Delete(d.memberKey(group, who))
 	}
-	if u := d.users.Get(who); u != nil {
-		c := *u
-		c.in = Without(u.in, g)
-		d.users.Put(nil, &c)
-	} else if n := d.node(who); n != nil {
+	if _, isAccount := d.users.changeGroups(who, Without, g); isAccount {
+		return
+	}
+	if n := d.node(who); n != nil {
 		d.setIn(d.Intern(who), Without(n.in, g))
 	}
 }

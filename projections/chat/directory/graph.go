@@ -12,7 +12,12 @@ import (
 func (d *Directory) Size() Ref { return d.nodes.size }
 
 // Find returns the number of a principal, if it has one.
-func (d *Directory) Find(p event.Principal) (Ref, bool) { return d.refs.Get(p) }
+func (d *Directory) Find(p event.Principal) (Ref, bool) {
+	if _, r := d.refs.Find(string(p)); r != nil {
+		return *r, true
+	}
+	return 0, false
+}
 
 // Principal returns the principal of a number.
 func (d *Directory) Principal(r Ref) event.Principal {
@@ -22,8 +27,8 @@ func (d *Directory) Principal(r Ref) event.Principal {
 
 // In returns the groups, the unit and the domain that directly contain a principal, ascending; nil if it is unknown.
 func (d *Directory) In(p event.Principal) []Ref {
-	if u := d.users.Get(p); u != nil {
-		return u.in
+	if _, a := d.users.packed.Find(string(p)); a != nil {
+		return a.in
 	}
 	if n := d.node(p); n != nil {
 		return n.in

@@ -11,7 +11,7 @@ import (
 
 // Rows returns the tables of accounts, groups, units and members, to save, load and hash.
 func (d *Directory) Rows() (users, groups, units, members table.Rows) {
-	return d.users, d.groups, d.units, (*memberTable)(d)
+	return &d.users, d.groups, d.units, (*memberTable)(d)
 }
 
 // saved is a loaded row of a member. Link adds it when the rows of its group and member are there.
@@ -89,14 +89,16 @@ func (d *Directory) Link() error {
 		d.move(n.principal, "", g.Info.Unit, "", g.Info.Name)
 		return fail(e)
 	})
-	d.users.Scan(func(u *User) bool {
+	d.users.packed.Scan(func(uri string, a *account) bool {
+		u, linked := a.unpack(uri, new(User)), *a
 		unit, lives, e := d.place(&u.Info.Unit)
-		u.shareStrings()
-		u.number = d.number()
-		u.in = append(make([]Ref, 0, 8), d.Intern(event.DomainPrincipal(Domain(u.URI))))
+		linked.number = d.number()
+		linked.in = append(make([]Ref, 0, 8), d.Intern(event.DomainPrincipal(Domain(u.URI))))
 		if lives {
-			u.in = append(u.in, unit)
+			linked.in = append(linked.in, unit)
 		}
+		d.users.packed.Set(uri, linked)
+		d.moveSID(u.URI, "", u.Info.Origin.SID)
 		d.addresses.Set(u.URI, 0, true)
 		d.moveMailbox(u.URI, "", u.Info.Email)
 		d.move(u.URI, "", u.Info.Unit, "", u.Info.Name)
@@ -108,10 +110,11 @@ func (d *Directory) Link() error {
 	if err := d.linkMembers(); err != nil {
 		return err
 	}
-	d.users.Scan(func(u *User) bool {
-		slices.Sort(u.in)
-		u.in = append(make([]Ref, 0, len(u.in)), u.in...) // without spare capacity, because there are many
-		return true
+	d.users.packed.Visit(func(uri string, a *account) {
+		sorted := *a
+		sorted.in = slices.Clone(a.in) // without spare capacity, because there are many
+		slices.Sort(sorted.in)
+		d.users.packed.Set(uri, sorted)
 	})
 	for r := range d.nodes.size {
 		n := d.nodes.get(r)
@@ -131,6 +134,7 @@ func (d *Directory) Link() error {
 func (d *Directory) linkMembers() error {
 	var group event.GroupID
 	var g Ref
+	appendUnsorted := func(in []Ref, r Ref) []Ref { return append(in, r) }
 	for i, s := range d.pending {
 		if i == 0 || s.group != group {
 			group = s.group
@@ -139,9 +143,8 @@ func (d *Directory) linkMembers() error {
 			}
 			g = d.Intern(event.GroupPrincipal(group))
 		}
-		if u := d.users.Get(s.who); u != nil {
-			u.in = append(u.in, g)
-			d.members.Set(member{g, u.URI})
+		if stored, isAccount := d.users.changeGroups(s.who, appendUnsorted, g); isAccount {
+			d.members.Set(member{g, stored})
 			continue
 		}
 		id, ok := s.who.Group()

@@ -39,7 +39,7 @@ func (d *Directory) moveMailbox(user event.Principal, from, to string) {
 // UsersWithMail returns the first accounts, by URI and up to a limit, that have a mail address. It ignores case.
 func (d *Directory) UsersWithMail(address string, limit int) (users []event.Principal) {
 	address = Mailbox(address)
-	if u := d.users.Get(event.Principal("sip:" + address)); u != nil && Mailbox(u.Info.Email) == address {
+	if u := d.User(event.Principal("sip:" + address)); u != nil && Mailbox(u.Info.Email) == address {
 		users = append(users, u.URI)
 	}
 	d.mailboxes.Ascend(mailbox{address: address}, func(m mailbox) bool {

@@ -1,6 +1,7 @@
 package passwords
 
 import (
+	"crypto/sha256"
 	"slices"
 	"sync"
 	"time"
@@ -23,14 +24,16 @@ type Guard struct {
 	others map[event.NodeID]ledger
 	pairs  int // in own
 
-	guessing ledger // the sources of own that have had wrong passwords lately; most have only signed in
+	right map[pair]event.Time // of the last correct password
+
+	guessing ledger // the sources of own that have had wrong passwords lately
 }
 
-// ledger has what is known of sources.
+// ledger has the wrong passwords of sources.
 type ledger map[string]*origin
 
 type origin struct {
-	users map[event.Principal]seen
+	users map[event.Principal]Guess
 	wrong int // of all users
 	last  event.Time
 }
@@ -44,10 +47,13 @@ type Guess struct {
 	Streak int             `json:"streak,omitempty" doc:"like wrong, but kept while the source has any wrong passwords"`
 }
 
-// seen has the sign-ins of an account from a source, as counted by this node.
-type seen struct {
-	Guess
-	right event.Time // time of the last correct password
+// pair is the hash of an account and a source. Everybody who signs in leaves one, so it has no pointer.
+type pair [16]byte
+
+func pairOf(user event.Principal, source string) pair {
+	ofUser := sha256.Sum256([]byte(user))
+	sum := sha256.Sum256(append(ofUser[:], source...))
+	return pair(sum[:])
 }
 
 const (
@@ -65,7 +71,7 @@ func (g *Guard) Pause(user event.Principal, source string, now time.Time) time.D
 	user, source = Shorten(user), Shorten(source)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	wrong, known := 0, false
+	wrong := 0
 	var last event.Time
 	var origins []*origin
 	look := func(l ledger) {
@@ -74,7 +80,6 @@ func (g *Guard) Pause(user event.Principal, source string, now time.Time) time.D
 			return
 		}
 		v := o.users[user]
-		known = known || v.right > 0 && now.Sub(time.Unix(0, int64(v.right))) < trusted
 		if old(o.last, now) {
 			return
 		}
@@ -89,7 +94,7 @@ func (g *Guard) Pause(user event.Principal, source string, now time.Time) time.D
 		look(l)
 	}
 	pause := left(wrong-freeGuesses, last, now)
-	if !known {
+	if len(origins) > 0 && !g.knows(user, source, now) {
 		pause = max(pause, sourcePause(origins, user, now))
 	}
 	return pause
@@ -99,8 +104,12 @@ func (g *Guard) Pause(user event.Principal, source string, now time.Time) time.D
 func (g *Guard) Knows(user event.Principal, source string, now time.Time) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	o := g.own[Shorten(source)]
-	return o != nil && now.Sub(o.users[Shorten(user)].right.UTC()) < trusted
+	return g.knows(Shorten(user), Shorten(source), now)
+}
+
+func (g *Guard) knows(user event.Principal, source string, now time.Time) bool {
+	last, found := g.right[pairOf(user, source)]
+	return found && now.Sub(last.UTC()) < trusted
 }
 
 // sourcePause returns the pause of a source as a whole, from what each node knows of it. An account counts with at most
@@ -174,63 +183,53 @@ func (g *Guard) Source(host string, loopback bool, user event.Principal) string 
 
 // Wrong counts a wrong password.
 func (g *Guard) Wrong(user event.Principal, source string, now time.Time) {
-	g.note(user, source, now, true)
-}
-
-// Right resets the count after a correct password.
-func (g *Guard) Right(user event.Principal, source string, now time.Time) {
-	g.note(user, source, now, false)
-}
-
-func (g *Guard) note(user event.Principal, source string, now time.Time, wrong bool) {
 	user, source = Shorten(user), Shorten(source)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.own == nil || g.pairs >= maxPairs {
-		g.own, g.guessing, g.pairs = ledger{}, ledger{}, 0
-	}
+	g.forget(source, now)
 	o := g.own[source]
 	if o == nil {
-		o = &origin{users: map[event.Principal]seen{}}
+		o = &origin{users: map[event.Principal]Guess{}}
 		g.own[source] = o
-	} else if o.wrong > 0 && old(o.last, now) {
-		g.forget(o)
 	}
 	v, ok := o.users[user]
 	if !ok {
 		g.pairs++
 	}
-	before := v.Wrong
 	if old(v.Last, now) {
+		o.wrong -= v.Wrong
 		v.Wrong = 0
 	}
-	v.User, v.Source, v.Last = user, source, event.Time(now.UnixNano())
-	v.Wrong++
-	v.Streak++
-	if !wrong {
-		v.Wrong, v.Streak, v.right = 0, 0, v.Last
-	}
-	o.users[user], o.wrong = v, o.wrong+v.Wrong-before
-	if wrong || o.last == 0 {
-		o.last = v.Last
-	}
-	if wrong {
-		g.guessing[source] = o
+	o.wrong++
+	o.last = event.Time(now.UnixNano())
+	o.users[user] = Guess{User: user, Source: source, Wrong: v.Wrong + 1, Last: o.last, Streak: v.Streak + 1}
+	g.guessing[source] = o
+}
+
+// Right resets the count after a correct password.
+func (g *Guard) Right(user event.Principal, source string, now time.Time) {
+	user, source = Shorten(user), Shorten(source)
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.forget(source, now)
+	g.right[pairOf(user, source)] = event.Time(now.UnixNano())
+	if o := g.own[source]; o != nil && o.users[user].Wrong > 0 {
+		o.wrong -= o.users[user].Wrong
+		delete(o.users, user)
+		g.pairs--
 	}
 }
 
-// forget deletes the wrong passwords from a source, but keeps the accounts that have signed in from it.
-func (g *Guard) forget(o *origin) {
-	for user, v := range o.users {
-		v.Wrong, v.Streak = 0, 0
-		if v.right == 0 {
-			delete(o.users, user)
-			g.pairs--
-			continue
-		}
-		o.users[user] = v
+// forget deletes the wrong passwords from a source if they are old, and everything if the guard is full.
+func (g *Guard) forget(source string, now time.Time) {
+	if g.own == nil || g.pairs+len(g.right) >= maxPairs {
+		g.own, g.guessing, g.right, g.pairs = ledger{}, ledger{}, map[pair]event.Time{}, 0
 	}
-	o.wrong = 0
+	if o := g.own[source]; o != nil && old(o.last, now) {
+		g.pairs -= len(o.users)
+		delete(g.own, source)
+		delete(g.guessing, source)
+	}
 }
 
 // Recent returns the wrong passwords that this node has counted, newest first, for the other nodes.
@@ -245,7 +244,7 @@ func (g *Guard) Recent(now time.Time) []Guess {
 		}
 		for _, v := range o.users {
 			if v.Wrong > 0 && !old(v.Last, now) {
-				out = append(out, v.Guess)
+				out = append(out, v)
 			}
 		}
 	}
@@ -260,10 +259,10 @@ func (g *Guard) Learn(from event.NodeID, all []Guess) {
 		v.User, v.Source = Shorten(v.User), Shorten(v.Source) // nodes of version 0.3 send long names whole
 		o := l[v.Source]
 		if o == nil {
-			o = &origin{users: map[event.Principal]seen{}}
+			o = &origin{users: map[event.Principal]Guess{}}
 			l[v.Source] = o
 		}
-		o.users[v.User] = seen{Guess: v}
+		o.users[v.User] = v
 		o.wrong += v.Wrong
 		o.last = max(o.last, v.Last)
 	}

@@ -143,3 +143,18 @@ func TestOldPasswordsKeepNoColleagueOut(t *testing.T) {
 		}
 	}
 }
+
+func TestCorrectPasswordsLeaveOnlyHashes(t *testing.T) {
+	var g Guard
+	now := time.Unix(1_800_000_000, 0)
+	for i := range maxPairs + 10 {
+		g.Right("sip:ann@a", fmt.Sprint(i), now)
+	}
+	if len(g.own) > 0 || len(g.right) > maxPairs {
+		t.Errorf("%d sources and %d hashes", len(g.own), len(g.right))
+	}
+	source := fmt.Sprint(maxPairs)
+	if !g.Knows("sip:ann@a", source, now) || g.Knows("sip:ann@", "a"+source, now) {
+		t.Error("the guard mixes up accounts or sources")
+	}
+}

@@ -17,20 +17,54 @@ type change struct {
 	exists bool
 }
 
+// packedChange is a change in half the bytes.
+type packedChange struct {
+	names string       // the principal; then NUL and the key, unless the key is the principal's address
+	stamp event.Offset // twice the offset, plus 1 if it exists
+}
+
+func (c change) pack() packedChange {
+	packed := packedChange{string(c.user), 2 * c.at}
+	if c.key != c.user.Address() {
+		packed.names += "\x00" + c.key
+	}
+	if c.exists {
+		packed.stamp++
+	}
+	return packed
+}
+
+func (p packedChange) split() (user event.Principal, key string) {
+	if end := strings.IndexByte(p.names, 0); end >= 0 {
+		return event.Principal(p.names[:end]), p.names[end+1:]
+	}
+	return event.Principal(p.names), event.Principal(p.names).Address()
+}
+
+func (p packedChange) before(other packedChange) bool {
+	user, key := p.split()
+	otherUser, otherKey := other.split()
+	if order := strings.Compare(key, otherKey); order != 0 {
+		return order < 0
+	}
+	return user < otherUser || user == otherUser && p.stamp/2 > other.stamp/2
+}
+
 // Book has the changes of accounts, the newest of each account first.
 type Book struct {
-	changes table.Tree[change]
+	changes table.Tree[packedChange]
 	allFrom event.Offset // see WithAllFrom
 }
 
 // New returns an empty Book.
-func New() Book {
-	return Book{changes: table.NewTree(func(a, b change) bool {
-		if a.key != b.key {
-			return a.key < b.key
-		}
-		return a.user < b.user || a.user == b.user && a.at > b.at
-	})}
+func New() Book { return Book{changes: table.NewTree(packedChange.before)} }
+
+// ascend yields the changes from a key on.
+func (b Book) ascend(from string, yield func(change) bool) {
+	b.changes.Ascend(change{key: from}.pack(), func(packed packedChange) bool {
+		user, key := packed.split()
+		return yield(change{key, user, packed.stamp / 2, packed.stamp%2 == 1})
+	})
 }
 
 // Copy returns an independent copy in O(1). Only the owner may call it.
@@ -50,7 +84,7 @@ func (b Book) wordsForHere(at event.Offset) []string {
 
 // Set notes that an event has created or removed an account.
 func (b Book) Set(user event.Principal, at event.Offset, exists bool) {
-	b.changes.Set(change{spans.FoldName(user.Address()), user, at, exists})
+	b.changes.Set(change{spans.FoldName(user.Address()), user, at, exists}.pack())
 }
 
 // SetGroup notes that an event has changed the name of a group. It has none before it is created, and after it is removed.
@@ -59,10 +93,10 @@ func (b Book) SetGroup(id event.GroupID, at event.Offset, was, is string) {
 		return
 	}
 	if was != "" {
-		b.changes.Set(change{spans.FoldName(was), event.GroupPrincipal(id), at, false})
+		b.changes.Set(change{spans.FoldName(was), event.GroupPrincipal(id), at, false}.pack())
 	}
 	if is != "" {
-		b.changes.Set(change{spans.FoldName(is), event.GroupPrincipal(id), at, true})
+		b.changes.Set(change{spans.FoldName(is), event.GroupPrincipal(id), at, true}.pack())
 	}
 }
 
@@ -73,13 +107,13 @@ func (b Book) For(author event.Principal, at event.Offset, pool string) spans.Ac
 	_, home, _ := strings.Cut(author.Address(), "@")
 	return func(name string) (user event.Principal, known, more bool) {
 		key, best := spans.FoldName(name), -1
-		b.changes.Ascend(change{key: key}, func(c change) bool {
+		b.ascend(key, func(c change) bool {
 			more = strings.HasPrefix(c.key, key)
 			return false
 		})
 		for _, from := range [...]string{key, key + "@"} {
 			var seen event.Principal
-			b.changes.Ascend(change{key: from}, func(c change) bool {
+			b.ascend(from, func(c change) bool {
 				if c.key != from && (from == key || !strings.HasPrefix(c.key, from)) {
 					return false
 				}

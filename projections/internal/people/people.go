@@ -41,49 +41,36 @@ type Owner struct {
 // Present reports whether an account has the address now.
 func (o *Owner) Present() bool { return o.Until == present }
 
-func (o *Owner) parts() []string {
-	return []string{string(o.Address), fmt.Sprintf("%016x", int64(o.Until))}
-}
-
-func (o *Owner) addressHint() uint64 { return table.Hint(string(o.Address), len("sip:")) }
-
-// idHint takes the end of the id, because the ids that pools make begin alike.
-func (o *Owner) idHint() uint64 { return table.Hint(string(o.ID), 28) }
-
-func byAddress(a, b *Owner) bool {
-	return a.Address < b.Address || a.Address == b.Address && a.Until < b.Until
-}
-
-func byID(a, b *Owner) bool {
-	return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Until, b.Until), cmp.Compare(a.Address, b.Address)) < 0
-}
-
 // Book has the owners of all addresses. It is a copy-on-write value: Copy takes O(1).
 type Book struct {
-	rows table.Tupled[Owner]
-	byID table.Index[Owner] // derived
+	rows ownerTable
+	byID table.Dict[addressList] // derived
 }
 
 // New returns an empty book whose rows have a prefix.
 func New(prefix byte) Book {
-	return Book{table.NewTupled(prefix, (*Owner).addressHint, byAddress, (*Owner).parts, (*Owner).code), table.NewIndex((*Owner).idHint, byID)}
+	return Book{ownerTable{table.NewDict[owners](), prefix}, table.NewDict[addressList]()}
 }
 
 // Copy returns an independent copy in O(1). Only the owner of b may call it.
-func (b *Book) Copy() Book { return Book{table.Copy(b.rows), table.Copy(b.byID)} }
+func (b *Book) Copy() Book {
+	return Book{ownerTable{table.Copy(b.rows.byAddress), b.rows.prefix}, table.Copy(b.byID)}
+}
 
 // Rows returns the table.
 func (b *Book) Rows() table.Rows { return b.rows }
 
 // Link builds what is derived, after the rows are loaded. share may replace an address by an equal one that is shared.
 func (b *Book) Link(share func(*event.Principal)) {
-	all := make([]*Owner, 0, b.rows.Len())
-	b.rows.Scan(func(o *Owner) bool {
-		share(&o.Address)
-		all = append(all, o)
-		return true
+	var shared event.Principal
+	b.rows.byAddress.Visit(func(address string, stored *owners) {
+		shared = event.Principal(address)
+		share(&shared)
+		for _, o := range stored.list(string(shared), new([1]Owner)) {
+			b.index(&o)
+		}
+		b.rows.byAddress.Set(string(shared), *stored)
 	})
-	b.byID.Fill(all, func(*Owner) {})
 }
 
 // Kinds returns the kinds of events that Fold follows.
@@ -136,14 +123,7 @@ func (b *Book) enter(save table.Saver, address event.Principal, id event.UserID,
 
 // redate lets the accounts that got their addresses after now have them from now on.
 func (b *Book) redate(save table.Saver, now event.Time) {
-	var late []Owner
-	b.rows.Scan(func(o *Owner) bool {
-		if o.Present() && o.Since > now {
-			late = append(late, *o)
-		}
-		return true
-	})
-	for _, o := range late {
+	for _, o := range b.rows.matching(func(o *Owner) bool { return o.Present() && o.Since > now }) {
 		b.endFormerOwners(save, o.Address, now-1)
 		o.Since = now
 		b.put(save, o)
@@ -189,19 +169,9 @@ func (b *Book) leave(save table.Saver, address event.Principal, at event.Time) e
 
 // add puts a row unless the address has one with the same end: nobody has written in a period without a length.
 func (b *Book) add(save table.Saver, o Owner) {
-	if b.rows.Get(&o) == nil {
+	if _, found := search(b.rows.of(o.Address, new([1]Owner)), o.Until); !found {
 		b.put(save, o)
 	}
-}
-
-func (b *Book) put(save table.Saver, o Owner) {
-	b.rows.Put(save, &o)
-	b.byID.Set(&o)
-}
-
-func (b *Book) drop(save table.Saver, o *Owner) {
-	b.rows.Drop(save, o)
-	b.byID.Remove(o)
 }
 
 func (b *Book) change(save table.Saver, id event.UserID, change func(*Owner)) {
@@ -214,16 +184,14 @@ func (b *Book) change(save table.Saver, id event.UserID, change func(*Owner)) {
 
 // At returns who an address stood for at a time.
 func (b *Book) At(address event.Principal, at event.Time) (o Owner, ok bool) {
-	b.rows.From(&Owner{Address: address, Until: at}, func(next *Owner) bool {
-		if ok = next.Address == address; ok {
-			o = *next
-		}
-		return false
-	})
-	if !ok && at != 0 && at != present && address.Parked() {
+	rows := b.rows.of(address, new([1]Owner))
+	if place, _ := search(rows, at); place < len(rows) {
+		return rows[place], true
+	}
+	if at != 0 && at != present && address.Parked() {
 		return b.At(address, 0)
 	}
-	return o, ok
+	return Owner{}, false
 }
 
 // ID returns the id of the account with an address, "" if there is none.
@@ -234,33 +202,32 @@ func (b *Book) ID(address event.Principal) event.UserID {
 
 // Account returns the address of the account with an id, "" if there is none.
 func (b *Book) Account(id event.UserID) (address event.Principal) {
-	b.byID.From(&Owner{ID: id, Until: present}, func(o *Owner) bool {
-		if o.ID == id {
+	for had := b.addressesOf(id); had != nil; had = had.next {
+		if o, ok := b.At(had.address, present); ok && o.ID == id && (address == "" || o.Address < address) {
 			address = o.Address
 		}
-		return false
-	})
+	}
 	return address
 }
 
 // Owners returns who has had an address, the earliest first.
 func (b *Book) Owners(address event.Principal) (out []Owner) {
-	b.rows.From(&Owner{Address: address}, func(o *Owner) bool {
-		if o.Address == address {
-			out = append(out, *o)
-		}
-		return o.Address == address
-	})
-	return out
+	rows := b.rows.of(address, new([1]Owner))
+	first, _ := search(rows, 0)
+	return append(out, rows[first:]...)
 }
 
 // Addresses returns the addresses that a person has had, the earliest first.
 func (b *Book) Addresses(id event.UserID) (out []Owner) {
-	b.byID.From(&Owner{ID: id}, func(o *Owner) bool {
-		if o.ID == id {
-			out = append(out, *o)
+	for had := b.addressesOf(id); had != nil; had = had.next {
+		for _, o := range b.rows.of(had.address, new([1]Owner)) {
+			if o.ID == id && o.Until >= 0 {
+				out = append(out, o)
+			}
 		}
-		return o.ID == id
+	}
+	slices.SortFunc(out, func(a, b Owner) int {
+		return cmp.Or(cmp.Compare(a.Until, b.Until), cmp.Compare(a.Address, b.Address))
 	})
 	return out
 }
@@ -268,7 +235,7 @@ func (b *Book) Addresses(id event.UserID) (out []Owner) {
 // Former returns the addresses that people no longer have, by address and time.
 func (b *Book) Former() iter.Seq[Owner] {
 	return func(yield func(Owner) bool) {
-		b.rows.Scan(func(o *Owner) bool { return o.Present() || yield(*o) })
+		slices.Values(b.rows.matching(func(o *Owner) bool { return !o.Present() }))(yield)
 	}
 }
 

@@ -259,7 +259,11 @@ func (p *Pusher) audience(st *chat.State, r *chat.Room, news []message) map[even
 		if left < 0 {
 			break
 		}
-		st.Directory().UsersIn(a.Principal)(func(u *chat.User) bool { return add(u.URI) })
+		for u := range st.Directory().UsersIn(a.Principal) {
+			if !add(u.URI) {
+				break
+			}
+		}
 	}
 	if left < 0 {
 		return p.users

@@ -95,17 +95,12 @@ func (t *Ticket) Owner(st *chat.State) (event.Principal, bool) {
 	return named, named != ""
 }
 
-// bySID looks through all accounts, which costs less than the handshake of a directory. With two forests a person can have an
-// account from each; one that may chat goes first.
+// bySID returns the account with a SID. With two forests a person can have an account from each; one that may chat goes
+// first.
 func bySID(st *chat.State, sid string) (user event.Principal, ok bool) {
-	if sid == "" {
-		return "", false
-	}
-	for u := range st.Users() {
-		if u.Info.Origin.SID == sid {
-			if user = u.URI; st.Enabled(user) {
-				break
-			}
+	for _, user = range st.Directory().UsersWithSID(sid) {
+		if st.Enabled(user) {
+			break
 		}
 	}
 	return user, user != ""

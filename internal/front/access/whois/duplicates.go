@@ -90,8 +90,9 @@ func NewDuplicates(before, after *chat.State) []Duplicate {
 // collect returns enough duplicates to name each account that has one, and not every pair of a shared mailbox.
 func collect(st *chat.State, duplicatesOf func(*chat.User) []Duplicate) (duplicates []Duplicate) {
 	named := map[event.Principal]bool{}
-	for u := range st.Directory().UsersIn(chat.Everyone) {
-		for _, d := range duplicatesOf(u) {
+	var u chat.User // one allocation for all
+	for u = range st.Users() {
+		for _, d := range duplicatesOf(&u) {
 			if !named[d.User] || !named[d.Other.User] {
 				duplicates = append(duplicates, d)
 			}

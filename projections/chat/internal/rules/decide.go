@@ -67,7 +67,10 @@ func (d *Decider) Parted(x *state.Session, reason event.PartReason) event.Draft 
 }
 
 // Actor returns the account of the caller, who must be enabled (rule R15).
-func (d *Decider) Actor() (*state.User, error) {
+func (d *Decider) Actor() (*state.User, error) { return d.readActor(new(state.User)) }
+
+// readActor keeps Actor short enough to be inlined, so that the account can be on the caller's stack.
+func (d *Decider) readActor(into *state.User) (*state.User, error) {
 	u := d.State.Dir.User(d.By)
 	if u == nil {
 		return nil, refusal.Refuse(refusal.CodeForbidden, "%s has no account in this pool", d.By).Breaks("R15", d.By)
@@ -75,7 +78,8 @@ func (d *Decider) Actor() (*state.User, error) {
 	if !d.Trusted && !d.State.IsEnabled(u) {
 		return nil, refusal.Refuse(refusal.CodeForbidden, "%s may not use persistent chat: the account is not enabled for it, or a policy forbids it", d.By).Breaks("R15", d.By)
 	}
-	return u, nil
+	*into = *u
+	return into, nil
 }
 
 // Admit returns a room and the caller's rights there. It refuses a disabled room, and treats a secret room that the caller

@@ -116,7 +116,7 @@ func (s *State) decisiveAbove(places []event.Principal) []event.Principal {
 
 // decidesAccess reports whether a collective is a side of a barrier, or a room or a category has ever named it.
 func (s *State) decidesAccess(p event.Principal) bool {
-	named := s.accessHistories.Get(string(p)) != nil || len(s.WallsNaming(p)) > 0 || s.Grants.hasAny(p)
+	named := s.accessHistories.has(string(p)) || len(s.WallsNaming(p)) > 0 || s.Grants.hasAny(p)
 	if ref, known := s.Dir.Find(p); known && !named {
 		s.CategoryTable.Scan(func(c *CategoryRow) bool {
 			named = c.Allowed.lists(ref) || c.Denied.lists(ref)
@@ -136,7 +136,7 @@ func (s *State) foldAccessChange(e *event.Envelope, before *accessBefore, save S
 	}
 	switch v := e.Event.(type) {
 	case *event.UserCreated:
-		s.accessHistories.Put(save, &accessHistory{subject: string(v.User), created: s.stampChange()})
+		s.accessHistories.put(save, &accessHistory{subject: string(v.User), created: s.stampChange()})
 	case *event.UserRenamed:
 		s.moveHistory(save, v.User, v.To)
 		before.users = []event.Principal{v.To}
@@ -189,7 +189,7 @@ func (s *State) noteChange(save Saver, subject string, change accessChange) {
 		return
 	}
 	h.changes = appendCapped(h.changes, change, maxAccessChanges)
-	s.accessHistories.Put(save, &h)
+	s.accessHistories.put(save, &h)
 }
 
 // moveHistory follows an account to its new address. Categories get that address by events of their own, which must
@@ -198,7 +198,7 @@ func (s *State) moveHistory(save Saver, from, to event.Principal) {
 	h := s.historyOf(string(from))
 	s.dropHistory(save, h.subject)
 	h.subject = string(to)
-	s.accessHistories.Put(save, &h)
+	s.accessHistories.put(save, &h)
 	s.CategoryTable.Scan(func(c *CategoryRow) bool {
 		for _, list := range []condition{categoryAllows, categoryDenies} {
 			if _, named := c.scope(list).Users[from]; named {
@@ -231,8 +231,8 @@ func (s *State) noteList(save Saver, category event.CategoryID, list condition, 
 
 // keepWatching keeps decidesAccess true for a collective, because past access depends on who was in it.
 func (s *State) keepWatching(save Saver, collective event.Principal) {
-	if s.Dir.Exists(collective) && s.accessHistories.Get(string(collective)) == nil {
-		s.accessHistories.Put(save, &accessHistory{subject: string(collective)})
+	if s.Dir.Exists(collective) && !s.accessHistories.has(string(collective)) {
+		s.accessHistories.put(save, &accessHistory{subject: string(collective)})
 	}
 }
 
@@ -263,5 +263,5 @@ func (s *State) noteEndedGrant(save Saver, old Grant) {
 	}
 	h := s.historyOf(subject)
 	h.ended = appendCapped(h.ended, endedGrant{object, old.after, last}, maxEndedGrants)
-	s.accessHistories.Put(save, &h)
+	s.accessHistories.put(save, &h)
 }

@@ -5,6 +5,7 @@ import (
 	"sort"
 
 	"parley/log/event"
+	"parley/projections/internal/table"
 )
 
 // The state remembers the latest changes of access, so that unread messages begin where a person got access. This file
@@ -58,22 +59,20 @@ type accessHistory struct {
 	ended   []endedGrant   `wire:"4"`
 }
 
-func (h *accessHistory) key() string { return h.subject }
-
 func roomSubject(id event.RoomID) string         { return string(id) }
 func categorySubject(id event.CategoryID) string { return "category:" + string(id) }
 
 // historyOf returns a copy of a row, which may be empty.
 func (s *State) historyOf(subject string) accessHistory {
-	if h := s.accessHistories.Get(subject); h != nil {
-		return *h
+	if stored, h := s.accessHistories.rows.Find(subject); h != nil {
+		return h.row(stored)
 	}
 	return accessHistory{subject: subject}
 }
 
 func (s *State) dropHistory(save Saver, subject string) {
-	if s.accessHistories.Get(subject) != nil {
-		s.accessHistories.Remove(save, subject)
+	if s.accessHistories.rows.Delete(subject) && save != nil {
+		save.Delete(table.Key(rowAccessHistory, subject))
 	}
 }
 

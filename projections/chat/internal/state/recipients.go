@@ -68,8 +68,9 @@ func listAudience(s *State, room event.RoomID, belongs audienceRule) []event.Pri
 		return nil
 	}
 	var users []event.Principal
-	for u := range audienceCandidates(s, r) {
-		if u != nil && belongs(s, r, u) {
+	var u User // one allocation for all
+	for u = range audienceCandidates(s, r) {
+		if belongs(s, r, &u) {
 			users = append(users, u.URI)
 		}
 	}
@@ -77,12 +78,12 @@ func listAudience(s *State, room event.RoomID, belongs audienceRule) []event.Pri
 	return slices.Compact(users)
 }
 
-// audienceCandidates yields the accounts that may belong to a room, some of them twice, and perhaps nil.
-func audienceCandidates(s *State, r *Room) iter.Seq[*User] {
-	return func(yield func(*User) bool) {
+// audienceCandidates yields the accounts that may belong to a room, some of them twice.
+func audienceCandidates(s *State, r *Room) iter.Seq[User] {
+	return func(yield func(User) bool) {
 		for grant := range s.Access(r.ID) {
 			for u := range s.Dir.UsersIn(grant.Principal) {
-				if !yield(u) {
+				if !yield(*u) {
 					return
 				}
 			}
@@ -91,12 +92,12 @@ func audienceCandidates(s *State, r *Room) iter.Seq[*User] {
 			return
 		}
 		for user := range s.Markers(r.ID) {
-			if !yield(s.Dir.User(user)) {
+			if u, ok := s.User(user); ok && !yield(u) {
 				return
 			}
 		}
 		for session := range s.SessionsIn(r.ID) {
-			if !yield(s.Dir.User(session.User)) {
+			if u, ok := s.User(session.User); ok && !yield(u) {
 				return
 			}
 		}

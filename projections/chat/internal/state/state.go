@@ -66,7 +66,7 @@ type State struct {
 	crossings         table.Keyed[event.RoomID, crossers]
 	Oversight         oversight.Tables // content policies and supervisions
 
-	accessHistories table.Unordered[string, accessHistory]
+	accessHistories historyTable
 	milestones      table.Keyed[event.RoomID, milestones]
 
 	// Derived from the tables above by reindex; neither saved nor hashed.
@@ -177,7 +177,7 @@ func NewState() *State {
 		Oversight: oversight.New(rowContentPolicy, rowSupervision, rowRecentVerdict),
 		promises:  table.NewKeyed(rowPromises, 0, func(p *promises) event.RoomID { return p.room }, (*promises).code),
 
-		accessHistories: table.NewUnordered(rowAccessHistory, (*accessHistory).key, (*accessHistory).code),
+		accessHistories: historyTable{table.NewDict[storedHistory]()},
 		milestones:      table.NewHashed(rowMilestones, 0, (*milestones).key, (*milestones).code),
 
 		RoomNames:     table.NewMap[string, event.RoomID](),
@@ -253,7 +253,7 @@ func (s *State) CopyTo(c *State) {
 	c.Box = s.Box.Copy()
 	c.HoldTable = s.HoldTable.Copy()
 	c.promises = table.Copy(s.promises)
-	c.accessHistories = table.Copy(s.accessHistories)
+	c.accessHistories.rows = table.Copy(s.accessHistories.rows)
 	c.milestones = table.Copy(s.milestones)
 	c.RoomNames = table.Copy(s.RoomNames)
 	c.CategoryNames = table.Copy(s.CategoryNames)

@@ -91,7 +91,7 @@ func (d Decider) imitatesColleague(name string, isColleague func(*state.User) bo
 		if u.Info.GivenName != "" && u.Info.Surname != "" {
 			known[len(known)-1] = u.Info.GivenName + " " + u.Info.Surname
 		}
-		if isColleague(u) && slices.ContainsFunc(known[:], resembles) {
+		if slices.ContainsFunc(known[:], resembles) && isColleague(new(*u)) { // a copy, so that u can be on the stack
 			return true
 		}
 	}

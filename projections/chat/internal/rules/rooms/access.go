@@ -58,6 +58,7 @@ func (d Decider) checkAccess(id event.RoomID, info *event.RoomInfo, cat *state.C
 // that has none (R6) or who is not a member (R5). roles are all those that the command gives.
 func (d Decider) checkRole(id event.RoomID, info *event.RoomInfo, cat *state.CategoryRow, a event.Access,
 	roles map[event.Principal]event.Role) *refusal.Refusal {
+	var buf [state.ReachHint]directory.Ref
 	switch {
 	case a.Role == 0:
 		return nil
@@ -65,7 +66,7 @@ func (d Decider) checkRole(id event.RoomID, info *event.RoomInfo, cat *state.Cat
 		return refusal.InRoom(id, refusal.CodeInvalid, "%s has the role number %d, which does not exist", a.Principal, a.Role).About(a.Principal)
 	case !d.State.Dir.Exists(a.Principal):
 		return refusal.InRoom(id, refusal.CodeNotFound, "%s does not exist", a.Principal).Breaks("D3", a.Principal)
-	case !cat.Covers(a.Principal, d.State.Dir.ReachOf(a.Principal, nil)):
+	case !cat.Covers(a.Principal, d.State.Dir.ReachOf(a.Principal, buf[:0])):
 		return outside(id, cat, a.Principal, d.State.Dir.ReachOf(a.Principal, nil))
 	case a.Role&event.RolePresenter == 0:
 		return nil

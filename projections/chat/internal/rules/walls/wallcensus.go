@@ -121,10 +121,11 @@ func SideChanges(s *state.State, before *state.State) (out []SideChange) {
 	}
 	for u := range s.Dir.UsersIn(state.Everyone) {
 		old := before.Dir.User(u.URI)
-		if old == u && alike {
+		unchanged := old != nil && old.Revision == u.Revision && old.Number() == u.Number() && old.Info == u.Info
+		if unchanged && alike && slices.Equal(before.Dir.In(u.URI), s.Dir.In(u.URI)) {
 			continue
 		}
-		if old != u {
+		if !unchanged {
 			old = before.Dir.User(cmp.Or(before.PeopleTable.Account(s.PeopleTable.ID(u.URI)), u.URI))
 		}
 		from, to := before.SidesOf(old), s.SidesOf(u)
