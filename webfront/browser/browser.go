@@ -172,7 +172,7 @@ func New(c Config) *Front {
 		f.background = newBackground(&c)
 	}
 	f.reader = &view.Reader{Pool: c.Pool, Mentions: c.Mentions, Spans: c.Spans, Logger: c.Logger, Now: time.Now,
-		Reviews: c.Reviews}
+		Reviews: c.Reviews, Names: people.NameWordsOf(c.Pool)}
 	f.auth = f.newAuth()
 	mux := &routes{ServeMux: http.NewServeMux()}
 	for _, r := range []struct {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"parley/internal/front/answer"
+	"parley/internal/front/people"
 	"parley/internal/front/usermail"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -47,7 +48,8 @@ func (b *background) newPusher(c *Config) *notify.Pusher {
 		return b.newest.Load().followers(room, reply)
 	}
 	return &notify.Pusher{Config: *c.Push, State: c.Pool.State, Logger: c.Logger, Followers: followers,
-		Now: func() event.Time { return b.newest.Load().auth.Now() },
+		Names: people.NameWordsOf(c.Pool),
+		Now:   func() event.Time { return b.newest.Load().auth.Now() },
 		Give: func(ctx context.Context, user event.Principal, cmd chat.Command) error {
 			_, err := b.commands.Give(ctx, b.commands.Origin(user, ""), cmd)
 			return err

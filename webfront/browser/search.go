@@ -73,7 +73,7 @@ func (c *call) searchMessages() error {
 	if err != nil {
 		return err
 	}
-	ask := topicfeeds.QueryOf(st, c.ticket.User, &asked, &c.front.reader.Names)
+	ask := topicfeeds.QueryOf(st, c.ticket.User, &asked, c.front.reader.Names)
 	if _, err := search.NewMatcher(ask); err != nil { // before the user's rooms count as a filter
 		return chat.Refuse(chat.CodeInvalid, "%v", err)
 	}

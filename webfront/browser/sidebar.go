@@ -104,6 +104,6 @@ func (c *call) savedSearch(typed, room, zone string) (event.SavedSearch, error) 
 		return event.SavedSearch{}, chat.Refuse(chat.CodeInvalid, "time_zone must be a name such as Europe/Berlin")
 	}
 	saved := asked.Saved(st, typed, zone)
-	_, err = topicfeeds.Compile(st, c.ticket.User, &event.TopicFeed{Search: saved}, &c.front.reader.Names)
+	_, err = topicfeeds.Compile(st, c.ticket.User, &event.TopicFeed{Search: saved}, c.front.reader.Names)
 	return saved, err
 }

@@ -32,7 +32,7 @@ func (c *call) searchTopicFeed(st *chat.State, id string) error {
 		return chat.Refuse(chat.CodeNotFound, "there is no such topic feed")
 	}
 	out := Found{Hits: []Hit{}}
-	feed, err := topicfeeds.Compile(st, user, &all[i], &c.front.reader.Names)
+	feed, err := topicfeeds.Compile(st, user, &all[i], c.front.reader.Names)
 	if err == nil {
 		out, err = c.search(st, &feed.Asked, feed.Query)
 	} else if id == event.TopicFeedWords { // the user has none

@@ -30,6 +30,14 @@ type NameWords struct {
 	recent    wordIndex                // of the outdated accounts that exist
 }
 
+// NameWordsOf returns the index that a pool shares among all interfaces of a node, or a new one if it has none.
+func NameWordsOf(pool any) *NameWords {
+	if sharing, ok := pool.(interface{ NameWords() *NameWords }); ok {
+		return sharing.NameWords()
+	}
+	return new(NameWords)
+}
+
 // wordsOf returns the folded words of a display name, and the whole of it.
 func wordsOf(name string) []string {
 	words := strings.FieldsFunc(namematch.Fold(name), func(r rune) bool { return strings.ContainsRune(" ,()", r) })

@@ -31,6 +31,7 @@ type Pusher struct {
 	State  func() *chat.State
 	Give   func(context.Context, event.Principal, chat.Command) error // gives the pool a command of a user
 	Logger *slog.Logger
+	Names  *people.NameWords
 	Now    func() event.Time // the pool's clock, by which sign-ins expire
 
 	// Followers returns who follows the thread of a reply, sorted; nil: nobody does.
@@ -41,7 +42,6 @@ type Pusher struct {
 	lines map[string]chan *push    // by service, so that a slow one holds up no other
 	swept time.Time
 	feeds pushFeeds
-	names people.NameWords
 
 	mu       sync.Mutex
 	waiting  []post

@@ -33,7 +33,7 @@ func (p *Pusher) updateFeeds(st *chat.State, changed []event.Principal, now time
 	}
 	for _, user := range changed {
 		if p.users[user] {
-			f.byUser[user] = topicfeeds.Notifying(topicfeeds.Of(st, user, &p.names))
+			f.byUser[user] = topicfeeds.Notifying(topicfeeds.Of(st, user, p.Names))
 			f.subscribers.Set(user, f.byUser[user])
 		}
 	}

@@ -48,7 +48,7 @@ type Views struct {
 
 	steps longSteps
 
-	nameWords people.NameWords // for the searches of SIP clients
+	nameWords people.NameWords
 
 	// What is left to do after a copy.
 	unpurged, unchecked, wrong reminder
@@ -269,3 +269,6 @@ func (v *Views) ReviewedUpTo(ctx context.Context, room event.RoomID) (event.Offs
 	}
 	return v.Reviews.Rows.ReviewedUpTo(room)
 }
+
+// NameWords returns the index that searches, topic feeds and notifications share: see people.NameWordsOf.
+func (v *Views) NameWords() *people.NameWords { return &v.nameWords }

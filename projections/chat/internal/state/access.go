@@ -167,7 +167,7 @@ func (s *State) linkGrants() {
 
 // noteAccount enters the roles that were given to a principal before its account existed into the access lists.
 func (s *State) noteAccount(u *User) {
-	for g := range s.Grants.Of(u.URI) {
+	for _, g := range slices.Collect(s.Grants.Of(u.URI)) {
 		if r := s.RoomTable.Get(g.Room); r != nil && listed(u) {
 			c := *r
 			c.access = r.access.edit()

@@ -203,7 +203,7 @@ func (s *State) userText() func(*event.Principal) {
 	return func(p *event.Principal) {
 		if *p != last {
 			last = *p
-			if u := s.Dir.User(last); u != nil {
+			if u, ok := s.User(last); ok {
 				last = u.URI
 			}
 		}

@@ -60,7 +60,7 @@ func (p *Stream) compileFeeds(st *chat.State) (changed bool) {
 		p.notifying, p.hasCompiled = nil, true
 		return false
 	}
-	feeds, live := topicfeeds.Of(st, p.user, &p.reader.Names), p.live
+	feeds, live := topicfeeds.Of(st, p.user, p.reader.Names), p.live
 	p.notifying, p.hasCompiled = topicfeeds.Notifying(feeds), true
 	if live == nil || !st.Uses(event.Format06) {
 		return false

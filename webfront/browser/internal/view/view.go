@@ -28,5 +28,5 @@ type Reader struct {
 	Reviews reviews.Source // may be nil
 
 	Headers HeaderCache
-	Names   people.NameWords
+	Names   *people.NameWords
 }

@@ -1,7 +1,6 @@
 package walls
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -142,7 +141,7 @@ func (g *guard) note(list ...event.Principal) {
 
 func (g *guard) noteUser(u *state.User) {
 	if own := g.next.SidesOf(u); own.Any() {
-		g.people[u.URI] = u
+		g.people[u.URI] = new(*u) // a copy, so that the accounts without a side can be on the stack
 	}
 }
 
@@ -197,7 +196,9 @@ func (g *guard) bring(id event.RoomID, access []event.Access) error {
 				return g.across(r, u, first[slot], own.Against(&came))
 			}
 			for slot := range own.A.Or(own.B).Slots() {
-				first[slot] = cmp.Or(first[slot], u)
+				if first[slot] == nil {
+					first[slot] = new(*u)
+				}
 			}
 			came.Add(&own)
 		}
