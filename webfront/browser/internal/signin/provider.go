@@ -67,7 +67,7 @@ func (s *Service) GoToProvider(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Query().Has("fresh") {
 		begin = s.cfg.Provider.BeginFresh
 	} else if s.cfg.Admission.MemoryFull() && !strings.HasPrefix(a.To, "/admin") {
-		s.retryLater(w, &a, s.cfg.Admission.RefuseNewcomer())
+		s.retryLater(w, r, &a, s.cfg.Admission.RefuseNewcomer())
 		return
 	}
 	next, begun, err := begin(r.Context(), s.CallbackURL(r))
@@ -98,7 +98,7 @@ func (s *Service) ComeFromProvider(w http.ResponseWriter, r *http.Request) {
 	case err == nil:
 		err = s.admit(w, r, &who, a.Fresh)
 		if busy, ok := errors.AsType[*chat.Refusal](err); ok && isOverload(busy) {
-			s.retryLater(w, &a, busy)
+			s.retryLater(w, r, &a, busy)
 			return
 		}
 		if err != nil && !commands.Breaks(err, chat.RuleSecondFactor) {
