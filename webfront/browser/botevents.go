@@ -79,26 +79,27 @@ func (c *call) botEvents() error {
 	f.cfg.Metrics.streamsOf(c.in.Door).Inc()
 	defer f.cfg.Metrics.streamsOf(c.in.Door).Dec()
 	endIfSilent(c.r)
-	c.w = c.unguarded() // write checks the sign-in itself
+	out := c.newStreamWriter()
 	c.w.Header().Set("Content-Type", "application/x-ndjson")
 	answer.Unbuffered(c.w)
 	feed := botfeed.New(c.in.User, after, f.reader, c.gate())
 	cursor := func() string { return cursorAt(f.cfg.Pool.State(), after) }
 	lines := [][]byte{heardLine(botEvent{Type: "ready", Cursor: cursor(), Address: c.in.User.Address()})}
 	for {
-		why, ok := c.write(lines, 0)
+		why, ok := out.write(lines, 0)
 		if ok {
 			after = feed.Offset()
 			lines, why = c.nextBotEvents(feed)
 		}
+		if why == "" && ok && c.r.Context().Err() == nil {
+			continue
+		}
+		out.finish(why)
 		if why != "" {
-			f.cfg.Metrics.ended.WithLabelValues(string(why)).Inc()
 			end := botEvent{Type: "end", Cursor: cursor(), Reason: string(why)}
 			_, _ = c.w.Write(heardLine(end)) // the bot may have gone
 		}
-		if why != "" || !ok || c.r.Context().Err() != nil {
-			return nil
-		}
+		return nil
 	}
 }
 

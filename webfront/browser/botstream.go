@@ -43,7 +43,7 @@ func (c *call) botListen() error {
 	if err != nil {
 		return err
 	}
-	defer c.hangUp(l)
+	defer c.front.hangUp(c.device, l)
 	out := answer.NewStream(c.w)
 	if t, ok := c.timelines(&room); ok {
 		last, err = c.catchUpByTime(out, t, room.ID, last, last >= room.LastMessage || room.InGap(last))
@@ -54,7 +54,7 @@ func (c *call) botListen() error {
 		return out.End(err)
 	}
 	_ = out.Flush() // the stream notices if the program has gone
-	why := c.stream(l, nil, []byte("\n"), func(n *hub.Notice) []byte {
+	s := c.newSender(l, nil, []byte("\n"), func(n *hub.Notice) []byte {
 		p, ok := n.News.(*notices.Posted)
 		if !ok && acts && n.Room == room.ID {
 			return c.actLines(n)
@@ -66,6 +66,7 @@ func (c *call) botListen() error {
 			return heardLine(Heard{view.Posted(c.front.cfg.Pool.State(), p.Event, p.Message), n.Room})
 		})
 	})
+	why := s.stream()
 	c.w.Header().Set(http.TrailerPrefix+"Parley-End", string(why))
 	return nil
 }

@@ -22,6 +22,7 @@ import (
 	"parley/internal/front/access/gate"
 	"parley/internal/front/access/signins"
 	"parley/internal/front/answer"
+	"parley/internal/front/httpd"
 	"parley/internal/testutil/auditlog"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -111,7 +112,7 @@ func houseOf(t *testing.T, p *admintest.Pool, change ...func(*Config)) *house {
 	}
 	h.front = New(c)
 	h.OnApplied = h.front.Applied
-	h.server = httptest.NewTLSServer(h.front)
+	h.server = httptest.NewTLSServer(httpd.ShallowStreams(Prefix+"/events", h.front))
 	t.Cleanup(h.server.Close)
 	t.Cleanup(func() { h.server.CloseClientConnections() })
 	return h

@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"strings"
 
-	"parley/internal/base/stacks"
 	"parley/internal/front/admission"
 	"parley/internal/front/httpd"
 	"parley/log/event"
@@ -75,7 +74,7 @@ func (c *call) anotherUser() bool {
 // serve handles a request of a user who has signed in.
 func (f *Front) serve(c *call, door event.Door, credential string, h func(*call) error) {
 	w := c.w
-	err := f.beginCall(c, door, credential)
+	err := f.checkAndEnter(c, door, credential)
 	if err == nil {
 		defer f.exit(c.device)
 		err = h(c)
@@ -83,16 +82,6 @@ func (f *Front) serve(c *call, door event.Door, credential string, h func(*call)
 	if err != nil {
 		f.fail(w, c.r, err)
 	}
-}
-
-// beginCall is checkAndEnter, without letting the stack of a tab's stream grow (see stream).
-func (f *Front) beginCall(c *call, door event.Door, credential string) error {
-	if !strings.HasSuffix(c.r.URL.Path, "/events") {
-		return f.checkAndEnter(c, door, credential)
-	}
-	var err error
-	stacks.Separate(func() { err = f.checkAndEnter(c, door, credential) })()
-	return err
 }
 
 // checkAndEnter checks the credential of a call, and enters its device.

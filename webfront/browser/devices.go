@@ -34,17 +34,20 @@ type key struct {
 type device struct {
 	key
 	in        chat.SignedIn // never changes
-	busy      int           // requests at work
-	listening int           // those of them that have a stream, or are about to
+	busy      int           // requests at work, and streams
+	listening int           // streams that are open, or about to be
 	deaf      time.Time     // since when it has sessions but does not listen
 	leaving   chan struct{} // open while its sessions are being ended; nil afterwards
 	left      event.Offset  // where they were ended last
 }
 
 // ended reports whether the sign-in of a device has ended or is suspended in a state.
-func (d *device) ended(st *chat.State) bool {
+func (d *device) ended(st *chat.State) bool { return d.endedAt(st, st.At()) }
+
+// endedAt is ended for a later time than that of the state.
+func (d *device) endedAt(st *chat.State, now event.Time) bool {
 	in, ok := st.SignIn(d.user, d.in.SignIn)
-	return (!ok || !st.CredentialWorks(&in, st.At())) && st.Offset() >= d.in.Offset
+	return (!ok || !st.CredentialWorks(&in, now)) && st.Offset() >= d.in.Offset
 }
 
 // sessions yields the sessions of a device on all nodes.
@@ -93,6 +96,7 @@ func (f *Front) attend(d *device) error {
 		return r
 	}
 	d.listening++
+	d.busy++ // a stream outlasts its handler
 	f.streams[d.user]++
 	delete(f.idle, d)
 	return nil
@@ -104,6 +108,7 @@ func (f *Front) release(d *device) {
 	if f.streams[d.user]--; f.streams[d.user] == 0 {
 		delete(f.streams, d.user)
 	}
+	d.busy--
 	if d.listening--; d.listening == 0 {
 		d.deaf, f.idle[d] = time.Now(), struct{}{}
 	}

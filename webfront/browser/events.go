@@ -3,31 +3,26 @@ package browser
 import (
 	"slices"
 
-	"parley/internal/base/stacks"
 	"parley/internal/front/answer"
+	"parley/internal/front/httpd"
 	"parley/log/event"
 	"parley/webfront/browser/internal/pagestream"
 )
 
 // events is the stream of a tab.
 func (c *call) events() error {
-	p, first, err := c.openPageSeparately()
+	p, first, err := c.openPage()
 	if err != nil {
 		return err
 	}
-	defer c.hangUp(p.Listener())
-	if why := c.stream(p.Listener(), first, pagestream.Beat, p.Encode); why != "" {
-		_, _ = c.w.Write(p.End(why)) // the client may have gone
-	}
+	s := c.newSender(p.Listener(), first, pagestream.Beat, p.Encode)
+	httpd.Continue(c.r, func() {
+		defer s.front.hangUp(s.device, s.listener)
+		if why := s.stream(); why != "" {
+			_, _ = s.w.Write(p.End(why)) // the client may have gone
+		}
+	})
 	return nil
-}
-
-// openPageSeparately is openPage without its deep stack, which the stream would keep.
-//
-//go:noinline
-func (c *call) openPageSeparately() (p *pagestream.Stream, first []byte, err error) {
-	stacks.Separate(func() { p, first, err = c.openPage() })()
-	return p, first, err
 }
 
 // openPage begins a stream with the present state. The browser is in the rooms that the user follows, in the room that the tab shows,

@@ -17,7 +17,7 @@ const (
 
 // observePresence sets the people whose presence the stream of a tab reports, on the node that has that stream.
 func (c *call) observePresence() error {
-	people, err := observedPeople(c.r.URL.Query()["person"])
+	people, err := observedPeople(c.front.cfg.Pool.State(), c.r.URL.Query()["person"])
 	if err != nil {
 		return err
 	}
@@ -41,7 +41,7 @@ func (c *call) observePresence() error {
 }
 
 // observedPeople returns the users with some addresses, each once. It does not check that they exist.
-func observedPeople(addresses []string) ([]event.Principal, error) {
+func observedPeople(st *chat.State, addresses []string) ([]event.Principal, error) {
 	if len(addresses) > maxObserved {
 		return nil, chat.Refuse(chat.CodeInvalid, "ask for the presence of at most %d people", maxObserved)
 	}
@@ -50,6 +50,9 @@ func observedPeople(addresses []string) ([]event.Principal, error) {
 		people[i] = event.UserPrincipal(address)
 		if people[i] == "" || len(address) > maxAddressBytes {
 			return nil, chat.Refuse(chat.CodeInvalid, "%.100q is not the address of a person", address)
+		}
+		if u, _ := st.User(people[i]); u.URI == people[i] {
+			people[i] = u.URI // the stream keeps no copy of the text
 		}
 	}
 	slices.Sort(people)

@@ -7,11 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/base/stacks"
 	"parley/internal/front/admission"
+	"parley/internal/front/httpd"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/notices"
 	"parley/webfront/browser/internal/commands"
 	"parley/webfront/internal/hub"
 )
@@ -74,7 +73,7 @@ func (c *call) listen(rooms []event.RoomID, batch bool) (*hub.Listener, *chat.St
 	}
 	endIfSilent(c.r)
 	l, st := f.hub.Listen(&c.device.in, c.tab())
-	f.cfg.Metrics.streamsOf(c.in.Door).Inc()
+	f.cfg.Metrics.streamsOf(c.device.in.Door).Inc()
 	return l, st, nil
 }
 
@@ -85,130 +84,64 @@ func (c *call) tab() string {
 	return strings.Clone(name[:min(len(name), longest)])
 }
 
-func (c *call) hangUp(l *hub.Listener) {
+func (f *Front) hangUp(d *device, l *hub.Listener) {
 	l.Close()
-	c.front.cfg.Metrics.streamsOf(c.in.Door).Dec()
-	c.front.release(c.device)
+	f.cfg.Metrics.streamsOf(d.in.Door).Dec()
+	f.release(d)
 }
 
-// stream writes first, and then what encode makes of each notice, or beat when there was nothing for a while. It returns why the
-// listener can hear no more, "" if the client has gone. From then on c.w writes also if the sign-in has ended.
-//
-// The request's goroutine only rests here, so that a stack of 8 KiB is enough. If it uses more than 3.2 KiB for that, a
-// stack that has grown never shrinks again (parley-bench memory).
-func (c *call) stream(l *hub.Listener, first, beat []byte, encode func(*hub.Notice) []byte) hub.Reason {
-	s := c.newSender(l, first, encode)
-	for s.sendSeparately(); !s.ended; {
-		select {
-		case <-c.r.Context().Done():
-			s.ended = true
-		case <-s.quiet.C:
-			s.sendBeat(beat)
-		case <-l.Wake():
-			s.sendSeparately()
-		}
-	}
-	return s.finish()
+// streamWriter writes to a stream while its sign-in lasts. It keeps neither the call nor the request in memory.
+type streamWriter struct {
+	front   *Front
+	device  *device
+	w       http.ResponseWriter
+	timeout *httpd.WriteTimeout
 }
 
-// sender writes a stream.
-type sender struct {
-	call           *call
-	listener       *hub.Listener
-	encode         func(*hub.Notice) []byte
-	sendSeparately func()        // send, on a stack of its own
-	every          time.Duration // the longest silence
-	quiet          *time.Timer   // for the next heartbeat
-	next           [][]byte      // is sent instead of the notices: the first event or a heartbeat
-	ended          bool
-	reason         hub.Reason // of the end; "": the client has gone
+// newStreamWriter takes over the check of the sign-in, to tell the reason: c.w then writes also after its end.
+func (c *call) newStreamWriter() streamWriter {
+	c.w = c.unguarded()
+	return streamWriter{front: c.front, device: c.device, w: c.w, timeout: httpd.NewWriteTimeout(c.w, writeWithin)}
 }
 
-func (c *call) newSender(l *hub.Listener, first []byte, encode func(*hub.Notice) []byte) *sender {
-	c.w = c.unguarded() // write checks the sign-in itself, to tell the reason
-	s := &sender{call: c, listener: l, encode: encode, every: c.beatEvery(), next: [][]byte{first}}
-	s.quiet, s.sendSeparately = time.NewTimer(s.every), stacks.Separate(s.send)
-	return s
-}
-
-func (s *sender) sendBeat(beat []byte) {
-	if s.call.front.cutOff() {
-		s.ended, s.reason = true, noLeader
-		return
-	}
-	s.next = [][]byte{beat}
-	s.sendSeparately()
-}
-
-func (s *sender) send() {
-	parts, oldest := s.next, event.Time(0)
-	s.next = nil
-	if parts == nil {
-		parts, oldest, s.reason = take(s.listener, s.encode)
-		s.ended = s.reason != ""
-	}
-	if len(parts) == 0 {
-		return
-	}
-	if why, ok := s.call.write(parts, oldest); !ok {
-		s.ended, s.reason = true, why
-	}
-	s.quiet.Reset(untilBeat(s.every, time.Now()))
-}
-
-func (s *sender) finish() hub.Reason {
-	s.quiet.Stop()
-	if s.reason != "" {
-		s.call.front.cfg.Metrics.ended.WithLabelValues(string(s.reason)).Inc()
-	}
-	return s.reason
-}
-
-// take encodes what waits for a listener. oldest is the time of the first post in it, 0 if there is none.
-func take(l *hub.Listener, encode func(*hub.Notice) []byte) (out [][]byte, oldest event.Time, ended hub.Reason) {
-	waiting, ended := l.Take()
-	for _, n := range waiting {
-		if b := encode(n); len(b) > 0 {
-			out = append(out, b)
-			if p, ok := n.News.(*notices.Posted); ok && oldest == 0 {
-				oldest = p.Event.At
-			}
-		}
-	}
-	return out, oldest, ended
-}
-
-// write sends parts of a stream while the sign-in lasts. If it fails without a reason, the client has gone.
-func (c *call) write(parts [][]byte, oldest event.Time) (why hub.Reason, ok bool) {
-	rc := http.NewResponseController(c.w)
-	_ = rc.SetWriteDeadline(time.Now().Add(writeWithin)) // without deadlines, the server's limits apply
+// write sends parts of a stream. oldest is the time of the first post in them, 0 if there is none. If write fails
+// without a reason, the client has gone.
+func (s *streamWriter) write(parts [][]byte, oldest event.Time) (why hub.Reason, ok bool) {
+	s.timeout.Start()
+	defer s.timeout.Stop()
+	var checked *chat.State
 	for _, b := range parts {
-		st := c.front.cfg.Pool.State()
-		if c.device.ended(st) || c.expired(st) {
-			return hub.SignedOut, false
+		if st := s.front.cfg.Pool.State(); st != checked {
+			if why := s.reasonToEnd(st); why != "" {
+				return why, false
+			}
+			checked = st
 		}
-		if st.CheckOpen(c.in.User) != nil { // the user has lost the role that admits to a closed pool
-			return hub.Closed, false
-		}
-		if _, err := c.w.Write(b); err != nil {
+		if _, err := s.w.Write(b); err != nil {
 			return "", false
 		}
 	}
-	if ok = rc.Flush() == nil; ok && oldest != 0 {
-		c.front.cfg.Metrics.deliver.Observe(max(0, time.Since(oldest.UTC()).Seconds()))
+	if ok = http.NewResponseController(s.w).Flush() == nil; ok && oldest != 0 {
+		s.front.cfg.Metrics.deliver.Observe(max(0, time.Since(oldest.UTC()).Seconds()))
 	}
 	return "", ok
 }
 
-// expired reports whether the caller's sign-in is too old. A renewal may have extended it since the request came.
-func (c *call) expired(st *chat.State) bool {
-	now := c.front.auth.Now()
-	if c.in.Door == event.DoorPage && c.in.Expired(now) { // nothing renews it
-		return true
+// reasonToEnd returns why the client may read no more, or "".
+func (s *streamWriter) reasonToEnd(st *chat.State) hub.Reason {
+	switch {
+	case s.device.endedAt(st, max(st.At(), s.front.auth.Now())):
+		return hub.SignedOut
+	case st.CheckOpen(s.device.user) != nil: // the user has lost the role that admits to a closed pool
+		return hub.Closed
 	}
-	if st.CredentialWorks(&c.in, now) {
-		return false
+	return ""
+}
+
+// finish counts the end of a stream, and limits the time for its last bytes.
+func (s *streamWriter) finish(why hub.Reason) {
+	s.timeout.LimitRest()
+	if why != "" {
+		s.front.cfg.Metrics.ended.WithLabelValues(string(why)).Inc()
 	}
-	in, exists := st.SignIn(c.in.User, c.in.SignIn)
-	return !exists || !st.CredentialWorks(&in, now)
 }

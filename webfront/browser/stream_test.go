@@ -1,11 +1,13 @@
 package browser
 
 import (
+	"context"
 	"io"
 	"net/http"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -81,7 +83,15 @@ func TestListenersAreToldTheEnd(t *testing.T) {
 			l, _ := s.front.hub.Listen(&in, "")
 			defer l.Close()
 			s.Must(s.t, root, &chat.SignOut{User: bob.By})
-			<-l.Wake()
+			ended, end := context.WithCancel(s.t.Context())
+			l.OnWake(func() {
+				go func() {
+					if _, why := l.Take(); why != "" {
+						end()
+					}
+				}()
+			})
+			<-ended.Done()
 		}},
 		"node lost": {"end", "node_lost", func(s *scene) {
 			node, _ := s.State().Node("n1")
@@ -139,10 +149,13 @@ func TestListenersAreToldTheEnd(t *testing.T) {
 
 // A sign-in that has expired gets nothing but the end.
 func TestStreamOfAnExpiredSignIn(t *testing.T) {
-	h := newHouse(t)
+	var earliest atomic.Int64
+	h := newHouse(t, func(c *Config) {
+		c.Now = func() event.Time { return event.Time(max(time.Now().UnixNano(), earliest.Load())) }
+	})
 	page := h.tab(t).signIn("alice")
 	h.server.Config.Handler = h.front.signedIn(func(c *call) error {
-		c.in.Expires = 1
+		earliest.Store(int64(c.in.Expires))
 		return c.events()
 	})
 	resp, err := page.client.Get(h.server.URL)

@@ -92,8 +92,7 @@ func (n *Node) membersOnly(next http.Handler) http.Handler {
 	})
 }
 
-// vetted returns a request whose certificate counts as verified only if it is a member's. It is a function of its own, so that its
-// copies are not on the stack of every resting stream.
+// vetted returns a request whose certificate counts as verified only if it is a member's.
 func (n *Node) vetted(r *http.Request) *http.Request {
 	if id, err := raftnode.PeerName(*r.TLS); err != nil || !n.raft.Admits(id) {
 		unverified := *r.TLS

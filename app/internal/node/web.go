@@ -185,7 +185,7 @@ func (n *Node) serveHTTP(ln net.Listener, h http.Handler) {
 		h = trialbanner.Handler(h)
 	}
 	s := httpd.New(n.run, n.proxies.Handler(h), n.logger)
-	s.Handler = n.membersOnly(s.Handler)
+	s.Handler = httpd.ShallowStreams(browser.Prefix+"/events", n.membersOnly(s.Handler))
 	s.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
 		return browser.ConnContext(httpd.ConnContext(ctx, conn), conn)
 	}
@@ -214,7 +214,7 @@ func (n *Node) pages(others http.Handler) http.Handler {
 // chats serves the requests of the chat page and of bots.
 func (n *Node) chats(w http.ResponseWriter, r *http.Request) {
 	if f := n.browser.Load(); f != nil {
-		f.ServeHTTP(w, r) // streams rest below this frame: keep it small
+		f.ServeHTTP(w, r)
 	} else {
 		n.chatsElsewhere(w, r)
 	}

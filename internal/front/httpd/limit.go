@@ -268,7 +268,7 @@ func RefuseSurplus(next http.Handler, serves func(*http.Request) bool) http.Hand
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		conn, limited := r.Context().Value(limitedConnKey{}).(*limitedConn)
 		if !limited || !conn.beginSurplusRequest() {
-			next.ServeHTTP(w, r) // streams rest below this frame: keep it small
+			next.ServeHTTP(w, r)
 			return
 		}
 		conn.serveSurplus(w, r, next, serves)
@@ -281,7 +281,7 @@ func (c *limitedConn) serveSurplus(
 	defer c.endSurplusRequest()
 	w.Header().Set("Connection", "close") // HTTP/2 sends GOAWAY instead
 	if serves(r) {
-		next.ServeHTTP(w, r)
+		next.ServeHTTP(w, withoutContinuation(r)) // a stream counts as in progress until its end
 		return
 	}
 	answer.WriteProblem(w, admission.Full(c.countRefusal()))

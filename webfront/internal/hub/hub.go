@@ -133,7 +133,7 @@ func (h *Hub) Listen(in *chat.SignedIn, tab string) (*Listener, *chat.State) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	st := h.newest() // under the lock: no later run has been routed
-	l := &Listener{hub: h, in: in, tab: tab, since: st.Offset(), wake: make(chan struct{}, 1)}
+	l := &Listener{hub: h, in: in, tab: tab, since: st.Offset()}
 	h.users.add(in.User, l)
 	if l.wantsMoves() {
 		h.wantingMoves.Add(1)

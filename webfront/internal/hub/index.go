@@ -1,18 +1,25 @@
 package hub
 
-import (
-	"iter"
-	"slices"
-)
+import "iter"
 
 // longestScan is the number of listeners of a key from which a map finds one of them.
-const longestScan = 128
+const longestScan = 32
 
-// index finds listeners by a key. Nearly all keys have only a few, for which a map would take many times the memory.
+// index finds listeners by a key. Nearly all keys have only a few. So the listeners of a key are a linked list, and all
+// lists share one array, which is one object for the garbage collector.
 type index[K comparable] struct {
-	sets    map[K][]*Listener
-	places  map[K]map[*Listener]int // in sets, for the keys that have had longestScan listeners
-	visited int                     // listeners that it has yielded: the measure of the hub's work in tests
+	sets    map[K]linkedSet
+	links   []link                    // place 0 stands for none, and may be written to
+	free    int32                     // the first unused place; the others follow by next
+	places  map[K]map[*Listener]int32 // in links, for the keys that have had longestScan listeners
+	visited int                       // listeners that it has yielded: the measure of the hub's work in tests
+}
+
+type linkedSet struct{ first, count int32 }
+
+type link struct {
+	listener       *Listener
+	previous, next int32
 }
 
 func (x *index[K]) add(k K, l *Listener) {
@@ -20,59 +27,75 @@ func (x *index[K]) add(k K, l *Listener) {
 		return
 	}
 	if x.sets == nil {
-		x.sets, x.places = map[K][]*Listener{}, map[K]map[*Listener]int{}
+		x.sets, x.places, x.links = map[K]linkedSet{}, map[K]map[*Listener]int32{}, make([]link, 1)
 	}
-	x.sets[k] = append(x.sets[k], l)
-	switch set := x.sets[k]; {
+	old, place := x.sets[k], x.takeFreePlace()
+	x.links[place] = link{listener: l, next: old.first}
+	x.links[old.first].previous = place
+	x.sets[k] = linkedSet{first: place, count: old.count + 1}
+	switch {
 	case x.places[k] != nil:
-		x.places[k][l] = len(set) - 1
-	case len(set) == longestScan:
-		x.places[k] = map[*Listener]int{}
-		for place, member := range set {
-			x.places[k][member] = place
+		x.places[k][l] = place
+	case old.count+1 == longestScan:
+		x.places[k] = map[*Listener]int32{}
+		for ; place != 0; place = x.links[place].next {
+			x.places[k][x.links[place].listener] = place
 		}
 	}
 }
 
+func (x *index[K]) takeFreePlace() int32 {
+	if place := x.free; place != 0 {
+		x.free = x.links[place].next
+		return place
+	}
+	x.links = append(x.links, link{})
+	return int32(len(x.links) - 1) // #nosec G115 -- so many links would take 32 GiB
+}
+
 func (x *index[K]) remove(k K, l *Listener) {
-	place, found := x.find(k, l)
-	if !found {
+	place := x.find(k, l)
+	if place == 0 {
 		return
 	}
-	set := x.sets[k]
-	last := len(set) - 1
-	if last == 0 {
+	set, removed := x.sets[k], x.links[place]
+	x.links[removed.previous].next = removed.next
+	x.links[removed.next].previous = removed.previous
+	x.links[place], x.free = link{next: x.free}, place
+	if set.count == 1 {
 		delete(x.sets, k)
 		delete(x.places, k)
 		return
 	}
-	if places := x.places[k]; places != nil {
-		places[set[last]] = place
-		delete(places, l)
+	if set.first == place {
+		set.first = removed.next
 	}
-	set[place] = set[last]
-	x.sets[k] = slices.Delete(set, last, last+1)
+	set.count--
+	x.sets[k] = set
+	delete(x.places[k], l)
 }
 
-func (x *index[K]) find(k K, l *Listener) (place int, found bool) {
+// find returns the place of a listener in links, or 0.
+func (x *index[K]) find(k K, l *Listener) int32 {
 	if places := x.places[k]; places != nil {
-		place, found = places[l]
-		return place, found
+		return places[l]
 	}
-	place = slices.Index(x.sets[k], l)
-	return place, place >= 0
+	place := x.sets[k].first
+	for place != 0 && x.links[place].listener != l {
+		place = x.links[place].next
+	}
+	return place
 }
 
-func (x *index[K]) has(k K, l *Listener) bool {
-	_, found := x.find(k, l)
-	return found
-}
+func (x *index[K]) has(k K, l *Listener) bool { return x.find(k, l) != 0 }
+
+func (x *index[K]) count(k K) int { return int(x.sets[k].count) }
 
 // of yields the listeners of a key. None of them must be removed meanwhile.
 func (x *index[K]) of(k K) iter.Seq[*Listener] {
 	return func(yield func(*Listener) bool) {
-		for _, l := range x.sets[k] {
-			if x.visited++; !yield(l) {
+		for place := x.sets[k].first; place != 0; place = x.links[place].next {
+			if x.visited++; !yield(x.links[place].listener) {
 				return
 			}
 		}

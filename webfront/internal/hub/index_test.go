@@ -26,10 +26,13 @@ func TestIndexAgainstMaps(t *testing.T) {
 			}
 			got := slices.Collect(x.of(key))
 			isWrong := func(l *Listener) bool { return !model[key][l] }
-			if len(got) != len(model[key]) || slices.ContainsFunc(got, isWrong) {
+			if len(got) != len(model[key]) || x.count(key) != len(got) || slices.ContainsFunc(got, isWrong) {
 				t.Fatalf("%d listeners differ from the %d of the model", len(got), len(model[key]))
 			}
 		}
+	}
+	if len(x.links) > 1+len(model)*len(listeners) {
+		t.Errorf("%d links: free places are not used again", len(x.links))
 	}
 	if len(x.sets)+len(x.places) != 0 {
 		t.Errorf("%d sets and %d maps of places remain", len(x.sets), len(x.places))

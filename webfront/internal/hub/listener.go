@@ -2,6 +2,7 @@ package hub
 
 import (
 	"sync"
+	"sync/atomic"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -29,7 +30,7 @@ type Listener struct {
 	in    *chat.SignedIn
 	since event.Offset   // of the state that it began with
 	rooms []event.RoomID // that it hears or watches, or did; under the hub's lock
-	wake  chan struct{}
+	wake  atomic.Pointer[func()]
 
 	tab    string
 	shown  event.RoomID // under the hub's lock
@@ -43,8 +44,12 @@ type Listener struct {
 	ended   Reason
 }
 
-// Wake returns a channel that receives when there may be something to take.
-func (l *Listener) Wake() <-chan struct{} { return l.wake }
+// OnWake has wake called at once, and whenever there may be something to take. Calls may overlap and hold locks, so
+// wake must neither block nor use the listener.
+func (l *Listener) OnWake(wake func()) {
+	l.wake.Store(&wake)
+	wake()
+}
 
 // Take returns the notices that wait, in the order of the log. If there is a reason, no others follow.
 func (l *Listener) Take() (waiting []*Notice, ended Reason) {
@@ -92,9 +97,8 @@ func (l *Listener) end(why Reason) {
 func (l *Listener) wantsMoves() bool { return l.tab == "" && l.in.ForRoom == "" }
 
 func (l *Listener) poke() {
-	select {
-	case l.wake <- struct{}{}:
-	default:
+	if wake := l.wake.Load(); wake != nil {
+		(*wake)()
 	}
 }
 

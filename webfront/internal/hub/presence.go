@@ -62,7 +62,7 @@ func (h *Hub) notePresence(batch []event.Envelope, before, after *chat.State) {
 	for i := range batch {
 		person, anybody := presence.AffectedBy(after, &batch[i])
 		h.allPresenceStale = h.allPresenceStale || anybody
-		if person == previous || len(h.observing.sets[person]) == 0 {
+		if person == previous || h.observing.count(person) == 0 {
 			continue
 		}
 		previous = person

@@ -45,7 +45,7 @@ func (h *Hub) react(of *notices.Notice, news *notices.Reacted) {
 	}
 	n := h.reactions[of.Room]
 	n.Offset = of.Offset
-	if n.News.(*Reactions).add(one); len(h.hearing.sets[of.Room]) <= delivery.Few {
+	if n.News.(*Reactions).add(one); h.hearing.count(of.Room) <= delivery.Few {
 		h.sendReactions(n, (*Listener).poke)
 	}
 }

@@ -62,7 +62,7 @@ func (h *Hub) noteRosters(batch []event.Envelope) {
 		default:
 			continue
 		}
-		if room := batch[i].Room; len(h.showing.sets[room]) > 0 {
+		if room := batch[i].Room; h.showing.count(room) > 0 {
 			changed = append(changed, room)
 		}
 	}
@@ -89,7 +89,7 @@ func (h *Hub) rosterDue(room event.RoomID) {
 
 // sendRoster sends the roster of a room to those who show it and have another. The caller holds the lock.
 func (h *Hub) sendRoster(room event.RoomID) {
-	if len(h.showing.sets[room]) == 0 {
+	if h.showing.count(room) == 0 {
 		return
 	}
 	users, _ := RosterOf(h.state, room)

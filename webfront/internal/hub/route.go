@@ -94,7 +94,7 @@ func (h *Hub) tell(of *notices.Notice) {
 		audience = h.users.of(of.User)
 	case of.Presence():
 		wake = h.presence.Add
-	case len(h.hearing.sets[of.Room]) > delivery.Few:
+	case h.hearing.count(of.Room) > delivery.Few:
 		wake = h.crowds.Add
 	}
 	for l := range audience {

@@ -53,7 +53,7 @@ func (p *Stream) listAfterPost(st *chat.State, id event.RoomID) []Told {
 	if _, listed := p.listed[id]; listed {
 		return nil
 	}
-	if room, _ := st.Room(id); !st.Listed(&room, p.user) {
+	if room, _ := st.Room(id); room.Info.Direct == 0 || !st.Listed(&room, p.user) {
 		return nil
 	}
 	return p.relist(st, []event.RoomID{id}, false)

@@ -22,7 +22,10 @@ func (p *Stream) wanted(st *chat.State, room event.RoomID, heard bool, posts ...
 	if !p.hasCompiled {
 		p.compileFeeds(st)
 	}
-	r, _ := st.Room(room)
+	if r, _ := st.Room(room); len(p.notifying) == 0 && st.Notify(&r, p.user) != event.NotifyAll {
+		return nil // as for nearly all readers of a large room
+	}
+	r, _ := st.Room(room) // this copy is allocated
 	wish := notify.WishOf(st, &r, p.user, heard)
 	for _, n := range slices.Backward(posts) {
 		m := n.News.(*notices.Posted)
