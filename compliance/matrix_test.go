@@ -20,7 +20,8 @@ import (
 	"parley/projections/chat"
 )
 
-var matrixRuns = flag.Int("compliance.matrix", 0, "at least this many runs of the crash matrix; 0: a third of the points of one adapter")
+var matrixRuns = flag.Int("compliance.matrix", 0,
+	"at least this many runs of the crash matrix; 0: half of the points of one adapter")
 
 // What fails in a run, at one step of a feed.
 const (
@@ -68,7 +69,7 @@ func TestCrashMatrix(t *testing.T) {
 				if (f == lostAnswer || f == noLeader) == (s.command == "") { // for the pool, all others for the disk
 					continue
 				}
-				if *matrixRuns == 0 && (s.n+f)%3 != 0 {
+				if *matrixRuns == 0 && (s.n+f)%2 != 0 {
 					continue
 				}
 				name := fmt.Sprintf("%s in cuts of %d: %s at %s", a.kind.Name, size, faultNames[f], s.what)
