@@ -5,7 +5,6 @@
 package delivery
 
 import (
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,14 +14,16 @@ import (
 const Few = 64
 
 const (
-	step = 16 // connections between two pauses
 	// The line of Presence takes a step in each tick. Its steps are longer if it would otherwise need more ticks than these.
-	tick      = 50 * time.Millisecond
-	mostTicks = 160
+	presenceStep = 16 // connections
+	tick         = 50 * time.Millisecond
+	mostTicks    = 160
 
-	slowStep     = time.Millisecond
-	restPerStep  = 8               // after a slow step, the line of Crowds rests this many times as long
-	longestRests = time.Second / 2 // together, for one message
+	// Each stage of a conversation's post may wait for one step of Crowds, so the steps are short. They grow while the
+	// line does not get empty, so that other work cannot starve it.
+	shortestCrowdStep = 4
+	longestCrowdStep  = 32
+	crowdStepGrowth   = 60 * time.Millisecond // for each connection of a step
 )
 
 // Line sends to connections in turn, on a goroutine that runs while any of them waits. A connection is in it at most once.
@@ -36,8 +37,7 @@ type Line[T comparable] struct {
 	longest int            // of queue, since it was empty
 }
 
-// Crowds returns a line for messages to many. It lets other work pass after each step, and rests if processors are
-// scarce.
+// Crowds returns a line for messages to many. It lets other work pass after each step.
 func Crowds[T comparable](send func(T)) *Line[T] { return &Line[T]{send: send} }
 
 // Presence returns a line for notices of who comes and goes. It is slow, so that one write takes many of them when thousands
@@ -65,44 +65,38 @@ var sendingToCrowds atomic.Int32
 func CrowdsWait() bool { return sendingToCrowds.Load() > 0 }
 
 func (l *Line[T]) run() {
-	if !l.paced {
-		sendingToCrowds.Add(1)
-		defer sendingToCrowds.Add(-1)
-	}
-	for next := l.take(); next != nil; next = l.take() {
-		began := time.Now()
-		for _, c := range next {
-			l.send(c)
-		}
-		if l.paced {
+	if l.paced {
+		for l.sendStep(presenceStep) {
 			time.Sleep(tick)
-			continue
 		}
-		runtime.Gosched()
-		time.Sleep(l.restAfter(time.Since(began)))
+		return
+	}
+	sendingToCrowds.Add(1)
+	defer sendingToCrowds.Add(-1)
+	var others yielder
+	defer others.close()
+	for began := time.Now(); l.sendStep(crowdStep(time.Since(began))); {
+		others.yield()
 	}
 }
 
-// restAfter returns how long a line of Crowds rests after a step. A slow step shows that processors are scarce. Without
-// a rest, each stage of a conversation's post would then wait behind the deliveries of this line.
-func (l *Line[T]) restAfter(took time.Duration) time.Duration {
-	if took < slowStep {
-		return 0
+func crowdStep(busyFor time.Duration) int {
+	return int(min(max(busyFor/crowdStepGrowth, shortestCrowdStep), longestCrowdStep))
+}
+
+// sendStep sends to the next connections. It returns false if the goroutine is to end.
+func (l *Line[T]) sendStep(size int) bool {
+	next := l.take(size)
+	for _, c := range next {
+		l.send(c)
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if len(l.queue) == 0 {
-		return 0
-	}
-	steps := time.Duration(l.longest/step + 1)
-	return min(restPerStep*took, longestRests/steps)
+	return next != nil
 }
 
 // take returns the connections of the next step, or nil if the goroutine is to end.
-func (l *Line[T]) take() []T {
+func (l *Line[T]) take(n int) []T {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	n := step
 	if l.paced {
 		n = max(n, l.longest/mostTicks)
 	}

@@ -49,36 +49,6 @@ func TestPresenceIsSpread(t *testing.T) {
 	}
 }
 
-func TestCrowdsRestOnlyAfterSlowSteps(t *testing.T) {
-	for _, c := range []struct {
-		people      int
-		each        time.Duration
-		least, most time.Duration // of the rests together
-	}{
-		{1600, 10 * time.Microsecond, 0, 0},
-		{160, 100 * time.Microsecond, 100 * time.Millisecond, 120 * time.Millisecond},
-		{16_000, time.Millisecond, 450 * time.Millisecond, 500 * time.Millisecond},
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			began, done := time.Now(), make(chan time.Duration, c.people)
-			line := Crowds(func(int) {
-				time.Sleep(c.each)
-				done <- time.Since(began)
-			})
-			for person := range c.people {
-				line.Add(person)
-			}
-			var last time.Duration
-			for range c.people {
-				last = <-done
-			}
-			if rested := last - time.Duration(c.people)*c.each; rested < c.least || rested > c.most {
-				t.Errorf("%d people at %v each: rested %v, want %v to %v", c.people, c.each, rested, c.least, c.most)
-			}
-		})
-	}
-}
-
 func TestCrowdsWaitOnlyWhileTheirLineSends(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		send := func(int) { time.Sleep(time.Second) }
