@@ -30,6 +30,7 @@ type Recorder struct {
 	mu      sync.Mutex
 	waiting map[event.Principal][]entry
 	flushed time.Time
+	round   round
 }
 
 // entry is all that waits for one user and room.
@@ -79,19 +80,7 @@ func (r *Recorder) FlushUser(user event.Principal) {
 	entries := r.waiting[user]
 	delete(r.waiting, user)
 	r.mu.Unlock()
-	r.submit(entries)
-}
-
-// FlushIfDue is Flush for a periodic caller. A node with many devices always has receipts, and each flush costs every
-// node a commit. So the pause between two flushes grows with the devices.
-func (r *Recorder) FlushIfDue(devices int) {
-	const pausePerDevice, longestPause = 10 * time.Millisecond, 10 * time.Second
-	r.mu.Lock()
-	due := time.Since(r.flushed) >= min(time.Duration(devices)*pausePerDevice, longestPause)
-	r.mu.Unlock()
-	if due {
-		r.Flush()
-	}
+	r.submit(entries, func() {})
 }
 
 // Flush submits all receipts.
@@ -104,7 +93,7 @@ func (r *Recorder) Flush() {
 	for _, entries := range waiting {
 		all = append(all, entries...)
 	}
-	r.submit(all)
+	r.submit(all, func() {})
 }
 
 // A command gets no further group when it has reached one of these sizes.
@@ -113,7 +102,8 @@ const (
 	maxUsers  = 5000
 )
 
-func (r *Recorder) submit(entries []entry) {
+// submit calls answered after the result of its last command. Without entries there is no command.
+func (r *Recorder) submit(entries []entry, answered func()) {
 	groups := groupsOf(entries)
 	for len(groups) > 0 {
 		count := 0
@@ -122,6 +112,7 @@ func (r *Recorder) submit(entries []entry) {
 		}
 		command := &chatcmd.RecordReceipts{Groups: groups[:count]}
 		groups = groups[count:]
+		isLast := len(groups) == 0
 		r.pool.Submit(chat.Request{Origin: r.origin, Command: command}, func(_ chat.Outcome, err error) {
 			switch {
 			case err == nil:
@@ -130,6 +121,9 @@ func (r *Recorder) submit(entries []entry) {
 			default:
 				r.logger.Warn("receipts of SIP devices were not recorded, so their messages count as possibly received",
 					"error", err)
+			}
+			if isLast {
+				answered()
 			}
 		})
 	}
