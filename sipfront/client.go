@@ -16,6 +16,7 @@ import (
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/pacing"
 	"parley/sipfront/internal/refusals"
+	"parley/sipfront/internal/smallmap"
 	"parley/sipfront/signin"
 )
 
@@ -52,7 +53,7 @@ type client struct {
 	probe probe // only used by tick
 
 	mu      sync.Mutex
-	dialogs map[string]*dialog // dialogs by our tag
+	dialogs smallmap.Map[string, *dialog] // dialogs by our tag
 }
 
 // handler makes the Front a flow.Handler.
@@ -78,7 +79,7 @@ func (h *handler) Opened(c *flow.Conn) {
 func (f *Front) newClient(c *flow.Conn, l *listener) *client {
 	n := f.nextFlow.Add(1)
 	cl := &client{front: f, conn: c, listener: l, born: time.Now(), shard: f.shards[n%uint64(len(f.shards))],
-		inflight: make(chan struct{}, f.cfg.InFlight), dialogs: map[string]*dialog{}}
+		inflight: make(chan struct{}, f.cfg.InFlight)}
 	cl.signin = signin.Flow{Digest: digest.State{Flow: n, Remote: c.Remote().String()}, Datagrams: cl.overUDP()}
 	flowRate, flowBurst, userRate, userBurst := f.cfg.FlowRate, f.cfg.FlowBurst, f.cfg.UserRate, f.cfg.UserBurst
 	if f.cfg.Limits.Exempts(c.Remote()) {
@@ -193,7 +194,7 @@ func (c *client) dialogOf(m *flow.Message, id flow.HeaderID) *dialog {
 		return nil
 	}
 	c.mu.Lock()
-	d := c.dialogs[string(tag)]
+	d := c.dialogs.Get(string(tag))
 	c.mu.Unlock()
 	call := string(m.Get(flow.CallID))
 	if d == nil || call != d.callID && !(d.plain && strings.HasPrefix(call, d.callID+".")) {

@@ -15,6 +15,7 @@ import (
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/display"
 	"parley/sipfront/internal/im"
+	"parley/sipfront/internal/smallmap"
 )
 
 // maxDialogs is the maximum number of dialogs of a device. pidgin-sipe briefly has two.
@@ -64,11 +65,11 @@ type dialog struct {
 	pending pendingReceipts
 
 	// guarded by the ledger's lock
-	seats  map[event.RoomID]*seat
+	seats  smallmap.Map[event.RoomID, *seat]
 	putOut map[event.RoomID]struct{} // rooms from which the pool has removed it, and that it has not left since
 
 	// only used by the shard's goroutine
-	rooms     map[event.RoomID]int // rooms whose messages it gets, with its index in the audience
+	rooms     smallmap.Map[event.RoomID, int] // rooms whose messages it gets, with its index in the audience
 	replies   []*reply
 	collected []*rosterChange // who has come and gone since its last update
 
@@ -193,7 +194,7 @@ func (c *client) add(d *dialog) bool {
 		return false
 	}
 	d.dest.SignWith(c.signer)
-	c.dialogs[d.tag] = d
+	c.dialogs.Set(d.tag, d)
 	c.front.ledger.enter(d)
 	c.shard.after(0, func(s *shard) { s.know(d) })
 	return true
@@ -324,7 +325,7 @@ func (c *client) bye(m *flow.Message) {
 func (c *client) cancel(m *flow.Message) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, d := range c.dialogs {
+	for _, d := range c.dialogs.All() {
 		if d.callID == string(m.Get(flow.CallID)) && d.inviteID == m.Seq {
 			c.respond(m, 200, "OK")
 			return
@@ -388,7 +389,7 @@ func (c *client) allDialogs() []*dialog {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	all := make([]*dialog, 0, len(c.dialogs))
-	for _, d := range c.dialogs {
+	for _, d := range c.dialogs.All() {
 		all = append(all, d)
 	}
 	return all
@@ -423,7 +424,7 @@ func (f *Front) remove(d *dialog, cause string) bool {
 	}
 	c := d.client
 	c.mu.Lock()
-	delete(c.dialogs, d.tag)
+	c.dialogs.Delete(d.tag)
 	c.mu.Unlock()
 	c.conn.CloseDest(d.dest)
 	f.receipts.FlushUser(d.user) // the user may come back on another node

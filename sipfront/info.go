@@ -3,6 +3,7 @@ package sipfront
 import (
 	"crypto/sha256"
 	"errors"
+	"slices"
 	"strings"
 	"sync"
 
@@ -285,6 +286,14 @@ func commandLabel(id string) string {
 	return "other"
 }
 
+// lastingID returns the id of a room as a string that keeps no request in memory, and that all clients share.
+func lastingID(st *chat.State, id event.RoomID) event.RoomID {
+	if room, ok := st.Room(id); ok {
+		return room.ID
+	}
+	return event.RoomID(strings.Clone(string(id)))
+}
+
 // join starts sessions. For the client a join takes effect when its reply is rendered: earlier posts are in the
 // history, later ones are sent live, and none is missing in between.
 func (c *client) join(k *call) {
@@ -293,7 +302,7 @@ func (c *client) join(k *call) {
 	var foreign []xccos.ChanID
 	seen := map[event.RoomID]bool{}
 	for _, r := range k.it.Data.Rooms {
-		room := event.RoomID(strings.Clone(string(r.Room())))
+		room := lastingID(st, r.Room())
 		if r.Domain != "" && !strings.EqualFold(r.Domain, st.Domain()) {
 			foreign = append(foreign, r)
 		} else if !seen[room] {
@@ -347,6 +356,7 @@ func (c *client) enter(
 	s *shard, k *call, cmd *chat.Join, no map[event.RoomID]bool, seats map[event.RoomID]*seat, foreign []xccos.ChanID,
 ) (*xccos.Data, *chat.Refusal) {
 	d := k.d
+	d.rooms = slices.Grow(d.rooms, max(0, len(cmd.Rooms)-len(d.rooms)))
 	var in, failed []event.RoomID
 	for _, room := range cmd.Rooms {
 		switch stage := c.front.ledger.stageOf(seats[room]); {

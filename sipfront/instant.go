@@ -177,8 +177,8 @@ func (g *messenger) leave() {
 }
 
 func (g *messenger) ChatIn(room event.RoomID) func(context.Context) bool {
-	for d := range g.in.client.shard.users[g.in.user] {
-		if _, hears := d.rooms[room]; hears && d.in == g.in {
+	for _, d := range g.in.client.shard.users[g.in.user] {
+		if _, hears := d.rooms.Lookup(room); hears && d.in == g.in {
 			return d.acceptedAll
 		}
 	}

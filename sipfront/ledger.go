@@ -3,6 +3,7 @@ package sipfront
 import (
 	"errors"
 	"log/slog"
+	"slices"
 	"sync"
 
 	"parley/log/event"
@@ -63,15 +64,19 @@ func (l *ledger) join(d *dialog, cmd *chat.Join, done func(map[event.RoomID]*sea
 		go done(nil, chat.Outcome{}, chat.Refuse(chat.CodeUnavailable, "the connection to the room has ended; try again")) // not during join
 		return
 	}
-	if d.seats == nil {
-		d.seats = make(map[event.RoomID]*seat, len(cmd.Rooms))
+	if len(d.seats) == 0 { // the seats of the first join are one object
+		first := make([]seat, len(cmd.Rooms))
+		d.seats = slices.Grow(d.seats, len(first))
+		for i, r := range cmd.Rooms {
+			d.seats.Set(r, &first[i])
+		}
 	}
 	seats := make(map[event.RoomID]*seat, len(cmd.Rooms))
 	for _, r := range cmd.Rooms {
-		if d.seats[r] == nil {
-			d.seats[r] = new(seat)
+		if d.seats.Get(r) == nil {
+			d.seats.Set(r, new(seat))
 		}
-		seats[r] = d.seats[r]
+		seats[r] = d.seats.Get(r)
 		seats[r].step(asks, 0)
 	}
 	l.front.backend.Submit(chat.Request{Origin: l.front.origin(d), Command: cmd}, func(o chat.Outcome, err error) { done(seats, o, err) })
@@ -82,14 +87,14 @@ func (l *ledger) join(d *dialog, cmd *chat.Join, done func(map[event.RoomID]*sea
 func (l *ledger) settle(d *dialog, room event.RoomID, h *seat, m move, at event.Offset, unknown bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if h == nil || d.seats[room] != h { // the dialog left meanwhile, and the Part was submitted after the join
+	if h == nil || d.seats.Get(room) != h { // the dialog left meanwhile, and the Part was submitted after the join
 		return
 	}
 	switch h.step(m, at); {
 	case m == joins && h.stage == inside:
 		delete(d.putOut, room)
 	case h.stage == out:
-		delete(d.seats, room)
+		d.seats.Delete(room)
 		if unknown && !l.heldLocked(d.key(), room) {
 			l.stuckLocked(d.key(), room, event.PartClosed)
 		}
@@ -100,7 +105,7 @@ func (l *ledger) settle(d *dialog, room event.RoomID, h *seat, m move, at event.
 func (l *ledger) inside(d *dialog, room event.RoomID) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	h := d.seats[room]
+	h := d.seats.Get(room)
 	return h != nil && h.stage == inside
 }
 
@@ -123,7 +128,7 @@ func (l *ledger) stageOf(h *seat) stage {
 
 func (l *ledger) heldLocked(k endpointKey, room event.RoomID) bool {
 	for _, d := range l.endpoints[k] {
-		if _, ok := d.seats[room]; ok {
+		if _, ok := d.seats.Lookup(room); ok {
 			return true
 		}
 	}
@@ -137,10 +142,10 @@ func (l *ledger) heldLocked(k endpointKey, room event.RoomID) bool {
 func (l *ledger) part(d *dialog, room event.RoomID, id event.CommandID, done func(seated bool, o chat.Outcome, err error)) (seated, submitted bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	h, seated := d.seats[room]
+	h, seated := d.seats.Lookup(room)
 	if seated {
 		h.step(leaves, 0)
-		delete(d.seats, room)
+		d.seats.Delete(room)
 	} else if _, out := d.putOut[room]; out {
 		delete(d.putOut, room)
 		return true, false
@@ -171,10 +176,10 @@ func (l *ledger) unparted(d *dialog, room event.RoomID) {
 		}
 		return
 	}
-	if d.seats[room] == nil {
-		d.seats[room] = new(seat)
+	if d.seats.Get(room) == nil {
+		d.seats.Set(room, new(seat))
 	}
-	d.seats[room].stage = inside
+	d.seats.Get(room).stage = inside
 }
 
 // parted records that a session has ended in the log. Sessions that this front has ended itself are already
@@ -184,7 +189,7 @@ func (l *ledger) parted(k endpointKey, room event.RoomID, reason event.PartReaso
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, d := range l.endpoints[k] {
-		h, ok := d.seats[room]
+		h, ok := d.seats.Lookup(room)
 		if !ok {
 			continue
 		}
@@ -195,7 +200,7 @@ func (l *ledger) parted(k endpointKey, room event.RoomID, reason event.PartReaso
 			d.putOut[room] = struct{}{}
 		}
 		if h.step(ends, at); h.stage == out {
-			delete(d.seats, room)
+			d.seats.Delete(room)
 		}
 	}
 }
@@ -224,7 +229,7 @@ func (l *ledger) leave(reason event.PartReason, gone ...*dialog) {
 		if devices[k] == nil {
 			devices[k] = map[event.RoomID]struct{}{}
 		}
-		for room, h := range d.seats {
+		for room, h := range d.seats.All() {
 			h.step(leaves, 0)
 			devices[k][room] = struct{}{}
 		}

@@ -28,10 +28,7 @@ type rosterChange struct {
 
 // rosterChangeOf returns the change of a notice about presence.
 func rosterChangeOf(n *notices.Notice, st *chat.State) *rosterChange {
-	m := &rosterChange{room: n.Room, user: n.Except}
-	if room, ok := st.Room(n.Room); ok {
-		m.room = room.ID // each event has a copy of its own
-	}
+	m := &rosterChange{room: lastingID(st, n.Room), user: n.Except}
 	m.left, _ = n.News.(*notices.Left)
 	return m
 }
@@ -60,7 +57,7 @@ func (s *shard) updateRoster(d *dialog) {
 	if len(d.collected) == 0 {
 		return
 	}
-	came, left := netMoves(d.collected)
+	came, left := s.moves.net(d.collected)
 	d.collected = nil
 	send := func(id string, data *xccos.Data) {
 		s.post(d, s.payload(xccos.AppendNotice(s.scratch, s.nextEnv(), id, data)))
@@ -83,11 +80,22 @@ func (d *dialog) dropCollected(room event.RoomID) {
 	d.collected = slices.DeleteFunc(d.collected, func(m *rosterChange) bool { return m.room == room })
 }
 
-// netMoves returns who is in a room after some notices and was not before, and the opposite.
-func netMoves(collected []*rosterChange) (came, left []blocks.Move) {
-	type ends struct{ firstCame, lastCame bool }
-	order := make([]blocks.Move, 0, len(collected))
-	moves := make(map[blocks.Move]ends, len(collected))
+// moveMerger keeps its memory from one update to the next. The zero value is ready for use.
+type moveMerger struct {
+	order []blocks.Move
+	ends  map[blocks.Move]moveEnds
+}
+
+type moveEnds struct{ firstCame, lastCame bool }
+
+// net returns who is in a room after some notices and was not before, and the opposite. The result is valid until the
+// next call.
+func (g *moveMerger) net(collected []*rosterChange) (came, left []blocks.Move) {
+	if g.ends == nil || len(g.order) > mostCollected { // the loss of a node can make one update much larger
+		*g = moveMerger{ends: map[blocks.Move]moveEnds{}}
+	}
+	clear(g.ends)
+	order, moves := g.order[:0], g.ends
 	note := func(m blocks.Move, came bool) {
 		e, known := moves[m]
 		if !known {
@@ -105,6 +113,7 @@ func netMoves(collected []*rosterChange) (came, left []blocks.Move) {
 			note(blocks.Move{Room: m.room, User: user}, false)
 		}
 	}
+	g.order, came = order, order[:0]
 	for _, m := range order {
 		switch e := moves[m]; {
 		case e.firstCame != e.lastCame:

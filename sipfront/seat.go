@@ -6,7 +6,7 @@ import "parley/log/event"
 // seat, so that late results for the old one have no effect. It is guarded by the ledger's lock.
 type seat struct {
 	stage   stage
-	pending int          // joins without a result
+	pending int32        // joins without a result
 	ended   event.Offset // offset of the last event that ended the session
 }
 

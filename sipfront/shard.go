@@ -26,13 +26,14 @@ type shard struct {
 	applied event.Offset // runs are fanned out up to here
 	state   *chat.State  // at applied
 	rooms   map[event.RoomID][]*dialog
-	users   map[event.Principal]map[*dialog]struct{}
+	users   map[event.Principal][]*dialog
 	devices im.Router   // that get instant messages
 	waiting []task      // for offsets beyond applied, in no order
 	dirty   []*client   // flows with something queued since the last flush
 	posted  []time.Time // of the chat messages among that
 	scratch []byte      // empty, with room for a body; see payload
-	replied uint64      // envelopes at this position that are for one dialog
+	moves   moveMerger
+	replied uint64 // envelopes at this position that are for one dialog
 
 	unflushed []event.Principal // users whose first position in a room must not wait for the next sweep
 }
@@ -51,7 +52,7 @@ func newShard(f *Front, st *chat.State) *shard {
 	s := &shard{
 		front: f, inbox: newMailbox[task](), slots: make(chan struct{}, maxRuns), applied: st.Offset(), state: st,
 		crowds: delivery.Crowds((*flow.Conn).Flush),
-		rooms:  map[event.RoomID][]*dialog{}, users: map[event.Principal]map[*dialog]struct{}{},
+		rooms:  map[event.RoomID][]*dialog{}, users: map[event.Principal][]*dialog{},
 	}
 	s.presence = delivery.NewPacer(f.cfg.PresenceWindow, f.cfg.Admission.Busy, func(d *dialog) {
 		s.after(0, func(s *shard) { s.updateRoster(d) })
@@ -154,31 +155,25 @@ func (s *shard) know(d *dialog) {
 	if d.ended.Load() {
 		return
 	}
-	if s.users[d.user] == nil {
-		s.users[d.user] = map[*dialog]struct{}{}
-	}
-	s.users[d.user][d] = struct{}{}
+	s.users[d.user] = append(s.users[d.user], d)
 }
 
 // subscribe makes a dialog hear a room from here on. It returns false if nothing has changed.
 func (s *shard) subscribe(d *dialog, room event.RoomID) bool {
-	if _, ok := d.rooms[room]; ok || d.ended.Load() {
+	if _, ok := d.rooms.Lookup(room); ok || d.ended.Load() {
 		return false
 	}
-	if d.rooms == nil {
-		d.rooms = map[event.RoomID]int{}
-	}
-	d.rooms[room] = len(s.rooms[room])
+	d.rooms.Set(room, len(s.rooms[room]))
 	s.rooms[room] = append(s.rooms[room], d)
 	return true
 }
 
 func (s *shard) unsubscribe(d *dialog, room event.RoomID) {
-	i, ok := d.rooms[room]
+	i, ok := d.rooms.Lookup(room)
 	if !ok {
 		return
 	}
-	delete(d.rooms, room)
+	d.rooms.Delete(room)
 	delete(d.awaitsHistory, room)
 	d.endRejoin(room)
 	d.dropCollected(room)
@@ -186,7 +181,7 @@ func (s *shard) unsubscribe(d *dialog, room event.RoomID) {
 	last := all[len(all)-1]
 	all[i], all[len(all)-1] = last, nil
 	if last != d {
-		last.rooms[room] = i
+		last.rooms.Set(room, i)
 	}
 	if all = all[:len(all)-1]; len(all) == 0 {
 		delete(s.rooms, room)
@@ -197,12 +192,10 @@ func (s *shard) unsubscribe(d *dialog, room event.RoomID) {
 
 // drop forgets a dialog that ended.
 func (s *shard) drop(d *dialog) {
-	for room := range d.rooms {
+	for room := range d.rooms.All() {
 		s.unsubscribe(d, room)
 	}
-	if delete(s.users[d.user], d); len(s.users[d.user]) == 0 {
-		delete(s.users, d.user)
-	}
+	removeOfUser(s.users, d.user, d)
 	d.replies = nil
 }
 
@@ -281,7 +274,7 @@ func (s *shard) carryOut(a *act, after *chat.State) (delivered int) {
 			}
 		}
 	case a.User != "":
-		for d := range s.users[a.User] {
+		for _, d := range s.users[a.User] {
 			tell(d)
 		}
 	case a.posted() == nil:
@@ -373,5 +366,8 @@ func (d *dialog) complete(r *reply, at event.Offset, settle, emit func(s *shard)
 		}
 		clear(d.replies[len(kept):])
 		d.replies = kept
+		if len(kept) == 0 {
+			d.replies = nil
+		}
 	})
 }

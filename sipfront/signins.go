@@ -2,7 +2,6 @@ package sipfront
 
 import (
 	"errors"
-	"maps"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -47,7 +46,7 @@ type signIn struct {
 // signIns has the sign-ins of a node that have not ended.
 type signIns struct {
 	mu    sync.Mutex
-	users map[event.Principal]map[*signIn]struct{}
+	users map[event.Principal][]*signIn
 	count int
 }
 
@@ -55,12 +54,9 @@ func (s *signIns) add(in *signIn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.users == nil {
-		s.users = map[event.Principal]map[*signIn]struct{}{}
+		s.users = map[event.Principal][]*signIn{}
 	}
-	if s.users[in.user] == nil {
-		s.users[in.user] = map[*signIn]struct{}{}
-	}
-	s.users[in.user][in] = struct{}{}
+	s.users[in.user] = append(s.users[in.user], in)
 	s.count++
 }
 
@@ -71,11 +67,17 @@ func (s *signIns) remove(in *signIn) bool {
 	if in.ended.Swap(true) {
 		return false
 	}
-	if delete(s.users[in.user], in); len(s.users[in.user]) == 0 {
-		delete(s.users, in.user)
-	}
+	removeOfUser(s.users, in.user, in)
 	s.count--
 	return true
+}
+
+// removeOfUser removes an item from the list of a user, and the list if it is then empty.
+func removeOfUser[T comparable](lists map[event.Principal][]T, user event.Principal, item T) {
+	lists[user] = slices.DeleteFunc(lists[user], func(other T) bool { return other == item })
+	if len(lists[user]) == 0 {
+		delete(lists, user)
+	}
 }
 
 func (s *signIns) len() int {
@@ -88,7 +90,7 @@ func (s *signIns) len() int {
 func (s *signIns) of(user event.Principal) []*signIn {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.Collect(maps.Keys(s.users[user]))
+	return slices.Clone(s.users[user])
 }
 
 // where returns the sign-ins for which a function returns true.
@@ -96,7 +98,7 @@ func (s *signIns) where(is func(*signIn) bool) (all []*signIn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, ins := range s.users {
-		for in := range ins {
+		for _, in := range ins {
 			if is(in) {
 				all = append(all, in)
 			}

@@ -1,5 +1,5 @@
 // Package flow is the transport of the SIP front end. It handles TCP and TLS connections ("flows", RFC 5626) with one
-// reader goroutine each. For UDP, the type Datagrams makes a flow for each peer address. The package finds the SIP
+// reader each. For UDP, the type Datagrams makes a flow for each peer address. The package finds the SIP
 // messages in a stream, scans them without allocations, sends answers in order, and limits the queue of messages to a
 // client. It starts no per-message goroutines or timers.
 //
@@ -72,7 +72,8 @@ type Conn struct {
 	stalling  atomic.Bool  // Stall is running
 	stalledAt atomic.Int64 // Unix nanoseconds at which it last ended
 
-	reading sync.Mutex // its holder counts as the reader goroutine
+	reading   sync.Mutex             // its holder counts as the reader goroutine
+	suspended atomic.Pointer[reader] // set while the connection has no reader goroutine
 
 	// only used by the reader goroutine
 	answers []byte
@@ -180,7 +181,7 @@ func (c *Conn) runAfter() {
 		c.after[i] = nil
 		fn()
 	}
-	c.after = c.after[:0]
+	c.after = nil
 }
 
 func (c *Conn) flushAnswers() {
@@ -234,6 +235,7 @@ func (c *Conn) closeLocked(reason string) {
 	if c.tcp != nil {
 		c.tcp.Close() //nolint:errcheck // not through TLS: its close notify could block if the peer does not read
 	}
+	c.resumeReader()
 }
 
 // Finish sends the queue and then closes the connection. The peer has a second to read it before the socket is closed.
@@ -245,6 +247,10 @@ func (c *Conn) Finish(reason string) {
 		return
 	}
 	c.state, c.reason = finishing, reason
+	if c.tcp != nil {
+		_ = c.tcp.SetReadDeadline(time.Time{}) // that of busyStay would end the connection before its queue is sent
+	}
+	c.resumeReader()
 	c.flushLocked()
 	c.drainedLocked()
 }

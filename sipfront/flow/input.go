@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net"
 	"sync"
+	"syscall"
 	"time"
 
 	"parley/internal/base/stacks"
@@ -13,8 +14,8 @@ import (
 // nor the deep stack of TLS. Only the reader goroutine uses its fields.
 type socket struct {
 	net.Conn
-	waitForInput func() // returns when a read would not block; nil: Read itself waits
-	drained      bool   // the last read has got all that had arrived
+	pollable bool // false: Read itself waits
+	drained  bool // the last read has got all that had arrived
 }
 
 // drainedError is the result of a read that would probably block. TLS can go on after a temporary error.
@@ -29,16 +30,8 @@ func (s *socket) Read(b []byte) (int, error) {
 		return 0, drainedError{}
 	}
 	n, err := s.Conn.Read(b)
-	s.drained = s.waitForInput != nil && n < len(b)
+	s.drained = s.pollable && n < len(b)
 	return n, err
-}
-
-// await returns when the socket is worth reading.
-func (s *socket) await() {
-	if s.drained {
-		s.waitForInput()
-		s.drained = false
-	}
 }
 
 const (
@@ -59,49 +52,97 @@ var workspaces = sync.Pool{New: func() any { return &workspace{unread: make([]by
 
 // reader finds the messages of a connection, passes them to the handler and sends the answers.
 //
-// "The reader goroutine" is a series of goroutines, each of which handles the input that has arrived and then starts
-// the next one. A single goroutine would keep the largest stack that a request has needed. During a garbage
-// collection it would also keep the credit that it has earned by marking, so each connection would have to mark.
+// "The reader goroutine" is a series of goroutines, each of which handles the input that has arrived and then ends. A
+// single goroutine would keep the largest stack that a request has needed. During a garbage collection it would also
+// keep the credit that it has earned by marking, so each connection would have to mark.
 type reader struct {
 	conn    *Conn
 	handler Handler
 	ended   func()     // called last
 	next    func()     // run; it is made once, so that a start needs no allocation
 	work    *workspace // nil while the connection is idle
+	staying bool       // the goroutine waits for more input, until the read deadline
+
+	poller *idlePoller
+	pollID int32           // 0: poller does not know the connection
+	raw    syscall.RawConn // nil: there is no socket to poll
+	fd     int             // of raw; valid until the connection is closed
 }
 
-// shortestLife is how long a busy connection keeps a goroutine, because a new one adds a tenth to a delivery's cost.
-const shortestLife = time.Second
+// busyStay is how long a busy connection keeps a goroutine, because a new one adds a tenth to a delivery's cost.
+const busyStay = time.Second
 
 // read starts serving the connection. ended is called after its end.
-func (c *Conn) read(h Handler, ended func()) {
+func (c *Conn) read(h Handler, poller *idlePoller, ended func()) {
 	h.Opened(c)
-	if t, ok := socketOf(c.tcp); ok {
-		c.socket.waitForInput = inputWaiter(t)
-	}
-	r := &reader{conn: c, handler: h, ended: ended}
+	r := &reader{conn: c, handler: h, ended: ended, poller: poller}
 	r.next = r.run
+	if t, ok := socketOf(c.tcp); ok && canAwaitInput {
+		if raw, err := t.SyscallConn(); err == nil {
+			r.raw = raw
+			c.socket.pollable = raw.Control(func(fd uintptr) { r.fd = int(fd) }) == nil
+		}
+	}
 	go r.next() // without the stack of the handshake
 }
 
 func (r *reader) run() {
-	for began := r.conn.lastRead.Load(); ; {
-		r.conn.socket.await()
-		stacks.Reserve()
-		if !r.readArrived() {
-			r.end()
-			return
+	stacks.Reserve()
+	c := r.conn
+	previous := c.lastRead.Load()
+	isOpen := r.readArrived()
+	if isOpen && c.lastRead.Load()-previous < int64(busyStay) {
+		c.setReadDeadlineIfOpen(time.Now().Add(busyStay))
+		for r.staying = true; isOpen && r.staying; {
+			awaitInput(r.raw)
+			isOpen = r.readArrived()
 		}
-		if r.conn.lastRead.Load()-began >= int64(shortestLife) {
-			go r.next()
-			return
-		}
+		c.setReadDeadlineIfOpen(time.Time{})
+	}
+	switch {
+	case !isOpen:
+		r.end()
+	case !r.suspend():
+		go func() {
+			awaitInput(r.raw)
+			r.run()
+		}()
+	}
+}
+
+// setReadDeadlineIfOpen leaves a finishing connection the deadline of drainedLocked.
+func (c *Conn) setReadDeadlineIfOpen(deadline time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.state == open {
+		_ = c.tcp.SetReadDeadline(deadline) // the next read fails too
+	}
+}
+
+// suspend leaves the connection without a goroutine until input arrives or the connection ends. It returns false if
+// that is not possible.
+func (r *reader) suspend() bool {
+	c := r.conn
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.state != open {
+		return false
+	}
+	c.suspended.Store(r) // first, because the poller may report input at once
+	return r.poller.watch(r) == nil || c.suspended.Swap(nil) == nil
+}
+
+// resumeReader starts the reader goroutine if the connection has none.
+func (c *Conn) resumeReader() {
+	if r := c.suspended.Swap(nil); r != nil {
+		go r.next()
 	}
 }
 
 // readArrived handles the input that has arrived. It returns false if the connection has ended.
 func (r *reader) readArrived() bool {
 	c := r.conn
+	c.socket.drained = false
 	if r.work == nil {
 		r.work = workspaces.Get().(*workspace)
 		r.work.message.ticket = c.account.limits.Ticket
@@ -115,6 +156,9 @@ func (r *reader) readArrived() bool {
 		switch {
 		case !c.Open():
 			return false
+		case r.staying && isTimeout(err):
+			r.staying = false
+			fallthrough
 		case errors.Is(err, drainedError{}):
 			r.releaseWorkspace()
 			return true
@@ -159,6 +203,7 @@ func (r *reader) end() {
 	c.closeLocked(ClosedByPeer)
 	reason := c.reason
 	c.mu.Unlock()
+	r.poller.remove(r)
 	c.reading.Lock()
 	defer c.reading.Unlock()
 	r.handler.Closed(c, reason)

@@ -69,7 +69,8 @@ var info = []byte("INFO")
 
 // NewRequest renders the end of a request without a body. headers has complete lines.
 func NewRequest(method, headers string) *Payload {
-	return &Payload{method: []byte(method), tail: AppendBody([]byte(headers), "", nil)}
+	both := []byte(method + headers + "Content-Length: 0\r\n\r\n")
+	return &Payload{method: both[:len(method):len(method)], tail: both[len(method):]}
 }
 
 // NewMessage renders the end of a request with a body.
@@ -88,7 +89,7 @@ type Dest struct {
 	before  []byte        // request line and Via, up to the number that makes the branch unique
 	middle  []byte        // the other headers, up to the CSeq number
 	series  string        // if not "", each request has its own Call-ID with this prefix
-	parts   *Parts        // signed parts except method and number; created with the first signature
+	parts   *Parts        // signed parts of the last request; created with the first signature
 	signer  func() Signer // nil: that of the connection
 	seq     uint32
 	queued  int32        // bytes of its payloads in the queue
@@ -105,13 +106,14 @@ type unanswered struct {
 // NewDest creates the sending half of a dialog. A request consists of its method, before, a number, middle, the
 // number and the method again, and the payload from the next line on.
 func NewDest(before, middle string) *Dest {
-	return &Dest{before: []byte(before), middle: []byte(middle)}
+	return NewSeries(before, middle, "")
 }
 
 // NewSeries creates a Dest for requests outside of dialogs. middle has no Call-ID, because each request gets its own:
 // clients treat a message with a known Call-ID as a repetition (seen of linphonec).
 func NewSeries(before, middle, callID string) *Dest {
-	return &Dest{before: []byte(before), middle: []byte(middle), series: callID}
+	both := []byte(before + middle)
+	return &Dest{before: both[:len(before)], middle: both[len(before):], series: callID}
 }
 
 // Retarget replaces the part before of NewDest, so that the requests of dest go to another address from now on.

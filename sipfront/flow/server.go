@@ -56,6 +56,7 @@ type Server struct {
 	limits  Limits
 	handler Handler
 	account *account
+	idle    idlePoller
 
 	mu        sync.Mutex
 	conns     map[*Conn]struct{}
@@ -136,7 +137,7 @@ func (s *Server) start(c *Conn, app any) {
 			ended()
 			return
 		}
-		c.read(s.handler, ended)
+		c.read(s.handler, &s.idle, ended)
 	}()
 }
 

@@ -130,9 +130,9 @@ func (d *Dest) sign(s Signer, b, method []byte, seq uint32) []byte {
 		p := m.Parts()
 		d.parts = &p
 	}
-	p := *d.parts
+	p := d.parts
 	if p.Seq, p.Method = seq, method; d.series != "" {
 		p.CallID = []byte(d.ownCallID(seq))
 	}
-	return s.Sign(b, &p)
+	return s.Sign(b, p)
 }

@@ -5,6 +5,7 @@ package flow
 import (
 	"errors"
 	"net"
+	"syscall"
 	"time"
 )
 
@@ -16,4 +17,6 @@ func tune(t *net.TCPConn) {
 	_ = t.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: 15 * time.Second, Interval: 5 * time.Second, Count: 3})
 }
 
-func inputWaiter(*net.TCPConn) func() { return nil }
+const canAwaitInput = false
+
+func awaitInput(syscall.RawConn) {}

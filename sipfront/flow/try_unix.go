@@ -5,6 +5,7 @@ package flow
 import (
 	"errors"
 	"net"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -51,12 +52,19 @@ func tune(t *net.TCPConn) {
 	}
 }
 
-// inputWaiter returns a function that waits until a read of t would not block, or nil.
-func inputWaiter(t *net.TCPConn) func() {
-	raw, err := t.SyscallConn()
-	if err != nil {
-		return nil
-	}
+const canAwaitInput = true
+
+// inputWaiters has the functions of newInputWaiter, so that a wait needs no allocation.
+var inputWaiters = sync.Pool{New: func() any { return newInputWaiter() }}
+
+// awaitInput waits until a read of a socket would not block.
+func awaitInput(raw syscall.RawConn) {
+	wait := inputWaiters.Get().(func(syscall.RawConn))
+	wait(raw)
+	inputWaiters.Put(wait)
+}
+
+func newInputWaiter() func(syscall.RawConn) {
 	hasWaited := false
 	isReadable := func(fd uintptr) bool {
 		if hasWaited {
@@ -67,7 +75,7 @@ func inputWaiter(t *net.TCPConn) func() {
 		_, _, err := syscall.Recvfrom(int(fd), first[:], syscall.MSG_PEEK)
 		return !errors.Is(err, syscall.EAGAIN)
 	}
-	return func() {
+	return func(raw syscall.RawConn) {
 		hasWaited = false
 		_ = raw.Read(isReadable) // the next read fails too
 	}
