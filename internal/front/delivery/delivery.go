@@ -73,7 +73,7 @@ func (l *Line[T]) run() {
 	}
 	sendingToCrowds.Add(1)
 	defer sendingToCrowds.Add(-1)
-	var others yielder
+	others := newYielder()
 	defer others.close()
 	for began := time.Now(); l.sendStep(crowdStep(time.Since(began))); {
 		others.yield()

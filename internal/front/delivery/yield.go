@@ -3,6 +3,7 @@ package delivery
 import (
 	"os"
 	"runtime"
+	"syscall"
 	"time"
 )
 
@@ -12,46 +13,50 @@ import (
 // goroutine left to run, and otherwise every 10 ms. The simpler ways do not work. After runtime.Gosched there is always
 // a goroutine to run, so requests stay unread. A sleep gives the processor to an idle worker of the garbage collector,
 // which watches the poller but not the timers. See findRunnable and pollWork in package runtime.
-//
-// The zero value is ready for use.
 type yielder struct {
 	reader, writer *os.File
+	raw            syscall.RawConn    // of reader
+	callback       func(uintptr) bool // writeOnce; it is made once, so that a wait needs no allocation
 	token          [1]byte
+	written        bool
+	err            error // no file descriptor was free, or the system cannot poll pipes
+}
+
+func newYielder() *yielder {
+	y := new(yielder)
+	y.callback = y.writeOnce
+	y.reader, y.writer, y.err = os.Pipe()
+	if y.err == nil {
+		y.err = y.reader.SetReadDeadline(time.Time{}) // only files in the poller have deadlines
+	}
+	if y.err == nil {
+		y.raw, y.err = y.reader.SyscallConn()
+	}
+	return y
 }
 
 func (y *yielder) yield() {
-	if y.awaitPoller() != nil { // no file descriptor is free, or the system cannot poll pipes
+	if y.err != nil {
 		runtime.Gosched()
+		return
+	}
+	y.written = false
+	if err := y.raw.Read(y.callback); err != nil {
+		y.err = err
+	}
+	if y.err == nil {
+		_, y.err = y.reader.Read(y.token[:])
 	}
 }
 
-func (y *yielder) awaitPoller() (err error) {
-	if y.reader == nil {
-		if y.reader, y.writer, err = os.Pipe(); err != nil {
-			return err
-		}
+// writeOnce is called before the wait for the poller, and again after it.
+func (y *yielder) writeOnce(uintptr) (done bool) {
+	if y.written {
+		return true
 	}
-	if err := y.reader.SetReadDeadline(time.Time{}); err != nil { // only files in the poller have deadlines
-		return err
-	}
-	raw, err := y.reader.SyscallConn()
-	if err != nil {
-		return err
-	}
-	written := 0
-	if err := raw.Read(func(uintptr) (done bool) {
-		if written > 0 {
-			return true
-		}
-		written, err = y.writer.Write(y.token[:])
-		return err != nil
-	}); err != nil {
-		return err
-	}
-	if err == nil {
-		_, err = y.reader.Read(y.token[:])
-	}
-	return err
+	y.written = true
+	_, y.err = y.writer.Write(y.token[:])
+	return y.err != nil
 }
 
 func (y *yielder) close() {
