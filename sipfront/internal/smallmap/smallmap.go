@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"iter"
 	"slices"
+	"sort"
 )
 
 // Map is a sorted list of entries. nil is an empty map, and len returns the number of entries.
@@ -16,8 +17,10 @@ type entry[K, V any] struct {
 	value V
 }
 
+// find does not use slices.BinarySearchFunc, which would move the key to the heap.
 func (m Map[K, V]) find(key K) (int, bool) {
-	return slices.BinarySearchFunc(m, key, func(e entry[K, V], key K) int { return cmp.Compare(e.key, key) })
+	i := sort.Search(len(m), func(i int) bool { return m[i].key >= key })
+	return i, i < len(m) && m[i].key == key
 }
 
 // Lookup returns the value of a key, and whether there is one.
