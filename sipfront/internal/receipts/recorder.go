@@ -27,6 +27,10 @@ type Recorder struct {
 	origin chat.Origin
 	logger *slog.Logger
 
+	// submitting is locked from taking receipts until the pool has them. Otherwise a flush could find none and return,
+	// and its caller's next command would overtake them.
+	submitting sync.Mutex
+
 	mu      sync.Mutex
 	waiting map[event.Principal][]entry
 	flushed time.Time
@@ -76,6 +80,8 @@ func (r *Recorder) add(added entry) {
 
 // FlushUser submits the receipts of a user, so that the leader gets them before the node's next command.
 func (r *Recorder) FlushUser(user event.Principal) {
+	r.submitting.Lock()
+	defer r.submitting.Unlock()
 	r.mu.Lock()
 	entries := r.waiting[user]
 	delete(r.waiting, user)
@@ -85,6 +91,8 @@ func (r *Recorder) FlushUser(user event.Principal) {
 
 // Flush submits all receipts.
 func (r *Recorder) Flush() {
+	r.submitting.Lock()
+	defer r.submitting.Unlock()
 	r.mu.Lock()
 	waiting := r.waiting
 	r.waiting, r.flushed = map[event.Principal][]entry{}, time.Now()

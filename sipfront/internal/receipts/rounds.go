@@ -10,9 +10,9 @@ import (
 // Every post of the pool waits while a command is decided and applied, and the receipts of a full node take about a
 // second. So a periodic flush is a round of steps, each of which begins after the one before is committed.
 const (
-	usersPerStep = 200 // a step takes further rooms until it has so many receipts
-	mostSteps    = 50  // the steps are longer if a round would otherwise have more
-	longestRest  = 50 * time.Millisecond
+	receiptsPerStep  = 200 // a step takes further rooms until it has so many receipts
+	mostSteps        = 50  // the steps are longer if a round would otherwise have more
+	longestStepPause = 50 * time.Millisecond
 	// After this time the rest is submitted at once, because a receipt that is a minute late does not count.
 	longestRound = 10 * time.Second
 )
@@ -54,16 +54,18 @@ func (r *Recorder) beginRound(pause time.Duration) bool {
 		}
 		count += len(entries)
 	}
-	r.round, r.flushed = round{users, max(usersPerStep, count/mostSteps+1)}, time.Now()
+	r.round, r.flushed = round{users, max(receiptsPerStep, count/mostSteps+1)}, time.Now()
 	return true
 }
 
 func (r *Recorder) submitStep() {
+	r.submitting.Lock()
+	defer r.submitting.Unlock()
 	began := time.Now()
 	entries, more := r.takeStep()
 	r.submit(entries, func() {
-		if more { // the nodes apply the step during the rest
-			time.AfterFunc(min(time.Since(began), longestRest), r.submitStep)
+		if more { // the nodes apply the step during the pause
+			time.AfterFunc(min(time.Since(began), longestStepPause), r.submitStep)
 		}
 	})
 }

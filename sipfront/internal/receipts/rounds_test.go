@@ -3,6 +3,8 @@ package receipts
 import (
 	"fmt"
 	"log/slog"
+	"runtime"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -95,4 +97,39 @@ func TestReceiptsDoNotWaitForASlowRound(t *testing.T) {
 			t.Errorf("commands of %s", got)
 		}
 	})
+}
+
+// slowPool calls beforeSubmit while a command is on its way.
+type slowPool struct {
+	Pool
+	beforeSubmit func()
+}
+
+func (p slowPool) Submit(r chat.Request, done func(chat.Outcome, error)) {
+	p.beforeSubmit()
+	p.Pool.Submit(r, done)
+}
+
+func TestFlushDoesNotOvertakeAStep(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // so Gosched lets the flush run
+	for name, flush := range map[string]func(*Recorder){
+		"Flush":     (*Recorder).Flush,
+		"FlushUser": func(r *Recorder) { r.FlushUser("u0") },
+	} {
+		r, pool := filledRecorder(t, 1, 1)
+		var flushing sync.WaitGroup
+		r.pool = slowPool{pool, func() {
+			flushing.Go(func() {
+				flush(r)
+				if len(pool.commands) == 0 {
+					t.Errorf("%s has returned before the pool had the receipt", name)
+				}
+			})
+			for range 10 {
+				runtime.Gosched()
+			}
+		}}
+		r.FlushIfDue(0)
+		flushing.Wait()
+	}
 }
