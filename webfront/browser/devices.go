@@ -44,7 +44,7 @@ type device struct {
 // ended reports whether the sign-in of a device has ended or is suspended in a state.
 func (d *device) ended(st *chat.State) bool { return d.endedAt(st, st.At()) }
 
-// endedAt is ended for a later time than that of the state.
+// endedAt is like ended, but checks the expiry at the given time.
 func (d *device) endedAt(st *chat.State, now event.Time) bool {
 	in, ok := st.SignIn(d.user, d.in.SignIn)
 	return (!ok || !st.CredentialWorks(&in, now)) && st.Offset() >= d.in.Offset

@@ -25,7 +25,9 @@ type sender struct {
 	every    time.Duration // the longest silence
 	quiet    *time.Timer   // for the next heartbeat; nil until first is sent
 
-	wakes   atomic.Int64 // that are not handled. Whoever adds the first one starts sending; after the end, nobody does
+	// wakes counts the wake-ups that are not yet handled. Whoever raises it from 0 starts sending. After the end it
+	// stays above 0, so nothing writes to a finished answer.
+	wakes   atomic.Int64
 	beatDue atomic.Bool
 
 	done    chan struct{}

@@ -98,7 +98,7 @@ type streamWriter struct {
 	timeout *httpd.WriteTimeout
 }
 
-// newStreamWriter takes over the check of the sign-in, to tell the reason: c.w then writes also after its end.
+// newStreamWriter moves the check of the sign-in from c.w to the result, so c.w can still say why a stream has ended.
 func (c *call) newStreamWriter() streamWriter {
 	c.w = c.unguarded()
 	return streamWriter{front: c.front, device: c.device, w: c.w, timeout: httpd.NewWriteTimeout(c.w, writeWithin)}

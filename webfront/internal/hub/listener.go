@@ -24,7 +24,7 @@ const (
 // maxWaiting is how many bytes may wait for a listener before it is too slow.
 const maxWaiting = 4 << 20
 
-// Listener is an open stream: that of a tab, or of a bot. Its notices wait here until its own goroutine takes them.
+// Listener is an open stream: that of a tab, or of a bot. Its notices wait here until Take is called.
 type Listener struct {
 	hub   *Hub
 	in    *chat.SignedIn
