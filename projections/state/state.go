@@ -139,9 +139,10 @@ type saver struct {
 	buffer table.Buffer
 }
 
-// RowBuffer is for table.BufferOf. Only the writer of a Store is known to copy keys and values.
+// RowBuffer is for table.BufferOf. Only the writer of a Store is known to copy keys and values. It is recognised
+// by a method that is in no public interface, because the Updater of another program may keep them.
 func (s *saver) RowBuffer() *table.Buffer {
-	if _, isOfStore := s.w.(projections.Updater); isOfStore {
+	if _, isOfStore := s.w.(interface{ Prefetch([][]byte) error }); isOfStore {
 		return &s.buffer
 	}
 	return nil

@@ -38,6 +38,7 @@ func textsOf(u *User) [packedTexts]*string {
 	}
 }
 
+// pack checks its result by unpacking it, so a field of Info that has no packed form is not lost.
 func pack(u *User) account {
 	secret, origin := &u.Secret, &u.Info.Origin
 	a := account{
@@ -58,7 +59,7 @@ func pack(u *User) account {
 	return a
 }
 
-// packTexts may cut lengths off. pack notices that.
+// packTexts stores a wrong length for a text of more than 255 bytes. pack then keeps the whole account.
 func (a *account) packTexts(u User) {
 	if strings.HasSuffix(string(u.URI), u.Info.Email) {
 		a.mailInURI, u.Info.Email = uint8(len(u.Info.Email)), ""

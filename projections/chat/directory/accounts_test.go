@@ -92,3 +92,22 @@ func TestUsersWithSIDAgainstScan(t *testing.T) {
 		}
 	}
 }
+
+// The index outlives a change of the name, so it must not keep the packed texts in memory.
+func TestMailboxIndexKeepsNoOtherTexts(t *testing.T) {
+	d := New(1, 2, 3, 4)
+	u := &User{URI: "sip:ann@contoso.test", Info: event.UserInfo{DisplayName: "Ann", Email: "sales@contoso.test"}}
+	d.users.put(nil, u)
+	if err := d.Link(); err != nil {
+		t.Fatal(err)
+	}
+	var indexed string
+	d.mailboxes.Ascend(mailbox{}, func(m mailbox) bool {
+		indexed = m.address
+		return false
+	})
+	packed := d.User(u.URI).Info.Email
+	if indexed != packed || reflect.ValueOf(indexed).Pointer() == reflect.ValueOf(packed).Pointer() {
+		t.Errorf("the index has %q, want its own copy of %q", indexed, packed)
+	}
+}

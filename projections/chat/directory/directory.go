@@ -166,8 +166,8 @@ func (d *Directory) Copy() *Directory {
 	return &c
 }
 
-// User returns an account, or nil. The caller must not change it. Each call returns another pointer, which
-// costs an allocation only if the caller keeps it.
+// User returns an account, or nil. The caller must not change it. Each call returns another pointer, so
+// compare accounts by URI or Number. It allocates only if the caller keeps the pointer.
 func (d *Directory) User(p event.Principal) *User { return d.users.read(p, new(User)) }
 
 // Users returns all accounts, by URI.

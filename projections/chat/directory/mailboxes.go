@@ -32,7 +32,7 @@ func (d *Directory) moveMailbox(user event.Principal, from, to string) {
 		d.mailboxes.Delete(mailbox{Mailbox(from), user})
 	}
 	if address := Mailbox(to); address != "" && address != user.Address() {
-		d.mailboxes.Set(mailbox{address, user})
+		d.mailboxes.Set(mailbox{strings.Clone(address), user}) // a part of account.texts would keep all of it
 	}
 }
 

@@ -26,7 +26,7 @@ type Relation[V any] interface {
 	Between(event.Principal, event.RoomID) []Link[V]
 	// SomeOf returns up to a few dozen of a principal's links. The caller must not change them.
 	SomeOf(event.Principal) []Link[V]
-	// AllOf is SomeOf without a limit. The order differs between nodes.
+	// AllOf returns the links of a principal in an order that differs between nodes. The caller must not change them.
 	AllOf(event.Principal) []Link[V]
 	// Of yields the links of a principal, by room and value.
 	Of(principal event.Principal, yield func(event.RoomID, V) bool)

@@ -5,8 +5,8 @@ import (
 	"sort"
 )
 
-// sortedList is an immutable list. A short one is a single array without spare capacity. A long one is a B+ tree of
-// such arrays, so that a change copies little. The zero value is empty.
+// sortedList is a list that only withOwned changes in place. A short one is a single array without spare capacity.
+// A long one is a B+ tree of such arrays, so that a change copies little. The zero value is empty.
 //
 // Its methods take a function that compares an item with the wanted one, as cmp.Compare(item, wanted) does.
 type sortedList[T any] struct {
@@ -60,7 +60,7 @@ func (l sortedList[T]) with(item T, compare func(T) int) (changed sortedList[T],
 	return l.withOwned(nil, item, compare)
 }
 
-// withOwned is with for a caller that drops the old list. It reuses the branches that were made for the same owner.
+// withOwned adds or replaces an item. It changes the owner's branches in place, so the caller must drop the old list.
 func (l sortedList[T]) withOwned(by *owner, item T, compare func(T) int) (changed sortedList[T], added bool) {
 	changed, added = l.withUnsplit(by, item, compare)
 	if halves := changed.halvesIfTooLong(); halves != nil {
