@@ -148,8 +148,11 @@ func TestBotMentionsByFullName(t *testing.T) {
 
 func TestBotCallsAll(t *testing.T) {
 	h := newHouse(t)
-	h.addPerson(t, "tom", "Tom Becker")
-	h.addPerson(t, "lee", "Ann Lee")
+	h.setPassword(t, "tom", "secret tom", true)
+	h.setPassword(t, "lee", "secret lee", true)
+	h.Must(t, root, &chat.ChangeRoom{ID: h.rooms["Lobby"], Info: room(h, "Lobby"), Access: []event.Access{
+		{Principal: chat.Everyone}, {Principal: accountOf("bob"), Role: event.RoleMember},
+	}})
 	tom, lee, b := h.tab(t).signIn("tom"), h.tab(t).signIn("lee"), h.botAccount(t)
 	tom.ask("PUT", "/rooms/"+string(h.rooms["Lobby"])+"/mark", body{"joined": true}, nil, 200)
 	b.expect(b.do("POST", "/rooms/Lobby/messages", "@all stop"), 200)
@@ -157,7 +160,7 @@ func TestBotCallsAll(t *testing.T) {
 	tom.ask("GET", "/mentions", nil, &joined, 200)
 	lee.ask("GET", "/mentions", nil, &outside, 200)
 	if len(joined.Hits) != 1 || len(outside.Hits) != 0 {
-		t.Errorf("Tom, who has joined, has the mentions %v, and Ann has %v", joined.Hits, outside.Hits)
+		t.Errorf("Tom, who has joined, has the mentions %v, and Lee has %v", joined.Hits, outside.Hits)
 	}
 }
 
