@@ -3,7 +3,9 @@
 package stacks
 
 import (
+	"errors"
 	"fmt"
+	"net/http"
 	"runtime/debug"
 	"sync"
 )
@@ -20,17 +22,18 @@ func Reserve() {
 func keep(*[4 << 10]byte) {}
 
 // Separate returns a function that runs work on a new goroutine and waits for it, so that the caller's stack does not
-// grow. A panic of work goes on in the caller, as a text with the stack. The function allocates nothing, and its calls
-// must not overlap.
+// grow. A panic of work goes on in the caller, as a text with the stack; http.ErrAbortHandler goes on as it is. The
+// function allocates nothing, and its calls must not overlap.
 func Separate(work func()) func() {
 	var done sync.WaitGroup
-	var failure string
+	var failure any
 	run := func() {
 		Reserve()
 		defer done.Done()
 		defer func() {
-			if cause := recover(); cause != nil {
-				failure = fmt.Sprintf("%v\n%s", cause, debug.Stack())
+			failure = recover()
+			if err, _ := failure.(error); failure != nil && !errors.Is(err, http.ErrAbortHandler) {
+				failure = fmt.Sprintf("%v\n%s", failure, debug.Stack())
 			}
 		}()
 		work()
@@ -39,7 +42,7 @@ func Separate(work func()) func() {
 		done.Add(1)
 		go run()
 		done.Wait()
-		if failure != "" {
+		if failure != nil {
 			panic(failure)
 		}
 	}

@@ -1,7 +1,9 @@
 package stacks
 
 import (
+	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 )
@@ -23,4 +25,13 @@ func TestPanicReachesTheCaller(t *testing.T) {
 		}
 	}()
 	Separate(failingWork)()
+}
+
+func TestAbortedHandlerStaysRecognisable(t *testing.T) {
+	defer func() {
+		if err, _ := recover().(error); !errors.Is(err, http.ErrAbortHandler) {
+			t.Errorf("the panic is %v", err)
+		}
+	}()
+	Separate(func() { panic(http.ErrAbortHandler) })()
 }
