@@ -64,7 +64,8 @@ func (f *Feed) Status() Status {
 			"and `parley feed %s` says that they are archived or given up",
 			fd.Refused, fd.RefusedAt, fd.Name, release)
 	}
-	if s.State == StateStandby || s.State == StatePaused {
+	// An owner that fails or yields may not have read the newest events. Only the log confirms an empty backlog.
+	if s.State == StateStandby || s.State == StatePaused || s.Backlog == 0 {
 		s.Backlog, s.Oldest = waiting(f.src.Source, s.Offset, state.Offset())
 	}
 	return s
