@@ -90,9 +90,11 @@ func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 		},
 		Find:     findUser,
 		List:     listUsers,
-		MatchIDs: matchUsers,
+		Match:    matchUsers,
+		MatchIDs: matchUserIDs,
 		ByID:     userByID,
 		Order:    func(u User) string { return string(u.User) },
+		Place:    func(_ *chat.State, u *chat.User) string { return string(u.URI) },
 		ID:       func(u chat.User) string { return string(u.URI) },
 		Name:     func(u chat.User) string { return string(u.URI) },
 		Revision: func(u chat.User) event.Offset { return u.Revision },
@@ -200,7 +202,7 @@ func findUser(s *chat.State, identity string) (chat.User, error) {
 }
 
 func listUsers(_ context.Context, s *chat.State, q url.Values) (out []chat.User, err error) {
-	all, err := matchUsers(s, q)
+	all, err := matchUserIDs(s, q)
 	for _, id := range all {
 		out = append(out, userByID(s, id))
 	}
@@ -213,7 +215,16 @@ func userByID(s *chat.State, id string) chat.User {
 	return u
 }
 
-func matchUsers(s *chat.State, q url.Values) (out []string, err error) {
+func matchUsers(s *chat.State, q url.Values) (out []*chat.User, err error) {
+	ids, err := matchUserIDs(s, q)
+	for _, id := range ids {
+		user := userByID(s, id)
+		out = append(out, &user)
+	}
+	return out, err
+}
+
+func matchUserIDs(s *chat.State, q url.Values) (out []string, err error) {
 	in := event.Everyone
 	if v := q.Get("member_of"); v != "" {
 		if in, err = Principal(s, v); err != nil {
