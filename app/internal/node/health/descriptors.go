@@ -34,8 +34,8 @@ func descriptorProblem(open, limit int, err error) error {
 	case open >= limit:
 		return fmt.Errorf("%w; the limit is %d", shortage.ErrNoDescriptors, limit)
 	case limit-open <= limit/10:
-		return ops.Warning(fmt.Errorf("this node has nearly run out of file descriptors: "+
-			"raise its limit (LimitNOFILE, ulimit -n); %d of %d are open", open, limit))
+		return ops.Warning(fmt.Errorf("this node has nearly run out of file descriptors, "+
+			"and may refuse new clients: raise its limit (LimitNOFILE, ulimit -n); %d of %d are open", open, limit))
 	}
 	return nil
 }
