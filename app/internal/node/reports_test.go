@@ -43,10 +43,13 @@ func (l *serverLog) String() string {
 
 func TestReportedMessages(t *testing.T) {
 	t.Parallel()
+	archives := t.TempDir() // made first, so that it is removed after the nodes have stopped
 	var logged serverLog
 	logger := slog.New(slog.NewTextHandler(&logged, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	h := newLoggingDoorHouse(t, 3, logger)
-	t.Run("nothing reveals the reporter", func(t *testing.T) { h.scene(t, "secrecy", "").checkSecrecy(&logged) })
+	t.Run("nothing reveals the reporter", func(t *testing.T) {
+		h.scene(t, "secrecy", "").checkSecrecy(archives, &logged)
+	})
 	t.Run("what can be reported", func(t *testing.T) { h.scene(t, "reporting", "").checkReporting() })
 }
 
@@ -116,7 +119,7 @@ func (s *scene) checkReporting() {
 }
 
 // checkSecrecy compares how often each output names somebody, before their report and after its review.
-func (s *scene) checkSecrecy(logged *serverLog) {
+func (s *scene) checkSecrecy(archives string, logged *serverLog) {
 	s.must(`POST /users {"user":"whistleblower","password":"`+firstPassword+`"}`,
 		`PATCH /groups/{group} {"members":{"add":["whistleblower"]}}`,
 		`PATCH /rooms/{room} {"members":{"add":["whistleblower"]}}`,
@@ -124,7 +127,6 @@ func (s *scene) checkSecrecy(logged *serverLog) {
 		`PUT /supervisions/desk {"user":["{writer}"]}`,
 		`POST /walls {"name":"wall","between":"domain:left.test","and":"domain:right.test"}`)
 	s.names["{wall}"], s.names["{supervision}"] = "wall", "desk"
-	archives := s.t.TempDir()
 	for _, format := range archiveFormats {
 		s.must(fmt.Sprintf(`PUT /feeds/%s {"adapter":%[1]q,"every":"0s","options":{"dir":%q}}`,
 			format, filepath.Join(archives, format)))
@@ -153,7 +155,7 @@ func (s *scene) checkSecrecy(logged *serverLog) {
 		}
 	}
 	for _, format := range archiveFormats {
-		s.must("POST /feeds/" + format + "/pause {}") // their directory is about to be removed
+		s.must("POST /feeds/" + format + "/pause {}") // the next subtest needs no feeds
 	}
 }
 
