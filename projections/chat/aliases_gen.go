@@ -1022,7 +1022,7 @@ type ImportKind = state.ImportKind
 type ImportRow = state.ImportRow
 
 // Mark is what one user has of one room. Its fields are those of event.Marked. Another one needs a MarkChange that sets
-// it, and a place in empty.
+// it, and a place in empty and in markLink.
 type Mark = state.Mark
 
 // requests that wait
