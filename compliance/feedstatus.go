@@ -29,7 +29,7 @@ type Status struct {
 	Epoch     uint64
 	Offset    event.Offset // of the last receipt
 	Backlog   uint64       // events after it, 0 if none of them needs a cut
-	Oldest    event.Time   // of the oldest event to be delivered; 0: none, or this node does not own the feed
+	Oldest    event.Time   // of the oldest event to be delivered; 0: none
 	Reason    string       // of a pause
 	LastError string       // of the last attempt, empty after a success
 	Failures  int          // attempts that failed since the last success
