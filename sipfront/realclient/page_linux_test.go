@@ -163,14 +163,15 @@ type article struct {
 	Author, Text string // the parts of the text are separated by bars
 }
 
-// articles returns the messages of the room that is open.
+// articles returns the messages of the room that is open. The label Bot counts as a part of the author's name. Only
+// the first message of a group shows it, so it is taken from what a screen reader is told.
 func (p *page) articles() (all []article) {
 	p.t.Helper()
 	p.run(&all, `const parts = ":scope > header > .badge, :scope > :not(header, .actions, [aria-hidden], [hidden])";
 		return [...document.querySelectorAll("[aria-label=Messages] > article")].map((a) => ({
 			id: Number(a.id.slice(1)),
-			author: a.querySelector("header > :first-child").textContent,
-			text: [...a.querySelectorAll(parts)].map((e) => e.innerText).join(" | "),
+			author: a.querySelector("header > :first-child").textContent + (/, Bot\b/.test(a.ariaLabel) ? " Bot" : ""),
+			text: [...a.querySelectorAll(parts)].map((e) => e.innerText).filter((text) => text !== "Bot").join(" | "),
 		}))`)
 	for i := range all {
 		all[i].Text = strings.Join(strings.Fields(all[i].Text), " ")

@@ -28,7 +28,7 @@ func (r *reader) frame(c conversation, by *author, text string) line {
 	case r.kind == fromWeb && c.place&notJoined != 0:
 		return line{text: text}
 	case r.kind == fromWeb:
-		return line{text: by.name + ": " + text}
+		return line{text: by.nameInPage() + ": " + text}
 	case c.place == inDirect:
 		return line{sipURI(by.user), plain}
 	case c.place == inGroup:
@@ -41,6 +41,14 @@ func (r *reader) frame(c conversation, by *author, text string) line {
 		return line{c.address(), by.name + ": " + plain}
 	}
 	return line{serviceURI, plain}
+}
+
+// nameInPage returns the name of an author with the label that the web client adds.
+func (a *author) nameInPage() string {
+	if a.kind == fromBot {
+		return a.name + " Bot"
+	}
+	return a.name
 }
 
 // others lists the other people of a conversation.

@@ -79,7 +79,7 @@ var table = []row{
 		covers: "Posted.ThreadOnly"},
 	{thing: "reply", from: fromHTTP, in: inDirect | inGroup, after: "post", send: reply,
 		sip:    `Reply to the message of {author} "{text}":` + "\n{new}",
-		page:   "{text} | 1 reply*\nReply to {author} {text} | {new}",
+		page:   "{text} | 1 reply*\nReply to {author in page} {text} | {new}",
 		covers: "Posted.ReplyTo"},
 	{thing: "edit", from: fromHTTP, in: inAll, after: "post", send: edit,
 		sip:    `[Edited the message of {author} from * UTC "{text}"]` + "\n{new}",
@@ -145,7 +145,7 @@ func TestClientTypes(t *testing.T) {
 func (o *office) try(r row, by *author, c conversation) {
 	m := message{conversation: c, text: "Buy 500 " + o.pool.word(), new: "Buy 50 " + o.pool.word()}
 	fill := strings.NewReplacer("{text}", m.text, "{new}", m.new, "{long text}", m.longText(), "{author}", by.name,
-		"{room}", c.name).Replace
+		"{author in page}", by.nameInPage(), "{room}", c.name).Replace
 	steps := r.steps()
 	for i, step := range steps {
 		step.send(by.sender, m)
