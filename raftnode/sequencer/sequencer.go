@@ -285,7 +285,7 @@ func (s *Sequencer[C, R]) leadOnce(ctx context.Context) error {
 		defer close(released)
 		s.release(rctx, drop, inflight, slots, done)
 	}()
-	var last, lastCrowd time.Time // of the last entry, and of the last one with many senders
+	var last time.Time // of the last entry
 	for !p.broken {
 		select {
 		case slots <- struct{}{}:
@@ -294,14 +294,11 @@ func (s *Sequencer[C, R]) leadOnce(ctx context.Context) error {
 		if !s.await(rctx) {
 			break
 		}
-		if len(slots) > 1 || time.Since(lastCrowd) < crowdLasts { // a second slot: an entry is on its way
+		if len(slots) > 1 { // the last entry is still on its way
 			s.gather(rctx, last)
 		}
 		last = time.Now()
 		b := p.pack()
-		if s.isCrowd(b.waiters) {
-			lastCrowd = last
-		}
 		if len(b.waiters) == 0 && len(b.Events) == 0 {
 			<-slots
 			continue

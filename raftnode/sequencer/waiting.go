@@ -9,25 +9,6 @@ import (
 // every node: a message, a synced write, and a round of all projections.
 const gatherFor = 60 * time.Millisecond
 
-// An entry with the commands of crowdSize senders shows that waiting pays. For crowdLasts, patient commands then wait
-// even if no entry is on its way. A client that is alone never waits.
-const (
-	crowdSize  = 3
-	crowdLasts = time.Second
-)
-
-// isCrowd reports whether the commands of an entry have at least crowdSize senders.
-func (s *Sequencer[C, R]) isCrowd(waiters []waiter[C, R]) bool {
-	if s.cfg.Sender == nil {
-		return false
-	}
-	senders := make(map[string]bool, crowdSize)
-	for i := 0; i < len(waiters) && len(senders) < crowdSize; i++ {
-		senders[s.cfg.Sender(waiters[i].command)] = true
-	}
-	return len(senders) == crowdSize
-}
-
 // urge ends the wait of gather. The caller holds the lock.
 func (s *Sequencer[C, R]) urge() {
 	s.urgent = true
