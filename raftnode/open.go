@@ -73,7 +73,11 @@ func (n *Node) open() error {
 	n.forward = newForwarder(n)
 	n.inbound = newInbound(n)
 	logger := raftlogger.New(n.logger, "raft")
-	n.trans = newTransport(n, logger)
+	cache, err := store.NewLogCache(n.store)
+	if err != nil {
+		return err
+	}
+	n.trans = newTransport(n, cache, logger)
 	n.streams.start()
 	n.work.Go(n.vouch.run)
 	n.work.Go(func() { n.vouch.pauses.watch(n.ctx) })
@@ -86,10 +90,6 @@ func (n *Node) open() error {
 		return err
 	}
 
-	cache, err := store.NewLogCache(n.store)
-	if err != nil {
-		return err
-	}
 	notify := make(chan bool, 16)
 	r, err := func() (r *raft.Raft, err error) {
 		defer func() { // raft panics when it cannot read an entry: return the message as an error

@@ -223,13 +223,14 @@ type transport struct {
 	*raft.NetworkTransport
 	contacts *contacts
 	inbox    *inbox
-	entries  raft.LogStore
+	entries  *store.Cache
 	mayStand func() bool             // whether this node may ask for votes
 	mayLead  func(event.NodeID) bool // whether another node may lead
 }
 
-func newTransport(n *Node, logger *raftlogger.Logger) *transport {
-	t := &transport{contacts: n.contacts, inbox: newInbox(n), entries: n.store, mayStand: n.mayStand, mayLead: n.vouch.mayLead,
+func newTransport(n *Node, entries *store.Cache, logger *raftlogger.Logger) *transport {
+	t := &transport{contacts: n.contacts, inbox: newInbox(n), entries: entries,
+		mayStand: n.mayStand, mayLead: n.vouch.mayLead,
 		NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 			Stream:                  n.streams,
 			MaxPool:                 4, // for entries, tell, beat and the heartbeats of the library
@@ -261,16 +262,15 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	if err := t.inbox.node.withhold(id, args); err != nil {
 		return err
 	}
-	if err := store.LoadEntries(args, t.entries); err != nil {
+	return t.entries.Send(id, args, func() error {
+		defer t.contacts.calling(id, args)()
+		sent := time.Now()
+		err := t.NetworkTransport.AppendEntries(id, target, args, resp)
+		if err == nil {
+			t.contacts.note(id, sent, args, resp)
+		}
 		return err
-	}
-	defer t.contacts.calling(id, args)()
-	sent := time.Now()
-	err := t.NetworkTransport.AppendEntries(id, target, args, resp)
-	if err == nil {
-		t.contacts.note(id, sent, args, resp)
-	}
-	return err
+	})
 }
 
 // contacts is what this node, as the leader, knows about the others. Raft has the same data but does not publish it.

@@ -21,7 +21,9 @@ const (
 // Cache is raft's cache of new entries, but without large ones: the entries of an import would use too much memory.
 type Cache struct {
 	*raft.LogCache
-	store raft.LogStore
+	store    raft.LogStore
+	outlines *outlines
+	ahead    nextCalls
 }
 
 // StoreLogs implements raft.LogStore. Entries that are not cached are read from the log. The cache cannot return a
@@ -38,11 +40,12 @@ func (c *Cache) StoreLog(l *raft.Log) error { return c.StoreLogs([]*raft.Log{l})
 
 // NewLogCache returns the store that raft gets: it caches new entries, and reads older ones without their data.
 func NewLogCache(store *LogStore) (*Cache, error) {
-	cached, err := raft.NewLogCache(logCacheEntries, &outlines{LogStore: store})
+	older := &outlines{LogStore: store}
+	cached, err := raft.NewLogCache(logCacheEntries, older)
 	if err != nil {
 		return nil, err
 	}
-	return &Cache{LogCache: cached, store: store}, nil
+	return &Cache{LogCache: cached, store: store, outlines: older}, nil
 }
 
 // CallEntries limits the entries of one call to a follower. Most entries have a few events, and a node that gets the
@@ -70,9 +73,12 @@ func (o *outlines) GetLog(index uint64, out *raft.Log) error {
 	return err
 }
 
-// outline reads the entries after the requested one too, if all are committed: then a follower is far behind.
+// isFarBehind reports whether a follower that needs an entry gets a full call of committed entries.
+func (o *outlines) isFarBehind(next event.Index) bool { return next+CallEntries <= o.Log.Head().Index }
+
+// outline reads the entries after the requested one too, if a follower is far behind.
 func (o *outlines) outline(i event.Index) (log.Record, error) {
-	if i == 0 || i+CallEntries > o.Log.Head().Index {
+	if i == 0 || !o.isFarBehind(i) {
 		return o.Log.Outline(i)
 	}
 	o.mu.Lock()
@@ -94,8 +100,13 @@ func (o *outlines) outline(i event.Index) (log.Record, error) {
 		}
 		block = append(block, r)
 	}
-	o.blocks = append(o.blocks[max(0, len(o.blocks)-keptBlocks+1):], block)
+	o.keep(block)
 	return block[0], nil
+}
+
+// keep adds a block in place of the oldest. The caller has locked mu.
+func (o *outlines) keep(block []log.Record) {
+	o.blocks = append(o.blocks[max(0, len(o.blocks)-keptBlocks+1):], block)
 }
 
 // callBytes limits the data of one call to a follower; a larger entry is sent alone. A follower stores a call with
