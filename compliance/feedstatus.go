@@ -109,6 +109,8 @@ func (f *Feed) failed(err error, retry time.Duration) {
 	}
 	f.log.Log(context.Background(), level, "compliance: the feed cannot deliver, and tries again", keyError, err, keyRetry, retry)
 	f.set(func(s *Status) { s.State, s.LastError, s.Failures = StateFailing, err.Error(), s.Failures+1 })
+	status := f.Status() // the attempt may have failed before it read the log
+	f.reportLag(status.Backlog, status.Oldest)
 }
 
 // report publishes the owner's status.
@@ -119,9 +121,13 @@ func (f *Feed) report(state string) {
 		backlog = uint64(head - receipt)
 	}
 	f.cfg.Metrics.offset.WithLabelValues(f.cfg.Name).Set(float64(receipt))
-	f.cfg.Metrics.lag.WithLabelValues(f.cfg.Name).Set(float64(backlog))
-	f.cfg.Metrics.oldest.WithLabelValues(f.cfg.Name).Set(float64(f.pending.oldest) / 1e9)
+	f.reportLag(backlog, f.pending.oldest)
 	f.set(func(s *Status) { s.State, s.Backlog, s.Oldest = state, backlog, f.pending.oldest })
+}
+
+func (f *Feed) reportLag(backlog uint64, oldest event.Time) {
+	f.cfg.Metrics.lag.WithLabelValues(f.cfg.Name).Set(float64(backlog))
+	f.cfg.Metrics.oldest.WithLabelValues(f.cfg.Name).Set(float64(oldest) / 1e9)
 }
 
 func (f *Feed) set(change func(*Status)) {
