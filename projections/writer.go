@@ -118,6 +118,9 @@ func withRoom[T any](buffer []T, more int) []T {
 	return slices.Grow(buffer, len(buffer)+more)
 }
 
+// CopiesRows marks a Writer whose caller may reuse keys and values.
+func (w *writer) CopiesRows() {}
+
 // Set implements Writer.
 func (w *writer) Set(key, value []byte) error { w.add(key, value, sets); return nil }
 

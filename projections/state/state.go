@@ -139,10 +139,9 @@ type saver struct {
 	buffer table.Buffer
 }
 
-// RowBuffer is for table.BufferOf. Only the writer of a Store is known to copy keys and values. It is recognised
-// by a method that is in no public interface, because the Updater of another program may keep them.
+// RowBuffer is for table.BufferOf. The Writer of another program may keep keys and values, so it gets new ones.
 func (s *saver) RowBuffer() *table.Buffer {
-	if _, isOfStore := s.w.(interface{ Prefetch([][]byte) error }); isOfStore {
+	if _, copies := s.w.(interface{ CopiesRows() }); copies {
 		return &s.buffer
 	}
 	return nil

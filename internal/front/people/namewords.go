@@ -60,7 +60,7 @@ func (x *NameWords) called(st *chat.State, word string) []event.Principal {
 	return found
 }
 
-// update mostly reads only the changed accounts, because nearly each tab's call during a directory sync finds a change.
+// update usually reads only the changed accounts, because most requests during a directory sync find a change.
 func (x *NameWords) update(st *chat.State) {
 	changed, known := st.AccountsChangedAfter(x.offset)
 	x.offset = st.Offset()

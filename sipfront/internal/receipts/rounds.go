@@ -10,7 +10,7 @@ import (
 // Every post of the pool waits while a command is decided and applied, and the receipts of a full node take about a
 // second. So a periodic flush is a round of steps, each of which begins after the one before is committed.
 const (
-	receiptsPerStep  = 200 // a step takes further rooms until it has so many receipts
+	receiptsPerStep  = 200 // a step takes further rooms until it has this many receipts
 	mostSteps        = 50  // the steps are longer if a round would otherwise have more
 	longestStepPause = 50 * time.Millisecond
 	// After this time the rest is submitted at once, because a receipt that is a minute late does not count.
