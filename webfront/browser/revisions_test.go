@@ -26,6 +26,22 @@ func TestTabIsToldOfExpiredMessages(t *testing.T) {
 	}
 }
 
+// The edit is older than the stream, so the tab has found the new version, and must be able to tell.
+func TestRevisionNamesTheNewVersion(t *testing.T) {
+	h := newHouse(t)
+	alice, bob, hall := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.open(t, "Hall")[0]
+	alice.listen() // a hub without listeners notes nothing
+	original := alice.says(hall, "budget")
+	alice.ask("PUT", fmt.Sprintf("/rooms/%s/posts/%d", hall, original), Post{Key: "edit", Text: "no budget"}, nil, 200)
+	bob.listen()
+	var found Found
+	bob.ask("GET", "/messages?text=budget", nil, &found, 200)
+	h.front.hub.Tick()
+	if got := bob.want("revised"); len(found.Hits) != 1 || got.Versions[original] != found.Hits[0].Message.Version {
+		t.Errorf("the search has found %+v, and the tab is told of the versions %v", found.Hits, got.Versions)
+	}
+}
+
 func TestTabIsToldOfChangesToItsHits(t *testing.T) {
 	h := newHouse(t)
 	alice, bob, hall := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.open(t, "Hall")[0]

@@ -57,6 +57,16 @@ test("a burst of matches without texts does not blank the list", () => {
   assert.deepEqual(withText(), [500]);
 });
 
+test("a late notice of an edit keeps the version that the search has found", () => {
+  const list = new MatchList("bonds");
+  list.addPage({ hits: [hit(1, 4), hit(2)] });
+  list.apply({ type: "revised", room: "lobby", messages: [1, 2], versions: { 1: 4, 2: 5 } });
+  assert.deepEqual(
+    list.matches.map((match) => match.message),
+    [4],
+  );
+});
+
 test("a hidden tab reads nothing, and a live match causes no search", async () => {
   const browser = new Browser();
   let shown = true;
@@ -139,7 +149,8 @@ class Server {
     this.offset++;
     if (old) {
       this.hits = this.hits.filter((other) => other !== old);
-      this.stream.push({ type: "revised", room: "lobby", messages: isErased ? undefined : [old.message.id] });
+      const edited = { messages: [old.message.id], versions: { [old.message.id]: this.offset } };
+      this.stream.push({ type: "revised", room: "lobby", ...(isErased ? {} : edited) });
     }
     if (!old || (!isErased && draw(2) === 0)) {
       this.hits.unshift(hit(old?.message.id ?? this.offset, this.offset));

@@ -23,8 +23,10 @@ func (p *Stream) revised(st *chat.State, d *hub.Digest) (out []Told) {
 		}
 		t := Told{Type: "revised", Room: g.Room}
 		if !g.Removed {
+			t.Versions = map[uint64]uint64{}
 			for _, m := range g.Corrections {
 				t.Messages = append(t.Messages, m.Replaces.Original())
+				t.Versions[m.Replaces.Original()] = m.MessageID
 			}
 		}
 		out = append(out, t)

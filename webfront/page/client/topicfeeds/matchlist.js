@@ -37,6 +37,15 @@ export const comparePlaces = (a, b) => a.time - b.time || a.offset - b.offset;
 /** @param {Match[]} matches */
 const postedOffsets = (matches) => matches.filter((match) => !isImported(match)).map((match) => match.offset);
 
+/**
+ * isOutdated keeps a version that the search has found before the stream told of it: no event would add it again.
+ * @param {Match} match @param {import("../server/api.js").Told} revised
+ */
+function isOutdated({ room, original, message }, revised) {
+  const newVersion = revised.versions?.[original] ?? Infinity;
+  return room === revised.room && (revised.messages?.includes(original) ?? true) && message < newVersion;
+}
+
 export class MatchList {
   /** @type {Match[]} the oldest first */
   matches = [];
@@ -80,7 +89,7 @@ export class MatchList {
       this.#trim();
     } else if (t.type === "revised") {
       const { length } = this.matches;
-      this.matches = this.matches.filter((m) => m.room !== t.room || (t.messages && !t.messages.includes(m.original)));
+      this.matches = this.matches.filter((match) => !isOutdated(match, t));
       return !t.messages && this.matches.length < length;
     }
     return t.type === "state" || t.type === "topic_stale";
