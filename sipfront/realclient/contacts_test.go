@@ -69,9 +69,9 @@ func TestPresenceOfSoftphones(t *testing.T) {
 			sipURI("rita"), p.nodes[0].SIP),
 		"contacts": fmt.Sprintf("\"Tara\" <%s>;presence=p2p\n", sipURI("tara")),
 		"config": fmt.Sprintf("module_path /usr/lib/baresip/modules\nnet_interface 127.0.0.1\n"+
-			"sip_listen 127.0.0.1:%d\nmodule stdio.so\nmodule_tmp uuid.so\nmodule_tmp account.so\n"+
+			"sip_listen 127.0.0.1:0\nmodule stdio.so\nmodule_tmp uuid.so\nmodule_tmp account.so\n"+
 			"module_app menu.so\nmodule_app contact.so\nmodule_app presence.so\nmodule ctrl_tcp.so\n"+
-			"ctrl_tcp_listen 127.0.0.1:%d\n", freePort(t), control),
+			"ctrl_tcp_listen 127.0.0.1:%d\n", control),
 	}, "baresip", "-f", ".")
 	pidgin.WaitBuddy("rita", "RITA", "available")
 	baresipShows := func(status string) {

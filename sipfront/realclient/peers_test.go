@@ -140,14 +140,15 @@ func launchBaresip(t *testing.T, user, password, server string, contacts ...stri
 // runBaresip takes the line of the file accounts. baresip shows messages only if it has a user interface.
 func runBaresip(t *testing.T, account string, contacts ...string) (b *peer, control int) {
 	t.Helper()
-	const config = "module_path /usr/lib/baresip/modules\nnet_interface 127.0.0.1\nsip_listen 127.0.0.1:%d\n" +
+	// baresip chooses its SIP ports. If it were given one, it would also take the next, which may be in use.
+	const config = "module_path /usr/lib/baresip/modules\nnet_interface 127.0.0.1\nsip_listen 127.0.0.1:0\n" +
 		"module stdio.so\nmodule_tmp uuid.so\nmodule_tmp account.so\nmodule_app menu.so\nmodule_app contact.so\n" +
 		"module ctrl_tcp.so\nctrl_tcp_listen 127.0.0.1:%d\n"
 	control = freePort(t)
 	b = launch(t, map[string]string{
 		"accounts": account + "\n",
 		"contacts": "<" + strings.Join(contacts, ">\n<") + ">\n",
-		"config":   fmt.Sprintf(config, freePort(t), control),
+		"config":   fmt.Sprintf(config, control),
 	}, "baresip", "-f", ".")
 	b.expect("200 OK")
 	return b, control

@@ -130,7 +130,7 @@ func (b *browser) waitForScreen(what string, met func(screen) bool) screen {
 	failed := true
 	defer func() {
 		if failed {
-			b.t.Logf("on the screen: %v", s.Messages)
+			b.t.Logf("the address names the room %q; on the screen: %v", s.Room, s.Messages)
 		}
 	}()
 	b.wait(what, func() bool {
