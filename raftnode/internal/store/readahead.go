@@ -3,6 +3,7 @@ package store
 import (
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -10,8 +11,12 @@ import (
 	"parley/log/event"
 )
 
-// Send adds the data to the entries of a call, and makes the call. If the follower is far behind, Send meanwhile reads
-// the entries of the next call, so that the two nodes work at the same time.
+// readAheadKeptFor ends the wait for a call that never comes, as after a change of the leader. The entries may contain
+// texts that are erased later.
+const readAheadKeptFor = 5 * time.Second
+
+// Send adds the data to the entries of a call (an AppendEntries request), and makes the call. If the follower is far
+// behind, Send meanwhile reads the entries of the next call, so that the two nodes work at the same time.
 //
 // A text may be erased between the two calls. The follower then erases it when it gets the removal, which is later in
 // the log.
@@ -19,7 +24,7 @@ func (c *Cache) Send(to raft.ServerID, args *raft.AppendEntriesRequest, call fun
 	if len(args.Entries) == 0 {
 		return call()
 	}
-	useReadAhead(args, c.ahead.take(to))
+	useReadAhead(args, c.ahead.remove(to))
 	if err := LoadEntries(args, c.store); err != nil {
 		return err
 	}
@@ -51,7 +56,7 @@ func useReadAhead(args *raft.AppendEntriesRequest, records []log.Record) {
 // readAhead returns the committed entries of one call, and keeps their outlines, which raft asks for first.
 func (o *outlines) readAhead(first event.Index) []log.Record {
 	records := o.readCall(first)
-	if len(records) < CallEntries { // raft asks for a whole block anyway
+	if len(records) < CallEntries { // raft needs more outlines than these, and then reads a whole block
 		return records
 	}
 	block := slices.Clone(records)
@@ -83,25 +88,34 @@ func (s *LogStore) readCall(first event.Index) (records []log.Record) {
 	return records
 }
 
-// nextCalls has the entries that were read ahead for each follower.
+// nextCalls contains the entries that were read ahead for each follower.
 type nextCalls struct {
-	mu      sync.Mutex
-	records map[raft.ServerID][]log.Record
+	mu         sync.Mutex
+	byFollower map[raft.ServerID]nextCall
+}
+
+type nextCall struct {
+	records []log.Record
+	expiry  *time.Timer
 }
 
 func (n *nextCalls) put(follower raft.ServerID, records []log.Record) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.records == nil {
-		n.records = map[raft.ServerID][]log.Record{}
+	if n.byFollower == nil {
+		n.byFollower = map[raft.ServerID]nextCall{}
 	}
-	n.records[follower] = records
+	n.byFollower[follower] = nextCall{records, time.AfterFunc(readAheadKeptFor, func() { n.remove(follower) })}
 }
 
-func (n *nextCalls) take(follower raft.ServerID) []log.Record {
+// remove returns the entries that were read ahead for a follower, and forgets them.
+func (n *nextCalls) remove(follower raft.ServerID) []log.Record {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	records := n.records[follower]
-	delete(n.records, follower)
-	return records
+	call, found := n.byFollower[follower]
+	if found {
+		call.expiry.Stop()
+		delete(n.byFollower, follower)
+	}
+	return call.records
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -49,8 +50,39 @@ func TestReadingAheadSendsTheRequestedEntries(t *testing.T) {
 		}
 		heartbeat := &raft.AppendEntriesRequest{}
 		must(t, cache.Send("n2", heartbeat, func() error { return nil }))
-		if got := len(cache.ahead.records["n2"]); got != call.readAhead {
-			t.Errorf("%s: %d entries were read ahead, want %d", call.name, got, call.readAhead)
+		records := cache.ahead.remove("n2")
+		if len(records) != call.readAhead {
+			t.Errorf("%s: %d entries were read ahead, want %d", call.name, len(records), call.readAhead)
+		}
+		cache.ahead.put("n2", records)
+	}
+}
+
+func TestReadAheadDataIsSentOnlyForItsTerm(t *testing.T) {
+	r := newRig(t, vfs.NewMem(), time.Hour)
+	stored := storetest.Chained(t, new(log.Head), 1, 1, 1)
+	must(t, r.StoreLogs(stored))
+	cache, err := NewLogCache(r.LogStore)
+	must(t, err)
+	planted := []byte("read ahead")
+	for term, want := range map[uint64][]byte{stored[0].Term: planted, stored[0].Term + 1: stored[0].Data} {
+		cache.ahead.put("n2", []log.Record{{Index: 1, Term: term, Data: planted}})
+		args := &raft.AppendEntriesRequest{Entries: []*raft.Log{{}}}
+		must(t, cache.GetLog(1, args.Entries[0]))
+		must(t, cache.Send("n2", args, func() error { return nil }))
+		if got := args.Entries[0].Data; !bytes.Equal(got, want) {
+			t.Errorf("after reading ahead in term %d, the call contains %q", term, got)
 		}
 	}
+}
+
+func TestUnusedReadAheadExpires(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var calls nextCalls
+		calls.put("n2", []log.Record{{Index: 1}})
+		time.Sleep(2 * readAheadKeptFor)
+		if records := calls.remove("n2"); records != nil {
+			t.Errorf("the leader still keeps %v", records)
+		}
+	})
 }
