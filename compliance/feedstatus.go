@@ -65,7 +65,7 @@ func (f *Feed) Status() Status {
 			fd.Refused, fd.RefusedAt, fd.Name, release)
 	}
 	// An owner that fails or yields may not have read the newest events. Only the log confirms an empty backlog.
-	if s.State == StateStandby || s.State == StatePaused || s.Backlog == 0 {
+	if s.State == StateStandby || s.State == StatePaused || s.State == StateFailing || s.Backlog == 0 {
 		s.Backlog, s.Oldest = waiting(f.src.Source, s.Offset, state.Offset())
 	}
 	return s

@@ -2,6 +2,7 @@ package compliance_test
 
 import (
 	"errors"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -33,6 +34,32 @@ func TestFeedThatFailsBeforeReadingHasABacklog(t *testing.T) {
 		if err != nil || gauges["parley_compliance_lag_events"] != float64(w.Head()) ||
 			gauges["parley_compliance_oldest_waiting_timestamp_seconds"] == 0 {
 			t.Errorf("the gauges are %v, %v", gauges, err)
+		}
+	})
+}
+
+func TestBacklogGrowsWhileAFeedFails(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, _ := adaptertest.Scene()
+		var hasTried atomic.Bool
+		adapter := &script{do: func(int) error {
+			hasTried.Store(true)
+			return errors.New("the target is away")
+		}}
+		object := func() error {
+			if hasTried.Load() {
+				return errors.New("not now")
+			}
+			return nil
+		}
+		config := compliance.FeedConfig{Name: "f", Adapter: adapter, Objection: object}
+		feed := compliance.NewFeed(config, w.Node("n1"), w, nil)
+		start(t, feed)
+		time.Sleep(time.Hour)
+		head := post(w, "posted meanwhile")
+		time.Sleep(time.Hour)
+		if got := feed.Status(); !hasTried.Load() || got.Backlog != uint64(head) {
+			t.Errorf("with %d events in the log, the status is %+v", head, got)
 		}
 	})
 }
