@@ -139,7 +139,8 @@ type saver struct {
 	buffer table.Buffer
 }
 
-// RowBuffer is for table.BufferOf. The Writer of another program may keep keys and values, so it gets new ones.
+// RowBuffer is for table.BufferOf. The Writer of another program may keep keys and values, so it gets newly allocated
+// slices.
 func (s *saver) RowBuffer() *table.Buffer {
 	if _, copies := s.w.(interface{ CopiesRows() }); copies {
 		return &s.buffer

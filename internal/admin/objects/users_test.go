@@ -9,7 +9,7 @@ import (
 	"parley/projections/chat"
 )
 
-// Only programs of earlier releases call Match.
+// parley itself does not call Match. Go programs that were written against an earlier release may.
 func TestMatchFindsTheUsersOfAFilter(t *testing.T) {
 	s := chat.NewState()
 	for i, name := range []string{"ann.lee", "bob.ray", "cat.lee"} {

@@ -51,3 +51,14 @@ test("a late answer does not bring a lost room back", async () => {
   await earlier.answer({ hits: [hit("deal", 1), hit("lobby", 2)] });
   assert.deepEqual(shown.rooms, ["lobby"]);
 });
+
+test("an answer that has crossed a removal is not shown", async () => {
+  const { browser, list, shown } = await opened();
+  list.load();
+  list.told({ type: "revised", room: "plans" });
+  const [earlier, later] = browser.requests;
+  await earlier.answer({ hits: [hit("plans", 3)] });
+  assert.deepEqual(shown.rooms, ["deal", "lobby"]);
+  await later.answer({ hits: [] });
+  assert.deepEqual(shown.rooms, []);
+});

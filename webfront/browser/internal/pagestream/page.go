@@ -91,7 +91,7 @@ type Told struct {
 	Until time.Time `json:"until,omitzero"` // with expired
 
 	// Versions comes with revised: the id of the new version of each of the Messages. The tab may have that version
-	// already, because a digest also has the edits that were made shortly before the tab's search.
+	// already, because a digest also contains the edits that were made shortly before the tab's search.
 	Versions map[uint64]uint64 `json:"versions,omitempty"`
 
 	Matches   []Match        `json:"matches,omitempty"`

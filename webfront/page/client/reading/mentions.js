@@ -60,6 +60,8 @@ export class Mentions {
       this.#drop((h) => (t.gone ?? [t.room]).includes(h.room));
     } else if (t.type === "access" || t.type === "state" || revisedHits(this.#hits, t).length > 0) {
       this.load(); // the stream does not name rooms that are not in the user's list
+    } else if (t.type === "revised" && this.#waiting) {
+      this.load(); // the answer may contain the old text
     }
   }
 

@@ -34,6 +34,7 @@ export function threadsView(chat) {
   let threads = [];
   let turn = 0;
   let loaded = false;
+  let waiting = false; // for an answer, which may contain a text that has changed since
   let timer = 0;
   let drawn = "";
   const list = el("ul", { class: "threads", tabindex: "-1" });
@@ -61,10 +62,12 @@ export function threadsView(chat) {
   };
   const load = async () => {
     const mine = ++turn;
+    waiting = true;
     const answer = await ask("GET", "/threads").catch((e) => e);
     if (mine !== turn) {
       return;
     }
+    waiting = false;
     loaded = !(answer instanceof Error);
     if (!loaded) {
       drawn = "";
@@ -88,6 +91,8 @@ export function threadsView(chat) {
       threads = threads.filter((thread) => !isOutdated(thread));
       show();
       load();
+    } else if (waiting) {
+      loadSoon();
     }
   };
   const changed = (/** @type {string} */ room, /** @type {number[]} */ ids) => {
@@ -96,9 +101,10 @@ export function threadsView(chat) {
   };
   const told = (/** @type {import("../server/api.js").Told} */ t) => {
     const revised = revisedRooms(t);
+    const mayBeOutdated = (waiting && revised.length > 0) || threads.some((thread) => revised.includes(thread.room));
     if (t.type === "gone" || t.type === "expelled" || t.type === "cleared") {
       drop((thread) => (t.gone ?? [t.room]).includes(thread.room));
-    } else if (t.type === "state" || t.followed || threads.some((thread) => revised.includes(thread.room))) {
+    } else if (t.type === "state" || t.followed || mayBeOutdated) {
       loadSoon();
     }
   };

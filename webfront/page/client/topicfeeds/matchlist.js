@@ -38,7 +38,8 @@ export const comparePlaces = (a, b) => a.time - b.time || a.offset - b.offset;
 const postedOffsets = (matches) => matches.filter((match) => !isImported(match)).map((match) => match.offset);
 
 /**
- * isOutdated keeps a version that the search has found before the stream told of it: no event would add it again.
+ * isOutdated reports whether an event replaces or removes a match. The edit's own version stays: the search may have
+ * found it before the event came, and no event would add it again.
  * @param {Match} match @param {import("../server/api.js").Told} revised
  */
 function isOutdated({ room, original, message }, revised) {
