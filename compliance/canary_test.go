@@ -58,7 +58,8 @@ var unwritten = map[string]string{
 }
 
 // marked is a pool with marked texts. Those with "canary" are in other rooms or in none. Those with "sibling" are in the lobby,
-// but by others or before first. "bystander" is the name of somebody who is only present there. "wide" is a search in both rooms, or in all.
+// but by others or before first. "bystander" is the name of somebody who is only present there. "sweeping" is a search
+// in both rooms, or in all. A shorter mark would appear by chance in Base64.
 type marked struct {
 	*adaptertest.World
 	t       *testing.T
@@ -159,8 +160,10 @@ func newMarked(t *testing.T) *marked {
 
 	m.do(adaptertest.Bob, &chat.Correct{New: chat.Post{Room: lobby, Text: "the correction"}, Old: early})
 	m.do(adaptertest.Bob, &chat.SearchMessages{Rooms: []event.RoomID{lobby}, Query: event.Query{Text: "own words", Match: event.MatchAll}, Limit: 9})
-	m.do(adaptertest.Bob, &chat.SearchMessages{Rooms: []event.RoomID{lobby, board}, Query: event.Query{Text: "wide words", Match: event.MatchAll}, Limit: 9})
-	m.do(adaptertest.Bob, &chat.SearchMessages{Rooms: []event.RoomID{lobby}, Everywhere: true, Query: event.Query{Text: "wide as can be", Match: event.MatchAll}, Limit: 9})
+	m.do(adaptertest.Bob, &chat.SearchMessages{Rooms: []event.RoomID{lobby, board},
+		Query: event.Query{Text: "sweeping words", Match: event.MatchAll}, Limit: 9})
+	m.do(adaptertest.Bob, &chat.SearchMessages{Rooms: []event.RoomID{lobby}, Everywhere: true,
+		Query: event.Query{Text: "sweeping as can be", Match: event.MatchAll}, Limit: 9})
 	m.do(adaptertest.Bob, &chat.UploadFile{Room: lobby, Size: 1, SHA256: make([]byte, 32), Type: "text/plain", Extension: "txt"})
 	m.do(adaptertest.Bob, &chat.Post{Room: board, Text: x()})
 	m.do(adaptertest.Alice, &chat.Join{Rooms: []event.RoomID{lobby}})
@@ -567,21 +570,22 @@ func TestCanaries(t *testing.T) {
 	}
 	details := []event.FeedOption{{Name: "room_details", Value: "true"}, {Name: "user_details", Value: "true"}}
 	for _, k := range caseKinds {
-		marks := "canary|sibling|wide|bystander"
+		marks := "canary|sibling|sweeping|bystander"
 		asked.SelectedOnly = true
 		for name, l := range map[string]*ledger{"new": l, "old": old} {
 			dir, key := l.exportAs(t, k, nil, asked, m.Head())
 			check(k.Name+" with only the selected "+name+" events", dir, key, marks+"|alice|mallory|eve@|admin:root|"+string(m.board))
 		}
 		if asked.SelectedOnly = false; contents.Lists(k.Name) {
-			marks = "canary|sibling|wide"
+			marks = "canary|sibling|sweeping"
 		}
 		dir, key := l.exportAs(t, k, nil, asked, m.Head())
 		if check(k.Name, dir, key, marks); !bytes.Contains(received(t, dir), []byte("own words")) || verified(t, dir, key).Said.Withheld != 2 {
 			t.Errorf("%s lacks the words of the search in the room alone, or does not count the other searches", k.Name)
 		}
 		dir, key = l.exportAs(t, k, nil, compliance.Asked{First: 1, Rooms: []string{"Lobby"}}, m.Head())
-		if check(k.Name+" of the whole room", dir, key, "canary|wide"); k != &jsonl.Kind && !bytes.Contains(received(t, dir), []byte("0 found in all readable rooms")) {
+		check(k.Name+" of the whole room", dir, key, "canary|sweeping")
+		if k != &jsonl.Kind && !bytes.Contains(received(t, dir), []byte("0 found in all readable rooms")) {
 			t.Errorf("%s does not say that all rooms were searched", k.Name)
 		}
 	}
