@@ -112,3 +112,21 @@ func TestCorrectionsAreNotUnreadAfterARestore(t *testing.T) {
 	later := h.tab(t).signIn("alice").says(lobby, "later")
 	wantUnread(t, h.tab(t).signIn("bob").listen().Rooms[0], []uint64{1, 2, 3, 4, 5, later}, edited, later)
 }
+
+// After a migration, a list of own messages for every room would make the first event of a page several times as long.
+func TestOwnImportedMessagesAreNotListed(t *testing.T) {
+	h := newHouse(t)
+	alice, bob, lobby := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.rooms["Lobby"]
+	old := chat.ImportedMessage{ID: 1, Author: accountOf("bob"), PostedAt: 1, Text: "old"}
+	h.Must(t, root, &chat.ImportMessages{Room: lobby, Messages: []chat.ImportedMessage{old}})
+	onlyImported := bob.listen().Rooms[0]
+	question := alice.says(lobby, "question")
+	answer := bob.says(lobby, "answer")
+	mixed := bob.listen().Rooms[0]
+
+	wantUnread(t, onlyImported, []uint64{old.ID})
+	wantUnread(t, mixed, []uint64{old.ID, question, answer}, question)
+	if len(onlyImported.Seen) > 0 || !slices.Equal(mixed.Seen, []uint64{answer}) {
+		t.Errorf("own messages: %v after the import, %v after the answer", onlyImported.Seen, mixed.Seen)
+	}
+}

@@ -21,7 +21,7 @@ func (p *Stream) checkUnread(st *chat.State, rooms []view.Room) {
 	removals, timeline := p.listener.Removals(), sync.OnceValues(p.currentTimeline)
 	for i := range rooms {
 		r := &rooms[i]
-		if r.LastNew <= r.Read || !r.MayEnter || !st.ShowsHistory(r.ID) {
+		if r.LastNew <= r.Read || covers(r.Imports, r.Read+1, r.Last) || !r.MayEnter || !st.ShowsHistory(r.ID) {
 			continue
 		}
 		unread := view.HeaderRange{Room: r.ID, First: r.Read + 1, Last: r.Last, Removals: removals}
@@ -59,7 +59,7 @@ func (p *Stream) correctUnread(st *chat.State, r *view.Room, kept []history.Head
 			r.Aside = append(r.Aside, m.ID, m.Replaces.Original())
 		case m.Replaces.Any():
 			r.Aside = append(r.Aside, m.ID)
-		case addresses.Has(m.By, m.At) && !markedUnread:
+		case addresses.Has(m.By, m.At) && !markedUnread && !covers(r.Imports, m.ID, m.ID):
 			own = append(own, m.ID)
 		}
 	}
@@ -69,10 +69,14 @@ func (p *Stream) correctUnread(st *chat.State, r *view.Room, kept []history.Head
 
 // addRemoved notes that a room has no messages in a range of ids, unless the room says so already.
 func addRemoved(r *view.Room, first, last uint64) {
-	covers := func(known [2]uint64) bool { return known[0] <= first && last <= known[1] }
-	if first <= last && !slices.ContainsFunc(r.Removed, covers) && !slices.ContainsFunc(r.Imports, covers) {
+	if first <= last && !covers(r.Removed, first, last) && !covers(r.Imports, first, last) {
 		r.Removed = append(r.Removed, [2]uint64{first, last})
 	}
+}
+
+// covers reports whether one of some ranges of ids contains all ids from first to last.
+func covers(ranges [][2]uint64, first, last uint64) bool {
+	return slices.ContainsFunc(ranges, func(known [2]uint64) bool { return known[0] <= first && last <= known[1] })
 }
 
 func sortedSet(ids []uint64) []uint64 {

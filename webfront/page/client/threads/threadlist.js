@@ -35,6 +35,8 @@ export function threadsView(chat) {
   let turn = 0;
   let loaded = false;
   let waiting = false; // for an answer, which may contain a text that has changed since
+  /** @type {((thread: Listed) => boolean)[]} find the threads that are outdated in that answer */
+  let outdatedInAnswer = [];
   let timer = 0;
   let drawn = "";
   const list = el("ul", { class: "threads", tabindex: "-1" });
@@ -63,6 +65,7 @@ export function threadsView(chat) {
   const load = async () => {
     const mine = ++turn;
     waiting = true;
+    outdatedInAnswer = [];
     const answer = await ask("GET", "/threads").catch((e) => e);
     if (mine !== turn) {
       return;
@@ -75,7 +78,7 @@ export function threadsView(chat) {
       reloadWhenConnected(answer, view, load);
       return;
     }
-    ({ threads } = answer);
+    threads = answer.threads.filter((/** @type {Listed} */ thread) => !outdatedInAnswer.some((is) => is(thread)));
     threads.forEach(({ followed }) => followed && chat.state.threads.take(followed));
     show();
   };
@@ -92,6 +95,7 @@ export function threadsView(chat) {
       show();
       load();
     } else if (waiting) {
+      outdatedInAnswer.push(isOutdated);
       loadSoon();
     }
   };
