@@ -1874,6 +1874,7 @@ func (m *RoomInfo) Code(c *wire.Coder) {
 	c.Bool(11, &m.NoGroupMentions)
 	wire.Uint(c, 13, &m.Direct)
 	c.Bool(15, &m.ReadOnly)
+	wire.Str(c, 16, &m.ImportedID)
 }
 
 // Code reads or writes the fields in the wire format.

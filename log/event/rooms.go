@@ -121,6 +121,9 @@ type RoomInfo struct {
 	NoGroupMentions bool `wire:"11" json:",omitempty" since:"v0.3"` // @here and the names of groups mention nobody
 
 	ReadOnly bool `wire:"15" json:",omitempty" since:"v0.5" siem:"send"` // it is archived: nobody writes in it
+
+	// ImportedID is the id in a converted file of the room whose messages an import has added to this room.
+	ImportedID RoomID `wire:"16" json:",omitempty" since:"v0.6"`
 }
 
 // Role is a set of roles of a principal in a room.

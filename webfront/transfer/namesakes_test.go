@@ -199,3 +199,41 @@ func TestSlackBringsNoPurgedMessagesBack(t *testing.T) {
 		t.Errorf("%+v", res)
 	}
 }
+
+// directMessage returns the rows of a direct message of two people in Slack.
+func directMessage(a, b string) []any {
+	rows := workspace(1, a, "Direct: a, b", event.PrivacySecret, 1)
+	rows[1].(*transfer.Category).Allowed = []event.Principal{address(a), address(b)}
+	room := rows[2].(*transfer.Room)
+	room.Members, room.Direct = []event.Principal{address(a), address(b)}, 2
+	return slices.Insert(rows, 1, any(&transfer.User{User: address(b), Enabled: true}))
+}
+
+func TestSlackFillsAConversationThatHasBegun(t *testing.T) {
+	f := newFirm(t)
+	f.hire("ann", "", "")
+	f.hire("bob", "", "")
+	everybody := []event.Principal{chat.Everyone}
+	f.do(&chat.CreateCategory{Info: event.CategoryInfo{Name: "All", Allowed: everybody, ChatHistory: true, Direct: true}})
+	open := &chat.OpenDirect{With: []event.Principal{address("bob")}}
+	begun := f.Must(t, chat.Origin{By: address("ann")}, open).Result.Room
+
+	first := f.overwrite("slack", directMessage("ann", "bob")...)
+	again := f.overwrite("slack", directMessage("ann", "bob")...)
+	if room, _ := f.State().Room(begun); first.Added != 1 || room.LastImported == 0 || again.Events != 0 {
+		t.Errorf("the conversation is %+v after %+v and %+v", room, first, again)
+	}
+
+	f.do(&chat.RemoveRoom{ID: begun})
+	if res := f.overwrite("slack", directMessage("ann", "bob")...); res.Events != 0 || !tells(res, "was removed", "") {
+		t.Errorf("after its removal: %+v", res)
+	}
+}
+
+func TestSlackImportsARoomWhereNoConversationIsAllowed(t *testing.T) {
+	f := newFirm(t)
+	res := f.overwrite("slack", directMessage("ann", "bob")...)
+	if !f.reads("bob", "Direct: a, b") || !tells(res, "instead of a direct conversation", "Direct: a, b") {
+		t.Errorf("%+v", res)
+	}
+}

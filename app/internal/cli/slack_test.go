@@ -1,9 +1,12 @@
 package cli
 
 import (
+	"bufio"
+	"bytes"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -91,6 +94,9 @@ func chatPage(t *testing.T, node, ca, user string) func(path string) []byte {
 			t.Fatal(err)
 		}
 		defer r.Body.Close()
+		if r.Header.Get("Content-Type") == "text/event-stream" {
+			return firstEvent(t, r.Body)
+		}
 		b, err := io.ReadAll(r.Body)
 		if err != nil || r.StatusCode != http.StatusOK {
 			t.Fatalf("%s as %s: %s %s %v", r.Request.URL, user, r.Status, b, err)
@@ -101,6 +107,31 @@ func chatPage(t *testing.T, node, ca, user string) func(path string) []byte {
 	return func(path string) []byte { return body(client.Get("https://" + node + path)) }
 }
 
+// firstEvent returns the data of the first event of a stream.
+func firstEvent(t *testing.T, stream io.Reader) []byte {
+	for lines := bufio.NewReader(stream); ; {
+		line, err := lines.ReadBytes('\n')
+		if err != nil {
+			t.Fatal(err)
+		}
+		if data, isData := bytes.CutPrefix(line, []byte("data: ")); isData {
+			return data
+		}
+	}
+}
+
+// roomsToEnter returns the rooms that a user finds and may enter, and the direct conversations in the user's list.
+func roomsToEnter(t *testing.T, get func(path string) []byte) []browser.Room {
+	var found, listed browser.Rooms
+	err := errors.Join(json.Unmarshal(get("/chat/v1/rooms?find="), &found),
+		json.Unmarshal(get("/chat/v1/events"), &listed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slices.Concat(slices.DeleteFunc(found.Rooms, func(r browser.Room) bool { return !r.MayEnter }),
+		slices.DeleteFunc(listed.Rooms, func(r browser.Room) bool { return !r.Direct }))
+}
+
 // shownTo returns the messages of all rooms that a user may read.
 func shownTo(t *testing.T, get func(path string) []byte) (all []string) {
 	read := func(path string, v any) {
@@ -108,12 +139,7 @@ func shownTo(t *testing.T, get func(path string) []byte) (all []string) {
 			t.Fatal(err)
 		}
 	}
-	var found browser.Rooms
-	read("/rooms?find=", &found)
-	for _, r := range found.Rooms {
-		if !r.MayEnter {
-			continue
-		}
+	for _, r := range roomsToEnter(t, get) {
 		var h struct{ Messages []browser.Message }
 		read("/rooms/"+string(r.ID)+"/history", &h)
 		for _, m := range h.Messages {

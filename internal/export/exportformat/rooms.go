@@ -1,6 +1,8 @@
 package exportformat
 
 import (
+	"cmp"
+
 	"parley/internal/admin/objects"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -32,6 +34,8 @@ type Room struct {
 
 	ImportedDirect bool `json:"imported_direct,omitempty" doc:"an imported direct message that was changed since"`
 
+	ImportedID event.RoomID `json:"imported_id,omitempty" doc:"of the room in a converted file that has filled it"`
+
 	Walls []string `json:"walls,omitempty" doc:"the information barriers that keep out somebody whom the room admits"`
 
 	FormerMembers []Party `json:"former_members,omitempty" doc:"of a direct conversation: who had user at the time at"`
@@ -50,6 +54,7 @@ func RoomRow(s *chat.State, r chat.Room) Room {
 		Invitations: i.Invitations, AddIn: i.AddIn, Disabled: i.Disabled, Direct: i.Direct, CreatedBy: r.CreatedBy, CreatedAt: r.CreatedAt.String(),
 		Members: []event.Principal{}, Managers: []event.Principal{}, Presenters: []event.Principal{}}
 	out.GroupMentions, out.ReadOnly = new(!i.NoGroupMentions), i.ReadOnly
+	out.ImportedID = i.ImportedID
 	for a := range s.Access(r.ID) {
 		for role, list := range RoleLists(&out) {
 			if a.Role&role != 0 {
@@ -67,6 +72,7 @@ func RoomInfo(r *Room, i event.RoomInfo, ids *IDs) event.RoomInfo {
 	i.AddIn = string(Mapped(ids.AddIns, event.AddInID(r.AddIn)))
 	i.Direct = r.Direct
 	i.ReadOnly = i.ReadOnly || r.ReadOnly // earlier files lack it
+	i.ImportedID = cmp.Or(i.ImportedID, r.ImportedID)
 	objects.Set(&i.Topic, r.Topic)
 	objects.Set(&i.FileQuota, r.FileQuota)
 	if r.GroupMentions != nil {

@@ -21,6 +21,8 @@ type Span struct {
 	Address string `json:"address,omitempty"` // of the user or group that is mentioned; the id of a room
 	Name    string `json:"name,omitempty"`    // of that user or room today, or what a text with entities reads as
 	Style   string `json:"style,omitempty"`   // of what an Open begins
+
+	// If URL leads to a message that was imported, Address is its room and Name its time.
 }
 
 // Types of spans.

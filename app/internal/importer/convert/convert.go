@@ -16,10 +16,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/uuid"
-
 	"parley/app/internal/importer/exportfile"
 	"parley/internal/export/exportformat"
+	"parley/internal/export/importids"
 	"parley/internal/export/wordcheck"
 	"parley/log/event"
 	"parley/projections/chat/directory/plan"
@@ -178,13 +177,8 @@ func (w *Writer) Progress(done, total int64) {
 	}
 }
 
-// idSpace must never change: the rooms of earlier conversions are found by their ids.
-var idSpace = uuid.MustParse("6f0c1c0e-52b4-4d0b-8a51-7c3f1d9e2a47")
-
 // ID returns a GUID for an object that has none. It depends only on the parts, so it is the same in each conversion.
-func ID(parts ...string) string {
-	return uuid.NewSHA1(idSpace, []byte(strings.Join(parts, "\x00"))).String()
-}
+func ID(parts ...string) string { return importids.Converted(parts...) }
 
 // Time returns a time as the file has it.
 func Time(t time.Time) string { return event.Time(t.UnixNano()).String() }

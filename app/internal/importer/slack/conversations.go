@@ -16,8 +16,8 @@ import (
 	"golang.org/x/text/encoding/korean"
 	"golang.org/x/text/encoding/simplifiedchinese"
 
-	"parley/app/internal/importer/convert"
 	"parley/internal/export/exportformat"
+	"parley/internal/export/importids"
 	"parley/log/event"
 )
 
@@ -119,7 +119,7 @@ func (c *conversion) chooseRooms(listed []*room, top *workspace) {
 		}
 		first := c.rooms[r.ID]
 		if first == nil {
-			r.id = event.RoomID(convert.ID("slack", "room", r.ID))
+			r.id = importids.SlackRoom(r.ID)
 			c.rooms[r.ID] = r
 			continue
 		}

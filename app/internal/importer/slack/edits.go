@@ -305,7 +305,7 @@ func (e *edits) version(h *history, content *message, is, before version) (expor
 		v.Text = "[no text]"
 	}
 	if content != nil {
-		annotations{thread: content.ThreadTS.stamp()}.to(&v, h.first.at)
+		threadOf(content).to(&v, h.first.at)
 	}
 	if before.id != 0 {
 		v.Replaces = &exportformat.Replaced{MessageID: before.id, PostedAt: convert.Time(before.at.time()), Withdrawn: content == nil}

@@ -42,13 +42,19 @@ type pin struct{ ID number }
 // annotations are what the entry of a message says besides its content. They belong to its first version.
 type annotations struct {
 	thread    stamp // of the first message of the thread; 0: the message is in none
+	broadcast bool  // the reply was also sent to the channel
 	pinned    bool
 	reactions []event.Reaction
 }
 
+func threadOf(m *message) annotations {
+	broadcast := m.Subtype == "thread_broadcast" || m.Subtype == "reply_broadcast"
+	return annotations{thread: m.ThreadTS.stamp(), broadcast: broadcast}
+}
+
 // annotationsOf reads them from the entry of the message at a time, and counts the reactions that cannot be kept.
 func (c *conversion) annotationsOf(r *room, m *message, at stamp) annotations {
-	a := annotations{thread: m.ThreadTS.stamp()}
+	a := threadOf(m)
 	a.pinned = slices.Contains(m.PinnedTo, r.ID) || slices.ContainsFunc(r.Pins, func(p pin) bool { return p.ID.stamp() == at })
 	m.annotated = true
 	total := 0
@@ -74,9 +80,10 @@ func (c *conversion) annotationsOf(r *room, m *message, at stamp) annotations {
 	return a
 }
 
-// to adds them to a version of the message at a time. A thread becomes replies to its first message.
+// to adds them to a version of the message at a time. A thread becomes folded replies to its first message.
 func (a annotations) to(v *exportformat.Message, at stamp) {
 	if v.Pinned, v.Reactions = a.pinned, a.reactions; a.thread != 0 && a.thread != at {
 		v.ReplyTo, v.ReplyPostedAt = uint64(a.thread), convert.Time(a.thread.time())
+		v.ThreadOnly = !a.broadcast
 	}
 }

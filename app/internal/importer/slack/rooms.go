@@ -10,6 +10,7 @@ import (
 	"parley/internal/export/exportformat"
 	"parley/internal/text/mrkdwn"
 	"parley/log/event"
+	"parley/projections/chat"
 )
 
 // addRooms adds the rooms, and the categories that they need.
@@ -91,9 +92,7 @@ func (c *conversion) roomRow(r *room) exportformat.Room {
 	if at := r.Created.stamp(); at != 0 {
 		v.CreatedAt = convert.Time(at.time())
 	}
-	if r.Archived { // nobody could read a disabled room
-		v.Type = event.RoomAuditorium
-	}
+	v.ReadOnly = bool(r.Archived)
 	switch {
 	case r.direct:
 		v.Name = c.directName(r)
@@ -102,6 +101,7 @@ func (c *conversion) roomRow(r *room) exportformat.Room {
 				v.FormerMembers = append(v.FormerMembers, exportformat.Party{User: p.address})
 			}
 		}
+		v.Direct = conversationSize(r, v.Members)
 		return v
 	case bool(r.Private):
 	case r.guests || r.shared:
@@ -115,6 +115,16 @@ func (c *conversion) roomRow(r *room) exportformat.Room {
 	}
 	v.Description, v.Topic = text(r.Purpose.Value), new(text(r.Topic.Value))
 	return v
+}
+
+// conversationSize returns the number of people in a direct message, or 0 if it cannot be a direct conversation of the
+// pool. That is so if somebody, such as a bot, gets no role: it would pass for the conversation of the others.
+func conversationSize(r *room, members []event.Principal) uint64 {
+	size := len(slices.Compact(slices.Sorted(slices.Values(r.Members))))
+	if size != len(members) || size < 2 || size > chat.MaxDirect || bool(r.Archived) {
+		return 0
+	}
+	return uint64(size)
 }
 
 // directName returns the name of the room of a direct conversation.

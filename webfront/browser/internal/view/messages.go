@@ -95,6 +95,8 @@ func WithNames(st *chat.State, room event.RoomID, text string, by event.Principa
 		if s := &all[i]; s.Type == spans.Mention {
 			p := AuthorOf(st, event.Principal("sip:"+s.Address), at)
 			s.Address, s.Name = p.Address, p.Name
+		} else if s.URL != "" {
+			resolveImportedLink(st, room, s)
 		}
 	}
 	return spans.WithRooms(text, spans.WithWholeNames(all), func(typed string) (id, name string) {

@@ -48,6 +48,24 @@ function link(url, attributes, text) {
   return a;
 }
 
+/**
+ * linkOf returns the link of a span. If its message was imported, the link leads to the copy in this pool.
+ * @param {Span} s @param {Record<string, string>} attributes @param {string} [text]
+ */
+function linkOf(s, attributes, text) {
+  const { address, name = "" } = s;
+  if (!address) {
+    return link(s.url, attributes, text);
+  }
+  const onclick = (/** @type {Event} */ e) => {
+    e.preventDefault();
+    import("../messages/jump.js")
+      .then(({ jumpToImported }) => jumpToImported(address, name))
+      .catch((error) => toast(error.message));
+  };
+  return el("a", { href: "#" + address, onclick, ...attributes }, text);
+}
+
 /** @param {string} url @returns where a link with a label leads: the host as the browser reads it, or else the whole address */
 const destination = (url) =>
   el("bdi", { class: "leads", dir: "ltr" }, " (" + (el("a", { href: url }).host || url) + ")");
@@ -75,7 +93,10 @@ function leaf(m, i, reader) {
   const s = all[i];
   switch (s.type) {
     case "link":
-      return afterLabel(all, i) ? destination(s.url ?? "") : link(s.url, { dir: "ltr" }, s.text);
+      if (afterLabel(all, i)) {
+        return s.address ? "" : destination(s.url ?? "");
+      }
+      return linkOf(s, { dir: "ltr" }, s.text);
     case "mention":
     case "group":
       return chip(s, m, reader);
@@ -184,7 +205,7 @@ function blocks(m, reader) {
     } else if (style in containers) {
       open.push(open[open.length - 1].appendChild(container(s, signs, open.length === 1)));
     } else {
-      const label = style === "label" && link(s.url, { dir: "auto", title: s.url ?? "" });
+      const label = style === "label" && linkOf(s, { dir: "auto", title: s.url ?? "" });
       open.push(line().appendChild(label || el(inline[style] ?? "span", { dir: style === "code" && "ltr" })));
     }
   });
@@ -202,7 +223,7 @@ export function drawn(m) {
 
 /** @param {Written} m @returns the text as it was typed, in parts, with links that can be clicked */
 export const withLinks = (m) =>
-  spansOf(m).map((s) => (s.type === "link" ? link(s.url, { dir: "ltr" }, s.text) : el("span", {}, s.text)));
+  spansOf(m).map((s) => (s.type === "link" ? linkOf(s, { dir: "ltr" }, s.text) : el("span", {}, s.text)));
 
 /**
  * textView returns the text of a message: a paragraph, or a div with more. A long one is folded.

@@ -62,6 +62,17 @@ export function jumpToDate(room, anchor, shown = new Date()) {
   );
 }
 
+/** @param {string} room @param {string} time at which the message was posted in the product that it comes from */
+export async function jumpToImported(room, time) {
+  /** @type {{messages: import("../server/api.js").Message[]}} */
+  const { messages } = await ask("GET", `${roomPath(room)}/posts?at=${time}`);
+  const [nearest] = messages;
+  follow(nearest ? `#${room}/${nearest.id}` : `#${room}`);
+  if (!nearest || Date.parse(nearest.at) !== Date.parse(time)) {
+    toast(say("The message that the link leads to is no longer here."));
+  }
+}
+
 /** @param {string} address in the page. The browser does not tell of a move to the address that it has. */
 function follow(address) {
   if (location.hash === address) {

@@ -28,6 +28,10 @@ func (p *pass) category(s *chat.State, v *exportformat.Category) (chat.Command, 
 	was := old.Info
 	was.Allowed, was.Denied, was.Creators = exportformat.Ordered(was.Allowed), exportformat.Ordered(was.Denied), exportformat.Ordered(was.Creators)
 	p.keepDenied(&was, &info)
+	if p.guest == fromSlack && old.ID == v.ID {
+		info.Allowed = p.withNewcomers(info.Allowed, was.Allowed)
+		info.Creators = p.withNewcomers(info.Creators, was.Creators)
+	}
 	if string(wire.Marshal(&was)) == string(wire.Marshal(&info)) {
 		return nil, nil
 	}

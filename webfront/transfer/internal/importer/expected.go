@@ -32,8 +32,8 @@ func newContentCheck() contentCheck {
 // expected checks and counts a row.
 func (p *pass) expected(line uint32, v *exportformat.Expected) error {
 	room := exportformat.Mapped(p.ids.Rooms, v.Room)
-	if _, ok := p.now().Room(room); !ok && p.dry && !p.walled.hasRoom(room) {
-		return p.fault(line, chat.Refuse(chat.CodeNotFound, "there is no room %.60s", v.Room))
+	if _, ok := p.now().Room(room); !ok && p.dry && !p.leavesOut(room) {
+		return p.fault(line, noSuchRoom(v.Room))
 	}
 	for _, part := range v.Parts {
 		known := p.content.reasons[part.Reason]

@@ -191,6 +191,9 @@ type pass struct {
 	content   contentCheck
 	ids       exportformat.IDs
 	lastStage string
+
+	inFile          map[event.Principal]bool // see isInFile
+	notedCategories []event.CategoryID       // see noteNoNewcomers
 }
 
 func newCheck(t Target, progress func(pass string, rows int)) *pass {
@@ -233,6 +236,7 @@ func (p *pass) run(ctx context.Context, a *exportformat.Reader) error {
 		ConvertedFrom: p.guest}
 	p.groups, p.edited = fileGroups{}, map[event.Time]bool{}
 	p.hidden = map[event.RoomID]map[history.Place]bool{}
+	maps.Copy(p.ids.Rooms, p.removed.filled)
 	maps.Copy(p.ids.Rooms, p.removed.successors)
 	p.noteWalls(a.Header.Walls)
 	for _, note := range a.Header.Omitted.Notes() {

@@ -87,12 +87,12 @@ func (p *pass) message(ctx context.Context, line uint32, v *exportformat.Message
 			p.edited[at] = true
 		}
 	}
-	if p.walled.hasMessage(room, line) || p.removed.hasRoom(room) { // the comparison names it
+	if p.leavesOut(room) || p.walled.hasMessage(room, line) { // the comparison names it
 		p.sources.rows[room]++
 		return nil
 	}
 	if _, ok := p.now().Room(room); !ok {
-		return p.fault(line, chat.Refuse(chat.CodeNotFound, "there is no room %.60s", v.Room))
+		return p.fault(line, noSuchRoom(v.Room))
 	}
 	p.sources.rows[room]++
 	m, err := importedMessage(v)
@@ -107,6 +107,9 @@ func (p *pass) message(ctx context.Context, line uint32, v *exportformat.Message
 		return nil
 	}
 	p.versions.apply(room, &m)
+	if p.guest != "" && !p.now().Uses(event.Format05) {
+		m.ThreadOnly = false // such a pool shows all replies in the room
+	}
 	if len(m.Reactions) > 0 && hasHoldByAuthor(p.now()) {
 		p.notes.add(exportformat.Note{What: exportformat.RowMessage, Reason: whyUnheldReactions, Count: 1})
 	}
@@ -132,7 +135,10 @@ func (p *pass) messages(ctx context.Context) error {
 		if p.dry {
 			err = p.check(ctx, b)
 		} else {
-			err = p.fly(b.lines[0], func() (chat.Outcome, error) { return p.commit(ctx, b) })
+			err = p.fly(b.lines[0], func() (chat.Outcome, error) {
+				out, err := p.commit(ctx, b)
+				return out, p.inRoom(b.room, err)
+			})
 		}
 		if err != nil {
 			return err

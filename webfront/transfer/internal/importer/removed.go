@@ -3,12 +3,12 @@ package importer
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"maps"
 	"slices"
 
 	"parley/internal/export/exportformat"
+	"parley/internal/export/importids"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -28,6 +28,7 @@ type removed struct {
 	rooms      map[event.RoomID]string       // that are left out, with their names
 	groups     map[event.Principal]string    // the same
 	successors map[event.RoomID]event.RoomID // of the rooms that this import or an earlier one creates again
+	filled     map[event.RoomID]event.RoomID // the pool's own rooms that earlier imports have filled, by id in the file
 
 	categories map[event.CategoryID]bool // for notes
 	roomNames  map[string]bool           // the same; folded
@@ -58,10 +59,19 @@ func findRemoved(ctx context.Context, t *Target, head *exportformat.Header) (rem
 	s := t.State()
 	r := removed{rooms: map[event.RoomID]string{}, groups: map[event.Principal]string{},
 		successors: map[event.RoomID]event.RoomID{}, categories: map[event.CategoryID]bool{},
-		roomNames: map[string]bool{}}
-	kinds := auditindex.Kinds(event.KindRoomRemoved, event.KindGroupRemoved, event.KindCategoryRemoved)
-	err := t.Index.Find(1, s.Offset(), auditindex.All{kinds}).Skim(ctx, t.Log, func(e *event.Envelope) error {
+		roomNames: map[string]bool{}, filled: map[event.RoomID]event.RoomID{}}
+	kinds := []event.Kind{event.KindRoomRemoved, event.KindGroupRemoved, event.KindCategoryRemoved}
+	if head.ConvertedFrom == fromSlack {
+		// The state no longer knows which of the removed rooms were filled.
+		kinds = append(kinds, event.KindRoomCreated, event.KindRoomChanged)
+	}
+	events := t.Index.Find(1, s.Offset(), auditindex.All{auditindex.Kinds(kinds...)})
+	err := events.Skim(ctx, t.Log, func(e *event.Envelope) error {
 		switch v := e.Event.(type) {
+		case *event.RoomCreated:
+			r.noteFilled(e.Room, &v.Info)
+		case *event.RoomChanged:
+			r.noteFilled(e.Room, &v.Info)
 		case *event.RoomRemoved:
 			if _, exists := s.Room(e.Room); !exists {
 				r.rooms[e.Room] = v.Name
@@ -79,10 +89,16 @@ func findRemoved(ctx context.Context, t *Target, head *exportformat.Header) (rem
 	if err != nil {
 		return r, fmt.Errorf("find the rooms and groups that were removed: %w", err)
 	}
+	for fileID, id := range r.filled {
+		if r.hasRoom(id) {
+			r.rooms[fileID] = r.rooms[id]
+			delete(r.filled, fileID)
+		}
+	}
 	for id := range r.rooms {
 		next := id
 		for r.hasRoom(next) {
-			next = successor(next)
+			next = importids.Successor(next)
 		}
 		if _, exists := s.Room(next); exists || t.RecreateRemoved {
 			r.successors[id] = next
@@ -96,12 +112,10 @@ func findRemoved(ctx context.Context, t *Target, head *exportformat.Header) (rem
 	return r, err
 }
 
-// successor returns the id under which a removed room is imported again. With the old id, a room and a message id
-// would name two messages in the audit log. The function must never change: later imports find the room by it.
-func successor(id event.RoomID) event.RoomID {
-	h := sha256.Sum256([]byte("successor of room " + id))
-	h[6], h[8] = h[6]&0x0f|0x80, h[8]&0x3f|0x80 // a UUID of version 8
-	return event.RoomID(fmt.Sprintf("%x-%x-%x-%x-%x", h[:4], h[4:6], h[6:8], h[8:10], h[10:16]))
+func (r *removed) noteFilled(id event.RoomID, info *event.RoomInfo) {
+	if info.ImportedID != "" {
+		r.filled[info.ImportedID] = id
+	}
 }
 
 func (r *removed) hasRoom(id event.RoomID) bool {

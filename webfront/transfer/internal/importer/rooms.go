@@ -3,8 +3,12 @@ package importer
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 
 	"parley/internal/export/exportformat"
 	"parley/log/event"
@@ -23,11 +27,53 @@ func accessOf(r *exportformat.Room) map[event.Principal]event.Role {
 	return out
 }
 
+// leavesOut reports whether the import skips a room with all that belongs to it.
+func (p *pass) leavesOut(room event.RoomID) bool {
+	return p.walled.hasRoom(room) || p.removed.hasRoom(room)
+}
+
+// noSuchRoom refuses a row whose room neither the pool nor an earlier row has.
+func noSuchRoom(id event.RoomID) error {
+	return chat.Refuse(chat.CodeNotFound,
+		"there is no room %.60s; mend the line of that room, or export or convert the source again", id)
+}
+
+// inRoom adds the name of a room to an error that does not have it.
+func (p *pass) inRoom(id event.RoomID, err error) error {
+	if err == nil {
+		return nil
+	}
+	name := string(id)
+	if room, exists := p.now().Room(id); exists {
+		name = room.Info.Name
+	}
+	refusal, isRefusal := errors.AsType[*chat.Refusal](err)
+	switch {
+	case strings.Contains(err.Error(), strconv.Quote(name)):
+		return err
+	case isRefusal:
+		named := *refusal
+		named.Text = fmt.Sprintf("room %q: %s", name, refusal.Text)
+		return &named
+	}
+	return fmt.Errorf("room %q: %w", name, err)
+}
+
 // takeRoom creates or changes a room, unless it is left out.
 func (p *pass) takeRoom(ctx context.Context, line uint32, v *exportformat.Room) error {
 	if p.removed.hasRoom(v.ID) {
 		p.noteRemoved(exportformat.RowRoom, v.Name)
 		return nil
+	}
+	if p.guest == fromSlack {
+		if taken, err := p.takeNativeRoom(ctx, line, v); taken {
+			p.noteWalledRoom(exportformat.Mapped(p.ids.Rooms, v.ID))
+			return err
+		}
+		v.Direct = 0
+	}
+	if p.guest != "" && v.ReadOnly && !p.now().Uses(event.Format05) {
+		v.ReadOnly, v.Type = false, event.RoomAuditorium // what such a pool's own converter makes of an archived room
 	}
 	c := p.room(p.now(), v)
 	id := exportformat.Mapped(p.ids.Rooms, v.ID)
@@ -71,6 +117,12 @@ func (p *pass) room(s *chat.State, v *exportformat.Room) chat.Command {
 	}
 	info := exportformat.RoomInfo(v, old.Info, &p.ids)
 	info.Name = p.freeName(exportformat.RowRoom, v.Name, isOtherRoom(s, old.ID))
+	isPublic := p.guest == fromSlack && info.Privacy == event.PrivacyOpen
+	if isPublic && !ok {
+		p.noteNoNewcomers(s, info.Category)
+	} else if isPublic && old.ID == id {
+		p.keepNewcomersRoles(s, id, then)
+	}
 	p.dropRoles(s, cmp.Or(old.ID, id), &info, then)
 	p.disableWithoutWalls(s, v.Walls, &info)
 	if !ok {

@@ -125,7 +125,7 @@ func (d Decider) CreateRoom(c *CreateRoom) (rules.Decision, error) {
 	}
 	access := c.Access
 	if !d.Trusted {
-		info.FileQuota = 0
+		info.FileQuota, info.ImportedID = 0, ""
 		access = withManager(access, d.By)
 	}
 	if err := d.checkAccess(id, &info, cat, access); err != nil {
@@ -171,6 +171,9 @@ func (d Decider) ChangeRoom(c *ChangeRoom) (rules.Decision, error) {
 	info.Type = Or(info.Type, r.Info.Type)
 	info.Privacy = Or(info.Privacy, r.Info.Privacy)
 	info.Invitations = Or(info.Invitations, r.Info.Invitations)
+	if r.Info.ImportedID != "" || !d.Trusted {
+		info.ImportedID = r.Info.ImportedID
+	}
 	moves := info.Category != r.Info.Category
 	cat := d.State.CategoryTable.Get(info.Category)
 	if !d.Trusted {

@@ -1,0 +1,162 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"parley/internal/testutil/freeport"
+	"parley/webfront/browser"
+)
+
+// slackMove is a sandbox with an empty room general, and an export of Slack for it.
+type slackMove struct {
+	t         *testing.T
+	dir, node string
+	export    map[string]string
+}
+
+func newSlackMove(t *testing.T) *slackMove {
+	m := &slackMove{t: t, dir: filepath.Join(t.TempDir(), "box")}
+	b := startBox(t, "--dir", m.dir, "--nodes", "1", "--no-chatter",
+		"--base-port", fmt.Sprint(freeport.Program.Ports(t, 10)-10))
+	t.Cleanup(b.end)
+	m.node = b.nodes[0].HTTPS
+	m.run("category", "new", "Everybody", "--allowed-members-add", "*")
+	m.run("room", "new", "general", "--category", "Everybody", "--privacy", "open", "--members-add", "*")
+	m.export = map[string]string{
+		"users.json": `[{"id":"U1","name":"alice","real_name":"Alice","profile":{"email":"alice@contoso.test"}},
+			{"id":"U2","name":"bob","real_name":"Bob","profile":{"email":"bob@contoso.test"}},
+			{"id":"U3","name":"carol","real_name":"Carol","profile":{"email":"carol@contoso.test"}},
+			{"id":"U4","name":"pat","deleted":true,"profile":{"email":"pat@contoso.test"}},
+			{"id":"U5","name":"helper","is_bot":true,"profile":{}}]`,
+		"channels.json": `[{"id":"C1","name":"general","is_general":true,"members":["U1","U2","U3"]},
+			{"id":"C2","name":"desk","members":["U1"]},
+			{"id":"C3","name":"launch","is_archived":true,"members":["U1"]}]`,
+		"dms.json": `[{"id":"D1","members":["U1","U2"]}, {"id":"D2","members":["U1","U3"]},
+			{"id":"D3","members":["U1","U4"]}]`,
+		"mpims.json": `[{"id":"G1","name":"mpdm-1","members":["U1","U2","U5"]}]`,
+		"desk/2024-03-01.json": `[{"user":"U1","ts":"1709283600.000100","text":"Which?"},
+			{"user":"U2","ts":"1709283601.000100","thread_ts":"1709283600.000100","text":"folded"},
+			{"user":"U2","ts":"1709283602.000100","thread_ts":"1709283600.000100","subtype":"thread_broadcast",
+			 "text":"see <https://contoso.slack.com/archives/C1/p1709283600000100>"}]`,
+	}
+	for _, folder := range []string{"general", "launch", "D1", "D2", "D3", "mpdm-1"} {
+		m.export[folder+"/2024-03-01.json"] = `[{"user":"U1","ts":"1709283600.000100","text":"in ` + folder + `"}]`
+	}
+	return m
+}
+
+func (m *slackMove) run(args ...string) string {
+	m.t.Helper()
+	return parley(m.t, 0, append([]string{"--dir", m.dir}, args...)...)
+}
+
+// move converts the export and imports it.
+func (m *slackMove) move(options ...string) (said string) {
+	m.t.Helper()
+	files := fstest.MapFS{}
+	for name, content := range m.export {
+		files[name] = &fstest.MapFile{Data: []byte(content)}
+	}
+	source, file := m.t.TempDir(), filepath.Join(m.t.TempDir(), "slack.jsonl")
+	if err := os.CopyFS(source, files); err != nil {
+		m.t.Fatal(err)
+	}
+	parley(m.t, 0, "data", "convert", source, "--from", "slack", "--domain", "contoso.test", "--out", file)
+	return m.run(append([]string{"data", "import", file, "--force", "--json"}, options...)...)
+}
+
+// importedRoom is a room with the messages that a user sees in it.
+type importedRoom struct {
+	browser.Room
+	Messages []browser.Message
+}
+
+// rooms returns the rooms of a user that have imported messages, by the text of the first one.
+func (m *slackMove) rooms(user string) map[string]importedRoom {
+	m.t.Helper()
+	get := chatPage(m.t, m.node, filepath.Join(m.dir, "ca.pem"), user)
+	rooms := map[string]importedRoom{}
+	for _, room := range roomsToEnter(m.t, get) {
+		var page struct{ Messages []browser.Message }
+		if err := json.Unmarshal(get("/chat/v1/rooms/"+string(room.ID)+"/history"), &page); err != nil {
+			m.t.Fatal(err)
+		}
+		if len(page.Messages) > 0 && page.Messages[0].Importer != nil {
+			if _, twice := rooms[page.Messages[0].Text]; twice {
+				m.t.Errorf("two rooms begin with %q", page.Messages[0].Text)
+			}
+			rooms[page.Messages[0].Text] = importedRoom{room, page.Messages}
+		}
+	}
+	return rooms
+}
+
+func TestSlackHistoryIsNative(t *testing.T) {
+	t.Parallel()
+	m := newSlackMove(t)
+	said := m.move()
+	rooms := m.rooms("alice")
+
+	general := rooms["in general"]
+	if general.Name != "general" || general.Category != "Everybody" || !strings.Contains(said, "everybody with an account") {
+		t.Errorf("general is %q in %q, and the import said %s", general.Name, general.Category, said)
+	}
+	if launch := rooms["in launch"]; !launch.ReadOnly || launch.Auditorium {
+		t.Errorf("the archived channel: %+v", launch.Room)
+	}
+	for first, isDirect := range map[string]bool{"in D1": true, "in D2": true, "in D3": false, "in mpdm-1": false} {
+		if room, exists := rooms[first]; !exists || room.Direct != isDirect {
+			t.Errorf("%s: %+v", first, room.Room)
+		}
+	}
+	shown := slices.DeleteFunc(rooms["Which?"].Messages, func(m browser.Message) bool { return m.InThread })
+	if len(shown) != 2 {
+		t.Fatalf("the room shows %+v", shown)
+	}
+	link := shown[1].Spans[len(shown[1].Spans)-1]
+	if link.Address != string(general.ID) || link.Name != "2024-03-01T09:00:00.0001Z" {
+		t.Errorf("the link to general: %+v", link)
+	}
+}
+
+func TestRepeatedSlackImportKeepsWhatWasDoneSince(t *testing.T) {
+	t.Parallel()
+	m := newSlackMove(t)
+	if said := m.move(); !strings.Contains(said, "--allowed-members-add") {
+		t.Errorf("the import does not say how to admit colleagues: %s", said)
+	}
+	before := m.rooms("alice")
+	m.run("category", "set", "Slack", "--allowed-members-add", "dave")
+	m.run("room", "set", "general", "--name", "town hall", "--force")
+	m.run("room", "rm", "launch", "--force")
+	m.run("room", "rm", string(before["in D2"].ID), "--force")
+	m.export["general/2024-03-02.json"] = `[{"user":"U1","ts":"1709370000.000100","text":"later"}]`
+	delete(m.export, "general/2024-03-01.json")
+	m.move("--overwrite")
+
+	after := m.rooms("alice")
+	want := []string{"Which?", "in D1", "in D3", "in general", "in mpdm-1"}
+	if got := slices.Sorted(maps.Keys(after)); !slices.Equal(got, want) {
+		t.Errorf("the rooms begin with %q, want %q", got, want)
+	}
+	if general := after["in general"]; general.Name != "town hall" || len(general.Messages) != 2 {
+		t.Errorf("general is %q, with %d messages", general.Name, len(general.Messages))
+	}
+	if _, reads := m.rooms("dave")["Which?"]; !reads {
+		t.Error("the later colleague has lost the public channel")
+	}
+
+	m.run("room", "rm", "town hall", "--force")
+	m.move()
+	if _, isBack := m.rooms("alice")["later"]; isBack {
+		t.Error("the removed general is back")
+	}
+}

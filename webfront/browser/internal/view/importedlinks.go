@@ -1,0 +1,45 @@
+package view
+
+import (
+	"time"
+
+	"parley/internal/export/importids"
+	"parley/internal/text/spans"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// mostRecreations is how often a room may have been removed and imported again before links no longer find it.
+const mostRecreations = 3
+
+// resolveImportedLink points a link to a Slack message at the room that has imported it. The text keeps the link, as
+// it is in the archives. Whether a reader may enter that room is decided when they follow the link.
+func resolveImportedLink(st *chat.State, in event.RoomID, link *spans.Span) {
+	fileID, at, isSlack := importids.SlackMessage(link.URL)
+	if !isSlack {
+		return
+	}
+	if room := importedRoom(st, in, fileID); room != "" {
+		link.Address, link.Name = string(room), at.Format(time.RFC3339Nano)
+	}
+}
+
+// importedRoom returns the room that has the messages of a room in a converted file, or "". Among the rooms that an
+// import has filled, it looks only at the link's own and at general, because no index has their ids in the file.
+func importedRoom(st *chat.State, in, fileID event.RoomID) event.RoomID {
+	own, _ := st.Room(in)
+	general, _ := st.RoomByName("general")
+	for _, filled := range []*chat.Room{&own, &general} {
+		if filled.Info.ImportedID == fileID {
+			return filled.ID
+		}
+	}
+	id := fileID
+	for range mostRecreations + 1 {
+		if _, exists := st.Room(id); exists {
+			return id
+		}
+		id = importids.Successor(id)
+	}
+	return ""
+}
