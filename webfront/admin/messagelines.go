@@ -71,7 +71,7 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	}
 	if l.search {
 		l.anybody.Query.Match = event.Match(objects.Lower(q.MatchClause)) // without the default
-		if err := core.ReadOperators(w, l.state, &l.anybody.Query); err != nil {
+		if err := core.ReadOperators(w, r, l.state, &l.anybody.Query); err != nil {
 			return err
 		}
 	} else {

@@ -52,11 +52,12 @@ func TestSearchWithOperators(t *testing.T) {
 	}
 	for _, route := range []string{"/messages", "/messages/page"} {
 		for _, bad := range []string{"(merger OR takeover", "a OR b NEAR c", "merger OR NOT lunch"} {
-			f.refused(400, chat.CodeInvalid, "GET", route+filter(bad), "")
+			f.expectWarning("in the query", "searched for as plain words", "GET", route+filter(bad), "")
 		}
 		f.refused(400, chat.CodeInvalid, "GET", route+filter("a OR b")+"&match_clause=boolean", "")
 		for query, warning := range map[string]string{
-			filter("merger OR takeover"):                       "",
+			filter("merger takeover"):                          "",
+			filter("do NOT share"):                             `with "do" and without "share"`,
 			filter("merger OR takeover") + "&match_clause=all": "OR is taken as text",
 			filter("merger NEAR takeover"):                     "NEAR is not an operator",
 			filter("(merger"):                                  "not closed",

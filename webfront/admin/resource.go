@@ -303,12 +303,16 @@ func (rs *resource[V, J, C, P]) delete(w http.ResponseWriter, r *http.Request) e
 	if err != nil {
 		return err
 	}
-	if room, ok := cmd.(*chat.RemoveRoom); ok {
-		return rs.a.removeRoom(w, r, o, room, rs.Name(found))
-	}
-	return rs.a.core.Submit(w, r, o, cmd, func(out chat.Outcome) error {
+	done := func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, Removed{Removed: rs.Name(found), Offset: out.Offset})
-	})
+	}
+	switch cmd := cmd.(type) {
+	case *chat.RemoveRoom:
+		return rs.a.removeRoom(w, r, o, cmd, rs.Name(found))
+	case *chat.RemoveCategory:
+		return rs.a.removeCategory(w, r, o, cmd, done)
+	}
+	return rs.a.core.Submit(w, r, o, cmd, done)
 }
 
 // subject returns the identity of the object that an event changes, "" if there is none.

@@ -57,8 +57,7 @@ func Parse(text string, part Part) (Query, error) {
 	if len(text) > MaxQueryBytes {
 		return Query{}, fmt.Errorf("the query has %d bytes; the maximum is %d", len(text), MaxQueryBytes)
 	}
-	onlyPunctuation := func(t token) bool { return t.kind == termToken && len(leaves(t.text, Whole)) == 0 }
-	p := parser{rest: slices.DeleteFunc(tokens, onlyPunctuation), part: part}
+	p := parser{rest: slices.DeleteFunc(tokens, isPunctuation), part: part}
 	q, err := p.any()
 	switch {
 	case err != nil:
@@ -72,6 +71,8 @@ func Parse(text string, part Part) (Query, error) {
 	}
 	return q, nil
 }
+
+func isPunctuation(t token) bool { return t.kind == termToken && len(leaves(t.text, Whole)) == 0 }
 
 // checkTokens refuses the tokens that no query can have.
 func checkTokens(tokens []token) error {

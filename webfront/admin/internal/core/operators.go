@@ -14,19 +14,26 @@ import (
 var SearchWords = Param{Name: "filter",
 	Doc: "words and phrases in quotes; without match_clause and case_sensitive also AND, OR, NOT and brackets"}
 
-// ReadOperators sets how the words of a search are matched, unless the request has chosen that. It refuses a broken
-// query with operators, and warns of words that look like operators and are none.
-func ReadOperators(w http.ResponseWriter, s *chat.State, q *event.Query) error {
+// ReadOperators sets how the words of a search are matched, unless the request has chosen that. Programs for 0.4
+// search for AND, OR and NOT as words. So the answer says how a query with operators was understood, and a broken one
+// is searched for as words, with a warning. Only the console gets a refusal.
+func ReadOperators(w http.ResponseWriter, r *http.Request, s *chat.State, q *event.Query) error {
 	if q.Match != "" || q.CaseSensitive {
 		WarnOfOperators(w, q.Text, "operators work only without --match-clause and --case-sensitive, "+
 			"and in the console with \"All of them\"")
 		return nil
 	}
 	how, err := match.Interpret(q.Text, s.Uses(event.Format05))
-	if err != nil {
+	if err != nil && CallerOf(r).browser {
 		return chat.Refuse(chat.CodeInvalid, "%v", err)
+	} else if err != nil {
+		how = match.Interpretation{Match: event.MatchAll, Doubt: err}
 	}
 	q.Match = how.Match
+	if how.Match == event.MatchBoolean {
+		AddWarning(w, "the query has operators, and finds messages "+words.Explain(q.Text)+
+			". To search for AND, OR or NOT as a word, put it into double quotes")
+	}
 	if how.Doubt != nil {
 		w.Header().Add(adminapi.WarningHeader,
 			"in the query, "+how.Doubt.Error()+". It was searched for as plain words")

@@ -61,7 +61,7 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	q := desk.Question{Oldest: v.Get("oldest_first") == "true", After: v.Offset("after")}
 	q.Query = event.Query{Text: v.Get("filter"), Match: event.Match(objects.Lower(v.Get("match_clause"))),
 		From: when.Since, To: when.Until}
-	v.Fail(core.ReadOperators(w, d.State, &q.Query))
+	v.Fail(core.ReadOperators(w, r, d.State, &q.Query))
 	v.People(d.State, core.PostedBy.Name) // it refuses names that nobody has had
 	var categories []event.CategoryID
 	v.Fail(objects.SetPlaces(d.State, &q.Rooms, new(v.Values["room"]), &categories, new(v.Values["category"])))
