@@ -124,6 +124,7 @@ func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	a.warnOfPeriod(w, before, c)
 	warnOfMailAddress(w, before, c)
 	warnOfUnencryptedAddIn(w, c)
+	warnOfUnappliedSettings(w, before, c)
 	warnOfDuplicates(w, before, c)
 	warnOfCoverage(w, res.Result.Lowered)
 	warnOfPurge(w, before, c)
@@ -168,6 +169,7 @@ func (a *Server) foresee(ctx context.Context, w http.ResponseWriter, out adminap
 		a.warnOfPeriod(w, s, req.Command)
 		warnOfMailAddress(w, s, req.Command)
 		warnOfUnencryptedAddIn(w, req.Command)
+		warnOfUnappliedSettings(w, s, req.Command)
 		warnOfDuplicates(w, s, req.Command)
 		warnOfPurge(w, s, req.Command)
 		if _, words := req.Command.(*chat.EraseTexts); !words || len(reqs) == 1 { // they go with their removal
