@@ -160,6 +160,14 @@ step_acme() {
   run_tests ./app/internal/node 'TestPebble$' -pebble
 }
 
+# Two validators check the OpenAPI document, and a client that is generated from it makes a room and posts as a bot.
+step_openapi() {
+  have node npm || apt_install nodejs npm
+  npm install --silent --ignore-scripts --no-audit --no-fund --prefix "$bin/openapi" \
+    @readme/openapi-parser@5.2.0 @seriousme/openapi-schema-validator@2.7.0 swagger-client@3.35.6
+  run_tests ./app/internal/cli 'TestOpenAPITools$' -openapi-tools "$bin/openapi" -v
+}
+
 step_image() {
   have umoci skopeo curl || apt_install umoci skopeo curl
   rm -rf "$bin/image"
@@ -201,4 +209,4 @@ step_upgrade() {
 }
 
 run_steps "softphones interruptions kamailio openldap samba rsyslog ejabberd prometheus lemonldap oidc firefox \
-clamav s3 seaweedfs proxies acme mail notmuch rsmf powershell image systemd compose upgrade" "$@"
+clamav s3 seaweedfs proxies acme mail notmuch rsmf powershell openapi image systemd compose upgrade" "$@"

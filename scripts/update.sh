@@ -14,6 +14,7 @@ step_aliases() {
 }
 
 step_goldens() {
+  go_test -run TestBotAPIDescriptionIsCurrent ./webfront/browser -update # openapi.yaml includes the result
   go_test -run 'Golden|Schema|Page|Transcripts|Shapes|Lines|Types|DescriptionIsCurrent' \
     ./log/event ./projections/chat ./sipfront/xccos ./webfront/admin ./webfront/browser ./internal/admin/dump \
     ./internal/export/exportformat -update

@@ -370,6 +370,488 @@ components:
         user:
           type: string
       type: object
+    BotAPIAccountToken:
+      properties:
+        address:
+          type: string
+        token:
+          type: string
+      type: object
+    BotAPIDirectPeople:
+      properties:
+        with:
+          items:
+            type: string
+          type: array
+      type: object
+    BotAPIEvent:
+      properties:
+        address:
+          type: string
+        alert:
+          type: boolean
+        at:
+          format: date-time
+          type: string
+        by:
+          $ref: '#/components/schemas/BotAPIPerson'
+        by_admin:
+          type: boolean
+        cursor:
+          type: string
+        direct:
+          type: boolean
+        edited:
+          format: date-time
+          type: string
+        erased:
+          type: boolean
+        files:
+          items:
+            $ref: '#/components/schemas/BotAPIFile'
+          type: array
+        hidden:
+          type: boolean
+        id:
+          type: integer
+        importer:
+          $ref: '#/components/schemas/BotAPIPerson'
+        in_thread:
+          type: boolean
+        mentioned:
+          type: boolean
+        my_groups:
+          items:
+            type: string
+          type: array
+        pinned:
+          type: boolean
+        reactions:
+          $ref: '#/components/schemas/BotAPIReactions'
+        reason:
+          type: string
+        replaces:
+          type: integer
+        replies:
+          $ref: '#/components/schemas/BotAPIReplies'
+        reply_to:
+          description: id of the message that this one answers
+          type: integer
+        room:
+          type: string
+        spans:
+          items:
+            $ref: '#/components/schemas/BotAPISpan'
+          type: array
+        text:
+          type: string
+        thread:
+          type: integer
+        thread_only:
+          description: the reply is shown only in its thread
+          type: boolean
+        title:
+          type: string
+        type:
+          type: string
+        version:
+          type: integer
+        withdrawn:
+          type: boolean
+      type: object
+    BotAPIFile:
+      properties:
+        height:
+          type: integer
+        id:
+          type: string
+        name:
+          type: string
+        size:
+          type: integer
+        type:
+          type: string
+        width:
+          type: integer
+      type: object
+    BotAPIFollowedThread:
+      properties:
+        following:
+          type: boolean
+        from:
+          type: integer
+        last:
+          type: integer
+        offset:
+          type: integer
+        room:
+          type: string
+        root:
+          type: integer
+        unread:
+          type: integer
+      type: object
+    BotAPIFound:
+      properties:
+        as_of:
+          type: integer
+        before:
+          type: integer
+        doubt:
+          type: string
+        hint:
+          type: string
+        hits:
+          items:
+            $ref: '#/components/schemas/BotAPIHit'
+          type: array
+        incomplete:
+          type: string
+        lost_rooms:
+          type: integer
+        more_unsearched:
+          type: boolean
+        seen:
+          type: integer
+        unsearched_files:
+          type: integer
+      type: object
+    BotAPIHeard:
+      properties:
+        alert:
+          type: boolean
+        at:
+          format: date-time
+          type: string
+        by:
+          $ref: '#/components/schemas/BotAPIPerson'
+        by_admin:
+          type: boolean
+        edited:
+          format: date-time
+          type: string
+        erased:
+          type: boolean
+        files:
+          items:
+            $ref: '#/components/schemas/BotAPIFile'
+          type: array
+        hidden:
+          type: boolean
+        id:
+          type: integer
+        importer:
+          $ref: '#/components/schemas/BotAPIPerson'
+        in_thread:
+          type: boolean
+        my_groups:
+          items:
+            type: string
+          type: array
+        pinned:
+          type: boolean
+        reactions:
+          $ref: '#/components/schemas/BotAPIReactions'
+        replaces:
+          type: integer
+        replies:
+          $ref: '#/components/schemas/BotAPIReplies'
+        reply_to:
+          description: id of the message that this one answers
+          type: integer
+        room:
+          type: string
+        spans:
+          items:
+            $ref: '#/components/schemas/BotAPISpan'
+          type: array
+        text:
+          type: string
+        thread:
+          type: integer
+        thread_only:
+          description: the reply is shown only in its thread
+          type: boolean
+        title:
+          type: string
+        version:
+          type: integer
+        withdrawn:
+          type: boolean
+      type: object
+    BotAPIHit:
+      properties:
+        message:
+          $ref: '#/components/schemas/BotAPIMessage'
+        name:
+          type: string
+        offset:
+          type: integer
+        room:
+          type: string
+      type: object
+    BotAPIMembers:
+      properties:
+        everybody:
+          type: boolean
+        members:
+          items:
+            $ref: '#/components/schemas/BotAPIRoomMember'
+          type: array
+      type: object
+    BotAPIMessage:
+      properties:
+        alert:
+          type: boolean
+        at:
+          format: date-time
+          type: string
+        by:
+          $ref: '#/components/schemas/BotAPIPerson'
+        by_admin:
+          type: boolean
+        edited:
+          format: date-time
+          type: string
+        erased:
+          type: boolean
+        files:
+          items:
+            $ref: '#/components/schemas/BotAPIFile'
+          type: array
+        hidden:
+          type: boolean
+        id:
+          type: integer
+        importer:
+          $ref: '#/components/schemas/BotAPIPerson'
+        in_thread:
+          type: boolean
+        my_groups:
+          items:
+            type: string
+          type: array
+        pinned:
+          type: boolean
+        reactions:
+          $ref: '#/components/schemas/BotAPIReactions'
+        replaces:
+          type: integer
+        replies:
+          $ref: '#/components/schemas/BotAPIReplies'
+        reply_to:
+          description: id of the message that this one answers
+          type: integer
+        spans:
+          items:
+            $ref: '#/components/schemas/BotAPISpan'
+          type: array
+        text:
+          type: string
+        thread:
+          type: integer
+        thread_only:
+          description: the reply is shown only in its thread
+          type: boolean
+        title:
+          type: string
+        version:
+          type: integer
+        withdrawn:
+          type: boolean
+      type: object
+    BotAPINewMessage:
+      properties:
+        alert:
+          description: high importance
+          type: boolean
+        files:
+          description: the field file from the answer to each upload
+          items:
+            $ref: '#/components/schemas/BotAPIFile'
+          type: array
+        key:
+          description: as the header Idempotency-Key
+          type: string
+        reply_to:
+          description: id of the message that this one answers
+          type: integer
+        story:
+          description: 'with a title: a story, which may be longer than a message'
+          type: boolean
+        text:
+          description: may contain markup
+          type: string
+        thread_only:
+          description: the reply is shown only in its thread
+          type: boolean
+        title:
+          type: string
+      type: object
+    BotAPIOutlinedReply:
+      properties:
+        id:
+          type: integer
+        thread_only:
+          type: boolean
+        version:
+          type: integer
+      type: object
+    BotAPIPerson:
+      properties:
+        address:
+          type: string
+        bot:
+          type: boolean
+        name:
+          type: string
+        picture:
+          type: integer
+      type: object
+    BotAPIReaction:
+      properties:
+        count:
+          type: integer
+        emoji:
+          type: string
+        people:
+          items:
+            $ref: '#/components/schemas/BotAPIPerson'
+          type: array
+      type: object
+    BotAPIReactions:
+      properties:
+        list:
+          items:
+            $ref: '#/components/schemas/BotAPIReaction'
+          type: array
+        mine:
+          items:
+            type: string
+          type: array
+        offset:
+          type: integer
+      type: object
+    BotAPIReplies:
+      properties:
+        count:
+          type: integer
+        last_at:
+          format: date-time
+          type: string
+        offset:
+          type: integer
+        people:
+          items:
+            $ref: '#/components/schemas/BotAPIPerson'
+          type: array
+      type: object
+    BotAPIRoom:
+      properties:
+        direct:
+          type: boolean
+        id:
+          type: string
+        may_post:
+          type: boolean
+        name:
+          type: string
+        topic:
+          type: string
+        with:
+          items:
+            $ref: '#/components/schemas/BotAPIPerson'
+          type: array
+      type: object
+    BotAPIRoomMember:
+      properties:
+        address:
+          type: string
+        bot:
+          type: boolean
+        manager:
+          type: boolean
+        name:
+          type: string
+        picture:
+          type: integer
+        presenter:
+          type: boolean
+      type: object
+    BotAPISpan:
+      properties:
+        address:
+          type: string
+        name:
+          type: string
+        style:
+          type: string
+        text:
+          type: string
+        type:
+          type: string
+        url:
+          type: string
+      type: object
+    BotAPIStoredPost:
+      properties:
+        at:
+          format: date-time
+          type: string
+        id:
+          type: integer
+        in_thread:
+          type: boolean
+        offset:
+          type: integer
+        ok:
+          type: boolean
+        outside:
+          items:
+            $ref: '#/components/schemas/BotAPIPerson'
+          type: array
+        spans:
+          items:
+            $ref: '#/components/schemas/BotAPISpan'
+          type: array
+      type: object
+    BotAPIThread:
+      properties:
+        earlier:
+          type: integer
+        followed:
+          $ref: '#/components/schemas/BotAPIFollowedThread'
+        messages:
+          items:
+            $ref: '#/components/schemas/BotAPIMessage'
+          type: array
+        outline:
+          items:
+            $ref: '#/components/schemas/BotAPIOutlinedReply'
+          type: array
+        replies:
+          $ref: '#/components/schemas/BotAPIReplies'
+        root:
+          type: integer
+      type: object
+    BotAPIToken:
+      properties:
+        name:
+          type: string
+        room:
+          type: string
+        token:
+          type: string
+        webhook:
+          type: string
+      type: object
+    BotAPIUpload:
+      properties:
+        file:
+          $ref: '#/components/schemas/BotAPIFile'
+        received:
+          type: integer
+      type: object
     BotRemoved:
       properties:
         offset:
@@ -1118,6 +1600,26 @@ components:
           items:
             $ref: '#/components/schemas/DeletionPause'
           type: array
+      type: object
+    DeskRoomChange:
+      properties:
+        at:
+          type: string
+        by:
+          description: the address that means this person now, admin:NAME or node:NAME
+          type: string
+        changed:
+          items:
+            $ref: '#/components/schemas/RoomText'
+          type: array
+        name:
+          description: for people
+          type: string
+        offset:
+          type: integer
+        text:
+          description: the same as changed, for people
+          type: string
       type: object
     DeviceRule:
       properties:
@@ -4054,7 +4556,7 @@ components:
         refused_attempts:
           description: of users, newest first
           items:
-            $ref: '#/components/schemas/Attempt'
+            $ref: '#/components/schemas/WallsAttempt'
           type: array
         unavailable:
           description: why the node could not make the lists
@@ -4526,12 +5028,12 @@ components:
         changes_after:
           description: the same after the room's last message
           items:
-            $ref: '#/components/schemas/RoomChange'
+            $ref: '#/components/schemas/DeskRoomChange'
           type: array
         changes_before:
           description: of the room's texts, since the message before
           items:
-            $ref: '#/components/schemas/RoomChange'
+            $ref: '#/components/schemas/DeskRoomChange'
           type: array
         earlier:
           description: the versions before this one, oldest first
@@ -5617,6 +6119,34 @@ components:
           description: that belong to this side
           type: integer
       type: object
+    WallsAttempt:
+      properties:
+        at_limit:
+          description: further attempts of that hour are not recorded
+          type: boolean
+        first:
+          type: string
+        last:
+          type: string
+        name:
+          description: the display name, or else the address
+          type: string
+        room:
+          allOf:
+            - $ref: '#/components/schemas/RoomName'
+          description: 'missing: it did not exist'
+        side:
+          description: 'name of their side; empty: none'
+          type: string
+        times:
+          description: equal attempts count once an hour
+          type: integer
+        user:
+          type: string
+        what:
+          description: in words
+          type: string
+      type: object
     WhoObject:
       properties:
         distinguished_name:
@@ -5649,6 +6179,12 @@ components:
           type: string
       type: object
   securitySchemes:
+    botToken:
+      scheme: bearer
+      type: http
+    password:
+      scheme: basic
+      type: http
     token:
       scheme: bearer
       type: http
@@ -5667,12 +6203,16 @@ info:
 
     x-right is what a caller must be allowed to do, and x-roles who is. Routes with x-recorded write an event that says who
     read what, before anything is read.
+
+    The operations with the tag "Bot API" are for bots, and take a bot's token. Their paths begin at the root of the server,
+    not at /api/v1.
   title: parley admin API
   version: "1"
 openapi: 3.1.0
 paths:
   /active-servers:
     get:
+      operationId: getActiveServers
       parameters:
         - description: fail unless this is the domain of the pool
           in: query
@@ -5696,6 +6236,7 @@ paths:
         - operator
         - compliance-officer
     patch:
+      operationId: patchActiveServers
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -5725,6 +6266,7 @@ paths:
         - operator
   /activity:
     get:
+      operationId: getActivity
       parameters:
         - description: 'who did it: an address, or admin:NAME'
           in: query
@@ -5816,6 +6358,7 @@ paths:
         - compliance-officer
   /add-ins:
     get:
+      operationId: getAddIns
       parameters:
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
@@ -5850,6 +6393,7 @@ paths:
         - auditor
         - compliance-officer
     post:
+      operationId: postAddIns
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -5883,6 +6427,7 @@ paths:
         - administrator
   /add-ins/{add_in}:
     delete:
+      operationId: deleteAddInsByAddIn
       parameters:
         - in: path
           name: add_in
@@ -5909,6 +6454,7 @@ paths:
       x-roles:
         - administrator
     get:
+      operationId: getAddInsByAddIn
       parameters:
         - in: path
           name: add_in
@@ -5936,6 +6482,7 @@ paths:
         - auditor
         - compliance-officer
     patch:
+      operationId: patchAddInsByAddIn
       parameters:
         - in: path
           name: add_in
@@ -5969,6 +6516,7 @@ paths:
         - administrator
   /admin-tokens:
     get:
+      operationId: getAdminTokens
       parameters:
         - description: only tokens of these administrators
           in: query
@@ -6010,6 +6558,7 @@ paths:
         - auditor
         - compliance-officer
     post:
+      operationId: postAdminTokens
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -6048,6 +6597,7 @@ paths:
         - administrator
   /admin-tokens/{token}:
     delete:
+      operationId: deleteAdminTokensByToken
       parameters:
         - in: path
           name: token
@@ -6079,6 +6629,7 @@ paths:
       x-roles:
         - administrator
     get:
+      operationId: getAdminTokensByToken
       parameters:
         - in: path
           name: token
@@ -6107,6 +6658,7 @@ paths:
         - compliance-officer
   /admins:
     get:
+      operationId: getAdmins
       responses:
         "200":
           content:
@@ -6126,6 +6678,7 @@ paths:
         - compliance-officer
   /admins/{admin}:
     get:
+      operationId: getAdminsByAdmin
       parameters:
         - in: path
           name: admin
@@ -6148,6 +6701,7 @@ paths:
         - auditor
         - compliance-officer
     patch:
+      operationId: patchAdminsByAdmin
       parameters:
         - in: path
           name: admin
@@ -6186,6 +6740,7 @@ paths:
         - administrator
   /approval-rule:
     delete:
+      operationId: deleteApprovalRule
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -6212,6 +6767,7 @@ paths:
       x-roles:
         - administrator
     get:
+      operationId: getApprovalRule
       responses:
         "200":
           content:
@@ -6228,6 +6784,7 @@ paths:
         - auditor
         - compliance-officer
     post:
+      operationId: postApprovalRule
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -6261,6 +6818,7 @@ paths:
         - administrator
   /approvals:
     get:
+      operationId: getApprovals
       parameters:
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
@@ -6286,6 +6844,7 @@ paths:
         - compliance-officer
   /approvals/{approval}:
     delete:
+      operationId: deleteApprovalsByApproval
       parameters:
         - in: path
           name: approval
@@ -6319,6 +6878,7 @@ paths:
         - compliance-officer
   /approvals/{approval}/approve:
     post:
+      operationId: postApprovalsByApprovalApprove
       parameters:
         - in: path
           name: approval
@@ -6358,6 +6918,7 @@ paths:
         - compliance-officer
   /backup:
     get:
+      operationId: getBackup
       parameters:
         - description: 'where the last backup ended; default: the whole log'
           in: query
@@ -6401,6 +6962,7 @@ paths:
         - auditor
   /backup/last:
     get:
+      operationId: getBackupLast
       parameters:
         - description: 'only backups to this directory or bucket; default: all of this pool'
           in: query
@@ -6428,6 +6990,7 @@ paths:
         - auditor
   /backup/now:
     post:
+      operationId: postBackupNow
       requestBody:
         content:
           application/json:
@@ -6452,6 +7015,7 @@ paths:
         - operator
   /bot-tokens:
     get:
+      operationId: getBotTokens
       parameters:
         - description: words in the address of the user or the name of the room
           in: query
@@ -6488,6 +7052,7 @@ paths:
         - compliance-officer
   /bots:
     get:
+      operationId: getBots
       responses:
         "200":
           content:
@@ -6507,6 +7072,7 @@ paths:
         - user-administrator
         - compliance-officer
     post:
+      operationId: postBots
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -6541,6 +7107,7 @@ paths:
         - user-administrator
   /bots/{user}:
     delete:
+      operationId: deleteBotsByUser
       parameters:
         - in: path
           name: user
@@ -6574,6 +7141,7 @@ paths:
         - user-administrator
   /bots/{user}/token:
     post:
+      operationId: postBotsByUserToken
       parameters:
         - in: path
           name: user
@@ -6611,8 +7179,904 @@ paths:
       x-roles:
         - administrator
         - user-administrator
+  /bots/v1/direct:
+    post:
+      operationId: botOpenDirect
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/BotAPIDirectPeople'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIRoom'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Find or begin a direct conversation
+      tags:
+        - Bot API
+  /bots/v1/events:
+    get:
+      operationId: botListenToAll
+      parameters:
+        - description: begin after the line with this cursor
+          in: query
+          name: after
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/x-ndjson:
+              schema:
+                $ref: '#/components/schemas/BotAPIEvent'
+          description: one JSON object per line
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: The new messages of all rooms of the account
+      tags:
+        - Bot API
+  /bots/v1/files:
+    post:
+      operationId: botUpload
+      parameters:
+        - description: the name of the file; required
+          in: query
+          name: name
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/octet-stream: {}
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIUpload'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Upload a file for a message
+      tags:
+        - Bot API
+  /bots/v1/files/{file}/{name}:
+    get:
+      operationId: botDownload
+      parameters:
+        - in: path
+          name: file
+          required: true
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/octet-stream: {}
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Download a shared file
+      tags:
+        - Bot API
+  /bots/v1/history:
+    get:
+      operationId: botReadMessages
+      parameters:
+        - description: separated by commas
+          in: query
+          name: ids
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                additionalProperties:
+                  items:
+                    $ref: '#/components/schemas/BotAPIMessage'
+                  type: array
+                type: object
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Some messages, by their ids
+      tags:
+        - Bot API
+  /bots/v1/messages:
+    get:
+      operationId: botListen
+      parameters:
+        - description: begin after the message with this id
+          in: query
+          name: after
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/x-ndjson:
+              schema:
+                $ref: '#/components/schemas/BotAPIHeard'
+          description: one JSON object per line
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: The new messages of the token's room
+      tags:
+        - Bot API
+    post:
+      operationId: botPost
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/BotAPINewMessage'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIStoredPost'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Post a message
+      tags:
+        - Bot API
+  /bots/v1/messages/{message}:
+    delete:
+      operationId: botWithdraw
+      parameters:
+        - in: path
+          name: message
+          required: true
+          schema:
+            type: string
+        - description: the id of the newest version that the bot has seen
+          in: query
+          name: version
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIStoredPost'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Withdraw one of the bot's messages
+      tags:
+        - Bot API
+    put:
+      operationId: botCorrect
+      parameters:
+        - in: path
+          name: message
+          required: true
+          schema:
+            type: string
+        - description: the id of the newest version that the bot has seen
+          in: query
+          name: version
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/BotAPINewMessage'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIStoredPost'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Correct one of the bot's messages
+      tags:
+        - Bot API
+  /bots/v1/messages/{message}/reactions/{emoji}:
+    delete:
+      operationId: botUnreact
+      parameters:
+        - in: path
+          name: message
+          required: true
+          schema:
+            type: string
+        - in: path
+          name: emoji
+          required: true
+          schema:
+            type: string
+      responses:
+        "204":
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Take a reaction back
+      tags:
+        - Bot API
+    put:
+      operationId: botReact
+      parameters:
+        - in: path
+          name: message
+          required: true
+          schema:
+            type: string
+        - in: path
+          name: emoji
+          required: true
+          schema:
+            type: string
+      responses:
+        "204":
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: React to a message
+      tags:
+        - Bot API
+  /bots/v1/messages/{message}/thread:
+    get:
+      operationId: botReadThread
+      parameters:
+        - in: path
+          name: message
+          required: true
+          schema:
+            type: string
+        - description: the field earlier of the previous answer
+          in: query
+          name: before
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIThread'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: The thread of a message
+      tags:
+        - Bot API
+  /bots/v1/pins:
+    get:
+      operationId: botListPins
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                additionalProperties:
+                  items:
+                    type: integer
+                  type: array
+                type: object
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: The ids of the pinned messages
+      tags:
+        - Bot API
+  /bots/v1/pins/{message}:
+    delete:
+      operationId: botUnpin
+      parameters:
+        - in: path
+          name: message
+          required: true
+          schema:
+            type: string
+      responses:
+        "204":
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Unpin a message
+      tags:
+        - Bot API
+    put:
+      operationId: botPin
+      parameters:
+        - in: path
+          name: message
+          required: true
+          schema:
+            type: string
+      responses:
+        "204":
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Pin a message
+      tags:
+        - Bot API
+  /bots/v1/rooms:
+    get:
+      operationId: botListRooms
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                additionalProperties:
+                  items:
+                    $ref: '#/components/schemas/BotAPIRoom'
+                  type: array
+                type: object
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: The account's rooms and direct conversations
+      tags:
+        - Bot API
+  /bots/v1/rooms/{room}/files:
+    post:
+      operationId: botUploadInRoom
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - description: the name of the file; required
+          in: query
+          name: name
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/octet-stream: {}
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIUpload'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Upload a file for a message, with the token of an account
+      tags:
+        - Bot API
+  /bots/v1/rooms/{room}/history:
+    get:
+      operationId: botReadMessagesInRoom
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - description: separated by commas
+          in: query
+          name: ids
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                additionalProperties:
+                  items:
+                    $ref: '#/components/schemas/BotAPIMessage'
+                  type: array
+                type: object
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Some messages, by their ids, with the token of an account
+      tags:
+        - Bot API
+  /bots/v1/rooms/{room}/members:
+    get:
+      operationId: botListMembers
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIMembers'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: The members of a room
+      tags:
+        - Bot API
+  /bots/v1/rooms/{room}/messages:
+    post:
+      operationId: botPostInRoom
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/BotAPINewMessage'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIStoredPost'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Post a message, with the token of an account
+      tags:
+        - Bot API
+  /bots/v1/rooms/{room}/messages/{message}:
+    delete:
+      operationId: botWithdrawInRoom
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - in: path
+          name: message
+          required: true
+          schema:
+            type: string
+        - description: the id of the newest version that the bot has seen
+          in: query
+          name: version
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIStoredPost'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Withdraw one of the bot's messages, with the token of an account
+      tags:
+        - Bot API
+    put:
+      operationId: botCorrectInRoom
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - in: path
+          name: message
+          required: true
+          schema:
+            type: string
+        - description: the id of the newest version that the bot has seen
+          in: query
+          name: version
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/BotAPINewMessage'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIStoredPost'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Correct one of the bot's messages, with the token of an account
+      tags:
+        - Bot API
+  /bots/v1/rooms/{room}/messages/{message}/reactions/{emoji}:
+    delete:
+      operationId: botUnreactInRoom
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - in: path
+          name: message
+          required: true
+          schema:
+            type: string
+        - in: path
+          name: emoji
+          required: true
+          schema:
+            type: string
+      responses:
+        "204":
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Take a reaction back, with the token of an account
+      tags:
+        - Bot API
+    put:
+      operationId: botReactInRoom
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - in: path
+          name: message
+          required: true
+          schema:
+            type: string
+        - in: path
+          name: emoji
+          required: true
+          schema:
+            type: string
+      responses:
+        "204":
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: React to a message, with the token of an account
+      tags:
+        - Bot API
+  /bots/v1/rooms/{room}/messages/{message}/thread:
+    get:
+      operationId: botReadThreadInRoom
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - in: path
+          name: message
+          required: true
+          schema:
+            type: string
+        - description: the field earlier of the previous answer
+          in: query
+          name: before
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIThread'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: The thread of a message, with the token of an account
+      tags:
+        - Bot API
+  /bots/v1/rooms/{room}/pins:
+    get:
+      operationId: botListPinsInRoom
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                additionalProperties:
+                  items:
+                    type: integer
+                  type: array
+                type: object
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: The ids of the pinned messages, with the token of an account
+      tags:
+        - Bot API
+  /bots/v1/rooms/{room}/pins/{message}:
+    delete:
+      operationId: botUnpinInRoom
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - in: path
+          name: message
+          required: true
+          schema:
+            type: string
+      responses:
+        "204":
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Unpin a message, with the token of an account
+      tags:
+        - Bot API
+    put:
+      operationId: botPinInRoom
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - in: path
+          name: message
+          required: true
+          schema:
+            type: string
+      responses:
+        "204":
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Pin a message, with the token of an account
+      tags:
+        - Bot API
+  /bots/v1/rooms/{room}/token:
+    post:
+      operationId: botGetRoomToken
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+      responses:
+        "201":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIToken'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - password: []
+      servers:
+        - url: /
+      summary: Get a token for one room
+      tags:
+        - Bot API
+  /bots/v1/search:
+    get:
+      operationId: botSearch
+      parameters:
+        - description: the field before of the previous answer
+          in: query
+          name: before
+          schema:
+            type: string
+        - description: the id of one room
+          in: query
+          name: room
+          schema:
+            type: string
+        - description: the query
+          in: query
+          name: text
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIFound'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Search for messages
+      tags:
+        - Bot API
+  /bots/v1/token:
+    delete:
+      operationId: botRevokeToken
+      responses:
+        "204":
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - botToken: []
+      servers:
+        - url: /
+      summary: Revoke the token of the request
+      tags:
+        - Bot API
+    post:
+      operationId: botGetToken
+      responses:
+        "201":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BotAPIAccountToken'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+        - password: []
+      servers:
+        - url: /
+      summary: Get a token for all rooms of an account
+      tags:
+        - Bot API
   /case:
     get:
+      operationId: getCase
       parameters:
         - description: 'ma-chan URI, GUID, or a present or earlier name; default: all rooms'
           in: query
@@ -6712,6 +8176,7 @@ paths:
         - compliance-officer
   /case/count:
     get:
+      operationId: getCaseCount
       parameters:
         - description: 'ma-chan URI, GUID, or a present or earlier name; default: all rooms'
           in: query
@@ -6794,6 +8259,7 @@ paths:
         - compliance-officer
   /case/zip:
     get:
+      operationId: getCaseZip
       parameters:
         - description: 'ma-chan URI, GUID, or a present or earlier name; default: all rooms'
           in: query
@@ -6896,6 +8362,7 @@ paths:
         - compliance-officer
   /categories:
     get:
+      operationId: getCategories
       parameters:
         - description: return principals as objects with details, not as strings
           in: query
@@ -6941,6 +8408,7 @@ paths:
         - user-administrator
         - compliance-officer
     post:
+      operationId: postCategories
       parameters:
         - description: return principals as objects with details, not as strings
           in: query
@@ -6984,6 +8452,7 @@ paths:
         - administrator
   /categories/{category}:
     delete:
+      operationId: deleteCategoriesByCategory
       parameters:
         - in: path
           name: category
@@ -7015,6 +8484,7 @@ paths:
       x-roles:
         - administrator
     get:
+      operationId: getCategoriesByCategory
       parameters:
         - in: path
           name: category
@@ -7053,6 +8523,7 @@ paths:
         - user-administrator
         - compliance-officer
     patch:
+      operationId: patchCategoriesByCategory
       parameters:
         - in: path
           name: category
@@ -7096,6 +8567,7 @@ paths:
         - administrator
   /categories/{category}/purge:
     post:
+      operationId: postCategoriesByCategoryPurge
       parameters:
         - in: path
           name: category
@@ -7134,6 +8606,7 @@ paths:
         - administrator
   /checkpoint:
     get:
+      operationId: getCheckpoint
       parameters:
         - description: size of an earlier checkpoint, for a consistency proof
           in: query
@@ -7157,6 +8630,7 @@ paths:
         - compliance-officer
   /compliance:
     get:
+      operationId: getCompliance
       parameters:
         - description: only identities that match, with * and ?
           in: query
@@ -7197,6 +8671,7 @@ paths:
         - operator
         - compliance-officer
     post:
+      operationId: postCompliance
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -7235,6 +8710,7 @@ paths:
         - administrator
   /compliance-overview:
     get:
+      operationId: getComplianceOverview
       responses:
         "200":
           content:
@@ -7252,6 +8728,7 @@ paths:
         - compliance-officer
   /compliance/{scope}:
     delete:
+      operationId: deleteComplianceByScope
       parameters:
         - in: path
           name: scope
@@ -7283,6 +8760,7 @@ paths:
       x-roles:
         - administrator
     get:
+      operationId: getComplianceByScope
       parameters:
         - in: path
           name: scope
@@ -7311,6 +8789,7 @@ paths:
         - operator
         - compliance-officer
     patch:
+      operationId: patchComplianceByScope
       parameters:
         - in: path
           name: scope
@@ -7349,6 +8828,7 @@ paths:
         - administrator
   /configurations:
     get:
+      operationId: getConfigurations
       parameters:
         - description: only identities that match, with * and ?
           in: query
@@ -7389,6 +8869,7 @@ paths:
         - operator
         - compliance-officer
     post:
+      operationId: postConfigurations
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -7422,6 +8903,7 @@ paths:
         - administrator
   /configurations/{scope}:
     delete:
+      operationId: deleteConfigurationsByScope
       parameters:
         - in: path
           name: scope
@@ -7448,6 +8930,7 @@ paths:
       x-roles:
         - administrator
     get:
+      operationId: getConfigurationsByScope
       parameters:
         - in: path
           name: scope
@@ -7476,6 +8959,7 @@ paths:
         - operator
         - compliance-officer
     patch:
+      operationId: patchConfigurationsByScope
       parameters:
         - in: path
           name: scope
@@ -7509,6 +8993,7 @@ paths:
         - administrator
   /content-policies:
     get:
+      operationId: getContentPolicies
       responses:
         "200":
           content:
@@ -7528,6 +9013,7 @@ paths:
         - compliance-officer
   /content-policies/{policy}:
     delete:
+      operationId: deleteContentPoliciesByPolicy
       parameters:
         - in: path
           name: policy
@@ -7560,6 +9046,7 @@ paths:
         - administrator
         - compliance-officer
     get:
+      operationId: getContentPoliciesByPolicy
       parameters:
         - in: path
           name: policy
@@ -7582,6 +9069,7 @@ paths:
         - auditor
         - compliance-officer
     put:
+      operationId: putContentPoliciesByPolicy
       parameters:
         - in: path
           name: policy
@@ -7632,6 +9120,7 @@ paths:
         - compliance-officer
   /crossings:
     get:
+      operationId: getCrossings
       responses:
         "200":
           content:
@@ -7651,6 +9140,7 @@ paths:
         - compliance-officer
   /data/export:
     get:
+      operationId: getDataExport
       parameters:
         - description: what to export; default all
           in: query
@@ -7702,6 +9192,7 @@ paths:
         - compliance-officer
   /data/import:
     post:
+      operationId: postDataImport
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -7739,6 +9230,7 @@ paths:
         - administrator
   /deletion:
     get:
+      operationId: getDeletion
       responses:
         "200":
           content:
@@ -7757,6 +9249,7 @@ paths:
         - compliance-officer
   /device-passwords:
     delete:
+      operationId: deleteDevicePasswords
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -7783,6 +9276,7 @@ paths:
       x-roles:
         - administrator
     get:
+      operationId: getDevicePasswords
       responses:
         "200":
           content:
@@ -7800,6 +9294,7 @@ paths:
         - user-administrator
         - compliance-officer
     post:
+      operationId: postDevicePasswords
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -7827,6 +9322,7 @@ paths:
         - administrator
   /directories:
     get:
+      operationId: getDirectories
       responses:
         "200":
           content:
@@ -7847,6 +9343,7 @@ paths:
         - compliance-officer
   /directories/{directory}:
     delete:
+      operationId: deleteDirectoriesByDirectory
       parameters:
         - in: path
           name: directory
@@ -7878,6 +9375,7 @@ paths:
       x-roles:
         - administrator
     get:
+      operationId: getDirectoriesByDirectory
       parameters:
         - in: path
           name: directory
@@ -7901,6 +9399,7 @@ paths:
         - user-administrator
         - compliance-officer
     put:
+      operationId: putDirectoriesByDirectory
       parameters:
         - in: path
           name: directory
@@ -7939,6 +9438,7 @@ paths:
         - administrator
   /directories/{directory}/sync:
     post:
+      operationId: postDirectoriesByDirectorySync
       parameters:
         - in: path
           name: directory
@@ -7974,6 +9474,7 @@ paths:
         - user-administrator
   /directory/import:
     post:
+      operationId: postDirectoryImport
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -8003,6 +9504,7 @@ paths:
         - user-administrator
   /downloads/{download}:
     get:
+      operationId: getDownloadsByDownload
       parameters:
         - in: path
           name: download
@@ -8027,6 +9529,7 @@ paths:
         - compliance-officer
   /duplicate-accounts:
     get:
+      operationId: getDuplicateAccounts
       responses:
         "200":
           content:
@@ -8047,6 +9550,7 @@ paths:
         - compliance-officer
   /eligible:
     get:
+      operationId: getEligible
       parameters:
         - description: either this
           in: query
@@ -8115,6 +9619,7 @@ paths:
         - compliance-officer
   /endpoints:
     get:
+      operationId: getEndpoints
       parameters:
         - description: only identities that match, with * and ?
           in: query
@@ -8155,6 +9660,7 @@ paths:
         - operator
         - compliance-officer
     post:
+      operationId: postEndpoints
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -8189,6 +9695,7 @@ paths:
         - operator
   /endpoints/{endpoint}:
     delete:
+      operationId: deleteEndpointsByEndpoint
       parameters:
         - in: path
           name: endpoint
@@ -8216,6 +9723,7 @@ paths:
         - administrator
         - operator
     get:
+      operationId: getEndpointsByEndpoint
       parameters:
         - in: path
           name: endpoint
@@ -8245,6 +9753,7 @@ paths:
         - compliance-officer
   /feeds:
     get:
+      operationId: getFeeds
       responses:
         "200":
           content:
@@ -8265,6 +9774,7 @@ paths:
         - compliance-officer
   /feeds/{feed}:
     delete:
+      operationId: deleteFeedsByFeed
       parameters:
         - in: path
           name: feed
@@ -8296,6 +9806,7 @@ paths:
       x-roles:
         - administrator
     get:
+      operationId: getFeedsByFeed
       parameters:
         - in: path
           name: feed
@@ -8319,6 +9830,7 @@ paths:
         - operator
         - compliance-officer
     put:
+      operationId: putFeedsByFeed
       parameters:
         - in: path
           name: feed
@@ -8357,6 +9869,7 @@ paths:
         - administrator
   /feeds/{feed}/bucket:
     get:
+      operationId: getFeedsByFeedBucket
       parameters:
         - in: path
           name: feed
@@ -8418,6 +9931,7 @@ paths:
         - compliance-officer
   /feeds/{feed}/cut:
     post:
+      operationId: postFeedsByFeedCut
       parameters:
         - in: path
           name: feed
@@ -8456,6 +9970,7 @@ paths:
         - administrator
   /feeds/{feed}/deliveries:
     get:
+      operationId: getFeedsByFeedDeliveries
       parameters:
         - in: path
           name: feed
@@ -8492,6 +10007,7 @@ paths:
         - compliance-officer
   /feeds/{feed}/pause:
     post:
+      operationId: postFeedsByFeedPause
       parameters:
         - in: path
           name: feed
@@ -8526,6 +10042,7 @@ paths:
         - operator
   /feeds/{feed}/proof:
     get:
+      operationId: getFeedsByFeedProof
       parameters:
         - in: path
           name: feed
@@ -8580,6 +10097,7 @@ paths:
         - compliance-officer
   /feeds/{feed}/proof/zip:
     get:
+      operationId: getFeedsByFeedProofZip
       parameters:
         - in: path
           name: feed
@@ -8624,6 +10142,7 @@ paths:
         - compliance-officer
   /feeds/{feed}/release:
     post:
+      operationId: postFeedsByFeedRelease
       parameters:
         - in: path
           name: feed
@@ -8657,6 +10176,7 @@ paths:
         - administrator
   /feeds/{feed}/replay:
     get:
+      operationId: getFeedsByFeedReplay
       parameters:
         - in: path
           name: feed
@@ -8701,6 +10221,7 @@ paths:
         - compliance-officer
   /feeds/{feed}/replay/zip:
     get:
+      operationId: getFeedsByFeedReplayZip
       parameters:
         - in: path
           name: feed
@@ -8745,6 +10266,7 @@ paths:
         - compliance-officer
   /feeds/{feed}/resume:
     post:
+      operationId: postFeedsByFeedResume
       parameters:
         - in: path
           name: feed
@@ -8779,6 +10301,7 @@ paths:
         - operator
   /feeds/{feed}/retire:
     post:
+      operationId: postFeedsByFeedRetire
       parameters:
         - in: path
           name: feed
@@ -8817,6 +10340,7 @@ paths:
         - administrator
   /feeds/{feed}/texts:
     get:
+      operationId: getFeedsByFeedTexts
       parameters:
         - in: path
           name: feed
@@ -8864,6 +10388,7 @@ paths:
         - compliance-officer
   /findings:
     get:
+      operationId: getFindings
       responses:
         "200":
           content:
@@ -8884,6 +10409,7 @@ paths:
         - compliance-officer
   /groups:
     get:
+      operationId: getGroups
       parameters:
         - description: words in the name or description
           in: query
@@ -8941,6 +10467,7 @@ paths:
         - user-administrator
         - compliance-officer
     post:
+      operationId: postGroups
       parameters:
         - description: return principals as objects with details, not as strings
           in: query
@@ -8985,6 +10512,7 @@ paths:
         - user-administrator
   /groups/{group}:
     delete:
+      operationId: deleteGroupsByGroup
       parameters:
         - in: path
           name: group
@@ -9017,6 +10545,7 @@ paths:
         - administrator
         - user-administrator
     get:
+      operationId: getGroupsByGroup
       parameters:
         - in: path
           name: group
@@ -9055,6 +10584,7 @@ paths:
         - user-administrator
         - compliance-officer
     patch:
+      operationId: patchGroupsByGroup
       parameters:
         - in: path
           name: group
@@ -9099,6 +10629,7 @@ paths:
         - user-administrator
   /holds:
     get:
+      operationId: getHolds
       parameters:
         - description: include released holds
           in: query
@@ -9136,6 +10667,7 @@ paths:
         - compliance-officer
   /holds/{hold}:
     delete:
+      operationId: deleteHoldsByHold
       parameters:
         - in: path
           name: hold
@@ -9168,6 +10700,7 @@ paths:
         - administrator
         - compliance-officer
     get:
+      operationId: getHoldsByHold
       parameters:
         - in: path
           name: hold
@@ -9190,6 +10723,7 @@ paths:
         - auditor
         - compliance-officer
     put:
+      operationId: putHoldsByHold
       parameters:
         - in: path
           name: hold
@@ -9224,6 +10758,7 @@ paths:
         - compliance-officer
   /invitations:
     post:
+      operationId: postInvitations
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -9263,6 +10798,7 @@ paths:
         - user-administrator
   /jobs:
     get:
+      operationId: getJobs
       parameters:
         - description: list each job for every node
           in: query
@@ -9289,6 +10825,7 @@ paths:
         - compliance-officer
   /keys:
     get:
+      operationId: getKeys
       responses:
         "200":
           content:
@@ -9308,6 +10845,7 @@ paths:
         - operator
         - compliance-officer
     post:
+      operationId: postKeys
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -9338,6 +10876,7 @@ paths:
         - administrator
   /keys/secrets:
     get:
+      operationId: getKeysSecrets
       responses:
         "200":
           content:
@@ -9358,6 +10897,7 @@ paths:
         - compliance-officer
   /leader:
     post:
+      operationId: postLeader
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -9388,6 +10928,7 @@ paths:
         - operator
   /locked-buckets:
     get:
+      operationId: getLockedBuckets
       responses:
         "200":
           content:
@@ -9408,6 +10949,7 @@ paths:
         - compliance-officer
   /log/events:
     get:
+      operationId: getLogEvents
       parameters:
         - description: first event offset
           in: query
@@ -9483,6 +11025,7 @@ paths:
         - compliance-officer
   /log/records:
     get:
+      operationId: getLogRecords
       parameters:
         - description: first event offset
           in: query
@@ -9515,6 +11058,7 @@ paths:
         - compliance-officer
   /log/state:
     get:
+      operationId: getLogState
       parameters:
         - description: offset, or time in RFC 3339
           in: query
@@ -9552,6 +11096,7 @@ paths:
         - compliance-officer
   /log/verify:
     get:
+      operationId: getLogVerify
       parameters:
         - description: first event offset
           in: query
@@ -9588,6 +11133,7 @@ paths:
         - compliance-officer
   /machines:
     get:
+      operationId: getMachines
       responses:
         "200":
           content:
@@ -9608,6 +11154,7 @@ paths:
         - compliance-officer
   /members:
     post:
+      operationId: postMembers
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -9638,6 +11185,7 @@ paths:
         - operator
   /members/{member}:
     delete:
+      operationId: deleteMembersByMember
       parameters:
         - in: path
           name: member
@@ -9667,6 +11215,7 @@ paths:
         - operator
   /members/{member}/demote:
     post:
+      operationId: postMembersByMemberDemote
       parameters:
         - in: path
           name: member
@@ -9696,6 +11245,7 @@ paths:
         - operator
   /members/{member}/drain:
     delete:
+      operationId: deleteMembersByMemberDrain
       parameters:
         - in: path
           name: member
@@ -9724,6 +11274,7 @@ paths:
         - administrator
         - operator
     post:
+      operationId: postMembersByMemberDrain
       parameters:
         - in: path
           name: member
@@ -9753,6 +11304,7 @@ paths:
         - operator
   /members/{member}/promote:
     post:
+      operationId: postMembersByMemberPromote
       parameters:
         - in: path
           name: member
@@ -9782,6 +11334,7 @@ paths:
         - operator
   /members/{member}/restart:
     post:
+      operationId: postMembersByMemberRestart
       parameters:
         - in: path
           name: member
@@ -9811,6 +11364,7 @@ paths:
         - operator
   /members/{member}/shed:
     post:
+      operationId: postMembersByMemberShed
       parameters:
         - in: path
           name: member
@@ -9846,6 +11400,7 @@ paths:
         - operator
   /messages:
     get:
+      operationId: getMessages
       parameters:
         - description: words and phrases in quotes; without match_clause and case_sensitive also AND, OR, NOT and brackets
           in: query
@@ -9931,6 +11486,7 @@ paths:
         - compliance-officer
   /messages/page:
     get:
+      operationId: getMessagesPage
       parameters:
         - description: 'words and phrases in quotes; without match_clause also AND, OR, NOT and brackets; default: any message'
           in: query
@@ -10029,6 +11585,7 @@ paths:
         - compliance-officer
   /names:
     get:
+      operationId: getNames
       parameters:
         - description: a GUID, a ma-chan URI, group:GUID or ou:GUID; at most 100
           in: query
@@ -10051,6 +11608,7 @@ paths:
       summary: Names of rooms, categories, add-ins, groups, units, accounts and barriers, by their ids; without those that are removed, or that the caller may not see
   /node:
     get:
+      operationId: getNode
       parameters:
         - description: answer when the node has applied the event at this offset, or after 10 s
           in: query
@@ -10076,6 +11634,7 @@ paths:
         - compliance-officer
   /node/adapters:
     get:
+      operationId: getNodeAdapters
       responses:
         "200":
           content:
@@ -10096,6 +11655,7 @@ paths:
         - compliance-officer
   /node/attempts:
     get:
+      operationId: getNodeAttempts
       parameters:
         - description: id of the account
           in: query
@@ -10121,6 +11681,7 @@ paths:
         - compliance-officer
   /node/digest:
     get:
+      operationId: getNodeDigest
       parameters:
         - description: offset; the answer waits up to 5 s for it. If the state is already beyond it, or does not reach it, the answer has no state; in the second case it has an earlier offset
           in: query
@@ -10146,6 +11707,7 @@ paths:
         - compliance-officer
   /node/directories:
     get:
+      operationId: getNodeDirectories
       responses:
         "200":
           content:
@@ -10167,6 +11729,7 @@ paths:
         - compliance-officer
   /node/feeds:
     get:
+      operationId: getNodeFeeds
       responses:
         "200":
           content:
@@ -10188,6 +11751,7 @@ paths:
         - compliance-officer
   /node/feeds/{feed}/files:
     get:
+      operationId: getNodeFeedsByFeedFiles
       parameters:
         - in: path
           name: feed
@@ -10213,6 +11777,7 @@ paths:
         - compliance-officer
   /node/guesses:
     get:
+      operationId: getNodeGuesses
       responses:
         "200":
           content:
@@ -10234,6 +11799,7 @@ paths:
         - compliance-officer
   /node/keys:
     get:
+      operationId: getNodeKeys
       responses:
         "200":
           content:
@@ -10253,6 +11819,7 @@ paths:
         - compliance-officer
   /node/machine:
     get:
+      operationId: getNodeMachine
       responses:
         "200":
           content:
@@ -10272,6 +11839,7 @@ paths:
         - compliance-officer
   /node/sip-trace:
     post:
+      operationId: postNodeSipTrace
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -10295,6 +11863,7 @@ paths:
       x-roles: []
   /openapi.json:
     get:
+      operationId: getOpenapiJson
       responses:
         "200":
           content:
@@ -10307,6 +11876,7 @@ paths:
       summary: This description as JSON
   /openapi.yaml:
     get:
+      operationId: getOpenapiYaml
       responses:
         "200":
           description: done
@@ -10315,6 +11885,7 @@ paths:
       summary: This description
   /policies:
     get:
+      operationId: getPolicies
       parameters:
         - description: only identities that match, with * and ?
           in: query
@@ -10355,6 +11926,7 @@ paths:
         - user-administrator
         - compliance-officer
     post:
+      operationId: postPolicies
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -10388,6 +11960,7 @@ paths:
         - administrator
   /policies/{scope}:
     delete:
+      operationId: deletePoliciesByScope
       parameters:
         - in: path
           name: scope
@@ -10419,6 +11992,7 @@ paths:
       x-roles:
         - administrator
     get:
+      operationId: getPoliciesByScope
       parameters:
         - in: path
           name: scope
@@ -10447,6 +12021,7 @@ paths:
         - user-administrator
         - compliance-officer
     patch:
+      operationId: patchPoliciesByScope
       parameters:
         - in: path
           name: scope
@@ -10480,6 +12055,7 @@ paths:
         - administrator
   /policies/grant:
     post:
+      operationId: postPoliciesGrant
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -10509,6 +12085,7 @@ paths:
         - user-administrator
   /pool:
     get:
+      operationId: getPool
       parameters:
         - description: fail unless this is the domain of the pool
           in: query
@@ -10532,6 +12109,7 @@ paths:
         - operator
         - compliance-officer
     patch:
+      operationId: patchPool
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -10561,6 +12139,7 @@ paths:
         - operator
   /projections:
     get:
+      operationId: getProjections
       responses:
         "200":
           content:
@@ -10581,6 +12160,7 @@ paths:
         - compliance-officer
   /projections/{projection}/rebuild:
     post:
+      operationId: postProjectionsByProjectionRebuild
       parameters:
         - in: path
           name: projection
@@ -10612,6 +12192,7 @@ paths:
         - operator
   /pulse:
     get:
+      operationId: getPulse
       responses:
         "200":
           content:
@@ -10632,6 +12213,7 @@ paths:
         - compliance-officer
   /resume:
     post:
+      operationId: postResume
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -10665,6 +12247,7 @@ paths:
         - administrator
   /review/close:
     post:
+      operationId: postReviewClose
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -10695,6 +12278,7 @@ paths:
         - compliance-officer
   /review/context:
     get:
+      operationId: getReviewContext
       parameters:
         - description: 1 to 50 ids, such as 1-4711
           in: query
@@ -10733,6 +12317,7 @@ paths:
         - compliance-officer
   /review/items:
     get:
+      operationId: getReviewItems
       parameters:
         - description: 'its name or number; 0: the queue of the compliance officers'
           in: query
@@ -10824,6 +12409,7 @@ paths:
         - compliance-officer
   /review/items/{item}/escalate:
     post:
+      operationId: postReviewItemsByItemEscalate
       parameters:
         - in: path
           name: item
@@ -10859,6 +12445,7 @@ paths:
         - compliance-officer
   /review/items/{item}/file:
     get:
+      operationId: getReviewItemsByItemFile
       parameters:
         - in: path
           name: item
@@ -10891,6 +12478,7 @@ paths:
         - compliance-officer
   /review/items/{item}/hide:
     post:
+      operationId: postReviewItemsByItemHide
       parameters:
         - in: path
           name: item
@@ -10919,6 +12507,7 @@ paths:
         - compliance-officer
   /review/items/{item}/hold:
     post:
+      operationId: postReviewItemsByItemHold
       parameters:
         - in: path
           name: item
@@ -10947,6 +12536,7 @@ paths:
         - compliance-officer
   /review/queues:
     get:
+      operationId: getReviewQueues
       responses:
         "200":
           content:
@@ -10966,6 +12556,7 @@ paths:
         - compliance-officer
   /rooms:
     get:
+      operationId: getRooms
       parameters:
         - description: words in the name
           in: query
@@ -11097,6 +12688,7 @@ paths:
         - user-administrator
         - compliance-officer
     post:
+      operationId: postRooms
       parameters:
         - description: return principals as objects with details, not as strings
           in: query
@@ -11135,6 +12727,7 @@ paths:
         - administrator
   /rooms/{room}:
     delete:
+      operationId: deleteRoomsByRoom
       parameters:
         - in: path
           name: room
@@ -11166,6 +12759,7 @@ paths:
       x-roles:
         - administrator
     get:
+      operationId: getRoomsByRoom
       parameters:
         - in: path
           name: room
@@ -11204,6 +12798,7 @@ paths:
         - user-administrator
         - compliance-officer
     patch:
+      operationId: patchRoomsByRoom
       parameters:
         - in: path
           name: room
@@ -11247,6 +12842,7 @@ paths:
         - administrator
   /rooms/{room}/clear:
     post:
+      operationId: postRoomsByRoomClear
       parameters:
         - in: path
           name: room
@@ -11285,6 +12881,7 @@ paths:
         - administrator
   /rooms/{room}/conversation:
     get:
+      operationId: getRoomsByRoomConversation
       parameters:
         - in: path
           name: room
@@ -11357,6 +12954,7 @@ paths:
         - compliance-officer
   /rooms/{room}/crossings:
     post:
+      operationId: postRoomsByRoomCrossings
       parameters:
         - in: path
           name: room
@@ -11391,6 +12989,7 @@ paths:
         - compliance-officer
   /rooms/{room}/crossings/approve:
     post:
+      operationId: postRoomsByRoomCrossingsApprove
       parameters:
         - in: path
           name: room
@@ -11430,6 +13029,7 @@ paths:
         - compliance-officer
   /rooms/{room}/crossings/end:
     post:
+      operationId: postRoomsByRoomCrossingsEnd
       parameters:
         - in: path
           name: room
@@ -11469,6 +13069,7 @@ paths:
         - compliance-officer
   /rooms/{room}/file:
     get:
+      operationId: getRoomsByRoomFile
       parameters:
         - in: path
           name: room
@@ -11506,6 +13107,7 @@ paths:
         - compliance-officer
   /rooms/{room}/insiders:
     get:
+      operationId: getRoomsByRoomInsiders
       parameters:
         - in: path
           name: room
@@ -11569,6 +13171,7 @@ paths:
         - compliance-officer
   /rooms/{room}/messages:
     get:
+      operationId: getRoomsByRoomMessages
       parameters:
         - in: path
           name: room
@@ -11654,6 +13257,7 @@ paths:
         - compliance-officer
   /rooms/{room}/messages/remove:
     post:
+      operationId: postRoomsByRoomMessagesRemove
       parameters:
         - in: path
           name: room
@@ -11692,6 +13296,7 @@ paths:
         - administrator
   /rooms/{room}/past:
     get:
+      operationId: getRoomsByRoomPast
       parameters:
         - in: path
           name: room
@@ -11727,6 +13332,7 @@ paths:
         - compliance-officer
   /rooms/{room}/readers:
     get:
+      operationId: getRoomsByRoomReaders
       parameters:
         - in: path
           name: room
@@ -11800,6 +13406,7 @@ paths:
         - compliance-officer
   /rooms/{room}/why:
     get:
+      operationId: getRoomsByRoomWhy
       parameters:
         - in: path
           name: room
@@ -11831,6 +13438,7 @@ paths:
         - compliance-officer
   /searches/erase:
     post:
+      operationId: postSearchesErase
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -11864,6 +13472,7 @@ paths:
         - administrator
   /second-factor:
     delete:
+      operationId: deleteSecondFactor
       parameters:
         - description: roles still need one
           in: query
@@ -11895,6 +13504,7 @@ paths:
       x-roles:
         - administrator
     get:
+      operationId: getSecondFactor
       parameters:
         - description: also list the people without a role
           in: query
@@ -11917,6 +13527,7 @@ paths:
         - auditor
         - compliance-officer
     post:
+      operationId: postSecondFactor
       parameters:
         - description: of all people, everywhere
           in: query
@@ -11949,6 +13560,7 @@ paths:
         - administrator
   /self:
     get:
+      operationId: getSelf
       responses:
         "200":
           content:
@@ -11961,6 +13573,7 @@ paths:
       summary: The caller and the allowed actions
   /self/tokens:
     get:
+      operationId: getSelfTokens
       responses:
         "200":
           content:
@@ -11979,6 +13592,7 @@ paths:
         - reviewer
         - compliance-officer
     post:
+      operationId: postSelfTokens
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -12009,6 +13623,7 @@ paths:
         - compliance-officer
   /self/tokens/{token}:
     delete:
+      operationId: deleteSelfTokensByToken
       parameters:
         - in: path
           name: token
@@ -12038,6 +13653,7 @@ paths:
         - compliance-officer
   /sign-ins:
     delete:
+      operationId: deleteSignIns
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -12065,6 +13681,7 @@ paths:
         - administrator
   /single-sign-on:
     get:
+      operationId: getSingleSignOn
       responses:
         "200":
           content:
@@ -12083,6 +13700,7 @@ paths:
         - compliance-officer
   /sip/trace:
     post:
+      operationId: postSipTrace
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -12107,6 +13725,7 @@ paths:
         - operator
   /status:
     get:
+      operationId: getStatus
       responses:
         "200":
           content:
@@ -12127,6 +13746,7 @@ paths:
         - compliance-officer
   /supervisions:
     get:
+      operationId: getSupervisions
       parameters:
         - description: include removed ones whose items are all closed
           in: query
@@ -12157,6 +13777,7 @@ paths:
         - compliance-officer
   /supervisions/{supervision}:
     delete:
+      operationId: deleteSupervisionsBySupervision
       parameters:
         - in: path
           name: supervision
@@ -12189,6 +13810,7 @@ paths:
         - administrator
         - compliance-officer
     get:
+      operationId: getSupervisionsBySupervision
       parameters:
         - in: path
           name: supervision
@@ -12216,6 +13838,7 @@ paths:
         - auditor
         - compliance-officer
     put:
+      operationId: putSupervisionsBySupervision
       parameters:
         - in: path
           name: supervision
@@ -12260,6 +13883,7 @@ paths:
         - compliance-officer
   /supervisions/{supervision}/proof:
     get:
+      operationId: getSupervisionsBySupervisionProof
       parameters:
         - in: path
           name: supervision
@@ -12314,6 +13938,7 @@ paths:
         - compliance-officer
   /units:
     get:
+      operationId: getUnits
       parameters:
         - description: words in the distinguished name or description
           in: query
@@ -12354,6 +13979,7 @@ paths:
         - user-administrator
         - compliance-officer
     post:
+      operationId: postUnits
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -12393,6 +14019,7 @@ paths:
         - user-administrator
   /units/{unit}:
     delete:
+      operationId: deleteUnitsByUnit
       parameters:
         - in: path
           name: unit
@@ -12425,6 +14052,7 @@ paths:
         - administrator
         - user-administrator
     get:
+      operationId: getUnitsByUnit
       parameters:
         - in: path
           name: unit
@@ -12453,6 +14081,7 @@ paths:
         - user-administrator
         - compliance-officer
     patch:
+      operationId: patchUnitsByUnit
       parameters:
         - in: path
           name: unit
@@ -12492,6 +14121,7 @@ paths:
         - user-administrator
   /upgrade:
     get:
+      operationId: getUpgrade
       responses:
         "200":
           content:
@@ -12510,6 +14140,7 @@ paths:
         - compliance-officer
   /upgrade/finish:
     post:
+      operationId: postUpgradeFinish
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -12533,6 +14164,7 @@ paths:
         - operator
   /upkeep:
     get:
+      operationId: getUpkeep
       responses:
         "200":
           content:
@@ -12551,6 +14183,7 @@ paths:
         - compliance-officer
   /users:
     get:
+      operationId: getUsers
       parameters:
         - description: words in the address or display name
           in: query
@@ -12620,6 +14253,7 @@ paths:
         - user-administrator
         - compliance-officer
     post:
+      operationId: postUsers
       parameters:
         - description: return principals as objects with details, not as strings
           in: query
@@ -12664,6 +14298,7 @@ paths:
         - user-administrator
   /users/{user}:
     delete:
+      operationId: deleteUsersByUser
       parameters:
         - in: path
           name: user
@@ -12696,6 +14331,7 @@ paths:
         - administrator
         - user-administrator
     get:
+      operationId: getUsersByUser
       parameters:
         - in: path
           name: user
@@ -12734,6 +14370,7 @@ paths:
         - user-administrator
         - compliance-officer
     patch:
+      operationId: patchUsersByUser
       parameters:
         - in: path
           name: user
@@ -12778,6 +14415,7 @@ paths:
         - user-administrator
   /users/{user}/accept-groups:
     post:
+      operationId: postUsersByUserAcceptGroups
       parameters:
         - in: path
           name: user
@@ -12817,6 +14455,7 @@ paths:
         - user-administrator
   /users/{user}/binding:
     delete:
+      operationId: deleteUsersByUserBinding
       parameters:
         - in: path
           name: user
@@ -12850,6 +14489,7 @@ paths:
         - user-administrator
   /users/{user}/erase:
     post:
+      operationId: postUsersByUserErase
       parameters:
         - in: path
           name: user
@@ -12888,6 +14528,7 @@ paths:
         - administrator
   /users/{user}/password-link:
     post:
+      operationId: postUsersByUserPasswordLink
       parameters:
         - in: path
           name: user
@@ -12932,6 +14573,7 @@ paths:
         - user-administrator
   /users/{user}/profile:
     delete:
+      operationId: deleteUsersByUserProfile
       parameters:
         - in: path
           name: user
@@ -12964,6 +14606,7 @@ paths:
         - administrator
   /users/{user}/second-factor-link:
     post:
+      operationId: postUsersByUserSecondFactorLink
       parameters:
         - in: path
           name: user
@@ -13003,6 +14646,7 @@ paths:
         - user-administrator
   /users/{user}/second-factors:
     delete:
+      operationId: deleteUsersByUserSecondFactors
       parameters:
         - in: path
           name: user
@@ -13036,6 +14680,7 @@ paths:
         - user-administrator
   /users/{user}/sign-ins:
     delete:
+      operationId: deleteUsersByUserSignIns
       parameters:
         - in: path
           name: user
@@ -13075,6 +14720,7 @@ paths:
         - administrator
         - user-administrator
     get:
+      operationId: getUsersByUserSignIns
       parameters:
         - in: path
           name: user
@@ -13106,6 +14752,7 @@ paths:
         - compliance-officer
   /walls:
     get:
+      operationId: getWalls
       parameters:
         - description: 'maximum number of frozen rooms, and of entries in each list of people; default or 0: all'
           in: query
@@ -13140,6 +14787,7 @@ paths:
         - auditor
         - compliance-officer
     post:
+      operationId: postWalls
       parameters:
         - description: return what the change would write, without writing it
           in: query
@@ -13196,6 +14844,7 @@ paths:
         - compliance-officer
   /walls/{wall}:
     delete:
+      operationId: deleteWallsByWall
       parameters:
         - in: path
           name: wall
@@ -13228,6 +14877,7 @@ paths:
         - administrator
         - compliance-officer
     get:
+      operationId: getWallsByWall
       parameters:
         - in: path
           name: wall
@@ -13265,6 +14915,7 @@ paths:
         - auditor
         - compliance-officer
     patch:
+      operationId: patchWallsByWall
       parameters:
         - in: path
           name: wall
@@ -13304,6 +14955,7 @@ paths:
         - compliance-officer
   /walls/{wall}/choose:
     post:
+      operationId: postWallsByWallChoose
       parameters:
         - in: path
           name: wall
@@ -13343,6 +14995,7 @@ paths:
         - compliance-officer
   /walls/{wall}/proof:
     get:
+      operationId: getWallsByWallProof
       parameters:
         - in: path
           name: wall

@@ -2,9 +2,10 @@ package admin_test
 
 import (
 	"bytes"
-	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"reflect"
 	"regexp"
@@ -17,6 +18,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/testutil/openapi"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin"
 	"parley/webfront/admin/internal/core"
@@ -37,86 +39,55 @@ place of a name, and give the name in the parameter in_path: /holds/-?in_path=20
 
 x-right is what a caller must be allowed to do, and x-roles who is. Routes with x-recorded write an event that says who
 read what, before anything is read.
+
+The operations with the tag "Bot API" are for bots, and take a bot's token. Their paths begin at the root of the server,
+not at /api/v1.
 `
 
-// schemas collects the schemas of Go types.
-type schemas map[string]any
+// botAPIFile is written by a test of package browser, which knows the routes and types of the bot API.
+const botAPIFile = "../browser/testdata/botapi.yaml"
 
-func (s schemas) of(t reflect.Type) any {
-	switch t {
-	case reflect.TypeFor[objects.Who]():
-		return map[string]any{"oneOf": []any{map[string]any{"type": "string"}, s.of(reflect.TypeFor[objects.WhoObject]())}}
-	case reflect.TypeFor[json.RawMessage](), reflect.TypeFor[struct{}]():
-		return map[string]any{"type": "object"}
-	case reflect.TypeFor[time.Time]():
-		return map[string]any{"type": "string", "format": "date-time"}
-	case reflect.TypeFor[[]byte]():
-		return map[string]any{"type": "string", "contentEncoding": "base64"}
+func newSchemas() *openapi.Schemas {
+	s := &openapi.Schemas{Name: func(t reflect.Type) string {
+		if t.PkgPath() == "parley/internal/front/siptrace" { // its names say nothing without the package
+			return "SIPTrace" + t.Name()
+		}
+		return t.Name()
+	}}
+	s.Special = func(t reflect.Type) openapi.Object {
+		if t != reflect.TypeFor[objects.Who]() {
+			return nil
+		}
+		asObject := s.Of(reflect.TypeFor[objects.WhoObject]())
+		return openapi.Object{"oneOf": []any{openapi.Object{"type": "string"}, asObject}}
 	}
-	switch t.Kind() {
-	case reflect.Pointer:
-		return s.of(t.Elem())
-	case reflect.String:
-		return map[string]any{"type": "string"}
-	case reflect.Bool:
-		return map[string]any{"type": "boolean"}
-	case reflect.Float64:
-		return map[string]any{"type": "number"}
-	case reflect.Int, reflect.Int64, reflect.Uint32, reflect.Uint64:
-		return map[string]any{"type": "integer"}
-	case reflect.Slice:
-		return map[string]any{"type": "array", "items": s.of(t.Elem())}
-	case reflect.Map:
-		return map[string]any{"type": "object", "additionalProperties": s.of(t.Elem())}
-	case reflect.Struct:
-	default:
-		panic(fmt.Sprintf("what is a %s?", t))
-	}
-	name := t.Name()
-	if t.PkgPath() == "parley/internal/front/siptrace" { // its names say nothing without the package
-		name = "SIPTrace" + name
-	}
-	if s[name] == nil {
-		properties := map[string]any{}
-		s[name] = map[string]any{"type": "object", "properties": properties}
-		s.fields(t, properties)
-	}
-	return map[string]any{"$ref": "#/components/schemas/" + name}
+	return s
 }
 
-func (s schemas) fields(t reflect.Type, properties map[string]any) {
-	for i := range t.NumField() {
-		f := t.Field(i)
-		if f.Anonymous {
-			s.fields(f.Type, properties)
-			continue
-		}
-		if !f.IsExported() || f.Tag.Get("json") == "-" {
-			continue // encoding/json skips it
-		}
-		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		p := s.of(f.Type)
-		if doc := f.Tag.Get("doc"); doc != "" {
-			if m := p.(map[string]any); m["$ref"] != nil {
-				p = map[string]any{"allOf": []any{m}, "description": doc}
-			} else {
-				m["description"] = doc
-			}
-		}
-		properties[name] = p
+// botAPI is the bot API's part of the document.
+type botAPI struct {
+	Paths   map[string]map[string]any
+	Schemas map[string]any
+}
+
+func readBotAPI(t *testing.T) (bots botAPI) {
+	text, err := os.ReadFile(botAPIFile)
+	if err := errors.Join(err, yaml.Unmarshal(text, &bots)); err != nil {
+		t.Fatal(err)
 	}
+	return bots
 }
 
 var pathParam = regexp.MustCompile(`\{(\w+)\}`)
 
 // document generates the API description from the table of routes.
-func document(routes []admin.Route) map[string]any {
-	s := schemas{}
+func document(routes []admin.Route, bots botAPI) map[string]any {
+	s := newSchemas()
 	problem := map[string]any{"description": "refused or failed; 503 means try again",
-		"content": map[string]any{"application/problem+json": map[string]any{"schema": s.of(reflect.TypeFor[admin.Problem]())}}}
+		"content": map[string]any{"application/problem+json": map[string]any{"schema": s.Of(reflect.TypeFor[admin.Problem]())}}}
 	paths := map[string]map[string]any{}
 	for _, r := range routes {
-		op := map[string]any{"summary": r.Summary}
+		op := map[string]any{"summary": r.Summary, "operationId": openapi.OperationID(r.Method, r.Path)}
 		if r.Right != "" {
 			var who []string
 			for _, role := range roles.For(r.Right) {
@@ -130,10 +101,7 @@ func document(routes []admin.Route) map[string]any {
 		if r.Nodes {
 			op["x-nodes"] = "other nodes may ask with their certificate"
 		}
-		var params []any
-		for _, m := range pathParam.FindAllStringSubmatch(r.Path, -1) {
-			params = append(params, map[string]any{"name": m[1], "in": "path", "required": true, "schema": map[string]any{"type": "string"}})
-		}
+		params := openapi.PathParameters(r.Path)
 		for _, p := range r.Params {
 			schema := map[string]any{"type": "string"}
 			switch {
@@ -161,7 +129,7 @@ func document(routes []admin.Route) map[string]any {
 			op["parameters"] = params
 		}
 		if r.In != nil {
-			op["requestBody"] = map[string]any{"required": true, "content": map[string]any{"application/json": map[string]any{"schema": s.of(reflect.TypeOf(r.In))}}}
+			op["requestBody"] = map[string]any{"required": true, "content": map[string]any{"application/json": map[string]any{"schema": s.Of(reflect.TypeOf(r.In))}}}
 		}
 		done, kind := map[string]any{"description": "done"}, "application/json"
 		if r.Lines {
@@ -169,10 +137,10 @@ func document(routes []admin.Route) map[string]any {
 		}
 		switch {
 		case slices.ContainsFunc(r.Params, func(p core.Param) bool { return p.Name == adminapi.KeepAliveParam }):
-			schema := map[string]any{"schema": s.of(reflect.TypeOf(r.Out))}
+			schema := map[string]any{"schema": s.Of(reflect.TypeOf(r.Out))}
 			done["content"] = map[string]any{kind: schema, "application/x-ndjson": schema}
 		case r.Out != nil:
-			done["content"] = map[string]any{kind: map[string]any{"schema": s.of(reflect.TypeOf(r.Out))}}
+			done["content"] = map[string]any{kind: map[string]any{"schema": s.Of(reflect.TypeOf(r.Out))}}
 		case r.File:
 			done["content"] = map[string]any{"application/octet-stream": map[string]any{}}
 		case r.Zip:
@@ -182,7 +150,7 @@ func document(routes []admin.Route) map[string]any {
 		}
 		responses := map[string]any{fmt.Sprint(r.Status): done, "default": map[string]any{"$ref": "#/components/responses/Problem"}}
 		if r.Foreseen != nil {
-			responses["200"] = map[string]any{"description": "with what_if", "content": map[string]any{kind: map[string]any{"schema": s.of(reflect.TypeOf(r.Foreseen))}}}
+			responses["200"] = map[string]any{"description": "with what_if", "content": map[string]any{kind: map[string]any{"schema": s.Of(reflect.TypeOf(r.Foreseen))}}}
 		}
 		if r.Only != "" {
 			text := "only from nodes before version 0.4: ask " + r.Only + " at Location"
@@ -194,6 +162,8 @@ func document(routes []admin.Route) map[string]any {
 		}
 		paths[r.Path][strings.ToLower(r.Method)] = op
 	}
+	maps.Copy(paths, bots.Paths)
+	maps.Copy(s.All, bots.Schemas)
 	return map[string]any{
 		"openapi":  "3.1.0",
 		"info":     map[string]any{"title": "parley admin API", "version": "1", "description": description},
@@ -201,25 +171,27 @@ func document(routes []admin.Route) map[string]any {
 		"security": []any{map[string]any{"token": []any{}}},
 		"paths":    paths,
 		"components": map[string]any{
-			"securitySchemes": map[string]any{"token": map[string]any{"type": "http", "scheme": "bearer"}},
+			"securitySchemes": map[string]any{
+				"token":    map[string]any{"type": "http", "scheme": "bearer"},
+				"botToken": map[string]any{"type": "http", "scheme": "bearer"},
+				"password": map[string]any{"type": "http", "scheme": "basic"},
+			},
 			"parameters": map[string]any{"IdempotencyKey": map[string]any{"name": admin.KeyHeader, "in": "header",
 				"description": "identifies the request, at most 255 bytes: a request that is sent again with the same key takes effect only once; another request with that key is refused with 409", "schema": map[string]any{"type": "string", "maxLength": 255}}},
 			"responses": map[string]any{"Problem": problem},
-			"schemas":   map[string]any(s),
+			"schemas":   s.All,
 		},
 	}
 }
 
 // openapi.yaml agrees with the code.
 func TestDescriptionIsCurrent(t *testing.T) {
-	var b bytes.Buffer
-	e := yaml.NewEncoder(&b)
-	e.SetIndent(2)
-	if err := e.Encode(document(admin.Routes(newFixture(t).api))); err != nil {
+	want, err := openapi.YAML(document(admin.Routes(newFixture(t).api), readBotAPI(t)))
+	if err != nil {
 		t.Fatal(err)
 	}
 	if *update {
-		if err := os.WriteFile("openapi.yaml", b.Bytes(), 0o644); err != nil {
+		if err := os.WriteFile("openapi.yaml", want, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -227,8 +199,40 @@ func TestDescriptionIsCurrent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !bytes.Equal(have, b.Bytes()) {
-		t.Error("openapi.yaml is not what the routes come to; write it again: go test ./webfront/admin -run TestDescriptionIsCurrent -update")
+	if !bytes.Equal(have, want) {
+		t.Error("openapi.yaml is not what the routes come to; run make update")
+	}
+}
+
+// These are the rules of OpenAPI that the generator could break. `make peers STEP=openapi` runs real validators.
+func TestDescriptionIsValid(t *testing.T) {
+	text, err := os.ReadFile("openapi.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var described struct {
+		Paths map[string]map[string]struct {
+			ID string `yaml:"operationId"`
+		}
+		Components map[string]map[string]any
+	}
+	if err := yaml.Unmarshal(text, &described); err != nil {
+		t.Fatal(err)
+	}
+	ids := map[string]bool{"": true}
+	for path, operations := range described.Paths {
+		for method, operation := range operations {
+			if ids[operation.ID] {
+				t.Errorf("%s %s: the id %q is empty or taken", method, path, operation.ID)
+			}
+			ids[operation.ID] = true
+		}
+	}
+	validName := regexp.MustCompile(`^[\w.-]+$`)
+	for _, ref := range regexp.MustCompile(`#/components/(\w+)/(.*)'`).FindAllStringSubmatch(string(text), -1) {
+		if !validName.MatchString(ref[2]) || described.Components[ref[1]][ref[2]] == nil {
+			t.Errorf("%s has no valid target", ref[0])
+		}
 	}
 }
 

@@ -107,6 +107,12 @@ func (c *call) botOpenDirect() error {
 	return answer.JSON(c.w, http.StatusOK, botRoomOf(c.front.cfg.Pool.State(), &room))
 }
 
+// botMembers is the list of a room's members for a bot.
+type botMembers struct {
+	Members   []roomMember `json:"members"`
+	Everybody bool         `json:"everybody,omitempty"`
+}
+
 // botMembers answers with all members of a room that the account may see, once the read is recorded.
 func (c *call) botMembers() error {
 	room, err := c.room()
@@ -116,10 +122,7 @@ func (c *call) botMembers() error {
 	if err := c.gate().RecordMembers(c.r.Context(), room.ID); err != nil {
 		return err
 	}
-	var out struct {
-		Members   []roomMember `json:"members"`
-		Everybody bool         `json:"everybody,omitempty"`
-	}
+	var out botMembers
 	st := c.front.cfg.Pool.State()
 	out.Members, out.Everybody = c.visibleMembers(st, &room)
 	for i := range out.Members {

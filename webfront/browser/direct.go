@@ -16,11 +16,14 @@ func (c *call) openDirect() error {
 	return c.showRoom(id)
 }
 
+// directPeople is the request for a direct conversation.
+type directPeople struct {
+	With []string `json:"with"` // addresses
+}
+
 // findOrCreateDirect returns the direct conversation with the people in the body.
 func (c *call) findOrCreateDirect() (event.RoomID, error) {
-	var in struct {
-		With []string `json:"with"` // addresses
-	}
+	var in directPeople
 	if err := answer.Read(c.r, &in); err != nil {
 		return "", err
 	}

@@ -47,6 +47,10 @@ func readDescription(t *testing.T) *description {
 		t.Fatal(err)
 	}
 	for route, methods := range d.Paths {
+		if strings.HasPrefix(route, browser.BotPrefix+"/") {
+			delete(d.Paths, route)
+			continue
+		}
 		for method := range methods {
 			d.mux.Handle(strings.ToUpper(method)+" "+route, http.NotFoundHandler())
 		}

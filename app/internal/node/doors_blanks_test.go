@@ -214,6 +214,7 @@ func (v *visitor) adminBlanks(silent func(route, answer string)) (offered []stri
 		switch {
 		case m[1] != "":
 			path = m[1]
+		case strings.HasPrefix(path, browser.BotPrefix+"/"):
 		case m[2] != "":
 			offered = append(offered, strings.ToUpper(m[2])+" "+adminapi.Prefix+path)
 		default:

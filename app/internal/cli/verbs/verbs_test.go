@@ -46,6 +46,11 @@ func api(t *testing.T) *document {
 	if err := yaml.Unmarshal(b, d); err != nil {
 		t.Fatal(err)
 	}
+	for path := range d.Paths {
+		if strings.HasPrefix(path, "/bots/v1/") { // the bot API has no commands
+			delete(d.Paths, path)
+		}
+	}
 	return d
 }
 
