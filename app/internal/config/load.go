@@ -2,6 +2,7 @@ package config
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -154,7 +155,12 @@ func loadEnv(k *koanf.Koanf, src Sources, doc *document) error {
 	for _, key := range scalarKeys() {
 		byVar[EnvName(key)] = key
 	}
+	lists := listKeys()
+	for key := range lists {
+		byVar[EnvName(key)] = key
+	}
 	var unknown []string
+	var invalid []error
 	p := env.Provider(".", env.Opt{
 		Prefix:      EnvPrefix,
 		EnvironFunc: func() []string { return src.Environ },
@@ -167,11 +173,19 @@ func loadEnv(k *koanf.Koanf, src Sources, doc *document) error {
 				return "", nil
 			}
 			doc.at[key] = name
+			if element, isList := lists[key]; isList {
+				list, err := listInVariable(name, value, element)
+				invalid = append(invalid, err)
+				return key, list
+			}
 			return key, value
 		},
 	})
 	if err := k.Load(p, nil); err != nil {
 		return fmt.Errorf("read environment: %w", err)
+	}
+	if err := errors.Join(invalid...); err != nil {
+		return placedError{err, err.Error()}
 	}
 	if len(unknown) > 0 && src.Warn != nil {
 		slices.Sort(unknown)
@@ -338,7 +352,7 @@ const keyAnnotation = "parley-configuration-key"
 // IsKeyFlag reports whether AddFlags has defined a flag.
 func IsKeyFlag(f *pflag.Flag) bool { return f.Annotations[keyAnnotation] != nil }
 
-// scalarKeys returns the keys that a variable or a flag can set, in the order of the reference.
+// scalarKeys returns the keys that a flag can set, in the order of the reference.
 func scalarKeys() []string {
 	var out []string
 	walk(reflect.TypeFor[Config](), "", func(key string, f reflect.StructField) {

@@ -102,11 +102,14 @@ func Reference() []Entry {
 	for _, key := range scalarKeys() {
 		settable[key] = true
 	}
+	lists := listKeys()
 	var out []Entry
 	walk(def.Type(), "", func(key string, f reflect.StructField) {
 		e := Entry{Key: key, Type: typeName(f.Type), Default: values[key], Doc: docs[key], Scope: declare(f).scope}
 		if settable[key] {
 			e.Env, e.Flag = EnvName(key), "--"+flagName(key)
+		} else if lists[key] != nil {
+			e.Env = EnvName(key)
 		}
 		out = append(out, e)
 	})
@@ -145,7 +148,7 @@ func WriteReference(w io.Writer) error {
 			return err
 		}
 		if e.Env != "" {
-			if _, err := fmt.Fprintf(w, "    %s, %s\n", e.Env, e.Flag); err != nil {
+			if _, err := fmt.Fprintf(w, "    %s\n", strings.TrimSuffix(e.Env+", "+e.Flag, ", ")); err != nil {
 				return err
 			}
 		}
