@@ -55,6 +55,12 @@ func TestHelpListsEveryCommandInASection(t *testing.T) {
 	if !strings.Contains(help.String(), "\nStart here:\n  sandbox ") {
 		t.Errorf("the help does not say where to begin:\n%s", &help)
 	}
+	first := regexp.MustCompile(`(?m)^  [a-z-]+  `).FindAllString(help.String(), -1)
+	if len(first) > 22 || !strings.Contains(help.String(), "parley help all") {
+		t.Errorf("the first screen has %d commands, or does not say where the others are:\n%s", len(first), &help)
+	}
+	help.Reset()
+	newApp(&help, io.Discard).run(t.Context(), []string{"help", "all"})
 	for _, c := range testApp().root().Commands() {
 		if n := strings.Count(help.String(), "\n  "+c.Name()+" "); n != 1 && !c.Hidden {
 			t.Errorf("the help lists %s %d times; see sections in package shell", c.Name(), n)

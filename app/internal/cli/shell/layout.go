@@ -3,6 +3,7 @@ package shell
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -27,7 +28,13 @@ func useHelpLayout(root *cobra.Command) {
 		reportTypo(cmd, cmd.Flags().Args())
 	})
 	if help := subcommand(root, "help"); help != nil {
-		help.PostRun = func(_ *cobra.Command, args []string) {
+		showHelp := help.Run
+		help.Run = func(cmd *cobra.Command, args []string) {
+			if slices.Equal(args, []string{allTopic}) {
+				fmt.Fprint(cmd.OutOrStdout(), strings.TrimPrefix(overview(root, true), "\n"))
+				return
+			}
+			showHelp(cmd, args)
 			if group, words, err := root.Find(args); err == nil {
 				reportTypo(group, words)
 			}
@@ -47,7 +54,7 @@ func helpText(cmd *cobra.Command) string {
 	}
 	text += "\n" + wrapParagraphs(cmd.Long)
 	if !cmd.HasParent() {
-		return text + overview(cmd)
+		return text + overview(cmd, false)
 	}
 	if cmd.HasSubCommands() {
 		text += "\nCommands:\n"
