@@ -61,8 +61,28 @@ function navigation(label, pages) {
   const entry = (/** @type {Page} */ p) =>
     el("a", { class: "entry", href: href([p.path]) }, icon(p.icon ?? icons[p.path] ?? "file"), p.title);
   const sections = [...new Set(pages.map((p) => p.section))];
-  const lines = sections.flatMap((s) => [s && el("h2", {}, s), ...pages.filter((p) => p.section === s).map(entry)]);
+  const lines = sections.flatMap((section) => {
+    const entries = pages.filter((p) => p.section === section).map(entry);
+    return section ? el("details", { open: true }, el("summary", {}, el("h2", {}, section)), ...entries) : entries;
+  });
   return pages.length > 0 && el("nav", { "aria-label": label }, ...lines);
+}
+
+/**
+ * fitMenu opens the section of the current page, and closes others, from the last one up, until the menu fits.
+ * @param {HTMLElement} side
+ */
+function fitMenu(side) {
+  const menu = /** @type {HTMLElement} */ (side.querySelector(".links"));
+  const current = menu.querySelector("[aria-current]")?.closest("details");
+  if (current) {
+    current.open = true;
+  }
+  for (const section of [...menu.querySelectorAll("details")].reverse()) {
+    if (section !== current && menu.scrollHeight > menu.clientHeight) {
+      section.open = false;
+    }
+  }
 }
 
 const noticeEvery = 30_000; // milliseconds
@@ -172,6 +192,7 @@ export function run(pages, me, organisation) {
         ? a.setAttribute("aria-current", "page")
         : a.removeAttribute("aria-current");
     }
+    fitMenu(side);
     const [top, first] = [last === parts.join("/") ? main.scrollTop : 0, main.childElementCount === 0];
     last = parts.join("/");
     const view = el("div", { class: "page", "aria-busy": true });

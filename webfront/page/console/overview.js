@@ -65,6 +65,11 @@ export function verdict(nodes) {
   const serving = nodes.filter((n) => n.ready && !n.drained).length;
   const spare = alive - (Math.floor(voters.length / 2) + 1);
   const answer = `Voters that answer: ${alive} of ${voters.length}.`;
+  const single = nodes.length === 1;
+  if (single && !leader) {
+    const text = "The server is not ready." + firstFailure(nodes.find((n) => n.failing));
+    return { tone: "warn", title: "People cannot chat", text };
+  }
   if (!leader || spare < 0) {
     const next = firstFailure(nodes.find((n) => n.failing)) || " Start the nodes that are down.";
     const text = `The pool has no leader with a majority. ${answer}${next}`;
@@ -76,6 +81,9 @@ export function verdict(nodes) {
   const refused = nodes.map((n) => reason(n, "archive")).find(Boolean);
   if (refused) {
     return { tone: "warn", title: "People cannot post in some rooms", text: `An archive is behind, so ${refused}` };
+  }
+  if (single) {
+    return { tone: "good", title: "People can chat", text: "This is a single server. If it fails, the chat stops." };
   }
   const reserve = spare > 0 ? `The pool can lose ${count(spare, "voter")}.` : "If a voter fails, the chat stops.";
   const text = `Nodes that serve them: ${serving} of ${nodes.length}. The leader is ${leader.node}. ${answer} ${reserve}`;
@@ -110,12 +118,13 @@ function nodeState(n) {
 /** @param {any[]} nodes */
 function bySite(nodes) {
   const vote = { yes: "Votes", no: "Stands by", lent: "Vote is lent", "stand-in": "Votes as a stand-in" };
+  const part = (/** @type {any} */ n) => (n.state === "leader" ? "Leads" : vote[/** @type {"yes"} */ (n.vote)]);
   /** @type {import("./parts.js").Column[]} */
   const columns = [
     ...(nodes.some((n) => n.site) ? [{ title: "Site", cell: (/** @type {any} */ n) => n.site }] : []),
     { title: "Node", cell: (n) => el("strong", {}, n.node) },
     { title: "State", cell: nodeState },
-    { title: "Part", cell: (n) => (n.state === "leader" ? "Leads" : vote[/** @type {"yes"} */ (n.vote)]) },
+    ...(nodes.length > 1 ? [{ title: "Part", cell: part }] : []),
     { title: "Version", cell: (n) => n.version },
     { title: "Sessions in rooms", cell: (n) => number(n.sessions), number: true },
     { title: "Events behind", cell: (n) => (n.state === "down" ? "" : number(n.lag)), number: true },

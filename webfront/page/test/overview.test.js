@@ -14,3 +14,9 @@ test("the verdict names what keeps people from chatting", () => {
   assert.equal(alone({ failing: ["connections"], problems: ["connections: x"] }).title, "SIP clients cannot sign in");
   assert.equal(alone({ ready: true, problems: ["archive: x"] }).title, "People cannot post in some rooms");
 });
+
+test("a single server has no leader and no voters", () => {
+  for (const status of [{ state: "leader", ready: true }, { state: "voter" }]) {
+    assert.doesNotMatch(verdict([{ node: "n1", ...status }]).text, /leader|voter|majority/iu);
+  }
+});
