@@ -44,6 +44,8 @@ package: $(PROGRAMS) $(STATIC)/$(PAGE) ## write a .deb, an .rpm and a .tar.gz in
 	@VERSION="$(VERSION)" cmd/packaging/package.sh "$(STATIC)" "$(DIST)" $(GO) $(NFPM)
 image: $(PROGRAMS) $(STATIC)/$(PAGE) ## write a container image into dist/, with umoci and skopeo
 	@VERSION="$(VERSION)" cmd/packaging/image.sh "$(STATIC)" "$(DIST)" $(GO)
+release: ## write all files of a release into dist/parley-VERSION. SIGNING_KEY=ID signs the checksums with gpg
+	@scripts/release.sh "$(VERSION)" "$(DIST)" $(NFPM)
 verifier: ## write parley-verify.html, and parley-verify for Windows and macOS, with checksums into dist/
 	@scripts/verifier.sh all "$(VERSION)" "$(DIST)"
 man: $(BIN)/parley ## write the manual pages into bin/man

@@ -1,9 +1,9 @@
 #!/bin/sh
 # image.sh BIN DIST GO writes a container image of the programs in BIN into DIST, without a daemon and without root. It has no base image
-# and no shell. $VERSION says which version of parley it is.
+# and no shell. $VERSION says which version of parley it is, and $ARCH its architecture.
 set -eu
 bin=$1 dist=$2 go=$3 here=$(dirname "$0")
-arch=$("$go" env GOARCH) user=65532 tag=$(printf %s "$VERSION" | tr -c 'A-Za-z0-9._-' _)
+arch=${ARCH:-$("$go" env GOARCH)} user=65532 tag=$(printf %s "$VERSION" | tr -c 'A-Za-z0-9._-' _)
 for tool in umoci skopeo; do
 	command -v $tool >/dev/null || { echo "make image: $tool is missing (Debian: apt-get install umoci skopeo)" >&2; exit 1; }
 done
@@ -19,7 +19,7 @@ install -D -t "$root/usr/bin" "$bin/parley" "$bin/parley-verify"
 install -D -m 644 -t "$root/usr/share/parley" "$bin/parley-verify.html"
 install -D -m 644 -t "$root/usr/share/doc/parley" LICENSE
 "$here/manual.sh" "$root/usr/share/doc/parley"
-"$here/licenses.sh" "$go" ./cmd/parley ./cmd/parley-verify >"$root/usr/share/doc/parley/LICENSES"
+GOARCH=$arch "$here/licenses.sh" "$go" ./cmd/parley ./cmd/parley-verify >"$root/usr/share/doc/parley/LICENSES"
 install -D -m 644 "${CA_BUNDLE:-/etc/ssl/certs/ca-certificates.crt}" "$root/etc/ssl/certs/ca-certificates.crt" # for outside services
 install -d "$root/etc/parley" "$root/var/lib/parley" "$root/mnt/archive" "$root/mnt/backup"
 install -d -m 1777 "$root/tmp"

@@ -2,6 +2,7 @@
 # install.sh BIN installs the programs that stand in BIN, and what belongs to them, below $DESTDIR$PREFIX.
 set -eu
 bin=$1 here=$(dirname "$0") to=$DESTDIR$PREFIX
+runnable=${HOST_PROGRAM:-$bin/parley} # the programs in BIN may be for another architecture
 case $PREFIX in
 /*) ;;
 *) echo "make install: PREFIX is $PREFIX; give a path that begins with /" >&2; exit 2 ;;
@@ -21,11 +22,11 @@ if [ -e "$bin/parley-verify.html" ]; then # `make sandbox` does not build it
 	put 644 "$bin/parley-verify.html" share/parley/parley-verify.html # minimal systems leave out share/doc
 fi
 put 644 "$here/parley-verify.1" share/man/man1/parley-verify.1
-"$bin/parley" --quiet man "$to/share/man/man1"
+"$runnable" --quiet man "$to/share/man/man1"
 mkdir -p "$to/share/bash-completion/completions" "$to/share/zsh/site-functions" "$to/share/fish/vendor_completions.d"
-"$bin/parley" completion bash >"$to/share/bash-completion/completions/parley"
-"$bin/parley" completion zsh >"$to/share/zsh/site-functions/_parley"
-"$bin/parley" completion fish >"$to/share/fish/vendor_completions.d/parley.fish"
+"$runnable" completion bash >"$to/share/bash-completion/completions/parley"
+"$runnable" completion zsh >"$to/share/zsh/site-functions/_parley"
+"$runnable" completion fish >"$to/share/fish/vendor_completions.d/parley.fish"
 put 644 LICENSE share/doc/parley/LICENSE
 "$here/manual.sh" "$to/share/doc/parley"
 put 644 "$here/parley.yaml" share/doc/parley/parley.yaml

@@ -1,9 +1,10 @@
 #!/bin/sh
 # package.sh BIN DIST GO NFPM writes packages of the programs in BIN into DIST. GO runs the tool NFPM, a package path with its
 # version, which is no part of go.mod. $VERSION says which version of parley it is. Other files in DIST stay.
+# $ARCH is the architecture of the programs, if it is not that of this machine.
 set -eu
 bin=$(cd "$1" && pwd) dist=$2 go=$3 nfpm=$4 here=$(dirname "$0")
-arch=$("$go" env GOARCH)
+arch=${ARCH:-$("$go" env GOARCH)}
 # The same commit gives the same bytes.
 : "${SOURCE_DATE_EPOCH:=$(git log -1 --format=%ct 2>/dev/null || stat -c %Y go.mod)}"
 export SOURCE_DATE_EPOCH
@@ -15,7 +16,7 @@ trap 'rm -rf "$work"' EXIT
 name=parley-$VERSION-linux-$arch out=$work/out
 mkdir "$out"
 DESTDIR=$work/$name PREFIX=/usr "$here/install.sh" "$bin"
-"$here/licenses.sh" "$go" ./cmd/parley ./cmd/parley-verify >"$work/$name/usr/share/doc/parley/LICENSES"
+GOARCH=$arch "$here/licenses.sh" "$go" ./cmd/parley ./cmd/parley-verify >"$work/$name/usr/share/doc/parley/LICENSES"
 install -m 644 "$here/INSTALL" "$work/$name/INSTALL"
 gzip -9n "$work/$name"/usr/share/man/man1/*.1
 find "$work/$name" -exec touch -hd "@$SOURCE_DATE_EPOCH" {} +
