@@ -39,6 +39,7 @@ func (a *API) removeCategory(w http.ResponseWriter, r *http.Request, o chat.Orig
 	}
 	core.AddWarning(w, `the empty room "general" is removed with its category`)
 	if core.AsksWhatIf(r) {
+		core.AddWarning(w, "this preview shows the removal of the room; that of the category would follow")
 		return a.core.Foresee(r.Context(), w, first)
 	}
 	if _, err := a.Pool.Submit(r.Context(), first); err != nil {

@@ -6204,8 +6204,8 @@ info:
     x-right is what a caller must be allowed to do, and x-roles who is. Routes with x-recorded write an event that says who
     read what, before anything is read.
 
-    The operations with the tag "Bot API" are for bots, and take a bot's token. Their paths begin at the root of the server,
-    not at /api/v1.
+    The operations with the tag "Bot API" are for bots, and take a bot's token. Their paths begin at the root of the
+    server, not at /api/v1.
   title: parley admin API
   version: "1"
 openapi: 3.1.0

@@ -40,8 +40,8 @@ place of a name, and give the name in the parameter in_path: /holds/-?in_path=20
 x-right is what a caller must be allowed to do, and x-roles who is. Routes with x-recorded write an event that says who
 read what, before anything is read.
 
-The operations with the tag "Bot API" are for bots, and take a bot's token. Their paths begin at the root of the server,
-not at /api/v1.
+The operations with the tag "Bot API" are for bots, and take a bot's token. Their paths begin at the root of the
+server, not at /api/v1.
 `
 
 // botAPIFile is written by a test of package browser, which knows the routes and types of the bot API.
@@ -83,8 +83,11 @@ var pathParam = regexp.MustCompile(`\{(\w+)\}`)
 // document generates the API description from the table of routes.
 func document(routes []admin.Route, bots botAPI) map[string]any {
 	s := newSchemas()
+	content := func(mediaType string, body any) map[string]any {
+		return map[string]any{mediaType: map[string]any{"schema": s.Of(reflect.TypeOf(body))}}
+	}
 	problem := map[string]any{"description": "refused or failed; 503 means try again",
-		"content": map[string]any{"application/problem+json": map[string]any{"schema": s.Of(reflect.TypeFor[admin.Problem]())}}}
+		"content": content("application/problem+json", admin.Problem{})}
 	paths := map[string]map[string]any{}
 	for _, r := range routes {
 		op := map[string]any{"summary": r.Summary, "operationId": openapi.OperationID(r.Method, r.Path)}
@@ -129,7 +132,7 @@ func document(routes []admin.Route, bots botAPI) map[string]any {
 			op["parameters"] = params
 		}
 		if r.In != nil {
-			op["requestBody"] = map[string]any{"required": true, "content": map[string]any{"application/json": map[string]any{"schema": s.Of(reflect.TypeOf(r.In))}}}
+			op["requestBody"] = map[string]any{"required": true, "content": content("application/json", r.In)}
 		}
 		done, kind := map[string]any{"description": "done"}, "application/json"
 		if r.Lines {
@@ -140,7 +143,7 @@ func document(routes []admin.Route, bots botAPI) map[string]any {
 			schema := map[string]any{"schema": s.Of(reflect.TypeOf(r.Out))}
 			done["content"] = map[string]any{kind: schema, "application/x-ndjson": schema}
 		case r.Out != nil:
-			done["content"] = map[string]any{kind: map[string]any{"schema": s.Of(reflect.TypeOf(r.Out))}}
+			done["content"] = content(kind, r.Out)
 		case r.File:
 			done["content"] = map[string]any{"application/octet-stream": map[string]any{}}
 		case r.Zip:
@@ -150,7 +153,7 @@ func document(routes []admin.Route, bots botAPI) map[string]any {
 		}
 		responses := map[string]any{fmt.Sprint(r.Status): done, "default": map[string]any{"$ref": "#/components/responses/Problem"}}
 		if r.Foreseen != nil {
-			responses["200"] = map[string]any{"description": "with what_if", "content": map[string]any{kind: map[string]any{"schema": s.Of(reflect.TypeOf(r.Foreseen))}}}
+			responses["200"] = map[string]any{"description": "with what_if", "content": content(kind, r.Foreseen)}
 		}
 		if r.Only != "" {
 			text := "only from nodes before version 0.4: ask " + r.Only + " at Location"

@@ -26,8 +26,9 @@ func TestThreadsViewDropsAnAnswerOlderThanARemoval(t *testing.T) {
 	secret := post(question, "swordfish")
 	alice.find(article("What is the password?") + `/button[.="1 reply"]`)
 
-	// Only the first answer is delivered, so no reload can mend the list.
-	alice.run(nil, `const { fetch } = window;
+	// The delayed reload never comes, so it cannot mend the list.
+	alice.run(nil, `const { fetch, setTimeout } = window;
+		window.setTimeout = (run, delay) => (delay === 2000 ? -1 : setTimeout(run, delay));
 		window.fetch = async (...args) => {
 			const answer = await fetch(...args);
 			if (String(args[0]).endsWith("/threads")) {

@@ -92,6 +92,9 @@ func (b *browser) click(selector string) {
 		if err == nil {
 			return
 		}
+		if b.openMenuSectionOf(e) {
+			continue
+		}
 		if !scrolled && strings.Contains(err.Error(), "click intercepted") { // the driver scrolls a message only as far as below the date
 			b.run(nil, `arguments[0].scrollIntoView({ block: "center" })`, map[string]string{elementKey: e})
 			scrolled = true
@@ -150,4 +153,13 @@ func (b *browser) waitUntilTrue(script string, args ...any) {
 		b.run(&met, script, args...)
 		return met
 	})
+}
+
+// openMenuSectionOf opens the section of the console's menu that hides an element, and reports whether there was one.
+func (b *browser) openMenuSectionOf(element string) (opened bool) {
+	const script = `const summary = arguments[0].closest(".console nav details:not([open])")?.querySelector("summary");
+		summary?.click();
+		return Boolean(summary)`
+	body := map[string]any{"script": script, "args": []any{map[string]string{elementKey: element}}}
+	return b.try("POST", "/execute/sync", body, &opened) == nil && opened
 }

@@ -49,7 +49,8 @@ func TestOpenAPITools(t *testing.T) {
 	defer b.end()
 	node := exec.CommandContext(t.Context(), "node", "--input-type=module", "--eval", useOpenAPITools)
 	node.Dir = *openAPITools
-	node.Env = append(os.Environ(), "NODE=https://"+b.nodes[0].HTTPS, "NODE_EXTRA_CA_CERTS="+filepath.Join(dir, "ca.pem"),
+	node.Env = append(os.Environ(), "NODE=https://"+b.nodes[0].HTTPS,
+		"NODE_EXTRA_CA_CERTS="+filepath.Join(dir, "ca.pem"),
 		"TOKEN="+strings.TrimSpace(text(t, filepath.Join(dir, "admin.token"))))
 	if said, err := node.CombinedOutput(); err != nil || !strings.Contains(string(said), "Build 42 is green") {
 		t.Errorf("%v\n%.4000s", err, said)

@@ -106,7 +106,8 @@ func TestSlackHistoryIsNative(t *testing.T) {
 	rooms := m.rooms("alice")
 
 	general := rooms["in general"]
-	if general.Name != "general" || general.Category != "Everybody" || !strings.Contains(said, "everybody with an account") {
+	namesReaders := strings.Contains(said, "everybody with an account")
+	if general.Name != "general" || general.Category != "Everybody" || !namesReaders {
 		t.Errorf("general is %q in %q, and the import said %s", general.Name, general.Category, said)
 	}
 	if launch := rooms["in launch"]; !launch.ReadOnly || launch.Auditorium {

@@ -34,7 +34,7 @@ type Room struct {
 
 	ImportedDirect bool `json:"imported_direct,omitempty" doc:"an imported direct message that was changed since"`
 
-	ImportedID event.RoomID `json:"imported_id,omitempty" doc:"of the room in a converted file that has filled it"`
+	ImportedID event.RoomID `json:"imported_id,omitempty" doc:"if a Slack import has filled it: its id in that file"`
 
 	Walls []string `json:"walls,omitempty" doc:"the information barriers that keep out somebody whom the room admits"`
 

@@ -10,7 +10,6 @@ import (
 	"parley/internal/export/exportformat"
 	"parley/internal/text/mrkdwn"
 	"parley/log/event"
-	"parley/projections/chat"
 )
 
 // addRooms adds the rooms, and the categories that they need.
@@ -101,7 +100,6 @@ func (c *conversion) roomRow(r *room) exportformat.Room {
 				v.FormerMembers = append(v.FormerMembers, exportformat.Party{User: p.address})
 			}
 		}
-		v.Direct = conversationSize(r, v.Members)
 		return v
 	case bool(r.Private):
 	case r.guests || r.shared:
@@ -117,17 +115,8 @@ func (c *conversion) roomRow(r *room) exportformat.Room {
 	return v
 }
 
-// conversationSize returns the number of people in a direct message, or 0 if it cannot be a direct conversation of the
-// pool. That is so if somebody, such as a bot, gets no role: it would pass for the conversation of the others.
-func conversationSize(r *room, members []event.Principal) uint64 {
-	size := len(slices.Compact(slices.Sorted(slices.Values(r.Members))))
-	if size != len(members) || size < 2 || size > chat.MaxDirect || bool(r.Archived) {
-		return 0
-	}
-	return uint64(size)
-}
-
-// directName returns the name of the room of a direct conversation.
+// directName returns the name of the room of a direct conversation. The import counts the people in it, to find out
+// whether all of them are members.
 func (c *conversion) directName(r *room) string {
 	names := slices.Clone(r.Members)
 	for i, id := range names {

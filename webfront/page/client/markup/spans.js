@@ -53,14 +53,14 @@ function link(url, attributes, text) {
  * @param {Span} s @param {Record<string, string>} attributes @param {string} [text]
  */
 function linkOf(s, attributes, text) {
-  const { address, name = "" } = s;
+  const { address, name = "", url = "" } = s;
   if (!address) {
     return link(s.url, attributes, text);
   }
   const onclick = (/** @type {Event} */ e) => {
     e.preventDefault();
     import("../messages/jump.js")
-      .then(({ jumpToImported }) => jumpToImported(address, name))
+      .then(({ jumpToImported }) => jumpToImported(address, name, url))
       .catch((error) => toast(error.message));
   };
   return el("a", { href: "#" + address, onclick, ...attributes }, text);

@@ -62,14 +62,19 @@ export function jumpToDate(room, anchor, shown = new Date()) {
   );
 }
 
-/** @param {string} room @param {string} time at which the message was posted in the product that it comes from */
-export async function jumpToImported(room, time) {
-  /** @type {{messages: import("../server/api.js").Message[]}} */
-  const { messages } = await ask("GET", `${roomPath(room)}/posts?at=${time}`);
-  const [nearest] = messages;
-  follow(nearest ? `#${room}/${nearest.id}` : `#${room}`);
-  if (!nearest || Date.parse(nearest.at) !== Date.parse(time)) {
-    toast(say("The message that the link leads to is no longer here."));
+/**
+ * jumpToImported shows the copy of a message from another product. Without one that the user may read, it opens the
+ * original.
+ * @param {string} room @param {string} time of the message @param {string} original its address in that product
+ */
+export async function jumpToImported(room, time, original) {
+  /** @type {{messages: import("../server/api.js").Message[]} | null} */
+  const answer = await ask("GET", `${roomPath(room)}/posts?at=${time}`).catch(() => null);
+  const nearest = answer?.messages[0];
+  if (nearest && Date.parse(nearest.at) === Date.parse(time)) {
+    follow(`#${room}/${nearest.id}`);
+  } else {
+    open(original, "_blank", "noopener,noreferrer");
   }
 }
 

@@ -193,6 +193,7 @@ type pass struct {
 	lastStage string
 
 	inFile          map[event.Principal]bool // see isInFile
+	conversations   map[string]bool          // the lists of people whose direct conversation is a row of the file
 	notedCategories []event.CategoryID       // see noteNoNewcomers
 }
 
@@ -235,6 +236,7 @@ func (p *pass) run(ctx context.Context, a *exportformat.Reader) error {
 	p.res = exportformat.Result{Counts: map[string]int{}, Source: a.Header.Domain, AsOf: a.Header.Offset,
 		ConvertedFrom: p.guest}
 	p.groups, p.edited = fileGroups{}, map[event.Time]bool{}
+	p.conversations = map[string]bool{}
 	p.hidden = map[event.RoomID]map[history.Place]bool{}
 	maps.Copy(p.ids.Rooms, p.removed.filled)
 	maps.Copy(p.ids.Rooms, p.removed.successors)

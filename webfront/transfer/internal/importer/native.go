@@ -2,22 +2,28 @@ package importer
 
 import (
 	"context"
+	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
 	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/holds"
 )
 
 // People should find Slack's history where they chat in the pool: in their direct conversations, and in the room
-// general. A room that the pool already had remembers the file's id in RoomInfo.ImportedID. An import never changes
-// the settings of such a room, or of a direct conversation.
+// general. A room that the pool already had remembers the file's id in RoomInfo.ImportedID. A later import changes
+// such a room, or a direct conversation, only to shut out people whom Slack has shut out.
 
 // Reasons of notes.
 const (
 	whyFillsEmptyRoom = "it fills the pool's empty room of this name, which keeps its settings. " +
 		"These people can READ ITS HISTORY"
-	whyNoConversation = "it becomes a secret room instead of a direct conversation, because "
+	whyNotFilled = "it does not fill the pool's empty room of this name, " +
+		"because this person could read only one of the two rooms"
+	whyNoConversation = "it is taken as a secret room instead of a direct conversation, because "
 )
 
 // generalName is the name of the channel that all members of a Slack workspace are in, and of the room of parley init.
@@ -27,20 +33,22 @@ const generalName = "general"
 // row is an ordinary room.
 func (p *pass) takeNativeRoom(ctx context.Context, line uint32, v *exportformat.Room) (taken bool, err error) {
 	s := p.now()
-	if room, exists := s.Room(exportformat.Mapped(p.ids.Rooms, v.ID)); exists {
-		return room.Info.Direct != 0 || p.removed.filled[v.ID] == room.ID, nil
-	}
-	if p.t.Log == nil || !s.Uses(event.Format06) {
-		return false, nil
-	}
+	room, exists := s.Room(exportformat.Mapped(p.ids.Rooms, v.ID))
 	var command chat.Command
-	if v.Direct != 0 {
+	switch {
+	case exists && room.Info.Direct != 0:
+		p.conversations[fmt.Sprint(p.membersOf(v))] = true
+		command, taken = p.withoutLeavers(s, &room, v), true
+	case exists:
+		return p.removed.filled[v.ID] == room.ID && v.Privacy == event.PrivacyOpen, nil
+	case p.t.Log == nil || !s.Uses(event.Format06):
+	case isWholeDirectMessage(v):
 		command = p.conversationFor(s, v)
-	} else {
+	default:
 		command = p.generalFor(s, v)
 	}
 	if command == nil {
-		return false, nil
+		return taken, nil
 	}
 	if fill, ok := command.(*chat.ChangeRoom); ok {
 		p.ids.Rooms[v.ID] = fill.ID
@@ -48,18 +56,53 @@ func (p *pass) takeNativeRoom(ctx context.Context, line uint32, v *exportformat.
 	return true, p.launch(ctx, line, command)
 }
 
+// isWholeDirectMessage reports whether a row is a direct message, all of whose people are members. Its name lists them
+// all, even a bot, which gets no role: without the bot, the row would pass for the conversation of the others.
+func isWholeDirectMessage(v *exportformat.Room) bool {
+	names, isDirect := strings.CutPrefix(v.Name, holds.DirectPrefix)
+	people := strings.Count(names, ", ") + 1
+	isPlain := v.Privacy == event.PrivacySecret && v.Type == event.RoomNormal && !v.ReadOnly && len(v.Managers) == 0
+	return isDirect && isPlain && people == len(v.Members) && people > 1 && len(v.FormerMembers) == 0
+}
+
+// membersOf returns the members of a row by their addresses in the pool, sorted.
+func (p *pass) membersOf(v *exportformat.Room) (people []event.Principal) {
+	for _, member := range v.Members {
+		people = append(people, p.ids.Principal(member))
+	}
+	return slices.Compact(slices.Sorted(slices.Values(people)))
+}
+
+// withoutLeavers returns the command that takes those people out of a conversation whom its row lacks, or nil.
+func (p *pass) withoutLeavers(s *chat.State, room *chat.Room, v *exportformat.Room) chat.Command {
+	members := p.membersOf(v)
+	change := &chat.ChangeRoom{ID: room.ID, Info: room.Info, Revision: room.Revision}
+	for access := range s.Access(room.ID) {
+		if !slices.Contains(members, access.Principal) {
+			change.Access = append(change.Access, event.Access{Principal: access.Principal})
+			p.roleReplaced(room, access.Principal, access.Role, 0)
+		}
+	}
+	if len(change.Access) == 0 {
+		return nil
+	}
+	return p.change(exportformat.RowRoom, room.Info.Name, change)
+}
+
 // generalFor returns the command that lets the file's public general fill the pool's, or nil.
 func (p *pass) generalFor(s *chat.State, v *exportformat.Room) chat.Command {
 	room, exists := s.RoomByName(generalName)
-	if !exists || v.Name != generalName || v.Privacy != event.PrivacyOpen || room.LastMessage != 0 {
+	areOpen := v.Privacy == event.PrivacyOpen && room.Info.Privacy == event.PrivacyOpen
+	if !exists || v.Name != generalName || !areOpen || room.LastMessage != 0 {
 		return nil
 	}
-	isShutOut := func(member event.Principal) bool {
-		who := p.ids.Principal(member)
-		return s.Enabled(who) && !s.Rights(room.ID, who).ReadHistory
-	}
-	if room.Info.Privacy != event.PrivacyOpen || slices.ContainsFunc(v.Members, isShutOut) {
-		return nil // it is the room of other people, such as those of another workspace
+	category := exportformat.Mapped(p.ids.Categories, v.Category)
+	for _, address := range slices.Sorted(maps.Keys(p.authors)) {
+		who := p.ids.Principal(address)
+		if s.Enabled(who) && s.Covers(category, who) != s.Covers(room.Info.Category, who) { // such as a guest
+			p.notes.name(exportformat.RowRoom, whyNotFilled, room.Info.Name+": "+who.Address())
+			return nil
+		}
 	}
 	command, err := p.fillCommand(s, &room, v)
 	if err != nil {
@@ -88,15 +131,15 @@ const errWalled obstacle = "an information barrier forbids the conversation"
 func (o obstacle) Error() string { return string(o) }
 
 func (p *pass) conversationCommand(s *chat.State, v *exportformat.Room) (chat.Command, error) {
-	var people []event.Principal
-	for _, member := range v.Members {
-		people = append(people, p.ids.Principal(member))
-	}
-	people = slices.Compact(slices.Sorted(slices.Values(people)))
+	people := p.membersOf(v)
 	lacksAccount := func(who event.Principal) bool { return !s.Enabled(who) }
-	if uint64(len(people)) != v.Direct || slices.ContainsFunc(people, lacksAccount) {
+	if len(people) != len(v.Members) || slices.ContainsFunc(people, lacksAccount) {
 		return nil, obstacle("one of its people has no enabled account")
 	}
+	if p.conversations[fmt.Sprint(people)] {
+		return nil, obstacle("the file has another conversation of the same people")
+	}
+	p.conversations[fmt.Sprint(people)] = true
 	// The rules say which conversation these people would get if one of them opened it.
 	opened, err := p.decide(s, chat.Origin{By: people[0]}, &chat.OpenDirect{With: people[1:]})
 	if err != nil {
@@ -109,6 +152,7 @@ func (p *pass) conversationCommand(s *chat.State, v *exportformat.Room) (chat.Co
 		if created, ok := draft.Event.(*event.RoomCreated); ok {
 			id := exportformat.Mapped(p.removed.successors, v.ID)
 			create := &chat.CreateRoom{ID: id, Info: created.Info, Access: created.Access}
+			create.Info.Invitations = event.InvitationsFalse // old conversations are no news
 			return create, p.checkPlace(s, created.Info.Category, create)
 		}
 	}

@@ -70,7 +70,6 @@ func (p *pass) takeRoom(ctx context.Context, line uint32, v *exportformat.Room) 
 			p.noteWalledRoom(exportformat.Mapped(p.ids.Rooms, v.ID))
 			return err
 		}
-		v.Direct = 0
 	}
 	if p.guest != "" && v.ReadOnly && !p.now().Uses(event.Format05) {
 		v.ReadOnly, v.Type = false, event.RoomAuditorium // what such a pool's own converter makes of an archived room
@@ -110,13 +109,16 @@ func (p *pass) room(s *chat.State, v *exportformat.Room) chat.Command {
 	for who, role := range accessOf(v) {
 		then[p.ids.Principal(who)] |= role
 	}
-	id := exportformat.Mapped(p.removed.successors, v.ID)
+	id := exportformat.Mapped(p.ids.Rooms, v.ID)
 	old, ok := s.Room(id)
 	if !ok && p.overwrites() {
 		old, ok = p.replacedRoom(s, v)
 	}
 	info := exportformat.RoomInfo(v, old.Info, &p.ids)
 	info.Name = p.freeName(exportformat.RowRoom, v.Name, isOtherRoom(s, old.ID))
+	if p.guest == fromSlack {
+		info.ReadOnly = v.ReadOnly // Slack may have taken the channel out of its archive
+	}
 	isPublic := p.guest == fromSlack && info.Privacy == event.PrivacyOpen
 	if isPublic && !ok {
 		p.noteNoNewcomers(s, info.Category)

@@ -1,0 +1,131 @@
+package transfer_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/transfer"
+)
+
+const firstSlackRoom = 101 // the number of the room in the rows of slackRooms
+
+// slackRooms returns the rows of an export of Slack in which ann, bob and cy are members. Each room has one message.
+func slackRooms(rooms ...*transfer.Room) (rows []any) {
+	category := &transfer.Category{ID: event.CategoryID(groupID(1)), Name: "Slack", ChatHistory: true}
+	for _, name := range []string{"ann", "bob", "cy"} {
+		rows = append(rows, &transfer.User{User: address(name), Enabled: true})
+		category.Allowed = append(category.Allowed, address(name))
+	}
+	rows = append(rows, category)
+	var messages []any
+	for i, room := range rooms {
+		room.ID, room.Category = event.RoomID(groupID(firstSlackRoom+i)), category.ID
+		room.Type, room.Invitations = event.RoomNormal, event.InvitationsInherit
+		message := by("ann", i)
+		message.Room, message.MessageID = room.ID, message.MessageID+1<<50
+		rows, messages = append(rows, room), append(messages, message)
+	}
+	return slices.Concat(rows, messages)
+}
+
+func directMessage(people ...string) *transfer.Room {
+	room := &transfer.Room{Name: "Direct: " + strings.Join(people, ", "), Privacy: event.PrivacySecret}
+	for _, name := range people {
+		room.Members = append(room.Members, address(name))
+	}
+	return room
+}
+
+// allowConversations makes the category that parley init makes.
+func (f firm) allowConversations() event.CategoryID {
+	info := event.CategoryInfo{Name: "All", Allowed: []event.Principal{chat.Everyone}, ChatHistory: true, Direct: true}
+	return f.Must(f.t, boss, &chat.CreateCategory{Info: info}).Result.Category
+}
+
+func (f firm) slackRoom(n int) chat.Room {
+	room, _ := f.State().Room(event.RoomID(groupID(firstSlackRoom + n)))
+	return room
+}
+
+func TestSlackFillsAConversationThatHasBegun(t *testing.T) {
+	f := newFirm(t)
+	f.hire("ann", "", "")
+	f.hire("bob", "", "")
+	f.allowConversations()
+	open := &chat.OpenDirect{With: []event.Principal{address("bob")}}
+	begun := f.Must(t, chat.Origin{By: address("ann")}, open).Result.Room
+	move := func() transfer.Result { return f.overwrite("slack", slackRooms(directMessage("ann", "bob"))...) }
+
+	first, again := move(), move()
+	if room, _ := f.State().Room(begun); first.Added != 1 || room.LastImported == 0 || again.Events != 0 {
+		t.Errorf("the conversation is %+v after %+v and %+v", room, first, again)
+	}
+	f.do(&chat.RemoveRoom{ID: begun})
+	if res := move(); res.Events != 0 || !tells(res, "was removed", "") {
+		t.Errorf("after its removal: %+v", res)
+	}
+}
+
+// Earlier releases made such rooms of all direct messages.
+func TestSlackRoomsStayRooms(t *testing.T) {
+	f := newFirm(t)
+	res := f.overwrite("slack", slackRooms(directMessage("ann", "bob"))...)
+	if !f.reads("bob", "Direct: ann, bob") || !tells(res, "instead of a direct conversation", "Direct: ann, bob") {
+		t.Errorf("without a category for conversations: %+v", res)
+	}
+	f.allowConversations()
+	res = f.overwrite("slack", slackRooms(directMessage("ann", "bob"), directMessage("ann", "cy"))...)
+	if res.Added != 1 || f.slackRoom(0).Info.Direct != 0 || f.slackRoom(1).Info.Direct != 2 {
+		t.Errorf("with one: %+v", res)
+	}
+}
+
+func TestSlackHasOneConversationOfTheSamePeople(t *testing.T) {
+	f := newFirm(t)
+	f.allowConversations()
+	withBot := directMessage("bob", "cy")
+	withBot.Name += ", helper"
+	for _, want := range []int{3, 0} {
+		res := f.overwrite("slack", slackRooms(directMessage("ann", "bob"), directMessage("ann", "bob"), withBot)...)
+		kinds := []uint64{f.slackRoom(0).Info.Direct, f.slackRoom(1).Info.Direct, f.slackRoom(2).Info.Direct}
+		if res.Added != want || !slices.Equal(kinds, []uint64{2, 0, 0}) {
+			t.Errorf("the rooms have begun with %v people: %+v", kinds, res)
+		}
+	}
+}
+
+func TestOverwriteShutsOutWhomSlackHasShutOut(t *testing.T) {
+	f := newFirm(t)
+	info := event.RoomInfo{Name: "general", Category: f.allowConversations(), Privacy: event.PrivacyOpen}
+	general := f.Must(t, boss, &chat.CreateRoom{Info: info}).Result.Room
+	public := &transfer.Room{Name: "general", Privacy: event.PrivacyOpen}
+	f.overwrite("slack", slackRooms(public, directMessage("ann", "bob", "cy"))...)
+	conversation := f.slackRoom(1).Info
+	if room, _ := f.State().Room(general); room.LastImported == 0 || conversation.Direct != 3 {
+		t.Fatalf("general is %+v, the conversation %+v", room, conversation)
+	}
+
+	private := &transfer.Room{Name: "general", Privacy: event.PrivacySecret, Members: []event.Principal{address("ann")}}
+	res := f.overwrite("slack", slackRooms(private, directMessage("ann", "bob"))...)
+	for _, room := range []string{"general", conversation.Name} {
+		if !f.reads("ann", room) || f.reads("cy", room) || res.Added != 0 {
+			t.Errorf("%s: %+v", room, res)
+		}
+	}
+}
+
+func TestGeneralIsNotFilledIfAGuestWouldReadIt(t *testing.T) {
+	f := newFirm(t)
+	f.hire("cy", "", "")
+	info := event.RoomInfo{Name: "general", Category: f.allowConversations(), Privacy: event.PrivacyOpen}
+	f.do(&chat.CreateRoom{Info: info})
+	rows := slackRooms(&transfer.Room{Name: "general", Privacy: event.PrivacyOpen})
+	category := rows[3].(*transfer.Category)
+	category.Allowed = category.Allowed[:2]
+	if res := f.overwrite("slack", rows...); f.reads("cy", "general") || !tells(res, "does not fill", "cy@") {
+		t.Errorf("%+v", res)
+	}
+}
