@@ -62,8 +62,9 @@ function navigation(label, pages) {
     el("a", { class: "entry", href: href([p.path]) }, icon(p.icon ?? icons[p.path] ?? "file"), p.title);
   const sections = [...new Set(pages.map((p) => p.section))];
   const lines = sections.flatMap((section) => {
+    /** @type {Element[]} */
     const entries = pages.filter((p) => p.section === section).map(entry);
-    return section ? el("details", { open: true }, el("summary", {}, el("h2", {}, section)), ...entries) : entries;
+    return section ? [el("details", { open: true }, el("summary", {}, el("h2", {}, section)), ...entries)] : entries;
   });
   return pages.length > 0 && el("nav", { "aria-label": label }, ...lines);
 }
