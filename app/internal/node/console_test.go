@@ -112,7 +112,7 @@ func (x *trio) console(t *testing.T) {
 				t.Fatalf("%d paths, %v", len(description.Paths), err)
 			}
 			for i, path := range slices.Sorted(maps.Keys(description.Paths)) {
-				if (i+turn)%len(all) >= rolesPerPath {
+				if (i+turn)%len(all) >= rolesPerPath || strings.HasPrefix(path, browser.BotPrefix+"/") {
 					continue
 				}
 				for method, op := range description.Paths[path] {

@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
-	"strings"
 
 	"parley/internal/export/exportformat"
 	"parley/log/event"
@@ -38,7 +36,7 @@ func noSuchRoom(id event.RoomID) error {
 		"there is no room %.60s; mend the line of that room, or export or convert the source again", id)
 }
 
-// inRoom adds the name of a room to an error that does not have it.
+// inRoom adds the name of a room to an error. A refusal that is about the room has it already.
 func (p *pass) inRoom(id event.RoomID, err error) error {
 	if err == nil {
 		return nil
@@ -49,7 +47,7 @@ func (p *pass) inRoom(id event.RoomID, err error) error {
 	}
 	refusal, isRefusal := errors.AsType[*chat.Refusal](err)
 	switch {
-	case strings.Contains(err.Error(), strconv.Quote(name)):
+	case isRefusal && refusal.Room == id:
 		return err
 	case isRefusal:
 		named := *refusal

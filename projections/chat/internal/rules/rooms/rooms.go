@@ -60,6 +60,9 @@ func (d Decider) checkRoom(id event.RoomID, info *event.RoomInfo, addIn string) 
 	if err := rules.CheckText("the topic of the room", info.Topic, rules.MaxTopicCharacters); err != nil {
 		return refusal.AsRefusal(err).InField("topic")
 	}
+	if err := rules.CheckLine("the imported id of the room", string(info.ImportedID), rules.MaxNameBytes); err != nil {
+		return err
+	}
 	if info.AddIn != "" && info.AddIn != addIn { // the present add-in may be one from before add-ins were registered
 		if _, ok := d.State.Reg.AddIn(event.AddInID(info.AddIn)); !ok {
 			return refusal.InRoom(id, refusal.CodeNotFound, "cannot save room %q: there is no add-in %q", info.Name, info.AddIn)
