@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"parley/internal/export/importids"
+	"parley/internal/front/access/apart"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -13,13 +14,13 @@ import (
 const mostRecreations = 3
 
 // resolveImportedLink points a link to a Slack message at the room that has imported it. The text keeps the link, as
-// it is in the archives. Whether a reader may enter that room is decided when they follow the link.
+// it is in the archives. As for links to rooms, nobody learns of a room across an information barrier.
 func resolveImportedLink(st *chat.State, in event.RoomID, link *spans.Span) {
 	fileID, at, isSlack := importids.SlackMessage(link.URL)
 	if !isSlack {
 		return
 	}
-	if room := importedRoom(st, in, fileID); room != "" {
+	if room := importedRoom(st, in, fileID); room != "" && apart.Linkable(st, in, room) {
 		link.Address, link.Name = string(room), at.Format(time.RFC3339Nano)
 	}
 }
