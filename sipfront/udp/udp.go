@@ -43,6 +43,7 @@ const (
 // Server is one UDP listener.
 type Server struct {
 	Config
+	socket  *socket
 	workers sync.WaitGroup
 
 	// mu may be locked while a flow is locked, so it must not be locked during a call of a flow's method.
@@ -66,6 +67,7 @@ type Config struct {
 type peer struct {
 	server  *Server
 	key     netip.AddrPort
+	local   net.Addr // the address that the peer has called last
 	remote  net.Addr
 	in      []item // received messages, which are handled one after the other
 	working bool
@@ -102,7 +104,9 @@ type outgoing struct {
 }
 
 // New returns a server.
-func New(c Config) *Server { return &Server{Config: c, peers: map[netip.AddrPort]*peer{}} }
+func New(c Config) *Server {
+	return &Server{Config: c, socket: newSocket(c.Conn), peers: map[netip.AddrPort]*peer{}}
+}
 
 // Serve runs until the socket is closed and the last message was handled.
 func (s *Server) Serve() error {
@@ -111,7 +115,7 @@ func (s *Server) Serve() error {
 	var m flow.Message
 	b := make([]byte, 64<<10)
 	for {
-		n, from, err := s.Conn.ReadFrom(b)
+		n, local, from, err := s.socket.read(b)
 		switch {
 		case errors.Is(err, net.ErrClosed):
 			return nil
@@ -123,7 +127,7 @@ func (s *Server) Serve() error {
 		if ok && len(bytes.Trim(b[:n], "\r\n\x00")) > 0 { // otherwise it is a keep-alive
 			raw := bytes.Clone(b[:n])
 			m.ScanDatagram(raw)
-			s.take(a, &m, raw)
+			s.take(local, a, &m, raw)
 		}
 	}
 }
@@ -151,7 +155,7 @@ func (s *Server) stop() {
 }
 
 // take handles a received message. It keeps raw, of which m is a view.
-func (s *Server) take(remote *net.UDPAddr, m *flow.Message, raw []byte) {
+func (s *Server) take(local net.Addr, remote *net.UDPAddr, m *flow.Message, raw []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	at := remote.AddrPort()
@@ -159,6 +163,7 @@ func (s *Server) take(remote *net.UDPAddr, m *flow.Message, raw []byte) {
 	if p == nil {
 		p = &peer{server: s, key: at, remote: remote}
 	}
+	p.local = local
 	it := item{raw: raw}
 	switch {
 	case !m.Request():
@@ -181,7 +186,7 @@ func (s *Server) take(remote *net.UDPAddr, m *flow.Message, raw []byte) {
 		x := &exchange{key: requestKey(m), came: time.Now()}
 		for _, old := range p.past {
 			if old.key == x.key { // the peer gets the same answer again; if there is none, the request is still being handled
-				s.write(p.remote, old.answer)
+				p.write(old.answer)
 				return
 			}
 		}
@@ -218,8 +223,9 @@ func (p *peer) work() {
 		it := p.in[0]
 		p.in[0] = item{}
 		p.in = p.in[1:]
+		local := p.local
 		s.mu.Unlock()
-		taken := s.Flows.Receive(s.Conn.LocalAddr(), p.remote, s.App, it.raw, s.send)
+		taken := s.Flows.Receive(local, p.remote, s.App, it.raw, s.send)
 		s.mu.Lock()
 		if !taken && it.exchange != nil { // there will be no answer, so a repetition must be handled
 			p.past = slices.DeleteFunc(p.past, func(x *exchange) bool { return x == it.exchange })
@@ -304,15 +310,15 @@ func (s *Server) sendOne(c *flow.Conn, m *flow.Message, raw []byte) {
 	defer s.mu.Unlock()
 	at := a.AddrPort()
 	p := s.peers[at]
+	if p == nil {
+		p = &peer{server: s, key: at, local: c.Local(), remote: a}
+	}
 	switch {
 	case s.stopped:
 	case m.Is(benotify):
-		s.write(a, raw)
+		p.write(raw)
 	case m.Request():
-		if p == nil {
-			p = &peer{server: s, key: at, remote: a}
-			s.peers[at] = p
-		}
+		s.peers[at] = p
 		if len(p.out) > 0 && p.out[0].conn != c { // these belong to a flow that has ended
 			p.dropOut()
 		}
@@ -324,10 +330,8 @@ func (s *Server) sendOne(c *flow.Conn, m *flow.Message, raw []byte) {
 			p.sendNext()
 		}
 	default:
-		s.write(a, raw)
-		if p != nil {
-			p.answered(requestKey(m), m.Status, raw)
-		}
+		p.write(raw)
+		p.answered(requestKey(m), m.Status, raw)
 	}
 }
 
@@ -350,7 +354,7 @@ func (p *peer) answered(key string, status int, raw []byte) {
 			if x.ended || p.server.stopped || time.Since(x.came) >= timerJ {
 				return
 			}
-			p.server.write(p.remote, raw)
+			p.write(raw)
 			pause = min(2*pause, timerT2)
 			x.again.Reset(pause)
 		})
@@ -366,7 +370,7 @@ func (p *peer) sendNext() {
 	}
 	o := p.out[0]
 	o.sent, o.pause = time.Now(), timerT1
-	p.server.write(p.remote, o.raw)
+	p.write(o.raw)
 	o.again = time.AfterFunc(o.pause, func() { p.sendAgain(o) })
 }
 
@@ -387,7 +391,7 @@ func (p *peer) sendAgain(o *outgoing) {
 		p.dropOut()
 		p.leave()
 	default:
-		s.write(p.remote, o.raw)
+		p.write(o.raw)
 		o.pause = min(2*o.pause, timerT2)
 		o.again.Reset(o.pause)
 	}
@@ -405,12 +409,12 @@ func (p *peer) dropOut() {
 	p.out = nil
 }
 
-func (s *Server) write(to net.Addr, raw []byte) {
+func (p *peer) write(raw []byte) {
 	if len(raw) == 0 {
 		return
 	}
-	if _, err := s.Conn.WriteTo(raw, to); err != nil && !errors.Is(err, net.ErrClosed) {
-		s.Refused("udp_write")
+	if err := p.server.socket.write(p.local, p.remote, raw); err != nil && !errors.Is(err, net.ErrClosed) {
+		p.server.Refused("udp_write")
 	}
 }
 
