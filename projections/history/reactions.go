@@ -15,8 +15,8 @@ import (
 	"parley/projections/chat"
 )
 
-// Reactions belong to the first version of a message. Each has a row, and one more row counts them, so that a page of history costs
-// the same however many there are. Both kinds are changed only by Update.
+// Reactions belong to the first version of a message. Each address has a row with its reactions, and one more row
+// counts them, so that a page of history costs the same however many there are. Both are changed only by Update.
 
 // Reactions counts the reactions to a message.
 type Reactions struct {
@@ -54,14 +54,38 @@ type Reactor struct {
 	Ordinal uint64 // see event.Reacted
 }
 
-// reactorKey is that of the message, then the address, NUL and the emoji. An ordinal other than 0 follows after
-// another NUL. The value is the time.
-func reactorKey(room event.RoomID, id uint64, by event.Principal, emoji string, ordinal uint64) []byte {
-	k := append(append(append(key(reacted+room, id), by...), 0), bare(emoji)...)
-	if ordinal != 0 {
-		k = binary.AppendUvarint(append(k, 0), ordinal)
+// reactorKey is that of the message, then the address and NUL. The row has the reactions of that address. No key has an
+// emoji, because Pebble's manifest keeps some keys after their rows were erased.
+func reactorKey(room event.RoomID, id uint64, by event.Principal) []byte {
+	return append(append(key(reacted+room, id), by...), 0)
+}
+
+// reactorRow has the reactions of one address to one message, by emoji and ordinal. It does not store Reactor.By.
+type reactorRow []Reactor
+
+// Code reads or writes a row.
+func (row *reactorRow) Code(c *wire.Coder) {
+	wire.Subs(c, 1, (*[]Reactor)(row), func(r *Reactor, c *wire.Coder) {
+		wire.Str(c, 1, &r.Emoji)
+		wire.Int(c, 2, &r.At)
+		wire.Uint(c, 3, &r.Ordinal)
+	})
+}
+
+// set adds a reaction or takes it away, and reports whether that changes the count of its emoji.
+func (row *reactorRow) set(reaction Reactor, undo bool) (counts bool) {
+	i, had := slices.BinarySearchFunc(*row, reaction, func(a, b Reactor) int {
+		return cmp.Or(cmp.Compare(a.Emoji, b.Emoji), cmp.Compare(a.Ordinal, b.Ordinal))
+	})
+	switch {
+	case had && undo:
+		*row = slices.Delete(*row, i, i+1)
+	case had:
+		(*row)[i] = reaction
+	case !undo:
+		*row = slices.Insert(*row, i, reaction)
 	}
-	return k
+	return had == undo
 }
 
 var errUpdater = errors.New("internal error: a reaction needs a projections.Updater")
@@ -94,17 +118,15 @@ func takeBack(w projections.Writer, e *event.Envelope, ref event.ReactionRef) er
 	if !ok {
 		return errUpdater
 	}
-	var found []Reactor
-	first := reactorKey(e.Room, ref.MessageID, ref.By, "", 0)
-	err := rows.Scan(first, append(slices.Clip(first), 0xff), func(k, v []byte) bool {
-		if len(v) == 8 && event.Time(binary.BigEndian.Uint64(v)) == ref.At {
-			emoji, suffix, _ := strings.Cut(string(k[len(first):]), "\x00")
-			ordinal, _ := binary.Uvarint([]byte(suffix))
-			found = append(found, Reactor{Emoji: emoji, Ordinal: ordinal})
-		}
-		return true
+	var row reactorRow
+	var damage error
+	first := reactorKey(e.Room, ref.MessageID, ref.By)
+	err := rows.Scan(first, append(slices.Clip(first), 0), func(_, v []byte) bool {
+		damage = wire.Unmarshal(v, &row)
+		return false
 	})
-	for _, r := range found {
+	err = errors.Join(err, damage)
+	for _, r := range slices.DeleteFunc(row, func(r Reactor) bool { return r.At != ref.At }) {
 		reaction := event.Reaction{Emoji: r.Emoji, By: []event.Principal{ref.By}}
 		err = errors.Join(err, count(w, e, ref.MessageID, 0, true, r.Ordinal, reaction))
 	}
@@ -120,10 +142,6 @@ func count(w projections.Writer, e *event.Envelope, id uint64, at event.Time, un
 	if !ok {
 		return errUpdater
 	}
-	var value []byte
-	if !undo {
-		value = binary.BigEndian.AppendUint64(nil, uint64(at))
-	}
 	return rows.Update(key(counted+e.Room, id), func(old []byte) ([]byte, error) {
 		var sum Reactions
 		if err := wire.Unmarshal(old, &sum); err != nil {
@@ -131,11 +149,18 @@ func count(w projections.Writer, e *event.Envelope, id uint64, at event.Time, un
 		}
 		for _, r := range list {
 			for _, by := range r.By {
-				err := rows.Update(reactorKey(e.Room, id, by, r.Emoji, ordinal), func(had []byte) ([]byte, error) {
-					if (had != nil) == undo {
+				err := rows.Update(reactorKey(e.Room, id, by), func(stored []byte) ([]byte, error) {
+					var row reactorRow
+					if err := wire.Unmarshal(stored, &row); err != nil {
+						return nil, err
+					}
+					if row.set(Reactor{Emoji: bare(r.Emoji), At: at, Ordinal: ordinal}, undo) {
 						sum.change(r.Emoji, undo)
 					}
-					return value, nil
+					if len(row) == 0 {
+						return nil, nil
+					}
+					return wire.Marshal(&row), nil
 				})
 				if err != nil {
 					return nil, err
@@ -279,17 +304,19 @@ func (t Timeline) Reactors(room event.RoomID, id uint64, by event.Principal, mos
 	first, end := key(reacted+room, id), key(reacted+room, id+1)
 	skip := len(first)
 	if by != "" {
-		first = reactorKey(room, id, by, "", 0)
-		end = append(slices.Clip(first), 0xff) // UTF-8 has no such byte
+		first = reactorKey(room, id, by)
+		end = append(slices.Clip(first), 0)
 	}
 	err = t.scanReactions(first, end, func(k, v []byte) (bool, error) {
-		by, emoji, ok := strings.Cut(string(k[skip:]), "\x00")
-		if !ok || len(v) != 8 {
+		address, ok := strings.CutSuffix(string(k[skip:]), "\x00")
+		var row reactorRow
+		if !ok || wire.Unmarshal(v, &row) != nil {
 			return false, fmt.Errorf("a reaction to message %d of room %s has a wrong form: %w", id, room, event.ErrCorrupt)
 		}
-		emoji, suffix, _ := strings.Cut(emoji, "\x00")
-		ordinal, _ := binary.Uvarint([]byte(suffix))
-		out = append(out, Reactor{emoji, event.Principal(by), event.Time(binary.BigEndian.Uint64(v)), ordinal})
+		for _, r := range row[:min(len(row), most-len(out))] {
+			r.By = event.Principal(address)
+			out = append(out, r)
+		}
 		return len(out) < most, nil
 	})
 	return out, err

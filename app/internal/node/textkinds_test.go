@@ -316,16 +316,8 @@ func (p *textPool) checkErasure(stays []string) {
 			gone = append(gone, kind.Name)
 		}
 	}
-	// The key of a reaction has its emoji, and Pebble's manifest has the first and last key of deleted tables.
-	const manifest = "views/MANIFEST"
-	if !strings.Contains(strings.Join(stays, " "), manifest) {
-		p.t.Errorf("the answer does not name %s", manifest)
-	}
 	for _, disk := range p.disks() {
 		for name, files := range disk.where() {
-			if name == textkinds.Reactions.Name {
-				files = slices.DeleteFunc(files, func(file string) bool { return strings.HasPrefix(file, manifest) })
-			}
 			if len(files) > 0 && slices.Contains(gone, name) {
 				p.t.Errorf("node %s still has %s in %v", disk.n.id, name, files)
 			}

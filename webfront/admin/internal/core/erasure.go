@@ -62,8 +62,6 @@ func alwaysListed() []adminapi.KeptTexts {
 			Why: "reports, if there are any, are records of the organisation"},
 		{Kind: "who did what and when, with network addresses", Cause: "identity",
 			Why: "the audit log keeps its events, so that proofs stay valid"},
-		{Kind: "stray copies of a few reactions", Cause: "uncounted",
-			Why: "a node's files views/MANIFEST-* can keep them"},
 		{Kind: "messages of other people", Cause: "others",
 			Why: "they can quote the person, or link to the person's files"},
 		{Kind: "archives, backups, exports and devices", Cause: "outside", Why: "these copies are outside the pool"},
