@@ -255,6 +255,11 @@ func TestUserEraseTakesSettingsThatWereCopiedBeforeTheApproval(t *testing.T) {
 	request := p.asks("POST", "/users/alice/erase?reason=GDPR", "{}")
 	p.expectInAnswer(request.Effect.Summary, "notification words: 1")
 	copies = append(copies, prefer("theme", event.Preferences{Theme: "light"}), addSection("credit"))
+	want[any](p.fixture, 200, "PATCH", "/users/alice", `{"address":"alicia"}`)
+	alice = userOrigin("alicia")
+	copies = append(copies, prefer("theme", event.Preferences{Theme: "dark"}), addSection("equities"))
+	want[any](p.fixture, 200, "PATCH", "/users/alicia", `{"address":"alice"}`) // or the request would lapse
+	alice = userOrigin("alice")
 	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
 	sidebar, _ := p.pool.State().Sidebar(alice.By)
 	if words := p.pool.State().Preferences(alice.By).Words; len(words)+len(sidebar.Sections) > 0 {
