@@ -1,6 +1,7 @@
 package admin_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -143,5 +144,39 @@ func TestActivityNamesANewMailAddress(t *testing.T) {
 	if len(deeds) != 2 || !strings.HasSuffix(deeds[0].What, "; its name is now “Al”") ||
 		!strings.HasSuffix(deeds[1].What, "; its mail address changed from a@one.test to a@two.test") {
 		t.Errorf("%+v", deeds)
+	}
+}
+
+func TestActivityHasTheSettingsBeforeAChange(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	f.place("Hall", true)
+	newest := func(topic string) (before map[string]any) {
+		t.Helper()
+		f.pool.Indexed(t)
+		deeds := want[[]desk.Deed](f, 200, "GET", "/activity?result_size=1&about="+topic, "")
+		if line := deeds[0].Before; line != nil {
+			if err := json.Unmarshal(line, &before); err != nil {
+				t.Fatal(err)
+			}
+		}
+		return before
+	}
+	want[any](f, 200, "PATCH", "/rooms/Hall", `{"topic":"one"}`)
+	want[any](f, 200, "PATCH", "/rooms/Hall", `{"topic":"two"}`)
+	f.same("the room's topic", fmt.Sprint(newest("rooms")["topic"]), "one")
+
+	setHold := func(name, reason string) {
+		hold := &chat.SetHold{Hold: name, Info: event.HoldInfo{Reason: reason}}
+		f.pool.Must(t, chat.Origin{By: "admin:boss"}.AsPool(), hold)
+	}
+	setHold("matter", "first")
+	setHold("other", "unrelated")
+	setHold("matter", "second")
+	f.same("the hold's reason", fmt.Sprint(newest("holds")["reason"]), "first")
+	want[any](f, 200, "DELETE", "/holds/matter?reason=settled", "")
+	setHold("matter", "third")
+	if before := newest("holds"); before != nil {
+		t.Errorf("a hold that was set anew has earlier settings: %v", before)
 	}
 }

@@ -1539,6 +1539,9 @@ components:
       properties:
         at:
           type: string
+        before:
+          description: 'of a change of settings: the event with the earlier settings'
+          type: object
         by:
           description: the address that means this person now, admin:NAME or node:NAME
           type: string

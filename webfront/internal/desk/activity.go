@@ -25,6 +25,7 @@ type Deed struct {
 	Why      string       `json:"why" doc:"the reason or purpose that was given"`
 	Via      string       `json:"via,omitempty" doc:"of a privileged read: its credential and network address"`
 	Event    dump.RawLine `json:"event" doc:"as in GET /log/events, but without the text of a message"`
+	Before   dump.RawLine `json:"before,omitempty" doc:"of a change of settings: the event with the earlier settings"`
 }
 
 // DeedPage is a page of deeds, newest first.
@@ -35,7 +36,7 @@ type DeedPage struct {
 	scope   event.Disclosure
 	anyRoom bool // it has the words of a search of all rooms
 
-	accountChanges []accountChange // newest first
+	changes map[event.Kind][]settingsChange // newest first
 }
 
 // Disclosure says what the page contains. It has no messages.
@@ -48,12 +49,16 @@ func (p *DeedPage) Disclosure() event.Disclosure {
 }
 
 func (p *DeedPage) add(deed Deed, e *event.Envelope) {
-	rooms, quotes := roomsOf(e), quotesSearch(e)
-	if v, ok := e.Event.(*event.UserChanged); ok {
-		change := accountChange{len(p.Deeds), e.Offset, v.User, v.Info.Email, v.Info.DisplayName}
-		p.accountChanges = append(p.accountChanges, change)
+	if kind := e.Kind(); changesSettings(kind) {
+		p.changes[kind] = append(p.changes[kind], settingsChange{len(p.Deeds), e})
 	}
 	p.Deeds = append(p.Deeds, deed)
+	p.disclose(e)
+}
+
+// disclose notes that the page shows an event.
+func (p *DeedPage) disclose(e *event.Envelope) {
+	rooms, quotes := roomsOf(e), quotesSearch(e)
 	p.scope.Rooms = append(p.scope.Rooms, rooms...)
 	p.scope.Details = p.scope.Details || len(rooms) > 0
 	p.scope.SearchWords = p.scope.SearchWords || quotes
@@ -103,7 +108,7 @@ func (d *Desk) Activity(ctx context.Context, q Inquiry, n int) (*DeedPage, error
 	if err != nil {
 		return nil, err
 	}
-	return page, d.tellAccountChanges(ctx, page)
+	return page, d.addEarlierSettings(ctx, page)
 }
 
 func (d *Desk) deeds(ctx context.Context, q Inquiry, n int) (*DeedPage, error) {
@@ -118,7 +123,8 @@ func (d *Desk) deeds(ctx context.Context, q Inquiry, n int) (*DeedPage, error) {
 	if err != nil {
 		return nil, err
 	}
-	page, tell := &DeedPage{Deeds: []Deed{}}, teller{Desk: d, placements: map[event.RoomID][]placement{}}
+	page := &DeedPage{Deeds: []Deed{}, changes: map[event.Kind][]settingsChange{}}
+	tell := teller{Desk: d, placements: map[event.RoomID][]placement{}}
 	var newer event.Envelope // the first event of the last deed
 	for events, read := d.Index.Find(first, last, f.questions()...), 0; events.Len() > 0; {
 		var run []event.Envelope

@@ -1,6 +1,7 @@
 // What administrators did, and what a person read, in plain words.
 
 import { el } from "../client/base/dom.js";
+import { changedSettings } from "./changedsettings.js";
 import { dayFields, endOf, startOf } from "./days.js";
 import { answered, csvButton, further, leftOut, look, stamp, valuesOf } from "./deskparts.js";
 import { form } from "./form.js";
@@ -60,16 +61,25 @@ function show({ main, query, signal }) {
   filters.requestSubmit();
 }
 
-/** @param {any} d shows the event of a deed */
+/** @param {string} name of a field of an event */
+const fieldLabel = (name) => name.replaceAll("_", " ");
+
+/** @param {unknown} value of a field of an event; undefined: the event lacks the field */
+const fieldValue = (value) => el("bdi", {}, typeof value === "string" ? value : (JSON.stringify(value) ?? ""));
+
+/** @type {import("./parts.js").Column[]} */
+const changeColumns = [
+  { title: "Setting", cell: (change) => fieldLabel(change.name) },
+  { title: "Before", cell: (change) => fieldValue(change.before) },
+  { title: "After", cell: (change) => fieldValue(change.after) },
+];
+
+/** @param {any} d shows the event of a deed, and the settings that it has changed */
 const details = (d) =>
   inform(
     "Event " + number(d.offset),
-    facts(
-      Object.entries(d.event).map(([name, value]) => [
-        name.replaceAll("_", " "),
-        el("bdi", {}, typeof value === "string" ? value : JSON.stringify(value)),
-      ]),
-    ),
+    d.before && table("Changed settings", changeColumns, changedSettings(d.before, d.event), "No setting has changed."),
+    facts(Object.entries(d.event).map(([name, value]) => [fieldLabel(name), fieldValue(value)])),
   );
 
 /** @type {import("./parts.js").Column[]} */

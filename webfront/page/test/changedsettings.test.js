@@ -1,0 +1,19 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { changedSettings } from "../console/changedsettings.js";
+
+test("only settings that differ are listed, also those that one of the events lacks", () => {
+  const before = { offset: 1, kind: "room_created", name: "Desk", topic: "", read_only: true, access: ["ann"] };
+  const after = { offset: 2, kind: "room_changed", name: "Floor", direct: 0, file_quota: 9, access: [] };
+  assert.deepEqual(changedSettings(before, after), [
+    { name: "name", before: "Desk", after: "Floor" },
+    { name: "file_quota", before: undefined, after: 9 },
+    { name: "read_only", before: true, after: undefined },
+  ]);
+});
+
+test("the period of a hold is a setting, and the first event of a feed is none", () => {
+  const names = (kind) => changedSettings({ kind, from: 1 }, { kind, from: 2 }).map((change) => change.name);
+  assert.deepEqual([names("hold_set"), names("feed_set")], [["from"], []]);
+});
