@@ -95,4 +95,10 @@ func TestArchived(t *testing.T) {
 			t.Errorf("with %+v, the Lobby is archived: %t, and all rooms: %t", c.feed, r.Archived, me.Archived)
 		}
 	}
+	for _, feed := range []string{"feedc", "feedd"} {
+		h.Must(t, root, &chat.RemoveFeed{Feed: feed})
+	}
+	if view.RoomOf(h.State(), &lobby, aliceURI).Archived || view.MeOf(h.State(), aliceURI).Archived {
+		t.Error("removed feeds still count")
+	}
 }

@@ -12,7 +12,7 @@ import (
 // deliver everything.
 func (f *Feed) Archives(room event.RoomID, category event.CategoryID) bool {
 	i := &f.Info
-	if !f.IsArchive() || len(i.Kinds) > 0 && !slices.Contains(i.Kinds, event.KindPosted.String()) {
+	if f.Removed || !f.IsArchive() || len(i.Kinds) > 0 && !slices.Contains(i.Kinds, event.KindPosted.String()) {
 		return false
 	}
 	return len(i.Rooms)+len(i.Categories) == 0 || slices.Contains(i.Categories, category) || slices.Contains(i.Rooms, room)

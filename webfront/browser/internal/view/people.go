@@ -121,7 +121,7 @@ func MeOf(st *chat.State, p event.Principal) Me {
 	return Me{
 		Person: profile.Person, Domain: st.Domain(), Direct: st.MayOpenDirect(p), Preferences: preferencesOf(st, p),
 		MessageBytes: l.MessageSizeLimit, FileBytes: l.MaxFileSizeKB << 10, StoryBytes: l.StorySizeLimit,
-		Password: own, Directory: kept, Archived: archived(st, nil),
+		Password: own, Directory: kept, Archived: archived(st, &chat.Room{}),
 		Format06: st.Uses(event.Format06),
 		Format05: st.Uses(event.Format05), Title: profile.Title, Status: profile.Status, FixedTitle: u.Info.Title != "",
 		Email: u.Info.Email, HasRole: has != 0, MayInvite: has.May(roles.UserChange),

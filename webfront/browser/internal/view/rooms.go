@@ -137,12 +137,10 @@ func SortByName(rooms []Room) {
 	})
 }
 
-// archived reports whether a feed takes the messages of a room. Without a room, it reports that for all rooms.
+// archived reports whether a feed takes the messages of a room. For the zero Room, it reports that for all rooms.
 func archived(st *chat.State, r *chat.Room) bool {
 	for f := range st.Feeds() {
-		i := &f.Info
-		covers := len(i.Rooms)+len(i.Categories) == 0 || r != nil && (slices.Contains(i.Rooms, r.ID) || slices.Contains(i.Categories, r.Info.Category))
-		if covers && f.IsArchive() && (len(i.Kinds) == 0 || slices.Contains(i.Kinds, event.KindPosted.String())) {
+		if f.Archives(r.ID, r.Info.Category) {
 			return true
 		}
 	}

@@ -547,9 +547,10 @@ export class Conversation {
   /** @param {import("../writing/composer.js").Original} m is deleted if the user confirms it */
   async #withdraw(m) {
     const room = this.state.current;
-    const detail = this.state.room?.archived
-      ? say("Others will no longer see it here. The archive of your organisation keeps it.")
-      : say("Others will no longer see it here. Administrators can still read it.");
+    const keeper = this.state.room?.archived
+      ? el("span", { class: "archived" }, say("The archive of your organisation keeps it."))
+      : say("Administrators can still read it.");
+    const detail = el("span", {}, say("Others will no longer see it here."), " ", keeper);
     const agreed =
       (await sure(say("Delete this message?"), say("Delete"), { detail, danger: true })) && room === this.state.current;
     if (agreed) {
