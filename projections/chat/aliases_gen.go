@@ -1557,6 +1557,11 @@ func (s *State) Feeds() iter.Seq[Feed] {
 	return s.state.Feeds()
 }
 
+// FilledRoom returns the room that an import has filled with the messages of a room in a converted file, or "".
+func (s *State) FilledRoom(importedID event.RoomID) event.RoomID {
+	return s.state.FilledRoom(importedID)
+}
+
 // FileBytes returns how much the files of all rooms have together.
 func (s *State) FileBytes() uint64 {
 	return s.state.FileBytes()

@@ -554,6 +554,28 @@ func TestBrokenOff(t *testing.T) {
 	}
 }
 
+func TestImportThatStopsNamesTheRoom(t *testing.T) {
+	from := admintest.New(t, "")
+	town(t, from, 10)
+	lines := export(t, from, transfer.Selection{})
+	for _, failure := range []error{chat.Refuse(chat.CodeUnavailable, "no leader"), errors.New("the disk is full")} {
+		to := later(t)
+		failing := target(to)
+		submit := failing.Submit
+		room, _ := from.State().RoomByName("Lobby")
+		failing.Submit = func(ctx context.Context, step string, c chat.Command) (chat.Outcome, error) {
+			if messages, ok := c.(*chat.ImportMessages); ok && messages.Room == room.ID {
+				return chat.Outcome{}, failure
+			}
+			return submit(ctx, step, c)
+		}
+		_, err := transfer.Import(t.Context(), file(lines), failing, false, func(string, int) {})
+		if !strings.Contains(fmt.Sprint(err), `room "Lobby": `) {
+			t.Errorf("%v becomes %v", failure, err)
+		}
+	}
+}
+
 // An interrupted import is finished by repeating it, also if the pool remembers its commands, and no command is wrongly
 // taken for a duplicate.
 func TestRepeatedAfterBreak(t *testing.T) {

@@ -73,7 +73,7 @@ func TestSlackFillsAConversationThatHasBegun(t *testing.T) {
 func TestSlackRoomsStayRooms(t *testing.T) {
 	f := newFirm(t)
 	res := f.overwrite("slack", slackRooms(directMessage("ann", "bob"))...)
-	if !f.reads("bob", "Direct: ann, bob") || !tells(res, "instead of a direct conversation", "Direct: ann, bob") {
+	if !f.reads("bob", "Direct: ann, bob") || !tells(res, "instead of a direct conversation", "Direct: ann, bob (") {
 		t.Errorf("without a category for conversations: %+v", res)
 	}
 	f.allowConversations()
@@ -125,7 +125,47 @@ func TestGeneralIsNotFilledIfAGuestWouldReadIt(t *testing.T) {
 	rows := slackRooms(&transfer.Room{Name: "general", Privacy: event.PrivacyOpen})
 	category := rows[3].(*transfer.Category)
 	category.Allowed = category.Allowed[:2]
-	if res := f.overwrite("slack", rows...); f.reads("cy", "general") || !tells(res, "does not fill", "cy@") {
+	if res := f.overwrite("slack", rows...); f.reads("cy", "general") || !tells(res, "only one of the two rooms", "cy@") {
 		t.Errorf("%+v", res)
+	}
+}
+
+func TestSlackMakesNoConversationAcrossABarrier(t *testing.T) {
+	f := newFirm(t)
+	f.hire("ann", "", "")
+	f.hire("bob", "", "")
+	f.allowConversations()
+	f.do(&chat.SetWall{Info: event.WallInfo{Name: "deals", A: address("ann"), B: address("bob")}})
+	res := f.overwrite("slack", slackRooms(directMessage("ann", "bob"), directMessage("ann", "cy"))...)
+	across, beside := f.slackRoom(0), f.slackRoom(1)
+	if across.Info.Direct != 0 || f.State().Rights(across.ID, address("bob")).ReadHistory || beside.Info.Direct != 2 {
+		t.Errorf("across the barrier: %+v; beside it: %+v", across, beside)
+	}
+	if !tells(res, "information barrier forbids", "Direct: ann, bob") {
+		t.Errorf("the import does not name the barrier: %+v", res)
+	}
+}
+
+func TestSlackHistoryStaysWithTheSafeguardsOfItsCategory(t *testing.T) {
+	slack := []event.CategoryID{event.CategoryID(groupID(1))}
+	for safeguard, command := range map[string]chat.Command{
+		"a legal hold": &chat.SetHold{Hold: "matter", Info: event.HoldInfo{Categories: slack}},
+		`the archive feed "old"`: &chat.SetFeed{Feed: "old", From: 1,
+			Info: event.FeedInfo{Adapter: "jsonl", Categories: slack}},
+		"a minimum retention of 9 days": &chat.ChangeCategory{ID: slack[0],
+			Info: event.CategoryInfo{Name: "Slack", ChatHistory: true, KeepDays: 9}},
+	} {
+		f := newFirm(t)
+		info := event.RoomInfo{Name: "general", Category: f.allowConversations(), Privacy: event.PrivacyOpen}
+		f.do(&chat.CreateRoom{Info: info})
+		f.overwrite("slack", slackRooms()...)
+		f.do(command)
+		general := &transfer.Room{Name: "general", Privacy: event.PrivacyOpen}
+		res := f.overwrite("slack", slackRooms(general, directMessage("ann", "bob"))...)
+		for _, name := range []string{"general", "Direct: ann, bob"} {
+			if room, _ := f.State().RoomByName(name); room.Info.Category != slack[0] || !tells(res, safeguard, name) {
+				t.Errorf("with %s, %s is %+v: %q", safeguard, name, room.Info, noted(res.Notes))
+			}
+		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"testing/fstest"
 
 	"parley/internal/testutil/freeport"
+	"parley/internal/text/spans"
 	"parley/webfront/browser"
 )
 
@@ -118,13 +119,34 @@ func TestSlackHistoryIsNative(t *testing.T) {
 			t.Errorf("%s: %+v", first, room.Room)
 		}
 	}
-	shown := slices.DeleteFunc(rooms["Which?"].Messages, func(m browser.Message) bool { return m.InThread })
-	if len(shown) != 2 {
-		t.Fatalf("the room shows %+v", shown)
-	}
-	link := shown[1].Spans[len(shown[1].Spans)-1]
-	if link.Address != string(general.ID) || link.Name != "2024-03-01T09:00:00.0001Z" {
+	if link := m.linkToGeneral(); link.Address != string(general.ID) || link.Name != "2024-03-01T09:00:00.0001Z" {
 		t.Errorf("the link to general: %+v", link)
+	}
+}
+
+// linkToGeneral returns the link in the room desk, which shows only the first and the last message of its thread.
+func (m *slackMove) linkToGeneral() spans.Span {
+	m.t.Helper()
+	shown := slices.DeleteFunc(m.rooms("alice")["Which?"].Messages, func(m browser.Message) bool { return m.InThread })
+	if len(shown) != 2 {
+		m.t.Fatalf("the room shows %+v", shown)
+	}
+	return shown[1].Spans[len(shown[1].Spans)-1]
+}
+
+func TestSlackLinkNamesNoRoomAcrossABarrier(t *testing.T) {
+	t.Parallel()
+	m := newSlackMove(t)
+	m.export["channels.json"] = `[{"id":"C2","name":"desk","members":["U1"]}]`
+	m.export["groups.json"] = `[{"id":"C1","name":"general","members":["U3"]}]`
+	m.export["general/2024-03-01.json"] = `[{"user":"U3","ts":"1709283600.000100","text":"deal"}]`
+	m.move()
+	if link := m.linkToGeneral(); link.Address == "" {
+		t.Fatalf("without a barrier: %+v", link)
+	}
+	m.run("wall", "new", "deals", "--between", "alice", "--and", "carol", "--exempt", "desk", "--force")
+	if link := m.linkToGeneral(); link.Address != "" || link.URL == "" {
+		t.Errorf("with a barrier: %+v", link)
 	}
 }
 
@@ -151,6 +173,9 @@ func TestRepeatedSlackImportKeepsWhatWasDoneSince(t *testing.T) {
 	if general := after["in general"]; general.Name != "town hall" || len(general.Messages) != 2 {
 		t.Errorf("general is %q, with %d messages", general.Name, len(general.Messages))
 	}
+	if link := m.linkToGeneral(); link.Address != string(before["in general"].ID) {
+		t.Errorf("the link to the renamed general: %+v", link)
+	}
 	if _, reads := m.rooms("dave")["Which?"]; !reads {
 		t.Error("the later colleague has lost the public channel")
 	}
@@ -159,5 +184,13 @@ func TestRepeatedSlackImportKeepsWhatWasDoneSince(t *testing.T) {
 	m.move()
 	if _, isBack := m.rooms("alice")["later"]; isBack {
 		t.Error("the removed general is back")
+	}
+
+	for range 2 {
+		m.move("--recreate-removed")
+		general := m.rooms("alice")["later"]
+		if link := m.linkToGeneral(); len(general.Messages) != 1 || link.Address != string(general.ID) {
+			t.Errorf("general was imported again as %+v, and the link is %+v", general, link)
+		}
 	}
 }

@@ -129,7 +129,7 @@ func (s *State) roomCreated(e *event.Envelope, v *event.RoomCreated, save Saver)
 	info.Category = g.ID // rows share the string
 	s.RoomTable.Put(save, &Room{ID: e.Room, Info: info, access: accessList{Gate: GateOf(&info)}, CreatedBy: e.By, CreatedAt: e.At, UpdatedBy: e.By,
 		UpdatedAt: e.At, Revision: e.Offset})
-	s.RoomNames.Set(event.FoldName(v.Info.Name), e.Room)
+	s.indexRoom(e.Room, &info)
 	s.setRoles(save, e.Room, v.Access)
 	return nil
 }
@@ -150,9 +150,9 @@ func (s *State) roomChanged(e *event.Envelope, v *event.RoomChanged, save Saver)
 		s.HoldTable.Moved(save, e.Room, old.Info.Category, e.Offset)
 		s.foldPeriod(e, e.Room, &s.CategoryTable.Get(old.Info.Category).Info, g.Info.KeepDays, save)
 	}
-	unname(s.RoomNames, old.Info.Name, r.ID)
+	s.unindexRoom(r.ID, &old.Info)
 	s.RoomTable.Put(save, &r)
-	s.RoomNames.Set(event.FoldName(r.Info.Name), r.ID)
+	s.indexRoom(r.ID, &r.Info)
 	s.setRoles(save, e.Room, v.Access)
 	return nil
 }
@@ -170,7 +170,7 @@ func (s *State) roomRemoved(e *event.Envelope, save Saver) error {
 		none = append(none, event.Access{Principal: a.Principal})
 	}
 	s.setRoles(save, e.Room, none)
-	unname(s.RoomNames, r.Info.Name, r.ID)
+	s.unindexRoom(r.ID, &r.Info)
 	s.Box.DropRoom(e.Room, save)
 	s.dropExemptions(save, r)
 	s.dropCrossings(save, e.Room)
@@ -221,6 +221,26 @@ func (s *State) RoomByName(name string) (Room, bool) {
 		return Room{}, false
 	}
 	return s.Room(id)
+}
+
+// FilledRoom returns the room that an import has filled with the messages of a room in a converted file, or "".
+func (s *State) FilledRoom(importedID event.RoomID) event.RoomID {
+	id, _ := s.filledRooms.Get(importedID)
+	return id
+}
+
+func (s *State) indexRoom(id event.RoomID, info *event.RoomInfo) {
+	s.RoomNames.Set(event.FoldName(info.Name), id)
+	if info.ImportedID != "" {
+		s.filledRooms.Set(info.ImportedID, id)
+	}
+}
+
+func (s *State) unindexRoom(id event.RoomID, info *event.RoomInfo) {
+	unname(s.RoomNames, info.Name, id)
+	if s.FilledRoom(info.ImportedID) == id {
+		s.filledRooms.Delete(info.ImportedID)
+	}
 }
 
 // Rooms returns all rooms, by id.

@@ -72,8 +72,9 @@ type State struct {
 	// Derived from the tables above by reindex; neither saved nor hashed.
 	RoomNames     table.Map[string, event.RoomID]
 	CategoryNames table.Map[string, event.CategoryID]
-	lastClient    *sessionClient                   // the newest, because a client mostly joins many rooms at once
-	loadedClients map[sessionClient]*sessionClient // only during Load
+	filledRooms   table.Map[event.RoomID, event.RoomID] // by RoomInfo.ImportedID
+	lastClient    *sessionClient                        // the newest, because a client mostly joins many rooms at once
+	loadedClients map[sessionClient]*sessionClient      // only during Load
 	sessionsOn    sessionCounts
 	Remains       []remains                     // never changed in place
 	SettingsIn    table.Index[PublishedSetting] // those of marks, by room
@@ -181,6 +182,7 @@ func NewState() *State {
 		milestones:      table.NewHashed(rowMilestones, 0, (*milestones).key, (*milestones).code),
 
 		RoomNames:     table.NewMap[string, event.RoomID](),
+		filledRooms:   table.NewMap[event.RoomID, event.RoomID](),
 		CategoryNames: table.NewMap[string, event.CategoryID](),
 		SettingsIn:    table.NewIndex((*PublishedSetting).roomHint, settingsByRoom),
 
@@ -256,6 +258,7 @@ func (s *State) CopyTo(c *State) {
 	c.accessHistories.rows = table.Copy(s.accessHistories.rows)
 	c.milestones = table.Copy(s.milestones)
 	c.RoomNames = table.Copy(s.RoomNames)
+	c.filledRooms = table.Copy(s.filledRooms)
 	c.CategoryNames = table.Copy(s.CategoryNames)
 }
 

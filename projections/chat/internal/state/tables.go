@@ -264,7 +264,7 @@ func (s *State) reindex() error {
 			r.Info.Category = g.ID
 		}
 		r.access.Gate = GateOf(&r.Info)
-		s.RoomNames.Set(event.FoldName(r.Info.Name), r.ID)
+		s.indexRoom(r.ID, &r.Info)
 		return true
 	})
 	s.CategoryTable.Scan(func(g *CategoryRow) bool {

@@ -20,20 +20,15 @@ func resolveImportedLink(st *chat.State, in event.RoomID, link *spans.Span) {
 	if !isSlack {
 		return
 	}
-	if room := importedRoom(st, in, fileID); room != "" && apart.Linkable(st, in, room) {
+	if room := importedRoom(st, fileID); room != "" && apart.Linkable(st, in, room) {
 		link.Address, link.Name = string(room), at.Format(time.RFC3339Nano)
 	}
 }
 
-// importedRoom returns the room that has the messages of a room in a converted file, or "". Among the rooms that an
-// import has filled, it looks only at the link's own and at general, because no index has their ids in the file.
-func importedRoom(st *chat.State, in, fileID event.RoomID) event.RoomID {
-	own, _ := st.Room(in)
-	general, _ := st.RoomByName("general")
-	for _, filled := range []*chat.Room{&own, &general} {
-		if filled.Info.ImportedID == fileID {
-			return filled.ID
-		}
+// importedRoom returns the room that has the messages of a room in a converted file, or "".
+func importedRoom(st *chat.State, fileID event.RoomID) event.RoomID {
+	if filled := st.FilledRoom(fileID); filled != "" {
+		return filled
 	}
 	id := fileID
 	for range mostRecreations + 1 {

@@ -2,12 +2,14 @@ package importer
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"parley/internal/export/exportformat"
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/holds"
@@ -21,8 +23,8 @@ import (
 const (
 	whyFillsEmptyRoom = "it fills the pool's empty room of this name, which keeps its settings. " +
 		"These people can READ ITS HISTORY"
-	whyNotFilled = "it does not fill the pool's empty room of this name, " +
-		"because this person could read only one of the two rooms"
+	whyNotFilled      = "it gets the file's settings, not those of the pool's empty room of this name, because "
+	whyOtherReaders   = "this person could read only one of the two rooms"
 	whyNoConversation = "it is taken as a secret room instead of a direct conversation, because "
 )
 
@@ -100,12 +102,13 @@ func (p *pass) generalFor(s *chat.State, v *exportformat.Room) chat.Command {
 	for _, address := range slices.Sorted(maps.Keys(p.authors)) {
 		who := p.ids.Principal(address)
 		if s.Enabled(who) && s.Covers(category, who) != s.Covers(room.Info.Category, who) { // such as a guest
-			p.notes.name(exportformat.RowRoom, whyNotFilled, room.Info.Name+": "+who.Address())
+			p.notes.name(exportformat.RowRoom, whyNotFilled+whyOtherReaders, room.Info.Name+": "+who.Address())
 			return nil
 		}
 	}
 	command, err := p.fillCommand(s, &room, v)
 	if err != nil {
+		p.noteObstacle(whyNotFilled, room.Info.Name, err)
 		return nil
 	}
 	p.notes.name(exportformat.RowRoom, whyFillsEmptyRoom, room.Info.Name+": "+describeReaders(s, &room))
@@ -117,18 +120,27 @@ func (p *pass) generalFor(s *chat.State, v *exportformat.Room) chat.Command {
 func (p *pass) conversationFor(s *chat.State, v *exportformat.Room) chat.Command {
 	command, err := p.conversationCommand(s, v)
 	if err != nil {
-		p.notes.name(exportformat.RowRoom, whyNoConversation+err.Error(), v.Name)
+		p.noteObstacle(whyNoConversation, v.Name, err)
 		return nil
 	}
 	return command
 }
 
-// obstacle completes the sentence whyNoConversation.
+// obstacle completes the sentence whyNoConversation or whyNotFilled.
 type obstacle string
 
-const errWalled obstacle = "an information barrier forbids the conversation"
+const errWalled obstacle = "an information barrier forbids that"
 
 func (o obstacle) Error() string { return string(o) }
+
+// noteObstacle says why a row stays a room of its own. A refusal of the rules names people, so it goes with the room.
+func (p *pass) noteObstacle(why, room string, err error) {
+	if known, ok := errors.AsType[obstacle](err); ok {
+		p.notes.name(exportformat.RowRoom, why+known.Error(), room)
+		return
+	}
+	p.notes.name(exportformat.RowRoom, why+"the pool refuses that", fmt.Sprintf("%s (%v)", room, err))
+}
 
 func (p *pass) conversationCommand(s *chat.State, v *exportformat.Room) (chat.Command, error) {
 	people := p.membersOf(v)
@@ -153,7 +165,7 @@ func (p *pass) conversationCommand(s *chat.State, v *exportformat.Room) (chat.Co
 			id := exportformat.Mapped(p.removed.successors, v.ID)
 			create := &chat.CreateRoom{ID: id, Info: created.Info, Access: created.Access}
 			create.Info.Invitations = event.InvitationsFalse // old conversations are no news
-			return create, p.checkPlace(s, created.Info.Category, create)
+			return create, p.checkPlace(s, v, id, created.Info.Category, create)
 		}
 	}
 	return nil, errWalled
@@ -162,34 +174,61 @@ func (p *pass) conversationCommand(s *chat.State, v *exportformat.Room) (chat.Co
 // fillCommand returns the command that makes a room of the pool the place for the messages of a row.
 func (p *pass) fillCommand(s *chat.State, room *chat.Room, v *exportformat.Room) (chat.Command, error) {
 	if room.LastImported != 0 || room.Info.ImportedID != "" || p.removed.successors[v.ID] != "" {
-		return nil, obstacle("the conversation of these people is, or was, filled by another import")
+		return nil, obstacle("another import has filled the pool's room, or one that was removed")
 	}
 	fill := &chat.ChangeRoom{ID: room.ID, Info: room.Info, Revision: room.Revision}
 	fill.Info.ImportedID = v.ID
-	return fill, p.checkPlace(s, room.Info.Category, fill)
+	return fill, p.checkPlace(s, v, room.ID, room.Info.Category, fill)
 }
 
-// checkPlace fails unless the pool accepts a command for a room, and the room's category would keep the messages.
-func (p *pass) checkPlace(s *chat.State, id event.CategoryID, c chat.Command) error {
-	if category, _ := s.Category(id); !category.Info.ChatHistory {
-		return obstacle("the category of direct conversations keeps no history")
+// checkPlace fails unless the pool accepts a command that puts a row into a room, and would keep its messages there as
+// well as in the row's own category.
+func (p *pass) checkPlace(s *chat.State, v *exportformat.Room, room event.RoomID, id event.CategoryID, c chat.Command,
+) error {
+	place, _ := s.Category(id)
+	if !place.Info.ChatHistory {
+		return obstacle(fmt.Sprintf("the category %q keeps no history", place.Info.Name))
+	}
+	if own, exists := s.Category(exportformat.Mapped(p.ids.Categories, v.Category)); exists {
+		if safeguard := lostSafeguard(s, &own, room, &place); safeguard != "" {
+			return obstacle(fmt.Sprintf("%s covers the category %q, but not the category %q",
+				safeguard, own.Info.Name, place.Info.Name))
+		}
 	}
 	_, err := p.decide(s, p.t.Origin, c)
 	return err
 }
 
-// decide tries a command without applying it. Its error is an obstacle.
+// lostSafeguard names what keeps or archives the rooms of one category, but not a room in another; "" if nothing does.
+// It does not name a legal hold, because an import's report is passed on.
+func lostSafeguard(s *chat.State, from *chat.Category, room event.RoomID, to *chat.Category) string {
+	for hold := range s.Holds().All() {
+		covered := hold.Info.Categories
+		coversRoom := slices.Contains(covered, to.ID) || slices.Contains(hold.Info.Rooms, room)
+		if !hold.Released && slices.Contains(covered, from.ID) && !coversRoom {
+			return "a legal hold"
+		}
+	}
+	for feed := range s.Feeds() {
+		if feed.Archives("", from.ID) && !feed.Archives(room, to.ID) {
+			return fmt.Sprintf("the archive feed %q", feed.Name)
+		}
+	}
+	if from.Info.KeepDays > to.Info.KeepDays {
+		return "a minimum retention of " + plain.Count(from.Info.KeepDays, "day")
+	}
+	return ""
+}
+
+// decide tries a command without applying it.
 func (p *pass) decide(s *chat.State, origin chat.Origin, c chat.Command) (chat.Decision, error) {
 	origin.ID = event.CommandID{} // do not look for duplicates
 	env := chat.Env{At: max(p.t.Now(), s.At()), NewID: p.t.NewID}
 	decision, err := chat.Decide(s, chat.Request{Origin: origin, Command: c}, env)
-	switch {
-	case breach(err) != nil:
+	if breach(err) != nil {
 		return decision, errWalled
-	case err != nil:
-		return decision, obstacle("the pool does not allow its people one")
 	}
-	return decision, nil
+	return decision, err
 }
 
 // describeReaders says who may read an open room.
