@@ -38,9 +38,21 @@ build() {
   cp "$out/parley-verify.html" "$work/$1-$2/"
 }
 
-# list_components PROGRAM NAME writes the SBOM of a program, in the format CycloneDX.
+# web_component NAME LICENCE FILE PREFIX prints a library of the web client. Its version follows PREFIX in its file.
+web_component() {
+  local version
+  version=$(sed -n "s/.*$4\([0-9][0-9.]*\).*/\1/p;T;q" "webfront/page/client/$3")
+  [ -n "$version" ] || refuse "$3 does not name its version"
+  printf '    {"type": "library", "name": "%s", "version": "%s", "purl": "pkg:npm/%s@%s",\n' \
+    "$1" "$version" "$1" "$version"
+  printf '     "licenses": [{"license": {"id": "%s"}}]},\n' "$2"
+}
+
+# list_components PROGRAM NAME writes the SBOM of a program, in the format CycloneDX. The tool knows only Go's modules.
 list_components() {
-  "$GO" run "$cyclonedx" bin -json -noserial -notimestamp -std -version "v$VERSION" -output "$out/$2.cdx.json" "$1"
+  "$GO" run "$cyclonedx" bin -json -noserial -notimestamp -std -version "v$VERSION" -output "$work/go.cdx.json" "$1"
+  sed "/^  \"components\": \[$/r $work/web-components" "$work/go.cdx.json" >"$out/$2.cdx.json"
+  grep -q pkg:npm/ "$out/$2.cdx.json" || refuse "the libraries of the web client cannot be added to the SBOM"
 }
 
 release_linux() {
@@ -59,6 +71,10 @@ release_macos() {
   list_components "$work/$name/parley" "$name"
 }
 
+{
+  web_component highlight.js BSD-3-Clause markup/hljs-common.min.js "Highlight.js v"
+  web_component gemoji MIT writing/emoji.txt "npm package gemoji "
+} >"$work/web-components"
 scripts/verifier.sh all "$VERSION" "$out" >/dev/null
 for architecture in amd64 arm64; do
   build linux $architecture
