@@ -20,6 +20,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/mod/semver"
+
 	"parley/internal/testutil/binaries"
 	"parley/internal/testutil/freeport"
 )
@@ -293,7 +295,7 @@ func TestAlerts(t *testing.T) {
 	must(t, ".", "promtool", "test", "rules", "testdata/alerts.yaml")
 }
 
-// TestVersion: packages are named after the tag, also those of later commits, which sort after it.
+// TestVersion: packages are named after their tag, or after the number in the source and the commit.
 func TestVersion(t *testing.T) {
 	dir := t.TempDir()
 	source, err := os.ReadFile("../../internal/version/version.go")
@@ -319,7 +321,7 @@ func TestVersion(t *testing.T) {
 	git("init", "-q")
 	git("add", ".")
 	git("commit", "-qm", "one")
-	if got := version(); !strings.HasPrefix(got, number+".20") || !strings.Contains(got, "+") {
+	if got := version(); !strings.HasPrefix(got, number+"+20") || !semver.IsValid("v"+got) {
 		t.Errorf("without a tag: %q", got)
 	}
 	git("tag", "v1.2.3")
@@ -327,7 +329,7 @@ func TestVersion(t *testing.T) {
 		t.Errorf("at a tag: %q", got)
 	}
 	git("commit", "-qm", "two", "--allow-empty")
-	if got := version(); !strings.HasPrefix(got, "1.2.3+1.g") {
+	if got := version(); !strings.HasPrefix(got, number+"+20") {
 		t.Errorf("after a tag: %q", got)
 	}
 }

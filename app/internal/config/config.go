@@ -421,7 +421,7 @@ type Push struct {
 type Mail struct {
 	// One of mail_servers. Empty: users get no mail.
 	Server string `koanf:"server" scope:"pool"`
-	// Address of the sender, such as chat@contoso.test.
+	// Address of the sender, such as chat@example.com.
 	From string `koanf:"from" scope:"pool"`
 	// How long a mention or direct message stays unread before a mail is sent. 0: never.
 	MissedAfter time.Duration `koanf:"missed_after" scope:"pool"`
