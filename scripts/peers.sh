@@ -164,7 +164,8 @@ step_acme() {
 step_openapi() {
   have node npm || apt_install nodejs npm
   npm install --silent --ignore-scripts --no-audit --no-fund --prefix "$bin/openapi" \
-    @readme/openapi-parser@5.2.0 @seriousme/openapi-schema-validator@2.7.0 swagger-client@3.35.6
+    @readme/openapi-parser@5.2.0 @seriousme/openapi-schema-validator@2.7.0 \
+    @hey-api/openapi-ts@0.85.2 typescript@5.9.3 tsx@4.20.6
   run_tests ./app/internal/cli 'TestOpenAPITools$' -openapi-tools "$bin/openapi" -v
 }
 

@@ -210,7 +210,7 @@ func TestReport(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"# Title\n", "| b | plain | 20 ms | 10 ms | 2 [1..3] | value ≤ 15 | missed |", "| b | inverse; a note |",
+	for _, want := range []string{"# Title\n", "| b | plain | 20 ms | 10 ms | 2 [1..3] |\n", "| b | inverse; a note |",
 		"Note: beware.", endMark + "\ntail\n"} {
 		if strings.Count(string(got), want) != 1 {
 			t.Errorf("document lacks %q:\n%s", want, got)

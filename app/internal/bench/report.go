@@ -183,16 +183,10 @@ func (r *report) table() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s, %s/%s, %d cores; %d rounds of each side, in turns; median, ratios as median [least..greatest].\n\n",
 		runtime.Version(), runtime.GOOS, runtime.GOARCH, runtime.NumCPU(), r.rounds)
-	b.WriteString("| | figure | measured | against | ratio | target | |\n|---|---|---|---|---|---|---|\n")
+	b.WriteString("| | figure | measured | against | ratio |\n|---|---|---|---|---|\n")
 	for _, f := range r.figures {
-		met := ""
-		if f.Met != nil {
-			if met = "missed"; *f.Met {
-				met = "met"
-			}
-		}
-		fmt.Fprintf(&b, "| %s | %s%s | %s %s | %s %s | %s | %s | %s |\n", f.Bench, f.Name, prefixed("; ", f.Note), number(f.Value), f.Unit,
-			number(f.Baseline), f.Against, f.ratio(), f.Target, met)
+		fmt.Fprintf(&b, "| %s | %s%s | %s %s | %s %s | %s |\n", f.Bench, f.Name, prefixed("; ", f.Note),
+			number(f.Value), f.Unit, number(f.Baseline), f.Against, f.ratio())
 	}
 	for _, n := range r.notes {
 		fmt.Fprintf(&b, "\nNote: %s.\n", n)

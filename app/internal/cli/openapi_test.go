@@ -14,28 +14,38 @@ import (
 
 var openAPITools = flag.String("openapi-tools", "", "directory with the npm packages of make peers STEP=openapi")
 
-// useOpenAPITools validates the served document twice. A client that is made from it then creates a room and a bot.
+// useOpenAPITools validates the served document twice, and generates a client in TypeScript from it. That client must
+// pass the type checker, and then creates a room and posts as a bot.
 const useOpenAPITools = `
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { createClient } from "@hey-api/openapi-ts";
 import { validate } from "@readme/openapi-parser";
 import { Validator } from "@seriousme/openapi-schema-validator";
-import SwaggerClient from "swagger-client";
+import { tsImport } from "tsx/esm/api";
 
-const { NODE: node, TOKEN: token } = process.env;
+const { NODE: node, TOKEN: token, GENERATED: generated } = process.env;
 const url = node + "/api/v1/openapi.json";
 const spec = await (await fetch(url, { headers: { Authorization: "Bearer " + token } })).json();
 for (const result of [await validate(structuredClone(spec)), await new Validator().validate(structuredClone(spec))]) {
   assert.ok(result.valid, JSON.stringify(result.errors));
 }
 
-const client = await new SwaggerClient({ spec, url });
-const call = async (operationId, requestBody, authorized = { token }, parameters = {}) =>
-  (await client.execute({ operationId, requestBody, parameters, securities: { authorized } })).body;
-const room = await call("postRooms", { name: "Builds", category: "General", members: { add: ["alice"] } });
-const password = { username: "alice", password: "parley" };
-const { token: botToken } = await call("botGetRoomToken", undefined, { password }, { room: room.id });
-const { id } = await call("botPost", { text: "Build 42 is green" }, { botToken });
-const { messages } = await call("botReadMessages", undefined, { botToken }, { ids: String(id) });
+await createClient({ input: structuredClone(spec), output: generated, logs: { file: false } });
+const strictly = "--noEmit --strict --target es2022 --module preserve --moduleResolution bundler".split(" ");
+execFileSync("node_modules/.bin/tsc", [...strictly, generated + "/index.ts"], { stdio: "inherit" });
+
+const sdk = await tsImport(generated + "/sdk.gen.ts", import.meta.url);
+const baseOf = (operation) => (operation.startsWith("bot") ? node : node + "/api/v1");
+const call = async (operation, auth, request) =>
+  (await sdk[operation]({ baseUrl: baseOf(operation), throwOnError: true, auth, ...request })).data;
+const withScheme = (scheme, secret) => (offered) => (offered.scheme === scheme ? secret : undefined);
+const body = { name: "Builds", category: "General", members: { add: ["alice"] } };
+const room = await call("postRooms", withScheme("bearer", token), { body });
+const made = await call("botGetRoomToken", withScheme("basic", "alice:parley"), { path: { room: room.id } });
+const bot = withScheme("bearer", made.token);
+const { id } = await call("botPost", bot, { body: { text: "Build 42 is green" } });
+const { messages } = await call("botReadMessages", bot, { query: { ids: String(id) } });
 console.log(messages[0].text);
 `
 
@@ -49,7 +59,7 @@ func TestOpenAPITools(t *testing.T) {
 	defer b.end()
 	node := exec.CommandContext(t.Context(), "node", "--input-type=module", "--eval", useOpenAPITools)
 	node.Dir = *openAPITools
-	node.Env = append(os.Environ(), "NODE=https://"+b.nodes[0].HTTPS,
+	node.Env = append(os.Environ(), "NODE=https://"+b.nodes[0].HTTPS, "GENERATED="+t.TempDir(),
 		"NODE_EXTRA_CA_CERTS="+filepath.Join(dir, "ca.pem"),
 		"TOKEN="+strings.TrimSpace(text(t, filepath.Join(dir, "admin.token"))))
 	if said, err := node.CombinedOutput(); err != nil || !strings.Contains(string(said), "Build 42 is green") {
