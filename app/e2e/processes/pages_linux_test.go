@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -34,11 +35,14 @@ var (
 	progressLine = regexp.MustCompile(`(?m)^parley: [a-z ]+: \d+( of \d+)? (events|rows|MiB|seconds)\b.*\n`)
 )
 
+// notForTheShell are the languages of blocks that contain neither commands for the reader's shell nor their output.
+var notForTheShell = []string{"html", "log", "powershell", "python", "yaml"}
+
 // stepsOf returns the steps of a page.
 func stepsOf(t *testing.T, page manual.Page) (steps []step) {
 	for _, code := range page.Code() {
 		switch {
-		case code.Inline:
+		case code.Inline || slices.Contains(notForTheShell, code.Language):
 		case code.Language == "sh" || code.Language == "":
 			steps = append(steps, step{commands: code})
 		case code.Language == "text" && len(steps) > 0 && steps[len(steps)-1].shown == "":
@@ -47,9 +51,6 @@ func stepsOf(t *testing.T, page manual.Page) (steps []step) {
 			t.Fatalf("%s: this block has neither commands nor their output", code.Place)
 		}
 	}
-	if len(steps) == 0 {
-		t.Fatalf("%s has no commands", page.Name)
-	}
 	return steps
 }
 
@@ -57,6 +58,9 @@ func stepsOf(t *testing.T, page manual.Page) (steps []step) {
 // must succeed unless the page shows its error, and must print what the page shows.
 func follow(t *testing.T, steps []step, dir string, environ ...string) {
 	suite.Long(t)
+	if len(steps) == 0 {
+		t.Fatal("there are no commands")
+	}
 	cannotRun := t.Skipf
 	if os.Getenv("CI") != "" && os.Geteuid() == 0 {
 		cannotRun = t.Fatalf
@@ -93,6 +97,7 @@ func follow(t *testing.T, steps []step, dir string, environ ...string) {
 // check compares a step with the files that the shell has written for it.
 func (s step) check(t *testing.T, file string) {
 	printed := progressLine.ReplaceAllString(text(t, file), "")
+	printed = strings.TrimPrefix(printed, "\ufeff") // CSV for spreadsheets begins with this invisible mark
 	failures, err := os.ReadFile(file + ".failed")
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		t.Fatal(err)
