@@ -3,11 +3,11 @@
 source "$(dirname "$0")/steps.sh"
 
 packages=${APT:-pidgin-sipe libpurple0 libpurple-dev libglib2.0-dev libxml2-dev libxml2-utils gcc make pkg-config \
-samba-ad-dc samba winbind krb5-user iproute2 systemd rpm sqlite3 chromium chromium-driver node-typescript}
+samba-ad-dc samba winbind krb5-user iproute2 systemd rpm sqlite3 chromium chromium-driver node-typescript jq openssl}
 
 is_complete() {
   pkg-config --exists purple glib-2.0 libxml-2.0 2>/dev/null &&
-    have gcc xmllint samba-tool kinit ip systemd-analyze rpm sqlite3 chromedriver tsc &&
+    have gcc xmllint samba-tool kinit ip systemd-analyze rpm sqlite3 chromedriver tsc jq openssl &&
     [ -e /usr/lib/purple-2/libsipe.so ]
 }
 

@@ -35,7 +35,7 @@ func (a *app) showWalls(raw json.RawMessage) {
 // lines prints a label before the first of some values, and the others below it.
 func lines[T any](a *app, label string, values ...T) {
 	for _, v := range values {
-		fmt.Fprintf(a.Stdout, "%-15s%s\n", label, show.Line(fmt.Sprint(v)))
+		fmt.Fprintf(a.Stdout, "%-14s %s\n", label, show.Line(fmt.Sprint(v)))
 		label = ""
 	}
 }

@@ -45,5 +45,6 @@ func typicalExample(group *cobra.Command) string {
 		byName[sub.Name()], _, _ = strings.Cut(sub.Example, "\n")
 	}
 	first := byName[group.Commands()[0].Name()]
-	return cmp.Or(byName["new"], byName["status"], byName["set"], byName["list"], byName["get"], first)
+	return cmp.Or(byName["new"], byName["status"], byName["set"], byName["list"], byName["find"],
+		byName["get"], first)
 }

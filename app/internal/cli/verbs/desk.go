@@ -58,10 +58,11 @@ func desk() []Verb {
 	}
 	return []Verb{
 		{Words: "message find", Short: "Show a page of the messages of all rooms, by the time of posting", Method: http.MethodGet, Path: "/messages/page", Right: roles.MessageRead,
-			Long: "It finds what `parley message search` does, newest first, and also without words. " +
+			Long: "It lists the newest messages first, with or without --filter. Combine words and phrases with " +
+				"AND, OR, NOT and brackets, as in '(merger OR \"next year\") NOT lunch'. " +
 				"The audit log records which messages were shown.",
 			Options: query(Option{Name: "filter", Also: "words", Value: "WORDS",
-				Help: "only messages with these words; operators and phrases work as in message search"},
+				Help: "only messages with these words or phrases"},
 				matchClause,
 				postedBy, withTheirConversations, withTheirRooms, AllTexts,
 				Option{Name: "room", Kind: Words, Value: "ROOMS", Help: "only in these rooms, or in those of --category"}, Option{Name: "category", Kind: Words, Value: "CATEGORIES", Help: "only in their rooms"},

@@ -15,17 +15,18 @@ func warnOfPurge(w http.ResponseWriter, s *chat.State, c chat.Command) {
 		category, _ := s.Category(id)
 		return category.Info.RetentionDays
 	}
-	var was, days uint64
+	var category event.CategoryID // that has the messages now
+	var days uint64
 	switch c := c.(type) {
 	case *chat.ChangeCategory:
-		was, days = daysOf(c.ID), c.Info.RetentionDays
+		category, days = c.ID, c.Info.RetentionDays
 	case *chat.ChangeRoom:
 		room, _ := s.Room(c.ID)
-		was, days = daysOf(room.Info.Category), daysOf(c.Info.Category)
+		category, days = room.Info.Category, daysOf(c.Info.Category)
 	}
-	if days == 0 || was != 0 && days >= was {
+	if was := daysOf(category); days == 0 || was != 0 && days >= was {
 		return
 	}
 	AddWarnings(w, []string{fmt.Sprintf("messages older than %s will be erased for good within minutes; "+
-		"`parley category purge CATEGORY --retention %d --what-if` counts them", plain.Count(days, "day"), days)})
+		"`parley category purge %s --retention %d --what-if` counts them", plain.Count(days, "day"), category, days)})
 }

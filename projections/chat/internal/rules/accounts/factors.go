@@ -232,7 +232,7 @@ func (d Decider) ResetFactors(c *ResetFactors) (rules.Decision, error) {
 	}
 	if d.State.Enrolments.Get(c.User) == nil {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound,
-			"cannot reset: %q is no account with a second factor", c.User).About(c.User)
+			"cannot reset: %s has no account, or no second factor", c.User.Address()).About(c.User)
 	}
 	events := []event.Draft{d.Draft("", &event.FactorsReset{User: c.User})}
 	for in := range d.State.SignIns(c.User) {
