@@ -271,6 +271,19 @@ func TestUserEraseTakesSettingsThatWereCopiedBeforeTheApproval(t *testing.T) {
 	p.erased(append(copies, request.Approval)...) // the plan of a request goes when it ends
 }
 
+func TestRenameDoesNotWidenARequestedUserErase(t *testing.T) {
+	p, second := twoAdmins(t)
+	p.say("alice", "here")
+	other := chat.ImportedMessage{ID: 900, Author: "sip:legacy@contoso.test", PostedAt: 1000, Text: "by another"}
+	p.pool.Must(t, chat.Origin{By: "admin:boss"}.AsPool(),
+		&chat.ImportMessages{Room: p.id, Messages: []chat.ImportedMessage{other}})
+	request := p.asks("POST", "/users/alice/erase?reason=GDPR", "{}")
+	want[any](p.fixture, 200, "PATCH", "/users/alice", `{"address":"legacy"}`)
+	want[any](p.fixture, 200, "PATCH", "/users/legacy", `{"address":"alice"}`)
+	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+	p.has("by another")
+}
+
 func TestUserEraseFollowsThePerson(t *testing.T) {
 	p := newPlace(t, true)
 	p.say("alice", "first owner")

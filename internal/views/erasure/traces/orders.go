@@ -16,15 +16,6 @@ type Order struct {
 	Offset event.Offset
 }
 
-// coversEvent is Covers for an event of a kind. Each change of a setting copies the user's words or topic feeds, also
-// while the order waits for its approval. So these are covered up to the event of the order, which empties them.
-func (o Order) coversEvent(kind event.Kind, written trace) bool {
-	if kind == event.KindPreferencesSet || kind == event.KindSidebarSet {
-		return written.offset < o.Offset && event.Tenures(o.Addresses).Has(written.by, written.at)
-	}
-	return o.Covers(written.offset, written.by, written.at)
-}
-
 // Orders is a list of orders, oldest first.
 type Orders []Order
 

@@ -73,6 +73,8 @@ type planner struct {
 	items  map[event.Offset]bool       // the person's texts that can be review items
 	erased map[event.Offset]bool       // events that a TextsErased names, even if this node still has their bodies
 
+	settingsAuthors event.Tenures // the order's addresses, and those that the person has had since
+
 	lastWords     []string // the notification words that were counted last
 	lastWordsKept bool
 }
@@ -142,7 +144,9 @@ func (p *planner) isPerson(by event.Principal, at event.Time) bool {
 func (p *planner) readEvents(ctx context.Context) error {
 	kinds := append(textkinds.Events(goesWithPerson), event.KindPictureSet, event.KindPictureSynced)
 	addresses := event.Tenures(p.order.Addresses).Addresses()
+	p.settingsAuthors = slices.Concat(p.order.Addresses, p.s.People().Tenures(p.order.Person))
 	found := p.f.Postings.Find(1, p.s.Offset(),
+		auditindex.All{auditindex.People(p.settingsAuthors.Addresses()...), auditindex.Kinds(settingsKinds...)},
 		auditindex.All{auditindex.People(addresses...), auditindex.Kinds(kinds...)},
 		auditindex.All{auditindex.Reactors(addresses...)})
 	if err := p.findErased(ctx, found); err != nil {
@@ -172,7 +176,7 @@ func (p *planner) readEvent(ctx context.Context, e *event.Envelope) error {
 	if pictured != "" {
 		written.by = pictured
 	}
-	if !p.order.coversEvent(e.Kind(), written) {
+	if !p.coversEvent(e.Kind(), written) {
 		return nil
 	}
 	if v, ok := e.Event.(*event.ContentMatched); ok {
@@ -192,6 +196,18 @@ func (p *planner) readEvent(ctx context.Context, e *event.Envelope) error {
 		}
 	}
 	return nil
+}
+
+// settingsKinds are the events that copy a user's notification words or topic feeds, whichever setting they change.
+var settingsKinds = []event.Kind{event.KindPreferencesSet, event.KindSidebarSet}
+
+// coversEvent is Order.Covers for an event of a kind. Settings are copied even while the order waits for its approval.
+// So they are covered up to the event of the order, which empties them, and under addresses that the order lacks.
+func (p *planner) coversEvent(kind event.Kind, written trace) bool {
+	if slices.Contains(settingsKinds, kind) {
+		return written.offset < p.order.Offset && p.settingsAuthors.Has(written.by, written.at)
+	}
+	return p.order.Covers(written.offset, written.by, written.at)
 }
 
 func traceOf(e *event.Envelope) trace { return trace{offset: e.Offset, by: e.By, at: e.At} }

@@ -107,10 +107,6 @@ func (d Decider) OrderErasure(c *chatcmd.OrderErasure) (rules.Decision, error) {
 	if err != nil {
 		return rules.Decision{}, err
 	}
-	// The person may have been renamed while the order waited for its approval.
 	order.User = d.State.PeopleTable.Name(c.Person)
-	if d.State.PeopleTable.ID(order.User) == c.Person {
-		order.Addresses = d.State.PeopleTable.Find(order.User)
-	}
 	return rules.Decision{Events: append([]event.Draft{d.Draft("", &order)}, cleared.Events...)}, nil
 }

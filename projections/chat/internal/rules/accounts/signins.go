@@ -256,7 +256,8 @@ func (d Decider) RecordRefusedSignIns(c *RecordRefusedSignIns) (rules.Decision, 
 func (d Decider) UnbindAccount(c *UnbindAccount) (rules.Decision, error) {
 	if d.State.Bindings.Get(c.User) == nil {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound,
-			"cannot undo the binding: %s has no account, or none that is bound to single sign-on", c.User.Address()).About(c.User)
+			"cannot undo the binding: %s has no account, or none that is bound to single sign-on",
+			c.User.Address()).About(c.User)
 	}
 	out, err := d.One("", &event.AccountUnbound{User: c.User}, rules.Result{})
 	for x := range d.State.SignIns(c.User) {
