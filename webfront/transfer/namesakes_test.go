@@ -31,6 +31,15 @@ func workspace(n int, user, room string, privacy event.Privacy, messages int) []
 // overwrite imports rows with --overwrite, as a file that was converted from a product.
 func (f firm) overwrite(from string, rows ...any) transfer.Result {
 	f.t.Helper()
+	res, err := f.tryOverwrite(from, rows...)
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	return res
+}
+
+func (f firm) tryOverwrite(from string, rows ...any) (transfer.Result, error) {
+	f.t.Helper()
 	var lines []string
 	w := transfer.NewWriter(func(line []byte) error {
 		lines = append(lines, string(line))
@@ -46,11 +55,7 @@ func (f firm) overwrite(from string, rows ...any) transfer.Result {
 	}
 	to := target(f.Pool)
 	to.Overwrite = true
-	res, err := transfer.Import(f.t.Context(), file(lines), to, false, func(string, int) {})
-	if err != nil {
-		f.t.Fatal(err)
-	}
-	return res
+	return transfer.Import(f.t.Context(), file(lines), to, false, func(string, int) {})
 }
 
 func (f firm) reads(user, room string) bool {

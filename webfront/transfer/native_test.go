@@ -1,10 +1,12 @@
 package transfer_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
+	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/transfer"
@@ -97,23 +99,49 @@ func TestSlackHasOneConversationOfTheSamePeople(t *testing.T) {
 	}
 }
 
-func TestOverwriteShutsOutWhomSlackHasShutOut(t *testing.T) {
+func TestOverwriteTakesOnlyLeaversOutOfAConversation(t *testing.T) {
+	f := newFirm(t)
+	f.allowConversations()
+	f.overwrite("slack", slackRooms(directMessage("ann", "bob", "cy"))...)
+	name := f.slackRoom(0).Info.Name
+	later := directMessage("ann")
+	later.FormerMembers = []exportformat.Party{{User: address("bob")}}
+	res := f.overwrite("slack", slackRooms(later)...)
+	if !f.reads("ann", name) || !f.reads("bob", name) || f.reads("cy", name) || res.Added != 0 {
+		t.Errorf("%s: %+v", name, res)
+	}
+}
+
+func TestFilledGeneralKeepsItsSettings(t *testing.T) {
 	f := newFirm(t)
 	info := event.RoomInfo{Name: "general", Category: f.allowConversations(), Privacy: event.PrivacyOpen}
 	general := f.Must(t, boss, &chat.CreateRoom{Info: info}).Result.Room
-	public := &transfer.Room{Name: "general", Privacy: event.PrivacyOpen}
-	f.overwrite("slack", slackRooms(public, directMessage("ann", "bob", "cy"))...)
-	conversation := f.slackRoom(1).Info
-	if room, _ := f.State().Room(general); room.LastImported == 0 || conversation.Direct != 3 {
-		t.Fatalf("general is %+v, the conversation %+v", room, conversation)
+	f.overwrite("slack", slackRooms(&transfer.Room{Name: "general", Privacy: event.PrivacyOpen})...)
+	filled, _ := f.State().Room(general)
+
+	everybody := []event.Principal{address("ann"), address("bob"), address("cy")}
+	restricted := &transfer.Room{Name: "general", Privacy: event.PrivacySecret, Members: everybody}
+	res := f.overwrite("slack", slackRooms(restricted)...)
+	if room, _ := f.State().Room(general); room.Revision != filled.Revision || !tells(res, "restricted", "general") {
+		t.Errorf("general is %+v: %q", room.Info, noted(res.Notes))
 	}
 
-	private := &transfer.Room{Name: "general", Privacy: event.PrivacySecret, Members: []event.Principal{address("ann")}}
-	res := f.overwrite("slack", slackRooms(private, directMessage("ann", "bob"))...)
-	for _, room := range []string{"general", conversation.Name} {
-		if !f.reads("ann", room) || f.reads("cy", room) || res.Added != 0 {
-			t.Errorf("%s: %+v", room, res)
-		}
+	restricted.Members = everybody[:2]
+	_, err := f.tryOverwrite("slack", slackRooms(restricted)...)
+	if !strings.Contains(fmt.Sprint(err), `room "general": cy@contoso.test can read it`) {
+		t.Errorf("with a reader whom Slack shuts out: %v", err)
+	}
+}
+
+func TestOverwriteLeavesAnArchivedRoomArchived(t *testing.T) {
+	f := newFirm(t)
+	rows := slackRooms(&transfer.Room{Name: "desk", Privacy: event.PrivacyOpen})
+	f.overwrite("slack", rows...)
+	desk := f.slackRoom(0)
+	desk.Info.ReadOnly = true
+	f.do(&chat.ChangeRoom{ID: desk.ID, Info: desk.Info, Revision: desk.Revision})
+	if f.overwrite("slack", rows...); !f.slackRoom(0).Info.ReadOnly {
+		t.Error("the import has reopened the room")
 	}
 }
 
@@ -125,7 +153,8 @@ func TestGeneralIsNotFilledIfAGuestWouldReadIt(t *testing.T) {
 	rows := slackRooms(&transfer.Room{Name: "general", Privacy: event.PrivacyOpen})
 	category := rows[3].(*transfer.Category)
 	category.Allowed = category.Allowed[:2]
-	if res := f.overwrite("slack", rows...); f.reads("cy", "general") || !tells(res, "only one of the two rooms", "cy@") {
+	res := f.overwrite("slack", rows...)
+	if f.reads("cy", "general") || !tells(res, "only one of the two rooms", "cy@") {
 		t.Errorf("%+v", res)
 	}
 }

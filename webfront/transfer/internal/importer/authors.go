@@ -34,6 +34,11 @@ func (a authors) at(address event.Principal, at event.Time) *person {
 	return nil
 }
 
+// isEnabled reports whether the file has an enabled account with an address.
+func (a authors) isEnabled(address event.Principal) bool {
+	return slices.ContainsFunc(a[address], func(x *person) bool { return x.row != nil && x.row.Enabled })
+}
+
 // under returns an address that means the person at a time in the pool, "" if there is none. That of the file comes first, and
 // a parked one last.
 func (x *person) under(s *chat.State, at event.Time) (found event.Principal) {

@@ -16,14 +16,15 @@ import (
 )
 
 // People should find Slack's history where they chat in the pool: in their direct conversations, and in the room
-// general. A room that the pool already had remembers the file's id in RoomInfo.ImportedID. A later import changes
-// such a room, or a direct conversation, only to shut out people whom Slack has shut out.
+// general. A room that the pool already had remembers the file's id in RoomInfo.ImportedID. A later import never
+// changes the pool's general, and takes out of a direct conversation only those who have left it in Slack.
 
 // Reasons of notes.
 const (
 	whyFillsEmptyRoom = "it fills the pool's empty room of this name, which keeps its settings. " +
 		"These people can READ ITS HISTORY"
 	whyNotFilled      = "it gets the file's settings, not those of the pool's empty room of this name, because "
+	whyKeepsSettings  = "Slack has restricted it, but it has filled a room of the pool, which keeps its settings"
 	whyOtherReaders   = "this person could read only one of the two rooms"
 	whyNoConversation = "it is taken as a secret room instead of a direct conversation, because "
 )
@@ -33,24 +34,24 @@ const generalName = "general"
 
 // takeNativeRoom takes a room from Slack as a direct conversation or as the pool's general. It reports false if the
 // row is an ordinary room.
-func (p *pass) takeNativeRoom(ctx context.Context, line uint32, v *exportformat.Room) (taken bool, err error) {
+func (p *pass) takeNativeRoom(ctx context.Context, line uint32, v *exportformat.Room) (isNative bool, err error) {
 	s := p.now()
 	room, exists := s.Room(exportformat.Mapped(p.ids.Rooms, v.ID))
 	var command chat.Command
 	switch {
 	case exists && room.Info.Direct != 0:
 		p.conversations[fmt.Sprint(p.membersOf(v))] = true
-		command, taken = p.withoutLeavers(s, &room, v), true
-	case exists:
-		return p.removed.filled[v.ID] == room.ID && v.Privacy == event.PrivacyOpen, nil
-	case p.t.Log == nil || !s.Uses(event.Format06):
+		command, isNative = p.withoutLeavers(s, &room, v), true
+	case exists && p.removed.filled[v.ID] == room.ID:
+		return true, p.fault(line, p.checkReaders(s, &room, v))
+	case exists, p.t.Log == nil || !s.Uses(event.Format06):
 	case isWholeDirectMessage(v):
 		command = p.conversationFor(s, v)
 	default:
 		command = p.generalFor(s, v)
 	}
 	if command == nil {
-		return taken, nil
+		return isNative, nil
 	}
 	if fill, ok := command.(*chat.ChangeRoom); ok {
 		p.ids.Rooms[v.ID] = fill.ID
@@ -75,9 +76,31 @@ func (p *pass) membersOf(v *exportformat.Room) (people []event.Principal) {
 	return slices.Compact(slices.Sorted(slices.Values(people)))
 }
 
-// withoutLeavers returns the command that takes those people out of a conversation whom its row lacks, or nil.
+// checkReaders refuses to add messages to a filled room that somebody could read whom Slack's channel shuts out.
+func (p *pass) checkReaders(s *chat.State, room *chat.Room, v *exportformat.Room) error {
+	if v.Privacy == event.PrivacyOpen {
+		return nil
+	}
+	members := p.membersOf(v)
+	for _, address := range slices.Sorted(maps.Keys(p.authors)) {
+		who := p.ids.Principal(address)
+		if p.authors.isEnabled(address) && !slices.Contains(members, who) && s.Rights(room.ID, who).ReadHistory {
+			return chat.Refuse(chat.CodeConflict, "room %q: %s can read it, but is no member of its channel, which "+
+				"Slack has restricted; take that access away with `parley room set`, and repeat the import",
+				room.Info.Name, who.Address())
+		}
+	}
+	p.notes.name(exportformat.RowRoom, whyKeepsSettings, room.Info.Name)
+	return nil
+}
+
+// withoutLeavers returns the command that takes those people out of a conversation whom its row lacks, or nil. A former
+// member stays: Slack has only deactivated that account, and nobody can be added to a conversation again.
 func (p *pass) withoutLeavers(s *chat.State, room *chat.Room, v *exportformat.Room) chat.Command {
 	members := p.membersOf(v)
+	for _, former := range v.FormerMembers {
+		members = append(members, p.ids.Principal(former.User))
+	}
 	change := &chat.ChangeRoom{ID: room.ID, Info: room.Info, Revision: room.Revision}
 	for access := range s.Access(room.ID) {
 		if !slices.Contains(members, access.Principal) {
@@ -129,7 +152,7 @@ func (p *pass) conversationFor(s *chat.State, v *exportformat.Room) chat.Command
 // obstacle completes the sentence whyNoConversation or whyNotFilled.
 type obstacle string
 
-const errWalled obstacle = "an information barrier forbids that"
+const errBarrier obstacle = "an information barrier forbids that"
 
 func (o obstacle) Error() string { return string(o) }
 
@@ -165,25 +188,26 @@ func (p *pass) conversationCommand(s *chat.State, v *exportformat.Room) (chat.Co
 			id := exportformat.Mapped(p.removed.successors, v.ID)
 			create := &chat.CreateRoom{ID: id, Info: created.Info, Access: created.Access}
 			create.Info.Invitations = event.InvitationsFalse // old conversations are no news
-			return create, p.checkPlace(s, v, id, created.Info.Category, create)
+			return create, p.checkDestination(s, v, id, created.Info.Category, create)
 		}
 	}
-	return nil, errWalled
+	return nil, errBarrier
 }
 
 // fillCommand returns the command that makes a room of the pool the place for the messages of a row.
 func (p *pass) fillCommand(s *chat.State, room *chat.Room, v *exportformat.Room) (chat.Command, error) {
 	if room.LastImported != 0 || room.Info.ImportedID != "" || p.removed.successors[v.ID] != "" {
-		return nil, obstacle("another import has filled the pool's room, or one that was removed")
+		return nil, obstacle("the pool's room has the messages of another import, or this room was removed before")
 	}
 	fill := &chat.ChangeRoom{ID: room.ID, Info: room.Info, Revision: room.Revision}
 	fill.Info.ImportedID = v.ID
-	return fill, p.checkPlace(s, v, room.ID, room.Info.Category, fill)
+	return fill, p.checkDestination(s, v, room.ID, room.Info.Category, fill)
 }
 
-// checkPlace fails unless the pool accepts a command that puts a row into a room, and would keep its messages there as
+// checkDestination fails unless the pool accepts a command that puts a row into a room, and would keep its messages there as
 // well as in the row's own category.
-func (p *pass) checkPlace(s *chat.State, v *exportformat.Room, room event.RoomID, id event.CategoryID, c chat.Command,
+func (p *pass) checkDestination(s *chat.State, v *exportformat.Room, room event.RoomID, id event.CategoryID,
+	c chat.Command,
 ) error {
 	place, _ := s.Category(id)
 	if !place.Info.ChatHistory {
@@ -226,7 +250,7 @@ func (p *pass) decide(s *chat.State, origin chat.Origin, c chat.Command) (chat.D
 	env := chat.Env{At: max(p.t.Now(), s.At()), NewID: p.t.NewID}
 	decision, err := chat.Decide(s, chat.Request{Origin: origin, Command: c}, env)
 	if breach(err) != nil {
-		return decision, errWalled
+		return decision, errBarrier
 	}
 	return decision, err
 }

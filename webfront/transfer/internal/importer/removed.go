@@ -62,7 +62,7 @@ func findRemoved(ctx context.Context, t *Target, head *exportformat.Header) (rem
 		roomNames: map[string]bool{}, filled: map[event.RoomID]event.RoomID{}}
 	kinds := []event.Kind{event.KindRoomRemoved, event.KindGroupRemoved, event.KindCategoryRemoved}
 	if head.ConvertedFrom == fromSlack {
-		// The state no longer knows which of the removed rooms were filled.
+		// The state forgets a removed room, and with it which file has filled that room.
 		kinds = append(kinds, event.KindRoomCreated, event.KindRoomChanged)
 	}
 	events := t.Index.Find(1, s.Offset(), auditindex.All{auditindex.Kinds(kinds...)})

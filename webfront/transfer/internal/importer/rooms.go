@@ -114,9 +114,6 @@ func (p *pass) room(s *chat.State, v *exportformat.Room) chat.Command {
 	}
 	info := exportformat.RoomInfo(v, old.Info, &p.ids)
 	info.Name = p.freeName(exportformat.RowRoom, v.Name, isOtherRoom(s, old.ID))
-	if p.guest == fromSlack {
-		info.ReadOnly = v.ReadOnly // Slack may have taken the channel out of its archive
-	}
 	isPublic := p.guest == fromSlack && info.Privacy == event.PrivacyOpen
 	if isPublic && !ok {
 		p.noteNoNewcomers(s, info.Category)
