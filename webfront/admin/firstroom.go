@@ -32,7 +32,8 @@ func (a *API) removeCategory(w http.ResponseWriter, r *http.Request, o chat.Orig
 	if !hasRoom {
 		return a.core.Submit(w, r, o, c, done)
 	}
-	first := chat.Request{Origin: core.PartOrigin(o, "first room"), Command: &chat.RemoveRoom{ID: room.ID}}
+	removal := &chat.RemoveRoom{ID: room.ID, OnlyUnused: true}
+	first := chat.Request{Origin: core.PartOrigin(o, "first room"), Command: removal}
 	second := chat.Request{Origin: o, Command: c}
 	if !a.areAllowed(first, second) {
 		return a.core.Submit(w, r, o, c, done) // it names the room

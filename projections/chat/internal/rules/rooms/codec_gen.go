@@ -213,6 +213,7 @@ func (m *RemoveMessages) Code(c *wire.Coder) {
 func (m *RemoveRoom) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.ID)
 	c.Sub(2, m.Look.code)
+	c.Bool(3, &m.OnlyUnused)
 }
 
 // Code reads or writes the fields in the wire format.

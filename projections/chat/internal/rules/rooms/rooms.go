@@ -32,6 +32,8 @@ type ChangeRoom struct {
 type RemoveRoom struct {
 	ID   event.RoomID `wire:"1"`
 	Look Look         `wire:"2"`
+	// OnlyUnused refuses the removal of a room that has ever had a message.
+	OnlyUnused bool `wire:"3"`
 }
 
 // RoomAddress returns the SIP address of a room for ordinary SIP clients.
@@ -283,6 +285,10 @@ func (d Decider) RemoveRoom(c *RemoveRoom) (rules.Decision, error) {
 	}
 	if err := d.mayRemove(c); err != nil {
 		return rules.Decision{}, err
+	}
+	if c.OnlyUnused && d.State.LastMessage(c.ID) > 0 {
+		return rules.Decision{}, refusal.InRoom(c.ID, refusal.CodeConflict,
+			"cannot remove room %s: somebody has just written in it", c.ID)
 	}
 	var out rules.Decision
 	for x := range d.State.SessionsIn(c.ID) {
