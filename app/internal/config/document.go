@@ -149,6 +149,9 @@ func (d *document) place(err error) string {
 	if unknown := d.unknownNames(key); unknown != nil {
 		at = fmt.Sprintf("line %d, column %d", unknown[0].Line, unknown[0].Column)
 	}
+	if list, _, _ := strings.Cut(key, "["); strings.HasPrefix(d.at[list], EnvPrefix) { // it replaces the file's list
+		at = d.at[list]
+	}
 	switch {
 	case key == "":
 		return text

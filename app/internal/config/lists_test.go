@@ -33,7 +33,8 @@ func TestVariablesSetLists(t *testing.T) {
 }
 
 func TestInvalidListsNameTheirVariable(t *testing.T) {
-	for _, variable := range []string{"PARLEY_PEERS=n2,n3", "PARLEY_PEERS=[{id: n2", `PARLEY_SIP_PROXIES=["a" "b]`} {
+	for _, variable := range []string{"PARLEY_PEERS=n2,n3", "PARLEY_PEERS=[{id: n2", `PARLEY_SIP_PROXIES=["a" "b]`,
+		"PARLEY_FEEDS=[{nme: x}]"} {
 		name, _, _ := strings.Cut(variable, "=")
 		if _, err := loadWithVariable(t, variable); err == nil || !strings.Contains(err.Error(), name) {
 			t.Errorf("%s: %v", variable, err)

@@ -14,6 +14,7 @@ import (
 )
 
 // Span is a part of a text. The texts of all spans, joined, are that text. A client shows a type that it does not know as text.
+// If URL leads to a message that was imported, Address is its room and Name its time.
 type Span struct {
 	Type    string `json:"type"`
 	Text    string `json:"text"`
@@ -21,8 +22,6 @@ type Span struct {
 	Address string `json:"address,omitempty"` // of the user or group that is mentioned; the id of a room
 	Name    string `json:"name,omitempty"`    // of that user or room today, or what a text with entities reads as
 	Style   string `json:"style,omitempty"`   // of what an Open begins
-
-	// If URL leads to a message that was imported, Address is its room and Name its time.
 }
 
 // Types of spans.
