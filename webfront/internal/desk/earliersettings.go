@@ -2,6 +2,7 @@ package desk
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"parley/internal/admin/dump"
@@ -88,7 +89,7 @@ func objectOf(e *event.Envelope) (id string, removed bool) {
 	case *event.WallSet:
 		return string(v.Wall), false
 	case *event.SupervisionSet:
-		return string(v.Supervision), false
+		return fmt.Sprint(v.Supervision), false
 	case *event.AdminChanged:
 		return string(v.Admin), false
 	}

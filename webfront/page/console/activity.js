@@ -74,11 +74,15 @@ const changeColumns = [
   { title: "After", cell: (change) => fieldValue(change.after) },
 ];
 
+/** @param {any} d a deed with earlier settings */
+const changesOf = (d) =>
+  table("Changed settings", changeColumns, changedSettings(d.before, d.event), "No setting has changed.");
+
 /** @param {any} d shows the event of a deed, and the settings that it has changed */
 const details = (d) =>
   inform(
     "Event " + number(d.offset),
-    d.before && table("Changed settings", changeColumns, changedSettings(d.before, d.event), "No setting has changed."),
+    d.before && el("div", { class: "changes" }, changesOf(d)),
     facts(Object.entries(d.event).map(([name, value]) => [fieldLabel(name), fieldValue(value)])),
   );
 

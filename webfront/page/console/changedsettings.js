@@ -9,8 +9,20 @@ const notSettings = new Set([
 /** @param {unknown} value @returns {string} a text that is the same for equal values, and for all empty ones */
 const comparable = (value) => (!value || (Array.isArray(value) && value.length === 0) ? "" : JSON.stringify(value));
 
+/** @param {unknown} value @param {unknown} other @returns {unknown} of a list, only the items that the other lacks */
+function difference(value, other) {
+  if (!Array.isArray(value) || !Array.isArray(other)) {
+    return value;
+  }
+  const shared = new Set(other.map(comparable));
+  const own = value.filter((item) => !shared.has(comparable(item)));
+  const texts = own.map((item) => (typeof item === "string" ? item : JSON.stringify(item)));
+  return [...(own.length < value.length ? ["…"] : []), ...texts].join(", ");
+}
+
 /**
- * changedSettings returns the settings that differ between two lines of the audit log.
+ * changedSettings returns the settings that differ between two lines of the audit log. In lists, "…" stands for the
+ * items that have stayed.
  * @param {Record<string, unknown>} before @param {Record<string, unknown>} after
  * @returns {{name: string, before: unknown, after: unknown}[]}
  */
@@ -20,5 +32,9 @@ export function changedSettings(before, after) {
   return Object.keys({ ...after, ...before })
     .filter((name) => !notSettings.has(name) && !isOwnField(name))
     .filter((name) => comparable(before[name]) !== comparable(after[name]))
-    .map((name) => ({ name, before: before[name], after: after[name] }));
+    .map((name) => ({
+      name,
+      before: difference(before[name], after[name]),
+      after: difference(after[name], before[name]),
+    }));
 }

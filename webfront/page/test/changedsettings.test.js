@@ -17,3 +17,11 @@ test("the period of a hold is a setting, and the first event of a feed is none",
   const names = (kind) => changedSettings({ kind, from: 1 }, { kind, from: 2 }).map((change) => change.name);
   assert.deepEqual([names("hold_set"), names("feed_set")], [["from"], []]);
 });
+
+test("of a list, only the items that came or went are shown", () => {
+  const changes = changedSettings({ allowed: ["ann", "bob"], denied: [] }, { allowed: ["ann"], denied: ["cy", "di"] });
+  assert.deepEqual(changes, [
+    { name: "allowed", before: "…, bob", after: "…" },
+    { name: "denied", before: "", after: "cy, di" },
+  ]);
+});
