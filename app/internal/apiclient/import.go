@@ -54,7 +54,7 @@ func (c *Client) Import(ctx context.Context, r Request, rows int64, progress fun
 		switch {
 		case errors.Is(err, ErrBroken) && try < importTries && ctx.Err() == nil:
 			lost(err)
-		case errors.Is(err, ErrUnavailable) && try > 1:
+		case errors.Is(err, ErrUnavailable) && try > 1, err != nil && ctx.Err() != nil && !r.Query.Has("what_if"):
 			return fmt.Errorf("the import stopped after at least %d of %d rows; repeat it to complete it: %w", done, rows, err)
 		default:
 			return err

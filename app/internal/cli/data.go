@@ -224,6 +224,11 @@ func (a *app) dataImportCmd() *cobra.Command {
 		if recreate {
 			query.Set("recreate_removed", "true")
 		}
+		if report.String() != "" {
+			if err := exportfile.CheckReport(report.String()); err != nil {
+				return fmt.Errorf("data import %s: nothing is imported: %w", name, err)
+			}
+		}
 		res, err := a.importFile(cmd.Context(), name, query, &changes)
 		if report.String() != "" {
 			if reportErr := exportfile.Report(report.String(), "Import", name, time.Now(), res, err); err == nil {

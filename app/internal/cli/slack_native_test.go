@@ -14,6 +14,7 @@ import (
 	"parley/internal/testutil/freeport"
 	"parley/internal/text/spans"
 	"parley/webfront/browser"
+	"parley/webfront/transfer"
 )
 
 // slackMove is a sandbox with an empty room general, and an export of Slack for it.
@@ -62,6 +63,11 @@ func (m *slackMove) run(args ...string) string {
 // move converts the export and imports it.
 func (m *slackMove) move(options ...string) (said string) {
 	m.t.Helper()
+	return m.run(append([]string{"data", "import", m.convert(), "--force", "--json"}, options...)...)
+}
+
+func (m *slackMove) convert() (converted string) {
+	m.t.Helper()
 	files := fstest.MapFS{}
 	for name, content := range m.export {
 		files[name] = &fstest.MapFile{Data: []byte(content)}
@@ -71,7 +77,7 @@ func (m *slackMove) move(options ...string) (said string) {
 		m.t.Fatal(err)
 	}
 	parley(m.t, 0, "data", "convert", source, "--from", "slack", "--domain", "contoso.test", "--out", file)
-	return m.run(append([]string{"data", "import", file, "--force", "--json"}, options...)...)
+	return file
 }
 
 // importedRoom is a room with the messages that a user sees in it.
@@ -147,6 +153,37 @@ func TestSlackLinkNamesNoRoomAcrossABarrier(t *testing.T) {
 	m.run("wall", "new", "deals", "--between", "alice", "--and", "carol", "--exempt", "desk", "--force")
 	if link := m.linkToGeneral(); link.Address != "" || link.URL == "" {
 		t.Errorf("with a barrier: %+v", link)
+	}
+}
+
+// A guest is created disabled, which decides where general and the guest's conversations go.
+func TestSlackPreviewAgreesWithTheImport(t *testing.T) {
+	t.Parallel()
+	m := newSlackMove(t)
+	guest := `{"id":"U6","name":"gina","is_restricted":true,"profile":{"email":"gina@auditors.test"}},`
+	m.export["users.json"] = "[" + guest + m.export["users.json"][1:]
+	m.export["dms.json"] = `[{"id":"D4","members":["U1","U6"]},` + m.export["dms.json"][1:]
+	m.export["D4/2024-03-01.json"] = `[{"user":"U6","ts":"1709283600.000100","text":"in D4"}]`
+	summary := func(said string) (lines []string) {
+		var result transfer.Result
+		if err := json.Unmarshal([]byte(said), &result); err != nil {
+			t.Fatal(err)
+		}
+		for _, room := range result.Rooms {
+			lines = append(lines, room.Name)
+		}
+		for _, note := range result.Notes {
+			lines = append(lines, fmt.Sprint(note.Reason, note.Examples))
+		}
+		return lines
+	}
+	unwritable := filepath.Join(t.TempDir(), "missing", "report.html")
+	parley(t, 1, "--dir", m.dir, "data", "import", m.convert(), "--force", "--report", unwritable)
+
+	preview, imported := summary(m.move("--what-if")), summary(m.move())
+	fillsGeneral := func(line string) bool { return strings.Contains(line, "everybody with an account") }
+	if !slices.Equal(preview, imported) || !slices.ContainsFunc(imported, fillsGeneral) {
+		t.Errorf("the preview:\n%q\nthe import:\n%q", preview, imported)
 	}
 }
 

@@ -181,6 +181,15 @@ code{display:block;width:32ch;overflow-wrap:anywhere}.differs{background:#fdd}</
 {{define "posted"}}<td>{{if .PostedAt}}{{.PostedAt}}<br>#{{.MessageID}} by {{.Author}}{{end}}</td>{{end -}}
 `))
 
+// CheckReport fails unless Report will be able to write a file. It creates the file if there is none.
+func CheckReport(name string) error {
+	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE, 0o644)
+	if err != nil {
+		return fmt.Errorf("write report: %w", err)
+	}
+	return f.Close()
+}
+
 // Report writes a page that says what an export or import did, or why it failed.
 func Report(name, what, of string, now time.Time, res exportformat.Result, failed error) error {
 	res.Rooms = WorstFirst(res.Rooms)

@@ -90,8 +90,11 @@ func Import(ctx context.Context, file io.ReadSeeker, t Target, dryRun bool, prog
 		}
 	}
 	err = check.run(ctx, a)
+	if err == nil && check.accounts.disablesGuests() { // that decides which rooms become conversations
+		check, err = check.checkAgain(ctx, file, versionPlan{})
+	}
 	if err == nil && !check.planner.isEmpty() {
-		check, err = check.checkWithPlan(ctx, file)
+		check, err = check.checkAgain(ctx, file, check.planner.versionPlan)
 	}
 	if err != nil {
 		return exportformat.Result{DryRun: dryRun}, err
@@ -204,8 +207,8 @@ func newCheck(t Target, progress func(pass string, rows int)) *pass {
 	return check
 }
 
-// checkWithPlan checks the file again, with the changes that this check has planned for older versions.
-func (p *pass) checkWithPlan(ctx context.Context, file io.ReadSeeker) (*pass, error) {
+// checkAgain checks the file again, with the guests that this check has found, and with a plan for older versions.
+func (p *pass) checkAgain(ctx context.Context, file io.ReadSeeker, versions versionPlan) (*pass, error) {
 	if _, err := file.Seek(0, io.SeekStart); err != nil {
 		return nil, fmt.Errorf("read the export file again: %w", err)
 	}
@@ -214,7 +217,8 @@ func (p *pass) checkWithPlan(ctx context.Context, file io.ReadSeeker) (*pass, er
 		return nil, refuse(err)
 	}
 	again := newCheck(p.t, p.progress)
-	again.removed, again.fileRooms, again.versions = p.removed, p.fileRooms, p.planner.versionPlan
+	again.removed, again.fileRooms, again.versions = p.removed, p.fileRooms, versions
+	again.accounts.admittedGuests = p.accounts.admittedGuests
 	return again, again.run(ctx, a)
 }
 

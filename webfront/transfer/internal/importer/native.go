@@ -204,8 +204,8 @@ func (p *pass) fillCommand(s *chat.State, room *chat.Room, v *exportformat.Room)
 	return fill, p.checkDestination(s, v, room.ID, room.Info.Category, fill)
 }
 
-// checkDestination fails unless the pool accepts a command that puts a row into a room, and would keep its messages there as
-// well as in the row's own category.
+// checkDestination fails unless the pool accepts a command that puts a row into a room, and would keep its messages
+// there as well as in the row's own category.
 func (p *pass) checkDestination(s *chat.State, v *exportformat.Room, room event.RoomID, id event.CategoryID,
 	c chat.Command,
 ) error {

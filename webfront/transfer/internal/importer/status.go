@@ -31,6 +31,16 @@ type accountCheck struct {
 	admittedGuests map[event.Principal][]string
 }
 
+// disablesGuests reports whether a guest's account will be created disabled.
+func (c *accountCheck) disablesGuests() bool {
+	for _, categories := range c.admittedGuests {
+		if len(categories) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // enablesNewAccount remembers a new account of somebody who is active in the source, and reports whether to enable it.
 func (p *pass) enablesNewAccount(account event.Principal) bool {
 	if p.accounts.active == nil {
@@ -55,7 +65,7 @@ func (p *pass) noteNewAccounts() {
 // status looks at a guest or a deactivated person. The pool has the file's accounts and categories by then.
 func (p *pass) status(s *chat.State, v *exportformat.Status) {
 	account := p.ids.Principal(v.User)
-	if v.Guest && p.dry && p.accounts.active[account] {
+	if v.Guest && p.dry && p.accounts.active[account] && p.accounts.admittedGuests[account] == nil {
 		p.accounts.admittedGuests[account] = categoriesOpenTo(s, account)
 	}
 	if !v.Deactivated {
