@@ -213,13 +213,40 @@ func (v *visitor) arrivedLive(session logreplay.Session, post event.Offset, sure
 	if !v.acknowledged.needed(session.Endpoint, post) {
 		return at <= sure
 	}
-	if _, known := v.ids[post]; !known {
-		place, err := v.placeAt(post)
-		v.ids[post], v.failed = place.ID, cmp.Or(v.failed, err)
-	}
-	id := v.ids[post]
+	id := v.idOf(post)
 	record := sending{to: session.User, node: session.Node, offset: post, at: at, first: id, last: id}
 	return v.acknowledged.arrived(record)
+}
+
+func (v *visitor) idOf(message event.Offset) uint64 {
+	index, listed := slices.BinarySearch(v.all, message)
+	if !listed { // it is newer than the state
+		return v.readID(message)
+	}
+	return deriveID(index, len(v.all), func(i int) uint64 { return v.readID(v.all[i]) })
+}
+
+func (v *visitor) readID(message event.Offset) uint64 {
+	if _, known := v.ids[message]; !known {
+		place, err := v.placeAt(message)
+		v.ids[message], v.failed = place.ID, cmp.Or(v.failed, err)
+	}
+	return v.ids[message]
+}
+
+// deriveID returns the id of one of count messages, whose ids ascend. Reading a message is slow, and only imports and
+// restores leave gaps between ids. So it reads just the ends of a stretch without gaps, and counts from there.
+func deriveID(index, count int, readID func(index int) uint64) uint64 {
+	first, last := 0, count-1
+	for readID(last)-readID(first) != uint64(last-first) {
+		middle := (first + last) / 2
+		if index <= middle {
+			last = middle
+		} else {
+			first = middle + 1
+		}
+	}
+	return readID(first) + uint64(index-first)
 }
 
 func (v *visitor) postedAt(message event.Offset) event.Time {
