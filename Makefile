@@ -106,7 +106,8 @@ accessible: deps ## axe-core looks at the chat page and parley-verify.html (npm 
 	@scripts/checks.sh accessible
 fuzz: ## fuzz each target that the tests have, for FUZZTIME (60s)
 	@scripts/checks.sh fuzz
-bench: build ## short benchmarks, each with its baseline in the same run; writes the table of docs/develop/benchmarks.md
-	"$(BIN)/parley-bench" all --short --write docs/develop/benchmarks.md
+bench: build ## short benchmarks of the components, each beside its baseline; writes docs/develop/benchmarks.md's table
+	"$(BIN)/parley-bench" commit fanout signing rejoin memory stall compliance backup newnode \
+		--short --write docs/develop/benchmarks.md
 vuln: ## known vulnerabilities in what we use (asks a database on the network)
 	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.1.4 ./...

@@ -100,6 +100,21 @@ var benches = []bench{
 	{"ldap", ldapBench}, {"failover", failoverBench},
 }
 
+// benchesNamed returns the benchmarks with these names, or all for "all". It returns none if a name is unknown.
+func benchesNamed(names []string) (chosen []bench) {
+	if slices.Equal(names, []string{"all"}) {
+		return benches
+	}
+	for _, name := range names {
+		index := slices.IndexFunc(benches, func(b bench) bool { return b.name == name })
+		if index < 0 {
+			return nil
+		}
+		chosen = append(chosen, benches[index])
+	}
+	return chosen
+}
+
 // Main runs the command line of this process and returns its exit code.
 func Main() int {
 	if os.Getenv(childEnv) != "" {
@@ -112,7 +127,7 @@ func Main() int {
 
 const usage = `usage: parley-bench BENCHMARK [--short] [--json] [--write FILE] [options]
 
-BENCHMARK is age, company, console, peer, or all. That runs the following, each of which can be named too:
+BENCHMARK is age, company, console, peer, or all. That runs the following, of which you can also name one or more:
 commit posts fanout signing rejoin memory stall compliance backup search newnode movein ldap failover
 
 `
@@ -171,12 +186,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		names = append(names, fs.Arg(0))
 		rest = fs.Args()[1:]
 	}
-	var chosen []bench
-	for _, b := range benches {
-		if len(names) == 1 && (names[0] == b.name || names[0] == "all") {
-			chosen = append(chosen, b)
-		}
-	}
+	chosen := benchesNamed(names)
 	if ofCompany := map[string]bench{"company": {"company", companyBench}, "console": {"console", consoleBench}}; len(names) == 1 && ofCompany[names[0]].run != nil {
 		if o.percent < 1 || o.percent > 100 || o.day <= 0 || slices.Max(o.rates)*o.day.Hours() > mostHours {
 			fmt.Fprintf(stderr, "parley-bench: --scale must be 1 to 100, and --for times --rate above 0 and at most %d hours\n", mostHours)

@@ -110,7 +110,7 @@ func TestPeer(t *testing.T) {
 }
 
 func TestUsage(t *testing.T) {
-	for _, args := range [][]string{{}, {"everything"}, {"commit", "fanout"}, {"commit", "--nonsense"}} {
+	for _, args := range [][]string{{}, {"everything"}, {"commit", "peer"}, {"commit", "--nonsense"}} {
 		var out, errs bytes.Buffer
 		if code := run(t.Context(), args, &out, &errs); code != exitUsage || errs.Len() == 0 || out.Len() > 0 {
 			t.Errorf("%v: exit %d, stderr %q, stdout %q", args, code, errs.String(), out.String())
@@ -166,6 +166,23 @@ func TestChildEndsWithItsParent(t *testing.T) {
 	case <-time.After(time.Minute):
 		p.kill()
 		t.Error("the child still runs after its input has ended")
+	}
+}
+
+func TestSeveralBenchmarksCanBeNamed(t *testing.T) {
+	chosen := benchesNamed([]string{"memory", "commit"})
+	if len(chosen) != 2 || chosen[0].name != "memory" || chosen[1].name != "commit" {
+		t.Errorf("chosen: %v", chosen)
+	}
+}
+
+func TestTableLeavesOutAMissingBaseline(t *testing.T) {
+	r := &report{options: &options{out: io.Discard}, bench: "failover"}
+	if err := r.state("elections", 1, "each time", nil); err != nil {
+		t.Fatal(err)
+	}
+	if want := "| failover | elections | 1 each time |  |  |\n"; !strings.HasSuffix(r.table(), want) {
+		t.Errorf("the table does not end with %q:\n%s", want, r.table())
 	}
 }
 

@@ -185,8 +185,12 @@ func (r *report) table() string {
 		runtime.Version(), runtime.GOOS, runtime.GOARCH, runtime.NumCPU(), r.rounds)
 	b.WriteString("| | figure | measured | against | ratio |\n|---|---|---|---|---|\n")
 	for _, f := range r.figures {
-		fmt.Fprintf(&b, "| %s | %s%s | %s %s | %s %s | %s |\n", f.Bench, f.Name, prefixed("; ", f.Note),
-			number(f.Value), f.Unit, number(f.Baseline), f.Against, f.ratio())
+		var baseline, ratio string
+		if f.Against != "" {
+			baseline, ratio = number(f.Baseline)+" "+f.Against, f.ratio()
+		}
+		fmt.Fprintf(&b, "| %s | %s%s | %s %s | %s | %s |\n", f.Bench, f.Name, prefixed("; ", f.Note),
+			number(f.Value), f.Unit, baseline, ratio)
 	}
 	for _, n := range r.notes {
 		fmt.Fprintf(&b, "\nNote: %s.\n", n)
