@@ -15,7 +15,9 @@ function difference(value, other) {
     return value;
   }
   const shared = new Set(other.map(comparable));
-  const own = value.filter((item) => !shared.has(comparable(item)));
+  const unshared = value.filter((item) => !shared.has(comparable(item)));
+  const onlyReordered = unshared.length === 0 && value.length === other.length;
+  const own = onlyReordered ? value : unshared;
   const texts = own.map((item) => (typeof item === "string" ? item : JSON.stringify(item)));
   return [...(own.length < value.length ? ["…"] : []), ...texts].join(", ");
 }

@@ -25,3 +25,8 @@ test("of a list, only the items that came or went are shown", () => {
     { name: "denied", before: "", after: "cy, di" },
   ]);
 });
+
+test("a list that was only reordered is shown whole", () => {
+  const changes = changedSettings({ servers: ["a", "b"] }, { servers: ["b", "a"] });
+  assert.deepEqual(changes, [{ name: "servers", before: "a, b", after: "b, a" }]);
+});
