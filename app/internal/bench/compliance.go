@@ -107,7 +107,8 @@ func liveFeeds(ctx context.Context, o *options, r *report) (err error) {
 	}
 	return errors.Join(
 		r.add("three feeds, 1,000 posts/s: p99 of a post", "ms", "ms without feeds", steady, atMost("ratio", 1.25), ""),
-		r.add("the same: a post in the archive, after its commit, p99", "ms", "ms, p99 of a post", lag, atMost("value", ms(lagTarget)), "a feed cuts once a second"),
+		r.add("the same: a post in the archive, after its commit, p99", "ms", "ms, p99 of a post", lag,
+			atMost("value", ms(lagTarget)), "a feed writes a batch once a second"),
 		r.add("three feeds, 512 proposers", "posts/s", "posts/s without feeds", most, atLeast("ratio", 0.8), ""),
 		r.add("the same: how far the slowest feed is behind in the end", "events", "events posted meanwhile", behind, nil, ""),
 	)

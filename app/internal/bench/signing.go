@@ -74,7 +74,8 @@ func signingBench(ctx context.Context, o *options, r *report) (err error) {
 	}
 	return errors.Join(
 		r.add(fmt.Sprintf("single posts to %d members who signed in with NTLM: server CPU", o.members), "us a message", "us, members whose messages are not signed", fanOut, atMost("ratio", 1.5), ""),
-		r.add("sign-in with NTLM until the room is joined: server CPU", "us", "us, without a password", signIn, atMost("value", 2000), "2,000 is 1,000 a second on two cores"),
+		r.add("sign-in with NTLM until the room is joined: server CPU", "us", "us, without a password", signIn,
+			atMost("value", 2000), ""), // 1,000 a second on two cores
 		r.add("client who signed in with NTLM, in a room", "KiB", "KiB, without a password", memory, atMost("value", 32), ""),
 	)
 }
