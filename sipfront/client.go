@@ -246,3 +246,9 @@ func hostOf(host string) string {
 }
 
 func isSipe(m *flow.Message) bool { return bytes.Contains(m.Get(flow.UserAgent), []byte("Sipe/")) }
+
+// isLinphone also recognises other programs that are built on Linphone's SIP library.
+func isLinphone(m *flow.Message) bool {
+	agent := bytes.ToLower(m.Get(flow.UserAgent))
+	return bytes.Contains(agent, []byte("linphone")) || bytes.Contains(agent, []byte("belle-sip"))
+}

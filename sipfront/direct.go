@@ -1,7 +1,6 @@
 package sipfront
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"errors"
 	"strconv"
@@ -17,7 +16,8 @@ import (
 
 // postDirect posts the text of a request to a person, and then answers it: with accepted, or else with a plain 200.
 func (c *client) postDirect(m *flow.Message, to event.Principal, text string, accepted func()) {
-	g, sipe, echo := c.messengerOf(m), isSipe(m), m.AppendEcho(nil, newTag())
+	g, echo := c.messengerOf(m), m.AppendEcho(nil, newTag())
+	sipe, linphone := isSipe(m), isLinphone(m)
 	seq := strconv.FormatUint(uint64(m.Seq), 10)
 	if m.Is("INVITE") { // a session has one first text, and a retry after a challenge has another CSeq
 		seq = ""
@@ -41,7 +41,9 @@ func (c *client) postDirect(m *flow.Message, to event.Principal, text string, ac
 			return
 		}
 		if sipe { // for most other statuses it says that the person is offline
-			answer = append(flow.AppendStatus(nil, 603, "Decline"), answer[bytes.IndexByte(answer, '\n')+1:]...)
+			answer = asDecline(answer)
+		} else if linphone {
+			answer = forLinphone(answer)
 		}
 		refusal := chat.AsRefusal(err)
 		c.sendBecause("post_"+string(refusal.Code), answer) // its text can name people and barriers

@@ -422,6 +422,25 @@ func TestGroupsHaveTheirOwnAddress(t *testing.T) {
 	}
 }
 
+func TestLinphoneIsNotToldThatItsPasswordIsWrong(t *testing.T) {
+	s := serveDirect(t, true)
+	linphone, other := s.messenger("alice", "phone", "Linphonec/5.1.65"), s.messenger("bob", "phone", "")
+	room, _ := s.State().Room(s.id(lobby))
+	room.Info.Type = event.RoomAuditorium
+	s.must(&chat.ChangeRoom{ID: room.ID, Info: room.Info})
+	address := addressOf("room-lobby")
+	got := []int{linphone.write(address, "hello"), other.write(address, "hello")}
+	if !slices.Equal(got, []int{603, 403}) {
+		t.Errorf("posts of listeners in an auditorium get %v", got)
+	}
+	s.must(&chat.SetWall{Info: event.WallInfo{Name: "Deals", A: principal("alice"), B: principal("erin")}})
+	for name, want := range map[string]int{"nobody": 404, "erin": 603, "bob": 200} {
+		if got := linphone.write(addressOf(name), "hello"); got != want {
+			t.Errorf("a message to %s gets %d, want %d", name, got, want)
+		}
+	}
+}
+
 func TestRefusedDirectMessages(t *testing.T) {
 	s := serveDirect(t, true)
 	s.must(&chat.SetWall{Info: event.WallInfo{Name: "Deals", A: principal("alice"), B: principal("erin")}})

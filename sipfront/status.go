@@ -1,6 +1,7 @@
 package sipfront
 
 import (
+	"bytes"
 	"fmt"
 
 	"parley/projections/chat"
@@ -36,6 +37,20 @@ func sipStatus(code chat.Code) (int, string) {
 		return 503, "Service Unavailable"
 	}
 	return 500, "Server Internal Error"
+}
+
+// asDecline gives an answer the status 603.
+func asDecline(answer []byte) []byte {
+	return append(flow.AppendStatus(nil, 603, "Decline"), answer[bytes.IndexByte(answer, '\n')+1:]...)
+}
+
+// forLinphone replaces the status 403 in the answer to a message. Linphone takes 403 for a wrong password, and asks
+// its user for another one.
+func forLinphone(answer []byte) []byte {
+	if bytes.HasPrefix(answer, []byte("SIP/2.0 403 ")) {
+		return asDecline(answer)
+	}
+	return answer
 }
 
 // decodeCode maps an error of the XCCOS codec to a refusal's code.
