@@ -38,6 +38,22 @@ func TestDigest(t *testing.T) {
 	}
 }
 
+func TestLinphoneGets403OnlyForAWrongPassword(t *testing.T) {
+	s := serve(t, challenged)
+	for _, c := range []struct {
+		user, password string
+		want           int
+	}{{"alice", "wrong", 403}, {"nobody", "parley", 403}, {"mallory", "parley", 603}, {"alice", "parley", 200}} {
+		phone := s.dial(c.user, func(o *siptest.Options) {
+			o.Password = c.password
+			o.UserAgent = "Linphonec/5.1.65"
+		})
+		if m := phone.Register(); m == nil || m.Status() != c.want {
+			t.Errorf("%s with the password %q gets %v, want %d", c.user, c.password, m, c.want)
+		}
+	}
+}
+
 // digestOf returns the credentials for a challenge, computed by the test itself.
 func digestOf(m *siptest.Message, algorithm, method, uri, nc string) string {
 	var challenge string

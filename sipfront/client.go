@@ -31,6 +31,7 @@ type client struct {
 	born     time.Time
 	crowd    atomic.Pointer[crowd]       // all clients of the flow; nil: it is not shared
 	keys     atomic.Pointer[flow.Signer] // sign the messages to the client
+	linphone atomic.Bool                 // its last request came from Linphone; see adaptStatus
 
 	dirty bool // only used by the shard: messages are queued since the last flush
 
@@ -142,6 +143,9 @@ func (c *client) answer(b []byte) { c.answerBecause(refusals.RequestRefused, "",
 
 // answerBecause is answer with the message and the cause for the server log, if the answer is an error.
 func (c *client) answerBecause(logMessage, cause string, b []byte) {
+	if logMessage != refusals.SignInFailed {
+		b = c.adaptStatus(b)
+	}
 	c.reportErrors(b, logMessage, cause)
 	c.conn.Answer(flow.Signed(b, c.signer()))
 }
@@ -151,6 +155,7 @@ func (c *client) send(b []byte) { c.sendBecause("", b) }
 
 // sendBecause is send with the cause for the server log, if the message is an error.
 func (c *client) sendBecause(cause string, b []byte) {
+	b = c.adaptStatus(b)
 	c.reportErrors(b, refusals.RequestRefused, cause)
 	c.conn.SendSigned(b, c.signer())
 }

@@ -16,8 +16,7 @@ import (
 
 // postDirect posts the text of a request to a person, and then answers it: with accepted, or else with a plain 200.
 func (c *client) postDirect(m *flow.Message, to event.Principal, text string, accepted func()) {
-	g, echo := c.messengerOf(m), m.AppendEcho(nil, newTag())
-	sipe, linphone := isSipe(m), isLinphone(m)
+	g, sipe, echo := c.messengerOf(m), isSipe(m), m.AppendEcho(nil, newTag())
 	seq := strconv.FormatUint(uint64(m.Seq), 10)
 	if m.Is("INVITE") { // a session has one first text, and a retry after a challenge has another CSeq
 		seq = ""
@@ -42,8 +41,6 @@ func (c *client) postDirect(m *flow.Message, to event.Principal, text string, ac
 		}
 		if sipe { // for most other statuses it says that the person is offline
 			answer = asDecline(answer)
-		} else if linphone {
-			answer = forLinphone(answer)
 		}
 		refusal := chat.AsRefusal(err)
 		c.sendBecause("post_"+string(refusal.Code), answer) // its text can name people and barriers

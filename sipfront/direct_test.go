@@ -439,6 +439,11 @@ func TestLinphoneIsNotToldThatItsPasswordIsWrong(t *testing.T) {
 			t.Errorf("a message to %s gets %d, want %d", name, got, want)
 		}
 	}
+	got = []int{linphone.ask("PUBLISH", addressOf("erin"), "", "Event: presence").Status(),
+		other.ask("PUBLISH", addressOf("erin"), "", "Event: presence").Status()}
+	if !slices.Equal(got, []int{603, 403}) {
+		t.Errorf("publications for another user get %v", got)
+	}
 }
 
 func TestRefusedDirectMessages(t *testing.T) {

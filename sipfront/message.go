@@ -92,7 +92,7 @@ func (c *client) message(m *flow.Message) {
 		return
 	}
 	t := &typing{c: c, d: d, room: room.ID, own: string(m.URI), env: string(m.Get(flow.CallID)), seq: strconv.FormatUint(uint64(m.Seq), 10), body: sha256.Sum256(m.Body),
-		echo: m.AppendEcho(make([]byte, 0, 384), newTag()), linphone: isLinphone(m)}
+		echo: m.AppendEcho(make([]byte, 0, 384), newTag())}
 	c.after(func() { t.take(text) })
 }
 
@@ -197,7 +197,6 @@ type typing struct {
 	env, seq string       // replacements for the ids of an envelope
 	body     [32]byte
 	echo     []byte
-	linphone bool
 }
 
 func (t *typing) answer(err error) {
@@ -205,9 +204,6 @@ func (t *typing) answer(err error) {
 	if err == nil {
 		t.c.front.answers.Put(answer{t.c, final})
 		return
-	}
-	if t.linphone {
-		final = forLinphone(final)
 	}
 	t.c.shard.after(0, func(*shard) {
 		t.c.send(final)

@@ -103,6 +103,7 @@ func (f *Front) methodClass(m []byte) string {
 // cold handles the rare requests. They are parsed with sipgo, which has typed headers and checks whether the message
 // is well-formed; that is too slow for frequent requests.
 func (c *client) cold(m *flow.Message, method string) {
+	c.linphone.Store(isLinphone(m))
 	if !schemeOK(m.URI) {
 		c.refuse(m, 416, "Unsupported URI Scheme", "scheme") // RFC 3261 section 8.2.2.1
 		return

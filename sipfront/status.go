@@ -44,13 +44,13 @@ func asDecline(answer []byte) []byte {
 	return append(flow.AppendStatus(nil, 603, "Decline"), answer[bytes.IndexByte(answer, '\n')+1:]...)
 }
 
-// forLinphone replaces the status 403 in the answer to a message. Linphone takes 403 for a wrong password, and asks
-// its user for another one.
-func forLinphone(answer []byte) []byte {
-	if bytes.HasPrefix(answer, []byte("SIP/2.0 403 ")) {
-		return asDecline(answer)
+// adaptStatus gives a refusal the status 603 if the client would take its 403 for a wrong password, and ask its user
+// for another one. Every answer passes here, except that to a failed sign-in.
+func (c *client) adaptStatus(message []byte) []byte {
+	if c.linphone.Load() && bytes.HasPrefix(message, []byte("SIP/2.0 403 ")) {
+		return asDecline(message)
 	}
-	return answer
+	return message
 }
 
 // decodeCode maps an error of the XCCOS codec to a refusal's code.
