@@ -141,7 +141,12 @@ func (c *client) deny(m *flow.Message, a *signin.Answer) {
 	default:
 		a.Status, a.Reason = sipStatus(chat.CodeTooFast)
 	}
-	c.answerBecause(refusals.SignInFailed, a.Cause, response(m, a.Status, a.Reason, "", nil, headers))
+	answer := response(m, a.Status, a.Reason, "", nil, headers)
+	if a.Refusal() == event.CauseWrong { // here Linphone should ask for another password
+		c.answerUnadapted(refusals.SignInFailed, a.Cause, answer)
+	} else {
+		c.answerBecause(refusals.SignInFailed, a.Cause, answer)
+	}
 	if !a.Wrong {
 		return
 	}

@@ -143,9 +143,11 @@ func (c *client) answer(b []byte) { c.answerBecause(refusals.RequestRefused, "",
 
 // answerBecause is answer with the message and the cause for the server log, if the answer is an error.
 func (c *client) answerBecause(logMessage, cause string, b []byte) {
-	if logMessage != refusals.SignInFailed {
-		b = c.adaptStatus(b)
-	}
+	c.answerUnadapted(logMessage, cause, c.adaptStatus(b))
+}
+
+// answerUnadapted is answerBecause without adaptStatus.
+func (c *client) answerUnadapted(logMessage, cause string, b []byte) {
 	c.reportErrors(b, logMessage, cause)
 	c.conn.Answer(flow.Signed(b, c.signer()))
 }

@@ -113,6 +113,10 @@ func TestDevicePasswordFollowsTheSingleSignOn(t *testing.T) {
 	phone.ExpectClosed()
 	check(t, phone)
 	s.wantRefused("alice", "single sign-on", withPassword("first", false))
+	linphone := s.dial("alice", func(o *siptest.Options) { o.Password, o.UserAgent = "first", "belle-sip/5.1" })
+	if answer := linphone.Register(); answer == nil || answer.Status() != 603 {
+		t.Errorf("Linphone has the right password, and gets %v", answer)
+	}
 	s.issueDevicePassword("alice", event.DoorProvider, "second") // she has signed in again
 	s.client("alice", withPassword("first", false))
 }

@@ -45,7 +45,7 @@ func asDecline(answer []byte) []byte {
 }
 
 // adaptStatus gives a refusal the status 603 if the client would take its 403 for a wrong password, and ask its user
-// for another one. Every answer passes here, except that to a failed sign-in.
+// for another one. Every answer passes here, except that to wrong credentials.
 func (c *client) adaptStatus(message []byte) []byte {
 	if c.linphone.Load() && bytes.HasPrefix(message, []byte("SIP/2.0 403 ")) {
 		return asDecline(message)
@@ -84,7 +84,7 @@ func (f *Front) answerPosts() {
 			raw := a.raw
 			for j := i + 1; j < len(batch); j++ { // the answers of one flow are sent in one write
 				if batch[j].c == a.c && batch[j].raw != nil {
-					raw = append(raw, batch[j].raw...)
+					raw = append(raw, a.c.adaptStatus(batch[j].raw)...)
 					batch[j].raw = nil
 				}
 				if len(raw) > 8<<10 || j-i > 64 {
