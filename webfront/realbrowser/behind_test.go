@@ -37,9 +37,6 @@ func behind(t *testing.T, startProxy func(*nodes)) *nodes {
 		})
 	}
 	users := []*browser{open(t, p.driver, "about:blank", "en"), open(t, p.driver, "about:blank", "en")}
-	for i := range n.cmd {
-		ready(n.https(i))
-	}
 	startProxy(n)
 	ready(p.local(proxyHTTPS))
 	carol := newBot(n, client, page)

@@ -48,7 +48,8 @@ func (n *nodes) kill(i int) {
 	_ = n.cmd[i].Wait() // it was killed
 }
 
-// startPool starts the nodes, until the test ends. settings are lines for the configuration of each.
+// startPool starts the nodes, and waits until they are ready. They run until the test ends. settings are lines for the
+// configuration of each.
 func (p *place) startPool(t *testing.T, settings ...string) *nodes {
 	t.Helper()
 	if out, err := exec.Command(p.parley, "pool", "init", "--dir", p.dir, "--nodes", "3", "--base-port", fmt.Sprint(p.base), "--demo").CombinedOutput(); err != nil {
@@ -66,6 +67,7 @@ func (p *place) startPool(t *testing.T, settings ...string) *nodes {
 			n.kill(i)
 		}
 	})
+	n.allReady()
 	return n
 }
 

@@ -15,7 +15,6 @@ func TestOverTheRate(t *testing.T) {
 	t.Setenv("PARLEY_LIMITS_POSTS_PER_MINUTE", fmt.Sprint(limit))
 	p := start(t)
 	p.startPool(t)
-	client(t, p.page(1), "alice") // waits for the pool
 	alice := open(t, p.driver, p.page(1), "en")
 	alice.quiet = true // the browser reports each refusal as an error
 	alice.click(`//button[.="Alice"]`)

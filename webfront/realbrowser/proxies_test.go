@@ -83,7 +83,6 @@ func (r recipe) startPool(t *testing.T) *nodes {
 	p := start(t)
 	n := p.startPool(t, "public_url: "+p.proxyURL(), "trusted_proxies: [127.0.0.1]",
 		"forwarded_header: X-Forwarded-For", "proxy_protocol: "+r.proxyProtocol)
-	n.allReady()
 	r.start(n)
 	n.until("the proxy", func() bool { return n.status(n.proxyURL()+"/readyz") == http.StatusOK })
 	return n
