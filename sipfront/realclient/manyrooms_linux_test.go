@@ -111,6 +111,8 @@ func openManyRooms(t *testing.T, wantSlowed bool, settings ...string) {
 	alice.Do("list-rooms") // the list follows the answers to all histories
 	alice.Send("disconnect")
 	alice.Do("wait-signed-off")
+	// A message from before the pool has recorded that she left would be marked as a possible repeat.
+	p.audited(t, "--user", "alice", "--kind", "parted").Await(rooms)
 	seesAll("missed in ", "connect") // the open rooms are joined at the sign-in
 	alice.Quit()
 
