@@ -7,6 +7,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -463,4 +464,36 @@ func TestReviewDelaysOnlyItsRoom(t *testing.T) {
 			t.Errorf("room %s has %d messages, want %d: %v", room, len(left), want, err)
 		}
 	}
+}
+
+func TestPurgeNoticesAReviewThatBeginsMeanwhile(t *testing.T) {
+	w := newWorld(t)
+	w.must(&chat.FormPool{Domain: "contoso.test", PoolURI: "sip:parley@contoso.test"})
+	info := event.CategoryInfo{Name: "g", Allowed: []event.Principal{"*"}, ChatHistory: true, RetentionDays: 1}
+	category := w.must(&chat.CreateCategory{Info: info}).Result.Category
+	room := w.must(&chat.CreateRoom{Info: event.RoomInfo{Name: "desk", Category: category}}).Result.Room
+	for id := range uint64(2) {
+		old := chat.ImportedMessage{ID: id + 1, Author: "sip:a@contoso.test", PostedAt: 1, Text: "old"}
+		w.must(&chat.ImportMessages{Room: room, Source: "old.test", Messages: []chat.ImportedMessage{old}})
+	}
+	second, reviewed := w.state.Offset(), event.Offset(math.MaxInt64)
+	report := sync.OnceFunc(func() { reviewed = second - 1 })
+	job := retention.Job(retention.Config{Pool: w, Slowest: w.slowest, Now: w.now,
+		History: func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error) {
+			report()
+			return w.read(ctx, room, first, last)
+		},
+		Reviewed: func(context.Context, event.RoomID) (event.Offset, error) { return reviewed, nil }})
+	expectAfterPass := func(want int) {
+		t.Helper()
+		if err := job.Run(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if left, err := w.read(t.Context(), room, 1, math.MaxInt64); err != nil || len(left) != want {
+			t.Errorf("the room has %d messages, want %d: %v", len(left), want, err)
+		}
+	}
+	expectAfterPass(1)
+	reviewed = math.MaxInt64
+	expectAfterPass(0)
 }

@@ -149,6 +149,9 @@ func (r *runner) purgeIfChanged(ctx context.Context, s *chat.State, room chat.Ro
 		return before, nil
 	}
 	p, err := r.purge(ctx, s, room, until, limit)
+	if errors.Is(err, errNewReview) {
+		return r.purgeIfChanged(ctx, s, room, until)
+	}
 	found := looked{expiry: present, limit: limit, held: p.Held, waiting: p.Waiting}
 	if err == nil && p.Waiting > 0 && limit < receipts {
 		p, err = r.plan(ctx, s, room, until, receipts)
@@ -168,6 +171,9 @@ func (r *runner) plan(
 	return p, err
 }
 
+// errNewReview says that a plan includes a message which a review needs by now. It must not be logged.
+var errNewReview = errors.New("the purge must be planned again")
+
 // purge purges the expired messages of a room up to an offset.
 func (r *runner) purge(
 	ctx context.Context, s *chat.State, room chat.Room, until event.Time, limit event.Offset,
@@ -177,10 +183,7 @@ func (r *runner) purge(
 		return p, err
 	}
 	for _, c := range p.Commands {
-		if err := r.Guard(); err != nil { // a pass can take minutes
-			return p, err
-		}
-		if _, err := r.Pool.Submit(ctx, c); err != nil {
+		if err := r.submit(ctx, c); err != nil {
 			return p, err
 		}
 	}
@@ -189,6 +192,22 @@ func (r *runner) purge(
 		r.Logger.Info("expired messages were removed", keyRoom, string(room.ID)) // a count could locate a report
 	}
 	return p, nil
+}
+
+// submit asks the guard and the reviews again, because a pass can take minutes.
+func (r *runner) submit(ctx context.Context, c *chat.PurgeMessages) error {
+	if err := r.Guard(); err != nil {
+		return err
+	}
+	limit, err := r.Reviewed.Limit(ctx, c.Room, c.Last.Offset)
+	if err != nil {
+		return err
+	}
+	if limit < c.Last.Offset {
+		return errNewReview
+	}
+	_, err = r.Pool.Submit(ctx, c)
+	return err
 }
 
 // Metrics has the collectors of a node.

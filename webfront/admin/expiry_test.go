@@ -1,6 +1,7 @@
 package admin_test
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"testing"
@@ -63,6 +64,34 @@ func TestPurgeCountsLocateNoReport(t *testing.T) {
 			t.Errorf("with a report of the oldest message:\n%q\nwithout:\n%q", with, after)
 		}
 	}
+}
+
+// expiredPlace has three messages that are due for a purge.
+func expiredPlace(t *testing.T) *place {
+	p := newPlace(t, true)
+	p.obeyReviews()
+	for _, text := range []string{"one", "two", "three"} {
+		p.say("alice", text)
+	}
+	p.pool.Advance(50 * 24 * time.Hour)
+	p.keep(`"retention_days":30`)
+	return p
+}
+
+func TestPurgeNoticesAReportMadeAfterItsPlan(t *testing.T) {
+	p := expiredPlace(t)
+	reviewedUpTo, queries := p.pool.Traces.ReviewedUpTo, 0
+	p.pool.Traces.ReviewedUpTo = func(ctx context.Context, room event.RoomID) (event.Offset, error) {
+		reviewed, err := reviewedUpTo(ctx, room)
+		if queries++; queries == 2 { // the first is for the counts, the second for the commands
+			p.reportAlice(2, "why")
+		}
+		return reviewed, err
+	}
+	if with, without := p.purge("", "{}"), expiredPlace(t).purge("", "{}"); with != without {
+		t.Errorf("the answer is %q with a report, and %q without", with, without)
+	}
+	p.has("two", "three")
 }
 
 func (f *fixture) storedKindsOfText() map[*textkinds.Kind]bool {

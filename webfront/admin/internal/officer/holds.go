@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/compliance/retention"
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
@@ -214,31 +215,53 @@ func (a *API) purgeCategory(w http.ResponseWriter, r *http.Request, o chat.Origi
 	if err := a.ResolveHolds(r.Context()); err != nil {
 		return err
 	}
-	s := a.Pool.State()
-	receipts := s.Offset()
-	if a.Receipts != nil {
-		receipts = min(receipts, a.Receipts())
-	}
-	out, cmds, err := a.Env.PlanPurge(r.Context(), s, r.PathValue("category"), c, a.Now(), receipts, core.AsksWhatIf(r))
+	out, cmds, err := a.planPurge(r, c)
 	if err != nil {
 		return err
 	}
 	if out.Messages > 0 {
 		w.Header().Add(adminapi.WarningHeader, "the counts ignore reviews: messages that an open one needs go later")
 	}
-	for i, cmd := range cmds {
-		res, err := a.Persist(r.Context(), chat.Request{
-			Origin:  core.PartOrigin(o, fmt.Sprintf("%s %d to %d", cmd.Room, cmd.First.Offset, cmd.Last.Offset)),
-			Command: cmd,
-		})
-		if err != nil && i > 0 {
-			return transfer.Stopped("purge", i, len(cmds), "parts", err)
+	for done := 0; len(cmds) > 0; {
+		res, isNeeded, err := a.purgeUnlessInReview(r.Context(), o, cmds[0])
+		switch {
+		case isNeeded: // the answer stays that of the first plan, so that it reveals no report
+			_, cmds, err = a.planPurge(r, c)
+		case err == nil:
+			out.Offset = max(out.Offset, res.Offset)
+			done, cmds = done+1, cmds[1:]
+		case done > 0:
+			err = transfer.Stopped("purge", done, done+len(cmds), "parts", err)
 		}
 		if err != nil {
 			return err
 		}
-		out.Offset = max(out.Offset, res.Offset)
 	}
 	a.Confirmed(r.Context(), w, out.Offset)
 	return answer.JSON(w, http.StatusOK, out)
+}
+
+func (a *API) planPurge(r *http.Request, c *objects.PurgeCategory) (objects.Purged, []*chat.PurgeMessages, error) {
+	s := a.Pool.State()
+	receipts := s.Offset()
+	if a.Receipts != nil {
+		receipts = min(receipts, a.Receipts())
+	}
+	return a.Env.PlanPurge(r.Context(), s, r.PathValue("category"), c, a.Now(), receipts, core.AsksWhatIf(r))
+}
+
+// purgeUnlessInReview submits a purge, unless a review has come to need one of its messages since it was planned.
+func (a *API) purgeUnlessInReview(ctx context.Context, o chat.Origin, c *chat.PurgeMessages,
+) (res chat.Outcome, isNeeded bool, err error) {
+	var reviewed retention.Reviewed
+	if a.Traces != nil {
+		reviewed = a.Traces.ReviewedUpTo
+	}
+	limit, err := reviewed.Limit(ctx, c.Room, c.Last.Offset)
+	if err != nil || limit < c.Last.Offset {
+		return res, err == nil, err
+	}
+	part := fmt.Sprintf("%s %d to %d", c.Room, c.First.Offset, c.Last.Offset)
+	res, err = a.Persist(ctx, chat.Request{Origin: core.PartOrigin(o, part), Command: c})
+	return res, false, err
 }
