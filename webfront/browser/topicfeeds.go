@@ -65,8 +65,15 @@ func (c *call) seeTopicFeed() error {
 	return nil
 }
 
+// matchTexts is the answer of readMatches.
+type matchTexts struct {
+	Hits        []Hit          `json:"hits"`
+	FailedRooms []event.RoomID `json:"failed_rooms,omitempty"` // ask for their matches again
+}
+
 // readMatches answers with messages that a stream has named, the newest first. It records reads of the history, and
-// leaves out what a search would not find.
+// leaves out what a search would not find. If only some rooms fail, it answers with the others, whose reads are
+// recorded already.
 func (c *call) readMatches() error {
 	var in struct {
 		Matches []SavedMessage `json:"matches"`
@@ -84,8 +91,8 @@ func (c *call) readMatches() error {
 	for _, match := range in.Matches {
 		byRoom[match.Room] = append(byRoom[match.Room], match.Message)
 	}
-	shown, err := c.readInRooms(byRoom)
-	if err != nil {
+	shown, failedRooms, err := c.readInRooms(byRoom)
+	if err != nil && len(shown) == 0 {
 		return err
 	}
 	slices.SortFunc(shown, func(a, b gate.Hit) int { return cmp.Compare(b.Offset, a.Offset) })
@@ -93,32 +100,46 @@ func (c *call) readMatches() error {
 	if err != nil {
 		return err
 	}
-	return answer.JSON(c.w, http.StatusOK, Found{Hits: hits})
+	return answer.JSON(c.w, http.StatusOK, matchTexts{Hits: hits, FailedRooms: failedRooms})
 }
 
-// readInRooms reads messages of the rooms that the user may search. It reads several rooms at once, so that their
-// records share commits, and begins no further room after a failure.
-func (c *call) readInRooms(byRoom map[event.RoomID][]uint64) (shown []gate.Hit, err error) {
+// readInRooms reads several rooms at once, so that their records share commits. It begins no further room after a
+// failure, and returns the first error with the rooms that it has not read.
+func (c *call) readInRooms(byRoom map[event.RoomID][]uint64) (shown []gate.Hit, failed []event.RoomID, err error) {
 	var mu sync.Mutex
-	reads, ctx := errgroup.WithContext(c.r.Context())
+	reads, untilFailure := errgroup.WithContext(c.r.Context())
 	reads.SetLimit(roomsReadAtOnce)
 	for room, ids := range byRoom {
 		reads.Go(func() error {
-			if ctx.Err() != nil || !gate.Searchable(c.front.cfg.Pool.State(), room, c.ticket.User) {
-				return ctx.Err()
-			}
-			messages, err := c.gate().Some(ctx, room, ids)
-			if errors.Is(err, chat.ErrForbidden) || errors.Is(err, chat.ErrNotFound) {
-				return nil
+			var hits []gate.Hit
+			err := untilFailure.Err()
+			if err == nil {
+				hits, err = c.readInRoom(room, ids)
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			for i := range messages {
-				shown = append(shown, gate.Hit{Room: room, Message: messages[i]})
+			shown = append(shown, hits...)
+			if err != nil {
+				failed = append(failed, room)
 			}
 			return err
 		})
 	}
 	err = reads.Wait()
-	return shown, err
+	return shown, failed, err
+}
+
+// readInRoom reads messages of a room, if the user may search it.
+func (c *call) readInRoom(room event.RoomID, ids []uint64) (hits []gate.Hit, err error) {
+	if !gate.Searchable(c.front.cfg.Pool.State(), room, c.ticket.User) {
+		return nil, nil
+	}
+	messages, err := c.gate().Some(c.r.Context(), room, ids)
+	if errors.Is(err, chat.ErrForbidden) || errors.Is(err, chat.ErrNotFound) {
+		return nil, nil
+	}
+	for i := range messages {
+		hits = append(hits, gate.Hit{Room: room, Message: messages[i]})
+	}
+	return hits, err
 }

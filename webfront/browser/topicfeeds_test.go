@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -146,6 +147,39 @@ func TestMatchesOfManyRoomsAreReadAndRecorded(t *testing.T) {
 	if len(found.Hits) != len(matches) || len(reads) != len(matches) {
 		t.Errorf("%d hits have %d records", len(found.Hits), len(reads))
 	}
+}
+
+// poolWithOneRead records only the first read of messages.
+type poolWithOneRead struct {
+	*pool
+	hasRead atomic.Bool
+}
+
+func (p *poolWithOneRead) Submit(request chat.Request, done func(chat.Outcome, error)) {
+	if _, isRead := request.Command.(*chat.ReadMessages); isRead && p.hasRead.Swap(true) {
+		done(chat.Outcome{}, chat.Refuse(chat.CodeInvalid, "not now"))
+		return
+	}
+	p.pool.Submit(request, done)
+}
+
+func TestFailedRoomHidesNoRecordedMatches(t *testing.T) {
+	h := newHouse(t)
+	alice := h.tab(t).signIn("alice")
+	var matches []SavedMessage
+	for i := range roomsReadAtOnce + 1 {
+		id := h.open(t, fmt.Sprint("Desk ", i))[0]
+		matches = append(matches, SavedMessage{Room: id, Message: alice.says(id, "bond")})
+	}
+	h.restart(func(c *Config) { c.Pool = &poolWithOneRead{pool: h.pool} })
+	bob := h.tab(t).signIn("bob")
+	var got matchTexts
+	events := h.during(t, func() { bob.ask("POST", "/me/topic-matches", body{"matches": matches}, &got, 200) })
+	reads := slices.DeleteFunc(events, func(e event.Event) bool { return e.Kind() != event.KindHistoryRead })
+	if len(got.Hits) != 1 || len(reads) != 1 || len(got.FailedRooms) != len(matches)-1 {
+		t.Errorf("%d hits have %d records, and %v have failed", len(got.Hits), len(reads), got.FailedRooms)
+	}
+	bob.ask("POST", "/me/topic-matches", body{"matches": matches}, nil, 400)
 }
 
 func TestOpenTabLearnsOfTheFinishedUpgrade(t *testing.T) {

@@ -82,6 +82,19 @@ test("a hidden tab reads nothing, and a live match causes no search", async () =
   assert.equal(browser.requests[0].url.pathname, "/chat/v1/me/topic-matches");
 });
 
+test("matches of a room that has failed are asked for again", async () => {
+  const browser = new Browser();
+  const loader = loaderOf(() => true);
+  loader.resume();
+  await browser.requests[0].answer({ hits: [] });
+  loader.told(arrival(hit(1), false));
+  await browser.pass(1000);
+  await browser.requests[0].answer({ hits: [], failed_rooms: [hit(1).room] });
+  await browser.pass(1000);
+  await browser.requests[0].answer({ hits: [hit(1)] });
+  assert.deepEqual(loader.list.matches[0].hit, hit(1));
+});
+
 test("imported matches keep the order of the search, and are read back to the user's place", async () => {
   const browser = new Browser();
   const loader = loaderOf(() => true, placeOf(imported(9001)));

@@ -193,8 +193,9 @@ export class MatchLoader {
   async #readTexts() {
     const asked = this.list.withoutText.slice(-textsAtOnce);
     const matches = asked.map(({ room, message }) => ({ room, message }));
-    const { hits } = await ask("POST", "/me/topic-matches", { matches });
-    this.list.addTexts(asked, hits ?? []);
+    const answer = await ask("POST", "/me/topic-matches", { matches });
+    const read = asked.filter((match) => !answer.failed_rooms?.includes(match.room));
+    this.list.addTexts(read, answer.hits ?? []);
     return asked.length;
   }
 }
