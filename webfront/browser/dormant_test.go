@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -164,16 +165,10 @@ func TestLastPush(t *testing.T) {
 	} {
 		h := newSSOHouse(t, admintest.New(t, ""))
 		h.Advance(time.Hour) // however slow the machine is, no event is old news
-		h.restart(func(c *Config) {
-			c.Push = &Push{Services: []string{service.URL}, Contact: "chat@contoso.test", Leads: c.Leads,
-				Seeds: func() ([][]byte, error) { return [][]byte{[]byte("seed")}, nil }}
-		})
+		h.restart(func(c *Config) { c.Push = pushingTo(service, c.Leads) })
 		h.changeLeader()
 		phone, _ := h.signOn("7", "alice")
-		var offer struct{ Key string }
-		phone.ask("GET", "/me/push", nil, &offer, 200)
-		service.pool = offer.Key
-		phone.ask("PUT", "/me/push", service.subscription("/phone"), nil, 204)
+		phone.subscribe(service, "/phone")
 		c.end(h, phone)
 		for _, later := range []time.Duration{notify.Delay, time.Hour} {
 			h.front.pusher.Round(t.Context(), time.Now().Add(later))
@@ -185,6 +180,25 @@ func TestLastPush(t *testing.T) {
 		}
 		if got := service.take(); !slices.Equal(got, want) {
 			t.Errorf("%s: pushed %q, want %q", name, got, want)
+		}
+	}
+}
+
+func TestNewLeaderSendsTheLastPush(t *testing.T) {
+	signedOut := []string{`/phone {"room":"","message":0,"signed_out":true}`}
+	for leadsAfter, want := range map[time.Duration][]string{2 * notify.Delay: signedOut, time.Hour: nil} {
+		service := newPushService(t)
+		var leads atomic.Bool
+		h := newHouse(t, func(c *Config) { c.Push = pushingTo(service, leads.Load) })
+		h.Advance(time.Since(h.Now().UTC()) + time.Hour) // however slow the machine is, no event is old news
+		h.tab(t).signIn("alice").subscribe(service, "/phone")
+		h.Must(t, root, &chat.RemoveUser{User: aliceURI})
+		if got := h.pushed(service, notify.Delay); len(got) > 0 {
+			t.Errorf("a follower has pushed %q", got)
+		}
+		leads.Store(true)
+		if got := h.pushed(service, leadsAfter); !slices.Equal(got, want) {
+			t.Errorf("a node that leads after %v has pushed %q, want %q", leadsAfter, got, want)
 		}
 	}
 }

@@ -44,8 +44,8 @@ func (b *background) newPusher(c *Config) *notify.Pusher {
 	if c.Push == nil {
 		return nil
 	}
-	followers := func(room event.RoomID, reply uint64) []event.Principal {
-		return b.newest.Load().followers(room, reply)
+	followers := func(room event.RoomID, reply uint64, offset event.Offset) ([]event.Principal, bool) {
+		return b.newest.Load().followers(room, reply, offset)
 	}
 	return &notify.Pusher{Config: *c.Push, State: c.Pool.State, Logger: c.Logger, Followers: followers,
 		Names: people.NameWordsOf(c.Pool),

@@ -71,18 +71,22 @@ func (c *call) addThreads(room event.RoomID, list []Message, ids []uint64) error
 	return err
 }
 
-// followers returns who follows the thread of a reply.
-func (f *Front) followers(room event.RoomID, reply uint64) []event.Principal {
-	index := f.reader.ThreadIndex(context.Background())
-	if index == nil {
-		return nil
+// followers is a threads.FollowersFunc.
+func (f *Front) followers(room event.RoomID, reply uint64, offset event.Offset) ([]event.Principal, bool) {
+	source, hasThreads := f.cfg.Pool.(threads.Source)
+	if !hasThreads {
+		return nil, true
+	}
+	index := source.Threads(context.Background())
+	if source.ThreadsOffset() < offset {
+		return nil, false
 	}
 	users, err := index.FollowersOf(room, reply)
 	if err != nil {
 		f.cfg.Logger.Warn("a thread cannot be read, so nobody is notified of a reply",
 			slog.String("error", err.Error()))
 	}
-	return users
+	return users, true
 }
 
 // readThread answers with the thread of the message of the path: its root and the newest replies, or those before one

@@ -280,6 +280,9 @@ func (p *Pool) Threads(ctx context.Context) *threads.Index {
 	return &p.threads
 }
 
+// ThreadsOffset implements threads.Source.
+func (p *Pool) ThreadsOffset() event.Offset { return p.threaded.Offset() }
+
 // ReviewQueue is for admin.Options.Reviews.
 func (p *Pool) ReviewQueue(ctx context.Context) (*reviews.Queue, error) {
 	return &p.reviews, p.queued.WaitFor(ctx, p.State().Offset())

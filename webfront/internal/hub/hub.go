@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"parley/internal/front/delivery"
+	"parley/internal/views/threads"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/topicfeeds"
@@ -28,7 +29,7 @@ const (
 // Hub routes notices. Its methods may be called from any goroutine.
 type Hub struct {
 	// Followers returns who follows the thread of a reply. Set it before the first run; nil: nobody does.
-	Followers func(room event.RoomID, reply uint64) []event.Principal
+	Followers threads.FollowersFunc
 
 	node   event.NodeID
 	newest func() *chat.State
@@ -37,7 +38,8 @@ type Hub struct {
 	rosters          *delivery.Pacer[event.RoomID]
 	observers        *delivery.Pacer[*Listener] // of presence
 
-	presenceChecked time.Time // only RefreshPresence uses it
+	presenceChecked time.Time                       // only RefreshPresence uses it
+	lateReplies     threads.Backlog[event.Envelope] // only the hub's goroutine uses it
 
 	wantingMoves atomic.Int64  // listeners
 	removals     atomic.Uint64 // see Listener.Removals
@@ -87,8 +89,11 @@ func (h *Hub) Applied(batch []event.Envelope, before, after *chat.State) {
 	h.enqueue(len(batch)+runWeight, func() { h.route(batch, before, after) })
 }
 
-// Tick sends the digests of the runs so far.
-func (h *Hub) Tick() { h.enqueue(0, h.sendDigests) }
+// Tick sends the digests of the runs so far, and tells of the replies that the index of threads has reached meanwhile.
+func (h *Hub) Tick() {
+	h.enqueue(0, h.sendDigests)
+	h.enqueue(0, h.tellOfLateReplies)
+}
 
 // Routed returns a channel that is closed when the runs so far are routed. If they are dropped, it stays open.
 func (h *Hub) Routed() <-chan struct{} {

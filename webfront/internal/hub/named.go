@@ -9,14 +9,6 @@ import (
 	"parley/projections/chat"
 )
 
-// followers returns who follows the thread of a new reply.
-func (h *Hub) followers(e *event.Envelope, p *event.Posted) []event.Principal {
-	if p.ReplyTo == 0 || p.Replaces.Any() || h.Followers == nil {
-		return nil
-	}
-	return h.Followers(e.Room, p.MessageID)
-}
-
 // named returns the users whom a message mentions. Of groups, these are the users who listen on this node.
 func (h *Hub) named(st *chat.State, e *event.Envelope, p *event.Posted) []event.Principal {
 	all := st.Spans(p.Text, e.By, e.Offset)

@@ -116,24 +116,6 @@ func changesOwnName(e *event.Envelope, before *chat.State) bool {
 	return old.Info.DisplayName != changed.Info.DisplayName
 }
 
-// tellFollowers tells of a reply, and of what a user has done with a thread.
-func (h *Hub) tellFollowers(e *event.Envelope, followers []event.Principal) {
-	var n *Notice
-	if marked, ok := e.Event.(*event.ThreadMarked); ok && marked.Reply == 0 { // otherwise the reply tells them
-		n = &Notice{Offset: e.Offset, Room: marked.ForRoom, News: &ThreadMarked{Root: marked.Root}}
-		followers = append([]event.Principal{e.By}, marked.Mentioned...)
-	} else if moved, ok := e.Event.(*event.ReadMarkersMoved); ok && len(moved.Threads) > 0 {
-		n, followers = &Notice{Offset: e.Offset, News: &ThreadsMoved{}}, []event.Principal{e.By}
-	} else if len(followers) > 0 {
-		n = &Notice{Offset: e.Offset, Room: e.Room, News: &Replied{Event: e, Message: e.Event.(*event.Posted)}}
-	}
-	for _, user := range followers {
-		for l := range h.users.of(user) {
-			l.put(n)
-		}
-	}
-}
-
 // tellUsers sends the notices of an event that only this package has. named are the users whom it mentions.
 func (h *Hub) tellUsers(e *event.Envelope, named []event.Principal, before *chat.State) {
 	if len(named) > 0 {

@@ -15,6 +15,9 @@ import (
 // sweepEvery is how often the leader looks for sign-ins that have ceased to work without an event.
 const sweepEvery = 10 * time.Second
 
+// keepEndings is how long a node remembers an ending. Followers do so in case the leader dies before it has pushed.
+const keepEndings = time.Minute
+
 // ending is a subscription that has gone with its sign-in.
 type ending struct {
 	chat.PushSubscription
@@ -23,6 +26,7 @@ type ending struct {
 
 // noteEndings finds the subscriptions whose sign-ins a run of events has ended. The caller holds the lock.
 func (p *Pusher) noteEndings(run []event.Envelope, before, after *chat.State, now time.Time) {
+	p.dropOldEndings(now)
 	var users []event.Principal
 	var unsubscribed []event.SignInID
 	everybody := false
@@ -67,6 +71,13 @@ func (p *Pusher) noteEndings(run []event.Envelope, before, after *chat.State, no
 	}
 }
 
+// dropOldEndings forgets what an earlier leader has had time to push. The caller holds the lock.
+func (p *Pusher) dropOldEndings(now time.Time) {
+	for len(p.endings) > 0 && now.Sub(p.endings[0].seen) > keepEndings {
+		p.endings = p.endings[1:]
+	}
+}
+
 func subscriptionOf(in *chat.SignedIn) chat.PushSubscription {
 	return chat.PushSubscription{User: in.User, SignIn: in.SignIn, Content: in.Push}
 }
@@ -74,8 +85,12 @@ func subscriptionOf(in *chat.SignedIn) chat.PushSubscription {
 // sendLastPushes tells the devices whose sign-ins have ended. The delay lets a browser subscribe again that has only
 // replaced its sign-in, as at a change of the password.
 func (p *Pusher) sendLastPushes(ctx context.Context, now time.Time) {
+	if !p.Leads() {
+		return
+	}
 	due := p.sweep(now)
 	p.mu.Lock()
+	p.dropOldEndings(now)
 	for len(p.endings) > 0 && now.Sub(p.endings[0].seen) >= Delay {
 		due = append(due, &push{to: p.endings[0].PushSubscription})
 		p.endings = p.endings[1:]
@@ -106,7 +121,7 @@ func (p *Pusher) sendLastPushes(ctx context.Context, now time.Time) {
 // sweep returns a push for each subscription whose sign-in has expired, or is of a kind that the pool no longer admits.
 // A single sign-on that has only lapsed is left to its renewal.
 func (p *Pusher) sweep(now time.Time) (due []*push) {
-	if !p.Leads() || now.Sub(p.swept) < sweepEvery {
+	if now.Sub(p.swept) < sweepEvery {
 		return nil
 	}
 	p.swept = now

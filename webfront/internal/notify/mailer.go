@@ -62,7 +62,7 @@ func (m *Mailer) Applied(run []event.Envelope, after *chat.State) {
 			continue
 		}
 		if r, _ := after.Room(e.Room); r.Info.Direct != 0 || strings.ContainsAny(posted.Text, spans.AtSigns) {
-			m.posts = append(m.posts, post{e.Meta, posted, e.Offset, e.At.UTC(), e.At})
+			m.posts = append(m.posts, postOf(e, posted, e.At.UTC()))
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"parley/internal/front/people"
 	"parley/internal/text/spans"
 	"parley/internal/views/reviews"
+	"parley/internal/views/threads"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/search"
@@ -35,13 +36,15 @@ type Pusher struct {
 	Now    func() event.Time // the pool's clock, by which sign-ins expire
 
 	// Followers returns who follows the thread of a reply, sorted; nil: nobody does.
-	Followers func(room event.RoomID, reply uint64) []event.Principal
+	Followers threads.FollowersFunc
 
 	// Only Round uses these.
 	users map[event.Principal]bool // all who have a subscription, and some who had one; nil: not looked for yet
 	lines map[string]chan *push    // by service, so that a slow one holds up no other
 	swept time.Time
 	feeds pushFeeds
+
+	lateReplies threads.Backlog[post] // only Round uses it
 
 	mu       sync.Mutex
 	waiting  []post
@@ -68,6 +71,11 @@ type post struct {
 	offset event.Offset
 	seen   time.Time
 	at     event.Time
+	isLate bool // a reply that was pushed to all but the followers of its thread
+}
+
+func postOf(e *event.Envelope, posted *event.Posted, seen time.Time) post {
+	return post{Meta: e.Meta, Posted: posted, offset: e.Offset, seen: seen, at: e.At}
 }
 
 // Applied notes a run of events. It never waits.
@@ -75,17 +83,17 @@ func (p *Pusher) Applied(run []event.Envelope, before, after *chat.State) {
 	leads, now := p.Leads(), time.Now()
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.noteEndings(run, before, after, now)
 	if !leads {
 		p.missed = true
 		return
 	}
-	p.noteEndings(run, before, after, now)
 	for i := range run {
 		switch e := run[i].Event.(type) {
 		case *event.Posted:
 			// A node that catches up sees old messages again.
 			if !e.Replaces.Any() && len(p.waiting) < maxPosts && now.Sub(run[i].At.UTC()) < time.Minute {
-				p.waiting = append(p.waiting, post{run[i].Meta, e, run[i].Offset, now, run[i].At})
+				p.waiting = append(p.waiting, postOf(&run[i], e, now))
 			}
 		case *event.ApprovalAsked:
 			if now.Sub(run[i].At.UTC()) < time.Minute {
@@ -167,6 +175,13 @@ func (p *Pusher) Round(ctx context.Context, now time.Time) {
 // due takes the messages whose delay is over, by room, and brings p.users up to the state that it returns.
 func (p *Pusher) due(now time.Time) (*chat.State, map[event.RoomID][]post) {
 	rooms := map[event.RoomID][]post{}
+	p.lateReplies.Drain(func(reply post) bool {
+		_, isIndexed := p.Followers(reply.Room, reply.MessageID, reply.offset)
+		if isIndexed {
+			rooms[reply.Room] = append(rooms[reply.Room], reply)
+		}
+		return isIndexed
+	})
 	p.mu.Lock()
 	n := 0
 	for ; n < len(p.waiting) && now.Sub(p.waiting[n].seen) >= Delay; n++ {
@@ -180,7 +195,7 @@ func (p *Pusher) due(now time.Time) (*chat.State, map[event.RoomID][]post) {
 	if missed {
 		p.users, p.feeds = nil, pushFeeds{}
 	}
-	if p.users == nil && n > 0 {
+	if p.users == nil && len(rooms) > 0 {
 		p.users = map[event.Principal]bool{}
 		for u := range st.Users() {
 			for range st.PushSubscriptions(u.URI) {
@@ -206,13 +221,13 @@ type message struct {
 	posted   *event.Posted
 
 	followers []event.Principal // of its thread
+	isLate    bool              // as in post
 }
 
-// addresses reports whether the message mentions a user, or is a reply in a thread that the user follows in one of
-// their rooms.
-func (m *message) addresses(st *chat.State, r *chat.Room, user event.Principal) bool {
+// isFollowedBy reports whether the message is a reply in a thread that the user follows in one of their rooms.
+func (m *message) isFollowedBy(st *chat.State, r *chat.Room, user event.Principal) bool {
 	_, follows := slices.BinarySearch(m.followers, user)
-	return follows && st.Listed(r, user) || st.Mentions(m.mentions, r.ID, user)
+	return follows && st.Listed(r, user)
 }
 
 // read leaves out the messages that were deleted or removed meanwhile.
@@ -226,13 +241,24 @@ func (p *Pusher) read(st *chat.State, r *chat.Room, posts []post) (all []message
 			one.prepared = sync.OnceValue(func() *search.Prepared {
 				return search.Prepare(&event.Envelope{Offset: m.offset, At: m.at, Meta: m.Meta, Event: m.Posted})
 			})
-			if m.ReplyTo != 0 && p.Followers != nil {
-				one.followers = p.Followers(r.ID, id)
-			}
+			one.followers, one.isLate = p.followersOf(m), m.isLate
 			all = append(all, one)
 		}
 	}
 	return all
+}
+
+// followersOf returns who follows the thread of a reply. If that is not known yet, it keeps the reply for later.
+func (p *Pusher) followersOf(m post) []event.Principal {
+	if m.ReplyTo == 0 || p.Followers == nil {
+		return nil
+	}
+	users, isIndexed := p.Followers(m.Room, m.MessageID, m.offset)
+	if !isIndexed {
+		m.isLate = true
+		p.lateReplies.Add(m)
+	}
+	return users
 }
 
 // audience returns the users with a subscription whom messages may concern. It goes through the people of the room, or through all
@@ -276,7 +302,11 @@ func (p *Pusher) newest(st *chat.State, r *chat.Room, user event.Principal, news
 	wish := WishOf(st, r, user, false)
 	for _, m := range slices.Backward(news) {
 		why, _ := wish.Of(p.feeds.byUser[user], m.prepared)
-		if m.by != user && (wish.Mentions && m.addresses(st, r, user) || why.Covers(m.posted)) {
+		isWanted := wish.Mentions && st.Mentions(m.mentions, r.ID, user) || why.Covers(m.posted)
+		if isWanted && m.isLate {
+			continue // the user has had its push
+		}
+		if m.by != user && (isWanted || wish.Mentions && m.isFollowedBy(st, r, user)) {
 			if mark := st.Mark(user, r.ID); st.Rights(r.ID, user).ReadHistory && !mark.HasSeen(m.id) {
 				return m.id
 			}

@@ -57,6 +57,9 @@ func (v *Views) Threads(ctx context.Context) *threads.Index {
 	return v.Replies.Rows
 }
 
+// ThreadsOffset implements threads.Source.
+func (v *Views) ThreadsOffset() event.Offset { return v.Replies.Offset() }
+
 // Period returns the ids of a period in a room without imported messages. For other rooms fronts ask the Timeline.
 func (v *Views) Period(ctx context.Context, room event.RoomID, from, to event.Time, _ bool, _ int) ([]history.Range, error) {
 	t, err := v.Timeline(ctx)
