@@ -7,7 +7,6 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
-	"sync"
 	"testing"
 	"time"
 
@@ -466,7 +465,13 @@ func TestReviewDelaysOnlyItsRoom(t *testing.T) {
 	}
 }
 
-func TestPurgeNoticesAReviewThatBeginsMeanwhile(t *testing.T) {
+func TestPurgeNoticesAReportMadeMeanwhile(t *testing.T) {
+	t.Run("while it reads the room", func(t *testing.T) { purgeWithReportAfterQuery(t, 1) })
+	t.Run("while its command is on the way", func(t *testing.T) { purgeWithReportAfterQuery(t, 2) })
+}
+
+// purgeWithReportAfterQuery reports the second of two expired messages just after an answer of the review queue.
+func purgeWithReportAfterQuery(t *testing.T, number int) {
 	w := newWorld(t)
 	w.must(&chat.FormPool{Domain: "contoso.test", PoolURI: "sip:parley@contoso.test"})
 	info := event.CategoryInfo{Name: "g", Allowed: []event.Principal{"*"}, ChatHistory: true, RetentionDays: 1}
@@ -477,13 +482,18 @@ func TestPurgeNoticesAReviewThatBeginsMeanwhile(t *testing.T) {
 		w.must(&chat.ImportMessages{Room: room, Source: "old.test", Messages: []chat.ImportedMessage{old}})
 	}
 	second, reviewed := w.state.Offset(), event.Offset(math.MaxInt64)
-	report := sync.OnceFunc(func() { reviewed = second - 1 })
-	job := retention.Job(retention.Config{Pool: w, Slowest: w.slowest, Now: w.now,
-		History: func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error) {
-			report()
-			return w.read(ctx, room, first, last)
-		},
-		Reviewed: func(context.Context, event.RoomID) (event.Offset, error) { return reviewed, nil }})
+	queries := 0
+	job := retention.Job(retention.Config{Pool: w, History: w.read, Slowest: w.slowest, Now: w.now,
+		Reviewed: func(context.Context, event.RoomID) (event.Offset, error) {
+			answer := reviewed
+			queries++
+			if queries == number {
+				w.log.Add(event.Draft{Meta: event.Meta{By: "sip:parley@contoso.test"}, Event: &event.MessageReported{}})
+				w.fold()
+				reviewed = second - 1
+			}
+			return answer, nil
+		}})
 	expectAfterPass := func(want int) {
 		t.Helper()
 		if err := job.Run(t.Context()); err != nil {

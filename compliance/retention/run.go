@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/internal/base/jobs"
+	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -42,7 +43,7 @@ type Config struct {
 	ResolveHolds func(ctx context.Context, now event.Time) error
 	// Unlogged finds the messages that are not in the history; nil: they are purged, but not counted.
 	Unlogged Unlogged
-	// Reviewed keeps the messages that reviews need. It may be nil.
+	// Reviewed keeps the messages that reviews need. It must know the events of Pool.State. It may be nil.
 	Reviewed Reviewed
 }
 
@@ -199,14 +200,15 @@ func (r *runner) submit(ctx context.Context, c *chat.PurgeMessages) error {
 	if err := r.Guard(); err != nil {
 		return err
 	}
-	limit, err := r.Reviewed.Limit(ctx, c.Room, c.Last.Offset)
-	if err != nil {
+	guard := reviews.Guard{State: r.Pool.State, ReviewedUpTo: r.Reviewed}
+	isNeeded, err := guard.Submit(ctx, c.Room, c.Last.Offset, func(asOf event.Offset) error {
+		c.AsOf = asOf
+		_, err := r.Pool.Submit(ctx, c)
 		return err
-	}
-	if limit < c.Last.Offset {
+	})
+	if isNeeded {
 		return errNewReview
 	}
-	_, err = r.Pool.Submit(ctx, c)
 	return err
 }
 

@@ -146,7 +146,7 @@ type MessageReported struct {
 func (*MessageReported) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: KeptSecret,
-		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
 		SecurityEvent: No, Sentence: "Recorded a report of a message",
 	}
 }

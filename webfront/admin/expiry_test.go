@@ -78,20 +78,39 @@ func expiredPlace(t *testing.T) *place {
 	return p
 }
 
-func TestPurgeNoticesAReportMadeAfterItsPlan(t *testing.T) {
-	p := expiredPlace(t)
-	reviewedUpTo, queries := p.pool.Traces.ReviewedUpTo, 0
-	p.pool.Traces.ReviewedUpTo = func(ctx context.Context, room event.RoomID) (event.Offset, error) {
+// reportAfterQuery lets report run just after the review queue has answered a number of queries.
+func (f *fixture) reportAfterQuery(number int, report func()) {
+	reviewedUpTo, queries := f.pool.Traces.ReviewedUpTo, 0
+	f.pool.Traces.ReviewedUpTo = func(ctx context.Context, room event.RoomID) (event.Offset, error) {
 		reviewed, err := reviewedUpTo(ctx, room)
-		if queries++; queries == 2 { // the first is for the counts, the second for the commands
-			p.reportAlice(2, "why")
+		queries++
+		if queries == number {
+			report()
 		}
 		return reviewed, err
 	}
-	if with, without := p.purge("", "{}"), expiredPlace(t).purge("", "{}"); with != without {
-		t.Errorf("the answer is %q with a report, and %q without", with, without)
+}
+
+func TestPurgeNoticesAReportMadeMeanwhile(t *testing.T) {
+	const forCounts, forCommands, beforeSubmit = 1, 2, 3
+	without := expiredPlace(t).purge("", "{}")
+	for _, query := range []int{forCounts, forCommands, beforeSubmit} {
+		p := expiredPlace(t)
+		p.reportAfterQuery(query, func() { p.reportAlice(2, "why") })
+		if with := p.purge("", "{}"); with != without {
+			t.Errorf("the answer is %q with a report after query %d, and %q without", with, query, without)
+		}
+		p.has("two", "three")
 	}
-	p.has("two", "three")
+
+	p := expiredPlace(t)
+	other := p.place("Other", true)
+	id := other.say("alice", "rude")
+	p.reportAfterQuery(beforeSubmit, func() { other.reportAlice(id, "why") })
+	if with := p.purge("", "{}"); with != without {
+		t.Errorf("the answer is %q with a report in another room, and %q without", with, without)
+	}
+	p.has()
 }
 
 func (f *fixture) storedKindsOfText() map[*textkinds.Kind]bool {

@@ -394,13 +394,25 @@ func (f *fixture) interruptedJob(meanwhile func()) *traces.Executor {
 }
 
 func TestUserEraseNoticesAReportMadeMeanwhile(t *testing.T) {
-	p := newPlace(t, true)
-	p.obeyReviews()
-	id := p.say("alice", "rude")
-	p.search("alice", "oak") // goes first
-	p.orderErasure()
-	p.runJob(p.interruptedJob(func() { p.reportAlice(id, "why") }))
-	p.has("rude")
+	for _, beforeTheCheck := range []bool{true, false} {
+		p := newPlace(t, true)
+		p.obeyReviews()
+		other := p.place("Other", true)
+		other.say("alice", "polite")
+		id := p.say("alice", "rude")
+		if beforeTheCheck {
+			p.search("alice", "oak") // goes first
+		}
+		p.orderErasure()
+		var item event.Offset
+		job := p.interruptedJob(func() { item = p.reportAlice(id, "why") })
+		p.runJob(job)
+		p.has("rude")
+		other.has()
+		p.closeWithNote(item, "warned")
+		p.runJob(job)
+		p.has()
+	}
 }
 
 func TestUserEraseTakesAnEditMadeMeanwhile(t *testing.T) {

@@ -67,7 +67,7 @@ var dispensableKinds = slices.Concat(markKinds, []event.Kind{
 	event.KindDeletionPaused, event.KindPoolResumed, event.KindTimeSkipped,
 
 	event.KindContentPolicySet, event.KindContentPolicyRemoved, event.KindSupervisionSet, event.KindSupervisionRemoved,
-	event.KindReviewPeriodOpened, event.KindReviewPeriodClosed, event.KindMessageReviewed,
+	event.KindReviewPeriodOpened, event.KindReviewPeriodClosed, event.KindMessageReviewed, event.KindMessageReported,
 })
 
 // Partial folds only the part of the log from which the answer to one question follows. ForRights, ForPeople and

@@ -77,3 +77,7 @@ type ReviewedItem struct {
 	Facts ItemFacts    `wire:"1"`
 	Shown event.Offset `wire:"2"` // of an event that displayed the item to the caller; 0: there is none
 }
+
+// CauseOutdatedReviews is the cause of the refusal of a purge or a removal whose AsOf precedes a report.
+// No API shows it.
+const CauseOutdatedReviews = "outdated_reviews"

@@ -65,7 +65,7 @@ type Executor struct {
 
 // Execute erases what an order covers and nothing protects. Profiles and the matches of messages become Leftovers.
 func (x *Executor) Execute(ctx context.Context, order Order) (*PersonPlan, error) {
-	return x.Finder.planPerson(ctx, x.State(), order, x.Submit)
+	return x.Finder.planPerson(ctx, x.State(), order, x)
 }
 
 // Continue executes the orders of which something may have become erasable. It goes on after one that fails.

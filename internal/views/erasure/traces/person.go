@@ -60,11 +60,11 @@ func goesWithPerson(k *textkinds.Kind) bool { return k.Erased.Has(textkinds.With
 // planner makes a PersonPlan, and can carry it out room by room.
 type planner struct {
 	PersonPlan
-	f      *Finder
-	s      *chat.State
-	order  Order
-	holds  *holdings
-	submit submitFunc // nil in a preview
+	f     *Finder
+	s     *chat.State
+	order Order
+	holds *holdings
+	run   *Executor // nil in a preview
 
 	hits          Hits
 	coverQuestion func(context.Context, event.Offset, *question) (*event.Keep, error)
@@ -79,9 +79,7 @@ type planner struct {
 	lastWordsKept bool
 }
 
-type submitFunc = func(context.Context, chat.Command) error
-
-func (p *planner) executes() bool { return p.submit != nil }
+func (p *planner) executes() bool { return p.run != nil }
 
 // roomTexts has what a person has written in a room.
 type roomTexts struct {
@@ -105,12 +103,12 @@ func (f *Finder) PreviewPerson(ctx context.Context, s *chat.State, order *event.
 	return f.planPerson(ctx, s, Order{order, s.Offset() + 1}, nil)
 }
 
-func (f *Finder) planPerson(ctx context.Context, s *chat.State, order Order, submit submitFunc) (*PersonPlan, error) {
+func (f *Finder) planPerson(ctx context.Context, s *chat.State, order Order, run *Executor) (*PersonPlan, error) {
 	rows, err := f.rows(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	p := &planner{f: f, s: s, order: order, holds: &holdings{s: s, rows: rows}, submit: submit,
+	p := &planner{f: f, s: s, order: order, holds: &holdings{s: s, rows: rows}, run: run,
 		rooms: map[event.RoomID]*roomTexts{}, items: map[event.Offset]bool{}, erased: map[event.Offset]bool{}}
 	p.Erased, p.Rooms, p.Stays = map[*textkinds.Kind]int{}, map[event.RoomID]int{}, map[Stay]int{}
 	p.pending = pending{since: s.At(), holds: s.KeepEpoch(), reviews: map[event.RoomID]event.Offset{}}
@@ -391,15 +389,12 @@ func (p *planner) planRoom(ctx context.Context, room event.RoomID) error {
 		own = add(own, p.s, room, offset)
 	}
 	for _, c := range slices.Concat(searches, quotes.Notes(), own) {
-		if err := p.submit(ctx, c); err != nil {
+		if err := p.run.Submit(ctx, c); err != nil {
 			return err
 		}
 	}
 	for _, c := range slices.Concat(reactions, removals) {
-		if waits, err := p.waitsForReview(ctx, room); waits || err != nil { // somebody may have just made a report
-			return err
-		}
-		if err := p.submit(ctx, c); err != nil {
+		if waits, err := p.submitUnlessInReview(ctx, room, c); waits || err != nil {
 			return err
 		}
 		p.pending.nextRun = true // the author may have just edited a message
@@ -413,10 +408,30 @@ func (p *planner) waitsForReview(ctx context.Context, room event.RoomID) (bool, 
 	if p.f.ReviewedUpTo == nil || !p.executes() {
 		return false, nil
 	}
-	last := max(p.order.UpTo, p.in(room).lastEdit)
+	last := p.lastCovered(room)
 	reviewed, err := p.f.ReviewedUpTo(ctx, room)
 	if reviewed < last {
 		p.pending.reviews[room] = last
 	}
 	return reviewed < last, err
+}
+
+// lastCovered returns the last event that can have a text of a room which the order covers.
+func (p *planner) lastCovered(room event.RoomID) event.Offset {
+	return max(p.order.UpTo, p.in(room).lastEdit)
+}
+
+// submitUnlessInReview repeats the check of waitsForReview with a command, as somebody may have just made a report.
+func (p *planner) submitUnlessInReview(ctx context.Context, room event.RoomID, c chat.Command) (waits bool, err error) {
+	guard := reviews.Guard{State: p.run.State, ReviewedUpTo: p.f.ReviewedUpTo}
+	waits, err = guard.Submit(ctx, room, p.lastCovered(room), func(asOf event.Offset) error {
+		if removal, ok := c.(*chat.RemoveMessages); ok {
+			removal.AsOf = asOf
+		}
+		return p.run.Submit(ctx, c)
+	})
+	if waits {
+		p.pending.reviews[room] = p.lastCovered(room)
+	}
+	return waits, err
 }

@@ -241,6 +241,7 @@ func (m *head) code(c *wire.Coder) {
 	wire.Uint(c, 49, &m.lastMessage)
 	wire.Uint(c, 50, &m.accessStamp)
 	wire.Uint(c, 51, &m.format06At)
+	wire.Uint(c, 52, &m.lastReport)
 }
 
 func (m *milestone) code(c *wire.Coder) {

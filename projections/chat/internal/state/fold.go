@@ -219,6 +219,9 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.messagesHidden(e, v, save)
 	case *event.MessagesPurged:
 		return s.messagesPurged(e, v, save)
+	case *event.MessageReported:
+		s.messageReported(e)
+		return nil
 	case *event.Invited, *event.InvitationsRead:
 		return s.foldInvitations(e, save)
 	}

@@ -50,3 +50,16 @@ func (s *State) messagesHidden(e *event.Envelope, v *event.MessagesHidden, save 
 	s.HoldTable.Hidden(save, e.Room, v.Messages)
 	return nil
 }
+
+// messageReported keeps only the offset of a report, which the audit log shows too. Its room is secret.
+func (s *State) messageReported(e *event.Envelope) {
+	if s.Uses(event.Format06) { // nodes of version 0.5 must get the same hash
+		s.Head.lastReport = e.Offset
+	}
+}
+
+// MayHaveReportAfter reports whether a message of any room may have been reported after an event. It is false until
+// format 0.6.
+func (s *State) MayHaveReportAfter(offset event.Offset) bool {
+	return offset < max(s.Head.lastReport, s.Head.format06At)
+}

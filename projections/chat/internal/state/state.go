@@ -123,6 +123,7 @@ type head struct {
 	lastMessage event.Offset `wire:"49"` // the newest message outside direct conversations, from format 0.6 on
 	accessStamp uint64       `wire:"50"` // the latest result of stampChange
 	format06At  event.Offset `wire:"51"` // the event with which the pool reached format 0.6
+	lastReport  event.Offset `wire:"52"` // see MayHaveReportAfter
 }
 
 // NewState returns the state before the first event.

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"parley/compliance/retention"
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/front/answer"
+	"parley/internal/views/reviews"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/holds"
@@ -253,15 +253,15 @@ func (a *API) planPurge(r *http.Request, c *objects.PurgeCategory) (objects.Purg
 // purgeUnlessInReview submits a purge, unless a review has come to need one of its messages since it was planned.
 func (a *API) purgeUnlessInReview(ctx context.Context, o chat.Origin, c *chat.PurgeMessages,
 ) (res chat.Outcome, isNeeded bool, err error) {
-	var reviewed retention.Reviewed
+	guard := reviews.Guard{State: a.Pool.State}
 	if a.Traces != nil {
-		reviewed = a.Traces.ReviewedUpTo
+		guard.ReviewedUpTo = a.Traces.ReviewedUpTo
 	}
-	limit, err := reviewed.Limit(ctx, c.Room, c.Last.Offset)
-	if err != nil || limit < c.Last.Offset {
-		return res, err == nil, err
-	}
-	part := fmt.Sprintf("%s %d to %d", c.Room, c.First.Offset, c.Last.Offset)
-	res, err = a.Persist(ctx, chat.Request{Origin: core.PartOrigin(o, part), Command: c})
-	return res, false, err
+	part := core.PartOrigin(o, fmt.Sprintf("%s %d to %d", c.Room, c.First.Offset, c.Last.Offset))
+	isNeeded, err = guard.Submit(ctx, c.Room, c.Last.Offset, func(asOf event.Offset) (err error) {
+		c.AsOf = asOf
+		res, err = a.Persist(ctx, chat.Request{Origin: part, Command: c})
+		return err
+	})
+	return res, isNeeded, err
 }

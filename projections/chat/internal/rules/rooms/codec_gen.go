@@ -153,6 +153,7 @@ func (m *PurgeMessages) Code(c *wire.Coder) {
 	c.Sub(2, m.First.Code)
 	c.Sub(3, m.Last.Code)
 	wire.Int(c, 4, &m.Until)
+	wire.Uint(c, 5, &m.AsOf)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -207,6 +208,7 @@ func (m *RemoveMessages) Code(c *wire.Coder) {
 	wire.Str(c, 4, &m.Text)
 	c.Sub(5, m.Query.Code)
 	wire.Subs(c, 6, &m.Facts, (*Fact).code)
+	wire.Uint(c, 7, &m.AsOf)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -30,6 +30,8 @@ type RemoveMessages struct {
 	Query    event.Query        `wire:"5"`
 	// one for each message; without them every legal hold of the room blocks the removal
 	Facts []Fact `wire:"6"`
+	// as in PurgeMessages
+	AsOf event.Offset `wire:"7"`
 }
 
 // ClearRoom removes all messages of a room up to and including a time. A time in the future means now.
@@ -46,6 +48,9 @@ type PurgeMessages struct {
 	Room        event.RoomID     `wire:"1"`
 	First, Last event.MessageRef `wire:"2,3"` // the ends of the range need not be messages
 	Until       event.Time       `wire:"4"`
+	// AsOf is the last event that the caller's check of the reviews has seen. After a later report the command is
+	// refused. 0: reports do not matter.
+	AsOf event.Offset `wire:"5"`
 }
 
 // EraseTexts erases the bodies of events that go with removed messages or rooms (event.TextsErased). The caller has checked
@@ -65,6 +70,15 @@ func (d Decider) checkAutomatic(what string) error {
 		return d.CheckNotPaused(what)
 	}
 	return nil
+}
+
+// checkReviewsAsOf refuses a removal whose caller may have missed a report.
+func (d Decider) checkReviewsAsOf(asOf event.Offset) error {
+	if asOf == 0 || !d.State.MayHaveReportAfter(asOf) {
+		return nil
+	}
+	return refusal.Refuse(refusal.CodeConflict, "cannot remove the messages: check the reviews again").
+		Because(chatcmd.CauseOutdatedReviews, "")
 }
 
 func (d Decider) EraseTexts(c *EraseTexts) (rules.Decision, error) {
@@ -150,6 +164,9 @@ func (d Decider) RemoveMessages(c *RemoveMessages) (rules.Decision, error) {
 	if err := cmp.Or(d.checkListed("remove", c.Room, c.Messages), d.mayErase(c), held.Refusal("remove messages of room", c.Room)); err != nil {
 		return rules.Decision{}, err
 	}
+	if err := d.checkReviewsAsOf(c.AsOf); err != nil {
+		return rules.Decision{}, err
+	}
 	return d.One(c.Room, &event.MessagesRemoved{Messages: c.Messages, Replaced: c.Replace, Text: text, Query: c.Query}, rules.Result{Room: c.Room})
 }
 
@@ -220,6 +237,9 @@ func (d Decider) PurgeMessages(c *PurgeMessages) (rules.Decision, error) {
 		if len(k.Authors) == 0 && k.From <= 0 && (k.To == 0 || k.To >= c.Until) && k.First <= c.First.Offset && (k.Last == 0 || k.Last >= c.Last.Offset) {
 			return rules.Decision{Result: rules.Result{Room: c.Room}}, nil
 		}
+	}
+	if err := d.checkReviewsAsOf(c.AsOf); err != nil {
+		return rules.Decision{}, err
 	}
 	return d.One(c.Room, &event.MessagesPurged{First: c.First, Last: c.Last, Until: c.Until, Keeps: keeps, Days: days}, rules.Result{Room: c.Room})
 }
