@@ -63,9 +63,7 @@ func TestExportsNameTheLossesOfTheirPeriod(t *testing.T) {
 					if v.Has(cause) != lost || (v.Result == verdict.Proven) == lost || v.Has(verdict.LeftOut) {
 						t.Errorf("%s, %+v: %s %v", cause, q, v.Summary, v.Gaps)
 					}
-					// Release 0.5 wrote the same files even if a later event recorded a loss in their period.
-					endsEarly := !q.SelectedOnly && int64(r.Last)+1 < r.Checkpoint.Size
-					if v.Has(verdict.LossUnknown) != (endsEarly && !lost) {
+					if v.Has(verdict.LossUnknown) {
 						t.Errorf("%s, %+v: %v", cause, q, v.Gaps)
 					}
 				}
@@ -76,6 +74,29 @@ func TestExportsNameTheLossesOfTheirPeriod(t *testing.T) {
 		f.Must(trusted(&chat.ImportMessages{Room: firmLobby, Source: "old.test", Sifted: true,
 			Messages: []chat.ImportedMessage{{ID: 1, Author: staff("ann"), PostedAt: early, Text: "imported"}}}))
 		check()
+	}
+}
+
+// Release 0.5 wrote the same files, without that line, even if a later event recorded a loss in their period.
+func TestOnlyItsOwnSignatureRulesOutALoss(t *testing.T) {
+	f := newFirm(t)
+	early, later := f.sayAndWait(), f.sayAndWait()
+	f.sayAndWait()
+	l := saltedLedger(t, f.World, 0, 1)
+	l.commitIndex(t)
+	dir, key := l.exportPeriod(t, &csv.Kind, compliance.Asked{Until: early})
+	other, _ := l.exportPeriod(t, &csv.Kind, compliance.Asked{Until: later})
+	const start = "— contoso.test/losses "
+	without, own, _ := strings.Cut(string(dir[proof.FileCheckpoint].Data), start)
+	_, ofOther, _ := strings.Cut(string(other[proof.FileCheckpoint].Data), start)
+	_, ofCase, _ := strings.Cut(without, "— contoso.test/case ")
+	for name, line := range map[string]string{
+		"own": start + own, "none": "", "of another export": start + ofOther, "of the case": start + ofCase,
+	} {
+		dir[proof.FileCheckpoint].Data = []byte(without + line)
+		if v := verified(t, dir, key).Verdict(); v.Has(verdict.LossUnknown) == (name == "own") {
+			t.Errorf("signature %s: %v", name, v.Gaps)
+		}
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"fmt"
+	"hash"
 	"slices"
 	"strings"
 
@@ -38,7 +39,7 @@ func (v *verifier) findLosses() {
 	if v.vouched != nil {
 		r.losses, r.lossesUnstated = v.vouched.Losses, v.vouched.Losses == nil
 	} else if c := r.Case; c != nil && c.Page != PageFormat4 { // release 0.5 gave no record from after the entries
-		r.lossesUnstated = c.Until != 0 && int64(v.proof.End) < v.proof.Size
+		r.lossesUnstated = !v.listsLosses && c.Until != 0 && int64(v.proof.End) < v.proof.Size
 	}
 	for i := range v.before {
 		e := &v.before[i]
@@ -95,6 +96,24 @@ func (r *Report) lossesInPeriod(all []verdict.Loss) []verdict.Loss {
 	return slices.DeleteFunc(slices.Clone(all), func(l verdict.Loss) bool { return l.Until < r.From || l.Since > r.To })
 }
 
+// signsLosses ends the name in the signature line which says that a case has the records of all its losses. It is not a
+// field of proof.json, because released verifiers refuse unknown fields, but ignore such a line.
+const signsLosses = "/losses"
+
+func lossesText(caseText []byte) []byte { return append([]byte("parley-losses-listed\n"), caseText...) }
+
+// SignLosses adds a line to the result of SignFiles. It says that the case has the record of each loss in its period,
+// even if the pool wrote that record after the period.
+func SignLosses(checkpoint, proof []byte, files map[string]hash.Hash, by note.Signer) ([]byte, error) {
+	return addSignature(checkpoint, signsLosses, lossesText(caseText(proof, files)), by)
+}
+
+func hasLossesSignature(checkpoint, caseText []byte, by note.Verifier) bool {
+	return slices.ContainsFunc(signatures(checkpoint, signsLosses, by), func(signature string) bool {
+		return isSignatureOf(signature, lossesText(caseText), by)
+	})
+}
+
 // signsTrial ends the name in the signature line that marks a trial copy. Other programs ignore such a line.
 const signsTrial = "/trial"
 
@@ -110,9 +129,9 @@ func TrialMark(by note.Signer) (string, error) {
 }
 
 // noteSigner records who has signed the checkpoint. A damaged mark of a trial copy counts too.
-func (r *Report) noteSigner(name string, hash uint32, checkpoint []byte) {
+func (r *Report) noteSigner(name string, keyHash uint32, checkpoint []byte) {
 	mark := "— " + name + signsTrial + " "
-	r.signer = keyName(name, hash)
+	r.signer = keyName(name, keyHash)
 	r.trial = bytes.Contains(checkpoint, []byte(mark)) ||
 		slices.ContainsFunc(r.Rotations, func(x Rotated) bool { return strings.Contains(x.Signatures, mark) })
 }

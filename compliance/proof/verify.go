@@ -73,6 +73,8 @@ type verifier struct {
 	leaps      leaps
 	losses     verdict.LossFinder
 
+	listsLosses bool // the case has the signature of SignLosses
+
 	places map[string]event.Offset // of receipts, by file
 	lacks  event.Offset            // a receipt or the settings of a delivery, whose parts are not disclosed
 	end    event.Offset            // of the receipt for the last file

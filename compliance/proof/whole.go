@@ -35,12 +35,33 @@ func SignCase(checkpoint, proof []byte, context hash.Hash, by note.Signer) ([]by
 
 // SignFiles is SignCase for any format of a case. files has the hashes of its files, from NewContextHash.
 func SignFiles(checkpoint, proof []byte, files map[string]hash.Hash, by note.Signer) ([]byte, error) {
-	sig, err := by.Sign(caseText(proof, files))
+	return addSignature(checkpoint, signsCase, caseText(proof, files), by)
+}
+
+// addSignature adds a line to a signed checkpoint. Its name is that of the key with a suffix.
+func addSignature(checkpoint []byte, suffix string, text []byte, by note.Signer) ([]byte, error) {
+	sig, err := by.Sign(text)
 	if err != nil {
 		return nil, fmt.Errorf("cannot sign the case: %w", err)
 	}
-	sig = append(binary.BigEndian.AppendUint32(nil, by.KeyHash()), sig...)
-	return fmt.Appendf(bytes.Clone(checkpoint), "— %s%s %s\n", by.Name(), signsCase, base64.StdEncoding.EncodeToString(sig)), nil
+	encoded := base64.StdEncoding.EncodeToString(append(binary.BigEndian.AppendUint32(nil, by.KeyHash()), sig...))
+	return fmt.Appendf(bytes.Clone(checkpoint), "— %s%s %s\n", by.Name(), suffix, encoded), nil
+}
+
+// signatures returns the values of the lines that addSignature has added with a suffix.
+func signatures(checkpoint []byte, suffix string, by note.Verifier) (values []string) {
+	for line := range strings.Lines(string(checkpoint)) {
+		if value, ok := strings.CutPrefix(strings.TrimSuffix(line, "\n"), "— "+by.Name()+suffix+" "); ok {
+			values = append(values, value)
+		}
+	}
+	return values
+}
+
+// isSignatureOf reports whether the value of such a line is a key's signature of a text.
+func isSignatureOf(value string, text []byte, by note.Verifier) bool {
+	sig, err := base64.StdEncoding.Strict().DecodeString(value)
+	return err == nil && len(sig) >= 4 && binary.BigEndian.Uint32(sig) == by.KeyHash() && by.Verify(text, sig[4:])
 }
 
 // signedFiles returns the files that the signature covers, besides proof.json.
@@ -103,23 +124,19 @@ func (v *verifier) whole(checkpoint, proof []byte) (err error) {
 	if v.proof.Case == nil {
 		what = "report"
 	}
-	start := fmt.Appendf(nil, "— %s%s ", by.Name(), signsCase)
-	for line := range bytes.Lines(checkpoint) {
-		encoded, ok := bytes.CutPrefix(bytes.TrimSuffix(line, []byte("\n")), start)
-		if !ok {
-			continue
-		}
+	for _, signature := range signatures(checkpoint, signsCase, by) {
 		names, files := signedFiles(v.proof.Format), map[string]hash.Hash{}
 		for _, name := range names {
 			if files[name], err = v.hash(name); err != nil {
 				return err
 			}
 		}
-		sig, err := base64.StdEncoding.Strict().DecodeString(string(encoded))
-		if err != nil || len(sig) < 4 || binary.BigEndian.Uint32(sig) != by.KeyHash() || !by.Verify(caseText(proof, files), sig[4:]) {
+		text := caseText(proof, files)
+		if !isSignatureOf(signature, text, by) {
 			v.find(FileProof, "it, or the file %s, was changed after the pool wrote the %s", strings.Join(names, " or "), what)
 		}
 		v.report.Said.Signed = true
+		v.listsLosses = hasLossesSignature(checkpoint, text, by)
 	}
 	if !v.report.Said.Signed {
 		v.find(FileCheckpoint, "lacks the pool's signature of the %[1]s, the line with %[2]s%[3]s. Without it, nothing shows that the %[1]s is as it was exported", what, by.Name(), signsCase)
