@@ -32,6 +32,15 @@ type Place struct {
 	Offset  int64    `json:"offset,omitempty"`  // bytes that were read of it
 	Hash    []byte   `json:"hash,omitempty"`    // the state of SHA-256 after them
 	Altered []string `json:"altered,omitempty"` // sorted paths, which are read first after a restart
+	// ComparedAt is when the last complete comparison of sizes and times began. A start reads the files that have
+	// changed since. It is rounded down to a minute, so that a Place seldom changes.
+	ComparedAt time.Time `json:"compared_at,omitzero"`
+}
+
+// predates reports whether the last comparison may be older than a file. It is false if no comparison is known,
+// because a start must not read the whole archive.
+func (p *Place) predates(f *storedFile) bool {
+	return !p.ComparedAt.IsZero() && time.Unix(0, f.changed).After(p.ComparedAt.Add(-clockSlack))
 }
 
 // storedFile is a known file in one directory.
@@ -87,6 +96,9 @@ func (w *Watch) readChanged(ctx context.Context) {
 		if w.nextStat >= len(w.stored) {
 			w.nextStat = 0
 		}
+		if w.nextStat == 0 {
+			w.roundBegan = time.Now()
+		}
 		first := w.nextStat
 		w.nextStat = min(first+statsPerLook, len(w.stored))
 		due = slices.Concat(w.damaged[:min(statsPerLook, len(w.damaged))], w.stored[first:w.nextStat])
@@ -95,6 +107,18 @@ func (w *Watch) readChanged(ctx context.Context) {
 		if w.stat(f) {
 			w.readWhole(ctx, f)
 		}
+	}
+	if w.Thorough == 0 && w.nextStat == len(w.stored) && ctx.Err() == nil {
+		w.finishRound()
+	}
+}
+
+// finishRound notes that the sizes and times of all files were compared.
+func (w *Watch) finishRound() {
+	isUnreadable := func(f *storedFile) bool { return f.err != nil }
+	isIdle := len(w.stored) == 0 && !w.Place.ComparedAt.IsZero() // a feed without files must not cause writes
+	if !isIdle && !slices.ContainsFunc(w.stored, isUnreadable) {
+		w.Place.ComparedAt = w.roundBegan.Truncate(time.Minute).UTC()
 	}
 }
 

@@ -90,6 +90,7 @@ func (w *Watch) findStored(ctx context.Context, listings []listing) {
 	}
 	slices.SortFunc(w.stored, func(a, b *storedFile) int { return strings.Compare(a.path, b.path) })
 	w.readNewest(ctx, added)
+	w.hasBaseline = w.hasBaseline || ctx.Err() == nil
 }
 
 // admit reads a file that was not there before if that cannot wait, and otherwise appends it to unread.
@@ -97,7 +98,8 @@ func (w *Watch) admit(ctx context.Context, f *storedFile, unread []*storedFile) 
 	w.stat(f)
 	_, wasAltered := slices.BinarySearch(w.Place.Altered, f.path)
 	isCopy := f.seen || f.missed // it was moved or put back, perhaps only in part
-	if !wasAltered && !isCopy && !f.isUnreadList() && f.mode.IsRegular() && w.Thorough == 0 {
+	changedUnwatched := !w.hasBaseline && w.Place.predates(f)
+	if !wasAltered && !isCopy && !changedUnwatched && !f.isUnreadList() && f.mode.IsRegular() && w.Thorough == 0 {
 		return append(unread, f)
 	}
 	w.readWhole(ctx, f)

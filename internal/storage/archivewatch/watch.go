@@ -78,6 +78,9 @@ type Watch struct {
 	damaged  []*storedFile // altered or unreadable, as of findings
 	readAt   time.Time
 	buffer   [64 << 10]byte
+
+	hasBaseline bool      // a survey has taken the sizes and times of all files
+	roundBegan  time.Time // when nextStat was last 0
 }
 
 // New returns the Watch of a feed.

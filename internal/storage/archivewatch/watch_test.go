@@ -117,13 +117,11 @@ func TestReadingIsEvenAndSurvivesRestarts(t *testing.T) {
 	content := strings.Repeat("x", size)
 	a.deliver("csv", content)
 	second := a.path(a.deliver("csv", content))
-	a.must(os.WriteFile(second, []byte("y"+content[1:]), 0o600))
+	a.must(os.WriteFile(second, []byte("y"+content[1:]), 0o600), os.Chtimes(second, time.Time{}, time.Unix(2, 0)))
 	w := New(a.list, "arc")
 	restart := func() {
-		stored, err := json.Marshal(w.Place)
-		w = New(a.list, "arc")
+		w = a.restarted(w)
 		w.ReadEvery = turns * mostCatchingUp
-		a.must(err, json.Unmarshal(stored, &w.Place))
 	}
 	for turn := int64(1); turn < turns; turn++ {
 		restart()
@@ -154,6 +152,44 @@ func TestLargeFileIsReadWhenItIsPutBackOrMoved(t *testing.T) {
 	a.expect(absent, "altered 1")
 	a.must(os.Link(a.path(name), old))
 	a.expect(New(a.list, "arc")) // a start reads neither copy
+}
+
+// restarted returns the Watch of a node that has stored the place of another one.
+func (a *archive) restarted(w *Watch) *Watch {
+	stored, err := json.Marshal(w.Place)
+	w = New(a.list, "arc")
+	a.must(err, json.Unmarshal(stored, &w.Place))
+	return w
+}
+
+func TestStartReadsTheFilesThatChangedDuringTheStop(t *testing.T) {
+	a := newArchive(t)
+	content := strings.Repeat("x", 2*newestBytes)
+	changed, forged := a.path(a.deliver("csv", content)), a.path(a.deliver("csv", content))
+	w := New(a.list, "arc")
+	a.expect(w)
+	for _, path := range []string{changed, forged} {
+		a.must(os.WriteFile(path, []byte("y"+content[1:]), 0o600))
+	}
+	a.must(os.Chtimes(forged, time.Time{}, time.Unix(1, 0))) // it shows that old files are not read
+	w = a.restarted(w)
+	a.expect(w, "altered 1")
+	a.must(os.WriteFile(a.path(a.deliver("csv", content)), []byte("y"+content[1:]), 0o600))
+	a.expect(w, "altered 1") // later deliveries wait for their turn
+}
+
+func TestOnlyACompleteRoundCountsAsAComparison(t *testing.T) {
+	a := newArchive(t)
+	for range statsPerLook + 1 {
+		a.deliver("csv", "x")
+	}
+	w := New(a.list, "arc")
+	if a.expect(w); !w.Place.ComparedAt.IsZero() {
+		t.Error("a file was not compared yet")
+	}
+	if a.expect(w); w.Place.ComparedAt.IsZero() {
+		t.Error("all files were compared")
+	}
 }
 
 func TestFileIsMissingIfNoNodeHasIt(t *testing.T) {

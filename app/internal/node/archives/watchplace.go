@@ -30,11 +30,7 @@ func (w *directoryWatch) loadPlace() {
 }
 
 func (w *directoryWatch) savePlace() error {
-	place := &w.files.Place
-	if w.saved == nil && place.Path == "" && len(place.Altered) == 0 {
-		return nil
-	}
-	content, err := json.Marshal(place)
+	content, err := json.Marshal(&w.files.Place)
 	if err == nil && !bytes.Equal(content, w.saved) {
 		err = durable.WriteFile(w.placeFile(), content)
 	}
