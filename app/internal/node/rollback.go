@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"sync"
-	"sync/atomic"
 
 	"parley/app/internal/backup"
 	"parley/internal/base/wait"
@@ -59,7 +58,6 @@ func (n *Node) compareDestinations(ctx context.Context) error {
 		return nil
 	}
 	var looks sync.WaitGroup
-	var bucketIsAway atomic.Bool
 	look := func(compare func() error) {
 		looks.Go(func() {
 			if err := compare(); err != nil && !destination.IsRefused(err) && ctx.Err() == nil {
@@ -75,19 +73,13 @@ func (n *Node) compareDestinations(ctx context.Context) error {
 		look(func() error { return compare(ctx, place) })
 	}
 	for fd := range n.views.State().Feeds() {
-		look(func() error {
-			err := n.archives.CompareBucket(ctx, &fd)
-			if err != nil && fd.Last.Lock.Bucket != "" && !fd.Removed {
-				bucketIsAway.Store(true)
-			}
-			return err
-		})
+		look(func() error { return n.archives.CompareBucketAtStart(ctx, &fd) })
 	}
 	look(func() error { return n.compareLastBackup(ctx) })
 	looks.Wait()
 	for {
 		err := n.recordRollback(ctx)
-		if err == nil && (bucketIsAway.Load() || n.uncomparedDestination() != nil) {
+		if err == nil && n.uncomparedDestination() != nil {
 			err = n.skipMessageIDs(ctx)
 		}
 		if !errors.Is(err, chat.ErrUnavailable) || wait.Moment(ctx) != nil {

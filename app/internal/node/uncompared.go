@@ -31,7 +31,7 @@ func (n *Node) uncomparedDestination() error {
 	places := n.markedPlaces()
 	places = slices.DeleteFunc(places, func(p destination.Place) bool { return !n.destinations.Uncompared(p) })
 	if len(places) == 0 {
-		return nil
+		return n.uncomparedBucket()
 	}
 	names := make([]string, len(places))
 	for i, place := range places {
@@ -40,6 +40,17 @@ func (n *Node) uncomparedDestination() error {
 	return fmt.Errorf("this node has not found this pool's mark in %s since its start, so it cannot rule out that it "+
 		"runs on an old copy of its disk: bring the share or bucket back. If it was emptied on purpose, run "+
 		"`parley destination mark %[1]s`", slices.Min(names))
+}
+
+// uncomparedBucket is uncomparedDestination for WORM storage, which has no mark.
+func (n *Node) uncomparedBucket() error {
+	feed := n.archives.UncomparedBucket()
+	if feed == "" {
+		return nil
+	}
+	return fmt.Errorf("this node has not been able to read the bucket of feed %s since its start, so it cannot rule "+
+		"out that it runs on an old copy of its disk: bring the bucket back, or correct locked_buckets. If the bucket "+
+		"is gone for good, give the feed another one, or remove the feed", feed)
 }
 
 // erasableUpTo returns the offset up to which the texts of removed messages may be erased.

@@ -2,12 +2,19 @@ package node
 
 import (
 	"math/rand/v2"
+	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
+	"parley/app/internal/config"
+	"parley/internal/storage/s3/s3test"
 	"parley/internal/testutil/suite"
+	"parley/log/event"
+	"parley/projections/chat"
 	"parley/webfront/ops"
 )
 
@@ -56,4 +63,110 @@ func TestDeletionWaitsForAShareThatWasAwayAtTheStart(t *testing.T) {
 	}
 	t.Log(err)
 	x.talk(1) // it fails if an id is used again
+}
+
+// vault is WORM storage that can be away, with the command that sets a feed to it.
+type vault struct {
+	buckets []config.S3
+	feed    *chat.SetFeed
+	away    atomic.Bool
+}
+
+func newVault(t *testing.T) *vault {
+	server := s3test.NewLocked(t)
+	bucket := config.S3{Endpoint: server.URL, Bucket: s3test.Bucket, Region: "us-east-1", AccessKey: "key",
+		SecretKeyFile: filepath.Join(t.TempDir(), "secret")}
+	if err := os.WriteFile(bucket.SecretKeyFile, []byte("secret"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	options := []event.FeedOption{{Name: "bucket", Value: s3test.Bucket}, {Name: "lock", Value: "1d"}}
+	v := &vault{buckets: []config.S3{bucket},
+		feed: &chat.SetFeed{Feed: "vault", Info: event.FeedInfo{Adapter: "jsonl", Options: options}}}
+	server.Intercept(func(w http.ResponseWriter, r *http.Request, serve http.HandlerFunc) {
+		if v.away.Load() {
+			s3test.Refuse(w, http.StatusForbidden, "AccessDenied")
+			return
+		}
+		serve(w, r)
+	})
+	return v
+}
+
+func expectWaitForVault(t *testing.T, n *Node) {
+	t.Helper()
+	err := n.deletion.Check()
+	if err == nil || !strings.Contains(err.Error(), "bucket of feed vault") || n.erasableUpTo() != 0 {
+		t.Errorf("texts are erased up to event %d, and the guard says: %v", n.erasableUpTo(), err)
+	}
+	if !n.mayBeRolledBack() {
+		t.Error("the senders of proofs get no warning")
+	}
+}
+
+func TestDeletionWaitsForABucketThatWasAwayAtTheStart(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	x, v := newTimeTravel(t), newVault(t)
+	admin := chat.Origin{By: "admin:test", Trusted: true}
+	for _, feed := range travellingFeeds { // only the bucket is to reveal the rollback
+		x.do(admin, &chat.RemoveFeed{Feed: feed})
+	}
+	x.cfg[0].LockedBuckets, x.cfg[0].Backup.Dir = v.buckets, ""
+	x.restart(nil)
+	x.do(admin, v.feed)
+	deliver := func() {
+		last := x.post(1)
+		until(t, "a delivery", func() bool { return x.nodes[0].archives.Delivered() >= last.Offset })
+	}
+	deliver()
+	x.copyDisk()
+	deliver()
+	x.putBack(rand.New(rand.NewPCG(0, 0)))
+	v.away.Store(true)
+	x.start()
+	expectWaitForVault(t, x.nodes[0])
+	x.post(60) // a cut of these would reach beyond the lost delivery
+	x.do(admin, v.feed)
+	until(t, "the feed fails", func() bool {
+		err := x.nodes[0].archives.Failing()
+		return err != nil && strings.Contains(err.Error(), "feed vault: ")
+	})
+	v.away.Store(false)
+	until(t, "the rollback is recorded", func() bool {
+		if x.nodes[0].deletion.Check() == nil {
+			t.Fatal("the old disk may delete")
+		}
+		return x.state().Timeline() != 0
+	})
+}
+
+func TestFollowerWaitsForABucketUntilItIsBackOrUnused(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	v := newVault(t)
+	x := newTrio(t, func(c *config.Config) { c.LockedBuckets = v.buckets })
+	submit := func(c chat.Command) {
+		if _, err := x.nodes[0].agent.Submit(t.Context(), c); err != nil {
+			t.Fatal(err)
+		}
+	}
+	submit(v.feed)
+	var feed chat.Feed
+	until(t, "a delivery", func() bool {
+		feed, _ = x.nodes[0].views.State().Feed("vault")
+		return feed.Last.Lock.Bucket != ""
+	})
+	i := slices.IndexFunc(x.nodes, func(n *Node) bool { return n.id != feed.Owner && !n.agent.IsLeader() })
+	for _, remedy := range []func(){
+		func() { v.away.Store(false) },
+		func() { submit(&chat.RemoveFeed{Feed: "vault"}) },
+	} {
+		x.stop(i)
+		v.away.Store(true)
+		x.nodes[i] = x.open(i)
+		x.ready(i)
+		expectWaitForVault(t, x.nodes[i])
+		remedy()
+		until(t, "the follower stops waiting", func() bool { return !x.nodes[i].mayBeRolledBack() })
+	}
 }

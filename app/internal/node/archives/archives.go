@@ -51,6 +51,7 @@ type Archives struct {
 	Locked *locked.Archive
 
 	wrongFiles *prometheus.GaugeVec
+	uncompared sync.Map // the set of feeds whose bucket has not answered a comparison since the start
 
 	mu      sync.Mutex
 	reports map[string]*feedReport    // by feed
@@ -72,7 +73,7 @@ func (a *Archives) Open(r prometheus.Registerer) error {
 		return a.deliveryAdapter(&info)
 	}}
 	cfg.Base, cfg.Newest, cfg.Objection = a.checkedSnapshot, a.checkedState, a.wrongStateObjection
-	cfg.Sealer = func() compliance.Seal { return a.Locked.Sealer(a.Logger) }
+	cfg.Sealer = a.sealer
 	r.MustRegister(cfg.Metrics.Collectors()...)
 	r.MustRegister(compliance.SilencedMetric(a.Pool.State))
 	for _, c := range a.Config.Feeds {

@@ -58,13 +58,19 @@ type looked struct {
 }
 
 // watchBucket returns the job that compares a feed's folder with its receipts while this node owns the feed. On the
-// leader, the job also stores the last proof of a paused or removed feed.
+// leader, the job also stores the last proof of a paused or removed feed. On every node, it compares a bucket that was
+// away at the start.
 func (a *Archives) watchBucket(feed string) jobs.Func {
 	var sealed sealAttempt
 	var last looked
+	var comparedAt time.Time
 	return func(ctx context.Context) error {
 		state := a.Pool.State()
 		fd, _ := state.Feed(feed)
+		if a.isUncompared(&fd) && time.Since(comparedAt) >= a.leastListRest() {
+			_ = a.compareBucket(ctx, &fd) // the start has logged the cause, and the check of deletion warns
+			comparedAt = time.Now()
+		}
 		sealed = a.sealIfStopped(ctx, &fd, sealed)
 		switch {
 		case sealed.err != nil:
@@ -103,7 +109,8 @@ func (a *Archives) sealIfStopped(ctx context.Context, fd *chat.Feed, last sealAt
 }
 
 func (a *Archives) look(ctx context.Context, fd *chat.Feed) looked {
-	l, began, least := looked{revision: max(fd.Revision, a.Pool.State().TimelineOffset())}, time.Now(), listEvery
+	l := looked{revision: max(fd.Revision, a.Pool.State().TimelineOffset())}
+	began, least := time.Now(), a.leastListRest()
 	err := a.Locked.Look(ctx, fd, func(f locked.Fault) error {
 		if l.count++; l.count <= maxFaults {
 			l.texts = append(l.texts, f.String())
@@ -111,13 +118,10 @@ func (a *Archives) look(ctx context.Context, fd *chat.Feed) looked {
 		return nil
 	})
 	if err == nil {
-		err = a.CompareBucket(ctx, fd)
+		err = a.compareBucket(ctx, fd)
 	}
 	if l.count > maxFaults {
 		l.texts = append(l.texts, fmt.Sprintf("and %d more, which `parley feed prove` names", l.count-maxFaults))
-	}
-	if a.Config.Demo {
-		least = 0
 	}
 	rest := min(max(least, listRest*time.Since(began)), listAtLeast)
 	if err != nil {
@@ -125,6 +129,14 @@ func (a *Archives) look(ctx context.Context, fd *chat.Feed) looked {
 	}
 	l.next, l.err = time.Now().Add(rest), err
 	return l
+}
+
+// leastListRest returns the shortest time between two listings of a bucket.
+func (a *Archives) leastListRest() time.Duration {
+	if a.Config.Demo {
+		return 0
+	}
+	return listEvery
 }
 
 func (a *Archives) hasBucketFindings(feed string) bool {
