@@ -16,4 +16,10 @@ func (m *Row) Code(c *wire.Coder) {
 	wire.Str(c, 6, &m.Name)
 	c.Bytes(7, &m.SHA256)
 	c.Bool(8, &m.Copies)
+	wire.Str(c, 9, &m.Room)
+	wire.Str(c, 10, &m.Category)
+	wire.Strs(c, 11, &m.Removed)
+	wire.Strs(c, 12, &m.Rooms)
+	wire.Strs(c, 13, &m.Categories)
+	wire.Strs(c, 14, &m.Kinds)
 }

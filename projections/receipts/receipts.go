@@ -19,12 +19,12 @@ import (
 const Name = "receipts"
 
 // version of the rows. Increase it when they change.
-const version = 1
+const version = 2
 
 // Row is an event that says which files are in an archive.
 type Row struct {
 	Offset event.Offset    `wire:"-"`
-	Kind   event.Kind      `wire:"1"` // feed_set, feed_cut, feed_receipt or file_uploaded
+	Kind   event.Kind      `wire:"1"` // feed_set, feed_cut, feed_receipt, file_uploaded or files_removed
 	By     event.Principal `wire:"2"` // the node that delivered
 	Feed   string          `wire:"3"`
 	First  event.Offset    `wire:"4"` // of the cut
@@ -32,6 +32,34 @@ type Row struct {
 	Name   string          `wire:"6"` // of the file; of feed_set the directory
 	SHA256 []byte          `wire:"7"`
 	Copies bool            `wire:"8"` // of feed_set: the feed copies the files that users share
+
+	Room     event.RoomID     `wire:"9"`  // of file_uploaded
+	Category event.CategoryID `wire:"10"` // of that room at the time
+	Removed  []event.FileID   `wire:"11"` // of files_removed
+
+	// The filter of feed_set.
+	Rooms      []event.RoomID     `wire:"12"`
+	Categories []event.CategoryID `wire:"13"`
+	Kinds      []string           `wire:"14"`
+}
+
+// rowKey returns the key of a Row.
+func rowKey(offset event.Offset) []byte { return binary.BigEndian.AppendUint64(nil, uint64(offset)) }
+
+// categoryKey returns the key of a room's present category. It sorts before the Row of the first event.
+func categoryKey(room event.RoomID) []byte { return append(rowKey(0), room...) }
+
+func categoryOf(w projections.Writer, room event.RoomID) (category event.CategoryID, err error) {
+	rows, ok := w.(projections.ReadWriter)
+	if !ok {
+		return "", nil // a program may pass its own Writer, which earlier releases accepted
+	}
+	key := categoryKey(room)
+	err = rows.Scan(key, append(key, 0), func(_, value []byte) bool {
+		category = event.CategoryID(value)
+		return false
+	})
+	return category, err
 }
 
 // ErrNotRunning is returned by reads before a Store has loaded the projection.
@@ -76,14 +104,28 @@ func (r *Receipts) Apply(w projections.Writer, e event.Envelope) error {
 	}
 	row := Row{Kind: e.Kind(), By: e.By}
 	switch v := e.Event.(type) {
+	case *event.RoomCreated:
+		return w.Set(categoryKey(e.Room), []byte(v.Info.Category))
+	case *event.RoomChanged:
+		return w.Set(categoryKey(e.Room), []byte(v.Info.Category))
+	case *event.RoomRemoved:
+		return w.Delete(categoryKey(e.Room))
 	case *event.FileUploaded:
-		row.Name, row.SHA256 = v.File.Name(v.Extension), v.SHA256
+		category, err := categoryOf(w, e.Room)
+		if err != nil {
+			return err
+		}
+		row.Name, row.SHA256, row.Room, row.Category = v.File.Name(v.Extension), v.SHA256, e.Room, category
+	case *event.FilesRemoved:
+		for _, f := range v.Files {
+			row.Removed = append(row.Removed, f.File)
+		}
 	case *event.FeedCut:
 		row.Feed, row.First, row.Last = v.Feed, v.First, v.Last
 	case *event.FeedReceipt:
 		row.Feed, row.First, row.Last, row.Name, row.SHA256 = v.Feed, v.First, v.Last, v.Name, v.SHA256
 	case *event.FeedSet:
-		row.Feed = v.Feed
+		row.Feed, row.Rooms, row.Categories, row.Kinds = v.Feed, v.Info.Rooms, v.Info.Categories, v.Info.Kinds
 		for _, o := range v.Info.Options {
 			switch o.Name {
 			case "dir":
@@ -95,7 +137,7 @@ func (r *Receipts) Apply(w projections.Writer, e event.Envelope) error {
 	default:
 		return nil
 	}
-	return w.Set(binary.BigEndian.AppendUint64(nil, uint64(e.Offset)), wire.Marshal(&row))
+	return w.Set(rowKey(e.Offset), wire.Marshal(&row))
 }
 
 // From visits the rows from an offset on, until visit returns false.
@@ -105,7 +147,7 @@ func (r *Receipts) From(from event.Offset, visit func(*Row) bool) error {
 		return ErrNotRunning
 	}
 	var bad error
-	err := (*rows).Scan(binary.BigEndian.AppendUint64(nil, uint64(from)), nil, func(k, v []byte) bool {
+	err := (*rows).Scan(rowKey(max(from, 1)), nil, func(k, v []byte) bool {
 		if len(k) != 8 {
 			bad = fmt.Errorf("the key of a receipt has a wrong length, %d bytes: %w", len(k), event.ErrCorrupt)
 			return false

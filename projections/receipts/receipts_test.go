@@ -33,8 +33,10 @@ func TestRestart(t *testing.T) {
 	l.Add(event.Draft{Event: &event.FeedCut{Feed: "arc", First: 1, Last: 101}})
 	l.Add(event.Draft{Meta: event.Meta{By: "node:n1"}, Event: &event.FeedReceipt{Feed: "arc", First: 1, Last: 101, Name: "f", SHA256: []byte{7}}})
 	last := l.Add(event.Draft{Event: &event.FileUploaded{File: "0aa0a000-0000-4000-8000-0000000000f1", Extension: "txt", SHA256: []byte{8}}})
-	const want = "[{1 feed_set  arc 0 0 /a [] true} {102 feed_cut  arc 1 101  [] false} {103 feed_receipt node:n1 arc 1 101 f [7] false} " +
-		"{104 file_uploaded   0 0 0aa0a000-0000-4000-8000-0000000000f1.txt [8] false}]"
+	const rest = "   [] [] [] []}"
+	const want = "[{1 feed_set  arc 0 0 /a [] true" + rest + " {102 feed_cut  arc 1 101  [] false" + rest +
+		" {103 feed_receipt node:n1 arc 1 101 f [7] false" + rest +
+		" {104 file_uploaded   0 0 0aa0a000-0000-4000-8000-0000000000f1.txt [8] false" + rest + "]"
 	for _, first := range []event.Offset{1, last} {
 		s, err := projections.OpenStore("views", projections.Options{FS: fs, CacheBytes: 1 << 20})
 		if err != nil {

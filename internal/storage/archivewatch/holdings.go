@@ -25,7 +25,9 @@ func (w *Watch) holdings() Holdings {
 	for _, f := range w.survey.Missing {
 		incomplete[f.First] = true
 	}
-	isWhole := func(f *knownFile) bool { return f.present && !f.isUnreadList() && !incomplete[f.First] }
+	isWhole := func(f *knownFile) bool {
+		return (f.present || f.name == "") && !f.isUnreadList() && !incomplete[f.First] && w.ledger.hasCopies(f)
+	}
 	isNamed := func(f *knownFile) bool { return f.present }
 	return Holdings{UpTo: w.ledger.last, Named: w.ledger.runsOf(isNamed), Whole: w.ledger.runsOf(isWhole)}
 }

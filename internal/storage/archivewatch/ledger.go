@@ -4,7 +4,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"maps"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,9 +11,6 @@ import (
 	"parley/log/event"
 	"parley/projections/receipts"
 )
-
-// sharedDir is the subdirectory with the copies of shared files.
-const sharedDir = "files"
 
 // isList reports whether a file lists the other files of a delivery, as sha256sum does.
 func isList(name string) bool { return strings.HasSuffix(name, ".sha256") }
@@ -37,6 +33,8 @@ type knownFile struct {
 	missed   bool // in any survey
 	present  bool // in the last survey
 	expanded bool // it is a list, and the ledger has its files
+
+	copies []string // of the file that a receipt names: the shared files that its delivery has copied
 }
 
 func (f *knownFile) fault(what, dir string) Fault {
@@ -51,7 +49,7 @@ type ledger struct {
 	revision event.Offset // the last event that has changed the ledger
 
 	files      map[string]*knownFile   // by name, without retired files
-	deliveries []*knownFile            // the expected files that receipts name, in their order
+	deliveries []*knownFile            // the expected files that receipts name, in order; nameless for mere copies
 	uploads    map[string]*knownFile   // by name. Filters and removals decide which of them the feed has copied
 	reach      map[uint64]event.Offset // by timeline: the end of its last receipt for a file
 	last       event.Offset            // the end of the last receipt
@@ -63,10 +61,15 @@ type ledger struct {
 	elsewhere    bool     // the feed's target is no directory
 	cut          Range    // the last one, which may not be delivered yet
 	cutElsewhere bool     // that cut may have gone to another kind of target
+
+	settings    receipts.Row                  // the last feed_set
+	cutSettings receipts.Row                  // the last feed_set before the last cut
+	undelivered []upload                      // after the last receipt, in their order
+	removedAt   map[event.FileID]event.Offset // the last removal of each shared file
 }
 
 func newLedger(list *receipts.Receipts, feed string) ledger {
-	return ledger{receipts: list, feed: feed, next: 1,
+	return ledger{receipts: list, feed: feed, next: 1, removedAt: map[event.FileID]event.Offset{},
 		files: map[string]*knownFile{}, uploads: map[string]*knownFile{}, reach: map[uint64]event.Offset{}}
 }
 
@@ -79,7 +82,7 @@ func (l *ledger) follow(retired event.Offset) error {
 	}
 	err := l.receipts.From(l.next, func(r *receipts.Row) bool {
 		l.next = r.Offset + 1
-		if r.Feed == l.feed || r.Kind == event.KindFileUploaded {
+		if r.Feed == l.feed || r.Kind == event.KindFileUploaded || r.Kind == event.KindFilesRemoved {
 			l.add(r)
 		}
 		return true
@@ -94,11 +97,15 @@ func (l *ledger) add(r *receipts.Row) {
 	l.revision = r.Offset
 	switch r.Kind {
 	case event.KindFileUploaded:
-		name := path.Join(sharedDir, r.Name)
-		l.uploads[name] = &knownFile{name: name, sum: r.SHA256}
+		l.addUpload(r)
+	case event.KindFilesRemoved:
+		for _, id := range r.Removed {
+			l.removedAt[id] = r.Offset
+		}
 	case event.KindFeedCut:
-		l.cut, l.cutElsewhere = Range{r.First, r.Last}, l.elsewhere
+		l.cut, l.cutElsewhere, l.cutSettings = Range{r.First, r.Last}, l.elsewhere, l.settings
 	case event.KindFeedSet:
+		l.settings = *r
 		l.dir, l.elsewhere, l.copies = "", r.Name == "", l.copies || r.Copies
 		l.cutElsewhere = l.cutElsewhere || l.elsewhere
 		if !l.elsewhere {
@@ -112,18 +119,20 @@ func (l *ledger) add(r *receipts.Row) {
 
 func (l *ledger) addReceipt(r *receipts.Row) {
 	l.last = r.Last
-	if r.Name == "" {
-		return
+	copies := l.takeCopies(r)
+	if r.Name != "" {
+		_, timeline, _ := parseName(l.feed, r.Name)
+		l.reach[timeline] = r.Last
 	}
-	_, timeline, _ := parseName(l.feed, r.Name)
-	l.reach[timeline] = r.Last
-	if r.Last <= l.retired {
+	if r.Last <= l.retired || r.Name == "" && len(copies) == 0 {
 		return
 	}
 	by := event.NodeID(strings.TrimPrefix(string(r.By), string(event.NodePrincipal(""))))
-	f := &knownFile{Delivery: Delivery{r.First, r.Last, by, l.dir}, name: r.Name, sum: r.SHA256}
+	f := &knownFile{Delivery: Delivery{r.First, r.Last, by, l.dir}, name: r.Name, sum: r.SHA256, copies: copies}
 	f.expected = !l.cutElsewhere
-	l.files[r.Name] = f
+	if r.Name != "" { // a format can have no file for a batch in which users only upload
+		l.files[r.Name] = f
+	}
 	if f.expected {
 		l.deliveries = append(l.deliveries, f)
 	}

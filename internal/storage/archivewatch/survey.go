@@ -41,6 +41,9 @@ func (w *Watch) takeSurvey(ctx context.Context, listings []listing, at event.Tim
 			s.unlisted[f.First] = true
 		}
 	}
+	if w.settings.ExpectCopies && len(listings) > 0 {
+		w.findMissingCopies()
+	}
 	sortFaults(s.Missing)
 	s.Holdings = w.holdings()
 	for i := range listings {

@@ -27,9 +27,9 @@ type Fault struct {
 	Name string
 	What string
 	Dir  string // in which the file is; empty for a missing file
-	// Delivery is zero for a foreign file, and for the copy of a shared file.
+	// Delivery is zero for a foreign file, and for the altered copy of a shared file.
 	Delivery
-	Listed bool // a list of files names it, not the receipt itself
+	Listed bool // the receipt does not name it, so only a node with the whole delivery is known to have it
 	Seen   bool // this Watch has found the file before
 }
 
@@ -38,6 +38,8 @@ type Settings struct {
 	Dir      string       // the feed's present directory; empty: it has none
 	Timeline uint64       // the pool's present one; the files of other timelines are only counted
 	Retired  event.Offset // the deliveries up to this event are ignored
+	// ExpectCopies reports missing copies of shared files. The Holdings of all other nodes must cover copies.
+	ExpectCopies bool
 }
 
 // Findings are the result of a look. They do not change afterwards.

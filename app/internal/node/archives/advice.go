@@ -54,7 +54,9 @@ func (w *directoryWatch) advise(ctx context.Context, f *archivewatch.Fault) stri
 	switch {
 	case f.What == archivewatch.Foreign:
 		return foreign(w.feed, f.Name, w.Log.Head().Offset)
-	case f.First == 0:
+	case f.IsCopy() && f.What == archivewatch.Missing:
+		return "take it from a backup"
+	case f.IsCopy():
 		return "replace it with its copy from a backup"
 	}
 	delivery := archivewatch.Range{First: f.First, Last: f.Last}
