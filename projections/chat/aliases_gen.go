@@ -1362,6 +1362,12 @@ func (s *State) CheckSuspension(user event.Principal, now event.Time) error {
 	return s.state.CheckSuspension(user, now)
 }
 
+// CheckTokenIssuer refuses a bot's token for all rooms while the administrator who got it is on a side of an
+// information barrier. Other sign-ins pass.
+func (s *State) CheckTokenIssuer(in *SignedIn) error {
+	return s.state.CheckTokenIssuer(in)
+}
+
 // CheckWithoutProvider refuses an account's password, a directory's password, a Kerberos ticket or a password link, if
 // oidc.only does not allow it for a type of client. Only declared bots keep their passwords, and not in a browser.
 func (s *State) CheckWithoutProvider(user event.Principal, door event.Door) error {

@@ -109,6 +109,39 @@ func TestBotsStayWithinRolesAndBarriers(t *testing.T) {
 	o.refusedSaying(officer("dan"), botToken("alerts", 2, deal), "information barrier")
 }
 
+func TestBotTokenIsSuspendedWhileItsIssuerIsOnASide(t *testing.T) {
+	o := newOffice(t)
+	wantWorks := func(when, bot string, want bool) {
+		t.Helper()
+		s := o.loaded()
+		token := slices.Collect(s.SignIns(user(bot)))[0]
+		if got := s.CredentialWorks(&token, o.now); got != want {
+			t.Errorf("%s, the token of %s works: %t", when, bot, got)
+		}
+	}
+	o.must(officer("dan"), newBot("build", ""))
+	o.must(officer("dan"), newBot("alerts", o.desk))
+	o.must(officer("ben"), newBot("news", ""))
+	o.must(admin, newBot("backup", ""))
+	o.must(admin, o.rename("dan", "daniel"))
+	o.must(admin, &CreateUser{User: user("dan"), Info: event.UserInfo{Enabled: true}})
+	side := o.must(admin, &CreateGroup{Info: event.GroupInfo{Name: "Research"}}).Result.Group
+	o.must(admin, newBarrier(user("cat"), event.GroupPrincipal(side)))
+	o.must(admin, o.members(side, user("dan")))
+	wantWorks("with a successor on a side", "build", true)
+	o.must(admin, o.members(side, user("daniel")))
+	wantWorks("with the renamed issuer on a side", "build", false)
+	wantWorks("as an incoming webhook", "alerts", true)
+	wantWorks("with an issuer on no side", "news", true)
+	wantWorks("with an issuer without an account", "backup", true)
+	o.must(admin, &RemoveUser{User: user("daniel")})
+	wantWorks("after the removal of an issuer on a side", "build", false)
+	o.must(admin, botToken("build", 2, ""))
+	wantWorks("after its replacement", "build", true)
+	o.must(admin, &RemoveUser{User: user("ben")})
+	wantWorks("after the removal of an issuer on no side", "news", true)
+}
+
 func TestBotCannotImitateAPerson(t *testing.T) {
 	o := newOffice(t)
 	o.must(admin, &ChangeUser{User: user("ann"), Info: event.UserInfo{DisplayName: "Ann Lee", Enabled: true}})

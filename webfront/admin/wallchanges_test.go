@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"parley/internal/admin/objects"
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -261,6 +262,31 @@ func TestCategoryDoesNotCountHiddenRooms(t *testing.T) {
 			got := f.answer("GET", path, "", caller)
 			if !strings.Contains(got, fmt.Sprintf(`"rooms":%d,`, all-hidden)) {
 				t.Errorf("%s with %d of %d rooms hidden: %s", path, hidden, all, got)
+			}
+		}
+	}
+}
+
+func TestWarningOfSuspendedBotTokens(t *testing.T) {
+	f := newFirm(t, "ann", "ben", "rita")
+	f.group("Banking", "ann")
+	f.group("Research", "rita")
+	administrator, err := roles.Of(string(roles.Administrator))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for issuer, bot := range map[string]string{"ann": "build", "ben": "news"} {
+		token := chatcmd.IssueBotToken{User: userOrigin(bot).By, SignIn: chat.SignInIDOf(1), SHA256: make([]byte, 32)}
+		f.pool.Must(t, userOrigin(issuer).AsAdministrator(administrator), &chatcmd.CreateBot{Token: token, Name: bot})
+	}
+	for _, c := range []struct{ method, path, body, bot string }{
+		{"POST", "/walls", `{"name":"deals","between":"Banking","and":"Research"}`, "build"},
+		{"PATCH", "/groups/Research", `{"members":{"add":["ben"]}}`, "news"},
+	} {
+		for _, path := range []string{c.path + "?what_if=true", c.path} {
+			got := f.do(c.method, path, c.body).Header().Values(admin.WarningHeader)
+			if !strings.Contains(strings.Join(got, "\n"), `barrier: "`+c.bot+`@contoso.test";`) {
+				t.Errorf("%s %s warns %q", c.method, path, got)
 			}
 		}
 	}

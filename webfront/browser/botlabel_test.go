@@ -2,10 +2,14 @@ package browser
 
 import (
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
 	"parley/internal/rules/chatcmd"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
 	"parley/webfront/internal/tickets"
 )
 
@@ -67,4 +71,26 @@ func TestIncomingWebhookOnlyPosts(t *testing.T) {
 		webhook.expect(webhook.do("GET", path, ""), 403)
 	}
 	webhook.expect(webhook.do("DELETE", "/token", ""), 204)
+}
+
+func TestTokenStopsWhenItsIssuerJoinsASide(t *testing.T) {
+	h, ticket := newHouse(t), tickets.New(accountOf("build"))
+	issuer := chat.Origin{By: accountOf("alice")}.AsAdministrator(sure(roles.Of("administrator")))
+	token := chatcmd.IssueBotToken{User: ticket.User, SignIn: ticket.ID(), SHA256: ticket.Sum()}
+	ticket.At = h.Must(t, issuer, &chatcmd.CreateBot{Token: token, Name: "Build", Room: h.rooms["Lobby"]}).Offset
+	build := &bot{t: t, h: h, token: ticket.String()}
+	build.expect(build.do("GET", "/rooms/Lobby/pins", ""), 200)
+	stream := build.do("GET", "/events", "")
+	defer stream.Body.Close()
+
+	barrier := event.WallInfo{Name: "Deals", A: issuer.By, B: accountOf("bob")}
+	barrier.Exempt = []event.RoomID{h.rooms["Lobby"]}
+	h.Must(t, root, &chat.SetWall{Info: barrier})
+	if got := build.expect(build.do("GET", "/rooms/Lobby/pins", ""), 403); !strings.Contains(got, "barrier") {
+		t.Errorf("the refusal does not name the cause: %s", got)
+	}
+	h.tab(t).signIn("bob").says(h.rooms["Lobby"], "merger")
+	if heard, _ := io.ReadAll(stream.Body); strings.Contains(string(heard), "merger") { // the server breaks it off
+		t.Errorf("the open stream went on: %s", heard)
+	}
 }

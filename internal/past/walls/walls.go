@@ -279,7 +279,7 @@ func Findings(all []Wall) (out []Finding) {
 	return out
 }
 
-// Warnings names the people whom a change has put on both sides of a wall, in ASCII.
+// Warnings names the people whom a change has put on both sides of a wall, and the bots that it has stopped, in ASCII.
 func Warnings(before, after *chat.State) (out []string) {
 	both := map[event.WallID][]string{}
 	for _, c := range after.SideChanges(before) {
@@ -295,7 +295,23 @@ func Warnings(before, after *chat.State) (out []string) {
 					w.Info.Name, Some(fresh, len(fresh)), nameOf(after, w.Info.A), nameOf(after, w.Info.B)))
 		}
 	}
-	return out
+	return append(out, SuspendedBots(before, after)...)
+}
+
+// SuspendedBots warns, in ASCII, of the bots whose tokens a change has suspended. It returns at most one warning.
+func SuspendedBots(before, after *chat.State) []string {
+	var bots []string
+	for token := range after.BotTokens() {
+		if after.CheckTokenIssuer(&token) != nil && before.CheckTokenIssuer(&token) == nil {
+			bots = append(bots, fmt.Sprintf("%+q", token.User.Address()))
+		}
+	}
+	if len(bots) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("this suspends the tokens of bots, because their issuers are then on a side of an "+
+		"information barrier: %s; an administrator on no side can replace each with `parley bot token`",
+		Some(bots, len(bots)))}
 }
 
 // Opens warns, in ASCII, of what a choice of a side lets it read, or an exemption both sides. It is empty if none of the rooms has had

@@ -38,6 +38,9 @@ type SignedIn struct {
 	Sealed        string  `json:"-"`
 	Renewal       Renewal `json:"-"`
 	NeedsProvider bool    `json:"-"` // as in event.DevicePasswordIssued
+
+	// IssuedBy is the administrator who has got this token for all rooms of a bot, under the address of that time.
+	IssuedBy event.Principal `json:"-"`
 }
 
 // Expired reports whether the sign-in is too old at a time.
@@ -51,7 +54,7 @@ func (x *SignedIn) ByFrontEnd() bool { return strings.HasPrefix(x.Scheme, "asser
 
 // CredentialWorks reports whether a cookie, token or device password is neither expired nor suspended at a time.
 func (s *State) CredentialWorks(in *SignedIn, now event.Time) bool {
-	return !in.Expired(now) && !s.AwaitsFactor(in) && s.ProviderAllows(in, now)
+	return !in.Expired(now) && !s.AwaitsFactor(in) && s.ProviderAllows(in, now) && s.CheckTokenIssuer(in) == nil
 }
 
 // MayRestOnOldPassword reports whether the sign-in, or perhaps its Kerberos ticket, is older than the account's
@@ -90,6 +93,7 @@ func (x *SignedIn) code(c *wire.Coder) {
 	c.Bool(23, &x.NeedsProvider)
 	wire.Int(c, 25, &x.Renewal.Lease)
 	wire.Int(c, 26, &x.Renewal.Confirmed)
+	wire.Str(c, 27, &x.IssuedBy)
 }
 
 // SignInIDOf returns the id of a sign-in for a random number.

@@ -38,11 +38,11 @@ func (r *fieldReader) text() string {
 }
 
 // texts returns the packed strings. The id and the type of client come first, for idAndDoor.
-func (x *SignedIn) texts() [14]*string {
+func (x *SignedIn) texts() [15]*string {
 	return [...]*string{
 		(*string)(&x.SignIn), (*string)(&x.Door), &x.Scheme, (*string)(&x.Endpoint), (*string)(&x.ForRoom),
 		&x.Address, &x.Client, (*string)(&x.Node), &x.Proof, &x.Push, (*string)(&x.Status.Chosen),
-		(*string)(&x.Status.Detected), &x.Sealed, &x.Renewal.Session,
+		(*string)(&x.Status.Detected), &x.Sealed, &x.Renewal.Session, (*string)(&x.IssuedBy),
 	}
 }
 

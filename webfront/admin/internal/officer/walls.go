@@ -160,10 +160,12 @@ func (a *API) tryWall(w http.ResponseWriter, r *http.Request, pool walls.Pool, r
 	if q.Err != nil {
 		return q.Err
 	}
-	out, err := walls.Try(a.Pool.Scratch(), req, chat.Env{At: a.Now(), NewID: a.NewID}, most)
+	tried := a.Pool.Scratch()
+	out, err := walls.Try(tried, req, chat.Env{At: a.Now(), NewID: a.NewID}, most)
 	if err != nil {
 		return err
 	}
+	core.AddLateWarnings(w, walls.SuspendedBots(pool.State, tried))
 	if q.Get("since") != "" {
 		done, err := a.AcquireReplaySlot()
 		if err != nil {

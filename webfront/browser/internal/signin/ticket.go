@@ -1,6 +1,7 @@
 package signin
 
 import (
+	"cmp"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
@@ -39,10 +40,10 @@ func (t *Ticket) SignIn(st *chat.State) (chat.SignedIn, bool) {
 // SignInAt is SignIn at a time.
 func (t *Ticket) SignInAt(st *chat.State, now event.Time) (chat.SignedIn, bool) {
 	in, ok := t.find(st, now)
-	return in, ok && st.ProviderAllows(&in, now)
+	return in, ok && st.ProviderAllows(&in, now) && st.CheckTokenIssuer(&in) == nil
 }
 
-// find is SignInAt, but also returns a sign-in that waits for the provider.
+// find is SignInAt, but also returns a sign-in that waits for the provider, or a token that is suspended.
 func (t *Ticket) find(st *chat.State, now event.Time) (chat.SignedIn, bool) {
 	in, ok := st.SignInFrom(t.User, t.ID())
 	if !ok || !hmac.Equal(in.SHA256, t.Shared().Sum()) || in.Expired(now) {
@@ -76,7 +77,8 @@ func ParseTicket(s string) (Ticket, bool) {
 // ErrSignIn refuses a request without a valid sign-in.
 var ErrSignIn = &chat.Refusal{Code: answer.CodeUnauthenticated, Text: "sign in first"}
 
-// ErrSuspended is in the refusal of a person's token that needs a single sign-on.
+// ErrSuspended is in the refusal of a person's token that needs a single sign-on, and of a bot's token whose issuer is
+// on a side of an information barrier.
 var ErrSuspended = errors.New("suspended")
 
 // elsewhere reports whether a sign-in is later than the end of the log: it is one of another pool under the same host name, or
@@ -113,8 +115,9 @@ func (s *Service) Authenticate(ctx context.Context, credential string, link bool
 	}
 	st = s.cfg.Pool.State()
 	if in, ok = t.SignInAt(st, s.Now()); !ok {
-		if err := st.CheckSuspension(in.User, s.Now()); err != nil && in.Door == event.DoorBot {
-			return t, chat.SignedIn{}, errors.Join(err, ErrSuspended)
+		suspension := cmp.Or(st.CheckTokenIssuer(&in), st.CheckSuspension(in.User, s.Now()))
+		if suspension != nil && in.Door == event.DoorBot {
+			return t, chat.SignedIn{}, errors.Join(suspension, ErrSuspended)
 		}
 		return t, chat.SignedIn{}, ErrSignIn
 	}

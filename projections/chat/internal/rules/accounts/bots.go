@@ -108,14 +108,10 @@ func (d Decider) checkBotToken(c *chatcmd.IssueBotToken) error {
 }
 
 // checkTokenHolder refuses a token with which the caller could read across an information barrier. An empty id stands
-// for all rooms.
+// for all rooms; State.CheckTokenIssuer checks such a token again at each use.
 func (d Decider) checkTokenHolder(id event.RoomID) error {
-	holder := d.State.Dir.User(d.By)
-	if holder == nil || d.State.Sides == nil {
-		return nil
-	}
-	sides, room := d.State.SidesOf(holder), d.State.RoomTable.Get(id)
-	if !sides.A.Or(sides.B).Any() || room != nil && !d.State.WallsBarring(room, holder).Any() {
+	holder, room := d.State.Dir.User(d.By), d.State.RoomTable.Get(id)
+	if !d.State.IsOnASide(holder) || room != nil && !d.State.WallsBarring(room, holder).Any() {
 		return nil
 	}
 	return refusal.Refuse(refusal.CodeForbidden,
