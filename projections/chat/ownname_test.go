@@ -2,6 +2,7 @@ package chat
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"parley/internal/rules/chatcmd"
@@ -17,6 +18,7 @@ func TestOwnName(t *testing.T) {
 		"left":       {DisplayName: "Jörg Müller"},
 		"nikos":      {DisplayName: "Νίκος Παππάς", GivenName: "Nick", Surname: "Pappas"},
 		"eve":        {DisplayName: "Eve Ash - Tax"},
+		"avd":        {DisplayName: "Van Dyke, Ann"},
 		"ali":        {DisplayName: "علي حسن"},
 		"taro":       {DisplayName: "山田 太郎"},
 		"bill.gross": {DisplayName: "Dr. William H. Groß"},
@@ -29,7 +31,9 @@ func TestOwnName(t *testing.T) {
 			"Ann 1ee", "Ann Lee.", "Dr. Ann B. Lee", "Ann Smith", "Bob", "B0b", "bob " + testDomain, "Müller, Jörg",
 			"Jorg MuIIer", "Jørg rnuller", "ΝΙΚΟΣ ΠΑΠΠΑΣ", "Nick Pappas", "علی حسن", "عـلي حَسن", "山田太郎",
 			"Bill Gross", "William Gross", "Ann Lee, CEO", "Ann Lee - London", "Lee, Ann, CEO", "CEO - Ann Lee",
-			"Dr Bob", "Bob, CEO", "Eve Ash", "Eve Ash, CEO"},
+			"Dr Bob", "Bob, CEO", "Eve Ash", "Eve Ash, CEO", "Ann Lee CEO", "CEO Ann Lee", "The real Аnn B. Lee here",
+			"Ann Lee.CEO", "Eve Ash CEO", "Bill Gross CFO", "山田 太郎 社長", "Mary Ann Lee",
+			"a b c d e f g h i j k"},
 		CodeInvalid: {"", " ", "...", "ann@mail.test", "Jo (CEO)", "\u202eeeL nnA", "Ann\u200b Lee", "\u3164", "A\nB",
 			"\xff"},
 		CodeForbidden: {"Secret Agent"},
@@ -38,11 +42,13 @@ func TestOwnName(t *testing.T) {
 			_, err := Decide(s.s, Request{Origin: as("jg42"), Command: &chatcmd.SetOwnName{Name: name}}, s.env())
 			if err == nil || AsRefusal(err).Code != want {
 				t.Errorf("%q: %v, want %s", name, err, want)
+			} else if want == CodeConflict && !strings.Contains(err.Error(), "ask an administrator") {
+				t.Errorf("%q: %v, which names no next step", name, err)
 			}
 		}
 	}
 	for i, name := range []string{"Anna Lee", "Ann Lee-Jones", "Bob O’Neil", "Jörg Möller", "علي حسين", "山田 花子",
-		"Stone, Bob"} {
+		"Stone, Bob", "Dr Bob Marsh", "Bob Van Dyke", "Ann Marie Lee"} {
 		s.must(admin, &CreateUser{User: user(fmt.Sprint("u", i)), Info: event.UserInfo{Enabled: true}})
 		s.must(as(fmt.Sprint("u", i)), &chatcmd.SetOwnName{Name: name})
 	}

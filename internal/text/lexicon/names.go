@@ -61,9 +61,42 @@ func (n *Name) Resembles(other string) bool {
 			return true
 		}
 	}
+	if n.hasRunLike(other) {
+		return true
+	}
 	bare, rest, hasRemark := strings.Cut(other, "(")
 	_, rest, _ = strings.Cut(rest, ")")
 	return hasRemark && n.Resembles(bare+rest)
+}
+
+// maxWordsInName limits the runs of words, whose number grows with the square.
+const maxWordsInName = 10
+
+// NewNameWithRuns is NewName for a name that also resembles the names among its words, as "Ann Lee CEO" does
+// "Ann Lee". Hyphens and apostrophes do not end a word. ok is false if the name has too many words to check.
+func NewNameWithRuns(name string) (n *Name, ok bool) {
+	endsWord := func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(".,·・", r) }
+	words := strings.FieldsFunc(name, endsWord)
+	if len(words) > maxWordsInName {
+		return nil, false
+	}
+	n = NewName(name)
+	n.plain.prepareRuns(words)
+	n.latin.prepareRuns(words)
+	return n, true
+}
+
+// hasRunLike skips what a comma divides, so that "Bob Van Dyke" does not imitate "Van Dyke, Ann".
+func (n *Name) hasRunLike(other string) bool {
+	if len(n.plain.runs) == 0 {
+		return false
+	}
+	isRun := func(text string) bool { return n.latin.hasRunLike(text) || n.plain.hasRunLike(text) }
+	if isRun(other) {
+		return true
+	}
+	beforeAddition := withoutAddition(other)[0]
+	return strings.Contains(beforeAddition, " ") && !strings.Contains(other, ",") && isRun(beforeAddition)
 }
 
 func (n *Name) readsLike(other string) bool {
@@ -77,8 +110,33 @@ type nameReading struct {
 	shapes  map[rune]string // of other characters, as far as they were needed
 	titles  []string
 
-	all, main []string // the words of the name, and those that are no initials or titles
-	letters   string   // contains every word of a resembling name
+	whole   nameWords
+	runs    []nameWords // of two or more consecutive words, but not all
+	letters string      // contains every word of a resembling name
+}
+
+// nameWords has the shapes of the words of a name.
+type nameWords struct {
+	all      wordList
+	untitled wordList // without titles
+	main     wordList // without titles and initials
+}
+
+type wordList struct {
+	shapes   []string
+	checksum int // ignores the order of the letters, and spares most comparisons
+}
+
+func (l *wordList) add(shape string) {
+	l.shapes = append(l.shapes, shape)
+	for _, r := range shape {
+		l.checksum += int(r) * int(r)
+	}
+}
+
+func (w *nameWords) resembles(other *nameWords) bool {
+	return sameWords(w.all, other.all) || sameWords(w.untitled, other.untitled) ||
+		len(other.main.shapes) > 1 && (sameWords(w.main, other.main) || sameWords(w.all, other.main))
 }
 
 // sameShapes joins what differs in lower case only, such as I and l, and what Unicode does not list.
@@ -89,9 +147,21 @@ func (n *nameReading) prepare(name string) {
 	for r := range rune(utf8.RuneSelf) {
 		n.ascii[r] = n.findShape(r)
 	}
-	n.titles, _ = n.split("dr prof mr mrs ms jr sr")
-	n.all, n.main = n.split(name)
-	n.letters = strings.Join(slices.Concat(n.all, n.all, n.main, n.main, n.titles), "")
+	n.titles = n.split("dr prof mr mrs ms jr sr").all.shapes
+	n.whole = n.split(name)
+	all, main := n.whole.all.shapes, n.whole.main.shapes
+	n.letters = strings.Join(slices.Concat(all, all, main, main, n.titles), "")
+}
+
+func (n *nameReading) prepareRuns(words []string) {
+	for first := range words {
+		for end := first + 2; end <= len(words); end++ {
+			run := n.split(strings.Join(words[first:end], " "))
+			if end-first < len(words) && len(run.untitled.shapes) > 1 { // "Dr Bob Stone" does not imitate Bob
+				n.runs = append(n.runs, run)
+			}
+		}
+	}
 }
 
 // findShape returns the letters that a character looks like: none if it is invisible, and a blank if it is no letter.
@@ -132,8 +202,7 @@ func (n *nameReading) shape(r rune) string {
 	return shape
 }
 
-// split returns the shapes of all words of a name, and of those that are no initials or titles.
-func (n *nameReading) split(name string) (all, main []string) {
+func (n *nameReading) split(name string) (words nameWords) {
 	for word := range strings.FieldsFuncSeq(name, func(r rune) bool { return n.shape(r) == " " }) {
 		shape := ""
 		for _, r := range word {
@@ -142,13 +211,17 @@ func (n *nameReading) split(name string) (all, main []string) {
 		if shape == "" {
 			continue
 		}
-		all = append(all, shape)
+		words.all.add(shape)
+		if slices.Contains(n.titles, shape) {
+			continue
+		}
+		words.untitled.add(shape)
 		isInitial := utf8.RuneCountInString(word) == 1 && isASCII(shape)
-		if !isInitial && !slices.Contains(n.titles, shape) {
-			main = append(main, shape)
+		if !isInitial {
+			words.main.add(shape)
 		}
 	}
-	return all, main
+	return words
 }
 
 // mayResemble rules out most names by their first letters, without allocating: a pool compares a name with all others.
@@ -172,21 +245,24 @@ func (n *nameReading) resembles(other string) bool {
 	if !n.mayResemble(other) {
 		return false
 	}
-	all, main := n.split(other)
-	return sameWords(n.all, all) || sameWords(n.withoutTitles(n.all), n.withoutTitles(all)) ||
-		len(main) > 1 && (sameWords(n.main, main) || sameWords(n.all, main))
+	words := n.split(other)
+	return n.whole.resembles(&words)
 }
 
-func (n *nameReading) withoutTitles(words []string) []string {
-	return slices.DeleteFunc(slices.Clone(words), func(word string) bool { return slices.Contains(n.titles, word) })
-}
-
-func sameWords(a, b []string) bool {
-	if len(a) == 0 {
+func (n *nameReading) hasRunLike(other string) bool {
+	if !n.mayResemble(other) {
 		return false
 	}
-	return isRotation(a, b) || isRotation(b, a) ||
-		slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
+	words := n.split(other)
+	return slices.ContainsFunc(n.runs, func(run nameWords) bool { return run.resembles(&words) })
+}
+
+func sameWords(a, b wordList) bool {
+	if len(a.shapes) == 0 || a.checksum != b.checksum {
+		return false
+	}
+	return isRotation(a.shapes, b.shapes) || isRotation(b.shapes, a.shapes) ||
+		slices.Equal(slices.Sorted(slices.Values(a.shapes)), slices.Sorted(slices.Values(b.shapes)))
 }
 
 // isRotation reports whether a has the letters of b if some of its first words move to the end.

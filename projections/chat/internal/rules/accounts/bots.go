@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"parley/internal/rules/chatcmd"
+	"parley/internal/text/lexicon"
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/internal/refusal"
@@ -58,7 +59,7 @@ func (d Decider) whyUndeclarable(account *state.User) string {
 
 // CheckBotName refuses a name with which a new bot could pass for a person.
 func (d Decider) CheckBotName(name string) error {
-	if d.imitatesColleague(name, func(u *state.User) bool { return !u.Info.Bot }) {
+	if d.imitatesColleague(lexicon.NewName(name), func(u *state.User) bool { return !u.Info.Bot }) {
 		return refusal.Refuse(refusal.CodeConflict, "the name is taken: it resembles that of a person").InField("name")
 	}
 	return nil

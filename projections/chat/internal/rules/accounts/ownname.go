@@ -56,7 +56,8 @@ func (d Decider) SetOwnName(c *chatcmd.SetOwnName) (rules.Decision, error) {
 	if err := CheckNameless(d.State, d.By); err != nil {
 		return rules.Decision{}, err
 	}
-	if d.imitatesColleague(name, func(u *state.User) bool { return u.URI != d.By }) {
+	wanted, checkable := lexicon.NewNameWithRuns(name)
+	if !checkable || d.imitatesColleague(wanted, func(u *state.User) bool { return u.URI != d.By }) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
 			"you cannot choose this name yourself; if it is yours, ask an administrator to enter it")
 	}
@@ -80,8 +81,7 @@ func checkOwnName(name string) error {
 }
 
 // imitatesColleague reports whether a name resembles a name or an address of another account, even a disabled one.
-func (d Decider) imitatesColleague(name string, isColleague func(*state.User) bool) bool {
-	wanted := lexicon.NewName(name)
+func (d Decider) imitatesColleague(wanted *lexicon.Name, isColleague func(*state.User) bool) bool {
 	resembles := func(text string) bool {
 		local, _, isAddress := strings.Cut(text, "@")
 		return text != "" && wanted.Resembles(text) || isAddress && wanted.Resembles(local)
