@@ -359,7 +359,8 @@ func (m *marked) moveByClaim() {
 	admin(&chatcmd.SetContentPolicy{Name: m.mark(),
 		Info: event.ContentPolicyInfo{Action: event.ActionFlag, Terms: []string{m.mark()}, Users: oldSide}})
 	m.do(mover, &chat.SignIn{ID: "00000000000000d1", Door: event.DoorProvider, SHA256: seed[:], Expires: 1 << 62,
-		Issuer: m.mark(), Subject: m.mark(), Groups: chatcmd.GroupsClaim{Present: true, Values: []string{claim}}})
+		Issuer: m.mark(), Subject: m.mark(),
+		Groups: chatcmd.GroupsClaim{Present: true, Values: []string{claim}, AsOf: m.State().Offset()}})
 	admin(&chat.RemoveWall{ID: wall})
 }
 

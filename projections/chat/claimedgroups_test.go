@@ -36,21 +36,23 @@ func newBank(t *testing.T) *bank {
 func (b *bank) id(group string) event.GroupID      { return b.s.Directory().GroupByName(group).ID }
 func (b *bank) named(group string) event.Principal { return event.GroupPrincipal(b.id(group)) }
 
-func claimOf(values string) chatcmd.GroupsClaim {
-	return chatcmd.GroupsClaim{Present: values != "(missing)", Values: strings.Fields(values)}
+func (b *bank) claimOf(values string) chatcmd.GroupsClaim {
+	return chatcmd.GroupsClaim{Present: values != "(missing)", Values: strings.Fields(values), AsOf: b.s.Offset()}
 }
 
-func (b *bank) signIn(values string) Decision {
+func (b *bank) signIn(values string) Decision { return b.must(as("dan"), b.beginSignIn(values)) }
+
+func (b *bank) beginSignIn(values string) *SignIn {
 	b.signIns++
 	in := cookieSignIn(b.signIns)
 	in.Door, in.Issuer, in.Subject = event.DoorProvider, "https://login.test", "7"
-	in.Renewal, in.Groups = Renewal{Ends: in.Expires, Session: "s"}, claimOf(values)
-	return b.must(as("dan"), in)
+	in.Renewal, in.Groups = Renewal{Ends: in.Expires, Session: "s"}, b.claimOf(values)
+	return in
 }
 
 func (b *bank) renew(values string) Decision {
 	return b.must(admin, &chatcmd.ConfirmSignIn{
-		User: user("dan"), ID: SignInIDOf(1), Expires: 1 << 62, Groups: claimOf(values),
+		User: user("dan"), ID: SignInIDOf(1), Expires: 1 << 62, Groups: b.claimOf(values),
 	})
 }
 
@@ -203,10 +205,31 @@ func TestOlderSignInCannotClaimTheOldSide(t *testing.T) {
 	}
 }
 
+func TestDelayedSignInCannotClaimTheOldSide(t *testing.T) {
+	for name, c := range map[string]struct {
+		move func(*bank)
+		want string
+	}{
+		"by a sign-in":   {func(b *bank) { b.signIn("banking") }, "banking"},
+		"by a renewal":   {func(b *bank) { b.renew("banking") }, "banking"},
+		"by hand":        {func(b *bank) { b.must(admin, b.members(b.id("research"))) }, ""},
+		"one that waits": {func(b *bank) { b.renew("") }, "research?"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := newBank(t)
+			b.signIn("research")
+			delayed := b.beginSignIn("research")
+			c.move(b)
+			b.refusedSaying(as("dan"), delayed, "sign in again")
+			b.want(c.want)
+		})
+	}
+}
+
 func TestNewAccountHasItsClaimedGroups(t *testing.T) {
 	b := newBank(t)
 	b.must(admin, &RemoveUser{User: user("dan")})
-	b.must(admin, &CreateUser{User: user("dan"), Info: event.UserInfo{Enabled: true}, Groups: claimOf("research")})
+	b.must(admin, &CreateUser{User: user("dan"), Info: event.UserInfo{Enabled: true}, Groups: b.claimOf("research")})
 	b.want("research")
 }
 
@@ -246,7 +269,7 @@ func TestStaleClaimDoesNotUndoAMove(t *testing.T) {
 		"by a renewal": func(b *bank) {
 			b.signIn("equities")
 			b.must(admin, &chatcmd.ConfirmSignIn{
-				User: user("dan"), ID: SignInIDOf(2), Expires: 1 << 62, Groups: claimOf("banking"),
+				User: user("dan"), ID: SignInIDOf(2), Expires: 1 << 62, Groups: b.claimOf("banking"),
 			})
 		},
 	} {

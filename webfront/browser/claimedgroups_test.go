@@ -146,6 +146,26 @@ func TestGroupsAreSetAfterTheSecondFactor(t *testing.T) {
 	h.wantGroups("alice", "")
 	alice.showCode(phone.recovery[0], 200)
 	h.wantGroups("alice", "a")
+
+	outdated, _ := h.signOn("7", "alice", "groups", "a")
+	agreeing, _ := h.signOn("7", "alice", "groups", "b")
+	moved, _ := h.signOn("7", "alice", "groups", "b")
+	moved.showCode(phone.recovery[1], 200)
+	outdated.showCode(phone.recovery[2], 401)
+	outdated.wantSignedIn(false)
+	h.wantGroups("alice", "b")
+	agreeing.showCode(phone.recovery[2], 200)
+}
+
+func TestFirstSingleSignOnDoesNotUndoAMove(t *testing.T) {
+	h := newGroupsHouse(t)
+	phone := h.tab(t).signIn("alice").enrolApp()
+	alice, _ := h.signOn("7", "alice", "groups", "a")
+	h.Must(t, root, &chat.CreateGroup{
+		Info: event.GroupInfo{Name: "c", ClaimValue: "c"}, Members: []event.Principal{accountOf("alice")},
+	})
+	alice.showCode(phone.recovery[0], 401)
+	h.wantGroups("alice", "c")
 }
 
 func TestGroupsClaimWaitsForTheUpgrade(t *testing.T) {

@@ -26,7 +26,7 @@ func (g *Groups) Mapped(st *chat.State) chatcmd.GroupsClaim {
 	if g == nil || !st.Uses(event.Format06) {
 		return chatcmd.GroupsClaim{}
 	}
-	claim := chatcmd.GroupsClaim{Present: true}
+	claim := chatcmd.GroupsClaim{Present: true, AsOf: st.Offset()}
 	for group := range st.MappedGroups() {
 		if slices.Contains(g.values, group.Info.ClaimValue) {
 			claim.Values = append(claim.Values, group.Info.ClaimValue)

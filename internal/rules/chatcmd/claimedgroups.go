@@ -6,6 +6,8 @@ import "parley/log/event"
 type GroupsClaim struct {
 	Present bool     `wire:"1"` // with no values, the person is in no group
 	Values  []string `wire:"2"`
+
+	AsOf event.Offset `wire:"3"` // of the state when the provider sent the claim
 }
 
 // AcceptGroups applies the changes from the provider's groups claim that wait for an administrator.

@@ -110,6 +110,7 @@ func (m *EraseReactions) Code(c *wire.Coder) {
 func (m *GroupsClaim) Code(c *wire.Coder) {
 	c.Bool(1, &m.Present)
 	wire.Strs(c, 2, &m.Values)
+	wire.Uint(c, 3, &m.AsOf)
 }
 
 // Code reads or writes the fields in the wire format.

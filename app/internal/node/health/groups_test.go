@@ -39,7 +39,8 @@ func TestProviderGroups(t *testing.T) {
 	pool.Must(t, root, &chat.ChangeGroup{ID: banking, Info: sides[0]})
 	pool.Must(t, chat.Origin{By: ann, Node: "n1"}, &chat.SignIn{
 		ID: chat.SignInIDOf(1), Door: event.DoorProvider, SHA256: make([]byte, 32), Expires: 1 << 62,
-		Issuer: "https://login.test", Subject: "7", Groups: chatcmd.GroupsClaim{Present: true},
+		Issuer: "https://login.test", Subject: "7",
+		Groups: chatcmd.GroupsClaim{Present: true, AsOf: pool.State().Offset()},
 	})
 	want("groups", true, "parley user accept-groups ann@")
 	pool.Must(t, root, &chatcmd.AcceptGroups{User: ann})

@@ -15,7 +15,7 @@ type claimNote struct {
 	user     event.Principal      `wire:"1"`
 	waiting  event.WaitingChanges `wire:"2"`
 	signedIn event.Offset         `wire:"3"` // sign-ins before it may repeat outdated groups
-	changed  event.Offset         `wire:"4"` // when the account last joined or left a mapped group, also by hand
+	changed  event.Offset         `wire:"4"` // when its mapped groups or what waits last changed, also by hand
 	renewing bool                 `wire:"5"` // the sign-in that is confirmed next has brought other groups
 }
 
@@ -61,10 +61,11 @@ func (s *State) ClaimIsNews(user event.Principal, values []string) bool {
 	return len(joins) > 0 || !slices.Equal(leaves, s.WaitingChanges(user).Groups)
 }
 
-// ClaimOvertaken reports whether a later sign-in than this one has changed the groups, or has confirmed a change.
-func (s *State) ClaimOvertaken(in *SignedIn) bool {
-	note, _ := s.claimNotes.Value(in.User)
-	return in.Offset < note.signedIn
+// ClaimOvertaken reports whether a user's groups have changed since the provider sent a claim, or whether a later
+// sign-in than the claim's own has changed them or confirmed a change.
+func (s *State) ClaimOvertaken(user event.Principal, sent, signedIn event.Offset) bool {
+	note, _ := s.claimNotes.Value(user)
+	return sent < note.changed || signedIn < note.signedIn
 }
 
 // WaitingChanges returns the changes of an account that wait, without those that somebody has made by hand since.
@@ -106,12 +107,15 @@ func (s *State) foldClaimNotes(e *event.Envelope, save Saver) {
 	case *event.GroupsClaimed:
 		note, _ := s.claimNotes.Value(v.User)
 		note.user, note.waiting, note.renewing = v.User, v.Waiting, !v.AtSignIn
+		note.changed = e.Offset
 		if v.AtSignIn {
 			note.signedIn = e.Offset
 		}
 		s.claimNotes.Put(save, &note)
+	case *event.GroupCreated:
+		s.noteChangedMembers(&v.Info, v.Members, e.Offset, save)
 	case *event.GroupChanged:
-		s.noteChangedMembers(v, e.Offset, save)
+		s.noteChangedMembers(&v.Info, slices.Concat(v.Added, v.Removed), e.Offset, save)
 	case *event.SignedIn:
 		if note, _ := s.claimNotes.Value(e.By); v.Door == event.DoorProvider && note.signedIn < note.changed {
 			note.signedIn = note.changed
@@ -139,12 +143,12 @@ func (s *State) foldClaimNotes(e *event.Envelope, save Saver) {
 	}
 }
 
-func (s *State) noteChangedMembers(v *event.GroupChanged, at event.Offset, save Saver) {
-	if v.Info.ClaimValue == "" {
+func (s *State) noteChangedMembers(group *event.GroupInfo, members []event.Principal, at event.Offset, save Saver) {
+	if group.ClaimValue == "" {
 		return
 	}
-	for _, user := range slices.Concat(v.Added, v.Removed) {
-		if s.Bindings.Get(user) != nil {
+	for _, user := range members {
+		if s.Dir.User(user) != nil { // even an unbound one: its first sign-in may be waiting for a second factor
 			note, _ := s.claimNotes.Value(user)
 			note.user, note.changed = user, at
 			s.claimNotes.Put(save, &note)

@@ -16,6 +16,13 @@ import (
 // The provider's groups claim sets a person's memberships in the command that signs them in, so they read nothing with
 // their earlier groups. Joining always applies. Leaving waits if it would end a safeguard, unless it changes sides.
 
+// isOutdated reports whether a claim would undo a newer change. The sign-in that it belongs to must not go on: some
+// providers repeat the groups of the sign-in at each renewal, which would put a mover back on the old side.
+func (d Decider) isOutdated(user event.Principal, claim chatcmd.GroupsClaim, signedIn event.Offset) bool {
+	return claim.Present && d.State.ClaimOvertaken(user, claim.AsOf, signedIn) &&
+		d.State.ClaimIsNews(user, claim.Values)
+}
+
 // followClaim appends to some events what a claim changes after them. The pool makes these changes, not the caller.
 func (d Decider) followClaim(events []event.Draft, user event.Principal, claim chatcmd.GroupsClaim, atSignIn bool,
 ) ([]event.Draft, error) {

@@ -61,8 +61,7 @@ func (d Decider) ConfirmSignIn(c *chatcmd.ConfirmSignIn) (rules.Decision, error)
 	if err := checkRefreshToken(c.RefreshToken); err != nil {
 		return rules.Decision{}, err
 	}
-	// Some providers repeat the groups that they had at the sign-in, which would put a mover back on the old side.
-	if c.Groups.Present && d.State.ClaimOvertaken(in) && d.State.ClaimIsNews(in.User, c.Groups.Values) {
+	if d.isOutdated(in.User, c.Groups, in.Offset) {
 		return d.EndProviderSignIns(&chatcmd.EndProviderSignIns{
 			SignIns: []chatcmd.SignInKey{{User: c.User, ID: string(c.ID)}}, Reason: event.SignOutUnconfirmed,
 		})

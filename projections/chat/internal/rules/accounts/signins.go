@@ -137,6 +137,10 @@ func (d Decider) SignIn(c *SignIn) (out rules.Decision, err error) {
 	if err := d.checkFactor(c); err != nil {
 		return rules.Decision{}, err
 	}
+	if d.isOutdated(d.By, c.Groups, c.Groups.AsOf) { // it may have waited minutes for the second factor
+		return rules.Decision{}, refusal.Refuse(refusal.CodeForbidden,
+			"the groups of %s have just been changed: sign in again", d.By).Breaks(RuleEnded, d.By)
+	}
 	oldest, err := d.State.Displaced(d.By, c.Door, d.Env.At)
 	if err != nil {
 		return rules.Decision{}, err
