@@ -32,6 +32,19 @@ func Send(ctx context.Context, server compliance.MailServer, from, to string, da
 	return classOf(err, to).Wrap(fmt.Errorf("mail server %s: %w", server.Address, err))
 }
 
+// Probe connects and signs in to a mail server as Send does, and sends no mail.
+func Probe(ctx context.Context, server compliance.MailServer) error {
+	c, err := NewSMTP(SMTPConfig{Server: server}).connect(ctx)
+	switch {
+	case err == nil:
+		c.quit()
+		return nil
+	case errors.Is(ctx.Err(), context.DeadlineExceeded):
+		return fmt.Errorf("the mail server %s does not answer in time: %w", server.Address, err)
+	}
+	return fmt.Errorf("mail server %s: %w", server.Address, err)
+}
+
 // atRecipient is an error of the command RCPT.
 type atRecipient struct{ error }
 

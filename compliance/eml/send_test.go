@@ -45,3 +45,14 @@ func TestSendSaysWhomARefusalConcerns(t *testing.T) {
 		}
 	}
 }
+
+func TestProbeSendsNoMail(t *testing.T) {
+	box := adaptertest.NewMailbox(t)
+	err := eml.Probe(t.Context(), compliance.MailServer{Address: box.Addr, NoTLS: true})
+	if err != nil || len(box.Lines("MAIL")) > 0 || len(box.Lines("QUIT")) != 1 {
+		t.Errorf("%v after the commands %q", err, box.Lines(""))
+	}
+	if eml.Probe(t.Context(), compliance.MailServer{Address: box.Addr}) == nil {
+		t.Error("a server without STARTTLS passes")
+	}
+}

@@ -50,6 +50,9 @@ func (f *Front) Jobs() []jobs.Job {
 	}
 	if f.cfg.Mail != nil && f.cfg.Reviews != nil {
 		table = append(table, newReportMailer(&f.cfg).Job())
+		if f.cfg.Mail.Probe != nil {
+			table = append(table, f.cfg.Mail.ProbeJob())
+		}
 	}
 	return table
 }

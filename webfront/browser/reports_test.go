@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/base/jobs"
 	"parley/internal/base/mailerr"
 	"parley/internal/front/usermail"
 	"parley/log/event"
@@ -141,4 +142,35 @@ func TestMailsAboutReports(t *testing.T) {
 	}
 	mailer = newReportMailer(&s.front.cfg)
 	round("a new leader after she has opened them", 0)
+}
+
+func TestMailServerIsProbedWithoutReports(t *testing.T) {
+	var failure, objection error
+	sender := &usermail.Sender{From: "chat@mail.test", Objection: func() error { return objection }}
+	sender.Probe = func(context.Context) error { return failure }
+	sender.Deliver = func(context.Context, string, string, []byte) error { return errors.New("sender refused") }
+	s := newReportScene(t, func(c *Config) { c.Mail = &Mail{Sender: sender} })
+	isProbe := func(job jobs.Job) bool { return job.Name == "mail-server" }
+	table := s.front.Jobs()
+	if !slices.ContainsFunc(table, isProbe) {
+		t.Fatal("no job probes the mail server")
+	}
+	probe := table[slices.IndexFunc(table, isProbe)]
+
+	refusal := sender.SendInvitation(t.Context(), usermail.Recipient{Address: "olga@mail.test"}, "link")
+	if err := probe.Run(t.Context()); err != nil || refusal == nil || !errors.Is(sender.Job().Problem(), refusal) {
+		t.Errorf("a probe returns %v, and leaves the warning %v", err, sender.Job().Problem())
+	}
+	failure = errors.New("wrong password")
+	if err := probe.Run(t.Context()); !errors.Is(err, failure) {
+		t.Errorf("with a wrong password: %v", err)
+	}
+	objection = errors.New("this pool is a copy")
+	if err := probe.Run(t.Context()); !errors.Is(err, jobs.ErrNotDue) {
+		t.Errorf("a copy of the pool probes: %v", err)
+	}
+	s.restart(func(c *Config) { c.Mail, c.Reviews = &Mail{Sender: sender}, nil })
+	if slices.ContainsFunc(s.front.Jobs(), isProbe) {
+		t.Error("a node without mails about reports probes")
+	}
 }

@@ -176,7 +176,8 @@ func TestNoJobThatWritesOutsideRunsInATrial(t *testing.T) {
 	x.start()
 	s.awaitRuns(t, func(_ event.NodeID, job *jobs.Job) bool { return !job.Outside })
 	for _, name := range []string{"acme", "archive-files", "backup", "backup-destination", "bucket-holds", "feeds",
-		"file-bucket-cleanup", "file-bucket-move", "mail", "sign-on-renewal", "sign-on-use", "web-push"} {
+		"file-bucket-cleanup", "file-bucket-move", "mail", "mail-server", "sign-on-renewal", "sign-on-use",
+		"web-push"} {
 		if !s.rows[jobOnNode{name, "n1"}].Outside {
 			t.Errorf("job %s is not marked as writing outside", name)
 		}

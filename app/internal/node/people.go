@@ -16,7 +16,8 @@ func (n *Node) mailSender() *usermail.Sender {
 	}
 	n.mailOnce.Do(func() {
 		n.mail = &usermail.Sender{From: n.cfg.Mail.From, Organisation: cmp.Or(n.cfg.Organisation, n.cfg.Domain),
-			PageURL: n.pageURL, Deliver: n.archives.SendMail, Objection: n.mailObjection, Logger: n.logger}
+			PageURL: n.pageURL, Deliver: n.archives.SendMail, Probe: n.archives.ProbeMail,
+			Objection: n.mailObjection, Logger: n.logger}
 	})
 	return n.mail
 }

@@ -31,6 +31,8 @@ type Sender struct {
 	PageURL func() string
 	// Deliver returns errors with a mailerr.Class.
 	Deliver func(ctx context.Context, from, to string, message []byte) error
+	// Probe connects and signs in to the server, and sends nothing. Only ProbeJob needs it.
+	Probe func(ctx context.Context) error
 	// Objection returns why no mail may be sent at present, in words for administrators. It may be nil.
 	Objection func() error
 	Logger    *slog.Logger // may be nil
@@ -107,7 +109,7 @@ func (s *Sender) SendMissed(ctx context.Context, to Recipient, mentions, directM
 
 // SendReportsWait tells a compliance officer that reported messages wait. path leads to them, and is empty if the
 // console has an address of its own. Neither the server log nor the job's state shows the attempt, because an officer
-// who gets no mail is involved in a report.
+// who gets no mail is involved in a report. ProbeJob notices a server that fails.
 func (s *Sender) SendReportsWait(ctx context.Context, to Recipient, path string) error {
 	if err := s.Check(); err != nil {
 		return mailerr.Temporary.Wrap(err)

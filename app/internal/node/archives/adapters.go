@@ -124,3 +124,12 @@ func (a *Archives) SendMail(ctx context.Context, from, to string, message []byte
 	}
 	return eml.Send(ctx, server, from, to, message)
 }
+
+// ProbeMail checks that the server of SendMail admits this node.
+func (a *Archives) ProbeMail(ctx context.Context) error {
+	server, err := a.mailServer(a.Config.Mail.Server)
+	if err != nil {
+		return err
+	}
+	return eml.Probe(ctx, server)
+}
