@@ -115,6 +115,10 @@ type MessageImported struct {
 	Awaits Replaced `json:",omitzero" since:"v0.5"`
 
 	Bot bool `json:",omitempty" since:"v0.6"` // it was sent with a token
+
+	// VersionOf is the id of the first version of a message that the room had already with a later text. This older
+	// version replaces nothing, and is hidden.
+	VersionOf uint64 `json:",omitempty" since:"v0.6"`
 }
 
 func (*MessageImported) traits() KindTraits {
@@ -143,6 +147,7 @@ func (e *MessageImported) code(c *wire.Coder) {
 	c.Bool(15, &e.Former)
 	c.Bool(13, &e.Bot)
 	e.Traits.code(c)
+	wire.Uint(c, 63, &e.VersionOf) // 1 to 15 are taken, and a verifier knows no field above 63
 }
 func (e *MessageImported) codeBody(c *wire.Coder) {
 	wire.Str(c, 1, &e.Text)

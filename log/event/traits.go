@@ -29,7 +29,8 @@ func (t *Traits) Folded() bool { return t.ThreadOnly && t.ReplyTo != 0 }
 // BodyTraits has the traits that are erased with the text of the message.
 type BodyTraits struct{}
 
-// Traits are visited among the fields of each shape, which keeps the numbers up to 15 for itself. Both types share 16 to 63.
+// Traits are visited among the fields of each shape, which keeps the numbers up to 15 for itself, and 63.
+// Both types share 16 to 62.
 
 func (t *BodyTraits) codeBody(c *wire.Coder) {}
 

@@ -13,7 +13,8 @@ import (
 // A field that is added to one of the two events would be missing in all other shapes of a message.
 func TestNewFieldsOfMessagesAreTraits(t *testing.T) {
 	const older = " Endpoint MessageID Alert Unlogged Text RTF Story Title Links Replaces Author PostedAt Source ByAdmin Traits "
-	const ofTheImport = " Former SourceID AuthorName Answers Awaits Pinned Reactions " // a post cannot have these
+	// A post cannot have these.
+	const ofTheImport = " Former SourceID AuthorName Answers Awaits Pinned Reactions VersionOf "
 	// Clients choose traits, and must not choose these.
 	const notForClients = " Supervisions OtherSender FileToReview Bot "
 	for _, in := range []reflect.Type{reflect.TypeFor[Posted](), reflect.TypeFor[MessageImported]()} {

@@ -61,6 +61,8 @@ type Message struct {
 	Bot bool // it was sent with a token
 
 	Hidden bool // from users. The history has no such message: only auditors get it, from the log
+
+	VersionOf uint64 // only with Hidden; see event.MessageImported
 }
 
 // Code reads or writes a row without the id, which is in the key.
@@ -99,7 +101,7 @@ func Of(e *event.Envelope) Message {
 	case *event.Posted:
 		m.Bot = v.ByBot()
 	case *event.MessageImported:
-		m.Answers, m.Bot = v.Answers, v.Bot
+		m.Answers, m.Bot, m.VersionOf = v.Answers, v.Bot, v.VersionOf
 	}
 	if e.Erased {
 		m.DropBody()

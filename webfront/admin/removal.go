@@ -25,6 +25,9 @@ const copiesStay = "Backups, exports and archives that were made before still ha
 	"Review notes on an erased text go if they quote it, once they are unprotected and their item is closed. " +
 	"Notes on other texts stay."
 
+// hiddenPageIDs is the number of ids in one read of hidden messages, which few rooms have.
+const hiddenPageIDs = 10_000
+
 // removal takes messages out of a room: those that a query selects with all their versions, and the copies of their texts in
 // other events. Or it only hides them.
 type removal struct {
@@ -115,10 +118,7 @@ func (x *removal) hits(ctx context.Context, query event.Query, before event.Offs
 }
 
 func firstVersion(m *core.StoredMessage) uint64 {
-	if m.Replaces.Any() {
-		return m.Replaces.Original()
-	}
-	return m.ID
+	return cmp.Or(m.Replaces.Original(), m.VersionOf, m.ID)
 }
 
 // choose reads the selected messages.
@@ -148,15 +148,37 @@ func (x *removal) choose(ctx context.Context, sel core.Selection) error {
 				c.UpTo = max(c.UpTo, m.ID)
 			}
 		}
-		listed := x.whole == nil || m.Newest != 0 || m.Replaces.Any()
+		listed := x.whole == nil || m.Newest != 0 || firstVersion(&m) != m.ID
 		if listed {
 			x.from, x.to = min(x.from, firstVersion(&m)), max(x.to, m.ID, m.Newest)
+		}
+		if m.VersionOf != 0 { // it does not know the newest version
+			x.to = x.room.LastMessage
 		}
 		if listed || m.At >= correctable {
 			x.firsts[firstVersion(&m)] = true
 		}
 	}
 	x.to = min(x.to, x.room.LastMessage)
+	return x.reachOlderVersions(ctx)
+}
+
+// reachOlderVersions extends the range of ids to the older versions that were imported after the newest one.
+func (x *removal) reachOlderVersions(ctx context.Context) error {
+	if x.from > x.to || x.a.Traces == nil {
+		return nil
+	}
+	for first, last := range x.room.IDPages(x.to+1, x.room.LastImported, hiddenPageIDs) {
+		hidden, err := x.a.Traces.Hidden(ctx, x.s, x.room.ID, first, last)
+		if err != nil {
+			return err
+		}
+		for i := range hidden {
+			if x.firsts[hidden[i].VersionOf] {
+				x.to = hidden[i].ID
+			}
+		}
+	}
 	return nil
 }
 

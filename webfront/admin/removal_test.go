@@ -163,6 +163,55 @@ func TestRemovalTakesAllVersions(t *testing.T) {
 
 // A correction that comes between the reading and the removal goes too.
 // A filter finds what the search of users finds, but a removal does not drop its punctuation.
+// importNewestFirst imports two edited messages. Each then gets a hidden older version, and the second another edit.
+func (p *place) importNewestFirst() (postedAt event.Time) {
+	p.pool.Advance(time.Hour)
+	postedAt = p.pool.Now() - event.Time(time.Minute)
+	row := func(id uint64, text string, replaces, versionOf uint64) chat.ImportedMessage {
+		return chat.ImportedMessage{ID: id, Author: userOrigin("alice").By, PostedAt: postedAt + event.Time(id),
+			Text: text, Replaces: event.Replaced{MessageID: replaces}, Hidden: versionOf != 0, VersionOf: versionOf}
+	}
+	last := row(7, "elm newest", 4, 0)
+	last.Replaces.First = 3
+	for _, rows := range [][]chat.ImportedMessage{
+		{row(1, "oak", 0, 0), row(2, "oak edited", 1, 0), row(3, "elm", 0, 0), row(4, "elm edited", 3, 0)},
+		{row(5, "oak older", 0, 1), row(6, "elm older", 0, 3), last},
+	} {
+		p.pool.Must(p.t, importOrigin, &chat.ImportMessages{Room: p.id, Source: "old.test", Messages: rows})
+	}
+	return postedAt
+}
+
+func TestRemovalTakesOlderVersionsThatWereImportedLater(t *testing.T) {
+	oaks, elms := []string{"oak", "oak edited", "oak older"}, []string{"elm", "elm edited", "elm older", "elm newest"}
+	for body, stay := range map[string][]string{
+		`{"id":1,"remove":true}`: elms, `{"id":2,"remove":true}`: elms, `{"id":2,"replace_message":"no"}`: elms,
+		`{"id":6,"remove":true}`: oaks, "clear": elms,
+	} {
+		p := newPlace(t, true)
+		postedAt, route := p.importNewestFirst(), rm
+		if body == "clear" {
+			route, body = "/clear", fmt.Sprintf(`{"end_date":%q}`, postedAt+1)
+		}
+		p.takes(len(oaks)+len(elms)-len(stay), route, body)
+		if _, err := p.pool.Log.Erase(t.Context(), p.head()); err != nil {
+			t.Fatal(err)
+		}
+		var stored []string
+		for offset := range p.head() {
+			if m, ok := p.at(offset + 1).Event.(*event.MessageImported); ok && m.Text != "" {
+				stored = append(stored, m.Text)
+			}
+		}
+		if !slices.Equal(stored, stay) {
+			t.Errorf("after %s the audit log has %q, want %q", body, stored, stay)
+		}
+		if strings.Contains(body, "replace") {
+			p.has(append([]string{"no", "no"}, stay...)...)
+		}
+	}
+}
+
 func TestRemovalMindsPunctuation(t *testing.T) {
 	p := newPlace(t, true)
 	for _, text := range []string{"I like C++", "nice code", "Café: c++", "plan c"} {

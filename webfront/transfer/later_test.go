@@ -2,6 +2,7 @@ package transfer_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/webfront/admin/admintest"
 	"parley/webfront/transfer"
 )
 
@@ -120,7 +122,13 @@ func TestEditsInAnyOrder(t *testing.T) {
 				if current := history.Current(all); err != nil || len(current) != 1 || current[0].Text != shown {
 					t.Errorf("users see %+v, %v", current, err)
 				}
-				texts := f.importedTexts()
+				var texts []string
+				for _, m := range f.importedMessages() {
+					texts = append(texts, m.Text)
+					if first := cmp.Or(m.Replaces.Original(), m.VersionOf, m.MessageID); first != 1 {
+						t.Errorf("a removal would not find %q: its first version is %d", m.Text, first)
+					}
+				}
 				for n := 1; n < 5; n++ {
 					if !slices.Contains(texts, oldMessage(n).Text) {
 						t.Errorf("the audit log lacks version %d: %q", n, texts)
@@ -131,28 +139,35 @@ func TestEditsInAnyOrder(t *testing.T) {
 	}
 }
 
-func (f firm) importedTexts() (texts []string) {
+func (f firm) importedMessages() (all []*event.MessageImported) {
 	for o := event.Offset(1); o <= f.State().Offset(); o++ {
 		events, err := f.Log.Read(o, 1)
 		if err != nil {
 			f.t.Fatal(err)
 		}
 		if m, ok := events[0].Event.(*event.MessageImported); ok {
-			texts = append(texts, m.Text)
+			all = append(all, m)
 		}
 	}
-	return texts
+	return all
 }
 
 func TestOlderVersionsAreReported(t *testing.T) {
-	f := newFirm(t)
-	f.load(editPeriod(t, 2, 3, 0))
-	if res := f.load(editPeriod(t, 3, 4, 0)); res.Added != 1 || tells(res, "only auditors", "") {
-		t.Errorf("a later period: %+v", res)
-	}
-	res := f.load(editPeriod(t, 1, 2, 0))
-	if res.Added != 2 || !tells(res, "only auditors", "1 in Desk;2 in Desk") {
-		t.Errorf("an earlier period: %+v", res)
+	for format, isLinked := range map[string]bool{event.Format05: false, event.Format06: true} {
+		f := firm{admintest.NewBefore03(t, ""), t}
+		f.RaiseFormat(t, format)
+		f.load(editPeriod(t, 2, 3, 0))
+		if res := f.load(editPeriod(t, 3, 4, 0)); res.Added != 1 || tells(res, "only auditors", "") {
+			t.Errorf("%s, a later period: %+v", format, res)
+		}
+		res := f.load(editPeriod(t, 1, 2, 0))
+		if res.Added != 2 || !tells(res, "only auditors", "1 in Desk;2 in Desk") ||
+			tells(res, "does not erase it", "") == isLinked {
+			t.Errorf("%s, an earlier period: %+v", format, res)
+		}
+		if all := f.importedMessages(); isLinked != (all[len(all)-1].VersionOf != 0) {
+			t.Errorf("%s: %+v", format, all[len(all)-1])
+		}
 	}
 }
 

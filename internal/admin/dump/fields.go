@@ -71,6 +71,9 @@ func (l *line) fields(ev event.Event, erased bool) {
 		if ev.Awaits.Any() {
 			l.add("awaits", valueOf(reflect.ValueOf(ev.Awaits)))
 		}
+		if ev.VersionOf != 0 {
+			l.add("version_of", ev.VersionOf)
+		}
 		if ev.Pinned {
 			l.add("pinned", true)
 		}

@@ -15,15 +15,22 @@ import (
 )
 
 // A room shows the version of a message that it got last. So a version that is older than the pool's is imported as a
-// hidden message of its own: auditors see it, and it replaces nothing. If an administrator has erased the message, its
-// older versions are left out, because they repeat the erased texts.
+// hidden message of its own: auditors see it, and it replaces nothing. From format 0.6 on it names its message, and is
+// removed with it. If an administrator has erased the message, its older versions are left out, because they repeat the
+// erased texts.
 
 const (
-	whyOlderVersion = "the pool has a later version, so this one becomes a separate message that only auditors see; " +
-		"removing the later version does not erase it"
 	whyOlderOfErased = "it is an older version of a message that an administrator has removed or replaced"
 	whyEditOfErased  = "it edits a message that an administrator has removed or replaced, and may BRING BACK its text"
 )
+
+func whyOlderVersion(s *chat.State) string {
+	const why = "the pool has a later version, so this one becomes a separate message that only auditors see"
+	if s.Uses(event.Format06) {
+		return why
+	}
+	return why + "; removing the later version does not erase it"
+}
 
 // fileVersion identifies a row of the file.
 type fileVersion struct {
@@ -32,9 +39,15 @@ type fileVersion struct {
 	at   event.Time
 }
 
+// olderVersion says how a row becomes a hidden message.
+type olderVersion struct {
+	id    uint64 // in the file, under which it is imported
+	first uint64 // the id of its message's first version in the room
+}
+
 // versionPlan says which rows are imported differently than the file has them.
 type versionPlan struct {
-	hidden   map[fileVersion]uint64         // with the id in the file under which each is imported
+	hidden   map[fileVersion]olderVersion
 	relinked map[fileVersion]event.Replaced // what a later edit replaces instead of a hidden version
 	leftOut  map[fileVersion]bool           // older versions of erased messages
 	reviving map[fileVersion]bool           // later edits of erased messages, which are imported with a note
@@ -50,9 +63,10 @@ func (p versionPlan) apply(room event.RoomID, m *chat.ImportedMessage) bool {
 	if replaces, ok := p.relinked[row]; ok {
 		m.Replaces = replaces
 	}
-	id, isOlder := p.hidden[row]
+	older, isOlder := p.hidden[row]
 	if isOlder {
-		m.ID, m.Replaces, m.Hidden, m.Pinned = id, event.Replaced{}, true, false
+		m.ID, m.Replaces, m.Hidden, m.Pinned = older.id, event.Replaced{}, true, false
+		m.VersionOf = older.first
 	}
 	return isOlder
 }
@@ -68,7 +82,7 @@ type versionPlanner struct {
 
 func newVersionPlanner() *versionPlanner {
 	return &versionPlanner{
-		versionPlan: versionPlan{hidden: map[fileVersion]uint64{}, relinked: map[fileVersion]event.Replaced{},
+		versionPlan: versionPlan{hidden: map[fileVersion]olderVersion{}, relinked: map[fileVersion]event.Replaced{},
 			leftOut: map[fileVersion]bool{}, reviving: map[fileVersion]bool{}},
 		removed:    map[wordcheck.Message]history.Place{},
 		shown:      map[wordcheck.Message]shownVersion{},
@@ -79,6 +93,7 @@ func newVersionPlanner() *versionPlanner {
 
 // shownVersion is the newest version of a message in the pool.
 type shownVersion struct {
+	first     uint64 // the id of the first version
 	id        uint64
 	at        event.Time // 0: the message has only one version
 	withdrawn bool
@@ -98,14 +113,14 @@ func (p *pass) findShown(ctx context.Context, room event.RoomID, m *chat.Importe
 	first := cmp.Or(m.First, m.Earlier)
 	id, err := t.Newest(room, first)
 	if err != nil || id == first {
-		return shownVersion{id: id}, err
+		return shownVersion{first: first, id: id}, err
 	}
 	place, err := t.Find(room, id) // also of a version that is gone
 	if err != nil {
 		return shownVersion{}, err
 	}
 	found, err := p.t.History(ctx, room, id, id)
-	return shownVersion{id, place.At, len(found) > 0 && found[0].Replaces.Withdrawn}, err
+	return shownVersion{first, id, place.At, len(found) > 0 && found[0].Replaces.Withdrawn}, err
 }
 
 // planVersions follows a batch with the fates of its messages.
@@ -171,13 +186,13 @@ func (p *pass) planEdit(ctx context.Context, room event.RoomID, m *chat.Imported
 	case isOlder && isErased:
 		plan.leftOut[row] = true
 	case isOlder:
-		plan.hidden[row] = m.ID
+		plan.hidden[row] = olderVersion{m.ID, shown.first}
 	case instead.Any():
 		instead.Withdrawn = m.Replaces.Withdrawn
 		plan.relinked[row] = instead
 	}
 	if !isOlder && shown.at != 0 { // the edits after it are newer too, even if a wrong clock has dated them
-		plan.shown[message] = shownVersion{id: shown.id}
+		plan.shown[message] = shownVersion{first: shown.first, id: shown.id}
 	}
 	text, differs := plan.firstTexts[replaced]
 	if !differs {
@@ -185,7 +200,7 @@ func (p *pass) planEdit(ctx context.Context, room event.RoomID, m *chat.Imported
 	}
 	has, err := p.hasVersion(ctx, room, shown.id, text)
 	if !has {
-		plan.hidden[replaced] = m.ID | textBeforeEdit
+		plan.hidden[replaced] = olderVersion{m.ID | textBeforeEdit, shown.first}
 	}
 	return err
 }

@@ -59,6 +59,8 @@ type ImportedMessage struct {
 	Reactions []event.Reaction
 	Hidden    bool // from users
 	Bot       bool // it was sent with a token
+
+	VersionOf uint64 // with Hidden: as in the event, an id of the room. It is ignored before format 0.6
 }
 
 func (m *ImportedMessage) code(c *wire.Coder) {
@@ -83,6 +85,7 @@ func (m *ImportedMessage) code(c *wire.Coder) {
 	c.Bool(66, &m.Hidden)
 	c.Bool(67, &m.LacksEarlier)
 	c.Bool(68, &m.Bot)
+	wire.Uint(c, 69, &m.VersionOf)
 }
 
 func (d Decider) ImportMessages(c *ImportMessages) (rules.Decision, error) {
@@ -121,6 +124,9 @@ func (d Decider) ImportMessages(c *ImportMessages) (rules.Decision, error) {
 		case f != nil:
 			f.Room = c.Room
 			bad.Add(i, f)
+		case m.VersionOf != 0 && (!m.Hidden || m.Replaces.Any() || m.VersionOf > t.LastMessage):
+			const text = "message %d: an older version must be hidden, replace nothing, and name a message of the room"
+			bad.Add(i, refusal.InRoom(c.Room, refusal.CodeInvalid, text, m.ID))
 		case !anyOrder && m.ID <= before:
 			bad.Add(i, refusal.InRoom(c.Room, refusal.CodeInvalid, "message %d comes after message %d; sort the messages by id", m.ID, before))
 		case ids.given[version{m.ID, m.PostedAt}] != nil:
@@ -131,6 +137,9 @@ func (d Decider) ImportMessages(c *ImportMessages) (rules.Decision, error) {
 				Former: d.State.Former(m.Author, m.PostedAt), Pinned: m.Pinned, Reactions: m.Reactions, Bot: m.Bot}
 			if d.State.Uses(event.Format05) && (e.Former || d.State.Dir.User(m.Author) == nil) {
 				_, e.AuthorName = d.State.Author(m.Author, m.PostedAt)
+			}
+			if d.State.Uses(event.Format06) {
+				e.VersionOf = m.VersionOf
 			}
 			if anyOrder {
 				ids.answer(e, m)
