@@ -78,7 +78,7 @@ func (f *Front) followers(room event.RoomID, reply uint64, offset event.Offset) 
 		return nil, true
 	}
 	index := source.Threads(context.Background())
-	if source.ThreadsOffset() < offset {
+	if progress, canLag := source.(threads.Progress); canLag && progress.ThreadsOffset() < offset {
 		return nil, false
 	}
 	users, err := index.FollowersOf(room, reply)

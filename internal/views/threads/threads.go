@@ -21,6 +21,10 @@ type Source interface {
 	// Threads waits briefly until the index has the events of the room state. An index that is known to be behind
 	// returns what it has at once.
 	Threads(ctx context.Context) *Index
+}
+
+// Progress is implemented by a Source whose index can lag.
+type Progress interface {
 	// ThreadsOffset returns the last event that readers of the index see.
 	ThreadsOffset() event.Offset
 }

@@ -280,7 +280,7 @@ func (p *Pool) Threads(ctx context.Context) *threads.Index {
 	return &p.threads
 }
 
-// ThreadsOffset implements threads.Source.
+// ThreadsOffset implements threads.Progress.
 func (p *Pool) ThreadsOffset() event.Offset { return p.threaded.Offset() }
 
 // ReviewQueue is for admin.Options.Reviews.

@@ -57,7 +57,7 @@ func (v *Views) Threads(ctx context.Context) *threads.Index {
 	return v.Replies.Rows
 }
 
-// ThreadsOffset implements threads.Source.
+// ThreadsOffset implements threads.Progress.
 func (v *Views) ThreadsOffset() event.Offset { return v.Replies.Offset() }
 
 // Period returns the ids of a period in a room without imported messages. For other rooms fronts ask the Timeline.
