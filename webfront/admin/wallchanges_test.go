@@ -279,6 +279,7 @@ func TestWarningOfSuspendedBotTokens(t *testing.T) {
 		token := chatcmd.IssueBotToken{User: userOrigin(bot).By, SignIn: chat.SignInIDOf(1), SHA256: make([]byte, 32)}
 		f.pool.Must(t, userOrigin(issuer).AsAdministrator(administrator), &chatcmd.CreateBot{Token: token, Name: bot})
 	}
+	f.wantSubjectProblems()
 	for _, c := range []struct{ method, path, body, bot string }{
 		{"POST", "/walls", `{"name":"deals","between":"Banking","and":"Research"}`, "build"},
 		{"PATCH", "/groups/Research", `{"members":{"add":["ben"]}}`, "news"},
@@ -290,4 +291,5 @@ func TestWarningOfSuspendedBotTokens(t *testing.T) {
 			}
 		}
 	}
+	f.wantSubjectProblems("suspended bot tokens: build@contoso.test")
 }

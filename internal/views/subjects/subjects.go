@@ -29,6 +29,9 @@ func Problems(s *chat.State, may func(roles.Action) bool) (problems []Problem) {
 			problems = append(problems, Problem{c.check, fmt.Sprintf("%s %q: %s", c.noun, c.name, gap)})
 		}
 	}
+	if may(roles.WallRead) {
+		problems = append(problems, suspendedBots(s)...)
+	}
 	return problems
 }
 
