@@ -94,4 +94,10 @@ func TestFollowersAreNotifiedWhenThreadsHaveCaughtUp(t *testing.T) {
 	want("a mention during the lag", "mention", question+2)
 	lagging.lags.Store(false)
 	want("a mention after the lag", "")
+
+	replyWhileLagging("or later")
+	want("during another lag", "")
+	alice.ask("PUT", "/rooms/"+string(lobby)+"/read", Read{ID: question + 3}, nil, 204)
+	lagging.lags.Store(false)
+	want("a reply that was read during the lag", "")
 }

@@ -71,7 +71,8 @@ func (p *Stream) replied(st *chat.State, reply *hub.Replied) []Told {
 	}
 	out := p.threadChanged(st, e.Room, roots[id])
 	isTold := e.By == p.user || slices.Contains(p.mentions[e.Room], id) || id <= p.notified[e.Room]
-	if !isTold && notify.WishOf(st, &r, p.user, false).Mentions {
+	mark := st.Mark(p.user, e.Room) // after a lag of the index, the user may have read the reply already
+	if !isTold && !mark.HasSeen(id) && notify.WishOf(st, &r, p.user, false).Mentions {
 		p.noteNotified(e.Room, id)
 		out = append(out, notification(st, e, id, notify.Reply))
 	}
