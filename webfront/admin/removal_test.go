@@ -161,8 +161,6 @@ func TestRemovalTakesAllVersions(t *testing.T) {
 	p.takes(0, rm, `{"id":1}`)
 }
 
-// A correction that comes between the reading and the removal goes too.
-// A filter finds what the search of users finds, but a removal does not drop its punctuation.
 // importNewestFirst imports two edited messages. Each then gets a hidden older version, and the second another edit.
 func (p *place) importNewestFirst() (postedAt event.Time) {
 	p.pool.Advance(time.Hour)
@@ -212,6 +210,7 @@ func TestRemovalTakesOlderVersionsThatWereImportedLater(t *testing.T) {
 	}
 }
 
+// A filter finds what the search of users finds, but a removal does not drop its punctuation.
 func TestRemovalMindsPunctuation(t *testing.T) {
 	p := newPlace(t, true)
 	for _, text := range []string{"I like C++", "nice code", "Café: c++", "plan c"} {
@@ -275,6 +274,7 @@ func TestAuthorWithComma(t *testing.T) {
 	p.refused(400, chat.CodeInvalid, "PUT", "/holds/h", `{"user_uri":["Bob","Alice"]}`)
 }
 
+// A correction that comes between the reading and the removal goes too.
 func TestCorrectedDuringRemoval(t *testing.T) {
 	p := newPlace(t, true)
 	first := p.say("alice", "secret")

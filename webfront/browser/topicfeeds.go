@@ -3,6 +3,7 @@ package browser
 import (
 	"cmp"
 	"errors"
+	"log/slog"
 	"net/http"
 	"slices"
 	"sync"
@@ -94,6 +95,9 @@ func (c *call) readMatches() error {
 	shown, failedRooms, err := c.readInRooms(byRoom)
 	if err != nil && len(shown) == 0 {
 		return err
+	}
+	if err != nil {
+		c.front.cfg.Logger.Warn("some matches of a topic feed cannot be read", slog.String("error", err.Error()))
 	}
 	slices.SortFunc(shown, func(a, b gate.Hit) int { return cmp.Compare(b.Offset, a.Offset) })
 	hits, err := c.presentHits(shown)
