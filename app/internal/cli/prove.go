@@ -95,7 +95,8 @@ func (a *app) feedProveCmd() *cobra.Command {
 		}
 		p.Checked = a.checkProof(cmd.Context(), f.Out)
 		if p.IsDamaged() {
-			p.Advice = append(p.Advice, "`parley feed replay` writes altered or lost deliveries again.")
+			p.Advice = append(p.Advice, "`parley feed replay` writes altered or lost deliveries again.",
+				"Take copies of shared files from a backup.")
 		}
 		defer a.printVerdict(p.Checked)
 		if f.To == 0 {

@@ -60,4 +60,7 @@ func TestMissingCopyOfASharedFileIsReported(t *testing.T) {
 		want := fmt.Sprintf("feed %s: %s is missing: take it from a backup", feed, name)
 		until(t, want, func() bool { return strings.Contains(fmt.Sprint(n.archives.WrongFiles()), want) })
 	}
+	if advice := fmt.Sprint(n.archives.WrongFiles()); strings.Contains(advice, "feed retire") {
+		t.Errorf("copies are never retired, but the advice is: %s", advice)
+	}
 }

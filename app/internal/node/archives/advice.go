@@ -30,6 +30,8 @@ func (w *directoryWatch) describe(ctx context.Context, found *archivewatch.Findi
 	}
 	if len(found.Missing) > 0 {
 		texts[0] = mountQuestion(found, present) + texts[0]
+	}
+	if slices.ContainsFunc(found.Missing, func(f archivewatch.Fault) bool { return !f.IsCopy() }) {
 		texts = append(texts, "if old files were deleted on purpose, `parley feed retire` records that")
 	}
 	if found.Unreadable != nil {
