@@ -130,7 +130,8 @@ var pageExamples = []example{
 	{route: "DELETE /chat/v1/me/topic-feeds/{id}", purpose: "Remove it", unsent: true},
 	{route: "POST /chat/v1/me/topic-feeds/{id}/seen", purpose: "Mark matches `up_to` an offset as seen", unsent: true},
 	{route: "POST /chat/v1/me/topic-matches", unsent: true,
-		purpose: "Read up to 50 `matches` that the stream has named, each by `room` and `message`"},
+		purpose: "Read up to 50 `matches` that the stream has named, each by `room` and `message`. " +
+			"Ask again for those of `failed_rooms`"},
 	{route: "GET /chat/v1/people", purpose: "Users, by a part of their name or address; with `groups=true` also groups", query: "?find=bo"},
 	{route: "GET /chat/v1/directory", query: "?find=bo",
 		purpose: "Profiles, by a part of a name or address: 50, after the first `skip`"},
