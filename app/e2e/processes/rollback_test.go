@@ -95,7 +95,7 @@ var changedIndexes = regexp.MustCompile(`(?m)^.*("projection":"(traces|postings|
 
 // changedIn06 matches the lines that say that a projection or index is rebuilt because it has a new version in 0.6.
 var changedIn06 = regexp.MustCompile(
-	`(?m)^.*(version.*"projection":"(history|traces)"|"index":"messages".*it has version).*$`)
+	`(?m)^.*(version.*"projection":"(history|traces|receipts)"|"index":"messages".*it has version).*$`)
 
 // upgradeWithRollback takes all nodes of a pool of a release forward, back, and forward again while clients post. Then
 // it finishes the upgrade.
