@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/cookiejar"
 	"os/exec"
@@ -92,7 +93,15 @@ func (b *browser) device(width, height int, phone bool) {
 func (b *browser) tap(element string) {
 	b.t.Helper()
 	var at map[string]float64
-	b.run(&at, `const e = `+element+`.getBoundingClientRect(); return { x: e.x + e.width / 2, y: e.y + e.height / 2 }`)
+	b.wait("the element to stand still", func() bool { // a new window size moves it over several frames
+		before := at
+		at = nil
+		b.run(&at, `return new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))).then(() => {
+			const box = `+element+`.getBoundingClientRect();
+			return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
+		})`)
+		return maps.Equal(at, before)
+	})
 	touch := func(kind string, points ...any) {
 		b.call("POST", "/goog/cdp/execute", map[string]any{"cmd": "Input.dispatchTouchEvent",
 			"params": map[string]any{"type": kind, "touchPoints": append([]any{}, points...)}}, nil)
