@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"regexp"
 	"strings"
+	"sync"
 
 	"parley/internal/text/rtf"
 	"parley/log/event"
@@ -101,13 +102,16 @@ func (i *item) value(name string, v reflect.Value) {
 var (
 	newWord  = regexp.MustCompile(`([a-z])([A-Z])`)
 	shortcut = regexp.MustCompile(`([A-Z])([A-Z][a-z])`)
-	words    = map[string]string{}
+
+	snakeNames sync.Map // by the field's name in Go. A node checks several exports at once
 )
 
 // snake returns the name of a field as archives have it: MessageID is message_id, RoomManagementURL room_management_url.
 func snake(name string) string {
-	if words[name] == "" {
-		words[name] = strings.ToLower(shortcut.ReplaceAllString(newWord.ReplaceAllString(name, "${1}_$2"), "${1}_$2"))
+	if known, ok := snakeNames.Load(name); ok {
+		return known.(string)
 	}
-	return words[name]
+	converted := strings.ToLower(shortcut.ReplaceAllString(newWord.ReplaceAllString(name, "${1}_$2"), "${1}_$2"))
+	snakeNames.Store(name, converted)
+	return converted
 }
