@@ -149,6 +149,10 @@ func TestDirect(t *testing.T) {
 	path := "/rooms/" + string(r.ID)
 	for n := range uint64(2) { // it comes with a message, also after he has closed it
 		h.front.tick(time.Now())
+		isLast := bob.flushStream() // a stream that watches the room only after the post needs a further tick
+		for !isLast(bob.want("me")) {
+			continue
+		}
 		if r, _ := bob.listed(r.ID); r.ID != "" {
 			t.Fatalf("bob has %+v", r)
 		}
