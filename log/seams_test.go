@@ -284,7 +284,7 @@ func TestFlushThatNeverSucceeds(t *testing.T) {
 	if err := l.Close(); !errors.Is(err, ErrFailed) {
 		t.Errorf("close: %v, want ErrFailed", err)
 	}
-	if n := disk.refused.Load(); n > 2 { // a flush and a compaction can run at the same time
+	if n := disk.refused.Load(); n < 1 || n > 2 { // a flush and a compaction can run at the same time
 		t.Errorf("%d tables were refused, want 1 or 2: the disk was not left alone", n)
 	}
 	if after := contents(t, disk.FS); !maps.Equal(before, after) {

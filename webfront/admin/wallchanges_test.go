@@ -291,5 +291,5 @@ func TestWarningOfSuspendedBotTokens(t *testing.T) {
 			}
 		}
 	}
-	f.wantSubjectProblems("suspended bot tokens: build@contoso.test")
+	f.wantSubjectProblems("suspended bot tokens: build@contoso.test, news@contoso.test.")
 }
