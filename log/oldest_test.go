@@ -87,6 +87,7 @@ func TestEarlierReleasesAreRefused(t *testing.T) {
 		"a pool of 0.3":     {&event.PoolFormed{Format: event.Format03}, false},
 		"a pool of 0.4":     {&event.PoolFormed{Format: event.Format04}, true},
 		"a pool of 0.5":     {&event.PoolFormed{Format: event.Format05}, true},
+		"a pool of 0.7":     {&event.PoolFormed{Format: event.Format07}, true},
 		"the step to 0.3":   {&event.FormatRaised{Format: event.Format03}, false},
 		"0.3 was skipped":   {&event.FormatRaised{Format: event.Format03, Oldest: event.Format04}, true},
 		"the upgrade's end": {&event.FormatRaised{Format: event.Format04}, true},

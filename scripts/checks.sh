@@ -11,7 +11,7 @@ step_drill() {
 
 # /readyz, pool status, doctor, the console and the alerts name each fault, and are clear after its repair.
 step_faults() {
-  local older_format=81fb2404 # release 0.5: the faults of upgrades need a release that lacks the newest format
+  local older_format=fcbe8b29 # release 0.6: the faults of upgrades need a release that lacks the newest format
   build_release "$older_format"
   run_tests ./app/internal/ops/drill TestFaults -faults.all -faults.previous "$bin/released/$older_format" \
     -timeout 45m -v

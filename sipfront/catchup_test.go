@@ -331,7 +331,7 @@ func TestRefusedUploadNamesTheLinkOfTheRoom(t *testing.T) {
 
 func TestPositionsOfFormat05AreCarriedOver(t *testing.T) {
 	p := formed(t, true)
-	p.must(&chat.StartNode{Version: "0.6.0"})
+	p.must(&chat.StartNode{Version: "0.7.0"})
 	p.gate.Lock()
 	raised := event.Draft{Meta: event.Meta{By: admin.By}, Event: &event.FormatRaised{Format: event.Format05}}
 	p.commit(p.own.At(), []event.Draft{raised})

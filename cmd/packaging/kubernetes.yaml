@@ -69,7 +69,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: parley
-          image: example.invalid/parley:0.6.0
+          image: example.invalid/parley:0.7.0
           args: [serve, --config, /etc/parley/n$(INDEX)/parley.yaml]
           env:
             - name: INDEX

@@ -56,7 +56,7 @@ func newPool(t testing.TB, before03 bool) *pool {
 	p.version = proof.WallVersion3
 	p.signer, p.key = keys(t, "contoso.test", 1)
 	p.must(olivia, &chat.FormPool{Domain: "contoso.test", PoolURI: "sip:parley@contoso.test", Before03: before03})
-	p.must(olivia, &chat.StartNode{Version: "0.6.0"})
+	p.must(olivia, &chat.StartNode{Version: "0.7.0"})
 	return p
 }
 

@@ -98,7 +98,7 @@ func (c *chance) ofRooms() chat.Command {
 	return pick[chat.Command](c, &chat.CreateRoom{ID: id, Info: c.roomInfo(), Access: some(c, 2, c.access)}, &chat.CreateRoom{ID: id, Info: c.roomInfo()},
 		&chat.ChangeRoom{ID: id, Info: c.roomInfo()}, c.room(id, nil, c.access()), c.room(id, nil, c.access()), c.room(id, nil, c.access(), c.access()),
 		pick[chat.Command](c, &chat.RemoveRoom{ID: id}, &chat.RemoveRoom{ID: id},
-			&chat.StartNode{Version: "0.6.0"}, old, old), old)
+			&chat.StartNode{Version: "0.7.0"}, old, old), old)
 }
 
 func (c *chance) ofWalls() (event.Principal, chat.Command) {

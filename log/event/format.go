@@ -21,8 +21,11 @@ const Format05 = "v0.5"
 // Format06 is the format of version 0.6. A pool reaches it in the same way as Format05.
 const Format06 = "v0.6"
 
+// Format07 is the format of version 0.7. A pool reaches it in the same way as Format05.
+const Format07 = "v0.7"
+
 // Supported reports whether this version can read a format.
-func Supported(format string) bool { return semver.Compare(format, Format06) <= 0 }
+func Supported(format string) bool { return semver.Compare(format, Format07) <= 0 }
 
 // OldestRelease returns the oldest release that may open data with this event, such as v0.4. It is empty for most
 // events. Format 0.3 alone requires nothing, because releases 0.2 and 0.3 cannot be refused separately.

@@ -509,7 +509,7 @@ const MaxRotations = pool.MaxRotations
 // bytes
 const MaxTemplate = pool.MaxTemplate
 
-// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.6.
+// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.7.
 func NewestFormat() string {
 	return pool.NewestFormat()
 }

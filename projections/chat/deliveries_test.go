@@ -82,7 +82,7 @@ func TestReceiptOfALargeRoomNamesOnlyTheExceptions(t *testing.T) {
 	if err != nil || len(events) != 1 || !reflect.DeepEqual(events[0].Event, want) {
 		t.Fatalf("%+v, %v", events, err)
 	}
-	s.must(admin, &StartNode{Version: "0.6.0"}) // the sessions end, and may have got all ten messages
+	s.must(admin, &StartNode{Version: "0.7.0"}) // the sessions end, and may have got all ten messages
 	s.checkRows()
 	for name, want := range map[string]received.Position{"alice": {Next: 9}, "u0": {}, "u19": {Next: 9, Sent: 10}} {
 		if got := s.loaded().Mark(user(name), hall).Position; got != want {

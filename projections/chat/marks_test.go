@@ -16,7 +16,7 @@ import (
 func markPool(t *testing.T, before03 bool) (*scene, event.RoomID) {
 	p := newPool(t)
 	p.must(admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain, Before03: before03})
-	p.must(admin, &StartNode{Version: "0.6.0"})
+	p.must(admin, &StartNode{Version: "0.7.0"})
 	p.must(admin, &CreateUser{User: user("alice"), Info: event.UserInfo{Enabled: true}})
 	g := p.must(admin, &CreateCategory{Info: event.CategoryInfo{Name: "General", Allowed: []event.Principal{Everyone}, ChatHistory: true}})
 	s := &scene{p, t, g.Result.Category}

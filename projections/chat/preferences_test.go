@@ -63,7 +63,7 @@ func TestQuietHoursAreChecked(t *testing.T) {
 func TestNewPreferencesNeedFormat04(t *testing.T) {
 	p := newPool(t)
 	p.must(admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain, Before03: true})
-	p.must(admin, &StartNode{Version: "0.6.0"})
+	p.must(admin, &StartNode{Version: "0.7.0"})
 	p.must(admin, &RaiseFormat{Members: []event.NodeID{"n1"}})
 	p.must(admin, &CreateUser{User: user("alice"), Info: event.UserInfo{Enabled: true}})
 	p.must(as("alice"), &SetPreferences{Fields: []string{"theme"}, To: event.Preferences{Theme: "dark"}})

@@ -74,10 +74,10 @@ func TestFinishUpgrade(t *testing.T) {
 	refusedFor("n2 runs version 0.3.0")
 	u.startN2("0.4.0")
 	refusedFor("n2 runs version 0.4.0")
-	u.startN2("0.6.0")
+	u.startN2("0.7.0")
 	u.n2 = "" // the log does not know that yet
 	refusedFor("n2 is down")
-	u.n2 = "0.6.0"
+	u.n2 = "0.7.0"
 
 	operator, auditor := as(u.issue("otto", "operator")), as(u.issue("ann", "auditor"))
 	u.refused(403, chat.CodeForbidden, "POST", "/upgrade/finish", "", auditor...)
@@ -89,7 +89,7 @@ func TestFinishUpgrade(t *testing.T) {
 	}
 
 	got := want[admin.Upgrade](u.fixture, 200, "POST", "/upgrade/finish", "", operator...)
-	if !got.Finished || got.Format != "0.6" || got.OldestRelease != "0.6" || u.last().By != "admin:otto" {
+	if !got.Finished || got.Format != "0.7" || got.OldestRelease != "0.7" || u.last().By != "admin:otto" {
 		t.Errorf("%+v after %+v", got, u.last())
 	}
 	u.n2 = ""
@@ -104,12 +104,12 @@ func TestFinishUpgrade(t *testing.T) {
 func TestUpgradeThatSkips03(t *testing.T) {
 	u := newUpgrading(t)
 	n1 := chat.Origin{By: "node:n1", Node: "n1", Trusted: true}
-	u.pool.Must(t, n1, &chat.StartNode{Version: "0.6.0"})
+	u.pool.Must(t, n1, &chat.StartNode{Version: "0.7.0"})
 	u.startN2("0.2.0")
 	if got := u.status(); got.Format != "0.2" || got.OldestRelease != "0.2" {
 		t.Errorf("with a node of 0.2: %+v", got)
 	}
-	u.startN2("0.6.0")
+	u.startN2("0.7.0")
 	got := u.status()
 	if got.Format != "0.3" || got.Finished || !strings.Contains(got.Summary(), "go back to release 0.4") {
 		t.Errorf("%+v: %s", got, got.Summary())
@@ -141,7 +141,7 @@ func TestWidenedAccess(t *testing.T) {
 	u.pool.Must(t, boss, &chat.RevokeToken{Token: issue("revoked", 0)})
 	u.pool.Advance(2 * time.Hour)
 
-	u.startN2("0.6.0")
+	u.startN2("0.7.0")
 	changeRoles("late", "add")
 	changeRoles("confirmed", "remove")
 	changeRoles("confirmed", "add")

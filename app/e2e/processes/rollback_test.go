@@ -25,7 +25,7 @@ const (
 )
 
 // newestFormat is the format that this version writes. An upgrade from the release of that name has nothing to finish.
-const newestFormat = "0.6"
+const newestFormat = "0.7"
 
 func releasedDirectory() string { return cmp.Or(*upgradeFrom, os.Getenv("RELEASED_PROGRAMS")) }
 

@@ -27,7 +27,8 @@ const (
 	format04        = 3 // its events need release 0.4; earlier releases say that a newer version wrote it
 	format05        = 4 // likewise for release 0.5
 	format06        = 5
-	fileFormat      = format06
+	format07        = 6
+	fileFormat      = format07
 )
 
 // headerBytes is the size of the first line of a file, filled up with spaces. It is written last.
@@ -146,8 +147,10 @@ func (w *Writer) receiveEnd(item []byte) (e end, err error) {
 		w.h.Format = format04
 	case event.Format05:
 		w.h.Format = format05
-	default:
+	case event.Format06:
 		w.h.Format = format06
+	default:
+		w.h.Format = format07
 	}
 	return e, nil
 }

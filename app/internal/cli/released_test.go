@@ -99,7 +99,7 @@ func TestWhatReleasesStored(t *testing.T) {
 				contains(t, at("message", "get", "Lobby"), "👍")
 			}
 			provesSelection(t, dir, in("pool.vkey"), version >= "0.5.0")
-			contains(t, at("pool", "upgrade", "finish"), `"format":"0.6"`)
+			contains(t, at("pool", "upgrade", "finish"), `"format":"0.7"`)
 			provesSelection(t, dir, in("pool.vkey"), true)
 			at("test", "message", "--timeout", "60s")
 			at("log", "verify", "--checkpoint", in("checkpoint"), "--key", in("pool.vkey"))

@@ -12,7 +12,7 @@ import (
 )
 
 // NewestFormat is the newest format that this version writes. New pools start in it.
-const NewestFormat = event.Format06
+const NewestFormat = event.Format07
 
 // MayRaiseFormat reports whether RaiseFormat would change something. A member that is down counts with the version
 // that it had, because it may come back with it. So does one that has not started yet, whose version nobody knows.

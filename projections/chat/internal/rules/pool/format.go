@@ -12,7 +12,7 @@ import (
 	"parley/projections/chat/internal/state"
 )
 
-// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.6.
+// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.7.
 func NewestFormat() string { return state.NewestFormat[1:] }
 
 // RaiseFormat makes a pool of 0.1 or 0.2 use format 0.3, if each of its members last ran a version that knows it.
