@@ -69,8 +69,10 @@ compile_faster() {
   export GOGC=400 GOMEMLIMIT=2GiB
 }
 
-# Nodes in tests do not warn of the host's disk. internal/testutil/binaries has the same flag.
+# Nodes in tests do not warn of the host's disk, and a test can set their clock. internal/testutil/binaries has the same
+# flags.
 link_flags=-ldflags=-X=parley/app/internal/node/health.HostDiskIgnored=yes
+link_flags+=" -X=parley/app/internal/node.testClockVariable=TEST_CLOCK_FILE"
 
 # No flag may change how packages are compiled: the tests share them with the programs. See goenv.sh.
 # Many tests wait, so more packages run than there are processors. Compiler and linker yield to the tests.

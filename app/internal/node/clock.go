@@ -1,6 +1,7 @@
 package node
 
 import (
+	"os"
 	"time"
 
 	"parley/internal/base/jobs"
@@ -18,5 +19,24 @@ type timing struct {
 var defaultTiming = timing{clock: machineClock, eraseGather: eraser.DefaultGather}
 
 func machineClock() event.Time { return event.Time(time.Now().UnixNano()) }
+
+// testClockVariable is empty in the shipped program. In the program that tests build, the linker sets it to the name of
+// an environment variable. That variable names a file with a duration, by which the node's clock is ahead.
+var testClockVariable string
+
+// programTiming returns the timing of a node in a process of its own. A test that sets the clock does not want to wait
+// for erasures either.
+func programTiming() timing {
+	file := os.Getenv(testClockVariable)
+	if testClockVariable == "" || file == "" {
+		return defaultTiming
+	}
+	clock := func() event.Time {
+		content, _ := os.ReadFile(file) // without the file, the clock is not ahead
+		ahead, _ := time.ParseDuration(string(content))
+		return machineClock() + event.Time(ahead)
+	}
+	return timing{clock: clock, eraseGather: 50 * time.Millisecond}
+}
 
 func (n *Node) doubtfulClock() error { return n.agent.ClockObjection(n.timing.clock()) }

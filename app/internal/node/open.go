@@ -40,7 +40,7 @@ import (
 // Open starts a node. It returns before the node is ready, because that needs a leader and so other nodes.
 // adapters are further archive adapters, which have passed archives.CheckAdded.
 func Open(cfg config.Config, logger *slog.Logger, adapters ...compliance.Kind) (*Node, error) {
-	return openWithTiming(cfg, logger, adapters, defaultTiming)
+	return openWithTiming(cfg, logger, adapters, programTiming())
 }
 
 func openWithTiming(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind, times timing) (*Node, error) {

@@ -14,8 +14,13 @@ import (
 // never answers for a test of the programs from its cache.
 const builtEnv = "TEST_PROGRAMS"
 
-// LinkFlags keeps the nodes of a program from warning of the host's disk. scripts/steps.sh has the same flag.
-const LinkFlags = "-ldflags=-X=parley/app/internal/node/health.HostDiskIgnored=yes"
+// ClockVariable is the environment variable with which a test can set the clock of a program that has the LinkFlags.
+const ClockVariable = "TEST_CLOCK_FILE"
+
+// LinkFlags keeps the nodes of a program from warning of the host's disk, and lets tests set their clock.
+// scripts/steps.sh has the same flags.
+const LinkFlags = "-ldflags=-X=parley/app/internal/node/health.HostDiskIgnored=yes " +
+	"-X=parley/app/internal/node.testClockVariable=" + ClockVariable
 
 // buildShared builds the programs once for all tests of a package, and returns their directory. Run sets it.
 var buildShared func() (string, error)

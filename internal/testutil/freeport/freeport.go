@@ -31,6 +31,7 @@ var (
 	Verifier  = &Range{from: 25860, to: 25900, next: os.Getpid() * 40} // cmd/parley-verify/pagetest
 	OwnBuild  = &Range{from: 25900, to: 26000, next: os.Getpid() * 40} // app/e2e/ownbuild
 	Browser   = &Range{from: 10000, to: 12000, next: os.Getpid() * 40} // webfront/realbrowser
+	Whole     = &Range{from: 12000, to: 15000, next: os.Getpid() * 50} // app/e2e/whole, in blocks of 50
 )
 
 // Ports returns the first of n consecutive free ports, which are reserved until the test ends.

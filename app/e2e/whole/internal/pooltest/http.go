@@ -1,0 +1,233 @@
+package pooltest
+
+import (
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/cookiejar"
+	"strings"
+	"testing"
+)
+
+// The beginnings of the paths of the HTTP APIs.
+const (
+	AdminAPI = "/api/v1"
+	WebAPI   = "/chat/v1"
+	BotAPI   = "/bots/v1"
+)
+
+// A Reply is the answer to an HTTP request.
+type Reply struct {
+	Status int // 0: there was no complete answer, and Text says why
+	Header http.Header
+	Text   string
+}
+
+// OK reports whether the request has succeeded.
+func (r Reply) OK() bool { return r.Status/100 == 2 }
+
+func (r Reply) String() string { return fmt.Sprintf("%d %.600s", r.Status, strings.TrimSpace(r.Text)) }
+
+// Decode returns the JSON document of a successful answer.
+func Decode[T any](t testing.TB, r Reply) (document T) {
+	t.Helper()
+	if err := json.Unmarshal([]byte(r.Text), &document); err != nil || !r.OK() {
+		t.Fatalf("cannot decode the answer %v: %v", r, err)
+	}
+	return document
+}
+
+// DecodeLines returns the values of a text that has one JSON document in each line.
+func DecodeLines[T any](t testing.TB, text string) (values []T) {
+	t.Helper()
+	for line := range strings.Lines(text) {
+		if strings.TrimSpace(line) != "" {
+			values = append(values, Decode[T](t, Reply{Status: http.StatusOK, Text: line}))
+		}
+	}
+	return values
+}
+
+// A Client sends requests to one HTTP API of a pool. A request is written "METHOD PATH BODY", where the path omits the
+// API's prefix and the body is optional.
+type Client struct {
+	Node          *Node  // nil, or while that node is down: the first running node
+	Prefix        string // such as WebAPI
+	Authorization string
+	Cookies       http.CookieJar
+
+	// Observe, unless nil, is called with each request and its answer.
+	Observe func(request string, reply Reply)
+
+	pool *Pool
+}
+
+// Admin returns a client of the admin API, for the administrator in the nodes' configuration.
+func (p *Pool) Admin() *Client { return p.WithToken(AdminAPI, p.Token) }
+
+// WithToken returns a client that sends a bearer token to the admin API or the bots' API.
+func (p *Pool) WithToken(prefix, token string) *Client {
+	return &Client{pool: p, Prefix: prefix, Authorization: "Bearer " + token}
+}
+
+// NewAdmin issues a token, and returns its client. An administrator who is not a user needs roles.
+func (p *Pool) NewAdmin(name string, roles ...string) *Client {
+	p.t.Helper()
+	token := rand.Text()
+	fields := fmt.Sprintf(`"admin":%q,"sha256":"%x"`, name, sha256.Sum256([]byte(token)))
+	if len(roles) > 0 {
+		fields += `,"roles":["` + strings.Join(roles, `","`) + `"]`
+	}
+	p.Admin().Must("POST /admin-tokens {%s}", fields)
+	return p.WithToken(AdminAPI, token)
+}
+
+// Browser returns a client of the web client's API that has not signed in.
+func (p *Pool) Browser(node *Node) *Client {
+	cookies, err := cookiejar.New(nil)
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	return &Client{pool: p, Node: node, Prefix: WebAPI, Cookies: cookies}
+}
+
+// SignIn signs a browser in. The node may refuse that.
+func (c *Client) SignIn(user, password string) Reply {
+	return c.Do(`POST /session {"address":%q,"password":%q}`, user, password)
+}
+
+// SignedIn returns the browser of a user with the usual Password. It waits for the end of login throttling.
+func (p *Pool) SignedIn(user string) *Client {
+	p.t.Helper()
+	browser := p.Browser(nil)
+	var reply Reply
+	Until(p.t, "the end of login throttling", func() bool {
+		reply = browser.SignIn(user, Password)
+		return reply.Status != http.StatusTooManyRequests
+	})
+	if !reply.OK() {
+		p.t.Fatalf("%s cannot sign in: %v", user, reply)
+	}
+	return browser
+}
+
+// Bot asks for a token with a user's password, and returns its client. Without a room, the token is for all rooms. If
+// the node refuses the token, the client has none.
+func (p *Pool) Bot(node *Node, user, password, room string) (*Client, Reply) {
+	credentials := base64.StdEncoding.EncodeToString([]byte(user + ":" + password))
+	bot := &Client{pool: p, Node: node, Prefix: BotAPI, Authorization: "Basic " + credentials}
+	path := "/token"
+	if room != "" {
+		path = "/rooms/" + room + "/token"
+	}
+	reply := bot.Do("POST %s", path)
+	bot.Authorization = ""
+	if reply.OK() {
+		bot.Authorization = "Bearer " + Decode[struct{ Token string }](p.t, reply).Token
+	}
+	return bot, reply
+}
+
+// On returns a client with the same credentials for another node.
+func (c *Client) On(node *Node) *Client {
+	other := *c
+	other.Node = node
+	return &other
+}
+
+// Do formats a request, sends it, and reads the answer.
+func (c *Client) Do(format string, args ...any) Reply {
+	c.pool.t.Helper()
+	return c.Send(fmt.Sprintf(format, args...))
+}
+
+// Must is Do, and ends the test unless the request succeeds.
+func (c *Client) Must(format string, args ...any) Reply {
+	c.pool.t.Helper()
+	request := fmt.Sprintf(format, args...)
+	reply := c.Send(request)
+	if !reply.OK() {
+		c.pool.t.Fatalf("%.300s: %v", request, reply)
+	}
+	return reply
+}
+
+// Send sends a request with further headers, each a name and a value, and reads the answer. As the manual tells
+// programs to do, it repeats the request after status 503, with the same idempotency key.
+func (c *Client) Send(request string, headers ...string) (reply Reply) {
+	c.pool.t.Helper()
+	if c.Prefix != WebAPI {
+		headers = append([]string{"Idempotency-Key", rand.Text()}, headers...)
+	}
+	Within(Patience, func() bool {
+		response, err := c.Open(request, headers...)
+		if err != nil {
+			reply = Reply{Text: err.Error()}
+			return true
+		}
+		reply = readReply(response)
+		return reply.Status != http.StatusServiceUnavailable
+	})
+	if c.Observe != nil {
+		c.Observe(request, reply)
+	}
+	return reply
+}
+
+// Open sends a request once, and leaves the body of the answer to the caller.
+func (c *Client) Open(request string, headers ...string) (*http.Response, error) {
+	node := c.Node
+	if running := c.pool.Running(); len(running) == 0 {
+		return nil, fmt.Errorf("no node runs for %.100s", request)
+	} else if node == nil || !node.Running() {
+		node = running[0]
+	}
+	method, rest, _ := strings.Cut(request, " ")
+	path, body, _ := strings.Cut(rest, " ")
+	r, err := http.NewRequest(method, "https://"+node.HTTPS+c.Prefix+path, strings.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	r.Header.Set("Content-Type", "application/json")
+	if c.Authorization != "" {
+		r.Header.Set("Authorization", c.Authorization)
+	}
+	for i := 0; i < len(headers); i += 2 {
+		r.Header.Set(headers[i], headers[i+1])
+	}
+	client := http.Client{
+		Transport: c.pool.transport, Jar: c.Cookies,
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
+	return client.Do(r)
+}
+
+// Listen opens a stream, which stays open until the test ends or its Inbox is closed. If the node refuses the stream,
+// the Inbox has the refusal, and has ended.
+func (c *Client) Listen(path string) *Inbox {
+	inbox := new(Inbox)
+	response, err := c.Open("GET " + path)
+	if err != nil {
+		inbox.end()
+		return inbox
+	}
+	copied := make(chan struct{})
+	go func() {
+		defer close(copied)
+		defer inbox.end()
+		_, _ = io.Copy(inbox, response.Body) // closing the stream causes an error
+	}()
+	inbox.close = func() {
+		response.Body.Close()
+		<-copied
+	}
+	if response.StatusCode != http.StatusOK {
+		<-copied
+	}
+	c.pool.t.Cleanup(inbox.Close)
+	return inbox
+}
