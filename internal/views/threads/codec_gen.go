@@ -33,7 +33,7 @@ func (m *message) Code(c *wire.Coder) {
 	c.Bool(7, &m.folded)
 	c.Bool(8, &m.former)
 	wire.Uint(c, 9, &m.newest)
-	c.Bool(10, &m.expired)
+	c.Bool(10, &m.withdrawn)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -90,12 +90,12 @@ func (w roomWriter) moveMessage(id, root uint64) error {
 	if err != nil {
 		return err
 	}
-	if m.by == "" {
+	if m.by == "" || m.withdrawn {
 		err = w.rows.Delete(m.goneKey(w.room))
-		m.root = root
+		m = message{id: id, root: root, folded: m.folded}
 		return errors.Join(err, w.put(m), w.rows.Set(m.goneKey(w.room), nil))
 	}
-	if m.root != 0 && m.root != id {
+	if m.isReply() {
 		err = errors.Join(w.rows.Delete(m.replyKey(w.room)), w.count(m.root, -1))
 	}
 	return errors.Join(err, w.addToThread(m, root))

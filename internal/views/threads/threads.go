@@ -45,7 +45,7 @@ var (
 func (x *Index) Name() string { return "threads" }
 
 // Version implements projections.Projection.
-func (x *Index) Version() int { return 5 }
+func (x *Index) Version() int { return 6 }
 
 // Linger implements projections.Patient.
 func (x *Index) Linger() time.Duration { return time.Second }

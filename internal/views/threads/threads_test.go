@@ -17,6 +17,12 @@ import (
 
 func open(t *testing.T, l *projectionstest.Log) (*threads.Index, *projections.Runner) {
 	t.Helper()
+	index := new(threads.Index)
+	return index, runOn(t, l, index)
+}
+
+func runOn(t *testing.T, l *projectionstest.Log, projection projections.Projection) *projections.Runner {
+	t.Helper()
 	options := projections.Options{FS: vfs.NewMem(), CacheBytes: 1 << 20, MaxRun: 100}
 	store, err := projections.OpenStore("views", options)
 	if err != nil {
@@ -27,12 +33,11 @@ func open(t *testing.T, l *projectionstest.Log) (*threads.Index, *projections.Ru
 			t.Error(err)
 		}
 	})
-	index := new(threads.Index)
-	runner, err := store.Run(t.Context(), l, index)
+	runner, err := store.Run(t.Context(), l, projection)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return index, runner
+	return runner
 }
 
 // modelPost is a message in the plain model of threads.

@@ -1,12 +1,18 @@
 package threads_test
 
 import (
+	"cmp"
+	"errors"
+	"fmt"
 	"math"
+	"math/rand/v2"
 	"slices"
 	"testing"
 
+	"parley/internal/testutil/suite"
 	"parley/internal/views/threads"
 	"parley/log/event"
+	"parley/projections/history"
 	"parley/projections/projectionstest"
 )
 
@@ -77,4 +83,122 @@ func TestRepliesThatAreImportedFirstJoinTheirThread(t *testing.T) {
 	if got, err := index.FollowersOf("r", 8); err != nil || !slices.Equal(got, want) {
 		t.Errorf("the followers are %v (%v), want %v", got, err, want)
 	}
+}
+
+// version is a message that editAtRandom has written.
+type version struct {
+	ref          event.MessageRef
+	first, reply uint64 // the ids of its first version, and of the message that it answers
+	withdrawn    bool
+}
+
+// editAtRandom writes replies, corrections and deletions, some while the history is off. It removes, replaces, hides
+// and purges single versions.
+func editAtRandom(l *projectionstest.Log, rng *rand.Rand) (all []*version) {
+	newest := map[uint64]*version{}
+	post := func(posted *event.Posted) {
+		posted.MessageID, posted.Unlogged = uint64(len(all)+1), rng.IntN(6) == 0
+		first := cmp.Or(posted.Replaces.MessageID, posted.MessageID)
+		v := &version{first: first, reply: posted.ReplyTo, withdrawn: posted.Replaces.Withdrawn}
+		v.ref = event.MessageRef{MessageID: posted.MessageID, Offset: add(l, writer(int(first%3)), posted)}
+		all = append(all, v)
+		if newest[first] = v; posted.Unlogged {
+			delete(newest, first)
+		}
+	}
+	post(&event.Posted{Text: "x"})
+	for range 60 {
+		other := all[rng.IntN(len(all))]
+		choice := rng.IntN(12)
+		if choice > 8 && newest[other.first] == other {
+			delete(newest, other.first)
+		}
+		switch last := newest[other.first]; {
+		case choice == 0:
+			post(&event.Posted{Text: "x"})
+		case choice < 5:
+			post(&event.Posted{Text: "x", Traits: event.Traits{ReplyTo: other.first, ThreadOnly: true}})
+		case choice < 8 && last != nil && !last.withdrawn:
+			post(&event.Posted{Traits: event.Traits{ReplyTo: last.reply},
+				Replaces: event.Replaced{MessageID: last.first, Withdrawn: choice == 7}})
+		case choice == 8:
+			add(l, "admin:root", &event.MessagesRemoved{Messages: []event.MessageRef{other.ref}, Replaced: true})
+		case choice == 9:
+			add(l, "admin:root", &event.MessagesRemoved{Messages: []event.MessageRef{other.ref}})
+		case choice == 10:
+			add(l, "admin:root", &event.MessagesHidden{Messages: []event.Posting{{MessageRef: other.ref}}})
+		case choice == 11:
+			add(l, "node:n1", &event.MessagesPurged{First: other.ref, Last: other.ref, Until: math.MaxInt64})
+		}
+	}
+	return all
+}
+
+// isShown reports whether the history has the newest version of a message, and that version is no deletion.
+func isShown(t *testing.T, kept *history.History, first uint64) bool {
+	t.Helper()
+	newest, err := kept.Timeline().Newest("r", first)
+	found, readErr := kept.Messages("r", newest, newest)
+	if err := errors.Join(err, readErr); err != nil {
+		t.Fatal(err)
+	}
+	return len(found) == 1 && !found[0].Replaces.Withdrawn
+}
+
+func TestThreadsCountTheRepliesThatTheHistoryShows(t *testing.T) {
+	for seed := range uint64(suite.Size(30, 500)) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			l, kept := projectionstest.NewLog(t), history.New()
+			all := editAtRandom(l, rand.New(rand.NewPCG(seed, 1)))
+			projectionstest.Wait(t, runOn(t, l, kept), l.Appended())
+			index, run := open(t, l)
+			projectionstest.Wait(t, run, l.Appended())
+			shown := map[uint64][]uint64{}
+			for id, v := range all {
+				roots, err := index.Roots("r", []uint64{v.first})
+				if err != nil {
+					t.Fatal(err)
+				}
+				if v.first == uint64(id+1) && v.reply != 0 && isShown(t, kept, v.first) {
+					shown[roots[v.first]] = append(shown[roots[v.first]], v.first)
+				}
+			}
+			for root := range uint64(len(all) + 1) { // the replies in no thread are under 0
+				replies, err := index.Replies("r", root, math.MaxUint64, math.MaxInt)
+				sum, sumErr := index.Thread("r", root)
+				unread, unreadErr := index.CountUnread(threads.Followed{Room: "r", Root: root, Unread: 1}, nil, 100)
+				if err := errors.Join(err, sumErr, unreadErr); err != nil {
+					t.Fatal(err)
+				}
+				if want := shown[root]; !slices.Equal(replies, want) || int(sum.Replies) != len(want) || unread != len(want) {
+					t.Errorf("thread %d lists %v, counts %d and has %d unread; the history shows %v",
+						root, replies, sum.Replies, unread, want)
+				}
+			}
+		})
+	}
+}
+
+func TestRepliesUnfoldIfTheirRootIsCorrectedWithoutHistory(t *testing.T) {
+	l := projectionstest.NewLog(t)
+	add(l, writer(0), &event.Posted{MessageID: 1, Text: "x"})
+	add(l, writer(1), &event.Posted{MessageID: 2, Text: "x", Traits: event.Traits{ReplyTo: 1, ThreadOnly: true}})
+	add(l, writer(0), &event.Posted{MessageID: 3, Text: "y", Unlogged: true, Replaces: event.Replaced{MessageID: 1}})
+	if folded, err := expectReplies(t, l, 1, 2).Folded("r", []uint64{2}); err != nil || folded[2] {
+		t.Errorf("the reply is folded under a message that nobody sees: %v (%v)", folded, err)
+	}
+}
+
+func TestImportedVersionsOfRepliesCountAsShown(t *testing.T) {
+	l := projectionstest.NewLog(t)
+	imports := func(m event.MessageImported) {
+		m.Author, m.PostedAt = writer(0), event.Time(cmp.Or(m.SourceID, m.MessageID))
+		add(l, "admin:root", &m)
+	}
+	imports(event.MessageImported{MessageID: 1, SourceID: 20, Answers: event.Answered{MessageID: 10, At: 10}})
+	imports(event.MessageImported{MessageID: 2, Replaces: event.Replaced{MessageID: 1, Withdrawn: true}})
+	imports(event.MessageImported{MessageID: 3, SourceID: 10})
+	expectReplies(t, l, 3) // the reply was deleted before its root came
+	imports(event.MessageImported{MessageID: 5, Traits: event.Traits{ReplyTo: 3}, Replaces: event.Replaced{MessageID: 4}})
+	expectReplies(t, l, 3, 4) // its first version had expired before the export
 }

@@ -25,17 +25,16 @@ type roomWriter struct {
 }
 
 // post takes a new message, a correction or a deletion by the author. former is as in message.
+//
+// A reply counts exactly as long as the history has its newest version, and that version is no deletion.
 func (w roomWriter) post(posted *event.ChatMessage, former bool) error {
-	if posted.Replaces.Withdrawn {
-		return w.withdraw(posted.Replaces.Original())
-	}
-	if posted.Unlogged {
-		return nil
-	}
 	m := message{id: posted.ID, by: posted.By, at: posted.At, imported: posted.Importer != "", offset: w.offset,
-		original: posted.Replaces.Original(), former: former}
+		original: posted.Replaces.Original(), former: former, withdrawn: posted.Replaces.Withdrawn}
+	if posted.Unlogged {
+		return w.dropReplaced(m.original)
+	}
 	if m.original != 0 {
-		return w.correct(m)
+		return w.addVersion(m, posted.ReplyTo)
 	}
 	if posted.ReplyTo == 0 {
 		return w.put(m)
@@ -52,14 +51,49 @@ func (w roomWriter) put(m message) error {
 	return w.rows.Set(key(messages+w.room, m.id), wire.Marshal(&m))
 }
 
-// correct adds a correction, and notes it in the first version.
-func (w roomWriter) correct(correction message) error {
-	first, err := getMessage(w.rows, w.room, correction.original)
-	if err == nil && first.by != "" {
-		first.newest = correction.id
-		err = w.put(first)
+// addVersion adds a correction or a deletion, and notes it in the first version. A deleted reply leaves its thread,
+// while a deleted root stays as a placeholder.
+func (w roomWriter) addVersion(version message, replyTo uint64) error {
+	first, err := getMessage(w.rows, w.room, version.original)
+	if err := errors.Join(err, w.put(version)); err != nil || first.newest > version.id {
+		return err
 	}
-	return errors.Join(err, w.put(correction))
+	first.newest, first.withdrawn = version.id, version.withdrawn
+	switch {
+	case first.by == "" && version.withdrawn:
+		return nil
+	case first.by == "":
+		return w.restore(first, version, replyTo)
+	case first.withdrawn && first.isReply():
+		return w.drop(first)
+	}
+	return w.put(first)
+}
+
+// restore lets a later version stand for a reply whose first version the index lacks: that version had expired before
+// an export, or its author had deleted it. The reply is not unread again.
+func (w roomWriter) restore(first, version message, replyTo uint64) (err error) {
+	if first.root == 0 && replyTo != 0 {
+		first.root, err = w.rootFor(replyTo)
+	}
+	if err != nil || !first.isReply() {
+		return err
+	}
+	reply := version
+	reply.id, reply.original, reply.newest, reply.folded = first.id, 0, version.id, first.folded
+	return errors.Join(w.rows.Delete(first.goneKey(w.room)), w.insert(reply, first.root))
+}
+
+// dropReplaced takes out a message whose newest version is in no history, because users then see no version of it.
+func (w roomWriter) dropReplaced(id uint64) error {
+	if id == 0 {
+		return nil
+	}
+	first, err := getMessage(w.rows, w.room, id)
+	if err != nil {
+		return err
+	}
+	return w.drop(first)
 }
 
 // rootFor returns the root for a reply to a message. If the message is in no thread, it begins one.
@@ -76,40 +110,36 @@ func (w roomWriter) rootFor(id uint64) (uint64, error) {
 	return id, w.addToThread(answered, id)
 }
 
-// addToThread adds a reply or the first message, and makes its author follow the thread.
+// addToThread adds a reply or the first message. A folded reply is unread for the followers.
 func (w roomWriter) addToThread(m message, root uint64) error {
+	if err := w.insert(m, root); err != nil || !m.folded || m.imported {
+		return err
+	}
+	return w.editAudience(root, func(a *audience) { a.addFolded(&m) })
+}
+
+// insert counts a message in a thread, and makes its author follow the thread.
+func (w roomWriter) insert(m message, root uint64) error {
 	m.root = root
-	value, isReply := wire.Marshal(&m), m.id != root
+	value := wire.Marshal(&m)
 	author, err := presentAuthor(w.rows, &m)
 	err = errors.Join(err, w.rows.Set(key(messages+w.room, m.id), value))
-	if isReply {
+	if m.isReply() {
 		err = errors.Join(err, w.rows.Set(m.replyKey(w.room), value), w.count(root, +1))
 	}
 	return errors.Join(err, w.editAudience(root, func(a *audience) {
 		a.setFollowing(author, true)
-		if isReply {
+		if m.isReply() {
 			a.replies++
 			a.day = max(a.day, dayOf(m.at))
 		}
-		if m.folded && !m.imported {
-			a.addFolded(&m)
-		}
 	}))
-}
-
-// withdraw takes a reply that its author has deleted out of its thread. A root stays.
-func (w roomWriter) withdraw(id uint64) error {
-	m, err := getMessage(w.rows, w.room, id)
-	if err != nil || m.root == 0 || m.root == id {
-		return err
-	}
-	return w.drop(m)
 }
 
 // remove takes out the messages of a removal. Those whose text an administrator has replaced stay.
 func (w roomWriter) remove(removal *event.MessagesRemoved) error {
 	if removal.Replaced {
-		return nil
+		return w.showReplacements(removal.Messages)
 	}
 	if removal.Until != 0 {
 		return w.removeIf(0, math.MaxUint64, func(m message) bool { return m.at <= removal.Until })
@@ -121,6 +151,21 @@ func (w roomWriter) remove(removal *event.MessagesRemoved) error {
 		first, last = min(first, ref.MessageID), max(last, ref.MessageID)
 	}
 	return w.removeIf(first, last, func(m message) bool { return named[m.id] })
+}
+
+// showReplacements turns the deletions among some messages into corrections: users see the administrator's text.
+func (w roomWriter) showReplacements(replaced []event.MessageRef) error {
+	for _, ref := range replaced {
+		m, err := getMessage(w.rows, w.room, ref.MessageID)
+		if err == nil && m.withdrawn && m.original != 0 {
+			m.withdrawn = false
+			err = w.addVersion(m, 0)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // removeIf takes out the messages with first <= id <= last for which isRemoved returns true.
@@ -146,28 +191,19 @@ func (w roomWriter) removeIf(first, last uint64, isRemoved func(message) bool) e
 	return nil
 }
 
-// dropVersion takes out one version of a message. A reply stays in its thread until its first and its newest version
-// are gone.
+// dropVersion takes out one version of a message. A reply stays in its thread until its newest version is gone.
 func (w roomWriter) dropVersion(m message) error {
 	if m.original != 0 {
 		first, err := getMessage(w.rows, w.room, m.original)
-		if err == nil && first.expired && first.newest == m.id {
+		if err == nil && first.newest == m.id {
 			err = w.drop(first)
 		}
 		return errors.Join(err, w.drop(m))
 	}
-	if m.newest == 0 || m.root == 0 || m.root == m.id {
-		return w.drop(m)
+	if m.isReply() && m.newest != 0 {
+		return nil
 	}
-	newest, err := getMessage(w.rows, w.room, m.newest)
-	if err != nil {
-		return err
-	}
-	if newest.by == "" {
-		return w.drop(m)
-	}
-	m.expired = true
-	return w.put(m)
+	return w.drop(m)
 }
 
 func (w roomWriter) drop(m message) error {
@@ -178,14 +214,13 @@ func (w roomWriter) drop(m message) error {
 		return nil
 	}
 	err := w.rows.Set(key(messages+w.room, m.id), wire.Marshal(&message{root: m.root, folded: m.folded}))
-	isReply := m.id != m.root
-	if isReply {
+	if m.isReply() {
 		gone := m.goneKey(w.room)
 		err = errors.Join(err, w.rows.Delete(m.replyKey(w.room)), w.rows.Set(gone, nil), w.count(m.root, -1))
 	}
 	root, rootErr := getMessage(w.rows, w.room, m.root)
 	return errors.Join(err, rootErr, w.editAudience(m.root, func(a *audience) {
-		if isReply {
+		if m.isReply() {
 			a.replies--
 		}
 		if a.replies == 0 && root.by == "" { // nothing is left of the thread

@@ -121,8 +121,34 @@ func (r *room) indexedThread(ctx context.Context, id uint64) ([]uint64, error) {
 		return nil, err
 	}
 	replies, err := index.AllReplies(r.ID, root)
+	if err != nil {
+		return nil, err
+	}
 	known, _ := slices.BinarySearch(replies, r.LastMessage+1) // the index may be ahead of the state
-	return append([]uint64{root}, replies[:known]...), err
+	if lacks, err := r.lacksFirstVersion(ctx, replies[:known]); lacks || err != nil {
+		return nil, err
+	}
+	return append([]uint64{root}, replies[:known]...), nil
+}
+
+// lacksFirstVersion reports whether an import has brought only the later versions of one of some messages.
+func (r *room) lacksFirstVersion(ctx context.Context, ids []uint64) (bool, error) {
+	for _, id := range ids {
+		if id >= r.LastImported {
+			break
+		}
+		newest, err := r.timeline.Newest(r.ID, id)
+		if err != nil {
+			return false, err
+		}
+		if newest == id {
+			continue
+		}
+		if e, err := r.message(ctx, id); e == nil {
+			return true, err
+		}
+	}
+	return false, nil
 }
 
 // beginsThread reports whether a message exists, and is neither a reply nor a later version.
