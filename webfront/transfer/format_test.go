@@ -157,6 +157,7 @@ func TestRoundTrip(t *testing.T) {
 	from := admintest.New(t, "")
 	town(t, from, 600) // more than a page
 	from.Must(t, boss, &chat.RemoveUser{User: "sip:dave@contoso.test"})
+	tighten(t, from)
 	lines := export(t, from, transfer.Selection{})
 	seen := map[string]bool{}
 	for _, l := range lines {
@@ -197,6 +198,11 @@ func TestRoundTrip(t *testing.T) {
 	}
 	got := export(t, to, transfer.Selection{})
 	differ(t, content(t, got), content(t, lines))
+	sameRights(t, from.State(), to.State())
+	if notes := fmt.Sprint(res.Notes); notes != fmt.Sprint(dry.Notes) || !strings.Contains(notes, "has no effect") ||
+		!strings.Contains(notes, "turns the history off") {
+		t.Errorf("the import notes %v, and its preview %v", res.Notes, dry.Notes)
+	}
 	for _, p := range []*admintest.Pool{from, to} { // users see the same in both pools
 		lobby, _ := p.State().RoomByName("Lobby")
 		list, err := p.History(t.Context(), lobby.ID, 1, 20)
@@ -304,6 +310,7 @@ func differ(t *testing.T, got, want []string) {
 func TestLevels(t *testing.T) {
 	from := admintest.New(t, "")
 	town(t, from, 150)
+	tighten(t, from)
 	to := later(t)
 	var rows int
 	for _, level := range []transfer.Level{transfer.Users, transfer.Categories, transfer.RoomDirectory, transfer.Content} {
@@ -433,7 +440,7 @@ func TestBadRows(t *testing.T) {
 		case row["name"] == "Wiki":
 			row["url"] = "ftp://x"
 		case row["name"] == "Stage":
-			row["members"] = []string{"sip:dave@contoso.test"} // whom the category denies
+			row["members"] = []string{"dave"} // which is no principal
 			row["managers"], row["presenters"] = []string{}, []string{}
 		case row["text"] == "message 3":
 			row["author"] = "nobody"

@@ -61,9 +61,9 @@ func (m *IDs) principals(ps []event.Principal) []event.Principal {
 	return slices.Compact(out)
 }
 
-// Ordered returns a sorted list, never nil, so that an imported pool exports the same bytes.
+// Ordered returns a sorted list without duplicates, never nil, so that an imported pool exports the same bytes.
 func Ordered(ps []event.Principal) []event.Principal {
 	out := append([]event.Principal{}, ps...)
 	slices.Sort(out)
-	return out
+	return slices.Compact(out)
 }

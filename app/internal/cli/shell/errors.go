@@ -186,6 +186,10 @@ func (a *Shell) printRows(ofFile bool, rows []adminapi.ProblemRow) {
 		if ofFile {
 			at = fmt.Sprintf("line %d: ", r.Line)
 		}
-		fmt.Fprintf(a.Stderr, "parley: %s%s\n", at, strings.Join(strings.Fields(r.Error), " "))
+		text := strings.Join(strings.Fields(r.Error), " ")
+		if ofFile && r.Rule != "" && !strings.Contains(text, "(rule "+r.Rule) {
+			text += " (rule " + r.Rule + ")"
+		}
+		fmt.Fprintf(a.Stderr, "parley: %s%s\n", at, text)
 	}
 }

@@ -236,10 +236,13 @@ func (e *exporter) history(ctx context.Context, r chat.Room) error {
 	}
 	return e.each(ctx, r, func(m *history.Message) error {
 		id := m.ID
+		if err := e.redate(ctx, r.ID, m); err != nil {
+			return err
+		}
 		if err := e.asInFile(ctx, r.ID, m); err != nil {
 			return err
 		}
-		row := message(r.ID, m, e.sel.Files != nil)
+		row := e.message(r.ID, m)
 		row.Bot = m.Bot && e.s.Uses(event.Format06) // earlier releases refuse unknown fields
 		if err := annotate(id, m, &row); err != nil {
 			return err
@@ -329,20 +332,38 @@ func (e *exporter) asInFile(ctx context.Context, room event.RoomID, m *history.M
 	return nil
 }
 
-// message converts a message. files says whether the export has its files.
-func message(room event.RoomID, m *history.Message, files bool) exportformat.Message {
-	out := exportformat.Message{Row: exportformat.RowMessage, Room: room, MessageID: m.ID, Author: m.By, PostedAt: m.At.String(), Alert: m.Alert, Story: m.Story,
+// redate gives a message that a wrong clock has dated, and the version that it replaces, the times of their places in
+// the room. By these times the pool knows them again.
+func (e *exporter) redate(ctx context.Context, room event.RoomID, m *history.Message) error {
+	m.At = m.Place().At
+	if m.Replaces.At <= m.At {
+		return nil
+	}
+	earlier, err := e.one(ctx, room, m.Replaces.MessageID)
+	if len(earlier) > 0 {
+		m.Replaces.At = earlier[0].Place().At
+	}
+	return err
+}
+
+// date writes a time. A clock that was ahead may have left one after that of the export, which imports would refuse.
+func (e *exporter) date(t event.Time) string { return min(t, e.s.At()).String() }
+
+// message converts a message.
+func (e *exporter) message(room event.RoomID, m *history.Message) exportformat.Message {
+	out := exportformat.Message{Row: exportformat.RowMessage, Room: room, MessageID: m.ID, Author: m.By,
+		PostedAt: e.date(m.At), Alert: m.Alert, Story: m.Story,
 		Title: m.Title, Text: m.Text, RTF: m.RTF, ByAdmin: m.ByAdmin, Traits: m.Traits, Hidden: m.Hidden}
 	for _, l := range m.Links {
 		link := exportformat.Link{Kind: l.Kind, URI: l.URI, Name: l.Name, Size: l.Size}
-		if files {
+		if e.sel.Files != nil {
 			link.Type, link.Width, link.Height = l.Type, l.Width, l.Height
 		}
 		out.Links = append(out.Links, link)
 	}
 	if r := &m.Replaces; r.Any() {
 		out.Replaces = &exportformat.Replaced{
-			MessageID: r.MessageID, PostedAt: r.At.String(), First: r.First, Withdrawn: r.Withdrawn,
+			MessageID: r.MessageID, PostedAt: e.date(r.At), First: r.First, Withdrawn: r.Withdrawn,
 		}
 	}
 	return out

@@ -53,6 +53,10 @@ func peopleOnSides(s *chat.State) (people []event.Principal) {
 // roomRow returns the row of a room, with what its properties and roles do not show.
 func (e *exporter) roomRow(r chat.Room) exportformat.Room {
 	row := exportformat.RoomRow(e.s, r)
+	isGone := func(who event.Principal) bool { return !e.s.Directory().Exists(who) } // a removed unit keeps its roles
+	for _, list := range exportformat.RoleLists(&row) {
+		*list = slices.DeleteFunc(*list, isGone)
+	}
 	if !e.s.Uses(event.Format05) { // earlier releases refuse unknown fields
 		return row
 	}
@@ -60,11 +64,7 @@ func (e *exporter) roomRow(r chat.Room) exportformat.Room {
 	if r.Info.Direct == 0 && !holds.IsImportedConversation(&r.Info, roles) {
 		row.ImportedDirect = e.sel.ImportedDirect[r.ID] || e.s.Holds().IsConversation(r.ID)
 	}
-	for _, party := range e.s.Holds().Parties(r.ID) {
-		if person, _ := e.s.Author(party.User, party.At); !slices.Contains(row.Members, person) {
-			row.FormerMembers = append(row.FormerMembers, exportformat.Party{User: party.User, At: party.At.String()})
-		}
-	}
+	row.FormerMembers = e.formerMembers(r.ID, row.Members)
 	people := slices.Concat(row.Members, row.Managers)
 	if r.Info.Privacy == event.PrivacyOpen || slices.ContainsFunc(people, directory.IsCollective) {
 		people = e.onSides

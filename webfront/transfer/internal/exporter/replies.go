@@ -2,6 +2,8 @@ package exporter
 
 import (
 	"context"
+	"math"
+	"slices"
 
 	"parley/internal/export/exportformat"
 	"parley/log/event"
@@ -23,14 +25,16 @@ func (e *exporter) annotator(ctx context.Context, r chat.Room) (func(id uint64, 
 	return func(id uint64, m *history.Message, row *exportformat.Message) (err error) {
 		if !m.Replaces.Any() { // a correction has some only if its first version is gone
 			row.Pinned = e.s.IsPinned(r.ID, id)
-			row.Reactions, err = reactions.to(id)
+			row.Reactions, err = reactions.to(id, func(by history.Reactor) event.Principal {
+				return e.reactorAt(by, m.At)
+			})
 		}
 		if err != nil {
 			return err
 		}
 		answered, err := e.answered(ctx, r.ID, m)
 		if row.ReplyTo = answered.MessageID; row.ReplyTo != 0 {
-			row.ReplyPostedAt = answered.At.String()
+			row.ReplyPostedAt = e.date(answered.At)
 		}
 		return err
 	}, nil
@@ -44,8 +48,8 @@ type reactionReader struct {
 	counts   map[uint64]history.Reactions // nil: no page was read yet
 }
 
-// to returns the reactions to a message. A nil reader knows none.
-func (r *reactionReader) to(id uint64) ([]event.Reaction, error) {
+// to returns the reactions to a message, with the addresses that address gives. A nil reader knows none.
+func (r *reactionReader) to(id uint64, address func(history.Reactor) event.Principal) ([]event.Reaction, error) {
 	if r == nil {
 		return nil, nil
 	}
@@ -57,10 +61,21 @@ func (r *reactionReader) to(id uint64) ([]event.Reaction, error) {
 		}
 		r.first, r.counts = first, counts
 	}
-	if len(r.counts[id].Counts) == 0 {
+	sum := r.counts[id]
+	if len(sum.Counts) == 0 {
 		return nil, nil
 	}
-	return r.timeline.AllReactions(r.room, id)
+	reactors, err := r.timeline.Reactors(r.room, id, "", math.MaxInt)
+	list := make([]event.Reaction, len(sum.Counts))
+	for _, reactor := range reactors {
+		if i := sum.Find(reactor.Emoji); i >= 0 { // otherwise it has come just now
+			list[i].By = append(list[i].By, address(reactor))
+		}
+	}
+	for i := range list {
+		list[i] = event.Reaction{Emoji: sum.Counts[i].Emoji, By: exportformat.Ordered(list[i].By)}
+	}
+	return slices.DeleteFunc(list, func(one event.Reaction) bool { return len(one.By) == 0 }), err
 }
 
 // answered names the message that one answers, as files do. It is zero if that message is gone.
@@ -72,5 +87,5 @@ func (e *exporter) answered(ctx context.Context, room event.RoomID, m *history.M
 	if err != nil || len(list) == 0 {
 		return event.Answered{}, err
 	}
-	return event.Answered{MessageID: list[0].IDInFile(), At: list[0].At}, nil
+	return event.Answered{MessageID: list[0].IDInFile(), At: list[0].Place().At}, nil
 }

@@ -34,6 +34,11 @@ func (a authors) at(address event.Principal, at event.Time) *person {
 	return nil
 }
 
+// hasAccount reports whether an account of the file has an address, both there and in the pool.
+func (a authors) hasAccount(address event.Principal) bool {
+	return slices.ContainsFunc(a[address], func(x *person) bool { return x.account == address })
+}
+
 // isEnabled reports whether the file has an enabled account with an address.
 func (a authors) isEnabled(address event.Principal) bool {
 	return slices.ContainsFunc(a[address], func(x *person) bool { return x.row != nil && x.row.Enabled })

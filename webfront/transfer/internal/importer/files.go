@@ -2,11 +2,13 @@ package importer
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"hash"
+	"io"
 
 	"parley/internal/export/exportformat"
 	"parley/projections/chat"
@@ -19,7 +21,7 @@ type incoming struct {
 	line              uint32    // of its first piece
 	next              uint64    // where the next piece begins
 	sum               hash.Hash // of the pieces so far
-	known             bool      // the pool has the file, or has removed it with its messages
+	known             bool      // the pool has the file, has removed it with its messages, or blocks its type
 	key               files.Key // of its upload
 	complete          bool      // all pieces were read
 }
@@ -73,6 +75,17 @@ func (p *pass) file(ctx context.Context, line uint32, v *exportformat.File) erro
 		return nil
 	}
 	c := &chat.ImportFile{File: v.ID, Room: in.key.Room, Size: v.Size, SHA256: in.sum.Sum(nil), Extension: v.Extension}
+	p.rules.markQuotas(p.now(), c)
+	if v.Offset == 0 {
+		// The type is known from the first piece, so that the check skips the same files as the import.
+		kind := files.KindOf(io.NewSectionReader(bytes.NewReader(v.Content), 0, int64(len(v.Content))))
+		blocked := cmp.Or(p.t.Files.CheckName(v.ID.Name(v.Extension)), p.t.Files.CheckName("."+kind.Extension))
+		if blocked != nil {
+			in.known = true
+			p.skipRefusedFile(v, chat.AsRefusal(blocked))
+			return nil
+		}
+	}
 	if p.state == nil {
 		stored, err := p.store(ctx, v, c)
 		if err != nil || !stored {
@@ -115,14 +128,20 @@ func (p *pass) store(ctx context.Context, v *exportformat.File, c *chat.ImportFi
 	done, err := p.t.Files.Finish(ctx, in.key, v.ID.Name(v.Extension))
 	var refusal *chat.Refusal
 	if errors.As(err, &refusal) && refusal.Code != chat.CodeUnavailable {
-		p.content.leftOut[v.ID] = true
-		p.notes.add(exportformat.Note{Room: in.key.Room, What: exportformat.RowFile, Reason: "the pool does not accept it", Count: 1, LeftOut: true,
-			Examples: []string{v.ID.Name(v.Extension) + ": " + refusal.Text}})
-		if len(p.res.Refused) < maxRefused {
-			p.res.Refused = append(p.res.Refused, v.ID.Name(v.Extension)+": "+refusal.Text)
-		}
+		p.skipRefusedFile(v, refusal)
 		return false, nil
 	}
 	c.Type, c.Width, c.Height, c.Scanner = done.Kind.Type, done.Kind.Width, done.Kind.Height, done.Scanner
 	return true, err
+}
+
+// skipRefusedFile reports a file with a blocked type or a virus.
+func (p *pass) skipRefusedFile(v *exportformat.File, refusal *chat.Refusal) {
+	named := v.ID.Name(v.Extension) + ": " + refusal.Text
+	p.content.leftOut[v.ID] = true
+	p.notes.add(exportformat.Note{Room: p.incoming.key.Room, What: exportformat.RowFile,
+		Reason: "the pool does not accept it", Count: 1, LeftOut: true, Examples: []string{named}})
+	if len(p.res.Refused) < maxRefused {
+		p.res.Refused = append(p.res.Refused, named)
+	}
 }

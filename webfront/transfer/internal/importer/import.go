@@ -136,6 +136,14 @@ func Import(ctx context.Context, file io.ReadSeeker, t Target, dryRun bool, prog
 // Stopped says how far work of several commands came before an error.
 func Stopped(work string, done, all int, things string, err error) error {
 	what := fmt.Sprintf("the %s stopped after %d of %d %s; repeat it to complete it", work, done, all, things)
+	return prefixed(what, err)
+}
+
+// atLine names the row at which an import has stopped.
+func atLine(line uint32, err error) error { return prefixed(fmt.Sprint("line ", line), err) }
+
+// prefixed begins an error with some words. A refusal gets them in its own text, which is all that callers are told.
+func prefixed(what string, err error) error {
 	var f *chat.Refusal
 	if !errors.As(err, &f) {
 		return fmt.Errorf("%s: %w", what, err)
@@ -176,6 +184,7 @@ type pass struct {
 	people    peopleRows
 	accounts  accountCheck
 	fileRooms fileRooms
+	rules     fileRules
 	authors   authors
 	guarded   guardedAuthors
 	grants    grants
@@ -234,6 +243,7 @@ func (p *pass) run(ctx context.Context, a *exportformat.Reader) error {
 	p.guest, p.renumber, p.noRights = plain.Truncate(a.Header.ConvertedFrom, 40), a.Header.Renumber, a.Header.NoRights
 	p.people.exported = a.Header.At
 	p.content = newContentCheck()
+	p.rules = newFileRules(&a.Header)
 	p.sources = sources{rows: map[event.RoomID]int{}, leftOut: map[event.RoomID]int{}, skipped: map[string]int{}}
 	p.from, p.ids = a.Header.Domain, exportformat.NewIDs()
 	p.slots, p.open = make(chan struct{}, inFlight), map[uint32]bool{}
@@ -273,6 +283,7 @@ func (p *pass) run(ctx context.Context, a *exportformat.Reader) error {
 		}
 		if err == nil {
 			err = p.take(ctx, row)
+			p.noteRules(row.Value)
 		}
 		if err != nil {
 			p.flights.Wait()
@@ -335,6 +346,9 @@ func (p *pass) refusal() error {
 	p.bad = slices.CompactFunc(p.bad, func(x, y chat.RowFault) bool { return x.Line == y.Line })
 	f := *p.first
 	f.Rows = summed(p.bad)
+	if f.Rows[0].Rule != f.Rule { // the first line was not the first to be refused
+		f.Rule, f.Principal = f.Rows[0].Rule, ""
+	}
 	f.Text = fmt.Sprintf("%d of %d rows are bad, nothing was changed; line %d: %s", len(p.bad), p.res.Rows, f.Rows[0].Line, f.Rows[0].Text)
 	f.Rows = f.Rows[:min(len(f.Rows), maxBad)]
 	return &f
@@ -365,8 +379,11 @@ func summed(bad []chat.RowFault) (out []chat.RowFault) {
 // fault records an invalid row. During the import it ends the pass.
 func (p *pass) fault(line uint32, err error) error {
 	var f *chat.Refusal
-	if !errors.As(err, &f) || !p.dry {
+	if !errors.As(err, &f) {
 		return err
+	}
+	if !p.dry {
+		return atLine(line, err)
 	}
 	if f.Code == chat.CodeUnavailable {
 		return err
@@ -448,7 +465,7 @@ func (p *pass) landed(line uint32, out chat.Outcome, err error) error {
 	if err == nil {
 		delete(p.open, line)
 	} else if p.failed == nil {
-		p.failed = err
+		p.failed = atLine(line, err)
 	}
 	p.res.Offset = max(p.res.Offset, out.Offset)
 	return p.failed
@@ -469,9 +486,6 @@ func (p *pass) fly(line uint32, submit func() (chat.Outcome, error)) error {
 	p.flights.Go(func() {
 		defer func() { <-p.slots }()
 		out, err := submit()
-		if err != nil {
-			err = fmt.Errorf("line %d: %w", line, err)
-		}
 		_ = p.landed(line, out, err) // flush returns the error
 	})
 	p.mu.Lock()
@@ -557,7 +571,8 @@ func (p *pass) take(ctx context.Context, row exportformat.Row) error {
 	case *exportformat.Compliance:
 		c, err = p.compliance(s, v)
 	case *exportformat.Endpoint:
-		c = &chat.SetEndpoint{Address: v.Address, DisplayName: v.DisplayName}
+		c = &chat.SetEndpoint{Address: v.Address, DisplayName: v.DisplayName,
+			Restores: p.guest == "" && p.authors.hasAccount(v.Address)}
 	case *exportformat.AddIn:
 		c = p.addIn(s, v)
 	case *exportformat.Category:

@@ -110,6 +110,9 @@ func (p *pass) message(ctx context.Context, line uint32, v *exportformat.Message
 	if p.guest != "" && !p.now().Uses(event.Format05) {
 		m.ThreadOnly = false // such a pool shows all replies in the room
 	}
+	if !p.now().ShowsHistory(room) {
+		p.notes.add(exportformat.Note{Room: room, What: exportformat.RowMessage, Reason: whyNoReads, Count: 1})
+	}
 	if len(m.Reactions) > 0 && hasHoldByAuthor(p.now()) {
 		p.notes.add(exportformat.Note{What: exportformat.RowMessage, Reason: whyUnheldReactions, Count: 1})
 	}
@@ -230,6 +233,8 @@ func (p *pass) count(fates []history.Fate) {
 // sift returns the command with the messages of a batch that their room has never had, and the fate of each.
 func (p *pass) sift(ctx context.Context, b *batch) (*chat.ImportMessages, []history.Fate, error) {
 	s, c := p.now(), &chat.ImportMessages{Room: b.room, Source: p.from, Messages: b.list, Renumber: p.renumber}
+	room, _ := s.Room(b.room)
+	c.Restores = p.rules.restores(room.Info.Category)
 	if p.t.Timeline == nil {
 		fates, err := siftByID(ctx, p.t.History, s, c)
 		return c, fates, err

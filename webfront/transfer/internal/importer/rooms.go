@@ -97,7 +97,7 @@ func (p *pass) takeRoom(ctx context.Context, line uint32, v *exportformat.Room) 
 		if err := p.give(ctx, line, first); err != nil {
 			return err
 		}
-		c = &chat.ChangeRoom{ID: id, Info: create.Info, Access: create.Access}
+		c = &chat.ChangeRoom{ID: id, Info: create.Info, Access: create.Access, Restores: create.Restores}
 	}
 	return p.launch(ctx, line, c)
 }
@@ -120,7 +120,12 @@ func (p *pass) room(s *chat.State, v *exportformat.Room) chat.Command {
 	} else if isPublic && old.ID == id {
 		p.keepNewcomersRoles(s, id, then)
 	}
-	p.dropRoles(s, cmp.Or(old.ID, id), &info, then)
+	restores := p.rules.restores(info.Category)
+	if restores {
+		p.fitRestoredRoles(s, cmp.Or(old.ID, id), &info, then)
+	} else {
+		p.dropRoles(s, cmp.Or(old.ID, id), &info, then)
+	}
 	p.disableWithoutWalls(s, v.Walls, &info)
 	if !ok {
 		if p.overwrites() && p.removed.roomNames[event.FoldName(v.Name)] {
@@ -129,7 +134,7 @@ func (p *pass) room(s *chat.State, v *exportformat.Room) chat.Command {
 		if _, restored := p.removed.restoredRooms[id]; restored {
 			p.notes.name(exportformat.RowRoom, whyRestored, v.Name)
 		}
-		cmd := &chat.CreateRoom{ID: id, Info: info}
+		cmd := &chat.CreateRoom{ID: id, Info: info, Restores: restores}
 		for _, who := range slices.Sorted(maps.Keys(then)) {
 			cmd.Access = append(cmd.Access, event.Access{Principal: who, Role: then[who]})
 		}
@@ -138,10 +143,12 @@ func (p *pass) room(s *chat.State, v *exportformat.Room) chat.Command {
 	if old.ID != v.ID {
 		p.ids.Rooms[v.ID] = old.ID
 	}
-	cmd := &chat.ChangeRoom{ID: old.ID, Info: info, Revision: old.Revision}
+	cmd := &chat.ChangeRoom{ID: old.ID, Info: info, Revision: old.Revision, Restores: restores}
 	now := map[event.Principal]event.Role{}
 	for a := range s.Access(old.ID) {
-		now[a.Principal] = a.Role
+		if _, isUnit := a.Principal.Unit(); !isUnit || s.Directory().Exists(a.Principal) { // exports omit the others
+			now[a.Principal] = a.Role
+		}
 	}
 	all := maps.Clone(now)
 	maps.Copy(all, then)

@@ -157,6 +157,7 @@ func (m *SetConfiguration) Code(c *wire.Coder) {
 func (m *SetEndpoint) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Address)
 	wire.Str(c, 2, &m.DisplayName)
+	c.Bool(3, &m.Restores)
 }
 
 // Code reads or writes the fields in the wire format.

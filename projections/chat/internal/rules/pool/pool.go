@@ -29,6 +29,7 @@ type PlacePool struct {
 type SetEndpoint struct {
 	Address     event.Principal `wire:"1"`
 	DisplayName string          `wire:"2"`
+	Restores    bool            `wire:"3"` // in an export file, an account has got the address since
 }
 
 // RemoveEndpoint removes an additional SIP address of the pool.
@@ -103,8 +104,12 @@ func (d Decider) SetEndpoint(c *SetEndpoint) (rules.Decision, error) {
 	if err := rules.CheckLine("the display name of the endpoint", c.DisplayName, rules.MaxNameBytes); err != nil {
 		return rules.Decision{}, err
 	}
-	if d.State.Dir.User(c.Address) != nil || string(c.Address) == d.State.Head.PoolURI {
-		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot set the endpoint: %s is the address of a user or of the pool", c.Address).Breaks("R12", c.Address)
+	if isPool := string(c.Address) == d.State.Head.PoolURI; isPool || d.State.Dir.User(c.Address) != nil {
+		taken := refusal.Refuse(refusal.CodeConflict,
+			"cannot set the endpoint: %s is the address of a user or of the pool", c.Address).Breaks("R12", c.Address)
+		if d.UnlessRestoring(c.Restores && !isPool, taken) != nil {
+			return rules.Decision{}, taken
+		}
 	}
 	old, exists := d.State.Endpoint(c.Address)
 	switch {

@@ -29,7 +29,7 @@ func withManager(access []event.Access, p event.Principal) []event.Access {
 
 // checkAccess refuses invalid roles, and lists all principals that cannot have theirs.
 func (d Decider) checkAccess(id event.RoomID, info *event.RoomInfo, cat *state.CategoryRow,
-	access []event.Access) error {
+	access []event.Access, restores bool) error {
 	if len(access) > rules.MaxPrincipals {
 		return refusal.InRoom(id, refusal.CodeTooLarge, "cannot set the roles of room %q: the list has %d principals; the maximum is %d", info.Name, len(access), rules.MaxPrincipals)
 	}
@@ -47,18 +47,19 @@ func (d Decider) checkAccess(id event.RoomID, info *event.RoomInfo, cat *state.C
 		return err
 	}
 	for i, a := range access {
-		if f := d.checkRole(id, info, cat, a, roles); f != nil {
+		f := d.checkRole(id, a)
+		if f == nil && a.Role != 0 {
+			f = d.UnlessRestoring(restores, d.checkRoleHasEffect(id, info, cat, a, roles))
+		}
+		if f != nil {
 			bad.Add(i, f)
 		}
 	}
 	return bad.Refusal(fmt.Sprintf("set the roles of room %q", info.Name))
 }
 
-// checkRole refuses a role for a principal outside the category (R1), for an unknown one, for a presenter of a room
-// that has none (R6) or who is not a member (R5). roles are all those that the command gives.
-func (d Decider) checkRole(id event.RoomID, info *event.RoomInfo, cat *state.CategoryRow, a event.Access,
-	roles map[event.Principal]event.Role) *refusal.Refusal {
-	var buf [state.ReachHint]directory.Ref
+// checkRole refuses an unknown role, and a role for an unknown principal (D3).
+func (d Decider) checkRole(id event.RoomID, a event.Access) *refusal.Refusal {
 	switch {
 	case a.Role == 0:
 		return nil
@@ -66,6 +67,16 @@ func (d Decider) checkRole(id event.RoomID, info *event.RoomInfo, cat *state.Cat
 		return refusal.InRoom(id, refusal.CodeInvalid, "%s has the role number %d, which does not exist", a.Principal, a.Role).About(a.Principal)
 	case !d.State.Dir.Exists(a.Principal):
 		return refusal.InRoom(id, refusal.CodeNotFound, "%s does not exist", a.Principal).Breaks("D3", a.Principal)
+	}
+	return nil
+}
+
+// checkRoleHasEffect refuses a role for a principal outside the category (R1), and for a presenter of a room that has
+// none (R6) or who is not a member (R5). roles are all those that the command gives.
+func (d Decider) checkRoleHasEffect(id event.RoomID, info *event.RoomInfo, cat *state.CategoryRow, a event.Access,
+	roles map[event.Principal]event.Role) *refusal.Refusal {
+	var buf [state.ReachHint]directory.Ref
+	switch {
 	case !cat.Covers(a.Principal, d.State.Dir.ReachOf(a.Principal, buf[:0])):
 		return outside(id, cat, a.Principal, d.State.Dir.ReachOf(a.Principal, nil))
 	case a.Role&event.RolePresenter == 0:

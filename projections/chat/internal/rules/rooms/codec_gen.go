@@ -30,6 +30,7 @@ func (m *ChangeRoom) Code(c *wire.Coder) {
 	c.Sub(2, m.Info.Code)
 	wire.Subs(c, 3, &m.Access, (*event.Access).Code)
 	wire.Uint(c, 4, &m.Revision)
+	c.Bool(5, &m.Restores)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -60,6 +61,7 @@ func (m *CreateRoom) Code(c *wire.Coder) {
 	c.Sub(2, m.Info.Code)
 	wire.Subs(c, 3, &m.Access, (*event.Access).Code)
 	wire.Subs(c, 4, &m.FormerMembers, (*event.Party).Code)
+	c.Bool(5, &m.Restores)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -100,6 +102,9 @@ func (m *ImportFile) Code(c *wire.Coder) {
 	wire.Uint(c, 7, &m.Width)
 	wire.Uint(c, 8, &m.Height)
 	wire.Str(c, 9, &m.Scanner)
+	c.Bool(10, &m.RestoresRoomQuota)
+	c.Bool(11, &m.RestoresCategoryQuota)
+	c.Bool(12, &m.RestoresPoolQuota)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -110,6 +115,7 @@ func (m *ImportMessages) Code(c *wire.Coder) {
 	c.Bool(4, &m.Renumber)
 	c.Bool(5, &m.Sifted)
 	wire.Uint(c, 6, &m.After)
+	c.Bool(7, &m.Restores)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -40,6 +40,11 @@ type ImportFile struct {
 	Width     uint64       `wire:"7"`
 	Height    uint64       `wire:"8"`
 	Scanner   string       `wire:"9"`
+
+	// The export file itself sets these quotas, which may have been lowered after the upload.
+	RestoresRoomQuota     bool `wire:"10"`
+	RestoresCategoryQuota bool `wire:"11"`
+	RestoresPoolQuota     bool `wire:"12"`
 }
 
 // DownloadFile records that the caller gets a file.
@@ -108,25 +113,34 @@ func (d Decider) mayUpload(room event.RoomID, size uint64) (*state.Room, error) 
 	case size > limit<<10:
 		return nil, refusal.InRoom(room, refusal.CodeTooLarge, "cannot upload the file: it has %d bytes; the maximum is %d KB", size, limit)
 	}
-	return r, hasSpace(d.State, r, cat, size)
+	return r, d.hasSpace(r, &ImportFile{Size: size})
 }
 
 // hasSpace refuses a file that is larger than what the limits for the files of its room, its category and the pool leave.
-func hasSpace(s *state.State, r *state.Room, cat *state.CategoryRow, size uint64) error {
+func (d Decider) hasSpace(r *state.Room, file *ImportFile) error {
+	s, cat := d.State, d.State.CategoryTable.Get(r.Info.Category)
 	for _, of := range []struct {
-		name  string
-		quota uint64
-		in    func(*state.Room) bool
+		name     string
+		quota    uint64
+		restores bool
+		in       func(*state.Room) bool
 	}{
-		{fmt.Sprintf("room %q", r.Info.Name), r.Info.FileQuota, func(o *state.Room) bool { return o.ID == r.ID }},
-		{fmt.Sprintf("category %q", cat.Info.Name), cat.Info.FileQuota, func(o *state.Room) bool { return o.Info.Category == cat.ID }},
-		{"this pool", s.Limits().FileQuota, func(*state.Room) bool { return true }},
+		{fmt.Sprintf("room %q", r.Info.Name), r.Info.FileQuota, file.RestoresRoomQuota,
+			func(o *state.Room) bool { return o.ID == r.ID }},
+		{fmt.Sprintf("category %q", cat.Info.Name), cat.Info.FileQuota, file.RestoresCategoryQuota,
+			func(o *state.Room) bool { return o.Info.Category == cat.ID }},
+		{"this pool", s.Limits().FileQuota, file.RestoresPoolQuota, func(*state.Room) bool { return true }},
 	} {
 		if of.quota == 0 {
 			continue
 		}
-		if left := of.quota - min(of.quota, s.BytesIn(of.in)); size > left {
-			return refusal.InRoom(r.ID, refusal.CodeTooLarge, "cannot store the file: it has %s, but only %s are left of the %[4]s for all files of %[3]s", bytesText(size), bytesText(left), of.name, bytesText(of.quota))
+		if left := of.quota - min(of.quota, s.BytesIn(of.in)); file.Size > left {
+			full := refusal.InRoom(r.ID, refusal.CodeTooLarge,
+				"cannot store the file: it has %s, but only %s are left of the %s for all files of %s",
+				bytesText(file.Size), bytesText(left), bytesText(of.quota), of.name)
+			if d.UnlessRestoring(of.restores, full) != nil {
+				return full
+			}
 		}
 	}
 	return nil
@@ -148,7 +162,7 @@ func (d Decider) UploadFile(c *UploadFile) (rules.Decision, error) {
 }
 
 // ImportFile accepts a file that is larger than this pool allows: other limits may have applied when it was uploaded. The limits for
-// all files together apply.
+// all files together apply, unless the command restores them.
 func (d Decider) ImportFile(c *ImportFile) (rules.Decision, error) {
 	r := d.State.RoomTable.Get(c.Room)
 	if r == nil {
@@ -157,7 +171,7 @@ func (d Decider) ImportFile(c *ImportFile) (rules.Decision, error) {
 	if !event.IsGUID(string(c.File)) {
 		return rules.Decision{}, refusal.InRoom(c.Room, refusal.CodeInvalid, "cannot import the file: the id %q is not a GUID in lower case", c.File)
 	}
-	if err := hasSpace(d.State, r, d.State.CategoryTable.Get(r.Info.Category), c.Size); err != nil {
+	if err := d.hasSpace(r, c); err != nil {
 		return rules.Decision{}, err
 	}
 	return d.uploaded(c.Room, &event.FileUploaded{File: c.File, Size: c.Size, SHA256: c.SHA256, Type: c.Type, Extension: c.Extension, Width: c.Width,

@@ -31,6 +31,8 @@ type ImportMessages struct {
 	Renumber bool   `wire:"4"` // no message keeps its id: those of the file have wide gaps
 	Sifted   bool   `wire:"5"` // the room had none of the messages,
 	After    uint64 `wire:"6"` // when this was the id of its newest imported one
+
+	Restores bool `wire:"7"` // the messages were posted before the category turned its history off (R14)
 }
 
 // ImportedMessage is a message of an export file.
@@ -102,7 +104,9 @@ func (d Decider) ImportMessages(c *ImportMessages) (rules.Decision, error) {
 	if g := d.State.CategoryTable.Get(r.Info.Category); g != nil && !g.Info.ChatHistory && len(c.Messages) > 0 {
 		f := refusal.InRoom(c.Room, refusal.CodeConflict, "cannot import messages into room %q: its category turns the history off", r.Info.Name)
 		f.Rule = "R14"
-		return rules.Decision{}, f
+		if d.UnlessRestoring(c.Restores, f) != nil {
+			return rules.Decision{}, f
+		}
 	}
 	t, anyOrder := d.State.Tally(c.Room), c.Sifted && d.State.Uses(event.Format03)
 	if c.Sifted && (c.After != t.Imported || !anyOrder && len(c.Messages) > 0 && c.Messages[0].ID <= t.LastMessage) {
@@ -254,7 +258,7 @@ func checkImported(m *ImportedMessage, now event.Time) *refusal.Refusal {
 		return refusal.Refuse(refusal.CodeTooLarge, "message %d: the RTF form of the text has %d bytes; the maximum is %d", m.ID, len(m.RTF), MaxRTFBytes)
 	case len(m.Links) > MaxLinks:
 		return refusal.Refuse(refusal.CodeTooLarge, "message %d has %d links; the maximum is %d", m.ID, len(m.Links), MaxLinks)
-	case (m.Title != "") != m.Story || len(m.Title) > rules.MaxNameBytes || rules.CheckLine("title", m.Title, rules.MaxNameBytes) != nil:
+	case (m.Title != "") != m.Story || rules.CheckText("title", m.Title, rules.MaxNameCharacters) != nil:
 		return refusal.Refuse(refusal.CodeInvalid, "message %d: a story needs a title of one line, and other messages must not have a title", m.ID)
 	}
 	for _, l := range m.Links {

@@ -16,6 +16,8 @@ type CreateRoom struct {
 	Access []event.Access `wire:"3"`
 
 	FormerMembers []event.Party `wire:"4"` // see event.RoomCreated; only administrators can name them
+
+	Restores bool `wire:"5"` // an import gives roles that have no effect under rules R1, R5 and R6
 }
 
 // ChangeRoom replaces the fields of a room and sets the roles of the listed principals. Empty fields for category,
@@ -26,6 +28,7 @@ type ChangeRoom struct {
 	Info     event.RoomInfo `wire:"2"`
 	Access   []event.Access `wire:"3"`
 	Revision event.Offset   `wire:"4"`
+	Restores bool           `wire:"5"` // as in CreateRoom
 }
 
 // RemoveRoom removes a room with its messages.
@@ -133,7 +136,7 @@ func (d Decider) CreateRoom(c *CreateRoom) (rules.Decision, error) {
 		info.FileQuota, info.ImportedID = 0, ""
 		access = withManager(access, d.By)
 	}
-	if err := d.checkAccess(id, &info, cat, access); err != nil {
+	if err := d.checkAccess(id, &info, cat, access, c.Restores); err != nil {
 		return rules.Decision{}, err
 	}
 	for _, former := range c.FormerMembers {
@@ -210,7 +213,7 @@ func (d Decider) ChangeRoom(c *ChangeRoom) (rules.Decision, error) {
 	if err := d.checkRoom(c.ID, &info, r.Info.AddIn); err != nil {
 		return rules.Decision{}, err
 	}
-	if err := d.checkAccess(c.ID, &info, cat, c.Access); err != nil {
+	if err := d.checkAccess(c.ID, &info, cat, c.Access, c.Restores); err != nil {
 		return rules.Decision{}, err
 	}
 	roles := make(map[event.Principal]event.Role, len(c.Access))

@@ -1,0 +1,26 @@
+package rules
+
+import (
+	"parley/log/event"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/roles"
+)
+
+// A pool can hold what its rules would refuse today, because a rule can be tightened afterwards: the role of somebody
+// whom a category denies, or messages in a room whose history is off. A command with the field Restores brings such a
+// fact from an export file into another pool. Only checks that decide nothing about access are waived. The role has no
+// effect while the denial lasts, and users cannot read the messages while the history is off.
+
+// UnlessRestoring returns the refusal of a rule that can be tightened afterwards, or nil if the command restores an
+// export. broken may be nil.
+func (d *Decider) UnlessRestoring(restores bool, broken *refusal.Refusal) *refusal.Refusal {
+	if broken == nil || !restores || !d.Trusted || LacksRight(&d.Origin, roles.DataImport) {
+		return broken
+	}
+	if d.State.Uses(event.Format07) {
+		return nil
+	}
+	broken.Text += ". To import it as the file has it, the pool needs format 0.7; " +
+		"when all nodes have that version, run `parley pool upgrade finish`"
+	return broken
+}

@@ -1,0 +1,345 @@
+package transfer_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"parley/internal/testutil/suite"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/history"
+	"parley/webfront/admin/admintest"
+	"parley/webfront/files"
+	"parley/webfront/transfer"
+)
+
+func pick[T any](rng *rand.Rand, list ...T) (one T) {
+	if len(list) > 0 {
+		one = list[rng.IntN(len(list))]
+	}
+	return one
+}
+
+// changeAtRandom gives a pool a random command of a user or an administrator. The rules may refuse it.
+func changeAtRandom(t *testing.T, p *admintest.Pool, rng *rand.Rand) {
+	s := p.State()
+	try := func(o chat.Origin, c chat.Command) { _, _ = p.Submit(t.Context(), chat.Request{Origin: o, Command: c}) }
+	anyAddress := func() event.Principal {
+		return event.UserPrincipal(pick(rng, "alice", "bob", "carol", "dave", "erin", "old") + "@contoso.test")
+	}
+	account, room := pick(rng, slices.Collect(s.Users())...), pick(rng, slices.Collect(s.Rooms())...)
+	category := pick(rng, slices.Collect(s.Categories())...)
+	group, unit := pick(rng, slices.Collect(s.Directory().Groups())...), pick(rng, slices.Collect(s.Directory().Units())...)
+	who := pick(rng, anyAddress(), anyAddress(), event.GroupPrincipal(group.ID), event.UnitPrincipal(unit.ID), "*")
+	user := chat.Origin{By: account.URI, Endpoint: "e1", Node: "n1", Incarnation: 1}
+	rarely := func() bool { return rng.IntN(4) == 0 }
+	switch rng.IntN(70) {
+	case 0, 1:
+		info := &category.Info
+		info.Allowed, info.Denied = []event.Principal{pick(rng, who, "*", "*")}, pick(rng, nil, []event.Principal{who})
+		info.Creators = []event.Principal{anyAddress(), anyAddress()}
+		info.ChatHistory, info.Direct, info.FileUpload, info.NoCorrections = !rarely(), !rarely(), !rarely(), rarely()
+		try(boss, &chat.ChangeCategory{ID: category.ID, Info: *info})
+	case 2, 3:
+		try(boss, &chat.ChangeRoom{ID: room.ID, Info: room.Info,
+			Access: []event.Access{{Principal: who, Role: event.Role(rng.IntN(8))}}})
+	case 4:
+		info := &room.Info
+		info.Privacy = pick(rng, event.PrivacyOpen, event.PrivacyClosed, event.PrivacySecret)
+		info.Type, info.Disabled, info.ReadOnly = pick(rng, event.RoomNormal, event.RoomAuditorium), rarely(), rarely()
+		try(boss, &chat.ChangeRoom{ID: room.ID, Info: *info})
+	case 5:
+		room.Info.Category = category.ID
+		try(boss, &chat.ChangeRoom{ID: room.ID, Info: room.Info})
+	case 6, 7:
+		account.Info.Enabled, account.Info.Unit = !rarely(), pick(rng, "", unit.ID)
+		try(boss, &chat.ChangeUser{User: account.URI, To: pick(rng, "", anyAddress()), Info: account.Info})
+	case 8:
+		try(boss, &chat.RemoveUser{User: account.URI})
+	case 9, 10:
+		try(boss, &chat.CreateUser{User: anyAddress(), Info: event.UserInfo{Enabled: true, DisplayName: pick(rng, "A", "")}})
+	case 11:
+		try(boss, pick[chat.Command](rng, &chat.RemoveGroup{ID: group.ID}, &chat.RemoveUnit{ID: unit.ID},
+			&chat.SetPolicy{Scope: "user:sales", Info: event.PolicyInfo{Enabled: !rarely()}}))
+	case 12, 13:
+		try(user, &chat.OpenDirect{With: []event.Principal{anyAddress()}})
+	default:
+		try(user, &chat.Join{Rooms: []event.RoomID{room.ID}})
+		try(chatAtRandom(t, p, rng, user, room))
+	}
+}
+
+// chatAtRandom returns a command about the messages of a room, and who gives it.
+func chatAtRandom(t *testing.T, p *admintest.Pool, rng *rand.Rand, user chat.Origin, room chat.Room) (
+	chat.Origin, chat.Command,
+) {
+	list, err := p.History(t.Context(), room.ID, room.LastMessage-min(room.LastMessage, 5), room.LastMessage)
+	if err != nil {
+		t.Fatal(err)
+	}
+	m, seen := pick(rng, history.Current(list)...), p.State().Offset()
+	ref := event.MessageRef{MessageID: m.ID, Offset: m.Offset}
+	post := chat.Post{Room: room.ID, Text: fmt.Sprint("text ", seen)}
+	subject := chat.Target{Subject: event.Subject{MessageID: m.ID, MessageOffset: m.Offset, PostedAt: m.At}, Seen: seen}
+	switch choice := rng.IntN(12); {
+	case choice < 3:
+		post.Traits = m.Traits
+		user.By, _ = p.State().Author(m.By, m.At)
+		return user, &chat.Correct{New: post, Withdraw: choice == 0,
+			Old: chat.Version{MessageRef: ref, By: m.By, At: m.At, First: m.At, Seen: seen, Replaces: m.Replaces}}
+	case choice == 3:
+		return boss, pick[chat.Command](rng,
+			&chat.RemoveMessages{Room: room.ID, Messages: []event.MessageRef{ref}, Replace: rng.IntN(2) == 0},
+			&chat.ClearRoom{Room: room.ID, Until: m.Replaces.At})
+	case m.Replaces.Any():
+	case choice == 4:
+		return boss, &chat.HideMessages{Room: room.ID, Seen: seen,
+			Messages: []event.Posting{{MessageRef: ref, By: m.By, At: m.At}}}
+	case choice == 5:
+		return user, &chat.SetPin{Room: room.ID, To: subject}
+	case choice < 8:
+		return user, &chat.React{Room: room.ID, To: subject, Emoji: pick(rng, "👍", "🎉")}
+	case choice < 10:
+		post.ReplyTo, post.ThreadOnly = m.ID, m.ID != 0
+	}
+	return user, &post
+}
+
+// exportAll exports as the admin API does.
+func exportAll(t *testing.T, p *admintest.Pool) []string {
+	t.Helper()
+	return export(t, p, transfer.Selection{Timeline: p.Timeline, Hidden: hiddenIn(p)})
+}
+
+func hiddenIn(p *admintest.Pool) transfer.History {
+	return func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error) {
+		return p.Traces.Hidden(ctx, p.State(), room, first, last)
+	}
+}
+
+// sameRights checks that each account may do the same in each room of two pools.
+func sameRights(t *testing.T, from, to *chat.State) {
+	t.Helper()
+	for room := range from.Rooms() {
+		for u := range from.Users() {
+			if got, want := to.Rights(room.ID, u.URI), from.Rights(room.ID, u.URI); got != want {
+				t.Errorf("%s in %s: %+v, want %+v", u.URI, room.Info.Name, got, want)
+			}
+		}
+	}
+}
+
+// Whatever a pool has come to hold, an empty pool imports it as the preview says, also after an interruption.
+func TestRoundTripOfRandomHistories(t *testing.T) {
+	for seed := range uint64(suite.Size(12, 400)) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			rng, from, to := rand.New(rand.NewPCG(seed, 1)), admintest.New(t, ""), later(t)
+			town(t, from, 0)
+			from.Must(t, boss, &chat.CreateCategory{Info: event.CategoryInfo{Name: "Talk",
+				Allowed: []event.Principal{"*"}, Direct: true, ChatHistory: true}})
+			for range 600 {
+				changeAtRandom(t, from, rng)
+			}
+			lines := exportAll(t, from)
+			if seed%2 == 1 {
+				interrupt(t, to, lines, rng.Int64N(15))
+			}
+			dry, err := load(t, to, file(lines), true)
+			if err != nil {
+				t.Fatal(err)
+			}
+			before := to.Log.Head().Offset
+			res, err := load(t, to, file(lines), false)
+			if events := int(to.Log.Head().Offset - before); err != nil || events != dry.Events || res.Added != dry.Added {
+				t.Fatalf("%d events and %d messages (%v); the preview says %+v", events, res.Added, err, dry)
+			}
+			differ(t, content(t, exportAll(t, to)), content(t, lines))
+			sameRights(t, from.State(), to.State())
+			from.Advance(time.Second)
+			for _, p := range []*admintest.Pool{to, from} {
+				if again, err := load(t, p, file(lines), false); err != nil || again.Added != 0 || p == to && again.Events != 0 {
+					t.Errorf("imported again: %+v, %v", again, err)
+				}
+			}
+		})
+	}
+}
+
+// interrupt imports a file until the pool has taken some commands.
+func interrupt(t *testing.T, p *admintest.Pool, lines []string, commands int64) {
+	t.Helper()
+	var taken atomic.Int64
+	p.BeforeSubmit = func(chat.Request) error {
+		if taken.Add(1) > commands {
+			return chat.Refuse(chat.CodeUnavailable, "no leader")
+		}
+		return nil
+	}
+	_, err := load(t, p, file(lines), false)
+	if err == nil || !strings.Contains(chat.AsRefusal(err).Text, ": line ") {
+		t.Fatalf("an import that stops after %d commands does not name its row: %v", commands, err)
+	}
+	p.BeforeSubmit = nil
+}
+
+// tighten makes the rules of a town refuse what it holds already.
+func tighten(t *testing.T, p *admintest.Pool) {
+	t.Helper()
+	stage, _ := p.State().RoomByName("Stage")
+	lobby, _ := p.State().RoomByName("Lobby")
+	alice := chat.Origin{By: "sip:alice@contoso.test", Endpoint: "e1", Node: "n1", Incarnation: 1}
+	p.Must(t, alice, &chat.Post{Room: lobby.ID, Story: true, Title: strings.Repeat("ü", 256), Text: "a long title"})
+	unit := p.Must(t, boss, &chat.CreateUnit{Info: event.UnitInfo{Name: "Gone"}}).Result.Unit
+	p.Must(t, boss, &chat.ChangeRoom{ID: lobby.ID, Info: lobby.Info,
+		Access: []event.Access{{Principal: event.UnitPrincipal(unit), Role: event.RoleMember}}})
+	p.Must(t, boss, &chat.RemoveUnit{ID: unit})
+	p.Must(t, boss, &chat.CreateUser{User: "sip:old@contoso.test"}) // the address of an endpoint
+	p.Must(t, boss, &chat.ChangeRoom{ID: stage.ID, Info: stage.Info, Access: []event.Access{
+		{Principal: "sip:bob@contoso.test", Role: event.RoleMember | event.RolePresenter}}})
+	wall, _ := p.State().CategoryByName("Wall")
+	wall.Info.Denied = append(slices.Clone(wall.Info.Denied), "sip:carol@contoso.test", "sip:bob@contoso.test")
+	p.Must(t, boss, &chat.ChangeCategory{ID: wall.ID, Info: wall.Info})
+	open, _ := p.State().CategoryByName("Open")
+	open.Info.ChatHistory, open.Info.FileUpload, open.Info.NoCorrections = false, false, true
+	p.Must(t, boss, &chat.ChangeCategory{ID: open.ID, Info: open.Info})
+}
+
+// onlyKinds returns the rows of a file that are of some kinds, with a new last row.
+func onlyKinds(t *testing.T, lines []string, kinds ...string) *bytes.Reader {
+	t.Helper()
+	return rewrite(t, slices.DeleteFunc(slices.Clone(lines), func(line string) bool {
+		var row struct{ Row string }
+		if err := json.Unmarshal([]byte(line), &row); err != nil {
+			t.Fatal(err)
+		}
+		return row.Row != "header" && row.Row != "end" && !slices.Contains(kinds, row.Row)
+	}), func(map[string]any) {})
+}
+
+// A category that the file does not bring keeps its rules. The refusal names each row with its rule.
+func TestRulesOfThePoolApplyToAFileWithoutThem(t *testing.T) {
+	from, to := admintest.New(t, ""), later(t)
+	town(t, from, 0)
+	tighten(t, from)
+	lines := export(t, from, transfer.Selection{})
+	if _, err := load(t, to, onlyKinds(t, lines, "ou", "user", "group", "add_in", "category"), false); err != nil {
+		t.Fatal(err)
+	}
+	head := to.Log.Head()
+	for _, dry := range []bool{true, false} {
+		_, err := load(t, to, onlyKinds(t, lines, "room", "message"), dry)
+		if err == nil || to.Log.Head() != head {
+			t.Fatalf("the pool takes roles and messages against its rules: %v", err)
+		}
+		var got []string
+		for _, row := range chat.AsRefusal(err).Rows {
+			got = append(got, fmt.Sprint(row.Line, " ", row.Rule))
+		}
+		if want := []string{"3 R1", "5 R14"}; !slices.Equal(got, want) {
+			t.Errorf("refused rows %v, want %v: %v", got, want, err)
+		}
+	}
+	if _, err := load(t, to, file(lines), false); err != nil {
+		t.Errorf("the whole file, after the refusal: %v", err)
+	}
+}
+
+// A pool that may still have nodes of release 0.6 refuses the file before it changes anything.
+func TestTightenedRulesWaitForTheFormat(t *testing.T) {
+	from, to := admintest.New(t, ""), admintest.NewBefore03(t, "")
+	town(t, from, 0)
+	tighten(t, from)
+	lines := export(t, from, transfer.Selection{})
+	to.Advance(24 * time.Hour)
+	to.RaiseFormat(t, event.Format06)
+	head := to.Log.Head()
+	_, err := load(t, to, file(lines), false)
+	if !strings.Contains(fmt.Sprint(err), "pool upgrade finish") || to.Log.Head() != head {
+		t.Fatalf("in format 0.6: %v", err)
+	}
+	to.RaiseFormat(t, event.Format07)
+	if _, err := load(t, to, file(lines), false); err != nil {
+		t.Error(err)
+	}
+}
+
+// Quotas that came with the file do not refuse its shared files, and the pool's own quota does.
+func TestLoweredQuotas(t *testing.T) {
+	from := admintest.New(t, "")
+	town(t, from, 0)
+	there := shared(t, from)
+	lobby, _ := from.State().RoomByName("Lobby")
+	alice := chat.Origin{By: "sip:alice@contoso.test", Endpoint: "e1", Node: "n1", Incarnation: 1}
+	for _, name := range []string{"notes.txt", "run.bat"} {
+		key := files.Key{User: alice.By, Room: lobby.ID, Name: name}
+		_, appendErr := there.Append(key, 5, 0, strings.NewReader("hello"))
+		done, err := there.Finish(t.Context(), key, name)
+		if err != nil || appendErr != nil {
+			t.Fatal(appendErr, err)
+		}
+		upload := &chat.UploadFile{Room: lobby.ID, Size: 5, SHA256: done.Sum[:], Extension: chat.FileExtension(name)}
+		uri := chat.FileURI(admintest.Domain, lobby.ID, from.Must(t, alice, upload).Result.File, upload.Extension)
+		from.Must(t, alice, &chat.Post{Room: lobby.ID, Links: []event.Link{{Kind: event.LinkFile, URI: uri, Name: name}}})
+	}
+	open, _ := from.State().CategoryByName("Open")
+	limits, _ := from.State().Policies().Configuration("pool:contoso.test")
+	lobby.Info.FileQuota, open.Info.FileQuota, limits.Info.FileQuota = 1, 1, 1
+	from.Must(t, boss, &chat.ChangeRoom{ID: lobby.ID, Info: lobby.Info})
+	from.Must(t, boss, &chat.ChangeCategory{ID: open.ID, Info: open.Info})
+	from.Must(t, boss, &chat.SetConfiguration{Scope: limits.Scope, Info: limits.Info})
+	lines := export(t, from, transfer.Selection{Files: there})
+
+	to := later(t)
+	x := target(to)
+	x.Files = shared(t, to, "bat")
+	to.Must(t, boss, &chat.SetConfiguration{Scope: "global", Info: limits.Info})
+	withoutLimits := onlyKinds(t, lines, "ou", "user", "group", "add_in", "category", "room", "file", "message")
+	_, err := transfer.Import(t.Context(), withoutLimits, x, false, func(string, int) {})
+	if !strings.Contains(fmt.Sprint(err), "for all files of this pool") {
+		t.Errorf("against the pool's own quota: %v", err)
+	}
+	for _, dry := range []bool{true, false} {
+		before := to.Log.Head().Offset
+		res, err := transfer.Import(t.Context(), file(lines), x, dry, func(string, int) {})
+		if err != nil || len(res.Refused) != 1 || !dry && int(to.Log.Head().Offset-before) != res.Events {
+			t.Errorf("preview %t: %+v, %v", dry, res, err)
+		}
+	}
+	if room, _ := to.State().Room(lobby.ID); room.FileBytes != 5 {
+		t.Errorf("the room has %d bytes of files, want 5", room.FileBytes)
+	}
+}
+
+// Somebody who was renamed and then removed is one former member, also if an earlier export lists both addresses.
+func TestRenamedLeaverIsListedOnce(t *testing.T) {
+	from, to := admintest.New(t, ""), later(t)
+	town(t, from, 0)
+	from.Must(t, boss, &chat.CreateCategory{Info: event.CategoryInfo{Name: "Talk", Allowed: []event.Principal{"*"},
+		Direct: true, ChatHistory: true}})
+	bob := chat.Origin{By: "sip:bob@contoso.test", Endpoint: "e1", Node: "n1", Incarnation: 1}
+	room := from.Must(t, bob, &chat.OpenDirect{With: []event.Principal{"sip:alice@contoso.test"}}).Result.Room
+	account, _ := from.State().User(bob.By)
+	bob.By = "sip:bob.lee@contoso.test"
+	from.Must(t, boss, &chat.ChangeUser{User: account.URI, To: bob.By, Info: account.Info})
+	from.Must(t, bob, &chat.Join{Rooms: []event.RoomID{room}})
+	from.Must(t, bob, &chat.Post{Room: room, Text: "under the new address"})
+	from.Must(t, boss, &chat.RemoveUser{User: bob.By})
+	lines := export(t, from, transfer.Selection{})
+	twice := rewrite(t, lines, func(row map[string]any) {
+		if former, ok := row["former_members"].([]any); ok {
+			row["former_members"] = append(former, map[string]any{"user": bob.By, "at": (from.Now() - 1).String()})
+		}
+	})
+	if _, err := load(t, to, twice, false); err != nil {
+		t.Fatal(err)
+	}
+	differ(t, content(t, export(t, to, transfer.Selection{})), content(t, lines))
+}
