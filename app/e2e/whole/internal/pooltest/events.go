@@ -42,7 +42,8 @@ type nodeStatus struct{ Applied, Committed uint64 }
 func (p *Pool) Head() (offset uint64) {
 	p.t.Helper()
 	for _, node := range p.Running() {
-		offset = max(offset, Decode[nodeStatus](p.t, p.Admin().On(node).Do("GET /node")).Committed)
+		status := p.Admin().On(node).Do("GET /node?applied=1") // with this parameter the node runs no health checks
+		offset = max(offset, Decode[nodeStatus](p.t, status).Committed)
 	}
 	return offset
 }

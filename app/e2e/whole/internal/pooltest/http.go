@@ -164,18 +164,22 @@ func (c *Client) Send(request string, headers ...string) (reply Reply) {
 		headers = append([]string{"Idempotency-Key", rand.Text()}, headers...)
 	}
 	Within(Patience, func() bool {
-		response, err := c.Open(request, headers...)
-		if err != nil {
-			reply = Reply{Text: err.Error()}
-			return true
-		}
-		reply = readReply(response)
+		reply = c.SendOnce(request, headers...)
 		return reply.Status != http.StatusServiceUnavailable
 	})
 	if c.Observe != nil {
 		c.Observe(request, reply)
 	}
 	return reply
+}
+
+// SendOnce is Send without repetitions, for a test that expects status 503. It does not call Observe.
+func (c *Client) SendOnce(request string, headers ...string) Reply {
+	response, err := c.Open(request, headers...)
+	if err != nil {
+		return Reply{Text: err.Error()}
+	}
+	return readReply(response)
 }
 
 // Open sends a request once, and leaves the body of the answer to the caller.

@@ -1,0 +1,68 @@
+package pooltest
+
+import (
+	"crypto/rand"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
+	"github.com/jcmturner/gokrb5/v8/keytab"
+
+	"parley/internal/storage/s3/s3test"
+	"parley/internal/testutil/kdcmock"
+	"parley/sipfront/siptest"
+)
+
+const kerberosRealm = "CONTOSO.TEST"
+
+// A Keytab lets SIP clients sign in with Kerberos.
+type Keytab struct {
+	File string // for the configuration key sip.kerberos_keytab
+
+	keys *keytab.Keytab
+}
+
+// NewKeytab writes a keytab with a new key for the pool's SIP service.
+func NewKeytab(t testing.TB) *Keytab {
+	t.Helper()
+	const service, keyVersion = "sip/chat." + Domain, 2
+	keys := keytab.New()
+	err := keys.AddEntry(service, kerberosRealm, rand.Text(), time.Unix(1, 0), keyVersion,
+		etypeID.AES256_CTS_HMAC_SHA1_96)
+	if err != nil {
+		t.Fatal(err)
+	}
+	content, err := keys.Marshal()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &Keytab{File: writeSecret(t, content), keys: keys}
+}
+
+// Tickets returns the value of siptest.Options.Kerberos for a user.
+func (k *Keytab) Tickets(t testing.TB, user string) func(service string) ([]byte, siptest.Keys) {
+	return func(service string) ([]byte, siptest.Keys) {
+		return kdcmock.Token(t, k.keys, user, kerberosRealm, service)
+	}
+}
+
+// LockedBuckets starts an S3 server with Object Lock, and returns the value of the configuration key locked_buckets.
+// The bucket has the name s3test.Bucket.
+func LockedBuckets(t *testing.T) []map[string]string {
+	t.Helper()
+	return []map[string]string{{
+		"endpoint": s3test.NewLocked(t).URL, "bucket": s3test.Bucket,
+		"access_key": "key", "secret_key_file": writeSecret(t, []byte("secret")),
+	}}
+}
+
+func writeSecret(t testing.TB, content []byte) (file string) {
+	t.Helper()
+	file = filepath.Join(t.TempDir(), "secret")
+	if err := os.WriteFile(file, content, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return file
+}
