@@ -29,7 +29,7 @@ import (
 const Name = "history"
 
 // version of the rows. Increase it when they change.
-const version = 8
+const version = 9
 
 // Message is a message as it was posted. An imported one has the author and time of its export file.
 type Message struct {

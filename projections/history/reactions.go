@@ -52,6 +52,7 @@ type Reactor struct {
 	At    event.Time      // of an imported one: that of its message
 
 	Ordinal uint64 // see event.Reacted
+	Bot     bool   // it was sent with a token
 }
 
 // reactorKey is that of the message, then the address and NUL. The row has the reactions of that address. No key has an
@@ -69,6 +70,7 @@ func (row *reactorRow) Code(c *wire.Coder) {
 		wire.Str(c, 1, &r.Emoji)
 		wire.Int(c, 2, &r.At)
 		wire.Uint(c, 3, &r.Ordinal)
+		c.Bool(4, &r.Bot)
 	})
 }
 
@@ -95,7 +97,8 @@ func react(w projections.Writer, e *event.Envelope) error {
 	switch v := e.Event.(type) {
 	case *event.Reacted:
 		if !e.Erased { // otherwise a later event removes the message or the reaction
-			return count(w, e, v.MessageID, e.At, v.Undone, v.Ordinal,
+			details := Reactor{At: e.At, Ordinal: v.Ordinal, Bot: v.Endpoint.IsBot()}
+			return count(w, e, v.MessageID, details, v.Undone,
 				event.Reaction{Emoji: v.Emoji, By: []event.Principal{cmp.Or(v.Under, e.By)}})
 		}
 	case *event.TextsErased:
@@ -106,7 +109,7 @@ func react(w projections.Writer, e *event.Envelope) error {
 		}
 	case *event.MessageImported:
 		if len(v.Reactions) > 0 {
-			return count(w, e, v.MessageID, v.PostedAt, false, 0, v.Reactions...)
+			return count(w, e, v.MessageID, Reactor{At: v.PostedAt}, false, v.Reactions...)
 		}
 	}
 	return nil
@@ -128,15 +131,16 @@ func takeBack(w projections.Writer, e *event.Envelope, ref event.ReactionRef) er
 	err = errors.Join(err, damage)
 	for _, r := range slices.DeleteFunc(row, func(r Reactor) bool { return r.At != ref.At }) {
 		reaction := event.Reaction{Emoji: r.Emoji, By: []event.Principal{ref.By}}
-		err = errors.Join(err, count(w, e, ref.MessageID, 0, true, r.Ordinal, reaction))
+		err = errors.Join(err, count(w, e, ref.MessageID, r, true, reaction))
 	}
 	// A node that has never seen the emoji must give clients the same offset of the last change.
-	return errors.Join(err, count(w, e, ref.MessageID, 0, true, 0))
+	return errors.Join(err, count(w, e, ref.MessageID, Reactor{}, true))
 }
 
-// count adds reactions, or takes them away. One that is so already does not count.
-func count(w projections.Writer, e *event.Envelope, id uint64, at event.Time, undo bool, ordinal uint64,
-	list ...event.Reaction,
+// count adds reactions, or takes them away. One that is so already does not count. The list has their emoji and
+// addresses, and details has the other fields, which they share.
+func count(
+	w projections.Writer, e *event.Envelope, id uint64, details Reactor, undo bool, list ...event.Reaction,
 ) error {
 	rows, ok := w.(projections.Updater)
 	if !ok {
@@ -148,13 +152,14 @@ func count(w projections.Writer, e *event.Envelope, id uint64, at event.Time, un
 			return nil, err
 		}
 		for _, r := range list {
+			details.Emoji = bare(r.Emoji)
 			for _, by := range r.By {
 				err := rows.Update(reactorKey(e.Room, id, by), func(stored []byte) ([]byte, error) {
 					var row reactorRow
 					if err := wire.Unmarshal(stored, &row); err != nil {
 						return nil, err
 					}
-					if row.set(Reactor{Emoji: bare(r.Emoji), At: at, Ordinal: ordinal}, undo) {
+					if row.set(details, undo) {
 						sum.change(r.Emoji, undo)
 					}
 					if len(row) == 0 {

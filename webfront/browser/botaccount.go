@@ -58,15 +58,9 @@ type botRoom struct {
 func botRoomOf(st *chat.State, r *Room) botRoom {
 	room := botRoom{ID: r.ID, Name: r.Name, Topic: r.Topic, Direct: r.Direct, MayPost: r.MayPost}
 	for _, partner := range r.With {
-		room.With = append(room.With, personForBots(st, partner))
+		room.With = append(room.With, view.WithTokenLabel(st, partner))
 	}
 	return room
-}
-
-// personForBots also marks an ordinary account with a token for all rooms, because bots avoid loops by the mark.
-func personForBots(st *chat.State, p Person) Person {
-	p.Bot = st.IsBot(event.UserPrincipal(p.Address))
-	return p
 }
 
 // listedRooms returns the rooms that a user belongs to, by id.
@@ -126,7 +120,7 @@ func (c *call) botMembers() error {
 	st := c.front.cfg.Pool.State()
 	out.Members, out.Everybody = c.visibleMembers(st, &room)
 	for i := range out.Members {
-		out.Members[i].Person = personForBots(st, out.Members[i].Person)
+		out.Members[i].Person = view.WithTokenLabel(st, out.Members[i].Person)
 	}
 	return answer.JSON(c.w, http.StatusOK, out)
 }

@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
@@ -50,6 +51,65 @@ func TestBotLabelSaysHowAMessageWasFirstSent(t *testing.T) {
 		check("live", live().Message)
 	}
 	checkStored("with tokens")
+	for _, b := range []*bot{ofAllRooms, ofOneRoom} {
+		b.expect(b.do("DELETE", "/token", ""), 204)
+	}
+	checkStored("without tokens")
+}
+
+func TestBotLabelOfReactionsPinsAndMentions(t *testing.T) {
+	h := newHouse(t)
+	alice, bob, lobby := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.rooms["Lobby"]
+	ofAllRooms, ofOneRoom := h.botAccount(t), h.bot(t, "bob", "secret bob", "Lobby")
+	listener := h.bot(t, "alice", "secret alice", "Lobby")
+	check := func(where string, by Person, want bool) {
+		t.Helper()
+		if by.Name != "Bob" || by.Bot != want {
+			t.Errorf("%s is by %+v, want Bob with bot = %t", where, by, want)
+		}
+	}
+
+	alice.listen()
+	ofOneRoom.expect(ofOneRoom.do("POST", "/messages", "@alice, lunch?"), 200)
+	check("a mention", alice.want("mention").People[0], true)
+	reply := `{"text":"at noon","reply_to":1}`
+	ofAllRooms.expect(ofAllRooms.do("POST", "/rooms/Lobby/messages", reply, "Content-Type", "application/json"), 200)
+
+	lines, _ := listener.listen("?with=reactions")
+	ofAllRooms.expect(ofAllRooms.do("PUT", "/rooms/Lobby/messages/1/reactions/👍", ""), 204)
+	ofOneRoom.expect(ofOneRoom.do("PUT", "/messages/1/reactions/✅", ""), 204)
+	bob.ask("PUT", fmt.Sprintf("/rooms/%s/posts/1/reactions/🎉", lobby), nil, nil, 204)
+	ofOneRoom.expect(ofOneRoom.do("PUT", "/pins/1", ""), 204)
+	const byHand = "🎉"
+	for heard := 0; heard < 4; {
+		if !lines.Scan() {
+			t.Fatal("the stream has ended:", lines.Err())
+		}
+		if lines.Text() == "" { // a heartbeat
+			continue
+		}
+		var act heardAct
+		if err := json.Unmarshal(lines.Bytes(), &act); err != nil {
+			t.Fatal(err)
+		}
+		check("the line "+act.Type+act.Emoji, act.By, act.Emoji != byHand)
+		heard++
+	}
+
+	checkStored := func(when string) Message {
+		t.Helper()
+		var got History
+		alice.ask("GET", fmt.Sprintf("/rooms/%s/history", lobby), nil, &got, 200)
+		first := got.Messages[0]
+		if len(first.Reactions.List) != 3 {
+			t.Fatalf("the reactions %s: %s", when, chips(first.Reactions))
+		}
+		for _, reaction := range first.Reactions.List {
+			check(reaction.Emoji+" "+when, reaction.People[0], reaction.Emoji != byHand)
+		}
+		return first
+	}
+	check("the thread's reply", (*checkStored("with tokens").Replies.People)[0], true)
 	for _, b := range []*bot{ofAllRooms, ofOneRoom} {
 		b.expect(b.do("DELETE", "/token", ""), 204)
 	}

@@ -136,13 +136,13 @@ func (c *call) actLines(n *hub.Notice) []byte {
 		switch news := n.News.(type) {
 		case *hub.Reactions:
 			for _, r := range news.All {
-				by := personForBots(st, view.AuthorOf(st, r.By, r.At))
+				by := view.ActorOf(st, r.By, r.At, r.Endpoint.IsBot())
 				act := heardAct{"reacted", n.Room, r.MessageID, by, r.At.UTC(), r.Emoji, r.Undone}
 				lines = append(lines, heardLine(act)...)
 			}
 		case *notices.Pinned:
 			lines = heardLine(heardAct{Type: "pinned", Room: n.Room, Message: news.MessageID,
-				By: personForBots(st, view.AuthorOf(st, news.By, n.At)), At: n.At.UTC(), Undone: news.Undone})
+				By: view.ActorOf(st, news.By, n.At, news.Endpoint.IsBot()), At: n.At.UTC(), Undone: news.Undone})
 		}
 		return lines
 	})

@@ -89,8 +89,7 @@ func (p *Stream) mentioned(st *chat.State, m *hub.Mentioned) []Told {
 	}
 	told := append(p.mentions[e.Room], id)
 	p.mentions[e.Room] = told[max(0, len(told)-view.MaxUnseen):]
-	mention := Told{Type: "mention", Room: e.Room, People: []view.Person{view.PersonOf(st, e.By)},
-		Messages: []uint64{id}}
+	mention := Told{Type: "mention", Room: e.Room, People: senderOf(st, e), Messages: []uint64{id}}
 	isOwnGroup := func(group event.Principal) bool { return view.IsGroupOf(st, group, p.user) }
 	if slices.Contains(spans.Mentioned(m.Spans), p.user) || slices.ContainsFunc(spans.Groups(m.Spans), isOwnGroup) {
 		mention.Personal = map[event.RoomID][]uint64{e.Room: {id}}

@@ -13,7 +13,13 @@ import (
 
 // notification is the event that tells a page to show one. It has no text: the page reads the message, which is recorded.
 func notification(st *chat.State, e *event.Envelope, id uint64, why notify.Reason) Told {
-	return Told{Type: "notify", Room: e.Room, People: []view.Person{view.PersonOf(st, e.By)}, Messages: []uint64{id}, Reason: string(why)}
+	return Told{Type: "notify", Room: e.Room, People: senderOf(st, e), Messages: []uint64{id}, Reason: string(why)}
+}
+
+// senderOf returns Told.People for an event about a new message: its author, with the message's label.
+func senderOf(st *chat.State, e *event.Envelope) []view.Person {
+	posted, isPost := e.Event.(*event.Posted)
+	return []view.Person{view.SenderOf(st, e.By, e.At, isPost && posted.ByBot())}
 }
 
 // wanted returns the event for the newest of some new messages of a room that the user wants to be told of, if any. Mentions have

@@ -18,7 +18,7 @@ type Person struct {
 	Name    string `json:"name"` // the address if there is no display name
 
 	Picture event.Offset `json:"picture,omitempty"` // the version of the profile picture; 0: there is none
-	Bot     bool         `json:"bot,omitempty"`     // a bot account; in a Message: it was sent with a token
+	Bot     bool         `json:"bot,omitempty"`     // a bot account; see also SenderOf, ActorOf and WithTokenLabel
 }
 
 // Profile is a person with what colleagues may read about them.
@@ -64,6 +64,21 @@ func SenderOf(st *chat.State, p event.Principal, at event.Time, byBot bool) Pers
 	sender := AuthorOf(st, p, at)
 	sender.Bot = byBot
 	return sender
+}
+
+// ActorOf is AuthorOf for a reaction or a pin, which has the label if it was sent with a token. Those of a bot account
+// always have it, because an import does not say how a reaction was sent.
+func ActorOf(st *chat.State, p event.Principal, at event.Time, byBot bool) Person {
+	actor := AuthorOf(st, p, at)
+	actor.Bot = actor.Bot || byBot
+	return actor
+}
+
+// WithTokenLabel also labels an ordinary account that has a token for all rooms, because bots avoid loops by the label.
+// It is for lists of accounts. A single message or reaction says itself how it was sent.
+func WithTokenLabel(st *chat.State, p Person) Person {
+	p.Bot = st.IsBot(event.UserPrincipal(p.Address))
+	return p
 }
 
 // NamedPerson returns a person with a display name, which may be empty.

@@ -63,7 +63,7 @@ func (v *Reader) ReactionsTo(
 		slices.SortStableFunc(some, func(a, b history.Reactor) int { return cmp.Compare(a.At, b.At) })
 		for _, x := range some {
 			if i := sum.Find(x.Emoji); i >= 0 {
-				r.List[i].People = append(r.List[i].People, AuthorOf(st, x.By, x.At))
+				r.List[i].People = append(r.List[i].People, ActorOf(st, x.By, x.At, x.Bot))
 			}
 		}
 		if out[id] = r; user == "" {

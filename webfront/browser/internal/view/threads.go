@@ -40,7 +40,11 @@ func RepliesOf(index *threads.Index, st *chat.State, room event.RoomID, root uin
 		return out, err
 	}
 	authors, err := index.RecentAuthors(st, room, root, facesOfThread)
-	out.LastAt, out.People = new(thread.LastAt.UTC()), new(PersonsOf(st, authors))
+	people := make([]Person, len(authors))
+	for i, author := range authors {
+		people[i] = WithTokenLabel(st, PersonOf(st, author))
+	}
+	out.LastAt, out.People = new(thread.LastAt.UTC()), &people
 	return out, err
 }
 
