@@ -106,8 +106,8 @@ run_tests() {
   go_test -count=1 -run "$2" "$1" "${@:3}"
 }
 
-# The commits of the releases 0.1 to 0.5.
-read -ra releases <<<"${RELEASES:-740ecda 11f3d513 f4cee6fd 408614a8 81fb2404}"
+# The commits of the releases 0.1 to 0.6.
+read -ra releases <<<"${RELEASES:-740ecda 11f3d513 f4cee6fd 408614a8 81fb2404 fcbe8b29}"
 previous_release=${releases[${#releases[@]} - 1]}
 
 # build_release COMMIT builds the program of a release from git into $bin/released, unless it is there. It shares

@@ -18,8 +18,11 @@ func TestProofsOfReleases(t *testing.T) {
 		}
 		for _, dir := range proofs {
 			verdict := "proven"
-			if filepath.Base(dir) == "supervision.zip" {
+			switch filepath.Base(dir) {
+			case "supervision.zip":
 				verdict = "COMPLETE"
+			case "feed-retired":
+				verdict = "proven in part"
 			}
 			code, out, errs := verify("--key", filepath.Join(old, "pool.vkey"), dir)
 			if code != 0 || !strings.HasPrefix(out, verdict) {

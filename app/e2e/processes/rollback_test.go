@@ -22,6 +22,7 @@ const (
 	release03 = "f4cee6fd"
 	release04 = "408614a8"
 	release05 = "81fb2404"
+	release06 = "fcbe8b29"
 )
 
 // newestFormat is the format that this version writes. An upgrade from the release of that name has nothing to finish.
@@ -64,13 +65,20 @@ func launcher(t *testing.T, installed string) string {
 	return script
 }
 
-func TestUpgradeFrom05(t *testing.T) {
+func TestUpgradeFrom06(t *testing.T) {
 	suite.Long(t)
-	if releasedProgram(release05) == "" && os.Getenv("CI") != "" {
-		t.Fatal("the program of release 0.5 is missing: make test-long builds it from the git history")
+	if releasedProgram(release06) == "" && os.Getenv("CI") != "" {
+		t.Fatal("the program of release 0.6 is missing: make test-long builds it from the git history")
 	}
-	if releasedProgram(release05) == "" {
-		t.Skip("needs the program of release 0.5: make test-long, or make upgrade")
+	if releasedProgram(release06) == "" {
+		t.Skip("needs the program of release 0.6: make test-long, or make upgrade")
+	}
+	upgradeWithRollback(t, release06, "0.6")
+}
+
+func TestUpgradeFrom05(t *testing.T) {
+	if *upgradeFrom == "" {
+		t.Skip("needs the programs of the releases: make upgrade")
 	}
 	upgradeWithRollback(t, release05, "0.5")
 }
@@ -96,6 +104,9 @@ var changedIndexes = regexp.MustCompile(`(?m)^.*("projection":"(traces|postings|
 // changedIn06 matches the lines that say that a projection or index is rebuilt because it has a new version in 0.6.
 var changedIn06 = regexp.MustCompile(
 	`(?m)^.*(version.*"projection":"(history|traces|receipts)"|"index":"messages".*it has version).*$`)
+
+// changedIn07 is changedIn06 for version 0.7.
+var changedIn07 = regexp.MustCompile(`(?m)^.*version.*"projection":"history".*$`)
 
 // upgradeWithRollback takes all nodes of a pool of a release forward, back, and forward again while clients post. Then
 // it finishes the upgrade.
@@ -161,7 +172,10 @@ func upgradeWithRollback(t *testing.T, commit, release string) {
 		contains(t, p.succeeds(old, "message", "get", "Lobby", "--filter", "post", "--server", node), "client")
 		p.findFeatures(old, release, "upgraded", node)
 		since := strings.TrimPrefix(p.serverLogs()[node], logged[node])
-		since = changedIn06.ReplaceAllString(since, "")
+		since = changedIn07.ReplaceAllString(since, "")
+		if release < "0.6" {
+			since = changedIn06.ReplaceAllString(since, "")
+		}
 		if release < "0.5" {
 			since = changedIndexes.ReplaceAllString(since, "")
 		}
@@ -234,6 +248,13 @@ func (p *drillPool) useFeatures(release, name string) {
 		p.succeeds("parley", "supervision", "set", name, "--user", "group:"+group, "--sample", "1%", "--at-least", "1",
 			"--every", "10s", "--server", "n1")
 	}
+	if release >= "0.6" {
+		p.succeeds("parley", "bot", "new", "Bot-"+name, "--room", "Lobby", "--server", "n1")
+		p.succeeds("parley", "group", "set", group, "--claim-value", "claim-"+name, "--server", "n1")
+		p.succeeds("parley", "user", "new", "leaver-"+name, "--server", "n1")
+		p.succeeds("parley", "user", "disable", "leaver-"+name, "--server", "n1")
+		p.succeeds("parley", "user", "erase", "leaver-"+name, "--reason", "a request", "--server", "n1")
+	}
 }
 
 // findFeatures checks with a program that a node has what useFeatures stored.
@@ -247,6 +268,11 @@ func (p *drillPool) findFeatures(program, release, name, node string) {
 		p.until("a sampled message on "+node, 2*time.Minute, func() bool {
 			return p.succeeds(program, "review", "list", "--supervision", name, "--json", "--server", node) != ""
 		})
+	}
+	if release >= "0.6" {
+		contains(p.t, p.succeeds(program, "bot", "list", "--server", node), "Bot-"+name)
+		contains(p.t, p.succeeds(program, "group", "get", "Traders-"+name, "--json", "--server", node), "claim-"+name)
+		contains(p.t, p.succeeds(program, "log", "dump", "--kind", "erasure_ordered", "--server", node), "leaver-"+name)
 	}
 }
 

@@ -199,14 +199,14 @@ func (p *drillPool) nodeRefuses(releases []string, madeBy, node string) {
 // backup that began before the upgrade, and about a pool that is restored from this backup.
 func (p *drillPool) refusedByOlderFormats(madeBy, backup string) {
 	p.t.Helper()
-	withBackups := []string{release02, release03, release04, release05}
+	withBackups := []string{release02, release03, release04, release05, release06}
 	saysNewerVersion(p.t, withBackups, "backup", "verify", backup)
 	saysNewerVersion(p.t, withBackups, "backup", "create", backup, "--dir", p.dir)
 	for _, node := range p.nodes {
 		p.kill(node)
 	}
 	for _, node := range p.nodes {
-		p.nodeRefuses([]string{release01, release02, release03, release04, release05}, madeBy, node)
+		p.nodeRefuses(append([]string{release01}, withBackups...), madeBy, node)
 	}
 	restored := filepath.Join(p.t.TempDir(), "restored")
 	runProgram(p.t, true, "parley", "backup", "restore", backup, "--dir", restored, "--nodes", "1",

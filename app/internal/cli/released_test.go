@@ -6,10 +6,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
+	"net/http/cookiejar"
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -86,9 +89,16 @@ func TestWhatReleasesStored(t *testing.T) {
 			keepsFields(t, text(t, in("dump.jsonl")), at("log", "dump"))
 			contains(t, at("pool", "get"), `"format":"`+max(strings.TrimSuffix(version, ".0"), "0.3")+`"`)
 			if version >= "0.5.0" {
-				keepsFeaturesOf05(t, old, at)
+				keepsFeatures := func() {
+					keepsFeaturesOf05(t, old, at)
+					if version >= "0.6.0" {
+						keepsFeaturesOf06(t, at)
+						keepsClientFeaturesOf06(t, old, "https://"+b.nodes[0].HTTPS, filepath.Join(dir, "ca.pem"))
+					}
+				}
+				keepsFeatures()
 				at("projection", "rebuild", "--all")
-				keepsFeaturesOf05(t, old, at)
+				keepsFeatures()
 			}
 			if version >= "0.4.0" {
 				keepsFeaturesOf04(t, old, at)
@@ -180,6 +190,41 @@ func keepsFeaturesOf05(t *testing.T, old string, at func(...string) string) {
 	contains(t, at("room", "get", "Attic"), `"read_only":true`)
 }
 
+// keepsFeaturesOf06 checks what store.sh stores from release 0.6 on. at runs a command on the pool.
+func keepsFeaturesOf06(t *testing.T, at func(...string) string) {
+	t.Helper()
+	contains(t, at("bot", "list"), `"name":"Build"`)
+	contains(t, at("content-policy", "get", "Exact"), `"exact_case":true`)
+	contains(t, at("supervision", "get", "Files"), `"files":true`)
+	contains(t, at("feed", "status", "retired"), `"retired_up_to":`)
+	contains(t, at("group", "get", "Claimed"), "sam@contoso.test")
+	contains(t, at("message", "get", "Imported"), `"bot":true`)
+	readers := at("message", "readers", "Lobby", "--id", "1", "--purpose", "a test")
+	if !regexp.MustCompile(`"name":"Bob","way":"live".*"perhaps":false`).MatchString(readers) {
+		t.Errorf("the receipt of Bob's SIP device does not make him a certain reader:\n%s", readers)
+	}
+	canteen := at("message", "get", "Canteen")
+	contains(t, canteen, "soup today")
+	if strings.Contains(canteen+at("log", "dump"), "my private") || strings.Contains(canteen, "👍") {
+		t.Errorf("what the erased person wrote is back:\n%s", canteen)
+	}
+}
+
+// keepsClientFeaturesOf06 checks what the web client and a bot get of a fixture of 0.6. node is a URL.
+func keepsClientFeaturesOf06(t *testing.T, old, node, ca string) {
+	t.Helper()
+	c := httpsClient(t, ca)
+	request(t, c, "POST", node+"/chat/v1/session", `{"address":"xena","password":"correct horse"}`,
+		"Content-Type", "application/json")
+	me := request(t, c, "GET", node+"/chat/v1/me", "")
+	for _, want := range []string{`"name":"Coupons"`, `"name":"Rates desk"`, `"compact":true`, `"gilt"`} {
+		contains(t, me, want)
+	}
+	token := "Bearer " + strings.TrimSpace(text(t, filepath.Join(old, "bot-made.token")))
+	found := request(t, httpsClient(t, ca), "GET", node+"/bots/v1/search?text=green", "", "Authorization", token)
+	contains(t, found, `"name":"Build","bot":true`)
+}
+
 func text(t *testing.T, name string) string {
 	t.Helper()
 	b, err := os.ReadFile(name)
@@ -237,22 +282,43 @@ func proven(t *testing.T, key, dir string) {
 
 func postAsBot(t *testing.T, url, ca, tokenFile string) {
 	t.Helper()
+	token := "Bearer " + strings.TrimSpace(text(t, tokenFile))
+	request(t, httpsClient(t, ca), http.MethodPost, url, "still here", "Authorization", token)
+}
+
+// httpsClient returns a client that trusts the CA in a file, and keeps cookies.
+func httpsClient(t *testing.T, ca string) *http.Client {
+	t.Helper()
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(text(t, ca)))
-	c := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, DisableKeepAlives: true}}
-	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, url, strings.NewReader("still here"))
+	jar, err := cookiejar.New(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(text(t, tokenFile)))
+	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, DisableKeepAlives: true}
+	return &http.Client{Transport: transport, Jar: jar}
+}
+
+// request returns the body of an answer, which must have status 200. header has names and values in turns.
+func request(t *testing.T, c *http.Client, method, url, body string, header ...string) string {
+	t.Helper()
+	r, err := http.NewRequestWithContext(t.Context(), method, url, strings.NewReader(body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := 0; i < len(header); i += 2 {
+		r.Header.Set(header[i], header[i+1])
+	}
 	answer, err := c.Do(r)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer answer.Body.Close()
-	if answer.StatusCode != http.StatusOK {
-		t.Errorf("a post with %s: status %d", filepath.Base(tokenFile), answer.StatusCode)
+	got, err := io.ReadAll(answer.Body)
+	if err != nil || answer.StatusCode != http.StatusOK {
+		t.Errorf("%s %s: status %d, %v: %s", method, url, answer.StatusCode, err, got)
 	}
+	return string(got)
 }
 
 func contains(t *testing.T, output, want string) {

@@ -24,7 +24,7 @@ import (
 var archives embed.FS
 
 // Versions are the releases, for UnpackAll.
-var Versions = []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"}
+var Versions = []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"}
 
 // The content of the archive of 0.1.0.
 const (
