@@ -2,14 +2,12 @@ package node
 
 import (
 	"bytes"
-	"context"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"log/slog"
 	"net/http"
 	"os"
@@ -19,15 +17,11 @@ import (
 	"testing"
 	"time"
 
-	zap "github.com/blevesearch/zapx/v17"
-	"github.com/cockroachdb/pebble/v2/sstable"
-	"github.com/cockroachdb/pebble/v2/sstable/colblk"
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
 	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/auditlog"
+	"parley/internal/testutil/diskscan"
 	"parley/internal/testutil/freeport"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -115,70 +109,20 @@ func (c *canaries) send(b *both, method, url, body string, into any) {
 // where returns the files that have each mark. "events" stands for what a reader of the log gets.
 func (c *canaries) where() map[string][]string {
 	c.t.Helper()
-	found := map[string][]string{}
-	look := func(name string, content []byte) {
-		for field, mark := range c.marks {
-			if bytes.Contains(content, []byte(mark)) {
-				found[field] = append(found[field], name)
-			}
-		}
-	}
-	data := c.cfg[0].Data
-	err := filepath.WalkDir(data, func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return nil // it was removed meanwhile
-		}
-		content, err := os.ReadFile(path)
-		if errors.Is(err, fs.ErrNotExist) {
-			return nil
-		}
-		look(path[len(data)+1:], slices.Concat([]byte(path), content, unpacked(path)))
-		return err
-	})
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	found := diskscan.Find(c.t, c.cfg[0].Data, c.marks)
 	events, err := json.Marshal(c.events().Now())
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	look("events", events)
+	for field, mark := range c.marks {
+		if bytes.Contains(events, []byte(mark)) {
+			found[field] = append(found[field], "events")
+		}
+	}
 	return found
 }
 
 func (c *canaries) events() auditlog.Query[event.Envelope] { return auditlog.All(c.t, c.n.log) }
-
-// unpacked returns all rows of a table of Pebble, or all words of a segment of Bleve, also those that count as deleted. It
-// returns nothing of a file that is still being written; the test checks that it reads both kinds.
-func unpacked(path string) (out []byte) {
-	defer func() { _ = recover() }()
-	switch filepath.Ext(path) {
-	case ".sst":
-		f, _ := vfs.Default.Open(path)
-		readable, _ := sstable.NewSimpleReadable(f)
-		r, _ := sstable.NewReader(context.Background(), readable, sstable.ReaderOptions{KeySchemas: sstable.MakeKeySchemas(&tableSchema)})
-		defer r.Close()
-		it, _ := r.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
-		defer it.Close()
-		for kv := it.First(); kv != nil; kv = it.Next() {
-			v, _, _ := kv.Value(nil)
-			out = append(append(out, kv.K.UserKey...), v...)
-		}
-	case ".zap":
-		segment, _ := new(zap.ZapPlugin).Open(path)
-		defer segment.Close()
-		for _, field := range segment.Fields() {
-			words, _ := segment.Dictionary(field)
-			it := words.AutomatonIterator(nil, nil, nil)
-			for w, _ := it.Next(); w != nil; w, _ = it.Next() {
-				out = append(out, w.Term...)
-			}
-		}
-	}
-	return out
-}
-
-var tableSchema = colblk.DefaultKeySchema(sstable.DefaultComparer, 16)
 
 // settle has everything written into the files in which it stays for long.
 func (c *canaries) settle() {

@@ -84,10 +84,16 @@ func (p *Pool) AwaitProjections(names ...string) {
 // these texts first.
 func (p *Pool) AwaitErasure() {
 	p.t.Helper()
-	head := p.Settle()
+	p.AwaitErasureUpTo(p.Settle())
+}
+
+// AwaitErasureUpTo is AwaitErasure for the removals up to an offset. A pool with a feed needs it: the last event is the
+// feed's receipt, which the feed delivers only with the next event.
+func (p *Pool) AwaitErasureUpTo(offset uint64) {
+	p.t.Helper()
 	for _, node := range p.Running() {
 		Until(p.t, "the erasure on "+node.ID, func() bool {
-			return node.Metric("parley_log_erasure_offset") >= float64(head)
+			return node.Metric("parley_log_erasure_offset") >= float64(offset)
 		})
 	}
 }

@@ -52,8 +52,14 @@ func (k *Keytab) Tickets(t testing.TB, user string) func(service string) ([]byte
 // The bucket has the name s3test.Bucket.
 func LockedBuckets(t *testing.T) []map[string]string {
 	t.Helper()
+	return BucketConfig(t, s3test.NewLocked(t))
+}
+
+// BucketConfig is LockedBuckets for a server that the test has started, in order to look into it.
+func BucketConfig(t *testing.T, server *s3test.Locked) []map[string]string {
+	t.Helper()
 	return []map[string]string{{
-		"endpoint": s3test.NewLocked(t).URL, "bucket": s3test.Bucket,
+		"endpoint": server.URL, "bucket": s3test.Bucket,
 		"access_key": "key", "secret_key_file": writeSecret(t, []byte("secret")),
 	}}
 }

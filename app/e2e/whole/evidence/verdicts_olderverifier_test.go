@@ -1,33 +1,27 @@
-package node
+package evidence
 
 import (
 	"io/fs"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"parley/compliance/proof"
-	"parley/internal/testutil/binaries"
 	"parley/internal/testutil/suite"
 )
 
 func TestProofsForAnOlderVerifierConcealNothing(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
-	p := newProvingPool(t, binaries.Parley(t))
+	s := newProofSender(t, 1)
 	check := func(command string, needs06 bool) {
 		t.Helper()
-		out := filepath.Join(t.TempDir(), "proof.zip")
-		said := p.run(command, "--out", out)
-		content, err := os.ReadFile(out)
-		p.must(err)
+		files, said := s.zipByCommand(command)
 		name := proof.FileProof
 		if strings.HasPrefix(command, "case") {
 			name = proof.PageDir + "/" + name
 		}
-		statement, err := fs.ReadFile(p.unzip(content), name)
-		p.must(err)
+		statement, err := fs.ReadFile(files, name)
+		must(t, err)
 		if strings.Contains(string(statement), proof.PageFormat4) != needs06 {
 			t.Errorf("%s: want the new cover: %t, got %s", command, needs06, statement)
 		}
@@ -46,12 +40,13 @@ func TestProofsForAnOlderVerifierConcealNothing(t *testing.T) {
 			check(command+" --for-verifier 0.5", needs06)
 		}
 		check("case export --earlier-form", needs06)
-		printed, said := p.runWithOutput(selection+" --for-verifier 0.5", "--out", t.TempDir())
+		result := s.run(selection+" --for-verifier 0.5", "--out", t.TempDir())
+		printed, said := result.Stdout, result.Stderr
 		if strings.Contains(printed, "these are all") == needs06 || strings.Contains(said, "not report") != needs06 {
 			t.Errorf("a directory, with a loss: %t\n%s%s", needs06, printed, said)
 		}
 	}
 	checkAll(false)
-	p.becomeTrialCopy()
+	s.becomeTrialCopy()
 	checkAll(true)
 }

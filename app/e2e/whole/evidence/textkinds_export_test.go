@@ -1,0 +1,89 @@
+package evidence
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/internal/export/verdict"
+	"parley/internal/text/textkinds"
+)
+
+// checkProven checks that a zip file is proven without gaps other than erased texts and files.
+func (r *textRoom) checkProven(name, zipped string) (selection string) {
+	got := verdictOn(unzip(r.t, zipped), r.pool.ReadFile(publicKeyFile))
+	isUnexpected := func(gap verdict.Gap) bool { return gap.Kind != verdict.Erased && gap.Kind != verdict.MissingFiles }
+	if got.Result == verdict.NotProven || slices.ContainsFunc(got.Gaps, isUnexpected) {
+		r.t.Errorf("%s: %+v", name, got)
+	}
+	return strings.Join(got.Selection, " ")
+}
+
+// provenExport returns all files of an export, which must be proven.
+func (r *textRoom) provenExport(query string) string {
+	zipped := r.officer.Must("GET /case/zip?version=6&%s", query).Text
+	selection := r.checkProven(query, zipped)
+	if strings.Contains(selection, "Policy matches were not selected") != strings.Contains(query, withoutMatches) {
+		r.t.Errorf("%s: %s", query, selection)
+	}
+	return contentsOf(r.t, zipped, "")
+}
+
+const withoutMatches = "&without_policy_matches=true"
+
+func (r *textRoom) checkExports() {
+	for _, query := range []string{"format=jsonl", "format=csv&selected_only=true"} {
+		r.expectWords(query, r.provenExport(query), func(k *textkinds.Kind) bool {
+			return k.Exported != textkinds.NotExported
+		})
+		r.expectWords(query+withoutMatches, r.provenExport(query+withoutMatches), func(k *textkinds.Kind) bool {
+			return k.Exported == textkinds.Always
+		})
+	}
+}
+
+func TestExportsWithoutPolicyMatches(t *testing.T) {
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	for _, kind := range []*textkinds.Kind{textkinds.Matches, textkinds.BlockedTexts, textkinds.Notes} {
+		planters[kind](r, "zebra")
+	}
+	for _, query := range []string{
+		"user=alice&with_rooms=true&selected_only=true", "user=alice&format=rsmf", "user=admin:boss&format=jsonl",
+		"room=Desk&selected_only=true", "format=eml&selected_only=true",
+	} {
+		files := r.provenExport(query + withoutMatches)
+		for _, secret := range []string{"zebra", "Promises", "content_matched", "message_reviewed", "flagged"} {
+			if strings.Contains(files, secret) {
+				t.Errorf("%s reveals %q", query, secret)
+			}
+		}
+	}
+	for query, want := range map[string]bool{
+		"user=alice": true, "user=bob": false, "room=Desk": false, "user=alice" + withoutMatches: false,
+	} {
+		warnings := warningsOf(r.officer.Must("GET /case/count?%s", query))
+		if strings.Contains(warnings, "includes policy matches") != want {
+			t.Errorf("%s warns: %q", query, warnings)
+		}
+	}
+	if got := r.officer.Send("GET /case/zip?version=5" + withoutMatches); got.Status != http.StatusBadRequest {
+		t.Errorf("an export for parley-verify 0.5 has the status %d", got.Status)
+	}
+}
+
+func TestExportWarnsOfAPolicyTrial(t *testing.T) {
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	warns := func() bool {
+		return strings.Contains(warningsOf(r.officer.Must("GET /case/count?user=admin:boss")), "policy matches")
+	}
+	r.officer.Must("GET /messages?filter=oak")
+	before := warns()
+	r.officer.Must(`PUT /content-policies/Deals?what_if=true&since=2020-01-01T00:00:00Z ` +
+		`{"action":"flag","terms":["oak"]}`)
+	if after := warns(); before || !after {
+		t.Errorf("it warns before the trial: %t, and after it: %t", before, after)
+	}
+}
