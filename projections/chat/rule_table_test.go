@@ -104,6 +104,12 @@ func TestRulesOfTheProtocol(t *testing.T) {
 			s.refused(as("bob"), find(room), CodeForbidden, "R1", bob)
 			s.refused(as("bob"), &CreateRoom{Info: event.RoomInfo{Name: "Nook", Category: g}}, CodeForbidden, "R2", bob)
 			s.must(as("carol"), join(room)) // open: everybody inside the category
+			s.must(admin, s.change(admin, room, nil, give(alice, member|manager)))
+			restoring := s.change(admin, room, nil, give(bob, member))
+			restoring.Restores = true // only an import can give such a role, and it has no effect
+			s.refused(as("alice"), restoring, CodeForbidden, "R1", bob)
+			s.must(admin, restoring)
+			s.refused(as("bob"), join(room), CodeForbidden, "R1", bob)
 		}},
 		{"R2", "creators of the category create rooms, and become managers", func(s *scene) {
 			g := s.category("Made", []event.Principal{Everyone}, func(i *event.CategoryInfo) { i.Creators = []event.Principal{alice} })
@@ -244,6 +250,13 @@ func TestRulesOfTheProtocol(t *testing.T) {
 			}
 			if d := s.must(as("alice"), &ReadHistory{Room: room}); d.Result.First != 0 || d.Result.Last != 0 {
 				s.t.Fatalf("%+v", d.Result)
+			}
+			old := &ImportMessages{Room: room, Messages: []ImportedMessage{{ID: 9, Author: bob, PostedAt: 1, Text: "x"}}}
+			s.refused(admin, old, CodeConflict, "R14", "")
+			old.Restores = true
+			s.must(admin, old)
+			if d := s.must(as("alice"), &ReadHistory{Room: room}); d.Result.Last != 0 {
+				s.t.Fatalf("an imported message can be read: %+v", d.Result)
 			}
 			other := s.make(event.RoomInfo{Name: "Diary"}, give(alice, member))
 			for _, c := range []struct {

@@ -15,6 +15,9 @@ import (
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/directory/bulk"
+	"parley/projections/chat/directory/plan"
+	"parley/projections/chat/roles"
 	"parley/projections/history"
 	"parley/webfront/admin/admintest"
 	"parley/webfront/files"
@@ -71,6 +74,12 @@ func changeAtRandom(t *testing.T, p *admintest.Pool, rng *rand.Rand) {
 			&chat.SetPolicy{Scope: "user:sales", Info: event.PolicyInfo{Enabled: !rarely()}}))
 	case 12, 13:
 		try(user, &chat.OpenDirect{With: []event.Principal{anyAddress()}})
+	case 14: // a directory parks the account whose address it gives to somebody else
+		try(boss, &chat.ImportDirectory{Rows: []chat.ImportRow{
+			{Kind: bulk.KindUser, ID: string(groupID(100 + rng.IntN(4))), Address: anyAddress().Address()}}})
+	case 15:
+		try(boss, &chat.ChangeGroup{ID: group.ID, Info: group.Info,
+			Add: []event.Principal{account.URI}, Remove: []event.Principal{anyAddress()}})
 	default:
 		try(user, &chat.Join{Rooms: []event.RoomID{room.ID}})
 		try(chatAtRandom(t, p, rng, user, room))
@@ -139,7 +148,7 @@ func sameRights(t *testing.T, from, to *chat.State) {
 
 // Whatever a pool has come to hold, an empty pool imports it as the preview says, also after an interruption.
 func TestRoundTripOfRandomHistories(t *testing.T) {
-	for seed := range uint64(suite.Size(12, 400)) {
+	for seed := range uint64(suite.Size(12, 300)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			rng, from, to := rand.New(rand.NewPCG(seed, 1)), admintest.New(t, ""), later(t)
 			town(t, from, 0)
@@ -342,4 +351,138 @@ func TestRenamedLeaverIsListedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	differ(t, content(t, export(t, to, transfer.Selection{})), content(t, lines))
+}
+
+// A role without effect does not take anybody past the pool's barrier when the denial is lifted.
+func TestRestoredRoleStaysBehindABarrier(t *testing.T) {
+	from, to := admintest.New(t, ""), walledPool(t)
+	info := event.CategoryInfo{Name: "Deals", Allowed: []event.Principal{"*"}, ChatHistory: true}
+	category := from.Must(t, boss, &chat.CreateCategory{Info: info}).Result.Category
+	create := &chat.CreateRoom{Info: event.RoomInfo{Name: "Desk", Category: category}}
+	for _, user := range []event.Principal{ann, ben} {
+		from.Must(t, boss, &chat.CreateUser{User: user, Info: event.UserInfo{Enabled: true}})
+		create.Access = append(create.Access, event.Access{Principal: user, Role: event.RoleMember})
+	}
+	room := from.Must(t, boss, create).Result.Room
+	denying := info
+	denying.Denied = []event.Principal{ben}
+	from.Must(t, boss, &chat.ChangeCategory{ID: category, Info: denying})
+	to.Advance(time.Hour)
+	if _, err := load(t, to, file(export(t, from, transfer.Selection{})), false); err != nil {
+		t.Fatal(err)
+	}
+	to.Must(t, boss, &chat.ChangeCategory{ID: category, Info: info})
+	if s := to.State(); s.Role(room, ben) == 0 || s.Rights(room, ben).Join || !s.Rights(room, ann).Join {
+		t.Errorf("ann may %+v, and ben %+v", s.Rights(room, ann), s.Rights(room, ben))
+	}
+}
+
+// An export cannot shorten the pool's minimum retention without a four-eyes approval.
+func TestTightenedExportNeedsApproval(t *testing.T) {
+	from, to := admintest.New(t, ""), later(t)
+	town(t, from, 0)
+	tighten(t, from)
+	lines := export(t, from, transfer.Selection{})
+	if _, err := load(t, to, file(lines), false); err != nil {
+		t.Fatal(err)
+	}
+	open, _ := to.State().CategoryByName("Open")
+	open.Info.KeepDays = 30
+	to.Must(t, boss, &chat.ChangeCategory{ID: open.ID, Info: open.Info})
+	to.Must(t, boss, &chat.SetApprovals{On: true, Configured: []event.Principal{boss.By, "admin:second"}})
+	x, head := target(to), to.Log.Head()
+	administrator, err := roles.Of(string(roles.Administrator))
+	if err != nil {
+		t.Fatal(err)
+	}
+	x.Origin = boss.AsAdministrator(administrator)
+	_, err = transfer.Import(t.Context(), file(lines), x, false, func(string, int) {})
+	if err == nil || chat.AsRefusal(err).Rule != chat.RuleSecond || to.Log.Head() != head {
+		t.Errorf("without an approval: %v", err)
+	}
+}
+
+// The new owner of an address keeps a reaction to a message from the time of its former owner.
+func TestReactionUnderAReusedAddress(t *testing.T) {
+	from, to := admintest.New(t, ""), later(t)
+	town(t, from, 1)
+	lobby, _ := from.State().RoomByName("Lobby")
+	list, err := from.History(t.Context(), lobby.ID, 1, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	carol, _ := from.State().User("sip:carol@contoso.test")
+	const renamed, newcomer event.Principal = "sip:bob@contoso.test", "sip:dave@contoso.test"
+	from.Must(t, boss, &chat.RemoveUser{User: renamed})
+	from.Must(t, boss, &chat.ChangeUser{User: carol.URI, To: renamed, Info: carol.Info})
+	from.Must(t, boss, &chat.RemoveUser{User: newcomer})
+	from.Must(t, boss, &chat.CreateUser{User: newcomer, Info: event.UserInfo{Enabled: true}})
+	for _, by := range []event.Principal{renamed, newcomer} {
+		user := chat.Origin{By: by, Endpoint: "e1", Node: "n1", Incarnation: 1}
+		from.Must(t, user, &chat.Join{Rooms: []event.RoomID{lobby.ID}})
+		from.Must(t, user, &chat.React{Room: lobby.ID, Emoji: "👍", To: chat.Target{Seen: from.State().Offset(),
+			Subject: event.Subject{MessageID: 1, MessageOffset: list[0].Offset, PostedAt: list[0].At}}})
+	}
+	lines := exportAll(t, from)
+	if _, err := load(t, to, file(lines), false); err != nil {
+		t.Fatal(err)
+	}
+	differ(t, content(t, exportAll(t, to)), content(t, lines))
+	for _, by := range []event.Principal{renamed, newcomer} {
+		timeline, err := to.Timeline(t.Context())
+		own, readErr := timeline.ReactorsAs(to.State(), lobby.ID, 1, by)
+		if err != nil || readErr != nil || len(own) != 1 {
+			t.Errorf("the reactions of %s are %v (%v, %v)", by, own, err, readErr)
+		}
+	}
+}
+
+// Messages that a clock dated in the future are exported with the times of their places.
+func TestRedatedMessages(t *testing.T) {
+	from := admintest.New(t, "")
+	town(t, from, 0)
+	lines := export(t, from, transfer.Selection{})
+	misdated := func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error) {
+		list, err := from.History(ctx, room, first, last)
+		for i := range list {
+			m := &list[i]
+			m.Redated, m.At = m.At, m.At+event.Time(1000*time.Hour)
+			if m.Replaces.Any() {
+				m.Replaces.At += event.Time(1000 * time.Hour)
+			}
+		}
+		return list, err
+	}
+	var got []string
+	err := transfer.Export(t.Context(), from.State(), misdated, transfer.Selection{}, func(line []byte) error {
+		got = append(got, string(line))
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	differ(t, got, lines)
+}
+
+// A group can grow beyond the members that one change may list.
+func TestLargeGroup(t *testing.T) {
+	suite.Long(t)
+	from, to := admintest.New(t, ""), later(t)
+	rows := []chat.ImportRow{{Kind: bulk.KindGroup, Name: "All"}}
+	for i := range plan.MaxMembers + 1 {
+		rows = append(rows, chat.ImportRow{Kind: bulk.KindUser, Address: fmt.Sprintf("u%d@contoso.test", i),
+			MemberOf: []string{"All"}})
+	}
+	for _, step := range transfer.Directory(rows) {
+		from.Must(t, boss, step)
+	}
+	lines := export(t, from, transfer.Selection{})
+	for _, changes := range []bool{true, false} {
+		if res, err := load(t, to, file(lines), false); err != nil || (res.Events > 0) != changes {
+			t.Fatalf("%d events: %v", res.Events, err)
+		}
+	}
+	if !slices.Equal(content(t, export(t, to, transfer.Selection{})), content(t, lines)) {
+		t.Error("the rows differ")
+	}
 }

@@ -34,10 +34,10 @@ type message struct {
 	at       event.Time      `wire:"3"`
 	imported bool            `wire:"4"`
 	offset   event.Offset    `wire:"5"`
-	original uint64          `wire:"6"`  // in a later version: id of the first version
-	folded   bool            `wire:"7"`  // the reply is shown only in its thread
-	former   bool            `wire:"8"`  // it was imported, and by is no longer its author's address
-	newest   uint64          `wire:"9"`  // id of the newest version, if there are several
+	original uint64          `wire:"6"` // in a later version: id of the first version
+	folded   bool            `wire:"7"` // the reply is shown only in its thread
+	former   bool            `wire:"8"` // it was imported, and by is no longer its author's address
+	newest   uint64          `wire:"9"` // id of the newest version, if there are several
 
 	withdrawn bool `wire:"10"` // this version, or the newest one, is a deletion by the author
 }

@@ -121,7 +121,7 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 				ID: e.exportedID(u.URI)}
 		})
 	case exportformat.RowFormerAddress:
-		return e.formerAddresses()
+		return e.formerAddresses(ctx)
 	case exportformat.RowGroup:
 		return putAll(e.w, kind, d.Groups(), func(g directory.Group) any {
 			i := g.Info

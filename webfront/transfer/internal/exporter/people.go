@@ -2,11 +2,11 @@ package exporter
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"parley/internal/export/exportformat"
 	"parley/log/event"
-	"parley/projections/history"
 )
 
 // exportedID returns the id of an account. A pool that may have nodes of version 0.2 writes files that they can read.
@@ -17,13 +17,32 @@ func (e *exporter) exportedID(user event.Principal) event.UserID {
 	return e.s.People().ID(user)
 }
 
-func (e *exporter) formerAddresses() error {
+func (e *exporter) formerAddresses(ctx context.Context) error {
 	if !e.s.Uses(event.Format03) {
 		return nil
 	}
+	var rows []exportformat.FormerAddress
+	reused := map[event.Principal]bool{}
 	for o := range e.s.People().Former() {
-		row := exportformat.FormerAddress{User: o.Address, Until: e.date(o.Until), ID: o.ID, DisplayName: o.Name}
-		if err := e.w.Put(&row); err != nil {
+		rows = append(rows, exportformat.FormerAddress{User: o.Address, Until: e.date(o.Until), ID: o.ID,
+			DisplayName: o.Name})
+		if len(e.s.People().Owners(o.Address)) > 1 {
+			reused[o.Address] = true
+		}
+	}
+	aliases, err := e.parkedReactors(ctx, reused)
+	if err != nil {
+		return err
+	}
+	for alias := range aliases {
+		if !slices.ContainsFunc(rows, func(row exportformat.FormerAddress) bool { return row.User == alias }) {
+			rows = append(rows, exportformat.FormerAddress{User: alias, Until: e.date(1), ID: alias.ParkedID(),
+				DisplayName: aliases[alias]})
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b exportformat.FormerAddress) int { return cmp.Compare(a.User, b.User) })
+	for i := range rows {
+		if err := e.w.Put(&rows[i]); err != nil {
 			return err
 		}
 	}
@@ -47,20 +66,4 @@ func (e *exporter) formerMembers(room event.RoomID, members []event.Principal) (
 		return cmp.Or(cmp.Compare(a.User, b.User), cmp.Compare(a.At, b.At))
 	})
 	return former
-}
-
-// reactorAt returns an address that means who reacted, at the time of the message: a file has no times of reactions.
-// Somebody whose only address was another person's at that time gets a parked one.
-func (e *exporter) reactorAt(r history.Reactor, posted event.Time) event.Principal {
-	book := e.s.People()
-	reactor, known := book.At(r.By, r.At)
-	if owner, _ := book.At(r.By, posted); !known || owner.ID == reactor.ID {
-		return r.By
-	}
-	for _, had := range book.Addresses(reactor.ID) {
-		if owner, _ := book.At(had.Address, posted); owner.ID == reactor.ID && !had.Address.Parked() {
-			return had.Address
-		}
-	}
-	return r.By.Park(reactor.ID)
 }

@@ -1,22 +1,58 @@
 package importer
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/directory"
 	"parley/projections/chat/directory/bulk"
+	"parley/projections/chat/directory/plan"
 )
 
 // chunkRows is the number of rows in one command, which must fit into an entry of the log.
 const chunkRows = min(chat.MaxImportRows, 5000)
 
+// chunkMembers is the same limit for the members of the groups in one command. A single group may have more.
+const chunkMembers = 50_000
+
 func chunks(rows []chat.ImportRow) (out []*chat.ImportDirectory) {
-	for c := range slices.Chunk(rows, chunkRows) {
-		out = append(out, &chat.ImportDirectory{Rows: c})
+	for len(rows) > 0 {
+		n, members := 0, 0
+		for ; n < min(len(rows), chunkRows); n++ {
+			members += len(rows[n].Members) + len(rows[n].Joining)
+			if n > 0 && members > chunkMembers {
+				break
+			}
+		}
+		out = append(out, &chat.ImportDirectory{Rows: rows[:n:n]})
+		rows = rows[n:]
 	}
 	return out
+}
+
+// inParts replaces the row of a group that has grown beyond what one change may list (rule D6) by rows that add its
+// missing members. A row that must also remove members stays, and is refused.
+func inParts(dir *directory.Directory, group chat.ImportRow) (rows []chat.ImportRow) {
+	if len(group.Members) <= plan.MaxMembers {
+		return []chat.ImportRow{group}
+	}
+	missing := map[string]bool{}
+	for _, member := range group.Members {
+		missing[member] = true
+	}
+	for member := range dir.Members(event.GroupPrincipal(event.GroupID(group.ID))) {
+		if !missing[string(member)] {
+			return []chat.ImportRow{group}
+		}
+		delete(missing, string(member))
+	}
+	for part := range slices.Chunk(slices.Sorted(maps.Keys(missing)), chunkMembers) {
+		rows = append(rows, chat.ImportRow{Line: group.Line, Kind: bulk.KindGroup, ID: group.ID, Joining: part})
+	}
+	return rows
 }
 
 // Directory splits the rows of an import of any size and order into commands, so that no command refers to objects that

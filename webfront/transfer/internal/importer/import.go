@@ -423,6 +423,9 @@ func step(line uint32, c chat.Command) string {
 	if d, ok := c.(*chat.ImportDirectory); ok && d.Rows[0].Has&bulk.HasMembers != 0 {
 		what += " members" // the groups of these lines were submitted before, without members
 	}
+	if d, ok := c.(*chat.ImportDirectory); ok && len(d.Rows[0].Joining) > 0 {
+		what += " from " + d.Rows[0].Joining[0] // see inParts
+	}
 	if f, ok := c.(*chat.ImportFormerAddresses); ok {
 		what += " " + string(f.List[0].User) // see pass.author
 	}

@@ -113,6 +113,12 @@ func (d *directoryRows) flush(ctx context.Context, p *pass) error {
 	}
 	if p.guest != "" && len(d.members) > 0 {
 		d.rows, d.members = nil, innerFirst(d.members)
+	} else {
+		whole := d.members
+		d.members = nil
+		for _, group := range whole {
+			d.members = append(d.members, inParts(p.now().Directory(), group)...)
+		}
 	}
 	for _, part := range []*[]chat.ImportRow{&d.rows, &d.members} {
 		for _, c := range chunks(*part) {
