@@ -55,6 +55,7 @@ var readsErrorText = map[string]string{
 	"shell.wrongOption":         toReword,
 	"exportformat.other":        toReword,
 
+	"shell.printRows":         toSayOnce,
 	"directories.note":        toSayOnce,
 	"health.WatchCertificate": toSayOnce,
 	"locked.recordFailure":    toSayOnce,
