@@ -23,7 +23,7 @@ step_browser() {
 }
 
 step_walls() {
-  run_tests ./app/internal/node TestEveryDoor/random_walls -walls.steps=3000 -v
+  run_tests ./app/e2e/whole/access TestEveryEndpoint/random_barriers -barriers.steps=3000 -v
 }
 
 step_race() {

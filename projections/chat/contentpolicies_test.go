@@ -108,7 +108,7 @@ func TestFlaggedTextGetsTheNextOffset(t *testing.T) {
 	}
 }
 
-// TestEveryWayToWrite in package node tries the screened kinds.
+// TestEveryWayToWrite in app/e2e/whole/access tries the screened kinds.
 func TestEveryKindWithTextIsScreened(t *testing.T) {
 	screened := []event.Kind{event.KindPosted, event.KindReacted, event.KindMessagesRemoved}
 	exempt := []event.Kind{event.KindMessageImported, event.KindFileUploaded, event.KindPinned}

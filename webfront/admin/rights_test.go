@@ -198,7 +198,8 @@ func TestReadsAreRecorded(t *testing.T) {
 		"GET /rooms/{room}/readers": "/rooms/Lobby/readers?id=1", "GET /activity": "/activity?about=holds", "GET /rooms/{room}/insiders": "/rooms/Lobby/insiders",
 		"GET /supervisions/{supervision}/proof": "",
 
-		"GET /rooms/{room}/file": "", "GET /feeds/{feed}/bucket": "", "GET /feeds/{feed}/replay/zip": "", "GET /feeds/{feed}/proof/zip": "", "GET /walls/{wall}/proof": ""} // these need a whole node: TestEveryDoor
+		"GET /rooms/{room}/file": "", "GET /feeds/{feed}/bucket": "", "GET /feeds/{feed}/replay/zip": "",
+		"GET /feeds/{feed}/proof/zip": "", "GET /walls/{wall}/proof": ""} // these need a whole node: TestEveryEndpoint
 	for _, rt := range admin.Routes(f.api) {
 		name := rt.Method + " " + rt.Path
 		p, listed := path[name]

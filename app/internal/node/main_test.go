@@ -8,6 +8,8 @@ import (
 	"parley/internal/testutil/binaries"
 )
 
+//suite:slow it starts whole nodes
+
 func TestMain(m *testing.M) {
 	backup.ScryptWorkFactor = 10
 	os.Exit(binaries.Run(m))

@@ -28,7 +28,8 @@ func TestCanariesAreKept(t *testing.T) {
 		t.Helper()
 		for _, request := range []string{`POST /rooms/Desk/messages/remove {"id":1}`, `POST /rooms/Desk/messages/remove {"id":2,"remove":true}`,
 			`POST /rooms/Desk/clear {"end_date":"2200-01-01T00:00:00Z"}`, `DELETE /rooms/Desk`} {
-			method, path, body := split(request)
+			method, rest, _ := strings.Cut(request, " ")
+			path, body, _ := strings.Cut(rest, " ")
 			r, _ := http.NewRequestWithContext(t.Context(), method, url+path, strings.NewReader(body))
 			r.Header.Set("Content-Type", "application/json")
 			r.Header.Set("Authorization", "Bearer "+c.token)

@@ -74,6 +74,12 @@ func (p *Pool) WithToken(prefix, token string) *Client {
 	return &Client{pool: p, Prefix: prefix, Authorization: "Bearer " + token}
 }
 
+// WithPassword returns a client of the bots' API that sends a user's password, as is needed to ask for a token.
+func (p *Pool) WithPassword(user, password string) *Client {
+	credentials := base64.StdEncoding.EncodeToString([]byte(user + ":" + password))
+	return &Client{pool: p, Prefix: BotAPI, Authorization: "Basic " + credentials}
+}
+
 // NewAdmin issues a token, and returns its client. An administrator who is not a user needs roles.
 func (p *Pool) NewAdmin(name string, roles ...string) *Client {
 	p.t.Helper()
@@ -118,8 +124,7 @@ func (p *Pool) SignedIn(user string) *Client {
 // Bot asks for a token with a user's password, and returns its client. Without a room, the token is for all rooms. If
 // the node refuses the token, the client has none.
 func (p *Pool) Bot(node *Node, user, password, room string) (*Client, Reply) {
-	credentials := base64.StdEncoding.EncodeToString([]byte(user + ":" + password))
-	bot := &Client{pool: p, Node: node, Prefix: BotAPI, Authorization: "Basic " + credentials}
+	bot := p.WithPassword(user, password).On(node)
 	path := "/token"
 	if room != "" {
 		path = "/rooms/" + room + "/token"
