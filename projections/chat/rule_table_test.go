@@ -251,7 +251,8 @@ func TestRulesOfTheProtocol(t *testing.T) {
 			if d := s.must(as("alice"), &ReadHistory{Room: room}); d.Result.First != 0 || d.Result.Last != 0 {
 				s.t.Fatalf("%+v", d.Result)
 			}
-			old := &ImportMessages{Room: room, Messages: []ImportedMessage{{ID: 9, Author: bob, PostedAt: 1, Text: "x"}}}
+			old := &ImportMessages{Room: room,
+				Messages: []ImportedMessage{{ID: 9, Author: bob, PostedAt: 1, Text: "x"}}}
 			s.refused(admin, old, CodeConflict, "R14", "")
 			old.Restores = true
 			s.must(admin, old)

@@ -40,7 +40,8 @@ func changeAtRandom(t *testing.T, p *admintest.Pool, rng *rand.Rand) {
 	}
 	account, room := pick(rng, slices.Collect(s.Users())...), pick(rng, slices.Collect(s.Rooms())...)
 	category := pick(rng, slices.Collect(s.Categories())...)
-	group, unit := pick(rng, slices.Collect(s.Directory().Groups())...), pick(rng, slices.Collect(s.Directory().Units())...)
+	group := pick(rng, slices.Collect(s.Directory().Groups())...)
+	unit := pick(rng, slices.Collect(s.Directory().Units())...)
 	who := pick(rng, anyAddress(), anyAddress(), event.GroupPrincipal(group.ID), event.UnitPrincipal(unit.ID), "*")
 	user := chat.Origin{By: account.URI, Endpoint: "e1", Node: "n1", Incarnation: 1}
 	rarely := func() bool { return rng.IntN(4) == 0 }
@@ -68,7 +69,8 @@ func changeAtRandom(t *testing.T, p *admintest.Pool, rng *rand.Rand) {
 	case 8:
 		try(boss, &chat.RemoveUser{User: account.URI})
 	case 9, 10:
-		try(boss, &chat.CreateUser{User: anyAddress(), Info: event.UserInfo{Enabled: true, DisplayName: pick(rng, "A", "")}})
+		info := event.UserInfo{Enabled: true, DisplayName: pick(rng, "A", "")}
+		try(boss, &chat.CreateUser{User: anyAddress(), Info: info})
 	case 11:
 		try(boss, pick[chat.Command](rng, &chat.RemoveGroup{ID: group.ID}, &chat.RemoveUnit{ID: unit.ID},
 			&chat.SetPolicy{Scope: "user:sales", Info: event.PolicyInfo{Enabled: !rarely()}}))
@@ -167,14 +169,16 @@ func TestRoundTripOfRandomHistories(t *testing.T) {
 			}
 			before := to.Log.Head().Offset
 			res, err := load(t, to, file(lines), false)
-			if events := int(to.Log.Head().Offset - before); err != nil || events != dry.Events || res.Added != dry.Added {
+			events := int(to.Log.Head().Offset - before)
+			if err != nil || events != dry.Events || res.Added != dry.Added {
 				t.Fatalf("%d events and %d messages (%v); the preview says %+v", events, res.Added, err, dry)
 			}
 			differ(t, content(t, exportAll(t, to)), content(t, lines))
 			sameRights(t, from.State(), to.State())
 			from.Advance(time.Second)
 			for _, p := range []*admintest.Pool{to, from} {
-				if again, err := load(t, p, file(lines), false); err != nil || again.Added != 0 || p == to && again.Events != 0 {
+				again, err := load(t, p, file(lines), false)
+				if err != nil || again.Added != 0 || p == to && again.Events != 0 {
 					t.Errorf("imported again: %+v, %v", again, err)
 				}
 			}
@@ -296,7 +300,8 @@ func TestLoweredQuotas(t *testing.T) {
 		}
 		upload := &chat.UploadFile{Room: lobby.ID, Size: 5, SHA256: done.Sum[:], Extension: chat.FileExtension(name)}
 		uri := chat.FileURI(admintest.Domain, lobby.ID, from.Must(t, alice, upload).Result.File, upload.Extension)
-		from.Must(t, alice, &chat.Post{Room: lobby.ID, Links: []event.Link{{Kind: event.LinkFile, URI: uri, Name: name}}})
+		links := []event.Link{{Kind: event.LinkFile, URI: uri, Name: name}}
+		from.Must(t, alice, &chat.Post{Room: lobby.ID, Links: links})
 	}
 	open, _ := from.State().CategoryByName("Open")
 	limits, _ := from.State().Policies().Configuration("pool:contoso.test")

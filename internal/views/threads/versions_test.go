@@ -102,7 +102,8 @@ func editAtRandom(l *projectionstest.Log, rng *rand.Rand) (all []*version) {
 		v := &version{first: first, reply: posted.ReplyTo, withdrawn: posted.Replaces.Withdrawn}
 		v.ref = event.MessageRef{MessageID: posted.MessageID, Offset: add(l, writer(int(first%3)), posted)}
 		all = append(all, v)
-		if newest[first] = v; posted.Unlogged {
+		newest[first] = v
+		if posted.Unlogged {
 			delete(newest, first)
 		}
 	}
@@ -170,7 +171,8 @@ func TestThreadsCountTheRepliesThatTheHistoryShows(t *testing.T) {
 				if err := errors.Join(err, sumErr, unreadErr); err != nil {
 					t.Fatal(err)
 				}
-				if want := shown[root]; !slices.Equal(replies, want) || int(sum.Replies) != len(want) || unread != len(want) {
+				want := shown[root]
+				if !slices.Equal(replies, want) || int(sum.Replies) != len(want) || unread != len(want) {
 					t.Errorf("thread %d lists %v, counts %d and has %d unread; the history shows %v",
 						root, replies, sum.Replies, unread, want)
 				}
@@ -199,6 +201,7 @@ func TestImportedVersionsOfRepliesCountAsShown(t *testing.T) {
 	imports(event.MessageImported{MessageID: 2, Replaces: event.Replaced{MessageID: 1, Withdrawn: true}})
 	imports(event.MessageImported{MessageID: 3, SourceID: 10})
 	expectReplies(t, l, 3) // the reply was deleted before its root came
-	imports(event.MessageImported{MessageID: 5, Traits: event.Traits{ReplyTo: 3}, Replaces: event.Replaced{MessageID: 4}})
+	imports(event.MessageImported{MessageID: 5, Traits: event.Traits{ReplyTo: 3},
+		Replaces: event.Replaced{MessageID: 4}})
 	expectReplies(t, l, 3, 4) // its first version had expired before the export
 }
