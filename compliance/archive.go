@@ -15,6 +15,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"parley/log/event"
 )
@@ -343,6 +344,8 @@ func (a *Archive) put(ctx context.Context, name string, write func(io.Writer) er
 			r = Receipt{}
 		}
 	}()
+	closeFile := sync.OnceValue(w.file.Close)
+	defer func() { _ = closeFile() }() // after a panic of write
 	err = write(w)
 	if err == nil {
 		err = w.err // an adapter may have ignored it
@@ -354,7 +357,7 @@ func (a *Archive) put(ctx context.Context, name string, write func(io.Writer) er
 	if err == nil {
 		err = w.file.Sync()
 	}
-	closed := w.file.Close()
+	closed := closeFile()
 	if nothing {
 		return Receipt{}, closed
 	}

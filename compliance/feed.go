@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -101,7 +101,7 @@ type Feed struct {
 	gone    *gone // nil: not known yet
 	seal    Seal  // nil: not made yet
 
-	mu     sync.Mutex
+	mu     panics.Mutex
 	status Status
 }
 
@@ -158,7 +158,7 @@ func (f *Feed) Run(ctx context.Context) error {
 	defer f.standby()
 	backoff := time.Duration(0)
 	for ctx.Err() == nil {
-		err := f.round(ctx)
+		err := f.containedRound(ctx)
 		switch {
 		case err == nil:
 			backoff = 0
@@ -242,6 +242,18 @@ func (f *Feed) pace(fd *chat.Feed) {
 			f.most = int(fd.Info.MaxEvents)
 		}
 	}
+}
+
+// containedRound makes a failure of a panic. The log has no receipt for the open cut, so nothing is skipped. The next
+// round begins as on a new owner, because the adapter and the states of the feed may be half changed.
+func (f *Feed) containedRound(ctx context.Context) error {
+	place := panics.Place{Kind: panics.Feed, Name: f.cfg.Name}
+	err := panics.From(ctx).Contain(place, func() error { return f.round(ctx) })
+	if errors.As(err, new(*panics.Panic)) {
+		f.forgetProgress()
+		f.made, f.spares = made{}, spareStates{}
+	}
+	return err
 }
 
 // round does one step: claim the feed, wait, or deliver one cut.

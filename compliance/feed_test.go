@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -22,6 +23,7 @@ import (
 	"parley/compliance"
 	"parley/compliance/adaptertest"
 	"parley/compliance/lyncxml"
+	"parley/internal/base/panics"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -165,6 +167,35 @@ func TestLostPartsAreCut(t *testing.T) {
 		if f := feedOf(w, "f"); f.Receipt < at {
 			t.Fatalf("the loss of alice's node at %d was not delivered: receipt %d", at, f.Receipt)
 		}
+	})
+}
+
+func TestPanicOfAnAdapterStopsItsFeed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, _ := adaptertest.Scene()
+		var repaired atomic.Bool
+		adapter := &script{do: func(int) error {
+			if !repaired.Load() {
+				panic("a secret")
+			}
+			return nil
+		}}
+		f := compliance.NewFeed(compliance.FeedConfig{Name: "f", Adapter: adapter, Every: time.Second}, w.Node("n1"), w, nil)
+		ctx := panics.NewContext(t.Context(), panics.NewRecorder(slog.New(slog.DiscardHandler)))
+		go f.Run(ctx) //nolint:errcheck // the configuration is valid
+		at := post(w, "hello")
+		time.Sleep(10 * time.Minute)
+		status, attempts := f.Status(), len(adapter.got())
+		if status.Offset != 0 || attempts > 20 || !strings.Contains(status.LastError, "a panic in ") ||
+			strings.Contains(status.LastError, "secret") {
+			t.Fatalf("after %d attempts the status is %+v", attempts, status)
+		}
+		repaired.Store(true)
+		time.Sleep(2 * time.Minute)
+		if status := f.Status(); status.Offset < at || status.LastError != "" {
+			t.Fatalf("after the repair the status is %+v", status)
+		}
+		gapless(t, slices.Compact(adapter.got()))
 	})
 }
 

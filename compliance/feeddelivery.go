@@ -54,6 +54,7 @@ func (f *Feed) deliver(ctx context.Context, epoch uint64, first, last event.Offs
 		cut.current = &feedOwnership{feed: f, epoch: epoch}
 	}
 	open, done := f.whileOpen(ctx, first, last)
+	defer done() // after a panic
 	r, err := deliverForms(open, adapter, cut.In(fd.CutFormat), run)
 	done()
 	if err != nil && errors.Is(context.Cause(open), errSmaller) {

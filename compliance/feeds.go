@@ -12,6 +12,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"parley/internal/base/panics"
 	"parley/internal/base/wait"
 	"parley/internal/past/logreplay"
 	"parley/log/event"
@@ -29,7 +30,7 @@ type Feeds struct {
 	refusals refusals
 
 	count   atomic.Int32 // of running
-	mu      sync.Mutex
+	mu      panics.Mutex
 	running map[string]*Feed
 	stop    map[string]context.CancelFunc
 	done    map[string]chan struct{} // of started feeds; closed when the feed no longer uses its target
@@ -71,6 +72,7 @@ func (f *Feeds) feed(c FeedConfig) *Feed {
 
 // Run runs the feeds until ctx ends. It returns an error only for an invalid feed of the configuration file.
 func (f *Feeds) Run(ctx context.Context) error {
+	f.forgetStarted()
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -100,6 +102,16 @@ func (f *Feeds) Run(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// forgetStarted lets follow start the feeds again that an earlier Run has ended.
+func (f *Feeds) forgetStarted() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for name := range f.stop {
+		delete(f.running, name)
+		delete(f.stop, name)
+	}
 }
 
 // follow starts new feeds of the log and ends removed ones. It reports whether no feed waits for its predecessor.

@@ -90,9 +90,14 @@ func waiting(src Source, receipt, head event.Offset) (backlog uint64, oldest eve
 	return 0, 0
 }
 
+// forgetProgress drops what the owner keeps from round to round.
+func (f *Feed) forgetProgress() {
+	f.base, f.next, f.pending, f.lastCut, f.gone, f.seal = nil, nil, pending{}, time.Time{}, nil, nil
+}
+
 // standby drops what only an owner needs.
 func (f *Feed) standby() {
-	f.base, f.next, f.pending, f.lastCut, f.gone, f.seal = nil, nil, pending{}, time.Time{}, nil, nil
+	f.forgetProgress()
 	f.cfg.Metrics.offset.DeleteLabelValues(f.cfg.Name)
 	f.cfg.Metrics.lag.DeleteLabelValues(f.cfg.Name)
 	f.cfg.Metrics.oldest.DeleteLabelValues(f.cfg.Name)

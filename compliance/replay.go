@@ -170,8 +170,9 @@ func (p replay) inAnyForm(ctx context.Context, src Source, state *chat.State, fd
 func (p replay) inForm(ctx context.Context, src Source, state *chat.State, info *event.FeedInfo, r *event.FeedReceipt,
 	form form) (_ Replayed, _ *chat.State, err error) {
 	m := NewSpooled(p.spool)
+	isDelivered := false // stays so if the adapter panics
 	defer func() {
-		if err != nil {
+		if err != nil || !isDelivered {
 			m.Close()
 		}
 	}()
@@ -200,6 +201,7 @@ func (p replay) inForm(ctx context.Context, src Source, state *chat.State, info 
 	if err != nil {
 		return Replayed{}, nil, err
 	}
+	isDelivered = true
 	same := got.Name == r.Name && got.Bytes == r.Bytes && (got.Empty() || string(got.SHA256[:]) == string(r.SHA256))
 	for i := range cut.dir.missing {
 		refusedAreWhole = refusedAreWhole && !isRefused(&cut.dir.missing[i])

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 
+	"parley/internal/base/panics"
 	"parley/internal/past/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -21,7 +21,7 @@ type Withheld struct {
 
 // refusals has what is known of the refused mails of each feed, so that the log is read for them only once.
 type refusals struct {
-	mu     sync.Mutex
+	mu     panics.Mutex
 	byFeed map[string]*feedRefusals
 }
 
@@ -51,7 +51,7 @@ func (f *Feeds) Receipted(head event.Offset) event.Offset {
 // Withheld returns what must not be erased although Receipted has passed it. Call it after Receipted, because one
 // receipt both moves Receipted and names what was refused.
 func (f *Feeds) Withheld(ctx context.Context) (Withheld, error) {
-	f.refusals.mu.Lock()
+	f.refusals.mu.LockLong()
 	defer f.refusals.mu.Unlock()
 	state := f.pool.State()
 	var all Withheld

@@ -4,11 +4,11 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"sync"
 	"time"
 
 	"github.com/blevesearch/bleve/v2/index/scorch"
 
+	"parley/internal/base/panics"
 	"parley/internal/base/shortage"
 )
 
@@ -17,7 +17,7 @@ import (
 const failureCallback = "parley"
 
 var backgroundFailures = struct {
-	sync.Mutex
+	panics.Mutex
 	byDir map[string]error
 }{byDir: map[string]error{}}
 

@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"errors"
 	"slices"
-	"sync"
 
 	"github.com/RoaringBitmap/roaring/v2"
 	"github.com/blevesearch/bleve/v2/index/scorch"
 	segment_api "github.com/blevesearch/scorch_segment_api/v2"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections"
@@ -29,13 +29,13 @@ type summary struct {
 	blocks []event.Offset // the first offset of each block that it has messages of, ascending
 	eras   []event.Time   // the first moment of each era that it has imported messages of
 
-	mu    sync.Mutex
+	mu    panics.Mutex
 	terms []byte // those of texts, each between two line feeds; nil until a search needs them
 }
 
 // summaries has the summaries of an index by the ids of their segments.
 type summaries struct {
-	mu sync.Mutex
+	mu panics.Mutex
 	of map[uint64]*summary
 }
 

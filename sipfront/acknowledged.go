@@ -2,8 +2,8 @@ package sipfront
 
 import (
 	"slices"
-	"sync"
 
+	"parley/internal/base/panics"
 	"parley/internal/rules/received"
 	"parley/log/event"
 	"parley/sipfront/commands"
@@ -12,7 +12,7 @@ import (
 
 // pendingReceipts are the receipts of a dialog that wait for the client's answers, oldest first.
 type pendingReceipts struct {
-	mu  sync.Mutex
+	mu  panics.Mutex
 	all []pendingReceipt
 }
 

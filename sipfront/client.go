@@ -3,12 +3,12 @@ package sipfront
 import (
 	"bytes"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/admission"
 	"parley/log/event"
 	"parley/sipfront/commands"
@@ -53,7 +53,7 @@ type client struct {
 
 	probe probe // only used by tick
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	dialogs smallmap.Map[string, *dialog] // dialogs by our tag
 }
 
@@ -91,6 +91,9 @@ func (f *Front) newClient(c *flow.Conn, l *listener) *client {
 	cl.share = pacing.New(c, &f.waiting, userRate, userBurst)
 	return cl
 }
+
+// Panics is an optional method of flow.Handler.
+func (h *handler) Panics() *panics.Recorder { return h.cfg.Panics }
 
 func (h *handler) Refused(reason string) { h.metrics.refused.WithLabelValues(reason).Inc() }
 
@@ -164,17 +167,23 @@ func (c *client) sendBecause(cause string, b []byte) {
 
 // acquire waits for a free slot for a command. Meanwhile the flow is not read, unless it is shared.
 func (c *client) acquire() {
-	wait := func() {
+	select {
+	case c.inflight <- struct{}{}:
+	default:
+		c.stall(c.awaitSlot)
+	}
+}
+
+func (c *client) awaitSlot() {
+	for !c.conn.Panicked() { // a command that has panicked keeps its slot, and the replies behind it wait
 		select {
 		case c.inflight <- struct{}{}:
+			return
 		case <-c.front.stop: // no slots are released any more
+			return
+		case <-time.After(time.Second):
 		}
 	}
-	if len(c.inflight) < cap(c.inflight) {
-		wait()
-		return
-	}
-	c.stall(wait)
 }
 
 // stall runs work of after that waits for the pool. Meanwhile the client's answers are not read, unless the flow is
@@ -190,7 +199,7 @@ func (c *client) stall(wait func()) {
 func (c *client) release() {
 	select {
 	case <-c.inflight:
-	case <-c.front.stop:
+	default: // awaitSlot has given up
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/access/signins"
 	"parley/internal/front/admission"
 	"parley/internal/front/delivery"
@@ -54,6 +55,7 @@ type Config struct {
 	Node      event.NodeID
 	Listeners []Listener
 	Logger    *slog.Logger
+	Panics    *panics.Recorder // contains a panic to its connection; nil: it ends the process
 
 	ChatURI        string             // SIP URI that cmd:requri returns; default: the pool's URI
 	OtherPools     []string           // SIP URIs of the organisation's other pools, for clients behind a front end

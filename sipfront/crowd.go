@@ -2,9 +2,9 @@ package sipfront
 
 import (
 	"slices"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"
@@ -13,7 +13,7 @@ import (
 // crowd has the clients of a shared flow: one on which a proxy has shown itself, or a second user or device. Each device
 // of each user has a client, which signs in and leaves independently of the others.
 type crowd struct {
-	mu      sync.RWMutex // only the reader goroutine writes
+	mu      panics.RWMutex // only the reader goroutine writes
 	clients map[event.Principal][]*client
 	count   int   // number of clients
 	room    int   // number of clients at which unused ones are removed next

@@ -29,6 +29,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
 
+	"parley/internal/base/panics"
 	"parley/internal/base/shortage"
 	"parley/internal/front/people"
 	"parley/log/event"
@@ -82,8 +83,8 @@ type Front struct {
 
 	deviceChecks rate.Sometimes
 
-	sweeping sync.Mutex
-	udpMu    sync.Mutex
+	sweeping panics.PlainMutex
+	udpMu    panics.Mutex
 	udp      []*udp.Server
 
 	nextFlow    atomic.Uint64
@@ -305,7 +306,7 @@ func (f *Front) conns() []*flow.Conn {
 func (f *Front) serveUDP(l *listener) error {
 	flows := flow.NewDatagrams(f.cfg.Limits, (*handler)(f))
 	s := udp.New(udp.Config{Conn: l.udp, App: l, Flows: flows, Patience: f.cfg.AnswerTimeout,
-		Refused: (*handler)(f).Refused, Explain: (*handler)(f)})
+		Refused: (*handler)(f).Refused, Explain: (*handler)(f), Panics: f.cfg.Panics})
 	f.udpMu.Lock()
 	f.udp = append(f.udp, s)
 	f.udpMu.Unlock()

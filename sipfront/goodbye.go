@@ -2,9 +2,9 @@ package sipfront
 
 import (
 	"net/netip"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/sipfront/flow"
 )
 
@@ -36,7 +36,7 @@ func proxyNameOf(m *flow.Message) proxyName { return proxyName{m.Source.Addr(), 
 // farewells has the goodbyes for clients whose proxy has lost its connection, until one with its name shows itself. That may
 // be somebody else, so it gets no dialog back, and the goodbyes name no room.
 type farewells struct {
-	mu      sync.RWMutex
+	mu      panics.RWMutex
 	waiting map[proxyName]farewell
 	bytes   int
 	newest  map[proxyName]*flow.Conn

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -82,7 +83,7 @@ type posting struct {
 	seq  uint32
 	echo []byte
 
-	mu   sync.Mutex
+	mu   panics.Mutex
 	left int
 	err  error
 }
@@ -253,15 +254,33 @@ func (c *client) command(k *call, refusal error) {
 	}
 }
 
+// afterDelivery is commands.Call.After.
+func (c *client) afterDelivery(at event.Offset, fn func()) {
+	c.shard.after(at, func(*shard) { c.conn.Contain(fn) })
+}
+
+var errPanicked = chat.Refuse(chat.CodeInternal, "internal error")
+
+// makeReply runs the part of a command that only reads the state, so its panic leaves the shard intact.
+func (c *client) makeReply(st *chat.State, make func(*chat.State) (*xccos.Data, *chat.Refusal)) (
+	data *xccos.Data, refusal *chat.Refusal,
+) {
+	if !c.conn.Contain(func() { data, refusal = make(st) }) {
+		return nil, errPanicked
+	}
+	return data, refusal
+}
+
 // call returns the command in the form of package commands.
 func (k *call) call() *commands.Call {
 	c := k.d.client
 	return &commands.Call{Origin: c.front.origin(k.d), Item: k.it, Place: k.place, Env: k.env.EnvID, Body: k.body,
 		LiveAfter: k.liveAfter,
-		After:     func(at event.Offset, fn func()) { c.shard.after(at, func(*shard) { fn() }) },
+		Contain:   c.conn.Contain,
+		After:     c.afterDelivery,
 		Reply: func(at event.Offset, make func(*chat.State) (*xccos.Data, *chat.Refusal)) {
 			k.reply(at, nil, func(s *shard) (*xccos.Data, *chat.Refusal) {
-				data, refusal := make(s.state)
+				data, refusal := c.makeReply(s.state, make)
 				if refusal != nil && refusal.Code == chat.CodeUnsupported && k.it.ID == xccos.CmdGetFUTok {
 					s.explainRefusedUpload(k.d, refusal.Room)
 				}
@@ -421,7 +440,7 @@ func (c *client) part(k *call) {
 type readers struct {
 	max int
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	running int
 	queue   []func()
 	wg      sync.WaitGroup

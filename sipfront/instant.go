@@ -5,9 +5,9 @@ import (
 	"context"
 	"math"
 	"strings"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/admission"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -21,6 +21,7 @@ type instantConfig = im.Config
 func (f *Front) newInstantConfig() *instantConfig {
 	return &im.Config{Pool: f.backend, Site: string(blocks.SiteOf(f.cfg.RoomPages)), Timeout: f.cfg.AnswerTimeout,
 		ServiceURI: f.chatURI, IsService: f.serves, Go: f.backlogs.Go, Submit: f.texts.Submit, Receipts: f.receipts,
+		Panics: f.cfg.Panics,
 		Turn: func(ctx context.Context) error {
 			return f.cfg.Admission.Wait(ctx, admission.Read, 1, admission.Forever)
 		}}
@@ -36,7 +37,7 @@ type messenger struct {
 	registered bool
 	advised    bool // to sign in again
 
-	mu             sync.Mutex
+	mu             panics.Mutex
 	target, routes string
 	holder         *dialog // holds the sessions without which the device could not post; it hears no room
 }

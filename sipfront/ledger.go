@@ -4,8 +4,8 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
-	"sync"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -18,7 +18,7 @@ import (
 type ledger struct {
 	front *Front
 
-	mu        sync.Mutex
+	mu        panics.Mutex
 	endpoints map[endpointKey][]*dialog
 	live      map[*dialog]struct{}
 	stuck     map[endpointKey]map[event.RoomID]event.PartReason // sessions whose end could not be committed yet

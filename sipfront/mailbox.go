@@ -1,11 +1,11 @@
 package sipfront
 
-import "sync"
+import "parley/internal/base/panics"
 
 // mailbox is an ordered queue from many senders to one goroutine, which takes all messages at once. A channel would
 // wake the receiver for every message.
 type mailbox[T any] struct {
-	mu     sync.Mutex
+	mu     panics.Mutex
 	items  []T
 	spare  []T
 	wake   chan struct{}

@@ -264,10 +264,11 @@ func (t *typing) say(text string) {
 func (t *typing) ask(id string, data *xccos.Data, show func(*chat.State, *xccos.Data) string) {
 	f := t.c.front
 	k := &commands.Call{Origin: f.origin(t.d), Item: &xccos.Item{Kind: xccos.Cmd, ID: id, Seq: t.seq, Data: data}, Env: t.env, Body: t.body,
-		After: func(at event.Offset, fn func()) { t.c.shard.after(at, func(*shard) { fn() }) },
+		Contain: t.c.conn.Contain,
+		After:   t.c.afterDelivery,
 		Reply: func(at event.Offset, make func(*chat.State) (*xccos.Data, *chat.Refusal)) {
 			t.c.shard.after(at, func(s *shard) {
-				data, refusal := make(s.state)
+				data, refusal := t.c.makeReply(s.state, make)
 				if refusal != nil {
 					s.say(t.d, plain.Line(strings.ToUpper(refusal.Text[:1])+refusal.Text[1:]), s.reply)
 					return

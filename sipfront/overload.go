@@ -3,10 +3,10 @@ package sipfront
 import (
 	"bytes"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/sipfront/flow"
 	"parley/sipfront/xccos"
 )
@@ -19,7 +19,7 @@ import (
 type load struct {
 	rate, burst float64
 
-	mu    sync.Mutex
+	mu    panics.Mutex
 	left  float64
 	last  time.Time
 	level atomic.Int32

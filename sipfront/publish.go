@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 	"strconv"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -209,7 +209,7 @@ type publishing struct {
 	user event.Principal
 	echo []byte
 
-	mu       sync.Mutex
+	mu       panics.Mutex
 	left     int
 	offset   event.Offset
 	err      error

@@ -110,17 +110,22 @@ func (s *shard) reportGap(d *dialog, r *rejoin, shown []uint64) {
 	ctx, cancel := context.WithCancel(s.front.ctx)
 	r.stopCounting = cancel
 	s.front.backlogs.Go(func() {
-		missed, err := s.front.instant.Missed(ctx, s.front.origin(d), &r.Backlog)
-		s.after(0, func(s *shard) {
-			if err != nil || d.rejoins[r.Room] != r {
-				return
-			}
-			gap := r.Gap(missed, shown)
-			if notice := gap.Notice(s.front.instant.Site, d.plain); notice != "" {
-				s.tell(d, r.Room, notice)
-			}
-			s.caughtUp(d, r, gap.Last)
-		})
+		d.client.conn.Contain(func() { s.countGap(ctx, d, r, shown) })
+	})
+}
+
+// countGap reads the missed messages, so it must not run on the goroutine of the shard.
+func (s *shard) countGap(ctx context.Context, d *dialog, r *rejoin, shown []uint64) {
+	missed, err := s.front.instant.Missed(ctx, s.front.origin(d), &r.Backlog)
+	s.after(0, func(s *shard) {
+		if err != nil || d.rejoins[r.Room] != r {
+			return
+		}
+		gap := r.Gap(missed, shown)
+		if notice := gap.Notice(s.front.instant.Site, d.plain); notice != "" {
+			s.tell(d, r.Room, notice)
+		}
+		s.caughtUp(d, r, gap.Last)
 	})
 }
 

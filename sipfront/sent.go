@@ -4,9 +4,9 @@ import (
 	"context"
 	"log/slog"
 	"slices"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/sipfront/blocks"
@@ -21,7 +21,7 @@ const maxSent = 64
 // sent remembers the envelope and item numbers of a dialog's pending posts. The copy that the sender gets has these
 // numbers, which tells the client that its message has arrived.
 type sent struct {
-	mu  sync.Mutex
+	mu  panics.Mutex
 	all []sentPost
 }
 

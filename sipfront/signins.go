@@ -4,10 +4,10 @@ import (
 	"errors"
 	"math/rand/v2"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/access/signins"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -35,8 +35,8 @@ type signIn struct {
 
 	explanations im.Allowance // for the windows of rooms
 
-	due       atomic.Bool // the log lacks it, and no command is on its way
-	mu        sync.Mutex  // orders the commands that record its start and its end
+	due       atomic.Bool  // the log lacks it, and no command is on its way
+	mu        panics.Mutex // orders the commands that record its start and its end
 	endpoint  event.Endpoint
 	facts     *chat.SignIn // nil: it is recorded
 	submitted bool
@@ -45,7 +45,7 @@ type signIn struct {
 
 // signIns has the sign-ins of a node that have not ended.
 type signIns struct {
-	mu    sync.Mutex
+	mu    panics.Mutex
 	users map[event.Principal][]*signIn
 	count int
 }

@@ -2,9 +2,9 @@ package sipfront
 
 import (
 	"fmt"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/admission"
 	"parley/projections/chat"
 	"parley/sipfront/flow"
@@ -92,7 +92,7 @@ func jobOf(d *dialog, it *xccos.Item, do func(refusal error)) job {
 
 // backlog has the jobs of a client that wait. They do not wait on the reader goroutine, because that must go on reading posts.
 type backlog struct {
-	mu       sync.Mutex
+	mu       panics.Mutex
 	jobs     []job // the first one stays while it is done
 	barriers int
 }
@@ -126,7 +126,7 @@ func (c *client) workOff(j job) {
 			}
 			refusal = c.front.cfg.Admission.Wait(c.front.ctx, j.kind, j.n, patience)
 		}
-		j.do(refusal)
+		c.conn.Contain(func() { j.do(refusal) })
 		b.mu.Lock()
 		if j.barrier {
 			b.barriers--

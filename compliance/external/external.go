@@ -26,6 +26,7 @@ import (
 	"iter"
 	"os/exec"
 	"strings"
+	"sync"
 	"time"
 
 	"parley/compliance"
@@ -104,6 +105,11 @@ func (a *Adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2
 	if err := cmd.Start(); err != nil {
 		return compliance.Receipt{}, fmt.Errorf("cannot start the program %s: %w", a.command[0], err)
 	}
+	wait := sync.OnceValue(cmd.Wait)
+	defer func() { // after a panic, each attempt would leave a process
+		kill()
+		_ = wait()
+	}()
 	events, fed := feed(ctx, stdin, cut, run)
 	if fed != nil && !errors.Is(fed, errWrite) {
 		kill()
@@ -111,7 +117,7 @@ func (a *Adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2
 	if fed == nil || errors.Is(fed, errWrite) {
 		_ = stdin.Close() // if the program has ended, Wait says why
 	}
-	ended := cmd.Wait()
+	ended := wait()
 	switch {
 	case fed != nil && !errors.Is(fed, errWrite):
 		return compliance.Receipt{}, fed

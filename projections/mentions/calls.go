@@ -3,8 +3,8 @@ package mentions
 import (
 	"bytes"
 	"slices"
-	"sync"
 
+	"parley/internal/base/panics"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections"
@@ -14,7 +14,7 @@ import (
 // groups and few of those are mentioned, so this spares each sign-in most reads of rows. Removed mentions may still
 // count.
 type calls struct {
-	mu     sync.RWMutex
+	mu     panics.RWMutex
 	groups map[event.Principal]bool
 	rooms  map[event.RoomID]bool
 }

@@ -8,11 +8,11 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"sync"
 	"sync/atomic"
 
 	"golang.org/x/mod/semver"
 
+	"parley/internal/base/panics"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/log/wire"
@@ -68,7 +68,7 @@ type Mentions struct {
 	rows  atomic.Pointer[projections.Reader]
 	calls atomic.Pointer[calls]
 
-	mu       sync.RWMutex
+	mu       panics.RWMutex
 	accounts addresses.Book
 	groups   *map[event.GroupID]string // their names; a pointer, because Mentions of version 0.2 is comparable
 	domain   string

@@ -25,11 +25,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
 
+	"parley/internal/base/panics"
 	"parley/internal/base/shortage"
 	"parley/internal/base/wait"
 	"parley/log/event"
@@ -89,10 +89,10 @@ type Store struct {
 	o    Options
 	work chan *chat.State
 
-	writing sync.Mutex   // locked while Run or Rewrite writes and deletes files
-	urgency wait.Urgency // raised while Rewrite waits for that lock
+	writing panics.PlainMutex // locked while Run or Rewrite writes and deletes files
+	urgency wait.Urgency      // raised while Rewrite waits for that lock
 
-	mu   sync.Mutex
+	mu   panics.Mutex
 	next event.Offset   // offset of the next snapshot
 	have []event.Offset // ascending
 	err  error          // of the last snapshot that was due

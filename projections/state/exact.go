@@ -3,10 +3,10 @@ package state
 import (
 	"context"
 	"errors"
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -17,7 +17,7 @@ var ErrPassed = errors.New("the state has already passed that event")
 // wanted has the offsets at which somebody waits for the state.
 type wanted struct {
 	n  atomic.Int32 // number of waiters, nearly always 0
-	mu sync.Mutex
+	mu panics.Mutex
 	at map[chan *chat.State]event.Offset
 }
 

@@ -7,9 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"sync"
 	"sync/atomic"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat"
@@ -29,7 +29,7 @@ type Rooms struct {
 	saver saver // of live
 
 	current   atomic.Pointer[chat.State] // a clone of live that nobody changes
-	cloning   sync.Mutex                 // Clone changes the state that it copies from
+	cloning   panics.Mutex               // Clone changes the state that it copies from
 	observers []func(run []event.Envelope, before, after *chat.State)
 	wanted    wanted
 }

@@ -4,15 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"runtime/debug"
 	"slices"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 )
 
 const (
 	keyError = "error"
-	keyStack = "stack"
 	keyLag   = "lag"
 )
 
@@ -108,27 +107,35 @@ func (p *packer[C, R]) add(b *batch[C, R], drafts []event.Draft, at event.Time) 
 
 // fold applies an event to the scratch state. A panic counts as an event that cannot be folded.
 func (p *packer[C, R]) fold(e event.Envelope) (err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			p.seq.cfg.Metrics.panics.Inc()
-			p.seq.cfg.Logger.Error("fault in the program: applying an event of a command panicked", keyError, fmt.Sprint(r), keyStack, string(debug.Stack()))
-			err = fmt.Errorf("panic: %v", r)
-		}
-	}()
-	return p.decider.Fold(e)
+	if bug := p.contain(func() { err = p.decider.Fold(e) }); bug != nil {
+		return bug
+	}
+	return err
+}
+
+// contain returns an error if work panics.
+func (p *packer[C, R]) contain(work func()) error {
+	bug := p.seq.cfg.Panics.Contain(panics.Place{Kind: panics.Command}, func() error {
+		work()
+		return nil
+	})
+	if bug != nil {
+		p.seq.cfg.Metrics.panics.Inc()
+	}
+	return bug
 }
 
 // decide calls the decider. A panic is a bug in its rules. It refuses only this command and does not end the leader:
 // the client would send the command again and so end the next leader too, and so on. Decide does not change the
 // scratch state, so the state is still correct.
 func (p *packer[C, R]) decide(c C, at event.Time) (drafts []event.Draft, result R, size int, err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			p.seq.cfg.Metrics.panics.Inc()
-			p.seq.cfg.Logger.Error("fault in the program: deciding a command panicked, so the command was refused", keyError, fmt.Sprint(r), keyStack, string(debug.Stack()))
-			drafts, size, err = nil, 0, fmt.Errorf("%w: panic", ErrInternal)
-		}
-	}()
+	if p.contain(func() { drafts, result, size, err = p.decideAndMeasure(c, at) }) != nil {
+		return nil, result, 0, fmt.Errorf("%w: panic", ErrInternal)
+	}
+	return drafts, result, size, err
+}
+
+func (p *packer[C, R]) decideAndMeasure(c C, at event.Time) (drafts []event.Draft, result R, size int, err error) {
 	drafts, result, refusal := p.decider.Decide(c, at)
 	if len(drafts) > event.MaxBatchEvents {
 		return nil, result, 0, fmt.Errorf("%w: it makes %d events, and the maximum is %d", ErrTooLarge, len(drafts), event.MaxBatchEvents)

@@ -23,6 +23,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 )
 
@@ -97,7 +98,7 @@ type Outcome[R any] struct {
 	Result R
 }
 
-// Config configures a sequencer. All fields except QueueLimit, Patient, Sender, Logger and Metrics are required.
+// Config configures a sequencer. All fields except QueueLimit, Patient, Sender, Logger, Metrics and Panics are required.
 type Config[C, R any] struct {
 	Proposer Proposer
 	// Open returns a scratch state that has folded all committed events, and its position. It is called after the
@@ -107,6 +108,7 @@ type Config[C, R any] struct {
 	QueueLimit int // maximum number of commands in the queue; 0: 16384
 	Logger     *slog.Logger
 	Metrics    *Metrics
+	Panics     *panics.Recorder
 	// Patient reports whether a command may wait a moment for others while entries follow each other closely.
 	Patient func(C) bool
 	// Sender names whose commands keep their order when one is postponed. nil: all commands have the same sender.
@@ -146,6 +148,9 @@ func New[C, R any](cfg Config[C, R]) *Sequencer[C, R] {
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
+	}
+	if cfg.Panics == nil {
+		cfg.Panics = panics.NewRecorder(cfg.Logger)
 	}
 	if cfg.Metrics == nil {
 		cfg.Metrics = NewMetrics()

@@ -118,6 +118,8 @@ type Call struct {
 	Reply func(at event.Offset, make func(*chat.State) (*xccos.Data, *chat.Refusal))
 	// LiveAfter returns blocks.Page.LiveAfter for the reply to cmd:bccontext. It is optional, and runs inside Reply.
 	LiveAfter func(event.RoomID) event.Offset
+	// Contain runs a read of the command, and closes the client's connection if it panics. It is optional.
+	Contain func(read func()) (returned bool)
 }
 
 func (k *Call) user() event.Principal { return k.Origin.By }
@@ -296,11 +298,15 @@ func (d *Desk) seen(st *chat.State, id event.RoomID, k *Call) (chat.Room, *chat.
 }
 
 // read runs fn, which may wait for a disk, with a time limit.
-func (d *Desk) read(fn func(ctx context.Context)) {
+func (d *Desk) read(k *Call, fn func(ctx context.Context)) {
 	d.Read(func() {
 		ctx, cancel := context.WithTimeout(d.Context, readTimeout)
 		defer cancel()
-		fn(ctx)
+		if k.Contain == nil {
+			fn(ctx)
+			return
+		}
+		k.Contain(func() { fn(ctx) })
 	})
 }
 
@@ -313,7 +319,7 @@ func (d *Desk) readCaughtUp(k *Call, fn func(ctx context.Context)) {
 			k.fail(chat.AsRefusal(err))
 			return
 		}
-		k.After(out.Offset, func() { d.read(fn) })
+		k.After(out.Offset, func() { d.read(k, fn) })
 	})
 }
 

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"math"
 	"strings"
-	"sync"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -32,7 +32,7 @@ func (d *Desk) context(k *Call) {
 		d.pages(k, []blocks.Page{blocks.PageOf(k.Item, room, limit)})
 		return
 	}
-	d.read(func(ctx context.Context) {
+	d.read(k, func(ctx context.Context) {
 		pages, err := d.byTime(ctx, k, room, k.data().Chans[0].URI, history.During(0, 0), limit)
 		if err != nil {
 			d.broken(k, "history", err)
@@ -166,7 +166,7 @@ func (d *Desk) byDate(k *Call) {
 		k.fail(refusal)
 		return
 	}
-	d.read(func(ctx context.Context) {
+	d.read(k, func(ctx context.Context) {
 		var pages []blocks.Page
 		st := d.Pool.State()
 		for _, room := range rooms {
@@ -211,7 +211,7 @@ func (d *Desk) pages(k *Call, pages []blocks.Page) {
 		}
 	}
 	var (
-		mu      sync.Mutex
+		mu      panics.PlainMutex
 		left    = len(pages)
 		reads   = make([]gate.Read, len(pages))
 		at      event.Offset
@@ -243,7 +243,7 @@ func (d *Desk) pages(k *Call, pages []blocks.Page) {
 
 // load reads the messages that were decided to be shown.
 func (d *Desk) load(k *Call, at event.Offset, pages []blocks.Page, reads []gate.Read) {
-	d.read(func(ctx context.Context) {
+	d.read(k, func(ctx context.Context) {
 		messages := make([][]history.Message, len(pages))
 		for i := range pages {
 			list, err := reads[i].Messages(ctx)

@@ -305,7 +305,7 @@ func (d *Desk) setRole(k *Call) {
 
 // users returns the users with roles in a room, or the users in the room if the command names no role.
 func (d *Desk) users(k *Call) {
-	d.read(func(context.Context) { // up to a hundred thousand users can have a role
+	d.read(k, func(context.Context) { // up to a hundred thousand users can have a role
 		st, c := d.Pool.State(), &k.data().Chans[0]
 		r, refusal := d.roomBy(st, c, k)
 		for i := range c.Roles {

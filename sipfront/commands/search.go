@@ -36,7 +36,7 @@ func matchOf(q *xccos.QIB) event.Match {
 // searchRooms lists rooms. Rooms that the user may not see are not found (docs/reference/rules.md, Rights in a room).
 func (d *Desk) searchRooms(k *Call) {
 	q := k.data().Search
-	d.read(func(ctx context.Context) {
+	d.read(k, func(ctx context.Context) {
 		st := d.Pool.State()
 		wanted, refusal := filter(st, q, k.user())
 		if refusal != nil {
@@ -131,7 +131,7 @@ func (d *Desk) searchPeople(k *Call) {
 		*q = *s
 	}
 	q.Role = cmp.Or(rolesOf[k.Item.ID], q.Role)
-	d.read(func(context.Context) {
+	d.read(k, func(context.Context) {
 		st := d.Pool.State()
 		may, refusal := d.candidates(st, k, q.Role)
 		if refusal != nil {
@@ -284,7 +284,7 @@ func (d *Desk) token(k *Call) {
 		k.fail(refusal)
 		return
 	}
-	d.read(func(ctx context.Context) {
+	d.read(k, func(ctx context.Context) {
 		token, uri, err := d.Files.Token(ctx, k.user(), room, k.data().File.FileURL, upload)
 		if err != nil {
 			k.fail(chat.AsRefusal(err))

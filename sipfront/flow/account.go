@@ -4,9 +4,9 @@ import (
 	"net"
 	"net/netip"
 	"slices"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/base/shortage"
 )
 
@@ -15,7 +15,7 @@ import (
 type account struct {
 	limits *Limits
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	all     int
 	unknown int
 	perHost map[netip.Addr]int // flows without a known user, except those of exempt hosts

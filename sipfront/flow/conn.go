@@ -15,10 +15,11 @@ import (
 	"net"
 	"net/netip"
 	"os"
-	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 // Handler is the application. All its methods for a connection are called on the connection's reader goroutine, first
@@ -57,6 +58,7 @@ type Conn struct {
 	local   net.Addr
 	opened  time.Time
 	account *account
+	panics  *panics.Recorder
 	turn    chan struct{}        // see account.openOrQueue
 	trunk   *trunk               // nil: it is none
 	lineOf  atomic.Pointer[Conn] // the trunk that gets its messages
@@ -67,12 +69,13 @@ type Conn struct {
 	idleUntil atomic.Int64 // Unix nanoseconds; see AllowIdleUntil
 	known     atomic.Bool  // the application knows the user
 	shared    atomic.Bool  // Carry was called
+	panicked  atomic.Bool  // see Contain
 	signer    atomic.Pointer[Signer]
 
 	stalling  atomic.Bool  // Stall is running
 	stalledAt atomic.Int64 // Unix nanoseconds at which it last ended
 
-	reading   sync.Mutex             // its holder counts as the reader goroutine
+	reading   panics.PlainMutex      // its holder counts as the reader goroutine
 	suspended atomic.Pointer[reader] // set while the connection has no reader goroutine
 
 	// only used by the reader goroutine
@@ -80,7 +83,7 @@ type Conn struct {
 	after   []func()
 	dropped bool // the current message gets no answer; only for datagrams
 
-	mu       sync.Mutex
+	mu       panics.Mutex
 	state    state
 	reason   string
 	queue    []entry // the entries from head on are queued
@@ -178,8 +181,9 @@ func (c *Conn) After(fn func()) {
 func (c *Conn) runAfter() {
 	c.flushAnswers()
 	for i, fn := range c.after {
-		c.after[i] = nil
-		fn()
+		if c.after[i] = nil; fn != nil { // nil: it has run before a panic
+			fn()
+		}
 	}
 	c.after = nil
 }

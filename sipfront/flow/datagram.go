@@ -5,6 +5,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 // Datagrams turns datagrams into flows, one for each address of a peer. The application uses them like connections.
@@ -14,7 +16,7 @@ type Datagrams struct {
 	handler Handler
 	account *account
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	flows   map[string]*datagramFlow
 	closing sync.WaitGroup // running calls of Closed
 }
@@ -49,9 +51,11 @@ func (d *Datagrams) Receive(local, remote net.Addr, app any, raw []byte, send fu
 	f.conn.lastRead.Store(time.Now().UnixNano())
 	f.conn.dropped = false
 	f.msg.Source = f.conn.source
-	f.msg.ScanDatagram(raw)
-	d.handler.Message(f.conn, &f.msg)
-	f.conn.runAfter()
+	f.conn.containAsReader(func() { // after a panic the message counts as taken, so its repetitions are ignored
+		f.msg.ScanDatagram(raw)
+		d.handler.Message(f.conn, &f.msg)
+		f.conn.runAfter()
+	})
 	return !f.conn.dropped
 }
 
@@ -69,6 +73,7 @@ func (d *Datagrams) flow(local, remote net.Addr, app any, send func(*Conn, []byt
 	}
 	now := time.Now()
 	c := &Conn{App: app, remote: remote, local: local, opened: now, account: d.account, datagram: send, source: sourceOf(remote)}
+	c.panics = recorderOf(d.handler)
 	c.lastRead.Store(now.UnixNano())
 	f := &datagramFlow{conn: c}
 	d.handler.Opened(c)

@@ -3,15 +3,16 @@ package flow
 import (
 	"errors"
 	"os"
-	"sync"
 	"syscall"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 // idlePoller waits for the input of all idle connections of a server, so that they need no goroutines. Their stacks
 // would be a fifth of their memory, and each garbage collection would scan them. The zero value is ready for use.
 type idlePoller struct {
-	mu     sync.Mutex
+	mu     panics.Mutex
 	epoll  *os.File // is open, and has a goroutine, while there are conns
 	fd     int      // of epoll
 	conns  map[int32]*Conn

@@ -172,11 +172,12 @@ func (r *reader) handleUnread() {
 	c, w, now := r.conn, r.work, time.Now().UnixNano()
 	c.lastRead.Store(now)
 	c.reading.Lock()
+	defer c.reading.Unlock()
 	c.answers = append(w.answers, c.answers...) //nolint:gocritic // the connection borrows this memory
-	used := c.handle(r.handler, &w.framer, &w.message, w.unread)
+	used := len(w.unread)                       // stays after a panic
+	c.containAsReader(func() { used = c.handle(r.handler, &w.framer, &w.message, w.unread) })
 	c.flushAnswers()
 	w.answers, c.answers = c.answers, nil
-	c.reading.Unlock()
 	w.unread = refit(w.unread, used, w.framer.need)
 	if !w.framer.partial() {
 		c.halfSince.Store(0)
@@ -212,7 +213,7 @@ func (r *reader) end() {
 // handle passes all complete messages in b to the handler, and returns the number of their bytes.
 func (c *Conn) handle(h Handler, f *framer, m *Message, b []byte) int {
 	used := 0
-	for {
+	for !c.Panicked() {
 		f.shared, m.signedIn = c.shared.Load(), c.known.Load()
 		kind, n := f.cut(b[used:], m)
 		used += n
@@ -235,6 +236,8 @@ func (c *Conn) handle(h Handler, f *framer, m *Message, b []byte) int {
 			}
 		}
 	}
+	c.runAfter()
+	return len(b)
 }
 
 // refit moves the unread bytes to the start and adapts the size of the buffer. It doubles a buffer that is full, and

@@ -54,6 +54,7 @@ const (
 	ClosedHandshake  = "handshake"
 	ClosedMalformed  = "malformed"
 	ClosedUnanswered = "unanswered"
+	ClosedPanic      = "panic"
 	ClosedShutdown   = "shutdown"
 )
 

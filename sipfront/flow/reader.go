@@ -32,8 +32,10 @@ func (s Stored) Scan() *Message {
 func (c *Conn) AsReader(fn func()) {
 	c.reading.Lock()
 	defer c.reading.Unlock()
-	fn()
-	c.runAfter()
+	c.containAsReader(func() {
+		fn()
+		c.runAfter()
+	})
 	c.flushAnswers()
 	c.answers = nil // an idle connection keeps no buffer
 }

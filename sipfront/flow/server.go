@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/base/shortage"
 )
 
@@ -58,7 +59,7 @@ type Server struct {
 	account *account
 	idle    idlePoller
 
-	mu        sync.Mutex
+	mu        panics.Mutex
 	conns     map[*Conn]struct{}
 	trunks    map[string]*Conn
 	listeners map[net.Listener]struct{}
@@ -91,8 +92,8 @@ func (s *Server) Serve(l net.Listener, conf *tls.Config, app any) error {
 	s.mu.Unlock()
 	defer func() {
 		s.mu.Lock()
+		defer s.mu.Unlock()
 		delete(s.listeners, l)
-		s.mu.Unlock()
 	}()
 	for pause := time.Duration(0); ; {
 		nc, err := l.Accept()
@@ -121,7 +122,7 @@ func (s *Server) Serve(l net.Listener, conf *tls.Config, app any) error {
 func (s *Server) accept(nc net.Conn, conf *tls.Config, app any) { s.start(newConn(nc, conf), app) }
 
 func (s *Server) start(c *Conn, app any) {
-	c.account, c.App = s.account, app
+	c.account, c.panics, c.App = s.account, recorderOf(s.handler), app
 	if reason := s.admitInTurn(c); reason != "" {
 		explain(s.handler, c.remote, c.Transport(), reason, nil)
 		s.handler.Refused(reason) // counted before the client can notice
@@ -133,7 +134,9 @@ func (s *Server) start(c *Conn, app any) {
 		s.wg.Done()
 	}
 	go func() {
-		if !s.prepare(c) {
+		isPrepared := false
+		c.Contain(func() { isPrepared = s.prepare(c) })
+		if !isPrepared {
 			ended()
 			return
 		}

@@ -53,6 +53,7 @@ func (s *Server) Join(c *Conn, name string, opened func(*Conn)) {
 		return
 	}
 	t := &Conn{secure: c.secure, remote: c.remote, source: c.source, local: c.local, opened: time.Now(), trunk: &trunk{done: make(chan struct{})}}
+	t.panics = c.panics
 	t.Carry(1)
 	opened(t)
 	t.attach(c)
@@ -158,10 +159,12 @@ func (c *Conn) pass(h Handler, m *Message) {
 	if state != open {
 		return
 	}
-	h.Message(t, m)
+	if !t.containAsReader(func() { h.Message(t, m) }) {
+		return
+	}
 	if outlet != c || m.Err != nil { // an answer goes back the way that its request came (RFC 3261 section 18.2.2), before that is closed
 		c.answers, t.answers = append(c.answers, t.answers...), t.answers[:0]
 		c.flushAnswers()
 	}
-	t.runAfter()
+	t.containAsReader(t.runAfter)
 }

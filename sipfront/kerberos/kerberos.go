@@ -10,12 +10,13 @@ import (
 	"log/slog"
 	"os"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/jcmturner/gokrb5/v8/keytab"
 	"github.com/jcmturner/gokrb5/v8/messages"
 	"github.com/jcmturner/gokrb5/v8/types"
+
+	"parley/internal/base/panics"
 )
 
 // Skew is the allowed error of a client's clock (RFC 4120 section 3.2.3).
@@ -29,7 +30,7 @@ type Acceptor struct {
 	file string
 	web  bool // it takes tickets for each service HTTP/HOST in the file
 
-	mu     sync.Mutex
+	mu     panics.Mutex
 	keys   *keytab.Keytab
 	name   types.PrincipalName
 	stamp  time.Time // modification time of the file

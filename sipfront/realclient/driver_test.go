@@ -261,7 +261,7 @@ func (p *pool) stop() error {
 	}
 	select {
 	case err := <-p.exited:
-		return err
+		return errors.Join(err, binaries.ContainedPanic(p.log.String()))
 	case <-time.After(stopTime):
 		return errors.Join(fmt.Errorf("still running %v after SIGTERM", stopTime), p.cmd.Process.Kill(), <-p.exited)
 	}

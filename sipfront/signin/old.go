@@ -2,9 +2,9 @@ package signin
 
 import (
 	"bytes"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/chat/passwords"
 	"parley/sipfront/flow"
@@ -14,7 +14,7 @@ import (
 // as one of several (libre before 2.0, so baresip 1: seen of Debian's). They come again without credentials, and then
 // get a challenge with only MD5.
 type oldClients struct {
-	mu    sync.Mutex
+	mu    panics.Mutex
 	asked map[client]time.Time // clients that have not answered a challenge with a newer algorithm, or have answered with MD5
 }
 

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"parley/internal/base/panics"
 	"parley/sipfront/authheader"
 	"parley/sipfront/flow"
 )
@@ -92,7 +93,7 @@ type Association struct {
 	mic                    MIC
 	sent                   atomic.Uint32
 
-	mu  sync.Mutex
+	mu  panics.Mutex
 	top uint32 // highest number that was received
 	got uint64 // bit i: number top-i was received
 }

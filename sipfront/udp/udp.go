@@ -21,6 +21,7 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/sipfront/flow"
 )
 
@@ -47,7 +48,7 @@ type Server struct {
 	workers sync.WaitGroup
 
 	// mu may be locked while a flow is locked, so it must not be locked during a call of a flow's method.
-	mu      sync.Mutex
+	mu      panics.Mutex
 	stopped bool
 	peers   map[netip.AddrPort]*peer // peers with activity, now or within timer J
 	working int
@@ -61,6 +62,7 @@ type Config struct {
 	Patience time.Duration       // how long to wait for the answer to one of our requests
 	Refused  func(reason string) // called for each dropped datagram
 	Explain  flow.Explainer      // is told the sender of a datagram that is dropped; nil: nobody is
+	Panics   *panics.Recorder    // drops a datagram whose scan panics; nil: the process ends
 }
 
 // peer is the state of one address. It is guarded by the server's lock.
@@ -126,8 +128,13 @@ func (s *Server) Serve() error {
 		a, ok := from.(*net.UDPAddr)
 		if ok && len(bytes.Trim(b[:n], "\r\n\x00")) > 0 { // otherwise it is a keep-alive
 			raw := bytes.Clone(b[:n])
-			m.ScanDatagram(raw)
-			s.take(local, a, &m, raw)
+			scan := func() error {
+				m.ScanDatagram(raw)
+				return nil
+			}
+			if s.Panics.Contain(panics.Place{Kind: panics.SIP}, scan) == nil {
+				s.take(local, a, &m, raw)
+			}
 		}
 	}
 }

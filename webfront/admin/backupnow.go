@@ -1,10 +1,12 @@
 package admin
 
 import (
+	"errors"
 	"net/http"
 	"time"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/panics"
 	"parley/internal/front/answer"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
@@ -35,9 +37,10 @@ func (a *API) backUpNow(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	var result adminapi.BackupResult
 	done := make(chan error, 1)
 	go func() {
-		var err error
-		result, err = a.BackUp(r.Context(), o.By, c.Full)
-		done <- err
+		done <- panics.InRequest(r.Context(), func() (err error) {
+			result, err = a.BackUp(r.Context(), o.By, c.Full)
+			return err
+		})
 	}()
 	out, began := answer.NewStream(w), time.Now()
 	seconds := func() int64 { return int64(time.Since(began).Seconds()) }
@@ -49,6 +52,9 @@ func (a *API) backUpNow(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 			// If the client has gone, the request's context ends the backup.
 			_ = out.Object(adminapi.BackupProgress{Seconds: seconds()})
 		case err := <-done:
+			if errors.As(err, new(*panics.Panic)) {
+				return out.End(err)
+			}
 			if err != nil {
 				return out.End(chat.Refuse(chat.CodeConflict, "the backup has failed on %s: %v", a.Options.Node, err))
 			}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"parley/internal/admin/objects"
+	"parley/internal/base/panics"
 	"parley/internal/front/access/apart"
 	"parley/internal/front/access/whois"
 	"parley/internal/front/answer"
@@ -294,7 +295,7 @@ func (a *API) importRows(r *http.Request, o chat.Origin, in []ImportRow, progres
 	}
 	// The check finds all bad rows; the steps, tried meanwhile, count the changes.
 	checked := make(chan error, 1)
-	go func() { checked <- s.CheckImport(rows) }()
+	go func() { checked <- panics.InRequest(r.Context(), func() error { return s.CheckImport(rows) }) }()
 	steps := transfer.Directory(rows)
 	scratch := a.Pool.Scratch()
 	done := 0

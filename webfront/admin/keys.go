@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/admin/secrets"
+	"parley/internal/base/panics"
 	"parley/internal/export/verdict"
 	"parley/internal/front/answer"
 	"parley/log/event"
@@ -59,8 +59,8 @@ func (a *API) holders(ctx context.Context) (all []objects.NodeKeys, silent []eve
 		return nil, nil, err
 	}
 	all = append(all, objects.NodeKeys{Node: a.Options.Node, Keys: mine})
-	var mu sync.Mutex
-	var wg sync.WaitGroup
+	var mu panics.PlainMutex
+	var wg panics.WaitGroup
 	for _, m := range a.Pool.Members() {
 		if m.ID == a.Options.Node {
 			continue

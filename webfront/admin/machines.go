@@ -3,9 +3,9 @@ package admin
 import (
 	"context"
 	"net/http"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/answer"
 	"parley/projections/chat"
 )
@@ -36,7 +36,7 @@ func (a *API) machines(ctx context.Context) []Machine {
 	defer cancel()
 	members := a.Pool.Members()
 	out := make([]Machine, len(members))
-	var wg sync.WaitGroup
+	var wg panics.WaitGroup
 	for i, m := range members {
 		wg.Go(func() {
 			before := time.Now()

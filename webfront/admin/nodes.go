@@ -10,9 +10,9 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/export/handover"
 	"parley/internal/front/access/lockout"
 	"parley/internal/front/answer"
@@ -49,7 +49,7 @@ func (a *API) getDigest(w http.ResponseWriter, r *http.Request) error {
 type Nodes struct {
 	client func(node string) *tls.Config
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	clients map[event.NodeID]*http.Client
 }
 

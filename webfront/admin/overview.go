@@ -4,9 +4,9 @@ import (
 	"context"
 	"net/http"
 	"strings"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/answer"
 	"parley/internal/past/walls"
 	"parley/internal/views/auditindex"
@@ -30,7 +30,7 @@ func (a *API) getFindings(w http.ResponseWriter, r *http.Request) error {
 	}
 	var nodes []NodeStatus
 	var feeds []FeedStatus
-	var wg sync.WaitGroup
+	var wg panics.WaitGroup
 	wg.Go(func() { nodes = a.statuses(r.Context()) })
 	wg.Go(func() { feeds = append([]FeedStatus{}, a.core.FeedList(r.Context())...) })
 	machines := a.machines(r.Context())
@@ -60,7 +60,7 @@ const upkeepWithin = 90 * 24 * time.Hour
 
 // upkeep remembers what was found in the log, so that each request reads only what is new.
 type upkeep struct {
-	mu    sync.Mutex
+	mu    panics.Mutex
 	found Upkeep
 	upTo  event.Offset
 }
@@ -75,7 +75,7 @@ func (a *API) getUpkeep(w http.ResponseWriter, r *http.Request) error {
 
 func (a *API) lastUpkeep(ctx context.Context) (Upkeep, error) {
 	u := &a.upkeep
-	u.mu.Lock()
+	u.mu.LockLong()
 	defer u.mu.Unlock()
 	before, err := a.Log.At(a.Now() - event.Time(upkeepWithin))
 	if err != nil {

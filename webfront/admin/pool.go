@@ -10,12 +10,12 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"sync"
 	"syscall"
 	"time"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/base/panics"
 	"parley/internal/base/shortage"
 	"parley/internal/front/access/lockout"
 	"parley/internal/front/answer"
@@ -200,7 +200,7 @@ func (a *API) statuses(ctx context.Context) []NodeStatus {
 	defer cancel()
 	members := a.Pool.Members()
 	out := make([]NodeStatus, len(members))
-	var wg sync.WaitGroup
+	var wg panics.WaitGroup
 	for i, m := range members {
 		wg.Go(func() {
 			out[i] = a.statusOf(ctx, m)

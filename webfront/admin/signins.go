@@ -9,12 +9,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
-
-	"golang.org/x/sync/errgroup"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/base/panics"
 	"parley/internal/front/answer"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -197,9 +195,8 @@ func (a *API) signOutAll(w http.ResponseWriter, r *http.Request) error {
 
 // signOutEach submits SignOut commands, and counts them in done.
 func (a *API) signOutEach(ctx context.Context, requests []chat.Request, done *SignedOutAll) error {
-	var counting sync.Mutex
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(signOutsAtOnce)
+	var counting panics.PlainMutex
+	group, ctx := panics.NewGroup(ctx, signOutsAtOnce)
 	for _, request := range requests {
 		if ctx.Err() != nil {
 			return cmp.Or(group.Wait(), ctx.Err())

@@ -16,6 +16,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
+	"parley/internal/base/panics"
 	"parley/internal/base/wait"
 	"parley/internal/front/answer"
 	"parley/internal/front/siptrace"
@@ -91,8 +92,14 @@ func (a *API) traceSIP(w http.ResponseWriter, r *http.Request, o chat.Origin, in
 				"check the spelling"}
 	}
 	var nodes sync.WaitGroup
+	var relay panics.Relay
+	defer relay.Resume()
 	for _, m := range a.Pool.Members() {
-		nodes.Go(func() { a.followTrace(ctx, m.ID, ofNodes, records) })
+		nodes.Go(func() {
+			if !relay.Run(func() { a.followTrace(ctx, m.ID, ofNodes, records) }) {
+				cancel()
+			}
+		})
 	}
 	go func() {
 		nodes.Wait()

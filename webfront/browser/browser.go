@@ -13,10 +13,10 @@ import (
 	"log/slog"
 	"net/http"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/access/lockout"
 	"parley/internal/front/access/logins"
 	"parley/internal/front/access/signins"
@@ -143,7 +143,7 @@ type Front struct {
 	people       people.Index
 	drained      atomic.Bool // Drain has returned
 
-	mu        sync.Mutex
+	mu        panics.Mutex
 	reporters map[event.Principal]*reporter
 	devices   map[key]*device
 	idle      map[*device]struct{}    // those without a stream

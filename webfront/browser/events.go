@@ -43,11 +43,18 @@ func (c *call) openPage() (p *pagestream.Stream, first []byte, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	isOpen := false
+	defer func() {
+		if !isOpen { // after a panic
+			c.front.hangUp(c.device, l)
+		}
+	}()
 	c.w.Header().Set("Content-Type", "text/event-stream")
 	answer.Unbuffered(c.w)
 	p, first = pagestream.Open(c.r.Context(), c.front.reader, c.in.User, l, st)
 	if c.r.URL.Query().Has("topic_feeds") {
 		p.ShowTopicFeeds(c.front.counter, c.front.cfg.Pool, c.in.Endpoint)
 	}
+	isOpen = true
 	return p, first, nil
 }

@@ -8,10 +8,10 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"parley/internal/base/mailerr"
+	"parley/internal/base/panics"
 	"parley/internal/front/access/signins"
 	"parley/internal/front/access/whois"
 	"parley/internal/front/answer"
@@ -32,7 +32,7 @@ const (
 
 // hourlyCounts counts requests by key, and begins anew each hour. The zero value is ready.
 type hourlyCounts struct {
-	mu     sync.Mutex
+	mu     panics.Mutex
 	began  time.Time
 	counts map[string]int
 }

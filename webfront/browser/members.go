@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/answer"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
@@ -52,7 +53,7 @@ const (
 
 // memberCounts caches countMembers. The zero value is empty.
 type memberCounts struct {
-	mu     sync.Mutex
+	mu     panics.Mutex
 	byRoom map[event.RoomID]*memberCount
 }
 

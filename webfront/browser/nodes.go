@@ -6,10 +6,10 @@ import (
 	"errors"
 	"net/http"
 	"slices"
-	"sync"
 	"syscall"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/admission"
 	"parley/internal/front/answer"
 	"parley/internal/front/httpd"
@@ -76,7 +76,7 @@ func (c *call) ask(peers []Peer) []holding {
 	ctx, cancel := context.WithTimeout(c.r.Context(), commands.CatchUp)
 	defer cancel()
 	all := make([]holding, len(peers))
-	var asked sync.WaitGroup
+	var asked panics.WaitGroup
 	for i, p := range peers {
 		asked.Go(func() {
 			h := &all[i]

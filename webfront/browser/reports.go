@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"net/http"
 	"strings"
-	"sync"
 	"time"
 
 	"golang.org/x/time/rate"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/answer"
 	"parley/internal/rules/chatcmd"
 	"parley/internal/views/reviews"
@@ -29,7 +29,7 @@ const noRecipient = "nobody can receive the report at present; it is kept until 
 
 // reporter is what a node keeps of somebody who has reported a message.
 type reporter struct {
-	turn    sync.Mutex // so that a double click is one report
+	turn    panics.PlainMutex // so that a double click is one report
 	allowed *rate.Limiter
 }
 

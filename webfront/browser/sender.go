@@ -2,11 +2,10 @@ package browser
 
 import (
 	"context"
-	"fmt"
-	"runtime/debug"
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/base/stacks"
 	"parley/log/event"
 	"parley/projections/notices"
@@ -30,9 +29,9 @@ type sender struct {
 	wakes   atomic.Int64
 	beatDue atomic.Bool
 
-	done    chan struct{}
-	reason  hub.Reason // of the end; "": the client has gone
-	failure string     // a panic, with its stack
+	done   chan struct{}
+	reason hub.Reason   // of the end; "": the client has gone
+	relay  panics.Relay // gives a panic to the request
 }
 
 // newSender returns a sender that writes first, and then what encode makes of each notice, or beat when there was
@@ -56,9 +55,7 @@ func (s *sender) stream() hub.Reason {
 	if s.quiet != nil {
 		s.quiet.Stop()
 	}
-	if s.failure != "" {
-		panic(s.failure) // here it ends only the request
-	}
+	s.relay.Resume()
 	s.finish(s.reason)
 	return s.reason
 }
@@ -79,18 +76,21 @@ func (s *sender) wakeForBeat() {
 
 func (s *sender) sendWhileWoken() {
 	stacks.Reserve()
-	defer func() {
-		if cause := recover(); cause != nil {
-			s.failure = fmt.Sprintf("%v\n%s", cause, debug.Stack())
-			close(s.done)
-		}
-	}()
+	goesOn := false
+	s.relay.Run(func() { goesOn = s.sendUntilIdle() })
+	if !goesOn {
+		close(s.done)
+	}
+}
+
+// sendUntilIdle handles all wake-ups, and reports whether the stream goes on.
+func (s *sender) sendUntilIdle() bool {
 	for wakes := s.wakes.Load(); wakes > 0; wakes = s.wakes.Add(-wakes) {
 		if s.ctx.Err() != nil || !s.sendFirst() || !s.sendWaiting() {
-			close(s.done)
-			return
+			return false
 		}
 	}
+	return true
 }
 
 // sendFirst begins the stream, unless it has begun. Like the methods below, it reports whether the stream goes on.

@@ -49,7 +49,7 @@ func TestWaitingNoticesShareAFlush(t *testing.T) {
 func TestPanicOfAnEncoderEndsOnlyItsRequest(t *testing.T) {
 	s := senderWithNotices(t, httptest.NewRecorder(), func(*hub.Notice) []byte { panic("broken encoder") })
 	defer func() {
-		if cause := fmt.Sprint(recover()); !strings.Contains(cause, "broken encoder") {
+		if cause := fmt.Sprint(recover()); !strings.Contains(cause, t.Name()) {
 			t.Errorf("the request ends with %s", cause)
 		}
 	}()

@@ -61,6 +61,12 @@ func (c *call) listen(rooms []event.RoomID, batch bool) (*hub.Listener, *chat.St
 	if err := f.attend(c.device); err != nil {
 		return nil, nil, err
 	}
+	isListening := false
+	defer func() {
+		if !isListening { // after an error or a panic
+			f.release(c.device)
+		}
+	}()
 	ctx, cancel := context.WithTimeout(c.r.Context(), commands.AnswerWithin)
 	defer cancel()
 	err := f.commands.Reach(ctx, f.settled(ctx, c.device)) // an end of its sessions that is under way would end the new stream
@@ -68,12 +74,12 @@ func (c *call) listen(rooms []event.RoomID, batch bool) (*hub.Listener, *chat.St
 		err = c.join(rooms, batch)
 	}
 	if err != nil {
-		f.release(c.device)
 		return nil, nil, err
 	}
 	endIfSilent(c.r)
 	l, st := f.hub.Listen(&c.device.in, c.tab())
 	f.cfg.Metrics.streamsOf(c.device.in.Door).Inc()
+	isListening = true
 	return l, st, nil
 }
 

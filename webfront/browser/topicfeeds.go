@@ -6,10 +6,8 @@ import (
 	"log/slog"
 	"net/http"
 	"slices"
-	"sync"
 
-	"golang.org/x/sync/errgroup"
-
+	"parley/internal/base/panics"
 	"parley/internal/front/access/gate"
 	"parley/internal/front/answer"
 	"parley/internal/rules/chatcmd"
@@ -110,9 +108,8 @@ func (c *call) readMatches() error {
 // readInRooms reads several rooms at once, so that their records share commits. It begins no further room after a
 // failure, and returns the first error with the rooms that it has not read.
 func (c *call) readInRooms(byRoom map[event.RoomID][]uint64) (shown []gate.Hit, failed []event.RoomID, err error) {
-	var mu sync.Mutex
-	reads, untilFailure := errgroup.WithContext(c.r.Context())
-	reads.SetLimit(roomsReadAtOnce)
+	var mu panics.PlainMutex
+	reads, untilFailure := panics.NewGroup(c.r.Context(), roomsReadAtOnce)
 	for room, ids := range byRoom {
 		reads.Go(func() error {
 			var hits []gate.Hit

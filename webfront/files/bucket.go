@@ -8,9 +8,9 @@ import (
 	"maps"
 	"os"
 	"path"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/storage/destination"
 	"parley/log/blobs"
 	"parley/log/event"
@@ -45,7 +45,7 @@ const (
 
 // probe is the last look at the bucket.
 type probe struct {
-	sync.Mutex
+	panics.Mutex
 	at, since time.Time // since: the first one of those that have failed in a row
 	failing   bool      // Bucket.Failing after it
 	err       error
@@ -56,7 +56,7 @@ type probe struct {
 // lookAtBucket returns what keeps the bucket from working. It asks again when other requests have fared otherwise than the last look.
 func (s *Service) lookAtBucket(ctx context.Context, now time.Time) error {
 	p, b := &s.probe, s.cfg.Bucket
-	p.Lock()
+	p.LockLong()
 	defer p.Unlock()
 	pause := probeEvery
 	if p.err != nil {

@@ -18,13 +18,13 @@ import (
 	"net/http"
 	"os"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
 
 	"golang.org/x/sync/singleflight"
 
+	"parley/internal/base/panics"
 	"parley/internal/storage/destination"
 	"parley/internal/storage/s3"
 	"parley/log/blobs"
@@ -91,7 +91,7 @@ type Service struct {
 	unmarked atomic.Bool            // the bucket lacked its mark at the last look
 	archived atomic.Pointer[string] // the last object that was found in an archive storage class; nil: none
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	uploads map[Key]*upload
 	missing int
 	counted bool // missing has been counted to the end of the list of files
@@ -117,8 +117,8 @@ const (
 
 // upload is a file that is being received.
 type upload struct {
-	mu   sync.Mutex
-	w    *blobs.Writer // nil after it was stored or forgotten
+	mu   panics.PlainMutex // a panic in Append ends the upload, and Finish can be repeated after each step
+	w    *blobs.Writer     // nil after it was stored or forgotten
 	done *Content
 	safe time.Time // since then the pool has the content
 	size uint64
@@ -350,11 +350,13 @@ func (s *Service) Open(ctx context.Context, f *files.File) (*os.File, error) {
 		return content, err
 	}
 	fetched := s.fetches.DoChan(string(f.SHA256), func() (any, error) {
-		content, err := s.fetch(context.WithoutCancel(ctx), sum, true)
-		if err != nil {
-			return nil, err
-		}
-		return nil, content.Close()
+		return nil, panics.InRequest(ctx, func() error {
+			content, err := s.fetch(context.WithoutCancel(ctx), sum, true)
+			if err != nil {
+				return err
+			}
+			return content.Close()
+		})
 	})
 	select {
 	case <-ctx.Done():
@@ -363,6 +365,9 @@ func (s *Service) Open(ctx context.Context, f *files.File) (*os.File, error) {
 		var refusal *chat.Refusal
 		if errors.As(r.Err, &refusal) {
 			return nil, refusal
+		}
+		if errors.As(r.Err, new(*panics.Panic)) {
+			return nil, r.Err
 		}
 		if r.Err != nil {
 			s.cfg.Logger.Warn("a file that users share could not be fetched from another node", keyFile, f.ID, keyError, r.Err)

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"parley/internal/base/jobs"
+	"parley/internal/base/panics"
 	"parley/internal/storage/s3"
 	"parley/log/blobs"
 	"parley/log/event"
@@ -126,7 +127,7 @@ func (s *Service) spread(ctx context.Context, sum blobs.Sum) error {
 		go func() {
 			work, cancel := context.WithTimeout(context.WithoutCancel(ctx), spreadWithin)
 			defer cancel()
-			results <- result{m, s.give(work, m, sum)}
+			results <- result{m, panics.InRequest(work, func() error { return s.give(work, m, sum) })}
 		}()
 	}
 	for range others {

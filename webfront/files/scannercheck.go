@@ -6,10 +6,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"parley/internal/base/jobs"
+	"parley/internal/base/panics"
 )
 
 const (
@@ -28,7 +28,7 @@ var errSkipsSilently = errors.New("clamd calls files clean that it has not scann
 type ScannerCheck struct {
 	Scan Scanner
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	probed  bool
 	problem error
 }

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"parley/internal/base/panics"
 	"parley/internal/base/wait"
 )
 
@@ -26,7 +26,7 @@ type Monitor struct {
 	logger *slog.Logger
 	desc   *prometheus.Desc
 
-	mu    sync.Mutex
+	mu    panics.Mutex
 	state []state   // of each check
 	ran   time.Time // the end of the last run
 }

@@ -15,6 +15,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"parley/internal/base/panics"
 )
 
 // checkTimeout is the time limit for one check. A check that hangs has failed.
@@ -148,11 +150,24 @@ func runAll(ctx context.Context, checks []Check, excluded map[string]bool) []err
 	var wg sync.WaitGroup
 	for i, c := range checks {
 		if !excluded[c.Name] {
-			wg.Go(func() { errs[i] = c.Run(ctx) })
+			wg.Go(func() { errs[i] = c.runContained(ctx) })
 		}
 	}
 	wg.Wait()
 	return errs
+}
+
+// runContained makes a warning of a panic, because the same bug would take all nodes out of service.
+func (c Check) runContained(ctx context.Context) (result error) {
+	place := panics.Place{Kind: panics.Job, Name: "health check " + c.Name}
+	err := panics.From(ctx).Contain(place, func() error {
+		result = c.Run(ctx)
+		return nil
+	})
+	if err != nil {
+		return Warning(err)
+	}
+	return result
 }
 
 // flat returns the text of an error in one line.

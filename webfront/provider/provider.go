@@ -17,7 +17,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -25,6 +24,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"parley/internal/base/jobs"
+	"parley/internal/base/panics"
 	"parley/internal/front/answer"
 	"parley/projections/chat"
 )
@@ -62,7 +62,7 @@ const (
 type Provider struct {
 	cfg Config
 
-	mu    sync.Mutex
+	mu    panics.Mutex
 	found *oidc.Provider
 	until time.Time
 	err   error // of the last probe

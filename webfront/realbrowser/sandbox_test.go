@@ -123,6 +123,9 @@ func run(t *testing.T, cmd *exec.Cmd) {
 		timer := time.AfterFunc(patience, func() { _ = cmd.Process.Kill() })
 		err = errors.Join(err, cmd.Wait())
 		timer.Stop()
+		if err := binaries.ContainedPanic(said.text.String()); err != nil {
+			t.Error(err)
+		}
 		if t.Failed() {
 			t.Logf("%s: %v\n%s", cmd.Args[0], err, said.text.Bytes())
 		}

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"parley/internal/testutil/auditlog"
+	"parley/internal/testutil/binaries"
 	"parley/internal/testutil/freeport"
 	"parley/internal/testutil/suite"
 	"parley/sipfront/siptest"
@@ -137,6 +138,10 @@ func startPoolOf(t *testing.T, program string, nodes int) *drillPool {
 	t.Cleanup(func() {
 		for _, n := range p.nodes {
 			p.kill(n)
+			serverLog, _ := os.ReadFile(filepath.Join(p.dir, n+".err")) // a node may never have started
+			if err := binaries.ContainedPanic(string(serverLog)); err != nil {
+				t.Errorf("%s: %v", n, err)
+			}
 		}
 	})
 	for line := range strings.Lines(p.parley("room", "get", "--dir", p.dir, "--json")) {

@@ -9,6 +9,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/internal/base/class"
+	"parley/internal/base/panics"
 	"parley/log/event"
 )
 
@@ -152,13 +153,15 @@ type incoming struct {
 	*bufio.Reader
 	pipe   *io.PipeReader
 	copied chan error
+	relay  panics.Relay
 }
 
 func copying(from func(io.Writer) error) *incoming {
 	r, w := io.Pipe()
-	in := &incoming{bufio.NewReaderSize(r, 1<<16), r, make(chan error, 1)}
+	in := &incoming{Reader: bufio.NewReaderSize(r, 1<<16), pipe: r, copied: make(chan error, 1)}
 	go func() {
-		err := from(w)
+		err := io.ErrClosedPipe // after a panic
+		in.relay.Run(func() { err = from(w) })
 		w.CloseWithError(err) //nolint:errcheck // it returns none
 		in.copied <- err
 	}()
@@ -169,6 +172,7 @@ func copying(from func(io.Writer) error) *incoming {
 func (in *incoming) end(err error) error {
 	in.pipe.CloseWithError(err) //nolint:errcheck // it returns none
 	failed := <-in.copied
+	in.relay.Resume()
 	if !errors.Is(err, io.ErrUnexpectedEOF) {
 		return err
 	}

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/panics"
 	"parley/internal/views/auditindex"
 	"parley/log"
 	"parley/log/event"
@@ -26,7 +26,7 @@ type History struct {
 
 	known atomic.Pointer[adminapi.BackupRun] // last, for those who cannot wait
 
-	mu        sync.Mutex
+	mu        panics.Mutex
 	read      event.Offset                  // the log up to here
 	last      adminapi.BackupRun            // since the pool was formed or restored
 	byPlace   map[string]adminapi.BackupRun // also of the pool from whose backup this one was made
@@ -43,7 +43,7 @@ func requestFor(place string) string { return "/backup?" + url.Values{"to": {pla
 
 // Last returns the last backup to a destination, or with "" the last one of this pool. It is zero if there was none.
 func (h *History) Last(ctx context.Context, place string) (adminapi.BackupRun, error) {
-	h.mu.Lock()
+	h.mu.LockLong()
 	defer h.mu.Unlock()
 	err := h.follow(ctx)
 	if place == "" {
@@ -68,7 +68,7 @@ func (h *History) LastOfPool(ctx context.Context, timelineBegan event.Offset) (a
 // Pool returns which pool has the log, and on which timeline it is. After an error the result is that for the events
 // before the error.
 func (h *History) Pool(ctx context.Context) (adminapi.BackupPool, error) {
-	h.mu.Lock()
+	h.mu.LockLong()
 	defer h.mu.Unlock()
 	unread := h.follow(ctx)
 	pool := adminapi.BackupPool{Timeline: h.timeline, Restore: h.restore, IDFloor: h.idFloor, Trial: h.trial}
@@ -121,7 +121,7 @@ func (h *History) Collect(out chan<- prometheus.Metric) {
 // Versions before 0.4 did not record the destination, so their backups count for the present one. If only is not
 // empty, no other node can have used the destination.
 func (h *History) expects(ctx context.Context, place string, only event.Principal) (string, error) {
-	h.mu.Lock()
+	h.mu.LockLong()
 	defer h.mu.Unlock()
 	if err := h.follow(ctx); err != nil {
 		return "", err

@@ -34,7 +34,7 @@ func poolMayPrune(ctx context.Context, c *apiclient.Client) error {
 // mayPrune is Creating.MayPrune for the log of a stopped node. If that log is damaged, old backups may be the only
 // copy of its events.
 func (h *History) mayPrune(ctx context.Context) error {
-	h.mu.Lock()
+	h.mu.LockLong()
 	defer h.mu.Unlock()
 	if err := h.follow(ctx); err != nil {
 		return err

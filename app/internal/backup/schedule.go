@@ -7,13 +7,13 @@ import (
 	"io"
 	"log/slog"
 	"os"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/app/internal/config"
+	"parley/internal/base/panics"
 	"parley/internal/front/access/gate"
 	"parley/internal/storage/destination"
 	"parley/log/event"
@@ -39,14 +39,14 @@ type Schedule struct {
 	Private    bool   // no other node can reach the directory
 	Data       string // the node's data directory
 
-	attempting sync.Mutex // held during an attempt
-	damaged    bool       // the next file must not build on the newest one; only attempts use it
-	files      *Set       // at the last look, or nil; attempting guards it
+	attempting panics.PlainMutex // held during an attempt
+	damaged    bool              // the next file must not build on the newest one; only attempts use it
+	files      *Set              // at the last look, or nil; attempting guards it
 
 	madeBackup  atomic.Bool // since the job has last reported a success
 	watchFailed bool        // the last look of watchDestination; only that job uses it
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	last    time.Time // of the last event in the newest whole backup that this node knows of
 	err     error     // of the last attempt
 	missing error     // why the destination could not be used at the last look

@@ -26,6 +26,7 @@ import (
 	"parley/app/internal/pooldir"
 	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/auditlog"
+	"parley/internal/testutil/binaries"
 	"parley/internal/testutil/freeport"
 	"parley/internal/testutil/released"
 	"parley/internal/testutil/suite"
@@ -42,8 +43,13 @@ import (
 func TestMain(m *testing.M) {
 	health.HostDiskIgnored = "yes"
 	backup.ScryptWorkFactor = 10
-	testscript.Main(m, map[string]func(){"parley": func() { os.Exit(Main()) }})
+	parley := func() { os.Exit(binaries.FailAfterPanics(Main())) }
+	testscript.Main(withoutPanics{m}, map[string]func(){"parley": parley})
 }
+
+type withoutPanics struct{ tests *testing.M }
+
+func (w withoutPanics) Run() int { return binaries.FailAfterPanics(w.tests.Run()) }
 
 func TestScripts(t *testing.T) {
 	t.Parallel()

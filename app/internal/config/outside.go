@@ -12,12 +12,12 @@ import (
 	"os"
 	"regexp"
 	"strings"
-	"sync"
 	"time"
 
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
 
+	"parley/internal/base/panics"
 	"parley/internal/base/retry"
 	"parley/internal/storage/s3"
 	"parley/internal/text/userinput"
@@ -193,10 +193,10 @@ func (m *MailServer) Tokens() func(context.Context) (string, error) {
 	if m.OAuth.TokenURL == "" {
 		return nil
 	}
-	var mu sync.Mutex
+	var mu panics.Mutex
 	var token *oauth2.Token
 	return func(ctx context.Context) (_ string, err error) {
-		mu.Lock()
+		mu.LockLong()
 		defer mu.Unlock()
 		if !token.Valid() || token.Expiry.IsZero() {
 			if token, err = m.newToken(ctx); err != nil {

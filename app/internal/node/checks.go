@@ -94,6 +94,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "passwords", Warn: true, Run: quick(func() error { return secrets.Problem(n.views.State(), n.vault) })},
 		{Name: "directory", Warn: true, Logged: true, Run: quick(n.directories.Problem), Detail: n.directories.Ages},
 		{Name: "jobs", Warn: true, Run: quick(func() error { return n.jobs.Problem(jobs.DefaultCheck) })},
+		{Name: "panics", Warn: true, Logged: true, Run: quick(health.Panics{Recorder: n.panics}.Problem)},
 		{Name: "subjects", Warn: true, Run: quick(func() error { return health.Subjects(n.views.State()) })},
 		{Name: "search", Warn: true, Run: quick(func() error { return health.Search(n.views.SearchLag()) })},
 	}

@@ -6,6 +6,7 @@ import (
 
 	"parley/app/internal/node/health"
 	"parley/internal/base/jobs"
+	"parley/internal/views/policycache"
 	"parley/internal/views/reviews"
 )
 
@@ -117,7 +118,7 @@ func (n *Node) complianceJobs() []jobs.Job {
 		{Name: "hold-conversations", Does: "adds earlier direct conversations to legal holds",
 			Every: 5 * time.Second, Rest: 10, Retry: 10 * time.Second, HangsAfter: jobs.Never,
 			LeaderOnly: true, Confidential: true, Run: n.completeHolds()},
-		{Name: "content-policies", Does: "compiles the terms of content policies",
+		{Name: policycache.Job, Does: "compiles the terms of content policies",
 			Every: time.Second, Confidential: true, Run: n.agent.CompilePolicies},
 		{Name: "review-periods", Does: "closes the review periods of supervisions",
 			Every: time.Second, LeaderOnly: true, Confidential: true, Run: periods.ClosePeriods},

@@ -40,6 +40,7 @@ import (
 	"parley/app/internal/pki"
 	"parley/compliance"
 	"parley/internal/base/jobs"
+	"parley/internal/base/panics"
 	"parley/internal/front/access/lockout"
 	"parley/internal/front/access/signins"
 	"parley/internal/front/admission"
@@ -73,13 +74,14 @@ type Node struct {
 
 	growth health.Growth // of the data disk
 
-	jobs jobs.Runner
+	jobs   jobs.Runner
+	panics *panics.Recorder
 
 	parts
 	ports
 	service
 
-	run     context.Context // ends when the node stops
+	run     context.Context // ends when the node stops; it carries panics
 	cancel  context.CancelFunc
 	wg      sync.WaitGroup
 	raftUp  chan struct{} // closed after openRaft; raft may call this node before
@@ -93,7 +95,7 @@ type Node struct {
 	held     atomic.Pointer[datadir.Held] // nil until the stores are open
 	stranded atomic.Pointer[error]        // why the node takes no part in the pool any more; nil: it does
 
-	leaderMu     sync.Mutex   // locked while the leader is read and stored
+	leaderMu     panics.Mutex // locked while the leader is read and stored
 	noLeaderFrom atomic.Int64 // unix nanoseconds since when this node knows no leader; 0: it knows one
 }
 

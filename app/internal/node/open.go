@@ -23,6 +23,7 @@ import (
 	"parley/app/internal/node/views"
 	"parley/app/internal/pki"
 	"parley/compliance"
+	"parley/internal/base/panics"
 	"parley/internal/front/access/signins"
 	"parley/internal/front/admission"
 	"parley/internal/front/httpd/proxies"
@@ -59,11 +60,12 @@ func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind, ti
 		ForwardedHeader: cfg.ForwardedHeader}, logger)
 	n.guard.LimitLoopback = !cfg.Limits.ExemptLoopback
 	n.browserMetrics = browser.NewMetrics()
-	n.run, n.cancel = context.WithCancel(context.Background())
+	n.panics = panics.NewRecorder(logger)
+	n.run, n.cancel = context.WithCancel(panics.NewContext(context.Background(), n.panics))
 	n.admission = admission.New(n.catchUp)
 	n.admission.WatchMemory(heap.Full)
 	n.registry.MustRegister(n.admission.Collectors()...)
-	n.registry.MustRegister(health.Jobs{Runner: &n.jobs})
+	n.registry.MustRegister(health.Jobs{Runner: &n.jobs}, health.Panics{Recorder: n.panics})
 	steps := []func() error{n.claimData, n.openVault, n.openStores, n.openRaft, n.openSettings, n.openFiles,
 		n.openReaders, n.openProvider, n.openBackups, n.openPublic, n.openWeb}
 	for _, step := range steps {

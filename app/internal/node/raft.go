@@ -34,6 +34,7 @@ func (n *Node) openRaft() error {
 	}
 	n.agent = &duties.Agent{Config: &n.cfg, Sequencer: n.seq, Views: n.views, Vault: n.vault, Logger: n.logger,
 		Do: n.Do, Crowded: peopleWaiting{n.admission}.Busy}
+	n.agent.Policies.Panics = n.panics
 	t := n.cfg.Raft
 	n.raft, err = raftnode.Open(raftnode.Config{
 		ID:  n.id,
@@ -105,6 +106,7 @@ func (n *Node) openSequencer() {
 		Now:     func() event.Time { return n.raft.Now() }, // it is called only while this node leads
 		Logger:  n.logger,
 		Metrics: metrics,
+		Panics:  n.panics,
 		Patient: duties.Patient,
 		Sender:  duties.Sender,
 	})

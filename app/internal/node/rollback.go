@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"sync"
 
 	"parley/app/internal/backup"
+	"parley/internal/base/panics"
 	"parley/internal/base/wait"
 	"parley/internal/rules/chatcmd"
 	"parley/internal/storage/destination"
@@ -57,7 +57,7 @@ func (n *Node) compareDestinations(ctx context.Context) error {
 	if n.jobs.Trial { // the destinations are production's
 		return nil
 	}
-	var looks sync.WaitGroup
+	var looks panics.WaitGroup
 	look := func(compare func() error) {
 		looks.Go(func() {
 			if err := compare(); err != nil && !destination.IsRefused(err) && ctx.Err() == nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"parley/app/internal/node/pulse"
+	"parley/internal/base/panics"
 	"parley/internal/front/usermail"
 	"parley/projections/chat"
 	"parley/sipfront"
@@ -31,14 +32,14 @@ type service struct {
 	browserMetrics *browser.Metrics
 	lastHour       pulse.Hour
 
-	serving  sync.Mutex         // locked while the fronts are opened or closed; guards the fields below
+	serving  panics.Mutex       // locked while the fronts are opened or closed; guards the fields below
 	stopping bool               // the fronts are not opened any more
 	takeBack context.CancelFunc // of away
 }
 
 // Drain ends the sessions of the node's users and closes their connections. From then on it refuses new ones.
 func (n *Node) Drain(ctx context.Context) error {
-	n.serving.Lock()
+	n.serving.LockLong()
 	defer n.serving.Unlock()
 	n.stopping = true
 	if n.members != nil {
@@ -76,7 +77,7 @@ func (n *Node) closeService(ctx context.Context) (err error) {
 
 // openService opens the fronts for clients.
 func (n *Node) openService() error {
-	n.serving.Lock()
+	n.serving.LockLong()
 	defer n.serving.Unlock()
 	if n.suspended.Load() {
 		return chat.Refuse(chat.CodeUnavailable, "%v", errWrongState)
@@ -122,7 +123,7 @@ func (p adminPool) Drain(ctx context.Context) error {
 	if err := n.raft.Resign(hand); err != nil {
 		return chat.Refuse(chat.CodeConflict, "%s cannot be drained: it leads the pool, and no other node takes the leadership: %v", n.id, err)
 	}
-	n.serving.Lock()
+	n.serving.LockLong()
 	defer n.serving.Unlock()
 	if n.stopping || n.members.Drained.Swap(true) {
 		return nil

@@ -6,10 +6,10 @@ import (
 	"log/slog"
 	"net/http"
 	"strings"
-	"sync"
 	"time"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser"
@@ -60,7 +60,7 @@ func (n *Node) checkVisitor(r *http.Request) error {
 
 // lockouts keeps the effects of oidc.only for a moment, because finding them means going through all accounts.
 type lockouts struct {
-	mu     sync.Mutex
+	mu     panics.Mutex
 	found  adminapi.SingleSignOnOnly
 	at     time.Time
 	offset event.Offset

@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"sync/atomic"
 
 	"parley/internal/base/jobs"
+	"parley/internal/base/panics"
 	"parley/internal/storage/destination"
 	"parley/internal/version"
 	"parley/log/event"
@@ -104,7 +104,7 @@ func (n *Node) joinsRunningPool(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, destination.AnswerAtStart)
 	defer cancel()
 	var running atomic.Bool
-	var calls sync.WaitGroup
+	var calls panics.WaitGroup
 	for _, m := range n.members.Others() {
 		calls.Go(func() {
 			if status, err := n.nodes.Status(ctx, m, 0); err == nil && status.Ready {

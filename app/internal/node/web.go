@@ -142,7 +142,7 @@ func forNodes(api http.Handler) http.Handler {
 func (n *Node) serveHTTPS(name string, ln net.Listener, h http.Handler) {
 	ready := n.readiness()
 	ln = shortage.Listener(ln, n.logger)
-	secure := httpd.TLS(n.proxies.Port(name).Listener(ln), n.identity.WebServer(n.cfg.Node), n.admission, n.logger)
+	secure := httpd.TLS(n.proxies.Port(name).Listener(ln), n.identity.WebServer(n.cfg.Node), n.admission, n.panics)
 	withReadiness := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/readyz" { // with any method: HAProxy asks with OPTIONS
 			ready.ServeHTTP(w, r)
@@ -185,7 +185,7 @@ func (n *Node) serveHTTP(ln net.Listener, h http.Handler) {
 		h = trialbanner.Handler(h)
 	}
 	s := httpd.New(n.run, n.proxies.Handler(h), n.logger)
-	s.Handler = httpd.ShallowStreams(browser.Prefix+"/events", n.membersOnly(s.Handler))
+	s.Handler = httpd.ContainPanics(httpd.ShallowStreams(browser.Prefix+"/events", n.membersOnly(s.Handler)))
 	s.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
 		return browser.ConnContext(httpd.ConnContext(ctx, conn), conn)
 	}

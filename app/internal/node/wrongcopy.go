@@ -31,7 +31,7 @@ func (n *Node) finishCopies(ctx context.Context) error {
 	if err := n.agent.Start(ctx); err != nil {
 		return err
 	}
-	n.serving.Lock()
+	n.serving.LockLong()
 	defer n.serving.Unlock()
 	defer n.suspended.Store(false)
 	n.current.Store(true)
@@ -45,7 +45,7 @@ func (n *Node) finishCopies(ctx context.Context) error {
 // suspendService takes the node back to where it is during its start: no clients, and of the admin API only the
 // routes about the node.
 func (n *Node) suspendService() {
-	n.serving.Lock()
+	n.serving.LockLong()
 	defer n.serving.Unlock()
 	n.suspended.Store(true)
 	n.current.Store(false)

@@ -6,8 +6,9 @@ import (
 	"io/fs"
 	"os"
 	"slices"
-	"sync"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 const (
@@ -23,7 +24,7 @@ type watched[T any] struct {
 	read  func(now time.Time) (T, error)
 	now   func() time.Time
 
-	mu           sync.Mutex
+	mu           panics.Mutex
 	looked, took time.Time
 	stamps       []stamp
 	current      T

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 var errRefused = errors.New("the relay refuses")
@@ -201,5 +203,27 @@ func TestLastingProblemIsOneFailure(t *testing.T) {
 		if s := wantState(t, r, Failing); s.Failures != 1 || !s.LastFailure.Equal(began) || !s.LastSuccess.IsZero() {
 			t.Errorf("the status is %+v", s)
 		}
+	})
+}
+
+func TestPanicIsAFailure(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		recorder := panics.NewRecorder(slog.New(slog.DiscardHandler))
+		var repaired atomic.Bool
+		r := new(Runner)
+		r.Start(panics.NewContext(t.Context(), recorder), Job{Name: "sums", Every: time.Second, Run: Infallible(func() {
+			if !repaired.Load() {
+				panic("a secret")
+			}
+		})})
+		pass(time.Minute)
+		status := wantState(t, r, Failing)
+		count := recorder.Records()[panics.Place{Kind: panics.Job, Name: "sums"}].Count
+		if count != status.Failures || count > 10 || strings.Contains(status.LastError.Error(), "secret") {
+			t.Errorf("%d panics, and the status %+v", count, status)
+		}
+		repaired.Store(true)
+		pass(time.Minute + time.Second/2)
+		wantState(t, r, Waiting)
 	})
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 // Runner runs jobs. Set the exported fields before its first use; all are optional.
@@ -17,7 +19,7 @@ type Runner struct {
 
 	running sync.WaitGroup
 
-	mu         sync.Mutex
+	mu         panics.Mutex
 	names      []string        // of all jobs that were started
 	workers    []*worker       // in the order of their start
 	leadership context.Context // nil while the node does not lead
@@ -29,6 +31,7 @@ type Runner struct {
 const pollEvery = time.Second
 
 // Start runs jobs in the background until ctx ends. It skips a job whose name it has started before.
+// If ctx has a panics.Recorder, a panic is a failure of its job.
 // Call LeaderChanged whenever the result of Leads may have changed.
 func (r *Runner) Start(ctx context.Context, table ...Job) {
 	ctx = context.WithValue(ctx, lifetimeKey{}, ctx)
@@ -108,7 +111,7 @@ func (r *Runner) register(name string) bool {
 }
 
 func (r *Runner) startWorker(ctx context.Context, job *Job, subject string, run Func) *worker {
-	w := &worker{runner: r, job: job, subject: subject, run: run, state: Waiting}
+	w := &worker{runner: r, job: job, subject: subject, run: run, panics: panics.From(ctx), state: Waiting}
 	if job.Outside && r.Trial {
 		w.state = OffInTrial
 	}
@@ -127,20 +130,31 @@ func (r *Runner) startWorker(ctx context.Context, job *Job, subject string, run 
 func (r *Runner) followSubjects(ctx context.Context, job *Job) {
 	workers := map[string]*worker{}
 	for goOn := true; goOn; goOn = sleep(ctx, pollEvery, nil) {
-		subjects := job.Subjects()
-		for subject, w := range workers {
-			switch {
-			case w.ended.Load(): // only now may a subject that has returned get a new worker
-				delete(workers, subject)
-			case !slices.Contains(subjects, subject):
-				w.stop()
-				r.hide(w)
-			}
+		err := panics.From(ctx).Contain(panics.Place{Kind: panics.Job, Name: job.Name}, func() error {
+			r.updateWorkers(ctx, job, workers)
+			return nil
+		})
+		if err != nil {
+			sleep(ctx, time.Minute, nil)
 		}
-		for _, subject := range subjects {
-			if workers[subject] == nil {
-				workers[subject] = r.startWorker(ctx, job, subject, job.RunFor(subject))
-			}
+	}
+}
+
+// updateWorkers starts the workers of new subjects, and stops those of former ones.
+func (r *Runner) updateWorkers(ctx context.Context, job *Job, workers map[string]*worker) {
+	subjects := job.Subjects()
+	for subject, w := range workers {
+		switch {
+		case w.ended.Load(): // only now may a subject that has returned get a new worker
+			delete(workers, subject)
+		case !slices.Contains(subjects, subject):
+			w.stop()
+			r.hide(w)
+		}
+	}
+	for _, subject := range subjects {
+		if workers[subject] == nil {
+			workers[subject] = r.startWorker(ctx, job, subject, job.RunFor(subject))
 		}
 	}
 }

@@ -5,9 +5,10 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 // logAgainAfter keeps the present cause of a confidential job's failures in the server log.
@@ -21,10 +22,11 @@ type worker struct {
 	job     *Job
 	subject string
 	run     Func
+	panics  *panics.Recorder
 	stop    func()
 	ended   atomic.Bool
 
-	mu          sync.Mutex
+	mu          panics.Mutex
 	state       State
 	began       time.Time // of the present or last run
 	lastSuccess time.Time
@@ -78,12 +80,17 @@ func (w *worker) repeat(ctx context.Context) {
 			continue
 		}
 		w.begin()
-		err := w.run(ctx)
+		err := w.contain(func() error { return w.run(ctx) })
 		if ctx.Err() != nil || err != nil && w.isPaused() { // the run was interrupted, and has not failed
 			continue
 		}
 		sleep(ctx, w.finish(err), w.job.Wake)
 	}
+}
+
+// contain makes a failure of a panic.
+func (w *worker) contain(work func() error) error {
+	return w.panics.Contain(panics.Place{Kind: panics.Job, Name: label(w.job.Name, w.subject)}, work)
 }
 
 func (w *worker) isPaused() bool {
@@ -170,9 +177,9 @@ func (w *worker) seemsRepaired(now time.Time) bool {
 func (w *worker) problem() error {
 	switch {
 	case w.job.ProblemOf != nil:
-		return w.job.ProblemOf(w.subject)
+		return w.contain(func() error { return w.job.ProblemOf(w.subject) })
 	case w.job.Problem != nil:
-		return w.job.Problem()
+		return w.contain(w.job.Problem)
 	}
 	return nil
 }

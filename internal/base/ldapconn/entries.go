@@ -6,9 +6,10 @@ import (
 	"math"
 	"net"
 	"strings"
-	"sync"
 
 	"github.com/go-ldap/ldap/v3"
+
+	"parley/internal/base/panics"
 )
 
 // SearchMany is Search for pages of a whole directory. Its entries have Values, but no ByteValues. After an error the connection
@@ -32,7 +33,7 @@ type tap struct {
 	in   *bufio.Reader
 	pass int // what the library has yet to read of its message, in bytes
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	entries *[]*ldap.Entry // nil: the library gets them
 }
 

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/go-ldap/ldap/v3"
 
 	"parley/internal/base/class"
+	"parley/internal/base/panics"
 )
 
 // Replicas are the servers of one directory, with the account that reads it.
@@ -78,7 +78,7 @@ const retryAfter = time.Minute
 // Outages remembers which servers were unavailable, so that callers do not all wait for a server that hangs.
 // A nil *Outages remembers nothing.
 type Outages struct {
-	mu    sync.Mutex
+	mu    panics.Mutex
 	until map[string]time.Time // by URL
 }
 

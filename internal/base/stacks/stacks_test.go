@@ -20,7 +20,7 @@ func failingWork() { panic("a bug") }
 
 func TestPanicReachesTheCaller(t *testing.T) {
 	defer func() {
-		if got := fmt.Sprint(recover()); !strings.HasPrefix(got, "a bug") || !strings.Contains(got, "failingWork") {
+		if got := fmt.Sprint(recover()); !strings.Contains(got, "failingWork") {
 			t.Errorf("the panic is %q", got)
 		}
 	}()

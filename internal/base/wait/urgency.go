@@ -3,12 +3,14 @@ package wait
 import (
 	"sync"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 // Urgency counts those who wait for work that is slowed down on purpose. While somebody waits, the work does not pause.
 // The zero value is ready, and a nil Urgency is never raised.
 type Urgency struct {
-	mu      sync.Mutex
+	mu      panics.Mutex
 	waiting int
 	raised  chan struct{} // closed while somebody waits; nil until it is needed
 }

@@ -1,6 +1,11 @@
 package exportformat
 
-import "sync"
+import (
+	"io"
+	"sync"
+
+	"parley/internal/base/panics"
+)
 
 // chunkBytes is how much of a file ReadAhead hands over at once. It is at most two chunks ahead.
 const chunkBytes = 1 << 20
@@ -15,8 +20,9 @@ type chunk struct {
 // until stop has returned, and do not call next after that.
 func ReadAhead(a *Reader) (next func() (Row, error), stop func()) {
 	chunks, stopped := make(chan chunk), make(chan struct{})
-	var parsing sync.WaitGroup
+	var parsing panics.WaitGroup
 	parsing.Go(func() {
+		defer close(chunks)
 		for c := (chunk{}); c.err == nil; {
 			c = readChunk(a)
 			select {
@@ -32,7 +38,11 @@ func ReadAhead(a *Reader) (next func() (Row, error), stop func()) {
 			if current.err != nil {
 				return Row{}, current.err
 			}
-			current = <-chunks
+			var isOpen bool
+			if current, isOpen = <-chunks; !isOpen {
+				parsing.Wait() // only a panic ends the chunks without an error, and it goes on here
+				current.err = io.ErrUnexpectedEOF
+			}
 		}
 		row := current.rows[0]
 		current.rows = current.rows[1:]

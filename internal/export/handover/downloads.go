@@ -1,13 +1,13 @@
 package handover
 
 import (
+	"context"
 	"errors"
-	"fmt"
 	"maps"
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/export/pagecheck"
 	"parley/internal/export/proofcheck"
 	"parley/internal/storage/spool"
@@ -53,17 +53,18 @@ var (
 // content nor why it has failed. So the node checks a copy of the bytes that it sends, and the page asks for the
 // result. The zero value is ready for use.
 type Downloads struct {
-	mu     sync.Mutex
+	mu     panics.Mutex
 	all    map[string]*Download
 	copies int
 
-	copied   atomic.Int64 // bytes in all copies
-	checking sync.Mutex   // one check at a time leaves the processors to the chat
+	copied   atomic.Int64      // bytes in all copies
+	checking panics.PlainMutex // one check at a time leaves the processors to the chat
 }
 
 // Download is a zip file on its way. Only the goroutine of its request calls its methods.
 type Download struct {
 	of     *Downloads
+	panics *panics.Recorder
 	status DownloadStatus // guarded by of.mu
 	wanted time.Time      // when the file was sent, or its status last asked for; guarded by of.mu
 	ended  time.Time      // guarded by of.mu
@@ -80,7 +81,7 @@ type Download struct {
 }
 
 // Begin notes a download. It replaces an earlier one with the same id, which the browser is trying again.
-func (d *Downloads) Begin(id string) *Download {
+func (d *Downloads) Begin(ctx context.Context, id string) *Download {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.all == nil {
@@ -89,7 +90,7 @@ func (d *Downloads) Begin(id string) *Download {
 	maps.DeleteFunc(d.all, func(_ string, old *Download) bool {
 		return old.expired() || len(d.all) >= maxKept && !old.ended.IsZero()
 	})
-	d.all[id] = &Download{of: d, status: DownloadStatus{State: Sending}}
+	d.all[id] = &Download{of: d, panics: panics.From(ctx), status: DownloadStatus{State: Sending}}
 	return d.all[id]
 }
 
@@ -167,12 +168,11 @@ func (d *Download) End(failure error) {
 func (d *Download) check() {
 	d.of.checking.Lock()
 	defer d.of.checking.Unlock()
-	defer func() { // the files of a bucket come from outside, and must not be able to end the node
-		if cause := recover(); cause != nil {
-			d.finish(DownloadStatus{State: Unchecked, Reason: fmt.Sprint("the check has crashed: ", cause)})
-		}
-	}()
-	checked, err := d.checkCopy()
+	var checked Checked
+	err := d.panics.Contain(panics.Place{Kind: panics.Request}, func() (err error) {
+		checked, err = d.checkCopy()
+		return err
+	})
 	if err != nil {
 		d.finish(DownloadStatus{State: Unchecked, Reason: err.Error()})
 		return

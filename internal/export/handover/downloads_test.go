@@ -22,7 +22,7 @@ func beginProof(t *testing.T, all *Downloads, id string, size int) *Download {
 	if err != nil {
 		t.Fatal(err)
 	}
-	download, dir := all.Begin(id), t.TempDir()
+	download, dir := all.Begin(t.Context(), id), t.TempDir()
 	download.ExpectProof("proof.zip", func() (string, uint64) { return dir, freeSpace }, []string{key})
 	content := make([]byte, size)
 	copy(content, "PK\x03\x04")

@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/projections/chat"
 )
 
@@ -74,7 +75,7 @@ type Queue struct {
 
 	memoryFull func() bool // nil: never
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	waiting [kinds][]*waiter
 	size    int       // of this round; 0: none runs
 	left    int       // of its size; the next round pays for what is below 0

@@ -3,8 +3,9 @@ package answer
 import (
 	"log/slog"
 	"net/http"
-	"sync"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 // keepAliveEvery is far below the time after which proxies close an idle request.
@@ -26,7 +27,7 @@ func KeptAlive[T any](w http.ResponseWriter, r *http.Request, logger *slog.Logge
 // whileSendingEmptyLines runs work on the caller's goroutine, so that the HTTP server recovers from its panic.
 func whileSendingEmptyLines[T any](s *Stream, work func() (T, error)) (T, error) {
 	done := make(chan struct{})
-	var sender sync.WaitGroup
+	var sender panics.WaitGroup
 	defer sender.Wait()
 	defer close(done)
 	sender.Go(func() {

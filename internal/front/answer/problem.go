@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"parley/internal/admin/dump"
+	"parley/internal/base/panics"
 	"parley/internal/text/jsonerror"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -99,6 +100,9 @@ func Of(err error) *Problem {
 	var tooLarge *http.MaxBytesError
 	ref := chat.AsRefusal(err)
 	switch {
+	case errors.As(err, new(*panics.Panic)):
+		ref = chat.Refuse(chat.CodeInternal, "internal error: a bug in parley has stopped this request, and a change "+
+			"may or may not have been made. Tell an administrator; `parley doctor` names the place")
 	case errors.Is(err, event.ErrCorrupt):
 		ref = &chat.Refusal{Code: CodeCorrupt, Text: err.Error()}
 	case errors.Is(err, chat.ErrInternal):

@@ -5,9 +5,10 @@
 package delivery
 
 import (
-	"sync"
 	"sync/atomic"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 // Few is how many connections get a message at once. A larger audience waits in the line of Crowds.
@@ -31,7 +32,7 @@ type Line[T comparable] struct {
 	send  func(T)
 	paced bool
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	queue   []T
 	in      map[T]struct{} // nil while the goroutine does not run
 	longest int            // of queue, since it was empty

@@ -2,8 +2,9 @@ package delivery
 
 import (
 	"runtime"
-	"sync"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 // Window is how long changes of who is in a room are collected for one update.
@@ -25,7 +26,7 @@ type Pacer[T comparable] struct {
 	busy   func() bool
 	send   func(T)
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	queue   []turn[T]
 	waiting map[T]struct{}          // nil while the goroutine does not run
 	changes [quietChanges]time.Time // of the last changes, the oldest first

@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"os"
 	"strings"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/answer"
 	"parley/projections/chat"
 )
@@ -71,7 +71,7 @@ type pacedBody struct {
 	io.ReadCloser
 	credit time.Duration // how long the next read may wait
 
-	mu      sync.Mutex               // a proxy may read after its handler has returned
+	mu      panics.Mutex             // a proxy may read after its handler has returned
 	control *http.ResponseController // nil after the end: a deadline would then end a long answer, or another request
 }
 

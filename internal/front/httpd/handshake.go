@@ -3,11 +3,10 @@ package httpd
 import (
 	"context"
 	"crypto/tls"
-	"log/slog"
 	"net"
-	"runtime/debug"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/admission"
 )
 
@@ -20,7 +19,7 @@ type handshakes struct {
 	net.Listener
 	conf   *tls.Config
 	turns  *admission.Queue
-	logger *slog.Logger
+	panics *panics.Recorder
 	ctx    context.Context // ends when the listener is closed
 	cancel context.CancelFunc
 	done   chan accepted
@@ -32,8 +31,8 @@ type accepted struct {
 }
 
 // TLS returns a listener that does the handshakes for the connections of ln, each in its turn.
-func TLS(ln net.Listener, conf *tls.Config, turns *admission.Queue, logger *slog.Logger) net.Listener {
-	h := &handshakes{Listener: ln, conf: conf, turns: turns, logger: logger, done: make(chan accepted)}
+func TLS(ln net.Listener, conf *tls.Config, turns *admission.Queue, recorder *panics.Recorder) net.Listener {
+	h := &handshakes{Listener: ln, conf: conf, turns: turns, panics: recorder, done: make(chan accepted)}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	go h.run()
 	return h
@@ -46,17 +45,21 @@ func (h *handshakes) run() {
 			h.give(accepted{err: err}) // the server may pause before it takes the next one
 			continue
 		}
-		go h.shake(conn)
+		go h.shakeOrClose(conn)
+	}
+}
+
+func (h *handshakes) shakeOrClose(conn net.Conn) {
+	err := h.panics.Contain(panics.Place{Kind: panics.Request}, func() error {
+		h.shake(conn)
+		return nil
+	})
+	if err != nil {
+		_ = conn.Close()
 	}
 }
 
 func (h *handshakes) shake(conn net.Conn) {
-	defer func() {
-		if r := recover(); r != nil { // as http.Server does: one client must not end the process
-			h.logger.Error("an internal error ended a TLS handshake", slog.Any("panic", r), slog.String("stack", string(debug.Stack())))
-			_ = conn.Close()
-		}
-	}()
 	if !fromProxy(conn) && h.turns.Wait(h.ctx, admission.ConnectHTTPS, 1, admission.Connecting) != nil {
 		_ = conn.Close()
 		return

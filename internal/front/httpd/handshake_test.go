@@ -23,7 +23,7 @@ func TestHandshakes(t *testing.T) {
 	s := &http.Server{ErrorLog: slog.NewLogLogger(slog.DiscardHandler, slog.LevelError), ReadHeaderTimeout: time.Minute,
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "hello") })}
 	ended := make(chan error)
-	go func() { ended <- s.Serve(TLS(ln, certified.TLS, nil, slog.New(slog.DiscardHandler))) }()
+	go func() { ended <- s.Serve(TLS(ln, certified.TLS, nil, nil)) }()
 	at := ln.Addr().String()
 	silent, err := net.Dial("tcp", at)
 	if err != nil {

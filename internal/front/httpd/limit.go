@@ -8,10 +8,10 @@ import (
 	"net"
 	"net/http"
 	"slices"
-	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"parley/internal/base/panics"
 	"parley/internal/base/shortage"
 	"parley/internal/front/admission"
 	"parley/internal/front/answer"
@@ -33,7 +33,7 @@ type ConnectionLimit struct {
 	logger     *slog.Logger
 	refused    prometheus.Counter
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	regular int
 	clients clients
 	surplus []*limitedConn // the oldest first

@@ -13,7 +13,7 @@ import (
 type continuationKey struct{}
 
 // ShallowStreams lets the requests for a path wait with the smallest stack. Their handlers run on another goroutine,
-// and leave the waiting to Continue. It should be the outermost handler.
+// and leave the waiting to Continue. Only ContainPanics should be outside of it.
 func ShallowStreams(path string, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != path {

@@ -23,7 +23,7 @@ func TestHandshakeRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer TLS(ln, new(tls.Config), node.Queue, slog.New(slog.DiscardHandler)).Close()
+	defer TLS(ln, new(tls.Config), node.Queue, nil).Close()
 	conn, err := net.Dial("tcp", ln.Addr().String())
 	if err != nil {
 		t.Fatal(err)
@@ -51,7 +51,7 @@ func TestHandshakeOfProxyDoesNotWait(t *testing.T) {
 		greeted <- struct{}{}
 		return nil, errors.New("no certificate")
 	}}
-	defer TLS(trust.Port("https").Listener(ln), server, node.Queue, logger).Close()
+	defer TLS(trust.Port("https").Listener(ln), server, node.Queue, nil).Close()
 	_, err = tls.Dial("tcp", ln.Addr().String(), &tls.Config{ServerName: "n1"})
 	if len(greeted) == 0 {
 		t.Errorf("the handshake has not begun: %v", err)

@@ -6,8 +6,8 @@ import (
 	"iter"
 	"slices"
 	"strings"
-	"sync"
 
+	"parley/internal/base/panics"
 	"parley/internal/text/namematch"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -25,7 +25,7 @@ func byName(a, b entry) int {
 
 // Index keeps the folded names from its first use on. The zero value is ready, and any goroutine may use it.
 type Index struct {
-	mu      sync.Mutex
+	mu      panics.Mutex
 	entries []entry      // by name; never changed in place
 	offset  event.Offset // of the state that they are from
 }

@@ -3,8 +3,8 @@ package people
 import (
 	"slices"
 	"strings"
-	"sync"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/access/apart"
 	"parley/internal/text/namematch"
 	"parley/log/event"
@@ -20,7 +20,7 @@ const maxRecent = 2048
 // NameWords finds accounts by their display name, or by a word of it. The zero value is ready, and any goroutine may
 // use it.
 type NameWords struct {
-	mu      sync.Mutex
+	mu      panics.Mutex
 	offset  event.Offset // of the newest state that it has seen
 	visited int          // accounts that it has read: the measure of its work in tests
 

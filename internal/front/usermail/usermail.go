@@ -15,11 +15,11 @@ import (
 	"mime/quotedprintable"
 	"net/mail"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"parley/internal/base/mailerr"
+	"parley/internal/base/panics"
 )
 
 // Sender sends mails through one mail server. Set the exported fields before its first use.
@@ -39,7 +39,7 @@ type Sender struct {
 
 	accepted atomic.Bool // the server has accepted a mail since the last run of the job
 
-	mu             sync.Mutex
+	mu             panics.Mutex
 	queue          []*queued // oldest first
 	serverFailure  failure   // the last one since the server has accepted a mail
 	serverFailures int       // different queued mails that have met such a failure

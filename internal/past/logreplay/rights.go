@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"parley/internal/base/panics"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 )
@@ -24,7 +25,8 @@ func ReadAhead(ctx context.Context, events auditindex.Candidates, log auditindex
 	defer stop()
 	runs := make(chan []event.Envelope, 8)
 	var failed error
-	go func() {
+	var reading panics.WaitGroup
+	reading.Go(func() {
 		defer close(runs)
 		run := make([]event.Envelope, 0, runEvents)
 		failed = events.Each(ctx, log, func(e *event.Envelope) error {
@@ -43,7 +45,7 @@ func ReadAhead(ctx context.Context, events auditindex.Candidates, log auditindex
 		case <-ctx.Done():
 			failed = cmp.Or(failed, ctx.Err())
 		}
-	}()
+	})
 	for run := range runs {
 		for i := 0; i < len(run) && err == nil; i++ {
 			if err = visit(&run[i]); err != nil {
@@ -51,5 +53,6 @@ func ReadAhead(ctx context.Context, events auditindex.Candidates, log auditindex
 			}
 		}
 	}
+	reading.Wait()
 	return cmp.Or(err, failed)
 }

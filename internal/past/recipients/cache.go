@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/past/logreplay"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -33,7 +33,7 @@ type Cache struct {
 
 	now     func() event.Time
 	running chan struct{} // has an element for each FindQuickly that reads the log
-	mu      sync.Mutex
+	mu      panics.Mutex
 	answers []answer // the last one was used last
 
 	unrecorded unrecordedParties // guarded by mu

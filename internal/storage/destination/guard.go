@@ -13,6 +13,7 @@ import (
 	"sync"
 
 	"parley/internal/base/durable"
+	"parley/internal/base/panics"
 )
 
 // Use is a destination with its purpose.
@@ -46,7 +47,7 @@ type Guard struct {
 	file   string
 	logger *slog.Logger
 
-	mu        sync.Mutex
+	mu        panics.Mutex
 	marked    map[string]string // destinations by purpose
 	unsaved   bool
 	rollbacks map[string]*RollbackError    // by destination
@@ -190,7 +191,7 @@ func (g *Guard) readMark(ctx context.Context, u Use) (markState, error) {
 
 // recall reports whether the destination had a mark, for any purpose, and whether the purpose had another destination.
 func (g *Guard) recall(u Use) (wasMarked, moved bool) {
-	g.mu.Lock()
+	g.mu.LockLong()
 	defer g.mu.Unlock()
 	before := g.marked[u.Purpose]
 	return slices.Contains(slices.Collect(maps.Values(g.marked)), u.String()), before != "" && before != u.String()
@@ -199,7 +200,7 @@ func (g *Guard) recall(u Use) (wasMarked, moved bool) {
 // remember notes a mark. A full disk must not stop deliveries to another one, so the next call tries again to save it.
 func (g *Guard) remember(u Use) {
 	g.compared.Store(u.String(), true)
-	g.mu.Lock()
+	g.mu.LockLong()
 	defer g.mu.Unlock()
 	if u.Purpose == "" || g.marked[u.Purpose] == u.String() && !g.unsaved {
 		return

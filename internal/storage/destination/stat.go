@@ -7,6 +7,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 // answerWithin is how long a file system may take to say whether a mark exists.
@@ -37,15 +39,17 @@ func unlessHung[T any](ctx context.Context, f *fileSystem, name string, call fun
 	}
 	var value T
 	var err error
+	var relay panics.Relay
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		value, err = call()
+		relay.Run(func() { value, err = call() })
 	}()
 	late := time.NewTimer(answerWithin)
 	defer late.Stop()
 	select {
 	case <-done:
+		relay.Resume()
 		return value, err
 	case <-ctx.Done():
 		return none, ctx.Err()

@@ -9,13 +9,11 @@ import (
 	"iter"
 	"path"
 	"strings"
-	"sync"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"parley/compliance"
 	"parley/compliance/proof"
+	"parley/internal/base/panics"
 	"parley/internal/storage/s3"
 	"parley/log/event"
 )
@@ -86,7 +84,7 @@ type delivery struct {
 	*folder
 	now time.Time
 
-	mu   sync.Mutex
+	mu   panics.Mutex
 	lock event.FeedLock
 }
 
@@ -106,8 +104,7 @@ func (d *delivery) run(ctx context.Context, cut compliance.Cut, named string, fi
 		}
 		there[o.Name] = o
 	}
-	g, group := errgroup.WithContext(ctx)
-	g.SetLimit(atOnce)
+	g, group := panics.NewGroup(ctx, atOnce)
 	for _, u := range uploads {
 		g.Go(func() error { return d.copy(group, u) })
 	}

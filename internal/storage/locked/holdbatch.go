@@ -7,10 +7,8 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
-	"sync"
 
-	"golang.org/x/sync/errgroup"
-
+	"parley/internal/base/panics"
 	"parley/log/event"
 )
 
@@ -86,7 +84,7 @@ func (b *holdBatch) step(step event.FeedHoldStep, exceptions []event.FeedHoldExc
 // heldObjects are the objects of a batch, as the bucket lists them.
 type heldObjects struct {
 	*folder
-	mu      sync.Mutex
+	mu      panics.Mutex
 	all     []heldObject
 	missing map[event.Offset]uint64 // by position
 }
@@ -248,8 +246,7 @@ func (h *heldObjects) removeHolds(ctx context.Context, t *trackLedger, mayRemove
 // inParallel calls do for each item, for some at a time, until one call fails. Calls that have begun are not
 // cancelled: the server could carry out their requests after later ones, and so undo those.
 func inParallel[T any](ctx context.Context, items []T, do func(context.Context, T) error) error {
-	g, group := errgroup.WithContext(ctx)
-	g.SetLimit(atOnce)
+	g, group := panics.NewGroup(ctx, atOnce)
 	for _, item := range items {
 		g.Go(func() error {
 			if err := group.Err(); err != nil {

@@ -3,9 +3,9 @@ package locked
 import (
 	"context"
 	"fmt"
-	"sync"
 
 	"parley/compliance"
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -15,7 +15,7 @@ import (
 // inherited has the folders that feeds were set to before the pool was restored from a backup. They belong to the old pool, which may
 // have gone further, or may still run. That matters only after a restore of release 0.4, which began no timeline.
 type inherited struct {
-	mu     sync.Mutex
+	mu     panics.Mutex
 	read   event.Offset // the log up to here
 	places map[place]bool
 }
@@ -23,7 +23,7 @@ type inherited struct {
 // inherits reports whether a folder is that of the pool from whose backup this one was made.
 func (a *Archive) inherits(ctx context.Context, p place) (bool, error) {
 	old, head := &a.old, a.State().Offset()
-	old.mu.Lock()
+	old.mu.LockLong()
 	defer old.mu.Unlock()
 	err := each(ctx, a, old.read+1, head, func(e *event.Envelope, v *event.PoolRecovered) error {
 		if !v.NewPool() {

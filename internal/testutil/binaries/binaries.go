@@ -6,8 +6,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
+
+	"parley/internal/base/panics"
 )
 
 // builtEnv names the directory into which scripts/test.sh has built the programs. It is another one in each run, so Go
@@ -26,6 +29,7 @@ const LinkFlags = "-ldflags=-X=parley/app/internal/node/health.HostDiskIgnored=y
 var buildShared func() (string, error)
 
 // Run runs the tests of a package, which then share one build, and returns the exit code. It is for TestMain.
+// The tests fail if a node in their process has contained a panic.
 func Run(m *testing.M) int {
 	dir, err := os.MkdirTemp("", "parley-programs-")
 	if err != nil {
@@ -34,7 +38,24 @@ func Run(m *testing.M) int {
 	}
 	defer os.RemoveAll(dir)
 	buildShared = sync.OnceValues(func() (string, error) { return dir, Build(dir) })
-	return m.Run()
+	return FailAfterPanics(m.Run())
+}
+
+// FailAfterPanics returns an exit code, or 1 if a node in this process has contained a panic.
+func FailAfterPanics(code int) int {
+	if count := panics.InProcess(); count > 0 {
+		fmt.Fprintf(os.Stderr, "FAIL: nodes have contained %d panics; the last one: %s", count, panics.Last())
+		return 1
+	}
+	return code
+}
+
+// ContainedPanic returns an error if the server log of a node's process reports a panic.
+func ContainedPanic(serverLog string) error {
+	if at := strings.Index(serverLog, panics.LogMessage); at >= 0 {
+		return fmt.Errorf("%.4000s", serverLog[at:])
+	}
+	return nil
 }
 
 // Dir returns the directory of the programs. Outside `make test` it builds them: once if the package uses Run, or else

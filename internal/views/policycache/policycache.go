@@ -11,9 +11,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/text/lexicon"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -25,12 +25,17 @@ const (
 	draftLifetime = time.Minute // after its last use
 )
 
+// Job is the name of the job that calls Update.
+const Job = "content-policies"
+
 // Cache is safe for concurrent use. The zero value is empty.
 type Cache struct {
-	mu      sync.Mutex
+	Panics *panics.Recorder // a node needs it, because a list that panics would end every node
+
+	mu      panics.Mutex
 	entries map[key]*Entry
 
-	compiling sync.Mutex // one list at a time, which leaves processors for chat
+	compiling panics.PlainMutex // one list at a time, which leaves processors for chat
 
 	inForce map[event.Offset]*Entry // by revision; only Update uses it
 }
@@ -116,12 +121,13 @@ func (c *Cache) compile(entry *Entry) {
 	c.compiling.Lock()
 	defer c.compiling.Unlock()
 	defer close(entry.ready)
-	defer func() {
-		if fault := recover(); fault != nil { // the same list would end every node
-			entry.err = chat.Refuse(chat.CodeInternal, "internal error: compiling the terms panicked: %v", fault)
-		}
-	}()
-	entry.lexicon, entry.err = lexicon.Compile(entry.terms, entry.options)
+	entry.err = c.Panics.Contain(panics.Place{Kind: panics.Job, Name: Job}, func() (err error) {
+		entry.lexicon, err = lexicon.Compile(entry.terms, entry.options)
+		return err
+	})
+	if errors.As(entry.err, new(*panics.Panic)) {
+		entry.err = chat.Refuse(chat.CodeInternal, "%v", entry.err)
+	}
 }
 
 // BlockingLexicons returns lexicons for decisions outside the sequencer, which can wait. If c is nil, they compile for

@@ -3,9 +3,9 @@ package passwords
 import (
 	"crypto/sha256"
 	"slices"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 )
 
@@ -19,7 +19,7 @@ type Guard struct {
 	// LimitLoopback makes a loopback address one source, like any other address. Set it before the first use.
 	LimitLoopback bool
 
-	mu     sync.Mutex
+	mu     panics.Mutex
 	own    ledger
 	others map[event.NodeID]ledger
 	pairs  int // in own

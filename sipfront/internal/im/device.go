@@ -10,9 +10,9 @@ package im
 import (
 	"context"
 	"strings"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -23,6 +23,7 @@ import (
 type Config struct {
 	Pool     gate.Pool
 	Receipts *receipts.Recorder
+	Panics   *panics.Recorder
 	// Submit is like that of Pool, and lets users override the warning of a content policy.
 	Submit  func(chat.Request, func(chat.Outcome, error))
 	Site    string        // address of the web client; empty: there is none
@@ -88,10 +89,10 @@ type Device struct {
 	monologues map[event.RoomID]monologue
 	serving    *queue // whose first item is being sent
 
-	posting sync.Mutex   // is held until the id of a post is known
-	written []messageKey // its posts that the goroutine that sends has not passed yet
+	posting panics.PlainMutex // is held until the id of a post is known
+	written []messageKey      // its posts that the goroutine that sends has not passed yet
 
-	mu              sync.Mutex
+	mu              panics.Mutex
 	binding         Binding
 	registered      bool                  // only set by the goroutine of the Router
 	ignoresMessages bool                  // see stopSending

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/internal/display"
@@ -112,7 +112,7 @@ func (p *pendingExplanations) add(to event.Principal, text string) {
 
 // Allowance limits explanations, so that a program which answers each message cannot cause a flood.
 type Allowance struct {
-	mu   sync.Mutex
+	mu   panics.Mutex
 	full time.Time
 }
 

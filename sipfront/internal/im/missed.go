@@ -21,7 +21,7 @@ func (d *Device) queueMissed() {
 		return
 	}
 	if st.Uses(event.Format06) {
-		d.cfg.Go(func() { d.hintMissed(st) })
+		d.start(func() { d.hintMissed(st) })
 	}
 	var backlogs []catchup.Backlog
 	for room := range st.DirectConversations(d.user) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/access/gate"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
@@ -93,12 +94,26 @@ func (d *Device) addLocked(room event.RoomID, it item) {
 func (d *Device) startLocked() {
 	if !d.working && d.binding.Contact != "" {
 		d.working = true
-		d.cfg.Go(d.work)
+		d.start(d.work)
 	}
 	select {
 	case d.wake <- struct{}{}:
 	default:
 	}
+}
+
+// start runs work on a new goroutine. A panic ends the sign-in.
+func (d *Device) start(work func()) {
+	d.cfg.Go(func() {
+		err := d.cfg.Panics.Contain(panics.Place{Kind: panics.SIP}, func() error {
+			work()
+			return nil
+		})
+		if err != nil {
+			d.cancel()
+			d.link.End(flow.ClosedPanic)
+		}
+	})
 }
 
 func (d *Device) work() {
@@ -159,7 +174,7 @@ func (d *Device) next() (next *queue, first item, wait time.Duration) {
 		}
 	}
 	if d.signedIn != nil { // it has registered just now, and what it has missed comes first
-		d.cfg.Go(d.work)
+		d.start(d.work)
 		return nil, item{}, 0
 	}
 	if next == nil {

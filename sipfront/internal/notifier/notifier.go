@@ -8,10 +8,10 @@
 package notifier
 
 import (
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/access/apart"
 	"parley/internal/front/delivery"
 	"parley/internal/front/presence"
@@ -43,10 +43,10 @@ type Notifier struct {
 	applied atomic.Pointer[chat.State] // after the last run
 	wake    chan struct{}
 
-	changesMu sync.Mutex // so that Applied and Drop never wait for a notification
+	changesMu panics.Mutex // so that Applied and Drop never wait for a notification
 	changes   changes
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	devices map[Peer]*device
 	users   map[event.Principal][]*device
 	people  map[event.Principal]*person // those who are watched

@@ -6,9 +6,9 @@ import (
 	"crypto/sha256"
 	"errors"
 	"slices"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections/chat"
@@ -30,7 +30,7 @@ type Submitter struct {
 	submit func(chat.Request, func(chat.Outcome, error))
 	now    func() time.Time
 
-	mu       sync.Mutex
+	mu       panics.Mutex
 	warnings map[attempt]warning
 	latest   time.Time // of the newest warning
 }

@@ -5,9 +5,9 @@ import (
 	"cmp"
 	"log/slog"
 	"slices"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/rules/chatcmd"
 	"parley/internal/rules/received"
 	"parley/log/event"
@@ -29,9 +29,9 @@ type Recorder struct {
 
 	// submitting is locked from taking receipts until the pool has them. Otherwise a flush could find none and return,
 	// and its caller's next command would overtake them.
-	submitting sync.Mutex
+	submitting panics.Mutex
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	waiting map[event.Principal][]entry
 	flushed time.Time
 	round   round

@@ -8,8 +8,9 @@ import (
 	"maps"
 	"net"
 	"slices"
-	"sync"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 // Limits of one period. Each cause has its own budget, and one host can use only a part of it. So a noisy host hides no
@@ -45,7 +46,7 @@ type budget struct {
 type Log struct {
 	to *slog.Logger
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	began   time.Time
 	budgets map[cause]*budget
 }

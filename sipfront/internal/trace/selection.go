@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/siptrace"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -60,7 +61,7 @@ type selection struct {
 	held        atomic.Int64 // bytes
 	dropped     [len(dropCauses)]atomic.Int64
 
-	mu        sync.Mutex
+	mu        panics.Mutex
 	anonymous map[netip.Addr]int // observations by host
 }
 
@@ -68,7 +69,7 @@ type selection struct {
 type connection struct {
 	whole bool // it is from the traced address
 
-	mu       sync.Mutex
+	mu       panics.Mutex
 	selected bool                     // it has had a message of the trace
 	foreign  bool                     // it has had a message of somebody else
 	behind   map[event.Principal]bool // the users that it has passed on from the traced address

@@ -7,10 +7,10 @@ import (
 	"context"
 	"net"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/siptrace"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -26,7 +26,7 @@ type Tracer struct {
 	// UserOf returns the user in a From or To value, in the form of the log.
 	UserOf func(value []byte) event.Principal
 
-	mu      sync.Mutex // for changes of running
+	mu      panics.Mutex // for changes of running
 	running atomic.Pointer[[]*selection]
 }
 

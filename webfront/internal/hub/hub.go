@@ -9,10 +9,10 @@
 package hub
 
 import (
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/delivery"
 	"parley/internal/views/threads"
 	"parley/log/event"
@@ -44,12 +44,12 @@ type Hub struct {
 	wantingMoves atomic.Int64  // listeners
 	removals     atomic.Uint64 // see Listener.Removals
 
-	queueMu sync.Mutex // all that the room state waits for
+	queueMu panics.Mutex // all that the room state waits for
 	queue   []func()
 	queued  int  // weight of the queue
 	working bool // the hub's goroutine runs; it ends when the queue is empty
 
-	mu       sync.Mutex
+	mu       panics.Mutex
 	state    *chat.State // after the run that is routed, or was last
 	stopped  bool
 	users    index[event.Principal]

@@ -1,9 +1,9 @@
 package hub
 
 import (
-	"sync"
 	"sync/atomic"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -38,7 +38,7 @@ type Listener struct {
 
 	observed []event.Principal // the people whose presence it gets; under the hub's lock
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	waiting []*Notice
 	size    int
 	ended   Reason

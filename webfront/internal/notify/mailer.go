@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"parley/internal/base/jobs"
+	"parley/internal/base/panics"
 	"parley/internal/front/presence"
 	"parley/internal/front/usermail"
 	"parley/internal/text/spans"
@@ -31,7 +31,7 @@ type Mailer struct {
 	Leads  func() bool
 	Sender *usermail.Sender
 
-	mu    sync.Mutex
+	mu    panics.Mutex
 	posts []post
 
 	inboxes map[event.Principal]*inbox // only Round uses them

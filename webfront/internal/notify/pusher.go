@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/people"
 	"parley/internal/text/spans"
 	"parley/internal/views/reviews"
@@ -46,7 +47,7 @@ type Pusher struct {
 
 	lateReplies threads.Backlog[post] // only Round uses it
 
-	mu       sync.Mutex
+	mu       panics.Mutex
 	waiting  []post
 	endings  []ending
 	newer    []event.Principal // who may have got a subscription since the last round
@@ -343,8 +344,10 @@ func (p *Pusher) work(ctx context.Context, line <-chan *push) {
 		case <-ctx.Done():
 			return
 		case m := <-line:
+			place := panics.Place{Kind: panics.Job, Name: pushJob}
+			err := panics.From(ctx).Contain(place, func() error { return p.send(ctx, m) })
 			// After a report, the service in a failure could show which officer was told.
-			if err := p.send(ctx, m); err != nil && ctx.Err() == nil && !m.Reports {
+			if err != nil && ctx.Err() == nil && !m.Reports {
 				p.noteFailure(p.serviceOf(m.device.Endpoint), err)
 			}
 			p.sending.Done()

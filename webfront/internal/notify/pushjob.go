@@ -12,6 +12,8 @@ import (
 	"parley/internal/base/jobs"
 )
 
+const pushJob = "web-push"
+
 const (
 	// reportFor is how long health shows a failure after which the service has accepted no push.
 	reportFor = 15 * time.Minute
@@ -32,7 +34,7 @@ func (p *Pusher) Job() jobs.Job {
 		p.Round(ctx, time.Now())
 		return nil
 	}
-	return jobs.Job{Name: "web-push", Does: "sends Web Push notifications", Every: time.Second, Outside: true,
+	return jobs.Job{Name: pushJob, Does: "sends Web Push notifications", Every: time.Second, Outside: true,
 		Run: round, Problem: p.problem}
 }
 

@@ -3,8 +3,9 @@ package notify
 import (
 	"maps"
 	"net/http"
-	"sync"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 // reuseTokenFor is how long one VAPID token (RFC 8292) is sent. It is valid for 12 hours, and Apple asks for at most
@@ -21,7 +22,7 @@ type vapidToken struct {
 
 // tokenCache keeps the VAPID tokens that are in use. The zero value is ready.
 type tokenCache struct {
-	mu     sync.Mutex
+	mu     panics.Mutex
 	tokens map[tokenScope]vapidToken
 }
 

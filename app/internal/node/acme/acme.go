@@ -15,12 +15,12 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"parley/app/internal/config"
 	"parley/app/internal/pki"
 	"parley/internal/base/jobs"
+	"parley/internal/base/panics"
 )
 
 // Config is what a Keeper needs.
@@ -40,9 +40,9 @@ type Keeper struct {
 
 	firstRun, shared time.Time // only Keep uses them
 
-	saving sync.Mutex // locked from a change of the state until it is stored; handshakes do not wait for it
+	saving panics.PlainMutex // locked from a change of the state until it is stored; handshakes do not wait for it
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	state   state
 	shown   *tls.Certificate
 	from    string // the text that shown was read from

@@ -11,11 +11,11 @@ import (
 	"net/http"
 	"os"
 	"reflect"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"parley/internal/base/durable"
+	"parley/internal/base/panics"
 )
 
 // Path is where a node takes the state of another one, and answers with its own.
@@ -100,7 +100,7 @@ func (k *Keeper) share(ctx context.Context) (all bool) {
 	defer cancel()
 	mine, _ := json.Marshal(k.change(func(*state) {}))
 	var missed atomic.Bool
-	var calls sync.WaitGroup
+	var calls panics.WaitGroup
 	for _, o := range k.cfg.Others() {
 		calls.Go(func() {
 			if o.HTTPS == "" || k.call(ctx, o, mine) != nil {

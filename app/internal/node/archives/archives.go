@@ -20,6 +20,7 @@ import (
 	"parley/app/internal/node/views"
 	"parley/compliance"
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/panics"
 	"parley/internal/storage/archivewatch"
 	"parley/internal/storage/destination"
 	"parley/internal/storage/locked"
@@ -53,7 +54,7 @@ type Archives struct {
 	wrongFiles *prometheus.GaugeVec
 	uncompared sync.Map // the set of feeds whose bucket has not answered a comparison since the start
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	reports map[string]*feedReport    // by feed
 	holders map[string]*locked.Holder // by feed
 }

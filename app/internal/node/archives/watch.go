@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"sync"
 	"time"
 
 	"parley/internal/base/jobs"
+	"parley/internal/base/panics"
 	"parley/internal/storage/archivewatch"
 	"parley/internal/storage/destination"
 	"parley/log/event"
@@ -135,7 +135,7 @@ func (w *directoryWatch) askOthers(ctx context.Context) map[event.NodeID]archive
 	defer cancel()
 	members := w.Members()
 	answers := make([]archivewatch.Holdings, len(members))
-	var asking sync.WaitGroup
+	var asking panics.WaitGroup
 	for i, m := range members {
 		if m.ID == w.Pool.Node() || m.HTTPS == "" {
 			continue

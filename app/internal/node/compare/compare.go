@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 
 	"parley/app/internal/node/views"
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/panics"
 	"parley/internal/base/wait"
 	"parley/internal/version"
 	"parley/log"
@@ -139,7 +139,7 @@ func (c *Comparer) at(ctx context.Context, at event.Offset) (_ Verdict, err erro
 	}
 	others := c.Others()
 	answers := make([]adminapi.Digest, len(others)) // empty for a node that is down or too slow
-	var asked sync.WaitGroup
+	var asked panics.WaitGroup
 	for i, m := range others {
 		asked.Go(func() {
 			if d, err := c.Ask(ctx, m, at); err == nil && d.Offset <= at {

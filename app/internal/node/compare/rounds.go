@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/panics"
 	"parley/log/event"
 )
 
@@ -16,7 +17,7 @@ import (
 type rounds struct {
 	busy func() bool // while it returns true, this node puts off choosing, for up to one more period; may be nil
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	lasts   time.Duration     // how long a round takes in questions; 0: there are no rounds
 	invited chan event.Offset // by the question of another node
 	done    <-chan struct{}   // closed when there are no more

@@ -10,11 +10,11 @@ import (
 	"fmt"
 	"math"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/ops"
@@ -29,7 +29,7 @@ type Guard struct {
 	// returns an ops.Unchecked, which holds deletion back without a warning. They are called often, and must not block.
 	Objections []func() error
 
-	mu       sync.Mutex
+	mu       panics.Mutex
 	objected *Start // when an objection was first seen; nil: there is none
 }
 

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -19,6 +18,7 @@ import (
 	"parley/app/internal/importer/ldapread"
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/jobs"
+	"parley/internal/base/panics"
 	"parley/internal/base/wait"
 	"parley/internal/front/access/apart"
 	"parley/internal/front/admission"
@@ -46,7 +46,7 @@ type Runner struct {
 
 	memory *memory // nil: nothing outlasts the process
 
-	mu         sync.Mutex
+	mu         panics.Mutex
 	last       map[string]adminapi.LastRuns
 	incomplete map[string]incompleteGroups
 	pictures   map[string]checkedPictures

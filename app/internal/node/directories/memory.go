@@ -8,11 +8,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync"
 	"time"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/durable"
+	"parley/internal/base/panics"
 	"parley/projections/chat"
 )
 
@@ -20,7 +20,7 @@ import (
 type memory struct {
 	file string
 
-	mu    sync.Mutex
+	mu    panics.Mutex
 	saved map[string]adminapi.LastRuns
 }
 
@@ -48,7 +48,7 @@ func (r *Runner) save() error {
 	if r.memory == nil {
 		return nil
 	}
-	r.memory.mu.Lock()
+	r.memory.mu.LockLong()
 	defer r.memory.mu.Unlock()
 	last := r.remembered()
 	if maps.EqualFunc(last, r.memory.saved, isSameResult) {

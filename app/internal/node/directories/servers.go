@@ -2,9 +2,9 @@ package directories
 
 import (
 	"context"
-	"sync"
 
 	"parley/internal/base/ldapconn"
+	"parley/internal/base/panics"
 	"parley/projections/chat"
 )
 
@@ -16,7 +16,7 @@ func unavailableServers(ctx context.Context, src *chat.Source) []string {
 		return nil
 	}
 	failures := make([]error, len(urls))
-	var tried sync.WaitGroup
+	var tried panics.WaitGroup
 	for i, url := range urls {
 		tried.Go(func() {
 			c, err := ldapconn.Dial(ctx, ldapconn.Server{URL: url, CA: []byte(src.Info.CA)})

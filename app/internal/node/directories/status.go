@@ -8,13 +8,13 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/app/internal/importer/dirsync"
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/panics"
 	"parley/projections/chat"
 )
 
@@ -153,7 +153,7 @@ func (r *Runner) Hear(ctx context.Context) {
 	for range r.Pool.State().Sources() { // without directories nobody is asked
 		ctx, cancel := context.WithTimeout(ctx, hearWithin)
 		defer cancel()
-		var asked sync.WaitGroup
+		var asked panics.WaitGroup
 		for _, m := range r.Others() {
 			if m.State == adminapi.StateDown {
 				continue

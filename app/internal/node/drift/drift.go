@@ -9,10 +9,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"parley/app/internal/config"
+	"parley/internal/base/panics"
 	"parley/internal/base/wait"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
@@ -39,7 +39,7 @@ type Watcher struct {
 	// Ask calls a peer for its settings. They are in the log only once the pool writes format 0.5.
 	Ask func(context.Context, event.NodeID) (config.Settings, error)
 
-	mu      sync.Mutex
+	mu      panics.Mutex
 	own     config.Settings // the last result of Read
 	asked   map[event.NodeID]config.Settings
 	refusal error // why the pool does not record own

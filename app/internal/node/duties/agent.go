@@ -5,12 +5,12 @@ package duties
 import (
 	"context"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"parley/app/internal/config"
 	"parley/app/internal/node/views"
+	"parley/internal/base/panics"
 	"parley/internal/views/policycache"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -40,7 +40,7 @@ type Agent struct {
 
 	recoveryPause owedPause
 
-	recovering sync.Mutex // locked while a recovery is recorded
+	recovering panics.PlainMutex // locked while a recovery is recorded
 
 	unrecordedLeap atomic.Pointer[string] // of the clock, while the format was too old for a pause
 }

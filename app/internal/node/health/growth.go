@@ -9,12 +9,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync"
 	"time"
 
 	"parley/app/internal/datadir/disk"
 	"parley/internal/base/durable"
 	"parley/internal/base/jobs"
+	"parley/internal/base/panics"
 	"parley/internal/base/shortage"
 )
 
@@ -99,7 +99,7 @@ func mean(values []float64) (m float64) {
 
 // Growth observes how fast the disk of a data directory fills, whatever fills it. The zero value is ready to use.
 type Growth struct {
-	mu       sync.Mutex
+	mu       panics.Mutex
 	readings []reading
 }
 

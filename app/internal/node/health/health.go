@@ -5,11 +5,11 @@ package health
 import (
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"parley/app/internal/datadir/disk"
 	"parley/internal/admin/secrets"
+	"parley/internal/base/panics"
 	"parley/internal/base/shortage"
 	"parley/log/event"
 	"parley/projections"
@@ -64,7 +64,7 @@ func Connections(f *sipfront.Front) error {
 
 // Secrets reports a key file that does not decrypt the stored secrets.
 type Secrets struct {
-	mu      sync.Mutex
+	mu      panics.Mutex
 	checked time.Time
 	problem error
 }
@@ -113,7 +113,7 @@ func Provider(p *provider.Provider) error {
 
 // Pulse tells whether the room state gets on.
 type Pulse struct {
-	mu                 sync.Mutex
+	mu                 panics.Mutex
 	applied, committed event.Offset // at the last call
 }
 

@@ -6,13 +6,13 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"parley/app/internal/config"
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/jobs"
+	"parley/internal/base/panics"
 	"parley/internal/front/access/lockout"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -31,7 +31,7 @@ type Pool struct {
 	raft  *raftnode.Node
 	state func() *chat.State
 
-	noticeMu sync.Mutex
+	noticeMu panics.Mutex
 	notice   notice // what this node has last told the others
 }
 
@@ -161,7 +161,7 @@ func (p *Pool) Attempts(nodes *admin.Nodes) func(context.Context, event.UserID) 
 		running := slices.DeleteFunc(p.Others(), func(m adminapi.Member) bool { return m.State == adminapi.StateDown })
 		histories := make([]lockout.History, len(running))
 		failures := make([]error, len(running))
-		var asked sync.WaitGroup
+		var asked panics.WaitGroup
 		for i, m := range running {
 			asked.Go(func() { histories[i], failures[i] = nodes.Attempts(ctx, m, user) })
 		}
@@ -179,7 +179,7 @@ func (p *Pool) HearOfGuesses(nodes *admin.Nodes, guard *passwords.Guard) jobs.Fu
 	return func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
-		var asked sync.WaitGroup
+		var asked panics.WaitGroup
 		for _, m := range p.Others() {
 			asked.Go(func() {
 				// The last answer of a node counts until it expires, even if the node is down.

@@ -3,10 +3,10 @@
 package pulse
 
 import (
-	"sync"
 	"time"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -15,7 +15,7 @@ const minutes = 60
 
 // Hour has the last minutes. The zero value is ready, and counts after Begin.
 type Hour struct {
-	mu    sync.Mutex
+	mu    panics.Mutex
 	since time.Time // posts from before it are those that a node catches up with
 	ring  [minutes]adminapi.Minute
 	state func() *chat.State

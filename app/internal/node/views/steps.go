@@ -6,11 +6,11 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"sync"
 	"time"
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/jobs"
+	"parley/internal/base/panics"
 	"parley/internal/base/progress"
 	"parley/log/event"
 )
@@ -38,7 +38,7 @@ const logStepsEvery = 10 * time.Second
 
 // longSteps has the progress of the long steps that are under way.
 type longSteps struct {
-	mu       sync.Mutex
+	mu       panics.Mutex
 	running  map[string]*step // by subject
 	poolHead event.Offset     // the end of the longest log that another node has told of
 }

@@ -11,9 +11,9 @@ package lockout
 
 import (
 	"slices"
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 )
 
@@ -131,7 +131,7 @@ const (
 
 // Ledger has the attempts of one node. Its zero value is ready. It has at most one entry for each account.
 type Ledger struct {
-	mu       sync.Mutex
+	mu       panics.Mutex
 	accounts map[event.UserID]*account
 }
 

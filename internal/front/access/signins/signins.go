@@ -13,7 +13,6 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 	"unicode"
@@ -21,6 +20,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/internal/base/jobs"
+	"parley/internal/base/panics"
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -59,7 +59,7 @@ type Recorder struct {
 	logger *slog.Logger
 	metric *prometheus.CounterVec
 
-	mu          sync.Mutex
+	mu          panics.Mutex
 	refused     map[event.Attempts]uint64 // the keys have no count
 	first, last time.Time
 	waiting     []string // addresses whose pause was logged since the last sum
@@ -69,7 +69,7 @@ type Recorder struct {
 	unsaved     bool            // refused or unsent differs from the file
 
 	file       string // empty: nothing outlasts the process
-	saving     sync.Mutex
+	saving     panics.PlainMutex
 	saveFailed bool // the last time
 
 	busy  chan struct{} // has an element while something is recorded, and guards what follows

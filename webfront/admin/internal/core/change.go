@@ -9,10 +9,10 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/panics"
 	"parley/internal/base/wait"
 	"parley/internal/front/access/apart"
 	"parley/internal/front/admission"
@@ -203,7 +203,7 @@ func (a *Server) Confirmed(ctx context.Context, w http.ResponseWriter, at event.
 	defer cancel()
 	members := a.Pool.Members()
 	missing := make([]string, len(members))
-	var wg sync.WaitGroup
+	var wg panics.WaitGroup
 	for i, m := range members {
 		switch {
 		case m.ID == a.Options.Node:

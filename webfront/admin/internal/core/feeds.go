@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -27,8 +27,8 @@ func (a *Server) FeedList(ctx context.Context) []adminapi.FeedStatus {
 	ctx, cancel := context.WithTimeout(ctx, RemoteTimeout)
 	defer cancel()
 	owners := map[event.NodeID][]adminapi.FeedStatus{}
-	var mu sync.Mutex
-	var wg sync.WaitGroup
+	var mu panics.PlainMutex
+	var wg panics.WaitGroup
 	for _, m := range a.Pool.Members() {
 		knowsMore := slices.ContainsFunc(out, func(f adminapi.FeedStatus) bool {
 			return f.Owner == m.ID || f.LegalHolds != "" && m.State == adminapi.StateLeader
@@ -42,8 +42,8 @@ func (a *Server) FeedList(ctx context.Context) []adminapi.FeedStatus {
 				return
 			}
 			mu.Lock()
+			defer mu.Unlock()
 			owners[m.ID] = list
-			mu.Unlock()
 		})
 	}
 	wg.Wait()

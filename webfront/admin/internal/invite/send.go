@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"sync"
 
 	"parley/internal/base/mailerr"
+	"parley/internal/base/panics"
 	"parley/projections/chat"
 	"parley/webfront/admin/internal/core"
 )
@@ -22,7 +22,7 @@ const providerPath = "/chat/v1/provider"
 func (q *request) send(r *http.Request) {
 	working, stop := context.WithCancelCause(r.Context())
 	defer stop(nil)
-	var running sync.WaitGroup
+	var running panics.WaitGroup
 	slots := make(chan struct{}, atOnce)
 	for _, v := range q.invitations {
 		slots <- struct{}{}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 
+	"parley/internal/base/panics"
 	"parley/internal/export/handover"
 	"parley/internal/front/answer"
 	"parley/projections/chat/roles"
@@ -46,7 +47,7 @@ func (a *API) followed(handle core.Handler) core.Handler {
 		if id == "" {
 			return handle(w, r)
 		}
-		followed := a.downloads.Begin(ownDownload(r, id))
+		followed := a.downloads.Begin(r.Context(), ownDownload(r, id))
 		defer followed.End(errors.New("the download broke off; try again")) // an abort is a panic
 		err := handle(w, r.WithContext(context.WithValue(r.Context(), downloadKey{}, followed)))
 		followed.End(a.forCaller(err))
@@ -145,8 +146,12 @@ func (a *API) downloadElsewhere(ctx context.Context, id string) handover.Downloa
 		}
 		asked++
 		go func() {
-			status, err := a.RemoteDownload(ctx, member, id)
-			replies <- reply{status, err}
+			var got reply
+			got.err = panics.InRequest(ctx, func() (err error) {
+				got.status, err = a.RemoteDownload(ctx, member, id)
+				return err
+			})
+			replies <- got
 		}()
 	}
 	for range asked {

@@ -98,14 +98,19 @@ func (a *API) beginReview(r *http.Request, wall string) (done func(), err error)
 	if err := a.Admission.Wait(r.Context(), admission.Search, 1, admission.Briefly); err != nil {
 		return nil, err
 	}
-	if done, err = a.AcquireReplaySlot(); err != nil {
+	release, err := a.AcquireReplaySlot()
+	if err != nil {
 		return nil, err
 	}
+	defer func() {
+		if done == nil { // after an error or a panic
+			release()
+		}
+	}()
 	if err := a.RecordRead(r, event.Disclosure{Details: true, Name: wall}); err != nil {
-		done()
 		return nil, err
 	}
-	return done, nil
+	return release, nil
 }
 
 func (a *API) answerWall(w http.ResponseWriter, r *http.Request, status int, identity string) error {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -134,7 +135,12 @@ func (p *Stream) beginCount() {
 	feeds, result := live.feeds, make(chan topicfeeds.Missed, 1)
 	live.needsCount, live.counting = false, result
 	go func() {
-		result <- live.counter.Find(p.ctx, p.user, feeds)
+		var missed topicfeeds.Missed
+		_ = panics.InRequest(p.ctx, func() error { // after a panic, the stream goes on without the missed matches
+			missed = live.counter.Find(p.ctx, p.user, feeds)
+			return nil
+		})
+		result <- missed
 		p.listener.RequestDigest()
 	}()
 }

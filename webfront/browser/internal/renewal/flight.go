@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 )
@@ -45,7 +46,10 @@ func (r *Renewer) fly(f *flight, q query) {
 	if ofNode := r.lifetime.Load(); ofNode != nil {
 		lifetime = *ofNode
 	}
-	f.verdict, f.err = r.renew(lifetime, f, q)
+	f.err = panics.InRequest(lifetime, func() (err error) {
+		f.verdict, err = r.renew(lifetime, f, q)
+		return err
+	})
 	now := r.Now()
 	r.memory.update(q.SignIn, func(m *record) {
 		m.flight = nil

@@ -1,9 +1,9 @@
 package renewal
 
 import (
-	"sync"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -41,7 +41,7 @@ func (m *record) learn(v verdict, now event.Time) {
 
 // memory has the records of a node. The zero value is ready.
 type memory struct {
-	mu      sync.Mutex
+	mu      panics.Mutex
 	records map[chatcmd.SignInKey]*record
 }
 

@@ -12,8 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"parley/internal/base/panics"
 	"parley/internal/front/answer"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
@@ -90,7 +89,7 @@ func (r *Renewer) askFormerLeaders(ctx context.Context, q query) (event.Time, er
 	q.Recall = true
 	peers := r.Peers()
 	confirmed := make([]event.Time, len(peers)+1)
-	var asked errgroup.Group
+	asked, _ := panics.NewGroup(ctx, len(peers))
 	for i, peer := range peers {
 		asked.Go(func() error {
 			v, err := peer.ask(ctx, q)

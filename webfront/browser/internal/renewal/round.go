@@ -8,9 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"parley/internal/base/jobs"
+	"parley/internal/base/panics"
 	"parley/log/event"
 )
 
@@ -41,8 +40,7 @@ func (d *round) add(q query, known record, interval time.Duration, now event.Tim
 func (d *round) run(ctx context.Context, renew func(query) error) error {
 	slices.SortStableFunc(d.due, func(a, b dueRenewal) int { return cmp.Compare(a.failed, b.failed) })
 	var failures atomic.Int32
-	var running errgroup.Group
-	running.SetLimit(requestsAtOnce / 2) // the other places are for people who are waiting
+	running, _ := panics.NewGroup(ctx, requestsAtOnce/2) // the other places are for people who are waiting
 	for _, next := range d.due {
 		if ctx.Err() != nil || failures.Load() >= requestsAtOnce/2 {
 			break

@@ -1,8 +1,7 @@
 package view
 
 import (
-	"sync"
-
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/history"
 )
@@ -25,12 +24,12 @@ func (r HeaderRange) covers(other HeaderRange) bool {
 
 // HeaderCache lets all tabs share one scan of a room's newest messages. The zero value is ready for use.
 type HeaderCache struct {
-	mu    sync.Mutex
+	mu    panics.Mutex
 	rooms map[event.RoomID]*cachedHeaders
 }
 
 type cachedHeaders struct {
-	mu      sync.Mutex
+	mu      panics.Mutex
 	scanned HeaderRange
 	headers []history.Header
 }

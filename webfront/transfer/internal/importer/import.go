@@ -13,6 +13,7 @@ import (
 	"slices"
 	"sync"
 
+	"parley/internal/base/panics"
 	"parley/internal/export/exportformat"
 	"parley/internal/front/access/whois"
 	"parley/internal/text/plain"
@@ -173,7 +174,7 @@ type pass struct {
 
 	renumber, noRights bool // see Header
 
-	mu      sync.Mutex // guards what concurrent commands change: res.Offset, the counts of messages in res, failed and open
+	mu      panics.Mutex // guards what concurrent commands change: res.Offset, the counts of messages in res, failed and open
 	failed  error
 	open    map[uint32]bool // first rows of the commands that are submitted and not committed
 	next    uint32          // the row that is read next
@@ -479,16 +480,20 @@ func (p *pass) launch(ctx context.Context, line uint32, c chat.Command) error {
 	if p.state != nil {
 		return p.give(ctx, line, c)
 	}
-	return p.fly(line, func() (chat.Outcome, error) { return p.t.Submit(ctx, step(line, c), c) })
+	return p.fly(ctx, line, func() (chat.Outcome, error) { return p.t.Submit(ctx, step(line, c), c) })
 }
 
 // fly runs submit beside the pass.
-func (p *pass) fly(line uint32, submit func() (chat.Outcome, error)) error {
+func (p *pass) fly(ctx context.Context, line uint32, submit func() (chat.Outcome, error)) error {
 	p.submitted(line)
 	p.slots <- struct{}{}
 	p.flights.Go(func() {
 		defer func() { <-p.slots }()
-		out, err := submit()
+		var out chat.Outcome
+		err := panics.InRequest(ctx, func() (err error) {
+			out, err = submit()
+			return err
+		})
 		_ = p.landed(line, out, err) // flush returns the error
 	})
 	p.mu.Lock()

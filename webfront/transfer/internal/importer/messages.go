@@ -138,7 +138,7 @@ func (p *pass) messages(ctx context.Context) error {
 		if p.dry {
 			err = p.check(ctx, b)
 		} else {
-			err = p.fly(b.lines[0], func() (chat.Outcome, error) {
+			err = p.fly(ctx, b.lines[0], func() (chat.Outcome, error) {
 				out, err := p.commit(ctx, b)
 				return out, p.inRoom(b.room, err)
 			})
