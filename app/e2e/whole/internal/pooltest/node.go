@@ -35,7 +35,7 @@ func newNode(p *Pool, number, firstPort int) *Node {
 	p.t.Cleanup(func() {
 		crash := n.Crash()
 		n.Kill()
-		if crash != "" {
+		if crash != "" && !p.options.ExpectsPanics {
 			p.t.Errorf("%s", crash)
 		}
 	})

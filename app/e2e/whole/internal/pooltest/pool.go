@@ -45,6 +45,8 @@ type Options struct {
 	Demo    bool   // the pool begins with the rooms and users of a sandbox
 	Config  Config // for all nodes
 	Program string // empty: parley, built from this source. parley-verify must be beside it
+
+	ExpectsPanics bool // the test checks itself which nodes panic or end
 }
 
 // Config has values by the full names of their configuration keys, such as "retention.every". nil removes a key.
