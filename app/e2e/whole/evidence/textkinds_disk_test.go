@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"encoding/json"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"parley/app/internal/datadir"
 	"parley/internal/testutil/diskscan"
 	"parley/internal/text/textkinds"
+	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/snapshots"
 	"parley/projections/state"
@@ -82,24 +84,25 @@ func (r *textRoom) checkDisksLack(words map[string]string) {
 	}
 
 	r.startFileCleanup()
-	for _, node := range r.pool.Nodes {
-		var found map[string][]string
-		isClean := pooltest.Within(pooltest.Patience, func() bool {
-			found = diskscan.Find(r.t, node.Data, words)
-			return len(found) == 0
-		})
-		if !isClean {
-			r.t.Errorf("after the cleanup of shared files, node %s still has %v", node.ID, found)
+	var left []string
+	isClean := pooltest.Within(pooltest.Patience, func() bool {
+		left = nil
+		for _, node := range r.pool.Nodes {
+			for kind, files := range diskscan.Find(r.t, node.Data, words) {
+				left = append(left, fmt.Sprintf("node %s has %s in %v", node.ID, kind, files))
+			}
 		}
+		return len(left) == 0
+	})
+	if !isClean {
+		r.t.Errorf("after the cleanup of shared files:\n%s", strings.Join(left, "\n"))
 	}
 }
 
 // startFileCleanup lets the nodes delete the contents of Alice's files. A node does that at its start and then every 15
 // minutes, and spares the contents that it has stored just now.
 func (r *textRoom) startFileCleanup() {
-	pooltest.Until(r.t, "the removal of the shared files", func() bool {
-		return len(r.pool.Events(1, "kind=files_removed")) > 0
-	})
+	pooltest.Until(r.t, "the removal of the shared files", func() bool { return r.countSharedFiles() == 0 })
 	r.pool.AwaitProjections()
 	r.pool.Stop()
 	anHourAgo := time.Now().Add(-time.Hour)
@@ -113,4 +116,17 @@ func (r *textRoom) startFileCleanup() {
 		must(r.t, filepath.WalkDir(filepath.Join(node.Data, datadir.Files), backdate))
 	}
 	r.pool.Start()
+}
+
+// countSharedFiles returns how many files were uploaded and not removed.
+func (r *textRoom) countSharedFiles() (count int) {
+	for _, e := range r.pool.StoredEvents(r.pool.Nodes[0]) {
+		switch stored := e.Event.(type) {
+		case *event.FileUploaded:
+			count++
+		case *event.FilesRemoved:
+			count -= len(stored.Files)
+		}
+	}
+	return count
 }
