@@ -71,18 +71,27 @@ func (s *scenario) connectAs(label, account, password string, node *pooltest.Nod
 	c.connectSIPClients()
 
 	c.browser = s.pool.Browser(node)
+	c.browser.Observe = s.expectAnswer
 	c.browser.SignIn(c.address(), password)
 	c.roomBot, _ = c.askForBotToken(s.room)
 	c.accountBot, _ = c.askForBotToken("")
 
 	token := rand.Text()
 	c.auditor = s.pool.WithToken(pooltest.AdminAPI, token).On(node)
+	c.auditor.Observe = s.expectAnswer
 	issued := s.officer.On(node).Do(`POST /admin-tokens {"admin":%q,"sha256":"%x"}`,
 		c.address(), sha256.Sum256([]byte(token)))
 	if issued.OK() {
 		c.auditorToken = pooltest.Decode[struct{ Token string }](s.t, issued).Token
 	}
 	return c
+}
+
+// expectAnswer keeps a broken connection from passing as a refusal, or as an answer without content.
+func (s *scenario) expectAnswer(request string, reply pooltest.Reply) {
+	if reply.Status == 0 {
+		s.t.Errorf("%s has no answer: %s", request, reply.Text)
+	}
 }
 
 // startProxy connects a proxy to the last node. The writer is in the room through it, so the room's messages pass the
@@ -152,7 +161,10 @@ func (c *clients) address() string { return c.account + "@" + pooltest.Domain }
 func (c *clients) principal() string { return pooltest.UserAddress(c.account) }
 
 func (c *clients) askForBotToken(room string) (*pooltest.Client, pooltest.Reply) {
-	return c.pool.Bot(c.node, c.address(), c.password, room)
+	bot, reply := c.pool.Bot(c.node, c.address(), c.password, room)
+	c.expectAnswer("a request for a bot's token", reply)
+	bot.Observe = c.expectAnswer
+	return bot, reply
 }
 
 // web sends a request from the browser.

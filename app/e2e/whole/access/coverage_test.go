@@ -105,13 +105,18 @@ func (n noContentTest) askUserAPIs() {
 
 	anywhere := n.browser.On(n.node)
 	anywhere.Prefix = ""
+	ask := func(route string) {
+		reply := anywhere.SendOnce(n.fill(route))
+		n.expectAnswer(route, reply)
+		n.expectNoContent(route, reply.Text)
+	}
 	for _, route := range refusedRoutes {
-		n.expectNoContent(route, anywhere.SendOnce(n.fill(route)).Text)
+		ask(route)
 	}
 	anywhere.Authorization = n.officer.Authorization
 	n.set("sum", fmt.Sprintf("%x", sha256.Sum256([]byte(fileBeginning+n.planted[aFile].word))))
 	for _, path := range unlistedPaths {
-		n.expectNoContent("GET "+path, anywhere.SendOnce(n.fill("GET "+path)).Text)
+		ask("GET " + path)
 	}
 }
 
@@ -175,6 +180,7 @@ func (n noContentTest) askAdminRoute(route string, hasPreview bool) {
 		send = n.officer.Send
 	}
 	reply := send(request)
+	n.expectAnswer(route, reply)
 	n.expectNoContent(withAdminPrefix(route), unpack(reply.Text))
 	if mustSucceed && reply.Status != http.StatusOK {
 		n.t.Errorf("%s: %v", route, reply)
