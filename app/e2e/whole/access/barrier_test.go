@@ -141,7 +141,7 @@ func (b barrierTest) checkNothingIsShown() {
 		b.must(`PATCH /rooms/{room} {` + fields + `}`)
 		for request, answer := range b.user.askEverything() {
 			if canary.MatchString(answer) || len(b.markersIn(answer)) > 0 {
-				b.t.Errorf("with %s, %s shows something of the other side: %.600s", fields, request, answer)
+				b.t.Errorf("with %s, %s shows something of the other side: %.600q", fields, request, answer)
 			}
 		}
 	}
