@@ -180,7 +180,8 @@ func TestPanicOfAnAdapterStopsItsFeed(t *testing.T) {
 			}
 			return nil
 		}}
-		f := compliance.NewFeed(compliance.FeedConfig{Name: "f", Adapter: adapter, Every: time.Second}, w.Node("n1"), w, nil)
+		config := compliance.FeedConfig{Name: "f", Adapter: adapter, Every: time.Second}
+		f := compliance.NewFeed(config, w.Node("n1"), w, nil)
 		ctx := panics.NewContext(t.Context(), panics.NewRecorder(slog.New(slog.DiscardHandler)))
 		go f.Run(ctx) //nolint:errcheck // the configuration is valid
 		at := post(w, "hello")

@@ -18,6 +18,7 @@ import (
 	"github.com/blevesearch/bleve/v2/mapping"
 	bolt "go.etcd.io/bbolt/errors"
 
+	"parley/internal/base/panics"
 	"parley/internal/base/shortage"
 	"parley/log/event"
 	"parley/log/wire"
@@ -256,7 +257,7 @@ func recovered(err *error) func() {
 	return func() {
 		debug.SetPanicOnFault(before)
 		if r := recover(); r != nil {
-			*err = fmt.Errorf("the search index is damaged: %v", r)
+			*err = fmt.Errorf("the search index is damaged: a panic with %s", panics.Describe(r))
 		}
 	}
 }

@@ -98,7 +98,7 @@ type Outcome[R any] struct {
 	Result R
 }
 
-// Config configures a sequencer. All fields except QueueLimit, Patient, Sender, Logger, Metrics and Panics are required.
+// Config configures a sequencer. QueueLimit, Patient, Sender, Logger, Metrics and Panics are optional.
 type Config[C, R any] struct {
 	Proposer Proposer
 	// Open returns a scratch state that has folded all committed events, and its position. It is called after the

@@ -20,6 +20,14 @@ func (p *Panic) Error() string {
 	return "internal error: a panic in " + p.function() + "; the server log of the node has the stack"
 }
 
+// Describe returns what may be told of the value of a panic. It is for libraries that panic at bad data.
+func Describe(value any) string {
+	if err, ok := value.(runtime.Error); ok {
+		return err.Error()
+	}
+	return fmt.Sprintf("a value of type %T", value)
+}
+
 var (
 	caught     atomic.Uint32 // panics that this process has recovered from, also if only to pass them on
 	lastCaught atomic.Pointer[Panic]
@@ -28,12 +36,9 @@ var (
 // capture describes the present panic. It must be called by the deferred function that has recovered value, while the
 // frames that panicked are still on the stack.
 func capture(value any) *Panic {
-	p := &Panic{kind: fmt.Sprintf("a value of type %T", value), frames: panickingFrames()}
-	switch v := value.(type) {
-	case *Panic:
-		p.kind, p.frames = v.kind, slices.Concat(v.frames, p.frames)
-	case runtime.Error:
-		p.kind = v.Error()
+	p := &Panic{kind: Describe(value), frames: panickingFrames()}
+	if relayed, ok := value.(*Panic); ok {
+		p.kind, p.frames = relayed.kind, slices.Concat(relayed.frames, p.frames)
 	}
 	lastCaught.Store(p)
 	caught.Add(1)

@@ -4,6 +4,7 @@ package preview
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"image"
 	"image/jpeg"
 	"image/png"
@@ -15,6 +16,7 @@ import (
 	"golang.org/x/image/draw"
 	"golang.org/x/sync/singleflight"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 )
 
@@ -73,28 +75,39 @@ func (m *Maker) Of(p Picture) ([]byte, error) {
 		}
 		m.made.Remove(id)
 	}
-	v, err, _ := m.calls.Do(string(p.ID), func() (any, error) {
-		if s, ok := m.made.Get(p.ID); ok {
-			return s.(*small).bytes, nil
-		}
-		content, err := p.Open() // before its turn: a picture that comes slowly holds no other one up
-		if err != nil {
-			return nil, err
-		}
-		defer content.Close() //nolint:errcheck // read only
-		m.turn <- struct{}{}
-		defer func() { <-m.turn }()
-		b := reduce(content, p.Type)
-		if uint64(len(b)) > p.Size/2 {
-			b = nil
-		}
-		m.made.Add(p.ID, &small{b, time.Now()})
-		return b, nil
+	var relay panics.Relay // singleflight would hide the stack of a panic
+	v, err, _ := m.calls.Do(string(p.ID), func() (v any, err error) {
+		err = errPanicked
+		relay.Run(func() { v, err = m.makeOnce(p) })
+		return v, err
 	})
+	relay.Resume()
 	if err != nil {
 		return nil, err
 	}
 	return v.([]byte), nil
+}
+
+var errPanicked = errors.New("internal error: another request for this preview has failed")
+
+// makeOnce returns the kept small version, or makes it.
+func (m *Maker) makeOnce(p Picture) ([]byte, error) {
+	if s, ok := m.made.Get(p.ID); ok {
+		return s.(*small).bytes, nil
+	}
+	content, err := p.Open() // before its turn: a picture that comes slowly holds no other one up
+	if err != nil {
+		return nil, err
+	}
+	defer content.Close() //nolint:errcheck // read only
+	m.turn <- struct{}{}
+	defer func() { <-m.turn }()
+	b := reduce(content, p.Type)
+	if uint64(len(b)) > p.Size/2 {
+		b = nil
+	}
+	m.made.Add(p.ID, &small{b, time.Now()})
+	return b, nil
 }
 
 // reduce returns a small version, nil if the picture cannot be read.

@@ -241,8 +241,11 @@ func (t *trial) feed() {
 	disarm := arm(t.T, "feed", poison, t.pool.Nodes...)
 	t.post(nil, "before the bug")
 	awaitArchived(vault, "before the bug")
+	t.pool.MustRun("feed", "pause", "vault", "--reason", "so that the next posts are in one batch")
+	t.post(nil, "in the same batch")
 	t.post(nil, poison+": "+secret)
 	t.post(nil, "after the bug")
+	t.pool.MustRun("feed", "resume", "vault")
 
 	var owner *pooltest.Node
 	awaitFailingOwner := func() {
@@ -267,6 +270,9 @@ func (t *trial) feed() {
 	awaitFailingOwner()
 	t.chatGoesOn()
 	awaitArchived(other, "after the bug")
+	t.pool.MustRun("feed", "set", "vault", "--max-events", "1")
+	t.pool.MustRun("feed", "cut", "vault", "--max-events", "1")
+	awaitArchived(vault, "in the same batch")
 	if files := archived(vault); strings.Contains(files, poison) || strings.Contains(files, "after the bug") {
 		t.Fatalf("the feed has not stopped: %s", files)
 	}

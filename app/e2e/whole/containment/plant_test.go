@@ -28,7 +28,7 @@ var bugs = []bug{
 	{name: "job", file: "app/internal/node/duties/clock.go", anchor: "func (a *Agent) RecordClockLeaps("},
 	{name: "feed", file: "compliance/jsonl/jsonl.go", anchor: `a.archive.Stream(ctx, cut, "jsonl"`, about: "e.Event"},
 	{name: "sip", file: "sipfront/request.go", anchor: "func (c *client) options("},
-	{name: "sip-read", file: "sipfront/commands/history.go", anchor: "messages := make([][]history.Message, len(pages))"},
+	{name: "sip-read", file: "sipfront/commands/history.go", anchor: "messages := make([][]history.Message,"},
 	{name: "sip-reply", file: "sipfront/blocks/blocks.go", anchor: "func Associations("},
 	{name: "fold", file: "projections/chat/internal/state/fold.go", anchor: "func (s *State) Fold("},
 	{name: "hub", file: "webfront/internal/hub/hub.go", anchor: "(*Listener, *chat.State) {\n\th.mu.Lock()\n\tdefer"},

@@ -174,7 +174,8 @@ type pass struct {
 
 	renumber, noRights bool // see Header
 
-	mu      panics.Mutex // guards what concurrent commands change: res.Offset, the counts of messages in res, failed and open
+	// mu guards what concurrent commands change: res.Offset, the counts of messages in res, failed and open.
+	mu      panics.Mutex
 	failed  error
 	open    map[uint32]bool // first rows of the commands that are submitted and not committed
 	next    uint32          // the row that is read next
