@@ -65,6 +65,8 @@ test-ci: deps ## the part of test-long that CI runs
 	@scripts/test.sh ci $(STEP)
 stress: deps ## the tests that are new or changed SINCE a commit (the last release), COUNT (20) times under load
 	@scripts/test.sh stress
+whole: ## the whole-product test with new seeds: SEEDS (10) of STEPS (300). SEED or REPLAY repeats a failure
+	@scripts/checks.sh whole
 test-page: ## the logic of the page, with Node and without a browser. SEEDS=5000 tries more runs of its models
 	@scripts/test.sh short page
 test-plain:

@@ -4,6 +4,12 @@
 #   scripts/checks.sh [STEP...]
 source "$(dirname "$0")/steps.sh"
 
+# More seeds run than there are processors, because a run mostly waits.
+step_whole() {
+  run_tests ./app/e2e/whole TestNewSeeds -whole.seeds="${SEEDS:-10}" -whole.seed="${SEED:-0}" \
+    -whole.steps="${STEPS:-300}" -whole.replay="${REPLAY:-}" -parallel $((processors + 1)) -timeout 0 -v
+}
+
 step_drill() {
   run_tests ./app/e2e/processes TestKillLeader -drill.rounds=20 -timeout 30m -v
   run_tests ./app/e2e/processes TestDrillsOnBusyPool -drill.posts=240 -v
@@ -40,4 +46,4 @@ step_fuzz() {
   return $code
 }
 
-run_steps "drill faults accessible fuzz" "$@"
+run_steps "whole drill faults accessible fuzz" "$@"

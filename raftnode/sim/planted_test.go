@@ -1,17 +1,16 @@
 package sim
 
 import (
-	"encoding/json"
 	"flag"
-	"fmt"
 	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"parley/internal/testutil/planted"
 )
 
 // bug is a possible fault: a piece of the source, and the text that replaces it while the bug is switched on. BUG
@@ -125,25 +124,14 @@ const schedules = 12
 
 var withPlantedBugs = flag.Bool("sim.planted", false, "run TestPlantedBugs, which builds the tests again")
 
-// plantBugs returns the text of each file that has bugs, by its path in the module.
+// plantBugs returns the files that the bugs change, by their paths in the module.
 func plantBugs(t *testing.T) map[string]string {
 	t.Helper()
-	files := map[string]string{}
+	var changes []planted.Bug
 	for _, b := range bugs {
-		if files[b.file] == "" {
-			text, err := os.ReadFile(filepath.Join("..", "..", b.file))
-			if err != nil {
-				t.Fatal(err)
-			}
-			files[b.file] = string(text)
-		}
-		if n := strings.Count(files[b.file], b.is); n != 1 {
-			t.Fatalf("%s: %s has %d times what it changes: %q", b.name, b.file, n, b.is)
-		}
-		switched := strings.ReplaceAll(b.planted, "BUG", fmt.Sprintf("(planted == %q)", b.name))
-		files[b.file] = strings.Replace(files[b.file], b.is, switched, 1)
+		changes = append(changes, planted.Bug{Name: b.name, File: b.file, Is: b.is, Becomes: b.planted})
 	}
-	return files
+	return planted.Sources(t, changes)
 }
 
 // TestPlantedBugs is run rarely. This test fails as soon as the source has lost the place of a bug.
@@ -157,38 +145,16 @@ func TestPlantedBugs(t *testing.T) {
 	if !*withPlantedBugs {
 		t.Skip("only with -sim.planted: make test-long STEP=simulation")
 	}
-	dir := t.TempDir()
-	root := strings.TrimSpace(run(t, "go", "list", "-m", "-f", "{{.Dir}}"))
-	overlay := map[string]map[string]string{"Replace": {}}
-	put := func(file, text string) {
-		to := filepath.Join(dir, strings.ReplaceAll(file, "/", "_"))
-		if err := os.WriteFile(to, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		overlay["Replace"][filepath.Join(root, file)] = to
-	}
-	for file, text := range plantBugs(t) {
-		put(file, text)
-		pkg := regexp.MustCompile(`(?m)^package (\w+)`).FindStringSubmatch(text)[1]
-		put(filepath.Join(filepath.Dir(file), "planted.go"), "package "+pkg+"\n\nimport \"os\"\n\nvar planted = os.Getenv(\"PLANTED\")\n")
-	}
-	b, err := json.Marshal(overlay)
-	if err != nil {
-		t.Fatal(err)
-	}
-	list := filepath.Join(dir, "overlay.json")
-	if err := os.WriteFile(list, b, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	dir, overlay := t.TempDir(), planted.Overlay(t, plantBugs(t))
 	for pkg, path := range map[string]string{"sim": ".", "raftnode": ".."} {
-		run(t, "go", "test", "-c", "-vet=off", "-overlay", list, "-o", filepath.Join(dir, pkg), path)
+		run(t, "go", "test", "-c", "-vet=off", overlay, "-o", filepath.Join(dir, pkg), path)
 	}
 
 	// runOnce runs a test with a bug, or with none.
 	runOnce := func(test, bug string) (output string, err error) {
 		pkg, name, _ := strings.Cut(test, ":")
 		cmd := exec.Command(filepath.Join(dir, pkg), "-test.run", "^"+name+"$", "-test.failfast", "-test.timeout=5m")
-		cmd.Env = append(os.Environ(), "PLANTED="+bug)
+		cmd.Env = append(os.Environ(), planted.Variable+"="+bug)
 		if pkg == "sim" {
 			cmd.Args = append(cmd.Args, "-sim.dir", dir, "-sim.seeds=5")
 		} else {

@@ -23,6 +23,9 @@ func Find(t testing.TB, dir string, words map[string]string) map[string][]string
 	t.Helper()
 	found := map[string][]string{}
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		if path == filepath.Join(dir, "reserve") { // large, and has only zeros
+			return nil
+		}
 		var content []byte
 		if err == nil && !entry.IsDir() {
 			content, err = os.ReadFile(path)

@@ -84,11 +84,12 @@ func (p *Pool) AwaitProjections(names ...string) {
 // these texts first.
 func (p *Pool) AwaitErasure() {
 	p.t.Helper()
-	p.AwaitErasureUpTo(p.Settle())
+	head := p.Settle()
+	p.Events(head) // a recorded read, because a feed delivers its own receipts only together with another event
+	p.AwaitErasureUpTo(head)
 }
 
-// AwaitErasureUpTo is AwaitErasure for the removals up to an offset. A pool with a feed needs it: the last event is the
-// feed's receipt, which the feed delivers only with the next event.
+// AwaitErasureUpTo is AwaitErasure for the removals up to an offset.
 func (p *Pool) AwaitErasureUpTo(offset uint64) {
 	p.t.Helper()
 	for _, node := range p.Running() {

@@ -96,11 +96,10 @@ func (p *Pool) Restore(backup string, arguments ...string) *Pool {
 	return prepare(p.t, p.options, p.clock, append([]string{"backup", "restore", backup}, arguments...))
 }
 
-// Another starts an empty pool of one node, with the options and the clock of p. It ends with t.
+// Another starts an empty pool of one node, with the program and the clock of p. It ends with t.
 func (p *Pool) Another(t testing.TB) *Pool {
 	t.Helper()
-	options := p.options
-	options.Nodes = 1
+	options := Options{Program: p.Program}
 	other := prepare(t, options, p.clock, []string{"pool", "init", "--domain", Domain})
 	other.Start()
 	return other
@@ -120,7 +119,9 @@ func prepare(t testing.TB, options Options, clock *clock, create []string) *Pool
 
 	authorities := x509.NewCertPool()
 	authorities.AppendCertsFromPEM(p.ReadFile("ca.pem"))
-	p.transport = &http.Transport{TLSClientConfig: &tls.Config{RootCAs: authorities}, MaxIdleConnsPerHost: 100}
+	p.transport = &http.Transport{
+		TLSClientConfig: &tls.Config{RootCAs: authorities}, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 100,
+	}
 	t.Cleanup(p.transport.CloseIdleConnections)
 
 	config := testConfig(size)

@@ -1,0 +1,278 @@
+package whole
+
+// This file has the operations on rooms, categories and people.
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"parley/app/e2e/whole/internal/pooltest"
+	"parley/app/internal/importer/ldapread/ldaptest"
+)
+
+func createRoom(w *world) {
+	w.createRoom(w.change, pick(w.dice, categories...), pick(w.dice, "open", "closed", "secret"),
+		w.somebody(), pick(w.dice, w.present()...))
+}
+
+func changeRoom(w *world) {
+	r, p := w.someNamedRoom(), pick(w.dice, w.present()...)
+	set := func(options ...string) bool { return w.command(append([]string{"room", "set", r.id}, options...)...) }
+	switch pick(w.dice, "add", "add", "remove", "remove", "group", "privacy", "move", "rename", "type", "close") {
+	case "add":
+		r.knownTo[p] = true
+		w.change(`PATCH /rooms/%s {%q:{"add":[%q]}}`, r.id, pick(w.dice, "members", "members", "managers"), p.name)
+	case "remove":
+		w.change(`PATCH /rooms/%s {"members":{"remove":[%q]}}`, r.id, p.name)
+	case "group":
+		r.wasFindable = true
+		set("--members-add", "group:"+pick(w.dice, groups...))
+	case "privacy":
+		privacy := pick(w.dice, "open", "closed", "secret")
+		r.wasFindable = r.wasFindable || privacy != "secret"
+		w.change(`PATCH /rooms/%s {"privacy":%q}`, r.id, privacy)
+	case "move":
+		set("--category", pick(w.dice, categories...))
+	case "rename":
+		if name := "Room " + w.newWord(roomName, r).text; set("--name", name) {
+			r.name = name
+		}
+	case "type":
+		w.change("PATCH /rooms/%s %s", r.id,
+			pick(w.dice, `{"type":"normal"}`, fmt.Sprintf(`{"type":"auditorium","presenters":{"add":[%q]}}`, p.name)))
+	case "close":
+		w.change(`PATCH /rooms/%s {%q:%t}`, r.id, pick(w.dice, "disabled", "read_only"), w.dice.oneIn(3))
+	}
+}
+
+func removeRoom(w *world) {
+	r := pick(w.dice, w.existingRooms()[1:]...)
+	if r == nil || !w.command("room", "rm", r.id) {
+		return
+	}
+	r.removed = true
+	for _, m := range w.messages {
+		if m.room == r {
+			m.markErased()
+		}
+	}
+}
+
+func (m *message) markErased() {
+	for _, text := range m.versions {
+		text.erased = true
+	}
+}
+
+func clearRoom(w *world) {
+	until := w.pool.Now().Add(-pick(w.dice, 0, pooltest.Day))
+	w.change(`POST /rooms/%s/clear {"end_date":%q}`, w.someRoom().id, until.Format(time.RFC3339Nano))
+}
+
+func removeMessage(w *world, m *message) {
+	how := pick(w.dice, `"remove":true`, `"remove":true`, `"replace_message":"removed"`, `"hide":true`)
+	id := []uint64{m.id, m.latest}[pick(w.dice, 0, 1)]
+	if !w.change(`POST /rooms/%s/messages/remove?reason=asked {"id":%d,%s}`, m.room.id, id, how).OK() {
+		return
+	}
+	if !strings.Contains(how, "hide") {
+		m.markErased()
+		return
+	}
+	for _, text := range m.versions {
+		text.hidden = true
+	}
+}
+
+func switchHistory(w *world) {
+	w.change(`PATCH /categories/%s {"chat_history":%t}`, pick(w.dice, categories...), !w.dice.oneIn(3))
+}
+
+func denyMember(w *world) {
+	denied := []string{pick(w.dice, w.present()...).name}
+	if w.dice.oneIn(2) {
+		denied = []string{}
+	}
+	w.change(`PATCH /categories/%s {"denied_members":{"set":%s}}`, pick(w.dice, categories...), toJSON(denied))
+}
+
+// tightenRules changes a rule that what is stored may not meet any more.
+func tightenRules(w *world) {
+	category, lifted := pick(w.dice, categories...), w.dice.oneIn(2)
+	switch rule := pick(w.dice, "corrections", "file_upload", "direct_conversations", "creators", "allowed", "size"); {
+	case rule == "creators" || rule == "allowed":
+		principals := []string{w.people[0].name, w.people[1].name}
+		if lifted {
+			principals = []string{"*"}
+		}
+		w.change(`PATCH /categories/%s {%q:{"set":%s}}`, category,
+			strings.Replace(rule, "allowed", "allowed_members", 1), toJSON(principals))
+	case rule == "size":
+		w.change(`PATCH /configurations/global {"message_size_limit":%d}`, pick(w.dice, 128, 8000))
+	default:
+		w.change(`PATCH /categories/%s {%q:%t}`, category, rule, lifted)
+	}
+}
+
+func setRetention(w *world) {
+	category := pick(w.dice, categories...)
+	switch pick(w.dice, "maximum", "maximum", "minimum", "purge") {
+	case "maximum":
+		w.change(`PATCH /categories/%s {"retention_days":%d}`, category, pick(w.dice, 0, 1, 2))
+	case "minimum":
+		w.mayBeDelayed = true
+		w.change(`PATCH /categories/%s {"keep_at_least_days":1}`, category)
+	case "purge":
+		w.send(w.admin(), "POST /categories/%s/purge {}", category)
+	}
+}
+
+// hire makes an account, sometimes at an address that somebody else had.
+func hire(w *world) {
+	const mostPeople = 6
+	id, reused := fmt.Sprint("new", w.step.number), pick(w.dice, w.formerNames...)
+	if len(w.present()) == mostPeople {
+		return
+	}
+	p := w.addPerson(id, "Newcomer")
+	if reused != "" && w.dice.oneIn(2) {
+		p.name = reused
+	}
+	p.removed = !w.change("POST /users %s", accountOf(p)).OK()
+}
+
+func rename(w *world) {
+	p, name := pick(w.dice, w.present()...), fmt.Sprint("renamed", w.step.number)
+	if reused := pick(w.dice, w.formerNames...); reused != "" && w.dice.oneIn(2) {
+		name = reused
+	}
+	if w.change(`PATCH /users/%s {"address":"%s@%s"}`, p.name, name, pooltest.Domain).OK() {
+		w.formerNames, p.name = append(w.formerNames, p.name), name
+		w.signedOut(p)
+		w.change(`PATCH /users/%s {"password":%q}`, name, pooltest.Password) // SIP passwords depend on the address
+	}
+}
+
+func disableOrEnable(w *world) {
+	p := w.somebodyDispensable()
+	if p != nil && w.change(`PATCH /users/%s {"enable_persistent_chat":%t}`, p.name, p.disabled).OK() {
+		p.disabled = !p.disabled
+		w.signedOut(p)
+	}
+}
+
+func removeUser(w *world) {
+	if p := w.somebodyDispensable(); p != nil && w.command("user", "rm", p.name) {
+		p.removed, w.formerNames = true, append(w.formerNames, p.name)
+		w.signedOut(p)
+	}
+}
+
+func eraseUser(w *world) {
+	p := pick(w.dice, w.present()...)
+	if !w.send(w.admin(), "POST /users/%s/erase?reason=asked {}", p.name).OK() {
+		return
+	}
+	for _, m := range w.messages {
+		for _, text := range m.versions {
+			text.owed = text.owed || m.author == p
+		}
+	}
+}
+
+func endSignIns(w *world) {
+	if p := w.somebody(); w.command("user", "sign-out", p.name) {
+		w.signedOut(p)
+	}
+}
+
+func changeGroup(w *world) {
+	group, p := pick(w.dice, groups...), pick(w.dice, w.present()...)
+	if !w.dice.oneIn(6) {
+		w.change(`PATCH /groups/%s {"members":{%q:[%q]}}`, group, pick(w.dice, "add", "remove"), p.name)
+	} else if w.command("group", "rm", group) {
+		w.change(`POST /groups {"name":%q,"members":{"add":[%q]}}`, group, p.name)
+	}
+}
+
+// importMessages imports an old message of a stranger, and a file.
+func importMessages(w *world) {
+	r := w.someNamedRoom()
+	text, content := w.newWord(messageText, r), w.newWord(otherText, r)
+	author := fmt.Sprintf("sip:former%d@old.test", w.step.number)
+	posted := time.Date(2020, 1, 1, 0, 0, int(w.step.number%stepsPerSeed), 0, time.UTC).Format(time.RFC3339)
+	fileID := fmt.Sprintf("00000000-0000-4000-8000-%012d", w.step.number)
+	rows := `{"row":"header","format":"parley-data","version":1,"domain":"old.test","level":"all"}` + "\n" +
+		fmt.Sprintf(`{"row":"former_address","user":"sip:former%d@old.test","until":%q,"display_name":"Zoe"}`+"\n",
+			w.step.number, posted) +
+		fmt.Sprintf(`{"row":"file","id":%q,"room":%q,"extension":"txt","size":%d,"sha256":"%x","content":%s}`+"\n",
+			fileID, r.id, len(content.text), sha256.Sum256([]byte(content.text)), toJSON([]byte(content.text))) +
+		fmt.Sprintf(`{"row":"message","room":%q,"message_id":%d,"author":%q,"posted_at":%q,"text":"%s %s"}`+"\n",
+			r.id, w.step.number%stepsPerSeed+1, author, posted, commonWord, text)
+	rows += fmt.Sprintf(`{"row":"end","counts":{"former_address":1,"file":1,"message":1},"sha256":"%x"}`+"\n",
+		sha256.Sum256([]byte(rows)))
+	before := w.pool.Settle()
+	w.command("data", "import", w.writeFile("old.jsonl", rows))
+	w.addMessageFromLog(text, nil, before)
+}
+
+func importPeople(w *world) {
+	list := fmt.Sprintf("sip_address,display_name\nlisted%d@%s,Listed Person\n", w.step.number, pooltest.Domain)
+	w.command("user", "import", w.writeFile("people.csv", list))
+}
+
+// syncDirectory brings a person and a group from an LDAP directory, which is then removed again.
+func syncDirectory(w *world) {
+	server, err := ldaptest.Start()
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	defer server.Close()
+	name := fmt.Sprint("synced", w.step.number)
+	server.Change(func(c *ldaptest.Content) {
+		c.Group(name+"-team", ldaptest.Base, c.User(name, ldaptest.Base, "thumbnailPhoto", w.picture()))
+	})
+	w.send(w.admin(), `PUT /directories/%s {"url":%q,"ca":%q,"bind_dn":%q,"password":%q,"base":%q,"every":"0"}`,
+		name, server.URL, server.CA, ldaptest.BindDN, ldaptest.Password, ldaptest.Base)
+	w.send(w.admin(), "POST /directories/%s/sync {}", name)
+	w.change("DELETE /directories/%s", name)
+}
+
+func (w *world) writeFile(name, content string) string {
+	path := filepath.Join(w.t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		w.t.Fatal(err)
+	}
+	return path
+}
+
+// createChangeAndRemove tries the objects that no other operation depends on.
+func createChangeAndRemove(w *world) {
+	requests := []string{
+		`POST /add-ins {"name":"NAME","url":"https://tools.contoso.test/a"}`,
+		`PATCH /add-ins/NAME {"url":"https://tools.contoso.test/b"}`,
+		`DELETE /add-ins/NAME`,
+		`POST /units {"name":"NAME"}`,
+		`PATCH /units/OU=NAME,DC=contoso,DC=test {"description":"a unit"}`,
+		`DELETE /units/OU=NAME,DC=contoso,DC=test`,
+		`POST /categories {"name":"NAME"}`,
+		`DELETE /categories/NAME`,
+		`POST /endpoints {"sip_address":"sip:NAME@contoso.test"}`,
+		`DELETE /endpoints/sip:NAME@contoso.test`,
+		`POST /policies {"identity":"NAME","enable_persistent_chat":true}`,
+		`POST /policies/grant {"users":["officer"],"policy":"NAME"}`,
+		`DELETE /policies/NAME?force=true`,
+		`POST /configurations {"identity":"site:NAME","default_chat_history":20}`,
+		`DELETE /configurations/site:NAME`,
+		`POST /compliance {"identity":"site:NAME","adapter_output_directory":"/nowhere"}`,
+		`DELETE /compliance/site:NAME`,
+		`PATCH /pool {"site":"head-office"}`,
+	}
+	for _, request := range requests {
+		w.change("%s", strings.ReplaceAll(request, "NAME", fmt.Sprint("object", w.step.number)))
+	}
+}

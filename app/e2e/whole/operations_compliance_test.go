@@ -1,0 +1,152 @@
+package whole
+
+import (
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"time"
+
+	"parley/app/e2e/whole/internal/pooltest"
+)
+
+func changeBarrier(w *world) {
+	if !w.admin().Do("GET /walls/Deals").OK() {
+		w.change(`PATCH /groups/West {"members":{"set":[%q]}}`, pick(w.dice, w.present()[1:]...).name)
+		w.change(`POST /walls {"name":"Deals","between":"East","and":"West"}`)
+		return
+	}
+	switch pick(w.dice, "remove", "choose", "choose", "exempt") {
+	case "remove":
+		w.change("DELETE /walls/Deals")
+	case "choose":
+		w.change(`POST /walls/Deals/choose {"side":%q,"all":true}`, pick(w.dice, groups...))
+	case "exempt":
+		w.change(`PATCH /walls/Deals {"exempt":{%q:[%q]}}`, pick(w.dice, "add", "remove"), w.someNamedRoom().id)
+	}
+}
+
+// crossBarrier lets somebody who is kept out of a room in for a day, or ends that.
+func crossBarrier(w *world) {
+	r, ends := w.someNamedRoom(), w.dice.oneIn(3)
+	until := w.pool.Now().Add(pooltest.Day - time.Hour).Format(time.RFC3339)
+	for _, p := range w.present() {
+		if w.mayRead(p, r) {
+			continue
+		}
+		if p.browser != nil {
+			w.web(p)("GET /rooms/%s/members", r.id) // the attempt is recorded
+		}
+		if w.change(`POST /rooms/%s/crossings {"user":%q,"reason":"a deal","until":%q}`, r.id, p.name, until).OK() {
+			r.knownTo[p] = true
+			w.send(w.officer(), `POST /rooms/%s/crossings/approve {"user":%q}`, r.id, p.name)
+			if ends {
+				w.change(`POST /rooms/%s/crossings/end {"user":%q}`, r.id, p.name)
+			}
+			return
+		}
+	}
+}
+
+// setOrReleaseHold takes an eDiscovery export with the same selection for what a new hold covers.
+func setOrReleaseHold(w *world) {
+	if name := pick(w.dice, slices.Sorted(maps.Keys(w.holds))...); name != "" && w.dice.oneIn(2) {
+		if w.command("hold", "rm", name, "--reason", "settled") {
+			delete(w.holds, name)
+		}
+		return
+	}
+	name, r, p := fmt.Sprint("hold", w.step.number), w.someRoom(), pick(w.dice, w.present()...)
+	var fields, selection string
+	switch pick(w.dice, "room", "author", "recipient") {
+	case "room":
+		fields, selection = fmt.Sprintf(`"rooms":[%q]`, r.id), "room="+r.id
+	case "author":
+		fields, selection = fmt.Sprintf(`"user_uri":[%q]`, p.name), "user="+p.name
+	case "recipient":
+		fields, selection = fmt.Sprintf(`"user_uri":[%q],"with_rooms":true`, p.name), "with_rooms=true&user="+p.name
+	}
+	if w.change(`PUT /holds/%s {"reason":"a lawsuit",%s}`, name, fields).OK() {
+		w.pool.AwaitErasure() // of what was removed before
+		w.holds[name] = w.wordsIn(w.exportCase("selected_only=true&"+selection), messageText).sorted()
+	}
+}
+
+func setContentPolicy(w *world) {
+	w.mayBeDelayed = true
+	if action := pick(w.dice, "flag", "flag", "block", ""); action != "" {
+		w.change(`PUT /content-policies/Gifts {"action":%q,"terms":[%q]}`, action, flaggedTerm)
+	} else {
+		w.change("DELETE /content-policies/Gifts")
+	}
+}
+
+func setSupervision(w *world) {
+	w.mayBeDelayed = true
+	if w.dice.oneIn(3) {
+		w.change("DELETE /supervisions/Desk")
+		return
+	}
+	w.change(`PUT /supervisions/Desk {"user":[%q],"reviewers":{"set":[%q]},"sample":"100%%","every":"1d"}`,
+		pick(w.dice, w.present()...).name, officerAddress)
+}
+
+// review closes the open items of the review queue.
+func review(w *world) {
+	w.pool.AwaitProjections("reviews")
+	officer := w.officer()
+	for _, open := range pooltest.Decode[[]struct{ Item string }](w.t, officer.Do("GET /review/items")) {
+		officer.Do("GET /review/context?item=%s", url.QueryEscape(open.Item))
+		w.send(officer, `POST /review/close {"items":[%q],"verdict":"no-issue"}`, open.Item)
+	}
+}
+
+func eraseSearches(w *world) {
+	if searches := w.pool.Events(1, "kind=message_searched"); len(searches) > 0 {
+		w.change(`POST /searches/erase?reason=private {"offset":%d}`, searches[len(searches)-1].Offset)
+	}
+}
+
+// removeWithApproval turns four-eyes approval on for one removal, which is approved or declined.
+func removeWithApproval(w *world, m *message) {
+	admin, approver := w.admin(), w.watched(w.pool.NewAdmin("approver", "administrator"), nil)
+	decide := func(request string) bool {
+		waiting := pooltest.Decode[[]struct{ Approval uint64 }](w.t, admin.Do("GET /approvals"))
+		return len(waiting) > 0 && w.send(approver, request, waiting[0].Approval).OK()
+	}
+	const approve, decline = "POST /approvals/%d/approve {}", "DELETE /approvals/%d"
+	if !w.send(admin, "POST /approval-rule {}").OK() {
+		return
+	}
+	for _, decision := range []string{decline, approve} {
+		w.send(admin, `POST /rooms/%s/messages/remove?reason=asked {"id":%d,"remove":true}`, m.room.id, m.id)
+		if decide(decision) && decision == approve {
+			m.markErased()
+		}
+	}
+	w.send(admin, "DELETE /approval-rule?reason=done")
+	if !decide(approve) {
+		w.t.Fatal("four-eyes approval cannot be turned off")
+	}
+}
+
+// changeFeed pauses an archive feed during a post, and replaces all feeds but the first by one of another format.
+func changeFeed(w *world) {
+	paused := pick(w.dice, w.feeds...)
+	w.change(`POST /feeds/%s/pause {"reason":"maintenance"}`, paused)
+	post(w)
+	w.change("POST /feeds/%s/resume {}", paused)
+	if len(w.feeds) > 1 {
+		w.change(`POST /feeds/%s/retire?reason=old {"until":%q}`, w.feeds[1], w.pool.Now().Format(time.RFC3339))
+	}
+	w.removeFeeds(1)
+	w.addFeed(pick(w.dice, "csv", "eml", "lyncxml", "actiance"))
+}
+
+// removeFeeds keeps only the first feeds.
+func (w *world) removeFeeds(keep int) {
+	for _, name := range w.feeds[keep:] {
+		w.admin().Must("DELETE /feeds/%s", name)
+	}
+	w.feeds = w.feeds[:keep]
+}

@@ -1,0 +1,114 @@
+package whole
+
+// This file has what happens to a pool as a whole, and what its operators do.
+
+import (
+	"path/filepath"
+	"strings"
+	"time"
+
+	"parley/app/e2e/whole/internal/pooltest"
+)
+
+// pause lets the work happen that nodes do after a second, such as recording what SIP devices have acknowledged.
+func pause(*world) { time.Sleep(1300 * time.Millisecond) }
+
+func passDays(w *world) {
+	days := pick(w.dice, 1, 1, 2, 3)
+	w.tracef("%d days pass", days)
+	w.pool.PassDays(days)
+}
+
+// leapAndResume lets more than a day pass at once, which pauses automatic deletion until an operator resumes it.
+func leapAndResume(w *world) {
+	w.pool.MoveClock(40 * pooltest.Day)
+	w.pool.Events(w.pool.Head())
+	pause(w)
+	w.runTraced("pool", "resume", "--force")
+}
+
+// operate gives the commands of operators that change nothing for users.
+func operate(w *world) {
+	var nodes []string
+	for _, node := range w.pool.Nodes {
+		nodes = append(nodes, node.ID)
+	}
+	w.change(`PATCH /active-servers {"active_servers":{"set":%s}}`, toJSON(nodes))
+	w.runTraced(append([]string{"pool", "voters"}, nodes...)...)
+	w.send(w.admin(), `POST /sip/trace {"user":%q,"seconds":1}`, w.somebody().address())
+	if made := w.runTraced("pool", "key", "new", "--json"); made.OK() {
+		key := pooltest.DecodeLines[struct{ Key string }](w.t, made.Stdout)[0].Key
+		w.runTraced("pool", "key", "rotate", strings.Split(key, "+")[1], "--reason", "yearly", "--force")
+	}
+}
+
+func (w *world) someNode() *pooltest.Node {
+	return w.pool.Nodes[pick(w.dice, 0, 1, 2)%len(w.pool.Nodes)]
+}
+
+// disconnected waits until the clients of a node have noticed its end.
+func (w *world) disconnected(node *pooltest.Node) {
+	for _, p := range w.online() {
+		if p.browser.Node == node {
+			w.signedOut(p)
+		}
+	}
+}
+
+func killNode(w *world) {
+	node := w.someNode()
+	w.tracef("%s is killed", node.ID)
+	node.Kill()
+	w.disconnected(node)
+	w.pool.Start()
+}
+
+func restartPool(w *world) {
+	for _, node := range w.pool.Nodes {
+		w.tracef("%s restarts", node.ID)
+		node.Stop()
+		w.disconnected(node)
+		w.pool.Start()
+	}
+}
+
+func drainNode(w *world) {
+	node := w.someNode()
+	if w.runTraced("pool", "drain", node.ID, "--force").OK() {
+		w.disconnected(node)
+		w.runTraced("pool", "drain", node.ID, "--undo")
+		node.AwaitReady()
+	}
+}
+
+func rebuildProjections(w *world) {
+	node := w.someNode()
+	if rebuilt := w.runTraced("projection", "rebuild", "--all", "--server", node.ID); !rebuilt.OK() {
+		w.report("answers", "projections cannot be rebuilt", "%v", rebuilt)
+	}
+	node.AwaitReady()
+}
+
+// restoreBackup goes on in a pool that is restored from a backup. Its archive begins in a new directory.
+func restoreBackup(w *world) {
+	lost, backup := w.pool, filepath.Join(w.t.TempDir(), "backup")
+	w.tracef("the pool is restored from a backup")
+	lost.MustRun("backup", "create", backup)
+	lost.Kill()
+	w.keepServerLogs()
+	for _, node := range lost.Nodes {
+		w.disconnected(node)
+	}
+	w.pool = lost.Restore(backup, "--signing-key", filepath.Join(lost.Dir, "pool.key"))
+	w.pool.Start()
+	w.removeFeeds(0)
+	w.addFeed("jsonl")
+	w.pool.MustRun("pool", "resume", "--force")
+}
+
+// importOwnExport imports the pool's export into the pool itself, which has all of it already.
+func importOwnExport(w *world) {
+	if imported := w.runTraced("data", "import", exportData(w.t, w.pool), "--force"); !imported.OK() {
+		w.report("export and import", "a pool refuses its own export", "%v", imported)
+	}
+}

@@ -1,0 +1,125 @@
+package whole
+
+import "slices"
+
+// An operation is something that people do with a pool. The pool may refuse it.
+type operation struct {
+	name    string
+	weight  int // how often it is chosen
+	through clientType
+	slow    bool // it takes a second or more, so shrinking drops it first
+	run     func(*world)
+}
+
+// A clientType says who gives an operation, and how.
+type clientType string
+
+const (
+	webClient    clientType = "the web client"
+	manager      clientType = "the web client, for changes of rights"
+	bot          clientType = "a bot"
+	sipDevice    clientType = "a SIP device"
+	administered clientType = "the admin API or the command line"
+	observer     clientType = "the test itself"
+)
+
+func (c clientType) changesRights() bool { return c == manager || c == administered }
+
+// frequent is the weight from which every seed has an operation.
+const frequent = 20
+
+// operations has a row for everything that a pool can be told. TestEveryCommandIsReached looks for missing rows.
+var operations []*operation
+
+// The table refers to itself, because some operations run a check, which traces steps.
+func init() {
+	const quick, slow = false, true
+	operations = []*operation{
+		{"post", 70, webClient, quick, post},
+		{"reply", 50, webClient, quick, withMessage(reply)},
+		{"correct", 30, webClient, quick, withMessage(correct, hasAuthorOnline)},
+		{"withdraw", 6, webClient, quick, withMessage(withdraw, hasAuthorOnline)},
+		{"share-file", 20, webClient, quick, shareFile},
+		{"download", 20, webClient, quick, withMessage(download, hasFile)},
+		{"react", 8, webClient, quick, withMessage(react)},
+		{"pin", 6, webClient, quick, withMessage(pin)},
+		{"enter", 10, webClient, quick, enterOrLeave},
+		{"browse", 15, webClient, quick, withMessage(browse)},
+		{"search", 5, webClient, quick, searchRoom},
+		{"mark-read", 8, webClient, quick, withMessage(markRead)},
+		{"mark-room", 8, webClient, quick, markRoom},
+		{"follow-thread", 5, webClient, quick, withMessage(followThread)},
+		{"topic-feed", 10, webClient, quick, saveTopicFeed},
+		{"report", 2, webClient, quick, withMessage(reportMessage)},
+		{"preferences", 2, webClient, quick, withMessage(setPreferences)},
+		{"profile", 2, webClient, quick, changeProfile},
+		{"sign-out", 2, webClient, quick, signOut},
+		{"direct", 10, manager, quick, writeDirectly},
+		{"own-room", 2, manager, quick, createOwnRoom},
+		{"manage-room", 4, manager, quick, manageRoom},
+
+		{"bot-post", 8, bot, quick, postAsBot},
+		{"bot-read", 5, bot, quick, withMessage(readAsBot)},
+		{"bot-listen", 3, bot, quick, listenAsBot},
+		{"webhook", 1, administered, quick, postByWebhook},
+
+		{"sip-sign-in", 30, sipDevice, quick, signInDevice},
+		{"sip-hang-up", 6, sipDevice, quick, hangUp},
+		{"sip-post", 25, sipDevice, quick, postFromDevice},
+		{"sip-message", 10, sipDevice, quick, messageFromDevice},
+		{"sip-read", 6, sipDevice, quick, readOnDevice},
+		{"sip-settings", 2, sipDevice, quick, changeDeviceSettings},
+
+		{"create-room", 3, administered, quick, createRoom},
+		{"change-room", 20, administered, quick, changeRoom},
+		{"remove-room", 2, administered, quick, removeRoom},
+		{"clear-room", 2, administered, quick, clearRoom},
+		{"remove-message", 20, administered, quick, withMessage(removeMessage)},
+		{"history", 12, administered, quick, switchHistory},
+		{"deny", 6, administered, quick, denyMember},
+		{"tighten", 6, administered, quick, tightenRules},
+		{"retention", 3, administered, quick, setRetention},
+		{"hire", 2, administered, quick, hire},
+		{"rename", 4, administered, quick, rename},
+		{"disable", 3, administered, quick, disableOrEnable},
+		{"remove-user", 2, administered, quick, removeUser},
+		{"erase-user", 2, administered, quick, eraseUser},
+		{"end-sign-ins", 1, administered, quick, endSignIns},
+		{"group", 5, administered, quick, changeGroup},
+		{"barrier", 5, administered, quick, changeBarrier},
+		{"crossing", 2, administered, quick, crossBarrier},
+		{"hold", 5, administered, quick, setOrReleaseHold},
+		{"content-policy", 2, administered, quick, setContentPolicy},
+		{"supervision", 2, administered, quick, setSupervision},
+		{"review", 3, administered, quick, review},
+		{"erase-search", 1, administered, quick, eraseSearches},
+		{"four-eyes", 1, administered, quick, withMessage(removeWithApproval)},
+		{"import-messages", 4, administered, quick, importMessages},
+		{"import-people", 1, administered, quick, importPeople},
+		{"directory", 1, administered, quick, syncDirectory},
+		{"sign-in-rules", 1, administered, quick, trySignInRules},
+		{"objects", 1, administered, quick, createChangeAndRemove},
+		{"credentials", 1, administered, quick, changeCredentials},
+		{"feed", 2, administered, quick, changeFeed},
+
+		{"days", 3, administered, quick, passDays},
+		{"leap", 1, administered, slow, leapAndResume},
+		{"operate", 1, administered, slow, operate},
+		{"kill", 1, administered, slow, keepingAnswers(killNode)},
+		{"restart", 1, administered, slow, keepingAnswers(restartPool)},
+		{"drain", 1, administered, slow, keepingAnswers(drainNode)},
+		{"rebuild", 1, administered, slow, keepingAnswers(rebuildProjections)},
+		{"restore", 1, administered, slow, keepingAnswers(restoreBackup)},
+		{"reimport", 1, administered, slow, keepingAnswers(importOwnExport)},
+
+		{"pause", 4, observer, slow, pause},
+		{"check", 0, observer, slow, (*world).check},
+	}
+}
+
+func operationNamed(name string) *operation {
+	if i := slices.IndexFunc(operations, func(o *operation) bool { return o.name == name }); i >= 0 {
+		return operations[i]
+	}
+	return nil
+}

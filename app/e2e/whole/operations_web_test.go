@@ -1,0 +1,201 @@
+package whole
+
+import (
+	"fmt"
+	"image"
+	"image/png"
+	"net/url"
+	"strings"
+
+	"parley/app/e2e/whole/internal/pooltest"
+)
+
+// committed is the answer to a post.
+type committed struct{ ID uint64 }
+
+// postIn posts a new text. fields are further fields of the request.
+func (w *world) postIn(r *room, author *person, fields string) *message {
+	text := w.newWord(messageText, r)
+	reply := w.web(author)(`POST /rooms/%s/posts {"key":%q,"text":%q,"alert":%t%s}`,
+		r.id, text, w.textWith(text), w.dice.oneIn(8), fields)
+	if !reply.OK() {
+		return nil
+	}
+	return w.addMessage(text, r, author, pooltest.Decode[committed](w.t, reply).ID)
+}
+
+func post(w *world) {
+	r := w.someRoom()
+	w.postIn(r, w.somebodyIn(r), "")
+}
+
+func reply(w *world, m *message) {
+	w.postIn(m.room, w.somebodyIn(m.room), fmt.Sprintf(`,"reply_to":%d,"thread_only":%t`, m.id, w.dice.oneIn(2)))
+}
+
+func correct(w *world, m *message) {
+	text := w.newWord(messageText, m.room)
+	reply := w.web(m.author)(`PUT /rooms/%s/posts/%d {"key":%q,"text":%q}`, m.room.id, m.latest, text, w.textWith(text))
+	if reply.OK() {
+		w.addVersion(m, text, pooltest.Decode[committed](w.t, reply).ID)
+	}
+}
+
+func withdraw(w *world, m *message) {
+	if w.web(m.author)("DELETE /rooms/%s/posts/%d?key=%d", m.room.id, m.latest, w.step.number).OK() {
+		m.withdrawn = true
+	}
+}
+
+func shareFile(w *world) {
+	r := w.someRoom()
+	author, content := w.somebodyIn(r), w.newWord(fileContent, r)
+	reply := w.web(author)("POST /rooms/%s/files/%d?name=report.txt&size=%d %s",
+		r.id, w.step.number, len(content.text), content)
+	if !reply.OK() {
+		return
+	}
+	file := pooltest.Decode[struct{ File *sharedFile }](w.t, reply).File
+	if m := w.postIn(r, author, `,"files":[`+toJSON(file)+`]`); m != nil {
+		m.file, file.content, content.message = file, content, m
+	}
+}
+
+func download(w *world, m *message) {
+	w.web(w.somebodyIn(m.room))("GET /files/%s/%s", m.file.ID, m.file.Name)
+}
+
+func react(w *world, m *message) {
+	method, emoji := pick(w.dice, "PUT", "PUT", "PUT", "DELETE"), url.PathEscape(pick(w.dice, "👍", "🎉"))
+	w.web(w.somebodyIn(m.room))("%s /rooms/%s/posts/%d/reactions/%s", method, m.room.id, m.id, emoji)
+}
+
+func pin(w *world, m *message) {
+	w.web(w.somebodyIn(m.room))("%s /rooms/%s/pins/%d", pick(w.dice, "PUT", "PUT", "DELETE"), m.room.id, m.id)
+}
+
+func enterOrLeave(w *world) {
+	r := w.someRoom()
+	w.web(w.somebody())("POST /rooms/%s/%s {}", r.id, pick(w.dice, "enter", "enter", "leave"))
+}
+
+func browse(w *world, m *message) {
+	path := pick(w.dice, "/rooms/ROOM/history?limit=3", "/rooms/ROOM/history?limit=2&before=ID",
+		"/rooms/ROOM/posts?ids=ID", "/rooms/ROOM/posts/ID/thread", "/rooms/ROOM/members", "/mentions", "/threads")
+	path = strings.NewReplacer("ROOM", m.room.id, "ID", fmt.Sprint(m.id)).Replace(path)
+	w.web(w.somebodyIn(m.room))("GET %s", path)
+}
+
+// queryIn returns a query for the messages of a room. The query also has a word of its own.
+func (w *world) queryIn(r *room, kind textKind) string {
+	return fmt.Sprintf("(%s OR %s) in:%q", commonWord, w.newWord(kind, r), r.name)
+}
+
+func searchRoom(w *world) {
+	r := w.someNamedRoom()
+	w.web(w.somebodyIn(r))("GET /messages?text=%s", url.QueryEscape(w.queryIn(r, searchWord)))
+}
+
+func markRead(w *world, m *message) {
+	p := w.somebodyIn(m.room)
+	request := pick(w.dice, `PUT /rooms/%s/read {"id":%d}`, `POST /read {"rooms":{"%s":%d}}`,
+		`POST /catch-up {"rooms":{"%s":%d},"keep_mentions":true}`)
+	for _, earlier := range w.messages {
+		if earlier.room == m.room && earlier.id <= m.latest {
+			p.mayBeRead[earlier.versions[0]] = true
+		}
+	}
+	reply := w.web(p)(request, m.room.id, m.latest)
+	if strings.Contains(request, "catch-up") && reply.OK() && w.dice.oneIn(2) {
+		w.web(p)("POST /catch-up/undo %s", reply.Text)
+	}
+}
+
+func markRoom(w *world) {
+	r := w.someRoom()
+	p := w.somebodyIn(r)
+	w.web(p)("PUT /rooms/%s/%s", r.id, pick(w.dice, `mark {"joined":true}`, `mark {"joined":false}`,
+		`mark {"favourite":true}`, `mark {"notify":"all"}`, `follow {"follow":true}`, `follow {"follow":false}`))
+	p.unread = nil // only the rooms of the person's list have unread messages
+}
+
+func followThread(w *world, m *message) {
+	w.web(w.somebodyIn(m.room))(`PUT /rooms/%s/posts/%d/thread {"following":%t}`, m.room.id, m.id, !w.dice.oneIn(3))
+}
+
+func saveTopicFeed(w *world) {
+	r := w.someNamedRoom()
+	p, id, query := w.somebodyIn(r), pick(w.dice, "a", "b"), w.queryIn(r, topicFeedWord)
+	if w.dice.oneIn(2) {
+		query = pick(w.dice, commonWord, commonWord+" has:file", "is:important", "from:"+w.somebody().name)
+	}
+	// The web client proposes the query as the name.
+	saved := w.web(p)(`PUT /me/topic-feeds/%s {"name":%q,"query":%[2]q,"notify":true}`, id, query)
+	if saved.OK() && w.dice.oneIn(2) {
+		w.web(p)(`POST /me/topic-feeds/%s/seen {"up_to":%d}`, id, w.pool.Head())
+	}
+}
+
+func reportMessage(w *world, m *message) {
+	w.mayBeDelayed = true
+	w.web(w.somebodyIn(m.room))(`POST /reports {"room":%q,"message":%d,"reason":"misconduct"}`, m.room.id, m.latest)
+}
+
+func setPreferences(w *world, m *message) {
+	send := w.web(w.somebodyIn(m.room))
+	send(`PATCH /me/preferences {"words":[%q],"save":{"room":%q,"message":%d}}`, flaggedTerm, m.room.id, m.id)
+	send(`PUT /me/sections/a {"name":%q}`, w.newWord(otherText, nil))
+	send(`PATCH /me/sections/a {"add":[%q]}`, m.room.id)
+}
+
+// picture returns the bytes of a PNG file.
+func (w *world) picture() string {
+	var file strings.Builder
+	if err := png.Encode(&file, image.NewGray(image.Rect(0, 0, 64, 64))); err != nil {
+		w.t.Fatal(err)
+	}
+	return file.String()
+}
+
+func changeProfile(w *world) {
+	p := w.somebody()
+	w.web(p)(`PATCH /me/profile {"status":%q}`, w.newWord(otherText, nil))
+	w.web(p)(`PUT /me/presence {"away":%t}`, w.dice.oneIn(2))
+	p.browser.Send("PUT /me/picture "+w.picture(), "Content-Type", "image/png")
+}
+
+func signOut(w *world) {
+	p := w.somebody()
+	w.web(p)("DELETE /session")
+	p.browser = nil
+}
+
+func writeDirectly(w *world) {
+	author := w.somebody()
+	partners := []string{w.somebodyElse(author).name}
+	if third := w.somebodyElse(author); w.dice.oneIn(4) {
+		partners = append(partners, third.name)
+	}
+	if reply := w.web(author)(`POST /direct {"with":%s}`, toJSON(partners)); reply.OK() {
+		w.pool.Settle()
+		w.rightsChanged()
+		w.postIn(w.roomWithID(pooltest.Decode[struct{ ID string }](w.t, reply).ID), author, "")
+	}
+}
+
+func createOwnRoom(w *world) {
+	creator, name, privacy := w.somebody(), w.newWord(roomName, nil), pick(w.dice, "open", "secret")
+	reply := w.web(creator)(`POST /rooms {"name":"Room %s","category":%q,"privacy":%q}`,
+		name, pick(w.dice, categories...), privacy)
+	if reply.OK() {
+		w.addRoom(pooltest.Decode[struct{ ID string }](w.t, reply).ID, name, privacy, creator)
+	}
+}
+
+func manageRoom(w *world) {
+	r := w.someNamedRoom()
+	send, colleague := w.web(w.somebodyIn(r)), pick(w.dice, w.present()...)
+	send(`PATCH /rooms/%s {"topic":%q}`, r.id, w.newWord(otherText, r))
+	send(`PUT /rooms/%s/mark {"joined":true}`, r.id)
+	send(`POST /rooms/%s/members {"people":[%q]}`, r.id, colleague.name)
+}

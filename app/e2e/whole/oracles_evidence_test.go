@@ -1,0 +1,203 @@
+package whole
+
+// These oracles look at exports, proofs, legal holds and erasures.
+
+import (
+	"archive/zip"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"parley/app/e2e/whole/internal/pooltest"
+	"parley/internal/testutil/diskscan"
+)
+
+// exportCase returns all files of an eDiscovery export as one text.
+func (w *world) exportCase(query string) string {
+	zipped := w.officer().Must("GET /case/zip?format=jsonl&%s", query).Text
+	archive, err := zip.NewReader(strings.NewReader(zipped), int64(len(zipped)))
+	if err != nil {
+		w.t.Fatalf("an export is no zip file: %v", err)
+	}
+	var all strings.Builder
+	for _, file := range archive.File {
+		content, err := fs.ReadFile(archive, file.Name)
+		if err != nil {
+			w.t.Fatalf("an export is damaged: %v", err)
+		}
+		all.Write(content)
+	}
+	return all.String()
+}
+
+// compareExportsWithShown checks that a person's export has every stored message that the person was sent, and none of
+// a room that the person could never read.
+func compareExportsWithShown(w *world, complain complaint) {
+	stored := w.storedMessages()
+	for _, p := range w.present() {
+		exported := w.wordsIn(w.exportCase("selected_only=true&with_rooms=true&user=" + p.name))
+		for _, lacking := range p.shownWords().without(exported) {
+			if stored[lacking] {
+				complain("a person's export lacks a message that they were sent",
+					"%s got %s by %s", p, lacking, p.shown[lacking])
+			}
+		}
+		searched := w.officer().Must("GET /messages?filter=%s&with_rooms=true&all_texts=true&user_uri=%s",
+			commonWord, p.name)
+		if extra := w.wordsIn(searched.Text, messageText).without(exported); len(extra) > 0 {
+			complain("a person's export lacks what the compliance search finds for them", "%s: %v", p, extra)
+		}
+		for _, text := range exported.sorted() {
+			if text.room == nil || text.room.direct || text.room.mayBeKnownTo(p) || text.isQuery() {
+				continue
+			}
+			kind := "a person's export has a text of a secret room that they do not know"
+			if text.kind == roomName {
+				kind = secretRoomNamed
+			}
+			complain(kind, "the export of %s has the %s %s", p, text.kind, text)
+		}
+	}
+}
+
+// searchExportsForWithheldRooms exports everybody's rooms but one, as the console does.
+func searchExportsForWithheldRooms(w *world, complain complaint) {
+	selection := "selected_only=true&with_rooms=true&without_policy_matches=true"
+	for _, p := range w.present() {
+		selection += "&user=" + p.name
+	}
+	for _, r := range w.existingRooms() {
+		exported := w.exportCase(selection + "&withhold_room=" + r.id)
+		for line := range strings.Lines(exported) {
+			leaked := slices.DeleteFunc(w.wordsIn(line).sorted(), func(text *word) bool { return text.room != r })
+			if slices.ContainsFunc(leaked, func(text *word) bool { return text.kind == topicFeedWord }) {
+				complain(withheldRoomLeaks, "%v of %s: %.500q", leaked, r, line)
+			} else if len(leaked) > 0 {
+				complain("an export has a text of the room that it withholds", "%v of %s: %.500q", leaked, r, line)
+			}
+		}
+	}
+}
+
+func compareHeldWithStored(w *world, complain complaint) {
+	stored := w.storedMessages()
+	for hold, covered := range w.holds {
+		for _, text := range covered {
+			if !stored[text] {
+				complain("a held message is erased", "%s covers %s in %s", hold, text, text.room)
+			}
+		}
+	}
+}
+
+// verifyProofs makes each kind of proof, and gives it to parley-verify.
+func verifyProofs(w *world, complain complaint) {
+	format := pick(w.dice, "csv", "jsonl", "eml", "lyncxml", "actiance", "rsmf")
+	proofs := [][]string{
+		{"case", "export", "--format", format, "--room", w.someRoom().id},
+		{"case", "export", "--format", format, "--user", w.somebody().name, "--with-rooms", "--selected-only"},
+		{"feed", "prove", "--feed", pick(w.dice, w.feeds...)},
+	}
+	if w.admin().Do("GET /walls/Deals").OK() {
+		proofs = append(proofs, []string{"wall", "prove", "Deals"})
+	}
+	if w.admin().Do("GET /supervisions/Desk").OK() {
+		proofs = append(proofs, []string{"supervision", "prove", "Desk"})
+	}
+	for _, command := range proofs {
+		out := filepath.Join(w.t.TempDir(), "proof.zip")
+		if command[0] == "feed" {
+			out = strings.TrimSuffix(out, ".zip")
+		}
+		made := w.pool.Run(append(command, "--out", out)...)
+		verdict := w.pool.Verify(out)
+		// A report proves what it finds, even if that is a review that is not complete.
+		isGenuine := verdict.OK() || strings.HasPrefix(verdict.Stdout, "INCOMPLETE: supervision")
+		if !isGenuine || made.OK() != verdict.OK() {
+			complain("a proof does not verify: "+command[0], "%q: %v\nparley-verify: %v", command, made, verdict)
+		}
+	}
+	if verdict := w.pool.Run("log", "verify"); !verdict.OK() {
+		complain("the audit log does not verify", "%v", verdict)
+	}
+}
+
+// searchForErasedWords looks everywhere for the texts that were removed, or that the audit log does not have any more.
+// Archives and backups keep such texts, as the manual says.
+func searchForErasedWords(w *world, complain complaint) {
+	stored := w.storedMessages()
+	mayWait := w.mayBeDelayed || len(w.holds) > 0
+	isErased := func(text *word) bool {
+		wasPosted := text.kind == messageText && text.message != nil
+		return wasPosted && (text.erased || text.owed && !mayWait || !stored[text])
+	}
+	places := map[string]string{
+		"the audit log":         w.admin().Must("GET /log/events").Text,
+		"the compliance search": w.officer().Must("GET /messages?filter=%s&all_texts=true", commonWord).Text,
+		"an eDiscovery export":  w.exportCase(""),
+		"a data export":         w.admin().Must("GET /data/export").Text,
+	}
+	erased := map[string]string{}
+	for _, text := range w.words {
+		if isErased(text) {
+			erased[text.text] = text.text
+		}
+	}
+	for _, node := range w.pool.Nodes {
+		for text, files := range diskscan.Find(w.t, node.Data, erased) {
+			complain("an erased text is in a data directory", "%s in %s of %s", text, files, node.ID)
+		}
+	}
+	for _, p := range w.online() {
+		v := w.viewOf(p)
+		shown := fmt.Sprint(toJSON(v.found), toJSON(v.mentions), toJSON(v.threads),
+			w.wordsOfHistory(v, anyMessage).sorted())
+		places["the web client"] += shown
+		for text := range w.wordsIn(shown) {
+			if text.hidden {
+				complain("the web client shows a hidden message", "%s to %s", text, p)
+			}
+		}
+	}
+	for place, content := range places {
+		for text := range w.wordsIn(content) {
+			if isErased(text) {
+				complain("an erased text is in "+place, "%s of %s", text, text.room)
+			}
+		}
+	}
+}
+
+// checkHealth looks for what an operator would be alerted to. world.watched looks at the status of each answer.
+func checkHealth(w *world, complain complaint) {
+	type job struct {
+		Job, State  string
+		LastError   string    `json:"last_error"`
+		LastFailure time.Time `json:"last_failure"`
+		LastSuccess time.Time `json:"last_success"`
+	}
+	type feed struct {
+		Feed      string
+		LastError string `json:"last_error"`
+	}
+	for _, node := range w.pool.Nodes {
+		if crash := node.Crash(); crash != "" {
+			complain("a node panics or ends", "%s", crash)
+			return
+		}
+		admin := w.admin().On(node)
+		for _, j := range pooltest.Decode[[]job](w.t, admin.Do("GET /jobs")) {
+			if j.State == "failing" || j.State == "waiting" && j.LastFailure.After(j.LastSuccess) {
+				complain("a job fails: "+j.Job, "on %s: %+v", node.ID, j)
+			}
+		}
+		for _, f := range pooltest.Decode[[]feed](w.t, admin.Do("GET /feeds")) {
+			if f.LastError != "" {
+				complain("an archive feed fails", "on %s: %+v", node.ID, f)
+			}
+		}
+	}
+}

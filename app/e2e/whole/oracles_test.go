@@ -1,0 +1,116 @@
+package whole
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// An oracle compares answers that must agree, and complains if they do not.
+type oracle struct {
+	name    string
+	when    moment
+	compare func(*world, complaint)
+}
+
+// A complaint has the kind of a finding, and its details.
+type complaint func(kind, format string, args ...any)
+
+// A moment says when an oracle is asked.
+type moment int
+
+const (
+	afterEachStep moment = iota
+	atChecks
+	duringOperations // it has no function here, because the operations call it
+)
+
+// oracles are asked in this order. Those that let people read come after those that look at who has read what.
+var oracles = []oracle{
+	{"secrecy", afterEachStep, compareShownWithRights},
+	{"read markers", afterEachStep, compareReadMarkersWithShown},
+	{"preview", duringOperations, nil},
+	{"answers", duringOperations, nil},
+
+	{"who saw this", atChecks, compareReadersWithShown},
+	{"recorded reads", atChecks, compareRecordedReadsWithSent},
+	{"exports", atChecks, compareExportsWithShown},
+	{"withheld rooms", atChecks, searchExportsForWithheldRooms},
+	{"legal holds", atChecks, compareHeldWithStored},
+	{"proofs", atChecks, verifyProofs},
+	{"rights", atChecks, compareRightsWithAttempts},
+	{"search", atChecks, compareSearchWithHistory},
+	{"interfaces", atChecks, compareInterfaces},
+	{"threads", atChecks, compareThreadsWithHistory},
+	{"mentions", atChecks, compareMentionsWithHistory},
+	{"topic feeds", atChecks, compareTopicFeedsWithSearch},
+	{"counts", atChecks, compareCountsWithLists},
+	{"compliance search", atChecks, compareComplianceSearch},
+	{"erasure", atChecks, searchForErasedWords},
+	{"export and import", atChecks, compareImportedCopy},
+	{"health", atChecks, checkHealth},
+}
+
+// check waits for the pool's background work, and asks the oracles.
+func (w *world) check() {
+	w.reconnect()
+	w.awaitBackgroundWork()
+	w.ask(atChecks)
+	w.ask(afterEachStep)
+}
+
+func (w *world) awaitBackgroundWork() {
+	w.pool.AwaitErasure()
+	w.pool.AwaitProjections()
+	w.collect()
+	clear(w.views)
+	clear(w.rights)
+}
+
+func (w *world) ask(now moment) {
+	for _, o := range oracles {
+		if o.when == now && w.asks(o.name) {
+			w.askUntilSure(o)
+		}
+	}
+}
+
+func (w *world) asks(oracle string) bool {
+	return w.plan.oracle == "" || w.plan.oracle == oracle || oracle == "health"
+}
+
+// askUntilSure reports the complaints that last. A job may have erased something between two answers, and a client may
+// not have got yet what it was sent.
+func (w *world) askUntilSure(o oracle) {
+	pauses := []time.Duration{0, time.Second, 3 * time.Second, 10 * time.Second}
+	switch {
+	case o.when == afterEachStep:
+		pauses = nil
+	case w.plan.oracle != "": // while shrinking
+		pauses = pauses[:1]
+	}
+	for {
+		var found []finding
+		o.compare(w, func(kind, format string, args ...any) {
+			found = append(found, finding{oracle: o.name, kind: kind, detail: fmt.Sprintf(format, args...)})
+		})
+		unexpected := slices.IndexFunc(found, isUnexpected)
+		if len(pauses) == 0 || unexpected < 0 {
+			for _, f := range found {
+				w.result.add(f)
+			}
+			return
+		}
+		w.result.counts["asked again, because "+found[unexpected].kind]++
+		time.Sleep(pauses[0])
+		pauses = pauses[1:]
+		w.awaitBackgroundWork()
+	}
+}
+
+// report notes a finding at once, for an oracle that an operation or a client calls.
+func (w *world) report(oracle, kind, format string, args ...any) {
+	if w.asks(oracle) {
+		w.result.add(finding{oracle: oracle, kind: kind, detail: fmt.Sprintf(format, args...)})
+	}
+}

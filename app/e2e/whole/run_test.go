@@ -1,0 +1,125 @@
+package whole
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// A finding says that answers disagree.
+type finding struct {
+	oracle     string
+	kind       string // a fixed sentence, by which shrinking and the expected failures recognise a fault
+	detail     string
+	afterSteps int
+}
+
+// A result is what a run has found and done.
+type result struct {
+	findings []finding      // the first one of each kind
+	trace    []string       // for each step, its requests and their answers
+	counts   map[string]int // of what was done, refused, compared and skipped
+
+	serverLogs string
+}
+
+func (r *result) finding(kind string) (finding, bool) {
+	i := slices.IndexFunc(r.findings, func(f finding) bool { return f.kind == kind })
+	if i < 0 {
+		return finding{}, false
+	}
+	return r.findings[i], true
+}
+
+func (r *result) add(f finding) {
+	if _, seen := r.finding(f.kind); !seen {
+		f.afterSteps = len(r.trace)
+		r.findings = append(r.findings, f)
+	}
+}
+
+func (r *result) summary() string {
+	var parts []string
+	for _, what := range slices.Sorted(maps.Keys(r.counts)) {
+		parts = append(parts, fmt.Sprint(what, ": ", r.counts[what]))
+	}
+	return fmt.Sprintf("%d steps; %s", len(r.trace), strings.Join(parts, "; "))
+}
+
+// run runs a plan on a new pool. It stops after the first step with an unexpected finding.
+func run(t testing.TB, p plan) *result {
+	r := &result{counts: map[string]int{}}
+	inScope(t, r, func(t testing.TB) {
+		w := newWorld(t, p, r)
+		defer w.keepServerLogs()
+		for _, s := range p.steps {
+			w.perform(s)
+			if slices.ContainsFunc(r.findings, isUnexpected) {
+				return
+			}
+		}
+		w.check()
+	})
+	return r
+}
+
+// keepServerLogs adds the server logs of the present pool to the result.
+func (w *world) keepServerLogs() {
+	for _, node := range w.pool.Nodes {
+		w.result.serverLogs += node.ServerLog()
+	}
+}
+
+// A scope is a test whose failures become findings, and whose processes and files end with it. So one real test can
+// run many plans that fail.
+type scope struct {
+	testing.TB
+	result   *result
+	cleanups []func()
+}
+
+// abort is the panic with which a scope's Fatal ends the run.
+type abort struct{}
+
+// inScope runs the outermost scope of a run.
+func inScope(t testing.TB, r *result, body func(testing.TB)) {
+	defer func() {
+		if cause := recover(); cause != nil && cause != (abort{}) {
+			panic(cause)
+		}
+	}()
+	s := &scope{TB: t, result: r}
+	defer s.end()
+	body(s)
+}
+
+func (s *scope) end() {
+	for _, cleanup := range slices.Backward(s.cleanups) {
+		cleanup()
+	}
+}
+
+func (s *scope) Cleanup(f func()) { s.cleanups = append(s.cleanups, f) }
+
+func (s *scope) TempDir() string {
+	dir, err := os.MkdirTemp("", "whole")
+	if err != nil {
+		s.Fatal(err)
+	}
+	s.Cleanup(func() { os.RemoveAll(dir) })
+	return dir
+}
+
+func (s *scope) Errorf(format string, args ...any) {
+	s.result.add(finding{oracle: "health", kind: "the run cannot go on", detail: fmt.Sprintf(format, args...)})
+}
+
+func (s *scope) Fatalf(format string, args ...any) {
+	s.Errorf(format, args...)
+	panic(abort{})
+}
+
+func (s *scope) Fatal(args ...any) { s.Fatalf("%s", fmt.Sprint(args...)) }

@@ -1,0 +1,100 @@
+// Package whole is the whole-product test. It runs random steps on a pool of real processes, and compares answers that
+// must agree. The steps come from the table in operations_test.go, and the comparisons from that in oracles_test.go.
+// No oracle has a model of the rules.
+//
+//	make whole                                  new seeds; SEEDS and STEPS say how many
+//	make whole SEED=17 SEEDS=1                  one seed again
+//	make whole REPLAY="post#17004 reply#17009"  the steps that a failure has printed
+//
+// The packages below this one have scripted tests, which use the same pool and clients.
+package whole
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"parley/internal/testutil/binaries"
+	"parley/internal/testutil/suite"
+)
+
+//suite:slow it starts pools of processes
+//suite:norace the nodes are processes of their own
+
+var (
+	seedCount   = flag.Int("whole.seeds", 0, "how many seeds TestNewSeeds tries")
+	firstSeed   = flag.Uint64("whole.seed", 0, "the first of these seeds; 0: a random one")
+	stepCount   = flag.Int("whole.steps", 300, "steps of each seed")
+	replayed    = flag.String("whole.replay", "", "steps that TestNewSeeds runs in the place of seeds")
+	shrinkFor   = flag.Duration("whole.shrink", 2*time.Minute, "how long to look for fewer steps after a failure")
+	program     = flag.String("whole.program", "", "another parley to test, such as that of a release")
+	reportKnown = flag.Bool("whole.known", false, "also fail for the expected failures")
+)
+
+func TestMain(m *testing.M) { os.Exit(binaries.Run(m)) }
+
+// An odd seed runs on one node, and an even seed on three.
+func TestFixedSeeds(t *testing.T) {
+	t.Parallel()
+	runSeeds(t, 1, suite.Size(2, 6), suite.Size(100, 300))
+}
+
+func TestNewSeeds(t *testing.T) {
+	switch {
+	case *replayed != "":
+		runAndReport(t, parsePlan(t, *replayed))
+	case *seedCount == 0:
+		t.Skip("only with -whole.seeds: make whole")
+	case *firstSeed == 0:
+		runSeeds(t, 1000+rand.Uint64N(1e6), *seedCount, *stepCount)
+	default:
+		runSeeds(t, *firstSeed, *seedCount, *stepCount)
+	}
+}
+
+func runSeeds(t *testing.T, first uint64, count, steps int) {
+	for seed := first; seed < first+uint64(count); seed++ {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			runAndReport(t, generate(seed, steps))
+		})
+	}
+}
+
+// runAndReport runs a plan. For each kind of finding, it reports the shortest steps that it can find.
+func runAndReport(t *testing.T, p plan) {
+	result := run(t, p)
+	t.Log(result.summary())
+	for _, found := range result.findings {
+		if isExpected(found) && !*reportKnown {
+			t.Logf("expected, after %d steps: %s", found.afterSteps, found.kind)
+			continue
+		}
+		deadline := time.Now().Add(*shrinkFor)
+		shortest, trace := p.upTo(found.afterSteps), result.trace
+		shortest = shrink(shortest, found.oracle, func(fewer plan) bool {
+			if time.Now().After(deadline) {
+				return false
+			}
+			again := run(t, fewer)
+			same, fails := again.finding(found.kind)
+			if fails {
+				found.detail, trace = same.detail, again.trace
+			}
+			return fails
+		})
+		t.Errorf("%s, after %d steps: %s\n%s\n\nThe shortest steps found (%d):\nmake whole REPLAY=%q\n%s",
+			found.oracle, found.afterSteps, found.kind, found.detail, len(shortest.steps), shortest,
+			lastSteps(trace[:min(len(trace), len(shortest.steps))]))
+	}
+}
+
+// lastSteps returns the end of a trace, which is all of it if shrinking has succeeded.
+func lastSteps(trace []string) string {
+	const mostSteps = 15
+	return strings.Join(trace[max(0, len(trace)-mostSteps):], "")
+}

@@ -1,0 +1,295 @@
+package whole
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/app/e2e/whole/internal/pooltest"
+)
+
+// A world is a pool, and what the test remembers of its own steps: who exists, what was written, and what each client
+// was sent. It knows no rules. For rights it asks the pool.
+type world struct {
+	t      testing.TB
+	pool   *pooltest.Pool
+	plan   plan
+	result *result
+
+	officerToken string
+	people       []*person
+	rooms        []*room
+	messages     []*message
+	words        map[string]*word
+	holds        map[string][]*word // what each legal hold has covered since it was set
+	feeds        []string
+	signIns      []*device // all that SIP clients have made
+	formerNames  []string  // of people who were renamed or removed
+
+	step      step // the present one
+	dice      *dice
+	actor     *person // whose client acts in this step
+	wordCount int     // in this step
+
+	rights       map[right]bool    // what `room why` has answered since the last change of rights
+	views        map[*person]*view // as of the present check
+	mayBeDelayed bool              // a review or a minimum retention may delay an erasure, and the counts conceal that
+}
+
+type right struct {
+	person *person
+	room   *room
+}
+
+// A person keeps their id when they are renamed.
+type person struct {
+	id, name string
+	surname  string // is in no address
+	disabled bool
+	removed  bool
+
+	browser       *pooltest.Client // nil: signed out
+	formerBrowser *pooltest.Client // the last one, even if it is signed out
+	tab           *pooltest.Inbox  // the stream of that browser
+	devices       map[string]*device
+
+	listeners []*listener      // all streams and SIP connections that the person has had
+	shown     map[*word]string // how a client first got each word
+	unread    map[*word]bool   // as of the last look; nil: not known
+	mayBeRead map[*word]bool   // the person has marked it, or has answered on a client that had shown it
+}
+
+func (p *person) String() string { return p.id }
+
+// A listener is a stream or a SIP connection.
+type listener struct {
+	inbox   *pooltest.Inbox
+	name    string
+	scanned int // bytes of the inbox
+	shown   wordSet
+}
+
+// A room is also a direct conversation.
+type room struct {
+	key     string // is the same in each run
+	id      string
+	name    string
+	direct  bool
+	removed bool
+
+	knownTo     map[*person]bool // who has had a role in the room
+	wasFindable bool             // the room was not always secret, or a group had a role in it
+}
+
+func (r *room) String() string { return r.key }
+
+// A message has a word in each of its versions.
+type message struct {
+	room      *room
+	author    *person // nil: it was imported
+	id        uint64  // of the first version
+	latest    uint64  // of the newest version
+	versions  []*word
+	withdrawn bool
+	file      *sharedFile
+	admitted  map[*person]bool // who could read the room at a time when the message may have been pushed to them
+}
+
+func (m *message) String() string { return m.versions[0].text }
+
+type sharedFile struct {
+	ID      string `json:"id"`
+	Name    string `json:"name"`
+	content *word
+}
+
+// A word is in only one text, so that it shows where that text has gone.
+type word struct {
+	text    string
+	kind    textKind
+	room    *room
+	message *message // nil unless it is the text of a message or of its file
+	erased  bool     // a removal that names the text has succeeded
+	hidden  bool
+	owed    bool // its author's erasure was ordered
+}
+
+func (w *word) String() string { return w.text }
+
+func (w *word) isQuery() bool { return w.kind == searchWord || w.kind == topicFeedWord }
+
+type textKind string
+
+const (
+	messageText   textKind = "message"
+	fileContent   textKind = "file"
+	roomName      textKind = "room name"
+	searchWord    textKind = "word of a search in one room"
+	topicFeedWord textKind = "word of a topic feed on one room"
+	otherText     textKind = "other text"
+)
+
+// commonWord is in every message, so one search finds all of them.
+const commonWord = "news"
+
+var wordPattern = regexp.MustCompile(`zq\d+[a-z]x`)
+
+var (
+	categories = []string{"Office", "Trading"}
+	groups     = []string{"East", "West"}
+)
+
+func newWorld(t testing.TB, p plan, r *result) *world {
+	options := pooltest.Options{Nodes: p.nodes, Program: cmp.Or(p.program, *program), Config: pooltest.Config{
+		"retention.every": "1s", "raft.replace_voter_after": "0s", "sign_in_lifetime": "9600h",
+		"limits.posts_per_minute": 0, "limits.reads_per_minute": 0, "limits.changes_per_minute": 0,
+	}}
+	w := &world{
+		t: t, pool: pooltest.New(t, options), plan: p, result: r, dice: new(dice),
+		words: map[string]*word{}, holds: map[string][]*word{}, rights: map[right]bool{}, views: map[*person]*view{},
+	}
+	admin := w.admin()
+	for _, name := range []string{"ann Lindqvist", "bob Okonkwo", "cat Marchetti", "dan Yamamoto"} {
+		id, surname, _ := strings.Cut(name, " ")
+		admin.Must("POST /users %s", accountOf(w.addPerson(id, surname)))
+	}
+	admin.Must(`POST /groups {"name":"East","members":{"add":["ann"]}}`)
+	admin.Must(`POST /groups {"name":"West","members":{"add":["dan"]}}`)
+	for _, category := range categories {
+		admin.Must(`POST /categories {"name":%q,"allowed_members":{"set":["*"]},"creators":{"set":["*"]},`+
+			`"file_upload":true,"invitations":true,"direct_conversations":%t}`, category, category == "Office")
+	}
+	ann, bob, cat := w.people[0], w.people[1], w.people[2]
+	w.createRoom(admin.Must, "Office", "open", ann, bob)
+	w.createRoom(admin.Must, "Trading", "closed", ann, bob, cat)
+	w.createRoom(admin.Must, "Office", "secret", bob, cat)
+
+	admin.Must(`POST /users {"user":"officer","password":%q}`, pooltest.Password)
+	admin.Must(`PATCH /admins/%s {"roles":{"set":["compliance-officer","reviewer"]}}`, officerAddress)
+	w.officerToken = strings.TrimPrefix(w.pool.NewAdmin(officerAddress).Authorization, "Bearer ")
+	w.addFeed("jsonl")
+	return w
+}
+
+const officerAddress = "officer@" + pooltest.Domain
+
+func (w *world) addPerson(id, surname string) *person {
+	p := &person{
+		id: id, name: id, surname: surname, devices: map[string]*device{},
+		shown: map[*word]string{}, mayBeRead: map[*word]bool{},
+	}
+	w.people = append(w.people, p)
+	return p
+}
+
+func accountOf(p *person) string {
+	return fmt.Sprintf(`{"user":%q,"display_name":"Kim %s","password":%q}`, p.name, p.surname, pooltest.Password)
+}
+
+// A sender formats and sends a request.
+type sender func(format string, args ...any) pooltest.Reply
+
+// createRoom asks for a room, whose first member also manages it.
+func (w *world) createRoom(send sender, category, privacy string, members ...*person) {
+	name := w.newWord(roomName, nil)
+	var names []string
+	for _, p := range members {
+		names = append(names, p.name)
+	}
+	reply := send(`POST /rooms {"name":"Room %s","category":%q,"privacy":%q,`+
+		`"members":{"add":%s},"managers":{"add":%s}}`, name, category, privacy, toJSON(names), toJSON(names[:1]))
+	if reply.OK() {
+		w.addRoom(pooltest.Decode[struct{ ID string }](w.t, reply).ID, name, privacy, members...)
+	}
+}
+
+func (w *world) addRoom(id string, name *word, privacy string, members ...*person) {
+	r := &room{
+		key: name.text, id: id, name: "Room " + name.text,
+		knownTo: map[*person]bool{}, wasFindable: privacy != "secret",
+	}
+	for _, p := range members {
+		r.knownTo[p] = true
+	}
+	name.room, w.rooms = r, append(w.rooms, r)
+}
+
+// roomWithID returns a room. One that the test does not know yet is a direct conversation.
+func (w *world) roomWithID(id string) *room {
+	for _, r := range w.rooms {
+		if r.id == id {
+			return r
+		}
+	}
+	r := &room{key: fmt.Sprint("direct", w.step.number), id: id, direct: true, knownTo: map[*person]bool{}}
+	w.rooms = append(w.rooms, r)
+	return r
+}
+
+func (w *world) addFeed(adapter string) {
+	name := fmt.Sprintf("%s%d", adapter, w.step.number)
+	w.admin().Must(`PUT /feeds/%s {"adapter":%q,"every":"0s","options":{"dir":%q}}`, name, adapter, w.t.TempDir())
+	w.feeds = append(w.feeds, name)
+}
+
+func (w *world) newWord(kind textKind, r *room) *word {
+	made := &word{text: fmt.Sprintf("zq%d%cx", w.step.number, 'a'+w.wordCount), kind: kind, room: r}
+	w.wordCount++
+	w.words[made.text] = made
+	return made
+}
+
+// A wordSet is the words that an answer contains.
+type wordSet map[*word]bool
+
+// wordsIn returns the words in a text that are of some kinds, or without kinds all.
+func (w *world) wordsIn(text string, kinds ...textKind) wordSet {
+	found := wordSet{}
+	for _, match := range wordPattern.FindAllString(text, -1) {
+		if known := w.words[match]; known != nil && (len(kinds) == 0 || slices.Contains(kinds, known.kind)) {
+			found[known] = true
+		}
+	}
+	return found
+}
+
+func (s wordSet) sorted() []*word {
+	return slices.SortedFunc(maps.Keys(s), func(a, b *word) int { return strings.Compare(a.text, b.text) })
+}
+
+// without returns the words that another set lacks.
+func (s wordSet) without(other wordSet) []*word {
+	return slices.DeleteFunc(s.sorted(), func(w *word) bool { return other[w] })
+}
+
+// present returns the people who have an account.
+func (w *world) present() []*person {
+	return slices.DeleteFunc(slices.Clone(w.people), func(p *person) bool { return p.removed })
+}
+
+func (w *world) existingRooms() []*room {
+	return slices.DeleteFunc(slices.Clone(w.rooms), func(r *room) bool { return r.removed })
+}
+
+// mayRead returns what `room why` says.
+func (w *world) mayRead(p *person, r *room) bool {
+	admitted, known := w.rights[right{p, r}]
+	if !known {
+		admitted = !p.removed && admits(w.t, w.admin(), p, r)
+		w.rights[right{p, r}] = admitted
+	}
+	return admitted
+}
+
+func admits(t testing.TB, admin *pooltest.Client, p *person, r *room) bool {
+	reply := admin.Do("GET /rooms/%s/why?user=%s", r.id, p.name)
+	if !reply.OK() {
+		return false
+	}
+	checks := pooltest.Decode[[]struct{ OK bool }](t, reply)
+	return checks[len(checks)-1].OK
+}
