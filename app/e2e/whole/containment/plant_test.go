@@ -2,7 +2,6 @@ package containment
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,6 +10,7 @@ import (
 
 	"parley/app/e2e/whole/internal/pooltest"
 	"parley/internal/testutil/binaries"
+	"parley/internal/testutil/planted"
 )
 
 // secret is what a user writes. Each planted panic has it in its value.
@@ -35,8 +35,9 @@ var bugs = []bug{
 	{name: "left-locked", file: "sipfront/client.go", anchor: "d := c.dialogs.Get(string(tag))"},
 }
 
-// planted panics while the node's directory has a file for the bug, if the stack or the data contain the file's text.
-const planted = `package %s
+// plantedSource has the function planted. It panics while the node's directory has a file for the bug, if the stack or
+// the data contain the file's text.
+const plantedSource = `package %s
 
 import (
 	"fmt"
@@ -57,34 +58,21 @@ func planted(name string, about any) {
 // buildWithBugs returns the path of a program that has all bugs.
 func buildWithBugs(t *testing.T) string {
 	t.Helper()
-	root, err := filepath.Abs("../../../..")
-	if err != nil {
-		t.Fatal(err)
-	}
-	dir, replaced := t.TempDir(), map[string]string{}
-	replace := func(file, content string) {
-		replaced[file] = filepath.Join(dir, strings.ReplaceAll(file, string(filepath.Separator), "_"))
-		write(t, replaced[file], content)
-	}
+	files := map[string]string{}
 	for _, b := range bugs {
-		file := filepath.Join(root, b.file)
-		source, err := os.ReadFile(file)
+		source, err := os.ReadFile(filepath.Join("../../../..", b.file))
 		before, after, _ := strings.Cut(string(source), b.anchor)
 		if err != nil || strings.Count(string(source), b.anchor) != 1 {
 			t.Fatalf("%s must have %q once: %v", b.file, b.anchor, err)
 		}
 		restOfLine, after, _ := strings.Cut(after, "\n")
 		call := fmt.Sprintf("planted(%q, %s)", b.name, cmp.Or(b.about, "nil"))
-		replace(file, before+b.anchor+restOfLine+"\n"+call+"\n"+after)
-		pkg := filepath.Dir(file)
-		replace(filepath.Join(pkg, "planted.go"), fmt.Sprintf(planted, filepath.Base(pkg), secret))
+		files[b.file] = before + b.anchor + restOfLine + "\n" + call + "\n" + after
+		pkg := filepath.Dir(b.file)
+		files[filepath.Join(pkg, "planted.go")] = fmt.Sprintf(plantedSource, filepath.Base(pkg), secret)
 	}
-	list, err := json.Marshal(map[string]any{"Replace": replaced})
-	if err != nil {
-		t.Fatal(err)
-	}
-	write(t, filepath.Join(dir, "overlay.json"), string(list))
-	if err := binaries.Build(dir, "-overlay="+filepath.Join(dir, "overlay.json")); err != nil {
+	dir := t.TempDir()
+	if err := binaries.Build(dir, planted.Overlay(t, files)); err != nil {
 		t.Fatal(err)
 	}
 	return filepath.Join(dir, "parley")
