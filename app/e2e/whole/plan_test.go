@@ -14,8 +14,9 @@ import (
 type plan struct {
 	nodes   int
 	steps   []step
-	oracle  string // the only one to ask, besides health; empty: all
-	program string // empty: that of the flag, or else parley as it is built for tests
+	oracle  string   // the only one to ask, besides health; empty: all
+	program string   // empty: that of the flag, or else parley as it is built for tests
+	env     []string // of the nodes
 }
 
 // A step is an operation, and a number from which all its choices and words follow.
@@ -92,7 +93,8 @@ func (p plan) upTo(steps int) plan {
 // whole types of clients, and then ever smaller stretches of steps.
 func shrink(p plan, oracle string, fails func(plan) bool) plan {
 	try := func(nodes int, oracle string, steps []step) {
-		simpler := plan{nodes: nodes, steps: steps, oracle: oracle, program: p.program}
+		simpler := p
+		simpler.nodes, simpler.oracle, simpler.steps = nodes, oracle, steps
 		if (nodes != p.nodes || oracle != p.oracle || len(steps) != len(p.steps)) && fails(simpler) {
 			p = simpler
 		}

@@ -147,7 +147,7 @@ func newWorld(t testing.TB, p plan, r *result) *world {
 	options := pooltest.Options{Nodes: p.nodes, Program: cmp.Or(p.program, *program), Config: pooltest.Config{
 		"retention.every": "1s", "raft.replace_voter_after": "0s", "sign_in_lifetime": "9600h",
 		"limits.posts_per_minute": 0, "limits.reads_per_minute": 0, "limits.changes_per_minute": 0,
-	}}
+	}, Env: p.env}
 	w := &world{
 		t: t, pool: pooltest.New(t, options), plan: p, result: r, dice: new(dice),
 		words: map[string]*word{}, holds: map[string][]*word{}, rights: map[right]bool{}, views: map[*person]*view{},

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -93,7 +94,7 @@ func (n *Node) Start(options ...string) {
 	defer serverLog.Close()
 	command := exec.Command(n.pool.Program, append([]string{"serve", "--config", n.ConfigFile()}, options...)...)
 	command.Stderr = serverLog
-	command.Env = append(os.Environ(), n.pool.clock.variable())
+	command.Env = slices.Concat(os.Environ(), n.pool.options.Env, []string{n.pool.clock.variable()})
 	endWithTest(command)
 	if err := command.Start(); err != nil {
 		t.Fatal(err)

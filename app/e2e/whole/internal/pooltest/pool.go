@@ -46,7 +46,8 @@ type Options struct {
 	Config  Config // for all nodes
 	Program string // empty: parley, built from this source. parley-verify must be beside it
 
-	ExpectsPanics bool // the test checks itself which nodes panic or end
+	Env           []string // further environment variables of the nodes, as NAME=value
+	ExpectsPanics bool     // the test checks itself which nodes panic or end
 }
 
 // Config has values by the full names of their configuration keys, such as "retention.every". nil removes a key.
@@ -96,10 +97,10 @@ func (p *Pool) Restore(backup string, arguments ...string) *Pool {
 	return prepare(p.t, p.options, p.clock, append([]string{"backup", "restore", backup}, arguments...))
 }
 
-// Another starts an empty pool of one node, with the program and the clock of p. It ends with t.
+// Another starts an empty pool of one node, with the program, the environment and the clock of p. It ends with t.
 func (p *Pool) Another(t testing.TB) *Pool {
 	t.Helper()
-	options := Options{Program: p.Program}
+	options := Options{Program: p.Program, Env: p.options.Env}
 	other := prepare(t, options, p.clock, []string{"pool", "init", "--domain", Domain})
 	other.Start()
 	return other
