@@ -68,7 +68,8 @@ func setOrReleaseHold(w *world) {
 	}
 	if w.change(`PUT /holds/%s {"reason":"a lawsuit",%s}`, name, fields).OK() {
 		w.pool.AwaitErasure() // of what was removed before
-		w.holds[name] = w.wordsIn(w.exportCase("selected_only=true&"+selection), messageText).sorted()
+		covered := w.wordsIn(w.exportCase("selected_only=true&"+selection), messageText).sorted()
+		w.holds[name] = slices.DeleteFunc(covered, func(text *word) bool { return text.message == nil }) // blocked
 	}
 }
 

@@ -69,6 +69,7 @@ func (w *world) signIn(p *person, place string) *device {
 		w.t.Fatalf("%s cannot sign in: %s", d, d.Received.Text())
 	}
 	d.listener = w.listen(p, d.String(), d.Received)
+	d.isSIP = true
 	p.devices[place], w.signIns = d, append(w.signIns, d)
 	for _, r := range w.existingRooms() {
 		if d.program != softphone && !r.direct && w.mayRead(p, r) {

@@ -58,7 +58,7 @@ func compareInterfaces(w *world, complain complaint) {
 	chatClient := w.pool.Device(w.nodeOf(p), siptest.Options{User: p.name})
 	defer chatClient.Received.Close()
 	chatClient.OpenChat()
-	w.listen(p, "a SIP client of the oracles", chatClient.Received)
+	w.listen(p, "a SIP client of the oracles", chatClient.Received).isSIP = true
 	for r, messages := range v.history {
 		var ids []string
 		for _, m := range messages[max(0, len(messages)-20):] {
@@ -176,8 +176,13 @@ func compareTopicFeedsWithSearch(w *world, complain complaint) {
 	type counted struct{ Counts map[string]int }
 	for _, p := range w.online() {
 		for _, feed := range pooltest.Decode[me](w.t, p.browser.Do("GET /me")).TopicFeeds {
-			// The search refuses a query with a room or a person that the user cannot find any more.
-			if feed.BuiltIn || !p.browser.Do("GET /messages?%s", textQuery(feed.Query)).OK() {
+			if feed.BuiltIn {
+				continue
+			}
+			// A topic feed keeps a room or a person that the user cannot name in a search any more.
+			author := strings.TrimSuffix(strings.TrimPrefix(feed.Query, "from:"), "@"+pooltest.Domain)
+			if slices.Contains(w.formerNames, author) || !p.browser.Do("GET /messages?%s", textQuery(feed.Query)).OK() {
+				w.result.counts["skipped: topic feeds that cannot be typed"]++
 				continue
 			}
 			matches, found := w.search(p.browser, "topic_feed="+feed.ID), w.search(p.browser, textQuery(feed.Query))

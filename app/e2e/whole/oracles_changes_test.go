@@ -204,8 +204,9 @@ func exportData(t testing.TB, pool *pooltest.Pool) (file string) {
 	return file
 }
 
-// informational finds the fields of an exported room that say when and by whom it was made in that pool.
-var informational = regexp.MustCompile(`,"created_(by|at)":"[^"]*"`)
+// informational finds the fields that the format lets differ: when and by whom a room was made in that pool, and the
+// ids of a replaced version, which may have expired. Its time identifies that version.
+var informational = regexp.MustCompile(`,"created_(by|at)":"[^"]*"|"replaces":\{"message_id":\d+|,"first":\d+`)
 
 // exportedRows returns the rows of a data export that describe the pool's content.
 func exportedRows(export string) (rows []string) {

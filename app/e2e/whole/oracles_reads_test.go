@@ -59,6 +59,7 @@ func (r *readMarker) isUnread(id uint64) bool {
 // compareReadMarkersWithShown checks that an unread message becomes read only if its reader marks it, or answers on a
 // device that has shown it. It looks at the person who has acted, and at those who have SIP devices.
 func compareReadMarkersWithShown(w *world, complain complaint) {
+	w.collect()
 	for _, p := range w.online() {
 		if p != w.actor && !slices.Contains(w.people[:2], p) {
 			continue
@@ -76,7 +77,7 @@ func compareReadMarkersWithShown(w *world, complain complaint) {
 				mayBeRead := slices.ContainsFunc(m.versions, func(version *word) bool { return p.mayBeRead[version] })
 				switch {
 				case !wasUnread[first] || marker.Visitor || !marker.hasRead(m.id) || mayBeRead:
-				case w.sipDeviceHasShown(p, m):
+				case p.sipDeviceHasShown(m):
 					complain(readOnAnotherDevice, "%s has read %s in %s", p, m, m.room)
 				default:
 					complain("a message becomes read that no device has shown", "%s has read %s in %s", p, m, m.room)
@@ -86,8 +87,8 @@ func compareReadMarkersWithShown(w *world, complain complaint) {
 	}
 }
 
-func (w *world) sipDeviceHasShown(p *person, m *message) bool {
-	return slices.ContainsFunc(w.signIns, func(d *device) bool { return d.owner == p && m.isIn(d.shown) })
+func (p *person) sipDeviceHasShown(m *message) bool {
+	return slices.ContainsFunc(p.listeners, func(l *listener) bool { return l.isSIP && m.isIn(l.shown) })
 }
 
 // isIn reports whether some words include a version of the message.

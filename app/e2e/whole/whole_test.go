@@ -32,6 +32,7 @@ var (
 	replayed    = flag.String("whole.replay", "", "steps that TestNewSeeds runs in the place of seeds")
 	shrinkFor   = flag.Duration("whole.shrink", 2*time.Minute, "how long to look for fewer steps after a failure")
 	program     = flag.String("whole.program", "", "another parley to test, such as that of a release")
+	onlyOracle  = flag.String("whole.oracle", "", "the only oracle to ask, which is quicker")
 	reportKnown = flag.Bool("whole.known", false, "also fail for the expected failures")
 )
 
@@ -67,6 +68,7 @@ func runSeeds(t *testing.T, first uint64, count, steps int) {
 
 // runAndReport runs a plan. For each kind of finding, it reports the shortest steps that it can find.
 func runAndReport(t *testing.T, p plan) {
+	p.oracle = *onlyOracle
 	result := run(t, p)
 	t.Log(result.summary())
 	for _, found := range result.findings {

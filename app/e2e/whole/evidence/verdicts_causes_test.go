@@ -58,6 +58,11 @@ func (s *proofSender) restoreBackup() {
 
 func (s *proofSender) becomeTrialCopy() {
 	s.restoreWithPausedFeeds("--trial")
+	for _, feed := range s.feeds() {
+		if feed.State != "paused" {
+			s.t.Errorf("a trial copy lists the feed %s as %s", feed.Feed, feed.State)
+		}
+	}
 	s.sideEffects = []verdict.GapKind{verdict.Restore}
 }
 

@@ -18,7 +18,14 @@ func (a *Server) FeedList(ctx context.Context) []adminapi.FeedStatus {
 	out := slices.Clone(a.Pool.Feeds())
 	for fd := range a.Pool.State().Feeds() { // those that were set a moment ago do not run yet
 		if i, runs := slices.BinarySearchFunc(out, fd.Name, func(f adminapi.FeedStatus, name string) int { return strings.Compare(f.Feed, name) }); fd.Configured() && !runs {
-			out = slices.Insert(out, i, adminapi.FeedStatus{Feed: fd.Name, Adapter: fd.Info.Adapter, State: "starting", Owner: fd.Owner, Epoch: fd.Epoch, Offset: fd.Receipt, Untried: true})
+			status := adminapi.FeedStatus{
+				Feed: fd.Name, Adapter: fd.Info.Adapter, State: "starting", Owner: fd.Owner, Epoch: fd.Epoch,
+				Offset: fd.Receipt, Untried: true,
+			}
+			if fd.Paused { // in a trial copy, no feed ever runs
+				status.State, status.Reason = "paused", fd.Reason
+			}
+			out = slices.Insert(out, i, status)
 		}
 	}
 	if a.FeedOps.Remote == nil {
