@@ -68,9 +68,11 @@ step_long_in_ci() {
   long_tests long-in-ci
 }
 
-# More seeds than the long tests try, and the planted bugs, for which much is compiled again.
+# More seeds than the long tests try, and the planted bugs of the simulation and of the whole-product test, for which
+# much is compiled again.
 step_simulation() {
   run_tests ./raftnode/sim 'TestSeeds|TestPlantedBugs' -sim.seeds=50 -sim.planted
+  run_tests ./app/e2e/whole TestPlantedBugs -whole.planted
 }
 
 # Each benchmark runs once, on little data, to show that it still works.

@@ -1,0 +1,220 @@
+package whole
+
+// This file shows that the oracles can fail: each one catches a bug that is planted into the product's source.
+
+import (
+	"flag"
+	"slices"
+	"testing"
+
+	"parley/internal/testutil/planted"
+)
+
+var withPlantedBugs = flag.Bool("whole.planted", false, "run TestPlantedBugs, which builds parley again")
+
+// A plantedBug is a bug, and steps after which an oracle has a finding of some kind. To find steps for a new one, make
+// its change in the source, and take the shortest steps that `make whole` prints.
+type plantedBug struct {
+	oracle, kind, steps string
+	planted.Bug
+}
+
+// plantedBugs are in packages that few others import, which keeps the build short.
+var plantedBugs = []plantedBug{
+	{"secrecy", "an answer has a message of a room that the person may not read", "post#10 browse#387", planted.Bug{
+		Name: "messages are read by id without a check of rights", File: "webfront/browser/quotes.go",
+		Is: "c.gate().Some(c.r.Context(), room, wanted)",
+		Becomes: `c.gate().Some(c.r.Context(), room, wanted)
+			if BUG && err != nil {
+				list, err = c.front.cfg.Pool.History(c.r.Context(), room, wanted[0], wanted[0])
+			}`,
+	}},
+	{"secrecy", "a client is sent a message of a room that the person may not read", "post#1", planted.Bug{
+		Name: "a post is pushed to all listeners", File: "webfront/internal/hub/route.go",
+		Is: "case of.Presence():",
+		Becomes: `case BUG:
+				audience = h.users.all
+			case of.Presence():`,
+	}},
+	{"secrecy", "somebody learns the name of a secret room", "enter#11", planted.Bug{
+		Name: "a secret room is found by its id", File: "webfront/browser/rooms.go",
+		Is: "ok && st.Rights(id, c.ticket.User).See", Becomes: "ok && (BUG || st.Rights(id, c.ticket.User).See)",
+	}},
+	{"read markers", "a message becomes read that no device has shown",
+		"post#11 post#13 post#14 mark-read#26", planted.Bug{
+			Name: "a read marker goes one message too far", File: "webfront/browser/marks.go",
+			Is: "change := &chat.ChangeMark{Change: chat.MarkRead,",
+			Becomes: `if BUG { in.ID++ }
+			change := &chat.ChangeMark{Change: chat.MarkRead,`,
+		}},
+	{"preview", "a change has other events than its preview", "create-room#1", planted.Bug{
+		Name: "a preview has only the first event", File: "webfront/admin/internal/core/change.go",
+		Is: "all.Events = append(all.Events, d.Events...)",
+		Becomes: `if BUG { d.Events = d.Events[:min(1, len(d.Events))] }
+			all.Events = append(all.Events, d.Events...)`,
+	}},
+	{"answers", "an answer differs after restart", "post#15 restart#21", planted.Bug{
+		Name: "a start does not load the rooms that have an @all", File: "projections/mentions/mentions.go",
+		Is: "m.calls.Store(stored)", Becomes: "if !BUG { m.calls.Store(stored) }",
+	}},
+	{"who saw this", "Who saw this? lacks somebody who was sent the message", "post#1 browse#4", planted.Bug{
+		Name: "reads of the history do not count", File: "webfront/internal/desk/visits.go",
+		Is:      "if !v.concerns(event.MessageRange{First: visit.First,",
+		Becomes: "if BUG || !v.concerns(event.MessageRange{First: visit.First,",
+	}},
+	{"who saw this", "Who saw this? is sure of a reader who was not sent the message", "post#1 post#3", planted.Bug{
+		Name: "a session counts for earlier messages", File: "webfront/internal/desk/visits.go",
+		Is: "present := session.Since < m.Offset &&", Becomes: "present := (BUG || session.Since < m.Offset) &&",
+	}},
+	{"recorded reads", "the audit log records a read of a message that was not sent",
+		"post#3 sip-sign-in#5", planted.Bug{
+			Name: "a SIP client's page lacks its first message", File: "sipfront/commands/history.go",
+			Is: "messages[i] = history.Current(list)",
+			Becomes: `if BUG { list = list[min(1, len(list)):] }
+			messages[i] = history.Current(list)`,
+		}},
+	{"exports", "a person's export lacks a message that they were sent", "post#1 browse#4", planted.Bug{
+		Name: "an export ignores with_rooms", File: "webfront/admin/internal/officer/case.go",
+		Is: "q.WithRooms = v.Get(", Becomes: "q.WithRooms = !BUG && v.Get(",
+	}},
+	{"withheld rooms", "an export has a text of the room that it withholds", "post#1", planted.Bug{
+		Name: "an export ignores withhold_room", File: "webfront/admin/internal/officer/case.go",
+		Is: "return q, nil",
+		Becomes: `if BUG { q.Withhold = nil }
+			return q, nil`,
+	}},
+	{"legal holds", "a held message is erased", "post#4 hold#5 hold#6 hold#7 remove-message#8", planted.Bug{
+		Name: "a hold covers only later messages", File: "webfront/admin/internal/officer/holds.go",
+		Is: "next := s.HoldAfter(name, cmd.Info)",
+		Becomes: `if BUG { cmd.Info.FromOffset = s.Offset() }
+			next := s.HoldAfter(name, cmd.Info)`,
+	}},
+	{"proofs", "a proof does not verify: case", "post#1", planted.Bug{
+		Name: "the files of an export lack their last byte", File: "webfront/admin/internal/officer/case.go",
+		Is: "return write(name, piece)",
+		Becomes: `if BUG { piece = piece[:max(0, len(piece)-1)] }
+			return write(name, piece)`,
+	}},
+	{"rights", "somebody cannot read a room although `room why` says yes", "post#1", planted.Bug{
+		Name: "room why takes seeing a room for entering it", File: "webfront/admin/why.go",
+		Is: "case !rights.Join:", Becomes: "case !rights.Join && !(BUG && rights.See):",
+	}},
+	{"search", "the search and the history differ", "post#1", planted.Bug{
+		Name: "a search drops its last hit", File: "webfront/browser/search.go",
+		Is: "if len(hits) > hitsPerPage {",
+		Becomes: `if BUG { hits = hits[:max(0, len(hits)-1)] }
+			if len(hits) > hitsPerPage {`,
+	}},
+	{"interfaces", "a SIP client's history lacks what the web client shows", "post#1", planted.Bug{
+		Name: "a SIP client catches up from one id too late", File: "sipfront/commands/history.go",
+		Is: "d.pages(k, []blocks.Page{blocks.PageOf(k.Item, room, limit)})",
+		Becomes: `page := blocks.PageOf(k.Item, room, limit)
+			if BUG && page.Read.From > 0 { page.Read.From++ }
+			d.pages(k, []blocks.Page{page})`,
+	}},
+	{"threads", threadCountDiffers, "post#1 reply#2", planted.Bug{
+		Name: "the list of threads counts the root as a reply", File: "webfront/browser/threads.go",
+		Is: "one := ListedThread{",
+		Becomes: `if BUG { thread.Replies++ }
+			one := ListedThread{`,
+	}},
+	{"mentions", "the list of mentions lacks a mention of the history", "post#6", planted.Bug{
+		Name: "the oldest mention of a room is not listed", File: "webfront/browser/mentioned.go",
+		Is:      "for len(candidates[room]) > 0 {",
+		Becomes: "for len(candidates[room]) > 0 && !(BUG && len(candidates[room]) == 1) {",
+	}},
+	{"topic feeds", "a topic feed counts other matches than it shows as new", "topic-feed#2 post#9", planted.Bug{
+		Name: "a topic feed counts its owner's messages", File: "webfront/browser/internal/pagestream/topicfeeds.go",
+		Is: "if !isOwn {", Becomes: "if BUG || !isOwn {",
+	}},
+	{"counts", "a room counts other members than it lists", "post#1", planted.Bug{
+		Name: "the total of members omits the asker", File: "webfront/browser/browse.go",
+		Is: "min(len(out.Members), maxMembers)]",
+		Becomes: `min(len(out.Members), maxMembers)]
+			if BUG { out.Total-- }`,
+	}},
+	{"compliance search", "the compliance search misses a stored message", "post#1 correct#2", planted.Bug{
+		Name: "the compliance search skips earlier versions", File: "webfront/admin/messagelines.go",
+		Is: "for m, err := range a.core.ByTime(ctx, l.state, room, *sel) {",
+		Becomes: `for m, err := range a.core.ByTime(ctx, l.state, room, *sel) {
+			if BUG && m.Newest != 0 { continue }`,
+	}},
+	{"erasure", "an erased text is in the compliance search", "post#1 correct#2 remove-message#3", planted.Bug{
+		Name: "a removal leaves the earlier versions", File: "webfront/admin/removal.go",
+		Is: "if !x.firsts[firstVersion(&m)] ||", Becomes: "if BUG && m.Newest != 0 || !x.firsts[firstVersion(&m)] ||",
+	}},
+	{"erasure", "an erased text is in a data directory", "post#1 remove-message#3", planted.Bug{
+		Name: "the files of the projections are not rewritten", File: "app/internal/node/views/purge.go",
+		Is: "return v.store.Purge(ctx)",
+		Becomes: `if BUG { return nil }
+			return v.store.Purge(ctx)`,
+	}},
+	{"export and import", "an empty pool refuses an export: rule R1", "deny#7", planted.Bug{
+		Name: "an import applies today's rules to old rows", File: "webfront/transfer/internal/importer/restoring.go",
+		Is: "return r.isPiece || r.categories[category]", Becomes: "return r.isPiece || !BUG && r.categories[category]",
+	}},
+	{"export and import", "an import gives access that the exporting pool denies", "barrier#1", planted.Bug{
+		Name: "an import opens the rooms of a barrier", File: "webfront/transfer/internal/importer/rooms.go",
+		Is: "p.disableWithoutWalls(s, v.Walls, &info)", Becomes: "if !BUG { p.disableWithoutWalls(s, v.Walls, &info) }",
+	}},
+	{"health", "a request fails", "post#1 browse#15", planted.Bug{
+		Name: "a thread without replies is taken for a full page", File: "webfront/browser/threads.go",
+		Is: "if len(replies) > threadPage {", Becomes: "if BUG || len(replies) > threadPage {",
+	}},
+	{"health", "a node panics or ends", "post#1", planted.Bug{
+		Name: "a job follows a nil pointer", File: "app/internal/node/duties/clock.go",
+		Is: "case leap != nil &&", Becomes: "case (BUG || leap != nil) &&",
+	}},
+	{"health", "a job fails: disk-growth", "post#1", planted.Bug{
+		Name: "a job writes into a missing directory", File: "app/internal/node/health/growth.go",
+		Is: "return saveReadings(file, readings)",
+		Becomes: `if BUG { file = filepath.Join(dir, "health", usageFile) }
+			return saveReadings(file, readings)`,
+	}},
+}
+
+func allPlantedBugs() (bugs []planted.Bug) {
+	for _, row := range plantedBugs {
+		bugs = append(bugs, row.Bug)
+	}
+	return bugs
+}
+
+// TestPlantedBugs is run rarely. This test fails as soon as an oracle, a step or the source does not fit its table.
+func TestEachOracleHasAPlantedBug(t *testing.T) {
+	for _, o := range oracles {
+		if !slices.ContainsFunc(plantedBugs, func(row plantedBug) bool { return row.oracle == o.name }) {
+			t.Errorf("nothing shows that the oracle %q can fail: add a row to plantedBugs", o.name)
+		}
+	}
+	for _, row := range plantedBugs {
+		parsePlan(t, row.steps)
+		if isExpected(finding{kind: row.kind}) {
+			t.Errorf("%s: %q is an expected failure, so it is found without the bug too", row.Name, row.kind)
+		}
+	}
+	planted.Sources(t, allPlantedBugs())
+}
+
+// The steps of each bug pass while it is switched off, and its oracle complains once it is switched on.
+func TestPlantedBugs(t *testing.T) {
+	if !*withPlantedBugs {
+		t.Skip("only with -whole.planted: make test-long STEP=simulation")
+	}
+	withBugs := buildWith(t, allPlantedBugs()...)
+	for _, row := range plantedBugs {
+		t.Run(row.oracle+": "+row.Name, func(t *testing.T) {
+			t.Parallel()
+			steps := parsePlan(t, row.steps)
+			steps.oracle, steps.program = row.oracle, withBugs
+			if control := run(t, steps); slices.ContainsFunc(control.findings, isUnexpected) {
+				t.Fatalf("the steps fail without the bug:\n%s%+v", lastSteps(control.trace), control.findings)
+			}
+			steps.env = []string{planted.Variable + "=" + row.Name}
+			result := run(t, steps)
+			if found, _ := result.finding(row.kind); found.oracle != row.oracle {
+				t.Errorf("the oracle does not find that %s:\n%s%+v", row.kind, lastSteps(result.trace), result.findings)
+			}
+		})
+	}
+}
