@@ -25,17 +25,20 @@ type segment struct {
 }
 
 // summary is what searches remember of a segment.
+//
+// Its mutex and that of summaries are plain ones, because a panic at a damaged file must reach recovered. The data
+// behind them is replaced in one assignment.
 type summary struct {
 	blocks []event.Offset // the first offset of each block that it has messages of, ascending
 	eras   []event.Time   // the first moment of each era that it has imported messages of
 
-	mu    panics.Mutex
+	mu    panics.PlainMutex
 	terms []byte // those of texts, each between two line feeds; nil until a search needs them
 }
 
 // summaries has the summaries of an index by the ids of their segments.
 type summaries struct {
-	mu panics.Mutex
+	mu panics.PlainMutex
 	of map[uint64]*summary
 }
 
