@@ -265,6 +265,55 @@ func TestRulesOfThePoolApplyToAFileWithoutThem(t *testing.T) {
 	}
 }
 
+// The role of a group that the category does not admit gives access, so only a file with that category restores it.
+func TestSingleLevelGivesNoAccessAgainstTheRules(t *testing.T) {
+	const alice, bob, carol event.Principal = "sip:alice@contoso.test", "sip:bob@contoso.test", "sip:carol@contoso.test"
+	from := admintest.New(t, "")
+	town(t, from, 0)
+	stage, _ := from.State().RoomByName("Stage")
+	wall, _ := from.State().CategoryByName("Wall")
+	wall.Info.Allowed = []event.Principal{"*"}
+	from.Must(t, boss, &chat.ChangeCategory{ID: wall.ID, Info: wall.Info})
+	from.Must(t, boss, &chat.ChangeRoom{ID: stage.ID, Info: stage.Info, Access: []event.Access{
+		{Principal: "*", Role: event.RoleMember}, {Principal: bob, Role: event.RolePresenter}}})
+	wall.Info.Allowed, wall.Info.Creators = []event.Principal{alice, bob}, nil
+	from.Must(t, boss, &chat.ChangeCategory{ID: wall.ID, Info: wall.Info})
+	open, _ := from.State().CategoryByName("Open")
+	open.Info.ChatHistory = false
+	from.Must(t, boss, &chat.ChangeCategory{ID: open.ID, Info: open.Info})
+	importLevels := func(to *admintest.Pool, levels ...transfer.Level) (notes string, added int) {
+		for _, level := range levels {
+			res, err := load(t, to, file(export(t, from, transfer.Selection{Level: level})), false)
+			if err != nil {
+				t.Fatalf("level %s: %v", level, err)
+			}
+			notes += fmt.Sprint(res.Notes)
+			added += res.Added
+		}
+		return notes, added
+	}
+
+	whole := later(t)
+	notes, messages := importLevels(whole, transfer.All)
+	if !whole.State().Rights(stage.ID, bob).Join || !strings.Contains(notes, "GIVES ACCESS") {
+		t.Errorf("after the whole file, bob may %+v, and the notes are %s", whole.State().Rights(stage.ID, bob), notes)
+	}
+
+	to := later(t)
+	notes, added := importLevels(to, transfer.Users, transfer.Categories, transfer.RoomDirectory, transfer.Content)
+	s := to.State()
+	if s.Rights(stage.ID, bob).Join || s.Role(stage.ID, bob) != 0 || !strings.Contains(notes, "* in Stage") ||
+		!strings.Contains(notes, string(bob)+" in Stage") {
+		t.Errorf("level by level, bob may %+v, and the notes are %s", s.Rights(stage.ID, bob), notes)
+	}
+	if !s.Rights(stage.ID, alice).Join || s.Role(stage.ID, carol) == 0 || added != messages {
+		t.Errorf("level by level, a role is missing, or %d of %d messages have arrived", added, messages)
+	}
+
+	importLevels(whole, transfer.RoomDirectory)
+	sameRights(t, from.State(), whole.State())
+}
+
 // A pool that may still have nodes of release 0.6 refuses the file before it changes anything.
 func TestTightenedRulesWaitForTheFormat(t *testing.T) {
 	from, to := admintest.New(t, ""), admintest.NewBefore03(t, "")

@@ -117,26 +117,45 @@ func (p *pass) dropRoles(s *chat.State, id event.RoomID, info *event.RoomInfo, r
 	if _, ok := s.Category(info.Category); !ok || p.guest == "" && len(p.ids.Absent) == 0 {
 		return
 	}
-	drop := func(who event.Principal, role event.Role, why string) {
-		p.notes.add(exportformat.Note{Room: id, What: "role", Reason: why, Count: 1, LeftOut: true, Examples: []string{fmt.Sprintf("%s in %s", who, info.Name)}})
-		if roles[who] &^= role; roles[who] == 0 {
-			delete(roles, who)
-		}
-	}
-	dir := s.Directory()
 	for _, who := range slices.Sorted(maps.Keys(roles)) {
-		if !dir.Exists(who) {
-			drop(who, roles[who], whyUnknown)
+		if !s.Directory().Exists(who) {
+			p.dropRole(id, info, roles, who, roles[who], whyUnknown)
 		} else if !s.Covers(info.Category, who) {
-			drop(who, roles[who], whyOutside)
+			p.dropRole(id, info, roles, who, roles[who], whyOutside)
 		}
 	}
-	member := func(in event.Principal) bool { return roles[in]&event.RoleMember != 0 }
 	for _, who := range slices.Sorted(maps.Keys(roles)) {
-		if roles[who]&event.RolePresenter != 0 && (info.Type != event.RoomAuditorium || info.Privacy != event.PrivacyOpen && !slices.ContainsFunc(dir.Containing(who), member)) {
-			drop(who, event.RolePresenter, whyNoMember)
+		if !mayPresent(s, info, roles, who) {
+			p.dropRole(id, info, roles, who, event.RolePresenter, whyNoMember)
 		}
 	}
+}
+
+// mayPresent reports whether rules R5 and R6 let a principal be a presenter of a room with these roles.
+func mayPresent(s *chat.State, info *event.RoomInfo, roles map[event.Principal]event.Role, who event.Principal) bool {
+	isMember := func(in event.Principal) bool { return roles[in]&event.RoleMember != 0 }
+	return info.Type == event.RoomAuditorium &&
+		(info.Privacy == event.PrivacyOpen || slices.ContainsFunc(s.Directory().Containing(who), isMember))
+}
+
+// dropRole takes a role out of roles and notes that, if the principal has it.
+func (p *pass) dropRole(id event.RoomID, info *event.RoomInfo, roles map[event.Principal]event.Role,
+	who event.Principal, role event.Role, why string) {
+	if roles[who]&role == 0 {
+		return
+	}
+	note := roleNote(id, info, who)
+	note.Reason, note.LeftOut = why, true
+	p.notes.add(note)
+	roles[who] &^= role
+	if roles[who] == 0 {
+		delete(roles, who)
+	}
+}
+
+func roleNote(id event.RoomID, info *event.RoomInfo, who event.Principal) exportformat.Note {
+	example := fmt.Sprintf("%s in %s", who, info.Name)
+	return exportformat.Note{Room: id, What: "role", Count: 1, Examples: []string{example}}
 }
 
 // made notes an account or a group that a guest adds to the directory.

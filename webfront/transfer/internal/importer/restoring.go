@@ -1,28 +1,34 @@
 package importer
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
 	"parley/internal/export/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/directory"
 	"parley/projections/chat/policy"
 )
 
 // An export shows the rules of its pool as they are now, and roles, messages and files from before those rules were
 // tightened. So a rule that comes with the file does not refuse the file's own rows. A rule that only the importing
 // pool has applies as it does to any command.
+//
+// A file of a single level has no categories, and nothing proves that the pool's came from the same export. So such a
+// file gets past their rules only with what gives nobody access: the role of a single user whom the category does not
+// admit, and messages while the history is off. Its other roles that break a rule are skipped.
 
 const (
-	whyNoEffect = "it has no effect while the category does not admit the account or group"
-	whyNoReads  = "its category turns the history off, so users see it only when the history is on again"
+	whyNoEffect = "it has no effect while the category does not admit the account"
+	whyPartly   = "the category does not admit the group as a whole, but the role GIVES ACCESS to those of its members " +
+		"whom the category admits"
+	whyNoReads = "its category turns the history off, so users see it only when the history is on again"
 )
 
 // fileRules records which rules of the pool an export has set. It stays empty for a converted file.
 type fileRules struct {
-	isPiece        bool // the file has one level, so its categories came with an earlier file
+	isSingleLevel  bool // the file has rooms or messages, but not their categories
 	categories     map[event.CategoryID]bool
 	categoryQuotas map[event.CategoryID]bool
 	roomQuotas     map[event.RoomID]bool
@@ -30,8 +36,8 @@ type fileRules struct {
 }
 
 func newFileRules(head *exportformat.Header) fileRules {
-	isPiece := head.Level == exportformat.RoomDirectory || head.Level == exportformat.Content
-	return fileRules{isPiece: isPiece && head.ConvertedFrom == "",
+	isSingleLevel := head.Level == exportformat.RoomDirectory || head.Level == exportformat.Content
+	return fileRules{isSingleLevel: isSingleLevel && head.ConvertedFrom == "",
 		categories: map[event.CategoryID]bool{}, categoryQuotas: map[event.CategoryID]bool{},
 		roomQuotas: map[event.RoomID]bool{}, poolQuotas: map[event.Scope]bool{}}
 }
@@ -55,7 +61,7 @@ func (p *pass) noteRules(row any) {
 
 // restores reports whether the rooms of a category may get roles and messages that its rules would refuse today.
 func (r *fileRules) restores(category event.CategoryID) bool {
-	return r.isPiece || r.categories[category]
+	return r.isSingleLevel || r.categories[category]
 }
 
 // markQuotas tells the command of a shared file which of its quotas the export has set.
@@ -72,24 +78,48 @@ func (r *fileRules) markQuotas(s *chat.State, c *chat.ImportFile) {
 }
 
 // fitRestoredRoles removes the roles of accounts and groups that the import skips, and those that exports of earlier
-// releases have for removed units. It counts the roles that the pool will hold without effect.
+// releases have for removed units. It counts the roles that the category does not admit.
 func (p *pass) fitRestoredRoles(s *chat.State, id event.RoomID, info *event.RoomInfo,
 	roles map[event.Principal]event.Role) {
+	if !p.rules.categories[info.Category] {
+		p.skipRolesThatGiveAccess(s, id, info, roles)
+	}
 	for _, who := range slices.Sorted(maps.Keys(roles)) {
 		_, isUnit := who.Unit()
-		// Without its directory, a piece would lose the roles of all units.
-		isGone := p.ids.Absent[who] || p.removed.groups[who] != "" || isUnit && !p.rules.isPiece
-		note := exportformat.Note{Room: id, What: "role", Count: 1,
-			Examples: []string{fmt.Sprintf("%s in %s", who, info.Name)}}
+		// Without its directory, a file of a single level would lose the roles of all units.
+		isGone := p.ids.Absent[who] || p.removed.groups[who] != "" || isUnit && !p.rules.isSingleLevel
+		note := roleNote(id, info, who)
 		switch exists := s.Directory().Exists(who); {
 		case !exists && isGone:
 			note.Reason, note.LeftOut = whyUnknown, true
 			delete(roles, who)
-		case exists && !s.Covers(info.Category, who):
-			note.Reason = whyNoEffect
-		default:
+		case !exists || s.Covers(info.Category, who):
 			continue
+		case directory.IsCollective(who):
+			note.Reason = whyPartly
+		default:
+			note.Reason = whyNoEffect
 		}
 		p.notes.add(note)
+	}
+}
+
+// skipRolesThatGiveAccess removes the roles that an ordinary command could not give, except those of single users whom
+// the category does not admit. A role that the pool's room already has stays.
+func (p *pass) skipRolesThatGiveAccess(s *chat.State, id event.RoomID, info *event.RoomInfo,
+	roles map[event.Principal]event.Role) {
+	if _, exists := s.Category(info.Category); !exists {
+		return // the command is refused
+	}
+	dir, all := s.Directory(), slices.Sorted(maps.Keys(roles))
+	for _, who := range all {
+		if directory.IsCollective(who) && dir.Exists(who) && !s.Covers(info.Category, who) {
+			p.dropRole(id, info, roles, who, roles[who]&^s.Role(id, who), whyOutside)
+		}
+	}
+	for _, who := range all {
+		if dir.Exists(who) && !mayPresent(s, info, roles, who) {
+			p.dropRole(id, info, roles, who, event.RolePresenter&^s.Role(id, who), whyNoMember)
+		}
 	}
 }

@@ -17,7 +17,7 @@ type CreateRoom struct {
 
 	FormerMembers []event.Party `wire:"4"` // see event.RoomCreated; only administrators can name them
 
-	Restores bool `wire:"5"` // an import gives roles that have no effect under rules R1, R5 and R6
+	Restores bool `wire:"5"` // an import gives roles that rules R1, R5 and R6 would refuse today
 }
 
 // ChangeRoom replaces the fields of a room and sets the roles of the listed principals. Empty fields for category,
