@@ -42,7 +42,7 @@ func RepliesOf(index *threads.Index, st *chat.State, room event.RoomID, root uin
 	authors, err := index.RecentAuthors(st, room, root, facesOfThread)
 	people := make([]Person, len(authors))
 	for i, author := range authors {
-		people[i] = WithTokenLabel(st, PersonOf(st, author))
+		people[i] = PersonOf(st, author)
 	}
 	out.LastAt, out.People = new(thread.LastAt.UTC()), &people
 	return out, err
