@@ -244,7 +244,7 @@ func (f *Feed) pace(fd *chat.Feed) {
 	}
 }
 
-// containedRound makes a failure of a panic. The log has no receipt for the open cut, so nothing is skipped. The next
+// containedRound turns a panic into an error. The log has no receipt for the open cut, so nothing is skipped. The next
 // round begins as on a new owner, because the adapter and the states of the feed may be half changed.
 func (f *Feed) containedRound(ctx context.Context) error {
 	place := panics.Place{Kind: panics.Feed, Name: f.cfg.Name}

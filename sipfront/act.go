@@ -3,6 +3,7 @@ package sipfront
 import (
 	"sync"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"
@@ -43,14 +44,14 @@ type act struct {
 
 // form is an act for XCCOS clients.
 type form struct {
-	once         sync.Once
+	once         panics.Once
 	announcement *flow.Payload // the server's words about it; nil: there are none
 	p            *flow.Payload
 }
 
 // line is the text for ordinary SIP clients.
 type line struct {
-	once sync.Once
+	once panics.Once
 	text string
 }
 

@@ -115,10 +115,7 @@ func (p *packer[C, R]) fold(e event.Envelope) (err error) {
 
 // contain returns an error if work panics.
 func (p *packer[C, R]) contain(work func()) error {
-	bug := p.seq.cfg.Panics.Contain(panics.Place{Kind: panics.Command}, func() error {
-		work()
-		return nil
-	})
+	bug := p.seq.cfg.Panics.Run(panics.Place{Kind: panics.Command}, work)
 	if bug != nil {
 		p.seq.cfg.Metrics.panics.Inc()
 	}

@@ -181,7 +181,8 @@ func (c *Conn) After(fn func()) {
 func (c *Conn) runAfter() {
 	c.flushAnswers()
 	for i, fn := range c.after {
-		if c.after[i] = nil; fn != nil { // nil: it has run before a panic
+		c.after[i] = nil
+		if fn != nil { // nil: it has run before a panic
 			fn()
 		}
 	}

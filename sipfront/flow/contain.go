@@ -16,10 +16,7 @@ func recorderOf(h Handler) *panics.Recorder {
 // Handler.Message and the functions of After and AsReader are contained. Opened and Closed are not: they change what
 // all flows share, and a flow whose Closed has failed would keep its sessions for ever.
 func (c *Conn) Contain(work func()) (returned bool) {
-	err := c.panics.Contain(panics.Place{Kind: panics.SIP}, func() error {
-		work()
-		return nil
-	})
+	err := c.panics.Run(panics.Place{Kind: panics.SIP}, work)
 	if err != nil {
 		c.panicked.Store(true)
 		c.Close(ClosedPanic)

@@ -35,6 +35,8 @@ type Check struct {
 	Logged bool
 	// Detail, if set, returns what ?verbose adds to a check that passes.
 	Detail func() string
+	// GuardsData: the check also fails if Run panics. Any other check then only warns.
+	GuardsData bool
 }
 
 // Warning makes an error that does not keep the node from being ready.
@@ -157,17 +159,18 @@ func runAll(ctx context.Context, checks []Check, excluded map[string]bool) []err
 	return errs
 }
 
-// runContained makes a warning of a panic, because the same bug would take all nodes out of service.
+// runContained turns a panic into an error. Unless the check guards data, the error is only a warning, because the same
+// bug would take all nodes out of service.
 func (c Check) runContained(ctx context.Context) (result error) {
 	place := panics.Place{Kind: panics.Job, Name: "health check " + c.Name}
-	err := panics.From(ctx).Contain(place, func() error {
-		result = c.Run(ctx)
-		return nil
-	})
-	if err != nil {
-		return Warning(err)
+	err := panics.From(ctx).Run(place, func() { result = c.Run(ctx) })
+	switch {
+	case err == nil:
+		return result
+	case c.GuardsData:
+		return err
 	}
-	return result
+	return Warning(err)
 }
 
 // flat returns the text of an error in one line.

@@ -61,9 +61,9 @@ func (n *Node) checks() []ops.Check {
 	out := []ops.Check{
 		{Name: "started", Logged: true, Run: undisputed(quick(func() error { return n.starting("the node") }))},
 		{Name: "leader", Run: undisputed(ops.Tolerate(n.electionTakes, n.leaderAnswers))},
-		{Name: "copied-state", Logged: true, Run: quick(n.wrongStateProblem)},
-		{Name: "log", Live: true, Run: quick(n.log.Err)},
-		{Name: "disk", Run: quick(health.Disk(n.cfg.Data).Problem)},
+		{Name: "copied-state", GuardsData: true, Logged: true, Run: quick(n.wrongStateProblem)},
+		{Name: "log", GuardsData: true, Live: true, Run: quick(n.log.Err)},
+		{Name: "disk", GuardsData: true, Run: quick(health.Disk(n.cfg.Data).Problem)},
 		{Name: "clock", Warn: true, Run: withOthers(quick(n.members.Clock))},
 		{Name: "log-time", Warn: true, Run: quick(n.agent.LogTimeProblem)},
 		{Name: "certificate", Logged: true, Run: quick(func() error { return health.Certificate(n.identity) })},
@@ -83,7 +83,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "drained", Logged: true, Run: quick(n.members.Draining)},          // so that load balancers leave the node out
 		{Name: "files", Warn: true, Run: given(n.files.Counted, "the node has not gone through the list of files yet", n.files.Check)},
 		{Name: "member", Logged: true, Run: quick(n.members.Outside)},
-		{Name: "one-history", Run: quick(n.members.Halted)},
+		{Name: "one-history", GuardsData: true, Run: quick(n.members.Halted)},
 		// A pool with a leader has a majority that passes this check, so it cannot take all nodes out of service.
 		{Name: "vote", Logged: true, Run: undisputed(quick(n.members.Voteless))},
 		{Name: "active-servers", Run: settled(quick(n.members.NoActiveServer))},
@@ -131,7 +131,7 @@ func (n *Node) checks() []ops.Check {
 		out[i].Run = unless(n.isStranded, "data fails", named) // what they would find follows from that
 	}
 	data := func() error { return n.withFailingJobs("data", n.whyStranded()) }
-	return append(out, ops.Check{Name: "data", Logged: true, Run: quick(data)})
+	return append(out, ops.Check{Name: "data", GuardsData: true, Logged: true, Run: quick(data)})
 }
 
 // withFailingJobs makes a check warn of its failing jobs, unless the check has found a problem itself.

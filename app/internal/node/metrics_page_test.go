@@ -34,7 +34,7 @@ type describedMetric struct {
 }
 
 // describedMetrics returns parley's own metrics by name, including those that have no value yet.
-func describedMetrics(t *testing.T, registry *prometheus.Registry) map[string]describedMetric {
+func describedMetrics(t *testing.T, registry prometheus.Collector) map[string]describedMetric {
 	descriptions := make(chan *prometheus.Desc)
 	go func() {
 		defer close(descriptions)

@@ -20,8 +20,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"parley/app/internal/backup"
 	"parley/app/internal/config"
 	"parley/app/internal/datadir"
@@ -65,7 +63,7 @@ type Node struct {
 	cfg      config.Config
 	id       event.NodeID
 	logger   *slog.Logger
-	registry *prometheus.Registry
+	registry health.Registry
 	adapters []compliance.Kind // besides the built-in ones
 	timing   timing
 

@@ -9,8 +9,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"parley/app/internal/config"
 	"parley/app/internal/datadir"
 	"parley/app/internal/ediscovery"
@@ -54,13 +52,14 @@ func openWithTiming(cfg config.Config, logger *slog.Logger, adapters []complianc
 }
 
 func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind, times timing) (*Node, error) {
-	n := &Node{cfg: cfg, id: event.NodeID(cfg.Node), logger: logger, registry: prometheus.NewRegistry(), timing: times,
+	n := &Node{cfg: cfg, id: event.NodeID(cfg.Node), logger: logger, timing: times,
 		adapters: adapters, raftUp: make(chan struct{}), ready: make(chan struct{}), done: make(chan struct{})}
+	n.panics = panics.NewRecorder(logger)
+	n.registry = health.NewRegistry(n.panics)
 	n.proxies = proxies.New(proxies.Settings{TrustedProxies: cfg.Proxies(), ProxyProtocol: cfg.ProxyProtocol,
-		ForwardedHeader: cfg.ForwardedHeader}, logger)
+		ForwardedHeader: cfg.ForwardedHeader}, logger, n.panics)
 	n.guard.LimitLoopback = !cfg.Limits.ExemptLoopback
 	n.browserMetrics = browser.NewMetrics()
-	n.panics = panics.NewRecorder(logger)
 	n.run, n.cancel = context.WithCancel(panics.NewContext(context.Background(), n.panics))
 	n.admission = admission.New(n.catchUp)
 	n.admission.WatchMemory(heap.Full)

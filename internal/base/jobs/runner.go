@@ -130,10 +130,8 @@ func (r *Runner) startWorker(ctx context.Context, job *Job, subject string, run 
 func (r *Runner) followSubjects(ctx context.Context, job *Job) {
 	workers := map[string]*worker{}
 	for goOn := true; goOn; goOn = sleep(ctx, pollEvery, nil) {
-		err := panics.From(ctx).Contain(panics.Place{Kind: panics.Job, Name: job.Name}, func() error {
-			r.updateWorkers(ctx, job, workers)
-			return nil
-		})
+		place := panics.Place{Kind: panics.Job, Name: job.Name}
+		err := panics.From(ctx).Run(place, func() { r.updateWorkers(ctx, job, workers) })
 		if err != nil {
 			sleep(ctx, time.Minute, nil)
 		}

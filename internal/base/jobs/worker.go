@@ -88,7 +88,7 @@ func (w *worker) repeat(ctx context.Context) {
 	}
 }
 
-// contain makes a failure of a panic.
+// contain turns a panic into an error.
 func (w *worker) contain(work func() error) error {
 	return w.panics.Contain(panics.Place{Kind: panics.Job, Name: label(w.job.Name, w.subject)}, work)
 }

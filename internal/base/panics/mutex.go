@@ -2,6 +2,7 @@ package panics
 
 import (
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -20,8 +21,9 @@ type Mutex struct {
 	lockedAt atomic.Uint32 // caught, when the holder got the mutex
 }
 
-// PlainMutex guards no data that outlasts a panic: it only keeps work from overlapping, or belongs to one request.
-// Below Contain, it must be unlocked with defer.
+// PlainMutex guards no data that a panic can leave half changed: it only keeps work from overlapping, belongs to one
+// request, or its data is replaced in one assignment. Below Contain, it must be unlocked with defer. Code that recovers
+// from the panics of a library must use it, because a deferred Mutex.Unlock would end the process first.
 type PlainMutex = sync.Mutex
 
 // abandonedAfter is far longer than a Mutex is held.
@@ -32,8 +34,8 @@ const heldLong = ^uint32(0)
 
 // Lock locks the mutex.
 func (m *Mutex) Lock() {
-	if !m.mu.TryLock() {
-		await(m.mu.Lock, &m.lockedAt)
+	if !m.mu.TryLock() && !spin(m.mu.TryLock) {
+		await(m.mu.Lock, &watch{lockedAt: &m.lockedAt})
 	}
 	note(&m.lockedAt, caught.Load())
 }
@@ -59,19 +61,30 @@ func (m *Mutex) Unlock() {
 }
 
 // RWMutex is to sync.RWMutex what Mutex is to sync.Mutex. Readers change nothing, so their panics are contained if they
-// defer RUnlock. Readers must be brief: after any panic, a writer that has waited for abandonedAfter ends the process.
+// defer RUnlock.
+//
+// Readers leave no trace, so any panic since the last writer may have left the mutex locked. Readers must be brief: a
+// wait of abandonedAfter ends the process if that panic is recent, and a much longer wait does so if it is old.
 type RWMutex struct {
-	mu sync.RWMutex
+	mu       sync.RWMutex
+	lockedAt atomic.Uint32 // caught, when the last writer got the mutex
 }
-
-// sinceStart is the lockedAt of an RWMutex, whose readers come at different times.
-var sinceStart atomic.Uint32
 
 // Lock locks the mutex for writing.
 func (m *RWMutex) Lock() {
 	if !m.mu.TryLock() {
-		await(m.mu.Lock, &sinceStart)
+		await(m.mu.Lock, &watch{lockedAt: &m.lockedAt, hasReaders: true})
 	}
+	note(&m.lockedAt, caught.Load())
+}
+
+// TryLock locks the mutex for writing if it is free, and reports whether it was.
+func (m *RWMutex) TryLock() bool {
+	locked := m.mu.TryLock()
+	if locked {
+		note(&m.lockedAt, caught.Load())
+	}
+	return locked
 }
 
 // Unlock undoes Lock.
@@ -81,8 +94,8 @@ func (m *RWMutex) Unlock() {
 
 // RLock locks the mutex for reading.
 func (m *RWMutex) RLock() {
-	if !m.mu.TryRLock() {
-		await(m.mu.RLock, &sinceStart)
+	if !m.mu.TryRLock() && !spin(m.mu.TryRLock) {
+		await(m.mu.RLock, &watch{lockedAt: &m.lockedAt, hasReaders: true})
 	}
 }
 
@@ -106,9 +119,19 @@ func unlockUnlessPanicking(recovered any, mu sync.Locker) {
 	}
 }
 
+// spin tries to lock for about as long as a sync.Mutex spins. So a short wait needs no watch and no timer.
+func spin(tryLock func() bool) (locked bool) {
+	const tries = 400
+	for range tries {
+		if tryLock() {
+			return true
+		}
+	}
+	return false
+}
+
 // await calls lock, and meanwhile watches whether the holder is gone.
-func await(lock func(), lockedAt *atomic.Uint32) {
-	w := &watch{lockedAt: lockedAt}
+func await(lock func(), w *watch) {
 	timer := time.AfterFunc(abandonedAfter, w.check)
 	lock()
 	w.ended.Store(true)
@@ -119,14 +142,32 @@ const leftLocked = "a panic that has left shared data locked"
 
 // watch is one wait for a mutex.
 type watch struct {
-	lockedAt *atomic.Uint32
-	ended    atomic.Bool
+	lockedAt   *atomic.Uint32
+	hasReaders bool
+	checks     int // one for each abandonedAfter that has passed
+	ended      atomic.Bool
+}
+
+// Limits for an RWMutex, as multiples of abandonedAfter.
+const (
+	recentPanic  = 6  // the greatest age of a panic that explains a wait
+	hopelessWait = 30 // a wait that even an old panic explains; without this limit the node would hang for ever
+)
+
+// isAbandoned reports whether a panic explains the wait.
+func (w *watch) isAbandoned() bool {
+	if w.lockedAt.Load() >= caught.Load() {
+		return false
+	}
+	isRecent := time.Since(lastCaught.Load().at) < recentPanic*abandonedAfter
+	return !w.hasReaders || isRecent || w.checks >= hopelessWait
 }
 
 func (w *watch) check() {
+	w.checks++
 	switch {
 	case w.ended.Load():
-	case w.lockedAt.Load() < caught.Load():
+	case w.isAbandoned():
 		crash(leftLocked, lastCaught.Load())
 	default:
 		if w.lockedAt.Load() != heldLong {
@@ -152,8 +193,10 @@ func crashIfPanicIsStuck() {
 		return
 	}
 	for _, g := range goroutines[:count] {
-		if frames, isPanicking := framesOfPanic(g.Stack()); isPanicking {
+		if deferred, frames := splitAtPanic(g.Stack()); slices.ContainsFunc(deferred, isAwait) {
 			crash(leftLocked, &Panic{kind: "a value that was not recovered", frames: frames})
 		}
 	}
 }
+
+func isAwait(frame runtime.Frame) bool { return frame.Function == "parley/internal/base/panics.await" }

@@ -7,7 +7,7 @@
 //   - if the goroutine held a Mutex, because the data behind it may be half changed (see Mutex);
 //   - on a goroutine that does not call Contain, such as those that deliver events to all clients.
 //
-// So code that can run below Contain follows three rules. It guards shared data with Mutex or RWMutex. It releases
+// So code that can run below Contain follows three rules. It guards shared data with Mutex, RWMutex or Once. It releases
 // slots, files and other resources with defer. It starts goroutines with WaitGroup or Group, or calls Contain on them.
 //
 // The value of a panic may contain what users wrote. Only its type is kept, and the message of a runtime error.
@@ -57,8 +57,17 @@ func (p Place) String() string {
 	return "a " + string(p.Kind)
 }
 
-// LogMessage is the message of the error that the server log has for each contained panic.
+// LogMessage is the message of the error that the server log has for a contained panic.
 const LogMessage = "a panic was contained; this is a bug in parley"
+
+// logEvery is the least time between two stacks of one source in the server log, because each request may panic.
+const logEvery = time.Minute
+
+// source tells bugs apart.
+type source struct {
+	place    Place
+	function string
+}
 
 // Recorder contains the panics of one node.
 type Recorder struct {
@@ -66,6 +75,7 @@ type Recorder struct {
 
 	mu      sync.Mutex
 	records map[Place]Record
+	logged  map[source]time.Time
 }
 
 // Record sums up the panics of a place.
@@ -77,7 +87,7 @@ type Record struct {
 
 // NewRecorder returns a recorder that has seen no panic.
 func NewRecorder(logger *slog.Logger) *Recorder {
-	return &Recorder{logger: logger, records: map[Place]Record{}}
+	return &Recorder{logger: logger, records: map[Place]Record{}, logged: map[source]time.Time{}}
 }
 
 // Contain returns the result of work, or a *Panic if work has panicked and the node can go on.
@@ -104,12 +114,25 @@ func (r *Recorder) Contain(place Place, work func() error) (err error) {
 	return work()
 }
 
+// Run is Contain for work without a result.
+func (r *Recorder) Run(place Place, work func()) error {
+	return r.Contain(place, func() error {
+		work()
+		return nil
+	})
+}
+
 func (r *Recorder) record(place Place, p *Panic) {
 	contained.Add(1)
-	r.logger.Error(LogMessage, "place", place.String(), "function", p.function(), "panic", p.kind, "stack", p.stack())
+	from := source{place, p.function()}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.records[place] = Record{Count: r.records[place].Count + 1, Last: time.Now(), Function: p.function()}
+	r.records[place] = Record{Count: r.records[place].Count + 1, Last: p.at, Function: from.function}
+	if p.at.Sub(r.logged[from]) < logEvery {
+		return
+	}
+	r.logged[from] = p.at
+	r.logger.Error(LogMessage, "place", place.String(), "function", from.function, "panic", p.kind, "stack", p.stack())
 }
 
 // Records returns the places that have had a panic.

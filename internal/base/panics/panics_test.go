@@ -11,7 +11,9 @@ import (
 	"os/exec"
 	"runtime"
 	"strings"
+	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -23,10 +25,7 @@ func faultyWork() { panic(fmt.Errorf("cannot handle %q", usersText)) }
 func contain(work func()) (serverLog string, err error) {
 	var out bytes.Buffer
 	ctx := NewContext(context.Background(), NewRecorder(slog.New(slog.NewTextHandler(&out, nil))))
-	err = InRequest(ctx, func() error {
-		work()
-		return nil
-	})
+	err = From(ctx).Run(Place{Kind: Request}, work)
 	return out.String(), err
 }
 
@@ -81,7 +80,7 @@ func TestEachRecorderCountsItsOwn(t *testing.T) {
 	mine, other := NewRecorder(slog.New(slog.DiscardHandler)), NewRecorder(slog.New(slog.DiscardHandler))
 	place := Place{Kind: Feed, Name: "vault"}
 	for range 2 {
-		_ = mine.Contain(place, func() error { faultyWork(); return nil })
+		_ = mine.Run(place, faultyWork)
 	}
 	if err := other.Contain(place, func() error { return os.ErrClosed }); !errors.Is(err, os.ErrClosed) {
 		t.Errorf("an error became %v", err)
@@ -89,6 +88,24 @@ func TestEachRecorderCountsItsOwn(t *testing.T) {
 	if mine.Records()[place].Count != 2 || len(other.Records()) != 0 {
 		t.Errorf("the records are %v and %v", mine.Records(), other.Records())
 	}
+}
+
+func TestStackIsLoggedOnceAMinute(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var out bytes.Buffer
+		r, place := NewRecorder(slog.New(slog.NewTextHandler(&out, nil))), Place{Kind: Request}
+		for range 2 {
+			for range 3 {
+				_ = r.Run(place, faultyWork)
+				_ = r.Run(place, func() { panic("another bug") })
+				_ = r.Run(Place{Kind: SIP}, faultyWork)
+			}
+			time.Sleep(logEvery)
+		}
+		if lines, count := strings.Count(out.String(), LogMessage), r.Records()[place].Count; lines != 6 || count != 12 {
+			t.Errorf("%d stacks and %d panics of requests, want 6 and 12", lines, count)
+		}
+	})
 }
 
 func TestAbortedHandlerIsNoFault(t *testing.T) {
@@ -151,6 +168,43 @@ var scenarios = map[string]struct {
 			faultyWork()
 		})
 	}},
+	"left locked by a reader long ago": {reason: leftLocked, run: func() {
+		var mu RWMutex
+		_, _ = contain(func() {
+			mu.RLock()
+			faultyWork()
+		})
+		time.Sleep(recentPanic * abandonedAfter)
+		mu.Lock()
+	}},
+	"slow reader long after a panic": {run: func() {
+		var mu RWMutex
+		_, _ = contain(faultyWork)
+		time.Sleep(recentPanic * abandonedAfter)
+		mu.RLock()
+		time.AfterFunc(3*abandonedAfter, mu.RUnlock)
+		mu.Lock()
+	}},
+	"slow writer after a panic": {run: func() {
+		var mu RWMutex
+		_, _ = contain(faultyWork)
+		mu.Lock()
+		time.AfterFunc(5*abandonedAfter, mu.Unlock)
+		mu.RLock()
+	}},
+	"slow holder beside the slow cleanup of an aborted handler": {run: func() {
+		isUnwinding := make(chan struct{})
+		go func() {
+			defer time.Sleep(time.Hour)
+			defer close(isUnwinding)
+			panic(http.ErrAbortHandler)
+		}()
+		<-isUnwinding
+		var mu Mutex
+		mu.Lock()
+		time.AfterFunc(5*abandonedAfter, mu.Unlock)
+		mu.Lock()
+	}},
 	"slow holder beside a panic": {run: func() {
 		var mu Mutex
 		mu.LockLong()
@@ -202,17 +256,45 @@ func TestVitalParts(t *testing.T) {
 	}
 }
 
-func TestNothingIsAllocatedWithoutAPanic(t *testing.T) {
+func TestRunAndAFreeMutexAllocateNothing(t *testing.T) {
 	r := NewRecorder(slog.New(slog.DiscardHandler))
 	var mu Mutex
 	allocations := testing.AllocsPerRun(100, func() {
-		_ = r.Contain(Place{Kind: SIP}, func() error {
+		_ = r.Run(Place{Kind: SIP}, func() {
 			mu.Lock()
 			defer mu.Unlock()
-			return nil
 		})
 	})
 	if allocations != 0 {
 		t.Errorf("%v allocations", allocations)
+	}
+}
+
+func BenchmarkMutex(b *testing.B) {
+	for _, c := range []struct {
+		name string
+		mu   sync.Locker
+	}{{"sync", new(sync.Mutex)}, {"panics", new(Mutex)}} {
+		shared := map[int]int{}
+		change := func() {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			shared[0]++
+		}
+		b.Run("uncontended/"+c.name, func(b *testing.B) {
+			b.ReportAllocs()
+			for b.Loop() {
+				change()
+			}
+		})
+		b.Run("contended/"+c.name, func(b *testing.B) {
+			b.ReportAllocs()
+			b.SetParallelism(4)
+			b.RunParallel(func(pb *testing.PB) {
+				for pb.Next() {
+					change()
+				}
+			})
+		})
 	}
 }

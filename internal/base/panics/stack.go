@@ -8,12 +8,14 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 )
 
 // Panic is what may be told of a panic: it has neither the value nor the arguments of the calls.
 type Panic struct {
 	kind   string          // the type of the value, or the message of a runtime error
 	frames []runtime.Frame // innermost first, followed by those of the goroutines that have waited for it
+	at     time.Time
 }
 
 func (p *Panic) Error() string {
@@ -36,7 +38,7 @@ var (
 // capture describes the present panic. It must be called by the deferred function that has recovered value, while the
 // frames that panicked are still on the stack.
 func capture(value any) *Panic {
-	p := &Panic{kind: Describe(value), frames: panickingFrames()}
+	p := &Panic{kind: Describe(value), frames: panickingFrames(), at: time.Now()}
 	if relayed, ok := value.(*Panic); ok {
 		p.kind, p.frames = relayed.kind, slices.Concat(relayed.frames, p.frames)
 	}
@@ -52,19 +54,21 @@ func panickingFrames() []runtime.Frame {
 		callers = make([]uintptr, 2*count)
 		count = runtime.Callers(0, callers)
 	}
-	frames, _ := framesOfPanic(callers[:count])
+	_, frames := splitAtPanic(callers[:count])
 	return frames
 }
 
-// framesOfPanic returns a stack without the deferred calls that its panic has begun.
-func framesOfPanic(callers []uintptr) (all []runtime.Frame, isPanicking bool) {
+// splitAtPanic divides a stack into the deferred calls that its panic has begun, and the rest. A stack without a panic
+// has no deferred calls.
+func splitAtPanic(callers []uintptr) (deferred, rest []runtime.Frame) {
+	var all []runtime.Frame
 	for frames, more := runtime.CallersFrames(callers), true; more; {
 		var frame runtime.Frame
 		frame, more = frames.Next()
 		all = append(all, frame)
 	}
 	start := slices.IndexFunc(all, func(f runtime.Frame) bool { return f.Function == "runtime.gopanic" })
-	return all[start+1:], start >= 0
+	return all[:start+1], all[start+1:]
 }
 
 // isAbort reports whether a handler panics on purpose, to end its connection.

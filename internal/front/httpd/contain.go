@@ -12,10 +12,7 @@ import (
 func ContainPanics(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		tracked := &trackedAnswer{ResponseWriter: w}
-		err := panics.InRequest(r.Context(), func() error {
-			next.ServeHTTP(tracked, r)
-			return nil
-		})
+		err := panics.From(r.Context()).Run(panics.Place{Kind: panics.Request}, func() { next.ServeHTTP(tracked, r) })
 		if err != nil {
 			tracked.fail(err)
 		}

@@ -50,10 +50,7 @@ func (h *handshakes) run() {
 }
 
 func (h *handshakes) shakeOrClose(conn net.Conn) {
-	err := h.panics.Contain(panics.Place{Kind: panics.Request}, func() error {
-		h.shake(conn)
-		return nil
-	})
+	err := h.panics.Run(panics.Place{Kind: panics.Request}, func() { h.shake(conn) })
 	if err != nil {
 		_ = conn.Close()
 	}

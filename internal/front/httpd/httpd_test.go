@@ -33,7 +33,7 @@ func (p inProcess) RoundTrip(r *http.Request) (*http.Response, error) {
 func TestRelayedClientsKeepTheirAddress(t *testing.T) {
 	logger := slog.New(slog.DiscardHandler)
 	echo := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.RemoteAddr) })
-	trust := proxies.New(proxies.Settings{ForwardedHeader: "Forwarded"}, logger)
+	trust := proxies.New(proxies.Settings{ForwardedHeader: "Forwarded"}, logger, nil)
 	other := New(t.Context(), trust.Handler(echo), logger).Handler
 	for _, c := range []struct {
 		client, claims string

@@ -45,7 +45,7 @@ func TestHandshakeOfProxyDoesNotWait(t *testing.T) {
 	}
 	logger := slog.New(slog.DiscardHandler)
 	loopback := []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
-	trust := proxies.New(proxies.Settings{TrustedProxies: loopback}, logger)
+	trust := proxies.New(proxies.Settings{TrustedProxies: loopback}, logger, nil)
 	greeted := make(chan struct{}, 1)
 	server := &tls.Config{GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		greeted <- struct{}{}

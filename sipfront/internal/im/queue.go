@@ -105,10 +105,7 @@ func (d *Device) startLocked() {
 // start runs work on a new goroutine. A panic ends the sign-in.
 func (d *Device) start(work func()) {
 	d.cfg.Go(func() {
-		err := d.cfg.Panics.Contain(panics.Place{Kind: panics.SIP}, func() error {
-			work()
-			return nil
-		})
+		err := d.cfg.Panics.Run(panics.Place{Kind: panics.SIP}, work)
 		if err != nil {
 			d.cancel()
 			d.link.End(flow.ClosedPanic)

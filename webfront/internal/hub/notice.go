@@ -3,6 +3,7 @@ package hub
 import (
 	"sync"
 
+	"parley/internal/base/panics"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/notices"
@@ -20,7 +21,7 @@ type Notice struct {
 
 	variants sync.Map // an *encoding for each key of Variant
 
-	prepare  sync.Once
+	prepare  panics.Once
 	prepared *search.Prepared
 }
 
@@ -32,7 +33,7 @@ func (n *Notice) Prepared() *search.Prepared {
 
 // encoding is computed by the first listener that needs it.
 type encoding struct {
-	once sync.Once
+	once panics.Once
 	b    []byte
 }
 
@@ -112,7 +113,8 @@ const (
 	Groups // that a post mentions, separated by spaces
 )
 
-// Encoded returns a notice in a form that is the same for all its listeners. Only the first caller's encode is called.
+// Encoded returns a notice in a form that is the same for all its listeners. Only the first caller's encode is called,
+// unless it panics.
 func (n *Notice) Encoded(form Form, encode func() []byte) []byte {
 	return n.forms[form].get(encode)
 }

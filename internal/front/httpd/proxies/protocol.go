@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/pires/go-proxyproto"
+
+	"parley/internal/base/panics"
 )
 
 // headerWithin is how long a proxy may take for its first bytes.
@@ -32,6 +34,14 @@ func (p Port) requires() bool { return slices.Contains(p.trust.settings.ProxyPro
 // guesses reports whether trusted proxies may send a header or not. Section 2 of the protocol's specification forbids
 // that; it is for configurations without the setting.
 func (p Port) guesses() bool { return p.trust.settings.ProxyProtocol == nil }
+
+// place returns where a panic on a connection of the listener is counted.
+func (p Port) place() panics.Place {
+	if p.name == "sip" || p.name == "sips" {
+		return panics.Place{Kind: panics.SIP}
+	}
+	return panics.Place{Kind: panics.Request}
+}
 
 // refuse logs why a connection is closed.
 func (p Port) refuse(why string, from net.Addr, more ...any) {
@@ -70,10 +80,16 @@ func (l *listener) run() {
 		}
 		trusted := l.port.trust.has(hostOf(c.RemoteAddr().String()))
 		if trusted && (l.port.requires() || l.port.guesses()) {
-			go l.readHeader(c)
+			go l.readHeaderOrClose(c)
 			continue
 		}
 		l.give(accepted{conn: &conn{Conn: c, client: c.RemoteAddr(), fromProxy: trusted, unread: &l.port}})
+	}
+}
+
+func (l *listener) readHeaderOrClose(c net.Conn) {
+	if l.port.trust.panics.Run(l.port.place(), func() { l.readHeader(c) }) != nil {
+		_ = c.Close()
 	}
 }
 

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 // warnEvery is the least time between two lines in the log: anybody can cause one.
@@ -27,13 +29,14 @@ type Settings struct {
 type Trust struct {
 	settings Settings
 	logger   *slog.Logger
+	panics   *panics.Recorder
 
 	headerSaid, protocolSaid atomic.Int64 // Unix nanoseconds of the last warning
 }
 
 // New returns the trust in some proxies.
-func New(settings Settings, logger *slog.Logger) *Trust {
-	return &Trust{settings: settings, logger: logger}
+func New(settings Settings, logger *slog.Logger, recorder *panics.Recorder) *Trust {
+	return &Trust{settings: settings, logger: logger, panics: recorder}
 }
 
 func (t *Trust) has(a netip.Addr) bool {

@@ -23,7 +23,7 @@ func trusting(said io.Writer, networks ...string) *Trust {
 	for _, n := range networks {
 		all = append(all, netip.MustParsePrefix(n))
 	}
-	return New(Settings{TrustedProxies: all}, slog.New(slog.NewTextHandler(said, nil)))
+	return New(Settings{TrustedProxies: all}, slog.New(slog.NewTextHandler(said, nil)), nil)
 }
 
 // seen returns the address that a handler sees. A peer "node" has a certificate of the pool.

@@ -136,9 +136,9 @@ func (p *Stream) beginCount() {
 	live.needsCount, live.counting = false, result
 	go func() {
 		var missed topicfeeds.Missed
-		_ = panics.InRequest(p.ctx, func() error { // after a panic, the stream goes on without the missed matches
+		// After a panic, the stream goes on without the missed matches.
+		_ = panics.From(p.ctx).Run(panics.Place{Kind: panics.Request}, func() {
 			missed = live.counter.Find(p.ctx, p.user, feeds)
-			return nil
 		})
 		result <- missed
 		p.listener.RequestDigest()
