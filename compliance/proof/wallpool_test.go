@@ -20,6 +20,8 @@ import (
 
 // pool makes a log with the real rules, or with a part of them switched off.
 type pool struct {
+	decoded []event.Envelope // the events of the log
+
 	covering proof.Covering // of its reports on walls
 
 	t      testing.TB
@@ -165,6 +167,7 @@ func (p *pool) append(events ...event.Draft) {
 	p.check(err)
 	run, err := entry.Envelopes(1)
 	p.check(err)
+	p.decoded = append(p.decoded, run...)
 	for i, e := range run {
 		p.hash(e, logged{e.LogTime(), e.Kind(), entry.Stored(i), entry.Label(i)})
 	}

@@ -3,6 +3,7 @@ package proof_test
 import (
 	"bytes"
 	"compress/flate"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -302,5 +303,28 @@ func BenchmarkWall(b *testing.B) {
 		b.ReportMetric(checked.Sub(checking).Seconds(), "verify-s")
 		b.ReportMetric(float64(len(dir[proof.FileEntries].Data))/1e6, "entries-MB")
 		b.ReportMetric(float64(packed.Len())/1e6, "zip-MB")
+	}
+}
+
+// A node gives the examiner the events of its cache, which its archive feeds and its room state also use.
+func TestExaminerChangesNoEvent(t *testing.T) {
+	b := newBank(t)
+	b.must(olivia, wallOfDeals())
+	b.cross(rita, deal)
+	b.must(olivia, &chat.RemoveWall{ID: deals})
+	later := wallOfDeals()
+	later.ID = guid[event.WallID](2)
+	b.must(olivia, later)
+
+	before, err := json.Marshal(b.decoded)
+	b.check(err)
+	examiner := proof.NewWallExaminer(later.ID)
+	for i := range b.decoded {
+		b.check(examiner.Add(&b.decoded[i]))
+	}
+	after, err := json.Marshal(b.decoded)
+	b.check(err)
+	if !bytes.Equal(before, after) {
+		t.Errorf("the events were\n%s\nand are\n%s", before, after)
 	}
 }

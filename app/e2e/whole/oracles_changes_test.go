@@ -85,13 +85,12 @@ func (w *world) comparePreview(request string, before uint64, preview, real outc
 	for _, line := range announced.Events {
 		want = w.appendChange(want, string(line))
 	}
-	hasRemoved := false
-	for _, e := range events {
-		// After a removal, the pool erases the reactions and topics that belong to nothing any more.
-		if !hasRemoved || e.Kind != "texts_erased" {
+	for i, e := range events {
+		// A removal ends by erasing the reactions and topics that belong to nothing any more, as a job would later.
+		isCleanup := e.Kind == "texts_erased" && !slices.ContainsFunc(events[i:], isRemoval)
+		if !isCleanup || strings.Contains(request, "/searches/erase") {
 			got = w.appendChange(got, e.Line)
 		}
-		hasRemoved = hasRemoved || e.Kind == "messages_removed" || e.Kind == "room_removed"
 	}
 	w.result.counts["previews compared"]++
 	slices.Sort(want)
@@ -99,6 +98,10 @@ func (w *world) comparePreview(request string, before uint64, preview, real outc
 	if !slices.Equal(want, got) {
 		w.report("preview", "a change has other events than its preview", "%s:\n%s\n%s", request, want, got)
 	}
+}
+
+func isRemoval(e pooltest.Event) bool {
+	return e.Kind == "messages_removed" || e.Kind == "room_removed"
 }
 
 // isAutomaticChange reports whether a job has removed something, or has ended a right.
@@ -134,11 +137,11 @@ func keepingAnswers(operation func(*world)) func(*world) {
 		}
 		w.awaitBackgroundWork()
 		start := w.pool.Settle()
-		before := w.answers()
+		before := w.answers(start)
 		operation(w)
 		w.reconnect()
 		w.awaitBackgroundWork()
-		after := w.answers()
+		after := w.answers(start)
 		if slices.ContainsFunc(w.pool.Events(start+1), isAutomaticChange) {
 			w.result.counts["skipped: comparisons overtaken by a job"]++
 			return
@@ -150,8 +153,9 @@ func keepingAnswers(operation func(*world)) func(*world) {
 	}
 }
 
-// answers returns what people and administrators are told about the pool, by a name for the query.
-func (w *world) answers() map[string]string {
+// answers returns what people and administrators are told about the pool, by a name for the query. They include
+// the audit log up to an offset.
+func (w *world) answers(offset uint64) map[string]string {
 	all := map[string]string{}
 	for _, p := range w.online() {
 		v := w.viewOf(p)
@@ -172,7 +176,8 @@ func (w *world) answers() map[string]string {
 		}
 	}
 	complianceSearch := "/messages?all_texts=true&filter=" + commonWord
-	for _, path := range []string{complianceSearch, "/users", "/groups", "/walls?brief=true"} {
+	auditLog := fmt.Sprint("/log/events?to=", offset)
+	for _, path := range []string{complianceSearch, auditLog, "/users", "/groups", "/walls?brief=true"} {
 		all[path] = w.admin().Must("GET %s", path).Text
 	}
 	all["the data export"] = strings.Join(exportedRows(w.admin().Must("GET /data/export").Text), "\n")

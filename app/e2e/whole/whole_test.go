@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -76,6 +77,9 @@ func runAndReport(t *testing.T, p plan) {
 			t.Logf("expected, after %d steps: %s", found.afterSteps, found.kind)
 			continue
 		}
+		if found.oracle == "health" {
+			t.Logf("the last warnings of the nodes:\n%s", lastWarnings(result.serverLogs))
+		}
 		deadline := time.Now().Add(*shrinkFor)
 		shortest, trace := p.upTo(found.afterSteps), result.trace
 		shortest = shrink(shortest, found.oracle, func(fewer plan) bool {
@@ -99,4 +103,10 @@ func runAndReport(t *testing.T, p plan) {
 func lastSteps(trace []string) string {
 	const mostSteps = 15
 	return strings.Join(trace[max(0, len(trace)-mostSteps):], "")
+}
+
+func lastWarnings(serverLogs string) string {
+	const mostLines = 10
+	lines := regexp.MustCompile(`.*"level":"(WARN|ERROR)".*\n`).FindAllString(serverLogs, -1)
+	return strings.Join(lines[max(0, len(lines)-mostLines):], "")
 }

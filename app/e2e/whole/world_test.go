@@ -69,7 +69,7 @@ func (p *person) String() string { return p.id }
 type listener struct {
 	inbox   *pooltest.Inbox
 	name    string
-	isSIP bool
+	isSIP   bool
 	scanned int // bytes of the inbox
 	shown   wordSet
 }

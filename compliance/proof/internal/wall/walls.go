@@ -162,7 +162,8 @@ func (c *Check) removeWall(e *event.Head, id event.WallID) {
 	}
 	delete(c.walls, id)
 	for x := range c.crossings {
-		x.walls = slices.DeleteFunc(x.walls, func(w event.WallID) bool { return w == id })
+		// The list is that of an event, which other readers of the log share.
+		x.walls = slices.DeleteFunc(slices.Clone(x.walls), func(w event.WallID) bool { return w == id })
 	}
 	for _, r := range c.rooms {
 		delete(r.claims, id)

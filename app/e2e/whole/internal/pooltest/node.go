@@ -192,7 +192,7 @@ func readReply(response *http.Response) Reply {
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
 	if err != nil {
-		return Reply{Text: fmt.Sprintf("%v, after: %s", err, body)}
+		return Reply{Text: fmt.Sprintf("%v, after %d bytes: %.200q", err, len(body), body)}
 	}
 	return Reply{Status: response.StatusCode, Header: response.Header, Text: string(body)}
 }
