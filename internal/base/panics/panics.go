@@ -7,8 +7,9 @@
 //   - if the goroutine held a Mutex, because the data behind it may be half changed (see Mutex);
 //   - on a goroutine that does not call Contain, such as those that deliver events to all clients.
 //
-// So code that can run below Contain follows three rules. It guards shared data with Mutex, RWMutex or Once. It releases
-// slots, files and other resources with defer. It starts goroutines with WaitGroup or Group, or calls Contain on them.
+// So code that can run below Contain follows three rules. It guards shared data with Mutex, RWMutex or Once. It
+// releases slots, files and other resources with defer. It starts goroutines with WaitGroup or Group, or calls Contain
+// on them.
 //
 // The value of a panic may contain what users wrote. Only its type is kept, and the message of a runtime error.
 package panics

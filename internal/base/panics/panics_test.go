@@ -102,7 +102,8 @@ func TestStackIsLoggedOnceAMinute(t *testing.T) {
 			}
 			time.Sleep(logEvery)
 		}
-		if lines, count := strings.Count(out.String(), LogMessage), r.Records()[place].Count; lines != 6 || count != 12 {
+		lines, count := strings.Count(out.String(), LogMessage), r.Records()[place].Count
+		if lines != 6 || count != 12 {
 			t.Errorf("%d stacks and %d panics of requests, want 6 and 12", lines, count)
 		}
 	})

@@ -21,8 +21,8 @@ import (
 
 const (
 	whyNoEffect = "it has no effect while the category does not admit the account"
-	whyPartly   = "the category does not admit the group as a whole, but the role GIVES ACCESS to those of its members " +
-		"whom the category admits"
+	whyPartly   = "the category does not admit the group as a whole, but the role GIVES ACCESS to those of its " +
+		"members whom the category admits"
 	whyNoReads = "its category turns the history off, so users see it only when the history is on again"
 )
 
