@@ -41,7 +41,8 @@ func (f *fixture) testAcrossABarrier(t *testing.T) {
 	for _, answer := range b.user.askEverything() {
 		seen = append(seen, canary.FindAllString(answer, -1)...)
 	}
-	if seen = slices.Compact(slices.Sorted(slices.Values(seen))); !slices.Equal(seen, allCanaries) {
+	seen = slices.Compact(slices.Sorted(slices.Values(seen)))
+	if !slices.Equal(seen, allCanaries) {
 		t.Fatalf("without a barrier the user sees only %v", seen)
 	}
 

@@ -70,16 +70,15 @@ func (s *scenario) connectAs(label, account, password string, node *pooltest.Nod
 	c.awaitEndOfThrottling()
 	c.connectSIPClients()
 
-	c.browser = s.pool.Browser(node)
-	c.browser.Observe = s.expectAnswer
-	c.browser.SignIn(c.address(), password)
+	browser := s.pool.Browser(node)
+	s.expectAnswer("a sign-in", browser.SignIn(c.address(), password))
+	c.browser = s.watched(browser)
 	c.roomBot, _ = c.askForBotToken(s.room)
 	c.accountBot, _ = c.askForBotToken("")
 
 	token := rand.Text()
-	c.auditor = s.pool.WithToken(pooltest.AdminAPI, token).On(node)
-	c.auditor.Observe = s.expectAnswer
-	issued := s.officer.On(node).Do(`POST /admin-tokens {"admin":%q,"sha256":"%x"}`,
+	c.auditor = s.watched(s.pool.WithToken(pooltest.AdminAPI, token).On(node))
+	issued := s.watched(s.officer).On(node).Do(`POST /admin-tokens {"admin":%q,"sha256":"%x"}`,
 		c.address(), sha256.Sum256([]byte(token)))
 	if issued.OK() {
 		c.auditorToken = pooltest.Decode[struct{ Token string }](s.t, issued).Token
@@ -87,10 +86,18 @@ func (s *scenario) connectAs(label, account, password string, node *pooltest.Nod
 	return c
 }
 
-// expectAnswer keeps a broken connection from passing as a refusal, or as an answer without content.
+// watched returns a copy of a client whose requests and streams all pass expectAnswer. Passwords are sent without it,
+// because a node that is busy with other passwords answers with status 503.
+func (s *scenario) watched(client *pooltest.Client) *pooltest.Client {
+	watched := *client
+	watched.Observe, watched.NeverRepeats = s.expectAnswer, s.isUndisturbed
+	return &watched
+}
+
+// expectAnswer keeps a broken connection or a server error from passing as a refusal, or as an answer without content.
 func (s *scenario) expectAnswer(request string, reply pooltest.Reply) {
-	if reply.Status == 0 {
-		s.t.Errorf("%s has no answer: %s", request, reply.Text)
+	if reply.Failed() {
+		s.t.Errorf("%.300s has failed: %v", request, reply)
 	}
 }
 
@@ -163,8 +170,7 @@ func (c *clients) principal() string { return pooltest.UserAddress(c.account) }
 func (c *clients) askForBotToken(room string) (*pooltest.Client, pooltest.Reply) {
 	bot, reply := c.pool.Bot(c.node, c.address(), c.password, room)
 	c.expectAnswer("a request for a bot's token", reply)
-	bot.Observe = c.expectAnswer
-	return bot, reply
+	return c.watched(bot), reply
 }
 
 // web sends a request from the browser.
@@ -174,7 +180,7 @@ func (c *clients) web(request string, headers ...string) pooltest.Reply {
 
 // sendTo sends a request whose path begins with the prefix of its API. The admin API gets it from the officer.
 func (c *clients) sendTo(request string, headers ...string) pooltest.Reply {
-	method, path, body := splitRequest(request)
+	method, path, body := pooltest.SplitRequest(request)
 	var client *pooltest.Client
 	switch {
 	case path == pooltest.BotAPI+"/rooms/{room}/token":
@@ -185,9 +191,9 @@ func (c *clients) sendTo(request string, headers ...string) pooltest.Reply {
 	case strings.HasPrefix(path, pooltest.BotAPI):
 		client = c.roomBot
 	case strings.HasPrefix(path, pooltest.AdminAPI):
-		client = c.officer.On(c.node)
+		client = c.watched(c.officer).On(c.node)
 	case strings.HasPrefix(path, webhooks):
-		client = c.pool.Browser(c.node)
+		client = c.watched(c.pool.Browser(c.node))
 		client.Prefix = webhooks
 		path = strings.Replace(path, "{token}", tokenOf(c.roomBot), 1)
 	default:

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/app/e2e/whole/internal/pooltest"
 	"parley/app/internal/importer/ldapread/ldaptest"
 	"parley/sipfront/xccos"
 )
@@ -87,9 +88,18 @@ func (s *scenario) setUserPlaceholders() {
 
 // routeOf returns a request without its query and body.
 func routeOf(request string) string {
-	method, target, _ := splitRequest(request)
+	method, target, _ := pooltest.SplitRequest(request)
 	path, _, _ := strings.Cut(target, "?")
 	return method + " " + path
+}
+
+// askOnce sends a request that may be refused. Status 503 is such a refusal, by a feature that this pool cannot offer.
+func (n noContentTest) askOnce(client *pooltest.Client, request string) pooltest.Reply {
+	reply := client.SendOnce(request)
+	if reply.Status != http.StatusServiceUnavailable {
+		n.expectAnswer(request, reply)
+	}
+	return reply
 }
 
 func (n noContentTest) askUserAPIs() {
@@ -106,9 +116,7 @@ func (n noContentTest) askUserAPIs() {
 	anywhere := n.browser.On(n.node)
 	anywhere.Prefix = ""
 	ask := func(route string) {
-		reply := anywhere.SendOnce(n.fill(route))
-		n.expectAnswer(route, reply)
-		n.expectNoContent(route, reply.Text)
+		n.expectNoContent(route, n.askOnce(anywhere, n.fill(route)).Text)
 	}
 	for _, route := range refusedRoutes {
 		ask(route)
@@ -162,7 +170,7 @@ func (n noContentTest) askAdminAPI(parameters map[string][]string) {
 }
 
 func (n noContentTest) askAdminRoute(route string, hasPreview bool) {
-	method, path, body := splitRequest(route + adminArguments[route])
+	method, path, body := pooltest.SplitRequest(route + adminArguments[route])
 	if hasPreview {
 		path += "?what_if=true"
 	} else if method != "GET" {
@@ -175,13 +183,13 @@ func (n noContentTest) askAdminRoute(route string, hasPreview bool) {
 	request := n.fill(method + " " + path + " " + body)
 
 	mustSucceed := method == "GET" || strings.Contains(route, "{room}/") && !strings.Contains(route, "/crossings")
-	send := n.officer.SendOnce
+	var reply pooltest.Reply
 	if mustSucceed {
-		send = n.officer.Send
+		reply = n.watched(n.officer).Send(request)
+	} else {
+		reply = n.askOnce(n.officer, request)
 	}
-	reply := send(request)
-	n.expectAnswer(route, reply)
-	n.expectNoContent(withAdminPrefix(route), unpack(reply.Text))
+	n.expectNoContent(withAdminPrefix(route), n.unpack(reply.Text))
 	if mustSucceed && reply.Status != http.StatusOK {
 		n.t.Errorf("%s: %v", route, reply)
 	}

@@ -1,7 +1,6 @@
 package access
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"maps"
 	"net/http"
@@ -110,11 +109,11 @@ func (s *scenario) plantMoreMarkers() {
 func (s *scenario) importMarker(postedAt time.Time) {
 	m := s.newMarker("imported")
 	defer close(m.stored)
-	rows := s.fill(`{"row":"header","format":"parley-data","version":1,"domain":"{domain}","level":"content"}` + "\n" +
-		`{"row":"message","room":"{room}","message_id":50,"author":"sip:{user}@{domain}",` +
-		`"posted_at":"` + timestamp(postedAt) + `","text":"old news: ` + m.word + `"}` + "\n")
-	end := fmt.Sprintf(`{"row":"end","counts":{"message":1},"sha256":"%x"}`+"\n", sha256.Sum256([]byte(rows)))
-	reply := s.must("POST /data/import " + rows + end)
+	reply := s.must("POST /data/import " + pooltest.ImportFile(
+		s.fill(`{"row":"header","format":"parley-data","version":1,"domain":"{domain}","level":"content"}`),
+		s.fill(`{"row":"message","room":"{room}","message_id":50,"author":"sip:{user}@{domain}",`+
+			`"posted_at":"`+timestamp(postedAt)+`","text":"old news: `+m.word+`"}`),
+	))
 
 	imported := s.recordsSince(s.start, "kind=message_imported")
 	if len(imported) != 1 {
@@ -161,7 +160,7 @@ type probe struct {
 
 // sendProbe sends a request, whose purpose tells it from all others.
 func (s *scenario) sendProbe(r recordedRoute, variant, purpose string) probe {
-	method, path, _ := splitRequest(r.route)
+	method, path, _ := pooltest.SplitRequest(r.route)
 	query := s.parseQuery(r.base)
 	maps.Copy(query, s.parseQuery(variant))
 	p := probe{
@@ -178,13 +177,13 @@ func (s *scenario) sendProbe(r recordedRoute, variant, purpose string) probe {
 	if reply.Status != http.StatusOK {
 		s.t.Errorf("%s: %v", p.request, reply)
 	}
-	p.got = s.markersIn(unpack(reply.Text))
+	p.got = s.markersIn(s.unpack(reply.Text))
 	return p
 }
 
 // followUpTo returns the beginning of an endless answer, at least up to a marker.
 func (s *scenario) followUpTo(path string, last *marker) string {
-	stream := s.officer.Listen(path)
+	stream := s.watched(s.officer).Listen(path)
 	defer stream.Close()
 	if !stream.Await(last.word) {
 		s.t.Fatalf("%s ended before %s: %.300s", path, last.word, stream.Text())

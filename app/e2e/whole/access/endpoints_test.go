@@ -95,7 +95,7 @@ func botEndpoints() []endpoint {
 // adminEndpoints returns the endpoints of the admin API.
 func adminEndpoints() []endpoint {
 	get := func(route, gives, query string) endpoint {
-		ask := func(c *clients) string { return unpack(c.auditor.Send(c.fill("GET " + route + query)).Text) }
+		ask := func(c *clients) string { return c.unpack(c.auditor.Send(c.fill("GET " + route + query)).Text) }
 		return endpoint{"GET " + pooltest.AdminAPI + route, gives, ask}
 	}
 	return []endpoint{

@@ -1,10 +1,8 @@
 package access
 
 import (
-	"archive/zip"
 	"encoding/base64"
 	"fmt"
-	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
@@ -59,7 +57,8 @@ func (s *scenario) newPlainMarker(name string) *marker {
 func (f *fixture) markersIn(text string) (found []*marker) {
 	for _, word := range markerWord.FindAllString(text, -1) {
 		value, known := f.markers.Load(word)
-		if m, _ := value.(*marker); known && !slices.Contains(found, m) {
+		m, _ := value.(*marker)
+		if known && !slices.Contains(found, m) {
 			<-m.stored
 			found = append(found, m)
 		}
@@ -118,19 +117,18 @@ func (s *scenario) uploadedFile(reply pooltest.Reply) string {
 	return pooltest.Decode[struct{ File struct{ ID string } }](s.t, reply).File.ID
 }
 
+const zipSignature = "PK\x03\x04"
+
 var base64Field = regexp.MustCompile(`"(?:data|text|content)":"([A-Za-z0-9+/=]+)"`)
 
 // unpack makes the markers in an answer of the admin API visible. It returns the files of a zip archive, or the answer
 // with the decoded values of its base64 fields.
-func unpack(answer string) string {
-	var plain []byte
-	if archive, err := zip.NewReader(strings.NewReader(answer), int64(len(answer))); err == nil {
-		for _, file := range archive.File {
-			content, _ := fs.ReadFile(archive, file.Name) // a directory has none
-			plain = append(plain, content...)
-		}
-		return string(plain)
+func (s *scenario) unpack(answer string) string {
+	s.t.Helper()
+	if strings.HasPrefix(answer, zipSignature) {
+		return pooltest.ZipContents(s.t, answer, "")
 	}
+	var plain []byte
 	for line := range strings.Lines(answer) {
 		// The chunks of a backup are too large for a regular expression.
 		if chunk, err := adminapi.PieceOf([]byte(strings.TrimSpace(line))); err == nil && len(chunk) > 0 {

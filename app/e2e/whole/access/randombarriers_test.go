@@ -4,11 +4,11 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"slices"
 	"strings"
 	"testing"
 
+	"parley/app/e2e/whole/internal/pooltest"
 	"parley/internal/testutil/suite"
 )
 
@@ -82,7 +82,7 @@ func (f *fixture) testRandomBarriers(t *testing.T) {
 		r.tryChange()
 		r.pool.Settle()
 		r.postSomewhere(step)
-		r.visit(r.random.IntN(len(r.people)), pick(r.random, r.rooms), 2)
+		r.visit(r.random.IntN(len(r.people)), pooltest.Pick(r.random, r.rooms), 2)
 	}
 	for person := range r.people {
 		for _, room := range r.rooms {
@@ -95,12 +95,11 @@ func (f *fixture) testRandomBarriers(t *testing.T) {
 	}
 }
 
-func pick[T any](random *rand.Rand, all []T) T { return all[random.IntN(len(all))] }
-
 func (r *randomBarriersTest) createPeopleAndRooms(t *testing.T, f *fixture) {
 	for i := range 4 {
 		s := f.newScenario(t, fmt.Sprint("person", i), closedRoom)
 		s.must(`PATCH /users/{user} {"display_name":"Writer"}`)
+		s.isUndisturbed = true
 		r.scenario = s
 		r.rooms = append(r.rooms, s)
 		r.people = append(r.people, s.connect(s.name, s.pool.Nodes[i%len(s.pool.Nodes)]))
@@ -146,21 +145,16 @@ func (r *randomBarriersTest) toggleSide(b *barrier, person int, side sides) {
 
 // accepts sends a request about the scenario's room to the admin API, which may refuse it.
 func (s *scenario) accepts(format string, args ...any) bool {
-	request := fmt.Sprintf(format, args...)
-	reply := s.try(request)
-	if reply.Status == 0 || reply.Status >= http.StatusInternalServerError {
-		s.t.Errorf("%s: %v", request, reply)
-	}
-	return reply.OK()
+	return s.try(fmt.Sprintf(format, args...)).OK()
 }
 
 // tryChange tries one change. Many are refused.
 func (r *randomBarriersTest) tryChange() {
-	b := pick(r.random, r.barriers[:])
+	b := pooltest.Pick(r.random, r.barriers[:])
 	person := r.random.IntN(len(r.people))
 	account := r.people[person].account
-	room := pick(r.random, r.rooms)
-	side := pick(r.random, []sides{sideA, sideB})
+	room := pooltest.Pick(r.random, r.rooms)
+	side := pooltest.Pick(r.random, []sides{sideA, sideB})
 	switch n := r.random.IntN(20); {
 	case !b.exists && n < 15:
 		b.exists = room.accepts(`POST /walls {"name":%q,"between":%q,"and":%q}`, b.name, b.group(sideA), b.group(sideB))
@@ -189,14 +183,15 @@ func (r *randomBarriersTest) tryChange() {
 	case n < 13:
 		r.tryDirectConversation(person, room)
 	case n < 14:
-		room.accepts(`PATCH /rooms/{room} {"category":%q}`, pick(r.random, r.rooms).fill("{category}"))
+		room.accepts(`PATCH /rooms/{room} {"category":%q}`, pooltest.Pick(r.random, r.rooms).fill("{category}"))
 	case n < 15:
-		operation := pick(r.random, []string{"add", "remove", "remove"})
+		operation := pooltest.Pick(r.random, []string{"add", "remove", "remove"})
 		room.accepts(`PATCH /categories/{category} {"denied_members":{%q:[%q]}}`, operation, account)
 	case n < 16:
-		room.accepts(`PATCH /rooms/{room} {"privacy":%q}`, pick(r.random, []string{"open", "closed", "secret"}))
+		privacy := pooltest.Pick(r.random, []string{"open", "closed", "secret"})
+		room.accepts(`PATCH /rooms/{room} {"privacy":%q}`, privacy)
 	default:
-		operation := pick(r.random, []string{"add", "add", "add", "remove"})
+		operation := pooltest.Pick(r.random, []string{"add", "add", "add", "remove"})
 		room.accepts(`PATCH /rooms/{room} {"members":{%q:[%q]}}`, operation, account)
 	}
 }
@@ -215,7 +210,7 @@ func (r *randomBarriersTest) toggleCrossing(person int, room *scenario) {
 
 // tryDirectConversation adds a new direct conversation to the rooms. It gets its other placeholders from template.
 func (r *randomBarriersTest) tryDirectConversation(person int, template *scenario) {
-	reply := r.people[person].browser.Do(`POST /direct {"with":[%q]}`, pick(r.random, r.people).account)
+	reply := r.people[person].browser.Do(`POST /direct {"with":[%q]}`, pooltest.Pick(r.random, r.people).account)
 	if !reply.OK() {
 		return
 	}
@@ -258,12 +253,12 @@ func (r *randomBarriersTest) visit(person int, room *scenario, endpoints int) {
 	c := r.people[person]
 	c.scenario = room
 	c.roomBot, _ = c.askForBotToken(room.room)
-	l := pick(r.random, listeners())
+	l := pooltest.Pick(r.random, listeners())
 	if _, isAdmin := adminPath(l.route); !isAdmin {
 		l.listen(c)
 	}
 	for range endpoints {
-		e := pick(r.random, userEndpoints())
+		e := pooltest.Pick(r.random, userEndpoints())
 		sent := r.markersIn(e.ask(c))
 		for _, m := range sent {
 			r.noteReach(r.standpoints(person, m.room), person, m, e.route)

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"net/http"
@@ -53,7 +54,7 @@ func (f *fixture) testReporterStaysSecret(t *testing.T, archives string) {
 	s.set("item", fmt.Sprint("0-", reports[0].Offset))
 	pooltest.Until(t, "the metric", func() bool { return s.pool.Nodes[0].Metric("parley_review_items_open") == 1 })
 	s.reviewReport()
-	s.checkReportIsUnlinked(reports[0], s.recordsSince(from))
+	s.checkReportIsUnlinked(reports[0], from)
 	for output, mentions := range s.countMentionsOfReporter(archives) {
 		if mentions != before[output] {
 			t.Errorf("%s names the reporter %d times, and %d times before", output, mentions, before[output])
@@ -101,16 +102,23 @@ func (s *scenario) reviewReport() {
 	expect(file+"{file}", http.StatusForbidden, "may not")
 }
 
-// checkReportIsUnlinked checks that no event names both a report and where its message is.
-func (s *scenario) checkReportIsUnlinked(report record, records []record) {
-	if report.Room != "" || report.Node != "" {
-		s.t.Errorf("the report has a room or node: %s", report.Line)
+// checkReportIsUnlinked checks that no event from an offset on names both a report and where its message is. It reads
+// the stored events, because the admin API omits the bodies of reports.
+func (s *scenario) checkReportIsUnlinked(report record, from uint64) {
+	events := s.pool.StoredEvents(s.pool.Nodes[0]) // the first one has the offset 1
+	if stored := events[report.Offset-1]; stored.Room != "" || stored.Node != "" {
+		s.t.Errorf("the report has a room or node: %+v", stored.Meta)
 	}
-	for _, r := range records {
-		namesReview := strings.Contains(r.Line, "review") || strings.Contains(r.Line, `"supervision":0`)
-		namesMessage := strings.Contains(r.Line, s.room) || strings.Contains(r.Line, s.planted[aFile].file)
-		if namesReview && namesMessage || strings.Contains(r.By, whistleblower) {
-			s.t.Errorf("an event reveals the report: %s", r.Line)
+	for _, e := range events[from-1:] {
+		fields, err := json.Marshal(e.Event)
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		text := string(fields) + string(e.Room)
+		namesReview := strings.Contains(text, "review") || strings.Contains(text, `"Supervision":0`)
+		namesMessage := strings.Contains(text, s.room) || strings.Contains(text, s.planted[aFile].file)
+		if namesReview && namesMessage || strings.Contains(string(e.By), whistleblower) {
+			s.t.Errorf("%s by %s reveals the report: %s", e.Kind(), e.By, text)
 		}
 	}
 }
@@ -136,7 +144,7 @@ func (s *scenario) countMentionsOfReporter(archives string) map[string]int {
 		}
 	}
 	for _, path := range paths {
-		outputs[path] = unpack(unpack(s.must("GET " + path).Text)) // the files of a zip archive can have base64
+		outputs[path] = s.unpack(s.unpack(s.must("GET " + path).Text)) // the files of a zip archive can have base64
 	}
 	for _, path := range []string{"/me", "/rooms/{room}/history"} {
 		outputs["the author's "+path] = s.asWriter("GET " + path).Text

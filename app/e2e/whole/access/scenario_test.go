@@ -35,13 +35,16 @@ type scenario struct {
 	t    *testing.T
 	pool *pooltest.Pool // the fixture's, for t
 
-	name     string // of the room, and of the user
-	room     string // its GUID
-	start    uint64 // the end of the audit log before the scenario
-	values   map[string]string
-	planted  map[string]*marker // by what contains them, such as aFile
-	writer   *pooltest.Client
-	proxy    *pooltest.Proxy // nil until a client needs it
+	name    string // of the room, and of the user
+	room    string // its GUID
+	start   uint64 // the end of the audit log before the scenario
+	values  map[string]string
+	planted map[string]*marker // by what contains them, such as aFile
+	writer  *pooltest.Client
+	proxy   *pooltest.Proxy // nil until a client needs it
+
+	isUndisturbed bool // nothing happens to the nodes, so even one answer with status 503 is a failure
+
 	readings map[uint64]bool // offsets of the events that say that the room's markers were read
 }
 
@@ -133,10 +136,10 @@ func (s *scenario) idOf(reply pooltest.Reply) string {
 // try sends a request to the admin API.
 func (s *scenario) try(request string) pooltest.Reply {
 	admin := s.officer
-	if _, path, _ := splitRequest(request); strings.HasSuffix(path, "/approve") {
+	if _, path, _ := pooltest.SplitRequest(request); strings.HasSuffix(path, "/approve") {
 		admin = s.approver
 	}
-	return admin.Send(s.fill(request))
+	return s.watched(admin).Send(s.fill(request))
 }
 
 // must sends requests to the admin API, waits until all nodes know the changes, and returns the last answer.
@@ -156,13 +159,6 @@ func (s *scenario) must(requests ...string) (reply pooltest.Reply) {
 func (s *scenario) asWriter(request string) pooltest.Reply {
 	s.t.Helper()
 	return s.writer.Must("%s", s.fill(request))
-}
-
-// splitRequest returns the parts of "METHOD PATH BODY".
-func splitRequest(request string) (method, path, body string) {
-	method, rest, _ := strings.Cut(request, " ")
-	path, body, _ = strings.Cut(rest, " ")
-	return method, path, body
 }
 
 // roomState is what an administrator is told of a room.

@@ -105,7 +105,7 @@ func (c *clients) waysToWrite() []wayToWrite {
 }
 
 func (c *clients) httpWayToWrite(request string) wayToWrite {
-	method, path, body := splitRequest(request)
+	method, path, body := pooltest.SplitRequest(request)
 	isWeb, isReaction := strings.HasPrefix(path, pooltest.WebAPI), strings.HasSuffix(path, "{emoji}")
 	send := func(w writing) (bool, string) {
 		c.set("key", w.request)

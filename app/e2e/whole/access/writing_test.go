@@ -67,7 +67,7 @@ func (s *scenario) follower() *pooltest.Node {
 func (w *writingTest) checkAllWaysAreListed(ways []wayToWrite) {
 	offered := slices.Concat(offeredUserRoutes(), offeredChatCommands(), w.offeredSIPMethods())
 	for route := range w.offeredAdminRoutes() {
-		if _, path, _ := splitRequest(route); strings.HasPrefix(path, "/rooms") {
+		if _, path, _ := pooltest.SplitRequest(route); strings.HasPrefix(path, "/rooms") {
 			offered = append(offered, withAdminPrefix(route))
 		}
 	}

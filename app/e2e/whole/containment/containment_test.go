@@ -78,7 +78,8 @@ func (t *trial) joinedDevice(node *pooltest.Node) *pooltest.Device {
 	t.Helper()
 	device := t.pool.Device(node, siptest.Options{User: "ann"})
 	device.OpenChat()
-	if device.Join(pooltest.RoomURI(t.room)); device.Err() != nil {
+	device.Join(pooltest.RoomURI(t.room))
+	if device.Err() != nil {
 		t.Fatal(device.Err())
 	}
 	return device
@@ -92,7 +93,8 @@ func (t *trial) chatGoesOn() {
 	}
 	for i, node := range t.pool.Nodes {
 		device, text := t.joinedDevice(t.pool.Nodes[(i+1)%len(t.pool.Nodes)]), rand.Text()
-		if t.post(node, text); !device.Received.Await(text) {
+		t.post(node, text)
+		if !device.Received.Await(text) {
 			t.Fatalf("a post on %s has not arrived", node.ID)
 		}
 	}
@@ -193,7 +195,8 @@ func (t *trial) sipRequest() {
 	device.Do(siptest.Request{Method: "OPTIONS", URI: pooltest.UserAddress("parley")})
 	t.wantClosed(device, since)
 	t.wantReport(node, panics.Place{Kind: panics.SIP}, "(*client).options")
-	if t.post(node, "still connected"); !bystander.Received.Await("still connected") {
+	t.post(node, "still connected")
+	if !bystander.Received.Await("still connected") {
 		t.Error("another connection has ended too")
 	}
 }

@@ -3,11 +3,9 @@
 package evidence
 
 import (
-	"archive/zip"
 	"errors"
 	"io/fs"
 	"os"
-	"strings"
 	"testing"
 
 	"parley/app/e2e/whole/internal/pooltest"
@@ -32,28 +30,6 @@ func must(t testing.TB, errs ...error) {
 	if err := errors.Join(errs...); err != nil {
 		t.Fatal(err)
 	}
-}
-
-func unzip(t testing.TB, zipped string) *zip.Reader {
-	t.Helper()
-	files, err := zip.NewReader(strings.NewReader(zipped), int64(len(zipped)))
-	must(t, err)
-	return files
-}
-
-// contentsOf joins the files of a zip file whose names have a suffix.
-func contentsOf(t testing.TB, zipped, suffix string) string {
-	t.Helper()
-	var contents strings.Builder
-	files := unzip(t, zipped)
-	for _, file := range files.File {
-		if strings.HasSuffix(file.Name, suffix) {
-			content, err := fs.ReadFile(files, file.Name)
-			must(t, err)
-			contents.Write(content)
-		}
-	}
-	return contents.String()
 }
 
 // verdictOn returns the verdict that parley-verify prints, in a form that tests can compare.

@@ -3,7 +3,6 @@ package evidence
 import (
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"slices"
 	"testing"
 
@@ -67,9 +66,8 @@ type message struct {
 
 func newRecipientModel(t *testing.T, seed uint64) *recipientModel {
 	pool := pooltest.New(t, pooltest.Options{Demo: true, Config: quickErasure})
-	m := &recipientModel{
-		t: t, pool: pool, admin: pool.Admin(), random: rand.New(rand.NewPCG(seed, 0)), byWord: map[string]*message{},
-	}
+	m := &recipientModel{t: t, pool: pool, random: rand.New(rand.NewPCG(seed, 0)), byWord: map[string]*message{}}
+	m.admin = m.watched(pool.Admin())
 	for i, name := range []string{"ann", "anton", "bea", "cem", "dora"} {
 		m.people = append(m.people, &person{name: name, hold: fmt.Sprint("hold", i), received: map[*message]string{}})
 		m.admin.Must(`POST /users {"user":%q,"password":%q}`, name, pooltest.Password)
@@ -85,7 +83,19 @@ func newRecipientModel(t *testing.T, seed uint64) *recipientModel {
 	return m
 }
 
-func pick[T any](random *rand.Rand, all []T) T { return all[random.IntN(len(all))] }
+// watched lets a client end the test after a broken connection or a server error, which must not pass as a refusal.
+// That includes status 503, because nothing disturbs the only node. Passwords are sent without it, because a node that
+// is busy with other passwords answers with that status.
+func (m *recipientModel) watched(client *pooltest.Client) *pooltest.Client {
+	client.NeverRepeats, client.Observe = true, m.expectAnswer
+	return client
+}
+
+func (m *recipientModel) expectAnswer(request string, reply pooltest.Reply) {
+	if reply.Failed() {
+		m.t.Fatalf("%.300s: %v", request, reply)
+	}
+}
 
 func (m *recipientModel) nextSerial() int {
 	m.serial++
@@ -154,9 +164,6 @@ func (m *recipientModel) lastID(room *chatRoom) uint64 {
 // tryChange gives a request to the admin API, and reports whether it was carried out.
 func (m *recipientModel) tryChange(format string, args ...any) bool {
 	reply := m.admin.Do(format, args...)
-	if reply.Status == 0 || reply.Status >= http.StatusInternalServerError {
-		m.t.Fatalf("%s: %v", fmt.Sprintf(format, args...), reply)
-	}
 	m.pool.Settle()
 	return reply.OK()
 }
@@ -201,7 +208,7 @@ func (m *recipientModel) toggleGroupMember(group *userGroup, p *person) {
 
 // rename gives a person a new address, or one that somebody else had.
 func (m *recipientModel) rename(p *person) {
-	name := pick(m.random, append(slices.Clip(m.freedNames), fmt.Sprint("renamed", m.nextSerial())))
+	name := pooltest.Pick(m.random, append(slices.Clip(m.freedNames), fmt.Sprint("renamed", m.nextSerial())))
 	if m.tryChange(`PATCH /users/%s {"address":"%s@%s"}`, p.name, name, pooltest.Domain) {
 		m.freedNames = append(slices.DeleteFunc(m.freedNames, func(freed string) bool { return freed == name }), p.name)
 		p.name, p.browser = name, nil
@@ -213,7 +220,8 @@ func (m *recipientModel) toggleBarrier() {
 		m.admin.Must(`DELETE /walls/Deals`)
 	} else {
 		m.admin.Must(`POST /walls {"name":"Deals","between":"east","and":"west"}`)
-		m.tryChange(`POST /walls/Deals/choose {"side":%q,"all":true}`, pick(m.random, []string{"east", "west"}))
+		side := pooltest.Pick(m.random, []string{"east", "west"})
+		m.tryChange(`POST /walls/Deals/choose {"side":%q,"all":true}`, side)
 	}
 	m.hasBarrier = !m.hasBarrier
 	for _, room := range m.rooms {
@@ -223,8 +231,9 @@ func (m *recipientModel) toggleBarrier() {
 
 // changeRights makes one random change of rights.
 func (m *recipientModel) changeRights() {
-	p, group := pick(m.random, m.people), pick(m.random, m.groups)
-	room := pick(m.random, slices.DeleteFunc(slices.Clone(m.rooms), func(r *chatRoom) bool { return r.direct }))
+	p, group := pooltest.Pick(m.random, m.people), pooltest.Pick(m.random, m.groups)
+	namedRooms := slices.DeleteFunc(slices.Clone(m.rooms), func(r *chatRoom) bool { return r.direct })
+	room := pooltest.Pick(m.random, namedRooms)
 	switch m.random.IntN(12) {
 	case 0, 1, 2:
 		m.toggleGroupMember(group, p)
@@ -233,7 +242,7 @@ func (m *recipientModel) changeRights() {
 	case 6:
 		m.toggleGroup(room, group)
 	case 7:
-		privacy := pick(m.random, []string{"open", "closed", "secret"})
+		privacy := pooltest.Pick(m.random, []string{"open", "closed", "secret"})
 		if m.tryChange(`PATCH /rooms/%s {"privacy":%q}`, room.id, privacy) {
 			room.open = privacy == "open"
 		}

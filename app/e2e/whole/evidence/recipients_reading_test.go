@@ -38,8 +38,9 @@ func (m *recipientModel) noteSent(p *person, how, sent string) {
 // browserOf returns the browser of a person. The pool may have refused its sign-in.
 func (m *recipientModel) browserOf(p *person) *pooltest.Client {
 	if p.browser == nil {
-		p.browser = m.pool.Browser(nil)
-		p.browser.SignIn(p.name, pooltest.Password)
+		browser := m.pool.Browser(nil)
+		m.expectAnswer("a sign-in", browser.SignIn(p.name, pooltest.Password))
+		p.browser = m.watched(browser)
 	}
 	return p.browser
 }
@@ -54,8 +55,9 @@ func (m *recipientModel) inBrowser(p *person, format string, args ...any) poolte
 
 // botOf returns a bot of a person. The pool may have refused its token.
 func (m *recipientModel) botOf(p *person, room *chatRoom) *pooltest.Client {
-	bot, _ := m.pool.Bot(nil, p.name+"@"+pooltest.Domain, pooltest.Password, room.id)
-	return bot
+	bot, reply := m.pool.Bot(nil, p.name+"@"+pooltest.Domain, pooltest.Password, room.id)
+	m.expectAnswer("a request for a bot's token", reply)
+	return m.watched(bot)
 }
 
 // connect lets a client enter a room, and with catchUp ask for its last messages. The pool may refuse both.
@@ -130,7 +132,7 @@ func (m *recipientModel) browse(p *person, room *chatRoom) {
 		fmt.Sprintf("%s/posts/%d/thread", base, id),
 	}
 	if m.random.IntN(len(paths)) > 0 {
-		m.inBrowser(p, "GET %s", pick(m.random, paths))
+		m.inBrowser(p, "GET %s", pooltest.Pick(m.random, paths))
 		return
 	}
 	bot := m.botOf(p, room)

@@ -113,7 +113,7 @@ func (m *recipientModel) checkExport(p *person) {
 	if result := m.pool.Verify(file); !result.OK() {
 		m.t.Fatalf("the export of %s is not proven: %v", p.name, result)
 	}
-	records, everything := contentsOf(m.t, zipped, ".csv"), contentsOf(m.t, zipped, "")
+	records, everything := pooltest.ZipContents(m.t, zipped, ".csv"), pooltest.ZipContents(m.t, zipped, "")
 	for _, msg := range m.messages {
 		if how := p.received[msg]; how != "" && !strings.Contains(records, msg.word) {
 			m.t.Errorf("the export of %s lacks %s, %s", p.name, msg.word, how)

@@ -1,23 +1,20 @@
 package evidence
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"time"
 
 	"parley/app/e2e/whole/internal/pooltest"
-	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 // act lets somebody do one random thing.
 func (m *recipientModel) act() {
-	p, room := pick(m.random, m.people), pick(m.random, m.rooms)
-	earlier := pick(m.random, m.messages).original
+	p, room := pooltest.Pick(m.random, m.people), pooltest.Pick(m.random, m.rooms)
+	earlier := pooltest.Pick(m.random, m.messages).original
 	switch m.random.IntN(16) {
 	case 0, 1:
-		m.connect(p, pick(m.random, clientTypes), room, m.random.IntN(2) == 0)
+		m.connect(p, pooltest.Pick(m.random, clientTypes), room, m.random.IntN(2) == 0)
 	case 2:
 		m.goOffline(p)
 	case 3, 4, 5:
@@ -25,15 +22,15 @@ func (m *recipientModel) act() {
 	case 6:
 		m.follow(p, room, !room.followers[p])
 	case 7:
-		m.openDirect(p, pick(m.random, m.people))
+		m.openDirect(p, pooltest.Pick(m.random, m.people))
 	case 8:
 		m.importMessage(room)
 	case 9:
-		m.edit(earlier, pick(m.random, m.people))
+		m.edit(earlier, pooltest.Pick(m.random, m.people))
 	case 10:
 		m.replyTo(earlier, m.writerOf(earlier.room))
 	case 11:
-		path := pick(m.random, []string{"pins/%d", "posts/%d/reactions/👍"})
+		path := pooltest.Pick(m.random, []string{"pins/%d", "posts/%d/reactions/👍"})
 		m.inBrowser(m.writerOf(earlier.room), "PUT /rooms/%s/"+path, earlier.room.id, earlier.id)
 	case 12:
 		m.post(m.writerOf(room), room, p)
@@ -115,18 +112,12 @@ func (m *recipientModel) submit(msg *message, route string, mentioned *person, f
 // importMessage imports a message that is older than those of the room.
 func (m *recipientModel) importMessage(room *chatRoom) {
 	msg, before := m.newMessage(nil, room), m.lastID(room)
-	var file bytes.Buffer
-	w := transfer.NewWriter(func(line []byte) error {
-		_, err := fmt.Fprintf(&file, "%s\n", line)
-		return err
-	})
 	posted := time.Date(2010+m.random.IntN(10), 3, 2, 10, 0, m.nextSerial(), 0, time.UTC)
-	row := transfer.Message{
-		Room: event.RoomID(room.id), MessageID: before + 1, Author: "sip:zoe@old.test",
-		PostedAt: posted.Format(time.RFC3339), Text: "news " + msg.word,
-	}
-	must(m.t, w.Put(&transfer.Header{Domain: "old.test", Level: transfer.All}), w.Put(&row), w.End())
-	m.tryChange("POST /data/import %s", &file)
+	m.tryChange("POST /data/import %s", pooltest.ImportFile(
+		`{"row":"header","format":"parley-data","version":1,"domain":"old.test","level":"all"}`,
+		fmt.Sprintf(`{"row":"message","room":%q,"message_id":%d,"author":"sip:zoe@old.test","posted_at":%q,"text":%q}`,
+			room.id, before+1, posted.Format(time.RFC3339), "news "+msg.word),
+	))
 	if m.lastID(room) > before {
 		m.noteAddressees(msg, nil)
 	}

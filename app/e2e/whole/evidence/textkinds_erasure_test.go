@@ -10,7 +10,6 @@ import (
 	"parley/internal/testutil/diskscan"
 	"parley/internal/testutil/suite"
 	"parley/internal/text/textkinds"
-	"parley/log/event"
 )
 
 // awaitErased waits until just the kinds of text that meet a condition have lost their words.
@@ -24,11 +23,7 @@ func (r *textRoom) awaitErased(declared func(*textkinds.Kind) bool) {
 			})
 		}
 	}
-	for _, e := range r.pool.StoredEvents(r.pool.Nodes[0]) {
-		if e.Kind().Traits().Erases == event.Yes {
-			r.pool.AwaitErasureUpTo(uint64(e.Offset))
-		}
-	}
+	r.pool.AwaitErasure()
 	stored = r.storedWords()
 	for _, kind := range textkinds.All() {
 		if stored.isErased(kind) && !declared(kind) {

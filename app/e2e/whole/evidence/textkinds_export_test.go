@@ -6,13 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"parley/app/e2e/whole/internal/pooltest"
 	"parley/internal/export/verdict"
 	"parley/internal/text/textkinds"
 )
 
 // checkProven checks that a zip file is proven without gaps other than erased texts and files.
 func (r *textRoom) checkProven(name, zipped string) (selection string) {
-	got := verdictOn(unzip(r.t, zipped), r.pool.ReadFile(publicKeyFile))
+	got := verdictOn(pooltest.Unzip(r.t, zipped), r.pool.ReadFile(publicKeyFile))
 	isUnexpected := func(gap verdict.Gap) bool { return gap.Kind != verdict.Erased && gap.Kind != verdict.MissingFiles }
 	if got.Result == verdict.NotProven || slices.ContainsFunc(got.Gaps, isUnexpected) {
 		r.t.Errorf("%s: %+v", name, got)
@@ -27,7 +28,7 @@ func (r *textRoom) provenExport(query string) string {
 	if strings.Contains(selection, "Policy matches were not selected") != strings.Contains(query, withoutMatches) {
 		r.t.Errorf("%s: %s", query, selection)
 	}
-	return contentsOf(r.t, zipped, "")
+	return pooltest.ZipContents(r.t, zipped, "")
 }
 
 const withoutMatches = "&without_policy_matches=true"

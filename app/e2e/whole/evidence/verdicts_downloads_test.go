@@ -15,7 +15,7 @@ func TestEveryNodeTellsTheVerdictOfADownload(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	pool := pooltest.New(t, pooltest.Options{Nodes: 3, Demo: true, Config: pooltest.Config{"feeds": nil}})
-	unzip(t, pool.Admin().On(pool.Nodes[0]).Must("GET /case/zip?download=one").Text)
+	pooltest.Unzip(t, pool.Admin().On(pool.Nodes[0]).Must("GET /case/zip?download=one").Text)
 	for _, node := range pool.Nodes {
 		if status := endOfDownload(t, pool.Admin().On(node), "one"); !status.IsClean() {
 			t.Errorf("%s says %+v, %+v", node.ID, status, status.Verdict)

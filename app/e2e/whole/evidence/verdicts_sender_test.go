@@ -166,7 +166,7 @@ func (s *proofSender) zipByCommand(command string) (files fs.FS, said string) {
 	said = s.run(command, "--out", out).Stderr
 	zipped, err := os.ReadFile(out)
 	must(s.t, err)
-	return unzip(s.t, string(zipped)), said
+	return pooltest.Unzip(s.t, string(zipped)), said
 }
 
 // byConsole downloads a proof as the compliance console does. There are no files if the download has failed.
@@ -180,7 +180,7 @@ func (s *proofSender) byConsole(kind verdict.ProofKind) (fs.FS, handover.Downloa
 		s.t.Logf("the download of %s has the status %d: %s", kind, reply.Status, status.Reason)
 		return nil, status
 	}
-	return unzip(s.t, reply.Text), status
+	return pooltest.Unzip(s.t, reply.Text), status
 }
 
 func endOfDownload(t *testing.T, admin *pooltest.Client, id string) (status handover.DownloadStatus) {

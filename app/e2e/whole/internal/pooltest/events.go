@@ -86,15 +86,9 @@ func (p *Pool) AwaitErasure() {
 	p.t.Helper()
 	head := p.Settle()
 	p.Events(head) // a recorded read, because a feed delivers its own receipts only together with another event
-	p.AwaitErasureUpTo(head)
-}
-
-// AwaitErasureUpTo is AwaitErasure for the removals up to an offset.
-func (p *Pool) AwaitErasureUpTo(offset uint64) {
-	p.t.Helper()
 	for _, node := range p.Running() {
 		Until(p.t, "the erasure on "+node.ID, func() bool {
-			return node.Metric("parley_log_erasure_offset") >= float64(offset)
+			return node.Metric("parley_log_erasure_offset") >= float64(head)
 		})
 	}
 }

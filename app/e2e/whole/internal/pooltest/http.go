@@ -1,6 +1,7 @@
 package pooltest
 
 import (
+	"context"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
@@ -11,6 +12,7 @@ import (
 	"net/http/cookiejar"
 	"strings"
 	"testing"
+	"time"
 )
 
 // The beginnings of the paths of the HTTP APIs.
@@ -29,6 +31,9 @@ type Reply struct {
 
 // OK reports whether the request has succeeded.
 func (r Reply) OK() bool { return r.Status/100 == 2 }
+
+// Failed reports whether the connection or the node has failed. That is neither a success nor a refusal.
+func (r Reply) Failed() bool { return r.Status == 0 || r.Status >= http.StatusInternalServerError }
 
 func (r Reply) String() string { return fmt.Sprintf("%d %.600s", r.Status, strings.TrimSpace(r.Text)) }
 
@@ -60,7 +65,9 @@ type Client struct {
 	Authorization string
 	Cookies       http.CookieJar
 
-	// Observe, unless nil, is called with each request and its answer.
+	// NeverRepeats makes status 503 the final answer, for a test whose pool has no reason to be unavailable.
+	NeverRepeats bool
+	// Observe, unless nil, is called with each request and its answer, and for each stream that does not open.
 	Observe func(request string, reply Reply)
 
 	pool *Pool
@@ -162,42 +169,56 @@ func (c *Client) Must(format string, args ...any) Reply {
 }
 
 // Send sends a request with further headers, each a name and a value, and reads the answer. As the manual tells
-// programs to do, it repeats the request after status 503, with the same idempotency key.
-func (c *Client) Send(request string, headers ...string) (reply Reply) {
+// programs to do, it repeats the request after status 503, with the same idempotency key. An answer that takes longer
+// than Patience has Status 0.
+func (c *Client) Send(request string, headers ...string) Reply {
 	c.pool.t.Helper()
 	if c.Prefix != WebAPI {
 		headers = append([]string{"Idempotency-Key", rand.Text()}, headers...)
 	}
-	Within(Patience, func() bool {
-		reply = c.SendOnce(request, headers...)
-		return reply.Status != http.StatusServiceUnavailable
-	})
+	reply := c.repeatWhileUnavailable(func() Reply { return c.SendOnce(request, headers...) })
 	if c.Observe != nil {
 		c.Observe(request, reply)
 	}
 	return reply
 }
 
+func (c *Client) repeatWhileUnavailable(send func() Reply) (reply Reply) {
+	Within(Patience, func() bool {
+		reply = send()
+		return c.NeverRepeats || reply.Status != http.StatusServiceUnavailable
+	})
+	return reply
+}
+
 // SendOnce is Send without repetitions, for a test that expects status 503. It does not call Observe.
 func (c *Client) SendOnce(request string, headers ...string) Reply {
-	response, err := c.Open(request, headers...)
+	ctx, cancel := context.WithTimeout(context.Background(), Patience)
+	defer cancel()
+	response, err := c.open(ctx, request, headers...)
 	if err != nil {
 		return Reply{Text: err.Error()}
 	}
 	return readReply(response)
 }
 
-// Open sends a request once, and leaves the body of the answer to the caller.
-func (c *Client) Open(request string, headers ...string) (*http.Response, error) {
+// SplitRequest returns the parts of "METHOD PATH BODY".
+func SplitRequest(request string) (method, path, body string) {
+	method, rest, _ := strings.Cut(request, " ")
+	path, body, _ = strings.Cut(rest, " ")
+	return method, path, body
+}
+
+// open sends a request once, and leaves the body of the answer to the caller.
+func (c *Client) open(ctx context.Context, request string, headers ...string) (*http.Response, error) {
 	node := c.Node
 	if running := c.pool.Running(); len(running) == 0 {
 		return nil, fmt.Errorf("no node runs for %.100s", request)
 	} else if node == nil || !node.Running() {
 		node = running[0]
 	}
-	method, rest, _ := strings.Cut(request, " ")
-	path, body, _ := strings.Cut(rest, " ")
-	r, err := http.NewRequest(method, "https://"+node.HTTPS+c.Prefix+path, strings.NewReader(body))
+	method, path, body := SplitRequest(request)
+	r, err := http.NewRequestWithContext(ctx, method, "https://"+node.HTTPS+c.Prefix+path, strings.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
@@ -215,14 +236,33 @@ func (c *Client) Open(request string, headers ...string) (*http.Response, error)
 	return client.Do(r)
 }
 
-// Listen opens a stream, which stays open until the test ends or its Inbox is closed. If the node refuses the stream,
-// the Inbox has the refusal, and has ended.
+// Listen opens a stream, which stays open until the test ends or its Inbox is closed. Like Send, it repeats the request
+// after status 503. If the stream does not open, Observe gets the reply, and the Inbox has its text and has ended.
 func (c *Client) Listen(path string) *Inbox {
-	inbox := new(Inbox)
-	response, err := c.Open("GET " + path)
-	if err != nil {
-		inbox.end()
+	c.pool.t.Helper()
+	inbox, request := new(Inbox), "GET "+path
+	reply := c.repeatWhileUnavailable(func() Reply { return c.streamInto(inbox, request) })
+	if reply.Status == http.StatusOK {
 		return inbox
+	}
+	if c.Observe != nil {
+		c.Observe(request, reply)
+	}
+	_, _ = inbox.Write([]byte(reply.Text)) // an Inbox takes everything
+	inbox.end()
+	return inbox
+}
+
+// streamInto sends a request once. With status 200 the body goes on arriving in the inbox; any other reply is complete.
+func (c *Client) streamInto(inbox *Inbox, request string) Reply {
+	response, err := c.open(context.Background(), request)
+	if err != nil {
+		return Reply{Text: err.Error()}
+	}
+	if response.StatusCode != http.StatusOK {
+		deadline := time.AfterFunc(Patience, func() { response.Body.Close() })
+		defer deadline.Stop()
+		return readReply(response)
 	}
 	copied := make(chan struct{})
 	go func() {
@@ -234,9 +274,6 @@ func (c *Client) Listen(path string) *Inbox {
 		response.Body.Close()
 		<-copied
 	}
-	if response.StatusCode != http.StatusOK {
-		<-copied
-	}
 	c.pool.t.Cleanup(inbox.Close)
-	return inbox
+	return Reply{Status: http.StatusOK, Header: response.Header}
 }

@@ -43,8 +43,7 @@ func newNode(p *Pool, number, firstPort int) *Node {
 	return n
 }
 
-// ConfigFile returns the path of the node's configuration file.
-func (n *Node) ConfigFile() string { return filepath.Join(n.Dir, "parley.yaml") }
+func (n *Node) configFile() string { return filepath.Join(n.Dir, "parley.yaml") }
 
 // Configure changes the configuration file, which the node reads at its next start.
 func (n *Node) Configure(changes Config) {
@@ -61,7 +60,7 @@ func (n *Node) Configure(changes Config) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(n.ConfigFile(), content, 0o600); err != nil {
+	if err := os.WriteFile(n.configFile(), content, 0o600); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -92,7 +91,7 @@ func (n *Node) Start(options ...string) {
 		t.Fatal(err)
 	}
 	defer serverLog.Close()
-	command := exec.Command(n.pool.Program, append([]string{"serve", "--config", n.ConfigFile()}, options...)...)
+	command := exec.Command(n.pool.Program, append([]string{"serve", "--config", n.configFile()}, options...)...)
 	command.Stderr = serverLog
 	command.Env = slices.Concat(os.Environ(), n.pool.options.Env, []string{n.pool.clock.variable()})
 	endWithTest(command)

@@ -75,19 +75,13 @@ type shared struct {
 // has panicked or has ended by itself.
 func New(t testing.TB, options Options) *Pool {
 	t.Helper()
-	p := Prepare(t, options)
-	p.Start()
-	return p
-}
-
-// Prepare is New without the start.
-func Prepare(t testing.TB, options Options) *Pool {
-	t.Helper()
 	create := []string{"pool", "init", "--domain", Domain}
 	if options.Demo {
 		create = append(create, "--demo")
 	}
-	return prepare(t, options, newClock(t), create)
+	p := prepare(t, options, newClock(t), create)
+	p.Start()
+	return p
 }
 
 // Restore prepares a new pool from a backup, with the size, the options and the clock of p. arguments are further
@@ -122,6 +116,7 @@ func prepare(t testing.TB, options Options, clock *clock, create []string) *Pool
 	authorities.AppendCertsFromPEM(p.ReadFile("ca.pem"))
 	p.transport = &http.Transport{
 		TLSClientConfig: &tls.Config{RootCAs: authorities}, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 100,
+		ResponseHeaderTimeout: Patience,
 	}
 	t.Cleanup(p.transport.CloseIdleConnections)
 
