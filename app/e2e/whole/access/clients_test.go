@@ -70,9 +70,8 @@ func (s *scenario) connectAs(label, account, password string, node *pooltest.Nod
 	c.awaitEndOfThrottling()
 	c.connectSIPClients()
 
-	browser := s.pool.Browser(node)
-	s.expectAnswer("a sign-in", browser.SignIn(c.address(), password))
-	c.browser = s.watched(browser)
+	c.browser = s.watched(s.pool.Browser(node))
+	c.browser.SignIn(c.address(), password)
 	c.roomBot, _ = c.askForBotToken(s.room)
 	c.accountBot, _ = c.askForBotToken("")
 
@@ -86,11 +85,10 @@ func (s *scenario) connectAs(label, account, password string, node *pooltest.Nod
 	return c
 }
 
-// watched returns a copy of a client whose requests and streams all pass expectAnswer. Passwords are sent without it,
-// because a node that is busy with other passwords answers with status 503.
+// watched returns a copy of a client whose requests and streams all pass expectAnswer.
 func (s *scenario) watched(client *pooltest.Client) *pooltest.Client {
 	watched := *client
-	watched.Observe, watched.NeverRepeats = s.expectAnswer, s.isUndisturbed
+	watched.Observe, watched.RepeatsOnlyWhenBusy = s.expectAnswer, s.isUndisturbed
 	return &watched
 }
 

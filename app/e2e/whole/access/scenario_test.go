@@ -43,7 +43,7 @@ type scenario struct {
 	writer  *pooltest.Client
 	proxy   *pooltest.Proxy // nil until a client needs it
 
-	isUndisturbed bool // nothing happens to the nodes, so even one answer with status 503 is a failure
+	isUndisturbed bool // nothing happens to the nodes, so only a busy machine excuses status 503
 
 	readings map[uint64]bool // offsets of the events that say that the room's markers were read
 }

@@ -84,10 +84,9 @@ func newRecipientModel(t *testing.T, seed uint64) *recipientModel {
 }
 
 // watched lets a client end the test after a broken connection or a server error, which must not pass as a refusal.
-// That includes status 503, because nothing disturbs the only node. Passwords are sent without it, because a node that
-// is busy with other passwords answers with that status.
+// Nothing disturbs the only node, so only a busy machine excuses status 503.
 func (m *recipientModel) watched(client *pooltest.Client) *pooltest.Client {
-	client.NeverRepeats, client.Observe = true, m.expectAnswer
+	client.RepeatsOnlyWhenBusy, client.Observe = true, m.expectAnswer
 	return client
 }
 

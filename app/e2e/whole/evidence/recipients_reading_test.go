@@ -38,9 +38,8 @@ func (m *recipientModel) noteSent(p *person, how, sent string) {
 // browserOf returns the browser of a person. The pool may have refused its sign-in.
 func (m *recipientModel) browserOf(p *person) *pooltest.Client {
 	if p.browser == nil {
-		browser := m.pool.Browser(nil)
-		m.expectAnswer("a sign-in", browser.SignIn(p.name, pooltest.Password))
-		p.browser = m.watched(browser)
+		p.browser = m.watched(m.pool.Browser(nil))
+		p.browser.SignIn(p.name, pooltest.Password)
 	}
 	return p.browser
 }

@@ -65,8 +65,9 @@ type Client struct {
 	Authorization string
 	Cookies       http.CookieJar
 
-	// NeverRepeats makes status 503 the final answer, for a test whose pool has no reason to be unavailable.
-	NeverRepeats bool
+	// RepeatsOnlyWhenBusy is for a pool that nothing disturbs. Status 503 is then the final answer, unless the node
+	// sheds load, as it may on a busy machine.
+	RepeatsOnlyWhenBusy bool
 	// Observe, unless nil, is called with each request and its answer, and for each stream that does not open.
 	Observe func(request string, reply Reply)
 
@@ -186,7 +187,8 @@ func (c *Client) Send(request string, headers ...string) Reply {
 func (c *Client) repeatWhileUnavailable(send func() Reply) (reply Reply) {
 	Within(Patience, func() bool {
 		reply = send()
-		return c.NeverRepeats || reply.Status != http.StatusServiceUnavailable
+		shedsLoad := strings.Contains(reply.Text, "server is busy")
+		return reply.Status != http.StatusServiceUnavailable || c.RepeatsOnlyWhenBusy && !shedsLoad
 	})
 	return reply
 }
