@@ -78,7 +78,7 @@ func (w *world) textWith(unique *word) string {
 
 // addMessage notes a message that the pool has accepted.
 func (w *world) addMessage(text *word, r *room, author *person, id uint64) *message {
-	m := &message{room: r, author: author, id: id, admitted: map[*person]bool{}}
+	m := &message{room: r, author: author, id: id}
 	w.messages = append(w.messages, m)
 	w.addVersion(m, text, id)
 	return m
@@ -89,7 +89,7 @@ func (w *world) addVersion(m *message, text *word, id uint64) {
 	m.versions, m.latest = append(m.versions, text), id
 	w.pool.Settle()
 	for _, p := range w.present() {
-		m.admitted[p] = m.admitted[p] || w.mayRead(p, m.room)
+		text.admitted[p] = w.mayRead(p, m.room)
 	}
 }
 

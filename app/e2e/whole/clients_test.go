@@ -75,6 +75,10 @@ func (w *world) watched(c *pooltest.Client, p *person) *pooltest.Client {
 				w.report("secrecy", "an answer has a message of a room that the person may not read",
 					"%s got %s by %.200s", p, sent, request)
 			}
+			if m := sent.message; m != nil && (m.versions[0].erased || m.versions[0].hidden) {
+				w.report("erasure", "an answer has a text or a file of a removed message",
+					"%s got %s by %.200s", p, sent, request)
+			}
 			w.noteShown(p, sent, fmt.Sprintf("%.100s", request))
 		}
 	}
@@ -98,7 +102,9 @@ func (w *world) listen(p *person, name string, inbox *pooltest.Inbox) *listener 
 // mayCatchUp notes which messages a person could rightly be sent now, even if they arrive after a change of rights.
 func (w *world) mayCatchUp(p *person) {
 	for _, m := range w.messages {
-		m.admitted[p] = m.admitted[p] || w.mayRead(p, m.room)
+		for _, text := range m.versions {
+			text.admitted[p] = text.admitted[p] || w.mayRead(p, m.room)
+		}
 	}
 }
 
@@ -147,7 +153,7 @@ func (w *world) reconnect() {
 	}
 }
 
-// signedOut notes that the pool has ended the sign-ins of a person. Their listeners stay, and would show a leak.
+// signedOut notes that the pool has ended the sign-ins of a person. The oracles go on reading their listeners.
 func (w *world) signedOut(p *person) {
 	p.browser = nil
 	clear(p.devices)
@@ -171,6 +177,24 @@ func (w *world) as(p *person, client *pooltest.Client) sender {
 
 // web returns the sender of a person's browser.
 func (w *world) web(p *person) sender { return w.as(p, p.browser) }
+
+// send sends a request of an administrator's operation, without a preview.
+func (w *world) send(client *pooltest.Client, format string, args ...any) pooltest.Reply {
+	request := fmt.Sprintf(format, args...)
+	reply := client.Send(request)
+	w.traceOutcome("an administrator", request, reply.OK(), reply)
+	return reply
+}
+
+// run runs a command of an operation, without a preview.
+func (w *world) run(arguments ...string) pooltest.Result {
+	result := w.pool.Run(arguments...)
+	w.traceOutcome("an administrator", "parley "+strings.Join(arguments, " "), result.OK(), result)
+	if result.Code != 0 && result.Code != 1 || strings.Contains(result.Stderr, "internal error") {
+		w.report("health", "a command neither succeeds nor is refused", "%q: %v", arguments, result)
+	}
+	return result
+}
 
 func toJSON(value any) string {
 	text, err := json.Marshal(value)

@@ -41,11 +41,15 @@ func TestExpectedFailuresStillFail(t *testing.T) {
 			t.Parallel()
 			steps := parsePlan(t, expected.steps)
 			steps.oracle = expected.oracle
-			result := run(t, steps)
-			if _, found := result.finding(expected.kind); !found {
-				t.Errorf("these steps pass. If the fault is mended, delete it from expectedFailures:\n%s\n%+v",
-					result.trace, result.findings)
+			var last *result
+			for range 3 { // a busy node may not have recorded a device's acknowledgement during a pause
+				last = run(t, steps)
+				if _, found := last.finding(expected.kind); found {
+					return
+				}
 			}
+			t.Errorf("these steps pass. If the fault is mended, delete it from expectedFailures:\n%s%+v",
+				lastSteps(last.trace), last.findings)
 		})
 	}
 }

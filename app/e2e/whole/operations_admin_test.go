@@ -15,26 +15,29 @@ import (
 )
 
 func createRoom(w *world) {
-	w.createRoom(w.change, pick(w.dice, categories...), pick(w.dice, "open", "closed", "secret"),
+	w.createRoom(w.sendWithPreview, pick(w.dice, categories...), pick(w.dice, "open", "closed", "secret"),
 		w.somebody(), pick(w.dice, w.present()...))
 }
 
 func changeRoom(w *world) {
 	r, p := w.someNamedRoom(), pick(w.dice, w.present()...)
-	set := func(options ...string) bool { return w.command(append([]string{"room", "set", r.id}, options...)...) }
+	set := func(options ...string) bool {
+		return w.runWithPreview(append([]string{"room", "set", r.id}, options...)...)
+	}
 	switch pick(w.dice, "add", "add", "remove", "remove", "group", "privacy", "move", "rename", "type", "close") {
 	case "add":
 		r.knownTo[p] = true
-		w.change(`PATCH /rooms/%s {%q:{"add":[%q]}}`, r.id, pick(w.dice, "members", "members", "managers"), p.name)
+		role := pick(w.dice, "members", "members", "managers")
+		w.sendWithPreview(`PATCH /rooms/%s {%q:{"add":[%q]}}`, r.id, role, p.name)
 	case "remove":
-		w.change(`PATCH /rooms/%s {"members":{"remove":[%q]}}`, r.id, p.name)
+		w.sendWithPreview(`PATCH /rooms/%s {"members":{"remove":[%q]}}`, r.id, p.name)
 	case "group":
 		r.wasFindable = true
 		set("--members-add", "group:"+pick(w.dice, groups...))
 	case "privacy":
 		privacy := pick(w.dice, "open", "closed", "secret")
 		r.wasFindable = r.wasFindable || privacy != "secret"
-		w.change(`PATCH /rooms/%s {"privacy":%q}`, r.id, privacy)
+		w.sendWithPreview(`PATCH /rooms/%s {"privacy":%q}`, r.id, privacy)
 	case "move":
 		set("--category", pick(w.dice, categories...))
 	case "rename":
@@ -42,19 +45,23 @@ func changeRoom(w *world) {
 			r.name = name
 		}
 	case "type":
-		w.change("PATCH /rooms/%s %s", r.id,
+		w.sendWithPreview("PATCH /rooms/%s %s", r.id,
 			pick(w.dice, `{"type":"normal"}`, fmt.Sprintf(`{"type":"auditorium","presenters":{"add":[%q]}}`, p.name)))
 	case "close":
-		w.change(`PATCH /rooms/%s {%q:%t}`, r.id, pick(w.dice, "disabled", "read_only"), w.dice.oneIn(3))
+		w.sendWithPreview(`PATCH /rooms/%s {%q:%t}`, r.id, pick(w.dice, "disabled", "read_only"), w.dice.oneIn(3))
 	}
 }
 
 func removeRoom(w *world) {
 	r := pick(w.dice, w.existingRooms()[1:]...)
-	if r == nil || !w.command("room", "rm", r.id) {
+	if r == nil || !w.runWithPreview("room", "rm", r.id) {
 		return
 	}
 	r.removed = true
+	w.markErased(r)
+}
+
+func (w *world) markErased(r *room) {
 	for _, m := range w.messages {
 		if m.room == r {
 			m.markErased()
@@ -69,14 +76,18 @@ func (m *message) markErased() {
 }
 
 func clearRoom(w *world) {
-	until := w.pool.Now().Add(-pick(w.dice, 0, pooltest.Day))
-	w.change(`POST /rooms/%s/clear {"end_date":%q}`, w.someRoom().id, until.Format(time.RFC3339Nano))
+	spared, r := pick(w.dice, 0, pooltest.Day), w.someRoom()
+	until := w.pool.Now().Add(-spared).Format(time.RFC3339Nano)
+	cleared := w.sendWithPreview(`POST /rooms/%s/clear {"end_date":%q}`, r.id, until).OK()
+	if cleared && spared == 0 && len(w.holds) == 0 { // it skips held messages that are in no history
+		w.markErased(r)
+	}
 }
 
 func removeMessage(w *world, m *message) {
 	how := pick(w.dice, `"remove":true`, `"remove":true`, `"replace_message":"removed"`, `"hide":true`)
 	id := []uint64{m.id, m.latest}[pick(w.dice, 0, 1)]
-	if !w.change(`POST /rooms/%s/messages/remove?reason=asked {"id":%d,%s}`, m.room.id, id, how).OK() {
+	if !w.sendWithPreview(`POST /rooms/%s/messages/remove?reason=asked {"id":%d,%s}`, m.room.id, id, how).OK() {
 		return
 	}
 	if !strings.Contains(how, "hide") {
@@ -89,7 +100,7 @@ func removeMessage(w *world, m *message) {
 }
 
 func switchHistory(w *world) {
-	w.change(`PATCH /categories/%s {"chat_history":%t}`, pick(w.dice, categories...), !w.dice.oneIn(3))
+	w.sendWithPreview(`PATCH /categories/%s {"chat_history":%t}`, pick(w.dice, categories...), !w.dice.oneIn(3))
 }
 
 func denyMember(w *world) {
@@ -97,7 +108,7 @@ func denyMember(w *world) {
 	if w.dice.oneIn(2) {
 		denied = []string{}
 	}
-	w.change(`PATCH /categories/%s {"denied_members":{"set":%s}}`, pick(w.dice, categories...), toJSON(denied))
+	w.sendWithPreview(`PATCH /categories/%s {"denied_members":{"set":%s}}`, pick(w.dice, categories...), toJSON(denied))
 }
 
 // tightenRules changes a rule that what is stored may not meet any more.
@@ -109,12 +120,12 @@ func tightenRules(w *world) {
 		if lifted {
 			principals = []string{"*"}
 		}
-		w.change(`PATCH /categories/%s {%q:{"set":%s}}`, category,
+		w.sendWithPreview(`PATCH /categories/%s {%q:{"set":%s}}`, category,
 			strings.Replace(rule, "allowed", "allowed_members", 1), toJSON(principals))
 	case rule == "size":
-		w.change(`PATCH /configurations/global {"message_size_limit":%d}`, pick(w.dice, 128, 8000))
+		w.sendWithPreview(`PATCH /configurations/global {"message_size_limit":%d}`, pick(w.dice, 128, 8000))
 	default:
-		w.change(`PATCH /categories/%s {%q:%t}`, category, rule, lifted)
+		w.sendWithPreview(`PATCH /categories/%s {%q:%t}`, category, rule, lifted)
 	}
 }
 
@@ -122,12 +133,12 @@ func setRetention(w *world) {
 	category := pick(w.dice, categories...)
 	switch pick(w.dice, "maximum", "maximum", "minimum", "purge") {
 	case "maximum":
-		w.change(`PATCH /categories/%s {"retention_days":%d}`, category, pick(w.dice, 0, 1, 2))
+		w.sendWithPreview(`PATCH /categories/%s {"retention_days":%d}`, category, pick(w.dice, 0, 1, 2))
 	case "minimum":
 		w.mayBeDelayed = true
-		w.change(`PATCH /categories/%s {"keep_at_least_days":1}`, category)
+		w.sendWithPreview(`PATCH /categories/%s {"keep_at_least_days":1}`, category)
 	case "purge":
-		w.send(w.admin(), "POST /categories/%s/purge {}", category)
+		w.sendWithPreview("POST /categories/%s/purge {}", category)
 	}
 }
 
@@ -142,7 +153,7 @@ func hire(w *world) {
 	if reused != "" && w.dice.oneIn(2) {
 		p.name = reused
 	}
-	p.removed = !w.change("POST /users %s", accountOf(p)).OK()
+	p.removed = !w.sendWithPreview("POST /users %s", accountOf(p)).OK()
 }
 
 func rename(w *world) {
@@ -150,23 +161,24 @@ func rename(w *world) {
 	if reused := pick(w.dice, w.formerNames...); reused != "" && w.dice.oneIn(2) {
 		name = reused
 	}
-	if w.change(`PATCH /users/%s {"address":"%s@%s"}`, p.name, name, pooltest.Domain).OK() {
+	if w.sendWithPreview(`PATCH /users/%s {"address":"%s@%s"}`, p.name, name, pooltest.Domain).OK() {
 		w.formerNames, p.name = append(w.formerNames, p.name), name
 		w.signedOut(p)
-		w.change(`PATCH /users/%s {"password":%q}`, name, pooltest.Password) // SIP passwords depend on the address
+		// The hash of a password for SIP depends on the address.
+		w.sendWithPreview(`PATCH /users/%s {"password":%q}`, name, pooltest.Password)
 	}
 }
 
 func disableOrEnable(w *world) {
 	p := w.somebodyDispensable()
-	if p != nil && w.change(`PATCH /users/%s {"enable_persistent_chat":%t}`, p.name, p.disabled).OK() {
+	if p != nil && w.sendWithPreview(`PATCH /users/%s {"enable_persistent_chat":%t}`, p.name, p.disabled).OK() {
 		p.disabled = !p.disabled
 		w.signedOut(p)
 	}
 }
 
 func removeUser(w *world) {
-	if p := w.somebodyDispensable(); p != nil && w.command("user", "rm", p.name) {
+	if p := w.somebodyDispensable(); p != nil && w.runWithPreview("user", "rm", p.name) {
 		p.removed, w.formerNames = true, append(w.formerNames, p.name)
 		w.signedOut(p)
 	}
@@ -174,7 +186,7 @@ func removeUser(w *world) {
 
 func eraseUser(w *world) {
 	p := pick(w.dice, w.present()...)
-	if !w.send(w.admin(), "POST /users/%s/erase?reason=asked {}", p.name).OK() {
+	if !w.sendWithPreview("POST /users/%s/erase?reason=asked {}", p.name).OK() {
 		return
 	}
 	for _, m := range w.messages {
@@ -185,7 +197,7 @@ func eraseUser(w *world) {
 }
 
 func endSignIns(w *world) {
-	if p := w.somebody(); w.command("user", "sign-out", p.name) {
+	if p := w.somebody(); w.runWithPreview("user", "sign-out", p.name) {
 		w.signedOut(p)
 	}
 }
@@ -193,9 +205,9 @@ func endSignIns(w *world) {
 func changeGroup(w *world) {
 	group, p := pick(w.dice, groups...), pick(w.dice, w.present()...)
 	if !w.dice.oneIn(6) {
-		w.change(`PATCH /groups/%s {"members":{%q:[%q]}}`, group, pick(w.dice, "add", "remove"), p.name)
-	} else if w.command("group", "rm", group) {
-		w.change(`POST /groups {"name":%q,"members":{"add":[%q]}}`, group, p.name)
+		w.sendWithPreview(`PATCH /groups/%s {"members":{%q:[%q]}}`, group, pick(w.dice, "add", "remove"), p.name)
+	} else if w.runWithPreview("group", "rm", group) {
+		w.sendWithPreview(`POST /groups {"name":%q,"members":{"add":[%q]}}`, group, p.name)
 	}
 }
 
@@ -216,13 +228,13 @@ func importMessages(w *world) {
 	rows += fmt.Sprintf(`{"row":"end","counts":{"former_address":1,"file":1,"message":1},"sha256":"%x"}`+"\n",
 		sha256.Sum256([]byte(rows)))
 	before := w.pool.Settle()
-	w.command("data", "import", w.writeFile("old.jsonl", rows))
+	w.runWithPreview("data", "import", w.writeFile("old.jsonl", rows))
 	w.addMessageFromLog(text, nil, before)
 }
 
 func importPeople(w *world) {
 	list := fmt.Sprintf("sip_address,display_name\nlisted%d@%s,Listed Person\n", w.step.number, pooltest.Domain)
-	w.command("user", "import", w.writeFile("people.csv", list))
+	w.runWithPreview("user", "import", w.writeFile("people.csv", list))
 }
 
 // syncDirectory brings a person and a group from an LDAP directory, which is then removed again.
@@ -239,7 +251,7 @@ func syncDirectory(w *world) {
 	w.send(w.admin(), `PUT /directories/%s {"url":%q,"ca":%q,"bind_dn":%q,"password":%q,"base":%q,"every":"0"}`,
 		name, server.URL, server.CA, ldaptest.BindDN, ldaptest.Password, ldaptest.Base)
 	w.send(w.admin(), "POST /directories/%s/sync {}", name)
-	w.change("DELETE /directories/%s", name)
+	w.sendWithPreview("DELETE /directories/%s", name)
 }
 
 func (w *world) writeFile(name, content string) string {
@@ -273,6 +285,6 @@ func createChangeAndRemove(w *world) {
 		`PATCH /pool {"site":"head-office"}`,
 	}
 	for _, request := range requests {
-		w.change("%s", strings.ReplaceAll(request, "NAME", fmt.Sprint("object", w.step.number)))
+		w.sendWithPreview("%s", strings.ReplaceAll(request, "NAME", fmt.Sprint("object", w.step.number)))
 	}
 }

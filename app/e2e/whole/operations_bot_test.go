@@ -48,7 +48,7 @@ func listenAsBot(w *world) {
 // postByWebhook makes a bot account with an incoming webhook, which posts once.
 func postByWebhook(w *world) {
 	r, name := w.someNamedRoom(), fmt.Sprint("hook", w.step.number)
-	created := w.runTraced("bot", "new", name, "--room", r.id, "--webhook", "--json")
+	created := w.run("bot", "new", name, "--room", r.id, "--webhook", "--json")
 	if !created.OK() {
 		return
 	}
@@ -59,6 +59,6 @@ func postByWebhook(w *world) {
 	reply := w.watched(w.pool.WithToken("", ""), nil).Do(`POST %s {"text":"%s %s"}`, path, commonWord, text)
 	w.traceOutcome(name, "posts "+text.text, reply.OK(), reply)
 	w.addMessageFromLog(text, nil, before)
-	w.runTraced("bot", "token", name, "--force")
-	w.runTraced("bot", "rm", name, "--force")
+	w.run("bot", "token", name, "--force")
+	w.run("bot", "rm", name, "--force")
 }

@@ -12,17 +12,18 @@ import (
 
 func changeBarrier(w *world) {
 	if !w.admin().Do("GET /walls/Deals").OK() {
-		w.change(`PATCH /groups/West {"members":{"set":[%q]}}`, pick(w.dice, w.present()[1:]...).name)
-		w.change(`POST /walls {"name":"Deals","between":"East","and":"West"}`)
+		w.sendWithPreview(`PATCH /groups/West {"members":{"set":[%q]}}`, pick(w.dice, w.present()[1:]...).name)
+		w.sendWithPreview(`POST /walls {"name":"Deals","between":"East","and":"West"}`)
 		return
 	}
 	switch pick(w.dice, "remove", "choose", "choose", "exempt") {
 	case "remove":
-		w.change("DELETE /walls/Deals")
+		w.sendWithPreview("DELETE /walls/Deals")
 	case "choose":
-		w.change(`POST /walls/Deals/choose {"side":%q,"all":true}`, pick(w.dice, groups...))
+		w.sendWithPreview(`POST /walls/Deals/choose {"side":%q,"all":true}`, pick(w.dice, groups...))
 	case "exempt":
-		w.change(`PATCH /walls/Deals {"exempt":{%q:[%q]}}`, pick(w.dice, "add", "remove"), w.someNamedRoom().id)
+		w.sendWithPreview(`PATCH /walls/Deals {"exempt":{%q:[%q]}}`,
+			pick(w.dice, "add", "remove"), w.someNamedRoom().id)
 	}
 }
 
@@ -37,11 +38,12 @@ func crossBarrier(w *world) {
 		if p.browser != nil {
 			w.web(p)("GET /rooms/%s/members", r.id) // the attempt is recorded
 		}
-		if w.change(`POST /rooms/%s/crossings {"user":%q,"reason":"a deal","until":%q}`, r.id, p.name, until).OK() {
+		const application = `POST /rooms/%s/crossings {"user":%q,"reason":"a deal","until":%q}`
+		if w.sendWithPreview(application, r.id, p.name, until).OK() {
 			r.knownTo[p] = true
 			w.send(w.officer(), `POST /rooms/%s/crossings/approve {"user":%q}`, r.id, p.name)
 			if ends {
-				w.change(`POST /rooms/%s/crossings/end {"user":%q}`, r.id, p.name)
+				w.sendWithPreview(`POST /rooms/%s/crossings/end {"user":%q}`, r.id, p.name)
 			}
 			return
 		}
@@ -51,7 +53,7 @@ func crossBarrier(w *world) {
 // setOrReleaseHold takes an eDiscovery export with the same selection for what a new hold covers.
 func setOrReleaseHold(w *world) {
 	if name := pick(w.dice, slices.Sorted(maps.Keys(w.holds))...); name != "" && w.dice.oneIn(2) {
-		if w.command("hold", "rm", name, "--reason", "settled") {
+		if w.runWithPreview("hold", "rm", name, "--reason", "settled") {
 			delete(w.holds, name)
 		}
 		return
@@ -66,7 +68,7 @@ func setOrReleaseHold(w *world) {
 	case "recipient":
 		fields, selection = fmt.Sprintf(`"user_uri":[%q],"with_rooms":true`, p.name), "with_rooms=true&user="+p.name
 	}
-	if w.change(`PUT /holds/%s {"reason":"a lawsuit",%s}`, name, fields).OK() {
+	if w.sendWithPreview(`PUT /holds/%s {"reason":"a lawsuit",%s}`, name, fields).OK() {
 		w.pool.AwaitErasure() // of what was removed before
 		covered := w.wordsIn(w.exportCase("selected_only=true&"+selection), messageText).sorted()
 		w.holds[name] = slices.DeleteFunc(covered, func(text *word) bool { return text.message == nil }) // blocked
@@ -76,19 +78,19 @@ func setOrReleaseHold(w *world) {
 func setContentPolicy(w *world) {
 	w.mayBeDelayed = true
 	if action := pick(w.dice, "flag", "flag", "block", ""); action != "" {
-		w.change(`PUT /content-policies/Gifts {"action":%q,"terms":[%q]}`, action, flaggedTerm)
+		w.sendWithPreview(`PUT /content-policies/Gifts {"action":%q,"terms":[%q]}`, action, flaggedTerm)
 	} else {
-		w.change("DELETE /content-policies/Gifts")
+		w.sendWithPreview("DELETE /content-policies/Gifts")
 	}
 }
 
 func setSupervision(w *world) {
 	w.mayBeDelayed = true
 	if w.dice.oneIn(3) {
-		w.change("DELETE /supervisions/Desk")
+		w.sendWithPreview("DELETE /supervisions/Desk")
 		return
 	}
-	w.change(`PUT /supervisions/Desk {"user":[%q],"reviewers":{"set":[%q]},"sample":"100%%","every":"1d"}`,
+	w.sendWithPreview(`PUT /supervisions/Desk {"user":[%q],"reviewers":{"set":[%q]},"sample":"100%%","every":"1d"}`,
 		pick(w.dice, w.present()...).name, officerAddress)
 }
 
@@ -104,7 +106,7 @@ func review(w *world) {
 
 func eraseSearches(w *world) {
 	if searches := w.pool.Events(1, "kind=message_searched"); len(searches) > 0 {
-		w.change(`POST /searches/erase?reason=private {"offset":%d}`, searches[len(searches)-1].Offset)
+		w.sendWithPreview(`POST /searches/erase?reason=private {"offset":%d}`, searches[len(searches)-1].Offset)
 	}
 }
 
@@ -134,11 +136,12 @@ func removeWithApproval(w *world, m *message) {
 // changeFeed pauses an archive feed during a post, and replaces all feeds but the first by one of another format.
 func changeFeed(w *world) {
 	paused := pick(w.dice, w.feeds...)
-	w.change(`POST /feeds/%s/pause {"reason":"maintenance"}`, paused)
+	w.sendWithPreview(`POST /feeds/%s/pause {"reason":"maintenance"}`, paused)
 	post(w)
-	w.change("POST /feeds/%s/resume {}", paused)
+	w.sendWithPreview("POST /feeds/%s/resume {}", paused)
 	if len(w.feeds) > 1 {
-		w.change(`POST /feeds/%s/retire?reason=old {"until":%q}`, w.feeds[1], w.pool.Now().Format(time.RFC3339))
+		w.sendWithPreview(`POST /feeds/%s/retire?reason=old {"until":%q}`,
+			w.feeds[1], w.pool.Now().Format(time.RFC3339))
 	}
 	w.removeFeeds(1)
 	w.addFeed(pick(w.dice, "csv", "eml", "lyncxml", "actiance"))

@@ -73,7 +73,7 @@ func trySignInRules(w *world) {
 		"POST /device-passwords", "DELETE /device-passwords",
 		"POST /second-factor", "POST /second-factor?everybody=true", "DELETE /second-factor",
 	} {
-		w.change("%s", request)
+		w.sendWithPreview("%s", request)
 	}
 	for _, p := range w.present() {
 		w.signedOut(p)

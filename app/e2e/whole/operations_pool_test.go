@@ -24,7 +24,7 @@ func leapAndResume(w *world) {
 	w.pool.MoveClock(40 * pooltest.Day)
 	w.pool.Events(w.pool.Head())
 	pause(w)
-	w.runTraced("pool", "resume", "--force")
+	w.run("pool", "resume", "--force")
 }
 
 // operate gives the commands of operators that change nothing for users.
@@ -33,12 +33,12 @@ func operate(w *world) {
 	for _, node := range w.pool.Nodes {
 		nodes = append(nodes, node.ID)
 	}
-	w.change(`PATCH /active-servers {"active_servers":{"set":%s}}`, toJSON(nodes))
-	w.runTraced(append([]string{"pool", "voters"}, nodes...)...)
+	w.sendWithPreview(`PATCH /active-servers {"active_servers":{"set":%s}}`, toJSON(nodes))
+	w.run(append([]string{"pool", "voters"}, nodes...)...)
 	w.send(w.admin(), `POST /sip/trace {"user":%q,"seconds":1}`, w.somebody().address())
-	if made := w.runTraced("pool", "key", "new", "--json"); made.OK() {
+	if made := w.run("pool", "key", "new", "--json"); made.OK() {
 		key := pooltest.DecodeLines[struct{ Key string }](w.t, made.Stdout)[0].Key
-		w.runTraced("pool", "key", "rotate", strings.Split(key, "+")[1], "--reason", "yearly", "--force")
+		w.run("pool", "key", "rotate", strings.Split(key, "+")[1], "--reason", "yearly", "--force")
 	}
 }
 
@@ -46,7 +46,7 @@ func (w *world) someNode() *pooltest.Node {
 	return w.pool.Nodes[pick(w.dice, 0, 1, 2)%len(w.pool.Nodes)]
 }
 
-// disconnected waits until the clients of a node have noticed its end.
+// disconnected notes that the clients of a node have lost their connections.
 func (w *world) disconnected(node *pooltest.Node) {
 	for _, p := range w.online() {
 		if p.browser.Node == node {
@@ -63,6 +63,21 @@ func killNode(w *world) {
 	w.pool.Start()
 }
 
+// chatDuringOutage lets people write while a node is down, which then has to catch up.
+func chatDuringOutage(w *world) {
+	if len(w.pool.Nodes) == 1 {
+		return
+	}
+	node := w.someNode()
+	w.tracef("%s is killed, and stays down during two posts", node.ID)
+	node.Kill()
+	w.disconnected(node)
+	w.reconnect()
+	post(w)
+	shareFile(w)
+	w.pool.Start()
+}
+
 func restartPool(w *world) {
 	for _, node := range w.pool.Nodes {
 		w.tracef("%s restarts", node.ID)
@@ -74,16 +89,16 @@ func restartPool(w *world) {
 
 func drainNode(w *world) {
 	node := w.someNode()
-	if w.runTraced("pool", "drain", node.ID, "--force").OK() {
+	if w.run("pool", "drain", node.ID, "--force").OK() {
 		w.disconnected(node)
-		w.runTraced("pool", "drain", node.ID, "--undo")
+		w.run("pool", "drain", node.ID, "--undo")
 		node.AwaitReady()
 	}
 }
 
 func rebuildProjections(w *world) {
 	node := w.someNode()
-	if rebuilt := w.runTraced("projection", "rebuild", "--all", "--server", node.ID); !rebuilt.OK() {
+	if rebuilt := w.run("projection", "rebuild", "--all", "--server", node.ID); !rebuilt.OK() {
 		w.report("answers", "projections cannot be rebuilt", "%v", rebuilt)
 	}
 	node.AwaitReady()
@@ -108,7 +123,7 @@ func restoreBackup(w *world) {
 
 // importOwnExport imports the pool's export into the pool itself, which has all of it already.
 func importOwnExport(w *world) {
-	if imported := w.runTraced("data", "import", exportData(w.t, w.pool), "--force"); !imported.OK() {
+	if imported := w.run("data", "import", exportData(w.t, w.pool), "--force"); !imported.OK() {
 		w.report("export and import", "a pool refuses its own export", "%v", imported)
 	}
 }

@@ -2,6 +2,7 @@ package whole
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"strings"
 
@@ -116,13 +117,18 @@ func (w *world) writeOn(d *device, to any, send func(text string) (status int)) 
 	d.ClearErr()
 	status := send(written)
 	w.traceOutcome(d, fmt.Sprintf("writes %q to %v", written, to), status/100 == 2, status)
-	if status == http.StatusInternalServerError {
+	if status == 0 || status == http.StatusInternalServerError {
 		w.report("health", "a SIP request fails", "%s gets %d", d, status)
 	}
 	w.addMessageFromLog(text, d.owner, before)
 	w.collect()
 	for shown := range d.shown {
 		d.owner.mayBeRead[shown] = true
+	}
+	for _, l := range d.owner.listeners {
+		if l.isSIP {
+			maps.Copy(d.owner.answeredElsewhere, l.shown)
+		}
 	}
 }
 

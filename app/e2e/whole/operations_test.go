@@ -106,6 +106,7 @@ func init() {
 		{"leap", 1, administered, slow, leapAndResume},
 		{"operate", 1, administered, slow, operate},
 		{"kill", 1, administered, slow, keepingAnswers(killNode)},
+		{"outage", 2, administered, slow, chatDuringOutage},
 		{"restart", 1, administered, slow, keepingAnswers(restartPool)},
 		{"drain", 1, administered, slow, keepingAnswers(drainNode)},
 		{"rebuild", 1, administered, slow, keepingAnswers(rebuildProjections)},

@@ -87,13 +87,16 @@ func browse(w *world, m *message) {
 }
 
 // queryIn returns a query for the messages of a room. The query also has a word of its own.
-func (w *world) queryIn(r *room, kind textKind) string {
-	return fmt.Sprintf("(%s OR %s) in:%q", commonWord, w.newWord(kind, r), r.name)
+func (w *world) queryIn(r *room, kind textKind, owner *person) string {
+	own := w.newWord(kind, r)
+	own.owner = owner
+	return fmt.Sprintf("(%s OR %s) in:%q", commonWord, own, r.name)
 }
 
 func searchRoom(w *world) {
 	r := w.someNamedRoom()
-	w.web(w.somebodyIn(r))("GET /messages?text=%s", url.QueryEscape(w.queryIn(r, searchWord)))
+	p := w.somebodyIn(r)
+	w.web(p)("GET /messages?text=%s", url.QueryEscape(w.queryIn(r, searchWord, p)))
 }
 
 func markRead(w *world, m *message) {
@@ -125,7 +128,8 @@ func followThread(w *world, m *message) {
 
 func saveTopicFeed(w *world) {
 	r := w.someNamedRoom()
-	p, id, query := w.somebodyIn(r), pick(w.dice, "a", "b"), w.queryIn(r, topicFeedWord)
+	p, id := w.somebodyIn(r), pick(w.dice, "a", "b")
+	query := w.queryIn(r, topicFeedWord, p)
 	if w.dice.oneIn(2) {
 		query = pick(w.dice, commonWord, commonWord+" has:file", "is:important", "from:"+w.somebody().name)
 	}
@@ -142,9 +146,11 @@ func reportMessage(w *world, m *message) {
 }
 
 func setPreferences(w *world, m *message) {
-	send := w.web(w.somebodyIn(m.room))
+	section := w.newWord(otherText, nil)
+	section.owner = w.somebodyIn(m.room)
+	send := w.web(section.owner)
 	send(`PATCH /me/preferences {"words":[%q],"save":{"room":%q,"message":%d}}`, flaggedTerm, m.room.id, m.id)
-	send(`PUT /me/sections/a {"name":%q}`, w.newWord(otherText, nil))
+	send(`PUT /me/sections/a {"name":%q}`, section)
 	send(`PATCH /me/sections/a {"add":[%q]}`, m.room.id)
 }
 

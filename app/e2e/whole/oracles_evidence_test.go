@@ -33,8 +33,8 @@ func (w *world) exportCase(query string) string {
 	return all.String()
 }
 
-// compareExportsWithShown checks that a person's export has every stored message that the person was sent, and none of
-// a room that the person could never read.
+// compareExportsWithShown checks that a person's export has every stored message that the person was sent, and no text
+// of a secret room in which the person never had a role.
 func compareExportsWithShown(w *world, complain complaint) {
 	stored := w.storedMessages()
 	for _, p := range w.present() {
@@ -130,6 +130,9 @@ func verifyProofs(w *world, complain complaint) {
 func searchForErasedWords(w *world, complain complaint) {
 	stored := w.storedMessages()
 	mayWait := w.mayBeDelayed || len(w.holds) > 0
+	if mayWait && slices.ContainsFunc(stored.sorted(), func(text *word) bool { return text.owed }) {
+		w.result.counts["skipped: erasures of people that may be waiting"]++
+	}
 	isErased := func(text *word) bool {
 		wasPosted := text.kind == messageText && text.message != nil
 		return wasPosted && (text.erased || text.owed && !mayWait || !stored[text])
@@ -147,6 +150,9 @@ func searchForErasedWords(w *world, complain complaint) {
 		}
 	}
 	for _, node := range w.pool.Nodes {
+		if logged := w.wordsIn(node.ServerLog(), messageText, fileContent, searchWord); len(logged) > 0 {
+			complain("a server log, which nothing erases, has a user's text", "%s has %v", node.ID, logged.sorted())
+		}
 		for text, files := range diskscan.Find(w.t, node.Data, erased) {
 			complain("an erased text is in a data directory", "%s in %s of %s", text, files, node.ID)
 		}

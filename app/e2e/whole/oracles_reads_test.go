@@ -16,12 +16,11 @@ func compareShownWithRights(w *world, complain complaint) {
 	for _, p := range w.people {
 		for _, l := range p.listeners {
 			for sent := range l.shown {
-				m := sent.message
-				if m == nil || m.admitted[p] {
+				if sent.message == nil || sent.admitted[p] {
 					continue
 				}
-				m.admitted[p] = w.mayRead(p, m.room)
-				if !m.admitted[p] {
+				sent.admitted[p] = w.mayRead(p, sent.room)
+				if !sent.admitted[p] {
 					complain("a client is sent a message of a room that the person may not read",
 						"%s: %s to %s", p, sent, l.name)
 				}
@@ -30,6 +29,9 @@ func compareShownWithRights(w *world, complain complaint) {
 		for sent, how := range p.shown {
 			if sent.kind == roomName && !sent.room.mayBeKnownTo(p) {
 				complain("somebody learns the name of a secret room", "%s got %s by %s", p, sent, how)
+			}
+			if sent.owner != nil && sent.owner != p {
+				complain("somebody gets a colleague's search or section", "%s got %s by %s", p, sent, how)
 			}
 		}
 	}
@@ -77,7 +79,7 @@ func compareReadMarkersWithShown(w *world, complain complaint) {
 				mayBeRead := slices.ContainsFunc(m.versions, func(version *word) bool { return p.mayBeRead[version] })
 				switch {
 				case !wasUnread[first] || marker.Visitor || !marker.hasRead(m.id) || mayBeRead:
-				case p.sipDeviceHasShown(m):
+				case m.isIn(p.answeredElsewhere):
 					complain(readOnAnotherDevice, "%s has read %s in %s", p, m, m.room)
 				default:
 					complain("a message becomes read that no device has shown", "%s has read %s in %s", p, m, m.room)
@@ -85,10 +87,6 @@ func compareReadMarkersWithShown(w *world, complain complaint) {
 			}
 		}
 	}
-}
-
-func (p *person) sipDeviceHasShown(m *message) bool {
-	return slices.ContainsFunc(p.listeners, func(l *listener) bool { return l.isSIP && m.isIn(l.shown) })
 }
 
 // isIn reports whether some words include a version of the message.
@@ -167,7 +165,9 @@ func compareRecordedReadsWithSent(w *world, complain complaint) {
 		read := pooltest.DecodeLines[historyRead](w.t, e.Line)[0]
 		for _, m := range w.messages {
 			isNamed := m.room.id == idOfRoom(e.Room) && read.First <= m.id && m.id <= read.Last
-			if !isNamed || m.isIn(d.shown) || !w.isInHistory(m) {
+			// A record precedes its instant message, which a device that hangs up does not get.
+			hasHungUp := d.Received.Ended() && (m.room.direct || d.program == softphone)
+			if !isNamed || hasHungUp || m.isIn(d.shown) || !w.isInHistory(m) {
 				continue
 			}
 			kind := "the audit log records a read of a message that was not sent"

@@ -90,6 +90,9 @@ func (w *world) askUntilSure(o oracle) {
 		pauses = pauses[:1]
 	}
 	for {
+		if o.when == atChecks { // each attempt makes the same choices, and shrinking keeps them
+			w.dice = &dice{step: w.step.number / stepsPerSeed}
+		}
 		var found []finding
 		o.compare(w, func(kind, format string, args ...any) {
 			found = append(found, finding{oracle: o.name, kind: kind, detail: fmt.Sprintf(format, args...)})

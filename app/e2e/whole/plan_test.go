@@ -61,6 +61,9 @@ func (p plan) String() string {
 	if p.nodes != 1 {
 		words = append(words, fmt.Sprint("nodes#", p.nodes))
 	}
+	if p.oracle != "" {
+		words = append(words, "only:"+strings.ReplaceAll(p.oracle, " ", "-"))
+	}
 	for _, s := range p.steps {
 		words = append(words, s.String())
 	}
@@ -73,6 +76,11 @@ func parsePlan(t testing.TB, text string) plan {
 		name, digits, _ := strings.Cut(word, "#")
 		number, err := strconv.ParseUint(digits, 10, 64)
 		switch o := operationNamed(name); {
+		case strings.HasPrefix(word, "only:"):
+			p.oracle = strings.ReplaceAll(strings.TrimPrefix(word, "only:"), "-", " ")
+			if !slices.ContainsFunc(oracles, func(o oracle) bool { return o.name == p.oracle }) {
+				t.Fatalf("there is no oracle %q", p.oracle)
+			}
 		case err == nil && name == "nodes":
 			p.nodes = int(number)
 		case err == nil && o != nil:

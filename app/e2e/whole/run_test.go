@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -113,8 +114,13 @@ func (s *scope) TempDir() string {
 	return dir
 }
 
+// fixedBeginning finds the part of a message before the first number, id or query.
+var fixedBeginning = regexp.MustCompile(`^[A-Za-z ]*(/[a-z]+)?`)
+
 func (s *scope) Errorf(format string, args ...any) {
-	s.result.add(finding{oracle: "health", kind: "the run cannot go on", detail: fmt.Sprintf(format, args...)})
+	detail := fmt.Sprintf(format, args...)
+	kind := "the run cannot go on: " + fixedBeginning.FindString(detail)
+	s.result.add(finding{oracle: "health", kind: kind, detail: detail})
 }
 
 func (s *scope) Fatalf(format string, args ...any) {

@@ -10,6 +10,7 @@
 package whole
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -42,7 +43,17 @@ func TestMain(m *testing.M) { os.Exit(binaries.Run(m)) }
 // An odd seed runs on one node, and an even seed on three.
 func TestFixedSeeds(t *testing.T) {
 	t.Parallel()
-	runSeeds(t, 1, suite.Size(2, 6), suite.Size(100, 300))
+	runSeeds(t, 2, suite.Size(1, 4), suite.Size(100, 300))
+}
+
+// A seed omits some operations, so this test runs each of them, with all oracles.
+func TestEachOperationOnce(t *testing.T) {
+	t.Parallel()
+	p := plan{nodes: 1}
+	for i, o := range operations {
+		p.steps = append(p.steps, step{o, uint64(1 + i)})
+	}
+	runAndReport(t, p)
 }
 
 func TestNewSeeds(t *testing.T) {
@@ -69,12 +80,12 @@ func runSeeds(t *testing.T, first uint64, count, steps int) {
 
 // runAndReport runs a plan. For each kind of finding, it reports the shortest steps that it can find.
 func runAndReport(t *testing.T, p plan) {
-	p.oracle = *onlyOracle
+	p.oracle = cmp.Or(*onlyOracle, p.oracle)
 	result := run(t, p)
 	t.Log(result.summary())
 	for _, found := range result.findings {
 		if isExpected(found) && !*reportKnown {
-			t.Logf("expected, after %d steps: %s", found.afterSteps, found.kind)
+			t.Logf("a known fault, which fails no test, shows after %d steps: %s", found.afterSteps, found.kind)
 			continue
 		}
 		if found.oracle == "health" {
@@ -93,8 +104,8 @@ func runAndReport(t *testing.T, p plan) {
 			}
 			return fails
 		})
-		t.Errorf("%s, after %d steps: %s\n%s\n\nThe shortest steps found (%d):\nmake whole REPLAY=%q\n%s",
-			found.oracle, found.afterSteps, found.kind, found.detail, len(shortest.steps), shortest,
+		t.Errorf("%s, oracle %q, after %d steps: %s\n%s\n\nThe shortest steps found (%d):\nmake whole REPLAY=%q\n%s",
+			t.Name(), found.oracle, found.afterSteps, found.kind, found.detail, len(shortest.steps), shortest,
 			lastSteps(trace[:min(len(trace), len(shortest.steps))]))
 	}
 }

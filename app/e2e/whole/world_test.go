@@ -61,6 +61,8 @@ type person struct {
 	shown     map[*word]string // how a client first got each word
 	unread    map[*word]bool   // as of the last look; nil: not known
 	mayBeRead map[*word]bool   // the person has marked it, or has answered on a client that had shown it
+
+	answeredElsewhere wordSet // a SIP device had shown it when the person wrote on any SIP device
 }
 
 func (p *person) String() string { return p.id }
@@ -97,7 +99,6 @@ type message struct {
 	versions  []*word
 	withdrawn bool
 	file      *sharedFile
-	admitted  map[*person]bool // who could read the room at a time when the message may have been pushed to them
 }
 
 func (m *message) String() string { return m.versions[0].text }
@@ -117,6 +118,9 @@ type word struct {
 	erased  bool     // a removal that names the text has succeeded
 	hidden  bool
 	owed    bool // its author's erasure was ordered
+
+	owner    *person          // unless nil, no other user may get the text
+	admitted map[*person]bool // who could read the room at a time when the text may have been pushed to them
 }
 
 func (w *word) String() string { return w.text }
@@ -181,7 +185,7 @@ const officerAddress = "officer@" + pooltest.Domain
 func (w *world) addPerson(id, surname string) *person {
 	p := &person{
 		id: id, name: id, surname: surname, devices: map[string]*device{},
-		shown: map[*word]string{}, mayBeRead: map[*word]bool{},
+		shown: map[*word]string{}, mayBeRead: map[*word]bool{}, answeredElsewhere: wordSet{},
 	}
 	w.people = append(w.people, p)
 	return p
@@ -239,6 +243,7 @@ func (w *world) addFeed(adapter string) {
 
 func (w *world) newWord(kind textKind, r *room) *word {
 	made := &word{text: fmt.Sprintf("zq%d%cx", w.step.number, 'a'+w.wordCount), kind: kind, room: r}
+	made.admitted = map[*person]bool{}
 	w.wordCount++
 	w.words[made.text] = made
 	return made
