@@ -5,7 +5,6 @@ package whole
 import (
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -63,7 +62,7 @@ func (w *world) officer() *pooltest.Client {
 // watched lets the world see the answers to a client. p is nil for administrators.
 func (w *world) watched(c *pooltest.Client, p *person) *pooltest.Client {
 	c.Observe = func(request string, reply pooltest.Reply) {
-		if reply.Status == 0 || reply.Status >= http.StatusInternalServerError {
+		if reply.Failed() {
 			w.report("health", "a request fails", "%.200s: %v", request, reply)
 		}
 		if p == nil {

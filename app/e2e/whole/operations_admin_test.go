@@ -218,15 +218,13 @@ func importMessages(w *world) {
 	author := fmt.Sprintf("sip:former%d@old.test", w.step.number)
 	posted := time.Date(2020, 1, 1, 0, 0, int(w.step.number%stepsPerSeed), 0, time.UTC).Format(time.RFC3339)
 	fileID := fmt.Sprintf("00000000-0000-4000-8000-%012d", w.step.number)
-	rows := `{"row":"header","format":"parley-data","version":1,"domain":"old.test","level":"all"}` + "\n" +
-		fmt.Sprintf(`{"row":"former_address","user":"sip:former%d@old.test","until":%q,"display_name":"Zoe"}`+"\n",
-			w.step.number, posted) +
-		fmt.Sprintf(`{"row":"file","id":%q,"room":%q,"extension":"txt","size":%d,"sha256":"%x","content":%s}`+"\n",
-			fileID, r.id, len(content.text), sha256.Sum256([]byte(content.text)), toJSON([]byte(content.text))) +
-		fmt.Sprintf(`{"row":"message","room":%q,"message_id":%d,"author":%q,"posted_at":%q,"text":"%s %s"}`+"\n",
-			r.id, w.step.number%stepsPerSeed+1, author, posted, commonWord, text)
-	rows += fmt.Sprintf(`{"row":"end","counts":{"former_address":1,"file":1,"message":1},"sha256":"%x"}`+"\n",
-		sha256.Sum256([]byte(rows)))
+	rows := pooltest.ImportFile(
+		`{"row":"header","format":"parley-data","version":1,"domain":"old.test","level":"all"}`,
+		fmt.Sprintf(`{"row":"former_address","user":%q,"until":%q,"display_name":"Zoe"}`, author, posted),
+		fmt.Sprintf(`{"row":"file","id":%q,"room":%q,"extension":"txt","size":%d,"sha256":"%x","content":%s}`,
+			fileID, r.id, len(content.text), sha256.Sum256([]byte(content.text)), toJSON([]byte(content.text))),
+		fmt.Sprintf(`{"row":"message","room":%q,"message_id":%d,"author":%q,"posted_at":%q,"text":"%s %s"}`,
+			r.id, w.step.number%stepsPerSeed+1, author, posted, commonWord, text))
 	before := w.pool.Settle()
 	w.runWithPreview("data", "import", w.writeFile("old.jsonl", rows))
 	w.addMessageFromLog(text, nil, before)

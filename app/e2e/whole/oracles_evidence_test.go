@@ -3,9 +3,7 @@ package whole
 // These oracles look at exports, proofs, legal holds and erasures.
 
 import (
-	"archive/zip"
 	"fmt"
-	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,20 +15,7 @@ import (
 
 // exportCase returns all files of an eDiscovery export as one text.
 func (w *world) exportCase(query string) string {
-	zipped := w.officer().Must("GET /case/zip?format=jsonl&%s", query).Text
-	archive, err := zip.NewReader(strings.NewReader(zipped), int64(len(zipped)))
-	if err != nil {
-		w.t.Fatalf("an export is no zip file: %v", err)
-	}
-	var all strings.Builder
-	for _, file := range archive.File {
-		content, err := fs.ReadFile(archive, file.Name)
-		if err != nil {
-			w.t.Fatalf("an export is damaged: %v", err)
-		}
-		all.Write(content)
-	}
-	return all.String()
+	return pooltest.ZipContents(w.t, w.officer().Must("GET /case/zip?format=jsonl&%s", query).Text, "")
 }
 
 // compareExportsWithShown checks that a person's export has every stored message that the person was sent, and no text

@@ -15,8 +15,7 @@ import (
 // sendWithPreview gives a request to the admin API, first with what_if.
 func (w *world) sendWithPreview(format string, args ...any) pooltest.Reply {
 	c := previewedChange{request: fmt.Sprintf(format, args...), before: w.pool.Settle()}
-	method, rest, _ := strings.Cut(c.request, " ")
-	path, body, _ := strings.Cut(rest, " ")
+	method, path, body := pooltest.SplitRequest(c.request)
 	path, query, _ := strings.Cut(path, "?")
 	preview := w.admin().Do("%s %s?what_if=true&%s %s", method, path, query, body)
 	c.between = w.pool.Head()

@@ -79,10 +79,12 @@ func compareReadMarkersWithShown(w *world, complain complaint) {
 				mayBeRead := slices.ContainsFunc(m.versions, func(version *word) bool { return p.mayBeRead[version] })
 				switch {
 				case !wasUnread[first] || marker.Visitor || !marker.hasRead(m.id) || mayBeRead:
+				case !w.historyShows(p, m): // a marker passes what is gone, and a job may have removed it just now
 				case m.isIn(p.answeredElsewhere):
 					complain(readOnAnotherDevice, "%s has read %s in %s", p, m, m.room)
 				default:
-					complain("a message becomes read that no device has shown", "%s has read %s in %s", p, m, m.room)
+					complain("a message becomes read that no device has shown", "%s has read %s, message %d: %+v",
+						p, m, m.id, marker)
 				}
 			}
 		}
@@ -192,7 +194,10 @@ func (w *world) signInOf(e pooltest.Event) *device {
 // isInHistory reports whether a message has a single version, which the history of somebody shows.
 func (w *world) isInHistory(m *message) bool {
 	return len(m.versions) == 1 && slices.ContainsFunc(w.online(), func(p *person) bool {
-		return w.mayRead(p, m.room) &&
-			m.isIn(w.wordsIn(p.browser.Do("GET /rooms/%s/posts?ids=%d", m.room.id, m.id).Text))
+		return w.mayRead(p, m.room) && w.historyShows(p, m)
 	})
+}
+
+func (w *world) historyShows(p *person, m *message) bool {
+	return m.isIn(w.wordsIn(p.browser.Do("GET /rooms/%s/posts?ids=%d", m.room.id, m.id).Text))
 }
