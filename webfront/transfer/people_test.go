@@ -1,6 +1,8 @@
 package transfer_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"parley/log/event"
@@ -49,4 +51,62 @@ func TestImportFollowsPeople(t *testing.T) {
 		t.Fatal(err)
 	}
 	differ(t, content(t, export(t, empty, transfer.Selection{Level: transfer.Users})), content(t, second))
+}
+
+// An export's person who meets a stranger's account is named with both names, and a new address keeps the two apart.
+func TestExportMeetsAnotherName(t *testing.T) {
+	from := admintest.New(t, "")
+	town(t, from, 10)
+	lines, bob := export(t, from, transfer.Selection{}), address("bob")
+	poolWith := func(name string) *admintest.Pool {
+		to := later(t)
+		to.Must(t, boss, &chat.CreateUser{User: bob, Info: event.UserInfo{Enabled: true, DisplayName: name}})
+		return to
+	}
+	notesOf := func(to *admintest.Pool, dry bool) string {
+		t.Helper()
+		res, err := load(t, to, file(lines), dry)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return fmt.Sprint(res.Notes)
+	}
+	const warning = "its password and tokens"
+
+	to := poolWith("Robert Stranger")
+	for _, dry := range []bool{true, false} {
+		notes := notesOf(to, dry)
+		if !strings.Contains(notes, warning) || !strings.Contains(notes, `"BOB": the pool has "Robert Stranger"`) {
+			t.Errorf("preview %v: %s", dry, notes)
+		}
+	}
+	to.Must(t, boss, &chat.ChangeUser{User: bob, Info: event.UserInfo{Enabled: true, DisplayName: "New Name"}})
+	for _, same := range []*admintest.Pool{to, poolWith(""), poolWith("Bob Builder")} {
+		if notes := notesOf(same, false); strings.Contains(notes, warning) {
+			t.Errorf("the same id, or no conflict: %s", notes)
+		}
+	}
+
+	to = poolWith("Robert Stranger")
+	stranger, _ := to.State().User(bob)
+	to.Must(t, boss, &chat.ChangeUser{User: bob, To: address("robert"), Info: stranger.Info})
+	if notes := notesOf(to, false); strings.Contains(notes, "Stranger") {
+		t.Errorf("after the change of address: %s", notes)
+	}
+	s := to.State()
+	robert, _ := s.User(address("robert"))
+	if robert.Info.DisplayName != "Robert Stranger" || s.People().ID(bob) != from.State().People().ID(bob) {
+		t.Errorf("the two are one account: %+v", robert)
+	}
+	for room := range s.Rooms() {
+		messages, err := to.History(t.Context(), room.ID, 1, room.LastMessage)
+		if err != nil || s.Role(room.ID, robert.URI) != 0 {
+			t.Errorf("the stranger has a role in %s: %v", room.Info.Name, err)
+		}
+		for _, m := range messages {
+			if author, _ := s.Author(m.By, m.At); author == robert.URI {
+				t.Errorf("the stranger is the author of message %d in %s", m.ID, room.Info.Name)
+			}
+		}
+	}
 }

@@ -16,6 +16,9 @@ const (
 	whyByTime    = "its address has changed hands in the pool, and it is taken for the one who had it at the time of the file's messages"
 	whyApart     = "nothing says that it is the one who has or had its address in the pool, so it is a person of its own, outside that one's legal holds; " +
 		"if they are the same, convert with --addresses before the import"
+	whyMerged = "the pool's account has another name, and is taken for the same person, so its password and tokens " +
+		"GIVE ACCESS to that person's rooms and conversations; if they are two people, give the pool's account " +
+		"another address before the import, with `parley user set --address`"
 	undecided = "its address has changed hands in the pool, and nothing tells who is meant, so it gets no roles; convert with --addresses"
 )
 
@@ -143,6 +146,13 @@ func (m *matcher) match(x *person) (id event.UserID, doubt string) {
 		return "", whyApart
 	}
 	return "", undecided
+}
+
+// hasOtherName reports whether the name of somebody who has or had a person's address conflicts with that person's.
+func (m *matcher) hasOtherName(x *person, id event.UserID) bool {
+	return slices.ContainsFunc(m.candidates(x), func(c candidate) bool {
+		return c.id == id && event.OtherName(c.name, x.name)
+	})
 }
 
 // ownerThen returns the one of some people who had the address at a person's first message, unless another had it at the last.

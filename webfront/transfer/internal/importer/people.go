@@ -277,7 +277,11 @@ func (p *pass) giveList(ctx context.Context, rows []*person, c *chat.ImportForme
 // restore gives an account of an export its row, which overwrites the person's account in the pool.
 func (r *peopleRows) restore(p *pass, m *matcher, x *person) {
 	v := *x.row
-	if id, doubt := m.match(x); id != "" && id != v.ID && id != m.s.People().ID(v.User) && !m.byNameOnly(id) { // the file is older than the person's id
+	id, doubt := m.match(x)
+	isMoved := id != "" && id != v.ID && id != m.s.People().ID(v.User) && !m.byNameOnly(id)
+	// Somebody with another address, name and id is another person, unless the file can be older than that id.
+	mayBeOlder := v.ID == "" || id.FromDirectory()
+	if isMoved && (mayBeOlder || doubt == "" || !m.hasOtherName(x, id)) {
 		v.ID = id
 		p.doubt(m, x, doubt)
 	}
@@ -293,7 +297,20 @@ func (r *peopleRows) restore(p *pass, m *matcher, x *person) {
 		v.User = r.address(p, m.s, x.line, &v)
 	}
 	x.account = v.User
+	r.noteMerge(p, m.s, x, v.ID)
 	p.dir.user(p, x.line, &v)
+}
+
+// noteMerge names an account of the pool that a person of an export gets only by its address, against its name.
+func (r *peopleRows) noteMerge(p *pass, s *chat.State, x *person, id event.UserID) {
+	account, exists := s.User(x.account)
+	owner := s.People().ID(x.account)
+	if !exists || id != "" && (s.People().Account(id) != "" || r.outdates(s, held{x.account, owner})) {
+		return
+	}
+	if name := account.Info.DisplayName; event.OtherName(name, x.name) {
+		p.notes.name("account", whyMerged, fmt.Sprintf("%s: the pool has %q (id %s)", x, name, owner))
+	}
 }
 
 // address returns the address that an account of an export is to have in the pool.
