@@ -484,12 +484,11 @@ func TestGroupOfTheSameName(t *testing.T) {
 	if !errors.As(err, &f) || to.Log.Head() != head {
 		t.Fatalf("%v, %d events", err, to.Log.Head().Offset-head.Offset)
 	}
-	var got []uint32
-	for _, r := range f.Rows { // it, the group that it is in, and the room that it may enter
-		got = append(got, r.Line)
-	}
-	if !strings.Contains(f.Rows[0].Text, `another group, with the id `) || !slices.Equal(got, []uint32{8, 9, 22}) {
-		t.Errorf("%+v", f.Rows)
+	// The group that it is in, and the room that it may enter, depend on it.
+	summary := chat.RowFault{Line: 9, Text: "2 rows from here on cannot be checked without line 8, which is refused"}
+	if !strings.Contains(f.Rows[0].Text, `another group, with the id `) || !strings.HasPrefix(f.Text, "1 of ") ||
+		f.Rows[0].Line != 8 || !slices.Equal(f.Rows[1:], []chat.RowFault{summary}) {
+		t.Errorf("%s: %+v", f.Text, f.Rows)
 	}
 }
 
@@ -617,13 +616,45 @@ func TestRepeatedAfterBreak(t *testing.T) {
 	}
 }
 
-// The messages of a refused room do not bury the cause.
+// The rows that depend on a refused row do not bury the cause.
+func TestDependentRowsAreSummed(t *testing.T) {
+	from := admintest.New(t, "")
+	town(t, from, 30)
+	lines := export(t, from, transfer.Selection{})
+	for kind, field := range map[string]string{"ou": "name", "user": "email", "group": "name", "policy": "description",
+		"add_in": "name", "category": "name", "room": "name"} {
+		broken := 0
+		bad := rewrite(t, lines, func(row map[string]any) {
+			if row["row"] == kind {
+				row[field] = strings.Repeat("x", 5000)
+				broken++
+			}
+		})
+		_, err := load(t, later(t), bad, true)
+		if err == nil {
+			t.Fatalf("%s: accepted", kind)
+		}
+		summaries := 0
+		for _, row := range chat.AsRefusal(err).Rows {
+			if strings.HasSuffix(row.Text, ", which is refused") {
+				summaries++
+			} else if !strings.HasPrefix(lines[row.Line-1], `{"row":"`+kind+`"`) {
+				t.Errorf("%s: a dependent row is listed: %+v", kind, row)
+			}
+		}
+		if summaries == 0 || summaries > broken {
+			t.Errorf("%s: %d summaries for %d refused rows", kind, summaries, broken)
+		}
+	}
+}
+
+// Many rows with the same fault are listed once.
 func TestFaultsAlikeAreSummed(t *testing.T) {
 	from := admintest.New(t, "")
 	town(t, from, 30)
 	bad := rewrite(t, export(t, from, transfer.Selection{}), func(row map[string]any) {
-		if row["row"] == "room" {
-			row["name"] = ""
+		if row["row"] == "message" {
+			row["posted_at"] = "never"
 		}
 	})
 	_, err := load(t, later(t), bad, true)

@@ -172,6 +172,8 @@ type pass struct {
 	guest string // the product that the file was converted from; empty: it is an export
 	notes notes
 
+	dependents dependents // of a check
+
 	renumber, noRights bool // see Header
 
 	// mu guards what concurrent commands change: res.Offset, the counts of messages in res, failed and open.
@@ -213,7 +215,7 @@ type pass struct {
 
 func newCheck(t Target, progress func(pass string, rows int)) *pass {
 	check := &pass{name: "check", t: t, state: t.Scratch(), dry: true, progress: progress, walled: newWalled(),
-		planner: newVersionPlanner()}
+		planner: newVersionPlanner(), dependents: newDependents()}
 	check.accounts.admittedGuests = map[event.Principal][]string{}
 	return check
 }
@@ -286,6 +288,9 @@ func (p *pass) run(ctx context.Context, a *exportformat.Reader) error {
 		if err == nil {
 			err = p.take(ctx, row)
 			p.noteRules(row.Value)
+			if p.dry {
+				p.dependents.addRow(row)
+			}
 		}
 		if err != nil {
 			p.flights.Wait()
@@ -344,19 +349,24 @@ func refuse(err error) error {
 
 // refusal returns an error with all bad rows.
 func (p *pass) refusal() error {
-	slices.SortStableFunc(p.bad, func(x, y chat.RowFault) int { return cmp.Compare(x.Line, y.Line) })
+	byLine := func(x, y chat.RowFault) int { return cmp.Compare(x.Line, y.Line) }
+	slices.SortStableFunc(p.bad, byLine)
 	p.bad = slices.CompactFunc(p.bad, func(x, y chat.RowFault) bool { return x.Line == y.Line })
 	f := *p.first
-	f.Rows = summed(p.bad)
+	own, summaries := p.dependents.split(p.bad, p.hasObject)
+	f.Rows = summed(own)
 	if f.Rows[0].Rule != f.Rule { // the first line was not the first to be refused
 		f.Rule, f.Principal = f.Rows[0].Rule, ""
 	}
-	f.Text = fmt.Sprintf("%d of %d rows are bad, nothing was changed; line %d: %s", len(p.bad), p.res.Rows, f.Rows[0].Line, f.Rows[0].Text)
+	f.Text = fmt.Sprintf("%d of %d rows are bad, nothing was changed; line %d: %s",
+		len(own), p.res.Rows, f.Rows[0].Line, f.Rows[0].Text)
+	f.Rows = append(f.Rows, summaries...)
+	slices.SortStableFunc(f.Rows, byLine)
 	f.Rows = f.Rows[:min(len(f.Rows), maxBad)]
 	return &f
 }
 
-// maxAlike is how many rows with the same fault are listed. Each message of a refused room has the same one.
+// maxAlike is how many rows with the same fault are listed. Each message of a missing room has the same one.
 const maxAlike = 10
 
 // summed replaces more than maxAlike faults with one text by the first of them, which then counts the others.
@@ -393,6 +403,7 @@ func (p *pass) fault(line uint32, err error) error {
 	if p.first == nil {
 		p.first = f
 	}
+	p.dependents.addRefusal(line, f)
 	if len(f.Rows) > 0 {
 		p.bad = append(p.bad, f.Rows...)
 	} else {

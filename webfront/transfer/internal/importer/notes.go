@@ -97,6 +97,9 @@ func (p *pass) addUp() error {
 	for _, row := range p.sources.counted {
 		v := row.Value.(*exportformat.Source)
 		room := exportformat.Mapped(p.ids.Rooms, v.Room)
+		if len(p.bad) > 0 && p.dependents.lines[v.Room] != 0 && !p.hasObject(v.Room) {
+			continue // the rows of a refused room are not counted
+		}
 		if rows, left := p.sources.rows[room], p.sources.leftOut[room]; rows+left != v.Messages {
 			f := chat.Refuse(chat.CodeInvalid, "the source has %d messages in room %.60s, but the file has %d, and notes of %d that were left out; convert it again", v.Messages, v.Room, rows, left)
 			if err := p.fault(row.Line, f); err != nil {
