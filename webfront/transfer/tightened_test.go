@@ -540,3 +540,22 @@ func TestLargeGroup(t *testing.T) {
 		t.Error("the rows differ")
 	}
 }
+
+// The note that a group's role gives access names the group.
+func TestNoteNamesTheGroup(t *testing.T) {
+	from := admintest.New(t, "")
+	town(t, from, 0)
+	stage, _ := from.State().RoomByName("Stage")
+	wall, _ := from.State().CategoryByName("Wall")
+	wall.Info.Allowed, wall.Info.Denied, wall.Info.Creators = []event.Principal{"*"}, nil, nil
+	from.Must(t, boss, &chat.ChangeCategory{ID: wall.ID, Info: wall.Info})
+	desk := event.GroupPrincipal(from.State().Directory().GroupByName("Desk").ID)
+	from.Must(t, boss, &chat.ChangeRoom{ID: stage.ID, Info: stage.Info,
+		Access: []event.Access{{Principal: desk, Role: event.RoleMember}}})
+	wall.Info.Allowed = []event.Principal{address("carol")}
+	from.Must(t, boss, &chat.ChangeCategory{ID: wall.ID, Info: wall.Info})
+	res, err := load(t, later(t), file(export(t, from, transfer.Selection{})), true)
+	if err != nil || !strings.Contains(fmt.Sprint(res.Notes), string(desk)+` "Desk" in Stage`) {
+		t.Errorf("%v, %v", res.Notes, err)
+	}
+}

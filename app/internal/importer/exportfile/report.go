@@ -23,7 +23,7 @@ func Sentence(n exportformat.Note) string {
 	if n.Missing {
 		how = "MISSING"
 	}
-	text := fmt.Sprintf("%s: %s %d: %s", how, n.What, n.Count, n.Reason)
+	text := fmt.Sprintf("%s: %s (%d in all): %s", how, n.What, n.Count, n.Reason)
 	shown := n.Examples[:min(len(n.Examples), 3)]
 	if !n.LeftOut && n.What != exportformat.RowMessage { // the operator may have to do something about each
 		shown = n.Examples[:min(len(n.Examples), 10)]

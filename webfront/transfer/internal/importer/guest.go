@@ -144,7 +144,7 @@ func (p *pass) dropRole(id event.RoomID, info *event.RoomInfo, roles map[event.P
 	if roles[who]&role == 0 {
 		return
 	}
-	note := roleNote(id, info, who)
+	note := p.roleNote(id, info, who)
 	note.Reason, note.LeftOut = why, true
 	p.notes.add(note)
 	roles[who] &^= role
@@ -153,8 +153,15 @@ func (p *pass) dropRole(id event.RoomID, info *event.RoomInfo, roles map[event.P
 	}
 }
 
-func roleNote(id event.RoomID, info *event.RoomInfo, who event.Principal) exportformat.Note {
-	example := fmt.Sprintf("%s in %s", who, info.Name)
+func (p *pass) roleNote(id event.RoomID, info *event.RoomInfo, who event.Principal) exportformat.Note {
+	name, dir := string(who), p.now().Directory()
+	if group, isGroup := who.Group(); isGroup && dir.Group(group) != nil {
+		name += fmt.Sprintf(" %q", dir.Group(group).Info.Name)
+	}
+	if unit, isUnit := who.Unit(); isUnit && dir.Unit(unit) != nil {
+		name += fmt.Sprintf(" %q", dir.Unit(unit).Info.Name)
+	}
+	example := fmt.Sprintf("%s in %s", name, info.Name)
 	return exportformat.Note{Room: id, What: "role", Count: 1, Examples: []string{example}}
 }
 

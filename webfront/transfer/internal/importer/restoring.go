@@ -88,7 +88,7 @@ func (p *pass) fitRestoredRoles(s *chat.State, id event.RoomID, info *event.Room
 		_, isUnit := who.Unit()
 		// Without its directory, a file of a single level would lose the roles of all units.
 		isGone := p.ids.Absent[who] || p.removed.groups[who] != "" || isUnit && !p.rules.isSingleLevel
-		note := roleNote(id, info, who)
+		note := p.roleNote(id, info, who)
 		switch exists := s.Directory().Exists(who); {
 		case !exists && isGone:
 			note.Reason, note.LeftOut = whyUnknown, true
