@@ -37,6 +37,13 @@ func (e *exporter) omitted() (o exportformat.Omitted) {
 			}
 		}
 	}
+	if !slices.Contains(kinds, exportformat.RowPolicy) && e.s.Uses(event.Format07) { // 0.6 refuses unknown fields
+		for policy := range e.s.Policies().Policies() {
+			if !policy.Info.Enabled {
+				o.ChatBans++
+			}
+		}
+	}
 	return o
 }
 
