@@ -90,8 +90,13 @@ func TestExportMeetsAnotherName(t *testing.T) {
 	to = poolWith("Robert Stranger")
 	stranger, _ := to.State().User(bob)
 	to.Must(t, boss, &chat.ChangeUser{User: bob, To: address("robert"), Info: stranger.Info})
-	if notes := notesOf(to, false); strings.Contains(notes, "Stranger") {
-		t.Errorf("after the change of address: %s", notes)
+	const split = "outside that one's legal holds"
+	for _, dry := range []bool{true, false} {
+		notes := notesOf(to, dry)
+		hasNames := strings.Contains(notes, `"BOB": the pool has sip:robert@contoso.test "Robert Stranger"`)
+		if !hasNames || !strings.Contains(notes, split) || strings.Contains(notes, warning) {
+			t.Errorf("after the change of address, preview %v: %s", dry, notes)
+		}
 	}
 	s := to.State()
 	robert, _ := s.User(address("robert"))
@@ -108,5 +113,13 @@ func TestExportMeetsAnotherName(t *testing.T) {
 				t.Errorf("the stranger is the author of message %d in %s", m.ID, room.Info.Name)
 			}
 		}
+	}
+
+	// The warning's advice for one person: the file's display name.
+	to = poolWith("Robert Stranger")
+	to.Must(t, boss, &chat.ChangeUser{User: bob, To: address("robert"), Info: event.UserInfo{DisplayName: "BOB"}})
+	notes := notesOf(to, false)
+	if _, isSplit := to.State().User(bob); isSplit || strings.Contains(notes, split) {
+		t.Errorf("one person has two accounts: %s", notes)
 	}
 }

@@ -19,6 +19,9 @@ const (
 	whyMerged = "the pool's account has another name, and is taken for the same person, so its password and tokens " +
 		"GIVE ACCESS to that person's rooms and conversations; if they are two people, give the pool's account " +
 		"another address before the import, with `parley user set --address`"
+	whySplit = "an earlier owner of the address has another name, so this is taken for another person, " +
+		"outside that one's legal holds; if they are the same, give the pool's account the file's display name " +
+		"before the import, or afterwards put the new account under the same holds"
 	undecided = "its address has changed hands in the pool, and nothing tells who is meant, so it gets no roles; convert with --addresses"
 )
 

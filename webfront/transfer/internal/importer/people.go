@@ -281,7 +281,12 @@ func (r *peopleRows) restore(p *pass, m *matcher, x *person) {
 	isMoved := id != "" && id != v.ID && id != m.s.People().ID(v.User) && !m.byNameOnly(id)
 	// Somebody with another address, name and id is another person, unless the file can be older than that id.
 	mayBeOlder := v.ID == "" || id.FromDirectory()
-	if isMoved && (mayBeOlder || doubt == "" || !m.hasOtherName(x, id)) {
+	hasConflict := doubt != "" && m.hasOtherName(x, id)
+	switch {
+	case !isMoved:
+	case hasConflict && !mayBeOlder:
+		p.doubt(m, x, whySplit)
+	default:
 		v.ID = id
 		p.doubt(m, x, doubt)
 	}
