@@ -123,3 +123,39 @@ func TestExportMeetsAnotherName(t *testing.T) {
 		t.Errorf("one person has two accounts: %s", notes)
 	}
 }
+
+// An account that the import follows to any address keeps the warning about access, without the advice to move it.
+func TestFollowedAccountKeepsTheAccessWarning(t *testing.T) {
+	from := admintest.New(t, "")
+	town(t, from, 10)
+	lines, bob := export(t, from, transfer.Selection{Level: transfer.Users}), address("bob")
+	info := event.UserInfo{Enabled: true, DisplayName: "Robert Stranger"}
+	for _, directoryID := range []string{"3f2a91c0-5d1e-4b7a-9c44-0e6b1d2f8a13", ""} {
+		to := later(t)
+		to.Must(t, boss, &chat.CreateUser{User: bob, Info: info})
+		if directoryID != "" {
+			row := chat.ImportRow{Line: 1, Kind: "user", Address: bob.Address(), ID: directoryID}
+			to.Must(t, boss, &chat.ImportDirectory{Rows: []chat.ImportRow{row}})
+		}
+		check := func(when string, dry bool) {
+			t.Helper()
+			res, err := load(t, to, rewrite(t, lines, func(row map[string]any) {
+				if directoryID == "" && row["row"] == "user" {
+					delete(row, "id")
+				}
+			}), dry)
+			if err != nil {
+				t.Fatal(err)
+			}
+			notes := fmt.Sprint(res.Notes)
+			warns := strings.Contains(notes, "GIVE ACCESS") && strings.Contains(notes, `"Robert Stranger"`)
+			if !warns || strings.Contains(notes, "--address") {
+				t.Errorf("directory id %q, %s: %s", directoryID, when, notes)
+			}
+		}
+		check("at the same address", true)
+		to.Must(t, boss, &chat.ChangeUser{User: bob, To: address("robert"), Info: info})
+		check("preview after the move", true)
+		check("import after the move", false)
+	}
+}

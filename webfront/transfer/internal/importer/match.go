@@ -17,7 +17,8 @@ const (
 	whyApart     = "nothing says that it is the one who has or had its address in the pool, so it is a person of its own, outside that one's legal holds; " +
 		"if they are the same, convert with --addresses before the import"
 	whyMerged = "the pool's account has another name, and is taken for the same person, so its password and tokens " +
-		"GIVE ACCESS to that person's rooms and conversations; if they are two people, give the pool's account " +
+		"GIVE ACCESS to that person's rooms and conversations"
+	whyMergedByAddress = whyMerged + "; if they are two people, give the pool's account " +
 		"another address before the import, with `parley user set --address`"
 	whySplit = "an earlier owner of the address has another name, so this is taken for another person, " +
 		"outside that one's legal holds; if they are the same, give the pool's account the file's display name " +

@@ -279,13 +279,14 @@ func (r *peopleRows) restore(p *pass, m *matcher, x *person) {
 	v := *x.row
 	id, doubt := m.match(x)
 	isMoved := id != "" && id != v.ID && id != m.s.People().ID(v.User) && !m.byNameOnly(id)
-	// Somebody with another address, name and id is another person, unless the file can be older than that id.
-	mayBeOlder := v.ID == "" || id.FromDirectory()
 	hasConflict := doubt != "" && m.hasOtherName(x, id)
 	switch {
 	case !isMoved:
-	case hasConflict && !mayBeOlder:
+	case hasConflict && !x.mayPredate(id):
 		p.doubt(m, x, whySplit)
+	case hasConflict && m.s.People().Account(id) != "":
+		v.ID = id
+		p.doubt(m, x, whyMerged)
 	default:
 		v.ID = id
 		p.doubt(m, x, doubt)
@@ -306,6 +307,10 @@ func (r *peopleRows) restore(p *pass, m *matcher, x *person) {
 	p.dir.user(p, x.line, &v)
 }
 
+// mayPredate reports whether a person's row can be older than an id in the pool. If so, the import follows that account
+// to another address and name. If not, such an account is another person's.
+func (x *person) mayPredate(id event.UserID) bool { return x.fileID == "" || id.FromDirectory() }
+
 // noteMerge names an account of the pool that a person of an export gets only by its address, against its name.
 func (r *peopleRows) noteMerge(p *pass, s *chat.State, x *person, id event.UserID) {
 	account, exists := s.User(x.account)
@@ -314,7 +319,11 @@ func (r *peopleRows) noteMerge(p *pass, s *chat.State, x *person, id event.UserI
 		return
 	}
 	if name := account.Info.DisplayName; event.OtherName(name, x.name) {
-		p.notes.name("account", whyMerged, fmt.Sprintf("%s: the pool has %q (id %s)", x, name, owner))
+		why := whyMergedByAddress
+		if x.mayPredate(owner) {
+			why = whyMerged
+		}
+		p.notes.name("account", why, fmt.Sprintf("%s: the pool has %q (id %s)", x, name, owner))
 	}
 }
 
