@@ -618,6 +618,17 @@ func TestRepeatedAfterBreak(t *testing.T) {
 
 // The rows that depend on a refused row do not bury the cause.
 func TestDependentRowsAreSummed(t *testing.T) {
+	for name, damage := range map[string]func(row map[string]any, field string){
+		"too long":      func(row map[string]any, field string) { row[field] = strings.Repeat("x", 5000) },
+		"wrong type":    func(row map[string]any, field string) { row[field] = 7 },
+		"unknown field": func(row map[string]any, _ string) { row["colour"] = "red" },
+	} {
+		t.Run(name, func(t *testing.T) { checkDependentRows(t, damage) })
+	}
+}
+
+func checkDependentRows(t *testing.T, damage func(row map[string]any, field string)) {
+	t.Helper()
 	from := admintest.New(t, "")
 	town(t, from, 30)
 	lines := export(t, from, transfer.Selection{})
@@ -626,7 +637,7 @@ func TestDependentRowsAreSummed(t *testing.T) {
 		broken := 0
 		bad := rewrite(t, lines, func(row map[string]any) {
 			if row["row"] == kind {
-				row[field] = strings.Repeat("x", 5000)
+				damage(row, field)
 				broken++
 			}
 		})

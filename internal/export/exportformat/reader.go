@@ -142,6 +142,7 @@ type Row struct {
 	Kind  string
 	Value any // *Unit, *User, ...; nil if Bad has an error
 	Bad   string
+	Key   string // of a row that cannot be decoded: its user, scope or id, if that can be read
 }
 
 // values makes a value for each kind of row.
@@ -213,9 +214,27 @@ func (a *Reader) other(b []byte) Row {
 		a.last = head.Row
 		if row.Value, err = decode(b, head.Row); err != nil {
 			row.Bad = plain.Truncate(strings.TrimPrefix(err.Error(), "json: "), MaxNoteBytes)
+			row.Key = keyOf(b, head.Row)
 		}
 	}
 	return row
+}
+
+// keyOf returns what other rows call the object of a malformed row, or "".
+func keyOf(b []byte, kind string) string {
+	var keys struct {
+		ID    string `json:"id"`
+		User  string `json:"user"`
+		Scope string `json:"scope"`
+	}
+	_ = json.Unmarshal(b, &keys) // a field of the wrong type stays empty, and the others are read
+	switch kind {
+	case RowUser:
+		return keys.User
+	case RowPolicy:
+		return keys.Scope
+	}
+	return keys.ID
 }
 
 var errOtherKind = errors.New("it is not one row of this kind")

@@ -35,6 +35,8 @@ func (d *dependents) addRow(row exportformat.Row) {
 		}
 	}
 	switch v := row.Value.(type) {
+	case nil:
+		object = malformedObject(row)
 	case *exportformat.Unit:
 		object, needs = event.UnitPrincipal(v.ID), []any{event.UnitPrincipal(v.Parent)}
 	case *exportformat.User:
@@ -67,6 +69,30 @@ func (d *dependents) addRow(row exportformat.Row) {
 	if needs != nil {
 		d.needs[row.Line] = needs
 	}
+}
+
+// malformedObject returns the object of a row that cannot be decoded, or nil.
+func malformedObject(row exportformat.Row) any {
+	if row.Key == "" {
+		return nil
+	}
+	switch row.Kind {
+	case exportformat.RowUnit:
+		return event.UnitPrincipal(event.UnitID(row.Key))
+	case exportformat.RowUser:
+		return event.Principal(row.Key)
+	case exportformat.RowGroup:
+		return event.GroupPrincipal(event.GroupID(row.Key))
+	case exportformat.RowPolicy:
+		return event.Scope(row.Key)
+	case exportformat.RowAddIn:
+		return event.AddInID(row.Key)
+	case exportformat.RowCategory:
+		return event.CategoryID(row.Key)
+	case exportformat.RowRoom:
+		return event.RoomID(row.Key)
+	}
+	return nil
 }
 
 func (d *dependents) addContent(line uint32, room event.RoomID) {
