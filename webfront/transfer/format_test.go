@@ -647,7 +647,7 @@ func checkDependentRows(t *testing.T, damage func(row map[string]any, field stri
 		}
 		summaries := 0
 		for _, row := range chat.AsRefusal(err).Rows {
-			if strings.HasSuffix(row.Text, ", which is refused") {
+			if strings.Contains(row.Text, "cannot be checked without line") {
 				summaries++
 			} else if !strings.HasPrefix(lines[row.Line-1], `{"row":"`+kind+`"`) {
 				t.Errorf("%s: a dependent row is listed: %+v", kind, row)
@@ -656,6 +656,39 @@ func checkDependentRows(t *testing.T, damage func(row map[string]any, field stri
 		if summaries == 0 || summaries > broken {
 			t.Errorf("%s: %d summaries for %d refused rows", kind, summaries, broken)
 		}
+	}
+}
+
+// Rows that are listed as one have one summary of their dependent rows, which cites the listed line.
+func TestFaultsAlikeShareASummary(t *testing.T) {
+	from := admintest.New(t, "")
+	const count = 20
+	for i := range count {
+		user := address(fmt.Sprint("user", i))
+		from.Must(t, boss, &chat.CreateUser{User: user, Info: event.UserInfo{Enabled: true}})
+		from.Must(t, boss, &chat.ImportDirectory{Rows: []chat.ImportRow{
+			{Line: 1, Kind: bulk.KindGroup, Name: fmt.Sprint("Group ", i)},
+		}})
+	}
+	groups := 0
+	bad := rewrite(t, export(t, from, transfer.Selection{}), func(row map[string]any) {
+		if user, _ := row["user"].(string); row["row"] == "user" && strings.HasPrefix(user, "sip:user") {
+			row["colour"] = "red"
+		}
+		if row["row"] == "group" {
+			row["members"] = []event.Principal{address(fmt.Sprint("user", groups))}
+			groups++
+		}
+	})
+	_, err := load(t, later(t), bad, true)
+	if err == nil {
+		t.Fatal("accepted")
+	}
+	rows := chat.AsRefusal(err).Rows
+	want := fmt.Sprintf("%d rows from here on cannot be checked without line %d and the later lines with the same fault",
+		count, rows[0].Line)
+	if len(rows) != 2 || rows[1].Text != want {
+		t.Errorf("%v", rows)
 	}
 }
 

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -114,7 +115,7 @@ func (d *dependents) addRefusal(line uint32, f *chat.Refusal) {
 }
 
 // split returns the rows that have a fault of their own, and for each of them with dependent rows a summary of those.
-// bad is sorted by line.
+// Rows that are listed as one share a summary. bad is sorted by line.
 func (d *dependents) split(bad []chat.RowFault, exists func(object any) bool) (own, summaries []chat.RowFault) {
 	refused := map[uint32]bool{}
 	for _, f := range bad {
@@ -129,20 +130,26 @@ func (d *dependents) split(bad []chat.RowFault, exists func(object any) bool) (o
 			parents[f.Line] = d.lines[d.needs[f.Line][i]]
 		}
 	}
+	own = slices.DeleteFunc(slices.Clone(bad), func(f chat.RowFault) bool { return rootOf(parents, f.Line) != f.Line })
+	listedAt := collapsedLines(own)
 	byCause := map[uint32][]uint32{}
 	for _, f := range bad {
 		if cause := rootOf(parents, f.Line); cause != f.Line {
+			cause = cmp.Or(listedAt[cause], cause)
 			byCause[cause] = append(byCause[cause], f.Line)
-		} else {
-			own = append(own, f)
 		}
 	}
 	for _, f := range own {
-		if lines := byCause[f.Line]; len(lines) > 0 {
-			text := fmt.Sprintf("%s from here on cannot be checked without line %d, which is refused",
-				plain.Count(len(lines), "row"), f.Line)
-			summaries = append(summaries, chat.RowFault{Line: lines[0], Text: text})
+		lines := byCause[f.Line]
+		if len(lines) == 0 {
+			continue
 		}
+		cause := fmt.Sprintf("line %d, which is refused", f.Line)
+		if listedAt[f.Line] != 0 {
+			cause = fmt.Sprintf("line %d and the later lines with the same fault", f.Line)
+		}
+		text := fmt.Sprintf("%s from here on cannot be checked without %s", plain.Count(len(lines), "row"), cause)
+		summaries = append(summaries, chat.RowFault{Line: lines[0], Text: text})
 	}
 	return own, summaries
 }

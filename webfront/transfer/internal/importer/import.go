@@ -369,21 +369,34 @@ func (p *pass) refusal() error {
 // maxAlike is how many rows with the same fault are listed. Each message of a missing room has the same one.
 const maxAlike = 10
 
-// summed replaces more than maxAlike faults with one text by the first of them, which then counts the others.
-func summed(bad []chat.RowFault) (out []chat.RowFault) {
-	alike := map[string]int{}
+// collapsedLines maps the lines of more than maxAlike faults with one text to the first of them.
+func collapsedLines(bad []chat.RowFault) map[uint32]uint32 {
+	alike := map[string][]uint32{}
 	for _, f := range bad {
-		alike[f.Text]++
+		alike[f.Text] = append(alike[f.Text], f.Line)
+	}
+	listedAt := map[uint32]uint32{}
+	for _, f := range bad {
+		if lines := alike[f.Text]; len(lines) > maxAlike {
+			listedAt[f.Line] = lines[0]
+		}
+	}
+	return listedAt
+}
+
+// summed replaces the faults of collapsed lines by the first of them, which then counts the others.
+func summed(bad []chat.RowFault) (out []chat.RowFault) {
+	listedAt, count := collapsedLines(bad), map[uint32]int{}
+	for _, first := range listedAt {
+		count[first]++
 	}
 	for _, f := range bad {
-		switch n := alike[f.Text]; {
-		case n > maxAlike:
-			alike[f.Text] = 0
+		if n := count[f.Line]; n > 0 {
 			f.Text += fmt.Sprintf(" (the same in %d later lines)", n-1)
-			out = append(out, f)
-		case n > 0:
-			out = append(out, f)
+		} else if listedAt[f.Line] != 0 {
+			continue
 		}
+		out = append(out, f)
 	}
 	return out
 }
