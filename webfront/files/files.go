@@ -77,6 +77,8 @@ type Config struct {
 	// Blocked has the extensions of files that are refused, by name or content.
 	Blocked []string
 	Logger  *slog.Logger
+	// Now is the clock by which files become due for removal; nil: the machine's.
+	Now func() time.Time
 }
 
 // Service is the file service of a node.
@@ -99,6 +101,9 @@ type Service struct {
 
 // New returns a service. Run must run.
 func New(c Config) *Service {
+	if c.Now == nil {
+		c.Now = time.Now
+	}
 	return &Service{cfg: c, uploads: map[Key]*upload{}, moved: map[blobs.Sum]bool{}}
 }
 

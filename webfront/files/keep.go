@@ -57,7 +57,7 @@ func (s *Service) Jobs(node Leader, delivered func() event.Offset) []jobs.Job {
 }
 
 func (s *Service) remove(ctx context.Context, node Leader) error {
-	due, err := s.Due(ctx, time.Now())
+	due, err := s.Due(ctx, s.cfg.Now())
 	for _, c := range due {
 		if _, err := node.Submit(ctx, c); err != nil {
 			return err
@@ -71,7 +71,7 @@ func (s *Service) remove(ctx context.Context, node Leader) error {
 func (s *Service) Removed(ctx context.Context) error {
 	late := time.Now().Add(removeWithin)
 	for range wait.NowAndTicks(ctx, removeEvery/10) {
-		due, err := s.Due(ctx, time.Now())
+		due, err := s.Due(ctx, s.cfg.Now())
 		if err != nil || len(due) == 0 {
 			return err
 		}

@@ -46,7 +46,22 @@ func TestFixedSeeds(t *testing.T) {
 	runSeeds(t, 2, suite.Size(1, 4), suite.Size(100, 300))
 }
 
-// A seed omits some operations, so this test runs each of them, with all oracles.
+// These steps have shown faults that are mended.
+func TestMendedFaults(t *testing.T) {
+	t.Parallel()
+	for fault, steps := range map[string]string{
+		"an export with a denied member is refused": "only:export-and-import deny#10070",
+		"an export with the history off is refused": "only:export-and-import post#90028 history#90035",
+	} {
+		t.Run(fault, func(t *testing.T) {
+			t.Parallel()
+			runAndReport(t, parsePlan(t, steps))
+		})
+	}
+}
+
+// A seed omits some operations, so this test runs each of them, with all oracles. An outage needs more nodes, which
+// TestEveryCommandIsReached has.
 func TestEachOperationOnce(t *testing.T) {
 	t.Parallel()
 	p := plan{nodes: 1}

@@ -159,6 +159,7 @@ func (n *Node) openFiles() error {
 	n.destinations.Log, n.destinations.Node, n.destinations.Trial = auditLog{n}, n.cfg.Node, n.jobs.Trial
 	c.Destinations = n.destinations
 	c.PausedSince = n.pausedSince
+	c.Now = func() time.Time { return n.timing.clock().UTC() }
 	c.Withheld = func() ([]event.FileID, error) { return n.archives.WithheldFiles(n.run) }
 	n.files = files.New(c)
 	return nil

@@ -10,6 +10,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/cookiejar"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -184,10 +185,13 @@ func (c *Client) Send(request string, headers ...string) Reply {
 	return reply
 }
 
+// overloaded finds the reasons of a 503 that a busy machine can cause.
+var overloaded = regexp.MustCompile("server is busy|could not be recorded in time|stopped waiting")
+
 func (c *Client) repeatWhileUnavailable(send func() Reply) (reply Reply) {
 	Within(Patience, func() bool {
 		reply = send()
-		shedsLoad := strings.Contains(reply.Text, "server is busy")
+		shedsLoad := overloaded.MatchString(reply.Text)
 		return reply.Status != http.StatusServiceUnavailable || c.RepeatsOnlyWhenBusy && !shedsLoad
 	})
 	return reply
