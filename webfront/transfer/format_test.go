@@ -685,8 +685,8 @@ func TestFaultsAlikeShareASummary(t *testing.T) {
 		t.Fatal("accepted")
 	}
 	rows := chat.AsRefusal(err).Rows
-	want := fmt.Sprintf("%d rows from here on cannot be checked without line %d and the later lines with the same fault",
-		count, rows[0].Line)
+	want := fmt.Sprintf("%d rows from here on cannot be checked without line %d "+
+		"and the later lines with the same fault", count, rows[0].Line)
 	if len(rows) != 2 || rows[1].Text != want {
 		t.Errorf("%v", rows)
 	}
