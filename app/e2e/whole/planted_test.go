@@ -151,7 +151,7 @@ var plantedBugs = []plantedBug{
 	}},
 	{"export and import", "an empty pool refuses an export: rule R1", "deny#7", planted.Bug{
 		Name: "an import applies today's rules to old rows", File: "webfront/transfer/internal/importer/restoring.go",
-		Is: "return r.isPiece || r.categories[category]", Becomes: "return r.isPiece || !BUG && r.categories[category]",
+		Is: "|| r.categories[category]", Becomes: "|| !BUG && r.categories[category]",
 	}},
 	{"export and import", "an import gives access that the exporting pool denies", "barrier#1", planted.Bug{
 		Name: "an import opens the rooms of a barrier", File: "webfront/transfer/internal/importer/rooms.go",
@@ -193,7 +193,7 @@ func TestEachOracleHasAPlantedBug(t *testing.T) {
 			t.Errorf("%s: %q is an expected failure, so it is found without the bug too", row.Name, row.kind)
 		}
 	}
-	planted.Sources(t, allPlantedBugs())
+	planted.Sources(t, append(allPlantedBugs(), commandProbe))
 }
 
 // The steps of each bug pass while it is switched off, and its oracle complains once it is switched on.
