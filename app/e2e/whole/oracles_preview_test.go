@@ -133,7 +133,7 @@ func (w *world) appendChange(changes []string, line string) []string {
 	if kind := fields["kind"]; fields["by"] != "admin:admin" || kind == "admin_read" || kind == "admin_refused" {
 		return changes
 	}
-	for _, name := range []string{"offset", "at", "node", "command", "chain"} {
+	for _, name := range []string{"offset", "at", "log_time", "node", "command", "chain"} {
 		delete(fields, name)
 	}
 	if last, isRange := fields["last"].(map[string]any); isRange {
