@@ -2,7 +2,6 @@ package evidence
 
 import (
 	"encoding/json"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -84,18 +83,30 @@ func (r *textRoom) checkDisksLack(words map[string]string) {
 	}
 
 	r.startFileCleanup()
-	var left []string
-	isClean := pooltest.Within(pooltest.Patience, func() bool {
-		left = nil
-		for _, node := range r.pool.Nodes {
-			for kind, files := range diskscan.Find(r.t, node.Data, words) {
-				left = append(left, fmt.Sprintf("node %s has %s in %v", node.ID, kind, files))
-			}
-		}
+	for _, node := range r.pool.Nodes {
+		r.awaitFileCleanup(node, words)
+	}
+}
+
+// awaitFileCleanup waits until a node's files have none of some words. The cleanup at a node's start may come before
+// the node knows that it may delete, so the node gets further starts while the other nodes run.
+func (r *textRoom) awaitFileCleanup(node *pooltest.Node, words map[string]string) {
+	const starts, waitPerStart = 8, 5 * time.Second
+	var left map[string][]string
+	isClean := func() bool {
+		left = diskscan.Find(r.t, node.Data, words)
 		return len(left) == 0
-	})
-	if !isClean {
-		r.t.Errorf("after the cleanup of shared files:\n%s", strings.Join(left, "\n"))
+	}
+	for range starts {
+		if pooltest.Within(waitPerStart, isClean) {
+			return
+		}
+		r.t.Logf("node %s starts again, because it has %v", node.ID, left)
+		node.Stop()
+		r.pool.Start()
+	}
+	if !isClean() {
+		r.t.Errorf("after the cleanup of shared files, node %s has %v", node.ID, left)
 	}
 }
 
