@@ -180,6 +180,12 @@ func checkHealth(w *world, complain complaint) {
 			return
 		}
 		admin := w.admin().On(node)
+		// After a restore, the other nodes copy the shared files from the first one, and may need a second attempt.
+		pooltest.Within(pooltest.Patience, func() bool {
+			jobs := pooltest.Decode[[]job](w.t, admin.Do("GET /jobs"))
+			lacksFiles := func(j job) bool { return j.Job == "file-copies" && j.State == "failing" }
+			return !slices.ContainsFunc(jobs, lacksFiles)
+		})
 		for _, j := range pooltest.Decode[[]job](w.t, admin.Do("GET /jobs")) {
 			if j.State == "failing" || j.State == "waiting" && j.LastFailure.After(j.LastSuccess) {
 				complain("a job fails: "+j.Job, "on %s: %+v", node.ID, j)

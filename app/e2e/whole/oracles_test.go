@@ -86,7 +86,7 @@ func (w *world) askUntilSure(o oracle) {
 	switch {
 	case o.when == afterEachStep:
 		pauses = nil
-	case w.plan.oracle != "": // while shrinking
+	case w.plan.oracle != "" && o.name != "health": // while shrinking. A job needs time to recover from a start
 		pauses = pauses[:1]
 	}
 	for {
