@@ -125,3 +125,23 @@ func TestTLSOnThePlainPortIsLogged(t *testing.T) {
 	}
 	log.await(`transport=TCP cause=unexpected_tls .*detail="400 TLS on Plain Port"`)
 }
+
+func TestRefusalsHaveNoRuleNumbers(t *testing.T) {
+	s := serveDirect(t, true)
+	pidgin := s.client("dave", openClient)
+	pidgin.Join(lobby)
+	s.changeRoom(lobby, func(i *event.RoomInfo) { i.ReadOnly = true })
+	const archived = "[parley] Not delivered: cannot post: the room is archived, and so read-only; " +
+		"a manager can reopen it"
+	pidgin.Post(lobby, "late")
+	pidgin.Expect(lobby, archived)
+
+	s.must(&chat.SetWall{Info: event.WallInfo{Name: "Deals", A: principal("alice"), B: principal("bob")}})
+	alice := s.messenger("alice", "phone", "")
+	refusal := alice.ask("MESSAGE", addressOf("bob"), "hello", "Content-Type: text/plain")
+	for _, m := range []string{refusal.String(), alice.next("MESSAGE").String()} {
+		if !strings.Contains(m, "barrier") || strings.Contains(m, "(rule") {
+			t.Error(m)
+		}
+	}
+}

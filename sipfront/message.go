@@ -270,7 +270,8 @@ func (t *typing) ask(id string, data *xccos.Data, show func(*chat.State, *xccos.
 			t.c.shard.after(at, func(s *shard) {
 				data, refusal := t.c.makeReply(s.state, make)
 				if refusal != nil {
-					s.say(t.d, plain.Line(strings.ToUpper(refusal.Text[:1])+refusal.Text[1:]), s.reply)
+					why := plain.WithoutRules(refusal.Text)
+					s.say(t.d, plain.Line(strings.ToUpper(why[:1])+why[1:]), s.reply)
 					return
 				}
 				s.say(t.d, show(s.state, data), s.reply)

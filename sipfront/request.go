@@ -238,6 +238,7 @@ func retryAfter() string {
 
 // diagnostics returns the header lines in which Microsoft's clients and pidgin-sipe look for a reason.
 func (f *Front) diagnostics(code int, reason string) string {
+	reason = plain.WithoutRules(reason) // clients show it
 	d := strconv.Itoa(code) + `;reason="` + quoteText(reason) + `";source="` + quoteText(string(f.cfg.Node)) + `";component="GroupChat"` + "\r\n"
 	return "ms-diagnostics: " + d + "ms-diagnostics-public: " + d
 }

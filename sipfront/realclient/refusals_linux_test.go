@@ -53,10 +53,10 @@ func (o *office) refusals() {
 // explained waits until an author's window of a user says why a message was not delivered.
 func (o *office) explained(by *author, user string, on *transcript) {
 	status, body, _ := strings.Cut(by.api.ask("POST", "/chat/v1/direct", map[string]any{"with": []string{user}}), " ")
-	var refusal struct{ Detail, Rule string }
+	var refusal struct{ Detail string }
 	if err := json.Unmarshal([]byte(body), &refusal); err != nil || refusal.Detail == "" {
 		o.t.Fatalf("a conversation of %s with %s: %s %s", by.user, user, status, body)
 	}
-	want := line{sipURI(user), fmt.Sprintf("[parley] Not delivered: %s (rule %s)", refusal.Detail, refusal.Rule)}
+	want := line{sipURI(user), "[parley] Not delivered: " + refusal.Detail}
 	await(o.t, fmt.Sprintf("%s shows %q", by.program, want), func() bool { return slices.Contains(on.all(), want) })
 }

@@ -2,6 +2,7 @@ package plain
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 )
 
@@ -16,4 +17,18 @@ func Count[N ~int | ~uint32 | ~uint64](n N, noun string) string {
 		return "1 " + noun
 	}
 	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// quotedOrRule matches a quoted name, or the number of a rule as refusals cite it.
+var quotedOrRule = regexp.MustCompile(`"(?:[^"\\]|\\.)*"| \(rule [A-Z]\d+\)`)
+
+// WithoutRules returns a text for users, who do not know rule numbers such as "(rule R23)". Quoted names stay as they
+// are.
+func WithoutRules(text string) string {
+	return quotedOrRule.ReplaceAllStringFunc(text, func(match string) string {
+		if strings.HasPrefix(match, `"`) {
+			return match
+		}
+		return ""
+	})
 }

@@ -23,3 +23,16 @@ func TestCount(t *testing.T) {
 		}
 	}
 }
+
+func TestWithoutRules(t *testing.T) {
+	for text, want := range map[string]string{
+		`it is archived (rule R23)`:                `it is archived`,
+		`"a" is taken (rule R12). Or (rule W3) so`: `"a" is taken. Or so`,
+		`the room "A \" (rule R1)" (rule R1)`:      `the room "A \" (rule R1)"`,
+		`a cut "name (rule R1)`:                    `a cut "name`,
+	} {
+		if got := WithoutRules(text); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}

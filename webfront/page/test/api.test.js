@@ -36,3 +36,11 @@ test("a caller that shows the pause waits for a full server as long as it takes"
   await browser.requests[0].answer({ name: "Alice" });
   assert.deepEqual(await asked, { name: "Alice" });
 });
+
+test("a refusal of the API for administrators is shown without its rule number", async () => {
+  const browser = new Browser();
+  const asked = ask("POST", "/invitations", {}, { prefix: "/api/v1" });
+  const refused = assert.rejects(asked, { message: "The address is not valid.", rule: "D1" });
+  await browser.requests[0].answer({ code: "invalid", rule: "D1", detail: "the address is not valid (rule D1)" }, 400);
+  await refused;
+});

@@ -6,11 +6,10 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"sync/atomic"
 	"time"
 
-	"strings"
-	"sync/atomic"
-
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -114,7 +113,7 @@ func Plain(err error) error {
 		return err
 	}
 	out := *ref
-	out.Text = strings.ReplaceAll(ref.Text, " (rule "+ref.Rule+")", "")
+	out.Text = plain.WithoutRules(ref.Text)
 	return &out
 }
 

@@ -2,6 +2,7 @@
 
 import { el } from "../base/dom.js";
 import { say } from "../languages/words.js";
+import { withoutRules } from "../server/reasons.js";
 
 /**
  * Objects of internal/admin/adminapi/invitations.go.
@@ -39,7 +40,7 @@ function statusOf(person) {
     case "bad":
       return say("Line {0} is not understood. Write Name <address>, or add a header row.", person.line);
     default:
-      return person.detail ?? "";
+      return withoutRules(person.detail ?? "");
   }
 }
 

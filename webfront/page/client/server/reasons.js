@@ -79,6 +79,12 @@ const known = () => {
 };
 
 /**
+ * withoutRules leaves out rule numbers such as "(rule R23)", which the API for administrators has in its texts.
+ * @param {string} text
+ */
+export const withoutRules = (text) => text.replace(/ \(rule [A-Z]\d+\)/gu, "");
+
+/**
  * reason returns why a request was refused. What it does not know, it says in the words of the server.
  * @param {Problem} problem
  */
@@ -94,6 +100,7 @@ export function reason({ code = "", rule = "", detail = "", cause = "", subject 
     return say("Too many wrong codes. Try again in {0} seconds.", /\d+/u.exec(detail)?.[0] ?? "");
   }
   const all = known();
-  const translated = all[detail] ?? all[rule] ?? all[code];
-  return translated ?? detail.charAt(0).toUpperCase() + detail.slice(1) + (/[.!?]$/u.test(detail) ? "" : ".");
+  const text = withoutRules(detail);
+  const translated = all[text] ?? all[rule] ?? all[code];
+  return translated ?? text.charAt(0).toUpperCase() + text.slice(1) + (/[.!?]$/u.test(text) ? "" : ".");
 }
