@@ -325,3 +325,24 @@ func TestReactionsThatAHoldMayMissAreCounted(t *testing.T) {
 		t.Errorf("a note without a hold: %t, with one: %t", before, after)
 	}
 }
+
+func TestImportInvitesNobody(t *testing.T) {
+	source, target := newFirm(t), newFirm(t)
+	source.do(&chat.SetPolicy{Scope: "global", Info: event.PolicyInfo{Enabled: true}, Create: true})
+	category := source.Must(t, boss, &chat.CreateCategory{Info: event.CategoryInfo{Name: "Inviting", Invitations: true,
+		ChatHistory: true, Allowed: []event.Principal{"*"}}}).Result.Category
+	info := event.RoomInfo{Name: "News", Category: category}
+	room := source.Must(t, boss, &chat.CreateRoom{Info: info}).Result.Room
+	for _, name := range []string{"alice", "bob"} { // the first import creates the room, the second changes it
+		source.do(&chat.CreateUser{User: address(name), Info: event.UserInfo{Enabled: true}})
+		source.do(&chat.ChangeRoom{ID: room, Info: info,
+			Access: []event.Access{{Principal: address(name), Role: event.RoleMember}}})
+		target.load(file(export(t, source.Pool, transfer.Selection{})))
+		if !source.State().Invited(room, address(name)) || !target.reads(name, "News") {
+			t.Fatalf("%s is no member", name)
+		}
+		if n := target.State().InvitationCount(); n != 0 {
+			t.Errorf("the import has made %d invitations", n)
+		}
+	}
+}

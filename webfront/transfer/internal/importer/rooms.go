@@ -97,7 +97,7 @@ func (p *pass) takeRoom(ctx context.Context, line uint32, v *exportformat.Room) 
 		if err := p.give(ctx, line, first); err != nil {
 			return err
 		}
-		c = &chat.ChangeRoom{ID: id, Info: create.Info, Access: create.Access, Restores: create.Restores}
+		c = &chat.ChangeRoom{ID: id, Info: create.Info, Access: create.Access, Restores: create.Restores, Imported: true}
 	}
 	return p.launch(ctx, line, c)
 }
@@ -134,7 +134,7 @@ func (p *pass) room(s *chat.State, v *exportformat.Room) chat.Command {
 		if _, restored := p.removed.restoredRooms[id]; restored {
 			p.notes.name(exportformat.RowRoom, whyRestored, v.Name)
 		}
-		cmd := &chat.CreateRoom{ID: id, Info: info, Restores: restores}
+		cmd := &chat.CreateRoom{ID: id, Info: info, Restores: restores, Imported: true}
 		for _, who := range slices.Sorted(maps.Keys(then)) {
 			cmd.Access = append(cmd.Access, event.Access{Principal: who, Role: then[who]})
 		}
@@ -143,7 +143,7 @@ func (p *pass) room(s *chat.State, v *exportformat.Room) chat.Command {
 	if old.ID != v.ID {
 		p.ids.Rooms[v.ID] = old.ID
 	}
-	cmd := &chat.ChangeRoom{ID: old.ID, Info: info, Revision: old.Revision, Restores: restores}
+	cmd := &chat.ChangeRoom{ID: old.ID, Info: info, Revision: old.Revision, Restores: restores, Imported: true}
 	now := map[event.Principal]event.Role{}
 	for a := range s.Access(old.ID) {
 		if _, isUnit := a.Principal.Unit(); !isUnit || s.Directory().Exists(a.Principal) { // exports omit the others

@@ -31,6 +31,7 @@ func (m *ChangeRoom) Code(c *wire.Coder) {
 	wire.Subs(c, 3, &m.Access, (*event.Access).Code)
 	wire.Uint(c, 4, &m.Revision)
 	c.Bool(5, &m.Restores)
+	c.Bool(6, &m.Imported)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -62,6 +63,7 @@ func (m *CreateRoom) Code(c *wire.Coder) {
 	wire.Subs(c, 3, &m.Access, (*event.Access).Code)
 	wire.Subs(c, 4, &m.FormerMembers, (*event.Party).Code)
 	c.Bool(5, &m.Restores)
+	c.Bool(6, &m.Imported)
 }
 
 // Code reads or writes the fields in the wire format.

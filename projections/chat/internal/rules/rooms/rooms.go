@@ -18,6 +18,7 @@ type CreateRoom struct {
 	FormerMembers []event.Party `wire:"4"` // see event.RoomCreated; only administrators can name them
 
 	Restores bool `wire:"5"` // an import gives roles that rules R1, R5 and R6 would refuse today
+	Imported bool `wire:"6"` // the roles come from an import. They are no news, so nobody is invited
 }
 
 // ChangeRoom replaces the fields of a room and sets the roles of the listed principals. Empty fields for category,
@@ -29,6 +30,7 @@ type ChangeRoom struct {
 	Access   []event.Access `wire:"3"`
 	Revision event.Offset   `wire:"4"`
 	Restores bool           `wire:"5"` // as in CreateRoom
+	Imported bool           `wire:"6"` // as in CreateRoom
 }
 
 // RemoveRoom removes a room with its messages.
@@ -150,7 +152,9 @@ func (d Decider) CreateRoom(c *CreateRoom) (rules.Decision, error) {
 	created := &event.RoomCreated{Info: info, Access: access, FormerMembers: c.FormerMembers}
 	created.NewTopic, created.NewDescription = d.retold(&event.RoomInfo{}, &info)
 	out, err := d.One(id, created, rules.Result{Room: id})
-	out.Events = d.invite(out.Events, id, &info, cat, access)
+	if !c.Imported {
+		out.Events = d.invite(out.Events, id, &info, cat, access)
+	}
 	return out, err
 }
 
@@ -233,7 +237,9 @@ func (d Decider) ChangeRoom(c *ChangeRoom) (rules.Decision, error) {
 	if moves || info.Disabled || info.Privacy != r.Info.Privacy || len(access) > 0 {
 		out.Events = d.Kick(out.Events, r.ID, &info, cat, roles)
 	}
-	out.Events = d.invite(out.Events, r.ID, &info, cat, c.Access)
+	if !c.Imported {
+		out.Events = d.invite(out.Events, r.ID, &info, cat, c.Access)
+	}
 	return out, err
 }
 
