@@ -11,7 +11,6 @@ import (
 	"parley/internal/rules/received"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/mentions"
 	"parley/sipfront"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"
@@ -23,21 +22,6 @@ const (
 )
 
 func withSite(c *sipfront.Config) { c.RoomPages = site + "/rooms" }
-
-// NewestMentions stands for the index of mentions.
-func (p *pool) NewestMentions(user event.Principal, q mentions.Query) (mentions.Found, error) {
-	st := p.State()
-	return q.Filter(func(visit func(event.RoomID, uint64) bool) error {
-		for room := range st.Rooms() {
-			for _, m := range p.messagesOf(chat.RoomURI(domain, room.ID)) {
-				if strings.Contains(m.Text, "@") && st.Mentions(st.Spans(m.Text, m.By, m.Offset), room.ID, user) {
-					visit(room.ID, m.ID)
-				}
-			}
-		}
-		return nil
-	})
-}
 
 // announceInvitations spares the devices of a test the hints for the rooms that exist so far.
 func (p *pool) announceInvitations() {

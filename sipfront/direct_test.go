@@ -235,7 +235,7 @@ func TestCallToAllFromASoftphone(t *testing.T) {
 	s := serveDirect(t, true)
 	s.byWeb("dave", &chat.ChangeMark{Room: s.id(lobby), Change: chat.MarkJoin})
 	s.messenger("alice", "phone", "").write(lobbyAddress, "@all stop")
-	s.messenger("dave", "phone", "").expect(poolURI, `[parley] Alice mentioned you in the room "Lobby".…`)
+	s.messenger("dave", "phone", "").expect(poolURI, `[parley] Alice wrote to everyone in the room "Lobby".…`)
 }
 
 func TestMissedDirectMessages(t *testing.T) {
@@ -457,8 +457,9 @@ func TestRefusedDirectMessages(t *testing.T) {
 		if !slices.Equal(got, []int{status, 603}) {
 			t.Errorf("%s: %v", name, got)
 		}
+		why, _, _ := strings.Cut(chat.AsRefusal(inBrowser).Text, " (rule ")
 		for _, c := range []*messenger{phone, pidgin} {
-			c.expect(addressOf(name), "[parley] Not delivered: "+chat.AsRefusal(inBrowser).Text)
+			c.expect(addressOf(name), "[parley] Not delivered: "+why)
 		}
 	}
 	bob := addressOf("bob")

@@ -53,6 +53,10 @@ func TestGroups(t *testing.T) {
 			if err != nil || !slices.Equal(newest[room], got[max(0, len(got)-2):]) {
 				t.Errorf("the newest two of %v for %s: %v, %v", got, user, newest, err)
 			}
+			named, err := m.Newest(st, user, Query{PerRoom: 2, ByName: true})
+			if err != nil || user == bob && !slices.Equal(named[room], []uint64{3}) || user != bob && len(named) > 0 {
+				t.Errorf("%s is named in %v, %v", user, named, err)
+			}
 		}
 	}
 	add("", &event.PoolFormed{Domain: "a.test", PoolURI: "sip:pool@a.test"})

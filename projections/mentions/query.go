@@ -19,6 +19,7 @@ type Query struct {
 	Window  func(event.RoomID) Window // nil: all messages
 
 	Personal bool // leaves out the calls to everybody in a room
+	ByName   bool // leaves out those calls and the mentions of groups
 
 	Listable []event.RoomID // the result of chat.State.Listable for the user, if the caller has it already
 }
@@ -111,6 +112,9 @@ func (m *Mentions) Newest(st *chat.State, user event.Principal, q Query) (Found,
 		if err := s.eachRoom(address, s.byName); err != nil {
 			return s.found, err
 		}
+	}
+	if q.ByName {
+		return s.found, nil
 	}
 	known := m.calls.Load()
 	groups := called(known, known.groups, func() []event.Principal { return st.Directory().Containing(user) })

@@ -103,7 +103,7 @@ type Device struct {
 	working         bool                  // the goroutine that sends is running
 	transaction     *transaction
 	sessions        map[event.Principal]*session // by the address of the other side
-	hinted          map[event.RoomID]event.Time  // the last hint of a mention
+	hinted          map[event.RoomID]lastHint    // the last hint of a mention
 	explained       Allowance
 	streak          explanationStreak
 	unexplained     pendingExplanations

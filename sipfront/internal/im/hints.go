@@ -15,8 +15,14 @@ import (
 
 // A hint names a room, and never has the text of a message. So it needs no record.
 
-// hintEvery is the shortest time between two hints of mentions in one room.
+// hintEvery is the shortest time between two hints of mentions in one room, unless the second is more personal.
 const hintEvery = time.Minute
+
+// lastHint is the newest hint of a mention in a room.
+type lastHint struct {
+	at    event.Time
+	reach reach
+}
 
 // wantsHint reports whether a user may enter a room, and wants to be notified of it now.
 func wantsHint(st *chat.State, room *chat.Room, user event.Principal) bool {
@@ -42,14 +48,14 @@ func (d *Device) invitationHint(id event.RoomID, invitation uint64) hint {
 	return hint{room: id, receipt: event.Receipt{Invitation: invitation}, text: text}
 }
 
-func (d *Device) mentionHint(id event.RoomID, by event.Principal, message uint64, count int) hint {
+func (d *Device) mentionHint(m mention) hint {
 	text := func(st *chat.State, room *chat.Room) string {
-		if !st.ShowsHistory(id) || !apart.Listable(st, d.user, id)(by) {
+		if !st.ShowsHistory(m.room) || !apart.Listable(st, d.user, m.room)(m.by) {
 			return ""
 		}
-		return mentioned(st, room, by, count, d.bound().Softphone, display.WebClient(d.cfg.Site, id, message))
+		return mentioned(st, room, m, d.bound().Softphone, display.WebClient(d.cfg.Site, m.room, m.message))
 	}
-	return hint{room: id, receipt: event.Receipt{Mention: message}, text: text}
+	return hint{room: m.room, receipt: event.Receipt{Mention: m.message}, text: text}
 }
 
 // textOf returns the text of a hint, or "" if the user does not get it now.
@@ -80,31 +86,34 @@ func (d *Device) announce(ctx context.Context, text string, hints ...hint) error
 	return nil
 }
 
-func (d *Device) hintMention(post event.Meta, at event.Time, message uint64) {
+func (d *Device) hintMention(m mention, at event.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	maps.DeleteFunc(d.hinted, func(_ event.RoomID, last event.Time) bool { return at-last >= event.Time(hintEvery) })
+	maps.DeleteFunc(d.hinted, func(_ event.RoomID, last lastHint) bool { return at-last.at >= event.Time(hintEvery) })
 	d.addLocked("", item{optional: true, send: func(ctx context.Context) error {
-		room, _ := d.cfg.Pool.State().Room(post.Room)
-		h := d.mentionHint(post.Room, post.By, message, 1)
+		room, _ := d.cfg.Pool.State().Room(m.room)
+		h := d.mentionHint(m)
 		text := d.textOf(h)
-		if text == "" || slices.Contains(room.Aside(message-1), message) || !d.firstHint(room.ID, at) {
+		if text == "" || slices.Contains(room.Aside(m.message-1), m.message) || !d.allowHint(m, at) {
 			return nil
+		}
+		if m.reach != byName && d.hasUntoldMentionByName(m) {
+			return d.announce(ctx, text) // a receipt would cover that mention too
 		}
 		return d.announce(ctx, text, h)
 	}})
 }
 
-// firstHint reports whether a room has had no hint within hintEvery, and notes this one.
-func (d *Device) firstHint(room event.RoomID, at event.Time) bool {
+// allowHint reports whether a room has had no equally personal hint within hintEvery, and notes this one.
+func (d *Device) allowHint(m mention, at event.Time) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if _, recent := d.hinted[room]; recent {
+	if d.hinted[m.room].reach >= m.reach {
 		return false
 	}
 	if d.hinted == nil {
-		d.hinted = map[event.RoomID]event.Time{}
+		d.hinted = map[event.RoomID]lastHint{}
 	}
-	d.hinted[room] = at
+	d.hinted[m.room] = lastHint{at: at, reach: m.reach}
 	return true
 }

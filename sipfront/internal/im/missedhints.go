@@ -29,7 +29,7 @@ func (d *Device) hintMissed(signedIn *chat.State) {
 	if d.cfg.Turn(d.ctx) != nil {
 		return
 	}
-	mentioned, hints := d.missedMentions(signedIn), d.missedInvitations(signedIn)
+	mentioned, hints := d.missedMentions(signedIn, asEveryone), d.missedInvitations(signedIn)
 	if len(mentioned)+len(hints) == 0 {
 		return
 	}
@@ -45,22 +45,59 @@ func (d *Device) hintMissed(signedIn *chat.State) {
 		if hasEntered(room) && signedIn.Mark(d.user, room).Position.Known() {
 			continue
 		}
-		ids := mentioned[room]
-		newest, _ := d.gate().About(d.ctx, room, slices.Max(ids))
-		if newest != nil && catchup.IsRecent(newest.At, st.At()) {
-			by, _ := st.Author(newest.By, newest.At)
-			hints = slices.Insert(hints, 0, d.mentionHint(room, by, newest.ID, len(ids)))
+		m, found := d.mostPersonal(signedIn, room, mentioned[room])
+		if !found {
+			continue
 		}
+		h, place := d.mentionHint(m), len(hints)
+		h.receipt.Mention = slices.Max(mentioned[room]) // one hint speaks for the room
+		if m.reach == byName {
+			place = 0
+		}
+		hints = slices.Insert(hints, place, h)
 	}
 	d.queueHints(slices.DeleteFunc(hints, func(h hint) bool { return d.textOf(h) == "" }))
 }
 
-func (d *Device) missedMentions(st *chat.State) mentions.Found {
+// mostPersonal chooses the mention that a hint announces, from all that the user has missed in a room.
+func (d *Device) mostPersonal(signedIn *chat.State, room event.RoomID, all []uint64) (m mention, found bool) {
+	var morePersonal []uint64
+	for how := byName; how >= asEveryone; how-- {
+		atLeast := all
+		if how > asEveryone {
+			atLeast = d.missedMentions(signedIn, how, room)[room]
+		}
+		ids := slices.DeleteFunc(slices.Clone(atLeast), func(id uint64) bool {
+			return slices.Contains(morePersonal, id)
+		})
+		morePersonal = atLeast
+		if len(ids) == 0 {
+			continue
+		}
+		newest, _ := d.gate().About(d.ctx, room, slices.Max(ids))
+		if st := d.cfg.Pool.State(); newest != nil && catchup.IsRecent(newest.At, st.At()) {
+			by, _ := st.Author(newest.By, newest.At)
+			return mention{room: room, message: newest.ID, by: by, reach: how, earlier: len(ids) - 1}, true
+		}
+	}
+	return mention{}, false
+}
+
+// hasUntoldMentionByName reports whether a mention follows one by name of which the user does not know yet.
+func (d *Device) hasUntoldMentionByName(m mention) bool {
+	ids := d.missedMentions(d.cfg.Pool.State(), byName, m.room)[m.room]
+	return len(ids) > 0 && ids[0] < m.message
+}
+
+// missedMentions finds the mentions that are at least as personal as a reach. Without rooms, it looks in all.
+func (d *Device) missedMentions(st *chat.State, least reach, rooms ...event.RoomID) mentions.Found {
 	finder, ok := d.cfg.Pool.(mentionFinder)
 	if !ok {
 		return nil
 	}
-	found, _ := finder.NewestMentions(d.user, catchup.Mentions(st, d.user)) // with an error, it has found a part
+	query := catchup.Mentions(st, d.user)
+	query.Rooms, query.Personal, query.ByName = rooms, least >= asGroupMember, least == byName
+	found, _ := finder.NewestMentions(d.user, query) // with an error, it has found a part
 	return found
 }
 

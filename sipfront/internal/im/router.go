@@ -91,8 +91,11 @@ func (r *Router) routeMentions(post *notices.Posted, st *chat.State) {
 	all := st.Spans(post.Message.Text, e.By, e.Offset)
 	hint := func(user event.Principal) {
 		for _, d := range r.devices[user] {
-			if user != e.By && d.registered && d.link.ChatIn(e.Room) == nil && st.Mentions(all, e.Room, user) {
-				d.hintMention(e.Meta, e.At, post.Message.MessageID)
+			if user == e.By || !d.registered || d.link.ChatIn(e.Room) != nil {
+				continue
+			}
+			if how := reachOf(st, all, e.Room, user); how != notMentioned {
+				d.hintMention(mention{room: e.Room, message: post.Message.MessageID, by: e.By, reach: how}, e.At)
 			}
 		}
 	}

@@ -113,12 +113,19 @@ func invited(st *chat.State, room *chat.Room, softphone bool, site string) strin
 }
 
 // mentioned announces the newest of some mentions in a room.
-func mentioned(st *chat.State, room *chat.Room, by event.Principal, count int, softphone bool, link string) string {
-	earlier := ""
-	if count > 1 {
-		earlier = ", after " + plain.Count(count-1, "earlier mention")
+func mentioned(st *chat.State, room *chat.Room, m mention, softphone bool, link string) string {
+	verb, noun := "mentioned you", "earlier mention"
+	switch m.reach {
+	case asEveryone:
+		verb, noun = "wrote to everyone", "earlier such message"
+	case asGroupMember:
+		verb, noun = "wrote to one of your groups", "earlier such message"
 	}
-	return display.Notice(fmt.Sprintf("%s mentioned you in the room %s%s. %s, or open %s", nameOf(st, by),
+	earlier := ""
+	if m.earlier > 0 {
+		earlier = ", after " + plain.Count(m.earlier, noun)
+	}
+	return display.Notice(fmt.Sprintf("%s %s in the room %s%s. %s, or open %s", nameOf(st, m.by), verb,
 		plain.Quote(room.Info.Name), earlier, howToEnter(st, room, "last", softphone), link))
 }
 
