@@ -24,11 +24,17 @@ const (
 type pendingReceipt struct {
 	seq     uint32 // it counts when all requests up to this CSeq are accepted
 	room    event.RoomID
-	receipt *event.Receipt // shared
+	receipt *receipt // shared
+}
+
+// receipt is what a client's answer means.
+type receipt struct {
+	event.Receipt
+	displayed []event.MessageRange // besides Shown: see receipts.Displayed
 }
 
 // expectReceipt records a receipt once the client has accepted all requests that are queued now.
-func (d *dialog) expectReceipt(room event.RoomID, receipt *event.Receipt) {
+func (d *dialog) expectReceipt(room event.RoomID, receipt *receipt) {
 	d.pending.mu.Lock()
 	defer d.pending.mu.Unlock()
 	if answered, last, open := d.client.conn.Progress(d.dest); open {
@@ -55,7 +61,12 @@ func (d *dialog) recordReceipts() {
 func (d *dialog) recordReceiptsLocked(answered uint32) {
 	all, count := d.pending.all, 0
 	for ; count < len(all) && all[count].seq <= answered && !d.failed.Load(); count++ {
-		d.client.front.receipts.Add(d.user, all[count].room, *all[count].receipt)
+		room, receipt := all[count].room, all[count].receipt
+		d.client.front.receipts.Add(d.user, d.endpoint, room, &receipt.Receipt)
+		if d.reliesOnServer() { // other clients move the read marker themselves
+			d.in.displayed.Add(room, receipt.Shown...)
+			d.in.displayed.Add(room, receipt.displayed...)
+		}
 	}
 	if d.pending.all = slices.Delete(all, 0, count); len(d.pending.all) == 0 && cap(all) > keptCapacity {
 		d.pending.all = nil
@@ -64,10 +75,10 @@ func (d *dialog) recordReceiptsLocked(answered uint32) {
 
 // liveReceipts are the two receipts for a live message. A dialog that is still catching up on the room must not skip
 // its backlog. Nor must a dialog in a direct conversation, where the device's instant messages catch up.
-type liveReceipts struct{ caughtUp, catchingUp event.Receipt }
+type liveReceipts struct{ caughtUp, catchingUp receipt }
 
 func newLiveReceipts(message uint64, direct bool) *liveReceipts {
-	shown := received.Shown(message)
+	shown := receipt{Receipt: received.Shown(message)}
 	r := &liveReceipts{caughtUp: shown, catchingUp: shown}
 	if !direct {
 		r.caughtUp.Next = message + 1
@@ -95,7 +106,7 @@ func (s *shard) expectShown(d *dialog, data *xccos.Data) {
 			continue
 		}
 		if room, refusal := commands.RoomOf(s.state, block.URI); refusal == nil {
-			d.expectReceipt(room, new(received.Shown(idsOf(block.Posts)...)))
+			d.expectReceipt(room, &receipt{Receipt: received.Shown(idsOf(block.Posts)...)})
 		}
 	}
 }

@@ -46,7 +46,17 @@ func (s *server) awaitMark(name string, room event.RoomID, what string, reached 
 
 func (s *server) awaitDelivery(name string, room event.RoomID, id uint64) {
 	s.t.Helper()
-	s.awaitMark(name, room, "the delivery is stored", func(m chat.Mark) bool { return m.Position.Next == id+1 })
+	s.awaitMark(name, room, "the delivery is stored", func(m chat.Mark) bool {
+		isThere := func(p received.Position) bool { return p.Next == id+1 }
+		return slices.ContainsFunc(slices.Collect(chat.PositionsOf(&m).All()), isThere)
+	})
+}
+
+func (s *server) awaitDeliveryTo(name string, device event.Endpoint, room event.RoomID, id uint64) {
+	s.t.Helper()
+	s.awaitMark(name, room, "the delivery is stored", func(m chat.Mark) bool {
+		return chat.PositionsOf(&m).Of(received.DeviceOf(device)).Next == id+1
+	})
 }
 
 // awaitAbsence waits until the front has no device, and the pool no SIP session.
@@ -63,6 +73,13 @@ func numberedLines(first, last int) (lines []string) {
 		lines = append(lines, fmt.Sprint("line ", i))
 	}
 	return lines
+}
+
+func asRepeats(lines []string) (marked []string) {
+	for _, line := range lines {
+		marked = append(marked, repeat+line)
+	}
+	return marked
 }
 
 func TestPidginCatchesUpOnARoom(t *testing.T) {
@@ -82,7 +99,8 @@ func TestPidginCatchesUpOnARoom(t *testing.T) {
 		pidgin.Close()
 		s.awaitAbsence()
 	}
-	leave(comeBack(nil), 0)
+	comeBack(nil).Close()
+	s.awaitAbsence()
 
 	s.writeByWeb("bob", hall, append([]string{"@alice cancel that order"}, numberedLines(2, 40)...)...)
 	pidgin := comeBack(numberedLines(16, 40))
@@ -129,14 +147,19 @@ func TestMissedMentionsAndInvitationsAreAnnouncedOnce(t *testing.T) {
 	phone := s.messenger("dave", "phone", "")
 	phone.expect(poolURI, `[parley] Alice mentioned you in the room "Lobby", after 1 earlier mention.…`,
 		`[parley] You are invited to the room "Operations".…`)
-	s.awaitMark("dave", closed, "the hints are stored", func(m chat.Mark) bool { return m.Position.Invitation != 0 })
+	s.awaitMark("dave", closed, "the hints are stored", func(m chat.Mark) bool {
+		return chat.PositionsOf(&m).Of(received.DeviceOf("phone")).Invitation != 0
+	})
 	phone.conn.Close()
 	s.awaitAbsence()
 
 	s.writeByWeb("alice", hall, "@dave three")
-	phone = s.messenger("dave", "another", "")
+	phone = s.messenger("dave", "phone", "")
 	phone.expect(poolURI, `[parley] Alice mentioned you in the room "Lobby".…`)
 	phone.expectNothing()
+	s.messenger("dave", "another", "").expect(poolURI,
+		`[parley] Alice mentioned you in the room "Lobby", after 2 earlier mentions.…`,
+		`[parley] You are invited to the room "Operations".…`)
 }
 
 func TestUnansweredMessageIsNotRepeatedOnItsConnection(t *testing.T) {
@@ -333,10 +356,12 @@ func TestPositionsOfFormat05AreCarriedOver(t *testing.T) {
 
 	s.must(&chat.FinishUpgrade{Members: []event.NodeID{node}, Format: chat.NewestFormat()})
 	s.writeByWeb("bob", room, "missed")
-	s.messenger("dave", "pc", sipeAgent).expect(addressOf("bob"), "[Sent … UTC] missed")
+	s.messenger("dave", "pc", sipeAgent).expect(addressOf("bob"), "[Sent …] "+repeat+"received", "[Sent … UTC] missed")
 	s.awaitDelivery("dave", room, 2)
-	s.messenger("dave", "phone", "").expect(lobbyAddress, "This device was out of this room…")
-	s.awaitDelivery("dave", s.id(lobby), 1)
+	s.byWeb("dave", &chat.ChangeMark{Room: room, Change: chat.MarkRead, Read: 2})
+	s.writeByWeb("bob", s.id(lobby), "missed in the room")
+	s.messenger("dave", "phone", "").expect(lobbyAddress, "[…] Bob: missed in the room")
+	s.awaitDelivery("dave", s.id(lobby), 2)
 	s.ofKind(event.KindDelivered).Already(1)
 }
 
@@ -400,17 +425,17 @@ func TestCatchingUpPassesWhatIsNoNews(t *testing.T) {
 
 func TestFirstRejoinOfPidginSurvivesALostHistory(t *testing.T) {
 	s := serve(t, nil)
-	s.writeByWeb("bob", s.id(lobby), numberedLines(1, 30)...)
+	s.writeByWeb("bob", s.id(lobby), numberedLines(1, 40)...)
 	lost := s.client("alice", openClient)
 	lost.BJoin(lobby)
 	lost.Close()
 	s.awaitAbsence()
 	pidgin := s.client("alice", openClient)
 	pidgin.BJoin(lobby)
-	expectHistory(t, pidgin, numberedLines(6, 30)...)
-	pidgin.Expect(lobby, "[parley] Older messages are not shown. Open the web client")
+	expectHistory(t, pidgin, asRepeats(numberedLines(16, 40))...)
+	pidgin.Expect(lobby, "[parley] 15 messages are not shown. Open the web client")
 	check(t, pidgin)
-	s.awaitDelivery("alice", s.id(lobby), 30)
+	s.awaitDelivery("alice", s.id(lobby), 40)
 }
 
 func TestFirstRejoinOfPidginReportsARefusedHistory(t *testing.T) {
@@ -424,6 +449,6 @@ func TestFirstRejoinOfPidginReportsARefusedHistory(t *testing.T) {
 	pidgin.BJoin(lobby)
 	pidgin.History(lobby, 25)
 	pidgin.ClearErr()
-	pidgin.Expect(lobby, "[parley] Older messages are not shown. Open the web client")
+	pidgin.Expect(lobby, "[parley] 1 message is not shown. Open the web client")
 	check(t, pidgin)
 }

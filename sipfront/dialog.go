@@ -64,6 +64,8 @@ type dialog struct {
 	sent    sent // posts whose answers are pending
 	pending pendingReceipts
 
+	awaitsHistory joinPoints
+
 	// guarded by the ledger's lock
 	seats  smallmap.Map[event.RoomID, *seat]
 	putOut map[event.RoomID]struct{} // rooms from which the pool has removed it, and that it has not left since
@@ -73,8 +75,7 @@ type dialog struct {
 	replies   []*reply
 	collected []*rosterChange // who has come and gone since its last update
 
-	awaitsHistory map[event.RoomID]joinPoint // the rooms whose history pidgin-sipe has yet to get
-	rejoins       map[event.RoomID]*rejoin   // the rooms in which it is catching up
+	rejoins map[event.RoomID]*rejoin // the rooms in which it is catching up
 }
 
 func (d *dialog) touch() { d.touched.Store(time.Now().UnixNano()) }

@@ -88,7 +88,7 @@ func TestWaitingMessageArrivesWhenTheRightReturns(t *testing.T) {
 		s.must(&chat.RemoveWall{ID: wall.ID})
 	}
 	waiting := phone.next("MESSAGE")
-	late.expect(bob, "[Sent …] …waits")
+	late.expect(bob, "[Sent …] "+repeat+"first", "[Sent …] …waits")
 	phone.early = append(phone.early, waiting)
 	phone.expect(bob, "waits")
 	s.writeByWeb("bob", room, "afterwards")
@@ -96,7 +96,7 @@ func TestWaitingMessageArrivesWhenTheRightReturns(t *testing.T) {
 	late.expect(bob, "afterwards")
 }
 
-func TestSoftphoneIsToldThatItWasOutOfARoom(t *testing.T) {
+func TestSoftphoneGetsWhatItMissedInARoom(t *testing.T) {
 	for _, cause := range []string{"silence", "refusal", "probe 480", "probe 481", "expiry"} {
 		t.Run(cause, func(t *testing.T) {
 			s := serve(t, nil)
@@ -127,8 +127,9 @@ func TestSoftphoneIsToldThatItWasOutOfARoom(t *testing.T) {
 				t.Fatal(err)
 			}
 			phone = s.pool.serve("n2", nil).messenger("alice", "phone", "")
-			phone.expect(address, `[parley] …not shown.…Write "last …`)
-			phone.write(address, "last 1")
+			if cause == "refusal" {
+				phone.expect(address, "[…] Bob: "+repeat+"refused")
+			}
 			phone.expect(address, "[…] Bob: missed")
 		})
 	}

@@ -249,7 +249,7 @@ func TestMissedDirectMessages(t *testing.T) {
 	hung.conn.Close()
 	s.awaitDelivery("alice", room, 2)
 	phone := s.messenger("alice", "phone", "")
-	phone.expect(bob, "[Sent …] "+repeat+"three")
+	phone.expect(bob, "[Sent …] "+repeat+"two", "[Sent …] "+repeat+"three")
 	s.awaitDelivery("alice", room, 3)
 	phone.conn.Close()
 	s.awaitAbsence()
@@ -269,7 +269,7 @@ func TestMissedDirectMessagesAreBounded(t *testing.T) {
 		s.writeByWeb("bob", room, fmt.Sprint("number ", i))
 	}
 	phone := s.messenger("alice", "phone", "")
-	phone.expect(poolURI, "[parley] Not shown here: 3 earlier direct messages in 2 conversations.…")
+	phone.expect(poolURI, "[parley] 3 direct messages in 2 conversations are not shown.…")
 	for i := range catchup.MaxShown {
 		phone.expect(addressOf("bob"), fmt.Sprint("[Sent …] number ", i+2))
 	}
@@ -505,6 +505,7 @@ func TestDirectConversationWithoutHistory(t *testing.T) {
 	phone.expect(addressOf("bob"), "to a session")
 	s.awaitDelivery("alice", room, 2)
 	pidgin := s.messenger("alice", "pc", sipeAgent)
+	pidgin.expect(addressOf("bob"), "[parley] 2 messages are not shown. No history is kept here.")
 	s.writeByWeb("alice", room, "mine")
 	phone.expect(addressOf("bob"), own+"mine")
 	pidgin.expect(addressOf("bob"), "[parley] You have written on another device.…")

@@ -204,10 +204,10 @@ func (k *call) send(s *shard, data *xccos.Data, refusal *chat.Refusal) {
 	var shown []uint64
 	rejoin := s.rejoinOf(k)
 	if rejoin != nil {
-		shown = rejoin.fitHistory(s.state, data, k.d.sipe)
+		shown = rejoin.markHistory(data, k.d.sipe)
 	}
-	s.reply(k.d, s.payload(xccos.AppendReply(s.scratch, s.nextEnv(), k.env, k.it, code, text, data)))
-	k.noteJoins(s.applied)
+	payload := s.payload(xccos.AppendReply(s.scratch, s.nextEnv(), k.env, k.it, code, text, data))
+	k.queueNotingJoins(s, func() { s.reply(k.d, payload) })
 	s.expectShown(k.d, data)
 	if rejoin != nil {
 		s.reportGap(k.d, rejoin, shown)
@@ -275,6 +275,7 @@ func (c *client) makeReply(st *chat.State, make func(*chat.State) (*xccos.Data, 
 func (k *call) call() *commands.Call {
 	c := k.d.client
 	return &commands.Call{Origin: c.front.origin(k.d), Item: k.it, Place: k.place, Env: k.env.EnvID, Body: k.body,
+		Recent:    k.recent,
 		LiveAfter: k.liveAfter,
 		Contain:   c.conn.Contain,
 		After:     c.afterDelivery,

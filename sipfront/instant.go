@@ -14,6 +14,7 @@ import (
 	"parley/sipfront/blocks"
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/im"
+	"parley/sipfront/internal/receipts"
 )
 
 type instantConfig = im.Config
@@ -136,6 +137,8 @@ func (g *messenger) bind(m *flow.Message, b im.Binding) {
 }
 
 func (g *messenger) Origin() chat.Origin { return g.in.client.front.originOf(g.in, g.endpoint) }
+
+func (g *messenger) Displayed() *receipts.Displayed { return &g.in.displayed }
 
 func (g *messenger) Send(request []byte) {
 	g.in.client.front.metrics.deliveries.Inc()

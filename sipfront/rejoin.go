@@ -4,15 +4,18 @@ import (
 	"context"
 	"slices"
 
+	"parley/internal/front/access/gate"
+	"parley/internal/rules/received"
 	"parley/log/event"
-	"parley/projections/chat"
 	"parley/sipfront/commands"
 	"parley/sipfront/internal/catchup"
 	"parley/sipfront/internal/display"
+	"parley/sipfront/internal/references"
 	"parley/sipfront/xccos"
 )
 
-// This file applies package catchup to a dialog that enters a room. All of it runs on the shard's goroutine.
+// This file applies package catchup to a dialog that enters a room. It runs on the shard's goroutine, apart from the
+// functions that read the history.
 
 // rejoin is what a dialog has to catch up on in a room.
 type rejoin struct {
@@ -30,7 +33,7 @@ func (d *dialog) reliesOnServer() bool { return d.sipe || d.plain }
 // enterRoom makes a dialog hear a room. A softphone is told at once what it has missed. An XCCOS client is told after
 // the history that it asks for.
 func (s *shard) enterRoom(d *dialog, id event.RoomID, automatic bool) {
-	if !s.subscribe(d, id) || !d.reliesOnServer() && !s.state.Mark(d.user, id).Position.Known() {
+	if !s.subscribe(d, id) || !d.reliesOnServer() && !catchup.HasVisited(s.state, d.user, id) {
 		return
 	}
 	room, _ := s.state.Room(id)
@@ -43,14 +46,8 @@ func (s *shard) enterRoom(d *dialog, id event.RoomID, automatic bool) {
 		d.rejoins = map[event.RoomID]*rejoin{}
 	}
 	d.rejoins[id] = r
-	switch {
-	case r.direct || r.Position.Known():
-	case d.plain && automatic && r.MayHaveMissed(r.Last):
-		s.tell(d, id, "This device was out of this room for a while. Write last 20 for what you have missed.")
-		d.expectReceipt(id, new(r.Baseline()))
-	case d.sipe && automatic && r.MayHaveMissed(r.Last): // its position begins after the history and the notice
-	default:
-		s.front.receipts.Add(d.user, id, r.Baseline())
+	if !automatic && !r.View.Visited() && !catchup.HasUnreadMessages(s.state, &room, d.user) {
+		s.front.receipts.Add(d.user, d.endpoint, id, new(r.Skip()))
 		s.unflushed = append(s.unflushed, d.user)
 	}
 	if d.plain {
@@ -70,37 +67,25 @@ func (s *shard) rejoinOf(k *call) *rejoin {
 	return nil
 }
 
-// fitHistory returns the ids of the messages that a client gets in the history of its join. pidgin-sipe shows all of
-// them, so after an automatic join it gets none that the user has received, and a mark on possible repeats.
-func (r *rejoin) fitHistory(st *chat.State, data *xccos.Data, sipe bool) []uint64 {
+// markHistory marks the possible repeats in the history of pidgin-sipe's automatic join. It returns the ids of the
+// messages in any client's history.
+func (r *rejoin) markHistory(data *xccos.Data, sipe bool) []uint64 {
 	if data == nil || len(data.Chans) == 0 {
 		return nil
 	}
 	posts := data.Chans[0].Posts
-	if sipe && r.automatic && st.Uses(event.Format06) {
-		posts = slices.DeleteFunc(posts, func(p xccos.Post) bool {
-			return p.ChatID < r.Position.Next || r.direct && p.ChatID >= r.First // see reportGap
-		})
-		for i := range posts {
-			if r.Position.MayRepeat(posts[i].ChatID) {
-				posts[i].Text = display.PossibleRepeat + posts[i].Text
-			}
+	for i := range posts {
+		if sipe && r.automatic && r.View.MayBeInWindow(posts[i].ChatID) {
+			posts[i].Text = display.PossibleRepeat + posts[i].Text
 		}
-		data.Chans[0].Posts, data.Count.N = posts, uint64(len(posts))
 	}
 	return idsOf(posts)
 }
 
-// reportGap counts the missed messages that are not among those shown, and then ends the rejoin.
+// reportGap deals with the missed messages that are not among those shown, and then ends the rejoin.
 func (s *shard) reportGap(d *dialog, r *rejoin, shown []uint64) {
 	if r.direct { // the device gets the missed messages as instant messages
 		d.endRejoin(r.Room)
-		return
-	}
-	if older := r.newestBefore(shown); d.sipe && r.automatic && r.MayHaveMissed(older) {
-		link := display.WebClient(s.front.instant.Site, r.Room, 0)
-		s.tell(d, r.Room, display.Notice("Older messages are not shown. Open "+link))
-		s.caughtUp(d, r, older)
 		return
 	}
 	if r.CoveredBy(shown) {
@@ -110,39 +95,66 @@ func (s *shard) reportGap(d *dialog, r *rejoin, shown []uint64) {
 	ctx, cancel := context.WithCancel(s.front.ctx)
 	r.stopCounting = cancel
 	s.front.backlogs.Go(func() {
-		d.client.conn.Contain(func() { s.countGap(ctx, d, r, shown) })
+		d.client.conn.Contain(func() { s.lookUpGap(ctx, d, r, shown) })
 	})
 }
 
-// countGap reads the missed messages, so it must not run on the goroutine of the shard.
-func (s *shard) countGap(ctx context.Context, d *dialog, r *rejoin, shown []uint64) {
+// lookUpGap sends a softphone a small gap, and any client a notice for the rest. It reads the history.
+func (s *shard) lookUpGap(ctx context.Context, d *dialog, r *rejoin, shown []uint64) {
 	missed, err := s.front.instant.Missed(ctx, s.front.origin(d), &r.Backlog)
+	if err != nil {
+		return
+	}
+	gap := r.Gap(missed, shown)
+	var posts []xccos.Post
+	if d.plain && gap.IsSmall() {
+		posts, _ = s.front.readPosts(ctx, d, r.Room, gap.IDs) // what cannot be read is counted
+	}
 	s.after(0, func(s *shard) {
-		if err != nil || d.rejoins[r.Room] != r {
+		if d.rejoins[r.Room] != r || len(posts) > 0 && gate.May(s.state, r.Room, d.user) != nil {
 			return
 		}
-		gap := r.Gap(missed, shown)
-		if notice := gap.Notice(s.front.instant.Site, d.plain); notice != "" {
+		rest := r.Gap(missed, slices.Concat(shown, idsOf(posts)))
+		if notice := rest.Notice(s.front.instant.Site, d.plain); notice != "" {
 			s.tell(d, r.Room, notice)
 		}
-		s.caughtUp(d, r, gap.Last)
+		for i := range posts {
+			s.say(d, display.Missed(&posts[i], r.View.MayBeRepeat(posts[i].ChatID)), s.reply)
+			d.expectReceipt(r.Room, &receipt{Receipt: received.Shown(posts[i].ChatID)})
+		}
+		s.caughtUp(d, r, rest.Last)
 	})
 }
 
-// newestBefore returns the id before the first of some messages, or that of the newest message if there are none.
-func (r *rejoin) newestBefore(shown []uint64) uint64 {
-	if len(shown) == 0 {
-		return r.Last
+// readPosts returns some messages of a room after their read was recorded.
+func (f *Front) readPosts(ctx context.Context, d *dialog, room event.RoomID, ids []uint64) ([]xccos.Post, error) {
+	list, err := gate.For(f.backend, f.origin(d)).Some(ctx, room, ids)
+	if err != nil {
+		return nil, err
 	}
-	return slices.Min(shown) - 1
+	words := display.Context{Site: f.instant.Site, References: display.References{}}
+	var posts []xccos.Post
+	for i := range list {
+		if err := references.Stored(ctx, f.backend, nil, room, &list[i], words.References); err != nil {
+			return nil, err
+		}
+		if !list[i].Erased {
+			posts = append(posts, words.Post(f.backend.State(), room, &list[i]))
+		}
+	}
+	return posts, nil
 }
 
 // caughtUp moves the position to the end of the room when the client has accepted all that is queued.
 func (s *shard) caughtUp(d *dialog, r *rejoin, lastCounted uint64) {
 	d.endRejoin(r.Room)
-	if room, _ := s.state.Room(r.Room); room.LastMessage >= r.Position.Next {
-		d.expectReceipt(r.Room, &event.Receipt{Next: room.LastMessage + 1, Counted: lastCounted})
+	room, _ := s.state.Room(r.Room)
+	if room.LastMessage < max(r.View.Next, 1) && r.View.SignedOff == 0 {
+		return
 	}
+	done := &receipt{Receipt: event.Receipt{Next: room.LastMessage + 1, Counted: lastCounted}}
+	done.displayed = r.Displayed(lastCounted)
+	d.expectReceipt(r.Room, done)
 }
 
 func (d *dialog) endRejoin(room event.RoomID) {

@@ -349,6 +349,8 @@ func TestKickedBeforeReply(t *testing.T) {
 			}
 		}
 	}
+	s.bobJoins(lobby)
+	s.say(lobby, "x")
 	w.send("%s", inDialog(to, "INFO", 2, joinBody(1, lobby)))
 	expect("rpl:join 200")
 	// The reply waits for a slow read.
@@ -356,8 +358,6 @@ func TestKickedBeforeReply(t *testing.T) {
 	s.mu.Lock()
 	s.slow = slow
 	s.mu.Unlock()
-	s.bobJoins(lobby)
-	s.say(lobby, "x")
 	w.send("%s", inDialog(to, "INFO", 3, command(2, "cmd:bccontext", `<chanib uri="`+lobby+`"/><bcq><last cnt="25"/></bcq>`))+inDialog(to, "INFO", 4, joinBody(3, ops)))
 	eventually(t, "joined", func() bool { return s.joined(ops, "alice") })
 	s.must(kick)

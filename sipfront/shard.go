@@ -174,7 +174,7 @@ func (s *shard) unsubscribe(d *dialog, room event.RoomID) {
 		return
 	}
 	d.rooms.Delete(room)
-	delete(d.awaitsHistory, room)
+	d.awaitsHistory.forget(room)
 	d.endRejoin(room)
 	d.dropCollected(room)
 	all := s.rooms[room]
@@ -313,7 +313,7 @@ func (s *shard) confirmOwnPost(d *dialog, a *act) bool {
 		s.post(d, a.post(a.message(false, d.sipe), ref))
 	}
 	if d.reliesOnServer() {
-		s.front.receipts.Answered(d.user, a.Room, news.Message.MessageID)
+		s.front.receipts.Answered(d.user, a.Room, news.Message.MessageID, &d.in.displayed)
 	}
 	return true
 }

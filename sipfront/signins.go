@@ -13,6 +13,7 @@ import (
 	"parley/projections/chat"
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/im"
+	"parley/sipfront/internal/receipts"
 )
 
 // signIn is the stay of a device on a flow, from its first proof until it ends. An end is final: a device that proves
@@ -34,6 +35,8 @@ type signIn struct {
 	messenger atomic.Pointer[messenger] // nil: it has neither registered nor sent an instant message
 
 	explanations im.Allowance // for the windows of rooms
+
+	displayed receipts.Displayed
 
 	due       atomic.Bool  // the log lacks it, and no command is on its way
 	mu        panics.Mutex // orders the commands that record its start and its end

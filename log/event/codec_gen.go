@@ -1776,6 +1776,7 @@ func (m *Received) code(c *wire.Coder) {
 	wire.Strs(c, 2, &m.Users)
 	c.Bool(3, &m.Present)
 	wire.Strs(c, 4, &m.Except)
+	wire.Uints(c, 5, &m.Devices)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -7,10 +7,13 @@ package event
 type Received struct {
 	Receipt Receipt     `wire:"1" hidden:"label"`
 	Users   []Principal `wire:"2" json:",omitempty" hidden:"label"` // ascending
-	// Present adds all users who have a SIP session in the room on Meta.Node, apart from those in Except. So the size
+	// Present adds all SIP sessions in the room on Meta.Node, apart from those of the users in Except. So the size
 	// of the event does not grow with the room.
 	Present bool        `wire:"3" json:",omitempty" hidden:"label"`
 	Except  []Principal `wire:"4" json:",omitempty" hidden:"label"` // ascending
+	// Devices has the device of each entry of Users: the 32-bit FNV-1a hash of its endpoint, or 0 if that is not known.
+	// So Users can name a user more than once.
+	Devices []uint64 `wire:"5" json:",omitempty" since:"v0.7" hidden:"label"`
 }
 
 func (*Received) traits() KindTraits {
@@ -21,7 +24,7 @@ func (*Received) traits() KindTraits {
 	}
 }
 
-// Receipt is what a user's SIP devices have acknowledged in one room. A field with 0 says nothing.
+// Receipt is what a SIP device has acknowledged in one room. A field with 0 says nothing.
 type Receipt struct {
 	Shown      []MessageRange `wire:"1" json:",omitempty"` // the messages whose texts have arrived, ascending
 	Next       uint64         `wire:"2" json:",omitempty"` // each earlier message was shown, or counted in a notice

@@ -9,18 +9,28 @@ import (
 )
 
 // DeliveryTo returns the Delivery of a device in a mark. It is zero if the device has acknowledged nothing.
-// Only format 0.5 has a position for each device: see PositionOf.
+// It is for format 0.5: see PositionOf.
 func DeliveryTo(m Mark, endpoint event.Endpoint) Delivery {
 	return state.DeliveryTo(m.Deliveries, endpoint)
 }
 
-// PositionOf returns how far the user of a SIP device has received a room, and what may have been sent before the
-// device's present sign-in.
+// PositionOf returns how far a SIP device has received a room, and what may have been sent before its present sign-in.
 func PositionOf(s *State, device Origin, room event.RoomID) received.Position {
-	return state.PositionOf(&s.state, device.By, room, func(x Session) bool {
+	return ViewOf(s, device, new(s.Mark(device.By, room))).Position
+}
+
+// ViewOf is PositionOf with what the user's other devices have received. mark is that of the user and the room.
+func ViewOf(s *State, device Origin, mark *Mark) received.View {
+	return state.ViewOf(&s.state, mark, device.Endpoint, func(x Session) bool {
 		return x.Endpoint == device.Endpoint && x.Node == device.Node && x.Since > device.Proven
 	})
 }
+
+// PositionsOf returns the stored positions of all SIP devices in a mark.
+func PositionsOf(m *Mark) received.Positions { return state.PositionsOf(m) }
+
+// DeviceOf returns the name under which the pool's format keeps the positions of a SIP endpoint.
+func DeviceOf(s *State, endpoint event.Endpoint) received.Device { return state.DeviceOf(&s.state, endpoint) }
 
 // DirectConversations returns the direct conversations of which a user is a member, by id. It checks no rights. Only
 // people are members of those, so it does not look at the rooms of the user's groups.

@@ -67,26 +67,32 @@ func TestConfirmDelivery(t *testing.T) {
 
 func TestReceiptOfALargeRoomNamesOnlyTheExceptions(t *testing.T) {
 	s, hall := markPool(t, false)
-	var awake []event.Principal
+	group := chatcmd.ReceiptGroup{Room: hall, Receipt: event.Receipt{Next: 9}}
+	device := received.DeviceOf(as("alice").Endpoint)
 	for i := range 20 {
 		name := fmt.Sprint("u", i)
 		s.must(admin, &CreateUser{User: user(name), Info: event.UserInfo{Enabled: true}})
 		s.must(as(name), &Join{Rooms: []event.RoomID{hall}})
-		awake = append(awake, user(name))
+		group.Users, group.Devices = append(group.Users, user(name)), append(group.Devices, uint64(device))
 	}
-	awake[0] = user("alice") // who has left meanwhile
-	group := chatcmd.ReceiptGroup{Room: hall, Users: awake, Receipt: event.Receipt{Next: 9}}
+	group.Users[0] = user("alice") // who has left meanwhile
+	asleep := as("u1")
+	asleep.Endpoint = "laptop"
+	s.must(asleep, &Join{Rooms: []event.RoomID{hall}})
 	events, _, err := s.do(admin, &chatcmd.RecordReceipts{Groups: []chatcmd.ReceiptGroup{group}})
-	want := &event.Received{Receipt: group.Receipt, Users: awake[:1], Present: true,
-		Except: []event.Principal{user("u0")}}
+	want := &event.Received{Receipt: group.Receipt, Users: group.Users[:2], Devices: group.Devices[:2], Present: true,
+		Except: []event.Principal{user("u0"), user("u1")}}
 	if err != nil || len(events) != 1 || !reflect.DeepEqual(events[0].Event, want) {
 		t.Fatalf("%+v, %v", events, err)
 	}
 	s.must(admin, &StartNode{Version: "0.7.0"}) // the sessions end, and may have got all ten messages
 	s.checkRows()
-	for name, want := range map[string]received.Position{"alice": {Next: 9}, "u0": {}, "u19": {Next: 9, Sent: 10}} {
-		if got := s.loaded().Mark(user(name), hall).Position; got != want {
-			t.Errorf("%s is at %+v, want %+v", name, got, want)
+	for origin, next := range map[*Origin]uint64{new(as("u0")): 0, new(as("u1")): 9, &asleep: 0, new(as("u19")): 9} {
+		if got := PositionOf(s.loaded(), *origin, hall); got.Next != next || got.Sent != 10 {
+			t.Errorf("%s on %s is at %+v, want %d", origin.By, origin.Endpoint, got, next)
 		}
+	}
+	if got := PositionOf(s.loaded(), as("alice"), hall); got.Next != 9 || got.Sent != 0 {
+		t.Errorf("alice is at %+v", got)
 	}
 }

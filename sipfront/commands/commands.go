@@ -116,6 +116,8 @@ type Call struct {
 	// Reply waits until everything up to an offset was sent to the clients. Then it answers the command with the
 	// result of make for the current state. It must be called once.
 	Reply func(at event.Offset, make func(*chat.State) (*xccos.Data, *chat.Refusal))
+	// Recent may narrow cmd:bccontext, with which the client has asked for a number of messages. It is optional.
+	Recent func(room event.RoomID, asked uint64) (r blocks.Recent, narrows bool)
 	// LiveAfter returns blocks.Page.LiveAfter for the reply to cmd:bccontext. It is optional, and runs inside Reply.
 	LiveAfter func(event.RoomID) event.Offset
 	// Contain runs a read of the command, and closes the client's connection if it panics. It is optional.

@@ -28,8 +28,16 @@ func (d *Desk) context(k *Call) {
 		return
 	}
 	limit := d.Pool.State().Limits().DefaultChatHistory
+	recent, narrows := k.recent(room, limit)
+	read := func(pages []blocks.Page) {
+		if narrows {
+			r, _ := d.Pool.State().Room(room)
+			pages = recent.Narrow(r, pages)
+		}
+		d.pages(k, pages)
+	}
 	if !d.ordersByTime(room) {
-		d.pages(k, []blocks.Page{blocks.PageOf(k.Item, room, limit)})
+		read([]blocks.Page{blocks.PageOf(k.Item, room, limit)})
 		return
 	}
 	d.read(k, func(ctx context.Context) {
@@ -38,8 +46,19 @@ func (d *Desk) context(k *Call) {
 			d.broken(k, "history", err)
 			return
 		}
-		d.pages(k, pages)
+		read(pages)
 	})
+}
+
+// recent calls Recent if the command is cmd:bccontext. limit is the number of messages if the client gives none.
+func (k *Call) recent(room event.RoomID, limit uint64) (r blocks.Recent, narrows bool) {
+	if k.Recent == nil || k.Item.ID != xccos.CmdBCContext {
+		return blocks.Recent{}, false
+	}
+	if q := k.data().Context; q != nil && q.Last != nil && q.Last.N > 0 {
+		limit = uint64(q.Last.N)
+	}
+	return k.Recent(room, limit)
 }
 
 // ordersByTime reports whether a room cannot be paged by its ids: it has imported messages, whose ids may not be in the
@@ -78,6 +97,9 @@ func (d *Desk) byTime(ctx context.Context, k *Call, id event.RoomID, uri string,
 	}
 	if count != nil && count.N > 0 {
 		limit = uint64(count.N)
+	}
+	if recent, narrows := k.recent(id, limit); narrows {
+		limit = recent.Count
 	}
 	plan, err := t.Plan(st, id, in, back, int(min(limit, chat.MaxHistory)))
 	if err != nil {

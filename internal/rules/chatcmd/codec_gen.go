@@ -222,6 +222,8 @@ func (m *ReceiptGroup) Code(c *wire.Coder) {
 	wire.Strs(c, 2, &m.Users)
 	c.Sub(3, m.Receipt.Code)
 	wire.Uint(c, 4, &m.Answer)
+	wire.Uints(c, 5, &m.Devices)
+	wire.Subs(c, 6, &m.Displayed, (*event.MessageRange).Code)
 }
 
 // Code reads or writes the fields in the wire format.

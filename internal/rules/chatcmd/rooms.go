@@ -49,16 +49,19 @@ type ConfirmDelivery struct {
 	UpTo  []uint64       `wire:"2"`
 }
 
-// RecordReceipts records what the SIP devices of the origin's node have acknowledged. A user is in at most one group of
-// a room.
+// RecordReceipts records what the SIP devices of the origin's node have acknowledged. A device has at most one
+// receipt in a room, and a user at most one answer.
 type RecordReceipts struct {
 	Groups []ReceiptGroup `wire:"1"`
 }
 
-// ReceiptGroup is a receipt that some users have in common.
+// ReceiptGroup is a receipt that some devices have in common, or an answer.
 type ReceiptGroup struct {
 	Room    event.RoomID      `wire:"1"`
 	Users   []event.Principal `wire:"2"`
 	Receipt event.Receipt     `wire:"3"`
-	Answer  uint64            `wire:"4"` // a message of the only user, which marks the delivered ones as read; 0: none
+	Answer  uint64            `wire:"4"` // a message of the only user, which marks Displayed as read; 0: none
+
+	Devices   []uint64             `wire:"5"` // as in event.Received; all are 0 before format 0.7
+	Displayed []event.MessageRange `wire:"6"` // by the sign-in that has written Answer
 }

@@ -14,4 +14,8 @@ func (m *Position) Code(c *wire.Coder) {
 	wire.Uint(c, 4, &m.Failed)
 	wire.Uint(c, 5, &m.Mention)
 	wire.Uint(c, 6, &m.Invitation)
+	wire.Uint(c, 7, &m.Device)
+	wire.Uint(c, 8, &m.Before)
+	wire.Uint(c, 9, &m.FirstVisit)
+	wire.Uint(c, 10, &m.SignedOff)
 }

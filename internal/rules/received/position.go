@@ -14,7 +14,24 @@ func IsSIP(endpoint event.Endpoint) bool {
 	return name != "" && !strings.HasPrefix(name, "web-") && !strings.HasPrefix(name, "bot-")
 }
 
-// Position belongs to a user and a room, not to a device. Apart from Sent, its fields are those of event.Receipt.
+// Device tells the SIP devices of one user apart. It is a hash of the endpoint, which would take too much memory.
+type Device uint32
+
+// AnyDevice stands for devices that are not told apart: all before format 0.7, and those beyond MaxDevices.
+const AnyDevice Device = 0
+
+// DeviceOf returns the 32-bit FNV-1a hash of an endpoint, or 1 in the place of 0. Events contain the result.
+func DeviceOf(endpoint event.Endpoint) Device {
+	const offsetBasis, prime = 2166136261, 16777619
+	hash := Device(offsetBasis)
+	for i := range len(endpoint) {
+		hash = (hash ^ Device(endpoint[i])) * prime
+	}
+	return max(hash, 1)
+}
+
+// Position says how far one device has received one room. Next, Counted, Failed, Mention and Invitation are those of
+// event.Receipt.
 type Position struct {
 	Next       uint64 `wire:"1"`
 	Sent       uint64 `wire:"2"` // messages from Next up to this one may have arrived without an acknowledgement
@@ -22,24 +39,51 @@ type Position struct {
 	Failed     uint64 `wire:"4"`
 	Mention    uint64 `wire:"5"`
 	Invitation uint64 `wire:"6"`
+
+	// The fields below are 0 before format 0.7.
+	Device Device `wire:"7"`
+	Before uint64 `wire:"8"` // the device's window shows no message up to this one
+	// FirstVisit is the last message before the user's first visit to the room. Only the device of that visit has it.
+	FirstVisit uint64 `wire:"9"`
+	// SignedOff is the event with which the device has left the room, until it has come back and caught up.
+	SignedOff event.Offset `wire:"10"`
 }
 
 // Known reports whether the position says where to continue.
 func (p Position) Known() bool { return p.Next != 0 }
 
-// MayRepeat reports whether a device may have shown a message that it has not acknowledged.
-func (p Position) MayRepeat(message uint64) bool { return message <= p.Sent }
+// newest returns the highest id that the device may have got.
+func (p Position) newest() uint64 { return max(p.Sent, max(p.Next, 1)-1) }
 
-// AfterSending returns the position after the messages up to an id may have been sent.
-func (p Position) AfterSending(last uint64) Position {
+// MayRepeat reports whether the device may have got a message before.
+func (p Position) MayRepeat(message uint64) bool { return message <= p.newest() }
+
+// MayShow reports whether the device's window may show a message.
+func (p Position) MayShow(message uint64) bool { return p.Before < message && message <= p.newest() }
+
+// MayShowAny reports whether the device's window may show some message.
+func (p Position) MayShowAny() bool { return p.Before < p.newest() }
+
+// AfterSending returns the position after the messages from first to last may have been sent.
+func (p Position) AfterSending(first, last uint64) Position {
+	if last == 0 || first > last {
+		return p
+	}
+	if p.Device != AnyDevice && (first <= p.Before || !p.MayShowAny()) {
+		p.Before = max(first, 1) - 1
+	}
 	if last >= p.Next {
 		p.Sent = max(p.Sent, last)
 	}
 	return p
 }
 
+// afterSession returns the position after a session, which may have got all messages up to last.
+func (p Position) afterSession(last uint64) Position { return p.AfterSending(p.Next, last) }
+
 // After returns the position after a receipt. It never moves back.
 func (p Position) After(r *event.Receipt) Position {
+	wasEmpty := !p.MayShowAny()
 	if r.Counted >= p.Next {
 		p.Counted = max(p.Counted, r.Counted)
 	}
@@ -57,24 +101,14 @@ func (p Position) After(r *event.Receipt) Position {
 	p.Failed = max(p.Failed, r.Failed)
 	p.Mention = max(p.Mention, r.Mention)
 	p.Invitation = max(p.Invitation, r.Invitation)
+	if p.Device == AnyDevice {
+		return p
+	}
+	if wasEmpty { // a notice puts no message into the window
+		p.Before = p.newest()
+	}
+	for _, shown := range r.Shown {
+		p = p.AfterSending(shown.First, shown.Last)
+	}
 	return p
-}
-
-// maxSeenByAnswer is how many messages after a gap one answer marks as read.
-const maxSeenByAnswer = 100
-
-// ReadByAnswer returns what a user has read who writes the message answer: all up to read, and the messages in seen.
-// readBefore is the user's read marker. Messages that were only counted stay unread.
-func (p Position) ReadByAnswer(readBefore, answer uint64) (read uint64, seen []uint64) {
-	delivered := max(p.Next, 1) - 1
-	if max(delivered, readBefore)+1 >= answer {
-		delivered = answer
-	}
-	if p.Counted <= readBefore {
-		return max(readBefore, delivered), []uint64{answer}
-	}
-	for id := max(p.Counted, delivered-min(delivered, maxSeenByAnswer)) + 1; id <= delivered; id++ {
-		seen = append(seen, id)
-	}
-	return readBefore, append(seen, answer)
 }

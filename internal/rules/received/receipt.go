@@ -20,16 +20,23 @@ func Shown(messages ...uint64) event.Receipt {
 	return event.Receipt{Shown: joinRanges(ranges)}
 }
 
-// Merge returns one receipt that says the same as two. It changes neither.
-func Merge(a, b *event.Receipt) event.Receipt {
-	return event.Receipt{
-		Shown:      joinRanges(slices.Concat(a.Shown, b.Shown)),
-		Next:       max(a.Next, b.Next),
-		Counted:    max(a.Counted, b.Counted),
-		Failed:     max(a.Failed, b.Failed),
-		Mention:    max(a.Mention, b.Mention),
-		Invitation: max(a.Invitation, b.Invitation),
+// Merge adds what a receipt says to another one, whose ranges it changes in place.
+func Merge(into, added *event.Receipt) {
+	into.Shown = AddRanges(into.Shown, added.Shown...)
+	into.Next = max(into.Next, added.Next)
+	into.Counted = max(into.Counted, added.Counted)
+	into.Failed = max(into.Failed, added.Failed)
+	into.Mention = max(into.Mention, added.Mention)
+	into.Invitation = max(into.Invitation, added.Invitation)
+}
+
+// AddRanges adds ranges to ascending ones, in place. The usual case, the next live message, allocates nothing.
+func AddRanges(ranges []event.MessageRange, added ...event.MessageRange) []event.MessageRange {
+	if last := len(ranges) - 1; last >= 0 && len(added) == 1 && added[0].First == ranges[last].Last+1 {
+		ranges[last].Last = added[0].Last
+		return ranges
 	}
+	return joinRanges(append(ranges, added...))
 }
 
 // Compare orders receipts, so that equal ones can be grouped.

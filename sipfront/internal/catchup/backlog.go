@@ -1,72 +1,123 @@
 // Package catchup is the rule for what a SIP device gets when it returns, in rooms as in direct conversations: each
-// message that its user has neither received nor read is shown, or counted in a notice. The package does no I/O.
+// unread message that this device has not acknowledged is shown, or counted in a notice. What the user's other devices
+// have acknowledged only decides between the two, and causes marks. The package does no I/O.
 package catchup
 
 import (
-	"cmp"
 	"slices"
-	"time"
 
 	"parley/internal/rules/received"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/projections/mentions"
 )
 
-const (
-	// MaxShown is how many direct messages a device gets at its sign-in.
-	MaxShown = 100
-	// MaxAge is the age up to which direct messages are shown, and mentions and invitations are announced.
-	MaxAge = 30 * 24 * time.Hour
-	// maxCounted is how many of a room's newest messages are looked at.
-	maxCounted = 1000
-)
+// maxCounted is how many of a room's newest messages are looked at.
+const maxCounted = 1000
 
-// Backlog is the range of a room's message ids that a user has neither received nor read.
+// Backlog is the range of a room's message ids that a user has not read and a device has not acknowledged.
 type Backlog struct {
 	Room        event.RoomID
 	First, Last uint64
-	Position    received.Position
+	Posted      []event.MessageRange // from First to Last, without imported, removed and unused ids
+	View        received.View
 	Truncated   bool // older messages were missed too
 	NoHistory   bool // the room keeps no texts
 
 	mark chat.Mark
-	ids  int // from First to Last, without those that a restore has skipped
 }
 
-// BacklogOf returns what a device has to catch up on. Nothing is missed in a room before the user's first visit.
+// BacklogOf returns what a device has to catch up on.
 func BacklogOf(st *chat.State, device chat.Origin, room *chat.Room) Backlog {
 	b := Backlog{Room: room.ID, Last: room.LastMessage, mark: st.Mark(device.By, room.ID)}
-	b.Position = chat.PositionOf(st, device, room.ID)
-	b.First = max(b.Position.Next, b.mark.Read+1)
-	if !b.Position.Known() && room.Info.Direct == 0 {
-		b.First = b.Last + 1
-	}
+	b.View = chat.ViewOf(st, device, &b.mark)
+	b.First = max(b.View.Next, 1)
 	if b.Empty() {
 		return b
 	}
-	if oldest := chat.FirstOfNewest(room, maxCounted); b.First < oldest {
-		b.First, b.Truncated = oldest, true
+	b.First = max(b.First, firstUnread(st, room, &b.mark))
+	if !HasUnreadMessages(st, room, device.By) {
+		b.First = max(b.First, b.View.BeforeFirstVisit()+1)
 	}
 	b.NoHistory = !st.ShowsHistory(room.ID)
-	for from, to := range room.IDPages(b.First, b.Last, maxCounted) {
-		b.ids += int(to - from + 1)
+	b.Posted, b.Truncated = newestPosted(room, b.First, b.Last)
+	if b.Truncated {
+		b.First = b.Posted[0].First
 	}
 	return b
+}
+
+// HasUnreadMessages reports whether the web client counts unread messages in a room. In other rooms, a user misses
+// nothing before the first visit with a SIP device.
+func HasUnreadMessages(st *chat.State, room *chat.Room, user event.Principal) bool {
+	return room.Info.Direct != 0 || st.Listed(room, user)
+}
+
+func firstUnread(st *chat.State, room *chat.Room, mark *chat.Mark) uint64 {
+	if unseen := mentions.UnseenWindow(st, room, mark.User); unseen.First != 0 {
+		return unseen.First
+	}
+	return mark.Read + 1 // the user may not read the room at present
+}
+
+// newestPosted returns the newest maxCounted ids from first to last that may be those of new messages.
+func newestPosted(room *chat.Room, first, last uint64) (posted []event.MessageRange, truncated bool) {
+	skipped := slices.Concat(room.Unposted(first-1), room.Removed(first-1), [][2]uint64{{last + 1, last + 1}})
+	slices.SortFunc(skipped, func(a, b [2]uint64) int { return slices.Compare(a[:], b[:]) })
+	for _, run := range skipped {
+		if end := min(run[0]-1, last); first <= end {
+			posted = append(posted, event.MessageRange{First: first, Last: end})
+		}
+		first = max(first, run[1]+1)
+	}
+	left := uint64(maxCounted)
+	for i, run := range slices.Backward(posted) {
+		size := run.Last - run.First + 1
+		if size >= left {
+			posted[i].First = run.Last - left + 1
+			return posted[i:], i > 0 || size > left
+		}
+		left -= size
+	}
+	return posted, false
 }
 
 // Empty reports whether nothing is missed.
 func (b *Backlog) Empty() bool { return b.First > b.Last }
 
-// CoveredBy reports whether some messages are the whole backlog. If not, only the history says what is missed.
+// Size returns how many messages are missed at most. Only the history says exactly which.
+func (b *Backlog) Size() (count int) {
+	for _, run := range b.Posted {
+		count += int(run.Last - run.First + 1)
+	}
+	return count
+}
+
+// CoveredBy reports whether some messages are the whole backlog.
 func (b *Backlog) CoveredBy(shown []uint64) bool {
 	count := 0
 	for _, id := range shown {
-		if b.First <= id && id <= b.Last {
+		if slices.ContainsFunc(b.Posted, func(run event.MessageRange) bool { return run.First <= id && id <= run.Last }) {
 			count++
 		}
 	}
-	return count == b.ids && !b.Truncated
+	return count == b.Size() && !b.Truncated
+}
+
+// Displayed returns the ids that a device has dealt with when it has got all missed messages after lastCounted. So
+// they include ids that are no news.
+func (b *Backlog) Displayed(lastCounted uint64) []event.MessageRange {
+	if first := max(b.First, lastCounted+1); first <= b.Last {
+		return []event.MessageRange{{First: first, Last: b.Last}}
+	}
+	return nil
+}
+
+// Skip empties the backlog, and returns the receipt with which a user's first visit to a room begins.
+func (b *Backlog) Skip() event.Receipt {
+	b.First, b.Posted, b.Truncated = b.Last+1, nil, false
+	return event.Receipt{Next: b.Last + 1, Counted: b.Last}
 }
 
 // Message is a missed message.
@@ -76,6 +127,9 @@ type Message struct {
 	At       event.Time
 	Own      bool // the user has written it
 	Mentions bool // it mentions the user
+
+	Offered   bool // another device has acknowledged it, or a notice that counts it
+	Elsewhere bool // another device has acknowledged its text
 }
 
 // Missed returns those of the backlog's messages that are news for the user. mentions has the ids of the messages that
@@ -85,34 +139,12 @@ func (b *Backlog) Missed(st *chat.State, list []history.Message, mentions []uint
 		m := &list[i]
 		switch original := m.Replaces.Original(); {
 		case m.Newest != 0, m.Importer != "", b.mark.HasSeen(m.ID):
-		case m.Replaces.Withdrawn && original >= b.First && !b.Position.MayRepeat(original): // its text was never sent
+		case m.Replaces.Withdrawn && original >= b.First && !b.View.MayRepeat(original): // the device never got its text
 		default:
 			missed = append(missed, Message{Room: b.Room, ID: m.ID, At: m.At,
-				Own: st.Wrote(b.mark.User, m.By, m.At), Mentions: slices.Contains(mentions, m.ID)})
+				Own: st.Wrote(b.mark.User, m.By, m.At), Mentions: slices.Contains(mentions, m.ID),
+				Offered: b.View.PassedElsewhere(m.ID), Elsewhere: b.View.ShownElsewhere(m.ID)})
 		}
 	}
 	return missed
 }
-
-// Divide returns the direct messages that are shown and those that are only counted. The user's own messages get the
-// places that those of other people leave.
-func Divide(missed []Message, now event.Time) (shown, counted []Message) {
-	slices.SortStableFunc(missed, func(a, b Message) int { return cmp.Compare(a.At, b.At) })
-	for _, own := range []bool{false, true} {
-		for _, m := range slices.Backward(missed) {
-			switch {
-			case m.Own != own:
-			case len(shown) < MaxShown && IsRecent(m.At, now):
-				shown = append(shown, m)
-			default:
-				counted = append(counted, m)
-			}
-		}
-	}
-	// After a correction of the clock, the order of times is not that of ids.
-	slices.SortStableFunc(shown, func(a, b Message) int { return cmp.Compare(a.ID, b.ID) })
-	return shown, counted
-}
-
-// IsRecent reports whether something is at most MaxAge old.
-func IsRecent(at, now event.Time) bool { return at >= now-event.Time(MaxAge) }

@@ -57,7 +57,7 @@ func TestOwnMessagesDisplaceNoOthers(t *testing.T) {
 }
 
 func TestDeletionOfAnUnacknowledgedMessageIsNews(t *testing.T) {
-	b := Backlog{First: 1, Last: 2, Position: received.Position{Next: 1, Sent: 1}}
+	b := Backlog{First: 1, Last: 2, View: received.View{Position: received.Position{Next: 1, Sent: 1}}}
 	list := []history.Message{{ID: 1, Newest: 2}, {ID: 2, Replaces: event.Replaced{MessageID: 1, Withdrawn: true}}}
 	if got := ids(b.Missed(chat.NewState(), list, nil)); !slices.Equal(got, []uint64{2}) {
 		t.Errorf("missed %v", got)
@@ -65,18 +65,18 @@ func TestDeletionOfAnUnacknowledgedMessageIsNews(t *testing.T) {
 }
 
 func TestNotice(t *testing.T) {
-	missed := []Message{{ID: 3, Mentions: true}, {ID: 4, Own: true}, {ID: 5, Mentions: true}, {ID: 6}}
+	missed := []Message{{ID: 3, Mentions: true, Elsewhere: true}, {ID: 4, Own: true},
+		{ID: 5, Mentions: true, Elsewhere: true}, {ID: 6}}
 	for _, c := range []struct {
 		backlog Backlog
 		shown   []uint64
 		want    string
 	}{
 		{Backlog{}, nil, "3 messages are not shown, 2 mention you."},
-		{Backlog{}, []uint64{5, 6}, "1 message is not shown, 1 mentions you."},
+		{Backlog{}, []uint64{5, 6}, "1 message went to your other device, 1 mentions you."},
 		{Backlog{Truncated: true}, []uint64{3, 5}, "At least 1 message is not shown."},
 		{Backlog{First: 3, Truncated: true}, []uint64{3, 5, 6}, "Older messages are not shown."},
-		{Backlog{Position: received.Position{Sent: 6}}, []uint64{3, 5},
-			"1 message is not shown. Some may have reached you before the connection ended."},
+		{Backlog{}, []uint64{6}, "2 messages went to your other device, 2 mention you."},
 	} {
 		want := "[parley] " + c.want + " Open the web client"
 		if got := c.backlog.Gap(missed, c.shown).Notice("", false); got != want {
@@ -85,5 +85,19 @@ func TestNotice(t *testing.T) {
 	}
 	if got := new(Backlog).Gap(missed, []uint64{3, 5, 6}).Notice("", false); got != "" {
 		t.Errorf("nothing is missing, and the notice is %q", got)
+	}
+}
+
+func TestOnlyAFewMessagesOfAnotherDeviceAreShownAgain(t *testing.T) {
+	all := []Message{{ID: 100}}
+	for id := range uint64(SmallGap) {
+		all = append(all, Message{ID: 1 + id, Offered: true})
+	}
+	if shown, counted := Divide(slices.Clone(all), 0); len(shown) != SmallGap+1 || len(counted) != 0 {
+		t.Errorf("shown %v, counted %v", ids(shown), ids(counted))
+	}
+	shown, counted := Divide(append(all, Message{ID: 99, Offered: true}), 0)
+	if !slices.Equal(ids(shown), []uint64{100}) || len(counted) != SmallGap+1 {
+		t.Errorf("shown %v, counted %v", ids(shown), ids(counted))
 	}
 }

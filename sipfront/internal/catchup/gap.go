@@ -1,90 +1,142 @@
 package catchup
 
 import (
-	"cmp"
 	"fmt"
+	"math"
 	"slices"
 
 	"parley/internal/text/plain"
-	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/internal/display"
 )
 
-// Gap is the part of a backlog that a device does not get.
-type Gap struct {
-	Messages, Mentions int
-	First, Last        uint64 // ids
+// SmallGap is the number of missed messages up to which a device gets them in the place of a notice.
+const SmallGap = 10
 
+// Gap is the part of a room's backlog that a client has not asked for.
+type Gap struct {
+	IDs         []uint64 // ascending; none in a room without history
+	First, Last uint64   // ids; 0: the gap is empty
+
+	tally   tally
 	backlog *Backlog
 }
 
 // Gap counts the missed messages of other people, apart from those that are shown.
 func (b *Backlog) Gap(missed []Message, shown []uint64) Gap {
-	if b.NoHistory {
-		return Gap{Messages: b.ids, First: b.First, Last: b.Last, backlog: b}
+	gap := Gap{backlog: b, tally: tally{atLeast: b.Truncated}}
+	if b.NoHistory && len(b.Posted) > 0 {
+		gap.First, gap.Last = b.First, b.Last
+		gap.tally.messages = b.Size()
+		gap.tally.elsewhere = b.View.ShownElsewhere(b.First) && b.View.ShownElsewhere(b.Last)
+		return gap
 	}
-	gap := Gap{backlog: b}
+	elsewhere := 0
 	for _, m := range missed {
 		if m.Own || slices.Contains(shown, m.ID) {
 			continue
 		}
-		gap.Messages++
-		gap.First, gap.Last = cmp.Or(gap.First, m.ID), m.ID
+		gap.IDs = append(gap.IDs, m.ID)
 		if m.Mentions {
-			gap.Mentions++
+			gap.tally.mentions++
 		}
+		if m.Elsewhere {
+			elsewhere++
+		}
+	}
+	if count := len(gap.IDs); count > 0 {
+		gap.First, gap.Last = gap.IDs[0], gap.IDs[count-1]
+		gap.tally.messages, gap.tally.elsewhere = count, elsewhere == count
 	}
 	return gap
 }
 
+// IsSmall reports whether a softphone gets the messages themselves.
+func (g Gap) IsSmall() bool { return len(g.IDs) > 0 && len(g.IDs) <= SmallGap && !g.backlog.Truncated }
+
 // Notice returns the line that tells the user of the gap, or "" if there is none. site is the address of the web
 // client. A softphone is also told how to ask the room for the messages.
 func (g Gap) Notice(site string, softphone bool) string {
-	b := g.backlog
-	if g.Messages == 0 && !b.Truncated {
+	b, count := g.backlog, g.tally
+	if count.messages == 0 && !b.Truncated {
 		return ""
 	}
-	text := g.count()
-	if b.Position.MayRepeat(cmp.Or(g.First, b.First)) {
-		text += " Some may have reached you before the connection ended."
-	}
+	count.what = plain.Count(count.messages, "message")
 	link := display.WebClient(site, b.Room, g.First)
 	switch {
 	case b.NoHistory:
-		return display.Notice(text + " No history is kept here.")
+		return display.Notice(fmt.Sprintf("%s No history is kept here.", count))
 	case softphone:
-		last := min(b.ids+postedMeanwhile, chat.MaxHistory)
-		return display.Notice(fmt.Sprintf(`%s Write "last %d", or open %s`, text, last, link))
+		last := min(b.Size()+postedMeanwhile, chat.MaxHistory)
+		return display.Notice(fmt.Sprintf(`%s Write "last %d", or open %s`, count, last, link))
 	}
-	return display.Notice(text + " Open " + link)
+	return display.Notice(fmt.Sprintf("%s Open %s", count, link))
 }
 
 // postedMeanwhile leaves room for the messages that are posted until the user asks.
 const postedMeanwhile = 5
 
-func (g Gap) count() string {
-	text := plain.Count(g.Messages, "message") + " are not shown"
+// tally is the sentence that counts messages.
+type tally struct {
+	what               string // such as "6 messages"
+	messages, mentions int
+	atLeast            bool // older messages were not counted
+	elsewhere          bool // another device has shown all of them
+}
+
+func (t tally) String() string {
+	text := t.what + " are not shown"
 	switch {
-	case g.Messages == 0:
+	case t.messages == 0:
 		return "Older messages are not shown."
-	case g.Messages == 1:
-		text = "1 message is not shown"
+	case t.elsewhere:
+		text = t.what + " went to your other device"
+	case t.messages == 1:
+		text = t.what + " is not shown"
 	}
-	if g.backlog.Truncated {
+	if t.atLeast {
 		text = "At least " + text
 	}
-	switch g.Mentions {
+	switch t.mentions {
 	case 0:
 		return text + "."
 	case 1:
 		return text + ", 1 mentions you."
 	}
-	return fmt.Sprintf("%s, %d mention you.", text, g.Mentions)
+	return fmt.Sprintf("%s, %d mention you.", text, t.mentions)
 }
 
-// MayHaveMissed reports whether the user has not read a message up to an id, in a room without a position.
-func (b *Backlog) MayHaveMissed(upTo uint64) bool { return !b.Position.Known() && b.mark.Read < upTo }
+// History is the part of a room's newest messages that pidgin-sipe gets when it enters the room. That client shows all
+// of it, whatever its window shows already.
+type History struct {
+	First, Last uint64 // ids; messages outside are omitted
 
-// Baseline returns the receipt with which a user's position in a room begins.
-func (b *Backlog) Baseline() event.Receipt { return event.Receipt{Next: b.Last + 1, Counted: b.Last} }
+	missed int
+}
+
+// WholeHistory omits nothing.
+var WholeHistory = History{First: 1, Last: math.MaxUint64}
+
+// History returns the history for a join. automatic says that the client has entered the room by itself, so its window
+// may be open. After a sign-off it is not.
+func (b *Backlog) History(automatic, direct bool) History {
+	h := WholeHistory
+	if automatic && b.View.SignedOff == 0 {
+		h.First = max(b.View.Next, 1)
+	}
+	switch {
+	case direct && automatic && !b.Empty(): // the missed messages come as instant messages
+		h.Last = b.First - 1
+	case !direct && !b.Truncated:
+		h.missed = b.Size()
+	}
+	return h
+}
+
+// Count returns how many messages the client gets at most. That is more than it has asked for if this closes a small gap.
+func (h History) Count(asked uint64) uint64 {
+	if missed := uint64(h.missed); asked < missed && missed <= asked+SmallGap {
+		return missed
+	}
+	return asked
+}

@@ -112,6 +112,16 @@ func Dated(p *xccos.Post) string {
 	return "[" + at + "] " + Line(p)
 }
 
+// Missed is Dated for a message that a softphone gets late. repeat says that it may have got the message before.
+func Missed(p *xccos.Post, repeat bool) string {
+	if !repeat {
+		return Dated(p)
+	}
+	marked := *p
+	marked.Text, marked.Alert = PossibleRepeat+spelledOut(p), false
+	return Dated(&marked)
+}
+
 // Rooms lists rooms with their addresses.
 func Rooms(st *chat.State, d *xccos.Data) string {
 	lines := []string{"Write to the address of a room to take part:"}

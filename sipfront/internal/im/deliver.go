@@ -45,6 +45,7 @@ func (d *Device) storedItem(room event.RoomID, id uint64, with labels) item {
 		if now == nil || now.Erased || now.Newest != 0 || now.ByAdmin != m.ByAdmin {
 			return err
 		}
+		with.original = m.Replaces.Original()
 		return d.sendPost(ctx, room, new(words.Post(d.cfg.Pool.State(), room, m)), with)
 	}}
 }
@@ -185,6 +186,9 @@ func (d *Device) sendPost(ctx context.Context, id event.RoomID, p *xccos.Post, w
 		d.record(id, event.Receipt{Counted: message})
 	case err == nil:
 		d.record(id, received.Shown(message))
+		if with.original != 0 {
+			d.link.Displayed().Add(id, event.MessageRange{First: with.original, Last: with.original})
+		}
 		d.received = append(d.received[max(0, len(d.received)+1-maxReceived):], messageKey{id, message})
 	case with.repeat && (errors.Is(err, unanswered) || errors.Is(err, errInterrupted)):
 		d.record(id, event.Receipt{Failed: message})

@@ -3,7 +3,7 @@
 // registered device of its people, except the one that wrote it.
 //
 // A delivery has three steps. The gate records the read in the audit log, the device gets the message, and its 2xx
-// moves the user's position in the conversation (event.Received). What lies beyond that position is offered at the
+// moves the device's position in the conversation (event.Received). What lies beyond that position is offered at the
 // next sign-in. So a failure at any step cannot lose a message, and a repeated one is marked.
 package im
 
@@ -39,6 +39,8 @@ type Config struct {
 type Link interface {
 	// Origin returns the origin of the device's commands.
 	Origin() chat.Origin
+	// Displayed returns what the sign-in has shown, also in chat rooms.
+	Displayed() *receipts.Displayed
 	// Send sends a complete request, and does not block.
 	Send(request []byte)
 	// Head returns what follows the method in a request: the target, Route, and Via up to the end of its branch.

@@ -79,7 +79,7 @@ func (d *Device) offer(st *chat.State, backlogs []catchup.Backlog, index int) {
 	for _, m := range counted {
 		lastCounted[m.Room] = max(lastCounted[m.Room], m.ID)
 	}
-	sayCount := d.sayOnce(moreMissed(len(counted), len(lastCounted), truncated, d.cfg.Site))
+	sayCount := d.sayOnce(catchup.DirectNotice(counted, truncated, d.cfg.Site))
 	for _, b := range backlogs {
 		items := d.missedItems(&b, shown)
 		if last := lastCounted[b.Room]; last != 0 {
@@ -100,7 +100,7 @@ func (d *Device) offer(st *chat.State, backlogs []catchup.Backlog, index int) {
 // counts the older messages.
 func (d *Device) coverRest(b *catchup.Backlog, items []item, hasCount bool) []item {
 	switch {
-	case b.NoHistory:
+	case b.NoHistory && len(b.Posted) > 0:
 		return []item{d.gapItem(b, b.Last)}
 	case b.Truncated && !hasCount:
 		items = slices.Insert(items, 0, d.gapItem(b, b.First-1))
@@ -118,10 +118,10 @@ func (d *Device) missedItems(b *catchup.Backlog, shown []catchup.Message) (items
 	for _, m := range shown {
 		switch {
 		case m.Room != b.Room:
-		case m.ID == b.Position.Failed:
+		case m.ID == b.View.Failed:
 			items = append(items, d.lineItem(m.Room, m.ID, keepsFailing(d.cfg.Site, m.Room, m.ID)))
 		default:
-			it := d.storedItem(m.Room, m.ID, labels{missed: true, repeat: b.Position.MayRepeat(m.ID)})
+			it := d.storedItem(m.Room, m.ID, labels{missed: true, repeat: b.View.MayBeRepeat(m.ID)})
 			if m.Own {
 				it = d.ownItem(m.Room, it)
 			}
@@ -158,16 +158,15 @@ func (d *Device) sayOnce(line string) func(context.Context) error {
 
 // Missed looks up the messages of a backlog, without their texts. It tries until ctx ends or the node stops.
 func (c *Config) Missed(ctx context.Context, device chat.Origin, b *catchup.Backlog) ([]catchup.Message, error) {
-	if b.NoHistory {
+	if b.NoHistory || len(b.Posted) == 0 {
 		return nil, nil
 	}
 	for failures := 0; ; failures++ {
 		if err := c.Turn(ctx); err != nil {
 			return nil, err
 		}
-		list, mentions, err := gate.For(c.Pool, device).Outline(ctx, b.Room, b.First, b.Last)
-		if err == nil {
-			return b.Missed(c.Pool.State(), list, mentions), nil
+		if missed, err := c.outline(ctx, device, b); err == nil {
+			return missed, nil
 		}
 		select {
 		case <-time.After(pause(failures)):
@@ -175,4 +174,16 @@ func (c *Config) Missed(ctx context.Context, device chat.Origin, b *catchup.Back
 			return nil, ctx.Err()
 		}
 	}
+}
+
+func (c *Config) outline(ctx context.Context, device chat.Origin, b *catchup.Backlog) ([]catchup.Message, error) {
+	var missed []catchup.Message
+	for _, run := range b.Posted {
+		list, mentions, err := gate.For(c.Pool, device).Outline(ctx, b.Room, run.First, run.Last)
+		if err != nil {
+			return nil, err
+		}
+		missed = append(missed, b.Missed(c.Pool.State(), list, mentions)...)
+	}
+	return missed, nil
 }

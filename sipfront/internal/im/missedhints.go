@@ -42,7 +42,7 @@ func (d *Device) hintMissed(signedIn *chat.State) {
 	hasEntered := func(room event.RoomID) bool { return st.Joined(room, d.user, origin.Endpoint, origin.Node) }
 	hints = slices.DeleteFunc(hints, func(h hint) bool { return hasEntered(h.room) })
 	for _, room := range slices.Sorted(maps.Keys(mentioned)) {
-		if hasEntered(room) && signedIn.Mark(d.user, room).Position.Known() {
+		if hasEntered(room) && catchup.HasVisited(signedIn, d.user, room) {
 			continue
 		}
 		m, found := d.mostPersonal(signedIn, room, mentioned[room])
@@ -95,7 +95,7 @@ func (d *Device) missedMentions(st *chat.State, least reach, rooms ...event.Room
 	if !ok {
 		return nil
 	}
-	query := catchup.Mentions(st, d.user)
+	query := catchup.Mentions(st, d.link.Origin())
 	query.Rooms, query.Personal, query.ByName = rooms, least >= asGroupMember, least == byName
 	found, _ := finder.NewestMentions(d.user, query) // with an error, it has found a part
 	return found
@@ -105,7 +105,7 @@ func (d *Device) missedInvitations(st *chat.State) (hints []hint) {
 	if d.bound().OtherXCCOS { // it asks for its invitations
 		return nil
 	}
-	for _, invitation := range slices.Backward(catchup.Invitations(st, d.user)) {
+	for _, invitation := range slices.Backward(catchup.Invitations(st, d.link.Origin())) {
 		hints = append(hints, d.invitationHint(invitation.Room, invitation.ID))
 	}
 	return hints

@@ -41,7 +41,7 @@ func (d *Device) Post(to event.Principal, post *chat.Post, id event.CommandID) e
 		return err
 	}
 	d.written = append(d.written[max(0, len(d.written)-maxWaiting):], messageKey{room, posted.Result.MessageID})
-	d.cfg.Receipts.Answered(d.user, room, posted.Result.MessageID)
+	d.cfg.Receipts.Answered(d.user, room, posted.Result.MessageID, d.link.Displayed())
 	d.cfg.Receipts.FlushUser(d.user)
 	return nil
 }

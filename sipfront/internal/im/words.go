@@ -27,6 +27,8 @@ var ownMark = regexp.MustCompile(`(?i)^\W*\[\W*(parley\W*\]|group\W*:|sent\W*\d)
 type labels struct {
 	missed bool // it is shown with its time
 	repeat bool // a device may have shown it before
+
+	original uint64 // id of the message that it edits; 0: none
 }
 
 // postText returns a post of a conversation as an instant message to a user.
@@ -68,15 +70,6 @@ func names(partners []gate.Partner) string {
 func nameOf(st *chat.State, user event.Principal) string {
 	account, _ := st.User(user)
 	return display.Name(cmp.Or(account.Info.DisplayName, user.Address()))
-}
-
-func moreMissed(messages, conversations int, truncated bool, site string) string {
-	count := plain.Count(messages, "earlier direct message")
-	if truncated {
-		count = "at least " + count
-	}
-	return display.Notice(fmt.Sprintf("Not shown here: %s in %s. Read them in %s",
-		count, plain.Count(conversations, "conversation"), display.WebClient(site, "", 0)))
 }
 
 func notShown(site string, room event.RoomID) string {

@@ -37,12 +37,15 @@ type Recorder struct {
 	round   round
 }
 
-// entry is all that waits for one user and room.
+// entry is all that waits for one device and room.
 type entry struct {
 	user    event.Principal
+	device  received.Device
 	room    event.RoomID
 	receipt event.Receipt
-	answer  uint64
+
+	answer    uint64
+	displayed []event.MessageRange // before the answer
 }
 
 // NewRecorder returns the recorder of a node.
@@ -51,31 +54,31 @@ func NewRecorder(pool Pool, node event.NodeID, logger *slog.Logger) *Recorder {
 	return &Recorder{pool: pool, origin: origin, logger: logger, waiting: map[event.Principal][]entry{}}
 }
 
-// Add adds a receipt.
-func (r *Recorder) Add(user event.Principal, room event.RoomID, receipt event.Receipt) {
-	r.add(entry{user: user, room: room, receipt: receipt})
+// Add adds the receipt of a device. It does not keep the receipt.
+func (r *Recorder) Add(user event.Principal, endpoint event.Endpoint, room event.RoomID, receipt *event.Receipt) {
+	r.add(&entry{user: user, device: chat.DeviceOf(r.pool.State(), endpoint), room: room, receipt: *receipt})
 }
 
-// Answered notes a message that a user has written on a SIP device. It marks the delivered messages as read.
-func (r *Recorder) Answered(user event.Principal, room event.RoomID, message uint64) {
-	r.add(entry{user: user, room: room, answer: message})
+// Answered notes a message that a user has written on a SIP device. It marks as read what that sign-in has displayed.
+func (r *Recorder) Answered(user event.Principal, room event.RoomID, message uint64, displayed *Displayed) {
+	r.add(&entry{user: user, room: room, answer: message, displayed: displayed.In(room)})
 }
 
-func (r *Recorder) add(added entry) {
+func (r *Recorder) add(added *entry) {
 	if !r.pool.State().Uses(event.Format06) {
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	entries := r.waiting[added.user]
-	for i := range entries {
-		if e := &entries[i]; e.room == added.room {
-			e.receipt = received.Merge(&e.receipt, &added.receipt)
-			e.answer = max(e.answer, added.answer)
-			return
-		}
+	i := slices.IndexFunc(entries, func(e entry) bool { return e.device == added.device && e.room == added.room })
+	if i < 0 {
+		i, entries = len(entries), append(entries, entry{user: added.user, device: added.device, room: added.room})
+		r.waiting[added.user] = entries
 	}
-	r.waiting[added.user] = append(entries, added)
+	e := &entries[i]
+	received.Merge(&e.receipt, &added.receipt)
+	e.answer, e.displayed = max(e.answer, added.answer), received.AddRanges(e.displayed, added.displayed...)
 }
 
 // FlushUser submits the receipts of a user, so that the leader gets them before the node's next command.
@@ -139,26 +142,35 @@ func (r *Recorder) submit(entries []entry, answered func()) {
 
 func (r *Recorder) keepForNextFlush(groups []chatcmd.ReceiptGroup) {
 	for _, group := range groups {
-		for _, user := range group.Users {
-			r.add(entry{user: user, room: group.Room, receipt: group.Receipt, answer: group.Answer})
+		for i, user := range group.Users {
+			r.add(&entry{user: user, device: received.Device(group.Devices[i]), room: group.Room, receipt: group.Receipt,
+				answer: group.Answer, displayed: group.Displayed})
 		}
 	}
 }
 
+// groupsOf puts equal receipts into one group, which becomes one event. Each answer has a group of its own, so that its
+// author's receipt needs no event of its own.
 func groupsOf(entries []entry) (groups []chatcmd.ReceiptGroup) {
-	compare := func(a, b entry) int {
-		if a.room != b.room {
-			return cmp.Compare(a.room, b.room)
-		}
-		return cmp.Or(cmp.Compare(a.answer, b.answer), received.Compare(&a.receipt, &b.receipt))
+	compare := func(a, b *entry) int {
+		return cmp.Or(cmp.Compare(a.room, b.room), received.Compare(&a.receipt, &b.receipt))
 	}
-	slices.SortFunc(entries, compare)
-	for i, e := range entries {
-		if i == 0 || compare(entries[i-1], e) != 0 {
-			groups = append(groups, chatcmd.ReceiptGroup{Room: e.room, Receipt: e.receipt, Answer: e.answer})
+	slices.SortFunc(entries, func(a, b entry) int { return compare(&a, &b) })
+	var answers []chatcmd.ReceiptGroup
+	for i := range entries {
+		e := &entries[i]
+		if e.answer != 0 {
+			answers = append(answers, chatcmd.ReceiptGroup{Room: e.room, Answer: e.answer, Displayed: e.displayed,
+				Users: []event.Principal{e.user}, Devices: []uint64{uint64(e.device)}})
+		}
+		if received.Compare(&e.receipt, &event.Receipt{}) == 0 {
+			continue
+		}
+		if len(groups) == 0 || compare(&entries[i-1], e) != 0 {
+			groups = append(groups, chatcmd.ReceiptGroup{Room: e.room, Receipt: e.receipt})
 		}
 		last := &groups[len(groups)-1]
-		last.Users = append(last.Users, e.user)
+		last.Users, last.Devices = append(last.Users, e.user), append(last.Devices, uint64(e.device))
 	}
-	return groups
+	return append(groups, answers...)
 }

@@ -56,7 +56,8 @@ func filledRecorder(t *testing.T, rooms, users int) (*Recorder, heldPool) {
 	r := NewRecorder(pool, "n1", slog.New(slog.DiscardHandler))
 	for room := range rooms {
 		for user := range users {
-			r.Add(event.Principal(fmt.Sprint("u", user)), event.RoomID(fmt.Sprint("r", room)), event.Receipt{Next: 2})
+			r.Add(event.Principal(fmt.Sprint("u", user)), "pc", event.RoomID(fmt.Sprint("r", room)),
+				&event.Receipt{Next: 2})
 		}
 	}
 	return r, pool

@@ -3,6 +3,7 @@
 package state
 
 import (
+	"parley/internal/rules/received"
 	"parley/log/event"
 	"parley/log/wire"
 )
@@ -98,6 +99,7 @@ func (m *Mark) code(c *wire.Coder) {
 	wire.Uints(c, 12, &m.Seen)
 	wire.Subs(c, 13, &m.Deliveries, (*Delivery).Code)
 	c.Sub(14, m.Position.Code)
+	wire.Subs(c, 15, &m.MorePositions, (*received.Position).Code)
 }
 
 func (m *Node) code(c *wire.Coder) {

@@ -115,7 +115,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		if !open {
 			return contradiction("%s is not in room %s on endpoint %q of node %s", e.By, e.Room, v.Endpoint, e.Node)
 		}
-		s.noteLiveSent(save, x)
+		s.noteParted(save, x, v.Reason, e.Offset)
 		s.closeSession(save, x)
 		return nil
 	case *event.Posted:

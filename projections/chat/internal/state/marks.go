@@ -37,7 +37,14 @@ type Mark struct {
 	Opened   bool            `wire:"8"`
 
 	Deliveries []Delivery        `wire:"13"` // from event.Delivered, oldest first; shared too. Only in format 0.5
-	Position   received.Position `wire:"14"` // of the user's SIP devices
+	Position   received.Position `wire:"14"` // of the user's first SIP device: see PositionsOf
+
+	MorePositions []received.Position `wire:"15"` // of further devices; shared too
+}
+
+// PositionsOf returns the positions of all SIP devices in a mark.
+func PositionsOf(m *Mark) received.Positions {
+	return received.Positions{First: m.Position, More: m.MorePositions}
 }
 
 func (m *Mark) empty() bool {

@@ -15,6 +15,7 @@ type markLink struct {
 	read, next, sent uint64
 	at               event.Time
 	version          uint32
+	device           received.Device
 	followed, opened bool
 }
 
@@ -24,18 +25,20 @@ type markDetails struct {
 	deliveries    []Delivery
 	standing      event.Standing
 	notify        event.Notify
-	position      received.Position // without Next and Sent
+	position      received.Position // without Next, Sent and Device
+	morePositions []received.Position
 	rewinds       uint32
 }
 
 func (m *Mark) link() markLink {
 	l := markLink{read: m.Read, next: m.Position.Next, sent: m.Position.Sent, at: m.At, version: m.Version,
-		followed: m.Followed, opened: m.Opened}
+		device: m.Position.Device, followed: m.Followed, opened: m.Opened}
 	position := m.Position
-	position.Next, position.Sent = 0, 0
-	hasLists := len(m.Skipped)+len(m.Seen)+len(m.Deliveries) > 0
+	position.Next, position.Sent, position.Device = 0, 0, received.AnyDevice
+	hasLists := len(m.Skipped)+len(m.Seen)+len(m.Deliveries)+len(m.MorePositions) > 0
 	if hasLists || m.Standing != "" || m.Notify != "" || position != (received.Position{}) || m.Rewinds != 0 {
-		l.details = &markDetails{m.Skipped, m.Seen, m.Deliveries, m.Standing, m.Notify, position, m.Rewinds}
+		l.details = &markDetails{m.Skipped, m.Seen, m.Deliveries, m.Standing, m.Notify, position, m.MorePositions,
+			m.Rewinds}
 	}
 	return l
 }
@@ -47,8 +50,9 @@ func (l markLink) mark(user event.Principal, room event.RoomID) Mark {
 	if d := l.details; d != nil {
 		m.Skipped, m.Seen, m.Deliveries = d.skipped, d.seen, d.deliveries
 		m.Standing, m.Notify, m.Position, m.Rewinds = d.standing, d.notify, d.position, d.rewinds
+		m.MorePositions = d.morePositions
 	}
-	m.Position.Next, m.Position.Sent = l.next, l.sent
+	m.Position.Next, m.Position.Sent, m.Position.Device = l.next, l.sent, l.device
 	return m
 }
 

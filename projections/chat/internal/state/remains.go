@@ -44,7 +44,7 @@ func (s *State) endSessions(node event.NodeID, at event.Offset, save Saver) {
 	var counted table.Cursor
 	s.visitSessions(func(userInRoom table.Cursor, x Session) {
 		if x.Node == node {
-			s.noteLiveSent(save, x)
+			s.noteParted(save, x, event.PartClosed, at)
 		} else if userInRoom != counted {
 			counted = userInRoom
 			staying[x.Room]++

@@ -1,0 +1,195 @@
+package sipfront_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"parley/internal/rules/received"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/sipfront/siptest"
+)
+
+// pidginAt starts Alice's Pidgin on a machine, and lets it enter the lobby by itself.
+func (s *server) pidginAt(machine string, history ...string) *siptest.Client {
+	s.t.Helper()
+	pidgin := s.client("alice", openClient, func(o *siptest.Options) { o.Epid = machine })
+	pidgin.BJoin(lobby)
+	before := len(s.ofKind(event.KindHistoryRead).Now())
+	posts := pidgin.History(lobby, 25)
+	check(s.t, pidgin)
+	if got := textsOfPosts(posts); !slices.Equal(got, history) {
+		s.t.Errorf("the %s gets the history %q, want %q", machine, got, history)
+	}
+	var sent []uint64
+	for _, post := range posts {
+		sent = append(sent, post.ChatID)
+	}
+	if recorded := s.recordedReads(before); !slices.Equal(recorded, sent) {
+		s.t.Errorf("the %s was sent %v, and the log has a read of %v", machine, sent, recorded)
+	}
+	return pidgin
+}
+
+// recordedReads returns the messages of all reads in the log but the first ones.
+func (p *pool) recordedReads(skip int) (ids []uint64) {
+	for _, e := range p.ofKind(event.KindHistoryRead).Now()[skip:] {
+		read := e.Event.(*event.HistoryRead)
+		for id := max(read.First, 1); id <= read.Last; id++ {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+func (s *server) awaitParting(device event.Endpoint) {
+	s.t.Helper()
+	eventually(s.t, "the device has left its rooms", func() bool {
+		return !s.State().HasSession(aliceURI, func(e event.Endpoint) bool { return e == device })
+	})
+}
+
+func TestPidginGetsTheHistoryAfterASignOffButNotAfterALostConnection(t *testing.T) {
+	s := serve(t, nil)
+	hall := s.id(lobby)
+	s.pidginAt("desk") // stays on
+	laptop := s.pidginAt("laptop")
+	s.writeByWeb("bob", hall, "one", "two")
+	s.awaitDeliveryTo("alice", "laptop", hall, 2)
+	laptop.SignOut()
+	s.awaitParting("laptop")
+
+	laptop = s.pidginAt("laptop", "one", "two")
+	s.awaitMark("alice", hall, "the window is open again", func(m chat.Mark) bool {
+		return chat.PositionsOf(&m).Of(received.DeviceOf("laptop")).SignedOff == 0
+	})
+	laptop.Close()
+	s.awaitParting("laptop")
+	s.pidginAt("laptop").Close()
+	s.awaitParting("laptop")
+
+	s.writeByWeb("bob", hall, "three")
+	s.pidginAt("laptop", repeat+"three")
+	s.pidginAt("unknown", asRepeats([]string{"one", "two", "three"})...)
+}
+
+func TestPidginGetsASmallGapBeyondItsHistory(t *testing.T) {
+	s := serve(t, nil)
+	s.writeByWeb("bob", s.id(lobby), numberedLines(1, 35)...)
+	s.pidginAt("laptop", numberedLines(1, 35)...)
+}
+
+func TestLaptopIsToldWhatWentToTheDesk(t *testing.T) {
+	s := serveDirect(t, true)
+	hall, talk := s.id(lobby), s.conversation("bob", "alice")
+	desk := s.messenger("alice", "desk", "")
+	desk.write(lobbyAddress, "join")
+	desk.expect(lobbyAddress, "Here: …")
+	s.ofKind(event.KindSettingPublished).Await(1)
+	s.writeByWeb("bob", hall, append(numberedLines(1, 10), "@alice cancel the order")...)
+	desk.expect(lobbyAddress, slices.Repeat([]string{"Bob: …"}, 11)...)
+	s.awaitDeliveryTo("alice", "desk", hall, 11)
+	laptop := s.messenger("alice", "laptop", "")
+	laptop.expect(lobbyAddress, `[parley] 11 messages went to your other device, 1 mentions you. Write "last 16"…`)
+
+	s.writeByWeb("bob", talk, numberedLines(1, 11)...)
+	desk.expect(addressOf("bob"), numberedLines(1, 11)...)
+	s.awaitDeliveryTo("alice", "desk", talk, 11)
+	s.messenger("alice", "tablet", sipeAgent).expect(poolURI+";opaque=app:notices",
+		"[parley] 11 direct messages in 1 conversation went to your other device. Open the web client")
+}
+
+func TestAnswerMarksOnlyWhatItsSignInHasShown(t *testing.T) {
+	s := serveDirect(t, true)
+	talk, bob := s.conversation("bob", "alice"), addressOf("bob")
+	phone := s.messenger("alice", "phone", "")
+	s.writeByWeb("bob", talk, "Do not send the wire")
+	phone.expect(bob, "Do not send the wire")
+	s.awaitDeliveryTo("alice", "phone", talk, 1)
+	phone.conn.Close()
+	s.awaitAbsence()
+
+	phone = s.messenger("alice", "phone", "")
+	s.writeByWeb("bob", talk, "Lunch?")
+	phone.expect(bob, "…Lunch?")
+	s.awaitDeliveryTo("alice", "phone", talk, 2)
+	phone.write(bob, "Yes")
+	s.awaitMark("alice", talk, "the answer is stored", func(m chat.Mark) bool { return m.HasSeen(3) })
+	if mark := s.State().Mark(aliceURI, talk); mark.HasSeen(1) || !mark.HasSeen(2) {
+		t.Fatalf("the mark is %+v", mark)
+	}
+
+	laptop := s.messenger("alice", "laptop", "")
+	laptop.expect(bob, "[Sent …] "+repeat+"Do not send the wire")
+	s.awaitDeliveryTo("alice", "laptop", talk, 3)
+	laptop.write(bob, "Stopped")
+	s.awaitMark("alice", talk, "all is read", func(m chat.Mark) bool { return m.Read == 4 })
+}
+
+func TestSmallGapIsARecordedReadThatAnAnswerMarks(t *testing.T) {
+	s := serveDirect(t, true)
+	hall := s.id(lobby)
+	phone := s.messenger("alice", "phone", "")
+	phone.write(lobbyAddress, "hello")
+	s.ofKind(event.KindSettingPublished).Await(1)
+	s.awaitDeliveryTo("alice", "phone", hall, 1)
+	phone.conn.Close()
+	s.awaitAbsence()
+	s.writeByWeb("bob", hall, numberedLines(2, 11)...)
+
+	phone = s.messenger("alice", "phone", "")
+	for _, line := range numberedLines(2, 11) {
+		phone.expect(lobbyAddress, "[20…] Bob: "+line)
+	}
+	s.awaitDeliveryTo("alice", "phone", hall, 11)
+	if got := fmt.Sprint(s.recordedReads(0)); got != "[2 3 4 5 6 7 8 9 10 11]" {
+		t.Errorf("the log has a read of %s", got)
+	}
+	phone.write(lobbyAddress, "done")
+	s.awaitMark("alice", hall, "all is read", func(m chat.Mark) bool { return m.Read == 12 })
+}
+
+func TestImportNeitherCausesANoticeNorHidesAMessage(t *testing.T) {
+	s := serveDirect(t, true)
+	hall, talk := s.id(lobby), s.conversation("bob", "alice")
+	phone := s.messenger("alice", "phone", "")
+	phone.write(lobbyAddress, "hello")
+	s.ofKind(event.KindSettingPublished).Await(1)
+	s.awaitDeliveryTo("alice", "phone", hall, 1)
+	phone.conn.Close()
+	s.awaitAbsence()
+	s.writeByWeb("bob", hall, "before the import")
+	for id := range uint64(1500) {
+		old := []chat.ImportedMessage{{ID: 3 + id, Author: principal("bob"), PostedAt: 1, Text: "old"}}
+		s.must(&chat.ImportMessages{Room: hall, Source: "test", Messages: old})
+		s.must(&chat.ImportMessages{Room: talk, Source: "test", Messages: old})
+	}
+
+	phone = s.messenger("alice", "phone", "")
+	phone.expect(lobbyAddress, "[…] Bob: before the import")
+	s.awaitDeliveryTo("alice", "phone", hall, 1502)
+	s.writeByWeb("bob", talk, "new")
+	phone.expect(addressOf("bob"), "new")
+	phone.expectNothing()
+}
+
+func TestHundredSilentDevicesDelayNoOther(t *testing.T) {
+	s := serveDirect(t, true)
+	talk, phone := s.conversation("bob", "alice"), s.messenger("alice", "phone", "")
+	var silent []*messenger
+	for i := range 100 {
+		silent = append(silent, s.messenger("alice", fmt.Sprint("silent", i), ""))
+	}
+	s.writeByWeb("bob", talk, numberedLines(1, 30)...)
+	for _, device := range silent {
+		device.next("MESSAGE")
+	}
+	phone.expect(addressOf("bob"), numberedLines(1, 30)...)
+	s.writeByWeb("bob", talk, "last")
+	phone.expect(addressOf("bob"), "last")
+	s.awaitDeliveryTo("alice", "phone", talk, 31)
+	if mark := s.State().Mark(aliceURI, talk); len(mark.MorePositions) > received.MaxDevices {
+		t.Errorf("the mark has %d further positions", len(mark.MorePositions))
+	}
+}
