@@ -14,7 +14,7 @@ type joinPoint struct {
 	lastMessage uint64       // at that offset
 	replySeq    uint32       // CSeq of the INFO with the reply to the join
 	automatic   bool         // see rejoin
-	history     catchup.History
+	history     catchup.JoinHistory
 }
 
 // joinPoints has the rooms whose history pidgin-sipe has yet to get. Only the shard's goroutine changes it.
@@ -58,7 +58,7 @@ func (k *call) queueNotingJoins(s *shard, queue func()) {
 		join := joinPoint{offset: s.applied, lastMessage: room.LastMessage, replySeq: d.client.conn.LastSeq(d.dest),
 			history: catchup.WholeHistory}
 		if r := d.rejoins[id]; r != nil {
-			join.automatic, join.history = r.automatic, r.History(r.automatic, r.direct)
+			join.automatic, join.history = r.automatic, r.ForJoin(r.automatic, r.direct)
 		}
 		joins.rooms[id] = join
 	}
@@ -66,7 +66,9 @@ func (k *call) queueNotingJoins(s *shard, queue func()) {
 
 // belongsTo reports whether a request for the history belongs to a join. After a user's own join, a client that has
 // answered a later INFO before it asks is making a request of its own, and gets all messages.
-func (k *call) belongsTo(join joinPoint) bool { return join.automatic || k.lastAnswered <= join.replySeq }
+func (k *call) belongsTo(join joinPoint) bool {
+	return join.automatic || k.lastAnswered <= join.replySeq
+}
 
 // recent is commands.Call.Recent.
 func (k *call) recent(room event.RoomID, asked uint64) (blocks.Recent, bool) {

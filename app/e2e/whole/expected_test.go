@@ -7,12 +7,10 @@ import (
 
 // The kinds of findings that are known faults.
 const (
-	mentionMissed       = "the compliance search misses a mention that a colleague finds by the name"
-	downloadDropped     = "Who saw this? lacks the downloads of an erased message"
-	withheldRoomLeaks   = "an export has a topic feed on the room that it withholds"
-	secretRoomNamed     = "a person's export names a secret room that they do not know"
-	historyNotSent      = "the audit log records a read of history that Pidgin was not sent"
-	readOnAnotherDevice = "an answer marks a message as read that only another sign-in has shown"
+	mentionMissed     = "the compliance search misses a mention that a colleague finds by the name"
+	downloadDropped   = "Who saw this? lacks the downloads of an erased message"
+	withheldRoomLeaks = "an export has a topic feed on the room that it withholds"
+	secretRoomNamed   = "a person's export names a secret room that they do not know"
 )
 
 // An expectedFailure is a fault that is not mended yet, with steps that show it. Seeds go on after such a finding.
@@ -24,8 +22,6 @@ var expectedFailures = []expectedFailure{
 	{"who saw this", downloadDropped, "share-file#5 download#6 remove-message#7"},
 	{"withheld rooms", withheldRoomLeaks, "topic-feed#1040047"},
 	{"exports", secretRoomNamed, "barrier#1 enter#11"},
-	{"recorded reads", historyNotSent, "post#1040045 sip-message#1040048 pause#1 sip-read#1040049"},
-	{"read markers", readOnAnotherDevice, "sip-sign-in#1040006 direct#1040040 pause#1 sip-message#1040048 pause#2"},
 }
 
 func isExpected(f finding) bool {

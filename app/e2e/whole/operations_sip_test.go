@@ -2,7 +2,6 @@ package whole
 
 import (
 	"fmt"
-	"maps"
 	"net/http"
 	"strings"
 
@@ -70,7 +69,6 @@ func (w *world) signIn(p *person, place string) *device {
 		w.t.Fatalf("%s cannot sign in: %s", d, d.Received.Text())
 	}
 	d.listener = w.listen(p, d.String(), d.Received)
-	d.isSIP = true
 	p.devices[place], w.signIns = d, append(w.signIns, d)
 	for _, r := range w.existingRooms() {
 		if d.program != softphone && !r.direct && w.mayRead(p, r) {
@@ -124,11 +122,6 @@ func (w *world) writeOn(d *device, to any, send func(text string) (status int)) 
 	w.collect()
 	for shown := range d.shown {
 		d.owner.mayBeRead[shown] = true
-	}
-	for _, l := range d.owner.listeners {
-		if l.isSIP {
-			maps.Copy(d.owner.answeredElsewhere, l.shown)
-		}
 	}
 }
 

@@ -58,7 +58,7 @@ func compareInterfaces(w *world, complain complaint) {
 	chatClient := w.pool.Device(w.nodeOf(p), siptest.Options{User: p.name})
 	defer chatClient.Received.Close()
 	chatClient.OpenChat()
-	w.listen(p, "a SIP client of the oracles", chatClient.Received).isSIP = true
+	w.listen(p, "a SIP client of the oracles", chatClient.Received)
 	for r, messages := range v.history {
 		var ids []string
 		for _, m := range messages[max(0, len(messages)-20):] {

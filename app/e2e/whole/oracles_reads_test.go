@@ -80,8 +80,6 @@ func compareReadMarkersWithShown(w *world, complain complaint) {
 				switch {
 				case !wasUnread[first] || marker.Visitor || !marker.hasRead(m.id) || mayBeRead:
 				case !w.historyShows(p, m): // a marker passes what is gone, and a job may have removed it just now
-				case m.isIn(p.answeredElsewhere):
-					complain(readOnAnotherDevice, "%s has read %s in %s", p, m, m.room)
 				default:
 					complain("a message becomes read that no device has shown", "%s has read %s, message %d: %+v",
 						p, m, m.id, marker)
@@ -158,7 +156,7 @@ func (w *world) presentAddresses() map[string]*person {
 // compareRecordedReadsWithSent checks that a SIP client was sent the messages that its recorded reads name. A record
 // may name messages that were not kept, so this looks only at those that are in the history even now.
 func compareRecordedReadsWithSent(w *world, complain complaint) {
-	type historyRead struct{ Asked, First, Last uint64 }
+	type historyRead struct{ First, Last uint64 }
 	for _, e := range w.pool.Events(1, "kind=history_read") {
 		d := w.signInOf(e)
 		if d == nil {
@@ -172,11 +170,8 @@ func compareRecordedReadsWithSent(w *world, complain complaint) {
 			if !isNamed || hasHungUp || m.isIn(d.shown) || !w.isInHistory(m) {
 				continue
 			}
-			kind := "the audit log records a read of a message that was not sent"
-			if d.program == pidgin && read.Asked == recentHistory {
-				kind = historyNotSent
-			}
-			complain(kind, "event %d says that %s got %s in %s", e.Offset, d, m, m.room)
+			complain("the audit log records a read of a message that was not sent", "event %d says that %s got %s in %s",
+				e.Offset, d, m, m.room)
 		}
 	}
 }

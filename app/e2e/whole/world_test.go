@@ -62,7 +62,6 @@ type person struct {
 	unread    map[*word]bool   // as of the last look; nil: not known
 	mayBeRead map[*word]bool   // the person has marked it, or has answered on a client that had shown it
 
-	answeredElsewhere wordSet // a SIP device had shown it when the person wrote on any SIP device
 }
 
 func (p *person) String() string { return p.id }
@@ -71,7 +70,6 @@ func (p *person) String() string { return p.id }
 type listener struct {
 	inbox   *pooltest.Inbox
 	name    string
-	isSIP   bool
 	scanned int // bytes of the inbox
 	shown   wordSet
 }
@@ -185,7 +183,7 @@ const officerAddress = "officer@" + pooltest.Domain
 func (w *world) addPerson(id, surname string) *person {
 	p := &person{
 		id: id, name: id, surname: surname, devices: map[string]*device{},
-		shown: map[*word]string{}, mayBeRead: map[*word]bool{}, answeredElsewhere: wordSet{},
+		shown: map[*word]string{}, mayBeRead: map[*word]bool{},
 	}
 	w.people = append(w.people, p)
 	return p

@@ -2,7 +2,6 @@ package catchup
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"parley/internal/text/plain"
@@ -104,39 +103,4 @@ func (t tally) String() string {
 		return text + ", 1 mentions you."
 	}
 	return fmt.Sprintf("%s, %d mention you.", text, t.mentions)
-}
-
-// History is the part of a room's newest messages that pidgin-sipe gets when it enters the room. That client shows all
-// of it, whatever its window shows already.
-type History struct {
-	First, Last uint64 // ids; messages outside are omitted
-
-	missed int
-}
-
-// WholeHistory omits nothing.
-var WholeHistory = History{First: 1, Last: math.MaxUint64}
-
-// History returns the history for a join. automatic says that the client has entered the room by itself, so its window
-// may be open. After a sign-off it is not.
-func (b *Backlog) History(automatic, direct bool) History {
-	h := WholeHistory
-	if automatic && b.View.SignedOff == 0 {
-		h.First = max(b.View.Next, 1)
-	}
-	switch {
-	case direct && automatic && !b.Empty(): // the missed messages come as instant messages
-		h.Last = b.First - 1
-	case !direct && !b.Truncated:
-		h.missed = b.Size()
-	}
-	return h
-}
-
-// Count returns how many messages the client gets at most. That is more than it has asked for if this closes a small gap.
-func (h History) Count(asked uint64) uint64 {
-	if missed := uint64(h.missed); asked < missed && missed <= asked+SmallGap {
-		return missed
-	}
-	return asked
 }
