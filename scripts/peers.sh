@@ -26,7 +26,7 @@ need_softphones() {
 step_softphones() {
   need_softphones
   have chromium chromedriver || apt_install chromium chromium-driver
-  run_tests ./sipfront/realclient 'TestPeers|TestClientTypes|TestPresenceOfSoftphones' -peers -timeout 30m -v
+  run_tests ./sipfront/realclient 'TestPeers|TestClientTypes|TestPresenceOfSoftphones|TestClientsShowTheEnd' -peers -timeout 30m -v
 }
 
 # Four SIP clients behind HAProxy come back by themselves after a sleep, a drain and a kill. This mostly waits.

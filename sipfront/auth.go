@@ -55,7 +55,7 @@ func (c *client) authenticate(m *flow.Message, st *chat.State, user event.Princi
 		return true
 	}
 	if cause := a.Refusal(); cause != "" {
-		c.front.cfg.SignIns.Refused(event.DoorSIP, cause, user, remote)
+		c.front.recordRefusal(cause, user, remote)
 	}
 	if a.Refusal() == event.CausePaused && c.crowd.Load() != nil && !c.signin.Crowded && !behind {
 		c.front.warnAboutPeer(&c.front.warnings.unlistedProxy, "wrong passwords pause all devices of a connection",
@@ -211,11 +211,13 @@ func (c *client) admit(m *flow.Message, st *chat.State) event.Principal {
 		c.refuse(m, 400, "epid Is Longer Than "+strconv.Itoa(chat.MaxPrincipalBytes)+" Bytes", "malformed")
 		return ""
 	}
-	switch {
+	switch now := time.Now(); {
 	case c.in == nil:
 	case st.Ended(from, c.in.proven):
 		c.front.revoke(c.in, closedSignedOut)
-	case c.in.over(time.Now()):
+	case c.in.suspended(st, now): // after a refusal the client might hang up before its last line
+		c.front.revokeForCredential(c.in, st, now)
+	case c.in.over(now):
 		c.front.expire(c.in)
 	}
 	if c.signedIn() {

@@ -74,6 +74,9 @@ type Config struct {
 
 	// CheckSignOn has the provider asked about a dormant single sign-on behind a new device's credential; may be nil.
 	CheckSignOn func(context.Context, *chat.SignedIn) error
+	// SignOnEnd returns when a device's credential loses its last single sign-on, and from when its user should be
+	// warned. Both times are 0 if no end is foreseen. nil: nobody is warned.
+	SignOnEnd func(*chat.SignedIn) (ends, warnFrom event.Time)
 
 	// SIPProxies are the addresses behind which login throttling counts for each account.
 	SIPProxies []netip.Prefix

@@ -19,7 +19,7 @@ func devicePasswordsOf(st *chat.State, user event.Principal, now time.Time) (all
 		all = append(all, signin.DevicePassword{
 			ID:        stored.SignIn,
 			Secret:    event.Secret{Realm: st.Domain(), Sealed: []byte(stored.Sealed)},
-			Suspended: !st.DevicePasswordWorks(user, stored.SignIn, at) && !awaitsProvider(st, &stored, at),
+			Suspended: st.DevicePasswordSuspended(&stored, at),
 		})
 	}
 	return all
@@ -40,12 +40,48 @@ func (c *client) noteCredential() {
 
 // lostCredential reports whether the credential of a sign-in no longer admits a device.
 func (in *signIn) lostCredential(st *chat.State, now time.Time) bool {
+	at := event.Time(now.UnixNano())
 	switch password := in.devicePassword.Load(); {
 	case password == nil:
-		return st.CheckSuspension(in.user, event.Time(now.UnixNano())) != nil
+		return st.CheckSuspension(in.user, at) != nil
 	case *password == "":
 		return onlyDevicePasswords(st, in.user)
 	default:
-		return !st.DevicePasswordWorks(in.user, *password, event.Time(now.UnixNano()))
+		stored, _ := st.SignIn(in.user, *password)
+		return !st.DevicePasswordWorks(in.user, *password, at) || st.DevicePasswordSuspended(&stored, at)
+	}
+}
+
+// suspendableCredential returns the credential of a sign-in, unless that is the account's own or has been revoked.
+func (in *signIn) suspendableCredential(st *chat.State) (credential chat.SignedIn, ok bool) {
+	switch password := in.devicePassword.Load(); {
+	case password == nil:
+		credential.User, credential.Door = in.user, event.DoorSIP
+		return credential, true
+	case *password == "":
+		return credential, false
+	default:
+		return st.SignIn(in.user, *password)
+	}
+}
+
+// checkCredentials ends the sign-ins whose credential has stopped working, and warns those whose credential soon will.
+func (f *Front) checkCredentials(now time.Time) {
+	all := f.signIns.where(func(*signIn) bool { return true })
+	st := f.backend.State() // afterwards, so that it has the credential of each
+	for _, in := range all {
+		if in.lostCredential(st, now) {
+			f.revokeForCredential(in, st, now)
+		} else {
+			f.warnOfSuspension(in, st, now)
+		}
+	}
+}
+
+// revokeForCredential ends a sign-in whose credential has stopped working.
+func (f *Front) revokeForCredential(in *signIn, st *chat.State, now time.Time) {
+	if f.retire(in) {
+		f.explainSuspension(in, st, now)
+		f.turnAway(in, closedSignedOut, true)
 	}
 }

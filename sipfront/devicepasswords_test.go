@@ -88,9 +88,10 @@ func TestSecondFactorOfEverybodyClosesSIP(t *testing.T) {
 	byDevice := s.client("alice", withPassword("first", false))
 	s.must(&chatcmd.SetFactorScope{Everybody: true})
 	byAccount.ExpectClosed()
+	wantLine(t, byDevice.ExpectRequest("MESSAGE"), "you need a second factor")
 	byDevice.ExpectClosed()
 	check(t, byAccount, byDevice)
-	s.wantRefused("alice", "second factor", withPassword("first", false))
+	wantSuspended(t, s.dial("alice", withPassword("first", false)).Register(), 503)
 
 	secret := event.Secret{Sealed: s.vault.Secret(principal("alice"), domain, "second", true).Sealed}
 	s.byWeb("alice", &chat.AddFactor{
@@ -102,23 +103,6 @@ func TestSecondFactorOfEverybodyClosesSIP(t *testing.T) {
 		&chatcmd.IssueDevicePassword{SignIn: browser, ID: chat.SignInIDOf(1), Name: "Phone", Sealed: secret.Sealed})
 	s.wantRefused("alice", "no valid device password", withPassword("parley", false))
 	s.client("alice", withPassword("second", false)).Join(lobby)
-}
-
-func TestDevicePasswordFollowsTheSingleSignOn(t *testing.T) {
-	s := signed(t)
-	browser, _ := s.issueDevicePassword("alice", event.DoorProvider, "first")
-	phone := s.client("alice", withPassword("first", false))
-	refused := []chatcmd.SignInKey{{User: principal("alice"), ID: string(browser)}}
-	s.must(&chatcmd.EndProviderSignIns{SignIns: refused, Reason: event.SignOutProviderRefused})
-	phone.ExpectClosed()
-	check(t, phone)
-	s.wantRefused("alice", "single sign-on", withPassword("first", false))
-	linphone := s.dial("alice", func(o *siptest.Options) { o.Password, o.UserAgent = "first", "belle-sip/5.1" })
-	if answer := linphone.Register(); answer == nil || answer.Status() != 603 {
-		t.Errorf("Linphone has the right password, and gets %v", answer)
-	}
-	s.issueDevicePassword("alice", event.DoorProvider, "second") // she has signed in again
-	s.client("alice", withPassword("first", false))
 }
 
 // Behind a relay without a Via of its own, anybody can copy what identifies a registered client.

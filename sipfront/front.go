@@ -82,6 +82,7 @@ type Front struct {
 	instant   *instantConfig
 
 	deviceChecks rate.Sometimes
+	suspensions  suspensions
 
 	sweeping panics.PlainMutex
 	udpMu    panics.Mutex

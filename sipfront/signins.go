@@ -31,6 +31,8 @@ type signIn struct {
 
 	// devicePassword is that of the last proof. Empty: another credential. nil: the device has needed none.
 	devicePassword atomic.Pointer[event.SignInID]
+	// warnedOf is the end of its single sign-on of which the device was last warned, in Unix nanoseconds.
+	warnedOf atomic.Int64
 
 	messenger atomic.Pointer[messenger] // nil: it has neither registered nor sent an instant message
 
@@ -309,7 +311,10 @@ func (f *Front) turnOut(batch []event.Envelope, after *chat.State) {
 			cause = closedNotEnabled
 		}
 		if f.retire(in) {
-			in.client.shard.after(after.Offset(), func(*shard) { f.turnAway(in, cause, true) })
+			in.client.shard.after(after.Offset(), func(*shard) {
+				f.explainSuspension(in, after, time.Now())
+				f.turnAway(in, cause, true)
+			})
 		}
 	}
 }
@@ -323,10 +328,5 @@ func (f *Front) sweepSignIns(now time.Time) {
 		}
 		f.record(in)
 	}
-	f.deviceChecks.Do(func() {
-		st := f.backend.State()
-		for _, in := range f.signIns.where(func(in *signIn) bool { return in.lostCredential(st, now) }) {
-			f.revoke(in, closedSignedOut)
-		}
-	})
+	f.deviceChecks.Do(func() { f.checkCredentials(now) })
 }

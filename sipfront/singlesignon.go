@@ -37,17 +37,12 @@ func (c *client) admitByProvider(m *flow.Message, st *chat.State, user event.Pri
 			return false
 		}
 	}
+	remote, _ := c.remote(m)
 	if f.backend.State().ProviderAllows(&credential, event.Time(time.Now().UnixNano())) {
+		f.suspensions.forget(user, remote)
 		return true
 	}
-	remote, _ := c.remote(m)
-	f.cfg.SignIns.Refused(event.DoorSIP, event.CauseSuspended, user, remote)
+	f.recordRefusal(event.CauseSuspended, user, remote)
 	c.deny(m, new(signin.Suspended()))
 	return false
-}
-
-// awaitsProvider reports whether a device password may work again once the provider has confirmed a dormant sign-in.
-func awaitsProvider(st *chat.State, password *chat.SignedIn, now event.Time) bool {
-	_, found := st.LatestSingleSignOn(password.User, now)
-	return found && !st.AwaitsFactor(password)
 }

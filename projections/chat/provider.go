@@ -2,6 +2,7 @@ package chat
 
 import (
 	"iter"
+	"slices"
 
 	"parley/log/event"
 	"parley/projections/chat/internal/rules/accounts"
@@ -33,6 +34,30 @@ func (s *State) DevicePasswords(user event.Principal) []SignedIn {
 func (s *State) DevicePasswordWorks(user event.Principal, id event.SignInID, now event.Time) bool {
 	password := s.state.FindSignIn(user, id)
 	return password != nil && s.state.CredentialWorks(password, now)
+}
+
+// DevicePasswordSuspended reports whether a device password needs a single sign-on or a second factor that its user
+// lacks. One that only waits for the provider to confirm a dormant sign-on is not suspended.
+func (s *State) DevicePasswordSuspended(password *SignedIn, now event.Time) bool {
+	signOns, needed := s.SingleSignOnsBehind(password, now)
+	return needed && len(signOns) == 0 || s.state.AwaitsFactor(password)
+}
+
+// DevicePasswordsSuspendedWithout returns the device passwords that the end of a sign-in would suspend.
+func (s *State) DevicePasswordsSuspendedWithout(in *SignedIn, now event.Time) []SignedIn {
+	if in.Door != event.DoorProvider {
+		return nil
+	}
+	return slices.DeleteFunc(s.DevicePasswords(in.User), func(password SignedIn) bool {
+		signOns, _ := s.SingleSignOnsBehind(&password, now)
+		return len(signOns) != 1 || signOns[0].SignIn != in.SignIn || s.DevicePasswordSuspended(&password, now)
+	})
+}
+
+// SingleSignOnsBehind returns the single sign-ons of which each keeps the credential of a SIP device from suspension.
+// Some may have lapsed. needed is false if the credential needs none.
+func (s *State) SingleSignOnsBehind(credential *SignedIn, now event.Time) (all []SignedIn, needed bool) {
+	return s.state.SingleSignOnsBehind(credential, now)
 }
 
 // LatestSingleSignOn returns the unexpired single sign-on of a user that the provider has confirmed last. It may have

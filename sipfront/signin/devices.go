@@ -85,10 +85,12 @@ func needsDevicePassword() Answer {
 	}
 }
 
-// Suspended refuses the right device password of a user who lacks a single sign-on or a second factor.
+// Suspended refuses the right device password of a user who lacks a single sign-on or a second factor. The refusal
+// is temporary, because after 403 many clients never try again.
 func Suspended() Answer {
 	return Answer{
-		Status: 403, Reason: "Sign In to the Web Client First", Cause: "device_suspended", Code: 4017,
+		Status: 503, Reason: "Sign In to the Web Client First", Cause: "device_suspended", Code: 4017,
+		Headers: "Retry-After: 60\r\n",
 		Text: "This device password works while you are signed in to the web client with single sign-on. " +
 			"If you must set up a second factor there, make a new device password afterwards",
 	}

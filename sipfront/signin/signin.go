@@ -306,7 +306,7 @@ func (s *Server) checkDigest(f *Flow, r *Request, p *digest.Credentials) Answer 
 	}
 	s.old.answered(f, r, p.Old())
 	switch device, verdict := s.digestOfDevice(f, r, p); {
-	case device != nil && device.Suspended:
+	case device != nil && device.Suspended && verdict == digest.Good: // credentials that are replayed prove nothing
 		return Suspended()
 	case device != nil:
 		return s.answerRightDigest(f, r, p, verdict, device.ID)

@@ -67,6 +67,7 @@ type ownSignIn struct {
 	Client  string         `json:"client,omitempty"`
 	Room    string         `json:"room,omitempty"` // name of a token's room, if the user can see it
 	Current bool           `json:"current,omitempty"`
+	Stops   []string       `json:"stops,omitempty"` // names of the device passwords that its end would suspend
 }
 
 // signIns answers with the user's sign-ins, the newest first.
@@ -80,6 +81,7 @@ func (c *call) signIns() error {
 		if r, ok := st.Room(in.ForRoom); ok && st.Rights(r.ID, in.User).See {
 			own.Room = gate.RoomName(st, &r, in.User)
 		}
+		own.Stops = c.front.devicesStoppedBy(st, &in)
 		all = append(all, own)
 	}
 	return answer.JSON(c.w, http.StatusOK, map[string][]ownSignIn{"sign_ins": all})

@@ -130,6 +130,8 @@ type Offer struct {
 	// SignInEnds is when the browser must sign in again, and WarnFrom when its user should learn of that.
 	SignInEnds *time.Time `json:"sign_in_ends,omitempty"`
 	WarnFrom   *time.Time `json:"warn_from,omitempty"`
+	// SignOutStops names the device passwords that signing out would suspend.
+	SignOutStops []string `json:"sign_out_stops,omitempty"`
 	// NeedsFactor says that the sign-in becomes a fresh one if its user enrols a second factor now.
 	NeedsFactor bool `json:"needs_factor,omitempty"`
 }
@@ -161,6 +163,9 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 		if c.in.Expires != 0 {
 			ends, warnFrom := f.auth.End(&c.in)
 			o.SignInEnds, o.WarnFrom = new(ends.UTC()), new(warnFrom.UTC())
+		}
+		if !st.AwaitsFactor(&c.in) {
+			o.SignOutStops = f.devicesStoppedBy(st, &c.in)
 		}
 		o.NeedsFactor = c.in.FreshButForFactor(f.auth.Now())
 	case errors.Is(err, chat.ErrUnavailable):

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -67,6 +68,24 @@ func (f *Front) ServeSignOn(w http.ResponseWriter, r *http.Request) {
 // dormant, CheckSignOn waits for the provider's answer. Judge the credential by the newest state afterwards.
 func (f *Front) CheckSignOn(ctx context.Context, credential *chat.SignedIn) error {
 	return f.renewer.Check(ctx, credential)
+}
+
+// SignOnEnd returns when the credential of a SIP device must expect to lose its last single sign-on, and from when its
+// user should be warned. Both times are 0 if it has none, or f is nil.
+func (f *Front) SignOnEnd(credential *chat.SignedIn) (ends, warnFrom event.Time) {
+	if f == nil {
+		return 0, 0
+	}
+	return f.auth.EndBehind(credential)
+}
+
+// devicesStoppedBy returns the names of the device passwords that the end of a sign-in would suspend.
+func (f *Front) devicesStoppedBy(st *chat.State, in *chat.SignedIn) (names []string) {
+	for _, password := range st.DevicePasswordsSuspendedWithout(in, f.auth.Now()) {
+		names = append(names, password.Client)
+	}
+	slices.Sort(names)
+	return names
 }
 
 // CheckVisitor is CheckSignOn for the cookie of a request. Call it before Visitor.

@@ -54,7 +54,7 @@ func (n *Node) openFront() error {
 		n.sipKeytab.Store(c.Tickets)
 	}
 	if n.provider != nil {
-		c.CheckSignOn = n.checkSignOn
+		c.CheckSignOn, c.SignOnEnd = n.checkSignOn, n.signOnEnd
 	}
 	setSIPLimits(&c, &n.cfg)
 	c.Certificate = n.identity.PeerClient("").GetClientCertificate

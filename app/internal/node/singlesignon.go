@@ -47,6 +47,11 @@ func (n *Node) checkSignOn(ctx context.Context, credential *chat.SignedIn) error
 	return nil
 }
 
+// signOnEnd is SignOnEnd of the SIP front.
+func (n *Node) signOnEnd(credential *chat.SignedIn) (ends, warnFrom event.Time) {
+	return n.newestBrowser.Load().SignOnEnd(credential)
+}
+
 // checkVisitor is admin.Options.CheckVisitor.
 func (n *Node) checkVisitor(r *http.Request) error {
 	if n.provider == nil || r.Header.Get("Cookie") == "" {

@@ -154,7 +154,7 @@ func TestDormantSignOnIsCheckedOnEveryNode(t *testing.T) {
 	}
 	inChat.want(401, "GET", browser.Prefix+"/rooms", nil)
 	inConsole.want(401, "GET", adminapi.Prefix+"/rooms", nil, console...)
-	onPhone.wantSIP(403, password)
+	onPhone.wantSIP(503, password)
 	stayer.want(403, "POST", browser.SignOnPath, nil)
 
 	var tabs sync.WaitGroup
@@ -180,6 +180,34 @@ func TestDormantSignOnIsCheckedOnEveryNode(t *testing.T) {
 	if reused := p.idp.Seen().Reuse; reused > 0 {
 		t.Errorf("%d tokens were presented twice", reused)
 	}
+}
+
+func TestPhoneOnAnotherNodeIsToldOfTheEndOfItsSignOn(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	p := newSignOnPool(t)
+	ann := p.newAccount("ann", false).signOn()
+	password := ann.issueDevicePassword()
+	other := p.nodes[2]
+	until(t, "the device password", func() bool { return len(other.views.State().DevicePasswords(ann.account())) > 0 })
+	var offer browser.Offer
+	ann.mustSend("GET", browser.Prefix+"/session", nil, &offer)
+	ends, warnFrom := other.signOnEnd(&other.views.State().DevicePasswords(ann.account())[0])
+	if !ends.UTC().Equal(*offer.SignInEnds) || !warnFrom.UTC().Equal(*offer.WarnFrom) {
+		t.Errorf("the phone is warned from %v of %v, and the browser from %v of %v",
+			warnFrom.UTC(), ends.UTC(), offer.WarnFrom, offer.SignInEnds)
+	}
+
+	phone := siptest.Dial(siptest.Options{Addr: other.Addresses().SIP, User: ann.account().Address(),
+		Password: password, Timeout: time.Minute})
+	t.Cleanup(phone.Close)
+	phone.Register()
+	ann.want(204, "DELETE", browser.Prefix+"/session", nil)
+	if line := phone.ExpectRequest("MESSAGE"); line == nil || !strings.Contains(string(line.Body), "client: https://") {
+		t.Errorf("the last line is %v", line)
+	}
+	phone.ExpectClosed()
+	ann.must(phone.Err())
 }
 
 // The key is only on a node that nobody uses.
@@ -229,7 +257,7 @@ func TestSingleSignOnOnly(t *testing.T) {
 		t.Error("a program is locked out")
 	}
 	bot.wantSIP(200, holderPassword)
-	ann.wantSIP(403, password)
+	ann.wantSIP(503, password)
 	wantTokens(403)
 
 	ann.signOn().wantSIP(403, holderPassword)

@@ -91,6 +91,8 @@ type Device struct {
 	monologues map[event.RoomID]monologue
 	serving    *queue // whose first item is being sent
 
+	requesting panics.Mutex // is held while a request is sent, so that none follows the last line
+
 	posting panics.PlainMutex // is held until the id of a post is known
 	written []messageKey      // its posts that the goroutine that sends has not passed yet
 

@@ -115,15 +115,21 @@ func (d *Device) sendInSession(ctx context.Context, s *session, text string) err
 const textOffer = "v=0\r\no=- 0 0 IN IP4 0.0.0.0\r\ns=session\r\nc=IN IP4 0.0.0.0\r\nt=0 0\r\n" +
 	"m=message 5060 sip null\r\na=accept-types:text/plain\r\n"
 
-// invite opens a session. tookText says that the device has shown the text, so that no MESSAGE must repeat it.
-func (d *Device) invite(ctx context.Context, from sender, text string, b *Binding) (*session, bool, error) {
-	s := &session{d.newLeg(from, NewSessionTag(), b)}
-	r := &request{method: "INVITE", contentType: "application/sdp", body: textOffer,
+// invitation returns the INVITE that opens a session. withText says that it carries the text.
+func invitation(from sender, text string, b *Binding) (r *request, withText bool) {
+	r = &request{method: "INVITE", contentType: "application/sdp", body: textOffer,
 		headers: cmp.Or(b.Own, "Contact: <"+string(from.address)+">\r\n")}
-	withText := len(text) <= maxFirstText
+	withText = len(text) <= maxFirstText
 	if withText {
 		r.headers += textFormat(text)
 	}
+	return r, withText
+}
+
+// invite opens a session. tookText says that the device has shown the text, so that no MESSAGE must repeat it.
+func (d *Device) invite(ctx context.Context, from sender, text string, b *Binding) (*session, bool, error) {
+	s := &session{d.newLeg(from, NewSessionTag(), b)}
+	r, withText := invitation(from, text, b)
 	answer, err := d.exchange(ctx, &s.leg, r)
 	if answer.status == 0 {
 		d.write(&s.leg, &request{method: "CANCEL", branch: r.branch})

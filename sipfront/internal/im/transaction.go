@@ -134,8 +134,23 @@ func (d *Device) Answered(m *flow.Message) bool {
 
 // exchange sends a request and waits for its final response. Its error is of the type refused, unless ctx has ended.
 func (d *Device) exchange(ctx context.Context, l *leg, r *request) (response, error) {
-	if err := ctx.Err(); err != nil {
+	t, err := d.startTransaction(ctx, l, r)
+	if err != nil {
 		return response{}, err
+	}
+	answer, err := d.await(ctx, t)
+	if answer.status >= 300 {
+		return answer, refused(answer.status)
+	}
+	return answer, err
+}
+
+// startTransaction sends a request, unless ctx has ended.
+func (d *Device) startTransaction(ctx context.Context, l *leg, r *request) (*transaction, error) {
+	d.requesting.Lock()
+	defer d.requesting.Unlock()
+	if err := ctx.Err(); err != nil {
+		return nil, err
 	}
 	t := &transaction{callID: l.callID, method: r.method, seq: l.seq, done: make(chan response, 1)}
 	d.mu.Lock()
@@ -143,11 +158,7 @@ func (d *Device) exchange(ctx context.Context, l *leg, r *request) (response, er
 	d.mu.Unlock()
 	r.branch = token()
 	d.write(l, r)
-	answer, err := d.await(ctx, t)
-	if answer.status >= 300 {
-		return answer, refused(answer.status)
-	}
-	return answer, err
+	return t, nil
 }
 
 // await waits for the final response of a transaction. It waits longer while the response may be unread.

@@ -2,6 +2,7 @@
 
 import { ask } from "../client/server/api.js";
 import { el, fill } from "../client/base/dom.js";
+import { confirmSignOut } from "../client/signin/confirmsignout.js";
 import { manageFactors } from "../client/signin/factors.js";
 import { icon } from "../client/base/icons.js";
 import { empty, iconButton, initials } from "../client/base/parts.js";
@@ -125,6 +126,9 @@ export function run(pages, me, organisation) {
   const signOut = action(
     icon("leave"),
     async () => {
+      if (!(await confirmSignOut())) {
+        return;
+      }
       await ask("DELETE", "/session").catch((e) => (e.status === 401 ? null : Promise.reject(e)));
       running.abort("");
     },

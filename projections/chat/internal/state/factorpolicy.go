@@ -36,11 +36,17 @@ func (s *State) MeetsFactorPolicy(in *SignedIn) bool {
 	switch in.Door {
 	case event.DoorBot:
 		return s.BelongsToProgram(in.User) || s.HasFactor(in.User)
-	case event.DoorDevice: // enrolling a first factor ends the earlier device passwords
-		return s.Enrolments.Get(in.User) != nil || in.NeedsProvider && s.HasFactor(in.User) || s.IsDeclaredBot(in.User)
+	case event.DoorDevice:
+		return !s.devicesNeedFactorOfProvider(in.User) || in.NeedsProvider && s.HasFactor(in.User)
 	default:
 		return in.SecondFactor
 	}
+}
+
+// devicesNeedFactorOfProvider reports whether only a single sign-on can show a second factor for a user's device
+// passwords. Enrolling a first factor ends the earlier device passwords.
+func (s *State) devicesNeedFactorOfProvider(user event.Principal) bool {
+	return s.Enrolments.Get(user) == nil && !s.IsDeclaredBot(user)
 }
 
 // PasswordSuffices reports whether the pool lets an account's password alone get a token or admit a SIP device.

@@ -67,10 +67,30 @@ func (s *State) ProviderAllows(in *SignedIn, now event.Time) bool {
 		return !in.Lapsed(now)
 	case in.Door == event.DoorPage || in.Door == event.DoorLink:
 		return !s.SingleSignOnOnly()
-	case in.NeedsProvider || s.DependsOnProvider(in.User):
+	case s.needsSingleSignOn(in):
 		return s.hasValidSingleSignOn(in.User, now)
 	}
 	return true
+}
+
+func (s *State) needsSingleSignOn(credential *SignedIn) bool {
+	return credential.NeedsProvider || s.DependsOnProvider(credential.User)
+}
+
+// SingleSignOnsBehind returns the single sign-ons of which each keeps the credential of a SIP device from suspension.
+// A lapsed one counts, because it may only be dormant. needed is false if the credential needs none.
+func (s *State) SingleSignOnsBehind(credential *SignedIn, now event.Time) (all []SignedIn, needed bool) {
+	if !s.needsSingleSignOn(credential) {
+		return nil, false
+	}
+	needsFactor := credential.Door == event.DoorDevice && s.EverybodyNeedsFactor() &&
+		s.devicesNeedFactorOfProvider(credential.User)
+	for in := range s.SignIns(credential.User) {
+		if in.Door == event.DoorProvider && !in.Expired(now) && (in.SecondFactor || !needsFactor) {
+			all = append(all, in)
+		}
+	}
+	return all, true
 }
 
 func (s *State) hasValidSingleSignOn(user event.Principal, now event.Time) bool {

@@ -53,3 +53,25 @@ func (s *Service) End(in *chat.SignedIn) (ends, warnFrom event.Time) {
 	}
 	return ends, ends - min(event.Time(longestWarning), (ends-in.Since)/10)
 }
+
+// EndBehind is End for the credential of a SIP device, which lasts as long as the last single sign-on behind it. Both
+// times are 0 if it has none.
+func (s *Service) EndBehind(credential *chat.SignedIn) (ends, warnFrom event.Time) {
+	st, now := s.cfg.Pool.State(), s.Now()
+	signOns, _ := st.SingleSignOnsBehind(credential, now)
+	if len(signOns) == 0 {
+		return 0, 0
+	}
+	inUse, _ := st.LatestSingleSignOn(credential.User, now)
+	inUseEnds, _ := s.End(&inUse)
+	renewalsFail := inUseEnds == inUse.Renewal.Lease && inUseEnds < inUse.Expires
+	for _, in := range signOns {
+		if !renewalsFail { // a dormant sign-on is renewed when the device needs it
+			in.Renewal.Lease = 0
+		}
+		if itsEnd, itsWarning := s.End(&in); itsEnd > ends {
+			ends, warnFrom = itsEnd, itsWarning
+		}
+	}
+	return ends, warnFrom
+}

@@ -5,11 +5,13 @@ import { button, el, fill } from "../base/dom.js";
 import { icon } from "../base/icons.js";
 import { dialog, toast } from "../base/parts.js";
 import { confirmDiscard } from "../base/confirmdiscard.js";
+import { confirmStopping } from "../signin/confirmsignout.js";
 import { locales, say } from "../languages/words.js";
 
 /**
  * @typedef {import("../shell/chat.js").Chat} Chat
- * @typedef {{id: string, door: string, since: string, address?: string, client?: string, room?: string, current?: boolean}} SignIn
+ * @typedef {{id: string, door: string, since: string, address?: string, client?: string, room?: string,
+ *   current?: boolean, stops?: string[]}} SignIn
  */
 
 /** @param {unknown} e */
@@ -199,9 +201,10 @@ function signIns() {
       s.address && " · ",
       el("bdi", {}, s.address),
     );
+    const endIfConfirmed = async () => (await confirmStopping(s.stops ?? [])) && end([s]);
     const action = s.current
       ? el("span", { class: "badge main" }, say("This browser"))
-      : button(say("End"), () => end([s]), { "aria-label": say("End") + ": " + name, "aria-describedby": more.id });
+      : button(say("End"), endIfConfirmed, { "aria-label": say("End") + ": " + name, "aria-describedby": more.id });
     return el(
       "li",
       {},

@@ -13,7 +13,7 @@ import { say } from "../languages/words.js";
  *   users?: import("../server/api.js").Person[],
  *   kerberos?: boolean, provider?: string, said?: string, public_url?: string, sign_in?: string,
  *   sign_in_ends?: string, warn_from?: string, needs_factor?: boolean, provider_only?: boolean,
- *   mail?: boolean, missed_mail?: boolean, console?: string, client?: string,
+ *   mail?: boolean, missed_mail?: boolean, console?: string, client?: string, sign_out_stops?: string[],
  *   other_pools?: import("./pools.js").Pool[], challenge?: import("./secondstep.js").Challenge}} Offer */
 
 const chatHelp = "/help/use/web-client#sign-in";

@@ -1,19 +1,14 @@
 // Signing out, at the user's request.
 
 import { ask, Refusal } from "../server/api.js";
-import { sure } from "../base/parts.js";
+import { confirmSignOut } from "./confirmsignout.js";
 import { say } from "../languages/words.js";
 
 /** @typedef {import("../shell/chat.js").Chat} Chat */
 
 /** @param {Chat} chat */
 export async function signOut(chat) {
-  if (
-    chat.drafts.any() &&
-    !(await sure(say("Some messages are not sent yet and will be lost. Sign out?"), say("Sign out"), {
-      danger: true,
-    }))
-  ) {
+  if (!(await confirmSignOut(chat.drafts.any()))) {
     return;
   }
   await chat.tellWhatWasRead();

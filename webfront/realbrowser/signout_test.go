@@ -1,0 +1,54 @@
+package realbrowser
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"parley/internal/testutil/oidcmock"
+	"parley/internal/testutil/suite"
+)
+
+func TestSignOutNamesThePhonesThatItStops(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	p, idp, secret := start(t), oidcmock.Start(t), filepath.Join(t.TempDir(), "secret")
+	if err := os.WriteFile(secret, []byte(oidcmock.Secret), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	pool := p.startPool(t, "oidc:", "  name: Contoso", "  issuer: "+idp.URL, "  client_id: "+oidcmock.ClientID,
+		"  client_secret_file: "+secret)
+	alice := openLate(t, p, "https://"+pool.https(0)+"/")
+	alice.quiet = true // the browser reports refusals as errors
+	signOn := func() {
+		idp.Next("7", "alice@contoso.test", "auth_time", time.Now().Unix())
+		alice.click(providerButton)
+		alice.find(lobby)
+	}
+	signOn()
+	alice.account("Sign out") // without a phone there is no question
+	signOn()
+
+	const name = "<b>Desk</b> {0}"
+	alice.account("Device passwords")
+	alice.enter(`//input[@id="device-name"]`, name+enterKey)
+	alice.find(`//dialog//pre`)
+	alice.answer("Close")
+	question := `//dialog[contains(., "These devices will stop working")]//bdi[.="` + name + `"]`
+	alice.account("Sign out")
+	alice.find(question)
+	alice.answer("Cancel")
+
+	byPassword := openLate(t, p, "https://"+pool.https(0)+"/")
+	byPassword.click(`//button[.="Alice"]`)
+	byPassword.account("Sign-ins")
+	byPassword.click(`//dialog//button[starts-with(@aria-label, "End: Chrome")]`)
+	byPassword.find(question)
+	byPassword.answer("Cancel")
+
+	alice.account("Sign out")
+	alice.find(question)
+	alice.answer("Sign out")
+	alice.find(providerButton)
+}
