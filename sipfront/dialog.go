@@ -13,7 +13,6 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"
-	"parley/sipfront/internal/display"
 	"parley/sipfront/internal/im"
 	"parley/sipfront/internal/smallmap"
 )
@@ -38,9 +37,7 @@ type dialog struct {
 	dest     *flow.Dest
 	inviteID uint32 // CSeq of the INVITE
 
-	// of a plain dialog
-	address  event.Principal // from which its messages come
-	capacity display.Capacity
+	window window // of a plain dialog; only used by the shard's goroutine
 
 	// only used by the reader goroutine
 	way    uint64 // of the last proven request, see flow.Message.Way

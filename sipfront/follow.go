@@ -5,18 +5,20 @@ import (
 	"encoding/hex"
 	"errors"
 	"log/slog"
+	"maps"
 	"strings"
 
 	"parley/internal/front/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/im"
 )
 
 // An ordinary SIP client does not know rooms. A user who enters a room with such a client expects its messages until
 // the user sends "leave", even if the connection broke or the computer was off. So the pool stores a setting for each
 // such room, and a client that registers enters these rooms again.
-const followed = "sipRoom"
+const followed = im.FollowSetting
 
 // place returns the instance number of a room's setting.
 func place(room event.RoomID) uint64 {
@@ -30,19 +32,7 @@ func place(room event.RoomID) uint64 {
 // follows returns the rooms that a user follows with ordinary clients, with the address to which the user wrote.
 // Clients use this address to identify a conversation.
 func follows(st *chat.State, user event.Principal) map[event.RoomID]string {
-	var all map[event.RoomID]string
-	for s := range st.Settings(user) {
-		if s.Category != followed {
-			continue
-		}
-		if id, address, ok := strings.Cut(s.Content, " "); ok {
-			if all == nil {
-				all = map[event.RoomID]string{}
-			}
-			all[event.RoomID(id)] = address
-		}
-	}
-	return all
+	return maps.Collect(im.RoomSettings(st, user, followed))
 }
 
 // follow stores the setting that the user of d follows a room.
@@ -58,15 +48,31 @@ func (f *Front) follow(d *dialog, room event.RoomID, address string) {
 	})
 }
 
-// unfollow deletes that setting, and calls done with the offset from which on it is gone. The leader is asked in any case,
-// because the setting may be on its way.
-func (f *Front) unfollow(d *dialog, room event.RoomID, done func(event.Offset, error)) {
-	cmd := &chat.RemoveSetting{Category: followed, Instance: place(room)}
-	f.backend.Submit(chat.Request{Origin: f.origin(d), Command: cmd}, func(o chat.Outcome, err error) {
-		if errors.Is(err, chat.ErrNotFound) { // there was none
-			err = nil
+// unfollow deletes that setting, and calls done with the offset from which on it is gone. The leader is asked in any
+// case, because the setting may be on its way. That of an earlier release is the only record of its window, which is
+// therefore stored first.
+func (f *Front) unfollow(origin chat.Origin, room event.RoomID, done func(event.Offset, error)) {
+	remove := func() {
+		cmd := &chat.RemoveSetting{Category: followed, Instance: place(room)}
+		f.backend.Submit(chat.Request{Origin: origin, Command: cmd}, func(o chat.Outcome, err error) {
+			if errors.Is(err, chat.ErrNotFound) { // there was none
+				err = nil
+			}
+			done(o.Offset, err)
+		})
+	}
+	st := f.backend.State()
+	address := follows(st, origin.By)[room]
+	if im.WindowRecord(st, origin.By, userOf([]byte(address)), room) == nil {
+		remove()
+		return
+	}
+	f.storeWindow(origin, address, room, func(_ event.Offset, err error) {
+		if err != nil && !errors.Is(err, chat.ErrTooLarge) { // a user with too many settings must be able to leave
+			done(0, err)
+			return
 		}
-		done(o.Offset, err)
+		remove()
 	})
 }
 
@@ -77,33 +83,37 @@ func ordinary(m *flow.Message) bool {
 
 // comeBack makes an ordinary client that registers enter the rooms that its user follows.
 func (c *client) comeBack(m *flow.Message, st *chat.State, user event.Principal) {
+	c.leaveAmbiguousWindows(m, st)
 	for id, address := range follows(st, user) {
 		room, ok := st.Room(id)
 		if !ok { // it was removed. If this fails, the next registration tries again
-			gone := chat.Request{Origin: c.front.originOf(c.in, c.endpointOf(m)), Command: &chat.RemoveSetting{Category: followed, Instance: place(id)}}
-			c.after(func() { c.front.backend.Submit(gone, func(chat.Outcome, error) {}) })
+			origin := c.front.originOf(c.in, c.endpointOf(m))
+			c.after(func() { c.front.unfollow(origin, id, func(event.Offset, error) {}) })
 			continue
 		}
-		if at, ok := st.RoomAt(userOf([]byte(address))); !ok || at.ID != id { // the room has a new name
-			address = chat.RoomAddress(st.Domain(), id)
+		if d := c.plain[id]; d != nil && !d.ended.Load() && c.front.ledger.inside(d, id) { // a renewed registration
+			d.touch()
+			continue
 		}
-		d := c.plainDialog(m, user, &room, address)
+		lastWindow := event.Principal(address)
+		if !im.IsPresentAddress(st, userOf([]byte(address)), &room) || !meansRoom(st, user, address, id) {
+			address = ""
+		}
+		d := c.plainDialog(m, user, id, c.windowAt(m, &room, address))
 		if d == nil {
 			return
 		}
 		t := &typing{c: c, d: d, room: id}
-		if c.front.ledger.inside(d, id) { // the registration is renewed
-			continue
-		}
 		enter := func(error) {
 			t.join(func(err error) {
 				if err == nil {
 					return
 				}
 				if code := chat.AsRefusal(err).Code; code == chat.CodeForbidden || code == chat.CodeNotFound {
-					c.front.unfollow(d, id, func(event.Offset, error) {}) // the next registration tries again
+					// If this fails, the next registration tries again.
+					c.front.unfollow(c.front.origin(d), id, func(event.Offset, error) {})
 					if g := d.in.messenger.Load(); g != nil {
-						g.Explain(d.address, "You are no longer in this room. Your access has ended.")
+						g.Explain(lastWindow, "You are no longer in this room. Your access has ended.")
 					}
 				}
 				c.front.end(d, event.PartClosed, "refused")

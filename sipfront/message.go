@@ -1,14 +1,12 @@
 package sipfront
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
 	"strconv"
 	"strings"
-	"time"
 
 	"parley/internal/front/access/apart"
 	"parley/internal/front/admission"
@@ -23,9 +21,6 @@ import (
 	"parley/sipfront/xccos"
 )
 
-// plainInterval is how long an ordinary client may be silent. After half of that time it is probed.
-const plainInterval = 4 * time.Minute
-
 // message handles a MESSAGE (RFC 3428), which every SIP client can send. A message to the address of a room is a
 // post, or one of a few typed commands; a sender who is not in the room enters it. A message to the address of the
 // service lists the rooms, and one to a person is a direct message. The rules, the events and the archive are the same
@@ -38,18 +33,18 @@ func (c *client) message(m *flow.Message) {
 		return
 	}
 	to := userOf(m.URI)
-	room, ok := im.RoomAt(st, user, to)
-	if hidden, exists := st.RoomAt(to); exists && !ok && !st.Enabled(to) {
-		apart.ReportAttempt(f.backend, f.cfg.Node, user, hidden.ID)
+	addressee := im.Resolve(st, user, to)
+	room := addressee.Room
+	if addressee.Hidden != "" {
+		apart.ReportAttempt(f.backend, f.cfg.Node, user, addressee.Hidden)
 	}
 	c.bindUnregistered(m)
-	direct, window := !ok && !f.serves(st, m.URI), event.Principal(m.URI)
+	direct, window := room.ID == "" && !f.serves(st, m.URI), event.Principal(m.URI)
 	if im.InSession(m) { // its Request-URI is our Contact
 		to, direct = principalOf(m.Get(flow.To)), true
 		window = to
-	} else if direct && !im.IsForPerson(st, to) {
-		c.refuse(m, 404, "Not Found", "no_such_uri", f.diagnostics(1003, "No such room"))
-		c.explainUnlessNotice(m, window, "Not delivered: there is no such room. Write to "+f.chatURI(st)+" for a list.")
+	} else if direct && addressee.Refusal != nil {
+		c.refuseAddress(m, st, addressee.Refusal)
 		return
 	}
 	cause := f.unavailable()
@@ -85,15 +80,28 @@ func (c *client) message(m *flow.Message) {
 		return
 	}
 	c.aimAll(m)
-	d := c.plainDialog(m, user, &room, string(m.URI))
+	d := c.plainDialog(m, user, room.ID, c.windowAt(m, &room, "")) // until openWindow
 	if d == nil {
 		c.tooManyDialogs(m)
 		c.explainAfterAnswer(window, fmt.Sprintf("Not delivered: a device can use at most %d rooms.", maxDialogs))
 		return
 	}
-	t := &typing{c: c, d: d, room: room.ID, own: string(m.URI), env: string(m.Get(flow.CallID)), seq: strconv.FormatUint(uint64(m.Seq), 10), body: sha256.Sum256(m.Body),
+	t := &typing{c: c, d: d, room: room.ID, window: c.windowAt(m, &room, string(m.URI)),
+		env: string(m.Get(flow.CallID)), seq: strconv.FormatUint(uint64(m.Seq), 10), body: sha256.Sum256(m.Body),
 		echo: m.AppendEcho(make([]byte, 0, 384), newTag())}
 	c.after(func() { t.take(text) })
+}
+
+// refuseAddress refuses a MESSAGE whose address means no room, or several.
+func (c *client) refuseAddress(m *flow.Message, st *chat.State, refusal *chat.Refusal) {
+	why := im.NotDelivered(refusal)
+	if refusal == im.ErrNoSuchRoom {
+		why += " Write to " + c.front.chatURI(st) + " for a list."
+	} else {
+		c.leaveAmbiguousWindows(m, st)
+	}
+	c.refuse(m, 404, "Not Found", "no_such_uri", c.front.diagnostics(1003, "No such room"))
+	c.explainUnlessNotice(m, event.Principal(m.URI), why)
 }
 
 // textOf returns what the user has written in a MESSAGE. If that cannot be read, it answers the request, and
@@ -119,81 +127,12 @@ func (c *client) textOf(m *flow.Message, user, window event.Principal,
 	return "", false
 }
 
-// plainDialog returns the dialog for the messages of a room to an ordinary client. They are sent from own, the
-// address to which the client wrote, so that it shows them in the same conversation.
-func (c *client) plainDialog(m *flow.Message, user event.Principal, room *chat.Room, own string) *dialog {
-	if d := c.plain[room.ID]; d != nil && !d.ended.Load() {
-		d.touch()
-		return d
-	}
-	if !plainURI([]byte(own)) {
-		if own = c.front.chatURI(c.front.backend.State()); room.ID != "" {
-			own = chat.RoomAddress(c.front.backend.State().Domain(), room.ID)
-		}
-	}
-	d := &dialog{client: c, in: c.in, user: user, endpoint: event.Endpoint(strings.Clone(string(c.endpointOf(m)))), callID: newTag(), tag: newTag(), plain: true,
-		address: event.Principal(own), from: []byte("<" + string(user) + ">")}
-	d.capacity = display.CapacityOf(string(m.Get(flow.UserAgent)), own, true, c.byDatagrams(m))
-	d.touch()
-	d.interval.Store(int64(plainInterval))
-	d.refresh.Store(flow.NewRequest("OPTIONS", ""))
-	d.refreshed.Store(time.Now().UnixNano())
-	d.dest = d.series("", `"`+quoteText(room.Info.Name)+`" <`+own+">")
-	c.aim(d, m)
-	if !c.add(d) {
-		return nil
-	}
-	if c.plain == nil {
-		c.plain = map[event.RoomID]*dialog{}
-	}
-	c.plain[room.ID] = d
-	return d
-}
-
-// series returns the sending half of an ordinary client's dialog, with messages from an address.
-func (d *dialog) series(head, from string) *flow.Dest {
-	return flow.NewSeries(head, "\r\nMax-Forwards: 70\r\nFrom: "+from+";tag="+d.tag+"\r\nTo: "+string(d.from)+"\r\nCSeq: ", d.callID)
-}
-
-// aimAll calls aim for the dialogs of an ordinary client, and forgets those that have ended.
-func (c *client) aimAll(m *flow.Message) {
-	for room, d := range c.plain {
-		if d.ended.Load() {
-			delete(c.plain, room)
-		} else {
-			c.aim(d, m)
-		}
-	}
-}
-
-// aim says where the messages of an ordinary client's dialog go and for how long, after a proven request: to the contact
-// that is registered for the longest time, by its Path (RFC 3327 section 5.4). Without one they go to the Contact of a request, or to the user's address.
-func (c *client) aim(d *dialog, m *flow.Message) {
-	b := c.registered()
-	target, routes, until := cmp.Or(b.uri, d.target, string(d.user)), b.path, b.until
-	if until.IsZero() {
-		if a := flow.Addr(m.Get(flow.Contact)); plainURI(a) {
-			target = string(a)
-		}
-		if c.byDatagrams(m) && !c.listener.AllowUnchallenged {
-			until = time.Now().Add(datagramStay)
-		}
-	}
-	if d.until.Store(0); !until.IsZero() {
-		d.until.Store(until.UnixNano())
-	}
-	if target != d.target || routes != d.routes {
-		d.target, d.routes = target, routes
-		c.conn.Retarget(d.dest, c.requestHead(target, routes, d.tag))
-	}
-}
-
 // typing is a MESSAGE of an ordinary client that is being processed.
 type typing struct {
 	c        *client
 	d        *dialog
 	room     event.RoomID // "": the message is for the service itself
-	own      string       // address to which the client wrote
+	window   window       // in which the user has written
 	env, seq string       // replacements for the ids of an envelope
 	body     [32]byte
 	echo     []byte
@@ -216,10 +155,19 @@ func (t *typing) accept() { t.c.send(t.c.front.finalAnswer(t.echo, nil)) }
 
 // take executes a message. It waits until the sender is in the room, so that the messages keep their order.
 func (t *typing) take(text string) {
+	if text == "" { // a notice of typing or delivery
+		t.accept()
+		return
+	}
+	if err := t.openWindow(); err != nil {
+		t.c.send(t.c.front.finalAnswer(t.echo, err))
+		if g := t.d.in.messenger.Load(); g != nil {
+			g.Explain(event.Principal(t.window.address), im.NotDelivered(chat.AsRefusal(err)))
+		}
+		return
+	}
 	word, n := display.Command(text)
 	switch {
-	case text == "":
-		t.accept()
 	case t.room == "":
 		t.accept()
 		t.ask(xccos.CmdChanSrch, &xccos.Data{Search: &xccos.QIB{Type: xccos.SearchByName}}, display.Rooms)
@@ -293,7 +241,7 @@ func (t *typing) ask(id string, data *xccos.Data, show func(*chat.State, *xccos.
 func (t *typing) enter() error {
 	err := t.await(t.c.front.ctx)
 	if err == nil {
-		t.c.front.follow(t.d, t.room, t.own)
+		t.c.front.follow(t.d, t.room, t.window.address)
 	}
 	return err
 }
@@ -345,7 +293,8 @@ func (t *typing) leave() {
 	f := t.c.front
 	gone := func(at event.Offset) {
 		t.c.shard.after(at, func(s *shard) { s.unsubscribe(t.d, t.room) })
-		f.unfollow(t.d, t.room, func(unfollowed event.Offset, err error) { // or a client that registers at once would be in the room again
+		// Wait for that, or a client that registers at once would be in the room again.
+		f.unfollow(f.origin(t.d), t.room, func(unfollowed event.Offset, err error) {
 			if err != nil {
 				t.answer(err)
 				return

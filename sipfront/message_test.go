@@ -100,7 +100,9 @@ func TestLeaveThatCannotBeStored(t *testing.T) {
 		}
 	}
 	for setting := range s.State().Settings(aliceURI) {
-		t.Errorf("%+v is left", setting)
+		if setting.Category == "sipRoom" {
+			t.Errorf("%+v is left", setting)
+		}
 	}
 }
 
@@ -263,8 +265,10 @@ func TestOrdinaryComesBack(t *testing.T) {
 	s.asAlice(&chat.PublishSetting{Setting: event.Setting{Category: "sipRoom", Instance: 1 << 62, Content: "40000000-0000-0000-0000-000000000000 x"}}) // of a removed room
 	again("")
 	eventually(t, "both are forgotten", func() bool {
-		for range s.State().Settings(aliceURI) {
-			return false
+		for setting := range s.State().Settings(aliceURI) {
+			if setting.Category == "sipRoom" {
+				return false
+			}
 		}
 		return true
 	})

@@ -37,7 +37,7 @@ func (d *dialog) explain(room event.RoomID, err error) {
 		tell(policyLine)
 	case byPolicy, !d.reliesOnServer():
 	case d.plain && g != nil && g.Bound():
-		g.Explain(d.address, why)
+		g.Explain(event.Principal(d.window.address), why)
 	case d.in.explanations.Take(time.Now()):
 		tell(display.Notice(why))
 	}

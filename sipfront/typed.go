@@ -11,7 +11,7 @@ const manyParts = 16
 
 // say sends a text to an ordinary client, in several messages if it is too long for one.
 func (s *shard) say(d *dialog, text string, send func(*dialog, *flow.Payload)) {
-	parts := display.Parts(text, d.capacity.PartSize(d.client.conn.HeadSize(d.dest)))
+	parts := display.Parts(text, d.window.capacity.PartSize(d.client.conn.HeadSize(d.dest)))
 	if len(parts) >= manyParts {
 		send = s.reply
 	}

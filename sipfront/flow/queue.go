@@ -129,6 +129,18 @@ func (c *Conn) Retarget(dest *Dest, before string) {
 	dest.before = []byte(before)
 }
 
+// Readdress replaces the part middle of NewSeries, also in the requests of dest that are queued.
+func (c *Conn) Readdress(dest *Dest, middle string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, e := range c.queue[c.head:] {
+		if e.dest == dest {
+			c.queued[e.kind].add(0, len(middle)-len(dest.middle))
+		}
+	}
+	dest.middle, dest.parts = []byte(middle), nil
+}
+
 // HeadSize returns an upper bound for the bytes of an unsigned request of dest, without its Payload.
 func (c *Conn) HeadSize(dest *Dest) int {
 	c.mu.Lock()

@@ -223,7 +223,7 @@ func (d *Device) sendTextOrLink(ctx context.Context, id event.RoomID, text func(
 }
 
 // senderOf returns the address from which the messages of a conversation come. An answer goes to that address, so it is
-// a person's only if the conversation has two people, and no room or service has the same address.
+// a person's only if the conversation has two people, and nothing else has or had the same address.
 func (d *Device) senderOf(st *chat.State, room *chat.Room) sender {
 	partners := gate.Partners(st, room, d.user)
 	from := sender{address: conversationAddress(st, room.ID), name: names(partners)}
@@ -231,7 +231,7 @@ func (d *Device) senderOf(st *chat.State, room *chat.Room) sender {
 		return from
 	}
 	person := partners[0].User
-	if _, isRoom := RoomAt(st, d.user, person); !isRoom && !d.cfg.IsService(st, []byte(person)) {
+	if isOnlyOfPerson(st, d.user, person) && !d.cfg.IsService(st, []byte(person)) {
 		from.address = person
 	}
 	return from

@@ -21,13 +21,9 @@ func (d *Device) Post(to event.Principal, post *chat.Post, id event.CommandID) e
 	if uint64(len(post.Text)) > limit { // the rules would refuse it only after the conversation was begun
 		return chat.Refuse(chat.CodeTooLarge, "the text has %d bytes; the maximum is %d", len(post.Text), limit)
 	}
-	room, ok := conversationAt(st, d.user, to)
-	if !ok || st.Enabled(to) {
-		opened, err := d.submit(event.CommandID{}, &chat.OpenDirect{With: []event.Principal{to}})
-		if err != nil {
-			return err
-		}
-		room = opened.Result.Room
+	room, err := d.conversationFor(st, to)
+	if err != nil {
+		return err
 	}
 	if err := d.link.Join(d.ctx, room); err != nil {
 		return err
