@@ -98,7 +98,8 @@ func (t *typing) openWindow() error {
 		case <-f.ctx.Done():
 			return chat.Refuse(chat.CodeUnavailable, "the node is stopping")
 		}
-		if refusal := im.Resolve(f.backend.State(), t.d.user, to).Refusal; refusal != nil { // after a race with a rename
+		// A rename may have come between.
+		if refusal := im.Resolve(f.backend.State(), t.d.user, to).Refusal; refusal != nil {
 			return refusal
 		}
 	}

@@ -113,6 +113,10 @@ func init() {
 		{"restore", 1, administered, slow, keepingAnswers(restoreBackup)},
 		{"reimport", 1, administered, slow, keepingAnswers(importOwnExport)},
 
+		{"pass-name", 6, administered, quick, passName},
+		{"sip-join-by-name", 10, sipDevice, quick, joinByName},
+		{"sip-answer", 10, sipDevice, quick, answerInWindow},
+
 		{"pause", 4, observer, slow, pause},
 		{"check", 0, observer, slow, (*world).check},
 	}

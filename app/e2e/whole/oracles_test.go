@@ -37,6 +37,7 @@ var oracles = []oracle{
 	{"exports", atChecks, compareExportsWithShown},
 	{"withheld rooms", atChecks, searchExportsForWithheldRooms},
 	{"legal holds", atChecks, compareHeldWithStored},
+	{"windows", atChecks, compareWindowsWithRooms},
 	{"proofs", atChecks, verifyProofs},
 	{"rights", atChecks, compareRightsWithAttempts},
 	{"search", atChecks, compareSearchWithHistory},

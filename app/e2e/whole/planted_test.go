@@ -73,6 +73,20 @@ var plantedBugs = []plantedBug{
 			Becomes: `if BUG { list = list[min(1, len(list)):] }
 			messages[i] = history.Current(list)`,
 		}},
+	{"windows", "an answer is in another room than its window shows",
+		"pass-name#61 sip-join-by-name#62 pass-name#71 sip-answer#64", planted.Bug{
+			Name: "a name means the room that has it now", File: "sipfront/internal/im/address.go",
+			Is: "shown := roomsShownAt(st, user, name)",
+			Becomes: `shown := roomsShownAt(st, user, name)
+			if BUG { shown = nil }`,
+		}},
+	{"windows", "two rooms share a window",
+		"sip-join-by-name#6 sip-join-by-name#8 post#2 post#5 post#6 post#9 post#10 post#15 pause#1", planted.Bug{
+			Name: "all rooms send from one address", File: "sipfront/window.go",
+			Is: "seriesHeaders(from string) string {",
+			Becomes: `seriesHeaders(from string) string {
+			if BUG { from = "<sip:room-all@contoso.test>" }`,
+		}},
 	{"exports", "a person's export lacks a message that they were sent", "post#1 browse#4", planted.Bug{
 		Name: "an export ignores with_rooms", File: "webfront/admin/internal/officer/case.go",
 		Is: "q.WithRooms = v.Get(", Becomes: "q.WithRooms = !BUG && v.Get(",

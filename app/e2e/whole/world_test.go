@@ -27,8 +27,9 @@ type world struct {
 	words        map[string]*word
 	holds        map[string][]*word // what each legal hold has covered since it was set
 	feeds        []string
-	signIns      []*device // all that SIP clients have made
-	formerNames  []string  // of people who were renamed or removed
+	signIns      []*device        // all that SIP clients have made
+	windows      map[string]*room // where the first text to each address of a room went
+	formerNames  []string         // of people who were renamed or removed
 
 	step      step // the present one
 	dice      *dice
@@ -154,6 +155,7 @@ func newWorld(t testing.TB, p plan, r *result) *world {
 	w := &world{
 		t: t, pool: pooltest.New(t, options), plan: p, result: r, dice: new(dice),
 		words: map[string]*word{}, holds: map[string][]*word{}, rights: map[right]bool{}, views: map[*person]*view{},
+		windows: map[string]*room{},
 	}
 	admin := w.admin()
 	for _, name := range []string{"ann Lindqvist", "bob Okonkwo", "cat Marchetti", "dan Yamamoto"} {
