@@ -40,6 +40,7 @@ type act struct {
 	whole         *notices.Notice // in the first part of a notice: all of it
 	forms         [2][2]form      // for other clients and for pidgin-sipe; each without and with a quote
 	lines         [2]line         // without and with a quote
+	removals      removalLines
 }
 
 // form is an act for XCCOS clients.
@@ -125,12 +126,13 @@ func (a *act) message(heard, sipe bool) *xccos.Post {
 	return p
 }
 
-// announcement returns what the server says about the act, if anything.
-func (a *act) announcement() string {
-	if a.whole == nil {
-		return ""
-	}
-	return a.context(false).Announcement(a.before, a.after, a.whole)
+// announcement returns what the server says about the act to everybody, if anything.
+func (a *act) announcement() string { return display.Announcement(a.before, a.after, &a.Notice) }
+
+// remark returns the INFO with a line of the server.
+func (a *act) remark(text string) *flow.Payload {
+	server := event.Principal(a.front.chatURI(a.after))
+	return a.post(display.Remark(a.after, a.Room, server, a.At, text), nil)
 }
 
 func index(second bool) int {
@@ -141,7 +143,7 @@ func index(second bool) int {
 }
 
 // send passes the INFOs of the act for a dialog to post. pidgin-sipe ignores most notices, so it gets them in words
-// too. So do all clients for ntc:chatmodify, whose content is our guess.
+// too. So do all clients that may show a removed message, because the content of ntc:chatmodify is our guess.
 func (a *act) send(d *dialog, post func(*dialog, *flow.Payload)) {
 	heard := a.heardBy(d)
 	f := &a.forms[index(d.sipe)][index(heard)]
@@ -152,11 +154,13 @@ func (a *act) send(d *dialog, post func(*dialog, *flow.Payload)) {
 		}
 		id, data := a.notice(d.sipe)
 		f.p = flow.NewPayload(contentType, xccos.AppendNotice(nil, a.env+1, id, data))
-		if text := a.announcement(); text != "" && (d.sipe || id == xccos.NtcChatModify) {
-			server := event.Principal(a.front.chatURI(a.after))
-			f.announcement = a.post(display.Remark(a.after, a.Room, server, a.At, text), nil)
+		if text := a.announcement(); text != "" && d.sipe {
+			f.announcement = a.remark(text)
 		}
 	})
+	if line := a.removalLine(d); line.info != nil {
+		post(d, line.info)
+	}
 	if f.announcement != nil {
 		post(d, f.announcement)
 	}
@@ -204,6 +208,9 @@ func (a *act) expelled(n *notices.Expelled, sipe bool) (id string, data *xccos.D
 
 // text returns the act for ordinary SIP clients; "" if they are not told.
 func (a *act) text(d *dialog) string {
+	if a.Removal() {
+		return a.removalLine(d).text
+	}
 	heard := a.heardBy(d)
 	l := &a.lines[index(heard)]
 	l.once.Do(func() {

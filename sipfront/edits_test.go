@@ -146,7 +146,7 @@ func TestMessagesOfOneSecondAreToldApart(t *testing.T) {
 	first := r.post("one")
 	r.lync.Post(lobby, "of another author")
 	r.read("Bob: ", "of another author")
-	second, third, fourth := r.postAtOnce("two"), r.postAtOnce("three"), r.postAtOnce("four")
+	second := r.postAtOnce("two")
 	the := func(rank string) string {
 		at := first.At.UTC()
 		return "the message of Alice from " + at.Format(time.DateOnly) + ", the " + rank + at.Format(" at 15:04:05 UTC")
@@ -158,8 +158,6 @@ func TestMessagesOfOneSecondAreToldApart(t *testing.T) {
 	if got := r.lync.History(lobby, 1); len(got) != 1 || got[0].Text != "[Deleted "+the("2nd")+"]" {
 		t.Errorf("the history is %+v", got)
 	}
-	r.must(&chat.RemoveMessages{Room: r.id(lobby), Messages: []event.MessageRef{refTo(third), refTo(fourth)}})
-	r.read("", "[Removed by an administrator: "+the("3rd")+"; "+the("4th")+"]")
 }
 
 // A long story has hundreds of parts. Over UDP each fits a datagram, although the room has a long name.
@@ -206,20 +204,18 @@ func TestRemovalsAreAnnounced(t *testing.T) {
 	id := r.id(lobby)
 	pin, rude := r.post("PIN 4711"), r.post("rude")
 	r.must(&chat.RemoveMessages{Room: id, Messages: []event.MessageRef{refTo(pin)}})
-	r.read("", "[Removed by an administrator: "+alicesMessage(pin)+"]")
+	r.read("", "[Removed by an administrator: 1 message]")
 	r.must(&chat.RemoveMessages{Room: id, Messages: []event.MessageRef{refTo(rude)}, Replace: true, Text: "Be kind."})
-	r.read("", "[Replaced by an administrator: "+alicesMessage(rude)+"]\nBe kind.")
+	r.read("", "[Replaced by an administrator: 1 message]\nBe kind.")
 
 	// One announcement for a removal that needs several notices.
 	var refs []event.MessageRef
-	var names []string
 	for i := range 20 {
-		m := r.post(fmt.Sprint("spam ", i))
-		refs, names = append(refs, refTo(m)), append(names, alicesMessage(m))
+		refs = append(refs, refTo(r.post(fmt.Sprint("spam ", i))))
 	}
 	long := strings.Repeat("x", 7000)
 	r.must(&chat.RemoveMessages{Room: id, Messages: refs, Replace: true, Text: long})
-	replaced := "[Replaced by an administrator: " + strings.Join(names[:10], "; ") + "; and 10 more]\n" + long
+	replaced := "[Replaced by an administrator: 20 messages]\n" + long
 	r.lync.Expect(lobby, replaced)
 	r.pidgin.Expect(lobby, replaced)
 	for _, part := range display.Parts(display.Lines(replaced), 2500) {

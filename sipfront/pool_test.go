@@ -356,14 +356,6 @@ func (p *pool) commit(at event.Time, drafts []event.Draft) []event.Envelope {
 	return all
 }
 
-// AuthorAt implements references.Authors.
-func (p *pool) AuthorAt(o event.Offset) (event.Principal, event.Time, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	m, _ := event.MessageOf(&p.events[o-1])
-	return m.By, m.At, nil
-}
-
 // remove removes messages from the history.
 func (p *pool) remove(room event.RoomID, ev *event.MessagesRemoved) {
 	var kept []history.Message

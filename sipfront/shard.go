@@ -221,7 +221,9 @@ func (s *shard) fanOut(r *run) {
 				s.posted, posts = append(s.posted, a.At.UTC()), posts+n
 			}
 		}
-		s.devices.Route(&a.Notice, r.after)
+		if a.whole != nil {
+			s.devices.Route(a.whole, r.after)
+		}
 	}
 	s.applied, s.state, s.replied = r.last, r.after, 0
 	for _, d := range due {

@@ -8,6 +8,7 @@
 package notices
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/log/event"
@@ -72,7 +73,9 @@ type (
 		Text     string
 	}
 	// HistoryCleared says that many messages were removed.
-	HistoryCleared struct{}
+	HistoryCleared struct {
+		UpTo uint64 // no message with a higher id is among them
+	}
 	// Invited says that the user is invited to the room.
 	Invited struct{ Invitation invites.Invitation }
 )
@@ -81,6 +84,15 @@ type (
 func (n *Notice) Presence() bool {
 	switch n.News.(type) {
 	case *Joined, *Left:
+		return true
+	}
+	return false
+}
+
+// Removal reports whether a notice says that an administrator has removed or replaced messages.
+func (n *Notice) Removal() bool {
+	switch n.News.(type) {
+	case *MessagesRemoved, *HistoryCleared:
 		return true
 	}
 	return false
@@ -191,7 +203,9 @@ func (b *builder) add(e *event.Envelope) {
 	case *event.MessagesRemoved:
 		switch {
 		case ev.Until != 0:
-			b.tell(e, Notice{Room: e.Room, News: &HistoryCleared{}})
+			r, _ := b.after.Room(e.Room)
+			upTo := max(cmp.Or(ev.UpTo, r.LastMessage), r.LastImported)
+			b.tell(e, Notice{Room: e.Room, News: &HistoryCleared{UpTo: upTo}})
 		case ev.Replaced:
 			b.tell(e, Notice{Room: e.Room, News: &MessagesRemoved{ev.Messages, ev.Text}})
 		default:
@@ -200,7 +214,7 @@ func (b *builder) add(e *event.Envelope) {
 	case *event.MessagesPurged:
 		// Expired messages are not announced: nobody looks at them, and each room would be told every day.
 		if ev.Days == 0 {
-			b.tell(e, Notice{Room: e.Room, News: &HistoryCleared{}})
+			b.tell(e, Notice{Room: e.Room, News: &HistoryCleared{UpTo: ev.Last.MessageID}})
 		}
 	case *event.Invited:
 		for _, i := range ev.Invitations {

@@ -201,16 +201,6 @@ type backend struct {
 
 func (n *Node) backend() backend { return backend{n, n.views} }
 
-// AuthorAt lets the SIP front name a message that the history no longer has.
-func (b backend) AuthorAt(o event.Offset) (event.Principal, event.Time, error) {
-	run, err := b.Node.log.Read(o, 1)
-	if err != nil || len(run) == 0 {
-		return "", 0, err
-	}
-	m, _ := event.MessageOf(&run[0])
-	return m.By, m.At, nil
-}
-
 // Available reports whether requests can succeed. It is false if there has been no leader for longer than sip.leader_wait.
 func (b backend) Available() bool { return !b.leaderless(b.cfg.SIP.LeaderWait) }
 

@@ -133,9 +133,8 @@ const deleted = "(deleted)"
 var (
 	editMark     = regexp.MustCompile(`^\[Edited the message of Alice from [-\w :,]+ UTC( "last")?\]\n`)
 	deletionMark = regexp.MustCompile(`^\[Deleted the message of Alice from [-\w :,]+ UTC\]$`)
-	// The author and time come from the audit log.
-	replacementLine = regexp.MustCompile(
-		`^\[Replaced by an administrator: the message of Bob from [-\w :,]+ UTC\]\nit is gone$`)
+
+	replacementLine = regexp.MustCompile(`^\[Replaced by an administrator: 1 message\]\nit is gone$`)
 )
 
 // unmarked is the text of a post without the marks that only SIP clients need.

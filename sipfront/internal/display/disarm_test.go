@@ -37,7 +37,7 @@ func TestEveryMarkIsLabelledWhenTyped(t *testing.T) {
 	for _, news := range []notices.News{
 		&notices.MessagesRemoved{Messages: []event.MessageRef{{MessageID: 1}}}, &notices.HistoryCleared{},
 	} {
-		marks = append(marks, c.Announcement(st, st, &notices.Notice{News: news}))
+		marks = append(marks, Removal(news, 1))
 	}
 	changed := changes(&event.RoomInfo{Topic: "old"}, &event.RoomInfo{Name: "new", Description: "new"})
 	marks = append(marks, strings.Split(changed, "\n")...)

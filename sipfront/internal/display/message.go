@@ -179,7 +179,7 @@ func Replaced(text string) string {
 	return "[Replaced by an administrator] " + text
 }
 
-// replacement returns an administrator's text for any other place, so it names the original.
+// replacement returns an administrator's text for any other place, so it says what is replaced.
 func replacement(original, text string) string {
 	mark := "[Replaced by an administrator: " + original + "]"
 	if text == chat.DefaultReplacement { // the mark says the same

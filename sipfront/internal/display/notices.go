@@ -1,7 +1,6 @@
 package display
 
 import (
-	"fmt"
 	"strings"
 
 	"parley/internal/text/plain"
@@ -60,17 +59,10 @@ func Remark(st *chat.State, room event.RoomID, by event.Principal, at event.Time
 	return p
 }
 
-// Announcement returns what the server itself says about a notice; "" if it says nothing. before and after are the
-// states around the notice. For a softphone, pass the result through Lines.
-func (c *Context) Announcement(before, after *chat.State, n *notices.Notice) string {
+// Announcement returns what the server itself says about a change of a room; "" if it says nothing. before and after
+// are the states around the notice. For a softphone, pass the result through Lines.
+func Announcement(before, after *chat.State, n *notices.Notice) string {
 	switch news := n.News.(type) {
-	case *notices.MessagesRemoved:
-		if news.Text != "" {
-			return replacement(c.listed(after, news.Messages), news.Text)
-		}
-		return "[Removed by an administrator: " + c.listed(after, news.Messages) + "]"
-	case *notices.HistoryCleared:
-		return "[Removed by an administrator: earlier messages of this room]"
 	case *notices.RoomChanged:
 		was, _ := before.Room(n.Room)
 		now, _ := after.Room(n.Room)
@@ -86,19 +78,17 @@ func (c *Context) Announcement(before, after *chat.State, n *notices.Notice) str
 	return ""
 }
 
-// MaxListed is how many removed messages an announcement names. It counts the others.
-const MaxListed = 10
-
-// listed names removed messages. It never quotes them.
-func (c *Context) listed(st *chat.State, messages []event.MessageRef) string {
-	var names []string
-	for _, m := range messages[:min(len(messages), MaxListed)] {
-		names = append(names, c.References[m.MessageID].named(st))
+// Removal returns what the server says about messages that an administrator has removed or replaced, to a reader who
+// may see count of them. It names no author and no time, because the removal may be the erasure of a person.
+func Removal(news notices.News, count int) string {
+	removed, isListed := news.(*notices.MessagesRemoved)
+	switch {
+	case !isListed:
+		return "[Removed by an administrator: earlier messages of this room]"
+	case removed.Text != "":
+		return replacement(plain.Count(count, "message"), removed.Text)
 	}
-	if more := len(messages) - len(names); more > 0 {
-		names = append(names, fmt.Sprintf("and %d more", more))
-	}
-	return strings.Join(names, "; ")
+	return "[Removed by an administrator: " + plain.Count(count, "message") + "]"
 }
 
 // changes has a line for each text of a room that has changed.

@@ -124,8 +124,8 @@ func (d *Device) quote(ctx context.Context, room event.RoomID, id uint64, into d
 	return err
 }
 
-// sendNotice sends what the history does not have as a message: a reaction, a pin, a removal, or a message of a
-// conversation without a history. heard says that the device had a session in the room, which is a record too.
+// sendNotice sends what the history does not have as a message: a reaction, a pin, or a message of a conversation
+// without a history. heard says that the device had a session in the room, which is a record too.
 func (d *Device) sendNotice(ctx context.Context, n *notices.Notice, heard bool) error {
 	words := display.Context{Site: d.cfg.Site, References: display.References{}}
 	var about uint64
@@ -138,8 +138,6 @@ func (d *Device) sendNotice(ctx context.Context, n *notices.Notice, heard bool) 
 		about = news.MessageID
 	case *notices.Pinned:
 		about = news.MessageID
-	default:
-		return d.sendRemoval(ctx, n)
 	}
 	if err := d.quote(ctx, n.Room, about, words.References); err != nil {
 		return err
@@ -160,24 +158,11 @@ func (d *Device) sendUnheard(ctx context.Context, room event.RoomID, news *notic
 	return d.sendIn(ctx, room, func(st *chat.State, _ *chat.Room) string { return unheard(st, d.user, news.Event.By) })
 }
 
-// sendRemoval says that an administrator has removed or replaced messages.
-func (d *Device) sendRemoval(ctx context.Context, n *notices.Notice) error {
-	if news, ok := n.News.(*notices.MessagesRemoved); ok && news.Text != "" && len(news.Messages) > 0 {
-		// The new text is that of each message, so one read is its record.
-		if list, err := d.gate().Some(ctx, n.Room, []uint64{news.Messages[0].MessageID}); len(list) == 0 {
-			return err
-		}
-	}
-	words := display.Context{References: references.NewFinder(d.cfg.Pool).Of(n).For(false)}
-	return d.sendIn(ctx, n.Room, func(st *chat.State, room *chat.Room) string {
-		return audience(st, room, d.user) + display.Lines(words.Announcement(st, st, n))
-	})
-}
-
 // sendPost sends a message, a reaction or a pin, and records what has become of a message.
 func (d *Device) sendPost(ctx context.Context, id event.RoomID, p *xccos.Post, with labels) error {
 	with.repeat = with.repeat || d.serving.partlySent
 	linked, err := d.sendTextOrLink(ctx, id, func(st *chat.State, room *chat.Room) string {
+		d.noteWindow(st, room)
 		return postText(st, room, d.user, p, with)
 	})
 	switch message := p.ChatID; {
@@ -206,12 +191,16 @@ func (d *Device) sendIn(ctx context.Context, id event.RoomID, text func(*chat.St
 func (d *Device) sendTextOrLink(ctx context.Context, id event.RoomID, text func(*chat.State, *chat.Room) string,
 ) (linked bool, err error) {
 	st := d.cfg.Pool.State()
+	room, _ := st.Room(id)
+	return d.sendTextOrLinkFrom(ctx, st, id, d.senderOf(st, &room), text(st, &room))
+}
+
+func (d *Device) sendTextOrLinkFrom(ctx context.Context, st *chat.State, id event.RoomID, from sender, text string,
+) (linked bool, err error) {
 	if refusal := gate.May(st, id, d.user); refusal != nil {
 		return false, refusal
 	}
-	room, _ := st.Room(id)
-	from := d.senderOf(st, &room)
-	err = d.say(ctx, from, text(st, &room))
+	err = d.say(ctx, from, text)
 	status, isRefused := errors.AsType[refused](err)
 	if !isRefused || status == unanswered {
 		return false, err
@@ -222,19 +211,22 @@ func (d *Device) sendTextOrLink(ctx context.Context, id event.RoomID, text func(
 	return true, d.say(ctx, from, notShown(d.cfg.Site, id))
 }
 
-// senderOf returns the address from which the messages of a conversation come. An answer goes to that address, so it is
-// a person's only if the conversation has two people, and nothing else has or had the same address.
+// senderOf returns the From of a conversation's messages.
 func (d *Device) senderOf(st *chat.State, room *chat.Room) sender {
 	partners := gate.Partners(st, room, d.user)
-	from := sender{address: conversationAddress(st, room.ID), name: names(partners)}
-	if room.Info.Direct != 2 || len(partners) != 1 || partners[0].Left {
-		return from
+	return sender{address: d.addressOf(st, room, partners), name: names(partners)}
+}
+
+// addressOf returns the address from which the messages of a conversation come. An answer goes to that address, so it
+// is a person's only if the conversation has two people, and nothing else has or had the same address.
+func (d *Device) addressOf(st *chat.State, room *chat.Room, partners []gate.Partner) event.Principal {
+	if room.Info.Direct == 2 && len(partners) == 1 && !partners[0].Left {
+		person := partners[0].User
+		if isOnlyOfPerson(st, d.user, person) && !d.cfg.IsService(st, []byte(person)) {
+			return person
+		}
 	}
-	person := partners[0].User
-	if isOnlyOfPerson(st, d.user, person) && !d.cfg.IsService(st, []byte(person)) {
-		from.address = person
-	}
-	return from
+	return conversationAddress(st, room.ID)
 }
 
 // service returns the sender of hints. pidgin-sipe would end its group chat with a window that has the address of the

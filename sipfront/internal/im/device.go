@@ -89,7 +89,8 @@ type Device struct {
 	// only used by the goroutine that sends
 	received   []messageKey // the newest of this sign-in
 	monologues map[event.RoomID]monologue
-	serving    *queue // whose first item is being sent
+	windows    map[event.RoomID]event.Principal // see noteWindow
+	serving    *queue                           // whose first item is being sent
 
 	requesting panics.Mutex // is held while a request is sent, so that none follows the last line
 

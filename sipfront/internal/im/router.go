@@ -118,7 +118,11 @@ func (d *Device) route(n notices.Notice, st *chat.State) {
 	accepted := d.link.ChatIn(n.Room)
 	news, isPost := n.News.(*notices.Posted)
 	if !isPost {
-		if accepted == nil {
+		switch {
+		case accepted != nil: // the chat room tells the device
+		case n.Removal():
+			d.routeRemoval(&n, st)
+		default:
 			d.add(n.Room, it)
 		}
 		return

@@ -47,12 +47,6 @@ func quoteFor(ctx context.Context, pool gate.Pool, read *gate.Read, room event.R
 	return quoted.Quote(false), err
 }
 
-// Authors may be implemented by a pool that has the audit log. Without it, removed messages are not named.
-type Authors interface {
-	// AuthorAt returns the author and time of the message that the event at an offset posted or imported.
-	AuthorAt(event.Offset) (event.Principal, event.Time, error)
-}
-
 // within is how long deliveries wait for the history, for all notices of a Finder together.
 const within = 200 * time.Millisecond
 
@@ -92,8 +86,6 @@ func (f Finder) Of(n *notices.Notice) *Live {
 		return f.quote(room, news.MessageID)
 	case *notices.Pinned:
 		return f.quote(room, news.MessageID)
-	case *notices.MessagesRemoved:
-		return f.later(func(ctx context.Context) *found { return f.removed(ctx, room, news.Messages) })
 	}
 	return nil
 }
@@ -133,38 +125,17 @@ func (f Finder) correction(ctx context.Context, room event.RoomID, m *event.Post
 	id := m.Replaces.Original()
 	previous, _ := f.look(ctx, room, id).Before(ctx, f.pool, m.Replaces.MessageID) // after an error it has no text
 	q := previous.Quote(true)
-	out := &found{named: display.References{id: {By: q.By, At: q.At}}, posted: previous.Delivered()}
-	f.addRanks(ctx, room, out.named)
-	out.quoted = display.References{id: {By: q.By, At: q.At, Rank: out.named[id].Rank, Previous: q.Text}}
+	original := display.Reference{By: q.By, At: q.At}
+	original.Rank, _ = rank(ctx, f.pool, room, id, display.References{id: original}) // after an error it has none
+	out := &found{named: display.References{id: original}, posted: previous.Delivered()}
+	original.Previous = q.Text
+	out.quoted = display.References{id: original}
 	if m.ReplyTo != 0 {
 		answered := f.look(ctx, room, m.ReplyTo).Quote(false)
 		out.named[m.ReplyTo] = display.Reference{By: answered.By, At: answered.At}
 		out.quoted[m.ReplyTo] = out.named[m.ReplyTo]
 	}
 	return out
-}
-
-// removed is for messages that the history may no longer have.
-func (f Finder) removed(ctx context.Context, room event.RoomID, messages []event.MessageRef) *found {
-	out := &found{named: display.References{}}
-	authors, ok := f.pool.(Authors)
-	if !ok {
-		return out
-	}
-	for _, m := range messages[:min(len(messages), display.MaxListed)] {
-		if by, at, err := authors.AuthorAt(m.Offset); err == nil {
-			out.named[m.MessageID] = display.Reference{By: by, At: at}
-		}
-	}
-	f.addRanks(ctx, room, out.named)
-	return out
-}
-
-func (f Finder) addRanks(ctx context.Context, room event.RoomID, all display.References) {
-	for id, r := range all {
-		r.Rank, _ = rank(ctx, f.pool, room, id, all) // after an error it has none
-		all[id] = r
-	}
 }
 
 // HeardBy reports whether a session in the room has received the text that a quote would repeat.
