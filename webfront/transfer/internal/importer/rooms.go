@@ -97,7 +97,8 @@ func (p *pass) takeRoom(ctx context.Context, line uint32, v *exportformat.Room) 
 		if err := p.give(ctx, line, first); err != nil {
 			return err
 		}
-		c = &chat.ChangeRoom{ID: id, Info: create.Info, Access: create.Access, Restores: create.Restores, Imported: true}
+		c = &chat.ChangeRoom{ID: id, Info: create.Info, Access: create.Access, Restores: create.Restores,
+			Imported: true}
 	}
 	return p.launch(ctx, line, c)
 }
