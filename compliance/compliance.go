@@ -338,7 +338,8 @@ func NewCut(feed string, first, last event.Offset, base *chat.State, src Source,
 	}
 	cut := Cut{Feed: feed, First: first, Last: last, dir: &cursor{state: base, source: src}, filter: filter}
 	cut.dir.log, _ = src.(without)
-	return cut, cut.run(base, logreplay.Events(context.Background(), src, first, last), logreplay.Apply), nil
+	events := logreplay.Events(context.Background(), src, first, last)
+	return cut, cut.run(base, events, logreplay.ApplyWithoutReceipts), nil
 }
 
 // run returns what the filter of the cut wants of some events. It applies each of the events to a clone of base.

@@ -376,7 +376,9 @@ func (m *interruptions) checkLog() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for index, message := range m.posted {
-		isAnswered := func(a modelAnswer) bool { return a.room == message.room && index < a.posted && a.from.shown[index] }
+		isAnswered := func(a modelAnswer) bool {
+			return a.room == message.room && index < a.posted && a.from.shown[index]
+		}
 		if m.isRead(message) && !slices.ContainsFunc(m.answers, isAnswered) {
 			m.t.Errorf("%+v has become read, but no sign-in that has shown it has written afterwards", message)
 		}

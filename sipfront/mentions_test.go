@@ -79,7 +79,11 @@ func TestHintForEveryoneHidesNoEarlierMention(t *testing.T) {
 	}
 	doNotDisturb(s.State().At() + event.Time(time.Hour))
 	s.writeByWeb("alice", s.id(ops), "@bob cancel the order")
-	phone.expectNothing()
+	if err := s.front.WaitFor(t.Context(), s.State().Offset()); err != nil {
+		t.Fatal(err)
+	}
+	phone.write("sip:room-none@"+domain, "hello") // its explanation waits behind the hint, which is dropped
+	phone.expect("sip:room-none@"+domain, "[parley] Not delivered…")
 	doNotDisturb(0)
 	s.writeByWeb("alice", s.id(ops), "@all lunch")
 	phone.expect(poolURI, toEveryone+".…")

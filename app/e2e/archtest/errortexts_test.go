@@ -41,7 +41,6 @@ var readsErrorText = map[string]string{
 	"refusals.describe":         ofLibrary,
 	"store.IsNotFound":          ofLibrary,
 
-	"commands.Plain":            toReword,
 	"config.oneLine":            toReword,
 	"core.Readable":             toReword,
 	"im.NotDelivered":           toReword,

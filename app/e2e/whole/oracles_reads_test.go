@@ -170,8 +170,8 @@ func compareRecordedReadsWithSent(w *world, complain complaint) {
 			if !isNamed || hasHungUp || m.isIn(d.shown) || !w.isInHistory(m) {
 				continue
 			}
-			complain("the audit log records a read of a message that was not sent", "event %d says that %s got %s in %s",
-				e.Offset, d, m, m.room)
+			complain("the audit log records a read of a message that was not sent",
+				"event %d says that %s got %s in %s", e.Offset, d, m, m.room)
 		}
 	}
 }

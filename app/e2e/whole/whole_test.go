@@ -50,9 +50,9 @@ func TestFixedSeeds(t *testing.T) {
 func TestMendedFaults(t *testing.T) {
 	t.Parallel()
 	for fault, steps := range map[string]string{
-		"an export with a denied member is refused":         "only:export-and-import deny#10070",
-		"an export with the history off is refused":         "only:export-and-import post#90028 history#90035",
-		"Pidgin's rejoin records history that was not sent": "post#1040045 sip-message#1040048 pause#1 sip-read#1040049",
+		"an export with a denied member is refused":  "only:export-and-import deny#10070",
+		"an export with the history off is refused":  "only:export-and-import post#90028 history#90035",
+		"a rejoin records history that was not sent": "post#1040045 sip-message#1040048 pause#1 sip-read#1040049",
 		"an answer reads what another sign-in has shown": "sip-sign-in#1040006 direct#1040040 pause#1 " +
 			"sip-message#1040048 pause#2",
 	} {

@@ -61,6 +61,17 @@ func Apply(s *chat.State, e *event.Envelope) error {
 	return nil
 }
 
+// ApplyWithoutReceipts is Apply for a state that does not need the positions of SIP devices. One receipt moves those of
+// a whole room, which would be a quarter of the work of an export.
+func ApplyWithoutReceipts(s *chat.State, e *event.Envelope) error {
+	if e.Kind() != event.KindReceived {
+		return Apply(s, e)
+	}
+	empty := *e
+	empty.Event = new(event.Received)
+	return Apply(s, &empty)
+}
+
 // Advance folds the log into a state that the caller owns, up to the event last. A state that has reached that event
 // stays as it is. progress may be nil; it is called often and must not block.
 func Advance(

@@ -85,7 +85,8 @@ func TestReceiptSpeaksOnlyForItsDevice(t *testing.T) {
 	if !view.ShownElsewhere(9) || !view.MayBeRepeat(9) || view.ShownElsewhere(10) || view.MayBeRepeat(10) {
 		t.Errorf("the laptop sees the others as %+v", view.others)
 	}
-	if view = all.ViewOf(laptop, []Session{{Device: 3, Since: 1}}, 12); !view.MayBeRepeat(12) || view.ShownElsewhere(12) {
+	view = all.ViewOf(laptop, []Session{{Device: 3, Since: 1}}, 12)
+	if !view.MayBeRepeat(12) || view.ShownElsewhere(12) {
 		t.Error("an open session may have got every message, but has acknowledged none")
 	}
 }
@@ -99,13 +100,13 @@ func TestWindowAfterASignOff(t *testing.T) {
 		open    []Session
 		mayShow bool
 	}{
-		"alone":                          {closed, nil, false},
-		"beside an earlier session":      {closed, []Session{earlier}, false},
-		"after that session is lost":     {closed.AfterLoss(earlier, 9), nil, false},
-		"beside a later session":         {closed, []Session{later}, true},
-		"after a later session is lost":  {closed.AfterLoss(later, 9), nil, true},
-		"after an unanswered history":    {closed.AfterRead(laptop, 1, 9), nil, true},
-		"after a late receipt of a hint": {closed.AfterReceipt(laptop, &event.Receipt{Mention: 3}, present), nil, false},
+		"alone":                         {closed, nil, false},
+		"beside an earlier session":     {closed, []Session{earlier}, false},
+		"after that session is lost":    {closed.AfterLoss(earlier, 9), nil, false},
+		"beside a later session":        {closed, []Session{later}, true},
+		"after a later session is lost": {closed.AfterLoss(later, 9), nil, true},
+		"after an unanswered history":   {closed.AfterRead(laptop, 1, 9), nil, true},
+		"after a hint":                  {closed.AfterReceipt(laptop, &event.Receipt{Mention: 3}, present), nil, false},
 	} {
 		if view := c.all.ViewOf(laptop, c.open, 9); view.MayBeInWindow(5) != c.mayShow || view.SignedOff != signOff {
 			t.Errorf("%s: %+v", name, view)

@@ -98,7 +98,8 @@ func (b *Backlog) Size() (count int) {
 func (b *Backlog) CoveredBy(shown []uint64) bool {
 	count := 0
 	for _, id := range shown {
-		if slices.ContainsFunc(b.Posted, func(run event.MessageRange) bool { return run.First <= id && id <= run.Last }) {
+		hasID := func(run event.MessageRange) bool { return run.First <= id && id <= run.Last }
+		if slices.ContainsFunc(b.Posted, hasID) {
 			count++
 		}
 	}
@@ -139,7 +140,7 @@ func (b *Backlog) Missed(st *chat.State, list []history.Message, mentions []uint
 		m := &list[i]
 		switch original := m.Replaces.Original(); {
 		case m.Newest != 0, m.Importer != "", b.mark.HasSeen(m.ID):
-		case m.Replaces.Withdrawn && original >= b.First && !b.View.MayRepeat(original): // the device never got its text
+		case m.Replaces.Withdrawn && original >= b.First && !b.View.MayRepeat(original): // its text was never sent
 		default:
 			missed = append(missed, Message{Room: b.Room, ID: m.ID, At: m.At,
 				Own: st.Wrote(b.mark.User, m.By, m.At), Mentions: slices.Contains(mentions, m.ID),

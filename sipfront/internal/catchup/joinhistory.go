@@ -2,8 +2,8 @@ package catchup
 
 import "math"
 
-// JoinHistory is the part of a room's newest messages that pidgin-sipe gets when it enters the room. That client shows all
-// of it, whatever its window shows already.
+// JoinHistory is the part of a room's newest messages that pidgin-sipe gets when it enters the room. That client shows
+// all of it, whatever its window shows already.
 type JoinHistory struct {
 	First, Last uint64 // ids; messages outside are omitted
 

@@ -18,7 +18,8 @@ type Window struct {
 }
 
 // WindowOf returns the window of a device.
-func WindowOf(st *chat.State, user event.Principal, endpoint event.Endpoint, node event.NodeID, id event.RoomID) Window {
+func WindowOf(st *chat.State, user event.Principal, endpoint event.Endpoint, node event.NodeID,
+	id event.RoomID) Window {
 	device, mark := chat.Origin{By: user, Endpoint: endpoint, Node: node}, st.Mark(user, id)
 	return Window{st: st, device: device, room: id, own: chat.ViewOf(st, device, &mark).Position,
 		unnamed: chat.PositionsOf(&mark).Of(received.AnyDevice)}

@@ -143,8 +143,8 @@ func (r *Recorder) submit(entries []entry, answered func()) {
 func (r *Recorder) keepForNextFlush(groups []chatcmd.ReceiptGroup) {
 	for _, group := range groups {
 		for i, user := range group.Users {
-			r.add(&entry{user: user, device: received.Device(group.Devices[i]), room: group.Room, receipt: group.Receipt,
-				answer: group.Answer, displayed: group.Displayed})
+			r.add(&entry{user: user, device: received.Device(group.Devices[i]), room: group.Room,
+				receipt: group.Receipt, answer: group.Answer, displayed: group.Displayed})
 		}
 	}
 }
