@@ -81,12 +81,16 @@ func TestPages(t *testing.T) {
 	a := s.client("alice")
 	ask := func(id string, q *xccos.BCQ) string {
 		t.Helper()
+		before := len(s.ofKind(event.KindHistoryRead).Now())
 		it := a.Command(id, &xccos.Data{Chans: []xccos.ChanIB{{URI: lobby}}, Context: q})
 		check(t, a)
 		if it.Code != 200 || len(it.Data.Chans) != 1 {
 			t.Fatalf("%+v", it)
 		}
 		c := it.Data.Chans[0]
+		if recorded := s.recordedReads(before); len(recorded) != len(c.Posts) {
+			t.Errorf("%d messages are sent, and the log has a read of %v", len(c.Posts), recorded)
+		}
 		out := ""
 		if n := len(c.Posts); n > 0 {
 			out = fmt.Sprintf("%d..%d", c.Posts[0].ChatID, c.Posts[n-1].ChatID)
@@ -134,6 +138,28 @@ func TestPages(t *testing.T) {
 	}
 	if it := a.Command(xccos.CmdBCByMsg, &xccos.Data{Chans: []xccos.ChanIB{{URI: board}}, Context: from(1, 1)}); it == nil || it.Code != 404 {
 		t.Errorf("a secret room: %+v", it)
+	}
+}
+
+func TestRoomsShareTheSizeOfAReply(t *testing.T) {
+	s := serve(t, nil)
+	for _, room := range []string{lobby, ops} {
+		s.bobJoins(room)
+		for range 20 {
+			s.say(room, strings.Repeat("y", 7900))
+		}
+	}
+	a := s.client("alice")
+	it := a.Command(xccos.CmdBCByDate, &xccos.Data{Chans: []xccos.ChanIB{{URI: lobby}, {URI: ops}},
+		Context: &xccos.BCQ{MsgID: &xccos.MsgID{ID: 1}}})
+	check(t, a)
+	full, empty := it.Data.Chans[0], it.Data.Chans[1]
+	if len(full.Posts) != 15 || len(empty.Posts) != 0 || !full.Exceeded || !empty.Exceeded {
+		t.Errorf("%d and %d messages; there are more: %t, %t", len(full.Posts), len(empty.Posts), full.Exceeded,
+			empty.Exceeded)
+	}
+	if recorded := s.recordedReads(0); len(recorded) != 15 {
+		t.Errorf("the log has a read of %v", recorded)
 	}
 }
 
@@ -211,6 +237,7 @@ func TestLostRight(t *testing.T) {
 	s.mu.Unlock()
 	done := make(chan *xccos.Item)
 	go func() { done <- read(72) }()
+	slow <- struct{}{} // the sizes are looked up before the read is recorded
 	s.ofKind(event.KindHistoryRead).AwaitExactly(3)
 	info, _ := s.State().Room(s.id(ops))
 	s.must(&chat.ChangeRoom{ID: s.id(ops), Info: info.Info, Access: []event.Access{{Principal: bobURI}}})

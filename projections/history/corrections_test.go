@@ -51,7 +51,11 @@ func TestCorrections(t *testing.T) {
 		{[]event.Draft{gone(event.MessageRef{MessageID: 4, Offset: 4})}, " 1a>4 2b>5 3c>4"},
 		{[]event.Draft{gone(event.MessageRef{MessageID: 1, Offset: 1})}, " 2b>5 3c>4"},
 	} {
-		projectionstest.Wait(t, run, l.Add(s.add...))
+		last := l.Add(s.add...)
+		projectionstest.Wait(t, run, last)
+		if got := h.Timeline().LastRewrite(); got != last {
+			t.Errorf("after step %d: the last rewrite is event %d, want %d", i, got, last)
+		}
 		if got := text(h, 0, math.MaxUint64); got != s.want {
 			t.Errorf("after step %d: %s, want %s", i, got, s.want)
 		}

@@ -124,7 +124,8 @@ var ErrNotRunning = errors.New("the history is not loaded yet; try again")
 
 // History is the projection and its reader.
 type History struct {
-	rows atomic.Pointer[projections.Reader]
+	rows        atomic.Pointer[projections.Reader]
+	lastRewrite atomic.Uint64 // see Timeline.LastRewrite
 }
 
 var (
@@ -145,7 +146,8 @@ func (h *History) IgnoresSessions() {}
 func (h *History) Version() int { return version }
 
 // Load implements Loader.
-func (h *History) Load(r projections.Reader, _ event.Offset) error {
+func (h *History) Load(r projections.Reader, at event.Offset) error {
+	h.lastRewrite.Store(uint64(at))
 	h.rows.Store(&r)
 	return nil
 }
@@ -155,7 +157,11 @@ func (h *History) Apply(w projections.Writer, e event.Envelope) error {
 	if err := projections.Known(e); err != nil {
 		return err
 	}
-	switch r := event.ForUsers(&e).Event.(type) {
+	forUsers := event.ForUsers(&e).Event
+	if rewrites(forUsers) {
+		h.lastRewrite.Store(uint64(e.Offset))
+	}
+	switch r := forUsers.(type) {
 	case *event.MessagesRemoved:
 		return remove(w, e, r)
 	case *event.MessagesPurged:
@@ -182,6 +188,18 @@ func (h *History) Apply(w projections.Writer, e event.Envelope) error {
 	}
 	m := Of(&e)
 	return errors.Join(w.Set(key(e.Room, p.ID), wire.Marshal(&m)), w.Set(placeKey(kept, e.Room, m.Place()), placeRow(&m, Present)))
+}
+
+// rewrites reports whether an event may change what Messages returns for earlier ids.
+func rewrites(e event.Event) bool {
+	switch e := e.(type) {
+	case *event.Posted:
+		return e.Replaces.Any()
+	case *event.MessageImported, *event.MessagesRemoved, *event.MessagesPurged, *event.RoomRemoved,
+		*event.ClockCorrected:
+		return true
+	}
+	return false
 }
 
 // bury deletes a message, and leaves a tombstone.

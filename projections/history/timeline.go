@@ -82,6 +82,9 @@ type Timelines interface {
 // Timeline returns the order of posting.
 func (h *History) Timeline() Timeline { return Timeline{h} }
 
+// LastRewrite returns an offset after which no event has changed, replaced or removed a message in any room.
+func (t Timeline) LastRewrite() event.Offset { return event.Offset(t.h.lastRewrite.Load()) }
+
 func (t Timeline) rows() (projections.BackReader, error) {
 	if r := t.h.rows.Load(); r != nil {
 		if back, ok := (*r).(projections.BackReader); ok {

@@ -26,8 +26,12 @@ func (p *Page) ByTime() bool { return p.plan != nil }
 
 // AddByTime is Add for all parts of PagesByTime at once. read has their messages, also those that were replaced.
 func (p *Page) AddByTime(room *xccos.ChanIB, st *chat.State, read []history.Message, budget *int) (next uint64) {
-	page, more := p.plan.Page(read)
+	_, more := p.plan.Page(nil)
+	history.Sort(read)
+	// The parts of a repeated command have the ranges of the first time, which a further part may overlap.
+	page := slices.CompactFunc(read, func(a, b history.Message) bool { return a.ID == b.ID })
 	if len(page) == 0 {
+		room.Exceeded = p.Shortened
 		return 0
 	}
 	current := history.Current(slices.Clone(page))
@@ -36,7 +40,7 @@ func (p *Page) AddByTime(room *xccos.ChanIB, st *chat.State, read []history.Mess
 	if cut {
 		page = shown
 	}
-	if room.Exceeded = cut || more && !p.limited; room.Exceeded && len(page) > 0 {
+	if room.Exceeded = cut || p.Shortened || more && !p.limited; room.Exceeded && len(page) > 0 {
 		if next = Past + page[len(page)-1].ID; p.back {
 			next = Past + page[0].ID
 		}

@@ -33,8 +33,13 @@ type Page struct {
 	Part    int    // of the answer for a room, from 0: a period can have several ranges of ids
 	rest    uint64 // where the next part begins, if the answer does not have it; 0: there is none
 
+	count  uint64 // how many ids were asked for; see Resolve
+	oldest uint64 // cmd:bccontext has asked for no lower id
+
 	plan    *history.Plan // see PagesByTime
 	limited bool
+	// Shortened says that a page by time has fewer messages than were asked for, because no more fit into the reply.
+	Shortened bool
 
 	// LiveAfter leaves out the posts after this offset, because the client has got them live. 0 leaves out none.
 	LiveAfter event.Offset
@@ -107,9 +112,9 @@ func (p Page) among(q *xccos.BCQ, first, last, limit uint64) Page {
 	return p
 }
 
-// Add adds this part to the reply for a room: the messages with ids from first to last that are kept, as far as the budget
-// of bytes goes. Oldest first unless it was asked for otherwise: clients print in document order. next is the message with
-// which the next request must begin, 0 if there are no more.
+// Add adds this part to the reply for a room: the messages with ids from first to last that are kept. Oldest first
+// unless it was asked for otherwise: clients print in document order. next is the message with which the next request
+// must begin, 0 if there are no more. budget is nil after Fit; any other limits the bytes.
 func (p *Page) Add(room *xccos.ChanIB, st *chat.State, first, last uint64, messages []history.Message, budget *int) (next uint64) {
 	shown := p.fit(st, messages, budget)
 	switch left := len(messages) - len(shown); {
@@ -130,7 +135,9 @@ func (p *Page) Add(room *xccos.ChanIB, st *chat.State, first, last uint64, messa
 			room.Total = end - p.first + 1
 		}
 	} else {
-		room.Exceeded = len(shown) < len(messages)
+		// The recorded range tells whether Fit has narrowed it, also if the command is repeated.
+		narrowed := p.first == 0 && first > max(p.oldest, 1) && last-first+1 < p.count
+		room.Exceeded = narrowed || len(shown) < len(messages)
 	}
 	if !room.Exceeded {
 		next, room.Exceeded = p.rest, p.rest > 0
@@ -199,19 +206,16 @@ func Budget() *int {
 	return &n
 }
 
-// Fits reports whether another message fits into a reply, and subtracts its size from the budget. The first message
-// always fits: otherwise nobody could ever read a message that is larger than the budget.
+// Fits reports whether another message fits into a reply, and subtracts its size from the budget.
 func Fits(m *history.Message, budget *int) bool {
-	size := len(m.Title) + len(m.Text) + len(m.RTF) + 256
-	if size > *budget && *budget < historyBytes {
-		return false
-	}
-	*budget -= size
-	return true
+	return spend(budget, len(m.Title)+len(m.Text)+len(m.RTF)+perMessage)
 }
 
 // fit leaves out what would make the answer too long, at the end that was asked for last.
 func (p *Page) fit(st *chat.State, all []history.Message, budget *int) []history.Message {
+	if budget == nil {
+		return all
+	}
 	for n := range all {
 		i := n
 		if p.back {

@@ -1,10 +1,6 @@
 package blocks
 
-import (
-	"slices"
-
-	"parley/projections/chat"
-)
+import "parley/projections/chat"
 
 // Recent narrows a request for a room's newest messages before the read is recorded.
 type Recent struct {
@@ -24,15 +20,7 @@ func (r Recent) Narrow(room chat.Room, pages []Page) []Page {
 			read.From, read.UpTo = chat.FirstOfNewest(&room, read.Last), r.Last
 		}
 		read.From, read.UpTo = max(read.From, r.First), min(read.UpTo, r.Last)
+		pages[i].oldest = r.First
 	}
-	nothing := pages[0]
-	nothing.Read.From, nothing.Read.UpTo = 2, 1
-	pages = slices.DeleteFunc(pages, func(p Page) bool { return p.Read.From > p.Read.UpTo })
-	if len(pages) == 0 {
-		return []Page{nothing}
-	}
-	for i := range pages {
-		pages[i].Part = i
-	}
-	return pages
+	return WithoutEmpty(pages)
 }

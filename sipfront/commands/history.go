@@ -27,26 +27,17 @@ func (d *Desk) context(k *Call) {
 		k.fail(refusal)
 		return
 	}
-	limit := d.Pool.State().Limits().DefaultChatHistory
-	recent, narrows := k.recent(room, limit)
-	read := func(pages []blocks.Page) {
-		if narrows {
-			r, _ := d.Pool.State().Room(room)
+	d.selectPages(k, []event.RoomID{room}, func(ctx context.Context, s *selection) error {
+		limit := s.state.Limits().DefaultChatHistory
+		if d.ordersByTime(room) {
+			return d.byTime(ctx, k, s, room, history.During(0, 0), limit)
+		}
+		pages := []blocks.Page{blocks.PageOf(k.Item, room, limit)}
+		if recent, narrows := k.recent(room, limit); narrows {
+			r, _ := s.state.Room(room)
 			pages = recent.Narrow(r, pages)
 		}
-		d.pages(k, pages)
-	}
-	if !d.ordersByTime(room) {
-		read([]blocks.Page{blocks.PageOf(k.Item, room, limit)})
-		return
-	}
-	d.read(k, func(ctx context.Context) {
-		pages, err := d.byTime(ctx, k, room, k.data().Chans[0].URI, history.During(0, 0), limit)
-		if err != nil {
-			d.broken(k, "history", err)
-			return
-		}
-		read(pages)
+		return s.addByID(ctx, pages)
 	})
 }
 
@@ -69,11 +60,13 @@ func (d *Desk) ordersByTime(room event.RoomID) bool {
 	return can && (r.LastImported != 0 || r.HasGaps())
 }
 
-// byTime plans the answer for such a room. in are the dates of the query, and limit is how many messages it gets if it has no number.
+// byTime selects the pages of such a room. in are the dates of the query, and limit is how many messages it gets if it
+// has no number.
 //
 // A client that catches up asks for the id after its last one. So going forwards from an id leaves out older history with higher ids.
-func (d *Desk) byTime(ctx context.Context, k *Call, id event.RoomID, uri string, in history.Span, limit uint64) ([]blocks.Page, error) {
-	st, q := d.Pool.State(), cmp.Or(k.data().Context, new(xccos.BCQ))
+func (d *Desk) byTime(ctx context.Context, k *Call, s *selection, id event.RoomID, in history.Span, limit uint64,
+) error {
+	st, q := s.state, cmp.Or(k.data().Context, new(xccos.BCQ))
 	room, _ := st.Room(id)
 	t, err := d.Pool.(history.Timelines).Timeline(ctx)
 	last := k.Item.ID == xccos.CmdBCContext
@@ -93,19 +86,26 @@ func (d *Desk) byTime(ctx context.Context, k *Call, id event.RoomID, uri string,
 		}
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if count != nil && count.N > 0 {
 		limit = uint64(count.N)
 	}
-	if recent, narrows := k.recent(id, limit); narrows {
+	recent, narrows := k.recent(id, limit)
+	if narrows {
 		limit = recent.Count
 	}
-	plan, err := t.Plan(st, id, in, back, int(min(limit, chat.MaxHistory)))
-	if err != nil {
-		return nil, err
-	}
-	return blocks.PagesByTime(plan, uri, back, q.ReturnNewest, last), nil
+	return s.addByTime(ctx, in, back, func(in history.Span) ([]blocks.Page, error) {
+		plan, err := t.Plan(st, id, in, back, int(min(limit, chat.MaxHistory)))
+		if err != nil {
+			return nil, err
+		}
+		pages := blocks.PagesByTime(plan, d.spelling(k, id), back, q.ReturnNewest, last)
+		if narrows {
+			pages = recent.Narrow(room, pages)
+		}
+		return pages, nil
+	})
 }
 
 // roomsOf returns the rooms of a query for messages, without duplicates.
@@ -188,17 +188,12 @@ func (d *Desk) byDate(k *Call) {
 		k.fail(refusal)
 		return
 	}
-	d.read(k, func(ctx context.Context) {
-		var pages []blocks.Page
-		st := d.Pool.State()
+	d.selectPages(k, rooms, func(ctx context.Context, s *selection) error {
 		for _, room := range rooms {
 			if d.ordersByTime(room) {
-				parts, err := d.byTime(ctx, k, room, d.spelling(k, room), history.During(from, to), chat.MaxHistory)
-				if err != nil {
-					d.broken(k, "history", err)
-					return
+				if err := d.byTime(ctx, k, s, room, history.During(from, to), chat.MaxHistory); err != nil {
+					return err
 				}
-				pages = append(pages, parts...)
 				continue
 			}
 			var ranges []history.Range
@@ -208,23 +203,24 @@ func (d *Desk) byDate(k *Call) {
 				ranges = []history.Range{{First: 1, Last: max(q.MsgID.ID, 1)}}
 			case q.MsgID != nil:
 				ranges = []history.Range{{First: max(q.MsgID.ID, 1), Last: math.MaxUint64}}
-			case st.Rights(room, k.user()).ReadHistory: // the rules refuse the other rooms anyway
+			case s.state.Rights(room, k.user()).ReadHistory: // the rules refuse the other rooms anyway
 				ranges, err = d.Pool.Period(ctx, room, from, to, q.NewestFirst, maxRanges+1)
 			}
-			if err != nil {
-				d.broken(k, "history", err)
-				return
+			if err == nil {
+				err = s.addByID(ctx, blocks.PagesAmong(q, room, d.spelling(k, room), ranges, maxRanges))
 			}
-			pages = append(pages, blocks.PagesAmong(q, room, d.spelling(k, room), ranges, maxRanges)...)
+			if err != nil {
+				return err
+			}
 		}
-		d.pages(k, pages)
+		return nil
 	})
 }
 
 // pages reads messages of rooms. Each read is an event, so the log fixes the range of messages, and auditors know
 // what the user has seen. If a client repeats a read because it got no answer, the answer has the same messages even if
 // there are new posts.
-func (d *Desk) pages(k *Call, pages []blocks.Page) {
+func (d *Desk) pages(k *Call, pages []blocks.Page, prefetch *gate.Prefetch) {
 	for i := range pages {
 		if p := &pages[i]; p.ByTime() && p.Part > 0 { // the first part shows the messages of all
 			p.Context = pages[i-p.Part].Context
@@ -258,17 +254,17 @@ func (d *Desk) pages(k *Call, pages []blocks.Page) {
 				k.fail(refusal)
 				return
 			}
-			k.After(at, func() { d.load(k, at, pages, reads) }) // by then this node has the messages
+			k.After(at, func() { d.load(k, at, pages, reads, prefetch) }) // by then this node has the messages
 		})
 	}
 }
 
 // load reads the messages that were decided to be shown.
-func (d *Desk) load(k *Call, at event.Offset, pages []blocks.Page, reads []gate.Read) {
+func (d *Desk) load(k *Call, at event.Offset, pages []blocks.Page, reads []gate.Read, prefetch *gate.Prefetch) {
 	d.read(k, func(ctx context.Context) {
 		messages := make([][]history.Message, len(pages))
 		for i := range pages {
-			list, err := reads[i].Messages(ctx)
+			list, err := prefetch.Messages(ctx, &reads[i])
 			if err == nil {
 				err = d.addContext(ctx, pages[i].Context, pages[i].Read.Room, &reads[i], list)
 			}
@@ -293,7 +289,7 @@ func (d *Desk) load(k *Call, at event.Offset, pages []blocks.Page, reads []gate.
 			}
 			var rooms []xccos.ChanIB
 			var next uint64
-			for i, budget := 0, blocks.Budget(); i < len(pages); i++ {
+			for i := range pages {
 				p := &pages[i]
 				if p.Part == 0 {
 					rooms = append(rooms, xccos.ChanIB{URI: p.URI})
@@ -301,9 +297,9 @@ func (d *Desk) load(k *Call, at event.Offset, pages []blocks.Page, reads []gate.
 					continue // the answer is full, or has this part
 				}
 				if room := &rooms[len(rooms)-1]; p.ByTime() {
-					next = p.AddByTime(room, st, messages[i], budget)
+					next = p.AddByTime(room, st, messages[i], nil)
 				} else {
-					next = p.Add(room, st, reads[i].First, reads[i].Last, messages[i], budget)
+					next = p.Add(room, st, reads[i].First, reads[i].Last, messages[i], nil)
 				}
 			}
 			return blocks.Pages(rooms, next), nil

@@ -121,10 +121,9 @@ var plantedBugs = []plantedBug{
 	}},
 	{"interfaces", "a SIP client's history lacks what the web client shows", "post#1", planted.Bug{
 		Name: "a SIP client catches up from one id too late", File: "sipfront/commands/history.go",
-		Is: "d.pages(k, []blocks.Page{blocks.PageOf(k.Item, room, limit)})",
-		Becomes: `page := blocks.PageOf(k.Item, room, limit)
-			if BUG && page.Read.From > 0 { page.Read.From++ }
-			d.pages(k, []blocks.Page{page})`,
+		Is: "pages := []blocks.Page{blocks.PageOf(k.Item, room, limit)}",
+		Becomes: `pages := []blocks.Page{blocks.PageOf(k.Item, room, limit)}
+			if BUG && pages[0].Read.From > 0 { pages[0].Read.From++ }`,
 	}},
 	{"threads", threadCountDiffers, "post#1 reply#2", planted.Bug{
 		Name: "the list of threads counts the root as a reply", File: "webfront/browser/threads.go",

@@ -103,6 +103,13 @@ func (g Gate) Read(ask *chat.ReadHistory, done func(Read, error)) {
 
 // Messages returns the messages of the range that are kept, oldest first. Call it once, when the node has applied the record.
 func (r *Read) Messages(ctx context.Context) ([]history.Message, error) {
+	return r.messagesFrom(ctx, r.gate.pool.History)
+}
+
+// A loader returns what Pool.History does.
+type loader func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error)
+
+func (r *Read) messagesFrom(ctx context.Context, load loader) ([]history.Message, error) {
 	if r.ask.UpTo == 0 {
 		return nil, nil
 	}
@@ -112,7 +119,7 @@ func (r *Read) Messages(ctx context.Context) ([]history.Message, error) {
 			return nil, err
 		}
 	}
-	list, err := g.pool.History(ctx, r.ask.Room, r.ask.From, r.ask.UpTo)
+	list, err := load(ctx, r.ask.Room, r.ask.From, r.ask.UpTo)
 	if err != nil {
 		return nil, err
 	}
