@@ -18,6 +18,11 @@ type device struct {
 	place   string // with the owner, it identifies the machine
 	program sipProgram
 	since   uint64 // the offset before its sign-in
+
+	screen       screen
+	signedOff    bool
+	parted       []*room // by a chat client
+	askedForLast bool    // a softphone has asked a room for its last messages
 }
 
 // A sipProgram is the User-Agent of a SIP client.
@@ -94,6 +99,7 @@ func (w *world) endSignIn(p *person, place string) {
 	w.tracef("%s ends; it signs off: %t", d, signsOff)
 	if signsOff && d.program != softphone {
 		d.SignOut()
+		d.signedOff = true
 	}
 	d.Received.Close()
 	delete(p.devices, place)
@@ -147,12 +153,15 @@ func readOnDevice(w *world) {
 	w.tracef("%s reads in %s", d, r.id)
 	switch way := pick(w.dice, "by id", "search", "part"); {
 	case d.program == softphone:
-		d.Message(pooltest.RoomAddress(r.id), pick(w.dice, "join", "last 3", "leave"))
+		command := pick(w.dice, "join", "last 3", "leave")
+		d.askedForLast = d.askedForLast || command == "last 3"
+		d.Message(pooltest.RoomAddress(r.id), command)
 	case way == "by id":
 		d.Try(xccos.CmdBCByMsg, historyOf(r, xccos.BCQ{MsgID: &xccos.MsgID{ID: 1}}))
 	case way == "search":
 		d.Try(xccos.CmdBCSearch, historyOf(r, xccos.BCQ{Text: &xccos.TextQuery{Words: commonWord}}))
 	default:
+		d.parted = append(d.parted, r)
 		d.Try(xccos.CmdPart, &xccos.Data{Chans: []xccos.ChanIB{{URI: pooltest.RoomURI(r.id)}}})
 	}
 }

@@ -29,11 +29,13 @@ const (
 var oracles = []oracle{
 	{"secrecy", afterEachStep, compareShownWithRights},
 	{"read markers", afterEachStep, compareReadMarkersWithShown},
+	{"catching up", afterEachStep, compareUnreadWithScreens},
 	{"preview", duringOperations, nil},
 	{"answers", duringOperations, nil},
 
 	{"who saw this", atChecks, compareReadersWithShown},
 	{"recorded reads", atChecks, compareRecordedReadsWithSent},
+	{"copies", atChecks, searchScreensForCopies},
 	{"exports", atChecks, compareExportsWithShown},
 	{"withheld rooms", atChecks, searchExportsForWithheldRooms},
 	{"legal holds", atChecks, compareHeldWithStored},

@@ -47,6 +47,30 @@ var plantedBugs = []plantedBug{
 			Becomes: `if BUG { in.ID++ }
 			change := &chat.ChangeMark{Change: chat.MarkRead,`,
 		}},
+	{"read markers", "a message becomes read that no device has shown",
+		"post#4 sip-sign-in#2 pause#1 sip-sign-in#21 sip-post#14 pause#2", planted.Bug{
+			Name: "an answer marks what another sign-in has shown", File: "sipfront/internal/receipts/recorder.go",
+			Is: "displayed *Displayed) {",
+			Becomes: `displayed *Displayed) {
+			if BUG {
+				mark := r.pool.State().Mark(user, room)
+				for p := range chat.PositionsOf(&mark).All() {
+					displayed.Add(room, event.MessageRange{First: 1, Last: max(p.Next, 2) - 1})
+				}
+			}`,
+		}},
+	{"catching up", unreadIsMissing, "post#7 sip-sign-in#2 pause#1 sip-sign-in#6", planted.Bug{
+		Name: "all devices of a user have one position", File: "sipfront/internal/catchup/backlog.go",
+		Is: "b.First = max(b.View.Next, 1)",
+		Becomes: `for p := range chat.PositionsOf(&b.mark).All() {
+				if BUG { b.View.Next = max(b.View.Next, p.Next) }
+			}
+			b.First = max(b.View.Next, 1)`,
+	}},
+	{"copies", unmarkedCopy, "post#7 sip-sign-in#2 sip-sign-in#21", planted.Bug{
+		Name: "Pidgin's return is taken for a join by its user", File: "sipfront/info.go",
+		Is: "s.enterRoom(d, room, cmd.Batch)", Becomes: "s.enterRoom(d, room, cmd.Batch && !BUG)",
+	}},
 	{"preview", "a change has other events than its preview", "create-room#1", planted.Bug{
 		Name: "a preview has only the first event", File: "webfront/admin/internal/core/change.go",
 		Is: "all.Events = append(all.Events, d.Events...)",
