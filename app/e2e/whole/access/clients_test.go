@@ -47,6 +47,7 @@ type clients struct {
 	auditor      *pooltest.Client // of the admin API
 	auditorToken string           // its id
 
+	softphoneID   string                     // its epid
 	subscriptions []subscription             // of the SIP clients, and of all streams so far
 	streams       map[string]*pooltest.Inbox // the newest one of each path
 	routes        map[*pooltest.Inbox]string // of the listeners that have filled the inboxes
@@ -145,7 +146,7 @@ func (c *clients) connectSIPClients() {
 		c.subscriptions = append(c.subscriptions, subscription{c.chat[kind].Pushed, node.ID, options.Epid})
 	}
 	options := newDevice()
-	c.softphone = c.pool.Softphone(c.node, options, pushedToSoftphone)
+	c.softphone, c.softphoneID = c.pool.Softphone(c.node, options, pushedToSoftphone), options.Epid
 	c.subscriptions = append(c.subscriptions, subscription{c.softphone.Pushed, c.node.ID, options.Epid})
 }
 
@@ -249,5 +250,5 @@ func (c *clients) takePushed() string {
 	for _, s := range c.subscriptions {
 		all.WriteString(s.inbox.Take())
 	}
-	return all.String()
+	return all.String() + c.softphone.Missed.Take()
 }

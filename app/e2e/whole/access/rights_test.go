@@ -138,6 +138,7 @@ func (s *scenario) checkRound(step string, withheld map[push]bool, expectations 
 		e.checkEndpoints(step, e.asAuditor, adminEndpoints())
 		s.checkImpostor(step)
 		e.checkPushes(step, withheld)
+		e.checkMissed(step, e.asUser, withheld)
 	}
 }
 
@@ -210,7 +211,7 @@ func (c *clients) checkRecorded(step, route string, m *marker, records []record)
 
 func (s *scenario) checkImpostor(step string) {
 	impostor := s.proxy.Impostor
-	got := impostor.Type(s.roomAddress(), "last 20") + impostor.Pushed.Take()
+	got := impostor.Type(s.roomAddress(), "last 20") + impostor.Pushed.Take() + impostor.Missed.Take()
 	if len(s.markersIn(got)) > 0 {
 		s.t.Errorf("%s: a client without the password, on the proxy's connection, got %q", step, got)
 	}
@@ -232,6 +233,24 @@ func (c *clients) checkPushes(step string, withheld map[push]bool) {
 			if !explainsPush(records, s, m) {
 				c.failAt(step, route, "%s was sent, and the audit log does not say so", m.word)
 			}
+		}
+	}
+}
+
+// checkMissed checks the messages with which the softphone has caught up. They are recorded reads, so it may get a
+// withheld message once it has the right.
+func (c *clients) checkMissed(step string, right right, withheld map[push]bool) {
+	missed, route := c.markersIn(c.softphone.Missed.Take()), c.routes[c.softphone.Pushed]
+	records := c.recordsOf(c.principal(), c.start)
+	for _, m := range missed {
+		if right == denied && withheld[push{c, route, m}] {
+			c.failAt(step, route, "%s was sent without the right", m.word)
+		}
+		recordsRead := func(r record) bool {
+			return strings.HasPrefix(r.Endpoint, c.softphoneID) && r.recordsUserRead(m)
+		}
+		if !slices.ContainsFunc(records, recordsRead) {
+			c.failAt(step, route, "%s was sent, and the audit log does not say so", m.word)
 		}
 	}
 }

@@ -61,9 +61,13 @@ const softphoneTimeout = 5 * Patience
 type Softphone struct {
 	*siptest.Client
 	Pushed *Inbox
+	Missed *Inbox // the earlier messages that it gets when it enters a room
 
 	answers chan string
 }
+
+// missedMessage matches a text with one dated line. So the answer to "last" must have several messages.
+var missedMessage = regexp.MustCompile(`^\[\d{4}-.*(\n([^\[\n]|\[\D).*)*$`)
 
 // Softphone is Device for a softphone. An answer does not name its question, so pushed must match all other messages.
 func (p *Pool) Softphone(node *Node, options siptest.Options, pushed *regexp.Regexp) *Softphone {
@@ -72,14 +76,17 @@ func (p *Pool) Softphone(node *Node, options siptest.Options, pushed *regexp.Reg
 }
 
 func newSoftphone(client *siptest.Client, pushed *regexp.Regexp) *Softphone {
-	s := &Softphone{Client: client, Pushed: new(Inbox), answers: make(chan string, 100)}
+	s := &Softphone{Client: client, Pushed: new(Inbox), Missed: new(Inbox), answers: make(chan string, 100)}
 	go func() {
 		defer close(s.answers)
 		defer s.Pushed.end()
 		for m := client.ExpectRequest("MESSAGE"); m != nil; m = client.ExpectRequest("MESSAGE") {
-			if pushed.Match(m.Body) {
+			switch {
+			case pushed.Match(m.Body):
 				_, _ = s.Pushed.Write(m.Body) // an Inbox takes everything
-			} else {
+			case missedMessage.Match(m.Body):
+				_, _ = s.Missed.Write(m.Body)
+			default:
 				s.answers <- string(m.Body)
 			}
 		}
