@@ -9,7 +9,7 @@ type Recent struct {
 	LiveAfter   uint64 // the client has got the messages after this id live, apart from imported ones
 }
 
-// Narrow returns the pages that read only the wanted messages. There is at least one, so that the rules check the right.
+// Narrow returns the pages that read only the wanted messages. See also WithoutEmpty.
 func (r Recent) Narrow(room chat.Room, pages []Page) []Page {
 	r.Last = min(r.Last, max(r.LiveAfter, room.LastImported))
 	for i := range pages {
