@@ -240,6 +240,9 @@ func claimedEndpoint(name string) event.Endpoint {
 	return endpoint
 }
 
+// hostPrefix begins the endpoint of a softphone that does not name itself. Its IP address follows.
+const hostPrefix = "host:"
+
 // endpointOf returns the device that sent a request: epid of From, otherwise the instance of the registration,
 // otherwise the host address, which is the same after a reconnect.
 func (c *client) endpointOf(m *flow.Message) event.Endpoint {
@@ -250,7 +253,7 @@ func (c *client) endpointOf(m *flow.Message) event.Endpoint {
 		return c.endpoint
 	}
 	remote, _ := c.remote(m)
-	return event.Endpoint("host:" + hostOf(remote))
+	return event.Endpoint(hostPrefix + hostOf(remote))
 }
 
 // hostOf returns the host of host:port.

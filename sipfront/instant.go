@@ -13,6 +13,7 @@ import (
 	"parley/projections/chat"
 	"parley/sipfront/blocks"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/catchup"
 	"parley/sipfront/internal/im"
 	"parley/sipfront/internal/receipts"
 )
@@ -137,6 +138,8 @@ func (g *messenger) bind(m *flow.Message, b im.Binding) {
 }
 
 func (g *messenger) Origin() chat.Origin { return g.in.client.front.originOf(g.in, g.endpoint) }
+
+func (g *messenger) Returning() catchup.Device { return g.in.client.front.returning(g.in, g.endpoint) }
 
 func (g *messenger) Displayed() *receipts.Displayed { return &g.in.displayed }
 

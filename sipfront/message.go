@@ -136,6 +136,8 @@ type typing struct {
 	env, seq string       // replacements for the ids of an envelope
 	body     [32]byte
 	echo     []byte
+
+	asksHistory bool // the message is the command "last", so what the device has missed follows the reply
 }
 
 func (t *typing) answer(err error) {
@@ -167,6 +169,7 @@ func (t *typing) take(text string) {
 		return
 	}
 	word, n := display.Command(text)
+	t.asksHistory = word == "last"
 	switch {
 	case t.room == "":
 		t.accept()
@@ -217,6 +220,9 @@ func (t *typing) ask(id string, data *xccos.Data, show func(*chat.State, *xccos.
 		Reply: func(at event.Offset, make func(*chat.State) (*xccos.Data, *chat.Refusal)) {
 			t.c.shard.after(at, func(s *shard) {
 				data, refusal := t.c.makeReply(s.state, make)
+				if t.asksHistory {
+					defer s.catchUpSoftphone(t.d, t.room, data)
+				}
 				if refusal != nil {
 					why := plain.WithoutRules(refusal.Text)
 					s.say(t.d, plain.Line(strings.ToUpper(why[:1])+why[1:]), s.reply)
@@ -282,6 +288,9 @@ func (t *typing) join(done func(error)) {
 			joined := f.ledger.stageOf(h) == inside && s.state.Joined(t.room, t.d.user, t.d.endpoint, f.cfg.Node)
 			if joined && !t.d.deaf {
 				s.enterRoom(t.d, t.room, follows(s.state, t.d.user)[t.room] != "")
+			}
+			if !t.asksHistory {
+				s.catchUpSoftphone(t.d, t.room, nil)
 			}
 			done(nil)
 		})

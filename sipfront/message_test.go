@@ -134,8 +134,11 @@ func TestOrdinaryClient(t *testing.T) {
 	if st := tablet.write("sip:room-LOBBY@contoso.test", "/join"); st != 200 { // by its name, on a second device
 		t.Errorf("%d", st)
 	}
-	if got := tablet.hear(); !strings.HasPrefix(got, `"Lobby" <sip:room-LOBBY@contoso.test> Here: `) || !strings.Contains(got, "Alice") || !strings.Contains(got, "Bob") {
-		t.Errorf("%q", got)
+	heard := tablet.hear() + "\n" + tablet.hear() // in any order
+	for _, want := range []string{`"Lobby" <sip:room-LOBBY@contoso.test> Here: Alice, Bob`, repeat + "hello phone"} {
+		if !strings.Contains(heard, want) {
+			t.Errorf("%q lacks %q", heard, want)
+		}
 	}
 	if st := alice.write(room, "leave"); st != 200 {
 		t.Errorf("%d", st)

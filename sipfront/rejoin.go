@@ -3,6 +3,7 @@ package sipfront
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"parley/internal/front/access/gate"
 	"parley/internal/rules/received"
@@ -30,14 +31,30 @@ type rejoin struct {
 // reliesOnServer reports whether the client knows neither message ids nor read markers.
 func (d *dialog) reliesOnServer() bool { return d.sipe || d.plain }
 
-// enterRoom makes a dialog hear a room. A softphone is told at once what it has missed. An XCCOS client is told after
-// the history that it asks for.
+// returning describes a device to package catchup. Two phones behind one router may have the same endpoint.
+func (f *Front) returning(in *signIn, endpoint event.Endpoint) catchup.Device {
+	device := catchup.Device{Origin: f.originOf(in, endpoint)}
+	if !strings.HasPrefix(string(endpoint), hostPrefix) {
+		return device
+	}
+	local := f.signIns.of(in.user) // the log learns of their ends later
+	for other := range f.backend.State().SignIns(in.user) {
+		isOther := func(x *signIn) bool { return x != in && x.id == other.SignIn }
+		if other.Endpoint == endpoint && (other.Node != f.cfg.Node || slices.ContainsFunc(local, isOther)) {
+			device.SharesName = true
+		}
+	}
+	return device
+}
+
+// enterRoom makes a dialog hear a room, and notes what it has missed. An XCCOS client is told after the history that it
+// asks for.
 func (s *shard) enterRoom(d *dialog, id event.RoomID, automatic bool) {
 	if !s.subscribe(d, id) || !d.reliesOnServer() && !catchup.HasVisited(s.state, d.user, id) {
 		return
 	}
 	room, _ := s.state.Room(id)
-	backlog := catchup.BacklogOf(s.state, s.front.origin(d), &room)
+	backlog := catchup.BacklogOf(s.state, s.front.returning(d.in, d.endpoint), &room)
 	if backlog.Empty() && !d.reliesOnServer() {
 		return
 	}
@@ -50,8 +67,13 @@ func (s *shard) enterRoom(d *dialog, id event.RoomID, automatic bool) {
 		s.front.receipts.Add(d.user, d.endpoint, id, new(r.Skip()))
 		s.unflushed = append(s.unflushed, d.user)
 	}
-	if d.plain {
-		s.reportGap(d, r, nil)
+}
+
+// catchUpSoftphone sends a softphone that has just entered a room what it has missed, apart from a history that it has
+// asked for, which may be nil.
+func (s *shard) catchUpSoftphone(d *dialog, room event.RoomID, history *xccos.Data) {
+	if r := d.rejoins[room]; r != nil && r.stopCounting == nil {
+		s.reportGap(d, r, r.markHistory(history, false))
 	}
 }
 

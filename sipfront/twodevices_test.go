@@ -100,6 +100,21 @@ func TestLaptopIsToldWhatWentToTheDesk(t *testing.T) {
 		"[parley] 11 direct messages in 1 conversation went to your other device. Open the web client")
 }
 
+func TestSecondPhoneBehindTheSameRouterCatchesUp(t *testing.T) {
+	s := serveDirect(t, true)
+	talk, bob := s.conversation("bob", "alice"), addressOf("bob")
+	nameless := func() *messenger {
+		phone := &messenger{wire: s.wire(), user: "alice", from: "From: <sip:alice@contoso.test>;tag=a"}
+		phone.ask("REGISTER", aliceURI, "", "Contact: <sip:alice@192.0.2.7>")
+		return phone
+	}
+	desk := nameless()
+	s.writeByWeb("bob", talk, "Do not send the wire")
+	desk.expect(bob, "…Do not send the wire")
+	s.awaitDelivery("alice", talk, 1)
+	nameless().expect(bob, "[Sent …] "+repeat+"Do not send the wire")
+}
+
 func TestAnswerMarksOnlyWhatItsSignInHasShown(t *testing.T) {
 	s := serveDirect(t, true)
 	talk, bob := s.conversation("bob", "alice"), addressOf("bob")

@@ -51,6 +51,12 @@ func (all Positions) ViewOf(device Device, open []Session, last uint64) View {
 	return view
 }
 
+// Disown makes the device's position that of another device.
+func (v *View) Disown() {
+	v.others = append(v.others, otherDevice{Position: v.Position})
+	v.Position = Position{Device: v.Device, Failed: v.Failed}
+}
+
 func (v *View) anyOther(is func(otherDevice) bool) bool { return slices.ContainsFunc(v.others, is) }
 
 // Visited reports whether some device of the user has a known position.

@@ -29,9 +29,9 @@ type Backlog struct {
 }
 
 // BacklogOf returns what a device has to catch up on.
-func BacklogOf(st *chat.State, device chat.Origin, room *chat.Room) Backlog {
+func BacklogOf(st *chat.State, device Device, room *chat.Room) Backlog {
 	b := Backlog{Room: room.ID, Last: room.LastMessage, mark: st.Mark(device.By, room.ID)}
-	b.View = chat.ViewOf(st, device, &b.mark)
+	b.View = viewOf(st, device, &b.mark)
 	b.First = max(b.View.Next, 1)
 	if b.Empty() {
 		return b

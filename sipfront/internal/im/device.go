@@ -16,6 +16,7 @@ import (
 	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/sipfront/internal/catchup"
 	"parley/sipfront/internal/receipts"
 )
 
@@ -39,6 +40,8 @@ type Config struct {
 type Link interface {
 	// Origin returns the origin of the device's commands.
 	Origin() chat.Origin
+	// Returning returns the device for the rule of catching up.
+	Returning() catchup.Device
 	// Displayed returns what the sign-in has shown, also in chat rooms.
 	Displayed() *receipts.Displayed
 	// Send sends a complete request, and does not block.

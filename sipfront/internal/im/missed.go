@@ -25,7 +25,7 @@ func (d *Device) queueMissed() {
 	}
 	var backlogs []catchup.Backlog
 	for room := range st.DirectConversations(d.user) {
-		switch b := catchup.BacklogOf(st, d.link.Origin(), &room); {
+		switch b := catchup.BacklogOf(st, d.link.Returning(), &room); {
 		case b.Empty(), d.heardBeforeRegistering(room.ID):
 		case gate.May(st, room.ID, d.user) != nil:
 			d.insert(room.ID, 0, d.backlogItem(room.ID, room.LastMessage))
@@ -43,7 +43,7 @@ func (d *Device) backlogItem(id event.RoomID, last uint64) item {
 		st := d.cfg.Pool.State()
 		room, _ := st.Room(id)
 		room.LastMessage = min(room.LastMessage, last) // the later ones are queued
-		if b := catchup.BacklogOf(st, d.link.Origin(), &room); !b.Empty() && st.Uses(event.Format05) {
+		if b := catchup.BacklogOf(st, d.link.Returning(), &room); !b.Empty() && st.Uses(event.Format05) {
 			d.offer(st, []catchup.Backlog{b}, 1)
 		}
 		return ctx.Err()

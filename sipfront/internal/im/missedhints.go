@@ -95,7 +95,7 @@ func (d *Device) missedMentions(st *chat.State, least reach, rooms ...event.Room
 	if !ok {
 		return nil
 	}
-	query := catchup.Mentions(st, d.link.Origin())
+	query := catchup.Mentions(st, d.link.Returning())
 	query.Rooms, query.Personal, query.ByName = rooms, least >= asGroupMember, least == byName
 	found, _ := finder.NewestMentions(d.user, query) // with an error, it has found a part
 	return found
@@ -105,7 +105,7 @@ func (d *Device) missedInvitations(st *chat.State) (hints []hint) {
 	if d.bound().OtherXCCOS { // it asks for its invitations
 		return nil
 	}
-	for _, invitation := range slices.Backward(catchup.Invitations(st, d.link.Origin())) {
+	for _, invitation := range slices.Backward(catchup.Invitations(st, d.link.Returning())) {
 		hints = append(hints, d.invitationHint(invitation.Room, invitation.ID))
 	}
 	return hints
