@@ -30,6 +30,7 @@ step_softphones() {
 }
 
 # Four SIP clients behind HAProxy come back by themselves after a sleep, a drain and a kill. This mostly waits.
+# Three of them also have a second device, are restarted, and answer in a renamed room.
 step_interruptions() {
   need_softphones
   need haproxy twinkle-console

@@ -1,274 +1,203 @@
 package realclient
 
 import (
-	"crypto/rand"
-	"encoding/json"
-	"fmt"
-	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/auditlog"
 )
 
 const (
-	sleepTime  = 45 * time.Second // the server waits 30 seconds for an answer
-	writePause = 3 * time.Second  // between two rounds of messages, and so the precision of the printed times
-	returnTime = 4 * time.Minute  // after which a client counts as lost
+	sleepTime     = 45 * time.Second // the server waits 30 seconds for an answer
+	pidginHistory = 25               // how many posts pidgin-sipe asks for when it enters a room
 )
 
-// Four clients behind HAProxy go through a sleep, a drain and a kill of their node, while Wendy keeps writing to each
-// of them and in their room. Nobody touches a client after it has joined. The test prints how long each was deaf.
+// Wendy keeps writing in a room and to each of its members. They use real clients behind HAProxy: on a laptop, and on a
+// desktop that acknowledges everything while nobody looks at it. Each computer is judged by itself.
 func TestLeftAlone(t *testing.T) {
 	if !*peers {
 		t.Skip("only with -peers: make peers STEP=interruptions")
 	}
-	p := startBehindHAProxy(t)
-	// The clients always have only one node to go to, so that each interruption hits all of them.
-	p.activate(t, "n1")
-	f := openFloor(t, p)
-	f.awaitReturn("the start", time.Now())
+	t.Run("interruptions", testInterruptions)
+	t.Run("restarts", testRestarts)
+	t.Run("rename", testRename)
+}
 
-	f.signal(syscall.SIGSTOP)
+// The laptops sleep, and then the node of all clients is drained and the next one killed. Nobody touches a client after
+// it has joined. The test prints how long each was deaf.
+func testInterruptions(t *testing.T) {
+	f := openFloor(t, pidginUser, baresipUser, linphoneUser, twinkleUser)
+
+	f.signalLaptops(syscall.SIGSTOP)
 	for end := time.Now().Add(sleepTime); time.Now().Before(end); time.Sleep(writePause) {
-		f.postInHall() // so that pidgin-sipe misses more than the 25 posts of its history
-		f.writeToAll()
+		f.write(3, 1) // so that pidgin-sipe misses more than its history
 	}
-	f.signal(syscall.SIGCONT)
+	f.signalLaptops(syscall.SIGCONT)
 	f.awaitReturn("a sleep", time.Now())
 
-	p.activate(t, "n1,n2")
-	f.writeToAll()
+	f.pool.activate(t, "n1,n2")
+	f.write(1, 1)
 	drained := time.Now()
-	p.admin(t, "pool", "drain", "n1")
+	f.pool.admin(t, "pool", "drain", "n1")
 	f.awaitReturn("a drain", drained)
 
-	p.activate(t, "n2,n3")
-	f.writeToAll()
-	p.nodes[1].kill()
+	f.pool.activate(t, "n2,n3")
+	f.write(1, 1)
+	f.pool.nodes[1].kill()
 	f.awaitReturn("a kill", time.Now())
+}
 
-	// The server omits the posts that pidgin-sipe has already shown only after cmd:bjoin.
-	log, err := os.ReadFile(f.pidginLog)
-	check(t, err)
-	joins, rejoins := strings.Count(string(log), `id="cmd:join"`), strings.Count(string(log), `id="cmd:bjoin"`)
-	if joins != 1 || rejoins < 3 {
-		t.Errorf("pidgin-sipe has sent cmd:join %d times, want 1, and cmd:bjoin %d times, want 3", joins, rejoins)
+// The users quit the clients on their laptops twice. They miss a few messages, and then too many to be shown.
+func testRestarts(t *testing.T) {
+	f := openFloor(t, pidginUser, baresipUser, linphoneUser)
+	f.restartLaptops(3, 3)
+	for _, c := range f.laptops {
+		if counted := f.read(c).counted; len(counted) > 0 {
+			t.Errorf("%s only counts %v", c, counted)
+		}
+	}
+	f.restartLaptops(pidginHistory+15, 12)
+	f.awaitReturn("the restarts", time.Now())
+	for _, c := range f.laptops {
+		f.checkUnreadAfterAnswer(c, numbered{f.hall, f.posts})
+		f.checkUnreadAfterAnswer(c, numbered{c.direct, f.directs})
 	}
 }
 
-// floor has a writer and the laptops of her readers. Each text contains its number in its conversation, which is also
-// the id of the message.
-type floor struct {
-	t              *testing.T
-	wendy          *tab
-	hall           string // the id of the room
-	laptops        []*laptop
-	pidginLog      string
-	posts, directs int // how many messages the room has, and each direct conversation
-}
-
-type laptop struct {
-	program string
-	direct  string // the id of the conversation with Wendy
-	process *os.Process
-	screen  *transcript
-}
-
-const twinkleConfig = `user_name=%s
-user_domain=contoso.test
-auth_name=%[1]s
-auth_pass=%s
-outbound_proxy=%s
-all_requests_to_proxy=yes
-sip_transport=tcp
-`
-
-var twinkleMessage = printed{regexp.MustCompile(`Received message\nFrom:.*(sip:[^>\s]+).*\n(?:.+\n)+\n`), "\n\n"}
-
-func openFloor(t *testing.T, p *balancedPool) *floor {
-	p.admin(t, "category", "new", "Work", "--allowed-members-add", "*", "--creators-add", "*", "--direct-conversations")
-	for _, user := range []string{"wendy", "pia", "bea", "lina", "tina"} {
-		p.admin(t, "user", "new", user, "--password", secret)
+// restartLaptops quits their clients, and starts them again when the desktops have got some more messages.
+func (f *floor) restartLaptops(posts, directs int) {
+	for _, c := range f.laptops {
+		f.quit(c)
 	}
-	f := &floor{t: t, wendy: p.nodes[2].signInByAPI(t, "wendy"), pidginLog: filepath.Join(t.TempDir(), "debug")}
-	f.hall = idIn(t, p.tells(t, "room", "new", "Hall", "--category", "Work", "--privacy", "open", "--json"))
-	add := func(program, user string, process *os.Process, screen *transcript) {
-		_, room, _ := strings.Cut(f.wendy.ask("POST", "/chat/v1/direct", map[string]any{"with": []string{user}}), " ")
-		f.laptops = append(f.laptops, &laptop{program, idIn(t, room), process, screen})
+	f.write(posts, directs)
+	for _, c := range f.desktops {
+		f.checkScreen("the laptops have quit", c)
 	}
-	hall := sipURI("room-Hall")
-
-	t.Setenv("PURPLE_UNSAFE_DEBUG", "1") // so that the debug log contains the SIP messages
-	pidgin := p.signIn(t, "pia", p.front, "tls", "-p", secret, "--reconnect", "-d", f.pidginLog)
-	pidgin.rooms()
-	pidgin.Join("Hall")
-	add("pidgin-sipe", "pia", pidgin.cmd.Process, pidginScreen(pidgin))
-
-	account := strings.ReplaceAll(baresipAccount("bea", secret, p.front.SIPS), "transport=tcp", "transport=tls")
-	baresip, control := runBaresip(t, account, hall)
-	baresipDoes(t, control, "message", "join")
-	baresip.expect("Here: ")
-	add("baresip", "bea", baresip.process, phoneScreen(baresip, baresipMessage))
-
-	// Linphone finds no IP address in a certificate, and for a name it would ask DNS.
-	trust := "verify_server_cn=0\nroot_ca=" + filepath.Join(p.dir, "ca.pem")
-	linphone := runLinphone(t, "lina", secret, p.front.SIPS+";transport=tls", trust)
-	awaitLinphone(t, linphone).write("chat " + hall + " join")
-	linphone.expect("Here: ")
-	add("Linphone", "lina", linphone.process, phoneScreen(linphone, linphoneMessage))
-
-	twinkle := launch(t, map[string]string{
-		".twinkle/twinkle.cfg": fmt.Sprintf(twinkleConfig, "tina", secret, p.front.SIP),
-		".twinkle/twinkle.sys": fmt.Sprintf("sip_port=%d\n", freePort(t)),
-	}, "twinkle-console")
-	twinkle.expect("registration succeeded")
-	twinkle.write("message " + hall + " join")
-	twinkle.expect("Here: ")
-	add("Twinkle", "tina", twinkle.process, phoneScreen(twinkle, twinkleMessage))
-	return f
-}
-
-func idIn(t *testing.T, object string) string {
-	t.Helper()
-	var room struct{ ID string }
-	if err := json.Unmarshal([]byte(object), &room); err != nil || room.ID == "" {
-		t.Fatalf("no id in %s: %v", object, err)
-	}
-	return room.ID
-}
-
-func (f *floor) signal(s os.Signal) {
-	for _, l := range f.laptops {
-		check(f.t, l.process.Signal(s))
+	for _, c := range f.laptops {
+		readsBefore := len(f.recordedReads(c))
+		linesBefore := len(c.lines())
+		c.start()
+		f.checkScreen("a restart", c)
+		f.checkPostsAfterRestart(c, posts, c.lines()[linesBefore:], f.recordedReads(c)[readsBefore:])
 	}
 }
 
-// post tries again during an election, with the same key, as the web client does.
-func (f *floor) post(room, text string) {
-	body := map[string]string{"key": rand.Text(), "text": text}
-	var answer string
-	await(f.t, "the pool takes "+text, func() bool {
-		answer = f.wendy.ask("POST", "/chat/v1/rooms/"+room+"/posts", body)
-		return !strings.HasPrefix(answer, "5")
+// quit ends a client, and waits until the audit log says that it has left the room.
+func (f *floor) quit(c *computer) {
+	departures := f.pool.audited(f.t, "--user", c.user, "--room", f.hall, "--kind", "parted")
+	before := len(departures.Now())
+	c.quit()
+	has(f.t, departures.Await(before + 1)[before], `"reason":"`+c.quitReason+`"`)
+}
+
+// recordedReads returns the ids of the posts that the audit log names as read by a user, in the order of the events.
+func (f *floor) recordedReads(c *computer) (ids []int) {
+	type historyRead struct{ First, Last int }
+	lines := f.pool.audited(f.t, "--user", c.user, "--room", f.hall, "--kind", "history_read")
+	for _, read := range auditlog.Decode[historyRead](lines).Now() {
+		ids = append(ids, numbers(max(read.First, 1), read.Last)...)
+	}
+	return ids
+}
+
+// checkPostsAfterRestart looks at the new lines of a client. pidgin-sipe must show the recent history without marks,
+// and a softphone no post from before those that it has missed.
+func (f *floor) checkPostsAfterRestart(c *computer, missed int, lines []line, recorded []int) {
+	var shown []int
+	for _, l := range lines {
+		m, found := f.messageIn(c, l)
+		if !found || m.room != f.hall {
+			continue
+		}
+		shown = append(shown, m.id)
+		if c.startsEmpty && strings.Contains(l.text, repeatMark) {
+			f.t.Errorf("%s shows %q in a new window", c, l.text)
+		}
+	}
+	if !slices.Equal(shown, recorded) {
+		f.t.Errorf("%s shows the posts %v, but the audit log names %v", c, shown, recorded)
+	}
+	switch history := numbers(max(f.posts-pidginHistory+1, 1), f.posts); {
+	case c.startsEmpty && !slices.Equal(shown, history):
+		f.t.Errorf("%s shows the posts %v, want %v", c, shown, history)
+	case !c.startsEmpty && len(shown) > missed:
+		f.t.Errorf("%s shows the posts %v, but has missed only %d", c, shown, missed)
+	}
+}
+
+// checkUnreadAfterAnswer answers Wendy's newest message on a laptop. That must mark this message as read, and none that
+// only the desktop has shown.
+func (f *floor) checkUnreadAfterAnswer(c *computer, newest numbered) {
+	c.answer(f.windowOf(c, newest), "Done.")
+	web := f.pool.nodes[2].signInByAPI(f.t, c.user)
+	var marker readMarker
+	await(f.t, c.user+" has read the answered message", func() bool {
+		marker = web.marker(newest.room)
+		return marker.hasRead(newest.id)
 	})
-	if !strings.HasPrefix(answer, "2") {
-		f.t.Fatalf("%s: %s", text, answer)
+	shown := f.read(c).shown
+	missed := slices.DeleteFunc(numbers(1, newest.id), func(id int) bool { return shown[numbered{newest.room, id}] })
+	if len(missed) == 0 || slices.ContainsFunc(missed, marker.hasRead) {
+		f.t.Errorf("%s has not shown the messages %v of %s, and the web client has %+v", c, missed, newest.room, marker)
 	}
 }
 
-func postText(number int) string   { return fmt.Sprintf("Post %d.", number) }
-func directText(number int) string { return fmt.Sprintf("Direct %d.", number) }
+// The closed room gets another name, and then an open room takes the old one. Each time, the users answer in the window
+// that they have, and in that of Wendy's next post. They do so once more after a restart.
+func testRename(t *testing.T) {
+	f := openFloor(t, pidginUser, baresipUser, linphoneUser)
+	f.pool.admin(t, "room", "set", "Hall", "--name", "Board")
+	f.answerInHall("the rename", false)
+	f.write(1, 0)
+	f.answerInHall("the next post", false)
 
-func (f *floor) postInHall() {
-	f.posts++
-	f.post(f.hall, postText(f.posts))
-}
+	successor := idIn(t, f.pool.tells(t, "room", "new", "Hall", "--category", "Work", "--privacy", "open", "--json"))
+	f.answerInHall("the reuse of the name", true)
+	f.write(1, 0)
+	f.answerInHall("a further post", false)
 
-func (f *floor) writeToAll() {
-	f.postInHall()
-	f.directs++
-	for _, l := range f.laptops {
-		f.post(l.direct, directText(f.directs))
+	for _, c := range f.laptops {
+		f.quit(c)
+		c.start()
+	}
+	f.write(1, 0)
+	f.answerInHall("a restart", false)
+	if astray := f.pool.audited(t, "--room", successor, "--kind", "posted").Now(); len(astray) > 0 {
+		t.Errorf("answers are in the room that has taken the name: %q", astray)
 	}
 }
 
-// awaitReturn writes until each client shows the newest post and direct message, and then checks the whole screens.
-func (f *floor) awaitReturn(after string, since time.Time) {
-	deaf := slices.Clone(f.laptops)
-	for len(deaf) > 0 {
-		if time.Since(since) > returnTime {
-			f.t.Fatalf("after %s, %s does not come back", after, deaf[0].program)
+// answerInHall lets each laptop answer Wendy's newest post. The answer must be posted in the same room, unless it may
+// be refused and the window says where to write.
+func (f *floor) answerInHall(after string, mayBeRefused bool) {
+	for _, c := range f.laptops {
+		f.checkScreen(after, c)
+		window := f.windowOf(c, numbered{room: f.hall, id: f.posts})
+		linesBefore := len(c.lines())
+		answer := c.user + " answers after " + after
+		isRefusal := func(l line) bool {
+			return l.window == window && strings.Contains(l.text, "write to "+sipURI("room-"+f.hall))
 		}
-		f.writeToAll()
-		time.Sleep(writePause)
-		deaf = slices.DeleteFunc(deaf, func(l *laptop) bool {
-			shown := f.read(l).shown
-			hears := shown[postText(f.posts)] && shown[directText(f.directs)]
-			if hears {
-				f.t.Logf("after %s, %s was deaf for at most %.0f s", after, l.program, time.Since(since).Seconds())
-			}
-			return hears
+		refused := false
+		c.answer(window, answer)
+		await(f.t, answer+", and it is posted or refused", func() bool {
+			refused = slices.ContainsFunc(c.lines()[linesBefore:], isRefusal)
+			return refused || f.isPosted(f.hall, answer)
 		})
-	}
-	for _, l := range f.laptops {
-		r := f.read(l)
-		for end := time.Now().Add(waitTime); len(f.lost(r)) > 0 && time.Now().Before(end); r = f.read(l) {
-			time.Sleep(100 * time.Millisecond)
+		if refused && !mayBeRefused {
+			f.t.Errorf("after %s, %s cannot answer in the window %s", after, c, window)
 		}
-		if lost := f.lost(r); len(lost) > 0 {
-			f.t.Errorf("after %s, %s neither shows nor counts %q", after, l.program, lost)
-		}
-		if len(r.unmarked) > 0 {
-			f.t.Errorf("after %s, %s shows or counts %q again without a warning", after, l.program, r.unmarked)
-		}
-		f.t.Logf("%s: of %d messages, %d are shown and %d counted; %d marked copies",
-			l.program, f.posts+f.directs, len(r.shown), len(r.counted), r.copies)
+		f.t.Logf("after %s, %s answers in the window %s; refused: %t", after, c, window, refused)
 	}
 }
 
-// reading is what a screen says about Wendy's texts.
-type reading struct {
-	shown, counted map[string]bool
-	copies         int      // with a mark
-	unmarked       []string // texts that are shown, and later shown or counted as if they were new
-}
-
-var (
-	numberedText = regexp.MustCompile(`(Post|Direct) \d+\.`)
-	// gapNotice captures the number of messages, their room and the id of the first.
-	gapNotice = regexp.MustCompile(`\[parley\] (\d+) messages? (?:is|are) not shown.*/#([^/]+)/(\d+)`)
-)
-
-func (f *floor) read(l *laptop) reading {
-	r := reading{shown: map[string]bool{}, counted: map[string]bool{}}
-	for _, message := range l.screen.all() {
-		for _, text := range f.countedIn(message.text) {
-			r.counted[text] = true
-			if r.shown[text] && !strings.Contains(message.text, "Some may have reached you") {
-				r.unmarked = append(r.unmarked, text)
-			}
-		}
-		switch text := numberedText.FindString(message.text); {
-		case text == "":
-		case !r.shown[text]:
-			r.shown[text] = true
-		case strings.Contains(message.text, repeatMark):
-			r.copies++
-		default:
-			r.unmarked = append(r.unmarked, text)
-		}
+// numbers returns the integers from first to last.
+func numbers(first, last int) (all []int) {
+	for n := first; n <= last; n++ {
+		all = append(all, n)
 	}
-	return r
-}
-
-// countedIn returns the posts that a notice stands for. Direct messages are too few here to be only counted.
-func (f *floor) countedIn(notice string) (texts []string) {
-	gap := gapNotice.FindStringSubmatch(notice)
-	if gap == nil || gap[2] != f.hall {
-		return nil
-	}
-	count, err := strconv.Atoi(gap[1])
-	check(f.t, err)
-	first, err := strconv.Atoi(gap[3])
-	check(f.t, err)
-	for i := range count {
-		texts = append(texts, postText(first+i))
-	}
-	return texts
-}
-
-// lost returns the texts that are neither shown nor counted.
-func (f *floor) lost(r reading) (texts []string) {
-	for i := range f.posts {
-		texts = append(texts, postText(i+1))
-	}
-	for i := range f.directs {
-		texts = append(texts, directText(i+1))
-	}
-	return slices.DeleteFunc(texts, func(text string) bool { return r.shown[text] || r.counted[text] })
+	return all
 }

@@ -189,15 +189,20 @@ func await(t *testing.T, what string, is func() bool) {
 	}
 }
 
-// sipeOn starts pidgin-sipe for alice on a computer of its own: it derives its epid from the host's name.
-func (p *pool) sipeOn(t *testing.T, host string, front node, transport string) *device {
+// onHost returns the pool for pidgin-sipe on another computer. That client derives its epid from the host's name.
+func (p *pool) onHost(t *testing.T, host string) *pool {
 	on := *p
 	on.client = filepath.Join(t.TempDir(), host)
 	script := fmt.Sprintf("#!/bin/sh\nexec unshare -ru sh -c 'hostname %s && exec \"$@\"' sh %s \"$@\"\n", host, p.client)
 	if err := os.WriteFile(on.client, []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	c := on.signIn(t, "alice", front, transport, "-p", secret, "-i")
+	return &on
+}
+
+// sipeOn starts pidgin-sipe for alice on a computer of its own.
+func (p *pool) sipeOn(t *testing.T, host string, front node, transport string) *device {
+	c := p.onHost(t, host).signIn(t, "alice", front, transport, "-p", secret, "-i")
 	c.rooms()
 	c.Join("Hall")
 	return &device{name: host, notice: "\nsigned-off", say: func(text string) { c.Send("say " + text) },

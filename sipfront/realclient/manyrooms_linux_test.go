@@ -86,7 +86,7 @@ func openManyRooms(t *testing.T, wantSlowed bool, settings ...string) {
 	atDesk.namespace = desk
 	alice := atDesk.signIn(t, "alice", node{SIP: address}, "tcp")
 	alice.Do("list-rooms") // until the chat session is up
-	seesAll := func(text string, open ...string) {
+	seesAll := func(text string, postsPerRoom int, open ...string) {
 		t.Helper()
 		for i, id := range ids {
 			has(t, bob.post(id, fmt.Sprint(text, "Room", i)), `"id":`)
@@ -94,7 +94,7 @@ func openManyRooms(t *testing.T, wantSlowed bool, settings ...string) {
 		}
 		before := alice.mark()
 		alice.Send(open...)
-		for range rooms {
+		for range rooms * postsPerRoom {
 			alice.Expect("^msg\t")
 		}
 		shown := map[string]bool{}
@@ -107,13 +107,13 @@ func openManyRooms(t *testing.T, wantSlowed bool, settings ...string) {
 			}
 		}
 	}
-	seesAll("history of ", joins...)
+	seesAll("history of ", 1, joins...)
 	alice.Do("list-rooms") // the list follows the answers to all histories
 	alice.Send("disconnect")
 	alice.Do("wait-signed-off")
 	// A message from before the pool has recorded that she left would be marked as a possible repeat.
 	p.audited(t, "--user", "alice", "--kind", "parted").Await(rooms)
-	seesAll("missed in ", "connect") // the open rooms are joined at the sign-in
+	seesAll("missed in ", 2, "connect") // the open rooms are joined at the sign-in, with their whole history
 	alice.Quit()
 
 	metrics := atServer.tab(t, p.nodes[0].Data).ask("GET", "/metrics", nil)

@@ -3,8 +3,6 @@ package realclient
 import (
 	"crypto/tls"
 	"encoding/json"
-	"io"
-	"net"
 	"net/http"
 	"net/http/cookiejar"
 	"path/filepath"
@@ -120,8 +118,8 @@ func openOffice(t *testing.T) *office {
 	for _, a := range o.authors {
 		o.startAuthor(a, hall)
 	}
-	front := node{SIP: balance(t, p.nodes[1].SIP, p.nodes[2].SIP),
-		HTTPS: "https://" + balance(t, p.nodes[1].HTTPS, p.nodes[2].HTTPS)}
+	front := node{SIP: balance(t, p.nodes[1].SIP, p.nodes[2].SIP).address,
+		HTTPS: "https://" + balance(t, p.nodes[1].HTTPS, p.nodes[2].HTTPS).address}
 	for _, r := range o.readers {
 		o.startReader(r, front, hall)
 	}
@@ -239,31 +237,4 @@ func awaitLinphone(t *testing.T, phone *peer) *peer {
 		return strings.Contains(phone.out.String(), "registered, identity=")
 	})
 	return phone
-}
-
-// balance returns the address of a load balancer that passes each connection to the first backend that accepts it.
-func balance(t *testing.T, backends ...string) string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	check(t, err)
-	t.Cleanup(func() { l.Close() })
-	pipe := func(to, from net.Conn) {
-		_, _ = io.Copy(to, from) // until one side ends
-		to.Close()
-	}
-	pass := func(client net.Conn) {
-		for _, address := range backends {
-			if backend, err := net.Dial("tcp", strings.TrimPrefix(address, "https://")); err == nil {
-				go pipe(backend, client)
-				pipe(client, backend)
-				return
-			}
-		}
-		client.Close()
-	}
-	go func() {
-		for client, err := l.Accept(); err == nil; client, err = l.Accept() {
-			go pass(client)
-		}
-	}()
-	return l.Addr().String()
 }

@@ -10,7 +10,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 )
@@ -21,11 +20,13 @@ var peers = flag.Bool("peers", false, "talk with baresip and linphonec too (Debi
 type peer struct {
 	t    *testing.T
 	name string
-	end  func() // kills it
-	in   io.Writer
-	out  *tail
+	args []string
+	dir  string
+	out  *tail // of all its runs
 
 	process *os.Process
+	in      io.Writer
+	ended   chan struct{}
 }
 
 // launch starts a client with a directory of its own, and ends it with the test.
@@ -41,29 +42,53 @@ func launch(t *testing.T, files map[string]string, name string, args ...string) 
 			t.Fatal(err)
 		}
 	}
-	cmd := exec.Command(name, args...)
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), "HOME="+dir, "TERM=dumb")
-	p := &peer{t: t, name: name, out: &tail{whole: true}}
+	p := &peer{t: t, name: name, args: args, dir: dir, out: &tail{whole: true}}
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("%s wrote:\n%s", name, p.out)
 		}
 	})
-	cmd.Stdout, cmd.Stderr = p.out, p.out
-	var err error
-	if p.in, err = cmd.StdinPipe(); err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	p.process = cmd.Process
-	p.end = sync.OnceFunc(func() {
-		cmd.Process.Kill() //nolint:errcheck // it may already have ended
-		cmd.Wait()         //nolint:errcheck // the same
-	})
+	p.start()
 	t.Cleanup(p.end)
 	return p
+}
+
+// start runs the program with the files that an earlier run has left.
+func (p *peer) start() {
+	p.t.Helper()
+	cmd := exec.Command(p.name, p.args...)
+	cmd.Dir, cmd.Env = p.dir, append(os.Environ(), "HOME="+p.dir, "TERM=dumb")
+	cmd.Stdout, cmd.Stderr = p.out, p.out
+	in, err := cmd.StdinPipe()
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	if err := cmd.Start(); err != nil {
+		p.t.Fatal(err)
+	}
+	ended := make(chan struct{})
+	p.process, p.in, p.ended = cmd.Process, in, ended
+	go func() {
+		defer close(ended)
+		cmd.Wait() //nolint:errcheck // most clients are killed
+	}()
+}
+
+// end kills the program.
+func (p *peer) end() {
+	p.process.Kill() //nolint:errcheck // it may already have ended
+	<-p.ended
+}
+
+// quit types the command that ends the program, and waits for that.
+func (p *peer) quit(command string) {
+	p.t.Helper()
+	p.write(command)
+	select {
+	case <-p.ended:
+	case <-time.After(stopTime):
+		p.t.Fatalf("%s does not end after %q", p.name, command)
+	}
 }
 
 func (p *peer) expect(text string) {

@@ -243,10 +243,17 @@ func TestJoinWhileOthersPost(t *testing.T) {
 	bob.Quit()
 }
 
-// A client that has lost its connection reconnects by itself, enters its open rooms again, and reads what it has missed.
+// A client that connects again enters its open rooms, and reads what it has missed.
 func TestReconnect(t *testing.T) {
+	t.Run("after a lost connection", func(t *testing.T) { reconnect(t, false) })
+	// pidgin-sipe goes offline with the same requests as it quits, so its open windows get the history again.
+	t.Run("after going offline", func(t *testing.T) { reconnect(t, true) })
+}
+
+func reconnect(t *testing.T, signsOff bool) {
 	p := sandbox(t)
-	alice, bob := p.signIn(t, "alice", p.nodes[0], "tcp"), p.signIn(t, "bob", p.nodes[1], "tcp")
+	network := balance(t, p.nodes[1].SIP)
+	alice, bob := p.signIn(t, "alice", p.nodes[0], "tcp"), p.signIn(t, "bob", node{SIP: network.address}, "tcp")
 	for _, c := range []*Client{alice, bob} {
 		c.rooms()
 		c.Join("Operations")
@@ -257,8 +264,14 @@ func TestReconnect(t *testing.T) {
 	w := p.word()
 	alice.Send("say " + w + " before you left")
 	bob.Do("wait-msg ^"+w+" before you left$", "list-rooms") // the list follows the answer to the post
-	bob.Send("disconnect")
-	bob.Do("wait-signed-off")
+	copies := 0
+	if signsOff {
+		bob.Send("disconnect")
+		copies = 1
+	} else {
+		network.cut()
+	}
+	bob.Expect("^signed-off$")
 	alice.Do("wait-user-gone ^sip:bob@contoso.test$")
 	alice.Send("say " + w + " while you were away")
 	alice.Do("wait-msg ^" + w + " while you were away$")
@@ -273,7 +286,7 @@ func TestReconnect(t *testing.T) {
 	bob.Send("say " + w + " thank you")
 	alice.Do("wait-msg-from bob ^" + w + " thank you$")
 	bob.Do("wait-msg-from bob ^" + w + " thank you$")
-	times := map[string]int{" before you left": 0, " while you were away": 1, " welcome back": 1, " thank you": 1}
+	times := map[string]int{" before you left": copies, " while you were away": 1, " welcome back": 1, " thank you": 1}
 	for text, want := range times {
 		got := 0
 		for _, m := range heard(bob.fields(before, "msg"), "Lobby", "") {

@@ -10,6 +10,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/cookiejar"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -113,4 +114,42 @@ func (b *tab) hears(parts ...string) (all string) {
 			b.t.Fatalf("the stream has no %q:\n%s", parts, all)
 		}
 	}
+}
+
+// readMarker says which messages of a room the web client counts as read.
+type readMarker struct {
+	Read int   // all up to this id
+	Seen []int // and these
+}
+
+func (m readMarker) hasRead(id int) bool { return id <= m.Read || slices.Contains(m.Seen, id) }
+
+// marker returns what a web client that opens now is told of a room.
+func (b *tab) marker(room string) readMarker {
+	b.t.Helper()
+	r, err := http.NewRequestWithContext(b.t.Context(), "GET", b.url+"/chat/v1/events", nil)
+	check(b.t, err)
+	resp, err := b.client.Do(r)
+	check(b.t, err)
+	defer resp.Body.Close()
+	for stream := bufio.NewScanner(resp.Body); stream.Scan(); {
+		if !strings.Contains(stream.Text(), `"type":"state"`) {
+			continue
+		}
+		var state struct {
+			Rooms []struct {
+				ID string
+				readMarker
+			}
+		}
+		check(b.t, json.Unmarshal([]byte(strings.TrimPrefix(stream.Text(), "data:")), &state))
+		for _, listed := range state.Rooms {
+			if listed.ID == room {
+				return listed.readMarker
+			}
+		}
+		break
+	}
+	b.t.Fatalf("the web client does not list the room %s", room)
+	return readMarker{}
 }
