@@ -229,7 +229,7 @@ func (c Cut) PartName(part, ext string) string {
 }
 
 // State returns the state before the event that the run yielded last: who was in which room, and names. It is
-// read-only, and valid until the run continues.
+// read-only, and valid until the run continues. Its positions of SIP devices are not kept up to date.
 func (c Cut) State() *chat.State { return c.dir.state }
 
 // Person is a principal with the data of the directory at an event.

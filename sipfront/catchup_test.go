@@ -336,15 +336,20 @@ func TestRefusedUploadNamesTheLinkOfTheRoom(t *testing.T) {
 	}
 }
 
-func TestPositionsOfFormat05AreCarriedOver(t *testing.T) {
+// serveInFormat starts a pool with direct conversations whose upgrade is not finished.
+func serveInFormat(t *testing.T, format string) *server {
 	p := formed(t, true)
 	p.must(&chat.StartNode{Version: "0.7.0"})
 	p.gate.Lock()
-	raised := event.Draft{Meta: event.Meta{By: admin.By}, Event: &event.FormatRaised{Format: event.Format05}}
+	raised := event.Draft{Meta: event.Meta{By: admin.By}, Event: &event.FormatRaised{Format: format}}
 	p.commit(p.own.At(), []event.Draft{raised})
 	p.st.Store(p.own.Clone())
 	p.gate.Unlock()
-	s := allowDirect(p.serve(node, nil), true)
+	return allowDirect(p.serve(node, nil), true)
+}
+
+func TestPositionsOfFormat05AreCarriedOver(t *testing.T) {
+	s := serveInFormat(t, event.Format05)
 	phone, room := s.messenger("dave", "phone", ""), s.conversation("bob", "dave")
 	phone.write(lobbyAddress, "hello")
 	s.writeByWeb("bob", room, "received")
@@ -416,9 +421,7 @@ func TestCatchingUpPassesWhatIsNoNews(t *testing.T) {
 	s := serveDirect(t, true)
 	room := s.conversation("bob", "alice")
 	s.writeByWeb("bob", room, "oops", "keep")
-	oops := s.messagesOf(chat.RoomURI(domain, room))[0]
-	s.byWeb("bob", &chat.Correct{New: chat.Post{Room: room}, Withdraw: true,
-		Old: chat.Version{MessageRef: refTo(oops), By: oops.By, At: oops.At, First: oops.At, Seen: s.State().Offset()}})
+	s.deleteOwn("bob", room, 0)
 	s.messenger("alice", "phone", "").expect(addressOf("bob"), "[Sent …] keep")
 	s.awaitDelivery("alice", room, 3)
 }

@@ -54,7 +54,13 @@ func (s *shard) enterRoom(d *dialog, id event.RoomID, automatic bool) {
 		return
 	}
 	room, _ := s.state.Room(id)
-	backlog := catchup.BacklogOf(s.state, s.front.returning(d.in, d.endpoint), &room)
+	device := s.front.returning(d.in, d.endpoint)
+	var backlog catchup.Backlog
+	if d.sipe {
+		backlog = catchup.ChatBacklogOf(s.state, device, &room, automatic)
+	} else {
+		backlog = catchup.BacklogOf(s.state, device, &room)
+	}
 	if backlog.Empty() && !d.reliesOnServer() {
 		return
 	}
@@ -133,8 +139,12 @@ func (s *shard) lookUpGap(ctx context.Context, d *dialog, r *rejoin, shown []uin
 		posts, _ = s.front.readPosts(ctx, d, r.Room, gap.IDs) // what cannot be read is counted
 	}
 	s.after(0, func(s *shard) {
-		if d.rejoins[r.Room] != r || len(posts) > 0 && gate.May(s.state, r.Room, d.user) != nil {
+		if d.rejoins[r.Room] != r {
 			return
+		}
+		room, _ := s.state.Room(r.Room)
+		if r.IsOutdated(&room, idsOf(posts)) || gate.May(s.state, r.Room, d.user) != nil {
+			posts = nil // a text must not follow the line that deletes it
 		}
 		rest := r.Gap(missed, slices.Concat(shown, idsOf(posts)))
 		if notice := rest.Notice(s.front.instant.Site, d.plain); notice != "" {
@@ -160,7 +170,7 @@ func (f *Front) readPosts(ctx context.Context, d *dialog, room event.RoomID, ids
 		if err := references.Stored(ctx, f.backend, nil, room, &list[i], words.References); err != nil {
 			return nil, err
 		}
-		if !list[i].Erased {
+		if !list[i].Erased && list[i].Newest == 0 {
 			posts = append(posts, words.Post(f.backend.State(), room, &list[i]))
 		}
 	}

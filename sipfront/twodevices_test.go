@@ -3,6 +3,7 @@ package sipfront_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"parley/internal/rules/received"
@@ -72,6 +73,114 @@ func TestPidginGetsTheHistoryAfterASignOffButNotAfterALostConnection(t *testing.
 	s.writeByWeb("bob", hall, "three")
 	s.pidginAt("laptop", repeat+"three")
 	s.pidginAt("unknown", asRepeats([]string{"one", "two", "three"})...)
+}
+
+func TestPidginThatHasSignedOffAtAnotherAddressGetsTheHistory(t *testing.T) {
+	s := serve(t, nil)
+	hall := s.id(lobby)
+	office := s.pidginAt("office")
+	s.writeByWeb("bob", hall, "one")
+	s.awaitDeliveryTo("alice", "office", hall, 1)
+	office.Close()
+	s.awaitParting("office")
+	home := s.pidginAt("home", repeat+"one")
+	s.awaitDeliveryTo("alice", "home", hall, 1)
+	home.SignOut()
+	s.awaitParting("home")
+	s.pidginAt("office", repeat+"one")
+}
+
+func TestRestartedPidginCountsWhatItsClosedWindowHadUnread(t *testing.T) {
+	for posted, notice := range map[int]string{60: "35 messages", 150: "At least 75 messages"} {
+		s := serve(t, nil)
+		desk := s.pidginAt("desk")
+		s.writeByWeb("bob", s.id(lobby), numberedLines(1, posted)...)
+		s.awaitDeliveryTo("alice", "desk", s.id(lobby), uint64(posted))
+		desk.SignOut()
+		s.awaitParting("desk")
+		desk = s.pidginAt("desk", numberedLines(posted-24, posted)...)
+		desk.Expect(lobby, "[parley] "+notice+" are not shown. Open the web client")
+		check(t, desk)
+	}
+}
+
+func (s *server) deleteOwn(name string, room event.RoomID, index int) {
+	m := s.messagesOf(chat.RoomURI(domain, room))[index]
+	s.byWeb(name, &chat.Correct{New: chat.Post{Room: room}, Withdraw: true,
+		Old: chat.Version{MessageRef: refTo(m), By: m.By, At: m.At, First: m.At, Seen: s.State().Offset()}})
+}
+
+func TestDeletionReachesAPhoneWithANewAddress(t *testing.T) {
+	s := serveDirect(t, true)
+	talk, phone := s.conversation("bob", "alice"), s.messenger("alice", "office", "")
+	s.writeByWeb("bob", talk, "Send the wire")
+	phone.expect(addressOf("bob"), "…Send the wire")
+	s.awaitDelivery("alice", talk, 1)
+	phone.conn.Close()
+	s.awaitAbsence()
+	s.deleteOwn("bob", talk, 0)
+	s.messenger("alice", "home", "").expect(addressOf("bob"), "[Sent …] [Deleted…")
+}
+
+// beforeRead is a pool in which something happens just before a read of single messages is recorded.
+type beforeRead struct {
+	*pool
+	happen func()
+}
+
+func (p *beforeRead) Submit(r chat.Request, done func(chat.Outcome, error)) {
+	if _, isRead := r.Command.(*chat.ReadMessages); isRead {
+		p.happen()
+	}
+	p.pool.Submit(r, done)
+}
+
+func TestSmallGapSendsNoTextAfterItsDeletion(t *testing.T) {
+	first := serveDirect(t, true)
+	hall, phone := first.id(lobby), first.messenger("alice", "phone", "")
+	phone.write(lobbyAddress, "hello")
+	first.ofKind(event.KindSettingPublished).Await(1)
+	first.awaitDelivery("alice", hall, 1)
+	phone.conn.Close()
+	first.awaitAbsence()
+	first.writeByWeb("bob", hall, "the password is hunter2")
+	if _, err := first.run(chat.Origin{By: "node:n2", Node: "n2"}.AsPool(), &chat.StartNode{Version: "test"}); err != nil {
+		t.Fatal(err)
+	}
+	second := first.serveThrough(&beforeRead{first.pool, func() { first.deleteOwn("bob", hall, 1) }}, "n2", nil)
+	phone = second.messenger("alice", "phone", "")
+	second.awaitMark("alice", hall, "the message is deleted", func(chat.Mark) bool {
+		return len(first.messagesOf(lobby)) == 3
+	})
+	for range 2 { // the line of the deletion, and a count
+		m := phone.next("MESSAGE")
+		if phone.reply(m, 200); strings.Contains(string(m.Body), "hunter2") {
+			t.Errorf("the phone shows %q", m.Body)
+		}
+	}
+}
+
+func TestPositionsOfFormat06AreCarriedOver(t *testing.T) {
+	s := serveInFormat(t, event.Format06)
+	hall, talk := s.id(lobby), s.conversation("bob", "dave")
+	s.writeByWeb("bob", hall, numberedLines(1, 50)...)
+	phone := s.messenger("dave", "phone", "")
+	phone.write(lobbyAddress, "join")
+	phone.expect(lobbyAddress, "Here: …")
+	s.ofKind(event.KindSettingPublished).Await(1)
+	s.writeByWeb("bob", talk, numberedLines(1, 12)...)
+	phone.expect(addressOf("bob"), numberedLines(1, 12)...)
+	s.awaitDelivery("dave", talk, 12)
+	phone.conn.Close()
+	s.awaitAbsence()
+	s.writeByWeb("bob", talk, "never sent")
+
+	s.must(&chat.FinishUpgrade{Members: []event.NodeID{node}, Format: chat.NewestFormat()})
+	phone = s.messenger("dave", "phone", "")
+	phone.expect(poolURI, "[parley] 12 direct messages in 1 conversation went to your other device.…")
+	phone.expect(addressOf("bob"), "[Sent … UTC] never sent")
+	s.awaitDeliveryTo("dave", "phone", hall, 50) // without a notice of the messages before the first visit
+	phone.expectNothing()
 }
 
 func TestPidginGetsASmallGapBeyondItsHistory(t *testing.T) {

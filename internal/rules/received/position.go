@@ -43,9 +43,9 @@ type Position struct {
 	// The fields below are 0 before format 0.7.
 	Device Device `wire:"7"`
 	Before uint64 `wire:"8"` // the device's window shows no message up to this one
-	// FirstVisit is the last message before the user's first visit to the room. Only the device of that visit has it.
+	// FirstVisit is the last message before the user's first visit to the room. Only one of the positions has it.
 	FirstVisit uint64 `wire:"9"`
-	// SignedOff is the event with which the device has left the room, until it has come back and caught up.
+	// SignedOff is the event with which the device's window may have closed, until it has come back and caught up.
 	SignedOff event.Offset `wire:"10"`
 }
 

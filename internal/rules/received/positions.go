@@ -85,13 +85,13 @@ func makeSpace(list []Position) []Position {
 	return append(named, rest)
 }
 
-// AfterReceipt returns the positions after a device's receipt. isPresent reports whether the device is in the room.
-func (all Positions) AfterReceipt(device Device, r *event.Receipt, isPresent func() bool) Positions {
+// AfterReceipt returns the positions after a device's receipt. isPresent reports whether a device is in the room.
+func (all Positions) AfterReceipt(device Device, r *event.Receipt, isPresent func(Device) bool) Positions {
 	p := all.Of(device).After(r)
 	if device != AnyDevice && p.Known() && !all.Visited() {
 		p.FirstVisit = max(p.Counted, p.Before)
 	}
-	if p.SignedOff != 0 && r.Next != 0 && isPresent() { // a late receipt must not undo a sign-off
+	if p.SignedOff != 0 && r.Next != 0 && isPresent(device) { // a late receipt must not undo a sign-off
 		p.SignedOff = 0
 	}
 	return all.with(p)
@@ -103,14 +103,22 @@ func (all Positions) AfterRead(device Device, first, last uint64) Positions {
 }
 
 // AfterSignOff returns the positions after a device has closed its window of a room, whose newest message is last.
-func (all Positions) AfterSignOff(device Device, at event.Offset, last uint64) Positions {
+// A device whose connection was lost may be the same machine under an earlier name, so its window may be closed too.
+func (all Positions) AfterSignOff(device Device, at event.Offset, last uint64, isPresent func(Device) bool) Positions {
 	p := all.Of(device)
 	if p == (Position{Device: device}) {
 		return all
 	}
-	if device != AnyDevice && last != 0 {
-		p.SignedOff, p.Before = at, max(p.Next, 1)-1
+	if device == AnyDevice || last == 0 {
+		return all.with(p.afterSession(last))
 	}
+	for other := range all.All() {
+		if other.Device != device && other.Device != AnyDevice && other.SignedOff == 0 && !isPresent(other.Device) {
+			other.SignedOff = at
+			all = all.with(other)
+		}
+	}
+	p.SignedOff, p.Before = at, max(p.Next, 1)-1
 	return all.with(p.afterSession(last))
 }
 

@@ -68,7 +68,9 @@ func TestAnswerReadsOnlyWhatWasDisplayed(t *testing.T) {
 
 const desk, laptop Device = 1, 2
 
-func present() bool { return true }
+func present(Device) bool { return true }
+
+func absent(Device) bool { return false }
 
 // afterLive returns the positions after a device has acknowledged the live messages from first to last.
 func afterLive(all Positions, device Device, first, last uint64) Positions {
@@ -93,7 +95,7 @@ func TestReceiptSpeaksOnlyForItsDevice(t *testing.T) {
 
 func TestWindowAfterASignOff(t *testing.T) {
 	const signOff = 50
-	closed := afterLive(afterLive(Positions{}, desk, 1, 9), laptop, 1, 9).AfterSignOff(laptop, signOff, 9)
+	closed := afterLive(afterLive(Positions{}, desk, 1, 9), laptop, 1, 9).AfterSignOff(laptop, signOff, 9, present)
 	earlier, later := Session{Device: desk, Since: signOff - 1}, Session{Device: desk, Since: signOff + 1}
 	for name, c := range map[string]struct {
 		all     Positions
@@ -112,7 +114,7 @@ func TestWindowAfterASignOff(t *testing.T) {
 			t.Errorf("%s: %+v", name, view)
 		}
 	}
-	late := closed.AfterReceipt(laptop, &event.Receipt{Next: 10}, func() bool { return false })
+	late := closed.AfterReceipt(laptop, &event.Receipt{Next: 10}, absent)
 	if late.Of(laptop).SignedOff == 0 || afterLive(closed, laptop, 10, 10).Of(laptop).SignedOff != 0 {
 		t.Error("only a device that is back in the room ends its sign-off")
 	}

@@ -67,6 +67,9 @@ func (v *View) BeforeFirstVisit() uint64 {
 	last := v.FirstVisit
 	for _, other := range v.others {
 		last = max(last, other.FirstVisit)
+		if other.Device == AnyDevice { // format 0.6 has the first visit as counted messages
+			last = max(last, other.Counted)
+		}
 	}
 	return last
 }

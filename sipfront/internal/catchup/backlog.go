@@ -13,8 +13,12 @@ import (
 	"parley/projections/mentions"
 )
 
-// maxCounted is how many of a room's newest messages are looked at.
-const maxCounted = 1000
+const (
+	// maxCounted is how many of a room's newest messages are looked at.
+	maxCounted = 1000
+	// maxRecounted is how many of those the device may have acknowledged. A user who never writes leaves all unread.
+	maxRecounted = 100
+)
 
 // Backlog is the range of a room's message ids that a user has not read and a device has not acknowledged.
 type Backlog struct {
@@ -30,9 +34,26 @@ type Backlog struct {
 
 // BacklogOf returns what a device has to catch up on.
 func BacklogOf(st *chat.State, device Device, room *chat.Room) Backlog {
+	return backlogOf(st, device, room, func(*received.View) bool { return false })
+}
+
+// ChatBacklogOf is BacklogOf for a client that opens an empty window, unless it has entered the room by itself after
+// a lost connection. What it has acknowledged in an earlier window is missing there too, if it is still unread.
+func ChatBacklogOf(st *chat.State, device Device, room *chat.Room, automatic bool) Backlog {
+	return backlogOf(st, device, room, func(view *received.View) bool {
+		return room.Info.Direct == 0 && (!automatic || view.SignedOff != 0)
+	})
+}
+
+func backlogOf(st *chat.State, device Device, room *chat.Room, hasEmptyWindow func(*received.View) bool) Backlog {
 	b := Backlog{Room: room.ID, Last: room.LastMessage, mark: st.Mark(device.By, room.ID)}
 	b.View = viewOf(st, device, &b.mark)
 	b.First = max(b.View.Next, 1)
+	limit := uint64(maxCounted)
+	if hasEmptyWindow(&b.View) {
+		unacknowledged := b.Last + 1 - min(b.First, b.Last+1)
+		b.First, limit = 1, min(limit, unacknowledged+maxRecounted)
+	}
 	if b.Empty() {
 		return b
 	}
@@ -40,8 +61,13 @@ func BacklogOf(st *chat.State, device Device, room *chat.Room) Backlog {
 	if !HasUnreadMessages(st, room, device.By) {
 		b.First = max(b.First, b.View.BeforeFirstVisit()+1)
 	}
+	for _, seen := range b.mark.Seen {
+		if seen == b.First {
+			b.First++
+		}
+	}
 	b.NoHistory = !st.ShowsHistory(room.ID)
-	b.Posted, b.Truncated = newestPosted(room, b.First, b.Last)
+	b.Posted, b.Truncated = newestPosted(room, b.First, b.Last, limit)
 	if b.Truncated {
 		b.First = b.Posted[0].First
 	}
@@ -61,8 +87,8 @@ func firstUnread(st *chat.State, room *chat.Room, mark *chat.Mark) uint64 {
 	return mark.Read + 1 // the user may not read the room at present
 }
 
-// newestPosted returns the newest maxCounted ids from first to last that may be those of new messages.
-func newestPosted(room *chat.Room, first, last uint64) (posted []event.MessageRange, truncated bool) {
+// newestPosted returns the newest ids from first to last that may be those of new messages, at most limit of them.
+func newestPosted(room *chat.Room, first, last, limit uint64) (posted []event.MessageRange, truncated bool) {
 	skipped := slices.Concat(room.Unposted(first-1), room.Removed(first-1), [][2]uint64{{last + 1, last + 1}})
 	slices.SortFunc(skipped, func(a, b [2]uint64) int { return slices.Compare(a[:], b[:]) })
 	for _, run := range skipped {
@@ -71,7 +97,7 @@ func newestPosted(room *chat.Room, first, last uint64) (posted []event.MessageRa
 		}
 		first = max(first, run[1]+1)
 	}
-	left := uint64(maxCounted)
+	left := limit
 	for i, run := range slices.Backward(posted) {
 		size := run.Last - run.First + 1
 		if size >= left {
@@ -115,6 +141,16 @@ func (b *Backlog) Displayed(lastCounted uint64) []event.MessageRange {
 	return nil
 }
 
+// IsOutdated reports whether some message of a room was edited, deleted or removed after the backlog was made. It looks
+// for removals only among the ids.
+func (b *Backlog) IsOutdated(room *chat.Room, ids []uint64) bool {
+	isRemoved := func(id uint64) bool {
+		removed := room.Removed(id - 1)
+		return len(removed) > 0 && removed[0][0] <= id
+	}
+	return len(room.Aside(b.Last)) > 0 || slices.ContainsFunc(ids, isRemoved)
+}
+
 // Skip empties the backlog, and returns the receipt with which a user's first visit to a room begins.
 func (b *Backlog) Skip() event.Receipt {
 	b.First, b.Posted, b.Truncated = b.Last+1, nil, false
@@ -140,7 +176,7 @@ func (b *Backlog) Missed(st *chat.State, list []history.Message, mentions []uint
 		m := &list[i]
 		switch original := m.Replaces.Original(); {
 		case m.Newest != 0, m.Importer != "", b.mark.HasSeen(m.ID):
-		case m.Replaces.Withdrawn && original >= b.First && !b.View.MayRepeat(original): // its text was never sent
+		case m.Replaces.Withdrawn && original >= b.First && !b.View.MayBeRepeat(original): // nobody got its text
 		default:
 			missed = append(missed, Message{Room: b.Room, ID: m.ID, At: m.At,
 				Own: st.Wrote(b.mark.User, m.By, m.At), Mentions: slices.Contains(mentions, m.ID),

@@ -24,8 +24,9 @@ func (d *Device) queueMissed() {
 		d.start(func() { d.hintMissed(st) })
 	}
 	var backlogs []catchup.Backlog
+	device := d.link.Returning()
 	for room := range st.DirectConversations(d.user) {
-		switch b := catchup.BacklogOf(st, d.link.Returning(), &room); {
+		switch b := catchup.BacklogOf(st, device, &room); {
 		case b.Empty(), d.heardBeforeRegistering(room.ID):
 		case gate.May(st, room.ID, d.user) != nil:
 			d.insert(room.ID, 0, d.backlogItem(room.ID, room.LastMessage))

@@ -89,12 +89,15 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 	case *event.CommandKeySet: // see Fold
 		return nil
 	case *event.FormatRaised:
+		hadPositions := s.Uses(event.Format06)
 		if err := s.setFormat(v.Format, e.Offset); err != nil {
 			return err
 		}
 		s.dropOrphans(save, "")
 		s.migratePushSettings(save)
-		s.migratePositions(save)
+		if !hadPositions {
+			s.migratePositions(save)
+		}
 		return nil
 	case *event.DeletionPaused:
 		s.pauseDeletion(e, v.Cause, v.Detail)

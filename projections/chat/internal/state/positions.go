@@ -71,10 +71,14 @@ func (s *State) received(e *event.Envelope, v *event.Received, save Saver) error
 
 // AfterReceipt returns the positions of a mark after the receipt of a device.
 func AfterReceipt(s *State, m *Mark, device received.Device, receipt *event.Receipt) received.Positions {
-	return PositionsOf(m).AfterReceipt(device, receipt, func() bool {
-		open := s.sipSessions(m.User, m.Room, func(Session) bool { return false })
-		return slices.ContainsFunc(open, func(x received.Session) bool { return x.Device == device })
-	})
+	isPresent := func(device received.Device) bool { return s.isPresent(m, device) }
+	return PositionsOf(m).AfterReceipt(device, receipt, isPresent)
+}
+
+// isPresent reports whether a device of a mark's user has a session in its room.
+func (s *State) isPresent(m *Mark, device received.Device) bool {
+	open := s.sipSessions(m.User, m.Room, func(Session) bool { return false })
+	return slices.ContainsFunc(open, func(x received.Session) bool { return x.Device == device })
 }
 
 // setPositions changes a mark that State.Mark has returned, and stores it.
@@ -108,7 +112,8 @@ func (s *State) noteParted(save Saver, x Session, reason event.PartReason, at ev
 	switch positions := PositionsOf(&m); {
 	case device == received.AnyDevice && m.Position == received.Position{}:
 	case reason == event.PartBye || reason == event.PartAsked:
-		s.setPositions(save, &m, positions.AfterSignOff(device, at, s.LastMessage(x.Room)))
+		isPresent := func(device received.Device) bool { return s.isPresent(&m, device) }
+		s.setPositions(save, &m, positions.AfterSignOff(device, at, s.LastMessage(x.Room), isPresent))
 	default:
 		session := received.Session{Device: device, Since: x.Since}
 		s.setPositions(save, &m, positions.AfterLoss(session, s.LastMessage(x.Room)))
