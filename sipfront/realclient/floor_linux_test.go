@@ -137,8 +137,12 @@ func (f *floor) awaitReturn(after string, since time.Time) {
 
 // checkScreen waits until a client shows or counts each of Wendy's messages. Each copy must have a mark.
 func (f *floor) checkScreen(after string, c *computer) {
+	patience := waitTime
+	if f.t.Failed() { // or one fault would cost a minute at each check
+		patience = writePause
+	}
 	r := f.read(c)
-	for end := time.Now().Add(waitTime); len(f.lost(c, r)) > 0 && time.Now().Before(end); r = f.read(c) {
+	for end := time.Now().Add(patience); len(f.lost(c, r)) > 0 && time.Now().Before(end); r = f.read(c) {
 		time.Sleep(100 * time.Millisecond)
 	}
 	if lost := f.lost(c, r); len(lost) > 0 {
