@@ -144,7 +144,8 @@ func TestSmallGapSendsNoTextAfterItsDeletion(t *testing.T) {
 	phone.conn.Close()
 	first.awaitAbsence()
 	first.writeByWeb("bob", hall, "the password is hunter2")
-	if _, err := first.run(chat.Origin{By: "node:n2", Node: "n2"}.AsPool(), &chat.StartNode{Version: "test"}); err != nil {
+	other := chat.Origin{By: "node:n2", Node: "n2"}.AsPool()
+	if _, err := first.run(other, &chat.StartNode{Version: "test"}); err != nil {
 		t.Fatal(err)
 	}
 	second := first.serveThrough(&beforeRead{first.pool, func() { first.deleteOwn("bob", hall, 1) }}, "n2", nil)
