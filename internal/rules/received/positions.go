@@ -109,7 +109,7 @@ func (all Positions) AfterSignOff(device Device, at event.Offset, last uint64, i
 	if p == (Position{Device: device}) {
 		return all
 	}
-	if device == AnyDevice || last == 0 {
+	if device == AnyDevice {
 		return all.with(p.afterSession(last))
 	}
 	for other := range all.All() {

@@ -105,7 +105,8 @@ func (s *State) noteHistorySent(save Saver, e *event.Envelope, read *event.Histo
 
 // noteParted notes how a SIP session has ended, and that it may have got all messages of its room.
 func (s *State) noteParted(save Saver, x Session, reason event.PartReason, at event.Offset) {
-	if !received.IsSIP(x.Endpoint) {
+	last := s.LastMessage(x.Room)
+	if last == 0 || !received.IsSIP(x.Endpoint) {
 		return
 	}
 	m, device := s.Mark(x.User, x.Room), DeviceOf(s, x.Endpoint)
@@ -113,10 +114,10 @@ func (s *State) noteParted(save Saver, x Session, reason event.PartReason, at ev
 	case device == received.AnyDevice && m.Position == received.Position{}:
 	case reason == event.PartBye || reason == event.PartAsked:
 		isPresent := func(device received.Device) bool { return s.isPresent(&m, device) }
-		s.setPositions(save, &m, positions.AfterSignOff(device, at, s.LastMessage(x.Room), isPresent))
+		s.setPositions(save, &m, positions.AfterSignOff(device, at, last, isPresent))
 	default:
 		session := received.Session{Device: device, Since: x.Since}
-		s.setPositions(save, &m, positions.AfterLoss(session, s.LastMessage(x.Room)))
+		s.setPositions(save, &m, positions.AfterLoss(session, last))
 	}
 }
 
