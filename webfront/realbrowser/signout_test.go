@@ -10,6 +10,12 @@ import (
 	"parley/internal/testutil/suite"
 )
 
+// restartConsoleWithoutAdminAPI is a script that leads to the console's page for a failed start.
+const restartConsoleWithoutAdminAPI = `
+	const send = window.fetch;
+	window.fetch = (url, how) => String(url).endsWith("/session") ? send(url, how) : Promise.reject(new TypeError());
+	import(document.querySelector('script[type="module"]').src + "?again");`
+
 func TestSignOutNamesThePhonesThatItStops(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
@@ -45,10 +51,18 @@ func TestSignOutNamesThePhonesThatItStops(t *testing.T) {
 	byPassword.account("Sign-ins")
 	byPassword.click(`//dialog//button[starts-with(@aria-label, "End: Chrome")]`)
 	byPassword.find(question)
+	byPassword.find(`//dialog[contains(., "End this sign-in?")]`)
 	byPassword.answer("Cancel")
 
 	alice.account("Sign out")
 	alice.find(question)
 	alice.answer("Sign out")
 	alice.find(providerButton)
+
+	signOn()
+	alice.call("POST", "/url", map[string]string{"url": "https://" + pool.https(0) + "/admin"}, nil)
+	alice.find(`//main`)
+	alice.run(nil, restartConsoleWithoutAdminAPI)
+	alice.click(`//main[@class="signin"]//button[.="Sign out"]`)
+	alice.find(question)
 }

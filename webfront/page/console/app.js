@@ -2,6 +2,7 @@
 
 import { ask } from "../client/server/api.js";
 import { el, fill, texts } from "../client/base/dom.js";
+import { confirmSignOut } from "../client/signin/confirmsignout.js";
 import { offer, signIn } from "../client/signin/signin.js";
 import { learn } from "./described.js";
 import { run } from "./frame.js";
@@ -34,7 +35,7 @@ for (let why = "", last = ""; ;) {
             heading("Console"),
             refusal(e),
             action("Try again", () => again(null)),
-            action("Sign out", () => ask("DELETE", "/session").then(again, again)),
+            action("Sign out", async () => (await confirmSignOut()) && ask("DELETE", "/session").then(again, again)),
           ),
         );
       });

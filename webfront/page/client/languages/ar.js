@@ -9,6 +9,7 @@ export const words = {
   "Only members may enter this room. You manage it: add yourself to its members in the settings.": "لا يدخل هذه الغرفة إلا أعضاؤها. أنت تديرها: أضف نفسك إلى الأعضاء في الإعدادات.",
   "Discard what you have entered?": "هل تريد تجاهل ما أدخلته؟",
   "Some messages are not sent yet and will be lost. Sign out?": "بعض الرسائل لم تُرسل بعد وستُفقد. هل تريد تسجيل الخروج؟",
+  "End this sign-in?": "هل تريد إنهاء تسجيل الدخول هذا؟",
   "Sign out?": "هل تريد تسجيل الخروج؟",
   "These devices will stop working until you sign in again with single sign-on:": "ستتوقف هذه الأجهزة عن العمل حتى تسجّل الدخول مجددًا بالدخول الموحّد:",
   "You are still signed in. Try again when the connection is back.": "ما زلت مسجّل الدخول. حاول مجددًا عند عودة الاتصال.",

@@ -9,6 +9,7 @@ export const words = {
   "Only members may enter this room. You manage it: add yourself to its members in the settings.": "Nur Mitglieder haben Zutritt zu diesem Raum. Sie verwalten ihn: Tragen Sie sich in den Einstellungen als Mitglied ein.",
   "Discard what you have entered?": "Ihre Eingaben verwerfen?",
   "Some messages are not sent yet and will be lost. Sign out?": "Einige Nachrichten sind noch nicht gesendet und gehen verloren. Abmelden?",
+  "End this sign-in?": "Diese Anmeldung beenden?",
   "Sign out?": "Abmelden?",
   "These devices will stop working until you sign in again with single sign-on:": "Diese Geräte funktionieren erst wieder, wenn Sie sich erneut per Single Sign-on anmelden:",
   "You are still signed in. Try again when the connection is back.": "Sie sind noch angemeldet. Versuchen Sie es wieder, wenn die Verbindung steht.",

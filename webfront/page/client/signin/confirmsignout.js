@@ -13,19 +13,19 @@ export async function confirmSignOut(hasDrafts = false) {
   /** @type {import("./signin.js").Offer | null} */
   const offer = await ask("GET", "/session", undefined, { patience: 5000 }).catch(() => null);
   const devices = offer?.sign_out_stops ?? []; // a failure must not keep the user from signing out
-  if (hasDrafts) {
-    const question = say("Some messages are not sent yet and will be lost. Sign out?");
-    return sure(question, say("Sign out"), { detail: stopped(devices), danger: true });
+  if (!hasDrafts && devices.length === 0) {
+    return true;
   }
-  return confirmStopping(devices);
+  const question = hasDrafts ? say("Some messages are not sent yet and will be lost. Sign out?") : say("Sign out?");
+  return sure(question, say("Sign out"), { detail: stopped(devices), danger: true });
 }
 
 /**
- * confirmStopping reports whether a sign-in should end, although that stops some devices.
+ * confirmStopping reports whether another sign-in should end, although that stops some devices.
  * @param {string[]} devices their names
  */
 export async function confirmStopping(devices) {
-  return devices.length === 0 || sure(say("Sign out?"), say("Sign out"), { detail: stopped(devices), danger: true });
+  return devices.length === 0 || sure(say("End this sign-in?"), say("End"), { detail: stopped(devices), danger: true });
 }
 
 /** @param {string[]} devices their names */
