@@ -211,7 +211,7 @@ func (c *client) admit(m *flow.Message, st *chat.State) event.Principal {
 		c.refuse(m, 400, "epid Is Longer Than "+strconv.Itoa(chat.MaxPrincipalBytes)+" Bytes", "malformed")
 		return ""
 	}
-	switch now := time.Now(); {
+	switch now := time.Now().Add(time.Duration(c.front.clockAhead.Load())); {
 	case c.in == nil:
 	case st.Ended(from, c.in.proven):
 		c.front.revoke(c.in, closedSignedOut)

@@ -81,8 +81,10 @@ type Front struct {
 	people    people.Index
 	instant   *instantConfig
 
-	deviceChecks rate.Sometimes
-	suspensions  suspensions
+	deviceChecks   rate.Sometimes
+	suspensions    suspensions
+	signOnWarnings signOnWarnings
+	clockAhead     atomic.Int64 // nanoseconds by which tests move the check of a request's sign-in into the future
 
 	sweeping panics.PlainMutex
 	udpMu    panics.Mutex

@@ -31,8 +31,6 @@ type signIn struct {
 
 	// devicePassword is that of the last proof. Empty: another credential. nil: the device has needed none.
 	devicePassword atomic.Pointer[event.SignInID]
-	// warnedOf is the end of its single sign-on of which the device was last warned, in Unix nanoseconds.
-	warnedOf atomic.Int64
 
 	messenger atomic.Pointer[messenger] // nil: it has neither registered nor sent an instant message
 

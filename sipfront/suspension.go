@@ -3,6 +3,7 @@ package sipfront
 import (
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/internal/display"
@@ -14,6 +15,31 @@ import (
 // sameEndWithin is how far the end of a single sign-on may move without a new warning. A provider names the time that
 // is left, so each renewal gives a slightly different end.
 const sameEndWithin = 15 * time.Second
+
+// signOnWarnings remembers of which end of a single sign-on each device was last warned, beyond its connection.
+type signOnWarnings struct {
+	mu   panics.Mutex
+	ends map[warnedDevice]event.Time
+}
+
+// A warnedDevice has its password too, because phones behind one router can share an endpoint.
+type warnedDevice struct {
+	user     event.Principal
+	endpoint event.Endpoint
+	password event.SignInID
+}
+
+// isNews reports whether a device has not been warned of an end yet, and notes that it is.
+func (w *signOnWarnings) isNews(device warnedDevice, ends event.Time) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	last, known := w.ends[device]
+	if w.ends == nil || !known && len(w.ends) >= maxSuspensions {
+		w.ends = map[warnedDevice]event.Time{}
+	}
+	w.ends[device] = ends
+	return !known || time.Duration(ends-last).Abs() > sameEndWithin
+}
 
 // warnOfSuspension tells a device once that its last single sign-on ends soon.
 func (f *Front) warnOfSuspension(in *signIn, st *chat.State, now time.Time) {
@@ -29,7 +55,7 @@ func (f *Front) warnOfSuspension(in *signIn, st *chat.State, now time.Time) {
 	if at := event.Time(now.UnixNano()); at < warnFrom || at >= ends {
 		return
 	}
-	if warnedOf := event.Time(in.warnedOf.Swap(int64(ends))); time.Duration(ends-warnedOf).Abs() <= sameEndWithin {
+	if !f.signOnWarnings.isNews(warnedDevice{in.user, g.endpoint, credential.SignIn}, ends) {
 		return
 	}
 	g.Warn("This device will be signed out on " + ends.UTC().Format("2006-01-02 15:04 UTC") +
@@ -38,11 +64,9 @@ func (f *Front) warnOfSuspension(in *signIn, st *chat.State, now time.Time) {
 
 // suspended reports whether nothing but a suspension keeps the device of a sign-in out.
 func (in *signIn) suspended(st *chat.State, now time.Time) bool {
-	if !in.lostCredential(st, now) {
-		return false
-	}
-	_, exists := in.suspendableCredential(st)
-	return exists && st.Enabled(in.user) && !st.Ended(in.user, in.proven)
+	credential, exists := in.suspendableCredential(st)
+	return exists && st.DevicePasswordSuspended(&credential, event.Time(now.UnixNano())) &&
+		st.Enabled(in.user) && !st.Ended(in.user, in.proven)
 }
 
 // explainSuspension sends a last line to the device of a retired sign-in, if that is suspended. Other ends get none,

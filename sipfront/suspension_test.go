@@ -120,15 +120,27 @@ func TestLastLineWaitsForNoAnswerAndNothingFollowsIt(t *testing.T) {
 // No event shows an expiry, so a request can come before the periodic check.
 func TestRefreshAfterTheExpiryGetsTheLastLine(t *testing.T) {
 	s := signed(t, withWebClient)
-	phone, browser, _ := s.phoneBySignOn()
-	ends := time.Now().Add(300 * time.Millisecond)
-	s.byWeb("alice", &chat.SignIn{ID: chat.SignInIDOf(1), Door: event.DoorProvider, Issuer: "https://login.test",
-		Subject: "alice", SHA256: make([]byte, sha256.Size), Expires: event.Time(ends.UnixNano())})
-	s.byWeb("alice", signOutOf(browser))
-	time.Sleep(time.Until(ends))
+	phone, _, _ := s.phoneBySignOn()
+	s.front.CheckRequestsLater(2 * time.Hour)
 	refresh := change(request("REGISTER", aliceURI, 9, ""), "From", "From: "+phone.from)
 	phone.send("%s", change(refresh, "Via", "Via: "+phone.via+";branch=z9hG4bKrefresh"))
 	wantLine(t, phone.read(), lastLine)
+}
+
+// The device's next REGISTER has the provider confirm that sign-on.
+func TestDormantSignOnGivesNoLastLine(t *testing.T) {
+	s := signed(t, withWebClient)
+	phone, browser, _ := s.phoneBySignOn()
+	after := func(d time.Duration) event.Time { return event.Time(time.Now().Add(d).UnixNano()) }
+	dormant := &chat.SignIn{ID: chat.SignInIDOf(1), Door: event.DoorProvider, Issuer: "https://login.test",
+		Subject: "alice", SHA256: make([]byte, sha256.Size), Expires: after(time.Hour), RefreshToken: []byte("x")}
+	dormant.Renewal.Ends, dormant.Renewal.Lease = dormant.Expires, after(10*time.Minute)
+	s.byWeb("alice", dormant)
+	s.byWeb("alice", signOutOf(browser))
+	s.front.CheckCredentials(time.Now().Add(20 * time.Minute))
+	if rest := phone.rest(); len(rest) > 0 {
+		t.Errorf("the phone gets %v", rest)
+	}
 }
 
 func TestOtherEndsGiveNoLastLine(t *testing.T) {
@@ -244,5 +256,23 @@ func TestDeviceIsWarnedOnceOfEachEnd(t *testing.T) {
 	s.byWeb("alice", signOutOf(browser))
 	if rest := phone.rest(); len(rest) != 1 {
 		t.Errorf("after the warnings the phone gets %v", rest)
+	}
+}
+
+func TestWarningIsNotRepeatedOnANewConnection(t *testing.T) {
+	end := event.Time(time.Now().Add(48 * time.Hour).UnixNano())
+	s := allowDirect(signed(t, withWebClient, func(c *sipfront.Config) {
+		c.SignOnEnd = func(*chat.SignedIn) (ends, warnFrom event.Time) { return end, 1 }
+	}), true)
+	phone, _, _ := s.phoneBySignOn()
+	wantLine(t, phone.delivered(), "will be signed out")
+	phone.conn.Close()
+	phone = s.wire().device("desk", 5001)
+	phone.do(enrolling)
+	s.writeByWeb("bob", s.conversation("bob", "alice"), "hello")
+	wantLine(t, phone.delivered(), "hello")
+
+	if got := sipfront.RememberedWarnings(sipfront.MaxSuspensions + 1); got > sipfront.MaxSuspensions {
+		t.Errorf("the node remembers %d warnings", got)
 	}
 }

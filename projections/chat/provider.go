@@ -37,10 +37,11 @@ func (s *State) DevicePasswordWorks(user event.Principal, id event.SignInID, now
 }
 
 // DevicePasswordSuspended reports whether a device password needs a single sign-on or a second factor that its user
-// lacks. One that only waits for the provider to confirm a dormant sign-on is not suspended.
+// lacks. One that only waits for the provider to confirm a dormant sign-on is not suspended. A device that a
+// front end vouches for has a credential with DoorSIP, and needs no factor.
 func (s *State) DevicePasswordSuspended(password *SignedIn, now event.Time) bool {
 	signOns, needed := s.SingleSignOnsBehind(password, now)
-	return needed && len(signOns) == 0 || s.state.AwaitsFactor(password)
+	return needed && len(signOns) == 0 || password.Door == event.DoorDevice && s.state.AwaitsFactor(password)
 }
 
 // DevicePasswordsSuspendedWithout returns the device passwords that the end of a sign-in would suspend.
