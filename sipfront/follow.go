@@ -35,9 +35,15 @@ func follows(st *chat.State, user event.Principal) map[event.RoomID]string {
 	return maps.Collect(im.RoomSettings(st, user, followed))
 }
 
+// isFollowed reports whether a user follows a room. Unlike follows, it reads only one setting.
+func isFollowed(st *chat.State, user event.Principal, room event.RoomID) bool {
+	setting, _ := st.Setting(user, followed, place(room))
+	return strings.HasPrefix(setting.Content, string(room)+" ")
+}
+
 // follow stores the setting that the user of d follows a room.
 func (f *Front) follow(d *dialog, room event.RoomID, address string) {
-	if _, is := follows(f.backend.State(), d.user)[room]; is {
+	if isFollowed(f.backend.State(), d.user, room) {
 		return
 	}
 	cmd := &chat.PublishSetting{Setting: event.Setting{Category: followed, Instance: place(room), Content: string(room) + " " + address}}
@@ -84,6 +90,7 @@ func ordinary(m *flow.Message) bool {
 // comeBack makes an ordinary client that registers enter the rooms that its user follows.
 func (c *client) comeBack(m *flow.Message, st *chat.State, user event.Principal) {
 	c.leaveAmbiguousWindows(m, st)
+	resolve := im.Resolver(st, user)
 	for id, address := range follows(st, user) {
 		room, ok := st.Room(id)
 		if !ok { // it was removed. If this fails, the next registration tries again
@@ -96,14 +103,16 @@ func (c *client) comeBack(m *flow.Message, st *chat.State, user event.Principal)
 			continue
 		}
 		lastWindow := event.Principal(address)
-		if !im.IsPresentAddress(st, userOf([]byte(address)), &room) || !meansRoom(st, user, address, id) {
+		if to := userOf([]byte(address)); !im.IsPresentAddress(st, to, &room) || resolve(to).Room.ID != id {
 			address = ""
 		}
-		d := c.plainDialog(m, user, id, c.windowAt(m, &room, address))
+		window := c.windowAt(m, &room, address)
+		d := c.plainDialog(m, user, id, window)
 		if d == nil {
 			return
 		}
-		t := &typing{c: c, d: d, room: id}
+		t := &typing{c: c, d: d, room: id, window: window}
+		t.moveToWindow() // the dialog may have answered in a window that is not stored
 		enter := func(error) {
 			t.join(func(err error) {
 				if err == nil {

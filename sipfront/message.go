@@ -161,15 +161,11 @@ func (t *typing) take(text string) {
 		t.accept()
 		return
 	}
-	if err := t.openWindow(); err != nil {
-		t.c.send(t.c.front.finalAnswer(t.echo, err))
-		if g := t.d.in.messenger.Load(); g != nil {
-			g.Explain(event.Principal(t.window.address), im.NotDelivered(chat.AsRefusal(err)))
-		}
-		return
-	}
 	word, n := display.Command(text)
 	t.asksHistory = word == "last"
+	if !t.prepareWindow(word) {
+		return
+	}
 	switch {
 	case t.room == "":
 		t.accept()
@@ -186,6 +182,35 @@ func (t *typing) take(text string) {
 		}
 		t.inside(word, n, text)
 	}
+}
+
+// prepareWindow makes the reply to a message appear in its window, and reports false if it has refused the message. A
+// stored name is never forgotten, so it stores only a window that can come to show the room.
+func (t *typing) prepareWindow(command string) bool {
+	f := t.c.front
+	st := f.backend.State()
+	switch {
+	case t.room == "":
+	case command == "help", command == "leave":
+		if !f.ledger.inside(t.d, t.room) && !isFollowed(st, t.d.user, t.room) {
+			t.moveToWindow()
+			return true
+		}
+	case !st.Rights(t.room, t.d.user).Join: // the leader has the reason, or a newer state
+		if err := t.await(f.ctx); err != nil {
+			t.moveToWindow()
+			t.answer(err)
+			return false
+		}
+	}
+	err := t.openWindow()
+	if err != nil {
+		t.c.send(f.finalAnswer(t.echo, err))
+		if g := t.d.in.messenger.Load(); g != nil {
+			g.Explain(event.Principal(t.window.address), im.NotDelivered(chat.AsRefusal(err)))
+		}
+	}
+	return err == nil
 }
 
 // inside executes the commands that need a sender who is in the room.
@@ -287,7 +312,7 @@ func (t *typing) join(done func(error)) {
 			f.ledger.settle(t.d, t.room, h, joins, o.Offset, false)
 			joined := f.ledger.stageOf(h) == inside && s.state.Joined(t.room, t.d.user, t.d.endpoint, f.cfg.Node)
 			if joined && !t.d.deaf {
-				s.enterRoom(t.d, t.room, follows(s.state, t.d.user)[t.room] != "")
+				s.enterRoom(t.d, t.room, isFollowed(s.state, t.d.user, t.room))
 			}
 			if !t.asksHistory {
 				s.catchUpSoftphone(t.d, t.room, nil)

@@ -103,3 +103,64 @@ func TestReplacementInAConversationIsOneLine(t *testing.T) {
 	s.writeByWeb("bob", room, "next")
 	phone.expect(addressOf("bob"), "next")
 }
+
+func TestRemovalCountsAnEditedMessageOnce(t *testing.T) {
+	r := newReaders(t)
+	one, two, three := r.post("one"), r.post("two"), r.post("three")
+	edits := []event.MessageRef{refTo(r.correct(one, "1")), refTo(r.correct(two, "2")), refTo(r.correct(three, "3"))}
+	for range edits {
+		r.softphone.hear()
+	}
+	versions := []event.MessageRef{refTo(one), refTo(two), edits[0], edits[1]}
+	r.must(&chat.RemoveMessages{Room: r.id(lobby), Messages: versions})
+	r.softphoneReads("[Removed by an administrator: 2 messages]")
+	r.must(&chat.RemoveMessages{Room: r.id(lobby), Messages: edits[2:]})
+	r.softphoneReads("[Removed by an administrator: 1 message]")
+}
+
+func TestRemovalAfterANewConnectionUsesTheOldWindowOrNone(t *testing.T) {
+	disable := func(s *server) {
+		s.must(&chat.ChangeUser{User: principal("bob"), Info: event.UserInfo{DisplayName: "Bob"}})
+	}
+	remove := func(s *server) { s.must(&chat.RemoveUser{User: principal("bob")}) }
+	rename := func(s *server) {
+		bob, _ := s.State().User(principal("bob"))
+		s.must(&chat.ChangeUser{User: bob.URI, To: principal("robert"), Info: bob.Info})
+	}
+	rehire := func(s *server) {
+		remove(s)
+		s.user("bob", true)
+	}
+	for name, c := range map[string]struct {
+		change     func(*server)
+		reconnects bool
+		isTold     bool
+	}{
+		"no change":                {func(*server) {}, true, true},
+		"disabled":                 {disable, true, true},
+		"removed":                  {remove, true, true},
+		"renamed":                  {rename, true, false},
+		"reused":                   {rehire, true, false},
+		"renamed, same connection": {rename, false, true},
+		"reused, same connection":  {rehire, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := serveDirect(t, true)
+			phone, pair := s.messenger("alice", "phone", ""), s.conversation("bob", "alice")
+			s.writeByWeb("bob", pair, "shown")
+			phone.expect(addressOf("bob"), "shown")
+			s.awaitDelivery("alice", pair, 1)
+			if c.reconnects {
+				phone.conn.Close()
+				s.awaitAbsence()
+				phone = s.messenger("alice", "phone", "")
+			}
+			c.change(s)
+			s.must(s.removal(pair, 1))
+			if c.isTold {
+				phone.expect(addressOf("bob"), "[Removed by an administrator: 1 message]")
+			}
+			phone.expectNothing()
+		})
+	}
+}

@@ -103,9 +103,12 @@ func (t *typing) openWindow() error {
 			return refusal
 		}
 	}
-	t.c.shard.after(0, func(*shard) { t.d.moveTo(t.window) })
+	t.moveToWindow()
 	return nil
 }
+
+// moveToWindow is openWindow without storing anything. The window must be stored, or the dialog outside its room.
+func (t *typing) moveToWindow() { t.c.shard.after(0, func(*shard) { t.d.moveTo(t.window) }) }
 
 // windowRefusal explains why a window could not be stored.
 func windowRefusal(st *chat.State, id event.RoomID, err error) error {

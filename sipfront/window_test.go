@@ -241,6 +241,58 @@ func TestWindowThatCannotBeStoredIsNotUsed(t *testing.T) {
 	s.expectAnswer(phone, lobbyAddress, lobby)
 }
 
+func TestNameIsStoredOnlyIfItsWindowCanShowTheRoom(t *testing.T) {
+	for _, c := range []struct{ user, text, reply string }{
+		{"dave", "hello", "[parley] Not delivered: …"},
+		{"dave", "last 5", "[parley] Not delivered: …"},
+		{"bob", "help", "…leave…"},
+		{"bob", "leave", "You have left the room."},
+	} {
+		t.Run(c.text, func(t *testing.T) {
+			s := serveDirect(t, true)
+			phone := s.messenger(c.user, "phone", "")
+			phone.write(opsWindow, c.text)
+			phone.expect(opsWindow, c.reply)
+			s.renameRoom(ops, "Ops")
+			s.renameRoom(lobby, "Operations")
+			s.expectAnswer(phone, opsWindow, lobby)
+		})
+	}
+}
+
+func TestRegistrationShowsARoomInTheWindowThatJoinedIt(t *testing.T) {
+	s := serveDirect(t, true)
+	tablet := s.messenger("bob", "tablet", "")
+	tablet.write(opsWindow, "help")
+	tablet.expect(opsWindow, "…leave…")
+	phone := s.messenger("bob", "phone", "")
+	s.expectAnswer(phone, s.guidAddress(ops), ops)
+	s.ofKind(event.KindSettingPublished).Await(1)
+	s.expectAnswer(phone, opsWindow, ops)
+	tablet.ask("REGISTER", addressOf("bob"), "", `Contact: <sip:bob@127.0.0.1:5999>;+sip.instance="<tablet>"`)
+	eventually(t, "the tablet is in", func() bool {
+		return len(slices.Collect(s.State().SessionsIn(s.id(ops)))) == 2
+	})
+	s.writeByWeb("alice", s.id(ops), "hello")
+	m := tablet.next("MESSAGE")
+	if senderOf(m) != s.guidAddress(ops) {
+		t.Errorf("%q comes from %s", m.Body, senderOf(m))
+	}
+}
+
+func TestResolverReadsTheSettingsOnce(t *testing.T) {
+	const rooms = 100
+	s := serveDirect(t, true)
+	for i := range uint64(rooms) {
+		s.followAsRelease06(i, s.id(lobby), addressOf(fmt.Sprint("room-name", i)))
+	}
+	resolve, address := im.Resolver(s.State(), principal("bob")), principal("room-name7")
+	allocations := testing.AllocsPerRun(100, func() { resolve(address) })
+	if got := resolve(address).Room.ID; got != s.id(lobby) || allocations >= rooms {
+		t.Errorf("got room %q with %v allocations", got, allocations)
+	}
+}
+
 func TestRoomDoesNotTakeTheWindowOfAPerson(t *testing.T) {
 	s := serveDirect(t, true)
 	s.user("room-deal", true)

@@ -1984,6 +1984,12 @@ func (s *State) RoomByName(name string) (Room, bool) {
 	return s.state.RoomByName(name)
 }
 
+// RoomNameIn returns the name or the GUID in the SIP address of a room. It is the same for all spellings of the
+// address.
+func (s *State) RoomNameIn(address event.Principal) (name string, ok bool) {
+	return s.state.RoomNameIn(address)
+}
+
 // RoomSide returns the side of a wall that a room belongs to: none if it is neutral or exempt, both if it is frozen.
 func (s *State) RoomSide(wall event.WallID, room event.RoomID) event.Side {
 	return s.state.RoomSide(wall, room)

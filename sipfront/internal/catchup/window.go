@@ -45,7 +45,8 @@ func (w Window) mayShowUpTo(last uint64) bool {
 }
 
 // CountRemoved returns how many of the messages that an administrator has removed or replaced the window may show. A
-// cleared history has no list, and counts as one.
+// cleared history has no list, and counts as one. Recent edits do not count beside other messages, because the list has
+// each version of a message.
 func (w Window) CountRemoved(news notices.News) (count int) {
 	switch news := news.(type) {
 	case *notices.HistoryCleared:
@@ -53,13 +54,21 @@ func (w Window) CountRemoved(news notices.News) (count int) {
 			count = 1
 		}
 	case *notices.MessagesRemoved:
+		room, _ := w.st.Room(w.room)
 		list := news.Messages // ascending, and too long to look up the session for each
 		firstHeard := sort.Search(len(list), func(i int) bool { return w.heard(list[i]) })
-		count = len(list) - firstHeard
-		for _, message := range list[:firstHeard] {
-			if w.inRange(message) {
+		showsAny := false
+		for i, message := range list {
+			if i < firstHeard && !w.inRange(message) {
+				continue
+			}
+			showsAny = true
+			if !room.IsCorrection(message.MessageID) {
 				count++
 			}
+		}
+		if showsAny {
+			count = max(count, 1)
 		}
 	}
 	return count

@@ -1,7 +1,6 @@
 package im
 
 import (
-	"net/url"
 	"slices"
 	"strings"
 
@@ -32,7 +31,21 @@ type Addressee struct {
 // Resolve returns the room that an address means for a user: the one that its window has shown, or else the one with
 // its name. If the user could mean either, it refuses. A room that is hidden from the user changes no result.
 func Resolve(st *chat.State, user, address event.Principal) Addressee {
-	name, ok := roomName(st, address)
+	return resolve(st, user, address, func(name string) []event.RoomID { return roomsShownAt(st, user, name) })
+}
+
+// Resolver returns Resolve for many addresses of one user. It reads the user's settings only once.
+func Resolver(st *chat.State, user event.Principal) func(address event.Principal) Addressee {
+	byName := map[string][]event.RoomID{}
+	for name, id := range windowsOf(st, user) {
+		byName[name] = addRoom(byName[name], id)
+	}
+	shownAt := func(name string) []event.RoomID { return slices.Clip(byName[name]) }
+	return func(address event.Principal) Addressee { return resolve(st, user, address, shownAt) }
+}
+
+func resolve(st *chat.State, user, address event.Principal, shownAt func(name string) []event.RoomID) Addressee {
+	name, ok := st.RoomNameIn(address)
 	if ok { // without a port
 		local, _, _ := strings.Cut(address.Address(), "@")
 		address = event.UserPrincipal(local + "@" + st.Domain())
@@ -48,7 +61,7 @@ func Resolve(st *chat.State, user, address event.Principal) Addressee {
 	}
 	holder, _ := st.RoomByName(name)
 	named := roomUnlessHidden(st, user, holder.ID)
-	shown := roomsShownAt(st, user, name)
+	shown := shownAt(name)
 	switch {
 	case len(shown) == 0 && named.Refusal != nil && isPerson:
 		return Addressee{}
@@ -63,29 +76,12 @@ func Resolve(st *chat.State, user, address event.Principal) Addressee {
 	case shown[0] == holder.ID, !isPerson && !mayBeNamed(st, user, holder.ID):
 		return roomUnlessHidden(st, user, shown[0])
 	}
-	if !slices.Contains(shown, holder.ID) {
-		shown = append(shown, holder.ID)
-	}
-	return Addressee{Refusal: ambiguous(st, user, address, shown)}
-}
-
-// roomName returns the name or the GUID in the address of a room. It is the same for all spellings of the address.
-func roomName(st *chat.State, address event.Principal) (name string, ok bool) {
-	user, host, _ := strings.Cut(address.Address(), "@")
-	domain, _, _ := strings.Cut(host, ":")
-	if unescaped, err := url.PathUnescape(user); err == nil {
-		user = unescaped
-	}
-	name, ok = strings.CutPrefix(event.FoldName(user), roomUser)
-	if !ok || !strings.EqualFold(domain, st.Domain()) {
-		return "", false
-	}
-	return name, true
+	return Addressee{Refusal: ambiguous(st, user, address, addRoom(shown, holder.ID))}
 }
 
 // IsPresentAddress reports whether an address has the GUID or the present name of a room.
 func IsPresentAddress(st *chat.State, address event.Principal, room *chat.Room) bool {
-	name, _ := roomName(st, address)
+	name, _ := st.RoomNameIn(address)
 	return name == string(room.ID) || name == event.FoldName(room.Info.Name)
 }
 
@@ -134,7 +130,7 @@ func ambiguous(st *chat.State, user, address event.Principal, rooms []event.Room
 	return refuseAddress(changedOwner + ways)
 }
 
-const changedOwner = "this address has had another meaning."
+const changedOwner = "this address earlier belonged to another room or person."
 
 // refuseAddress keeps the whole text. chat.Refuse could cut off the address after a long name.
 func refuseAddress(text string) *chat.Refusal {
@@ -157,15 +153,21 @@ func mayShowPerson(st *chat.State, user, address event.Principal, room *chat.Roo
 func showsEarlierOwner(st *chat.State, user, address event.Principal) bool {
 	people := st.People()
 	for _, owner := range people.Owners(address) {
-		if owner.Present() || owner.ID == people.ID(address) {
-			continue
+		isEarlier := !owner.Present() && owner.ID != people.ID(address)
+		if isEarlier && hadConversation(st, user, people.Name(owner.ID), owner.Until) {
+			return true
 		}
-		isOwner := func(p gate.Partner) bool { return p.User == people.Name(owner.ID) }
-		for room := range st.DirectConversations(user) {
-			inTime := room.Info.Direct == 2 && room.CreatedAt <= owner.Until
-			if inTime && slices.ContainsFunc(gate.Partners(st, &room, user), isOwner) {
-				return true
-			}
+	}
+	return false
+}
+
+// hadConversation reports whether a user had a direct conversation with one person by a time.
+func hadConversation(st *chat.State, user, person event.Principal, by event.Time) bool {
+	isPerson := func(p gate.Partner) bool { return p.User == person }
+	for room := range st.DirectConversations(user) {
+		inTime := room.Info.Direct == 2 && room.CreatedAt <= by
+		if inTime && slices.ContainsFunc(gate.Partners(st, &room, user), isPerson) {
+			return true
 		}
 	}
 	return false
@@ -203,9 +205,14 @@ func conversationWithPerson(st *chat.State, user, person event.Principal) event.
 
 // isOnlyOfPerson reports whether the window of a person's address can show nothing else to a user.
 func isOnlyOfPerson(st *chat.State, user, person event.Principal) bool {
-	_, mayBeRoom := roomName(st, person)
-	_, mayBeConversation := conversationID(st, person)
-	return !mayBeRoom && !mayBeConversation && !showsEarlierOwner(st, user, person)
+	return !hasReservedForm(st, person) && !showsEarlierOwner(st, user, person)
+}
+
+// hasReservedForm reports whether an address is like that of a room or a conversation.
+func hasReservedForm(st *chat.State, address event.Principal) bool {
+	_, mayBeRoom := st.RoomNameIn(address)
+	_, mayBeConversation := conversationID(st, address)
+	return mayBeRoom || mayBeConversation
 }
 
 // conversationFor returns the direct conversation for a message to an address, and begins it if necessary.

@@ -161,10 +161,11 @@ func (d *Device) sendUnheard(ctx context.Context, room event.RoomID, news *notic
 // sendPost sends a message, a reaction or a pin, and records what has become of a message.
 func (d *Device) sendPost(ctx context.Context, id event.RoomID, p *xccos.Post, with labels) error {
 	with.repeat = with.repeat || d.serving.partlySent
-	linked, err := d.sendTextOrLink(ctx, id, func(st *chat.State, room *chat.Room) string {
-		d.noteWindow(st, room)
-		return postText(st, room, d.user, p, with)
-	})
+	st := d.cfg.Pool.State()
+	room, _ := st.Room(id)
+	from := d.senderOf(st, &room)
+	d.noteWindow(id, from.address)
+	linked, err := d.sendTextOrLink(ctx, st, id, from, postText(st, &room, d.user, p, with))
 	switch message := p.ChatID; {
 	case message == 0:
 	case err == nil && linked:
@@ -183,19 +184,15 @@ func (d *Device) sendPost(ctx context.Context, id event.RoomID, p *xccos.Post, w
 
 // sendIn sends a text from the address of a conversation, if the user may read that conversation at this moment.
 func (d *Device) sendIn(ctx context.Context, id event.RoomID, text func(*chat.State, *chat.Room) string) error {
-	_, err := d.sendTextOrLink(ctx, id, text)
+	st := d.cfg.Pool.State()
+	room, _ := st.Room(id)
+	_, err := d.sendTextOrLink(ctx, st, id, d.senderOf(st, &room), text(st, &room))
 	return err
 }
 
-// sendTextOrLink is sendIn. linked says that the device has refused the text, and was sent a link in its place.
-func (d *Device) sendTextOrLink(ctx context.Context, id event.RoomID, text func(*chat.State, *chat.Room) string,
-) (linked bool, err error) {
-	st := d.cfg.Pool.State()
-	room, _ := st.Room(id)
-	return d.sendTextOrLinkFrom(ctx, st, id, d.senderOf(st, &room), text(st, &room))
-}
-
-func (d *Device) sendTextOrLinkFrom(ctx context.Context, st *chat.State, id event.RoomID, from sender, text string,
+// sendTextOrLink is sendIn for a given sender. linked says that the device has refused the text, and was sent a link in
+// its place.
+func (d *Device) sendTextOrLink(ctx context.Context, st *chat.State, id event.RoomID, from sender, text string,
 ) (linked bool, err error) {
 	if refusal := gate.May(st, id, d.user); refusal != nil {
 		return false, refusal

@@ -1,6 +1,7 @@
 package im
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -28,38 +29,64 @@ func (d *Device) routeRemoval(n *notices.Notice, st *chat.State) {
 	d.add(room, item{send: func(ctx context.Context) error { return d.sendRemoval(ctx, room, line, replaced) }})
 }
 
-// sendRemoval sends the line about a removal. It names nobody, not even as its sender. replaced is one of the messages
-// whose new text the line has, or 0.
+// sendRemoval sends the line about a removal into the window that shows the conversation, and opens none. The sender
+// has no display name, because the removal may be the erasure of that person. replaced is one of the messages whose new
+// text the line has, or 0.
 func (d *Device) sendRemoval(ctx context.Context, id event.RoomID, line string, replaced uint64) error {
+	st := d.cfg.Pool.State()
+	room, _ := st.Room(id)
+	address := d.windowOf(st, &room)
+	if address == "" {
+		return nil
+	}
 	if replaced != 0 { // the new text is that of each message, so one read is its record
 		if list, err := d.gate().Some(ctx, id, []uint64{replaced}); len(list) == 0 {
 			return err
 		}
 	}
-	st := d.cfg.Pool.State()
-	room, _ := st.Room(id)
-	_, err := d.sendTextOrLinkFrom(ctx, st, id, sender{address: d.windowOf(st, &room)}, line)
+	_, err := d.sendTextOrLink(ctx, d.cfg.Pool.State(), id, sender{address: address}, line)
 	return err
 }
 
 // noteWindow remembers from which address the device gets a message of a conversation.
-func (d *Device) noteWindow(st *chat.State, room *chat.Room) {
+func (d *Device) noteWindow(id event.RoomID, address event.Principal) {
 	if d.windows == nil {
 		d.windows = map[event.RoomID]event.Principal{}
 	}
-	d.windows[room.ID] = d.senderOf(st, room).address
+	d.windows[id] = address
 }
 
-// windowOf returns the address of the window that shows a conversation. New messages come from another address once the
-// other person is disabled, but those of an earlier sign-in have most likely come before that.
+// windowOf returns the address of the window that shows a conversation. It returns "" if that is not known, or if
+// somebody else has the address now.
 func (d *Device) windowOf(st *chat.State, room *chat.Room) event.Principal {
-	if address, known := d.windows[room.ID]; known {
-		return address
+	own, noted := conversationAddress(st, room.ID), d.windows[room.ID]
+	if noted == own || room.Info.Direct != 2 {
+		return own
 	}
 	partners := gate.Partners(st, room, d.user)
-	if len(partners) == 1 {
-		_, hasAccount := st.User(partners[0].User)
-		partners[0].Left = !hasAccount
+	if len(partners) != 1 {
+		return ""
 	}
-	return d.addressOf(st, room, partners)
+	people, address := st.People(), cmp.Or(noted, partners[0].User)
+	owners := people.Owners(address)
+	if len(owners) == 0 {
+		return ""
+	}
+	last := owners[len(owners)-1]
+	switch {
+	case people.Name(last.ID) != partners[0].User:
+		return ""
+	case noted != "":
+		return noted
+	case last.Since > room.CreatedAt: // the person has had another address during the conversation
+		return ""
+	case hasReservedForm(st, address), d.cfg.IsService(st, []byte(address)):
+		return own
+	}
+	for _, earlier := range owners {
+		if earlier.ID != last.ID && hadConversation(st, d.user, people.Name(earlier.ID), earlier.Until) {
+			return own
+		}
+	}
+	return address // even if the person has left, because the messages have most likely come before that
 }

@@ -20,7 +20,7 @@ const (
 	// FollowSetting says that the user's softphones are in the room. It has the address to which the user wrote, and
 	// is the only record of a window that releases before 0.7 make.
 	FollowSetting = "sipRoom"
-	// windowSetting has the name in the address of a window, as roomName returns it.
+	// windowSetting has the name in the address of a window, as State.RoomNameIn returns it.
 	windowSetting = "sipWindow"
 )
 
@@ -46,23 +46,41 @@ func RoomSettings(st *chat.State, user event.Principal, category string) iter.Se
 // roomsShownAt returns the rooms that the window of a name has shown to a user. There are several only if an earlier
 // release has let them share it, or if two devices wrote to it during a rename.
 func roomsShownAt(st *chat.State, user event.Principal, name string) (rooms []event.RoomID) {
-	for id, stored := range RoomSettings(st, user, windowSetting) {
+	for stored, id := range windowsOf(st, user) {
 		if stored == name {
-			rooms = append(rooms, id)
-		}
-	}
-	for id, address := range RoomSettings(st, user, FollowSetting) {
-		if stored, _ := roomName(st, commands.Address(address)); stored == name && !slices.Contains(rooms, id) {
-			rooms = append(rooms, id)
+			rooms = addRoom(rooms, id)
 		}
 	}
 	return rooms
 }
 
+// windowsOf returns each name that a user has used in an address, with its room. A pair may come twice.
+func windowsOf(st *chat.State, user event.Principal) iter.Seq2[string, event.RoomID] {
+	return func(yield func(string, event.RoomID) bool) {
+		for id, name := range RoomSettings(st, user, windowSetting) {
+			if !yield(name, id) {
+				return
+			}
+		}
+		for id, address := range RoomSettings(st, user, FollowSetting) {
+			if name, ok := st.RoomNameIn(commands.Address(address)); ok && !yield(name, id) {
+				return
+			}
+		}
+	}
+}
+
+func addRoom(rooms []event.RoomID, id event.RoomID) []event.RoomID {
+	if slices.Contains(rooms, id) {
+		return rooms
+	}
+	return append(rooms, id)
+}
+
 // WindowRecord returns the command that stores that the window of an address shows a room. It returns nil if that is
 // stored, or if the address has a GUID, whose meaning never changes.
 func WindowRecord(st *chat.State, user, address event.Principal, room event.RoomID) *chat.PublishSetting {
-	name, ok := roomName(st, address)
+	name, ok := st.RoomNameIn(address)
 	if !ok || event.IsGUID(name) {
 		return nil
 	}

@@ -3,6 +3,7 @@ package state
 import (
 	"fmt"
 	"iter"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -50,6 +51,12 @@ func (r *Room) Aside(after uint64) (ids []uint64) {
 		}
 	}
 	return ids
+}
+
+// IsCorrection reports whether a message edits or withdraws another, or was withdrawn. It knows those among the last
+// 256, also after their removal.
+func (r *Room) IsCorrection(id uint64) bool {
+	return id <= r.LastMessage && r.LastMessage-id < recent && r.aside.has(id)
 }
 
 // recent is how many messages of a room an aside knows.
@@ -104,11 +111,25 @@ func ParseRoomURI(uri string) (domain string, id event.RoomID, err error) {
 // RoomUser begins the user part of a room's SIP address.
 const RoomUser = "room-"
 
+// RoomNameIn returns the name or the GUID in the SIP address of a room. It is the same for all spellings of the
+// address.
+func (s *State) RoomNameIn(address event.Principal) (name string, ok bool) {
+	user, host, _ := strings.Cut(address.Address(), "@")
+	domain, _, _ := strings.Cut(host, ":")
+	if unescaped, err := url.PathUnescape(user); err == nil {
+		user = unescaped
+	}
+	name, ok = strings.CutPrefix(event.FoldName(user), RoomUser)
+	if !ok || !strings.EqualFold(domain, s.Domain()) {
+		return "", false
+	}
+	return name, true
+}
+
 // RoomAt finds a room by its SIP address, which has its GUID or its name.
 func (s *State) RoomAt(address event.Principal) (Room, bool) {
-	user, domain, _ := strings.Cut(address.Address(), "@")
-	name, ok := strings.CutPrefix(user, RoomUser)
-	if !ok || !strings.EqualFold(domain, s.Domain()) {
+	name, ok := s.RoomNameIn(address)
+	if !ok {
 		return Room{}, false
 	}
 	if r, ok := s.Room(event.RoomID(name)); ok {
