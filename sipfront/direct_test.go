@@ -302,7 +302,8 @@ func TestRightsHoldAtDelivery(t *testing.T) {
 			change(s, room)
 			phone.reply(first, 200)
 			if name == "removed message" {
-				phone.expect(addressOf("bob"), "[Removed by an administrator: …")
+				s.writeByWeb("bob", room, "third")
+				phone.expect(addressOf("bob"), "third") // neither the text nor a notice of its removal
 			}
 			s.writeByWeb("carol", s.conversation("carol", "alice"), "last")
 			phone.expect(addressOf("carol"), "last")

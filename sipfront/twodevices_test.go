@@ -275,6 +275,17 @@ func TestSmallGapIsARecordedReadThatAnAnswerMarks(t *testing.T) {
 	s.awaitMark("alice", hall, "all is read", func(m chat.Mark) bool { return m.Read == 12 })
 }
 
+func TestMissedDirectMessageIsRecordedOnlyWhenItsTurnHasCome(t *testing.T) {
+	s := serveDirect(t, true)
+	s.writeByWeb("bob", s.conversation("bob", "alice"), numberedLines(1, 20)...)
+	phone := s.messenger("alice", "phone", "")
+	phone.expect(addressOf("bob"), "[Sent …] line 1")
+	phone.next("MESSAGE")
+	if got := fmt.Sprint(s.recordedReads(0)); got != "[1 2]" {
+		t.Errorf("the log has a read of %s", got)
+	}
+}
+
 func TestImportNeitherCausesANoticeNorHidesAMessage(t *testing.T) {
 	s := serveDirect(t, true)
 	hall, talk := s.id(lobby), s.conversation("bob", "alice")

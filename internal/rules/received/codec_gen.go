@@ -18,4 +18,5 @@ func (m *Position) Code(c *wire.Coder) {
 	wire.Uint(c, 8, &m.Before)
 	wire.Uint(c, 9, &m.FirstVisit)
 	wire.Uint(c, 10, &m.SignedOff)
+	wire.Uint(c, 11, &m.FirstCounted)
 }

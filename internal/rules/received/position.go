@@ -47,6 +47,8 @@ type Position struct {
 	FirstVisit uint64 `wire:"9"`
 	// SignedOff is the event with which the device's window may have closed, until it has come back and caught up.
 	SignedOff event.Offset `wire:"10"`
+	// FirstCounted begins the messages up to Counted that the device has certainly not got; 0: there are none.
+	FirstCounted uint64 `wire:"11"`
 }
 
 // Known reports whether the position says where to continue.
@@ -56,10 +58,13 @@ func (p Position) Known() bool { return p.Next != 0 }
 func (p Position) newest() uint64 { return max(p.Sent, max(p.Next, 1)-1) }
 
 // MayRepeat reports whether the device may have got a message before.
-func (p Position) MayRepeat(message uint64) bool { return message <= p.newest() }
+func (p Position) MayRepeat(message uint64) bool {
+	onlyCounted := p.FirstCounted != 0 && p.FirstCounted <= message && message <= p.Counted
+	return message <= p.newest() && !onlyCounted
+}
 
 // MayShow reports whether the device's window may show a message.
-func (p Position) MayShow(message uint64) bool { return p.Before < message && message <= p.newest() }
+func (p Position) MayShow(message uint64) bool { return p.Before < message && p.MayRepeat(message) }
 
 // MayShowAny reports whether the device's window may show some message.
 func (p Position) MayShowAny() bool { return p.Before < p.newest() }
@@ -71,6 +76,9 @@ func (p Position) AfterSending(first, last uint64) Position {
 	}
 	if p.Device != AnyDevice && (first <= p.Before || !p.MayShowAny()) {
 		p.Before = max(first, 1) - 1
+	}
+	if p.FirstCounted != 0 && first <= p.Counted {
+		p.FirstCounted = max(p.FirstCounted, last+1)
 	}
 	if last >= p.Next {
 		p.Sent = max(p.Sent, last)
@@ -84,8 +92,11 @@ func (p Position) afterSession(last uint64) Position { return p.AfterSending(p.N
 // After returns the position after a receipt. It never moves back.
 func (p Position) After(r *event.Receipt) Position {
 	wasEmpty := !p.MayShowAny()
-	if r.Counted >= p.Next {
-		p.Counted = max(p.Counted, r.Counted)
+	if r.Counted >= p.Next && r.Counted > p.Counted {
+		if p.Device != AnyDevice && (p.FirstCounted == 0 || p.Counted < p.newest()) {
+			p.FirstCounted = p.newest() + 1
+		}
+		p.Counted = r.Counted
 	}
 	for _, shown := range slices.Backward(r.Shown) {
 		if shown.First <= p.Counted && p.Counted <= shown.Last {

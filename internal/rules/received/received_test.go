@@ -93,6 +93,25 @@ func TestReceiptSpeaksOnlyForItsDevice(t *testing.T) {
 	}
 }
 
+func TestCountedMessagesAreInNoWindow(t *testing.T) {
+	p := Position{Device: laptop}.After(new(Shown(1))).After(&event.Receipt{Next: 14, Counted: 13})
+	p = p.After(&event.Receipt{Next: 30, Counted: 29}).After(new(Shown(30)))
+	shown := func(p Position) (ids []uint64) {
+		for id := range uint64(32) {
+			if p.MayShow(id) {
+				ids = append(ids, id)
+			}
+		}
+		return ids
+	}
+	if got := fmt.Sprint(shown(p)); got != "[1 30]" || p.MayRepeat(20) {
+		t.Errorf("the window may show %s", got)
+	}
+	if got := shown(p.AfterSending(28, 30)); !slices.Contains(got, 28) || !slices.Contains(got, 29) {
+		t.Errorf("after a read, the window may show %v", got)
+	}
+}
+
 func TestWindowAfterASignOff(t *testing.T) {
 	const signOff = 50
 	closed := afterLive(afterLive(Positions{}, desk, 1, 9), laptop, 1, 9).AfterSignOff(laptop, signOff, 9, present)

@@ -17,10 +17,7 @@ import (
 	"parley/sipfront/xccos"
 )
 
-// readAhead is how many waiting messages of a conversation one record of a read covers.
-const readAhead = 20
-
-// readLasts is how long that record is used. The receipt must follow it soon to make the read certain.
+// readLasts is how long the record of a read serves further tries. Only a receipt soon after it makes the read certain.
 const readLasts = received.Within / 3
 
 // storedItem returns the item for a message of the history.
@@ -77,31 +74,19 @@ func (d *Device) quotePrevious(ctx context.Context, room event.RoomID, m *histor
 	return err
 }
 
-// read returns a message after its read was recorded, together with that of the next waiting ones. It returns nil if
-// users no longer see the message.
+// read returns a message after its read was recorded, or nil if users no longer see it. Each message has a record of
+// its own, because the next one is sent only if the device answers.
 func (d *Device) read(ctx context.Context, room event.RoomID, id uint64) (*history.Message, error) {
-	d.mu.Lock()
-	q, ids := d.queueLocked(room), []uint64{id}
-	for _, next := range q.items[:min(len(q.items), readAhead)] {
-		if next.stored {
-			ids = append(ids, next.message)
-		}
+	q := d.serving
+	if q.read != nil && q.read.ID == id && time.Since(q.readAt) <= readLasts {
+		return q.read, nil
 	}
-	d.mu.Unlock()
-	if _, recorded := q.read[id]; !recorded || time.Since(q.readAt) > readLasts {
-		list, err := d.gate().Some(ctx, room, ids)
-		if err != nil {
-			return nil, err
-		}
-		q.read, q.readAt = map[uint64]history.Message{}, time.Now()
-		for _, m := range list {
-			q.read[m.ID] = m
-		}
+	list, err := d.gate().Some(ctx, room, []uint64{id})
+	if len(list) == 0 {
+		return nil, err
 	}
-	if m, ok := q.read[id]; ok {
-		return &m, nil
-	}
-	return nil, nil
+	q.read, q.readAt = &list[0], time.Now()
+	return q.read, nil
 }
 
 // quote adds the message that a reply, a reaction or a pin refers to. Its text is a read of its own.

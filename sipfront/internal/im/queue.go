@@ -50,10 +50,10 @@ type queue struct {
 	barred   bool      // the user may not read the conversation at present
 
 	// only used by the goroutine that sends
-	read        map[uint64]history.Message // messages whose read is on record
-	readAt      time.Time                  // of that record
-	refusals    int                        // of the first item's text, by the device
-	partlySent  bool                       // the device has accepted some parts of the first item
+	read        *history.Message // the first item, if its read is on record
+	readAt      time.Time        // of that record
+	refusals    int              // of the first item's text, by the device
+	partlySent  bool             // the device has accepted some parts of the first item
 	delivered   uint64
 	unconfirmed int
 }
@@ -244,7 +244,7 @@ func (d *Device) settle(q *queue, first item, err error) {
 	}
 	if err == nil && first.message != 0 {
 		d.record(q.room, event.Receipt{Next: first.message + 1})
-		delete(q.read, first.message)
+		q.read = nil
 		q.delivered = first.message
 		q.unconfirmed++
 	}
