@@ -7,17 +7,9 @@ import (
 	"cmp"
 	"slices"
 
-	"parley/internal/front/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-)
-
-// What a reply needs besides the content of a message, in bytes.
-const (
-	perMessage   = 256 // author, time and room
-	perReference = 512 // the mark of a reply or an edit, with its quote
-	perFile      = 128 // size and link
 )
 
 // Resolve replaces the request by the ids that the rules would choose in this state. Later posts are not read, because
@@ -44,16 +36,19 @@ func (p *Page) ReadNothing() { p.Read.From, p.Read.UpTo = 2, 1 }
 
 func (p *Page) readsNothing() bool { return p.Read.From > p.Read.UpTo }
 
-// Fit narrows a page that is ordered by ids to the messages that fit, and reports whether that is all of them.
-func (p *Page) Fit(sizes []gate.Size, budget *int) bool {
+// Order compares messages in the order in which they get room in the reply.
+func (p *Page) Order(a, b history.Place) int {
 	if p.back {
-		slices.Reverse(sizes)
+		a, b = b, a
 	}
-	fitting := countFitting(sizes, budget)
-	if fitting == len(sizes) {
-		return true
+	if p.ByTime() {
+		return a.Compare(b)
 	}
-	omitted := sizes[fitting].ID
+	return cmp.Compare(a.ID, b.ID)
+}
+
+// EndBefore narrows a page that is ordered by ids to the messages before one, in the page's Order.
+func (p *Page) EndBefore(omitted uint64) {
 	if p.back {
 		p.Read.From = omitted + 1
 	} else {
@@ -63,49 +58,33 @@ func (p *Page) Fit(sizes []gate.Size, budget *int) bool {
 		p.ReadNothing()
 		p.rest = omitted
 	}
-	return false
 }
 
-// FitByTime returns the part of a span whose messages fit, and whether that is all of them.
-func FitByTime(in history.Span, back bool, sizes []gate.Size, budget *int) (part history.Span, all bool) {
-	slices.SortFunc(sizes, func(a, b gate.Size) int { return a.Compare(b.Place) })
-	if back {
-		slices.Reverse(sizes)
-	}
-	fitting := countFitting(sizes, budget)
+// Omit empties a page for which the reply has no room. It reports whether the page had any ids; then the reply says
+// that there is more.
+func (p *Page) Omit() bool {
 	switch {
-	case fitting == len(sizes):
-		return in, true
-	case back:
-		in.First = sizes[fitting].Next()
-	default:
-		in.Last = sizes[fitting].Previous()
-	}
-	return in, false
-}
-
-// countFitting returns how many of the first messages fit, and subtracts them from the budget.
-func countFitting(sizes []gate.Size, budget *int) int {
-	for i, size := range sizes {
-		bytes := size.Bytes + perMessage + size.Files*perFile
-		if size.Refers {
-			bytes += perReference
-		}
-		if !spend(budget, bytes) {
-			return i
-		}
-	}
-	return len(sizes)
-}
-
-// spend subtracts the size of a message from the budget, if it fits. The first message always fits: otherwise nobody
-// could ever read a message that is larger than the budget.
-func spend(budget *int, bytes int) bool {
-	if bytes > *budget && *budget < historyBytes {
+	case p.readsNothing():
 		return false
+	case p.ByTime():
+		p.ReadNothing()
+		p.Shortened = true
+	case p.back:
+		p.EndBefore(p.Read.UpTo)
+	default:
+		p.EndBefore(p.Read.From)
 	}
-	*budget -= bytes
 	return true
+}
+
+// SpanBefore is EndBefore for a page by time. It returns the span that must be planned instead.
+func (p *Page) SpanBefore(in history.Span, omitted history.Place) history.Span {
+	if p.back {
+		in.First = omitted.Next()
+	} else {
+		in.Last = omitted.Previous()
+	}
+	return in
 }
 
 // WithoutEmpty drops the parts of a room's answer that read nothing. One stays, so that the rules check the right.

@@ -11,9 +11,6 @@ import (
 	"parley/sipfront/xccos"
 )
 
-// historyBytes is how much text one history reply holds. With all that stands around it, it must fit an INFO.
-const historyBytes = 120 << 10
-
 // Page is what a client asked of a room's history: its end (cmd:bccontext), from one message on, forwards or backwards
 // (cmd:bcbymsg), or a span of time (cmd:bcbydate).
 //
@@ -114,7 +111,7 @@ func (p Page) among(q *xccos.BCQ, first, last, limit uint64) Page {
 
 // Add adds this part to the reply for a room: the messages with ids from first to last that are kept. Oldest first
 // unless it was asked for otherwise: clients print in document order. next is the message with which the next request
-// must begin, 0 if there are no more. budget is nil after Fit; any other limits the bytes.
+// must begin, 0 if there are no more. budget is nil if the read is known to fit; any other limits the bytes.
 func (p *Page) Add(room *xccos.ChanIB, st *chat.State, first, last uint64, messages []history.Message, budget *int) (next uint64) {
 	shown := p.fit(st, messages, budget)
 	switch left := len(messages) - len(shown); {
@@ -135,7 +132,7 @@ func (p *Page) Add(room *xccos.ChanIB, st *chat.State, first, last uint64, messa
 			room.Total = end - p.first + 1
 		}
 	} else {
-		// The recorded range tells whether Fit has narrowed it, also if the command is repeated.
+		// The recorded range tells whether it was narrowed, also if the command is repeated.
 		narrowed := p.first == 0 && first > max(p.oldest, 1) && last-first+1 < p.count
 		room.Exceeded = narrowed || len(shown) < len(messages)
 	}
@@ -200,17 +197,6 @@ func Pages(rooms []xccos.ChanIB, next uint64) *xccos.Data {
 	return d
 }
 
-// Budget returns how many bytes of text a history reply holds.
-func Budget() *int {
-	n := historyBytes
-	return &n
-}
-
-// Fits reports whether another message fits into a reply, and subtracts its size from the budget.
-func Fits(m *history.Message, budget *int) bool {
-	return spend(budget, len(m.Title)+len(m.Text)+len(m.RTF)+perMessage)
-}
-
 // fit leaves out what would make the answer too long, at the end that was asked for last.
 func (p *Page) fit(st *chat.State, all []history.Message, budget *int) []history.Message {
 	if budget == nil {
@@ -221,7 +207,7 @@ func (p *Page) fit(st *chat.State, all []history.Message, budget *int) []history
 		if p.back {
 			i = len(all) - 1 - n
 		}
-		if post := p.post(st, &all[i]); Fits(&history.Message{Text: post.Text, RTF: post.RTF}, budget) {
+		if post := p.post(st, &all[i]); PostFits(&post, budget) {
 			continue
 		}
 		if p.back {

@@ -95,7 +95,7 @@ func (d *Desk) byTime(ctx context.Context, k *Call, s *selection, id event.RoomI
 	if narrows {
 		limit = recent.Count
 	}
-	return s.addByTime(ctx, in, back, func(in history.Span) ([]blocks.Page, error) {
+	return s.addByTime(ctx, in, func(in history.Span) ([]blocks.Page, error) {
 		plan, err := t.Plan(st, id, in, back, int(min(limit, chat.MaxHistory)))
 		if err != nil {
 			return nil, err

@@ -170,7 +170,7 @@ func (d *Desk) find(ctx context.Context, s *searching, room event.RoomID, budget
 			return false
 		}
 		post := f.context.Post(d.Pool.State(), room, m)
-		f.more = shown == s.limit || !blocks.Fits(&history.Message{Text: post.Text, RTF: post.RTF}, budget)
+		f.more = shown == s.limit || !blocks.PostFits(&post, budget)
 		if !f.more {
 			shown++
 		}

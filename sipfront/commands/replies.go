@@ -21,17 +21,8 @@ func (d *Desk) newContext() *display.Context {
 // addContext adds what messages that were read refer to, their pins and their reactions.
 func (d *Desk) addContext(ctx context.Context, c *display.Context, room event.RoomID, read *gate.Read,
 	list []history.Message) error {
-	c.Annotate = true
-	if from, ok := d.Pool.(history.Timelines); ok {
-		t, err := from.Timeline(ctx)
-		if err != nil {
-			return err
-		}
-		reactions, err := t.ReactionsTo(room, history.Firsts(list))
-		if err != nil {
-			return err
-		}
-		maps.Copy(c.Reactions, reactions)
+	if err := d.addAnnotations(ctx, c, room, list); err != nil {
+		return err
 	}
 	for i := range list {
 		if err := references.Stored(ctx, d.Pool, read, room, &list[i], c.References); err != nil {
@@ -39,4 +30,21 @@ func (d *Desk) addContext(ctx context.Context, c *display.Context, room event.Ro
 		}
 	}
 	return nil
+}
+
+// addAnnotations adds the pins and reactions of messages.
+func (d *Desk) addAnnotations(ctx context.Context, c *display.Context, room event.RoomID, list []history.Message,
+) error {
+	c.Annotate = true
+	from, ok := d.Pool.(history.Timelines)
+	if !ok {
+		return nil
+	}
+	t, err := from.Timeline(ctx)
+	if err != nil {
+		return err
+	}
+	reactions, err := t.ReactionsTo(room, history.Firsts(list))
+	maps.Copy(c.Reactions, reactions)
+	return err
 }

@@ -5,6 +5,7 @@ package whole
 
 import (
 	"fmt"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -179,6 +180,42 @@ func TestLongMessagesAreRecordedAsSent(t *testing.T) {
 	}
 }
 
+func TestReactionsCountInTheSizeOfAReply(t *testing.T) {
+	t.Parallel()
+	r := newReadingRoom(t)
+	r.post(fitting, longText)
+	for i := range rune(40) {
+		emoji := strings.Repeat("👍\u200d", 3) + string('😀'+i)
+		r.bob.Must("PUT /rooms/%s/messages/1/reactions/%s", r.id, url.PathEscape(emoji))
+	}
+	c := r.client("desk", lync)
+	if sent, reply := r.ask(c, c.NextEnv(), xccos.CmdBCContext, recentMessages); len(sent) != fitting-1 ||
+		!reply.Count.Over {
+		t.Errorf("the newest messages are %v; there are more: %t", sent, reply.Count.Over)
+	}
+}
+
+func TestFullReplyOmitsARoomThatIsOrderedByTime(t *testing.T) {
+	t.Parallel()
+	r := newReadingRoom(t)
+	r.post(longMessages, longText)
+	query := historyOf(&room{id: r.id}, xccos.BCQ{MsgID: &xccos.MsgID{ID: 1}})
+	r.moveTo("Imported")
+	r.importOld(4, 10)
+	query.Chans = append(query.Chans, xccos.ChanIB{URI: pooltest.RoomURI(r.id)})
+	c, before := r.client("desk", lync), r.pool.Settle()
+	envelope := c.NextEnv()
+	c.SendItem(envelope, xccos.Item{Kind: xccos.Cmd, ID: xccos.CmdBCByDate, Data: query})
+	reply := c.ReplyTo(envelope)
+	if reply == nil || reply.Code != 200 {
+		t.Fatalf("%+v, %v", reply, c.Err())
+	}
+	omitted, recorded := reply.Data.Chans[1], r.recordedAfter(before)
+	if len(omitted.Posts) != 0 || !omitted.Exceeded || len(recorded) != fitting {
+		t.Errorf("the second room is %+v, and the audit log has reads of %v", omitted, recorded)
+	}
+}
+
 func TestLastOfASoftphoneIsRecordedAsSent(t *testing.T) {
 	t.Parallel()
 	r := newReadingRoom(t)
@@ -190,7 +227,8 @@ func TestLastOfASoftphoneIsRecordedAsSent(t *testing.T) {
 		t.Fatalf("the audit log has reads of %v", recorded)
 	}
 	pooltest.Until(t, "the recorded messages", func() bool {
-		return strings.Count(phone.Received.Text(), "] bob") == fitting
+		text := phone.Received.Text()
+		return strings.Count(text, "] bob") == fitting && strings.Contains(text, "Older messages do not fit")
 	})
 }
 

@@ -99,6 +99,9 @@ func Last(d *xccos.Data) string {
 		for j := range d.Chans[i].Posts {
 			lines = append(lines, Dated(&d.Chans[i].Posts[j]))
 		}
+		if d.Chans[i].Exceeded {
+			lines = append(lines, "Older messages do not fit into this answer.")
+		}
 	}
 	if len(lines) == 0 {
 		return "There are no messages here that you may read."

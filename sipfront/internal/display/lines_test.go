@@ -16,3 +16,12 @@ func TestTruncatedListOfRoomsSaysSo(t *testing.T) {
 		}
 	}
 }
+
+func TestTruncatedHistorySaysSo(t *testing.T) {
+	for _, exceeded := range []bool{false, true} {
+		text := Last(&xccos.Data{Chans: []xccos.ChanIB{{Posts: []xccos.Post{{Text: "hello"}}, Exceeded: exceeded}}})
+		if strings.HasSuffix(text, "hello\nOlder messages do not fit into this answer.") != exceeded {
+			t.Errorf("exceeded: %t: %q", exceeded, text)
+		}
+	}
+}

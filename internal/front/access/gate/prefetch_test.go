@@ -28,22 +28,27 @@ func TestPrefetchIsUsedOnlyWhileItIsCurrent(t *testing.T) {
 	post := func(p *pool) { p.Must(p.t, alice, &chat.Post{Room: p.room, Text: "four"}) }
 	for name, c := range map[string]struct {
 		meanwhile func(*pool)
+		fitting   int
 		upTo      uint64
 		want      string
 		loads     int
 	}{
-		"a post after the range": {post, 3, "two three", 1},
-		"a post in the range":    {post, 4, "two three four", 2},
+		"a post after the range": {post, 3, 3, "two three", 1},
+		"a post in the range":    {post, 3, 4, "two three four", 2},
+		"what fits":              {post, 2, 2, "two", 1},
+		"more than fits":         {post, 2, 3, "two three", 2},
 		"a removal": {func(p *pool) {
 			p.Must(p.t, root, &chat.ClearRoom{Room: p.room, Until: math.MaxInt64})
-		}, 3, "", 2},
+		}, 3, 3, "", 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := &countingPool{pool: newPool(t, admintest.New)}
 			prefetch := gate.For(p, bob).Prefetch()
-			sizes, err := prefetch.Sizes(t.Context(), p.room, 1, 4)
-			if err != nil || len(sizes) != 3 || sizes[2].Bytes != len("three") {
-				t.Fatalf("the sizes are %+v, %v", sizes, err)
+			count := func([]history.Message) (int, error) { return c.fitting, nil }
+			ranges := []history.Range{{First: 1, Last: 4}}
+			omitted, err := prefetch.Fit(t.Context(), p.room, ranges, history.Place.Compare, count)
+			if err != nil || (omitted == nil) != (c.fitting == 3) || omitted != nil && omitted.ID != 3 {
+				t.Fatalf("the first omitted message is %+v, %v", omitted, err)
 			}
 			c.meanwhile(p.pool)
 			var read gate.Read
