@@ -1984,8 +1984,7 @@ func (s *State) RoomByName(name string) (Room, bool) {
 	return s.state.RoomByName(name)
 }
 
-// RoomNameIn returns the name or the GUID in the SIP address of a room. It is the same for all spellings of the
-// address.
+// RoomNameIn returns the name or the GUID in the SIP address of a room. The name may still have escapes.
 func (s *State) RoomNameIn(address event.Principal) (name string, ok bool) {
 	return s.state.RoomNameIn(address)
 }

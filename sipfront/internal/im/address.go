@@ -1,6 +1,7 @@
 package im
 
 import (
+	"net/url"
 	"slices"
 	"strings"
 
@@ -45,7 +46,7 @@ func Resolver(st *chat.State, user event.Principal) func(address event.Principal
 }
 
 func resolve(st *chat.State, user, address event.Principal, shownAt func(name string) []event.RoomID) Addressee {
-	name, ok := st.RoomNameIn(address)
+	name, ok := roomName(st, address)
 	if ok { // without a port
 		local, _, _ := strings.Cut(address.Address(), "@")
 		address = event.UserPrincipal(local + "@" + st.Domain())
@@ -79,9 +80,18 @@ func resolve(st *chat.State, user, address event.Principal, shownAt func(name st
 	return Addressee{Refusal: ambiguous(st, user, address, addRoom(shown, holder.ID))}
 }
 
+// roomName returns the name or the GUID in the address of a room. It is the same for all spellings of the address.
+func roomName(st *chat.State, address event.Principal) (name string, ok bool) {
+	name, ok = st.RoomNameIn(address)
+	if unescaped, err := url.PathUnescape(name); err == nil {
+		name = unescaped
+	}
+	return event.FoldName(name), ok
+}
+
 // IsPresentAddress reports whether an address has the GUID or the present name of a room.
 func IsPresentAddress(st *chat.State, address event.Principal, room *chat.Room) bool {
-	name, _ := st.RoomNameIn(address)
+	name, _ := roomName(st, address)
 	return name == string(room.ID) || name == event.FoldName(room.Info.Name)
 }
 
@@ -210,7 +220,7 @@ func isOnlyOfPerson(st *chat.State, user, person event.Principal) bool {
 
 // hasReservedForm reports whether an address is like that of a room or a conversation.
 func hasReservedForm(st *chat.State, address event.Principal) bool {
-	_, mayBeRoom := st.RoomNameIn(address)
+	_, mayBeRoom := roomName(st, address)
 	_, mayBeConversation := conversationID(st, address)
 	return mayBeRoom || mayBeConversation
 }

@@ -20,7 +20,7 @@ const (
 	// FollowSetting says that the user's softphones are in the room. It has the address to which the user wrote, and
 	// is the only record of a window that releases before 0.7 make.
 	FollowSetting = "sipRoom"
-	// windowSetting has the name in the address of a window, as State.RoomNameIn returns it.
+	// windowSetting has the name in the address of a window, as roomName returns it.
 	windowSetting = "sipWindow"
 )
 
@@ -63,7 +63,7 @@ func windowsOf(st *chat.State, user event.Principal) iter.Seq2[string, event.Roo
 			}
 		}
 		for id, address := range RoomSettings(st, user, FollowSetting) {
-			if name, ok := st.RoomNameIn(commands.Address(address)); ok && !yield(name, id) {
+			if name, ok := roomName(st, commands.Address(address)); ok && !yield(name, id) {
 				return
 			}
 		}
@@ -80,7 +80,7 @@ func addRoom(rooms []event.RoomID, id event.RoomID) []event.RoomID {
 // WindowRecord returns the command that stores that the window of an address shows a room. It returns nil if that is
 // stored, or if the address has a GUID, whose meaning never changes.
 func WindowRecord(st *chat.State, user, address event.Principal, room event.RoomID) *chat.PublishSetting {
-	name, ok := st.RoomNameIn(address)
+	name, ok := roomName(st, address)
 	if !ok || event.IsGUID(name) {
 		return nil
 	}

@@ -3,7 +3,6 @@ package state
 import (
 	"fmt"
 	"iter"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -111,15 +110,11 @@ func ParseRoomURI(uri string) (domain string, id event.RoomID, err error) {
 // RoomUser begins the user part of a room's SIP address.
 const RoomUser = "room-"
 
-// RoomNameIn returns the name or the GUID in the SIP address of a room. It is the same for all spellings of the
-// address.
+// RoomNameIn returns the name or the GUID in the SIP address of a room. The name may still have escapes.
 func (s *State) RoomNameIn(address event.Principal) (name string, ok bool) {
 	user, host, _ := strings.Cut(address.Address(), "@")
 	domain, _, _ := strings.Cut(host, ":")
-	if unescaped, err := url.PathUnescape(user); err == nil {
-		user = unescaped
-	}
-	name, ok = strings.CutPrefix(event.FoldName(user), RoomUser)
+	name, ok = strings.CutPrefix(user, RoomUser)
 	if !ok || !strings.EqualFold(domain, s.Domain()) {
 		return "", false
 	}
