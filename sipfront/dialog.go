@@ -73,6 +73,7 @@ type dialog struct {
 	collected []*rosterChange // who has come and gone since its last update
 
 	rejoins map[event.RoomID]*rejoin // the rooms in which it is catching up
+	lost    lostRooms
 }
 
 func (d *dialog) touch() { d.touched.Store(time.Now().UnixNano()) }

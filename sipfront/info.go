@@ -396,7 +396,9 @@ func (c *client) enter(
 		return nil, chat.Refuse(chat.CodeForbidden, "the user was removed from the room")
 	}
 	d.explainFailedRejoin(len(failed))
-	return blocks.Join(s.state, d.sipe, in, blocks.Failed(s.state, failed, foreign)), nil
+	data := blocks.Join(s.state, d.sipe, in, blocks.Failed(s.state, failed, foreign))
+	d.keepTitlesApart(s.state, data, cmd.Batch)
+	return data, nil
 }
 
 // part ends a session.

@@ -272,6 +272,7 @@ func (s *shard) carryOut(a *act, after *chat.State) (delivered int) {
 			}
 			s.unsubscribe(d, a.Room)
 			if a.News != nil {
+				d.noteLostRoom(a.before, a.Room)
 				tell(d)
 			}
 		}

@@ -1,7 +1,9 @@
 package chat
 
 import (
+	"fmt"
 	"reflect"
+	"slices"
 	"testing"
 
 	"parley/log/event"
@@ -24,4 +26,32 @@ func TestTextsOfRoomsAreChecked(t *testing.T) {
 		}
 	}
 	p.must(admin, &CreateRoom{Info: event.RoomInfo{Name: "Lobby", Category: c}})
+}
+
+func TestFormerNamesAreBoundedAndWaitForTheFormat(t *testing.T) {
+	s, id := markPool(t, true)
+	rename := func(name string) []string {
+		room, _ := s.s.Room(id)
+		room.Info.Name = name
+		s.must(admin, &ChangeRoom{ID: id, Info: room.Info})
+		room, _ = s.s.Room(id)
+		return room.FormerNames()
+	}
+	s.raise()
+	if former := rename("Deal"); former != nil {
+		t.Errorf("before format 0.7 the room keeps %q", former)
+	}
+	s.must(admin, &FinishUpgrade{Members: []event.NodeID{"n1"}, Format: NewestFormat()})
+	rename("Other")
+	rename("Deal")
+	if former := rename("DEAL"); !slices.Equal(former, []string{"other"}) {
+		t.Errorf("the room keeps %q", former)
+	}
+	for i := range 20 {
+		rename(fmt.Sprint("Deal ", i))
+	}
+	if former := rename("Last"); len(former) != 16 || former[0] != "deal 4" || former[15] != "deal 19" {
+		t.Errorf("after many renames the room keeps %q", former)
+	}
+	s.checkRows()
 }

@@ -35,6 +35,25 @@ type Room struct {
 	gaps         []uint64     // first and last id of each gap before LastMessage. Shared too
 	folded       []uint64     // first and last id of each range of Folded. Shared too
 	idFloor      uint64       // State.IDFloor
+	formerNames  []string     // FormerNames
+}
+
+// maxFormerNames is how many former names a room keeps.
+const maxFormerNames = 16
+
+// FormerNames returns the last names that the room had before its present one, oldest first and as event.FoldName
+// returns them. Renames before format 0.7 are unknown. The slice is shared: do not change it.
+func (r *Room) FormerNames() []string { return r.formerNames }
+
+// formerNamesAfter returns the former names that the room has after it has got a name.
+func (r *Room) formerNamesAfter(name string) []string {
+	previous, next := event.FoldName(r.Info.Name), event.FoldName(name)
+	if previous == next {
+		return r.formerNames
+	}
+	names := slices.DeleteFunc(slices.Clone(r.formerNames), func(former string) bool { return former == next })
+	names = append(names, previous)
+	return names[max(0, len(names)-maxFormerNames):]
 }
 
 // Aside returns which messages after one are not new to anybody: corrections, withdrawals, and messages that were withdrawn or
@@ -89,6 +108,7 @@ func (r *Room) code(c *wire.Coder) {
 	if r.standing != nil {
 		c.Sub(8, r.standing.Code)
 	}
+	wire.Strs(c, 9, &r.formerNames)
 }
 
 const roomScheme = "ma-chan://"
@@ -162,6 +182,9 @@ func (s *State) roomChanged(e *event.Envelope, v *event.RoomChanged, save Saver)
 	r := *old
 	r.Info, r.UpdatedBy, r.UpdatedAt, r.Revision = v.Info, e.By, e.At, e.Offset
 	r.Info.Category, r.access.Gate = g.ID, GateOf(&v.Info)
+	if s.Uses(event.Format07) {
+		r.formerNames = old.formerNamesAfter(v.Info.Name)
+	}
 	if old.Info.Category != r.Info.Category {
 		s.HoldTable.Moved(save, e.Room, old.Info.Category, e.Offset)
 		s.foldPeriod(e, e.Room, &s.CategoryTable.Get(old.Info.Category).Info, g.Info.KeepDays, save)
