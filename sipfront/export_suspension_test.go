@@ -17,7 +17,7 @@ func (f *Front) CheckRequestsLater(by time.Duration) { f.clockAhead.Store(int64(
 func RememberedWarnings(devices int) int {
 	var warnings signOnWarnings
 	for i := range devices {
-		warnings.isNews(warnedDevice{endpoint: event.Endpoint(strconv.Itoa(i))}, 1)
+		warnings.add(warnedDevice{endpoint: event.Endpoint(strconv.Itoa(i))}, 1)
 	}
 	return len(warnings.ends)
 }

@@ -8,6 +8,7 @@ import (
 	"parley/internal/front/access/gate"
 	"parley/internal/rules/received"
 	"parley/log/event"
+	"parley/projections/notices"
 	"parley/sipfront/commands"
 	"parley/sipfront/internal/catchup"
 	"parley/sipfront/internal/display"
@@ -26,6 +27,25 @@ type rejoin struct {
 	automatic bool
 	// stopCounting is set while the missed messages are looked up.
 	stopCounting context.CancelFunc
+	// retractions are the edits, deletions and removals that a softphone has got during that time.
+	retractions []notices.News
+}
+
+// noteRetraction tells the softphones that are looking up a gap of an act that may change those messages.
+func noteRetraction(a *act, audience []*dialog) {
+	if posted := a.posted(); a.End != nil || a.User != "" || posted != nil && !posted.Message.Replaces.Any() {
+		return
+	}
+	for _, d := range audience {
+		if r := d.rejoins[a.Room]; r != nil && d.plain && r.stopCounting != nil {
+			r.retractions = append(r.retractions, a.News)
+		}
+	}
+}
+
+func (r *rejoin) isRetracted(post xccos.Post) bool {
+	retracts := func(news notices.News) bool { return catchup.Retracts(news, post.ChatID) }
+	return slices.ContainsFunc(r.retractions, retracts)
 }
 
 // reliesOnServer reports whether the client knows neither message ids nor read markers.
@@ -142,14 +162,14 @@ func (s *shard) lookUpGap(ctx context.Context, d *dialog, r *rejoin, shown []uin
 		if d.rejoins[r.Room] != r {
 			return
 		}
-		room, _ := s.state.Room(r.Room)
-		if r.IsOutdated(&room, idsOf(posts)) || gate.May(s.state, r.Room, d.user) != nil {
-			posts = nil // a text must not follow the line that deletes it
+		if gate.May(s.state, r.Room, d.user) != nil {
+			posts = nil
 		}
 		rest := r.Gap(missed, slices.Concat(shown, idsOf(posts)))
 		if notice := rest.Notice(s.front.instant.Site, d.plain); notice != "" {
 			s.tell(d, r.Room, notice)
 		}
+		posts = slices.DeleteFunc(posts, r.isRetracted)
 		for i := range posts {
 			s.say(d, display.Missed(&posts[i], r.View.MayBeRepeat(posts[i].ChatID)), s.reply)
 			d.expectReceipt(r.Room, &receipt{Receipt: received.Shown(posts[i].ChatID)})
@@ -181,7 +201,7 @@ func (f *Front) readPosts(ctx context.Context, d *dialog, room event.RoomID, ids
 func (s *shard) caughtUp(d *dialog, r *rejoin, lastCounted uint64) {
 	d.endRejoin(r.Room)
 	room, _ := s.state.Room(r.Room)
-	if room.LastMessage < max(r.View.Next, 1) && r.View.SignedOff == 0 {
+	if room.LastMessage < max(r.View.Next, 1) && !r.View.MayStartEmpty() {
 		return
 	}
 	done := &receipt{Receipt: event.Receipt{Next: room.LastMessage + 1, Counted: lastCounted}}

@@ -246,6 +246,7 @@ func (s *shard) fanOut(r *run) {
 // carryOut tells the dialogs that an act is for, and returns how many there were.
 func (s *shard) carryOut(a *act, after *chat.State) (delivered int) {
 	audience := s.rooms[a.Room]
+	noteRetraction(a, audience)
 	post := s.post
 	if a.End == nil && a.User == "" && len(audience) > delivery.Few {
 		post = inLine(s.crowds)

@@ -29,17 +29,23 @@ type warnedDevice struct {
 	password event.SignInID
 }
 
-// isNews reports whether a device has not been warned of an end yet, and notes that it is.
-func (w *signOnWarnings) isNews(device warnedDevice, ends event.Time) bool {
+// has reports whether a device has accepted a warning of an end.
+func (w *signOnWarnings) has(device warnedDevice, ends event.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	last, known := w.ends[device]
-	if w.ends == nil || !known && len(w.ends) >= maxSuspensions {
+	return isSameEnd(w.ends[device], ends)
+}
+
+func (w *signOnWarnings) add(device warnedDevice, ends event.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.ends == nil || len(w.ends) >= maxSuspensions {
 		w.ends = map[warnedDevice]event.Time{}
 	}
 	w.ends[device] = ends
-	return !known || time.Duration(ends-last).Abs() > sameEndWithin
 }
+
+func isSameEnd(a, b event.Time) bool { return time.Duration(a-b).Abs() <= sameEndWithin }
 
 // warnOfSuspension tells a device once that its last single sign-on ends soon.
 func (f *Front) warnOfSuspension(in *signIn, st *chat.State, now time.Time) {
@@ -55,11 +61,13 @@ func (f *Front) warnOfSuspension(in *signIn, st *chat.State, now time.Time) {
 	if at := event.Time(now.UnixNano()); at < warnFrom || at >= ends {
 		return
 	}
-	if !f.signOnWarnings.isNews(warnedDevice{in.user, g.endpoint, credential.SignIn}, ends) {
+	device := warnedDevice{in.user, g.endpoint, credential.SignIn}
+	if f.signOnWarnings.has(device, ends) || isSameEnd(event.Time(in.warnedOf.Swap(int64(ends))), ends) {
 		return
 	}
-	g.Warn("This device will be signed out on " + ends.UTC().Format("2006-01-02 15:04 UTC") +
-		", when your single sign-on ends. To prevent that, sign in again in " + f.webClient())
+	warning := "This device will be signed out on " + ends.UTC().Format("2006-01-02 15:04 UTC") +
+		", when your single sign-on ends. To prevent that, sign in again in " + f.webClient()
+	g.Warn(warning, func() { f.signOnWarnings.add(device, ends) })
 }
 
 // suspended reports whether nothing but a suspension keeps the device of a sign-in out.

@@ -265,11 +265,19 @@ func TestWarningIsNotRepeatedOnANewConnection(t *testing.T) {
 		c.SignOnEnd = func(*chat.SignedIn) (ends, warnFrom event.Time) { return end, 1 }
 	}), true)
 	phone, _, _ := s.phoneBySignOn()
+	reconnect := func() {
+		phone.conn.Close()
+		phone = s.wire().device("desk", 5001)
+		phone.do(enrolling)
+	}
+	reconnect() // the first warning has got no answer
 	wantLine(t, phone.delivered(), "will be signed out")
-	phone.conn.Close()
-	phone = s.wire().device("desk", 5001)
-	phone.do(enrolling)
-	s.writeByWeb("bob", s.conversation("bob", "alice"), "hello")
+	talk := s.conversation("bob", "alice")
+	s.writeByWeb("bob", talk, "first") // it is sent after the answer to the warning is dealt with
+	wantLine(t, phone.delivered(), "first")
+	s.awaitDelivery("alice", talk, 1)
+	reconnect()
+	s.writeByWeb("bob", talk, "hello")
 	wantLine(t, phone.delivered(), "hello")
 
 	if got := sipfront.RememberedWarnings(sipfront.MaxSuspensions + 1); got > sipfront.MaxSuspensions {

@@ -1,27 +1,29 @@
 package sipfront_test
 
 import (
+	"context"
 	"fmt"
 	"slices"
-	"strings"
+	"sync/atomic"
 	"testing"
 
 	"parley/internal/rules/received"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/history"
 	"parley/sipfront/siptest"
 )
 
 // pidginAt starts Alice's Pidgin on a machine, and lets it enter the lobby by itself.
-func (s *server) pidginAt(machine string, history ...string) *siptest.Client {
+func (s *server) pidginAt(machine string, want ...string) *siptest.Client {
 	s.t.Helper()
 	pidgin := s.client("alice", openClient, func(o *siptest.Options) { o.Epid = machine })
 	pidgin.BJoin(lobby)
 	before := len(s.ofKind(event.KindHistoryRead).Now())
 	posts := pidgin.History(lobby, 25)
 	check(s.t, pidgin)
-	if got := textsOfPosts(posts); !slices.Equal(got, history) {
-		s.t.Errorf("the %s gets the history %q, want %q", machine, got, history)
+	if got := textsOfPosts(posts); !slices.Equal(got, want) {
+		s.t.Errorf("the %s gets the history %q, want %q", machine, got, want)
 	}
 	var sent []uint64
 	for _, post := range posts {
@@ -122,17 +124,19 @@ func TestDeletionReachesAPhoneWithANewAddress(t *testing.T) {
 	s.messenger("alice", "home", "").expect(addressOf("bob"), "[Sent …] [Deleted…")
 }
 
-// beforeRead is a pool in which something happens just before a read of single messages is recorded.
-type beforeRead struct {
+// afterLoad is a pool in which something happens when the history has been loaded for the second time.
+type afterLoad struct {
 	*pool
+	loads  atomic.Int32
 	happen func()
 }
 
-func (p *beforeRead) Submit(r chat.Request, done func(chat.Outcome, error)) {
-	if _, isRead := r.Command.(*chat.ReadMessages); isRead {
+func (p *afterLoad) History(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error) {
+	list, err := p.pool.History(ctx, room, first, last)
+	if p.loads.Add(1) == 2 { // the first load only counts the messages
 		p.happen()
 	}
-	p.pool.Submit(r, done)
+	return list, err
 }
 
 func TestSmallGapSendsNoTextAfterItsDeletion(t *testing.T) {
@@ -143,22 +147,39 @@ func TestSmallGapSendsNoTextAfterItsDeletion(t *testing.T) {
 	first.awaitDelivery("alice", hall, 1)
 	phone.conn.Close()
 	first.awaitAbsence()
-	first.writeByWeb("bob", hall, "the password is hunter2")
+	first.writeByWeb("bob", hall, "the password is hunter2", "stays")
 	other := chat.Origin{By: "node:n2", Node: "n2"}.AsPool()
 	if _, err := first.run(other, &chat.StartNode{Version: "test"}); err != nil {
 		t.Fatal(err)
 	}
-	second := first.serveThrough(&beforeRead{first.pool, func() { first.deleteOwn("bob", hall, 1) }}, "n2", nil)
-	phone = second.messenger("alice", "phone", "")
-	second.awaitMark("alice", hall, "the message is deleted", func(chat.Mark) bool {
-		return len(first.messagesOf(lobby)) == 3
-	})
-	for range 2 { // the line of the deletion, and a count
-		m := phone.next("MESSAGE")
-		if phone.reply(m, 200); strings.Contains(string(m.Body), "hunter2") {
-			t.Errorf("the phone shows %q", m.Body)
+	slow := &afterLoad{pool: first.pool}
+	second := first.serveThrough(slow, "n2", nil)
+	slow.happen = func() {
+		first.deleteOwn("bob", hall, 1)
+		if err := second.front.WaitFor(t.Context(), first.State().Offset()); err != nil {
+			t.Error(err)
 		}
 	}
+	phone = second.messenger("alice", "phone", "")
+	phone.expect(lobbyAddress, "Bob: [Deleted…", "[…] Bob: stays")
+	phone.expectNothing()
+}
+
+func TestSignOffOfAnotherDeviceLeavesTheMarksOfALostWindow(t *testing.T) {
+	s := serve(t, nil)
+	hall, desk, office := s.id(lobby), s.pidginAt("desk"), s.pidginAt("office")
+	s.writeByWeb("bob", hall, "one")
+	s.awaitDeliveryTo("alice", "office", hall, 1)
+	office.Close()
+	s.awaitParting("office")
+	s.writeByWeb("bob", hall, "two")
+	home := s.pidginAt("home", repeat+"one", repeat+"two")
+	s.awaitDeliveryTo("alice", "home", hall, 2)
+	home.Close()
+	s.awaitParting("home")
+	desk.SignOut()
+	s.awaitParting("desk")
+	s.pidginAt("office", repeat+"one", repeat+"two")
 }
 
 func TestPositionsOfFormat06AreCarriedOver(t *testing.T) {

@@ -85,7 +85,12 @@ func (w *world) writeInWindow(d *device, address string) {
 
 // joinByName lets the softphone enter a room with a text to its name.
 func joinByName(w *world) {
-	w.writeInWindow(w.softphone(), addressOfName(pick(w.dice, w.someNamedRoom().name, passedName)))
+	d, r := w.softphone(), w.someNamedRoom()
+	name := pick(w.dice, r.name, passedName)
+	if !r.mayBeKnownTo(d.owner) { // the refusal would come from the address that the user has typed
+		name = passedName
+	}
+	w.writeInWindow(d, addressOfName(name))
 }
 
 // answerInWindow answers to an address from which messages have come, also after leaving its room.

@@ -67,6 +67,9 @@ func (w *world) signIn(p *person, place string) *device {
 			d.program = softphone
 		}
 	}
+	for _, earlier := range w.signInsOn(d) { // a machine runs one client, which an outage elsewhere may have spared
+		earlier.Received.Close()
+	}
 	w.tracef("%s signs in with %s", d, d.program)
 	options := siptest.Options{User: p.name, Epid: d.endpoint(), UserAgent: string(d.program)}
 	d.Device = w.pool.Device(w.nodeOf(p), options)

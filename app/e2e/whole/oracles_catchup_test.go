@@ -34,6 +34,7 @@ type screen struct {
 
 type screenText struct {
 	word   *word
+	line   string
 	marked bool // as a possible repeat
 	asked  bool // the client has asked for it, or compares ids itself
 }
@@ -123,7 +124,7 @@ func (w *world) displayText(d *device, window string, direct bool, text string, 
 	}
 	marked := strings.Contains(text, "[Possible repeat]")
 	for _, shown := range w.wordsIn(quotePattern.ReplaceAllString(text, ""), messageText).sorted() {
-		d.screen.texts = append(d.screen.texts, screenText{word: shown, marked: marked, asked: asked})
+		d.screen.texts = append(d.screen.texts, screenText{word: shown, line: text, marked: marked, asked: asked})
 	}
 }
 
@@ -249,8 +250,8 @@ func searchScreensForCopies(w *world, complain complaint) {
 				continue
 			}
 			if open[text.word] && !text.marked {
-				complain(unmarkedCopy, "%s, signed in after event %d, gets %s in %s again", d, d.since, text.word,
-					text.word.room)
+				complain(unmarkedCopy, "%s, signed in after event %d, gets %s in %s again: %q", d, d.since, text.word,
+					text.word.room, text.line)
 			}
 			open[text.word] = true
 		}

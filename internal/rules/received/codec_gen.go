@@ -19,4 +19,5 @@ func (m *Position) Code(c *wire.Coder) {
 	wire.Uint(c, 9, &m.FirstVisit)
 	wire.Uint(c, 10, &m.SignedOff)
 	wire.Uint(c, 11, &m.FirstCounted)
+	c.Bool(12, &m.MayBeClosed)
 }

@@ -45,14 +45,19 @@ type Position struct {
 	Before uint64 `wire:"8"` // the device's window shows no message up to this one
 	// FirstVisit is the last message before the user's first visit to the room. Only one of the positions has it.
 	FirstVisit uint64 `wire:"9"`
-	// SignedOff is the event with which the device's window may have closed, until it has come back and caught up.
+	// SignedOff is the event with which the device has left the room, until it has come back and caught up.
 	SignedOff event.Offset `wire:"10"`
-	// FirstCounted begins the messages up to Counted that the device has certainly not got; 0: there are none.
+	// The device has got only a count of the messages from FirstCounted to Counted. 0: no such range is known.
 	FirstCounted uint64 `wire:"11"`
+	// MayBeClosed says that another device has signed off while this one was away. That may have been the same machine.
+	MayBeClosed bool `wire:"12"`
 }
 
 // Known reports whether the position says where to continue.
 func (p Position) Known() bool { return p.Next != 0 }
+
+// MayStartEmpty reports whether the device's window may be a new one when it returns.
+func (p Position) MayStartEmpty() bool { return p.SignedOff != 0 || p.MayBeClosed }
 
 // newest returns the highest id that the device may have got.
 func (p Position) newest() uint64 { return max(p.Sent, max(p.Next, 1)-1) }

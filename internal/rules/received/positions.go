@@ -77,7 +77,7 @@ func makeSpace(list []Position) []Position {
 	}
 	lagging := slices.MinFunc(named, func(a, b Position) int { return cmp.Compare(a.newest(), b.newest()) })
 	rest.Next, rest.Sent = max(rest.Next, lagging.Next), max(rest.Sent, lagging.Sent)
-	rest.Counted, rest.FirstVisit = max(rest.Counted, lagging.Counted), max(rest.FirstVisit, lagging.FirstVisit)
+	rest.FirstVisit = max(rest.FirstVisit, lagging.FirstVisit)
 	named = slices.DeleteFunc(named, func(p Position) bool { return p == lagging })
 	if rest == (Position{}) {
 		return named
@@ -91,8 +91,8 @@ func (all Positions) AfterReceipt(device Device, r *event.Receipt, isPresent fun
 	if device != AnyDevice && p.Known() && !all.Visited() {
 		p.FirstVisit = max(p.Counted, p.Before)
 	}
-	if p.SignedOff != 0 && r.Next != 0 && isPresent(device) { // a late receipt must not undo a sign-off
-		p.SignedOff = 0
+	if p.MayStartEmpty() && r.Next != 0 && isPresent(device) { // a late receipt must not undo a sign-off
+		p.SignedOff, p.MayBeClosed = 0, false
 	}
 	return all.with(p)
 }
@@ -113,8 +113,8 @@ func (all Positions) AfterSignOff(device Device, at event.Offset, last uint64, i
 		return all.with(p.afterSession(last))
 	}
 	for other := range all.All() {
-		if other.Device != device && other.Device != AnyDevice && other.SignedOff == 0 && !isPresent(other.Device) {
-			other.SignedOff = at
+		if other.Device != device && other.Device != AnyDevice && !other.MayStartEmpty() && !isPresent(other.Device) {
+			other.MayBeClosed = true
 			all = all.with(other)
 		}
 	}

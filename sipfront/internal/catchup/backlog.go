@@ -37,8 +37,8 @@ func BacklogOf(st *chat.State, device Device, room *chat.Room) Backlog {
 	return backlogOf(st, device, room, func(*received.View) bool { return false })
 }
 
-// ChatBacklogOf is BacklogOf for a client that opens an empty window, unless it has entered the room by itself after
-// a lost connection. What it has acknowledged in an earlier window is missing there too, if it is still unread.
+// ChatBacklogOf is BacklogOf for pidgin-sipe. Its window is empty after a sign-off, and if its user opens the room.
+// Then the backlog includes unread messages that only an earlier window has shown.
 func ChatBacklogOf(st *chat.State, device Device, room *chat.Room, automatic bool) Backlog {
 	return backlogOf(st, device, room, func(view *received.View) bool {
 		return room.Info.Direct == 0 && (!automatic || view.SignedOff != 0)
@@ -139,16 +139,6 @@ func (b *Backlog) Displayed(lastCounted uint64) []event.MessageRange {
 		return []event.MessageRange{{First: first, Last: b.Last}}
 	}
 	return nil
-}
-
-// IsOutdated reports whether some message of a room was edited, deleted or removed after the backlog was made. It looks
-// for removals only among the ids.
-func (b *Backlog) IsOutdated(room *chat.Room, ids []uint64) bool {
-	isRemoved := func(id uint64) bool {
-		removed := room.Removed(id - 1)
-		return len(removed) > 0 && removed[0][0] <= id
-	}
-	return len(room.Aside(b.Last)) > 0 || slices.ContainsFunc(ids, isRemoved)
 }
 
 // Skip empties the backlog, and returns the receipt with which a user's first visit to a room begins.

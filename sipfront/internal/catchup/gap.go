@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"parley/internal/text/plain"
+	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/notices"
 	"parley/sipfront/internal/display"
 )
 
@@ -103,4 +105,17 @@ func (t tally) String() string {
 		return text + ", 1 mentions you."
 	}
 	return fmt.Sprintf("%s, %d mention you.", text, t.mentions)
+}
+
+// Retracts reports whether some news edits, deletes or removes a message. Its text must not be sent after that news.
+func Retracts(news notices.News, message uint64) bool {
+	switch news := news.(type) {
+	case *notices.Posted:
+		return news.Message.Replaces.MessageID == message
+	case *notices.MessagesRemoved:
+		return slices.ContainsFunc(news.Messages, func(m event.MessageRef) bool { return m.MessageID == message })
+	case *notices.HistoryCleared:
+		return message <= news.UpTo
+	}
+	return false
 }

@@ -17,7 +17,7 @@ var WholeHistory = JoinHistory{First: 1, Last: math.MaxUint64}
 // may be open. After a sign-off it is not.
 func (b *Backlog) ForJoin(automatic, direct bool) JoinHistory {
 	h := WholeHistory
-	if automatic && b.View.SignedOff == 0 {
+	if automatic && !b.View.MayStartEmpty() {
 		h.First = max(b.View.Next, 1)
 	}
 	switch {

@@ -7,9 +7,14 @@ import (
 )
 
 // Warn sends a line of the chat service. Unlike an explanation it needs no allowance, so the caller must limit it.
-func (d *Device) Warn(text string) {
+// It calls accepted if the device answers.
+func (d *Device) Warn(text string, accepted func()) {
 	d.add("", item{optional: true, send: func(ctx context.Context) error {
-		return d.say(ctx, d.service(), display.Notice(text))
+		err := d.say(ctx, d.service(), display.Notice(text))
+		if err == nil {
+			accepted()
+		}
+		return err
 	}})
 }
 
