@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"parley/internal/testutil/auditlog"
+	"parley/sipfront/internal/catchup"
 )
 
 const posts = 50 // in each direction
@@ -144,8 +145,10 @@ func talk(t *testing.T, transport string) {
 	before := bob.mark()
 	bob.Join("Lobby")
 	bob.Do("wait-msg ^" + w + " meanwhile$")
-	if history := heard(bob.fields(before, "msg"), "Lobby", ""); !reflect.DeepEqual(history, tailOf(live, 25)) {
-		t.Errorf("bob reads the history\n%v\nwhile alice saw\n%v", history, tailOf(live, 25))
+	history := heard(bob.fields(before, "msg"), "Lobby", "")
+	count := min(max(len(history), 25), 25+catchup.SmallGap) // a few more, if these are all that he has not read
+	if !reflect.DeepEqual(history, tailOf(live, count)) {
+		t.Errorf("bob reads the history\n%v\nwhile alice saw\n%v", history, tailOf(live, count))
 	}
 	alice.Do("wait-user ^sip:bob@contoso.test$")
 

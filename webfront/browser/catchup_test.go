@@ -150,8 +150,8 @@ func TestSIPDevicesReadFoldedReplies(t *testing.T) {
 	h.wantUnreadReplies(t, "bob", 3)
 
 	h.Must(t, phone, &chat.Post{Room: lobby, Text: "7, before 6 has reached the phone"})
-	answer := chatcmd.ReceiptGroup{Room: lobby, Users: []event.Principal{phone.By}, Receipt: event.Receipt{Next: 6},
-		Answer: 7}
+	answer := chatcmd.ReceiptGroup{Room: lobby, Users: []event.Principal{phone.By}, Answer: 7,
+		Displayed: []event.MessageRange{{First: 4, Last: 5}}}
 	h.Must(t, root, &chatcmd.RecordReceipts{Groups: []chatcmd.ReceiptGroup{answer}})
 	h.wantUnreadReplies(t, "bob", 2)
 }

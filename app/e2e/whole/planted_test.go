@@ -100,8 +100,8 @@ var plantedBugs = []plantedBug{
 	{"windows", "an answer is in another room than its window shows",
 		"pass-name#61 sip-join-by-name#62 pass-name#71 sip-answer#64", planted.Bug{
 			Name: "a name means the room that has it now", File: "sipfront/internal/im/address.go",
-			Is: "shown := roomsShownAt(st, user, name)",
-			Becomes: `shown := roomsShownAt(st, user, name)
+			Is: "shown := shownAt(name)",
+			Becomes: `shown := shownAt(name)
 			if BUG { shown = nil }`,
 		}},
 	{"windows", "two rooms share a window",
