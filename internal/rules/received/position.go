@@ -74,8 +74,8 @@ func (p Position) MayShow(message uint64) bool { return p.Before < message && p.
 // MayShowAny reports whether the device's window may show some message.
 func (p Position) MayShowAny() bool { return p.Before < p.newest() }
 
-// AfterSending returns the position after the messages from first to last may have been sent.
-func (p Position) AfterSending(first, last uint64) Position {
+// afterSending returns the position after the messages from first to last may have been sent.
+func (p Position) afterSending(first, last uint64) Position {
 	if last == 0 || first > last {
 		return p
 	}
@@ -91,8 +91,11 @@ func (p Position) AfterSending(first, last uint64) Position {
 	return p
 }
 
+// AfterSending returns the position after the messages up to an id may have been sent.
+func (p Position) AfterSending(last uint64) Position { return p.afterSending(1, last) }
+
 // afterSession returns the position after a session, which may have got all messages up to last.
-func (p Position) afterSession(last uint64) Position { return p.AfterSending(p.Next, last) }
+func (p Position) afterSession(last uint64) Position { return p.afterSending(p.Next, last) }
 
 // After returns the position after a receipt. It never moves back.
 func (p Position) After(r *event.Receipt) Position {
@@ -124,7 +127,7 @@ func (p Position) After(r *event.Receipt) Position {
 		p.Before = p.newest()
 	}
 	for _, shown := range r.Shown {
-		p = p.AfterSending(shown.First, shown.Last)
+		p = p.afterSending(shown.First, shown.Last)
 	}
 	return p
 }

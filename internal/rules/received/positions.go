@@ -99,7 +99,7 @@ func (all Positions) AfterReceipt(device Device, r *event.Receipt, isPresent fun
 
 // AfterRead returns the positions after the messages from first to last may have been sent to a device.
 func (all Positions) AfterRead(device Device, first, last uint64) Positions {
-	return all.with(all.Of(device).AfterSending(first, last))
+	return all.with(all.Of(device).afterSending(first, last))
 }
 
 // AfterSignOff returns the positions after a device has closed its window of a room, whose newest message is last.
@@ -128,7 +128,7 @@ func (all Positions) AfterLoss(session Session, last uint64) Positions {
 	lost := all.Of(session.Device).afterSession(last)
 	for p := range all.All() {
 		if p.SignedOff != 0 && p.SignedOff < session.Since {
-			all = all.with(p.AfterSending(lost.Before+1, lost.newest()))
+			all = all.with(p.afterSending(lost.Before+1, lost.newest()))
 		}
 	}
 	return all.with(lost)

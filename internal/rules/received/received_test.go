@@ -66,6 +66,20 @@ func TestAnswerReadsOnlyWhatWasDisplayed(t *testing.T) {
 	}
 }
 
+func TestReadByAnswer(t *testing.T) {
+	for position, want := range map[Position]string{
+		{Next: 20}:            "8 [8]",
+		{Next: 5}:             "4 [8]",
+		{}:                    "2 [8]",
+		{Next: 8, Counted: 2}: "8 [8]",
+		{Next: 7, Counted: 4}: "2 [5 6 8]",
+	} {
+		if got := fmt.Sprint(position.ReadByAnswer(2, 8)); got != want {
+			t.Errorf("%+v: %s, want %s", position, got, want)
+		}
+	}
+}
+
 const desk, laptop Device = 1, 2
 
 func present(Device) bool { return true }
@@ -107,7 +121,7 @@ func TestCountedMessagesAreInNoWindow(t *testing.T) {
 	if got := fmt.Sprint(shown(p)); got != "[1 30]" || p.MayRepeat(20) {
 		t.Errorf("the window may show %s", got)
 	}
-	if got := shown(p.AfterSending(28, 30)); !slices.Contains(got, 28) || !slices.Contains(got, 29) {
+	if got := shown(p.afterSending(28, 30)); !slices.Contains(got, 28) || !slices.Contains(got, 29) {
 		t.Errorf("after a read, the window may show %v", got)
 	}
 }

@@ -145,7 +145,7 @@ func (s *State) positionOfDevices(m *Mark) (position received.Position) {
 	for _, device := range m.Deliveries {
 		position.Next = max(position.Next, device.UpTo+1)
 	}
-	return position.AfterSending(1, s.LastMessage(m.Room))
+	return position.AfterSending(s.LastMessage(m.Room))
 }
 
 // gapSetting is the setting by which release 0.5 notes that a softphone has missed messages of a room.
