@@ -301,7 +301,7 @@ func (m *interruptions) read(d *modelDevice, c *modelConnection) {
 
 var (
 	shownOrder = regexp.MustCompile(`(\[Possible repeat\] )?order (\d+)\.`)
-	gapNotice  = regexp.MustCompile(`\[parley\] (\d+) (?:direct )?messages? .*#([-\w]+)/(\d+)`)
+	gapNotice  = regexp.MustCompile(`\[parley\] (?:At least )?(\d+) (?:direct )?messages? .*#([-\w]+)/(\d+)`)
 )
 
 // show puts a request on the screen of a device, and reports whether the device has got it.
