@@ -106,6 +106,44 @@ func TestRestartedPidginCountsWhatItsClosedWindowHadUnread(t *testing.T) {
 	}
 }
 
+// A post marks as read only what its window has shown before. A window that is opened by hand is empty.
+func TestReopenedWindowCountsWhatWasShownAfterTheLastAnswer(t *testing.T) {
+	s := serve(t, withSite)
+	hall, pidgin := s.id(lobby), s.pidginAt("desk")
+	show := func(first, last int) {
+		s.writeByWeb("bob", hall, numberedLines(first, last)...)
+		s.awaitDeliveryTo("alice", "desk", hall, uint64(last))
+	}
+	reopen := func(newest int, wantNotices ...string) {
+		t.Helper()
+		pidgin.Part(lobby)
+		s.writeByWeb("bob", hall, numberedLines(newest, newest)...)
+		pidgin.Take()
+		pidgin.Join(lobby)
+		if history := pidgin.History(lobby, 25); len(history) != 25 {
+			t.Errorf("the history has %d messages", len(history))
+		}
+		s.awaitDeliveryTo("alice", "desk", hall, uint64(newest)) // which follows the notice
+		pidgin.List("")
+		if got := textsOfPosts(pidgin.Take()); !slices.Equal(got, wantNotices) {
+			t.Errorf("after the history come %q, want %q", got, wantNotices)
+		}
+		check(t, pidgin)
+	}
+	answer := func(text string) {
+		pidgin.Post(lobby, text)
+		pidgin.Expect(lobby, text)
+	}
+	show(1, 40)
+	answer("line 41")
+	show(42, 77)
+	reopen(78, "[parley] 12 messages are not shown. Open the web client: "+site+"/#"+string(hall)+"/42")
+
+	show(79, 120)
+	answer("line 121") // this sign-in has shown the counted messages too
+	reopen(122)
+}
+
 func (s *server) deleteOwn(name string, room event.RoomID, index int) {
 	m := s.messagesOf(chat.RoomURI(domain, room))[index]
 	s.byWeb(name, &chat.Correct{New: chat.Post{Room: room}, Withdraw: true,
@@ -177,6 +215,7 @@ func TestSignOffOfAnotherDeviceLeavesTheMarksOfALostWindow(t *testing.T) {
 	s.awaitDeliveryTo("alice", "home", hall, 2)
 	home.Close()
 	s.awaitParting("home")
+	s.awaitDeliveryTo("alice", "desk", hall, 2) // only a device with a position can sign off
 	desk.SignOut()
 	s.awaitParting("desk")
 	s.pidginAt("office", repeat+"one", repeat+"two")

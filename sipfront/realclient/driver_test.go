@@ -94,6 +94,15 @@ func (p *pool) newUser(t *testing.T, prefix, displayName string) string {
 	return name
 }
 
+// newRoom creates an open room and returns its name. What a client gets when it enters a shared room depends on what
+// its user has left unread in earlier tests.
+func (p *pool) newRoom(t *testing.T) string {
+	t.Helper()
+	name := "Room-" + p.word()
+	p.admin(t, "room", "new", name, "--category", "General", "--privacy", "open")
+	return name
+}
+
 // tail keeps the end of a process's output.
 type tail struct {
 	mu    sync.Mutex

@@ -14,7 +14,6 @@ import (
 	"testing"
 
 	"parley/internal/testutil/auditlog"
-	"parley/sipfront/internal/catchup"
 )
 
 const posts = 50 // in each direction
@@ -47,7 +46,7 @@ func TestTalkTLS(t *testing.T) {
 
 func talk(t *testing.T, transport string) {
 	p := sandbox(t)
-	w := p.word()
+	w, room := p.word(), p.newRoom(t)
 	alice, bob := p.signIn(t, "alice", p.nodes[0], transport), p.signIn(t, "bob", p.nodes[1], transport)
 
 	for _, c := range []*Client{alice, bob} {
@@ -64,10 +63,10 @@ func talk(t *testing.T, transport string) {
 		}
 	}
 
-	alice.Join("Lobby")
+	alice.Join(room)
 	alice.Send("say " + w + " hello")
 	alice.Do("wait-msg-from alice ^" + w + " hello$")
-	bob.Join("Lobby")
+	bob.Join(room)
 	bob.Do("wait-msg-from alice ^" + w + " hello$") // from the history, so the history has arrived
 	alice.Do("wait-user ^sip:bob@contoso.test$")
 	bob.Do("wait-user ^sip:alice@contoso.test$")
@@ -86,8 +85,8 @@ func talk(t *testing.T, transport string) {
 			c.Do(fmt.Sprintf(`count-msg %d ^%s %s \d+$`, posts, w, who))
 		}
 	}
-	live := heard(alice.fields(0, "msg"), "Lobby", w+" ")
-	if other := heard(bob.fields(0, "msg"), "Lobby", w+" "); !reflect.DeepEqual(tailOf(live, 2*posts), tailOf(other, 2*posts)) {
+	live := heard(alice.fields(0, "msg"), room, w+" ")
+	if other := heard(bob.fields(0, "msg"), room, w+" "); !reflect.DeepEqual(live, other) {
 		t.Errorf("alice and bob see different orders:\n%v\n%v", live, other)
 	}
 	for _, who := range []struct{ letter, uri string }{{"A", "sip:alice@contoso.test"}, {"B", "sip:bob@contoso.test"}} {
@@ -130,25 +129,26 @@ func talk(t *testing.T, transport string) {
 	}
 	dave.Quit()
 
-	// A user leaves, returns, and reads the messages.
-	bob.Use("Lobby")
-	alice.Use("Lobby")
-	bob.Send("part Lobby")
-	bob.Expect("^parted\tLobby$")
+	// A user leaves, returns, and reads the messages. He answers first: his earlier posts have crossed some of alice's,
+	// which are therefore unread, and which his new window would add to the history or count in a notice.
+	bob.Use(room)
+	alice.Use(room)
+	bob.Send("say " + w + " bye")
+	bob.Do("wait-msg-from bob ^" + w + " bye$")
+	bob.Send("part " + room)
+	bob.Expect("^parted\t" + room + "$")
 	alice.Do("wait-user-gone ^sip:bob@contoso.test$")
 	// Until the reply to the part has arrived, the plugin treats a join as a request to show the open room and sends
 	// nothing. The client does not report the reply, but the list of rooms arrives after it.
 	bob.rooms()
 	alice.Send("say " + w + " meanwhile")
 	alice.Do("wait-msg ^" + w + " meanwhile$")
-	live = heard(alice.fields(0, "msg"), "Lobby", w+" ")
+	live = heard(alice.fields(0, "msg"), room, w+" ")
 	before := bob.mark()
-	bob.Join("Lobby")
+	bob.Join(room)
 	bob.Do("wait-msg ^" + w + " meanwhile$")
-	history := heard(bob.fields(before, "msg"), "Lobby", "")
-	count := min(max(len(history), 25), 25+catchup.SmallGap) // a few more, if these are all that he has not read
-	if !reflect.DeepEqual(history, tailOf(live, count)) {
-		t.Errorf("bob reads the history\n%v\nwhile alice saw\n%v", history, tailOf(live, count))
+	if history := heard(bob.fields(before, "msg"), room, ""); !reflect.DeepEqual(history, tailOf(live, 25)) {
+		t.Errorf("bob reads the history\n%v\nwhile alice saw\n%v", history, tailOf(live, 25))
 	}
 	alice.Do("wait-user ^sip:bob@contoso.test$")
 
@@ -163,7 +163,7 @@ func talk(t *testing.T, transport string) {
 	// The log has the same messages as the clients.
 	var logged [][2]string
 	type post struct{ By, Body string }
-	posts := auditlog.Decode[post](p.audited(t, "--room", "Lobby", "--kind", "posted"))
+	posts := auditlog.Decode[post](p.audited(t, "--room", room, "--kind", "posted"))
 	for _, e := range posts.Where(func(e post) bool { return strings.HasPrefix(e.Body, w+" ") }).Await(len(live)) {
 		logged = append(logged, [2]string{e.By, e.Body})
 	}
@@ -255,12 +255,12 @@ func TestReconnect(t *testing.T) {
 
 func reconnect(t *testing.T, signsOff bool) {
 	p := sandbox(t)
-	network := balance(t, p.nodes[1].SIP)
+	room, network := p.newRoom(t), balance(t, p.nodes[1].SIP)
 	alice, bob := p.signIn(t, "alice", p.nodes[0], "tcp"), p.signIn(t, "bob", node{SIP: network.address}, "tcp")
 	for _, c := range []*Client{alice, bob} {
 		c.rooms()
 		c.Join("Operations")
-		c.Join("Lobby")
+		c.Join(room)
 	}
 	alice.Do("wait-user ^sip:bob@contoso.test$")
 
@@ -285,14 +285,14 @@ func reconnect(t *testing.T, signsOff bool) {
 	alice.Do("wait-user ^sip:bob@contoso.test$")
 	alice.Send("say " + w + " welcome back")
 	bob.Do("wait-msg ^" + w + " welcome back$")
-	bob.Use("Lobby")
+	bob.Use(room)
 	bob.Send("say " + w + " thank you")
 	alice.Do("wait-msg-from bob ^" + w + " thank you$")
 	bob.Do("wait-msg-from bob ^" + w + " thank you$")
 	times := map[string]int{" before you left": copies, " while you were away": 1, " welcome back": 1, " thank you": 1}
 	for text, want := range times {
 		got := 0
-		for _, m := range heard(bob.fields(before, "msg"), "Lobby", "") {
+		for _, m := range heard(bob.fields(before, "msg"), room, "") {
 			if m[1] == w+text {
 				got++
 			}
