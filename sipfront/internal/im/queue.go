@@ -256,8 +256,8 @@ func (d *Device) settle(q *queue, first item, err error) {
 func pause(failures int) time.Duration { return min(firstPause<<min(failures, 10), longestPause) }
 
 func (d *Device) record(room event.RoomID, receipt event.Receipt) {
+	d.link.Displayed().Add(room, receipt.Shown...) // first, so that an answer marks whatever is recorded
 	d.cfg.Receipts.Add(d.user, d.link.Origin().Endpoint, room, &receipt)
-	d.link.Displayed().Add(room, receipt.Shown...)
 }
 
 // confirmQueue stores the position in a queue's conversation while the pool has format 0.5, which knows no receipts.
