@@ -50,7 +50,7 @@ func (a *app) doctorCmd() *cobra.Command {
 				if err := a.Emit(x); err != nil {
 					return err
 				}
-			} else if x.ToDo() || !a.Quiet {
+			} else if x.ToDo() || x.CausedBy != 0 || !a.Quiet {
 				fmt.Fprintln(a.Stdout, x)
 			}
 		}

@@ -54,10 +54,17 @@ type Finding struct {
 	Text    string `json:"text"` // what was found, and what to do if it is not OK
 	// Advice says that the text is a recommendation. The finding is OK, because the pool works without it.
 	Advice bool `json:"advice,omitempty"`
+
+	ID       int `json:"id,omitempty"`        // only of a cause that has consequences
+	CausedBy int `json:"caused_by,omitempty"` // only of a consequence: the ID of its cause
+
+	about *subject // only during Examine
 }
 
-// ToDo reports whether somebody has to act.
-func (x Finding) ToDo() bool { return !x.OK && !x.Skipped }
+// ToDo reports whether somebody has to act. A consequence ends with its cause.
+func (x Finding) ToDo() bool { return x.isProblem() && x.CausedBy == 0 }
+
+func (x Finding) isProblem() bool { return !x.OK && !x.Skipped }
 
 // String returns the line for people.
 func (x Finding) String() string {
@@ -73,6 +80,9 @@ func (x Finding) String() string {
 	text := strings.Join(strings.Fields(x.Text), " ")
 	if x.Nodes != "" {
 		text = x.Nodes + ": " + text
+	}
+	if x.CausedBy != 0 {
+		return fmt.Sprintf("%-5s    %-10s    - %s", "", x.Check, text)
 	}
 	return fmt.Sprintf("%-5s  %-12s  %s", mark, x.Check, text)
 }
@@ -91,16 +101,27 @@ func (f *findings) unknown(check string, node event.NodeID, format string, args 
 	*f = append(*f, Finding{Check: check, Skipped: true, Nodes: string(node), Text: "not checked: " + fmt.Sprintf(format, args...)})
 }
 
-// bad adds a finding. If another node has the same one, the node is added to that.
+// bad adds a problem whose subject is just its check.
 func (f *findings) bad(check string, node event.NodeID, format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
+	f.badAbout(subject{topic: ownTopic(check)}, check, node, format, args...)
+}
+
+// badAbout adds a problem. If another node has the same one, the node is added to that.
+func (f *findings) badAbout(about subject, check string, node event.NodeID, format string, args ...any) {
+	f.add(Finding{Check: check, Nodes: string(node), Text: fmt.Sprintf(format, args...), about: &about})
+}
+
+// add adds a problem, or its nodes to an equal problem.
+func (f *findings) add(x Finding) {
 	for i, old := range *f {
-		if old.Check == check && old.Text == text && !old.OK {
-			(*f)[i].Nodes += ", " + string(node)
+		if old.Check == x.Check && old.Text == x.Text && old.CausedBy == x.CausedBy && !old.OK {
+			nodes := slices.Concat(old.nodes(), x.nodes())
+			slices.Sort(nodes)
+			(*f)[i].Nodes = joinNodes(slices.Compact(nodes))
 			return
 		}
 	}
-	*f = append(*f, Finding{Check: check, Nodes: string(node), Text: text})
+	*f = append(*f, x)
 }
 
 // bads returns how many findings are not OK.
@@ -113,7 +134,8 @@ func (f findings) bads() (n int) {
 	return n
 }
 
-// Examine returns what it finds, at least one line for each thing it looks at.
+// Examine returns what it finds, at least one line for each thing it looks at. The problems come first: the most
+// fundamental cause, its consequences, then the next cause.
 func Examine(f Facts) []Finding {
 	var out findings
 	for _, n := range f.Nodes {
@@ -141,7 +163,7 @@ func Examine(f Facts) []Finding {
 	for _, x := range walls.Findings(f.Walls) {
 		out = append(out, Finding{Check: "walls", OK: x.OK, Text: x.Text})
 	}
-	return withTrial(f.Nodes, out)
+	return byCause(f, withTrial(f.Nodes, out))
 }
 
 func health(f Facts, out *findings) {
@@ -149,13 +171,13 @@ func health(f Facts, out *findings) {
 	for _, n := range f.Nodes {
 		for _, p := range n.Problems {
 			if !isPauseAfterStop(p) || !f.pauseDelaysNothing() {
-				out.bad("health", n.Node, "%s", p)
+				healthProblem(n, p, out)
 			}
 		}
 		switch {
 		case len(n.Problems) > 0 || n.Ready:
 		case n.State == adminapi.StateDown:
-			out.bad("health", n.Node, "no answer: start the node, or look at its log messages")
+			healthProblem(n, "no answer: start the node, or look at its log messages", out)
 		default:
 			out.bad("health", n.Node, "no service for clients: look at the log messages of the node")
 		}
@@ -204,11 +226,16 @@ func (f Facts) reported(check string) bool {
 // machines says so if the checks that need the machines have nothing to look at.
 func machines(f Facts, out *findings) {
 	if len(f.known()) == 0 {
-		out.bad("machines", "", "voters, clocks, certificates, disks and settings were not checked, because the node that was asked cannot tell them now: "+again)
+		out.unanswered("machines", "voters, clocks, certificates, disks and settings")
 	}
 }
 
-const again = "try again when it is ready, or ask another one with --server if one runs"
+// unanswered adds the problem that the node that was asked has not told what a check needs.
+func (f *findings) unanswered(check, what string) {
+	about := subject{topic: topicUnanswered, brief: what + " were not checked"}
+	f.badAbout(about, check, "", "%s, because the node that was asked cannot tell them now: "+
+		"try again when it is ready, or ask another one with --server if one runs", about.brief)
+}
 
 func versions(f Facts, out *findings) {
 	var all []string
@@ -261,11 +288,13 @@ func clocks(f Facts, out *findings) {
 	middle, before := off(sorted[len(sorted)/2]), out.bads()
 	for _, m := range known {
 		if d := off(m) - middle; d.Abs() > clockOff {
-			out.bad("clocks", m.Node, "its clock is %s most others: check its time synchronisation, for example with `timedatectl`", apart(d))
+			out.badAbout(subject{topic: topicNodeClock, clockOff: d}, "clocks", m.Node, "its clock is %s most others: "+
+				"check its time synchronisation, for example with `timedatectl`", apart(d))
 		}
 	}
 	if d := f.Now.Sub(time.UnixMilli(known[0].AskedMS).Add(middle)); d.Abs() > clockOff+f.Within {
-		out.bad("clocks", "", "the clock of this machine is %s the pool: check the time synchronisation of both", apart(d))
+		out.badAbout(subject{topic: topicOwnClock, clockOff: d}, "clocks", "",
+			"the clock of this machine is %s the pool: check the time synchronisation of both", apart(d))
 	}
 	switch {
 	case out.bads() > before || f.reported("clock") || f.reported("log-time"):
@@ -323,7 +352,7 @@ func size(n uint64) string {
 
 func feeds(f Facts, out *findings) {
 	if f.Feeds == nil {
-		out.bad("feeds", "", "they were not checked, because the node that was asked cannot tell them now: "+again)
+		out.unanswered("feeds", "the archive feeds")
 		return
 	}
 	before := out.bads()
@@ -350,7 +379,10 @@ func feeds(f Facts, out *findings) {
 		}
 		switch {
 		case x.State == "standby":
-			say("no node says that it delivers this feed: if that stays so, start the nodes that are down, and look at their log messages")
+			about := subject{topic: topicFeedOwner, brief: x.Feed + ": no node says that it delivers this feed"}
+			about.Feed = x.Feed
+			out.badAbout(about, "feeds", x.Owner,
+				"%s: if that stays so, start the nodes that are down, and look at their log messages", about.brief)
 		case x.Untried && x.State != "paused" && x.LastError == "":
 			out.unknown("feeds", x.Owner, "%s has delivered nothing with its present settings yet, so its archive may not work", x.Feed)
 		}
@@ -378,7 +410,8 @@ func settings(f Facts, out *findings) {
 	before := out.bads()
 	for _, m := range f.Machines {
 		if m.Error != "" && !down(f, m.Node) { // otherwise its health says so
-			out.bad("settings", m.Node, "its clock, disk and settings are not known: %s", strings.TrimSpace(m.Error))
+			about := subject{topic: topicMachineUnknown, brief: "its clock, disk and settings are not known"}
+			out.badAbout(about, "settings", m.Node, "%s: %s", about.brief, strings.TrimSpace(m.Error))
 		}
 		for _, text := range m.Unusual {
 			out.bad("settings", m.Node, "%s", text)

@@ -43,7 +43,7 @@ func TestExamine(t *testing.T) {
 			f.Nodes[2] = adminapi.NodeStatus{Node: "n3", State: adminapi.StateDown, Problems: []string{"does not answer n1"}}
 			f.Machines[2] = adminapi.Machine{Node: "n3", Error: "refused"}
 			f.Machines[0].SpareVoters, f.Machines[1].SpareVoters = 0, 0
-		}, "health/n3/does not answer n1\nquorum//start the nodes that are down"},
+		}, "health/n3/does not answer n1\nquorum//if one more voter fails"},
 		"a voter was killed, and the others have not missed it yet": {func(f *Facts) {
 			f.Nodes[2] = adminapi.NodeStatus{Node: "n3", State: adminapi.StateDown, Vote: adminapi.VoteYes}
 			f.Machines[2] = adminapi.Machine{Node: "n3", Error: "refused"}

@@ -23,16 +23,18 @@ func quorum(f Facts, out *findings) {
 			voters++
 		}
 	}
+	weakened := func(text string) { out.badAbout(subject{topic: topicVotersAway}, "quorum", "", "%s", text) }
 	switch {
 	case spare < 0 && !away:
-		out.bad("quorum", "", "all nodes run, but too few can vote, and posts wait: if that stays so, "+
+		weakened("all nodes run, but too few can vote, and posts wait: if that stays so, " +
 			"see 'parley manual operate/disaster-recovery#recover-from-a-lost-majority'")
 	case spare < 0:
-		out.bad("quorum", "", "the pool has no majority, and posts wait: start the nodes that are down")
+		weakened("the pool has no majority, and posts wait: start the nodes that are down")
 	case spare == 0 && away:
-		out.bad("quorum", "", "if one more voter fails, posts wait: start the nodes that are down")
+		weakened("if one more voter fails, posts wait: start the nodes that are down")
 	case spare == 0 && voters > 2:
-		out.bad("quorum", "", "if one more voter fails, posts wait: one voter is running, but does not take part. Look at its log messages")
+		weakened("if one more voter fails, posts wait: one voter is running, but does not take part. " +
+			"Look at its log messages")
 	case spare == 0 && len(f.Nodes) == 1:
 		out.ok("quorum", "the pool has one node: while it is down, nobody can chat")
 	case spare == 0:
@@ -92,9 +94,11 @@ func votes(f Facts, out *findings) {
 	for _, n := range f.Nodes {
 		switch {
 		case n.Vote == adminapi.VoteLent:
-			out.bad("votes", n.Node, "it has given up its vote until it is back and has caught up; `parley pool demote %s` makes it a standby for good", n.Node)
+			out.badAbout(subject{topic: topicVotersAway}, "votes", n.Node, "it has given up its vote until it is back "+
+				"and has caught up; `parley pool demote %s` makes it a standby for good", n.Node)
 		case n.Vote == adminapi.VoteStandIn:
-			out.bad("votes", n.Node, "it votes in place of another node until that is back; `parley pool voters` chooses the voters anew")
+			out.badAbout(subject{topic: topicVotersAway}, "votes", n.Node,
+				"it votes in place of another node until that is back; `parley pool voters` chooses the voters anew")
 		case n.Votes() && n.Idle && n.Site == "" && len(active) > 0:
 			out.bad("votes", n.Node, "it is idle and votes, unlike %s: if it is at another site, posts depend on that site. Choose the voters with `parley pool voters`, or set site on every node", event.And(active))
 		}
@@ -119,6 +123,7 @@ func Losses(nodes []adminapi.NodeStatus) (out []Finding) {
 		left := slices.DeleteFunc(slices.Clone(nodes), func(n adminapi.NodeStatus) bool { return n.Site == site || n.State == adminapi.StateDown })
 		able := len(which(left, func(n adminapi.NodeStatus) bool { return n.Votes() && !n.Reports("vote") && !n.Reports("leader") }))
 		ok, then := true, "the pool goes on"
+		about := &subject{topic: topicVotersAway}
 		switch here := bySite[site]; {
 		case able > voters/2:
 			if !slices.ContainsFunc(left, func(n adminapi.NodeStatus) bool { return !n.Idle }) {
@@ -132,10 +137,12 @@ func Losses(nodes []adminapi.NodeStatus) (out []Finding) {
 				"'parley manual operate/high-availability#fail-over-to-the-other-site')"
 		case 2*here == voters:
 			ok, then = false, "posts wait: choose an odd number of voters with `parley pool voters`"
+			about = nil
 		default:
 			ok, then = false, "posts wait, because voters elsewhere are down or catching up"
 		}
-		out = append(out, Finding{Check: "sites", OK: ok, Text: fmt.Sprintf("If site %s is lost, with %d of %d votes, %s", site, bySite[site], voters, then)})
+		text := fmt.Sprintf("If site %s is lost, with %d of %d votes, %s", site, bySite[site], voters, then)
+		out = append(out, Finding{Check: "sites", OK: ok, Text: text, about: about})
 	}
 	return out
 }

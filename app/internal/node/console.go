@@ -56,7 +56,8 @@ func examine(nodes []adminapi.NodeStatus, machines []adminapi.Machine, feeds []a
 		facts.Within = max(facts.Within, now.Sub(time.UnixMilli(m.AskedMS)))
 	}
 	for _, f := range doctor.Examine(facts) {
-		out = append(out, adminapi.Finding{Check: f.Check, OK: f.OK, Nodes: f.Nodes, Skipped: f.Skipped, Text: f.Text})
+		out = append(out, adminapi.Finding{Check: f.Check, OK: f.OK, Nodes: f.Nodes, Skipped: f.Skipped, Text: f.Text,
+			ID: f.ID, CausedBy: f.CausedBy})
 	}
 	return out
 }

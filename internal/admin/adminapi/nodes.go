@@ -54,6 +54,7 @@ type NodeStatus struct {
 	Idle      bool         `json:"idle,omitempty" doc:"it is not among the active servers, so it accepts no new SIP clients"`
 	Problems  []string     `json:"problems,omitempty" doc:"checks of its /readyz that fail or warn, with the reason; why it is down"`
 	Unchecked []string     `json:"unchecked,omitempty" doc:"checks of its /readyz that could not look, with the reason"`
+	Symptoms  []Symptom    `json:"symptoms,omitempty" doc:"the parts of some problems, with what each is about"`
 
 	Incarnation event.Incarnation `json:"incarnation" doc:"counts the starts of the node"`
 	Timeline    uint64            `json:"timeline,omitempty" doc:"changes with each restore, recovery and rollback"`
@@ -178,6 +179,17 @@ type Machine struct {
 	Jobs []JobStatus `json:"jobs,omitempty" doc:"its background jobs"`
 }
 
+// Symptom is a part of what a health check reports. Its fields let `parley doctor` tell causes from consequences.
+type Symptom struct {
+	Check       string `json:"check"`
+	Text        string `json:"text"`
+	Kind        string `json:"kind,omitempty" doc:"destination, delivery, paused, refused, holds, files, waiting"`
+	Feed        string `json:"feed,omitempty" doc:"the archive feed that it is about"`
+	Destination string `json:"destination,omitempty" doc:"the directory or bucket that it is about"`
+	Storage     string `json:"storage,omitempty" doc:"the share, bucket or server that has failed as a whole"`
+	Follows     string `json:"follows,omitempty" doc:"a check whose problem, if it has one, is the cause"`
+}
+
 // Finding is a line of `parley doctor`.
 type Finding struct {
 	Check   string `json:"check"`
@@ -185,6 +197,9 @@ type Finding struct {
 	Nodes   string `json:"nodes,omitempty" doc:"that it is about; empty: the pool"`
 	Skipped bool   `json:"skipped,omitempty" doc:"the check could not look, for a reason that needs no action"`
 	Text    string `json:"text" doc:"what was found, and what to do if it is not ok"`
+
+	ID       int `json:"id,omitempty" doc:"only of a cause that has consequences"`
+	CausedBy int `json:"caused_by,omitempty" doc:"only of a consequence, which needs no action: the id of its cause"`
 }
 
 // Minute is what happened in the pool in one minute.

@@ -200,50 +200,53 @@ function withManualLinks(text) {
   return textsAndPages.map((part, i) => (i % 2 ? link(part) : part));
 }
 
-/** @param {any} f */
-function finding(f) {
+/** @param {any} f a finding */
+const titleOf = (f) => (checkPages[f.check]?.title ?? labelOf(f.check)) + (f.nodes ? ` (${f.nodes})` : "");
+
+/** @param {any} f a finding @returns {import("../client/base/dom.js").Child[]} */
+function textOf(f) {
   const advice = f.check === "walls" ? withoutBarrierCommands(f.text) : String(f.text);
   const text = advice.replace(/^[a-z](?=[a-z]* )/u, (first) => first.toUpperCase()); // but not a name
-  const parts = text.split("`").flatMap((part, i) => (i % 2 ? el("code", {}, part) : withManualLinks(part)));
-  const title = (checkPages[f.check]?.title ?? labelOf(f.check)) + (f.nodes ? ` (${f.nodes})` : "");
+  return text.split("`").flatMap((part, i) => (i % 2 ? el("code", {}, part) : withManualLinks(part)));
+}
+
+/** @param {any} f a finding, with its consequences if it has any */
+function finding(f) {
+  /** @type {any[]} */
+  const consequences = f.consequences ?? [];
+  const items = consequences.map((c) => el("li", {}, titleOf(c) + ": ", ...textOf(c)));
   return el(
     "li",
     { class: f.ok ? "met" : f.skipped ? "" : "unmet" },
     icon(f.ok ? "check" : f.skipped ? "info" : "alert"),
-    el("div", { class: "grow" }, el("strong", {}, title), el("p", {}, ...parts)),
-    remedy(f),
+    el(
+      "div",
+      { class: "grow" },
+      el("strong", {}, titleOf(f)),
+      el("p", {}, ...textOf(f)),
+      items.length > 0 && el("small", {}, "As a result:"),
+      items.length > 0 && el("ul", { class: "consequences" }, ...items),
+    ),
+    [f, ...consequences].map(remedy).find(Boolean) ?? null,
   );
 }
 
 /**
- * withoutRepeats leaves one finding for nodes that are down, which also says what the pool can still lose. A finding
- * that knows the cause, such as an expired certificate, stays.
- * @param {any[]} toDo findings @returns {any[]}
+ * causes returns the findings on which somebody has to act, each with its consequences.
+ * @param {any[]} all findings @returns {any[]}
  */
-export function withoutRepeats(toDo) {
-  const isSilent = (/** @type {any} */ f) => f.check === "health" && /^does not answer (?!.*certificate)/u.test(f.text);
-  const named = toDo.filter((f) => f.text.startsWith("nodes: ")).flatMap((f) => f.text.split(/,? /u));
-  const isNamed = (/** @type {string} */ node) => named.includes(node);
-  const kept = toDo.filter((f) => !isSilent(f) || !f.nodes.split(", ").every(isNamed));
-  const quorum = kept.find((f) => f.check === "quorum");
-  if (!quorum || !toDo.some(isSilent)) {
-    return kept;
-  }
-  const others = kept.filter((f) => f !== quorum);
-  if (others.some((f) => f.text.includes(quorum.text.split(": ")[0]))) {
-    return others;
-  }
-  const silent = others.find(isSilent); // the other nodes need some seconds to miss it
-  return silent ? others.map((f) => (f === silent ? { ...f, text: f.text + "; " + quorum.text } : f)) : kept;
-}
+export const causes = (all) =>
+  all
+    .filter((f) => !f.ok && !f.skipped && !f.caused_by)
+    .map((f) => ({ ...f, consequences: f.id ? all.filter((c) => c.caused_by === f.id) : [] }));
 
 /** @param {any[]} all */
 function findings(all) {
-  const toDo = all.filter((f) => !f.ok && !f.skipped);
-  const rest = all.filter((f) => !toDo.includes(f));
+  const toDo = causes(all);
+  const rest = all.filter((f) => f.ok || f.skipped);
   const list = (/** @type {any[]} */ some) => el("ul", { class: "conditions" }, ...some.map(finding));
   return [
-    toDo.length > 0 ? list(withoutRepeats(toDo)) : el("p", {}, "Nothing."),
+    toDo.length > 0 ? list(toDo) : el("p", {}, "Nothing."),
     el("details", {}, el("summary", {}, count(rest.length, "check") + " without anything to do"), list(rest)),
   ];
 }

@@ -9,7 +9,7 @@ import { fieldsOf, learn } from "../console/described.js";
 import { entries } from "../console/fields.js";
 import { narrowed } from "../console/holds.js";
 import { href, parse } from "../console/links.js";
-import { verdict, withoutBarrierCommands, withoutRepeats } from "../console/overview.js";
+import { causes, verdict, withoutBarrierCommands } from "../console/overview.js";
 import { literal } from "../console/parts.js";
 import { selectors } from "../console/removal.js";
 import { address, at, get, Problem } from "../console/request.js";
@@ -20,21 +20,14 @@ test("a removal sends only the fields that are filled in", () => {
   assert.deepEqual(selectors({ ...filled, start_date: "" }), filled);
 });
 
-test("the overview has one finding for a node that is down, and hides no cause", () => {
-  const health = (nodes, text) => ({ check: "health", nodes, text });
-  const silent = health("n3", "does not answer n1 (timed out): start it");
-  const missed = health("n1, n2", "nodes: n3 does not answer at c:3: start it; if one more voter fails, posts wait");
-  const quorum = { check: "quorum", text: "if one more voter fails, posts wait: start the nodes that are down" };
-  assert.deepEqual(withoutRepeats([missed, silent, quorum]), [missed]);
-  assert.deepEqual(withoutRepeats([silent, quorum]), [health("n3", silent.text + "; " + quorum.text)]);
-  for (const news of [
-    health("n3", "descriptors: out of file descriptors"),
-    health("n3", "does not answer n1 (x509: certificate has expired)"),
-    health("n4", silent.text),
-    { check: "quorum", text: "the pool has no majority, and posts wait: start the nodes that are down" },
-  ]) {
-    assert.deepEqual(withoutRepeats([missed, silent, news]), [missed, news]);
-  }
+test("the overview lists each cause with its consequences, and hides no other problem", () => {
+  const down = { check: "health", id: 1 };
+  const quorum = { check: "quorum", caused_by: 1 };
+  const walls = { check: "walls" };
+  assert.deepEqual(causes([down, quorum, walls, { check: "disks", ok: true }, { check: "backup", skipped: true }]), [
+    { ...down, consequences: [quorum] },
+    { ...walls, consequences: [] },
+  ]);
 });
 
 test("a new property appears in the form by itself", async () => {

@@ -147,5 +147,5 @@ func findings(_ context.Context, c *collector) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.allow("check ok skipped advice ~nodes ~text").document(all)
+	return c.allow("check ok skipped advice id caused_by ~nodes ~text").document(all)
 }

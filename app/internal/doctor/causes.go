@@ -1,0 +1,92 @@
+package doctor
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// noCause is the index of the cause of a problem that is not a consequence.
+const noCause = -1
+
+// byCause puts the problems before the other findings: each cause, the most fundamental first, with its consequences
+// after it. The rules are in explains.go.
+func byCause(f Facts, all findings) (out findings) {
+	var problems, others findings
+	for _, x := range all {
+		switch {
+		case x.isProblem():
+			x.about = cmp.Or(x.about, &subject{topic: ownTopic(x.Check)})
+			problems = append(problems, x)
+		case x.Check == "trial": // it says how to read the rest
+			out = append(out, x)
+		default:
+			others = append(others, x)
+		}
+	}
+	slices.SortStableFunc(problems, func(a, b Finding) int { return cmp.Compare(rank(a), rank(b)) })
+	causes := directCauses(f, problems)
+	lastID := 0
+	for i, cause := range problems {
+		if causes[i] != noCause {
+			continue
+		}
+		var consequences findings
+		for j, x := range problems {
+			if j != i && rootCause(causes, j) == i {
+				x.CausedBy, x.Text = lastID+1, consequenceText(cause, x)
+				consequences.add(x)
+			}
+		}
+		if len(consequences) > 0 {
+			lastID++
+			cause.ID = lastID
+		}
+		out = append(append(out, cause), consequences...)
+	}
+	out = append(out, others...)
+	for i := range out {
+		out[i].about = nil
+	}
+	return out
+}
+
+// directCauses returns for each problem the index of the first one that explains it. Of problems that explain each
+// other, the first is the cause.
+func directCauses(f Facts, problems findings) []int {
+	causes := slices.Repeat([]int{noCause}, len(problems))
+	for i, effect := range slices.Backward(problems) {
+		for j, cause := range problems {
+			if rootCause(causes, j) != i && f.explains(cause, effect) {
+				causes[i] = j
+				break
+			}
+		}
+	}
+	return causes
+}
+
+func rootCause(causes []int, i int) int {
+	for causes[i] != noCause {
+		i = causes[i]
+	}
+	return i
+}
+
+// consequenceText returns the text of a consequence. If nodes do not reach each other, each can only guess why, so
+// its advice is left out: the cause has the right one.
+func consequenceText(cause, x Finding) string {
+	if x.about.brief != "" {
+		return x.about.brief
+	}
+	guesses := x.is("leader", "started", "files", topicUnreached) || x.Check == "quorum"
+	if !guesses || !cause.is(topicNetwork, "nodes", topicUnreached, topicExpired) {
+		return x.Text
+	}
+	prefix := checkName.FindString(x.Text)
+	fact, _, _ := strings.Cut(strings.TrimPrefix(x.Text, prefix), ": ")
+	if strings.Count(fact, "(") > strings.Count(fact, ")") { // the colon is in a quoted error
+		fact, _, _ = strings.Cut(fact, " (")
+	}
+	return prefix + fact
+}
