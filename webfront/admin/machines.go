@@ -39,6 +39,8 @@ func (a *API) machines(ctx context.Context) []Machine {
 	var wg panics.WaitGroup
 	for i, m := range members {
 		wg.Go(func() {
+			ctx, cancel := a.core.ShortenIfSilent(ctx, m.ID)
+			defer cancel()
 			before := time.Now()
 			got, err := a.Machine(ctx, m)
 			if err != nil {

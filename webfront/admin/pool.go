@@ -203,6 +203,8 @@ func (a *API) statuses(ctx context.Context) []NodeStatus {
 	var wg panics.WaitGroup
 	for i, m := range members {
 		wg.Go(func() {
+			ctx, cancel := a.core.ShortenIfSilent(ctx, m.ID)
+			defer cancel()
 			out[i] = a.statusOf(ctx, m)
 			out[i].Node, out[i].Site, out[i].Vote = m.ID, m.Site, m.Vote
 			out[i].API = cmp.Or(m.Admin, m.HTTPS)

@@ -44,6 +44,8 @@ func (a *Server) FeedList(ctx context.Context) []adminapi.FeedStatus {
 			continue
 		}
 		wg.Go(func() {
+			ctx, cancel := a.ShortenIfSilent(ctx, m.ID)
+			defer cancel()
 			list, err := a.FeedOps.Remote(ctx, m)
 			if err != nil {
 				return
