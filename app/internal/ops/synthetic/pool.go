@@ -44,32 +44,56 @@ func (t *Message) FromDir(ctx context.Context, p *pooldir.Pool, only string, sec
 	if len(t.Targets) > 0 {
 		return nil
 	}
-	var failed []string
+	var addrs []string
 	for _, c := range configs {
 		addr := c.Reached(c.Listen.SIP)
 		if secure {
 			addr = c.Reached(c.Listen.SIPS)
 		}
-		if addr == "" || len(t.Targets) == 2 {
-			continue
+		if addr != "" {
+			addrs = append(addrs, addr)
 		}
-		d := net.Dialer{Timeout: 2 * time.Second}
-		conn, err := d.DialContext(ctx, "tcp", addr)
-		if err != nil {
-			if op := new(net.OpError); errors.As(err, &op) {
-				err = op.Err // without the address
-			}
-			if call, ok := errors.AsType[*os.SyscallError](err); ok {
-				err = call.Err
-			}
-			failed = append(failed, addr+": "+err.Error())
-			continue
-		}
-		conn.Close() //nolint:errcheck // only to check that the node listens
-		t.Targets = append(t.Targets, addr)
 	}
-	if len(t.Targets) == 0 {
+	var failed []string
+	if t.Targets, failed = firstListeners(ctx, addrs, 2); len(t.Targets) == 0 {
 		return class.Errorf(apiclient.ErrUnavailable, "no node answers: %s; start the pool", strings.Join(failed, ", "))
 	}
 	return nil
+}
+
+// firstListeners returns the first addresses that accept a connection, and why those before them do not. If the first
+// ones are not enough, it tries all others side by side.
+func firstListeners(ctx context.Context, addrs []string, want int) (found, failed []string) {
+	first := min(want, len(addrs))
+	for _, group := range [][]string{addrs[:first], addrs[first:]} {
+		results := make([]chan error, len(group))
+		for i, addr := range group {
+			results[i] = make(chan error, 1)
+			go func() { results[i] <- checkListens(ctx, addr) }()
+		}
+		for i, addr := range group {
+			if err := <-results[i]; err != nil {
+				failed = append(failed, addr+": "+err.Error())
+			} else if found = append(found, addr); len(found) == want {
+				return found, failed
+			}
+		}
+	}
+	return found, failed
+}
+
+// checkListens returns an error without the address.
+func checkListens(ctx context.Context, addr string) error {
+	d := net.Dialer{Timeout: 2 * time.Second}
+	conn, err := d.DialContext(ctx, "tcp", addr)
+	if err == nil {
+		return conn.Close()
+	}
+	if op, ok := errors.AsType[*net.OpError](err); ok {
+		err = op.Err
+	}
+	if call, ok := errors.AsType[*os.SyscallError](err); ok {
+		err = call.Err
+	}
+	return err
 }
