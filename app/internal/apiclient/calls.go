@@ -94,34 +94,3 @@ func (c *Client) State(ctx context.Context, at, room string, messages int, progr
 		return show(line)
 	})
 }
-
-// Complete adds the data of nodes that the answering node could not ask, because they were added after it was
-// configured. Their addresses are in the pool's directory.
-func (c *Client) Complete(ctx context.Context, nodes []adminapi.NodeStatus) {
-	if c.dir == "" {
-		return
-	}
-	var head event.Offset
-	for _, n := range nodes {
-		head = max(head, n.Committed)
-	}
-	for i, n := range nodes {
-		if n.Version != "" || n.State == adminapi.StateDown {
-			continue
-		}
-		other, err := New(Options{Dir: c.dir, Server: string(n.Node), Credentials: c.credentials})
-		if err != nil {
-			continue // the directory does not have the node either
-		}
-		var st adminapi.NodeStatus
-		if err := other.Do(ctx, Get(nil, "node"), &st); err != nil {
-			if len(n.Problems) == 0 { // otherwise the asked node knows that it runs
-				nodes[i].State = adminapi.StateDown
-			}
-			continue
-		}
-		st.Node, st.State, st.Lag = n.Node, n.State, head-min(head, st.Applied)
-		st.Site, st.Vote, st.Problems = n.Site, n.Vote, append(n.Problems, st.Problems...)
-		nodes[i] = st
-	}
-}

@@ -1,11 +1,10 @@
-// Package apiclient calls the admin API for the command line. It finds the nodes of the pool, and tries them in turn
-// until a node can handle the request.
+// Package apiclient calls the admin API for the command line. It finds the nodes of the pool, probes them side by
+// side, and sends each request to one node at a time until a node can handle it.
 package apiclient
 
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,7 +14,6 @@ import (
 	"net/url"
 	"os"
 	"slices"
-	"sync"
 	"time"
 
 	"parley/app/internal/pooldir"
@@ -49,7 +47,7 @@ const maxProblem = 512 << 20
 // Client is a connection to the nodes of one pool.
 type Client struct {
 	warn  func(text string)
-	urls  []string // URLs of the nodes, in the order in which they are tried
+	urls  []string // URLs of the nodes, in the order in which they are preferred
 	dir   string   // of the pool, if the nodes were found there
 	names []string // of all nodes in dir
 	token string
@@ -64,9 +62,14 @@ type Client struct {
 
 	askAgainWithin time.Duration // see sendUntilServed
 
-	credentials string // as in the options
-	purpose     string // the same
-	broken      error  // see Failing
+	addresses      map[string]string // URLs of all nodes in dir by name, also of those that Options.Server excludes
+	oneServer      bool              // Options.Server is set
+	acceptsUnready bool              // see AcceptUnready
+	memory         *memory
+	pace           pace
+
+	purpose string // as in the options
+	broken  error  // see Failing
 }
 
 // Request is one request to the API.
@@ -125,40 +128,6 @@ func (c *Client) patientClient(r Request) *http.Client {
 		return c.unlimited
 	}
 	return c.slow
-}
-
-// Status asks for the status of all nodes. A node that is cut off, or does not belong to the pool, knows no leader: then
-// the answer of one that knows it is taken, if there is one.
-func (c *Client) Status(ctx context.Context) (all []adminapi.NodeStatus, err error) {
-	r := Get(nil, "status")
-	led := func(all []adminapi.NodeStatus) bool {
-		return slices.ContainsFunc(all, func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateLeader })
-	}
-	defer func() {
-		if err == nil && led(all) {
-			c.rememberNodes(all)
-		}
-	}()
-	if err := c.Do(ctx, r, &all); err != nil || led(all) || len(c.urls) == 1 {
-		return all, err
-	}
-	answers := make([][]adminapi.NodeStatus, len(c.urls))
-	var wg sync.WaitGroup
-	for i := range c.urls {
-		one := *c
-		one.urls = c.urls[i : i+1]
-		wg.Go(func() {
-			if one.Do(ctx, r, &answers[i]) != nil {
-				answers[i] = nil // it is down: the others say so
-			}
-		})
-	}
-	wg.Wait()
-	if i := slices.IndexFunc(answers, led); i >= 0 {
-		return answers[i], nil
-	}
-	// A node with an empty disk knows only the founders, and not the nodes that have the data.
-	return slices.MaxFunc(append([][]adminapi.NodeStatus{all}, answers...), func(a, b []adminapi.NodeStatus) int { return cmp.Compare(len(a), len(b)) }), nil
 }
 
 // Stream sends the request and calls line for each line of the answer, without its line end. It returns a problem in
@@ -244,14 +213,21 @@ func (c *Client) tryOnce(ctx context.Context, h *http.Client, r Request, use fun
 		}
 	}
 	var failed []*unavailable
-	var unfit error // other nodes may have a certificate that is trusted, or the API at the known address
-	for _, base := range c.urls {
-		resp, err := c.sendUntilServed(ctx, h, base, r, body)
+	var unfit error
+	for base, err := range c.candidates(ctx, h) {
+		var resp *http.Response
+		if err == nil {
+			resp, err = c.sendUntilServed(ctx, h, base, r, body)
+		}
+		if ctx.Err() == nil {
+			c.memory.record(base, err)
+		}
 		if err == nil {
 			err = use(resp)
 			resp.Body.Close() //nolint:errcheck // the body was read, or is not needed
 			if hang, ok := errors.AsType[silence](err); ok {
 				host := resp.Request.URL.Host
+				c.memory.record(base, &unavailable{host: host})
 				return class.Errorf(ErrBroken, "%s has stopped answering: %v; %s", host, hang, c.otherNode())
 			}
 			return err
@@ -261,7 +237,7 @@ func (c *Client) tryOnce(ctx context.Context, h *http.Client, r Request, use fun
 		}
 		var u *unavailable
 		switch {
-		case errors.Is(err, ErrUntrusted) || errors.Is(err, ErrElsewhere):
+		case isUnfit(err):
 			unfit = err
 			continue
 		case !errors.As(err, &u):

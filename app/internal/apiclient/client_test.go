@@ -68,7 +68,12 @@ func (s *site) serveWith(dir string, h http.Handler) string {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	srv := &http.Server{Handler: h, ErrorLog: slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)}
+	withReadiness := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/readyz" {
+			h.ServeHTTP(w, r)
+		}
+	})
+	srv := &http.Server{Handler: withReadiness, ErrorLog: slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)}
 	ln = tls.NewListener(ln, &tls.Config{Certificates: []tls.Certificate{cert}})
 	go srv.Serve(ln)                    //nolint:errcheck // closed below
 	s.t.Cleanup(func() { srv.Close() }) //nolint:errcheck // the test has ended
@@ -226,7 +231,7 @@ func TestUpload(t *testing.T) {
 		}}
 	lines := 0
 	err := s.client(closed(t), s.serve(busy), s.serve(live)).Stream(t.Context(), req, func([]byte) error { lines++; return nil })
-	if err != nil || got != 2*int64(len(body)) || lines != 1 || opened != 3 || unconfirmed != "n2 (down)" {
+	if err != nil || got != 2*int64(len(body)) || lines != 1 || opened != 2 || unconfirmed != "n2 (down)" {
 		t.Errorf("%v: %d bytes, %d lines, opened %d times, unconfirmed %q", err, got, lines, opened, unconfirmed)
 	}
 	denies := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

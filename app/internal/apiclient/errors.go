@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -56,6 +57,7 @@ const notHTTPS = "this port is not for HTTPS; use the one of listen.https in the
 type unavailable struct {
 	host, why string
 	answered  bool
+	timeout   bool          // it has neither answered nor refused
 	pause     time.Duration // for which a busy node asks
 }
 
@@ -130,11 +132,14 @@ func (c *Client) classify(base string, err error) error {
 		why = notHTTPS
 	}
 	if failed != asked {
-		silent := &unavailable{asked, "the request is for " + failed + ", which does not answer: " + why, true, 0}
+		why = "the request is for " + failed + ", which does not answer: " + why
+		silent := &unavailable{host: asked, why: why, answered: true}
 		if unsent {
 			return deadEnd{silent}
 		}
 		return silent
 	}
-	return &unavailable{asked, why, false, 0}
+	network, ok := errors.AsType[net.Error](err)
+	timeout := ok && network.Timeout() || errors.Is(err, syscall.EHOSTUNREACH) // nobody answered the address lookup
+	return &unavailable{host: asked, why: why, timeout: timeout}
 }

@@ -33,8 +33,9 @@ type Options struct {
 
 // New finds the nodes and the credential.
 func New(o Options) (*Client, error) {
-	c := &Client{dir: o.Dir, credentials: o.Credentials, purpose: o.Purpose, warn: o.Warn, before: map[string]string{}}
-	c.askAgainWithin = askAgainWithin
+	c := &Client{dir: o.Dir, purpose: o.Purpose, warn: o.Warn, before: map[string]string{}}
+	c.askAgainWithin, c.pace, c.memory = askAgainWithin, defaultPace, newMemory()
+	c.addresses, c.oneServer = map[string]string{}, o.Server != ""
 	caFile := ""
 	if o.Dir != "" {
 		p, err := pooldir.OpenForClient(o.Dir)
@@ -53,14 +54,13 @@ func New(o Options) (*Client, error) {
 			if err != nil {
 				return nil, err
 			}
-			if cfg.Listen.HTTPS != "" {
-				c.names = append(c.names, n.ID)
+			if cfg.Listen.HTTPS == "" {
+				continue
 			}
-			if cfg.Listen.HTTPS != "" && (o.Server == "" || o.Server == n.ID) {
-				u := "https://" + Reachable(cfg.AdminAPI())
-				if c.urls = append(c.urls, u); cfg.Listen.Admin != "" {
-					c.before[u] = "https://" + Reachable(cfg.Reached(cfg.Listen.HTTPS))
-				}
+			u := "https://" + Reachable(cfg.AdminAPI())
+			c.addNode(n.ID, u, o.Server)
+			if cfg.Listen.Admin != "" {
+				c.before[u] = "https://" + Reachable(cfg.Reached(cfg.Listen.HTTPS))
 			}
 		}
 		if err := c.addOtherNodes(p, o.Server); err != nil {
@@ -102,6 +102,14 @@ func New(o Options) (*Client, error) {
 	c.http, c.slow = newHTTP(newTransport(trust, answerTimeout)), newHTTP(newTransport(trust, slowTimeout))
 	c.unlimited = newHTTP(&watchful{newTransport(trust, 0), slowTimeout})
 	return c, nil
+}
+
+// addNode adds a node of the pool's directory. server is as in Options.
+func (c *Client) addNode(name, base, server string) {
+	c.names, c.addresses[name] = append(c.names, name), base
+	if server == "" || server == name {
+		c.urls = append(c.urls, base)
+	}
 }
 
 func newTransport(trust *tls.Config, answer time.Duration) *http.Transport {

@@ -16,10 +16,7 @@ func (c *Client) addOtherNodes(p *pooldir.Pool, server string) error {
 		return err
 	}
 	for _, node := range slices.Sorted(maps.Keys(others)) {
-		c.names = append(c.names, node)
-		if server == "" || server == node {
-			c.urls = append(c.urls, "https://"+others[node])
-		}
+		c.addNode(node, "https://"+others[node], server)
 	}
 	if server == "" { // another server may belong to another pool
 		c.directory = p

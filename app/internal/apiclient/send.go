@@ -23,12 +23,8 @@ import (
 // sendToNode is send, also to the address that the node had before listen.admin.
 func (c *Client) sendToNode(ctx context.Context, h *http.Client, base string, r Request, body []byte) (*http.Response, error) {
 	resp, err := c.send(ctx, h, base, r, body)
-	silent := func(err error) bool {
-		u, ok := errors.AsType[*unavailable](err)
-		return ok && !u.answered
-	}
-	if before := c.before[base]; before != "" && silent(err) {
-		if resp, err := c.send(ctx, h, before, r, body); !silent(err) && !errors.Is(err, ErrElsewhere) {
+	if before := c.before[base]; before != "" && isSilent(err) {
+		if resp, err := c.send(ctx, h, before, r, body); !isSilent(err) && !errors.Is(err, ErrElsewhere) {
 			return resp, err
 		}
 	}
@@ -127,7 +123,8 @@ func (c *Client) roundTrip(ctx context.Context, h *http.Client, base string, r R
 		return nil, fmt.Errorf("%s answered %s, which is not an answer of the admin API; give the HTTPS address of a node (listen.https)", base, resp.Status)
 	}
 	if errors.Is(p, chat.ErrUnavailable) {
-		return nil, &unavailable{req.URL.Host, p.Detail, true, time.Duration(p.RetryAfter) * time.Second}
+		pause := time.Duration(p.RetryAfter) * time.Second
+		return nil, &unavailable{host: req.URL.Host, why: p.Detail, answered: true, pause: pause}
 	}
 	completeOlderProblem(p)
 	if err := explainOlderNode(req.URL.Host, p); err != nil {

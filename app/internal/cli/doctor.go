@@ -64,7 +64,9 @@ func (a *app) doctorCmd() *cobra.Command {
 
 // examine returns the findings of `parley doctor`. backupDir may be empty.
 func (a *app) examine(ctx context.Context, c *apiclient.Client, backupDir string) ([]doctor.Finding, error) {
-	f, err := doctor.Ask(ctx, c)
+	steps := a.Steps("doctor")
+	defer steps.Done()
+	f, err := doctor.AskInSteps(ctx, c, steps.Begin)
 	if err != nil {
 		return doctor.Unreached(err), nil
 	}
@@ -78,6 +80,7 @@ func (a *app) examine(ctx context.Context, c *apiclient.Client, backupDir string
 		}
 	}
 	if backupDir != "" {
+		steps.Begin("checking the backup")
 		if f.Backup, err = doctor.NewestBackup(ctx, c, backupDir, f.Nodes); err != nil {
 			return nil, err
 		}

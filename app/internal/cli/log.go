@@ -252,7 +252,7 @@ func (a *app) logVerifyCmd() *cobra.Command {
 			for _, size := range ediscovery.Sizes(kept) {
 				q.Add("size", strconv.FormatInt(size, 10))
 			}
-			res.VerifyResult, err = a.Pool().Verify(cmd.Context(), q, p.Set)
+			res.VerifyResult, err = a.Pool().AcceptUnready().Verify(cmd.Context(), q, p.Set)
 			err = shell.Failed("log verify", err)
 		} else {
 			err = a.withLog(f.data, "log verify", func(l *log.Log, x *stopped.Extent) (err error) {

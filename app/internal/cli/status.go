@@ -26,12 +26,14 @@ func (a *app) poolStatusCmd() *cobra.Command {
 		if err != nil {
 			return shell.Failed("pool status", err)
 		}
+		seen := slices.Clone(nodes)
 		c.Complete(cmd.Context(), nodes)
+		verdict := cmp.Or(led(nodes), readiness(nodes, *allReady), reachability(seen, *allReady))
 		if a.JSON {
 			if err := shell.EmitAll(&a.Shell, nodes); err != nil {
 				return err
 			}
-			return cmp.Or(led(nodes), readiness(nodes, *allReady))
+			return verdict
 		}
 		a.Table("NODE STATE APPLIED COMMITTED LAG VERSION SESSIONS CLIENTS READY VOTE SITE", func(row func(...any)) {
 			for _, n := range nodes {
@@ -56,7 +58,7 @@ func (a *app) poolStatusCmd() *cobra.Command {
 			a.Say("%s", loss.Text)
 		}
 		a.Warn(warnings(nodes)...)
-		return cmp.Or(led(nodes), readiness(nodes, *allReady))
+		return verdict
 	}
 	return cmd
 }
@@ -116,6 +118,17 @@ func readiness(nodes []adminapi.NodeStatus, all bool) error {
 		return class.Errorf(shell.ErrUnavailable, "pool status: no node is ready; %s: %s", first.Node, why)
 	}
 	return class.Errorf(shell.ErrUnavailable, "pool status: %s is not ready: %s", first.Node, why)
+}
+
+// reachability returns an error, with all, if the asked node has reported a node as down. Scripts wait for --all-ready
+// before they stop the next node, so it is not enough that this machine reaches a node.
+func reachability(seen []adminapi.NodeStatus, all bool) error {
+	for _, n := range seen {
+		if all && n.State == adminapi.StateDown {
+			return class.Errorf(shell.ErrUnavailable, "pool status: %s runs, but not all nodes reach it", n.Node)
+		}
+	}
+	return nil
 }
 
 // led returns an error if the pool accepts no commands.

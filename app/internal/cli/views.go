@@ -22,7 +22,8 @@ func (a *app) projectionCmd() *cobra.Command {
 	list := &cobra.Command{Use: "list", Short: "Show how far the projections of one node have read the audit log",
 		Args: cobra.NoArgs}
 	list.RunE = func(cmd *cobra.Command, _ []string) error {
-		return call(a, cmd.Context(), "projection list", apiclient.Get(nil, "projections"), func(ps []adminapi.ProjectionStatus) {
+		ctx, pool, r := cmd.Context(), a.Pool().AcceptUnready(), apiclient.Get(nil, "projections")
+		return shell.CallWith(ctx, &a.Shell, pool, "projection list", r, func(ps []adminapi.ProjectionStatus) {
 			a.Table("NODE PROJECTION VERSION STATE OFFSET LAG ERROR", func(row func(...any)) {
 				for _, p := range ps {
 					row(p.Node, p.Projection, p.Version, p.State, p.Offset, p.Lag, p.LastError)
@@ -52,7 +53,7 @@ func (a *app) projectionRebuildCmd() *cobra.Command {
 		if all {
 			return a.rebuildAllProjections(cmd.Context())
 		}
-		ctx, pool, r := cmd.Context(), a.Pool(), rebuildRequest(args[0])
+		ctx, pool, r := cmd.Context(), a.Pool().AcceptUnready(), rebuildRequest(args[0])
 		stop := a.showRebuild(ctx, pool, args[0])
 		defer stop()
 		return shell.CallWith(ctx, &a.Shell, pool, "projection rebuild", r, func(p adminapi.ProjectionStatus) {
@@ -74,7 +75,7 @@ func (a *app) sayRebuilt(p adminapi.ProjectionStatus) {
 
 // rebuildAllProjections asks for all rebuilds at the same time, so that the node shares the reading among them.
 func (a *app) rebuildAllProjections(ctx context.Context) error {
-	pool := a.Pool()
+	pool := a.Pool().AcceptUnready()
 	var all []adminapi.ProjectionStatus
 	if err := pool.Do(ctx, apiclient.Get(nil, "projections"), &all); err != nil {
 		return shell.Failed("projection rebuild", err)
@@ -139,7 +140,7 @@ func (a *app) projectionWaitCmd() *cobra.Command {
 			"the last event in the audit log when the command starts")
 	cmd.Flags().DurationVar(&within, "timeout", time.Minute, "maximum `TIME` to wait")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		c := a.Pool()
+		c := a.Pool().AcceptUnready()
 		ctx, cancel := context.WithTimeout(cmd.Context(), within)
 		defer cancel()
 		var timedOut error // with the last answer

@@ -1,11 +1,13 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/url"
 	"slices"
+	"sync"
 	"time"
 
 	"parley/app/internal/apiclient"
@@ -17,46 +19,132 @@ import (
 	"parley/projections/chat/roles"
 )
 
+// oneByOneFor is how long questions are asked one after the other. A healthy pool answers them all in this time, and
+// so needs a single connection.
+const oneByOneFor = 500 * time.Millisecond
+
 // Ask asks the pool about itself.
-func Ask(ctx context.Context, c *apiclient.Client) (f Facts, err error) {
-	if f.Nodes, err = c.Status(ctx); err != nil {
+func Ask(ctx context.Context, c *apiclient.Client) (Facts, error) {
+	return AskInSteps(ctx, c, func(string) {})
+}
+
+// AskInSteps is Ask, and calls step with what it does next.
+func AskInSteps(ctx context.Context, c *apiclient.Client, step func(string)) (f Facts, err error) {
+	step("looking for a node that answers")
+	seen, err := c.Status(ctx)
+	if err != nil {
 		return f, err
 	}
-	before := time.Now()
-	if err := c.Do(ctx, apiclient.Get(nil, "machines"), &f.Machines); err != nil && !errors.Is(err, chat.ErrNotFound) && !errors.Is(err, apiclient.ErrUnavailable) {
-		return f, err // a node of an earlier version does not know the question, and one that is behind does not answer it
-	}
-	f.Within = time.Since(before) / 2
-	f.Now = before.Add(f.Within)
-	if err := c.Do(ctx, apiclient.Get(nil, "feeds"), &f.Feeds); err != nil && !errors.Is(err, apiclient.ErrUnavailable) {
-		return f, err
-	}
-	if f.Upgrade, err = askUpgrade(ctx, c); err != nil {
-		return f, err
-	}
-	if f.MailFeeds, err = askMailFeeds(ctx, c, f.Feeds); err != nil {
-		return f, err
-	}
-	var self struct{ May []roles.Action } // a request that is refused would be recorded, at each run of an operator
-	if err = c.Do(ctx, apiclient.Get(nil, "self"), &self); err == nil && slices.Contains(self.May, roles.WallRead) {
-		err = c.Do(ctx, apiclient.Get(url.Values{"list_size": {fmt.Sprint(walls.Few)}}, "walls"), &f.Walls)
-	}
-	if slices.Contains(self.May, roles.PoolChange) {
-		f.Resume = askResumePreview(ctx, c, f.Nodes)
-	}
-	if err == nil && slices.Contains(self.May, roles.HoldRead) {
-		f.Compliance, err = askCompliance(ctx, c)
-	}
-	if err == nil && slices.Contains(self.May, roles.AdminRead) {
-		f.FactorRule, err = askFactorRule(ctx, c)
-	}
+	step(describeAnswers(seen))
+	f.Nodes = slices.Clone(seen)
+	err = sideBySide(oneByOneFor,
+		func() error { return f.askMachines(ctx, c) },
+		func() error {
+			c.Complete(ctx, f.Nodes)
+			return nil
+		},
+		func() error { return f.askFeeds(ctx, c) },
+		func() (err error) {
+			f.Upgrade, err = askUpgrade(ctx, c)
+			return err
+		},
+		func() error { return f.askWhatIsAllowed(ctx, c, seen) },
+	)
 	if err == nil {
-		f.SignIn, err = askSignIn(ctx, c, self.May)
-	}
-	if errors.Is(err, chat.ErrNotFound) || errors.Is(err, apiclient.ErrUnavailable) {
-		return f, nil
+		f.askMissingMachines(ctx, c)
 	}
 	return f, err
+}
+
+func describeAnswers(nodes []adminapi.NodeStatus) string {
+	silent := which(nodes, func(n adminapi.NodeStatus) bool { return n.Version == "" })
+	if len(silent) == 0 {
+		return "checking the pool"
+	}
+	return "checking the pool; no answer yet from " + event.And(silent)
+}
+
+// sideBySide runs the questions in their order. After oneByOne it starts all that are left, without waiting. It
+// returns the error of the first question that has one.
+func sideBySide(oneByOne time.Duration, questions ...func() error) error {
+	patience, cancel := context.WithTimeout(context.Background(), oneByOne)
+	defer cancel()
+	errs := make([]error, len(questions))
+	var wg sync.WaitGroup
+	for i, ask := range questions {
+		done := make(chan struct{})
+		wg.Go(func() {
+			defer close(done)
+			errs[i] = ask()
+		})
+		select {
+		case <-done:
+		case <-patience.Done():
+		}
+	}
+	wg.Wait()
+	return cmp.Or(errs...)
+}
+
+// optional drops the error of a node that does not know a question, because it is of an earlier release, or that
+// cannot answer it now.
+func optional(err error) error {
+	if errors.Is(err, chat.ErrNotFound) || errors.Is(err, apiclient.ErrUnavailable) {
+		return nil
+	}
+	return err
+}
+
+func (f *Facts) askFeeds(ctx context.Context, c *apiclient.Client) error {
+	err := c.Do(ctx, apiclient.Get(nil, "feeds"), &f.Feeds)
+	if err == nil {
+		f.MailFeeds, err = askMailFeeds(ctx, c, f.Feeds)
+	}
+	if errors.Is(err, apiclient.ErrUnavailable) {
+		return nil
+	}
+	return err
+}
+
+// askWhatIsAllowed asks the questions for which not every role has the right. A refused request would be recorded, at
+// each run of an operator.
+func (f *Facts) askWhatIsAllowed(ctx context.Context, c *apiclient.Client, nodes []adminapi.NodeStatus) error {
+	var self struct{ May []roles.Action }
+	if err := c.Do(ctx, apiclient.Get(nil, "self"), &self); err != nil {
+		return optional(err)
+	}
+	with := func(right roles.Action, ask func() error) func() error {
+		return func() error {
+			if !slices.Contains(self.May, right) {
+				return nil
+			}
+			return optional(ask())
+		}
+	}
+	return sideBySide(oneByOneFor,
+		with(roles.WallRead, func() error {
+			return c.Do(ctx, apiclient.Get(url.Values{"list_size": {fmt.Sprint(walls.Few)}}, "walls"), &f.Walls)
+		}),
+		with(roles.PoolChange, func() error {
+			f.Resume = askResumePreview(ctx, c, nodes)
+			return nil
+		}),
+		with(roles.HoldRead, func() error {
+			overview, err := askCompliance(ctx, c)
+			if err == nil {
+				f.Compliance = overview
+			}
+			return err
+		}),
+		with(roles.AdminRead, func() (err error) {
+			f.FactorRule, err = askFactorRule(ctx, c)
+			return err
+		}),
+		func() (err error) {
+			f.SignIn, err = askSignIn(ctx, c, self.May)
+			return err
+		},
+	)
 }
 
 // Timeline returns the pool's present timeline. A node that lags may still be on an earlier one.
