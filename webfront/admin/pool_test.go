@@ -7,9 +7,11 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -78,6 +80,27 @@ func TestSilentNodeIsDownWithoutLeader(t *testing.T) {
 	all := want[[]admin.NodeStatus](f, 200, "GET", "/status", "")
 	if all[1].State != admin.StateDown || all[1].Lag != 0 || all[2].State != admin.StateVoter {
 		t.Errorf("%+v", all)
+	}
+}
+
+func TestSilentNodeIsAskedBriefly(t *testing.T) {
+	deadlines := make([]time.Time, 2)
+	note := func(ctx context.Context, m admin.Member) {
+		if i := slices.Index([]event.NodeID{"n2", "n3"}, m.ID); i >= 0 {
+			deadlines[i], _ = ctx.Deadline()
+		}
+	}
+	f := newFixture(t, func(o *admin.Options) {
+		o.Silent = func(id event.NodeID) bool { return id == "n2" }
+		o.Machine = func(ctx context.Context, m admin.Member) (admin.Machine, error) {
+			note(ctx, m)
+			return admin.Machine{}, nil
+		}
+	})
+	f.pool.Nodes = []admin.Member{{ID: "n1"}, {ID: "n2", HTTPS: "x:2"}, {ID: "n3", HTTPS: "x:3"}}
+	want[[]admin.Machine](f, 200, "GET", "/machines", "")
+	if deadlines[0].IsZero() || !deadlines[0].Before(deadlines[1]) {
+		t.Errorf("deadlines of the silent and of the running node: %v", deadlines)
 	}
 }
 

@@ -16,6 +16,7 @@ type pace struct {
 	headStart time.Duration // only the first node is probed this long, so a healthy pool gets a single connection
 	inOrder   time.Duration // after this time, nodes that have not answered no longer keep their place in the order
 	limit     time.Duration // of one probe
+	status    time.Duration // after this time without a status, all nodes are asked for it
 	trustFor  time.Duration // the node that answered last gets requests this long without another probe
 	silentFor time.Duration // a probe that timed out is not repeated this long, while another node answers
 }
@@ -24,6 +25,7 @@ var defaultPace = pace{
 	headStart: 500 * time.Millisecond,
 	inOrder:   time.Second,
 	limit:     2 * dialTimeout, // for the connection and the handshake
+	status:    7 * time.Second, // more than the probes need to fail
 	trustFor:  5 * time.Second,
 	silentFor: 10 * time.Second,
 }

@@ -16,6 +16,7 @@ import (
 // fakeNode records what it is asked.
 type fakeNode struct {
 	unready, hangs bool
+	apiHangs       bool
 	answers        map[string]string // by path after the API's prefix; others get 503
 	testEnded      <-chan struct{}
 
@@ -37,7 +38,7 @@ func (n *fakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	hangs, unready := n.hangs, n.unready
 	n.mu.Unlock()
 	switch {
-	case hangs:
+	case hangs || isAPI && n.apiHangs:
 		<-n.testEnded
 	case !isAPI && !unready:
 	case n.answers[path] != "":
@@ -71,7 +72,7 @@ func clientOfFakes(t *testing.T, nodes ...*fakeNode) *Client {
 		handlers = append(handlers, n.ServeHTTP)
 	}
 	c := clientOfNodes(t, handlers...)
-	c.pace, c.oneServer = pace{time.Hour, time.Hour, time.Hour, time.Hour, time.Hour}, false
+	c.pace, c.oneServer = pace{time.Hour, time.Hour, time.Hour, time.Hour, time.Hour, time.Hour}, false
 	for i, base := range c.urls {
 		c.addresses[fmt.Sprint("n", i+1)] = base
 	}
@@ -183,6 +184,15 @@ func TestStatusMovesToTheNodeWithALeader(t *testing.T) {
 	mustDo(t, c, 1)
 	if cutOff.asked() != 1 || led.asked() != 2 {
 		t.Error(cutOff, led)
+	}
+}
+
+func TestStatusLeavesNodeWhoseAPIHangs(t *testing.T) {
+	led := &fakeNode{answers: map[string]string{"status": `[{"state":"leader"}]`, "pool": "{}"}}
+	c := clientOfFakes(t, &fakeNode{apiHangs: true}, &fakeNode{apiHangs: true}, led)
+	c.pace.status = 50 * time.Millisecond
+	if all, err := c.Status(t.Context()); err != nil || !hasLeader(all) || c.memory.lastAnswered() != c.urls[2] {
+		t.Error(all, err)
 	}
 }
 

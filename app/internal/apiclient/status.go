@@ -23,11 +23,13 @@ func hasLeader(all []adminapi.NodeStatus) bool {
 // Status asks one node for the status of all nodes. A node that is cut off, or does not belong to the pool, knows no
 // leader: then the answer of one that knows it is taken, if there is one, and later requests go there.
 func (c *Client) Status(ctx context.Context) (all []adminapi.NodeStatus, err error) {
-	if err := c.Do(ctx, Get(nil, "status"), &all); err != nil {
-		return all, err
+	if len(c.urls) > 1 {
+		all, err = c.statusOfAnyNode(ctx)
+	} else {
+		err = c.Do(ctx, Get(nil, "status"), &all)
 	}
-	if !hasLeader(all) && len(c.urls) > 1 {
-		all = c.bestStatus(ctx, all)
+	if err != nil {
+		return nil, err
 	}
 	if hasLeader(all) {
 		c.rememberNodes(all)
@@ -35,7 +37,22 @@ func (c *Client) Status(ctx context.Context) (all []adminapi.NodeStatus, err err
 	return all, nil
 }
 
-// bestStatus asks the other nodes side by side. first is the answer of the node that answered last.
+func (c *Client) statusOfAnyNode(ctx context.Context) (all []adminapi.NodeStatus, err error) {
+	brief, cancel := context.WithTimeout(ctx, c.pace.status)
+	defer cancel()
+	err = c.Do(brief, Get(nil, "status"), &all)
+	hangs := err != nil && brief.Err() != nil && ctx.Err() == nil // although it has answered its probe
+	if hasLeader(all) || err != nil && !hangs {
+		return all, err
+	}
+	if all = c.bestStatus(ctx, all); all == nil && hangs {
+		return nil, cmp.Or(ctx.Err(), class.Errorf(ErrUnavailable, "no node has told the status of the pool within "+
+			"%v: look at the server logs, or wait longer for one node with --server", c.pace.status))
+	}
+	return all, nil
+}
+
+// bestStatus asks the other nodes side by side. first is the answer of the node that answered last, or nil.
 func (c *Client) bestStatus(ctx context.Context, first []adminapi.NodeStatus) []adminapi.NodeStatus {
 	type view struct {
 		base  string
@@ -44,7 +61,7 @@ func (c *Client) bestStatus(ctx context.Context, first []adminapi.NodeStatus) []
 	asked := c.memory.lastAnswered()
 	views := []view{{asked, first}}
 	for _, base := range c.urls {
-		if base != asked {
+		if base != asked || first == nil {
 			views = append(views, view{base: base})
 		}
 	}

@@ -30,3 +30,13 @@ func TestStatusFailsUnlessNodesAreReady(t *testing.T) {
 		}
 	}
 }
+
+func TestAllReadyNeedsNodesThatThePoolReaches(t *testing.T) {
+	seen := []adminapi.NodeStatus{{Node: "n1", State: adminapi.StateLeader}, {Node: "n2", State: adminapi.StateDown}}
+	if err := reachability(seen, true); !errors.Is(err, shell.ErrUnavailable) {
+		t.Errorf("with --all-ready: %v", err)
+	}
+	if err := errors.Join(reachability(seen, false), reachability(seen[:1], true)); err != nil {
+		t.Error(err)
+	}
+}
