@@ -30,7 +30,8 @@ type seat struct {
 	Member
 	chosen  bool // operators want it to vote
 	idle    bool // see Choice
-	gone    bool // silent for too long
+	gone    bool // silent for too long, and not only because of a broken link
+	hub     bool // it leads, and more nodes would be stranded under any other voter
 	current bool // it answers, has the log, and can use a vote
 }
 
@@ -60,7 +61,9 @@ func plan(all []seat) step {
 		if s, ok := first(lost, func(s seat) bool { return surplus[s.Site] > 0 }); ok {
 			return step{demote: s.ID}
 		}
-		spare := func(s seat) bool { return !s.chosen && surplus[s.Site] > 0 && majorityWithout(voters, s.ID) }
+		spare := func(s seat) bool {
+			return !s.chosen && !s.hub && surplus[s.Site] > 0 && majorityWithout(voters, s.ID)
+		}
 		if s, ok := first(voters, func(s seat) bool { return spare(s) && s.idle }, spare); ok {
 			return step{demote: s.ID, back: true}
 		}
@@ -113,8 +116,10 @@ func (n *Node) seats(chosen []event.NodeID, commit event.Index) (out []seat) {
 		if len(chosen) == 0 { // a voter that has lost its disk is a standby for a moment
 			s.chosen = m.Voter || known && claim.Lost && !claim.Earned
 		}
-		if m.ID != n.cfg.ID {
-			s.gone = n.cfg.ReplaceAfter > 0 && m.LastContact > n.cfg.ReplaceAfter
+		if m.ID == n.cfg.ID {
+			s.hub = n.isOnlyHub()
+		} else {
+			s.gone = n.cfg.ReplaceAfter > 0 && m.LastContact > n.cfg.ReplaceAfter && !n.onlyMissesLeader(m.ID)
 			s.current = m.Index >= commit && m.LastContact < n.cfg.Timers.recent() &&
 				(n.vouch.mayLead(m.ID) || !m.Voter && n.vouch.ready(m.ID))
 		}

@@ -44,7 +44,8 @@ func TestPlan(t *testing.T) {
 		var seats []seat
 		for word := range strings.FieldsSeq(c.pool) {
 			has := func(marks string) bool { return strings.ContainsAny(word[2:], marks) }
-			seats = append(seats, seat{Member{ID: event.NodeID(word[:2]), Site: word[:1], Voter: has("v")}, has("c"), has("i"), has("g"), !has("gb")})
+			seats = append(seats, seat{Member: Member{ID: event.NodeID(word[:2]), Site: word[:1], Voter: has("v")},
+				chosen: has("c"), idle: has("i"), gone: has("g"), current: !has("gb")})
 		}
 		var steps []string
 		for s := plan(seats); s != (step{}) && len(steps) < 10; s = plan(seats) {
@@ -80,6 +81,7 @@ func TestBetterLeader(t *testing.T) {
 		"23 13 12": "",
 		"- 13 12":  "2", // nobody calls the leader
 		"2 13 12":  "2", // n3 cannot call it
+		"2 13 2":   "2", // the link between n1 and n3 is broken
 		"2 1 -":    "",  // n3 is down
 		"2 1 12":   "",  // n3 can call nobody
 		"- 1 1":    "",  // no other node could be elected
@@ -90,7 +92,7 @@ func TestBetterLeader(t *testing.T) {
 				c[members[i].ID] = append(c[members[i].ID], event.NodeID(r))
 			}
 		}
-		if got := c.better(members, "1", func(event.NodeID) bool { return true }); got != want {
+		if got := c.better(members, []event.NodeID{"2", "3"}, c.served(members, "1")); got != want {
 			t.Errorf("%s: %q, want %q", who, got, want)
 		}
 	}

@@ -1,89 +1,148 @@
 package raftnode
 
 import (
-	"context"
 	"maps"
 	"slices"
 	"time"
 
-	"parley/internal/base/wait"
 	"parley/log/event"
 )
 
-// Raft needs only the calls of the leader, but the other nodes call it with the commands of their clients. A leader behind a
-// firewall that lets no call in would lead for ever, and be the only node that serves anybody. So it hands over to a voter with
-// which more nodes can work.
+// Each node reports in every exchange which nodes call it, and passes on the reports that it has received directly. So
+// the leader also learns of a node that it cannot reach. One hop is enough, because only a voter that reaches both
+// nodes can help. Releases up to 0.6 send their own reports, and pass none on.
 
-// callers is what a node has last said about who calls it.
-type callers struct {
-	ids []event.NodeID
-	at  time.Time
+// reportFresh is how long a report counts. It is shorter than vouchFresh, so the report of a node that has ended
+// expires before other nodes miss its calls, and its links never look broken.
+const reportFresh = vouchFresh - vouchEvery
+
+// report is what a node has last said about who calls it.
+type report struct {
+	callers []event.NodeID
+	at      time.Time
 }
 
-// calls has for each node those that call it.
+// directReport is a report that came from the node itself.
+type directReport struct {
+	report
+	process       string
+	since         time.Time // of the first report of this process
+	reachesLeader *bool     // nil: it does not say
+}
+
+// counts reports whether the report is fresh, and all other nodes have had the time to call its process.
+func (r directReport) counts() bool {
+	return time.Since(r.at) < reportFresh && r.at.Sub(r.since) >= callPatience
+}
+
+// relayedReport is a report as another node passes it on. It has an age, because the clocks of the nodes may differ.
+type relayedReport struct {
+	Callers []event.NodeID `json:"callers,omitempty"`
+	AgeMS   uint16         `json:"age_ms"`
+}
+
+// addReports completes a message to another node with what this node knows about the links. The caller has locked mu.
+func (v *vouching) addReports(x exchange, to event.NodeID) exchange {
+	x.Seen = v.seen()
+	x.ReachesLeader = v.node.reportReachesLeader()
+	x.Reports = map[event.NodeID]relayedReport{}
+	for id, r := range v.reports {
+		if id != to && r.counts() {
+			x.Reports[id] = relayedReport{Callers: r.callers, AgeMS: uint16(time.Since(r.at).Milliseconds())}
+		}
+	}
+	return x
+}
+
+// storeReports stores the reports in a message of another node. The caller has locked mu.
+func (v *vouching) storeReports(from event.NodeID, x exchange) {
+	now := time.Now()
+	direct := v.reports[from]
+	if direct.process != x.Claim.Process {
+		direct.process, direct.since = x.Claim.Process, now
+	}
+	direct.report = report{callers: slices.Collect(maps.Keys(x.Seen)), at: now}
+	direct.reachesLeader = x.ReachesLeader
+	v.reports[from] = direct
+	if v.node.ready.Load() == nil || v.node.member(from) == nil {
+		return
+	}
+	for id, r := range x.Reports {
+		at := now.Add(-time.Duration(r.AgeMS) * time.Millisecond)
+		if v.node.member(id) != nil && at.After(v.relayed[id].at) {
+			v.relayed[id] = report{callers: r.Callers, at: at}
+		}
+	}
+}
+
+// whoCalls returns the newest report of each node that runs. It is empty in the first seconds of this process.
+func (v *vouching) whoCalls() calls {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	out := calls{}
+	if time.Since(v.started) < callPatience {
+		return out
+	}
+	for id, r := range v.relayed {
+		if time.Since(r.at) < reportFresh {
+			out[id] = r.callers
+		}
+	}
+	for id, r := range v.reports {
+		if r.counts() && !r.at.Before(v.relayed[id].at) {
+			out[id] = r.callers
+		}
+	}
+	out[v.node.cfg.ID] = slices.Collect(maps.Keys(v.seen()))
+	return out
+}
+
+// calls has, for each node that is known to run, the nodes that call it.
 type calls map[event.NodeID][]event.NodeID
 
 func (c calls) reach(from, to event.NodeID) bool { return from == to || slices.Contains(c[to], from) }
 
-// whoCalls returns who calls this node, and each node that has lately told it.
-func (v *vouching) whoCalls() calls {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	out := calls{v.node.cfg.ID: slices.Collect(maps.Keys(v.seen()))}
-	for id, c := range v.callers {
-		if time.Since(c.at) < vouchFresh {
-			out[id] = c.ids
-		}
-	}
-	return out
+// linked reports whether two nodes call each other. A follower serves clients only if it is linked with the leader.
+func (c calls) linked(a, b event.NodeID) bool { return c.reach(a, b) && c.reach(b, a) }
+
+// broken reports whether two nodes run and are not linked.
+func (c calls) broken(a, b event.NodeID) bool {
+	_, aRuns := c[a]
+	_, bRuns := c[b]
+	return aRuns && bRuns && !c.linked(a, b)
 }
 
-// better returns the voter under which most members could serve clients, if these are more than under the leader. It must be
-// able to win an election, and pass may.
-func (c calls) better(members []Member, leader event.NodeID, may func(event.NodeID) bool) (best event.NodeID) {
-	count := func(lead event.NodeID) (served int, elected bool) {
-		votes := 0 // for it, less those that it cannot ask for
-		for _, m := range members {
-			if c.reach(lead, m.ID) && c.reach(m.ID, lead) {
-				served++
-			}
-			if m.Voter && c.reach(lead, m.ID) {
-				votes++
-			} else if m.Voter {
-				votes--
-			}
-		}
-		return served, votes > 0
-	}
-	most, _ := count(leader)
+// served counts the members that could serve clients under a leader.
+func (c calls) served(members []Member, leader event.NodeID) (count int) {
 	for _, m := range members {
-		if served, elected := count(m.ID); m.Voter && served > most && elected && may(m.ID) {
-			best, most = m.ID, served
+		if c.linked(leader, m.ID) {
+			count++
+		}
+	}
+	return count
+}
+
+// mostVoters reports whether a majority of the voters passes a test.
+func mostVoters(members []Member, test func(event.NodeID) bool) bool {
+	margin := 0
+	for _, m := range members {
+		if m.Voter && test(m.ID) {
+			margin++
+		} else if m.Voter {
+			margin--
+		}
+	}
+	return margin > 0
+}
+
+// better returns the candidate under which most members could serve clients, if these are more than toBeat. It must be
+// able to win an election. Of equal candidates the first one wins.
+func (c calls) better(members []Member, candidates []event.NodeID, toBeat int) (best event.NodeID) {
+	for _, id := range candidates {
+		elected := mostVoters(members, func(voter event.NodeID) bool { return c.reach(id, voter) })
+		if served := c.served(members, id); served > toBeat && elected {
+			best, toBeat = id, served
 		}
 	}
 	return best
-}
-
-// uncalledFor is how long another voter must be the better leader. When a node starts or stops, the others notice it up to
-// vouchFresh apart.
-const uncalledFor = vouchFresh + 2*vouchEvery
-
-// yieldUncalled gives the leadership away when nodes cannot call this one, but another voter.
-func (n *Node) yieldUncalled(ctx context.Context) {
-	var lasts time.Duration // counted in ticks, so that a pause of this process does not count
-	for range wait.Ticks(ctx, yieldEvery) {
-		to := n.vouch.whoCalls().better(n.Status(), n.cfg.ID, func(id event.NodeID) bool { return n.vouch.mayLead(id) && !n.avoids(id) })
-		if lasts += yieldEvery; to == "" {
-			lasts = 0
-		}
-		if lasts < uncalledFor {
-			continue
-		}
-		lasts = 0
-		n.yielded.Store(to, time.Now())
-		n.logger.Warn("other nodes cannot call this leader: transferring the leadership. Look at the network between them and this node", "to", string(to), "address", n.cfg.Advertise)
-		if err := n.Transfer(ctx, to); err != nil && ctx.Err() == nil {
-			n.logger.Warn("could not transfer the leadership to another node", keyError, err)
-		}
-	}
 }

@@ -118,7 +118,7 @@ func (v *vouching) judge(c suffrage.Claim, caller **process) exchange {
 	if !c.Earned && c.Out == 0 && v.node.leading() {
 		verdict.Out, verdict.Voter = v.node.voteOf(c.Node)
 	}
-	return exchange{Claim: mine, Verdict: &verdict, Notice: v.notice, Seen: v.seen()}
+	return v.addReports(exchange{Claim: mine, Verdict: &verdict, Notice: v.notice}, c.Node)
 }
 
 // samePool reports whether two nodes can belong to the same pool. A node without events does not know its pool.

@@ -106,6 +106,10 @@ type exchange struct {
 	Notice  json.RawMessage   `json:"notice,omitempty"` // see Node.Tell
 	// Seen has the addresses of the nodes that call the sender.
 	Seen map[event.NodeID]string `json:"seen,omitempty"`
+	// Reports has the Seen of other nodes, as they have told it to the sender.
+	Reports map[event.NodeID]relayedReport `json:"reports,omitempty"`
+	// ReachesLeader says whether the sender reaches a leader; see reportReachesLeader.
+	ReachesLeader *bool `json:"reaches_leader,omitempty"`
 	// Members is the membership of the node that answers.
 	Members []event.NodeID `json:"members,omitempty"`
 	// Clock is that of the node that answers.
@@ -214,7 +218,7 @@ func (v *vouching) talk(ctx context.Context, to event.NodeID) {
 	r := bufio.NewReader(conn)
 	for ctx.Err() == nil {
 		v.mu.Lock()
-		mine := exchange{Claim: v.claim(), Notice: v.notice, Seen: v.seen()}
+		mine := v.addReports(exchange{Claim: v.claim(), Notice: v.notice}, to)
 		v.mu.Unlock()
 		asked := time.Now()
 		if conn.SetDeadline(asked.Add(vouchTimeout)) != nil || writeExchange(conn, mine) != nil {

@@ -84,6 +84,22 @@ func (f *forwarder) waiting() int {
 	return len(s.calls)
 }
 
+// connected reports whether a stream to the leader is open, and the leader has answered on it.
+func (f *forwarder) connected() bool {
+	f.mu.Lock()
+	s := f.stream
+	f.mu.Unlock()
+	if s == nil {
+		return false
+	}
+	select {
+	case <-s.ready:
+		return s.ctx.Err() == nil
+	default:
+		return false
+	}
+}
+
 func (f *forwarder) close() {
 	f.mu.Lock()
 	f.closed = true

@@ -39,7 +39,7 @@ func (n *Node) watchLeadership(notify <-chan bool, observed <-chan raft.Observat
 				before, done := running, make(chan struct{})
 				cancel, running = stop, done
 				n.work.Go(func() { n.tellAll(ctx, term) })
-				n.work.Go(func() { n.yieldUncalled(ctx) })
+				n.work.Go(func() { n.yieldToBetterLinked(ctx) })
 				if n.cfg.Avoid != nil {
 					n.work.Go(func() { n.yield(ctx) })
 				}

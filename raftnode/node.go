@@ -116,8 +116,8 @@ type Config struct {
 	OnLead func(ctx context.Context)
 	// Avoid reports whether a node should lead only if no other voter can, because it is to be stopped. nil: none.
 	Avoid func(event.NodeID) bool
-	// OnChange is called when the leader may have changed, so that code that waits for a leader checks again. It must
-	// not block.
+	// OnChange is called when the leader or ReachesLeader may have changed, so that code that waits for a leader checks
+	// again. It must not block.
 	OnChange func()
 	// Serve returns a handler for the requests of one stream from the named node. nil: this node serves no requests.
 	Serve func(from event.NodeID) Handler
@@ -159,6 +159,11 @@ type Node struct {
 	yielded  sync.Map      // event.NodeID to time.Time: when this node, which was to be avoided, gave it the leadership
 	choosing chan struct{} // has an element during withChoice
 	disk     store.DiskWatch
+
+	links      linkHistory
+	uncallable atomic.Value // event.NodeID: the leader, if this node hears it and cannot call it
+	unledTicks atomic.Int64 // for how many ticks of watchLinks in a row this node has reached no leader
+	handedOver sync.Map     // event.NodeID to damping; see handOversTo
 
 	ctx       context.Context // ends when Shutdown begins
 	cancel    context.CancelFunc

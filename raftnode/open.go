@@ -120,6 +120,7 @@ func (n *Node) open() error {
 	n.work.Go(n.relocating)
 	n.work.Go(n.watchLoop)
 	n.work.Go(n.autopilot)
+	n.work.Go(n.watchLinks)
 	return nil
 }
 

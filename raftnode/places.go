@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"maps"
 	"net"
 	"slices"
 	"sync"
@@ -231,14 +230,14 @@ func (n *Node) Told(id event.NodeID) json.RawMessage {
 	return v.told[id]
 }
 
-// learn stores the notice of another node, and the addresses that it reports about others.
+// learn stores the notice of another node, and what it reports about others.
 func (v *vouching) learn(from event.NodeID, x exchange) {
 	if v.node.ready.Load() != nil {
 		v.node.places.hear(x.Seen)
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.callers[from] = callers{slices.Collect(maps.Keys(x.Seen)), time.Now()}
+	v.storeReports(from, x)
 	if len(x.Notice) > 0 && len(x.Notice) <= maxNotice {
 		v.told[from] = x.Notice
 	}

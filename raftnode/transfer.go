@@ -104,8 +104,9 @@ func (d *door) open() {
 	d.shut, d.empty = false, nil
 }
 
-// Transfer transfers the leadership to a voter that answers. An empty id means the voter with the longest log, see successor. It
-// returns after this node has lost leadership. After an error this node still leads, unless it lost leadership for
+// Transfer transfers the leadership to a voter that answers. An empty id means the best one, see successor. A named
+// voter is refused with ErrBrokenLink if fewer nodes could serve clients under it.
+// Transfer returns after this node has lost leadership. After an error this node still leads, unless it lost leadership for
 // another reason.
 func (n *Node) Transfer(ctx context.Context, id event.NodeID) error {
 	if id == n.cfg.ID && n.IsLeader() {
@@ -122,6 +123,9 @@ func (n *Node) Transfer(ctx context.Context, id event.NodeID) error {
 		return fmt.Errorf("%s: %w", what, ErrNotLeader)
 	}
 	defer n.proposals.Done()
+	if err := n.checkLinksOf(ctx, id); err != nil {
+		return fmt.Errorf("%s: %w", what, err)
+	}
 	if err := n.handOver(ctx, id); err != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
@@ -201,19 +205,36 @@ const handOverPoll = 2 * time.Millisecond
 // leads reports whether this node leads in the given term.
 func (n *Node) leads(term uint64) bool { return n.IsLeader() && n.raft.CurrentTerm() == term }
 
-// successor returns the named voter, or the one with the longest log, if possible one that is not to be avoided. It must
-// have answered recently, and its vote must be earned. At the beginning of a term successor waits for these answers.
+// fitness ranks the voters that could lead next.
+type fitness struct {
+	avoided bool        // it should lead only if no other can
+	strands int         // running nodes to which its link is broken, or was so lately
+	match   event.Index // how far it has the log
+}
+
+func (f fitness) exceeds(other fitness) bool {
+	switch {
+	case f.avoided != other.avoided:
+		return other.avoided
+	case f.strands != other.strands:
+		return f.strands < other.strands
+	}
+	return f.match > other.match
+}
+
+// successor returns the named voter, or the fittest one. It must have answered recently, and its vote must be earned.
+// At the beginning of a term successor waits for these answers.
 func (n *Node) successor(ctx context.Context, id event.NodeID, term uint64) (*raft.Server, error) {
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Timers.recent())
 	defer cancel()
+	members, links := n.Status(), n.links.stable(n.vouch.whoCalls(), time.Now())
 	for {
 		changed := n.contacts.changed()
 		if !n.leads(term) {
 			return nil, ErrNotLeader
 		}
 		var best *raft.Server
-		var most event.Index
-		avoided := false // best should lead only if no other can
+		var fittest fitness
 		candidates := 0
 		for _, s := range n.raft.GetConfiguration().Configuration().Servers {
 			if s.Suffrage != raft.Voter || s.ID == raft.ServerID(n.cfg.ID) || id != "" && s.ID != raft.ServerID(id) {
@@ -223,9 +244,10 @@ func (n *Node) successor(ctx context.Context, id event.NodeID, term uint64) (*ra
 			c := n.contacts.of(s.ID, term)
 			answers := c.term == term && time.Since(c.last) < n.cfg.Timers.recent()
 			if answers && n.vouch.mayLead(event.NodeID(s.ID)) {
-				avoid := n.avoids(event.NodeID(s.ID))
-				if best == nil || avoided && !avoid || avoided == avoid && c.match > most {
-					best, most, avoided = &s, c.match, avoid
+				voter := event.NodeID(s.ID)
+				fit := fitness{avoided: n.avoids(voter), strands: len(links.stranded(members, voter)), match: c.match}
+				if best == nil || fit.exceeds(fittest) {
+					best, fittest = &s, fit
 				}
 			}
 		}
@@ -259,12 +281,13 @@ func (n *Node) avoids(id event.NodeID) bool {
 	return n.cfg.Avoid != nil && n.cfg.Avoid(id) || yielded && time.Since(at.(time.Time)) < yieldAgain
 }
 
-// yield gives the leadership away while this node is to be avoided and another voter is not. Without one it goes on leading.
+// yield gives the leadership away while this node is to be avoided and another voter is not. Without one, or if
+// that voter would strand more nodes, it goes on leading.
 func (n *Node) yield(ctx context.Context) {
 	for ctx.Err() == nil {
 		if n.cfg.Avoid(n.cfg.ID) {
 			to, err := n.successor(ctx, "", n.raft.CurrentTerm())
-			if err == nil && !n.avoids(event.NodeID(to.ID)) {
+			if err == nil && !n.avoids(event.NodeID(to.ID)) && !n.strandsMore(event.NodeID(to.ID)) {
 				n.yielded.Store(event.NodeID(to.ID), time.Now())
 				n.logger.Info("this node leads and is to be stopped: transferring the leadership", "to", string(to.ID))
 				err = n.Transfer(ctx, event.NodeID(to.ID))

@@ -67,7 +67,8 @@ type vouching struct {
 	inbound   map[net.Conn]struct{}
 	notice    json.RawMessage                  // see Tell
 	told      map[event.NodeID]json.RawMessage // notices of other nodes
-	callers   map[event.NodeID]callers         // see whoCalls
+	reports   map[event.NodeID]directReport    // see whoCalls
+	relayed   map[event.NodeID]report          // reports that other nodes have passed on
 	lists     map[event.NodeID][]event.NodeID  // memberships of other nodes
 	untrusted map[event.NodeID]string          // see Presence.Certificate
 	wake      chan struct{}                    // closed when the standing of a node has changed
@@ -91,7 +92,8 @@ func newVouching(n *Node) *vouching {
 	return &vouching{node: n, process: newName(), started: time.Now(), past: map[event.NodeID]suffrage.Record{}, heard: map[event.NodeID]heard{},
 		tried: map[event.NodeID]bool{}, live: map[event.NodeID]*process{}, calls: map[event.NodeID]context.CancelFunc{},
 		appeals: map[string]appeal{}, inbound: map[net.Conn]struct{}{}, told: map[event.NodeID]json.RawMessage{}, wake: make(chan struct{}),
-		lists: map[event.NodeID][]event.NodeID{}, untrusted: map[event.NodeID]string{}, callers: map[event.NodeID]callers{}}
+		lists: map[event.NodeID][]event.NodeID{}, untrusted: map[event.NodeID]string{},
+		reports: map[event.NodeID]directReport{}, relayed: map[event.NodeID]report{}}
 }
 
 // load reads what this node knows about its own vote. kept is the result of the check of the log, nil if the log has

@@ -25,6 +25,7 @@ type fabric struct {
 	delay    time.Duration // maximum delay of a chunk
 	ports    map[event.NodeID]*port
 	cut      map[link]bool
+	filtered map[link]bool         // no new stream can be opened in this direction
 	hung     map[event.NodeID]bool // these nodes accept streams, but neither read nor write
 	walled   map[event.NodeID]bool // no new stream reaches these nodes
 	refusing map[event.NodeID]bool // new streams to these nodes are refused, although they run
@@ -36,7 +37,8 @@ type link struct{ from, to event.NodeID }
 
 func newFabric(rng *rand.Rand, delay time.Duration) *fabric {
 	return &fabric{rng: rng, delay: delay, ports: map[event.NodeID]*port{}, cut: map[link]bool{}, hung: map[event.NodeID]bool{}, conns: map[*conn]struct{}{},
-		walled: map[event.NodeID]bool{}, refusing: map[event.NodeID]bool{}, changed: make(chan struct{})}
+		walled: map[event.NodeID]bool{}, refusing: map[event.NodeID]bool{}, filtered: map[link]bool{},
+		changed: make(chan struct{})}
 }
 
 // update makes a change and wakes all streams.
@@ -62,6 +64,7 @@ func (f *fabric) resume(id event.NodeID)      { f.update(func() { delete(f.hung,
 func (f *fabric) heal() {
 	f.update(func() {
 		clear(f.cut)
+		clear(f.filtered)
 		clear(f.hung)
 		clear(f.walled)
 		clear(f.refusing)
@@ -72,6 +75,12 @@ func (f *fabric) heal() {
 func (f *fabric) refuse(id event.NodeID) {
 	f.update(func() { f.refusing[id] = true })
 	f.closeStreams(id)
+}
+
+// filter ends the streams between two nodes, and drops new ones in one direction, as a firewall with state does.
+func (f *fabric) filter(from, to event.NodeID) {
+	f.update(func() { f.filtered[link{from, to}] = true })
+	f.closeWhere(func(c *conn) bool { return c.self == to && c.peer == from })
 }
 
 func (f *fabric) open(from, to event.NodeID) bool {
@@ -108,10 +117,14 @@ func (f *fabric) unplug(id event.NodeID) {
 }
 
 func (f *fabric) closeStreams(id event.NodeID) {
+	f.closeWhere(func(c *conn) bool { return c.self == id })
+}
+
+func (f *fabric) closeWhere(test func(*conn) bool) {
 	var mine []*conn
 	f.update(func() {
 		for c := range f.conns {
-			if c.self == id {
+			if test(c) {
 				mine = append(mine, c)
 			}
 		}
@@ -144,7 +157,7 @@ func (p *port) Dial(ctx context.Context, to event.NodeID, _ string, protocol raf
 	for {
 		p.f.mu.Lock()
 		target, self, changed := p.f.ports[to], p.unplugged, p.f.changed
-		open := !p.f.cut[link{p.id, to}] && !p.f.cut[link{to, p.id}] && !p.f.walled[to]
+		open := !p.f.cut[link{p.id, to}] && !p.f.cut[link{to, p.id}] && !p.f.walled[to] && !p.f.filtered[link{p.id, to}]
 		if p.f.refusing[to] {
 			target = nil
 		}

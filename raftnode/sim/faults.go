@@ -3,6 +3,8 @@ package sim
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
+	"slices"
 	"time"
 
 	"parley/log/event"
@@ -55,6 +57,40 @@ func (w *World) OneWay(t Target) Step {
 			}
 		}
 	}
+}
+
+// linkFault is a way in which the link from one node to another breaks.
+type linkFault string
+
+const (
+	dropsBothWays    linkFault = "drops all packets in both directions"
+	dropsOneWay      linkFault = "drops all packets"
+	dropsConnections linkFault = "drops new connections"
+)
+
+var linkFaults = []linkFault{dropsBothWays, dropsOneWay, dropsConnections}
+
+// breakLink breaks the link between two nodes, and no other.
+func (w *World) breakLink(from, to *node, fault linkFault) {
+	w.note("the link from %s to %s %s", from.id, to.id, fault)
+	switch fault {
+	case dropsBothWays:
+		w.fabric.sever(from.id, to.id)
+		w.fabric.sever(to.id, from.id)
+	case dropsOneWay:
+		w.fabric.sever(from.id, to.id)
+	case dropsConnections:
+		w.fabric.filter(from.id, to.id)
+	}
+}
+
+// breakLinkOf breaks the link between a node and a random other one, in a random way. It returns the other node.
+func (w *World) breakLinkOf(n *node, rng *rand.Rand) *node {
+	other := w.nodes[(slices.Index(w.nodes, n)+1+rng.IntN(len(w.nodes)-1))%len(w.nodes)]
+	ends := []*node{n, other}
+	first := rng.IntN(2)
+	w.breakLink(ends[first], ends[1-first], linkFaults[rng.IntN(len(linkFaults))])
+	return other
 }
 
 // Split cuts the pool into two random parts.
@@ -281,6 +317,9 @@ func (w *World) Leap(t Target) Step {
 
 // Weather schedules random faults over the given time.
 func (w *World) Weather(over time.Duration) {
+	if rng := rand.New(rand.NewPCG(w.cfg.Seed, 4)); len(w.nodes) > 1 && over > 0 {
+		w.At(time.Duration(rng.Int64N(int64(over))), func(w *World) { w.breakLinkOf(w.Leader()(w), rng) })
+	}
 	for at := time.Duration(0); at < over; {
 		at += 200*time.Millisecond + time.Duration(w.rng.Int64N(int64(1200*time.Millisecond)))
 		whom := w.Any()

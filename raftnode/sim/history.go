@@ -129,8 +129,8 @@ type room struct {
 }
 
 const (
-	maxNodes   = 6
-	maxClients = 10
+	maxNodes   = 8
+	maxClients = 8
 )
 
 // step is an op as input of the model.

@@ -36,6 +36,8 @@ type node struct {
 	slow atomic.Int64   // until when its disk hangs, as time.Time.UnixNano
 	skew atomic.Int64   // error of its wall clock in nanoseconds
 	run  *instance      // nil while the node is down
+
+	drained atomic.Bool // see raftnode.Config.Avoid
 }
 
 // instance is a running node: the real log, raft, sequencer, router and room state, connected as in a server.
@@ -143,6 +145,7 @@ func (w *World) build(n *node) (*instance, error) {
 		Storing:      in.storing,
 		Now:          func() event.Time { return event.Time(time.Now().UnixNano() + n.skew.Load()) },
 		OnLead:       in.lead,
+		Avoid:        w.isDrained,
 		OnChange: func() {
 			select {
 			case <-in.ready:
@@ -166,6 +169,10 @@ func (w *World) build(n *node) (*instance, error) {
 	close(in.ready)
 	in.work.Go(in.announce)
 	return in, nil
+}
+
+func (w *World) isDrained(id event.NodeID) bool {
+	return slices.ContainsFunc(w.nodes, func(n *node) bool { return n.id == id && n.drained.Load() })
 }
 
 // logger writes the log of a node into the notes, if -sim.log is set.

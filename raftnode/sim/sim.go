@@ -3,11 +3,11 @@
 // testing/synctest bubble the clock jumps ahead whenever all goroutines wait, so a minute of faults takes a fraction of
 // a second.
 //
-// The faults are cut links, hanging processes and disks, crashes, leadership transfers, membership changes, and clock
-// jumps. A disk can be lost, replaced by an older copy or given to the wrong node. Even a majority of the voters can
-// lose its disks, and the operator then recovers the pool. Two guarantees must hold. While a majority of the voters
-// keeps its disks, no acknowledged command is lost. If a majority loses them, the log records that events may be
-// missing.
+// The faults are partitions, single broken links, hanging processes and disks, crashes, leadership transfers,
+// membership changes, and clock jumps. A disk can be lost, replaced by an older copy or given to the wrong node. Even a
+// majority of the voters can lose its disks, and the operator then recovers the pool. Two guarantees must hold. While a
+// majority of the voters keeps its disks, no acknowledged command is lost. If a majority loses them, the log records
+// that events may be missing.
 //
 // A seed determines the faults, the clients and the network delays. It does not determine the order in which concurrent
 // goroutines run, nor raft's random timeouts. So it may take several runs of a seed to reproduce a failure.
@@ -64,7 +64,7 @@ func Seed(testing.TB) uint64 { return max(*onlySeed, 1) }
 
 // Config configures a simulation.
 type Config struct {
-	Nodes    int // founders of the pool, at most 6
+	Nodes    int // founders of the pool, at most 8
 	Standbys int // how many of the nodes have no vote
 	Rooms    int // 0 means 2
 	Queue    int // maximum number of commands in the leader's queue; 0: the sequencer's default

@@ -56,7 +56,8 @@ func membership(err error) error {
 	if errors.Is(err, raftnode.ErrNotLeader) {
 		return class.Errorf(admin.ErrNotLeader, "only the leader can do this, and this node does not lead the pool now; try again")
 	}
-	if errors.Is(err, raftnode.ErrSilent) || errors.Is(err, raftnode.ErrNeeded) || errors.Is(err, raftnode.ErrOtherEvents) {
+	if errors.Is(err, raftnode.ErrSilent) || errors.Is(err, raftnode.ErrNeeded) ||
+		errors.Is(err, raftnode.ErrOtherEvents) || errors.Is(err, raftnode.ErrBrokenLink) {
 		return chat.Refuse(chat.CodeConflict, "%v", err)
 	}
 	return err
