@@ -33,6 +33,12 @@ type Availability interface {
 	Available() bool
 }
 
+// Isolation may be implemented by a Backend that knows whether its node is cut off from a pool that works. The front
+// then closes its connections and refuses sign-ins, so that clients go to other nodes.
+type Isolation interface {
+	CutOff() bool
+}
+
 // Listener is an address on which the front listens.
 type Listener struct {
 	Network string       // "tcp", "tls" or "udp"

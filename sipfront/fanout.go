@@ -73,6 +73,11 @@ func (f *Front) WaitFor(ctx context.Context, at event.Offset) error {
 func (f *Front) lostOurselves() {
 	f.log.Error("the pool has declared this node lost: closing all SIP connections")
 	f.ledger.forgetAll()
+	f.disconnectAll()
+}
+
+// disconnectAll closes all flows. Clients that cannot see that get a goodbye first.
+func (f *Front) disconnectAll() {
 	for _, d := range f.ledger.dialogs() {
 		if d.client.blind() {
 			f.dismiss(d, event.PartClosed, closedNodeLost)

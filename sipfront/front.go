@@ -74,6 +74,7 @@ type Front struct {
 	notifier  *notifier.Notifier
 	signIns   signIns
 	farewells farewells
+	wasCutOff bool // at the last sweep; guarded by sweeping
 	receipts  *receipts.Recorder
 	warnings  struct{ certificate, assertion, call, unlistedProxy, digestException rate.Sometimes }
 	reader    readers
@@ -395,6 +396,7 @@ func sweepEvery(devices int) time.Duration {
 func (f *Front) sweep(now time.Time) {
 	f.sweeping.Lock() // tests call the sweeps themselves, with their own time
 	defer f.sweeping.Unlock()
+	f.sweepCutOff()
 	f.flows.Sweep(now)
 	f.sweepUDP(now)
 	f.sweepLinks(now)

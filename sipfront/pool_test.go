@@ -50,10 +50,11 @@ type pool struct {
 	stop  chan struct{}
 	wg    sync.WaitGroup
 
-	twice  atomic.Bool  // each command is decided twice, as if the first leader had been lost before it could answer
-	early  atomic.Bool  // done is called before the events are applied on this node
-	down   atomic.Bool  // no leader: every command is refused as unavailable
-	hidden atomic.Bool  // Available returns false
+	twice  atomic.Bool // each command is decided twice, as if the first leader had been lost before it could answer
+	early  atomic.Bool // done is called before the events are applied on this node
+	down   atomic.Bool // no leader: every command is refused as unavailable
+	hidden atomic.Bool // Available returns false
+	cutOff atomic.Bool
 	gate   sync.RWMutex // while a test has locked it, nothing is decided
 	seen   atomic.Int64 // number of requests
 	clock  atomic.Int64 // not 0: the time of the next events
@@ -153,6 +154,8 @@ func (p *pool) Submit(r chat.Request, done func(chat.Outcome, error)) {
 func (p *pool) State() *chat.State { return p.st.Load() }
 
 func (p *pool) Available() bool { return !p.hidden.Load() }
+
+func (p *pool) CutOff() bool { return p.cutOff.Load() }
 
 func (p *pool) History(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error) {
 	p.mu.Lock()

@@ -40,6 +40,10 @@ func (c *client) register(m *flow.Message, req *sip.Request) {
 		c.busy(m, "not_active")
 		return
 	}
+	if expires > 0 && c.front.cutOff() {
+		c.busy(m, "no_leader")
+		return
+	}
 	if c.admit(m, st) == "" {
 		return
 	}

@@ -216,7 +216,11 @@ func (c *client) refuse(m *flow.Message, status int, reason, cause string, heade
 
 // busy refuses new work temporarily. The delay is random, so that refused clients do not all return at the same time.
 func (c *client) busy(m *flow.Message, cause string) {
-	c.refuse(m, 503, "Service Unavailable", cause, retryAfter(), c.front.diagnostics(20000, "Chat service busy"))
+	text := "Chat service busy"
+	if cause == "no_leader" && c.front.cutOff() {
+		text = cutOffText
+	}
+	c.refuse(m, 503, "Service Unavailable", cause, retryAfter(), c.front.diagnostics(20000, text))
 }
 
 // tooMuch refuses a request temporarily for what one user has done. After 503 a proxy would avoid the node for all its users

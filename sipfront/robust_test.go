@@ -241,6 +241,22 @@ func TestNoLeader(t *testing.T) {
 	check(t, b)
 }
 
+// A node that is cut off closes its connections, and refuses sign-ins with the reason until it is connected again.
+func TestCutOffNodeSendsClientsAway(t *testing.T) {
+	s := serve(t, nil)
+	a := s.client("alice")
+	a.Join(lobby)
+	s.cutOff.Store(true)
+	a.ExpectClosed()
+	check(t, a)
+	m := s.dial("alice").Register()
+	if m == nil || m.Status() != 503 || !strings.Contains(m.Header("ms-diagnostics"), "cut off from the other servers") {
+		t.Errorf("REGISTER: %v", m)
+	}
+	s.cutOff.Store(false)
+	check(t, s.client("alice"))
+}
+
 // metric returns the value of a metric without labels.
 func metric(t testing.TB, f *sipfront.Front, name string) float64 {
 	t.Helper()
