@@ -210,7 +210,13 @@ const cutOffAfter = 15 * time.Second
 // cutOff reports whether other nodes would probably serve browsers better.
 func (n *Node) cutOff() bool { return n.leaderless(max(cutOffAfter, n.cfg.SIP.LeaderWait)) }
 
-// leaderless reports whether the node has known no leader for some time.
+var _ sipfront.Isolation = backend{}
+
+// CutOff reports whether SIP clients should go to other nodes. They stay if no node can serve them, because a new
+// sign-in is costly.
+func (b backend) CutOff() bool { return b.cutOff() && b.raft.MayServeElsewhere() }
+
+// leaderless reports whether the node has reached no leader for some time.
 func (n *Node) leaderless(d time.Duration) bool {
 	from := n.noLeaderFrom.Load()
 	return from != 0 && time.Since(time.Unix(0, from)) >= d

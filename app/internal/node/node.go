@@ -94,7 +94,7 @@ type Node struct {
 	stranded atomic.Pointer[error]        // why the node takes no part in the pool any more; nil: it does
 
 	leaderMu     panics.Mutex // locked while the leader is read and stored
-	noLeaderFrom atomic.Int64 // unix nanoseconds since when this node knows no leader; 0: it knows one
+	noLeaderFrom atomic.Int64 // unix nanoseconds since when this node reaches no leader; 0: it reaches one
 }
 
 // parts are set by Open, in this order, and never again.

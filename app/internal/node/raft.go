@@ -119,7 +119,7 @@ func (p proposer) Propose(s *event.Sealed) sequencer.Future { return p.n.raft.Pr
 func (p proposer) Verify() sequencer.Future                 { return p.n.raft.Verify() }
 func (p proposer) Barrier(ctx context.Context) error        { return p.n.raft.Barrier(ctx) }
 
-// leaderChanged stores since when no leader is known, and wakes the requests that wait for a leader.
+// leaderChanged stores since when this node reaches no leader, and wakes the requests that wait for a leader.
 func (n *Node) leaderChanged() {
 	select {
 	case <-n.raftUp:
@@ -128,7 +128,7 @@ func (n *Node) leaderChanged() {
 	}
 	n.leaderMu.Lock() // the last value read must be the last one stored, and raft and open may call this at the same time
 	defer n.leaderMu.Unlock()
-	if _, _, ok := n.raft.Leader(); ok {
+	if n.raft.ReachesLeader() {
 		n.noLeaderFrom.Store(0)
 	} else {
 		n.noLeaderFrom.CompareAndSwap(0, time.Now().UnixNano())

@@ -173,8 +173,8 @@ func (n *Node) shed(clients int, refuseFor time.Duration) error {
 		return err
 	}
 	if f := n.front.Load(); f != nil {
-		others := len(n.members.Accepting())
-		f.Shed(clients, refuseFor, func() bool { return len(n.members.Accepting()) >= others })
+		others := len(n.members.Serving())
+		f.Shed(clients, refuseFor, func() bool { return len(n.members.Serving()) >= others })
 	}
 	return nil
 }

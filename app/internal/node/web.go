@@ -213,11 +213,20 @@ func (n *Node) pages(others http.Handler) http.Handler {
 
 // chats serves the requests of the chat page and of bots.
 func (n *Node) chats(w http.ResponseWriter, r *http.Request) {
-	if f := n.browser.Load(); f != nil {
-		f.ServeHTTP(w, r)
-	} else {
+	f := n.browser.Load()
+	if f == nil {
 		n.chatsElsewhere(w, r)
+		return
 	}
+	// Without a load balancer, the page of a node that is cut off knows no other address. What another node has sent is
+	// not passed on again, so that no request goes round in a circle.
+	if n.cutOff() && (r.TLS == nil || len(r.TLS.VerifiedChains) == 0) {
+		if to, ok := n.members.ConnectedSubstitute(); ok {
+			httpd.Relay(n.run, w, r, to.HTTPS, n.nodes.Client(to.ID).Transport, n.logger)
+			return
+		}
+	}
+	f.ServeHTTP(w, r)
 }
 
 // chatsElsewhere lets another node answer while this one is drained: the page keeps the address at which it was opened. When the

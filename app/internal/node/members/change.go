@@ -87,11 +87,15 @@ func (p *Pool) unsettled() error {
 
 // MaySendAway refuses to send the clients of this node away if they would have no other node.
 func (p *Pool) MaySendAway() error {
-	if len(p.Accepting()) > 0 {
+	if len(p.Serving()) > 0 || len(p.Accepting()) > 0 && !p.raft.ReachesLeader() {
 		return nil
 	}
 	if _, settled := p.raft.Presence(); !settled {
 		return p.unsettled()
+	}
+	if cutOff := p.Accepting(); len(cutOff) > 0 {
+		return chat.Refuse(chat.CodeConflict, "the clients of %s would have no node to go to: %s cannot reach the leader",
+			p.id, event.And(cutOff))
 	}
 	if len(p.state().ActiveServers()) > 0 {
 		return chat.Refuse(chat.CodeConflict, "the clients of %s would have no node to go to: no other active server accepts clients. Add one with `parley pool servers set --active-servers-add NODE`", p.id)

@@ -135,11 +135,33 @@ func (p *Pool) Silent(id event.NodeID) bool {
 	return settled && slices.ContainsFunc(members, func(m raftnode.Presence) bool { return m.ID == id && !m.Answers })
 }
 
-// Substitute returns a node that serves browsers.
+// Serving returns the other nodes that accept clients, without those that say that they reach no leader.
+func (p *Pool) Serving() []event.NodeID {
+	return slices.DeleteFunc(p.Accepting(), func(id event.NodeID) bool {
+		reaches, known := p.raft.PeerReachesLeader(id)
+		return known && !reaches
+	})
+}
+
+// Substitute returns a node that serves browsers, if possible one that is not cut off from the leader.
 func (p *Pool) Substitute() (adminapi.Member, bool) {
-	open := p.Accepting()
+	if m, ok := p.firstWithHTTPS(p.Serving()); ok {
+		return m, true
+	}
+	return p.firstWithHTTPS(p.Accepting())
+}
+
+// ConnectedSubstitute returns a node that serves browsers and says that it reaches the leader.
+func (p *Pool) ConnectedSubstitute() (adminapi.Member, bool) {
+	return p.firstWithHTTPS(slices.DeleteFunc(p.Accepting(), func(id event.NodeID) bool {
+		reaches, _ := p.raft.PeerReachesLeader(id)
+		return !reaches
+	}))
+}
+
+func (p *Pool) firstWithHTTPS(nodes []event.NodeID) (adminapi.Member, bool) {
 	for _, m := range p.Members() {
-		if m.HTTPS != "" && slices.Contains(open, m.ID) {
+		if m.HTTPS != "" && slices.Contains(nodes, m.ID) {
 			return m, true
 		}
 	}

@@ -6,6 +6,7 @@ export const words = {
   "You have been signed out.": "تم تسجيل خروجك.",
   "You have been signed out. What you typed is kept.": "تم تسجيل خروجك. ما كتبته محفوظ.",
   "The connection is lost. Trying again…": "انقطع الاتصال. تجري إعادة المحاولة…",
+  "This server is cut off from the other servers. Trying again…": "هذا الخادم معزول عن الخوادم الأخرى. تجري إعادة المحاولة…",
   "Only members may enter this room. You manage it: add yourself to its members in the settings.": "لا يدخل هذه الغرفة إلا أعضاؤها. أنت تديرها: أضف نفسك إلى الأعضاء في الإعدادات.",
   "Discard what you have entered?": "هل تريد تجاهل ما أدخلته؟",
   "Some messages are not sent yet and will be lost. Sign out?": "بعض الرسائل لم تُرسل بعد وستُفقد. هل تريد تسجيل الخروج؟",

@@ -6,6 +6,7 @@ export const words = {
   "You have been signed out.": "Sie wurden abgemeldet.",
   "You have been signed out. What you typed is kept.": "Sie wurden abgemeldet. Was Sie geschrieben haben, bleibt erhalten.",
   "The connection is lost. Trying again…": "Die Verbindung ist unterbrochen. Neuer Versuch…",
+  "This server is cut off from the other servers. Trying again…": "Dieser Server ist von den anderen Servern getrennt. Neuer Versuch…",
   "Only members may enter this room. You manage it: add yourself to its members in the settings.": "Nur Mitglieder haben Zutritt zu diesem Raum. Sie verwalten ihn: Tragen Sie sich in den Einstellungen als Mitglied ein.",
   "Discard what you have entered?": "Ihre Eingaben verwerfen?",
   "Some messages are not sent yet and will be lost. Sign out?": "Einige Nachrichten sind noch nicht gesendet und gehen verloren. Abmelden?",

@@ -1,5 +1,6 @@
 // The stream of events. It connects again by itself and then begins with the present state.
 
+import { say } from "../languages/words.js";
 import { ask, Refusal } from "./api.js";
 
 const shortest = 500;
@@ -100,6 +101,9 @@ export class Connection {
         this.connected = true;
         this.on.status(true);
         this.claim();
+      } else if (told.type === "end" && told.reason === "no_leader") {
+        this.connected = false;
+        this.on.status(false, say("This server is cut off from the other servers. Trying again…"));
       }
       this.on.told(told);
       this.tabs?.postMessage({ told });
