@@ -7,8 +7,9 @@ import (
 	"iter"
 	"net/http"
 	"slices"
-	"sync"
 	"time"
+
+	"parley/internal/base/panics"
 )
 
 // pace has the times of the search for a node.
@@ -49,7 +50,7 @@ func (p *probe) hasEnded() bool {
 
 // memory is what the requests of one command have learned about the nodes.
 type memory struct {
-	mu       sync.Mutex
+	mu       panics.PlainMutex
 	answered string            // URL of the node that answered last; empty if it has failed since
 	probes   map[string]*probe // the last one of each URL
 }

@@ -103,7 +103,7 @@ var elsewhere = map[string]string{
 	"get /keys/secrets": "pool key secrets", "get /single-sign-on": "doctor", "post /self/tokens": "token new",
 	"get /upgrade": "pool upgrade status", "post /upgrade/finish": "pool upgrade finish",
 	"get /node/digest":  "none: nodes ask each other",
-	"get /node/machine": "none: nodes ask each other", "get /machines": "doctor",
+	"get /node/machine": "doctor", "get /machines": "doctor",
 	"get /node/directories": "none: nodes ask each other", "post /directories/{}/sync": "directory sync",
 	"get /node/guesses": "none: nodes ask each other",
 	"get /data/export":  "data export", "post /data/import": "data import", "post /directory/import": "user, group and ou import", "post /admin-tokens": "admin token new",
