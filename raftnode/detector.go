@@ -26,6 +26,8 @@ type detector struct {
 	hungUp  time.Time     // when the leader has last closed a stream
 	nextTry time.Time     // of the next campaign
 	backoff time.Duration // between two campaigns
+
+	silentTerm uint64 // the term whose leader fell silent, until a leader is known again; 0: none
 }
 
 // detectFailures runs until the node stops.
@@ -63,10 +65,12 @@ func (d *detector) step() time.Duration {
 	// If another node begins an election, the library forgets the leader before it has stored the new term. This node
 	// must not campaign in that gap.
 	d.standBack(grace)
+	d.countElection()
 	switch {
 	case leader == n.cfg.ID:
 		if !n.hasMajority(d.term, d.timers.Lease+grace) {
 			n.logger.Warn("this node stops leading, because most voters do not answer", keyTerm, d.term)
+			d.silentTerm = d.term
 			return d.giveUp()
 		}
 	case !d.hungUp.Before(*n.trans.inbox.heard.Load()) && d.isGone(leader, addr):
@@ -75,11 +79,24 @@ func (d *detector) step() time.Duration {
 	default:
 		if silence := n.trans.inbox.silence(); silence > d.timers.Heartbeat+grace {
 			n.logger.Warn("the leader is silent", keyPeer, leader, "for", silence.Round(time.Millisecond).String())
+			d.silentTerm = d.term
 			return d.giveUp()
 		}
 	}
 	return d.timers.beat()
 }
+
+// countElection is called while a leader is known. It counts if that leader replaces one that fell silent.
+func (d *detector) countElection() {
+	if d.silentTerm != 0 && d.node.raft.CurrentTerm() > d.silentTerm {
+		d.node.elections.Add(1)
+	}
+	d.silentTerm = 0
+}
+
+// Elections returns how often, since this node started, a leader was elected because the last one fell silent or lost
+// its majority. A transfer of the leadership does not count, and neither does a leader whose process has ended.
+func (n *Node) Elections() uint64 { return n.elections.Load() }
 
 // standBack makes this node ask for no votes for the time that an election may take.
 func (d *detector) standBack(grace time.Duration) {

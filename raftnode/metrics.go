@@ -28,6 +28,9 @@ func newMetrics(n *Node) *metrics {
 	}
 	counter(&m.commits, "commits_total", "Entries that this node proposed and that were committed.")
 	counter(&m.leaderChanges, "leader_changes_total", "Times this node won or lost the leadership.")
+	m.all = append(m.all, prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "parley_raft_elections_total",
+		Help: "Elections because a leader fell silent or lost its majority."},
+		func() float64 { return float64(n.Elections()) }))
 	counter(&m.forwardLost, "forward_lost_total", "Requests whose outcome is unknown because the stream to the leader broke.")
 	counter(&m.served, "forward_served_total", "Requests of other nodes that this node served as the leader.")
 	m.autopilot = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_raft_autopilot_steps_total",

@@ -165,6 +165,8 @@ type Node struct {
 	unledTicks atomic.Int64 // for how many ticks of watchLinks in a row this node has reached no leader
 	handedOver sync.Map     // event.NodeID to damping; see handOversTo
 
+	elections atomic.Uint64 // see Elections
+
 	ctx       context.Context // ends when Shutdown begins
 	cancel    context.CancelFunc
 	raftDown  chan struct{}  // closed after raft was told to stop

@@ -24,6 +24,8 @@ type Presence struct {
 	Differs bool // it has committed other events than this node, and ends when the leader tells it
 	// At has the addresses at which it is looked for, joined by " or ".
 	At string
+	// Addr is the address at which it has last answered, or else the one in the membership.
+	Addr string
 	// Certificate says who refuses whose certificate, if that is why it does not answer.
 	Certificate string
 }
@@ -38,6 +40,10 @@ func (n *Node) Presence() (out []Presence, settled bool) {
 	for _, s := range n.raft.GetConfiguration().Configuration().Servers {
 		p := Presence{ID: event.NodeID(s.ID), Voter: s.Suffrage == raft.Voter}
 		p.At = strings.Join(n.places.of(p.ID, string(s.Address), v.said(p.ID)), " or ")
+		p.Addr = string(s.Address)
+		if addr, moved := n.places.moved(Member{ID: p.ID, Addr: p.Addr}); moved {
+			p.Addr = addr
+		}
 		if p.ID == n.cfg.ID {
 			p.Answers, p.Votes = true, own
 		} else if h, ok := v.heard[p.ID]; ok && time.Since(h.at) < vouchFresh {

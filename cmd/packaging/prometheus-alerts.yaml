@@ -53,8 +53,14 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "A member of {{ $labels.job }} does not answer the other nodes, or cannot vote"
-          description: "`parley pool status` names the node, and says what to do."
+          summary: "A member of {{ $labels.job }} is away or cannot vote, or the network between the nodes has a fault"
+          description: "`parley doctor` names the cause, and says what to do."
+      - alert: ParleyRepeatedElections
+        expr: max by (job) (max_over_time(parley_pool_repeated_elections[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The leader of {{ $labels.job }} has changed {{ $value }} times in 5 minutes"
+          description: Posts wait at each change. Look for a flapping link, or for a machine that stalls.
       - alert: ParleyHealthWarning
         expr: parley_health_check{check!~"archive|nodes"} == 1
         for: 5m

@@ -81,6 +81,9 @@ func (p adminPool) Node() adminapi.NodeStatus {
 	}
 	s.Ready, s.Failing, s.Idle = p.n.isReady(), p.n.health.Failing(), p.Idle()
 	s.Problems, s.Unchecked = p.n.Problems(), p.n.health.Unchecked()
+	if p.Disputed() == "" && !p.n.isStranded() { // otherwise the check nodes does not look either
+		s.Network = p.View()
+	}
 	return s
 }
 

@@ -33,6 +33,7 @@ import (
 	"parley/app/internal/node/duties"
 	"parley/app/internal/node/health"
 	"parley/app/internal/node/members"
+	"parley/app/internal/node/probes"
 	"parley/app/internal/node/tracing"
 	"parley/app/internal/node/views"
 	"parley/app/internal/pki"
@@ -112,6 +113,7 @@ type parts struct {
 	seq      *submit.Sequencer
 	raft     *raftnode.Node
 	members  *members.Pool
+	prober   probes.Prober
 	agent    *duties.Agent
 	router   *submit.Router
 	drift    *drift.Watcher
@@ -203,6 +205,7 @@ func (n *Node) close(ctx context.Context) error {
 	go func() {
 		n.wg.Wait()
 		n.jobs.Wait()
+		n.prober.Wait()
 		close(stopped)
 	}()
 	select {

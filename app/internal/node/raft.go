@@ -78,7 +78,8 @@ func (n *Node) openRaft() error {
 	if err != nil {
 		return datadir.Damaged(n.cfg.Data, err)
 	}
-	n.members = members.New(&n.cfg, n.raft, n.views.State)
+	n.prober.TLS = n.identity.PeerClient
+	n.members = members.New(&n.cfg, n.raft, n.views.State, &n.prober)
 	n.agent.Raft = n.raft
 	held, err := datadir.Hold(n.cfg.Data)
 	if err != nil {

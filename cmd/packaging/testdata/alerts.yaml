@@ -124,6 +124,19 @@ tests:
           - {labels: '{alertname="ParleyNoReserve", job="parley", severity="warning"}', value: 1}
           - {labels: '{alertname="ParleyCertificateEnds", job="parley", severity="warning"}', value: 1}
           - {labels: '{alertname="ParleyDiskLow", job="parley", severity="warning"}', value: 1}
+  - name: repeated elections
+    interval: 1m
+    input_series:
+      - {series: 'up{job="parley", instance="n1"}', values: 1x30}
+      - {series: 'parley_pool_repeated_elections{job="parley", instance="n1"}', values: 0 3 4 0x27}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="ParleyRepeatedElections"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples: []
   - name: directories
     interval: 1m
     input_series:

@@ -63,6 +63,8 @@ type NodeStatus struct {
 	API  string `json:"api,omitempty" doc:"HOST:PORT of its admin API; may be missing, as for the node that answers"`
 	Site string `json:"site,omitempty" doc:"where it stands"`
 	Vote string `json:"vote,omitempty" doc:"also of a node that is down: yes, no; lent: it gets its vote back when it has caught up; stand-in: it votes until then"`
+
+	Network *NetworkView `json:"network,omitempty" doc:"what it knows of the other nodes; missing in its first seconds"`
 }
 
 // The values of NodeStatus.Vote.

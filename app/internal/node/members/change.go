@@ -72,7 +72,7 @@ func (p *Pool) MayStop() error {
 		}
 	}
 	switch {
-	case reserve(members) >= 0:
+	case spareVoters(members) >= 0:
 		return nil
 	case !settled:
 		return p.unsettled()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"parley/app/internal/config"
+	"parley/app/internal/node/probes"
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/jobs"
 	"parley/internal/base/panics"
@@ -31,13 +32,16 @@ type Pool struct {
 	raft  *raftnode.Node
 	state func() *chat.State
 
+	prober *probes.Prober
+	watch  watch
+
 	noticeMu panics.Mutex
 	notice   notice // what this node has last told the others
 }
 
 // New returns the pool of the node with a configuration. state returns its newest room state.
-func New(cfg *config.Config, raft *raftnode.Node, state func() *chat.State) *Pool {
-	return &Pool{id: event.NodeID(cfg.Node), cfg: cfg, raft: raft, state: state}
+func New(cfg *config.Config, raft *raftnode.Node, state func() *chat.State, prober *probes.Prober) *Pool {
+	return &Pool{id: event.NodeID(cfg.Node), cfg: cfg, raft: raft, state: state, prober: prober}
 }
 
 // Members returns the members of the pool, with the addresses that the nodes have sent.

@@ -3,8 +3,10 @@ package members
 import (
 	"encoding/json"
 	"net"
+	"reflect"
 
 	"parley/app/internal/config"
+	"parley/internal/admin/adminapi"
 	"parley/log/event"
 )
 
@@ -30,6 +32,8 @@ type notice struct {
 	OutOfDescriptors bool `json:"out_of_descriptors,omitempty"`
 	// Settings is the digest of the node's pool-wide settings.
 	Settings string `json:"settings,omitempty"`
+	// Network is the summary of the node's view of the other nodes.
+	Network *adminapi.NetworkView `json:"network,omitempty"`
 }
 
 // Tell sends the addresses of this node to the other nodes, which have no other source for them, and whether it accepts clients.
@@ -57,8 +61,8 @@ func (p *Pool) changeNotice(change func(*notice)) {
 	defer p.noticeMu.Unlock()
 	before := p.notice
 	change(&p.notice)
-	if p.notice != before {
-		b, _ := json.Marshal(p.notice) // it has only strings and booleans
+	if !reflect.DeepEqual(p.notice, before) {
+		b, _ := json.Marshal(p.notice) // it has only plain data
 		p.raft.Tell(b)
 	}
 }

@@ -6,27 +6,21 @@ import (
 	"fmt"
 	"slices"
 
+	"parley/app/internal/network"
 	"parley/log/event"
 	"parley/raftnode"
 )
-
-// Absent names the members that are away.
-func (p *Pool) Absent() error {
-	members, settled := p.raft.Presence()
-	if !settled {
-		return nil
-	}
-	return absence(members, p.raft.Moved())
-}
 
 // Rivals says that the nodes are two pools.
 func (p *Pool) Rivals() error {
 	const advice = ". To get the data back, see 'parley manual reference/recovery#an-empty-pool'"
 	switch older, newer := p.raft.Rivals(); {
 	case len(older) > 0:
-		return errors.New("this pool was formed anew on empty disks, and " + are(older, "has", "have") + " the data of the pool before it" + advice)
+		return errors.New("this pool was formed anew on empty disks, and " + network.Are(older, "has", "have") +
+			" the data of the pool before it" + advice)
 	case len(newer) > 0:
-		return errors.New(are(newer, "has", "have") + " formed a new pool on empty disks, without the data that this node has" + advice)
+		return errors.New(network.Are(newer, "has", "have") +
+			" formed a new pool on empty disks, without the data that this node has" + advice)
 	}
 	return nil
 }
@@ -40,25 +34,30 @@ func (p *Pool) Leaderless() string {
 				at = append(at, peer.Addr)
 			}
 		}
-		return "this node has no pool yet. A new pool forms once all its nodes have started: " + are(missing, "has not answered at ", "have not answered at ") + list(at) + ". If the pool exists already, add this node with `parley pool add`"
+		return "this node has no pool yet. A new pool forms once all its nodes have started: " +
+			network.Are(missing, "has not answered at ", "have not answered at ") + network.List(at) +
+			". If the pool exists already, add this node with `parley pool add`"
 	}
 	if why := cmp.Or(p.raft.Unadded(), p.raft.Dataless()); why != "" {
 		return why
 	}
 	if keepers := p.raft.Keepers(); len(keepers) > 0 {
-		return "the pool has no leader, so posts wait: this node has an empty data directory, and " + are(keepers, "has", "have") +
-			" the data. Start any nodes that are down. If that does not help, see " +
+		return "the pool has no leader, so posts wait: this node has an empty data directory, and " +
+			network.Are(keepers, "has", "have") + " the data. Start any nodes that are down. If that does not help, see " +
 			"'parley manual operate/disaster-recovery#recover-from-a-lost-majority'"
 	}
-	if id := p.raft.Unreached(); id != "" {
-		return fmt.Sprintf("%s leads the pool, but does not reach this node at %s. If this machine has a new "+
-			"address, see 'parley manual operate/high-availability#change-a-nodes-address'", id, p.raft.Address())
+	if leader := p.unreachableLeader(); leader != "" {
+		cutOff := fmt.Sprintf("%s leads the pool, but this node is cut off from it, so it cannot post", leader)
+		if err := p.Absent(); err != nil {
+			return cutOff + ": " + err.Error()
+		}
+		return cutOff + fmt.Sprintf(". %s does not reach this node at %s: check the firewall. If this machine has a "+
+			"new address, see 'parley manual operate/high-availability#change-a-nodes-address'",
+			leader, p.raft.Address())
 	}
 	const posts = "the pool has no leader, so posts wait"
-	if members, settled := p.raft.Presence(); settled && reserve(members) < 0 {
-		if err := absence(members, p.raft.Moved()); err != nil {
-			return posts + ": " + err.Error()
-		}
+	if err := p.Absent(); err != nil && p.SpareVoters() < 0 {
+		return posts + ": " + err.Error()
 	}
 	return posts + " until a majority of the voters runs and elects one"
 }
@@ -78,7 +77,7 @@ func disputeAdvice(outvoted []event.NodeID) string {
 		"keep the data directories of all these nodes in another place: each may have the only copy of accepted " +
 		"messages. Then compare them with `parley log dump --data DIR`, and choose the history that people need"
 	if len(outvoted) > 0 {
-		advice += ". " + are(outvoted, "is", "are") + " in the minority, but may have the only right history"
+		advice += ". " + network.Are(outvoted, "is", "are") + " in the minority, but may have the only right history"
 	}
 	return advice + " ('parley manual reference/recovery#wrong-disks')"
 }
@@ -116,7 +115,7 @@ func (p *Pool) Waits() string {
 		if p.raft.Removed() {
 			return cmp.Or(p.raft.Unadded(), "this node was removed from the pool")
 		}
-		if len(p.raft.Forming()) > 0 || p.raft.Unreached() != "" {
+		if len(p.raft.Forming()) > 0 || p.unreachableLeader() != "" {
 			return p.Leaderless()
 		}
 		return cmp.Or(p.raft.Voteless(), "the pool has no leader: a majority of its voters must run")
@@ -136,7 +135,7 @@ func (p *Pool) NoActiveServer() error {
 		why = "not in the pool"
 	}
 	return fmt.Errorf("no SIP client can sign in: only the active servers accept new clients, and %s %s. `parley pool servers set --swap` makes the other nodes active",
-		are(active, "is", "are"), why)
+		network.Are(active, "is", "are"), why)
 }
 
 // Clock reports clocks of nodes that disagree.
