@@ -150,6 +150,7 @@ func Examine(f Facts) []Finding {
 	for _, look := range []func(Facts, *findings){health, versions, members, machines, quorum, votes, sites, clocks, certificates, disks, feeds, backups, settings} {
 		look(f, &out)
 	}
+	pastElections(f, &out)
 	longStop(f, &out)
 	otherTimelines(f, &out)
 	upgrade(f, &out)
@@ -168,9 +169,11 @@ func Examine(f Facts) []Finding {
 
 func health(f Facts, out *findings) {
 	before := out.bads()
+	covered := networkFaults(f, out)
 	for _, n := range f.Nodes {
 		for _, p := range n.Problems {
-			if !isPauseAfterStop(p) || !f.pauseDelaysNothing() {
+			isCovered := strings.HasPrefix(p, "nodes: ") && slices.Contains(covered, n.Node)
+			if !isCovered && (!isPauseAfterStop(p) || !f.pauseDelaysNothing()) {
 				healthProblem(n, p, out)
 			}
 		}

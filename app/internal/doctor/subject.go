@@ -39,14 +39,6 @@ const (
 // ownTopic returns the topic of a check of doctor. Some have the same name as a health check.
 func ownTopic(check string) string { return "doctor/" + check }
 
-// networkFault adds a problem of the health check nodes that was judged from the views of all nodes. It becomes the
-// cause of all that follows if nodes do not reach each other. A node that is shown as down, or whose machine is not
-// known, counts as a consequence only if it is among the involved nodes, or if none are given.
-func (f *findings) networkFault(involved []event.NodeID, text string) {
-	about := &subject{topic: topicNetwork, involved: involved}
-	f.add(Finding{Check: "health", Nodes: joinNodes(involved), Text: "nodes: " + text, about: about})
-}
-
 // checkName matches the start of a problem that a health check has reported.
 var checkName = regexp.MustCompile(`^([a-z0-9-]+): `)
 

@@ -1,0 +1,65 @@
+package doctor
+
+import (
+	"fmt"
+	"slices"
+
+	"parley/app/internal/network"
+	"parley/internal/admin/adminapi"
+	"parley/log/event"
+)
+
+// networkCauses returns what the health check nodes would say if it had the views of all nodes.
+func (f Facts) networkCauses() []network.Cause {
+	var views []network.View
+	var running []event.NodeID
+	for _, n := range f.Nodes {
+		switch {
+		case n.State == adminapi.StateOutside:
+		case n.Network != nil:
+			views = append(views, network.View{Node: n.Node, NetworkView: *n.Network})
+		case n.Version != "" && !event.Knows(n.Version, "v0.7"): // a newer node without a view has only just started
+			running = append(running, n.Node)
+		}
+	}
+	return network.Diagnose(views, running...)
+}
+
+// networkFaults adds a finding for each cause. It returns the nodes whose own text of the check nodes adds nothing.
+func networkFaults(f Facts, out *findings) (covered []event.NodeID) {
+	for _, cause := range f.networkCauses() {
+		finding := Finding{Check: "health", Nodes: joinNodes(cause.Nodes), Text: "nodes: " + cause.Text,
+			about: &subject{topic: "nodes"}}
+		if cause.SeenBy != "" {
+			finding.Nodes = string(cause.SeenBy)
+		}
+		if cause.Kind.OfLink() || cause.Kind == network.Absent || cause.Kind == network.Elections {
+			finding.about = &subject{topic: topicNetwork, involved: cause.Nodes}
+		}
+		out.add(finding)
+		covered = append(covered, which(f.Nodes, func(n adminapi.NodeStatus) bool {
+			hasSameCause := n.Network != nil || cause.Kind == network.Absent || slices.Contains(cause.Nodes, n.Node)
+			return hasSameCause && n.State != adminapi.StateOutside
+		})...)
+	}
+	return covered
+}
+
+// pastElections reminds of repeated elections of which the health check no longer warns.
+func pastElections(f Facts, out *findings) {
+	const worthAHint = 3
+	elections := 0
+	for _, n := range f.Nodes {
+		if n.Network != nil && n.Network.RepeatedElections > 0 {
+			return
+		}
+		if n.Network != nil {
+			elections = max(elections, n.Network.Elections)
+		}
+	}
+	if elections >= worthAHint {
+		text := fmt.Sprintf("the leader has changed %d times in the last hour. If you do not know why, %s",
+			elections, network.ElectionAdvice)
+		*out = append(*out, Finding{Check: "quorum", OK: true, Advice: true, Text: text})
+	}
+}

@@ -1,0 +1,54 @@
+package doctor
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/internal/admin/adminapi"
+)
+
+// withViews gives each node a view in which all nodes answer.
+func withViews(f Facts) Facts {
+	for i := range f.Nodes {
+		view := &adminapi.NetworkView{Leader: "n1"}
+		for _, n := range f.Nodes {
+			member := adminapi.MemberView{Node: n.Node, Answers: true, Steady: true, Voter: true, Votes: true}
+			view.Members = append(view.Members, member)
+		}
+		f.Nodes[i].Network = view
+	}
+	return f
+}
+
+func TestABrokenLinkIsTheOnlyCause(t *testing.T) {
+	f := withViews(healthy())
+	for _, ends := range [][2]int{{0, 2}, {2, 0}} {
+		node := &f.Nodes[ends[0]]
+		other := &node.Network.Members[ends[1]]
+		other.Answers, other.Votes = false, false
+		node.Problems = []string{"nodes: " + string(other.Node) + " does not answer: start it"}
+		f.Machines[ends[0]].SpareVoters = 0
+	}
+	f.Nodes[2].Ready = false
+	f.Nodes[2].Problems = append(f.Nodes[2].Problems, "leader: n1 leads the pool, but this node is cut off from it")
+	found := Examine(f)
+	if !strings.HasPrefix(found[0].Text, "nodes: n1 and n3 run, but cannot reach each other") {
+		t.Fatalf("the first finding is %v", found[0])
+	}
+	for _, x := range found[1:] {
+		if x.isProblem() && x.CausedBy != found[0].ID || strings.Contains(x.Text, "start") {
+			t.Errorf("another thing to do: %v", x)
+		}
+	}
+}
+
+func TestPastElectionsAreAHint(t *testing.T) {
+	f := withViews(healthy())
+	f.Nodes[1].Network.Elections = 4
+	found := Examine(f)
+	isHint := func(x Finding) bool { return x.Advice && strings.Contains(x.Text, "changed 4 times in the last hour") }
+	if !slices.ContainsFunc(found, isHint) || slices.ContainsFunc(found, Finding.ToDo) {
+		t.Errorf("%v", found)
+	}
+}
