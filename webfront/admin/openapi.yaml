@@ -2652,8 +2652,14 @@ components:
       type: object
     Finding:
       properties:
+        caused_by:
+          description: 'only of a consequence, which needs no action: the id of its cause'
+          type: integer
         check:
           type: string
+        id:
+          description: only of a cause that has consequences
+          type: integer
         nodes:
           description: 'that it is about; empty: the pool'
           type: string
@@ -3465,6 +3471,17 @@ components:
             $ref: '#/components/schemas/RoomUse'
           type: array
       type: object
+    Link:
+      properties:
+        address:
+          type: string
+        fault:
+          description: refused, unreachable, stalled, large-packets, loss or flapping
+          type: string
+        round_trip_ms:
+          description: of the last probe that succeeded
+          type: number
+      type: object
     ListChange:
       properties:
         add:
@@ -3597,6 +3614,42 @@ components:
           type: string
         what_if:
           description: nothing was changed
+          type: boolean
+      type: object
+    MemberView:
+      properties:
+        answers:
+          description: the member has answered within the last seconds
+          type: boolean
+        calls:
+          description: the member does not answer, but still calls the node
+          type: boolean
+        certificate:
+          description: who refuses whose certificate
+          type: string
+        diverged:
+          description: it has committed other events than the node
+          type: boolean
+        https:
+          allOf:
+            - $ref: '#/components/schemas/Link'
+          description: its HTTPS port
+        node:
+          type: string
+        peer:
+          allOf:
+            - $ref: '#/components/schemas/Link'
+          description: its port for other nodes
+        regains_vote:
+          description: it gets its vote back when it has caught up
+          type: boolean
+        steady:
+          description: answers has not changed for some seconds
+          type: boolean
+        voter:
+          type: boolean
+        votes:
+          description: its vote counts now
           type: boolean
       type: object
     Message:
@@ -3763,6 +3816,26 @@ components:
           description: 'as requests accept it: a name, an address, group:NAME or a distinguished name'
           type: string
       type: object
+    NetworkView:
+      properties:
+        elections:
+          description: in the last hour, because a leader fell silent
+          type: integer
+        leader:
+          description: the leader that the node follows
+          type: string
+        members:
+          description: all members, including the node itself
+          items:
+            $ref: '#/components/schemas/MemberView'
+          type: array
+        moved:
+          description: the node is at another address than the pool knows
+          type: boolean
+        repeated_elections:
+          description: in the last 5 minutes, while the check nodes warns
+          type: integer
+      type: object
     NewBot:
       properties:
         name:
@@ -3854,6 +3927,10 @@ components:
         lag:
           description: committed events that it has not applied yet
           type: integer
+        network:
+          allOf:
+            - $ref: '#/components/schemas/NetworkView'
+          description: what it knows of the other nodes; missing in its first seconds
         node:
           type: string
         problems:
@@ -3873,6 +3950,11 @@ components:
         state:
           description: 'leader, voter, standby, down; outside: the asked node does not belong to the pool'
           type: string
+        symptoms:
+          description: the parts of some problems, with what each is about
+          items:
+            $ref: '#/components/schemas/Symptom'
+          type: array
         timeline:
           description: changes with each restore, recovery and rollback
           type: integer
@@ -5508,6 +5590,28 @@ components:
           items:
             type: string
           type: array
+      type: object
+    Symptom:
+      properties:
+        check:
+          type: string
+        destination:
+          description: the directory or bucket that it is about
+          type: string
+        feed:
+          description: the archive feed that it is about
+          type: string
+        follows:
+          description: a check whose problem, if it has one, is the cause
+          type: string
+        kind:
+          description: destination, delivery, paused, refused, holds, files, waiting
+          type: string
+        storage:
+          description: the share, bucket or server that has failed as a whole
+          type: string
+        text:
+          type: string
       type: object
     SyncDirectory:
       properties:
