@@ -3644,7 +3644,7 @@ components:
           description: it gets its vote back when it has caught up
           type: boolean
         steady:
-          description: answers has not changed for some seconds
+          description: answers and calls have not changed for some seconds
           type: boolean
         voter:
           type: boolean

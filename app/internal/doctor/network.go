@@ -9,10 +9,8 @@ import (
 	"parley/log/event"
 )
 
-// networkCauses returns what the health check nodes would say if it had the views of all nodes.
-func (f Facts) networkCauses() []network.Cause {
-	var views []network.View
-	var running []event.NodeID
+// networkViews returns what the members know of each other, and the members that run without being able to tell.
+func (f Facts) networkViews() (views []network.View, running []event.NodeID) {
 	for _, n := range f.Nodes {
 		switch {
 		case n.State == adminapi.StateOutside:
@@ -22,12 +20,13 @@ func (f Facts) networkCauses() []network.Cause {
 			running = append(running, n.Node)
 		}
 	}
-	return network.Diagnose(views, running...)
+	return views, running
 }
 
 // networkFaults adds a finding for each cause. It returns the nodes whose own text of the check nodes adds nothing.
 func networkFaults(f Facts, out *findings) (covered []event.NodeID) {
-	for _, cause := range f.networkCauses() {
+	views, running := f.networkViews()
+	for _, cause := range network.Diagnose(views, running...) {
 		finding := Finding{Check: "health", Nodes: joinNodes(cause.Nodes), Text: "nodes: " + cause.Text,
 			about: &subject{topic: "nodes"}}
 		if cause.SeenBy != "" {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"parley/app/internal/network"
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
 )
@@ -15,7 +16,7 @@ func quorum(f Facts, out *findings) {
 	if len(known) == 0 || slices.ContainsFunc(f.Nodes, adminapi.NodeStatus.Disputes) { // the finding of health says what to do first
 		return
 	}
-	spare := min(spareVoters(f.Nodes, known), spareByStatus(f.Nodes))
+	spare := min(spareVoters(f, known), spareByStatus(f.Nodes))
 	away, voters := len(known) < len(f.Machines), 0
 	for _, n := range f.Nodes {
 		away = away || n.State == adminapi.StateDown
@@ -50,11 +51,16 @@ func quorum(f Facts, out *findings) {
 	}
 }
 
-// spareVoters returns how many more voters the pool can lose, as its leader says: another node may have an old membership.
-func spareVoters(nodes []adminapi.NodeStatus, known []adminapi.Machine) int {
-	leader := which(nodes, func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateLeader })
+// spareVoters returns how many more voters the pool can lose. Nodes before version 0.7 have no views. Then the word of
+// the leader counts, because another node may have an old membership.
+func spareVoters(f Facts, known []adminapi.Machine) int {
+	leader := which(f.Nodes, func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateLeader })
 	if len(leader) == 0 {
 		return -1
+	}
+	views, _ := f.networkViews()
+	if slices.ContainsFunc(views, func(v network.View) bool { return v.Node == leader[0] }) {
+		return network.PoolSpareVoters(views)
 	}
 	if i := slices.IndexFunc(known, func(m adminapi.Machine) bool { return m.Node == leader[0] }); i >= 0 {
 		return known[i].SpareVoters

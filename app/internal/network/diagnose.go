@@ -18,8 +18,8 @@ type Cause struct {
 	SeenBy event.NodeID
 }
 
-// Diagnose returns the causes that some views show, the weightiest first. What follows from them for the whole pool is
-// at the end of the first text. running has further nodes that are known to run.
+// Diagnose returns the causes that some views show, the weightiest first. running has further nodes that are known
+// to run.
 func Diagnose(views []View, running ...event.NodeID) []Cause {
 	e := evidence{views: views, running: running}
 	faulty := e.faultyLinks()
@@ -29,21 +29,35 @@ func Diagnose(views []View, running ...event.NodeID) []Cause {
 			causes = append(causes, Cause{Kind: kind, Nodes: nodesOf(links), Text: e.linkText(kind, links)})
 		}
 	}
-	causes = e.withElections(causes)
-	causes = append(causes, e.catchingUp()...)
-	if len(causes) > 0 && slices.ContainsFunc(e.direct(), lacksAMember) {
-		causes[0].Text += "; " + SpareVotersText(e.spareVoters())
-	}
-	return causes
+	return append(e.withElections(causes), e.catchingUp()...)
 }
 
-// Text joins the texts of causes.
-func Text(causes []Cause) string {
+// Report returns the text of the health check: the causes, and what the pool can still lose. It is empty if all is well.
+func Report(views []View) string {
 	var texts []string
-	for _, cause := range causes {
+	for _, cause := range Diagnose(views) {
 		texts = append(texts, cause.Text)
 	}
+	e := evidence{views: views}
+	switch {
+	case len(texts) == 0 || !slices.ContainsFunc(e.direct(), lacksAMember):
+	case MayBeCutOff(views):
+		texts = append(texts, "this node reaches no majority of the voters")
+	default:
+		texts = append(texts, SpareVotersText(PoolSpareVoters(views)))
+	}
 	return strings.Join(texts, "; ")
+}
+
+// MayBeCutOff reports whether the views show no majority, although one may work beyond a fault of the network.
+func MayBeCutOff(views []View) bool {
+	e := evidence{views: views}
+	return PoolSpareVoters(views) < 0 && slices.ContainsFunc(e.members(), func(node event.NodeID) bool {
+		return slices.ContainsFunc(e.observationsOf(node), func(o observation) bool {
+			isDown := o.Peer.Fault == adminapi.LinkRefused || o.Peer.Fault == adminapi.LinkStalled
+			return !o.Answers && o.Peer.Fault != "" && !isDown
+		})
+	})
 }
 
 func lacksAMember(view View) bool {
@@ -54,8 +68,9 @@ func lacksVote(m adminapi.MemberView) bool {
 	return m.Answers && (m.Voter && !m.Votes || m.RegainsVote)
 }
 
-// spareVoters returns the smallest reserve that a node sees. Nodes that are cut off from the majority do not count.
-func (e evidence) spareVoters() int {
+// PoolSpareVoters returns the smallest result of SpareVoters among the nodes that reach a majority, or else -1.
+func PoolSpareVoters(views []View) int {
+	e := evidence{views: views}
 	var reserves []int
 	for _, view := range e.direct() {
 		if spare := SpareVoters(view.Members); spare >= 0 {
@@ -122,7 +137,7 @@ func (e evidence) absent(faulty map[Kind][]link) []Cause {
 			"('parley manual reference/recovery#a-new-address')"
 		return []Cause{cause}
 	}
-	hasMajority := e.spareVoters() >= 0
+	hasMajority := PoolSpareVoters(e.views) >= 0
 	var parts []string
 	for _, probed := range probeResults {
 		if nodes := byProbe[probed]; len(nodes) > 0 {
@@ -150,16 +165,17 @@ func (e evidence) isAbsent(node event.NodeID, faulty map[Kind][]link) bool {
 }
 
 // refusesAll reports whether nobody hears a node, and its machine says that nothing listens at its port.
-func (e evidence) refusesAll(node event.NodeID) bool {
-	heard := func(o observation) bool { return o.Answers || o.Calls }
-	return e.probed(node) == adminapi.LinkRefused && !slices.ContainsFunc(e.observationsOf(node), heard)
-}
+func (e evidence) refusesAll(node event.NodeID) bool { return e.probed(node) == adminapi.LinkRefused }
 
 // probeResults are what probes can find of a node that does not answer, the most telling first.
 var probeResults = []adminapi.LinkFault{adminapi.LinkRefused, adminapi.LinkStalled, adminapi.LinkUnreachable, ""}
 
-// probed returns the most telling result of the probes of a node that does not answer.
+// probed returns the most telling result of the probes of a node that does not answer. While some node still
+// hears it, they say nothing about its machine.
 func (e evidence) probed(node event.NodeID) adminapi.LinkFault {
+	if slices.ContainsFunc(e.observationsOf(node), func(o observation) bool { return o.Answers || o.Calls }) {
+		return ""
+	}
 	for _, result := range probeResults {
 		if slices.ContainsFunc(e.observationsOf(node), func(o observation) bool { return o.Peer.Fault == result }) {
 			return result
@@ -211,7 +227,7 @@ func (e evidence) catchingUp() []Cause {
 	slices.Sort(nodes)
 	nodes = slices.Compact(nodes)
 	text := Are(nodes, "cannot vote until it has caught up", "cannot vote until they have caught up")
-	if e.spareVoters() < 0 { // there may be nobody from whom to catch up
+	if PoolSpareVoters(e.views) < 0 { // there may be nobody from whom to catch up
 		text = event.And(nodes) + " cannot vote yet"
 	}
 	return []Cause{{Kind: CatchingUp, Nodes: nodes, Text: text}}

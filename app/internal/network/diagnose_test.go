@@ -93,7 +93,10 @@ func TestEachFaultHasOneCause(t *testing.T) {
 			"n3 does not answer at p:3: its machine accepts connections, so its process hangs", "", []int{1, 2}},
 		{"a dark site", 6, func(p pool) { p.lose(adminapi.LinkUnreachable, 1, 2, 3) }, Absent,
 			"n1, n2 and n3 do not answer at p:1, p:2 and p:3: their machines are off, or the network",
-			"the pool has no majority, and posts wait", []int{4, 5, 6}},
+			"this node reaches no majority of the voters", []int{4, 5, 6}},
+		{"two stopped voters", 3, func(p pool) { p.lose(adminapi.LinkRefused, 2, 3) }, Absent,
+			"n2 and n3 do not answer at p:2 and p:3: start them. If disks are lost",
+			"the pool has no majority, and posts wait", []int{1}},
 		{"a broken link", 3, func(p pool) { p.cut(2, 3) }, BrokenLink,
 			"n2 and n3 run, but cannot reach each other: check the network", "", []int{1, 2, 3}},
 		{"a node that is cut off", 3, func(p pool) { p.cut(2, 1, 3) }, BrokenLink,
@@ -144,11 +147,11 @@ func TestEachFaultHasOneCause(t *testing.T) {
 			c.spoil(p)
 			causes := Diagnose(p.forDoctor())
 			if len(causes) != 1 || causes[0].Kind != c.kind ||
-				!strings.HasPrefix(causes[0].Text, c.begins) || !strings.HasSuffix(causes[0].Text, c.ends) {
+				!strings.HasPrefix(causes[0].Text, c.begins) || !strings.HasSuffix(Report(p.forDoctor()), c.ends) {
 				t.Errorf("doctor finds %+v", causes)
 			}
 			for _, node := range c.same {
-				if text := Text(Diagnose(p.forCheck(node))); !strings.HasPrefix(text, c.begins) {
+				if text := Report(p.forCheck(node)); !strings.HasPrefix(text, c.begins) {
 					t.Errorf("the check of n%d says: %s", node, text)
 				}
 			}
@@ -198,6 +201,19 @@ func TestAStopOrAStartIsNoBrokenLink(t *testing.T) {
 			if causes := Diagnose(views); slices.ContainsFunc(causes, func(c Cause) bool { return c.Kind != Absent }) {
 				t.Errorf("%+v", causes)
 			}
+		}
+	}
+}
+
+// A link is mended in one direction first. That is no one-way link.
+func TestARepairIsNoOneWayLink(t *testing.T) {
+	p := healthy(3, 0)
+	p.silence(2, 3, adminapi.LinkUnreachable)
+	p.at(2, 3).Calls, p.at(2, 3).Steady, p.at(3, 2).Steady = true, false, false
+	p.at(3, 2).Peer.Fault = adminapi.LinkUnreachable // of the probes before
+	for _, views := range [][]View{p.forDoctor(), p.forCheck(1), p.forCheck(2), p.forCheck(3)} {
+		if causes := Diagnose(views); slices.ContainsFunc(causes, func(c Cause) bool { return c.Kind.OfLink() }) {
+			t.Errorf("%+v", causes)
 		}
 	}
 }

@@ -66,18 +66,18 @@ func (e evidence) faultBetween(a, b event.NodeID) (Kind, []link) {
 		return Loss, both
 	case has(adminapi.LinkLargePackets):
 		return LargePackets, both
-	case blockedThere && !blockedBack && reachesBack(there, back):
-		return OneWayLink, []link{{a, b}}
-	case blockedBack && !blockedThere && reachesBack(back, there):
-		return OneWayLink, []link{{b, a}}
+	case blockedThere && !blockedBack && (there.Calls || back.Answers):
+		return oneWay(there, back)
+	case blockedBack && !blockedThere && (back.Calls || there.Answers):
+		return oneWay(back, there)
 	case blockedThere || blockedBack:
 		return BrokenLink, both
 	}
 	var closed []link
-	if there.Answers && isClosed(there.HTTPS) {
+	if there.Answers && there.Steady && isClosed(there.HTTPS) {
 		closed = append(closed, link{a, b})
 	}
-	if back.Answers && isClosed(back.HTTPS) {
+	if back.Answers && back.Steady && isClosed(back.HTTPS) {
 		closed = append(closed, link{b, a})
 	}
 	switch {
@@ -100,15 +100,18 @@ func isClosed(l adminapi.Link) bool {
 // that are open already.
 func (e evidence) blocked(o observation) bool {
 	if o.Answers {
-		return isClosed(o.Peer)
+		return o.Steady && isClosed(o.Peer)
 	}
 	return e.runs(o)
 }
 
-// reachesBack reports whether a node that its observer cannot reach does reach the observer. reverse is what the node
-// knows of the observer, and may be empty. Both ends notice a broken link some seconds apart.
-func reachesBack(o, reverse observation) bool {
-	return o.Calls || reverse.Answers && reverse.Peer.Fault == "" && (o.Steady || o.Answers)
+// oneWay returns the fault of a link that works in the reverse direction only. The two ends notice some seconds apart
+// that a link breaks or is mended, so there is no fault to name until their observations are steady.
+func oneWay(blocked, reverse observation) (Kind, []link) {
+	if !blocked.Steady || reverse.Answers && !reverse.Steady {
+		return "", nil
+	}
+	return OneWayLink, []link{{blocked.by, blocked.Node}}
 }
 
 // group is the links from each of some nodes to each of some others.

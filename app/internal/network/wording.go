@@ -144,7 +144,7 @@ var absenceTexts = map[adminapi.LinkFault][2]string{
 func (e evidence) absenceText(nodes []event.NodeID, probed adminapi.LinkFault, hasMajority bool) string {
 	form := min(len(nodes)-1, 1)
 	text := Are(nodes, "does not answer", "do not answer") + e.at(nodes, peerPort) + ": " + absenceTexts[probed][form]
-	if hasMajority && probed != adminapi.LinkStalled {
+	if hasMajority && (probed == adminapi.LinkRefused || probed == adminapi.LinkUnreachable) {
 		text += [2]string{", or remove it if it is gone for good", ", or remove those that are gone for good"}[form]
 	}
 	return text

@@ -16,7 +16,7 @@ type NetworkView struct {
 type MemberView struct {
 	Node    event.NodeID `json:"node"`
 	Answers bool         `json:"answers,omitempty" doc:"the member has answered within the last seconds"`
-	Steady  bool         `json:"steady,omitempty" doc:"answers has not changed for some seconds"`
+	Steady  bool         `json:"steady,omitempty" doc:"answers and calls have not changed for some seconds"`
 	Calls   bool         `json:"calls,omitempty" doc:"the member does not answer, but still calls the node"`
 
 	Voter       bool   `json:"voter,omitempty"`

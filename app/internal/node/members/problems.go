@@ -56,8 +56,13 @@ func (p *Pool) Leaderless() string {
 			leader, p.raft.Address())
 	}
 	const posts = "the pool has no leader, so posts wait"
-	if err := p.Absent(); err != nil && p.SpareVoters() < 0 {
-		return posts + ": " + err.Error()
+	views := p.views()
+	switch report := network.Report(views); {
+	case report == "" || p.SpareVoters() >= 0:
+	case network.MayBeCutOff(views):
+		return "this node reaches no leader, so its posts wait: " + report
+	default:
+		return posts + ": " + report
 	}
 	return posts + " until a majority of the voters runs and elects one"
 }

@@ -76,8 +76,8 @@ func (p *Pool) views() []network.View {
 
 // Absent is the health check nodes. It names the members that are away, and the faults of the network between them.
 func (p *Pool) Absent() error {
-	if causes := network.Diagnose(p.views()); len(causes) > 0 {
-		return errors.New(network.Text(causes))
+	if report := network.Report(p.views()); report != "" {
+		return errors.New(report)
 	}
 	return nil
 }

@@ -26,8 +26,12 @@ type watch struct {
 }
 
 type contact struct {
-	answers bool
-	since   time.Time
+	answers, calls bool
+	since          time.Time
+}
+
+func (c contact) describes(m raftnode.Presence) bool {
+	return c.answers == m.Answers && c.calls == m.Calls
 }
 
 // update notes the present state of the members, and the number of elections since the start of the node.
@@ -37,8 +41,8 @@ func (w *watch) update(members []raftnode.Presence, elections uint64, now time.T
 	contacts := map[event.NodeID]contact{}
 	for _, m := range members {
 		last, known := w.contacts[m.ID]
-		if !known || last.answers != m.Answers {
-			last = contact{answers: m.Answers, since: now}
+		if !known || !last.describes(m) {
+			last = contact{answers: m.Answers, calls: m.Calls, since: now}
 		}
 		contacts[m.ID] = last
 	}
@@ -52,7 +56,7 @@ func (w *watch) isSteady(m raftnode.Presence, now time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	last, known := w.contacts[m.ID]
-	return known && last.answers == m.Answers && now.Sub(last.since) >= steadyAfter
+	return known && last.describes(m) && now.Sub(last.since) >= steadyAfter
 }
 
 func (w *watch) countElections(now time.Time) (lastHour, repeated int) {

@@ -21,8 +21,9 @@ const (
 	// lastingTime keeps a node that starts or stops, and opens its ports one after the other, from raising an alarm.
 	lastingTime = 10 * time.Second
 
-	cleanSamples = 3                // in a row, before a failure counts as a new outage
-	watchedTime  = 60 * time.Second // after an outage, a link is probed each second for this long
+	suspiciousSamples = 10               // after trouble, a link is probed each second for this many probes
+	cleanSamples      = 3                // in a row, before a failure counts as a new outage
+	watchedTime       = 60 * time.Second // after an outage, a link is probed each second for this long
 )
 
 // history is what the probes of one link have found lately.
@@ -112,10 +113,15 @@ func (h *history) due(now time.Time, silent bool) bool {
 	if silent || len(h.samples) == 0 || h.lossy() >= lastingFailures {
 		return true
 	}
-	const suspiciousSamples = 10
 	return slices.ContainsFunc(h.newest(suspiciousSamples), sample.troubled) ||
 		h.outages.Within(now, watchedTime) > 0 ||
 		now.Sub(h.samples[len(h.samples)-1].at) >= idleInterval
+}
+
+// losesPackets reports whether the newest probes suggest a loss of packets. A single one may be chance.
+func (h *history) losesPackets() bool {
+	recent := history{samples: h.newest(suspiciousSamples)}
+	return recent.lossy() > 1
 }
 
 // forgetFailures drops the failures of a time in which the peer did not answer at all. They say nothing about one port.

@@ -57,6 +57,10 @@ func (p *Prober) Probe(ctx context.Context, targets map[Endpoint]Target) {
 	defer p.mu.Unlock()
 	now := time.Now()
 	links := make(map[Endpoint]*link, len(targets))
+	suspicious := false // a bad cable concerns all links of a machine
+	for _, l := range p.links {
+		suspicious = suspicious || !l.Silent && l.losesPackets()
+	}
 	for endpoint, target := range targets {
 		l := p.links[endpoint]
 		if l == nil || l.Address != target.Address {
@@ -67,7 +71,7 @@ func (p *Prober) Probe(ctx context.Context, targets map[Endpoint]Target) {
 		}
 		l.Target = target
 		links[endpoint] = l
-		if !l.probing && l.due(now, l.Silent) {
+		if !l.probing && (suspicious || l.due(now, l.Silent)) {
 			l.probing = true
 			p.running.Go(func() { p.probeLink(ctx, endpoint.Node, target.Address, l) })
 		}
