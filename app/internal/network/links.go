@@ -106,9 +106,10 @@ func (e evidence) blocked(o observation) bool {
 }
 
 // oneWay returns the fault of a link that works in the reverse direction only. The two ends notice some seconds apart
-// that a link breaks or is mended, so there is no fault to name until their observations are steady.
+// that a link breaks or is mended, so there is no fault to name until their observations are steady, and the
+// probes have ruled out that only large packets are dropped.
 func oneWay(blocked, reverse observation) (Kind, []link) {
-	if !blocked.Steady || reverse.Answers && !reverse.Steady {
+	if !blocked.Steady || blocked.Peer.Fault == "" || reverse.Answers && !reverse.Steady {
 		return "", nil
 	}
 	return OneWayLink, []link{{blocked.by, blocked.Node}}

@@ -2,8 +2,7 @@ package probes
 
 import (
 	"crypto/tls"
-	"io"
-	"log"
+	"log/slog"
 	"net"
 	"net/http/httptest"
 	"testing"
@@ -22,7 +21,7 @@ func listen(t *testing.T) net.Listener {
 
 func TestProbe(t *testing.T) {
 	server := httptest.NewUnstartedServer(nil)
-	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.Config.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)
 	server.StartTLS()
 	defer server.Close()
 	hanging, closed := listen(t), listen(t)
