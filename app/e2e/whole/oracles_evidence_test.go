@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"parley/app/e2e/whole/internal/pooltest"
+	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/diskscan"
 )
 
@@ -194,6 +195,13 @@ func checkHealth(w *world, complain complaint) {
 		for _, f := range pooltest.Decode[[]feed](w.t, admin.Do("GET /feeds")) {
 			if f.LastError != "" {
 				complain("an archive feed fails", "on %s: %+v", node.ID, f)
+			}
+		}
+		if view := pooltest.Decode[adminapi.NodeStatus](w.t, admin.Do("GET /node")).Network; view != nil {
+			for _, m := range view.Members { // all run, and restarts and restores must leave no alarm
+				if !m.Answers || m.Peer.Fault != "" || m.HTTPS.Fault != "" {
+					complain("a node blames the network", "on %s: %+v", node.ID, m)
+				}
 			}
 		}
 	}
