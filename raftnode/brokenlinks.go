@@ -25,6 +25,8 @@ const (
 	// brokenLinkPatience replaces Timers.Silent for a node that runs and only misses this leader. It outlasts a
 	// transfer of the leadership, so that the sessions of the node's users go on.
 	brokenLinkPatience = 20 * time.Second
+	// outOfReachAfter is a silence in both directions that a busy machine does not explain.
+	outOfReachAfter = 10 * time.Second
 )
 
 // watchLinks keeps the history of the links, and finds out whether this node can call its leader.
@@ -98,7 +100,7 @@ func (n *Node) MayServeElsewhere() bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return mostVoters(members, func(id event.NodeID) bool {
-		return id != n.cfg.ID && time.Since(v.heard[id].at) >= vouchFresh && !slices.Contains(v.row.Gone, id)
+		return id != n.cfg.ID && time.Since(v.reports[id].at) >= outOfReachAfter && !slices.Contains(v.row.Gone, id)
 	})
 }
 
@@ -177,6 +179,15 @@ func (n *Node) checkLinksOf(ctx context.Context, id event.NodeID) error {
 				ErrBrokenLink, id, event.And(stranded))
 		}
 	}
+}
+
+// MayResign returns an error of class ErrBrokenLink if this node leads, and its successor would strand more nodes.
+// Resign reports all other obstacles.
+func (n *Node) MayResign(ctx context.Context) error {
+	if to, _ := n.successor(ctx, "", n.raft.CurrentTerm()); to != nil {
+		return n.checkLinksOf(ctx, event.NodeID(to.ID))
+	}
+	return nil
 }
 
 // strandsMore reports whether more nodes would be stranded under another voter than under this leader, now or when a

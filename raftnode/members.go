@@ -70,8 +70,8 @@ func (n *Node) Status() []Member {
 	return out
 }
 
-// Down returns the members that have been silent for longer than Timers.Silent and this node's Grace. A member that only
-// has a broken link to this node gets more time. Only the leader knows them; on other nodes the result is empty.
+// Down returns the members that have been silent for longer than Timers.Silent and this node's Grace. A member that
+// only has a broken link to this node gets more time. Only the leader knows them; on other nodes the result is empty.
 func (n *Node) Down() []event.NodeID {
 	if !n.IsLeader() {
 		return nil

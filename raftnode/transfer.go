@@ -105,9 +105,8 @@ func (d *door) open() {
 }
 
 // Transfer transfers the leadership to a voter that answers. An empty id means the best one, see successor. A named
-// voter is refused with ErrBrokenLink if fewer nodes could serve clients under it.
-// Transfer returns after this node has lost leadership. After an error this node still leads, unless it lost leadership for
-// another reason.
+// voter is refused with ErrBrokenLink if fewer nodes could serve clients under it. Transfer returns after this node has
+// lost leadership. After an error this node still leads, unless it lost leadership for another reason.
 func (n *Node) Transfer(ctx context.Context, id event.NodeID) error {
 	if id == n.cfg.ID && n.IsLeader() {
 		return nil

@@ -13,7 +13,7 @@ func (f *Front) cutOff() bool {
 func (f *Front) sweepCutOff() {
 	isCutOff := f.cutOff()
 	if isCutOff && !f.wasCutOff {
-		f.log.Warn("this node is cut off from the leader: closing all SIP connections, so that clients go to other nodes")
+		f.log.Warn("this node is cut off from the leader: closing all SIP connections, so that clients move")
 		f.disconnectAll()
 	}
 	f.wasCutOff = isCutOff

@@ -250,7 +250,7 @@ func TestCutOffNodeSendsClientsAway(t *testing.T) {
 	a.ExpectClosed()
 	check(t, a)
 	m := s.dial("alice").Register()
-	if m == nil || m.Status() != 503 || !strings.Contains(m.Header("ms-diagnostics"), "cut off from the other servers") {
+	if m == nil || m.Status() != 503 || !strings.Contains(m.Header("ms-diagnostics"), "is cut off") {
 		t.Errorf("REGISTER: %v", m)
 	}
 	s.cutOff.Store(false)

@@ -126,7 +126,8 @@ func (w *World) recorded(kind event.Kind) (count int) {
 	return count
 }
 
-// One link of the leader breaks, in each way and direction. One transfer heals that: no session ends, and no vote moves.
+// One link of the leader breaks, in each way and direction. After one transfer all nodes serve. No session ends, and no
+// vote moves.
 func TestOneBrokenLink(t *testing.T) {
 	for i := range suite.Size(6, 30) { // 30: each pool with each fault in each direction
 		cfg, fault, outwards := linkPools[i%len(linkPools)], linkFaults[i%len(linkFaults)], i%2 == 0
@@ -204,9 +205,14 @@ func TestDrainedNodeLeadsUntilTheRepair(t *testing.T) {
 		w.breakLink(nodes[0], nodes[1], dropsBothWays)
 		w.leadersDoNotAlternate(1, func() {
 			w.connectedMajorityServes()
-			time.Sleep(90 * time.Second)
+			time.Sleep(45 * time.Second)
+			w.fabric.heal() // too briefly for trust
+			time.Sleep(15 * time.Second)
+			w.breakLink(nodes[0], nodes[1], dropsBothWays)
+			time.Sleep(15 * time.Second)
 		})
 		w.fabric.heal()
+		time.Sleep(30 * time.Second)
 		w.await("the drained node leads no more", func() bool { return w.Leader()(w) != nodes[2] })
 	})
 }
@@ -232,9 +238,32 @@ func TestTransferToABrokenLinkIsRefused(t *testing.T) {
 		leader := w.instance(nodes[0])
 		err := leader.raft.Transfer(leader.ctx, nodes[1].id)
 		w.require(errors.Is(err, raftnode.ErrBrokenLink), "the transfer ends with %v", err)
+		err = leader.raft.MayResign(leader.ctx)
+		w.require(errors.Is(err, raftnode.ErrBrokenLink), "MayResign returns %v", err)
 		w.fabric.heal()
+		err = leader.raft.MayResign(leader.ctx)
+		w.require(err == nil, "after the repair, MayResign returns %v", err)
 		err = leader.raft.Transfer(leader.ctx, nodes[1].id)
 		w.require(err == nil, "after the repair, the transfer ends with %v", err)
+	})
+}
+
+// A node without a majority sends its clients away only if the other nodes may be serving.
+func TestLoneNode(t *testing.T) {
+	runLinks(t, Config{Nodes: 3}, func(w *World, nodes []*node) {
+		lone := w.instance(nodes[1]).raft
+		w.Isolate(func(*World) *node { return nodes[1] })(w)
+		time.Sleep(15 * time.Second)
+		w.require(lone.MayServeElsewhere(), "an isolated node keeps its clients")
+		w.require(w.recorded(event.KindNodeLost) == 1, "an isolated node is not declared lost")
+		w.fabric.heal()
+		time.Sleep(5 * time.Second)
+		w.powerOff(nodes[0])
+		w.powerOff(nodes[2])
+		time.Sleep(15 * time.Second)
+		w.require(!lone.MayServeElsewhere(), "a node sends its clients to nodes that have ended")
+		w.powerOn(nodes[0])
+		w.powerOn(nodes[2])
 	})
 }
 

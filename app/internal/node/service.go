@@ -118,6 +118,9 @@ func (p adminPool) Drain(ctx context.Context) error {
 	if err := n.mayDrain(); err != nil {
 		return err
 	}
+	if err := n.raft.MayResign(ctx); err != nil {
+		return chat.Refuse(chat.CodeConflict, "%s cannot be drained: it leads the pool, and %v", n.id, err)
+	}
 	hand, stop := context.WithTimeout(ctx, resignWithin)
 	defer stop()
 	if err := n.raft.Resign(hand); err != nil {

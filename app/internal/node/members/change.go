@@ -94,8 +94,8 @@ func (p *Pool) MaySendAway() error {
 		return p.unsettled()
 	}
 	if cutOff := p.Accepting(); len(cutOff) > 0 {
-		return chat.Refuse(chat.CodeConflict, "the clients of %s would have no node to go to: %s cannot reach the leader",
-			p.id, event.And(cutOff))
+		return chat.Refuse(chat.CodeConflict,
+			"the clients of %s would have no node to go to: %s cannot reach the leader", p.id, event.And(cutOff))
 	}
 	if len(p.state().ActiveServers()) > 0 {
 		return chat.Refuse(chat.CodeConflict, "the clients of %s would have no node to go to: no other active server accepts clients. Add one with `parley pool servers set --active-servers-add NODE`", p.id)
