@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync"
 
+	"parley/internal/storage/takeover"
 	"parley/log/event"
 )
 
@@ -61,6 +62,9 @@ type File interface {
 // feed. If the file already has its final name, it is complete, and the repeated delivery finds an equal file. If power
 // failed before the directory was synced, the name may be missing, and the repeated delivery adds it. If a cut has
 // several files, the repeated delivery adds the missing ones, because there is a receipt only after the last file.
+//
+// A former owner may hang in any call, and continue after a collector has taken the file of its cut. It cannot add that
+// file again: before the link it asks whether it still owns the feed, and a new owner first deletes its temporary file.
 type Archive struct {
 	fs    FS
 	dir   string
@@ -336,6 +340,7 @@ func (a *Archive) put(ctx context.Context, name string, write func(io.Writer) er
 	if w.file, err = a.fs.Create(temp); err != nil {
 		return Receipt{}, err
 	}
+	takeover.Advance(ctx)
 	defer func() { // the temporary name is not needed any more, even after success
 		if e := a.fs.Remove(temp); err == nil && e != nil && !errors.Is(e, fs.ErrNotExist) {
 			err = e
@@ -364,9 +369,14 @@ func (a *Archive) put(ctx context.Context, name string, write func(io.Writer) er
 	if err = errors.Join(err, closed, ctx.Err()); err != nil { // a sync may take long, and the feed may have ended meanwhile
 		return Receipt{}, err
 	}
+	if err := takeover.Fence(ctx); err != nil {
+		return Receipt{}, err
+	}
+	takeover.Advance(ctx)
 	if err := a.place(temp, final); err != nil {
 		return Receipt{}, err
 	}
+	takeover.Advance(ctx)
 	return Receipt{Name: name, Bytes: w.bytes, SHA256: [sha256.Size]byte(w.hash.Sum(nil))}, nil
 }
 
@@ -451,6 +461,7 @@ func (s *sink) Write(p []byte) (int, error) {
 	}
 	var n int
 	n, s.err = s.file.Write(p)
+	takeover.Advance(s.ctx)
 	s.hash.Write(p[:n])
 	s.bytes += uint64(n)
 	return n, s.err

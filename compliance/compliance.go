@@ -54,6 +54,7 @@ type Adapter interface {
 type Tidier interface {
 	// Tidy deletes what earlier processes of some nodes left for a feed: of this node, and of those that the pool has
 	// lost. It is called at the start and when this node becomes the owner of the feed, before anything is delivered.
+	// A new owner also calls it for all other nodes, because a former owner may hang in a delivery.
 	Tidy(feed string, nodes []event.NodeID) error
 }
 

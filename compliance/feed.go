@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"parley/internal/base/panics"
 	"parley/internal/base/wait"
+	"parley/internal/storage/takeover"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/feeds"
@@ -69,6 +71,9 @@ type FeedConfig struct {
 	Objection func() error
 	// Sealer makes the Seal for the time in which this node owns the feed. It may be nil.
 	Sealer func() Seal
+	// Takeover lets the feed move to a node that reaches its destination. Without it the feed leaves only a lost owner,
+	// and goes to the leader.
+	Takeover takeover.Node
 }
 
 // Seal adds to an archive what can be made only after the last receipt of a feed, such as a proof of it. The owner calls it again and
@@ -97,12 +102,21 @@ type Feed struct {
 	every   time.Duration
 	most    int // events in a cut
 	made    made
-	tidied  bool  // temporary data of earlier processes is deleted
-	gone    *gone // nil: not known yet
-	seal    Seal  // nil: not made yet
+	tidied  bool   // temporary data of earlier processes is deleted
+	fenced  uint64 // the epoch in which the temporary data of former owners was deleted
+	gone    *gone  // nil: not known yet
+	seal    Seal   // nil: not made yet
 
-	mu     panics.Mutex
-	status Status
+	// Run's goroutine shares these with that of the handover.
+	watchdog takeover.Watchdog
+	claimed  atomic.Bool // since the last round
+	retry    atomic.Bool // the destination answers again, so the pause after a failure may end
+	leaving  atomic.Bool // the owner is drained and has a successor, so it begins no cut
+
+	mu           panics.Mutex
+	status       Status
+	failingSince time.Time // the start of the first attempt that has failed since the last success
+	stranded     string    // why no node delivers, as the handover says
 }
 
 // made is the last adapter with its configuration.
@@ -130,6 +144,7 @@ func NewFeed(cfg FeedConfig, pool Pool, src Source, logger *slog.Logger) *Feed {
 	}
 	source := &throttled{Source: src, head: func() (event.Index, event.Offset) { s := pool.State(); return s.Index(), s.Offset() }, feeds: func() int { return 1 }}
 	f := &Feed{cfg: cfg, pool: pool, src: source, log: logger.With(keyFeed, cfg.Name)}
+	source.advance = f.watchdog.Advance
 	source.limit = func(pause time.Duration) time.Duration { return withinArchiveLag(pool.State(), cfg.Name, pause) }
 	if b, ok := pool.(Busy); ok {
 		f.src.busy = b.Busy
@@ -156,8 +171,16 @@ func (f *Feed) Run(ctx context.Context) error {
 		return f.err
 	}
 	defer f.standby()
+	if f.cfg.Takeover != nil {
+		var handover panics.WaitGroup
+		defer handover.Wait()
+		running, stop := context.WithCancel(ctx)
+		defer stop()
+		handover.Go(func() { f.runHandover(running) })
+	}
 	backoff := time.Duration(0)
 	for ctx.Err() == nil {
+		began := time.Now()
 		err := f.containedRound(ctx)
 		switch {
 		case err == nil:
@@ -168,6 +191,8 @@ func (f *Feed) Run(ctx context.Context) error {
 				}
 				s.LastError, s.Failures = "", 0
 			})
+		case errors.Is(err, takeover.ErrReleased):
+			_ = wait.Sleep(ctx, lookAgain/4) // until the successor has claimed the feed
 		case ctx.Err() != nil:
 		case f.stopped():
 			// Paused or removed meanwhile: this is no failure.
@@ -178,7 +203,7 @@ func (f *Feed) Run(ctx context.Context) error {
 			_ = wait.Sleep(ctx, f.cfg.Backoff)
 		default:
 			backoff = min(max(2*backoff, f.cfg.Backoff), maxBackoff)
-			f.failed(err, backoff)
+			f.failed(err, began, backoff)
 			if f.rest(ctx, backoff) {
 				backoff = 0
 			}
@@ -190,7 +215,11 @@ func (f *Feed) Run(ctx context.Context) error {
 // awaitChange pauses work that depends only on the room state, until the log has an event after seen. A rebuilt state
 // can differ without an event, so the pause has a limit.
 func awaitChange(ctx context.Context, src Source, seen event.Offset) {
-	ctx, cancel := context.WithTimeout(ctx, 30*lookAgain)
+	awaitChangeWithin(ctx, src, seen, 30*lookAgain)
+}
+
+func awaitChangeWithin(ctx context.Context, src Source, seen event.Offset, limit time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	if wait.Sleep(ctx, lookAgain/4) == nil {
 		_ = src.WaitFor(ctx, seen+1) // after an error the caller looks again too
@@ -203,13 +232,17 @@ func (f *Feed) stopped() bool {
 	return fd.Paused || fd.Removed
 }
 
-// rest waits, but not longer than until somebody changes the feed, perhaps to fix the problem.
+// rest waits, but not longer than until the feed changes or moves, or its destination answers again.
 func (f *Feed) rest(ctx context.Context, d time.Duration) (changed bool) {
 	before, _ := f.pool.State().Feed(f.cfg.Name)
 	for end := time.Now().Add(d); ctx.Err() == nil && time.Now().Before(end); {
 		_ = wait.Sleep(ctx, min(lookAgain, time.Until(end)))
-		if now, _ := f.pool.State().Feed(f.cfg.Name); now.Revision != before.Revision || now.CutLast != before.CutLast {
+		now, _ := f.pool.State().Feed(f.cfg.Name)
+		if now.Revision != before.Revision || now.CutLast != before.CutLast || now.Epoch != before.Epoch {
 			return true
+		}
+		if f.retry.Swap(false) {
+			return false
 		}
 	}
 	return false
@@ -269,7 +302,7 @@ func (f *Feed) round(ctx context.Context) error {
 		awaitChange(ctx, f.src.Source, state.Offset())
 		return nil
 	}
-	f.tidy(state, &fd)
+	f.tidy(ctx, state, &fd)
 	if !fd.Configured() && f.cfg.Adapter == nil { // removed, or not known to this node yet
 		f.standby()
 		f.spares = spareStates{}
@@ -282,7 +315,7 @@ func (f *Feed) round(ctx context.Context) error {
 			f.spares.follow(fd.Receipt, state.Offset(), f.cfg.Newest)
 		}
 		owner, alive := state.Node(fd.Owner)
-		if known && alive && owner.Alive {
+		if known && alive && owner.Alive || fd.Owner != "" && f.cfg.Takeover != nil {
 			awaitChange(ctx, f.src.Source, state.Offset())
 			return nil
 		}
@@ -290,13 +323,10 @@ func (f *Feed) round(ctx context.Context) error {
 			_ = wait.Sleep(ctx, lookAgain/4)
 			return nil
 		}
-		out, err := f.pool.Submit(ctx, &chat.ClaimFeed{Feed: f.cfg.Name})
-		if err != nil {
-			return err
-		}
-		f.log.Info("compliance: this node now owns the feed", keyEpoch, out.Result.Epoch)
-		f.tidied = false // the last owner may be lost for good
-		return f.settle(ctx, out.Offset)
+		return f.claimFeed(ctx)
+	}
+	if f.watchdog.Released() || fd.CutLast == 0 && f.leaving.Load() {
+		return takeover.ErrReleased
 	}
 	if f.cfg.Objection != nil {
 		if err := f.cfg.Objection(); err != nil {
@@ -326,6 +356,17 @@ func (f *Feed) round(ctx context.Context) error {
 	return f.deliver(ctx, fd.Epoch, first, last)
 }
 
+// claimFeed makes this node the owner.
+func (f *Feed) claimFeed(ctx context.Context) error {
+	out, err := f.pool.Submit(ctx, &chat.ClaimFeed{Feed: f.cfg.Name})
+	if err != nil {
+		return err
+	}
+	f.log.Info("compliance: this node now owns the feed", keyEpoch, out.Result.Epoch)
+	f.claimed.Store(true)
+	return f.settle(ctx, out.Offset)
+}
+
 func (f *Feed) sealLast(ctx context.Context, fd *chat.Feed) error {
 	if f.cfg.Sealer == nil {
 		return nil
@@ -337,7 +378,10 @@ func (f *Feed) sealLast(ctx context.Context, fd *chat.Feed) error {
 }
 
 // tidy deletes, once, the temporary data that an earlier process of this node left, and lost nodes.
-func (f *Feed) tidy(state *chat.State, fd *chat.Feed) {
+func (f *Feed) tidy(ctx context.Context, state *chat.State, fd *chat.Feed) {
+	if f.claimed.Swap(false) {
+		f.tidied = false // the last owner may be lost for good
+	}
 	if f.tidied || !fd.Configured() && f.cfg.Adapter == nil {
 		return
 	}
@@ -352,7 +396,7 @@ func (f *Feed) tidy(state *chat.State, fd *chat.Feed) {
 			nodes = append(nodes, nd.ID)
 		}
 	}
-	if err := tidy(a, f.cfg.Name, nodes); err != nil {
+	if err := f.watchdog.Watch(ctx, func(context.Context) error { return tidy(a, f.cfg.Name, nodes) }); err != nil {
 		f.log.Warn("compliance: the temporary data of an earlier run cannot be deleted", keyError, err)
 	}
 }

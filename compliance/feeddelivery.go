@@ -7,7 +7,9 @@ import (
 	"iter"
 	"time"
 
+	"parley/internal/base/panics"
 	"parley/internal/base/wait"
+	"parley/internal/storage/takeover"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -15,7 +17,9 @@ import (
 // deliver makes the cut, passes it to the adapter and commits the receipt. If a cut is open already, the pool returns
 // that one.
 func (f *Feed) deliver(ctx context.Context, epoch uint64, first, last event.Offset) error {
-	out, err := f.pool.Submit(ctx, &chat.CutFeed{Feed: f.cfg.Name, Epoch: epoch, First: first, Last: last})
+	fence := &fence{pool: f.pool, confirmed: time.Now(),
+		cut: chat.CutFeed{Feed: f.cfg.Name, Epoch: epoch, First: first, Last: last}}
+	out, err := f.pool.Submit(ctx, new(fence.cut))
 	if err != nil {
 		return err
 	}
@@ -53,10 +57,18 @@ func (f *Feed) deliver(ctx context.Context, epoch uint64, first, last event.Offs
 	if fd.Configured() {
 		cut.current = &feedOwnership{feed: f, epoch: epoch}
 	}
-	open, done := f.whileOpen(ctx, first, last)
+	open, done := f.whileOpen(takeover.WithFence(ctx, fence.check), epoch, first, last)
 	defer done() // after a panic
-	r, err := deliverForms(open, adapter, cut.In(fd.CutFormat), run)
+	var r Receipt
+	err = f.watchdog.Watch(open, func(ctx context.Context) (err error) {
+		f.fenceFormerOwners(adapter, state, epoch)
+		r, err = deliverForms(ctx, adapter, cut.In(fd.CutFormat), run)
+		return err
+	})
 	done()
+	if cause := context.Cause(open); err != nil && errors.Is(cause, chat.ErrStaleEpoch) {
+		return cause
+	}
 	if err != nil && errors.Is(context.Cause(open), errSmaller) {
 		f.log.Info("compliance: the delivery was stopped, because an administrator has made it smaller; the smaller one follows", keyFirst, first, keyLast, last)
 		return nil
@@ -88,6 +100,52 @@ func (f *Feed) deliver(ctx context.Context, epoch uint64, first, last event.Offs
 	return f.settle(ctx, out.Offset)
 }
 
+// fenceFormerOwners deletes the temporary data of the other nodes, once in an epoch. A former owner that hangs in the
+// last step of a delivery then has nothing left to make visible. If that fails, the next delivery tries again.
+func (f *Feed) fenceFormerOwners(adapter Adapter, state *chat.State, epoch uint64) {
+	if f.cfg.Takeover == nil || epoch == 1 || f.fenced == epoch {
+		return
+	}
+	var others []event.NodeID
+	for node := range state.Nodes() {
+		if node.ID != f.pool.Node() {
+			others = append(others, node.ID)
+		}
+	}
+	if err := tidy(adapter, f.cfg.Name, others); err != nil {
+		f.log.Warn("compliance: the temporary data of a former owner cannot be deleted", keyError, err)
+		return
+	}
+	f.fenced = epoch
+}
+
+// confirmedFor is shorter than the time in which a pool can lose a node that runs.
+const confirmedFor = time.Second
+
+// fence asks the pool whether a slow delivery still has its epoch. The state of a node that is cut off does not tell.
+type fence struct {
+	pool Pool
+	cut  chat.CutFeed
+
+	mu        panics.Mutex
+	confirmed time.Time
+}
+
+func (f *fence) check(ctx context.Context) error {
+	f.mu.LockLong()
+	defer f.mu.Unlock()
+	asked := time.Now()
+	if asked.Sub(f.confirmed) < confirmedFor {
+		return nil
+	}
+	// The cut is open, so this writes no event. A feed that was paused meanwhile is a conflict, and finishes its cut.
+	if _, err := f.pool.Submit(ctx, new(f.cut)); err != nil && !errors.Is(err, chat.ErrConflict) {
+		return err
+	}
+	f.confirmed = asked
+	return nil
+}
+
 // feedOwnership is the time in which this node delivers a feed.
 type feedOwnership struct {
 	feed  *Feed
@@ -109,13 +167,18 @@ func (o *feedOwnership) settings() (*event.FeedInfo, error) {
 // errSmaller ends a delivery whose cut an administrator has made smaller.
 var errSmaller = errors.New("the delivery was made smaller")
 
-// whileOpen returns a context that also ends when the cut is made smaller, because its target may never finish. The caller
-// must call done.
-func (f *Feed) whileOpen(ctx context.Context, first, last event.Offset) (open context.Context, done func()) {
+// whileOpen returns a context that also ends when the cut is made smaller, because its target may never finish, and
+// when the feed has another owner. The caller must call done.
+func (f *Feed) whileOpen(
+	ctx context.Context, epoch uint64, first, last event.Offset,
+) (open context.Context, done func()) {
 	open, cancel := context.WithCancelCause(ctx)
 	go func() {
 		for open.Err() == nil {
-			if fd, _ := f.pool.State().Feed(f.cfg.Name); fd.CutFirst == first && fd.CutLast < last {
+			switch fd, _ := f.pool.State().Feed(f.cfg.Name); {
+			case fd.Epoch > epoch:
+				cancel(chat.Refuse(chat.CodeStaleEpoch, "node %s has taken over the feed", fd.Owner))
+			case fd.CutFirst == first && fd.CutLast < last:
 				cancel(errSmaller)
 			}
 			_ = wait.Sleep(open, lookAgain)

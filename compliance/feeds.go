@@ -15,6 +15,7 @@ import (
 	"parley/internal/base/panics"
 	"parley/internal/base/wait"
 	"parley/internal/past/logreplay"
+	"parley/internal/storage/takeover"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -45,7 +46,8 @@ type FeedsConfig struct {
 	Newest  func() *chat.State
 	Sealer  func() Seal
 
-	Objection func() error // as in FeedConfig
+	Objection func() error  // as in FeedConfig
+	Takeover  takeover.Node // as in FeedConfig
 }
 
 // NewFeeds returns the feeds. Run starts them.
@@ -64,7 +66,7 @@ func NewFeeds(cfg FeedsConfig, pool Pool, src Source, logger *slog.Logger) *Feed
 
 func (f *Feeds) feed(c FeedConfig) *Feed {
 	c.Make, c.Metrics, c.Base, c.Newest, c.Sealer = f.cfg.Make, f.cfg.Metrics, f.cfg.Base, f.cfg.Newest, f.cfg.Sealer
-	c.Objection = f.cfg.Objection
+	c.Objection, c.Takeover = f.cfg.Objection, f.cfg.Takeover
 	feed := NewFeed(c, f.pool, f.src, f.logger)
 	feed.src.feeds = func() int { return int(f.count.Load()) }
 	return feed
@@ -77,24 +79,16 @@ func (f *Feeds) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer cancel()
-	broken := make(chan error, len(f.cfg.Static))
 	for _, c := range f.cfg.Static {
 		feed := f.running[c.Name]
 		if feed.err != nil {
 			return feed.err
 		}
-		wg.Go(func() { broken <- feed.Run(ctx) })
+		wg.Go(func() { feed.runUnlessHung(ctx, make(chan struct{})) })
 	}
 	for ctx.Err() == nil {
 		seen := f.pool.State().Offset()
 		complete := f.follow(ctx, &wg)
-		select {
-		case err := <-broken:
-			if err != nil {
-				return err
-			}
-		default:
-		}
 		if complete {
 			awaitChange(ctx, f.src, seen)
 		} else {
@@ -140,10 +134,7 @@ func (f *Feeds) follow(ctx context.Context, wg *sync.WaitGroup) (complete bool) 
 		one, stop := context.WithCancel(ctx)
 		done := make(chan struct{})
 		f.running[fd.Name], f.stop[fd.Name], f.done[fd.Name] = feed, stop, done
-		wg.Go(func() {
-			defer close(done)
-			_ = feed.Run(one) // the configuration is valid, so it returns nil
-		})
+		wg.Go(func() { feed.runUnlessHung(one, done) })
 	}
 	for name, stop := range gone {
 		stop() // the delivery in progress ends without a receipt, and continues if the feed is set again
@@ -152,6 +143,31 @@ func (f *Feeds) follow(ctx context.Context, wg *sync.WaitGroup) (complete bool) 
 	}
 	f.count.Store(int32(len(f.running)))
 	return complete
+}
+
+// runUnlessHung is Run for a valid feed, and closes done after it. Once ctx has ended, it does not wait for a call that
+// hangs in the destination: that must not keep the node from stopping.
+func (f *Feed) runUnlessHung(ctx context.Context, done chan struct{}) {
+	var relay panics.Relay
+	go func() {
+		defer close(done)
+		relay.Run(func() { _ = f.Run(ctx) }) // only an invalid feed returns an error
+	}()
+	select {
+	case <-done:
+	case <-ctx.Done():
+	}
+	for {
+		select {
+		case <-done:
+			relay.Resume()
+			return
+		case <-time.After(lookAgain):
+			if silence, _ := f.watchdog.Silence(); silence >= silentFor {
+				return
+			}
+		}
+	}
 }
 
 // ended reports whether an earlier feed with this name has ended. A removed one may hang in a write, and both would use

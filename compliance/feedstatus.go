@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 	"time"
 
 	"parley/log/event"
@@ -40,7 +41,7 @@ type Status struct {
 // known only to the owner.
 func (f *Feed) Status() Status {
 	f.mu.Lock()
-	s := f.status
+	s, stranded := f.status, f.stranded
 	f.mu.Unlock()
 	state := f.pool.State()
 	fd, ok := state.Feed(f.cfg.Name)
@@ -49,6 +50,9 @@ func (f *Feed) Status() Status {
 	}
 	if fd.Configured() {
 		s.Adapter = fd.Info.Adapter
+	}
+	if stranded != "" {
+		s.State, s.LastError = StateFailing, strings.TrimPrefix(s.LastError+"; "+stranded, "; ")
 	}
 	if fd.Paused {
 		s.State, s.Reason = StatePaused, fd.Reason
@@ -98,6 +102,15 @@ func (f *Feed) forgetProgress() {
 // standby drops what only an owner needs.
 func (f *Feed) standby() {
 	f.forgetProgress()
+	f.mu.Lock()
+	isStranded := f.stranded != "" && f.status.State == StateStandby
+	f.mu.Unlock()
+	if !isStranded { // otherwise this node has the metrics in place of a lost owner
+		f.reportStandby()
+	}
+}
+
+func (f *Feed) reportStandby() {
 	f.cfg.Metrics.offset.DeleteLabelValues(f.cfg.Name)
 	f.cfg.Metrics.lag.DeleteLabelValues(f.cfg.Name)
 	f.cfg.Metrics.oldest.DeleteLabelValues(f.cfg.Name)
@@ -105,7 +118,35 @@ func (f *Feed) standby() {
 	f.set(func(s *Status) { *s = Status{Feed: s.Feed, Adapter: s.Adapter, State: StateStandby} })
 }
 
-func (f *Feed) failed(err error, retry time.Duration) {
+// setStranded publishes why no node delivers the feed; "" withdraws that.
+func (f *Feed) setStranded(why string) {
+	f.mu.Lock()
+	before, own := f.stranded, f.status
+	f.stranded = why
+	f.mu.Unlock()
+	switch {
+	case why != "":
+		f.cfg.Metrics.failing.WithLabelValues(f.cfg.Name).Set(1)
+		if why != before {
+			status := f.Status()
+			f.reportLag(status.Backlog, status.Oldest)
+		}
+	case before != "" && own.Failures == 0:
+		f.cfg.Metrics.failing.DeleteLabelValues(f.cfg.Name)
+	}
+}
+
+// timeFailing returns for how long the attempts of this node have failed.
+func (f *Feed) timeFailing() time.Duration {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.status.Failures == 0 {
+		return 0
+	}
+	return time.Since(f.failingSince)
+}
+
+func (f *Feed) failed(err error, began time.Time, retry time.Duration) {
 	f.cfg.Metrics.errors.WithLabelValues(f.cfg.Name).Inc()
 	f.cfg.Metrics.failing.WithLabelValues(f.cfg.Name).Set(1)
 	level := slog.LevelWarn
@@ -113,7 +154,12 @@ func (f *Feed) failed(err error, retry time.Duration) {
 		level = slog.LevelError
 	}
 	f.log.Log(context.Background(), level, "compliance: the feed cannot deliver, and tries again", keyError, err, keyRetry, retry)
-	f.set(func(s *Status) { s.State, s.LastError, s.Failures = StateFailing, err.Error(), s.Failures+1 })
+	f.set(func(s *Status) {
+		if s.Failures == 0 {
+			f.failingSince = began
+		}
+		s.State, s.LastError, s.Failures = StateFailing, err.Error(), s.Failures+1
+	})
 	status := f.Status() // the attempt may have failed before it read the log
 	f.reportLag(status.Backlog, status.Oldest)
 }

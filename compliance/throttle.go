@@ -36,10 +36,11 @@ type Busy interface {
 // throttled is a log whose reader pauses to leave the CPU to others.
 type throttled struct {
 	Source
-	busy  func() bool                             // nil: nobody has to wait
-	head  func() (event.Index, event.Offset)      // of the log, as this node knows it; nil: the pool is not in use
-	feeds func() int                              // number of feeds that run at the same time
-	limit func(pause time.Duration) time.Duration // shortens a pause; may be nil
+	busy    func() bool                             // nil: nobody has to wait
+	head    func() (event.Index, event.Offset)      // of the log, as this node knows it; nil: the pool is not in use
+	feeds   func() int                              // number of feeds that run at the same time
+	limit   func(pause time.Duration) time.Duration // shortens a pause; may be nil
+	advance func()                                  // notes that the reader does not hang; may be nil
 
 	ctx   context.Context
 	rule  wait.Yielder
@@ -100,6 +101,9 @@ func (m *throttled) restForLoad() int {
 func (m *throttled) Read(from event.Offset, most int) ([]event.Envelope, error) {
 	m.done = from - 1
 	m.rest()
+	if m.advance != nil {
+		m.advance()
+	}
 	if run := m.peeked[from]; len(run) > 0 {
 		delete(m.peeked, from)
 		return run[:min(len(run), most)], nil

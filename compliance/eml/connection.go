@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"parley/compliance"
+	"parley/internal/storage/takeover"
 )
 
 // The time limits of RFC 5321 section 4.5.3.2.
@@ -36,6 +37,7 @@ type connection struct {
 	// fileRefused asks for a new connection, because servers hang up after a virus, or after some refusals in a row.
 	fileRefused bool
 
+	advance func()      // notes that the server has answered
 	release func() bool // ends the watch over the context
 }
 
@@ -56,7 +58,11 @@ func (c *connection) within(d time.Duration, step func() error) error {
 	if err := c.conn.SetDeadline(time.Now().Add(d)); err != nil {
 		return err
 	}
-	return step()
+	if err := step(); err != nil {
+		return err
+	}
+	c.advance()
+	return nil
 }
 
 // connect opens a connection, which ends with the context.
@@ -87,7 +93,7 @@ func (a *SMTP) greet(ctx context.Context, conn net.Conn) (*connection, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &connection{conn: conn}
+	c := &connection{conn: conn, advance: func() { takeover.Advance(ctx) }}
 	implicit := !server.NoTLS && (server.ImplicitTLS || port == implicitPort)
 	if implicit {
 		conn = tls.Client(conn, conf)
@@ -167,13 +173,8 @@ func (c *connection) message(ctx context.Context, from string, to []string, m *m
 		}
 	}
 	c.failed = true
-	if err := c.within(limitCommand, func() error { return c.mail(from, m.size()) }); err != nil {
+	if err := c.envelope(from, to, m.size()); err != nil {
 		return err
-	}
-	for _, r := range to {
-		if err := c.within(limitCommand, func() error { return c.Rcpt(r) }); err != nil {
-			return atRecipient{fmt.Errorf("recipient %s: %w", r, err)}
-		}
 	}
 	var w io.WriteCloser
 	if err := c.within(limitData, func() (err error) { w, err = c.Data(); return err }); err != nil {
@@ -186,6 +187,19 @@ func (c *connection) message(ctx context.Context, from string, to []string, m *m
 		return afterData{err}
 	}
 	c.failed = false
+	return nil
+}
+
+// envelope names the sender and the recipients of the next message.
+func (c *connection) envelope(from string, to []string, size uint64) error {
+	if err := c.within(limitCommand, func() error { return c.mail(from, size) }); err != nil {
+		return err
+	}
+	for _, r := range to {
+		if err := c.within(limitCommand, func() error { return c.Rcpt(r) }); err != nil {
+			return atRecipient{fmt.Errorf("recipient %s: %w", r, err)}
+		}
+	}
 	return nil
 }
 

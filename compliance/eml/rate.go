@@ -7,6 +7,7 @@ import (
 
 	"parley/compliance"
 	"parley/internal/base/wait"
+	"parley/internal/storage/takeover"
 	"parley/log/event"
 )
 
@@ -47,6 +48,7 @@ func (p *pace) await(ctx context.Context) error {
 		if pause == 0 || err != nil {
 			return err
 		}
+		takeover.Advance(ctx) // the wait is not the server's
 		if err := wait.Sleep(ctx, min(pause, time.Second)); err != nil {
 			return err
 		}

@@ -115,11 +115,12 @@ func Mailbox(server *compliance.MailServer) string {
 }
 
 // envelopeSender returns the address to which bounces go.
-func (a *SMTP) envelopeSender(cut compliance.Cut) string {
+func (a *SMTP) envelopeSender(poolURI string) string {
+	pool := strings.TrimPrefix(poolURI, "sip:")
 	if a.cfg.Format.Recipients {
-		return cmp.Or(a.cfg.Format.From, Mailbox(&a.cfg.Server), poolAddress(cut))
+		return cmp.Or(a.cfg.Format.From, Mailbox(&a.cfg.Server), pool)
 	}
-	return cmp.Or(a.cfg.Format.From, poolAddress(cut))
+	return cmp.Or(a.cfg.Format.From, pool)
 }
 
 // senderAdvice says what to do about an error if the server refuses the sender; "" for other errors.
@@ -160,7 +161,7 @@ func (a *SMTP) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[ev
 	}
 	a.pace.settings = cut.CurrentSettings
 	defer func() { a.pace.settings = nil }() // it keeps the state of the cut in memory
-	if err := a.send(ctx, a.envelopeSender(cut), drafts); err != nil {
+	if err := a.send(ctx, a.envelopeSender(cut.State().PoolURI()), drafts); err != nil {
 		if ctx.Err() != nil {
 			err = errors.Join(ctx.Err(), err)
 		}

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	"parley/app/internal/apiclient"
@@ -173,7 +174,14 @@ func MarkAt(ctx context.Context, name string) (m Marking, err error) {
 		return m, err
 	}
 	m.Place = p.destination()
-	if m.Already, err = m.Place.Marked(ctx); err != nil || m.Already {
+	if m.Already, err = m.Place.Marked(ctx); err != nil {
+		return m, err
+	}
+	if m.Already {
+		err := m.Place.Vouch(ctx, rand.Text())
+		if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) { // as on WORM storage
+			return m, nil
+		}
 		return m, err
 	}
 	if m.Place.Bucket == nil {
@@ -184,7 +192,11 @@ func MarkAt(ctx context.Context, name string) (m Marking, err error) {
 		_, err := os.Stat(m.Place.Dir)
 		m.Created = errors.Is(err, fs.ErrNotExist)
 	}
-	return m, m.Place.Mark(ctx, dirMode)
+	if err := m.Place.Mark(ctx, dirMode); err != nil {
+		return m, err
+	}
+	_ = m.Place.Vouch(ctx, rand.Text()) // a mark that cannot be changed stays new, which says the same
+	return m, nil
 }
 
 // TakeOver makes a destination that has its mark forget which pool has written there.

@@ -14,6 +14,7 @@ import (
 
 	"parley/compliance"
 	"parley/internal/base/wait"
+	"parley/internal/storage/takeover"
 )
 
 // receiver is where a feed sends its records.
@@ -51,7 +52,7 @@ func (r *receiver) send(ctx context.Context, batch []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := r.write(stream, batch); err != nil {
+	if err := r.write(ctx, stream, batch); err != nil {
 		return fmt.Errorf("cannot send: %w", orClosedEarly(err))
 	}
 	if err := r.awaitAcknowledged(ctx, socket); err != nil {
@@ -99,7 +100,7 @@ func (r *receiver) secure(ctx context.Context, socket net.Conn) (net.Conn, error
 	return stream, nil
 }
 
-func (r *receiver) write(stream net.Conn, batch []byte) error {
+func (r *receiver) write(ctx context.Context, stream net.Conn, batch []byte) error {
 	for chunk := range slices.Chunk(batch, chunkBytes) {
 		if err := stream.SetWriteDeadline(time.Now().Add(r.patience)); err != nil {
 			return err
@@ -107,6 +108,7 @@ func (r *receiver) write(stream net.Conn, batch []byte) error {
 		if _, err := stream.Write(chunk); err != nil {
 			return err
 		}
+		takeover.Advance(ctx)
 	}
 	return nil
 }
@@ -122,6 +124,7 @@ func (r *receiver) awaitAcknowledged(ctx context.Context, socket *net.TCPConn) e
 		}
 		if left != before {
 			before = left
+			takeover.Advance(ctx)
 			deadline = time.Now().Add(r.patience)
 		}
 		if time.Now().After(deadline) {

@@ -113,6 +113,17 @@ func isHostPort(address string) bool {
 // Name implements compliance.Adapter.
 func (*adapter) Name() string { return feeds.SyslogAdapter }
 
+// ServerAddress implements takeover.Server.
+func (a *adapter) ServerAddress() string { return a.receiver.Address }
+
+// ProbeServer implements takeover.Server. It delivers a batch without records.
+func (a *adapter) ProbeServer(ctx context.Context, _ string) error {
+	if err := a.receiver.send(ctx, nil); err != nil {
+		return fmt.Errorf("syslog receiver %s: %w", a.receiver.Address, err)
+	}
+	return nil
+}
+
 // receiptPrefix begins the name in a receipt. The offset of the last record that the feed has sent follows, so that
 // the next delivery can name that record on any node.
 const receiptPrefix = "last-record-"

@@ -160,14 +160,20 @@ func (p Place) Release(ctx context.Context, writer string) error {
 
 type markChange func(old []Position) (positions []Position, changed bool)
 
-func (p Place) rewrite(ctx context.Context, writer string, change markChange) (err error) {
-	if p.Bucket != nil {
-		err = p.rewriteObject(ctx, change)
-	} else {
-		_, err = unlessHung(ctx, &disk, filepath.Join(p.Dir, MarkName), func() (struct{}, error) {
-			return struct{}{}, rewriteFile(p.Dir, writer, change)
-		})
+func (p Place) rewrite(ctx context.Context, writer string, change markChange) error {
+	if p.Bucket == nil {
+		return p.rewriteDirectory(ctx, writer, change, false)
 	}
+	if err := p.rewriteObject(ctx, change); err != nil {
+		return fmt.Errorf("cannot update the mark of %s: %w", p, err)
+	}
+	return nil
+}
+
+func (p Place) rewriteDirectory(ctx context.Context, writer string, change markChange, byHand bool) error {
+	_, err := unlessHung(ctx, &disk, filepath.Join(p.Dir, MarkName), func() (struct{}, error) {
+		return struct{}{}, rewriteFile(p.Dir, writer, change, byHand)
+	})
 	if err != nil {
 		return fmt.Errorf("cannot update the mark of %s: %w", p, p.explain(err))
 	}
@@ -191,44 +197,38 @@ func (p Place) rewriteObject(ctx context.Context, change markChange) error {
 }
 
 // rewriteFile keeps the directory open. So if its share is unmounted meanwhile, the mount point gets no mark.
-func rewriteFile(dir, writer string, change markChange) error {
+func rewriteFile(dir, writer string, change markChange, byHand bool) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return err
 	}
 	defer root.Close()
-	mark, err := root.Open(MarkName)
+	f, err := root.Open(MarkName)
 	if err != nil {
 		return err
 	}
-	old, err := readPositions(mark)
-	if err := errors.Join(err, mark.Close()); err != nil {
+	old, err := readMarkFile(f)
+	if err != nil {
 		return err
 	}
-	positions, changed := change(old)
+	positions, changed := change(old.positions)
 	if !changed {
 		return nil
 	}
-	content, err := encodeMark(positions)
-	if err != nil {
-		return err
-	}
+	from := origin{Dir: filepath.Clean(dir), ByHand: byHand || old.origin.ByHand && !old.isCopy()}
 	// A rename over a file is not atomic on every share, and the mark must never be missing.
-	f, err := root.OpenFile(MarkName, os.O_WRONLY, 0)
+	f, err = root.OpenFile(MarkName, os.O_WRONLY, 0)
 	if errors.Is(err, fs.ErrPermission) {
-		return replaceMark(root, writer, content)
+		return replaceMark(root, writer, positions, from)
 	}
 	if err != nil {
 		return err
 	}
-	if _, err = f.Write(content); err == nil {
-		err = f.Truncate(int64(len(content)))
-	}
-	return errors.Join(err, f.Sync(), f.Close())
+	return writeMark(f, positions, from)
 }
 
 // replaceMark puts a mark in the place of one that another user owns, such as root.
-func replaceMark(root *os.Root, writer string, content []byte) error {
+func replaceMark(root *os.Root, writer string, positions []Position, from origin) error {
 	temp := MarkName + "." + writer + ".tmp"
 	_ = root.Remove(temp) // a crash may have left it; otherwise creating it fails
 	f, err := root.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, markMode)
@@ -236,8 +236,7 @@ func replaceMark(root *os.Root, writer string, content []byte) error {
 		return err
 	}
 	_ = f.Chmod(markMode) // despite the umask, because root and the service both write; SMB has no modes
-	_, err = f.Write(content)
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
+	if err = writeMark(f, positions, from); err == nil {
 		err = root.Rename(temp, MarkName)
 	}
 	if err != nil {

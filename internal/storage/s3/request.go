@@ -18,6 +18,8 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
+
+	"parley/internal/storage/takeover"
 )
 
 // request is about an object, or about the bucket if it has no name.
@@ -47,11 +49,13 @@ var errSilent = fmt.Errorf("no data arrived for %v", silence)
 // sending reads the body of a request, and puts its end off.
 type sending struct {
 	io.Reader
-	timer *time.Timer
+	timer   *time.Timer
+	request context.Context
 }
 
 func (s sending) Read(b []byte) (int, error) {
 	s.timer.Reset(silence)
+	takeover.Advance(s.request)
 	return s.Reader.Read(b)
 }
 
@@ -128,6 +132,7 @@ func (b *Bucket) do(caller context.Context, r request) (resp *http.Response, err
 		ended()
 		return nil, fmt.Errorf("the S3 server %s: %w", b.cfg.Endpoint.Host, err)
 	}
+	takeover.Advance(ctx)
 	resp.Body = receiving{resp.Body, timer, ended}
 	if resp.StatusCode < 300 {
 		return resp, nil
@@ -178,10 +183,10 @@ func (b *Bucket) send(ctx context.Context, r request, timer *time.Timer) (*http.
 		if all, ok := r.body.(io.ReaderAt); ok {
 			r.body = io.NewSectionReader(all, 0, r.size)
 			out.GetBody = func() (io.ReadCloser, error) {
-				return io.NopCloser(sending{io.NewSectionReader(all, 0, r.size), timer}), nil
+				return io.NopCloser(sending{io.NewSectionReader(all, 0, r.size), timer, ctx}), nil
 			}
 		}
-		out.Body, out.ContentLength = io.NopCloser(sending{r.body, timer}), r.size
+		out.Body, out.ContentLength = io.NopCloser(sending{r.body, timer, ctx}), r.size
 	}
 	maps.Copy(out.Header, r.header)
 	if r.from > 0 {

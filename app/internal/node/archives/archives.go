@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -24,6 +25,7 @@ import (
 	"parley/internal/storage/archivewatch"
 	"parley/internal/storage/destination"
 	"parley/internal/storage/locked"
+	"parley/internal/storage/takeover"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -31,7 +33,7 @@ import (
 	"parley/webfront/ops"
 )
 
-// Archives are the compliance feeds of a node. The caller sets the fields up to Members, and calls Open.
+// Archives are the compliance feeds of a node. The caller sets the fields up to Drained, and calls Open.
 type Archives struct {
 	Config *config.Config
 	Log    *log.Log
@@ -47,10 +49,13 @@ type Archives struct {
 	Destinations *destination.Guard
 	AskHoldings  func(ctx context.Context, m adminapi.Member, feed string) (archivewatch.Holdings, error)
 	Members      func() []adminapi.Member
+	Peers        Peers
+	Drained      *atomic.Bool // of this node
 
 	Feeds  *compliance.Feeds
 	Locked *locked.Archive
 
+	takeover   *takeoverNode
 	wrongFiles *prometheus.GaugeVec
 	uncompared sync.Map // the set of feeds whose bucket has not answered a comparison since the start
 
@@ -74,7 +79,8 @@ func (a *Archives) Open(r prometheus.Registerer) error {
 		return a.deliveryAdapter(&info)
 	}}
 	cfg.Base, cfg.Newest, cfg.Objection = a.checkedSnapshot, a.checkedState, a.wrongStateObjection
-	cfg.Sealer = a.sealer
+	a.takeover = &takeoverNode{Archives: a, notices: map[string]takeover.Notice{}}
+	cfg.Sealer, cfg.Takeover = a.sealer, a.takeover
 	r.MustRegister(cfg.Metrics.Collectors()...)
 	r.MustRegister(compliance.SilencedMetric(a.Pool.State))
 	for _, c := range a.Config.Feeds {
@@ -125,7 +131,7 @@ func (a *Archives) Check(name string, info *event.FeedInfo, whatIf bool) error {
 			return a.checkBucket(name, info, whatIf)
 		}
 		if o.Name == "dir" {
-			return a.checkDirectory(o.Value, whatIf)
+			return a.checkNewDirectory(name, o.Value, whatIf)
 		}
 	}
 	return nil

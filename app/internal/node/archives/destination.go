@@ -82,7 +82,19 @@ func (a *Archives) lacks(ctx context.Context, dir string, moved bool) (string, e
 	return fmt.Sprintf("%s has delivered files of feed %s there, and none of them is in it", r.By, r.Feed), nil
 }
 
-// checkDirectory is Check for the directory of a feed with valid options.
+// checkNewDirectory is Check for the directory of a feed with valid options.
+func (a *Archives) checkNewDirectory(feed, dir string, whatIf bool) error {
+	if err := a.checkDirectory(dir, whatIf); err != nil || whatIf || !a.needsMark(feed, dir) {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), claimWithin)
+	defer cancel()
+	use := a.use("", dir)
+	use.Purpose = "" // the feed does not have the directory yet
+	return a.Destinations.Prepare(ctx, use)
+}
+
+// checkDirectory returns why this node could not deliver to a directory.
 func (a *Archives) checkDirectory(dir string, whatIf bool) error {
 	if err := compliance.Look(dir); err != nil {
 		return destination.Explain(dir, err)

@@ -34,6 +34,8 @@ type notice struct {
 	Settings string `json:"settings,omitempty"`
 	// Network is the summary of the node's view of the other nodes.
 	Network *adminapi.NetworkView `json:"network,omitempty"`
+	// Feeds is about the archive feeds that need another owner; see package takeover.
+	Feeds string `json:"feeds,omitempty"`
 }
 
 // Tell sends the addresses of this node to the other nodes, which have no other source for them, and whether it accepts clients.
@@ -54,6 +56,12 @@ func (p *Pool) TellSettings(digest string) {
 
 // SettingsOf returns the digest that another node has told; empty: none since this node started.
 func (p *Pool) SettingsOf(id event.NodeID) string { return p.noticeOf(id).Settings }
+
+// TellFeeds tells the other nodes about the archive feeds that need another owner.
+func (p *Pool) TellFeeds(notices string) { p.changeNotice(func(n *notice) { n.Feeds = notices }) }
+
+// FeedsOf returns what another node has passed to TellFeeds.
+func (p *Pool) FeedsOf(id event.NodeID) string { return p.noticeOf(id).Feeds }
 
 // changeNotice changes the notice of this node, and sends it if it is new.
 func (p *Pool) changeNotice(change func(*notice)) {
