@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks that CI does not run. Each has a target of the same name in the Makefile.
+# Checks that CI does not run. Each has a target of the same name in the Makefile, or is part of `make faults`.
 #
 #   scripts/checks.sh [STEP...]
 source "$(dirname "$0")/steps.sh"
@@ -20,7 +20,17 @@ step_faults() {
   local older_format=fcbe8b29 # release 0.6: the faults of upgrades need a release that lacks the newest format
   build_release "$older_format"
   run_tests ./app/internal/ops/drill TestFaults -faults.all -faults.previous "$bin/released/$older_format" \
-    -timeout 45m -v
+    -timeout 90m -v
+}
+
+# With a dark site, doctor and pool status end within 15 s.
+step_dark_site() {
+  run_tests ./app/internal/ops/drill TestCommandsWithADarkSite -faults.all -v
+}
+
+# A healthy pool raises no alarm beside busy processes, or with a delay between its sites.
+step_false_alarms() {
+  run_tests ./app/internal/ops/drill TestNoFalseAlarm -faults.all -faults.healthy "${HEALTHY_FOR:-10m}" -timeout 0 -v
 }
 
 step_accessible() {
@@ -46,4 +56,4 @@ step_fuzz() {
   return $code
 }
 
-run_steps "whole drill faults accessible fuzz" "$@"
+run_steps "whole drill faults dark-site false-alarms accessible fuzz" "$@"

@@ -30,6 +30,8 @@ have node || missing+=" nodejs"
 have python3 || missing+=" python3"
 have curl || missing+=" curl"
 have npm || missing+=" npm"
+have nft || missing+=" nftables"
+have bindfs || missing+=" bindfs"
 have promtool || missing+=" prometheus"
 if [ -n "$missing" ] && can_install; then
   apt-get update -qq

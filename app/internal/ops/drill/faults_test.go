@@ -40,20 +40,25 @@ var (
 // fault is something that goes wrong, and what says so.
 type fault struct {
 	name     string
-	quick    bool // also in the usual tests
-	machines bool // needs machines for the nodes, or disks
-	clock    bool // needs the program whose clock can be wrong
-	previous bool // needs the program of the previous release
+	quick    bool     // also in the usual tests
+	machines bool     // needs machines for the nodes, or disks
+	clock    bool     // needs the program whose clock can be wrong
+	previous bool     // needs the program of the previous release
+	tools    []string // programs that it needs
+	// partial says that a machine or a link only half works. People then post throughout, and judgePartial judges.
+	partial bool
+	lasts   time.Duration // of a partial fault, at least: some consequences show late
 
 	pool func(*scene) // opens a pool for this fault alone; nil: it takes the common one
 	set  func(*scene)
+	then func(*scene) // checks how the pool copes, once the fault has shown; may be nil
 	mend func(*scene)
 	// at returns the node whose /readyz and status say it; nil: a node that is not concerned.
 	at    func(*scene) event.NodeID
 	asked func(*scene) event.NodeID // to which commands and the console go, if that is another node
 
 	check string // of /readyz; empty: the nodes are ready and do not warn, and only doctor and the console tell
-	says  string // part of the text everywhere; LEADER, ONE and OTHER are names of nodes
+	says  string // part of the text everywhere; LEADER, ONE, OTHER and OWNER are names of nodes
 	alert string // fires besides the alert about the check
 	logs  string // part of a line in the server log of the node
 }
@@ -63,12 +68,15 @@ type scene struct {
 	t                  *testing.T
 	box                *Sandbox
 	pool               *Pool
-	program            string        // parley, as it is built from this tree
-	leader, one, other event.NodeID  // who leads before the fault, and the others
-	prepared           func()        // sets the fault, if its pool has prepared that
-	undo               func() error  // how to mend it
-	began              time.Time     // of the fault, if set went on after that
-	shown, gone        time.Duration // how long it took until the fault showed everywhere, and until all was well again
+	program            string                  // parley, as it is built from this tree
+	leader, one, other event.NodeID            // who leads before the fault, and the others
+	feedOwner          event.NodeID            // who delivers the archive before a partial fault
+	crowd              *crowd                  // posts throughout a partial fault
+	shares             map[event.NodeID]*share // of the nodes that have mounted the archive
+	prepared           func()                  // sets the fault, if its pool has prepared that
+	undo               func() error            // how to mend it
+	began              time.Time               // of the fault, if set went on after that
+	shown, gone        time.Duration           // how long it took until the fault showed everywhere, and until all was well again
 }
 
 func leads(s *scene) event.NodeID { return s.leader }
@@ -407,10 +415,11 @@ func (s *scene) archive() {
 }
 
 // owner returns the node that delivers the feed.
-func owner(s *scene) event.NodeID {
-	var f adminapi.FeedStatus
+func owner(s *scene) event.NodeID { return s.feed().Owner }
+
+func (s *scene) feed() (f adminapi.FeedStatus) {
 	s.must(s.pool.api.Do(s.t.Context(), apiclient.Request{Method: http.MethodGet, Path: []string{"feeds", "archive"}}, &f))
-	return f.Owner
+	return f
 }
 
 // config returns the configuration of a node, also if it was removed.
@@ -445,42 +454,26 @@ func (s *scene) green() time.Duration {
 // Whatever goes wrong shows in /readyz, `pool status`, `doctor`, the console and the alerts. They agree, name the
 // cause, and are clear again after the repair.
 func TestFaults(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a pool")
-	}
-	needTools(t)
 	match := regexp.MustCompile(*faultsRun)
-	chosen := slices.DeleteFunc(slices.Concat(faults, accidents), func(f fault) bool {
+	// The faults with machines of their own come first: their addresses are taken once the common pool runs.
+	chosen := slices.DeleteFunc(slices.Concat(linkFaults, shareFaults, faults, accidents), func(f fault) bool {
 		return !match.MatchString(f.name) || !f.quick && !*everyFault
 	})
-	const inside = "DRILL_TEST_PROGRAM"
-	parley := os.Getenv(inside)
 	refused := RefusesMachines()
-	if parley == "" {
-		if slices.ContainsFunc(chosen, func(f fault) bool { return f.clock }) {
-			dir := t.TempDir()
-			if err := binaries.Build(dir, misdated(t)); err != nil {
-				t.Fatal(err)
-			}
-			parley = filepath.Join(dir, "parley")
-		} else {
-			parley = binaries.Parley(t)
-		}
-		if refused == nil {
-			cmd := exec.Command(os.Args[0], append(os.Args[1:], "-test.run=^TestFaults$", "-test.count=1")...)
-			cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), inside+"="+parley), os.Stdout, os.Stderr
-			if err := Enclose(t.Context(), cmd); err != nil {
-				t.Fatal(err)
-			}
-			return
-		}
+	parley, done := enclose(t, refused, slices.ContainsFunc(chosen, func(f fault) bool { return f.clock }))
+	if done {
+		return
+	}
+	if refused != nil {
 		t.Logf("without the faults that need machines: %v", refused)
 	}
 	common := &scene{t: t, program: parley}
-	common.open(SandboxOptions{Enclosed: refused == nil}, backupSetting)
 	tried := 0
 	var shown, gone time.Duration // of the slowest
 	for _, f := range chosen {
+		if f.pool == nil && common.box == nil {
+			common.open(SandboxOptions{Enclosed: refused == nil}, backupSetting)
+		}
 		ok := t.Run(f.name, func(t *testing.T) {
 			if f.machines && refused != nil {
 				t.Skip(refused)
@@ -488,6 +481,7 @@ func TestFaults(t *testing.T) {
 			if f.previous && *previous == "" {
 				t.Skip("it needs -faults.previous")
 			}
+			skipWithout(t, f.tools...)
 			s := &scene{t: t, program: parley, box: common.box, pool: common.pool}
 			if f.pool != nil {
 				f.pool(s)
@@ -505,10 +499,42 @@ func TestFaults(t *testing.T) {
 		tried, len(chosen), shown.Seconds(), gone.Seconds())
 }
 
-// open starts a pool of three nodes for the scene, until its test ends. settings returns lines for the configuration
-// of each node, given the directory of the sandbox.
+// enclose runs a test again in namespaces of its own, unless those are refused, and reports that it is done then.
+// Otherwise it returns the program for the test. No process, mount or network outlives the namespaces.
+func enclose(t *testing.T, refused error, wrongClocks bool) (parley string, done bool) {
+	if testing.Short() {
+		t.Skip("starts a pool")
+	}
+	const inside = "DRILL_TEST_PROGRAM"
+	if parley = os.Getenv(inside); parley != "" {
+		return parley, false
+	}
+	needTools(t)
+	if wrongClocks {
+		dir := t.TempDir()
+		if err := binaries.Build(dir, misdated(t)); err != nil {
+			t.Fatal(err)
+		}
+		parley = filepath.Join(dir, "parley")
+	} else {
+		parley = binaries.Parley(t)
+	}
+	if refused != nil {
+		return parley, false
+	}
+	cmd := exec.Command(os.Args[0], append(os.Args[1:], "-test.run=^"+t.Name()+"$", "-test.count=1")...)
+	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), inside+"="+parley), os.Stdout, os.Stderr
+	if err := Enclose(t.Context(), cmd); err != nil {
+		t.Fatal(err)
+	}
+	return "", true
+}
+
+// open starts a pool for the scene, by default of three nodes, until its test ends. settings returns lines for the
+// configuration of each node, given the directory of the sandbox.
 func (s *scene) open(with SandboxOptions, settings func(dir string) string) {
-	with.Program, with.Environ, with.Nodes = cmp.Or(with.Program, s.program), os.Environ(), 3
+	with.Program, with.Environ = cmp.Or(with.Program, s.program), os.Environ()
+	with.Nodes = cmp.Or(with.Nodes, defaultNodes)
 	create := with.Restore
 	if create == nil {
 		create = func(dir string, o pooldir.Options) (*pooldir.Pool, error) { return pooldir.Init(dir, o, time.Now()) }
@@ -568,6 +594,9 @@ func appendTo(file, lines string) error {
 }
 
 func (s *scene) try(f fault) {
+	if f.partial {
+		s.startPosting()
+	}
 	leader, err := s.pool.leader(s.t.Context())
 	s.must(err)
 	others := s.others(leader)
@@ -589,8 +618,17 @@ func (s *scene) try(f fault) {
 		s.shown = time.Since(began)
 		s.t.Logf("%s after %.1f s: %s", x.name, s.shown.Seconds(), text)
 	}
+	if f.then != nil {
+		f.then(s)
+	}
+	if f.partial {
+		s.judgePartial(f, began)
+	}
 	f.mend(s)
 	s.gone = s.green()
 	s.t.Logf("green %.1f s after it is mended", s.gone.Seconds())
+	if f.partial {
+		s.countPosts()
+	}
 	s.talk() // and people can post
 }

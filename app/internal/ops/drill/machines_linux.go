@@ -119,6 +119,15 @@ func (m *machines) add(i int) error {
 	})
 }
 
+// close removes the machines, so that this process can make new ones.
+func (m *machines) close() (err error) {
+	for i, network := range m.networks {
+		err = errors.Join(err, ip(nil, fmt.Sprintf("link del v%d", i+1)), network.Close())
+	}
+	m.networks = nil
+	return err
+}
+
 // ip runs the program ip with some commands, in the network of the calling thread. file is open there as number 3.
 func ip(file *os.File, commands ...string) error {
 	cmd := exec.Command("ip", "-batch", "-")

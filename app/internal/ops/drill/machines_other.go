@@ -25,5 +25,6 @@ func address(int) string                              { return "" }
 func (*machines) within(_ int, do func() error) error { return do() }
 func (*machines) cut(...event.NodeID) error           { return errNoMachines }
 func (*machines) mend(...event.NodeID) error          { return errNoMachines }
+func (*machines) close() error                        { return nil }
 func mount(string, int) error                         { return errNoMachines }
 func unmount(string) error                            { return errNoMachines }

@@ -264,6 +264,9 @@ func (s *Sandbox) kill() (err error) {
 // Close ends the nodes and removes the directory, unless keep is set.
 func (s *Sandbox) Close(keep bool) error {
 	err := errors.Join(s.kill(), s.ports.Close())
+	if s.machines != nil {
+		err = errors.Join(err, s.machines.close())
+	}
 	if s.provider != nil {
 		err = errors.Join(err, s.provider.server.Close())
 	}

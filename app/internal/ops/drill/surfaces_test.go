@@ -39,8 +39,7 @@ func (s *scene) surfaces(f fault) []surface {
 	if f.asked != nil {
 		asked = func() event.NodeID { return f.asked(s) }
 	}
-	names := strings.NewReplacer("LEADER", string(s.leader), "ONE", string(s.one), "OTHER", string(s.other))
-	says := names.Replace(f.says)
+	says := s.named(f.says)
 	problem := says // of a node
 	if f.check == "" {
 		problem = ""
@@ -56,6 +55,28 @@ func (s *scene) surfaces(f fault) []surface {
 		all = append(all, surface{"server log", func() (string, error) { return lineWith(s.serverLog(at()), f.logs) }})
 	}
 	return all
+}
+
+// named puts the names of the nodes into a text of the table. A plus joins two names in their order.
+func (s *scene) named(text string) string {
+	withLeader := func(id event.NodeID) string { return string(min(s.leader, id) + " and " + max(s.leader, id)) }
+	return strings.NewReplacer(
+		"LEADER+ONE", withLeader(s.one), "LEADER+OTHER", withLeader(s.other),
+		"LEADER", string(s.leader), "ONE", string(s.one), "OTHER", string(s.other), "OWNER", string(s.feedOwner),
+	).Replace(text)
+}
+
+// skipWithout skips a test that lacks a program. In CI it fails.
+func skipWithout(t *testing.T, tools ...string) {
+	for _, tool := range tools {
+		if installed(tool) {
+			continue
+		}
+		if os.Getenv("CI") != "" {
+			t.Fatalf("it needs the program %s", tool)
+		}
+		t.Skipf("it needs the program %s", tool)
+	}
 }
 
 // needTools fails in CI if a program is missing without which a surface is left out.
@@ -89,14 +110,15 @@ func (s *scene) serverLog(id event.NodeID) string {
 	return s.read(filepath.Join(s.box.Dir(), string(id)+".log"))
 }
 
-// monitors keep their connections, as Prometheus does. They are found by the address of the node's port for operators.
+// monitors keep their connections, as Prometheus does. They are found by the directory of the node.
 var monitors = map[string]*http.Client{}
 
 // page returns the status and the text of a page that only the node's own machine can read. The status is 0 if the
 // node does not answer.
 func (s *scene) page(id event.NodeID, path string) (int, string) {
 	addr, machines := s.config(id).Listen.Ops, s.box.machines
-	if monitors[addr] == nil {
+	dir := s.file(id, "")
+	if monitors[dir] == nil {
 		connect := func(ctx context.Context, network, addr string) (conn net.Conn, err error) {
 			dial := func() error {
 				conn, err = (&net.Dialer{}).DialContext(ctx, network, addr)
@@ -107,9 +129,9 @@ func (s *scene) page(id event.NodeID, path string) (int, string) {
 			}
 			return conn, machines.within(number(id), dial)
 		}
-		monitors[addr] = &http.Client{Timeout: 4 * time.Second, Transport: &http.Transport{DialContext: connect}}
+		monitors[dir] = &http.Client{Timeout: 4 * time.Second, Transport: &http.Transport{DialContext: connect}}
 	}
-	resp, err := monitors[addr].Get("http://" + addr + path)
+	resp, err := monitors[dir].Get("http://" + addr + path)
 	if err != nil {
 		return 0, err.Error()
 	}
@@ -209,10 +231,8 @@ func (s *scene) doctorShows(asked event.NodeID, says string) (string, error) {
 
 // findings returns what the console's overview lists as "To do". The console shows a refusal in its place.
 func (s *scene) findings(asked event.NodeID) string {
-	c, err := apiclient.New(apiclient.Options{Dir: s.box.Pool.Dir, Server: s.server(asked)})
-	s.must(err)
-	var findings []adminapi.Finding
-	if err := c.Do(s.t.Context(), apiclient.Get(nil, "findings"), &findings); err != nil {
+	findings, err := s.consoleFindings(asked)
+	if err != nil {
 		return err.Error()
 	}
 	return toDo(findings)
