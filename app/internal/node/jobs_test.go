@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"parley/app/internal/config"
@@ -209,4 +210,22 @@ func TestJobsPage(t *testing.T) {
 	const head = "| Job | Work | Leader only | Deletes | Writes outside | Health check |\n|---|---|---|---|---|---|\n"
 	table := head + strings.Join(slices.Sorted(maps.Keys(rows)), "")
 	manual.Generated(t, "docs/reference/jobs.md", "jobs", table, *adaptertest.Update)
+}
+
+func TestOnlyAHangingJobInsideFailsTheStop(t *testing.T) {
+	t.Parallel()
+	for _, outside := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			n := new(Node)
+			n.logger = slog.New(slog.DiscardHandler)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			answers := make(chan struct{})
+			defer close(answers)
+			n.jobs.Start(ctx, jobs.Job{Name: "hangs", Outside: outside, Run: jobs.Infallible(func() { <-answers })})
+			if ended, err := n.awaitWork(ctx); ended || (err == nil) != outside {
+				t.Errorf("outside %v: ended %v, error %v", outside, ended, err)
+			}
+		})
+	}
 }

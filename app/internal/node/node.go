@@ -182,7 +182,7 @@ func (n *Node) Stop(ctx context.Context) error {
 func (n *Node) shutDown(ctx context.Context) error {
 	err := n.close(ctx)
 	n.stop.Do(func() { close(n.done) })
-	return errors.Join(err, n.tracer.Close(ctx))
+	return err
 }
 
 // handOverWithin limits the transfer of the leadership: if all nodes stop at the same time, no other node can take it.
@@ -190,6 +190,7 @@ const handOverWithin = 2 * time.Second
 
 // close closes all open parts, and readers before the stores that they read. After a failed open some parts are missing.
 func (n *Node) close(ctx context.Context) error {
+	defer n.tracer.Close(ctx)
 	n.cancel()
 	var errs []error
 	for _, s := range n.web {
@@ -201,19 +202,10 @@ func (n *Node) close(ctx context.Context) error {
 	if n.raft != nil {
 		errs = append(errs, n.raft.Shutdown(ctx))
 	}
-	stopped := make(chan struct{})
-	go func() {
-		n.wg.Wait()
-		n.jobs.Wait()
-		n.prober.Wait()
-		close(stopped)
-	}()
-	select {
-	case <-stopped:
-	case <-ctx.Done():
-		// Something hangs, for example a write to an archive that does not answer. The stores stay open for it, and
-		// the process ends. That loses nothing: everything acknowledged is on disk.
-		return errors.Join(append(errs, fmt.Errorf("some work of the node did not end in time: %w", ctx.Err()))...)
+	if ended, err := n.awaitWork(ctx); !ended {
+		// The stores stay open for what hangs, and the process ends. That loses nothing: everything acknowledged is on
+		// disk.
+		return errors.Join(append(errs, err)...)
 	}
 	if n.views != nil {
 		errs = append(errs, n.views.Close())
@@ -221,5 +213,32 @@ func (n *Node) close(ctx context.Context) error {
 	if n.log != nil {
 		errs = append(errs, n.log.Close())
 	}
-	return errors.Join(append(errs, n.tracer.Close(ctx))...)
+	return errors.Join(errs...)
+}
+
+// awaitWork waits for the background work of a node that stops. It is no error if only jobs hang that use something
+// outside, such as a share that does not answer.
+func (n *Node) awaitWork(ctx context.Context) (ended bool, err error) {
+	onlyJobsLeft, nothingLeft := make(chan struct{}), make(chan struct{})
+	go func() {
+		n.wg.Wait()
+		n.prober.Wait()
+		close(onlyJobsLeft)
+		n.jobs.Wait()
+		close(nothingLeft)
+	}()
+	select {
+	case <-nothingLeft:
+		return true, nil
+	case <-ctx.Done():
+	}
+	select {
+	case <-onlyJobsLeft:
+		if names, allOutside := n.jobs.Unfinished(); allOutside {
+			n.logger.Warn("the node stops without waiting for jobs whose destination does not answer", "jobs", names)
+			return false, nil
+		}
+	default:
+	}
+	return false, fmt.Errorf("some work of the node did not end in time: %w", ctx.Err())
 }

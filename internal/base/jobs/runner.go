@@ -50,6 +50,20 @@ func (r *Runner) Start(ctx context.Context, table ...Job) {
 // Wait returns when all jobs have ended.
 func (r *Runner) Wait() { r.running.Wait() }
 
+// Unfinished returns the jobs for which Wait still waits, and whether there are some and all of them are Outside jobs.
+func (r *Runner) Unfinished() (names []string, allOutside bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	allOutside = true
+	for _, w := range r.workers {
+		if !w.ended.Load() {
+			names = append(names, label(w.job.Name, w.subject))
+			allOutside = allOutside && w.job.Outside
+		}
+	}
+	return names, allOutside && len(names) > 0
+}
+
 // Run is Start and Wait for a caller that is not told of elections.
 func (r *Runner) Run(ctx context.Context, table ...Job) {
 	r.Start(ctx, table...)

@@ -38,6 +38,7 @@ type Tracer struct {
 
 	provider *sdk.TracerProvider
 	tracer   trace.Tracer
+	logger   *slog.Logger
 }
 
 // Open returns a Tracer for a node, nil if the configuration names no collector.
@@ -59,15 +60,23 @@ func Open(c config.Tracing, node event.NodeID, logger *slog.Logger) (*Tracer, er
 	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) { logger.Warn("traces were not delivered", "error", err) }))
 	p := sdk.NewTracerProvider(sdk.WithBatcher(exporter), sdk.WithSampler(part(c.Part)), sdk.WithIDGenerator(ids{}), sdk.WithResource(resource.NewSchemaless(
 		attribute.String("service.name", "parley"), attribute.String("service.instance.id", string(node)), attribute.String("service.version", version.Number))))
-	return &Tracer{ID: func(o *chat.Origin) event.CommandID { return o.ID }, provider: p, tracer: p.Tracer("parley")}, nil
+	return &Tracer{ID: func(o *chat.Origin) event.CommandID { return o.ID },
+		provider: p, tracer: p.Tracer("parley"), logger: logger}, nil
 }
 
-// Close delivers the last spans.
-func (t *Tracer) Close(ctx context.Context) error {
+// flushWithin is how long a stop waits for the collector.
+const flushWithin = time.Second
+
+// Close delivers the last spans, if the collector accepts them at once. Traces are optional, so it cannot fail.
+func (t *Tracer) Close(ctx context.Context) {
 	if t == nil {
-		return nil
+		return
 	}
-	return t.provider.Shutdown(ctx)
+	ctx, cancel := context.WithTimeout(ctx, flushWithin)
+	defer cancel()
+	if err := t.provider.Shutdown(ctx); err != nil {
+		t.logger.Info("the last traces were not delivered", "error", err)
+	}
 }
 
 // Receive begins the span of a command on the node that received it. The returned function ends it with the answer.

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	sdk "go.opentelemetry.io/otel/sdk/trace"
@@ -53,9 +54,7 @@ func TestTrace(t *testing.T) {
 	end()
 	received(chat.Outcome{}, chat.Refuse(chat.CodeUnavailable, "no leader"))
 	for _, n := range []*Tracer{n1, n2, n3} {
-		if err := n.Close(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		n.Close(t.Context())
 	}
 
 	first := got["command"]
@@ -76,9 +75,7 @@ func TestWithoutCollector(t *testing.T) {
 	}
 	x.Receive(&chat.Request{Origin: chat.Origin{ID: event.CommandID{1}}})(chat.Outcome{}, nil)
 	x.Apply(nil)()
-	if err := x.Close(t.Context()); err != nil {
-		t.Error(err)
-	}
+	x.Close(t.Context())
 }
 
 func sampling(id event.CommandID) sdk.SamplingParameters {
@@ -99,5 +96,30 @@ func TestPart(t *testing.T) {
 	}
 	if n < 900 || n > 1100 {
 		t.Errorf("%d of 10,000 are a tenth", n)
+	}
+}
+
+// The context of the test has no deadline, and the collector never answers.
+func TestCloseDoesNotWaitForAHangingCollector(t *testing.T) {
+	asked, closed := make(chan struct{}, 1), make(chan struct{})
+	collector := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body)
+		asked <- struct{}{}
+		<-closed
+	}))
+	defer collector.Close()
+	defer close(closed)
+	var logged strings.Builder
+	tracer, err := Open(config.Tracing{Collector: collector.URL, Part: 1}, "n1", slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	tracer.logger = slog.New(slog.NewTextHandler(&logged, nil))
+	answered := tracer.Receive(&chat.Request{Origin: chat.Origin{ID: event.CommandID{1}}, Command: &chat.Post{}})
+	answered(chat.Outcome{}, nil)
+	tracer.Close(t.Context())
+	<-asked
+	if !strings.Contains(logged.String(), "deadline exceeded") {
+		t.Errorf("Close has not given up by itself: %q", &logged)
 	}
 }
