@@ -75,6 +75,7 @@ type verbRun struct {
 	given   map[string]func() (any, error) // the value to send for each option of the table
 
 	argOption *textFlag // the option that can replace the argument
+	allJobs   bool      // the option --all of `pool jobs`
 }
 
 // verbCmd returns the command of a verb.
@@ -102,6 +103,9 @@ func (a *app) verbCmd(v verbs.Verb) *cobra.Command {
 	}
 	for i := range v.Options {
 		r.option(&v.Options[i])
+	}
+	if v.Path == jobsPath {
+		cmd.Flags().BoolVar(&r.allJobs, "all", false, "on a terminal, also list the housekeeping jobs")
 	}
 	if v.Changes() {
 		r.changes.Add(cmd)
@@ -475,6 +479,13 @@ func (r *verbRun) show(raw json.RawMessage) {
 	columns := withHiddenColumn(r.v.Columns, list)
 	if shell.Terminal(r.a.Stdout) { // scripts may count the columns
 		columns = withSwitchColumn(columns, list, switchColumns[r.v.Words])
+		if r.v.Path == jobsPath {
+			var folded string
+			list, folded = foldJobs(list, r.allJobs || r.cmd.Flags().Changed("all-nodes"))
+			if folded != "" {
+				defer r.a.Say("%s", folded)
+			}
+		}
 	}
 	var head []string
 	for _, c := range columns {

@@ -605,6 +605,7 @@ func poolVerbs() []Verb {
 		Verb{Words: "pool get", Short: "Show domain, address, site and leader of the pool", Method: http.MethodGet, Path: "/pool", Right: roles.PoolRead, Options: []Option{poolOption}},
 		Verb{Words: "pool jobs", Short: "List the background jobs, with their last success and error",
 			Long: "A job is listed for each node on which it fails, or else for one node that runs it.\n" +
+				"On a terminal, failing and important jobs come first, and one line counts the housekeeping jobs.\n" +
 				"A node forgets the results when it restarts.",
 			Method: http.MethodGet, Path: "/jobs", Right: roles.PoolRead,
 			Options: []Option{{Name: "all-nodes", Kind: Flag, Query: true, Help: "list each job for every node"}},
