@@ -15,11 +15,12 @@ import (
 
 // Send sends one complete message through a mail server, apart from any feed.
 func Send(ctx context.Context, server compliance.MailServer, from, to string, data []byte) error {
-	c, err := NewSMTP(SMTPConfig{Server: server}).connect(ctx)
-	if err == nil {
-		defer c.quit()
-		err = c.message(ctx, from, []string{to}, &message{data: data})
+	c, err := connectAlone(ctx, server)
+	if err != nil {
+		return err
 	}
+	defer c.quit()
+	err = c.message(ctx, from, []string{to}, &message{data: data})
 	switch {
 	case err == nil:
 		return nil
@@ -28,21 +29,34 @@ func Send(ctx context.Context, server compliance.MailServer, from, to string, da
 		return mailerr.Unconfirmed.Wrap(err)
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return fmt.Errorf("the mail server %s does not answer in time: %w", server.Address, err)
+	case postponesMailbox(err):
+		err = mailerr.OfMailbox(err)
 	}
 	return classOf(err, to).Wrap(fmt.Errorf("mail server %s: %w", server.Address, err))
 }
 
 // Probe connects and signs in to a mail server as Send does, and sends no mail.
 func Probe(ctx context.Context, server compliance.MailServer) error {
-	c, err := NewSMTP(SMTPConfig{Server: server}).connect(ctx)
-	switch {
-	case err == nil:
+	c, err := connectAlone(ctx, server)
+	if err == nil {
 		c.quit()
-		return nil
-	case errors.Is(ctx.Err(), context.DeadlineExceeded):
-		return fmt.Errorf("the mail server %s does not answer in time: %w", server.Address, err)
 	}
-	return fmt.Errorf("mail server %s: %w", server.Address, err)
+	return err
+}
+
+// connectAlone connects and signs in, apart from any feed. Its errors have the class mailerr.Server.
+func connectAlone(ctx context.Context, server compliance.MailServer) (*connection, error) {
+	c, err := NewSMTP(SMTPConfig{Server: server}).connect(ctx)
+	if err == nil {
+		return c, nil
+	}
+	if !errors.As(err, new(*textproto.Error)) {
+		err = mailerr.NoConnection(err)
+	}
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return nil, fmt.Errorf("the mail server %s does not answer in time: %w", server.Address, err)
+	}
+	return nil, fmt.Errorf("mail server %s: %w", server.Address, err)
 }
 
 // atRecipient is an error of the command RCPT.
@@ -98,4 +112,14 @@ func refusesMailbox(err error, to string) bool {
 	}
 	rest := ofRecipientWords.ReplaceAllString(strings.ReplaceAll(answer.Msg, to, ""), "")
 	return slices.Contains(mailboxCodes, answer.Code) && !ofAllMail.MatchString(rest)
+}
+
+// ofMailboxForNow matches the temporary statuses about the recipient's address or mailbox, except 4.1.7 and 4.1.8,
+// which are about the sender.
+var ofMailboxForNow = regexp.MustCompile(`^4\.(1\.[1-6]|2\.\d+)\b`)
+
+// postponesMailbox reports whether the server refuses a recipient for now because of the mailbox, as if that is full.
+func postponesMailbox(err error) bool {
+	answer, ok := errors.AsType[*textproto.Error](err)
+	return ok && causeOf(err) == notNow && errors.As(err, new(atRecipient)) && ofMailboxForNow.MatchString(answer.Msg)
 }

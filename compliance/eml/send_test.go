@@ -21,6 +21,7 @@ func TestSendSaysWhomARefusalConcerns(t *testing.T) {
 		{"RCPT", "552 5.2.2 over quota", mailerr.Permanent},
 		{"DATA", "554 5.7.1 spam", mailerr.Permanent},
 		{"RCPT", "450 4.2.0 greylisted", mailerr.Temporary},
+		{"RCPT", "454 4.7.1 Relay access denied", mailerr.Temporary},
 		{"DATA", "451 4.3.0 try again", mailerr.Temporary},
 		{"RCPT", "554 5.7.1 Relay access denied", mailerr.Temporary},
 		{"RCPT", "550 relay not permitted", mailerr.Temporary},
@@ -43,6 +44,9 @@ func TestSendSaysWhomARefusalConcerns(t *testing.T) {
 		if got := mailerr.ClassOf(err); err == nil || got != c.want {
 			t.Errorf("%s, %s: %v has the class %d, want %d", c.command, c.answer, err, got, c.want)
 		}
+		if mailerr.IsNoConnection(err) || mailerr.IsOfMailbox(err) != (c.answer == "450 4.2.0 greylisted") {
+			t.Errorf("%s, %s: the error has the wrong marks", c.command, c.answer)
+		}
 	}
 }
 
@@ -54,5 +58,13 @@ func TestProbeSendsNoMail(t *testing.T) {
 	}
 	if eml.Probe(t.Context(), compliance.MailServer{Address: box.Addr}) == nil {
 		t.Error("a server without STARTTLS passes")
+	}
+}
+
+func TestSendSaysThatItHasNoConnection(t *testing.T) {
+	server := compliance.MailServer{Address: "127.0.0.1:1", NoTLS: true}
+	err := eml.Send(t.Context(), server, "chat@mail.test", "ann@mail.test", nil)
+	if !mailerr.IsNoConnection(err) || mailerr.ClassOf(err) != mailerr.Server {
+		t.Errorf("%v has the class %d", err, mailerr.ClassOf(err))
 	}
 }

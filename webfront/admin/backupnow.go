@@ -24,7 +24,7 @@ func (a *API) backupNowRoute() core.Route {
 }
 
 func (a *API) backUpNow(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.BackupNow) error {
-	switch leader := leaderOf(a.Pool.Members()); {
+	switch leader := a.performerOf(adminapi.JobBackup); {
 	case leader.ID != a.Options.Node && leader.HTTPS == "":
 		return chat.Refuse(chat.CodeUnavailable, "the leader makes the backups, and this node knows none: try again")
 	case leader.ID != a.Options.Node:

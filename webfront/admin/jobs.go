@@ -15,6 +15,18 @@ func (a *API) listJobs(w http.ResponseWriter, r *http.Request) error {
 	return answer.JSON(w, http.StatusOK, jobRows(a.machines(r.Context()), allNodes))
 }
 
+// performerOf returns the leader, or the node to which it has delegated a job.
+func (a *API) performerOf(job string) Member {
+	members := a.Pool.Members()
+	if a.Performer != nil {
+		performer := a.Performer(job)
+		if i := slices.IndexFunc(members, func(m Member) bool { return m.ID == performer }); i >= 0 {
+			return members[i]
+		}
+	}
+	return leaderOf(members)
+}
+
 // jobRows lists the jobs of all nodes, beginning with those that need attention.
 func jobRows(machines []Machine, allNodes bool) []adminapi.JobStatus {
 	rows := []adminapi.JobStatus{}

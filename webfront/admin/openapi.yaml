@@ -3538,7 +3538,7 @@ components:
         backup:
           allOf:
             - $ref: '#/components/schemas/ScheduledBackup'
-          description: only of the leader, if the nodes make backups
+          description: only of the node that makes the scheduled backups
         certificate_not_after:
           description: when its certificate ends, in seconds since 1970
           type: integer

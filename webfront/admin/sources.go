@@ -116,7 +116,7 @@ func (a *API) removeSource(w http.ResponseWriter, r *http.Request) error {
 
 // syncSource runs on the leader, where it waits for a scheduled run instead of competing with it.
 func (a *API) syncSource(w http.ResponseWriter, r *http.Request, o chat.Origin, c *SyncDirectory) error {
-	if l := leaderOf(a.Pool.Members()); l.ID != "" && l.ID != a.Options.Node && l.HTTPS != "" {
+	if l := a.performerOf(adminapi.JobDirectorySync); l.ID != "" && l.ID != a.Options.Node && l.HTTPS != "" {
 		a.core.PassOn(w, r, l)
 		return nil
 	}

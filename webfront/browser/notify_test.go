@@ -266,8 +266,13 @@ func TestPush(t *testing.T) {
 	want("redirected", alice.says(lobby, "@bob"), "phone")
 	stored(1)
 	problem := nodes[1].pusher.Job().Problem
+	if _, remark := nodes[1].pusher.Job().Remark(); problem() != nil || remark == nil {
+		t.Errorf("after one refusal the problem is %v, and the remark %v", problem(), remark)
+	}
+	want("redirected again", alice.says(lobby, "@bob"), "phone")
+	want("redirected a third time", alice.says(lobby, "@bob"), "phone")
 	if err := problem(); err == nil || !strings.Contains(err.Error(), "307") {
-		t.Errorf("after a refusal the problem is %v", err)
+		t.Errorf("after three refusals the problem is %v", err)
 	}
 	service.status.Store(http.StatusCreated)
 	want("repaired", alice.says(lobby, "@bob"), "phone")

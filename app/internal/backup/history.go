@@ -26,6 +26,8 @@ type History struct {
 
 	known atomic.Pointer[adminapi.BackupRun] // last, for those who cannot wait
 
+	lastScheduled atomic.Pointer[scheduledRun] // since the pool was formed or restored
+
 	mu        panics.Mutex
 	read      event.Offset                  // the log up to here
 	last      adminapi.BackupRun            // since the pool was formed or restored
@@ -36,6 +38,12 @@ type History struct {
 	timeline, restore, idFloor uint64 // as in destination.Position
 	paused                     bool   // automatic deletion is paused
 	trial                      bool   // the pool is a trial copy
+}
+
+// scheduledRun is the record of a backup that a node has begun.
+type scheduledRun struct {
+	by     event.Principal
+	offset event.Offset
 }
 
 // requestFor returns how the log records a scheduled backup: like the request of `backup create`.
@@ -179,6 +187,7 @@ func (h *History) add(e *event.Envelope) {
 	}
 	if strings.HasPrefix(string(e.By), string(event.NodePrincipal(""))) {
 		h.scheduled[e.By] = true
+		h.lastScheduled.Store(&scheduledRun{by: e.By, offset: e.Offset})
 		h.recorded = h.recorded || h.last.To != ""
 	}
 }
@@ -188,6 +197,7 @@ func (h *History) addRecovery(recovered *event.PoolRecovered) {
 		h.last, h.recorded = adminapi.BackupRun{}, false
 		h.trial = BeginsTrial(recovered)
 		clear(h.scheduled)
+		h.lastScheduled.Store(nil)
 	}
 	h.timeline, h.idFloor = max(h.timeline, recovered.Timeline), max(h.idFloor, recovered.IDFloor)
 	if recovered.IsRestore() {

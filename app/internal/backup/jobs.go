@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/jobs"
 )
 
@@ -24,9 +25,9 @@ func (s *Schedule) Jobs() []jobs.Job {
 		return nil
 	}
 	backUp := jobs.Job{
-		Name: "backup", Does: "makes the scheduled backups", Check: healthCheck,
+		Name: adminapi.JobBackup, Does: "makes the scheduled backups", Check: healthCheck,
 		Every: s.Config.Every, Retry: min(firstPause, s.Config.Every), Wake: s.wakeups(), HangsAfter: longestBackup,
-		LeaderOnly: true, Outside: true, Deletes: true, RunsWhilePaused: true,
+		LeaderOnly: true, Assigned: s.Performs, Outside: true, Deletes: true, RunsWhilePaused: true,
 		Run: s.backUpIfDue, Problem: s.lastFailure, Reset: s.forgetLeadership,
 	}
 	watch := jobs.Job{
@@ -37,10 +38,10 @@ func (s *Schedule) Jobs() []jobs.Job {
 	list := jobs.Job{
 		Name: "backup-files", Does: "checks that the last backup is still there", Check: healthCheck,
 		Every: listDirectory, Rest: listRest, HangsAfter: 2 * time.Minute,
-		LeaderOnly: true, Outside: true, Run: s.watchFiles,
+		LeaderOnly: true, Assigned: s.Performs, Outside: true, Run: s.watchFiles,
 	}
 	if s.Place.Bucket != nil {
-		watch.LeaderOnly, watch.Reset = true, func() { s.setMissing(nil) }
+		watch.LeaderOnly, watch.Assigned, watch.Reset = true, s.Performs, func() { s.setMissing(nil) }
 		list.HangsAfter = jobs.DefaultHangsAfter
 	}
 	return []jobs.Job{backUp, watch, list}

@@ -29,7 +29,7 @@ func (r *request) recordFor(place string) string {
 // awaitTurnEvery is how often an attempt looks whether the attempt before it has ended.
 const awaitTurnEvery = 100 * time.Millisecond
 
-var errLeadershipLost = errors.New("this node is no longer the leader")
+var errMoved = errors.New("this node no longer makes the backups")
 
 // Now makes a backup like a scheduled one, after any backup that is under way. Its result counts for the node's health.
 func (s *Schedule) Now(ctx context.Context, by event.Principal, full bool) (adminapi.BackupResult, error) {
@@ -37,8 +37,8 @@ func (s *Schedule) Now(ctx context.Context, by event.Principal, full bool) (admi
 	defer cancel(nil)
 	go func() {
 		for range wait.Ticks(ctx, time.Second) {
-			if !s.Leads() { // the next leader writes to the same destination
-				cancel(errLeadershipLost)
+			if !s.Performs() { // the next node writes to the same destination
+				cancel(errMoved)
 			}
 		}
 	}()
@@ -51,7 +51,7 @@ func (s *Schedule) Now(ctx context.Context, by event.Principal, full bool) (admi
 		return adminapi.BackupResult{}, err
 	}
 	s.mu.Lock()
-	if s.Leads() { // otherwise nothing on this node would clear the error
+	if s.Performs() { // otherwise nothing on this node would clear the error
 		s.err = err
 	}
 	s.mu.Unlock()

@@ -63,7 +63,7 @@ func (s *Schedule) Prunable(ctx context.Context) (names []string, err error) {
 	if s.Config.Keep == 0 {
 		return nil, nil
 	}
-	if s.Private && !s.Leads() {
+	if s.Private && !s.Performs() {
 		return nil, errors.New("only the leader can read its backup directory; ask that node with --server")
 	}
 	if missing := s.destinationProblem(); missing != nil && !destination.IsUnwritable(missing) {

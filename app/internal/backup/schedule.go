@@ -21,14 +21,15 @@ import (
 	"parley/projections/chat/roles"
 )
 
-// Schedule makes the backups of a pool while this node leads it. The backup itself says when the last one was made, so
-// a new leader goes on where the old one was.
+// Schedule makes the backups of a pool while that is this node's duty. The backup itself says when the last one was
+// made, so the next node goes on where this one was. "The leader" in this package includes its delegate.
 type Schedule struct {
 	Config  config.Backup
 	Place   Place
 	KeyFile string // with the pool's signing keys; empty: it has none
 	Source  Source
-	Leads   func() bool
+	// Performs reports whether this node makes the backups: it is the leader, or the leader's delegate.
+	Performs func() bool
 	// Inspection returns the gate through which the node reads as Who.
 	Inspection func() *gate.Inspection
 	Who        chat.Origin
@@ -222,7 +223,7 @@ func (s *Schedule) Collectors() []prometheus.Collector {
 	return []prometheus.Collector{
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_backup_last_success_timestamp_seconds",
 			Help: "Unix time up to which the scheduled backup contains the log; 0: this node knows of none. " +
-				"Current only on the leader."},
+				"Current only on the node that makes the backups."},
 			func() float64 { return float64(max(0, s.Last().Unix())) }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_backup_failing",
 			Help: "1 if this node cannot use the destination of scheduled backups, or its last attempt has failed."},

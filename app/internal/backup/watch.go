@@ -51,7 +51,7 @@ func (s *Schedule) watchDestination(ctx context.Context) error {
 	switch inBucket := s.Place.Bucket != nil; {
 	case inBucket && !s.isBucketDue():
 		return jobs.ErrNotDue
-	case !inBucket && s.Leads(): // between two backups too, the mark follows the log
+	case !inBucket && s.Performs(): // between two backups too, the mark follows the log
 		look = s.Guard.Prepare
 	}
 	err := look(ctx, s.use())

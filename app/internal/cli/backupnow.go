@@ -29,7 +29,7 @@ func (a *app) backupNowCmd() *cobra.Command {
 		var result *adminapi.BackupResult
 		progress := a.Progress("backup now")
 		err := a.Pool().Stream(cmd.Context(), request, apiclient.Each(func(line adminapi.BackupProgress) error {
-			progress.Count(line.Seconds, 0, "seconds so far; the leader is still writing the backup")
+			progress.Count(line.Seconds, 0, "seconds so far; the node is still writing the backup")
 			result = line.Result
 			return nil
 		}))

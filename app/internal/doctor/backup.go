@@ -30,7 +30,7 @@ func backups(f Facts, out *findings) {
 		switch b := m.Backup; {
 		case b == nil || b.Failing: // health tells
 		case b.Last == 0:
-			out.unknown("backup", m.Node, "this leader has not made or found a backup in %s yet", b.To)
+			out.unknown("backup", m.Node, "this node has not made or found a backup in %s yet", b.To)
 		case time.Duration(b.Last-m.ClockMS/1000)*time.Second > chat.ClockTolerance:
 			out.bad("backup", m.Node, "the newest backup in %s %s", b.To, inFuture(time.Unix(b.Last, 0)))
 		case m.ClockMS/1000-b.Last > b.Every*3/2+30*60: // as the alert

@@ -126,7 +126,7 @@ func (n *Node) adminOptions() admin.Options {
 			MayRetire: func() error { return n.checkDeletion("nothing was retired") },
 		},
 		Backups: n.backupSource(), Spool: n.spool, Directories: n.directories,
-		Mail:    n.mailSender(),
+		Mail: n.mailSender(), Performer: n.board.Performer,
 		Visitor: n.visitor, Relay: n.relay, PageURL: n.pageURL, Examine: examine, Minutes: n.lastHour.Minutes,
 		SignInOf: browser.SignInOf, CheckVisitor: n.checkVisitor, CheckSignOn: n.checkSignOn,
 		Reviews:  n.views.ReviewQueue,

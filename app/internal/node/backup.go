@@ -16,7 +16,7 @@ func (n *Node) backupSource() backup.Source {
 		Behind: n.archives.Feeds.Behind, History: n.backupHistory}
 }
 
-// openBackups prepares the backups that this node makes while it leads, if there are any.
+// openBackups prepares the backups that this node makes while that is its duty, if there are any.
 func (n *Node) openBackups() error {
 	n.backupHistory = &backup.History{Log: n.log, Index: n.views.Postings.Rows}
 	n.registry.MustRegister(n.backupHistory)
@@ -29,7 +29,7 @@ func (n *Node) openBackups() error {
 		return fmt.Errorf("backup.s3: %w", err)
 	}
 	n.backups = &backup.Schedule{Config: c, Place: backup.Place{Dir: c.Dir, Bucket: bucket}, KeyFile: n.cfg.SigningKey, Source: n.backupSource(),
-		Leads: n.agent.IsLeader, Who: n.agent.Request(nil).Origin, Logger: n.logger,
+		Performs: n.board.Performs(adminapi.JobBackup), Who: n.agent.Request(nil).Origin, Logger: n.logger,
 		Guard: n.destinations, History: n.backupHistory, Private: bucket == nil && n.cfg.Private(c.Dir),
 		MayPrune: n.deletion.Check, Data: n.cfg.Data,
 		Inspection: func() *gate.Inspection {
@@ -43,10 +43,10 @@ func (n *Node) backupProblem() error {
 	switch err := n.backups.Err(); {
 	case err != nil:
 		return err
-	case !n.agent.IsLeader():
-		return ops.Unchecked("the leader makes the backups")
+	case !n.backups.Performs():
+		return ops.Unchecked("another node makes the backups")
 	case n.backups.Last().IsZero():
-		return ops.Unchecked("this leader has not made or found a backup yet")
+		return ops.Unchecked("this node has not made or found a backup yet")
 	}
 	return n.backups.Warning()
 }
@@ -54,7 +54,7 @@ func (n *Node) backupProblem() error {
 // backupStatus returns nil unless this node makes backups now.
 func (n *Node) backupStatus() *adminapi.ScheduledBackup {
 	b := n.backups
-	if b == nil || !n.agent.IsLeader() {
+	if b == nil || !n.backups.Performs() {
 		return nil
 	}
 	status := &adminapi.ScheduledBackup{To: b.Place.String(), Every: int64(b.Config.Every.Seconds()),
@@ -76,8 +76,8 @@ func (n *Node) otherWriters() (writers []adminapi.OtherWriter) {
 		hasBackups := n.backups != nil && place == n.backups.Destination()
 		for _, w := range n.destinations.OtherWriters(place, n.views.State().Timeline(), time.Now()) {
 			// A running pool replaces its removed backups, so a timeline without any has stopped.
-			// Only the leader lists them.
-			if hasBackups && (!n.agent.IsLeader() || !slices.Contains(n.backups.Seen().OtherTimelines, w.Timeline)) {
+			// Only the node that makes the backups lists them.
+			if hasBackups && (!n.backups.Performs() || !slices.Contains(n.backups.Seen().OtherTimelines, w.Timeline)) {
 				continue
 			}
 			writers = append(writers,

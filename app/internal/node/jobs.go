@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"parley/app/internal/node/health"
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/jobs"
 	"parley/internal/views/policycache"
 	"parley/internal/views/reviews"
@@ -96,8 +97,10 @@ func (n *Node) poolJobs() []jobs.Job {
 			Every: time.Second, Run: n.members.HearOfGuesses(n.nodes, &n.guard)},
 		{Name: "directory-results", Does: "asks the other nodes for the results of directory syncs",
 			Every: 5 * time.Second, Run: n.directories.Share},
-		{Name: "directory-sync", Does: "syncs a directory when that is due",
+		n.board.Job(),
+		{Name: adminapi.JobDirectorySync, Does: "syncs a directory when that is due",
 			Every: time.Second, HangsAfter: jobs.Never, LeaderOnly: true, Check: "directory",
+			Assigned: n.board.Performs(adminapi.JobDirectorySync),
 			Subjects: n.directories.Scheduled, RunFor: n.directories.SyncWhenDue, ProblemOf: n.directories.LastError},
 	}
 }

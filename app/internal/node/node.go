@@ -27,6 +27,7 @@ import (
 	"parley/app/internal/node/acme"
 	"parley/app/internal/node/archives"
 	"parley/app/internal/node/compare"
+	"parley/app/internal/node/delegation"
 	"parley/app/internal/node/deletion"
 	"parley/app/internal/node/directories"
 	"parley/app/internal/node/drift"
@@ -115,6 +116,7 @@ type parts struct {
 	members  *members.Pool
 	prober   probes.Prober
 	agent    *duties.Agent
+	board    *delegation.Board
 	router   *submit.Router
 	drift    *drift.Watcher
 	files    *files.Service
@@ -222,9 +224,9 @@ func (n *Node) awaitWork(ctx context.Context) (ended bool, err error) {
 	onlyJobsLeft, nothingLeft := make(chan struct{}), make(chan struct{})
 	go func() {
 		n.wg.Wait()
-		n.prober.Wait()
 		close(onlyJobsLeft)
 		n.jobs.Wait()
+		n.prober.Wait()
 		close(nothingLeft)
 	}()
 	select {

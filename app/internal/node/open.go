@@ -15,6 +15,7 @@ import (
 	"parley/app/internal/heap"
 	"parley/app/internal/node/archives"
 	"parley/app/internal/node/compare"
+	"parley/app/internal/node/delegation"
 	"parley/app/internal/node/directories"
 	"parley/app/internal/node/health"
 	"parley/app/internal/node/tracing"
@@ -183,5 +184,6 @@ func (n *Node) openReaders() error {
 	n.directories = &directories.Runner{Pool: n.admin(), Self: n.agent.Request(nil).Origin, Vault: n.vault,
 		Admission: n.admission, Others: n.members.Others, Ask: n.nodes.Directories, Logger: n.logger}
 	n.directories.Load(n.cfg.Data)
+	n.board = &delegation.Board{Node: n.id, Pool: n.members, Logger: n.logger}
 	return n.archives.Open(n.registry)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 
+	"parley/app/internal/node/mailforward"
 	"parley/internal/front/usermail"
 	"parley/log/event"
 	"parley/webfront/browser"
@@ -18,6 +19,13 @@ func (n *Node) mailSender() *usermail.Sender {
 		n.mail = &usermail.Sender{From: n.cfg.Mail.From, Organisation: cmp.Or(n.cfg.Organisation, n.cfg.Domain),
 			PageURL: n.pageURL, Deliver: n.archives.SendMail, Probe: n.archives.ProbeMail,
 			Objection: n.mailObjection, Logger: n.logger}
+		n.mailForwarder = &mailforward.Forwarder{Sender: n.mail, Others: n.members.Helpers, Client: n.nodes.Client}
+		for _, server := range n.cfg.MailServers {
+			if server.Name == n.cfg.Mail.Server {
+				n.mailForwarder.Server = server.Address
+			}
+		}
+		n.mail.Detour = n.mailForwarder.Detour
 	})
 	return n.mail
 }

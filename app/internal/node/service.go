@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"parley/app/internal/node/mailforward"
 	"parley/app/internal/node/pulse"
 	"parley/internal/base/panics"
 	"parley/internal/front/usermail"
@@ -26,7 +27,8 @@ type service struct {
 
 	// newestBrowser stays during a drain, because its jobs go on: a drained node may have to lead.
 	newestBrowser atomic.Pointer[browser.Front]
-	mail          *usermail.Sender // use mailSender
+	mail          *usermail.Sender       // use mailSender
+	mailForwarder *mailforward.Forwarder // set with mail
 	mailOnce      sync.Once
 
 	browserMetrics *browser.Metrics

@@ -43,6 +43,7 @@ func (n *Node) start(ctx context.Context) error {
 		return n.finishCopies(ctx)
 	})
 	n.registry.MustRegister(n.backups.Collectors()...)
+	n.listDuties()
 	n.StartJobs(n.jobTable()...)
 	close(n.ready)
 	return nil

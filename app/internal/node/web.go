@@ -15,6 +15,7 @@ import (
 	"parley/app/internal/demo"
 	"parley/app/internal/node/acme"
 	"parley/app/internal/node/health"
+	"parley/app/internal/node/mailforward"
 	"parley/app/internal/node/members"
 	"parley/app/internal/node/trialbanner"
 	"parley/internal/admin/adminapi"
@@ -119,6 +120,9 @@ func (n *Node) openHTTPS(api http.Handler) (err error) {
 	mux.Handle(files.Prefix, n.files)
 	mux.HandleFunc("POST "+browser.SignOnPath, n.serveSignOn)
 	n.views.ServeCopies(mux, n.copyObjection)
+	if n.mailSender() != nil {
+		mux.Handle("POST "+mailforward.Path, n.mailForwarder)
+	}
 	if n.acme != nil {
 		mux.Handle("POST "+acme.Path, n.acme)
 	}

@@ -9,6 +9,12 @@ import (
 // JobUnknown is the state in the one row of a node that has not reported its jobs.
 const JobUnknown = "unknown"
 
+// The jobs that the leader can delegate to another node.
+const (
+	JobBackup        = "backup"
+	JobDirectorySync = "directory-sync"
+)
+
 // JobStatus is what a node knows of one of its background jobs since its start.
 type JobStatus struct {
 	Job     string       `json:"job" doc:"empty in the row of a node that has not reported its jobs"`

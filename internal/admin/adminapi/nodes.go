@@ -170,7 +170,7 @@ type Machine struct {
 	Unusual           []string     `json:"unusual,omitempty" doc:"settings that are unusual, and what they mean"`
 
 	Alike  map[string]string `json:"alike,omitempty" doc:"a summary of settings that all nodes should have in common"`
-	Backup *ScheduledBackup  `json:"backup,omitempty" doc:"only of the leader, if the nodes make backups"`
+	Backup *ScheduledBackup  `json:"backup,omitempty" doc:"only of the node that makes the scheduled backups"`
 
 	OtherWriters []OtherWriter `json:"other_writers,omitempty" doc:"other timelines that write to its destinations"`
 

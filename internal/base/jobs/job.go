@@ -40,6 +40,9 @@ type Job struct {
 
 	// LeaderOnly jobs run while the node leads. The context of their runs ends with the leadership.
 	LeaderOnly bool
+	// Assigned takes the place of the leadership for a LeaderOnly job that the leader can delegate. It reports whether
+	// this node is to run the job, must not block, and may be nil.
+	Assigned func() bool
 	// Deletes jobs remove data. They wait while automatic deletion is paused, unless they have RunsWhilePaused.
 	Deletes bool
 	// RunsWhilePaused is for a job that has other work during a pause, and itself skips what it must not delete.
@@ -60,6 +63,9 @@ type Job struct {
 	Problem func() error
 	// ProblemOf replaces Problem in a job with Subjects.
 	ProblemOf func(subject string) error
+	// Remark returns the last failure that needs no operator, such as a dead mailbox. It is shown as the job's last
+	// error, but the job does not count as failing. It must not block, and may be nil.
+	Remark func() (time.Time, error)
 	// Confidential jobs give their errors only to the server log, because those can name legal holds, for example,
 	// which not every reader of the health checks may know of.
 	Confidential bool

@@ -77,6 +77,7 @@ func label(name, subject string) string {
 
 func (w *worker) status(now time.Time) Status {
 	problem, paused := w.problem(), w.isPaused()
+	remarked, remark := w.remark()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	state, limit := w.state, cmp.Or(w.job.HangsAfter, DefaultHangsAfter)
@@ -92,6 +93,17 @@ func (w *worker) status(now time.Time) Status {
 			state = Failing
 		}
 	}
-	return Status{Job: w.job, Subject: w.subject, State: state,
+	status := Status{Job: w.job, Subject: w.subject, State: state,
 		LastSuccess: w.lastSuccess, LastFailure: w.lastFailure, LastError: w.lastError, Failures: w.failures}
+	if remark != nil && state != Failing && remarked.After(w.lastFailure) {
+		status.LastFailure, status.LastError = remarked, remark
+	}
+	return status
+}
+
+func (w *worker) remark() (time.Time, error) {
+	if w.job.Remark == nil {
+		return time.Time{}, nil
+	}
+	return w.job.Remark()
 }

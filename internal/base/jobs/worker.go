@@ -55,7 +55,7 @@ func (w *worker) work(ctx context.Context) {
 
 // repeatAsLeader waits until the node leads, and runs the job until that leadership ends.
 func (w *worker) repeatAsLeader(ctx context.Context) {
-	leadership := w.runner.awaitLeadership(ctx)
+	leadership := w.awaitTurn(ctx)
 	if leadership == nil {
 		return
 	}
@@ -66,6 +66,27 @@ func (w *worker) repeatAsLeader(ctx context.Context) {
 	if w.job.Reset != nil {
 		w.job.Reset()
 	}
+}
+
+// awaitTurn returns a context that ends when the job is no longer this node's, or nil if ctx ends first.
+func (w *worker) awaitTurn(ctx context.Context) context.Context {
+	if w.job.Assigned == nil {
+		return w.runner.awaitLeadership(ctx)
+	}
+	const askEvery = time.Second / 4
+	for !w.job.Assigned() {
+		if !sleep(ctx, askEvery, nil) {
+			return nil
+		}
+	}
+	turn, end := context.WithCancel(ctx)
+	go func() {
+		defer end()
+		for goOn := true; goOn; {
+			goOn = sleep(ctx, askEvery, nil) && w.job.Assigned()
+		}
+	}()
+	return turn
 }
 
 func (w *worker) repeat(ctx context.Context) {

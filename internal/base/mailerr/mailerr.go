@@ -32,3 +32,24 @@ func ClassOf(err error) Class {
 	}
 	return Server
 }
+
+type noConnection struct{ error }
+
+func (e noConnection) Unwrap() error { return e.error }
+
+// NoConnection marks an error of the class Server: the server has got nothing and has refused nothing, so another
+// machine may do better.
+func NoConnection(err error) error { return noConnection{err} }
+
+// IsNoConnection reports whether NoConnection has marked an error.
+func IsNoConnection(err error) bool { return errors.As(err, new(noConnection)) }
+
+type ofMailbox struct{ error }
+
+func (e ofMailbox) Unwrap() error { return e.error }
+
+// OfMailbox marks an error of the class Temporary whose cause is the recipient's mailbox, such as a full one.
+func OfMailbox(err error) error { return ofMailbox{err} }
+
+// IsOfMailbox reports whether OfMailbox has marked an error.
+func IsOfMailbox(err error) bool { return errors.As(err, new(ofMailbox)) }

@@ -3,6 +3,7 @@ package usermail
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"parley/internal/base/mailerr"
@@ -10,12 +11,14 @@ import (
 )
 
 const (
-	// sendWithin limits the whole exchange with the mail server.
-	sendWithin = 15 * time.Second
+	// SendWithin limits the whole exchange with the mail server.
+	SendWithin = 15 * time.Second
 	// reportFor is how long health shows a failure after which nothing was tried.
 	reportFor = 15 * time.Minute
 	// reportFrom is the number of failures from which health shows a waiting mail.
 	reportFrom = 2
+	// manyRefusals is the number of recipients in a row from which the server seems to refuse all mail.
+	manyRefusals = 5
 )
 
 // failure is a failed attempt. The zero value is none.
@@ -40,43 +43,56 @@ func (s *Sender) send(ctx context.Context, to Recipient, subject string, paragra
 	if err := s.Check(); err != nil {
 		return mailerr.Permanent.Wrap(err)
 	}
-	err := s.deliver(ctx, to, subject, paragraphs)
+	own, err := s.deliver(ctx, to, subject, paragraphs)
 	if ctx.Err() == nil { // otherwise the caller has gone, which says nothing about the server
+		s.noteNoConnection(own)
 		s.record(to.Address, err)
 	}
 	return err
 }
 
-func (s *Sender) deliver(ctx context.Context, to Recipient, subject string, paragraphs []string) error {
+// deliver returns the results of transmit.
+func (s *Sender) deliver(ctx context.Context, to Recipient, subject string, paragraphs []string) (own, err error) {
 	recipient, valid := mailaddr.ASCII(to.Address)
 	if !valid {
-		return mailerr.Permanent.Wrap(fmt.Errorf("%.100q is no mail address", to.Address))
+		return nil, mailerr.Permanent.Wrap(fmt.Errorf("%.100q is no mail address", to.Address))
 	}
-	ctx, cancel := context.WithTimeout(ctx, sendWithin)
-	defer cancel()
-	return s.Deliver(ctx, s.From, recipient, s.compose(Recipient{recipient, to.Language}, subject, paragraphs))
+	return s.transmit(ctx, recipient, s.compose(Recipient{recipient, to.Language}, subject, paragraphs))
 }
 
 // record notes what an attempt shows about the server and the recipient.
 func (s *Sender) record(to string, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.mailWasCutOff = s.noConnection.err != nil
 	switch class := mailerr.ClassOf(err); {
 	case err == nil:
 		s.accepted.Store(true)
-		s.serverFailure, s.serverFailures = failure{}, 0
-		if s.refusal.to == to {
-			s.refusal = failure{}
-		}
+		s.serverFailure, s.serverFailures, s.refused = failure{}, 0, nil
 	case class == mailerr.Server || class == mailerr.Unconfirmed:
 		s.serverFailure = failure{to: to, at: time.Now(), err: err}
 	case class == mailerr.Permanent:
 		s.refusal = failure{to: to, at: time.Now(), err: err}
 		s.warn("a mail to a user was refused, and is not sent again", "to", to, "error", err)
+		if len(s.refused) < manyRefusals && !slices.Contains(s.refused, to) {
+			s.refused = append(s.refused, to)
+		}
+	case mailerr.IsOfMailbox(err):
+		s.refusal = failure{to: to, at: time.Now(), err: err}
 	}
 }
 
-// problem returns the worst of the present failures.
+// lastRefusal implements jobs.Job.Remark.
+func (s *Sender) lastRefusal() (time.Time, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.refusal.err == nil {
+		return time.Time{}, nil
+	}
+	return s.refusal.at, fmt.Errorf("a mail to %.100q was refused: %w", s.refusal.to, s.refusal.err)
+}
+
+// problem returns the worst of the present failures. One dead or full mailbox is none.
 func (s *Sender) problem() error {
 	if objection := s.Check(); objection != nil {
 		return objection
@@ -86,14 +102,17 @@ func (s *Sender) problem() error {
 	if s.serverFailure.isRecent() {
 		return s.serverFailure.err
 	}
+	if s.mailWasCutOff {
+		return fmt.Errorf("this node cannot connect, and sends through another node if one can: %w", s.noConnection.err)
+	}
 	for _, mail := range s.queue {
-		if mail.err != nil && mail.failures >= reportFrom {
+		if mail.err != nil && mail.failures >= reportFrom && !mailerr.IsOfMailbox(mail.err) {
 			return mail.err
 		}
 	}
-	if s.refusal.isRecent() {
-		return fmt.Errorf("a mail to %.100q was refused, and is not sent again: %w",
-			s.refusal.to, s.refusal.err)
+	if len(s.refused) >= manyRefusals && s.refusal.isRecent() {
+		return fmt.Errorf("the mail server has refused the mails to the last %d recipients, such as %.100q: %w",
+			manyRefusals, s.refusal.to, s.refusal.err)
 	}
 	return nil
 }

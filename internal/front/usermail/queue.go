@@ -82,10 +82,11 @@ func (s *Sender) Enqueue(mail Mail) error {
 // Job returns the job that sends the queued mails, one after the other.
 func (s *Sender) Job() jobs.Job {
 	return jobs.Job{Name: "mail", Does: "sends mail to users", Every: time.Second, Outside: true,
-		Run: s.sendDue, Problem: s.problem}
+		Run: s.sendDue, Problem: s.problem, Remark: s.lastRefusal}
 }
 
 func (s *Sender) sendDue(ctx context.Context) error {
+	s.reconnectWhenDue(ctx)
 	for began := time.Now(); ctx.Err() == nil && time.Since(began) < maxRunTime; {
 		mail := s.nextDue(time.Now())
 		if mail == nil {

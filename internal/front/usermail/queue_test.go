@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -31,7 +32,7 @@ func withRelay(t *testing.T, answers map[string]error, test func(*testing.T, *re
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		r := &relay{t: t, answers: answers}
-		r.sender.Deliver = r.deliver
+		r.sender.Deliver, r.sender.Probe = r.deliver, r.probe
 		r.runner.Start(t.Context(), r.sender.Job())
 		t.Cleanup(r.runner.Wait)
 		synctest.Wait()
@@ -45,6 +46,13 @@ func (r *relay) deliver(ctx context.Context, _, to string, _ []byte) error {
 		<-ctx.Done()
 	}
 	return err
+}
+
+// probe has the result of a mail to ann.
+func (r *relay) probe(context.Context) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.answers["ann"]
 }
 
 func (r *relay) answer(to string) error {
@@ -100,13 +108,69 @@ func (r *relay) after(d time.Duration, accepted int, warning string) int {
 func TestDeadMailboxIsTriedOnceAndDelaysNobody(t *testing.T) {
 	withRelay(t, map[string]error{"gone": mailerr.Permanent.Wrap(errors.New("550"))}, func(t *testing.T, r *relay) {
 		r.enqueue(nil, r.mailTo("gone1"), r.mailTo("ann"), r.mailTo("gone2"), r.mailTo("bob"))
-		r.after(time.Second, 2, "gone2@mail.test")
+		r.after(time.Second, 2, "")
 		if tried := r.after(reportFor, 2, ""); tried != 4 {
 			t.Errorf("%d attempts", tried)
 		}
-		if r.runner.Statuses()[0].LastError == nil {
-			t.Error("the job has no last error")
+		if last := r.runner.Statuses()[0].LastError; !strings.Contains(fmt.Sprint(last), "gone2@mail.test") {
+			t.Errorf("the job's last error is %v", last)
 		}
+	})
+}
+
+func TestFullMailboxIsRetriedWithoutAWarning(t *testing.T) {
+	full := mailerr.Temporary.Wrap(mailerr.OfMailbox(errors.New("452")))
+	withRelay(t, map[string]error{"full": full}, func(_ *testing.T, r *relay) {
+		r.enqueue(nil, r.mailTo("full"))
+		r.after(time.Hour, 0, "")
+		r.repair()
+		r.after(lastMailPause+time.Second, 1, "")
+	})
+}
+
+func TestServerThatRefusesEverybodyWarnsUntilItAcceptsAMail(t *testing.T) {
+	withRelay(t, map[string]error{"gone": mailerr.Permanent.Wrap(errors.New("550"))}, func(_ *testing.T, r *relay) {
+		for i := range manyRefusals {
+			r.after(2*time.Second, 0, "")
+			r.enqueue(nil, r.mailTo("gone0"), r.mailTo(fmt.Sprint("gone", i)))
+		}
+		r.after(2*time.Second, 0, "550")
+		r.enqueue(nil, r.mailTo("ann"))
+		r.after(2*time.Second, 1, "")
+	})
+}
+
+func TestMailTakesADetourOnlyWithoutAConnection(t *testing.T) {
+	answers := map[string]error{
+		"ann": mailerr.NoConnection(errors.New("no route")), "gone": mailerr.Permanent.Wrap(errors.New("550")),
+	}
+	withRelay(t, answers, func(t *testing.T, r *relay) {
+		var detours atomic.Int64
+		r.sender.Detour = func(context.Context) Delivery {
+			return func(context.Context, string, string, []byte) error {
+				detours.Add(1)
+				return nil
+			}
+		}
+		r.enqueue(nil, r.mailTo("gone"), r.mailTo("ann"), r.mailTo("ann"))
+		if tried := r.after(time.Hour, 0, "no route"); tried != 2 || detours.Load() != 2 {
+			t.Errorf("%d own attempts, and %d through another node", tried, detours.Load())
+		}
+		r.repair()
+		r.after(reconnectEvery+2*time.Second, 0, "")
+		r.enqueue(nil, r.mailTo("ann"))
+		r.after(2*time.Second, 1, "")
+	})
+}
+
+func TestWaitingMailIsSentSoonAfterTheConnectionReturns(t *testing.T) {
+	withRelay(t, map[string]error{"ann": mailerr.NoConnection(errors.New("no route"))}, func(_ *testing.T, r *relay) {
+		r.runner.Start(r.t.Context(), r.sender.ProbeJob())
+		r.after(time.Minute, 0, "") // no mail waits yet
+		r.enqueue(nil, r.mailTo("ann"))
+		r.after(time.Hour, 0, "no route")
+		r.repair()
+		r.after(reconnectEvery+2*time.Second, 1, "")
 	})
 }
 
@@ -141,7 +205,7 @@ func TestMailThatHangsTheServerStopsNoOtherAndExpires(t *testing.T) {
 		r.enqueue(nil, r.mailTo("slow"))
 		r.after(time.Hour, 0, "no answer")
 		r.enqueue(nil, r.mailTo("ann"))
-		r.after(sendWithin+2*time.Second, 1, "no answer")
+		r.after(SendWithin+2*time.Second, 1, "no answer")
 		r.after(24*time.Hour, 1, "")
 	})
 }
@@ -157,12 +221,15 @@ func TestUnconfirmedMailIsSentAtMostTwice(t *testing.T) {
 	})
 }
 
-func TestInvitationThatIsNotRelayedShowsInHealth(t *testing.T) {
+func TestInvitationThatIsNotRelayedIsTheLastError(t *testing.T) {
 	withRelay(t, map[string]error{"": mailerr.Temporary.Wrap(errors.New("554"))}, func(t *testing.T, r *relay) {
 		if r.sender.SendInvitation(t.Context(), mailbox("ann"), "link") == nil {
 			t.Error("the invitation counts as sent")
 		}
-		r.after(0, 0, "554")
+		r.after(0, 0, "")
+		if last := r.runner.Statuses()[0].LastError; !strings.Contains(fmt.Sprint(last), "554") {
+			t.Errorf("the job's last error is %v", last)
+		}
 	})
 }
 

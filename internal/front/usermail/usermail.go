@@ -4,6 +4,7 @@
 //
 // Mails wait in one queue (queue.go), which retries them by the class of the server's answer. An invitation does not
 // wait and is not retried, because the administrator is told whether it was sent. Every attempt passes delivery.go.
+// A node that cannot connect to the server sends through another node (route.go).
 package usermail
 
 import (
@@ -31,8 +32,10 @@ type Sender struct {
 	PageURL func() string
 	// Deliver returns errors with a mailerr.Class.
 	Deliver func(ctx context.Context, from, to string, message []byte) error
-	// Probe connects and signs in to the server, and sends nothing. Only ProbeJob needs it.
+	// Probe connects and signs in to the server, and sends nothing. It may be nil without ProbeJob and Detour.
 	Probe func(ctx context.Context) error
+	// Detour returns a way through another node that has just reached the same server, or nil. It may be nil.
+	Detour func(ctx context.Context) Delivery
 	// Objection returns why no mail may be sent at present, in words for administrators. It may be nil.
 	Objection func() error
 	Logger    *slog.Logger // may be nil
@@ -43,7 +46,12 @@ type Sender struct {
 	queue          []*queued // oldest first
 	serverFailure  failure   // the last one since the server has accepted a mail
 	serverFailures int       // different queued mails that have met such a failure
-	refusal        failure   // the last mail that was refused for good
+	refusal        failure   // the last mail that was refused for good, or because of its mailbox
+	refused        []string  // the first recipients that were refused for good since the server has accepted a mail
+
+	noConnection  failure       // until a probe succeeds
+	mailWasCutOff bool          // a mail has met that failure, and not only a probe
+	reconnected   chan struct{} // wakes ProbeJob
 }
 
 // SendInvitation sends a link with which a new user sets a password.
@@ -63,7 +71,7 @@ func (s *Sender) SendProviderInvitation(ctx context.Context, to Recipient, provi
 
 func (s *Sender) invite(ctx context.Context, to Recipient, paragraphs ...string) error {
 	err := s.send(ctx, to, to.say("Your invitation to the chat of %s", s.Organisation), paragraphs...)
-	if err != nil && mailerr.ClassOf(err) == mailerr.Temporary { // no queue repeats it, and reports it then
+	if err != nil && mailerr.ClassOf(err) == mailerr.Temporary { // no queue repeats it
 		s.record(to.Address, mailerr.Permanent.Wrap(err))
 	}
 	return err
@@ -119,7 +127,8 @@ func (s *Sender) SendReportsWait(ctx context.Context, to Recipient, path string)
 		paragraphs = append(paragraphs, s.PageURL()+path)
 	}
 	paragraphs = append(paragraphs, to.say("You get this mail as a compliance officer. Do not forward it."))
-	return s.deliver(ctx, to, to.say("Reports wait in the chat of %s", s.Organisation), paragraphs)
+	_, err := s.deliver(ctx, to, to.say("Reports wait in the chat of %s", s.Organisation), paragraphs)
+	return err
 }
 
 func (s *Sender) compose(to Recipient, subject string, paragraphs []string) []byte {

@@ -17,14 +17,17 @@ const pushJob = "web-push"
 const (
 	// reportFor is how long health shows a failure after which the service has accepted no push.
 	reportFor = 15 * time.Minute
+	// reportFrom is the number of failures in a row from which health shows a service. Fewer can be due to one device.
+	reportFrom = 3
 	// noService stands for the service in a failure that concerns none in particular.
 	noService = ""
 )
 
 // pushFailure is the last failure of a push service.
 type pushFailure struct {
-	at  time.Time
-	err error
+	at     time.Time
+	err    error
+	inARow int
 }
 
 // Job returns the job that makes the rounds. It runs on every node, because a former leader still sends the pushes for
@@ -35,7 +38,7 @@ func (p *Pusher) Job() jobs.Job {
 		return nil
 	}
 	return jobs.Job{Name: pushJob, Does: "sends Web Push notifications", Every: time.Second, Outside: true,
-		Run: round, Problem: p.problem}
+		Run: round, Problem: p.problem, Remark: p.lastFailure}
 }
 
 func (p *Pusher) noteFailure(service string, err error) {
@@ -47,7 +50,7 @@ func (p *Pusher) noteFailure(service string, err error) {
 	if p.failures == nil {
 		p.failures = map[string]pushFailure{}
 	}
-	p.failures[service] = pushFailure{at: time.Now(), err: err}
+	p.failures[service] = pushFailure{at: time.Now(), err: err, inARow: p.failures[service].inARow + 1}
 	p.failed++
 	if time.Since(p.warned) >= time.Minute {
 		p.Logger.Warn("Web Push has failed; users are not told of some messages",
@@ -68,9 +71,22 @@ func (p *Pusher) problem() error {
 	defer p.mu.Unlock()
 	var recent []error
 	for _, service := range slices.Sorted(maps.Keys(p.failures)) {
-		if last := p.failures[service]; time.Since(last.at) < reportFor {
+		last := p.failures[service]
+		if time.Since(last.at) < reportFor && (last.inARow >= reportFrom || service == noService) {
 			recent = append(recent, last.err)
 		}
 	}
 	return errors.Join(recent...)
+}
+
+// lastFailure implements jobs.Job.Remark.
+func (p *Pusher) lastFailure() (at time.Time, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, failure := range p.failures {
+		if failure.at.After(at) {
+			at, err = failure.at, failure.err
+		}
+	}
+	return at, err
 }

@@ -1,5 +1,5 @@
-// Package directories keeps a pool up to date with its LDAP directories. The leader makes the runs. Nothing depends on that: a run
-// that another one has overtaken is refused by the rules, and begins again.
+// Package directories keeps a pool up to date with its LDAP directories. The leader or its delegate makes the runs.
+// Nothing depends on that: a run that another one has overtaken is refused by the rules, and begins again.
 package directories
 
 import (
@@ -51,6 +51,9 @@ type Runner struct {
 	incomplete map[string]incompleteGroups
 	pictures   map[string]checkedPictures
 	running    map[string]chan struct{} // closed when the run ends
+
+	unreachable   map[string]bool // the directories that have not answered this node's last sync
+	repeatsBefore time.Time       // see mayRepeat
 }
 
 // Share learns the results of the syncs that other nodes have made, and stores them.
@@ -99,7 +102,9 @@ func (r *Runner) LastError(name string) error {
 func (r *Runner) due(now time.Time) (names []string) {
 	last := r.remembered()
 	for x := range r.Pool.State().Sources() {
-		if x.Info.Every > 0 && now.Sub(later(last[x.Name].LastRun, x.SetAt, now)) >= every(&x) {
+		runs := last[x.Name]
+		repeats := runs.LastError != "" && r.mayRepeat(runs.LastRun)
+		if x.Info.Every > 0 && (repeats || now.Sub(later(runs.LastRun, x.SetAt, now)) >= every(&x)) {
 			names = append(names, x.Name)
 		}
 	}
@@ -243,6 +248,9 @@ func (r *Runner) plan(ctx context.Context, name string, by chat.Origin, how admi
 	for range tries {
 		readAt := event.Time(time.Now().UnixNano())
 		list, err := ldapread.Read(ctx, &src.Info, password, paged)
+		if ctx.Err() == nil {
+			r.noteRead(name, err)
+		}
 		if err != nil {
 			return nil, unchanged(err)
 		}

@@ -36,6 +36,8 @@ type notice struct {
 	Network *adminapi.NetworkView `json:"network,omitempty"`
 	// Feeds is about the archive feeds that need another owner; see package takeover.
 	Feeds string `json:"feeds,omitempty"`
+	// Duties is the notice of package delegation.
+	Duties json.RawMessage `json:"duties,omitempty"`
 }
 
 // Tell sends the addresses of this node to the other nodes, which have no other source for them, and whether it accepts clients.
@@ -83,8 +85,13 @@ func (p *Pool) noticeOf(id event.NodeID) (told notice) {
 	return told
 }
 
-// IsDrained reports whether another node has said that it is drained.
-func (p *Pool) IsDrained(id event.NodeID) bool { return p.noticeOf(id).Drained }
+// IsDrained reports whether this node is drained, or another one has said that it is.
+func (p *Pool) IsDrained(id event.NodeID) bool {
+	if id == p.id {
+		return p.Drained.Load()
+	}
+	return p.noticeOf(id).Drained
+}
 
 // Reached returns the address at which others reach a listener of a node. told is the address in peers. It is used
 // if it has the port of the listener, because a node may be behind an address on which it cannot listen.

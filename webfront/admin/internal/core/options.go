@@ -148,6 +148,8 @@ type Options struct {
 	Backups adminapi.Backups
 	// BackUp writes a backup to the node's configured destination, for an administrator; nil: the node has none.
 	BackUp func(ctx context.Context, by event.Principal, full bool) (adminapi.BackupResult, error)
+	// Performer returns the node that runs a job which the leader can delegate; nil: the leader runs them.
+	Performer func(job string) event.NodeID
 	// Deletion is the node's guard for automatic deletion; nil: only the pauses in the log count.
 	Deletion adminapi.DeletionGuard
 	// Directories reads LDAP directories; nil: this node reads none.
