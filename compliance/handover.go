@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -78,9 +79,10 @@ type handover struct {
 	nextProbe  time.Time
 	probePause time.Duration
 
-	successor  string
-	releasedAt time.Time
-	inherited  event.Offset // the first event of the cut that was open when this node claimed the feed
+	successor     string
+	lastSuccessor string
+	releasedAt    time.Time
+	inherited     event.Offset // the first event of the cut that was open when this node claimed the feed
 }
 
 // runHandover runs until ctx ends.
@@ -143,7 +145,8 @@ func (h *handover) begin(now situation) {
 	if now.revision != h.revision {
 		h.inherited = 0
 	}
-	h.situation, h.since, h.releasedAt = now, time.Now(), time.Time{}
+	h.situation, h.since = now, time.Now()
+	h.lastSuccessor, h.releasedAt = "", time.Time{}
 	h.forgetProbes()
 	h.resume()
 	h.tell(takeover.Notice{})
@@ -211,7 +214,7 @@ func (h *handover) own(ctx context.Context, state *chat.State, fd *chat.Feed) {
 	notice := takeover.Notice{Offer: offer, Server: h.node.Server(fd.Name)}
 	h.tell(notice)
 	others := h.others(state, fd)
-	best, found := takeover.Best(others, takeover.Same)
+	best, found := h.chooseSuccessor(others)
 	waited := time.Since(h.since) >= awaitBetter
 	if !found && waited && offer != takeover.Drained {
 		h.setStranded(h.whyItStays(offer, others))
@@ -223,12 +226,21 @@ func (h *handover) own(ctx context.Context, state *chat.State, fd *chat.Feed) {
 	found = found && time.Since(h.releasedAt) >= 2*awaitSuccessor
 	h.leaving.Store(found && offer == takeover.Drained)
 	if found && h.release(ctx, offer, state) {
-		h.successor, h.releasedAt = best.ID, time.Now()
+		h.successor, h.lastSuccessor, h.releasedAt = best.ID, best.ID, time.Now()
 		notice.Successor = best.ID
 		h.tell(notice)
 		h.log.Info("compliance: this node hands the feed over", "to", best.ID, "drained", offer == takeover.Drained,
 			keyError, h.fault)
 	}
+}
+
+// chooseSuccessor prefers another node to the last successor, which has not claimed the feed.
+func (h *handover) chooseSuccessor(others []takeover.Candidate) (best takeover.Candidate, found bool) {
+	isLast := func(c takeover.Candidate) bool { return c.ID == h.lastSuccessor }
+	if best, found := takeover.Best(slices.DeleteFunc(slices.Clone(others), isLast), takeover.Same); found {
+		return best, true
+	}
+	return takeover.Best(others, takeover.Same)
 }
 
 // examine returns why the owner should give the feed away. It probes only while deliveries fail or do not advance.

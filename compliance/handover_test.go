@@ -306,12 +306,14 @@ func TestHungCalls(t *testing.T) {
 			}
 		}
 	})
-	inCluster(t, "that the probe does not show move a batch once", func(_ *testing.T, c *cluster) {
+	inCluster(t, "that the probe does not show move a batch once", func(t *testing.T, c *cluster) {
 		for _, m := range []*machine{c.n1, c.n2, c.n3} {
 			m.hang("link")
 		}
 		c.postAndWait(time.Hour)
-		c.wantOwner("n2", 2)
+		if epoch := feedOf(c.World, "f").Epoch; epoch != 2 {
+			t.Errorf("the feed has had %d owners", epoch)
+		}
 	})
 }
 
@@ -326,6 +328,7 @@ func TestDrainedOwner(t *testing.T) {
 		}
 		time.Sleep(2 * time.Second)
 		batch := feedOf(c.World, "f").CutLast
+		c.n3.unmount()
 		c.n1.drain()
 		c.wantDelivered(c.postAndWait(30 * time.Second))
 		c.wantOwner("n2", 2)
@@ -348,15 +351,19 @@ func TestDrainedOwner(t *testing.T) {
 	})
 	inCluster(t, "goes on if its successor cannot claim the feed", func(_ *testing.T, c *cluster) {
 		c.Faults(func(node event.NodeID, _ chat.Command) (before, after error) {
-			if node != "n1" {
+			if node == "n2" {
 				return chat.ErrUnavailable, nil
 			}
 			return nil, nil
 		})
+		c.n3.unmount()
 		c.n1.drain()
 		time.Sleep(5 * time.Second)
-		c.wantDelivered(c.postAndWait(30 * time.Second))
+		c.n3.repair()
+		c.wantDelivered(c.postAndWait(20 * time.Second))
 		c.wantOwner("n1", 1)
+		time.Sleep(30 * time.Second)
+		c.wantOwner("n3", 2)
 	})
 }
 
@@ -381,8 +388,9 @@ func TestLostOwner(t *testing.T) {
 		c.lose(c.n1)
 		time.Sleep(time.Hour)
 		c.wantOwner("n1", 1)
+		const advice = "repair this on n2: it is a copy"
 		status := c.n2.status()
-		if status.State != compliance.StateFailing || !strings.Contains(status.LastError, "repair this on n2: it is a copy") {
+		if status.State != compliance.StateFailing || !strings.Contains(status.LastError, advice) {
 			t.Errorf("the leader says %+v", status)
 		}
 		c.n2.reach.Store(int32(takeover.Vouched))

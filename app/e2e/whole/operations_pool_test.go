@@ -4,6 +4,7 @@ package whole
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -91,8 +92,24 @@ func drainNode(w *world) {
 	node := w.someNode()
 	if w.run("pool", "drain", node.ID, "--force").OK() {
 		w.disconnected(node)
+		awaitFeedsElsewhere(w, node)
 		w.run("pool", "drain", node.ID, "--undo")
 		node.AwaitReady()
+	}
+}
+
+// awaitFeedsElsewhere waits until the archive feeds have left a drained node. All nodes have their directories.
+func awaitFeedsElsewhere(w *world, drained *pooltest.Node) {
+	type feed struct{ Feed, Owner string }
+	var kept []feed
+	pooltest.Within(pooltest.Patience, func() bool {
+		kept = slices.DeleteFunc(pooltest.Decode[[]feed](w.t, w.admin().Do("GET /feeds")), func(f feed) bool {
+			return f.Owner != drained.ID || !slices.Contains(w.feeds, f.Feed)
+		})
+		return len(kept) == 0
+	})
+	if len(kept) > 0 {
+		w.report("answers", "an archive feed stays on a drained node", "%v", kept)
 	}
 }
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// maxEncoded leaves room for the rest of a node's notice. It is enough for about 80 feeds that move at the same time.
-const maxEncoded = 2 << 10
+// maxEncoded leaves room for the rest of a node's notice. It is enough for about 60 feeds that move at the same time.
+const maxEncoded = 1280
 
 // fields is the form of a notice after its key. The successor is last, because it may be empty.
 const fields = "%x %d %d %x "

@@ -171,38 +171,58 @@ func (a *Archives) probeDirectory(ctx context.Context, fd *chat.Feed, dir string
 	return reach, nil
 }
 
-// identifyDirectory finds out whether a directory of this pool is the one to which a feed has delivered. It is if its
-// mark is no copy, and if the mark was written for the last delivery or the last file is there. Either may be missing:
-// collectors remove files, and some WORM storage lets no mark change.
+// identifyDirectory finds out whether a directory of this pool is the one to which a feed has delivered.
 func (a *Archives) identifyDirectory(ctx context.Context, fd *chat.Feed, dir string) (takeover.Reach, error) {
 	mark, err := a.Destinations.Provenance(ctx, dir)
-	unmarked := errors.Is(err, fs.ErrNotExist) // as in release 0.3
-	switch {
-	case err != nil && !unmarked:
+	found := directoryEvidence{dir: dir, mark: mark, unmarked: errors.Is(err, fs.ErrNotExist), receipt: fd.Receipt}
+	if err != nil && !found.unmarked {
 		return takeover.Unreachable, err
-	case mark.Copy:
-		return takeover.Different, fmt.Errorf("%s is a copy of the feed's directory", dir)
-	case mark.Elsewhere == "" && mark.Offset > uint64(fd.Receipt):
-		return takeover.Same, nil
 	}
-	last, err := a.lastFileIn(ctx, fd, dir)
+	if !found.mark.Copy && !found.markIsCurrent() { // only then are the receipts worth reading
+		last, err := a.lastFileIn(ctx, fd, dir)
+		if err != nil {
+			return takeover.Unreachable, err
+		}
+		if last != nil {
+			found.lastFile, found.hasLastFile = last.Name, hasSum(filepath.Join(dir, last.Name), last.SHA256)
+		}
+	}
+	return found.judge()
+}
+
+// directoryEvidence is what a node has found in the directory of a feed.
+type directoryEvidence struct {
+	dir         string
+	receipt     event.Offset // up to which the feed has delivered
+	mark        destination.Provenance
+	unmarked    bool
+	lastFile    string // that the feed has delivered to a directory of this name; "": none
+	hasLastFile bool
+}
+
+// markIsCurrent reports whether the mark was written for the last delivery, or later.
+func (e *directoryEvidence) markIsCurrent() bool {
+	return e.mark.Elsewhere == "" && e.mark.Offset > uint64(e.receipt)
+}
+
+// judge accepts a directory that is no copy, and has a current mark or the last file. Either may be missing: other
+// programs collect files, and some WORM storage lets no mark change.
+func (e *directoryEvidence) judge() (takeover.Reach, error) {
 	switch {
-	case err != nil:
-		return takeover.Unreachable, err
-	case last != nil && hasSum(filepath.Join(dir, last.Name), last.SHA256):
+	case e.mark.Copy:
+		return takeover.Different, fmt.Errorf("%s is a copy of the feed's directory", e.dir)
+	case e.markIsCurrent() || e.hasLastFile || e.mark.ByHand && e.lastFile == "":
 		return takeover.Same, nil
-	case last == nil && mark.ByHand:
-		return takeover.Same, nil
-	case mark.ByHand:
+	case e.mark.ByHand:
 		return takeover.Vouched, nil
-	case unmarked:
-		return takeover.Different, fmt.Errorf("%s has no mark %s", dir, destination.MarkName)
-	case mark.Elsewhere != "":
-		return takeover.Different, fmt.Errorf("the mark of %s is that of %s", dir, mark.Elsewhere)
-	case last == nil:
+	case e.unmarked:
+		return takeover.Different, fmt.Errorf("%s has no mark %s", e.dir, destination.MarkName)
+	case e.mark.Elsewhere != "":
+		return takeover.Different, fmt.Errorf("the mark of %s is that of %s", e.dir, e.mark.Elsewhere)
+	case e.lastFile == "":
 		return takeover.Same, nil
 	}
-	return takeover.Different, fmt.Errorf("%s has not received the feed's last delivery, %s", dir, last.Name)
+	return takeover.Different, fmt.Errorf("%s has not received the feed's last delivery, %s", e.dir, e.lastFile)
 }
 
 // lastFileIn returns the receipt of the last file that a feed has delivered to a directory, or nil.
