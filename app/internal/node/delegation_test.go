@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"os"
@@ -34,13 +35,19 @@ func (x *trio) leaderFirst() []*Node {
 
 func TestBackupsLeaveALostMount(t *testing.T) {
 	t.Parallel()
-	testBackupsMove(t, func(string) error { return nil })
+	testBackupsMove(t, false, func(string) error { return nil })
+}
+
+func TestBackupsAvoidACurrentCopy(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	testBackupsMove(t, true, func(string) error { return nil })
 }
 
 func TestBackupsLeaveAHungMount(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
-	testBackupsMove(t, func(dir string) error {
+	testBackupsMove(t, false, func(dir string) error {
 		mark := filepath.Join(dir, destination.MarkName)
 		t.Cleanup(func() {
 			if writer, err := os.OpenFile(mark, os.O_RDWR, 0); err == nil { // ends the reads that hang
@@ -52,8 +59,8 @@ func TestBackupsLeaveAHungMount(t *testing.T) {
 }
 
 // testBackupsMove replaces the leader's mount by an empty directory, which spoil may change. The node that would be
-// chosen first has an old copy of the share. A mount is a symbolic link.
-func testBackupsMove(t *testing.T, spoil func(dir string) error) {
+// chosen first has a copy of the share: a current one, or an old one from release 0.6. A mount is a symbolic link.
+func testBackupsMove(t *testing.T, copyIsCurrent bool, spoil func(dir string) error) {
 	t.Helper()
 	must := func(errs ...error) {
 		t.Helper()
@@ -61,7 +68,7 @@ func testBackupsMove(t *testing.T, spoil func(dir string) error) {
 			t.Fatal(err)
 		}
 	}
-	mounts, share, oldCopy, local := t.TempDir(), t.TempDir(), t.TempDir(), t.TempDir()
+	mounts, share, copied, local := t.TempDir(), t.TempDir(), t.TempDir(), t.TempDir()
 	mount := func(node, dir string) string {
 		point := filepath.Join(mounts, node)
 		must(os.Symlink(dir, point+".new"), os.Rename(point+".new", point))
@@ -77,14 +84,24 @@ func testBackupsMove(t *testing.T, spoil func(dir string) error) {
 		until(t, "a backup of "+string(n.id), func() bool { return n.backups.Last().After(since) })
 	}
 	backsUp(leader, "first")
-	mark, err := os.ReadFile(filepath.Join(share, destination.MarkName))
-	must(err, os.WriteFile(filepath.Join(oldCopy, destination.MarkName), mark, 0o600))
-	mount(string(withCopy.id), oldCopy)
+	copyMark := func(withOrigin bool) {
+		mark, err := os.ReadFile(filepath.Join(share, destination.MarkName))
+		if !withOrigin {
+			mark, _, _ = bytes.Cut(mark, []byte(`{"dir"`))
+		}
+		must(err, os.WriteFile(filepath.Join(copied, destination.MarkName), mark, 0o600))
+	}
+	copyMark(false)
+	mount(string(withCopy.id), copied)
 	backsUp(leader, "second")
 	backsUp(leader, "third")
 
 	must(spoil(local))
 	mount(string(leader.id), local)
+	if copyIsCurrent {
+		until(t, "the leader has stopped writing", func() bool { return leader.backups.Err() != nil })
+		copyMark(true)
+	}
 	backsUp(healthy, "fourth")
 	if leader.backups.Err() == nil || leader.backupStatus() != nil || healthy.backupStatus() == nil {
 		t.Errorf("the leader has the problem %v and the status %v", leader.backups.Err(), leader.backupStatus())
@@ -93,7 +110,7 @@ func testBackupsMove(t *testing.T, spoil func(dir string) error) {
 		made, err := backUpNow(t, apiclient.Options{Dir: x.poolDir(), Server: string(leader.id)}, false)
 		return err == nil && made.Node == healthy.id
 	})
-	for _, dir := range []string{local, oldCopy} {
+	for _, dir := range []string{local, copied} {
 		if files, _ := filepath.Glob(filepath.Join(dir, "[^.]*")); len(files) > 0 {
 			t.Errorf("a local directory has got %v", files)
 		}
