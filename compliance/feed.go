@@ -189,7 +189,7 @@ func (f *Feed) Run(ctx context.Context) error {
 				if s.Failures > 0 {
 					f.cfg.Metrics.failing.WithLabelValues(f.cfg.Name).Set(0)
 				}
-				s.LastError, s.Failures = "", 0
+				s.LastError, s.Err, s.Failures = "", nil, 0
 			})
 		case errors.Is(err, takeover.ErrReleased):
 			_ = wait.Sleep(ctx, lookAgain/4) // until the successor has claimed the feed

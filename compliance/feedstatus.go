@@ -33,6 +33,7 @@ type Status struct {
 	Oldest    event.Time   // of the oldest event to be delivered; 0: none
 	Reason    string       // of a pause
 	LastError string       // of the last attempt, empty after a success
+	Err       error        // of which LastError is the text, while that is not empty
 	Failures  int          // attempts that failed since the last success
 	Refused   string       // what the target has refused for good, and what to do; empty: nothing that is not released
 }
@@ -158,7 +159,7 @@ func (f *Feed) failed(err error, began time.Time, retry time.Duration) {
 		if s.Failures == 0 {
 			f.failingSince = began
 		}
-		s.State, s.LastError, s.Failures = StateFailing, err.Error(), s.Failures+1
+		s.State, s.LastError, s.Err, s.Failures = StateFailing, err.Error(), err, s.Failures+1
 	})
 	status := f.Status() // the attempt may have failed before it read the log
 	f.reportLag(status.Backlog, status.Oldest)

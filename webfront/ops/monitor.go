@@ -120,6 +120,15 @@ func (m *Monitor) results(yield func(Check, error) bool) {
 // Problems returns the checks that failed in the last run, each with its reason.
 func (m *Monitor) Problems() []string { return m.list(failed) }
 
+// Errors yields the name and the error of each check in Problems.
+func (m *Monitor) Errors(yield func(check string, err error) bool) {
+	for c, err := range m.results {
+		if failed(err) && !yield(c.Name, err) {
+			return
+		}
+	}
+}
+
 // Unchecked returns the checks that could not look in the last run, each with its reason.
 func (m *Monitor) Unchecked() []string { return m.list(unchecked) }
 

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"parley/internal/base/symptom"
 )
 
 // noCause is the index of the cause of a problem that is not a consequence.
@@ -74,13 +76,17 @@ func rootCause(causes []int, i int) int {
 }
 
 // consequenceText returns the text of a consequence. If nodes do not reach each other, each can only guess why, so
-// its advice is left out: the cause has the right one.
+// its advice is left out: the cause has the right one. What only waits needs no advice either.
 func consequenceText(cause, x Finding) string {
 	if x.about.brief != "" {
 		return x.about.brief
 	}
+	if effect := storageEffect(x); effect != "" && cause.about.Storage != "" {
+		return x.about.topic + ": " + effect
+	}
 	guesses := x.is("leader", "started", "files", topicUnreached) || x.Check == "quorum"
-	if !guesses || !cause.is(topicNetwork, "nodes", topicUnreached, topicExpired) {
+	isSuperseded := guesses && cause.is(topicNetwork, "nodes", topicUnreached, topicExpired)
+	if !isSuperseded && x.about.Kind != symptom.Waiting {
 		return x.Text
 	}
 	prefix := checkName.FindString(x.Text)
@@ -89,4 +95,19 @@ func consequenceText(cause, x Finding) string {
 		fact, _, _ = strings.Cut(fact, " (")
 	}
 	return prefix + fact
+}
+
+// storageEffect says what a failed share or bucket means for a health check, without repeating why it has failed.
+func storageEffect(x Finding) string {
+	switch about := x.about; {
+	case x.is("backup"):
+		return "no backup can be made"
+	case x.is("files"):
+		return "users cannot upload files"
+	case x.is("feeds") && about.Kind == symptom.Delivery:
+		return "feed " + about.Feed + " cannot deliver"
+	case x.is("archive-files") && about.Kind == symptom.Destination:
+		return "feed " + about.Feed + " cannot use " + cmp.Or(about.Destination, "its bucket")
+	}
+	return ""
 }

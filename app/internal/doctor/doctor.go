@@ -13,7 +13,6 @@ import (
 	"parley/internal/admin/adminapi"
 	"parley/internal/past/walls"
 	"parley/log/event"
-	chatfeeds "parley/projections/chat/feeds"
 )
 
 const (
@@ -351,62 +350,6 @@ func size(n uint64) string {
 		}
 	}
 	return fmt.Sprintf("%d kB", n/1000)
-}
-
-func feeds(f Facts, out *findings) {
-	if f.Feeds == nil {
-		out.unanswered("feeds", "the archive feeds")
-		return
-	}
-	before := out.bads()
-	for _, x := range f.Feeds {
-		// Only a feed that is missing from the configuration file has no adapter.
-		if x.Adapter == "" && x.State == "failing" && f.reported("feeds") {
-			continue // the line of health names it
-		}
-		say := func(format string, args ...any) {
-			out.bad("feeds", x.Owner, "%s: %s", x.Feed, fmt.Sprintf(format, args...))
-		}
-		if x.Reason != "" || x.State == "paused" {
-			say("it is paused (%s) and archives nothing; `parley feed resume %s` continues it", cmp.Or(x.Reason, "no reason given"), x.Feed)
-		}
-		if x.LastError != "" {
-			say("the last attempt failed: %s", x.LastError)
-		} else if age := time.Duration(x.OldestAgeSeconds) * time.Second; age > late && x.State != "paused" {
-			say("events have waited for %v: look at the archive, and at the log messages of this node", age.Round(time.Hour))
-		}
-		for _, text := range []string{x.FilesError, x.Refused, x.HoldsError, x.ShortLock} {
-			if text != "" {
-				say("%s", text)
-			}
-		}
-		switch {
-		case x.State == "standby":
-			about := subject{topic: topicFeedOwner, brief: x.Feed + ": no node says that it delivers this feed"}
-			about.Feed = x.Feed
-			out.badAbout(about, "feeds", x.Owner,
-				"%s: if that stays so, start the nodes that are down, and look at their log messages", about.brief)
-		case x.Untried && x.State != "paused" && x.LastError == "":
-			out.unknown("feeds", x.Owner, "%s has delivered nothing with its present settings yet, so its archive may not work", x.Feed)
-		}
-	}
-	archives := 0
-	for _, x := range f.Feeds {
-		if x.Adapter != chatfeeds.SyslogAdapter {
-			archives++
-		}
-	}
-	switch {
-	case out.bads() > before || f.reported("feeds"):
-	case len(f.Feeds) == 0:
-		out.ok("feeds", "the pool has no feeds: nothing is archived")
-	case archives == 0:
-		out.ok("feeds", "the pool has only syslog feeds: no message is archived")
-	case archives < len(f.Feeds):
-		out.ok("feeds", "feeds whose last delivery has succeeded: %d, of which archives: %d", len(f.Feeds), archives)
-	default:
-		out.ok("feeds", "feeds whose last delivery has succeeded: %d", len(f.Feeds))
-	}
 }
 
 func settings(f Facts, out *findings) {

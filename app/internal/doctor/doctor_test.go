@@ -55,7 +55,7 @@ func TestExamine(t *testing.T) {
 		"a feed has vanished from the files": {func(f *Facts) {
 			f.Feeds[0].State, f.Feeds[0].LastError = "failing", "missing from this node's configuration file"
 			f.Nodes[0].Problems = []string{"feeds: feed archive is missing"}
-		}, "health/n1/feed archive is missing"},
+		}, "health/n1/feed archive is missing\nfeeds/n1/archive: it archives nothing"},
 		"a feed has vanished, and health has not noticed yet": {func(f *Facts) {
 			f.Feeds[0].State, f.Feeds[0].LastError = "failing", "missing from this node's configuration file"
 		}, "feeds/n1/missing from this node's configuration file"},

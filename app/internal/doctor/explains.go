@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/symptom"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -13,7 +14,8 @@ import (
 var fundamental = []string{
 	"one-history", "one-pool", "member", "data", "log", topicExpired, topicNetwork, "nodes", topicUnreached,
 	"checks", "descriptors", "disk", "vote", "leader", "started", topicVotersAway, topicUnanswered,
-	topicNodeClock, "clock", "log-time", "drained", "archive-files", "feeds", "backup", "files", "archive",
+	topicNodeClock, "clock", "log-time", "drained", "archive-files", "feeds", "backup", "files",
+	topicFeedStatus, topicFeedOwner, "archive",
 }
 
 func rank(x Finding) int {
@@ -33,8 +35,10 @@ var poolWide = []string{
 func (f Facts) explains(cause, effect Finding) bool {
 	isOtherView := cause.is(poolWide...) && effect.is(cause.about.topic) && cause.Nodes != effect.Nodes &&
 		cause.about.Follows == effect.about.Follows
-	isNamed := cause.is(effect.about.Follows) && cause.about.Follows == "" && effect.onlyOn(cause.nodes())
-	return isOtherView || isNamed || f.explainsOutage(cause, effect) || f.explainsTime(cause, effect)
+	isNamed := cause.is(effect.about.Follows) && effect.onlyOn(f.reporting(cause.about.topic)) &&
+		slices.ContainsFunc(effect.nodes(), func(id event.NodeID) bool { return slices.Contains(cause.nodes(), id) })
+	return isOtherView || isNamed || f.explainsOutage(cause, effect) || f.explainsTime(cause, effect) ||
+		explainsStorage(cause, effect)
 }
 
 // explainsOutage has the rules for nodes that do not take part in the pool.
@@ -81,9 +85,7 @@ func (f Facts) explainsOutage(cause, effect Finding) bool {
 }
 
 // needsMajority reports whether a problem follows if too few voters work together.
-func needsMajority(x Finding) bool {
-	return x.is("leader", topicVotersAway, topicUnanswered) || x.about.Follows == "leader"
-}
+func needsMajority(x Finding) bool { return x.is("leader", topicVotersAway, topicUnanswered) }
 
 // needsPeers reports whether a problem follows if nodes do not reach each other.
 func needsPeers(x Finding) bool {
@@ -95,8 +97,12 @@ func isSilence(x Finding) bool { return x.is(topicUnreached, topicMachineUnknown
 
 // waitsForLeader reports whether a problem is that nodes cannot finish their start without a leader.
 func (f Facts) waitsForLeader(x Finding) bool {
-	leaderless := which(f.Nodes, func(n adminapi.NodeStatus) bool { return n.Reports("leader") })
-	return x.is("started", "vote") && x.onlyOn(leaderless)
+	return x.is("started", "vote") && x.onlyOn(f.reporting("leader"))
+}
+
+// reporting returns the nodes on which a health check fails or warns.
+func (f Facts) reporting(check string) []event.NodeID {
+	return which(f.Nodes, func(n adminapi.NodeStatus) bool { return n.Reports(check) })
 }
 
 // isOnlyAboutVotes reports whether a problem is one of the check nodes although every node answers.
@@ -140,4 +146,52 @@ func (f Facts) expiredByOwnClock(x Finding, ahead time.Duration) bool {
 		left := time.Unix(m.Certificate, 0).Sub(time.UnixMilli(m.ClockMS))
 		return slices.Contains(x.nodes(), m.Node) && left < 0 && left+ahead > 0
 	})
+}
+
+// explainsStorage has the rules for archives, backups and shared files.
+func explainsStorage(cause, effect Finding) bool {
+	c, e := cause.about, effect.about
+	switch {
+	case cause.is(topicFeedStatus) && e.Kind != symptom.Waiting:
+		return false
+	case effect.is(topicFeedStatus):
+		return isSourceOfStatus(cause, effect)
+	case c.Storage != "" && e.Storage != "":
+		return c.Storage == e.Storage
+	case !isSame(c.Feed, e.Feed) && !isSame(c.Destination, e.Destination):
+		return false
+	}
+	stopsFeed := c.Kind == symptom.Destination || c.Kind == symptom.Delivery
+	switch e.Kind {
+	case symptom.Waiting:
+		return stopsFeed || c.Kind == symptom.Paused || cause.is(topicFeedOwner) ||
+			c.Kind == symptom.Waiting && cause.is(e.topic)
+	case symptom.Delivery:
+		return c.Kind == symptom.Destination && effect.onlyOn(cause.nodes())
+	case symptom.Holds:
+		return stopsFeed && c.Storage != "" || c.Kind == symptom.Holds
+	case symptom.Destination:
+		return c.Kind == symptom.Destination && e.Storage == "" && (c.Storage == "" || effect.onlyOn(cause.nodes()))
+	case symptom.Files:
+		return c.Kind == symptom.Files && cause.Nodes != effect.Nodes
+	}
+	return false
+}
+
+func isSame(a, b string) bool { return a != "" && a == b }
+
+// isSourceOfStatus reports whether a health check has the problem that the status of a feed repeats.
+func isSourceOfStatus(health, status Finding) bool {
+	h, s := health.about, status.about
+	check := "feeds"
+	if s.Kind == symptom.Files {
+		check = "archive-files"
+	}
+	if !health.is(check) {
+		return false
+	}
+	if h.Feed == "" { // a node before 0.7 does not say which feed it means, and nor does a feed that is missing
+		return status.onlyOn(health.nodes())
+	}
+	return h.Feed == s.Feed && (h.Kind == s.Kind || s.Kind == symptom.Files)
 }

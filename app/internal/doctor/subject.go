@@ -32,8 +32,9 @@ const (
 	topicVotersAway     = "doctor/voters-away"     // the pool has fewer working voters than it should
 	topicNodeClock      = "doctor/node-clock"
 	topicOwnClock       = "doctor/own-clock"
-	topicFeedOwner      = "doctor/feed-owner" // the owner of a feed does not answer
-	topicExpired        = "doctor/expired"    // the check certificate fails, and does not just warn
+	topicFeedStatus     = "doctor/feed-status" // the status of a feed has a problem that a health check reports too
+	topicFeedOwner      = "doctor/feed-owner"  // the owner of a feed does not answer
+	topicExpired        = "doctor/expired"     // the check certificate fails, and does not just warn
 )
 
 // ownTopic returns the topic of a check of doctor. Some have the same name as a health check.

@@ -84,6 +84,7 @@ func (p adminPool) Node() adminapi.NodeStatus {
 	if p.Disputed() == "" && !p.n.isStranded() { // otherwise the check nodes does not look either
 		s.Network = p.View()
 	}
+	s.Symptoms = health.Symptoms(p.n.health.Errors)
 	return s
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"parley/app/internal/backup"
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/symptom"
 	"parley/internal/front/access/gate"
 	"parley/webfront/ops"
 )
@@ -42,7 +43,7 @@ func (n *Node) openBackups() error {
 func (n *Node) backupProblem() error {
 	switch err := n.backups.Err(); {
 	case err != nil:
-		return err
+		return symptom.Tag(n.backups.Destination().Tag(err), symptom.About{Kind: symptom.Destination})
 	case !n.backups.Performs():
 		return ops.Unchecked("another node makes the backups")
 	case n.backups.Last().IsZero():

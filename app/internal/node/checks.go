@@ -15,6 +15,7 @@ import (
 	"parley/app/internal/node/health"
 	"parley/internal/base/jobs"
 	"parley/internal/base/shortage"
+	"parley/internal/base/symptom"
 	"parley/internal/version"
 	"parley/projections/chat"
 	"parley/raftnode"
@@ -81,7 +82,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "nodes", Warn: true, Logged: true, Run: undisputed(settled(quick(n.members.Absent)))},
 		{Name: "one-pool", Warn: true, Run: withOthers(quick(n.members.Rivals))}, // a forgotten node with an old disk must not take a pool out of service
 		{Name: "drained", Logged: true, Run: quick(n.members.Draining)},          // so that load balancers leave the node out
-		{Name: "files", Warn: true, Run: given(n.files.Counted, "the node has not gone through the list of files yet", n.files.Check)},
+		{Name: "files", Warn: true, Run: given(n.files.Counted, "the node has not gone through the list of files yet", n.filesProblem)},
 		{Name: "member", Logged: true, Run: quick(n.members.Outside)},
 		{Name: "one-history", GuardsData: true, Run: quick(n.members.Halted)},
 		// A pool with a leader has a majority that passes this check, so it cannot take all nodes out of service.
@@ -159,6 +160,15 @@ func (n *Node) feedsProblem() error {
 		failing = nil // it would hide the missing feeds
 	}
 	return errors.Join(missing, failing)
+}
+
+// filesProblem checks the shared files. Without a bucket, those that this node lacks come from the other nodes.
+func (n *Node) filesProblem(ctx context.Context) error {
+	err := n.files.Check(ctx)
+	if n.cfg.Files.S3.Bucket != "" {
+		return err
+	}
+	return symptom.Tag(err, symptom.About{Follows: "nodes"})
 }
 
 // hearsOthers reports whether another member answers this node.

@@ -7,6 +7,7 @@ import (
 
 	"parley/app/internal/node/deletion"
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/symptom"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/ops"
@@ -17,13 +18,18 @@ import (
 func (n *Node) newDeletionGuard() *deletion.Guard {
 	return &deletion.Guard{Current: n.current.Load, State: n.views.State, Objections: []func() error{
 		n.unrecordedRecovery,
-		n.doubtfulClock,
+		following("clock", n.doubtfulClock),
 		n.uncomparedDestination, // before the next one, into which it can turn
 		n.unrecordedRollback,
-		n.settingsObjection,
-		n.missingFeedObjection,
+		following("settings", n.settingsObjection),
+		following("feeds", n.missingFeedObjection),
 		n.uncheckedCopy,
 	}}
+}
+
+// following marks an objection as a consequence of what a health check reports.
+func following(check string, objection func() error) func() error {
+	return func() error { return symptom.Tag(objection(), symptom.About{Kind: symptom.Waiting, Follows: check}) }
 }
 
 // uncheckedCopy objects while holds, retention periods or the links to files rest on the word of another node.

@@ -8,6 +8,7 @@ import (
 
 	"parley/internal/base/jobs"
 	"parley/internal/base/panics"
+	"parley/internal/base/symptom"
 	"parley/internal/storage/destination"
 	"parley/internal/version"
 	"parley/log/event"
@@ -37,9 +38,10 @@ func (n *Node) uncomparedDestination() error {
 	for i, place := range places {
 		names[i] = place.String()
 	}
-	return fmt.Errorf("this node has not found this pool's mark in %s since its start, so it cannot rule out that it "+
+	err := fmt.Errorf("this node has not found this pool's mark in %s since its start, so it cannot rule out that it "+
 		"runs on an old copy of its disk: bring the share or bucket back. If it was emptied on purpose, run "+
 		"`parley destination mark %[1]s`", slices.Min(names))
+	return symptom.Tag(err, symptom.About{Kind: symptom.Waiting, Destination: slices.Min(names)})
 }
 
 // uncomparedBucket is uncomparedDestination for WORM storage, which has no mark.
@@ -48,9 +50,10 @@ func (n *Node) uncomparedBucket() error {
 	if feed == "" {
 		return nil
 	}
-	return fmt.Errorf("this node has not been able to read the bucket of feed %s since its start, so it cannot rule "+
+	err := fmt.Errorf("this node has not been able to read the bucket of feed %s since its start, so it cannot rule "+
 		"out that it runs on an old copy of its disk: bring the bucket back, or correct locked_buckets. If the bucket "+
 		"is gone for good, give the feed another one, or remove the feed", feed)
+	return symptom.Tag(err, symptom.About{Kind: symptom.Waiting, Feed: feed})
 }
 
 // erasableUpTo returns the offset up to which the texts of removed messages may be erased.

@@ -87,16 +87,16 @@ func NewGuard(data string, logger *slog.Logger) *Guard {
 // *RollbackError if the pool does not continue what the mark says. It writes nothing to the destination.
 func (g *Guard) CheckMark(ctx context.Context, u Use) error {
 	_, err := g.inspect(ctx, u)
-	return err
+	return u.Tag(err)
 }
 
 // Check is CheckMark with a probe. It returns an *UnwritableError if all that is wrong is that the destination seems to
 // accept no new file. That is a reason to warn, but the probe can be wrong, so writers try all the same.
 func (g *Guard) Check(ctx context.Context, u Use) error {
 	if state, err := g.inspect(ctx, u); err != nil || state == markAbsent {
-		return err
+		return u.Tag(err)
 	}
-	return g.probe(ctx, u)
+	return u.Tag(g.probe(ctx, u))
 }
 
 // Prepare is Check for a writer: it marks a destination that is new, or that an earlier version has filled, and
@@ -105,6 +105,10 @@ func (g *Guard) Prepare(ctx context.Context, u Use) error {
 	if g.Trial {
 		return ErrTrial
 	}
+	return u.Tag(g.prepare(ctx, u))
+}
+
+func (g *Guard) prepare(ctx context.Context, u Use) error {
 	state, err := g.inspect(ctx, u)
 	if err != nil {
 		return err

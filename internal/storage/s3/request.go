@@ -19,6 +19,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 
+	"parley/internal/base/symptom"
 	"parley/internal/storage/takeover"
 )
 
@@ -130,7 +131,8 @@ func (b *Bucket) do(caller context.Context, r request) (resp *http.Response, err
 			err = errSilent
 		}
 		ended()
-		return nil, fmt.Errorf("the S3 server %s: %w", b.cfg.Endpoint.Host, err)
+		err = fmt.Errorf("the S3 server %s: %w", b.cfg.Endpoint.Host, err)
+		return nil, symptom.Tag(err, symptom.About{Storage: b.cfg.Endpoint.Host})
 	}
 	takeover.Advance(ctx)
 	resp.Body = receiving{resp.Body, timer, ended}
@@ -149,7 +151,18 @@ func (b *Bucket) do(caller context.Context, r request) (resp *http.Response, err
 		why.Message = strings.TrimSuffix(why.Message, ".") + hint
 	}
 	err = fmt.Errorf("the S3 server %s answers %s: %s %s", b.cfg.Endpoint.Host, resp.Status, why.Code, why.Message)
-	return nil, refusal{err, why.Code, resp.StatusCode}
+	return nil, symptom.Tag(refusal{err, why.Code, resp.StatusCode}, b.outage(why.Code, resp.StatusCode))
+}
+
+// outage names the server or the bucket if an answer means that it has failed as a whole.
+func (b *Bucket) outage(code string, status int) (about symptom.About) {
+	switch {
+	case code == "NoSuchBucket":
+		about.Storage = b.cfg.Endpoint.Host + "/" + b.cfg.Bucket
+	case status >= http.StatusInternalServerError:
+		about.Storage = b.cfg.Endpoint.Host
+	}
+	return about
 }
 
 // ask sends a request, and reads the XML of the answer into a value, unless that is nil.

@@ -22,6 +22,7 @@ import (
 	"parley/compliance"
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/panics"
+	"parley/internal/base/symptom"
 	"parley/internal/storage/archivewatch"
 	"parley/internal/storage/destination"
 	"parley/internal/storage/locked"
@@ -213,16 +214,18 @@ func (a *Archives) Failing() error {
 			untried = append(untried, s.Feed)
 		}
 		if s.State == compliance.StatePaused {
-			errs = append(errs, fmt.Errorf("feed %s is paused (%s) and archives nothing; `parley feed resume %[1]s` continues it", s.Feed, cmp.Or(s.Reason, "no reason given")))
+			paused := fmt.Errorf("feed %s is paused (%s) and archives nothing; `parley feed resume %[1]s` continues it",
+				s.Feed, cmp.Or(s.Reason, "no reason given"))
+			errs = append(errs, symptom.Tag(paused, symptom.About{Kind: symptom.Paused, Feed: s.Feed}))
 		}
 		if fd, _ := a.Pool.State().Feed(s.Feed); fd.Configured() && a.kind(fd.Info.Adapter) == nil {
 			// Also if another node owns the feed: this one could not take over.
-			errs = append(errs, fmt.Errorf("feed %s: %w", s.Feed, a.lacksAdapter(fd.Info.Adapter)))
+			errs = append(errs, feedProblem(s.Feed, symptom.Delivery, a.lacksAdapter(fd.Info.Adapter).Error(), nil))
 		} else if s.LastError != "" {
-			errs = append(errs, fmt.Errorf("feed %s: %s", s.Feed, s.LastError))
+			errs = append(errs, feedProblem(s.Feed, symptom.Delivery, s.LastError, s.Err))
 		}
 		if s.Refused != "" {
-			errs = append(errs, fmt.Errorf("feed %s: %s", s.Feed, s.Refused))
+			errs = append(errs, feedProblem(s.Feed, symptom.Refused, s.Refused, nil))
 		}
 	}
 	if len(errs) == 0 && len(untried) > 0 {
@@ -234,8 +237,10 @@ func (a *Archives) Failing() error {
 // Silencing names the categories in which users cannot post because an archive is behind.
 func (a *Archives) Silencing() error {
 	var errs []error
-	for c, why := range compliance.Silenced(a.Pool.State(), a.Now()) {
-		errs = append(errs, fmt.Errorf("users cannot post in category %s: %s", c.Info.Name, why))
+	state, now := a.Pool.State(), a.Now()
+	for c, why := range compliance.Silenced(state, now) {
+		blocked := fmt.Errorf("users cannot post in category %s: %s", c.Info.Name, why)
+		errs = append(errs, symptom.Tag(blocked, aboutBlocked(state, &c, now)))
 	}
 	return errors.Join(errs...)
 }

@@ -74,7 +74,8 @@ func (a *Archives) watchBucket(feed string) jobs.Func {
 		sealed = a.sealIfStopped(ctx, &fd, sealed)
 		switch {
 		case sealed.err != nil:
-			last = looked{fileReport: fileReport{texts: []string{sealed.err.Error()}}, err: sealed.err}
+			last = looked{fileReport: fileReport{texts: []string{sealed.err.Error()}, unusable: sealed.err}}
+			last.err = sealed.err
 		case !locked.Has(&fd) || fd.Owner != a.Pool.Node():
 			last = looked{}
 		case last.revision != max(fd.Revision, state.TimelineOffset()) || time.Now().After(last.next):
@@ -126,6 +127,9 @@ func (a *Archives) look(ctx context.Context, fd *chat.Feed) looked {
 	rest := min(max(least, listRest*time.Since(began)), listAtLeast)
 	if err != nil {
 		l.texts, rest = append(l.texts, fmt.Sprintf("its bucket cannot be checked: %v", err)), least
+	}
+	if l.count == 0 {
+		l.unusable = err
 	}
 	l.next, l.err = time.Now().Add(rest), err
 	return l

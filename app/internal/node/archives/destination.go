@@ -155,7 +155,7 @@ func (m *markedDirectory) Deliver(ctx context.Context, cut compliance.Cut,
 	if gone := m.archives.Destinations.CheckMark(ctx, use); gone != nil { // another share may be mounted by now
 		return compliance.Receipt{}, gone
 	}
-	return receipt, destination.Explain(m.dir, err)
+	return receipt, use.Tag(destination.Explain(m.dir, err))
 }
 
 // Tidy implements compliance.Tidier.

@@ -3,10 +3,10 @@ package archives
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"parley/internal/base/jobs"
+	"parley/internal/base/symptom"
 	"parley/internal/storage/locked"
 )
 
@@ -64,7 +64,7 @@ func (a *Archives) holdStatus(feed string) locked.HoldStatus {
 func (a *Archives) holdProblems() (errs []error) {
 	for fd := range a.Pool.State().Feeds() {
 		if problem := a.holdStatus(fd.Name).Problem; problem != "" {
-			errs = append(errs, fmt.Errorf("feed %s: %s", fd.Name, problem))
+			errs = append(errs, feedProblem(fd.Name, symptom.Holds, problem, nil))
 		}
 	}
 	return errs

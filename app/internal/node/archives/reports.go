@@ -18,6 +18,7 @@ type fileReport struct {
 	skipped   int      // files of other timelines
 	undecided int      // files that only a node may have which has not answered
 	holdings  archivewatch.Holdings
+	unusable  error // why the directory or bucket cannot be used, if the texts say nothing else
 }
 
 // feedReport is what the jobs of a feed have found.
@@ -114,18 +115,16 @@ func (a *Archives) WrongFiles() error {
 
 // wrongFilesOf returns an ops.Unchecked if nothing is wrong, but one of the expected feeds has no report.
 func (a *Archives) wrongFilesOf(expected []string) error {
+	dirs := a.dirs()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	var problems []error
 	for _, feed := range slices.Sorted(maps.Keys(a.reports)) {
 		r := a.reports[feed]
 		if r.progress.stalled() {
-			problems = append(problems, fmt.Errorf("feed %s: the check of its files has not advanced for over a "+
-				"minute; check the server of the share", feed))
+			problems = append(problems, stalledCheck(feed, dirs[feed]))
 		}
-		if _, text := r.wrong(); text != "" {
-			problems = append(problems, fmt.Errorf("feed %s: %s", feed, text))
-		}
+		problems = slices.Concat(problems, r.bucket.problems(feed), r.directories.problems(feed))
 	}
 	isUnchecked := func(feed string) bool { return a.reportOf(feed).directories == nil }
 	if len(problems) == 0 && slices.ContainsFunc(expected, isUnchecked) {

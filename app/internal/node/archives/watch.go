@@ -1,6 +1,7 @@
 package archives
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,7 +32,7 @@ type directoryWatch struct {
 
 	guardedDir string
 	nextGuard  time.Time
-	unwritable string // why guardedDir seems to accept no file
+	unwritable error // why guardedDir seems to accept no file
 
 	findings *archivewatch.Findings // that were last reported
 	foundAt  time.Time
@@ -52,7 +53,7 @@ func (a *Archives) watchDirectories(feed string) jobs.Func {
 
 // run fails if the files cannot be checked. What a check finds is no failure of the job.
 func (w *directoryWatch) run(ctx context.Context) error {
-	dir, unwritableBefore := w.dirs()[w.feed], w.unwritable
+	dir, unwritableBefore := w.dirs()[w.feed], fmt.Sprint(w.unwritable)
 	found, err := w.lookAtFiles(ctx, dir)
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -62,14 +63,16 @@ func (w *directoryWatch) run(ctx context.Context) error {
 		if destination.IsRefused(err) {
 			report = fileReport{count: 1, texts: []string{err.Error()}}
 		}
+		report.unusable = destination.Place{Dir: dir}.Tag(err)
 		w.findings = nil
 		w.report(w.feed, func(r *feedReport) { r.directories = &report })
 		return err
 	}
+	isDue := fmt.Sprint(w.unwritable) != unwritableBefore || len(found.Missing) > 0 && time.Now().After(w.nextAsk)
 	if found != w.findings {
 		w.findings, w.foundAt = found, time.Now()
 		w.reportFindings(ctx, dir)
-	} else if w.unwritable != unwritableBefore || len(found.Missing) > 0 && time.Now().After(w.nextAsk) {
+	} else if isDue {
 		w.reportFindings(ctx, dir)
 	}
 	return errors.Join(found.Unreadable, w.savePlace())
@@ -98,10 +101,10 @@ func (w *directoryWatch) guardDirectory(ctx context.Context, dir string) error {
 	if dir == w.guardedDir && time.Now().Before(w.nextGuard) {
 		return nil
 	}
-	w.unwritable = ""
+	w.unwritable = nil
 	if dir != "" {
 		if err := w.lookAtDirectory(ctx, w.feed, dir); destination.IsUnwritable(err) {
-			w.unwritable = err.Error()
+			w.unwritable = err
 		} else if err != nil {
 			return err
 		}
@@ -121,8 +124,11 @@ func (w *directoryWatch) reportFindings(ctx context.Context, dir string) {
 	}
 	report.count = len(found.Missing) + len(found.Wrong)
 	report.texts = w.describe(ctx, &found, filepath.Clean(dir))
-	if w.unwritable != "" {
-		report.texts = append(report.texts, w.unwritable)
+	if w.unwritable != nil {
+		report.texts = append(report.texts, w.unwritable.Error())
+	}
+	if report.count == 0 {
+		report.unusable = cmp.Or(w.unwritable, destination.Place{Dir: dir}.Tag(found.Unreadable))
 	}
 	if ctx.Err() == nil {
 		w.report(w.feed, func(r *feedReport) { r.directories = &report })

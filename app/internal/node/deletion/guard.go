@@ -9,12 +9,14 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/internal/base/panics"
+	"parley/internal/base/symptom"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/ops"
@@ -52,12 +54,33 @@ func (g *Guard) Check() error {
 	}
 	reasons, unknown := g.objections()
 	if s := g.State(); len(s.DeletionPauses()) > 0 {
-		reasons = append([]string{describePauses(s)}, reasons...)
+		reasons = append([]error{pausesProblem(s)}, reasons...)
 	}
 	if len(reasons) == 0 {
 		return unknown
 	}
-	return fmt.Errorf("automatic deletion is paused: %s", strings.Join(reasons, AlsoSeparator))
+	const paused = "automatic deletion is paused: "
+	parts := make([]error, len(reasons))
+	for i, reason := range reasons {
+		parts[i] = fmt.Errorf(paused+"%w", reason)
+	}
+	return symptom.Summary(paused+strings.Join(texts(reasons), AlsoSeparator), parts...)
+}
+
+func texts(errs []error) (out []string) {
+	for _, err := range errs {
+		out = append(out, err.Error())
+	}
+	return out
+}
+
+// pausesProblem describes the pauses in the log. Those by a clock cannot be ended while the clock is wrong.
+func pausesProblem(s *chat.State) error {
+	err := errors.New(describePauses(s))
+	if slices.ContainsFunc(s.DeletionPauses(), func(p chat.DeletionPause) bool { return p.Cause != event.PausedByClock }) {
+		return err
+	}
+	return symptom.Tag(err, symptom.About{Follows: "clock"})
 }
 
 // PausedSince reports whether Check fails, and since when. Later removals are those of administrators, so what belongs
@@ -89,7 +112,7 @@ func (g *Guard) Objecting() []string {
 	if len(reasons) == 0 && unknown != nil {
 		return []string{unknown.Error()}
 	}
-	return reasons
+	return texts(reasons)
 }
 
 // Collector returns the guard's metric.
@@ -104,13 +127,13 @@ func (g *Guard) Collector() prometheus.Collector {
 	})
 }
 
-// objections returns the texts of the objections, and the first one that cannot tell yet.
-func (g *Guard) objections() (reasons []string, unknown error) {
+// objections returns the objections, and the first one that cannot tell yet.
+func (g *Guard) objections() (reasons []error, unknown error) {
 	for _, object := range g.Objections {
 		switch err := object(); {
 		case err == nil:
 		case !errors.As(err, new(ops.Unchecked)):
-			reasons = append(reasons, err.Error())
+			reasons = append(reasons, err)
 		case unknown == nil:
 			unknown = err
 		}

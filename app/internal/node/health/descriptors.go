@@ -67,5 +67,14 @@ func NameShortage(finding error) error {
 	if cause == "" || errors.As(finding, new(ops.Unchecked)) {
 		return finding
 	}
-	return fmt.Errorf("%s. The effect: %w", cause, finding)
+	return shortageError{cause, finding}
 }
+
+// shortageError is a finding with the shortage that has caused it.
+type shortageError struct {
+	cause   string
+	finding error
+}
+
+func (e shortageError) Error() string { return e.cause + ". The effect: " + e.finding.Error() }
+func (e shortageError) Unwrap() error { return e.finding }
