@@ -74,20 +74,17 @@ func shownState(n adminapi.NodeStatus) string {
 	return n.State
 }
 
-// warnings returns the problems of all nodes. A problem that several nodes have is there once, with their names.
+// warnings returns the problems of all nodes: each cause once, with its consequences after it.
 func warnings(nodes []adminapi.NodeStatus) (out []string) {
-	var problems []string
-	of := map[string][]string{}
-	for _, n := range nodes {
-		for _, p := range distinct(n.Problems) {
-			if of[p] == nil {
-				problems = append(problems, p)
-			}
-			of[p] = append(of[p], string(n.Node))
+	for _, x := range doctor.Problems(nodes) {
+		text := x.Text
+		if x.Nodes != "" {
+			text = x.Nodes + ": " + text
 		}
-	}
-	for _, p := range problems {
-		out = append(out, strings.Join(of[p], ", ")+": "+p)
+		if x.CausedBy != 0 {
+			text = "as a result, " + text
+		}
+		out = append(out, text)
 	}
 	return out
 }

@@ -202,7 +202,8 @@ func TestANetworkFaultExplainsOnlyItsNodes(t *testing.T) {
 	say(&f, "leader: no leader: start n1", 1)
 	var all findings
 	health(f, &all)
-	all.networkFault([]event.NodeID{"n1", "n2"}, "they cannot reach each other")
+	link := subject{topic: topicNetwork, involved: []event.NodeID{"n1", "n2"}}
+	all.badAbout(link, "health", "", "nodes: they cannot reach each other")
 	found := byCause(f, all)
 	want := []string{"nodes: they cannot reach each other", "does not answer (refused): start it"}
 	if got := causesOf(found); !slices.Equal(got, want) || found[1].Text != "leader: no leader" {

@@ -166,8 +166,15 @@ func Examine(f Facts) []Finding {
 	return byCause(f, withTrial(f.Nodes, out))
 }
 
-func health(f Facts, out *findings) {
-	before := out.bads()
+// Problems returns what the health checks of the nodes report, each cause with its consequences after it.
+func Problems(nodes []adminapi.NodeStatus) []Finding {
+	f := Facts{Nodes: nodes}
+	var out findings
+	reportedProblems(f, &out)
+	return byCause(f, out)
+}
+
+func reportedProblems(f Facts, out *findings) {
 	covered := networkFaults(f, out)
 	for _, n := range f.Nodes {
 		for _, p := range n.Problems {
@@ -176,6 +183,13 @@ func health(f Facts, out *findings) {
 				healthProblem(n, p, out)
 			}
 		}
+	}
+}
+
+func health(f Facts, out *findings) {
+	before := out.bads()
+	reportedProblems(f, out)
+	for _, n := range f.Nodes {
 		switch {
 		case len(n.Problems) > 0 || n.Ready:
 		case n.State == adminapi.StateDown:

@@ -34,7 +34,7 @@ var poolWide = []string{
 // than a fault that nobody repairs.
 func (f Facts) explains(cause, effect Finding) bool {
 	isOtherView := cause.is(poolWide...) && effect.is(cause.about.topic) && cause.Nodes != effect.Nodes &&
-		cause.about.Follows == effect.about.Follows
+		cause.about.Follows == effect.about.Follows && len(effect.about.involved) == 0
 	isNamed := cause.is(effect.about.Follows) && effect.onlyOn(f.reporting(cause.about.topic)) &&
 		slices.ContainsFunc(effect.nodes(), func(id event.NodeID) bool { return slices.Contains(cause.nodes(), id) })
 	return isOtherView || isNamed || f.explainsOutage(cause, effect) || f.explainsTime(cause, effect) ||
@@ -45,28 +45,31 @@ func (f Facts) explains(cause, effect Finding) bool {
 func (f Facts) explainsOutage(cause, effect Finding) bool {
 	switch cause.about.topic {
 	case "one-history", "one-pool":
-		return needsMajority(effect) || f.isOnlyAboutVotes(effect) || effect.is("vote")
+		return needsMajority(effect) || effect.is("vote") || effect.is("nodes") && len(f.downNodes()) == 0
 	case topicExpired:
-		return needsPeers(effect) || f.isOnlyAboutVotes(effect) ||
+		return needsPeers(effect) || f.missesOnly(effect, cause.nodes()) ||
 			(isSilence(effect) || effect.is("nodes", topicNetwork)) && f.onlyExpiredAnswer()
-	case topicNetwork:
-		involved := cause.about.involved
-		return needsPeers(effect) || f.waitsForLeader(effect) ||
-			isSilence(effect) && (len(involved) == 0 || effect.onlyOn(involved))
-	case "nodes":
-		return needsPeers(effect) || f.waitsForLeader(effect) || isSilence(effect) && effect.onlyOn(f.downNodes())
+	case topicNetwork, "nodes":
+		silent := cause.about.involved
+		if len(silent) == 0 {
+			silent = f.downNodes()
+		}
+		return needsPeers(effect) || f.waitsForLeader(effect) || isSilence(effect) && effect.onlyOn(silent)
 	case topicUnreached:
 		if effect.is(topicMachineUnknown, topicFeedOwner) {
 			return effect.onlyOn(cause.nodes())
 		}
-		return effect.is(topicVotersAway) || cause.onlyOn(f.downNodes()) && needsPeers(effect)
+		isDown := cause.onlyOn(f.downNodes())
+		return effect.is(topicVotersAway) || isDown && (needsPeers(effect) || f.waitsForLeader(effect))
 	case "vote":
-		return f.isOnlyAboutVotes(effect) || needsMajority(effect) || effect.is("vote") && !f.hasLeader()
+		return needsMajority(effect) || effect.is("vote") && !f.hasLeader() ||
+			effect.is("nodes") && f.missesOnly(effect, f.reporting("vote"))
 	case "member", "data", "log", "checks":
-		return effect.is(topicVotersAway, topicUnanswered) || f.isOnlyAboutVotes(effect) ||
+		return effect.is(topicVotersAway, topicUnanswered) || f.missesOnly(effect, cause.nodes()) ||
 			effect.is("leader", "started", "vote", topicMachineUnknown, topicFeedOwner) && effect.onlyOn(cause.nodes())
 	case "descriptors":
-		return effect.is(topicMachineUnknown, topicFeedOwner) && effect.onlyOn(cause.nodes())
+		return effect.is(topicMachineUnknown, topicFeedOwner) && effect.onlyOn(cause.nodes()) ||
+			effect.is(topicNetwork) && cause.onlyOn(effect.about.involved) && f.failsOn(cause)
 	case "disk":
 		return effect.is(ownTopic("disks")) && effect.onlyOn(cause.nodes())
 	case "leader":
@@ -105,8 +108,19 @@ func (f Facts) reporting(check string) []event.NodeID {
 	return which(f.Nodes, func(n adminapi.NodeStatus) bool { return n.Reports(check) })
 }
 
-// isOnlyAboutVotes reports whether a problem is one of the check nodes although every node answers.
-func (f Facts) isOnlyAboutVotes(x Finding) bool { return x.is("nodes") && len(f.downNodes()) == 0 }
+// missesOnly reports whether a problem is one of the check nodes, and concerns only the given nodes. The text of a
+// single node does not say whom it misses, so it counts if all nodes answer.
+func (f Facts) missesOnly(x Finding, ids []event.NodeID) bool {
+	if len(x.about.involved) == 0 {
+		return x.is("nodes") && len(f.downNodes()) == 0
+	}
+	return !slices.ContainsFunc(x.about.involved, func(id event.NodeID) bool { return !slices.Contains(ids, id) })
+}
+
+// failsOn reports whether the health check of a problem fails on its nodes, and does not just warn.
+func (f Facts) failsOn(x Finding) bool {
+	return x.onlyOn(which(f.Nodes, func(n adminapi.NodeStatus) bool { return slices.Contains(n.Failing, x.about.topic) }))
+}
 
 // onlyExpiredAnswer reports whether only nodes with an expired certificate have told their status. They reach nobody.
 func (f Facts) onlyExpiredAnswer() bool {

@@ -28,7 +28,7 @@ func networkFaults(f Facts, out *findings) (covered []event.NodeID) {
 	views, running := f.networkViews()
 	for _, cause := range network.Diagnose(views, running...) {
 		finding := Finding{Check: "health", Nodes: joinNodes(cause.Nodes), Text: "nodes: " + cause.Text,
-			about: &subject{topic: "nodes"}}
+			about: &subject{topic: "nodes", involved: cause.Nodes}}
 		if cause.SeenBy != "" {
 			finding.Nodes = string(cause.SeenBy)
 		}

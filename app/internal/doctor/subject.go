@@ -16,7 +16,7 @@ type subject struct {
 	topic string
 	// Symptom has what the node has told about a problem of a health check.
 	adminapi.Symptom
-	// involved are the nodes that a fault of topicNetwork keeps apart. Empty: any.
+	// involved are the nodes with a problem of the check nodes, if that was judged from all views. Empty: any.
 	involved []event.NodeID
 	clockOff time.Duration
 	// brief replaces the text if the problem is a consequence.

@@ -101,6 +101,8 @@ func (r request) hint(code string) string {
 		return "; the key needs " + r.right
 	case code == "InvalidAccessKeyId" || code == "SignatureDoesNotMatch":
 		return "; check the access key and its secret"
+	case code == "NoSuchBucket":
+		return "; check the endpoint and the name of the bucket, or bring the bucket back"
 	case code == "RequestTimeTooSkewed":
 		return "; set the clock of this machine, or that of the server"
 	}

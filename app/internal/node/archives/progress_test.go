@@ -13,15 +13,15 @@ func TestStalledCheckIsReported(t *testing.T) {
 		a := Archives{reports: map[string]*feedReport{}}
 		a.progressOf("journal").note()
 		time.Sleep(stallsAfter / 2)
-		if err := a.wrongFilesOf(nil); err != nil {
+		if err := a.wrongFilesOf(nil, nil); err != nil {
 			t.Errorf("while a step is under way: %v", err)
 		}
 		time.Sleep(stallsAfter)
-		if err := a.wrongFilesOf(nil); err == nil || !strings.Contains(err.Error(), "journal") {
+		if err := a.wrongFilesOf(nil, nil); err == nil || !strings.Contains(err.Error(), "journal") {
 			t.Errorf("while a step hangs: %v", err)
 		}
 		a.progressOf("journal").rest()
-		if err := a.wrongFilesOf(nil); err != nil {
+		if err := a.wrongFilesOf(nil, nil); err != nil {
 			t.Errorf("after the check has ended: %v", err)
 		}
 	})

@@ -110,12 +110,11 @@ func (a *Archives) SkippedFiles() string {
 
 // WrongFiles names the files of feeds that are missing, altered or foreign, and the checks that hang.
 func (a *Archives) WrongFiles() error {
-	return a.wrongFilesOf(a.fileFeeds())
+	return a.wrongFilesOf(a.fileFeeds(), a.dirs())
 }
 
 // wrongFilesOf returns an ops.Unchecked if nothing is wrong, but one of the expected feeds has no report.
-func (a *Archives) wrongFilesOf(expected []string) error {
-	dirs := a.dirs()
+func (a *Archives) wrongFilesOf(expected []string, dirs map[string]string) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	var problems []error
