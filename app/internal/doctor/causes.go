@@ -81,11 +81,17 @@ func consequenceText(cause, x Finding) string {
 	if x.about.brief != "" {
 		return x.about.brief
 	}
-	if effect := storageEffect(x); effect != "" && cause.about.Storage != "" {
+	if x.is(topicNoPool) && cause.is("member") { // both checks have the same text
+		return "leader: this node has no leader"
+	}
+	repeatsCause := cause.about.Storage != "" ||
+		cause.about.Kind == symptom.Destination && x.about.Kind == symptom.Delivery
+	if effect := storageEffect(x); effect != "" && repeatsCause {
 		return x.about.topic + ": " + effect
 	}
 	guesses := x.is("leader", "started", "files", topicUnreached) || x.Check == "quorum"
-	isSuperseded := guesses && cause.is(topicNetwork, "nodes", topicUnreached, topicExpired)
+	isSuperseded := guesses &&
+		cause.is(topicNetwork, "nodes", topicUnreached, topicExpired, topicNoPool, "member", "data")
 	if !isSuperseded && x.about.Kind != symptom.Waiting {
 		return x.Text
 	}

@@ -98,6 +98,20 @@ var oneFault = map[string]struct {
 		report(f, adminapi.Symptom{Check: "archive", Text: "blocked", Kind: symptom.Waiting, Feed: "archive"}, 0, 1)
 		f.Feeds[0].State = "paused"
 	}, "feeds: paused"},
+	"a new pool waits for a node": {func(f *Facts) {
+		stop(f, 2)
+		f.Machines, f.Feeds = nil, nil
+		say(f, "started: not ready", 0, 1)
+		say(f, "vote: not yet", 0, 1)
+		report(f, adminapi.Symptom{Check: "leader", Text: "no pool yet: start n3", Kind: symptom.NoPool}, 0, 1)
+	}, "leader: no pool yet: start n3"},
+	"a removed node is asked": {func(f *Facts) {
+		stop(f, 0)
+		stop(f, 1)
+		f.Nodes[2].State = adminapi.StateOutside
+		say(f, "leader: none", 2)
+		say(f, "member: removed", 2)
+	}, "member: removed"},
 	"the active server is drained": {func(f *Facts) {
 		say(f, "active-servers: none", 0, 1)
 		say(f, "drained: it is", 2)

@@ -12,8 +12,8 @@ import (
 
 // fundamental lists topics, the most fundamental first. All others come after them.
 var fundamental = []string{
-	"one-history", "one-pool", "member", "data", "log", topicExpired, topicNetwork, "nodes", topicUnreached,
-	"checks", "descriptors", "disk", "vote", "leader", "started", topicVotersAway, topicUnanswered,
+	"one-history", "one-pool", "member", "data", "log", topicExpired, topicNetwork, topicNoPool, "nodes",
+	topicUnreached, "checks", "descriptors", "disk", "vote", "leader", "started", topicVotersAway, topicUnanswered,
 	topicNodeClock, "clock", "log-time", "drained", "archive-files", "feeds", "backup", "files",
 	topicFeedStatus, topicFeedOwner, "archive",
 }
@@ -55,6 +55,8 @@ func (f Facts) explainsOutage(cause, effect Finding) bool {
 			silent = f.downNodes()
 		}
 		return needsPeers(effect) || f.waitsForLeader(effect) || isSilence(effect) && effect.onlyOn(silent)
+	case topicNoPool:
+		return needsPeers(effect) || f.waitsForLeader(effect) || isSilence(effect) || effect.is("nodes")
 	case topicUnreached:
 		if effect.is(topicMachineUnknown, topicFeedOwner) {
 			return effect.onlyOn(cause.nodes())
@@ -65,8 +67,11 @@ func (f Facts) explainsOutage(cause, effect Finding) bool {
 		return needsMajority(effect) || effect.is("vote") && !f.hasLeader() ||
 			effect.is("nodes") && f.missesOnly(effect, f.reporting("vote"))
 	case "member", "data", "log", "checks":
+		isOutside := func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateOutside }
+		isLocal := effect.is("leader", topicNoPool, "started", "vote", topicMachineUnknown, topicFeedOwner)
 		return effect.is(topicVotersAway, topicUnanswered) || f.missesOnly(effect, cause.nodes()) ||
-			effect.is("leader", "started", "vote", topicMachineUnknown, topicFeedOwner) && effect.onlyOn(cause.nodes())
+			isLocal && effect.onlyOn(cause.nodes()) ||
+			isSilence(effect) && cause.onlyOn(which(f.Nodes, isOutside)) // the members refuse its questions
 	case "descriptors":
 		return effect.is(topicMachineUnknown, topicFeedOwner) && effect.onlyOn(cause.nodes()) ||
 			effect.is(topicNetwork) && cause.onlyOn(effect.about.involved) && f.failsOn(cause)
@@ -88,7 +93,9 @@ func (f Facts) explainsOutage(cause, effect Finding) bool {
 }
 
 // needsMajority reports whether a problem follows if too few voters work together.
-func needsMajority(x Finding) bool { return x.is("leader", topicVotersAway, topicUnanswered) }
+func needsMajority(x Finding) bool {
+	return x.is("leader", topicNoPool, topicVotersAway, topicUnanswered)
+}
 
 // needsPeers reports whether a problem follows if nodes do not reach each other.
 func needsPeers(x Finding) bool {

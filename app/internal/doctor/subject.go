@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/symptom"
 	"parley/log/event"
 )
 
@@ -34,6 +35,7 @@ const (
 	topicOwnClock       = "doctor/own-clock"
 	topicFeedStatus     = "doctor/feed-status" // the status of a feed has a problem that a health check reports too
 	topicFeedOwner      = "doctor/feed-owner"  // the owner of a feed does not answer
+	topicNoPool         = "doctor/no-pool"     // the check leader fails because the node lacks a pool or its data
 	topicExpired        = "doctor/expired"     // the check certificate fails, and does not just warn
 )
 
@@ -59,6 +61,9 @@ func healthProblem(n adminapi.NodeStatus, problem string, out *findings) {
 	for _, part := range n.Symptoms {
 		if part.Check == check {
 			hasParts = true
+			if part.Kind == symptom.NoPool {
+				topic = topicNoPool
+			}
 			out.badAbout(subject{topic: topic, Symptom: part}, "health", n.Node, "%s: %s", check, part.Text)
 		}
 	}

@@ -177,12 +177,21 @@ func (n *Node) hearsOthers() bool {
 	return slices.ContainsFunc(members, func(m raftnode.Presence) bool { return m.ID != n.id && m.Answers })
 }
 
+// noLeaderProblem says why the node has no leader.
+func (n *Node) noLeaderProblem() error {
+	err := errors.New(n.members.Leaderless())
+	if len(n.raft.Forming()) > 0 || len(n.raft.Keepers()) > 0 || n.raft.Unadded() != "" || n.raft.Dataless() != "" {
+		return symptom.Tag(err, symptom.About{Kind: symptom.NoPool})
+	}
+	return err
+}
+
 // leaderAnswers submits a command without an effect, in the way that a post goes. The leader answers it once a majority has
 // confirmed that it leads.
 func (n *Node) leaderAnswers(ctx context.Context) error {
 	id, _, ok := n.raft.Leader()
 	if !ok {
-		return errors.New(n.members.Leaderless())
+		return n.noLeaderProblem()
 	}
 	answer := make(chan error, 1)
 	nothing := n.agent.Request(&chat.LoseNode{Node: n.id}) // incarnation 0 was replaced by the first start

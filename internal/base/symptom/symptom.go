@@ -19,6 +19,9 @@ const (
 	Waiting     = "waiting" // something waits for the feed or the destination
 )
 
+// NoPool is the kind of a missing leader if the node lacks a pool or its data, so that no election would help.
+const NoPool = "no-pool"
+
 // About says what an error is about. All fields are optional.
 type About struct {
 	Kind        string
