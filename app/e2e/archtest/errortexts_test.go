@@ -18,6 +18,7 @@ const (
 	ofRelease = "released nodes send nothing else"
 	toReword  = "it only rewords the text for people, and decides nothing"
 	toSayOnce = "it compares two texts, so that the same thing is not said twice"
+	toSplit   = "it compares two texts, so that splitting an error loses no words"
 	toJudge   = "a drill checks what people are told"
 )
 
@@ -53,6 +54,9 @@ var readsErrorText = map[string]string{
 	"shell.oneLine":             toReword,
 	"shell.wrongOption":         toReword,
 	"exportformat.other":        toReword,
+
+	"symptom.Split":   toSplit,
+	"symptom.members": toSplit,
 
 	"shell.printRows":         toSayOnce,
 	"directories.note":        toSayOnce,

@@ -89,6 +89,12 @@ var oneFault = map[string]struct {
 	"a disk is full":      {diskIsFull, "disk: full"},
 	"a clock is ahead":    {clockIsAhead, "its clock is 10m0s ahead"},
 	"a feed's owner dies": {func(f *Facts) { oneNodeStops(f); f.Feeds[0].Owner, f.Feeds[0].State = "n3", "standby" }, "nodes: "},
+	"only the dead owner reaches an archive": {func(f *Facts) {
+		oneNodeStops(f)
+		f.Feeds[0].Owner, f.Feeds[0].State, f.Feeds[0].LastError = "n3", "failing", "stranded"
+		report(f, adminapi.Symptom{Check: "feeds", Text: "not on n1", Kind: symptom.Delivery, Feed: "archive"}, 0)
+		report(f, adminapi.Symptom{Check: "feeds", Text: "not on n2", Kind: symptom.Delivery, Feed: "archive"}, 1)
+	}, "nodes: "},
 	"a node of 0.6 has a failing feed": {func(f *Facts) {
 		say(f, "feeds: feed archive: denied", 0)
 		f.Feeds[0].LastError = "denied"

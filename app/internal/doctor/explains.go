@@ -54,7 +54,8 @@ func (f Facts) explainsOutage(cause, effect Finding) bool {
 		if len(silent) == 0 {
 			silent = f.downNodes()
 		}
-		return needsPeers(effect) || f.waitsForLeader(effect) || isSilence(effect) && effect.onlyOn(silent)
+		return needsPeers(effect) || f.waitsForLeader(effect) || isSilence(effect) && effect.onlyOn(silent) ||
+			f.waitsForOwner(effect, silent)
 	case topicNoPool:
 		return needsPeers(effect) || f.waitsForLeader(effect) || isSilence(effect) || effect.is("nodes")
 	case topicUnreached:
@@ -108,6 +109,13 @@ func isSilence(x Finding) bool { return x.is(topicUnreached, topicMachineUnknown
 // waitsForLeader reports whether a problem is that nodes cannot finish their start without a leader.
 func (f Facts) waitsForLeader(x Finding) bool {
 	return x.is("started", "vote") && x.onlyOn(f.reporting("leader"))
+}
+
+// waitsForOwner reports whether a problem is that no node can take over a feed whose owner is down, and among ids.
+func (f Facts) waitsForOwner(x Finding, ids []event.NodeID) bool {
+	return x.about.Kind == symptom.Delivery && slices.ContainsFunc(f.Feeds, func(feed adminapi.FeedStatus) bool {
+		return feed.Feed == x.about.Feed && slices.Contains(ids, feed.Owner) && down(f, feed.Owner)
+	})
 }
 
 // reporting returns the nodes on which a health check fails or warns.

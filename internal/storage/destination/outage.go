@@ -21,7 +21,11 @@ var shareErrors = []error{errNoAnswer, syscall.EROFS, syscall.ENOSPC, syscall.ED
 func (p Place) Tag(err error) error {
 	about := symptom.About{Destination: p.String()}
 	switch {
-	case err == nil || p.Bucket != nil || symptom.Of(err).Storage != "":
+	case err == nil || symptom.Of(err).Storage != "":
+	case p.Bucket != nil:
+		if IsMissing(err) {
+			about.Storage = p.String()
+		}
 	case IsMissing(err):
 		about.Storage = absentShare(p.String())
 	case slices.ContainsFunc(shareErrors, func(target error) bool { return errors.Is(err, target) }):
