@@ -107,7 +107,7 @@ func consequenceText(cause, x Finding) string {
 func storageEffect(x Finding) string {
 	switch about := x.about; {
 	case x.is("backup"):
-		return "no backup can be made"
+		return "this node cannot make backups"
 	case x.is("files"):
 		return "users cannot upload files"
 	case x.is("feeds") && about.Kind == symptom.Delivery:

@@ -82,13 +82,16 @@ var oneFault = map[string]struct {
 	set   func(*Facts)
 	cause string
 }{
-	"a node stops":        {oneNodeStops, "nodes: n3 is away"},
-	"it is not missed":    {func(f *Facts) { stop(f, 2) }, "does not answer"},
-	"a majority is lost":  {majorityIsLost, "nodes: n1 and n3 are away"},
-	"a share hangs":       {shareHangs, "archive-files: a hangs"},
-	"a disk is full":      {diskIsFull, "disk: full"},
-	"a clock is ahead":    {clockIsAhead, "its clock is 10m0s ahead"},
-	"a feed's owner dies": {func(f *Facts) { oneNodeStops(f); f.Feeds[0].Owner, f.Feeds[0].State = "n3", "standby" }, "nodes: "},
+	"a node stops":       {oneNodeStops, "nodes: n3 is away"},
+	"it is not missed":   {func(f *Facts) { stop(f, 2) }, "does not answer"},
+	"a majority is lost": {majorityIsLost, "nodes: n1 and n3 are away"},
+	"a share hangs":      {shareHangs, "archive-files: a hangs"},
+	"a disk is full":     {diskIsFull, "disk: full"},
+	"a clock is ahead":   {clockIsAhead, "its clock is 10m0s ahead"},
+	"a feed's owner dies": {func(f *Facts) {
+		oneNodeStops(f)
+		f.Feeds[0].Owner, f.Feeds[0].State = "n3", "standby"
+	}, "nodes: "},
 	"only the dead owner reaches an archive": {func(f *Facts) {
 		oneNodeStops(f)
 		f.Feeds[0].Owner, f.Feeds[0].State, f.Feeds[0].LastError = "n3", "failing", "stranded"

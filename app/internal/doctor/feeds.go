@@ -39,7 +39,8 @@ func feeds(f Facts, out *findings) {
 // what that means for the feed, as a consequence: scripts look for it.
 func feed(x adminapi.FeedStatus, out *findings) {
 	say := func(topic, kind, brief, text string) {
-		about := subject{topic: topic, Symptom: adminapi.Symptom{Kind: kind, Feed: x.Feed}, brief: x.Feed + ": " + brief}
+		about := subject{topic: topic, brief: x.Feed + ": " + brief}
+		about.Kind, about.Feed = kind, x.Feed
 		out.badAbout(about, "feeds", x.Owner, "%s: %s", x.Feed, text)
 	}
 	isPaused := x.Reason != "" || x.State == "paused"

@@ -77,7 +77,8 @@ func texts(errs []error) (out []string) {
 // pausesProblem describes the pauses in the log. Those by a clock cannot be ended while the clock is wrong.
 func pausesProblem(s *chat.State) error {
 	err := errors.New(describePauses(s))
-	if slices.ContainsFunc(s.DeletionPauses(), func(p chat.DeletionPause) bool { return p.Cause != event.PausedByClock }) {
+	hasOtherCause := func(p chat.DeletionPause) bool { return p.Cause != event.PausedByClock }
+	if slices.ContainsFunc(s.DeletionPauses(), hasOtherCause) {
 		return err
 	}
 	return symptom.Tag(err, symptom.About{Follows: "clock"})
