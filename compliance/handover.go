@@ -81,6 +81,7 @@ type handover struct {
 
 	successor     string
 	lastSuccessor string
+	confirmedAt   time.Time // when the owner has last failed a probe although a successor was ready
 	releasedAt    time.Time
 	inherited     event.Offset // the first event of the cut that was open when this node claimed the feed
 }
@@ -146,7 +147,7 @@ func (h *handover) begin(now situation) {
 		h.inherited = 0
 	}
 	h.situation, h.since = now, time.Now()
-	h.lastSuccessor, h.releasedAt = "", time.Time{}
+	h.lastSuccessor, h.confirmedAt, h.releasedAt = "", time.Time{}, time.Time{}
 	h.forgetProbes()
 	h.resume()
 	h.tell(takeover.Notice{})
@@ -276,11 +277,17 @@ func (h *handover) release(ctx context.Context, offer takeover.Offer, state *cha
 	if offer == takeover.Drained {
 		return fd.CutLast == 0 && h.watchdog.Release(hungAfter)
 	}
-	if silence, busy := h.watchdog.Silence(); busy && silence < silentFor {
-		return false
+	patience := hungAfter
+	if h.timeFailing() >= failingFor { // its attempts may run into their own time limit before they count as hung
+		patience = silentFor
 	}
-	again := h.examine(ctx, state, &fd, true)
-	return again >= takeover.Failing && h.watchdog.Release(hungAfter)
+	if time.Since(h.confirmedAt) > 2*silentFor { // long enough for an attempt that has just begun to fall silent
+		if h.examine(ctx, state, &fd, true) < takeover.Failing {
+			return false
+		}
+		h.confirmedAt = time.Now()
+	}
+	return h.watchdog.Release(patience)
 }
 
 // whyItStays says why no other node gets the feed of a failing owner, and what to do.

@@ -199,6 +199,13 @@ func TestFeedLeavesAFailingOwner(t *testing.T) {
 			adaptertest.Audit(t, c.World, c.share, "f", lync)
 		})
 	}
+	inCluster(t, "whose attempts run into a time limit", func(_ *testing.T, c *cluster) {
+		c.n1.intercept(func(string) error {
+			time.Sleep(15 * time.Second)
+			return context.DeadlineExceeded
+		})
+		c.wantDelivered(c.postAndWait(35 * time.Second))
+	})
 	inCluster(t, "for a drained node only if no other can deliver", func(_ *testing.T, c *cluster) {
 		c.n2.drain()
 		c.n1.unmount()
