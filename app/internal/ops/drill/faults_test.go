@@ -40,11 +40,12 @@ var (
 // fault is something that goes wrong, and what says so.
 type fault struct {
 	name     string
-	quick    bool     // also in the usual tests
-	machines bool     // needs machines for the nodes, or disks
-	clock    bool     // needs the program whose clock can be wrong
-	previous bool     // needs the program of the previous release
-	tools    []string // programs that it needs
+	quick    bool // also in the usual tests
+	machines bool // needs machines for the nodes, or disks
+	clock    bool // needs the program whose clock can be wrong
+	previous bool // needs the program of the previous release
+
+	tools []string // programs that it needs
 	// partial says that a machine or a link only half works. People then post throughout, and judgePartial judges.
 	partial bool
 	lasts   time.Duration // of a partial fault, at least: some consequences show late
@@ -58,7 +59,7 @@ type fault struct {
 	asked func(*scene) event.NodeID // to which commands and the console go, if that is another node
 
 	check string // of /readyz; empty: the nodes are ready and do not warn, and only doctor and the console tell
-	says  string // part of the text everywhere; LEADER, ONE, OTHER and OWNER are names of nodes
+	says  string // part of the text everywhere; LEADER, ONE and OTHER are names of nodes
 	alert string // fires besides the alert about the check
 	logs  string // part of a line in the server log of the node
 }
@@ -68,15 +69,16 @@ type scene struct {
 	t                  *testing.T
 	box                *Sandbox
 	pool               *Pool
-	program            string                  // parley, as it is built from this tree
-	leader, one, other event.NodeID            // who leads before the fault, and the others
-	feedOwner          event.NodeID            // who delivers the archive before a partial fault
-	crowd              *crowd                  // posts throughout a partial fault
-	shares             map[event.NodeID]*share // of the nodes that have mounted the archive
-	prepared           func()                  // sets the fault, if its pool has prepared that
-	undo               func() error            // how to mend it
-	began              time.Time               // of the fault, if set went on after that
-	shown, gone        time.Duration           // how long it took until the fault showed everywhere, and until all was well again
+	program            string        // parley, as it is built from this tree
+	leader, one, other event.NodeID  // who leads before the fault, and the others
+	prepared           func()        // sets the fault, if its pool has prepared that
+	undo               func() error  // how to mend it
+	began              time.Time     // of the fault, if set went on after that
+	shown, gone        time.Duration // how long it took until the fault showed everywhere, and until all was well again
+
+	feedOwner event.NodeID            // who delivers the archive before a partial fault
+	crowd     *crowd                  // posts throughout a partial fault
+	shares    map[event.NodeID]*share // of the nodes that have mounted the archive
 }
 
 func leads(s *scene) event.NodeID { return s.leader }

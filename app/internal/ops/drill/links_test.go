@@ -25,7 +25,7 @@ var linkFaults = onOwnMachines([]fault{
 	{name: "a link drops new connections in one direction",
 		set: func(s *scene) { s.filter(route(s.one, s.other) + " tcp flags & (syn | ack) == syn drop") },
 		at:  first, says: "ONE cannot reach OTHER at"},
-	{name: "a link refuses connections in one direction",
+	{name: "a link refuses connections in one direction", quick: true,
 		set: func(s *scene) {
 			listen := s.config(s.other).Listen
 			s.filter(route(s.one, s.other) + s.toPorts(listen.Peer, listen.HTTPS) + " reject with tcp reset")

@@ -24,12 +24,15 @@ const (
 var shareFaults = onOwnMounts([]fault{
 	{name: "the mount of the feed's owner is stale",
 		set: (*scene).staleMountBesideEmptyDirectories, then: (*scene).feedHasMoved,
-		mend: func(s *scene) { s.remount(s.feedOwner) }},
+		mend: func(s *scene) { s.remount(s.feedOwner) },
+		says: "transport endpoint is not connected"},
 	{name: "the share hangs on the feed's owner, whose write ends late", lasts: hangsFor,
 		set: (*scene).hangInWrite, then: (*scene).feedHasMoved,
-		mend: func(s *scene) { s.signalShares(syscall.SIGCONT, s.feedOwner) }},
+		mend: func(s *scene) { s.signalShares(syscall.SIGCONT, s.feedOwner) },
+		says: "check the server of the share"},
 	{name: "the share hangs on all nodes", lasts: hangsFor,
-		set: (*scene).hangEverywhere, mend: (*scene).back},
+		set: (*scene).hangEverywhere, mend: (*scene).back,
+		says: "check the server of the share"},
 })
 
 // onOwnMounts fills in what the faults of shares have in common.
@@ -37,7 +40,7 @@ func onOwnMounts(list []fault) []fault {
 	for i := range list {
 		f := &list[i]
 		f.partial, f.machines, f.tools = true, true, []string{"bindfs", "unshare"}
-		f.pool, f.check, f.says = (*scene).openWithShares, "feeds", "feed archive"
+		f.pool, f.check = (*scene).openWithShares, "archive-files"
 		f.at = func(s *scene) event.NodeID { return s.feedOwner }
 	}
 	return list

@@ -62,7 +62,7 @@ func (s *scene) named(text string) string {
 	withLeader := func(id event.NodeID) string { return string(min(s.leader, id) + " and " + max(s.leader, id)) }
 	return strings.NewReplacer(
 		"LEADER+ONE", withLeader(s.one), "LEADER+OTHER", withLeader(s.other),
-		"LEADER", string(s.leader), "ONE", string(s.one), "OTHER", string(s.other), "OWNER", string(s.feedOwner),
+		"LEADER", string(s.leader), "ONE", string(s.one), "OTHER", string(s.other),
 	).Replace(text)
 }
 
