@@ -75,28 +75,29 @@ func rootCause(causes []int, i int) int {
 	return i
 }
 
-// consequenceText returns the text of a consequence. If nodes do not reach each other, each can only guess why, so
-// its advice is left out: the cause has the right one. What only waits needs no advice either.
+// consequenceText returns the text of a consequence, without what the cause says already, or says better.
 func consequenceText(cause, x Finding) string {
-	if x.about.brief != "" {
+	isOutage := cause.is(topicNetwork, "nodes", topicUnreached, topicExpired, topicNoPool, "member", "data")
+	isGuess := x.is("leader", "started", "files", topicUnreached) || x.Check == "quorum" // one node cannot know why
+	repeatsStorage := cause.about.Storage != "" ||
+		cause.about.Kind == symptom.Destination && x.about.Kind == symptom.Delivery && x.onlyOn(cause.nodes())
+	switch {
+	case x.about.brief != "":
 		return x.about.brief
-	}
-	if x.is(topicNoPool) && cause.is("member") { // both checks have the same text
+	case x.is(topicNoPool) && cause.is("member"): // both checks have the same text
 		return "leader: this node has no leader"
+	case (repeatsStorage || isOutage && x.is("feeds")) && storageEffect(x) != "":
+		return x.about.topic + ": " + storageEffect(x)
+	case isOutage && isGuess, x.about.Kind == symptom.Waiting, x.is("clock") && cause.is(topicNodeClock):
+		return withoutAdvice(x.Text)
 	}
-	repeatsCause := cause.about.Storage != "" ||
-		cause.about.Kind == symptom.Destination && x.about.Kind == symptom.Delivery
-	if effect := storageEffect(x); effect != "" && repeatsCause {
-		return x.about.topic + ": " + effect
-	}
-	guesses := x.is("leader", "started", "files", topicUnreached) || x.Check == "quorum"
-	isSuperseded := guesses &&
-		cause.is(topicNetwork, "nodes", topicUnreached, topicExpired, topicNoPool, "member", "data")
-	if !isSuperseded && x.about.Kind != symptom.Waiting {
-		return x.Text
-	}
-	prefix := checkName.FindString(x.Text)
-	fact, _, _ := strings.Cut(strings.TrimPrefix(x.Text, prefix), ": ")
+	return x.Text
+}
+
+// withoutAdvice returns the fact with which the text of a problem begins. Reasons and advice come after a colon.
+func withoutAdvice(text string) string {
+	prefix := checkName.FindString(text)
+	fact, _, _ := strings.Cut(strings.TrimPrefix(text, prefix), ": ")
 	if strings.Count(fact, "(") > strings.Count(fact, ")") { // the colon is in a quoted error
 		fact, _, _ = strings.Cut(fact, " (")
 	}

@@ -219,6 +219,18 @@ func TestConsequencesKeepTheirRows(t *testing.T) {
 	}
 }
 
+func TestStoppedNodesAreOneCauseBeforeAllAreMissed(t *testing.T) {
+	f := healthy()
+	stop(&f, 0)
+	stop(&f, 2)
+	var all findings
+	health(f, &all)
+	all.badAbout(subject{topic: topicNetwork, involved: []event.NodeID{"n3"}}, "health", "n3", "nodes: n3 is away")
+	if found := byCause(f, all); len(causesOf(found)) != 1 || found[0].Nodes != "n1, n3" {
+		t.Errorf("%v", found)
+	}
+}
+
 func TestANetworkFaultExplainsOnlyItsNodes(t *testing.T) {
 	f := healthy()
 	stop(&f, 2)

@@ -63,7 +63,10 @@ func (f Facts) explainsOutage(cause, effect Finding) bool {
 			return effect.onlyOn(cause.nodes())
 		}
 		isDown := cause.onlyOn(f.downNodes())
-		return effect.is(topicVotersAway) || isDown && (needsPeers(effect) || f.waitsForLeader(effect))
+		// The nodes need some seconds to miss all that have stopped.
+		missesSome := effect.is(topicNetwork) && f.missesOnly(effect, cause.nodes()) &&
+			!cause.onlyOn(effect.about.involved)
+		return effect.is(topicVotersAway) || isDown && (needsPeers(effect) || f.waitsForLeader(effect) || missesSome)
 	case "vote":
 		return needsMajority(effect) || effect.is("vote") && !f.hasLeader() ||
 			effect.is("nodes") && f.missesOnly(effect, f.reporting("vote"))
@@ -196,7 +199,8 @@ func explainsStorage(cause, effect Finding) bool {
 		return stopsFeed || c.Kind == symptom.Paused || cause.is(topicFeedOwner) ||
 			c.Kind == symptom.Waiting && cause.is(e.topic)
 	case symptom.Delivery:
-		return c.Kind == symptom.Destination && effect.onlyOn(cause.nodes())
+		isSameFailure := isSame(c.Destination, e.Destination) && c.Storage == e.Storage
+		return c.Kind == symptom.Destination && (effect.onlyOn(cause.nodes()) || isSameFailure)
 	case symptom.Holds:
 		return stopsFeed && c.Storage != "" || c.Kind == symptom.Holds
 	case symptom.Destination:

@@ -8,7 +8,7 @@ import { linkButton } from "./deskparts.js";
 import { directoryState } from "./directories.js";
 import { feedTable } from "./feeds.js";
 import { jobList } from "./jobs.js";
-import { badge, card, count, facts, heading, later, number, plain, refusal, table, when } from "./parts.js";
+import { badge, card, count, facts, heading, later, link, number, plain, refusal, table, when } from "./parts.js";
 import { plot } from "./plot.js";
 import { get, may } from "./request.js";
 
@@ -181,13 +181,10 @@ const checkPages = {
  */
 export const withoutBarrierCommands = (text) => text.replace(/\. [^."]*`parley wall [^."]*$/u, ".");
 
-/** @param {any} f a finding @returns {import("../client/base/dom.js").Child} a link to where it can be mended */
-function remedy(f) {
+/** @param {any} f a finding @returns the page on which the user can mend it, or null */
+function pageOf(f) {
   const target = checkPages[f.check];
-  if (f.ok || f.skipped || !target || !may(target.right)) {
-    return null;
-  }
-  return linkButton("Open " + target.title.toLowerCase(), [target.page]);
+  return !f.ok && !f.skipped && target && may(target.right) ? target : null;
 }
 
 /**
@@ -196,8 +193,8 @@ function remedy(f) {
  */
 function withManualLinks(text) {
   const textsAndPages = text.split(/'parley manual ([a-z0-9/#-]+)'/u);
-  const link = (/** @type {string} */ page) => el("a", { href: "/help/" + page, target: "_blank" }, "the manual");
-  return textsAndPages.map((part, i) => (i % 2 ? link(part) : part));
+  const manual = (/** @type {string} */ page) => el("a", { href: "/help/" + page, target: "_blank" }, "the manual");
+  return textsAndPages.map((part, i) => (i % 2 ? manual(part) : part));
 }
 
 /** @param {any} f a finding */
@@ -210,11 +207,16 @@ function textOf(f) {
   return text.split("`").flatMap((part, i) => (i % 2 ? el("code", {}, part) : withManualLinks(part)));
 }
 
+/** @param {any} f a finding that is the consequence of another */
+function consequence(f) {
+  const target = pageOf(f);
+  return el("li", {}, target ? link(titleOf(f), [target.page]) : titleOf(f), ": ", ...textOf(f));
+}
+
 /** @param {any} f a finding, with its consequences if it has any */
 function finding(f) {
-  /** @type {any[]} */
-  const consequences = f.consequences ?? [];
-  const items = consequences.map((c) => el("li", {}, titleOf(c) + ": ", ...textOf(c)));
+  const items = (f.consequences ?? []).map(consequence);
+  const target = pageOf(f);
   return el(
     "li",
     { class: f.ok ? "met" : f.skipped ? "" : "unmet" },
@@ -227,7 +229,7 @@ function finding(f) {
       items.length > 0 && el("small", {}, "As a result:"),
       items.length > 0 && el("ul", { class: "consequences" }, ...items),
     ),
-    [f, ...consequences].map(remedy).find(Boolean) ?? null,
+    target && linkButton("Open " + target.title.toLowerCase(), [target.page]),
   );
 }
 

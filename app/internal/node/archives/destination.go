@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"parley/compliance"
+	"parley/internal/base/symptom"
 	"parley/internal/storage/destination"
 	"parley/log/event"
 	"parley/projections/receipts"
@@ -155,7 +156,11 @@ func (m *markedDirectory) Deliver(ctx context.Context, cut compliance.Cut,
 	if gone := m.archives.Destinations.CheckMark(ctx, use); gone != nil { // another share may be mounted by now
 		return compliance.Receipt{}, gone
 	}
-	return receipt, use.Tag(destination.Explain(m.dir, err))
+	err = destination.Explain(m.dir, err)
+	if tagged := use.Tag(err); symptom.Of(tagged).Storage != "" { // other errors need not be about the directory
+		err = tagged
+	}
+	return receipt, err
 }
 
 // Tidy implements compliance.Tidier.
