@@ -83,7 +83,7 @@ func TestBundleHasNoSecrets(t *testing.T) {
 		}
 	}
 	check("while the node runs", map[string]string{"status.json": `"leader"`, "feeds.json": `"leaky"`,
-		"doctor.json": "the last attempt failed", "n1/health.txt": "]leader ",
+		"doctor.json": "and archives nothing", "n1/health.txt": "]leader ",
 		"n1/metrics.txt": "parley_build_info", "n1/goroutines.txt": "parley/raftnode"})
 	p.kill("n1")
 	check("while the node is down", map[string]string{"n1/settings.json": `"log_level": "debug"`,

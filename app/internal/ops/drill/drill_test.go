@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -166,7 +167,12 @@ func TestRunWithoutAPool(t *testing.T) {
 
 func TestCopyHasNoPasswords(t *testing.T) {
 	found := doctor.Examine(doctor.Facts{Nodes: []adminapi.NodeStatus{{Node: "n1", Version: "0.3.0", Problems: []string{"passwords: no key", "disk: full"}}}})
-	if excusePasswords(found); found[0].ToDo() || !found[1].ToDo() {
+	excusePasswords(found)
+	isToDo := func(text string) bool {
+		matches := func(x doctor.Finding) bool { return x.ToDo() && strings.HasPrefix(x.Text, text) }
+		return slices.ContainsFunc(found, matches)
+	}
+	if isToDo("passwords: ") || !isToDo("disk: ") {
 		t.Error(found)
 	}
 }
