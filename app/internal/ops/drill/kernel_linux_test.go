@@ -9,8 +9,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// withMountsOf calls do in the mount namespace of a process. Processes that do starts stay there.
-func withMountsOf(pid int, do func() error) error {
+func init() { withMountsOf, divert = enterMountNamespace, divertToTun }
+
+func enterMountNamespace(pid int, do func() error) error {
 	process, err := unix.PidfdOpen(pid, 0) // /proc has the numbers of the host
 	if err != nil {
 		return err
@@ -27,8 +28,7 @@ func withMountsOf(pid int, do func() error) error {
 	return errors.Join(<-done, unix.Close(process))
 }
 
-// divert hands the packets between two groups of machines to a file. What is written to the file travels on.
-func divert(these, those []int) (*os.File, error) {
+func divertToTun(these, those []int) (*os.File, error) {
 	const device = "detour"
 	request, err := unix.NewIfreq(device)
 	if err != nil {
