@@ -135,6 +135,9 @@ func led(nodes []adminapi.NodeStatus) error {
 		return class.Errorf(shell.ErrUnavailable, "pool status: the pool accepts no commands, because its nodes have committed different events")
 	case slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateLeader }):
 		return nil
+	case doctor.MayBeCutOff(nodes):
+		return class.Errorf(shell.ErrUnavailable,
+			"pool status: the nodes that answer reach no leader, and accept no commands until they reach a majority")
 	case slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.Committed > 0 }):
 		return class.Errorf(shell.ErrUnavailable, "pool status: the pool has no leader, and accepts no commands until a majority of its voters runs")
 	}

@@ -171,6 +171,7 @@ func Problems(nodes []adminapi.NodeStatus) []Finding {
 	f := Facts{Nodes: nodes}
 	var out findings
 	reportedProblems(f, &out)
+	remainingMajority(f, &out)
 	return byCause(f, out)
 }
 

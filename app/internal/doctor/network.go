@@ -44,6 +44,21 @@ func networkFaults(f Facts, out *findings) (covered []event.NodeID) {
 	return covered
 }
 
+// remainingMajority adds what the pool can still lose, as a consequence of the findings of networkFaults.
+func remainingMajority(f Facts, out *findings) {
+	views, running := f.networkViews()
+	if text := network.MajorityText(views); text != "" && len(network.Diagnose(views, running...)) > 0 {
+		out.badAbout(subject{topic: topicVotersAway}, "quorum", "", "%s", text)
+	}
+}
+
+// MayBeCutOff reports whether the nodes that answer reach no majority, although one may work beyond a fault of the
+// network.
+func MayBeCutOff(nodes []adminapi.NodeStatus) bool {
+	views, _ := Facts{Nodes: nodes}.networkViews()
+	return network.MayBeCutOff(views)
+}
+
 // pastElections reminds of repeated elections of which the health check no longer warns.
 func pastElections(f Facts, out *findings) {
 	const worthAHint = 3

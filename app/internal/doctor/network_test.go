@@ -52,3 +52,41 @@ func TestPastElectionsAreAHint(t *testing.T) {
 		t.Errorf("%v", found)
 	}
 }
+
+// miss makes a node stop hearing some others.
+func miss(node *adminapi.NodeStatus, probed adminapi.LinkFault, others ...int) {
+	for _, i := range others {
+		other := &node.Network.Members[i]
+		other.Answers, other.Votes, other.Peer.Fault = false, false, probed
+	}
+}
+
+func TestStatusSaysWhatThePoolCanStillLose(t *testing.T) {
+	f := withViews(healthy())
+	if found := Problems(f.Nodes); len(found) > 0 {
+		t.Errorf("all is well: %v", found)
+	}
+	stop(&f, 2)
+	miss(&f.Nodes[0], adminapi.LinkRefused, 2)
+	miss(&f.Nodes[1], adminapi.LinkRefused, 2)
+	found := Problems(f.Nodes)
+	if last := found[len(found)-1]; last.Text != "if one more voter fails, posts wait" || last.ToDo() {
+		t.Errorf("%v", found)
+	}
+}
+
+// The other nodes may work well beyond the fault, unless their machines say that nothing listens.
+func TestACutOffNodeDoesNotSpeakForThePool(t *testing.T) {
+	for probed, want := range map[adminapi.LinkFault]bool{adminapi.LinkUnreachable: false, adminapi.LinkRefused: true} {
+		f := withViews(healthy())
+		stop(&f, 0)
+		stop(&f, 1)
+		miss(&f.Nodes[2], probed, 0, 1)
+		speaksForPool := func(x Finding) bool { return strings.Contains(x.Text, "the pool has no majority") }
+		for _, found := range [][]Finding{Examine(f), Problems(f.Nodes)} {
+			if slices.ContainsFunc(found, speaksForPool) != want {
+				t.Errorf("%s: %v", probed, found)
+			}
+		}
+	}
+}

@@ -29,6 +29,8 @@ func quorum(f Facts, out *findings) {
 	case spare < 0 && !away:
 		weakened("all nodes run, but too few can vote, and posts wait: if that stays so, " +
 			"see 'parley manual operate/disaster-recovery#recover-from-a-lost-majority'")
+	case spare < 0 && MayBeCutOff(f.Nodes):
+		weakened("the nodes that answer reach no majority, so their posts wait: bring back the other nodes")
 	case spare < 0:
 		weakened("the pool has no majority, and posts wait: start the nodes that are down")
 	case spare == 0 && away:

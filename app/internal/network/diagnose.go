@@ -38,15 +38,24 @@ func Report(views []View) string {
 	for _, cause := range Diagnose(views) {
 		texts = append(texts, cause.Text)
 	}
-	e := evidence{views: views}
-	switch {
-	case len(texts) == 0 || !slices.ContainsFunc(e.direct(), lacksAMember):
-	case MayBeCutOff(views):
-		texts = append(texts, "this node reaches no majority of the voters")
-	default:
-		texts = append(texts, SpareVotersText(PoolSpareVoters(views)))
+	if majority := MajorityText(views); len(texts) > 0 && majority != "" {
+		texts = append(texts, majority)
 	}
 	return strings.Join(texts, "; ")
+}
+
+// MajorityText says what the pool can still lose. It is empty if each node hears all members, and no vote is missing.
+func MajorityText(views []View) string {
+	direct := evidence{views: views}.direct()
+	switch {
+	case !slices.ContainsFunc(direct, lacksAMember):
+		return ""
+	case !MayBeCutOff(views):
+		return SpareVotersText(PoolSpareVoters(views))
+	case len(direct) == 1:
+		return string(direct[0].Node) + " reaches no majority of the voters"
+	}
+	return "the nodes that answer reach no majority of the voters"
 }
 
 // MayBeCutOff reports whether the views show no majority, although one may work beyond a fault of the network.

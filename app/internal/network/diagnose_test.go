@@ -93,7 +93,7 @@ func TestEachFaultHasOneCause(t *testing.T) {
 			"n3 does not answer at p:3: its machine accepts connections, so its process hangs", "", []int{1, 2}},
 		{"a dark site", 6, func(p pool) { p.lose(adminapi.LinkUnreachable, 1, 2, 3) }, Absent,
 			"n1, n2 and n3 do not answer at p:1, p:2 and p:3: their machines are off, or the network",
-			"this node reaches no majority of the voters", []int{4, 5, 6}},
+			"the nodes that answer reach no majority of the voters", []int{4, 5, 6}},
 		{"two stopped voters", 3, func(p pool) { p.lose(adminapi.LinkRefused, 2, 3) }, Absent,
 			"n2 and n3 do not answer at p:2 and p:3: start them. If disks are lost",
 			"the pool has no majority, and posts wait", []int{1}},

@@ -54,6 +54,9 @@ function noneReady(nodes) {
   return { tone: "warn", title, text: "No node is ready." + why };
 }
 
+/** @param {any} node @returns {number} how many voters it reaches, which is fewer at the ends of a broken link */
+const votesHeardBy = (node) => (node.network?.members ?? []).filter((/** @type {any} */ m) => m.votes).length;
+
 /**
  * verdict says whether people can chat.
  * @param {any[]} nodes
@@ -63,7 +66,8 @@ export function verdict(nodes) {
   const [leader, voters] = [nodes.find((n) => n.state === "leader"), nodes.filter(votes)];
   const alive = voters.filter((n) => n.state !== "down").length;
   const serving = nodes.filter((n) => n.ready && !n.drained).length;
-  const spare = alive - (Math.floor(voters.length / 2) + 1);
+  const majority = Math.floor(voters.length / 2) + 1;
+  const spare = Math.min(alive, ...nodes.map(votesHeardBy).filter((heard) => heard >= majority)) - majority;
   const answer = `Voters that answer: ${alive} of ${voters.length}.`;
   const single = nodes.length === 1;
   if (single && !leader) {

@@ -175,6 +175,17 @@ test("people can chat if a leader has a majority, and a node serves them", () =>
   assert.equal(verdict([{ node: "n1", state: "leader", ready: true, drained: true }]).title, "People cannot chat");
 });
 
+test("a broken link between two voters uses up the reserve, as the findings say", () => {
+  const node = (state, ...votes) => ({
+    state,
+    vote: "yes",
+    ready: true,
+    network: { members: votes.map((counts) => ({ votes: counts })) },
+  });
+  const nodes = [node("leader", true, true, true), node("voter", true, true, false), node("voter", true, false, true)];
+  assert.match(verdict(nodes).text, /If a voter fails, the chat stops/u);
+});
+
 test("a finding about a barrier leaves its commands to the buttons", () => {
   const frozen = 'information barrier "A. B" has frozen rooms: "Lobby".';
   assert.equal(withoutBarrierCommands(frozen + " Give each to a side with `parley wall choose`"), frozen);
