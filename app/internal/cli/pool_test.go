@@ -2,6 +2,7 @@ package cli
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"parley/internal/admin/adminapi"
@@ -16,10 +17,10 @@ func TestWarnings(t *testing.T) {
 	}
 }
 
-func TestDistinct(t *testing.T) {
-	const none, full = "no leader: start the other nodes", "the data disk is full"
-	got := distinct([]string{"started: the node is not ready yet: " + none, "leader: " + none, "disk: " + full, "vote: " + none})
-	if want := []string{"started: the node is not ready yet: " + none, "disk: " + full}; !slices.Equal(got, want) {
-		t.Errorf("%q, want %q", got, want)
+func TestTopStatesACauseOnce(t *testing.T) {
+	problems := []string{"leader: none"}
+	nodes := []adminapi.NodeStatus{{Node: "n1", Problems: problems}, {Node: "n2", Problems: problems}}
+	if text, err := (view{Nodes: nodes}).text(); err != nil || !strings.Contains(text, "! n1, n2: leader: none\n\n") {
+		t.Error(text, err)
 	}
 }

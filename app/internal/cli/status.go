@@ -89,18 +89,6 @@ func warnings(nodes []adminapi.NodeStatus) (out []string) {
 	return out
 }
 
-// distinct returns the problems of a node without those whose reason an earlier one has too: without a leader, several checks of a
-// node fail for the same reason. A problem is the name of a check, a colon and the reason.
-func distinct(problems []string) (out []string) {
-	for _, p := range problems {
-		_, reason, _ := strings.Cut(p, ": ")
-		if !slices.ContainsFunc(out, func(earlier string) bool { return strings.HasSuffix(earlier, ": "+reason) }) {
-			out = append(out, p)
-		}
-	}
-	return out
-}
-
 // readiness returns an error if no node is ready, or, with all, if any node is not.
 func readiness(nodes []adminapi.NodeStatus, all bool) error {
 	unready := slices.DeleteFunc(slices.Clone(nodes), func(n adminapi.NodeStatus) bool {

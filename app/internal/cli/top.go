@@ -62,10 +62,8 @@ func (v view) text() (string, error) {
 		}
 	}
 	fmt.Fprintf(&b, "%s   leader %s   %.0f events/s   %d events\n", v.Time.Format(time.TimeOnly), leader, v.Rate, v.committed())
-	for _, n := range v.Nodes {
-		for _, p := range distinct(n.Problems) {
-			fmt.Fprintf(&b, "! %s: %s\n", n.Node, show.Line(p))
-		}
+	for _, warning := range warnings(v.Nodes) {
+		fmt.Fprintf(&b, "! %s\n", show.Line(warning))
 	}
 	for _, f := range v.Feeds {
 		if e := cmp.Or(f.LastError, f.FilesError, f.Refused, f.HoldsError); e != "" {
