@@ -5605,7 +5605,7 @@ components:
           description: a check whose problem, if it has one, is the cause
           type: string
         kind:
-          description: destination, delivery, paused, refused, holds, files, waiting, no-pool
+          description: such as destination, delivery, paused, waiting or no-pool
           type: string
         storage:
           description: the share, bucket or server that has failed as a whole

@@ -217,7 +217,7 @@ func TestCompleteAsksNodesThatSeemDown(t *testing.T) {
 		}
 		problems := []string{"nodes: it runs, but n1 cannot reach it: check the network", "leader: none"}
 		if !oneServer && (n2.State != adminapi.StateStandby || n2.Site != "west" || n2.Sessions != 3 || n2.Lag != 2 ||
-			!slices.Equal(n2.Problems, problems)) {
+			!slices.Equal(n2.Problems, problems) || len(n2.Symptoms) != 1) {
 			t.Errorf("%+v", n2)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/class"
+	"parley/internal/base/symptom"
 	"parley/log/event"
 )
 
@@ -173,7 +174,9 @@ func withOwnRow(seen, own adminapi.NodeStatus, asked string) adminapi.NodeStatus
 			own.State = adminapi.StateStandby
 		}
 		// The advice to start the node is wrong.
-		seen.Problems = []string{fmt.Sprintf("nodes: it runs, but %s cannot reach it: check the network", asked)}
+		text := fmt.Sprintf("it runs, but %s cannot reach it: check the network", asked)
+		seen.Problems = []string{"nodes: " + text}
+		own.Symptoms = append(own.Symptoms, adminapi.Symptom{Check: "nodes", Text: text, Kind: symptom.Unreached})
 	}
 	own.Problems = slices.Concat(seen.Problems, own.Problems)
 	return own

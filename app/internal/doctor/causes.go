@@ -79,6 +79,7 @@ func rootCause(causes []int, i int) int {
 func consequenceText(cause, x Finding) string {
 	isOutage := cause.is(topicNetwork, "nodes", topicUnreached, topicExpired, topicNoPool, "member", "data")
 	isGuess := x.is("leader", "started", "files", topicUnreached) || x.Check == "quorum" // one node cannot know why
+	missesNodes := x.is(topicNetwork) || x.is("nodes") && cause.about.Kind == symptom.Unreached // the cause says why
 	repeatsStorage := cause.about.Storage != "" ||
 		cause.about.Kind == symptom.Destination && x.about.Kind == symptom.Delivery && x.onlyOn(cause.nodes())
 	switch {
@@ -88,7 +89,8 @@ func consequenceText(cause, x Finding) string {
 		return "leader: this node has no leader"
 	case (repeatsStorage || isOutage && x.is("feeds")) && storageEffect(x) != "":
 		return x.about.topic + ": " + storageEffect(x)
-	case isOutage && isGuess, x.about.Kind == symptom.Waiting, x.is("clock") && cause.is(topicNodeClock):
+	case isOutage && isGuess, missesNodes, x.about.Kind == symptom.Waiting,
+		x.is("clock") && cause.is(topicNodeClock):
 		return withoutAdvice(x.Text)
 	}
 	return x.Text

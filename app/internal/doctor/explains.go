@@ -54,8 +54,9 @@ func (f Facts) explainsOutage(cause, effect Finding) bool {
 		if len(silent) == 0 {
 			silent = f.downNodes()
 		}
+		missesRunningNode := cause.about.Kind == symptom.Unreached && f.missesOnly(effect, nil)
 		return needsPeers(effect) || f.waitsForLeader(effect) || isSilence(effect) && effect.onlyOn(silent) ||
-			f.waitsForOwner(effect, silent)
+			f.waitsForOwner(effect, silent) || missesRunningNode || effect.about.Kind == symptom.Unreached
 	case topicNoPool:
 		return needsPeers(effect) || f.waitsForLeader(effect) || isSilence(effect) || effect.is("nodes")
 	case topicUnreached:

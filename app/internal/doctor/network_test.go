@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/symptom"
 )
 
 // withViews gives each node a view in which all nodes answer.
@@ -88,5 +89,44 @@ func TestACutOffNodeDoesNotSpeakForThePool(t *testing.T) {
 				t.Errorf("%s: %v", probed, found)
 			}
 		}
+	}
+}
+
+// Nodes of release 0.6 have no views, and a node that has lost its data directory has none either.
+func TestNoAdviceToStartANodeThatAnswers(t *testing.T) {
+	const startIt = "nodes: the other does not answer: start it, or remove it"
+	unreached := adminapi.Symptom{Check: "nodes", Kind: symptom.Unreached, Text: "it runs, but n1 cannot reach it"}
+	for name, spoil := range map[string]func(*Facts){
+		"both ends complain":       func(f *Facts) { say(f, startIt, 0, 2) },
+		"only the far end does":    func(f *Facts) { say(f, startIt, 2) },
+		"only the asked node does": func(f *Facts) { say(f, startIt, 0) },
+		"it has lost its data": func(f *Facts) {
+			*f = withViews(*f)
+			f.Nodes[2].Network = nil
+			miss(&f.Nodes[0], adminapi.LinkRefused, 2)
+			miss(&f.Nodes[1], adminapi.LinkRefused, 2)
+			say(f, "data: the data directory was removed", 2)
+		},
+	} {
+		f := healthy()
+		report(&f, unreached, 2)
+		spoil(&f)
+		for _, found := range [][]Finding{Examine(f), Problems(f.Nodes)} {
+			if !found[0].ToDo() || slices.ContainsFunc(found[1:], Finding.ToDo) ||
+				slices.ContainsFunc(found, func(x Finding) bool { return strings.Contains(x.Text, "start it") }) {
+				t.Errorf("%s: %v", name, found)
+			}
+		}
+	}
+}
+
+func TestAnUnreachedNodeHidesNoStoppedNode(t *testing.T) {
+	f := healthy()
+	report(&f, adminapi.Symptom{Check: "nodes", Kind: symptom.Unreached, Text: "it runs, but n1 cannot reach it"}, 2)
+	stop(&f, 1)
+	say(&f, "nodes: n2 and n3 do not answer: start them", 0)
+	found := Examine(f)
+	if !strings.HasSuffix(found[0].Text, "start them") || slices.ContainsFunc(found[1:], Finding.ToDo) {
+		t.Errorf("%v", found)
 	}
 }

@@ -61,8 +61,11 @@ func healthProblem(n adminapi.NodeStatus, problem string, out *findings) {
 	for _, part := range n.Symptoms {
 		if part.Check == check {
 			hasParts = true
-			if part.Kind == symptom.NoPool {
+			switch part.Kind {
+			case symptom.NoPool:
 				topic = topicNoPool
+			case symptom.Unreached:
+				topic = topicNetwork
 			}
 			out.badAbout(subject{topic: topic, Symptom: part}, "health", n.Node, "%s: %s", check, part.Text)
 		}

@@ -185,7 +185,7 @@ type Machine struct {
 type Symptom struct {
 	Check       string `json:"check"`
 	Text        string `json:"text"`
-	Kind        string `json:"kind,omitempty" doc:"destination, delivery, paused, refused, holds, files, waiting, no-pool"`
+	Kind        string `json:"kind,omitempty" doc:"such as destination, delivery, paused, waiting or no-pool"`
 	Feed        string `json:"feed,omitempty" doc:"the archive feed that it is about"`
 	Destination string `json:"destination,omitempty" doc:"the directory or bucket that it is about"`
 	Storage     string `json:"storage,omitempty" doc:"the share, bucket or server that has failed as a whole"`

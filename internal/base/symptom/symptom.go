@@ -22,6 +22,9 @@ const (
 // NoPool is the kind of a missing leader if the node lacks a pool or its data, so that no election would help.
 const NoPool = "no-pool"
 
+// Unreached is the kind of a node that answers the command line, but not the node that has given the pool's status.
+const Unreached = "unreached"
+
 // About says what an error is about. All fields are optional.
 type About struct {
 	Kind        string
