@@ -72,9 +72,22 @@ func (p *Pool) changeNotice(change func(*notice)) {
 	before := p.notice
 	change(&p.notice)
 	if !reflect.DeepEqual(p.notice, before) {
-		b, _ := json.Marshal(p.notice) // it has only plain data
-		p.raft.Tell(b)
+		p.raft.Tell(p.notice.encode())
 	}
+}
+
+// maxNotice is the limit of raftnode.Node.Tell. Other nodes ignore a longer notice, with its addresses and its drain.
+const maxNotice = 4 << 10
+
+// encode returns the notice as JSON. It omits Network if there is no room for it, because that grows with the pool, and
+// only improves the wording of a health check.
+func (n notice) encode() json.RawMessage {
+	encoded, _ := json.Marshal(n) // it has only plain data
+	if len(encoded) > maxNotice && n.Network != nil {
+		n.Network = nil
+		return n.encode()
+	}
+	return encoded
 }
 
 // noticeOf returns what another node has said about itself.

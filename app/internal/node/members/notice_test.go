@@ -1,9 +1,13 @@
 package members
 
 import (
+	"encoding/json"
+	"strings"
 	"testing"
 
 	"parley/app/internal/config"
+	"parley/internal/admin/adminapi"
+	"parley/log/event"
 )
 
 // The address at which others reach a node, with current configurations and those of the first version.
@@ -23,6 +27,27 @@ func TestReached(t *testing.T) {
 	} {
 		if got := Reached(&config.Config{Host: c.host}, c.listener, c.told); got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+// A large pool in an outage has the longest notices, and needs them most.
+func TestNoticeStaysWithinItsLimit(t *testing.T) {
+	name := strings.Repeat("n", 63)
+	address := name + ".parley-headless.collaboration.svc.cluster.local:15013"
+	broken := adminapi.Link{Fault: adminapi.LinkLargePackets}
+	member := adminapi.MemberView{Node: event.NodeID(name), Steady: true, Calls: true, Peer: broken, HTTPS: broken}
+	for members, hasRoom := range map[int]bool{8: true, 20: false} {
+		sent := notice{Drained: true, Feeds: strings.Repeat("f", 1280), Network: &adminapi.NetworkView{},
+			Addresses: Addresses{address, address, address, address, address, address, address}}
+		for range members {
+			sent.Network.Members = append(sent.Network.Members, member)
+		}
+		var got notice
+		encoded := sent.encode()
+		err := json.Unmarshal(encoded, &got)
+		if err != nil || len(encoded) > maxNotice || !got.Drained || (got.Network != nil) != hasRoom {
+			t.Errorf("%d members: %d bytes, %+v, %v", members, len(encoded), got, err)
 		}
 	}
 }
