@@ -43,7 +43,8 @@ func (h *history) add(s sample) {
 	if s.failed() && len(h.failures()) == 0 {
 		h.failingSince = s.at
 		byNetwork := s.failure == adminapi.LinkUnreachable || s.failure == adminapi.LinkLargePackets
-		if byNetwork && !slices.ContainsFunc(h.newest(cleanSamples), sample.troubled) {
+		// A name server that drops some queries does not disturb the open connections between the nodes.
+		if byNetwork && !s.unresolved && !slices.ContainsFunc(h.newest(cleanSamples), sample.troubled) {
 			h.outages.Add(s.at)
 		}
 	}

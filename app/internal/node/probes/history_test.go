@@ -14,6 +14,7 @@ var outcomes = map[rune]sample{
 	'.': {},
 	'r': {retransmitted: true},
 	'U': {failure: adminapi.LinkUnreachable},
+	'N': {failure: adminapi.LinkUnreachable, unresolved: true},
 	'R': {failure: adminapi.LinkRefused},
 	'L': {failure: adminapi.LinkLargePackets},
 	'S': {failure: adminapi.LinkStalled},
@@ -51,6 +52,8 @@ func TestFaults(t *testing.T) {
 		{"two outages", times("....UUr", 2), false, ""},
 		{"three outages", times("....UUr", 3), false, adminapi.LinkFlapping},
 		{"the outages have ended", times("....UUr", 3) + times(".", 90), false, ""},
+		{"a name server drops some queries", times("....N..", 3), false, ""},
+		{"a name is gone", "..." + times("N", 10), false, adminapi.LinkUnreachable},
 		{"three restarts", times("....RR.", 3), false, ""},
 		{"a busy process", times("....S.", 5), false, ""},
 	} {

@@ -21,6 +21,7 @@ const stepTimeout = 3500 * time.Millisecond
 type sample struct {
 	at            time.Time          // when the probe began
 	failure       adminapi.LinkFault // empty: it succeeded
+	unresolved    bool               // it failed because the name of the machine was not resolved
 	retransmitted bool
 	roundTrip     time.Duration
 }
@@ -38,6 +39,7 @@ func probe(ctx context.Context, address string, config *tls.Config) (sample, boo
 	conn, err := (&net.Dialer{Timeout: stepTimeout}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		result.failure = dialFailure(err)
+		_, result.unresolved = errors.AsType[*net.DNSError](err)
 		return result, result.failure != "" && ctx.Err() == nil
 	}
 	connecting := time.Since(result.at)
