@@ -79,7 +79,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "proof-index", Warn: true, Run: quick(n.agent.IndexProblem)},
 		{Name: "settings", Warn: true, Run: quick(n.settingsProblem)},
 		{Name: "restart", Warn: true, Run: quick(n.restartProblem)},
-		{Name: "nodes", Warn: true, Logged: true, Run: undisputed(settled(quick(n.members.Absent)))},
+		{Name: "nodes", Warn: true, Logged: true, Run: undisputed(settled(quick(n.members.CheckNodes)))},
 		{Name: "one-pool", Warn: true, Run: withOthers(quick(n.members.Rivals))}, // a forgotten node with an old disk must not take a pool out of service
 		{Name: "drained", Logged: true, Run: quick(n.members.Draining)},          // so that load balancers leave the node out
 		{Name: "files", Warn: true, Run: given(n.files.Counted, "the node has not gone through the list of files yet", n.filesProblem)},

@@ -40,7 +40,7 @@ func TestNodeDown(t *testing.T) {
 		x.ready(i)
 	}
 	says := func(i int) string {
-		if err := x.nodes[i].members.Absent(); err != nil {
+		if err := x.nodes[i].members.CheckNodes(); err != nil {
 			return err.Error()
 		}
 		return ""

@@ -48,7 +48,7 @@ func (p *Pool) Leaderless() string {
 	}
 	if leader := p.unreachableLeader(); leader != "" {
 		cutOff := fmt.Sprintf("%s leads the pool, but this node is cut off from it, so it cannot post", leader)
-		if err := p.Absent(); err != nil {
+		if err := p.CheckNodes(); err != nil {
 			return cutOff + ": " + err.Error()
 		}
 		return cutOff + fmt.Sprintf(". %s does not reach this node at %s: check the firewall. If this machine has a "+

@@ -74,8 +74,8 @@ func (p *Pool) views() []network.View {
 	return views
 }
 
-// Absent is the health check nodes. It names the members that are away, and the faults of the network between them.
-func (p *Pool) Absent() error {
+// CheckNodes is the health check nodes. It names the members that are away, and the faults of the network.
+func (p *Pool) CheckNodes() error {
 	if report := network.Report(p.views()); report != "" {
 		return errors.New(report)
 	}
