@@ -78,7 +78,7 @@ func rootCause(causes []int, i int) int {
 // consequenceText returns the text of a consequence, without what the cause says already, or says better.
 func consequenceText(cause, x Finding) string {
 	isOutage := cause.is(topicNetwork, "nodes", topicUnreached, topicExpired, topicNoPool, "member", "data")
-	isGuess := x.is("leader", "started", "files", topicUnreached) || x.Check == "quorum" // one node cannot know why
+	isGuess := x.is("leader", "started", "files", topicUnreached) || x.Check == "quorum"        // one node cannot know why
 	missesNodes := x.is(topicNetwork) || x.is("nodes") && cause.about.Kind == symptom.Unreached // the cause says why
 	repeatsStorage := cause.about.Storage != "" ||
 		cause.about.Kind == symptom.Destination && x.about.Kind == symptom.Delivery && x.onlyOn(cause.nodes())

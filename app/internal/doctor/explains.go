@@ -50,6 +50,9 @@ func (f Facts) explainsOutage(cause, effect Finding) bool {
 		return needsPeers(effect) || f.missesOnly(effect, cause.nodes()) ||
 			(isSilence(effect) || effect.is("nodes", topicNetwork)) && f.onlyExpiredAnswer()
 	case topicNetwork, "nodes":
+		if cause.about.onlyHTTPS && effect.is("leader", topicNoPool, "started", "vote", "active-servers") {
+			return false
+		}
 		silent := cause.about.involved
 		if len(silent) == 0 {
 			silent = f.downNodes()

@@ -33,7 +33,7 @@ func networkFaults(f Facts, out *findings) (covered []event.NodeID) {
 			finding.Nodes = string(cause.SeenBy)
 		}
 		if cause.Kind.OfLink() || cause.Kind == network.Absent || cause.Kind == network.Elections {
-			finding.about = &subject{topic: topicNetwork, involved: cause.Nodes}
+			finding.about.topic, finding.about.onlyHTTPS = topicNetwork, cause.Kind == network.ClosedHTTPS
 		}
 		out.add(finding)
 		covered = append(covered, which(f.Nodes, func(n adminapi.NodeStatus) bool {

@@ -130,3 +130,13 @@ func TestAnUnreachedNodeHidesNoStoppedNode(t *testing.T) {
 		t.Errorf("%v", found)
 	}
 }
+
+func TestAClosedHTTPSPortHidesNoFaultOfTheLeader(t *testing.T) {
+	f := withViews(healthy())
+	f.Nodes[0].Network.Members[2].HTTPS.Fault = adminapi.LinkRefused
+	say(&f, "leader: n1 does not answer a command: look at its disk", 1, 2)
+	found := Examine(f)
+	if !found[0].ToDo() || !found[1].ToDo() || !strings.HasSuffix(found[1].Text, "look at its disk") {
+		t.Errorf("%v", found)
+	}
+}

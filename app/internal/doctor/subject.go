@@ -19,7 +19,9 @@ type subject struct {
 	adminapi.Symptom
 	// involved are the nodes with a problem of the check nodes, if that was judged from all views. Empty: any.
 	involved []event.NodeID
-	clockOff time.Duration
+	// onlyHTTPS says that a fault of the network spares the port on which the nodes elect a leader and replicate.
+	onlyHTTPS bool
+	clockOff  time.Duration
 	// brief replaces the text if the problem is a consequence.
 	brief string
 }
