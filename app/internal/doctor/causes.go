@@ -78,8 +78,9 @@ func rootCause(causes []int, i int) int {
 // consequenceText returns the text of a consequence, without what the cause says already, or says better.
 func consequenceText(cause, x Finding) string {
 	isOutage := cause.is(topicNetwork, "nodes", topicUnreached, topicExpired, topicNoPool, "member", "data")
-	isGuess := x.is("leader", "started", "files", topicUnreached) || x.Check == "quorum"        // one node cannot know why
-	missesNodes := x.is(topicNetwork) || x.is("nodes") && cause.about.Kind == symptom.Unreached // the cause says why
+	// One node cannot know why the others are silent.
+	isGuess := x.is("leader", "started", "files", topicUnreached) || x.Check == "quorum"
+	missesNodes := x.is(topicNetwork) || x.is("nodes") && cause.about.Kind == symptom.Unreached
 	repeatsStorage := cause.about.Storage != "" ||
 		cause.about.Kind == symptom.Destination && x.about.Kind == symptom.Delivery && x.onlyOn(cause.nodes())
 	switch {
