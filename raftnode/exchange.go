@@ -2,6 +2,7 @@ package raftnode
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -116,11 +117,16 @@ type exchange struct {
 	Clock event.Time `json:"clock,omitempty"`
 }
 
+// minExchangeBytes fills a packet of Ethernet. So a link that drops large packets, and stalls the log at the first long
+// message, counts as broken although heartbeats pass.
+const minExchangeBytes = 1500
+
 func writeExchange(conn net.Conn, x exchange) error {
 	b, err := json.Marshal(x)
 	if err != nil {
 		return err
 	}
+	b = append(b, bytes.Repeat([]byte(" "), max(0, minExchangeBytes-len(b)))...)
 	f := frame{id: 1, payload: b}
 	_, err = conn.Write(append(f.appendHeader(nil), b...))
 	return err

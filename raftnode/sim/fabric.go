@@ -26,6 +26,7 @@ type fabric struct {
 	ports    map[event.NodeID]*port
 	cut      map[link]bool
 	filtered map[link]bool         // no new stream can be opened in this direction
+	narrow   map[link]bool         // a large write stalls its stream in this direction
 	hung     map[event.NodeID]bool // these nodes accept streams, but neither read nor write
 	walled   map[event.NodeID]bool // no new stream reaches these nodes
 	refusing map[event.NodeID]bool // new streams to these nodes are refused, although they run
@@ -38,7 +39,7 @@ type link struct{ from, to event.NodeID }
 func newFabric(rng *rand.Rand, delay time.Duration) *fabric {
 	return &fabric{rng: rng, delay: delay, ports: map[event.NodeID]*port{}, cut: map[link]bool{}, hung: map[event.NodeID]bool{}, conns: map[*conn]struct{}{},
 		walled: map[event.NodeID]bool{}, refusing: map[event.NodeID]bool{}, filtered: map[link]bool{},
-		changed: make(chan struct{})}
+		narrow: map[link]bool{}, changed: make(chan struct{})}
 }
 
 // update makes a change and wakes all streams.
@@ -65,6 +66,7 @@ func (f *fabric) heal() {
 	f.update(func() {
 		clear(f.cut)
 		clear(f.filtered)
+		clear(f.narrow)
 		clear(f.hung)
 		clear(f.walled)
 		clear(f.refusing)
@@ -81,6 +83,20 @@ func (f *fabric) refuse(id event.NodeID) {
 func (f *fabric) filter(from, to event.NodeID) {
 	f.update(func() { f.filtered[link{from, to}] = true })
 	f.closeWhere(func(c *conn) bool { return c.self == to && c.peer == from })
+}
+
+// narrowBytes is the largest write that passes a narrow link: a little less than Ethernet carries in a packet.
+const narrowBytes = 1400
+
+// dropLargePackets makes a link narrow, as a tunnel with a wrong MTU does.
+func (f *fabric) dropLargePackets(from, to event.NodeID) {
+	f.update(func() { f.narrow[link{from, to}] = true })
+}
+
+func (f *fabric) isNarrow(from, to event.NodeID) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.narrow[link{from, to}]
 }
 
 func (f *fabric) open(from, to event.NodeID) bool {
@@ -324,8 +340,11 @@ func (p *pipe) read(b []byte) (int, error) {
 		return 0, nil
 	}
 	for {
-		open := p.f.open(p.from, p.to)
+		open, narrow := p.f.open(p.from, p.to), p.f.isNarrow(p.from, p.to)
 		p.mu.Lock()
+		if narrow && len(p.chunks) > 0 && len(p.chunks[0].data) > narrowBytes {
+			open = false
+		}
 		now, until := time.Now(), p.readBy
 		switch {
 		case p.noReader:

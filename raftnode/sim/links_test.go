@@ -153,6 +153,18 @@ func TestOneBrokenLink(t *testing.T) {
 	}
 }
 
+// Heartbeats pass such a link, but a long message would stall the follower's log or its commands.
+func TestLinkThatDropsLargePackets(t *testing.T) {
+	for from := range 2 {
+		runLinks(t, Config{Nodes: 3}, func(w *World, nodes []*node) {
+			w.fabric.dropLargePackets(nodes[from].id, nodes[1-from].id)
+			w.leadersDoNotAlternate(1, func() { time.Sleep(30 * time.Second) })
+			w.require(w.Leader()(w) == nodes[2], "the node with the sound links does not lead")
+			w.fabric.heal()
+		})
+	}
+}
+
 // Two random links break, so that there may be no voter that reaches all nodes.
 func TestTwoBrokenLinks(t *testing.T) {
 	for _, seed := range Seeds() {
