@@ -193,15 +193,40 @@ func (s *Set) Gap() error {
 // back returns the files that lead to the end of a file. If one is missing, the first one does not begin at the first
 // event.
 func (s *Set) back(end Part) []Part {
+	path := backThrough(s.Parts, end)
+	if path[0].From.Entry == 0 {
+		return path
+	}
+	// Two files have the same end if two backups ran at once. The predecessor of the one that came late may be removed.
+	if other := backThrough(s.restorable(), end); other[0].From.Entry == 0 {
+		return other
+	}
+	return path
+}
+
+// backThrough is back with some of the files. Of those that have the same end it takes the first.
+func backThrough(parts []Part, end Part) []Part {
 	path := []Part{end}
 	for path[0].From.Entry > 0 {
-		i := slices.IndexFunc(s.Parts, func(p Part) bool { return p.To.same(path[0].From) && p.From.Entry < p.To.Entry })
+		i := slices.IndexFunc(parts, func(p Part) bool { return p.To.same(path[0].From) && p.From.Entry < p.To.Entry })
 		if i < 0 {
 			break
 		}
-		path = append([]Part{s.Parts[i]}, path...)
+		path = append([]Part{parts[i]}, path...)
 	}
 	return path
+}
+
+// restorable returns the files before which none is missing.
+func (s *Set) restorable() (parts []Part) {
+	ends := map[string]bool{}
+	for _, p := range s.Parts {
+		if p.From.Entry == 0 || ends[p.From.String()] {
+			parts = append(parts, p)
+			ends[p.To.String()] = true
+		}
+	}
+	return parts
 }
 
 // incomplete returns the error for a file whose predecessor is missing.
