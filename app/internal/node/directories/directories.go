@@ -52,8 +52,8 @@ type Runner struct {
 	pictures   map[string]checkedPictures
 	running    map[string]chan struct{} // closed when the run ends
 
-	unreachable   map[string]bool // the directories that have not answered this node's last sync
-	repeatsBefore time.Time       // see mayRepeat
+	unreachable map[string]bool      // the directories that have not answered this node's last sync
+	repeatAt    map[string]time.Time // when this node repeats a sync that has failed before that time
 }
 
 // Share learns the results of the syncs that other nodes have made, and stores them.
@@ -103,7 +103,7 @@ func (r *Runner) due(now time.Time) (names []string) {
 	last := r.remembered()
 	for x := range r.Pool.State().Sources() {
 		runs := last[x.Name]
-		repeats := runs.LastError != "" && r.mayRepeat(runs.LastRun)
+		repeats := runs.LastError != "" && r.isRepeatDue(x.Name, runs.LastRun, now)
 		if x.Info.Every > 0 && (repeats || now.Sub(later(runs.LastRun, x.SetAt, now)) >= every(&x)) {
 			names = append(names, x.Name)
 		}
@@ -240,7 +240,9 @@ func (r *Runner) plan(ctx context.Context, name string, by chat.Origin, how admi
 	if err != nil {
 		return nil, unchanged(err)
 	}
+	hasAnswered := false
 	paged := func(entries int) error {
+		hasAnswered = true
 		progress("read", entries)
 		return r.Admission.Wait(ctx, admission.Import, 1, admission.Forever)
 	}
@@ -249,7 +251,7 @@ func (r *Runner) plan(ctx context.Context, name string, by chat.Origin, how admi
 		readAt := event.Time(time.Now().UnixNano())
 		list, err := ldapread.Read(ctx, &src.Info, password, paged)
 		if ctx.Err() == nil {
-			r.noteRead(name, err)
+			r.noteRead(name, err, hasAnswered)
 		}
 		if err != nil {
 			return nil, unchanged(err)
