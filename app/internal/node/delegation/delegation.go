@@ -2,8 +2,8 @@
 // reach it.
 //
 // One node, the performer, does the work of a duty. That is the leader, unless it has named a delegate in its notice to
-// the other nodes. A delegate keeps the duty until it is stalled, drained or gone, or the leadership changes. Nothing
-// is stored, and a node of an earlier release neither names a delegate nor becomes one.
+// the other nodes. A delegate keeps the duty until it is stalled, drained, cut off or gone, or the leadership changes.
+// Nothing is stored, and a node of an earlier release neither names a delegate nor becomes one.
 //
 // Two nodes can work at once for a moment, as at a change of the leader, so a duty must be safe under that.
 package delegation
@@ -49,6 +49,8 @@ type Pool interface {
 	TellDuties(json.RawMessage)
 	DutiesOfOthers() (notices map[event.NodeID]json.RawMessage, settled bool)
 	IsDrained(event.NodeID) bool
+	// IsCutOff reports whether another node says that it reaches no leader.
+	IsCutOff(event.NodeID) bool
 }
 
 // Board knows who performs each duty. Set the exported fields before its first use.
@@ -137,10 +139,11 @@ func (b *Board) statusesOfOthers() (all map[event.NodeID]map[string]status, sett
 	return all, settled
 }
 
+// peers leaves out nodes that are cut off: they answer and reach the destination, but cannot record their work.
 func (b *Board) peers(duty string, own status, others map[event.NodeID]map[string]status) map[event.NodeID]peer {
 	nodes := map[event.NodeID]peer{b.Node: {own, b.Pool.IsDrained(b.Node)}}
 	for id, statuses := range others {
-		if told, takesPart := statuses[duty]; takesPart {
+		if told, takesPart := statuses[duty]; takesPart && !b.Pool.IsCutOff(id) {
 			nodes[id] = peer{told, b.Pool.IsDrained(id)}
 		}
 	}

@@ -140,11 +140,12 @@ func (p *Pool) Silent(id event.NodeID) bool {
 }
 
 // Serving returns the other nodes that accept clients, without those that say that they reach no leader.
-func (p *Pool) Serving() []event.NodeID {
-	return slices.DeleteFunc(p.Accepting(), func(id event.NodeID) bool {
-		reaches, known := p.raft.PeerReachesLeader(id)
-		return known && !reaches
-	})
+func (p *Pool) Serving() []event.NodeID { return slices.DeleteFunc(p.Accepting(), p.IsCutOff) }
+
+// IsCutOff reports whether another node says that it reaches no leader.
+func (p *Pool) IsCutOff(id event.NodeID) bool {
+	reaches, known := p.raft.PeerReachesLeader(id)
+	return known && !reaches
 }
 
 // Substitute returns a node that serves browsers, if possible one that is not cut off from the leader.
