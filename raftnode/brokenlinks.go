@@ -42,9 +42,9 @@ func (n *Node) watchLinks() {
 			n.cfg.OnChange()
 		}
 		if n.ReachesLeader() {
-			n.unledTicks.Store(0)
+			n.leaderlessTicks.Store(0)
 		} else {
-			n.unledTicks.Add(1)
+			n.leaderlessTicks.Add(1)
 		}
 	}
 }
@@ -68,7 +68,7 @@ func (n *Node) reportReachesLeader() *bool {
 	switch {
 	case n.ready.Load() != nil && n.ReachesLeader():
 		return new(true)
-	case time.Duration(n.unledTicks.Load())*vouchEvery >= vouchFresh:
+	case time.Duration(n.leaderlessTicks.Load())*vouchEvery >= vouchFresh:
 		return new(false)
 	}
 	return nil

@@ -160,10 +160,10 @@ type Node struct {
 	choosing chan struct{} // has an element during withChoice
 	disk     store.DiskWatch
 
-	links      linkHistory
-	uncallable atomic.Value // event.NodeID: the leader, if this node hears it and cannot call it
-	unledTicks atomic.Int64 // for how many ticks of watchLinks in a row this node has reached no leader
-	handedOver sync.Map     // event.NodeID to damping; see handOversTo
+	links           linkHistory
+	uncallable      atomic.Value // event.NodeID: the leader, if this node hears it and cannot call it
+	leaderlessTicks atomic.Int64 // ticks of watchLinks in a row in which this node has reached no leader
+	handedOver      sync.Map     // event.NodeID to damping; see handOversTo
 
 	elections atomic.Uint64 // see Elections
 

@@ -9,8 +9,8 @@ import (
 
 // listDuties tells the board which work can move from the leader to another node.
 func (n *Node) listDuties() {
-	probeDirectories := func(ctx context.Context) (delegation.Witness, error) {
-		return delegation.Witness{}, n.directories.Probe(ctx)
+	probeDirectories := func(ctx context.Context) (delegation.Destination, error) {
+		return delegation.Destination{}, n.directories.Probe(ctx)
 	}
 	n.board.Duties = map[string]delegation.Duty{
 		adminapi.JobDirectorySync: {Stalled: n.directories.CannotReach, Probe: probeDirectories},
@@ -27,12 +27,12 @@ func (n *Node) backupDuty() delegation.Duty {
 	}
 	return delegation.Duty{
 		Stalled: func() bool { return n.backups.Err() != nil },
-		Needs: func() delegation.Witness {
-			return delegation.Witness{Name: name, Offset: n.backups.NeededOffset(n.views.State().Timeline())}
+		Needs: func() delegation.Destination {
+			return delegation.Destination{Name: name, Offset: n.backups.NeededOffset(n.views.State().Timeline())}
 		},
-		Probe: func(ctx context.Context) (delegation.Witness, error) {
+		Probe: func(ctx context.Context) (delegation.Destination, error) {
 			offset, err := n.backups.Reached(ctx)
-			return delegation.Witness{Name: name, Offset: offset}, err
+			return delegation.Destination{Name: name, Offset: offset}, err
 		},
 	}
 }

@@ -25,17 +25,17 @@ type status struct {
 	Round    int64        `json:"round,omitempty"`    // each node probes once for each number; 0: no search
 
 	// Only the performer sets these, and Needs only while it is stalled or drained.
-	Stalled bool    `json:"stalled,omitempty"`
-	Needs   Witness `json:"needs,omitzero"`
+	Stalled bool        `json:"stalled,omitempty"`
+	Needs   Destination `json:"needs,omitzero"`
 
 	Probed probeResult `json:"probed,omitzero"`
 }
 
 // probeResult is a node's answer to a round.
 type probeResult struct {
-	Round   int64   `json:"round"`
-	Reached bool    `json:"reached,omitempty"`
-	Found   Witness `json:"found,omitzero"`
+	Round   int64       `json:"round"`
+	Reached bool        `json:"reached,omitempty"`
+	Found   Destination `json:"found,omitzero"`
 }
 
 // peer is a running node that takes part in a duty.
@@ -55,7 +55,7 @@ type assignment struct {
 // all nodes has just begun or ended.
 type search struct {
 	round     int64
-	needs     Witness // as it was before the round, because the destination advances while the nodes probe
+	needs     Destination // as it was before the round, because the destination advances while the nodes probe
 	isOpen    bool
 	until     time.Time // when the open round ends at the latest, or the next one begins
 	pause     time.Duration

@@ -38,10 +38,10 @@ func performers(phases ...phase) string {
 			for i, id := range []event.NodeID{"n1", "n2", "n3"} {
 				m := p.machines[i]
 				if results[id].Round != a.search.round && !m.hangs {
-					results[id] = probeResult{a.search.round, !m.fails, Witness{m.name, m.offset}}
+					results[id] = probeResult{a.search.round, !m.fails, Destination{m.name, m.offset}}
 				}
 				stalled := id == performer && (m.fails || m.hangs || m.failsAtWork)
-				told := status{Stalled: stalled, Needs: Witness{Offset: 100}, Probed: results[id]}
+				told := status{Stalled: stalled, Needs: Destination{Offset: 100}, Probed: results[id]}
 				if !m.gone {
 					nodes[id] = peer{told, m.drained}
 				}

@@ -25,18 +25,18 @@ type Duty struct {
 	// Stalled reports whether the work fails on this node. Probes then decide whether the node is the cause.
 	Stalled func() bool
 	// Needs returns what the next performer must find. It is nil if every destination that answers is the right one.
-	Needs func() Witness
+	Needs func() Destination
 	// Probe tests whether this node could do the work.
-	Probe func(context.Context) (Witness, error)
+	Probe func(context.Context) (Destination, error)
 }
 
-// Witness tells a destination from another one with the same name, such as an old copy at a mount point.
-type Witness struct {
+// Destination is what a node finds at the other end of a duty. The offset tells it from an old copy at a mount point.
+type Destination struct {
 	Name   string       `json:"name,omitempty"`
 	Offset event.Offset `json:"offset,omitempty"` // of the audit log, as the pool has noted it in the destination
 }
 
-func (w Witness) covers(needed Witness) bool {
+func (w Destination) covers(needed Destination) bool {
 	return w.Name == needed.Name && w.Offset >= needed.Offset
 }
 
@@ -201,7 +201,7 @@ func (b *Board) noteDelegates(leader event.NodeID, delegates map[string]event.No
 	b.mu.Unlock()
 	for duty, delegate := range delegates {
 		if leader == b.Node && leader == leaderBefore && delegate != before[duty] {
-			b.Logger.Info("a job moves, because its node cannot reach the destination, is drained or is gone",
+			b.Logger.Info("a job moves, because its node cannot reach the destination, is drained, cut off or gone",
 				"job", duty, "from", cmp.Or(before[duty], leader), "to", cmp.Or(delegate, leader))
 		}
 	}
