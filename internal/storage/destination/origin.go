@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -129,14 +131,18 @@ func (g *Guard) Provenance(ctx context.Context, dir string) (Provenance, error) 
 // ProveWritable writes, syncs and removes a hidden file in a directory. Unlike Check it takes no shortcut, so it is for
 // the moments in which a feed needs another owner.
 func (g *Guard) ProveWritable(ctx context.Context, dir string) error {
-	name := MarkName + "." + g.Node + ".takeover.tmp"
+	name := g.probeName()
 	_, err := unlessHung(ctx, &disk, filepath.Join(dir, name), func() (none struct{}, _ error) {
 		root, err := os.OpenRoot(dir) // if the share is unmounted meanwhile, its mount point gets no file
 		if err != nil {
 			return none, err
 		}
 		defer root.Close() //nolint:errcheck // read only
-		return none, writeAndRemove(root, name)
+		if err := writeAndRemove(root, name); !errors.Is(err, fs.ErrExist) {
+			return none, err
+		}
+		// WORM storage has kept the last file, or another feed tests the same directory right now.
+		return none, checkAccessAndSpace(dir)
 	})
 	if err != nil {
 		return &UnwritableError{Place: Place{Dir: dir}, Cause: Explain(dir, err)}

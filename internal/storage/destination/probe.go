@@ -50,7 +50,7 @@ func (g *Guard) probe(ctx context.Context, u Use) (err error) {
 	if u.Bucket != nil {
 		validFor, err = g.probeBucket(ctx, u.Place)
 	} else {
-		name := MarkName + "." + g.Node + ".probe.tmp"
+		name := g.probeName()
 		validFor, err = unlessHung(ctx, &disk, filepath.Join(u.Dir, name), func() (time.Duration, error) {
 			return probeDirectory(u.Dir, name)
 		})
@@ -61,6 +61,9 @@ func (g *Guard) probe(ctx context.Context, u Use) (err error) {
 	g.writableUntil.Store(u.String(), time.Now().Add(validFor))
 	return nil
 }
+
+// probeName is the hidden file with which this node tests a directory.
+func (g *Guard) probeName() string { return MarkName + "." + g.Node + ".probe.tmp" }
 
 // probeBucket ends the probes of a bucket in which each of them would leave an unfinished upload.
 func (g *Guard) probeBucket(ctx context.Context, p Place) (validFor time.Duration, err error) {
@@ -83,7 +86,7 @@ func probeDirectory(dir, name string) (validFor time.Duration, err error) {
 		return 0, err
 	}
 	defer root.Close()
-	obstacle := cmp.Or(unix.Faccessat(unix.AT_FDCWD, dir, unix.W_OK, unix.AT_EACCESS), checkSpace(dir))
+	obstacle := checkAccessAndSpace(dir)
 	mark, err := root.OpenFile(MarkName, os.O_WRONLY, 0) // this asks the server of a share
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, err
@@ -96,6 +99,11 @@ func probeDirectory(dir, name string) (validFor time.Duration, err error) {
 		return probeDirectoryEvery, obstacle
 	}
 	return probeWithFileEvery, err
+}
+
+// checkAccessAndSpace returns an error if the file system says that a directory accepts no file from this process.
+func checkAccessAndSpace(dir string) error {
+	return cmp.Or(unix.Faccessat(unix.AT_FDCWD, dir, unix.W_OK, unix.AT_EACCESS), checkSpace(dir))
 }
 
 // checkSpace returns an error if the file system of a directory says that it is full.

@@ -65,6 +65,15 @@ func TestProbeOfWORMStorage(t *testing.T) {
 	}
 }
 
+func TestWORMStorageProvesWritableAgain(t *testing.T) {
+	dir, guard := t.TempDir(), newWriter()
+	must(t, os.MkdirAll(dir+"/"+guard.probeName()+"/kept", 0o700))
+	must(t, guard.ProveWritable(t.Context(), dir))
+	if err := guard.ProveWritable(t.Context(), dir+"/missing"); !IsUnwritable(err) {
+		t.Errorf("a missing directory: %v", err)
+	}
+}
+
 func TestTrialMarksNothing(t *testing.T) {
 	use, guard := newUse(Place{Dir: t.TempDir()}), newWriter()
 	guard.Trial = true
