@@ -49,6 +49,9 @@ func (a *Archive) Reach(ctx context.Context, fd *chat.Feed, lastFile event.Offse
 		}
 		return takeover.Vouched, nil
 	}
+	if len(owner.Versions) != 1 || owner.Markers > 0 { // the request below could store a locked object
+		return takeover.Same, nil
+	}
 	// The server checks the rights before the condition, so this stores nothing.
 	settings := Read(compliance.NewOptions(fd.Info.Options))
 	_, err = f.bucket.PutLocked(ctx, f.prefix+owner.Name, content, settings.lock(a.Now()))

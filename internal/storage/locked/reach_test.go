@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/compliance/jsonl"
+	"parley/compliance/proof"
 	"parley/internal/storage/s3/s3test"
 	"parley/internal/storage/takeover"
 	"parley/log/event"
@@ -44,6 +45,13 @@ func TestReach(t *testing.T) {
 	want("an old copy", copied, takeover.Different)
 	want("another bucket", s3test.NewLocked(t), takeover.Different)
 	want("the bucket", p.server, takeover.Same)
+	const owner = inBucket + proof.FileOwner
+	original := p.server.Objects()[owner][0]
+	p.server.Set(owner)
+	want("the bucket, whose oldest object has expired", p.server, takeover.Same)
+	p.server.Set(owner, original, s3test.Stored{Marker: true})
+	want("the bucket, with a delete marker", p.server, takeover.Same)
+	p.server.Set(owner, original)
 	p.server.Intercept(func(w http.ResponseWriter, r *http.Request, serve http.HandlerFunc) {
 		if r.Method == http.MethodPut {
 			s3test.Refuse(w, http.StatusForbidden, "AccessDenied")
