@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"net"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"parley/internal/base/panics"
@@ -79,16 +80,24 @@ func (n *takeoverNode) Server(feed string) uint32 {
 	if directoryOf(info) != "" {
 		return 0
 	}
-	address := "" // a bucket shows by its objects which one it is
-	if adapter, err := n.Adapter(info, nil, ""); err == nil {
-		if server, ok := adapter.(takeover.Server); ok {
-			address = server.ServerAddress()
-		}
-	}
+	address := n.serverAddress(info)
 	if isLoopback(address) && !isLoopback(n.Config.Self().Addr) { // each machine has its own
 		address += " on " + string(n.Pool.Node())
 	}
 	return max(1, crc32.ChecksumIEEE([]byte(strings.ToLower(address))))
+}
+
+// serverAddress returns the address of a feed's mail server or syslog receiver, or "". It is called several times a
+// second, so it makes no adapter that a program has added: that might open a connection each time.
+func (a *Archives) serverAddress(info *event.FeedInfo) string {
+	if kind := findKind(builtIn, info.Adapter); kind == nil || slices.Contains(kind.Targets, "dir") {
+		return "" // a bucket shows by its objects which one it is
+	}
+	adapter, err := a.Adapter(info, nil, "")
+	if server, ok := adapter.(takeover.Server); err == nil && ok {
+		return server.ServerAddress()
+	}
+	return ""
 }
 
 func isLoopback(address string) bool {
@@ -150,19 +159,17 @@ func (a *Archives) probeDirectory(ctx context.Context, fd *chat.Feed, dir string
 		return takeover.Unreachable, err
 	}
 	reach, err := a.identifyDirectory(ctx, fd, dir)
-	// After a restore or recovery, the machines and the directory are those that the operator has chosen.
-	restored := fd.Receipt < a.Pool.State().TimelineOffset()
 	switch {
 	case reach == takeover.Unreachable:
 		return reach, err
 	case reach != takeover.Different:
 	case a.Config.Private(dir):
 		reach = takeover.Unprovable
-	case restored:
+	case isRestored(a.Pool.State(), fd): // the machines and the directory are those that the operator has chosen
 		reach = takeover.Vouched
 	default:
-		return reach, fmt.Errorf("%w. Mount the feed's share there. If it is the right directory, run "+
-			"`parley destination mark %s` on that machine", err, dir)
+		return reach, fmt.Errorf("%w. Mount the feed's share there. If each node has its own directory, or this is the "+
+			"right one, run `parley destination mark %s` on that machine", err, dir)
 	}
 	err = a.Destinations.ProveWritable(ctx, dir)
 	if err != nil && (reach == takeover.Same || !errors.Is(err, fs.ErrNotExist)) { // a new one need not exist yet
@@ -170,6 +177,9 @@ func (a *Archives) probeDirectory(ctx context.Context, fd *chat.Feed, dir string
 	}
 	return reach, nil
 }
+
+// isRestored reports whether a feed has not delivered the event of the pool's last restore or recovery yet.
+func isRestored(state *chat.State, fd *chat.Feed) bool { return fd.Receipt < state.TimelineOffset() }
 
 // identifyDirectory finds out whether a directory of this pool is the one to which a feed has delivered.
 func (a *Archives) identifyDirectory(ctx context.Context, fd *chat.Feed, dir string) (takeover.Reach, error) {
@@ -259,7 +269,10 @@ func (a *Archives) eachReceiptRow(ctx context.Context, feed string, visit func(*
 func (a *Archives) needsMark(feed, dir string) bool {
 	state := a.Pool.State()
 	fd, _ := state.Feed(feed)
-	if fd.Owner == "" || fd.Paused || filepath.Clean(directoryOf(&fd.Info)) == filepath.Clean(dir) {
+	if fd.Paused && isRestored(state, &fd) { // the directory may be that of the original pool
+		return false
+	}
+	if fd.Owner == "" || filepath.Clean(directoryOf(&fd.Info)) == filepath.Clean(dir) {
 		return false
 	}
 	owner, _ := state.Node(fd.Owner)

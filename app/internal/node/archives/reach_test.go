@@ -1,10 +1,16 @@
 package archives
 
 import (
+	"errors"
 	"testing"
 
+	"parley/app/internal/config"
+	"parley/compliance"
+	"parley/compliance/adaptertest"
 	"parley/internal/storage/destination"
 	"parley/internal/storage/takeover"
+	"parley/log/event"
+	"parley/projections/chat"
 )
 
 func TestWhichDirectoryIsTheSame(t *testing.T) {
@@ -38,5 +44,42 @@ func TestWhichDirectoryIsTheSame(t *testing.T) {
 				t.Errorf("%s: %d, %v; want %d", name, got, err, want)
 			}
 		}
+	}
+}
+
+func TestNewDirectoryOfAPausedFeedNeedsAMarkIfTheOwnerIsLost(t *testing.T) {
+	w, _ := adaptertest.Scene()
+	asOwner := func(c chat.Command) {
+		w.Must(chat.Request{Origin: chat.Origin{By: event.NodePrincipal("n1"), Node: "n1", Trusted: true}, Command: c})
+	}
+	a := &Archives{Pool: w.Node("n1")}
+	a.takeover = &takeoverNode{Archives: a}
+	asOwner(&chat.SetFeed{Feed: "f", Info: *fromFile("jsonl", "/old")})
+	asOwner(&chat.ClaimFeed{Feed: "f"})
+	asOwner(&chat.PauseFeed{Feed: "f", Reason: "the archive is moving"})
+	if a.needsMark("f", "/new") {
+		t.Error("a living owner marks the directory itself")
+	}
+	owner, _ := w.State().Node("n1")
+	asOwner(&chat.LoseNode{Node: "n1", Incarnation: owner.Incarnation, Reason: "test"})
+	if ofNew, ofOld := a.needsMark("f", "/new"), a.needsMark("f", "/old"); !ofNew || ofOld {
+		t.Errorf("the new directory needs a mark: %t; the old one: %t", ofNew, ofOld)
+	}
+}
+
+func TestServerAddressMakesNoAddedAdapter(t *testing.T) {
+	w, _ := adaptertest.Scene()
+	added := compliance.Kind{Name: "added", New: func(compliance.Env, *compliance.Options) (compliance.Adapter, error) {
+		t.Error("the adapter is made")
+		return nil, errors.ErrUnsupported
+	}}
+	a := &Archives{Pool: w.Node("n1"), Config: &config.Config{}, Added: []compliance.Kind{added}}
+	if address := a.serverAddress(&event.FeedInfo{Adapter: "added"}); address != "" {
+		t.Errorf("the added adapter has the address %q", address)
+	}
+	const receiver = "127.0.0.1:6514"
+	syslog := &event.FeedInfo{Adapter: "syslog", Options: []event.FeedOption{{Name: "address", Value: receiver}}}
+	if address := a.serverAddress(syslog); address != receiver {
+		t.Errorf("the syslog feed has the address %q", address)
 	}
 }
