@@ -66,6 +66,9 @@ func (f *Feed) deliver(ctx context.Context, epoch uint64, first, last event.Offs
 		return err
 	})
 	done()
+	if err != nil {
+		f.fenced = 0 // the share may not have been mounted, so that there seemed to be nothing to delete
+	}
 	if cause := context.Cause(open); err != nil && errors.Is(cause, chat.ErrStaleEpoch) {
 		return cause
 	}

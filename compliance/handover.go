@@ -348,8 +348,9 @@ func (h *handover) adopt(ctx context.Context, state *chat.State, fd *chat.Feed) 
 		best == self && (len(others) == 0 || waited >= awaitBetter || firstChoice && waited >= awaitNotices):
 		h.claim(ctx)
 	case !found && waited >= awaitBetter:
-		h.setStranded(fmt.Sprintf("its owner %s is down, and no node can take it over. Start %[1]s, or repair this on "+
-			"%s: %v", fd.Owner, h.self, h.fault))
+		// The text does not name this node, so that doctor states the same fault of several nodes once.
+		h.setStranded(fmt.Sprintf("its owner %s is down, and no node can take it over. If %[1]s does not return, "+
+			"repair this on one of the other nodes: %v", fd.Owner, h.fault))
 	default:
 		h.setStranded("")
 	}

@@ -16,6 +16,7 @@ import (
 
 	"parley/compliance"
 	"parley/compliance/adaptertest"
+	"parley/internal/base/wait"
 	"parley/internal/storage/takeover"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -38,9 +39,10 @@ type machine struct {
 	feeds   *compliance.Feeds
 	stop    func()
 
-	reach  atomic.Int32 // what its probe finds if the mount works
-	probes atomic.Int32
-	before atomic.Pointer[func(call string) error]
+	reach     atomic.Int32 // what its probe finds if the mount works
+	probes    atomic.Int32
+	unmounted atomic.Bool
+	before    atomic.Pointer[func(call string) error]
 }
 
 func newCluster(t *testing.T) *cluster {
@@ -108,8 +110,24 @@ func (c *cluster) changeAndWait() event.Offset {
 
 func (m *machine) status() compliance.Status           { return m.feeds.List()[0] }
 func (m *machine) intercept(f func(call string) error) { m.before.Store(&f) }
-func (m *machine) repair()                             { m.intercept(func(string) error { return nil }) }
-func (m *machine) unmount()                            { m.intercept(func(string) error { return fs.ErrInvalid }) }
+
+func (m *machine) repair() {
+	m.unmounted.Store(false)
+	m.intercept(func(string) error { return nil })
+}
+
+func (m *machine) unmount() {
+	m.unmounted.Store(true)
+	m.intercept(func(string) error { return fs.ErrInvalid })
+}
+
+// answerAfter delays each call, but not beyond the end of the test: a feed that stops does not wait for slow calls.
+func (m *machine) answerAfter(delay time.Duration, answer error) {
+	m.intercept(func(string) error {
+		_ = wait.Sleep(m.cluster.t.Context(), delay)
+		return answer
+	})
+}
 
 // hang blocks some calls until the result is called.
 func (m *machine) hang(calls ...string) (wake func()) {
@@ -130,6 +148,14 @@ func (m *machine) Create(name string) (compliance.File, error) {
 		return nil, err
 	}
 	return m.Disk.Create(name)
+}
+
+// Names finds an empty mount point while the share is not mounted.
+func (m *machine) Names(dir string) ([]string, error) {
+	if m.unmounted.Load() {
+		return nil, nil
+	}
+	return m.Disk.Names(dir)
 }
 
 func (m *machine) Link(old, name string) error {
@@ -200,10 +226,7 @@ func TestFeedLeavesAFailingOwner(t *testing.T) {
 		})
 	}
 	inCluster(t, "whose attempts run into a time limit", func(_ *testing.T, c *cluster) {
-		c.n1.intercept(func(string) error {
-			time.Sleep(15 * time.Second)
-			return context.DeadlineExceeded
-		})
+		c.n1.answerAfter(15*time.Second, context.DeadlineExceeded)
 		c.wantDelivered(c.postAndWait(35 * time.Second))
 	})
 	inCluster(t, "for a drained node only if no other can deliver", func(_ *testing.T, c *cluster) {
@@ -249,10 +272,7 @@ func TestFeedStays(t *testing.T) {
 		c.wantOwner("n1", 1)
 	})
 	inCluster(t, "with a slow owner that advances", func(_ *testing.T, c *cluster) {
-		c.n1.intercept(func(string) error {
-			time.Sleep(15 * time.Second)
-			return nil
-		})
+		c.n1.answerAfter(15*time.Second, nil)
 		c.wantDelivered(c.postAndWait(5 * time.Minute))
 		c.wantOwner("n1", 1)
 	})
@@ -262,6 +282,15 @@ func TestFeedStays(t *testing.T) {
 func TestLateWriteOfAHungOwner(t *testing.T) {
 	leaves := map[string]func(c *cluster){
 		"it gives the feed away": func(*cluster) {},
+		"its successor lacks the share for a moment": func(c *cluster) {
+			c.Faults(func(_ event.NodeID, command chat.Command) (before, after error) {
+				if _, claims := command.(*chat.ClaimFeed); claims {
+					c.n2.unmount()
+					time.AfterFunc(2*time.Second, c.n2.repair)
+				}
+				return nil, nil
+			})
+		},
 		"it is cut off": func(c *cluster) {
 			time.Sleep(3 * time.Second)
 			c.Freeze("n1")
@@ -326,10 +355,7 @@ func TestHungCalls(t *testing.T) {
 
 func TestDrainedOwner(t *testing.T) {
 	inCluster(t, "finishes its batch, and not its backlog", func(t *testing.T, c *cluster) {
-		c.n1.intercept(func(string) error {
-			time.Sleep(4 * time.Second)
-			return nil
-		})
+		c.n1.answerAfter(4*time.Second, nil)
 		for range 200 {
 			post(c.World, "backlog")
 		}
@@ -395,7 +421,7 @@ func TestLostOwner(t *testing.T) {
 		c.lose(c.n1)
 		time.Sleep(time.Hour)
 		c.wantOwner("n1", 1)
-		const advice = "repair this on n2: it is a copy"
+		const advice = "repair this on one of the other nodes: it is a copy"
 		status := c.n2.status()
 		if status.State != compliance.StateFailing || !strings.Contains(status.LastError, advice) {
 			t.Errorf("the leader says %+v", status)
