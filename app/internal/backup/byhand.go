@@ -164,6 +164,8 @@ type Marking struct {
 	Place   destination.Place
 	Already bool // it had the mark
 	Created bool // the directory did not exist
+	// Unchanged says that the directory had a mark which this user cannot change, so that it does not note the choice.
+	Unchanged bool
 }
 
 // MarkAt marks a directory or s3://BUCKET/DIR as a destination. It creates a missing directory, but not its parent:
@@ -180,6 +182,7 @@ func MarkAt(ctx context.Context, name string) (m Marking, err error) {
 	if m.Already {
 		err := m.Place.Vouch(ctx, rand.Text())
 		if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) { // as on WORM storage
+			m.Unchanged = true
 			return m, nil
 		}
 		return m, err

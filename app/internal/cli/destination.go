@@ -39,6 +39,11 @@ func (a *app) destinationMarkCmd() *cobra.Command {
 			return a.Emit(map[string]any{"place": m.Place.String(), "already_marked": m.Already, "created": m.Created})
 		case m.Already && takeOver:
 			a.Say("%s now belongs to the next pool that writes there", m.Place)
+		case m.Unchanged:
+			a.Say("%s has its mark already, and you cannot change that file. If a feed waits for this directory, run "+
+				"the command as the user who writes there. On WORM storage, give the feed a new directory", m.Place)
+		case m.Already && m.Place.Bucket == nil:
+			a.Say("%s has its mark already. It now also lets a feed move here if the feed's owner is down", m.Place)
 		case m.Already:
 			a.Say("%s has its mark already", m.Place)
 		case m.Created:
