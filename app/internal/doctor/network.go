@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"parley/app/internal/network"
@@ -18,6 +19,14 @@ func (f Facts) networkViews() (views []network.View, running []event.NodeID) {
 			views = append(views, network.View{Node: n.Node, NetworkView: *n.Network})
 		case n.Version != "" && !event.Knows(n.Version, "v0.7"): // a newer node without a view has only just started
 			running = append(running, n.Node)
+		}
+	}
+	for _, n := range f.Nodes {
+		for _, id := range slices.Sorted(maps.Keys(n.Relayed)) {
+			isKnown := slices.ContainsFunc(views, func(v network.View) bool { return v.Node == id })
+			if !isKnown && n.State != adminapi.StateOutside {
+				views = append(views, network.View{Node: id, NetworkView: n.Relayed[id], Relayed: true})
+			}
 		}
 	}
 	return views, running

@@ -7,6 +7,7 @@ import (
 
 	"parley/internal/admin/adminapi"
 	"parley/internal/base/symptom"
+	"parley/log/event"
 )
 
 // withViews gives each node a view in which all nodes answer.
@@ -41,6 +42,17 @@ func TestABrokenLinkIsTheOnlyCause(t *testing.T) {
 		if x.isProblem() && x.CausedBy != found[0].ID || strings.Contains(x.Text, "start") {
 			t.Errorf("another thing to do: %v", x)
 		}
+	}
+}
+
+// The console, and doctor with --server, get no status from the far end of a link. They agree with the health check.
+func TestAOneWayLinkSeenFromOneEnd(t *testing.T) {
+	f := withViews(healthy())
+	f.Nodes[0].Network.Members[2].Peer.Fault = adminapi.LinkUnreachable
+	f.Nodes[0].Relayed = map[event.NodeID]adminapi.NetworkView{"n3": *f.Nodes[2].Network}
+	f.Nodes[2] = adminapi.NodeStatus{Node: "n3", State: adminapi.StateDown}
+	if first := Examine(f)[0]; !strings.HasPrefix(first.Text, "nodes: n1 cannot reach n3") {
+		t.Errorf("the first finding is %v", first)
 	}
 }
 

@@ -32,7 +32,8 @@ func Diagnose(views []View, running ...event.NodeID) []Cause {
 	return append(e.withElections(causes), e.catchingUp()...)
 }
 
-// Report returns the text of the health check: the causes, and what the pool can still lose. It is empty if all is well.
+// Report returns the text of the health check: the causes, and what the pool can still lose.
+// It is empty if all is well.
 func Report(views []View) string {
 	var texts []string
 	for _, cause := range Diagnose(views) {
@@ -162,7 +163,7 @@ func (e evidence) absent(faulty map[Kind][]link) []Cause {
 }
 
 func (e evidence) isAbsent(node event.NodeID, faulty map[Kind][]link) bool {
-	for _, kind := range []Kind{LargePackets, Loss, BrokenLink, OneWayLink} {
+	for _, kind := range []Kind{LargePackets, Loss, Unresolved, BrokenLink, OneWayLink} {
 		if slices.Contains(nodesOf(faulty[kind]), node) && !e.refusesAll(node) {
 			return false
 		}
@@ -177,7 +178,9 @@ func (e evidence) isAbsent(node event.NodeID, faulty map[Kind][]link) bool {
 func (e evidence) refusesAll(node event.NodeID) bool { return e.probed(node) == adminapi.LinkRefused }
 
 // probeResults are what probes can find of a node that does not answer, the most telling first.
-var probeResults = []adminapi.LinkFault{adminapi.LinkRefused, adminapi.LinkStalled, adminapi.LinkUnreachable, ""}
+var probeResults = []adminapi.LinkFault{
+	adminapi.LinkRefused, adminapi.LinkStalled, adminapi.LinkUnreachable, adminapi.LinkUnresolved, "",
+}
 
 // probed returns the most telling result of the probes of a node that does not answer. While some node still
 // hears it, they say nothing about its machine.

@@ -107,6 +107,10 @@ func TestEachFaultHasOneCause(t *testing.T) {
 			OneWayLink, "n2 cannot reach n3 at p:3, although", "", []int{1, 2, 3}},
 		{"a firewall that spares open connections", 3, func(p pool) { p.at(3, 1).Peer.Fault = adminapi.LinkRefused },
 			OneWayLink, "n3 cannot reach n1 at p:1", "#change-a-nodes-address'", []int{1, 2, 3}},
+		{"a name server fails", 3, func(p pool) { p.at(2, 3).Peer.Fault = adminapi.LinkUnresolved }, Unresolved,
+			"n2 cannot resolve the name of n3 at p:3", "check DNS", []int{1, 2, 3}},
+		{"a pod is gone", 3, func(p pool) { p.lose(adminapi.LinkUnresolved, 3) }, Absent,
+			"n3 does not answer at p:3: its name has no address", "", []int{1, 2}},
 		{"loss, which also silences a node", 3, func(p pool) {
 			p.at(1, 3).HTTPS.Fault = adminapi.LinkLoss
 			p.silence(2, 3, adminapi.LinkLoss)

@@ -18,6 +18,7 @@ const (
 	Absent       Kind = "absent"
 	LargePackets Kind = "large-packets"
 	Loss         Kind = "loss"
+	Unresolved   Kind = "unresolved"
 	BrokenLink   Kind = "broken-link"
 	OneWayLink   Kind = "one-way-link"
 	ClosedHTTPS  Kind = "closed-https"
@@ -27,7 +28,7 @@ const (
 )
 
 // linkKinds are the faults of a link between two nodes.
-var linkKinds = []Kind{LargePackets, Loss, BrokenLink, OneWayLink, ClosedHTTPS, FlappingLink}
+var linkKinds = []Kind{LargePackets, Loss, Unresolved, BrokenLink, OneWayLink, ClosedHTTPS, FlappingLink}
 
 // OfLink reports whether the kind is a fault of the network between nodes that run.
 func (k Kind) OfLink() bool { return slices.Contains(linkKinds, k) }
@@ -61,11 +62,19 @@ func (e evidence) faultBetween(a, b event.NodeID) (Kind, []link) {
 	}
 	both := []link{{a, b}}
 	blockedThere, blockedBack := knownThere && e.blocked(there), knownBack && e.blocked(back)
+	var unresolved []link
+	for _, o := range []observation{there, back} {
+		if o.Peer.Fault == adminapi.LinkUnresolved && (o.Answers && o.Steady || e.runs(o)) {
+			unresolved = append(unresolved, link{o.by, o.Node})
+		}
+	}
 	switch {
 	case has(adminapi.LinkLoss):
 		return Loss, both
 	case has(adminapi.LinkLargePackets):
 		return LargePackets, both
+	case len(unresolved) > 0:
+		return Unresolved, unresolved
 	case blockedThere && !blockedBack && (there.Calls || back.Answers):
 		return oneWay(there, back)
 	case blockedBack && !blockedThere && (back.Calls || there.Answers):
@@ -93,7 +102,7 @@ func (o observation) refusesCertificate() bool { return !o.Answers && o.Certific
 
 // isClosed reports whether no connection to a port can be made.
 func isClosed(l adminapi.Link) bool {
-	return l.Fault == adminapi.LinkRefused || l.Fault == adminapi.LinkUnreachable
+	return l.Fault == adminapi.LinkRefused || l.Fault == adminapi.LinkUnreachable || l.Fault == adminapi.LinkUnresolved
 }
 
 // blocked reports whether a node that runs cannot be reached by its observer. A firewall may let the connections go on

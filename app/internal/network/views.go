@@ -96,7 +96,8 @@ func (e evidence) observation(by, of event.NodeID) (observation, bool) {
 
 // speaks reports whether a node has just answered whoever asks, so that it runs beyond doubt.
 func (e evidence) speaks(node event.NodeID) bool {
-	return slices.Contains(e.running, node) || slices.ContainsFunc(e.direct(), func(v View) bool { return v.Node == node })
+	hasView := slices.ContainsFunc(e.direct(), func(v View) bool { return v.Node == node })
+	return hasView || slices.Contains(e.running, node)
 }
 
 // runs reports whether a node runs, although an observer does not hear it. When a node starts or stops, the others

@@ -63,6 +63,8 @@ func (e evidence) linkText(kind Kind, links []link) string {
 	case FlappingLink:
 		return "the network " + between(links) + " has failed several times in 5 minutes: look for a flapping " +
 			"link or route"
+	case Unresolved:
+		return e.unresolvedText(links)
 	case OneWayLink:
 		return e.oneWayText(links)
 	case ClosedHTTPS:
@@ -105,13 +107,22 @@ func (e evidence) brokenText(links []link) string {
 		"They call each other" + e.at(nodes, peerPort)
 }
 
+func (e evidence) unresolvedText(links []link) string {
+	var parts []string
+	for _, g := range groupLinks(links, false) {
+		parts = append(parts, event.And(g.from)+" cannot resolve the name of "+event.And(g.to)+e.at(g.to, peerPort))
+	}
+	return strings.Join(parts, ", and ") + ", although these nodes run: check DNS"
+}
+
 func (e evidence) oneWayText(links []link) string {
 	var parts []string
 	for _, g := range groupLinks(links, false) {
 		parts = append(parts, event.And(g.from)+" cannot reach "+event.And(g.to)+e.at(g.to, peerPort))
 	}
 	return strings.Join(parts, ", and ") + ", although these nodes run and the other direction works: check the " +
-		"firewalls. If a machine has a new address, see 'parley manual operate/high-availability#change-a-nodes-address'"
+		"firewalls. If a machine has a new address, " +
+		"see 'parley manual operate/high-availability#change-a-nodes-address'"
 }
 
 func (e evidence) closedHTTPSText(links []link) string {
@@ -137,6 +148,9 @@ var absenceTexts = map[adminapi.LinkFault][2]string{
 	adminapi.LinkStalled: {
 		"its machine accepts connections, so its process hangs. Look at its disk and memory, and restart it",
 		"their machines accept connections, so their processes hang. Look at their disks and memory, and restart them"},
+	adminapi.LinkUnresolved: {
+		"its name has no address. Check DNS, and start it if it is down",
+		"their names have no address. Check DNS, and start them if they are down"},
 	"": {"check the network, and start it if it is down", "check the network, and start them if they are down"},
 }
 

@@ -82,7 +82,7 @@ func (p adminPool) Node() adminapi.NodeStatus {
 	s.Ready, s.Failing, s.Idle = p.n.isReady(), p.n.health.Failing(), p.Idle()
 	s.Problems, s.Unchecked = p.n.Problems(), p.n.health.Unchecked()
 	if p.Disputed() == "" && !p.n.isStranded() { // otherwise the check nodes does not look either
-		s.Network = p.View()
+		s.Network, s.Relayed = p.Views()
 	}
 	s.Symptoms = health.Symptoms(p.n.health.Errors)
 	return s

@@ -202,7 +202,12 @@ func (n *Node) leaderAnswers(ctx context.Context) error {
 	case <-ctx.Done():
 		err = ctx.Err()
 	}
-	if errors.Is(err, chat.ErrUnavailable) || ctx.Err() != nil {
+	unanswered := errors.Is(err, chat.ErrUnavailable) || ctx.Err() != nil
+	if unanswered && id == n.id {
+		return fmt.Errorf("this node leads the pool, but no majority confirms its commands, and posts wait: look at "+
+			"its disk, and at the network between it and the other voters: %w", err)
+	}
+	if unanswered {
 		return fmt.Errorf("%s leads the pool but does not answer, and posts wait: look at its log messages, and at the network between it and %s; `parley pool transfer` lets another node lead: %w", id, n.id, err)
 	}
 	return nil // a refusal is an answer too

@@ -32,7 +32,7 @@ type MemberView struct {
 // Link is what a node has measured on the way to one port of another node.
 type Link struct {
 	Address     string    `json:"address,omitempty"`
-	Fault       LinkFault `json:"fault,omitempty" doc:"refused, unreachable, stalled, large-packets, loss or flapping"`
+	Fault       LinkFault `json:"fault,omitempty" doc:"refused, unreachable, unresolved, stalled, large-packets, loss, flapping"`
 	RoundTripMS float64   `json:"round_trip_ms,omitempty" doc:"of the last probe that succeeded"`
 }
 
@@ -43,6 +43,7 @@ type LinkFault string
 const (
 	LinkRefused      LinkFault = "refused"       // nothing listens at the port, or a firewall rejects connections
 	LinkUnreachable  LinkFault = "unreachable"   // packets vanish, or there is no route
+	LinkUnresolved   LinkFault = "unresolved"    // DNS gives no address for the name of the machine
 	LinkStalled      LinkFault = "stalled"       // the machine accepts connections, but the process does not respond
 	LinkLargePackets LinkFault = "large-packets" // only small packets arrive
 	LinkLoss         LinkFault = "loss"          // many packets have to be sent again

@@ -65,6 +65,8 @@ type NodeStatus struct {
 	Vote string `json:"vote,omitempty" doc:"also of a node that is down: yes, no; lent: it gets its vote back when it has caught up; stand-in: it votes until then"`
 
 	Network *NetworkView `json:"network,omitempty" doc:"what it knows of the other nodes; missing in its first seconds"`
+	// Relayed lets doctor judge a link although it gets the status of only one end.
+	Relayed map[event.NodeID]NetworkView `json:"relayed,omitempty" doc:"what nodes have told it to which it has a fault"`
 }
 
 // The values of NodeStatus.Vote.

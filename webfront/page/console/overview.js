@@ -74,6 +74,10 @@ export function verdict(nodes) {
     const text = "The server is not ready." + firstFailure(nodes.find((n) => n.failing));
     return { tone: "warn", title: "People cannot chat", text };
   }
+  if (!leader && nodes.some(mayBeCutOff)) {
+    const text = `${answer} If the others still run beyond a fault of the network, people may chat there.`;
+    return { tone: "warn", title: "These nodes reach no leader", text };
+  }
   if (!leader || spare < 0) {
     const next = firstFailure(nodes.find((n) => n.failing)) || " Start the nodes that are down.";
     const text = `The pool has no leader with a majority. ${answer}${next}`;
@@ -92,6 +96,15 @@ export function verdict(nodes) {
   const reserve = spare > 0 ? `The pool can lose ${count(spare, "voter")}.` : "If a voter fails, the chat stops.";
   const text = `Nodes that serve them: ${serving} of ${nodes.length}. The leader is ${leader.node}. ${answer} ${reserve}`;
   return { tone: serving < nodes.length ? "note" : "good", title: "People can chat", text };
+}
+
+/**
+ * Reports whether a node misses a member without knowing that the member's process is down.
+ * @param {any} n
+ */
+function mayBeCutOff(n) {
+  const isUnreachable = (/** @type {any} */ m) => !m.answers && ![undefined, "refused", "stalled"].includes(m.peer?.fault);
+  return Boolean(n.network?.members.some(isUnreachable));
 }
 
 /** @param {any[]} nodes */

@@ -186,6 +186,15 @@ test("a broken link between two voters uses up the reserve, as the findings say"
   assert.match(verdict(nodes).text, /If a voter fails, the chat stops/u);
 });
 
+test("a node that may be cut off does not claim that nobody can chat", () => {
+  const alone = (fault) => [
+    { state: "voter", vote: "yes", network: { members: [{ answers: true, votes: true }, { peer: { fault } }] } },
+    { state: "down", vote: "yes" },
+  ];
+  assert.equal(verdict(alone("unreachable")).title, "These nodes reach no leader");
+  assert.equal(verdict(alone("refused")).title, "People cannot chat");
+});
+
 test("a finding about a barrier leaves its commands to the buttons", () => {
   const frozen = 'information barrier "A. B" has frozen rooms: "Lobby".';
   assert.equal(withoutBarrierCommands(frozen + " Give each to a side with `parley wall choose`"), frozen);

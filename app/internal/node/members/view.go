@@ -33,9 +33,9 @@ func (p *Pool) SpareVoters() int {
 	return spareVoters(members)
 }
 
-// View returns what this node knows of the members and of the network to them. It is nil in the first seconds after a
+// view returns what this node knows of the members and of the network to them. It is nil in the first seconds after a
 // start, when the others may not have answered yet.
-func (p *Pool) View() *adminapi.NetworkView {
+func (p *Pool) view() *adminapi.NetworkView {
 	members, settled := p.raft.Presence()
 	if !settled {
 		return nil
@@ -58,7 +58,7 @@ func (p *Pool) View() *adminapi.NetworkView {
 
 // views returns the view of this node, and the summaries of the nodes with which it has contact.
 func (p *Pool) views() []network.View {
-	own := p.View()
+	own := p.view()
 	if own == nil {
 		return nil
 	}
@@ -72,6 +72,24 @@ func (p *Pool) views() []network.View {
 		}
 	}
 	return views
+}
+
+// Views returns the view of this node, and the summaries of those nodes whose own status may not get through.
+func (p *Pool) Views() (own *adminapi.NetworkView, relayed map[event.NodeID]adminapi.NetworkView) {
+	views := p.views()
+	if len(views) == 0 {
+		return nil, nil
+	}
+	relayed = map[event.NodeID]adminapi.NetworkView{}
+	for _, view := range views[1:] {
+		hasFault := func(m adminapi.MemberView) bool {
+			return m.Node == view.Node && (!m.Answers || m.Peer.Fault != "" || m.HTTPS.Fault != "")
+		}
+		if slices.ContainsFunc(views[0].Members, hasFault) {
+			relayed[view.Node] = view.NetworkView
+		}
+	}
+	return &views[0].NetworkView, relayed
 }
 
 // CheckNodes is the health check nodes. It names the members that are away, and the faults of the network.

@@ -42,9 +42,9 @@ func (s sample) troubled() bool { return s.failed() || s.retransmitted }
 func (h *history) add(s sample) {
 	if s.failed() && len(h.failures()) == 0 {
 		h.failingSince = s.at
-		byNetwork := s.failure == adminapi.LinkUnreachable || s.failure == adminapi.LinkLargePackets
 		// A name server that drops some queries does not disturb the open connections between the nodes.
-		if byNetwork && !s.unresolved && !slices.ContainsFunc(h.newest(cleanSamples), sample.troubled) {
+		byNetwork := s.failure == adminapi.LinkUnreachable || s.failure == adminapi.LinkLargePackets
+		if byNetwork && !slices.ContainsFunc(h.newest(cleanSamples), sample.troubled) {
 			h.outages.Add(s.at)
 		}
 	}

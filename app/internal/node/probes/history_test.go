@@ -14,7 +14,7 @@ var outcomes = map[rune]sample{
 	'.': {},
 	'r': {retransmitted: true},
 	'U': {failure: adminapi.LinkUnreachable},
-	'N': {failure: adminapi.LinkUnreachable, unresolved: true},
+	'N': {failure: adminapi.LinkUnresolved},
 	'R': {failure: adminapi.LinkRefused},
 	'L': {failure: adminapi.LinkLargePackets},
 	'S': {failure: adminapi.LinkStalled},
@@ -53,7 +53,7 @@ func TestFaults(t *testing.T) {
 		{"three outages", times("....UUr", 3), false, adminapi.LinkFlapping},
 		{"the outages have ended", times("....UUr", 3) + times(".", 90), false, ""},
 		{"a name server drops some queries", times("....N..", 3), false, ""},
-		{"a name is gone", "..." + times("N", 10), false, adminapi.LinkUnreachable},
+		{"a name is gone", "..." + times("N", 10), false, adminapi.LinkUnresolved},
 		{"three restarts", times("....RR.", 3), false, ""},
 		{"a busy process", times("....S.", 5), false, ""},
 	} {

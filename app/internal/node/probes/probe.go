@@ -21,7 +21,6 @@ const stepTimeout = 3500 * time.Millisecond
 type sample struct {
 	at            time.Time          // when the probe began
 	failure       adminapi.LinkFault // empty: it succeeded
-	unresolved    bool               // it failed because the name of the machine was not resolved
 	retransmitted bool
 	roundTrip     time.Duration
 }
@@ -39,12 +38,11 @@ func probe(ctx context.Context, address string, config *tls.Config) (sample, boo
 	conn, err := (&net.Dialer{Timeout: stepTimeout}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		result.failure = dialFailure(err)
-		_, result.unresolved = errors.AsType[*net.DNSError](err)
 		return result, result.failure != "" && ctx.Err() == nil
 	}
 	connecting := time.Since(result.at)
 	secure := tls.Client(conn, config)
-	defer secure.Close() //nolint:errcheck // nothing was written
+	defer secure.Close()
 	if err := conn.SetDeadline(time.Now().Add(stepTimeout)); err != nil {
 		return result, false
 	}
@@ -65,6 +63,8 @@ func dialFailure(err error) adminapi.LinkFault {
 		return adminapi.LinkRefused
 	case errors.Is(err, syscall.EMFILE), errors.Is(err, syscall.ENFILE), errors.Is(err, syscall.EADDRNOTAVAIL):
 		return ""
+	case errors.As(err, new(*net.DNSError)):
+		return adminapi.LinkUnresolved
 	}
 	return adminapi.LinkUnreachable
 }

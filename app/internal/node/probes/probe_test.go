@@ -55,5 +55,7 @@ func TestHandshakeFillsAPacket(t *testing.T) {
 	if err := server.Close(); err != nil {
 		t.Error(err)
 	}
-	<-done
+	if err := <-done; err == nil {
+		t.Error("the handshake has succeeded without a server")
+	}
 }
