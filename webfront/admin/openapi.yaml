@@ -3476,7 +3476,7 @@ components:
         address:
           type: string
         fault:
-          description: refused, unreachable, stalled, large-packets, loss or flapping
+          description: refused, unreachable, unresolved, stalled, large-packets, loss, flapping
           type: string
         round_trip_ms:
           description: of the last probe that succeeded
@@ -3941,6 +3941,11 @@ components:
         ready:
           description: 'its /readyz passes: it serves clients, and its vote counts'
           type: boolean
+        relayed:
+          additionalProperties:
+            $ref: '#/components/schemas/NetworkView'
+          description: what nodes have told it to which it has a fault
+          type: object
         sessions:
           description: sessions in rooms on this node
           type: integer

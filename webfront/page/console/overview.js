@@ -103,7 +103,8 @@ export function verdict(nodes) {
  * @param {any} n
  */
 function mayBeCutOff(n) {
-  const isUnreachable = (/** @type {any} */ m) => !m.answers && ![undefined, "refused", "stalled"].includes(m.peer?.fault);
+  const isUnreachable = (/** @type {any} */ m) =>
+    !m.answers && ![undefined, "refused", "stalled"].includes(m.peer?.fault);
   return Boolean(n.network?.members.some(isUnreachable));
 }
 
