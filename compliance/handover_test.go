@@ -180,7 +180,8 @@ func (m *machine) Server(string) uint32          { return 0 }
 func (m *machine) CatchUp(context.Context) error { return nil }
 
 func (m *machine) Tell(feed string, notice takeover.Notice) {
-	m.cluster.notices.Store(string(m.id), takeover.Encode(map[string]takeover.Notice{feed: notice, "other": {Epoch: 9}}))
+	notices := map[string]takeover.Notice{feed: notice, "other": {Epoch: 9}}
+	m.cluster.notices.Store(string(m.id), takeover.Encode(notices))
 }
 
 func (m *machine) Told(node, feed string) takeover.Notice {

@@ -3476,7 +3476,7 @@ components:
         address:
           type: string
         fault:
-          description: refused, unreachable, unresolved, stalled, large-packets, loss, flapping
+          description: such as refused, unreachable, large-packets, loss or flapping
           type: string
         round_trip_ms:
           description: of the last probe that succeeded
@@ -3944,7 +3944,7 @@ components:
         relayed:
           additionalProperties:
             $ref: '#/components/schemas/NetworkView'
-          description: what nodes have told it to which it has a fault
+          description: views of the nodes beyond its faulty links
           type: object
         sessions:
           description: sessions in rooms on this node

@@ -9,7 +9,9 @@ import (
 )
 
 func TestWarnings(t *testing.T) {
-	got := warnings([]adminapi.NodeStatus{{Node: "n1", Problems: []string{"disk: full", "leader: none"}}, {Node: "n2", Problems: []string{"leader: none"}},
+	got := warnings([]adminapi.NodeStatus{
+		{Node: "n1", Problems: []string{"disk: full", "leader: none"}},
+		{Node: "n2", Problems: []string{"leader: none"}},
 		{Node: "n3", Problems: []string{"leader: n1 is silent"}}})
 	want := []string{"n1: disk: full", "n1, n2: leader: none", "as a result, n3: leader: n1 is silent"}
 	if !slices.Equal(got, want) {

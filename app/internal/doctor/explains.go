@@ -141,7 +141,8 @@ func (f Facts) missesOnly(x Finding, ids []event.NodeID) bool {
 
 // failsOn reports whether the health check of a problem fails on its nodes, and does not just warn.
 func (f Facts) failsOn(x Finding) bool {
-	return x.onlyOn(which(f.Nodes, func(n adminapi.NodeStatus) bool { return slices.Contains(n.Failing, x.about.topic) }))
+	fails := func(n adminapi.NodeStatus) bool { return slices.Contains(n.Failing, x.about.topic) }
+	return x.onlyOn(which(f.Nodes, fails))
 }
 
 // onlyExpiredAnswer reports whether only nodes with an expired certificate have told their status. They reach nobody.

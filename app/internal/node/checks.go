@@ -82,7 +82,8 @@ func (n *Node) checks() []ops.Check {
 		{Name: "nodes", Warn: true, Logged: true, Run: undisputed(settled(quick(n.members.CheckNodes)))},
 		{Name: "one-pool", Warn: true, Run: withOthers(quick(n.members.Rivals))}, // a forgotten node with an old disk must not take a pool out of service
 		{Name: "drained", Logged: true, Run: quick(n.members.Draining)},          // so that load balancers leave the node out
-		{Name: "files", Warn: true, Run: given(n.files.Counted, "the node has not gone through the list of files yet", n.filesProblem)},
+		{Name: "files", Warn: true,
+			Run: given(n.files.Counted, "the node has not gone through the list of files yet", n.filesProblem)},
 		{Name: "member", Logged: true, Run: quick(n.members.Outside)},
 		{Name: "one-history", GuardsData: true, Run: quick(n.members.Halted)},
 		// A pool with a leader has a majority that passes this check, so it cannot take all nodes out of service.

@@ -32,7 +32,7 @@ type MemberView struct {
 // Link is what a node has measured on the way to one port of another node.
 type Link struct {
 	Address     string    `json:"address,omitempty"`
-	Fault       LinkFault `json:"fault,omitempty" doc:"refused, unreachable, unresolved, stalled, large-packets, loss, flapping"`
+	Fault       LinkFault `json:"fault,omitempty" doc:"such as refused, unreachable, large-packets, loss or flapping"`
 	RoundTripMS float64   `json:"round_trip_ms,omitempty" doc:"of the last probe that succeeded"`
 }
 

@@ -66,7 +66,7 @@ type NodeStatus struct {
 
 	Network *NetworkView `json:"network,omitempty" doc:"what it knows of the other nodes; missing in its first seconds"`
 	// Relayed lets doctor judge a link although it gets the status of only one end.
-	Relayed map[event.NodeID]NetworkView `json:"relayed,omitempty" doc:"what nodes have told it to which it has a fault"`
+	Relayed map[event.NodeID]NetworkView `json:"relayed,omitempty" doc:"views of the nodes beyond its faulty links"`
 }
 
 // The values of NodeStatus.Vote.

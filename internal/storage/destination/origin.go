@@ -61,7 +61,7 @@ func (m *markFile) isCopy() bool { return m.origin.differs(m.id) }
 
 // writeMark fills a mark, and closes it.
 func writeMark(f *os.File, positions []Position, from origin) error {
-	defer f.Close() //nolint:errcheck // Sync reports what was not written
+	defer f.Close()
 	from.fileID = identify(f)
 	content, err := encodeMark(positions)
 	if err != nil {
@@ -137,7 +137,7 @@ func (g *Guard) ProveWritable(ctx context.Context, dir string) error {
 		if err != nil {
 			return none, err
 		}
-		defer root.Close() //nolint:errcheck // read only
+		defer root.Close()
 		if err := writeAndRemove(root, name); !errors.Is(err, fs.ErrExist) {
 			return none, err
 		}

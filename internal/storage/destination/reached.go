@@ -10,8 +10,8 @@ func (g *Guard) HighestSeen(place Place, timeline uint64) uint64 {
 	return g.writers[place.String()][timeline].offset
 }
 
-// Reached is Check with a new probe. It returns the offset that the mark has for the pool's timeline. That is 0 in a place
-// that the pool has never written to, and in a copy of a directory.
+// Reached is Check with a new probe. It returns the offset that the mark has for the pool's timeline. That is 0 in
+// a place that the pool has never written to, and in a copy of a directory.
 func (g *Guard) Reached(ctx context.Context, u Use) (offset uint64, err error) {
 	g.writableUntil.Delete(u.String())
 	if err := g.Check(ctx, u); err != nil {

@@ -168,8 +168,8 @@ func (a *Archives) probeDirectory(ctx context.Context, fd *chat.Feed, dir string
 	case isRestored(a.Pool.State(), fd): // the machines and the directory are those that the operator has chosen
 		reach = takeover.Vouched
 	default:
-		return reach, fmt.Errorf("%w. Mount the feed's share there. If each node has its own directory, or this is the "+
-			"right one, run `parley destination mark %s` on that machine", err, dir)
+		return reach, fmt.Errorf("%w. Mount the feed's share there. If each node has its own directory, or this is "+
+			"the right one, run `parley destination mark %s` on that machine", err, dir)
 	}
 	err = a.Destinations.ProveWritable(ctx, dir)
 	if err != nil && (reach == takeover.Same || !errors.Is(err, fs.ErrNotExist)) { // a new one need not exist yet

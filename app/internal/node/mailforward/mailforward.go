@@ -121,7 +121,7 @@ func (f *Forwarder) ask(ctx context.Context, node adminapi.Member, q request) (r
 	if err != nil {
 		return result, err
 	}
-	defer got.Body.Close() //nolint:errcheck // read only
+	defer got.Body.Close()
 	if got.StatusCode != http.StatusOK {
 		return result, fmt.Errorf("it answers %s", got.Status)
 	}

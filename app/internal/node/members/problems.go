@@ -43,8 +43,8 @@ func (p *Pool) Leaderless() string {
 	}
 	if keepers := p.raft.Keepers(); len(keepers) > 0 {
 		return "the pool has no leader, so posts wait: this node has an empty data directory, and " +
-			network.Are(keepers, "has", "have") + " the data. Start any nodes that are down. If that does not help, see " +
-			"'parley manual operate/disaster-recovery#recover-from-a-lost-majority'"
+			network.Are(keepers, "has", "have") + " the data. Start any nodes that are down. If that does not help, " +
+			"see 'parley manual operate/disaster-recovery#recover-from-a-lost-majority'"
 	}
 	if leader := p.unreachableLeader(); leader != "" {
 		cutOff := fmt.Sprintf("%s leads the pool, but this node is cut off from it, so it cannot post", leader)

@@ -43,7 +43,10 @@ func divertToTun(these, those []int) (*os.File, error) {
 		return nil, errors.Join(err, unix.Close(fd))
 	}
 	tun := os.NewFile(uintptr(fd), device)
-	commands := []string{"link set " + device + " txqueuelen 10000 up", "route add default dev " + device + " table 100"}
+	commands := []string{
+		"link set " + device + " txqueuelen 10000 up",
+		"route add default dev " + device + " table 100",
+	}
 	for _, a := range these {
 		for _, b := range those {
 			commands = append(commands,
