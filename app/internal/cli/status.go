@@ -43,7 +43,13 @@ func (a *app) poolStatusCmd() *cobra.Command {
 				} else if n.Ready {
 					ready = "yes"
 				}
-				row(n.Node, shownState(n), n.Applied, n.Committed, n.Lag, n.Version, n.Sessions, n.Clients, ready, cmp.Or(n.Vote, "-"), cmp.Or(n.Site, "-"))
+				figures := []any{n.Applied, n.Committed, n.Lag, n.Version, n.Sessions, n.Clients, ready}
+				runsUnheard := n.Version == "" && n.State != adminapi.StateDown && len(n.Failing) == 0
+				if runsUnheard { // as when its HTTPS port is closed
+					figures = slices.Repeat([]any{"-"}, len(figures))
+				}
+				place := []any{cmp.Or(n.Vote, "-"), cmp.Or(n.Site, "-")}
+				row(slices.Concat([]any{n.Node, shownState(n)}, figures, place)...)
 			}
 		})
 		for _, n := range nodes {

@@ -83,7 +83,7 @@ func PoolSpareVoters(views []View) int {
 	e := evidence{views: views}
 	var reserves []int
 	for _, view := range e.direct() {
-		if spare := SpareVoters(view.Members); spare >= 0 {
+		if spare := SpareVoters(e.votesSeenBy(view)); spare >= 0 {
 			reserves = append(reserves, spare)
 		}
 	}
@@ -94,6 +94,22 @@ func PoolSpareVoters(views []View) int {
 		return 0
 	}
 	return -1
+}
+
+// votesSeenBy returns the members of a view. The links of a standby do not matter for the majority, so in its view a
+// voter counts if any node hears that voter.
+func (e evidence) votesSeenBy(view View) []adminapi.MemberView {
+	isStandby := slices.ContainsFunc(view.Members, func(m adminapi.MemberView) bool {
+		return m.Node == view.Node && !m.Voter
+	})
+	members := slices.Clone(view.Members)
+	for i, m := range members {
+		heard := slices.ContainsFunc(e.observationsOf(m.Node), func(o observation) bool { return o.Answers })
+		if isStandby && m.Voter && !m.Answers && heard {
+			members[i].Votes = true
+		}
+	}
+	return members
 }
 
 func (e evidence) diverged() (causes []Cause) {
@@ -155,6 +171,9 @@ func (e evidence) absent(faulty map[Kind][]link) []Cause {
 		}
 	}
 	cause.Text = strings.Join(parts, "; ")
+	if MayBeCutOff(e.views) {
+		cause.Text += ". Look from the other side of the network too: the pool may go on there"
+	}
 	if !hasMajority {
 		cause.Text += ". If disks are lost for good, see " +
 			"'parley manual operate/disaster-recovery#recover-from-a-lost-majority'"

@@ -99,6 +99,8 @@ func TestEachFaultHasOneCause(t *testing.T) {
 			"the pool has no majority, and posts wait", []int{1}},
 		{"a broken link", 3, func(p pool) { p.cut(2, 3) }, BrokenLink,
 			"n2 and n3 run, but cannot reach each other: check the network", "", []int{1, 2, 3}},
+		{"a broken link to a standby", 4, func(p pool) { p.cut(3, 4) }, BrokenLink,
+			"n3 and n4 run, but cannot reach each other", "the pool can lose one more voter", []int{1, 3, 4}},
 		{"a node that is cut off", 3, func(p pool) { p.cut(2, 1, 3) }, BrokenLink,
 			"n1, n2 and n3 run, but n2 is cut off from n1 and n3:", "if one more voter fails, posts wait", nil},
 		{"two sites apart", 5, func(p pool) { p.cut(4, 1, 2, 3); p.cut(5, 1, 2, 3) }, BrokenLink,
@@ -219,6 +221,16 @@ func TestARepairIsNoOneWayLink(t *testing.T) {
 		if causes := Diagnose(views); slices.ContainsFunc(causes, func(c Cause) bool { return c.Kind.OfLink() }) {
 			t.Errorf("%+v", causes)
 		}
+	}
+}
+
+// Recovering while the other side still leads would make two pools.
+func TestACutOffNodeWarnsBeforeARecovery(t *testing.T) {
+	p := healthy(3, 0)
+	p.cut(3, 1, 2)
+	advice, _, _ := strings.Cut(Report(p.forCheck(3)), "If disks are lost")
+	if !strings.Contains(advice, "the pool may go on there") {
+		t.Error(advice)
 	}
 }
 

@@ -67,7 +67,7 @@ export function verdict(nodes) {
   const alive = voters.filter((n) => n.state !== "down").length;
   const serving = nodes.filter((n) => n.ready && !n.drained).length;
   const majority = Math.floor(voters.length / 2) + 1;
-  const spare = Math.min(alive, ...nodes.map(votesHeardBy).filter((heard) => heard >= majority)) - majority;
+  const spare = Math.min(alive, ...voters.map(votesHeardBy).filter((heard) => heard >= majority)) - majority;
   const answer = `Voters that answer: ${alive} of ${voters.length}.`;
   const single = nodes.length === 1;
   if (single && !leader) {
