@@ -2,7 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"net/http"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -11,28 +10,6 @@ import (
 	"parley/app/internal/ops/rolling"
 	"parley/log/event"
 )
-
-func (a *app) poolDrainCmd() *cobra.Command {
-	var f shell.ChangeFlags
-	var undo bool
-	cmd := &cobra.Command{
-		Use:   "drain NODE",
-		Short: "Make a node hand its clients and the leadership over to the others",
-		Args:  cobra.ExactArgs(1),
-	}
-	cmd.Flags().BoolVar(&undo, "undo", false, "let a drained node accept clients again")
-	f.Add(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		method := http.MethodPost
-		if undo {
-			method = http.MethodDelete
-		}
-		r := f.Request(method, nil, "members", args[0], "drain")
-		r.Slow = true
-		return a.changeMember(cmd, "pool drain", r)
-	}
-	return cmd
-}
 
 func (a *app) poolRestartCmd() *cobra.Command {
 	var within time.Duration
