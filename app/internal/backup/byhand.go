@@ -135,6 +135,7 @@ func (s *Set) createMarked(ctx context.Context, o Creating, pool adminapi.Backup
 	}
 	o.marked = slices.ContainsFunc(positions, func(p destination.Position) bool { return p.Timeline == pool.Timeline })
 	s.Select(pool.Timeline)
+	s.confirmMark = func() error { return place.Confirm(ctx) }
 	out, err := s.Create(o)
 	if gone := place.Confirm(ctx); gone != nil && (err == nil || destination.IsMissing(gone)) {
 		return Created{}, gone

@@ -76,6 +76,32 @@ func TestByHandNeedsTheMark(t *testing.T) {
 	}
 }
 
+// unmounting is a store whose share is replaced by an empty mount point just before a file is begun.
+type unmounting struct {
+	store
+	unmount func()
+}
+
+func (u unmounting) create(from Mark, extension string) (draft, error) {
+	u.unmount()
+	return u.store.create(from, extension)
+}
+
+func TestNoFileStaysInAnEmptyMountPoint(t *testing.T) {
+	s := newSharing(t)
+	dir := filepath.Join(t.TempDir(), "share")
+	set := reopen(t, dir)
+	set.store = unmounting{set.store, func() {
+		if err := errors.Join(os.Rename(dir, dir+".away"), os.Mkdir(dir, dirMode)); err != nil {
+			t.Error(err)
+		}
+	}}
+	_, err := set.CreateFromStopped(t.Context(), s.pool.Log, s.from(Creating{}))
+	if left, _ := os.ReadDir(dir); !destination.IsMissing(err) || len(left) > 0 {
+		t.Errorf("the mount point has %v; error: %v", left, err)
+	}
+}
+
 // A node that has never used the destination goes by the log.
 func TestScheduleGoesByTheLog(t *testing.T) {
 	s := newSharing(t)

@@ -93,7 +93,7 @@ type Writer struct {
 
 // create begins a file that continues at a mark.
 func (s *Set) create(from Mark, extension string, lock *Lock, keys []byte) (_ *Writer, err error) {
-	file, err := createChecked(s.store, from, event.TimelineTag(s.Timeline)+extension)
+	file, err := s.createAtMark(from, event.TimelineTag(s.Timeline)+extension)
 	if err != nil {
 		return nil, err
 	}

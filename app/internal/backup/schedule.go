@@ -80,6 +80,7 @@ func (s *Schedule) attempt(ctx context.Context, slot time.Time, asked *request) 
 			return err
 		}
 	}
+	set.confirmMark = func() error { return use.Confirm(ctx) }
 	made, err := s.addTo(ctx, *set, slot, asked)
 	if gone := use.Confirm(ctx); gone != nil && (err == nil || destination.IsMissing(gone)) {
 		return gone

@@ -49,6 +49,8 @@ type Set struct {
 	archived   []Part // files that cannot be read until the S3 server has restored them
 	unreadable error  // of a file of the timeline
 	store      store
+	// confirmMark returns an error if the destination has lost its mark. nil: it needs none.
+	confirmMark func() error
 }
 
 // Open reads which files a backup has. A directory that does not exist yet has none. The newest timeline is

@@ -165,3 +165,23 @@ func (f temporary) Abort() {
 	_ = f.Close() // it may be closed already
 	_ = os.Remove(f.Name())
 }
+
+// createAtMark begins a file, unless its share was unmounted since the backup began. If that happens later, the commit
+// fails, because it does not find the draft.
+func (s *Set) createAtMark(from Mark, extension string) (draft, error) {
+	if s.confirmMark == nil || s.store.place().Bucket != nil {
+		return createChecked(s.store, from, extension)
+	}
+	if err := s.confirmMark(); err != nil { // or else the directory would be made below the mount point
+		return nil, err
+	}
+	file, err := createChecked(s.store, from, extension)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.confirmMark(); err != nil {
+		file.Abort()
+		return nil, err
+	}
+	return file, nil
+}
