@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/internal/base/symptom"
+	"parley/log/event"
 )
 
 // noCause is the index of the cause of a problem that is not a consequence.
@@ -29,16 +30,20 @@ func byCause(f Facts, all findings) (out findings) {
 	slices.SortStableFunc(problems, func(a, b Finding) int { return cmp.Compare(rank(a), rank(b)) })
 	causes := directCauses(f, problems)
 	lastID := 0
+	stated := map[[2]string]bool{} // nodes and brief text: a consequence of two causes comes under the first
 	for i, cause := range problems {
 		if causes[i] != noCause {
 			continue
 		}
 		var consequences findings
 		for j, x := range problems {
-			if j != i && rootCause(causes, j) == i {
-				x.CausedBy, x.Text = lastID+1, consequenceText(cause, x)
-				consequences.add(x)
+			brief := [2]string{x.Nodes, x.about.brief}
+			if j == i || rootCause(causes, j) != i || x.about.brief != "" && stated[brief] {
+				continue
 			}
+			stated[brief] = true
+			x.CausedBy, x.Text = lastID+1, consequenceText(cause, x, problems)
+			consequences.add(x)
 		}
 		if len(consequences) > 0 {
 			lastID++
@@ -76,7 +81,7 @@ func rootCause(causes []int, i int) int {
 }
 
 // consequenceText returns the text of a consequence, without what the cause says already, or says better.
-func consequenceText(cause, x Finding) string {
+func consequenceText(cause, x Finding, problems findings) string {
 	isOutage := cause.is(topicNetwork, "nodes", topicUnreached, topicExpired, topicNoPool, "member", "data")
 	// One node cannot know why the others are silent.
 	isGuess := x.is("leader", "started", "files", topicUnreached) || x.Check == "quorum"
@@ -88,13 +93,24 @@ func consequenceText(cause, x Finding) string {
 		return x.about.brief
 	case x.is(topicNoPool) && cause.is("member"): // both checks have the same text
 		return "leader: this node has no leader"
-	case (repeatsStorage || isOutage && x.is("feeds")) && storageEffect(x) != "":
+	case (repeatsStorage || isOutage && x.is("feeds") && !hasOwnReason(x, problems)) && storageEffect(x) != "":
 		return x.about.topic + ": " + storageEffect(x)
 	case isOutage && isGuess, missesNodes, x.about.Kind == symptom.Waiting,
 		x.is("clock") && cause.is(topicNodeClock):
 		return withoutAdvice(x.Text)
 	}
 	return x.Text
+}
+
+// hasOwnReason reports whether only this problem says why its nodes cannot take a feed over.
+func hasOwnReason(x Finding, problems findings) bool {
+	var explained []event.NodeID
+	for _, other := range problems {
+		if other.about.Kind == symptom.Destination && isSame(other.about.Feed, x.about.Feed) {
+			explained = append(explained, other.nodes()...)
+		}
+	}
+	return x.about.Follows == "" && !x.onlyOn(explained)
 }
 
 // withoutAdvice returns the fact with which the text of a problem begins. Reasons and advice come after a colon.

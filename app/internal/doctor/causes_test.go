@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -182,6 +183,22 @@ func TestASecondFaultIsNotHidden(t *testing.T) {
 			if got := causesOf(Examine(f)); !slices.Contains(got, second.Check+": "+second.Text) {
 				t.Errorf("%s hides %+v: %q", name, second, got)
 			}
+		}
+	}
+}
+
+func TestEachNodeSaysOnceWhyItCannotTakeAFeedOver(t *testing.T) {
+	f := healthy()
+	oneNodeStops(&f)
+	feed := &f.Feeds[0]
+	feed.Owner, feed.State, feed.LastError, feed.FilesError = "n3", "failing", "stranded", "no mark"
+	report(&f, adminapi.Symptom{Check: "feeds", Text: "no mark", Kind: symptom.Delivery, Feed: "archive"}, 0)
+	report(&f, adminapi.Symptom{Check: "archive-files", Text: "no mark", Kind: symptom.Destination, Feed: "archive"}, 0)
+	report(&f, adminapi.Symptom{Check: "feeds", Text: "a copy", Kind: symptom.Delivery, Feed: "archive"}, 1)
+	found := fmt.Sprint(Examine(f))
+	for _, text := range []string{"no mark", "a copy", "it archives nothing"} {
+		if n := strings.Count(found, text); n != 1 {
+			t.Errorf("%q comes %d times in %s", text, n, found)
 		}
 	}
 }

@@ -17,7 +17,7 @@ func feeds(f Facts, out *findings) {
 	}
 	before, archives := out.bads(), 0
 	for _, x := range f.Feeds {
-		feed(x, down(f, x.Owner), out)
+		feed(x, out)
 		if x.Adapter != chatfeeds.SyslogAdapter {
 			archives++
 		}
@@ -37,7 +37,7 @@ func feeds(f Facts, out *findings) {
 
 // feed adds the problems in the status of a feed. The health checks report most of them too. The row then only says
 // what that means for the feed, as a consequence: scripts look for it.
-func feed(x adminapi.FeedStatus, ownerIsDown bool, out *findings) {
+func feed(x adminapi.FeedStatus, out *findings) {
 	say := func(topic, kind, brief, text string) {
 		about := subject{topic: topic, brief: x.Feed + ": " + brief}
 		about.Kind, about.Feed = kind, x.Feed
@@ -54,11 +54,7 @@ func feed(x adminapi.FeedStatus, ownerIsDown bool, out *findings) {
 				cmp.Or(x.Reason, "no reason given"), x.Feed))
 	}
 	if x.LastError != "" {
-		stopped := effect
-		if ownerIsDown {
-			stopped += "; `parley feed list` says how another node can take it over"
-		}
-		say(topicFeedStatus, symptom.Delivery, stopped, "the last attempt failed: "+x.LastError)
+		say(topicFeedStatus, symptom.Delivery, effect, "the last attempt failed: "+x.LastError)
 	} else if age := time.Duration(x.OldestAgeSeconds) * time.Second; age > late && x.State != "paused" {
 		waited := fmt.Sprintf("events have waited for %v", age.Round(time.Hour))
 		say(ownTopic("feeds"), symptom.Waiting, waited,
