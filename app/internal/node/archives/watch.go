@@ -32,7 +32,7 @@ type directoryWatch struct {
 
 	guardedDir string
 	nextGuard  time.Time
-	unwritable error // why guardedDir seems to accept no file
+	unfit      error // why this node could not deliver to guardedDir
 
 	findings *archivewatch.Findings // that were last reported
 	foundAt  time.Time
@@ -53,7 +53,7 @@ func (a *Archives) watchDirectories(feed string) jobs.Func {
 
 // run fails if the files cannot be checked. What a check finds is no failure of the job.
 func (w *directoryWatch) run(ctx context.Context) error {
-	dir, unwritableBefore := w.dirs()[w.feed], fmt.Sprint(w.unwritable)
+	dir, unfitBefore := w.dirs()[w.feed], fmt.Sprint(w.unfit)
 	found, err := w.lookAtFiles(ctx, dir)
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -68,7 +68,7 @@ func (w *directoryWatch) run(ctx context.Context) error {
 		w.report(w.feed, func(r *feedReport) { r.directories = &report })
 		return err
 	}
-	isDue := fmt.Sprint(w.unwritable) != unwritableBefore || len(found.Missing) > 0 && time.Now().After(w.nextAsk)
+	isDue := fmt.Sprint(w.unfit) != unfitBefore || len(found.Missing) > 0 && time.Now().After(w.nextAsk)
 	if found != w.findings {
 		w.findings, w.foundAt = found, time.Now()
 		w.reportFindings(ctx, dir)
@@ -101,16 +101,38 @@ func (w *directoryWatch) guardDirectory(ctx context.Context, dir string) error {
 	if dir == w.guardedDir && time.Now().Before(w.nextGuard) {
 		return nil
 	}
-	w.unwritable = nil
+	w.unfit = nil
 	if dir != "" {
 		if err := w.lookAtDirectory(ctx, w.feed, dir); destination.IsUnwritable(err) {
-			w.unwritable = err
+			w.unfit = err
 		} else if err != nil {
 			return err
+		} else {
+			w.unfit = w.checkNoStaleCopy(ctx, dir)
 		}
 	}
 	w.guardedDir, w.nextGuard = dir, time.Now().Add(min(w.files.Rest(), watchAtLeast))
 	return nil
+}
+
+// checkNoStaleCopy reveals a copy in place of the share before the feed needs this node.
+func (w *directoryWatch) checkNoStaleCopy(ctx context.Context, dir string) error {
+	fd, _ := w.Pool.State().Feed(w.feed)
+	if fd.Paused || fd.Removed || fd.Owner == w.Pool.Node() || w.Config.Private(dir) {
+		return nil
+	}
+	mark, _ := w.Destinations.Provenance(ctx, dir) // lookAtDirectory has judged a mark that cannot be read
+	return staleCopyError(directoryEvidence{dir: dir, mark: mark, receipt: fd.Receipt})
+}
+
+// staleCopyError accepts a mark that follows the deliveries, because some shares make every file look like a copy.
+func staleCopyError(e directoryEvidence) error {
+	if !e.mark.Copy || e.mark.Offset >= uint64(e.receipt) {
+		return nil
+	}
+	return destination.Place{Dir: e.dir}.Tag(fmt.Errorf("%s is an outdated copy of the feed's directory, so this node "+
+		"cannot take the feed over. Mount the feed's share there. If each node has its own directory, run "+
+		"`parley destination mark %[1]s` on this machine", e.dir))
 }
 
 func (w *directoryWatch) reportFindings(ctx context.Context, dir string) {
@@ -124,11 +146,11 @@ func (w *directoryWatch) reportFindings(ctx context.Context, dir string) {
 	}
 	report.count = len(found.Missing) + len(found.Wrong)
 	report.texts = w.describe(ctx, &found, filepath.Clean(dir))
-	if w.unwritable != nil {
-		report.texts = append(report.texts, w.unwritable.Error())
+	if w.unfit != nil {
+		report.texts = append(report.texts, w.unfit.Error())
 	}
 	if report.count == 0 {
-		report.unusable = cmp.Or(w.unwritable, destination.Place{Dir: dir}.Tag(found.Unreadable))
+		report.unusable = cmp.Or(w.unfit, destination.Place{Dir: dir}.Tag(found.Unreadable))
 	}
 	if ctx.Err() == nil {
 		w.report(w.feed, func(r *feedReport) { r.directories = &report })
