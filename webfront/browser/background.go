@@ -23,7 +23,7 @@ type background struct {
 }
 
 func newBackground(c *Config) *background {
-	b := &background{commands: commands.New(c.Node, c.Pool)}
+	b := &background{commands: commands.New(c.Node, c.Pool, c.CutOff)}
 	b.renewer, b.pusher, b.mailer = b.newRenewer(c), b.newPusher(c), newMailer(c)
 	return b
 }

@@ -50,7 +50,7 @@ func (f *Front) cutOff() bool { return f.cfg.CutOff != nil && f.cfg.CutOff() }
 func (c *call) listen(rooms []event.RoomID, batch bool) (*hub.Listener, *chat.State, error) {
 	f := c.front
 	if f.cutOff() {
-		return nil, nil, chat.Refuse(chat.CodeUnavailable, "this server is cut off from the other servers: try again")
+		return nil, nil, commands.ErrCutOff
 	}
 	if err := f.checkCapacity(c.in.User); err != nil {
 		return nil, nil, err

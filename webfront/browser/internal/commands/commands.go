@@ -26,12 +26,14 @@ type Pool interface {
 type Client struct {
 	node     event.NodeID
 	pool     Pool
+	cutOff   func() bool
 	advanced atomic.Pointer[chan struct{}] // closed by the next run of events
 }
 
-// New returns a client. Applied must be called for each run of events from then on.
-func New(node event.NodeID, pool Pool) *Client {
-	c := &Client{node: node, pool: pool}
+// New returns a client. Applied must be called for each run of events from then on. cutOff reports whether the node
+// has had no leader for a while, and may be nil.
+func New(node event.NodeID, pool Pool, cutOff func() bool) *Client {
+	c := &Client{node: node, pool: pool, cutOff: cutOff}
 	c.advanced.Store(new(make(chan struct{})))
 	return c
 }
@@ -53,6 +55,9 @@ const AnswerWithin = 10 * time.Second
 
 // ErrNoAnswer says that the pool has not answered within AnswerWithin.
 var ErrNoAnswer = chat.Refuse(chat.CodeUnavailable, "the server did not answer in time: try again")
+
+// ErrCutOff says that this node has had no leader for a while.
+var ErrCutOff = chat.Refuse(chat.CodeUnavailable, "this server is cut off from the other servers: try again")
 
 // Give gives a command to the pool and waits until this node has applied it, so that users read their own writes. If the
 // leader changes, the next one may get the command again, so a command without an identity gets one here.
@@ -76,12 +81,20 @@ func (c *Client) Submit(ctx context.Context, req chat.Request) (chat.Outcome, er
 	select {
 	case r := <-done:
 		if r.err != nil {
-			return r.out, r.err
+			return r.out, c.explain(r.err)
 		}
 		return r.out, c.Reach(ctx, r.out.Offset)
 	case <-ctx.Done():
-		return chat.Outcome{}, ErrNoAnswer
+		return chat.Outcome{}, c.explain(ErrNoAnswer)
 	}
+}
+
+// explain gives the reason why the pool is unavailable, if this node is cut off.
+func (c *Client) explain(err error) error {
+	if c.cutOff != nil && c.cutOff() && chat.AsRefusal(err).Code == chat.CodeUnavailable {
+		return ErrCutOff
+	}
+	return err
 }
 
 // Reach waits until this node's state has the event at an offset. It does not wait for the hub: streams that begin later begin after
