@@ -175,7 +175,7 @@ func (n *Node) checkLinksOf(ctx context.Context, id event.NodeID) error {
 			return nil
 		}
 		if wait.Sleep(ctx, vouchSoon) != nil {
-			return fmt.Errorf("%w: under %s, %s could serve no clients. Repair the network between them first",
+			return fmt.Errorf("%w: if %s led, %s could serve no clients. Repair the network between them first",
 				ErrBrokenLink, id, event.And(stranded))
 		}
 	}

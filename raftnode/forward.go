@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"log/slog"
 	"net"
 	"slices"
 	"sync"
@@ -204,7 +205,12 @@ func (s *Stream) run() {
 	s.calls = nil
 	s.mu.Unlock()
 	if s.ctx.Err() == nil {
-		n.logger.Warn("this node has lost its connection to the leader, and sends unanswered requests again", keyPeer, s.leader, "unanswered", len(left), keyError, err)
+		level := slog.LevelWarn
+		if len(left) == 0 { // as after an ordinary stop of the leader
+			level = slog.LevelInfo
+		}
+		n.logger.Log(s.ctx, level, "this node has lost its connection to the leader, and sends unanswered requests again",
+			keyPeer, s.leader, "unanswered", len(left), keyError, err)
 	}
 	slices.SortFunc(left, func(a, b *call) int { return cmp.Compare(a.id, b.id) })
 	for _, c := range left {

@@ -86,6 +86,8 @@ var testTimers = raftnode.Timers{Heartbeat: 1500 * time.Millisecond, Election: 1
 
 // testPool is a pool of real nodes on loopback addresses.
 type testPool struct {
+	logger *slog.Logger // of all nodes; may be nil
+
 	t     *testing.T
 	ca    *authority
 	dir   string
@@ -194,6 +196,9 @@ func (p *testPool) open(id event.NodeID, ln net.Listener, servers []raftnode.Ser
 	logger := slog.New(slog.DiscardHandler)
 	if testing.Verbose() {
 		logger = slog.New(slog.NewTextHandler(p.t.Output(), nil))
+	}
+	if p.logger != nil {
+		logger = p.logger
 	}
 	server, client := p.ca.identity(string(id), string(id))
 	cfg := raftnode.Config{ID: id, Dir: dir, Network: raftnode.TLS(ln, server, client), Advertise: ln.Addr().String(), Bootstrap: servers, Fresh: true,

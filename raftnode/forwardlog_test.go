@@ -1,0 +1,33 @@
+package raftnode_test
+
+import (
+	"log/slog"
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+)
+
+func TestNoWarningIfNoRequestIsLostWithTheLeader(t *testing.T) {
+	file, err := os.Create(filepath.Join(t.TempDir(), "server.log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = file.Close() })
+	p := newTestPool(t)
+	p.logger = slog.New(slog.NewTextHandler(file, nil))
+	p.form(ids(2)...)
+	leader := p.leader()
+	p.post(other(p, leader), 1)
+	p.stop(leader.ID())
+	line := regexp.MustCompile(`level=(\w+) .*lost its connection to the leader.* unanswered=0`)
+	var found [][]byte
+	eventually(t, "the follower misses the leader", func() bool {
+		content, err := os.ReadFile(file.Name())
+		found = line.FindSubmatch(content)
+		return err == nil && found != nil
+	})
+	if string(found[1]) != "INFO" {
+		t.Errorf("%s", found[0])
+	}
+}
