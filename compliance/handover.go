@@ -296,10 +296,14 @@ func (h *handover) whyItStays(offer takeover.Offer, others []takeover.Candidate)
 	if offer == takeover.Hung {
 		parts = append(parts, "the delivery hangs: the destination does not answer; check its server")
 	}
+	unreachable := " cannot write there either"
+	if h.node.Server(h.cfg.Name) != 0 {
+		unreachable = " cannot reach it either"
+	}
 	for _, other := range others {
 		switch other.Reach {
 		case takeover.Unreachable:
-			reasons = append(reasons, other.ID+" cannot write there either")
+			reasons = append(reasons, other.ID+unreachable)
 		case takeover.Different:
 			reasons = append(reasons, other.ID+" has another destination or a copy under that name")
 		default:

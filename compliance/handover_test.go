@@ -28,7 +28,8 @@ type cluster struct {
 	t          *testing.T
 	share      *adaptertest.Disk
 	n1, n2, n3 *machine
-	notices    sync.Map // by node: the result of takeover.Encode
+	notices    sync.Map      // by node: the result of takeover.Encode
+	server     atomic.Uint32 // not 0: the nodes take the share for a server
 }
 
 // machine is a node with its mount of the share.
@@ -176,7 +177,7 @@ func (m *machine) Probe(context.Context, string) (takeover.Reach, error) {
 	return takeover.Different, errors.New("it is a copy")
 }
 
-func (m *machine) Server(string) uint32          { return 0 }
+func (m *machine) Server(string) uint32          { return m.cluster.server.Load() }
 func (m *machine) CatchUp(context.Context) error { return nil }
 
 func (m *machine) Tell(feed string, notice takeover.Notice) {
@@ -199,6 +200,19 @@ func (m *machine) drain() { m.cluster.notices.Store(string(m.id)+" is drained", 
 func inCluster(t *testing.T, name string, test func(*testing.T, *cluster)) {
 	t.Run(name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) { test(t, newCluster(t)) })
+	})
+}
+
+func TestStatusOfAServerThatNoNodeReaches(t *testing.T) {
+	inCluster(t, "outage", func(t *testing.T, c *cluster) {
+		c.server.Store(1)
+		for _, m := range []*machine{c.n1, c.n2, c.n3} {
+			m.unmount()
+		}
+		c.postAndWait(5 * time.Minute)
+		if why := c.n1.status().LastError; !strings.Contains(why, "n2 cannot reach it either") {
+			t.Errorf("the owner says %q", why)
+		}
 	})
 }
 
