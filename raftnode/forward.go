@@ -209,7 +209,8 @@ func (s *Stream) run() {
 		if len(left) == 0 { // as after an ordinary stop of the leader
 			level = slog.LevelInfo
 		}
-		n.logger.Log(s.ctx, level, "this node has lost its connection to the leader, and sends unanswered requests again",
+		n.logger.Log(s.ctx, level,
+			"this node has lost its connection to the leader, and sends unanswered requests again",
 			keyPeer, s.leader, "unanswered", len(left), keyError, err)
 	}
 	slices.SortFunc(left, func(a, b *call) int { return cmp.Compare(a.id, b.id) })
