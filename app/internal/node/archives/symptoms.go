@@ -53,8 +53,12 @@ func aboutBlocked(s *chat.State, c *chat.Category, now event.Time) symptom.About
 		}
 	}
 	for fd := range s.Feeds() {
-		counts := !fd.Removed && fd.IsArchive() && (len(required) == 0 || slices.Contains(required, fd.Name)) &&
-			(len(fd.Info.Rooms) > 0 || fd.Archives("", c.ID))
+		archivesRoom := func(id event.RoomID) bool {
+			room, exists := s.Room(id)
+			return exists && room.Info.Category == c.ID && fd.Archives(id, c.ID)
+		}
+		counts := (len(required) == 0 || slices.Contains(required, fd.Name)) &&
+			(fd.Archives("", c.ID) || slices.ContainsFunc(fd.Info.Rooms, archivesRoom))
 		if since := s.FeedWaits(&fd); counts && since != 0 && now-since > event.Time(c.Info.ArchiveLag) {
 			return symptom.About{Kind: symptom.Waiting, Feed: fd.Name, Follows: "leader"}
 		}
