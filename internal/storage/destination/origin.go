@@ -90,6 +90,18 @@ func (p Place) Vouch(ctx context.Context, writer string) error {
 	return p.rewriteDirectory(ctx, writer, keep, true)
 }
 
+// StaleError says that a directory is a copy of an archive, from before the last delivery.
+type StaleError struct {
+	Place Place
+	Lacks string // the name of a delivered file
+}
+
+func (e *StaleError) Error() string {
+	return fmt.Sprintf("%s is an old copy of the archive: it lacks %s. Nothing is written there. Mount the feed's "+
+		"share. If the copy is to replace the share, run `parley destination mark %[1]s` on this machine, as the user "+
+		"who writes there; `parley feed list` then names the files to bring back", e.Place, e.Lacks)
+}
+
 // Provenance is what the mark of a directory reveals about the directory.
 type Provenance struct {
 	Copy   bool // the mark was written to another file, and copied here

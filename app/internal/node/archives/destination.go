@@ -113,14 +113,17 @@ func (a *Archives) checkDirectory(dir string, whatIf bool) error {
 
 // lookAtDirectory returns why a feed cannot use its present directory on this node. The owner marks it.
 func (a *Archives) lookAtDirectory(ctx context.Context, feed, dir string) error {
-	switch fd, _ := a.Pool.State().Feed(feed); {
-	case fd.Paused || fd.Removed: // its directory may be read-only on purpose
+	fd, _ := a.Pool.State().Feed(feed)
+	if fd.Paused || fd.Removed { // its directory may be read-only on purpose
 		return a.Destinations.CheckMark(ctx, a.use(feed, dir))
-	case fd.Owner == a.Pool.Node():
-		return a.Destinations.Prepare(ctx, a.use(feed, dir))
-	default:
-		return a.Destinations.Check(ctx, a.use(feed, dir))
 	}
+	if err := a.checkNotStale(ctx, dir); err != nil {
+		return err
+	}
+	if fd.Owner == a.Pool.Node() {
+		return a.Destinations.Prepare(ctx, a.use(feed, dir))
+	}
+	return a.Destinations.Check(ctx, a.use(feed, dir))
 }
 
 // deliveryAdapter is Adapter for deliveries: the result writes nothing to a destination that is missing.
@@ -149,12 +152,18 @@ type markedDirectory struct {
 func (m *markedDirectory) Deliver(ctx context.Context, cut compliance.Cut,
 	run iter.Seq2[event.Envelope, error]) (compliance.Receipt, error) {
 	use := m.archives.use(cut.Feed, m.dir)
+	if err := m.archives.checkNotStale(ctx, m.dir); err != nil {
+		return compliance.Receipt{}, err
+	}
 	if err := m.archives.Destinations.Prepare(ctx, use); err != nil && !destination.IsUnwritable(err) {
 		return compliance.Receipt{}, err
 	}
 	receipt, err := m.Adapter.Deliver(ctx, cut, run)
 	if gone := m.archives.Destinations.CheckMark(ctx, use); gone != nil { // another share may be mounted by now
 		return compliance.Receipt{}, gone
+	}
+	if stale := m.archives.checkNotStale(ctx, m.dir); stale != nil {
+		return compliance.Receipt{}, stale
 	}
 	err = destination.Explain(m.dir, err)
 	if tagged := use.Tag(err); symptom.Of(tagged).Storage != "" { // other errors need not be about the directory

@@ -235,18 +235,24 @@ func (e *directoryEvidence) judge() (takeover.Reach, error) {
 	return takeover.Different, fmt.Errorf("%s has not received the feed's last delivery, %s", e.dir, e.lastFile)
 }
 
-// lastFileIn returns the receipt of the last file that a feed has delivered to a directory, or nil.
-func (a *Archives) lastFileIn(ctx context.Context, fd *chat.Feed, dir string) (last *receipts.Row, err error) {
+// deliveredFile is the receipt of a file.
+type deliveredFile struct {
+	receipts.Row
+	cutAt event.Offset // of the event with which the delivery began
+}
+
+// lastFileIn returns the last file that a feed has delivered to a directory, or nil.
+func (a *Archives) lastFileIn(ctx context.Context, fd *chat.Feed, dir string) (last *deliveredFile, err error) {
 	usesDir := !fd.Configured() // the log does not say where a feed of the configuration file delivers
-	cutForDir := false
+	cutForDir, cutAt := false, event.Offset(0)
 	err = a.eachReceiptRow(ctx, fd.Name, func(r *receipts.Row) {
 		switch {
 		case r.Kind == event.KindFeedSet:
 			usesDir = filepath.Clean(r.Name) == filepath.Clean(dir)
 		case r.Kind == event.KindFeedCut:
-			cutForDir = usesDir
+			cutForDir, cutAt = usesDir, r.Offset
 		case r.Kind == event.KindFeedReceipt && r.Name != "" && usesDir && cutForDir:
-			last = new(*r)
+			last = &deliveredFile{*r, cutAt}
 		}
 	})
 	return last, err
