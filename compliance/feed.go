@@ -319,7 +319,7 @@ func (f *Feed) round(ctx context.Context) error {
 			awaitChange(ctx, f.src.Source, state.Offset())
 			return nil
 		}
-		if !f.pool.IsLeader() {
+		if !f.pool.IsLeader() || f.choosesFirstOwner(state, &fd) {
 			_ = wait.Sleep(ctx, lookAgain/4)
 			return nil
 		}
@@ -354,6 +354,21 @@ func (f *Feed) round(ctx context.Context) error {
 		first, last = fd.Receipt+1, f.pending.seen
 	}
 	return f.deliver(ctx, fd.Epoch, first, last)
+}
+
+// choosesFirstOwner reports whether the handover finds the owner of a new feed. It does so for a directory, because a
+// node without the share would deliver to its own disk.
+func (f *Feed) choosesFirstOwner(state *chat.State, fd *chat.Feed) bool {
+	isNew := fd.Owner == "" && !fd.Paused && !fd.Removed
+	if !isNew || f.cfg.Takeover == nil || f.cfg.Takeover.Server(f.cfg.Name) != 0 {
+		return false
+	}
+	for node := range state.Nodes() {
+		if node.Alive && node.ID != f.pool.Node() {
+			return true
+		}
+	}
+	return false
 }
 
 // claimFeed makes this node the owner.

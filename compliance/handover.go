@@ -25,7 +25,8 @@ import (
 //  5. The successor probes again, and claims the feed.
 //
 // The owner and its successor have thus failed and passed the same test, in turns. A failure that the probe does not
-// show, such as a refused mail, moves nothing. If the owner is lost, the others probe, and the best of them claims.
+// show, such as a refused mail, moves nothing. If the owner is lost, the others probe, and the best of them claims. So
+// do all nodes for a new feed.
 const (
 	failingFor = 10 * time.Second // until a failing owner probes
 	silentFor  = 5 * time.Second  // until an owner probes whose delivery does not advance
@@ -53,6 +54,7 @@ const (
 	owning
 	offered  // the owner offers the feed
 	orphaned // the owner is lost
+	unowned  // the feed is new
 )
 
 // situation is what the results of probes are valid for.
@@ -96,7 +98,7 @@ func (f *Feed) runHandover(ctx context.Context) {
 		if panics.From(ctx).Run(place, func() { h.step(ctx, state) }) != nil {
 			_ = wait.Sleep(ctx, maxBackoff) // the panic is recorded
 		}
-		if h.told != (takeover.Notice{}) || h.role == orphaned {
+		if h.told != (takeover.Notice{}) || h.role == orphaned || h.role == unowned {
 			_ = wait.Sleep(ctx, lookAgain/4)
 		} else {
 			awaitChangeWithin(ctx, f.src.Source, state.Offset(), lookAgain)
@@ -117,6 +119,8 @@ func (h *handover) step(ctx context.Context, state *chat.State) {
 		h.answerOffer(ctx, &fd)
 	case orphaned:
 		h.adopt(ctx, state, &fd)
+	case unowned:
+		h.findFirstOwner(ctx, state, &fd)
 	}
 }
 
@@ -124,6 +128,8 @@ func (h *handover) roleIn(state *chat.State, fd *chat.Feed) role {
 	owner, _ := state.Node(fd.Owner)
 	self, _ := state.Node(h.pool.Node())
 	switch {
+	case h.choosesFirstOwner(state, fd):
+		return unowned
 	case fd.Owner == "" || fd.Paused || fd.Removed:
 		return bystander
 	case fd.Owner == h.pool.Node():
@@ -176,7 +182,7 @@ func (h *handover) tell(notice takeover.Notice) {
 
 // noticeOf returns what a node says about the present ownership of the feed.
 func (h *handover) noticeOf(node event.NodeID, fd *chat.Feed) takeover.Notice {
-	if notice := h.node.Told(string(node), fd.Name); notice.Epoch == fd.Epoch {
+	if notice := h.node.Told(string(node), h.cfg.Name); notice.Epoch == fd.Epoch {
 		return notice
 	}
 	return takeover.Notice{}
@@ -193,10 +199,18 @@ func (h *handover) others(state *chat.State, fd *chat.Feed) (others []takeover.C
 	return others
 }
 
+// leastReach is what a successor must show. A feed that has delivered nothing has no archive that could be split.
+func leastReach(fd *chat.Feed, offer takeover.Offer) takeover.Reach {
+	if fd.At == 0 && offer == takeover.Failing {
+		return takeover.Vouched
+	}
+	return takeover.Same
+}
+
 // own is the owner's part of the steps.
 func (h *handover) own(ctx context.Context, state *chat.State, fd *chat.Feed) {
 	if h.successor != "" {
-		stillReady := h.noticeOf(event.NodeID(h.successor), fd).Reach == takeover.Same
+		stillReady := h.noticeOf(event.NodeID(h.successor), fd).Reach >= leastReach(fd, h.told.Offer)
 		if stillReady && time.Since(h.releasedAt) < awaitSuccessor {
 			return
 		}
@@ -215,10 +229,10 @@ func (h *handover) own(ctx context.Context, state *chat.State, fd *chat.Feed) {
 	notice := takeover.Notice{Offer: offer, Server: h.node.Server(fd.Name)}
 	h.tell(notice)
 	others := h.others(state, fd)
-	best, found := h.chooseSuccessor(others)
+	best, found := h.chooseSuccessor(others, leastReach(fd, offer))
 	waited := time.Since(h.since) >= awaitBetter
 	if !found && waited && offer != takeover.Drained {
-		h.setStranded(h.whyItStays(offer, others))
+		h.setStranded(h.whyItStays(fd, offer, others))
 	} else {
 		h.setStranded("")
 	}
@@ -236,12 +250,12 @@ func (h *handover) own(ctx context.Context, state *chat.State, fd *chat.Feed) {
 }
 
 // chooseSuccessor prefers another node to the last successor, which has not claimed the feed.
-func (h *handover) chooseSuccessor(others []takeover.Candidate) (best takeover.Candidate, found bool) {
+func (h *handover) chooseSuccessor(others []takeover.Candidate, least takeover.Reach) (takeover.Candidate, bool) {
 	isLast := func(c takeover.Candidate) bool { return c.ID == h.lastSuccessor }
-	if best, found := takeover.Best(slices.DeleteFunc(slices.Clone(others), isLast), takeover.Same); found {
+	if best, found := takeover.Best(slices.DeleteFunc(slices.Clone(others), isLast), least); found {
 		return best, true
 	}
-	return takeover.Best(others, takeover.Same)
+	return takeover.Best(others, least)
 }
 
 // examine returns why the owner should give the feed away. It probes only while deliveries fail or do not advance.
@@ -291,7 +305,7 @@ func (h *handover) release(ctx context.Context, offer takeover.Offer, state *cha
 }
 
 // whyItStays says why no other node gets the feed of a failing owner, and what to do.
-func (h *handover) whyItStays(offer takeover.Offer, others []takeover.Candidate) string {
+func (h *handover) whyItStays(fd *chat.Feed, offer takeover.Offer, others []takeover.Candidate) string {
 	var parts, reasons []string
 	if offer == takeover.Hung {
 		parts = append(parts, "the delivery hangs: the destination does not answer; check its server")
@@ -301,10 +315,13 @@ func (h *handover) whyItStays(offer takeover.Offer, others []takeover.Candidate)
 		unreachable = " cannot reach it either"
 	}
 	for _, other := range others {
-		switch other.Reach {
-		case takeover.Unreachable:
+		switch {
+		case other.Reach == takeover.Unreachable:
 			reasons = append(reasons, other.ID+unreachable)
-		case takeover.Different:
+		case other.Reach == takeover.Different && fd.At == 0 && h.node.Server(fd.Name) == 0:
+			reasons = append(reasons, other.ID+" cannot tell whether it has the share (if it has, run "+
+				"`parley destination mark` there)")
+		case other.Reach == takeover.Different:
 			reasons = append(reasons, other.ID+" has another destination or a copy under that name")
 		default:
 			reasons = append(reasons, other.ID+" has not shown that it reaches the same destination")
@@ -320,7 +337,8 @@ func (h *handover) whyItStays(offer takeover.Offer, others []takeover.Candidate)
 // answerOffer is the part of the other nodes.
 func (h *handover) answerOffer(ctx context.Context, fd *chat.Feed) {
 	offer := h.noticeOf(fd.Owner, fd)
-	chosen := offer.Successor == h.self && h.reach == takeover.Same
+	least := leastReach(fd, offer.Offer)
+	chosen := offer.Successor == h.self && h.reach >= least
 	switch {
 	case offer.Server != h.node.Server(fd.Name):
 		h.found(takeover.Different, fmt.Errorf("its configuration names another server than that of %s", fd.Owner))
@@ -328,7 +346,7 @@ func (h *handover) answerOffer(ctx context.Context, fd *chat.Feed) {
 		h.probeAsCandidate(ctx, successorProbeLimit)
 	}
 	h.tell(takeover.Notice{Reach: h.reach})
-	if chosen && h.reach == takeover.Same && h.noticeOf(fd.Owner, fd).Successor == h.self {
+	if chosen && h.reach >= least && h.noticeOf(fd.Owner, fd).Successor == h.self {
 		h.claim(ctx)
 	}
 }
@@ -357,6 +375,29 @@ func (h *handover) adopt(ctx context.Context, state *chat.State, fd *chat.Feed) 
 			"repair this on one of the other nodes: %v", fd.Owner, h.fault))
 	default:
 		h.setStranded("")
+	}
+}
+
+// findFirstOwner gives a new feed to the node with the best sign of having the share, and otherwise to the leader.
+func (h *handover) findFirstOwner(ctx context.Context, state *chat.State, fd *chat.Feed) {
+	if !time.Now().Before(h.nextProbe) {
+		h.probeAsCandidate(ctx, successorProbeLimit)
+	}
+	self := takeover.Candidate{ID: h.self, Reach: h.reach, Drained: h.node.IsDrained(h.self)}
+	if h.pool.IsLeader() && self.Reach >= takeover.Unprovable {
+		h.claim(ctx)
+		return
+	}
+	h.tell(takeover.Notice{Reach: h.reach})
+	others := h.others(state, fd)
+	best, found := takeover.Best(append(others, self), takeover.Vouched)
+	waited := time.Since(h.since)
+	isSilent := func(c takeover.Candidate) bool { return c.Reach == takeover.Unknown }
+	if waited < awaitBetter && slices.ContainsFunc(others, isSilent) {
+		return
+	}
+	if best == self || h.pool.IsLeader() && (!found || waited >= awaitSuccessor) {
+		h.claim(ctx)
 	}
 }
 
@@ -426,7 +467,7 @@ func (h *handover) probe(ctx context.Context, limit time.Duration) {
 }
 
 func (h *handover) found(reach takeover.Reach, fault error) {
-	if fault != nil && reach != h.reach && h.role != owning {
+	if fault != nil && reach != h.reach && h.role != owning && h.role != unowned {
 		h.log.Warn("compliance: the feed needs another owner, but this node cannot deliver it", keyError, fault)
 	}
 	h.reach, h.fault = reach, fault

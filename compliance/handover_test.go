@@ -47,20 +47,38 @@ type machine struct {
 }
 
 func newCluster(t *testing.T) *cluster {
-	w, _ := adaptertest.Scene()
-	c := &cluster{World: w, t: t, share: adaptertest.NewDisk()}
-	c.n1, c.n2, c.n3 = c.start("n1"), c.start("n2"), c.start("n3")
+	c := startCluster(t, func(*cluster) {})
 	time.Sleep(time.Minute)
 	c.wantOwner("n1", 1)
+	for _, m := range []*machine{c.n1, c.n2, c.n3} {
+		m.probes.Store(0)
+	}
 	return c
 }
 
-func (c *cluster) start(id event.NodeID) *machine {
+// startCluster calls prepare before the feed has an owner.
+func startCluster(t *testing.T, prepare func(*cluster)) *cluster {
+	w, _ := adaptertest.Scene()
+	c := &cluster{World: w, t: t, share: adaptertest.NewDisk()}
+	c.n1, c.n2, c.n3 = c.join("n1"), c.join("n2"), c.join("n3")
+	prepare(c)
+	for _, m := range []*machine{c.n1, c.n2, c.n3} {
+		m.run()
+	}
+	return c
+}
+
+func (c *cluster) join(id event.NodeID) *machine {
 	origin := chat.Origin{By: event.NodePrincipal(id), Node: id, Trusted: true}
 	c.Must(chat.Request{Origin: origin, Command: &chat.StartNode{Version: "test"}})
 	m := &machine{Disk: c.share, cluster: c, id: id}
 	m.reach.Store(int32(takeover.Same))
 	m.repair()
+	return m
+}
+
+func (m *machine) run() {
+	c, id := m.cluster, m.id
 	feed := compliance.FeedConfig{Name: "f", Adapter: lync(m, adaptertest.Dir, id), Every: time.Second, MaxEvents: 20}
 	config := compliance.FeedsConfig{Static: []compliance.FeedConfig{feed}, Takeover: m}
 	m.feeds = compliance.NewFeeds(config, c.Node(id), c, nil)
@@ -72,7 +90,6 @@ func (c *cluster) start(id event.NodeID) *machine {
 		running.Wait()
 	}
 	c.t.Cleanup(m.stop)
-	return m
 }
 
 func (c *cluster) lose(m *machine) {
@@ -213,6 +230,49 @@ func TestStatusOfAServerThatNoNodeReaches(t *testing.T) {
 		if why := c.n1.status().LastError; !strings.Contains(why, "n2 cannot reach it either") {
 			t.Errorf("the owner says %q", why)
 		}
+	})
+}
+
+func TestFirstOwner(t *testing.T) {
+	const blank, mounted, marked = takeover.Different, takeover.Vouched, takeover.Same
+	for name, test := range map[string]struct {
+		reach [3]takeover.Reach
+		want  event.NodeID
+	}{
+		"has the mark":                      {[3]takeover.Reach{blank, mounted, marked}, "n3"},
+		"has the share of its fstab":        {[3]takeover.Reach{takeover.Unreachable, mounted, blank}, "n2"},
+		"is the leader if nothing is known": {[3]takeover.Reach{blank, blank, blank}, "n1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := startCluster(t, func(c *cluster) {
+					for i, m := range []*machine{c.n1, c.n2, c.n3} {
+						m.reach.Store(int32(test.reach[i]))
+					}
+				})
+				c.wantDelivered(c.postAndWait(3 * time.Second))
+				c.wantOwner(test.want, 1)
+			})
+		})
+	}
+}
+
+func TestFeedWithoutADeliveryMovesToAShareThatIsMountedLater(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, func(c *cluster) {
+			c.n1.unmount()
+			c.n2.reach.Store(int32(takeover.Different))
+			c.n3.unmount()
+		})
+		at := c.postAndWait(time.Minute)
+		c.wantOwner("n1", 1)
+		if why := c.n1.status().LastError; !strings.Contains(why, "n2 cannot tell whether it has the share") {
+			t.Errorf("the owner says %q", why)
+		}
+		c.n2.reach.Store(int32(takeover.Vouched))
+		time.Sleep(40 * time.Second)
+		c.wantOwner("n2", 2)
+		c.wantDelivered(at)
 	})
 }
 

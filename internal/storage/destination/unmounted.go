@@ -56,16 +56,29 @@ func (m plannedMount) isMounted() bool {
 
 // MissingMount says, as a clause, which file system should be mounted at or above the place and is not; or returns "".
 func (p Place) MissingMount() string {
-	if p.Bucket != nil {
-		return ""
-	}
-	resolved := resolveLinks(p.String())
-	for _, m := range plannedMounts() {
-		if (m.contains(p.String()) || m.contains(resolved)) && !m.isMounted() {
+	for _, m := range p.plannedMounts() {
+		if !m.isMounted() {
 			return fmt.Sprintf("/etc/%s expects a file system at %s, and none is there", m.namedIn, m.point)
 		}
 	}
 	return ""
+}
+
+// IsOnPlannedMount reports whether the configuration of the machine names file systems at or above the directory, and
+// all of them are mounted.
+func (p Place) IsOnPlannedMount() bool {
+	mounts := p.plannedMounts()
+	return len(mounts) > 0 && !slices.ContainsFunc(mounts, func(m plannedMount) bool { return !m.isMounted() })
+}
+
+// plannedMounts returns those at or above the place.
+func (p Place) plannedMounts() []plannedMount {
+	if p.Bucket != nil {
+		return nil
+	}
+	resolved := resolveLinks(p.String())
+	isElsewhere := func(m plannedMount) bool { return !m.contains(p.String()) && !m.contains(resolved) }
+	return slices.DeleteFunc(plannedMounts(), isElsewhere)
 }
 
 // hasFiles reports whether the directory has a file that is not hidden.

@@ -46,6 +46,15 @@ func TestMountedFileSystemIsNotMissing(t *testing.T) {
 	}
 }
 
+func TestIsOnPlannedMount(t *testing.T) {
+	configure(t, "fstab", "/dev/sda1 / ext4 defaults\nudev /dev devtmpfs defaults\nnas:/chat /dev/away nfs defaults")
+	for dir, want := range map[string]bool{"/dev/new": true, "/dev/away/new": false, "/new": false} {
+		if got := (Place{Dir: dir}).IsOnPlannedMount(); got != want {
+			t.Errorf("%s: %t", dir, got)
+		}
+	}
+}
+
 func TestOutdatedMountStopsNoEarlierUse(t *testing.T) {
 	dir := t.TempDir()
 	configure(t, "fstab", "nas:/gone "+dir+" nfs noauto")

@@ -80,7 +80,19 @@ func (a *Archives) lacks(ctx context.Context, dir string, moved bool) (string, e
 	if err != nil || r == nil {
 		return "", err
 	}
-	return fmt.Sprintf("%s has delivered files of feed %s there, and none of them is in it", r.By, r.Feed), nil
+	why := fmt.Sprintf("%s has delivered files of feed %s there, and none of them is in it", r.By, r.Feed)
+	if missing := (destination.Place{Dir: dir}).MissingMount(); missing != "" {
+		return why + ", and " + missing, nil
+	}
+	// This node has never seen the mark, so nothing shows that the node which has delivered is the one with the share.
+	for node := range a.Pool.State().Nodes() {
+		if node.Alive && node.ID != a.Pool.Node() && r.By == event.NodePrincipal(node.ID) {
+			why += fmt.Sprintf(". The nodes seem to have different directories under that name, and parley cannot "+
+				"tell which is the share: %s may be writing to its own disk. Compare `findmnt -T %s` on all nodes",
+				node.ID, dir)
+		}
+	}
+	return why, nil
 }
 
 // checkNewDirectory is Check for the directory of a feed with valid options.

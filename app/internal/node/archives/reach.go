@@ -188,6 +188,7 @@ func (a *Archives) identifyDirectory(ctx context.Context, fd *chat.Feed, dir str
 	if err != nil && !found.unmarked {
 		return takeover.Unreachable, err
 	}
+	found.onNewShare = found.unmarked && fd.At == 0 && destination.Place{Dir: dir}.IsOnPlannedMount()
 	if !found.mark.Copy && !found.markIsCurrent() { // only then are the receipts worth reading
 		last, err := a.lastFileIn(ctx, fd, dir)
 		if err != nil {
@@ -206,6 +207,7 @@ type directoryEvidence struct {
 	receipt     event.Offset // up to which the feed has delivered
 	mark        destination.Provenance
 	unmarked    bool
+	onNewShare  bool   // the feed has delivered nothing, and the directory is on a mount that the machine names
 	lastFile    string // that the feed has delivered to a directory of this name; "": none
 	hasLastFile bool
 }
@@ -223,7 +225,7 @@ func (e *directoryEvidence) judge() (takeover.Reach, error) {
 		return takeover.Different, fmt.Errorf("%s is a copy of the feed's directory", e.dir)
 	case e.markIsCurrent() || e.hasLastFile || e.mark.ByHand && e.lastFile == "":
 		return takeover.Same, nil
-	case e.mark.ByHand:
+	case e.mark.ByHand || e.onNewShare:
 		return takeover.Vouched, nil
 	case e.unmarked:
 		return takeover.Different, fmt.Errorf("%s has no mark %s", e.dir, destination.MarkName)

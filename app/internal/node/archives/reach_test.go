@@ -29,6 +29,7 @@ func TestWhichDirectoryIsTheSame(t *testing.T) {
 		},
 		takeover.Vouched: {
 			"a node's own": {mark: mark{ByHand: true}, lastFile: "f"},
+			"a share of fstab, before the first delivery": {unmarked: true, onNewShare: true},
 		},
 		takeover.Different: {
 			"empty, before the first delivery": {unmarked: true},
