@@ -7,6 +7,7 @@ import (
 
 	"parley/app/internal/backup"
 	"parley/app/internal/cli/shell"
+	"parley/internal/storage/destination"
 )
 
 func (a *app) destinationCmd() *cobra.Command {
@@ -50,6 +51,9 @@ func (a *app) destinationMarkCmd() *cobra.Command {
 			a.Say("%s did not exist: it was created, and is marked", m.Place)
 		default:
 			a.Say("%s is marked", m.Place)
+		}
+		if !m.Already && m.Place.Bucket == nil {
+			a.Say("Feeds may now deliver here. %s", destination.SplitsArchive)
 		}
 		return nil
 	}

@@ -115,12 +115,21 @@ const markedBefore = "it had the mark before"
 type MissingError struct {
 	Place Place
 	Why   string // what shows that the destination is not new, as a clause
+	// IsArchive says that a feed delivers there. Unlike a backup, it does not write its earlier files again.
+	IsArchive bool
 }
+
+// SplitsArchive says what follows from marking a feed's directory that is not its share.
+const SplitsArchive = "If a feed's earlier files are elsewhere, such as on a share that is not mounted, " +
+	"its archive is then in two places until you copy them together"
 
 func (e *MissingError) Error() string {
 	question, where := "Is it mounted?", " on this machine, as the user who writes there"
 	if e.Place.Bucket != nil {
 		question, where = "Are the endpoint and the bucket right?", ""
+	}
+	if e.IsArchive {
+		where += ". " + SplitsArchive
 	}
 	return fmt.Sprintf("%s has no mark %s, but %s. %s Nothing is written there until the mark is back. "+
 		"If it is the right place, and is new or was emptied on purpose, run `parley destination mark %[1]s`%[5]s",

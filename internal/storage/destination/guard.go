@@ -34,6 +34,8 @@ type Use struct {
 	MayBeTemporary bool
 	// MayBeUnmounted allows a new place in spite of Place.MissingMount.
 	MayBeUnmounted bool
+	// IsArchive is as in MissingError.
+	IsArchive bool
 }
 
 // Guard decides whether a node may write to a destination. It remembers where the node has seen a mark, also across
@@ -166,7 +168,7 @@ func (g *Guard) inspect(ctx context.Context, u Use) (state markState, err error)
 		}
 	}
 	if !marked {
-		return markAbsent, &MissingError{Place: u.Place, Why: why}
+		return markAbsent, &MissingError{Place: u.Place, Why: why, IsArchive: u.IsArchive}
 	}
 	if state, err = g.readMark(ctx, u); err == nil {
 		g.remember(u)

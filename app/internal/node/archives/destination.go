@@ -26,7 +26,7 @@ func (a *Archives) use(feed, dir string) destination.Use {
 	lacks := func(ctx context.Context, moved bool) (string, error) { return a.lacks(ctx, dir, moved) }
 	hasOwnFile := func(ctx context.Context) (bool, error) { return a.hasOwnFile(ctx, dir) }
 	return destination.Use{Place: destination.Place{Dir: dir}, Purpose: "feed " + feed, Perm: dirMode, Lacks: lacks,
-		HasOwnFile: hasOwnFile}
+		HasOwnFile: hasOwnFile, IsArchive: true}
 }
 
 // hasOwnFile implements destination.Use.HasOwnFile. The content counts, because other pools use the same names.

@@ -169,7 +169,7 @@ func (a *Archives) probeDirectory(ctx context.Context, fd *chat.Feed, dir string
 		reach = takeover.Vouched
 	default:
 		return reach, fmt.Errorf("%w. Mount the feed's share there. If each node has its own directory, or this is "+
-			"the right one, run `parley destination mark %s` on that machine", err, dir)
+			"the right one, run `parley destination mark %s` on that machine. %s", err, dir, destination.SplitsArchive)
 	}
 	err = a.Destinations.ProveWritable(ctx, dir)
 	if err != nil && (reach == takeover.Same || !errors.Is(err, fs.ErrNotExist)) { // a new one need not exist yet
