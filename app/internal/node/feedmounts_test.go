@@ -120,3 +120,14 @@ func TestArchiveMovesToACompleteCopy(t *testing.T) {
 	}
 	until(t, "a delivery to the copy", x.change())
 }
+
+func TestNodesWithDifferentDirectoriesDoubtTheOwnerToo(t *testing.T) {
+	t.Parallel()
+	x := newMountedFeed(t, func(string) string { return t.TempDir() })
+	until(t, "a delivery", x.change())
+	owner := x.owner()
+	other := x.nodes[slices.IndexFunc(x.nodes, func(n *Node) bool { return n != owner })]
+	until(t, "the warning", func() bool {
+		return strings.Contains(fmt.Sprint(other.archives.WrongFiles()), string(owner.id)+" may be writing to its own")
+	})
+}

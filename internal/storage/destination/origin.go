@@ -91,15 +91,12 @@ func (p Place) Vouch(ctx context.Context, writer string) error {
 }
 
 // StaleError says that a directory is a copy of an archive, from before the last delivery.
-type StaleError struct {
-	Place Place
-	Lacks string // the name of a delivered file
-}
+type StaleError struct{ Place Place }
 
 func (e *StaleError) Error() string {
-	return fmt.Sprintf("%s is an old copy of the archive: it lacks %s. Nothing is written there. Mount the feed's "+
-		"share. If the copy is to replace the share, run `parley destination mark %[1]s` on this machine, as the user "+
-		"who writes there; `parley feed list` then names the files to bring back", e.Place, e.Lacks)
+	return fmt.Sprintf("%s is an old copy of the archive: it lacks the last delivery, so nothing is written there. "+
+		"Mount the feed's share. If the copy is to replace the share, or each node has its own directory, run "+
+		"`parley destination mark %[1]s` on this machine, as the user who writes there", e.Place)
 }
 
 // Provenance is what the mark of a directory reveals about the directory.

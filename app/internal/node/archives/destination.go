@@ -80,10 +80,10 @@ func (a *Archives) lacks(ctx context.Context, dir string, moved bool) (string, e
 	if err != nil || r == nil {
 		return "", err
 	}
-	why := fmt.Sprintf("%s has delivered files of feed %s there, and none of them is in it", r.By, r.Feed)
 	if missing := (destination.Place{Dir: dir}).MissingMount(); missing != "" {
-		return why + ", and " + missing, nil
+		return missing, nil
 	}
+	why := fmt.Sprintf("%s has delivered files of feed %s there, and none of them is in it", r.By, r.Feed)
 	// This node has never seen the mark, so nothing shows that the node which has delivered is the one with the share.
 	for node := range a.Pool.State().Nodes() {
 		if node.Alive && node.ID != a.Pool.Node() && r.By == event.NodePrincipal(node.ID) {

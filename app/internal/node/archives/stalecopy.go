@@ -35,7 +35,7 @@ func (a *Archives) checkNotStale(ctx context.Context, dir string) error {
 		}
 		if last != nil && last.isAfterCopy(dir, mark) {
 			place := destination.Place{Dir: dir}
-			return place.Tag(&destination.StaleError{Place: place, Lacks: last.Name})
+			return place.Tag(&destination.StaleError{Place: place})
 		}
 	}
 	return nil
