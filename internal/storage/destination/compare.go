@@ -56,7 +56,8 @@ func (e *RollbackError) Error() string {
 		"Nothing is written there until the pool has begun a new timeline"
 }
 
-// IsRefused reports whether an error says that a destination is missing, unwritable, stale, foreign, or ahead of the pool.
+// IsRefused reports whether an error says that a destination is missing, unwritable, stale, foreign, or ahead of the
+// pool.
 func IsRefused(err error) bool {
 	return IsMissing(err) || IsUnwritable(err) || errors.As(err, new(*StaleError)) ||
 		errors.As(err, new(*ForeignError)) || errors.As(err, new(*RollbackError))

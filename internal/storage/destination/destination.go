@@ -120,8 +120,7 @@ type MissingError struct {
 }
 
 // SplitsArchive says what follows from marking a feed's directory that is not its share.
-const SplitsArchive = "If a feed's earlier files are elsewhere, such as on a share that is not mounted, " +
-	"its archive is then in two places until you copy them together"
+const SplitsArchive = "If a share has the earlier files, the archive is then in two places"
 
 func (e *MissingError) Error() string {
 	question, where := "Is it mounted?", " on this machine, as the user who writes there"

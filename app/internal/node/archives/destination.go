@@ -87,9 +87,8 @@ func (a *Archives) lacks(ctx context.Context, dir string, moved bool) (string, e
 	// This node has never seen the mark, so nothing shows that the node which has delivered is the one with the share.
 	for node := range a.Pool.State().Nodes() {
 		if node.Alive && node.ID != a.Pool.Node() && r.By == event.NodePrincipal(node.ID) {
-			why += fmt.Sprintf(". The nodes seem to have different directories under that name, and parley cannot "+
-				"tell which is the share: %s may be writing to its own disk. Compare `findmnt -T %s` on all nodes",
-				node.ID, dir)
+			why += fmt.Sprintf(". So the nodes have different directories, and %s may be writing to its own disk: "+
+				"compare their mounts", node.ID)
 		}
 	}
 	return why, nil
