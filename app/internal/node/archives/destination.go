@@ -128,13 +128,13 @@ func (a *Archives) lookAtDirectory(ctx context.Context, feed, dir string) error 
 	if fd.Paused || fd.Removed { // its directory may be read-only on purpose
 		return a.Destinations.CheckMark(ctx, a.use(feed, dir))
 	}
+	if fd.Owner != a.Pool.Node() {
+		return a.Destinations.Check(ctx, a.use(feed, dir))
+	}
 	if err := a.checkNotStale(ctx, dir); err != nil {
 		return err
 	}
-	if fd.Owner == a.Pool.Node() {
-		return a.Destinations.Prepare(ctx, a.use(feed, dir))
-	}
-	return a.Destinations.Check(ctx, a.use(feed, dir))
+	return a.Destinations.Prepare(ctx, a.use(feed, dir))
 }
 
 // deliveryAdapter is Adapter for deliveries: the result writes nothing to a destination that is missing.
