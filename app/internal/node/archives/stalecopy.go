@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"parley/internal/storage/destination"
+	"parley/projections/chat"
 )
 
 // checkNotStale returns a *destination.StaleError if a directory is a copy that lacks the last delivery of a feed.
@@ -19,14 +20,10 @@ func (a *Archives) checkNotStale(ctx context.Context, dir string) error {
 	if err != nil || !mark.Copy {
 		return nil //nolint:nilerr // the guard judges a mark that is missing or unreadable
 	}
-	// Without another node that might have the original, the copy is the archive. Its missing files are reported.
-	if len(a.Members()) < 2 || a.Config.Private(dir) {
-		return nil
-	}
 	state := a.Pool.State()
 	for feed, present := range a.dirs() {
 		fd, _ := state.Feed(feed)
-		if filepath.Clean(present) != filepath.Clean(dir) || fd.Removed || isRestored(state, &fd) {
+		if filepath.Clean(present) != filepath.Clean(dir) || fd.Removed || a.acceptsAnyCopy(state, &fd, dir) {
 			continue
 		}
 		last, err := a.lastFileIn(ctx, &fd, dir)
@@ -39,6 +36,12 @@ func (a *Archives) checkNotStale(ctx context.Context, dir string) error {
 		}
 	}
 	return nil
+}
+
+// acceptsAnyCopy reports whether a copy of a feed's directory is the archive, however old it is. That is so if no other
+// node might have the original, and after a restore, where the operator has chosen it. Its missing files are reported.
+func (a *Archives) acceptsAnyCopy(state *chat.State, fd *chat.Feed, dir string) bool {
+	return len(a.Members()) < 2 || a.Config.Private(dir) || isRestored(state, fd)
 }
 
 // isAfterCopy reports whether neither the mark nor the files of a copy show the delivery. One of them is enough: other

@@ -117,8 +117,9 @@ func (w *directoryWatch) guardDirectory(ctx context.Context, dir string) error {
 
 // checkNoStaleCopy reveals a copy in place of the share before the feed needs this node.
 func (w *directoryWatch) checkNoStaleCopy(ctx context.Context, dir string) error {
-	fd, _ := w.Pool.State().Feed(w.feed)
-	if fd.Paused || fd.Removed || fd.Owner == w.Pool.Node() || w.Config.Private(dir) {
+	state := w.Pool.State()
+	fd, _ := state.Feed(w.feed)
+	if fd.Paused || fd.Removed || fd.Owner == w.Pool.Node() || w.acceptsAnyCopy(state, &fd, dir) {
 		return nil
 	}
 	mark, _ := w.Destinations.Provenance(ctx, dir) // lookAtDirectory has judged a mark that cannot be read
