@@ -18,6 +18,9 @@ func passDays(w *world) {
 	days := pick(w.dice, 1, 1, 2, 3)
 	w.tracef("%d days pass", days)
 	w.pool.PassDays(days)
+	if len(w.pool.Nodes) > 1 { // a leader takes the new time only when it has read the other clocks again
+		pause(w)
+	}
 }
 
 // leapAndResume lets more than a day pass at once, which pauses automatic deletion until an operator resumes it.

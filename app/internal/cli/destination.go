@@ -53,7 +53,7 @@ func (a *app) destinationMarkCmd() *cobra.Command {
 			a.Say("%s is marked", m.Place)
 		}
 		if !m.Already && m.Place.Bucket == nil {
-			a.Say("Feeds may now deliver here. %s", destination.SplitsArchive)
+			a.Say("If this is a feed's directory, the feed may now deliver here. %s", destination.SplitsArchive)
 		}
 		return nil
 	}
