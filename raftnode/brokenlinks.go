@@ -208,9 +208,9 @@ func (n *Node) isOnlyHub() bool {
 }
 
 // onlyMissesLeader reports whether a member runs and is linked with most voters, while its link to this leader is
-// broken or was so lately.
+// broken or was so lately. The leader misses the member's answers up to two seconds before the reports show that.
 func (n *Node) onlyMissesLeader(id event.NodeID) bool {
 	current := n.vouch.whoCalls()
-	return (current.broken(n.cfg.ID, id) || n.links.of(n.cfg.ID, id).holds(time.Now())) &&
-		mostVoters(n.Status(), func(voter event.NodeID) bool { return current.linked(id, voter) })
+	broken := n.vouch.misses(id) || current.broken(n.cfg.ID, id) || n.links.of(n.cfg.ID, id).holds(time.Now())
+	return broken && mostVoters(n.Status(), func(voter event.NodeID) bool { return current.linked(id, voter) })
 }
