@@ -142,7 +142,7 @@ func Losses(nodes []adminapi.NodeStatus) (out []Finding) {
 		case here > voters/2:
 			ok = slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.Site == site && n.State != adminapi.StateDown }) // or it is lost
 			then = "posts wait until it is back or the pool is recovered (" +
-				"'parley manual operate/high-availability#fail-over-to-the-other-site')"
+				"'parley manual operate/two-sites')"
 		case 2*here == voters:
 			ok, then = false, "posts wait: choose an odd number of voters with `parley pool voters`"
 			about = nil
