@@ -86,7 +86,10 @@ type Claim struct {
 	Recovers bool `json:"recovers,omitempty"`
 	// Recovered is the entry by which the node has continued the pool without others.
 	Recovered Position `json:"recovered,omitzero"`
-	Joined    bool     `json:"joined,omitempty"` // other nodes were added to the pool since then
+	Joined    bool     `json:"joined,omitempty"` // tells release 0.6 that the recovered node does not give way
+
+	Lineage *Lineage `json:"lineage,omitempty"`  // of the node's log; nil: it runs release 0.6 or an earlier one
+	LeftOut *LeftOut `json:"left_out,omitempty"` // nil: the node knows of no recovery that its log lacks
 
 	Votes     bool                    `json:"votes,omitempty"` // others have confirmed the vote of the node
 	Leads     bool                    `json:"leads,omitempty"`
