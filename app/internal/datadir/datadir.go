@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"parley/app/internal/datadir/aside"
 	"parley/app/internal/datadir/disk"
 	"parley/internal/base/class"
 	"parley/log"
@@ -127,6 +128,10 @@ func usable(dir string) (fresh bool, err error) {
 		return false, err
 	case !info.IsDir():
 		return false, errors.New("it is a file; set data to a directory that only this node writes to")
+	}
+	if aside.Interrupted(dir) || aside.Replacing(dir) {
+		return false, errors.New("a command that sets its old data aside has not finished; " +
+			"wait for that `parley init` or `parley pool rejoin`, or run it again")
 	}
 	for _, name := range []string{"", Log, Raft, Views, Search, Files, filepath.Join(Raft, "raft.db")} {
 		name = filepath.Join(dir, name)

@@ -109,7 +109,7 @@ func Interrupted(dir string) bool {
 func Contents(dir string) ([]string, error) {
 	names, err := list(dir)
 	return slices.DeleteFunc(names, func(name string) bool {
-		return isCopy(name) || name == unfinished || name == lostAndFound
+		return IsCopy(name) || name == unfinished || name == lostAndFound || slices.Contains(stages, name)
 	}), err
 }
 
@@ -118,14 +118,15 @@ func Copies(dir string) ([]string, error) {
 	names, err := list(dir)
 	var paths []string
 	for _, name := range names {
-		if isCopy(name) {
+		if IsCopy(name) {
 			paths = append(paths, filepath.Join(dir, name))
 		}
 	}
 	return paths, err
 }
 
-func isCopy(name string) bool { return strings.HasPrefix(name, copyPrefix) }
+// IsCopy reports whether an entry of a directory has contents that were set aside.
+func IsCopy(name string) bool { return strings.HasPrefix(name, copyPrefix) }
 
 // list returns the sorted names in dir, or none if dir does not exist.
 func list(dir string) ([]string, error) {
