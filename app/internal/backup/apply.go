@@ -1,8 +1,10 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"parley/internal/base/class"
 	"parley/log"
@@ -41,60 +43,90 @@ const progressEntries = 256
 // store gets each entry; it may be nil. progress may be nil.
 func (s *Set) Apply(ctx context.Context, m Moment, key *Key, store func(log.Record) error, progress func(done, total event.Offset)) (*Applied, error) {
 	var audit event.Auditor
-	return s.apply(ctx, m, key, progress, func(r *Applied, m Moment, e *log.Record) error {
+	r := newApplied()
+	err := s.apply(ctx, r, nil, m, key, progress, func(m Moment, e *log.Record) error {
 		if e == nil {
 			return nil
 		}
-		return r.entry(&audit, e, m, store)
+		return r.entry(&audit, e, m, false, store)
 	})
-}
-
-// apply reads the backup up to a moment. take gets each entry, and nil at the end of each file. By then it must have
-// applied the entries.
-func (s *Set) apply(ctx context.Context, m Moment, key *Key, progress func(done, total event.Offset),
-	take func(r *Applied, m Moment, e *log.Record) error,
-) (*Applied, error) {
-	m = s.afterCorrections(m)
-	path, err := s.path(m)
 	if err != nil {
 		return nil, err
 	}
-	r := &Applied{State: chat.NewState(), Parts: path, uploads: uploads{}}
-	total := path[len(path)-1].To.Event
-	if m.Event > 0 {
-		total = m.Event
+	return r, nil
+}
+
+func newApplied() *Applied { return &Applied{State: chat.NewState(), uploads: uploads{}} }
+
+// apply reads the backup up to a moment. take gets each entry that r lacks, and nil at the end of each file. By then it
+// must have applied the entries. had is the log with the entries that r has already; nil: there are none.
+func (s *Set) apply(
+	ctx context.Context, r *Applied, had *overlap, m Moment, key *Key, progress func(done, total event.Offset),
+	take func(m Moment, e *log.Record) error,
+) (err error) {
+	m = s.afterCorrections(m)
+	if r.Parts, err = s.path(m); err != nil {
+		return err
 	}
-	for _, p := range path {
+	total := cmp.Or(m.Event, r.Parts[len(r.Parts)-1].To.Event)
+	known, err := had.knownParts(r.Parts, m)
+	if err != nil {
+		return err
+	}
+	for _, p := range r.Parts[known:] {
 		keys, err := s.read(p.Name, key, func(e *log.Record) error {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
+			if had.has(e) {
+				return had.compare(e)
+			}
+			if m.endsBefore(e.Index, r.Event) {
+				return errEnough
+			}
 			if progress != nil && e.Index%progressEntries == 0 {
 				progress(r.Event, total)
 			}
-			return take(r, m, e)
+			return take(m, e)
 		})
 		if err == nil {
-			err = entryError(p.Name, take(r, m, nil))
+			err = entryError(p.Name, take(m, nil))
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if keys != nil {
 			r.Keys = keys
 		}
 		if m == (Moment{}) && !r.same(p.To) {
-			return nil, damaged(p.Name, "its entries do not end where its first line says")
+			return damaged(p.Name, "its entries do not end where its first line says")
 		}
 	}
 	if r.Event == 0 {
-		return nil, fmt.Errorf("%s is before the first event of the backup; give a later time with --at", m)
+		return fmt.Errorf("%s is before the first event of the backup; give a later time with --at", m)
 	}
-	return r, nil
+	if r.Keys == nil {
+		r.Keys, err = s.newestKeys(r.Parts[:known], key)
+	}
+	return err
 }
 
-// entry applies an entry, or its part up to a moment.
-func (r *Applied) entry(audit *event.Auditor, e *log.Record, m Moment, store func(log.Record) error) error {
+// newestKeys returns the signing keys in the last of some files that has them. They are a file's first item.
+func (s *Set) newestKeys(parts []Part, key *Key) (keys []byte, err error) {
+	for _, p := range slices.Backward(parts) {
+		if !p.Encrypted {
+			continue
+		}
+		keys, err = s.read(p.Name, key, func(*log.Record) error { return errEnough })
+		if keys != nil || err != nil {
+			break
+		}
+	}
+	return keys, err
+}
+
+// entry applies an entry, or its part up to a moment. With whole it applies no such part.
+func (r *Applied) entry(audit *event.Auditor, e *log.Record, m Moment, whole bool, store func(log.Record) error) error {
 	if err := r.checkOrder(e); err != nil {
 		return err
 	}
@@ -110,7 +142,7 @@ func (r *Applied) entry(audit *event.Auditor, e *log.Record, m Moment, store fun
 			for n < len(events) && m.covers(events[n].Offset, events[n].At) {
 				n++
 			}
-			if enough = n < len(events); n == 0 {
+			if enough = n < len(events); n == 0 || enough && whole {
 				return errEnough
 			}
 			if enough {
@@ -129,7 +161,7 @@ func (r *Applied) entry(audit *event.Auditor, e *log.Record, m Moment, store fun
 			return err
 		}
 	}
-	if enough || m.Event > 0 && r.Event == m.Event {
+	if enough || m.endsBefore(e.Index+1, r.Event) {
 		return errEnough
 	}
 	return nil
@@ -162,6 +194,14 @@ func (r *Applied) fold(events []event.Envelope) error {
 		if err := r.State.Fold(events[i], nil); err != nil {
 			return fmt.Errorf("apply event %d (%s): %w", events[i].Offset, events[i].Kind(), err)
 		}
+	}
+	r.follow(events)
+	return nil
+}
+
+// follow is fold without the room state.
+func (r *Applied) follow(events []event.Envelope) {
+	for i := range events {
 		r.uploads.follow(&events[i])
 		if erases(events[i].Kind()) {
 			r.removal = events[i].Offset
@@ -169,5 +209,4 @@ func (r *Applied) fold(events []event.Envelope) error {
 	}
 	last := &events[len(events)-1]
 	r.Event, r.At, r.chain, r.Chain = last.Offset, last.At, last.Chain, last.Chain.String()
-	return nil
 }

@@ -291,6 +291,8 @@ func entryError(name string, err error) error {
 	switch {
 	case err == nil:
 		return nil
+	case errors.Is(err, errUnusable):
+		return err
 	case errors.Is(err, event.ErrCorrupt):
 		return damagedBy(name, err)
 	}

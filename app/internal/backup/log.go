@@ -14,6 +14,7 @@ func (s *Set) WriteLog(ctx context.Context, dir string, at Moment, key *Key, pro
 	if err != nil {
 		return nil, err
 	}
-	r, err := s.write(ctx, &logWriter{log: l}, Restoring{At: at, Key: key}, progress)
+	r := newApplied()
+	err = s.write(ctx, &logWriter{log: l}, r, advancing{at: at, key: key, progress: progress})
 	return r, errors.Join(err, l.Close())
 }

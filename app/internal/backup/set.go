@@ -90,6 +90,7 @@ type Moment struct {
 	Time  event.Time
 
 	corrected event.Offset // see afterCorrections
+	lastEntry event.Index  // with Event: the entries without events that follow it count up to this one
 }
 
 // ParseMoment reads an offset, or a time in RFC 3339. An empty text is the end.
@@ -112,8 +113,19 @@ func (m Moment) covers(o event.Offset, at event.Time) bool {
 	return m == Moment{} || m.Event > 0 && o <= m.Event || m.Time > 0 && (at <= m.Time || o < m.corrected)
 }
 
+// endsBefore reports whether a history that has reached an event needs no entry from next on.
+func (m Moment) endsBefore(next event.Index, reached event.Offset) bool {
+	if m.lastEntry > 0 {
+		return next > m.lastEntry
+	}
+	return m.Event > 0 && reached == m.Event
+}
+
 // in reports whether the last event of the moment is in a file, or at the place where the file begins.
 func (m Moment) in(h *Header) bool {
+	if m.lastEntry > 0 {
+		return h.From.Entry < m.lastEntry && m.lastEntry <= h.To.Entry
+	}
 	if m.Event > 0 {
 		return h.From.Event < m.Event && m.Event <= h.To.Event
 	}

@@ -307,10 +307,9 @@ func (s *Set) Contents(ctx context.Context, r *Applied, key *Key, into *blobs.St
 		want[sum]++
 	}
 	out.Files, out.Lacking = len(r.uploads), len(r.uploads)
-	belongs := func(p Part) bool { return slices.ContainsFunc(r.Parts, func(x Part) bool { return x.To.same(p.To) }) }
 	for _, own := range []bool{true, false} {
 		for _, p := range s.Shared {
-			if belongs(p) != own || !own && (out.Lacking == 0 || p.truncated()) || s.replaced(p) {
+			if r.hasPartOf(p) != own || !own && (out.Lacking == 0 || p.truncated()) || s.replaced(p) {
 				continue
 			}
 			err := s.readContents(ctx, p.Name, key, func(sum blobs.Sum) (content, error) {
@@ -328,6 +327,11 @@ func (s *Set) Contents(ctx context.Context, r *Applied, key *Key, into *blobs.St
 		}
 	}
 	return out, nil
+}
+
+// hasPartOf reports whether a file with contents was written together with one of the files that were applied.
+func (r *Applied) hasPartOf(shared Part) bool {
+	return slices.ContainsFunc(r.Parts, func(p Part) bool { return p.To.same(shared.To) })
 }
 
 // SharedGap returns an error if shared files exist after the applied events, which are all of the backup, and no file with contents

@@ -17,36 +17,40 @@ const (
 	decodedBytes = 32 << 20
 )
 
-// logWriter writes the entries of a backup into a new log. Decoding and hashing the events is most of a restore's work,
+// logWriter writes the entries of a backup into a log. Decoding and hashing the events is most of a restore's work,
 // so it happens once: the log does it when it verifies an entry, and the room state and the projections read the result
 // before it leaves the log's cache.
 type logWriter struct {
 	log     *log.Log
 	readers []*projections.Runner
+	// wholeEntries leaves out an entry that the moment divides. No backup would continue a part of an entry.
+	wholeEntries bool
 
 	run           []log.Record // not appended yet
 	events, bytes int          // in run
 	buffer        []event.Envelope
 }
 
-// write writes the history into the empty log.
-func (s *Set) write(
-	ctx context.Context, w *logWriter, o Restoring, progress func(done, total event.Offset),
-) (*Applied, error) {
-	r, err := s.apply(ctx, o.At, o.Key, progress, func(r *Applied, m Moment, e *log.Record) error {
+// write adds to a log what it lacks of the history. r is the pool after the events that the log has.
+func (s *Set) write(ctx context.Context, w *logWriter, r *Applied, o advancing) error {
+	had, err := overlapOf(w.log, r, o.origin)
+	if err != nil {
+		return err
+	}
+	err = s.apply(ctx, r, had, o.at, o.key, o.progress, func(m Moment, e *log.Record) error {
 		if e == nil {
 			return w.flush(ctx, r)
 		}
 		return w.add(ctx, r, m, e)
 	})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if h := w.log.Head(); h.Offset != r.Event || h.Chain != r.chain {
-		return nil, class.Errorf(event.ErrCorrupt, "the restored log ends with event %d and chain %s, but the backup "+
+		return class.Errorf(event.ErrCorrupt, "the restored log ends with event %d and chain %s, but the backup "+
 			"with event %d and chain %s. Look at the disk, and restore again", h.Offset, h.Chain, r.Event, r.chain)
 	}
-	return r, w.awaitReaders(ctx)
+	return w.awaitReaders(ctx)
 }
 
 // add takes the next entry. It returns errEnough after the last one of a moment.
@@ -56,7 +60,8 @@ func (w *logWriter) add(ctx context.Context, r *Applied, m Moment, e *log.Record
 		if err := w.flush(ctx, r); err != nil {
 			return err
 		}
-		return r.entry(new(event.Auditor), e, m, func(e log.Record) error { return w.store([]log.Record{e}) })
+		store := func(e log.Record) error { return w.store([]log.Record{e}) }
+		return r.entry(new(event.Auditor), e, m, w.wholeEntries, store)
 	}
 	if err := r.checkOrder(e); err != nil {
 		return err

@@ -17,6 +17,7 @@ import (
 
 func (a *app) backupRestoreCmd() *cobra.Command {
 	var options frombackup.RestoreOptions
+	var prepare preparation
 	var hosts []string
 	var pool pooldir.Options
 	cmd := &cobra.Command{
@@ -26,12 +27,16 @@ func (a *app) backupRestoreCmd() *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	options.AddTo(cmd)
+	prepare.addTo(cmd)
 	f := cmd.Flags()
 	f.StringArrayVar(&hosts, "host", nil, "`NODE=ADDRESS`: name or IP address at which clients and other nodes reach the machine of NODE; repeat for each node")
 	f.IntVar(&pool.Nodes, "nodes", 3, "how many nodes, `N` from 1 to 8")
 	f.IntVar(&pool.BasePort, "base-port", 15000, server.BasePortHelp)
 	oneNameFlags(cmd, &pool)
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
+		if cmd.Flags().Changed("prepare") {
+			return a.prepareRestore(cmd, args[0], prepare, options)
+		}
 		if a.Dir == "" {
 			return shell.Usagef("backup restore: --dir DIR is required: the directory for the new pool")
 		}
@@ -79,7 +84,7 @@ func (a *app) showRestored(r backup.Restored, apart bool) error {
 	a.Say("%s", frombackup.Headline(r))
 	a.Say("CA certificate %s, admin credential %s", r.Pool.CA(), r.Pool.Token())
 	if n := r.Files - r.Lacking; n > 0 {
-		a.Say("The data of node %s has %d files that users share; the other nodes fetch them from it", r.SharedOn, n)
+		a.Say("The data of each node has %d files that users share", n)
 	}
 	frombackup.SayNotes(&a.Shell, r)
 	for _, step := range frombackup.SettingsToDo(r, "the parley.yaml of each node") {

@@ -100,6 +100,7 @@ type RestoreOptions struct {
 	noPasswords        bool
 	closed             bool
 	Trial              bool
+	Prepared           string // the directory of --prepared
 }
 
 // AddTo adds the options to a command.
@@ -116,12 +117,15 @@ func (o *RestoreOptions) AddTo(cmd *cobra.Command) {
 		"admit only administrators until 'parley pool resume', so that lost changes can be repeated first")
 	f.BoolVar(&o.Trial, "trial", false,
 		"make a copy for a rehearsal, which never writes outside its directory and cannot go live")
+	f.StringVar(&o.Prepared, "prepared", "",
+		"begin with the `DIR` that 'parley backup restore --prepare' keeps, and apply only the rest; DIR stays usable")
 }
 
 // Read checks the options and reads the files that they name. The caller adds Dir and Pool to the result.
 func (o *RestoreOptions) Read() (r backup.Restoring, err error) {
 	r.NoKeys, r.Closed, r.Trial = o.noPasswords, o.closed, o.Trial
 	r.From, r.WithSettings = o.timeline, true
+	r.Prepared = o.Prepared
 	if r.At, err = backup.ParseMoment(verbs.FullMoment(o.at)); err != nil {
 		return r, shell.Usagef("--at %w", err)
 	}
@@ -143,5 +147,35 @@ func Restore(ctx context.Context, sh *shell.Shell, source string, o backup.Resto
 	heap.Tune()
 	progress := sh.Progress("backup restore")
 	defer progress.Done()
+	o.Notify = notes(sh)
 	return set.Restore(ctx, o, time.Now(), progress.Set)
+}
+
+// RestoreNode makes the data of one node of a restored pool from the backup, and shows its progress.
+func RestoreNode(ctx context.Context, sh *shell.Shell, source string, o backup.NodeRestoring) (backup.Advanced, error) {
+	set, err := backup.OpenAt(ctx, source)
+	if err != nil {
+		return backup.Advanced{}, err
+	}
+	heap.Tune()
+	progress := sh.Progress("backup restore")
+	defer progress.Done()
+	o.Notify = notes(sh)
+	return set.RestoreNode(ctx, o, progress.Set)
+}
+
+// Prepare brings the preparation in a directory up to date, and shows its progress. Of o it uses At, From and Key.
+func Prepare(ctx context.Context, sh *shell.Shell, source, dir string, o backup.Restoring) (backup.Advanced, error) {
+	set, err := Open(ctx, sh, source, o.From, o.At)
+	if err != nil {
+		return backup.Advanced{}, err
+	}
+	heap.Tune()
+	progress := sh.Progress("backup restore")
+	defer progress.Done()
+	return set.Prepare(ctx, backup.Preparing{Dir: dir, At: o.At, Key: o.Key, Notify: notes(sh)}, time.Now(), progress.Set)
+}
+
+func notes(sh *shell.Shell) backup.Notify {
+	return func(note string) { sh.Hint("NOTE: %s", note) }
 }

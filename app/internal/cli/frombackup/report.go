@@ -27,7 +27,7 @@ func Fields(r backup.Restored) map[string]any {
 		"new_signing_key": r.NewKey, "erasure_waits_for": append([]string{}, r.Waiting...),
 		"settings_carried": append([]string{}, r.Settings.Taken...), "settings_left": append([]string{}, left...),
 		"timeline": r.Timeline, "id_floor": r.IDFloor, "archive_lag_categories": categoriesWithArchiveLag(r.State),
-		"unsafe_secrets": r.Unsafe,
+		"unsafe_secrets": r.Unsafe, "new_events": r.NewEvents,
 	}
 }
 
