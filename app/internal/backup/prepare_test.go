@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"filippo.io/age"
+	zap "github.com/blevesearch/zapx/v17"
 
 	"parley/app/internal/datadir"
 	"parley/app/internal/node/views"
@@ -193,16 +194,28 @@ func TestPreparationErases(t *testing.T) {
 	const text, content = "zq7xk9vwm3lp0rtyb8nchs5d", "a shared secret" // the text does not compress, and is one word
 	pool := newSharing(t)
 	s := newSpare(t, pool.dir)
-	talk(t, pool.pool, []event.RoomID{pool.room}, 1)
+	var rooms []event.RoomID
+	for room := range pool.pool.State().Rooms() {
+		if room.ID != pool.room {
+			rooms = append(rooms, room.ID)
+		}
+	}
+	talk(t, pool.pool, append(rooms, pool.room), 1)
 	pool.pool.Must(t, asAlice, &chat.Post{Room: pool.room, Text: text})
+	for range 20 { // with these the index does not drop the text's segment by itself
+		pool.pool.Must(t, asAlice, &chat.Post{Room: rooms[0], Text: "stays"})
+	}
 	file := pool.upload(content)
 	pool.upload("stays")
 	pool.backup(Creating{})
 	s.prepare(Moment{})
-	for _, part := range []string{datadir.Log, datadir.Search} {
+	for _, part := range []string{datadir.Log, datadir.Views} {
 		if len(filesWith(t, filepath.Join(s.dir, part), text)) == 0 {
 			t.Fatalf("the test does not find the text in %s", part)
 		}
+	}
+	if !indexFilesHave(t, s.dir, text) {
+		t.Fatal("the test does not find the word in the search index")
 	}
 	pool.pool.Must(t, asBoss, &chat.ClearRoom{Room: pool.room, Until: pool.pool.Now()})
 	pool.pool.Must(t, asNode, &chat.RemoveFiles{Room: pool.room, Files: []event.FileRef{file}})
@@ -224,6 +237,9 @@ func TestPreparationErases(t *testing.T) {
 	if names := append(filesWith(t, s.dir, text), filesWith(t, s.dir, content)...); len(names) > 0 {
 		t.Errorf("%v have what was removed", names)
 	}
+	if indexFilesHave(t, s.dir, text) {
+		t.Error("the files of the search index have the removed word")
+	}
 	tables, err := filepath.Glob(filepath.Join(s.dir, "*", "*.sst"))
 	check(t, err)
 	talk(t, pool.pool, []event.RoomID{pool.room}, 1)
@@ -234,6 +250,23 @@ func TestPreparationErases(t *testing.T) {
 			t.Errorf("a run without a new removal has rewritten a table: %v", err)
 		}
 	}
+}
+
+// indexFilesHave reports whether a segment has a word, even if only of a deleted document.
+func indexFilesHave(t *testing.T, dir, word string) (found bool) {
+	t.Helper()
+	names, err := filepath.Glob(filepath.Join(dir, datadir.Search, "*", "*", "store", "*.zap"))
+	check(t, err)
+	for _, name := range names {
+		segment, err := new(zap.ZapPlugin).Open(name)
+		check(t, err)
+		words, err := segment.Dictionary("text")
+		check(t, err)
+		has, err := words.Contains([]byte(word))
+		check(t, errors.Join(err, segment.Close()))
+		found = found || has
+	}
+	return found
 }
 
 func TestPreparationKnowsWhatARestoreLearns(t *testing.T) {

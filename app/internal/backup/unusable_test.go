@@ -3,6 +3,7 @@ package backup
 import (
 	"context"
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,7 +14,9 @@ import (
 	"parley/app/internal/datadir"
 	"parley/log"
 	"parley/log/event"
+	"parley/projections"
 	"parley/projections/chat"
+	"parley/projections/state"
 )
 
 // preparedTown returns a pool with a shared file, and a preparation whose stores have tables.
@@ -62,7 +65,7 @@ func TestPreparationOfAnotherPool(t *testing.T) {
 	pool, s := preparedTown(t)
 	other := newSharing(t)
 	s.backup = other.dir
-	other.upload("plan")
+	other.upload("another plan")
 	other.talkAndBackUp(false)
 	other.talkAndBackUp(false)
 	s.bothRefuse(Moment{}, "another pool or timeline") // its files end at the same entry
@@ -83,8 +86,12 @@ func TestPreparationOfAnotherTimeline(t *testing.T) {
 		l, err := log.Open(filepath.Join(dataOf(t, r.Pool, 0), datadir.Log), log.Options{ReadOnly: true})
 		check(t, err)
 		backup := t.TempDir()
-		add(t, backup, l, false)
-		check(t, l.Close())
+		set := reopen(t, backup)
+		set.Select(r.Timeline)
+		_, err = set.Create(Creating{Copy: func(after Mark, shared event.Offset, w io.Writer) error {
+			return CopyStopped(t.Context(), l, []string{pool.data}, after, shared, w, nil)
+		}})
+		check(t, errors.Join(err, l.Close()))
 		return backup
 	}
 	forked, continued := backUpRestored(Moment{Event: pool.pool.Log.Head().Offset - 1}), backUpRestored(Moment{})
@@ -110,6 +117,32 @@ func TestPreparationOfANewerVersion(t *testing.T) {
 	_, s := preparedTown(t)
 	check(t, os.WriteFile(s.firstFile("manifest.json"), []byte(`{"parley_preparation":2}`), 0o600))
 	s.bothRefuse(Moment{}, "newer version")
+}
+
+// earlierState is the room state of an earlier version, whose rows this one cannot read.
+type earlierState struct{}
+
+func (earlierState) Name() string { return state.Name }
+func (earlierState) Version() int { return state.New().Version() - 1 }
+
+func (earlierState) Apply(w projections.Writer, _ event.Envelope) error {
+	return w.Set([]byte("old"), []byte("row"))
+}
+
+func TestPreparationOfAnEarlierVersion(t *testing.T) {
+	pool, s := preparedTown(t)
+	dir, err := prepared.Edit(t.Context(), s.dir, s.notify)
+	check(t, err)
+	check(t, dir.Begin(nil))
+	store, err := projections.OpenStore(filepath.Join(s.dir, datadir.Views), projections.Options{})
+	check(t, err)
+	runner, err := store.Run(t.Context(), pool.pool.Log, earlierState{})
+	check(t, err)
+	check(t, runner.WaitFor(t.Context(), pool.pool.Log.Head().Offset))
+	check(t, errors.Join(store.Close(), dir.Finish(t.Context(), dir.Notes(), time.Now()), dir.Close()))
+	pool.talkAndBackUp(false)
+	s.restoreBothWays(Moment{})
+	wantAllViewsAt(t, s.dir, s.prepare(Moment{}).Event)
 }
 
 func TestDirectoriesThatAreNoPreparation(t *testing.T) {
