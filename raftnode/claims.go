@@ -18,6 +18,7 @@ func (v *vouching) claim() suffrage.Claim {
 	c := suffrage.Claim{Node: n.cfg.ID, Addr: n.cfg.Advertise, Site: n.cfg.Site, Process: v.process, Disk: v.row.Disk, Earned: v.row.Earned, Lost: v.row.Lost,
 		Out: v.row.Out, Cut: v.row.Cut, Formation: v.row.Formation, Dispute: v.row.Dispute, Contradicts: v.row.Contradicts, Doubted: v.doubted, Leads: n.leading(), Rally: v.rally,
 		Votes: v.confirmed, Recovers: v.plan != nil, Recovered: v.row.Recovered, Joined: v.row.Joined}
+	c.Order = v.order
 	c.Term, _ = n.stable.GetUint64([]byte(store.TermKey)) // 0 if there is none; damage ends the node elsewhere
 	if v.row.Idle {
 		vote, err := n.stable.Get([]byte(store.VoteKey))

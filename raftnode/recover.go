@@ -31,6 +31,9 @@ type recoveryPlan struct {
 	Event   event.PoolRecovered `json:"event"`
 	Decided bool                `json:"decided,omitempty"` // nothing spoke against it
 
+	Survivors []event.NodeID `json:"survivors,omitempty"` // stay in the pool, as standbys unless Event.Kept has them
+	Expires   time.Time      `json:"expires,omitzero"`    // a later start drops the plan; zero: never
+
 	heard map[event.NodeID]heard // the last claim of each node that answers or calls
 }
 
@@ -40,17 +43,28 @@ type recoveryPlan struct {
 // The node does it when it starts, unless another node shows that the pool goes on: see recoverPool. Until then nothing is
 // changed but a row that says so. The pool records r as soon as it has a leader.
 func Recover(dir string, l *log.Log, members []Server, r event.PoolRecovered) (err error) {
+	return RecoverWithSurvivors(dir, l, members, r, nil, time.Time{})
+}
+
+// RecoverWithSurvivors is Recover for a pool that keeps further survivors as standbys. Their logs must not be longer.
+// If expires is not zero, the node must start before that time.
+func RecoverWithSurvivors(
+	dir string, l *log.Log, members []Server, r event.PoolRecovered, survivors []event.NodeID, expires time.Time,
+) (err error) {
 	inner, err := store.OpenBolt(filepath.Join(dir, "raft.db"))
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, inner.Close()) }()
-	return RecoverStable(l, inner, members, r)
+	return storePlan(l, inner, recoveryPlan{Members: members, Event: r, Survivors: survivors, Expires: expires})
 }
 
 // RecoverStable is Recover for a node with another store than raft.db (Config.Stable).
 func RecoverStable(l *log.Log, inner raft.StableStore, members []Server, r event.PoolRecovered) error {
-	p := recoveryPlan{Members: members, Event: r}
+	return storePlan(l, inner, recoveryPlan{Members: members, Event: r})
+}
+
+func storePlan(l *log.Log, inner raft.StableStore, p recoveryPlan) error {
 	if err := checkBootstrap(p.kept()); err != nil {
 		return err
 	}
@@ -67,11 +81,11 @@ func RecoverStable(l *log.Log, inner raft.StableStore, members []Server, r event
 	return errors.Join(s.Stable.WriteRow(planKey, p), failure)
 }
 
-// kept returns the members of the recovered pool. All of them vote.
+// kept returns the members of the recovered pool.
 func (p recoveryPlan) kept() (out []Server) {
 	for _, m := range p.Members {
-		if slices.Contains(p.Event.Kept, m.ID) {
-			out = append(out, Server{ID: m.ID, Addr: m.Addr})
+		if votes := slices.Contains(p.Event.Kept, m.ID); votes || slices.Contains(p.Survivors, m.ID) {
+			out = append(out, Server{ID: m.ID, Addr: m.Addr, Standby: !votes})
 		}
 	}
 	return out
@@ -96,6 +110,9 @@ func (n *Node) recoverPool() error {
 		v.mu.Lock()
 		view, p := v.planView(), v.plan
 		why, wait := view.Revived(func(p suffrage.Position) bool { return n.has(p, 0) })
+		if !p.Expires.IsZero() && time.Now().After(p.Expires) {
+			why = "the recovery was ordered too long ago"
+		}
 		switch {
 		case why != "":
 			v.plan = nil

@@ -73,6 +73,7 @@ type vouching struct {
 	untrusted map[event.NodeID]string          // see Presence.Certificate
 	wake      chan struct{}                    // closed when the standing of a node has changed
 	plan      *recoveryPlan                    // a recovery that is not decided yet; nil: none
+	order     string                           // see Node.AnnounceOrder
 	pool      string
 	born      event.Time
 }

@@ -82,6 +82,8 @@ type Claim struct {
 	Pool  string     `json:"pool,omitempty"` // the chain after the first event
 	Born  event.Time `json:"born,omitempty"` // time of that event
 
+	// Order describes a recovery that the operator has ordered on the node, while it waits for the other survivors.
+	Order string `json:"order,omitempty"`
 	// Recovers says that the operator wants the node to continue the pool without others, and that it asks them first.
 	Recovers bool `json:"recovers,omitempty"`
 	// Recovered is the entry by which the node has continued the pool without others.

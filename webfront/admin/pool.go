@@ -139,7 +139,8 @@ func (a *API) setActive(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	if len(nodes) == 0 {
 		return chat.Refuse(chat.CodeConflict, "no node would accept new connections; leave at least one active")
 	}
-	if len(nodes) == len(a.Pool.Members()) {
+	// A swap makes all members active only after a recovery without the active ones. Those return as idle nodes.
+	if len(nodes) == len(a.Pool.Members()) && !c.Swap {
 		nodes = nil // all, including nodes that are added later
 	}
 	return a.core.Submit(w, r, o, &chat.SetActiveServers{Nodes: nodes}, func(chat.Outcome) error {
@@ -271,13 +272,21 @@ func networkCause(err error) error {
 	return err
 }
 
+// addressBook is a Pool that remembers the peer addresses of earlier members.
+type addressBook interface {
+	LastAddress(id event.NodeID) string
+}
+
 func (a *API) addMember(w http.ResponseWriter, r *http.Request) error {
 	var b AddMember
 	if err := answer.Read(r, &b); err != nil {
 		return err
 	}
+	if book, ok := a.Pool.(addressBook); ok && b.Addr == "" {
+		b.Addr = book.LastAddress(b.ID)
+	}
 	if b.ID == "" || b.Addr == "" {
-		return chat.Refuse(chat.CodeInvalid, "a new node needs id and addr")
+		return chat.Refuse(chat.CodeInvalid, "a new node needs id and addr, and the pool remembers no node %q", b.ID)
 	}
 	if host, port, err := net.SplitHostPort(b.Addr); err != nil || host == "" || port == "" {
 		return chat.Refuse(chat.CodeInvalid, "cannot add node %s: its address %q is not HOST:PORT, such as 192.0.2.4:15043", b.ID, b.Addr)

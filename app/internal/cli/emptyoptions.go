@@ -27,7 +27,7 @@ var releasedEmptyOptions = map[string]string{
 // otherRemovals has the commands outside the table of verbs that remove something, and the option that makes them.
 var otherRemovals = map[string]string{
 	"feed rm": "", "feed release": "", "feed retire": "", "pool resume": "", "pool recover": "", "pool remove": "",
-	"user erase": "", "backup create": "keep",
+	"user erase": "", "pool rejoin": "", "backup create": "keep",
 }
 
 // allowReleasedEmptyOptions keeps scripts working that give these commands a variable that may be empty.

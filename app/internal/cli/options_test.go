@@ -132,7 +132,8 @@ func addNewcomer(root *cobra.Command) {
 func TestNoEmptyOptionWidensARemoval(t *testing.T) {
 	removals := map[string]bool{}
 	eachOption(t, addNewcomer, func(p *parser, c *cobra.Command, words string, f *pflag.Flag) {
-		removes := losesData.MatchString(c.Short) || words == "init" || words == "pool recover"
+		removes := losesData.MatchString(c.Short) || words == "init" || words == "pool recover" ||
+			words == "pool rejoin"
 		removals[words] = removes
 		for _, empty := range emptyValues {
 			code, said := p.run(c, "--"+f.Name+"="+empty)

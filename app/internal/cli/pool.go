@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"time"
@@ -11,7 +10,6 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/server"
 	"parley/app/internal/cli/shell"
-	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
 	"parley/internal/admin/adminapi"
 	"parley/log/event"
@@ -147,80 +145,6 @@ func (a *app) changeMember(cmd *cobra.Command, what string, r apiclient.Request)
 	}
 	r.Patience = apiclient.ElectWithin
 	return call(a, cmd.Context(), what, r, a.showChange)
-}
-
-func (a *app) poolAddCmd() *cobra.Command {
-	var addr, host, site string
-	var names []string
-	var voter bool
-	var f shell.ChangeFlags
-	cmd := &cobra.Command{
-		Use:   "add NODE",
-		Short: "Add a node to the pool",
-		Args:  cobra.ExactArgs(1),
-	}
-	cmd.Flags().StringVar(&addr, "addr", "", "`HOST:PORT` at which other nodes reach the node (listen.peer in its configuration)")
-	cmd.Flags().StringVar(&host, "host", "", "name or IP `ADDRESS` of the machine of the node; needs --dir")
-	cmd.Flags().StringArrayVar(&names, "name", nil, nameHelp+"; the other nodes get it at the next renewal; needs --dir")
-	cmd.Flags().StringVar(&site, "site", "", "`NAME` of the site of the node; needs --dir")
-	cmd.Flags().BoolVar(&voter, "voter", false, "wait up to 5 minutes for the node to catch up, then give it a vote")
-	f.Add(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if addr == "" && a.Dir == "" {
-			return shell.Usagef("pool add: no address; give --addr HOST:PORT, or --dir DIR to write the node's configuration too")
-		}
-		if _, err := pooldir.ParseNames(names); err != nil {
-			return shell.Usagef("pool add: --name: %w", err)
-		}
-		if addr != "" && len(names) > 0 {
-			return shell.Usagef("pool add: --name is for a new certificate, and a node with --addr already has one")
-		}
-		if addr != "" && host+site != "" {
-			return shell.Usagef("pool add: use --host and --site with --dir to write a new configuration, or --addr for a node that already has one")
-		}
-		if err := config.CheckSite(site); err != nil {
-			return shell.Usagef("pool add: %w", err)
-		}
-		if addr == "" {
-			p, err := pooldir.Open(a.Dir)
-			if err != nil {
-				return fmt.Errorf("pool add: %w", err)
-			}
-			if f.WhatIf {
-				if addr, err = p.PeerAddr(args[0], host); err != nil {
-					return fmt.Errorf("pool add: %w", err)
-				}
-			} else {
-				if err := p.AddNames(names); err != nil {
-					return fmt.Errorf("pool add: %w", err)
-				}
-				n, peer, err := p.AddNode(args[0], host, site, time.Now())
-				a.warnPermitted(p)
-				if err != nil && !errors.Is(err, pooldir.ErrExists) {
-					return fmt.Errorf("pool add: %w", err)
-				}
-				if err := a.printNodeConfig(n.ID, n.Config); err != nil {
-					return err
-				}
-				a.Warn(append(p.ToDo, p.Lacking(n)...)...)
-				addr = peer
-			}
-		}
-		b := adminapi.AddMember{ID: event.NodeID(args[0]), Addr: addr, Standby: !voter}
-		r := f.Request(http.MethodPost, b, "members")
-		if r.Slow = voter; voter {
-			defer a.Waits(catchUp, "pool add", args[0])()
-		}
-		if err := a.changeMember(cmd, "pool add", r); err != nil || f.WhatIf || a.Dir == "" {
-			return err
-		}
-		p, err := a.openPool("pool add")
-		if err != nil {
-			return err
-		}
-		return p.MarkAdded(args[0])
-	}
-	return cmd
 }
 
 // catchUp says why it takes long to give a node a vote.

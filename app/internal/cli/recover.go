@@ -2,6 +2,8 @@ package cli
 
 import (
 	"bufio"
+	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -14,77 +16,132 @@ import (
 	"parley/projections/chat"
 )
 
+// recoverFlags are the options of `pool recover`.
+type recoverFlags struct {
+	dirs, survivors []string
+	pool, reason    string
+	whatIf, insist  bool
+}
+
 func (a *app) poolRecoverCmd() *cobra.Command {
-	var dirs []string
-	var pool, reason string
-	var whatIf, insist bool
+	var f recoverFlags
 	cmd := &cobra.Command{
-		Use:   "recover --data DIR --reason TEXT",
+		Use:   "recover --survivors NODES --reason TEXT",
 		Short: "Recover a pool that has lost a majority of its voters for good",
 		Args:  cobra.NoArgs,
 	}
-	cmd.Flags().StringArrayVar(&dirs, "data", nil, "data `DIR` of a stopped node that still has its data; give this option once for each such node")
-	cmd.Flags().StringVar(&pool, "pool", "", "`DOMAIN` of the pool, as confirmation; without this option the command asks for the domain")
-	cmd.Flags().StringVar(&reason, "reason", "", "`REASON` for the recovery, which the audit log records")
-	cmd.Flags().BoolVar(&whatIf, "what-if", false, "show what each log contains and what may be missing, and change nothing")
-	cmd.Flags().BoolVar(&insist, "others-answer", false, "recover even if something answers at the address of another node; use this only if you know that the answer does not come from that node")
+	flags := cmd.Flags()
+	flags.StringSliceVar(&f.survivors, "survivors", nil,
+		"all `NODES` that are left, such as n5,n6,n7; run the same command on the machine of each")
+	flags.StringArrayVar(&f.dirs, "data", nil,
+		"data `DIR` of the node; without --survivors, give this option once for each stopped node that has its data")
+	flags.StringVar(&f.pool, "pool", "",
+		"`DOMAIN` of the pool, as confirmation; without this option the command asks for the domain")
+	flags.StringVar(&f.reason, "reason", "", "`REASON` for the recovery, which the audit log records")
+	flags.BoolVar(&f.whatIf, "what-if", false, "show what each log contains and what may be missing, and change nothing")
+	flags.BoolVar(&f.insist, "others-answer", false, "recover even if something answers at the address of another "+
+		"node; use this only if you know that the answer does not come from that node")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if len(dirs) == 0 {
-			return shell.Usagef("pool recover: no directory; give those of the nodes that are left with --data DIR")
+		if len(f.dirs)+len(f.survivors) == 0 {
+			return shell.Usagef("pool recover: no directory; name the nodes that are left with --survivors NODES, " +
+				"or give their directories with --data DIR")
 		}
-		if reason == "" && !whatIf {
+		if f.reason == "" && !f.whatIf {
 			return shell.Usagef("pool recover: --reason TEXT is required")
 		}
-		if len(reason) > chat.MaxDescriptionBytes {
+		if len(f.reason) > chat.MaxDescriptionBytes {
 			return shell.Usagef("pool recover: --reason is too long; the maximum is %d bytes", chat.MaxDescriptionBytes)
 		}
-		s, err := stopped.Look(dirs)
-		if err != nil {
+		run := a.recoverStopped
+		if len(f.survivors) > 0 {
+			run = a.recoverSurvivor
+		}
+		if err := run(cmd.Context(), f); err != nil {
 			return fmt.Errorf("pool recover: %w", err)
-		}
-		answering := s.Answering(cmd.Context())
-		if err := a.showSurvey(s, answering); err != nil || whatIf {
-			return err
-		}
-		if len(answering) > 0 && !insist {
-			return fmt.Errorf("pool recover: %s, and nothing was changed. If the pool is alive, just start this node. If it is not, stop all other nodes first. "+
-				"If the program at that address is not a node of this pool, add --others-answer", answering[0])
-		}
-		if pool == "" {
-			fmt.Fprint(a.Stderr, "Type the domain of the pool to continue: ")
-			line, _ := bufio.NewReader(a.Stdin).ReadString('\n') // an empty answer does not match
-			pool = strings.TrimSpace(line)
-		}
-		if !strings.EqualFold(pool, s.Domain) {
-			return fmt.Errorf("pool recover: this is the pool %s, not %q; nothing was changed", s.Domain, pool)
-		}
-		if err := s.Recover(reason); err != nil {
-			return fmt.Errorf("pool recover: %w", err)
-		}
-		if !a.JSON {
-			a.Say("Done. Recover the pool on no other node.")
-			a.Say("Start %s, and wait until it leads (parley pool status): it first asks the other nodes for some "+
-				"seconds.", names(s.Recovery.Kept, ", "))
-			switch {
-			case s.Recovery.RolledBack: // a single server
-			case len(s.Rejoin) > 0:
-				a.Say("Start %s without a change to the data directory. On the other nodes, move the old data to a "+
-					"safe place, and start them with empty directories.", names(s.Rejoin, ", "))
-			default:
-				a.Say("Start the other nodes. Those that have lost their disks start with empty data directories; " +
-					"keep whatever is left of the old ones.")
-			}
-			if !s.Recovery.RolledBack {
-				a.Say("Then add each of them: parley pool add NODE --voter")
-			}
-			a.Say("Changes after %s may be lost, among them new passwords, ended sign-ins and revoked tokens.\n%s",
-				s.Recovery.After, frombackup.CredentialAdvice)
-			a.Say("%s", frombackup.LostChangesAdvice)
-			a.Say("The pool begins a new timeline. Feeds and backups keep their directories.")
 		}
 		return nil
 	}
 	return cmd
+}
+
+// recoverStopped lets the best of some stopped nodes continue the pool alone.
+func (a *app) recoverStopped(ctx context.Context, f recoverFlags) error {
+	s, err := stopped.Look(f.dirs)
+	if err != nil {
+		return err
+	}
+	answering := s.Answering(ctx)
+	if err := a.showSurvey(s, answering); err != nil || f.whatIf {
+		return err
+	}
+	if len(answering) > 0 && !f.insist {
+		return fmt.Errorf("%s, and nothing was changed. If the pool is alive, just start this node. If it is not, "+
+			"stop all other nodes first. If the program at that address is not a node of this pool, "+
+			"add --others-answer", answering[0])
+	}
+	if _, err := a.confirmDomain(f.pool, s.Domain); err != nil {
+		return err
+	}
+	if err := s.Recover(f.reason); err != nil {
+		return err
+	}
+	a.Say("Done. Recover the pool on no other node.")
+	a.Say("Start %s, and wait until it leads (parley pool status): it first asks the other nodes for some "+
+		"seconds.", names(s.Recovery.Kept, ", "))
+	switch {
+	case s.Recovery.RolledBack: // a single server
+	case len(s.Rejoin) > 0:
+		a.Say("Start %s without a change to the data directory. On the other machines, run `parley pool rejoin`.",
+			names(s.Rejoin, ", "))
+	default:
+		a.Say("On the other machines, run `parley pool rejoin`, and start the nodes.")
+	}
+	if !s.Recovery.RolledBack {
+		a.Say("Then add each of them: parley pool add NODE --voter")
+	}
+	a.sayLostChanges(s.Recovery.After.String())
+	return nil
+}
+
+// confirmDomain returns the domain that the operator has given, or types now. domain is empty if it is unknown.
+func (a *app) confirmDomain(given, domain string) (string, error) {
+	if given == "" {
+		fmt.Fprint(a.Stderr, "Type the domain of the pool to continue: ")
+		line, _ := bufio.NewReader(a.Stdin).ReadString('\n') // an empty answer does not match
+		given = strings.TrimSpace(line)
+	}
+	switch {
+	case domain != "" && !strings.EqualFold(given, domain):
+		return "", fmt.Errorf("this is the pool %s, not %q; nothing was changed", domain, given)
+	case given == "":
+		return "", errors.New("no domain was given; nothing was changed")
+	}
+	return given, nil
+}
+
+const backupMayLoseLess = "If `parley backup verify` shows later events for your last backup, " +
+	"`parley backup restore` loses less: after a recovery these events cannot be added."
+
+// sayRisks says what a recovery costs. after is the time of the last event; empty: the node has no data.
+func (a *app) sayRisks(after string, endsWayBack bool) {
+	if after != "" {
+		a.Say("Events that were acknowledged after %s may be missing.", after)
+	}
+	a.Say("New messages will get ids that no missing message had.")
+	if endsWayBack {
+		a.Say("That needs format 0.5, so the recovery finishes the upgrade to it: earlier releases will not start.")
+	}
+}
+
+func (a *app) sayLostChanges(after string) {
+	changes := "The last changes"
+	if after != "" {
+		changes = "Changes after " + after
+	}
+	a.Say("%s may be lost, among them new passwords, ended sign-ins and revoked tokens.\n%s", changes,
+		frombackup.CredentialAdvice)
+	a.Say("%s", frombackup.LostChangesAdvice)
+	a.Say("The pool begins a new timeline. Feeds and backups keep their directories.")
 }
 
 func (a *app) showSurvey(s stopped.Survey, answering []stopped.Place) error {
@@ -110,15 +167,11 @@ func (a *app) showSurvey(s stopped.Survey, answering []stopped.Place) error {
 	if r.Missing > 0 {
 		a.Say("The lost nodes had at least %d more entries of the log.", r.Missing)
 	}
-	a.Say("Events that were acknowledged after %s may be missing.", r.After)
-	a.Say("New messages will get ids that no missing message had.")
-	if s.EndsWayBack {
-		a.Say("That needs format 0.5, so the recovery finishes the upgrade to it: earlier releases will not start.")
-	}
+	a.sayRisks(r.After.String(), s.EndsWayBack)
 	for _, p := range answering {
 		a.Say("%s. If the pool is alive, do not recover it: only start this node.", p)
 	}
-	a.Say("If `parley backup verify` shows later events for your last backup, `parley backup restore` loses less: after a recovery these events cannot be added.")
+	a.Say(backupMayLoseLess)
 	return nil
 }
 

@@ -61,6 +61,7 @@ func (a *app) poolRestartCmd() *cobra.Command {
 }
 
 func (a *app) poolVotersCmd() *cobra.Command {
+	var within time.Duration
 	var whatIf bool
 	cmd := &cobra.Command{
 		Use:     "voters NODE…",
@@ -69,9 +70,15 @@ func (a *app) poolVotersCmd() *cobra.Command {
 		Args:    cobra.MinimumNArgs(1),
 	}
 	cmd.Flags().BoolVar(&whatIf, "what-if", false, "show what would change, and change nothing")
+	cmd.Flags().DurationVar(&within, "timeout", time.Hour, "maximum `TIME` to wait for nodes that are catching up")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c := a.Pool()
-		all, err := rolling.Status(cmd.Context(), c)
+		if whatIf {
+			within = 0
+		}
+		all, err := rolling.AwaitCaughtUp(cmd.Context(), c, args, within, func(id event.NodeID, why string) {
+			a.Hint("pool voters: waiting for %s: %s", id, why)
+		})
 		if err != nil {
 			return shell.Failed("pool voters", err)
 		}

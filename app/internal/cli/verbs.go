@@ -38,7 +38,7 @@ func (a *app) objectCmds() []*cobra.Command {
 			a.poolVoteCmd("promote", "Make a standby a voter"),
 			a.poolVoteCmd("demote", "Make a voter a standby"),
 			a.poolVotersCmd(), a.poolTransferCmd(), a.poolDrainCmd(), a.poolCanaryCmd(), a.poolRestartCmd(),
-			a.poolBalanceCmd(), a.poolRecoverCmd(), poolKeyCommand(&a.Shell),
+			a.poolBalanceCmd(), a.poolRecoverCmd(), a.poolRejoinCmd(), poolKeyCommand(&a.Shell),
 			a.poolRenewCmd(), a.poolDNSCmd(), a.poolUpgradeCmd(), a.poolResumeCmd()},
 	}
 	groups := map[string]*cobra.Command{}

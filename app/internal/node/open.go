@@ -66,7 +66,7 @@ func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind, ti
 	n.admission.WatchMemory(heap.Full)
 	n.registry.MustRegister(n.admission.Collectors()...)
 	n.registry.MustRegister(health.Jobs{Runner: &n.jobs}, health.Panics{Recorder: n.panics})
-	steps := []func() error{n.claimData, n.openVault, n.openStores, n.openRaft, n.openSettings, n.openFiles,
+	steps := []func() error{n.openData, n.openRaft, n.openSettings, n.openFiles,
 		n.openReaders, n.openProvider, n.openBackups, n.openPublic, n.openWeb}
 	for _, step := range steps {
 		if err := step(); err != nil {
@@ -78,6 +78,7 @@ func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind, ti
 	n.StartJobs(n.startupJobs()...)
 	n.members.Tell(n.Addresses(), false)
 	n.vital(n.start)
+	n.followOrders()
 	return n, nil
 }
 

@@ -21,6 +21,10 @@ import (
 
 // openRaft opens all that a command needs on its way into the log.
 func (n *Node) openRaft() error {
+	founders, exists, err := n.founders()
+	if err != nil {
+		return err
+	}
 	n.openSequencer()
 	ln, err := listen(n.cfg.Listen.Peer, "other nodes", "listen.peer")
 	if err != nil {
@@ -28,10 +32,6 @@ func (n *Node) openRaft() error {
 	}
 	ln = shortage.Listener(ln, n.logger)
 	n.peer = ln.Addr()
-	var founders []raftnode.Server
-	for _, p := range n.cfg.Peers {
-		founders = append(founders, raftnode.Server{ID: event.NodeID(p.ID), Addr: p.Addr, Standby: p.Standby})
-	}
 	n.agent = &duties.Agent{Config: &n.cfg, Sequencer: n.seq, Views: n.views, Vault: n.vault, Logger: n.logger,
 		Do: n.Do, Crowded: peopleWaiting{n.admission}.Busy}
 	n.agent.Policies.Panics = n.panics
@@ -44,7 +44,7 @@ func (n *Node) openRaft() error {
 		}),
 		Advertise:     members.Reached(&n.cfg, n.peer.String(), n.cfg.Self().Addr),
 		Bootstrap:     founders,
-		Exists:        n.cfg.PoolExists,
+		Exists:        exists,
 		Fresh:         n.identity.Fresh(),
 		Log:           n.log,
 		Logger:        n.logger,

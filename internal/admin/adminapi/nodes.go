@@ -267,7 +267,7 @@ const (
 // AddMember is the body of POST /members.
 type AddMember struct {
 	ID      event.NodeID `json:"id"`
-	Addr    string       `json:"addr" doc:"peer address, HOST:PORT"`
+	Addr    string       `json:"addr" doc:"peer address, HOST:PORT; empty: the last address of an earlier member"`
 	Standby bool         `json:"standby,omitempty" doc:"add it as a standby, without a vote"`
 }
 

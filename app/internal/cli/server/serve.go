@@ -165,7 +165,7 @@ func (a *runner) serve(
 		}()
 	}
 	for i, n := range nodes {
-		if done, err := a.await(ctx, manager, configs[i].Node, n, failed); done {
+		if done, err := a.await(ctx, manager, configs[i].Node, n, failed, restart); done {
 			return err
 		}
 		n.StartJobs(more...)
@@ -231,9 +231,9 @@ func (a *runner) heartbeat(
 	}
 }
 
-// await waits for a node. done says that the run is over: asked to stop, or a node failed.
+// await waits for a node. done says that the run is over: asked to stop or to restart, or a node failed.
 func (a *runner) await(
-	ctx context.Context, m notify.Manager, name string, n runningNode, failed <-chan error,
+	ctx context.Context, m notify.Manager, name string, n runningNode, failed <-chan error, restart <-chan struct{},
 ) (done bool, err error) {
 	t := time.NewTicker(5 * time.Second)
 	defer t.Stop()
@@ -246,6 +246,8 @@ func (a *runner) await(
 			return true, err
 		case <-ctx.Done():
 			return true, nil
+		case <-restart:
+			return true, shell.ErrRestart
 		case <-t.C:
 			why := n.Waits()
 			a.tell(m, notify.Status("node %s waits: %s", name, why))

@@ -39,6 +39,9 @@ type Survey struct {
 	members  []raftnode.Server
 	others   []Place // where the members answered whose directories were not given
 
+	survivors []event.NodeID // see Keep
+	expires   time.Time
+
 	// EndsWayBack says that earlier releases can read the log now, but not after the recovery.
 	EndsWayBack bool
 }
@@ -179,11 +182,9 @@ func Look(dirs []string) (s Survey, err error) {
 			}
 		}
 	}
-	oldest, err := best.Log.OldestRelease(best.Log.LastIndex())
-	if err != nil {
+	if s.EndsWayBack, err = EndsWayBack(best.Log); err != nil {
 		return s, fmt.Errorf("%s: %w", best.Name, err)
 	}
-	s.EndsWayBack = semver.Compare(oldest, event.Format05) < 0
 	s.Recovery.After = best.Log.LastTime()
 	run, err := best.Log.Read(1, 1)
 	if err != nil || len(run) == 0 {
@@ -193,6 +194,12 @@ func Look(dirs []string) (s Survey, err error) {
 		s.Domain = f.Domain
 	}
 	return s, nil
+}
+
+// EndsWayBack reports whether earlier releases can read a log now, but not after a recovery.
+func EndsWayBack(l *log.Log) (bool, error) {
+	oldest, err := l.OldestRelease(l.LastIndex())
+	return semver.Compare(oldest, event.Format05) < 0, err
 }
 
 // Recover makes the best node continue the pool. It changes only the directory of that node.
@@ -207,5 +214,5 @@ func (s Survey) Recover(reason string) (err error) {
 	r.Reason = reason
 	r.IDFloor = event.IDFloorAt(event.Time(time.Now().UnixNano()))
 	r.Timeline = 1 // asks for a new timeline, whose number the leader chooses
-	return raftnode.Recover(filepath.Join(data, datadir.Raft), l, s.members, r)
+	return raftnode.RecoverWithSurvivors(filepath.Join(data, datadir.Raft), l, s.members, r, s.survivors, s.expires)
 }

@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	"parley/app/internal/apiclient"
 	"parley/internal/admin/adminapi"
+	"parley/internal/base/wait"
 	"parley/log/event"
 )
 
@@ -52,6 +54,42 @@ func Named(all []adminapi.NodeStatus, names []string) (v Votes, err error) {
 		v.Lead = event.NodeID(names[0])
 	}
 	return v, nil
+}
+
+// joinWithin is how long a node that was just added may seem to be down, or not to belong to the pool.
+const joinWithin = 20 * time.Second
+
+// AwaitCaughtUp returns the status of all nodes once the named ones no longer catch up with the leader, or after the
+// time within. It does not wait for a node with another problem.
+func AwaitCaughtUp(
+	ctx context.Context, c *apiclient.Client, names []string, within time.Duration, say func(event.NodeID, string),
+) ([]adminapi.NodeStatus, error) {
+	var announced []event.NodeID
+	for began := time.Now(); ; {
+		all, err := Status(ctx, c)
+		if err != nil {
+			return nil, err
+		}
+		catchesUp := func(n adminapi.NodeStatus) bool {
+			if !slices.Contains(names, string(n.Node)) || n.State != adminapi.StateDown && canVote(n) {
+				return false
+			}
+			joins := len(n.Failing) == 0 || slices.Contains(n.Failing, "member") || slices.Contains(n.Failing, "leader")
+			return slices.Contains(n.Failing, "started") || joins && time.Since(began) < joinWithin
+		}
+		leads := func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateLeader }
+		at := slices.IndexFunc(all, catchesUp)
+		if at < 0 || !slices.ContainsFunc(all, leads) || time.Since(began) >= within {
+			return all, nil
+		}
+		if id := all[at].Node; !slices.Contains(announced, id) {
+			announced = append(announced, id)
+			say(id, reason(all[at]))
+		}
+		if err := wait.Sleep(ctx, time.Second); err != nil {
+			return nil, err
+		}
+	}
 }
 
 // canVote reports whether a node is ready, or only accepts no new SIP clients, as after the loss of the active site.
