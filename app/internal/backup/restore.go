@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/app/internal/backup/internal/prepared"
 	"parley/app/internal/datadir/disk"
 	"parley/app/internal/pooldir"
 	"parley/internal/admin/adminapi"
@@ -175,7 +176,7 @@ func emptyDir(dir string) (made bool, err error) {
 
 // settle moves finished files to their place. last is the one without which nothing starts there.
 func settle(from, to, last string) error {
-	if err := durable.SyncTree(from); err != nil {
+	if err := prepared.SyncTree(from); err != nil {
 		return err
 	}
 	entries, err := os.ReadDir(from)

@@ -99,7 +99,7 @@ func copyFile(from, to string) error {
 		return err
 	}
 	_, err = io.Copy(target, source)
-	return errors.Join(err, target.Close())
+	return errors.Join(err, target.Sync(), target.Close())
 }
 
 // Move is Clone for a directory that is not needed any more.
@@ -114,4 +114,15 @@ func Move(from, to string) error {
 		}
 	}
 	return nil
+}
+
+// SyncTree writes a directory with clones to the disk. It skips the immutable files, of which there may be millions:
+// whoever wrote them has synced them.
+func SyncTree(dir string) error {
+	return filepath.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.IsDir() && immutable(name) {
+			return err
+		}
+		return durable.Sync(name)
+	})
 }
