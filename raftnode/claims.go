@@ -17,7 +17,7 @@ func (v *vouching) claim() suffrage.Claim {
 	n := v.node
 	c := suffrage.Claim{Node: n.cfg.ID, Addr: n.cfg.Advertise, Site: n.cfg.Site, Process: v.process, Disk: v.row.Disk, Earned: v.row.Earned, Lost: v.row.Lost,
 		Out: v.row.Out, Cut: v.row.Cut, Formation: v.row.Formation, Dispute: v.row.Dispute, Contradicts: v.row.Contradicts, Doubted: v.doubted, Leads: n.leading(), Rally: v.rally,
-		Votes: v.confirmed, Recovers: v.plan != nil, Recovered: v.row.Recovered, Joined: v.row.Joined}
+		Votes: v.confirmed, Recovers: v.plan != nil, Recovered: v.row.Recovered, Joined: v.row.Recovered.Index > 0}
 	c.Order = v.order
 	c.Term, _ = n.stable.GetUint64([]byte(store.TermKey)) // 0 if there is none; damage ends the node elsewhere
 	if v.row.Idle {
@@ -44,6 +44,11 @@ func (v *vouching) claim() suffrage.Claim {
 		}
 	}
 	c.Pool, c.Born = v.pool, v.born
+	c.LeftOut = v.leftOut()
+	c.Lineage = new(v.ownLineage()) // after the ends of the log, so that it has all recoveries up to them
+	if c.LeftOut != nil {
+		c.Leads, c.Votes = false, false
+	}
 	for _, w := range v.past {
 		if c.Known.Before(w.Last) {
 			c.Known = w.Last
@@ -83,9 +88,15 @@ func (v *vouching) judge(c suffrage.Claim, caller **process) exchange {
 	differs, foreign, same := v.node.compare(c)
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	if v.leftOut() != nil {
+		differs = "" // only the recovered pool can tell
+	}
 	v.bar(c, differs, c.Mark.Index <= v.node.cfg.Log.Head().Index)
 	p := v.live[c.Node]
 	twin := p != nil && p.name != c.Process && p.conns > 0 && time.Since(p.at) < vouchFresh
+	if twin && v.acrossRecovery(p.claim) && !v.acrossRecovery(c) { // the old machine gives way, whichever called first
+		twin = false
+	}
 	if same && !twin {
 		v.agree(c)
 	}
@@ -145,19 +156,23 @@ func (v *vouching) heed(c suffrage.Claim) {
 	differs, _, same := v.node.compare(c)
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.bar(c, differs, c.Mark.Index <= v.node.cfg.Log.Head().Index)
 	if c.Rally != nil {
 		v.appeals[c.Addr] = appeal{c.Rally, time.Now()}
 	}
-	self, left := v.node.cfg.ID, v.left(c)
-	// A node that does not belong to the pool, for example after a recovery without it, cannot stop the pool. Adding it does not change
-	// that, as long as it has its old disk.
+	if v.acrossRecovery(c) {
+		v.bar(c, "", true) // mayExchange decides
+		return
+	}
+	v.bar(c, differs, c.Mark.Index <= v.node.cfg.Log.Head().Index)
+	self := v.node.cfg.ID
+	// A node that does not belong to the pool cannot stop it, unless it leads another one. Adding it does not change that,
+	// as long as it has its old disk.
 	stranger := !c.Leads && (v.outside(c.Node) || v.unproven(c.Node))
-	if disk := c.Contradicts[self]; !same && !left && differs == "" && disk != "" && disk == v.row.Disk.ID { // only the node with the longer log can tell
+	if disk := c.Contradicts[self]; !same && differs == "" && disk != "" && disk == v.row.Disk.ID { // only the node with the longer log can tell
 		differs = fmt.Sprintf("%s says that it and %s have committed different events", c.Node, self)
 	}
 	switch disk := v.row.Contradicts[c.Node]; {
-	case same || left:
+	case same:
 		differs = ""
 		v.agree(c)
 	case differs != "":
@@ -170,8 +185,9 @@ func (v *vouching) heed(c suffrage.Claim) {
 	}
 	switch d := v.row.Dispute; {
 	case differs != "" && !stranger && v.disputed() == nil:
-		v.dispute(&suffrage.Dispute{Node: c.Node, Disk: c.Disk.ID, With: self, WithDisk: v.row.Disk.ID, Why: differs, Outside: v.outside(c.Node)})
-	case d == nil && !left && !stranger && v.concerns(c):
+		v.dispute(&suffrage.Dispute{Node: c.Node, Disk: c.Disk.ID, With: self, WithDisk: v.row.Disk.ID, Why: differs,
+			Outside: v.outside(c.Node), Screened: true})
+	case d == nil && !stranger && v.concerns(c):
 		v.dispute(c.Dispute)
 	case differs == "" && d != nil && (d.Settles(c) || v.withdrawn(d, c)): // the operator has replaced a directory
 		v.settle(c.Node)
@@ -228,7 +244,7 @@ func (v *vouching) hear(from event.NodeID, h suffrage.Heard) {
 	if v.alone() { // the other node is no member: it does not judge this one
 		return
 	}
-	verdict, changed, left := h.Verdict, false, v.left(h.Claim)
+	verdict, changed := h.Verdict, false
 	switch {
 	case verdict.Twin != "":
 		if v.twinSince.IsZero() {
@@ -241,7 +257,7 @@ func (v *vouching) hear(from event.NodeID, h suffrage.Heard) {
 	case verdict.Foreign != "":
 		v.node.refuse(fmt.Errorf("%w: %s; keep the directory, and start the node with an empty one", ErrForeign, verdict.Foreign))
 		return
-	case verdict.Differs != "" && h.Claim.Leads && !v.node.leading() && !left:
+	case verdict.Differs != "" && h.Claim.Leads && !v.node.leading():
 		v.node.refuse(fmt.Errorf("%w: %s. If a node has a wrong disk, such as an old copy, stop it and put the right one back. If none has, keep this data directory: "+
 			"it may have the only copy of accepted messages. To go on with the pool's log, move the directory to another place and start the node with an empty one. "+
 			"To go on with this node's log, stop the other nodes and run 'parley pool recover' on this directory", ErrDisputed, verdict.Differs))
@@ -250,7 +266,7 @@ func (v *vouching) hear(from event.NodeID, h suffrage.Heard) {
 		v.agree(h.Claim)
 	}
 	v.twinSince = time.Time{}
-	if !left && h.Claim.Leads && verdict.Removed != v.row.Removed && samePool(v.claim(), h.Claim) {
+	if h.Claim.Leads && verdict.Removed != v.row.Removed && samePool(v.claim(), h.Claim) {
 		changed = true
 		if v.row.Removed = verdict.Removed; v.row.Removed {
 			v.confirmed = false

@@ -67,10 +67,11 @@ func (v *vouching) disputed() *suffrage.Dispute {
 	return nil
 }
 
-// counts reports whether a dispute is not settled by the removal of one of its nodes from the pool. The caller has locked mu.
+// counts reports whether a dispute is not settled by a recovery, or by the removal of one of its nodes from the pool.
+// The caller has locked mu.
 func (v *vouching) counts(d *suffrage.Dispute) bool {
 	gone := func(id event.NodeID) bool { return id != "" && id != v.node.cfg.ID && v.outside(id) }
-	return d.Outside || !gone(d.Node) && !gone(d.With)
+	return (d.Outside || !gone(d.Node) && !gone(d.With)) && !v.blamesLeftOut(d)
 }
 
 // settled waits until there is no dispute. It returns false if ctx ends.
@@ -166,7 +167,7 @@ func overrules(stored uint64, at event.Time, committed uint64, when event.Time) 
 // that the node that has compared the logs had the longer one: the other one cannot tell. The caller has locked mu.
 func (v *vouching) bar(c suffrage.Claim, differs string, sure bool) {
 	if differs != "" || sure {
-		v.node.streams.bar(c.Node, differs != "" && !v.alone() && !v.left(c)) // a recovered node gives way when it gets entries of its pool
+		v.node.streams.bar(c.Node, differs != "")
 	}
 }
 
@@ -221,12 +222,6 @@ func (v *vouching) settle(by event.NodeID) {
 	v.save()
 	v.changed()
 	v.node.logger.Warn("the logs of the nodes agree again", keyPeer, by)
-}
-
-// left reports whether another node has continued the pool alone, although the pool of this node goes on. That node has to give way. If
-// nodes were added to it since, only the operator can decide. The caller has locked mu.
-func (v *vouching) left(c suffrage.Claim) bool {
-	return c.Recovered.Index > 0 && !c.Joined && v.led && !v.node.has(c.Recovered, 0) && v.view().GoesOn(c.Node)
 }
 
 // contradict notes whether another node has committed other events than this one. The caller has locked mu.

@@ -63,7 +63,7 @@ func (v *vouching) weighNow() {
 		votes := m.index > 0 && m.votes(v.node.cfg.ID)
 		disks := view.Formation()
 		switch {
-		case disks != nil:
+		case disks != nil && v.leftOut() == nil:
 			v.row.Earned, v.row.Formation = true, disks
 			v.save()
 			v.node.found()
@@ -94,8 +94,8 @@ func (v *vouching) weighNow() {
 		v.row.Joined = true
 		v.save()
 	}
-	if _, leader := r.LeaderWithID(); leader != "" {
-		v.stranded, v.led = time.Time{}, true
+	if _, leader := r.LeaderWithID(); leader != "" || v.leftOut() != nil {
+		v.stranded = time.Time{}
 		return
 	}
 	if v.confirmed {
@@ -166,6 +166,9 @@ func (v *vouching) mayVote(term uint64, candidate string) error {
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	if leftOut := v.leftOut(); leftOut != nil && (!leftOut.Agrees() || candidate == v.node.cfg.Advertise) {
+		return errNoVote // other candidates reach this node only if they have the recovery: see mayExchange
+	}
 	if !v.confirmed {
 		v.weighNow()
 	}
@@ -185,5 +188,5 @@ func (v *vouching) mayVote(term uint64, candidate string) error {
 func (v *vouching) mayStand() bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return v.confirmed
+	return v.confirmed && v.leftOut() == nil
 }

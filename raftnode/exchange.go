@@ -175,17 +175,44 @@ func (v *vouching) accept(conn net.Conn, from event.NodeID) {
 			if err != nil || x.Claim.Node != from {
 				return
 			}
-			answer := v.judge(x.Claim, &caller)
-			if answer.Verdict.Twin == "" {
-				v.learn(from, x)
-				v.heed(x.Claim)
-			}
-			answer.Clock, answer.Members = v.node.clocks.Own(), v.list()
+			answer := v.answer(x, &caller)
 			if writeExchange(conn, answer) != nil {
 				return
 			}
 		}
 	}()
+}
+
+// answer handles the claim of a node that calls.
+func (v *vouching) answer(x exchange, caller **process) exchange {
+	from := v.screen(x.Claim)
+	if from.ignored {
+		return v.answerIgnored(from)
+	}
+	answer := v.judge(from.claim, caller)
+	if answer.Verdict.Twin == "" {
+		v.learn(from.claim.Node, x)
+		v.heed(from.claim)
+	}
+	answer.Clock, answer.Members = v.node.clocks.Own(), v.list()
+	return answer
+}
+
+// handleAnswer handles the answer to a claim that this node sent at the given time.
+func (v *vouching) handleAnswer(x exchange, asked time.Time) {
+	from := v.screen(x.Claim)
+	verdict, judged := v.screenVerdict(from, *x.Verdict)
+	if !judged {
+		return
+	}
+	id := from.claim.Node
+	v.mu.Lock()
+	v.lists[id], v.untrusted[id] = x.Members, ""
+	v.mu.Unlock()
+	v.node.clocks.Learn(id, x.Clock, asked)
+	v.learn(id, x)
+	v.heed(from.claim)
+	v.hear(id, suffrage.Heard{Claim: from.claim, Verdict: verdict})
 }
 
 // call sends this node's claims to another node until ctx ends.
@@ -234,13 +261,7 @@ func (v *vouching) talk(ctx context.Context, to event.NodeID) {
 		if x, err = readExchange(r); err != nil || x.Claim.Node != to || x.Verdict == nil {
 			return
 		}
-		v.mu.Lock()
-		v.lists[to], v.untrusted[to] = x.Members, ""
-		v.mu.Unlock()
-		v.node.clocks.Learn(to, x.Clock, asked)
-		v.learn(to, x)
-		v.heed(x.Claim)
-		v.hear(to, suffrage.Heard{Claim: x.Claim, Verdict: *x.Verdict})
+		v.handleAnswer(x, asked)
 		v.weigh()
 		if v.node.places.refuses(to) { // a firewall may let this stream go on and admit no new one: then this node is no caller
 			return

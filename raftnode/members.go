@@ -132,6 +132,9 @@ func (n *Node) AddStandby(ctx context.Context, id event.NodeID, addr string) err
 	if s := n.member(id); s != nil && s.Suffrage == raft.Voter {
 		return fmt.Errorf("add standby %s: the node is a voter; `parley pool demote` makes it a standby", id)
 	}
+	if err := n.refuseOtherHistory(id); err != nil {
+		return fmt.Errorf("cannot add node %s: %w", id, err)
+	}
 	if n.vouch.contradicts(id) { // as a member it would stop the pool
 		return fmt.Errorf("cannot add node %s: %w. Keep its data directory, start it with an empty one, and add it then", id, ErrOtherEvents)
 	}
@@ -182,6 +185,9 @@ func (n *Node) awaitLog(ctx context.Context, id event.NodeID) error {
 		c := n.contacts.of(s.ID, n.raft.CurrentTerm())
 		if c.match >= want && time.Since(c.last) < n.cfg.Timers.recent() && n.vouch.ready(id) {
 			return nil
+		}
+		if err := n.refuseOtherHistory(id); err != nil {
+			return fmt.Errorf("promote %s: %w", id, err)
 		}
 		if n.vouch.contradicts(id) {
 			return fmt.Errorf("promote %s: %w. Keep its data directory, and start it with an empty one", id, ErrOtherEvents)

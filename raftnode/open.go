@@ -80,6 +80,7 @@ func (n *Node) open() error {
 	n.trans = newTransport(n, cache, logger)
 	n.streams.start()
 	n.work.Go(n.vouch.run)
+	n.work.Go(n.vouch.followRecoveries)
 	n.work.Go(func() { n.vouch.pauses.watch(n.ctx) })
 	if n.cfg.Log.LastIndex() > 0 {
 		if err := n.vouch.meet(); err != nil {

@@ -1,6 +1,7 @@
 package raftnode
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -112,7 +113,7 @@ func (n *Node) Voteless() string {
 	v := n.vouch
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if why := v.unadded(); why != "" {
+	if why := cmp.Or(v.unadded(), v.waitsForRecoveredPool()); why != "" {
 		return why
 	}
 	view := v.view()

@@ -10,6 +10,7 @@ import (
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/lineage"
 	"parley/raftnode/internal/store"
 	"parley/raftnode/suffrage"
 )
@@ -20,7 +21,7 @@ var (
 )
 
 // recoveryTerms is added to the term by a recovery, so that no term of the lost nodes is used again.
-const recoveryTerms = 1000
+const recoveryTerms = lineage.SkippedTerms
 
 // recoverWithin is the limit for one write of a recovery.
 const recoverWithin = 30 * time.Second

@@ -30,7 +30,8 @@ type standing struct {
 	Members     event.Index             `json:"members,omitempty"`     // the newest membership that this node has applied
 	Unproven    []event.NodeID          `json:"unproven,omitempty"`    // members whose log was not found to be that of the pool since they were added
 	Recovered   suffrage.Position       `json:"recovered,omitzero"`    // see suffrage.Claim
-	Joined      bool                    `json:"joined,omitempty"`      // see suffrage.Claim
+	Joined      bool                    `json:"joined,omitempty"`      // a node was added since that recovery
+	LeftOut     *suffrage.LeftOut       `json:"left_out,omitempty"`    // use vouching.leftOut
 }
 
 const standingVersion = 1

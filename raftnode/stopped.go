@@ -101,6 +101,8 @@ func ReadStable(inner raft.StableStore) (out Stopped, err error) {
 	}
 	switch row := out.standing; {
 	case !known:
+	case row.LeftOut != nil:
+		out.Voteless = "the pool was recovered without it"
 	case row.Dispute != nil:
 		out.Voteless = "another node has committed other events"
 	case row.Removed:

@@ -17,6 +17,9 @@ import (
 // Admits reports whether a node with a certificate of the pool's authority counts as a member. The membership of this node alone
 // cannot tell: after an absence it may lack the node that leads now, and only that one can bring it up to date.
 func (n *Node) Admits(id event.NodeID) bool {
+	if admits, decided := n.vouch.admitsAcrossRecovery(id); decided {
+		return admits
+	}
 	if n.ready.Load() != nil && n.member(id) != nil {
 		return true
 	}
@@ -69,6 +72,9 @@ func (v *vouching) list() (out []event.NodeID) {
 
 // admits is Node.Admits for a stream of raft, with a line in the log.
 func (l *streamLayer) admits(from event.NodeID) bool {
+	if !l.node.vouch.mayOpenStream(from, true) {
+		return false // the health check nodes tells of it
+	}
 	ok := l.node.Admits(from)
 	if !ok {
 		l.node.logger.Warn("refused a Raft stream of another node", keyPeer, from, keyError, errNotMember)
@@ -78,16 +84,8 @@ func (l *streamLayer) admits(from event.NodeID) bool {
 
 // dropStrangers closes the streams that nodes had opened before they were removed.
 func (l *streamLayer) dropStrangers() {
-	l.mu.Lock()
-	var incoming []*trackedConn
-	for c := range l.conns {
-		if c.incoming {
-			incoming = append(incoming, c)
-		}
-	}
-	l.mu.Unlock()
-	for _, c := range incoming {
-		if !l.node.Admits(c.peer) {
+	for _, c := range l.tracked() {
+		if c.incoming && !l.node.Admits(c.peer) {
 			c.Close()
 		}
 	}

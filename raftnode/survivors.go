@@ -26,17 +26,13 @@ func (n *Node) Claims() map[event.NodeID]suffrage.Claim {
 	defer v.mu.Unlock()
 	mine := v.claim()
 	claims := map[event.NodeID]suffrage.Claim{n.cfg.ID: mine}
-	newest := map[event.NodeID]time.Time{}
-	note := func(id event.NodeID, c suffrage.Claim, at time.Time) {
-		if time.Since(at) < vouchFresh && at.After(newest[id]) && samePool(mine, c) {
-			claims[id], newest[id] = c, at
+	for id, peer := range v.latest {
+		if time.Since(peer.at) >= vouchFresh || !samePool(mine, peer.claim) {
+			continue
 		}
-	}
-	for id, h := range v.heard {
-		note(id, h.Claim, h.at)
-	}
-	for id, p := range v.live {
-		note(id, p.claim, p.at)
+		if claims[id] = peer.claim; v.stateOf(peer) != nil {
+			claims[id] = withoutOldPool(peer.claim)
+		}
 	}
 	return claims
 }

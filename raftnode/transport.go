@@ -3,7 +3,9 @@ package raftnode
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -123,12 +125,23 @@ func (c *trackedConn) Close() error {
 	return c.Conn.Close()
 }
 
-// track returns nil, and closes conn, if the layer is closed or the peer is barred.
-func (l *streamLayer) track(conn net.Conn, peer event.NodeID, incoming bool) net.Conn {
-	c := &trackedConn{Conn: conn, peer: peer, incoming: incoming, layer: l}
+// tracked returns the open streams of raft.
+func (l *streamLayer) tracked() []*trackedConn {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.closed || l.barred[peer] {
+	return slices.Collect(maps.Keys(l.conns))
+}
+
+// track returns nil, and closes conn, if the layer is closed, the peer is barred, or a recovery forbids the stream.
+func (l *streamLayer) track(conn net.Conn, peer event.NodeID, incoming bool) net.Conn {
+	c := &trackedConn{Conn: conn, peer: peer, incoming: incoming, layer: l}
+	v := l.node.vouch
+	v.mu.Lock() // until the stream is in conns, where closeForbiddenStreams finds it
+	defer v.mu.Unlock()
+	allowed := v.mayExchange(peer, incoming, true)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.closed || l.barred[peer] || !allowed {
 		conn.Close()
 		return nil
 	}
@@ -266,6 +279,9 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 		defer t.contacts.calling(id, args)()
 		sent := time.Now()
 		err := t.NetworkTransport.AppendEntries(id, target, args, resp)
+		if err == nil && resp.Term > args.Term && !t.inbox.node.vouch.mayDepose(event.NodeID(id)) {
+			return fmt.Errorf("%s has the term %d of a pool that a recovery has replaced", id, resp.Term)
+		}
 		if err == nil {
 			t.contacts.note(id, sent, args, resp)
 		}

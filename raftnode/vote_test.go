@@ -273,8 +273,8 @@ func TestDirectoryOfAnother(t *testing.T) {
 	})
 }
 
-// A pool was recovered without n1, which is added again while it is off, and then returns with more committed events. It ends, and does
-// not change its directory. The pool goes on, and gives n1 its log once that directory was moved away.
+// A pool was recovered without n1, which is added again while it is off, and then returns with more committed events. It is fenced, and does
+// not change its log. The pool goes on, and gives n1 its log once that directory was moved away.
 func TestSecondHistory(t *testing.T) {
 	inBubble(t, names(3), func(t *testing.T, b *bubble) {
 		common := b.leader()
@@ -307,16 +307,10 @@ func TestSecondHistory(t *testing.T) {
 		must(t, b.post(lead, "after the recovery"))
 		must(t, lead.AddStandby(t.Context(), "n1", "n1"))
 
-		port := b.plug("n1")
-		back, err := b.open("n1", founders(3), one.disk, one.rows, port)
-		if err == nil {
-			b.until("n1 ends", func() bool { return back.failed() != nil })
-			err = back.failed()
-			must(t, errors.Join(back.Shutdown(t.Context()), back.log.Close()))
-		}
-		if !errors.Is(err, ErrDisputed) {
-			t.Fatalf("n1 comes back with more: %v", err)
-		}
+		back := b.again("n1", founders(3), one)
+		b.until("n1 is fenced", func() bool { return back.Fenced() != "" })
+		time.Sleep(2 * vouchEvery)
+		b.halt("n1")
 		if why, _ := lead.Dispute(); why != "" {
 			t.Errorf("n1 stops the pool: %s", why)
 		}

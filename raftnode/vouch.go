@@ -11,6 +11,7 @@ import (
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/lineage"
 	"parley/raftnode/internal/store"
 	"parley/raftnode/suffrage"
 )
@@ -55,7 +56,6 @@ type vouching struct {
 	calls     map[event.NodeID]context.CancelFunc
 	calling   sync.WaitGroup
 	confirmed bool
-	led       bool      // this process has known a leader
 	doubted   bool      // a node with other committed events says that the disk of this one is an older copy
 	stranded  time.Time // since when the pool cannot continue without the operator; zero: it can
 	twinSince time.Time
@@ -76,6 +76,9 @@ type vouching struct {
 	order     string                           // see Node.AnnounceOrder
 	pool      string
 	born      event.Time
+
+	recoveries lineage.Cache
+	latest     map[event.NodeID]latestClaim
 }
 
 type heard struct {
@@ -94,7 +97,7 @@ func newVouching(n *Node) *vouching {
 		tried: map[event.NodeID]bool{}, live: map[event.NodeID]*process{}, calls: map[event.NodeID]context.CancelFunc{},
 		appeals: map[string]appeal{}, inbound: map[net.Conn]struct{}{}, told: map[event.NodeID]json.RawMessage{}, wake: make(chan struct{}),
 		lists: map[event.NodeID][]event.NodeID{}, untrusted: map[event.NodeID]string{},
-		reports: map[event.NodeID]directReport{}, relayed: map[event.NodeID]report{}}
+		latest: map[event.NodeID]latestClaim{}, reports: map[event.NodeID]directReport{}, relayed: map[event.NodeID]report{}}
 }
 
 // load reads what this node knows about its own vote. kept is the result of the check of the log, nil if the log has
@@ -148,6 +151,7 @@ func (v *vouching) load(place string, kept error) error {
 		v.row.Copied = true
 	}
 	v.row.Place, v.row.Ended = place, false
+	v.publishLeftOut()
 	return n.stable.WriteRow(standingKey, v.row)
 }
 

@@ -1,6 +1,7 @@
 package suffrage
 
 import (
+	"fmt"
 	"slices"
 
 	"parley/log/event"
@@ -92,4 +93,82 @@ type LeftOut struct {
 	Counted  bool         `json:"counted,omitempty"`
 	Common   event.Offset `json:"common,omitempty"`   // the last event that the node shares with the pool
 	Messages uint64       `json:"messages,omitempty"` // after that event, which the pool lacks
+}
+
+// Agrees reports whether the node is known to be able to rejoin with its data. l may be nil.
+func (l *LeftOut) Agrees() bool { return l != nil && l.Fit == FitAgrees }
+
+// Differs reports whether the node is fenced. l may be nil.
+func (l *LeftOut) Differs() bool { return l != nil && l.Fit == FitDiffers }
+
+// Holdings says how many messages only the node has, as the object of "holds".
+func (l LeftOut) Holdings() string {
+	switch {
+	case !l.Counted:
+		return "an unknown number of messages that the pool lacks"
+	case l.Messages == 0:
+		return "no messages that the pool lacks"
+	case l.Messages == 1:
+		return "1 message that the pool lacks"
+	}
+	return fmt.Sprintf("%d messages that the pool lacks", l.Messages)
+}
+
+// Learn returns what a node with the lineage own knows after the claim of another node. It returns l, which may be nil,
+// if the claim has no news. Of two rival recoveries, the one counts whose pool the node has heard last.
+func (l *LeftOut) Learn(own Lineage, c Claim) *LeftOut {
+	var told Lineage
+	switch {
+	case c.LeftOut != nil:
+		told = c.LeftOut.Lineage
+	case c.Lineage != nil:
+		told = *c.Lineage
+	}
+	direct := c.LeftOut == nil
+	if _, lacks := told.LeavesOut(own); !lacks {
+		return l
+	}
+	if l == nil {
+		return &LeftOut{Lineage: told, Direct: direct}
+	}
+	next := *l
+	switch isKnown := l.Lineage.Includes(told); {
+	case isKnown && direct && !l.Direct && told.Includes(l.Lineage):
+		next.Direct = true
+	case isKnown:
+		return l
+	case told.Includes(l.Lineage): // a further recovery; the logs part at the same entry as before
+		next.Lineage, next.Direct = told, l.Direct || direct
+	case direct:
+		next = LeftOut{Lineage: told, Direct: true}
+	default:
+		return l
+	}
+	return &next
+}
+
+// EndsWithRecovery reports whether l can leave any node out.
+func (l Lineage) EndsWithRecovery() bool {
+	return len(l.Recoveries) > 0 && !l.Recoveries[len(l.Recoveries)-1].Restore
+}
+
+// Assess returns nil unless a recovery of l has left out the node of a claim. Otherwise it returns what is known about
+// that node's log. contradicts says that its committed events were found to differ.
+func (l Lineage) Assess(c Claim, contradicts bool) *LeftOut {
+	recovery, lacks := l.LeavesOut(l.Of(c))
+	if !lacks {
+		return nil
+	}
+	state := LeftOut{Lineage: l}
+	switch told := c.LeftOut; {
+	case told != nil && told.Lineage.shared(l) > len(l.Of(c).Recoveries): // it has compared its log with that recovery
+		state = *told
+	case c.Last.Index == 0, c.Lineage == nil && !c.Leads: // release 0.6 compares nothing itself
+		state.Fit = FitAgrees
+	}
+	contradicts = contradicts || c.Mark.Index >= recovery.Index && c.Mark.Term < recovery.Term
+	if contradicts && !state.Differs() {
+		state.Fit, state.Counted = FitDiffers, false
+	}
+	return &state
 }

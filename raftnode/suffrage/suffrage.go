@@ -115,6 +115,8 @@ type Dispute struct {
 	WithDisk string       `json:"with_disk,omitempty"`
 	// Outside says that the node was not a member, so removing it from the pool does not decide which log is right.
 	Outside bool `json:"outside,omitempty"`
+	// Screened says that no recovery had left out one of the two nodes. Release 0.6 does not check that.
+	Screened bool `json:"screened,omitempty"`
 }
 
 // Settles reports whether a node runs on another disk than in the dispute, so that its log is no longer the one that was disputed.
@@ -231,6 +233,7 @@ type Verdict struct {
 	Same       bool        `json:"same,omitempty"`       // the node that answers has the whole log of the other one
 	Foreign    string      `json:"foreign,omitempty"`    // why the directory belongs to another pool; empty: it does not
 	Removed    bool        `json:"removed,omitempty"`    // set by a leader: the node is not a member any more
+	Unjudged   bool        `json:"unjudged,omitempty"`   // a recovery has left out one of the two nodes, so the disk was not judged
 }
 
 // Fine reports whether there is no objection to the node's vote.

@@ -23,7 +23,7 @@ type Cause struct {
 func Diagnose(views []View, running ...event.NodeID) []Cause {
 	e := evidence{views: views, running: running}
 	faulty := e.faultyLinks()
-	causes := slices.Concat(e.diverged(), e.refusedCertificates(), e.absent(faulty))
+	causes := slices.Concat(e.returned(), e.diverged(), e.refusedCertificates(), e.absent(faulty))
 	for _, kind := range linkKinds {
 		if links := faulty[kind]; len(links) > 0 {
 			causes = append(causes, Cause{Kind: kind, Nodes: nodesOf(links), Text: e.linkText(kind, links)})
@@ -114,7 +114,8 @@ func (e evidence) votesSeenBy(view View) []adminapi.MemberView {
 
 func (e evidence) diverged() (causes []Cause) {
 	for _, node := range e.members() {
-		if slices.ContainsFunc(e.observationsOf(node), func(o observation) bool { return o.Diverged }) {
+		diverged := slices.ContainsFunc(e.observationsOf(node), func(o observation) bool { return o.Diverged })
+		if diverged && !e.hasReturned(node) {
 			causes = append(causes, Cause{Kind: Diverged, Nodes: []event.NodeID{node},
 				Text: fmt.Sprintf("%s has committed other events than the pool: keep its data directory, which may "+
 					"have the only right history, and see 'parley manual reference/recovery#wrong-disks'", node)})
@@ -182,6 +183,9 @@ func (e evidence) absent(faulty map[Kind][]link) []Cause {
 }
 
 func (e evidence) isAbsent(node event.NodeID, faulty map[Kind][]link) bool {
+	if e.hasReturned(node) {
+		return false
+	}
 	for _, kind := range []Kind{LargePackets, Loss, Unresolved, BrokenLink, OneWayLink} {
 		if slices.Contains(nodesOf(faulty[kind]), node) && !e.refusesAll(node) {
 			return false

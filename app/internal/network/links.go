@@ -13,6 +13,7 @@ type Kind string
 
 // The kinds of causes.
 const (
+	Returned     Kind = "returned"
 	Diverged     Kind = "diverged"
 	Certificate  Kind = "certificate"
 	Absent       Kind = "absent"
@@ -53,6 +54,9 @@ func (e evidence) faultyLinks() map[Kind][]link {
 func (e evidence) faultBetween(a, b event.NodeID) (Kind, []link) {
 	there, knownThere := e.observation(a, b)
 	back, knownBack := e.observation(b, a)
+	if e.hasReturned(a) || e.hasReturned(b) {
+		return "", nil
+	}
 	if there.Diverged || back.Diverged || there.refusesCertificate() || back.refusesCertificate() {
 		return "", nil
 	}

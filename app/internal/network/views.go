@@ -21,7 +21,8 @@ type View struct {
 
 // Summary returns the part of a view that a node sends to the others. It changes only if something happens.
 func Summary(view adminapi.NetworkView) adminapi.NetworkView {
-	summary := adminapi.NetworkView{Leader: view.Leader, RepeatedElections: view.RepeatedElections}
+	summary := adminapi.NetworkView{Leader: view.Leader, RepeatedElections: view.RepeatedElections,
+		Returned: view.Returned}
 	for _, m := range view.Members {
 		summary.Members = append(summary.Members, adminapi.MemberView{
 			Node: m.Node, Answers: m.Answers, Steady: m.Steady, Calls: m.Calls,

@@ -81,7 +81,7 @@ func (p adminPool) Node() adminapi.NodeStatus {
 	}
 	s.Ready, s.Failing, s.Idle = p.n.isReady(), p.n.health.Failing(), p.Idle()
 	s.Problems, s.Unchecked = p.n.Problems(), p.n.health.Unchecked()
-	if p.Disputed() == "" && !p.n.isStranded() { // otherwise the check nodes does not look either
+	if p.Disputed() == "" && !p.n.isStranded() && !p.n.isFenced() { // otherwise the check nodes does not look either
 		s.Network, s.Relayed = p.Views()
 	}
 	s.Symptoms = health.Symptoms(p.n.health.Errors)

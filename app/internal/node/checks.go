@@ -130,6 +130,9 @@ func (n *Node) checks() []ops.Check {
 			c.Run = quick(func() error { return ops.Unchecked("a trial copy archives nothing") })
 		}
 		named := func(ctx context.Context) error { return health.NameShortage(n.withFailingJobs(c.Name, c.Run(ctx))) }
+		if c.Name != "member" && !c.Live { // that check names the cause, and the advice of the others would be wrong
+			named = unless(n.isFenced, "member fails", named)
+		}
 		out[i].Run = unless(n.isStranded, "data fails", named) // what they would find follows from that
 	}
 	data := func() error { return n.withFailingJobs("data", n.whyStranded()) }

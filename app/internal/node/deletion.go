@@ -17,6 +17,7 @@ import (
 // started, so they may use every part.
 func (n *Node) newDeletionGuard() *deletion.Guard {
 	return &deletion.Guard{Current: n.current.Load, State: n.views.State, Objections: []func() error{
+		following("member", n.leftOutObjection),
 		n.unrecordedRecovery,
 		following("clock", n.doubtfulClock),
 		n.uncomparedDestination, // before the next one, into which it can turn

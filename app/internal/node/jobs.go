@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -19,13 +20,15 @@ const (
 	fourTimesASecond = time.Second / 4
 )
 
-// StartJobs runs jobs until the node stops.
-func (n *Node) StartJobs(table ...jobs.Job) {
+// StartJobs runs jobs until the node stops or is fenced.
+func (n *Node) StartJobs(table ...jobs.Job) { n.startJobs(n.unfenced, table) }
+
+func (n *Node) startJobs(ctx context.Context, table []jobs.Job) {
 	for _, job := range table {
 		if alter := n.timing.alterJob; alter != nil {
 			job = alter(n.id, job)
 		}
-		n.jobs.Start(n.run, job)
+		n.jobs.Start(ctx, job)
 	}
 }
 
@@ -40,7 +43,7 @@ func (n *Node) startupJobs() []jobs.Job {
 		{Name: "ca-changes", Does: "stores new CAs in the data directory",
 			Every: time.Minute, StartsLate: true, Run: health.FollowAuthorities(n.identity, n.cfg.Data, n.claimed)},
 		{Name: "absent-nodes", Does: "probes the other nodes, and logs those that do not answer",
-			Every: time.Second, Run: n.members.Watch(n.logger, n.isStranded)},
+			Every: time.Second, Run: n.members.Watch(n.logger, n.isOutOfPool)},
 		{Name: "progress", Does: "measures and logs the progress of long steps",
 			Every: time.Second, Run: n.views.ReportProgress()},
 		{Name: "people-count", Does: "counts the people in rooms for the console",

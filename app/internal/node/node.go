@@ -92,6 +92,9 @@ type Node struct {
 	err     atomic.Pointer[error]
 	restart atomic.Pointer[Restarter]
 
+	unfenced context.Context // ends with run, or when the node is fenced after it has begun to serve
+	endJobs  context.CancelFunc
+
 	held     atomic.Pointer[datadir.Held] // nil until the stores are open
 	stranded atomic.Pointer[error]        // why the node takes no part in the pool any more; nil: it does
 

@@ -62,6 +62,7 @@ func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind, ti
 	n.guard.LimitLoopback = !cfg.Limits.ExemptLoopback
 	n.browserMetrics = browser.NewMetrics()
 	n.run, n.cancel = context.WithCancel(panics.NewContext(context.Background(), n.panics))
+	n.unfenced, n.endJobs = context.WithCancel(n.run)
 	n.admission = admission.New(n.catchUp)
 	n.admission.WatchMemory(heap.Full)
 	n.registry.MustRegister(n.admission.Collectors()...)
@@ -75,10 +76,11 @@ func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind, ti
 			return nil, errors.Join(err, n.close(ctx))
 		}
 	}
-	n.StartJobs(n.startupJobs()...)
+	n.startJobs(n.run, n.startupJobs())
 	n.members.Tell(n.Addresses(), false)
 	n.vital(n.start)
 	n.followOrders()
+	n.background(n.watchFence)
 	return n, nil
 }
 

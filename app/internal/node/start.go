@@ -54,7 +54,7 @@ func (n *Node) copyObjection() error {
 	if !n.current.Load() {
 		return errors.New("it is still starting")
 	}
-	return cmp.Or(n.whyStranded(), n.Err(), n.members.Halted(), n.comparer.Differing())
+	return cmp.Or(n.whyStranded(), n.leftOutObjection(), n.Err(), n.members.Halted(), n.comparer.Differing())
 }
 
 // background does work until the node stops.

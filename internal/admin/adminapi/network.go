@@ -10,7 +10,22 @@ type NetworkView struct {
 
 	Elections         int `json:"elections,omitempty" doc:"in the last hour, because a leader fell silent"`
 	RepeatedElections int `json:"repeated_elections,omitempty" doc:"in the last 5 minutes, while the check nodes warns"`
+
+	Returned []ReturnedNode `json:"returned,omitempty" doc:"running nodes that a recovery left out, until they rejoin"`
 }
+
+// ReturnedNode is a node that `pool recover` left out, and that runs again. It need not be a member.
+type ReturnedNode struct {
+	Node     event.NodeID `json:"node"`
+	History  string       `json:"history,omitempty" doc:"agrees or differs; empty while that is not known"`
+	Messages *uint64      `json:"messages,omitempty" doc:"that it holds and the pool lacks; absent if not known"`
+}
+
+// The values of ReturnedNode.History.
+const (
+	HistoryAgrees  = "agrees"
+	HistoryDiffers = "differs"
+)
 
 // MemberView is what a node knows of one member from its own contact with it.
 type MemberView struct {

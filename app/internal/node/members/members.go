@@ -88,9 +88,11 @@ func (p *Pool) founders() (out []adminapi.Member) {
 	return out
 }
 
-// Others returns the other members whose API can be called.
+// Others returns the other members whose API can be called, and who share the pool's history.
 func (p *Pool) Others() []adminapi.Member {
-	return slices.DeleteFunc(p.Members(), func(m adminapi.Member) bool { return m.ID == p.id || m.HTTPS == "" })
+	return slices.DeleteFunc(p.Members(), func(m adminapi.Member) bool {
+		return m.ID == p.id || m.HTTPS == "" || p.raft.HasOtherHistory(m.ID)
+	})
 }
 
 // Sources returns the nodes from which a starting node may copy: none while it knows no leader, and otherwise the
@@ -114,7 +116,7 @@ func (p *Pool) ForFiles() (self files.Member, others []files.Member) {
 		one := files.Member{ID: m.ID, HTTPS: p.httpsOf(m.ID, m.Addr), Voter: m.Voter}
 		if m.ID == p.id {
 			self = one
-		} else {
+		} else if !p.raft.HasOtherHistory(m.ID) {
 			others = append(others, one)
 		}
 	}

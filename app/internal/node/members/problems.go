@@ -97,6 +97,9 @@ func (p *Pool) Halted() error {
 
 // Outside says that this node is no member.
 func (p *Pool) Outside() error {
+	if why := p.raft.Fenced(); why != "" {
+		return errors.New(why)
+	}
 	if p.raft.Removed() {
 		return errors.New(cmp.Or(p.raft.Unadded(), "this node was removed from the pool: stop it, or add it again"))
 	}
@@ -113,7 +116,7 @@ func (p *Pool) Voteless() error {
 
 // Waits says why a node that starts has no leader to follow, or nothing.
 func (p *Pool) Waits() string {
-	if why := p.Disputed(); why != "" {
+	if why := cmp.Or(p.raft.Fenced(), p.Disputed()); why != "" {
 		return why
 	}
 	if _, _, ok := p.raft.Leader(); !ok {

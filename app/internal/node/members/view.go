@@ -43,6 +43,13 @@ func (p *Pool) view() *adminapi.NetworkView {
 	leader, _, _ := p.raft.Leader()
 	view := &adminapi.NetworkView{Leader: leader, Moved: p.raft.Moved()}
 	view.Elections, view.RepeatedElections = p.watch.countElections(time.Now())
+	for _, node := range p.raft.Returned() {
+		report := adminapi.ReturnedNode{Node: node.ID, History: string(node.Fit)}
+		if node.Counted {
+			report.Messages = &node.Messages
+		}
+		view.Returned = append(view.Returned, report)
+	}
 	for _, m := range members {
 		member := memberView(m)
 		member.Steady = p.watch.isSteady(m, time.Now())
