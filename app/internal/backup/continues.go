@@ -108,6 +108,6 @@ func withoutBodies(e *log.Record) []byte {
 }
 
 func (o *overlap) diverged() error {
-	return unusable("the backup does not continue %s, which was prepared from another pool or timeline up to event %d; "+
-		"give that backup (see --timeline), %s", o.dir, o.end.Event, prepared.StartAgain)
+	return unusable("the backup does not continue %s, which was prepared from another pool or timeline up to event "+
+		"%d; give that backup (see --timeline), %s", o.dir, o.end.Event, prepared.StartAgain)
 }

@@ -39,7 +39,9 @@ type start struct {
 
 // fill makes the data directories of all nodes from an advanced directory, which it uses up. timeline is that of the
 // backup.
-func (r *Restored) fill(ctx context.Context, p *pooldir.Pool, history string, timeline uint64, now time.Time) (err error) {
+func (r *Restored) fill(
+	ctx context.Context, p *pooldir.Pool, history string, timeline uint64, now time.Time,
+) (err error) {
 	nodes := make([]config.Config, len(p.Nodes))
 	for i, n := range p.Nodes {
 		if nodes[i], err = n.Load(nil); err != nil {
@@ -101,7 +103,8 @@ func claim(c config.Config) error {
 	if err != nil {
 		return err
 	}
-	_, err = datadir.Claim(c.Data, datadir.Owner{Node: event.NodeID(c.Node), PoolURI: c.PoolURI, Authorities: authorities})
+	owner := datadir.Owner{Node: event.NodeID(c.Node), PoolURI: c.PoolURI, Authorities: authorities}
+	_, err = datadir.Claim(c.Data, owner)
 	return err
 }
 

@@ -95,7 +95,9 @@ func (w wantedContents) mayBeIn(p Part, earlier sharedSearch) bool {
 
 // addContents is Contents for a store that has most of them. It reads as little as it can, the smallest files first,
 // and deletes from wanted what it finds.
-func (s *Set) addContents(ctx context.Context, r *Applied, o advancing, into *blobs.Store, wanted wantedContents) error {
+func (s *Set) addContents(
+	ctx context.Context, r *Applied, o advancing, into *blobs.Store, wanted wantedContents,
+) error {
 	begin := func(sum blobs.Sum) (content, error) {
 		switch {
 		case len(wanted) == 0:

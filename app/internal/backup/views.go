@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"slices"
 
 	"parley/app/internal/datadir"
 	"parley/app/internal/node/views"
@@ -16,22 +17,37 @@ import (
 	"parley/projections/state"
 )
 
-// derived are the projections that follow the log while a directory is advanced.
+// derived are the projections of a directory that is advanced.
 type derived struct {
-	runners []*projections.Runner
-	rooms   *state.Rooms       // nil: the room state is not among the runners, and addState stores it
-	store   *projections.Store // for addState
-	purge   func(context.Context, event.Offset) error
-	close   func() error
+	runners []*projections.Runner // follow the log while it is written
+	rooms   *state.Rooms          // among them, unless the log was empty
+	// addState stores the room state at the end. It does nothing if rooms has followed the log.
+	addState func(*Applied) error
+	purge    func(context.Context, event.Offset) error
+	close    func() error
 }
+
+func stateIsStored(*Applied) error { return nil }
 
 // openAllViews opens all that a node derives from its log.
 func openAllViews(ctx context.Context, dir string, l *log.Log) (*derived, error) {
-	v, err := views.OpenOffline(ctx, dir, l)
+	all, err := views.OpenOffline(ctx, dir, l)
 	if err != nil {
 		return nil, err
 	}
-	return &derived{runners: v.Runners(), rooms: v.Rooms.Rows, purge: v.Purge, close: v.Close}, nil
+	v := &derived{runners: all.Runners(), rooms: all.Rooms.Rows, addState: stateIsStored}
+	v.purge, v.close = all.Purge, all.Close
+	if l.Head().Offset > 0 {
+		return v, nil
+	}
+	// With a long way to go the room state writes its rows once, and not after each event. That halves its cost.
+	resume := all.Rooms.Pause()
+	v.runners = slices.DeleteFunc(v.runners, func(r *projections.Runner) bool { return r == all.Rooms.Runner })
+	v.addState = func(a *Applied) error {
+		resume()
+		return all.Rooms.WaitFor(ctx, a.Event)
+	}
+	return v, nil
 }
 
 // openFirstViews opens the projections that a node needs before it serves chat. The nodes build the others, or bring
@@ -41,13 +57,15 @@ func openFirstViews(ctx context.Context, dir string, l *log.Log) (*derived, erro
 	if err != nil {
 		return nil, err
 	}
-	v := &derived{store: store, close: store.Close}
+	v := &derived{addState: stateIsStored, close: store.Close}
 	v.purge = func(ctx context.Context, _ event.Offset) error { return store.Purge(ctx) }
 	// Downloads need the files, and a start may compare the archives with the receipts.
 	first := []projections.Projection{history.New(), files.New(), receipts.New()}
 	if l.Head().Offset > 0 {
 		v.rooms = state.New()
 		first = append(first, v.rooms)
+	} else { // the restore computes it anyway
+		v.addState = func(a *Applied) error { return store.Seed(state.New(), a.Event, a.chain, a.State.Rows()) }
 	}
 	for _, p := range first {
 		r, err := store.Run(ctx, l, p)
@@ -57,12 +75,4 @@ func openFirstViews(ctx context.Context, dir string, l *log.Log) (*derived, erro
 		v.runners = append(v.runners, r)
 	}
 	return v, nil
-}
-
-// addState stores the room state that a restore from the first event has computed anyway.
-func (v *derived) addState(a *Applied) error {
-	if v.rooms != nil {
-		return nil
-	}
-	return v.store.Seed(state.New(), a.Event, a.chain, a.State.Rows())
 }

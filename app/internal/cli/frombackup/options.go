@@ -173,7 +173,8 @@ func Prepare(ctx context.Context, sh *shell.Shell, source, dir string, o backup.
 	heap.Tune()
 	progress := sh.Progress("backup restore")
 	defer progress.Done()
-	return set.Prepare(ctx, backup.Preparing{Dir: dir, At: o.At, Key: o.Key, Notify: notes(sh)}, time.Now(), progress.Set)
+	preparing := backup.Preparing{Dir: dir, At: o.At, Key: o.Key, Notify: notes(sh)}
+	return set.Prepare(ctx, preparing, time.Now(), progress.Set)
 }
 
 func notes(sh *shell.Shell) backup.Notify {
