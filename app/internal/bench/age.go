@@ -22,7 +22,7 @@ func (o *options) addAgeFlags(fs *flag.FlagSet) {
 
 func ageBench(ctx context.Context, o *options, r *report) (err error) {
 	a := o.age
-	a.Work, a.Progress, a.Report = o.dir, o.progress, r.addAgeFigure
+	a.Work, a.Rounds, a.Progress, a.Report = o.dir, o.rounds, o.progress, r.addAgeFigure
 	if a.BasePort, err = freeBasePort(3); err != nil {
 		return err
 	}
@@ -39,8 +39,12 @@ func (r *report) addAgeFigure(f age.Figure) error {
 	case f.RatioAtMost != 0:
 		t = atMost("ratio", f.RatioAtMost)
 	}
-	if f.Against == "" {
-		return r.state(f.Name, f.Value, f.Unit, t)
+	rounds := series{value: f.Values, baseline: f.Baselines}
+	if len(f.Values) == 0 {
+		rounds.add(f.Value, f.Baseline)
 	}
-	return r.add(f.Name, f.Unit, f.Against, series{value: []float64{f.Value}, baseline: []float64{f.Baseline}}, t, "")
+	if f.Against == "" {
+		return r.state(f.Name, median(rounds.value), f.Unit, t)
+	}
+	return r.add(f.Name, f.Unit, f.Against, rounds, t, "")
 }

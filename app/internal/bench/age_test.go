@@ -12,13 +12,13 @@ import (
 	"parley/internal/testutil/suite"
 )
 
-// TestAge runs all tasks on a tiny pool, and one of them again on the stored pool, with a baseline.
+// TestAge runs all tasks on a tiny pool, and two of them again on the stored pools, with a baseline.
 func TestAge(t *testing.T) {
 	suite.Long(t)
 	program, store := binaries.Parley(t), t.TempDir()
 	measure := func(options ...string) (figures map[string]figure, progress string) {
 		var out, log bytes.Buffer
-		args := strings.Fields("age --people 10 --days 2 --imported 500 --for 0s --json")
+		args := strings.Fields("age --people 10 --days 2 --imported 500 --for 0s --rounds 2 --json")
 		args = append(append(args, "--parley", program, "--dir", store), options...)
 		if code := run(t.Context(), args, &out, io.MultiWriter(&log, testLog{t})); code != exitDone {
 			t.Fatalf("exit %d", code)
@@ -43,6 +43,9 @@ func TestAge(t *testing.T) {
 		"memory of the node when the work is done", "proof of a barrier for the last days: size",
 		"search in all that a person received: time", "a new node without copies until it is ready: time",
 		"a start without projections on that log until all are complete: processor time",
+		"preparing from nothing: processor time", "prepared restore until chat is served: processor time",
+		"the same after a new full backup: processor time", "prepared restore until the first export: time",
+		"prepared restore at four times the age: processor time",
 	} {
 		if figures[name].Value <= 0 {
 			t.Errorf("%s: %+v", name, figures[name])
@@ -63,7 +66,14 @@ func TestAge(t *testing.T) {
 			t.Errorf("in the second run: %+v", f)
 		}
 	}
-	if kept, err := os.ReadDir(store); len(kept) != 4 || err != nil {
-		t.Errorf("the directory should keep four pools: %v, %v", kept, err)
+
+	figures, _ = measure("--tasks", "restore", "--earlier", program)
+	for _, name := range []string{"restoring until chat is served", "preparing from nothing"} {
+		if f := figures[name+": processor time"]; f.Rounds != 2 || !strings.Contains(f.Against, "earlier release") {
+			t.Errorf("%s has no baseline in each round: %+v", name, f)
+		}
+	}
+	if kept, err := os.ReadDir(store); len(kept) != 6 || err != nil {
+		t.Errorf("the directory should keep six pools: %v, %v", kept, err)
 	}
 }

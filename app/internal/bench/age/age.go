@@ -29,6 +29,7 @@ type Options struct {
 	Size
 	Tasks    []string      // of TaskNames; none: all
 	Imported int           // messages that the task import brings in
+	Rounds   int           // of each restore
 	Rest     time.Duration // between the end of the work and the task memory
 
 	Program string // parley, with parley-verify beside it; empty: the one beside this program, or in the PATH
@@ -50,6 +51,8 @@ type Figure struct {
 	Value      float64
 	Against    string // what Baseline is; empty: there is none
 	Baseline   float64
+	// The results of each round, in place of Value and Baseline, for a figure that is measured repeatedly.
+	Values, Baselines []float64
 	// The targets, if they are not 0. A figure has at most one.
 	AtMost, AtLeast, RatioAtMost float64
 
@@ -182,7 +185,7 @@ func runTasks(ctx context.Context, o *Options, r release, report func(Figure) er
 		if len(o.Tasks) > 0 && !slices.Contains(o.Tasks, task.name) || r.isEarlier && task.presentOnly {
 			continue
 		}
-		if t.pool == "" && task.name != clientsTask {
+		if t.pool == "" && !slices.Contains(tasksWithOwnPool, task.name) {
 			if err := t.open(ctx, r, recipe{Size: o.Size}); err != nil {
 				return err
 			}

@@ -22,7 +22,7 @@ func TestGeneratedLog(t *testing.T) {
 	for _, format := range []string{event.Format04, event.Format05} {
 		dir, size := filepath.Join(t.TempDir(), "pool"), Size{People: LeastPeople, Days: 9}
 		wanted := recipe{Size: size, Format: format, Made: monday}
-		if _, err := generate(t.Context(), dir, wanted, 15000, func(int) {}); err != nil {
+		if _, err := generate(t.Context(), dir, wanted, 15000, observer{}); err != nil {
 			t.Fatal(err)
 		}
 		l, err := log.Open(filepath.Join(dir, firstNode, "data", datadir.Log), log.Options{ReadOnly: true})
@@ -101,6 +101,23 @@ func TestBaselines(t *testing.T) {
 		isNamed := (got.Against != "") == (got.Baseline > 0)
 		if got.Baseline != c.want.Baseline || got.RatioAtMost != c.want.RatioAtMost || !isNamed {
 			t.Errorf("%+v became %+v", c.in, got)
+		}
+	}
+}
+
+func TestPreparedRestoreMustEqualTheOrdinaryOne(t *testing.T) {
+	ordinary := restoration{stateHash: "a", hits: []byte("1\n2\n")}
+	if err := ordinary.checkSameAs(ordinary); err != nil {
+		t.Error(err)
+	}
+	for name, pair := range map[string][2]restoration{
+		"another state": {{stateHash: "b", hits: ordinary.hits}, ordinary},
+		"a missing hit": {{stateHash: "a", hits: []byte("1\n")}, ordinary},
+		"no hashes":     {{hits: ordinary.hits}, {hits: ordinary.hits}},
+		"no hits":       {{stateHash: "a"}, {stateHash: "a"}},
+	} {
+		if pair[0].checkSameAs(pair[1]) == nil {
+			t.Errorf("%s: accepted", name)
 		}
 	}
 }

@@ -32,11 +32,20 @@ type recipe struct {
 	Made   time.Time `json:"made"` // the history ends then
 	// ByClients says that only the accounts and rooms are generated. Real clients then play the days.
 	ByClients bool `json:"by_clients,omitempty"`
+	// WithBackups says that the pool is only the source of backups, so it needs no projections.
+	WithBackups bool `json:"with_backups,omitempty"`
+}
+
+// observer follows a generation. Each function may be nil.
+type observer struct {
+	played func(days int) // after each working day
+	// These get the log when all its events are committed, and its expired texts are erased.
+	beforeLastDay, atEnd func(*log.Log) error
 }
 
 // generate writes a stopped pool of one node that has an audit log, but no projections yet. It returns the number of
-// events. played is called after each working day.
-func generate(ctx context.Context, dir string, r recipe, basePort int, played func(days int)) (event.Offset, error) {
+// events.
+func generate(ctx context.Context, dir string, r recipe, basePort int, o observer) (event.Offset, error) {
 	cfg, err := initPool(dir, basePort)
 	if err != nil {
 		return 0, err
@@ -45,7 +54,7 @@ func generate(ctx context.Context, dir string, r recipe, basePort int, played fu
 	if err != nil {
 		return 0, err
 	}
-	err = fillLog(ctx, l, &cfg, r, played)
+	err = fillLog(ctx, l, &cfg, r, o)
 	return l.Head().Offset, errors.Join(err, l.Close())
 }
 
@@ -68,7 +77,7 @@ func initPool(dir string, basePort int) (cfg config.Config, err error) {
 	return cfg, os.MkdirAll(cfg.Data, 0o700)
 }
 
-func fillLog(ctx context.Context, l *log.Log, cfg *config.Config, r recipe, played func(days int)) error {
+func fillLog(ctx context.Context, l *log.Log, cfg *config.Config, r recipe, o observer) error {
 	secret, err := passwordSealer(cfg)
 	if err != nil {
 		return err
@@ -88,19 +97,21 @@ func fillLog(ctx context.Context, l *log.Log, cfg *config.Config, r recipe, play
 		dates = nil
 	}
 	for i, date := range dates {
-		if err := h.playDay(ctx, date, len(dates)-1-i); err != nil {
+		ago := len(dates) - 1 - i
+		if ago == 0 && o.beforeLastDay != nil {
+			if err := h.pauseAt(ctx, date, o.beforeLastDay); err != nil {
+				return err
+			}
+		}
+		if err := h.playDay(ctx, date, ago); err != nil {
 			return fmt.Errorf("play %s: %w", date.Format(time.DateOnly), err)
 		}
-		played(i + 1)
+		if o.played != nil {
+			o.played(i + 1)
+		}
 	}
-	if err := h.passTime(ctx, r.Made); err != nil {
+	if err := h.pauseAt(ctx, r.Made, o.atEnd); err != nil {
 		return err
-	}
-	if err := h.commit(); err != nil {
-		return err
-	}
-	if _, err := l.Erase(ctx, h.feedBase.Offset()); err != nil {
-		return fmt.Errorf("erase the texts of expired messages: %w", err)
 	}
 	// Raft takes the log over as after a restore, which needs a last entry.
 	last, _, err := h.decide(nodeOrigin, h.nodeStart())

@@ -16,6 +16,7 @@ import (
 	"parley/internal/rules/chatcmd"
 	"parley/internal/text/sampletext"
 	"parley/internal/views/eventindex"
+	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -200,6 +201,23 @@ func (h *history) passTime(ctx context.Context, to time.Time) error {
 	}
 	h.advanceTo(to)
 	return ctx.Err()
+}
+
+// pauseAt moves the clock to a time, and leaves the log as an idle node would. It then calls inspect, unless it is nil.
+func (h *history) pauseAt(ctx context.Context, at time.Time, inspect func(*log.Log) error) error {
+	if err := h.passTime(ctx, at); err != nil {
+		return err
+	}
+	if err := h.commit(); err != nil {
+		return err
+	}
+	if _, err := h.log.Erase(ctx, h.feedBase.Offset()); err != nil {
+		return fmt.Errorf("erase the texts of expired messages: %w", err)
+	}
+	if inspect == nil {
+		return nil
+	}
+	return inspect(h.log)
 }
 
 // commitIndex records a root of the verifiable index.

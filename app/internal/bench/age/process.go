@@ -129,9 +129,16 @@ type processes struct {
 }
 
 func (ps *processes) start(ctx context.Context, program string, args ...string) (*process, error) {
-	p := &process{cmd: exec.CommandContext(ctx, program, args...), done: make(chan struct{})}
+	return ps.startCommand(exec.CommandContext(ctx, program, args...))
+}
+
+func (ps *processes) startCommand(cmd *exec.Cmd) (*process, error) {
+	p := &process{cmd: cmd, done: make(chan struct{})}
 	p.cmd.Env = slices.DeleteFunc(os.Environ(), isOwnSetting)
-	p.cmd.Stdout, p.cmd.Stderr = &p.output, &p.output
+	p.cmd.Stderr = &p.output
+	if p.cmd.Stdout == nil {
+		p.cmd.Stdout = &p.output
+	}
 	if err := p.cmd.Start(); err != nil {
 		return nil, err
 	}
@@ -159,6 +166,19 @@ func (ps *processes) run(ctx context.Context, program string, args ...string) er
 		return err
 	}
 	return p.wait()
+}
+
+// output runs a command to its end, and returns its standard output.
+func (ps *processes) output(ctx context.Context, program string, args ...string) ([]byte, error) {
+	var printed bytes.Buffer
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Stdout = &printed
+	p, err := ps.startCommand(cmd)
+	if err != nil {
+		return nil, err
+	}
+	err = p.wait()
+	return printed.Bytes(), err
 }
 
 // killAll ends the programs that still run.

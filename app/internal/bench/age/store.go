@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"parley/log"
 	"parley/log/event"
 )
 
@@ -23,12 +24,15 @@ type record struct {
 	Events event.Offset `json:"events"`
 }
 
-// storedPool returns the directory of a stopped pool with its projections. It makes the pool unless an earlier run has.
+// storedPool returns the directory of a stopped pool. It makes the pool unless an earlier run has.
 func storedPool(ctx context.Context, o *Options, r release, wanted recipe) (dir string, rec record, err error) {
 	size := wanted.Size
 	dir = filepath.Join(o.Store, fmt.Sprintf("age-%dx%d-%s", size.People, size.Days, r.format))
 	if wanted.ByClients {
 		dir += "-clients"
+	}
+	if wanted.WithBackups {
+		dir += "-backups"
 	}
 	text, err := os.ReadFile(filepath.Join(dir, recordFile))
 	if err == nil {
@@ -60,25 +64,23 @@ func makePool(ctx context.Context, o *Options, r release, wanted recipe, dir str
 			o.Progress("age: %d of %d days are played", days, size.Days)
 		}
 	}
-	if rec.Events, err = generate(ctx, dir, rec.recipe, o.BasePort, played); err != nil {
-		return rec, err
-	}
-	o.Progress("age: a node builds the projections of %d events", rec.Events)
 	var ps processes
 	defer ps.killAll()
-	n, err := startNode(ctx, &ps, r.program, dir, firstNode)
-	if err != nil {
+	watch := observer{played: played}
+	if wanted.WithBackups {
+		maker := backupMaker{processes: &ps, program: r.program, pool: dir}
+		watch.beforeLastDay = func(l *log.Log) error { return maker.makeFirst(ctx, l) }
+		watch.atEnd = func(l *log.Log) error { return maker.addLastDay(ctx, l) }
+	}
+	if rec.Events, err = generate(ctx, dir, rec.recipe, o.BasePort, watch); err != nil {
 		return rec, err
 	}
-	if wanted.ByClients {
-		if err := n.playClients(ctx, size, played); err != nil {
+	if !wanted.WithBackups {
+		o.Progress("age: a node builds the projections of %d events", rec.Events)
+		if rec.Events, err = runFirstNode(ctx, &ps, r.program, dir, wanted, played); err != nil {
 			return rec, err
 		}
 	}
-	if err := errors.Join(n.awaitProjections(ctx), n.awaitIdle(ctx), n.stop()); err != nil {
-		return rec, err
-	}
-	rec.Events = n.applied
 	text, err := json.Marshal(rec)
 	if err != nil {
 		return rec, err
@@ -86,7 +88,26 @@ func makePool(ctx context.Context, o *Options, r release, wanted recipe, dir str
 	return rec, os.WriteFile(filepath.Join(dir, recordFile), text, 0o644)
 }
 
-// copyPool copies a stopped pool. Tables and segments of indexes never change, so the copy shares them.
+// runFirstNode lets the node of a new pool serve the recipe's clients, and build its projections. It returns the number
+// of events.
+func runFirstNode(
+	ctx context.Context, ps *processes, program, dir string, r recipe, played func(days int),
+) (event.Offset, error) {
+	n, err := startNode(ctx, ps, program, dir, firstNode)
+	if err != nil {
+		return 0, err
+	}
+	if r.ByClients {
+		if err := n.playClients(ctx, r.Size, played); err != nil {
+			return 0, err
+		}
+	}
+	err = errors.Join(n.awaitProjections(ctx), n.awaitIdle(ctx), n.stop())
+	return n.applied, err
+}
+
+// copyPool copies a stopped pool, a prepared directory or a backup. Tables, segments of indexes and backup files never
+// change, so the copy shares them.
 func copyPool(from, to string) error {
 	return filepath.WalkDir(from, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
@@ -106,7 +127,7 @@ func copyPool(from, to string) error {
 			return os.Mkdir(target, info.Mode().Perm())
 		case entry.Name() == "reserve": // it has no data, and the node creates it again
 			return nil
-		case extension == ".sst" || extension == ".zap":
+		case extension == ".sst" || extension == ".zap" || extension == ".backup":
 			return os.Link(path, target)
 		}
 		return copyFile(path, target, info.Mode().Perm())

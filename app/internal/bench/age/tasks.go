@@ -13,7 +13,6 @@ import (
 	"parley/app/internal/bench/consolepages"
 	"parley/app/internal/datadir"
 	"parley/app/internal/importer/mgc/mgctest"
-	"parley/app/internal/pooldir"
 	"parley/internal/base/wait"
 	"parley/internal/text/sampletext"
 	"parley/log/event"
@@ -21,8 +20,8 @@ import (
 
 const workingDaysPerYear = 250
 
-// clientsTask has a pool of its own.
-const clientsTask = "clients"
+// tasksWithOwnPool do not use the copy of the pool that the other tasks share.
+var tasksWithOwnPool = []string{"restore", "restore-growth", "clients"}
 
 // tasks run in this order on one copy of the pool, so those that change it much come last.
 var tasks = []struct {
@@ -40,10 +39,12 @@ var tasks = []struct {
 	{"barrier", (*trial).proveBarrier, false},
 	{"console", (*trial).openConsole, true},
 	{"growth", (*trial).exportFromLargerPools, true},
-	{"restore", (*trial).restore, false},
+	{"backup", (*trial).backUp, false},
+	{"restore", (*trial).compareRestores, true}, // it runs the earlier release itself, on the same backup
+	{"restore-growth", (*trial).comparePreparedByAge, true},
 	{"newnode", (*trial).addNode, false},
 	{"nocopies", (*trial).addNodeWithoutCopies, true},
-	{clientsTask, (*trial).rebuildAfterClients, false},
+	{"clients", (*trial).rebuildAfterClients, false},
 	{"import", (*trial).restartAfterImport, false},
 }
 
@@ -158,34 +159,14 @@ func (t *trial) openConsole(ctx context.Context) error {
 	return nil
 }
 
-func (t *trial) restore(ctx context.Context) error {
-	backup, restored := t.path("backup"), t.path("restored")
+func (t *trial) backUp(ctx context.Context) error {
+	backup := t.path("backup")
 	c, err := t.measureSettled(ctx, func() error { return t.parley(ctx, "backup", "create", backup) })
 	if err != nil {
 		return err
 	}
 	t.add(c.figures("full backup"))
-	if err := errors.Join(t.reportYearlyDisk("backup", backup), t.stopFirstNode()); err != nil {
-		return err
-	}
-	var n *node
-	c, err = t.measure(ctx, func() error {
-		err := t.run(ctx, t.program, "backup", "restore", backup, "--dir", restored, "--nodes", "1",
-			"--base-port", fmt.Sprint(t.options.BasePort), "--signing-key", filepath.Join(t.pool, pooldir.SignFile))
-		if err == nil {
-			n, err = t.startAndChat(ctx, restored, firstNode)
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	wall, cpu, peak := c.figures("restoring until chat is served")
-	t.add(wall, t.withTarget(cpu, 1.0/3, event.Format04), peak)
-	if err := t.reportCatchUp(ctx, n, "restoring", c); err != nil {
-		return err
-	}
-	return errors.Join(n.stop(), os.RemoveAll(backup), os.RemoveAll(restored))
+	return errors.Join(t.reportYearlyDisk("backup", backup), os.RemoveAll(backup))
 }
 
 func (t *trial) startAndChat(ctx context.Context, pool, name string) (*node, error) {

@@ -139,7 +139,7 @@ func (c cost) figures(task string) (wall, cpu, peak Figure) {
 }
 
 // lastDays returns the options that select the last working days of the pool.
-func (t *trial) lastDays(n int) []string {
-	dates := workingDates(min(n, t.Days), t.Made)
+func (r recipe) lastDays(n int) []string {
+	dates := workingDates(min(n, r.Days), r.Made)
 	return []string{"--since", dates[0].Format(time.DateOnly), "--until", dates[len(dates)-1].Format(time.DateOnly)}
 }
