@@ -86,13 +86,11 @@ func (r *restorer) restoreOrdinarily(ctx context.Context, program string) (resto
 	return result, errors.Join(err, n.stop(), os.RemoveAll(r.pool()))
 }
 
-// restorePrepared restores with a copy of yesterday's preparation. As soon as chat is served, it searches and exports.
+// restorePrepared restores with yesterday's preparation, which stays as it is. As soon as chat is served, it searches
+// and exports.
 func (r *restorer) restorePrepared(ctx context.Context, backup string) (restoration, error) {
-	t, prepared, export := r.trial, filepath.Join(r.work, "prepared"), filepath.Join(r.work, "export.zip")
-	if err := copyPool(r.preparedYesterday(), prepared); err != nil {
-		return restoration{}, err
-	}
-	result, n, err := r.restoreAndChat(ctx, t.program, backup, "--prepared", prepared)
+	t, export := r.trial, filepath.Join(r.work, "export.zip")
+	result, n, err := r.restoreAndChat(ctx, t.program, backup, "--prepared", r.preparedYesterday())
 	if err != nil {
 		return result, err
 	}
@@ -110,7 +108,7 @@ func (r *restorer) restorePrepared(ctx context.Context, backup string) (restorat
 	result.searched = result.served.plus(searching)
 	result.exported = result.searched.plus(exporting)
 	err = t.run(ctx, t.verifier, "--complete", "--key", filepath.Join(r.pool(), pooldir.VerifyFile), export)
-	return result, errors.Join(err, os.Remove(export), os.RemoveAll(prepared), os.RemoveAll(r.pool()))
+	return result, errors.Join(err, os.Remove(export), os.RemoveAll(r.pool()))
 }
 
 // restoreAndChat measures the restore command and the start of the node, until a person has chatted.
@@ -155,9 +153,9 @@ func (r *restorer) export(ctx context.Context, out string) error {
 	return r.trial.run(ctx, r.trial.program, append(args, r.lastDays(exportedDays)...)...)
 }
 
-// frequentWord returns a word that a few in a hundred generated messages contain, so that every day has some.
+// frequentWord returns a word that about one in a hundred generated messages contains, so that every day has some.
 func frequentWord() string {
-	const sampledMessages, leastLetters = 1000, 4
+	const sampledMessages, leastLetters = 1000, 6
 	text, counts := sampletext.NewText(1), map[string]int{}
 	for range sampledMessages {
 		for word := range strings.FieldsSeq(text.Message()) {

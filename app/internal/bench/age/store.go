@@ -106,8 +106,8 @@ func runFirstNode(
 	return n.applied, err
 }
 
-// copyPool copies a stopped pool, a prepared directory or a backup. Tables, segments of indexes and backup files never
-// change, so the copy shares them.
+// copyPool copies a stopped pool or a backup. Tables, segments of indexes and backup files never change, so
+// the copy shares them.
 func copyPool(from, to string) error {
 	return filepath.WalkDir(from, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
