@@ -41,6 +41,9 @@ func (r *rows) beginReplay() {
 		run = event.Offset(r.s.o.MaxRun)
 	}
 	head, most := r.src.Head().Offset, r.cp.Offset+replayRuns*run
+	if r.s.o.Filling {
+		head = most
+	}
 	if head < most && (r.cp.Offset > 0 || head < replayFromEmpty*run) {
 		return
 	}

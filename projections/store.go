@@ -30,6 +30,9 @@ type Options struct {
 	CacheBytes int64         // block cache; 0: 96 MiB
 	SyncEvery  time.Duration // how much derived data a power cut may cost; 0: 1 s
 	MaxRun     int           // events in one batch while catching up; 0: DefaultRun
+	// Filling says that a long history is being written into the log while the projections follow it. They never lag
+	// far then, but a Replayer is treated as in a long replay.
+	Filling bool
 }
 
 // Store is the "views" Pebble store with the rows of all projections of a node. All of it can be rebuilt from the log.

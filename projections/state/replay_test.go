@@ -171,3 +171,19 @@ func TestLongReplayReplacesEarlierRows(t *testing.T) {
 		t.Errorf("the store has %d rows, which differ from the %d of the state", len(got), len(want))
 	}
 }
+
+func TestFillingCollectsNoChanges(t *testing.T) {
+	l, fs := projectionstest.NewLog(t), vfs.NewMem()
+	store, rooms := open(t, fs, projections.Options{Filling: true}), &watchedRooms{Rooms: state.New()}
+	runner, life := run(t, store, l, rooms), projectionstest.NewLife(l, 5)
+	for _, end := range []event.Offset{100, 200, 300} {
+		life.Until(end)
+		projectionstest.Wait(t, runner, l.Appended())
+	}
+	if err := store.Close(); err != nil || rooms.collected != 0 {
+		t.Fatalf("the changes of %d events were collected: %v", rooms.collected, err)
+	}
+	stored := state.New()
+	run(t, open(t, fs, projections.Options{}), stallingLog{l, 0}, stored)
+	same(t, "after a restart", stored.Current(), replayed(t, l, l.Appended()))
+}

@@ -8,6 +8,7 @@ import (
 	"parley/internal/base/panics"
 	"parley/log"
 	"parley/log/event"
+	"parley/projections"
 	"parley/projections/chat"
 )
 
@@ -22,7 +23,8 @@ type Offline struct {
 // OpenOffline opens all views of a directory whose log is current.
 func OpenOffline(ctx context.Context, data string, l *log.Log) (*Offline, error) {
 	unobserved := func([]event.Envelope, *chat.State, *chat.State) {}
-	v, err := Open(ctx, data, l, slog.New(slog.DiscardHandler), nil, unobserved)
+	options := projections.Options{Logger: slog.New(slog.DiscardHandler), Filling: l.Head().Offset == 0}
+	v, err := openWith(ctx, data, l, options, nil, unobserved)
 	if err != nil {
 		return nil, err
 	}

@@ -67,11 +67,17 @@ type Views struct {
 func Open(ctx context.Context, data string, l *log.Log, logger *slog.Logger, load projections.BusyReporter,
 	applied func(run []event.Envelope, before, after *chat.State),
 ) (*Views, error) {
-	store, err := projections.OpenStore(filepath.Join(data, datadir.Views), projections.Options{Logger: logger})
+	return openWith(ctx, data, l, projections.Options{Logger: logger}, load, applied)
+}
+
+func openWith(ctx context.Context, data string, l *log.Log, o projections.Options, load projections.BusyReporter,
+	applied func(run []event.Envelope, before, after *chat.State),
+) (*Views, error) {
+	store, err := projections.OpenStore(filepath.Join(data, datadir.Views), o)
 	if err != nil {
 		return nil, fmt.Errorf("open the views: %w", err)
 	}
-	v := &Views{Table: newTable(l), log: l, store: store, logger: logger, RetryCopiesAfter: time.Minute}
+	v := &Views{Table: newTable(l), log: l, store: store, logger: o.Logger, RetryCopiesAfter: time.Minute}
 	var first sync.Once
 	v.Rooms.Rows.OnApplied(func(run []event.Envelope, before, after *chat.State) {
 		first.Do(func() { go v.name(before.Unreadable()) })
