@@ -31,7 +31,7 @@ func (n *Node) erase(ctx context.Context) error {
 	if errors.Is(err, log.ErrRemoval) {
 		return err // the reason would be the same on every node and after every start, so the node must not end
 	}
-	return n.failOn(err)
+	return n.failOn(ctx, err)
 }
 
 // erasureExecutor returns an executor that asks the deletion guard before each command: a run can take minutes.
@@ -77,17 +77,17 @@ func (n *Node) scrubLog() jobs.Func {
 		if shortage.Is(err) {
 			return err
 		}
-		return n.failOn(datadir.Damaged(n.cfg.Data, err))
+		return n.failOn(ctx, datadir.Damaged(n.cfg.Data, err))
 	}
 }
 
 func (n *Node) compareNodes(ctx context.Context) error {
-	_ = n.failOn(n.comparer.Run(ctx, n.cfg.Scrub.CompareEvery, n.registry))
+	_ = n.failOn(ctx, n.comparer.Run(ctx, n.cfg.Scrub.CompareEvery, n.registry))
 	<-ctx.Done() // a node in quarantine is not compared again
 	return nil
 }
 
-func (n *Node) returnToPool(ctx context.Context) error { return n.failOn(n.agent.Return(ctx)) }
+func (n *Node) returnToPool(ctx context.Context) error { return n.failOn(ctx, n.agent.Return(ctx)) }
 
 func (n *Node) commitIndexRoot(ctx context.Context) error {
 	return n.agent.CommitDueRoot(ctx, n.comparer.ConfirmsIndex)

@@ -62,12 +62,12 @@ func (n *Node) background(work func(context.Context)) { n.wg.Go(func() { work(n.
 
 // vital is background for work whose error ends the node.
 func (n *Node) vital(work func(context.Context) error) {
-	n.wg.Go(func() { _ = n.failOn(work(n.run)) })
+	n.wg.Go(func() { _ = n.failOn(n.run, work(n.run)) })
 }
 
-// failOn ends the node if err is not nil, unless the node is stopping anyway. It returns err.
-func (n *Node) failOn(err error) error {
-	if err != nil && n.run.Err() == nil {
+// failOn ends the node if err is not nil, unless the work was told to stop. It returns err.
+func (n *Node) failOn(ctx context.Context, err error) error {
+	if err != nil && ctx.Err() == nil {
 		n.fail(err)
 	}
 	return err
