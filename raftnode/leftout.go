@@ -37,6 +37,14 @@ func fencedText(leftOut suffrage.LeftOut) string {
 		"`parley pool rejoin` on this machine", leftOut.Holdings())
 }
 
+// Recoveries returns how many recoveries and restores the log of this node has.
+func (n *Node) Recoveries() int {
+	v := n.vouch
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return len(v.ownLineage().Recoveries)
+}
+
 // ownLineage returns the recoveries in the log of this node. The caller has locked mu.
 func (v *vouching) ownLineage() suffrage.Lineage {
 	return suffrage.Lineage{Pool: v.pool, Recoveries: v.recoveries.Recoveries(v.node.cfg.Log)}

@@ -179,6 +179,8 @@ func (v View) Stranded() (lost []event.NodeID) {
 }
 
 // GoesOn reports whether a majority of the voters runs and votes without a node.
+//
+// Deprecated: a recovered node no longer gives way to its old pool, so nothing asks this.
 func (v View) GoesOn(without event.NodeID) bool {
 	votes := 0
 	for _, id := range v.Voters {

@@ -22,7 +22,7 @@ type auditLog struct{ n *Node }
 func (l auditLog) Head() (head destination.Position, err error) {
 	s := l.n.views.State()
 	head = destination.Position{Restore: s.RestoreTimeline(), Timeline: s.Timeline(), IDFloor: s.RecoveryIDFloor(),
-		Offset: uint64(s.Offset())}
+		Offset: uint64(s.Offset()), Recoveries: l.n.raft.Recoveries()}
 	if head.Pool, head.Domain, err = backup.PoolID(l.n.log); err == nil {
 		head.Chain, err = l.Chain(head.Offset)
 	}
@@ -79,8 +79,12 @@ func (n *Node) compareDestinations(ctx context.Context) error {
 	looks.Wait()
 	for {
 		err := n.recordRollback(ctx)
-		if err == nil && n.uncomparedDestination() != nil {
-			err = n.skipMessageIDs(ctx)
+		switch {
+		case err != nil:
+		case n.uncomparedDestination() != nil:
+			err = n.skipMessageIDs(ctx, "a share or bucket is away")
+		case n.yieldsToRecovery():
+			err = n.skipMessageIDs(ctx, "a share or bucket knows of a later recovery")
 		}
 		if !errors.Is(err, chat.ErrUnavailable) || wait.Moment(ctx) != nil {
 			return err
@@ -103,7 +107,7 @@ func (n *Node) compareLastBackup(ctx context.Context) error {
 func (n *Node) recordRollback(ctx context.Context) error {
 	s := n.views.State()
 	found := n.destinations.Rollback(s.Timeline())
-	if found == nil || !s.Uses(event.Format05) {
+	if found == nil || !s.Uses(event.Format05) || n.yieldsToRecovery() {
 		return nil
 	}
 	record := &chatcmd.RecordRollback{Timeline: found.Timeline, Above: found.Highest, Evidence: found.Finding(),
@@ -115,6 +119,14 @@ func (n *Node) recordRollback(ctx context.Context) error {
 		"and deletes nothing by itself until `parley pool resume`",
 		"evidence", found.Finding(), "timeline", n.views.State().Timeline())
 	return nil
+}
+
+// yieldsToRecovery reports whether a destination shows that this cluster was recovered on other nodes. A new timeline
+// would outbid the one that the operator chose: restores would prefer it, and the recovered pool would take it for a
+// sign of its own rollback.
+func (n *Node) yieldsToRecovery() bool {
+	found := n.destinations.Rollback(n.views.State().Timeline())
+	return found != nil && found.Recovered && len(n.raft.Status()) > 1
 }
 
 // unrecordedRollback objects to automatic deletion while the log does not have a rollback that this node has found.

@@ -83,21 +83,21 @@ func (n *Node) compareLateDestinations() jobs.Func {
 	}
 }
 
-// skipMessageIDs lets message ids jump, because a destination that is away may later reveal a rollback. The node must
-// not have clients yet.
-func (n *Node) skipMessageIDs(ctx context.Context) error {
+// skipMessageIDs lets message ids jump, because the node cannot rule out a rollback, for the given reason. The node
+// must not have clients yet.
+func (n *Node) skipMessageIDs(ctx context.Context, reason string) error {
 	if n.joinsRunningPool(ctx) {
 		return nil
 	}
 	if !n.views.State().Uses(event.Format05) {
-		n.logger.Warn("a share or bucket is away; if this disk is an old copy, new messages get the ids of lost ones")
+		n.logger.Warn(reason + "; if this disk is an old copy, new messages get the ids of lost ones")
 		return nil
 	}
 	out, err := n.agent.Submit(ctx, &chat.StartNode{Version: version.Number, SkipIDsAt: n.raft.Now()})
 	if err != nil {
-		return fmt.Errorf("skip message ids, because a share or bucket is away: %w", err)
+		return fmt.Errorf("skip message ids, because %s: %w", reason, err)
 	}
-	n.logger.Warn("a share or bucket is away, so this node cannot rule out that its disk is an old copy; " +
+	n.logger.Warn(reason + ", so this node cannot rule out that its disk is an old copy; " +
 		"message ids jump as a precaution")
 	return n.views.CatchUp(ctx, out.Offset)
 }

@@ -46,12 +46,18 @@ type RollbackError struct {
 	Evidence string // what the place has, as a clause
 	Timeline uint64 // of the pool, which must not continue it
 	Highest  uint64 // the highest timeline that the place knows of
+	// Recovered says that the later timeline has a recovery that the pool lacks.
+	Recovered bool
 }
 
 // Finding says what was found, without what follows from it.
 func (e *RollbackError) Finding() string { return e.Place + " " + e.Evidence }
 
 func (e *RollbackError) Error() string {
+	if e.Recovered {
+		return e.Finding() + ": the pool was recovered without these nodes, so nothing is written there. " +
+			"Run `parley pool rejoin` on them, or see 'parley manual reference/recovery#a-node-that-a-recovery-left-out'"
+	}
 	return e.Finding() + ": this pool runs on an old copy of its data, or a clone of it runs too. " +
 		"Nothing is written there until the pool has begun a new timeline"
 }
@@ -133,6 +139,7 @@ func (g *Guard) contradiction(place Place, positions []Position, head Position) 
 		case p.unrelated(head):
 		case p.Timeline > head.Timeline && !agreedBefore:
 			found.Evidence = fmt.Sprintf("knows of the later timeline %d", p.Timeline)
+			found.Recovered = found.Recovered || p.Recoveries > head.Recoveries
 		case p.Timeline != head.Timeline || p.Offset == 0:
 		case p.Offset > head.Offset:
 			found.Evidence = fmt.Sprintf("knows of event %d, but the audit log ends at event %d", p.Offset, head.Offset)

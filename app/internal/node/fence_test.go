@@ -1,0 +1,113 @@
+package node
+
+import (
+	"net"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/app/internal/config"
+	"parley/app/internal/datadir/stopped"
+	"parley/internal/base/jobs"
+	"parley/internal/storage/destination"
+	"parley/internal/testutil/suite"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// n1 is recovered, and is down while n2 and n3 go on as the old pool. All share one directory for backups.
+func TestOldSiteIsFenced(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	backups := destination.Place{Dir: t.TempDir()}
+	x := newTrio(t, func(c *config.Config) { c.Backup.Dir = backups.Dir })
+	info := event.FeedInfo{Adapter: "jsonl", Options: []event.FeedOption{{Name: "dir", Value: t.TempDir()}}}
+	admin := chat.Origin{By: "admin:test", Trusted: true}
+	setFeed := chat.Request{Origin: admin, Command: &chat.SetFeed{Feed: "archive", Info: info}}
+	if _, err := x.nodes[0].Do(t.Context(), setFeed); err != nil {
+		t.Fatal(err)
+	}
+	x.write(0, "before")
+	x.stopAll()
+	survey, err := stopped.Look([]string{x.cfg[0].Data})
+	if err == nil {
+		err = survey.Recover("fire")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	x.nodes[0] = x.open(0)
+	x.ready(0)
+	chosen := x.nodes[0].views.State().Timeline()
+	until(t, "the mark has the recovery", func() bool {
+		timelines, err := x.nodes[0].backups.Destination().Timelines(t.Context())
+		return err == nil && chosen != 0 && slices.Contains(timelines, chosen)
+	})
+	x.stop(0)
+
+	x.nodes[1], x.nodes[2] = x.open(1), x.open(2)
+	x.ready(1)
+	x.ready(2)
+	x.write(1, "old")
+	old := x.nodes[1]
+	sip := old.Addresses().SIP
+	if err := old.deletion.Check(); err == nil || !strings.Contains(err.Error(), "recovered without these nodes") {
+		t.Errorf("the old site has seen the mark, and says of deletion: %v", err)
+	}
+	if len(servingJobs(old)) == 0 {
+		t.Fatal("the old site runs no jobs")
+	}
+
+	x.nodes[0] = x.open(0)
+	x.ready(0)
+	for _, n := range x.nodes[1:] {
+		until(t, "the node has stopped its clients and jobs", func() bool {
+			return n.front.Load() == nil && n.browser.Load() == nil && len(servingJobs(n)) == 0
+		})
+		expectFenced(t, n)
+	}
+	if conn, err := net.Dial("tcp", sip); err == nil {
+		t.Error("the SIP port is still open", conn.Close())
+	}
+	const finding = "n2 and n3 are back after the pool was recovered without them. Their history differs, " +
+		"and each holds no messages that the pool lacks: run `parley pool rejoin`"
+	until(t, "the survivor says that they are back", func() bool {
+		err := x.nodes[0].members.CheckNodes()
+		return err != nil && strings.HasPrefix(err.Error(), finding)
+	})
+	if timeline := x.nodes[0].views.State().Timeline(); timeline != chosen {
+		t.Errorf("the survivor has left its timeline %d for %d", chosen, timeline)
+	}
+
+	x.stop(1)
+	x.stop(2)
+	until(t, "the finding ends", func() bool { return x.nodes[0].members.CheckNodes() == nil })
+	x.write(0, "after")
+	x.stop(0)
+	x.nodes[1], x.nodes[2] = x.open(1), x.open(2)
+	for _, n := range x.nodes[1:] {
+		expectFenced(t, n)
+		if n.front.Load() != nil || len(servingJobs(n)) > 0 || !strings.Contains(n.Waits(), "parley pool rejoin") {
+			t.Errorf("after a restart, %s runs %v, and waits because %s", n.id, servingJobs(n), n.Waits())
+		}
+	}
+}
+
+// servingJobs returns the running jobs that begin when a node is ready, such as feeds, backups, erasure and mail.
+func servingJobs(n *Node) []string {
+	running, _ := n.jobs.Unfinished()
+	return slices.DeleteFunc(running, func(name string) bool {
+		return slices.ContainsFunc(n.startupJobs(), func(job jobs.Job) bool { return job.Name == name })
+	})
+}
+
+func expectFenced(t *testing.T, n *Node) {
+	t.Helper()
+	until(t, "the node says only that it is fenced", func() bool {
+		status := n.admin().Node()
+		return !status.Ready && len(status.Problems) == 1 && strings.Contains(status.Problems[0], "parley pool rejoin")
+	})
+	if n.deletion.Check() == nil || n.Err() != nil {
+		t.Errorf("%s may delete, or has ended: %v", n.id, n.Err())
+	}
+}

@@ -1,0 +1,34 @@
+package suffrage
+
+import "testing"
+
+func TestWhomARecoveryLeavesOut(t *testing.T) {
+	first := Recovery{Position: Position{Term: 1003, Index: 50}, Members: "a"}
+	second := Recovery{Position: Position{Term: 2005, Index: 90}, Members: "b"}
+	rival := Recovery{Position: first.Position, Members: "c"}
+	restore := Recovery{Position: second.Position, Restore: true}
+	of := func(recoveries ...Recovery) *Lineage { return &Lineage{Pool: "p", Recoveries: recoveries} }
+	oldEnd, newEnd := Position{Term: 9, Index: 70}, Position{Term: 1004, Index: 70}
+	for name, c := range map[string]struct {
+		pool    *Lineage
+		claim   Claim
+		leftOut bool
+	}{
+		"no recovery":             {of(), Claim{Lineage: of()}, false},
+		"a member":                {of(first), Claim{Lineage: of(first)}, false},
+		"an old node":             {of(first), Claim{Lineage: of(), Last: newEnd}, true},
+		"between two recoveries":  {of(first, second), Claim{Lineage: of(first)}, true},
+		"a later recovery":        {of(first), Claim{Lineage: of(first, second)}, false},
+		"a rival":                 {of(first, second), Claim{Lineage: of(rival)}, false},
+		"a restored pool":         {of(first, restore), Claim{Lineage: of()}, false},
+		"another pool":            {of(first), Claim{Lineage: &Lineage{Pool: "q"}}, false},
+		"0.6, an old node":        {of(first), Claim{Last: oldEnd}, true},
+		"0.6, a member":           {of(first), Claim{Last: newEnd}, false},
+		"0.6, the recovered node": {of(first), Claim{Last: newEnd, Recovered: first.Position}, false},
+		"0.6, a rival":            {of(first), Claim{Last: oldEnd, Recovered: Position{Term: 1002, Index: 48}}, false},
+	} {
+		if got := c.pool.Assess(c.claim, false) != nil; got != c.leftOut {
+			t.Errorf("%s: left out: %t", name, got)
+		}
+	}
+}
