@@ -72,6 +72,8 @@ func (a *app) rejoin(ctx context.Context, n localNode, o orders.Order, whatIf bo
 	return a.showOrderReport(r, next...)
 }
 
+const setAsideAdvice = "add --set-aside to start the node without its data"
+
 // rejoinStopped returns no report if the node has to start and compare its history first.
 func (n localNode) rejoinStopped(o orders.Order, whatIf bool) (r orders.Report, err error) {
 	empty := stopped.IsEmpty(n.data)
@@ -79,12 +81,14 @@ func (n localNode) rejoinStopped(o orders.Order, whatIf bool) (r orders.Report, 
 	switch {
 	case err != nil:
 		return r, err
-	case o.SetAside && !n.hasPeers():
+	case (o.SetAside || empty) && !n.hasPeers():
 		return r, errors.New("nothing was changed: the node knows no other node, so this is the only copy of the " +
-			"pool's history. For a single server, see 'parley manual operate/disaster-recovery'. " +
+			"pool's data. For a single server, see 'parley manual operate/disaster-recovery'. " +
 			"If the pool has other nodes, set pool_exists: true in the node's configuration, and give it with --config")
 	case way != stopped.SetAside && compare.Quarantined(n.data) != nil:
-		return r, errors.New("nothing was changed: the node is in quarantine; add --set-aside to start it without its data")
+		return r, errors.New("nothing was changed: the node is in quarantine; " + setAsideAdvice)
+	case way != stopped.SetAside && !empty && stopped.IsDamaged(n.data):
+		return r, errors.New("nothing was changed: the node's data is damaged; " + setAsideAdvice)
 	case whatIf:
 		return orders.Report{Node: n.id, State: orders.Done, Text: stopped.ForecastRejoin(n.data, way)}, nil
 	case way == stopped.Undecided:

@@ -161,14 +161,15 @@ func remove(name string) error {
 	return nil
 }
 
-// read reports whether a file exists. A damaged file leaves into without an ID, so nothing is done by it.
-func read(name string, into any) (found bool, err error) {
+// read reports whether a file exists. A damaged file leaves into empty, so nothing is done by it.
+func read[T any](name string, into *T) (found bool, err error) {
 	content, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
 		return false, nil
 	}
-	if err == nil && json.Valid(content) {
-		err = json.Unmarshal(content, into)
+	var whole T
+	if json.Unmarshal(content, &whole) == nil {
+		*into = whole
 	}
 	return err == nil, err
 }

@@ -64,6 +64,12 @@ func IsEmpty(dir string) bool {
 	return l.LastIndex() == 0
 }
 
+// IsDamaged reports whether a stopped node cannot start with its log or its raft.db.
+func IsDamaged(dir string) bool {
+	err := With([]string{dir}, func(*log.Log, Extent) error { return nil })
+	return errors.Is(err, event.ErrCorrupt) && !errors.Is(err, raftnode.ErrShortLog) // other nodes send a lost end
+}
+
 // Peers returns the addresses of the other nodes that a stopped node remembers. A damaged directory remembers none.
 func Peers(dir string) map[event.NodeID]string {
 	peers := map[event.NodeID]string{}

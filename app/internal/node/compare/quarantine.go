@@ -24,8 +24,8 @@ func Quarantined(data string) error {
 	}
 	return fmt.Errorf("this node is in quarantine, so it does not start: %s. "+
 		"Keep a copy of %s for the analysis. If the room state or the verifiable index differs, remove %s and "+
-		"the directories views and search, which are rebuilt from the log. If the log differs, move the data directory away and "+
-		"start the node with an empty one", why, data, name)
+		"the directories views and search, which are rebuilt from the log. "+
+		"If the log differs, run `parley pool rejoin --set-aside`", why, data, name)
 }
 
 // quarantine prevents the next start of the node, and returns why it must end. If the process crashes before the file is written, the next
