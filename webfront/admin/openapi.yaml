@@ -92,7 +92,7 @@ components:
     AddMember:
       properties:
         addr:
-          description: peer address, HOST:PORT
+          description: 'peer address, HOST:PORT; empty: the last address of an earlier member'
           type: string
         id:
           type: string
