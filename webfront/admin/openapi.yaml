@@ -3835,6 +3835,11 @@ components:
         repeated_elections:
           description: in the last 5 minutes, while the check nodes warns
           type: integer
+        returned:
+          description: running nodes that a recovery left out, until they rejoin
+          items:
+            $ref: '#/components/schemas/ReturnedNode'
+          type: array
       type: object
     NewBot:
       properties:
@@ -4610,6 +4615,17 @@ components:
         seen:
           description: offset of the last pause in a preview; a later one is refused
           type: integer
+      type: object
+    ReturnedNode:
+      properties:
+        history:
+          description: agrees or differs; empty while that is not known
+          type: string
+        messages:
+          description: that it holds and the pool lacks; absent if not known
+          type: integer
+        node:
+          type: string
       type: object
     Review:
       properties:
