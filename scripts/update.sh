@@ -25,6 +25,7 @@ step_pages() {
   run_tests ./compliance 'Page$' -update
   run_tests ./internal/text/textkinds 'Page$' -update
   run_tests ./app/internal/cli 'Page$' -update
+  run_tests ./app/internal/cli/frombackup 'Page$' -update
   run_tests ./app/internal/manual 'Page$' -update
   run_tests ./app/internal/node 'TestMetricsPage$|TestJobsPage$' -update
 }
