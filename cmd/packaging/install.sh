@@ -30,6 +30,7 @@ mkdir -p "$to/share/bash-completion/completions" "$to/share/zsh/site-functions" 
 put 644 LICENSE share/doc/parley/LICENSE
 "$here/manual.sh" "$to/share/doc/parley"
 put 644 "$here/parley.yaml" share/doc/parley/parley.yaml
+put 644 "$here/parley-prepare.env" share/doc/parley/parley-prepare.env
 put 644 "$here/prometheus-alerts.yaml" share/doc/parley/prometheus-alerts.yaml
 put 644 "$here/grafana-dashboard.json" share/doc/parley/grafana-dashboard.json
 put 644 "$here/nginx.conf" share/doc/parley/nginx.conf
@@ -39,8 +40,11 @@ put 644 "$here/compose.yaml" share/doc/parley/compose.yaml
 put 644 "$here/kubernetes.yaml" share/doc/parley/kubernetes.yaml
 put 644 "$here/sysusers.conf" lib/sysusers.d/parley.conf
 put 644 "$here/tmpfiles.conf" lib/tmpfiles.d/parley.conf
-put 644 "$here/parley.service" lib/systemd/system/parley.service
+put 644 "$here/parley-prepare.timer" lib/systemd/system/parley-prepare.timer
 # In a unit a path may stand in quotes, and % is written %%. The rest is for sed.
 program=$(printf '"%s/bin/parley"' "$PREFIX" | sed 's/%/%%/g; s/[\\&|]/\\&/g')
 case $PREFIX in *[!A-Za-z0-9/._-]*) ;; *) program=$PREFIX/bin/parley ;; esac
-sed "s|@PARLEY@|$program|" "$here/parley.service" >"$to/lib/systemd/system/parley.service"
+for unit in parley.service parley-prepare.service; do
+	put 644 "$here/$unit" "lib/systemd/system/$unit"
+	sed "s|@PARLEY@|$program|" "$here/$unit" >"$to/lib/systemd/system/$unit"
+done

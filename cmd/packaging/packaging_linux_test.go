@@ -112,7 +112,8 @@ func TestPackages(t *testing.T) {
 	for _, name := range []string{"bin/parley-verify", "share/man/man1/parley.1.gz", "share/man/man1/parley-serve.1.gz", "share/man/man1/parley-verify.1.gz",
 		"share/bash-completion/completions/parley", "share/fish/vendor_completions.d/parley.fish", "share/doc/parley/parley.yaml", "share/doc/parley/LICENSES",
 		"share/doc/parley/CHANGELOG.md", "share/doc/parley/docs/operate/backup.md", "share/doc/parley/compose.yaml",
-		"share/parley/parley-verify.html",
+		"share/parley/parley-verify.html", "share/doc/parley/parley-prepare.env",
+		"lib/systemd/system/parley-prepare.service", "lib/systemd/system/parley-prepare.timer",
 		"lib/systemd/system/parley.service", "lib/sysusers.d/parley.conf", "lib/tmpfiles.d/parley.conf"} {
 		if info, err := os.Stat(filepath.Join(root, "usr", name)); err != nil || info.Size() == 0 {
 			t.Errorf("%s is missing or empty: %v", name, err)
@@ -142,13 +143,16 @@ func install(t *testing.T, src string) {
 	if out := must(t, "/", to+"/bin/parley", "version"); !strings.HasPrefix(out, "parley 1.2.3-rc.1 (") {
 		t.Errorf("version: %s", out)
 	}
-	unit := to + "/lib/systemd/system/parley.service"
+	verify := []string{"verify", "--man=no"}
+	for _, unit := range []string{"parley.service", "parley-prepare.service", "parley-prepare.timer"} {
+		verify = append(verify, to+"/lib/systemd/system/"+unit)
+	}
 	if _, err := exec.LookPath("systemd-analyze"); err != nil {
 		t.Log("systemd-analyze is not here, so nobody has read the unit (Debian: systemd)")
 		if os.Getenv("CI") == "true" {
 			t.Fail()
 		}
-	} else if out := must(t, src, "systemd-analyze", "verify", "--man=no", unit); strings.Contains(out, "parley") {
+	} else if out := must(t, src, "systemd-analyze", verify...); strings.Contains(out, "parley") {
 		t.Errorf("systemd says about the unit:\n%s", out)
 	}
 	for arg, want := range map[string]string{
@@ -243,6 +247,9 @@ func sandbox(t *testing.T, root string) {
 	}
 }
 
+// optionalMetric matches the metrics that need a directory, a public certificate, or a restore ahead of time.
+var optionalMetric = regexp.MustCompile(`^parley_(directory|public_certificate|prepare)_`)
+
 // measured asks that a node has each metric that the installed alerts and the dashboard name.
 func measured(t *testing.T, root, ops string) {
 	named := map[string]string{}
@@ -256,8 +263,7 @@ func measured(t *testing.T, root, ops string) {
 			t.Errorf("%s: %d metrics", file, len(found))
 		}
 		for _, m := range found {
-			// Only a pool with a directory, or with a public certificate, has their metrics.
-			if !strings.HasPrefix(m, "parley_directory_") && !strings.HasPrefix(m, "parley_public_certificate_") {
+			if !optionalMetric.MatchString(m) {
 				named[m] = file
 			}
 		}

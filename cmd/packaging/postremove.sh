@@ -1,5 +1,5 @@
 #!/bin/sh
-# Configuration and data stay, also when the package is purged: they may be the only copy of what was said.
+# Configuration, data and a prepared restore stay, even if the package is purged: they may be the only copy of messages.
 set -e
 if [ -d /run/systemd/system ]; then
 	systemctl daemon-reload

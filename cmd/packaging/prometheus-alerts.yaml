@@ -152,6 +152,21 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has no backup, or no schedule and none of the last 26 hours"
           description: Set backup.dir or backup.s3 for a schedule, or run `parley backup create`. See 'parley manual operate/backup'.
+      # node_exporter serves these metrics, from the file that `backup restore --prepare --metrics-file` writes. A run
+      # that is killed or never starts writes no failure, so it counts as overdue. The limits are for a run every hour
+      # and a backup every day.
+      - alert: ParleyPreparationFails
+        expr: >-
+          parley_prepare_failing > 0
+          or time() - parley_prepare_last_success_timestamp_seconds > 3 * 3600
+          or time() - parley_prepare_newest_event_timestamp_seconds > 28 * 3600
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The restore ahead of time on {{ $labels.instance }} fails, is overdue, or gets no new backups"
+          description: >-
+            `journalctl -u parley-prepare` on that machine says why. If the runs succeed, check that new backups reach
+            the machine. The alert also fires until the first run has ended.
       - alert: ParleyDeletionPaused
         expr: max by (job) (parley_deletion_paused) > 0
         for: 15m

@@ -188,3 +188,35 @@ tests:
         eval_time: 50m
         exp_samples:
           - {labels: '{alertname="ParleyReviewOverdue", job="forgotten"}', value: 1}
+  - name: restores ahead of time, whose metrics come from node_exporter
+    interval: 1m
+    input_series:
+      - {series: 'up{job="parley", instance="n1"}', values: 1x300}
+      - {series: 'parley_prepare_failing{job="node", instance="works"}', values: 0x300}
+      - {series: 'parley_prepare_last_success_timestamp_seconds{job="node", instance="works"}', values: 0+60x300}
+      - {series: 'parley_prepare_newest_event_timestamp_seconds{job="node", instance="works"}', values: 0+60x300}
+      - {series: 'parley_prepare_failing{job="node", instance="failed"}', values: 0x269 1x30}
+      - {series: 'parley_prepare_last_success_timestamp_seconds{job="node", instance="failed"}', values: 0+60x300}
+      - {series: 'parley_prepare_newest_event_timestamp_seconds{job="node", instance="failed"}', values: 0+60x300}
+      - {series: 'parley_prepare_failing{job="node", instance="recovered"}', values: 0x200 1x60 0x39}
+      - {series: 'parley_prepare_last_success_timestamp_seconds{job="node", instance="recovered"}', values: 0+60x300}
+      - {series: 'parley_prepare_newest_event_timestamp_seconds{job="node", instance="recovered"}', values: 0+60x300}
+      - {series: 'parley_prepare_failing{job="node", instance="killed"}', values: 0x300}
+      - {series: 'parley_prepare_last_success_timestamp_seconds{job="node", instance="killed"}', values: 60x300}
+      - {series: 'parley_prepare_newest_event_timestamp_seconds{job="node", instance="killed"}', values: 0+60x300}
+      - {series: 'parley_prepare_failing{job="node", instance="daily-backup"}', values: 0x300}
+      - {series: 'parley_prepare_last_success_timestamp_seconds{job="node", instance="daily-backup"}', values: 0+60x300}
+      - {series: 'parley_prepare_newest_event_timestamp_seconds{job="node", instance="daily-backup"}', values: -72000x300}
+      - {series: 'parley_prepare_failing{job="node", instance="stale-backup"}', values: 0x300}
+      - {series: 'parley_prepare_last_success_timestamp_seconds{job="node", instance="stale-backup"}', values: 0+60x300}
+      - {series: 'parley_prepare_newest_event_timestamp_seconds{job="node", instance="stale-backup"}', values: -86400x300}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 2h
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5h
+        exp_samples:
+          - {labels: '{alertname="ParleyPreparationFails", instance="failed"}', value: 1}
+          - {labels: '{alertname="ParleyPreparationFails", instance="killed"}', value: 1}
+          - {labels: '{alertname="ParleyPreparationFails", instance="stale-backup"}', value: 1}
