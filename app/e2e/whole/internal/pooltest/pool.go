@@ -46,7 +46,7 @@ type Options struct {
 	Config  Config // for all nodes
 	Program string // empty: parley, built from this source. parley-verify must be beside it
 
-	Env           []string // further environment variables of the nodes, as NAME=value
+	Env           []string // further environment variables of the nodes and commands, as NAME=value
 	ExpectsPanics bool     // the test checks itself which nodes panic or end
 }
 
@@ -65,6 +65,7 @@ type shared struct {
 	Nodes   []*Node
 	Token   string // of the administrator in the nodes' configuration
 	Program string
+	Created string // what the command that made the pool has printed
 
 	options   Options
 	transport *http.Transport
@@ -109,7 +110,8 @@ func prepare(t testing.TB, options Options, clock *clock, create []string) *Pool
 		Dir: filepath.Join(t.TempDir(), "pool"), Program: options.Program, options: options, clock: clock,
 	}}
 	size, basePort := cmp.Or(options.Nodes, 1), reservePorts(t)
-	p.MustRun(append(create, "--nodes", strconv.Itoa(size), "--base-port", strconv.Itoa(basePort))...)
+	create = append(create, "--nodes", strconv.Itoa(size), "--base-port", strconv.Itoa(basePort))
+	p.Created = p.MustRun(create...).Stdout
 	p.Token = strings.TrimSpace(string(p.ReadFile("admin.token")))
 
 	authorities := x509.NewCertPool()
