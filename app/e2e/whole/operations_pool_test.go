@@ -129,13 +129,21 @@ func restoreBackup(w *world) {
 	lost, backup := w.pool, filepath.Join(w.t.TempDir(), "backup")
 	w.tracef("the pool is restored from a backup")
 	lost.MustRun("backup", "create", backup)
-	lost.Kill()
-	w.keepServerLogs()
-	for _, node := range lost.Nodes {
-		w.disconnected(node)
-	}
+	w.losePool()
 	w.pool = lost.Restore(backup, "--signing-key", filepath.Join(lost.Dir, "pool.key"))
 	w.pool.Start()
+	w.finishRestore()
+}
+
+func (w *world) losePool() {
+	w.pool.Kill()
+	w.keepServerLogs()
+	for _, node := range w.pool.Nodes {
+		w.disconnected(node)
+	}
+}
+
+func (w *world) finishRestore() {
 	w.removeFeeds(0)
 	w.addFeed("jsonl")
 	w.pool.MustRun("pool", "resume", "--force")

@@ -113,6 +113,10 @@ func init() {
 		{"restore", 1, administered, slow, keepingAnswers(restoreBackup)},
 		{"reimport", 1, administered, slow, keepingAnswers(importOwnExport)},
 
+		{"prepare", 4, administered, slow, prepareRestore},
+		{"prepared-trial", 1, administered, slow, tryPreparedRestore},
+		{"prepared-restore", 1, administered, slow, keepingAnswers(restorePrepared)},
+
 		{"pass-name", 6, administered, quick, passName},
 		{"sip-join-by-name", 10, sipDevice, quick, joinByName},
 		{"sip-answer", 10, sipDevice, quick, answerInWindow},

@@ -111,29 +111,31 @@ func verifyProofs(w *world, complain complaint) {
 	}
 }
 
-// searchForErasedWords looks everywhere for the texts that were removed, or that the audit log does not have any more.
-// Archives and backups keep such texts, as the manual says.
-func searchForErasedWords(w *world, complain complaint) {
+// erasedWords returns the texts that were removed, or that the audit log does not have any more, for diskscan.Find.
+func (w *world) erasedWords() map[string]string {
 	stored := w.storedMessages()
 	mayWait := w.mayBeDelayed || len(w.holds) > 0
 	if mayWait && slices.ContainsFunc(stored.sorted(), func(text *word) bool { return text.owed }) {
 		w.result.counts["skipped: erasures of people that may be waiting"]++
 	}
-	isErased := func(text *word) bool {
+	erased := map[string]string{}
+	for _, text := range w.words {
 		wasPosted := text.kind == messageText && text.message != nil
-		return wasPosted && (text.erased || text.owed && !mayWait || !stored[text])
+		if wasPosted && (text.erased || text.owed && !mayWait || !stored[text]) {
+			erased[text.text] = text.text
+		}
 	}
+	return erased
+}
+
+// searchForErasedWords looks everywhere for erased texts. Archives and backups keep such texts, as the manual says.
+func searchForErasedWords(w *world, complain complaint) {
+	erased := w.erasedWords()
 	places := map[string]string{
 		"the audit log":         w.admin().Must("GET /log/events").Text,
 		"the compliance search": w.officer().Must("GET /messages?filter=%s&all_texts=true", commonWord).Text,
 		"an eDiscovery export":  w.exportCase(""),
 		"a data export":         w.admin().Must("GET /data/export").Text,
-	}
-	erased := map[string]string{}
-	for _, text := range w.words {
-		if isErased(text) {
-			erased[text.text] = text.text
-		}
 	}
 	for _, node := range w.pool.Nodes {
 		if logged := w.wordsIn(node.ServerLog(), messageText, fileContent, searchWord); len(logged) > 0 {
@@ -156,7 +158,7 @@ func searchForErasedWords(w *world, complain complaint) {
 	}
 	for place, content := range places {
 		for text := range w.wordsIn(content) {
-			if isErased(text) {
+			if erased[text.text] != "" {
 				complain("an erased text is in "+place, "%s of %s", text, text.room)
 			}
 		}

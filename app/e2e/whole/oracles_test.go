@@ -32,6 +32,7 @@ var oracles = []oracle{
 	{"catching up", afterEachStep, compareUnreadWithScreens},
 	{"preview", duringOperations, nil},
 	{"answers", duringOperations, nil},
+	{preparationOracle, duringOperations, nil},
 
 	{"who saw this", atChecks, compareReadersWithShown},
 	{"recorded reads", atChecks, compareRecordedReadsWithSent},

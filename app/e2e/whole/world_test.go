@@ -30,6 +30,7 @@ type world struct {
 	signIns      []*device        // all that SIP clients have made
 	windows      map[string]*room // where the first text to each address of a room went
 	formerNames  []string         // of people who were renamed or removed
+	spare        *spareMachine    // nil until a restore is prepared
 
 	step      step // the present one
 	dice      *dice
