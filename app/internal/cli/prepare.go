@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -15,14 +16,15 @@ import (
 )
 
 // preparation has the options of `backup restore --prepare`.
-type preparation struct{ dir string }
+type preparation struct{ dir, metricsFile string }
 
 // preparationOptions are the options of `backup restore` that go with --prepare. The others are about the new pool.
-var preparationOptions = []string{"prepare", "at", "timeline", "passphrase-file", "identity"}
+var preparationOptions = []string{"prepare", "metrics-file", "at", "timeline", "passphrase-file", "identity"}
 
 func (p *preparation) addTo(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&p.dir, "prepare", "",
 		"make no pool, but restore ahead of time into `DIR` for --prepared; later runs apply only what is new")
+	cmd.Flags().StringVar(&p.metricsFile, "metrics-file", "", frombackup.MetricsFileHelp)
 }
 
 // check refuses the options that make no sense with --prepare.
@@ -42,22 +44,24 @@ func (p *preparation) check(cmd *cobra.Command) (err error) {
 
 // prepareRestore runs `backup restore --prepare`.
 func (a *app) prepareRestore(cmd *cobra.Command, source string, p preparation, options frombackup.RestoreOptions) error {
-	if err := p.check(cmd); err != nil {
-		return err
-	}
-	dir, err := filepath.Abs(p.dir)
-	if err != nil {
-		return err
-	}
-	o, err := options.Read()
-	if err != nil {
-		return fmt.Errorf("backup restore: %w", err)
-	}
-	r, err := frombackup.Prepare(cmd.Context(), &a.Shell, source, dir, o)
-	if err != nil {
-		return fmt.Errorf("backup restore: %w", err)
-	}
-	return a.showPrepared(dir, r)
+	return frombackup.WithMetricsFile(p.metricsFile, func() (newestEvent time.Time, err error) {
+		if err := p.check(cmd); err != nil {
+			return newestEvent, err
+		}
+		dir, err := filepath.Abs(p.dir)
+		if err != nil {
+			return newestEvent, err
+		}
+		o, err := options.Read()
+		if err != nil {
+			return newestEvent, fmt.Errorf("backup restore: %w", err)
+		}
+		r, err := frombackup.Prepare(cmd.Context(), &a.Shell, source, dir, o)
+		if err != nil {
+			return newestEvent, fmt.Errorf("backup restore: %w", err)
+		}
+		return r.At.UTC(), a.showPrepared(dir, r)
+	})
 }
 
 func (a *app) showPrepared(dir string, r backup.Advanced) error {

@@ -37,6 +37,9 @@ func (a *app) backupRestoreCmd() *cobra.Command {
 		if cmd.Flags().Changed("prepare") {
 			return a.prepareRestore(cmd, args[0], prepare, options)
 		}
+		if prepare.metricsFile != "" {
+			return shell.Usagef("backup restore: --metrics-file works only with --prepare")
+		}
 		if a.Dir == "" {
 			return shell.Usagef("backup restore: --dir DIR is required: the directory for the new pool")
 		}
