@@ -196,6 +196,11 @@ step_systemd() {
   on_machines systemd.sh package
 }
 
+# The timer of the .deb prepares a restore on a spare machine, which then takes over.
+step_timer() {
+  on_machines prepare.sh package
+}
+
 # Docker runs the Compose file.
 step_compose() {
   on_machines compose.sh package image
@@ -211,4 +216,4 @@ step_upgrade() {
 }
 
 run_steps "softphones interruptions kamailio openldap samba rsyslog ejabberd prometheus lemonldap oidc firefox \
-clamav s3 seaweedfs proxies acme mail notmuch rsmf powershell openapi image systemd compose upgrade" "$@"
+clamav s3 seaweedfs proxies acme mail notmuch rsmf powershell openapi image systemd timer compose upgrade" "$@"

@@ -20,7 +20,7 @@ type plantedBug struct {
 }
 
 // plantedBugs are in packages that few others import, which keeps the build short.
-var plantedBugs = []plantedBug{
+var plantedBugs = append([]plantedBug{
 	{"secrecy", "an answer has a message of a room that the person may not read", "post#10 browse#387", planted.Bug{
 		Name: "messages are read by id without a check of rights", File: "webfront/browser/quotes.go",
 		Is: "c.gate().Some(c.r.Context(), room, wanted)",
@@ -208,7 +208,7 @@ var plantedBugs = []plantedBug{
 		Becomes: `if BUG { file = filepath.Join(dir, "health", usageFile) }
 			return saveReadings(file, readings)`,
 	}},
-}
+}, preparationBugs...)
 
 func allPlantedBugs() (bugs []planted.Bug) {
 	for _, row := range plantedBugs {

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"parley/app/e2e/whole/internal/pooltest"
+	"parley/app/internal/datadir"
 	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/binaries"
 	"parley/internal/testutil/diskscan"
@@ -127,12 +128,17 @@ func copyOf(t *testing.T, dir string) string {
 	return copied
 }
 
-// checkPreparation runs the next preparation.
-func (d *disaster) checkPreparation(t *testing.T, dir string) {
-	d.prepare(t, dir)
-	if found := d.findErased(t, dir); len(found) > 0 {
+// checkNextRuns prepares again, and restores. The disaster comes either before or after that preparation.
+func (d *disaster) checkNextRuns(t *testing.T, dir string, afterPreparation bool) {
+	repeated := copyOf(t, dir)
+	d.prepare(t, repeated)
+	if found := d.findErased(t, repeated); len(found) > 0 {
 		t.Errorf("erased texts are in the prepared directory: %v", found)
 	}
+	if afterPreparation || !datadir.IsPrepared(dir) {
+		dir = repeated
+	}
+	d.checkRestore(t, dir)
 }
 
 // checkRestore restores from a prepared directory, and asks each of the three nodes.
@@ -145,18 +151,41 @@ func (d *disaster) checkRestore(t *testing.T, dir string) {
 	ann := pool.SignedIn("ann")
 	pool.Settle()
 	for _, node := range pool.Nodes {
-		d.checkHistory(t, pool, node)
+		admin := pool.Admin().On(node)
+		d.checkAuditLog(t, admin)
+		checkLoadedState(t, pool, admin)
 		d.checkMessages(t, ann.On(node))
 	}
-	checkStatesAgree(t, pool)
 }
 
-func (d *disaster) checkHistory(t *testing.T, pool *pooltest.Pool, node *pooltest.Node) {
-	pool.MustRun("log", "verify", "--server", node.ID)
-	past := pool.MustRun("log", "state", "--at", fmt.Sprint(d.ordinary.Last), "--json", "--server", node.ID)
-	got := pooltest.DecodeLines[struct{ Chain, State string }](t, past.Stdout)[0]
-	if got.Chain != d.ordinary.Chain || got.State != d.ordinary.State {
-		t.Errorf("%s has %+v, but the ordinary restore has %+v", node.ID, got, d.ordinary)
+type hashes struct{ Chain, State string }
+
+// replay returns what `log state` computes from a node's audit log.
+func replay(t *testing.T, admin *pooltest.Client, offset uint64) hashes {
+	lines := pooltest.DecodeLines[hashes](t, admin.Must("GET /log/state?at=%d", offset).Text)
+	return lines[slices.IndexFunc(lines, func(h hashes) bool { return h.State != "" })]
+}
+
+func (d *disaster) checkAuditLog(t *testing.T, admin *pooltest.Client) {
+	verdict := admin.Must("GET /log/verify").Text
+	if lines := pooltest.DecodeLines[adminapi.VerifyResult](t, verdict); !lines[len(lines)-1].OK {
+		t.Errorf("the audit log of %s does not verify: %s", admin.Node.ID, verdict)
+	}
+	if got := replay(t, admin, d.ordinary.Last); got != (hashes{d.ordinary.Chain, d.ordinary.State}) {
+		t.Errorf("%s has %+v, but the ordinary restore has %+v", admin.Node.ID, got, d.ordinary)
+	}
+}
+
+// checkLoadedState compares the state that a node has loaded from its projections with that of its audit log.
+func checkLoadedState(t *testing.T, pool *pooltest.Pool, admin *pooltest.Client) {
+	var loaded adminapi.Digest
+	pooltest.Until(t, "the hash of the state of "+admin.Node.ID, func() bool {
+		loaded = pooltest.Decode[adminapi.Digest](t, admin.Do("GET /node/digest?at=%d", pool.Head()))
+		return loaded.State != ""
+	})
+	if want := replay(t, admin, uint64(loaded.Offset)).State; loaded.State != want {
+		t.Errorf("%s has the state %s at event %d, but its audit log gives %s",
+			admin.Node.ID, loaded.State, loaded.Offset, want)
 	}
 }
 
@@ -177,48 +206,52 @@ func (d *disaster) checkMessages(t *testing.T, browser *pooltest.Client) {
 	}
 }
 
-// checkStatesAgree compares the state that the nodes have loaded with the state that a replay of the audit log gives.
-func checkStatesAgree(t *testing.T, pool *pooltest.Pool) {
-	for _, node := range pool.Nodes {
-		var loaded adminapi.Digest
-		pooltest.Until(t, "the hash of the state of "+node.ID, func() bool {
-			loaded = pooltest.Decode[adminapi.Digest](t, pool.Admin().On(node).Do("GET /node/digest?at=%d", pool.Head()))
-			return loaded.State != ""
-		})
-		past := pool.MustRun("log", "state", "--at", fmt.Sprint(loaded.Offset), "--json")
-		if want := pooltest.DecodeLines[struct{ State string }](t, past.Stdout)[0].State; loaded.State != want {
-			t.Errorf("%s has the state %s at event %d, but its audit log gives %s",
-				node.ID, loaded.State, loaded.Offset, want)
-		}
-	}
+// A victim is a command that works on a prepared directory.
+type victim struct {
+	from      string // each run gets a new copy of this directory
+	arguments func(t *testing.T, dir string) []string
+	onlyReads bool
 }
 
-// killAtEachChange kills a command before each of its changes, or in a short test before a random one. Each time the
-// command gets a new copy of a prepared directory, and afterwards check gets that copy.
-func (d *disaster) killAtEachChange(t *testing.T, from string, command func(t *testing.T, dir string) []string,
-	check func(t *testing.T, dir string, number int),
-) {
-	all, err := killAtChange(math.MaxInt, d.pool.Program, command(t, copyOf(t, from))...)
+// killAtEachChange kills a command before each of its changes, or in a short test before a random one. Threads make the
+// order of the changes differ a little between runs.
+func (d *disaster) killAtEachChange(t *testing.T, v victim) {
+	all, err := killAtChange(math.MaxInt, d.pool.Program, v.arguments(t, copyOf(t, v.from))...)
 	if err != nil || len(all) < 10 {
 		t.Fatalf("the command makes the changes %q: %v", all, err)
 	}
 	t.Logf("%d changes", len(all))
-	for _, index := range rand.Perm(len(all))[:suite.Size(1, len(all))] {
+	for turn, index := range rand.Perm(len(all))[:suite.Size(1, len(all))] {
 		number := index + 1
 		t.Run(fmt.Sprint("change ", number), func(t *testing.T) {
 			t.Parallel()
-			dir := copyOf(t, from)
-			changes, err := killAtChange(number, d.pool.Program, command(t, dir)...)
-			if err != nil {
-				t.Fatal(err)
+			dir := d.kill(t, v, number)
+			if !v.onlyReads || turn%50 == 0 { // after a reader, every next run finds the same files
+				d.checkNextRuns(t, dir, number%2 == 0)
 			}
-			t.Logf("killed at the last of these changes:\n%s", strings.Join(changes[max(0, len(changes)-5):], "\n"))
-			check(t, dir, number)
 			if !maps.Equal(d.backupFiles, pooltest.Fingerprints(t, d.backup)) {
 				t.Error("the backups have changed")
 			}
 		})
 	}
+}
+
+// kill returns the prepared directory that a killed command leaves.
+func (d *disaster) kill(t *testing.T, v victim, number int) (dir string) {
+	dir = copyOf(t, v.from)
+	var before map[string]string
+	if v.onlyReads {
+		before = pooltest.Fingerprints(t, dir)
+	}
+	changes, err := killAtChange(number, d.pool.Program, v.arguments(t, dir)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Logf("killed at the last of these changes:\n%s", strings.Join(changes[max(0, len(changes)-5):], "\n"))
+	if v.onlyReads && !maps.Equal(before, pooltest.Fingerprints(t, dir)) {
+		t.Error("the prepared directory has changed")
+	}
+	return dir
 }
 
 func TestKillAtEachChange(t *testing.T) {
@@ -227,21 +260,11 @@ func TestKillAtEachChange(t *testing.T) {
 	restore := func(t *testing.T, dir string) []string {
 		return d.restoreOptions("backup", "restore", d.backup, "--prepared", dir, "--dir", t.TempDir(), "--nodes", "3")
 	}
-	// The disaster comes in turn before and after the next preparation.
-	prepareAndRestore := func(t *testing.T, dir string, number int) {
-		repeated := copyOf(t, dir)
-		d.checkPreparation(t, repeated)
-		if number%2 == 0 {
-			dir = repeated
-		}
-		d.checkRestore(t, dir)
+	for name, v := range map[string]victim{
+		"first preparation": {from: filepath.Join(t.TempDir(), "none"), arguments: prepare},
+		"later preparation": {from: d.earlier, arguments: prepare},
+		"restore":           {from: d.earlier, arguments: restore, onlyReads: true},
+	} {
+		t.Run(name, func(t *testing.T) { d.killAtEachChange(t, v) })
 	}
-	t.Run("first preparation", func(t *testing.T) {
-		d.killAtEachChange(t, filepath.Join(t.TempDir(), "none"), prepare, func(t *testing.T, dir string, _ int) {
-			d.checkPreparation(t, dir)
-			d.checkRestore(t, dir)
-		})
-	})
-	t.Run("later preparation", func(t *testing.T) { d.killAtEachChange(t, d.earlier, prepare, prepareAndRestore) })
-	t.Run("restore", func(t *testing.T) { d.killAtEachChange(t, d.earlier, restore, prepareAndRestore) })
 }

@@ -77,7 +77,8 @@ func killAtChange(number int, program string, arguments ...string) (changes []st
 	}
 	defer func() { err = errors.Join(err, command.Process.Release()) }()
 	changes, status, err := trace(command.Process.Pid, number)
-	if err == nil && len(changes) < number && status.ExitStatus() != 0 {
+	isKilled, succeeds := status.Signal() == unix.SIGKILL, len(changes) < number && status.ExitStatus() == 0
+	if err == nil && !succeeds && (!isKilled || len(changes) < number) {
 		said, _ := os.ReadFile(stderr.Name()) // only for the message
 		err = fmt.Errorf("%v: exit code %d: %s", arguments, status.ExitStatus(), said)
 	}
