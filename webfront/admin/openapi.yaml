@@ -3579,6 +3579,11 @@ components:
         public_certificate_not_after:
           description: the same of its certificate for browsers and SIP clients, if it has one
           type: integer
+        set_aside:
+          description: subdirectories of its data directory with old data
+          items:
+            type: string
+          type: array
         settings:
           additionalProperties:
             type: string

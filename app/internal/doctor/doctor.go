@@ -152,6 +152,7 @@ func Examine(f Facts) []Finding {
 	pastElections(f, &out)
 	longStop(f, &out)
 	otherTimelines(f, &out)
+	setAsideData(f, &out)
 	upgrade(f, &out)
 	secondFactor(f, &out)
 	devicePasswords(f, &out)

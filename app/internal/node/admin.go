@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"path/filepath"
 	"time"
 
 	"github.com/google/uuid"
 
+	"parley/app/internal/datadir/aside"
 	"parley/app/internal/datadir/disk"
 	"parley/app/internal/demo"
 	"parley/app/internal/node/health"
@@ -191,6 +193,10 @@ func (n *Node) machine(ctx context.Context, m adminapi.Member) (adminapi.Machine
 	}
 	if r, err := disk.Of(n.cfg.Data); err == nil {
 		out.DiskFree, out.DiskSize = r.Free, r.Total
+	}
+	copies, _ := aside.Copies(n.cfg.Data) // the health checks report a directory that cannot be read
+	for _, path := range copies {
+		out.SetAside = append(out.SetAside, filepath.Base(path))
 	}
 	out.GrowthPerDay, out.GrowthDays = n.growth.PerDay()
 	out.ClockMS = time.Now().UnixMilli()

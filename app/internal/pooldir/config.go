@@ -45,8 +45,8 @@ tls:
   cert: cert.pem
   key: key.pem
 {{- if .Server.PublicCert}}
-  public_cert: ` + publicCertFile + ` # for browsers and SIP clients; replace both files to renew it
-  public_key: ` + publicKeyFile + `
+  public_cert: ` + PublicCertFile + ` # for browsers and SIP clients; replace both files to renew it
+  public_key: ` + PublicKeyFile + `
 {{- end}}
 {{- if .Server.ACME.Directory}}
   acme:

@@ -35,8 +35,11 @@ func ParseNames(names []string) (out []string, err error) {
 func namesText(names []string) []byte { return []byte(strings.Join(names, "\n") + "\n") }
 
 // names returns the further names that all nodes have.
-func (p *Pool) names() ([]string, error) {
-	file := filepath.Join(p.Dir, namesFile)
+func (p *Pool) names() ([]string, error) { return ReadNames(p.Dir) }
+
+// ReadNames returns the further names that a pool's directory has for the certificates of all nodes.
+func ReadNames(dir string) ([]string, error) {
+	file := filepath.Join(dir, namesFile)
 	text, err := userinput.File(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil

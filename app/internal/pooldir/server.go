@@ -4,6 +4,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -16,9 +17,10 @@ const (
 	PassphraseFile = "backup.secret"
 	// UnfinishedFile is the configuration until the setup is complete, so that nothing starts a half-made server.
 	UnfinishedFile = "unfinished.yaml"
+	// PublicCertFile and PublicKeyFile are the copies of --cert and --key.
+	PublicCertFile = "public-cert.pem"
+	PublicKeyFile  = "public-key.pem"
 
-	publicCertFile = "public-cert.pem"
-	publicKeyFile  = "public-key.pem"
 	mailSecretFile = "mail.secret"
 	mailCAFile     = "mail-ca.pem"
 	firstNode      = "n1"
@@ -51,8 +53,8 @@ func (s Server) filesOf(node string) (files []file) {
 		files = append(files, file{filepath.Join(node, PassphraseFile), 0o600, s.Passphrase})
 	}
 	if len(s.PublicCert) > 0 {
-		files = append(files, file{filepath.Join(node, publicCertFile), 0o600, s.PublicCert},
-			file{filepath.Join(node, publicKeyFile), 0o600, s.PublicKey})
+		files = append(files, file{filepath.Join(node, PublicCertFile), 0o600, s.PublicCert},
+			file{filepath.Join(node, PublicKeyFile), 0o600, s.PublicKey})
 	}
 	if s.Mail.User != "" {
 		files = append(files, file{filepath.Join(node, mailSecretFile), 0o600, s.Mail.Password})
@@ -119,6 +121,15 @@ func writeServer(dir string, files []file) (private []string, err error) {
 	}
 	return private, nil
 }
+
+// BelongsToPool reports whether an entry of a server's directory is of no use to a pool with another CA.
+func BelongsToPool(name string) bool {
+	return isNode(name) || slices.Contains([]string{ConfigFile, UnfinishedFile, CAFile, caKeyFile, TokenFile, SignFile,
+		VerifyFile, "cert.pem", "key.pem", namesFile, portsFile, otherNodesFile}, name)
+}
+
+// BasePortOf returns the base port with which the first node has a given port for its peers.
+func BasePortOf(peerPort int) int { return peerPort - portsPerNode - portPeer }
 
 // isAlsoFirstNodeDir reports whether the directory is that of the first node too.
 // A copy of a node's directory has no token.

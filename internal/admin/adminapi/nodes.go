@@ -168,6 +168,7 @@ type Machine struct {
 	DiskSize          uint64       `json:"disk_size" doc:"bytes; 0: not known"`
 	GrowthPerDay      uint64       `json:"growth_per_day" doc:"bytes by which its data disk fills in a day"`
 	GrowthDays        int          `json:"growth_days,omitempty" doc:"days of readings; a forecast needs 8"`
+	SetAside          []string     `json:"set_aside,omitempty" doc:"subdirectories of its data directory with old data"`
 	SpareVoters       int          `json:"spare_voters" doc:"how many more voters the pool can lose; less than 0: it has no majority"`
 	Unusual           []string     `json:"unusual,omitempty" doc:"settings that are unusual, and what they mean"`
 

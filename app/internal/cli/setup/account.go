@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"syscall"
 
+	"parley/app/internal/datadir/aside"
 	"parley/internal/base/osuser"
 )
 
@@ -96,7 +97,7 @@ func (a *account) takeOwnership(paths ...string) error {
 			switch {
 			case err != nil:
 				return err
-			case entry.IsDir() && entry.Name() == lostAndFound:
+			case entry.IsDir() && (entry.Name() == lostAndFound || aside.IsCopy(entry.Name())):
 				return fs.SkipDir
 			}
 			return os.Lchown(name, a.uid, a.gid)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"syscall"
 
+	"parley/app/internal/datadir/aside"
 	"parley/app/internal/pooldir"
 	"parley/internal/base/durable"
 	"parley/internal/storage/destination"
@@ -43,8 +44,11 @@ type claimedDirectory struct {
 // claimDirectories claims all directories of the server.
 func (p *plan) claimDirectories(d *directories, left leftovers) error {
 	if _, err := os.Stat(p.file(pooldir.ConfigFile)); err == nil {
-		return fmt.Errorf("%s is in use: it has the configuration of a server; "+
-			"move its files away, or give another --dir", p.dir)
+		return fmt.Errorf("%s is in use: it has the configuration of a server; %s",
+			p.dir, p.adviceForOldFiles("move its files away, or give another --dir"))
+	}
+	if aside.Replacing(p.dir) || aside.Replacing(p.dataDir) {
+		return fmt.Errorf("a restore into %s has not finished; run its command again", p.dir)
 	}
 	harmless := left.files
 	target, err := os.Readlink(p.file(dataName))
@@ -52,13 +56,13 @@ func (p *plan) claimDirectories(d *directories, left leftovers) error {
 	if linked {
 		harmless = append(harmless, dataName)
 	}
-	if err := d.claim(p.dir, 0o755, "give a new or empty --dir", harmless...); err != nil {
+	if err := d.claim(p.dir, 0o755, p.adviceForOldFiles("give a new or empty --dir"), harmless...); err != nil {
 		return destination.Explain(p.dir, err)
 	}
 	if err := p.markUnfinished(); err != nil {
 		return destination.Explain(p.dir, err)
 	}
-	if err := d.claimForService(p.dataDir, "move the old data away", left.data...); err != nil {
+	if err := d.claimForService(p.dataDir, p.adviceForOldFiles("move the old data away"), left.data...); err != nil {
 		return err
 	}
 	if !p.trial {
@@ -70,6 +74,16 @@ func (p *plan) claimDirectories(d *directories, left leftovers) error {
 		return os.Symlink(serviceData, p.file(dataName))
 	}
 	return nil
+}
+
+const addSetAside = "add --set-aside to move the old server's keys and data aside, and keep its settings"
+
+// adviceForOldFiles returns the next step if a directory is in use. Only a restore can set old files aside.
+func (p *plan) adviceForOldFiles(otherwise string) string {
+	if p.source == "" {
+		return otherwise
+	}
+	return addSetAside + "; or " + otherwise
 }
 
 // claimDestinations claims the directories for the backups and the archive.
@@ -129,7 +143,8 @@ func (d *directories) claim(dir string, mode os.FileMode, advice string, harmles
 	}
 	slices.Sort(names)
 	for _, name := range names {
-		if name != lostAndFound && !strings.HasPrefix(name, probePrefix) && !slices.Contains(harmless, name) {
+		isIgnored := name == lostAndFound || strings.HasPrefix(name, probePrefix) || aside.IsCopy(name)
+		if !isIgnored && !slices.Contains(harmless, name) {
 			return errors.Join(fmt.Errorf("%s is in use: it contains %s; %s", dir, name, advice), lock.Close())
 		}
 	}
@@ -162,6 +177,13 @@ func (d *directories) keep(dir, name string) {
 		if c := &d.claimed[i]; c.lock.Name() == dir {
 			c.before = append(c.before, name)
 		}
+	}
+}
+
+// leaveContents makes undo remove nothing from the directories that have been claimed so far.
+func (d *directories) leaveContents() {
+	for i := range d.claimed {
+		d.claimed[i].shared = true
 	}
 }
 

@@ -5,11 +5,14 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/config"
@@ -29,12 +32,24 @@ type options struct {
 	source                   string // the backup of --restore
 	restore                  frombackup.RestoreOptions
 	notifications            notifications
+	setAside                 bool
+	nodeDir                  string
+
+	// The rest is set only with --set-aside or --node-dir.
+	typed           map[string]bool // the names of the options that were given
+	line            string          // these options with their values
+	dataDir         string          // of the old server
+	carriesSettings bool            // the old server has a configuration, which replaces the defaults
 }
 
 func (o *options) addTo(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&o.source, "restore", "", "take the data from the `BACKUP` in this directory or bucket")
 	o.restore.AddTo(cmd)
+	f.BoolVar(&o.setAside, "set-aside", false,
+		"replace the stopped server in --dir: keep its settings, and move its keys and data into subdirectories")
+	f.StringVar(&o.nodeDir, "node-dir", "",
+		"install the node in this `DIR`, such as new/n2, which 'parley backup restore' has written")
 	f.StringVar(&o.host, "host", "", "the DNS `NAME` or IP address of this machine, which people will open")
 	f.StringVar(&o.domain, "domain", "", "the `DOMAIN` after the @ in user addresses; it cannot be changed later")
 	f.StringVar(&o.admin, "admin", "", "`ADDRESS` of the first administrator, with or without the domain")
@@ -53,6 +68,33 @@ func (o *options) addTo(cmd *cobra.Command) {
 	f.IntVar(&o.httpsPort, "https-port", 0,
 		"`PORT` of the web client and the admin API (default: 443 for the service, otherwise the base port + 12)")
 	f.IntVar(&o.basePort, "base-port", 15000, "the server's other ports are `PORT` + 10 to PORT + 14")
+}
+
+func (o *options) noteTyped(cmd *cobra.Command) {
+	o.typed = map[string]bool{}
+	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if f.Changed {
+			o.typed[f.Name] = true
+			o.line += fmt.Sprintf(" --%s=%q", f.Name, f.Value)
+		}
+	})
+}
+
+// checkReplacing finds options that do not go with --set-aside or --node-dir.
+func (o *options) checkReplacing() error {
+	if o.nodeDir == "" {
+		if o.source == "" {
+			return errors.New("--set-aside needs --restore or --node-dir")
+		}
+		return nil
+	}
+	allowed := []string{"node-dir", "set-aside", "host"}
+	for _, name := range slices.Sorted(maps.Keys(o.typed)) {
+		if !slices.Contains(allowed, name) {
+			return fmt.Errorf("leave out --%s: with --node-dir, `parley backup restore` has decided that", name)
+		}
+	}
+	return nil
 }
 
 // plan is what the command will create. Its directories are absolute.
@@ -94,7 +136,7 @@ func (o options) plan() (p *plan, err error) {
 	if p.isService() {
 		server.HTTPSPort = cmp.Or(o.httpsPort, 443)
 	}
-	server.PublicURL = "https://" + strings.TrimSuffix(net.JoinHostPort(p.host, p.pool.HTTPSPort()), ":443")
+	server.PublicURL = publicURL(p.host, p.pool.HTTPSPort())
 	server.BackupDir, server.HourlyBackups = p.backupDir, true
 	server.Passphrase = []byte(rand.Text() + rand.Text() + "\n")
 	if net.ParseIP(p.host) != nil && (o.usesACME() || o.certFile != "") { // clients name no IP address in the handshake
@@ -104,6 +146,10 @@ func (o options) plan() (p *plan, err error) {
 		server.ACME = config.ACME{Directory: cmp.Or(o.acmeDirectory, letsEncrypt), Names: names, Email: o.acmeEmail}
 	}
 	return p, p.pool.Check()
+}
+
+func publicURL(host, port string) string {
+	return "https://" + strings.TrimSuffix(net.JoinHostPort(host, port), ":443")
 }
 
 func (o options) usesACME() bool { return o.acme || o.acmeDirectory != "" }
@@ -151,7 +197,11 @@ func (p *plan) chooseDirectories(o options) (err error) {
 	if p.isService() {
 		parent, p.dataDir = serviceFiles, serviceData
 	}
+	p.dataDir = cmp.Or(o.dataDir, p.dataDir)
 	if p.trial { // a rehearsal repeats the real command, whose --backup-dir is production's
+		return nil
+	}
+	if o.carriesSettings && o.backupDir == "" { // the old server has a bucket, or no scheduled backups
 		return nil
 	}
 	if p.backupDir, err = filepath.Abs(cmp.Or(o.backupDir, filepath.Join(parent, "backup"))); err != nil {

@@ -20,51 +20,69 @@ import (
 )
 
 // restore creates a server with the data of a backup, and returns the function that prints the result.
-func (p *plan) restore(ctx context.Context, sh *shell.Shell, source string, options frombackup.RestoreOptions) (
+func (p *plan) restore(ctx context.Context, sh *shell.Shell, options frombackup.RestoreOptions) (
 	report func() error, err error,
 ) {
 	restoring, err := options.Read()
 	if err != nil {
 		return nil, err
 	}
-	if options.PassphraseFile != "" { // the copy that the administrator keeps opens the new backups too
-		if p.pool.Server.Passphrase, err = os.ReadFile(options.PassphraseFile); err != nil {
-			return nil, err
-		}
+	if err := p.takePassphrase(options.PassphraseFile); err != nil {
+		return nil, err
 	}
-	restoring.Pool = p.pool
-	restoring.Dir = filepath.Join(p.dataDir, "restoring") // on the disk that has room for the data
 	var restored backup.Restored
-	err = p.create(func() error {
-		err := p.asReaderOf(ctx, source, func() (err error) {
-			restored, err = frombackup.Restore(ctx, sh, source, restoring)
-			return err
-		})
-		if err != nil {
-			return err
-		}
-		private, err := restored.Pool.CopyToServer(p.dir)
-		if err != nil {
-			return err
-		}
-		if err := p.markBackupDir(ctx, restored.State); err != nil {
-			return err
-		}
-		if err := p.moveData(restored.Pool); err != nil {
-			return err
-		}
-		return p.account.takeOwnership(append(private, p.dataDir)...)
+	err = p.create(func() (err error) {
+		restored, err = p.restoreInto(ctx, sh, restoring, p.dir, p.dataDir)
+		return err
 	})
 	if err != nil {
 		return nil, err
 	}
 	restored.Pool, err = pooldir.Open(p.dir)
-	return func() error { return p.reportRestore(sh, restored, options.PassphraseFile == "") }, err
+	return func() error {
+		out := outcome{toDo: p.stepsToDo(restored, options.PassphraseFile == ""), setAside: []string{},
+			url: p.pool.Server.PublicURL, backups: p.backupDir + ", encrypted", backupDir: p.backupDir}
+		return p.reportRestore(sh, restored, out)
+	}, err
+}
+
+// takePassphrase lets the copy of the passphrase that the administrator keeps open the new backups too.
+func (p *plan) takePassphrase(file string) (err error) {
+	if file != "" {
+		p.pool.Server.Passphrase, err = os.ReadFile(file)
+	}
+	return err
+}
+
+// restoreInto writes the files and the data of the restored server into two directories.
+func (p *plan) restoreInto(ctx context.Context, sh *shell.Shell, restoring backup.Restoring, files, data string) (
+	restored backup.Restored, err error,
+) {
+	restoring.Pool = p.pool
+	restoring.Dir = filepath.Join(data, "restoring") // on the disk that has room for the data
+	err = p.asReaderOf(ctx, p.source, func() (err error) {
+		restored, err = frombackup.Restore(ctx, sh, p.source, restoring)
+		return err
+	})
+	if err != nil {
+		return restored, err
+	}
+	private, err := restored.Pool.CopyToServer(files)
+	if err != nil {
+		return restored, err
+	}
+	if err := p.markBackupDir(ctx, restored.State); err != nil {
+		return restored, err
+	}
+	if err := moveData(restored.Pool, data); err != nil {
+		return restored, err
+	}
+	return restored, p.account.takeOwnership(append(private, data)...)
 }
 
 // markBackupDir readies the directory for the backups of a restored server. A trial copy has none.
 func (p *plan) markBackupDir(ctx context.Context, s *chat.State) error {
-	if p.trial {
+	if p.backupDir == "" {
 		return nil
 	}
 	for _, archive := range archiveDirs(s) {
@@ -84,8 +102,8 @@ func (p *plan) asReaderOf(ctx context.Context, source string, restore func() err
 	return p.account.run(restore)
 }
 
-// moveData moves the data of a restored pool into the server's data directory, and removes the rest of that pool.
-func (p *plan) moveData(restored *pooldir.Pool) error {
+// moveData moves the data of a restored pool into a directory, and removes the rest of that pool.
+func moveData(restored *pooldir.Pool, to string) error {
 	c, err := restored.Nodes[0].Load(nil)
 	if err != nil {
 		return err
@@ -95,14 +113,14 @@ func (p *plan) moveData(restored *pooldir.Pool) error {
 		return err
 	}
 	for _, entry := range entries {
-		if err := os.Rename(filepath.Join(c.Data, entry.Name()), filepath.Join(p.dataDir, entry.Name())); err != nil {
+		if err := os.Rename(filepath.Join(c.Data, entry.Name()), filepath.Join(to, entry.Name())); err != nil {
 			return err
 		}
 	}
 	if err := os.RemoveAll(restored.Dir); err != nil {
 		return err
 	}
-	return durable.Sync(p.dataDir)
+	return durable.Sync(to)
 }
 
 // archiveDirs returns the directories to which the feeds of a pool write.
@@ -148,23 +166,29 @@ func checkArchive(dir string) error {
 	return probe(dir)
 }
 
-// reportRestore prints what was restored, and what remains to do.
-func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored, newPassphrase bool) error {
-	configFile := p.file(pooldir.ConfigFile)
-	toDo := append([]string{}, frombackup.SettingsToDo(r, configFile)...)
-	if !p.trial { // finding these steps writes into the archives
-		toDo = slices.Concat(toDo, p.stepsAfterRestore(r.State, newPassphrase), p.remainingSteps())
+// stepsToDo returns what remains to do for a restored server that has only the settings of the backup.
+func (p *plan) stepsToDo(r backup.Restored, newPassphrase bool) []string {
+	toDo := append([]string{}, frombackup.SettingsToDo(r, p.file(pooldir.ConfigFile))...)
+	if p.trial { // finding the other steps writes into the archives
+		return toDo
 	}
+	return slices.Concat(toDo, p.stepsAfterRestore(r.State, newPassphrase), p.remainingSteps())
+}
+
+// reportRestore prints what was restored, and what remains to do.
+func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored, out outcome) error {
+	configFile, toDo := p.file(pooldir.ConfigFile), out.toDo
 	if sh.JSON {
 		fields := frombackup.Fields(r)
-		maps.Copy(fields, map[string]any{"config": configFile, "url": p.pool.Server.PublicURL,
-			"backup_dir": p.backupDir, "start": p.startCommand(), "to_do": toDo})
+		maps.Copy(fields, map[string]any{"config": configFile, "url": out.url, "set_aside": out.setAside,
+			"backup_dir": out.backupDir, "start": p.startCommand(), "to_do": toDo})
 		return sh.Emit(fields)
 	}
 	sh.Say("%s", frombackup.Headline(r))
 	frombackup.SayNotes(sh, r)
-	sh.Say("\nAddress        %s", p.pool.Server.PublicURL)
+	sh.Say("\nAddress        %s", out.url)
 	sh.Say("Configuration  %s, with a new certificate authority", configFile)
+	saySetAside(sh, out.setAside)
 	if p.trial {
 		for _, step := range toDo {
 			sh.Say("NOTE: %s", step)
@@ -176,9 +200,11 @@ func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored, newPassphrase b
 	for _, dir := range archiveDirs(r.State) {
 		sh.Say("Archive        %s", dir)
 	}
-	sh.Say("Backups        %s, encrypted", p.backupDir)
+	if out.backups != "" {
+		sh.Say("Backups        %s", out.backups)
+	}
 	sayNextSteps(sh, toDo, p.startCommand())
 	sh.Say("")
-	frombackup.SayChecklist(sh, r, true)
+	frombackup.SayChecklist(sh, r, out.backups != "")
 	return nil
 }

@@ -2,6 +2,8 @@
 // options and the machine, writes the files, and runs the node once to create the first administrator, the category
 // and the archive feed. With --restore it takes the data from a backup instead. If a step fails, it removes what it has
 // written. If it is killed, the next run replaces what it has left.
+//
+// With --set-aside or --node-dir, a restored node takes the place of an old one: see replacement.
 package setup
 
 import (
@@ -24,7 +26,9 @@ import (
 const example = `  parley init --dir /etc/parley --host chat.example.com --domain example.com --admin alice@example.com
   parley init --dir /etc/parley --host chat.example.com --domain example.com --admin alice --acme
   parley init --dir chat --host localhost --domain example.com --admin alice
-  parley init --dir /etc/parley --host chat.example.com --restore /mnt/old-backup --passphrase-file backup.secret`
+  parley init --dir /etc/parley --host chat.example.com --restore /mnt/old-backup --passphrase-file backup.secret
+  parley init --restore /srv/parley/backup --set-aside --closed
+  parley init --node-dir new/n2 --set-aside`
 
 // Command returns `parley init`.
 func Command(sh *shell.Shell, run RunNode) *cobra.Command {
@@ -38,6 +42,13 @@ func Command(sh *shell.Shell, run RunNode) *cobra.Command {
 	o.addTo(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		o.dir = sh.Dir
+		if o.setAside || o.nodeDir != "" {
+			o.noteTyped(cmd)
+			if err := o.replace(cmd.Context(), sh); err != nil {
+				return fmt.Errorf("init: %w", err)
+			}
+			return nil
+		}
 		p, err := o.plan()
 		if err != nil {
 			return shell.Usagef("init: %w", err)
@@ -48,7 +59,7 @@ func Command(sh *shell.Shell, run RunNode) *cobra.Command {
 		}
 		var report func() error
 		if o.source != "" {
-			report, err = p.restore(cmd.Context(), sh, o.source, o.restore)
+			report, err = p.restore(cmd.Context(), sh, o.restore)
 		} else {
 			report, err = p.begin(cmd.Context(), sh, run)
 		}

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"parley/app/internal/datadir"
+	"parley/app/internal/datadir/aside"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/internal/base/durable"
@@ -55,8 +56,11 @@ func (p *plan) isOtherFile(name string) bool {
 	return name != pooldir.UnfinishedFile && name != dataName && (err != nil || !info.IsDir())
 }
 
-// namesIn returns the names in a directory. What it cannot read is no leftover, and claim reports it.
-func namesIn(dir string) (names []string) {
+// namesIn returns the names in a directory, except old files that were set aside, which are never leftovers.
+func namesIn(dir string) []string { return slices.DeleteFunc(allNamesIn(dir), aside.IsCopy) }
+
+// allNamesIn returns the names in a directory, or none if it cannot read them. claim reports that.
+func allNamesIn(dir string) (names []string) {
 	entries, _ := os.ReadDir(dir)
 	for _, entry := range entries {
 		names = append(names, entry.Name())

@@ -1,0 +1,69 @@
+package processes
+
+import (
+	"slices"
+	"testing"
+)
+
+// aServerWithABackup sets up the service with a certificate of its own and the user bob, and stops it.
+var aServerWithABackup = commandSteps(
+	"export PARLEY_DIR=/etc/parley; parley pool init --dir other --nodes 1 --host n1=chat.example.com", "",
+	"parley init --host chat.example.com --domain example.com --admin alice "+
+		"--cert other/n1/cert.pem --key other/n1/key.pem", "",
+	"systemctl start parley; parley user new bob; until parley backup now; do sleep 0.2; done", "",
+	"systemctl stop parley", "",
+)
+
+const restoreInPlace = "parley init --restore /srv/parley/backup --set-aside"
+
+func TestAKilledRestoreInPlaceIsRepeated(t *testing.T) {
+	steps := slices.Clone(aServerWithABackup)
+	for _, sign := range []string{"/var/lib/parley/.incoming/restoring", "/var/lib/parley/.committed",
+		"/etc/parley/.setting-aside", "/var/lib/parley/.setting-aside", "/etc/parley/.installing"} {
+		steps = append(steps, commandSteps(
+			"cp /var/lib/parley/identity.json before.json; "+restoreInPlace+" & "+
+				"until [ -e "+sign+" ] || ! kill -0 $!; do :; done; kill -9 $! || true; wait $! || true", "",
+			restoreInPlace, "…\nSet aside      /etc/parley/set-aside-… and /var/lib/parley/set-aside-…\n…\n",
+			"grep -qxFf before.json /var/lib/parley/set-aside-*/identity.json", "",
+			"systemctl start parley; parley user get bob; until parley backup now; do sleep 0.2; done", "",
+			"systemctl stop parley; find /etc/parley /var/lib/parley -maxdepth 1 -name '.*'; echo end", "end\n",
+		)...)
+	}
+	follow(t, steps, t.TempDir())
+}
+
+func TestNoNodeStartsOnHalfReplacedData(t *testing.T) {
+	follow(t, append(slices.Clone(aServerWithABackup), commandSteps(
+		"cp -a /etc/parley old; mkdir -p /var/lib/parley/.setting-aside/raft", "", // this stops the move halfway
+		restoreInPlace+" 2>&1 | tail -1", "parley: init: … run the same command again to put it in place\n",
+		"rmdir /var/lib/parley/.setting-aside/raft", "",
+		"parley serve --config old/parley.yaml 2>&1 | tail -1", "parley: serve: … has not finished; …\n",
+		"parley init --host chat.example.com --domain example.com --admin alice",
+		"parley: init: a restore into /etc/parley has not finished; run its command again\n",
+		restoreInPlace, "…\nThe pool sip:parley@example.com as it was after event …\n…\n",
+		"ls -d /var/lib/parley/set-aside-*/log /etc/parley/set-aside-*/ca.key | wc -l | grep -x 2", "",
+		"systemctl start parley; parley user get bob", "",
+	)...), t.TempDir())
+}
+
+func TestRestoreOnANewMachineWithACopyOfTheSettings(t *testing.T) {
+	follow(t, append(slices.Clone(aServerWithABackup), commandSteps(
+		"rm -r /var/lib/parley/* /etc/parley/data; chown -R root: /etc/parley", "",
+		restoreInPlace, "",
+		"find /etc/parley -maxdepth 1 -user parley | sort",
+		"/etc/parley/backup.secret\n/etc/parley/key.pem\n/etc/parley/pool.key\n"+
+			"/etc/parley/public-cert.pem\n/etc/parley/public-key.pem\n",
+		"systemctl start parley; parley user get bob; until parley backup now; do sleep 0.2; done", "",
+	)...), t.TempDir())
+}
+
+func TestARestoredNodeKeepsTheSettingsOfTheService(t *testing.T) {
+	follow(t, append(slices.Clone(aServerWithABackup), commandSteps(
+		"unset PARLEY_DIR; parley backup restore --passphrase-file /etc/parley/backup.secret /srv/parley/backup "+
+			"--dir new --host n1=chat.example.com", "",
+		"chmod -R a+r new/n1; parley init --node-dir new/n1 --set-aside", "",
+		"stat -c '%U %a' /etc/parley/{key.pem,pool.key} | uniq | grep -x 'parley 600'", "",
+		"systemctl start parley; cp /etc/parley/parley.yaml new/n1/; grep 'https: \":443\"' new/n1/parley.yaml", "",
+		"export PARLEY_DIR=$PWD/new; parley user get bob; until parley backup now; do sleep 0.2; done", "",
+	)...), t.TempDir())
+}
