@@ -10,9 +10,12 @@ var aServerWithABackup = commandSteps(
 	"export PARLEY_DIR=/etc/parley; parley pool init --dir other --nodes 1 --host n1=chat.example.com", "",
 	"parley init --host chat.example.com --domain example.com --admin alice "+
 		"--cert other/n1/cert.pem --key other/n1/key.pem", "",
-	"systemctl start parley; parley user new bob; until parley backup now; do sleep 0.2; done", "",
+	"systemctl start parley; parley user new bob; "+backUp, "",
 	"systemctl stop parley", "",
 )
+
+// backUp waits for the backup that a server makes at its start, and then adds one.
+const backUp = "for try in {1..100}; do parley backup now && break; sleep 0.2; done; [ $try -lt 100 ]"
 
 const restoreInPlace = "parley init --restore /srv/parley/backup --set-aside"
 
@@ -25,7 +28,7 @@ func TestAKilledRestoreInPlaceIsRepeated(t *testing.T) {
 				"until [ -e "+sign+" ] || ! kill -0 $!; do :; done; kill -9 $! || true; wait $! || true", "",
 			restoreInPlace, "…\nSet aside      /etc/parley/set-aside-… and /var/lib/parley/set-aside-…\n…\n",
 			"grep -qxFf before.json /var/lib/parley/set-aside-*/identity.json", "",
-			"systemctl start parley; parley user get bob; until parley backup now; do sleep 0.2; done", "",
+			"systemctl start parley; parley user get bob; "+backUp, "",
 			"systemctl stop parley; find /etc/parley /var/lib/parley -maxdepth 1 -name '.*'; echo end", "end\n",
 		)...)
 	}
@@ -53,7 +56,7 @@ func TestRestoreOnANewMachineWithACopyOfTheSettings(t *testing.T) {
 		"find /etc/parley -maxdepth 1 -user parley | sort",
 		"/etc/parley/backup.secret\n/etc/parley/key.pem\n/etc/parley/pool.key\n"+
 			"/etc/parley/public-cert.pem\n/etc/parley/public-key.pem\n",
-		"systemctl start parley; parley user get bob; until parley backup now; do sleep 0.2; done", "",
+		"systemctl start parley; parley user get bob; "+backUp, "",
 	)...), t.TempDir())
 }
 
@@ -64,6 +67,6 @@ func TestARestoredNodeKeepsTheSettingsOfTheService(t *testing.T) {
 		"chmod -R a+r new/n1; parley init --node-dir new/n1 --set-aside", "",
 		"stat -c '%U %a' /etc/parley/{key.pem,pool.key} | uniq | grep -x 'parley 600'", "",
 		"systemctl start parley; cp /etc/parley/parley.yaml new/n1/; grep 'https: \":443\"' new/n1/parley.yaml", "",
-		"export PARLEY_DIR=$PWD/new; parley user get bob; until parley backup now; do sleep 0.2; done", "",
+		"export PARLEY_DIR=$PWD/new; parley user get bob; "+backUp, "",
 	)...), t.TempDir())
 }

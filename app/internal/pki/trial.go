@@ -1,6 +1,9 @@
 package pki
 
-import "slices"
+import (
+	"crypto/x509"
+	"slices"
+)
 
 // trialUnit is in the name of a trial copy's CA. Certificates store it, so it must not change.
 const trialUnit = "parley trial copy"
@@ -17,4 +20,11 @@ func (ca *CA) AsTrial() (*CA, error) {
 // IsTrial reports whether the CA of a trial copy has issued the node's certificate.
 func (id *Identity) IsTrial() bool {
 	return slices.Contains(id.get().Cert.Leaf.Issuer.OrganizationalUnit, trialUnit)
+}
+
+// IsTrialAuthority reports whether a file has the certificate of a trial copy's CA.
+func IsTrialAuthority(file string) (bool, error) {
+	certs, err := ReadCertificates(file)
+	isTrial := func(c *x509.Certificate) bool { return slices.Contains(c.Subject.OrganizationalUnit, trialUnit) }
+	return slices.ContainsFunc(certs, isTrial), err
 }

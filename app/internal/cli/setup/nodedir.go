@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"parley/app/internal/backup"
+	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/config"
 	"parley/app/internal/datadir"
@@ -37,8 +38,8 @@ func (r *replacement) installNode(ctx context.Context, sh *shell.Shell, o *optio
 		return err
 	}
 	r.host = node.Host
-	if r.trial, err = datadir.IsTrial(node.Data); err != nil {
-		return err
+	if r.trial, err = pki.IsTrialAuthority(node.TLS.CA); err != nil {
+		return fmt.Errorf("--node-dir: %w", err)
 	}
 	if err := r.checkNode(ctx, o, node); err != nil {
 		return err
@@ -56,7 +57,13 @@ func (r *replacement) installNode(ctx context.Context, sh *shell.Shell, o *optio
 		if err := r.copyNodeFiles(node, files); err != nil {
 			return node.Config, err
 		}
-		if err := r.makeNodeData(ctx, sh, o, node, data); err != nil {
+		if err := node.checkKeys(files); err != nil {
+			return node.Config, err
+		}
+		if err := r.makeNodeData(ctx, sh, o, node, files, data); err != nil {
+			return node.Config, err
+		}
+		if err := os.RemoveAll(filepath.Join(files, backup.StartFile)); err != nil {
 			return node.Config, err
 		}
 		end, err := node.checkData(data)
@@ -83,12 +90,6 @@ func readNodeDir(dir string) (node nodeDir, err error) {
 			"`parley backup restore` has written, such as new/n1", dir, pooldir.ConfigFile)
 	}
 	if node.Config, err = config.Load(config.Sources{File: file}); err != nil {
-		return node, fmt.Errorf("--node-dir: %w", err)
-	}
-	if _, err := pki.ReadOwn(node.Node, node.TLS.CA, node.TLS.Cert, node.TLS.Key, time.Now()); err != nil {
-		return node, fmt.Errorf("--node-dir: %w", err)
-	}
-	if _, err := pki.LoadSigningKeys(node.SigningKey); err != nil {
 		return node, fmt.Errorf("--node-dir: %w", err)
 	}
 	if node.Data != filepath.Join(node.dir, dataName) {
@@ -139,10 +140,11 @@ func (r *replacement) refuseOldFiles() error {
 		return err
 	}
 	files := slices.DeleteFunc(allNamesIn(r.dir), func(name string) bool { return !pooldir.BelongsToPool(name) })
-	for dir, names := range map[string][]string{r.dir: files, r.dataDir: data} {
-		if len(names) > 0 {
-			return fmt.Errorf("%s is in use: it contains %s; %s", dir, names[0], addSetAside)
-		}
+	switch {
+	case len(files) > 0:
+		return fmt.Errorf("%s is in use: it contains %s; %s", r.dir, files[0], addSetAside)
+	case len(data) > 0:
+		return fmt.Errorf("%s is in use: it contains %s; %s", r.dataDir, data[0], addSetAside)
 	}
 	return nil
 }
@@ -190,10 +192,48 @@ func (r *replacement) copyNodeFiles(node nodeDir, to string) error {
 	})
 }
 
-// makeNodeData fills a directory with the data of the node.
-func (r *replacement) makeNodeData(ctx context.Context, sh *shell.Shell, o *options, node nodeDir, to string) error {
+// checkKeys checks the copies of the node's certificate and keys in a directory.
+func (n nodeDir) checkKeys(dir string) error {
+	copyOf := func(path string) string { return filepath.Join(dir, filepath.Base(path)) }
+	_, err := pki.ReadOwn(n.Node, copyOf(n.TLS.CA), copyOf(n.TLS.Cert), copyOf(n.TLS.Key), time.Now())
+	if err == nil {
+		_, err = pki.LoadSigningKeys(copyOf(n.SigningKey))
+	}
+	if err != nil {
+		return fmt.Errorf("the certificate or a key in %s cannot be used, so nothing was changed: %w", n.dir, err)
+	}
+	return nil
+}
+
+// makeNodeData fills the directory to with the data of the node. files has the copies of the node's other files.
+func (r *replacement) makeNodeData(ctx context.Context, sh *shell.Shell, o *options, node nodeDir, files, to string,
+) error {
+	if o.source == "" {
+		return r.copyNodeData(node, to)
+	}
+	key, err := o.restore.Key()
+	if err == nil && key == nil {
+		key, err = r.oldPassphrase()
+	}
+	if err != nil {
+		return err
+	}
+	restoring := backup.NodeRestoring{Start: filepath.Join(files, backup.StartFile), Config: node.Config, Key: key,
+		Prepared: o.restore.Prepared}
+	restoring.Config.Data, restoring.Config.TLS.CA = to, filepath.Join(files, filepath.Base(node.TLS.CA))
+	return r.asReaderOf(ctx, o.source, func() error {
+		advanced, err := frombackup.RestoreNode(ctx, sh, o.source, restoring)
+		if err == nil && !sh.JSON {
+			frombackup.SayLacking(sh, advanced.Contents)
+		}
+		return err
+	})
+}
+
+func (r *replacement) copyNodeData(node nodeDir, to string) error {
 	if !slices.Contains(allNamesIn(node.Data), datadir.Log) {
-		return fmt.Errorf("%s has no restored data; copy the whole directory of the node to this machine", node.Data)
+		return fmt.Errorf("%s has no restored data; copy the whole directory of the node to this machine, "+
+			"or add --restore BACKUP", node.Data)
 	}
 	if err := refuseRunning(node.Data); err != nil {
 		return err

@@ -42,9 +42,9 @@ func (r *replacement) readBackupOptions(ctx context.Context, o *options) (
 	hasParts := func(encrypted bool) bool {
 		return slices.ContainsFunc(set.Parts, func(p backup.Part) bool { return p.Encrypted == encrypted })
 	}
-	if hasParts(true) && restoring.Key == nil && r.old.Backup.PassphraseFile != "" {
-		if restoring.Key, err = backup.NewKey(r.old.Backup.PassphraseFile, ""); err != nil {
-			return restoring, end, fmt.Errorf("the old server's passphrase: %w; give --passphrase-file", err)
+	if hasParts(true) && restoring.Key == nil {
+		if restoring.Key, err = r.oldPassphrase(); err != nil {
+			return restoring, end, err
 		}
 	}
 	if !set.Last().Encrypted && restoring.Keys == nil && !restoring.NoKeys && r.old.SigningKey != "" {
@@ -53,6 +53,18 @@ func (r *replacement) readBackupOptions(ctx context.Context, o *options) (
 		}
 	}
 	return restoring, end, nil
+}
+
+// oldPassphrase returns the key of the old server's backups, or nil if they had no passphrase.
+func (r *replacement) oldPassphrase() (*backup.Key, error) {
+	if r.old == nil {
+		return nil, nil
+	}
+	key, err := backup.NewKey(r.old.Backup.PassphraseFile, "")
+	if err != nil {
+		return nil, fmt.Errorf("the old server's passphrase: %w; give --passphrase-file", err)
+	}
+	return key, nil
 }
 
 // oldSigningKeys returns the keys of the old server. A log that names no key was signed with the first one of its

@@ -88,10 +88,14 @@ func (o *options) checkReplacing() error {
 		}
 		return nil
 	}
-	allowed := []string{"node-dir", "set-aside", "host"}
+	allowed := []string{"node-dir", "set-aside", "host", "restore"}
+	if o.source != "" {
+		allowed = append(allowed, "prepared", "passphrase-file", "identity")
+	}
 	for _, name := range slices.Sorted(maps.Keys(o.typed)) {
 		if !slices.Contains(allowed, name) {
-			return fmt.Errorf("leave out --%s: with --node-dir, `parley backup restore` has decided that", name)
+			return fmt.Errorf("leave out --%s: --node-dir takes only --set-aside, --host, "+
+				"and --restore with --prepared and a key", name)
 		}
 	}
 	return nil
@@ -173,7 +177,7 @@ func (o options) check() error {
 		return errors.New("leave out --domain, --admin and --archive-dir: --restore takes them from the backup")
 	case o.source == "" && o.restore != (frombackup.RestoreOptions{}):
 		return errors.New("--passphrase-file, --identity, --at, --timeline, --signing-key, --no-passwords, " +
-			"--trial and --closed need --restore")
+			"--prepared, --trial and --closed need --restore")
 	case o.keyFile != "" && o.certFile == "":
 		return errors.New("--key needs --cert")
 	case o.certFile != "" && o.usesACME():

@@ -109,7 +109,7 @@ func (r *replacement) stage(check func() error, build build) error {
 		return err
 	}
 	files, data := aside.Incoming(r.dir), aside.Incoming(r.dataDir)
-	if err := errors.Join(os.Mkdir(files, 0o700), os.Mkdir(data, 0o700)); err != nil {
+	if err := errors.Join(os.Mkdir(files, 0o755), os.Chmod(files, 0o755), os.Mkdir(data, 0o700)); err != nil {
 		return err
 	}
 	if err := r.account.takeOwnership(data); err != nil {
