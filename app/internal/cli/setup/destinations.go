@@ -24,6 +24,16 @@ func (d *directories) claimForService(dir, advice string, harmless ...string) er
 	return d.account.run(func() error { return probe(dir) })
 }
 
+// claimData claims the data directory, but does not keep it locked, because a node locks it when it starts. The lock
+// of the server's directory keeps other runs of the command away.
+func (d *directories) claimData(dir, advice string, harmless ...string) error {
+	if err := d.claimForService(dir, advice, harmless...); err != nil {
+		return err
+	}
+	_ = syscall.Flock(int(d.claimed[len(d.claimed)-1].lock.Fd()), syscall.LOCK_UN) // fails only where locking did
+	return nil
+}
+
 // giveTo makes the account the owner of the directory, if root may do that. Otherwise the directory is on a share
 // whose server decides who may write.
 func (c *claimedDirectory) giveTo(a *account) error {

@@ -62,7 +62,7 @@ func (p *plan) claimDirectories(d *directories, left leftovers) error {
 	if err := p.markUnfinished(); err != nil {
 		return destination.Explain(p.dir, err)
 	}
-	if err := d.claimForService(p.dataDir, p.adviceForOldFiles("move the old data away"), left.data...); err != nil {
+	if err := d.claimData(p.dataDir, p.adviceForOldFiles("move the old data away"), left.data...); err != nil {
 		return err
 	}
 	if !p.trial {

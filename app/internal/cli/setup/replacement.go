@@ -75,7 +75,7 @@ func (r *replacement) claim() error {
 		return destination.Explain(r.dir, err)
 	}
 	r.claimed.leaveContents()
-	err := r.claimed.claimForService(r.dataDir, "check the data directory", allNamesIn(r.dataDir)...)
+	err := r.claimed.claimData(r.dataDir, "check the data directory", allNamesIn(r.dataDir)...)
 	r.claimed.leaveContents()
 	return err
 }
