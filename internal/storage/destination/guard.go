@@ -52,8 +52,8 @@ type Guard struct {
 	mu        panics.Mutex
 	marked    map[string]string // destinations by purpose
 	unsaved   bool
-	rollbacks map[string]*RollbackError    // by destination
-	writers   map[string]map[uint64]Writer // by destination and timeline
+	rollbacks map[string]*RollbackError // by destination
+	looks     map[string]look           // the last one, by destination
 
 	writableUntil sync.Map // by destination: the time.Time at which the next probe is due
 

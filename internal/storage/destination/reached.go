@@ -7,7 +7,7 @@ import "context"
 func (g *Guard) HighestSeen(place Place, timeline uint64) uint64 {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.writers[place.String()][timeline].offset
+	return g.looks[place.String()].writers[timeline].offset
 }
 
 // Reached is Check with a new probe. It returns the offset that the mark has for the pool's timeline. That is 0 in

@@ -17,6 +17,12 @@ type Writer struct {
 	offset   uint64
 }
 
+// look is what a node has found in the mark of a destination so far.
+type look struct {
+	own     uint64            // the pool's timeline at the last look
+	writers map[uint64]Writer // by timeline
+}
+
 // noteWriters compares the positions of a mark with those of the last look. That needs no clock of the other writer,
 // and works with writers of release 0.5.
 func (g *Guard) noteWriters(place Place, positions []Position, head Position) {
@@ -25,21 +31,22 @@ func (g *Guard) noteWriters(place Place, positions []Position, head Position) {
 	})
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.writers == nil {
-		g.writers = map[string]map[uint64]Writer{}
+	if g.looks == nil {
+		g.looks = map[string]look{}
 	}
-	known, lookedBefore := g.writers[place.String()]
+	last, lookedBefore := g.looks[place.String()]
+	known := last.writers
 	if !lookedBefore {
 		known = map[uint64]Writer{}
-		g.writers[place.String()] = known
 	}
+	g.looks[place.String()] = look{own: head.Timeline, writers: known}
 	for _, p := range noted {
 		if p.Offset <= known[p.Timeline].offset {
 			continue
 		}
 		writer := Writer{Timeline: p.Timeline, offset: p.Offset}
-		// The own timeline is noted too, because after a rollback it becomes another one without having advanced.
-		if lookedBefore && p.Timeline != head.Timeline {
+		// The pool's timeline at the last look may have advanced before a recovery ended it, on nodes that are lost.
+		if lookedBefore && p.Timeline != head.Timeline && p.Timeline != last.own {
 			writer.Seen = time.Now()
 		}
 		known[p.Timeline] = writer
@@ -61,7 +68,7 @@ func (g *Guard) isOwnPast(p, head Position) bool {
 func (g *Guard) OtherWriters(place Place, own uint64, now time.Time) (writers []Writer) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	known := g.writers[place.String()]
+	known := g.looks[place.String()].writers
 	for _, timeline := range slices.Sorted(maps.Keys(known)) {
 		if timeline != own && now.Sub(known[timeline].Seen) < WriterStopsAfter {
 			writers = append(writers, known[timeline])

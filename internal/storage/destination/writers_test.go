@@ -42,3 +42,28 @@ func TestOtherWriters(t *testing.T) {
 	newLog.timeline, newLog.events = 8, "axy"
 	want("the pool's own earlier timeline does not count", restored, 0, 1)
 }
+
+// A standby runs on through a recovery. The lost leader has written to the destination since the standby's last look.
+func TestTheLastWritesOfLostNodesAreNoOtherWriter(t *testing.T) {
+	use := newUse(Place{Dir: t.TempDir()})
+	leaderLog, standbyLog := &fakeLog{pool: "p", events: "ab"}, &fakeLog{pool: "p", events: "ab"}
+	leader, standby := &Guard{Log: leaderLog}, &Guard{Log: standbyLog}
+	writersAfter := func(events string, timeline uint64) []Writer {
+		leaderLog.events = events
+		_ = leader.Prepare(t.Context(), use) // it refuses once the mark has a later timeline
+		head, err := leaderLog.Head()
+		must(t, err)
+		must(t, use.Place.Record(t.Context(), head, "leader"))
+		standbyLog.timeline = timeline
+		must(t, standby.Prepare(t.Context(), use))
+		return standby.OtherWriters(use.Place, timeline, time.Now())
+	}
+	writersAfter("ab", 0)
+	writersAfter("ab", 0)
+	if got := writersAfter("abc", 7); len(got) > 0 {
+		t.Errorf("after the recovery: %v", got)
+	}
+	if got := writersAfter("abcd", 7); len(got) != 1 {
+		t.Errorf("after the old pool has written again: %v", got)
+	}
+}
