@@ -140,8 +140,8 @@ func (v *vouching) noteGone(id event.NodeID, gone bool) {
 
 func strandedText(lost []event.NodeID) string {
 	return fmt.Sprintf("the disks of %s are new or old copies, and the other voters are not a majority. Start the missing nodes, and put the right disks back. "+
-		"If they are lost for good, or are back and other disks have voted in their place, stop all nodes, and run "+
-		"'parley pool recover' on exactly one of those that are left ("+
+		"If they are lost for good, or are back and other disks have voted in their place, run "+
+		"'parley pool recover' with --survivors on the machines that are left ("+
 		"'parley manual operate/disaster-recovery#recover-from-a-lost-majority')", event.And(lost))
 }
 
