@@ -141,19 +141,28 @@ func (f *logFlags) query() url.Values {
 
 func (a *app) logDumpCmd() *cobra.Command {
 	var f logFlags
+	var unconfirmed bool
 	cmd := &cobra.Command{Use: "dump", Short: "Print events", Args: cobra.NoArgs}
 	f.source(cmd)
 	f.filter(cmd)
 	cmd.Flags().StringVar(&f.until, "until", "",
 		"only events at this `TIME` or earlier; a date includes the whole day (UTC)")
+	cmd.Flags().BoolVar(&unconfirmed, "unconfirmed", false,
+		"with --data, also print the last events, which the node did not know to be committed")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := f.check(cmd); err != nil {
 			return err
+		}
+		if len(f.data) == 0 && unconfirmed {
+			return shell.Usagef("log dump: --unconfirmed needs --data DIR")
 		}
 		if len(f.data) == 0 {
 			return a.streamEvents(cmd.Context(), "log dump", f.query())
 		}
 		return a.withLog(f.data, "log dump", func(l *log.Log, x *stopped.Extent) error {
+			if unconfirmed {
+				x.TakeAll()
+			}
 			q := dump.Query{From: event.Offset(f.from), To: event.Offset(f.to), Rooms: f.rooms, Users: f.users, Kinds: f.kinds, Reads: f.reads}
 			var err error
 			if q.Since, err = objects.ParseTime("--since", f.since); err != nil {

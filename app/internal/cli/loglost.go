@@ -14,30 +14,72 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
+	"parley/app/internal/datadir/stopped"
 	"parley/app/internal/lostchanges"
+	"parley/internal/admin/dump"
 	"parley/internal/text/plain"
+	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat/roles"
 )
 
 func (a *app) logLostCmd() *cobra.Command {
-	return &cobra.Command{
-		Use:     "lost ARCHIVE...",
+	var data string
+	cmd := &cobra.Command{
+		Use:     "lost [ARCHIVE...]",
 		Short:   "List the holds, leavers and other changes that a jsonl archive has and the pool lacks",
 		Long:    shell.RoleNeeded(roles.LogRead),
 		Example: "  parley log lost /srv/parley/archive",
-		Args:    cobra.MinimumNArgs(1),
-		RunE: func(cmd *cobra.Command, paths []string) error {
-			if slices.Contains(paths, "") {
-				return shell.Usagef("log lost: ARCHIVE is empty")
-			}
-			report, err := lostchanges.Find(cmd.Context(), poolEvents{a.Pool()}, paths)
-			if err == nil {
-				err = a.showLost(report)
-			}
-			return shell.Failed("log lost", err)
-		},
+		Args:    cobra.ArbitraryArgs,
 	}
+	cmd.Flags().StringVar(&data, "data", "", "compare the pool with the data `DIR` of a stopped node, "+
+		"or with data that was set aside, instead of an archive")
+	cmd.RunE = func(cmd *cobra.Command, paths []string) error {
+		switch {
+		case (data == "") == (len(paths) == 0):
+			return shell.Usagef("log lost: give either ARCHIVE or --data DIR")
+		case data != "":
+			return a.lostInCopy(cmd.Context(), data)
+		case slices.Contains(paths, ""):
+			return shell.Usagef("log lost: ARCHIVE is empty")
+		}
+		report, err := lostchanges.Find(cmd.Context(), poolEvents{a.Pool()}, paths)
+		if err == nil {
+			err = a.showLost(report)
+		}
+		return shell.Failed("log lost", err)
+	}
+	return cmd
+}
+
+func (a *app) lostInCopy(ctx context.Context, data string) error {
+	return a.withLog([]string{data}, "log lost", func(l *log.Log, x *stopped.Extent) error {
+		x.TakeAll()
+		r, err := lostchanges.FindInCopy(ctx, poolEvents{a.Pool()}, stoppedEvents{l, x.Last}, x.Last)
+		if err != nil {
+			return shell.Explain(err)
+		}
+		if a.JSON {
+			return a.Emit(r)
+		}
+		a.printChanges(r.Changes)
+		a.Say("The pool lacks %s and %s of this copy.", plain.Count(len(r.Changes), "change"),
+			plain.Count(r.Messages, "message"))
+		if r.Messages > 0 {
+			a.Say("Show the messages: %s --kind posted", stopped.DumpCommand(data, r.Timelines[0].LostFrom))
+		}
+		return nil
+	})
+}
+
+// stoppedEvents implements lostchanges.Pool.
+type stoppedEvents struct {
+	log  *log.Log
+	last event.Offset
+}
+
+func (s stoppedEvents) Events(ctx context.Context, from, to event.Offset, kinds []string, f func([]byte) error) error {
+	return dump.Run(ctx, s.log, s.last, dump.Query{From: from, To: to, Kinds: kinds}, f)
 }
 
 // poolEvents implements lostchanges.Pool.
@@ -74,10 +116,10 @@ func (a *app) showLost(r *lostchanges.Report) error {
 	return nil
 }
 
-func (a *app) printLost(r *lostchanges.Report) {
-	if len(r.Changes) > 0 {
+func (a *app) printChanges(changes []lostchanges.Change) {
+	if len(changes) > 0 {
 		a.Table("TIMELINE OFFSET AT TOPIC KIND BY DETAILS", func(row func(cells ...any)) {
-			for _, c := range r.Changes {
+			for _, c := range changes {
 				when := c.At
 				if at, err := time.Parse(time.RFC3339Nano, c.At); err == nil {
 					when = at.UTC().Format(time.RFC3339)
@@ -86,6 +128,10 @@ func (a *app) printLost(r *lostchanges.Report) {
 			}
 		})
 	}
+}
+
+func (a *app) printLost(r *lostchanges.Report) {
+	a.printChanges(r.Changes)
 	a.Say("The pool lacks %s and %s of the archive (%s).", plain.Count(len(r.Changes), "change"),
 		plain.Count(r.Messages, "message"), plain.Count(r.Files, "file"))
 	for _, t := range r.Timelines {

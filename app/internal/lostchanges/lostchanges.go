@@ -155,8 +155,12 @@ func (c *comparison) erasesRequest(change Change) bool {
 	return change.Kind == event.KindTextsErased.String() && c.requestEnds[position{change.Timeline, change.Offset - 1}]
 }
 
+func endsRequest(kind string) bool {
+	return kind == event.KindApprovalGiven.String() || kind == event.KindApprovalDropped.String()
+}
+
 func (c *comparison) add(e *line, raw []byte) {
-	if e.Kind == event.KindApprovalGiven.String() || e.Kind == event.KindApprovalDropped.String() {
+	if endsRequest(e.Kind) {
 		c.requestEnds[position{e.Timeline, e.Offset}] = true
 	}
 	lostFrom, left := c.left[e.Timeline]

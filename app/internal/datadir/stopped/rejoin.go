@@ -165,20 +165,25 @@ func describeCopy(dir string) *orders.Copy {
 
 func copyAdvice(c orders.Copy) string {
 	lines := []string{"Its old data is in " + c.Dir + "."}
-	dump := "  parley log dump --data " + shellWord(c.Dir)
+	dump := "  " + DumpCommand(c.Dir, c.Common+1)
 	switch {
 	case !c.Compared:
 		lines = append(lines, "It may be the only copy of messages, or of the pool's whole history. Show its events:",
 			dump)
 	case c.Messages == 0:
 		lines = append(lines, "It contains no message that the pool lacks. Show the other events that only it has:",
-			fmt.Sprintf("%s --from %d", dump, c.Common+1))
+			dump)
 	default:
 		lines = append(lines, "It contains "+plain.Count(c.Messages, "message")+" that the pool lacks. Show them:",
-			fmt.Sprintf("%s --from %d --kind posted", dump, c.Common+1))
+			dump+" --kind posted")
 	}
 	return strings.Join(append(lines, "Erasures and retention miss this copy. "+
 		"Delete it yourself once the node has caught up, and you have saved what you need."), "\n")
+}
+
+// DumpCommand returns the command that shows the events of a copy from an offset on.
+func DumpCommand(dir string, from event.Offset) string {
+	return fmt.Sprintf("parley log dump --data %s --unconfirmed --from %d", shellWord(dir), from)
 }
 
 func shellWord(word string) string {

@@ -118,8 +118,8 @@ func (f *Follower) preview() error {
 
 func (f *Follower) previewRecovery(o orders.Order, s situation) (orders.Report, error) {
 	r := orders.Report{State: orders.Done, Text: s.forecast(o), Domain: s.domain}
-	if err := s.mistake(o); err != nil || s.domain == "" {
-		return r, err
+	if err := s.mistake(o); err != nil || s.domain == "" || s.isComplete(o) {
+		return r, err // after the recovery, the end of the log does not say what was lost
 	}
 	endsWayBack, err := stopped.EndsWayBack(f.Log)
 	r.After, r.EndsWayBack = f.Log.LastTime().String(), endsWayBack

@@ -168,6 +168,9 @@ func (s situation) nextOfRecovery(o orders.Order, last orders.Report) orders.Rep
 
 // forecast says what a recovery would do.
 func (s situation) forecast(o orders.Order) string {
+	if s.isComplete(o) {
+		return "The recovery has already taken place."
+	}
 	if why := s.objection(o); why != "" {
 		return "At the moment, " + why + "."
 	}
