@@ -273,8 +273,8 @@ func TestDirectoryOfAnother(t *testing.T) {
 	})
 }
 
-// A pool was recovered without n1, which is added again while it is off, and then returns with more committed events. It is fenced, and does
-// not change its log. The pool goes on, and gives n1 its log once that directory was moved away.
+// A pool was recovered without n1, which is added again while it is off, and then returns with more committed events.
+// It is fenced, and does not change its log. The pool goes on, and gives n1 its log once that directory was moved away.
 func TestSecondHistory(t *testing.T) {
 	inBubble(t, names(3), func(t *testing.T, b *bubble) {
 		common := b.leader()

@@ -97,7 +97,8 @@ func newVouching(n *Node) *vouching {
 		tried: map[event.NodeID]bool{}, live: map[event.NodeID]*process{}, calls: map[event.NodeID]context.CancelFunc{},
 		appeals: map[string]appeal{}, inbound: map[net.Conn]struct{}{}, told: map[event.NodeID]json.RawMessage{}, wake: make(chan struct{}),
 		lists: map[event.NodeID][]event.NodeID{}, untrusted: map[event.NodeID]string{},
-		latest: map[event.NodeID]latestClaim{}, reports: map[event.NodeID]directReport{}, relayed: map[event.NodeID]report{}}
+		latest:  map[event.NodeID]latestClaim{},
+		reports: map[event.NodeID]directReport{}, relayed: map[event.NodeID]report{}}
 }
 
 // load reads what this node knows about its own vote. kept is the result of the check of the log, nil if the log has

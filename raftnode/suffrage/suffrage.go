@@ -233,7 +233,7 @@ type Verdict struct {
 	Same       bool        `json:"same,omitempty"`       // the node that answers has the whole log of the other one
 	Foreign    string      `json:"foreign,omitempty"`    // why the directory belongs to another pool; empty: it does not
 	Removed    bool        `json:"removed,omitempty"`    // set by a leader: the node is not a member any more
-	Unjudged   bool        `json:"unjudged,omitempty"`   // a recovery has left out one of the two nodes, so the disk was not judged
+	Unjudged   bool        `json:"unjudged,omitempty"`   // a recovery has left out one of the two nodes
 }
 
 // Fine reports whether there is no objection to the node's vote.

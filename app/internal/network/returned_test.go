@@ -19,7 +19,7 @@ func TestReturnedNodesAreNamedOnce(t *testing.T) {
 	}
 	p[2].Returned = []adminapi.ReturnedNode{{Node: "n4"}}
 	want := []string{
-		"n4 and n5 are back after the pool was recovered without them. Their history differs, and each holds 2 messages",
+		"n4 and n5 are back after the pool was recovered without them. Their history differs, and each holds 2 ",
 		"n6 is back after the pool was recovered without it. Its history differs, and it holds an unknown number",
 		"n7 is back after the pool was recovered without it. Its history agrees with the pool's: add it with",
 	}

@@ -56,7 +56,8 @@ func (e *RollbackError) Finding() string { return e.Place + " " + e.Evidence }
 func (e *RollbackError) Error() string {
 	if e.Recovered {
 		return e.Finding() + ": the pool was recovered without these nodes, so nothing is written there. " +
-			"Run `parley pool rejoin` on them, or see 'parley manual reference/recovery#a-node-that-a-recovery-left-out'"
+			"Run `parley pool rejoin` on them, or see " +
+			"'parley manual reference/recovery#a-node-that-a-recovery-left-out'"
 	}
 	return e.Finding() + ": this pool runs on an old copy of its data, or a clone of it runs too. " +
 		"Nothing is written there until the pool has begun a new timeline"

@@ -46,7 +46,9 @@ func FindFork(l *log.Log, committed event.Index, recovery suffrage.Recovery) (Fo
 
 // CountMessages returns the last event up to an entry, and the number of messages after it. Uncommitted messages count,
 // because a leader may have confirmed them to their authors.
-func CountMessages(ctx context.Context, l *log.Log, common event.Index) (last event.Offset, messages uint64, err error) {
+func CountMessages(
+	ctx context.Context, l *log.Log, common event.Index,
+) (last event.Offset, messages uint64, err error) {
 	const eventsPerRead = 1024
 	head := l.Head()
 	if last, err = lastEventOf(l, head, common); err != nil {
