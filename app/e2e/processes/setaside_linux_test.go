@@ -40,12 +40,24 @@ func TestNoNodeStartsOnHalfReplacedData(t *testing.T) {
 		"cp -a /etc/parley old; mkdir -p /var/lib/parley/.setting-aside/raft", "", // this stops the move halfway
 		restoreInPlace+" 2>&1 | tail -1", "parley: init: … run the same command again to put it in place\n",
 		"rmdir /var/lib/parley/.setting-aside/raft", "",
-		"parley serve --config old/parley.yaml 2>&1 | tail -1", "parley: serve: … has not finished; …\n",
+		"parley serve --config old/parley.yaml 2>&1 | tail -1", "parley: start node n1: … has not finished; …\n",
 		"parley init --host chat.example.com --domain example.com --admin alice",
 		"parley: init: a restore into /etc/parley has not finished; run its command again\n",
 		restoreInPlace, "…\nThe pool sip:parley@example.com as it was after event …\n…\n",
 		"ls -d /var/lib/parley/set-aside-*/log /etc/parley/set-aside-*/ca.key | wc -l | grep -x 2", "",
 		"systemctl start parley; parley user get bob", "",
+	)...), t.TempDir())
+}
+
+func TestARestoreInPlaceOnAFullDiskChangesNothing(t *testing.T) {
+	const list = "find /etc/parley /var/lib/parley /srv/parley -type f ! -name filler -exec md5sum {} + | sort"
+	follow(t, append(slices.Clone(aServerWithABackup), commandSteps(
+		"rm /var/lib/parley/reserve; cp -a /var/lib/parley old; mount -t tmpfs -o size=32m small /var/lib/parley", "",
+		"cp -a old/. /var/lib/parley", "",
+		"cat /dev/zero >/var/lib/parley/filler || truncate -s -12K /var/lib/parley/filler", "",
+		list+" >before; "+restoreInPlace,
+		"…\nparley: warning: the disk of /var/lib/parley has 0.0 MB free, …\nparley: init: the disk of … is full, …\n",
+		list+" | cmp - before; rm /var/lib/parley/filler; systemctl start parley; parley user get bob", "",
 	)...), t.TempDir())
 }
 

@@ -53,7 +53,13 @@ func (r *replacement) installNode(ctx context.Context, sh *shell.Shell, o *optio
 		}
 	}
 	r.journal.Headline = fmt.Sprintf("Node %s of the restored pool %s", node.Node, node.PoolURI)
-	err = r.run(func() error { return r.tryNodePorts(node) }, func(files, data string) (config.Config, error) {
+	check := func() error {
+		if o.restore.Prepared == "" {
+			r.warnOfLittleSpace(sh)
+		}
+		return r.tryNodePorts(node)
+	}
+	err = r.run(check, func(files, data string) (config.Config, error) {
 		if err := r.copyNodeFiles(node, files); err != nil {
 			return node.Config, err
 		}

@@ -123,8 +123,8 @@ func (old *oldServer) changesForPool(fresh *config.Config) changes {
 }
 
 // changesForAddress returns the settings that follow from the host and the listeners that the restore has chosen.
-// Only the ports for which isNewPort returns true replace the old ones.
-func (old *oldServer) changesForAddress(host string, chosen []config.Listener, isNewPort func(key string) bool) changes {
+// Only the ports of the keys for which isNewPort returns true replace the old ones.
+func (old *oldServer) changesForAddress(host string, chosen []config.Listener, isNewPort func(string) bool) changes {
 	out, values := changes{}, old.Values()
 	moved := host != old.Host
 	if moved {

@@ -67,6 +67,10 @@ func (p *plan) restoreInto(ctx context.Context, sh *shell.Shell, restoring backu
 	if err != nil {
 		return restored, err
 	}
+	// A single server has no other machine that would need this file.
+	if err := os.RemoveAll(filepath.Join(filepath.Dir(restored.Pool.Nodes[0].Config), backup.StartFile)); err != nil {
+		return restored, err
+	}
 	private, err := restored.Pool.CopyToServer(files)
 	if err != nil {
 		return restored, err

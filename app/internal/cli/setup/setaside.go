@@ -186,6 +186,9 @@ func (r *replacement) checkServer(ctx context.Context, sh *shell.Shell, o *optio
 		return restoring, err
 	}
 	r.warnOfLaterEvents(sh, end)
+	if restoring.Prepared == "" { // otherwise the restore may only link files
+		r.warnOfLittleSpace(sh)
+	}
 	return restoring, nil
 }
 
