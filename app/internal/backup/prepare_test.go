@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
+	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -20,6 +21,7 @@ import (
 	"parley/app/internal/datadir"
 	"parley/app/internal/node/views"
 	"parley/app/internal/pooldir"
+	"parley/internal/storage/s3/s3test"
 	"parley/log"
 	"parley/log/blobs"
 	"parley/log/event"
@@ -301,6 +303,24 @@ func TestPreparationKnowsWhatARestoreLearns(t *testing.T) {
 	flipByte(t, searched, headerBytes+300) // whoever reads the file again fails
 	if r := s.prepare(Moment{}); r.Contents != (Contents{3, 1}) {
 		t.Errorf("%+v", r.Contents)
+	}
+}
+
+func TestPreparationFromABucket(t *testing.T) {
+	pool, place := newSharing(t), &Place{Dir: "/pool/", Bucket: s3test.New(t).Open(t)}
+	open := func() *Set { return pool.open(place) }
+	dir := t.TempDir()
+	for i, content := range []string{"plan", "photo", "table"} {
+		pool.upload(content)
+		_, err := open().Create(Creating{Full: i == 2, Copy: func(after Mark, shared event.Offset, w io.Writer) error {
+			return CopyStopped(t.Context(), pool.pool.Log, []string{pool.data}, after, shared, w, nil)
+		}})
+		check(t, err)
+		r, err := open().Prepare(t.Context(), Preparing{Dir: dir}, time.Now(), nil)
+		check(t, err)
+		if r.Event != pool.pool.Log.Head().Offset || r.Contents != (Contents{Files: i + 1}) {
+			t.Errorf("run %d ends at event %d with %+v", i, r.Event, r.Contents)
+		}
 	}
 }
 

@@ -51,6 +51,7 @@ type Restored struct {
 	Timeline uint64 // of the new pool
 	Closed   bool   // as in Restoring
 	Trial    bool   // as in Restoring
+	Prepared string // as in Restoring
 
 	NewKey bool // the old pool's key that signs checkpoints is missing, so auditors need the new public key
 
@@ -114,7 +115,7 @@ func (r *Restored) build(
 	if err := addKeys(p, o.Keys); err != nil {
 		return err
 	}
-	r.Closed, r.Trial = o.Closed, o.Trial
+	r.Closed, r.Trial, r.Prepared = o.Closed, o.Trial, o.Prepared
 	if o.WithSettings {
 		if r.Settings, err = carrySettings(p, r.State, o.Trial, now); err != nil {
 			return err

@@ -118,6 +118,10 @@ func SayChecklist(sh *shell.Shell, r backup.Restored, backupsScheduled bool) {
 	if !backupsScheduled {
 		sh.Say("* No backup is scheduled. Add a `backup` section to the parley.yaml of each node")
 	}
+	if r.Prepared != "" {
+		sh.Say("* Erasures reach the preparation in %s only while you run --prepare with the new pool's backups. "+
+			"Otherwise remove it; the pool does not need it", r.Prepared)
+	}
 	sh.Say("* Passwords, sign-ins and tokens are back as of %s, even those that were changed or ended later.\n%s",
 		r.At, CredentialAdvice)
 	sh.Say("* %s", LostChangesAdvice)
