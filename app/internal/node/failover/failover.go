@@ -186,8 +186,9 @@ func (f *Follower) next(ctx context.Context, o orders.Order, last orders.Report)
 // decide returns an error for an order that is refused at once.
 func (f *Follower) decide(o orders.Order, last orders.Report) (orders.Report, error) {
 	s := f.situation()
+	s.overdue = o.Expired(time.Now())
 	switch {
-	case o.Expired(time.Now()):
+	case s.overdue && !s.hasNewLeader(last):
 		return last, errors.New("the command was given more than an hour ago, so it no longer counts")
 	case o.Action == orders.Rejoin:
 		return f.nextOfRejoin(o, s)
@@ -195,8 +196,8 @@ func (f *Follower) decide(o orders.Order, last orders.Report) (orders.Report, er
 		return last, fmt.Errorf("this version does not know the order %q", o.Action)
 	}
 	r := s.nextOfRecovery(o, last)
-	if r.State == orders.Working {
-		return r, nil // the membership changes
+	if r.State == orders.Working || r.State == orders.Done {
+		return r, s.wrongDomain(o) // the membership changes
 	}
 	return r, s.mistake(o)
 }

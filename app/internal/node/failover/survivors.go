@@ -12,6 +12,9 @@ import (
 	"parley/raftnode/suffrage"
 )
 
+// farBehind is the number of missing entries from which a command does not wait until its node has them.
+const farBehind = 10_000
+
 // situation is what a running node knows about its pool.
 type situation struct {
 	self            event.NodeID
@@ -21,6 +24,7 @@ type situation struct {
 	claims          map[event.NodeID]suffrage.Claim
 
 	settled   bool // the other nodes have had time to call
+	overdue   bool // the order has expired
 	ready     bool
 	recovered bool // the pool was recovered, and nobody has resumed it since
 }
@@ -30,10 +34,17 @@ func announcement(o orders.Order) string {
 	return fmt.Sprintf("the survivors %s of %s", event.And(o.Survivors), strings.ToLower(o.Domain))
 }
 
-// mistake returns what is wrong with the order itself.
-func (s situation) mistake(o orders.Order) error {
+func (s situation) wrongDomain(o orders.Order) error {
 	if s.domain != "" && o.Domain != "" && !strings.EqualFold(s.domain, o.Domain) {
 		return fmt.Errorf("this is the pool %s, not %q", s.domain, o.Domain)
+	}
+	return nil
+}
+
+// mistake returns what is wrong with the order itself.
+func (s situation) mistake(o orders.Order) error {
+	if err := s.wrongDomain(o); err != nil {
+		return err
 	}
 	if s.aliveUnder() != "" && !slices.Contains(o.Survivors, s.self) {
 		return nil // objection says more
@@ -62,6 +73,13 @@ func (s situation) objection(o orders.Order) string {
 	}
 	var unnamed, able []event.NodeID
 	for _, id := range slices.Sorted(maps.Keys(s.claims)) {
+		for _, other := range o.Survivors {
+			disk, contradicts := s.claims[id].Contradicts[other]
+			if contradicts && disk == s.claims[other].Disk.ID && slices.Contains(o.Survivors, id) {
+				return fmt.Sprintf("%s and %s have committed different events. Choose one history, and stop the "+
+					"other nodes ('parley manual reference/recovery#wrong-disks')", id, other)
+			}
+		}
 		if !slices.Contains(o.Survivors, id) && (len(s.members) == 0 || slices.Contains(s.members, id)) {
 			unnamed = append(unnamed, id)
 		}
@@ -127,6 +145,12 @@ func (s situation) isUnderWay(o orders.Order, r orders.Report) bool {
 	return !answers || claim.Recovers || claim.Recovered.Index > r.Entry
 }
 
+// hasNewLeader reports whether the survivor that a report names has continued the pool, and leads it.
+func (s situation) hasNewLeader(r orders.Report) bool {
+	claim := s.claims[r.Continues]
+	return claim.Leads && claim.Recovered.Index > r.Entry
+}
+
 // nextOfRecovery returns the report that follows last. An objection is a report in the state Refused.
 func (s situation) nextOfRecovery(o orders.Order, last orders.Report) orders.Report {
 	r := last
@@ -143,6 +167,9 @@ func (s situation) nextOfRecovery(o orders.Order, last orders.Report) orders.Rep
 	switch {
 	case s.isComplete(o):
 		return with(orders.Done, "The pool is recovered with %s, and %s leads it.", event.And(s.members), s.leader)
+	case s.hasNewLeader(r) && (s.overdue || s.claims[s.self].Last.Index+farBehind < r.Entry):
+		return with(orders.Done, "The pool is recovered, and %s leads it. %s has not caught up yet; "+
+			"`parley pool status` shows its progress.", r.Continues, s.self)
 	case s.isUnderWay(o, r):
 		return with(orders.Working, underWay, r.Continues)
 	case s.objection(o) != "":

@@ -68,6 +68,13 @@ func TestNextOfRecovery(t *testing.T) {
 		"an earlier recovery is not this one": {func(s *situation) {
 			s.edit("n5", func(c *suffrage.Claim) { c.Leads, c.Recovered.Index = true, 5 })
 		}, following, orders.Refused, "n5 leads it"},
+		"survivors with different histories": {func(s *situation) {
+			s.edit("n5", func(c *suffrage.Claim) { c.Contradicts = map[event.NodeID]string{"n6": "disk"} })
+			s.edit("n6", func(c *suffrage.Claim) { c.Disk.ID = "disk" })
+		}, orders.Report{}, orders.Refused, "n5 and n6 have committed different events"},
+		"a survivor that is far behind": {func(s *situation) {
+			s.edit("n5", func(c *suffrage.Claim) { c.Leads, c.Recovered.Index = true, 1_000_001 })
+		}, orders.Report{Continues: "n5", Entry: 1_000_000}, orders.Done, "n4 has not caught up"},
 		"done": {func(s *situation) {
 			s.members, s.leader, s.ready, s.recovered = order.Survivors, "n5", true, true
 		}, following, orders.Done, "n5 leads it"},
