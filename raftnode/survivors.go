@@ -19,7 +19,7 @@ func (n *Node) AnnounceOrder(order string) {
 	}
 }
 
-// Claims returns the claim of this node, and the newest claim of each node of its pool that has just answered or called.
+// Claims returns the claim of this node, and the newest of each node of its pool that has just answered or called.
 func (n *Node) Claims() map[event.NodeID]suffrage.Claim {
 	v := n.vouch
 	v.mu.Lock()

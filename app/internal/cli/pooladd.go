@@ -106,7 +106,8 @@ func (a *app) addNode(cmd *cobra.Command, f *addFlags, node string) error {
 	if err != nil {
 		return fmt.Errorf("pool add: %w", err)
 	}
-	r := f.Request(http.MethodPost, adminapi.AddMember{ID: event.NodeID(node), Addr: addr, Standby: !f.voter}, "members")
+	member := adminapi.AddMember{ID: event.NodeID(node), Addr: addr, Standby: !f.voter}
+	r := f.Request(http.MethodPost, member, "members")
 	if r.Slow = f.voter; f.voter {
 		defer a.Waits(catchUp, "pool add", node)()
 	}

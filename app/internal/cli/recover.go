@@ -38,7 +38,8 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 	flags.StringVar(&f.pool, "pool", "",
 		"`DOMAIN` of the pool, as confirmation; without this option the command asks for the domain")
 	flags.StringVar(&f.reason, "reason", "", "`REASON` for the recovery, which the audit log records")
-	flags.BoolVar(&f.whatIf, "what-if", false, "show what each log contains and what may be missing, and change nothing")
+	flags.BoolVar(&f.whatIf, "what-if", false,
+		"show what each log contains and what may be missing, and change nothing")
 	flags.BoolVar(&f.insist, "others-answer", false, "recover even if something answers at the address of another "+
 		"node; use this only if you know that the answer does not come from that node")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
