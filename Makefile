@@ -103,7 +103,7 @@ soak: ## hours of simulated faults, crashes of feeds, and altered archives and l
 drill: ## kill -9 of the leader under load, 20 rounds, separate processes; then the drills at 240 posts a second
 	@scripts/checks.sh drill
 faults: deps ## faults in a pool of processes, which /readyz, pool status, doctor, the console and the alerts must name
-	@scripts/checks.sh $(or $(STEP),faults dark-site false-alarms)
+	@scripts/checks.sh $(or $(STEP),faults dark-site two-sites false-alarms)
 accessible: deps ## axe-core looks at the chat page and parley-verify.html (npm gets it)
 	@scripts/checks.sh accessible
 fuzz: ## fuzz each target that the tests have, for FUZZTIME (60s)

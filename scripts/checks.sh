@@ -28,6 +28,11 @@ step_dark_site() {
   run_tests ./app/internal/ops/drill TestCommandsWithADarkSite -faults.all -v
 }
 
+# Eight nodes fail over and back with the commands of the guide, while people post.
+step_two_sites() {
+  run_tests ./app/internal/ops/drill 'TestTwoSitesByTheGuide|TestDrillSiteReturns' -faults.all -timeout 30m -v
+}
+
 # A healthy pool raises no alarm beside busy processes, or with a delay between its sites.
 step_false_alarms() {
   run_tests ./app/internal/ops/drill TestNoFalseAlarm -faults.all -faults.healthy "${HEALTHY_FOR:-10m}" -timeout 0 -v
@@ -56,4 +61,4 @@ step_fuzz() {
   return $code
 }
 
-run_steps "whole drill faults dark-site false-alarms accessible fuzz" "$@"
+run_steps "whole drill faults dark-site two-sites false-alarms accessible fuzz" "$@"

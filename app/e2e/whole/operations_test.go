@@ -120,6 +120,8 @@ func init() {
 		{"pass-name", 6, administered, quick, passName},
 		{"sip-join-by-name", 10, sipDevice, quick, joinByName},
 		{"sip-answer", 10, sipDevice, quick, answerInWindow},
+		{"fail-over", 1, administered, slow, keepingAnswers(failOver)},
+		{"old-pool", 1, administered, slow, keepingAnswers(failOverWithOldPool)},
 
 		{"pause", 4, observer, slow, pause},
 		{"check", 0, observer, slow, (*world).check},

@@ -30,6 +30,7 @@ var oracles = []oracle{
 	{"secrecy", afterEachStep, compareShownWithRights},
 	{"read markers", afterEachStep, compareReadMarkersWithShown},
 	{"catching up", afterEachStep, compareUnreadWithScreens},
+	{"recovery", duringOperations, nil},
 	{"preview", duringOperations, nil},
 	{"answers", duringOperations, nil},
 	{preparationOracle, duringOperations, nil},

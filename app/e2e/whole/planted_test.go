@@ -71,6 +71,12 @@ var plantedBugs = append([]plantedBug{
 		Name: "Pidgin's return is taken for a join by its user", File: "sipfront/info.go",
 		Is: "s.enterRoom(d, room, cmd.Batch)", Becomes: "s.enterRoom(d, room, cmd.Batch && !BUG)",
 	}},
+	{"recovery", oldMessageIsGone, "nodes#3 old-pool#1", planted.Bug{
+		Name: "setting data aside deletes it", File: "app/internal/datadir/aside/aside.go",
+		Is: "return target, durable.Sync(dir)",
+		Becomes: `if BUG { os.RemoveAll(filepath.Join(target, "log")) }
+			return target, durable.Sync(dir)`,
+	}},
 	{"preview", "a change has other events than its preview", "create-room#1", planted.Bug{
 		Name: "a preview has only the first event", File: "webfront/admin/internal/core/change.go",
 		Is: "all.Events = append(all.Events, d.Events...)",

@@ -304,7 +304,8 @@ func (a *app) showReport(rep *drill.Report) error {
 	}
 	for _, r := range rep.Runs {
 		if n := len(r.Unreached); n > 0 {
-			a.Say("%s: %d accepted messages were only on the disks that the drill has destroyed; --report and --json name them", r.Drill, n)
+			a.Say("%s: %d accepted messages were only on the disks of the lost site; --report and --json name them",
+				r.Drill, n)
 		}
 		for _, p := range r.Problems {
 			fmt.Fprintf(a.Stderr, "parley: %s: %s\n", r.Drill, p)

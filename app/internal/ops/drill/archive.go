@@ -36,18 +36,35 @@ func (a archive) files() (out []string, err error) {
 	return out, err
 }
 
+// takeAway puts a file in the place of the directory. The nodes may run as root, who can write everywhere else.
+func (a archive) takeAway() error {
+	return errors.Join(os.Rename(a.dir, a.dir+".away"), os.WriteFile(a.dir, nil, 0o600))
+}
+
+func (a archive) bringBack() error {
+	return errors.Join(os.Remove(a.dir), os.Rename(a.dir+".away", a.dir))
+}
+
+// newArchive makes a feed that begins now. options are further options of `parley feed set`.
+func (r *run) newArchive(options ...string) (archive, error) {
+	dir, err := os.MkdirTemp(r.pool.sandbox.Dir(), "archive-")
+	if err != nil {
+		return archive{}, err
+	}
+	feed := filepath.Base(dir)
+	set := []string{"feed", "set", feed, "--adapter", "jsonl", "--every", "0s", "--from", "now",
+		"--option", "dir=" + dir}
+	err = r.verb(append(set, options...)...)
+	return archive{dir, feed, time.Now()}, err
+}
+
 // withArchive calls do while a new feed delivers. Before and after that, its archive must have every message once.
 func (r *run) withArchive(do func(archive) error) (err error) {
-	dir, err := os.MkdirTemp(r.pool.sandbox.Dir(), "archive-")
+	a, err := r.newArchive()
 	if err != nil {
 		return err
 	}
-	feed := filepath.Base(dir)
-	if err := r.verb("feed", "set", feed, "--adapter", "jsonl", "--every", "0s", "--from", "now", "--option", "dir="+dir); err != nil {
-		return err
-	}
-	a := archive{dir, feed, time.Now()}
-	defer func() { err = errors.Join(err, r.change("feed", "rm", feed, "--force")) }()
+	defer func() { err = errors.Join(err, r.change("feed", "rm", a.feed, "--force")) }()
 	if err := r.complete(a); err != nil {
 		return err
 	}
@@ -75,13 +92,13 @@ func (r *run) archiveDown() error {
 			return err
 		}
 		r.note(owner, "delivers to an archive, which cannot be written any more")
-		began, away := time.Now(), a.dir+".away"
-		if err := errors.Join(os.Rename(a.dir, away), os.WriteFile(a.dir, nil, 0o600)); err != nil { // the owner may be root, who can write everywhere else
+		began := time.Now()
+		if err := a.takeAway(); err != nil {
 			return err
 		}
 		err = errors.Join(r.told(r.others(owner)[0], owner, "feed "+a.feed), wait.Sleep(r.ctx, downFor-time.Since(began)), r.flows(time.Now()))
 		r.note(owner, "can write to the archive again")
-		return errors.Join(err, os.Remove(a.dir), os.Rename(away, a.dir))
+		return errors.Join(err, a.bringBack())
 	})
 }
 
@@ -193,6 +210,14 @@ func (r *run) complete(a archive) error {
 // archived returns how often each message is in the files of an archive.
 func archived(a archive) (map[string]int, error) {
 	files, err := a.files()
+	if err != nil {
+		return nil, err
+	}
+	return messagesIn(files)
+}
+
+// messagesIn returns how often each message is in some files of an archive.
+func messagesIn(files []string) (map[string]int, error) {
 	out := map[string]int{}
 	for _, name := range files {
 		f, err := os.Open(name)
@@ -209,5 +234,5 @@ func archived(a archive) (map[string]int, error) {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	return out, err
+	return out, nil
 }

@@ -42,6 +42,7 @@ type crowd struct {
 
 	stop, abandon atomic.Bool // clients end after their present message; at once
 	work          sync.WaitGroup
+	unlisted      sync.Map // has the indexes in addrs of the nodes to which clients do not connect
 
 	mu        sync.Mutex
 	posts     []post // accepted
@@ -137,6 +138,23 @@ func (c *crowd) retries(err error) bool {
 // another chooses another node, as a client does that knows all of them from DNS.
 func (c *crowd) another(at int) int {
 	return (at + 1 + rand.IntN(max(1, len(c.addrs)-1))) % len(c.addrs)
+}
+
+// unlist keeps new connections of the crowd away from some nodes, as if DNS did not name them, until relist.
+func (c *crowd) unlist(nodes []event.NodeID) {
+	for _, id := range nodes {
+		c.unlisted.Store(number(id)-1, true)
+	}
+}
+
+func (c *crowd) relist() { c.unlisted.Clear() }
+
+// resolve fails for a node that is unlisted.
+func (c *crowd) resolve(at int) error {
+	if _, unlisted := c.unlisted.Load(at); unlisted {
+		return fmt.Errorf("DNS does not name %s", c.addrs[at])
+	}
+	return nil
 }
 
 func newDevice() string { return fmt.Sprintf("%012x", rand.Uint64()>>16) }

@@ -36,6 +36,9 @@ func (p *phone) post(n uint64, text string) (err error) {
 		}
 	}()
 	if p.conn == nil {
+		if err := p.crowd.resolve(p.at); err != nil {
+			return err
+		}
 		if p.conn, err = p.crowd.connect(p.at, p.crowd.room, p.options); err != nil {
 			return err
 		}
@@ -87,6 +90,9 @@ func (w *window) post(n uint64, text string) (err error) {
 
 func (w *window) connect() error {
 	w.tab.HangUp()
+	if err := w.crowd.resolve(w.at); err != nil {
+		return err
+	}
 	if err := w.tab.SignIn(context.Background(), w.crowd.pages[w.at]); err != nil {
 		return err
 	}

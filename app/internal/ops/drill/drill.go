@@ -50,6 +50,11 @@ func All() []Drill {
 		{Name: "split-leader", Does: "the network between the leader and the other nodes fails for 10 seconds", Machines: true, do: onLeader((*run).splitNode)},
 		{Name: "split-follower", Does: "the network between another node and the rest of the pool fails for 10 seconds", Machines: true, do: onFollower((*run).splitNode)},
 		{Name: "split-site", Does: "the network between the site of the voters and the site of the standbys fails for 10 seconds", Nodes: twoSites, Machines: true, prepare: (*run).firstSiteVotes, do: (*run).splitSite},
+		{
+			Name: "site-returns", Nodes: twoSites, Machines: true,
+			Does:    "the site that has all voters is lost, returns after `parley pool recover`, and rejoins the pool",
+			prepare: (*run).firstSiteVotes, do: (*run).siteReturns,
+		},
 		{Name: "reconnect-storm", Does: "many clients (--listeners) lose their connections, and all sign in again at once", listeners: true, do: (*run).reconnectStorm},
 		{Name: "large-room", Does: "a room with many clients (--listeners) gets a burst of messages, while people chat in another room", listeners: true, do: (*run).largeRoom},
 		{Name: "sign-in-down", Does: "the OpenID Connect service through which users sign in fails, and comes back", prepare: (*run).useProvider, do: (*run).signInDown},

@@ -74,7 +74,7 @@ func (o *Options) objective() Objective {
 		gap = fmt.Sprintf("Every message is accepted within %v.", o.MaxGap)
 	}
 	return Objective{MaxGap: ms(o.MaxGap), Conditions: []string{gap,
-		"No accepted message is doubled, and none is lost unless the drill destroys all disks that had it.",
+		"No accepted message is doubled, and none is lost unless only a lost site had it.",
 		"Before and after, on every node, a new SIP client and a new browser sign in, post and get their message. An idle node need only answer the SIP client.",
 		"Afterwards the log verifies on every node, and all nodes have the same state.",
 		fmt.Sprintf("Afterwards all nodes are ready, and the pool can lose one again. No step takes longer than %v.", o.Within)}}

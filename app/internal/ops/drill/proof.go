@@ -2,6 +2,7 @@ package drill
 
 import (
 	"bytes"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"os"
@@ -12,16 +13,13 @@ import (
 
 	"parley/app/internal/pooldir"
 	"parley/compliance/proof"
+	"parley/internal/export/verdict"
 )
 
 // proveArchive checks a proof as parley-verify does, with nothing but its directory and the pool's public key. Then it alters a message
 // in the proof's copy of the archive, which must be found.
 func (r *run) proveArchive() error {
-	public, err := os.ReadFile(filepath.Join(r.pool.o.Dir.Dir, pooldir.VerifyFile))
-	if err != nil {
-		return err
-	}
-	key, err := note.NewVerifier(strings.TrimSpace(string(public)))
+	key, err := r.publicKey()
 	if err != nil {
 		return err
 	}
@@ -50,6 +48,40 @@ func (r *run) proveArchive() error {
 		r.note("", "one altered letter is found: %s: %s", rep.Findings[0].Where, rep.Findings[0].What)
 		return nil
 	})
+}
+
+// publicKey returns the key with which recipients check the pool's proofs.
+func (r *run) publicKey() (note.Verifier, error) {
+	public, err := os.ReadFile(filepath.Join(r.pool.o.Dir.Dir, pooldir.VerifyFile))
+	if err != nil {
+		return nil, err
+	}
+	return note.NewVerifier(strings.TrimSpace(string(public)))
+}
+
+// proofNamesRecovery exports the room. The proof must verify, and tell its recipient that events may be lost.
+func (r *run) proofNamesRecovery() error {
+	key, err := r.publicKey()
+	if err != nil {
+		return err
+	}
+	dir := filepath.Join(r.pool.sandbox.Dir(), "export-"+rand.Text())
+	if err := r.verb("case", "export", "--format", "jsonl", "--room", r.pool.room, "--out", dir); err != nil {
+		return err
+	}
+	rep, err := proof.Verify(os.DirFS(dir), nil, key)
+	if err != nil {
+		return err
+	}
+	v := rep.Verdict()
+	if len(v.Findings) > 0 {
+		return fmt.Errorf("the proof of an export fails: %s", v.Findings[0])
+	}
+	if !v.Has(verdict.Recovery) {
+		return fmt.Errorf("the proof of an export does not name the recovery: %s", v.Summary)
+	}
+	r.note("", "the proof of an export verifies, and names the recovery")
+	return nil
 }
 
 // alter changes one letter of a text in an archive.

@@ -88,7 +88,7 @@ type Result struct {
 	Gap      float64   `json:"longest_gap_ms"`       // the longest such time
 	Silence  float64   `json:"nobody_could_post_ms"` // the longest time in which a message waited and none was accepted
 	Lost     []string  `json:"lost"`
-	// Unreached are those of the lost messages that only disks had which the drill has destroyed.
+	// Unreached are those of the lost messages that were only on the disks of a lost site.
 	Unreached []string       `json:"unreached,omitempty"`
 	Doubled   []string       `json:"doubled"`
 	Verified  []event.NodeID `json:"verified"` // nodes whose log was verified

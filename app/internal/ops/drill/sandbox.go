@@ -148,6 +148,10 @@ func (s *Sandbox) Dir() string { return filepath.Dir(s.Pool.Dir) }
 
 func (s *Sandbox) data(id event.NodeID) string { return filepath.Join(s.Pool.Dir, string(id), "data") }
 
+func (s *Sandbox) configFile(id event.NodeID) string {
+	return filepath.Join(s.Pool.Dir, string(id), pooldir.ConfigFile)
+}
+
 // host returns the address at which the nodes reach this process.
 func (s *Sandbox) host() string {
 	if s.machines != nil {
@@ -171,7 +175,7 @@ func (s *Sandbox) start(id event.NodeID) error {
 		return err
 	}
 	defer out.Close() //nolint:errcheck // the process has its own
-	p := &process{Cmd: exec.Command(s.program, "serve", "--config", filepath.Join(s.Pool.Dir, string(id), pooldir.ConfigFile)), ended: make(chan struct{})}
+	p := &process{Cmd: exec.Command(s.program, "serve", "--config", s.configFile(id)), ended: make(chan struct{})}
 	p.Stdout, p.Stderr, p.Env = out, out, s.env
 	begin := p.Start
 	if s.machines != nil {
@@ -283,10 +287,22 @@ func (s *Sandbox) Close(keep bool) error {
 
 // run runs a verb of parley.
 func (s *Sandbox) run(ctx context.Context, args ...string) error {
+	_, err := s.output(ctx, args...)
+	return err
+}
+
+// output runs a command of parley, and returns what it has printed.
+func (s *Sandbox) output(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, s.program, args...)
 	cmd.Env = s.env
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("parley %s: %w: %s", strings.Join(args[:2], " "), err, out)
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		return string(out), fmt.Errorf("parley %s: %w: %s", strings.Join(args[:2], " "), err, out)
 	}
-	return nil
+	return string(out), nil
+}
+
+// signalAll sends a signal to some nodes at once.
+func (s *Sandbox) signalAll(nodes []event.NodeID, sig syscall.Signal) error {
+	return together(nodes, func(id event.NodeID) error { return s.signal(id, sig) })
 }
