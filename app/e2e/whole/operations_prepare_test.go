@@ -9,7 +9,7 @@ import (
 	"parley/app/e2e/whole/internal/pooltest"
 )
 
-// A spareMachine has the pool's backups, and a restore that is prepared from them. Both outlive restores and recoveries.
+// A spareMachine has the backups, and a restore that is prepared from them. Both outlive restores and recoveries.
 type spareMachine struct {
 	backup, prepared string
 	backupTimeline   uint64  // after the last backup

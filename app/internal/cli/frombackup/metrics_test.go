@@ -26,7 +26,8 @@ func fail() (time.Time, error)    { return time.Time{}, errRun }
 
 func TestFailedRunKeepsTheLastSuccess(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "prepare.prom")
-	if err := WithMetricsFile(file, fail); !errors.Is(err, errRun) || readMetrics(file) != (prepareMetrics{failing: 1}) {
+	err := WithMetricsFile(file, fail)
+	if !errors.Is(err, errRun) || readMetrics(file) != (prepareMetrics{failing: 1}) {
 		t.Fatalf("after a failed first run: %v, %+v", err, readMetrics(file))
 	}
 	if err := WithMetricsFile(file, succeed); err != nil {
