@@ -119,6 +119,7 @@ func (d *detector) seekLeader(grace time.Duration) time.Duration {
 		return min(rest, beat)
 	}
 	if !n.isVoter() || !n.mayStand() {
+		d.keepTerm()
 		return beat
 	}
 	if n.campaign(d.term, d.timers.Election+grace) {
@@ -128,6 +129,15 @@ func (d *detector) seekLeader(grace time.Duration) time.Duration {
 	d.backoff = min(max(2*d.backoff, beat/4), d.timers.Election)
 	d.nextTry = time.Now().Add(d.backoff/2 + rand.N(d.backoff))
 	return 0
+}
+
+// keepTerm holds back the library's own timer on a node that a recovery left out. The only voter of a pool wins every
+// pre-vote, so it would raise its term until it is above the recovered pool's, whose leader it could then not follow.
+func (d *detector) keepTerm() {
+	n := d.node
+	if leftOut, _ := n.LeftOut(); leftOut != nil && len(n.votingServers()) == 1 {
+		n.forgetLeader(n.ctx, d.term)
+	}
 }
 
 // isGone reports whether the process of the leader has ended. The system of its machine then refuses connections at

@@ -371,3 +371,74 @@ func TestLeftOutNodeOfAnEarlierRelease(t *testing.T) {
 		f.undisturbed(n1)
 	})
 }
+
+// The only voter of a pool needs nobody's pre-vote. If each of its timeouts began a term, it would overtake the
+// recovered pool within hours, and could never follow its leader.
+func TestLeftOutOnlyVoterKeepsItsTerm(t *testing.T) {
+	inBubble(t, names(1), func(t *testing.T, b *bubble) {
+		n1 := b.leader()
+		b.start("n2", nil)
+		must(t, n1.AddStandby(t.Context(), "n2", "n2"))
+		must(t, b.post(n1, "one"))
+		b.same(n1)
+		time.Sleep(2 * vouchEvery)
+		one, two := b.halt("n1"), b.halt("n2")
+		b.recover(two, []Server{{ID: "n1", Addr: "n1"}, {ID: "n2", Addr: "n2", Standby: true}})
+		n2 := b.again("n2", nil, two)
+		must(t, b.post(b.leader(), "since the recovery"))
+
+		n1 = b.again("n1", founders(1), one)
+		b.until("n1 agrees", func() bool { leftOut, _ := n1.LeftOut(); return leftOut.Agrees() })
+		n2.port.pull(true)
+		n1 = b.again("n1", founders(1), b.halt("n1"))
+		term := n1.Term()
+		time.Sleep(2 * time.Minute)
+		if n1.Term() != term || n1.IsLeader() {
+			t.Errorf("the term of n1 has gone from %d to %d; it leads: %t", term, n1.Term(), n1.IsLeader())
+		}
+		n2.port.pull(false)
+		must(t, n2.AddVoter(t.Context(), "n1", "n1"))
+		b.same(n2)
+	})
+}
+
+func TestAgreeingMajorityElectsNobodyAfterARestartWithoutTheLink(t *testing.T) {
+	afterFailover(t, func(t *testing.T, f failover) {
+		f.startAll(f.old, founders(3), nil)
+		f.until("n1 reports both", func() bool {
+			returned := f.nodes["n1"].Returned()
+			return len(returned) == 2 && returned[0].Agrees() && returned[1].Agrees()
+		})
+		f.halt("n1")
+		f.startAll(map[event.NodeID]*bubbleNode{"n2": f.halt("n2"), "n3": f.halt("n3")}, founders(3), nil)
+		term := f.nodes["n2"].Term()
+		time.Sleep(time.Minute)
+		for id, n := range f.nodes {
+			if leftOut, _ := n.LeftOut(); !leftOut.Agrees() || n.IsLeader() || n.Term() > term {
+				t.Errorf("%s knows %+v, has term %d after %d, and leads: %t", id, leftOut, n.Term(), term, n.IsLeader())
+			}
+		}
+	})
+}
+
+// Empty disks lack the recovery too. That neither fences their nodes, nor keeps them from electing the last voter.
+func TestRecoveredPoolOutlivesTheLossOfMostDisks(t *testing.T) {
+	afterFailover(t, func(t *testing.T, f failover) {
+		f.grow("n4")
+		f.grow("n5")
+		n1 := f.nodes["n1"]
+		f.same(n1)
+		time.Sleep(2 * vouchEvery)
+		for _, id := range []event.NodeID{"n4", "n5"} {
+			f.nodes[id].port.kill()
+			f.halt(id)
+		}
+		time.Sleep(10 * vouchEvery)
+		n4, n5 := f.start("n4", nil), f.start("n5", nil)
+		f.until("both vote again", func() bool { return n4.HasVote() && n5.HasVote() })
+		must(t, f.post(f.leader(), "after the loss"))
+		if n1.Recoveries() != 1 {
+			t.Errorf("the log has %d recoveries", n1.Recoveries())
+		}
+	})
+}
