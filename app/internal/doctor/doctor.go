@@ -289,10 +289,19 @@ func members(f Facts, out *findings) {
 		return // the nodes outside may be the ones that have the data
 	}
 	for _, id := range f.Written {
-		if !slices.ContainsFunc(f.Nodes, func(n adminapi.NodeStatus) bool { return n.Node == id }) {
+		isMember := slices.ContainsFunc(f.Nodes, func(n adminapi.NodeStatus) bool { return n.Node == id })
+		if !isMember && !hasReturned(f, id) {
 			out.bad("members", id, "the pool does not have it: start it and run `parley pool add %[1]s`, or `parley pool remove %[1]s` if it is gone for good", id)
 		}
 	}
+}
+
+// hasReturned reports whether a node that a recovery left out runs again. The finding about the network names it.
+func hasReturned(f Facts, id event.NodeID) bool {
+	isNamed := func(r adminapi.ReturnedNode) bool { return r.Node == id }
+	return slices.ContainsFunc(f.Nodes, func(n adminapi.NodeStatus) bool {
+		return n.Network != nil && slices.ContainsFunc(n.Network.Returned, isNamed)
+	})
 }
 
 func clocks(f Facts, out *findings) {

@@ -128,6 +128,20 @@ func TestExamine(t *testing.T) {
 	}
 }
 
+func TestReturnedNodeGetsOneAdvice(t *testing.T) {
+	f := healthy()
+	back := []adminapi.ReturnedNode{{Node: "n4", History: adminapi.HistoryDiffers}}
+	f.Written, f.Nodes[0].Network = []event.NodeID{"n4", "n5"}, &adminapi.NetworkView{Leader: "n1", Returned: back}
+	advice := map[string]string{}
+	for _, finding := range Examine(f) {
+		advice[finding.Nodes] += finding.Text
+	}
+	if !strings.Contains(advice["n4"], "pool rejoin") || strings.Contains(advice["n4"], "pool add") ||
+		!strings.Contains(advice["n5"], "pool add") {
+		t.Errorf("n4 is back: %s\nn5 is off: %s", advice["n4"], advice["n5"])
+	}
+}
+
 // No line says ok for what was not looked at.
 func TestOKMeansChecked(t *testing.T) {
 	n3Down := func(f *Facts) {
