@@ -3,6 +3,10 @@ package node
 import (
 	"context"
 	"errors"
+	"net/http"
+
+	"parley/internal/front/answer"
+	"parley/projections/chat"
 )
 
 // isFenced reports whether a recovery has left this node out, and its history differs from the pool's.
@@ -19,11 +23,21 @@ func (n *Node) leftOutObjection() error {
 	return nil
 }
 
-var errFenceLifted = errors.New("the pool was recovered again, with a history that this node shares; " +
-	"start the node again")
+// unlessFenced refuses requests while the node is fenced: its data may allow what the pool has forbidden since.
+func (n *Node) unlessFenced(h http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if n.isFenced() {
+			answer.WriteProblem(w, chat.Refuse(chat.CodeUnavailable, "this server is out of service: use another one"))
+			return
+		}
+		h.ServeHTTP(w, r)
+	})
+}
+
+var errFenceLifted = errors.New("the pool was recovered again, so this node is no longer fenced; start it again")
 
 // watchFence stops the clients and the jobs of a node that is fenced while it serves. The process goes on and says why.
-// A node that is fenced before that gets no leader, so its start waits.
+// If a node is fenced before that, its start waits.
 func (n *Node) watchFence(ctx context.Context) {
 	select {
 	case <-n.ready:

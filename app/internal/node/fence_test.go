@@ -2,8 +2,11 @@ package node
 
 import (
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"parley/app/internal/config"
@@ -13,6 +16,8 @@ import (
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser"
+	"parley/webfront/files"
 )
 
 // n1 is recovered, and is down while n2 and n3 go on as the old pool. All share one directory for backups.
@@ -29,15 +34,7 @@ func TestOldSiteIsFenced(t *testing.T) {
 	}
 	x.write(0, "before")
 	x.stopAll()
-	survey, err := stopped.Look([]string{x.cfg[0].Data})
-	if err == nil {
-		err = survey.Recover("fire")
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	x.nodes[0] = x.open(0)
-	x.ready(0)
+	x.recoverOn(0)
 	chosen := x.nodes[0].views.State().Timeline()
 	until(t, "the mark has the recovery", func() bool {
 		timelines, err := x.nodes[0].backups.Destination().Timelines(t.Context())
@@ -93,6 +90,47 @@ func TestOldSiteIsFenced(t *testing.T) {
 	}
 }
 
+// The operator goes back to the history of the old site, while n3 still runs there.
+func TestServingNodeRestartsWhenItsFenceLifts(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	x := newTrio(t, func(*config.Config) {})
+	x.write(0, "before")
+	x.stopAll()
+	x.recoverOn(0)
+	x.stop(0)
+	x.nodes[1], x.nodes[2] = x.open(1), x.open(2)
+	x.ready(1)
+	x.ready(2)
+	x.write(1, "old")
+	var restarts atomic.Bool
+	x.nodes[2].OnRestart(Restarter{Begin: func() { restarts.Store(true) }})
+	x.nodes[0] = x.open(0)
+	expectFenced(t, x.nodes[1])
+	expectFenced(t, x.nodes[2])
+	x.stop(0)
+	x.stop(1)
+	if restarts.Load() {
+		t.Fatal("n3 restarts while it is fenced")
+	}
+	x.recoverOn(1)
+	until(t, "n3 restarts", restarts.Load)
+}
+
+// recoverOn recovers the pool on a stopped node, and starts it.
+func (x *trio) recoverOn(i int) {
+	x.t.Helper()
+	survey, err := stopped.Look([]string{x.cfg[i].Data})
+	if err == nil {
+		err = survey.Recover("fire")
+	}
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	x.nodes[i] = x.open(i)
+	x.ready(i)
+}
+
 // servingJobs returns the running jobs that begin when a node is ready, such as feeds, backups, erasure and mail.
 func servingJobs(n *Node) []string {
 	running, _ := n.jobs.Unfinished()
@@ -109,5 +147,12 @@ func expectFenced(t *testing.T, n *Node) {
 	})
 	if n.deletion.Check() == nil || n.Err() != nil {
 		t.Errorf("%s may delete, or has ended: %v", n.id, n.Err())
+	}
+	for _, path := range []string{files.Prefix + "any", browser.Prefix + "/events"} {
+		response := httptest.NewRecorder()
+		n.web[len(n.web)-1].Handler.ServeHTTP(response, httptest.NewRequest(http.MethodGet, "https://pool"+path, nil))
+		if !strings.Contains(response.Body.String(), "out of service") {
+			t.Errorf("%s answers %s with %d: %s", n.id, path, response.Code, response.Body)
+		}
 	}
 }

@@ -161,6 +161,7 @@ func (n *Node) openFiles() error {
 	}
 	n.destinations = destination.NewGuard(n.cfg.Data, n.logger)
 	n.destinations.Log, n.destinations.Node, n.destinations.Trial = auditLog{n}, n.cfg.Node, n.jobs.Trial
+	n.destinations.IsCluster = func() bool { return len(n.raft.Status()) > 1 }
 	c.Destinations = n.destinations
 	c.PausedSince = n.pausedSince
 	c.Now = func() time.Time { return n.timing.clock().UTC() }

@@ -126,7 +126,7 @@ func (n *Node) recordRollback(ctx context.Context) error {
 // sign of its own rollback.
 func (n *Node) yieldsToRecovery() bool {
 	found := n.destinations.Rollback(n.views.State().Timeline())
-	return found != nil && found.Recovered && len(n.raft.Status()) > 1
+	return found != nil && found.Recovered
 }
 
 // unrecordedRollback objects to automatic deletion while the log does not have a rollback that this node has found.

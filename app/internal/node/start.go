@@ -28,6 +28,9 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.compareDestinations(ctx); err != nil {
 		return err
 	}
+	if !n.awaitFence(ctx, false) { // the node may have learned of a recovery since its leader answered
+		return ctx.Err()
+	}
 	n.current.Store(true)
 	if err := n.agent.MakeDemo(ctx); err != nil {
 		return err

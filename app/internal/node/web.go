@@ -117,11 +117,11 @@ func (n *Node) openHTTPS(api http.Handler) (err error) {
 		api, console = forNodes(api), http.HandlerFunc(noConsole)
 	}
 	mux := http.NewServeMux()
-	mux.Handle(files.Prefix, n.files)
+	mux.Handle(files.Prefix, n.unlessFenced(n.files))
 	mux.HandleFunc("POST "+browser.SignOnPath, n.serveSignOn)
 	n.views.ServeCopies(mux, n.copyObjection)
 	if n.mailSender() != nil {
-		mux.Handle("POST "+mailforward.Path, n.mailForwarder)
+		mux.Handle("POST "+mailforward.Path, n.unlessFenced(n.mailForwarder))
 	}
 	if n.acme != nil {
 		mux.Handle("POST "+acme.Path, n.acme)
@@ -209,9 +209,10 @@ func (n *Node) pages(others http.Handler) http.Handler {
 	mux.Handle("GET /rooms", files)
 	mux.Handle("GET /worker.js", files)
 	mux.Handle("GET /assets/", files)
-	mux.HandleFunc(browser.Prefix+"/", n.chats)
-	mux.HandleFunc(browser.BotPrefix+"/", n.chats)
-	mux.HandleFunc(browser.WebhookPrefix+"/", n.chats)
+	chats := n.unlessFenced(http.HandlerFunc(n.chats))
+	mux.Handle(browser.Prefix+"/", chats)
+	mux.Handle(browser.BotPrefix+"/", chats)
+	mux.Handle(browser.WebhookPrefix+"/", chats)
 	return mux
 }
 

@@ -46,7 +46,8 @@ type RollbackError struct {
 	Evidence string // what the place has, as a clause
 	Timeline uint64 // of the pool, which must not continue it
 	Highest  uint64 // the highest timeline that the place knows of
-	// Recovered says that the later timeline has a recovery that the pool lacks.
+	// Recovered says that the later timeline has a recovery that this cluster lacks. That is no proof that the recovery
+	// left it out: a clone may have been recovered, or all nodes may run on snapshots from before their own recovery.
 	Recovered bool
 }
 
@@ -55,8 +56,8 @@ func (e *RollbackError) Finding() string { return e.Place + " " + e.Evidence }
 
 func (e *RollbackError) Error() string {
 	if e.Recovered {
-		return e.Finding() + ": the pool was recovered without these nodes, so nothing is written there. " +
-			"Run `parley pool rejoin` on them, or see " +
+		return e.Finding() + ": the pool seems to be recovered without these nodes, so nothing is written there. " +
+			"Keep clients away from them and run `parley pool rejoin` on each, or see " +
 			"'parley manual reference/recovery#a-node-that-a-recovery-left-out'"
 	}
 	return e.Finding() + ": this pool runs on an old copy of its data, or a clone of it runs too. " +
@@ -129,18 +130,19 @@ func (g *Guard) agree(place Place) {
 // contradiction returns what a mark knows and the log lacks, or nil.
 func (g *Guard) contradiction(place Place, positions []Position, head Position) (*RollbackError, error) {
 	// A timeline that appears while the node runs is that of a clone, which has made way. If it counted, the two would
-	// outbid each other for ever.
+	// outbid each other for ever. A recovery is different: it also leaves out nodes that were only cut off, and run on.
 	_, agreedBefore := g.agreed.Load(place.String())
 	found := &RollbackError{Place: place.String(), Timeline: head.Timeline}
 	for _, p := range positions {
 		if p.Pool == head.Pool {
 			found.Highest = max(found.Highest, p.Timeline)
 		}
+		recovered := p.Recoveries > head.Recoveries && g.IsCluster != nil && g.IsCluster()
 		switch {
 		case p.unrelated(head):
-		case p.Timeline > head.Timeline && !agreedBefore:
+		case p.Timeline > head.Timeline && (!agreedBefore || recovered):
 			found.Evidence = fmt.Sprintf("knows of the later timeline %d", p.Timeline)
-			found.Recovered = found.Recovered || p.Recoveries > head.Recoveries
+			found.Recovered = found.Recovered || recovered
 		case p.Timeline != head.Timeline || p.Offset == 0:
 		case p.Offset > head.Offset:
 			found.Evidence = fmt.Sprintf("knows of event %d, but the audit log ends at event %d", p.Offset, head.Offset)
@@ -174,12 +176,25 @@ func (g *Guard) Report(found *RollbackError) {
 func (g *Guard) Rollback(timeline uint64) (found *RollbackError) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	var recovered *RollbackError
 	for _, place := range slices.Sorted(maps.Keys(g.rollbacks)) {
-		if r := g.rollbacks[place]; r.Timeline == timeline && (found == nil || r.Highest > found.Highest) {
+		r := g.rollbacks[place]
+		if r.Timeline != timeline {
+			continue
+		}
+		if found == nil || r.Highest > found.Highest {
 			found = r
 		}
+		if recovered == nil && r.Recovered {
+			recovered = r
+		}
 	}
-	return found
+	if recovered == nil {
+		return found
+	}
+	explained := *recovered // a recovery also explains what the other places have
+	explained.Highest = found.Highest
+	return &explained
 }
 
 // record notes the head of the log in a mark. A share that lets no file be replaced must still get deliveries, so a

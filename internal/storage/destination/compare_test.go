@@ -19,12 +19,13 @@ type fakeLog struct {
 	floor             uint64
 	events            string
 	lag               int
+	recoveries        int
 }
 
 func (l *fakeLog) Head() (Position, error) {
 	applied := l.events[:len(l.events)-l.lag]
 	return Position{Pool: l.pool, Restore: l.restore, Timeline: l.timeline, Offset: uint64(len(applied)),
-		Chain: applied, IDFloor: l.floor}, nil
+		Chain: applied, IDFloor: l.floor, Recoveries: l.recoveries}, nil
 }
 
 func (l *fakeLog) Chain(offset uint64) (string, error) { return l.events[:offset], nil }
@@ -82,6 +83,27 @@ func TestMarkIsComparedWithTheLog(t *testing.T) {
 			}
 		}
 	}
+}
+
+// The old site was only cut off, so it has agreed with the mark before the recovery.
+func TestRunningPoolNoticesARecoveryWithoutIt(t *testing.T) {
+	use := newUse(Place{Dir: t.TempDir()})
+	survivorLog := &fakeLog{pool: "p", events: "ab"}
+	old, survivor := Guard{Log: &fakeLog{pool: "p", events: "abc"}}, Guard{Log: survivorLog}
+	must(t, old.Prepare(t.Context(), use))
+	must(t, old.Prepare(t.Context(), use))
+	survivorLog.timeline, survivorLog.recoveries = 7, 1
+	must(t, survivor.Prepare(t.Context(), use))
+	must(t, old.Prepare(t.Context(), use)) // for a single server, the other pool is a clone
+	old.IsCluster = func() bool { return true }
+	if err := old.Prepare(t.Context(), use); verdict(err) != "rollback" {
+		t.Fatalf("the old site goes on writing: %v", err)
+	}
+	old.Report(&RollbackError{Place: "a bucket without a mark", Highest: 8})
+	if found := old.Rollback(0); !found.Recovered || found.Highest != 8 {
+		t.Errorf("another place hides the recovery: %+v", *found)
+	}
+	must(t, survivor.Prepare(t.Context(), use))
 }
 
 // A clone that has made way must not drive the original from its timeline.

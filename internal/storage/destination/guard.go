@@ -45,6 +45,8 @@ type Guard struct {
 	Node string // that has the log
 	// Trial says that the pool is a trial copy: Check only reads, and Prepare returns ErrTrial.
 	Trial bool
+	// IsCluster reports whether the pool has other nodes, on which an operator could recover it; nil: it has none.
+	IsCluster func() bool
 
 	file   string
 	logger *slog.Logger

@@ -31,7 +31,7 @@ type Position struct {
 	IDFloor uint64 `json:"id_floor,omitempty"`
 	Offset  uint64 `json:"offset"`          // of a committed event; 0: not known
 	Chain   string `json:"chain,omitempty"` // after that event
-	// Recoveries counts the runs of `pool recover` in the log. Release 0.6 lacks it, so the checksum does too.
+	// Recoveries counts the recoveries and restores in the log. Release 0.6 lacks it, so the checksum does too.
 	Recoveries int `json:"recoveries,omitempty"`
 }
 
