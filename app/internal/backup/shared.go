@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"iter"
 	"os"
 	"path/filepath"
 	"slices"
@@ -50,49 +51,76 @@ type sharedEnd struct {
 // would not look for the content again.
 func CopyShared(ctx context.Context, x Index, after, until event.Offset, open func(context.Context, *files.File) (*os.File, error), w io.Writer) error {
 	var done sharedEnd
-	seen := map[blobs.Sum]bool{}
+	seen, awaited := map[blobs.Sum]bool{}, map[blobs.Sum]bool{}
 	buf := make([]byte, pieceBytes)
-	for {
-		found, last, err := x.Between(after, until, listed)
+	for file, err := range newestFirst(x, after, until) {
 		if err != nil {
 			return err
 		}
-		for i := range found {
-			sum := blobs.Sum(found[i].SHA256)
-			if seen[sum] {
-				continue
-			}
-			seen[sum] = true
-			content, err := open(ctx, &found[i])
-			if ctx.Err() != nil || errors.Is(err, chat.ErrUnavailable) {
-				return errors.Join(ctx.Err(), err)
-			}
-			if err != nil {
-				done.Missing++
-				if done.Awaited == 0 && errors.Is(err, fileservice.ErrNoAnswer) {
-					done.Awaited = found[i].Offset
-				}
-				continue
-			}
-			n, err := copyContent(w, sum[:], content, buf)
-			if err := errors.Join(err, content.Close()); err != nil {
-				return err
-			}
-			done.Files, done.Bytes = done.Files+1, done.Bytes+n
-			if found[i].Dropped && found[i].DueAt(event.Time(time.Now().UnixNano())) {
-				done.Removed++
-			}
+		sum := blobs.Sum(file.SHA256)
+		if awaited[sum] { // the later upload may be removed before the next backup
+			done.Awaited = file.Offset
 		}
-		if last == after {
-			break
+		if seen[sum] {
+			continue
 		}
-		after = last
+		seen[sum] = true
+		content, err := open(ctx, file)
+		if ctx.Err() != nil || errors.Is(err, chat.ErrUnavailable) {
+			return errors.Join(ctx.Err(), err)
+		}
+		if err != nil {
+			done.Missing++
+			if errors.Is(err, fileservice.ErrNoAnswer) {
+				done.Awaited, awaited[sum] = file.Offset, true // the last one is the oldest
+			}
+			continue
+		}
+		n, err := copyContent(w, sum[:], content, buf)
+		if err := errors.Join(err, content.Close()); err != nil {
+			return err
+		}
+		done.Files, done.Bytes = done.Files+1, done.Bytes+n
+		if file.Dropped && file.DueAt(event.Time(time.Now().UnixNano())) {
+			done.Removed++
+		}
 	}
 	b, err := json.Marshal(done)
 	if err != nil {
 		return err
 	}
 	return writeItem(w, itemShared, b)
+}
+
+// newestFirst yields the files that were uploaded after an event and exist at the event until. An archive is a stream,
+// and with this order a prepared restore finds what it lacks at the beginning of a full one.
+func newestFirst(x Index, after, until event.Offset) iter.Seq2[*files.File, error] {
+	return func(yield func(*files.File, error) bool) {
+		var pages []event.Offset // the event before each page; the index lists only forwards
+		for {
+			_, last, err := x.Between(after, until, listed)
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			if last == after {
+				break
+			}
+			pages, after = append(pages, after), last
+		}
+		for _, page := range slices.Backward(pages) {
+			found, _, err := x.Between(page, until, listed)
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			for i := range slices.Backward(found) {
+				if !yield(&found[i], nil) {
+					return
+				}
+			}
+		}
+	}
 }
 
 func copyContent(w io.Writer, sum []byte, from io.Reader, buf []byte) (size uint64, err error) {

@@ -94,7 +94,7 @@ func (w wantedContents) mayBeIn(p Part, earlier sharedSearch) bool {
 }
 
 // addContents is Contents for a store that has most of them. It reads as little as it can, the smallest files first,
-// and deletes from wanted what it finds.
+// and deletes from wanted what it finds. A file begins with its newest contents, unless a version before 0.7 wrote it.
 func (s *Set) addContents(
 	ctx context.Context, r *Applied, o advancing, into *blobs.Store, wanted wantedContents,
 ) error {
