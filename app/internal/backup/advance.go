@@ -17,8 +17,10 @@ type Advanced struct {
 	*Applied
 	NewEvents event.Offset // that the directory did not have before
 	// Waiting are the feeds for which the log keeps removed texts, because they have not delivered the removal.
-	Waiting  []string
-	Contents // of shared files
+	Waiting []string
+	// NodesErase says that the directory may have texts that were removed after the last run of its preparation.
+	NodesErase bool
+	Contents   // of shared files
 
 	search sharedSearch
 }
@@ -67,10 +69,12 @@ func (s *Set) advance(ctx context.Context, o advancing) (out Advanced, err error
 	if err := views.addState(out.Applied); err != nil {
 		return out, err
 	}
-	erasable := out.awaitedFeeds(l)
 	// One removal can make an erasure read the whole log and rewrite all views. So the removals that came after a
 	// preparation are left to the nodes, which carry them out like any other while people chat.
-	if o.preparing || had == 0 {
+	eraseNow := o.preparing || had == 0
+	out.NodesErase = !eraseNow && out.removal > l.Erased()
+	erasable := out.awaitedFeeds(l)
+	if eraseNow {
 		_, err := l.Erase(ctx, erasable, func(ctx context.Context) error { return views.purge(ctx, erasable) })
 		if err != nil && !errors.Is(err, log.ErrRemoval) { // the nodes report that one, and run
 			return out, fmt.Errorf("erase the texts of removed messages: %w", err)
@@ -86,6 +90,9 @@ func (r *Advanced) awaitedFeeds(l *log.Log) (erasable event.Offset) {
 	for f := range r.State.Feeds() {
 		if !f.Active() || !f.IsArchive() {
 			continue
+		}
+		if r.NodesErase {
+			f.Since = 0 // a node also waits for a feed that was set after the removal
 		}
 		delivered := compliance.Erasable(l, &f)
 		erasable = min(erasable, delivered)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -251,4 +252,49 @@ func TestInterruptedPreparationContinues(t *testing.T) {
 	if r := s.prepare(Moment{}); r.Contents != (Contents{Files: 2}) || len(s.notes) > 0 {
 		t.Errorf("%+v, notes %q", r.Contents, s.notes)
 	}
+}
+
+func TestOnlyItsOwnerRunsAPreparation(t *testing.T) {
+	if os.Geteuid() != 0 {
+		t.Skip("only root can give files away")
+	}
+	pool, s := preparedTown(t)
+	pool.talkAndBackUp(false)
+	check(t, os.Chown(s.dir, 61001, 61001))
+	before := filesIn(t, s.dir)
+	_, err := s.tryPrepare(Moment{})
+	wantRefusal(t, err, "belongs to the user with UID 61001")
+	s.restoreBothWays(Moment{})
+	if !maps.Equal(before, filesIn(t, s.dir)) {
+		t.Error("root has changed the files of another user")
+	}
+}
+
+func TestRestoreFollowsNoSymbolicLinkInAPreparation(t *testing.T) {
+	_, s := preparedTown(t)
+	outside, link := filepath.Join(t.TempDir(), "outside"), filepath.Join(s.dir, datadir.Views, "link")
+	check(t, errors.Join(os.WriteFile(outside, nil, 0o600), os.Symlink(outside, link)))
+	_, err := s.tryRestore(s.dir, Moment{}, 1)
+	wantRefusal(t, err, "symbolic link")
+
+	files := filepath.Join(s.dir, datadir.Files)
+	check(t, errors.Join(os.Remove(link), os.Remove(outside), os.Rename(files, outside), os.Symlink(outside, files)))
+	_, err = s.tryRestore(s.dir, Moment{}, 1)
+	wantRefusal(t, err, "symbolic link")
+}
+
+func TestFirstRunThatFailsCanBeRepeated(t *testing.T) {
+	pool := newSharing(t)
+	s := newSpare(t, pool.dir)
+	pool.talkAndBackUp(false)
+	pool.talkAndBackUp(false)
+	last := reopen(t, pool.dir).Last().Name
+	intact, err := os.ReadFile(last)
+	check(t, err)
+	flipByte(t, last, headerBytes+40)
+	_, err = s.tryPrepare(Moment{})
+	wantRefusal(t, err, last+" is damaged")
+	check(t, os.WriteFile(last, intact, 0o600))
+	s.restoreBothWays(Moment{})
+	wantAllViewsAt(t, s.dir, s.prepare(Moment{}).Event)
 }

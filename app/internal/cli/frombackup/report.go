@@ -27,7 +27,7 @@ func Fields(r backup.Restored) map[string]any {
 		"new_signing_key": r.NewKey, "erasure_waits_for": append([]string{}, r.Waiting...),
 		"settings_carried": append([]string{}, r.Settings.Taken...), "settings_left": append([]string{}, left...),
 		"timeline": r.Timeline, "id_floor": r.IDFloor, "archive_lag_categories": categoriesWithArchiveLag(r.State),
-		"unsafe_secrets": r.Unsafe, "new_events": r.NewEvents,
+		"unsafe_secrets": r.Unsafe, "new_events": r.NewEvents, "erasure_left_to_nodes": r.NodesErase,
 	}
 }
 
@@ -44,6 +44,10 @@ func SayNotes(sh *shell.Shell, r backup.Restored) {
 	if r.AssumedKey != "" {
 		sh.Say("NOTE: check that the old pool.vkey is %s. If it is not, restore again with the right --signing-key: "+
 			"auditors would refuse the proofs of this pool", r.AssumedKey)
+	}
+	if r.NodesErase {
+		sh.Say("NOTE: texts that were removed after the last run of --prepare may still be in the data. The nodes " +
+			"erase them once they run and have reached the destinations of their backups and feeds")
 	}
 	if len(r.Waiting) > 0 {
 		sh.Say("NOTE: the log may have texts that were removed, until these feeds have delivered the removal "+

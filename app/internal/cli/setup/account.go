@@ -3,6 +3,7 @@ package setup
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"os/user"
@@ -100,6 +101,9 @@ func (a *account) takeOwnership(paths ...string) error {
 			case entry.IsDir() && (entry.Name() == lostAndFound || aside.IsCopy(entry.Name())):
 				return fs.SkipDir
 			}
+			if err := a.unshare(name, entry); err != nil {
+				return err
+			}
 			return os.Lchown(name, a.uid, a.gid)
 		})
 		if err != nil {
@@ -107,4 +111,31 @@ func (a *account) takeOwnership(paths ...string) error {
 		}
 	}
 	return nil
+}
+
+// unshare replaces a hard link to a third user's file by a copy. A restore links the files of a preparation, whose owner
+// must still be able to read them afterwards. Root always is.
+func (a *account) unshare(name string, entry fs.DirEntry) error {
+	info, err := entry.Info()
+	if err != nil {
+		return err
+	}
+	stat := info.Sys().(*syscall.Stat_t)
+	if !info.Mode().IsRegular() || stat.Nlink == 1 || stat.Uid == 0 || int(stat.Uid) == a.uid {
+		return nil
+	}
+	source, err := os.OpenFile(name, os.O_RDONLY|syscall.O_NOFOLLOW, 0)
+	if err != nil {
+		return err
+	}
+	defer source.Close() //nolint:errcheck // it was only read
+	target, err := os.CreateTemp(filepath.Dir(name), "copy")
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(target, source)
+	if err := errors.Join(err, target.Sync(), target.Close()); err != nil {
+		return errors.Join(err, os.Remove(target.Name()))
+	}
+	return os.Rename(target.Name(), name)
 }

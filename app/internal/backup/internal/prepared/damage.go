@@ -24,6 +24,7 @@ const (
 )
 
 // Damage names what must not be used, but can be made again: the views, the search indexes, or single shared files.
+// It is sorted.
 type Damage []string
 
 // Check compares the files with the manifest. It reads those that are mutable or have another time. Damage to the log

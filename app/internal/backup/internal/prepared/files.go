@@ -3,6 +3,7 @@ package prepared
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -37,15 +38,22 @@ func immutable(name string) bool {
 	return false
 }
 
-// walk visits the directories and the files of all parts.
+// walk visits the directories and the files of all parts. It refuses anything else: through a symbolic link, the
+// directory's owner could have root copy any file into the data of a node.
 func walk(ctx context.Context, dir string, visit func(name string, entry fs.DirEntry) error) error {
 	for _, part := range parts {
+		if info, err := os.Lstat(filepath.Join(dir, part)); err == nil && !info.IsDir() {
+			return foreign(dir, part)
+		}
 		err := fs.WalkDir(os.DirFS(dir), part, func(name string, entry fs.DirEntry, err error) error {
 			if name == part && errors.Is(err, fs.ErrNotExist) {
 				return nil
 			}
 			if err := errors.Join(err, ctx.Err()); err != nil {
 				return err
+			}
+			if !entry.IsDir() && !entry.Type().IsRegular() {
+				return foreign(dir, name)
 			}
 			return visit(name, entry)
 		})
@@ -54,6 +62,11 @@ func walk(ctx context.Context, dir string, visit func(name string, entry fs.DirE
 		}
 	}
 	return nil
+}
+
+func foreign(dir, name string) error {
+	return fmt.Errorf("%s is a symbolic link or another file that no preparation has; %s",
+		filepath.Join(dir, name), StartAgain)
 }
 
 // Clone gives another directory the parts of one whose stores are closed, without the damaged ones. Changes to either
@@ -66,10 +79,11 @@ func Clone(ctx context.Context, from, to string, without Damage, onCopy func(rea
 	copies := false
 	return walk(ctx, from, func(name string, entry fs.DirEntry) error {
 		source, target := filepath.Join(from, name), filepath.Join(to, name)
-		switch left := slices.Contains(without, name); {
-		case left && entry.IsDir():
+		_, damaged := slices.BinarySearch(without, name)
+		switch {
+		case damaged && entry.IsDir():
 			return fs.SkipDir
-		case left:
+		case damaged:
 			return nil
 		case entry.IsDir():
 			return os.Mkdir(target, 0o700)

@@ -14,6 +14,7 @@ import (
 
 	"parley/app/internal/datadir"
 	"parley/internal/base/durable"
+	"parley/internal/base/osuser"
 	"parley/internal/base/wait"
 )
 
@@ -43,6 +44,9 @@ func Edit(ctx context.Context, path string, notify func(string)) (*Dir, error) {
 		return nil, err
 	}
 	return open(path, func(d *Dir) error {
+		if err := d.checkOwner(); err != nil {
+			return err
+		}
 		if err := d.lockForRun(ctx, notify); err != nil {
 			return err
 		}
@@ -84,6 +88,24 @@ func open(path string, acquire func(*Dir) error) (*Dir, error) {
 		return nil, errors.Join(err, lock.Close())
 	}
 	return d, nil
+}
+
+// checkOwner refuses a run of another user. Root could make one, but the owner's next run could not read its files.
+func (d *Dir) checkOwner() error {
+	info, err := d.lock.Stat()
+	if err != nil {
+		return err
+	}
+	uid := int(info.Sys().(*syscall.Stat_t).Uid)
+	if uid == os.Geteuid() {
+		return nil
+	}
+	owner := fmt.Sprint("with UID ", uid)
+	if account, err := osuser.LookupID(uid); err == nil {
+		owner = account.Username
+	}
+	return fmt.Errorf("%s belongs to the user %s; prepare it as that user, or with the package's timer run "+
+		"`systemctl start parley-prepare`", d.Path, owner)
 }
 
 // Close releases the lock.
