@@ -238,7 +238,9 @@ func (d *disaster) checkOldNodesAreIdle() {
 	}
 	d.awaitPost()
 	findings, _ := jsonLines[adminapi.Finding](d.scene, secondSite[0], "doctor")
-	d.t.Logf("doctor:\n%s", toDo(findings))
+	if list := toDo(findings); !strings.Contains(list, "are back after") || strings.Contains(list, "start it and") {
+		d.t.Errorf("doctor should say that the old nodes are back, and not advise to start them:\n%s", list)
+	}
 }
 
 // isOfRecoveredPool reports whether the name of a file has the timeline that the recovery began.
