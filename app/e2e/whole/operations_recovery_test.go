@@ -121,7 +121,9 @@ func (w *world) awaitLeftOut(node, survivor *pooltest.Node, p *person) {
 	if !pooltest.Within(pooltest.Patience, func() bool { return !node.Operations("/readyz").OK() }) {
 		w.report("recovery", leftOutNodeServes, "%s is ready", node.ID)
 	}
-	if w.pool.Browser(node).SignIn(p.name, pooltest.Password).OK() {
+	browser := w.pool.Browser(node)
+	browser.RepeatsOnlyWhenBusy = true
+	if browser.SignIn(p.name, pooltest.Password).OK() {
 		w.report("recovery", leftOutNodeServes, "%s signs in on %s", p, node.ID)
 	}
 }
