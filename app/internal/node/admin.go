@@ -194,7 +194,7 @@ func (n *Node) machine(ctx context.Context, m adminapi.Member) (adminapi.Machine
 	if r, err := disk.Of(n.cfg.Data); err == nil {
 		out.DiskFree, out.DiskSize = r.Free, r.Total
 	}
-	copies, _ := aside.Copies(n.cfg.Data) // the health checks report a directory that cannot be read
+	copies, _ := aside.Unused(n.cfg.Data) // the health checks report a directory that cannot be read
 	for _, path := range copies {
 		out.SetAside = append(out.SetAside, filepath.Base(path))
 	}

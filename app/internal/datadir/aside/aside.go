@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"parley/internal/base/durable"
+	"parley/internal/storage/destination"
 )
 
 const (
@@ -26,9 +27,9 @@ const (
 	lostAndFound = "lost+found"
 )
 
-// Move moves the entries of dir into a new subdirectory, set-aside-TIME, and returns its path. Earlier copies and the
-// entries named in keep stay. If there is nothing to move, the path is empty. A move that was interrupted is completed.
-// The caller makes sure that no process uses the directory.
+// Move moves the entries of dir into a new subdirectory, set-aside-TIME, and returns its path. Earlier copies, archives
+// and the entries named in keep stay. If there is nothing to move, the path is empty. A move that was interrupted is
+// completed. The caller makes sure that no process uses the directory.
 func Move(dir string, now time.Time, keep ...string) (string, error) {
 	names, err := Contents(dir)
 	if err != nil {
@@ -46,8 +47,13 @@ func Move(dir string, now time.Time, keep ...string) (string, error) {
 }
 
 func move(dir string, names []string, now time.Time) (string, error) {
+	root, err := os.OpenRoot(dir) // root may work in a directory of the server's user, so no link may lead out of it
+	if err != nil {
+		return "", err
+	}
+	defer root.Close()
 	work := filepath.Join(dir, unfinished)
-	if err := makeWorkDir(dir, work); err != nil {
+	if err := makeWorkDir(root); err != nil {
 		return "", err
 	}
 	for _, name := range names {
@@ -56,7 +62,7 @@ func move(dir string, names []string, now time.Time) (string, error) {
 			return "", fmt.Errorf("an interrupted command has already moved another %s to %s; "+
 				"rename that directory, and repeat the command", name, work)
 		}
-		if err := os.Rename(filepath.Join(dir, name), to); err != nil {
+		if err := root.Rename(name, filepath.Join(unfinished, name)); err != nil {
 			return "", err
 		}
 	}
@@ -70,12 +76,15 @@ func move(dir string, names []string, now time.Time) (string, error) {
 	return target, durable.Sync(dir)
 }
 
-// makeWorkDir gives work the owner of dir, so that the server's user can read a copy that root has made.
-func makeWorkDir(dir, work string) error {
-	if err := durable.MkdirAll(work, 0o700); err != nil {
+// makeWorkDir gives the subdirectory the owner of dir, so that the server's user can read a copy that root has made.
+func makeWorkDir(dir *os.Root) error {
+	if err := dir.MkdirAll(unfinished, 0o700); err != nil {
 		return err
 	}
-	info, err := os.Stat(dir)
+	if err := durable.Sync(dir.Name()); err != nil {
+		return err
+	}
+	info, err := dir.Stat(".")
 	if err != nil {
 		return err
 	}
@@ -83,7 +92,7 @@ func makeWorkDir(dir, work string) error {
 	if !known || os.Geteuid() != 0 {
 		return nil
 	}
-	return os.Chown(work, int(owner.Uid), int(owner.Gid))
+	return dir.Lchown(unfinished, int(owner.Uid), int(owner.Gid))
 }
 
 func freeName(dir string, now time.Time) string {
@@ -105,12 +114,22 @@ func Interrupted(dir string) bool {
 	return exists(filepath.Join(dir, unfinished))
 }
 
-// Contents returns the names in dir, except what was set aside. A directory without contents counts as empty.
+// Contents returns the names in dir that Move would set aside. A directory without contents counts as empty.
 func Contents(dir string) ([]string, error) {
 	names, err := list(dir)
 	return slices.DeleteFunc(names, func(name string) bool {
-		return IsCopy(name) || name == unfinished || name == lostAndFound || slices.Contains(stages, name)
+		return IsCopy(name) || name == unfinished || name == lostAndFound || slices.Contains(stages, name) ||
+			hasArchive(filepath.Join(dir, name))
 	}), err
+}
+
+// hasArchive reports whether a feed writes into a directory, or into one of its subdirectories. An archive must not
+// become part of a copy, because the operator is told to delete that.
+func hasArchive(dir string) bool {
+	names, _ := list(dir) // a file has none
+	return slices.ContainsFunc(names, func(name string) bool {
+		return name == destination.MarkName || exists(filepath.Join(dir, name, destination.MarkName))
+	})
 }
 
 // Copies returns the paths of the copies that were set aside in dir, the oldest first.

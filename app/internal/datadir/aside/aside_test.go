@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"parley/internal/storage/destination"
 )
 
 var noon = time.Date(2027, 1, 5, 12, 0, 0, 0, time.UTC)
@@ -82,4 +84,33 @@ func TestMoveReplacesNothing(t *testing.T) {
 	if data, err := os.ReadFile(filepath.Join(dir, moved)); string(data) != moved {
 		t.Errorf("the moved file contains %q (%v)", data, err)
 	}
+}
+
+func TestMoveLeavesArchivesInPlace(t *testing.T) {
+	dir := t.TempDir()
+	marks := []string{"archive/" + destination.MarkName, "feeds/legal/" + destination.MarkName}
+	write(t, dir, append(marks, "log/1.sst")...)
+	path, err := Move(dir, noon)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantContents(t, path, "log")
+	for _, mark := range marks {
+		if !exists(filepath.Join(dir, mark)) {
+			t.Errorf("%s was moved", mark)
+		}
+	}
+}
+
+func TestMoveFollowsNoLinkOutOfTheDirectory(t *testing.T) {
+	dir, outside := t.TempDir(), t.TempDir()
+	write(t, dir, "log/1.sst")
+	if err := os.Symlink(outside, filepath.Join(dir, unfinished)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Move(dir, noon); err == nil {
+		t.Error("the link was accepted")
+	}
+	wantContents(t, dir, "log")
+	wantContents(t, outside)
 }

@@ -25,6 +25,16 @@ var stages = []string{incoming, committed, installing}
 // Incoming returns the path at which the caller builds the new contents of dir.
 func Incoming(dir string) string { return filepath.Join(dir, incoming) }
 
+// Unused returns the paths in dir that contain data, but that a running node never touches: the copies that were set
+// aside, and the new contents of a replacement that was killed before its commit.
+func Unused(dir string) ([]string, error) {
+	paths, err := Copies(dir)
+	if exists(Incoming(dir)) {
+		paths = append(paths, Incoming(dir))
+	}
+	return paths, err
+}
+
 // Discard removes new contents that were not installed.
 func Discard(dir string) (err error) {
 	for _, stage := range stages {
