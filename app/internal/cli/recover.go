@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/cli/frombackup"
+	"parley/app/internal/cli/setup"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/datadir/stopped"
 	"parley/log/event"
@@ -83,7 +84,7 @@ func (a *app) recoverStopped(ctx context.Context, f recoverFlags) error {
 	if _, err := a.confirmDomain(f.pool, s.Domain); err != nil {
 		return err
 	}
-	if err := s.Recover(f.reason); err != nil {
+	if err := setup.AsOwnerOf(s.Found[s.Best].Data, func() error { return s.Recover(f.reason) }); err != nil {
 		return err
 	}
 	a.Say("Done. Recover the pool on no other node.")

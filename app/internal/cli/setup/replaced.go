@@ -53,10 +53,18 @@ func (p *plan) inspect(sh *shell.Shell, j *journal) (c config.Config, out outcom
 
 // giveNamedFiles repairs the owners in a copy of the server's directory, where all files may belong to root.
 func (p *plan) giveNamedFiles(c *config.Config) error {
+	if p.account == nil {
+		return nil
+	}
+	dir, err := os.OpenRoot(p.dir) // a link to another directory leads to the operator's files
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
 	for _, path := range c.Paths() {
-		info, err := os.Lstat(path.Name)
-		isOfOperator := path.Name == p.file(pooldir.TokenFile) || !contains(p.dir, path.Name)
-		if err != nil || !info.Mode().IsRegular() || isOfOperator {
+		name := strings.TrimPrefix(path.Name, p.dir+string(os.PathSeparator))
+		info, err := dir.Lstat(name)
+		if err != nil || !info.Mode().IsRegular() || name == pooldir.TokenFile {
 			continue // the check of the settings reports what the service cannot read
 		}
 		var forbidden bool
@@ -65,7 +73,7 @@ func (p *plan) giveNamedFiles(c *config.Config) error {
 			return nil
 		})
 		if err == nil && forbidden {
-			err = p.account.takeOwnership(path.Name)
+			err = dir.Lchown(name, p.account.uid, p.account.gid)
 		}
 		if err != nil {
 			return err

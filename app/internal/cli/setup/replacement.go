@@ -13,6 +13,8 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/datadir"
 	"parley/app/internal/datadir/aside"
+	"parley/app/internal/datadir/orders"
+	"parley/app/internal/datadir/stopped"
 	"parley/app/internal/pooldir"
 	"parley/internal/base/durable"
 	"parley/internal/storage/destination"
@@ -71,6 +73,9 @@ func (r *replacement) claim() error {
 	if err := refuseRunning(r.dataDir); err != nil {
 		return err
 	}
+	if err := r.refuseOtherDirectory(); err != nil {
+		return err
+	}
 	if err := r.claimed.claim(r.dir, 0o755, "give another --dir", allNamesIn(r.dir)...); err != nil {
 		return destination.Explain(r.dir, err)
 	}
@@ -78,6 +83,18 @@ func (r *replacement) claim() error {
 	err := r.claimed.claimData(r.dataDir, "check the data directory", allNamesIn(r.dataDir)...)
 	r.claimed.leaveContents()
 	return err
+}
+
+// refuseOtherDirectory keeps a wrong value of the setting data from emptying a directory, and changing its owner.
+func (r *replacement) refuseOtherDirectory() error {
+	if r.dataDir == serviceData || r.dataDir == r.file(dataName) || len(allNamesIn(r.dataDir)) == 0 {
+		return nil
+	}
+	if stopped.CheckDataDir(r.dataDir) != nil {
+		return fmt.Errorf("%s has other files than a node's data, so nothing was changed; correct the setting data "+
+			"in %s, or empty that directory", r.dataDir, r.file(pooldir.ConfigFile))
+	}
+	return nil
 }
 
 func refuseRunning(dataDir string) error {
@@ -140,7 +157,9 @@ func (r *replacement) stage(check func() error, build build) error {
 	if err := r.journal.write(r.dir); err != nil {
 		return err
 	}
-	if err := refuseRunning(r.dataDir); err != nil { // somebody may have started it meanwhile
+	// The node may have been started meanwhile, or be opening its data right now.
+	defer orders.Lock(r.dataDir)()
+	if err := refuseRunning(r.dataDir); err != nil {
 		return err
 	}
 	return aside.Commit(r.dataDir)
@@ -178,13 +197,23 @@ func (r *replacement) carryACMEAccount(data string) error {
 	if r.old == nil || r.old.TLS.ACME.Directory == "" || r.trial {
 		return nil
 	}
-	account, err := os.ReadFile(filepath.Join(r.dataDir, datadir.ACME))
+	account, err := readInside(r.dataDir, datadir.ACME)
 	if err != nil {
 		r.journal.ToDo = append(r.journal.ToDo, "The old ACME account was not found, so the server orders a new "+
 			"certificate. Let the ACME CA reach it.")
 		return nil //nolint:nilerr // the old disk may be lost or damaged
 	}
 	return os.WriteFile(filepath.Join(data, datadir.ACME), account, 0o600)
+}
+
+// readInside reads a file, but follows no link out of its directory. The service must not get what only root can read.
+func readInside(dir, name string) ([]byte, error) {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+	return root.ReadFile(name)
 }
 
 // linkData gives the service's directory its link to the data, which a copy of the directory may have lost.
