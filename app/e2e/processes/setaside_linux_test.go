@@ -82,3 +82,27 @@ func TestARestoredNodeKeepsTheSettingsOfTheService(t *testing.T) {
 		"export PARLEY_DIR=$PWD/new; parley user get bob; "+backUp, "",
 	)...), t.TempDir())
 }
+
+func TestARestoreGivesTheServiceNoFileBehindALink(t *testing.T) {
+	follow(t, append(slices.Clone(aServerWithABackup), commandSteps(
+		"mkdir shared; install -m 600 /etc/parley/public-key.pem shared/; ln -s $PWD/shared /etc/parley/ssl", "",
+		"sed -i 's,public_key: ,&ssl/,' /etc/parley/parley.yaml", "",
+		restoreInPlace, "…\n…The server does NOT start until you correct tls.public_key…\n…\n",
+		"stat -c %U shared/public-key.pem | grep -x root", "",
+	)...), t.TempDir())
+}
+
+func TestRootRecoversAServerForItsUser(t *testing.T) {
+	follow(t, append(slices.Clone(aServerWithABackup), commandSteps(
+		"parley pool recover --data /var/lib/parley --pool example.com --reason snapshot", "",
+		"find /var/lib/parley ! -user parley; echo end", "end\n",
+	)...), t.TempDir())
+}
+
+func TestTheDirectoryOfAnotherPoolDoesNotLeadToTheInstalledNode(t *testing.T) {
+	const rejoin = "parley pool rejoin --what-if --dir "
+	follow(t, append(slices.Clone(aServerWithABackup), commandSteps(
+		rejoin+"other", "parley: pool rejoin: other is neither the directory of a node, …\n",
+		"mkdir own; cp /etc/parley/ca.pem own/; "+rejoin+"own", "The node has not compared its history …\n",
+	)...), t.TempDir())
+}

@@ -17,6 +17,7 @@ import (
 	"parley/app/internal/datadir/aside"
 	"parley/app/internal/datadir/orders"
 	"parley/app/internal/datadir/stopped"
+	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/internal/base/wait"
 	"parley/log/event"
@@ -40,16 +41,7 @@ type localNode struct {
 func (a *app) findLocalNode(data string) (n localNode, err error) {
 	n.data = data
 	if data == "" {
-		file := a.ConfigFile
-		for _, dir := range []string{a.Dir, setup.ServiceDir} {
-			if candidate := filepath.Join(dir, pooldir.ConfigFile); file == "" && dir != "" && isPresent(candidate) {
-				file = candidate
-			}
-		}
-		if file == "" {
-			return n, shell.Usagef("no node is installed in %s; name the node with --config FILE", setup.ServiceDir)
-		}
-		c, err := config.Load(config.Sources{File: file, Environ: a.Environ})
+		c, err := a.localConfig()
 		if err != nil {
 			return n, err
 		}
@@ -65,6 +57,32 @@ func (a *app) findLocalNode(data string) (n localNode, err error) {
 		n.id = identity.Node
 	}
 	return n, nil
+}
+
+func (a *app) localConfig() (c config.Config, err error) {
+	load := func(file string) (config.Config, error) {
+		return config.Load(config.Sources{File: file, Environ: a.Environ})
+	}
+	inDir, installed := filepath.Join(a.Dir, pooldir.ConfigFile), filepath.Join(setup.ServiceDir, pooldir.ConfigFile)
+	switch {
+	case a.ConfigFile != "":
+		return load(a.ConfigFile)
+	case a.Dir != "" && isPresent(inDir):
+		return load(inDir)
+	case !isPresent(installed):
+		return c, shell.Usagef("no node is installed in %s; name the node with --config FILE", setup.ServiceDir)
+	}
+	if c, err = load(installed); err != nil || a.Dir == "" {
+		return c, err
+	}
+	// --dir may be the pool's directory. A mistyped one, or that of a test pool, must not lead to the installed node.
+	given, _ := pki.Authorities(filepath.Join(a.Dir, pooldir.CAFile)) // what cannot be read matches nothing
+	own, _ := pki.Authorities(c.TLS.CA)
+	if !pki.Overlap(given, own) {
+		return c, shell.Usagef("%s is neither the directory of a node, nor that of the installed node's pool; "+
+			"name the node with --config FILE", a.Dir)
+	}
+	return c, nil
 }
 
 // isPresent also counts a file that the user may not see, so that reading it gives the right error.
@@ -118,13 +136,19 @@ func (a *app) giveOrder(ctx context.Context, n localNode, o orders.Order) (r ord
 	if o, err = box.Give(o, time.Now()); err != nil {
 		return r, err
 	}
-	if !a.startLocalNode(ctx, n) {
-		return orders.Report{Node: n.id, State: orders.Waiting, Text: "The node is stopped. Start it within an hour: " +
-			"it then carries out the command, and writes the result into its server log."}, nil
+	if a.startLocalNode(ctx, n) {
+		r, err = a.awaitReport(ctx, n, box, o)
+	} else {
+		r = orders.Report{Node: n.id, State: orders.Waiting, Text: "The node is stopped. Start it within an hour: " +
+			"it then carries out the command, and writes the result into its server log."}
 	}
-	r, err = a.awaitReport(ctx, n, box, o)
-	if errors.Is(err, context.Canceled) {
-		err = fmt.Errorf("%w, but the node goes on with the command; its server log has the result", err)
+	howToCancel := "To cancel the command while the node waits, delete " + box.File()
+	switch {
+	case errors.Is(err, context.Canceled):
+		err = fmt.Errorf("%w, but the node goes on with the command for up to an hour, and writes the result into "+
+			"its server log. %s", err, howToCancel)
+	case r.State == orders.Waiting:
+		r.Text += "\n" + howToCancel
 	}
 	return r, err
 }

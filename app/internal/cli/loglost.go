@@ -66,7 +66,7 @@ func (a *app) lostInCopy(ctx context.Context, data string) error {
 		a.Say("The pool lacks %s and %s of this copy.", plain.Count(len(r.Changes), "change"),
 			plain.Count(r.Messages, "message"))
 		if r.Messages > 0 {
-			a.Say("Show the messages: %s --kind posted", stopped.DumpCommand(data, r.Timelines[0].LostFrom))
+			a.Say("Show the messages: %s", stopped.MessagesCommand(data, r.Timelines[0].LostFrom))
 		}
 		return nil
 	})

@@ -77,14 +77,14 @@ const setAsideAdvice = "add --set-aside to start the node without its data"
 // rejoinStopped returns no report if the node has to start and compare its history first.
 func (n localNode) rejoinStopped(o orders.Order, whatIf bool) (r orders.Report, err error) {
 	empty := stopped.IsEmpty(n.data)
+	waitsAnyway := n.config != nil && n.config.PoolExists
 	way, err := stopped.WayToRejoin(n.data, o, empty)
 	switch {
 	case err != nil:
 		return r, err
-	case (o.SetAside || empty) && !n.hasPeers():
-		return r, errors.New("nothing was changed: the node knows no other node, so this is the only copy of the " +
-			"pool's data. For a single server, see 'parley manual operate/disaster-recovery'. " +
-			"If the pool has other nodes, set pool_exists: true in the node's configuration, and give it with --config")
+	case (o.SetAside || empty && !waitsAnyway) && !n.hasPeers():
+		return r, errors.New("nothing was changed: " + stopped.OnlyCopy + ". If the pool has other nodes, " +
+			"list them under peers in the node's configuration, and give that file with --config")
 	case way != stopped.SetAside && compare.Quarantined(n.data) != nil:
 		return r, errors.New("nothing was changed: the node is in quarantine; " + setAsideAdvice)
 	case way != stopped.SetAside && !empty && stopped.IsDamaged(n.data):
@@ -105,9 +105,10 @@ func (n localNode) rejoinStopped(o orders.Order, whatIf bool) (r orders.Report, 
 	return stopped.ReportRejoin(n.data, n.id, empty || way == stopped.SetAside)
 }
 
-// hasPeers reports whether anything says that a stopped node is not a single server.
+// hasPeers reports whether anything says that a stopped node is not a single server. pool_exists does not, because
+// `parley init` sets it for a single server too.
 func (n localNode) hasPeers() bool {
-	if c := n.config; c != nil && (c.PoolExists || len(c.Peers) != 1) {
+	if c := n.config; c != nil && len(c.Peers) != 1 {
 		return true
 	}
 	rejoined, _ := orders.ReadRejoined(n.data) // an unreadable file says nothing

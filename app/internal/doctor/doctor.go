@@ -291,7 +291,9 @@ func members(f Facts, out *findings) {
 	for _, id := range f.Written {
 		isMember := slices.ContainsFunc(f.Nodes, func(n adminapi.NodeStatus) bool { return n.Node == id })
 		if !isMember && !hasReturned(f, id) {
-			out.bad("members", id, "the pool does not have it: start it and run `parley pool add %[1]s`, or `parley pool remove %[1]s` if it is gone for good", id)
+			out.bad("members", id, "the pool does not have it: start it (after a recovery, with `parley pool rejoin` "+
+				"on its machine) and run `parley pool add %[1]s`, "+
+				"or `parley pool remove %[1]s` if it is gone for good", id)
 		}
 	}
 }

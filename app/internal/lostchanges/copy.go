@@ -41,7 +41,7 @@ func FindInCopy(ctx context.Context, pool, stopped Pool, last event.Offset) (*Re
 		switch e.Kind {
 		case event.KindPoolRecovered.String():
 			timeline = e.Timeline
-		case event.KindPosted.String():
+		case event.KindPosted.String(), event.KindMessageImported.String():
 			report.Messages++
 		}
 		erasesRequest := e.Kind == event.KindTextsErased.String() && endsRequest(previous)

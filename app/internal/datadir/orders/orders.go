@@ -106,6 +106,9 @@ func Files() []string {
 	return []string{commands.order, commands.report, previews.order, previews.report, rejoinFile}
 }
 
+// File returns the path of the order. Deleting it cancels an order that waits.
+func (b Box) File() string { return b.order }
+
 // Give stores an order, and returns it with its ID and time.
 func (b Box) Give(o Order, now time.Time) (Order, error) {
 	o.ID, o.Given = rand.Text(), now

@@ -30,6 +30,10 @@ const (
 	SetAside
 )
 
+// OnlyCopy is why a single server never sets its data aside to rejoin.
+const OnlyCopy = "the node knows no other node, so this is the only copy of the pool's data. " +
+	"For a single server, see 'parley manual operate/disaster-recovery'"
+
 // WayToRejoin returns what to do with a data directory, whose node may be running. empty says that its log is empty.
 func WayToRejoin(dir string, o orders.Order, empty bool) (Way, error) {
 	switch {
@@ -165,7 +169,7 @@ func describeCopy(dir string) *orders.Copy {
 
 func copyAdvice(c orders.Copy) string {
 	lines := []string{"Its old data is in " + c.Dir + "."}
-	dump := "  " + DumpCommand(c.Dir, c.Common+1)
+	dump := "  " + dumpCommand(c.Dir, c.Common+1)
 	switch {
 	case !c.Compared:
 		lines = append(lines, "It may be the only copy of messages, or of the pool's whole history. Show its events:",
@@ -175,14 +179,19 @@ func copyAdvice(c orders.Copy) string {
 			dump)
 	default:
 		lines = append(lines, "It contains "+plain.Count(c.Messages, "message")+" that the pool lacks. Show them:",
-			dump+" --kind posted")
+			"  "+MessagesCommand(c.Dir, c.Common+1))
 	}
 	return strings.Join(append(lines, "Erasures and retention miss this copy. "+
 		"Delete it yourself once the node has caught up, and you have saved what you need."), "\n")
 }
 
-// DumpCommand returns the command that shows the events of a copy from an offset on.
-func DumpCommand(dir string, from event.Offset) string {
+// MessagesCommand returns the command that shows the messages of a copy from an offset on.
+func MessagesCommand(dir string, from event.Offset) string {
+	return fmt.Sprintf("%s --kind %s,%s", dumpCommand(dir, from), event.KindPosted, event.KindMessageImported)
+}
+
+// dumpCommand returns the command that shows the events of a copy from an offset on.
+func dumpCommand(dir string, from event.Offset) string {
 	return fmt.Sprintf("parley log dump --data %s --unconfirmed --from %d", shellWord(dir), from)
 }
 

@@ -1,6 +1,6 @@
 // Package stopped reads the data directories of stopped nodes. It opens and verifies their logs, and finds out what is
-// left of a pool that has lost nodes. Only one function changes a directory: Survey.Recover prepares the node with the
-// most complete log to continue the pool.
+// left of a pool that has lost nodes. Survey.Recover prepares the node with the most complete log to continue the pool.
+// SetDataAside and ReportRejoin prepare a node to rejoin it. No other function changes a directory.
 package stopped
 
 import (

@@ -37,6 +37,9 @@ func (f *Follower) nextOfRejoin(o orders.Order, s situation) (orders.Report, err
 func (f *Follower) objectionToRejoin(s situation, way stopped.Way) string {
 	const link = "If the pool was recovered at another site, repeat the command when this machine reaches that site"
 	leftOut := s.claims[f.Node].LeftOut != nil
+	if way == stopped.SetAside && !leftOut && len(s.members) == 1 && len(s.claims) == 1 {
+		return stopped.OnlyCopy
+	}
 	dispute, _ := f.Raft.Dispute()
 	switch {
 	case s.leader != "" && !leftOut && dispute == "" && !f.Raft.Removed() && way != stopped.KeepData:
