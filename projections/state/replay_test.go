@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -186,4 +187,20 @@ func TestFillingCollectsNoChanges(t *testing.T) {
 	stored := state.New()
 	run(t, open(t, fs, projections.Options{}), stallingLog{l, 0}, stored)
 	same(t, "after a restart", stored.Current(), replayed(t, l, l.Appended()))
+}
+
+func TestFinishCompactionsLeavesTheRowsInTables(t *testing.T) {
+	l, dir := projectionstest.NewLog(t), t.TempDir()
+	projectionstest.NewLife(l, 6).Until(100)
+	store, err := projections.OpenStore(dir, projections.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	projectionstest.Wait(t, run(t, store, l, state.New()), l.Appended())
+	if err := errors.Join(store.FinishCompactions(t.Context()), store.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if tables, err := filepath.Glob(filepath.Join(dir, "*.sst")); err != nil || len(tables) == 0 {
+		t.Errorf("the rows are only in the write-ahead log: %v", err)
+	}
 }

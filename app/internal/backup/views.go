@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
-	"slices"
 
 	"parley/app/internal/datadir"
 	"parley/app/internal/node/views"
@@ -36,16 +35,12 @@ func openAllViews(ctx context.Context, dir string, l *log.Log) (*derived, error)
 		return nil, err
 	}
 	v := &derived{runners: all.Runners(), rooms: all.Rooms.Rows, addState: stateIsStored}
-	v.purge, v.close = all.Purge, all.Close
-	if l.Head().Offset > 0 {
-		return v, nil
-	}
-	// With a long way to go the room state writes its rows once, and not after each event. That halves its cost.
-	resume := all.Rooms.Pause()
-	v.runners = slices.DeleteFunc(v.runners, func(r *projections.Runner) bool { return r == all.Rooms.Runner })
-	v.addState = func(a *Applied) error {
-		resume()
-		return all.Rooms.WaitFor(ctx, a.Event)
+	v.purge = all.Purge
+	v.close = func() error {
+		if ctx.Err() != nil {
+			return all.Close()
+		}
+		return errors.Join(all.FinishCompactions(ctx), all.Close())
 	}
 	return v, nil
 }

@@ -47,6 +47,9 @@ func (o *Offline) Purge(ctx context.Context, to event.Offset) error {
 	return errors.Join(o.Search.Purge(ctx, to), o.purgeSnapshots(ctx, to))
 }
 
+// FinishCompactions does the work on the store that would otherwise fall to the restore, for which people wait.
+func (o *Offline) FinishCompactions(ctx context.Context) error { return o.store.FinishCompactions(ctx) }
+
 // Close finishes the snapshot that is being written, and closes the views.
 func (o *Offline) Close() error {
 	o.stopSnapshots()
