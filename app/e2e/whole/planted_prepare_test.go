@@ -15,7 +15,7 @@ var preparationBugs = []plantedBug{
 	}},
 	{preparationOracle, erasedIsPrepared, "post#1 prepare#2 remove-message#3 prepare#4", planted.Bug{
 		Name: "only the first preparation erases", File: "app/internal/backup/advance.go",
-		Is: "if o.preparing || had == 0 {", Becomes: "if o.preparing && !BUG || had == 0 {",
+		Is: "eraseNow := o.preparing || had == 0", Becomes: "eraseNow := o.preparing && !BUG || had == 0",
 	}},
 	{preparationOracle, otherHistory, "prepare#2 post#3 prepared-trial#4", planted.Bug{
 		Name: "a restore ends where its preparation does", File: "app/internal/backup/advance.go",
