@@ -10,6 +10,7 @@ import (
 	"filippo.io/age"
 
 	"parley/internal/testutil/released"
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/files"
@@ -112,4 +113,12 @@ func TestPreparationFromTheBackupsOfReleases(t *testing.T) {
 			s.restoreBothWays(Moment{})
 		})
 	}
+}
+
+func TestPreparationFromABackupOfFormat1(t *testing.T) {
+	suite.Long(t)
+	s := newSpare(t, filepath.Join("testdata", "format1"))
+	s.key = keyFor(t, "secretsecret")
+	s.prepare(Moment{Event: 20})
+	s.restoreBothWays(Moment{})
 }
