@@ -78,7 +78,8 @@ func TestFileOfASilentNodeIsAskedForAgain(t *testing.T) {
 func TestContentOfTwoUploadsIsAwaitedFromTheFirst(t *testing.T) {
 	s := newSharing(t)
 	first, second := s.upload("photo"), s.upload("photo")
-	if got := s.backUpWithout(Creating{}, first.Offset, second.Offset); got.Missing != 1 || got.Awaited != first.Offset {
+	got := s.backUpWithout(Creating{}, first.Offset, second.Offset)
+	if got.Missing != 1 || got.Awaited != first.Offset {
 		t.Errorf("%+v, want to await event %d", got, first.Offset)
 	}
 }

@@ -113,8 +113,8 @@ func (a *account) takeOwnership(paths ...string) error {
 	return nil
 }
 
-// unshare replaces a hard link to a third user's file by a copy. A restore links the files of a preparation, whose owner
-// must still be able to read them afterwards. Root always is.
+// unshare replaces a hard link to a third user's file by a copy. A restore links the files of a preparation, whose
+// owner must still be able to read them afterwards. Root always can.
 func (a *account) unshare(name string, entry fs.DirEntry) error {
 	info, err := entry.Info()
 	if err != nil {
