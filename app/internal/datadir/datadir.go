@@ -128,7 +128,7 @@ func usable(dir string) (fresh bool, err error) {
 		return false, err
 	case !info.IsDir():
 		return false, errors.New("it is a file; set data to a directory that only this node writes to")
-	case IsPrepared(dir):
+	case aside.IsPrepared(dir):
 		return false, errPrepared
 	}
 	if aside.Interrupted(dir) || aside.Replacing(dir) {

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"parley/app/e2e/whole/internal/pooltest"
-	"parley/app/internal/datadir"
+	"parley/app/internal/datadir/aside"
 	"parley/internal/admin/adminapi"
 	"parley/internal/testutil/binaries"
 	"parley/internal/testutil/diskscan"
@@ -135,7 +135,7 @@ func (d *disaster) checkNextRuns(t *testing.T, dir string, afterPreparation bool
 	if found := d.findErased(t, repeated); len(found) > 0 {
 		t.Errorf("erased texts are in the prepared directory: %v", found)
 	}
-	if afterPreparation || !datadir.IsPrepared(dir) {
+	if afterPreparation || !aside.IsPrepared(dir) {
 		dir = repeated
 	}
 	d.checkRestore(t, dir)

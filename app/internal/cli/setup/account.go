@@ -98,7 +98,7 @@ func (a *account) takeOwnership(paths ...string) error {
 			switch {
 			case err != nil:
 				return err
-			case entry.IsDir() && (entry.Name() == lostAndFound || aside.IsCopy(entry.Name())):
+			case entry.IsDir() && name != target && aside.Ignored(filepath.Split(name)):
 				return fs.SkipDir
 			}
 			if err := a.unshare(name, entry); err != nil {

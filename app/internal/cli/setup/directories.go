@@ -143,7 +143,7 @@ func (d *directories) claim(dir string, mode os.FileMode, advice string, harmles
 	}
 	slices.Sort(names)
 	for _, name := range names {
-		isIgnored := name == lostAndFound || strings.HasPrefix(name, probePrefix) || aside.IsCopy(name)
+		isIgnored := aside.Ignored(dir, name) || strings.HasPrefix(name, probePrefix)
 		if !isIgnored && !slices.Contains(harmless, name) {
 			return errors.Join(fmt.Errorf("%s is in use: it contains %s; %s", dir, name, advice), lock.Close())
 		}
@@ -210,7 +210,7 @@ func (c claimedDirectory) removeNewEntries() error {
 	}
 	entries, err := os.ReadDir(c.lock.Name())
 	for _, e := range entries {
-		if !slices.Contains(c.before, e.Name()) {
+		if !slices.Contains(c.before, e.Name()) && !aside.Ignored(c.lock.Name(), e.Name()) {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(c.lock.Name(), e.Name())))
 		}
 	}

@@ -123,7 +123,7 @@ func (p *plan) create(write func() error) (err error) {
 		return err
 	}
 	// The data must be on the disk before the configuration gets the name under which the server starts.
-	if err := p.account.run(func() error { return durable.SyncTree(p.dataDir) }); err != nil {
+	if err := p.account.run(p.syncData); err != nil {
 		return err
 	}
 	if err := os.Rename(p.file(pooldir.UnfinishedFile), p.file(pooldir.ConfigFile)); err != nil {

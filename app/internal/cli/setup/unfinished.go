@@ -56,8 +56,10 @@ func (p *plan) isOtherFile(name string) bool {
 	return name != pooldir.UnfinishedFile && name != dataName && (err != nil || !info.IsDir())
 }
 
-// namesIn returns the names in a directory, except old files that were set aside, which are never leftovers.
-func namesIn(dir string) []string { return slices.DeleteFunc(allNamesIn(dir), aside.IsCopy) }
+// namesIn returns the names in a directory, except the ignored ones, which are never leftovers.
+func namesIn(dir string) []string {
+	return slices.DeleteFunc(allNamesIn(dir), func(name string) bool { return aside.Ignored(dir, name) })
+}
 
 // allNamesIn returns the names in a directory, or none if it cannot read them. claim reports that.
 func allNamesIn(dir string) (names []string) {
@@ -90,7 +92,7 @@ func (p *plan) markUnfinished() error {
 // resetData leaves only unusedMark in the claimed data directory.
 func (p *plan) resetData(left leftovers) error {
 	for _, name := range left.data {
-		if name == unusedMark || name == lostAndFound {
+		if name == unusedMark {
 			continue
 		}
 		if err := os.RemoveAll(filepath.Join(p.dataDir, name)); err != nil {
@@ -99,6 +101,16 @@ func (p *plan) resetData(left leftovers) error {
 	}
 	if err := os.WriteFile(filepath.Join(p.dataDir, unusedMark), []byte(unusedText), 0o644); err != nil {
 		return err
+	}
+	return durable.Sync(p.dataDir)
+}
+
+// syncData writes the node's data to the disk. Ignored entries may be large, or unreadable for the service.
+func (p *plan) syncData() error {
+	for _, name := range namesIn(p.dataDir) {
+		if err := durable.SyncTree(filepath.Join(p.dataDir, name)); err != nil {
+			return err
+		}
 	}
 	return durable.Sync(p.dataDir)
 }

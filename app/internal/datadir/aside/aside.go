@@ -23,12 +23,10 @@ const (
 
 	// unfinished receives the entries, and gets its final name when it has all of them.
 	unfinished = ".setting-aside"
-	// lostAndFound belongs to the file system whose mount point the directory is.
-	lostAndFound = "lost+found"
 )
 
-// Move moves the entries of dir into a new subdirectory, set-aside-TIME, and returns its path. Earlier copies, archives
-// and the entries named in keep stay. If there is nothing to move, the path is empty. A move that was interrupted is
+// Move moves the entries of dir into a new subdirectory, set-aside-TIME, and returns its path. Ignored entries,
+// archives and the entries named in keep stay. If there is nothing to move, the path is empty. An interrupted move is
 // completed. The caller makes sure that no process uses the directory.
 func Move(dir string, now time.Time, keep ...string) (string, error) {
 	names, err := Contents(dir)
@@ -118,7 +116,7 @@ func Interrupted(dir string) bool {
 func Contents(dir string) ([]string, error) {
 	names, err := list(dir)
 	return slices.DeleteFunc(names, func(name string) bool {
-		return IsCopy(name) || name == unfinished || name == lostAndFound || slices.Contains(stages, name) ||
+		return Ignored(dir, name) || name == unfinished || slices.Contains(stages, name) ||
 			hasArchive(filepath.Join(dir, name))
 	}), err
 }

@@ -26,11 +26,14 @@ var stages = []string{incoming, committed, installing}
 func Incoming(dir string) string { return filepath.Join(dir, incoming) }
 
 // Unused returns the paths in dir that contain data, but that a running node never touches: the copies that were set
-// aside, and the new contents of a replacement that was killed before its commit.
+// aside, preparations, and the new contents of a replacement that was killed before its commit.
 func Unused(dir string) ([]string, error) {
-	paths, err := Copies(dir)
-	if exists(Incoming(dir)) {
-		paths = append(paths, Incoming(dir))
+	names, err := list(dir)
+	var paths []string
+	for _, name := range names {
+		if path := filepath.Join(dir, name); IsCopy(name) || IsPrepared(path) || name == incoming {
+			paths = append(paths, path)
+		}
 	}
 	return paths, err
 }

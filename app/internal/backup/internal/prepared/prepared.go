@@ -13,6 +13,7 @@ import (
 	"syscall"
 
 	"parley/app/internal/datadir"
+	"parley/app/internal/datadir/aside"
 	"parley/internal/base/durable"
 	"parley/internal/base/osuser"
 	"parley/internal/base/wait"
@@ -40,6 +41,9 @@ type Dir struct {
 // Edit opens a preparation for a run, and makes it if the directory is new or empty. It refuses a second run, and waits
 // for restores that are reading the directory. notify gets a sentence about that.
 func Edit(ctx context.Context, path string, notify func(string)) (*Dir, error) {
+	if err := datadir.CheckPreparationPath(path); err != nil {
+		return nil, err
+	}
 	if err := durable.MkdirAll(path, 0o700); err != nil {
 		return nil, err
 	}
@@ -50,7 +54,7 @@ func Edit(ctx context.Context, path string, notify func(string)) (*Dir, error) {
 		if err := d.lockForRun(ctx, notify); err != nil {
 			return err
 		}
-		if !datadir.IsPrepared(path) {
+		if !aside.IsPrepared(path) {
 			if err := d.mark(); err != nil {
 				return err
 			}
@@ -61,7 +65,7 @@ func Edit(ctx context.Context, path string, notify func(string)) (*Dir, error) {
 
 // Read opens a preparation without changing it. It waits for a run that is under way.
 func Read(ctx context.Context, path string, notify func(string)) (*Dir, error) {
-	if _, err := os.Lstat(filepath.Join(path, datadir.PreparedFile)); errors.Is(err, fs.ErrPermission) {
+	if _, err := os.Lstat(filepath.Join(path, aside.PreparedFile)); errors.Is(err, fs.ErrPermission) {
 		return nil, fmt.Errorf("%w; restore as the user who owns %s, or as root", err, path)
 	} else if err != nil {
 		return nil, fmt.Errorf("%s has no preparation; give the directory that --prepare wrote (is it mounted?), "+
@@ -153,7 +157,8 @@ func (d *Dir) lockForRun(ctx context.Context, notify func(string)) error {
 // mark makes an empty directory a preparation. The marker counts by its name, so no crash leaves half of it.
 func (d *Dir) mark() error {
 	if datadir.HasNodeData(d.Path) {
-		return fmt.Errorf("%s is the data directory of a node; prepare in a new or an empty directory", d.Path)
+		return fmt.Errorf("%s is the data directory of a node; prepare in a new or an empty directory, such as %s",
+			d.Path, filepath.Join(d.Path, "prepared"))
 	}
 	entries, err := os.ReadDir(d.Path)
 	if err != nil {
@@ -164,7 +169,7 @@ func (d *Dir) mark() error {
 		return fmt.Errorf("%s is neither empty nor a preparation: it has %s. Prepare in a new or an empty directory",
 			d.Path, entries[0].Name())
 	}
-	return d.create(datadir.PreparedFile, markerText)
+	return d.create(aside.PreparedFile, markerText)
 }
 
 func (d *Dir) create(name, text string) error {
