@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"parley/app/internal/datadir"
+	"parley/app/internal/datadir/aside"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/internal/storage/destination"
@@ -107,5 +108,25 @@ func TestRepeatedRunKeepsWhatWasUsed(t *testing.T) {
 		if after := list(); err == nil || !slices.Equal(before, after) {
 			t.Errorf("%s: %v; %q became %q", name, err, before, after)
 		}
+	}
+}
+
+func TestPreparationOutlivesKilledAndFailedRuns(t *testing.T) {
+	prepare := func(p *plan, name string) error {
+		dir := filepath.Join(p.dataDir, name)
+		return errors.Join(os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, aside.PreparedFile), nil, 0o600))
+	}
+	p := killedRun(t, func(p *plan) error { return errors.Join(writeServer(t, p, "old"), prepare(p, "earlier")) })
+	failure := errors.New("a step fails")
+	err := p.create(func() error { return errors.Join(prepare(p, "meanwhile"), failure) })
+	if !errors.Is(err, failure) {
+		t.Fatal(err)
+	}
+	if err := p.create(func() error { return writeServer(t, p, "new") }); err != nil {
+		t.Fatal(err)
+	}
+	want := []string{"earlier", "identity.json", "meanwhile", "new"}
+	if got := allNamesIn(p.dataDir); !slices.Equal(got, want) {
+		t.Errorf("the data directory contains %q, want %q", got, want)
 	}
 }

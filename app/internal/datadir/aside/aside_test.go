@@ -114,3 +114,19 @@ func TestMoveFollowsNoLinkOutOfTheDirectory(t *testing.T) {
 	wantContents(t, dir, "log")
 	wantContents(t, outside)
 }
+
+func TestPreparationStays(t *testing.T) {
+	dir := t.TempDir()
+	write(t, dir, "log/1.sst", "ahead/"+PreparedFile, "ahead/log/1.sst")
+	if err := os.Mkdir(filepath.Join(dir, timerDir), 0o700); err != nil { // before the timer's first run
+		t.Fatal(err)
+	}
+	wantContents(t, dir, "log")
+	moved, err := Move(dir, noon)
+	if names, _ := list(moved); err != nil || !slices.Equal(names, []string{"log"}) {
+		t.Errorf("%q were moved: %v", names, err)
+	}
+	if unused, err := Unused(dir); err != nil || !slices.Equal(unused, []string{filepath.Join(dir, "ahead"), moved}) {
+		t.Error(unused, err)
+	}
+}
