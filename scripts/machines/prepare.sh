@@ -7,8 +7,8 @@ init='parley init --dir /etc/parley --host localhost --backup-dir /mnt/share/bac
 key='--passphrase-file /etc/parley-prepare.key'
 prepared=/var/lib/parley/prepared
 metrics='runuser -u nobody cat /var/cache/parley-prepare/parley-prepare.prom'
-links="find $prepared/log -name '*.sst' -exec find /var/lib/parley/log -samefile {} ';'"
-linked='/var/lib/parley/log/.*sst'
+# Small tables of the log are merged at once, so this looks for the inodes of the search index.
+links="find $prepared/search -name '*.zap' -exec find /var/lib/parley/search -samefile {} ';'"
 
 say "a server with backups"
 new_machine first
@@ -53,7 +53,7 @@ on first 'parley user new dave --password "correct horse" && parley backup now' 
 power_off first
 on spare "systemctl --quiet disable --now parley-prepare.timer parley-prepare
   $init --restore /mnt/share/backup $key --prepared $prepared" >/dev/null
-prints "$linked" on spare "$links"
+prints zap on spare "$links"
 on spare 'systemctl --quiet enable --now parley'
 prints 'bob.*carol.*dave' on spare 'parley user get'
 prints 'old data.*prepared' on spare 'parley doctor || true'
@@ -68,7 +68,7 @@ on spare "mkdir /run/systemd/system/parley-prepare.service.d
 say "a restore in place links the files, and leaves the preparation where it is"
 on spare "systemctl stop parley
   parley init --dir /etc/parley --restore /mnt/share/backup $key --prepared $prepared --set-aside" >/dev/null
-prints "$linked" on spare "$links"
+prints zap on spare "$links"
 
 say "removing the package stops the timer, and deletes nothing"
 on spare 'systemctl --quiet enable --now parley-prepare.timer && dpkg --purge parley' >/dev/null 2>&1
