@@ -247,8 +247,8 @@ func sandbox(t *testing.T, root string) {
 	}
 }
 
-// optionalMetric matches the metrics that need a directory, a public certificate, or a restore ahead of time.
-var optionalMetric = regexp.MustCompile(`^parley_(directory|public_certificate|prepare)_`)
+// optionalMetric matches the metrics that need a directory, a second node, a public certificate, or a preparation.
+var optionalMetric = regexp.MustCompile(`^parley_(directory|link|public_certificate|prepare)_`)
 
 // measured asks that a node has each metric that the installed alerts and the dashboard name.
 func measured(t *testing.T, root, ops string) {
