@@ -36,6 +36,9 @@ type restoration struct {
 	complete cost // of an ordinary restore: until all projections are complete
 	searched cost // of a prepared restore: until the first search has answered
 	exported cost // of a prepared restore: until the first export, which follows the search, is written
+
+	backup      cost // of a full backup of the restored pool, if one was made
+	backupBytes float64
 }
 
 // newRestorer prepares a directory from the backup of yesterday. The backups have the oldest format of the run.
@@ -71,8 +74,9 @@ func (r *restorer) prepareFromNothing(ctx context.Context) (cost, error) {
 	return c, errors.Join(err, os.RemoveAll(dir))
 }
 
-// restoreOrdinarily restores without a preparation, and searches when all projections are complete.
-func (r *restorer) restoreOrdinarily(ctx context.Context, program string) (restoration, error) {
+// restoreOrdinarily restores without a preparation, and searches when all projections are complete. With backUp it
+// then makes a full backup.
+func (r *restorer) restoreOrdinarily(ctx context.Context, program string, backUp bool) (restoration, error) {
 	result, n, err := r.restoreAndChat(ctx, program, backupIncremental)
 	if err != nil {
 		return result, err
@@ -83,7 +87,24 @@ func (r *restorer) restoreOrdinarily(ctx context.Context, program string) (resto
 	}
 	result.complete = result.served.plus(rest)
 	result.hits, err = r.search(ctx, program)
+	if err == nil && backUp {
+		result.backup, result.backupBytes, err = r.backUp(ctx, program, n)
+	}
 	return result, errors.Join(err, n.stop(), os.RemoveAll(r.pool()))
+}
+
+// backUp measures a full backup of the restored pool, once its node is idle.
+func (r *restorer) backUp(ctx context.Context, program string, n *node) (c cost, size float64, err error) {
+	if err := n.awaitIdle(ctx); err != nil {
+		return c, 0, err
+	}
+	t, dir := r.trial, filepath.Join(r.work, "backup")
+	c, err = t.measure(ctx, func() error { return t.run(ctx, program, "backup", "create", dir, "--dir", r.pool()) })
+	if err != nil {
+		return c, 0, err
+	}
+	size, err = diskBytes(dir)
+	return c, size, errors.Join(err, os.RemoveAll(dir))
 }
 
 // restorePrepared restores with yesterday's preparation, which stays as it is. As soon as chat is served, it searches

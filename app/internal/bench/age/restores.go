@@ -20,7 +20,8 @@ type restoreRounds struct {
 	served, complete, preparing    costs
 	prepared, afterFull            costs
 	searched, exported             costs
-	hits                           int
+
+	lastEarlier, last restoration // the ordinary restores of the last round, which end with a full backup
 }
 
 // compareRestores measures each kind of restore on the same history, in turns.
@@ -32,31 +33,33 @@ func (t *trial) compareRestores(ctx context.Context) error {
 	var all restoreRounds
 	for round := range t.options.Rounds {
 		t.options.Progress("age: restore, round %d of %d", round+1, t.options.Rounds)
-		if err := all.addRound(ctx, r); err != nil {
+		if err := all.addRound(ctx, r, round == t.options.Rounds-1); err != nil {
 			return err
 		}
 	}
 	t.add(Figure{Name: "events in the backup of " + r.Size.String(), Value: float64(r.Events), Unit: "events"})
+	t.reportFullBackup(&all)
 	t.reportOrdinaryRestores(&all)
 	t.reportPreparedRestores(&all)
 	return r.close()
 }
 
-func (all *restoreRounds) addRound(ctx context.Context, r *restorer) error {
+func (all *restoreRounds) addRound(ctx context.Context, r *restorer, isLast bool) error {
 	if program := r.trial.options.Earlier; program != "" {
-		earlier, err := r.restoreOrdinarily(ctx, program)
+		earlier, err := r.restoreOrdinarily(ctx, program, isLast)
 		if err != nil {
 			return fmt.Errorf("the earlier release: %w", err)
 		}
 		all.earlierServed = append(all.earlierServed, earlier.served)
 		all.earlierComplete = append(all.earlierComplete, earlier.complete)
+		all.lastEarlier = earlier
 	}
-	ordinary, err := r.restoreOrdinarily(ctx, r.trial.program)
+	ordinary, err := r.restoreOrdinarily(ctx, r.trial.program, isLast)
 	if err != nil {
 		return err
 	}
 	all.served, all.complete = append(all.served, ordinary.served), append(all.complete, ordinary.complete)
-	all.hits = ordinary.countHits()
+	all.last = ordinary
 
 	preparing, err := r.prepareFromNothing(ctx)
 	if err != nil {
@@ -85,6 +88,19 @@ func (all *restoreRounds) addRound(ctx context.Context, r *restorer) error {
 	return nil
 }
 
+func (t *trial) reportFullBackup(all *restoreRounds) {
+	figures := func(r restoration) []Figure {
+		return append(r.backup.figureList("full backup"), t.options.Size.yearlyDisk("backup", r.backupBytes))
+	}
+	baselines := map[string]float64{}
+	for _, f := range figures(all.lastEarlier) {
+		baselines[f.Name] = f.Value
+	}
+	for _, f := range figures(all.last) {
+		t.add(withBaseline(f, baselines))
+	}
+}
+
 func (t *trial) reportOrdinaryRestores(all *restoreRounds) {
 	const earlier = "the earlier release"
 	wall, cpu, peak := all.served.figures("restoring until chat is served", all.earlierServed, earlier)
@@ -108,7 +124,8 @@ func (t *trial) reportPreparedRestores(all *restoreRounds) {
 	const complete = "an ordinary restore with all projections"
 	t.add(all.searched.figures("prepared restore until the first search", all.complete, complete))
 	t.add(all.exported.figures("prepared restore until the first export", all.complete, complete))
-	checked := fmt.Sprintf("prepared restores with the ordinary state hash, all %d hits and a complete export", all.hits)
+	checked := fmt.Sprintf("prepared restores with the ordinary state hash, all %d hits and a complete export",
+		all.last.countHits())
 	t.add(Figure{Name: checked, Value: float64(len(all.prepared) + len(all.afterFull)), Unit: "restores"})
 }
 

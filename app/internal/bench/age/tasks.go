@@ -39,7 +39,6 @@ var tasks = []struct {
 	{"barrier", (*trial).proveBarrier, false},
 	{"console", (*trial).openConsole, true},
 	{"growth", (*trial).exportFromLargerPools, true},
-	{"backup", (*trial).backUp, false},
 	{"restore", (*trial).compareRestores, true}, // it runs the earlier release itself, on the same backup
 	{"restore-growth", (*trial).comparePreparedByAge, true},
 	{"newnode", (*trial).addNode, false},
@@ -69,9 +68,14 @@ func (t *trial) reportYearlyDisk(name, dir string) error {
 	if err != nil {
 		return err
 	}
-	yearly := bytes / float64(t.People*t.Days) * workingDaysPerYear
-	t.add(Figure{Name: "disk for a person and year: " + name, Value: yearly / megabyte, Unit: "MB"})
+	t.add(t.Size.yearlyDisk(name, bytes))
 	return nil
+}
+
+// yearlyDisk scales the bytes of a pool of this size to one person and year.
+func (s Size) yearlyDisk(name string, bytes float64) Figure {
+	yearly := bytes / float64(s.People*s.Days) * workingDaysPerYear
+	return Figure{Name: "disk for a person and year: " + name, Value: yearly / megabyte, Unit: "MB"}
 }
 
 func (t *trial) rebuild(ctx context.Context) error {
@@ -157,16 +161,6 @@ func (t *trial) openConsole(ctx context.Context) error {
 	}
 	t.add(all.figures("console, all pages"))
 	return nil
-}
-
-func (t *trial) backUp(ctx context.Context) error {
-	backup := t.path("backup")
-	c, err := t.measureSettled(ctx, func() error { return t.parley(ctx, "backup", "create", backup) })
-	if err != nil {
-		return err
-	}
-	t.add(c.figures("full backup"))
-	return errors.Join(t.reportYearlyDisk("backup", backup), os.RemoveAll(backup))
 }
 
 func (t *trial) startAndChat(ctx context.Context, pool, name string) (*node, error) {
