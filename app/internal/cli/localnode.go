@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,6 +30,17 @@ const (
 	// othersWithin is how long a command waits for the same command on other machines. A script may run them in turn.
 	othersWithin = 3 * time.Second
 )
+
+// errNodeExited means that the node has ended before it acted on an order. The order is withdrawn.
+var errNodeExited = errors.New("the node has stopped, and nothing was changed; see its server log")
+
+// againIfNodeExits repeats a step once if the node was just exiting. The step then finds a stopped node.
+func againIfNodeExits(step func() error) error {
+	if err := step(); !errors.Is(err, errNodeExited) {
+		return err
+	}
+	return step()
+}
 
 // localNode is the node of this machine, which takes orders through its data directory.
 type localNode struct {
@@ -126,7 +138,7 @@ func (a *app) previewOrder(ctx context.Context, n localNode, o orders.Order) (r 
 	if o, err = box.Give(o, time.Now()); err != nil {
 		return r, err
 	}
-	r, err = a.awaitReport(ctx, n, box, o)
+	r, err = a.awaitReport(ctx, n, box, o, true)
 	return r, errors.Join(err, box.Clear())
 }
 
@@ -136,8 +148,8 @@ func (a *app) giveOrder(ctx context.Context, n localNode, o orders.Order) (r ord
 	if o, err = box.Give(o, time.Now()); err != nil {
 		return r, err
 	}
-	if a.startLocalNode(ctx, n) {
-		r, err = a.awaitReport(ctx, n, box, o)
+	if wasRunning := n.runs(); wasRunning || a.startLocalNode(ctx, n) {
+		r, err = a.awaitReport(ctx, n, box, o, wasRunning)
 	} else {
 		r = orders.Report{Node: n.id, State: orders.Waiting, Text: "The node is stopped. Start it within an hour: " +
 			"it then carries out the command, and writes the result into its server log."}
@@ -153,10 +165,14 @@ func (a *app) giveOrder(ctx context.Context, n localNode, o orders.Order) (r ord
 	return r, err
 }
 
-func (a *app) awaitReport(ctx context.Context, n localNode, box orders.Box, o orders.Order) (orders.Report, error) {
+// awaitReport follows the reports on an order. Unless wasRunning is set, the node may not have started yet.
+func (a *app) awaitReport(
+	ctx context.Context, n localNode, box orders.Box, o orders.Order, wasRunning bool,
+) (orders.Report, error) {
 	var last orders.Report
 	changed, seenRunning := time.Now(), time.Now()
 	for range wait.Ticks(ctx, 100*time.Millisecond) {
+		runs := n.runs()            // first, so that the last report of a node that has ended is read
 		current, err := box.Order() // before the report, which the node writes before it removes the order
 		r, unreadable := box.Report(o)
 		if err = errors.Join(err, unreadable); err != nil {
@@ -168,7 +184,7 @@ func (a *app) awaitReport(ctx context.Context, n localNode, box orders.Box, o or
 		if r.Text != last.Text && (r.State == orders.Restarting || r.State == orders.Working) {
 			a.Hint("%s", r.Text)
 		}
-		if last = r; n.runs() {
+		if last = r; runs {
 			seenRunning = time.Now()
 		}
 		switch {
@@ -180,6 +196,8 @@ func (a *app) awaitReport(ctx context.Context, n localNode, box orders.Box, o or
 			return r, nil
 		case current == nil || current.ID != o.ID:
 			return r, errors.New("another command on this machine has replaced this one")
+		case wasRunning && !runs && (r.State == "" || r.State == orders.Checking):
+			return r, cmp.Or(box.Withdraw(o), errNodeExited)
 		case r.State == "" && time.Since(changed) > answerWithin:
 			return r, errors.Join(box.Withdraw(o), errors.New("the node does not answer, and nothing was changed. "+
 				"See its server log: it may be unable to start, or still run an earlier version"))

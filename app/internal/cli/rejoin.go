@@ -35,7 +35,7 @@ func (a *app) poolRejoinCmd() *cobra.Command {
 			err = a.Confirm(&f, stopped.ForecastRejoin(n.data, stopped.SetAside)+" Continue?")
 		}
 		if err == nil {
-			err = a.rejoin(cmd.Context(), n, o, f.WhatIf)
+			err = againIfNodeExits(func() error { return a.rejoin(cmd.Context(), n, o, f.WhatIf) })
 		}
 		if err != nil {
 			return fmt.Errorf("pool rejoin: %w", err)

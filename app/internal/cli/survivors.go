@@ -31,7 +31,11 @@ func (a *app) recoverSurvivor(ctx context.Context, f recoverFlags) error {
 	if err != nil {
 		return err
 	}
-	preview, err := a.previewRecovery(ctx, n, o, f.whatIf)
+	var preview, r orders.Report
+	err = againIfNodeExits(func() (err error) {
+		preview, err = a.previewRecovery(ctx, n, o, f.whatIf)
+		return err
+	})
 	if err != nil {
 		return err
 	}
@@ -48,7 +52,10 @@ func (a *app) recoverSurvivor(ctx context.Context, f recoverFlags) error {
 	if o.Domain, err = a.confirmDomain(f.pool, preview.Domain); err != nil {
 		return err
 	}
-	r, err := a.giveOrder(ctx, n, o)
+	err = againIfNodeExits(func() (err error) {
+		r, err = a.giveOrder(ctx, n, o)
+		return err
+	})
 	if err != nil {
 		return err
 	}

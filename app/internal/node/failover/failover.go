@@ -26,7 +26,9 @@ const (
 	lookEvery = 500 * time.Millisecond
 	// settleTime is how long the other nodes may need to call a node that has started.
 	settleTime = 4 * time.Second
-	// refuseAfter is how long an objection must last. A node that has just been lost seems alive for some seconds.
+	// seemsAliveFor is how long a node that has just been lost can still count as answering.
+	seemsAliveFor = 5 * time.Second
+	// refuseAfter is how long an objection must last. It is well above seemsAliveFor.
 	refuseAfter = 8 * time.Second
 )
 
@@ -104,11 +106,15 @@ func (f *Follower) preview() error {
 	if o == nil {
 		return err
 	}
+	s := f.situation()
+	if s.mayBeOutdated(*o, time.Now()) {
+		return nil
+	}
 	describe := f.previewRecovery
 	if o.Action == orders.Rejoin {
 		describe = f.previewRejoin
 	}
-	r, err := describe(*o, f.situation())
+	r, err := describe(*o, s)
 	if err != nil {
 		r = orders.Report{State: orders.Refused, Text: err.Error()}
 	}

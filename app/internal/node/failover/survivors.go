@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"parley/app/internal/datadir/orders"
 	"parley/app/internal/datadir/stopped"
@@ -191,6 +192,12 @@ func (s situation) nextOfRecovery(o orders.Order, last orders.Report) orders.Rep
 		return with(orders.Restarting, underWay, s.self)
 	}
 	return with(orders.Working, underWay, r.Continues)
+}
+
+// mayBeOutdated reports whether a forecast would object because of nodes that may have died just before the order.
+func (s situation) mayBeOutdated(o orders.Order, now time.Time) bool {
+	return o.Action == orders.Recover && now.Sub(o.Given).Abs() < seemsAliveFor &&
+		s.mistake(o) == nil && !s.isComplete(o) && s.objection(o) != ""
 }
 
 // forecast says what a recovery would do.

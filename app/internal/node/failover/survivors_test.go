@@ -86,3 +86,17 @@ func TestNextOfRecovery(t *testing.T) {
 		}
 	}
 }
+
+func TestForecastWaitsUntilDeadNodesAreSilent(t *testing.T) {
+	s := agreed()
+	if s.mayBeOutdated(order, order.Given) {
+		t.Error("a forecast without an objection waits")
+	}
+	s.claims["n2"] = suffrage.Claim{}
+	if !s.mayBeOutdated(order, order.Given) {
+		t.Error("the forecast names n2, which has not answered since the order")
+	}
+	if s.mayBeOutdated(order, order.Given.Add(seemsAliveFor)) {
+		t.Error("the forecast still waits, although n2 has answered since the order")
+	}
+}
