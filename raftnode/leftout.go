@@ -34,7 +34,7 @@ func (n *Node) Fenced() string {
 func fencedText(leftOut suffrage.LeftOut) string {
 	return fmt.Sprintf("the pool was recovered without this node, whose history differs, so it has stopped its "+
 		"clients, feeds, backups and deletion. It holds %s. To set its data aside and join the pool again, run "+
-		"`parley pool rejoin` on this machine", leftOut.Holdings())
+		"`parley pool rejoin` on this machine", lineage.Holdings(leftOut))
 }
 
 // Recoveries returns how many recoveries and restores the log of this node has.
@@ -56,7 +56,7 @@ func (v *vouching) leftOut() *suffrage.LeftOut {
 	if v.row.LeftOut == nil {
 		return nil
 	}
-	if _, lacks := v.row.LeftOut.Lineage.LeavesOut(v.ownLineage()); !lacks {
+	if _, lacks := lineage.LeavesOut(v.row.LeftOut.Lineage, v.ownLineage()); !lacks {
 		return nil
 	}
 	return v.row.LeftOut
@@ -73,7 +73,7 @@ func (v *vouching) chosenLineage() suffrage.Lineage {
 // learnRecovery notes a recovery that another node has, or has learned of. The caller has locked mu.
 func (v *vouching) learnRecovery(c suffrage.Claim) {
 	before := v.leftOut()
-	next := before.Learn(v.ownLineage(), c)
+	next := lineage.Learn(before, v.ownLineage(), c)
 	if next == before {
 		return
 	}
@@ -149,7 +149,7 @@ func (v *vouching) followRecoveries() {
 			if v.node.leading() {
 				v.node.forgetLeader(v.node.ctx, v.node.ready.Load().CurrentTerm())
 			}
-			recovery, lacks := leftOut.Lineage.LeavesOut(own)
+			recovery, lacks := lineage.LeavesOut(leftOut.Lineage, own)
 			now := logExtent{v.node.committed(), v.node.cfg.Log.LastIndex(), recovery.Position, recovery.Members}
 			if lacks && (now != compared || leftOut.Fit == suffrage.FitUnknown) && v.compareWith(leftOut, recovery) {
 				compared = now
@@ -206,7 +206,7 @@ func (v *vouching) compareWith(leftOut *suffrage.LeftOut, recovery suffrage.Reco
 func (v *vouching) updateLeftOut(before *suffrage.LeftOut, next suffrage.LeftOut, compared suffrage.Recovery) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	lacked, lacks := before.Lineage.LeavesOut(v.ownLineage())
+	lacked, lacks := lineage.LeavesOut(before.Lineage, v.ownLineage())
 	if v.row.LeftOut != before || !lacks || lacked.Position != compared.Position {
 		return false
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"parley/log/event"
+	"parley/raftnode/internal/lineage"
 	"parley/raftnode/suffrage"
 )
 
@@ -68,7 +69,7 @@ func (v *vouching) stateOf(peer latestClaim) *suffrage.LeftOut {
 	if peer.at.IsZero() {
 		return nil
 	}
-	return v.chosenLineage().Assess(peer.claim, peer.differs != "")
+	return lineage.Assess(v.chosenLineage(), peer.claim, peer.differs != "")
 }
 
 // screened is a claim after screen.
@@ -130,7 +131,8 @@ func (v *vouching) screenVerdict(from screened, verdict suffrage.Verdict) (_ suf
 	if from.leftOut {
 		return suffrage.Verdict{}, !from.ignored
 	}
-	if verdict.Differs != "" && v.leftOut() != nil && v.chosenLineage().Includes(v.chosenLineage().Of(from.claim)) {
+	if verdict.Differs != "" && v.leftOut() != nil &&
+		lineage.Includes(v.chosenLineage(), lineage.Of(v.chosenLineage(), from.claim)) {
 		v.fence()
 	}
 	return verdict, !from.ignored && !verdict.Unjudged && !v.leftOut().Differs()
@@ -139,13 +141,13 @@ func (v *vouching) screenVerdict(from screened, verdict suffrage.Verdict) (_ suf
 // acrossRecovery reports whether a recovery has left out this node, or the node of a claim. Then their logs cannot be
 // in dispute. The caller has locked mu.
 func (v *vouching) acrossRecovery(c suffrage.Claim) bool {
-	return v.leftOut() != nil || v.chosenLineage().Assess(c, false) != nil
+	return v.leftOut() != nil || lineage.Assess(v.chosenLineage(), c, false) != nil
 }
 
 // mayExchange reports whether Raft may use a stream with another node. After a recovery that node must first have
 // shown its log in a claim, because Raft alone follows any higher term. The caller has locked mu.
 func (v *vouching) mayExchange(id event.NodeID, incoming, isNew bool) bool {
-	if !v.chosenLineage().EndsWithRecovery() {
+	if !lineage.EndsWithRecovery(v.chosenLineage()) {
 		return true
 	}
 	self := v.leftOut()
@@ -172,7 +174,7 @@ func (v *vouching) mayOpenStream(id event.NodeID, incoming bool) bool {
 
 // closeForbiddenStreams ends the streams of Raft that mayExchange no longer allows. The caller has locked mu.
 func (v *vouching) closeForbiddenStreams() {
-	if !v.chosenLineage().EndsWithRecovery() {
+	if !lineage.EndsWithRecovery(v.chosenLineage()) {
 		return
 	}
 	for _, stream := range v.node.streams.tracked() {
@@ -211,7 +213,7 @@ func (v *vouching) mayDepose(id event.NodeID) bool {
 // locked mu.
 func (v *vouching) blamesLeftOut(d *suffrage.Dispute) bool {
 	chosen := v.chosenLineage()
-	if !chosen.EndsWithRecovery() {
+	if !lineage.EndsWithRecovery(chosen) {
 		return false
 	}
 	isLeftOut := func(id event.NodeID, disk string, outside bool) bool {
@@ -227,7 +229,7 @@ func (v *vouching) blamesLeftOut(d *suffrage.Dispute) bool {
 			return false
 		}
 		if record := v.past[id]; record.Disk.ID == disk {
-			return chosen.Assess(suffrage.Claim{Last: record.Last}, false) != nil
+			return lineage.Assess(chosen, suffrage.Claim{Last: record.Last}, false) != nil
 		}
 		return outside || slices.Contains(v.row.Unproven, id)
 	}

@@ -1,8 +1,18 @@
-package suffrage
+package lineage
 
-import "testing"
+import (
+	"testing"
+
+	"parley/raftnode/suffrage"
+)
 
 func TestWhomARecoveryLeavesOut(t *testing.T) {
+	type (
+		Claim    = suffrage.Claim
+		Lineage  = suffrage.Lineage
+		Position = suffrage.Position
+		Recovery = suffrage.Recovery
+	)
 	first := Recovery{Position: Position{Term: 1003, Index: 50}, Members: "a"}
 	second := Recovery{Position: Position{Term: 2005, Index: 90}, Members: "b"}
 	rival := Recovery{Position: first.Position, Members: "c"}
@@ -27,7 +37,7 @@ func TestWhomARecoveryLeavesOut(t *testing.T) {
 		"0.6, the recovered node": {of(first), Claim{Last: newEnd, Recovered: first.Position}, false},
 		"0.6, a rival":            {of(first), Claim{Last: oldEnd, Recovered: Position{Term: 1002, Index: 48}}, false},
 	} {
-		if got := c.pool.Assess(c.claim, false) != nil; got != c.leftOut {
+		if got := Assess(*c.pool, c.claim, false) != nil; got != c.leftOut {
 			t.Errorf("%s: left out: %t", name, got)
 		}
 	}
