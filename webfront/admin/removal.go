@@ -21,7 +21,7 @@ import (
 // copiesStay is part of the answer to each removal.
 const copiesStay = "Backups, exports and archives that were made before still have the texts, " +
 	"and feeds deliver them before they are erased. Until then new backups have them too. " +
-	"A guess of a short erased text can be tested against an archive feed's receipt in the audit log. " +
+	"If an archive feed has delivered a short text, its receipt in the audit log can confirm a guess of that text. " +
 	"Review notes on an erased text go if they quote it, once they are unprotected and their item is closed. " +
 	"Notes on other texts stay."
 

@@ -73,10 +73,24 @@ func (o *overlap) knownParts(path []Part, m Moment) (int, error) {
 	case sameEvents, next < len(path) && (reached.Entry < o.lastBatch || o.end.Event == 0):
 		return next, nil
 	case next == len(path) && reached.Event < o.end.Event:
-		return 0, unusable("%s has the events up to %d, but the backup ends at event %d; give the backup that it was "+
-			"prepared from, with all its files, %s", o.dir, o.end.Event, reached.Event, prepared.StartAgain)
+		return 0, o.endsEarly(reached)
 	}
 	return 0, o.diverged()
+}
+
+// endsEarly returns the error for a backup that has fewer events than the log.
+func (o *overlap) endsEarly(end Mark) error {
+	if end.Event > 0 {
+		own, err := o.log.Read(end.Event, 1)
+		if err != nil {
+			return unreadable(o.dir, err)
+		}
+		if own[0].Chain.String() != end.Chain {
+			return o.diverged()
+		}
+	}
+	return unusable("%s has the events up to %d, but the backup ends at event %d; give the backup that it was "+
+		"prepared from, with all its files, %s", o.dir, o.end.Event, end.Event, prepared.StartAgain)
 }
 
 // has reports whether the log has an entry with the index of e.

@@ -291,7 +291,7 @@ func entryError(name string, err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case errors.Is(err, errUnusable):
+	case errors.Is(err, errUnusable), isDamagedStore(err):
 		return err
 	case errors.Is(err, event.ErrCorrupt):
 		return damagedBy(name, err)

@@ -140,14 +140,14 @@ func (s *Set) RestoreNode(
 		end := Moment{Event: st.End.Event, lastEntry: st.End.Entry}
 		step := advancing{dir: o.Config.Data, at: end, key: o.Key, progress: progress}
 		if out, err = s.advanceFrom(ctx, o.Prepared, step, o.Notify); err != nil {
-			return err
+			return explainDamage(o.Prepared, err)
 		}
 		if !out.same(st.End) {
 			return fmt.Errorf("%s has another history than the restored pool; give the backup from which that pool "+
 				"was restored", s.Dir)
 		}
 		if err := st.begin(o.Config); err != nil {
-			return err
+			return explainDamage(o.Prepared, err)
 		}
 		return settle(o.Config.Data, data, datadir.Raft)
 	})

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"time"
@@ -58,7 +59,7 @@ func (s *Set) Prepare(
 	}
 	if err = dir.Begin(damage); err == nil {
 		out, err = s.advance(ctx, step)
-		err = finishRun(ctx, dir, &out, err, now)
+		err = finishRun(ctx, dir, &out, explainDamage(o.Dir, err), now)
 	}
 	if disk.Full(err) {
 		err = fmt.Errorf("the disk of %s is full; free space on it, and the next run continues", o.Dir)
@@ -107,12 +108,17 @@ func (o *advancing) clone(ctx context.Context, preparation string, notify Notify
 		return err
 	}
 	defer func() { err = errors.Join(err, dir.Close()) }()
-	damage, err := dir.Check(ctx)
+	damage, unread, err := dir.Check(ctx)
 	if err != nil {
 		return err
 	}
 	if err := o.continueWith(dir, damage, notify); err != nil {
 		return err
+	}
+	if unread.Bytes > 0 {
+		notify.say(fmt.Sprintf("%.0f MiB of %s were not read again, and the oldest of them are unchecked since %s. "+
+			"Once the pool runs, check its audit log with `parley log verify`",
+			math.Ceil(float64(unread.Bytes)/(1<<20)), preparation, unread.Since.UTC().Format(time.RFC3339)))
 	}
 	return prepared.Clone(ctx, preparation, o.dir, damage, func(reason error) {
 		notify.say(fmt.Sprintf("the files of %s are copied, because they cannot be linked (%v). To save that time, "+

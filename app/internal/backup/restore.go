@@ -79,7 +79,9 @@ func (s *Set) Restore(ctx context.Context, o Restoring, now time.Time, progress 
 	if err := checkOutside(o.Dir, o.Prepared); err != nil {
 		return out, err
 	}
-	err = buildIn(o.Dir, func(work string) error { return out.build(ctx, s, work, o, now, progress) })
+	err = buildIn(o.Dir, func(work string) error {
+		return explainDamage(o.Prepared, out.build(ctx, s, work, o, now, progress))
+	})
 	if err != nil {
 		return out, err
 	}

@@ -3,7 +3,9 @@ package backup
 import (
 	"context"
 	"errors"
+	"fmt"
 
+	"parley/app/internal/backup/internal/corruption"
 	"parley/app/internal/backup/internal/prepared"
 	"parley/internal/base/class"
 	"parley/log"
@@ -85,16 +87,32 @@ var errUnusable = errors.New("the preparation cannot be used")
 
 func unusable(format string, args ...any) error { return class.Errorf(errUnusable, format, args...) }
 
-// unreadable adds the next step to an error about the stores of a preparation. dir is empty if there is none.
+// unreadable classifies an error about the stores of a preparation. dir is empty if there is none.
 func unreadable(dir string, err error) error {
 	switch {
 	case dir == "":
 	case errors.Is(err, log.ErrVersion):
 		return unusable("%s was prepared by a newer version of parley; use that version, %s",
 			dir, prepared.StartAgain)
-	case errors.Is(err, event.ErrCorrupt), errors.Is(err, projections.ErrDamaged):
-		return unusable("the preparation in %s is damaged; check the disk, and %s. The reason: %v",
-			dir, prepared.StartAgain, err)
+	case errors.Is(err, event.ErrCorrupt):
+		return fmt.Errorf("%w: %w", errDamagedStore, err)
 	}
 	return err
+}
+
+// errDamagedStore marks damage that was found in the directory that is advanced, and not in the backup.
+var errDamagedStore = errors.New("a store is damaged")
+
+func isDamagedStore(err error) bool {
+	return errors.Is(err, errDamagedStore) || errors.Is(err, projections.ErrDamaged) || corruption.InStore(err)
+}
+
+// explainDamage replaces the errors of damaged stores, which repeat each other, name work files, and have advice for
+// a running node. preparation is empty if there is none.
+func explainDamage(preparation string, err error) error {
+	if preparation == "" || !isDamagedStore(err) {
+		return err
+	}
+	return class.Errorf(event.ErrCorrupt, "the preparation in %s is damaged; check the disk, and %s",
+		preparation, prepared.StartAgain)
 }

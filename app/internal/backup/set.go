@@ -190,7 +190,8 @@ func (s *Set) readablePath(m Moment) ([]Part, error) {
 		return truncated, nil
 	}
 	if broken == nil {
-		return nil, fmt.Errorf("%s is not in the backup, which ends with event %d at %s", m, last.To.Event, last.To.At)
+		return nil, fmt.Errorf("%s is not in the backup, which ends with event %d at %s; "+
+			"leave out --at to use the whole backup", m, last.To.Event, last.To.At)
 	}
 	return nil, s.incomplete(broken[0])
 }

@@ -68,6 +68,7 @@ func TestPreparationOfAnotherPool(t *testing.T) {
 	s.backup = other.dir
 	other.upload("another plan")
 	other.talkAndBackUp(false)
+	s.bothRefuse(Moment{}, "another pool or timeline") // it is shorter
 	other.talkAndBackUp(false)
 	s.bothRefuse(Moment{}, "another pool or timeline") // its files end at the same entry
 	other.talkAndBackUp(false)
@@ -180,6 +181,7 @@ func TestPreparationWithADamagedLogIsRefused(t *testing.T) {
 		"mutable file":     func(s *spare) { flipByte(s.t, s.firstFile("log/MANIFEST-*"), 20) },
 		"manifest":         func(s *spare) { flipByte(s.t, s.firstFile("manifest.json"), 200) },
 		"missing manifest": func(s *spare) { check(s.t, os.Remove(s.firstFile("manifest.json"))) },
+		"rot":              func(s *spare) { flipByte(s.t, s.firstFile("log/*.sst"), 20) },
 		"rot that a run has found": func(s *spare) {
 			flipByte(s.t, s.firstFile("log/*.sst"), 20)
 			_, err := s.tryPrepare(Moment{})
@@ -200,7 +202,6 @@ func TestDamagedDerivedDataIsMadeAgain(t *testing.T) {
 			pool, s := preparedTown(t)
 			name := s.firstFile(pattern)
 			flipByte(t, name, 20)
-			check(t, os.Chtimes(name, time.Unix(1, 0), time.Unix(1, 0)))
 			damaged, err := os.ReadFile(name)
 			check(t, err)
 			if names := filesWith(t, s.restoreBothWays(Moment{}).Pool.Dir, string(damaged)); len(names) > 0 {
@@ -212,6 +213,33 @@ func TestDamagedDerivedDataIsMadeAgain(t *testing.T) {
 				t.Errorf("notes %q, %+v", s.notes, r.Contents)
 			}
 			wantAllViewsAt(t, s.dir, pool.pool.Log.Head().Offset)
+		})
+	}
+}
+
+// The manifest gets the checksums of the damaged tables, so they pass like those that a restore does not read again.
+func TestDamageThatOnlyAStoreFindsIsOneSentence(t *testing.T) {
+	for _, part := range []string{datadir.Log, datadir.Views} {
+		t.Run(part, func(t *testing.T) {
+			pool, s := preparedTown(t)
+			tables, err := filepath.Glob(filepath.Join(s.dir, part, "*.sst"))
+			check(t, err)
+			dir, err := prepared.Edit(t.Context(), s.dir, s.notify)
+			check(t, err)
+			check(t, dir.Begin(nil))
+			for _, name := range tables {
+				flipByte(t, name, 20)
+				check(t, os.Chtimes(name, time.Unix(1, 0), time.Unix(1, 0)))
+			}
+			check(t, errors.Join(dir.Finish(t.Context(), dir.Notes(), time.Now()), dir.Close()))
+			pool.talkAndBackUp(false)
+			want := "the preparation in " + s.dir + " is damaged; check the disk, and " + prepared.StartAgain
+			if _, err := s.tryRestore(s.dir, Moment{}, 1); err == nil || err.Error() != want {
+				t.Errorf("restore: got %v, want %s", err, want)
+			}
+			if _, err := s.tryPrepare(Moment{}); err == nil || err.Error() != want {
+				t.Errorf("run: got %v, want %s", err, want)
+			}
 		})
 	}
 }
@@ -249,6 +277,10 @@ func TestInterruptedPreparationContinues(t *testing.T) {
 
 	check(t, dir.Close())
 	s.restoreBothWays(Moment{})
+	if len(s.notes) != 1 || !strings.Contains(s.notes[0], "1 MiB of "+s.dir+" were not read again") {
+		t.Errorf("the files without a checksum were not counted: %q", s.notes)
+	}
+	s.notes = nil
 	if r := s.prepare(Moment{}); r.Contents != (Contents{Files: 2}) || len(s.notes) > 0 {
 		t.Errorf("%+v, notes %q", r.Contents, s.notes)
 	}

@@ -21,16 +21,45 @@ func (r *replacement) warnOfLaterEvents(sh *shell.Shell, end backup.Mark) {
 	if end.Event == 0 || !slices.Contains(allNamesIn(r.dataDir), datadir.Log) {
 		return
 	}
-	events, err := lastEvents(r.dataDir, 1)
+	events, err := lastEvents(r.dataDir, openingEvents)
+	later := describeLaterEvents(events, end)
 	switch {
-	case len(events) > 0 && events[0].At > end.At:
-		sh.Warn(fmt.Sprintf("the backup ends with event %d at %s, but the old data goes on to event %d at %s. "+
-			"The restored pool will lack these events. To keep them, restore a backup of the old data instead: %s",
-			end.Event, inSeconds(end.At), events[0].Offset, inSeconds(events[0].At), rescueGuide))
+	case later != "":
+		sh.Warn(fmt.Sprintf("%s. The restored pool will lack these events. "+
+			"To keep them, restore a backup of the old data instead: %s", later, rescueGuide))
 	case err != nil:
 		sh.Warn(fmt.Sprintf("the old data cannot be read completely, and may have later events than the backup. "+
 			"To save what is readable, see %s", rescueGuide))
 	}
+}
+
+// describeLaterEvents compares the last events of the old data with the end of the backup. It returns "" if none of
+// them would be lost.
+func describeLaterEvents(old []event.Envelope, end backup.Mark) string {
+	old = withoutUnusedRestore(old)
+	if len(old) == 0 || old[len(old)-1].At <= end.At {
+		return ""
+	}
+	last := old[len(old)-1]
+	if last.Offset <= end.Event { // the numbers of two timelines cannot be compared
+		return fmt.Sprintf("the backup ends at %s, but the old data has another timeline, which goes on to %s",
+			inSeconds(end.At), inSeconds(last.At))
+	}
+	return fmt.Sprintf("the backup ends with event %d at %s, but the old data goes on to event %d at %s",
+		end.Event, inSeconds(end.At), last.Offset, inSeconds(last.At))
+}
+
+// withoutUnusedRestore drops the last batch if a restore wrote it: then no server has added anything since.
+func withoutUnusedRestore(events []event.Envelope) []event.Envelope {
+	for i, e := range slices.Backward(events) {
+		if e.Index != events[len(events)-1].Index {
+			break
+		}
+		if recovered, ok := e.Event.(*event.PoolRecovered); ok && recovered.IsRestore() {
+			return events[:i]
+		}
+	}
+	return events
 }
 
 func inSeconds(t event.Time) string { return t.UTC().Format(time.RFC3339) }

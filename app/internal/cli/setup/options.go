@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -97,6 +98,18 @@ func (o *options) checkReplacing() error {
 			return fmt.Errorf("leave out --%s: --node-dir takes only --set-aside, --host, "+
 				"and --restore with --prepared and a key", name)
 		}
+	}
+	return nil
+}
+
+// checkForgottenSetAside finds a restore over an installed server that lacks options which --set-aside would fill in.
+func (o *options) checkForgottenSetAside() error {
+	if o.source == "" || o.dir != "" && o.host != "" {
+		return nil
+	}
+	dir := cmp.Or(o.dir, serviceDir)
+	if _, err := os.Stat(filepath.Join(dir, pooldir.ConfigFile)); err == nil {
+		return fmt.Errorf("%s already has a server; %s; or give --host NAME and a new --dir", dir, addSetAside)
 	}
 	return nil
 }

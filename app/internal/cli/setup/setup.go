@@ -49,6 +49,9 @@ func Command(sh *shell.Shell, run RunNode) *cobra.Command {
 			}
 			return nil
 		}
+		if err := o.checkForgottenSetAside(); err != nil {
+			return shell.Usagef("init: %w", err)
+		}
 		p, err := o.plan()
 		if err != nil {
 			return shell.Usagef("init: %w", err)

@@ -87,8 +87,8 @@ func (d *Dir) writeManifest() error {
 }
 
 func (d *Dir) damaged(name string) error {
-	return class.Errorf(event.ErrCorrupt, "the preparation is damaged: %s is missing or has changed. "+
-		"Check the disk, and %s", filepath.Join(d.Path, name), StartAgain)
+	return class.Errorf(event.ErrCorrupt, "the preparation is damaged: %s is missing or has changed; "+
+		"check the disk, and %s", filepath.Join(d.Path, name), StartAgain)
 }
 
 // Finish makes the files durable, and writes the manifest. The stores must be closed. notes is JSON.
