@@ -106,8 +106,8 @@ func (a *app) showRestored(r backup.Restored, apart bool) error {
 	a.Say("1. Stop the nodes of the old pool, and copy each new node's directory to its machine")
 	a.Say("2. Install each node with the machine's old settings, and start it: parley init --node-dir DIR --set-aside")
 	if r.Prepared != "" {
-		a.Say("   For a machine with a preparation of its own, leave `data` out of the copy, and add the backup's " +
-			"key and: --restore BACKUP --prepared DIR")
+		a.Say("   If a machine has its own preparation, leave `data` out of the copy, and give the backup's key " +
+			"and --restore BACKUP --prepared DIR too")
 	}
 	a.Say("3. Give the new CA certificate to the proxies, and to the clients unless they get a public one. When the pool runs, remove the data that you have copied: %s", filepath.Join(r.Pool.Dir, "*", "data"))
 	return nil

@@ -108,8 +108,8 @@ func (d *Dir) checkOwner() error {
 	if account, err := osuser.LookupID(uid); err == nil {
 		owner = account.Username
 	}
-	return fmt.Errorf("%s belongs to the user %s; prepare it as that user, or with the package's timer run "+
-		"`systemctl start parley-prepare`", d.Path, owner)
+	return fmt.Errorf("%s belongs to the user %s; run the command as that user (for the package's timer: "+
+		"`systemctl start parley-prepare`)", d.Path, owner)
 }
 
 // Close releases the lock.
