@@ -7,19 +7,24 @@ import (
 	"iter"
 	"net/http"
 	"slices"
+	"strconv"
 	"time"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/base/panics"
 )
 
 // pace has the times of the search for a node.
 type pace struct {
-	headStart time.Duration // only the first node is probed this long, so a healthy pool gets a single connection
+	headStart time.Duration // after this time without an answer of the first node, the others are probed again
 	inOrder   time.Duration // after this time, nodes that have not answered no longer keep their place in the order
 	limit     time.Duration // of one probe
 	status    time.Duration // after this time without a status, all nodes are asked for it
 	trustFor  time.Duration // the node that answered last gets requests this long without another probe
 	silentFor time.Duration // a probe that timed out is not repeated this long, while another node answers
+
+	// How long a command waits for all nodes to tell their timelines. It waits once, and only for silent nodes.
+	readGrace, changeGrace time.Duration
 }
 
 var defaultPace = pace{
@@ -29,6 +34,9 @@ var defaultPace = pace{
 	status:    7 * time.Second, // more than the probes need to fail
 	trustFor:  5 * time.Second,
 	silentFor: 10 * time.Second,
+
+	readGrace:   250 * time.Millisecond,
+	changeGrace: time.Second,
 }
 
 // probe is one request for a node's /readyz. It has no credential and writes no event. Read its result after done.
@@ -36,6 +44,7 @@ type probe struct {
 	done  chan struct{}
 	ready bool
 	err   error // nil if the node has answered, with any status
+	began time.Time
 	ended time.Time
 }
 
@@ -53,9 +62,16 @@ type memory struct {
 	mu       panics.PlainMutex
 	answered string            // URL of the node that answered last; empty if it has failed since
 	probes   map[string]*probe // the last one of each URL
+	timelines
+
+	surveying    panics.PlainMutex // for the fields below; lock it before mu
+	began, asked time.Time         // when all nodes were probed first, and last
+	first        []*probe          // the probes of the time began
 }
 
-func newMemory() *memory { return &memory{probes: map[string]*probe{}} }
+func newMemory() *memory {
+	return &memory{probes: map[string]*probe{}, timelines: timelines{told: map[string]uint64{}}}
+}
 
 func (m *memory) lastAnswered() string {
 	m.mu.Lock()
@@ -91,8 +107,7 @@ func (c *Client) AcceptUnready() *Client {
 }
 
 // candidates yields the URL of each node once, in the order in which a request should try them. A node that failed
-// its probe comes with the error, and must not get the request. The other nodes are probed only if the node that
-// answered last is not enough.
+// its probe comes with the error, and must not get the request.
 func (c *Client) candidates(ctx context.Context, h *http.Client) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {
 		if len(c.urls) == 1 {
@@ -196,15 +211,15 @@ func (c *Client) probe(ctx context.Context, h *http.Client, base string) *probe 
 			return last
 		}
 	}
-	p := &probe{done: make(chan struct{})}
+	p := &probe{done: make(chan struct{}), began: time.Now()}
 	m.probes[base] = p
 	go func() {
 		defer close(p.done)
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), c.pace.limit)
 		defer cancel()
-		p.ready, p.err = c.askReady(ctx, h, base)
+		p.ready, p.err = c.askReady(ctx, h, base, base)
 		if before := c.before[base]; before != "" && isSilent(p.err) {
-			if ready, err := c.askReady(ctx, h, before); !isSilent(err) {
+			if ready, err := c.askReady(ctx, h, base, before); !isSilent(err) {
 				p.ready, p.err = ready, err
 			}
 		}
@@ -213,8 +228,9 @@ func (c *Client) probe(ctx context.Context, h *http.Client, base string) *probe 
 	return p
 }
 
-// askReady uses the transport of the request that follows, which so gets the same connection.
-func (c *Client) askReady(ctx context.Context, h *http.Client, base string) (ready bool, err error) {
+// askReady asks a node at one of its addresses, and notes its timeline. It uses the transport of the request that
+// follows, which so gets the same connection.
+func (c *Client) askReady(ctx context.Context, h *http.Client, node, base string) (ready bool, err error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodHead, base+"/readyz", nil)
 	if err != nil {
 		return false, err
@@ -227,6 +243,9 @@ func (c *Client) askReady(ctx context.Context, h *http.Client, base string) (rea
 	}
 	if err != nil {
 		return false, c.classify(base, err)
+	}
+	if timeline, err := strconv.ParseUint(resp.Header.Get(adminapi.TimelineHeader), 10, 64); err == nil {
+		c.memory.noteTimeline(node, timeline)
 	}
 	return resp.StatusCode == http.StatusOK, resp.Body.Close()
 }

@@ -17,6 +17,8 @@ import (
 type fakeNode struct {
 	unready, hangs bool
 	apiHangs       bool
+	timeline       string            // empty: as before version 0.7
+	after          <-chan struct{}   // if set, probes wait for it
 	answers        map[string]string // by path after the API's prefix; others get 503
 	testEnded      <-chan struct{}
 
@@ -37,6 +39,10 @@ func (n *fakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	n.connections[r.RemoteAddr] = true
 	hangs, unready := n.hangs, n.unready
 	n.mu.Unlock()
+	if n.after != nil {
+		<-n.after
+	}
+	w.Header().Set(adminapi.TimelineHeader, n.timeline)
 	switch {
 	case hangs || isAPI && n.apiHangs:
 		<-n.testEnded
@@ -72,9 +78,10 @@ func clientOfFakes(t *testing.T, nodes ...*fakeNode) *Client {
 		handlers = append(handlers, n.ServeHTTP)
 	}
 	c := clientOfNodes(t, handlers...)
-	c.pace, c.oneServer = pace{time.Hour, time.Hour, time.Hour, time.Hour, time.Hour, time.Hour}, false
+	c.pace, c.oneServer = pace{time.Hour, time.Hour, time.Hour, time.Hour, time.Hour, time.Hour, 0, 0}, false
 	for i, base := range c.urls {
-		c.addresses[fmt.Sprint("n", i+1)] = base
+		name := fmt.Sprint("n", i+1)
+		c.names, c.addresses[name] = append(c.names, name), base
 	}
 	return c
 }
@@ -88,10 +95,11 @@ func mustDo(t *testing.T, c *Client, times int) {
 	}
 }
 
-func TestHealthyPoolGetsOneConnection(t *testing.T) {
+func TestHealthyPoolIsProbedOnce(t *testing.T) {
 	first, second := &fakeNode{answers: answersPool}, &fakeNode{answers: answersPool}
-	mustDo(t, clientOfFakes(t, first, second), 3)
-	if first.String() != "probes=1 requests=3" || len(first.connections) != 1 || len(second.connections) != 0 {
+	mustDo(t, waitingForAll(clientOfFakes(t, first, second)), 3)
+	if first.String() != "probes=1 requests=3" || len(first.connections) != 1 ||
+		second.String() != "probes=1 requests=0" {
 		t.Errorf("first: %v on %d connections; second: %v", first, len(first.connections), second)
 	}
 }
@@ -102,7 +110,7 @@ func TestHangingNodesGetNoRequest(t *testing.T) {
 	c := clientOfFakes(t, nodes...)
 	c.pace.headStart, c.pace.inOrder = 0, 0
 	mustDo(t, c, 3)
-	if nodes[3].String() != "probes=1 requests=3" || nodes[0].asked()+nodes[1].asked()+nodes[2].asked() > 0 {
+	if nodes[3].asked() != 3 || nodes[0].asked()+nodes[1].asked()+nodes[2].asked() > 0 {
 		t.Error(nodes)
 	}
 }

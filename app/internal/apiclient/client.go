@@ -98,6 +98,8 @@ type Request struct {
 	Unconfirmed func(nodes string)
 	// More, if set, is called with each value of adminapi.MoreHeader.
 	More func(next string)
+
+	thorough bool // a read that waits for the timelines of all nodes as long as a change does
 }
 
 // Do sends the request to the first node that can handle it, and decodes the answer into out. It skips nodes that do
@@ -214,7 +216,7 @@ func (c *Client) tryOnce(ctx context.Context, h *http.Client, r Request, use fun
 	}
 	var failed []*unavailable
 	var unfit error
-	for base, err := range c.candidates(ctx, h) {
+	for base, err := range c.currentCandidates(ctx, h, r) {
 		var resp *http.Response
 		if err == nil {
 			resp, err = c.sendUntilServed(ctx, h, base, r, body)

@@ -20,16 +20,17 @@ func (c *Client) addOtherNodes(p *pooldir.Pool, server string) error {
 	}
 	if server == "" { // another server may belong to another pool
 		c.directory = p
+		if len(c.urls) > 1 {
+			c.memory.stored, err = p.Timeline()
+			c.memory.newest = c.memory.stored
+		}
 	}
-	return nil
+	return err
 }
 
 // rememberNodes stores the members of the pool in its directory, so that commands find them while the nodes that the
 // directory configures are down.
 func (c *Client) rememberNodes(all []adminapi.NodeStatus) {
-	if c.directory == nil {
-		return
-	}
 	members := map[string]string{}
 	for _, n := range all {
 		members[string(n.Node)] = n.API

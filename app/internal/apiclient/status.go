@@ -32,7 +32,7 @@ func (c *Client) Status(ctx context.Context) (all []adminapi.NodeStatus, err err
 	if err != nil {
 		return nil, err
 	}
-	if hasLeader(all) {
+	if c.directory != nil && hasLeader(all) && !c.isBehind(ctx, c.memory.lastAnswered()) {
 		c.rememberNodes(all)
 	}
 	return all, nil
@@ -41,7 +41,9 @@ func (c *Client) Status(ctx context.Context) (all []adminapi.NodeStatus, err err
 func (c *Client) statusOfAnyNode(ctx context.Context) (all []adminapi.NodeStatus, err error) {
 	brief, cancel := context.WithTimeout(ctx, c.pace.status)
 	defer cancel()
-	err = c.Do(brief, Get(nil, "status"), &all)
+	r := Get(nil, "status")
+	r.thorough = true
+	err = c.Do(brief, r, &all)
 	hangs := err != nil && brief.Err() != nil && ctx.Err() == nil // although it has answered its probe
 	if hasLeader(all) || err != nil && !hangs {
 		return all, err
@@ -66,13 +68,15 @@ func (c *Client) bestStatus(ctx context.Context, first []adminapi.NodeStatus) []
 			views = append(views, view{base: base})
 		}
 	}
+	anyTimeline := first != nil && c.isBehind(ctx, asked) // no node on the newest one has answered
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var wg sync.WaitGroup
 	for i := 1; i < len(views); i++ {
 		wg.Go(func() {
 			var nodes []adminapi.NodeStatus
-			if c.askDirectly(ctx, views[i].base, Get(nil, "status"), &nodes) == nil {
+			err := c.askDirectly(ctx, views[i].base, Get(nil, "status"), &nodes)
+			if err == nil && (anyTimeline || !c.isBehind(ctx, views[i].base)) {
 				views[i].nodes = nodes
 			}
 			if hasLeader(views[i].nodes) {
@@ -137,7 +141,7 @@ func (c *Client) AskNode(ctx context.Context, n adminapi.NodeStatus, r Request, 
 // pool can do without a node must use the plain Status.
 func (c *Client) Complete(ctx context.Context, nodes []adminapi.NodeStatus) {
 	var wg sync.WaitGroup
-	completed := make([]bool, len(nodes))
+	seen, completed := slices.Clone(nodes), make([]bool, len(nodes))
 	for i, n := range nodes {
 		if n.Version != "" || c.addressOf(n) == "" {
 			continue
@@ -146,6 +150,7 @@ func (c *Client) Complete(ctx context.Context, nodes []adminapi.NodeStatus) {
 			var own adminapi.NodeStatus
 			err := c.AskNode(ctx, n, Get(nil, "node"), &own)
 			switch {
+			case err == nil && InOldPool(own, seen): // see Outsiders
 			case err == nil && own.Node == n.Node: // another node may have taken over the address
 				nodes[i], completed[i] = withOwnRow(n, own, c.nameOf(c.memory.lastAnswered())), true
 			case len(n.Problems) == 0: // otherwise the asked node has said whether it runs

@@ -63,7 +63,7 @@ func (a *app) poolStatusCmd() *cobra.Command {
 		for _, loss := range doctor.Losses(nodes) {
 			a.Say("%s", loss.Text)
 		}
-		a.Warn(warnings(nodes)...)
+		a.Warn(warnings(nodes, c.Outsiders(cmd.Context(), seen)...)...)
 		return verdict
 	}
 	return cmd
@@ -81,8 +81,8 @@ func shownState(n adminapi.NodeStatus) string {
 }
 
 // warnings returns the problems of all nodes: each cause once, with its consequences after it.
-func warnings(nodes []adminapi.NodeStatus) (out []string) {
-	for _, x := range doctor.Problems(nodes) {
+func warnings(nodes []adminapi.NodeStatus, outsiders ...adminapi.NodeStatus) (out []string) {
+	for _, x := range doctor.Problems(nodes, outsiders...) {
 		text := x.Text
 		if x.Nodes != "" {
 			text = x.Nodes + ": " + text

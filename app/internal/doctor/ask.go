@@ -40,6 +40,7 @@ func AskInSteps(ctx context.Context, c *apiclient.Client, step func(string)) (f 
 	err = sideBySide(oneByOneFor,
 		func() error { return f.askMachines(ctx, c) },
 		func() error {
+			f.Outsiders = c.Outsiders(ctx, seen)
 			c.Complete(ctx, f.Nodes)
 			return nil
 		},

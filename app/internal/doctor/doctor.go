@@ -33,6 +33,8 @@ type Facts struct {
 	Walls    []walls.Wall
 	Upgrade  *adminapi.Upgrade
 	Written  []event.NodeID // the nodes in the directory of the pool
+	// Outsiders has the own status of those among them that run, but take no part in the pool.
+	Outsiders []adminapi.NodeStatus
 
 	FactorRule *adminapi.FactorRule
 	SignIn     SignInFacts
@@ -146,7 +148,8 @@ func Examine(f Facts) []Finding {
 	if len(out) > 0 {
 		return out
 	}
-	for _, look := range []func(Facts, *findings){health, versions, members, machines, quorum, votes, sites, clocks, certificates, disks, feeds, backups, settings} {
+	for _, look := range []func(Facts, *findings){health, versions, outsiders, members, machines, quorum, votes, sites,
+		clocks, certificates, disks, feeds, backups, settings} {
 		look(f, &out)
 	}
 	pastElections(f, &out)
@@ -168,9 +171,11 @@ func Examine(f Facts) []Finding {
 }
 
 // Problems returns what the health checks of the nodes report, each cause with its consequences after it.
-func Problems(nodes []adminapi.NodeStatus) []Finding {
-	f := Facts{Nodes: nodes}
+// outside is as Facts.Outsiders.
+func Problems(nodes []adminapi.NodeStatus, outside ...adminapi.NodeStatus) []Finding {
+	f := Facts{Nodes: nodes, Outsiders: outside}
 	var out findings
+	outsiders(f, &out)
 	reportedProblems(f, &out)
 	remainingMajority(f, &out)
 	return byCause(f, out)
@@ -285,12 +290,11 @@ func (f Facts) known() (out []adminapi.Machine) {
 
 // members finds nodes that the pool does not have, for example after a recovery without them. The DNS records still name them.
 func members(f Facts, out *findings) {
-	if slices.ContainsFunc(f.Nodes, func(n adminapi.NodeStatus) bool { return n.Reports("one-pool") || n.Reports("leader") }) {
-		return // the nodes outside may be the ones that have the data
+	if mayLackData(f) {
+		return
 	}
 	for _, id := range f.Written {
-		isMember := slices.ContainsFunc(f.Nodes, func(n adminapi.NodeStatus) bool { return n.Node == id })
-		if !isMember && !hasReturned(f, id) {
+		if !hasRow(f.Nodes, id) && !hasRow(f.Outsiders, id) && !hasReturned(f, id) {
 			out.bad("members", id, "the pool does not have it: start it (after a recovery, with `parley pool rejoin` "+
 				"on its machine) and run `parley pool add %[1]s`, "+
 				"or `parley pool remove %[1]s` if it is gone for good", id)

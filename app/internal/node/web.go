@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"strconv"
 	"strings"
 	"syscall"
 
@@ -149,6 +150,7 @@ func (n *Node) serveHTTPS(name string, ln net.Listener, h http.Handler) {
 	secure := httpd.TLS(n.proxies.Port(name).Listener(ln), n.identity.WebServer(n.cfg.Node), n.admission, n.panics)
 	withReadiness := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/readyz" { // with any method: HAProxy asks with OPTIONS
+			w.Header().Set(adminapi.TimelineHeader, strconv.FormatUint(n.views.State().Timeline(), 10))
 			ready.ServeHTTP(w, r)
 			return
 		}

@@ -2,11 +2,13 @@ package pooldir
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"parley/internal/base/class"
@@ -14,6 +16,8 @@ import (
 
 // otherNodesFile has a line "NODE HOST:PORT" for each node of the pool whose configuration the directory lacks.
 const otherNodesFile = "other-nodes"
+
+const timelineFile = "timeline"
 
 // OpenForClient is Open for a caller that needs only the CA and the addresses of nodes. It also accepts the directory
 // of one node, such as /etc/parley on a node's machine.
@@ -94,6 +98,31 @@ func (p *Pool) RememberNodes(members map[string]string) error {
 		text.WriteString(node + " " + others[node] + "\n")
 	}
 	return file{otherNodesFile, 0o644, []byte(text.String())}.write(p.Dir)
+}
+
+// TimelineFile returns the file with the newest timeline that a command has seen on the pool's nodes.
+func (p *Pool) TimelineFile() string { return filepath.Join(p.Dir, timelineFile) }
+
+// Timeline returns what RememberTimeline has stored, or 0.
+func (p *Pool) Timeline() (uint64, error) {
+	text, err := os.ReadFile(p.TimelineFile())
+	if errors.Is(err, fs.ErrNotExist) {
+		return 0, nil
+	}
+	if err != nil {
+		return 0, err
+	}
+	timeline, err := strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64)
+	if err != nil {
+		return 0, fmt.Errorf("%s does not contain the number of a timeline; delete the file", p.TimelineFile())
+	}
+	return timeline, nil
+}
+
+// RememberTimeline stores the pool's timeline, so that commands avoid the nodes that a recovery left out even while
+// only those answer.
+func (p *Pool) RememberTimeline(timeline uint64) error {
+	return file{timelineFile, 0o644, fmt.Appendln(nil, timeline)}.write(p.Dir)
 }
 
 // configures reports whether the directory has the configuration of a node, even of a removed one.

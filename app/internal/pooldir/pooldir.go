@@ -9,6 +9,7 @@
 //	DIR/names                further names in the certificates of all nodes, one a line
 //	DIR/same-ports           exists if all nodes have the same ports
 //	DIR/other-nodes          addresses of nodes that the pool has, and this directory lacks
+//	DIR/timeline             the newest timeline that a command has seen on the pool's nodes
 //	DIR/n1/parley.yaml       configuration of node n1
 //	DIR/n1/ca.pem, cert.pem, key.pem, pool.key
 //	                         certificates and keys of node n1

@@ -22,6 +22,9 @@ type Digest struct {
 	IndexRoot   string       `json:"index_root,omitempty" doc:"the root that this node has computed there, in hex"`
 }
 
+// TimelineHeader has NodeStatus.Timeline in the answers of /readyz on the HTTPS ports, since version 0.7.
+const TimelineHeader = "Parley-Timeline"
+
 // MaxNodes is the maximum size of a pool: Microsoft's server allows four active and four standby nodes.
 const MaxNodes = 8
 

@@ -186,6 +186,7 @@ func (d *disaster) letFirstSiteReturn() {
 		d.old, err = d.drill.formOldPool(firstSite)
 		d.must(err)
 		d.t.Cleanup(func() { d.old.client.Close() })
+		d.checkCommandsAvoidOldPool()
 		d.must(d.drill.meetOldPool(d.old, secondSite[0]))
 		return
 	case d.beforeLink:
@@ -206,6 +207,37 @@ func (d *disaster) letFirstSiteReturn() {
 	d.must(d.drill.refusesNewClients(firstSite))
 	d.crowd.relist()
 	d.awaitPost()
+}
+
+// checkCommandsAvoidOldPool runs commands on a machine that reaches both pools, and knows nothing of the recovery yet.
+// The old pool's nodes come first in the directory.
+func (d *disaster) checkCommandsAvoidOldPool() {
+	d.must(os.Remove(d.box.Pool.TimelineFile()))
+	d.typeForPool("parley pool voters n5 n6 n7") // the old pool does not reach these
+	for _, command := range []string{"parley pool status", "parley doctor"} {
+		out := d.adviceOf(command)
+		said := strings.Count(out, "n1, n2, n3, n4: still running as the old pool")
+		if said != 1 || strings.Contains(out, "start it") {
+			d.t.Errorf("%s should say once that the old pool runs, and not advise to start its nodes", command)
+		}
+	}
+}
+
+// checkRejoinedNodesWait runs commands between `pool rejoin` and `pool add`.
+func (d *disaster) checkRejoinedNodesWait() {
+	for _, command := range []string{"parley pool status", "parley doctor", "parley pool voters n1 n2 n3"} {
+		out := d.adviceOf(command)
+		if !strings.Contains(out, "`parley pool add") || strings.Contains(out, "start it") {
+			d.t.Errorf("%s should name `pool add`, and not advise to start a node", command)
+		}
+	}
+}
+
+// adviceOf returns what a command for the pool prints, even if it fails.
+func (d *disaster) adviceOf(command string) string {
+	out, err := d.shell(command, "--dir", d.box.Pool.Dir)
+	d.t.Logf("$ %s\n%s(error: %v)", command, out, err)
+	return out
 }
 
 // goOnWithOldDisk restarts the leader, and a member whose history differs. The pool must go on, and add no further
@@ -280,6 +312,9 @@ func (d *disaster) failBack() {
 	d.rejoined = map[event.NodeID]string{}
 	for _, id := range firstSite {
 		d.rejoined[id] = d.typeOn(id, onMachine)
+	}
+	if !d.addedAgain {
+		d.checkRejoinedNodesWait()
 	}
 	d.typeForPool(forPool...)
 	d.must(d.pool.whole(d.t.Context()))

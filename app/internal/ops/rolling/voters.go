@@ -37,7 +37,7 @@ func Named(all []adminapi.NodeStatus, names []string) (v Votes, err error) {
 		case slices.Contains(names[:i], name):
 			return v, fmt.Errorf("%s is named twice", name)
 		case at < 0:
-			return v, fmt.Errorf("the pool has no node %s", name)
+			return v, fmt.Errorf("the pool has no node %s: check the name, or first run `parley pool add %[1]s`", name)
 		case all[at].State == adminapi.StateDown || !canVote(all[at]):
 			return v, fmt.Errorf("%s is not ready: %s", name, reason(all[at]))
 		case all[at].State == adminapi.StateStandby || all[at].Vote == adminapi.VoteStandIn:
