@@ -202,6 +202,12 @@ func (d *disaster) letFirstSiteReturn() {
 	default:
 		d.must(d.box.machines.mend(firstSite...))
 		d.start(firstSite...)
+		for _, id := range firstSite { // the pool can hear of a node before that has opened its HTTPS port
+			d.await(string(id)+" answers", func() bool {
+				_, err := d.status(id)
+				return err == nil
+			})
+		}
 	}
 	d.must(d.drill.told(secondSite[0], secondSite[0], areBack(firstSite)+says))
 	d.must(d.drill.refusesNewClients(firstSite))
