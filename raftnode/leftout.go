@@ -185,8 +185,10 @@ func (v *vouching) compareWith(leftOut *suffrage.LeftOut, recovery suffrage.Reco
 		return true
 	}
 	if fork.Common > 0 || fork.Fit == suffrage.FitAgrees {
-		next.Common, next.Messages, err = lineage.CountMessages(n.ctx, n.cfg.Log, fork.Common)
-		next.Counted = err == nil
+		var count lineage.Count
+		count, err = lineage.CountAfter(n.ctx, n.cfg.Log, fork.Common)
+		next.Common, next.Messages, next.Counted = count.Common, count.Messages, err == nil
+		next.Tail = suffrage.Tail{Recovery: recovery.Position, End: count.LastAct, Holds: count.Holds}
 	}
 	if n.ctx.Err() != nil {
 		return false

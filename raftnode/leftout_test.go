@@ -115,6 +115,10 @@ func TestOldPoolIsFencedWhenTheLinkReturns(t *testing.T) {
 			if len(returned) != 2 || !returned[0].Differs() || returned[0].Messages != uint64(messages) {
 				t.Errorf("n1 reports %+v", returned)
 			}
+			old := n1.OldHistories()
+			if len(old) != 2 || old[0].Guessed || (old[0].End != 0) != (messages > 0) {
+				t.Errorf("after %d messages, n1 has noted %+v", messages, old)
+			}
 			if err := n1.AddVoter(t.Context(), "n2", "n2"); !errors.Is(err, ErrOtherEvents) {
 				t.Errorf("n2 was added with its old disk: %v", err)
 			}
@@ -127,6 +131,25 @@ func TestOldPoolIsFencedWhenTheLinkReturns(t *testing.T) {
 			f.until("the finding ends", func() bool { return len(n1.Returned()) == 0 })
 		})
 	}
+}
+
+func TestLogThatWasSetAsideWithoutAComparison(t *testing.T) {
+	afterFailover(t, func(t *testing.T, f failover) {
+		n1 := f.nodes["n1"]
+		ofPool, err := GuessTail(n1.log)
+		must(t, err)
+		if n1.NoteOwnOldHistory(ofPool); len(n1.OldHistories()) > 0 {
+			t.Errorf("a log with the recovery counts as left out: %+v", n1.OldHistories())
+		}
+		f.changeDisk(f.old["n2"], func(l *log.Log, _ *store.StableStore) {
+			leftOut, err := GuessTail(l)
+			must(t, err)
+			n1.NoteOwnOldHistory(leftOut)
+			if old := n1.OldHistories(); len(old) != 1 || old[0].End != l.LastTime() || !old[0].Holds {
+				t.Errorf("n1 has noted %+v", old)
+			}
+		})
+	})
 }
 
 func TestFenceOutlastsARestartWithoutTheLink(t *testing.T) {

@@ -94,6 +94,9 @@ func (v *vouching) screen(c suffrage.Claim) screened {
 		v.latest[c.Node] = s.latestClaim // otherwise another machine has taken over the name, and runs
 	}
 	v.closeForbiddenStreams()
+	if state.Differs() && v.leftOut() == nil {
+		v.noteOldHistoryOf(c, *state)
+	}
 	if state != nil {
 		s.claim = withoutOldPool(c)
 		v.contradict(c, false)

@@ -32,6 +32,8 @@ type standing struct {
 	Recovered   suffrage.Position       `json:"recovered,omitzero"`    // see suffrage.Claim
 	Joined      bool                    `json:"joined,omitempty"`      // a node was added since that recovery
 	LeftOut     *suffrage.LeftOut       `json:"left_out,omitempty"`    // use vouching.leftOut
+
+	OldHistories []OldHistory `json:"old_histories,omitempty"` // never changed in place
 }
 
 const standingVersion = 1

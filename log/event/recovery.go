@@ -2,8 +2,8 @@ package event
 
 import "strings"
 
-// PoolRecovered says that the pool continued after a majority of its voters had lost their disks. The log up to here is
-// that of the kept nodes. What only the lost nodes had is missing.
+// PoolRecovered says that the pool continued after it had lost a majority of its voters. The log up to here is
+// that of the kept nodes. What only the lost nodes had is missing. See also ExtendsLoss.
 //
 //wiregen:kind 85
 type PoolRecovered struct {
@@ -48,6 +48,12 @@ const RestoredUpTo = "restored from a backup up to event "
 
 // IsRestore is NewPool for an event with a Timeline. It does not depend on the reason, which can be erased.
 func (e *PoolRecovered) IsRestore() bool { return len(e.Lost) == 0 && !e.RolledBack }
+
+// ExtendsLoss reports whether the event only says that nodes which an earlier recovery left out went on after it. It
+// repeats that recovery's After and the present Timeline, and changes no state. It needs Format07.
+func (e *PoolRecovered) ExtendsLoss() bool {
+	return len(e.Kept) == 0 && len(e.Lost) > 0 && e.IDFloor == 0
+}
 
 // NewPool reports whether a new pool began here, with the log of another one from a backup.
 func (e *PoolRecovered) NewPool() bool {

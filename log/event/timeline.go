@@ -18,7 +18,7 @@ func NextTimeline(after uint64, at Time, random uint64) uint64 {
 	return second*timelinesPerSecond + random%timelinesPerSecond
 }
 
-// BeginsTimeline reports whether an event is the first one of a timeline.
+// BeginsTimeline reports whether an event is the first one of a timeline, or repeats its number (ExtendsLoss).
 func BeginsTimeline(e Event) bool {
 	recovered, ok := e.(*PoolRecovered)
 	return ok && recovered.Timeline != 0

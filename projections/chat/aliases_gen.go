@@ -533,7 +533,7 @@ type RaiseFormat = pool.RaiseFormat
 // ReceiptFeed records that the range of the open cut is delivered.
 type ReceiptFeed = pool.ReceiptFeed
 
-// RecordRecovery records how the pool continued after a majority of its voters had lost their disks.
+// RecordRecovery records how the pool continued after it had lost a majority of its voters.
 //
 // The event gets an id floor, which needs format 0.4, and a timeline, which needs format 0.5. A pool of an older format
 // is raised only if the command has that field already: `parley pool recover` sets both, after it has told the

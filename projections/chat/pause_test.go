@@ -54,6 +54,23 @@ func TestPauseRefusesAutomaticDeletion(t *testing.T) {
 	}
 }
 
+func TestExtendedLossPausesOnlyOnRequestAndKeepsTheTimeline(t *testing.T) {
+	o := newOffice(t)
+	o.must(admin, &SetApprovals{})
+	lost := event.PoolRecovered{Lost: []event.NodeID{"n2"}}
+	o.must(admin, &RecordRecovery{Recovery: lost})
+	o.must(o.ann, &chatcmd.ResumePool{Seen: o.s.Offset()})
+	timeline := o.s.Timeline()
+	for _, pauses := range []bool{false, true} {
+		o.must(admin, &RecordRecovery{Recovery: lost, ExtendsLoss: true, Pauses: pauses})
+		if s := o.loaded(); s.Timeline() != timeline || len(s.DeletionPauses()) > 0 != pauses {
+			t.Errorf("timeline %d after %d, paused by %q", s.Timeline(), timeline, pauseCauses(s))
+		}
+	}
+	o.s.state.Head.Format = event.Format06
+	o.refused(admin, &RecordRecovery{Recovery: lost, ExtendsLoss: true}, CodeInvalid, "V1", "")
+}
+
 func TestResumeEndsOnlyPausesThatWereSeen(t *testing.T) {
 	o := newOffice(t)
 	o.must(admin, &chatcmd.PauseDeletion{Cause: event.PausedByClock})

@@ -38,6 +38,16 @@ type LeftOut struct {
 	Counted  bool         `json:"counted,omitempty"`
 	Common   event.Offset `json:"common,omitempty"`   // the last event that the node shares with the pool
 	Messages uint64       `json:"messages,omitempty"` // after that event, which the pool lacks
+	Tail     Tail         `json:"tail,omitzero"`
+}
+
+// Tail describes the events that only a left-out node has.
+type Tail struct {
+	Recovery Position   `json:"recovery"`        // that has left the node out
+	End      event.Time `json:"end,omitempty"`   // of the last act of a person; 0: there is only housekeeping
+	Holds    bool       `json:"holds,omitempty"` // a legal hold may have been placed or changed
+	// Shared replaces Recovery if the node has never compared its log. It is the number of recoveries in that log.
+	Shared int `json:"shared,omitempty"`
 }
 
 // Agrees reports whether the node is known to be able to rejoin with its data. l may be nil.

@@ -51,7 +51,7 @@ func pausedAfter(e *event.Envelope, before bool) bool {
 	case *event.DeletionPaused:
 		return true
 	case *event.PoolRecovered:
-		return before || v.Timeline != 0
+		return before || v.Timeline != 0 && !v.ExtendsLoss()
 	case *event.PoolResumed:
 		return before && len(v.Ended) == 0
 	}

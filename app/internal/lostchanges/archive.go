@@ -28,6 +28,15 @@ type line struct {
 	Days    uint64
 	Room    string
 	Type    event.FactorType
+
+	Kept, Lost []event.NodeID
+	IDFloor    uint64 `json:"id_floor"`
+}
+
+// beginsTimeline reports whether the event is a restore, a rollback or a recovery, and does not just extend a loss.
+func (e *line) beginsTimeline() bool {
+	recovered := event.PoolRecovered{Kept: e.Kept, Lost: e.Lost, IDFloor: e.IDFloor}
+	return e.Kind == event.KindPoolRecovered.String() && !recovered.ExtendsLoss()
 }
 
 // head has the fields that the events of all kinds have.

@@ -115,12 +115,15 @@ func readHistory(ctx context.Context, pool Pool) (history, error) {
 	h := history{left: map[uint64]event.Offset{}, rolledBack: map[uint64]bool{}}
 	err := pool.Events(ctx, 0, 0, []string{event.KindPoolRecovered.String()}, func(raw []byte) error {
 		e, err := parseLine(raw)
+		if err != nil || !e.beginsTimeline() {
+			return err
+		}
 		if _, again := h.left[h.present]; !again {
 			h.left[h.present] = e.Offset
 		}
 		h.rolledBack[h.present] = e.RolledBack
 		h.present = e.Timeline
-		return err
+		return nil
 	})
 	return h, err
 }
@@ -185,8 +188,7 @@ func (c *comparison) addToBranch(e *line, shared bool) {
 		c.branches[e.Timeline] = b
 	}
 	// If the pool was never on this timeline, its first delivery may also have events from before its start.
-	if begins := e.Kind == event.KindPoolRecovered.String(); !b.began && (begins || b.LostFrom == 0 ||
-		e.Offset < b.LostFrom) {
+	if begins := e.beginsTimeline(); !b.began && (begins || b.LostFrom == 0 || e.Offset < b.LostFrom) {
 		b.LostFrom, b.began = e.Offset, begins
 	}
 	if e.Offset >= b.Last {

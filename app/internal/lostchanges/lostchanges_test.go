@@ -144,6 +144,14 @@ func TestGapsAndDamageAreNamed(t *testing.T) {
 	}
 }
 
+func TestExtendedLossBeginsNoTimeline(t *testing.T) {
+	extended := append(slices.Clone(pool), eventLine(7, 5, "pool_recovered", `,"lost":["n2"]`))
+	r, changes := find(t, extended, map[string]string{"a.jsonl": join(backedUp, lost[:1], extended[len(backedUp):])})
+	if changes != "0/3 legal hold" || len(r.Timelines) != 1 {
+		t.Errorf("%s\n%+v", changes, r)
+	}
+}
+
 func TestSeveralTimelines(t *testing.T) {
 	abandoned := []string{eventLine(5, 3, "pool_recovered", ""), eventLine(5, 4, "wall_set", "")}
 	lostAgain := []string{eventLine(7, 5, "admin_changed", "")}

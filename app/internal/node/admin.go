@@ -116,6 +116,7 @@ func (n *Node) adminOptions() admin.Options {
 		DigestMD5: n.cfg.SIP.DigestMD5, Vault: n.vault, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission,
 		Silent: n.members.Silent, Attempts: &n.attempts, Threads: n.views, SingleSignOn: n.provider,
 		RemoteDownload: n.nodes.Download, MayBeRolledBack: n.mayBeRolledBack,
+		UnrecordedLoss: n.unrecordedLoss,
 
 		Machine: n.machine, MayStart: n.mayStart, Look: n.health.Look, Remote: n.nodes.Status, Runs: n.raft.Runs, RemoteKeys: n.nodes.Keys, Current: n.current.Load,
 		Base:    n.views.Snapshots.Before,

@@ -86,6 +86,8 @@ func (n *Node) poolJobs() []jobs.Job {
 			Every: fourTimesASecond, Run: n.returnToPool},
 		{Name: "rollbacks", Does: "records that the pool runs on an old copy of its data",
 			Every: fourTimesASecond, Run: n.recordRollback, Check: "deletion"},
+		{Name: "old-histories", Does: "records that nodes went on after a recovery had left them out",
+			Every: time.Second, Run: n.recordOldHistories()},
 		{Name: "late-destinations", Does: "checks archives and backups that were away at the start",
 			Every: time.Second, StartsLate: true, Run: n.compareLateDestinations()},
 		{Name: "clock-leaps", Does: "records leaps of the clock",

@@ -12,10 +12,10 @@ import (
 
 // Losses returns the times of which a log of some size may lack events.
 func Losses(ctx context.Context, log Log, index *auditindex.Index, size event.Offset) ([]verdict.Loss, error) {
-	events, err := eventsOfKinds(ctx, log, index, 1, size, event.KindPoolRecovered)
+	events, err := EventsOfKinds(ctx, log, index, 1, size, event.KindPoolRecovered)
 	if slices.ContainsFunc(events, func(e event.Envelope) bool { return verdict.IsNoticedRollback(e.Event) }) {
 		last := events[len(events)-1].Offset
-		events, err = eventsOfKinds(ctx, log, index, 1, last, event.KindPoolRecovered, event.KindNodeStarted)
+		events, err = EventsOfKinds(ctx, log, index, 1, last, event.KindPoolRecovered, event.KindNodeStarted)
 	}
 	if err != nil {
 		return nil, err
@@ -50,7 +50,8 @@ func followLastAct(log Log, finder *verdict.LossFinder, after, before event.Offs
 	return nil
 }
 
-func eventsOfKinds(ctx context.Context, log Log, index *auditindex.Index, first, last event.Offset,
+// EventsOfKinds returns the events of some kinds in a range.
+func EventsOfKinds(ctx context.Context, log Log, index *auditindex.Index, first, last event.Offset,
 	kinds ...event.Kind,
 ) (found []event.Envelope, err error) {
 	candidates := index.Find(first, last, auditindex.All{auditindex.Kinds(kinds...)})
@@ -99,7 +100,7 @@ func (t *teller) laterLossEvents(ctx context.Context, end event.Offset) (offsets
 		return nil, nil
 	}
 	last := t.losses[len(t.losses)-1].Event
-	events, err := eventsOfKinds(ctx, t.Log, t.index, end+1, last, event.KindPoolRecovered, event.KindNodeStarted)
+	events, err := EventsOfKinds(ctx, t.Log, t.index, end+1, last, event.KindPoolRecovered, event.KindNodeStarted)
 	for i := range events {
 		offsets = append(offsets, events[i].Offset)
 	}

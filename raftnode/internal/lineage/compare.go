@@ -3,6 +3,7 @@ package lineage
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/hashicorp/raft"
 
@@ -44,29 +45,48 @@ func FindFork(l *log.Log, committed event.Index, recovery suffrage.Recovery) (Fo
 	return fork, r.err
 }
 
-// CountMessages returns the last event up to an entry, and the number of messages after it. Uncommitted messages count,
-// because a leader may have confirmed them to their authors.
-func CountMessages(
-	ctx context.Context, l *log.Log, common event.Index,
-) (last event.Offset, messages uint64, err error) {
+// Count describes the events of a log after an entry.
+type Count struct {
+	Common   event.Offset // the last event up to that entry
+	Messages uint64
+	LastAct  event.Time // 0: there is only housekeeping
+	Holds    bool       // a legal hold was placed or changed
+}
+
+func (c *Count) add(e *event.Envelope) {
+	kind := e.Kind()
+	isMessage := kind == event.KindPosted || kind == event.KindMessageImported
+	if isMessage {
+		c.Messages++
+	}
+	byPerson := e.By != "" && !strings.HasPrefix(string(e.By), string(event.NodePrincipal("")))
+	// Nodes end sessions in their users' names, and operators look at a site that has returned.
+	if isMessage || byPerson && kind != event.KindParted && kind != event.KindAdminRead {
+		c.LastAct = max(c.LastAct, e.At)
+	}
+	c.Holds = c.Holds || kind == event.KindHoldSet
+}
+
+// CountAfter reads the events after an entry. Uncommitted ones count, because a leader may have confirmed them.
+func CountAfter(ctx context.Context, l *log.Log, common event.Index) (c Count, err error) {
 	const eventsPerRead = 1024
 	head := l.Head()
-	if last, err = lastEventOf(l, head, common); err != nil {
-		return 0, 0, err
+	if c.Common, err = lastEventOf(l, head, common); err != nil {
+		return Count{}, err
 	}
 	count := func(events []event.Envelope) {
 		for _, e := range events {
 			if e.Index <= common {
-				last = e.Offset
-			} else if kind := e.Kind(); kind == event.KindPosted || kind == event.KindMessageImported {
-				messages++
+				c.Common = e.Offset
+			} else {
+				c.add(&e)
 			}
 		}
 	}
-	for next := last + 1; next <= head.Offset && ctx.Err() == nil; {
+	for next := c.Common + 1; next <= head.Offset && ctx.Err() == nil; {
 		events, err := l.Read(next, int(min(eventsPerRead, head.Offset-next+1)))
 		if err != nil {
-			return 0, 0, err
+			return Count{}, err
 		}
 		count(events)
 		next += event.Offset(len(events))
@@ -74,11 +94,11 @@ func CountMessages(
 	for i := head.Index + 1; i <= l.LastIndex() && ctx.Err() == nil; i++ {
 		events, err := uncommittedEvents(l, i)
 		if err != nil {
-			return 0, 0, fmt.Errorf("read entry %d: %w", i, err)
+			return Count{}, fmt.Errorf("read entry %d: %w", i, err)
 		}
 		count(events)
 	}
-	return last, messages, ctx.Err()
+	return c, ctx.Err()
 }
 
 // lastEventOf returns the last committed event in the entries up to an index.

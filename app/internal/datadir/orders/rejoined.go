@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"parley/log/event"
+	"parley/raftnode/suffrage"
 )
 
 // rejoinFile stays in a directory that `pool rejoin` has emptied. Without it, the emptied founders of a pool would
@@ -15,6 +16,8 @@ const rejoinFile = "rejoin.json"
 type Rejoined struct {
 	// Peers has the addresses of other nodes. The configuration lacks nodes that were added later.
 	Peers map[event.NodeID]string `json:"peers"`
+	// Tail describes the events that were set aside last. The pool may not have heard of them yet.
+	Tail suffrage.Tail `json:"tail,omitzero"`
 }
 
 // ReadRejoined returns nil if the node has never got the order to rejoin.
@@ -35,7 +38,18 @@ func MarkRejoined(dir string, peers map[event.NodeID]string) error {
 	r := Rejoined{Peers: map[event.NodeID]string{}}
 	if earlier != nil {
 		maps.Copy(r.Peers, earlier.Peers)
+		r.Tail = earlier.Tail
 	}
 	maps.Copy(r.Peers, peers)
+	return write(filepath.Join(dir, rejoinFile), r)
+}
+
+// KeepTail adds Rejoined.Tail to what MarkRejoined has written.
+func KeepTail(dir string, tail suffrage.Tail) error {
+	r, err := ReadRejoined(dir)
+	if r == nil {
+		return err
+	}
+	r.Tail = tail
 	return write(filepath.Join(dir, rejoinFile), r)
 }

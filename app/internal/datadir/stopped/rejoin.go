@@ -116,6 +116,11 @@ func SetDataAside(dir string, now time.Time) error {
 	if err := orders.MarkRejoined(dir, Peers(dir)); err != nil {
 		return err
 	}
+	if tail := tailOf(dir); tail.End != 0 {
+		if err := orders.KeepTail(dir, tail); err != nil {
+			return err
+		}
+	}
 	_, err := aside.Move(dir, now, stays()...)
 	return err
 }
@@ -200,4 +205,25 @@ func shellWord(word string) string {
 		return word
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
+// tailOf describes the events of a stopped node that a recovered pool may lack. An unreadable log has none.
+func tailOf(dir string) suffrage.Tail {
+	leftOut, _ := raftnode.ReadLeftOut(filepath.Join(dir, datadir.Raft))
+	switch {
+	case leftOut.Agrees():
+		return suffrage.Tail{}
+	case leftOut.Differs() && leftOut.Counted:
+		return leftOut.Tail
+	}
+	l, err := log.Open(filepath.Join(dir, datadir.Log), log.Options{ReadOnly: true, CacheBytes: cacheBytes})
+	if err != nil {
+		return suffrage.Tail{}
+	}
+	defer l.Close() //nolint:errcheck // it was only read
+	tail, err := raftnode.GuessTail(l)
+	if err != nil {
+		return suffrage.Tail{}
+	}
+	return tail
 }

@@ -170,7 +170,7 @@ func Describe(p chat.DeletionPause) string {
 	case event.PausedByRestore:
 		what, check = "the pool was restored from a backup", repeat
 	case event.PausedByRecovery:
-		what, check = "the pool was recovered after the loss of disks", repeat
+		what, check = "the pool was recovered without a majority of its voters", repeat
 	case event.PausedByRollback:
 		what, check = "the pool was found on an old copy of its data", repeat
 	case event.PausedByClock:

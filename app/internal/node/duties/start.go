@@ -79,7 +79,8 @@ func (a *Agent) recordRecovery(ctx context.Context) error {
 	if _, err := a.Submit(ctx, &chat.RecordRecovery{Recovery: *r}); err != nil {
 		return fmt.Errorf("record the recovery of the pool: %w", err)
 	}
-	a.Logger.Warn("the pool was recovered after the loss of a majority of its disks", "kept", r.Kept, "lost", r.Lost, "missing_after", r.After)
+	a.Logger.Warn("the pool was recovered without a majority of its voters", "kept", r.Kept, "lost", r.Lost,
+		"missing_after", r.After)
 	a.recoveryPause.note(a.State())
 	return a.Raft.Recovered()
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"golang.org/x/mod/sumdb/note"
 
@@ -59,25 +60,58 @@ func (r *run) publicKey() (note.Verifier, error) {
 	return note.NewVerifier(strings.TrimSpace(string(public)))
 }
 
-// proofNamesRecovery exports the room. The proof must verify, and tell its recipient that events may be lost.
-func (r *run) proofNamesRecovery() error {
+// leftOutWarning is part of what the sender of an export is told while left-out nodes are away.
+const leftOutWarning = "whether people went on posting there"
+
+// exportRoom exports the room's messages since a time, or all of them. It returns the verdict of the proof, which must
+// verify, and whether the command has warned of left-out nodes.
+func (r *run) exportRoom(since time.Time) (v verdict.Verdict, warned bool, err error) {
 	key, err := r.publicKey()
 	if err != nil {
-		return err
+		return v, false, err
 	}
 	dir := filepath.Join(r.pool.sandbox.Dir(), "export-"+rand.Text())
-	if err := r.verb("case", "export", "--format", "jsonl", "--room", r.pool.room, "--out", dir); err != nil {
-		return err
+	args := []string{"case", "export", "--format", "jsonl", "--room", r.pool.room, "--out", dir}
+	if !since.IsZero() {
+		args = append(args, "--since", since.UTC().Format(time.RFC3339Nano))
+	}
+	printed, err := r.printedBy(args...)
+	if err != nil {
+		return v, false, err
 	}
 	rep, err := proof.Verify(os.DirFS(dir), nil, key)
 	if err != nil {
+		return v, false, err
+	}
+	if v = rep.Verdict(); len(v.Findings) > 0 {
+		return v, false, fmt.Errorf("the proof of an export fails: %s", v.Findings[0])
+	}
+	return v, strings.Contains(printed, leftOutWarning), nil
+}
+
+// exportWarns checks that the sender of an export hears of the left-out nodes that have not returned.
+func (r *run) exportWarns() error {
+	_, warned, err := r.exportRoom(time.Time{})
+	if err != nil {
 		return err
 	}
-	v := rep.Verdict()
-	if len(v.Findings) > 0 {
-		return fmt.Errorf("the proof of an export fails: %s", v.Findings[0])
+	if !warned {
+		return errors.New("an export does not warn that the nodes that the recovery left out may have further messages")
 	}
-	if !v.Has(verdict.Recovery) {
+	r.note("", "an export warns that the lost site may have further messages")
+	return nil
+}
+
+// proofNamesRecovery checks that the proof for the time since some moment tells its recipient that events may be lost.
+// All nodes must be back.
+func (r *run) proofNamesRecovery(since time.Time) error {
+	v, warned, err := r.exportRoom(since)
+	switch {
+	case err != nil:
+		return err
+	case warned:
+		return errors.New("an export warns of left-out nodes although they are back")
+	case !v.Has(verdict.Recovery):
 		return fmt.Errorf("the proof of an export does not name the recovery: %s", v.Summary)
 	}
 	r.note("", "the proof of an export verifies, and names the recovery")

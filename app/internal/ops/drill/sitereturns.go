@@ -24,6 +24,10 @@ func (r *run) siteReturns() error {
 	if err := r.failOver(surviving); err != nil {
 		return err
 	}
+	recovered := time.Now()
+	if err := r.exportWarns(); err != nil {
+		return err
+	}
 	err := r.withArchive(func(archive) error {
 		old, err := r.formOldPool(lost)
 		if err != nil {
@@ -41,7 +45,7 @@ func (r *run) siteReturns() error {
 	if err != nil {
 		return err
 	}
-	return r.proofNamesRecovery()
+	return r.proofNamesRecovery(recovered) // the old site has accepted messages since then
 }
 
 // loseSite breaks the link between the sites, and cuts the power of one site after it has accepted more messages.

@@ -19,6 +19,7 @@ import (
 	"parley/app/internal/datadir/aside"
 	"parley/app/internal/pooldir"
 	"parley/internal/admin/adminapi"
+	"parley/internal/export/verdict"
 	"parley/internal/testutil/binaries"
 	"parley/log/event"
 )
@@ -61,6 +62,7 @@ func TestTwoSitesByTheGuide(t *testing.T) {
 			d.setUp()
 			d.loseFirstSite()
 			d.failOver()
+			d.must(d.drill.exportWarns())
 			if d.addedAgain {
 				d.typeForPool("parley pool add n1")
 			}
@@ -72,7 +74,7 @@ func TestTwoSitesByTheGuide(t *testing.T) {
 			d.failBack()
 			d.checkCopies()
 			d.checkPosts()
-			d.must(d.drill.proofNamesRecovery())
+			d.checkProofs()
 			d.green()
 		})
 	}
@@ -244,6 +246,16 @@ func (d *disaster) adviceOf(command string) string {
 	out, err := d.shell(command, "--dir", d.box.Pool.Dir)
 	d.t.Logf("$ %s\n%s(error: %v)", command, out, err)
 	return out
+}
+
+// checkProofs demands that the time since the recovery is proven only in part exactly if the old site has posted in it.
+func (d *disaster) checkProofs() {
+	d.must(d.drill.proofNamesRecovery(time.Time{}))
+	v, _, err := d.drill.exportRoom(d.recovered)
+	d.must(err)
+	if v.Has(verdict.Recovery) != d.posts || (v.Result == verdict.Proven) == d.posts {
+		d.t.Errorf("the proof for the time since the recovery says: %s %v", v.Summary, v.Gaps)
+	}
 }
 
 // goOnWithOldDisk restarts the leader, and a member whose history differs. The pool must go on, and add no further

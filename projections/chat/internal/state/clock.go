@@ -131,7 +131,7 @@ func (s *State) foldClock(e *event.Envelope, save Saver) {
 	case *event.TimeSkipped:
 		s.addSkip(e.At-v.From, e.At)
 	case *event.PoolRecovered: // a restore writes it without a leader
-		if v.Timeline != 0 {
+		if v.Timeline != 0 && !v.ExtendsLoss() {
 			s.addSkip(e.At-s.Head.at, e.At)
 		}
 	case *event.FormatRaised: // earlier formats record no skips, but a large one shows between two keys

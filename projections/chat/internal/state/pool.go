@@ -13,6 +13,9 @@ import (
 // foldPool folds the events of policies, configurations, add-ins, administrators, holds, feeds, keys and supervision.
 func (s *State) foldPool(e *event.Envelope, save Saver) (known bool, err error) {
 	if recovered, ok := e.Event.(*event.PoolRecovered); ok {
+		if recovered.ExtendsLoss() {
+			return true, nil
+		}
 		s.Head.idFloor = max(s.Head.idFloor, recovered.IDFloor)
 		s.beginTimeline(e, recovered, save)
 	}

@@ -159,6 +159,8 @@ type Options struct {
 	// MayBeRolledBack reports whether the node may run on an old copy of its data, of which its audit log says
 	// nothing yet. It may be nil.
 	MayBeRolledBack func() bool
+	// UnrecordedLoss returns a warning if nodes that a recovery left out may have events of which proofs say nothing.
+	UnrecordedLoss func(context.Context) string
 	// Spool returns the directory for a file while it is imported, and its free bytes; nil: the one for temporary files.
 	Spool func() (dir string, free uint64)
 	// Receipts returns the offset up to which no feed delays a purge; nil: no limit.

@@ -48,6 +48,11 @@ func (a *API) proving(prove func(http.ResponseWriter, *http.Request, adminapi.Pr
 		if a.MayBeRolledBack != nil && a.MayBeRolledBack() {
 			warnSender(w, r, rollbackWarning)
 		}
+		if a.UnrecordedLoss != nil {
+			if warning := a.UnrecordedLoss(r.Context()); warning != "" {
+				warnSender(w, r, warning)
+			}
+		}
 		return prove(w, r, a.Prover)
 	}
 }

@@ -37,12 +37,18 @@ type RemoveEndpoint struct {
 	Address event.Principal `wire:"1"`
 }
 
-// RecordRecovery records how the pool continued after a majority of its voters had lost their disks.
+// RecordRecovery records how the pool continued after it had lost a majority of its voters.
 //
 // The event gets an id floor, which needs format 0.4, and a timeline, which needs format 0.5. A pool of an older format
 // is raised only if the command has that field already: `parley pool recover` sets both, after it has told the
 // operator.
-type RecordRecovery struct{ Recovery event.PoolRecovered }
+type RecordRecovery struct {
+	Recovery event.PoolRecovered
+	// ExtendsLoss records only that the lost nodes of an earlier recovery went on after it. It needs format 0.7.
+	ExtendsLoss bool
+	// Pauses, with ExtendsLoss, pauses automatic deletion, because those nodes may have placed a legal hold.
+	Pauses bool
+}
 
 func (m *RecordRecovery) Code(c *wire.Coder) {
 	wire.Strs(c, 1, &m.Recovery.Kept)
@@ -54,6 +60,8 @@ func (m *RecordRecovery) Code(c *wire.Coder) {
 	wire.Uint(c, 7, &m.Recovery.Timeline)
 	c.Bool(8, &m.Recovery.Closed)
 	c.Bool(9, &m.Recovery.RolledBack)
+	c.Bool(10, &m.ExtendsLoss)
+	c.Bool(11, &m.Pauses)
 }
 
 // FormPool creates the pool. Repeating it with the same names succeeds without an event.
@@ -130,6 +138,9 @@ func (d Decider) RemoveEndpoint(c *RemoveEndpoint) (rules.Decision, error) {
 
 // RecordRecovery records the recovery as a node reports it. The id of the command detects a repetition.
 func (d Decider) RecordRecovery(c *RecordRecovery) (rules.Decision, error) {
+	if c.ExtendsLoss {
+		return d.extendLoss(c)
+	}
 	recovered := c.Recovery
 	recovered.Reason = oneLine(recovered.Reason, rules.MaxDescriptionBytes) // nobody can post until this is recorded
 
@@ -145,6 +156,23 @@ func (d Decider) RecordRecovery(c *RecordRecovery) (rules.Decision, error) {
 	events := []event.Draft{d.Draft("", &recovered)}
 	if format != "" && !d.State.Uses(format) {
 		events = append(events, d.Draft("", &event.FormatRaised{Format: format}))
+	}
+	return rules.Decision{Events: events}, nil
+}
+
+// extendLoss repeats the present timeline, because verifiers take it from the last event of this kind.
+func (d Decider) extendLoss(c *RecordRecovery) (rules.Decision, error) {
+	if !d.State.Uses(event.Format07) || len(c.Recovery.Lost) == 0 {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid,
+			"cannot record the later events of left-out nodes: that needs their names, and format 0.7")
+	}
+	reason := oneLine(c.Recovery.Reason, rules.MaxDescriptionBytes)
+	loss := &event.PoolRecovered{Lost: c.Recovery.Lost, After: c.Recovery.After, Reason: reason,
+		Timeline: d.State.Timeline()}
+	events := []event.Draft{d.Draft("", loss)}
+	if c.Pauses {
+		const detail = "the nodes that it left out went on, and may have placed a legal hold"
+		events = append(events, d.Draft("", &event.DeletionPaused{Cause: event.PausedByRecovery, Detail: detail}))
 	}
 	return rules.Decision{Events: events}, nil
 }
