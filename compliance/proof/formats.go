@@ -1,6 +1,9 @@
 package proof
 
-import "parley/compliance/proof/contents"
+import (
+	"parley/compliance/proof/contents"
+	"parley/compliance/proof/internal/page"
+)
 
 // needsVerifier05 reports whether a case has something that verifiers of version 0.4 cannot check.
 func (p *Proof) needsVerifier05() bool {
@@ -38,10 +41,43 @@ func (p *Proof) UseFormat06() {
 	}
 }
 
-func (p *Proof) hasFormat06() bool { return p.Format == FormatCase5 || p.Format == FormatSelection5 }
+// needsVerifier07 reports whether a case has a field that verifiers of version 0.6 do not know.
+func (c *Case) needsVerifier07() bool {
+	return c.Page == page.Format5
+}
+
+// UseFormat07IfNeeded gives the finished proof of a case the formats of version 0.7, if it has one of their fields.
+// A selection needs FileIndex.
+func (p *Proof) UseFormat07IfNeeded() {
+	if !p.Case.needsVerifier07() {
+		return
+	}
+	if p.IsSelection() {
+		p.Format = formatSelection6
+	} else {
+		p.Format = formatCase6
+	}
+	if p.Case.Page != "" {
+		p.Case.Page = page.Format5
+	}
+}
+
+// HasFormat07 reports whether the proof needs a verifier of version 0.7.
+func (p *Proof) HasFormat07() bool { return p.Format == formatCase6 || p.Format == formatSelection6 }
+
+// hasFormat06 reports whether a case has the format of version 0.6 or a later one.
+func (p *Proof) hasFormat06() bool {
+	return p.Format == FormatCase5 || p.Format == FormatSelection5 || p.HasFormat07()
+}
+
+// HasVerdictCover reports whether the case has a page whose cover prints the verdict.
+func (c *Case) HasVerdictCover() bool { return page.PrintsVerdict(c.Page) }
 
 // fitsCaseFormat reports whether the format of a case has all its fields.
 func (p *Proof) fitsCaseFormat() bool {
+	if p.HasFormat07() || p.Case.needsVerifier07() {
+		return p.HasFormat07() && p.Case.needsVerifier07() && (p.Case.Page == "" || p.Case.Page == page.Format5)
+	}
 	if p.hasFormat06() {
 		return p.Adapter == contents.RSMF || p.Case.WithoutMatches
 	}
@@ -61,7 +97,7 @@ func isSelectionFormat(format string) bool {
 }
 
 func isIndexedFormat(format string) bool {
-	return format == FormatSelection4 || format == FormatSelection5
+	return format == FormatSelection4 || format == FormatSelection5 || format == formatSelection6
 }
 
 // IsIndexed reports whether the proof is of a selection with FileIndex.

@@ -33,7 +33,7 @@ const (
 	PageDir     = "proof"
 )
 
-var pageFormats = []string{PageFormat, PageFormat2, PageFormat3, PageFormat4}
+var pageFormats = []string{PageFormat, PageFormat2, PageFormat3, PageFormat4, page.Format5}
 
 // WritePage checks the directory of a case whose Page is set, and calls out with each file that belongs beside PageDir. The shared
 // files are among them, so SharedDir does not belong into PageDir.

@@ -87,13 +87,20 @@ const (
 	FormatSelection5 = "parley-selection/5"
 )
 
+// The formats of cases and selections with the additions of version 0.7.
+const (
+	formatCase6      = "parley-case/6"
+	formatSelection6 = "parley-selection/6"
+)
+
 // formatWall1 is the format in which version 0.3 wrote the proof of an information barrier.
 const formatWall1 = "parley-wall/1"
 
 // formats are the names that this version knows.
 var formats = []string{FormatFiles, Format, FormatSalted, FormatCase, FormatSaltedCase, FormatSelection, formatWall,
 	formatWall1, formatWall2, FormatCaseWithCustodians, FormatSelectionWithCustodians, FormatCase4, FormatSelection3,
-	FormatRecipients, FormatSelection4, formatShortWall, review.Format, FormatCase5, FormatSelection5}
+	FormatRecipients, FormatSelection4, formatShortWall, review.Format, FormatCase5, FormatSelection5,
+	formatCase6, formatSelection6}
 
 // maxProof is the maximum size of proof.json in bytes. It has at most a few hundred hashes, and some lines for each
 // part of a case and for each range of received messages.
@@ -240,7 +247,7 @@ func ParseProof(b []byte) (*Proof, error) {
 	if !slices.Contains(formats, p.Format) {
 		return nil, fmt.Errorf("%s has format %q, but this program supports %q", FileProof, p.Format, formats)
 	}
-	isCase := p.IsSelection() || p.Format == FormatCase5 ||
+	isCase := p.IsSelection() || p.hasFormat06() ||
 		slices.Contains([]string{FormatCase, FormatSaltedCase, FormatCaseWithCustodians, FormatCase4}, p.Format)
 	isWall := slices.Contains([]string{formatWall, formatWall1, formatWall2, formatShortWall}, p.Format)
 	isWholeWall := isWall && p.Format != formatShortWall

@@ -30,7 +30,7 @@ type Addressed struct {
 // hasRecipients reports whether a format can have FileRecipients.
 func hasRecipients(format string) bool {
 	return format == FormatRecipients || format == FormatCase4 || format == FormatSelection3 ||
-		format == FormatCase5 || isIndexedFormat(format)
+		format == FormatCase5 || format == formatCase6 || isIndexedFormat(format)
 }
 
 // settings returns the adapter of a case with its options and rooms.

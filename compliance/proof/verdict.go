@@ -23,7 +23,7 @@ func (r *Report) Verdict() verdict.Verdict {
 	for _, badOutcome := range r.Findings {
 		v.Findings = append(v.Findings, badOutcome.What)
 	}
-	if r.Case != nil && r.Case.Page != "" && r.Case.Page != PageFormat4 {
+	if r.Case != nil && r.Case.Page != "" && !r.Case.HasVerdictCover() {
 		for i := range v.Gaps {
 			if gap := &v.Gaps[i]; gap.IsLoss() {
 				gap.Text += " The export's own cover page is from an older version, which did not look for this."

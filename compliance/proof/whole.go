@@ -71,7 +71,7 @@ func signedFiles(format string) []string {
 		return []string{FileContext, FileEntries, FileTree, FileKeys, FileRecipients, FileIndex}
 	case format == FormatSelection3:
 		return []string{FileContext, FileEntries, FileTree, FileKeys, FileRecipients}
-	case format == FormatCase4, format == FormatCase5:
+	case format == FormatCase4, format == FormatCase5, format == formatCase6:
 		return []string{FileContext, FileRecipients}
 	case isSelectionFormat(format):
 		return []string{FileContext, FileEntries, FileTree, FileKeys}

@@ -101,6 +101,9 @@ func (a *app) caseExportCmd() *cobra.Command {
 		if verifier == verifier05 {
 			q.Set("version", strconv.Itoa(adminapi.CaseVersionIndex))
 		}
+		if verifier == verifier06 {
+			q.Set("version", strconv.Itoa(adminapi.CaseVersion06))
+		}
 		c, err := a.Client()
 		if err != nil {
 			return fmt.Errorf("case export: %w", err)

@@ -211,7 +211,7 @@ func streamCase(ctx context.Context, c *apiclient.Client, q url.Values, line fun
 func inNewestFormat(q url.Values, ask func(url.Values) error) error {
 	newest := maps.Clone(q)
 	if !q.Has("version") {
-		newest.Set("version", strconv.Itoa(adminapi.CaseVersion06))
+		newest.Set("version", strconv.Itoa(adminapi.CaseVersion07))
 	}
 	err := ask(newest)
 	if apiclient.IsUnknownParameter(err, "version") {

@@ -37,7 +37,7 @@ func downloadReport(ctx context.Context, c *apiclient.Client, query url.Values, 
 
 // hasVerdictCover reports whether a proof of any kind has the cover that verifiers before 0.6 refuse.
 func hasVerdictCover(dir fs.FS) bool {
-	var statement struct{ Case struct{ Page string } }
+	var statement struct{ Case proof.Case }
 	content, err := fs.ReadFile(dir, proof.FileProof)
-	return err == nil && json.Unmarshal(content, &statement) == nil && statement.Case.Page == proof.PageFormat4
+	return err == nil && json.Unmarshal(content, &statement) == nil && statement.Case.HasVerdictCover()
 }

@@ -103,6 +103,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	}
 	out.Knows05 = salted && q.Version >= adminapi.CaseVersion05
 	out.Knows06 = q.Version >= adminapi.CaseVersion06 && now.Uses(event.Format06) || c.Asked().WithoutMatches
+	out.Knows07 = q.Version >= adminapi.CaseVersion07 && now.Uses(event.Format07)
 	out.Cover = out.Knows06 || p.Trial
 	var made disclosure.Written
 	if q.Page {

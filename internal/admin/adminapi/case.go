@@ -89,6 +89,10 @@ const CaseVersionIndex = 5
 // leaves in RSMF. An export has them once the pool writes format 0.6.
 const CaseVersion06 = 6
 
+// CaseVersion07 is the CaseQuery.Version of callers who can check the additions of version 0.7. An export has them
+// once the pool writes format 0.7.
+const CaseVersion07 = 7
+
 // WallVersionShort stands for the short proof of an information barrier, which has version 3 of the report.
 const WallVersionShort = 4
 

@@ -48,6 +48,8 @@ type Case struct {
 	Cover bool
 	// Knows06 says that the reader knows the additions of version 0.6.
 	Knows06 bool
+	// Knows07 says that the reader knows the additions of version 0.7. The case gets that format only if it uses one.
+	Knows07 bool
 
 	// Index, unless nil, lets a case of only the selected events prove that they are all. Its marker is after Last,
 	// and the checkpoint has its commit.
@@ -187,6 +189,9 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	made, err := write(ctx)
 	if err == nil && (c.hasJoins() || asked.WithoutMatches) {
 		made.UseFormat06()
+	}
+	if err == nil && c.Knows07 {
+		made.UseFormat07IfNeeded()
 	}
 	if err == nil && keys != nil && asked.SelectedOnly {
 		keys, err = keys.Bare()

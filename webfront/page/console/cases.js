@@ -25,7 +25,7 @@ export const cases = {
   },
 };
 
-const version = 6; // of the format: the newest, as the command asks for
+const version = 7; // of the format: the newest, as the command asks for
 
 const formats = [
   ["csv", "CSV, for spreadsheets"],

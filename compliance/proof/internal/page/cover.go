@@ -54,7 +54,7 @@ type Facts struct {
 	WithoutPath int  // messages that only the index shows to be in the log
 
 	Needs06 bool            // its events need a newer verifier than the format of the page does
-	Verdict verdict.Verdict // only in Format4
+	Verdict verdict.Verdict // from Format4 on
 }
 
 // A list with more than coverRows rows has pages of its own, of listRows each.
@@ -70,7 +70,7 @@ func (b *Book) End(f *Facts) error {
 	s.line(`<header><p class="over">Export of chat records</p><h1>Case from %s</h1>`, own(pool))
 	s.line(`<p class="dim">Unpack the whole zip file before you follow a link. The pages need no network, and run no scripts.</p></header>`)
 	s.line("<main>")
-	if b.format == Format4 {
+	if PrintsVerdict(b.format) {
 		writeVerdict(s, &f.Verdict)
 	}
 	rooms := 0
@@ -85,7 +85,7 @@ func (b *Book) End(f *Facts) error {
 	}
 	s.line("</ul>")
 	b.chosen(s, f)
-	if b.format == Format4 {
+	if PrintsVerdict(b.format) {
 		writeList(s, verdict.SelectionTitle, f.Verdict.Selection)
 	}
 	for _, l := range []list{b.roomList(), b.fileList(), b.peopleList()} {
@@ -93,7 +93,7 @@ func (b *Book) End(f *Facts) error {
 			return err
 		}
 	}
-	if b.format == Format4 {
+	if PrintsVerdict(b.format) {
 		writeCheck(s, &f.Verdict)
 	} else {
 		b.proven(s, f)

@@ -9,6 +9,12 @@ import (
 // Format4 is Format3 with a cover that prints the verdict. Reports can have such a cover too.
 const Format4 = "parley-page/4"
 
+// Format5 is Format4 with the additions of version 0.7.
+const Format5 = "parley-page/5"
+
+// PrintsVerdict reports whether the cover of a format prints the verdict.
+func PrintsVerdict(format string) bool { return format == Format4 || format == Format5 }
+
 // writeVerdict draws the result and the gaps.
 func writeVerdict(s *sheet, v *verdict.Verdict) {
 	class := "no"
