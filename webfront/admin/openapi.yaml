@@ -953,6 +953,12 @@ components:
         files:
           description: that were shared, and that the pool still has
           type: integer
+        hits:
+          description: versions of messages that have the terms, also withheld ones
+          type: integer
+        listed:
+          description: messages that are only listed; messages leaves them out
+          type: integer
         messages:
           description: each correction and withdrawal counts
           type: integer
@@ -967,6 +973,9 @@ components:
           type: integer
         withheld:
           description: messages in withheld rooms, which the other numbers leave out
+          type: integer
+        withheld_messages:
+          description: single messages, with versions and quotations
           type: integer
       type: object
     Category:

@@ -152,6 +152,9 @@ func (p *Prover) indexFor(ctx context.Context, q *adminapi.CaseQuery) (*disclosu
 
 // find starts a case, or refuses one of a time without events. salted says that it gets the format 0.3.
 func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance.Case, salted bool, err error) {
+	if q.Culls() {
+		return nil, false, chat.Refuse(chat.CodeInvalid, "this node cannot export by terms, or withhold messages")
+	}
 	if err := p.Views.Settle(ctx); err != nil {
 		return nil, false, err
 	}

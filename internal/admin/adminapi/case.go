@@ -24,6 +24,13 @@ type CaseQuery struct {
 	// WithoutMatches leaves out what can reveal a content policy or its matches. It needs CaseVersion06.
 	WithoutMatches bool
 
+	// Filter has terms as in the compliance search. The export produces the hits, their threads, and Around messages on
+	// either side, and only lists the other messages. Empty: it produces all. These four fields need CaseVersion07.
+	Filter           string
+	Around           int
+	ProduceMessages  []CaseMessage // are produced like hits
+	WithholdMessages []CaseMessage // are withheld with all versions, files and quotations, even if they are hits
+
 	// The server sets these.
 	Notes  []string          // for the caller: who is left out
 	Limits *event.Disclosure // see SetLimits
@@ -32,6 +39,22 @@ type CaseQuery struct {
 	// HasMatches, unless nil, learns in the same way whether the people and the period have records of supervision.
 	HasMatches *bool
 }
+
+// CaseAround is the default of CaseQuery.Around.
+const CaseAround = 10
+
+// CaseMessage names a message of an eDiscovery export by any of its versions.
+type CaseMessage struct {
+	Room   string // as in CaseQuery.Rooms, but a name must mean one room
+	ID     uint64
+	Reason string // why it is withheld
+	// Optional says that the message may be outside the export, like one that a legal hold has marked. It then gets a
+	// warning, and no refusal.
+	Optional bool
+}
+
+// Culls reports whether the export leaves out the texts of single messages.
+func (q *CaseQuery) Culls() bool { return q.Filter != "" || len(q.WithholdMessages) > 0 }
 
 // SetLimits tells the API to which rooms, people and times a Prover has resolved the query. A Prover calls it before
 // it begins, and again before the first piece if they have grown. Otherwise the read is recorded as one of everything.
@@ -50,6 +73,10 @@ type CaseCount struct {
 	FileBytes uint64 `json:"file_bytes"`
 	Withheld  int    `json:"withheld,omitempty" doc:"messages in withheld rooms, which the other numbers leave out"`
 	Notes     string `json:"notes,omitempty" doc:"who is left out, such as earlier owners; one note a line"`
+
+	Hits             int `json:"hits,omitempty" doc:"versions of messages that have the terms, also withheld ones"`
+	Listed           int `json:"listed,omitempty" doc:"messages that are only listed; messages leaves them out"`
+	WithheldMessages int `json:"withheld_messages,omitempty" doc:"single messages, with versions and quotations"`
 }
 
 // ImportedLater counts messages of a case that were posted in its time, and imported after it.
