@@ -53,7 +53,7 @@ func (*UserCreated) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: KeptSecret,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Created the account {{.User.Address}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Created the account {{.User.Address}}",
 	}
 }
 
@@ -75,7 +75,7 @@ func (*UserChanged) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: KeptSecret,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes,
+		SecurityEvent: Yes, Reveals: RevealsNothing,
 		Sentence: "Changed the account {{.User.Address}}{{if .Secret.Realm}}, with a new password{{end}}" +
 			"{{if .Info.Bot}}, as a bot account{{end}}{{if not .Info.Enabled}}, which is disabled{{end}}",
 	}
@@ -92,6 +92,6 @@ func (*UserRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Removed the account {{.User.Address}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Removed the account {{.User.Address}}",
 	}
 }

@@ -53,7 +53,7 @@ func (*AdminRead) traits() KindTraits {
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicLooks | TopicReads, Content: ContentSearch,
 		Body:  ErasableBody,
 		Reads: Yes, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceInCode,
+		SecurityEvent: Yes, Reveals: RevealsAnyRoom | RevealsHolds | RevealsSupervision, Sentence: SentenceInCode,
 	}
 }
 
@@ -70,7 +70,7 @@ func (*MessagesShown) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: Yes, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsSupervision, Sentence: SentenceFromName,
 	}
 }
 
@@ -85,7 +85,7 @@ func (*ReasonGiven) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsAnyRoom | RevealsHolds | RevealsSupervision, Sentence: SentenceFromName,
 	}
 }
 
@@ -105,7 +105,8 @@ func (*AdminRefused) traits() KindTraits {
 		Since: "v0.2", CausedBy: ByAdmin, About: nobody, Topics: TopicRefusals, Content: ContentSearch,
 		Body:  ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Was refused: {{or .Reason .What}}",
+		SecurityEvent: Yes, Reveals: RevealsAnyRoom | RevealsHolds | RevealsSupervision,
+		Sentence: "Was refused: {{or .Reason .What}}",
 	}
 }
 
@@ -126,7 +127,7 @@ func (*TokenIssued) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRoles, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Issued a token for {{name .Admin}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Issued a token for {{name .Admin}}",
 		Reason: "{{.Description}}",
 	}
 }
@@ -142,7 +143,7 @@ func (*TokenRevoked) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRoles, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceInCode,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceInCode,
 	}
 }
 

@@ -13,7 +13,8 @@ func (*ApprovalsSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: TopicApprovals, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Turned approvals by a second administrator {{if .On}}on{{else}}off{{end}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing,
+		Sentence: "Turned approvals by a second administrator {{if .On}}on{{else}}off{{end}}",
 	}
 }
 
@@ -54,7 +55,7 @@ func (*ApprovalAsked) traits() KindTraits {
 		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: TopicApprovals, Content: NoContent,
 		Body:  ErasableSecret,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceInCode,
+		SecurityEvent: Yes, Reveals: RevealsAnyRoom | RevealsHolds | RevealsSupervision, Sentence: SentenceInCode,
 	}
 }
 
@@ -73,8 +74,9 @@ func (*ApprovalGiven) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: TopicApprovals, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Approved request {{.Approval}} of {{name .Applicant}} to {{join .What `; `}}",
-		Reason: "{{.Reason}}",
+		SecurityEvent: Yes, Reveals: RevealsAnyRoom | RevealsHolds | RevealsSupervision,
+		Sentence: "Approved request {{.Approval}} of {{name .Applicant}} to {{join .What `; `}}",
+		Reason:   "{{.Reason}}",
 	}
 }
 
@@ -93,7 +95,7 @@ func (*ApprovalDropped) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: TopicApprovals, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes,
-		Sentence:      "Ended request {{.Approval}} of {{name .Applicant}}, as {{.Outcome}}, to {{join .What `; `}}",
+		SecurityEvent: Yes, Reveals: RevealsAnyRoom | RevealsHolds | RevealsSupervision,
+		Sentence: "Ended request {{.Approval}} of {{name .Applicant}}, as {{.Outcome}}, to {{join .What `; `}}",
 	}
 }

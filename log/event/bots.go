@@ -26,7 +26,7 @@ func (*BotTokenIssued) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.6", CausedBy: ByAdmin, Topics: TopicPeople, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Got a token of the bot {{.User.Address}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Got a token of the bot {{.User.Address}}",
 		About: about(func(e *BotTokenIssued) Principal { return e.User }),
 	}
 }
@@ -42,6 +42,6 @@ func (*MembersListed) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.6", CausedBy: ByUser, About: nobody, Topics: TopicReads, Content: NoContent, Body: NoBody,
 		Reads: Yes, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Listed the members",
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: "Listed the members",
 	}
 }

@@ -27,8 +27,9 @@ func (*GroupsClaimed) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.6", CausedBy: ByNode, Topics: TopicPeople, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Received new groups for {{.User.Address}} from the single sign-on provider",
-		About: about(func(e *GroupsClaimed) Principal { return e.User }),
+		SecurityEvent: Yes, Reveals: RevealsSupervision,
+		Sentence: "Received new groups for {{.User.Address}} from the single sign-on provider",
+		About:    about(func(e *GroupsClaimed) Principal { return e.User }),
 	}
 }
 
@@ -43,7 +44,8 @@ func (*GroupsAccepted) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.6", CausedBy: ByAdmin, Topics: TopicPeople, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Accepted the single sign-on provider's groups for {{.User.Address}}",
-		About: about(func(e *GroupsAccepted) Principal { return e.User }),
+		SecurityEvent: Yes, Reveals: RevealsNothing,
+		Sentence: "Accepted the single sign-on provider's groups for {{.User.Address}}",
+		About:    about(func(e *GroupsAccepted) Principal { return e.User }),
 	}
 }

@@ -24,7 +24,7 @@ func (*TimeSkipped) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Continued after a stop, or after a leap of the clock",
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: "Continued after a stop, or after a leap of the clock",
 	}
 }
 
@@ -40,7 +40,7 @@ func (*ClockCorrected) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Followed the clock back from {{.From}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Followed the clock back from {{.From}}",
 	}
 }
 

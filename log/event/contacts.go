@@ -37,7 +37,7 @@ func (*ContactsChanged) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -70,6 +70,6 @@ func (*StatusPublished) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }

@@ -50,7 +50,8 @@ func (*ContentPolicySet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByAdmin, About: nobody, Topics: TopicSupervision, Content: NoContent, Body: KeptBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Set the content policy “{{.Policy}}” to {{.Info.Action}}",
+		SecurityEvent: Yes, Reveals: RevealsAnyRoom | RevealsSupervision,
+		Sentence: "Set the content policy “{{.Policy}}” to {{.Info.Action}}",
 	}
 }
 
@@ -65,7 +66,8 @@ func (*ContentPolicyRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByAdmin, About: nobody, Topics: TopicSupervision, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Removed the content policy “{{.Policy}}”",
+		SecurityEvent: Yes, Reveals: RevealsAnyRoom | RevealsSupervision,
+		Sentence: "Removed the content policy “{{.Policy}}”",
 	}
 }
 
@@ -108,7 +110,8 @@ func (*ContentMatched) traits() KindTraits {
 		Since: "v0.5", CausedBy: ByUser, About: nobody, Topics: TopicSupervision, Content: ContentSearch,
 		Body:  ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Wrote a text that matches a content policy ({{.Outcome}})",
+		SecurityEvent: Yes, Reveals: RevealsAnyRoom | RevealsSupervision,
+		Sentence: "Wrote a text that matches a content policy ({{.Outcome}})",
 	}
 }
 

@@ -16,6 +16,6 @@ func (*Delivered) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Received instant messages on a SIP device",
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: "Received instant messages on a SIP device",
 	}
 }

@@ -16,7 +16,7 @@ func (*DevicePasswordIssued) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: KeptSecret,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Made a password for a SIP device",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Made a password for a SIP device",
 	}
 }
 
@@ -31,7 +31,7 @@ func (*DeviceRuleSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes,
-		Sentence:      "{{if .Required}}Required{{else}}Stopped requiring{{end}} device passwords for SIP clients",
+		SecurityEvent: Yes, Reveals: RevealsNothing,
+		Sentence: "{{if .Required}}Required{{else}}Stopped requiring{{end}} device passwords for SIP clients",
 	}
 }

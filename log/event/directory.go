@@ -70,7 +70,7 @@ func (*GroupCreated) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Created the group “{{.Info.Name}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Created the group “{{.Info.Name}}”",
 	}
 }
 
@@ -88,7 +88,7 @@ func (*GroupChanged) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: SentenceInCode,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceInCode,
 	}
 }
 
@@ -104,7 +104,7 @@ func (*GroupRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Removed the group “{{.Name}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Removed the group “{{.Name}}”",
 	}
 }
 
@@ -130,7 +130,7 @@ func (*UnitCreated) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Created the unit “{{.Info.Name}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Created the unit “{{.Info.Name}}”",
 	}
 }
 
@@ -146,7 +146,7 @@ func (*UnitChanged) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Changed the unit “{{.Info.Name}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Changed the unit “{{.Info.Name}}”",
 	}
 }
 
@@ -162,6 +162,6 @@ func (*UnitRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Removed the unit “{{.Name}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Removed the unit “{{.Name}}”",
 	}
 }

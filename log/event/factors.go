@@ -40,7 +40,7 @@ func (*FactorAdded) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.4", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: KeptSecret,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -56,7 +56,7 @@ func (*FactorRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.4", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -75,7 +75,7 @@ func (*FactorUsed) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.4", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -92,7 +92,7 @@ func (*FactorRefused) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.4", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -107,7 +107,7 @@ func (*FactorsReset) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.4", CausedBy: ByAdmin, Topics: TopicPeople, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Reset the second factors of {{.User.Address}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Reset the second factors of {{.User.Address}}",
 		About: about(func(e *FactorsReset) Principal { return e.User }),
 	}
 }
@@ -125,7 +125,7 @@ func (*FactorRuleSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.4", CausedBy: ByAdmin, About: nobody, Topics: TopicRoles, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes,
+		SecurityEvent: Yes, Reveals: RevealsNothing,
 		Sentence: "{{if .Required}}Required a second factor for {{if .Everybody}}everybody{{else}}all roles{{end}}" +
 			"{{else}}Stopped requiring a second factor for roles{{end}}",
 	}
@@ -149,7 +149,8 @@ func (*EnrolmentLinkIssued) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.6", CausedBy: ByAdmin, Topics: TopicPeople, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Made a link that enrols a second factor for {{.User.Address}}",
-		About: about(func(e *EnrolmentLinkIssued) Principal { return e.User }),
+		SecurityEvent: Yes, Reveals: RevealsNothing,
+		Sentence: "Made a link that enrols a second factor for {{.User.Address}}",
+		About:    about(func(e *EnrolmentLinkIssued) Principal { return e.User }),
 	}
 }

@@ -48,7 +48,7 @@ func (*FeedHoldChanged) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsHolds, Sentence: SentenceFromName,
 	}
 }
 

@@ -37,7 +37,7 @@ func (*FeedSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: NoBody,
 		Reads: Yes, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Set up or changed the feed “{{.Feed}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Set up or changed the feed “{{.Feed}}”",
 	}
 }
 
@@ -52,7 +52,7 @@ func (*FeedRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Removed the feed “{{.Feed}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Removed the feed “{{.Feed}}”",
 	}
 }
 
@@ -68,7 +68,7 @@ func (*FeedPaused) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Paused the feed “{{.Feed}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Paused the feed “{{.Feed}}”",
 		Reason: "{{.Reason}}",
 	}
 }
@@ -86,7 +86,7 @@ func (*FeedResumed) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Resumed the feed “{{.Feed}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Resumed the feed “{{.Feed}}”",
 	}
 }
 
@@ -104,8 +104,9 @@ func (*FeedReleased) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Released {{counted .Mails `refused mail`}} of the feed “{{.Feed}}”",
-		Reason: "{{.Reason}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing,
+		Sentence: "Released {{counted .Mails `refused mail`}} of the feed “{{.Feed}}”",
+		Reason:   "{{.Reason}}",
 	}
 }
 
@@ -122,7 +123,8 @@ func (*FeedRetired) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.6", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Retired the deliveries of the feed “{{.Feed}}” up to event {{.Last}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing,
+		Sentence: "Retired the deliveries of the feed “{{.Feed}}” up to event {{.Last}}",
 	}
 }
 
@@ -140,7 +142,7 @@ func (*FeedClaimed) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -161,7 +163,7 @@ func (*FeedCut) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -191,7 +193,7 @@ func (*FeedReceipt) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 

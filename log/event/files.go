@@ -23,7 +23,7 @@ func (*FileUploaded) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.2", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: ContentAttachment, Body: NoBody,
 		Reads: No, Writes: Yes, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -40,7 +40,8 @@ func (*FileDownloaded) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.2", CausedBy: ByUser, About: nobody, Topics: TopicReads, Content: NoContent, Body: NoBody,
 		Reads: Yes, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Downloaded a file{{with .Extension}} of the type {{.}}{{end}}",
+		SecurityEvent: No, Reveals: RevealsNothing,
+		Sentence: "Downloaded a file{{with .Extension}} of the type {{.}}{{end}}",
 	}
 }
 
@@ -71,6 +72,6 @@ func (*FilesRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.2", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }

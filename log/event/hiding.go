@@ -24,7 +24,7 @@ func (*MessagesHidden) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: TopicRemovals, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Hid {{counted (len .Messages) `message`}} from users",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Hid {{counted (len .Messages) `message`}} from users",
 	}
 }
 

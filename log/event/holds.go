@@ -44,7 +44,7 @@ func (*HoldSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicHolds, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: SentenceInCode,
+		SecurityEvent: Yes, Reveals: RevealsAnyRoom | RevealsHolds, Sentence: SentenceInCode,
 	}
 }
 
@@ -60,7 +60,7 @@ func (*HoldReleased) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicHolds, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Released the hold “{{.Hold}}”",
+		SecurityEvent: Yes, Reveals: RevealsAnyRoom | RevealsHolds, Sentence: "Released the hold “{{.Hold}}”",
 		Reason: "{{.Reason}}",
 	}
 }
@@ -80,7 +80,8 @@ func (*HoldResolved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Recorded what the custodians of the hold “{{.Hold}}” received",
+		SecurityEvent: No, Reveals: RevealsAnyRoom | RevealsHolds,
+		Sentence: "Recorded what the custodians of the hold “{{.Hold}}” received",
 	}
 }
 
@@ -127,7 +128,7 @@ func (*MessagesPurged) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRemovals, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: Yes, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: SentenceInCode,
+		SecurityEvent: Yes, Reveals: RevealsHolds, Sentence: SentenceInCode,
 	}
 }
 

@@ -11,7 +11,7 @@ func (*IndexMarked) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Asked for a root of the verifiable index",
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: "Asked for a root of the verifiable index",
 	}
 }
 
@@ -29,6 +29,7 @@ func (*IndexCommitted) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Recorded the root of the verifiable index up to event {{.Marker}}",
+		SecurityEvent: No, Reveals: RevealsNothing,
+		Sentence: "Recorded the root of the verifiable index up to event {{.Marker}}",
 	}
 }

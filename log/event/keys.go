@@ -21,7 +21,7 @@ func (*SigningKeyRotated) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Replaced the key that signs the log",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Replaced the key that signs the log",
 		Reason: "{{.Reason}}",
 	}
 }

@@ -34,6 +34,8 @@ type KindTraits struct {
 	// for identifiers, numbers, fixed words, and the names that administrators give to their objects. It is never for
 	// what can quote a message (reasons, descriptions, queries), what users write, or a secret or its hash.
 	SecurityEvent Answer
+	// Reveals says what the event can tell the recipient of an eDiscovery export beyond the export's subject.
+	Reveals Revelation
 
 	// Sentence says in the activity list what somebody did. It is SentenceFromName, SentenceInCode, or a text/template
 	// of the event with the functions name (of principals), counted (a number and a noun), minute (a time) and join.
@@ -104,6 +106,28 @@ const (
 
 // Has reports whether the set has one of some contents.
 func (c Content) Has(some Content) bool { return c&some != 0 }
+
+// Revelation is a set of the confidential things that events can reveal. A stored proof names the kinds that it leaves
+// out for that reason, so a released kind can gain a revelation, but never lose one.
+type Revelation uint8
+
+// The revelations.
+const (
+	RevealsNothing     Revelation = 1 << iota
+	RevealsAnyRoom                // a free text can name any room, or quote its messages
+	RevealsClosedRoom             // Meta.By was kept out of Meta.Room, and may not know that it exists
+	RevealsHolds                  // the name, reason, terms or custodians of a legal hold
+	RevealsSupervision            // a content policy, a match, a report, a review, or who is supervised
+)
+
+// Has reports whether the set has one of some revelations.
+func (r Revelation) Has(some Revelation) bool { return r&some != 0 }
+
+// KindsRevealing returns the kinds that an export leaves out in order to reveal none of some things, by number. Kinds
+// that write or erase are never among them, because they are what an export proves.
+func KindsRevealing(some Revelation) []Kind {
+	return KindsWith(func(t KindTraits) bool { return t.Reveals.Has(some) && t.Writes == No && t.Erases == No })
+}
 
 // BodyRule says what may happen to the body of an event.
 type BodyRule uint8

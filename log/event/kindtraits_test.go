@@ -44,6 +44,7 @@ func TestTraitsAgreeWithEachOtherAndTheFields(t *testing.T) {
 			`Body must be NoBody exactly if no field has the tag wirebody or hidden:"body"`)
 		check(traits.Topics == NoTopic || !traits.Topics.Has(NoTopic), "NoTopic must be alone")
 		check(traits.Content == NoContent || !traits.Content.Has(NoContent), "NoContent must be alone")
+		check(traits.Reveals == RevealsNothing || !traits.Reveals.Has(RevealsNothing), "RevealsNothing must be alone")
 		check(traits.Reads == Yes || !traits.Topics.Has(TopicReads), "TopicReads needs Reads: Yes")
 		check(traits.MayNeedApproval == Yes || traits.Erases != Yes, "what erases needs MayNeedApproval: Yes")
 		check(traits.ChangesState == Yes || traits.ChangesAccess == No, "what changes access needs ChangesState: Yes")

@@ -26,7 +26,7 @@ func (*Marked) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -98,7 +98,7 @@ func (*PreferencesSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: ContentSearch, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsAnyRoom, Sentence: SentenceFromName,
 	}
 }
 

@@ -84,7 +84,7 @@ func (*MessageSearched) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: TopicReads, Content: ContentSearch, Body: ErasableBody,
 		Reads: Yes, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceInCode,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceInCode,
 	}
 }
 
@@ -123,7 +123,7 @@ func (*MessagesRemoved) traits() KindTraits {
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRemovals, Content: ContentMessage | ContentSearch,
 		Body:  ErasableBody,
 		Reads: No, Writes: No, Erases: Yes, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: SentenceInCode,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceInCode,
 	}
 }
 
@@ -144,7 +144,7 @@ func (*Invited) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -159,7 +159,7 @@ func (*InvitationsRead) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -199,6 +199,6 @@ func (*HistoryRead) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: TopicReads, Content: NoContent, Body: NoBody,
 		Reads: Yes, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceInCode,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceInCode,
 	}
 }

@@ -21,7 +21,7 @@ func (*NodeSettingsChanged) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes,
+		SecurityEvent: Yes, Reveals: RevealsNothing,
 		Sentence: "{{if .First}}Recorded its settings{{else}}Started with other settings: " +
 			"{{range $i, $c := .Changes}}{{if $i}}, {{end}}{{$c.Key}}{{end}}{{end}}",
 	}

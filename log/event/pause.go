@@ -24,7 +24,8 @@ func (*DeletionPaused) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByNode, About: nobody, Topics: TopicRemovals, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Paused automatic deletion ({{.Cause}})", Reason: "{{.Detail}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing,
+		Sentence: "Paused automatic deletion ({{.Cause}})", Reason: "{{.Detail}}",
 	}
 }
 
@@ -43,7 +44,7 @@ func (*PoolResumed) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByAdmin, About: nobody, Topics: TopicRemovals, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes,
+		SecurityEvent: Yes, Reveals: RevealsNothing,
 		Sentence: "{{if .Ended}}Resumed automatic deletion{{if .Opened}}, and opened the pool{{end}}" +
 			"{{else if or .Opened (not .Clock)}}Opened the pool{{else}}Resumed the time of events{{end}}" +
 			"{{if .Clock}}, and confirmed the clock at {{.Clock}}{{end}}",

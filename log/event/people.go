@@ -139,8 +139,9 @@ func (*UserRenamed) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, Topics: TopicPeople, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Changed the address {{.User.Address}} to {{.To.Address}}",
-		About: about(func(e *UserRenamed) Principal { return e.User }),
+		SecurityEvent: Yes, Reveals: RevealsNothing,
+		Sentence: "Changed the address {{.User.Address}} to {{.To.Address}}",
+		About:    about(func(e *UserRenamed) Principal { return e.User }),
 	}
 }
 
@@ -159,7 +160,7 @@ func (*FormerAddressImported) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 

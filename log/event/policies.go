@@ -23,7 +23,7 @@ func (*AddInCreated) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Created the add-in “{{.Info.Name}}” for {{.Info.URL}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Created the add-in “{{.Info.Name}}” for {{.Info.URL}}",
 	}
 }
 
@@ -39,7 +39,7 @@ func (*AddInChanged) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Changed the add-in “{{.Info.Name}}” for {{.Info.URL}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Changed the add-in “{{.Info.Name}}” for {{.Info.URL}}",
 	}
 }
 
@@ -55,7 +55,7 @@ func (*AddInRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Removed the add-in “{{.Name}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Removed the add-in “{{.Name}}”",
 	}
 }
 
@@ -81,8 +81,8 @@ func (*PolicySet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
-		SecurityEvent: Yes,
-		Sentence:      "Set the policy “{{.Scope}}”, which {{if .Info.Enabled}}allows{{else}}forbids{{end}} chat",
+		SecurityEvent: Yes, Reveals: RevealsNothing,
+		Sentence: "Set the policy “{{.Scope}}”, which {{if .Info.Enabled}}allows{{else}}forbids{{end}} chat",
 	}
 }
 
@@ -97,7 +97,7 @@ func (*PolicyRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Removed the policy “{{.Scope}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Removed the policy “{{.Scope}}”",
 	}
 }
 
@@ -113,7 +113,7 @@ func (*PolicyGranted) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
-		SecurityEvent: Yes,
+		SecurityEvent: Yes, Reveals: RevealsNothing,
 		Sentence: "{{if .Scope}}Granted the policy “{{.Scope}}” to{{else}}Took their own policy from{{end}} " +
 			"{{name .Users}}",
 	}
@@ -144,7 +144,7 @@ func (*ConfigurationSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Set the limits for “{{.Scope}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Set the limits for “{{.Scope}}”",
 	}
 }
 
@@ -159,7 +159,7 @@ func (*ConfigurationRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Removed the limits for “{{.Scope}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Removed the limits for “{{.Scope}}”",
 	}
 }
 
@@ -188,7 +188,7 @@ func (*ComplianceSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -203,7 +203,7 @@ func (*ComplianceRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -219,7 +219,7 @@ func (*AdminChanged) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRoles, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes,
+		SecurityEvent: Yes, Reveals: RevealsNothing,
 		Sentence: "{{if .Roles}}Gave {{name .Admin}} the role {{join .Roles ` and `}}" +
 			"{{else}}Took all roles from {{name .Admin}}{{end}}",
 	}
@@ -237,7 +237,7 @@ func (*EndpointSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -252,7 +252,7 @@ func (*EndpointRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -268,7 +268,7 @@ func (*ActiveServersSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -283,6 +283,6 @@ func (*PoolPlaced) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }

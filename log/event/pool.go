@@ -14,7 +14,7 @@ func (*PoolFormed) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -33,7 +33,7 @@ func (*NodeStarted) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -49,7 +49,7 @@ func (*NodeLost) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -65,6 +65,6 @@ func (*VotersChosen) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }

@@ -35,7 +35,7 @@ func (*Posted) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: ContentMessage, Body: KeptBody,
 		Reads: No, Writes: Yes, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsSupervision, Sentence: SentenceFromName,
 	}
 }
 
@@ -125,7 +125,7 @@ func (*MessageImported) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByImport, Topics: TopicImports, Content: ContentMessage, Body: KeptBody,
 		Reads: No, Writes: Yes, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Imported a message",
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: "Imported a message",
 		About: about(func(e *MessageImported) Principal { return e.Author }),
 	}
 }

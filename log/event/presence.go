@@ -26,7 +26,7 @@ func (*SettingPublished) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: KeptBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsAnyRoom, Sentence: SentenceFromName,
 	}
 }
 
@@ -42,6 +42,6 @@ func (*SettingRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }

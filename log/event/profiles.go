@@ -20,7 +20,7 @@ func (*ProfileSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: ContentRoomText, Body: ErasableBody,
 		Reads: No, Writes: Yes, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Changed their profile",
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: "Changed their profile",
 	}
 }
 
@@ -36,7 +36,8 @@ func (*PictureSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: ContentAttachment, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "{{if .Removed}}Removed{{else}}Changed{{end}} their profile picture",
+		SecurityEvent: No, Reveals: RevealsNothing,
+		Sentence: "{{if .Removed}}Removed{{else}}Changed{{end}} their profile picture",
 	}
 }
 
@@ -54,8 +55,9 @@ func (*PictureSynced) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByNode, Topics: NoTopic, Content: ContentAttachment, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Updated the profile picture of {{.User.Address}} from the directory",
-		About: about(func(e *PictureSynced) Principal { return e.User }),
+		SecurityEvent: No, Reveals: RevealsNothing,
+		Sentence: "Updated the profile picture of {{.User.Address}} from the directory",
+		About:    about(func(e *PictureSynced) Principal { return e.User }),
 	}
 }
 
@@ -83,7 +85,7 @@ func (*ProfileCleared) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByAdmin, Topics: TopicRemovals, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Cleared the profile of {{.User.Address}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Cleared the profile of {{.User.Address}}",
 		About: about(func(e *ProfileCleared) Principal { return e.User }),
 	}
 }

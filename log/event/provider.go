@@ -23,7 +23,7 @@ func (*SignInConfirmed) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByNode, Topics: NoTopic, Content: NoContent, Body: KeptSecret,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 		About: about(func(e *SignInConfirmed) Principal { return e.User }),
 	}
 }
@@ -40,6 +40,6 @@ func (*ProviderLoggedOut) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Received a logout from the single sign-on provider",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Received a logout from the single sign-on provider",
 	}
 }

@@ -14,6 +14,6 @@ func (*PushSubscribed) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.4", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: KeptSecret,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }

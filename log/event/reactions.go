@@ -31,7 +31,7 @@ func (*Reacted) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: ContentAttachment, Body: ErasableBody,
 		Reads: No, Writes: Yes, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -48,7 +48,7 @@ func (*Pinned) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: Yes, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 

@@ -20,7 +20,7 @@ func (*Received) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.6", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Recorded what SIP devices have acknowledged",
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: "Recorded what SIP devices have acknowledged",
 	}
 }
 

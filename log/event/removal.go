@@ -26,7 +26,7 @@ func (*TextsErased) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: Yes, ChangesState: No, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -78,7 +78,7 @@ func (*ErasureOrdered) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.6", CausedBy: ByAdmin, Topics: TopicRemovals, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Ordered the erasure of the texts of {{.User.Address}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Ordered the erasure of the texts of {{.User.Address}}",
 		About: about(func(e *ErasureOrdered) Principal { return e.User }),
 	}
 }

@@ -39,7 +39,7 @@ func (*CategoryCreated) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRooms, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: SentenceInCode,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceInCode,
 	}
 }
 
@@ -55,7 +55,7 @@ func (*CategoryChanged) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRooms, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: SentenceInCode,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceInCode,
 	}
 }
 
@@ -70,7 +70,7 @@ func (*CategoryRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRooms, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: SentenceInCode,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceInCode,
 	}
 }
 
@@ -168,7 +168,7 @@ func (*RoomCreated) traits() KindTraits {
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRooms, Content: ContentRoom | ContentRoomText,
 		Body:  ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: SentenceInCode,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceInCode,
 	}
 }
 
@@ -189,7 +189,7 @@ func (*RoomChanged) traits() KindTraits {
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRooms, Content: ContentRoom | ContentRoomText,
 		Body:  ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: SentenceInCode,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceInCode,
 	}
 }
 
@@ -205,6 +205,6 @@ func (*RoomRemoved) traits() KindTraits {
 		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRemovals | TopicRooms, Content: ContentRoom,
 		Body:  NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Removed the room “{{.Name}}” with all its messages",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Removed the room “{{.Name}}” with all its messages",
 	}
 }

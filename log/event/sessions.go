@@ -12,7 +12,7 @@ func (*Joined) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: TopicReads, Content: NoContent, Body: NoBody,
 		Reads: Yes, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceInCode,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceInCode,
 	}
 }
 
@@ -29,7 +29,7 @@ func (*Parted) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: TopicReads, Content: NoContent, Body: NoBody,
 		Reads: Yes, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Went out of the room",
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: "Went out of the room",
 	}
 }
 

@@ -43,7 +43,7 @@ func (*SidebarSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.6", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: ContentSearch, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Changed own topic feeds or sections",
+		SecurityEvent: No, Reveals: RevealsAnyRoom, Sentence: "Changed own topic feeds or sections",
 	}
 }
 
@@ -59,6 +59,6 @@ func (*TopicFeedSeen) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.6", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Marked a topic feed as seen",
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: "Marked a topic feed as seen",
 	}
 }

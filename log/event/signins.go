@@ -46,7 +46,7 @@ func (*SignedIn) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: KeptBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -63,7 +63,7 @@ func (*SignedOut) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, Topics: TopicPeople, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Signed out {{name .User}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Signed out {{name .User}}",
 		About: about(func(e *SignedOut) Principal { return e.User }),
 	}
 }
@@ -97,7 +97,7 @@ func (*SignInsRefused) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByNode, Topics: NoTopic, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 		About: func(e Event) (people []Principal) {
 			for _, attempts := range e.(*SignInsRefused).Attempts {
 				people = append(people, attempts.User)
@@ -146,7 +146,7 @@ func (*AccountBound) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: KeptBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 
@@ -161,8 +161,9 @@ func (*AccountUnbound) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, Topics: TopicPeople, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Untied the account {{.User.Address}} from its identity at the sign-in service",
-		About: about(func(e *AccountUnbound) Principal { return e.User }),
+		SecurityEvent: Yes, Reveals: RevealsNothing,
+		Sentence: "Untied the account {{.User.Address}} from its identity at the sign-in service",
+		About:    about(func(e *AccountUnbound) Principal { return e.User }),
 	}
 }
 
@@ -181,7 +182,8 @@ func (*PasswordLinkIssued) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Made a link that sets the password of {{.User.Address}}",
-		About: about(func(e *PasswordLinkIssued) Principal { return e.User }),
+		SecurityEvent: Yes, Reveals: RevealsNothing,
+		Sentence: "Made a link that sets the password of {{.User.Address}}",
+		About:    about(func(e *PasswordLinkIssued) Principal { return e.User }),
 	}
 }

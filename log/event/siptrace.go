@@ -15,7 +15,7 @@ func (*TraceStarted) traits() KindTraits {
 		Since: "v0.5", CausedBy: ByAdmin, Topics: TopicLooks, Content: NoContent, Body: NoBody,
 		About: about(func(e *TraceStarted) Principal { return e.User }),
 		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes,
+		SecurityEvent: Yes, Reveals: RevealsNothing,
 		Sentence: "Traced the SIP messages of {{if .User}}{{name .User}}{{else}}{{.Address}}{{end}} " +
 			`for up to {{counted .Seconds "second"}}`,
 	}

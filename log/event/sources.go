@@ -74,7 +74,7 @@ func (*DirectorySet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableSecret,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Set up or changed the directory “{{.Directory}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Set up or changed the directory “{{.Directory}}”",
 	}
 }
 
@@ -89,7 +89,7 @@ func (*DirectoryRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Removed the directory “{{.Directory}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Removed the directory “{{.Directory}}”",
 	}
 }
 
@@ -106,6 +106,6 @@ func (*DirectorySynced) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceFromName,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }

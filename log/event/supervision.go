@@ -42,7 +42,7 @@ func (*SupervisionSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByAdmin, About: nobody, Topics: TopicSupervision, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Set the supervision “{{.Name}}”",
+		SecurityEvent: Yes, Reveals: RevealsSupervision, Sentence: "Set the supervision “{{.Name}}”",
 	}
 }
 
@@ -59,7 +59,7 @@ func (*SupervisionRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByAdmin, About: nobody, Topics: TopicSupervision, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Removed the supervision “{{.Name}}”",
+		SecurityEvent: Yes, Reveals: RevealsSupervision, Sentence: "Removed the supervision “{{.Name}}”",
 	}
 }
 
@@ -84,7 +84,8 @@ func (*ReviewPeriodOpened) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: KeptSecret,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Opened period {{.Period}} of supervision {{.Supervision}}",
+		SecurityEvent: Yes, Reveals: RevealsSupervision,
+		Sentence: "Opened period {{.Period}} of supervision {{.Supervision}}",
 	}
 }
 
@@ -107,7 +108,8 @@ func (*ReviewPeriodClosed) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Closed period {{.Period}} of supervision {{.Supervision}}",
+		SecurityEvent: Yes, Reveals: RevealsSupervision,
+		Sentence: "Closed period {{.Period}} of supervision {{.Supervision}}",
 	}
 }
 
@@ -147,7 +149,7 @@ func (*MessageReported) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: KeptSecret,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Recorded a report of a message",
+		SecurityEvent: No, Reveals: RevealsSupervision, Sentence: "Recorded a report of a message",
 	}
 }
 
@@ -197,7 +199,8 @@ func (*MessageReviewed) traits() KindTraits {
 		Since: "v0.5", CausedBy: ByAdmin, About: nobody, Topics: TopicSupervision, Content: NoContent,
 		Body:  ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Reviewed item {{.Item}}: {{.Verdict}}",
+		SecurityEvent: Yes, Reveals: RevealsAnyRoom | RevealsSupervision,
+		Sentence: "Reviewed item {{.Item}}: {{.Verdict}}",
 	}
 }
 
@@ -215,7 +218,7 @@ func (*ReportNoted) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableSecret,
 		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: "Added a note to a report",
+		SecurityEvent: No, Reveals: RevealsSupervision, Sentence: "Added a note to a report",
 	}
 }
 

@@ -20,7 +20,7 @@ func (*ThreadMarked) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.5", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: No, Sentence: SentenceFromName,
+		SecurityEvent: No, Reveals: RevealsNothing, Sentence: SentenceFromName,
 	}
 }
 

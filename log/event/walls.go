@@ -38,7 +38,7 @@ func (*WallSet) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: TopicWalls, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: SentenceInCode,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceInCode,
 	}
 }
 
@@ -54,7 +54,7 @@ func (*WallRemoved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: TopicWalls, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
-		SecurityEvent: Yes, Sentence: "Removed the information barrier “{{.Name}}”",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Removed the information barrier “{{.Name}}”",
 	}
 }
 
@@ -77,7 +77,7 @@ func (*RoomsSided) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: TopicWalls, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: SentenceInCode,
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: SentenceInCode,
 	}
 }
 
@@ -95,10 +95,10 @@ func (*CrossingAsked) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, Topics: TopicWalls, Content: NoContent, Body: ErasableBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
-		SecurityEvent: Yes,
-		Sentence:      "Applied for {{name .User}} to cross an information barrier until {{minute .Until}}",
-		Reason:        "{{.Reason}}",
-		About:         about(func(e *CrossingAsked) Principal { return e.User }),
+		SecurityEvent: Yes, Reveals: RevealsAnyRoom,
+		Sentence: "Applied for {{name .User}} to cross an information barrier until {{minute .Until}}",
+		Reason:   "{{.Reason}}",
+		About:    about(func(e *CrossingAsked) Principal { return e.User }),
 	}
 }
 
@@ -114,7 +114,7 @@ func (*CrossingApproved) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, Topics: TopicWalls, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
-		SecurityEvent: Yes, Sentence: "Approved the crossing of {{name .User}}",
+		SecurityEvent: Yes, Reveals: RevealsNothing, Sentence: "Approved the crossing of {{name .User}}",
 		About: about(func(e *CrossingApproved) Principal { return e.User }),
 	}
 }
@@ -131,7 +131,7 @@ func (*CrossingEnded) traits() KindTraits {
 	return KindTraits{
 		Since: "v0.3", CausedBy: ByAdmin, Topics: TopicWalls, Content: NoContent, Body: NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
-		SecurityEvent: Yes,
+		SecurityEvent: Yes, Reveals: RevealsNothing,
 		Sentence: "Ended the crossing of {{name .User}}, " +
 			"{{if .Expired}}whose time was over{{else}}or the application for it{{end}}",
 		About: about(func(e *CrossingEnded) Principal { return e.User }),
@@ -171,7 +171,7 @@ func (*WallRefused) traits() KindTraits {
 		Since: "v0.5", CausedBy: ByUser, About: nobody, Topics: TopicWalls | TopicRefusals, Content: NoContent,
 		Body:  NoBody,
 		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
-		SecurityEvent: Yes,
+		SecurityEvent: Yes, Reveals: RevealsClosedRoom,
 		Sentence: "Was stopped by an information barrier from {{if eq .Attempt `room`}}using the room" +
 			"{{else if eq .Attempt `conversation`}}beginning a conversation with {{name .People}}" +
 			"{{else}}bringing {{name .People}} into a room{{end}}" +
