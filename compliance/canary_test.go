@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"mime"
+	"mime/multipart"
 	"net/mail"
 	"reflect"
 	"regexp"
@@ -453,11 +455,26 @@ func received(t *testing.T, dir fstest.MapFS) (out []byte) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		text, err := io.ReadAll(base64.NewDecoder(base64.StdEncoding, m.Body))
-		if err != nil {
-			t.Fatal(err)
+		out = append(out, decodedParts(t, m.Header.Get("Content-Type"), m.Body)...)
+	}
+	return out
+}
+
+// decodedParts returns the text and the attachments of a mail, which are all in base64.
+func decodedParts(t *testing.T, contentType string, body io.Reader) (out []byte) {
+	t.Helper()
+	_, parameters, err := mime.ParseMediaType(contentType)
+	if err == nil && parameters["boundary"] == "" {
+		out, err = io.ReadAll(base64.NewDecoder(base64.StdEncoding, body))
+	} else if err == nil {
+		parts := multipart.NewReader(body, parameters["boundary"])
+		var part *multipart.Part
+		for part, err = parts.NextPart(); err == nil; part, err = parts.NextPart() {
+			out = append(out, decodedParts(t, part.Header.Get("Content-Type"), part)...)
 		}
-		out = append(out, text...)
+	}
+	if err != nil && err != io.EOF {
+		t.Fatal(err)
 	}
 	return out
 }

@@ -8,6 +8,7 @@ import (
 	"iter"
 	"slices"
 
+	"parley/internal/export/culling"
 	"parley/internal/past/logreplay"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -31,6 +32,10 @@ type Case struct {
 	Withheld []event.RoomID
 	// NoRecipients says that nobody calls Cut.Recipients, so that the events which only they need are not read.
 	NoRecipients bool
+	// Plan, unless nil, says which of the selected messages the case only lists or withholds.
+	Plan *culling.Plan
+	// OnSealed gets each selected event that the files lack because of Plan. Write calls it in turn with visit.
+	OnSealed func(Cut, *event.Envelope) error
 
 	withheld *withholding
 
@@ -373,7 +378,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 	}
 	filter := &Filter{rooms: set(c.Rooms), people: set(c.People), during: c.During, byOthers: c.ByOthers(),
 		isCase: true, full: c.Format == event.Format03}
-	filter.withheld = c.withheld
+	filter.withheld, filter.sieve = c.withheld, culling.NewSieve(c.Plan)
 	if c.withheld != nil && !c.asked.SelectedOnly { // the reader counts the withheld messages among the received ones
 		c.withheld.note = c.received.note
 	}
@@ -401,6 +406,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 		if err != nil {
 			return nil, err
 		}
+		filter.sealed = func(e *event.Envelope) error { return cmp.Or(ctx.Err(), c.visitSealed(cut, e)) }
 		for e, err := range run {
 			if err == nil {
 				err = ctx.Err()
@@ -423,6 +429,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 				break
 			}
 		}
+		filter.sealed = nil // the adapter reads the part again
 		cut, run, err = openPart(until)
 		if err != nil {
 			return nil, err

@@ -105,6 +105,9 @@ func (l *ledger) write(t *testing.T, k *compliance.Kind, options []event.FeedOpt
 		}}
 	d.Knows05, d.RSMFLimits = l.knows05, l.limits
 	d.Knows06 = k == rsmfKind && !l.withoutJoins
+	if c.Plan = l.plan; l.plan != nil {
+		d.Knows05, d.Knows06, d.Knows07, d.Cover = true, true, true, true
+	}
 	if c.Asked().SelectedOnly {
 		d.Index = l.index
 	}
@@ -121,6 +124,10 @@ func (l *ledger) write(t *testing.T, k *compliance.Kind, options []event.FeedOpt
 	d.Keys, err = proof.ProveKeys(t.Context(), l, rotations, d.Size, l.stored)
 	must(err)
 	_, err = d.Write(t.Context(), l)
+	if l.refusal != nil {
+		*l.refusal = err
+		return dir, key
+	}
 	must(err)
 	return dir, key
 }

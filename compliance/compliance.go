@@ -362,7 +362,14 @@ func (c Cut) run(
 				return
 			}
 			selected := c.filter.wants(c.dir, &e) && !c.filter.withholdsEvent(s, &e)
-			if selected && !yield(c.filter.shown(e), nil) {
+			sealed := selected && c.filter.seals(&e)
+			if sealed && c.filter.sealed != nil {
+				if err := c.filter.sealed(&e); err != nil {
+					yield(event.Envelope{}, err)
+					return
+				}
+			}
+			if selected && !sealed && !yield(c.filter.shown(e), nil) {
 				return
 			}
 			if selected && c.dir.shown != nil {

@@ -28,6 +28,7 @@ import (
 	"parley/compliance/eml"
 	"parley/compliance/lyncxml"
 	"parley/compliance/proof"
+	"parley/internal/export/culling"
 	"parley/internal/export/disclosure"
 	"parley/internal/export/rsmf"
 	"parley/log/event"
@@ -46,6 +47,9 @@ type ledger struct {
 	knows05    bool   // and the additions of version 0.5
 
 	withoutJoins bool // RSMF has the form of version 0.5
+
+	plan    *culling.Plan // of its cases
+	refusal *error        // unless nil, it gets the error of writing a case, which then does not fail the test
 
 	limits rsmf.Limits
 	files  compliance.SharedFiles

@@ -3,6 +3,7 @@ package compliance
 import (
 	"slices"
 
+	"parley/internal/export/culling"
 	"parley/internal/past/logreplay"
 	"parley/internal/past/recipients"
 	"parley/internal/text/textkinds"
@@ -35,6 +36,9 @@ type Filter struct {
 	full   bool // the case is in format 0.3
 
 	withheld *withholding // nil: no room is
+
+	sieve  *culling.Sieve              // of a case with a plan
+	sealed func(*event.Envelope) error // unless nil, gets each event that the sieve seals
 }
 
 // FilterOf returns the filter of a feed's configuration, nil if it selects everything.

@@ -183,7 +183,14 @@ func (h *history) question() (q compliance.Asked) {
 // exportPeriod writes a case of the times of a question, as a node does.
 func (l *ledger) exportPeriod(t *testing.T, k *compliance.Kind, q compliance.Asked) (fstest.MapFS, note.Verifier) {
 	t.Helper()
-	end := l.index.Marker - 1
+	return l.exportPeriodUpTo(t, k, nil, q, l.index.Marker-1)
+}
+
+// exportPeriodUpTo is exportPeriod for the events up to end.
+func (l *ledger) exportPeriodUpTo(
+	t *testing.T, k *compliance.Kind, options []event.FeedOption, q compliance.Asked, end event.Offset,
+) (fstest.MapFS, note.Verifier) {
+	t.Helper()
 	q.First = end + 1
 	for q.First > 1 && l.events[q.First-2].At >= q.Since {
 		q.First--
@@ -199,7 +206,7 @@ func (l *ledger) exportPeriod(t *testing.T, k *compliance.Kind, q compliance.Ask
 	if last, err = c.GoByPosting(t.Context(), l, l.State(), last, end); err != nil {
 		t.Fatal(err)
 	}
-	return l.write(t, k, nil, c, last)
+	return l.write(t, k, options, c, last)
 }
 
 var offsetOfLine = regexp.MustCompile(`(?m)^\{"offset":(\d+),`)

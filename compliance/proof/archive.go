@@ -28,6 +28,9 @@ func (v *verifier) archive() error {
 		want[FileContext], want[FileTexts], want[FileTree] = true, true, v.vouched != nil
 		want[FileRecipients], want[FileIndex] = hasRecipients(v.proof.Format), v.indexed != nil
 	}
+	if err := v.hashLists(want); err != nil {
+		return err
+	}
 	next := r.First
 	for _, x := range v.files {
 		if x.First != next {

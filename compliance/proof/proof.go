@@ -47,6 +47,7 @@ import (
 
 	"parley/compliance/proof/contents"
 	"parley/compliance/proof/internal/review"
+	"parley/internal/export/culling"
 	"parley/internal/export/verdict"
 	"parley/internal/text/jsonerror"
 	"parley/log/event"
@@ -168,6 +169,10 @@ type Case struct {
 	Hidden []event.Offset `json:"hidden,omitempty"`
 	// WithoutMatches says that the case selects no kind of event that can reveal a content policy or its matches.
 	WithoutMatches bool `json:"without_policy_matches,omitempty"`
+	// Culling says which of the selected messages the case only lists or withholds.
+	Culling *culling.Plan `json:"culling,omitempty"`
+	// CulledLists has the SHA-256 of each of culling.Files, if Culling is set.
+	CulledLists map[string]tlog.Hash `json:"culled_lists,omitempty"`
 
 	Custodians
 }
@@ -276,6 +281,11 @@ func ParseProof(b []byte) (*Proof, error) {
 	if p.Case != nil {
 		err := errors.Join(p.checkCustodians(), p.Case.checkWithheld(), p.checkImportedDirect(), p.checkHidden())
 		if err != nil {
+			return nil, err
+		}
+	}
+	if p.Case != nil {
+		if err := p.Case.checkCulling(); err != nil {
 			return nil, err
 		}
 	}

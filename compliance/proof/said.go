@@ -15,6 +15,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"parley/compliance/proof/contents"
+	"parley/internal/export/culling"
 	"parley/log/event"
 )
 
@@ -49,6 +50,10 @@ type Said struct {
 
 	// WithheldOutside counts the events outside of rooms that a case leaves out because of its withheld rooms.
 	WithheldOutside int
+
+	// Listed and WithheldMessages count the messages that a case selects and does not produce, because of its Culling.
+	// Sealed counts the other events that it has only in its proof for that reason, such as searches and uploads.
+	Listed, WithheldMessages, Sealed int
 
 	Received int // messages that others wrote in the direct conversations of the people of a case
 	// ReceivedInRooms counts the messages that others wrote, and that the people of a case received or read elsewhere.
@@ -184,6 +189,11 @@ type comparison struct {
 	files  *contents.Cut // what its files must say; nil: it has not begun
 	// show, unless nil, gets each selected event. The files were compared before then.
 	show func(*event.Head) error
+	// showCulled, unless nil, gets each listed or withheld message, in turn with show.
+	showCulled func(*event.Head, culling.Fate)
+
+	sieve *culling.Sieve // nil: the proof seals no event
+	lists listReaders
 
 	conversations *conversationCheck
 	withheld      map[event.RoomID]int // messages
@@ -200,7 +210,7 @@ func (v *verifier) comparison() *comparison {
 	if v.proof.Case != nil {
 		c.received = v.proof.Case.receivedRanges()
 	}
-	c.withheld = map[event.RoomID]int{}
+	c.withheld, c.sieve = map[event.RoomID]int{}, culling.NewSieve(v.proof.Case.plan())
 	c.crosscheck = contents.NewCrosscheck(c.scene)
 	for i := range v.before {
 		if e := &v.before[i]; e.Offset < v.report.First {
@@ -238,9 +248,15 @@ func (c *comparison) walk() (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, done()) }()
+	closeLists, err := c.openLists()
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, closeLists()) }()
 	if err := c.all(bufio.NewReaderSize(entries, 1<<20)); err != nil {
 		return err
 	}
+	c.endLists()
 	if more, err := c.texts.peek(); more || err != nil {
 		c.find(FileTexts, "has texts that belong to none of the events in the file %s", FileEntries)
 	}
@@ -331,10 +347,19 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 	if err := c.reception.check(e, wanted || c.files.Withholds(e), &c.files.Selection); err != nil {
 		return c.stop(FileProof, "%v", err)
 	}
-	c.count.event(e, wanted, &c.files.Selection, c.scene)
+	sealed := wanted && c.sieve.Seals(&e.Envelope)
+	if sealed {
+		wanted = false
+		c.addSealed(e)
+	} else {
+		c.count.event(e, wanted, &c.files.Selection, c.scene)
+	}
 	known, lost, err := c.open(e, d, wanted)
 	if err != nil {
 		return c.stop(FileTexts, "%v", err)
+	}
+	if wanted && c.sieve != nil {
+		c.sieve.NoteLinks(e.Offset, contents.Linked(&e.Envelope))
 	}
 	if c.show != nil {
 		if wanted {
@@ -378,7 +403,9 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 	if hasRecipients(c.proof.Format) {
 		c.crosscheck.Follow(e, true)
 	}
-	c.files.Add(e, lost)
+	if !sealed { // no sealed event changes the scene
+		c.files.Add(e, lost)
+	}
 	for i := range entries {
 		c.paging.LearnName(entries[i].Room, c.scene.Room(entries[i].Room))
 	}

@@ -75,6 +75,8 @@ type verifier struct {
 
 	listsLosses bool // the case has the signature of SignLosses
 
+	hasAlteredList bool // one of culling.Files is missing, or lacks its signed hash
+
 	places map[string]event.Offset // of receipts, by file
 	lacks  event.Offset            // a receipt or the settings of a delivery, whose parts are not disclosed
 	end    event.Offset            // of the receipt for the last file

@@ -149,12 +149,18 @@ type writing struct {
 	linked  []event.Envelope // uploads that are not selected, of files that selected messages have
 	names   pageNames
 
+	lists      *listWriter                 // of a case with a plan
+	keepSealed func(*event.Envelope) error // unless nil, gets each event that the plan seals
+
 	elsewhere map[event.FileID]bool // files of other rooms that selected messages link to
 	restored  contents.Restorations // the proof names only the rooms with selected events
 }
 
 // Write writes all files of the case.
 func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
+	if err := c.CheckPlan(ctx, log); err != nil {
+		return Written{}, err
+	}
 	asked, texts := c.Asked(), c.file(proof.FileTexts)
 	w := &writing{Case: c, entries: c.file(proof.FileEntries), context: c.file(proof.FileContext), removed: map[event.FileID]event.Offset{}, shared: map[event.FileID]bool{},
 		teller: newTeller(log, true, func(o event.Offset, b []byte) error { return proof.WriteText(texts, o, b) }),
@@ -187,6 +193,9 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 		write = w.selection
 	}
 	made, err := write(ctx)
+	if err == nil {
+		err = w.endLists()
+	}
 	if err == nil && (c.hasJoins() || asked.WithoutMatches) {
 		made.UseFormat06()
 	}
@@ -241,6 +250,9 @@ func (w *writing) sign(made *proof.Proof, keys *proof.Keys) error {
 func (w *writing) files(ctx context.Context, end event.Offset, visit func(compliance.Cut, *event.Envelope) error) (*compliance.Needed, error) {
 	adapter, first, size := w.Adapter, w.Asked().First, event.Offset(w.Size)
 	w.NoRecipients = !contents.NamesRecipients(&w.Settings)
+	if err := w.startLists(); err != nil {
+		return nil, err
+	}
 	if err := w.findRestored(ctx); err != nil {
 		return nil, err
 	}
@@ -266,6 +278,9 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 		}
 		return nil
 	}, func(cut compliance.Cut, e event.Envelope) error {
+		if v, ok := e.Event.(*event.MessagesRemoved); ok && w.Plan != nil && v.Query.Text != "" { // no node writes that
+			return fmt.Errorf("the removal in event %d has search words, which could quote a message", e.Offset)
+		}
 		if creations := w.restored[e.Room]; creations != nil {
 			w.about.Restored[e.Room] = creations
 		}

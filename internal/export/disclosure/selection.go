@@ -22,6 +22,20 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 	var lastAt event.Time
 	hasEvents := map[event.RoomID]bool{}
 	names := &vouching{settings: &w.Settings, people: map[event.Principal]proof.VouchedPerson{}, rooms: map[event.RoomID]proof.VouchedRoom{}}
+	writeEntry := func(e *event.Envelope, s stored, withBody bool) error {
+		selected, lastAt = append(selected, e.Offset), e.At
+		if _, isMessage := event.MessageOf(e); isMessage {
+			messages = append(messages, e.Offset)
+		}
+		return proof.WriteSelected(w.entries, e.Offset, s.at, s.bytes, withBody)
+	}
+	w.keepSealed = func(e *event.Envelope) error {
+		s, err := w.stored(e.Offset)
+		if err != nil {
+			return err
+		}
+		return writeEntry(e, s, false)
+	}
 	if _, err := w.files(ctx, w.Last, func(cut compliance.Cut, e *event.Envelope) error {
 		s, withBody, err := w.parts(w.Settings.Adapter, e)
 		if err != nil {
@@ -32,12 +46,8 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 			return err
 		}
 		names.tell(cut, e, people, append(rooms, w.learnNames(cut, e)...), w.retold)
-		selected, lastAt = append(selected, e.Offset), e.At
 		hasEvents[e.Room] = true
-		if _, isMessage := event.MessageOf(e); isMessage {
-			messages = append(messages, e.Offset)
-		}
-		return proof.WriteSelected(w.entries, e.Offset, s.at, s.bytes, withBody)
+		return writeEntry(e, s, withBody)
 	}); err != nil {
 		return nil, err
 	}
@@ -59,7 +69,7 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 	if err := out.Encode(names.Vouched); err != nil {
 		return nil, err
 	}
-	salted, err := w.firstSalted()
+	salted, err := firstSalted(w.Log, w.Size)
 	if err != nil {
 		return nil, err
 	}
@@ -100,9 +110,9 @@ func (w *writing) silentRooms(names *vouching, hasEvents map[event.RoomID]bool) 
 }
 
 // firstSalted returns the offset from which on the events have salts. A pool never goes back to an older format.
-func (w *writing) firstSalted() (o event.Offset, err error) {
-	n := sort.Search(int(w.Size), func(i int) bool {
-		run, e := w.Read(event.Offset(i+1), 1)
+func firstSalted(log Log, size int64) (o event.Offset, err error) {
+	n := sort.Search(int(size), func(i int) bool {
+		run, e := log.Read(event.Offset(i+1), 1)
 		err = errors.Join(err, e)
 		return len(run) > 0 && run[0].Salted
 	})

@@ -1,0 +1,142 @@
+package proof
+
+import (
+	"bufio"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+
+	"parley/compliance/proof/contents"
+	"parley/internal/export/culling"
+	"parley/log/event"
+)
+
+// plan returns the plan of a case, or nil. c may be nil.
+func (c *Case) plan() *culling.Plan {
+	if c == nil {
+		return nil
+	}
+	return c.Culling
+}
+
+// checkCulling returns an error if the fields about listed and withheld messages are malformed.
+func (c *Case) checkCulling() error {
+	if c.Culling == nil && len(c.CulledLists) == 0 {
+		return nil
+	}
+	if c.Culling == nil || !slices.Equal(slices.Sorted(maps.Keys(c.CulledLists)), culling.Files) {
+		return fmt.Errorf("%s: culling and the hashes of %v must go together", FileProof, culling.Files)
+	}
+	if err := c.Culling.Check(); err != nil {
+		return fmt.Errorf("%s: %w", FileProof, err)
+	}
+	return nil
+}
+
+// hashLists compares the lists of a case with their signed hashes, and adds them to the files that it must have.
+func (v *verifier) hashLists(want map[string]bool) error {
+	if v.proof.Case.plan() == nil {
+		return nil
+	}
+	for _, name := range culling.Files {
+		want[name] = true
+		sum, before := v.proof.Case.CulledLists[name], len(v.report.Findings)
+		if err := v.file(name, sum[:], unknownSize); err != nil {
+			return err
+		}
+		v.hasAlteredList = v.hasAlteredList || len(v.report.Findings) > before
+	}
+	return nil
+}
+
+// listReaders has the lists of a case by their names, while they agree with the events.
+type listReaders map[string]*csv.Reader
+
+// openLists begins to read the lists of a case, in the first reading of its events. The caller must call done.
+func (c *comparison) openLists() (done func() error, err error) {
+	var files []io.Closer
+	done = func() (err error) {
+		for _, file := range files {
+			err = errors.Join(err, file.Close())
+		}
+		return err
+	}
+	if c.sieve == nil || c.show != nil || c.hasAlteredList {
+		return done, nil
+	}
+	c.lists = listReaders{}
+	for _, name := range culling.Files {
+		file, err := c.dir.Open(name)
+		if err != nil {
+			return nil, errors.Join(err, done())
+		}
+		files = append(files, file)
+		c.lists[name] = csv.NewReader(bufio.NewReaderSize(file, 1<<16))
+		c.lists[name].ReuseRecord = true
+		c.expectRow(name, culling.Header(name), false)
+	}
+	return done, nil
+}
+
+// expectRow reads the next row of a list. After the first difference, it does not read that list any further.
+func (c *comparison) expectRow(name string, want []string, withAnyRecipients bool) {
+	if c.lists[name] == nil {
+		return
+	}
+	got, err := c.lists[name].Read()
+	if err == nil && withAnyRecipients && len(got) == len(want) {
+		want[culling.RecipientsColumn] = got[culling.RecipientsColumn]
+	}
+	switch {
+	case err == io.EOF:
+		c.find(name, "lacks the row %.200q", want)
+	case err != nil:
+		c.find(name, "cannot be read: %v", err)
+	case !slices.Equal(got, want):
+		c.find(name, "has the row %.200q, where the events give %.200q", got, want)
+	default:
+		return
+	}
+	delete(c.lists, name)
+}
+
+// endLists checks the rows after those of the messages.
+func (c *comparison) endLists() {
+	if c.lists == nil {
+		return
+	}
+	for _, withheld := range c.proof.Case.Withheld {
+		c.expectRow(culling.FilePrivilegeLog, culling.Rows{}.OfRoom(withheld.Room, withheld.Messages), false)
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.lists)) {
+		if _, err := c.lists[name].Read(); err != io.EOF {
+			c.find(name, "has more rows than the events give")
+		}
+	}
+}
+
+// addSealed counts an event that the case selects and seals, and checks its row if it is a message.
+func (c *comparison) addSealed(e *event.Head) {
+	said, plan := &c.report.Said, c.proof.Case.Culling
+	if _, isMessage := event.MessageOf(&e.Envelope); !isMessage {
+		said.Sealed++
+		return
+	}
+	fate := plan.Fate(e.Offset)
+	if fate == culling.IsWithheld {
+		said.WithheldMessages++
+	} else {
+		said.Listed++
+	}
+	if c.showCulled != nil {
+		c.showCulled(e, fate)
+	}
+	if len(c.lists) > 0 {
+		rows := culling.Rows{Plan: plan, Guard: contents.Guard}
+		name, row := rows.Of(&e.Envelope, func() []event.Principal { return nil })
+		c.expectRow(name, row, fate == culling.IsWithheld)
+	}
+}

@@ -1,0 +1,67 @@
+package culling
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"parley/log/event"
+)
+
+// The lists of an export with a plan. Both are CSV files in the directory of its proof.
+const (
+	FileListed       = "listed.csv"
+	FilePrivilegeLog = "privilege-log.csv"
+)
+
+// Files has the names of the lists.
+var Files = []string{FileListed, FilePrivilegeLog}
+
+// RecipientsColumn is the index of the one column of the privilege log that a verifier cannot derive.
+const RecipientsColumn = 2
+
+// Header returns the first row of a list.
+func Header(file string) []string {
+	if file == FileListed {
+		return []string{"date", "author", "room", "message_id", "event"}
+	}
+	return []string{"date", "author", "recipients", "reason", "room", "message_id", "event"}
+}
+
+// Rows makes the rows of the lists.
+type Rows struct {
+	Plan *Plan
+	// Guard returns a cell in which no spreadsheet finds a formula.
+	Guard func(string) string
+}
+
+// Of returns the list and the row for a sealed event. file is empty unless the event is a message. recipients is called
+// only for a withheld message.
+func (r Rows) Of(e *event.Envelope, recipients func() []event.Principal) (file string, row []string) {
+	message, isMessage := event.MessageOf(e)
+	if !isMessage {
+		return "", nil
+	}
+	date, author := message.At.String(), r.Guard(message.By.Address())
+	id, offset := strconv.FormatUint(message.ID, 10), strconv.FormatUint(uint64(e.Offset), 10)
+	reason := r.Plan.Reason(e.Offset)
+	if reason == "" {
+		return FileListed, []string{date, author, string(e.Room), id, offset}
+	}
+	var addresses []string
+	for _, person := range recipients() {
+		if person != message.By {
+			addresses = append(addresses, person.Address())
+		}
+	}
+	to := r.Guard(strings.Join(addresses, "; "))
+	return FilePrivilegeLog, []string{date, author, to, r.Guard(lineEnds.Replace(reason)), string(e.Room), id, offset}
+}
+
+// lineEnds keeps a reason on one line, because programs read line ends within a cell in different ways.
+var lineEnds = strings.NewReplacer("\r\n", " ", "\r", " ", "\n", " ")
+
+// OfRoom returns the row of the privilege log for a room that is withheld as a whole.
+func (Rows) OfRoom(room event.RoomID, messages int) []string {
+	return []string{"", "", "", fmt.Sprintf("The whole room is withheld. Messages: %d", messages), string(room), "", ""}
+}

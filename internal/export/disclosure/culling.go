@@ -1,0 +1,103 @@
+package disclosure
+
+import (
+	"context"
+	"encoding/csv"
+	"errors"
+	"slices"
+
+	"golang.org/x/mod/sumdb/tlog"
+
+	"parley/compliance"
+	"parley/compliance/render"
+	"parley/internal/export/culling"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// CheckPlan returns an error if the case has a plan that it cannot follow. Write calls it before it writes anything.
+func (c *Case) CheckPlan(ctx context.Context, log Log) error {
+	if c.Plan == nil {
+		return nil
+	}
+	if !c.Knows07 || !c.Salted || c.Asked().SelectedOnly && c.Index == nil {
+		return chat.Refuse(chat.CodeInvalid, "terms and withheld messages need the proof format of version 0.7: "+
+			"run `parley pool upgrade finish`, and leave out --for-verifier and --earlier-form")
+	}
+	if err := c.Plan.Check(); err != nil {
+		return chat.Refuse(chat.CodeInvalid, "cannot export: %v", err)
+	}
+	return c.checkUnsalted(ctx, log)
+}
+
+// listWriter writes the lists of a case with a plan.
+type listWriter struct {
+	rows  culling.Rows
+	files map[string]*file
+	out   map[string]*csv.Writer
+}
+
+func (c *Case) newListWriter() (*listWriter, error) {
+	l := &listWriter{rows: culling.Rows{Plan: c.Plan, Guard: render.Guard},
+		files: map[string]*file{}, out: map[string]*csv.Writer{}}
+	for _, name := range culling.Files {
+		l.files[name] = c.file(name)
+		l.out[name] = csv.NewWriter(l.files[name])
+		l.out[name].UseCRLF = true
+		if err := l.out[name].Write(culling.Header(name)); err != nil {
+			return nil, err
+		}
+	}
+	return l, nil
+}
+
+// add writes the row of a sealed event, if it has one. It is the present event of the cut.
+func (l *listWriter) add(cut compliance.Cut, e *event.Envelope) error {
+	name, row := l.rows.Of(e, func() []event.Principal {
+		recipients := cut.Recipients(e)
+		return slices.Sorted(slices.Values(slices.Concat(recipients.Audience, recipients.Mentioned)))
+	})
+	if name == "" {
+		return nil
+	}
+	return l.out[name].Write(row)
+}
+
+// startLists begins the lists if the case has a plan.
+func (w *writing) startLists() (err error) {
+	if w.Plan == nil {
+		return nil
+	}
+	w.NoRecipients = w.NoRecipients && len(w.Plan.Withheld) == 0
+	w.OnSealed = func(cut compliance.Cut, e *event.Envelope) error {
+		if err := w.lists.add(cut, e); err != nil || w.keepSealed == nil {
+			return err
+		}
+		return w.keepSealed(e)
+	}
+	w.lists, err = w.newListWriter()
+	return err
+}
+
+// endLists ends the lists, and adds their hashes and the plan to proof.json.
+func (w *writing) endLists() error {
+	if w.Plan == nil {
+		return nil
+	}
+	for _, room := range w.Withheld {
+		row := w.lists.rows.OfRoom(room, w.WithheldMessages(room))
+		if err := w.lists.out[culling.FilePrivilegeLog].Write(row); err != nil {
+			return err
+		}
+	}
+	w.about.Culling, w.about.CulledLists = w.Plan, map[string]tlog.Hash{}
+	for _, name := range culling.Files {
+		out, file := w.lists.out[name], w.lists.files[name]
+		out.Flush()
+		if err := errors.Join(out.Error(), file.end()); err != nil {
+			return err
+		}
+		w.about.CulledLists[name] = tlog.Hash(file.to.hash.Sum(nil))
+	}
+	return nil
+}
