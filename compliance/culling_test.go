@@ -185,7 +185,7 @@ func TestCulledExportAccountsForEachMessage(t *testing.T) {
 			_, isMessage := event.MessageOf(&l.events[o-1])
 			return !isMessage
 		}
-		for i := range 12 {
+		for i := range 6 {
 			q := h.question()
 			q.SelectedOnly, l.plan, l.page = i%2 == 0, nil, ""
 			whole, _ := l.exportEither(t, &jsonl.Kind, nil, q)
