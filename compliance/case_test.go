@@ -105,6 +105,7 @@ func (l *ledger) write(t *testing.T, k *compliance.Kind, options []event.FeedOpt
 		}}
 	d.Knows05, d.RSMFLimits = l.knows05, l.limits
 	d.Knows06 = k == rsmfKind && !l.withoutJoins
+	d.Knows07, d.Cover = l.knows07, l.knows07
 	if c.Plan = l.plan; l.plan != nil {
 		d.Knows05, d.Knows06, d.Knows07, d.Cover = true, true, true, true
 	}

@@ -76,6 +76,8 @@ type Needed struct {
 	// Opened has events in the range or in Context whose stored bytes are not enough: the settings and receipts of the feed,
 	// the last names of what it selects, and the removals.
 	Opened []event.Offset
+	// ErasedBy has the first removal of each selected event whose text is erased.
+	ErasedBy map[event.Offset]event.Offset
 }
 
 // Evidence is Trace for a caller that needs only texts and context. It leaves out the events whose texts were removed after
@@ -216,16 +218,19 @@ type needs struct {
 	opened  map[event.Offset]bool
 	rooms   map[event.RoomID]bool // done
 	begun   map[event.RoomID]bool // with events in the present files
+
+	erasedBy map[event.Offset]event.Offset
 }
 
 func newNeeds(at *chat.State) *needs {
-	return &needs{at: at, offsets: map[event.Offset]bool{}, opened: map[event.Offset]bool{}, rooms: map[event.RoomID]bool{}}
+	return &needs{at: at, offsets: map[event.Offset]bool{}, opened: map[event.Offset]bool{},
+		rooms: map[event.RoomID]bool{}, erasedBy: map[event.Offset]event.Offset{}}
 }
 
 // result returns what a reader of the events first..end needs.
 func (n *needs) result(first, end event.Offset) *Needed {
 	outside := slices.DeleteFunc(slices.Sorted(maps.Keys(n.offsets)), func(o event.Offset) bool { return o == 0 || o >= first && o <= end })
-	return &Needed{Context: outside, Opened: slices.Sorted(maps.Keys(n.opened))}
+	return &Needed{Context: outside, Opened: slices.Sorted(maps.Keys(n.opened)), ErasedBy: n.erasedBy}
 }
 
 // open adds an event of which the reader needs more than the stored bytes; 0 is none.
@@ -349,6 +354,7 @@ func (n *needs) removals(ctx context.Context, src Source, among auditindex.Candi
 		explain := func(o event.Offset, g *gone) bool {
 			if m, ok := lost[o]; ok && o < e.Offset && g.has(&m) {
 				n.open(e.Offset)
+				n.erasedBy[o] = e.Offset
 				delete(lost, o)
 			}
 			_, open := lost[o]

@@ -46,6 +46,7 @@ type ledger struct {
 	custodians bool   // its cases may have proof.Custodians
 	knows05    bool   // and the additions of version 0.5
 
+	knows07      bool // its cases may have the additions of version 0.7
 	withoutJoins bool // RSMF has the form of version 0.5
 
 	plan    *culling.Plan // of its cases

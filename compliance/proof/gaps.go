@@ -147,10 +147,12 @@ func (l *gapList) addRetired(r *Report) {
 	}
 }
 
+const erasedMessages = "Messages whose texts were erased, so that only author and time remain"
+
 // addOmitted adds what the files lack for a reason that the proof shows.
 func (l *gapList) addOmitted(r *Report) {
 	said := &r.Said
-	l.listCount(verdict.Erased, said.Erased, "Messages whose texts were erased, so that only author and time remain")
+	l.listCount(verdict.Erased, said.Erased, erasedMessages)
 	l.listCount(verdict.Erased, said.ErasedOthers, "Topics, searches and other texts that were erased")
 	l.listCount(verdict.MissingFiles, said.excludedFiles, "Attachments whose contents the sender did not include")
 	l.listCount(verdict.MissingFiles, max(said.Shared.Removed, said.Addressed.Removed),

@@ -1,6 +1,7 @@
 package proof
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -17,7 +18,9 @@ func TestResultOfEachGap(t *testing.T) {
 		return func(r *Report) { r.Retired.Last, r.First = 9, first }
 	}
 	const listed, partial = verdict.Proven, verdict.ProvenInPart
+	counted := []verdict.GapKind{verdict.Erased, verdict.Withheld, verdict.MissingFiles, verdict.LeftOut}
 	untried, worst := verdict.GapKinds(), new(Report)
+	worst.Said.erasures.Add(verdict.Erasure{At: 1, By: "ann"}, "desk", "Desk", 1)
 	for _, c := range []struct {
 		kind   verdict.GapKind
 		result verdict.Result
@@ -58,6 +61,11 @@ func TestResultOfEachGap(t *testing.T) {
 		v := r.Verdict()
 		if len(v.Gaps) != 1 || !v.Has(c.kind) || v.Result != c.result || strings.Contains(v.Summary, "Nothing is") {
 			t.Errorf("%s: want %s, got %+v", c.kind, c.result, v)
+		}
+		r.Case = cmp.Or(r.Case, &Case{})
+		isCounted := c.result == listed && slices.Contains(counted, c.kind)
+		if summary := r.Verdict().Summary; strings.Contains(summary, "Nothing else is missing") != isCounted {
+			t.Errorf("%s, in an export: %s", c.kind, summary)
 		}
 		c.cause(worst)
 		const fingerprintWords = 6

@@ -67,6 +67,8 @@ type Report struct {
 	losses         []verdict.Loss
 	lossesUnstated bool // an export that can be of release 0.5 or earlier, and then need not show a loss
 	looksRestored  bool // a selection of such a release has the trace of a restore
+
+	vouchesForErasures bool // a selection says who erased its messages
 }
 
 // IsIndexed reports whether a case of only the selected events shows by the pool's index that they are all.

@@ -16,6 +16,7 @@ import (
 
 	"parley/compliance/proof/contents"
 	"parley/internal/export/culling"
+	"parley/internal/export/verdict"
 	"parley/log/event"
 )
 
@@ -67,6 +68,8 @@ type Said struct {
 	UnlistedImports int
 
 	excludedFiles int // uploaded or linked, and left out by the settings
+
+	erasures verdict.Erasures // of a case: the causes of Erased
 }
 
 // Selected describes which events a feed archives from an event on. Only is a text for people; "" means all events.
@@ -490,6 +493,7 @@ func (c *comparison) erased(e *event.Head, d *delivery) (lost bool, err error) {
 	}
 	if e.Erased = true; message {
 		said.Erased++
+		c.countErasure(e)
 	} else {
 		said.ErasedOthers++
 	}

@@ -44,6 +44,8 @@ type Vouched struct {
 	Removed []event.FileID  `json:"removed_files,omitempty"` // that selected events have uploaded, or link to
 	// Losses touch the period of the case. Releases up to 0.5 omit the field, and their verifiers ignore it.
 	Losses []verdict.Loss `json:"losses,omitzero"`
+	// Erasures say who erased the selected messages. Verifiers up to 0.6 ignore the field.
+	Erasures []verdict.ErasedRun `json:"erasures,omitempty"`
 }
 
 // VouchedFile is a file that a selected message links to, and whose upload is not selected.
@@ -224,6 +226,7 @@ func (v *verifier) vouchedFor() (ok bool, err error) {
 		v.find(FileContext, "%v", jsonerror.Reword(err))
 		return false, nil
 	}
+	v.report.vouchesForErasures = len(v.vouched.Erasures) > 0
 	for _, f := range v.vouched.Removed {
 		v.withdrawn[f] = event.Offset(v.proof.Size)
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"parley/compliance/proof/contents"
+	"parley/compliance/proof/internal/page"
 	"parley/internal/export/verdict"
 	"parley/internal/text/plain"
 	"parley/log/event"
@@ -19,7 +20,11 @@ func (r *Report) Verdict() verdict.Verdict {
 	if r.TooOld || !r.isGenuine() {
 		return r.rejection()
 	}
-	v := r.coverVerdict()
+	v := r.verdict07()
+	if r.Case != nil && r.Case.Page == PageFormat4 && v.Summary != r.coverVerdict().Summary {
+		v.Details = append(v.Details, "The export's own cover page has the form of parley 0.6. It does not say who "+
+			"erased messages, or whether anything else is missing.")
+	}
 	for _, badOutcome := range r.Findings {
 		v.Findings = append(v.Findings, badOutcome.What)
 	}
@@ -67,7 +72,15 @@ func (r *Report) isGenuine() bool {
 
 // coverVerdict returns the verdict on a genuine proof, without what depends on how it was packed or checked.
 func (r *Report) coverVerdict() verdict.Verdict {
-	v := verdict.Verdict{Proof: r.kind(), Key: r.signer, Selection: r.coverage(), Gaps: r.gaps(),
+	if r.Case != nil && r.Case.Page == page.Format5 {
+		return r.verdict07()
+	}
+	return r.verdict06(r.gaps())
+}
+
+// verdict06 returns the verdict in the words of PageFormat4.
+func (r *Report) verdict06(gaps gapList) verdict.Verdict {
+	v := verdict.Verdict{Proof: r.kind(), Key: r.signer, Selection: r.coverage(), Gaps: gaps,
 		Vouched: r.vouchedFacts(), Details: r.details()}
 	const genuine = "This report is genuine. "
 	records := "The records"

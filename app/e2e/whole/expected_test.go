@@ -8,7 +8,6 @@ import (
 // The kinds of findings that are known faults.
 const (
 	mentionMissed     = "the compliance search misses a mention that a colleague finds by the name"
-	downloadDropped   = "Who saw this? lacks the downloads of an erased message"
 	withheldRoomLeaks = "an export has a topic feed on the room that it withholds"
 	secretRoomNamed   = "a person's export names a secret room that they do not know"
 )
@@ -19,7 +18,6 @@ type expectedFailure struct{ oracle, kind, steps string }
 // expectedFailures are also in docs/known-issues.md. Whoever mends one deletes it here and there.
 var expectedFailures = []expectedFailure{
 	{"compliance search", mentionMissed, "share-file#1040007"},
-	{"who saw this", downloadDropped, "share-file#5 download#6 remove-message#7"},
 	{"withheld rooms", withheldRoomLeaks, "topic-feed#1040047"},
 	{"exports", secretRoomNamed, "barrier#1 enter#11"},
 }

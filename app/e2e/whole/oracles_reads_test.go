@@ -136,11 +136,7 @@ func compareReadersWithShown(w *world, complain complaint) {
 			if m.file == nil || !shown[p][m.file.content] || slices.Contains(ways[p], "download") {
 				continue
 			}
-			kind := "Who saw this? lacks a download"
-			if !w.storedMessages()[m.versions[0]] {
-				kind = downloadDropped
-			}
-			complain(kind, "%s has downloaded the file of %s in %s: %+v", p, m, m.room, readers)
+			complain("Who saw this? lacks a download", "%s has downloaded the file of %s in %s: %+v", p, m, m.room, readers)
 		}
 	}
 }

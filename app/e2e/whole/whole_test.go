@@ -55,6 +55,7 @@ func TestMendedFaults(t *testing.T) {
 		"a rejoin records history that was not sent": "post#1040045 sip-message#1040048 pause#1 sip-read#1040049",
 		"an answer reads what another sign-in has shown": "sip-sign-in#1040006 direct#1040040 pause#1 " +
 			"sip-message#1040048 pause#2",
+		"Who saw this? lacks the downloads of an erased message": "share-file#5 download#6 remove-message#7",
 	} {
 		t.Run(fault, func(t *testing.T) {
 			t.Parallel()

@@ -19,6 +19,7 @@ import (
 // selection writes a case that has only the selected events.
 func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 	var selected, messages []event.Offset
+	var erased []erasedMessage
 	var lastAt event.Time
 	hasEvents := map[event.RoomID]bool{}
 	names := &vouching{settings: &w.Settings, people: map[event.Principal]proof.VouchedPerson{}, rooms: map[event.RoomID]proof.VouchedRoom{}}
@@ -26,6 +27,9 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 		selected, lastAt = append(selected, e.Offset), e.At
 		if _, isMessage := event.MessageOf(e); isMessage {
 			messages = append(messages, e.Offset)
+			if e.Erased && w.Knows07 {
+				erased = append(erased, erasedMessage{e.Room, e.Offset})
+			}
 		}
 		return proof.WriteSelected(w.entries, e.Offset, s.at, s.bytes, withBody)
 	}
@@ -36,7 +40,7 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 		}
 		return writeEntry(e, s, false)
 	}
-	if _, err := w.files(ctx, w.Last, func(cut compliance.Cut, e *event.Envelope) error {
+	need, err := w.files(ctx, w.Last, func(cut compliance.Cut, e *event.Envelope) error {
 		s, withBody, err := w.parts(w.Settings.Adapter, e)
 		if err != nil {
 			return err
@@ -48,7 +52,11 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 		names.tell(cut, e, people, append(rooms, w.learnNames(cut, e)...), w.retold)
 		hasEvents[e.Room] = true
 		return writeEntry(e, s, withBody)
-	}); err != nil {
+	})
+	if err != nil {
+		return nil, err
+	}
+	if names.Erasures, err = w.erasedRuns(erased, need.ErasedBy); err != nil {
 		return nil, err
 	}
 	if w.Index == nil && !w.about.ByPosting && w.about.Until != 0 && lastAt > w.about.Until {

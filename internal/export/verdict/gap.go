@@ -108,6 +108,14 @@ func (v *Verdict) Conclude(shown, whole string) {
 	v.Summary = strings.TrimSpace(v.Result.Title() + ". " + shown + " " + reservation)
 }
 
+// HasOnlyCountedGaps reports whether the proof is proven and has gaps, and each gap says exactly what is missing.
+func (v *Verdict) HasOnlyCountedGaps() bool {
+	isOpenEnded := func(g Gap) bool {
+		return !slices.Contains([]GapKind{Erased, Withheld, MissingFiles, LeftOut}, g.Kind)
+	}
+	return v.Result == Proven && len(v.Gaps) > 0 && !slices.ContainsFunc(v.Gaps, isOpenEnded)
+}
+
 // Reject sets the result NotProven, with some sentences that say why.
 func (v *Verdict) Reject(why string) {
 	v.Result, v.Summary = NotProven, NotProven.Title()+". "+why

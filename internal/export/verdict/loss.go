@@ -74,8 +74,10 @@ type LossFinder struct {
 }
 
 // IsByPerson reports whether an event shows that the pool was serving. Nodes write some before they record their start.
-func IsByPerson(e *event.Envelope) bool {
-	return e.By != "" && !strings.HasPrefix(string(e.By), string(event.NodePrincipal("")))
+func IsByPerson(e *event.Envelope) bool { return isPerson(e.By) }
+
+func isPerson(by event.Principal) bool {
+	return by != "" && !strings.HasPrefix(string(by), string(event.NodePrincipal("")))
 }
 
 // IsNoticedRollback reports whether a pool has noticed by itself that it runs on an old copy. By then it has written

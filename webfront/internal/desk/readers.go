@@ -33,7 +33,7 @@ type Reader struct {
 	First    string `json:"first" doc:"when; for live, when the message was posted"`
 	Last     string `json:"last"`
 	Times    int    `json:"times" doc:"for live, messages; each device counts"`
-	Perhaps  bool   `json:"perhaps" doc:"it may not have arrived, or the log has only a query that may select it"`
+	Perhaps  bool   `json:"perhaps" doc:"it may not have arrived, or the log does not show exactly what was read"`
 	Versions []int  `json:"versions,omitempty" doc:"of an edited message: which versions, from 1"`
 	Purpose  string `json:"purpose,omitempty" doc:"that the administrator gave, each of these times"`
 	Erased   bool   `json:"erased,omitempty" doc:"a removal has erased the question, and any purpose"`
@@ -78,6 +78,8 @@ type tally struct {
 	uploaded event.Offset // of the file, once it is read
 	rows     map[rowKey]*row
 
+	possibleFiles map[event.FileID]bool // that an erased version may have had
+
 	acknowledged acknowledgements
 	inContextOf  map[event.Offset]bool // results of mayBeInContext, by reported message
 }
@@ -96,6 +98,7 @@ func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, 
 	t := &tally{
 		room: r, Subject: s,
 		files: map[event.FileID]bool{}, rows: map[rowKey]*row{}, inContextOf: map[event.Offset]bool{},
+		possibleFiles: map[event.FileID]bool{},
 	}
 	first := event.Offset(1) // of the reads that count
 	if s.File != "" {
@@ -112,6 +115,9 @@ func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, 
 		}
 		for _, f := range versionOf(&v.Message, false).Files {
 			t.files[f.ID] = true
+		}
+		if err := t.addFilesOfErased(ctx, &v); err != nil {
+			return nil, err
 		}
 	}
 	kinds := []event.Kind{event.KindFileUploaded, event.KindFileDownloaded}
@@ -232,8 +238,8 @@ func (t *tally) read(ctx context.Context, e *event.Envelope) error {
 			t.add(e.By, e.At, how{way: Uploaded})
 		}
 	case *event.FileDownloaded:
-		if e.Room == t.ID && (t.wholeRoom() || t.files[v.File]) {
-			t.add(e.By, e.At, how{way: Download})
+		if e.Room == t.ID {
+			t.addDownload(e, v.File, how{})
 		}
 	case *event.MessageSearched:
 		if len(v.Shown) > 0 {

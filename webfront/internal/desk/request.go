@@ -27,15 +27,13 @@ func (t *tally) looked(ctx context.Context, e *event.Envelope, read *event.Admin
 	}
 	switch {
 	case scope.File != "":
-		if t.wholeRoom() || t.files[scope.File] {
-			t.add(e.By, e.At, how{way: Download, purpose: read.Purpose, via: maybe.via})
-		}
+		t.addDownload(e, scope.File, how{purpose: read.Purpose, via: maybe.via})
 	case scope.Files && !scope.Messages: // before format 0.4: a download, or a page of messages
 		shown, err := t.shownBy(e)
 		if err != nil {
 			return err
 		}
-		if len(shown) == 0 && (t.wholeRoom() || len(t.files) > 0) {
+		if len(shown) == 0 && (t.wholeRoom() || len(t.files)+len(t.possibleFiles) > 0) {
 			t.add(e.By, e.At, maybe)
 		}
 	case t.File != "":

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/compliance/proof"
 	"parley/internal/export/handover"
 	"parley/internal/export/verdict"
 	"parley/internal/testutil/suite"
@@ -141,6 +142,15 @@ func (s *proofSender) checkGap(v verdict.Verdict, kind verdict.ProofKind, gap ve
 
 var markup = regexp.MustCompile(`<[^>]*>`)
 
+// withoutAdditionsOf07 returns the part of a verdict that a cover in the form of version 0.6 prints.
+func withoutAdditionsOf07(v verdict.Verdict) verdict.Verdict {
+	v.Summary = regexp.MustCompile(` (Nothing else|No other|Somebody erased) .*`).ReplaceAllString(v.Summary, "")
+	v.Gaps = slices.DeleteFunc(slices.Clone(v.Gaps), func(gap verdict.Gap) bool {
+		return strings.HasPrefix(gap.Text, "Not routine: ")
+	})
+	return v
+}
+
 func (s *proofSender) checkCover(files fs.FS, v verdict.Verdict) {
 	isExport := v.Proof == verdict.Export || v.Proof == verdict.SelectedExport
 	if v.Proof == verdict.Archive || isExport && s.earlierForm { // no cover, or that of an earlier release
@@ -149,6 +159,9 @@ func (s *proofSender) checkCover(files fs.FS, v verdict.Verdict) {
 	page, err := fs.ReadFile(files, "index.html")
 	must(s.t, err)
 	cover := html.UnescapeString(markup.ReplaceAllString(string(page), ""))
+	if isExport && strings.Contains(string(page), proof.PageFormat4) {
+		v = withoutAdditionsOf07(v)
+	}
 	for _, text := range append(v.GapTexts(), v.Summary) {
 		if !strings.Contains(cover, text) {
 			s.t.Errorf("%s: the cover does not say %q", v.Proof, text)

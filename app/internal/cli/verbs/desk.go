@@ -83,7 +83,8 @@ func desk() []Verb {
 				Option{Name: "name", Value: "NAME", Help: "without effect here: a browser saves the file under it"})}, "file", roles.MessageRead),
 		ofRoom(Verb{Words: "message readers", Short: "Show who got a message, a file, or anything of a room", Slow: true,
 			Long: "PERHAPS says that the device may not have been listening, " +
-				"or that the audit log has a query that may select it, but not its result.",
+				"that the audit log has a query that may select it, but not its result, " +
+				"or that an erased message may have had the downloaded file.",
 			Options: query(id("id", "only of the message with this id, with all its versions and files"), Option{Name: "file", Value: "ID", Help: "only of the file with this id"},
 				since, until, csv, via,
 				Option{Name: "skip", Kind: Number, Value: "N", Help: "leave out the first N rows"}, resultSize),

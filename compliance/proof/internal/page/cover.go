@@ -94,7 +94,7 @@ func (b *Book) End(f *Facts) error {
 		}
 	}
 	if PrintsVerdict(b.format) {
-		writeCheck(s, &f.Verdict)
+		writeCheck(s, b.format, &f.Verdict)
 	} else {
 		b.proven(s, f)
 		b.check(s, f)

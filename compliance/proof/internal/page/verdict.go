@@ -47,12 +47,16 @@ func writeList(s *sheet, title string, lines []string) {
 }
 
 // writeCheck says how to check a proof without trusting its sender, and what even that leaves open.
-func writeCheck(s *sheet, v *verdict.Verdict) {
+func writeCheck(s *sheet, format string, v *verdict.Verdict) {
+	version := "0.6"
+	if format == Format5 {
+		version = "0.7"
+	}
 	s.line(`<section id="check"><h2>How to check it</h2><ol>`)
-	s.line("<li><b>Get the verifier, but not from the sender</b>, because a forged verifier accepts anything. " +
-		"It is one file, <code>parley-verify.html</code>, version 0.6 or later. Ask your own IT staff to take it " +
-		"from a package of the open-source chat server parley, or to build it from parley’s source code with " +
-		"<code>make verifier</code>.</li>")
+	s.line("<li><b>Get the verifier, but not from the sender</b>, because a forged verifier accepts anything. "+
+		"It is one file, <code>parley-verify.html</code>, version %s or later. Ask your own IT staff to take it "+
+		"from a package of the open-source chat server parley, or to build it from parley’s source code with "+
+		"<code>make verifier</code>.</li>", version)
 	s.line("<li><b>Check any other copy before you use it.</b> With the same versions of parley and Go, that build " +
 		"always gives the same file. Get its checksum, in <code>parley-verify.SHA256SUMS</code>, from somebody " +
 		"other than the sender. It must match the output of " +

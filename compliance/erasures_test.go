@@ -1,0 +1,113 @@
+package compliance_test
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+	"time"
+
+	"parley/compliance"
+	"parley/compliance/adaptertest"
+	"parley/compliance/csv"
+	"parley/compliance/proof"
+	"parley/internal/export/verdict"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// expire lets two days pass, and purges a room whose category keeps messages for one day.
+func (f *firm) expire(id event.RoomID) {
+	category, _ := f.State().Category(adaptertest.General)
+	if category.Info.RetentionDays == 0 {
+		category.Info.RetentionDays = 1
+		f.Must(trusted(&chat.ChangeCategory{ID: category.ID, Info: category.Info, Revision: category.Revision}))
+	}
+	until := f.State().At()
+	f.Wait(48 * time.Hour)
+	room, _ := f.State().Room(id)
+	f.onNode(&chat.PurgeMessages{Room: id, Until: until, First: event.MessageRef{MessageID: 1, Offset: 1},
+		Last: event.MessageRef{MessageID: room.LastMessage, Offset: f.Head()}})
+}
+
+func (f *firm) wipe(by event.Principal, room event.RoomID) {
+	origin := chat.Origin{By: by, Trusted: true}
+	f.Must(chat.Request{Origin: origin, Command: &chat.ClearRoom{Room: room, Until: f.State().At()}})
+}
+
+func expectInVerdict(t *testing.T, v verdict.Verdict, wanted ...string) {
+	t.Helper()
+	said := strings.Join(strings.Fields(v.Text(true)), " ")
+	for _, want := range wanted {
+		if !strings.Contains(said, want) || v.Result != verdict.Proven {
+			t.Errorf("want %q in\n%s", want, v.Text(true))
+		}
+	}
+}
+
+func TestVerdictSaysWhoErasedWhatAndWhen(t *testing.T) {
+	f := newFirm(t)
+	f.say("ann", firmLobby, "old")
+	f.say("ann", firmDesk, "old")
+	f.expire(firmLobby)
+	expiry := "Routine expiry: a retention period of 1 day erased 1 message on " + verdict.Moment(f.State().At())
+	f.say("ann", firmLobby, "new")
+	f.say("ann", firmDesk, "new")
+	f.Wait(time.Hour)
+	f.wipe(staff("eve"), firmLobby) // it also covers the expired message
+	began := verdict.Moment(f.State().At())
+	f.wipe(staff("eve"), firmDesk)
+	wipe := `Not routine: "eve@firm.test" erased 3 messages between ` + began + " and " + verdict.Moment(f.State().At()) +
+		`, in the rooms "Desk", "Lobby", posted between `
+	f.wipe(staff("ann"), firmDesk) // too late to count
+	until := f.sayAndWait()
+	f.sayAndWait()
+	l := saltedLedger(t, f.World, 0, 1)
+	l.commitIndex(t)
+	l.page, l.knows07 = proof.PageFormat, true
+
+	q := compliance.Asked{People: []string{"ann"}, Until: until}
+	for _, q.SelectedOnly = range []bool{false, true} {
+		dir, key := l.exportPeriod(t, &csv.Kind, q)
+		top, pages := withPage(t, dir, key)
+		r := verified(t, top, key)
+		expectInVerdict(t, r.Verdict(), expiry, wipe, "Nothing else is missing", "Somebody erased 3 messages")
+		if r.Case.Page != proof.PageFormat4 || strings.Contains(pages, "outine") || strings.Contains(pages, "else is") {
+			t.Errorf("the cover, in the format %s, must stay as version 0.6 draws it", r.Case.Page)
+		}
+		if q.SelectedOnly {
+			expectInVerdict(t, r.Verdict(), "Who erased messages, when")
+			blamed := bytes.ReplaceAll(dir[proof.FileContext].Data, []byte("eve@"), []byte("dan@"))
+			if found := findings(t, dir, key, proof.FileContext, blamed); !strings.Contains(found, "was changed") {
+				t.Errorf("a sender can name another person: %q", found)
+			}
+		}
+	}
+
+	l.page, l.knows07 = "", false
+	dir, key := l.exportPeriod(t, &csv.Kind, q)
+	expectInVerdict(t, verified(t, dir, key).Verdict(), "This export does not say who erased 4 messages")
+	if bytes.Contains(dir[proof.FileContext].Data, []byte("erasures")) {
+		t.Error("the content of an earlier form has changed")
+	}
+	dir, key = l.exportPeriod(t, &csv.Kind, compliance.Asked{SelectedOnly: true, Rooms: []string{"Desk"}})
+	expectInVerdict(t, verified(t, dir, key).Verdict(), `"eve@firm.test" erased 2 messages`)
+}
+
+// The export does not disclose whom a hold covered, so the purge may have erased the message that it has kept.
+func TestVerdictDoesNotExcuseAWipeAfterAHold(t *testing.T) {
+	f := newFirm(t)
+	f.say("ann", firmLobby, "held")
+	f.say("ben", firmLobby, "not held")
+	f.Must(trusted(&chat.SetHold{Hold: "inquiry", Info: event.HoldInfo{Authors: []event.Principal{staff("ann")}}}))
+	f.expire(firmLobby)
+	f.Must(trusted(&chat.ReleaseHold{Hold: "inquiry"}))
+	l := saltedLedger(t, f.World, 0, 1)
+	dir, key := l.export(t, &csv.Kind, nil, []string{"ben"}, 1, f.Head())
+	expectInVerdict(t, verified(t, dir, key).Verdict(), "erased only by routine expiry")
+
+	f.wipe(staff("eve"), firmLobby)
+	l = saltedLedger(t, f.World, 0, 1)
+	dir, key = l.export(t, &csv.Kind, nil, []string{"ann"}, 1, f.Head())
+	expectInVerdict(t, verified(t, dir, key).Verdict(), `"eve@firm.test" may have erased 1 message`,
+		"The proof does not show who erased 1 message.")
+}

@@ -1,0 +1,41 @@
+package proof
+
+// This file finds out who erased the messages of a case, and when.
+
+import (
+	"cmp"
+	"slices"
+
+	"parley/internal/export/verdict"
+	"parley/log/event"
+)
+
+// countErasure notes the cause of a selected message's erasure for the verdict.
+func (c *comparison) countErasure(e *event.Head) {
+	if m, ok := event.MessageOf(&e.Envelope); ok && c.proof.Case != nil && c.show == nil {
+		c.report.Said.erasures.Add(c.erasureOf(e), e.Room, c.scene.Room(e.Room), m.At)
+	}
+}
+
+// erasureOf returns what the proof shows about the erasure of a message.
+func (c *comparison) erasureOf(e *event.Head) verdict.Erasure {
+	if c.vouched != nil {
+		// A selection of people has only their own removals, which can have come after the one that took effect.
+		if erasure, ok := verdict.ErasureIn(c.vouched.Erasures, e.Room, e.Offset); ok || len(c.proof.Case.People) > 0 {
+			return erasure
+		}
+	}
+	removals := c.removals.of(e, event.Offset(c.proof.Size)+1)
+	slices.SortFunc(removals, func(a, b *event.Head) int { return cmp.Compare(a.Offset, b.Offset) })
+	var erasure verdict.Erasure
+	for i, removal := range removals {
+		if next := verdict.ErasureBy(&removal.Envelope); i == 0 || erasure.IsRoutine() || !next.IsRoutine() {
+			erasure = next
+		}
+		erasure.Unsure = i > 0
+		if !c.opened.sealed(removal) { // a legal hold may have kept the message from a sealed purge
+			break
+		}
+	}
+	return erasure
+}

@@ -1,0 +1,39 @@
+package verdict
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"parley/log/event"
+)
+
+func TestManyErasuresStayShortAndNameEverybody(t *testing.T) {
+	const day = event.Time(24 * time.Hour)
+	var all Erasures
+	all.Add(Erasure{At: 1, By: event.NodePrincipal("n1")}, "desk", "", 0)
+	for n := range event.Time(30) {
+		for room := range 5 {
+			all.Add(Erasure{At: (n + 1) * day, By: "sip:eve@d.test"}, event.RoomID(fmt.Sprint("r", room)), "", 0)
+		}
+		all.Add(Erasure{At: (n + 1) * day, RetentionDays: 90}, "desk", "Desk", n*day)
+	}
+	v := Verdict{Gaps: all.Gaps()}
+	texts := v.GapTexts()
+	if len(texts) != 22 {
+		t.Fatal(strings.Join(texts, "\n"))
+	}
+	for i, want := range map[int]string{
+		0: `Not routine: "eve@d.test" erased 5 messages on 31 Jan 1970, 00:00:00 UTC, ` +
+			`in the rooms "r0", "r1", "r2" and 2 more, posted on 1 Jan 1970.`,
+		20: `Not routine: 51 more messages were erased between 1 Jan 1970 and 11 Jan 1970, ` +
+			`by "eve@d.test", the server (on an administrator's earlier order).`,
+		21: `Routine expiry: a retention period of 90 days erased 30 messages between 2 Jan 1970, 00:00:00 UTC and ` +
+			`31 Jan 1970, 00:00:00 UTC, in the room "Desk", posted between 1 Jan 1970 and 30 Jan 1970.`,
+	} {
+		if texts[i] != want {
+			t.Errorf("got  %s\nwant %s", texts[i], want)
+		}
+	}
+}

@@ -1,0 +1,55 @@
+package desk
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"parley/internal/admin/dump"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/history"
+)
+
+// erasingLog lacks the body of one event.
+type erasingLog struct {
+	dump.Source
+	erased event.Offset
+}
+
+func (l erasingLog) Read(from event.Offset, most int) ([]event.Envelope, error) {
+	run, err := l.Source.Read(from, most)
+	run = slices.Clone(run)
+	for i := range run {
+		if e := &run[i]; e.Offset == l.erased {
+			e.Event, e.Erased = event.WithoutBody(e.Event, e.Salted), true
+		}
+	}
+	return run, err
+}
+
+func TestErasedMessageGetsTheUploadsThatWaitedForIt(t *testing.T) {
+	r := newSIPRoom(t, event.Format06, 0)
+	post := func(id uint64, file event.FileID) {
+		link := event.Link{Kind: event.LinkFile, URI: chat.FileURI("d.test", lobby, file, ""), Name: "salaries"}
+		r.add("ann", &event.Posted{MessageID: id, Text: "look", Links: []event.Link{link}})
+	}
+	const postedBefore = "00000000-0000-4000-8000-000000000009"
+	r.add("ann", &event.FileUploaded{File: "abandoned"})
+	r.Pass(25 * time.Hour)
+	r.add("ann", &event.FileUploaded{File: postedBefore})
+	r.add("ann", &event.FileUploaded{File: sharedFile})
+	r.add("bob", &event.FileUploaded{File: "by another person"})
+	post(1, postedBefore)
+	post(2, sharedFile)
+	message := r.Appended()
+	r.add("ann", &event.FileUploaded{File: "later"})
+
+	d := deskOf(t, r.Log)
+	d.Log = erasingLog{r.Log, message}
+	got := &tally{room: &room{Desk: d, Room: chat.Room{ID: lobby}}, possibleFiles: map[event.FileID]bool{}}
+	err := got.addFilesOfErased(t.Context(), &version{Message: history.Message{Offset: message}})
+	if err != nil || len(got.possibleFiles) != 1 || !got.possibleFiles[sharedFile] {
+		t.Errorf("%v, %v", got.possibleFiles, err)
+	}
+}
