@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"parley/internal/export/culling"
+	"parley/internal/export/omission"
 	"parley/internal/past/logreplay"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -36,6 +37,8 @@ type Case struct {
 	Plan *culling.Plan
 	// OnSealed gets each selected event that the files lack because of Plan. Write calls it in turn with visit.
 	OnSealed func(Cut, *event.Envelope) error
+	// Omission, unless nil, leaves out what would reveal more than the subject of the case.
+	Omission *omission.Omission
 
 	withheld *withholding
 
@@ -378,7 +381,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 	}
 	filter := &Filter{rooms: set(c.Rooms), people: set(c.People), during: c.During, byOthers: c.ByOthers(),
 		isCase: true, full: c.Format == event.Format03}
-	filter.withheld, filter.sieve = c.withheld, culling.NewSieve(c.Plan)
+	filter.withheld, filter.omission, filter.sieve = c.withheld, c.Omission, culling.NewSieve(c.Plan)
 	if c.withheld != nil && !c.asked.SelectedOnly { // the reader counts the withheld messages among the received ones
 		c.withheld.note = c.received.note
 	}

@@ -361,7 +361,7 @@ func (c Cut) run(
 				yield(event.Envelope{}, err)
 				return
 			}
-			selected := c.filter.wants(c.dir, &e) && !c.filter.withholdsEvent(s, &e)
+			selected := c.filter.wants(c.dir, &e) && !c.filter.withholdsEvent(s, &e) && !c.filter.omits(&e)
 			sealed := selected && c.filter.seals(&e)
 			if sealed && c.filter.sealed != nil {
 				if err := c.filter.sealed(&e); err != nil {

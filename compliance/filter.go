@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/internal/export/culling"
+	"parley/internal/export/omission"
 	"parley/internal/past/logreplay"
 	"parley/internal/past/recipients"
 	"parley/internal/text/textkinds"
@@ -11,11 +12,8 @@ import (
 	"parley/projections/chat"
 )
 
-// The events whose texts need care in exports.
-var (
-	withMatchesOnly = set(textkinds.EventsExported(textkinds.WithMatches))
-	notExported     = set(textkinds.EventsExported(textkinds.NotExported))
-)
+// notExported has the events whose texts no export or feed gets.
+var notExported = set(textkinds.Events(func(k *textkinds.Kind) bool { return k.Exported == textkinds.NotExported }))
 
 // Filter selects the events for a feed: those in one of the rooms, or in a room that is in one of the categories at
 // that time. A case also selects people: what they did, wrote or imported. The nil Filter selects all.
@@ -36,6 +34,7 @@ type Filter struct {
 	full   bool // the case is in format 0.3
 
 	withheld *withholding // nil: no room is
+	omission *omission.Omission
 
 	sieve  *culling.Sieve              // of a case with a plan
 	sealed func(*event.Envelope) error // unless nil, gets each event that the sieve seals
@@ -100,6 +99,9 @@ func (f *Filter) beyond(e *event.Envelope) bool {
 // withholds reports whether the output lacks the words of a search. Verifiers of earlier formats demand them.
 func (f *Filter) withholds(e *event.Envelope) bool { return f.beyond(e) && (e.Salted || f.full) }
 
+// omits reports whether a case leaves out an event that it selects, because of what events of its kind can reveal.
+func (f *Filter) omits(e *event.Envelope) bool { return f != nil && f.omission.Omits(e) }
+
 // shown returns a selected event as the output may have it.
 func (f *Filter) shown(e event.Envelope) event.Envelope {
 	if f.alone() {
@@ -110,6 +112,9 @@ func (f *Filter) shown(e event.Envelope) event.Envelope {
 	}
 	if e.Kind().SecretBody() { // no output has it, so none lacks it, and none depends on when it was erased
 		e.Erased = false
+	}
+	if f != nil {
+		f.omission.Seal(&e)
 	}
 	if f.withholds(&e) {
 		search := *e.Event.(*event.MessageSearched)
@@ -137,7 +142,7 @@ func (f *Filter) wants(at *cursor, e *event.Envelope) bool {
 	if f == nil {
 		return true
 	}
-	if f.withoutMatches && withMatchesOnly[e.Kind()] {
+	if f.withoutMatches && omission.WithMatchesOnly(e.Kind()) {
 		return false
 	}
 	before := at.state

@@ -2,6 +2,7 @@ package compliance_test
 
 import (
 	"bytes"
+	"fmt"
 	"reflect"
 	"regexp"
 	"slices"
@@ -63,6 +64,10 @@ func TestUnsigned(t *testing.T) {
 	asked = compliance.Asked{First: 1, Withhold: []string{"secret name"}}
 	withheld, withheldKey := newLedger(t, privileged.World, 0).exportAs(t, &csv.Kind, nil, asked, privileged.Head())
 	inRSMF, rsmfKey := aliceFromSlack(t).caseOf(rsmfKind, "", compliance.Asked{First: 1})
+	indiscreet := indiscreetLedger(t)
+	indiscreet.page, indiscreet.knows07 = "", true
+	discreet, discreetKey := indiscreet.exportAll(t, &csv.Kind,
+		compliance.Asked{Withhold: []string{"secret name"}, WithoutMatches: true})
 
 	type alter func(unsigned)
 	group := func(g proof.CaseGroup) alter {
@@ -75,6 +80,9 @@ func TestUnsigned(t *testing.T) {
 		return func(u unsigned) { u.Case.Authors = []event.Tenures{{period}} }
 	}
 	type told func(*proof.Report) bool
+	vouchesForMentions := func(r *proof.Report) bool {
+		return strings.Contains(fmt.Sprint(r.Verdict().Vouched), "whom messages mention")
+	}
 	// TestAlteredProofOfAWall in package proof alters these.
 	fields := map[string]bool{"wall.id": true, "wall.since": true, "wall.until": true, "wall.held": true, "wall.unsalted_events": true}
 	for _, name := range []string{"id", "since", "until", "complete"} { // see TestSupervisionWithChangedFiles
@@ -204,6 +212,22 @@ func TestUnsigned(t *testing.T) {
 			func(u unsigned) { u.Case.FilesElsewhere = -1 }, nil},
 		{"case.without_policy_matches", "in an earlier format", inRooms, roomsKey,
 			func(u unsigned) { u.Case.WithoutMatches = true }, nil},
+		{"case.omitted_kinds", "denied", discreet, discreetKey, func(u unsigned) { u.Case.OmittedKinds = nil }, nil},
+		{"case.omitted_kinds", "with a kind that must be there", discreet, discreetKey,
+			func(u unsigned) { u.Case.OmittedKinds = append(u.Case.OmittedKinds, "message_imported") }, nil},
+		{"case.sealed_purges", "denied", discreet, discreetKey, func(u unsigned) { u.Case.SealedPurges = nil }, nil},
+		{"case.sealed_purges", "after the case", discreet, discreetKey,
+			func(u unsigned) { u.Case.SealedPurges = append(u.Case.SealedPurges, u.Last+1) }, nil},
+		{"case.mentioned.first", "before the case", discreet, discreetKey,
+			func(u unsigned) { u.Case.Mentioned[0].First = 0 }, nil},
+		{"case.mentioned.last", "after the case", discreet, discreetKey,
+			func(u unsigned) { u.Case.Mentioned[0].Last = u.Last + 1 }, nil},
+		{"case.mentioned.mention", "another", discreet, discreetKey,
+			func(u unsigned) { u.Case.Mentioned[0].Mention = "@eve" }, vouchesForMentions},
+		{"case.mentioned.person", "another", discreet, discreetKey,
+			func(u unsigned) { u.Case.Mentioned[0].Person = eve }, vouchesForMentions},
+		{"case.mentioned.name", "another", discreet, discreetKey,
+			func(u unsigned) { u.Case.Mentioned[0].Name = "Eve" }, vouchesForMentions},
 		{"case.with_rooms", "denied", inRooms, roomsKey, func(u unsigned) { u.Case.WithRooms = false }, nil},
 		{"case.with_rooms", "in the format of 0.4", inRooms, roomsKey,
 			func(u unsigned) { u.Format = proof.FormatCaseWithCustodians }, nil},

@@ -5,16 +5,12 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/internal/text/textkinds"
+	"parley/internal/export/omission"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/named"
 )
-
-// quotingKinds are the events outside of rooms whose free texts can name a room or quote its messages. Nothing says
-// which room that is, so a case that withholds any room withholds all of them.
-var quotingKinds = textkinds.Events(func(k *textkinds.Kind) bool { return k.QuotesRooms })
 
 // withholding has the rooms that a case leaves out although it selects them.
 type withholding struct {
@@ -45,7 +41,7 @@ func (f *Filter) withholdsEvent(before *chat.State, e *event.Envelope) bool {
 		return slices.ContainsFunc(search.Rooms, f.withholdsRoom) && !slices.ContainsFunc(search.Rooms, isShown)
 	}
 	if !f.withholdsRoom(e.Room) {
-		return slices.Contains(quotingKinds, e.Kind())
+		return omission.WithAllRoomsOnly(e.Kind())
 	}
 	if _, isMessage := event.MessageOf(e); isMessage && e.Offset > f.withheld.counted {
 		f.withheld.messages[e.Room]++

@@ -25,6 +25,13 @@ import (
 // privilegedWorld returns a pool in which every text of the room Board, or about it, has the word "secret". Board has
 // three messages, two of them by Bob. first is the first event after the rooms were created.
 func privilegedWorld(t *testing.T) (m *marked, first event.Offset) {
+	m, first = runningPrivilegedWorld(t)
+	m.do("node:n1", &chat.LoseNode{Node: "n1", Incarnation: 1, Reason: "silent"})
+	return m, first
+}
+
+// runningPrivilegedWorld is privilegedWorld before the loss of its node.
+func runningPrivilegedWorld(t *testing.T) (m *marked, first event.Offset) {
 	m = &marked{World: adaptertest.NewWorld(), t: t, board: adaptertest.Board}
 	lobby, board, alice, bob := adaptertest.Lobby, adaptertest.Board, adaptertest.Alice, adaptertest.Bob
 	admin := func(c chat.Command) { m.do("admin:root", c) }
@@ -73,7 +80,6 @@ func privilegedWorld(t *testing.T) (m *marked, first event.Offset) {
 	m.do("node:n1", &chatcmd.ResolveHold{Hold: hold.Name, Revision: hold.Revision, UpTo: m.Head(),
 		Custodians: holds.Fingerprint(hold.People(m.State().People()))})
 	m.approved(&chat.ReleaseHold{Hold: "secret hold", Reason: "secret"})
-	m.do("node:n1", &chat.LoseNode{Node: "n1", Incarnation: 1, Reason: "silent"})
 	return m, first
 }
 

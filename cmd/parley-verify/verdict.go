@@ -179,6 +179,11 @@ func withheldClauses(r *proof.Report) (out notes) {
 	if r.Case.WithoutMatches {
 		out = append(out, "not selected: the kinds of events that can reveal a content policy or its matches")
 	}
+	if kinds := r.Case.OmittedKinds; len(kinds) > 0 {
+		out = append(out, fmt.Sprintf("not selected, because they can reveal other rooms, withheld texts, legal holds "+
+			"or supervision: events of the kinds %q", kinds))
+	}
+	out.count(len(r.Case.SealedPurges), "withheld: the exceptions of %d purges")
 	return out
 }
 

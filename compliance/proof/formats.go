@@ -43,7 +43,8 @@ func (p *Proof) UseFormat06() {
 
 // needsVerifier07 reports whether a case has a field that verifiers of version 0.6 do not know.
 func (c *Case) needsVerifier07() bool {
-	return c.Culling != nil || c.Page == page.Format5
+	hasLists := len(c.OmittedKinds)+len(c.SealedPurges)+len(c.Mentioned) > 0
+	return hasLists || c.Culling != nil || c.Page == page.Format5
 }
 
 // UseFormat07IfNeeded gives the finished proof of a case the formats of version 0.7, if it has one of their fields.

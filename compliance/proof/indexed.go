@@ -180,7 +180,7 @@ func (p *Proof) scope(marker event.Offset) *index.Scope {
 	c := p.Case
 	anywhere := contents.NewCut(CaseName, p.First, p.Last, event.FeedInfo{}, contents.NewScene())
 	anywhere.Case, anywhere.Format, anywhere.Selection.Withheld = true, event.Format03, c.withheldRooms()
-	anywhere.Selection.WithoutMatches = c.WithoutMatches
+	anywhere.Selection.WithoutMatches, anywhere.Selection.OmittedKinds = c.WithoutMatches, c.OmittedKinds
 	return &index.Scope{
 		First: p.First, Last: p.Last, Marker: marker,
 		Period: event.Period{Since: c.Since, Until: c.Until}, ByPosting: c.ByPosting,

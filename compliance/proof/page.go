@@ -17,6 +17,7 @@ import (
 
 	"parley/compliance/proof/contents"
 	"parley/compliance/proof/internal/page"
+	"parley/internal/export/mentioned"
 	"parley/log/event"
 )
 
@@ -84,6 +85,7 @@ func newPaging(about *Case, scene *contents.Scene) *paging {
 	if about.Page != PageFormat {
 		book := page.NewWithAuthors(about.Page, about.Authors)
 		book.Restored, book.Hidden = about.Restored, about.Hidden
+		book.Mentioned = mentioned.NamesOf(about.Mentioned)
 		return &paging{Book: book, scene: scene.Room}
 	}
 	return &paging{Book: page.New(), scene: scene.Room}

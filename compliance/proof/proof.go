@@ -48,6 +48,7 @@ import (
 	"parley/compliance/proof/contents"
 	"parley/compliance/proof/internal/review"
 	"parley/internal/export/culling"
+	"parley/internal/export/mentioned"
 	"parley/internal/export/verdict"
 	"parley/internal/text/jsonerror"
 	"parley/log/event"
@@ -173,6 +174,13 @@ type Case struct {
 	Culling *culling.Plan `json:"culling,omitempty"`
 	// CulledLists has the SHA-256 of each of culling.Files, if Culling is set.
 	CulledLists map[string]tlog.Hash `json:"culled_lists,omitempty"`
+	// OmittedKinds has further kinds of events that the case does not select, because they can reveal other rooms,
+	// legal holds or supervision.
+	OmittedKinds []string `json:"omitted_kinds,omitempty"`
+	// SealedPurges has the selected purges that the case shows without the legal holds that they name, ascending.
+	SealedPurges []event.Offset `json:"sealed_purges,omitempty"`
+	// Mentioned names the people whom the texts of the case mention. Only the pool's signature vouches for it.
+	Mentioned []mentioned.Name `json:"mentioned,omitempty"`
 
 	Custodians
 }
@@ -279,7 +287,8 @@ func ParseProof(b []byte) (*Proof, error) {
 			FileProof, p.Case.Page, pageFormats)
 	}
 	if p.Case != nil {
-		err := errors.Join(p.checkCustodians(), p.Case.checkWithheld(), p.checkImportedDirect(), p.checkHidden())
+		err := errors.Join(p.checkCustodians(), p.Case.checkWithheld(), p.checkImportedDirect(), p.checkHidden(),
+			p.checkOmitted(), p.checkMentioned())
 		if err != nil {
 			return nil, err
 		}

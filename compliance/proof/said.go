@@ -303,6 +303,7 @@ func (c *comparison) reach(o event.Offset) error {
 				c.files.Selection.People, c.files.Selection.During, c.files.Case = c.proof.Case.People, c.proof.Case.During, true
 				c.files.Selection.Conversations, c.files.Selection.Received = c.proof.Case.Conversations, c.received
 				c.files.Selection.WithoutMatches = c.proof.Case.WithoutMatches
+				c.files.Selection.OmittedKinds = c.proof.Case.OmittedKinds
 			}
 			c.files.Selection.Withheld = c.proof.Case.withheldRooms()
 			if x := c.proof.Case; x != nil && x.ByPosting {
@@ -421,7 +422,7 @@ func (c *comparison) open(e *event.Head, d *delivery, wanted bool) (known parts,
 	adapter, isCase := c.files.Settings.Adapter, c.proof.Case != nil
 	known = c.opened.of[e.Offset]
 	rest := known
-	if wanted && e.LabelHash != nil && contents.Label(adapter, isCase, e.Event) {
+	if wanted && e.LabelHash != nil && contents.Label(adapter, isCase, e.Event) && !c.proof.Case.seals(e) {
 		if known.label, err = c.texts.of(e.Offset); err == nil && known.label == nil {
 			err = fmt.Errorf("the names in event %d (%s) are missing", e.Offset, e.Kind())
 		}

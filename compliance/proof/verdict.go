@@ -182,6 +182,11 @@ func (r *Report) coverage() sentences {
 	out.addIf(r.Case != nil && r.Case.WithoutMatches, "Policy matches were not selected, whether or not there "+
 		"are any. Nor were content policies, blocked texts, verdicts, and the records that can name "+
 		"them: administrators' reads, refusals, reasons, approvals and legal holds, and group claims at sign-ins.")
+	if c := r.Case; c != nil {
+		out.addIf(len(c.OmittedKinds) > 0, "Some kinds of records were not selected, because they can reveal other "+
+			"rooms, withheld texts, legal holds or supervision. No message is of such a kind. proof.json lists them.")
+		out.count(len(c.SealedPurges), "Erasures that are shown without their exceptions")
+	}
 	imported := 0
 	for _, n := range r.Said.Imported {
 		imported += n
@@ -228,6 +233,7 @@ func (r *Report) vouchedFacts() (out sentences) {
 			". A full proof would reveal other records, which a version before parley 0.3 stored.")
 	}
 	out.addIf(c.WithRooms, "Which messages these people received. They need not have seen them.")
+	out.addIf(len(c.Mentioned) > 0, "The names of the people whom messages mention.")
 	out.addIf(len(c.Groups) > 0, "Who was in the selected groups at the export. Former members are not included.")
 	out.addIf(len(c.Authors) > 0 || len(c.During) > 0 || r.Said.Adapter == contents.RSMF,
 		"Which addresses belong to one person.")

@@ -4408,7 +4408,7 @@ components:
           description: for people
           type: string
         perhaps:
-          description: it may not have arrived, or the log has only a query that may select it
+          description: it may not have arrived, or the log does not show exactly what was read
           type: boolean
         purpose:
           description: that the administrator gave, each of these times
@@ -8290,7 +8290,7 @@ paths:
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, once the pool writes format 0.6, a zip file has the verdict on its cover, and rsmf has joins and leaves; both need parley-verify 0.6. A loss or a trial copy gets that cover with any version. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, once the pool writes format 0.6, a zip file has the verdict on its cover, and rsmf has joins and leaves; both need parley-verify 0.6. A loss or a trial copy gets that cover with any version. With 7, once the pool writes format 0.7, the export names mentioned people and leaves out more of what can reveal other rooms, legal holds or supervision; it needs parley-verify 0.7 if that changes it. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
           in: query
           name: version
           schema:
@@ -8373,7 +8373,7 @@ paths:
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, once the pool writes format 0.6, a zip file has the verdict on its cover, and rsmf has joins and leaves; both need parley-verify 0.6. A loss or a trial copy gets that cover with any version. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, once the pool writes format 0.6, a zip file has the verdict on its cover, and rsmf has joins and leaves; both need parley-verify 0.6. A loss or a trial copy gets that cover with any version. With 7, once the pool writes format 0.7, the export names mentioned people and leaves out more of what can reveal other rooms, legal holds or supervision; it needs parley-verify 0.7 if that changes it. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
           in: query
           name: version
           schema:
@@ -8473,7 +8473,7 @@ paths:
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, once the pool writes format 0.6, a zip file has the verdict on its cover, and rsmf has joins and leaves; both need parley-verify 0.6. A loss or a trial copy gets that cover with any version. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the export names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, once the pool writes format 0.6, a zip file has the verdict on its cover, and rsmf has joins and leaves; both need parley-verify 0.6. A loss or a trial copy gets that cover with any version. With 7, once the pool writes format 0.7, the export names mentioned people and leaves out more of what can reveal other rooms, legal holds or supervision; it needs parley-verify 0.7 if that changes it. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
           in: query
           name: version
           schema:

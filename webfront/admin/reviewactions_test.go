@@ -145,6 +145,9 @@ func TestOlderHoldIsNoAnswerToAnItem(t *testing.T) {
 	item := s.write("alice", chat.Post{Text: "rude"})
 	s.drawSample()
 	s.wantActions(item, s.officer, "already held by boss")
+	if actions := s.table("", s.officer)[0]["Actions"]; !strings.HasPrefix(actions, "already held by admin:boss") {
+		t.Errorf("the CSV file must not name the hold: %q", actions)
+	}
 }
 
 func TestReviewWarnsOfAnAuthorWhoSeesHolds(t *testing.T) {

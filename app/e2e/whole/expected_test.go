@@ -7,9 +7,7 @@ import (
 
 // The kinds of findings that are known faults.
 const (
-	mentionMissed     = "the compliance search misses a mention that a colleague finds by the name"
-	withheldRoomLeaks = "an export has a topic feed on the room that it withholds"
-	secretRoomNamed   = "a person's export names a secret room that they do not know"
+	mentionMissed = "the compliance search misses a mention that a colleague finds by the name"
 )
 
 // An expectedFailure is a fault that is not mended yet, with steps that show it. Seeds go on after such a finding.
@@ -18,8 +16,6 @@ type expectedFailure struct{ oracle, kind, steps string }
 // expectedFailures are also in docs/known-issues.md. Whoever mends one deletes it here and there.
 var expectedFailures = []expectedFailure{
 	{"compliance search", mentionMissed, "share-file#1040007"},
-	{"withheld rooms", withheldRoomLeaks, "topic-feed#1040047"},
-	{"exports", secretRoomNamed, "barrier#1 enter#11"},
 }
 
 func isExpected(f finding) bool {

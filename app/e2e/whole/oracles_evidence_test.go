@@ -16,7 +16,7 @@ import (
 
 // exportCase returns all files of an eDiscovery export as one text.
 func (w *world) exportCase(query string) string {
-	return pooltest.ZipContents(w.t, w.officer().Must("GET /case/zip?format=jsonl&%s", query).Text, "")
+	return pooltest.ZipContents(w.t, w.officer().Must("GET /case/zip?version=7&format=jsonl&%s", query).Text, "")
 }
 
 // compareExportsWithShown checks that a person's export has every stored message that the person was sent, and no text
@@ -40,11 +40,8 @@ func compareExportsWithShown(w *world, complain complaint) {
 			if text.room == nil || text.room.direct || text.room.mayBeKnownTo(p) || text.isQuery() {
 				continue
 			}
-			kind := "a person's export has a text of a secret room that they do not know"
-			if text.kind == roomName {
-				kind = secretRoomNamed
-			}
-			complain(kind, "the export of %s has the %s %s", p, text.kind, text)
+			complain("a person's export has a text of a secret room that they do not know",
+				"the export of %s has the %s %s", p, text.kind, text)
 		}
 	}
 }
@@ -59,9 +56,7 @@ func searchExportsForWithheldRooms(w *world, complain complaint) {
 		exported := w.exportCase(selection + "&withhold_room=" + r.id)
 		for line := range strings.Lines(exported) {
 			leaked := slices.DeleteFunc(w.wordsIn(line).sorted(), func(text *word) bool { return text.room != r })
-			if slices.ContainsFunc(leaked, func(text *word) bool { return text.kind == topicFeedWord }) {
-				complain(withheldRoomLeaks, "%v of %s: %.500q", leaked, r, line)
-			} else if len(leaked) > 0 {
+			if len(leaked) > 0 {
 				complain("an export has a text of the room that it withholds", "%v of %s: %.500q", leaked, r, line)
 			}
 		}

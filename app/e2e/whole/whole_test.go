@@ -53,6 +53,8 @@ func TestMendedFaults(t *testing.T) {
 		"an export with a denied member is refused":  "only:export-and-import deny#10070",
 		"an export with the history off is refused":  "only:export-and-import post#90028 history#90035",
 		"a rejoin records history that was not sent": "post#1040045 sip-message#1040048 pause#1 sip-read#1040049",
+		"an export has a withheld room's topic feed": "topic-feed#1040047",
+		"an export names a room behind a barrier":    "barrier#1 enter#11",
 		"an answer reads what another sign-in has shown": "sip-sign-in#1040006 direct#1040040 pause#1 " +
 			"sip-message#1040048 pause#2",
 		"Who saw this? lacks the downloads of an erased message": "share-file#5 download#6 remove-message#7",

@@ -15,19 +15,21 @@ type verifierRelease string
 const (
 	verifier05 verifierRelease = "0.5"
 	verifier06 verifierRelease = "0.6"
+	verifier07 verifierRelease = "0.7"
 )
 
 func (r *verifierRelease) addTo(cmd *cobra.Command) {
-	cmd.Flags().Var(r, "for-verifier", "`RELEASE` of the recipient's parley-verify: 0.5 leaves out the cover with "+
-		"the verdict, unless that would conceal a loss or a trial copy; default: 0.6")
+	cmd.Flags().Var(r, "for-verifier", "`RELEASE` of the recipient's parley-verify: with 0.6, an eDiscovery export "+
+		"names no mentioned people, and warns if it reveals more than it would with 0.7; 0.5 also leaves out the "+
+		"cover with the verdict, unless that would conceal a loss or a trial copy; default: 0.7")
 }
 
 func (r *verifierRelease) String() string { return string(*r) }
 func (*verifierRelease) Type() string     { return "string" }
 
 func (r *verifierRelease) Set(value string) error {
-	if *r = verifierRelease(value); *r != verifier05 && *r != verifier06 {
-		return errors.New("use 0.5 or 0.6")
+	if *r = verifierRelease(value); *r != verifier05 && *r != verifier06 && *r != verifier07 {
+		return errors.New("use 0.5, 0.6 or 0.7")
 	}
 	return nil
 }

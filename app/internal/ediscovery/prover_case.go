@@ -103,7 +103,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	}
 	out.Knows05 = salted && q.Version >= adminapi.CaseVersion05
 	out.Knows06 = q.Version >= adminapi.CaseVersion06 && now.Uses(event.Format06) || c.Asked().WithoutMatches
-	out.Knows07 = q.Version >= adminapi.CaseVersion07 && now.Uses(event.Format07)
+	out.Knows07 = p.knows07(&q)
 	out.Cover = out.Knows06 || p.Trial
 	var made disclosure.Written
 	if q.Page {
@@ -128,6 +128,11 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	}
 	lacks.Unshown, lacks.Vouched = made.Unshown, made.Vouched
 	return lacks, nil
+}
+
+// knows07 reports whether a case may have the format of 0.7.
+func (p *Prover) knows07(q *adminapi.CaseQuery) bool {
+	return q.Version >= adminapi.CaseVersion07 && p.Views.State().Uses(event.Format07)
 }
 
 // NoIndexNote says why a case of only the selected events lacks the proof from the index, although it was asked for.
@@ -198,6 +203,11 @@ func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance
 	q.SetLimits(c.Limits())
 	messages := p.messagesOf(c, q, salted)
 	messages.tellLeftOut(ctx, q)
+	if q.RevealedKinds != nil && !p.knows07(q) {
+		if *q.RevealedKinds, err = messages.revealedKinds(ctx); err != nil {
+			return nil, false, err
+		}
+	}
 	if q.HasMatches != nil {
 		*q.HasMatches, err = messages.hasMatches(ctx)
 	}

@@ -175,7 +175,8 @@ type Selection struct {
 
 	Withheld []event.RoomID // rooms that a case leaves out, even if it selects them
 
-	WithoutMatches bool // no events that can reveal a content policy or its matches
+	WithoutMatches bool     // no events that can reveal a content policy or its matches
+	OmittedKinds   []string // further kinds that a case leaves out
 }
 
 // Written reports whether an event puts something before the readers of a room: a message, a file, a reaction, a pin
@@ -291,7 +292,7 @@ func (x *Selection) person(p event.Principal, at event.Time) bool {
 
 // has reports whether the archive has an event. s is the scene before it.
 func (x *Selection) has(s *Scene, e *event.Head) bool {
-	if x.WithoutMatches && canRevealMatches(e.Event) {
+	if x.WithoutMatches && canRevealMatches(e.Event) || slices.Contains(x.OmittedKinds, e.Kind().String()) {
 		return false
 	}
 	if x.Period != nil && !x.Period.Has(&e.Envelope, slices.Contains(x.People, e.By)) {

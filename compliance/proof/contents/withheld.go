@@ -18,7 +18,8 @@ func (x *Selection) shows(s *Scene, room event.RoomID) bool {
 
 func (x *Selection) isWithheld(room event.RoomID) bool { return slices.Contains(x.Withheld, room) }
 
-// withholds reports whether an event is in a withheld room, or has a free text that can name or quote one.
+// withholds reports whether an event is in a withheld room, or has a free text that can name or quote one. The
+// list is a part of the format.
 func (x *Selection) withholds(s *Scene, e *event.Head) bool {
 	if len(x.Withheld) == 0 {
 		return false

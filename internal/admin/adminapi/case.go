@@ -38,6 +38,9 @@ type CaseQuery struct {
 	LeftOut *ReceivedLeftOut
 	// HasMatches, unless nil, learns in the same way whether the people and the period have records of supervision.
 	HasMatches *bool
+	// RevealedKinds, unless nil, gets the kinds of events that the export has in full only because it is in a format
+	// before 0.7.
+	RevealedKinds *[]string
 }
 
 // CaseAround is the default of CaseQuery.Around.

@@ -10,7 +10,7 @@ import (
 // who acted when and where. The export has neither its label nor its body, and no record of it.
 //
 // The rules are a part of the proof format. They look only at stored bytes, so that a verifier gets the same result.
-// The nil Sieve seals nothing.
+// Package omission leaves out the other texts that can quote a message. The nil Sieve seals nothing.
 type Sieve struct {
 	plan     *Plan
 	linkedAt map[event.FileID]event.Offset // the first produced message that links to each file
@@ -46,8 +46,7 @@ func (s *Sieve) Seals(e *event.Envelope) bool {
 	case *event.MessagesRemoved: // before format 0.3, its body can have the words of its search
 		return !e.Salted || s.ReplacesLacking(v)
 	}
-	traits := e.Kind().Traits()
-	return traits.Reveals.Has(event.RevealsAnyRoom) && traits.Writes == event.No && traits.Erases == event.No
+	return false
 }
 
 // ReplacesLacking reports whether a removal may have put its text in the place of a message that is not produced.

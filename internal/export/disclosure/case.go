@@ -17,6 +17,7 @@ import (
 	"parley/compliance"
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
+	"parley/internal/export/mentioned"
 	"parley/internal/export/rsmf"
 	"parley/internal/export/verdict"
 	"parley/log/event"
@@ -152,6 +153,8 @@ type writing struct {
 	lists      *listWriter                 // of a case with a plan
 	keepSealed func(*event.Envelope) error // unless nil, gets each event that the plan seals
 
+	mentioned mentioned.Names
+
 	elsewhere map[event.FileID]bool // files of other rooms that selected messages link to
 	restored  contents.Restorations // the proof names only the rooms with selected events
 }
@@ -167,6 +170,10 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 		about:  proof.Case{Rooms: c.Rooms, People: c.People, During: c.During, Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting, Page: c.Page}}
 	w.index, w.elsewhere = asked.Index, map[event.FileID]bool{}
 	w.about.WithoutMatches = asked.WithoutMatches
+	if c.Knows07 {
+		c.Omission = OmissionOf(c.Case)
+		w.omission = c.Omission
+	}
 	if len(c.Withheld) > 0 {
 		w.seal = w.sealWithheld
 	}
@@ -287,6 +294,7 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 		if hidden[e.Offset] {
 			w.about.Hidden = append(w.about.Hidden, e.Offset)
 		}
+		w.learnMentions(cut, &e)
 		if contents.Unshown(w.Settings.Adapter, &e) {
 			w.Unshown.Add(e.Kind())
 		}
@@ -392,9 +400,9 @@ func (w *writing) complete(ctx context.Context) (*proof.Proof, error) {
 	if err := w.entries.Flush(); err != nil {
 		return nil, err
 	}
-	purges := map[event.Offset]bool{} // that are selected
+	purges := map[event.Offset]bool{} // that are selected with their labels
 	need, err := w.files(ctx, r.End, func(cut compliance.Cut, e *event.Envelope) error {
-		if e.Kind() == event.KindMessagesPurged {
+		if e.Kind() == event.KindMessagesPurged && !w.Omission.HasSealed(e.Offset) {
 			purges[e.Offset] = true
 		}
 		w.learnNames(cut, e)

@@ -16,6 +16,7 @@ import (
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
 	"parley/compliance/render"
+	"parley/internal/export/omission"
 	"parley/internal/export/verdict"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
@@ -69,6 +70,8 @@ type teller struct {
 	text   func(event.Offset, []byte) error // writes to the file texts
 	// seal, unless nil, gets the events of the file context and those to be opened, and returns which may be opened.
 	seal func(outside, named []event.Offset) ([]event.Offset, error)
+	// omission is that of the case, or nil.
+	omission *omission.Omission
 
 	cut       event.Offset          // the first event of the present one
 	begun     map[talk]bool         // conversations in it
@@ -96,7 +99,7 @@ func (t *teller) parts(adapter string, e *event.Envelope) (s stored, withBody bo
 	if s, err = t.stored(e.Offset); err != nil {
 		return s, false, err
 	}
-	if s.label != nil && contents.Label(adapter, t.isCase, e.Event) {
+	if s.label != nil && contents.Label(adapter, t.isCase, e.Event) && !t.omission.HasSealed(e.Offset) {
 		if err := t.text(e.Offset, s.label); err != nil {
 			return s, false, err
 		}

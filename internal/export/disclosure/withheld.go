@@ -14,6 +14,7 @@ func (w *writing) describeOmissions() {
 	for _, room := range w.Withheld {
 		w.about.Withheld = append(w.about.Withheld, proof.WithheldRoom{Room: room, Messages: w.WithheldMessages(room)})
 	}
+	w.about.OmittedKinds, w.about.SealedPurges = w.Omission.Result()
 	hasPlaceholders := false
 	if w.Knows05 {
 		hasPlaceholders = slices.ContainsFunc(w.People, event.Principal.Parked)

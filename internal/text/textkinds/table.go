@@ -27,31 +27,31 @@ var (
 	Messages = declare(Kind{
 		Name:   "messages",
 		Fields: Fields{event.KindPosted: "Text RTF Title", event.KindMessageImported: "Text RTF Title"},
-		Owner:  Author, SeenBy: RoomReaders, Searched: AsMessage, Exported: Always,
+		Owner:  Author, SeenBy: RoomReaders, Searched: AsMessage,
 		Held: true, Erased: WithMessage | ByRetention | WithRoom | WithPerson,
 	})
 	FileNames = declare(Kind{
 		Name:   "file names and links",
 		Fields: Fields{event.KindPosted: "Links.Name Links.URI", event.KindMessageImported: "Links.Name Links.URI"},
-		Owner:  Author, SeenBy: RoomReaders, Searched: AsMessage, Exported: Always,
+		Owner:  Author, SeenBy: RoomReaders, Searched: AsMessage,
 		Held: true, Erased: WithMessage | ByRetention | WithRoom | WithPerson,
 	})
 	FileExtensions = declare(Kind{
 		Name:   "file extensions",
 		Fields: Fields{event.KindFileUploaded: "Extension", event.KindFileDownloaded: "Extension"},
-		Owner:  Author, SeenBy: RoomReaders, Searched: NotSearched, Exported: Always,
+		Owner:  Author, SeenBy: RoomReaders, Searched: NotSearched,
 		Erased: Never, Stays: "proofs identify a file by its hash and extension",
 	})
 	Reactions = declare(Kind{
 		Name:   "reactions",
 		Fields: Fields{event.KindReacted: "Emoji", event.KindMessageImported: "Reactions.Emoji"},
-		Owner:  Author, SeenBy: RoomReaders, Searched: NotSearched, Exported: Always,
+		Owner:  Author, SeenBy: RoomReaders, Searched: NotSearched,
 		Held: true, Erased: WithMessage | ByRetention | WithRoom | WithPerson,
 	})
 	Replacements = declare(Kind{
 		Name:   "replacement texts",
 		Fields: Fields{event.KindMessagesRemoved: "Text"},
-		Owner:  Organisation, SeenBy: RoomReaders, Searched: AsMessage, Exported: Always,
+		Owner:  Organisation, SeenBy: RoomReaders, Searched: AsMessage,
 		Held: true, Erased: WithMessage | ByRetention | WithRoom, Stays: ofOrganisation,
 	})
 	RoomNames = declare(Kind{
@@ -59,7 +59,7 @@ var (
 		Fields: Fields{
 			event.KindRoomCreated: "Info.Name", event.KindRoomChanged: "Info.Name", event.KindRoomRemoved: "Name",
 		},
-		Owner: Author, SeenBy: RoomReaders, Searched: AsOtherText, Exported: Always,
+		Owner: Author, SeenBy: RoomReaders, Searched: AsOtherText,
 		Erased: Never, Stays: "archives and proofs identify rooms by them",
 	})
 	Topics = declare(Kind{
@@ -68,13 +68,13 @@ var (
 			event.KindRoomCreated: "Info.Topic Info.Description",
 			event.KindRoomChanged: "Info.Topic Info.Description",
 		},
-		Owner: Author, SeenBy: RoomReaders, Searched: AsOtherText, Exported: Always,
+		Owner: Author, SeenBy: RoomReaders, Searched: AsOtherText,
 		Held: true, Erased: WithRoom | WithPerson,
 	})
 	Profiles = declare(Kind{
 		Name:   "profiles",
 		Fields: Fields{event.KindProfileSet: "Title Status"},
-		Owner:  Author, SeenBy: Colleagues, Searched: AsOtherText, Exported: Always,
+		Owner:  Author, SeenBy: Colleagues, Searched: AsOtherText,
 		Held: true, Erased: WithPerson, Command: "user clear-profile",
 	})
 	Identities = declare(Kind{
@@ -83,80 +83,76 @@ var (
 			event.KindUserCreated: "Info", event.KindUserChanged: "Info", event.KindUserRenamed: "Info",
 			event.KindFormerAddressImported: "DisplayName", event.KindMessageImported: "AuthorName",
 		},
-		Owner: Account, SeenBy: Colleagues, Searched: NotSearched, Exported: Always,
+		Owner: Account, SeenBy: Colleagues, Searched: NotSearched,
 		Erased: Never, Stays: "information barriers and proofs identify people by them",
 	})
 	SearchWords = declare(Kind{
 		Name:   "search words",
 		Fields: Fields{event.KindMessageSearched: "Query.Text", event.KindMessagesRemoved: "Query.Text"},
-		Owner:  Author, SeenBy: Auditors, Searched: NotSearched, Exported: Always,
+		Owner:  Author, SeenBy: Auditors, Searched: NotSearched,
 		Held: true, Erased: WithMessage | WithRoom | WithPerson, Command: "message erase-search",
 	})
 	NotificationWords = declare(Kind{
 		Name:   "notification words",
 		Fields: Fields{event.KindPreferencesSet: "Words"},
-		Owner:  Author, SeenBy: OwnerOnly, Searched: NotSearched, Exported: Always,
+		Owner:  Author, SeenBy: OwnerOnly, Searched: NotSearched,
 		Held: true, Erased: WithPerson,
 	})
 	Sidebars = declare(Kind{
 		Name:   "topic feeds and sections",
 		Fields: Fields{event.KindSidebarSet: "TopicFeeds Sections"},
-		Owner:  Author, SeenBy: OwnerOnly, Searched: NotSearched, Exported: Always,
+		Owner:  Author, SeenBy: OwnerOnly, Searched: NotSearched,
 		Held: true, Erased: WithPerson,
 	})
 	Contacts = declare(Kind{
 		Name:   "contact lists",
 		Fields: Fields{event.KindContactsChanged: "Change"},
-		Owner:  Author, SeenBy: OwnerOnly, Searched: NotSearched, Exported: Always,
+		Owner:  Author, SeenBy: OwnerOnly, Searched: NotSearched,
 		Erased: Never, Stays: notErasable,
 	})
 	DeviceNames = declare(Kind{
 		Name:   "names of devices and second factors",
 		Fields: Fields{event.KindDevicePasswordIssued: "Name", event.KindFactorAdded: "Name"},
-		Owner:  Author, SeenBy: Administrators, Searched: NotSearched, Exported: Always,
+		Owner:  Author, SeenBy: Administrators, Searched: NotSearched,
 		Erased: Never, Stays: notErasable,
 	})
 	ClientSettings = declare(Kind{
 		Name:   "settings of SIP clients",
 		Fields: Fields{event.KindSettingPublished: "Setting.Content"},
-		Owner:  Author, SeenBy: OwnerOnly, Searched: NotSearched, Exported: Always,
-		QuotesRooms: true,
-		Erased:      Never, Stays: notErasable,
+		Owner:  Author, SeenBy: OwnerOnly, Searched: NotSearched,
+		Erased: Never, Stays: notErasable,
 	})
 	BlockedTexts = declare(Kind{
 		Name:   "blocked texts",
 		Fields: Fields{event.KindContentMatched: "Text"},
-		Owner:  Author, SeenBy: Supervisors, Searched: AsOtherText, Exported: WithMatches,
-		QuotesRooms: true, When: isBlocked,
+		Owner:  Author, SeenBy: Supervisors, Searched: AsOtherText,
+		When: isBlocked,
 		Held: true, Erased: WithMessage | ByRetention | WithRoom | WithPerson,
 	})
 	FlaggedCopies = declare(Kind{
 		Name:   "copies of flagged texts other than messages",
 		Fields: Fields{event.KindContentMatched: "Text"},
-		Owner:  Author, SeenBy: Supervisors, Searched: NotSearched, Exported: WithMatches,
-		QuotesRooms: true, When: event.FollowsItsText,
+		Owner:  Author, SeenBy: Supervisors, Searched: NotSearched,
+		When: event.FollowsItsText,
 		Held: true, Erased: WithMessage | ByRetention | WithRoom | WithPerson,
 	})
 	Matches = declare(Kind{
 		Name:   "policy matches",
 		Fields: Fields{event.KindContentMatched: "Matches"},
-		Owner:  Author, SeenBy: Supervisors, Searched: NotSearched, Exported: WithMatches,
-		QuotesRooms: true, RevealedBy: []event.Kind{event.KindMessagesShown},
+		Owner:  Author, SeenBy: Supervisors, Searched: NotSearched,
 		Held: true, Erased: WithMessage | ByRetention | WithRoom | WithPerson,
 	})
 	Policies = declare(Kind{
 		Name:   "content policies",
 		Fields: Fields{event.KindContentPolicySet: "Policy Info", event.KindContentPolicyRemoved: "Policy"},
-		Owner:  Organisation, SeenBy: Auditors, Searched: NotSearched, Exported: WithMatches,
-		QuotesRooms: true, RevealedBy: []event.Kind{event.KindGroupsClaimed},
+		Owner:  Organisation, SeenBy: Auditors, Searched: NotSearched,
 		Erased: Never, Stays: ofOrganisation,
 	})
 	Notes = declare(Kind{
 		Name:   "review notes",
 		Fields: Fields{event.KindMessageReviewed: "Note"},
-		Owner:  Organisation, SeenBy: Supervisors, Searched: NotSearched, Exported: WithMatches,
-		QuotesRooms: true,
-		Held:        true, Erased: WithMessage | WithRoom | WithPerson,
+		Owner:  Organisation, SeenBy: Supervisors, Searched: NotSearched,
+		Held: true, Erased: WithMessage | WithRoom | WithPerson,
 	})
 	Reports = declare(Kind{
 		Name:   "reporters' notes",
@@ -178,9 +174,8 @@ var (
 			event.KindAdminRead:    "Filter Purpose Disclosed.Words Disclosed.Name",
 			event.KindAdminRefused: "Request Reason",
 		},
-		Owner: Organisation, SeenBy: Auditors, Searched: NotSearched, Exported: WithMatches,
-		QuotesRooms: true,
-		Held:        true, Erased: WithMessage | WithRoom, Command: "message erase-search", Stays: ofOrganisation,
+		Owner: Organisation, SeenBy: Auditors, Searched: NotSearched,
+		Held: true, Erased: WithMessage | WithRoom, Command: "message erase-search", Stays: ofOrganisation,
 	})
 	Reasons = declare(Kind{
 		Name: "reasons, approval requests and legal holds",
@@ -190,9 +185,8 @@ var (
 			event.KindApprovalAsked: "What Reason Reach", event.KindApprovalGiven: "What Reason",
 			event.KindApprovalDropped: "What",
 		},
-		Owner: Organisation, SeenBy: Auditors, Searched: NotSearched, Exported: WithMatches,
-		QuotesRooms: true,
-		Erased:      Never, Stays: ofOrganisation,
+		Owner: Organisation, SeenBy: Auditors, Searched: NotSearched,
+		Erased: Never, Stays: ofOrganisation,
 	})
 	Configuration = declare(Kind{
 		Name: "other names, descriptions and settings",
@@ -210,7 +204,7 @@ var (
 			event.KindPoolRecovered: "Reason", event.KindCrossingAsked: "Reason",
 			event.KindDirectorySet: "Directory Info", event.KindNodeSettingsChanged: "Changes",
 		},
-		Owner: Organisation, SeenBy: Administrators, Searched: NotSearched, Exported: Always,
+		Owner: Organisation, SeenBy: Administrators, Searched: NotSearched,
 		Erased: Never, Stays: ofOrganisation,
 	})
 )

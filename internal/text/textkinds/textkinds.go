@@ -19,12 +19,8 @@ type Kind struct {
 	Owner    Owner
 	SeenBy   Audience
 	Searched Search
+	// Exported follows from what its events reveal (event.KindTraits.Reveals), unless the row says NotExported.
 	Exported Export
-	// QuotesRooms says that the text is outside rooms, and can name or quote any room. An export that withholds a room
-	// leaves out its events.
-	QuotesRooms bool
-	// RevealedBy are further events from which a reader can infer the text. Exports treat them like its own events.
-	RevealedBy []event.Kind
 
 	Held    bool // legal holds and minimum retention delay its erasure
 	Erased  Erasure
@@ -71,14 +67,13 @@ const (
 )
 
 // Export says whether an eDiscovery export contains a text, if it selects the event and has a format with all events.
-// Proofs disclose whole events, so all texts of an event need the same value. Verifiers have their own lists of what an
-// export may leave out, so a new event with WithMatches or QuotesRooms needs a new format of proofs.
+// Proofs disclose whole events, so all texts of an event need the same value.
 type Export uint8
 
 // The rules for exports.
 const (
 	Always      Export = iota + 1
-	WithMatches        // only if the export includes policy matches, because the text can reveal a policy or a match
+	WithMatches        // only if the export includes policy matches, because the text can reveal supervision or a hold
 	NotExported        // nor does a feed get it
 )
 
@@ -111,14 +106,13 @@ func Events(condition func(*Kind) bool) []event.Kind {
 	return slices.DeleteFunc(event.Kinds(), lacksIt)
 }
 
-// EventsExported returns the kinds of events to which a rule for exports applies, ascending.
-func EventsExported(rule Export) []event.Kind {
-	events := Events(func(k *Kind) bool { return k.Exported == rule })
-	for _, k := range table {
-		if k.Exported == rule {
-			events = append(events, k.RevealedBy...)
+// exportOf returns the rule for the texts of some events.
+func exportOf(fields Fields) Export {
+	optional := event.KindsRevealing(event.RevealsHolds | event.RevealsSupervision)
+	for stored := range fields {
+		if !slices.Contains(optional, stored) {
+			return Always
 		}
 	}
-	slices.Sort(events)
-	return slices.Compact(events)
+	return WithMatches
 }

@@ -87,7 +87,7 @@ func TestDeclarationsAreCompleteAndPossible(t *testing.T) {
 					t.Errorf("%s: %s has no text at %s", k.Name, stored, at)
 				}
 			}
-			if other := In(stored)[0]; other.Exported != k.Exported || other.QuotesRooms != k.QuotesRooms {
+			if other := In(stored)[0]; other.Exported != k.Exported {
 				t.Errorf("%s and %s share %s, so exports must treat them alike", k.Name, other.Name, stored)
 			}
 			if (k.Exported == NotExported || k.SeenBy == UninvolvedOfficers) && !stored.SecretBody() {

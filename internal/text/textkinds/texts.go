@@ -100,6 +100,9 @@ type field struct {
 
 // declare adds a kind to the table.
 func declare(kind Kind) *Kind {
+	if kind.Exported != NotExported {
+		kind.Exported = exportOf(kind.Fields)
+	}
 	table = append(table, &kind)
 	for stored, paths := range kind.Fields {
 		for _, l := range leavesOf(stored) {

@@ -64,7 +64,8 @@ func itemRow(item *adminapi.ReviewItem, isReport bool) []string {
 		if isReport { // the time would lead to one event, which names the message
 			when = "on " + second(action.At)[:len(time.DateOnly)]
 		}
-		actions = append(actions, fmt.Sprintf("%s by %s %s", action, action.By.Address(), when))
+		// The name of a legal hold would tell an examiner of an unrelated lawsuit.
+		actions = append(actions, fmt.Sprintf("%s by %s %s", action.Action, action.By.Address(), when))
 	}
 	return []string{
 		item.Item, item.Supervision, strings.Join(item.Sources, ", "), strings.Join(item.Policies, ", "), written,

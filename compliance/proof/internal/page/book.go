@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"parley/compliance/proof/contents"
+	"parley/internal/export/mentioned"
 	"parley/log/event"
 )
 
@@ -36,6 +37,8 @@ type Book struct {
 	Restored contents.Restorations
 	// Hidden has the messages to mark as hidden from users, ascending.
 	Hidden []event.Offset
+	// Mentioned has the names to show below the messages that mention people. It may be nil.
+	Mentioned *mentioned.Names
 
 	rooms    map[roomKey]*room
 	order    []*room // by name; what happened in no room is last

@@ -178,6 +178,9 @@ func (b *Book) body(x *entry) html {
 	if m.Text != "" {
 		add(`<p class="text" dir="auto">%s</p>`, escape(m.Text, true))
 	}
+	for _, person := range b.Mentioned.In(x.offset, m.Text) {
+		add(`<p class="fields">%s is %s</p>`, own(person.Mention), own(person.Name))
+	}
 	if x.Erased && !m.Replaces.Withdrawn {
 		add(`<p class="gone">%s</p>`, removed(x.removal))
 	}

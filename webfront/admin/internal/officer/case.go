@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
+	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -46,7 +47,9 @@ func (a *API) caseRoutes() []core.Route {
 		"for direct conversations; it needs parley-verify 0.5 if it has any. With 5, selected_only proves that " +
 		"nothing is missing, once the pool writes format 0.5, and needs parley-verify 0.5. With 6, once the pool " +
 		"writes format 0.6, a zip file has the verdict on its cover, and rsmf has joins and leaves; both need " +
-		"parley-verify 0.6. A loss or a trial copy gets that cover with any version. with_conversations and " +
+		"parley-verify 0.6. A loss or a trial copy gets that cover with any version. With 7, once the pool " +
+		"writes format 0.7, the export names mentioned people and leaves out more of what can reveal other rooms, " +
+		"legal holds or supervision; it needs parley-verify 0.7 if that changes it. with_conversations and " +
 		"groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file"}}
 	return []core.Route{
 		{Method: "GET", Path: "/case", Right: roles.LogRead, Recorded: true, Lines: true, Out: adminapi.FeedFile{}, Handle: a.ofCase(a.exportCase),
@@ -80,6 +83,7 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 		}
 		core.AddWarnings(w, q.Notes)
 		q.Limits, q.LeftOut, q.HasMatches = new(event.Disclosure), new(adminapi.ReceivedLeftOut), new(bool)
+		q.RevealedKinds = new([]string)
 		select {
 		case a.Rebuilds <- struct{}{}:
 			defer func() { <-a.Rebuilds }()
@@ -129,6 +133,9 @@ func caseQueryOf(r *http.Request) (q adminapi.CaseQuery, err error) {
 // caseWarnings says what a Prover has found that the exporter may not expect.
 func caseWarnings(q *adminapi.CaseQuery) []string {
 	warnings := q.LeftOut.Warnings("message")
+	if len(*q.RevealedKinds) > 0 {
+		warnings = append(warnings, revealedKindsWarning(q))
+	}
 	switch {
 	case !*q.HasMatches:
 		return warnings
@@ -139,6 +146,17 @@ func caseWarnings(q *adminapi.CaseQuery) []string {
 	return append(warnings, "this export includes policy matches or other records of supervision. As csv or jsonl, "+
 		"it reveals the names and terms of content policies, blocked texts and review notes. "+
 		"To leave them out, add --without-policy-matches, or without_policy_matches=true in the API")
+}
+
+// revealedKindsWarning says what an export reveals because it cannot have the format of 0.7.
+func revealedKindsWarning(q *adminapi.CaseQuery) string {
+	cure := "run `parley pool upgrade finish` and export again"
+	if q.Version < adminapi.CaseVersion07 {
+		cure = "export with parley 0.7 and without --for-verifier or --earlier-form, or give version=7 in the API"
+	}
+	return fmt.Sprintf("in this earlier format, the export can reveal secret or withheld rooms, information barriers, "+
+		"legal holds or supervision, by events of these kinds: %s. Read them before you hand it over, or %s",
+		strings.Join(*q.RevealedKinds, ", "), cure)
 }
 
 // zipVersion is the lowest CaseQuery.Version of zip files. Only verifiers that know it can read them.

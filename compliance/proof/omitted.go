@@ -1,0 +1,45 @@
+package proof
+
+import (
+	"fmt"
+	"slices"
+
+	"parley/internal/export/mentioned"
+	"parley/internal/export/omission"
+	"parley/log/event"
+)
+
+// checkOmitted returns an error if a case leaves out what it may not, or names events outside its range.
+func (p *Proof) checkOmitted() error {
+	if i := slices.IndexFunc(p.Case.OmittedKinds, omission.IsForbidden); i >= 0 {
+		return fmt.Errorf("%s: no case may leave out the events of the kind %s", FileProof, p.Case.OmittedKinds[i])
+	}
+	before := p.First - 1
+	for _, purge := range p.Case.SealedPurges {
+		if purge <= before || purge > p.Last {
+			return fmt.Errorf("%s: the sealed purges are not ascending events of the case", FileProof)
+		}
+		before = purge
+	}
+	return nil
+}
+
+// checkMentioned returns an error if a mentioned person belongs to no events of the case.
+func (p *Proof) checkMentioned() error {
+	isOutside := func(name mentioned.Name) bool {
+		return name.First < p.First || name.Last < name.First || name.Last > p.Last
+	}
+	if slices.ContainsFunc(p.Case.Mentioned, isOutside) {
+		return fmt.Errorf("%s: a mentioned person belongs to no events of the case", FileProof)
+	}
+	return nil
+}
+
+// seals reports whether an event is a purge whose label the case lacks. c may be nil.
+func (c *Case) seals(e *event.Head) bool {
+	if c == nil || e.Kind() != event.KindMessagesPurged {
+		return false
+	}
+	_, isListed := slices.BinarySearch(c.SealedPurges, e.Offset)
+	return isListed
+}

@@ -1,0 +1,33 @@
+package disclosure
+
+import (
+	"strings"
+	"unicode/utf8"
+
+	"parley/compliance"
+	"parley/internal/text/spans"
+	"parley/log/event"
+)
+
+// learnMentions notes whom the present event of a cut mentions. e must have only the text that the files show.
+func (w *writing) learnMentions(cut compliance.Cut, e *event.Envelope) {
+	message, _ := event.MessageOf(e)
+	if !w.Knows07 || !strings.ContainsAny(message.Text, spans.AtSigns) {
+		return
+	}
+	if imported, ok := e.Event.(*event.MessageImported); ok && imported.ByAdmin { // a replacement mentions nobody
+		return
+	}
+	then := cut.State()
+	for _, span := range then.Spans(message.Text, message.By, e.Offset) {
+		if span.Type != spans.Mention {
+			continue
+		}
+		person := event.Principal("sip:" + span.Address)
+		account, _ := then.User(person)
+		_, atSign := utf8.DecodeRuneInString(span.Text)
+		if name := account.Info.DisplayName; name != "" && !strings.EqualFold(name, span.Text[atSign:]) {
+			w.mentioned.Add(e.Offset, span.Text, person, name)
+		}
+	}
+}
