@@ -68,6 +68,7 @@ func TestUnsigned(t *testing.T) {
 	indiscreet.page, indiscreet.knows07 = "", true
 	discreet, discreetKey := indiscreet.exportAll(t, &csv.Kind,
 		compliance.Asked{Withhold: []string{"secret name"}, WithoutMatches: true})
+	culled, culledKey := newFalcon(t).ledger().exportEither(t, &csv.Kind, nil, compliance.Asked{})
 
 	type alter func(unsigned)
 	group := func(g proof.CaseGroup) alter {
@@ -228,6 +229,20 @@ func TestUnsigned(t *testing.T) {
 			func(u unsigned) { u.Case.Mentioned[0].Person = eve }, vouchesForMentions},
 		{"case.mentioned.name", "another", discreet, discreetKey,
 			func(u unsigned) { u.Case.Mentioned[0].Name = "Eve" }, vouchesForMentions},
+		{"case.culling.terms", "none", culled, culledKey, func(u unsigned) { u.Case.Culling.Terms = "" }, nil},
+		{"case.culling.terms", "others", culled, culledKey, func(u unsigned) { u.Case.Culling.Terms = "osprey" },
+			func(r *proof.Report) bool { return r.Case.Culling.Terms == "osprey" }},
+		{"case.culling.around", "more", culled, culledKey, func(u unsigned) { u.Case.Culling.Around = 7 },
+			func(r *proof.Report) bool { return r.Case.Culling.Around == 7 }},
+		{"case.culling.listed.first", "with a produced message", culled, culledKey,
+			func(u unsigned) { u.Case.Culling.Listed[1].First-- }, nil},
+		{"case.culling.listed.last", "without a listed message", culled, culledKey,
+			func(u unsigned) { u.Case.Culling.Listed[0].Last = 1 }, nil},
+		{"case.culling.withheld.offset", "another", culled, culledKey,
+			func(u unsigned) { u.Case.Culling.Withheld[0].Offset++ }, nil},
+		{"case.culling.withheld.reason", "another", culled, culledKey,
+			func(u unsigned) { u.Case.Culling.Withheld[0].Reason = "trade secret" }, nil},
+		{"case.culled_lists", "none", culled, culledKey, func(u unsigned) { u.Case.CulledLists = nil }, nil},
 		{"case.with_rooms", "denied", inRooms, roomsKey, func(u unsigned) { u.Case.WithRooms = false }, nil},
 		{"case.with_rooms", "in the format of 0.4", inRooms, roomsKey,
 			func(u unsigned) { u.Format = proof.FormatCaseWithCustodians }, nil},
