@@ -169,5 +169,5 @@ func TestReviewNamesWhoErasedTheAuthor(t *testing.T) {
 	s.eraseUser("alice", "")
 	s.decide(item, "violation", "warned")
 	s.runJob(s.leaderJob())
-	s.wantActions(item, s.officer, "removed by boss")
+	s.wantActions(item, s.officer, "hidden by boss, removed by boss")
 }

@@ -110,9 +110,6 @@ func (a *API) startErasure(ctx context.Context, w http.ResponseWriter, upTo even
 var errDeletionPaused = chat.Refuse(chat.CodeConflict, "automatic deletion is paused")
 
 func (a *API) executeOrder(ctx context.Context, upTo event.Offset) error {
-	if a.isDeletionPaused() { // also if there is nothing to do, which can depend on a review
-		return errDeletionPaused
-	}
 	orders, err := a.Traces.Orders(ctx, a.Pool.State())
 	if err != nil {
 		return err
@@ -125,11 +122,14 @@ func (a *API) executeOrder(ctx context.Context, upTo event.Offset) error {
 	if _, err := executor.Execute(ctx, orders[len(orders)-1]); err != nil {
 		return err
 	}
+	if a.isDeletionPaused() { // also if there was nothing to erase, which can depend on a review
+		return errDeletionPaused
+	}
 	return executor.EraseLeftovers(ctx)
 }
 
 func (a *API) deleteAsNode(ctx context.Context, c chat.Command) error {
-	if a.isDeletionPaused() {
+	if traces.Deletes(c) && a.isDeletionPaused() {
 		return errDeletionPaused
 	}
 	node := chat.Origin{By: event.NodePrincipal(a.Node), Node: a.Node}.AsPool()

@@ -55,10 +55,18 @@ func (f *fixture) runJob(job *traces.Executor) {
 // reportAlice lets bob report a message of alice. It returns the offset of the item, which the note follows.
 func (p *place) reportAlice(id uint64, note string) event.Offset {
 	p.t.Helper()
+	return p.beginReport(id, note)()
+}
+
+// beginReport reads the message for reportAlice, and returns the function that sends the report.
+func (p *place) beginReport(id uint64, note string) func() event.Offset {
+	p.t.Helper()
 	m := p.target(id)
 	report := event.Report{Room: p.id, MessageID: id, Original: id, Offset: m.MessageOffset,
 		Author: userOrigin("alice").By, PostedAt: m.PostedAt, Reason: event.ReportOther, Note: note}
-	return p.pool.Must(p.t, userOrigin("bob"), &chatcmd.ReportMessage{Report: report}).Offset - 1
+	return func() event.Offset {
+		return p.pool.Must(p.t, userOrigin("bob"), &chatcmd.ReportMessage{Report: report}).Offset - 1
+	}
 }
 
 // closeWithNote lets an officer close an item of the officers' queue, and returns the offset of the note.
@@ -159,6 +167,8 @@ func TestUserEraseContinuesWhenProtectionEnds(t *testing.T) {
 	searched := p.search("alice", "oak")
 	p.expectInAnswer(p.eraseUser("alice", ""), "messages: 1", `messages (1): they stay at least while legal hold`,
 		`"matter"`, "uploads that were never posted", "messages (1): they go after a minimum retention of 2 days")
+	p.shows("-hello")
+	kept.shows("-hello")
 	p.runJob(job)
 	free.has()
 	p.has("hello")
@@ -174,7 +184,7 @@ func TestUserEraseContinuesWhenProtectionEnds(t *testing.T) {
 	free.say("alice", "after the order")
 	p.runJob(job)
 	kept.has()
-	free.has("after the order")
+	free.shows("after the order")
 }
 
 func TestUserEraseRevealsNoReview(t *testing.T) {
@@ -204,7 +214,7 @@ func TestUserEraseRevealsNoReview(t *testing.T) {
 		want[admin.Removed](p.fixture, 200, "DELETE", "/holds/probe", "")
 		if job := p.leaderJob(); review {
 			p.runJob(job)
-			p.has("before", "rude", "stop")
+			p.shows("-before -rude stop")
 			p.erased()
 			p.closeWithNote(report, "warned")
 			p.closeWithNote(blocked, "warned")
@@ -309,7 +319,7 @@ func TestUserEraseWaitsForTheDeletionGuard(t *testing.T) {
 	p := f.place("Desk", true)
 	p.say("alice", "a lost hold may cover this")
 	p.expectInAnswer(p.eraseUser("alice", ""), "pause of automatic deletion")
-	p.has("a lost hold may cover this")
+	p.shows("-a lost hold may cover this")
 }
 
 func TestInterruptedUserEraseIsContinued(t *testing.T) {
@@ -322,10 +332,12 @@ func TestInterruptedUserEraseIsContinued(t *testing.T) {
 	dying.Submit = func(ctx context.Context, c chat.Command) error {
 		return errors.Join(p.leaderJob().Submit(ctx, c), chat.ErrUnavailable)
 	}
-	if err := dying.Continue(t.Context()); !errors.Is(err, chat.ErrUnavailable) {
-		t.Fatal(err)
+	for range 3 { // two commands hide, and one removes
+		if err := dying.Continue(t.Context()); !errors.Is(err, chat.ErrUnavailable) {
+			t.Fatal(err)
+		}
 	}
-	p.has("hello")
+	p.shows("-hello")
 	p.runJob(p.leaderJob())
 	p.has()
 }
@@ -382,12 +394,15 @@ func TestRemovalsLeaveNotesOfOpenAndOtherItems(t *testing.T) {
 	p.erased(open + 1)
 }
 
-// interruptedJob returns a leader's job that lets something happen just before its first command.
-func (f *fixture) interruptedJob(meanwhile func()) *traces.Executor {
+// interruptedJob returns a leader's job that lets something happen just before its first command that deletes, or
+// before its first one that hides.
+func (f *fixture) interruptedJob(deletes bool, meanwhile func()) *traces.Executor {
 	job := f.leaderJob()
 	var once sync.Once
 	job.Submit = func(ctx context.Context, c chat.Command) error {
-		once.Do(meanwhile)
+		if traces.Deletes(c) == deletes {
+			once.Do(meanwhile)
+		}
 		return f.leaderJob().Submit(ctx, c)
 	}
 	return job
@@ -405,7 +420,8 @@ func TestUserEraseNoticesAReportMadeMeanwhile(t *testing.T) {
 		}
 		p.orderErasure()
 		var item event.Offset
-		job := p.interruptedJob(func() { item = p.reportAlice(id, "why") })
+		sendReport := p.beginReport(id, "why")
+		job := p.interruptedJob(true, func() { item = sendReport() })
 		p.runJob(job)
 		p.has("rude")
 		other.has()
@@ -419,10 +435,36 @@ func TestUserEraseTakesAnEditMadeMeanwhile(t *testing.T) {
 	p := newPlace(t, true)
 	id := p.say("alice", "first")
 	p.orderErasure()
-	job := p.interruptedJob(func() { p.correct(id, "second") })
+	job := p.interruptedJob(false, func() { p.correct(id, "second") })
 	p.runJob(job)
 	p.runJob(job)
 	p.has()
+}
+
+func TestUserEraseHidesHeldMessagesWhateverHappensMeanwhile(t *testing.T) {
+	p := newPlace(t, true)
+	id, ofBob := p.say("alice", "first"), p.say("bob", "goes")
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/matter", `{"user_uri":["alice"]}`)
+	p.orderErasure()
+	job := p.interruptedJob(false, func() {
+		p.correct(id, "second")
+		p.takes(1, rm, fmt.Sprintf(`{"id":%d,"remove":true}`, ofBob))
+	})
+	p.runJob(job)
+	p.runJob(job)
+	p.shows("-first -second")
+}
+
+func TestReviewerReadsWhatUserEraseHasHidden(t *testing.T) {
+	p := newPlace(t, true)
+	p.obeyReviews()
+	p.say("alice", "context")
+	item := p.reportAlice(p.say("alice", "rude"), "why")
+	token := p.issue("olga", "compliance-officer")
+	p.eraseUser("alice", "")
+	p.shows("-context -rude")
+	shown := p.do("GET", "/review/context?item="+event.ReviewItem{Offset: item}.String(), "", as(token)...).Body.String()
+	p.expectInAnswer(shown, `"context"`, `"rude"`, `"action":"hidden","by":"admin:`)
 }
 
 func TestUserEraseDuringAPause(t *testing.T) {
@@ -432,7 +474,7 @@ func TestUserEraseDuringAPause(t *testing.T) {
 	p.eraseUser("alice", "")
 	p.eraseUser("alice", "")
 	p.expectInAnswer(p.leaderJob().Continue(t.Context()), "paused")
-	p.has("a lost hold may cover this")
+	p.shows("-a lost hold may cover this")
 	due := want[adminapi.PoolResumed](p.fixture, 200, "POST", "/resume?what_if=true", "{}").Due
 	if len(due.Uncounted) != 1 || !strings.Contains(due.Uncounted[0], "texts of alice@") {
 		t.Errorf("the preview names %q", due.Uncounted)
@@ -448,6 +490,7 @@ func TestWaitingUserEraseReadsNoMessages(t *testing.T) {
 	p.reportAlice(p.say("alice", "rude"), "why")
 	p.orderErasure()
 	p.runJob(job)
+	p.runJob(job) // it looks for edits that were made during the hiding
 	p.pool.Advance(3 * 24 * time.Hour)
 	want[objects.Hold](p.fixture, 200, "PUT", "/holds/other", `{"user_uri":["bob"]}`)
 	p.pool.Traces.History = func(context.Context, event.RoomID, uint64, uint64) ([]history.Message, error) {

@@ -192,6 +192,7 @@ func eraseUser(w *world) {
 	for _, m := range w.messages {
 		for _, text := range m.versions {
 			text.owed = text.owed || m.author == p
+			text.hidden = text.hidden || m.author == p
 		}
 	}
 }

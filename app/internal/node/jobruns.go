@@ -37,7 +37,7 @@ func (n *Node) erase(ctx context.Context) error {
 // erasureExecutor returns an executor that asks the deletion guard before each command: a run can take minutes.
 func (n *Node) erasureExecutor() *traces.Executor {
 	submit := func(ctx context.Context, c chat.Command) error {
-		if err := n.deletion.Check(); err != nil {
+		if err := n.deletion.Check(); err != nil && traces.Deletes(c) {
 			return err
 		}
 		_, err := n.agent.Submit(ctx, c)

@@ -130,7 +130,8 @@ func (r *Review) erasureOf(ctx context.Context, offset event.Offset) (_ *event.E
 	return r.actionCache.erasures[offset], err
 }
 
-// applicantOf returns who has asked for a removal. A node acts for the administrator who has run `user erase`.
+// applicantOf returns who has asked for a removal or a hiding. A node acts for the administrator who has run
+// `user erase`.
 func (r *Review) applicantOf(ctx context.Context, e *event.Envelope, item *reviews.Item) (event.Principal, error) {
 	if !isNode(e.By) || e.Kind() == event.KindMessagesPurged {
 		return e.By, nil
@@ -212,7 +213,11 @@ func (r *Review) actionsOn(ctx context.Context, item *reviews.Item) ([]adminapi.
 		}
 	}
 	if hidden := inRoom.hidden[item.Text]; hidden != nil {
-		add(howRemoved(hidden), "", hidden.By, hidden.At)
+		applicant, err := r.applicantOf(ctx, hidden, item)
+		if err != nil {
+			return nil, err
+		}
+		add(howRemoved(hidden), "", applicant, hidden.At)
 	}
 	for _, hold := range r.releasedHolds(item) {
 		if removed == nil || hold.Since < removed.Offset {

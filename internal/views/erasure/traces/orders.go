@@ -57,15 +57,25 @@ func (f *Finder) Orders(ctx context.Context, s *chat.State) (all Orders, err err
 type Executor struct {
 	Finder *Finder
 	State  func() *chat.State
-	// Submit gives a command in the name of the pool. It must fail while automatic deletion is paused.
+	// Submit gives a command in the name of the pool. While automatic deletion is paused, it must fail if the
+	// command Deletes.
 	Submit func(context.Context, chat.Command) error
 
 	executed map[event.Offset]pending // by the offset of the order
 }
 
-// Execute erases what an order covers and nothing protects. Profiles and the matches of messages become Leftovers.
+// Execute hides the messages that an order covers. Then it erases what the order covers and nothing protects. Profiles
+// and the matches of messages become Leftovers.
 func (x *Executor) Execute(ctx context.Context, order Order) (*PersonPlan, error) {
-	return x.Finder.planPerson(ctx, x.State(), order, x)
+	hidAny, err := x.hideMessages(ctx, order)
+	if err != nil {
+		return nil, err
+	}
+	plan, err := x.Finder.planPerson(ctx, x.State(), order, x)
+	if err == nil && hidAny {
+		plan.pending.nextRun = true // the author may have just edited a message
+	}
+	return plan, err
 }
 
 // Continue executes the orders of which something may have become erasable. It goes on after one that fails.

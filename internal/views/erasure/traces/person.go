@@ -103,14 +103,20 @@ func (f *Finder) PreviewPerson(ctx context.Context, s *chat.State, order *event.
 	return f.planPerson(ctx, s, Order{order, s.Offset() + 1}, nil)
 }
 
+func newPlanner(f *Finder, s *chat.State, order Order) *planner {
+	p := &planner{f: f, s: s, order: order,
+		rooms: map[event.RoomID]*roomTexts{}, items: map[event.Offset]bool{}, erased: map[event.Offset]bool{}}
+	p.Erased, p.Rooms, p.Stays = map[*textkinds.Kind]int{}, map[event.RoomID]int{}, map[Stay]int{}
+	return p
+}
+
 func (f *Finder) planPerson(ctx context.Context, s *chat.State, order Order, run *Executor) (*PersonPlan, error) {
 	rows, err := f.rows(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	p := &planner{f: f, s: s, order: order, holds: &holdings{s: s, rows: rows}, run: run,
-		rooms: map[event.RoomID]*roomTexts{}, items: map[event.Offset]bool{}, erased: map[event.Offset]bool{}}
-	p.Erased, p.Rooms, p.Stays = map[*textkinds.Kind]int{}, map[event.RoomID]int{}, map[Stay]int{}
+	p := newPlanner(f, s, order)
+	p.holds, p.run = &holdings{s: s, rows: rows}, run
 	p.pending = pending{since: s.At(), holds: s.KeepEpoch(), reviews: map[event.RoomID]event.Offset{}}
 	protectedRooms := sync.OnceValues(p.holds.protectedRooms)
 	p.hits = func(context.Context, event.Query, event.Offset) ([]event.RoomID, error) { return protectedRooms() }
