@@ -32,6 +32,7 @@ const (
 	firstTerm = " "
 
 	tagImportant = "\x09"
+	tagKey       = "\x0b" // with a key for the compliance search
 )
 
 const (
@@ -90,6 +91,7 @@ type row struct {
 	id         uint64
 	at         event.Time
 	room, text []byte // as appendRoom and appendPacked write them
+	original   []byte // see appendOriginal; usually empty
 }
 
 func parseRow(b []byte) (r row, err error) {
@@ -102,7 +104,9 @@ func parseRow(b []byte) (r row, err error) {
 		}
 		if n > 0 && size <= uint64(len(b)-n) {
 			r.room, r.text = b[:n+int(size)-1], b[n+int(size)-1:]
-			return r, nil
+			if r.original, r.text = cutOriginal(r.text); len(r.text) > 0 {
+				return r, nil
+			}
 		}
 	}
 	return r, fmt.Errorf("the search index has a message without a room, an id or a text: %w", event.ErrCorrupt)
@@ -151,13 +155,18 @@ func filterTags(room event.RoomID, m *event.ChatMessage) []string {
 }
 
 // messageDocument does without Bleve's mapping and analyzers, which cost more than the indexing itself.
-func messageDocument(e *event.Envelope, m *event.ChatMessage, text string, aside bool) *document.Document {
+// audited says that the text is that for auditors.
+func messageDocument(e *event.Envelope, m *event.ChatMessage, text string, aside, audited bool) *document.Document {
 	f := &field{terms: make(index_api.TokenFrequencies, min(len(text)/5, 100)+4), row: make([]byte, 0, len(text)+32)}
 	f.row = binary.BigEndian.AppendUint64(binary.AppendUvarint(f.row, m.ID), uint64(m.At))
-	f.row = appendPacked(appendRoom(f.row, e.Room), text)
+	f.row = appendRoom(f.row, e.Room)
 	for t := range words.Terms(text) {
 		f.terms[t] = present
 	}
+	if audited {
+		f.addForCompliance(m, text)
+	}
+	f.row = appendPacked(f.row, text)
 	joined, complete := words.JoinedTerms(text)
 	if !complete {
 		joined = []string{tagSplit}

@@ -7,6 +7,7 @@ import (
 	"math"
 	"time"
 
+	"parley/internal/text/compliancequery"
 	"parley/internal/text/words"
 	"parley/log/event"
 )
@@ -57,7 +58,8 @@ type MessageQuery struct {
 	NotBy       event.Principal // not under this address
 	PostedAfter event.Offset    // only messages of later events, and no imported ones; 0: all
 
-	synonyms map[string][]string
+	synonyms   map[string][]string
+	compliance *compliancequery.Query
 }
 
 // SetSynonyms lets each word or phrase of Text also find the phrases that a function returns for its folded form.
@@ -217,12 +219,18 @@ func (q *MessageQuery) selectionFor(users bool) (*selection, error) {
 	if q.PostedAfter != 0 {
 		s.without = append(s.without, tagImport)
 	}
-	var err error
-	if s.words, err = q.parse(); err != nil {
-		return nil, err
+	var n int
+	if q.compliance == nil {
+		var err error
+		if s.words, err = q.parse(); err != nil {
+			return nil, err
+		}
+		n = s.words.Size()
+	} else if n = q.compliance.Size(); n > 0 {
+		s.compliance = q.compliance
 	}
 	hasFilter := len(q.Rooms)+len(q.By) > 0 || q.HasFile || q.Important || q.From != 0 || q.To != 0
-	switch n := s.words.Size(); {
+	switch {
 	case n == 0 && (q.Text != "" || len(q.AnyPhrase) > 0 || users && !hasFilter):
 		return nil, invalid("there is no word to find; add one with a letter or a digit")
 	case n > maxWords && len(q.AnyPhrase) == 0:

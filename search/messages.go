@@ -15,7 +15,7 @@ import (
 
 const (
 	messagesName    = "messages"
-	messagesVersion = 11
+	messagesVersion = 12
 )
 
 func messagesKind(log projections.Source) kind {
@@ -46,10 +46,10 @@ func foldMessage(log projections.Source, b *bleve.Batch, e event.Envelope) (bool
 	users, auditors := textsOf(&m)
 	var err error
 	if !m.Unlogged {
-		err = b.IndexAdvanced(messageDocument(&e, &m, users, false))
+		err = b.IndexAdvanced(messageDocument(&e, &m, users, false, auditors == users))
 	}
 	if m.Unlogged || auditors != users {
-		err = errors.Join(err, b.IndexAdvanced(messageDocument(&e, &m, auditors, true)))
+		err = errors.Join(err, b.IndexAdvanced(messageDocument(&e, &m, auditors, true, true)))
 	}
 	return true, err
 }
@@ -65,7 +65,7 @@ func setAside(log projections.Source, b *bleve.Batch, o event.Offset) error {
 		return nil
 	}
 	_, text := textsOf(&m)
-	return b.IndexAdvanced(messageDocument(&run[0], &m, text, true))
+	return b.IndexAdvanced(messageDocument(&run[0], &m, text, true, true))
 }
 
 // errRemoval says that a removal names a message of the room with the offset of another event.

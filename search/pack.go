@@ -1,6 +1,7 @@
 package search
 
 import (
+	"encoding/binary"
 	"strings"
 	"unicode/utf8"
 )
@@ -13,6 +14,7 @@ const frequent = " etaoinsrhl"
 const (
 	plainText = iota
 	pairedText
+	originalText // see appendOriginal
 )
 
 // appendPacked appends a text as rows have it.
@@ -46,4 +48,22 @@ func appendUnpacked(b, packed []byte) []byte {
 		}
 	}
 	return b
+}
+
+// appendOriginal appends a text as it was written. It precedes the packed text in the few rows whose folding has lost
+// something that the compliance search needs, such as the capital in "seII".
+func appendOriginal(b []byte, text string) []byte {
+	return append(binary.AppendUvarint(append(b, originalText), uint64(len(text))), text...)
+}
+
+// cutOriginal is the inverse of appendOriginal. packed is empty if the bytes are damaged.
+func cutOriginal(b []byte) (original, packed []byte) {
+	if len(b) == 0 || b[0] != originalText {
+		return nil, b
+	}
+	size, n := binary.Uvarint(b[1:])
+	if n <= 0 || size > uint64(len(b)-1-n) {
+		return nil, nil
+	}
+	return b[1+n:][:size], b[1+n:][size:]
 }

@@ -34,6 +34,7 @@ type summary struct {
 
 	mu    panics.PlainMutex
 	terms []byte // those of texts, each between two line feeds; nil until a search needs them
+	keys  []byte // the same for those with tagKey
 }
 
 // summaries has the summaries of an index by the ids of their segments.
@@ -117,8 +118,20 @@ func (s *segment) walk(first, end string, visit func(string) bool) error {
 // containing visits the terms that have a part, until visit returns false. It looks through a copy of the terms, which
 // is several hundred times faster than a walk through Bleve's dictionary.
 func (s *segment) containing(part string, visit func(string) bool) error {
-	rest, err := s.allTerms()
-	for err == nil {
+	list, err := s.listOf(&s.terms, firstTerm, after(""))
+	visitContaining(list, part, visit)
+	return err
+}
+
+// keysContaining is containing for the terms with tagKey.
+func (s *segment) keysContaining(part string, visit func(string) bool) error {
+	list, err := s.listOf(&s.keys, tagKey, after(tagKey))
+	visitContaining(list, part, visit)
+	return err
+}
+
+func visitContaining(rest []byte, part string, visit func(string) bool) {
+	for {
 		at := bytes.Index(rest, []byte(part))
 		if at < 0 {
 			break
@@ -129,24 +142,24 @@ func (s *segment) containing(part string, visit func(string) bool) error {
 		}
 		rest = rest[end:]
 	}
-	return err
 }
 
-func (s *segment) allTerms() ([]byte, error) {
+// listOf returns a list of the summary, which has the terms from first to before end.
+func (s *segment) listOf(cached *[]byte, first, end string) ([]byte, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.terms == nil {
+	if *cached == nil {
 		list := []byte{'\n'}
-		err := s.walk(firstTerm, after(""), func(t string) bool {
+		err := s.walk(first, end, func(t string) bool {
 			list = append(append(list, t...), '\n')
 			return true
 		})
 		if err != nil {
 			return nil, err
 		}
-		s.terms = slices.Clone(list) // without spare capacity
+		*cached = slices.Clone(list) // without spare capacity
 	}
-	return s.terms, nil
+	return *cached, nil
 }
 
 // having returns those of some documents that have any of some terms.

@@ -28,7 +28,7 @@ func TestTruncatedSegmentIsAnError(t *testing.T) {
 			}
 			err := s.messages.read(func(all []*segment) error {
 				truncateSegments(t, dir)
-				_, err := all[0].allTerms()
+				_, err := all[0].listOf(&all[0].terms, firstTerm, after(""))
 				return err
 			})
 			if !strings.Contains(fmt.Sprint(err), "the search index is damaged") {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/RoaringBitmap/roaring/v2"
 
+	"parley/internal/text/compliancequery"
 	"parley/internal/text/words"
 	"parley/log/event"
 )
@@ -29,6 +30,8 @@ type selection struct {
 	without   []string   // tags that exclude a document
 	from, to  event.Time // both included
 	text      []byte     // for has
+
+	compliance *compliancequery.Query // in the place of words; may be nil
 }
 
 // selecting returns the selection of all messages in some rooms by some authors.
@@ -49,6 +52,9 @@ func (s *selection) has(r row) bool {
 		return false
 	}
 	s.text = appendUnpacked(s.text[:0], r.text)
+	if s.compliance != nil {
+		return s.compliance.FindsFolded(s.text, string(r.original))
+	}
 	return s.words.Finds(s.text)
 }
 
@@ -94,7 +100,11 @@ func (s *selection) candidates(ctx context.Context, in *segment) *candidates {
 	for i := range others {
 		c.mayMatch(ctx, &others[i])
 	}
-	if s.words.Size() > 0 {
+	if s.compliance != nil {
+		c.meet(ctx, s.compliance.Needs())
+		c.exact = false
+	}
+	if s.words.Size() > 0 || s.compliance != nil {
 		split.keep(tagSplit)
 		c.err = cmp.Or(c.err, split.err)
 		if !split.docs.IsEmpty() {
@@ -173,17 +183,23 @@ func (c *candidates) needs(ctx context.Context, patterns []words.Pattern, parts 
 		for _, p := range patterns {
 			c.exact = c.exact && p.Simple()
 			for _, n := range p.Needs {
-				switch {
-				case n.Part != part:
-				case part == words.Whole:
-					c.keep(n.Term)
-				case part == words.Beginning:
-					c.narrow(ctx, 1, func(visit func(string) bool) error { return c.walk(n.Term, after(n.Term), visit) })
-				default:
-					c.narrow(ctx, c.dict.Cardinality()/termsPerRow/termCost, func(visit func(string) bool) error { return c.containing(n.Term, visit) })
+				if n.Part == part {
+					c.need(ctx, n)
 				}
 			}
 		}
+	}
+}
+
+func (c *candidates) need(ctx context.Context, n words.Need) {
+	switch n.Part {
+	case words.Whole:
+		c.keep(n.Term)
+	case words.Beginning:
+		c.narrow(ctx, 1, func(visit func(string) bool) error { return c.walk(n.Term, after(n.Term), visit) })
+	default:
+		cost := c.dict.Cardinality() / termsPerRow / termCost
+		c.narrow(ctx, cost, func(visit func(string) bool) error { return c.containing(n.Term, visit) })
 	}
 }
 

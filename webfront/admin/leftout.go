@@ -15,7 +15,7 @@ const maxReadToCount = 20_000
 // furtherHits returns the core.FurtherHits of a search whose words were given as typed.
 func (a *API) furtherHits(l *listing, typed string) core.FurtherHits {
 	return func(ctx context.Context, among recipients.Received) (int, bool, error) {
-		if l.own.Typed.Size() == 0 || a.Search == nil {
+		if l.own.Typed == nil || a.Search == nil {
 			return a.readFurtherHits(ctx, l, among)
 		}
 		d, q := a.core.Desk(), desk.Question{Query: l.own.Query}

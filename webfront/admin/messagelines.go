@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"iter"
 	"net/http"
@@ -88,9 +89,16 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	scope.Rooms, scope.MessageID, scope.Conversations = l.roomIDs(), l.own.OnlyID(), l.byOthers.Rooms()
 	scope.Details = l.search // it shows, or at least counts, the names and topics that match
 	var leftOut adminapi.ReceivedLeftOut
+	d := a.core.Desk()
 	if l.search {
-		l.own.AsUsers()
-		l.anybody.AsUsers()
+		err = cmp.Or(l.own.AsSearch(r.Context(), d), l.anybody.AsSearch(r.Context(), d))
+	} else {
+		err = cmp.Or(l.own.WithSearch(r.Context(), d), l.anybody.WithSearch(r.Context(), d))
+	}
+	if err != nil {
+		return err
+	}
+	if l.search {
 		leftOut = a.core.LeftOut(r, audience, &scope, a.furtherHits(l, q.Filter))
 	}
 	if err := a.core.RecordRead(r, scope); err != nil {

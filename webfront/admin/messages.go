@@ -135,7 +135,7 @@ func (a *API) searchMessages(w http.ResponseWriter, r *http.Request) error {
 
 // narrow asks the indexes for the candidates of a selection. typed are its words as they were given. No rooms means all.
 func (a *API) narrow(ctx context.Context, s *chat.State, sel *core.Selection, typed string, in []event.RoomID) (err error) {
-	if sel.Typed.Size() > 0 && a.Search != nil {
+	if sel.Typed != nil && a.Search != nil {
 		d, asked := a.core.Desk(), desk.Question{Query: sel.Query, Rooms: in}
 		d.State, asked.Text = s, typed
 		if sel.Among, err = d.Among(ctx, asked); err != nil && chat.AsRefusal(err).Code != chat.CodeInvalid { // more words than the index takes

@@ -8,6 +8,8 @@ import (
 	"math"
 	"net/http"
 	"slices"
+	"strconv"
+	"strings"
 
 	"parley/internal/front/answer"
 	"parley/internal/views/erasure/traces"
@@ -54,6 +56,7 @@ type removal struct {
 	messages int             // that it takes
 	left     int             // messages without history that whole leaves because of a hold
 	spared   int             // messages that match the filter only without its punctuation
+	further  []uint64        // first versions of the messages that only the compliance search finds by the filter
 	replaced int             // messages that are not hidden because they have an administrator's text
 	offset   event.Offset    // of its last event that removed something
 }
@@ -98,7 +101,9 @@ func (x *removal) hits(ctx context.Context, query event.Query, before event.Offs
 		return nil, nil
 	}
 	sel := core.Selection{Query: query}
-	sel.AsUsers()
+	if err := sel.AsSearch(ctx, x.a.core.Desk()); err != nil {
+		return nil, err
+	}
 	if err := x.a.narrow(ctx, x.s, &sel, query.Text, nil); err != nil {
 		return nil, err
 	}
@@ -125,6 +130,9 @@ func firstVersion(m *core.StoredMessage) uint64 {
 func (x *removal) choose(ctx context.Context, sel core.Selection) error {
 	keeps, correctable := x.s.Keeps(x.room.ID), x.a.Now()-event.Time(chat.CorrectWithin)
 	filter := sel.Filter(x.s)
+	if err := sel.WithSearch(ctx, x.a.core.Desk()); err != nil {
+		return err
+	}
 	for m, err := range x.a.core.Find(ctx, x.s, x.room, sel) {
 		if err != nil {
 			return err
@@ -132,9 +140,16 @@ func (x *removal) choose(ctx context.Context, sel core.Selection) error {
 		if _, asked := slices.BinarySearchFunc(x.only, m.ID, func(r event.MessageRef, id uint64) int { return cmp.Compare(r.MessageID, id) }); x.only != nil && !asked {
 			continue
 		}
-		if sel.Query.Text != "" && !filter.HasSigns(match.Texts(m.Title, m.Text, m.RTF, m.Links)...) {
-			x.spared++
-			continue
+		if sel.Query.Text != "" {
+			texts := match.Texts(m.Title, m.Text, m.RTF, m.Links)
+			if !filter.Means(m.By, m.At, texts...) {
+				x.further = append(x.further, firstVersion(&m))
+				continue
+			}
+			if !filter.HasSigns(texts...) {
+				x.spared++
+				continue
+			}
 		}
 		if x.whole != nil {
 			if m.Unlogged && slices.ContainsFunc(keeps, func(k event.Keep) bool { return k.Covers(m.Offset, m.By, m.At) }) {
@@ -160,6 +175,8 @@ func (x *removal) choose(ctx context.Context, sel core.Selection) error {
 		}
 	}
 	x.to = min(x.to, x.room.LastMessage)
+	slices.Sort(x.further)
+	x.further = slices.DeleteFunc(slices.Compact(x.further), func(first uint64) bool { return x.firsts[first] })
 	return x.reachOlderVersions(ctx)
 }
 
@@ -368,12 +385,32 @@ func (x *removal) warn(w http.ResponseWriter, sel core.Selection) {
 	if x.spared > 0 {
 		w.Header().Add(WarningHeader, fmt.Sprintf("messages that match the filter only without its punctuation, and so are not selected: %d. To remove them too, leave the punctuation out, or name them by id", x.spared))
 	}
+	warnOfFurtherMessages(w, x.further)
 	if x.replaced > 0 {
 		w.Header().Add(WarningHeader, fmt.Sprintf("messages that stay because they have an administrator's text, which can be removed but not hidden: %d", x.replaced))
 	}
 	if !x.s.Uses(event.Format03) && x.messages > 0 && sel.Query.Text != "" {
 		w.Header().Add(WarningHeader, "records of searches and reads keep their words, because not all nodes run version 0.3 yet")
 	}
+}
+
+// warnOfFurtherMessages names the messages that the compliance search finds by the words of a filter, and that stay.
+func warnOfFurtherMessages(w http.ResponseWriter, ids []uint64) {
+	const mostListed = 50
+	if len(ids) == 0 {
+		return
+	}
+	var listed []string
+	for _, id := range ids[:min(len(ids), mostListed)] {
+		listed = append(listed, strconv.FormatUint(id, 10))
+	}
+	advice := "--id " + strings.Join(listed, ",")
+	if len(ids) > mostListed {
+		advice += fmt.Sprintf(" for the first %d", mostListed)
+	}
+	core.AddWarning(w, fmt.Sprintf("further messages that the compliance search finds by another spelling or by the "+
+		"name of a mentioned person, and that are not selected: %d. Read them with `parley message get --filter`. "+
+		"To include them, repeat the command without --filter, and with %s", len(ids), advice))
 }
 
 // warnOfErasedWords counts the searches and reads that lose their words.

@@ -106,7 +106,8 @@ var changedIn06 = regexp.MustCompile(
 	`(?m)^.*(version.*"projection":"(history|traces|receipts)"|"index":"messages".*it has version).*$`)
 
 // changedIn07 is changedIn06 for version 0.7.
-var changedIn07 = regexp.MustCompile(`(?m)^.*version.*"projection":"(history|threads)".*$`)
+var changedIn07 = regexp.MustCompile(
+	`(?m)^.*(version.*"projection":"(history|threads)"|"index":"messages".*it has version).*$`)
 
 // upgradeWithRollback takes all nodes of a pool of a release forward, back, and forward again while clients post. Then
 // it finishes the upgrade.

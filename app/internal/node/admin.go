@@ -115,6 +115,7 @@ func (n *Node) adminOptions() admin.Options {
 	o := admin.Options{Pool: n.admin(), Log: n.log, Node: n.id, Logger: n.logger, Now: n.raft.Now, NewID: uuid.NewString,
 		DigestMD5: n.cfg.SIP.DigestMD5, Vault: n.vault, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission,
 		Silent: n.members.Silent, Attempts: &n.attempts, Threads: n.views, SingleSignOn: n.provider,
+		Spans:          n.views.Mentions.Rows.Spans,
 		RemoteDownload: n.nodes.Download, MayBeRolledBack: n.mayBeRolledBack,
 		UnrecordedLoss: n.unrecordedLoss,
 

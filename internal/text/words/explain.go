@@ -1,14 +1,15 @@
 package words
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 )
 
-// Explain says which messages a query that Parse accepts finds, as in: with "do" and without "share".
+// Explain says which messages a query that ParseWithNear accepts finds, as in: with "do" and without "share".
 func Explain(text string) string {
-	p := parser{rest: slices.DeleteFunc(scan(text), isPunctuation), verbatim: true}
+	p := parser{rest: slices.DeleteFunc(scanWithNear(text), isPunctuation), verbatim: true}
 	q, err := p.any()
 	if err != nil {
 		return ""
@@ -21,6 +22,13 @@ func (q *Query) explain(negated, nested bool) string {
 	switch {
 	case q.Op == Not:
 		return q.Operands[0].explain(!negated, nested)
+	case q.Op == Near:
+		left, right := q.Operands[0].explain(false, true), q.Operands[1].explain(false, true)
+		near := fmt.Sprintf("%s at most %d words from %s", left, q.Distance, strings.ReplaceAll(right, `with "`, `"`))
+		if negated {
+			return "not (" + near + ")"
+		}
+		return near
 	case q.Op == Leaf && negated:
 		return "without " + strconv.Quote(q.Term)
 	case q.Op == Leaf:

@@ -20,8 +20,16 @@ type Intent struct {
 // a lone bracket, && or NOT. So a mistake is an error only if the text is plainly a query: it has an operator between
 // two words, and is no sentence in capitals.
 func IntentOf(text string) (Intent, error) {
-	tokens := scan(text)
 	_, mistake := Parse(text, Inside)
+	return intentOf(scan(text), mistake)
+}
+
+// IntentWithNear is IntentOf for a search that has NEAR/5. mistake says why the text is no valid query, or is nil.
+func IntentWithNear(text string, mistake error) (Intent, error) {
+	return intentOf(scanWithNear(text), mistake)
+}
+
+func intentOf(tokens []token, mistake error) (Intent, error) {
 	shouted := inCapitals(tokens)
 	switch {
 	case shouted && slices.Contains(tokens, notToken) && !hasKind(tokens, openBracket):

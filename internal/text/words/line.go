@@ -106,9 +106,20 @@ func LineHint(line string) string {
 	return ""
 }
 
+// scanWithNear is scan with the operator NEAR/5.
+func scanWithNear(text string) []token {
+	tokens := scan(text)
+	for i, t := range tokens {
+		if t.kind == foreignToken && nearOperator.MatchString(t.text) {
+			tokens[i].kind = operatorToken
+		}
+	}
+	return tokens
+}
+
 // scanLine is scan with the operators of a line.
 func scanLine(line string) []token {
-	tokens := scan(line)
+	tokens := scanWithNear(line)
 	for i, t := range tokens {
 		pair := ""
 		if i+1 < len(tokens) {
@@ -117,8 +128,6 @@ func scanLine(line string) []token {
 		switch {
 		case pair == "BUT NOT", pair == "FOLLOWED BY", pair == "PRECEDED BY":
 			tokens[i] = token{foreignToken, pair}
-		case t.kind == foreignToken && nearOperator.MatchString(t.text):
-			tokens[i].kind = operatorToken
 		case t.text == "WITHIN" && !inCapitals(tokens), isWord(t) && foreignNotation.MatchString(t.text):
 			tokens[i].kind = foreignToken
 		}
@@ -185,7 +194,7 @@ func lacksOperator(tokens []token) bool {
 	return false
 }
 
-// near reads one operand, and those that NEAR joins to it. A search has no such token.
+// near reads one operand, and those that NEAR joins to it. A user's search has no such token.
 func (p *parser) near() (Query, error) {
 	left, err := p.operand()
 	if err != nil {

@@ -37,8 +37,16 @@ var (
 //
 // A text without AND, OR and NOT means what AllOf says. Recorded searches are read again with this function, so the
 // meaning of a query that it accepts must not change.
-func Parse(text string, part Part) (Query, error) {
-	plain, tokens := AllOf(text, part), scan(text)
+func Parse(text string, part Part) (Query, error) { return parse(text, scan(text), part) }
+
+// ParseWithNear is Parse with the operator NEAR/5, which binds most tightly. Query.Finds takes it for AND, so the
+// caller must check the distance.
+func ParseWithNear(text string, part Part) (Query, error) {
+	return parse(text, scanWithNear(text), part)
+}
+
+func parse(text string, tokens []token, part Part) (Query, error) {
+	plain := AllOf(text, part)
 	if plain.Size() == 0 {
 		return plain, nil
 	}

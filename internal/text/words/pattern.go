@@ -27,7 +27,11 @@ const shortest = 3
 type Pattern struct {
 	pieces []piece // in this order, with only white space and punctuation between them
 	Needs  []Need  // a text that has the pattern has all of these
+	typed  string
 }
+
+// Typed returns the word or phrase as it was typed, but folded.
+func (p *Pattern) Typed() string { return p.typed }
 
 // Need is one of the Terms of a text, or a part of one.
 type Need struct {
@@ -91,6 +95,7 @@ func Phrase(text string) []Pattern {
 }
 
 func pattern(words []string, part Part) (p Pattern) {
+	p.typed = strings.Join(words, " ")
 	for _, w := range words {
 		w = strings.TrimLeftFunc(w, func(r rune) bool { return around(r) || strings.ContainsRune("<¿¡", r) })
 		w = strings.TrimRightFunc(w, func(r rune) bool { return around(r) || r == '>' || unicode.Is(unicode.Terminal_Punctuation, r) })

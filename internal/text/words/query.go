@@ -15,7 +15,7 @@ const (
 	Or             // at least one operand
 	Not            // not its only operand
 	Leaf           // the pattern; there are no operands
-	Near           // both operands, close to each other; only from ParseLine
+	Near           // both operands, close to each other; only from ParseLine and ParseWithNear
 )
 
 // Query is what a search looks for: patterns, combined by AND, OR and NOT. The zero value finds every text.
@@ -24,8 +24,7 @@ type Query struct {
 	Operands []Query
 	Pattern  Pattern
 
-	// Only ParseLine sets these.
-	Term     string // of a Leaf, as it was typed, in place of Pattern
+	Term     string // of a Leaf from ParseLine, as it was typed, in place of Pattern
 	Distance int    // of Near: the most words between its operands
 
 	oneWord bool // the operands are the readings of one word with seams

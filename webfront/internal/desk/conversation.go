@@ -192,7 +192,7 @@ func (r *room) said(all []version, at event.Time) (out Said, err error) {
 		if i > 0 {
 			out.Earlier = append(out.Earlier, out.MessageVersion)
 		}
-		out.MessageVersion = versionOf(&v.Message, v.unlogged)
+		out.MessageVersion = r.readVersionOf(&v.Message, v.unlogged)
 	}
 	if out.InThread, err = r.inThread(r.ID, all[0].ID); err != nil {
 		return out, err

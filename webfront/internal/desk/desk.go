@@ -10,6 +10,7 @@ import (
 
 	"parley/internal/admin/dump"
 	"parley/internal/past/logreplay"
+	"parley/internal/text/spans"
 	"parley/internal/views/auditindex"
 	"parley/internal/views/erasure/traces"
 	"parley/internal/views/threads"
@@ -30,6 +31,10 @@ type Desk struct {
 	Search   *search.Search    // nil: the same
 
 	Threads func() *threads.Index // nil: messages do not name their threads
+
+	Names *Names // nil: a search does not find mentions by name
+	// Spans parses a message with the accounts of its time, if it can. nil: the accounts of State count.
+	Spans func(text string, by event.Principal, at event.Offset) (all []spans.Span, ok bool)
 }
 
 // each visits the events first..last of the state that may answer one of some questions, and perhaps others.

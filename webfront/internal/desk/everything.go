@@ -50,8 +50,9 @@ func (d *Desk) findWithin(ctx context.Context, q Question, ranges recipients.Rec
 }
 
 // Matching returns those of some other texts that a question selects. What was received can be anybody's.
-func (d *Desk) Matching(q Question, byOthers recipients.Received, texts []OtherText) ([]SearchHit, error) {
-	a, err := d.prepare(q)
+func (d *Desk) Matching(ctx context.Context, q Question, byOthers recipients.Received, texts []OtherText,
+) ([]SearchHit, error) {
+	a, err := d.prepare(ctx, q)
 	if err != nil {
 		return nil, err
 	}

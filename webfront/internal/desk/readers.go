@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"parley/internal/past/logreplay"
+	"parley/internal/text/compliancequery"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -82,6 +83,8 @@ type tally struct {
 
 	acknowledged acknowledgements
 	inContextOf  map[event.Offset]bool // results of mayBeInContext, by reported message
+
+	searches map[recordedSearch]*compliancequery.Query // nil: it cannot be compiled
 }
 
 type rowKey struct {
@@ -245,7 +248,8 @@ func (t *tally) read(ctx context.Context, e *event.Envelope) error {
 		if len(v.Shown) > 0 {
 			t.gotBy(e, v.Endpoint, Searched, t.rangesOf(v.Shown)...)
 		} else if v.Found > 0 && slices.Contains(v.Rooms, t.ID) { // before format 0.3
-			t.got(e, how{way: Searched, perhaps: true, erased: e.Erased}, true, func(m *version) bool { return t.selects(v.Query, m) })
+			selects := func(m *version) bool { return t.selects(v.Query, m) }
+			t.got(e, how{way: Searched, perhaps: true, erased: e.Erased}, true, selects)
 		}
 	case *event.MessagesShown:
 		asked, err := t.event(e.Offset - 1)

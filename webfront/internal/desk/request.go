@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"parley/internal/text/compliancequery"
 	"parley/log/event"
 	"parley/projections/chat/match"
 )
@@ -41,7 +42,8 @@ func (t *tally) looked(ctx context.Context, e *event.Envelope, read *event.Admin
 			t.add(e.By, e.At, maybe)
 		}
 	case scope.Messages:
-		t.got(e, maybe, t.hadMessagesIn(&scope, e.Offset), func(v *version) bool { return t.disclosed(&scope, v) })
+		disclosed := func(v *version) bool { return t.disclosed(ctx, &scope, v) }
+		t.got(e, maybe, t.hadMessagesIn(&scope, e.Offset), disclosed)
 	}
 	return nil
 }
@@ -65,12 +67,48 @@ func (r *room) hadMessagesIn(scope *event.Disclosure, read event.Offset) bool {
 }
 
 // disclosed reports whether a version is within the limits of a scope.
-func (t *tally) disclosed(scope *event.Disclosure, v *version) bool {
+func (t *tally) disclosed(ctx context.Context, scope *event.Disclosure, v *version) bool {
 	if !scope.CoversMessage(t.known[v.ID]) {
 		return false
 	}
-	return scope.Match == "" || t.selects(event.Query{Text: scope.Words, Match: scope.Match,
-		CaseSensitive: scope.CaseSensitive, From: scope.Since, To: scope.Until}, v)
+	if scope.Match == "" {
+		return true
+	}
+	q := event.Query{Text: scope.Words, Match: scope.Match, CaseSensitive: scope.CaseSensitive,
+		From: scope.Since, To: scope.Until}
+	if v.Erased || q.CaseSensitive || q.Text == "" {
+		return t.selects(q, v)
+	}
+	isFilter := q.Match != event.MatchBoolean
+	return isFilter && t.selects(q, v) ||
+		t.selects(event.Query{From: q.From, To: q.To}, v) && t.searchFinds(ctx, q, v)
+}
+
+// recordedSearch is what a compiled search depends on.
+type recordedSearch struct {
+	text      string
+	match     event.Match
+	withNames bool
+}
+
+// searchFinds reports whether the compliance search finds a version by some words. If that is not known, it may.
+func (t *tally) searchFinds(ctx context.Context, q event.Query, v *version) bool {
+	const maxRemembered = 256
+	texts := match.Texts(v.Title, v.Text, v.RTF, v.Links)
+	key := recordedSearch{q.Text, q.Match, slices.ContainsFunc(texts, compliancequery.MayMention)}
+	compiled, known := t.searches[key]
+	if !known {
+		d := *t.Desk
+		if !key.withNames { // looking through all names takes milliseconds
+			d.Names = nil
+		}
+		if t.searches == nil || len(t.searches) == maxRemembered {
+			t.searches = map[recordedSearch]*compliancequery.Query{}
+		}
+		compiled, _ = d.Compile(ctx, q)
+		t.searches[key] = compiled
+	}
+	return compiled == nil || compiled.Size() > 0 && compiled.Finds(texts...)
 }
 
 // selects reports whether a query can select a version. If that is erased, any words can.

@@ -30,11 +30,17 @@ func (r *Review) addTexts(out *ItemInContext, item *reviews.Item) (err error) {
 			texts = append(texts, text)
 		}
 	}
+	addAsRead := func(stored, read string) {
+		add("text", read)
+		if read != stored && hasOtherTerms(stored, read, lexicons) { // a term is the name of an account
+			add("more", stored)
+		}
+	}
 	if item.MessageID == 0 {
-		add("text", match.Text)
+		addAsRead(match.Text, r.AsRead(match.Text, item.Author, item.Match, item.WrittenAt))
 	} else if version := out.versionAt(item.Text); version != nil && !version.ByAdmin {
 		add("title", version.Title)
-		add("text", version.Text)
+		addAsRead(version.Text, cmp.Or(version.AsRead, version.Text))
 		for _, file := range version.Files {
 			add("file", file.Name)
 		}
@@ -53,6 +59,14 @@ func (r *Review) addTexts(out *ItemInContext, item *reviews.Item) (err error) {
 		out.Matches = append(out.Matches, adminapi.ReviewMatch{Policy: m.Policy, Term: m.Term})
 	}
 	return nil
+}
+
+// hasOtherTerms reports whether a text has a term that another text lacks.
+func hasOtherTerms(text, other string, lexicons []*lexicon.Lexicon) bool {
+	found := matchesByText([]string{text, other}, lexicons)
+	return slices.ContainsFunc(found[0], func(m lexicon.Match) bool {
+		return !slices.ContainsFunc(found[1], func(o lexicon.Match) bool { return o.Term == m.Term })
+	})
 }
 
 // lexiconsOf returns a lexicon for each policy, with the terms that matched and the exceptions that it had then.

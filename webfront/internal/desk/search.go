@@ -10,7 +10,7 @@ import (
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
 
-	"parley/internal/text/words"
+	"parley/internal/text/compliancequery"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -19,7 +19,7 @@ import (
 	"parley/search"
 )
 
-// Question selects versions of messages. Its words mean what they mean in the search of users.
+// Question selects versions of messages. Package compliancequery says what its words mean.
 type Question struct {
 	event.Query                // without CaseSensitive
 	Rooms       []event.RoomID // empty: all
@@ -57,16 +57,16 @@ type candidate struct {
 // asked is a Question that is ready for many messages.
 type asked struct {
 	Question
-	words  words.Query
+	words  *compliancequery.Query
 	people event.Tenures
 	rooms  map[event.RoomID]bool
 }
 
-func (d *Desk) prepare(q Question) (*asked, error) {
+func (d *Desk) prepare(ctx context.Context, q Question) (*asked, error) {
 	a := &asked{Question: q, people: d.State.People().Find(q.Authors...), rooms: map[event.RoomID]bool{}}
 	var err error
-	if a.words, err = match.Typed(q.Query); err != nil {
-		return nil, chat.Refuse(chat.CodeInvalid, "%v", err)
+	if a.words, err = d.Compile(ctx, q.Query); err != nil {
+		return nil, err
 	}
 	if a.Text = strings.TrimSpace(q.Text); a.Text != "" && a.words.Size() == 0 {
 		return nil, chat.Refuse(chat.CodeInvalid, "there is no word to find; add one with a letter or a digit")
@@ -88,13 +88,7 @@ func (a *asked) means(room event.RoomID, m *history.Message) bool {
 	if a.hasFile && !slices.ContainsFunc(m.Links, func(l event.Link) bool { return l.Kind == event.LinkFile }) {
 		return false
 	}
-	return a.words.Size() == 0 ||
-		a.words.Finds([]byte(words.FoldText(strings.Join(match.Texts(m.Title, m.Text, m.RTF, m.Links), "\n"))))
-}
-
-// indexMatches has the search index's names for the matches. The default is search.AllWords.
-var indexMatches = map[event.Match]search.Match{
-	event.MatchOr: search.AnyWord, event.MatchExact: search.Phrase, event.MatchBoolean: search.Boolean,
+	return a.words.Size() == 0 || a.words.Finds(match.Texts(m.Title, m.Text, m.RTF, m.Links)...)
 }
 
 // order compares two messages as the hits are ordered.
@@ -109,9 +103,10 @@ func (q *Question) order(x, y candidate) int {
 // texts of administrators. Both lists are in order, and no message is in both.
 func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []search.Hit, others []candidate, err error) {
 	var upTo event.Offset
-	if d.Search != nil {
-		q := search.MessageQuery{Text: a.Text, Parts: search.AnyPart, Rooms: a.Rooms, From: a.From, Oldest: a.Oldest, Before: a.After, After: a.After,
-			Match: indexMatches[a.Match], HasFile: a.hasFile}
+	if d.Search != nil && !a.words.NeedsOriginals() {
+		q := search.MessageQuery{Text: a.Text, Rooms: a.Rooms, From: a.From, Oldest: a.Oldest,
+			Before: a.After, After: a.After, HasFile: a.hasFile}
+		q.SetCompliance(a.words)
 		if q.By, q.During = a.people.Split(); a.To != 0 {
 			q.To = a.To + 1
 		}
@@ -198,14 +193,14 @@ func (d *Desk) hit(ctx context.Context, a *asked, h search.Hit) (*SearchHit, eve
 	}
 	at := d.hitTime(m)
 	return &SearchHit{Room: h.Room, RoomName: room.Info.Name, Actor: d.actor(m.By, m.At),
-		MessageVersion: versionOf(m, unlogged), InThread: thread, Earlier: m.Newest != 0,
+		MessageVersion: d.readVersionOf(m, unlogged), InThread: thread, Earlier: m.Newest != 0,
 		Replaces: m.Replaces.MessageID, posted: at}, at, nil
 }
 
 // Find returns the first n hits by the time of posting, and how many there are from the first on; more than MaxCounted stands for any such number.
 // It misses nothing if the search index is behind, but then takes longer.
 func (d *Desk) Find(ctx context.Context, q Question, n int) (page []SearchHit, total int, err error) {
-	a, err := d.prepare(q)
+	a, err := d.prepare(ctx, q)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -244,7 +239,7 @@ func (d *Desk) Find(ctx context.Context, q Question, n int) (page []SearchHit, t
 
 // Among returns all messages that may match.
 func (d *Desk) Among(ctx context.Context, q Question) (auditindex.IDs, error) {
-	a, err := d.prepare(q)
+	a, err := d.prepare(ctx, q)
 	if err != nil {
 		return nil, err
 	}

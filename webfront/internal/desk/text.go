@@ -19,6 +19,8 @@ type MessageVersion struct {
 	Alert  bool         `json:"alert,omitempty"`
 	event.Traits
 
+	AsRead string `json:"as_read,omitempty" doc:"text with the names of the mentioned people, if that differs"`
+
 	Files     []SharedFile `json:"files,omitempty"`
 	More      []string     `json:"more,omitempty" doc:"what else its readers could see: addresses of links and words of the RTF form that text lacks"`
 	Withdrawn bool         `json:"withdrawn,omitempty" doc:"with this version the author has deleted the message"`
@@ -33,6 +35,15 @@ type SharedFile struct {
 	ID   event.FileID `json:"id" doc:"empty: it is not in this pool"`
 	Name string       `json:"name"`
 	Size uint64       `json:"size"`
+}
+
+// readVersionOf is versionOf with the text as its readers saw it.
+func (d *Desk) readVersionOf(m *history.Message, unlogged bool) MessageVersion {
+	v := versionOf(m, unlogged)
+	if read := d.AsRead(m.Text, m.By, m.Offset, m.At); read != m.Text && !m.ByAdmin {
+		v.AsRead = read
+	}
+	return v
 }
 
 func versionOf(m *history.Message, unlogged bool) MessageVersion {

@@ -16,7 +16,7 @@ const maxFileMessages = 1000
 func (d *Desk) UnsearchedFiles(ctx context.Context, q Question, byOthers recipients.Received, texts []OtherText,
 ) (count int, complete bool, err error) {
 	q = Question{Query: event.Query{From: q.From, To: q.To, Authors: q.Authors}, Rooms: q.Rooms}
-	others, err := d.Matching(q, byOthers, texts)
+	others, err := d.Matching(ctx, q, byOthers, texts)
 	if err != nil {
 		return 0, false, err
 	}

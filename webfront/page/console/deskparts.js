@@ -19,6 +19,7 @@ import { address, at, may, some } from "./request.js";
  * @property {number} offset
  * @property {string} at
  * @property {string} text
+ * @property {string} [as_read] the text with the names of mentioned people
  * @property {string} [title]
  * @property {{id: string, name: string, size: number}[]} [files]
  * @property {string[]} [more]
@@ -133,7 +134,8 @@ function marked(text, words) {
 /** @typedef {{id: string, name: string, size: number}} SharedFile */
 
 /**
- * drawContent shows what a version says, exactly as it was written: no markup is drawn, and no link can be followed.
+ * drawContent shows what a version says, with the names of mentioned people: no markup is drawn, and no link can be
+ * followed.
  * @param {Version} v
  * @param {object} how
  * @param {(text: string) => Child[]} how.mark highlights parts of a text
@@ -154,7 +156,7 @@ export function drawContent(v, { mark, fileLink, afterFile }) {
     "div",
     { class: "content" },
     v.title && el("p", { class: "written", dir: "auto" }, el("strong", {}, ...mark(v.title))),
-    v.text && el("p", { class: "written", dir: "auto" }, ...mark(v.text)),
+    v.text && el("p", { class: "written", dir: "auto" }, ...mark(v.as_read ?? v.text)),
     ...(v.more ?? []).map((text) =>
       el("p", { class: "written" }, badge("Also in it", "warn"), " ", el("bdi", {}, ...mark(text))),
     ),

@@ -26,6 +26,7 @@ type contextMessage struct {
 type messageVersion struct {
 	ID              uint64 `json:"message_id"`
 	At, Title, Text string
+	AsRead          string `json:"as_read"`
 	Files           []struct{ ID, Name string }
 	More            []string
 	Withdrawn       bool
@@ -147,7 +148,7 @@ func (v *messageVersion) content() string {
 	if v.Withdrawn {
 		return "(deleted by the author)"
 	}
-	parts := []string{fmt.Sprintf("%q", v.Text)}
+	parts := []string{fmt.Sprintf("%q", cmp.Or(v.AsRead, v.Text))}
 	if v.Title != "" {
 		parts = append(parts, fmt.Sprintf("title %q", v.Title))
 	}

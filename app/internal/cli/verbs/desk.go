@@ -59,7 +59,7 @@ func desk() []Verb {
 	return []Verb{
 		{Words: "message find", Short: "Show a page of the messages of all rooms, by the time of posting", Method: http.MethodGet, Path: "/messages/page", Right: roles.MessageRead,
 			Long: "It lists the newest messages first, with or without --filter. Combine words and phrases with " +
-				"AND, OR, NOT and brackets, as in '(merger OR \"next year\") NOT lunch'. " +
+				"AND, OR, NOT, NEAR/5 and brackets, as in '(merger OR \"next year\") NOT lunch'. " +
 				"The audit log records which messages were shown.",
 			Options: query(Option{Name: "filter", Also: "words", Value: "WORDS",
 				Help: "only messages with these words or phrases"},

@@ -5,14 +5,14 @@ import (
 	"context"
 	"iter"
 	"slices"
-	"strings"
 
-	"parley/internal/text/words"
+	"parley/internal/text/compliancequery"
 	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"
 	"parley/projections/history"
+	"parley/webfront/internal/desk"
 )
 
 // Selection says which messages of a room are meant.
@@ -21,7 +21,8 @@ type Selection struct {
 	IDs   []uint64       // ascending; none: any
 	Among auditindex.IDs // nil: all messages are read
 
-	Typed words.Query // in place of the text of query
+	Typed    *compliancequery.Query // in place of the text of Query; may be nil
+	searched *compliancequery.Query // as an alternative to that text; may be nil
 }
 
 // OnlyID returns the id to which the selection is limited, or 0 if it may have several messages.
@@ -46,18 +47,38 @@ func (sel *Selection) ranges(room *chat.Room) iter.Seq2[uint64, uint64] {
 	}
 }
 
-// AsUsers makes the words mean what they mean in the search of users: "C++" is not any c, as it is to a filter. Words that are
-// wanted as they are written, or that have only punctuation, stay a filter.
-func (sel *Selection) AsUsers() {
-	if typed, err := match.Typed(sel.Query); err == nil && typed.Size() > 0 && !sel.Query.CaseSensitive {
-		sel.Typed, sel.Query.Text = typed, ""
+// AsSearch makes the words mean what they mean in the compliance search: "C++" is not any c, as it is to a filter.
+// Words that are wanted as they are written, or that have only punctuation, stay a filter.
+func (sel *Selection) AsSearch(ctx context.Context, d *desk.Desk) (err error) {
+	if sel.Typed, err = sel.compile(ctx, d); sel.Typed != nil {
+		sel.Query.Text = ""
 	}
+	return err
+}
+
+// WithSearch also selects what the compliance search finds by the words of the filter.
+func (sel *Selection) WithSearch(ctx context.Context, d *desk.Desk) (err error) {
+	sel.searched, err = sel.compile(ctx, d)
+	return err
+}
+
+// compile returns nil if the compliance search cannot take the words. A recorded search may have invalid ones.
+func (sel *Selection) compile(ctx context.Context, d *desk.Desk) (*compliancequery.Query, error) {
+	if sel.Query.CaseSensitive {
+		return nil, nil
+	}
+	compiled, err := d.Compile(ctx, sel.Query)
+	if err != nil && chat.AsRefusal(err).Code != chat.CodeInvalid {
+		return nil, err
+	}
+	if compiled == nil || compiled.Size() == 0 {
+		return nil, nil
+	}
+	return compiled, nil
 }
 
 // Has reports whether the texts of a message have the typed words.
-func (sel *Selection) Has(texts []string) bool {
-	return sel.Typed.Size() == 0 || sel.Typed.Finds([]byte(words.FoldText(strings.Join(texts, "\n"))))
-}
+func (sel *Selection) Has(texts []string) bool { return sel.Typed == nil || sel.Typed.Finds(texts...) }
 
 // StoredMessage is a message of the history, or one that only the log has.
 type StoredMessage struct {
@@ -210,14 +231,19 @@ func (a *Server) Find(ctx context.Context, s *chat.State, room chat.Room, sel Se
 
 // Of returns the candidates that are selected.
 func (sel *Selection) Of(s *chat.State, candidates iter.Seq2[StoredMessage, error]) iter.Seq2[StoredMessage, error] {
-	means := sel.Filter(s)
+	withoutWords := Selection{Query: event.Query{From: sel.Query.From, To: sel.Query.To, Authors: sel.Query.Authors}}
+	means, scope := sel.Filter(s), withoutWords.Filter(s)
+	selects := func(m *StoredMessage, texts []string) bool {
+		return means.Means(m.By, m.At, texts...) && sel.Has(texts) ||
+			sel.searched != nil && scope.Means(m.By, m.At) && sel.searched.Finds(texts...)
+	}
 	return func(yield func(StoredMessage, error) bool) {
 		for m, err := range candidates {
 			var texts []string
-			if sel.Query.Text != "" || sel.Typed.Size() > 0 {
+			if sel.Query.Text != "" || sel.Typed != nil {
 				texts = match.Texts(m.Title, m.Text, m.RTF, m.Links)
 			}
-			if (err != nil || means.Means(m.By, m.At, texts...) && sel.Has(texts)) && !yield(m, err) {
+			if (err != nil || selects(&m, texts)) && !yield(m, err) {
 				return
 			}
 		}

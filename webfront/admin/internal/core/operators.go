@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"parley/internal/admin/adminapi"
+	"parley/internal/text/compliancequery"
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -12,7 +13,7 @@ import (
 
 // SearchWords is the parameter for the words of a search.
 var SearchWords = Param{Name: "filter",
-	Doc: "words and phrases in quotes; without match_clause and case_sensitive also AND, OR, NOT and brackets"}
+	Doc: "words and phrases in quotes; without match_clause and case_sensitive also AND, OR, NOT, NEAR/5 and brackets"}
 
 // ReadOperators sets how the words of a search are matched, unless the request has chosen that. Programs for 0.4
 // search for AND, OR and NOT as words. So the answer says how a query with operators was understood, and a broken one
@@ -23,7 +24,12 @@ func ReadOperators(w http.ResponseWriter, r *http.Request, s *chat.State, q *eve
 			"and in the console with \"All of them\"")
 		return nil
 	}
-	how, err := match.Interpret(q.Text, s.Uses(event.Format05))
+	if compliancequery.IsPattern(q.Text) {
+		q.Match = event.MatchAll
+		AddWarning(w, "the query is also read as a regular expression, which takes longer than a search for words")
+		return nil
+	}
+	how, err := interpret(q.Text, s)
 	if err != nil && CallerOf(r).browser {
 		return chat.Refuse(chat.CodeInvalid, "%v", err)
 	} else if err != nil {
@@ -41,6 +47,18 @@ func ReadOperators(w http.ResponseWriter, r *http.Request, s *chat.State, q *eve
 		w.Header().Add(adminapi.WarningHeader, "in the query, "+hint)
 	}
 	return nil
+}
+
+// interpret is match.Interpret with NEAR/5.
+func interpret(text string, s *chat.State) (match.Interpretation, error) {
+	if !s.Uses(event.Format05) {
+		return match.Interpret(text, false)
+	}
+	intent, err := compliancequery.IntentOf(text)
+	if intent.Boolean {
+		return match.Interpretation{Match: event.MatchBoolean}, nil
+	}
+	return match.Interpretation{Match: event.MatchAll, Doubt: intent.Doubt}, err
 }
 
 // WarnOfOperators warns if a text in which all words are words seems to have an operator.

@@ -17,6 +17,7 @@ import (
 	"parley/internal/front/usermail"
 	"parley/internal/storage/archivewatch"
 	"parley/internal/storage/locked"
+	"parley/internal/text/spans"
 	"parley/internal/views/auditindex"
 	"parley/internal/views/erasure/traces"
 	"parley/internal/views/policycache"
@@ -105,6 +106,8 @@ type Options struct {
 	Timeline func(ctx context.Context) (history.Timeline, error)
 	// Threads has the threads of those messages; nil: answers do not name the thread of a message.
 	Threads threads.Source
+	// Spans parses a message with the accounts of its time, if it can; nil: the accounts of the room state count.
+	Spans func(text string, by event.Principal, at event.Offset) (all []spans.Span, ok bool)
 	// Reviews has the review queue; nil: this node has none.
 	Reviews reviews.Source
 	// Traces finds messages that are in no history, and other texts that a removal takes; nil: only the history counts.

@@ -84,7 +84,8 @@ func WarnOfUnsearchedFiles(w http.ResponseWriter, r *http.Request, d *desk.Desk,
 
 // Desk returns the desk for one request, whose state is from before the request's record.
 func (a *Server) Desk() *desk.Desk {
-	return &desk.Desk{State: a.Pool.State(), Log: a.Log, History: a.History, Timeline: a.Timeline, Traces: a.Traces, Index: a.Index, Search: a.Search}
+	return &desk.Desk{State: a.Pool.State(), Log: a.Log, History: a.History, Timeline: a.Timeline, Traces: a.Traces,
+		Index: a.Index, Search: a.Search, Names: &a.names, Spans: a.Spans}
 }
 
 // ThreadIndex returns a function for desk.Desk.Threads, or nil. It waits for the index once, and only if it is called.

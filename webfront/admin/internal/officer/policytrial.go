@@ -82,6 +82,7 @@ func (a *API) runPolicyTrial(
 	if selection.Among, err = a.Index.Messages(ctx, a.Log, s, nil, selection.Query); err != nil {
 		return nil, err
 	}
+	d := a.Desk()
 	trial := &policyTrial{terms: terms, hits: map[string]*adminapi.TermHits{}}
 	for room := range s.Rooms() {
 		if len(info.Categories) > 0 && !slices.Contains(info.Categories, room.Info.Category) {
@@ -100,7 +101,7 @@ func (a *API) runPolicyTrial(
 			case m.Erased || m.ByAdmin:
 				trial.out.Erased++
 			default:
-				trial.check(&room, &m)
+				trial.check(&room, &m, d.AsRead(m.Text, m.By, m.Offset, m.At))
 			}
 		}
 	}
@@ -115,10 +116,13 @@ type policyTrial struct {
 	out   adminapi.ContentPolicyTrial
 }
 
-// check counts a message once for each term that it contains.
-func (t *policyTrial) check(room *chat.Room, m *core.StoredMessage) {
+// check counts a message once for each term that it contains. read is its text as its readers saw it.
+func (t *policyTrial) check(room *chat.Room, m *core.StoredMessage, read string) {
 	counted := map[string]bool{}
 	texts := chat.ScreenedTexts(m.Title, m.Text, m.RTF, m.Links)
+	if read != m.Text {
+		texts = append(texts, read)
+	}
 	matches, excepted := lexicon.FindInAll(t.terms, texts, &t.text)
 	for _, match := range matches {
 		if counted[match.Term] {

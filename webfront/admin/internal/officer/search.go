@@ -26,7 +26,7 @@ func (a *API) searchRoutes() []core.Route {
 			"Parley-Total counts them from here on, up to 10001",
 		Params: []core.Param{
 			{Name: core.SearchWords.Name,
-				Doc: "words and phrases in quotes; without match_clause also AND, OR, NOT and brackets; " +
+				Doc: "words and phrases in quotes; without match_clause also AND, OR, NOT, NEAR/5 and brackets; " +
 					"default: any message"},
 			{Name: "match_clause", Values: []string{"all", "or", "exact"}},
 			core.PostedBy, core.WithConversations, core.WithRooms,
@@ -105,7 +105,7 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
-		if others, err = d.Matching(q, byOthers, texts); err != nil {
+		if others, err = d.Matching(r.Context(), q, byOthers, texts); err != nil {
 			return err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"parley/internal/front/access/apart"
+	"parley/internal/text/asread"
 	"parley/internal/text/filename"
 	"parley/internal/text/spans"
 	"parley/log/event"
@@ -92,14 +93,11 @@ func NewSpans(st *chat.State, room event.RoomID, text string, by event.Principal
 // it is not secret, no wall hides it from some of them, and the author may know of it.
 func WithNames(st *chat.State, room event.RoomID, text string, by event.Principal, at event.Time, all []spans.Span) []spans.Span {
 	for i := range all {
-		if s := &all[i]; s.Type == spans.Mention {
-			p := AuthorOf(st, event.Principal("sip:"+s.Address), at)
-			s.Address, s.Name = p.Address, p.Name
-		} else if s.URL != "" {
+		if s := &all[i]; s.URL != "" {
 			resolveImportedLink(st, room, s)
 		}
 	}
-	return spans.WithRooms(text, spans.WithWholeNames(all), func(typed string) (id, name string) {
+	return spans.WithRooms(text, asread.Spans(st, all, at), func(typed string) (id, name string) {
 		r, ok := st.RoomByName(typed)
 		if !ok || r.Info.Privacy == event.PrivacySecret || !apart.Linkable(st, room, r.ID) {
 			return "", ""

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/text/asread"
 	"parley/internal/text/lexicon"
 	"parley/log/event"
 	"parley/projections/chat/internal/oversight"
@@ -99,6 +100,11 @@ func (d Decider) screen(e *event.Draft) (found findings, err error) {
 	checks, err := d.checksOf(e)
 	if err != nil || len(checks) == 0 {
 		return found, err
+	}
+	if posted, ok := e.Event.(*event.Posted); ok {
+		if read := asread.Text(d.State, posted.Text, e.By, d.State.Offset(), d.Env.At); read != posted.Text {
+			fields = append(fields, Field{"message", read})
+		}
 	}
 	text := &d.Env.Lexicons.Text
 	for _, field := range fields {

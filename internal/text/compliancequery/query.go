@@ -1,0 +1,224 @@
+// Package compliancequery decides which texts the compliance search finds. A word or phrase is found in three ways:
+//
+//   - as in the search of users, and also inside words (package words);
+//   - as the term of a content policy (package lexicon), so "kickback" finds "kick-back";
+//   - in any name that a mentioned person has or had (Names).
+//
+// NOT excludes a text only if it has the word in both of the first two ways. The sides of NEAR/5 are terms of a policy.
+package compliancequery
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"parley/internal/text/lexicon"
+	"parley/internal/text/words"
+	"parley/log/event"
+)
+
+// Query is a search that is ready for many texts. Only one goroutine may use it at a time.
+type Query struct {
+	root    node
+	size    int
+	pattern *lexicon.Lexicon // if the whole search is a regular expression
+	needs   Condition
+	named   mentionable
+
+	subjects []*subject // scratch memory: the stored text, and its readings with names
+}
+
+// node is a words.Query whose leaves also match as terms of a policy.
+type node struct {
+	op       words.Op
+	operands []node
+
+	typed    words.Query      // of a leaf; after NOT, its negation
+	phrase   *lexicon.Phrase  // of a leaf; nil if no policy could have it
+	skeleton []byte           // of phrase; nil: unknown
+	line     *lexicon.Lexicon // of words.Near
+}
+
+// Compile prepares the Text and Match of a search. names may be nil. The error explains a mistake to the searcher.
+func Compile(search event.Query, names *Names) (*Query, error) {
+	parsed, err := parse(search)
+	if err != nil {
+		return nil, err
+	}
+	q := &Query{size: parsed.Size(), named: mentionable{}}
+	if q.root, err = compile(parsed, false); err != nil {
+		return nil, err
+	}
+	planner := planner{names: names, named: q.named, mentions: map[words.Need]Condition{}}
+	q.needs = planner.of(&q.root, false)
+	if search.Match != event.MatchExact && search.Match != event.MatchOr {
+		q.pattern = patternOf(search.Text)
+	}
+	if q.pattern != nil {
+		q.size, q.needs = max(q.size, 1), Condition{}
+		planner.mentionOf(words.Need{Part: words.Inside}) // any name may match
+	}
+	q.named.sort()
+	return q, nil
+}
+
+func parse(search event.Query) (words.Query, error) {
+	switch search.Match {
+	case event.MatchBoolean:
+		return words.ParseWithNear(search.Text, words.Inside)
+	case event.MatchExact:
+		return words.Exactly(search.Text), nil
+	case event.MatchOr:
+		return words.AnyOf(search.Text, words.Inside), nil
+	}
+	return words.AllOf(search.Text, words.Inside), nil
+}
+
+// IntentOf is words.IntentOf for this search, which also has NEAR/5 and regular expressions.
+func IntentOf(text string) (words.Intent, error) {
+	if IsPattern(text) {
+		return words.Intent{}, nil
+	}
+	_, mistake := Compile(event.Query{Text: text, Match: event.MatchBoolean}, nil)
+	return words.IntentWithNear(text, mistake)
+}
+
+// IsPattern reports whether a whole search is a regular expression between slashes, as in a content policy.
+func IsPattern(text string) bool { return patternOf(text) != nil }
+
+// patternOf returns nil for a text such as /usr/bin/, which is found as a word.
+func patternOf(text string) *lexicon.Lexicon {
+	text = strings.TrimSpace(text)
+	if !strings.HasPrefix(text, "/") || !strings.ContainsAny(text, `\[({|*+?^$.`) {
+		return nil
+	}
+	pattern, err := lexicon.Compile([]string{text}, lexicon.Options{})
+	if err != nil {
+		return nil
+	}
+	return pattern
+}
+
+// compile takes negated, which says that the query follows an odd number of NOTs.
+func compile(q words.Query, negated bool) (n node, err error) {
+	isOneWord := q.Op == words.Or && q.Size() == 1 // with invisible characters
+	if q.Op == words.Leaf || negated && isOneWord {
+		return compileLeaf(q, negated), nil
+	}
+	n.op = q.Op
+	for _, operand := range q.Operands {
+		compiled, err := compile(operand, negated != (q.Op == words.Not))
+		if err != nil {
+			return n, err
+		}
+		n.operands = append(n.operands, compiled)
+	}
+	if q.Op == words.Near {
+		n.line, err = lexicon.Compile([]string{lineOf(&q)}, lexicon.Options{Operators: true})
+		if faults, ok := errors.AsType[lexicon.Faults](err); ok {
+			return n, fmt.Errorf("the sides of NEAR are terms as in a content policy: %s", faults[0].Text)
+		}
+	}
+	return n, err
+}
+
+func compileLeaf(q words.Query, negated bool) node {
+	leaf := node{op: words.Leaf, typed: q}
+	if negated {
+		leaf.typed = words.Query{Op: words.Not, Operands: []words.Query{q}}
+	}
+	term := termOf(&q)
+	if phrase, err := lexicon.CompilePhrase(term); err == nil {
+		leaf.phrase, leaf.skeleton = phrase, appendSkeleton(nil, term)
+	}
+	return leaf
+}
+
+// termOf returns a leaf as the term of a policy.
+func termOf(leaf *words.Query) string {
+	return strings.TrimLeft(strings.ReplaceAll(leaf.Pattern.Typed(), `"`, "'"), "*")
+}
+
+// lineOf writes a query of NEAR and OR as a line of a policy.
+func lineOf(q *words.Query) string {
+	if q.Op == words.Leaf {
+		return `"` + termOf(q) + `"`
+	}
+	operator := " OR "
+	if q.Op == words.Near {
+		operator = fmt.Sprintf(" NEAR/%d ", q.Distance)
+	}
+	var operands []string
+	for i := range q.Operands {
+		operands = append(operands, lineOf(&q.Operands[i]))
+	}
+	return "(" + strings.Join(operands, operator) + ")"
+}
+
+// Size returns the number of words and phrases. A query without any finds every text.
+func (q *Query) Size() int { return q.size }
+
+// Finds reports whether the stored texts of one message match, as match.Texts returns them.
+func (q *Query) Finds(texts ...string) bool {
+	if q.size == 0 {
+		return true
+	}
+	text := Join(texts)
+	return q.FindsFolded([]byte(words.FoldText(text)), text)
+}
+
+// FindsFolded is Finds for a text from Join, with its form from words.FoldText. The text may be empty if Indexed has
+// said that the folded form is enough.
+func (q *Query) FindsFolded(folded []byte, text string) bool {
+	subjects := q.subjectsOf(folded, text)
+	if q.pattern != nil && slices.ContainsFunc(subjects, func(s *subject) bool { return s.has(q.pattern) }) {
+		return true
+	}
+	if q.pattern != nil && len(q.root.operands) == 0 && q.root.op == words.And { // it has no word
+		return false
+	}
+	return q.root.holds(subjects, false)
+}
+
+// subjectsOf returns the stored text, and then its readings with the names that matter to the query.
+func (q *Query) subjectsOf(folded []byte, text string) []*subject {
+	count := 0
+	add := func(folded []byte, text string) {
+		if count == len(q.subjects) {
+			q.subjects = append(q.subjects, new(subject))
+		}
+		q.subjects[count].set(folded, text)
+		count++
+	}
+	add(folded, text)
+	if len(q.named) > 0 && slices.Contains(folded, '@') {
+		for _, reading := range q.named.readings(q.subjects[0].original()) {
+			add([]byte(words.FoldText(reading)), reading)
+		}
+	}
+	return q.subjects[:count]
+}
+
+func (n *node) holds(subjects []*subject, negated bool) bool {
+	switch {
+	case n.op == words.Not:
+		return !n.operands[0].holds(subjects, !negated)
+	case n.op == words.Leaf && negated:
+		return !n.typed.Finds(subjects[0].folded) && (n.phrase == nil || subjects[0].hasPhrase(n))
+	case n.op == words.Leaf:
+		return slices.ContainsFunc(subjects, func(s *subject) bool { return n.typed.Finds(s.folded) || s.hasPhrase(n) })
+	case n.op == words.Near && negated:
+		return subjects[0].has(n.line)
+	}
+	oneIsEnough := n.op == words.Or
+	for i := range n.operands {
+		if n.operands[i].holds(subjects, negated) == oneIsEnough {
+			return oneIsEnough
+		}
+	}
+	if n.op == words.Near {
+		return slices.ContainsFunc(subjects, func(s *subject) bool { return s.has(n.line) })
+	}
+	return !oneIsEnough
+}
