@@ -3749,6 +3749,9 @@ components:
       properties:
         alert:
           type: boolean
+        as_read:
+          description: text with the names of the mentioned people, if that differs
+          type: string
         at:
           type: string
         by_admin:
@@ -5132,6 +5135,9 @@ components:
       properties:
         alert:
           type: boolean
+        as_read:
+          description: text with the names of the mentioned people, if that differs
+          type: string
         at:
           type: string
         by:
@@ -5251,6 +5257,9 @@ components:
       properties:
         alert:
           type: boolean
+        as_read:
+          description: text with the names of the mentioned people, if that differs
+          type: string
         at:
           type: string
         by:
@@ -11544,7 +11553,7 @@ paths:
     get:
       operationId: getMessages
       parameters:
-        - description: words and phrases in quotes; without match_clause and case_sensitive also AND, OR, NOT and brackets
+        - description: words and phrases in quotes; without match_clause and case_sensitive also AND, OR, NOT, NEAR/5 and brackets
           in: query
           name: filter
           schema:
@@ -11630,7 +11639,7 @@ paths:
     get:
       operationId: getMessagesPage
       parameters:
-        - description: 'words and phrases in quotes; without match_clause also AND, OR, NOT and brackets; default: any message'
+        - description: 'words and phrases in quotes; without match_clause also AND, OR, NOT, NEAR/5 and brackets; default: any message'
           in: query
           name: filter
           schema:

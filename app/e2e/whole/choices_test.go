@@ -64,6 +64,9 @@ func withMessage(run func(*world, *message), conditions ...func(*message) bool) 
 // flaggedTerm is what content policies look for.
 const flaggedTerm = "bribe"
 
+// policyTerm is how they spell it. The search of users does not find flaggedTerm by it.
+const policyTerm = "bri-be"
+
 // textWith returns the text of a message.
 func (w *world) textWith(unique *word) string {
 	mentioned := pick(w.dice, w.present()...)

@@ -5,18 +5,11 @@ import (
 	"testing"
 )
 
-// The kinds of findings that are known faults.
-const (
-	mentionMissed = "the compliance search misses a mention that a colleague finds by the name"
-)
-
 // An expectedFailure is a fault that is not mended yet, with steps that show it. Seeds go on after such a finding.
 type expectedFailure struct{ oracle, kind, steps string }
 
 // expectedFailures are also in docs/known-issues.md. Whoever mends one deletes it here and there.
-var expectedFailures = []expectedFailure{
-	{"compliance search", mentionMissed, "share-file#1040007"},
-}
+var expectedFailures = []expectedFailure{}
 
 func isExpected(f finding) bool {
 	return slices.ContainsFunc(expectedFailures, func(e expectedFailure) bool { return e.kind == f.kind })

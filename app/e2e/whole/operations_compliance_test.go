@@ -78,7 +78,7 @@ func setOrReleaseHold(w *world) {
 func setContentPolicy(w *world) {
 	w.mayBeDelayed = true
 	if action := pick(w.dice, "flag", "flag", "block", ""); action != "" {
-		w.sendWithPreview(`PUT /content-policies/Gifts {"action":%q,"terms":[%q]}`, action, flaggedTerm)
+		w.sendWithPreview(`PUT /content-policies/Gifts {"action":%q,"terms":[%q]}`, action, policyTerm)
 	} else {
 		w.sendWithPreview("DELETE /content-policies/Gifts")
 	}

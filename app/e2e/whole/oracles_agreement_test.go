@@ -241,7 +241,8 @@ func compareCountsWithLists(w *world, complain complaint) {
 	}
 }
 
-// compareComplianceSearch checks that the compliance search finds all that is stored, and all that a user finds.
+// compareComplianceSearch checks that the compliance search finds all that is stored, all that a user finds, and all
+// that a policy flags.
 func compareComplianceSearch(w *world, complain complaint) {
 	searchAll := func(term string) wordSet {
 		return w.wordsIn(w.officer().Must("GET /messages?filter=%s&all_texts=true", term).Text, messageText)
@@ -256,7 +257,19 @@ func compareComplianceSearch(w *world, complain complaint) {
 	for _, p := range w.present() {
 		byColleague := w.wordsOfHits(w.search(colleague.browser, textQuery(p.surname)).Hits)
 		if missed := byColleague.without(searchAll(p.surname)); len(missed) > 0 {
-			complain(mentionMissed, "%s finds %v by %q", colleague, missed, p.surname)
+			complain("the compliance search misses a mention that a colleague finds by the name",
+				"%s finds %v by %q", colleague, missed, p.surname)
+		}
+	}
+	byTerm, events := searchAll(policyTerm), w.pool.Events(1, "kind=posted&kind=content_matched")
+	for i, e := range events {
+		if i == 0 || e.Kind != "content_matched" || e.MessageID == 0 {
+			continue
+		}
+		for _, flagged := range w.wordsIn(events[i-1].Line, messageText).without(byTerm) {
+			if found[flagged] {
+				complain("the compliance search misses what a policy has flagged", "%s in %s", flagged, flagged.room)
+			}
 		}
 	}
 }

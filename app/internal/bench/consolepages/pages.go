@@ -83,6 +83,8 @@ func compliance(p Pool) []Page {
 	return []Page{
 		page("Search, a rare word, oldest first", "/messages/page?oldest_first=true&filter="+RareWord),
 		page("Search, letters that are in many words", "/messages/page?filter=ing"),
+		page("Search, a phrase of frequent words", "/messages/page?filter=%22to+the%22"),
+		page("Search, a word that is in all names", "/messages/page?filter=user"),
 		page("Search, everything", "/messages/page?start_date=2020-01-01T00:00:00Z"),
 		page("the busiest room, around a message", room+"?list_size=1", around),
 		page("the busiest room at a moment", room+"/conversation?at="+future, room+"/past?at="+future),

@@ -1,0 +1,87 @@
+package admin_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/internal/admin/objects"
+	"parley/internal/rules/chatcmd"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+	"parley/webfront/internal/desk"
+)
+
+func TestSearchFindsMentionsByAllNamesOfAPerson(t *testing.T) {
+	f, freeze := indexed(t)
+	hall := f.place("Hall", true)
+	const mention, disguised = "@u4711 is off sick", "a kick-back in cash"
+	want[objects.User](f, 201, "POST", "/users", `{"user":"u4711","display_name":"Judy Miller"}`)
+	hall.say("alice", mention)
+	hall.say("alice", disguised)
+	f.finds(filter("Jones"))
+	want[objects.User](f, 200, "PATCH", "/users/u4711", `{"display_name":"Judy Jones"}`)
+	hits := want[[]desk.SearchHit](f, 200, "GET", "/messages/page"+filter("sick"), "")
+	f.same("as read", joined(hits, func(h desk.SearchHit) string { return h.AsRead }), "@Judy Jones is off sick")
+	if answer := f.do("DELETE", "/users/u4711", ""); answer.Code != 200 {
+		t.Fatal(answer.Body)
+	}
+	freeze()
+	for _, f := range []*fixture{f, fixtureOf(t, f.pool)} { // with the index, and without
+		f.finds(filter("Jones"), mention)
+		f.finds(filter(`"Judy Miller is off"`), mention)
+		f.finds(filter("Jones NEAR/2 sick"), mention)
+		f.finds(filter("Jones NEAR/1 sick"))
+		f.finds(filter("sick NOT Jones"), mention)
+		f.finds(filter("kickback NEAR/5 cash"), disguised)
+		f.finds(filter(`/k\w+-b/`), disguised)
+		lines := streamed[admin.Message](f, "/rooms/Hall/messages"+filter("Miller"))
+		f.same("message get", joined(lines, func(m admin.Message) string { return m.Body }), mention)
+	}
+}
+
+func TestRemovalNamesWhatOnlyTheSearchFinds(t *testing.T) {
+	p := newPlace(t, true)
+	p.say("alice", "a kickback")
+	id := p.say("alice", "a kick-back")
+	warnings := p.takes(1, rm, `{"filter":"kickback","remove":true}`)
+	if !strings.Contains(warnings, "not selected: 1.") || !strings.Contains(warnings, fmt.Sprint("--id ", id)) {
+		t.Errorf("the removal warns %q", warnings)
+	}
+	p.has("a kick-back")
+}
+
+func TestWhoSawThisKnowsWhatTheSearchFinds(t *testing.T) {
+	p := newPlace(t, true)
+	want[objects.User](p.fixture, 201, "POST", "/users", `{"user":"u4711","display_name":"Judy Jones"}`)
+	id := p.say("alice", "a kick-back for @u4711")
+	for purpose, words := range map[string]string{
+		"name": "Jones", "spelling": "kickback", "near": "kickback NEAR/1 Judy", "far": "kickback NEAR/0 Judy",
+	} {
+		streamed[admin.FoundMessage](p.fixture, "/messages"+filter(words)+"&purpose="+purpose)
+	}
+	var purposes []string
+	for _, reader := range want[[]desk.Reader](p.fixture, 200, "GET", fmt.Sprint("/rooms/Desk/readers?id=", id), "") {
+		if reader.Way == desk.Looked {
+			purposes = append(purposes, reader.Purpose)
+		}
+	}
+	slices.Sort(purposes)
+	p.same("who saw it", strings.Join(purposes, " "), "name near spelling")
+}
+
+func TestPoliciesAndReviewersGetTheNamesOfMentionedPeople(t *testing.T) {
+	for term, shown := range map[string]string{
+		"Jones is pregnant": "@Judy [Jones is pregnant]",
+		"u4711":             "@Judy Jones is pregnant@[u4711] is pregnant",
+	} {
+		s := newSupervised(t)
+		want[objects.User](s.fixture, 201, "POST", "/users", `{"user":"u4711","display_name":"Judy Jones"}`)
+		info := event.ContentPolicyInfo{Action: event.ActionFlag, Terms: []string{term}}
+		s.pool.Must(t, chat.Origin{By: "admin:boss"}.AsPool(), &chatcmd.SetContentPolicy{Name: "People", Info: info})
+		s.write("alice", chat.Post{Text: "@u4711 is pregnant"})
+		s.same(term, textUnderReview(s.display(s.listed("", s.carol)[0], s.carol)), shown)
+	}
+}
