@@ -8,6 +8,7 @@
 package compliancequery
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -47,7 +48,7 @@ func Compile(search event.Query, names *Names) (*Query, error) {
 		return nil, err
 	}
 	q := &Query{size: parsed.Size(), named: mentionable{}}
-	if q.root, err = compile(parsed, false); err != nil {
+	if q.root, err = spellingsIn(search.Text).compile(parsed, false); err != nil {
 		return nil, err
 	}
 	planner := planner{names: names, named: q.named, mentions: map[words.Need]Condition{}}
@@ -100,22 +101,35 @@ func patternOf(text string) *lexicon.Lexicon {
 	return pattern
 }
 
+// spellings has the words and phrases of a search as they were typed, by their folded forms. A policy reads some
+// characters otherwise than their folded forms, such as ™.
+type spellings map[string]string
+
+func spellingsIn(text string) spellings {
+	all := spellings{}
+	for _, term := range words.TypedTerms(text) {
+		term = strings.Trim(term, `"“”„«»`)
+		all[words.FoldText(term)] = term
+	}
+	return all
+}
+
 // compile takes negated, which says that the query follows an odd number of NOTs.
-func compile(q words.Query, negated bool) (n node, err error) {
+func (s spellings) compile(q words.Query, negated bool) (n node, err error) {
 	isOneWord := q.Op == words.Or && q.Size() == 1 // with invisible characters
 	if q.Op == words.Leaf || negated && isOneWord {
-		return compileLeaf(q, negated), nil
+		return s.compileLeaf(q, negated), nil
 	}
 	n.op = q.Op
 	for _, operand := range q.Operands {
-		compiled, err := compile(operand, negated != (q.Op == words.Not))
+		compiled, err := s.compile(operand, negated != (q.Op == words.Not))
 		if err != nil {
 			return n, err
 		}
 		n.operands = append(n.operands, compiled)
 	}
 	if q.Op == words.Near {
-		n.line, err = lexicon.Compile([]string{lineOf(&q)}, lexicon.Options{Operators: true})
+		n.line, err = lexicon.Compile([]string{s.lineOf(&q)}, lexicon.Options{Operators: true})
 		if faults, ok := errors.AsType[lexicon.Faults](err); ok {
 			return n, fmt.Errorf("the sides of NEAR are terms as in a content policy: %s", faults[0].Text)
 		}
@@ -123,12 +137,12 @@ func compile(q words.Query, negated bool) (n node, err error) {
 	return n, err
 }
 
-func compileLeaf(q words.Query, negated bool) node {
+func (s spellings) compileLeaf(q words.Query, negated bool) node {
 	leaf := node{op: words.Leaf, typed: q}
 	if negated {
 		leaf.typed = words.Query{Op: words.Not, Operands: []words.Query{q}}
 	}
-	term := termOf(&q)
+	term := s.termOf(&q)
 	if phrase, err := lexicon.CompilePhrase(term); err == nil {
 		leaf.phrase, leaf.skeleton = phrase, appendSkeleton(nil, term)
 	}
@@ -136,14 +150,15 @@ func compileLeaf(q words.Query, negated bool) node {
 }
 
 // termOf returns a leaf as the term of a policy.
-func termOf(leaf *words.Query) string {
-	return strings.TrimLeft(strings.ReplaceAll(leaf.Pattern.Typed(), `"`, "'"), "*")
+func (s spellings) termOf(leaf *words.Query) string {
+	term := cmp.Or(s[leaf.Pattern.Typed()], leaf.Pattern.Typed())
+	return strings.TrimLeft(strings.ReplaceAll(term, `"`, "-"), "*")
 }
 
 // lineOf writes a query of NEAR and OR as a line of a policy.
-func lineOf(q *words.Query) string {
+func (s spellings) lineOf(q *words.Query) string {
 	if q.Op == words.Leaf {
-		return `"` + termOf(q) + `"`
+		return `"` + s.termOf(q) + `"`
 	}
 	operator := " OR "
 	if q.Op == words.Near {
@@ -151,7 +166,7 @@ func lineOf(q *words.Query) string {
 	}
 	var operands []string
 	for i := range q.Operands {
-		operands = append(operands, lineOf(&q.Operands[i]))
+		operands = append(operands, s.lineOf(&q.Operands[i]))
 	}
 	return "(" + strings.Join(operands, operator) + ")"
 }
