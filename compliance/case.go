@@ -409,7 +409,12 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 		if err != nil {
 			return nil, err
 		}
-		filter.sealed = func(e *event.Envelope) error { return cmp.Or(ctx.Err(), c.visitSealed(cut, e)) }
+		filter.sealed = func(e *event.Envelope) error {
+			if _, isMessage := event.MessageOf(e); isMessage && e.Erased { // the verdict says who erased it
+				lost[e.Offset] = *e
+			}
+			return cmp.Or(ctx.Err(), c.visitSealed(cut, e))
+		}
 		for e, err := range run {
 			if err == nil {
 				err = ctx.Err()

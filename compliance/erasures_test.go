@@ -2,6 +2,7 @@ package compliance_test
 
 import (
 	"bytes"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"parley/compliance/adaptertest"
 	"parley/compliance/csv"
 	"parley/compliance/proof"
+	"parley/internal/export/culling"
 	"parley/internal/export/verdict"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -110,4 +112,41 @@ func TestVerdictDoesNotExcuseAWipeAfterAHold(t *testing.T) {
 	dir, key = l.export(t, &csv.Kind, nil, []string{"ann"}, 1, f.Head())
 	expectInVerdict(t, verified(t, dir, key).Verdict(), `"eve@firm.test" may have erased 1 message`,
 		"The proof does not show who erased 1 message.")
+}
+
+// An erased message has no hit, so a wipe before an export by terms must not vanish among the listed messages.
+func TestVerdictAndPagesOfAnExportByTerms(t *testing.T) {
+	f := newFalcon(t)
+	post := func(text string) event.MessageRef {
+		f.do(adaptertest.Bob, &chat.Post{Room: adaptertest.Lobby, Text: text})
+		return event.MessageRef{MessageID: f.Events()[f.Head()-1].Event.(*event.Posted).MessageID, Offset: f.Head()}
+	}
+	first, _, third := post("falcon"), post("stays"), post("falcon again")
+	f.do("admin:eve", &chat.RemoveMessages{Room: adaptertest.Lobby, Messages: []event.MessageRef{first, third}})
+	f.plan.Listed = culling.AllExcept(f.produced, f.Head())
+	f.plan.Terms, f.plan.Withheld[0].Reason = "<falcon>", "<advice>"
+	l := f.ledger()
+	l.page = proof.PageFormat
+	for _, selectedOnly := range []bool{false, true} {
+		q := compliance.Asked{People: []string{"bob"}, SelectedOnly: selectedOnly}
+		dir, key := l.exportEither(t, &csv.Kind, nil, q)
+		top, pages := withPage(t, dir, key)
+		v := verified(t, top, key).Verdict()
+		expectInVerdict(t, v, "Selected messages: 8. Produced: 2. Only listed: 5. Withheld: 1.",
+			"The terms: <falcon>", "rests on the server's word alone", "attachments were not searched",
+			"Nothing else is missing", "so that nobody could search them: 3.", `"admin:eve" erased 2 messages`)
+		for _, text := range append(v.GapTexts(), strings.TrimPrefix(v.Summary, "Proven.")) {
+			if !strings.Contains(pages, text) {
+				t.Errorf("the cover lacks %q", text)
+			}
+		}
+		inOrder := regexp.MustCompile(`(?s)not produced: 1 message without.*shown text.* by <bdi>admin:root.*` +
+			`Withheld.*&#60;advice&#62;.*not produced: 4 messages without`)
+		if conversation := top["pages/room-1-1.html"].Data; !inOrder.Match(conversation) {
+			t.Errorf("the conversation does not show its gaps in their places:\n%s", conversation)
+		}
+		if bytes.Contains(top["index.html"].Data, []byte("<falcon>")) {
+			t.Error("the terms are markup on the cover")
+		}
+	}
 }

@@ -125,7 +125,7 @@ func state(r *proof.Report) statement {
 			s.filters = append(s.filters, only)
 		}
 	}
-	if withheld := withheldClauses(r); len(withheld) > 0 {
+	if withheld := append(culledClauses(r), withheldClauses(r)...); len(withheld) > 0 {
 		s.filters, missing = append(s.filters, withheld...), strings.Replace(missing, "nothing", "nothing else", 1)
 	}
 	texts := "every text as it was posted"
@@ -161,6 +161,20 @@ func state(r *proof.Report) statement {
 	s.notes = append(s.notes, custodianNotes(r)...)
 	s.notes = append(s.notes, recipientNotes(r)...)
 	return s
+}
+
+// culledClauses says which single messages a case does not produce.
+func culledClauses(r *proof.Report) (out notes) {
+	if r.Case == nil || r.Case.Culling == nil {
+		return nil
+	}
+	if terms := r.Case.Culling.Terms; terms != "" {
+		out = append(out, fmt.Sprintf("listed without their texts: %d messages, of which only the pool's signature "+
+			"says that they lack the terms %q", r.Said.Listed, terms))
+	}
+	out.count(r.Said.WithheldMessages, "withheld: %d messages, which the privilege log names")
+	out.count(r.Said.Sealed, "withheld: the content of %d other events, which can quote or describe such messages")
+	return out
 }
 
 // withheldClauses says what a case leaves out although it selects it.

@@ -131,8 +131,11 @@ func (c *comparison) addSealed(e *event.Head) {
 	} else {
 		said.Listed++
 	}
-	if c.showCulled != nil {
-		c.showCulled(e, fate)
+	if c.show == nil {
+		c.countCulledErasure(e)
+		if c.paging != nil {
+			c.paging.LearnCulled(e, plan.Reason(e.Offset))
+		}
 	}
 	if len(c.lists) > 0 {
 		rows := culling.Rows{Plan: plan, Guard: contents.Guard}

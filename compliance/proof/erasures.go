@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"slices"
 
+	"parley/compliance/proof/internal/page"
 	"parley/internal/export/verdict"
 	"parley/log/event"
 )
@@ -15,6 +16,35 @@ func (c *comparison) countErasure(e *event.Head) {
 	if m, ok := event.MessageOf(&e.Envelope); ok && c.proof.Case != nil && c.show == nil {
 		c.report.Said.erasures.Add(c.erasureOf(e), e.Room, c.scene.Room(e.Room), m.At)
 	}
+}
+
+// countCulledErasure notes a listed or withheld message if it was erased. Otherwise a wipe would pass for "no hit".
+func (c *comparison) countCulledErasure(e *event.Head) {
+	erasure, isErased := verdict.Erasure{}, false
+	if c.vouched != nil {
+		erasure, isErased = verdict.ErasureIn(c.vouched.Erasures, e.Room, e.Offset)
+	} else if erasure = c.erasureOf(e); erasure.At != 0 {
+		isSure := c.removedBefore(e, event.Offset(c.proof.Size)+1) // otherwise a legal hold may still keep it
+		isErased, erasure.Unsure = isSure || !erasure.IsRoutine(), erasure.Unsure || !isSure
+	}
+	if isErased {
+		m, _ := event.MessageOf(&e.Envelope)
+		c.report.Said.culledErased++
+		c.report.Said.erasures.Add(erasure, e.Room, c.scene.Room(e.Room), m.At)
+	}
+}
+
+// vouchedRemover returns what the conversations need of the removal that a selection names for a message, or nil.
+func (c *comparison) vouchedRemover(e *event.Head) *event.Head {
+	if c.vouched == nil || c.proof.Case.Page != page.Format5 {
+		return nil
+	}
+	erasure, ok := verdict.ErasureIn(c.vouched.Erasures, e.Room, e.Offset)
+	if _, isMessage := event.MessageOf(&e.Envelope); !ok || !isMessage {
+		return nil
+	}
+	return &event.Head{Envelope: event.Envelope{At: erasure.At, Meta: event.Meta{By: erasure.By},
+		Event: &event.MessagesPurged{Days: erasure.RetentionDays}}}
 }
 
 // erasureOf returns what the proof shows about the erasure of a message.

@@ -6,9 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/export/culling"
 	"parley/internal/export/verdict"
 	"parley/log/event"
 )
+
+const fingerprintWords = 6
 
 func TestResultOfEachGap(t *testing.T) {
 	lose := func(cause verdict.GapKind) func(*Report) {
@@ -18,7 +21,9 @@ func TestResultOfEachGap(t *testing.T) {
 		return func(r *Report) { r.Retired.Last, r.First = 9, first }
 	}
 	const listed, partial = verdict.Proven, verdict.ProvenInPart
-	counted := []verdict.GapKind{verdict.Erased, verdict.Withheld, verdict.MissingFiles, verdict.LeftOut}
+	counted := []verdict.GapKind{
+		verdict.Erased, verdict.Withheld, verdict.Listed, verdict.MissingFiles, verdict.LeftOut,
+	}
 	untried, worst := verdict.GapKinds(), new(Report)
 	worst.Said.erasures.Add(verdict.Erasure{At: 1, By: "ann"}, "desk", "Desk", 1)
 	for _, c := range []struct {
@@ -42,6 +47,9 @@ func TestResultOfEachGap(t *testing.T) {
 		{verdict.Retired, listed, retire(11)},
 		{verdict.Retired, partial, func(r *Report) { r.Retired.Last, r.First, r.Proofs = 9, 11, 1 }},
 		{verdict.Withheld, listed, func(r *Report) { r.Case = &Case{Withheld: []WithheldRoom{{}}} }},
+		{verdict.Listed, listed, func(r *Report) {
+			r.Case, r.Said.Listed = &Case{Culling: &culling.Plan{Terms: "falcon"}}, 1
+		}},
 		{verdict.MissingFiles, listed, func(r *Report) { r.Said.Shared.Removed = 1 }},
 		{verdict.MissingFiles, partial, func(r *Report) { r.Said.Addressed.Missing = 1 }},
 		{verdict.RefusedMail, partial, func(r *Report) { r.Refused = []Refused{{}} }},
@@ -68,7 +76,6 @@ func TestResultOfEachGap(t *testing.T) {
 			t.Errorf("%s, in an export: %s", c.kind, summary)
 		}
 		c.cause(worst)
-		const fingerprintWords = 6
 		if summary := worst.Verdict().Summary; len(strings.Fields(summary))+fingerprintWords > 60 {
 			t.Errorf("too long: %s", summary)
 		}

@@ -181,6 +181,8 @@ func (v *verifier) draw(put func(name string, b []byte) error, share func(name s
 	facts.WithheldOutside, facts.FilesElsewhere = said.WithheldOutside, about.FilesElsewhere
 	facts.FilesLacking -= about.FilesElsewhere
 	facts.Verdict, facts.Needs06 = r.coverVerdict(), p.needs06
+	facts.Culled = page.Culled{Plan: about.Culling, ListedMessages: said.Listed,
+		WithheldMessages: said.WithheldMessages}
 	return p.End(&facts)
 }
 
@@ -194,7 +196,7 @@ func (c *comparison) remover(e *event.Head) *event.Head {
 			return x
 		}
 	}
-	return nil
+	return c.vouchedRemover(e)
 }
 
 // copyShared checks a shared file, and writes it under its name.

@@ -69,7 +69,8 @@ type Said struct {
 
 	excludedFiles int // uploaded or linked, and left out by the settings
 
-	erasures verdict.Erasures // of a case: the causes of Erased
+	culledErased int              // listed and withheld messages whose texts were erased
+	erasures     verdict.Erasures // of a case: the causes of Erased and culledErased
 }
 
 // Selected describes which events a feed archives from an event on. Only is a text for people; "" means all events.
@@ -192,8 +193,6 @@ type comparison struct {
 	files  *contents.Cut // what its files must say; nil: it has not begun
 	// show, unless nil, gets each selected event. The files were compared before then.
 	show func(*event.Head) error
-	// showCulled, unless nil, gets each listed or withheld message, in turn with show.
-	showCulled func(*event.Head, culling.Fate)
 
 	sieve *culling.Sieve // nil: the proof seals no event
 	lists listReaders

@@ -4,25 +4,29 @@ package proof
 // of PageFormat4 do not.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
+	"parley/internal/export/culling"
 	"parley/internal/export/verdict"
+	"parley/internal/text/plain"
 )
 
-// verdict07 returns the verdict that also says who erased messages, and whether anything else is missing.
+// verdict07 returns the verdict that also says which messages are not produced, who erased messages, and whether
+// anything else is missing.
 func (r *Report) verdict07() verdict.Verdict {
-	gaps := r.gaps()
 	if r.Case == nil || r.Wall != nil || r.Supervision != nil {
-		return r.verdict06(gaps)
+		return r.verdict06(r.gaps())
 	}
-	erasures := &r.Said.erasures
-	total := slices.IndexFunc(gaps, func(gap verdict.Gap) bool { return strings.HasPrefix(gap.Text, erasedMessages) })
-	v := r.verdict06(slices.Insert(gaps, total+1, erasures.Gaps()...))
-	v.Summary = strings.Join(strings.Fields(v.Summary+" "+r.completeness(&v)+" "+erasures.Summary()), " ")
-	if r.vouchesForErasures {
-		v.Vouched = append(v.Vouched, "Who erased messages, when, and whether that was routine expiry.")
-	}
+	v := r.verdict06(r.withErasures(append(r.culledGaps(), r.gaps()...)))
+	v.Summary = strings.Join(strings.Fields(v.Summary+" "+r.completeness(&v)+" "+r.Said.erasures.Summary()), " ")
+	v.Selection = slices.Insert(v.Selection, 1, r.culledCoverage()...)
+	var vouched sentences
+	vouched.addIf(r.Said.Listed > 0, "That the listed messages lack the terms.")
+	vouched.addIf(r.Said.WithheldMessages > 0, "Who received the withheld messages, and why they are withheld.")
+	vouched.addIf(r.vouchesForErasures, "Who erased messages, when, and whether that was routine expiry.")
+	v.Vouched = append(vouched, v.Vouched...)
 	return v
 }
 
@@ -35,4 +39,49 @@ func (r *Report) completeness(v *verdict.Verdict) string {
 		return "No other selected message is missing."
 	}
 	return "Nothing else is missing from what was selected."
+}
+
+// withErasures adds the causes of erasures to some gaps, after the number of erased messages.
+func (r *Report) withErasures(gaps gapList) gapList {
+	var more gapList
+	more.listCount(verdict.Erased, r.Said.culledErased,
+		"Listed or withheld messages whose texts were erased, so that nobody could search them")
+	more = append(more, r.Said.erasures.Gaps()...)
+	total := slices.IndexFunc(gaps, func(gap verdict.Gap) bool { return strings.HasPrefix(gap.Text, erasedMessages) })
+	if total < 0 {
+		return append(gaps, more...)
+	}
+	return slices.Insert(gaps, total+1, more...)
+}
+
+func (r *Report) culledGaps() (l gapList) {
+	said, ofOthers := &r.Said, verdict.Withheld
+	if said.Listed > 0 {
+		ofOthers = verdict.Listed
+		l.list(verdict.Listed, fmt.Sprintf("Messages that are only listed, with author and time, in %s: %d. That "+
+			"they lack the terms rests on the server's word alone.", culling.FileListed, said.Listed))
+	}
+	if said.WithheldMessages > 0 {
+		l.list(verdict.Withheld, fmt.Sprintf("Messages that the sender withheld, with the reasons in %s: %d. "+
+			"The proof cannot show that these reasons are right.", culling.FilePrivilegeLog, said.WithheldMessages))
+	}
+	l.listCount(ofOthers, said.Sealed,
+		"Other records without their content, such as searches and uploads, which can reveal such messages")
+	return l
+}
+
+func (r *Report) culledCoverage() (out sentences) {
+	plan, said := r.Case.Culling, &r.Said
+	if plan == nil {
+		return nil
+	}
+	out = sentences{fmt.Sprintf("Selected messages: %d. Produced: %d. Only listed: %d. Withheld: %d.",
+		said.Messages+said.Listed+said.WithheldMessages, said.Messages, said.Listed, said.WithheldMessages)}
+	if plan.Terms != "" {
+		out = append(out, "The terms: "+plain.Line(plan.Terms),
+			fmt.Sprintf("Each hit is produced with its versions, its thread, and %s on either side, "+
+				"unless they are withheld. "+
+				"The contents of attachments were not searched.", plain.Count(plan.Around, "message")))
+	}
+	return out
 }

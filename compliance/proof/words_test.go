@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"parley/compliance/proof/contents"
+	"parley/compliance/proof/internal/page"
+	"parley/internal/export/culling"
 	"parley/internal/export/verdict"
 	"parley/log/event"
 )
@@ -58,12 +60,51 @@ func TestCoversKeepTheirWords(t *testing.T) {
 		lines = slices.Concat(lines, []string{v.Summary}, v.GapTexts(), v.Selection, v.Vouched, v.Details, []string{""})
 	}
 	for _, kind := range verdict.GapKinds() {
+		if kind == verdict.Listed { // no such cover has it
+			continue
+		}
 		v := verdict.Verdict{Gaps: []verdict.Gap{{Kind: kind}}}
 		v.Conclude(string(kind)+".", "")
 		lines = append(lines, v.Summary)
 	}
-	want, err := os.ReadFile("testdata/page4/words.txt")
+	expectWords(t, "testdata/page4/words.txt", lines)
+}
+
+func expectWords(t *testing.T, file string, lines []string) {
+	t.Helper()
+	want, err := os.ReadFile(file)
 	if got := strings.Join(lines, "\n") + "\n"; err != nil || got != string(want) {
-		t.Errorf("the words differ from testdata/page4/words.txt (%v):\n%s", err, got)
+		t.Errorf("the words differ from %s (%v):\n%s", file, err, got)
 	}
+}
+
+// The same holds for what parley-page/5 adds.
+func TestCoversOfVersion07KeepTheirWords(t *testing.T) {
+	routine := verdict.Erasure{At: exampleDay, RetentionDays: 30}
+	ordered := verdict.Erasure{At: 2 * exampleDay, By: "sip:eve@example.com"}
+	unsure := verdict.Erasure{At: 3 * exampleDay, By: event.NodePrincipal("n1"), Unsure: true}
+	var lines []string
+	for _, c := range []struct {
+		plan     *culling.Plan
+		said     Said
+		erasures []verdict.Erasure
+	}{
+		{&culling.Plan{Terms: `falcon OR "project f"`, Around: 10}, Said{Messages: 40, Listed: 931, WithheldMessages: 2,
+			Sealed: 5, Erased: 2, culledErased: 2, excludedFiles: 1}, []verdict.Erasure{routine, ordered, unsure, {}}},
+		{&culling.Plan{}, Said{Messages: 1, WithheldMessages: 1, Sealed: 1, Erased: 1}, []verdict.Erasure{routine}},
+		{&culling.Plan{Terms: "falcon"}, Said{Messages: 2}, nil},
+		{nil, Said{Erased: 1, Unshown: contents.Kinds{"room_created": 2}}, []verdict.Erasure{unsure}},
+	} {
+		r := &Report{Case: &Case{Page: page.Format5, Culling: c.plan}, Said: c.said, vouchesForErasures: true}
+		r.signer, r.Said.Adapter, r.Said.Compared = "example.com+01234567", "csv", true
+		for _, erasure := range c.erasures {
+			r.Said.erasures.Add(erasure, "desk", "Desk", 0)
+		}
+		v := r.coverVerdict()
+		if len(strings.Fields(v.Summary))+fingerprintWords > 60 {
+			t.Errorf("too long: %s", v.Summary)
+		}
+		lines = slices.Concat(lines, []string{v.Summary}, v.GapTexts(), v.Selection, v.Vouched, []string{""})
+	}
+	expectWords(t, "testdata/page5/words.txt", lines)
 }

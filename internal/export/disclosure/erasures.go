@@ -12,6 +12,21 @@ import (
 type erasedMessage struct {
 	room   event.RoomID
 	offset event.Offset
+	// followsErased says that the selected message before it in its room is erased too.
+	followsErased bool
+}
+
+// erasedMessages collects the erased ones among the selected messages.
+type erasedMessages struct {
+	all          []erasedMessage
+	isLastErased map[event.RoomID]bool
+}
+
+func (m *erasedMessages) follow(message *event.Envelope) {
+	if message.Erased {
+		m.all = append(m.all, erasedMessage{message.Room, message.Offset, m.isLastErased[message.Room]})
+	}
+	m.isLastErased[message.Room] = message.Erased
 }
 
 // erasedRuns says who erased the messages of a selection, which mostly lacks the removals themselves. The messages
@@ -23,9 +38,10 @@ func (w *writing) erasedRuns(messages []erasedMessage, erasedBy map[event.Offset
 	for _, m := range messages {
 		removal, isRemoved := erasedBy[m.offset]
 		if !isRemoved { // the export withholds its text
+			delete(lastRun, m.room)
 			continue
 		}
-		if i, ok := lastRun[m.room]; ok && erasedBy[runs[i].Last] == removal {
+		if i, ok := lastRun[m.room]; ok && m.followsErased && erasedBy[runs[i].Last] == removal {
 			runs[i].Last = m.offset
 			continue
 		}

@@ -19,7 +19,7 @@ import (
 // selection writes a case that has only the selected events.
 func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 	var selected, messages []event.Offset
-	var erased []erasedMessage
+	erased := erasedMessages{isLastErased: map[event.RoomID]bool{}}
 	var lastAt event.Time
 	hasEvents := map[event.RoomID]bool{}
 	names := &vouching{settings: &w.Settings, people: map[event.Principal]proof.VouchedPerson{}, rooms: map[event.RoomID]proof.VouchedRoom{}}
@@ -27,8 +27,8 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 		selected, lastAt = append(selected, e.Offset), e.At
 		if _, isMessage := event.MessageOf(e); isMessage {
 			messages = append(messages, e.Offset)
-			if e.Erased && w.Knows07 {
-				erased = append(erased, erasedMessage{e.Room, e.Offset})
+			if w.Knows07 {
+				erased.follow(e)
 			}
 		}
 		return proof.WriteSelected(w.entries, e.Offset, s.at, s.bytes, withBody)
@@ -56,7 +56,7 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 	if err != nil {
 		return nil, err
 	}
-	if names.Erasures, err = w.erasedRuns(erased, need.ErasedBy); err != nil {
+	if names.Erasures, err = w.erasedRuns(erased.all, need.ErasedBy); err != nil {
 		return nil, err
 	}
 	if w.Index == nil && !w.about.ByPosting && w.about.Until != 0 && lastAt > w.about.Until {

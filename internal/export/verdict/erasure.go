@@ -34,7 +34,7 @@ func ErasureBy(removal *event.Envelope) Erasure {
 // IsRoutine reports whether the message had reached the end of its retention period.
 func (e Erasure) IsRoutine() bool { return e.RetentionDays > 0 }
 
-// ErasedRun says that one removal erased all erased messages that an export has of a room, from one event to another.
+// ErasedRun says that one removal erased all messages that an export has of a room, from one event to another.
 type ErasedRun struct {
 	Room  event.RoomID `json:"room"`
 	First event.Offset `json:"first"`

@@ -32,6 +32,7 @@ const (
 	Erased         GapKind = "erased"
 	Retired        GapKind = "retired"
 	Withheld       GapKind = "withheld"
+	Listed         GapKind = "listed" // an export by terms has no text of the messages without a hit
 	MissingFiles   GapKind = "missing_files"
 	RefusedMail    GapKind = "refused_mail"
 	NotCompared    GapKind = "not_compared"
@@ -52,6 +53,7 @@ var gapNames = map[GapKind]string{
 	Erased:         "erased texts",
 	Retired:        "older files released for deletion",
 	Withheld:       "withheld content",
+	Listed:         "messages without a hit",
 	MissingFiles:   "missing attachments",
 	RefusedMail:    "undelivered mails",
 	NotCompared:    "unchecked contents",
@@ -111,7 +113,7 @@ func (v *Verdict) Conclude(shown, whole string) {
 // HasOnlyCountedGaps reports whether the proof is proven and has gaps, and each gap says exactly what is missing.
 func (v *Verdict) HasOnlyCountedGaps() bool {
 	isOpenEnded := func(g Gap) bool {
-		return !slices.Contains([]GapKind{Erased, Withheld, MissingFiles, LeftOut}, g.Kind)
+		return !slices.Contains([]GapKind{Erased, Withheld, Listed, MissingFiles, LeftOut}, g.Kind)
 	}
 	return v.Result == Proven && len(v.Gaps) > 0 && !slices.ContainsFunc(v.Gaps, isOpenEnded)
 }

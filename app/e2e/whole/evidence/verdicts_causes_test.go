@@ -152,6 +152,12 @@ func (s *proofSender) withholdRoom()      { s.export.Set("withhold_room", "Lobby
 func (s *proofSender) useEarlierForm()    { s.earlierForm = true }
 func (s *proofSender) askForEarlierTime() { s.report.Set("since", "2020-01-01T00:00:00Z") }
 
+// exportByTerms produces only the next message.
+func (s *proofSender) exportByTerms() {
+	s.export.Set("filter", fmt.Sprint(len(s.usedIDs)))
+	s.export.Set("around", "0")
+}
+
 func (s *proofSender) omitSharedFile() {
 	s.pool.SignedIn("bob").Must("POST %s/files/key?name=a.txt&size=4 plan", s.lobby())
 	s.export.Set("option", "files=false")

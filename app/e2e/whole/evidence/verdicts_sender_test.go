@@ -135,7 +135,7 @@ func (s *proofSender) request(kind verdict.ProofKind) (command, route string, qu
 		query.Set("user", "alice,bob")
 		query.Set("selected_only", fmt.Sprint(kind == verdict.SelectedExport))
 		command = "case export" + asOptions(query)
-		query.Set("version", fmt.Sprint(adminapi.CaseVersion06))
+		query.Set("version", fmt.Sprint(adminapi.CaseVersion07))
 		if s.earlierForm {
 			command += " --earlier-form"
 			query.Set("version", fmt.Sprint(adminapi.CaseVersionCustodians))

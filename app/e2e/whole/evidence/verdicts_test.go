@@ -37,6 +37,7 @@ var verdictTable = map[verdict.GapKind]gapRow{
 	verdict.Erased:         {"part -    list list -    list", (*proofSender).eraseFlaggedMessage},
 	verdict.Retired:        {"part part -    -    -    -   ", (*proofSender).retireDeliveries},
 	verdict.Withheld:       {"-    -    list list -    -   ", (*proofSender).withholdRoom},
+	verdict.Listed:         {"-    -    list list -    -   ", (*proofSender).exportByTerms},
 	verdict.MissingFiles:   {"list list list list -    -   ", (*proofSender).omitSharedFile},
 	verdict.RefusedMail:    {"part -    -    -    -    -   ", (*proofSender).refuseMail},
 	verdict.NotCompared:    {"part part -    -    -    -   ", (*proofSender).useTemplates},

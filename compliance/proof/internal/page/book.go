@@ -51,6 +51,7 @@ type Book struct {
 	shared   []*file
 	taken    namesakes
 	held     int
+	omitted  map[roomKey]*omissions
 
 	format     string
 	authors    []event.Tenures           // of Format2
@@ -103,6 +104,8 @@ type entry struct {
 	source  string             // of an imported message
 	removal *event.Head        // that erased its text, if that is known
 	hidden  bool
+
+	omission *omission // not nil: it stands for messages that the case does not produce
 }
 
 // New returns a book without events.
@@ -148,6 +151,7 @@ func (b *Book) Learn(e *event.Head, entries []contents.Entry) {
 }
 
 func (b *Book) learnMessage(r *room, x *contents.Entry, m *event.ChatMessage, files []event.FileID) {
+	b.endListing(r)
 	by := b.authorOf(x.By, m.At)
 	by.name = x.Name
 	by.messages++
@@ -274,7 +278,10 @@ func (b *Book) relieve() error {
 
 // finish ends the present page of a room. Imported messages stand at the time of their posting in it.
 func (b *Book) finish(r *room) error {
-	slices.SortStableFunc(r.entries, func(x, y entry) int { return cmp.Compare(x.At, y.At) })
+	b.addOmissions(r)
+	slices.SortStableFunc(r.entries, func(x, y entry) int {
+		return cmp.Or(cmp.Compare(x.At, y.At), cmp.Compare(x.offset, y.offset))
+	})
 	r.pages = append(r.pages, span{r.entries[0].At, r.entries[len(r.entries)-1].At})
 	drawn := b.conversation(r)
 	r.entries, r.weight, b.held = nil, 0, b.held-r.weight

@@ -69,6 +69,10 @@ func (x *entry) kind() string {
 // entry draws an entry on one line of the file.
 func (b *Book) entry(s *sheet, r *room, x *entry) {
 	at := markup(`<time datetime="%s">%s</time>`, x.At.UTC().Format("2006-01-02T15:04:05.000Z"), x.At.UTC().Format("15:04:05"))
+	if x.omission != nil {
+		x.omission.write(s, at)
+		return
+	}
 	who := markup("<b>%s</b>", own(x.Name))
 	if address := x.By.Address(); address != x.Name {
 		who += markup(` <span class="dim">%s</span>`, own(address))

@@ -55,6 +55,7 @@ type Facts struct {
 
 	Needs06 bool            // its events need a newer verifier than the format of the page does
 	Verdict verdict.Verdict // from Format4 on
+	Culled  Culled          // from Format5 on
 }
 
 // A list with more than coverRows rows has pages of its own, of listRows each.
@@ -78,8 +79,8 @@ func (b *Book) End(f *Facts) error {
 		rooms += min(r.messages, 1)
 	}
 	s.line(`<ul class="figures">`)
-	for _, x := range []string{count(b.messages, "message", "messages"), count(rooms, "room with messages", "rooms with messages"),
-		count(len(b.people), "author", "authors"), count(len(b.shared), "file", "files")} {
+	for _, x := range append(f.Culled.figures(b.messages), count(rooms, "room with messages", "rooms with messages"),
+		count(len(b.people), "author", "authors"), count(len(b.shared), "file", "files")) {
 		n, what, _ := strings.Cut(x, " ")
 		s.line("<li><b>%s</b> %s</li>", n, what)
 	}
@@ -88,7 +89,11 @@ func (b *Book) End(f *Facts) error {
 	if PrintsVerdict(b.format) {
 		writeList(s, verdict.SelectionTitle, f.Verdict.Selection)
 	}
-	for _, l := range []list{b.roomList(), b.fileList(), b.peopleList()} {
+	if err := b.list(s, b.withOmissions(b.roomList())); err != nil {
+		return err
+	}
+	b.writeRoomsWithoutPages(s)
+	for _, l := range []list{b.fileList(), b.peopleList()} {
 		if err := b.list(s, l); err != nil {
 			return err
 		}
@@ -130,7 +135,7 @@ func (b *Book) chosen(s *sheet, f *Facts) {
 	s.line("<dt>Rooms</dt><dd>%s</dd>", cmp.Or(join(rooms, ", "), "All rooms"))
 	writeWithheld(s, f)
 	when := cmp.Or(period(f.Since, f.Until), "all that the log had at the export")
-	s.line("<dt>Time</dt><dd>%s</dd></dl>", strings.ToUpper(when[:1])+when[1:])
+	s.line("<dt>Time</dt><dd>%s</dd>%s</dl>", strings.ToUpper(when[:1])+when[1:], f.Culled.choice())
 }
 
 func period(from, to event.Time) string {
