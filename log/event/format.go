@@ -36,6 +36,8 @@ func OldestRelease(e Event) string {
 		release = v.Format
 	case *FormatRaised:
 		release = cmp.Or(v.Oldest, v.Format)
+	default:
+		return ""
 	}
 	if semver.Compare(release, Format04) < 0 {
 		return ""

@@ -17,6 +17,13 @@ const (
 	decodedBytes = 32 << 20
 )
 
+// The events of a small entry are not counted, but estimated from its size, because parsing each entry twice would take
+// a twentieth of a restore's time.
+const (
+	smallEntryBytes   = 1 << 10
+	typicalEventBytes = 160
+)
+
 // logWriter writes the entries of a backup into a log. Decoding and hashing the events is most of a restore's work,
 // so it happens once: the log does it when it verifies an entry, and the room state and the projections read the result
 // before it leaves the log's cache.
@@ -79,6 +86,9 @@ func (w *logWriter) add(ctx context.Context, r *Applied, m Moment, e *log.Record
 func wellBefore(m Moment, e *log.Record) (events int, whole bool) {
 	if e.Type != 0 {
 		return 0, true
+	}
+	if m == (Moment{}) && len(e.Data) <= smallEntryBytes { // the log refuses it if it is damaged
+		return max(1, len(e.Data)/typicalEventBytes), true
 	}
 	head, _, err := event.Split(e.Data)
 	if err != nil {

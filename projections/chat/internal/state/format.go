@@ -57,6 +57,9 @@ func (s *State) UpgradeObstacles(members []event.NodeID) []string {
 
 // Uses reports whether the pool writes a format, such as event.Format03. Until then it writes only what 0.2 did.
 func (s *State) Uses(format string) bool {
+	if len(format) == len(event.Format03) && len(s.Head.Format) == len(format) { // folding asks this for each event
+		return s.Head.Format >= format
+	}
 	return s.Head.Format == format || s.Head.Format != "" && semver.Compare(s.Head.Format, format) > 0
 }
 
