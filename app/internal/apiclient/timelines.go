@@ -70,7 +70,8 @@ func (c *Client) currentCandidates(ctx context.Context, h *http.Client, r Reques
 	}
 }
 
-// probeAll starts a probe of each node, unless it has done so lately. The first node is left to candidates.
+// probeAll starts a probe of each node, unless it has done so lately. The first call leaves the first node to
+// candidates.
 func (c *Client) probeAll(ctx context.Context, h *http.Client) {
 	m := c.memory
 	m.surveying.Lock()

@@ -272,7 +272,8 @@ func copyLog(ctx context.Context, l *log.Log, after Mark, behind func(event.Offs
 			for i := range told {
 				e := &told[i]
 				erased = erased || e.Erased
-				if recovered, ok := e.Event.(*event.PoolRecovered); ok && recovered.Timeline > timeline {
+				recovered, ok := e.Event.(*event.PoolRecovered)
+				if ok && recovered.Timeline > timeline && !recovered.ExtendsLoss() {
 					timeline, began = recovered.Timeline, e.Offset
 				}
 				if e.Offset > done && erases(e.Kind()) {

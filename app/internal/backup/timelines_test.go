@@ -72,6 +72,20 @@ func TestEachTimelineHasItsOwnBackup(t *testing.T) {
 	}
 }
 
+func TestExtendedLossMovesNoFork(t *testing.T) {
+	s := newSharing(t)
+	asPool, lost := chat.Origin{By: "node:n1"}.AsPool(), event.PoolRecovered{Lost: []event.NodeID{"n2"}}
+	first := s.mustByHand(s.dir, Creating{})
+	s.pool.Must(t, asPool, &chat.RecordRecovery{Recovery: lost})
+	second := s.mustByHand(s.dir, Creating{})
+	s.pool.Must(t, asPool, &chat.RecordRecovery{Recovery: lost, ExtendsLoss: true})
+	third := s.mustByHand(s.dir, Creating{})
+	all := reopen(t, s.dir).Timelines()
+	if !third.From.same(second.To) || len(all) != 2 || all[1].Fork != first.To.Chain {
+		t.Errorf("the backup after %+v is %+v, and the timelines are %#v", second.Part, third.Part, all)
+	}
+}
+
 func TestWhichTimelineIsMeant(t *testing.T) {
 	hour := func(n int) event.Time { return event.Time(time.Duration(n) * time.Hour) }
 	restored := Timeline{Number: event.NextTimeline(0, hour(12), 1), End: Mark{Event: 70, At: hour(14)}}

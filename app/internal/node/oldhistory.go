@@ -43,7 +43,7 @@ func (n *Node) recordOldHistories() jobs.Func {
 		if len(histories) == 0 || !n.views.State().Uses(event.Format07) {
 			return nil
 		}
-		records, err := n.eventsOfKinds(ctx, 1, event.KindPoolRecovered)
+		records, err := n.lossRecords(ctx)
 		if err != nil {
 			return err
 		}
@@ -71,21 +71,55 @@ func (n *Node) eventsOfKinds(ctx context.Context, first event.Offset, kinds ...e
 	return disclosure.EventsOfKinds(ctx, n.prover, n.views.Postings.Rows, first, n.views.State().Offset(), kinds...)
 }
 
+// lossRecord is an event of the kind PoolRecovered.
+type lossRecord struct {
+	event.Envelope
+	recovered *event.PoolRecovered
+	paused    bool // it extends a loss, and has paused deletion again
+}
+
+func (n *Node) lossRecords(ctx context.Context) ([]lossRecord, error) {
+	events, err := n.eventsOfKinds(ctx, 1, event.KindPoolRecovered, event.KindDeletionPaused)
+	return lossRecordsOf(events), err
+}
+
+func lossRecordsOf(events []event.Envelope) (records []lossRecord) {
+	for _, e := range events {
+		switch v := e.Event.(type) {
+		case *event.PoolRecovered:
+			records = append(records, lossRecord{Envelope: e, recovered: v})
+		case *event.DeletionPaused:
+			last := len(records) - 1
+			if last >= 0 && e.Offset == records[last].Offset+1 && v.Cause == event.PausedByRecovery {
+				records[last].paused = true
+			}
+		}
+	}
+	return records
+}
+
+// coversHoldsOf reports whether the record has made an operator look for the legal holds that a node may have. The
+// pause for another node does not count: the operator may have ended it before this node returned.
+func (r lossRecord) coversHoldsOf(id event.NodeID) bool {
+	return !r.recovered.ExtendsLoss() || r.paused && slices.Contains(r.recovered.Lost, id)
+}
+
 // extendLoss returns the command for the old histories that go on beyond the recorded losses, or nil.
-func extendLoss(histories []raftnode.OldHistory, records []event.Envelope) *chat.RecordRecovery {
-	after := func(e event.Envelope) event.Time { return e.Event.(*event.PoolRecovered).After }
+func extendLoss(histories []raftnode.OldHistory, records []lossRecord) *chat.RecordRecovery {
 	command := &chat.RecordRecovery{ExtendsLoss: true}
 	loss := &command.Recovery
 	for _, h := range histories {
-		first := slices.IndexFunc(records, func(e event.Envelope) bool { return e.Index > h.Recovery.Index })
+		first := slices.IndexFunc(records, func(r lossRecord) bool { return r.Index > h.Recovery.Index })
 		if first < 0 { // the recovery's own event is still to come
 			continue
 		}
-		fork, end := after(records[first]), min(h.End, h.Learned)
+		fork, end := records[first].recovered.After, min(h.End, h.Learned)
 		if h.Guessed && end == 0 {
 			end = h.Learned
 		}
-		covers := func(e event.Envelope) bool { return after(e) <= fork && end <= e.At }
+		covers := func(r lossRecord) bool {
+			return r.recovered.After <= fork && end <= r.At && (!h.Holds || r.coversHoldsOf(h.Node))
+		}
 		if slices.ContainsFunc(records[first:], covers) {
 			continue
 		}
@@ -110,7 +144,7 @@ func (n *Node) unrecordedLoss(ctx context.Context) string {
 	if n.raft.Recoveries() == 0 {
 		return ""
 	}
-	records, err := n.eventsOfKinds(ctx, 1, event.KindPoolRecovered)
+	records, err := n.lossRecords(ctx)
 	if err != nil {
 		return unreadable
 	}

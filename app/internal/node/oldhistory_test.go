@@ -9,7 +9,7 @@ import (
 	"parley/raftnode/suffrage"
 )
 
-func lossRecord(index event.Index, at event.Time, r event.PoolRecovered) (e event.Envelope) {
+func lossEvent(index event.Index, at event.Time, r event.PoolRecovered) (e event.Envelope) {
 	e.Index, e.At, e.Event = index, at, &r
 	return e
 }
@@ -17,8 +17,8 @@ func lossRecord(index event.Index, at event.Time, r event.PoolRecovered) (e even
 var (
 	oldSite = []event.NodeID{"n1", "n2"}
 	// The logs forked at time 100, and the recovery was recorded at time 200.
-	siteRecovery = lossRecord(11, 200, event.PoolRecovered{Kept: []event.NodeID{"n5"}, Lost: oldSite, After: 100})
-	lossExtended = lossRecord(20, 500, event.PoolRecovered{Lost: oldSite[:1], After: 100})
+	siteRecovery = lossEvent(11, 200, event.PoolRecovered{Kept: []event.NodeID{"n5"}, Lost: oldSite, After: 100})
+	lossExtended = lossEvent(20, 500, event.PoolRecovered{Lost: oldSite[:1], After: 100})
 )
 
 func TestLossIsExtendedOnceForActsAfterTheRecovery(t *testing.T) {
@@ -29,6 +29,10 @@ func TestLossIsExtendedOnceForActsAfterTheRecovery(t *testing.T) {
 	unknown, learnedLater := endsAt(0), endsAt(600)
 	unknown.Guessed, unknown.Holds, learnedLater.Learned = true, true, 700
 	recovered, extended := []event.Envelope{siteRecovery}, []event.Envelope{siteRecovery, lossExtended}
+	held, heldEarly := endsAt(300), endsAt(150)
+	held.Holds, heldEarly.Holds = true, true
+	pause := event.Envelope{Offset: 1, Event: &event.DeletionPaused{Cause: event.PausedByRecovery}}
+	bothExtended := lossEvent(21, 510, event.PoolRecovered{Lost: oldSite, After: 100})
 	for name, c := range map[string]struct {
 		history raftnode.OldHistory
 		records []event.Envelope
@@ -42,9 +46,14 @@ func TestLossIsExtendedOnceForActsAfterTheRecovery(t *testing.T) {
 		"recorded, its clock ahead": {endsAt(9000), extended, ""},
 		"acts after the record":     {learnedLater, extended, "[n2] after 100, pauses: false"},
 		"the recovery has no event": {endsAt(300), nil, ""},
+
+		"a hold before the recovery": {heldEarly, recovered, ""},
+		"a hold, and no pause":       {held, append(recovered, bothExtended), "[n2] after 100, pauses: true"},
+		"a hold, another's pause":    {held, append(extended, pause), "[n2] after 100, pauses: true"},
+		"a hold, and its pause":      {held, append(extended, bothExtended, pause), ""},
 	} {
 		got := ""
-		if command := extendLoss([]raftnode.OldHistory{c.history}, c.records); command != nil {
+		if command := extendLoss([]raftnode.OldHistory{c.history}, lossRecordsOf(c.records)); command != nil {
 			got = fmt.Sprintf("%v after %d, pauses: %t", command.Recovery.Lost, command.Recovery.After, command.Pauses)
 		}
 		if got != c.want {
@@ -56,7 +65,7 @@ func TestLossIsExtendedOnceForActsAfterTheRecovery(t *testing.T) {
 func TestLeftOutNodesAreAwayUntilThePoolKnowsTheirLogs(t *testing.T) {
 	var started event.Envelope
 	started.Node, started.Event = "n2", &event.NodeStarted{}
-	restored := lossRecord(30, 600, event.PoolRecovered{Reason: event.RestoredUpTo + "29"})
+	restored := lossEvent(30, 600, event.PoolRecovered{Reason: event.RestoredUpTo + "29"})
 	for name, c := range map[string]struct {
 		events []event.Envelope
 		shown  event.NodeID

@@ -125,7 +125,7 @@ func writeServer(dir string, files []file) (private []string, err error) {
 // BelongsToPool reports whether an entry of a server's directory is of no use to a pool with another CA.
 func BelongsToPool(name string) bool {
 	return isNode(name) || slices.Contains([]string{ConfigFile, UnfinishedFile, CAFile, caKeyFile, TokenFile, SignFile,
-		VerifyFile, "cert.pem", "key.pem", namesFile, portsFile, otherNodesFile}, name)
+		VerifyFile, "cert.pem", "key.pem", namesFile, portsFile, otherNodesFile, timelineFile}, name)
 }
 
 // BasePortOf returns the base port with which the first node has a given port for its peers.

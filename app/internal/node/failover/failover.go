@@ -194,6 +194,8 @@ func (f *Follower) decide(o orders.Order, last orders.Report) (orders.Report, er
 	s := f.situation()
 	s.overdue = o.Expired(time.Now())
 	switch {
+	case o.Action == orders.Rejoin && last.State == orders.Working:
+		return f.nextAfterSetAside(last, s)
 	case s.overdue && !s.hasNewLeader(last):
 		return last, errors.New("the command was given more than an hour ago, so it no longer counts")
 	case o.Action == orders.Rejoin:

@@ -13,7 +13,17 @@ func setAside(dir string, last orders.Report) (orders.Report, error) {
 	if err := stopped.SetDataAside(dir, time.Now()); err != nil {
 		return last, err
 	}
-	return stopped.ReportRejoin(dir, last.Node, true)
+	last.State, last.Text = orders.Working, fmt.Sprintf("%s starts without its data.", last.Node)
+	return last, nil
+}
+
+// nextAfterSetAside ends the order only when the pool no longer describes the old data, so that `pool status` does not
+// advise the command again.
+func (f *Follower) nextAfterSetAside(last orders.Report, s situation) (orders.Report, error) {
+	if !s.settled {
+		return last, nil
+	}
+	return stopped.ReportRejoin(f.Data, f.Node, true)
 }
 
 // nextOfRejoin returns the next report. An objection is a report in the state Refused.

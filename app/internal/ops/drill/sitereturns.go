@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"parley/app/internal/datadir/aside"
+	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/sipfront/siptest"
 )
@@ -112,6 +113,8 @@ type oldPool struct {
 	client   *siptest.Client
 	messages []string // that only this pool has accepted
 	archive  archive  // is away, and lacks the last message
+
+	archiveAwaySince time.Time
 }
 
 // formOldPool starts the nodes of a site that is cut off. It leaves them with a client, and with a feed that has
@@ -143,6 +146,7 @@ func (r *run) formOldPool(nodes []event.NodeID) (old *oldPool, err error) {
 	}); err != nil {
 		return nil, err
 	}
+	old.archiveAwaySince = time.Now()
 	if err := errors.Join(old.archive.takeAway(), r.postInOldPool(old)); err != nil {
 		return nil, err
 	}
@@ -168,6 +172,8 @@ func (r *run) meetOldPool(old *oldPool, survivor event.NodeID) error {
 	if err := old.archive.bringBack(); err != nil {
 		return err
 	}
+	// A feed doubles its pause after each failure, so one that still runs tries again within the time of the outage.
+	feedHasRetried := time.Now().Add(time.Since(old.archiveAwaySince) + 2*settled)
 	if old.client.Post(r.pool.room, "after the pools have met") == 200 {
 		return fmt.Errorf("%s still accepts messages although the recovery left it out", old.nodes[0])
 	}
@@ -176,6 +182,9 @@ func (r *run) meetOldPool(old *oldPool, survivor event.NodeID) error {
 	}
 	r.crowd.relist()
 	if err := r.flows(time.Now()); err != nil {
+		return err
+	}
+	if err := wait.Sleep(r.ctx, time.Until(feedHasRetried)); err != nil {
 		return err
 	}
 	has, err := archived(old.archive)

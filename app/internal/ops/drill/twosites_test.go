@@ -235,8 +235,9 @@ func (d *disaster) checkCommandsAvoidOldPool() {
 func (d *disaster) checkRejoinedNodesWait() {
 	for _, command := range []string{"parley pool status", "parley doctor", "parley pool voters n1 n2 n3"} {
 		out := d.adviceOf(command)
-		if !strings.Contains(out, "`parley pool add") || strings.Contains(out, "start it") {
-			d.t.Errorf("%s should name `pool add`, and not advise to start a node", command)
+		advisesAgain := strings.Contains(out, "start it") || strings.Contains(out, "run `parley pool rejoin`")
+		if !strings.Contains(out, "`parley pool add") || advisesAgain {
+			d.t.Errorf("%s should name `pool add`, and not advise to start a node or to rejoin", command)
 		}
 	}
 }
