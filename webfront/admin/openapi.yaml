@@ -8277,6 +8277,23 @@ paths:
           schema:
             format: date-time
             type: string
+        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts. It needs parley-verify 0.7
+          in: query
+          name: filter
+          schema:
+            type: string
+        - description: 'with filter: how many messages on either side of a hit; default 10'
+          in: query
+          name: around
+          schema:
+            type: integer
+        - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason. It needs parley-verify 0.7'
+          in: query
+          name: withhold_message
+          schema:
+            items:
+              type: string
+            type: array
         - description: jsonl, csv, eml, lyncxml, actiance, or rsmf, which implies version 4
           in: query
           name: format
@@ -8377,6 +8394,23 @@ paths:
           schema:
             format: date-time
             type: string
+        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts. It needs parley-verify 0.7
+          in: query
+          name: filter
+          schema:
+            type: string
+        - description: 'with filter: how many messages on either side of a hit; default 10'
+          in: query
+          name: around
+          schema:
+            type: integer
+        - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason. It needs parley-verify 0.7'
+          in: query
+          name: withhold_message
+          schema:
+            items:
+              type: string
+            type: array
         - description: tell nothing of other rooms and people; such an export proves that nothing is missing only with version 5
           in: query
           name: selected_only
@@ -8460,6 +8494,23 @@ paths:
           schema:
             format: date-time
             type: string
+        - description: terms, as in the compliance search. The export produces the hits, their threads and the messages around them, and lists the other messages without their texts. It needs parley-verify 0.7
+          in: query
+          name: filter
+          schema:
+            type: string
+        - description: 'with filter: how many messages on either side of a hit; default 10'
+          in: query
+          name: around
+          schema:
+            type: integer
+        - description: 'ROOM/ID=REASON: a message to leave out with its versions, files and quotations; privilege-log.csv has the reason. It needs parley-verify 0.7'
+          in: query
+          name: withhold_message
+          schema:
+            items:
+              type: string
+            type: array
         - description: jsonl, csv, eml, lyncxml, actiance, or rsmf, which implies version 4
           in: query
           name: format

@@ -29,10 +29,13 @@ func (a *app) caseExportCmd() *cobra.Command {
 	var groups, withhold []string
 	var only, earlierForm, withConversations, withRooms, withoutMatches bool
 	var verifier verifierRelease
+	var culling cullingFlags
 	cmd := &cobra.Command{Use: "export", Short: "Write an eDiscovery export, with a proof that nothing is missing",
 		Args: cobra.NoArgs,
 		Example: `  parley case export --user alice --since 2026-01-01 --out alice.zip
   parley case export --group Traders --with-rooms --out traders.zip
+  parley case export --group Banking --with-rooms --filter 'falcon OR peregrine' \
+    --withhold-message 'Deal room/42=Legal advice' --out falcon.zip
   parley case export --room Board --room "Q1 planning" --user alice --user bob --since 2026-01-01 --until 2026-01-31 --format eml --out DIR`}
 	cmd.Flags().StringArrayVar(&f.rooms, "room", nil, "only this `ROOM`: its ma-chan URI, GUID, or current or earlier name, which means all rooms that ever had it; can be repeated; default: all")
 	cmd.Flags().StringArrayVar(&f.users, "user", nil, "only what this `PERSON` did, wrote or imported: an address, admin:NAME, a display name, or a bare NAME, which matches the user and the administrator of that name; can be repeated; default: everybody")
@@ -45,6 +48,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 	cmd.Flags().StringArrayVar(&withhold, "withhold-room", nil, "leave out this `ROOM`, such as a privileged "+
 		"conversation, and only count its messages; named as for --room, but a name must mean one room; "+
 		"can be repeated")
+	culling.addTo(cmd)
 	cmd.Flags().BoolVar(&withoutMatches, "without-policy-matches", false, "leave out content policies, their "+
 		"matches, blocked texts, reviews, and the records of administrators that can name them")
 	cmd.Flags().StringVar(&f.since, "since", "", "only what happened at this `TIME` or later: a date (UTC), or a time such as 2026-01-31T08:15:00Z")
@@ -83,6 +87,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 			return shell.Usagef("case export: give either --for-verifier, or --earlier-form for parley-verify 0.4")
 		}
 		q := f.query()
+		culling.addToQuery(cmd, q)
 		if withRooms {
 			q.Set("with_rooms", "true")
 		}

@@ -14,10 +14,10 @@ import (
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
 	"parley/internal/admin/adminapi"
+	"parley/internal/export/culling"
 	"parley/internal/export/disclosure"
 	"parley/internal/export/rsmf"
 	"parley/internal/export/verdict"
-	"parley/internal/views/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -77,6 +77,12 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 		return lacks, err
 	}
 	q.SetLimits(c.Limits())
+	messages := p.messagesOf(c, &q, salted)
+	messages.inScope = c.ScopeTest()
+	chosen, err := p.cull(ctx, messages, &q, last)
+	if err != nil {
+		return lacks, err
+	}
 	now := p.Views.State()
 	keys, err := p.rotations(ctx, now, size)
 	if err != nil {
@@ -104,6 +110,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 	out.Knows05 = salted && q.Version >= adminapi.CaseVersion05
 	out.Knows06 = q.Version >= adminapi.CaseVersion06 && now.Uses(event.Format06) || c.Asked().WithoutMatches
 	out.Knows07 = p.knows07(&q)
+	out.Plan = chosen.Plan
 	out.Cover = out.Knows06 || p.Trial
 	var made disclosure.Written
 	if q.Page {
@@ -157,9 +164,6 @@ func (p *Prover) indexFor(ctx context.Context, q *adminapi.CaseQuery) (*disclosu
 
 // find starts a case, or refuses one of a time without events. salted says that it gets the format 0.3.
 func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance.Case, salted bool, err error) {
-	if q.Culls() {
-		return nil, false, chat.Refuse(chat.CodeInvalid, "this node cannot export by terms, or withhold messages")
-	}
 	if err := p.Views.Settle(ctx); err != nil {
 		return nil, false, err
 	}
@@ -234,21 +238,30 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 	if err != nil {
 		return n, err
 	}
-	messages, byOthers := p.messagesOf(c, &q, salted), c.ByOthers()
-	now := p.Views.State()
-	found := messages.candidates(auditindex.People(c.People...), auditindex.Rooms(c.Rooms...))
-	found.Add(messages.within(byOthers))
+	messages, now := p.messagesOf(c, &q, salted), p.Views.State()
+	chosen, err := p.cull(ctx, messages, &q, messages.head)
+	if err != nil {
+		return n, err
+	}
+	n.Hits = chosen.Hits
 	rooms, authors, files := map[event.RoomID]bool{}, map[event.Principal]bool{}, map[event.FileID]event.RoomID{}
 	elsewhere := map[event.FileID]bool{}
-	err = found.Skim(ctx, p.Log, func(e *event.Envelope) error {
-		if !messages.selects(e, byOthers) {
-			return nil
-		}
+	err = messages.each(ctx, messages.head, func(e *event.Envelope) error {
 		m, message := event.MessageOf(e)
 		if slices.Contains(c.Withheld, e.Room) {
 			if message {
 				n.Withheld++
 			}
+			return nil
+		}
+		switch fate := chosen.Plan.Fate(e.Offset); {
+		case chosen.Plan != nil && !message: // it has only the files of produced messages
+			return nil
+		case fate == culling.IsListed:
+			n.Listed++
+			return nil
+		case fate == culling.IsWithheld:
+			n.WithheldMessages++
 			return nil
 		}
 		linked := contents.Linked(e)

@@ -19,6 +19,8 @@ type caseMessages struct {
 	last, head event.Offset // the last event of its period, and of the log
 	byPosting  bool
 	period     event.Period
+	// inScope, unless nil, is the exact test of a case that is about to be written. It replaces selects in each.
+	inScope func(*event.Envelope) bool
 }
 
 func (p *Prover) messagesOf(c *compliance.Case, q *adminapi.CaseQuery, salted bool) *caseMessages {
@@ -40,6 +42,23 @@ func (m *caseMessages) candidates(conditions ...auditindex.Any) auditindex.Candi
 		found.Add(m.finder.Index.Find(m.last+1, m.head, imports))
 	}
 	return found
+}
+
+// each visits the messages and uploads of the case up to an event. Without inScope, withheld rooms are among them.
+func (m *caseMessages) each(ctx context.Context, last event.Offset, visit func(*event.Envelope) error) error {
+	byOthers := m.ByOthers()
+	found := m.candidates(auditindex.People(m.People...), auditindex.Rooms(m.Rooms...))
+	found.Add(m.within(byOthers))
+	inScope := m.inScope
+	if inScope == nil {
+		inScope = func(e *event.Envelope) bool { return m.selects(e, byOthers) }
+	}
+	return found.Between(1, last).Skim(ctx, m.log, func(e *event.Envelope) error {
+		if !inScope(e) {
+			return nil
+		}
+		return visit(e)
+	})
 }
 
 // within returns the candidates among what others wrote.

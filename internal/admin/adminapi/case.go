@@ -41,6 +41,24 @@ type CaseQuery struct {
 	// RevealedKinds, unless nil, gets the kinds of events that the export has in full only because it is in a format
 	// before 0.7.
 	RevealedKinds *[]string
+	Terms         CaseTerms // the compiled Filter
+	// Warn, unless nil, gets what a Prover finds after it has begun, but before the first piece. See Tell.
+	Warn func(warning string)
+}
+
+// Tell passes a warning on to the API.
+func (q *CaseQuery) Tell(warning string) {
+	if q.Warn != nil {
+		q.Warn(warning)
+	}
+}
+
+// CaseTerms finds the hits of one export.
+type CaseTerms interface {
+	// Finds reports whether a message has the terms.
+	Finds(message *event.Envelope) bool
+	// Unused returns the words and phrases that no hit has had so far, apart from those after NOT.
+	Unused() []string
 }
 
 // CaseAround is the default of CaseQuery.Around.

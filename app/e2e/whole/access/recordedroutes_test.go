@@ -17,7 +17,8 @@ const (
 	bySearch = " room={name} all_texts=true all_texts=true&filter=topic user_uri={user}&with_conversations=true" +
 		" user_uri={user}&with_rooms=true" + byFilter
 	byCase = " room={name} room={decoy} user={writer} user={user} user=admin:boss selected_only=true" +
-		" user=group:{group} withhold_room={decoy} withhold_room={name} without_policy_matches=true" + byPeriod
+		" user=group:{group} withhold_room={decoy} withhold_room={name} without_policy_matches=true" +
+		" filter=news filter=news&around=0 withhold_message={room}/1%3Dadvice" + byPeriod
 	byOffset = " from={posted} to={posted}"
 	byPage   = " skip=1 result_size=1 csv=true via=true"
 

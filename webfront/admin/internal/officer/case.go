@@ -36,6 +36,7 @@ func (a *API) caseRoutes() []core.Route {
 		{Name: "without_policy_matches", Kind: "boolean", Doc: "leave out content policies, their matches, blocked " +
 			"texts, reviews, and the records of administrators that can name them. It needs parley-verify 0.6"},
 		{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, {Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"}}
+	choice = append(choice, cullingParams...)
 	form := []core.Param{{Name: "format", Doc: "jsonl, csv, eml, lyncxml, actiance, or rsmf, which implies version 4"},
 		{Name: "option", Many: true, Doc: "option of the format, as NAME=VALUE"},
 		{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"}}
@@ -72,6 +73,9 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 		if err != nil {
 			return err
 		}
+		if err := a.readCulling(w, r, &q); err != nil {
+			return err
+		}
 		if err := a.chooseParticipants(r, &q); err != nil {
 			return err
 		}
@@ -84,6 +88,7 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 		core.AddWarnings(w, q.Notes)
 		q.Limits, q.LeftOut, q.HasMatches = new(event.Disclosure), new(adminapi.ReceivedLeftOut), new(bool)
 		q.RevealedKinds = new([]string)
+		q.Warn = func(warning string) { warnSender(w, r, warning) }
 		select {
 		case a.Rebuilds <- struct{}{}:
 			defer func() { <-a.Rebuilds }()
@@ -168,14 +173,16 @@ func (a *API) countCase(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 		return chat.Refuse(chat.CodeUnavailable, "this node cannot count cases; ask another one")
 	}
 	q.Version = max(q.Version, zipVersion)
+	var warnings []string
+	q.Warn = func(warning string) { warnings = append(warnings, warning) }
 	n, err := counter.Count(r.Context(), q)
-	if err == nil {
-		err = a.RecordPolled(r, *q.Limits)
+	if err == nil || q.Culls() { // the refusal of terms without a hit reveals something too
+		err = cmp.Or(a.RecordPolled(r, *q.Limits), err)
 	}
 	if err != nil {
 		return err
 	}
-	warnings := caseWarnings(&q)
+	warnings = append(warnings, caseWarnings(&q)...)
 	core.AddWarnings(w, warnings)
 	n.Notes = strings.TrimSpace(strings.Join(slices.Concat(q.Notes, warnings, []string{n.Notes}), "\n"))
 	return answer.JSON(w, http.StatusOK, n)

@@ -1,0 +1,93 @@
+package ediscovery
+
+import (
+	"context"
+	"slices"
+
+	"parley/internal/export/culling/choose"
+	"parley/internal/views/auditindex"
+	"parley/log/event"
+)
+
+var messageKinds = []event.Kind{event.KindPosted, event.KindMessageImported}
+
+// cullingLog implements choose.Log for one request.
+type cullingLog struct {
+	ctx      context.Context
+	prover   *Prover
+	messages *caseMessages
+	last     event.Offset // of the export
+
+	room    event.RoomID   // the last one that was asked for
+	offsets []event.Offset // of all its messages
+}
+
+// Scope implements choose.Log. It skips withheld rooms.
+func (l *cullingLog) Scope(visit func(*event.Envelope) error) error {
+	return l.messages.each(l.ctx, l.last, func(e *event.Envelope) error {
+		if !slices.Contains(messageKinds, e.Kind()) || slices.Contains(l.messages.Withheld, e.Room) {
+			return nil
+		}
+		return visit(e)
+	})
+}
+
+func (l *cullingLog) offsetsIn(room event.RoomID) ([]event.Offset, error) {
+	if room != l.room {
+		offsets, err := l.prover.Index.InRoom(l.ctx, l.prover.Log, room, l.messages.head, messageKinds...)
+		if err != nil {
+			return nil, err
+		}
+		l.room, l.offsets = room, offsets
+	}
+	return l.offsets, nil
+}
+
+// Room implements choose.Log.
+func (l *cullingLog) Room(room event.RoomID, visit func(*event.Envelope) error) error {
+	offsets, err := l.offsetsIn(room)
+	if err != nil {
+		return err
+	}
+	return auditindex.Of(offsets...).Skim(l.ctx, l.prover.Log, visit)
+}
+
+// Message implements choose.Log. The ids of a room ascend, mostly by one, so the first guess is usually right.
+// Otherwise it is a binary search.
+func (l *cullingLog) Message(ref choose.Ref) (*event.Envelope, error) {
+	offsets, err := l.offsetsIn(ref.Room)
+	if err != nil {
+		return nil, err
+	}
+	for guess := int(min(ref.ID-1, uint64(len(offsets)-1))); len(offsets) > 0; guess = len(offsets) / 2 {
+		var found event.Envelope
+		err := auditindex.Of(offsets[guess]).Skim(l.ctx, l.prover.Log, func(e *event.Envelope) error {
+			found = *e
+			return nil
+		})
+		m, _ := event.MessageOf(&found)
+		switch {
+		case err != nil:
+			return nil, err
+		case m.ID == ref.ID:
+			return &found, nil
+		case m.ID < ref.ID:
+			offsets = offsets[guess+1:]
+		default:
+			offsets = offsets[:guess]
+		}
+	}
+	return nil, nil
+}
+
+// FileHash implements choose.Log.
+func (l *cullingLog) FileHash(id event.FileID) (string, error) {
+	if _, _, err := l.prover.Files.Known(l.ctx, id); err != nil { // it waits for the list of files
+		return "", err
+	}
+	f, _, err := l.prover.Files.Get(id)
+	if err != nil || f.Size == 0 {
+		return "", err
+	}
+	return string(f.SHA256), nil
+}

@@ -1,0 +1,134 @@
+package ediscovery
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"parley/internal/admin/adminapi"
+	"parley/internal/export/culling/choose"
+	"parley/internal/text/plain"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/named"
+)
+
+// cull chooses which of the messages up to the event last an export produces, lists and withholds. Its refusals and
+// warnings reveal what messages say, so the request must be recorded even if it fails.
+func (p *Prover) cull(
+	ctx context.Context, messages *caseMessages, q *adminapi.CaseQuery, last event.Offset,
+) (choose.Result, error) {
+	if !q.Culls() {
+		return choose.Result{}, nil
+	}
+	request := choose.Request{Terms: q.Filter, Around: q.Around, Last: last}
+	required, err := p.addNamedMessages(ctx, &request, q, messages.head)
+	if err != nil {
+		return choose.Result{}, err
+	}
+	state := p.Views.State()
+	if q.Filter != "" {
+		request.IsHit = q.Terms.Finds
+	}
+	chosen, err := choose.Plan(&cullingLog{ctx: ctx, prover: p, messages: messages, last: last}, request)
+	if err != nil {
+		return chosen, err
+	}
+	isOptional := func(ref choose.Ref) bool { return !required[ref] }
+	if outside := slices.DeleteFunc(slices.Clone(chosen.Outside), isOptional); len(outside) > 0 {
+		return chosen, chat.Refuse(chat.CodeNotFound, "the people, rooms and period of this export have no message "+
+			"%s. Check the id with `parley message find`", nameMessages(state, outside))
+	}
+	if q.Filter != "" && !chosen.Produces {
+		return chosen, chat.Refuse(chat.CodeNotFound, "the terms %s find no message among the people, rooms and "+
+			"period of this export. Check their spelling; the contents of files are not searched",
+			plain.Quote(q.Filter))
+	}
+	for _, warning := range cullingWarnings(state, q, &chosen) {
+		q.Tell(warning)
+	}
+	return chosen, nil
+}
+
+// addNamedMessages adds the messages that a query names to a request, and returns those that must be in the scope.
+func (p *Prover) addNamedMessages(
+	ctx context.Context, request *choose.Request, q *adminapi.CaseQuery, head event.Offset,
+) (required map[choose.Ref]bool, err error) {
+	all := slices.Concat(q.ProduceMessages, q.WithholdMessages)
+	if len(all) == 0 {
+		return nil, nil
+	}
+	var typed []string
+	for _, m := range all {
+		typed = append(typed, m.Room)
+	}
+	slices.Sort(typed)
+	names, err := p.Index.Names(ctx, p.Log, head, slices.Compact(typed)...)
+	if err != nil {
+		return nil, err
+	}
+	required = map[choose.Ref]bool{}
+	for i, m := range all {
+		rooms, err := names.Rooms(m.Room)
+		if len(rooms) > 1 {
+			err = fmt.Errorf("%d rooms have or had the name %q: %q: %w", len(rooms), m.Room, rooms, named.ErrMany)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("message %d: %w", m.ID, err)
+		}
+		ref := choose.Ref{Room: rooms[0], ID: m.ID}
+		required[ref] = required[ref] || !m.Optional
+		if i < len(q.ProduceMessages) {
+			request.Produce = append(request.Produce, ref)
+		} else {
+			request.Withhold = append(request.Withhold, choose.Withholding{Ref: ref, Reason: m.Reason})
+		}
+	}
+	return required, nil
+}
+
+func cullingWarnings(state *chat.State, q *adminapi.CaseQuery, chosen *choose.Result) (warnings []string) {
+	switch {
+	case q.Filter == "":
+	case chosen.Hits == 0:
+		warnings = append(warnings, "the terms find no message, so the export has only the marked ones")
+	case len(q.Terms.Unused()) > 0:
+		warnings = append(warnings, "no hit has these terms; check their spelling: "+firstOf(q.Terms.Unused()))
+	}
+	if len(chosen.Outside) > 0 {
+		warnings = append(warnings, "these marked messages are outside the people, rooms or period of the export: "+
+			nameMessages(state, chosen.Outside))
+	}
+	if len(chosen.Quoting) > 0 {
+		warnings = append(warnings, "these messages are withheld too, because they have words or a file of a "+
+			"withheld message: "+nameMessages(state, chosen.Quoting))
+	}
+	return warnings
+}
+
+// nameMessages returns messages as ROOM/ID.
+func nameMessages(state *chat.State, refs []choose.Ref) string {
+	var names []string
+	for _, ref := range refs {
+		name := string(ref.Room)
+		if room, exists := state.Room(ref.Room); exists && room.Info.Name != "" {
+			name = room.Info.Name
+		}
+		names = append(names, fmt.Sprintf("%s/%d", name, ref.ID))
+	}
+	return firstOf(names)
+}
+
+// firstOf quotes the first texts of a list, and counts the others, because a warning must fit into a header.
+func firstOf(texts []string) string {
+	const most = 20
+	var quoted []string
+	for _, text := range texts[:min(most, len(texts))] {
+		quoted = append(quoted, plain.Quote(text))
+	}
+	if len(texts) > most {
+		quoted = append(quoted, fmt.Sprintf("and %d more", len(texts)-most))
+	}
+	return strings.Join(quoted, ", ")
+}

@@ -1,0 +1,287 @@
+// Package choose decides which messages an eDiscovery export produces, lists and withholds. It reads the messages
+// through an interface, and uses no search index, so all nodes make the same plan.
+package choose
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"parley/internal/export/culling"
+	"parley/log/event"
+)
+
+// Log has the messages of a pool. Each version of a message is an event with an id of its own.
+type Log interface {
+	// Scope visits the messages that the export has without a plan, in the order of the log.
+	Scope(visit func(*event.Envelope) error) error
+	// Room visits all messages of a room in the same order, also those outside the scope.
+	Room(room event.RoomID, visit func(*event.Envelope) error) error
+	// Message returns a message inside or outside the scope, or nil if there is none.
+	Message(Ref) (*event.Envelope, error)
+	// FileHash returns the hash of a file's content, or "" if the file is unknown or empty.
+	FileHash(event.FileID) (string, error)
+}
+
+// Ref names a version of a message.
+type Ref struct {
+	Room event.RoomID
+	ID   uint64
+}
+
+// Withholding is a message to withhold.
+type Withholding struct {
+	Ref
+	Reason string
+}
+
+// Request is what the exporter asks for.
+type Request struct {
+	Terms    string                     // as typed; empty: everything is produced that is not withheld
+	IsHit    func(*event.Envelope) bool // needed with Terms
+	Around   int
+	Produce  []Ref         // are treated like hits
+	Withhold []Withholding // if several name one message, the last reason counts
+	Last     event.Offset  // the last event that the export can have
+}
+
+// Result is a plan, and what the exporter should know about it.
+type Result struct {
+	Plan     *culling.Plan // nil: every message is produced
+	Hits     int           // versions that have the terms, also withheld ones
+	Produces bool          // the terms or Request.Produce select a message, even if it is then withheld
+	Outside  []Ref         // of the request: none of their versions is in the scope
+	Quoting  []Ref         // are withheld because they have words or files of a withheld message
+}
+
+// version is a message of the scope.
+type version struct {
+	offset event.Offset
+	id     uint64
+	posted event.Time
+}
+
+// room is what the scope has of one room.
+type room struct {
+	*links
+	scope   []version         // ascending by offset, and so by id
+	hits    []uint64          // ids
+	reasons map[uint64]string // by the id of any version
+}
+
+type chooser struct {
+	Request
+	Result
+	log      Log
+	rooms    map[event.RoomID]*room
+	withheld *withheldContent
+}
+
+// Plan makes the plan of an export. It produces the hits, their threads and the messages around them, each with all
+// versions. It withholds the named messages and their quotations, even if they are hits.
+func Plan(log Log, request Request) (Result, error) {
+	c := &chooser{Request: request, log: log, rooms: map[event.RoomID]*room{}, withheld: newWithheldContent(log)}
+	if err := c.readWithheld(); err != nil {
+		return Result{}, err
+	}
+	if err := log.Scope(c.add); err != nil {
+		return Result{}, err
+	}
+	for _, ref := range c.Produce {
+		c.room(ref.Room).hits = append(c.room(ref.Room).hits, ref.ID)
+	}
+	plan := &culling.Plan{Terms: c.Terms}
+	var produced []event.Offset
+	for id, r := range c.rooms {
+		if c.Terms != "" && len(r.hits) > 0 {
+			if err := r.followOutside(id, log); err != nil {
+				return Result{}, err
+			}
+			produced = append(produced, r.produced(c.Around)...)
+		}
+		plan.Withheld = append(plan.Withheld, r.withheld()...)
+	}
+	slices.SortFunc(plan.Withheld, func(a, b culling.Withheld) int { return cmp.Compare(a.Offset, b.Offset) })
+	if c.Terms != "" {
+		slices.Sort(produced)
+		c.Produces = len(produced) > 0
+		plan.Around, plan.Listed = c.Around, culling.AllExcept(produced, c.Last)
+	}
+	if c.Terms != "" || len(plan.Withheld) > 0 {
+		c.Result.Plan = plan
+	}
+	c.findOutside()
+	return c.Result, nil
+}
+
+func (c *chooser) room(id event.RoomID) *room {
+	if c.rooms[id] == nil {
+		c.rooms[id] = &room{links: newLinks(), reasons: map[uint64]string{}}
+	}
+	return c.rooms[id]
+}
+
+// readWithheld learns the words and files of the messages to withhold. It reads their whole rooms, because a message
+// of the scope can quote a version outside the scope.
+func (c *chooser) readWithheld() error {
+	named := map[event.RoomID][]Withholding{}
+	for _, w := range c.Withhold {
+		named[w.Room] = append(named[w.Room], w)
+	}
+	for _, id := range slices.Sorted(maps.Keys(named)) {
+		r := c.room(id)
+		err := c.log.Room(id, func(e *event.Envelope) error {
+			r.link(e)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		reasons := map[uint64]string{}
+		for _, w := range named[id] {
+			reasons[r.versions.first(w.ID)] = w.Reason
+		}
+		for _, version := range r.versions.members(reasons) {
+			r.reasons[version] = reasons[r.versions.first(version)]
+			e, err := c.log.Message(Ref{id, version})
+			if err == nil && e != nil {
+				err = c.withheld.add(e, r.reasons[version])
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// add takes a message of the scope.
+func (c *chooser) add(e *event.Envelope) error {
+	m, _ := event.MessageOf(e)
+	r := c.room(e.Room)
+	r.link(e)
+	r.scope = append(r.scope, version{offset: e.Offset, id: m.ID, posted: m.At})
+	if c.Terms != "" && !e.Erased && !m.Replaces.Withdrawn && c.IsHit(e) {
+		r.hits = append(r.hits, m.ID)
+		c.Hits++
+	}
+	if r.reasons[m.ID] != "" {
+		return nil
+	}
+	reason, err := c.withheld.reasonFor(e)
+	if reason != "" {
+		r.reasons[m.ID] = reason
+		c.Quoting = append(c.Quoting, Ref{e.Room, m.ID})
+	}
+	return err
+}
+
+func (c *chooser) findOutside() {
+	var asked []Ref
+	if c.Terms != "" {
+		asked = slices.Clone(c.Produce)
+	}
+	for _, w := range c.Withhold {
+		asked = append(asked, w.Ref)
+	}
+	inScope := map[Ref]bool{} // by first versions
+	for _, ref := range asked {
+		inScope[c.firstVersion(ref)] = false
+	}
+	for id, r := range c.rooms {
+		for i := 0; i < len(r.scope) && len(asked) > 0; i++ {
+			first := Ref{id, r.versions.first(r.scope[i].id)}
+			if _, isAsked := inScope[first]; isAsked {
+				inScope[first] = true
+			}
+		}
+	}
+	c.Outside = slices.DeleteFunc(asked, func(ref Ref) bool { return inScope[c.firstVersion(ref)] })
+}
+
+func (c *chooser) firstVersion(ref Ref) Ref {
+	return Ref{ref.Room, c.room(ref.Room).versions.first(ref.ID)}
+}
+
+// followOutside links the messages of the scope that only a message outside the scope joins, such as two replies in a
+// thread that began before the period.
+func (r *room) followOutside(id event.RoomID, log Log) error {
+	read := map[uint64]bool{}
+	r.referred = append(r.referred, r.hits...) // a message to produce may be named by a version outside the scope
+	for i := 0; i < len(r.referred); i++ {     // link appends to it
+		other := r.referred[i]
+		_, inScope := slices.BinarySearchFunc(r.scope, other,
+			func(v version, id uint64) int { return cmp.Compare(v.id, id) })
+		if inScope || read[other] {
+			continue
+		}
+		read[other] = true
+		e, err := log.Message(Ref{id, other})
+		if err != nil {
+			return err
+		}
+		if e != nil {
+			r.link(e)
+		}
+	}
+	return nil
+}
+
+// produced returns the offsets of the hits, their threads and their neighbours, with all versions.
+func (r *room) produced(around int) (offsets []event.Offset) {
+	hits := map[uint64]bool{}
+	for _, id := range r.hits {
+		hits[r.versions.first(id)] = true
+	}
+	messages := r.inOrderOfPosting()
+	threads, neighbours := map[uint64]bool{}, map[uint64]bool{}
+	next := 0 // the first of the messages that is not among the neighbours yet
+	for i, id := range messages {
+		if !hits[id] {
+			continue
+		}
+		threads[r.threads.first(id)] = true
+		for next = max(next, i-around); next < len(messages) && next-i <= around; next++ {
+			neighbours[messages[next]] = true
+		}
+	}
+	for _, v := range r.scope {
+		if neighbours[r.versions.first(v.id)] || threads[r.threads.first(v.id)] {
+			offsets = append(offsets, v.offset)
+		}
+	}
+	return offsets
+}
+
+// inOrderOfPosting returns each message of the scope once, by the id of its first version. Imported history can be
+// older than the messages before it in the log.
+func (r *room) inOrderOfPosting() (ids []uint64) {
+	ordered := slices.Clone(r.scope)
+	slices.SortStableFunc(ordered, func(a, b version) int { return cmp.Compare(a.posted, b.posted) })
+	edited := map[uint64]bool{}
+	for _, v := range ordered {
+		first := r.versions.first(v.id)
+		if !edited[first] {
+			ids = append(ids, first)
+		}
+		if r.versions.hasOthers(first) {
+			edited[first] = true
+		}
+	}
+	return ids
+}
+
+// withheld returns all versions in the scope of the messages that have a reason.
+func (r *room) withheld() (all []culling.Withheld) {
+	reasons := map[uint64]string{}
+	for _, id := range slices.Sorted(maps.Keys(r.reasons)) {
+		first := r.versions.first(id)
+		reasons[first] = cmp.Or(reasons[first], r.reasons[id])
+	}
+	for i := 0; i < len(r.scope) && len(reasons) > 0; i++ {
+		if reason := reasons[r.versions.first(r.scope[i].id)]; reason != "" {
+			all = append(all, culling.Withheld{Offset: r.scope[i].offset, Reason: reason})
+		}
+	}
+	return all
+}

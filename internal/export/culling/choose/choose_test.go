@@ -1,0 +1,202 @@
+package choose
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/internal/export/culling"
+	"parley/log/event"
+)
+
+// A post is a message of a test. Its id, offset and time are its position, from 1.
+type post struct {
+	text            string
+	room            event.RoomID // default: "a"
+	replyTo, edits  uint64
+	file            string
+	outside, erased bool
+	imported        *event.MessageImported
+}
+
+type posts []post
+
+func (all posts) event(i int) *event.Envelope {
+	p, id := all[i], uint64(i+1)
+	e := &event.Envelope{Offset: event.Offset(id), At: event.Time(id), Erased: p.erased}
+	e.Room = cmp.Or(p.room, "a")
+	if p.imported != nil {
+		imported := *p.imported
+		imported.MessageID, imported.Text, imported.PostedAt = id, p.text, cmp.Or(imported.PostedAt, e.At)
+		e.Event = &imported
+		return e
+	}
+	posted := &event.Posted{MessageID: id, Text: p.text, Replaces: event.Replaced{MessageID: p.edits}}
+	posted.ReplyTo = p.replyTo
+	if p.file != "" {
+		posted.Links = []event.Link{{Kind: event.LinkFile, URI: "ma-filelink:" + p.file + ".txt"}}
+	}
+	e.Event = posted
+	return e
+}
+
+func (all posts) each(wanted func(int) bool, visit func(*event.Envelope) error) error {
+	for i := range all {
+		if !wanted(i) {
+			continue
+		}
+		if err := visit(all.event(i)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (all posts) Scope(visit func(*event.Envelope) error) error {
+	return all.each(func(i int) bool { return !all[i].outside }, visit)
+}
+
+func (all posts) Room(room event.RoomID, visit func(*event.Envelope) error) error {
+	return all.each(func(i int) bool { return all.event(i).Room == room }, visit)
+}
+
+func (all posts) Message(ref Ref) (*event.Envelope, error) {
+	if ref.ID > uint64(len(all)) || all.event(int(ref.ID-1)).Room != ref.Room {
+		return nil, nil
+	}
+	return all.event(int(ref.ID - 1)), nil
+}
+
+// FileHash takes files with the same first letter for copies.
+func (posts) FileHash(file event.FileID) (string, error) { return string(file[:1]), nil }
+
+func (all posts) plan(t *testing.T, request Request) Result {
+	t.Helper()
+	request.Last = event.Offset(len(all))
+	request.IsHit = func(e *event.Envelope) bool {
+		m, _ := event.MessageOf(e)
+		return strings.Contains(m.Text, request.Terms)
+	}
+	result, err := Plan(all, request)
+	if err == nil && result.Plan != nil {
+		err = result.Plan.Check()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return result
+}
+
+// fates has a letter for each post: P is produced, l listed, W withheld, and - outside the scope.
+func (all posts) fates(plan *culling.Plan) (letters string) {
+	letterOf := map[culling.Fate]string{culling.IsProduced: "P", culling.IsListed: "l", culling.IsWithheld: "W"}
+	for i, p := range all {
+		if p.outside {
+			letters += "-"
+		} else {
+			letters += letterOf[plan.Fate(event.Offset(i+1))]
+		}
+	}
+	return letters
+}
+
+func withhold(id uint64) []Withholding { return []Withholding{{Ref{"a", id}, "advice"}} }
+
+func TestWhatTermsProduce(t *testing.T) {
+	hit, imported := post{text: "falcon"}, func(m event.MessageImported) post { return post{imported: &m} }
+	for name, c := range map[string]struct {
+		posts   posts
+		request Request
+		want    string
+	}{
+		"neighbours":         {posts{{}, {}, hit, {}, {}}, Request{Around: 1}, "lPPPl"},
+		"overlapping":        {posts{hit, {}, hit, {}, {}, {}}, Request{Around: 2}, "PPPPPl"},
+		"in the same room":   {posts{{}, {room: "b"}, hit, {outside: true}, {}}, Request{Around: 1}, "PlP-P"},
+		"edits do not count": {posts{{}, {}, {edits: 1}, hit, {edits: 2}, {}}, Request{Around: 1}, "lPlPPP"},
+		"a hit in an edit":   {posts{{}, {}, {}, {text: "falcon", edits: 1}}, Request{Around: 1}, "PPlP"},
+		"an erased text":     {posts{{text: "falcon", erased: true}, hit}, Request{}, "lP"},
+		"the thread": {
+			posts{{}, {replyTo: 1}, {}, {text: "falcon", replyTo: 2}, {replyTo: 1}, {edits: 2}}, Request{}, "PPlPPP"},
+		"not a neighbour's thread": {posts{hit, {}, {}, {replyTo: 2}}, Request{Around: 1}, "PPll"},
+		"a thread through messages outside": {posts{{}, {replyTo: 1, outside: true}, {replyTo: 2, outside: true},
+			{text: "falcon", replyTo: 3}, {}}, Request{}, "P--Pl"},
+		"by the time of posting": {posts{{}, {}, {}, {},
+			{text: "falcon", imported: &event.MessageImported{PostedAt: 1}}}, Request{Around: 1}, "PPllP"},
+		"a reply that was imported first": {posts{
+			imported(event.MessageImported{Answers: event.Answered{MessageID: 70, At: 3}}), {},
+			{text: "falcon", imported: &event.MessageImported{SourceID: 70}}}, Request{}, "PlP"},
+		"an edit that was imported first": {posts{
+			imported(event.MessageImported{Awaits: event.Replaced{MessageID: 70, At: 3}}), {},
+			{text: "falcon", imported: &event.MessageImported{SourceID: 70}}}, Request{}, "PlP"},
+		"an older version":   {posts{hit, {}, imported(event.MessageImported{VersionOf: 1})}, Request{}, "PlP"},
+		"a marked message":   {posts{{}, {}, {edits: 1, outside: true}}, Request{Produce: []Ref{{"a", 3}}}, "Pl-"},
+		"withholding wins":   {posts{hit, {}, {}, {edits: 1}}, Request{Around: 1, Withhold: withhold(4)}, "WPlW"},
+		"withheld, unlisted": {posts{hit, {}, {}}, Request{Withhold: withhold(3)}, "PlW"},
+	} {
+		c.request.Terms = "falcon"
+		result := c.posts.plan(t, c.request)
+		if got := c.posts.fates(result.Plan); got != c.want || len(result.Outside) > 0 {
+			t.Errorf("%s: %s, want %s; outside: %v", name, got, c.want, result.Outside)
+		}
+	}
+}
+
+func TestQuotationsAreWithheld(t *testing.T) {
+	const advice = "My advice: do **not** sign the side letter before the audit committee has met."
+	const link = "https://contoso.example/sites/legal/shared/documents/2026/drafts/"
+	const japanese = "この契約には署名しないでください。よろしくお願いします"
+	for _, c := range []struct {
+		withheld, later post
+		want            bool
+	}{
+		{post{text: advice}, post{text: "> do not sign\nWhy?", room: "b"}, true},
+		{post{text: advice}, post{text: "> > Lena: \"SIGN the side letter\" …", room: "b"}, true},
+		{post{text: advice}, post{text: "> side letter\nWhich?"}, true},
+		{post{text: advice}, post{text: "> side letter\nWhich?", room: "b"}, false},
+		{post{text: advice}, post{text: "> ide lett"}, false},
+		{post{text: advice}, post{text: "> something else\ndo not sign the side letter"}, false},
+		{post{text: advice}, post{text: "FYI do not sign the side letter\nbefore the audit", room: "b"}, true},
+		{post{text: advice}, post{text: "when has the audit committee met?"}, false},
+		{post{text: "Settle now"}, post{text: "> settle now", room: "b"}, true},
+		{post{text: "Settle now"}, post{text: "settle now"}, false},
+		{post{text: "We will lose this case"}, post{text: "She says we will lose this case!", room: "b"}, true},
+		{post{text: link + "a.docx"}, post{text: link + "b.docx"}, false},
+		{post{text: japanese}, post{text: "> 署名しないで"}, true},
+		{post{text: japanese}, post{text: "転送：" + japanese, room: "b"}, true},
+		{post{text: japanese}, post{text: "明日もよろしくお願いします"}, false},
+		{post{file: "a1"}, post{file: "a1"}, true},
+		{post{file: "a1"}, post{file: "a2", room: "b"}, true},
+		{post{file: "a1"}, post{file: "b1"}, false},
+		{post{file: "a1"}, post{text: "see https://chat.example/files/A1/advice.txt"}, true},
+	} {
+		c.withheld.outside = true // only its edit is in the scope
+		all := posts{c.withheld, {edits: 1}, c.later, {edits: 3, room: c.later.room}}
+		result, want := all.plan(t, Request{Withhold: withhold(2)}), "-WPP"
+		if c.want {
+			want = "-WWW"
+		}
+		if got := all.fates(result.Plan); got != want || (len(result.Quoting) == 1) != c.want {
+			t.Errorf("%+v after %+v: %s, want %s; quoting: %v", c.later, c.withheld, got, want, result.Quoting)
+		}
+		if reason := result.Plan.Reason(4); c.want && !strings.HasSuffix(reason, "withheld message: advice") {
+			t.Errorf("%+v has the reason %q", c.later, reason)
+		}
+	}
+}
+
+func TestWhatAWithheldMessageQuotesIsProduced(t *testing.T) {
+	const question = "may we sign the side letter before the committee meets?"
+	all := posts{{text: question}, {text: "> " + question + "\nNo."}}
+	if got := all.fates(all.plan(t, Request{Withhold: withhold(2)}).Plan); got != "PW" {
+		t.Errorf("%s, want PW", got)
+	}
+}
+
+func TestMessagesOutsideTheScopeAreNamed(t *testing.T) {
+	all := posts{{outside: true}, {}}
+	result := all.plan(t, Request{Withhold: slices.Concat(withhold(1), withhold(9))})
+	if want := []Ref{{"a", 1}, {"a", 9}}; !slices.Equal(result.Outside, want) || result.Plan != nil {
+		t.Errorf("outside: %v, want %v; plan: %+v", result.Outside, want, result.Plan)
+	}
+}

@@ -1,0 +1,236 @@
+package choose
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"parley/compliance/proof/contents"
+	"parley/internal/text/rtf"
+	"parley/internal/text/words"
+	"parley/log/event"
+)
+
+// How many consecutive words of a withheld text make a later message a quotation. Fewer words are often the same by
+// chance, and a privilege log must not claim such messages.
+const (
+	pastedWords     = 8 // anywhere in the message
+	pastedWholeText = 5 // anywhere, if the withheld text has no more
+	quotedWords     = 4 // in a line that begins with >, or all words of that line or of the withheld text
+	quotedElsewhere = 3 // the least in such a line in another room, unless the line is the whole withheld text
+)
+
+// charactersPerWord is for scripts without spaces, such as Japanese, in which wordsOf takes each character for a word.
+const charactersPerWord = 3
+
+// What the reason of a message begins with if it is withheld because of another one.
+const (
+	quotesWithheld  = "Quotes a withheld message: "
+	hasWithheldFile = "Has a file of a withheld message: "
+)
+
+// passage is a text of a withheld message.
+type passage struct {
+	room   event.RoomID
+	posted event.Time
+	words  []string
+	joined string // the words, with a blank before and after each
+	scale  int    // by which the numbers of words are multiplied: 1, or charactersPerWord
+	reason string
+}
+
+func newPassage(text string, room event.RoomID, posted event.Time, reason string) *passage {
+	p := &passage{room: room, posted: posted, words: wordsOf(text), scale: 1, reason: reason}
+	p.joined = joinWords(p.words)
+	unspaced := 0
+	for _, word := range p.words {
+		if strings.ContainsFunc(word, words.Unspaced) {
+			unspaced++
+		}
+	}
+	if unspaced > len(p.words)/2 {
+		p.scale = charactersPerWord
+	}
+	return p
+}
+
+// pastedLength returns how many of its words a message without > must repeat. A short passage does not have so many.
+func (p *passage) pastedLength() int {
+	return min(pastedWords*p.scale, max(pastedWholeText*p.scale, len(p.words)))
+}
+
+// place is a position in a passage.
+type place struct {
+	*passage
+	word int
+}
+
+// withheldContent has the words and files of the withheld messages.
+type withheldContent struct {
+	log      Log
+	passages []*passage
+	places   map[[pastedWholeText]string][]place // by the words that begin there
+	files    map[event.FileID]string             // the reasons
+	hashes   map[string]string                   // the same, by the content
+}
+
+func newWithheldContent(log Log) *withheldContent {
+	return &withheldContent{log: log, places: map[[pastedWholeText]string][]place{},
+		files: map[event.FileID]string{}, hashes: map[string]string{}}
+}
+
+// add takes a version of a withheld message.
+func (w *withheldContent) add(e *event.Envelope, reason string) error {
+	m, _ := event.MessageOf(e)
+	for _, text := range textsOf(&m) {
+		p := newPassage(text, e.Room, m.At, reason)
+		if len(p.words) == 0 {
+			continue
+		}
+		w.passages = append(w.passages, p)
+		for i := 0; i+p.pastedLength() <= len(p.words); i++ {
+			beginning := [pastedWholeText]string(p.words[i:])
+			w.places[beginning] = append(w.places[beginning], place{p, i})
+		}
+	}
+	for _, file := range contents.Linked(e) {
+		hash, err := w.log.FileHash(file)
+		if err != nil {
+			return err
+		}
+		w.files[file] = reason
+		if hash != "" {
+			w.hashes[hash] = reason
+		}
+	}
+	return nil
+}
+
+// reasonFor returns why a message must be withheld too, or "" if it has nothing of the withheld ones.
+func (w *withheldContent) reasonFor(e *event.Envelope) (string, error) {
+	if len(w.passages)+len(w.files) == 0 {
+		return "", nil
+	}
+	m, _ := event.MessageOf(e)
+	for _, text := range textsOf(&m) {
+		quoted := w.pastedIn(text, m.At)
+		if quoted == nil {
+			quoted = w.quotedIn(text, e.Room, m.At)
+		}
+		if quoted != nil {
+			return quotesWithheld + quoted.reason, nil
+		}
+	}
+	reason, err := w.reasonOfFiles(e, &m)
+	if reason == "" {
+		return "", err
+	}
+	return hasWithheldFile + reason, nil
+}
+
+// reasonOfFiles looks for a withheld file, a copy of one, and a web address of one, which has the file's name.
+func (w *withheldContent) reasonOfFiles(e *event.Envelope, m *event.ChatMessage) (string, error) {
+	if len(w.files) == 0 {
+		return "", nil
+	}
+	for _, file := range contents.Linked(e) {
+		if reason := w.files[file]; reason != "" {
+			return reason, nil
+		}
+		hash, err := w.log.FileHash(file)
+		if reason := w.hashes[hash]; reason != "" || err != nil {
+			return reason, err
+		}
+	}
+	addresses := []string{m.Text}
+	for _, link := range m.Links {
+		addresses = append(addresses, link.URI)
+	}
+	for _, address := range addresses {
+		for _, afterSlash := range strings.Split(address, "/")[1:] {
+			end := strings.IndexFunc(afterSlash+" ", func(r rune) bool { return r != '-' && !isInWord(r) })
+			if reason := w.files[event.FileID(strings.ToLower(afterSlash[:end]))]; reason != "" {
+				return reason, nil
+			}
+		}
+	}
+	return "", nil
+}
+
+// pastedIn returns a passage that a text repeats, with or without a mark of quotation.
+func (w *withheldContent) pastedIn(text string, posted event.Time) *passage {
+	for rest := wordsOf(text); len(rest) >= pastedWholeText; rest = rest[1:] {
+		for _, p := range w.places[[pastedWholeText]string(rest)] {
+			n := p.pastedLength()
+			if p.posted <= posted && len(rest) >= n && slices.Equal(rest[:n], p.words[p.word:p.word+n]) {
+				return p.passage
+			}
+		}
+	}
+	return nil
+}
+
+// quotedIn returns a passage that a line with > repeats.
+func (w *withheldContent) quotedIn(text string, room event.RoomID, posted event.Time) *passage {
+	for line := range strings.Lines(text) {
+		if !strings.HasPrefix(strings.TrimSpace(line), ">") {
+			continue
+		}
+		quoted := wordsOf(line)
+		for _, p := range w.passages {
+			if p.posted <= posted && p.isQuotedBy(quoted, room) {
+				return p
+			}
+		}
+	}
+	return nil
+}
+
+func (p *passage) isQuotedBy(line []string, room event.RoomID) bool {
+	n := min(quotedWords*p.scale, len(line), len(p.words))
+	if n == 0 || n < quotedElsewhere*p.scale && room != p.room && len(line) != len(p.words) {
+		return false
+	}
+	for ; len(line) >= n; line = line[1:] {
+		if strings.Contains(p.joined, line[0]) && strings.Contains(p.joined, joinWords(line[:n])) {
+			return true
+		}
+	}
+	return false
+}
+
+func joinWords(all []string) string { return " " + strings.Join(all, " ") + " " }
+
+func textsOf(m *event.ChatMessage) []string {
+	if m.RTF == "" {
+		return []string{m.Title, m.Text}
+	}
+	return []string{m.Title, m.Text, rtf.Shown(m.RTF)}
+}
+
+// wordsOf returns the words of a text without case, accents, punctuation and formatting. A web address is one word,
+// because different ones often begin alike. So is each character of a script without spaces.
+func wordsOf(text string) (all []string) {
+	for field := range strings.FieldsSeq(words.Fold(strings.ToValidUTF8(text, " "))) {
+		if strings.Contains(field, "://") {
+			all = append(all, strings.TrimFunc(field, func(r rune) bool { return !isInWord(r) }))
+			continue
+		}
+		start := 0
+		for at, r := range field + " " {
+			if isInWord(r) && !words.Unspaced(r) {
+				continue
+			}
+			if start < at {
+				all = append(all, field[start:at])
+			}
+			if words.Unspaced(r) {
+				all = append(all, string(r))
+			}
+			start = at + len(string(r))
+		}
+	}
+	return all
+}
+
+func isInWord(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || unicode.IsMark(r) }

@@ -1,0 +1,79 @@
+package officer
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"parley/internal/text/compliancequery"
+	"parley/internal/text/words"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/match"
+	"parley/webfront/admin/internal/core"
+)
+
+// caseTerms implements adminapi.CaseTerms with the matcher of the compliance search.
+type caseTerms struct {
+	query  *compliancequery.Query
+	unused []singleTerm // that no hit has had yet
+}
+
+// singleTerm is one word or phrase of a query with operators.
+type singleTerm struct {
+	typed string
+	query *compliancequery.Query
+}
+
+// compileCaseTerms refuses mistakes that a search only warns of, because an export is handed over.
+func (a *API) compileCaseTerms(w http.ResponseWriter, r *http.Request, filter string) (*caseTerms, error) {
+	if _, err := compliancequery.IntentOf(filter); err != nil {
+		return nil, chat.Refuse(chat.CodeInvalid, "in the filter, %v", err)
+	}
+	desk, search := a.Desk(), event.Query{Text: filter}
+	if err := core.ReadOperators(w, r, desk.State, &search); err != nil {
+		return nil, err
+	}
+	query, err := desk.Compile(r.Context(), search)
+	if err != nil {
+		return nil, err
+	}
+	if query.Size() == 0 {
+		return nil, chat.Refuse(chat.CodeInvalid, "the filter has no word to find; add one with a letter or a digit")
+	}
+	terms := &caseTerms{query: query}
+	if search.Match != event.MatchBoolean { // each hit has every word
+		return terms, nil
+	}
+	for _, typed := range words.WantedTerms(filter) {
+		single := event.Query{Text: typed, Match: event.MatchAll}
+		if strings.Contains(typed, " ") {
+			single.Match = event.MatchExact
+		}
+		query, err := desk.Compile(r.Context(), single)
+		if err != nil {
+			return nil, err
+		}
+		terms.unused = append(terms.unused, singleTerm{typed, query})
+	}
+	return terms, nil
+}
+
+// Finds implements adminapi.CaseTerms.
+func (t *caseTerms) Finds(e *event.Envelope) bool {
+	m, _ := event.MessageOf(e)
+	texts := match.Texts(m.Title, m.Text, m.RTF, m.Links)
+	if !t.query.Finds(texts...) {
+		return false
+	}
+	t.unused = slices.DeleteFunc(t.unused, func(term singleTerm) bool { return term.query.Finds(texts...) })
+	return true
+}
+
+// Unused implements adminapi.CaseTerms.
+func (t *caseTerms) Unused() (typed []string) {
+	for _, term := range t.unused {
+		typed = append(typed, term.typed)
+	}
+	return typed
+}
