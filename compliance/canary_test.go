@@ -275,6 +275,10 @@ func newMarked(t *testing.T) *marked {
 	admin(&chat.SetHold{Hold: matter, Info: withRooms})
 	node(&chatcmd.ResolveHold{Hold: matter, Revision: set, UpTo: set,
 		Custodians: holds.Fingerprint(event.Tenures{{Address: withRooms.Authors[0]}})})
+	admin(&chatcmd.SetHoldTerms{Hold: matter, Terms: x()})
+	admin(&chatcmd.SetHoldMarks{Hold: matter, Room: lobby, Messages: []uint64{1}, Mark: event.HoldMarkWithhold,
+		Reason: x()})
+	admin(&chatcmd.RecordHoldExport{Hold: matter, Read: set, Format: x()})
 	admin(&chat.ReleaseHold{Hold: matter})
 	node(&chatcmd.PauseDeletion{Cause: event.PausedByClock, Detail: x()})
 	admin(&chatcmd.ResumePool{Seen: m.Head()})

@@ -73,6 +73,9 @@ const (
 	KindMessagesPurged        Kind = 74
 	KindTextsErased           Kind = 75
 	KindHoldResolved          Kind = 76
+	KindHoldTermsSet          Kind = 77
+	KindHoldMarksSet          Kind = 78
+	KindHoldExported          Kind = 79
 	KindSigningKeyRotated     Kind = 84
 	KindPoolRecovered         Kind = 85
 	KindFormatRaised          Kind = 86
@@ -223,6 +226,9 @@ var declaredKinds = []row{
 	rowOf[MessagesPurged](),
 	rowOf[TextsErased](),
 	rowOf[HoldResolved](),
+	rowOf[HoldTermsSet](),
+	rowOf[HoldMarksSet](),
+	rowOf[HoldExported](),
 	rowOf[SigningKeyRotated](),
 	rowOf[PoolRecovered](),
 	rowOf[FormatRaised](),
@@ -501,6 +507,15 @@ func (*TextsErased) Kind() Kind { return KindTextsErased }
 
 // Kind implements Event.
 func (*HoldResolved) Kind() Kind { return KindHoldResolved }
+
+// Kind implements Event.
+func (*HoldTermsSet) Kind() Kind { return KindHoldTermsSet }
+
+// Kind implements Event.
+func (*HoldMarksSet) Kind() Kind { return KindHoldMarksSet }
+
+// Kind implements Event.
+func (*HoldExported) Kind() Kind { return KindHoldExported }
 
 // Kind implements Event.
 func (*SigningKeyRotated) Kind() Kind { return KindSigningKeyRotated }
@@ -1388,6 +1403,12 @@ func (m *Hit) Code(c *wire.Coder) {
 	wire.Uint(c, 2, &m.MessageID)
 }
 
+func (m *HoldExported) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Hold)
+	wire.Uint(c, 2, &m.Read)
+	wire.Str(c, 3, &m.Format)
+}
+
 // Code reads or writes the fields in the wire format.
 func (m *HoldInfo) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Reason)
@@ -1401,6 +1422,14 @@ func (m *HoldInfo) Code(c *wire.Coder) {
 	c.Bool(9, &m.WithConversations)
 	wire.Strs(c, 10, &m.Conversations)
 	c.Bool(11, &m.WithRooms)
+}
+
+func (m *HoldMarksSet) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Hold)
+	wire.Str(c, 2, &m.InRoom)
+	wire.Uints(c, 3, &m.Messages)
+	wire.Str(c, 4, &m.Mark)
+	wire.Str(c, 5, &m.Reason)
 }
 
 func (m *HoldReleased) code(c *wire.Coder) {
@@ -1417,6 +1446,11 @@ func (m *HoldResolved) code(c *wire.Coder) {
 func (m *HoldSet) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Hold)
 	c.Sub(2, m.Info.Code)
+}
+
+func (m *HoldTermsSet) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Hold)
+	wire.Str(c, 2, &m.Terms)
 }
 
 func (m *IndexCommitted) code(c *wire.Coder) {

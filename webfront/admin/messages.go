@@ -28,9 +28,10 @@ func (a *API) messageRoutes() []core.Route {
 			Params: append(slices.Clip(selecting),
 				core.Param{Name: "id", Kind: "integer", Many: true, Doc: "only the messages with these message_ids"})},
 		{Method: "GET", Path: "/messages", Right: roles.MessageRead, Recorded: true, Out: FoundMessage{}, Lines: true,
-			Summary: "Messages of all rooms that match a filter, room by room and oldest first", Handle: a.searchMessages,
+			Summary: "Messages of all rooms that match a filter, room by room and oldest first",
+			Handle:  a.core.SearchingHold(a.searchMessages),
 			Params: slices.Concat([]core.Param{core.SearchWords}, selecting[1:],
-				[]core.Param{core.Rooms("only in these rooms"), core.AllTexts})},
+				[]core.Param{core.Rooms("only in these rooms"), core.AllTexts, core.SearchInHold})},
 		{Method: "POST", Path: "/rooms/{room}/messages/remove", Right: roles.MessageRemove, In: RemoveMessages{}, Out: MessagesRemoved{},
 			Summary: "Remove, replace or hide messages of a room, with all their versions and files; " +
 				"the log still has the events without the text",

@@ -3607,6 +3607,95 @@ components:
             type: string
           type: array
       type: object
+    MarkInMatter:
+      properties:
+        at:
+          type: string
+        by:
+          type: string
+        mark:
+          description: produce or withhold
+          type: string
+        message_id:
+          description: of one version; the mark applies to all versions
+          type: integer
+        reason:
+          description: empty if there is none, or it was erased
+          type: string
+        room_id:
+          type: string
+        room_name:
+          description: empty if the room was removed
+          type: string
+      type: object
+    MarksChange:
+      properties:
+        mark:
+          description: 'produce or withhold; empty: unmark'
+          type: string
+        message_id:
+          type: integer
+        message_ids:
+          description: further messages of the room; at most 1000 in all
+          items:
+            type: integer
+          type: array
+        reason:
+          description: withhold needs it for the privilege log; at most 1024 bytes
+          type: string
+        room:
+          description: name, address or GUID
+          type: string
+      type: object
+    MarksSet:
+      properties:
+        hold:
+          type: string
+        messages:
+          description: how many were marked or unmarked
+          type: integer
+        offset:
+          type: integer
+      type: object
+    Matter:
+      properties:
+        exports:
+          description: newest first
+          items:
+            $ref: '#/components/schemas/MatterExport'
+          type: array
+        hold:
+          type: string
+        marks:
+          description: by room and message
+          items:
+            $ref: '#/components/schemas/MarkInMatter'
+          type: array
+        terms:
+          description: 'they narrow its eDiscovery exports; empty: there are none'
+          type: string
+        terms_erased:
+          description: only a released hold can lose its terms
+          type: boolean
+      type: object
+    MatterExport:
+      properties:
+        at:
+          type: string
+        by:
+          type: string
+        format:
+          type: string
+        offset:
+          description: of the event that records the read
+          type: integer
+        purpose:
+          description: empty if there is none, or it was erased
+          type: string
+        terms:
+          description: that narrowed it; empty if there were none, or they were erased
+          type: string
+      type: object
     MemberChanged:
       properties:
         action:
@@ -5713,6 +5802,21 @@ components:
           description: messages that match it
           type: integer
         term:
+          type: string
+      type: object
+    TermsChange:
+      properties:
+        terms:
+          description: 'one line as in the compliance search, at most 4096 bytes; empty: none'
+          type: string
+      type: object
+    TermsSet:
+      properties:
+        hold:
+          type: string
+        offset:
+          type: integer
+        terms:
           type: string
       type: object
     TextPart:
@@ -8253,6 +8357,11 @@ paths:
           name: with_rooms
           schema:
             type: boolean
+        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
+          in: query
+          name: hold
+          schema:
+            type: string
         - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room. It implies version 4
           in: query
           name: withhold_room
@@ -8370,6 +8479,11 @@ paths:
           name: with_rooms
           schema:
             type: boolean
+        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
+          in: query
+          name: hold
+          schema:
+            type: string
         - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room. It implies version 4
           in: query
           name: withhold_room
@@ -8470,6 +8584,11 @@ paths:
           name: with_rooms
           schema:
             type: boolean
+        - description: export what this legal hold covers, in the place of people and rooms, with its terms and marks. since and until narrow it further, and filter replaces its terms. The hold lists the export
+          in: query
+          name: hold
+          schema:
+            type: string
         - description: a room to leave out, such as a privileged conversation; the export counts its messages. A name must mean one room. It implies version 4
           in: query
           name: withhold_room
@@ -10958,6 +11077,106 @@ paths:
       x-roles:
         - administrator
         - compliance-officer
+  /holds/{hold}/marks:
+    post:
+      operationId: postHoldsByHoldMarks
+      parameters:
+        - in: path
+          name: hold
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/MarksChange'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/MarksSet'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Mark messages that the exports of a legal hold produce or withhold whatever its terms, or unmark them
+      x-right: hold.change
+      x-roles:
+        - administrator
+        - compliance-officer
+  /holds/{hold}/matter:
+    get:
+      operationId: getHoldsByHoldMatter
+      parameters:
+        - in: path
+          name: hold
+          required: true
+          schema:
+            type: string
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Matter'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: The search terms, marked messages and eDiscovery exports of a legal hold, even if it is released
+      x-recorded: true
+      x-right: hold.read
+      x-roles:
+        - administrator
+        - auditor
+        - compliance-officer
+  /holds/{hold}/terms:
+    put:
+      operationId: putHoldsByHoldTerms
+      parameters:
+        - in: path
+          name: hold
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/TermsChange'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/TermsSet'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Set the search terms that narrow the exports of a legal hold; the hold keeps as much as before
+      x-right: hold.change
+      x-roles:
+        - administrator
+        - compliance-officer
   /invitations:
     post:
       operationId: postInvitations
@@ -11665,6 +11884,11 @@ paths:
           name: all_texts
           schema:
             type: boolean
+        - description: only what this legal hold covers, in the place of people and rooms; dates narrow it further. Its terms do not apply unless filter repeats them
+          in: query
+          name: hold
+          schema:
+            type: string
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
@@ -11760,6 +11984,16 @@ paths:
         - description: 'also entries that are no messages: names, topics and descriptions of rooms, profiles, blocked texts, and uploads never posted'
           in: query
           name: all_texts
+          schema:
+            type: boolean
+        - description: only what this legal hold covers, in the place of people and rooms; dates narrow it further. Its terms do not apply unless filter repeats them
+          in: query
+          name: hold
+          schema:
+            type: string
+        - description: answer with all hits, at most 10000, as a CSV file, whose cells no spreadsheet takes for formulas
+          in: query
+          name: csv
           schema:
             type: boolean
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read

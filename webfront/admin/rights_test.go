@@ -188,6 +188,7 @@ func TestReadsAreRecorded(t *testing.T) {
 	f.prover.feed(f)
 	token := f.issue("ann", "auditor")
 	want[admin.Feed](f, 200, "PUT", "/feeds/j", `{"adapter":"jsonl","options":{"dir":"/a"}}`)
+	want[any](f, 200, "PUT", "/holds/H", `{}`)
 	path := map[string]string{"GET /log/events": "/log/events?kind=posted", "GET /rooms/{room}/messages": "/rooms/Lobby/messages?filter=one",
 		"GET /messages": "/messages?filter=one", "GET /data/export": "/data/export?level=user", "GET /backup": "/backup?after=x",
 		"GET /feeds/{feed}/proof": "/feeds/archive/proof?from=1", "GET /feeds/{feed}/texts": "/feeds/archive/texts?end=3&from=1&size=4&to=2", "GET /log/records": "/log/records?to=3", "GET /log/state": "/log/state?at=9",
@@ -196,7 +197,7 @@ func TestReadsAreRecorded(t *testing.T) {
 		"GET /case/zip": "/case/zip?room=Lobby", "GET /case/count": "/case/count?room=Lobby",
 		"GET /messages/page": "/messages/page?filter=nothing", "GET /rooms/{room}/conversation": "/rooms/Lobby/conversation?result_size=0", "GET /rooms/{room}/past": "/rooms/Lobby/past",
 		"GET /rooms/{room}/readers": "/rooms/Lobby/readers?id=1", "GET /activity": "/activity?about=holds", "GET /rooms/{room}/insiders": "/rooms/Lobby/insiders",
-		"GET /supervisions/{supervision}/proof": "",
+		"GET /supervisions/{supervision}/proof": "", "GET /holds/{hold}/matter": "/holds/H/matter",
 
 		"GET /rooms/{room}/file": "", "GET /feeds/{feed}/bucket": "", "GET /feeds/{feed}/replay/zip": "",
 		"GET /feeds/{feed}/proof/zip": "", "GET /walls/{wall}/proof": ""} // these need a whole node: TestEveryEndpoint

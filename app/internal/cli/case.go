@@ -63,6 +63,8 @@ func (a *app) caseExportCmd() *cobra.Command {
 		"('parley manual reference/feeds' lists the options of each format); can be repeated")
 	cmd.Flags().BoolVar(&only, "selected-only", false, "reveal nothing of other rooms and people, as for the other "+
 		"party of a dispute; the pool's index proves that nothing is missing")
+	hold := cmd.Flags().String("hold", "", "export what this legal `HOLD` covers, with its terms and marks, in the "+
+		"place of people and rooms; --since and --until narrow it further, and --filter replaces its terms")
 	verifier.addTo(cmd)
 	cmd.Flags().BoolVar(&earlierForm, "earlier-form", false, "export as parley 0.4 did, for a recipient with "+
 		"parley-verify 0.4; a warning says what such an export lacks")
@@ -88,6 +90,9 @@ func (a *app) caseExportCmd() *cobra.Command {
 		}
 		q := f.query()
 		culling.addToQuery(cmd, q)
+		if *hold != "" {
+			q.Set("hold", *hold)
+		}
 		if withRooms {
 			q.Set("with_rooms", "true")
 		}

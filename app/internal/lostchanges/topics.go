@@ -8,7 +8,7 @@ import (
 
 // topics names the changes that an operator looks for first. Other changes by administrators are "other".
 var topics = map[string][]event.Kind{
-	"legal hold": {event.KindHoldSet, event.KindHoldReleased},
+	"legal hold": {event.KindHoldSet, event.KindHoldReleased, event.KindHoldTermsSet, event.KindHoldMarksSet},
 	"leaver":     {event.KindUserRemoved},
 	"account":    {event.KindUserCreated, event.KindUserRenamed, event.KindAccountUnbound},
 	"password":   {event.KindPasswordLinkIssued},

@@ -209,6 +209,10 @@ func everyKind() []event.Event {
 		&event.ReadMarkersMoved{Rooms: []event.RoomMarker{{Room: room, Read: 42, Skipped: []uint64{7}}}},
 		&event.SidebarSet{Sections: []event.Section{{ID: "a", Name: "Rates"}}},
 		&event.TopicFeedSeen{TopicFeed: event.TopicFeedWords, UpTo: 7},
+		&event.HoldTermsSet{Hold: "case 1", Terms: "falcon OR kestrel"},
+		&event.HoldMarksSet{Hold: "case 1", InRoom: room, Messages: []uint64{41, 42}, Mark: event.HoldMarkWithhold,
+			Reason: "legal advice"},
+		&event.HoldExported{Hold: "case 1", Read: 46, Format: "csv"},
 	}
 }
 

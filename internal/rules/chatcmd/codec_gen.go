@@ -227,6 +227,13 @@ func (m *ReceiptGroup) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *RecordHoldExport) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Hold)
+	wire.Uint(c, 2, &m.Read)
+	wire.Str(c, 3, &m.Format)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *RecordReceipts) Code(c *wire.Coder) {
 	wire.Subs(c, 1, &m.Groups, (*ReceiptGroup).Code)
 }
@@ -335,6 +342,21 @@ func (m *SetDeviceRule) Code(c *wire.Coder) {
 // Code reads or writes the fields in the wire format.
 func (m *SetFactorScope) Code(c *wire.Coder) {
 	c.Bool(1, &m.Everybody)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *SetHoldMarks) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Hold)
+	wire.Str(c, 2, &m.Room)
+	wire.Uints(c, 3, &m.Messages)
+	wire.Str(c, 4, &m.Mark)
+	wire.Str(c, 5, &m.Reason)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *SetHoldTerms) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Hold)
+	wire.Str(c, 2, &m.Terms)
 }
 
 // Code reads or writes the fields in the wire format.

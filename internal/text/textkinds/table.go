@@ -177,11 +177,18 @@ var (
 		Owner: Organisation, SeenBy: Auditors, Searched: NotSearched,
 		Held: true, Erased: WithMessage | WithRoom, Command: "message erase-search", Stays: ofOrganisation,
 	})
+	HoldTerms = declare(Kind{
+		Name:   "terms of legal holds, and reasons of their marks",
+		Fields: Fields{event.KindHoldTermsSet: "Terms", event.KindHoldMarksSet: "Reason"},
+		Owner:  Organisation, SeenBy: Auditors, Searched: NotSearched, Exported: WithMatches,
+		Held: true, Erased: WithMessage | WithRoom, Command: "message erase-search", Stays: ofOrganisation,
+	})
 	Reasons = declare(Kind{
 		Name: "reasons, approval requests and legal holds",
 		Fields: Fields{
 			event.KindReasonGiven: "Reason", event.KindHoldSet: "Hold Info.Reason",
 			event.KindHoldReleased: "Hold Reason", event.KindHoldResolved: "Hold",
+			event.KindHoldTermsSet: "Hold", event.KindHoldMarksSet: "Hold", event.KindHoldExported: "Hold",
 			event.KindApprovalAsked: "What Reason Reach", event.KindApprovalGiven: "What Reason",
 			event.KindApprovalDropped: "What",
 		},

@@ -12,9 +12,9 @@ import (
 
 // identifiers are the string types that have only ids, addresses or fixed words.
 var identifiers = strings.Fields(`AddInID Attempt Availability CategoryID Cause CredentialType Door Endpoint FactorID
-	FactorType FeedHoldStep FileID GroupID Invitations LinkKind Match MatchOutcome NodeID Notify PartReason PauseCause
-	PolicyAction Principal Privacy ReportReason RoomID RoomType Scope SignInID SignOutReason Standing ThreadChange
-	TokenID UnitID UserID Verdict WallID`)
+	FactorType FeedHoldStep FileID GroupID HoldMark Invitations LinkKind Match MatchOutcome NodeID Notify PartReason
+	PauseCause PolicyAction Principal Privacy ReportReason RoomID RoomType Scope SignInID SignOutReason Standing
+	ThreadChange TokenID UnitID UserID Verdict WallID`)
 
 // notTyped has patterns of the other fields that have no text of people, by the reason.
 var notTyped = map[string]string{
@@ -25,7 +25,7 @@ var notTyped = map[string]string{
 	"a waiting command, whose texts get their own events": "ApprovalAsked.Plan",
 	"fixed words": `PoolFormed.Format FormatRaised.Format FormatRaised.Oldest FeedCut.Format AdminRead.What
 		AdminRead.Disclosed.Route AdminRefused.What AdminRefused.Rule AdminChanged.Roles SignedIn.Scheme
-		PreferencesSet.Collapsed TopicFeedSeen.TopicFeed
+		PreferencesSet.Collapsed TopicFeedSeen.TopicFeed HoldExported.Format
 		PreferencesSet.Theme PreferencesSet.*Language PreferencesSet.QuietHours.* ApprovalAsked.Right
 		ApprovalAsked.Action ApprovalAsked.Effects.Kind ApprovalDropped.Outcome ContentMatched.Written`,
 	"written by programs": `NodeStarted.Version NodeLost.Reason *.Links.Type FileUploaded.Type FileUploaded.Scanner

@@ -45,10 +45,10 @@ func SplitHolds(s *chat.State, names []string) (held []event.Principal, others [
 // ofHold returns the addresses that mean the custodians of NAME or NAME/group:ID now.
 func ofHold(s *chat.State, name string) ([]event.Principal, error) {
 	var group event.Principal
-	hold, found := findHold(s, name)
+	hold, found := FindHold(s, name)
 	if at := strings.LastIndex(name, "/group:"); !found && at >= 0 {
 		name, group = name[:at], event.Principal(name[at+1:])
-		hold, found = findHold(s, name)
+		hold, found = FindHold(s, name)
 	}
 	switch {
 	case !found:
@@ -71,7 +71,8 @@ func ofHold(s *chat.State, name string) ([]event.Principal, error) {
 	return people, nil
 }
 
-func findHold(s *chat.State, name string) (holds.Hold, bool) {
+// FindHold returns the hold that a name means, even if it is released.
+func FindHold(s *chat.State, name string) (holds.Hold, bool) {
 	var names []string
 	for hold := range s.Holds().All() {
 		names = append(names, hold.Name)

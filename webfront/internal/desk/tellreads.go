@@ -33,6 +33,7 @@ var readWords = map[string]string{
 	"/case":                         "Made an eDiscovery export",
 	"/case/zip":                     "Made an eDiscovery export",
 	"/case/count":                   "Counted an eDiscovery export",
+	"/holds/{hold}/matter":          "Read the terms, marks and exports of the hold",
 	"/data/export":                  "Exported data",
 	"/content-policies/{policy}":    "Ran a trial of the content policy",
 	"/backup":                       "Made a backup",

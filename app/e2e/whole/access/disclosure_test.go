@@ -22,6 +22,8 @@ func TestEveryReadIsDisclosed(t *testing.T) {
 	decoy := f.newScenario(t, "decoy", closedRoom)
 	s.set("decoy", decoy.name)
 	s.plantMoreMarkers()
+	s.set("hold", "Matter")
+	s.must(`PUT /holds/{hold} {"rooms":["{name}"]}`)
 	s.checkRecordedRoutesAreListed()
 
 	var probes []probe

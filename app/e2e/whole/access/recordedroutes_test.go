@@ -15,10 +15,10 @@ const (
 	byFilter = " filter=news filter=NEWS+vault match_clause=or match_clause=exact start_date={then} end_date={then}" +
 		" user_uri={writer} user_uri={user} user_uri=group:{group} result_size=1"
 	bySearch = " room={name} all_texts=true all_texts=true&filter=topic user_uri={user}&with_conversations=true" +
-		" user_uri={user}&with_rooms=true" + byFilter
+		" user_uri={user}&with_rooms=true hold={hold}" + byFilter
 	byCase = " room={name} room={decoy} user={writer} user={user} user=admin:boss selected_only=true" +
 		" user=group:{group} withhold_room={decoy} withhold_room={name} without_policy_matches=true" +
-		" filter=news filter=news&around=0 withhold_message={room}/1%3Dadvice" + byPeriod
+		" filter=news filter=news&around=0 withhold_message={room}/1%3Dadvice hold={hold}" + byPeriod
 	byOffset = " from={posted} to={posted}"
 	byPage   = " skip=1 result_size=1 csv=true via=true"
 
@@ -42,6 +42,7 @@ var recordedRoutes = []recordedRoute{
 	{route: "GET /feeds/{feed}/replay", messages: true, variants: "refused=true" + byOffset},
 	{route: "GET /feeds/{feed}/replay/zip", messages: true, variants: byPeriod},
 	{route: "GET /feeds/{feed}/texts", base: "{proven}", messages: true, variants: "{proven} size={head}"},
+	{route: "GET /holds/{hold}/matter"},
 	{route: "GET /log/events", messages: true, variants: "room={name} room={decoy} user={writer} user=admin:boss" +
 		" reads=true kind=posted kind=message_imported kind=room_changed kind=joined follow=true&from=1" +
 		" until={longago}" + byOffset + byPeriod},
@@ -51,7 +52,7 @@ var recordedRoutes = []recordedRoute{
 	{route: "GET /messages", base: "filter=mark", messages: true,
 		variants: "case_sensitive=true" + bySearch},
 	{route: "GET /messages/page", messages: true,
-		variants: "category={category} oldest_first=true after={posted}" + bySearch},
+		variants: "category={category} oldest_first=true after={posted} csv=true" + bySearch},
 	{route: "GET /review/context", base: "item={item}", messages: true, variants: "item={item} around=0 around=1"},
 	{route: "GET /review/items", variants: "supervision=0 status=closed after={item} result_size=1 " +
 		"verdict=violation author={user} policy= since=2020-01-01T00:00:00Z until=2020-01-01T00:00:00Z csv=true"},

@@ -84,6 +84,14 @@ var planters = map[*textkinds.Kind]func(r *textRoom, word string){
 	textkinds.AdminQueries: func(r *textRoom, word string) {
 		r.officer.Must("GET /messages?filter=%s+%s", word, card)
 	},
+	textkinds.HoldTerms: func(r *textRoom, word string) {
+		id := r.post(r.bob, "my card is "+card)
+		r.officer.Must(`PUT /holds/Settled {"user_uri":["bob"]}`)
+		r.officer.Must(`PUT /holds/Settled/terms {"terms":"%s %s"}`, word, card)
+		const mark = `POST /holds/Settled/marks {"room":%q,"message_id":%d,"mark":"withhold","reason":"%s %s"}`
+		r.officer.Must(mark, r.id, id, word, card)
+		r.officer.Must("DELETE /holds/Settled")
+	},
 	textkinds.Reasons: func(r *textRoom, word string) {
 		id := r.post(r.bob, "rude")
 		r.officer.Must(`POST %s/messages/remove?reason=%s {"id":%d,"hide":true}`, r.path, word, id)

@@ -64,7 +64,7 @@ func desk() []Verb {
 			Options: query(Option{Name: "filter", Also: "words", Value: "WORDS",
 				Help: "only messages with these words or phrases"},
 				matchClause,
-				postedBy, withTheirConversations, withTheirRooms, AllTexts,
+				postedBy, withTheirConversations, withTheirRooms, AllTexts, inHold, csv,
 				Option{Name: "room", Kind: Words, Value: "ROOMS", Help: "only in these rooms, or in those of --category"}, Option{Name: "category", Kind: Words, Value: "CATEGORIES", Help: "only in their rooms"},
 				as(since, "start_date"), as(until, "end_date"), Option{Name: "oldest-first", Kind: Switch, Help: "begin with the oldest message"},
 				id("after", "continue after the hit with this offset, which is the last column"), size),

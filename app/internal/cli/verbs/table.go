@@ -206,7 +206,7 @@ func messages() []Verb {
 				"and in earlier versions of messages. The audit log records the search before any message is shown.",
 			Method: http.MethodGet, Path: "/messages", Right: roles.MessageRead,
 			Options: append(query(Option{Name: "room", Value: "ROOMS"}.only("in these rooms"),
-				postedBy, withTheirConversations, withTheirRooms, AllTexts,
+				postedBy, withTheirConversations, withTheirRooms, AllTexts, inHold,
 				Option{Name: "since", Field: "start_date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or later"},
 				Option{Name: "until", Field: "end_date", Kind: End, Value: "TIME", Help: "only messages posted at this time or earlier; a date alone includes that day"},
 				matchClause,
@@ -327,7 +327,7 @@ func holds() []Verb {
 	released := Option{Name: "released", Kind: Switch, Query: true, Help: "include released holds"}
 	ofUser := Option{Name: "user", Kind: Names, Split: true, Value: "PEOPLE", Query: true,
 		Help: "only the active holds that name one of these people, also through a group"}
-	return []Verb{
+	return append([]Verb{
 		{Words: "hold set", Arg: One, ArgWord: "HOLD", ArgFlag: "identity", Short: "Set a legal hold, or change it",
 			Long: "Nobody can remove or replace messages under a hold, and they do not expire. HOLD is a name of your choice.\n\n" +
 				"A hold keeps all messages of all rooms, unless options limit it to some rooms, categories, authors or dates. If you give both\n" +
@@ -363,7 +363,7 @@ func holds() []Verb {
 		{Words: "hold rm", Arg: One, ArgWord: "HOLD", ArgFlag: "identity", Short: "Release a legal hold", Long: "The hold no longer protects its messages: they can be removed, and the pool purges any that have expired.",
 			Method: http.MethodDelete, Path: "/holds/{}", Right: roles.HoldChange, Question: "Release legal hold %s?", Done: "hold {removed} is released (event {offset})",
 			Options: []Option{{Name: "reason", Value: "TEXT", Query: true, Help: "the reason for the release"}}},
-	}
+	}, matters()...)
 }
 
 func addIns() []Verb {

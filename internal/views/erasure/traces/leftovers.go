@@ -174,12 +174,31 @@ func (h *holdings) coverAny(room event.RoomID, events ...trace) (keep *event.Kee
 
 // coverInAny returns what covers an event in one of some rooms, or nil.
 func (h *holdings) coverInAny(rooms []event.RoomID, e *event.Envelope) (*event.Keep, error) {
+	if keep := h.activeHoldOf(e); keep != nil {
+		return keep, nil
+	}
 	for _, room := range rooms {
 		if keep, err := h.cover(room, &trace{offset: e.Offset, by: e.By, at: e.At}); keep != nil || err != nil {
 			return keep, err
 		}
 	}
 	return nil, nil
+}
+
+// activeHoldOf returns the legal hold whose terms or marks an event sets, or nil. Its exports depend on them until it
+// is released.
+func (h *holdings) activeHoldOf(e *event.Envelope) *event.Keep {
+	var name string
+	switch v := e.Event.(type) {
+	case *event.HoldTermsSet:
+		name = v.Hold
+	case *event.HoldMarksSet:
+		name = v.Hold
+	}
+	if hold, exists := h.s.Holds().Hold(name); exists && !hold.Released && hold.Since < e.Offset {
+		return &event.Keep{Hold: name}
+	}
+	return nil
 }
 
 // in returns what holds keep in a room. For a removed room all categories count that it was ever in.

@@ -19,7 +19,7 @@ import (
 	"parley/projections/history"
 )
 
-// question is a search, or a request of an administrator with a filter.
+// question is a search, a request of an administrator with a filter, or the terms or a mark of a legal hold.
 //
 //wiregen:method Code
 type question struct {
@@ -59,6 +59,11 @@ func questionOf(e *event.Envelope) question {
 		return newQuestion(v.Disclosed.Words, cmp.Or(v.Disclosed.Match, event.MatchOr), v.OnlyRoom)
 	case *event.AdminRefused:
 		return requested(v.Request, e.Room, true)
+	case *event.HoldTermsSet:
+		how, _ := match.Interpret(v.Terms, true) // terms with a mistake are refused, and would count as words
+		return newQuestion(v.Terms, how.Match, "")
+	case *event.HoldMarksSet:
+		return newQuestion(v.Reason, event.MatchAll, v.InRoom)
 	}
 	return question{}
 }
@@ -265,6 +270,10 @@ func (q *Quotes) reachOf(asked event.Offset) (reach, error) {
 		inRoom = limits.Covers(q.room)
 		if v.Listed {
 			hits, err = q.f.shown(q.s, asked)
+		}
+	case *event.HoldMarksSet:
+		for _, id := range v.Messages {
+			hits = append(hits, event.Hit{Room: v.InRoom, MessageID: id})
 		}
 	}
 	return func(m *piled) bool {

@@ -30,7 +30,7 @@ func (a *API) caseRoutes() []core.Route {
 		{Name: "user", Many: true, Doc: "who acted, or wrote or imported a message: an address, admin:NAME, " +
 			"group:NAME for its present members, hold:NAME for the custodians of a legal hold, or a bare NAME, " +
 			"which matches the user and the administrator of that name; default: everybody"},
-		core.WithConversations, core.WithRooms,
+		core.WithConversations, core.WithRooms, caseOfHold,
 		{Name: "withhold_room", Many: true, Doc: "a room to leave out, such as a privileged conversation; the export " +
 			"counts its messages. A name must mean one room. It implies version 4"},
 		{Name: "without_policy_matches", Kind: "boolean", Doc: "leave out content policies, their matches, blocked " +
@@ -69,10 +69,15 @@ func (a *API) caseRoutes() []core.Route {
 // ofCase returns a handler that reads the question for a case. The answer reads the log, for at most MaxRebuilds requests at once.
 func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Prover, adminapi.CaseQuery) error) core.Handler {
 	return a.proving(func(w http.ResponseWriter, r *http.Request, p adminapi.Prover) error {
+		r, marks, err := a.readHold(w, r)
+		if err != nil {
+			return err
+		}
 		q, err := caseQueryOf(r)
 		if err != nil {
 			return err
 		}
+		marks.addTo(&q)
 		if err := a.readCulling(w, r, &q); err != nil {
 			return err
 		}
@@ -234,6 +239,9 @@ func (x *caseExport) showing(write func(name string, piece []byte) error) func(s
 			if err := x.record(); err != nil {
 				return err
 			}
+		}
+		if err := x.listInHold(); err != nil {
+			return err
 		}
 		return core.InspectionOf(x.request).ShowUpTo(x.request.Context(), x.api.Pool.Node().Committed)
 	})

@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -92,13 +93,8 @@ func warnOfGaps(w http.ResponseWriter, list []objects.Hold) {
 
 // holdName returns the hold that a request names.
 func (a *API) holdName(r *http.Request) string {
-	return objects.Known(r.PathValue("hold"), func(yield func(string) bool) {
-		for h := range a.Pool.State().Holds().All() {
-			if !yield(h.Name) {
-				return
-			}
-		}
-	})
+	hold, _ := custodians.FindHold(a.Pool.State(), r.PathValue("hold"))
+	return cmp.Or(hold.Name, r.PathValue("hold"))
 }
 
 func (a *API) getHold(w http.ResponseWriter, r *http.Request) error {

@@ -22,7 +22,7 @@ func Routes(server *core.Server) []core.Route {
 		a.contentPolicyRoutes(),
 		a.supervisionRoutes(), a.reviewRoutes(),
 		a.feedRoutes(), a.searchRoutes(), a.deskRoutes(), a.feedZipRoutes(), a.bucketRoutes(), a.holdRoutes(),
-		a.supervisionProofRoutes(), a.downloadRoutes(),
+		a.matterRoutes(), a.supervisionProofRoutes(), a.downloadRoutes(),
 		a.wallRoutes(), a.proofRoutes(), a.caseRoutes(), a.wallProofRoutes(), a.overviewRoutes(),
 	))
 }

@@ -11,9 +11,11 @@ import (
 	"parley/internal/front/answer"
 	"parley/internal/past/recipients"
 	"parley/log/event"
+	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"
 	"parley/webfront/internal/desk"
+	"parley/webfront/internal/download"
 )
 
 func (a *API) searchRoutes() []core.Route {
@@ -21,7 +23,7 @@ func (a *API) searchRoutes() []core.Route {
 	id := func(name, doc string) core.Param { return core.Param{Name: name, Kind: "integer", Doc: doc} }
 	return []core.Route{{
 		Method: "GET", Path: "/messages/page", Right: roles.MessageRead, Recorded: true,
-		Out: []desk.SearchHit{}, Handle: a.findMessages,
+		Out: []desk.SearchHit{}, Handle: a.SearchingHold(a.findMessages),
 		Summary: "A page of the messages of all rooms that match, by the time of posting, with earlier versions; " +
 			"Parley-Total counts them from here on, up to 10001",
 		Params: []core.Param{
@@ -34,7 +36,9 @@ func (a *API) searchRoutes() []core.Route {
 			{Name: "category", Many: true},
 			{Name: "start_date", Kind: "date-time"}, {Name: "end_date", Kind: "date-time"},
 			{Name: "oldest_first", Kind: "boolean"},
-			id("after", "offset of the last hit of the page before"), size, core.AllTexts,
+			id("after", "offset of the last hit of the page before"), size, core.AllTexts, core.SearchInHold,
+			{Name: "csv", Kind: "boolean", Doc: "answer with all hits, at most 10000, as a CSV file, " +
+				"whose cells no spreadsheet takes for formulas"},
 		},
 	}, {
 		Method: "GET", Path: "/rooms/{room}/conversation", Right: roles.MessageRead, Recorded: true,
@@ -58,6 +62,10 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	d, v := a.Desk(), core.QueryOf(r)
 	d.Threads = a.ThreadIndex(r.Context())
 	when, n := v.Period("start_date", "end_date"), v.PageSize()
+	asCSV := v.Get("csv") == "true"
+	if asCSV {
+		n = desk.MaxCounted
+	}
 	q := desk.Question{Oldest: v.Get("oldest_first") == "true", After: v.Offset("after")}
 	q.Query = event.Query{Text: v.Get("filter"), Match: event.Match(objects.Lower(v.Get("match_clause"))),
 		From: when.Since, To: when.Until}
@@ -113,6 +121,9 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	if withOthers {
 		hits = hits.With(q, others, n)
 	}
+	if asCSV && hits.Total > n {
+		return chat.Refuse(chat.CodeTooLarge, "the file would have more than %d hits: choose a shorter period", n)
+	}
 	var shown []event.Hit
 	for _, hit := range hits.Page {
 		if hit.Kind == "" {
@@ -130,6 +141,9 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	w.Header().Set(core.TotalHeader, strconv.Itoa(hits.Total))
+	if asCSV {
+		return download.Table(w, "hits.csv", desk.HitRows(hits.Page))
+	}
 	if len(hits.Page) == n && hits.Total > n {
 		var last event.Offset
 		if n > 0 {

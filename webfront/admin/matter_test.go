@@ -1,0 +1,169 @@
+package admin_test
+
+import (
+	"encoding/csv"
+	"fmt"
+	"net/url"
+	"strings"
+	"testing"
+
+	"parley/internal/admin/adminapi"
+	"parley/internal/admin/objects"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+	"parley/webfront/admin/admintest"
+	"parley/webfront/internal/desk"
+)
+
+// matterOf returns the terms and the marks of a hold in one line.
+func (f *fixture) matterOf(hold string) string {
+	f.t.Helper()
+	matter := want[objects.Matter](f, 200, "GET", "/holds/"+hold+"/matter", "")
+	return matter.Terms + ": " + joined(matter.Marks, func(m objects.MarkInMatter) string {
+		return strings.TrimSpace(fmt.Sprintf("%s/%d %s %s", m.RoomName, m.MessageID, m.Mark, m.Reason))
+	})
+}
+
+func newMatter(t *testing.T) (*fixture, event.RoomID) {
+	f := newFixture(t)
+	f.town()
+	f.desks()
+	hall := f.openRoom("Hall")
+	f.write(hall, "alice", "falcon one")
+	f.write(hall, "alice", "=falcon two")
+	f.write(hall, "bob", "falcon three")
+	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["alice"]}`)
+	return f, hall
+}
+
+func TestTermsAndMarksLeaveTheHoldAsItIs(t *testing.T) {
+	t.Parallel()
+	f, hall := newMatter(t)
+	want[objects.Hold](f, 200, "PUT", "/holds/other", `{"user_uri":["carol"]}`)
+	before := f.do("GET", "/holds/H", "").Body.String()
+	want[objects.TermsSet](f, 200, "PUT", "/holds/H/terms", `{"terms":"kestrel"}`)
+	want[objects.TermsSet](f, 200, "PUT", "/holds/h/terms", `{"terms":" two OR hawk "}`)
+	want[objects.MarksSet](f, 200, "POST", "/holds/H/marks", `{"room":"Hall","message_ids":[2,1,2],"mark":"produce"}`)
+	want[objects.MarksSet](f, 200, "POST", "/holds/H/marks",
+		`{"room":"Hall","message_id":2,"mark":"withhold","reason":"advice"}`)
+	f.same("marked", f.matterOf("H"), "two OR hawk: Hall/1 produce; Hall/2 withhold advice")
+	f.same("another hold", f.matterOf("other"), ": ")
+	f.same("the hold", f.do("GET", "/holds/H", "").Body.String(), before)
+	f.expectHeld(true, hall, "alice")
+
+	want[objects.MarksSet](f, 200, "POST", "/holds/H/marks", `{"room":"Hall","message_id":1,"mark":""}`)
+	f.same("unmarked", f.matterOf("H"), "two OR hawk: Hall/2 withhold advice")
+	f.same("activity", joined(want[[]desk.Deed](f, 200, "GET", "/activity?about=holds&result_size=4", ""),
+		func(d desk.Deed) string { return d.What }),
+		"Unmarked 1 message in the hold “H”; Marked 1 message to withhold in the hold “H”; "+
+			"Marked 2 messages to produce in the hold “H”; Set the search terms of the hold “H” to “two OR hawk”")
+
+	want[admin.Removed](f, 200, "DELETE", "/holds/H", "")
+	f.same("released", f.matterOf("H"), "two OR hawk: Hall/2 withhold advice")
+	f.refused(409, chat.CodeConflict, "PUT", "/holds/H/terms", `{"terms":"late"}`)
+	f.refused(409, chat.CodeConflict, "GET", "/messages/page?hold=H", "")
+	want[objects.Hold](f, 200, "PUT", "/holds/H", `{"user_uri":["bob"]}`)
+	f.same("set anew", f.matterOf("H"), ": ")
+}
+
+func TestBadTermsAndMarksAreRefused(t *testing.T) {
+	t.Parallel()
+	f, _ := newMatter(t)
+	head := f.head()
+	for _, body := range []string{`{}`, `{"terms":"(falcon OR hawk"}`, `{"terms":"??"}`, `{"terms":"falcon\nhawk"}`} {
+		f.refused(400, chat.CodeInvalid, "PUT", "/holds/H/terms", body)
+	}
+	for _, fields := range []string{`"message_id":1`, `"message_id":1,"mark":"keep"`, `"mark":"produce"`,
+		`"message_id":1,"mark":"withhold","reason":" "`, `"message_id":0,"mark":""`} {
+		f.refused(400, chat.CodeInvalid, "POST", "/holds/H/marks", `{"room":"Hall",`+fields+`}`)
+	}
+	f.refused(404, chat.CodeNotFound, "POST", "/holds/H/marks", `{"room":"Hall","message_ids":[1,4],"mark":"produce"}`)
+	f.refused(404, chat.CodeNotFound, "POST", "/holds/H/marks", `{"room":"Hell","message_id":1,"mark":""}`)
+	f.refused(404, chat.CodeNotFound, "PUT", "/holds/none/terms", `{"terms":"falcon"}`)
+	f.same("events", fmt.Sprint(f.head()), fmt.Sprint(head))
+
+	w := f.do("POST", "/holds/H/marks", `{"room":"Hall","message_ids":[1,3],"mark":"produce"}`)
+	if got := w.Header().Get(adminapi.WarningHeader); !strings.Contains(got, "does not cover: 1, such as message 3") {
+		t.Errorf("a mark outside the hold gets the warning %q", got)
+	}
+}
+
+func TestTermsAndMarksWaitForTheUpgrade(t *testing.T) {
+	t.Parallel()
+	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	node, members := chat.Origin{By: "node:n1", Node: "n1"}.AsPool(), []event.NodeID{"n1"}
+	f.pool.Must(t, node, &chat.RaiseFormat{Members: members})
+	want[objects.Hold](f, 200, "PUT", "/holds/H", `{}`)
+	for _, request := range [][3]string{{"PUT", "/holds/H/terms", `{"terms":"a"}`}, {"POST", "/holds/H/marks", `{}`}} {
+		if w := f.do(request[0], request[1], request[2]); !strings.Contains(w.Body.String(), "pool upgrade finish") {
+			t.Errorf("%q before the upgrade: %d %s", request, w.Code, w.Body)
+		}
+	}
+}
+
+func TestSearchOfAHoldFindsWhatItCovers(t *testing.T) {
+	t.Parallel()
+	f, hall := newMatter(t)
+	f.direct("carol", "alice", "falcon direct")
+	want[objects.Category](f, 201, "POST", "/categories", `{"name":"Deals","allowed_members":{"set":["*"]}}`)
+	deal := want[objects.Room](f, 201, "POST", "/rooms", `{"name":"Deal","category":"Deals","privacy":"open"}`).ID
+	f.write(deal, "bob", "falcon deal")
+	middle, next := f.last().At+1, f.head()+1
+	f.write(hall, "alice", "falcon late")
+
+	text := func(hit desk.SearchHit) string { return strings.Fields(hit.Text)[1] }
+	for i, c := range []struct{ hold, query, want string }{
+		{`{"user_uri":["group:Desk"]}`, "", "one; two; late"},
+		{`{"user_uri":["alice"],"with_conversations":true}`, "", "one; two; direct; late"},
+		{`{"user_uri":["alice"],"with_rooms":true,"rooms":["Hall"]}`, "", "one; two; three; late"},
+		{`{"categories":["Deals"]}`, "", "deal"},
+		{`{"categories":["Deals"],"rooms":["Hall"],"user_uri":["bob"]}`, "", "three; deal"},
+		{fmt.Sprintf(`{"start_date":%q}`, middle), "&start_date=2001-01-01T00:00:00Z", "late"},
+		{fmt.Sprintf(`{"end_date":%q,"rooms":["Hall"]}`, middle), "&end_date=2200-01-01T00:00:00Z", "one; two; three"},
+		{`{"user_uri":["alice"]}`, "&start_date=" + url.QueryEscape(middle.String()), "late"},
+		{fmt.Sprintf(`{"from_offset":%d}`, next), "", "late"},
+	} {
+		want[objects.Hold](f, 200, "PUT", fmt.Sprint("/holds/", i), c.hold)
+		query := fmt.Sprintf("?filter=falcon&hold=%d%s", i, c.query)
+		hits := want[[]desk.SearchHit](f, 200, "GET", "/messages/page"+query+"&oldest_first=true", "")
+		f.same(c.hold+c.query, joined(hits, text), c.want)
+		if got := strings.Count(f.do("GET", "/messages"+query, "").Body.String(), "\n"); got != len(hits) {
+			t.Errorf("%s: /messages finds %d messages, and /messages/page %d", c.hold, got, len(hits))
+		}
+	}
+	f.refused(400, chat.CodeInvalid, "GET", "/messages/page?hold=H&user_uri=bob", "")
+	f.refused(404, chat.CodeNotFound, "GET", "/messages/page?hold=none", "")
+	want[objects.Category](f, 201, "POST", "/categories", `{"name":"Empty"}`)
+	want[objects.Hold](f, 200, "PUT", "/holds/empty", `{"categories":["Empty"]}`)
+	f.refused(404, chat.CodeNotFound, "GET", "/messages/page?hold=empty", "")
+}
+
+func TestHitsAsCSV(t *testing.T) {
+	t.Parallel()
+	f, _ := newMatter(t)
+	w := f.do("GET", "/messages/page?hold=H&filter=falcon&csv=true&result_size=1", "")
+	rows, err := csv.NewReader(strings.NewReader(strings.TrimPrefix(w.Body.String(), "\ufeff"))).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.same("rows", joined(rows, func(row []string) string { return row[1] + " " + row[3] + " " + row[8] }),
+		"Room Message Text; Hall 2 '=falcon two; Hall 1 falcon one")
+	if shown, ok := f.last().Event.(*event.MessagesShown); !ok || len(shown.Shown) != 2 {
+		t.Errorf("the download is recorded as %+v", f.last().Event)
+	}
+}
+
+func TestTermsAndReasonsAreErasedOnlyAfterTheRelease(t *testing.T) {
+	t.Parallel()
+	f, _ := newMatter(t)
+	terms := want[objects.TermsSet](f, 200, "PUT", "/holds/H/terms", `{"terms":"falcon"}`)
+	marks := want[objects.MarksSet](f, 200, "POST", "/holds/H/marks",
+		`{"room":"Hall","message_id":2,"mark":"withhold","reason":"advice"}`)
+	erase := func(offset event.Offset) string { return fmt.Sprintf(`{"offset":%d}`, offset) }
+	f.refused(409, chat.CodeConflict, "POST", "/searches/erase", erase(terms.Offset))
+	f.refused(409, chat.CodeConflict, "POST", "/searches/erase", erase(marks.Offset))
+	want[admin.Removed](f, 200, "DELETE", "/holds/H", "")
+	want[adminapi.SearchesErased](f, 200, "POST", "/searches/erase", erase(terms.Offset))
+	want[adminapi.SearchesErased](f, 200, "POST", "/searches/erase", erase(marks.Offset))
+}

@@ -1,0 +1,41 @@
+package desk
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+)
+
+// HitRows returns the hits of a search for a CSV file. The first row is the head.
+func HitRows(hits []SearchHit) [][]string {
+	rows := [][]string{{
+		"Posted (UTC)", "Room", "Room id", "Message", "Author", "Address", "Kind", "Title", "Text", "Files",
+		"Other content", "Edit of", "Earlier version", "Hidden",
+	}}
+	for _, hit := range hits {
+		var files []string
+		for _, file := range hit.Files {
+			files = append(files, file.Name)
+		}
+		rows = append(rows, []string{
+			second(hit.At), hit.RoomName, string(hit.Room), idCell(hit.ID), hit.Name, hit.By.Address(),
+			cmp.Or(hit.Kind, "message"), hit.Title, hit.Text, strings.Join(files, "\n"), strings.Join(hit.More, "\n"),
+			idCell(hit.Replaces), yesCell(hit.Earlier), yesCell(hit.Hidden),
+		})
+	}
+	return rows
+}
+
+func idCell(id uint64) string {
+	if id == 0 {
+		return ""
+	}
+	return strconv.FormatUint(id, 10)
+}
+
+func yesCell(yes bool) string {
+	if yes {
+		return "yes"
+	}
+	return "no"
+}
