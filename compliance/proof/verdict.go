@@ -185,7 +185,7 @@ func (r *Report) coverage() sentences {
 	if c := r.Case; c != nil {
 		out.addIf(len(c.OmittedKinds) > 0, "Some kinds of records were not selected, because they can reveal other "+
 			"rooms, withheld texts, legal holds or supervision. No message is of such a kind. proof.json lists them.")
-		out.count(len(c.SealedPurges), "Erasures that are shown without their exceptions")
+		out.count(len(c.SealedPurges), "Erasures for which the export does not say why they spared some messages")
 	}
 	imported := 0
 	for _, n := range r.Said.Imported {

@@ -88,3 +88,24 @@ func TestExportWarnsOfAPolicyTrial(t *testing.T) {
 		t.Errorf("it warns before the trial: %t, and after it: %t", before, after)
 	}
 }
+
+func TestEarlierFormatsKeepWhatTheyRevealAndWarn(t *testing.T) {
+	t.Parallel()
+	r := newTextRoom(t, 1)
+	const query = "GET /case/zip?format=jsonl&user=alice&selected_only=true&withhold_room=Desk&version=%d"
+	if warnings := warningsOf(r.officer.Must(query, 6)); strings.Contains(warnings, "earlier format") {
+		t.Errorf("an export that reveals nothing warns: %s", warnings)
+	}
+	planters[textkinds.Sidebars](r, "zebra")
+	for version, reveals := range map[int]bool{6: true, 7: false} {
+		reply := r.officer.Must(query, version)
+		got := verdictOn(pooltest.Unzip(t, reply.Text), r.pool.ReadFile(publicKeyFile))
+		if got.Result != verdict.Proven {
+			t.Errorf("version %d: %+v", version, got)
+		}
+		files, warnings := pooltest.ZipContents(t, reply.Text, ""), warningsOf(reply)
+		if strings.Contains(files, "zebra") != reveals || strings.Contains(warnings, "sidebar_set") != reveals {
+			t.Errorf("version %d must have the topic feed, and warn: %t. It warns: %s", version, reveals, warnings)
+		}
+	}
+}
