@@ -5,13 +5,12 @@ import (
 	"slices"
 
 	"parley/internal/export/mentioned"
-	"parley/internal/export/omission"
 	"parley/log/event"
 )
 
 // checkOmitted returns an error if a case leaves out what it may not, or names events outside its range.
 func (p *Proof) checkOmitted() error {
-	if i := slices.IndexFunc(p.Case.OmittedKinds, omission.IsForbidden); i >= 0 {
+	if i := slices.IndexFunc(p.Case.OmittedKinds, mustBeSelected); i >= 0 {
 		return fmt.Errorf("%s: no case may leave out the events of the kind %s", FileProof, p.Case.OmittedKinds[i])
 	}
 	before := p.First - 1
@@ -22,6 +21,13 @@ func (p *Proof) checkOmitted() error {
 		before = purge
 	}
 	return nil
+}
+
+// mustBeSelected reports whether a name is that of a known kind which no case may leave out.
+func mustBeSelected(name string) bool {
+	hasName := func(k event.Kind) bool { return k.String() == name }
+	return slices.ContainsFunc(event.Kinds(), hasName) &&
+		!slices.ContainsFunc(event.KindsRevealing(^event.RevealsNothing), hasName)
 }
 
 // checkMentioned returns an error if a mentioned person belongs to no events of the case.

@@ -51,15 +51,17 @@ var exceptions = map[set]set{
 	"internal/storage/archivewatch": "projections/receipts",                // it compares files with receipts
 	"internal/storage/locked":       upToViews + " compliance/...",         // it stores a feed with its proofs
 	"internal/front/answer":         "internal/admin/dump",                 // it knows the errors of queries
-	"compliance":                    "internal/export/culling",             // it is a part of the proof format
+	"compliance":                    caseRules,                             // they say what a case leaves out
 	verifier:                        verifierParts,
 }
 
 const (
 	verifier      set = "cmd/parley-verify compliance/proof/... internal/export/proofcheck internal/export/pagecheck"
 	verifierParts     = base + ` compliance/proof/... internal/rules/effect internal/export/regroup
-		internal/export/verdict internal/export/culling internal/export/proofcheck internal/version`
-	adapters set = `compliance/* -compliance/adaptertest -compliance/proof -compliance/render
+		internal/export/verdict internal/export/culling internal/export/mentioned internal/export/proofcheck
+		internal/version`
+	caseRules     = "internal/export/culling internal/export/omission"
+	adapters  set = `compliance/* -compliance/adaptertest -compliance/proof -compliance/render
 		-compliance/retention`
 	nodeUsers set = "app/internal/node app/internal/cli app/internal/cli/server app/internal/bench"
 )

@@ -100,10 +100,3 @@ func (o *Omission) Result() (kinds []string, sealedPurges []event.Offset) {
 	}
 	return kinds, slices.Sorted(maps.Keys(o.sealed))
 }
-
-// IsForbidden reports whether a name is that of a known kind which no export may leave out.
-func IsForbidden(name string) bool {
-	hasName := func(k event.Kind) bool { return k.String() == name }
-	return slices.ContainsFunc(event.Kinds(), hasName) &&
-		!slices.ContainsFunc(event.KindsRevealing(^event.RevealsNothing), hasName)
-}

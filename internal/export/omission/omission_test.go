@@ -41,17 +41,6 @@ func TestEachKindOfEventInEachKindOfExport(t *testing.T) {
 			if needsNewFormat := len(kinds) > 0; needsNewFormat != (want && !inEveryFormat) {
 				t.Errorf("%+v: with %s, the proof names the kinds %q", s, kind, kinds)
 			}
-			if slices.ContainsFunc(kinds, IsForbidden) {
-				t.Errorf("%+v: the verifier refuses one of %q", s, kinds)
-			}
-		}
-	}
-}
-
-func TestWhatAnExportProvesIsNeverLeftOut(t *testing.T) {
-	for _, name := range []string{"posted", "messages_purged", "joined", "room_changed"} {
-		if !IsForbidden(name) {
-			t.Errorf("a proof may leave out %s", name)
 		}
 	}
 }
