@@ -58,8 +58,8 @@ func TestVerdictSaysWhoErasedWhatAndWhen(t *testing.T) {
 	f.wipe(staff("eve"), firmLobby) // it also covers the expired message
 	began := verdict.Moment(f.State().At())
 	f.wipe(staff("eve"), firmDesk)
-	wipe := `Not routine: "eve@firm.test" erased 3 messages between ` + began + " and " + verdict.Moment(f.State().At()) +
-		`, in the rooms "Desk", "Lobby", posted between `
+	wipe := `Not routine: "eve@firm.test" erased 3 messages between ` + began + " and " +
+		verdict.Moment(f.State().At()) + `, in the rooms "Desk", "Lobby", posted between `
 	f.wipe(staff("ann"), firmDesk) // too late to count
 	until := f.sayAndWait()
 	f.sayAndWait()

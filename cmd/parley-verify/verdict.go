@@ -169,10 +169,12 @@ func culledClauses(r *proof.Report) (out notes) {
 		return nil
 	}
 	if terms := r.Case.Culling.Terms; terms != "" {
-		out = append(out, fmt.Sprintf("listed without their texts: %d messages, of which only the pool's signature "+
-			"says that they lack the terms %q", r.Said.Listed, terms))
+		out = append(out, fmt.Sprintf("listed without their texts: %s, of which only the pool's signature says that "+
+			"they lack the terms %q", plain.Count(r.Said.Listed, "message"), terms))
 	}
-	out.count(r.Said.WithheldMessages, "withheld: %d messages, which the privilege log names")
+	if n := r.Said.WithheldMessages; n > 0 {
+		out = append(out, fmt.Sprintf("withheld: %s, which the privilege log names", plain.Count(n, "message")))
+	}
 	out.count(r.Said.Sealed, "withheld: the content of %d other events, which can quote or describe such messages")
 	return out
 }

@@ -58,12 +58,12 @@ func (r *Report) culledGaps() (l gapList) {
 	said, ofOthers := &r.Said, verdict.Withheld
 	if said.Listed > 0 {
 		ofOthers = verdict.Listed
-		l.list(verdict.Listed, fmt.Sprintf("Messages that are only listed, with author and time, in %s: %d. That "+
-			"they lack the terms rests on the server's word alone.", culling.FileListed, said.Listed))
+		l.list(verdict.Listed, fmt.Sprintf("Messages that are only listed, with author and time: %d (see %s). That "+
+			"they lack the terms rests on the server's word alone.", said.Listed, culling.FileListed))
 	}
 	if said.WithheldMessages > 0 {
-		l.list(verdict.Withheld, fmt.Sprintf("Messages that the sender withheld, with the reasons in %s: %d. "+
-			"The proof cannot show that these reasons are right.", culling.FilePrivilegeLog, said.WithheldMessages))
+		l.list(verdict.Withheld, fmt.Sprintf("Messages that the sender withheld: %d (see %s). The proof cannot "+
+			"show that the stated reasons are right.", said.WithheldMessages, culling.FilePrivilegeLog))
 	}
 	l.listCount(ofOthers, said.Sealed,
 		"Other records without their content, such as searches and uploads, which can reveal such messages")
@@ -79,9 +79,9 @@ func (r *Report) culledCoverage() (out sentences) {
 		said.Messages+said.Listed+said.WithheldMessages, said.Messages, said.Listed, said.WithheldMessages)}
 	if plan.Terms != "" {
 		out = append(out, "The terms: "+plain.Line(plan.Terms),
-			fmt.Sprintf("Each hit is produced with its versions, its thread, and %s on either side, "+
-				"unless they are withheld. "+
-				"The contents of attachments were not searched.", plain.Count(plan.Around, "message")))
+			fmt.Sprintf("According to the server, each hit is produced with its versions, its thread, and %s on "+
+				"either side, unless they are withheld.", plain.Count(plan.Around, "message")),
+			"The contents of attachments were not searched for the terms.")
 	}
 	return out
 }

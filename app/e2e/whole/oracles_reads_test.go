@@ -136,7 +136,8 @@ func compareReadersWithShown(w *world, complain complaint) {
 			if m.file == nil || !shown[p][m.file.content] || slices.Contains(ways[p], "download") {
 				continue
 			}
-			complain("Who saw this? lacks a download", "%s has downloaded the file of %s in %s: %+v", p, m, m.room, readers)
+			complain("Who saw this? lacks a download",
+				"%s has downloaded the file of %s in %s: %+v", p, m, m.room, readers)
 		}
 	}
 }

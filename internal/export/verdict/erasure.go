@@ -74,7 +74,7 @@ type erasureGroup struct {
 	erasureCause
 	messages       int
 	erased, posted event.Period
-	rooms          map[event.RoomID]string // their names
+	rooms          map[event.RoomID]string // their names, as far as the export has them
 }
 
 // Add counts an erased message.
@@ -98,7 +98,7 @@ func (all *Erasures) Add(e Erasure, room event.RoomID, roomName string, posted e
 	}
 	group.messages++
 	group.erased, group.posted = widened(group.erased, e.At), widened(group.posted, posted)
-	group.rooms[room] = cmp.Or(roomName, string(room))
+	group.rooms[room] = cmp.Or(roomName, group.rooms[room])
 }
 
 func widened(p event.Period, to event.Time) event.Period {
@@ -203,9 +203,14 @@ func eraser(by event.Principal) string {
 func (g *erasureGroup) roomNames() string {
 	const maxNamed = 3
 	var names []string
-	for _, name := range slices.Sorted(maps.Values(g.rooms)) {
-		names = append(names, plain.Quote(name))
+	for id, name := range g.rooms {
+		if name == "" {
+			names = append(names, string(id)+" (not named in this export)")
+		} else {
+			names = append(names, plain.Quote(name))
+		}
 	}
+	slices.Sort(names)
 	switch {
 	case len(names) == 1:
 		return "the room " + names[0]

@@ -15,7 +15,8 @@ func TestManyErasuresStayShortAndNameEverybody(t *testing.T) {
 	all.Add(Erasure{At: 1, By: event.NodePrincipal("n1")}, "desk", "", 0)
 	for n := range event.Time(30) {
 		for room := range 5 {
-			all.Add(Erasure{At: (n + 1) * day, By: "sip:eve@d.test"}, event.RoomID(fmt.Sprint("r", room)), "", 0)
+			name := []string{"", "", "Desk", "", "Board"}[room]
+			all.Add(Erasure{At: (n + 1) * day, By: "sip:eve@d.test"}, event.RoomID(fmt.Sprint("r", room)), name, 0)
 		}
 		all.Add(Erasure{At: (n + 1) * day, RetentionDays: 90}, "desk", "Desk", n*day)
 	}
@@ -26,7 +27,7 @@ func TestManyErasuresStayShortAndNameEverybody(t *testing.T) {
 	}
 	for i, want := range map[int]string{
 		0: `Not routine: "eve@d.test" erased 5 messages on 31 Jan 1970, 00:00:00 UTC, ` +
-			`in the rooms "r0", "r1", "r2" and 2 more, posted on 1 Jan 1970.`,
+			`in the rooms "Board", "Desk", r0 (not named in this export) and 2 more, posted on 1 Jan 1970.`,
 		20: `Not routine: 51 more messages were erased between 1 Jan 1970 and 11 Jan 1970, ` +
 			`by "eve@d.test", the server (on an administrator's earlier order).`,
 		21: `Routine expiry: a retention period of 90 days erased 30 messages between 2 Jan 1970, 00:00:00 UTC and ` +

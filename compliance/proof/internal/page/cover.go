@@ -79,8 +79,7 @@ func (b *Book) End(f *Facts) error {
 		rooms += min(r.messages, 1)
 	}
 	s.line(`<ul class="figures">`)
-	for _, x := range append(f.Culled.figures(b.messages), count(rooms, "room with messages", "rooms with messages"),
-		count(len(b.people), "author", "authors"), count(len(b.shared), "file", "files")) {
+	for _, x := range b.figures(f.Culled, rooms) {
 		n, what, _ := strings.Cut(x, " ")
 		s.line("<li><b>%s</b> %s</li>", n, what)
 	}

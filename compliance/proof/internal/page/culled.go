@@ -82,7 +82,7 @@ func (b *Book) addOmissions(r *room) {
 func (o *omission) write(s *sheet, at html) {
 	if o.listed == 0 {
 		s.line(`<div class="entry">%s<div><p><b>%s</b> <span class="tag warn">Withheld</span> `+
-			`<small>message %d · event %d</small></p><p class="gone">The sender’s reason: %s</p></div></div>`,
+			`<small>message %d · event %d</small></p><p class="gone">Reason for withholding: %s</p></div></div>`,
 			at, own(o.by.Address()), o.id, o.offset, own(o.reason))
 		return
 	}
@@ -94,19 +94,22 @@ func (o *omission) write(s *sheet, at html) {
 		at, count(o.listed, "message", "messages"), until)
 }
 
-// figures returns the numbers of messages for the top of the cover.
-func (c Culled) figures(produced int) []string {
+// figures returns the numbers for the top of the cover.
+func (b *Book) figures(c Culled, roomsWithMessages int) []string {
+	rooms := count(roomsWithMessages, "room with messages", "rooms with messages")
+	files := count(len(b.shared), "file", "files")
 	if c.Plan == nil {
-		return []string{count(produced, "message", "messages")}
+		authors := count(len(b.people), "author", "authors")
+		return []string{count(b.messages, "message", "messages"), rooms, authors, files}
 	}
-	figures := []string{count(produced, "message produced", "messages produced")}
+	figures := []string{count(b.messages, "message produced", "messages produced")}
 	if c.Terms != "" {
 		figures = append(figures, number(c.ListedMessages)+" only listed")
 	}
 	if c.WithheldMessages > 0 {
 		figures = append(figures, number(c.WithheldMessages)+" withheld")
 	}
-	return figures
+	return append(figures, rooms, files)
 }
 
 // choice returns the last rows of the list of what was chosen.
