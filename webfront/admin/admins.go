@@ -38,6 +38,9 @@ func (a *API) getSelf(w http.ResponseWriter, r *http.Request) error {
 	if a.Pool.State().Uses(event.Format06) { // else the console does not preset what the pool would refuse
 		w.Header().Set("Parley-Format-06", "true")
 	}
+	if a.Pool.State().Uses(event.Format07) {
+		w.Header().Set("Parley-Format-07", "true")
+	}
 	for _, x := range roles.Actions() {
 		if c.Roles.May(x) {
 			out.May = append(out.May, x)

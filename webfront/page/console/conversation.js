@@ -6,6 +6,7 @@ import { spoken } from "./days.js";
 import { actor, content, face, further, linkButton, look, marks, numbered, stamp } from "./deskparts.js";
 import { form } from "./form.js";
 import { go, href, reload } from "./links.js";
+import { OpenMatter } from "./marking.js";
 import { action, badge, banner, card, count, facts, heading, later, link, number, plain, tabs } from "./parts.js";
 import { purpose, purposeLine } from "./purpose.js";
 import { removeOne } from "./removal.js";
@@ -139,6 +140,8 @@ export async function showConversation(view) {
   const room = await roomHead(view);
   const [id, moment, words] = [Number(query.get("id")), query.get("at") ?? "", query.get("words") ?? ""];
   const [file, thread] = [query.get("file"), query.get("thread") ?? ""];
+  const hold = query.get("hold") ?? "";
+  const matter = hold ? await new OpenMatter(hold, signal).read() : null;
   const size = thread ? threadPage : roomPage;
   const here = ["search", "room", room.id];
   const part = async (/** @type {object} */ where) => {
@@ -160,7 +163,9 @@ export async function showConversation(view) {
       link("The room at that time", here, { at: first.at, id: first.message_id }),
       may("message.remove") && (!m.removal || m.text || m.hidden) && action("Remove…", remove, { class: "plain" }),
     );
-    drawn.querySelector(".about")?.append((!thread && threadLink(room.id, m, { words, at: moment })) || "");
+    drawn.querySelector(".about")?.append((!thread && threadLink(room.id, m, { words, at: moment, hold })) || "");
+    const ids = versionsOf(m).map((v) => v.message_id);
+    drawn.querySelector(".about")?.append(matter?.controls(room.id, ids) ?? "");
     return drawn;
   };
   main.append(
@@ -170,19 +175,23 @@ export async function showConversation(view) {
       submit: "Show",
       inline: true,
       label: "Moment",
-      run: (v) => go(here, { ...v, thread }),
+      run: (v) => go(here, { ...v, thread, hold }),
     }),
   );
+  if (hold) {
+    const back = linkButton("Back to the hold", ["holds", "hold", hold], { filter: words });
+    main.append(banner("", `The marks here are those of the legal hold ${hold}.`, back));
+  }
   if (moment) {
     const text = `This is the room as it was on ${spoken(moment)}. Texts that were removed since cannot be shown.`;
-    main.append(banner("warn", text, linkButton("Back to today", here, { id: id || "", thread })));
+    main.append(banner("warn", text, linkButton("Back to today", here, { id: id || "", thread, hold })));
   }
   if (thread) {
     main.append(
       banner(
         "",
         "This is one thread of the room.",
-        linkButton("Show in the conversation", here, { id: thread, at: moment, words }),
+        linkButton("Show in the conversation", here, { id: thread, at: moment, words, hold }),
       ),
     );
   }

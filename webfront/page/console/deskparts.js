@@ -104,11 +104,11 @@ export const face = ({ by, name }) => initials({ address: plain(by), name });
 export const linkButton = (label, parts, query) => el("a", { class: "button", href: href(parts, query) }, label);
 
 /**
- * download is a link to a recorded route. It has the purpose of the moment when it is followed.
+ * download is a link to a recorded route. Unless the query has a purpose, it has that of the moment when it is followed.
  * @param {string} path @param {Record<string, any>} query @param {Record<string, any>} attributes @param {...Child} children
  */
 export function download(path, query, attributes, ...children) {
-  const aim = () => view.setAttribute("href", address(path, { ...query, purpose: purpose() }));
+  const aim = () => view.setAttribute("href", address(path, { purpose: purpose(), ...query }));
   const view = el("a", { download: true, ...attributes, onclick: aim, onpointerdown: aim }, ...children);
   aim();
   return view;

@@ -114,9 +114,10 @@ async function follow(id, href, area) {
     fill(view, status.warning && banner("warn", sentence(status.warning)), ...statusView(status, href));
     view.scrollIntoView({ block: "nearest" });
   }
+  area.dispatchEvent(new Event("ended"));
 }
 
-/** outcomeArea returns the place that shows how downloads have ended, the newest first. */
+/** outcomeArea returns the place that shows how downloads have ended, the newest first. Each sends it "ended". */
 export const outcomeArea = () => el("div", { class: "stack", role: "status", "aria-atomic": "false" });
 
 /** @param {string} path of the route @param {Record<string, any>} query @param {HTMLElement} area an outcomeArea */

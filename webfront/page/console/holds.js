@@ -3,13 +3,14 @@
 import { el } from "../client/base/dom.js";
 import { empty } from "../client/base/parts.js";
 import { dayFields, endOf, periodOf, spoken, startOf } from "./days.js";
-import { actor, leftOut, linkButton, look, stamp, valuesOf, withConversations, withRooms } from "./deskparts.js";
+import { leftOut, linkButton, look, stamp, valuesOf, withConversations, withRooms } from "./deskparts.js";
 import { form, formDialog } from "./form.js";
 import { go, href, reload } from "./links.js";
-import { action, badge, banner, card, count, done, facts, heading, link, plain, table } from "./parts.js";
+import { matterView, officer } from "./matter.js";
+import { action, badge, banner, card, count, done, facts, heading, later, link, plain, table } from "./parts.js";
 import { coverageNotes } from "./preview.js";
 import { reason } from "./removal.js";
-import { at, get, may, Problem, send } from "./request.js";
+import { at, get, may, Problem, self, send } from "./request.js";
 import { messages } from "./search.js";
 
 /**
@@ -98,9 +99,6 @@ const period = ({ start_date: from, end_date: to }) =>
     ? [from ? "From " + spoken(from) : "From the beginning", to ? "to " + spoken(to) : "with no end"].join(" ")
     : "All times, also the future";
 
-/** @param {string} who */
-const setter = (who) => actor({ by: who, name: plain(who).replace(/^admin:/u, "") });
-
 /** @param {any} h */
 function state(h) {
   const inForce = h.notes ? badge("In force, with a gap", "warn") : badge("In force", "good");
@@ -135,7 +133,7 @@ const people = (h, all) =>
   el(
     "ul",
     { class: "names" },
-    ...all.slice(0, 100).map((u) => el("li", {}, isGroup(u) ? el("bdi", {}, nameOf(h, u)) : setter(u))),
+    ...all.slice(0, 100).map((u) => el("li", {}, isGroup(u) ? el("bdi", {}, nameOf(h, u)) : officer(u))),
     all.length > 100 && el("li", {}, `and ${all.length - 100} more`),
   );
 
@@ -182,7 +180,7 @@ async function list(signal) {
     },
     { title: "Custodians", cell: custodians },
     { title: "Where", cell: (h) => places(h) || "All rooms" },
-    { title: "Set", cell: (h) => el("div", {}, stamp(h.set_at), el("small", {}, "by ", setter(h.set_by))) },
+    { title: "Set", cell: (h) => el("div", {}, stamp(h.set_at), el("small", {}, "by ", officer(h.set_by))) },
     { title: "State", cell: state },
   ];
   return table("Holds", columns, [...all.filter((h) => !h.released), ...all.filter((h) => h.released)]);
@@ -214,7 +212,7 @@ async function counted(h, purpose) {
 const unresolved = "parley is looking up what the custodians received. Until then, it keeps everybody's messages.";
 
 /** @param {View} view @param {any} h */
-async function showHold({ main }, h) {
+async function showHold(view, h) {
   const release = async () => {
     const purpose = "Preview of the release of the hold " + h.hold;
     const now = await covers(h, purpose);
@@ -239,12 +237,13 @@ async function showHold({ main }, h) {
     until,
   };
   const changes = may("hold.change") && !h.released;
-  main.append(
+  const exportsItself = self.hasFormat07 && !h.released;
+  view.main.append(
     el("a", { class: "back", href: href(["holds"]) }, "All holds"),
     heading(
       h.hold,
       state(h),
-      may("log.read") && linkButton("Export for eDiscovery", ["cases"], asCase),
+      may("log.read") && !exportsItself && linkButton("Export for eDiscovery", ["cases"], asCase),
       changes && linkButton("Change", ["holds", "change", h.hold]),
       changes && action("Release…", release, { class: "warns" }),
     ),
@@ -259,11 +258,12 @@ async function showHold({ main }, h) {
         ["What they received", received(h)],
         ["Where", await where(h, 50)],
         ["Written", period(h)],
-        ["Set", el("span", {}, stamp(h.set_at), " by ", setter(h.set_by))],
-        ["Released", h.released && el("span", {}, stamp(h.released_at), " by ", setter(h.released_by))],
+        ["Set", el("span", {}, stamp(h.set_at), " by ", officer(h.set_by))],
+        ["Released", h.released && el("span", {}, stamp(h.released_at), " by ", officer(h.released_by))],
         ["Why released", h.release_reason && el("bdi", {}, h.release_reason)],
       ]),
     ),
+    self.hasFormat07 ? later(matterView(view, h)) : "",
   );
 }
 
@@ -391,7 +391,7 @@ async function showForm({ main, query, signal }, old) {
     if (await preview(name, next, old, lost, coverageNotes(foreseen))) {
       await send("PUT", at`/holds/${name}`, body);
       done(old ? "The hold is changed." : "The hold is set.");
-      go(["holds", "hold", name]);
+      go(["holds", "hold", name], { filter: query.get("filter") });
     }
   };
   const ends = periodOf(old?.start_date, old?.end_date);
@@ -424,4 +424,7 @@ async function showForm({ main, query, signal }, old) {
     ),
     view,
   );
+  if (!old) {
+    view.querySelector("input")?.focus();
+  }
 }

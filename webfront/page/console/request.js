@@ -72,6 +72,7 @@ export const self = {
   may: /** @type {string[]} */ ([]),
   followsDownloads: false,
   hasFormat06: false,
+  hasFormat07: false,
 };
 
 /** @param {string} right as in package roles, such as "room.change" */
@@ -209,6 +210,7 @@ export async function getSelf() {
     ...(await r.json()),
     followsDownloads: r.headers.has("Parley-Follows-Downloads"),
     hasFormat06: r.headers.has("Parley-Format-06"),
+    hasFormat07: r.headers.has("Parley-Format-07"),
   };
 }
 

@@ -6,18 +6,19 @@ import { empty } from "../client/base/parts.js";
 import { deeds } from "./activity.js";
 import { showConversation } from "./conversation.js";
 import { dayFields, endOf, startOf } from "./days.js";
-import { actor, answered, content, face, further, leftOut, linkButton, look } from "./deskparts.js";
+import { actor, answered, content, csvButton, face, further, leftOut, linkButton, look } from "./deskparts.js";
 import { marks, numbered, stamp, valuesOf, withConversations, withRooms } from "./deskparts.js";
 import { form } from "./form.js";
 import { go, href, remember } from "./links.js";
 import { badge, banner, card, count, heading, link, plain, tabs } from "./parts.js";
 import { askedOnce, purpose, purposeField, purposeLine } from "./purpose.js";
 import { showReaders } from "./readers.js";
-import { at, get, may } from "./request.js";
+import { at, get, may, self } from "./request.js";
 import { threadLink } from "./threads.js";
 
 /**
  * @typedef {import("./frame.js").View} View
+ * @typedef {import("./marking.js").OpenMatter} OpenMatter
  * @typedef {{room_id: string, room_name: string, earlier_version?: boolean, replaces?: number,
  *   room_removed?: boolean}} Place
  * @typedef {import("./deskparts.js").Version & import("./deskparts.js").Actor & Place} Hit
@@ -53,6 +54,9 @@ export const search = {
 };
 
 const withoutWords = "Legal holds and exports ignore the words: they take all of these people, rooms and days.";
+const withWords = "A legal hold keeps all of these people, rooms and days. An export takes the words as its terms.";
+
+export const termsHelp = "Combine words and “phrases” with AND, OR, NOT, NEAR/5 and brackets.";
 
 /** The server counts up to one more than this. */
 const counted = 10_000;
@@ -68,7 +72,7 @@ const fields = () => [
   {
     name: "filter",
     label: "Words",
-    help: "Combine words and “phrases” with AND, OR, NOT and brackets. Empty: all messages.",
+    help: termsHelp + " Empty: all messages.",
   },
   {
     name: "match_clause",
@@ -89,10 +93,10 @@ const fields = () => [
     ],
   },
   { name: "user_uri", label: "Written by", kind: "list", suggest: "members", placeholder: "Anybody" },
-  withRooms,
-  withConversations,
   { name: "room", label: "In the rooms", kind: "list", suggest: "rooms", placeholder: "All rooms" },
   ...dayFields("start_date", "end_date"),
+  withRooms,
+  withConversations,
 ];
 
 /** @param {View} view */
@@ -132,8 +136,9 @@ function advice(words) {
 /**
  * hits returns the answer to a search, with a button for further pages.
  * @param {Record<string, any>} values of the form @param {AbortSignal} signal
+ * @param {OpenMatter} [matter] limits the search to what a hold covers, and lets an officer mark the hits
  */
-async function hits(values, signal) {
+export async function hits(values, signal, matter) {
   const {
     order,
     filter = "",
@@ -156,6 +161,7 @@ async function hits(values, signal) {
     start_date: startOf(start_date),
     end_date: endOf(end_date),
     oldest_first: order === "oldest" || "",
+    ...(matter && { hold: matter.hold, purpose: matter.purpose }),
   };
   const { rows, total, warning } = await look("/messages/page", question, signal);
   const status = el("p", { class: "grow", role: "status" });
@@ -180,32 +186,42 @@ async function hits(values, signal) {
   const list = el(
     "ol",
     { class: "talk found", "aria-label": "Messages that were found" },
-    ...rows.map((h) => hit(h, marked)),
+    ...rows.map((h) => hit(h, marked, matter)),
   );
   let last = rows.at(-1);
   const more = further("Show more", async () => {
     const page = await look("/messages/page", { ...question, after: last.offset }, signal);
-    const items = page.rows.map((h) => hit(h, marked));
+    const items = page.rows.map((h) => hit(h, marked, matter));
     list.append(...items);
     last = page.rows.at(-1) ?? last;
     return { first: items[0], more: page.total > page.rows.length };
   });
   more.hidden = total <= rows.length;
+  const steps = matter ? { links: [], note: null } : nextSteps(values, rows, total, Boolean(plainWords));
+  const next = el("div", { class: "choices" }, status, csvButton("/messages/page", question), ...steps.links);
+  return el("div", { class: "stack" }, ...leftOut(warning), next, steps.note, list, more);
+}
+
+/**
+ * nextSteps returns the links from a search to a hold and to an export, and a note on what becomes of its words.
+ * @param {Record<string, any>} values of the form @param {Hit[]} rows @param {number} total
+ * @param {boolean} plainWords the words were not understood as a query
+ */
+function nextSteps(values, rows, total, plainWords) {
+  const { user_uri, with_rooms, with_conversations, room, start_date, end_date } = values;
   const inRooms = rows.every((h) => h.room_id && h.kind !== "blocked");
   const everything = total === rows.length && inRooms && !user_uri && !room; // then a case is about these rooms
   const rooms = everything ? [...new Set(rows.map((h) => h.room_name))] : room;
+  const filter = self.hasFormat07 && !values.match_clause && !plainWords ? values.filter : "";
   const period = { since: start_date, until: end_date };
-  const toHold = { user_uri, with_rooms, with_conversations, rooms: room, start_date, end_date };
-  const toExport = { user: user_uri, with_rooms, with_conversations, room: rooms, ...period };
-  const next = el(
-    "div",
-    { class: "choices" },
-    status,
+  const toHold = { user_uri, with_rooms, with_conversations, rooms: room, start_date, end_date, filter };
+  const toExport = { user: user_uri, with_rooms, with_conversations, room: rooms, ...period, filter };
+  const links = [
     may("hold.change") && linkButton("Put on hold", ["holds", "new"], toHold),
     may("log.read") && linkButton("Export for eDiscovery", ["cases"], toExport),
-  );
-  const wider = filter && (may("hold.change") || may("log.read")) && el("small", { class: "dim" }, withoutWords);
-  return el("div", { class: "stack" }, ...leftOut(warning), next, wider, list, more);
+  ];
+  const note = values.filter && links.some(Boolean) && el("small", { class: "dim" }, filter ? withWords : withoutWords);
+  return { links, note };
 }
 
 /** @param {Hit} h */
@@ -216,17 +232,22 @@ function roomOf(h) {
   return h.room_removed ? el("bdi", {}, h.room_name + " (removed)") : link(h.room_name, ["search", "room", h.room_id]);
 }
 
-/** @param {Hit} h @param {string} words */
-const leadsOf = (h, words) =>
+/** @param {Hit} h @param {string} words @param {OpenMatter} [matter] */
+const leadsOf = (h, words, matter) =>
   h.kind
     ? [link("The room at that time", ["search", "room", h.room_id], { at: h.at, words })]
     : [
-        link("Show in the conversation", ["search", "room", h.room_id], { id: h.message_id, words }),
+        link("Show in the conversation", ["search", "room", h.room_id], {
+          id: h.message_id,
+          words,
+          hold: matter?.hold,
+        }),
         may("log.read") && link("Who saw this?", ["search", "readers", h.room_id], { id: h.message_id }),
+        matter?.controls(h.room_id, h.replaces ? [h.replaces, h.message_id] : [h.message_id]),
       ];
 
-/** @param {Hit} h @param {string} words */
-const hit = (h, words) =>
+/** @param {Hit} h @param {string} words @param {OpenMatter} [matter] */
+const hit = (h, words, matter) =>
   el(
     "li",
     {},
@@ -244,10 +265,10 @@ const hit = (h, words) =>
         Boolean(h.replaces) && badge("Edit of an earlier message"),
         h.earlier_version && badge("Edited or withdrawn later", "warn"),
         ...marks(h),
-        threadLink(h.room_id, h, { words }),
+        threadLink(h.room_id, h, { words, hold: matter?.hold }),
       ),
       content(h.room_id, h, words),
-      Boolean(h.room_id) && !h.room_removed && el("p", { class: "leads" }, ...leadsOf(h, words)),
+      Boolean(h.room_id) && !h.room_removed && el("p", { class: "leads" }, ...leadsOf(h, words, matter)),
     ),
   );
 

@@ -1,0 +1,125 @@
+// The messages that a legal hold has marked: to be produced even without a hit, or to be withheld.
+
+import { el, fill } from "../client/base/dom.js";
+import { formDialog } from "./form.js";
+import { action, badge, done } from "./parts.js";
+import { at, get, may, send, sentence, warningOf } from "./request.js";
+
+/**
+ * @typedef {{room_id: string, room_name: string, message_id: number, mark: string, reason: string}} Mark
+ * @typedef {{at: string, by: string, purpose: string, format: string, terms: string}} Export
+ * @typedef {{terms: string, marks: Mark[], exports: Export[]}} Matter
+ */
+
+/** @param {Mark} mark */
+export const markBadge = ({ mark }) => (mark === "withhold" ? badge("Withheld", "bad") : badge("Produced", "good"));
+
+/** OpenMatter has the terms, marks and exports of a hold. It sends the event "change" when they have changed. */
+export class OpenMatter extends EventTarget {
+  /** @type {Matter} */
+  #stored = { terms: "", marks: [], exports: [] };
+  #reads = 0;
+  #lastReason = "";
+
+  /** @param {string} hold @param {AbortSignal} signal */
+  constructor(hold, signal) {
+    super();
+    this.hold = hold;
+    this.signal = signal;
+    /** The audit log records it with what is read on the hold's page. */
+    this.purpose = "Legal hold " + hold;
+  }
+
+  get stored() {
+    return this.#stored;
+  }
+
+  async read() {
+    const mine = ++this.#reads;
+    const stored = await get(at`/holds/${this.hold}/matter`, { purpose: this.purpose }, this.signal);
+    if (mine === this.#reads) {
+      this.#stored = stored;
+      this.dispatchEvent(new Event("change"));
+    }
+    return this;
+  }
+
+  /**
+   * live fills an element now and after each change. If the focus was in the element, it stays there.
+   * @template {HTMLElement} E
+   * @param {E} view @param {() => import("../client/base/dom.js").Child[]} children
+   */
+  live(view, children) {
+    const draw = () => {
+      const hadFocus = view.contains(document.activeElement);
+      fill(view, ...children());
+      if (hadFocus) {
+        view.tabIndex = -1;
+        (view.querySelector("button") ?? view).focus({ preventScroll: true });
+      }
+    };
+    this.addEventListener("change", draw);
+    draw();
+    return view;
+  }
+
+  /** @param {string} terms */
+  async setTerms(terms) {
+    const warning = warningOf(await send("PUT", at`/holds/${this.hold}/terms`, { terms }));
+    done(warning ? sentence(warning) : terms ? "The terms are saved." : "The hold has no terms now.");
+    await this.read();
+  }
+
+  /** @param {string} room its id @param {number} id @param {string} mark empty to unmark @param {string} [reason] */
+  async setMark(room, id, mark, reason) {
+    const answer = await send("POST", at`/holds/${this.hold}/marks`, { room, message_id: id, mark, reason });
+    if (warningOf(answer)) {
+      done(sentence(warningOf(answer)));
+    }
+  }
+
+  /** @param {Mark} mark */
+  async unmark({ room_id: room, message_id: id }) {
+    await this.setMark(room, id, "");
+    await this.read();
+  }
+
+  /** @param {string} room its id @param {number} id */
+  async #withhold(room, id) {
+    const run = async (/** @type {Record<string, any>} */ { reason }) => {
+      await this.setMark(room, id, "withhold", reason);
+      this.#lastReason = reason;
+      return true;
+    };
+    const help = "Such as: attorney-client privilege. The recipient reads the reason, so do not quote the message.";
+    const fields = [{ name: "reason", label: "Reason", required: true, help }];
+    const effect =
+      "Exports of this hold leave out the message with its versions, files and quotations. " +
+      "Their privilege log has its date, author, recipients and reason.";
+    const options = { fields, values: { reason: this.#lastReason }, submit: "Withhold", run };
+    if (await formDialog(`Withhold message ${id}?`, options, el("p", {}, effect))) {
+      await this.read();
+    }
+  }
+
+  /**
+   * controls shows the mark of a message, and lets an officer change it.
+   * @param {string} room its id @param {number[]} ids of the message's versions as far as they are known, oldest first
+   */
+  controls(room, ids) {
+    const produce = async () => {
+      await this.setMark(room, ids[0], "produce");
+      await this.read();
+    };
+    const plain = { class: "plain" };
+    return this.live(el("span", { class: "marking" }), () => {
+      const all = this.#stored.marks.filter((m) => m.room_id === room && ids.includes(m.message_id));
+      const mark = all.find((m) => m.mark === "withhold") ?? all[0]; // as in the export
+      const changes = may("hold.change") && [
+        mark?.mark !== "withhold" && action("Withhold…", () => this.#withhold(room, mark?.message_id ?? ids[0]), plain),
+        mark ? action("Unmark", () => this.unmark(mark), plain) : action("Always produce", produce, plain),
+      ];
+      return [mark && markBadge(mark), mark?.reason && el("q", {}, mark.reason), ...(changes || [])];
+    });
+  }
+}
