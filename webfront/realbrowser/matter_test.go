@@ -111,13 +111,13 @@ func TestFalcon(t *testing.T) {
 	const talk = `//ol[@aria-label="Conversation"]/li`
 	b.find(talk + `[contains(., "memo")][contains(., "Withheld")]`)
 	b.click(talk + `[contains(., "Lunch 0 is quince")]//button[.="Always produce"]`)
-	b.find(talk + `[contains(., "Lunch 0 is quince")][contains(., "Produced")]`)
+	b.find(talk + `[contains(., "Lunch 0 is quince")][contains(., "Always produced")]`)
 	b.inspect("matter-conversation")
 	b.click(`//a[.="Back to the hold"]`)
 	b.find(hit("Friday"))
 	b.click(export + `//button[.="Count"]`)
 	b.find(export + `//p[@class="figure"][. != "22 messages produced"]`)
-	b.click(marked + `//tr[contains(., "Produced")]//button[.="Unmark"]`)
+	b.click(marked + `//tr[contains(., "Always produced")]//button[.="Unmark"]`)
 	b.find(`//main[not(.//p[@class="figure"])]` + marked + `[count(tbody/tr) = 2]`)
 
 	// Without a hold, the words of a search become the terms of an export.

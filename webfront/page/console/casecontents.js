@@ -14,19 +14,19 @@ export function contentsOf(asked) {
   const chosen = room ? "the chosen rooms" : "all rooms and direct conversations";
   const places = withhold_room ? chosen + ", except the withheld ones" : chosen;
   const whose = hold ? "the hold’s custodians" : user ? "they" : "anybody";
+  const deeds = filter || withholds ? "joins and reads" : "joins, reads and searches";
   return [
     hold
       ? "What the legal hold covers" + (withhold_room ? ", except the withheld rooms" : "")
       : `What ${user ? "these people" : "anybody"} wrote in ${places}`,
     with_rooms && "What they received or read there",
     with_conversations && !with_rooms && "The direct messages that they received there",
-    filter && "Of these, with their text: the hits of the terms, their threads, and the messages around them",
+    filter && "Texts only of the hits of the terms, their threads, and the messages around them",
     filter && "The terms, and the time, room and author of each other message. Files’ contents are not searched",
     withholds && "A privilege log with the date, author, recipients and reason of each withheld message",
     `The files that were shared with ${filter || withholds ? "the produced" : "these"} messages`,
     namesRecipients.includes(format) && "The names and addresses of everybody who received these messages",
-    hasEventsOutsideRooms.includes(format) &&
-      `What else ${whose} did${room ? " there" : ""}, such as joins${filter || withholds ? " and reads" : ", reads and searches"}`,
+    hasEventsOutsideRooms.includes(format) && `What else ${whose} did${room ? " there" : ""}, such as ${deeds}`,
     hasEventsOutsideRooms.includes(format) &&
       !(asked.without_policy_matches || room || withhold_room || filter || withholds) &&
       "Policy matches with the names and terms of their policies, blocked texts and review notes",

@@ -12,7 +12,8 @@ import { at, get, may, send, sentence, warningOf } from "./request.js";
  */
 
 /** @param {Mark} mark */
-export const markBadge = ({ mark }) => (mark === "withhold" ? badge("Withheld", "bad") : badge("Produced", "good"));
+export const markBadge = ({ mark }) =>
+  mark === "withhold" ? badge("Withheld", "bad") : badge("Always produced", "good");
 
 /** OpenMatter has the terms, marks and exports of a hold. It sends the event "change" when they have changed. */
 export class OpenMatter extends EventTarget {
