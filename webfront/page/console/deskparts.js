@@ -104,7 +104,7 @@ export const face = ({ by, name }) => initials({ address: plain(by), name });
 export const linkButton = (label, parts, query) => el("a", { class: "button", href: href(parts, query) }, label);
 
 /**
- * download is a link to a recorded route. Unless the query has a purpose, it has that of the moment when it is followed.
+ * download is a link to a recorded route. It has the query's purpose, or else the one that is set when it is followed.
  * @param {string} path @param {Record<string, any>} query @param {Record<string, any>} attributes @param {...Child} children
  */
 export function download(path, query, attributes, ...children) {

@@ -13,7 +13,8 @@ const isReply = (m) => Boolean(firstVersion(m).reply_to);
 
 /**
  * threadLink leads from a message to its thread, if it has one.
- * @param {string} room its id @param {Message} m @param {{words?: string, at?: string, hold?: string}} kept of the address
+ * @param {string} room its id @param {Message} m
+ * @param {{words?: string, at?: string, hold?: string}} kept of the address
  */
 export function threadLink(room, m, kept) {
   const to = { ...kept, thread: m.message_id, id: m.message_id };
