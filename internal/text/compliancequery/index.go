@@ -74,9 +74,8 @@ const (
 
 // planner makes the condition of a query, and collects the names that matter to it.
 type planner struct {
-	names    *Names
-	named    mentionable
-	mentions map[words.Need]Condition
+	named    *mentionable
+	mentions map[string]Condition // by keyFor
 }
 
 func (p *planner) of(n *node, negated bool) Condition {
@@ -115,12 +114,16 @@ func (p *planner) ofLeaf(leaf *node) Condition {
 				needs = append(needs, p.ofPart(parts, n, leaf.phrase.Prefix && i == len(chunks)-1))
 			}
 		}
+		// A short part is inside many keys. An index need not read these once the long parts have left few texts.
+		slices.SortStableFunc(needs, func(a, b Condition) int {
+			return len(b.Operands[0].Need.Term) - len(a.Operands[0].Need.Term)
+		})
 		ways = append(ways, allOf(needs...))
 	}
 	return anyOf(ways...)
 }
 
-// ofPart returns the condition for part n of a chunk of a phrase. See lexicon.Chunk.
+// ofPart returns the condition for part n of a chunk of a phrase. See lexicon.Chunk. Its first operand is the key.
 func (p *planner) ofPart(parts []string, n int, mayGoOn bool) Condition {
 	var needs []words.Need
 	if first, _ := utf8.DecodeRuneInString(parts[n]); words.Unspaced(first) {
@@ -147,13 +150,13 @@ func (p *planner) ofPart(parts []string, n int, mayGoOn bool) Condition {
 
 // mentionOf returns the condition for the mentions of people whose names may meet a need.
 func (p *planner) mentionOf(need words.Need) Condition {
-	if known, ok := p.mentions[need]; ok {
+	if known, ok := p.mentions[keyFor(need)]; ok {
 		return known
 	}
 	var firstTerms []string
-	for _, place := range p.names.having(need) {
+	for _, account := range p.named.include(keyFor(need), maxAccounts+1) {
 		first := ""
-		for first = range words.Terms(p.named.add(place, &p.names.entries[place])) {
+		for first = range words.Terms(account) {
 			break
 		}
 		firstTerms = append(firstTerms, first)
@@ -168,6 +171,6 @@ func (p *planner) mentionOf(need words.Need) Condition {
 		}
 		condition = allOf(condition, anyOf(accounts...))
 	}
-	p.mentions[need] = condition
+	p.mentions[keyFor(need)] = condition
 	return condition
 }

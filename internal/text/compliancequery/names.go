@@ -12,7 +12,7 @@ import (
 )
 
 // Names has all names that the people behind each account have had. The zero value is empty. Add must not run beside
-// another use; a compiled Query does not use it any more.
+// another use; it does not change a compiled Query.
 //
 // A mention counts for everybody who ever had the account's name, in any domain, as it does in the search of users.
 type Names struct {
@@ -46,45 +46,56 @@ func (n *Names) Add(address event.Principal, name string) {
 	n.entries = append(n.entries, entry{pair[0], name, " " + strings.Join(slices.Compact(keys), " ") + " "})
 }
 
-// having returns the places of the entries whose names may meet a need.
-func (n *Names) having(need words.Need) (places []int) {
-	if n == nil {
-		return nil
+// keyFor returns what the keys of an entry contain if its name may meet a need.
+func keyFor(need words.Need) string {
+	if need.Part == words.Whole && len(need.Term) < 3 { // a longer one may be some parts of a chunk
+		return " " + need.Term + " "
 	}
-	key := need.Term
-	if need.Part == words.Whole && len(key) < 3 { // a longer one may be some parts of a chunk
-		key = " " + key + " "
-	}
-	for i := range n.entries {
-		if strings.Contains(n.entries[i].keys, key) {
-			places = append(places, i)
-		}
-	}
-	return places
+	return need.Term
 }
 
-// mentionable has the names that matter to a query, by what follows the @ of a mention.
-type mentionable map[string][]datedName
-
-type datedName struct {
-	place int // in Names
-	name  string
-}
-
-// add returns the name of the entry's account.
-func (m mentionable) add(place int, e *entry) (account string) {
-	account, _, _ = strings.Cut(e.address, "@")
-	m[account] = append(m[account], datedName{place, e.name})
-	m[e.address] = append(m[e.address], datedName{place, e.name})
+func (e *entry) account() string {
+	account, _, _ := strings.Cut(e.address, "@")
 	return account
 }
 
-// sort puts the newest names first, so that one reading has the present names of all people.
-func (m mentionable) sort() {
-	for key, names := range m {
-		slices.SortFunc(names, func(a, b datedName) int { return b.place - a.place })
-		m[key] = slices.Compact(names)
+// mentionable has the names that matter to a query.
+type mentionable struct {
+	entries []entry // of Names, which only appends
+	matters []bool  // for each entry; nil: none does
+
+	byMention map[string][]string // by what follows the @; made for the first text that has one
+}
+
+// include adds the entries whose keys contain a text. It returns the accounts of the first ones, up to most.
+func (m *mentionable) include(key string, most int) (accounts []string) {
+	for i := range m.entries {
+		if !strings.Contains(m.entries[i].keys, key) {
+			continue
+		}
+		if m.matters == nil {
+			m.matters = make([]bool, len(m.entries))
+		}
+		m.matters[i] = true
+		if len(accounts) < most {
+			accounts = append(accounts, m.entries[i].account())
+		}
 	}
+	return accounts
+}
+
+// namesOf returns the newest names first, so that one reading has the present names of all people.
+func (m *mentionable) namesOf(mention string) []string {
+	if m.byMention == nil {
+		m.byMention = map[string][]string{}
+		for i, matters := range slices.Backward(m.matters) {
+			if e := &m.entries[i]; matters {
+				m.byMention[e.account()] = append(m.byMention[e.account()], e.name)
+				m.byMention[e.address] = append(m.byMention[e.address], e.name)
+			}
+		}
+	}
+	return m.byMention[mention]
 }
 
 // maxMentionBytes is more than the longest address.
@@ -96,7 +107,7 @@ func isAtSign(r rune) bool { return r == '@' || r == '＠' || r == '﹫' }
 func MayMention(text string) bool { return strings.ContainsFunc(text, isAtSign) }
 
 // readings returns a text with names in the place of accounts, as often as it takes to have each name once.
-func (m mentionable) readings(text string) []string {
+func (m *mentionable) readings(text string) []string {
 	var pieces [][]string // each has its alternatives
 	count, done := 0, 0
 	for at, r := range text {
@@ -135,13 +146,13 @@ func mentionLength(text string) int {
 }
 
 // alternatives returns a folded text with each name in the place of an account that it begins with, the longest first.
-func (m mentionable) alternatives(text string) (out []string) {
+func (m *mentionable) alternatives(text string) (out []string) {
 	for end := len(text); end > 0; {
 		last, size := utf8.DecodeLastRuneInString(text[:end])
 		next, _ := utf8.DecodeRuneInString(text[end:])
 		if !continuesAccount(last) || !continuesAccount(next) {
-			for _, dated := range m[text[:end]] {
-				out = append(out, dated.name+text[end:])
+			for _, name := range m.namesOf(text[:end]) {
+				out = append(out, name+text[end:])
 			}
 		}
 		end -= size

@@ -47,20 +47,22 @@ func Compile(search event.Query, names *Names) (*Query, error) {
 	if err != nil {
 		return nil, err
 	}
-	q := &Query{size: parsed.Size(), named: mentionable{}}
+	q := &Query{size: parsed.Size()}
+	if names != nil {
+		q.named.entries = names.entries
+	}
 	if q.root, err = spellingsIn(search.Text).compile(parsed, false); err != nil {
 		return nil, err
 	}
-	planner := planner{names: names, named: q.named, mentions: map[words.Need]Condition{}}
+	planner := planner{named: &q.named, mentions: map[string]Condition{}}
 	q.needs = planner.of(&q.root, false)
 	if search.Match != event.MatchExact && search.Match != event.MatchOr {
 		q.pattern = patternOf(search.Text)
 	}
 	if q.pattern != nil {
 		q.size, q.needs = max(q.size, 1), Condition{}
-		planner.mentionOf(words.Need{Part: words.Inside}) // any name may match
+		q.named.include("", 0) // any name may match
 	}
-	q.named.sort()
 	return q, nil
 }
 
@@ -207,7 +209,7 @@ func (q *Query) subjectsOf(folded []byte, text string) []*subject {
 		count++
 	}
 	add(folded, text)
-	if len(q.named) > 0 && slices.Contains(folded, '@') {
+	if q.named.matters != nil && slices.Contains(folded, '@') {
 		for _, reading := range q.named.readings(q.subjects[0].original()) {
 			add([]byte(words.FoldText(reading)), reading)
 		}
