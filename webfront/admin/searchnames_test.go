@@ -85,3 +85,13 @@ func TestPoliciesAndReviewersGetTheNamesOfMentionedPeople(t *testing.T) {
 		s.same(term, textUnderReview(s.display(s.listed("", s.carol)[0], s.carol)), shown)
 	}
 }
+
+func TestRemovalErasesASearchWithNearOnlyIfTheMessageHasBothSides(t *testing.T) {
+	p := newPlace(t, true)
+	id := p.say("alice", "a tulip for cash")
+	streamed[admin.FoundMessage](p.fixture, "/messages"+filter("rose NEAR/5 cash"))
+	streamed[admin.FoundMessage](p.fixture, "/messages"+filter("tulip NEAR/5 cash"))
+	found := p.head()
+	p.takes(1, rm, fmt.Sprintf(`{"id":%d,"remove":true}`, id))
+	p.erased(found)
+}

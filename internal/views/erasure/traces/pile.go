@@ -118,6 +118,9 @@ func (p *pile) quoted(words []string, among reach) bool {
 func (p *pile) matched(q *question, among reach) bool {
 	if q.text != "" {
 		typed, err := match.Typed(q.query())
+		if err != nil { // the compliance search also has NEAR/5, which counts as AND here
+			typed, err = words.ParseWithNear(q.text, words.Inside)
+		}
 		if err != nil { // a refused request can have an invalid query
 			typed = words.AnyOf(strings.Join(words.TypedTerms(q.text), " "), words.Inside)
 		}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"parley/internal/text/compliancequery"
 	"parley/internal/text/textkinds"
 	"parley/internal/text/words"
 	"parley/log/event"
@@ -60,8 +61,11 @@ func questionOf(e *event.Envelope) question {
 	case *event.AdminRefused:
 		return requested(v.Request, e.Room, true)
 	case *event.HoldTermsSet:
-		how, _ := match.Interpret(v.Terms, true) // terms with a mistake are refused, and would count as words
-		return newQuestion(v.Terms, how.Match, "")
+		how := event.MatchAll
+		if intent, _ := compliancequery.IntentOf(v.Terms); intent.Boolean { // terms with a mistake are refused
+			how = event.MatchBoolean
+		}
+		return newQuestion(v.Terms, how, "")
 	case *event.HoldMarksSet:
 		return newQuestion(v.Reason, event.MatchAll, v.InRoom)
 	}
