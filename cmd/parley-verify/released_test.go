@@ -35,7 +35,9 @@ func TestProofsOfReleases(t *testing.T) {
 // Zip files keep their verdicts. The program of release 0.3.0 wrote those with its number, and page2.zip and
 // page2-selection.zip fix the format parley-page/2. Those named page3 fix parley-page/3 and parley-case/4, with a
 // withheld room, an attachment, a renamed custodian and a message that he only read.
-// selection4.zip fixes parley-selection/4 and its page. Earlier releases wrote no zip files.
+// selection4.zip fixes parley-selection/4 and its page. case6.zip and selection6.zip fix parley-case/6,
+// parley-selection/6 and parley-page/5, with terms, a mention, a withheld message and a withheld room. Earlier releases
+// wrote no zip files.
 func TestZipsOfReleases(t *testing.T) {
 	for _, c := range []struct {
 		zip, key string
@@ -52,6 +54,8 @@ func TestZipsOfReleases(t *testing.T) {
 		{"page3-eml", "page3", []string{"case as eml", "read by them in rooms (2)", "withheld: 1 message"}},
 		{"selection4", "selection4", []string{"proven: case as csv", "nothing else missing that this filter selects",
 			"rests on the index", "not covered: searches", "withheld: "}},
+		{"case6", "case6", []string{"proven: case as csv", "listed without their texts: 4", "privilege log"}},
+		{"selection6", "case6", []string{"proven: case as rsmf", "listed without their texts: 4", "privilege log"}},
 	} {
 		code, out, errs := verify("--key", "testdata/"+c.key+".vkey", "testdata/"+c.zip+".zip")
 		words := strings.Join(strings.Fields(out), " ")
