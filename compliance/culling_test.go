@@ -137,7 +137,8 @@ func TestCulledExportHasOnlyWhatIsProduced(t *testing.T) {
 	}
 	for _, format := range formats {
 		for _, asked := range []compliance.Asked{{}, {SelectedOnly: true}, {Rooms: []string{"Lobby"}},
-			{People: []string{"alice"}, WithRooms: true}, {People: []string{"alice"}, WithRooms: true, SelectedOnly: true},
+			{People: []string{"alice"}, WithRooms: true},
+			{People: []string{"alice"}, WithRooms: true, SelectedOnly: true},
 		} {
 			name := fmt.Sprintf("%s %v, %+v", format.kind.Name, format.options, asked)
 			dir, key := l.exportEither(t, format.kind, format.options, asked)
@@ -262,7 +263,8 @@ func TestTamperingWithACulledExport(t *testing.T) {
 		for _, name := range culling.Files {
 			rows := slices.Collect(bytes.Lines(x.dir[name].Data))
 			last := len(rows) - 1
-			expect("a row is dropped", x.withList(name, slices.Concat(rows[:last]...)).findings(), name+": lacks the row")
+			expect("a row is dropped", x.withList(name, slices.Concat(rows[:last]...)).findings(),
+				name+": lacks the row")
 			expect("a row is added", x.withList(name, slices.Concat(append(rows, rows[last])...)).findings(),
 				name+": has more rows")
 			otherAuthor := bytes.Replace(x.dir[name].Data, []byte("bob@"), []byte("eve@"), 1)
@@ -270,7 +272,8 @@ func TestTamperingWithACulledExport(t *testing.T) {
 		}
 		expect("only the plan lists a message",
 			x.withProof(func(p *proof.Proof) { p.Case.Culling = &fewer }).findings(), culling.FileListed)
-		expect("the plan is gone", x.withProof(func(p *proof.Proof) { p.Case.Culling = nil }).findings(), proof.FileProof)
+		expect("the plan is gone", x.withProof(func(p *proof.Proof) { p.Case.Culling = nil }).findings(),
+			proof.FileProof)
 		expect("the format is that of 0.6", x.withProof(func(p *proof.Proof) { p.UseFormat06() }).findings(),
 			proof.FileProof)
 		if selectedOnly {
