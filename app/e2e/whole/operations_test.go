@@ -92,6 +92,8 @@ func init() {
 		{"content-policy", 2, administered, quick, setContentPolicy},
 		{"supervision", 2, administered, quick, setSupervision},
 		{"review", 3, administered, quick, review},
+		{"export-by-terms", 2, administered, quick, withMessage(exportByTerms)},
+		{"withhold-message", 2, administered, quick, withMessage(withholdMessage)},
 		{"erase-search", 1, administered, quick, eraseSearches},
 		{"four-eyes", 1, administered, quick, withMessage(removeWithApproval)},
 		{"import-messages", 4, administered, quick, importMessages},

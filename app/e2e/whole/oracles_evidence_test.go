@@ -76,7 +76,7 @@ func compareHeldWithStored(w *world, complain complaint) {
 
 // verifyProofs makes each kind of proof, and gives it to parley-verify.
 func verifyProofs(w *world, complain complaint) {
-	format := pick(w.dice, "csv", "jsonl", "eml", "lyncxml", "actiance", "rsmf")
+	format := pick(w.dice, exportFormats...)
 	proofs := [][]string{
 		{"case", "export", "--format", format, "--room", w.someRoom().id},
 		{"case", "export", "--format", format, "--user", w.somebody().name, "--with-rooms", "--selected-only"},

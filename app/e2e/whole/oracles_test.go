@@ -40,6 +40,7 @@ var oracles = []oracle{
 	{"copies", atChecks, searchScreensForCopies},
 	{"exports", atChecks, compareExportsWithShown},
 	{"withheld rooms", atChecks, searchExportsForWithheldRooms},
+	{cullingOracle, atChecks, searchCulledExports},
 	{"legal holds", atChecks, compareHeldWithStored},
 	{"windows", atChecks, compareWindowsWithRooms},
 	{"proofs", atChecks, verifyProofs},

@@ -127,6 +127,18 @@ var plantedBugs = append([]plantedBug{
 		Becomes: `if BUG { q.Withhold = nil }
 			return q, nil`,
 	}},
+	{cullingOracle, "an export has a word of a message that it withholds",
+		"post#1 post#2 post#3 post#4 post#5", planted.Bug{
+			Name: "an export ignores withhold_message", File: "webfront/admin/internal/officer/caseculling.go",
+			Is: "q.Version = max(", Becomes: `if BUG { q.WithholdMessages = nil }
+			q.Version = max(`,
+		}},
+	{cullingOracle, "an export has a word of a message that it only lists",
+		"post#1 post#2 post#3 post#4 post#5", planted.Bug{
+			Name: "an export by terms lists nothing", File: "app/internal/ediscovery/prover_culling.go",
+			Is: "return chosen, nil", Becomes: `if BUG { chosen.Plan.Listed = nil }
+			return chosen, nil`,
+		}},
 	{"legal holds", "a held message is erased", "post#4 hold#5 hold#6 hold#7 remove-message#8", planted.Bug{
 		Name: "a hold covers only later messages", File: "webfront/admin/internal/officer/holds.go",
 		Is: "next := s.HoldAfter(name, cmd.Info)",
