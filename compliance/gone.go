@@ -105,6 +105,16 @@ func (g *gone) redact(e *event.Envelope) event.Envelope {
 	return redacted
 }
 
+// Redaction returns a function that gives a message of the case as Write has it under a checkpoint of a size: without
+// its text if that was removed, even if this node has not erased it yet.
+func (c *Case) Redaction(ctx context.Context, src Source, size event.Offset,
+) (func(*event.Envelope) event.Envelope, error) {
+	inRooms := append(slices.Clip(removing), auditindex.Rooms(c.Rooms...))
+	r := reading{src: src, removals: c.asked.Index.Find(c.asked.First, size, inRooms)}
+	removed, err := r.gone(ctx, size)
+	return removed.redact, err
+}
+
 // without is the log without the texts in gone.
 type without struct {
 	Source

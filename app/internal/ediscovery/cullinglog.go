@@ -22,13 +22,17 @@ type cullingLog struct {
 	offsets []event.Offset // of all its messages
 }
 
-// Scope implements choose.Log. It skips withheld rooms.
+// Scope implements choose.Log. It skips withheld rooms. A removed message has no text, so it is no hit.
 func (l *cullingLog) Scope(visit func(*event.Envelope) error) error {
+	redact, err := l.messages.Redaction(l.ctx, l.prover.Log, l.messages.head)
+	if err != nil {
+		return err
+	}
 	return l.messages.each(l.ctx, l.last, func(e *event.Envelope) error {
 		if !slices.Contains(messageKinds, e.Kind()) || slices.Contains(l.messages.Withheld, e.Room) {
 			return nil
 		}
-		return visit(e)
+		return visit(new(redact(e)))
 	})
 }
 

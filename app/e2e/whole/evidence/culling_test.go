@@ -101,6 +101,13 @@ func TestCulledExport(t *testing.T) {
 			}
 		}
 	}
+	admin.Must(`PUT /feeds/slow {"adapter":"jsonl","every":"1h","options":{"dir":%q}}`, t.TempDir())
+	admin.Must(`POST /feeds/slow/pause {"reason":"the erasure waits for it"}`)
+	post("Legal", "zqremoved", "")
+	admin.Must(`POST /rooms/%s/messages/remove?reason=asked {"id":2,"remove":true}`, rooms["Legal"])
+	if reply := admin.Do("GET /case/count?filter=zqremoved"); !strings.Contains(reply.Text, "find no message") {
+		t.Errorf("a removed text that is not erased yet is a hit: %v", reply)
+	}
 	before := pool.Head()
 	admin.Do("GET /case/count?filter=airship")
 	checkContains(t, "the record of a refused count", fmt.Sprint(pool.Events(before, "kind=admin_read")), "airship")
