@@ -89,6 +89,8 @@ func init() {
 		{"barrier", 5, administered, quick, changeBarrier},
 		{"crossing", 2, administered, quick, crossBarrier},
 		{"hold", 5, administered, quick, setOrReleaseHold},
+		{"hold-terms", 2, administered, quick, setHoldTerms},
+		{"hold-mark", 3, administered, quick, withMessage(markInHold)},
 		{"content-policy", 2, administered, quick, setContentPolicy},
 		{"supervision", 2, administered, quick, setSupervision},
 		{"review", 3, administered, quick, review},

@@ -42,6 +42,7 @@ var oracles = []oracle{
 	{"withheld rooms", atChecks, searchExportsForWithheldRooms},
 	{cullingOracle, atChecks, searchCulledExports},
 	{"legal holds", atChecks, compareHeldWithStored},
+	{"matters", atChecks, compareMattersWithExports},
 	{"windows", atChecks, compareWindowsWithRooms},
 	{"proofs", atChecks, verifyProofs},
 	{"rights", atChecks, compareRightsWithAttempts},

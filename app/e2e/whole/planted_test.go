@@ -145,6 +145,11 @@ var plantedBugs = append([]plantedBug{
 		Becomes: `if BUG { cmd.Info.FromOffset = s.Offset() }
 			next := s.HoldAfter(name, cmd.Info)`,
 	}},
+	{"matters", "the export of a hold has a withheld message",
+		"post#4 hold#5 hold#6 hold#7 hold-mark#11", planted.Bug{
+			Name: "the export of a hold ignores its marks", File: "webfront/admin/internal/officer/case.go",
+			Is: "marks.addTo(&q)", Becomes: "if !BUG { marks.addTo(&q) }",
+		}},
 	{"proofs", "a proof does not verify: case", "post#1", planted.Bug{
 		Name: "the files of an export lack their last byte", File: "webfront/admin/internal/officer/case.go",
 		Is: "return write(name, piece)",

@@ -26,6 +26,7 @@ type world struct {
 	messages     []*message
 	words        map[string]*word
 	holds        map[string][]*word // what each legal hold has covered since it was set
+	matters      map[string]*matter // of the holds that have terms or marks
 	feeds        []string
 	signIns      []*device        // all that SIP clients have made
 	windows      map[string]*room // where the first text to each address of a room went
@@ -156,6 +157,7 @@ func newWorld(t testing.TB, p plan, r *result) *world {
 	w := &world{
 		t: t, pool: pooltest.New(t, options), plan: p, result: r, dice: new(dice),
 		words: map[string]*word{}, holds: map[string][]*word{}, rights: map[right]bool{}, views: map[*person]*view{},
+		matters: map[string]*matter{},
 		windows: map[string]*room{},
 	}
 	admin := w.admin()

@@ -26,7 +26,9 @@ func (f *fixture) testReporterStaysSecret(t *testing.T, archives string) {
 	s := f.newScenario(t, "secrecy", closedRoom)
 	s.set("wall", "wall")
 	s.set("supervision", "desk")
+	s.set("hold", "unrelated")
 	s.must(
+		`PUT /holds/{hold} {"end_date":"2001-01-01T00:00:00Z"}`,
 		`POST /users {"user":"whistleblower","password":"{password}"}`,
 		`PATCH /groups/{group} {"members":{"add":["whistleblower"]}}`,
 		`PATCH /rooms/{room} {"members":{"add":["whistleblower"]}}`,
