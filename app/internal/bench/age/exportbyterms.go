@@ -2,9 +2,11 @@ package age
 
 import (
 	"context"
+	"errors"
 	"os"
 
 	"parley/app/internal/bench/consolepages"
+	"parley/internal/base/wait"
 )
 
 const (
@@ -14,6 +16,9 @@ const (
 
 // compareExportByTerms exports all messages of the pool, first by terms, so that no cache favours that export.
 func (t *trial) compareExportByTerms(ctx context.Context) error {
+	if err := errors.Join(t.settle(ctx), wait.Sleep(ctx, min(t.options.Rest, archivesCheckedAfter))); err != nil {
+		return err
+	}
 	out := t.path("pool.zip")
 	terms := consolepages.RareWord + ` OR "side letter" OR (wire NEAR/5 offshore)`
 	culled, err := t.writeProof(ctx, out, "case", "export", "--filter", terms)
