@@ -23,10 +23,19 @@ func (l *Lexicon) Scan(t *Text) (matches, cancelled []Match) {
 
 // FindInAll is Scan for texts that belong together, as in a Search. It overwrites scratch.
 func FindInAll(l *Lexicon, texts []string, scratch *Text) (matches, cancelled []Match) {
+	return FindWithReadings(l, texts, len(texts), scratch)
+}
+
+// FindWithReadings is FindInAll where the texts from firstReading on are for Search.AddReading.
+func FindWithReadings(l *Lexicon, texts []string, firstReading int, scratch *Text) (matches, cancelled []Match) {
 	search := Search{Lexicon: l}
-	for _, text := range texts {
+	for i, text := range texts {
 		scratch.Set(text)
-		search.Add(scratch)
+		if i < firstReading {
+			search.Add(scratch)
+		} else {
+			search.AddReading(scratch)
+		}
 	}
 	return search.Finish()
 }
@@ -71,6 +80,13 @@ func (s *Search) Add(t *Text) {
 		}
 	}
 	s.texts++
+}
+
+// AddReading searches another form of a text, such as one with the names of mentioned people. It only adds matches: a
+// line that the texts before it satisfy still matches if this one has a word after NOT.
+func (s *Search) AddReading(t *Text) {
+	s.matches, s.cancelled = s.Finish()
+	s.Add(t)
 }
 
 // Finish returns the matches, and those that exceptions have cancelled, by text and start. A line with operators has

@@ -30,9 +30,11 @@ func (r *Review) addTexts(out *ItemInContext, item *reviews.Item) (err error) {
 			texts = append(texts, text)
 		}
 	}
+	reading := -1 // the index of the text with names, if the stored text is shown too
 	addAsRead := func(stored, read string) {
 		add("text", read)
-		if read != stored && hasOtherTerms(stored, read, lexicons) { // a term is the name of an account
+		if read != stored && hasOtherTerms(stored, read, lexicons) { // such as the name of an account
+			reading = len(texts) - 1
 			add("more", stored)
 		}
 	}
@@ -48,7 +50,7 @@ func (r *Review) addTexts(out *ItemInContext, item *reviews.Item) (err error) {
 			add("more", more)
 		}
 	}
-	for i, matches := range matchesByText(texts, lexicons) {
+	for i, matches := range matchesByText(texts, reading, lexicons) {
 		out.Texts[i].Parts = highlight(texts[i], matches)
 	}
 	out.Erased = len(out.Texts) == 0
@@ -63,7 +65,7 @@ func (r *Review) addTexts(out *ItemInContext, item *reviews.Item) (err error) {
 
 // hasOtherTerms reports whether a text has a term that another text lacks.
 func hasOtherTerms(text, other string, lexicons []*lexicon.Lexicon) bool {
-	found := matchesByText([]string{text, other}, lexicons)
+	found := matchesByText([]string{text, other}, 1, lexicons)
 	return slices.ContainsFunc(found[0], func(m lexicon.Match) bool {
 		return !slices.ContainsFunc(found[1], func(o lexicon.Match) bool { return o.Term == m.Term })
 	})
@@ -118,15 +120,24 @@ func (r *Review) exceptionsOf(revision event.Offset) (policyExceptions, error) {
 	return exceptions, nil
 }
 
-// matchesByText returns the matches in each text of one item.
-func matchesByText(texts []string, lexicons []*lexicon.Lexicon) [][]lexicon.Match {
+// matchesByText returns the matches in each text of one item. reading is the index of the text with names, or -1.
+func matchesByText(texts []string, reading int, lexicons []*lexicon.Lexicon) [][]lexicon.Match {
+	firstReading := len(texts)
+	if reading >= 0 { // it must come last
+		firstReading--
+		texts = slices.Clone(texts)
+		texts[reading], texts[firstReading] = texts[firstReading], texts[reading]
+	}
 	var scratch lexicon.Text
 	byText := make([][]lexicon.Match, len(texts))
 	for _, l := range lexicons {
-		matches, _ := lexicon.FindInAll(l, texts, &scratch)
+		matches, _ := lexicon.FindWithReadings(l, texts, firstReading, &scratch)
 		for _, match := range matches {
 			byText[match.Text] = append(byText[match.Text], match)
 		}
+	}
+	if reading >= 0 {
+		byText[reading], byText[firstReading] = byText[firstReading], byText[reading]
 	}
 	return byText
 }

@@ -120,10 +120,11 @@ type policyTrial struct {
 func (t *policyTrial) check(room *chat.Room, m *core.StoredMessage, read string) {
 	counted := map[string]bool{}
 	texts := chat.ScreenedTexts(m.Title, m.Text, m.RTF, m.Links)
+	firstReading := len(texts)
 	if read != m.Text {
 		texts = append(texts, read)
 	}
-	matches, excepted := lexicon.FindInAll(t.terms, texts, &t.text)
+	matches, excepted := lexicon.FindWithReadings(t.terms, texts, firstReading, &t.text)
 	for _, match := range matches {
 		if counted[match.Term] {
 			continue

@@ -101,16 +101,20 @@ func (d Decider) screen(e *event.Draft) (found findings, err error) {
 	if err != nil || len(checks) == 0 {
 		return found, err
 	}
-	if posted, ok := e.Event.(*event.Posted); ok {
-		if read := asread.Text(d.State, posted.Text, e.By, d.State.Offset(), d.Env.At); read != posted.Text {
-			fields = append(fields, Field{"message", read})
-		}
-	}
 	text := &d.Env.Lexicons.Text
 	for _, field := range fields {
 		text.Set(field.Text)
 		for i := range checks {
 			checks[i].search.Add(text)
+		}
+	}
+	if posted, ok := e.Event.(*event.Posted); ok {
+		if read := asread.Text(d.State, posted.Text, e.By, d.State.Offset(), d.Env.At); read != posted.Text {
+			fields = append(fields, Field{"message", read})
+			text.Set(read)
+			for i := range checks {
+				checks[i].search.AddReading(text)
+			}
 		}
 	}
 	for i := range checks {
