@@ -90,10 +90,14 @@ func IntentOf(text string) (words.Intent, error) {
 // IsPattern reports whether a whole search is a regular expression between slashes, as in a content policy.
 func IsPattern(text string) bool { return patternOf(text) != nil }
 
-// patternOf returns nil for a text such as /usr/bin/, which is found as a word.
+// patternOf returns nil for a text such as /usr/bin/, which is found as a word, and for /v1.0/ OR /v2.0/.
 func patternOf(text string) *lexicon.Lexicon {
 	text = strings.TrimSpace(text)
 	if !strings.HasPrefix(text, "/") || !strings.ContainsAny(text, `\[({|*+?^$.`) {
+		return nil
+	}
+	_, mistake := words.ParseWithNear(text, words.Inside)
+	if intent, _ := words.IntentWithNear(text, mistake); intent.Boolean {
 		return nil
 	}
 	pattern, err := lexicon.Compile([]string{text}, lexicon.Options{})

@@ -54,6 +54,15 @@ func TestFinds(t *testing.T) {
 		{`/\d{3}-\d{4}/`, "call 55-0100", false},
 		{`/Jud[iy] J/`, "@jjones", true},
 		{"/usr/bin/", "in /usr/bin/env", true},
+		{"/srv/falcon/", "see /srv/falcon/plan.txt", true},
+		{"/srv/c++/", "see /srv/c++/plan.txt", true},
+		{"/srv/a+b/", "see /srv/a+b/plan.txt", true},
+		{"/srv/deals.2026/ /srv/falcon/", "from /srv/falcon/ to /srv/deals.2026/", true},
+		{"/srv/deals.2026/ OR /srv/falcon/", "see /srv/falcon/plan.txt", true},
+		{"/srv/deals.2026/ OR /srv/falcon/", "see /srv/deals.2026/plan.txt", true},
+		{"/srv/deals.2026/ NOT /old/", "see /srv/deals.2026/plan.txt", true},
+		{"/srv/deals.2026/ NOT /old/", "see /srv/deals.2026/old/plan.txt", false},
+		{"/(gift|cash) card/", "a cash card", true},
 	} {
 		search := event.Query{Text: c.query, Match: event.MatchAll}
 		intent, err := IntentOf(c.query)
