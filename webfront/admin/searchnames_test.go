@@ -6,11 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/admin/adminapi"
 	"parley/internal/admin/objects"
 	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
+	"parley/webfront/admin/admintest"
 	"parley/webfront/internal/desk"
 )
 
@@ -94,4 +96,19 @@ func TestRemovalErasesASearchWithNearOnlyIfTheMessageHasBothSides(t *testing.T) 
 	found := p.head()
 	p.takes(1, rm, fmt.Sprintf(`{"id":%d,"remove":true}`, id))
 	p.erased(found)
+}
+
+func TestNearAndPatternsWaitForTheUpgrade(t *testing.T) {
+	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f.pool.RaiseFormat(t, event.Format06)
+	f.town()
+	f.write(f.openRoom("Hall"), "alice", "a gift in cash")
+	f.finds(filter("gift OR bribe"), "a gift in cash")
+	for _, query := range []string{"gift NEAR/5 cash", "bribe OR gift NEAR/5 cash", `/g\w+t/`} {
+		w := f.do("GET", "/messages/page"+filter(query), "")
+		f.same(query, strings.TrimSpace(w.Body.String()), "[]")
+		if got := w.Header().Get(adminapi.WarningHeader); !strings.Contains(got, "pool upgrade finish") {
+			t.Errorf("%s gets the warning %q", query, got)
+		}
+	}
 }

@@ -43,6 +43,19 @@ type node struct {
 
 // Compile prepares the Text and Match of a search. names may be nil. The error explains a mistake to the searcher.
 func Compile(search event.Query, names *Names) (*Query, error) {
+	q, err := CompileAsWords(search, names)
+	if err != nil || search.Match == event.MatchExact || search.Match == event.MatchOr {
+		return q, err
+	}
+	if q.pattern = patternOf(search.Text); q.pattern != nil {
+		q.size, q.needs = max(q.size, 1), Condition{}
+		q.named.include("", 0) // any name may match
+	}
+	return q, nil
+}
+
+// CompileAsWords is Compile without regular expressions.
+func CompileAsWords(search event.Query, names *Names) (*Query, error) {
 	parsed, err := parse(search)
 	if err != nil {
 		return nil, err
@@ -56,13 +69,6 @@ func Compile(search event.Query, names *Names) (*Query, error) {
 	}
 	planner := planner{named: &q.named, mentions: map[string]Condition{}}
 	q.needs = planner.of(&q.root, false)
-	if search.Match != event.MatchExact && search.Match != event.MatchOr {
-		q.pattern = patternOf(search.Text)
-	}
-	if q.pattern != nil {
-		q.size, q.needs = max(q.size, 1), Condition{}
-		q.named.include("", 0) // any name may match
-	}
 	return q, nil
 }
 

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"errors"
 	"net/http"
 
 	"parley/internal/admin/adminapi"
@@ -26,7 +27,12 @@ func ReadOperators(w http.ResponseWriter, r *http.Request, s *chat.State, q *eve
 	}
 	if compliancequery.IsPattern(q.Text) {
 		q.Match = event.MatchAll
-		AddWarning(w, "the query is also read as a regular expression, which takes longer than a search for words")
+		warning := "the query is also read as a regular expression, which takes longer than a search for words"
+		if !s.Uses(event.Format07) {
+			warning = "regular expressions work only after `parley pool upgrade finish`. " +
+				"The query was searched for as plain words"
+		}
+		AddWarning(w, warning)
 		return nil
 	}
 	how, err := interpret(q.Text, s)
@@ -49,10 +55,15 @@ func ReadOperators(w http.ResponseWriter, r *http.Request, s *chat.State, q *eve
 	return nil
 }
 
-// interpret is match.Interpret with NEAR/5.
+var errNearBeforeUpgrade = errors.New("NEAR works only after `parley pool upgrade finish`")
+
+// interpret is match.Interpret with NEAR/5, which release 0.6 would misread in the record of a search.
 func interpret(text string, s *chat.State) (match.Interpretation, error) {
-	if !s.Uses(event.Format05) {
-		return match.Interpret(text, false)
+	if !s.Uses(event.Format07) {
+		if words.HasNear(text) {
+			return match.Interpretation{Match: event.MatchAll, Doubt: errNearBeforeUpgrade}, nil
+		}
+		return match.Interpret(text, s.Uses(event.Format05))
 	}
 	intent, err := compliancequery.IntentOf(text)
 	if intent.Boolean {
