@@ -67,6 +67,27 @@ func TestTermsAndMarksLeaveTheHoldAsItIs(t *testing.T) {
 	f.same("set anew", f.matterOf("H"), ": ")
 }
 
+func TestAllVersionsOfAMessageShareOneMark(t *testing.T) {
+	t.Parallel()
+	p := newPlace(t, true)
+	first := p.say("alice", "draft")
+	second := p.correct(first, "advice")
+	third := p.correct(second, "falcon")
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/H", `{"user_uri":["alice"]}`)
+	mark := func(id uint64, mark string) {
+		want[objects.MarksSet](p.fixture, 200, "POST", "/holds/H/marks",
+			fmt.Sprintf(`{"room":"Desk","message_id":%d,"mark":%s}`, id, mark))
+	}
+	mark(first, `"produce"`)
+	mark(second, `"withhold","reason":"advice"`)
+	p.same("marked", p.matterOf("H"), fmt.Sprintf(": Desk/%d withhold advice", first))
+	hits := want[[]desk.SearchHit](p.fixture, 200, "GET", "/messages/page?filter=falcon", "")
+	p.same("first version", joined(hits, func(h desk.SearchHit) string { return fmt.Sprint(h.First) }),
+		fmt.Sprint(first))
+	mark(third, `""`)
+	p.same("unmarked", p.matterOf("H"), ": ")
+}
+
 func TestBadTermsAndMarksAreRefused(t *testing.T) {
 	t.Parallel()
 	f, _ := newMatter(t)

@@ -5369,6 +5369,9 @@ components:
           items:
             $ref: '#/components/schemas/SharedFile'
           type: array
+        first_version:
+          description: 'of an edit: the message_id of the first version'
+          type: integer
         hidden:
           description: an administrator has hidden it from users
           type: boolean

@@ -39,6 +39,7 @@ type SearchHit struct {
 	InThread
 	Earlier  bool   `json:"earlier_version,omitempty" doc:"its author has edited or deleted it since"`
 	Replaces uint64 `json:"replaces,omitempty" doc:"it is an edit of the version with this message_id"`
+	First    uint64 `json:"first_version,omitempty" doc:"of an edit: the message_id of the first version"`
 	Other
 	RoomRemoved bool `json:"room_removed,omitempty" doc:"only of an entry that is no message"`
 
@@ -194,7 +195,7 @@ func (d *Desk) hit(ctx context.Context, a *asked, h search.Hit) (*SearchHit, eve
 	at := d.hitTime(m)
 	return &SearchHit{Room: h.Room, RoomName: room.Info.Name, Actor: d.actor(m.By, m.At),
 		MessageVersion: d.readVersionOf(m, unlogged), InThread: thread, Earlier: m.Newest != 0,
-		Replaces: m.Replaces.MessageID, posted: at}, at, nil
+		Replaces: m.Replaces.MessageID, First: m.Replaces.Original(), posted: at}, at, nil
 }
 
 // Find returns the first n hits by the time of posting, and how many there are from the first on; more than MaxCounted stands for any such number.

@@ -20,7 +20,7 @@ import { threadLink } from "./threads.js";
  * @typedef {import("./frame.js").View} View
  * @typedef {import("./marking.js").OpenMatter} OpenMatter
  * @typedef {{room_id: string, room_name: string, earlier_version?: boolean, replaces?: number,
- *   room_removed?: boolean}} Place
+ *   first_version?: number, room_removed?: boolean}} Place
  * @typedef {import("./deskparts.js").Version & import("./deskparts.js").Actor & Place} Hit
  */
 
@@ -243,7 +243,7 @@ const leadsOf = (h, words, matter) =>
           hold: matter?.hold,
         }),
         may("log.read") && link("Who saw this?", ["search", "readers", h.room_id], { id: h.message_id }),
-        matter?.controls(h.room_id, h.replaces ? [h.replaces, h.message_id] : [h.message_id]),
+        matter?.controls(h.room_id, [h.first_version ?? h.message_id]),
       ];
 
 /** @param {Hit} h @param {string} words @param {OpenMatter} [matter] */

@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -92,10 +93,33 @@ func (a *API) setHoldMarks(w http.ResponseWriter, r *http.Request, o chat.Origin
 			return err
 		}
 	}
+	if room.ID != "" && len(cmd.Messages) <= chatcmd.MaxMarked {
+		if cmd.Messages, err = a.firstVersions(r.Context(), s, room.ID, cmd.Messages); err != nil {
+			return err
+		}
+	}
 	return a.Submit(w, r, o, cmd, func(out chat.Outcome) error {
 		set := objects.MarksSet{Hold: hold.Name, Messages: len(cmd.Messages), Offset: out.Offset}
 		return answer.JSON(w, http.StatusOK, set)
 	})
+}
+
+// firstVersions returns the ids under which the marks of some versions are stored, ascending and each once.
+func (a *API) firstVersions(ctx context.Context, s *chat.State, room event.RoomID, ids []uint64) ([]uint64, error) {
+	firsts := slices.Clone(ids)
+	for i, id := range ids {
+		if id == 0 { // the rules refuse it
+			continue
+		}
+		for m, err := range a.Messages(ctx, s, room, id, id) {
+			if err != nil {
+				return nil, err
+			}
+			firsts[i] = cmp.Or(m.Replaces.Original(), id)
+		}
+	}
+	slices.Sort(firsts)
+	return slices.Compact(firsts), nil
 }
 
 // checkMarkedMessages refuses a message that the room does not have, and warns of those that the hold does not keep.
