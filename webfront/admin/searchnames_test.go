@@ -27,6 +27,10 @@ func TestSearchFindsMentionsByAllNamesOfAPerson(t *testing.T) {
 	want[objects.User](f, 200, "PATCH", "/users/u4711", `{"display_name":"Judy Jones"}`)
 	hits := want[[]desk.SearchHit](f, 200, "GET", "/messages/page"+filter("sick"), "")
 	f.same("as read", joined(hits, func(h desk.SearchHit) string { return h.AsRead }), "@Judy Jones is off sick")
+	table := f.do("GET", "/messages/page"+filter("sick")+"&csv=true", "").Body.String()
+	if !strings.Contains(table, "@Judy Jones is off sick") {
+		t.Errorf("the CSV file of the hits is %q", table)
+	}
 	if answer := f.do("DELETE", "/users/u4711", ""); answer.Code != 200 {
 		t.Fatal(answer.Body)
 	}

@@ -19,8 +19,8 @@ func HitRows(hits []SearchHit) [][]string {
 		}
 		rows = append(rows, []string{
 			second(hit.At), hit.RoomName, string(hit.Room), idCell(hit.ID), hit.Name, hit.By.Address(),
-			cmp.Or(hit.Kind, "message"), hit.Title, hit.Text, strings.Join(files, "\n"), strings.Join(hit.More, "\n"),
-			idCell(hit.Replaces), yesCell(hit.Earlier), yesCell(hit.Hidden),
+			cmp.Or(hit.Kind, "message"), hit.Title, cmp.Or(hit.AsRead, hit.Text), strings.Join(files, "\n"),
+			strings.Join(hit.More, "\n"), idCell(hit.Replaces), yesCell(hit.Earlier), yesCell(hit.Hidden),
 		})
 	}
 	return rows
