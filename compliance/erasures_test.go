@@ -114,6 +114,29 @@ func TestVerdictDoesNotExcuseAWipeAfterAHold(t *testing.T) {
 		"The proof does not show who erased 1 message.")
 }
 
+// The export does not disclose whom a hold covers, so it cannot say whether a listed message still had its text.
+func TestVerdictCountsListedMessagesThatMayBeErased(t *testing.T) {
+	for person, erase := range map[string]func(*firm){
+		"ben": func(f *firm) { f.expire(firmLobby) },
+		"ann": func(f *firm) { f.Must(trusted(clearUnder(f.World, firmLobby, "inquiry"))) },
+	} {
+		f := newFirm(t)
+		f.say("ann", firmLobby, "falcon, held")
+		f.say("ben", firmLobby, "falcon, not held")
+		f.Must(trusted(&chat.SetHold{Hold: "inquiry", Info: event.HoldInfo{Authors: []event.Principal{staff("ann")}}}))
+		erase(f)
+		l := saltedLedger(t, f.World, 0, 1)
+		l.custodians, l.plan = true, &culling.Plan{Terms: "falcon", Listed: culling.AllExcept(nil, f.Head())}
+		l.commitIndex(t)
+		dir, key := l.exportEither(t, &csv.Kind, nil, compliance.Asked{People: []string{person}})
+		v := verified(t, dir, key).Verdict()
+		expectInVerdict(t, v, "may have been erased, so that nobody could search them: 1.")
+		if said := v.Text(true); strings.Contains(said, "were erased") || strings.Contains(said, "erased 1 message") {
+			t.Errorf("the proof does not show that the message of %s was erased:\n%s", person, said)
+		}
+	}
+}
+
 // An erased message has no hit, so a wipe before an export by terms must not vanish among the listed messages.
 func TestVerdictAndPagesOfAnExportByTerms(t *testing.T) {
 	f := newFalcon(t)
@@ -140,8 +163,8 @@ func TestVerdictAndPagesOfAnExportByTerms(t *testing.T) {
 				t.Errorf("the cover lacks %q", text)
 			}
 		}
-		inOrder := regexp.MustCompile(`(?s)not produced: 1 message without.*shown text.* by <bdi>admin:root.*` +
-			`Withheld.*&#60;advice&#62;.*not produced: 4 messages without`)
+		inOrder := regexp.MustCompile(`(?s)not produced: 1 message<.*shown text.* by <bdi>admin:root.*` +
+			`Withheld.*&#60;advice&#62;.*not produced: 4 messages, until`)
 		if conversation := top["pages/room-1-1.html"].Data; !inOrder.Match(conversation) {
 			t.Errorf("the conversation does not show its gaps in their places:\n%s", conversation)
 		}

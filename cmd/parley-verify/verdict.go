@@ -199,7 +199,7 @@ func withheldClauses(r *proof.Report) (out notes) {
 		out = append(out, fmt.Sprintf("not selected, because they can reveal other rooms, withheld texts, legal holds "+
 			"or supervision: events of the kinds %q", kinds))
 	}
-	out.count(len(r.Case.SealedPurges), "withheld: the exceptions of %d purges")
+	out.count(len(r.Case.SealedPurges), "withheld: why %d erasures spared some messages")
 	return out
 }
 

@@ -24,8 +24,11 @@ func (c *comparison) countCulledErasure(e *event.Head) {
 	if c.vouched != nil {
 		erasure, isErased = verdict.ErasureIn(c.vouched.Erasures, e.Room, e.Offset)
 	} else if erasure = c.erasureOf(e); erasure.At != 0 {
-		isSure := c.removedBefore(e, event.Offset(c.proof.Size)+1) // otherwise a legal hold may still keep it
-		isErased, erasure.Unsure = isSure || !erasure.IsRoutine(), erasure.Unsure || !isSure
+		isErased = c.removedBefore(e, event.Offset(c.proof.Size)+1)
+		if !isErased { // only sealed purges cover it, so a legal hold may still keep it
+			c.report.Said.culledMaybeErased++
+			c.report.Said.erasures.AddPossible(erasure)
+		}
 	}
 	if isErased {
 		m, _ := event.MessageOf(&e.Envelope)

@@ -69,8 +69,9 @@ type Said struct {
 
 	excludedFiles int // uploaded or linked, and left out by the settings
 
-	culledErased int              // listed and withheld messages whose texts were erased
-	erasures     verdict.Erasures // of a case: the causes of Erased and culledErased
+	culledErased      int              // listed and withheld messages whose texts were erased
+	culledMaybeErased int              // those that were erased unless an undisclosed legal hold kept them
+	erasures          verdict.Erasures // of a case: the causes of Erased and culledErased
 }
 
 // Selected describes which events a feed archives from an event on. Only is a text for people; "" means all events.

@@ -46,6 +46,8 @@ func (r *Report) withErasures(gaps gapList) gapList {
 	var more gapList
 	more.listCount(verdict.Erased, r.Said.culledErased,
 		"Listed or withheld messages whose texts were erased, so that nobody could search them")
+	more.listCount(verdict.Erased, r.Said.culledMaybeErased,
+		"Listed or withheld messages that may have been erased, so that nobody could search them")
 	more = append(more, r.Said.erasures.Gaps()...)
 	total := slices.IndexFunc(gaps, func(gap verdict.Gap) bool { return strings.HasPrefix(gap.Text, erasedMessages) })
 	if total < 0 {
@@ -80,7 +82,7 @@ func (r *Report) culledCoverage() (out sentences) {
 	if plan.Terms != "" {
 		out = append(out, "The terms: "+plain.Line(plan.Terms),
 			fmt.Sprintf("According to the server, each hit is produced with its versions, its thread, and %s on "+
-				"either side, unless they are withheld.", plain.Count(plan.Around, "message")),
+				"either side, within the selection, unless they are withheld.", plain.Count(plan.Around, "message")),
 			"The contents of attachments were not searched for the terms.")
 	}
 	return out

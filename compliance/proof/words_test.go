@@ -90,7 +90,8 @@ func TestCoversOfVersion07KeepTheirWords(t *testing.T) {
 		erasures []verdict.Erasure
 	}{
 		{&culling.Plan{Terms: `falcon OR "project f"`, Around: 10}, Said{Messages: 40, Listed: 931, WithheldMessages: 2,
-			Sealed: 5, Erased: 2, culledErased: 2, excludedFiles: 1}, []verdict.Erasure{routine, ordered, unsure, {}}},
+			Sealed: 5, Erased: 2, culledErased: 2, culledMaybeErased: 3, excludedFiles: 1},
+			[]verdict.Erasure{routine, ordered, unsure, {}}},
 		{&culling.Plan{}, Said{Messages: 1, WithheldMessages: 1, Sealed: 1, Erased: 1}, []verdict.Erasure{routine}},
 		{&culling.Plan{Terms: "falcon"}, Said{Messages: 2}, nil},
 		{nil, Said{Erased: 1, Unshown: contents.Kinds{"room_created": 2}}, []verdict.Erasure{unsure}},

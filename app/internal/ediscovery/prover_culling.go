@@ -22,7 +22,7 @@ func (p *Prover) cull(
 	if !q.Culls() {
 		return choose.Result{}, nil
 	}
-	request := choose.Request{Terms: q.Filter, Around: q.Around, Last: last}
+	request := choose.Request{Terms: q.Filter, Around: q.Around, AsRead: q.AsRead, Last: last}
 	required, err := p.addNamedMessages(ctx, &request, q, messages.head)
 	if err != nil {
 		return choose.Result{}, err

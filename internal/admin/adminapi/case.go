@@ -42,6 +42,8 @@ type CaseQuery struct {
 	// before 0.7.
 	RevealedKinds *[]string
 	Terms         CaseTerms // the compiled Filter
+	// AsRead returns a stored text as its readers saw it. WithholdMessages needs it to find quotations.
+	AsRead func(text string, by event.Principal, offset event.Offset, at event.Time) string
 	// Warn, unless nil, gets what a Prover finds after it has begun, but before the first piece. See Tell.
 	Warn func(warning string)
 }

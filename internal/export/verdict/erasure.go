@@ -60,6 +60,8 @@ func ErasureIn(runs []ErasedRun, room event.RoomID, message event.Offset) (Erasu
 type Erasures struct {
 	groups  map[erasureCause]*erasureGroup
 	unknown int
+
+	maybeOrdered bool // somebody may have erased further messages
 }
 
 // erasureCause is a retention period, or a person on one day.
@@ -100,6 +102,9 @@ func (all *Erasures) Add(e Erasure, room event.RoomID, roomName string, posted e
 	group.erased, group.posted = widened(group.erased, e.At), widened(group.posted, posted)
 	group.rooms[room] = cmp.Or(roomName, group.rooms[room])
 }
+
+// AddPossible notes a removal that may have spared a message. It does not count the message as erased.
+func (all *Erasures) AddPossible(e Erasure) { all.maybeOrdered = all.maybeOrdered || !e.IsRoutine() }
 
 func widened(p event.Period, to event.Time) event.Period {
 	return event.Period{Since: min(p.Since, to), Until: max(p.Until, to)}
@@ -144,7 +149,8 @@ func (all *Erasures) Gaps() (gaps []Gap) {
 	return gaps
 }
 
-// Summary says in one sentence whether the erasures were routine. It is empty if no message was erased.
+// Summary says in one sentence whether the erasures were routine. It is empty if no message was erased, or
+// if that depends on a possible erasure.
 func (all *Erasures) Summary() string {
 	sure, unsure := 0, all.unknown
 	for _, group := range all.groups {
@@ -159,7 +165,7 @@ func (all *Erasures) Summary() string {
 		return fmt.Sprintf("Somebody erased %s, which was not routine expiry.", plain.Count(sure, "message"))
 	case unsure > 0:
 		return fmt.Sprintf("The proof does not show who erased %s.", plain.Count(unsure, "message"))
-	case len(all.groups) > 0:
+	case len(all.groups) > 0 && !all.maybeOrdered:
 		return "Messages were erased only by routine expiry."
 	}
 	return ""
@@ -188,8 +194,11 @@ func earlierErasures(groups []*erasureGroup) string {
 		people = append(people, eraser(group.by))
 	}
 	slices.Sort(people)
-	return fmt.Sprintf("Not routine: %d more messages were erased %s, by %s.",
-		messages, during(erased, date), strings.Join(slices.Compact(people), ", "))
+	format := "Not routine: %d more messages were erased %s, by %s."
+	if slices.ContainsFunc(groups, func(group *erasureGroup) bool { return group.unsure }) {
+		format = "Possibly not routine: %d more messages may have been erased %s, by %s."
+	}
+	return fmt.Sprintf(format, messages, during(erased, date), strings.Join(slices.Compact(people), ", "))
 }
 
 // eraser names who removed messages. A node does that only to complete the erasure of a person's data.

@@ -38,3 +38,22 @@ func TestManyErasuresStayShortAndNameEverybody(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnsureErasureAmongManyBlamesNobody(t *testing.T) {
+	var all Erasures
+	for n := range event.Time(22) {
+		all.Add(Erasure{At: (n + 1) * event.Time(24*time.Hour), By: "sip:eve@d.test", Unsure: n == 0}, "desk", "", 0)
+	}
+	if got := all.Gaps()[20].Text; !strings.HasPrefix(got, "Possibly not routine: 2 more messages may have been") {
+		t.Error(got)
+	}
+}
+
+func TestAPossibleWipeIsNotCalledRoutine(t *testing.T) {
+	var all Erasures
+	all.Add(Erasure{At: 1, RetentionDays: 90}, "desk", "Desk", 0)
+	all.AddPossible(Erasure{At: 2, By: "sip:eve@d.test"})
+	if got := all.Summary(); got != "" {
+		t.Error(got)
+	}
+}

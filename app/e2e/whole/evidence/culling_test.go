@@ -108,6 +108,10 @@ func TestCulledExport(t *testing.T) {
 	if reply := admin.Do("GET /case/count?filter=zqremoved"); !strings.Contains(reply.Text, "find no message") {
 		t.Errorf("a removed text that is not erased yet is a hit: %v", reply)
 	}
+	post("Legal", "@u4711 is away", "")
+	post("Legal", "> @Judy Quill is away", "")
+	count = pooltest.Decode[adminapi.CaseCount](t, admin.Must("GET /case/count?withhold_message=Legal/3=private"))
+	checkContains(t, "the notes on a quotation of the text as read", count.Notes, "Legal/4")
 	before := pool.Head()
 	admin.Do("GET /case/count?filter=airship")
 	checkContains(t, "the record of a refused count", fmt.Sprint(pool.Events(before, "kind=admin_read")), "airship")

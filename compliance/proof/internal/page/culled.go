@@ -90,7 +90,7 @@ func (o *omission) write(s *sheet, at html) {
 	if o.listed > 1 {
 		until = ", until " + moment(o.to)
 	}
-	s.line(`<div class="entry">%s<div><p class="gone">Listed, not produced: %s without a hit%s</p></div></div>`,
+	s.line(`<div class="entry">%s<div><p class="gone">Listed, not produced: %s%s</p></div></div>`,
 		at, count(o.listed, "message", "messages"), until)
 }
 

@@ -35,6 +35,9 @@ type Withholding struct {
 	Reason string
 }
 
+// AsRead returns a stored text with the names of the mentioned people, as its readers saw it.
+type AsRead func(text string, by event.Principal, offset event.Offset, at event.Time) string
+
 // Request is what the exporter asks for.
 type Request struct {
 	Terms    string                     // as typed; empty: everything is produced that is not withheld
@@ -42,6 +45,7 @@ type Request struct {
 	Around   int
 	Produce  []Ref         // are treated like hits
 	Withhold []Withholding // if several name one message, the last reason counts
+	AsRead   AsRead        // needed with Withhold
 	Last     event.Offset  // the last event that the export can have
 }
 
@@ -67,6 +71,7 @@ type room struct {
 	scope   []version         // ascending by offset, and so by id
 	hits    []uint64          // ids
 	reasons map[uint64]string // by the id of any version
+	quoted  map[uint64]string // by the first version of a quotation: the reason of the message that it goes back to
 }
 
 type chooser struct {
@@ -80,7 +85,8 @@ type chooser struct {
 // Plan makes the plan of an export. It produces the hits, their threads and the messages around them, each with all
 // versions. It withholds the named messages and their quotations, even if they are hits.
 func Plan(log Log, request Request) (Result, error) {
-	c := &chooser{Request: request, log: log, rooms: map[event.RoomID]*room{}, withheld: newWithheldContent(log)}
+	c := &chooser{Request: request, log: log, rooms: map[event.RoomID]*room{},
+		withheld: newWithheldContent(log, request.AsRead)}
 	if err := c.readWithheld(); err != nil {
 		return Result{}, err
 	}
@@ -116,7 +122,7 @@ func Plan(log Log, request Request) (Result, error) {
 
 func (c *chooser) room(id event.RoomID) *room {
 	if c.rooms[id] == nil {
-		c.rooms[id] = &room{links: newLinks(), reasons: map[uint64]string{}}
+		c.rooms[id] = &room{links: newLinks(), reasons: map[uint64]string{}, quoted: map[uint64]string{}}
 	}
 	return c.rooms[id]
 }
@@ -168,12 +174,16 @@ func (c *chooser) add(e *event.Envelope) error {
 	if r.reasons[m.ID] != "" {
 		return nil
 	}
-	reason, err := c.withheld.reasonFor(e)
-	if reason != "" {
-		r.reasons[m.ID] = reason
+	first := r.versions.first(m.ID)
+	if r.quoted[first] == "" {
+		how, reason, err := c.withheld.reasonFor(e)
+		if reason == "" || err != nil {
+			return err
+		}
+		r.reasons[m.ID], r.quoted[first] = how+reason, reason
 		c.Quoting = append(c.Quoting, Ref{e.Room, m.ID})
 	}
-	return err
+	return c.withheld.add(e, r.quoted[first]) // a later message can quote the quotation's own words
 }
 
 func (c *chooser) findOutside() {

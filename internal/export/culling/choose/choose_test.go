@@ -78,6 +78,9 @@ func (all posts) plan(t *testing.T, request Request) Result {
 		m, _ := event.MessageOf(e)
 		return strings.Contains(m.Text, request.Terms)
 	}
+	request.AsRead = func(text string, _ event.Principal, _ event.Offset, _ event.Time) string {
+		return strings.ReplaceAll(text, "@jjones", "@Judy Jones")
+	}
 	result, err := Plan(all, request)
 	if err == nil && result.Plan != nil {
 		err = result.Plan.Check()
@@ -152,7 +155,13 @@ func TestQuotationsAreWithheld(t *testing.T) {
 	}{
 		{post{text: advice}, post{text: "> do not sign\nWhy?", room: "b"}, true},
 		{post{text: advice}, post{text: "> > Lena: \"SIGN the side letter\" …", room: "b"}, true},
-		{post{text: advice}, post{text: "> side letter\nWhich?"}, true},
+		{post{text: advice}, post{text: "> side letter\nWhich?"}, false},
+		{post{text: "Yes, we can settle for 5 million"}, post{text: "> yes"}, false},
+		{post{text: "Yes, we can settle for 5 million"}, post{text: ">5% growth"}, false},
+		{post{text: "Yes, we can settle for 5 million"}, post{text: "> for 5 million"}, true},
+		{post{text: "Yes"}, post{text: "> yes"}, true},
+		{post{text: "@jjones is pregnant"}, post{text: "> @Judy Jones is pregnant"}, true},
+		{post{text: "Judy Jones is pregnant"}, post{text: "> @jjones is pregnant"}, true},
 		{post{text: advice}, post{text: "> side letter\nWhich?", room: "b"}, false},
 		{post{text: advice}, post{text: "> ide lett"}, false},
 		{post{text: advice}, post{text: "> something else\ndo not sign the side letter"}, false},
@@ -162,7 +171,7 @@ func TestQuotationsAreWithheld(t *testing.T) {
 		{post{text: "Settle now"}, post{text: "settle now"}, false},
 		{post{text: "We will lose this case"}, post{text: "She says we will lose this case!", room: "b"}, true},
 		{post{text: link + "a.docx"}, post{text: link + "b.docx"}, false},
-		{post{text: japanese}, post{text: "> 署名しないで"}, true},
+		{post{text: japanese}, post{text: "> 署名しないでください"}, true},
 		{post{text: japanese}, post{text: "転送：" + japanese, room: "b"}, true},
 		{post{text: japanese}, post{text: "明日もよろしくお願いします"}, false},
 		{post{file: "a1"}, post{file: "a1"}, true},
@@ -182,6 +191,16 @@ func TestQuotationsAreWithheld(t *testing.T) {
 		if reason := result.Plan.Reason(4); c.want && !strings.HasSuffix(reason, "withheld message: advice") {
 			t.Errorf("%+v has the reason %q", c.later, reason)
 		}
+	}
+}
+
+func TestQuotationsOfQuotationsAreWithheld(t *testing.T) {
+	all := posts{{text: "do not sign"}, {text: "> do not sign\nso the letter is void"},
+		{text: "> the letter is void", room: "b"}, {text: "then we tear it up", edits: 2}, {text: "> we tear it up"},
+		{text: "> lunch at noon"}}
+	plan := all.plan(t, Request{Withhold: withhold(1)}).Plan
+	if got := all.fates(plan); got != "WWWWWP" || plan.Reason(3) != quotesWithheld+"advice" {
+		t.Errorf("%s, want WWWWWP; the reason: %q", got, plan.Reason(3))
 	}
 }
 

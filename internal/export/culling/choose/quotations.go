@@ -17,7 +17,7 @@ const (
 	pastedWords     = 8 // anywhere in the message
 	pastedWholeText = 5 // anywhere, if the withheld text has no more
 	quotedWords     = 4 // in a line that begins with >, or all words of that line or of the withheld text
-	quotedElsewhere = 3 // the least in such a line in another room, unless the line is the whole withheld text
+	fewestQuoted    = 3 // the least in such a line, unless the line is the whole withheld text
 )
 
 // charactersPerWord is for scripts without spaces, such as Japanese, in which wordsOf takes each character for a word.
@@ -31,7 +31,6 @@ const (
 
 // passage is a text of a withheld message.
 type passage struct {
-	room   event.RoomID
 	posted event.Time
 	words  []string
 	joined string // the words, with a blank before and after each
@@ -39,8 +38,8 @@ type passage struct {
 	reason string
 }
 
-func newPassage(text string, room event.RoomID, posted event.Time, reason string) *passage {
-	p := &passage{room: room, posted: posted, words: wordsOf(text), scale: 1, reason: reason}
+func newPassage(text string, posted event.Time, reason string) *passage {
+	p := &passage{posted: posted, words: wordsOf(text), scale: 1, reason: reason}
 	p.joined = joinWords(p.words)
 	unspaced := 0
 	for _, word := range p.words {
@@ -68,22 +67,23 @@ type place struct {
 // withheldContent has the words and files of the withheld messages.
 type withheldContent struct {
 	log      Log
+	asRead   AsRead
 	passages []*passage
 	places   map[[pastedWholeText]string][]place // by the words that begin there
 	files    map[event.FileID]string             // the reasons
 	hashes   map[string]string                   // the same, by the content
 }
 
-func newWithheldContent(log Log) *withheldContent {
-	return &withheldContent{log: log, places: map[[pastedWholeText]string][]place{},
+func newWithheldContent(log Log, asRead AsRead) *withheldContent {
+	return &withheldContent{log: log, asRead: asRead, places: map[[pastedWholeText]string][]place{},
 		files: map[event.FileID]string{}, hashes: map[string]string{}}
 }
 
 // add takes a version of a withheld message.
 func (w *withheldContent) add(e *event.Envelope, reason string) error {
 	m, _ := event.MessageOf(e)
-	for _, text := range textsOf(&m) {
-		p := newPassage(text, e.Room, m.At, reason)
+	for _, text := range w.textsOf(&m, e.Offset) {
+		p := newPassage(text, m.At, reason)
 		if len(p.words) == 0 {
 			continue
 		}
@@ -106,26 +106,24 @@ func (w *withheldContent) add(e *event.Envelope, reason string) error {
 	return nil
 }
 
-// reasonFor returns why a message must be withheld too, or "" if it has nothing of the withheld ones.
-func (w *withheldContent) reasonFor(e *event.Envelope) (string, error) {
+// reasonFor returns the reason of a withheld message that a message has something of, or "" if there is none. how is
+// quotesWithheld or hasWithheldFile.
+func (w *withheldContent) reasonFor(e *event.Envelope) (how, reason string, err error) {
 	if len(w.passages)+len(w.files) == 0 {
-		return "", nil
+		return "", "", nil
 	}
 	m, _ := event.MessageOf(e)
-	for _, text := range textsOf(&m) {
+	for _, text := range w.textsOf(&m, e.Offset) {
 		quoted := w.pastedIn(text, m.At)
 		if quoted == nil {
-			quoted = w.quotedIn(text, e.Room, m.At)
+			quoted = w.quotedIn(text, m.At)
 		}
 		if quoted != nil {
-			return quotesWithheld + quoted.reason, nil
+			return quotesWithheld, quoted.reason, nil
 		}
 	}
-	reason, err := w.reasonOfFiles(e, &m)
-	if reason == "" {
-		return "", err
-	}
-	return hasWithheldFile + reason, nil
+	reason, err = w.reasonOfFiles(e, &m)
+	return hasWithheldFile, reason, err
 }
 
 // reasonOfFiles looks for a withheld file, a copy of one, and a web address of one, which has the file's name.
@@ -171,14 +169,14 @@ func (w *withheldContent) pastedIn(text string, posted event.Time) *passage {
 }
 
 // quotedIn returns a passage that a line with > repeats.
-func (w *withheldContent) quotedIn(text string, room event.RoomID, posted event.Time) *passage {
+func (w *withheldContent) quotedIn(text string, posted event.Time) *passage {
 	for line := range strings.Lines(text) {
 		if !strings.HasPrefix(strings.TrimSpace(line), ">") {
 			continue
 		}
 		quoted := wordsOf(line)
 		for _, p := range w.passages {
-			if p.posted <= posted && p.isQuotedBy(quoted, room) {
+			if p.posted <= posted && p.isQuotedBy(quoted) {
 				return p
 			}
 		}
@@ -186,9 +184,9 @@ func (w *withheldContent) quotedIn(text string, room event.RoomID, posted event.
 	return nil
 }
 
-func (p *passage) isQuotedBy(line []string, room event.RoomID) bool {
+func (p *passage) isQuotedBy(line []string) bool {
 	n := min(quotedWords*p.scale, len(line), len(p.words))
-	if n == 0 || n < quotedElsewhere*p.scale && room != p.room && len(line) != len(p.words) {
+	if n == 0 || n < fewestQuoted*p.scale && len(line) != len(p.words) {
 		return false
 	}
 	for ; len(line) >= n; line = line[1:] {
@@ -201,11 +199,16 @@ func (p *passage) isQuotedBy(line []string, room event.RoomID) bool {
 
 func joinWords(all []string) string { return " " + strings.Join(all, " ") + " " }
 
-func textsOf(m *event.ChatMessage) []string {
-	if m.RTF == "" {
-		return []string{m.Title, m.Text}
+// textsOf returns the stored texts of a message and the shown ones, because people copy what their screen shows.
+func (w *withheldContent) textsOf(m *event.ChatMessage, offset event.Offset) []string {
+	texts := []string{m.Title, m.Text}
+	if read := w.asRead(m.Text, m.By, offset, m.At); read != m.Text {
+		texts = append(texts, read)
 	}
-	return []string{m.Title, m.Text, rtf.Shown(m.RTF)}
+	if m.RTF != "" {
+		texts = append(texts, rtf.Shown(m.RTF))
+	}
+	return texts
 }
 
 // wordsOf returns the words of a text without case, accents, punctuation and formatting. A web address is one word,
