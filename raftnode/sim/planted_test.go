@@ -92,7 +92,7 @@ var bugs = []bug{
 	{"continue the pool alone although it is alive", "raftnode/recover.go",
 		"		case why != \"\":\n",
 		"		case why != \"\" && !BUG:\n", "raftnode:TestRecoveredAlthoughThePoolIsAlive"},
-	{"listen to a node that a recovery left out", "raftnode/suffrage/recovery.go",
+	{"listen to a node that a recovery left out", "raftnode/internal/lineage/leftout.go",
 		"	if !lacks {\n		return nil\n	}\n	state := ",
 		"	if !lacks || BUG {\n		return nil\n	}\n	state := ", "sim:TestLostSiteReturns"},
 	{"go on as the old pool after a recovery", "raftnode/leftout.go",

@@ -352,7 +352,7 @@ func TestEveryValueOfAListReachesTheNode(t *testing.T) {
 func TestSelectorsAddUp(t *testing.T) {
 	selectors := []string{"room", "user", "category", "id", "group", "kind", "member", "member-of", "manager"}
 	aboutOne := regexp.MustCompile(`^(room (new|set|why)|eligible|message (context|readers)|` +
-		`bot (new|token)|wall (cross|approve|end)|sip trace)$`)
+		`hold (mark|unmark)|bot (new|token)|wall (cross|approve|end)|sip trace)$`)
 	eachOption(t, func(*cobra.Command) {}, func(p *parser, c *cobra.Command, words string, f *pflag.Flag) {
 		if slices.Contains(selectors, f.Name) && !aboutOne.MatchString(words) {
 			if _, said := p.run(c, "--"+f.Name+"=71", "--"+f.Name+"=72"); said != "" {

@@ -89,13 +89,13 @@ func (p *plan) adviceForOldFiles(otherwise string) string {
 // claimDestinations claims the directories for the backups and the archive.
 func (p *plan) claimDestinations(d *directories, left leftovers) error {
 	restored := p.keptBackup()
-	kept := slices.Concat(restored, left.backup)
+	kept := slices.Concat(restored, left.marks)
 	if err := d.claimForService(p.backupDir, "give a new or empty --backup-dir", kept...); err != nil {
 		return fmt.Errorf("--backup-dir: %w", err)
 	}
 	d.claimed[len(d.claimed)-1].shared = len(restored) > 0
 	if p.archiveDir != "" {
-		if err := d.claimForService(p.archiveDir, "give a new or empty --archive-dir"); err != nil {
+		if err := d.claimForService(p.archiveDir, "give a new or empty --archive-dir", left.marks...); err != nil {
 			return fmt.Errorf("--archive-dir: %w", err)
 		}
 	}

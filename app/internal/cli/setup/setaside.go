@@ -208,7 +208,7 @@ func (r *replacement) claimBackupDir() error {
 	case r.backupDir == "":
 		return nil
 	case r.old == nil || r.backupDir != r.old.localBackupDir():
-		return r.claimDestinations(&r.claimed, leftovers{backup: []string{destination.MarkName}})
+		return r.claimDestinations(&r.claimed, leftovers{marks: []string{destination.MarkName}})
 	}
 	var names []string
 	_ = r.account.runOrAsRoot(func() error { // claim says what is wrong

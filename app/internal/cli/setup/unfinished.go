@@ -29,7 +29,7 @@ const unusedText = "`parley init` has not finished here. If you run it again, it
 type leftovers struct {
 	files  []string // in the server's directory; the new run overwrites those that it writes
 	data   []string // the new run removes them
-	backup []string // they stay
+	marks  []string // in the directories for backups and the archive; they stay
 }
 
 // findLeftovers returns nothing unless it is certain that a run was killed, and that no server has used its data.
@@ -42,7 +42,7 @@ func (p *plan) findLeftovers() leftovers {
 	}
 	switch data := namesIn(p.dataDir); {
 	case slices.Contains(data, unusedMark) && !p.hasForeignData():
-		return leftovers{files: files, data: data, backup: []string{destination.MarkName}}
+		return leftovers{files: files, data: data, marks: []string{destination.MarkName}}
 	case config.Size() == 0 && !slices.ContainsFunc(files, p.isOtherFile): // the run had only claimed the directories
 		return leftovers{files: files}
 	}
