@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -477,7 +478,7 @@ func decodedParts(t *testing.T, contentType string, body io.Reader) (out []byte)
 			out = append(out, decodedParts(t, part.Header.Get("Content-Type"), part)...)
 		}
 	}
-	if err != nil && err != io.EOF {
+	if err != nil && !errors.Is(err, io.EOF) {
 		t.Fatal(err)
 	}
 	return out

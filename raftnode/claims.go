@@ -168,7 +168,8 @@ func (v *vouching) heed(c suffrage.Claim) {
 	// A node that does not belong to the pool cannot stop it, unless it leads another one. Adding it does not change
 	// that, as long as it has its old disk.
 	stranger := !c.Leads && (v.outside(c.Node) || v.unproven(c.Node))
-	if disk := c.Contradicts[self]; !same && differs == "" && disk != "" && disk == v.row.Disk.ID { // only the node with the longer log can tell
+	// Only the node with the longer log can tell.
+	if disk := c.Contradicts[self]; !same && differs == "" && disk != "" && disk == v.row.Disk.ID {
 		differs = fmt.Sprintf("%s says that it and %s have committed different events", c.Node, self)
 	}
 	switch disk := v.row.Contradicts[c.Node]; {

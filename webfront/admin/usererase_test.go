@@ -463,7 +463,8 @@ func TestReviewerReadsWhatUserEraseHasHidden(t *testing.T) {
 	token := p.issue("olga", "compliance-officer")
 	p.eraseUser("alice", "")
 	p.shows("-context -rude")
-	shown := p.do("GET", "/review/context?item="+event.ReviewItem{Offset: item}.String(), "", as(token)...).Body.String()
+	contextPath := "/review/context?item=" + event.ReviewItem{Offset: item}.String()
+	shown := p.do("GET", contextPath, "", as(token)...).Body.String()
 	p.expectInAnswer(shown, `"context"`, `"rude"`, `"action":"hidden","by":"admin:`)
 }
 

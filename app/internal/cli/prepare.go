@@ -43,7 +43,9 @@ func (p *preparation) check(cmd *cobra.Command) (err error) {
 }
 
 // prepareRestore runs `backup restore --prepare`.
-func (a *app) prepareRestore(cmd *cobra.Command, source string, p preparation, options frombackup.RestoreOptions) error {
+func (a *app) prepareRestore(
+	cmd *cobra.Command, source string, p preparation, options frombackup.RestoreOptions,
+) error {
 	return frombackup.WithMetricsFile(p.metricsFile, func() (newestEvent time.Time, err error) {
 		if err := p.check(cmd); err != nil {
 			return newestEvent, err

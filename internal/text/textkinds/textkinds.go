@@ -21,6 +21,9 @@ type Kind struct {
 	Searched Search
 	// Exported follows from what its events reveal (event.KindTraits.Reveals), unless the row says NotExported.
 	Exported Export
+	// QuotesRooms and RevealedBy remain for programs of release 0.6. Exports follow event.KindTraits.Reveals instead.
+	QuotesRooms bool         // the text is outside rooms, and can name or quote any room
+	RevealedBy  []event.Kind // further events from which a reader can infer the text
 
 	Held    bool // legal holds and minimum retention delay its erasure
 	Erased  Erasure

@@ -104,7 +104,9 @@ func declare(kind Kind) *Kind {
 		kind.Exported = exportOf(kind.Fields)
 	}
 	table = append(table, &kind)
+	quoting := event.KindsRevealing(event.RevealsAnyRoom)
 	for stored, paths := range kind.Fields {
+		kind.QuotesRooms = kind.QuotesRooms || slices.Contains(quoting, stored)
 		for _, l := range leavesOf(stored) {
 			if slices.ContainsFunc(strings.Fields(paths), l.isAt) {
 				fieldsByEvent[stored] = append(fieldsByEvent[stored], field{l, &kind})

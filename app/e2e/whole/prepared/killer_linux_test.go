@@ -48,8 +48,8 @@ func pendingChange(thread int) (string, error) {
 		return "", nil
 	case name == "write", name == "truncate", name == "copy":
 		file, err := os.Readlink(fmt.Sprintf("/proc/%d/fd/%d", thread, call.arguments[0]))
-		if err != nil || call.arguments[0] <= 2 || !strings.HasPrefix(file, "/") { // output, or the runtime's own
-			return "", nil
+		if err != nil || call.arguments[0] <= 2 || !strings.HasPrefix(file, "/") {
+			return "", nil //nolint:nilerr // a closed descriptor, the output, or a file of the runtime
 		}
 		return name + " " + file, nil
 	}

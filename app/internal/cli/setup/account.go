@@ -128,7 +128,7 @@ func (a *account) unshare(name string, entry fs.DirEntry) error {
 	if err != nil {
 		return err
 	}
-	defer source.Close() //nolint:errcheck // it was only read
+	defer source.Close()
 	target, err := os.CreateTemp(filepath.Dir(name), "copy")
 	if err != nil {
 		return err

@@ -64,7 +64,7 @@ func IsEmpty(dir string) bool {
 	if err != nil {
 		return errors.Is(err, log.ErrNoLog)
 	}
-	defer l.Close() //nolint:errcheck // it was only read
+	defer l.Close()
 	return l.LastIndex() == 0
 }
 
@@ -220,7 +220,7 @@ func tailOf(dir string) suffrage.Tail {
 	if err != nil {
 		return suffrage.Tail{}
 	}
-	defer l.Close() //nolint:errcheck // it was only read
+	defer l.Close()
 	tail, err := raftnode.GuessTail(l)
 	if err != nil {
 		return suffrage.Tail{}

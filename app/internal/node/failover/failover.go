@@ -148,7 +148,7 @@ func (f *Follower) follow(ctx context.Context) error {
 	}
 	r := f.next(ctx, *o, last)
 	if ctx.Err() != nil {
-		return nil // the order waits for the next start
+		return nil //nolint:nilerr // the order waits for the next start
 	}
 	r.Order, r.Node = o.ID, f.Node
 	if r != last {

@@ -29,7 +29,8 @@ func (a *API) matterRoutes() []core.Route {
 	}, {
 		Method: "POST", Path: "/holds/{hold}/marks", Right: roles.HoldChange, Params: []core.Param{core.WhatIf},
 		In: objects.MarksChange{}, Out: objects.MarksSet{}, Handle: core.WithBody(a.Server, a.setHoldMarks),
-		Summary: "Mark messages that the exports of a legal hold produce or withhold whatever its terms, or unmark them",
+		Summary: "Mark messages that the exports of a legal hold produce or withhold whatever its terms, " +
+			"or unmark them",
 	}}
 }
 
