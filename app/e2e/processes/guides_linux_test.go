@@ -55,6 +55,9 @@ var readersValues = []struct{ example, value string }{
 	{"--mails 2", `--mails "$(count_refused_mails)"`},
 	{"--until 2019-12-31", `--until "$(date -u +%FT%TZ)"`},
 	{"bucket=records", `bucket="$BUCKET"`},
+	{`'falcon OR "project bird"'`, "Fabrikam"},
+	{"'falcon OR peregrine'", "Fabrikam"},
+	{"--room Deals --id 41,57", `--room "Project Oak" --id 1`},
 	{"1-4711", `"$ITEM"`},
 	{"approve 41", `approve "$(number_of_request)"`},
 	{"pool.vkey request-114.zip", "pool.vkey request-114.zip --summary"}, // as on the reader's terminal

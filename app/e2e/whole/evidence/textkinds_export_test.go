@@ -31,7 +31,7 @@ func (r *textRoom) provenExport(query string) string {
 	return pooltest.ZipContents(r.t, zipped, "")
 }
 
-const withoutMatches = "&without_policy_matches=true"
+const withoutMatches = "&without_policy_matches=true&version=7"
 
 func (r *textRoom) checkExports() {
 	for _, query := range []string{"format=jsonl", "format=csv&selected_only=true"} {
