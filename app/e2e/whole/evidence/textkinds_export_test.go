@@ -23,7 +23,7 @@ func (r *textRoom) checkProven(name, zipped string) (selection string) {
 
 // provenExport returns all files of an export, which must be proven.
 func (r *textRoom) provenExport(query string) string {
-	zipped := r.officer.Must("GET /case/zip?version=6&%s", query).Text
+	zipped := r.officer.Must("GET /case/zip?version=7&%s", query).Text
 	selection := r.checkProven(query, zipped)
 	if strings.Contains(selection, "Policy matches were not selected") != strings.Contains(query, withoutMatches) {
 		r.t.Errorf("%s: %s", query, selection)
@@ -31,7 +31,7 @@ func (r *textRoom) provenExport(query string) string {
 	return pooltest.ZipContents(r.t, zipped, "")
 }
 
-const withoutMatches = "&without_policy_matches=true&version=7"
+const withoutMatches = "&without_policy_matches=true"
 
 func (r *textRoom) checkExports() {
 	for _, query := range []string{"format=jsonl", "format=csv&selected_only=true"} {
