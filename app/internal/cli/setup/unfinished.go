@@ -27,9 +27,9 @@ const unusedText = "`parley init` has not finished here. If you run it again, it
 
 // leftovers are the names that a killed run has left in the directories.
 type leftovers struct {
-	files  []string // in the server's directory; the new run overwrites those that it writes
-	data   []string // the new run removes them
-	marks  []string // in the directories for backups and the archive; they stay
+	files []string // in the server's directory; the new run overwrites those that it writes
+	data  []string // the new run removes them
+	marks []string // in the directories for backups and the archive; they stay
 }
 
 // findLeftovers returns nothing unless it is certain that a run was killed, and that no server has used its data.
