@@ -69,5 +69,20 @@ func consoleBench(ctx context.Context, o *options, r *report) error {
 			return err
 		}
 	}
-	return nil
+	return compareExports(ctx, api, r)
+}
+
+// compareExports times one export by terms and one of the same scope. The former comes first, so no cache favours it.
+func compareExports(ctx context.Context, api *apiclient.Client, r *report) error {
+	byTerms, err := consolepages.TimeExport(ctx, api, consolepages.RareTerms)
+	if err != nil {
+		return fmt.Errorf("export by terms: %w", err)
+	}
+	whole, err := consolepages.TimeExport(ctx, api, "")
+	if err != nil {
+		return fmt.Errorf("export of the whole pool: %w", err)
+	}
+	var took series
+	took.add(byTerms, whole)
+	return r.add("an export of the whole pool by terms", "s", "s, without terms", took, atMost("ratio", 1), "")
 }

@@ -36,7 +36,6 @@ var tasks = []struct {
 	{"export", (*trial).exportAll, false},
 	{"memory", (*trial).reportMemory, false},
 	{"search", (*trial).searchWithRooms, true},
-	{"terms", (*trial).compareExportByTerms, true},
 	{"barrier", (*trial).proveBarrier, false},
 	{"console", (*trial).openConsole, true},
 	{"growth", (*trial).exportFromLargerPools, true},

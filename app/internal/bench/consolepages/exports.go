@@ -1,0 +1,27 @@
+package consolepages
+
+import (
+	"context"
+	"io"
+	"net/url"
+	"strconv"
+	"time"
+
+	"parley/app/internal/apiclient"
+	"parley/internal/admin/adminapi"
+)
+
+// RareTerms are terms for an eDiscovery export. They find only the messages with RareWord.
+const RareTerms = RareWord + ` OR "side letter" OR (wire NEAR/5 offshore)`
+
+// TimeExport downloads an eDiscovery export of the whole pool as the console does, and returns the seconds that it took.
+// Empty terms export all messages.
+func TimeExport(ctx context.Context, api *apiclient.Client, terms string) (float64, error) {
+	query := url.Values{"version": {strconv.Itoa(adminapi.CaseVersion07)}}
+	if terms != "" {
+		query.Set("filter", terms)
+	}
+	began := time.Now()
+	err := api.Download(ctx, apiclient.Get(query, "case", "zip"), io.Discard)
+	return time.Since(began).Seconds(), err
+}
