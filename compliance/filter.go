@@ -108,7 +108,7 @@ func (f *Filter) shown(e event.Envelope) event.Envelope {
 		e.Unlink()
 	}
 	if notExported[e.Kind()] { // here, so that a firm's own adapter does not get it either
-		e.Event = event.New(e.Kind())
+		e.Event = event.WithoutBody(e.Event, e.Salted)
 	}
 	if e.Kind().SecretBody() { // no output has it, so none lacks it, and none depends on when it was erased
 		e.Erased = false

@@ -76,6 +76,8 @@ const (
 	KindHoldTermsSet          Kind = 77
 	KindHoldMarksSet          Kind = 78
 	KindHoldExported          Kind = 79
+	KindFileRead              Kind = 80
+	KindFileReadingSet        Kind = 81
 	KindSigningKeyRotated     Kind = 84
 	KindPoolRecovered         Kind = 85
 	KindFormatRaised          Kind = 86
@@ -229,6 +231,8 @@ var declaredKinds = []row{
 	rowOf[HoldTermsSet](),
 	rowOf[HoldMarksSet](),
 	rowOf[HoldExported](),
+	rowOf[FileRead](),
+	rowOf[FileReadingSet](),
 	rowOf[SigningKeyRotated](),
 	rowOf[PoolRecovered](),
 	rowOf[FormatRaised](),
@@ -516,6 +520,12 @@ func (*HoldMarksSet) Kind() Kind { return KindHoldMarksSet }
 
 // Kind implements Event.
 func (*HoldExported) Kind() Kind { return KindHoldExported }
+
+// Kind implements Event.
+func (*FileRead) Kind() Kind { return KindFileRead }
+
+// Kind implements Event.
+func (*FileReadingSet) Kind() Kind { return KindFileReadingSet }
 
 // Kind implements Event.
 func (*SigningKeyRotated) Kind() Kind { return KindSigningKeyRotated }
@@ -1010,6 +1020,8 @@ func (m *ContentMatched) code(c *wire.Coder) {
 	wire.Str(c, 5, &m.Written)
 	wire.Subs(c, 6, &m.Matches, (*PolicyMatch).Code)
 	wire.Str(c, 7, &m.Text)
+	wire.Str(c, 8, &m.File)
+	wire.Str(c, 9, &m.Unread)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -1021,6 +1033,8 @@ func (m *ContentPolicyInfo) Code(c *wire.Coder) {
 	wire.Str(c, 5, &m.Notice)
 	c.Bool(6, &m.Operators)
 	c.Bool(7, &m.ExactCase)
+	c.Bool(8, &m.Files)
+	wire.Str(c, 9, &m.Unreadable)
 }
 
 func (m *ContentPolicyRemoved) code(c *wire.Coder) {
@@ -1310,6 +1324,20 @@ func (m *FileDownloaded) code(c *wire.Coder) {
 	wire.Str(c, 3, &m.Extension)
 }
 
+func (m *FileRead) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.File)
+	wire.Uint(c, 2, &m.Upload)
+	wire.Str(c, 3, &m.ForRoom)
+	wire.Str(c, 4, &m.Uploader)
+	wire.Uint(c, 5, &m.Reader)
+	wire.Str(c, 6, &m.Outcome)
+	wire.Str(c, 7, &m.Text)
+}
+
+func (m *FileReadingSet) code(c *wire.Coder) {
+	c.Bool(1, &m.Off)
+}
+
 // Code reads or writes the fields in the wire format.
 func (m *FileRef) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.File)
@@ -1564,6 +1592,7 @@ func (m *MessagesPurged) code(c *wire.Coder) {
 func (m *MessagesShown) code(c *wire.Coder) {
 	wire.Subs(c, 1, &m.Shown, (*Hit).Code)
 	wire.Subs(c, 2, &m.Items, (*ReviewItem).Code)
+	wire.Strs(c, 3, &m.Excerpts)
 }
 
 func (m *Meta) code(c *wire.Coder) {

@@ -36,7 +36,22 @@ type ContentPolicyInfo struct {
 	// Operators lets a line combine terms with AND, OR, NOT and NEAR/5.
 	Operators bool `wire:"6" json:",omitempty" since:"v0.6" hidden:"label" siem:"send"`
 	ExactCase bool `wire:"7" json:",omitempty" since:"v0.6" hidden:"label" siem:"send"` // of words and phrases
+
+	// Files applies the policy to the contents of uploaded files too.
+	Files bool `wire:"8" json:",omitempty" since:"v0.7" hidden:"label" siem:"send"`
+	// Unreadable counts only with Files. Empty means UnreadableAllow.
+	Unreadable UnreadableAction `wire:"9" json:",omitempty" since:"v0.7" hidden:"label" siem:"send"`
 }
+
+// UnreadableAction is what a content policy does with a file whose contents the pool could not read completely.
+type UnreadableAction string
+
+// The actions, from the weakest to the strongest.
+const (
+	UnreadableAllow UnreadableAction = "allow"
+	UnreadableFlag  UnreadableAction = "flag"
+	UnreadableBlock UnreadableAction = "block"
+)
 
 // ContentPolicySet creates a content policy or replaces its definition. Its offset is the policy's revision.
 //
@@ -103,6 +118,11 @@ type ContentMatched struct {
 
 	Matches []PolicyMatch `wire:"6" hidden:"body"`
 	Text    string        `wire:"7" json:",omitempty" hidden:"body"` // unless the previous event is a message with it
+
+	// File is the file whose contents matched; empty if its upload was blocked. Text has only the passages.
+	File FileID `wire:"8" json:",omitempty" since:"v0.7" hidden:"label" siem:"send"`
+	// Unread is set if a file was flagged or blocked because the pool could not read it completely.
+	Unread FileOutcome `wire:"9" json:",omitempty" since:"v0.7" hidden:"label" siem:"send"`
 }
 
 func (*ContentMatched) traits() KindTraits {

@@ -27,6 +27,9 @@ type Disclosure struct {
 	MessageID uint64   `json:",omitempty" siem:"send"` // the only message
 	File      FileID   `json:",omitempty" siem:"send"` // the only file
 
+	// InFiles says that Words also selected messages by the contents of their files.
+	InFiles bool `json:",omitempty" since:"v0.7" siem:"send"`
+
 	// The following fields are in the body, so proofs do not show them, and a removal can erase them.
 
 	// who wrote or imported the messages, or whom the request asked about
@@ -126,6 +129,7 @@ func (d *Disclosure) code(c *wire.Coder) {
 	wire.Int(c, 10, &d.Until)
 	wire.Uint(c, 11, &d.MessageID)
 	wire.Str(c, 12, &d.File)
+	c.Bool(13, &d.InFiles)
 }
 
 func (d *Disclosure) codeBody(c *wire.Coder) {

@@ -23,6 +23,10 @@ func (m *File) Code(c *wire.Coder) {
 	wire.Uint(c, 13, &m.Removed)
 	wire.Uint(c, 14, &m.Replaced)
 	c.Bool(15, &m.Dropped)
+	c.Bool(16, &m.Imported)
+	wire.Str(c, 17, &m.Outcome)
+	wire.Uint(c, 18, &m.Read)
+	wire.Uint(c, 19, &m.Matched)
 }
 
 // Code reads or writes the fields in the wire format.

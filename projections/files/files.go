@@ -16,7 +16,7 @@ import (
 const Name = "files"
 
 // version of the rows. Increase it when they change.
-const version = 3
+const version = 4
 
 // Unposted is how long a file is kept to which no message has linked yet.
 const Unposted = 24 * time.Hour
@@ -40,6 +40,11 @@ type File struct {
 	Due     event.Time   `wire:"12"`
 	Removed event.Offset `wire:"13"` // of the removal; 0: it exists
 	Dropped bool         `wire:"15"` // no message of its room has it, but one had it, or may have had it
+
+	Imported bool              `wire:"16"` // it came from an export file or another product, and no user uploaded it here
+	Outcome  event.FileOutcome `wire:"17"` // of reading its contents; event.FileWaiting while Read is 0
+	Read     event.Offset      `wire:"18"` // of its FileRead
+	Matched  event.Offset      `wire:"19"` // of the ContentMatched about its contents; 0: there is none
 }
 
 // DueAt reports whether the file is to be removed by a time.
@@ -73,6 +78,10 @@ const (
 	rowMessage = 'm' // room, NUL, message id (8 bytes): message
 	rowLink    = 'x' // id, then the key of a message that links to it from another room, or was imported before it: message
 	rowPool    = 'p' // the chain value (32 bytes) of the event with which the pool began
+
+	rowUnread   = 'u' // the complement of the upload's offset (8 bytes): id of a file that exists and has no FileRead
+	rowOutcome  = 'n' // room, NUL, outcome: number of files that exist (8 bytes)
+	rowRevision = 'r' // see Revision (8 bytes)
 )
 
 func key(kind byte, parts ...[]byte) []byte {
@@ -131,7 +140,15 @@ func (f *Files) Apply(w projections.Writer, e event.Envelope) error {
 	case *event.FileUploaded:
 		return t.uploaded(&e, v)
 	case *event.FilesRemoved:
-		return t.gone(&e, v)
+		return errors.Join(t.gone(&e, v), t.revise(&e))
+	case *event.FileRead:
+		return t.read(&e, v)
+	case *event.ContentMatched:
+		if v.File != "" {
+			return t.change(v.ForRoom, v.File, func(f *File) { f.Matched = e.Offset })
+		}
+	case *event.FormatRaised:
+		return t.revise(&e)
 	case *event.MessagesHidden:
 		for _, m := range v.Messages {
 			if err := t.replace(e.Room, m.MessageID); err != nil {

@@ -28,6 +28,9 @@ func (t table) get(id event.FileID) (f *File, err error) {
 // put writes a file and the rows that find it.
 func (t table) put(old, f *File) error {
 	err := t.Set(key(rowFile, []byte(f.ID)), wire.Marshal(f))
+	if old == nil || old.Read != f.Read || old.Removed != f.Removed {
+		err = errors.Join(err, t.track(old, -1), t.track(f, 1))
+	}
 	if old != nil && old.Due != 0 {
 		err = errors.Join(err, t.Delete(key(rowDue, number(old.Due), []byte(f.ID))))
 	}
@@ -48,7 +51,8 @@ func (t table) uploaded(e *event.Envelope, v *event.FileUploaded) error {
 		}
 	}
 	f := &File{ID: v.File, Room: e.Room, By: e.By, At: e.At, Offset: e.Offset, Size: v.Size, SHA256: v.SHA256, Type: v.Type, Extension: v.Extension,
-		Width: v.Width, Height: v.Height, Due: e.At + event.Time(Unposted)}
+		Width: v.Width, Height: v.Height, Due: e.At + event.Time(Unposted),
+		Imported: v.Endpoint == "", Outcome: event.FileWaiting}
 	if err := t.adopt(f); err != nil {
 		return err
 	}

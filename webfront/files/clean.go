@@ -100,6 +100,10 @@ func (s *Service) Due(ctx context.Context, now time.Time) ([]chat.Command, error
 	if err := s.cfg.Settled(ctx); err != nil {
 		return nil, err
 	}
+	revision, err := s.cfg.Index.Revision()
+	if err != nil {
+		return nil, err
+	}
 	due, err := s.removable(event.Time(now.UnixNano()))
 	if err != nil {
 		return nil, err
@@ -109,14 +113,18 @@ func (s *Service) Due(ctx context.Context, now time.Time) ([]chat.Command, error
 	for _, f := range due {
 		c := rooms[f.Room]
 		if c == nil {
-			c = &chat.RemoveFiles{Room: f.Room}
+			c = &chat.RemoveFiles{Room: f.Room, FilesRevision: revision}
 			rooms[f.Room], out = c, append(out, c)
 		}
 		c.Files = append(c.Files, event.FileRef{File: f.ID, Offset: f.Offset, Size: f.Size})
 		c.Uploaders = append(c.Uploaders, f.By)
+		c.Texts = append(c.Texts, f.TextEvents()...)
 		if c.Unposted = append(c.Unposted, 0); f.NeverPosted() {
 			c.Unposted[len(c.Unposted)-1] = f.At
 		}
+	}
+	for _, c := range rooms {
+		slices.Sort(c.Texts)
 	}
 	return out, nil
 }

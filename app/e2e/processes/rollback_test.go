@@ -107,7 +107,7 @@ var changedIn06 = regexp.MustCompile(
 
 // changedIn07 is changedIn06 for version 0.7.
 var changedIn07 = regexp.MustCompile(
-	`(?m)^.*(version.*"projection":"(history|threads)"|"index":"messages".*it has version).*$`)
+	`(?m)^.*(version.*"projection":"(history|threads|files)"|"index":"messages".*it has version).*$`)
 
 // upgradeWithRollback takes all nodes of a pool of a release forward, back, and forward again while clients post. Then
 // it finishes the upgrade.

@@ -213,6 +213,9 @@ func everyKind() []event.Event {
 		&event.HoldMarksSet{Hold: "case 1", InRoom: room, Messages: []uint64{41, 42}, Mark: event.HoldMarkWithhold,
 			Reason: "legal advice"},
 		&event.HoldExported{Hold: "case 1", Read: 46, Format: "csv"},
+		&event.FileRead{File: "0aa0a000-0000-4000-8000-00000000000f", Upload: 46, ForRoom: room,
+			Uploader: "sip:bob@contoso.test", Reader: 1, Outcome: event.FileComplete, Text: "the secret terms"},
+		&event.FileReadingSet{Off: true},
 	}
 }
 

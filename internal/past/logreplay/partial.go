@@ -40,7 +40,7 @@ var markKinds = []event.Kind{
 // that it picks. A kind that is not listed is applied, so a new one cannot be skipped by mistake.
 var dispensableKinds = slices.Concat(markKinds, []event.Kind{
 	event.KindJoined, event.KindParted, event.KindPosted, event.KindMessageImported, event.KindHistoryRead,
-	event.KindReacted, event.KindPinned, event.KindFileUploaded, event.KindFilesRemoved,
+	event.KindReacted, event.KindPinned, event.KindFileUploaded, event.KindFilesRemoved, event.KindFileRead,
 	event.KindMessagesRemoved, event.KindMessagesPurged, event.KindMessagesHidden,
 	event.KindInvited, event.KindInvitationsRead, event.KindPreferencesSet, event.KindContactsChanged,
 	event.KindStatusPublished, event.KindPushSubscribed, event.KindReceived,

@@ -227,6 +227,19 @@ func (m *ReceiptGroup) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *RecordFileRead) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.File)
+	wire.Uint(c, 2, &m.Upload)
+	wire.Str(c, 3, &m.Room)
+	wire.Str(c, 4, &m.Uploader)
+	c.Bool(5, &m.Imported)
+	wire.Uint(c, 6, &m.FilesRevision)
+	wire.Uint(c, 7, &m.Reader)
+	wire.Str(c, 8, &m.Outcome)
+	wire.Str(c, 9, &m.Text)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *RecordHoldExport) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Hold)
 	wire.Uint(c, 2, &m.Read)

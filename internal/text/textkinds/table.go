@@ -42,6 +42,12 @@ var (
 		Owner:  Author, SeenBy: RoomReaders, Searched: NotSearched,
 		Erased: Never, Stays: "proofs identify a file by its hash and extension",
 	})
+	FileContents = declare(Kind{
+		Name:   "texts read from files",
+		Fields: Fields{event.KindFileRead: "Text"},
+		Owner:  Author, SeenBy: RoomReaders, Searched: AsMessage, Exported: NotExported,
+		Held: true, Erased: WithMessage | ByRetention | WithRoom | WithPerson,
+	})
 	Reactions = declare(Kind{
 		Name:   "reactions",
 		Fields: Fields{event.KindReacted: "Emoji", event.KindMessageImported: "Reactions.Emoji"},

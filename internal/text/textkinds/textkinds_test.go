@@ -14,7 +14,7 @@ import (
 var identifiers = strings.Fields(`AddInID Attempt Availability CategoryID Cause CredentialType Door Endpoint FactorID
 	FactorType FeedHoldStep FileID GroupID HoldMark Invitations LinkKind Match MatchOutcome NodeID Notify PartReason
 	PauseCause PolicyAction Principal Privacy ReportReason RoomID RoomType Scope SignInID SignOutReason Standing
-	ThreadChange TokenID UnitID UserID Verdict WallID`)
+	ThreadChange TokenID UnitID UserID Verdict WallID FileOutcome UnreadableAction`)
 
 // notTyped has patterns of the other fields that have no text of people, by the reason.
 var notTyped = map[string]string{

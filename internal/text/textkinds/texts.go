@@ -43,6 +43,8 @@ func (k *Kind) OwnerOf(e *event.Envelope) (event.Principal, event.Time) {
 		return v.Author, v.PostedAt
 	case *event.MessageReported:
 		return v.Report.Reporter, e.At
+	case *event.FileRead:
+		return v.Uploader, e.At
 	}
 	if k.Owner == Account {
 		if user := reflect.ValueOf(e.Event).Elem().FieldByName("User"); user.IsValid() {
@@ -54,8 +56,11 @@ func (k *Kind) OwnerOf(e *event.Envelope) (event.Principal, event.Time) {
 
 // RoomOf returns the room in or for which the texts of an event were written, if there is one.
 func RoomOf(e *event.Envelope) event.RoomID {
-	if match, ok := e.Event.(*event.ContentMatched); ok {
-		return match.ForRoom
+	switch v := e.Event.(type) {
+	case *event.ContentMatched:
+		return v.ForRoom
+	case *event.FileRead:
+		return v.ForRoom
 	}
 	return e.Room
 }

@@ -244,6 +244,8 @@ func (m *head) code(c *wire.Coder) {
 	wire.Uint(c, 50, &m.accessStamp)
 	wire.Uint(c, 51, &m.format06At)
 	wire.Uint(c, 52, &m.lastReport)
+	wire.Uint(c, 60, &m.LastFileRead)
+	wire.Uint(c, 61, &m.FilesRevision)
 }
 
 func (m *milestone) code(c *wire.Coder) {

@@ -41,7 +41,15 @@ func (s *State) fileUploaded(e *event.Envelope, v *event.FileUploaded, save Save
 	return nil
 }
 
+// reviseFiles notes an event after which a command that was made from an older list of files may be wrong.
+func (s *State) reviseFiles(e *event.Envelope) {
+	if s.Uses(event.Format07) {
+		s.Head.FilesRevision = e.Offset
+	}
+}
+
 func (s *State) filesRemoved(e *event.Envelope, v *event.FilesRemoved, save Saver) {
+	s.reviseFiles(e)
 	s.fileBytes(e.Room, func(b uint64) uint64 {
 		for _, f := range v.Files {
 			b -= min(b, f.Size)

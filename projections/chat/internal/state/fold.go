@@ -93,6 +93,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		if err := s.setFormat(v.Format, e.Offset); err != nil {
 			return err
 		}
+		s.reviseFiles(e)
 		s.dropOrphans(save, "")
 		s.migratePushSettings(save)
 		if !hadPositions {
@@ -209,6 +210,10 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.fileUploaded(e, v, save)
 	case *event.FilesRemoved:
 		s.filesRemoved(e, v, save)
+		return nil
+	case *event.FileRead:
+		s.Head.LastFileRead = e.Offset
+		s.reviseFiles(e)
 		return nil
 	case *event.ApprovalsSet, *event.ApprovalAsked, *event.ApprovalGiven, *event.ApprovalDropped:
 		return s.foldApproval(e, save)

@@ -62,6 +62,11 @@ type RemoveFiles struct {
 	Unposted []event.Time // for each file when it was uploaded, or 0 if a message had it; without them a shortest retention keeps all
 
 	Uploaders []event.Principal // for each file; without them, a legal hold on anybody keeps it if it was never posted
+
+	// Texts are the events with text of the files' contents, ascending. They are erased with the files.
+	Texts []event.Offset
+	// FilesRevision is the revision of the list of files from before the sender looked up Texts.
+	FilesRevision event.Offset
 }
 
 func (m *RemoveFiles) Code(c *wire.Coder) {
@@ -69,6 +74,8 @@ func (m *RemoveFiles) Code(c *wire.Coder) {
 	wire.Subs(c, 2, &m.Files, (*event.FileRef).Code)
 	wire.Subs(c, 3, &m.Unposted, func(at *event.Time, c *wire.Coder) { wire.Int(c, 1, at) })
 	wire.Strs(c, 4, &m.Uploaders)
+	wire.Subs(c, 5, &m.Texts, func(o *event.Offset, c *wire.Coder) { wire.Uint(c, 1, o) })
+	wire.Uint(c, 6, &m.FilesRevision)
 }
 
 // MaxFilesRemoved is the maximum number of files in one RemoveFiles.
@@ -233,7 +240,12 @@ func (d Decider) RemoveFiles(c *RemoveFiles) (rules.Decision, error) {
 	if err := d.checkUploadsNotHeld(c); err != nil {
 		return rules.Decision{}, err
 	}
-	return d.One(c.Room, &event.FilesRemoved{Files: c.Files}, rules.Result{Room: c.Room})
+	events, err := d.eraseTextsOfFiles(c)
+	if err != nil {
+		return rules.Decision{}, err
+	}
+	events = append(events, d.Draft(c.Room, &event.FilesRemoved{Files: c.Files}))
+	return rules.Decision{Events: events, Result: rules.Result{Room: c.Room}}, nil
 }
 
 // FileURI returns the address of an uploaded file in messages. Its last part is what Microsoft's file service calls the

@@ -1,0 +1,21 @@
+package chatcmd
+
+import "parley/log/event"
+
+// RecordFileRead records the text of a file that was uploaded or imported before. The pool itself gives it.
+//
+// The state does not know single files. So the sender checks in the list of files that the file exists and is unread,
+// and the leader refuses the command with CodeConflict if any file was read or removed since.
+type RecordFileRead struct {
+	File     event.FileID    `wire:"1"`
+	Upload   event.Offset    `wire:"2"`
+	Room     event.RoomID    `wire:"3"`
+	Uploader event.Principal `wire:"4"`
+	Imported bool            `wire:"5"`
+	// FilesRevision is the revision of the list of files from before the sender looked the file up.
+	FilesRevision event.Offset `wire:"6"`
+
+	Reader  uint64            `wire:"7"`
+	Outcome event.FileOutcome `wire:"8"`
+	Text    string            `wire:"9"`
+}

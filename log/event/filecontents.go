@@ -1,0 +1,62 @@
+package event
+
+// FileOutcome says how much of the contents of a file the pool could read.
+type FileOutcome string
+
+// The outcomes.
+const (
+	FileComplete  FileOutcome = "read"
+	FilePartial   FileOutcome = "partly_read"
+	FileScan      FileOutcome = "scan" // it has only pictures
+	FilePassword  FileOutcome = "password"
+	FileOtherType FileOutcome = "other_type"
+	FileFailed    FileOutcome = "failed"
+	FileWaiting   FileOutcome = "waiting" // it has no FileRead yet
+)
+
+// FileOutcomes returns all outcomes, in the order in which people see them.
+func FileOutcomes() []FileOutcome {
+	return []FileOutcome{FileComplete, FilePartial, FileScan, FilePassword, FileOtherType, FileFailed, FileWaiting}
+}
+
+// MaxFileText is the maximum length of FileRead.Text in bytes.
+const MaxFileText = 1 << 20
+
+// FileRead has the text that the pool has extracted from a file. Each upload has at most one. Meta.Room is empty and
+// Meta.By is the pool, so no feed or export of a room or person selects it. The text counts as a secret: feeds, exports
+// and dumps have the file in its place. It is erased with the file.
+//
+//wiregen:kind 80
+type FileRead struct {
+	File     FileID      `wire:"1" hidden:"label"`
+	Upload   Offset      `wire:"2" hidden:"label"` // of the FileUploaded
+	ForRoom  RoomID      `wire:"3" hidden:"label"`
+	Uploader Principal   `wire:"4" hidden:"label"` // Meta.By of the FileUploaded
+	Reader   uint64      `wire:"5" hidden:"label"` // version of the code that has read the file
+	Outcome  FileOutcome `wire:"6" hidden:"label"` // never FileWaiting
+	Text     string      `wire:"7" json:",omitempty" hidden:"body"`
+}
+
+func (*FileRead) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.7", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableSecret,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Reveals: RevealsAnyRoom, Sentence: "Read the contents of a file",
+	}
+}
+
+// FileReadingSet turns the reading of the contents of files off or on. It is on from Format07.
+//
+//wiregen:kind 81
+type FileReadingSet struct {
+	Off bool `wire:"1" siem:"send"`
+}
+
+func (*FileReadingSet) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.7", CausedBy: ByAdmin, About: nobody, Topics: TopicSupervision, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Reveals: RevealsSupervision,
+		Sentence: "Turned {{if .Off}}off{{else}}on{{end}} the reading of the contents of files",
+	}
+}
