@@ -128,6 +128,9 @@ var guarded = []rule{
 	{"search internal/text/words", "github.com/blevesearch/bleve/...", "only search knows its index"},
 	{"sipfront sipfront/flow sipfront/siptest", "github.com/emiago/sipgo/...",
 		"nobody behind the front knows how a client is connected"},
+	{"internal/text/filetext/pdf", "github.com/klippa-app/go-pdfium/... github.com/tetratelabs/wazero/...",
+		"there is one reader of PDF"},
+	{"internal/front/filereader", "internal/text/filetext/pdf", "only a confined child process may run it"},
 	{"internal/storage/s3", awsSDK + "/aws/...", "there is one client for buckets"},
 	{"", awsSDK + "/... -" + awsSDK + "/aws/...", "it may look for servers and credentials that nobody has configured"},
 	{"..." + without(verifier), "html/template", "verifiers of all later versions must draw the same bytes"},
@@ -140,7 +143,7 @@ const awsSDK = "github.com/aws/aws-sdk-go-v2"
 // import only each other and pureLibraries.
 const pure set = `log/event log/wire internal/rules/... internal/export/wordcheck internal/front/access/apart
 	internal/text/... -internal/text/jsonerror -internal/text/mailaddr -internal/text/sampletext
-	-internal/text/termlist -internal/text/userinput -internal/text/addresslist -internal/text/filetext/...
+	-internal/text/termlist -internal/text/userinput -internal/text/addresslist -internal/text/filetext/pdf -internal/text/filetext/...
 	projections/chat/... -projections/chat/passwords projections/internal/... projections/notices
 	raftnode/suffrage app/internal/node/rates
 	sipfront/xccos/... sipfront/authheader sipfront/presence sipfront/internal/contacts sipfront/internal/fault
