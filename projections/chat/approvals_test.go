@@ -293,6 +293,9 @@ var guardedChanges = []struct {
 		o.commit([]event.Draft{{Event: &event.DeviceRuleSet{Required: true}}})
 		return &chatcmd.SetDeviceRule{}
 	}},
+	{"no reading of files", "stop reading the contents", func(*office) Command {
+		return &chatcmd.SetFileReading{Off: true}
+	}},
 	{"directory", "who signs in as whom", func(*office) Command {
 		return &SetDirectory{Directory: "corp", Info: event.DirectoryInfo{URL: "ldaps://dc", BindDN: "cn=a", Base: "dc=b"}, Secret: event.Secret{Sealed: []byte{1}}}
 	}},

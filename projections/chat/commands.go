@@ -120,6 +120,7 @@ var commands = []row{
 
 	command(257, admins(roles.SupervisionChange), content.Decider.SetContentPolicy),
 	command(258, admins(roles.SupervisionChange), content.Decider.RemoveContentPolicy),
+	command(270, admins(roles.SupervisionChange), pool.Decider.SetFileReading),
 
 	command(84, admins(roles.KeyRotate), pool.Decider.RotateSigningKey),
 	command(85, admins(roles.PoolItself), pool.Decider.RecordRecovery),

@@ -123,6 +123,11 @@ func (d decider) effectOf(e *event.Draft) effect.Effect {
 			return effect.OnPool(effect.RelaxDeviceRule).
 				Described("let SIP clients sign in with the account's password, without a second factor")
 		}
+	case *event.FileReadingSet:
+		if v.Off {
+			return effect.OnPool(effect.StopFileReading).Described(
+				"stop reading the contents of files, so that new files are unreadable for search and content policies")
+		}
 	case *event.ApprovalsSet:
 		if !v.On {
 			return effect.OnPool(effect.EndApprovals).Described(

@@ -91,6 +91,25 @@ func (f *Files) Unread(before event.Offset, limit int) ([]File, error) {
 	return load(r, ids, func(one *File) bool { return one.Removed == 0 && one.Read == 0 })
 }
 
+// NewestUnread returns the newest file without an event.FileRead that was uploaded after one event, up to another.
+func (f *Files) NewestUnread(after, upTo event.Offset) (file File, found bool, err error) {
+	r, err := f.reader()
+	if err != nil || upTo <= after {
+		return file, false, err
+	}
+	var id event.FileID
+	first, end := key(rowUnread, number(math.MaxUint64-upTo)), key(rowUnread, number(math.MaxUint64-after))
+	err = r.Scan(first, end, func(_, v []byte) bool {
+		id = event.FileID(v)
+		return false
+	})
+	if err != nil || id == "" {
+		return file, false, err
+	}
+	file, _, err = get(r, id) // it may have been read or removed this moment
+	return file, err == nil, err
+}
+
 // CountByOutcome counts the files that exist in the rooms that in accepts; nil: in all rooms.
 func (f *Files) CountByOutcome(in func(event.RoomID) bool) (map[event.FileOutcome]int, error) {
 	r, err := f.reader()

@@ -358,6 +358,11 @@ func (m *SetFactorScope) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *SetFileReading) Code(c *wire.Coder) {
+	c.Bool(1, &m.Off)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *SetHoldMarks) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Hold)
 	wire.Str(c, 2, &m.Room)

@@ -49,6 +49,11 @@ type RetireDeliveries struct {
 	Until event.Time   `wire:"3"`
 }
 
+// SetFileReading turns the reading of the contents of files off, or on again.
+type SetFileReading struct {
+	Off bool `wire:"1"`
+}
+
 // PauseDeletion pauses automatic deletion until ResumePool. It changes nothing while there is a pause with this cause.
 type PauseDeletion struct {
 	Cause  event.PauseCause `wire:"1"`

@@ -76,6 +76,7 @@ const (
 	PauseSIEM       Kind = "pause_siem"
 	RelaxFactorRule Kind = "relax_factor_rule"
 	RelaxDeviceRule Kind = "relax_device_rule"
+	StopFileReading Kind = "stop_file_reading"
 	DeclareBot      Kind = "declare_bot" // the sign-in policies no longer apply to the account
 	EndApprovals    Kind = "end_approvals"
 )
@@ -177,6 +178,7 @@ var rules = map[Kind]rule{
 	PauseSIEM:       {0, always, always, "pausing a syslog feed"},
 	RelaxFactorRule: {0, always, always, "making second factors optional"},
 	RelaxDeviceRule: {0, always, always, "making device passwords optional"},
+	StopFileReading: {0, always, always, checkingLess},
 	DeclareBot:      {0, always, always, "declaring a bot account"},
 	EndApprovals:    {0, always, always, "turning approvals off"},
 

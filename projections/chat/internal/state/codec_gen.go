@@ -246,6 +246,7 @@ func (m *head) code(c *wire.Coder) {
 	wire.Uint(c, 52, &m.lastReport)
 	wire.Uint(c, 60, &m.LastFileRead)
 	wire.Uint(c, 61, &m.FilesRevision)
+	wire.Uints(c, 62, &m.readingSwitches)
 }
 
 func (m *milestone) code(c *wire.Coder) {

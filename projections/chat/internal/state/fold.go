@@ -211,6 +211,9 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 	case *event.FilesRemoved:
 		s.filesRemoved(e, v, save)
 		return nil
+	case *event.FileReadingSet:
+		s.switchFileReading(!v.Off, e.Offset)
+		return nil
 	case *event.FileRead:
 		s.Head.LastFileRead = e.Offset
 		s.reviseFiles(e)

@@ -71,6 +71,9 @@ func (s *State) setFormat(format string, at event.Offset) error {
 		return UnknownKind{}
 	}
 	s.Head.Format = format
+	if s.Uses(event.Format07) && len(s.Head.readingSwitches) == 0 {
+		s.switchFileReading(true, at)
+	}
 	if s.Head.format06At == 0 && s.Uses(event.Format06) {
 		s.Head.format06At = at
 	}

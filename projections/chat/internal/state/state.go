@@ -127,6 +127,8 @@ type head struct {
 
 	LastFileRead  event.Offset `wire:"60"` // the newest FileRead
 	FilesRevision event.Offset `wire:"61"` // as files.Files.Revision, from format 0.7 on
+
+	readingSwitches []event.Offset `wire:"62"` // the events that turned the reading of files on and off, in turn
 }
 
 // NewState returns the state before the first event.

@@ -20,6 +20,10 @@ func (d Decider) RecordFileRead(c *chatcmd.RecordFileRead) (rules.Decision, erro
 	if err != nil {
 		return rules.Decision{}, err
 	}
+	if !d.State.ReadsFiles() {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
+			"cannot record the contents of file %s: the reading of files is off", c.File)
+	}
 	if c.FilesRevision < d.State.Head.FilesRevision {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
 			"cannot record the contents of file %s: files were read or removed meanwhile; try again", c.File)
