@@ -1,10 +1,13 @@
-// Package filetext reads the words of a file, for search and supervision.
+// Package filetext reads the words of a file, for search and supervision: text, CSV, HTML, RTF, mail, Office Open XML
+// and OpenDocument, and PDF with the caller's help. It also reads what a file contains without showing it, such as
+// comments and tracked deletions. Whatever it cannot read is reflected in the outcome.
+//
+// The same file always gives the same result, and its limits bound the time and memory of any input.
 package filetext
 
 import (
 	"io"
-
-	"parley/internal/text/userinput"
+	"strings"
 )
 
 // Version is recorded with each text. Raise it when a file of a release would now give another text.
@@ -35,15 +38,12 @@ type Result struct {
 // A PDFReader reads at most maxText bytes of the text of a PDF file. Read normalises that text.
 type PDFReader func(content []byte, maxText int) Result
 
-// Read returns the text of a file. Without a PDFReader, PDF is another type.
+// Read returns the text of a file. The content decides its type, and the extension of its name only breaks ties.
+// Without a PDFReader, PDF is another type.
+//
+// The text is valid UTF-8. A line feed ends a paragraph or a row, and a tab separates the cells of a spreadsheet.
 func Read(content io.ReaderAt, size int64, extension string, pdf PDFReader) Result {
-	data, err := io.ReadAll(io.NewSectionReader(content, 0, min(size, MaxText)))
-	if err != nil {
-		return Result{Outcome: Failed}
-	}
-	text, err := userinput.Text(data, "")
-	if err != nil || size > MaxText || len(text) > MaxText {
-		return Result{Outcome: OtherType}
-	}
-	return Result{Outcome: Complete, Text: text}
+	r := &reading{pdf: pdf, allowance: &allowance{bytes: maxUnpacked, parts: maxParts}, text: text{limit: MaxText}}
+	r.file(io.NewSectionReader(content, 0, size), strings.ToLower(strings.TrimPrefix(extension, ".")))
+	return r.result()
 }
