@@ -45,7 +45,7 @@ func TestEncodings(t *testing.T) {
 			if err != nil {
 				t.Fatal(want, err)
 			}
-			check(t, []example{{want, "csv", encoded, Complete, want}})
+			check(t, []example{{want, "txt", encoded, Complete, want}})
 		}
 	}
 	check(t, []example{

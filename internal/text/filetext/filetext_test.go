@@ -132,6 +132,7 @@ func TestTypes(t *testing.T) {
 		{"text that begins like a picture", "", "GIF89a is a format", Complete, "GIF89a is a format"},
 		{"text about PDF", "txt", "It starts with %PDF-1.7", Complete, "It starts with %PDF-1.7"},
 		{"text like a header", "txt", "From: me\nNote: 7", Complete, "From: me\nNote: 7"},
+		{"terminal colours", "log", "\x1b[1;32mkickback\x1b[0m", Complete, "kickback"},
 		{"FIX", "log", "8=FIX.4.2\x0155=IBM\x01", Complete, "8=FIX.4.2 55=IBM"},
 		{"XML", "", "<order>A&amp;B</order>", Complete, "<order>A&B</order>"},
 		{"PDF", "txt", "%PDF-1.7\nwords", Complete, "words"},
@@ -156,6 +157,18 @@ func TestTypes(t *testing.T) {
 	if got := Read(strings.NewReader("short"), 100, "txt", nil); got != (Result{Outcome: Failed}) {
 		t.Errorf("a file that is shorter than its size: %+v", got)
 	}
+}
+
+func TestCSV(t *testing.T) {
+	check(t, []example{
+		{"commas", "csv", byteOrderMark + "\"a\",b,c\r\n4711,12.50, \"1,234 \"\"x\"\"\ny\"", Complete,
+			"a\tb\tc\n4711\t12.50\t1,234 \"x\" y"},
+		{"decimal commas", "csv", "Title\n4711;12,50\n4712;1,00", Complete, "Title\n4711\t12,50\n4712\t1,00"},
+		{"tabs", "csv", "4711\t12,50", Complete, "4711\t12,50"},
+		{"one column", "csv", "a\nb", Complete, "a\nb"},
+		{"wrong extension", "xls", "1,2\n3,4\n5,6", Complete, "1\t2\n3\t4\n5\t6"},
+		{"prose", "txt", "a, b\nc, d\npay 1,234", Complete, "a, b\nc, d\npay 1,234"},
+	})
 }
 
 func TestHTML(t *testing.T) {

@@ -14,9 +14,8 @@ import (
 // maxHalf is the most bytes of a word that are looked at on each side of a hyphen.
 const maxHalf = 80
 
-// plain adds a text as it was typed.
-func (r *reading) plain(source string) {
-	r.text.line(source)
+// labelSplitWords adds the words that hyphens at the ends of lines may have split.
+func (r *reading) labelSplitWords(source string) {
 	for before, rest, found := strings.Cut(source, "-"); found; before, rest, found = strings.Cut(rest, "-") {
 		if after, atLineEnd := cutLineEnd(rest); atLineEnd {
 			if first, second, ok := halves(before, after); ok {

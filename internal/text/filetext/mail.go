@@ -72,7 +72,7 @@ func (r *reading) mailPart(source []byte, depth int) {
 	rawHeader, body := cutHeader(source)
 	header, ok := parseHeader(rawHeader)
 	if !ok {
-		r.plain(r.decode(source[:min(len(source), maxPlain)], ""))
+		r.plain(r.decode(source[:min(len(source), maxPlain)], ""), "")
 		r.miss(Failed) // its body may be encoded
 		return
 	}
@@ -104,7 +104,7 @@ func (r *reading) mailPart(source []byte, depth int) {
 		if strings.EqualFold(parameters["delsp"], "yes") { // RFC 3676: lines are broken inside words
 			words = strings.NewReplacer(" \r\n", "", " \n", "").Replace(words)
 		}
-		r.plain(words)
+		r.plain(words, extensionOf(name))
 	default:
 		r.include(r.embedded(body, name))
 	}

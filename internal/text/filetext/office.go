@@ -40,7 +40,7 @@ var (
 	}
 	// officeCharacters are elements that stand for a character.
 	officeCharacters = map[string]string{"br": "\n", "cr": "\n", "tab": "\t", "ptab": "\t", "noBreakHyphen": "-",
-		"oMath": " ", "e": " ", "num": " ", "den": " ", "sub": " ", "sup": " "} // the parts of a formula
+		"oMath": " ", "e": " ", "num": " ", "den": " ", "sub": " ", "sup": " ", "fName": " "} // in formulas
 
 	linkField = regexp.MustCompile(`HYPERLINK[ (]+"([^"]+)"`)
 	// headerCode matches the formatting codes in the header or footer of a sheet.

@@ -98,10 +98,10 @@ func (r *reading) textFile(content *io.SectionReader, head []byte, extension str
 		r.html(r.decode(source, declaredCharset(head)))
 	case root != "":
 		source, _ := r.load(content, content.Size(), maxPlain)
-		r.plain(html.UnescapeString(r.decode(source, declaredCharset(head))))
+		r.plain(html.UnescapeString(r.decode(source, declaredCharset(head))), "")
 		return
 	default:
-		r.plainFile(content)
+		r.plainFile(content, extension)
 		return
 	}
 	r.alsoAsPlain(content, extension)
@@ -110,13 +110,23 @@ func (r *reading) textFile(content *io.SectionReader, head []byte, extension str
 // alsoAsPlain adds the source of markup or a mail, if the name of the file makes people open it in a text editor.
 func (r *reading) alsoAsPlain(content *io.SectionReader, extension string) {
 	if plainExtensions[extension] {
-		r.plainFile(io.NewSectionReader(content, 0, content.Size()))
+		r.plainFile(io.NewSectionReader(content, 0, content.Size()), extension)
 	}
 }
 
-func (r *reading) plainFile(content *io.SectionReader) {
+func (r *reading) plainFile(content *io.SectionReader, extension string) {
 	source, _ := r.load(content, content.Size(), maxPlain)
-	r.plain(r.decode(source, ""))
+	r.plain(r.decode(source, ""), extension)
+}
+
+// terminalCode matches the colours in saved output of a terminal, which touch the next word.
+var terminalCode = regexp.MustCompile(`\x1b\[[0-9;]*[A-Za-z]`)
+
+// plain adds a text without markup.
+func (r *reading) plain(source, extension string) {
+	source = terminalCode.ReplaceAllString(strings.TrimPrefix(source, byteOrderMark), "")
+	r.text.line(withTabsBetweenCells(source, extension))
+	r.labelSplitWords(source)
 }
 
 func (r *reading) rtfFile(content *io.SectionReader) {
