@@ -22,7 +22,7 @@ var commands = []row{
 	command(6, users(roles.ActAsUser), rooms.Decider.RemoveSetting),
 	command(7, users(roles.ActAsUser), rooms.Decider.ReadInvitations),
 	command(8, users(roles.MessageRead), rooms.Decider.SearchMessages),
-	command(9, users(roles.ActAsUser), rooms.Decider.UploadFile),
+	command(9, users(roles.ActAsUser), content.Decider.UploadFile),
 	command(255, users(roles.ActAsUser), walls.Decider.TryRoom),
 	command(13, users(roles.ActAsUser), rooms.Decider.DownloadFile),
 	command(14, users(roles.ActAsUser), rooms.Decider.Correct),

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"parley/internal/rules/chatcmd"
 	"parley/log/event"
 	"parley/projections/chat/internal/rules/content"
 )
@@ -19,4 +20,31 @@ func ScreenedTexts(title, text, richText string, links []event.Link) (texts []st
 // sorted.
 func (s *State) ContentPolicyCovers(info *event.ContentPolicyInfo, author event.Principal, in event.CategoryID) bool {
 	return content.Covers(&s.state, info, author, in)
+}
+
+// MatchFile finds the terms of the content policies that read a file in its text. That can take a second.
+func (s *State) MatchFile(lexicons *Lexicons, uploader event.Principal, room event.RoomID, text string,
+) (chatcmd.FileMatches, error) {
+	return content.PoliciesOfFile(&s.state, uploader, room).Match(lexicons, text)
+}
+
+// ScreenUpload prepares an upload for the content policies. It calls read only if one of them could block the upload;
+// read must set the outcome and the text. If the result is Unstored, the content must not be stored. If the leader
+// answers ErrConflict, the caller must screen the upload again with a newer state.
+func (s *State) ScreenUpload(lexicons *Lexicons, uploader event.Principal, room event.RoomID,
+	read func() (chatcmd.UploadScreening, error),
+) (out chatcmd.UploadScreening, err error) {
+	policies := content.PoliciesOfFile(&s.state, uploader, room)
+	if policies.CouldBlock() && s.ReadsFiles() {
+		if out, err = read(); err != nil {
+			return out, err
+		}
+		if out.Matches, err = policies.Match(lexicons, out.Text); err != nil {
+			return out, err
+		}
+	}
+	if policies.Blocks(&out) {
+		out.Unstored, out.Text = true, ""
+	}
+	return out, nil
 }

@@ -56,6 +56,7 @@ func Decide(s *State, r Request, env Env) (Decision, error) {
 	if len(stopped) > 0 { // first, because the caller gets the offset of the last event
 		out.Events = append(stopped, out.Events...)
 	}
+	content.LinkReadings(out.Events, s.Offset())
 	if n := len(out.Events); n > 0 && event.FollowsItsText(out.Events[n-1].Event) {
 		out.Offset = s.Offset() + event.Offset(n-1)
 	}

@@ -43,6 +43,10 @@ func printPolicy(a *shell.Shell, policy *adminapi.ContentPolicy) {
 	if policy.ExactCase {
 		field("exact case", "yes")
 	}
+	if policy.Files {
+		field("files", "yes")
+		field("unreadable", policy.Unreadable)
+	}
 	label := "terms"
 	for _, term := range policy.Terms {
 		field(label, term)

@@ -14,6 +14,8 @@ type ContentPolicy struct {
 	Notice     string        `json:"notice" doc:"for the author of a text that is warned of or blocked"`
 	Operators  bool          `json:"operators" doc:"a line may have AND, OR, NOT and NEAR/5"`
 	ExactCase  bool          `json:"exact_case" doc:"words and phrases match only in their own case"`
+	Files bool `json:"files" doc:"it also checks the contents of uploaded files"`
+	Unreadable string `json:"unreadable" doc:"allow, flag or block: for a file that cannot be read completely"`
 	TermCount  int           `json:"term_count"`
 	Terms      []string      `json:"terms,omitempty" doc:"not in a list of policies"`
 	Revision   event.Offset  `json:"revision"`
@@ -29,6 +31,8 @@ type ContentPolicyChange struct {
 	Encoding  string        `json:"encoding,omitempty" doc:"code page of that file, if it is not UTF-8 or UTF-16"`
 	Operators *bool         `json:"operators,omitempty" doc:"a line may have AND, OR, NOT and NEAR/5"`
 	ExactCase *bool         `json:"exact_case,omitempty" doc:"words and phrases match only in their own case"`
+	Files *bool `json:"files,omitempty" doc:"also check the contents of uploaded files"`
+	Unreadable *string `json:"unreadable,omitempty" doc:"with files: allow, flag or block one that cannot be read"`
 	User      *[]string     `json:"user,omitempty" doc:"accounts, groups, units or domains; none: everybody"`
 	Category  *[]string     `json:"category,omitempty" doc:"names or GUIDs; none: everywhere"`
 	Notice    *string       `json:"notice,omitempty" doc:"for the author of a text that is warned of or blocked"`

@@ -1,6 +1,7 @@
 package coverage
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -78,6 +79,13 @@ func weakerOptions(was, is *event.ContentPolicyInfo) (ways []string) {
 		ways = append(ways, "exact case switched on")
 	case was.ExactCase && !is.ExactCase && used("NOT"):
 		ways = append(ways, "exact case switched off, so that NOT excludes more")
+	}
+	switch {
+	case was.Files && !is.Files:
+		ways = append(ways, "files no longer read")
+	case event.PolicyAction(is.Unreadable).Strength() < event.PolicyAction(was.Unreadable).Strength():
+		ways = append(ways,
+			fmt.Sprintf("%s instead of %s for unreadable files", cmp.Or(is.Unreadable, event.UnreadableAllow), was.Unreadable))
 	}
 	return ways
 }

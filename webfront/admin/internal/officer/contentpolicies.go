@@ -44,6 +44,7 @@ func showContentPolicy(s *chat.State, policy *chat.ContentPolicy) adminapi.Conte
 		Name: policy.Name, Action: string(policy.Info.Action), Notice: policy.Info.Notice, Revision: policy.Revision,
 		TermCount: len(policy.Info.Terms), Users: []objects.Who{}, Categories: []string{},
 		Operators: policy.Info.Operators, ExactCase: policy.Info.ExactCase,
+		Files: policy.Info.Files, Unreadable: string(cmp.Or(policy.Info.Unreadable, event.UnreadableAllow)),
 	}
 	for _, user := range policy.Info.Users {
 		out.Users = append(out.Users, objects.Who{Principal: user})
@@ -116,8 +117,11 @@ func checkPolicyFormat(s *chat.State, info *event.ContentPolicyInfo) error {
 		return err
 	}
 	if err := s.CheckFormat(&event.ContentPolicySet{Info: *info}); err != nil {
-		return chat.Refuse(chat.CodeUnsupported, "cannot switch on operators or exact case yet: %s",
-			chat.AsRefusal(err).Text)
+		options := "operators or exact case"
+		if info.Files {
+			options = "the checking of files"
+		}
+		return chat.Refuse(chat.CodeUnsupported, "cannot switch on %s yet: %s", options, chat.AsRefusal(err).Text)
 	}
 	return nil
 }
@@ -131,6 +135,16 @@ func contentPolicyCommand(s *chat.State, name string, c *adminapi.ContentPolicyC
 	objects.SetLower(&cmd.Info.Action, c.Action)
 	objects.Set(&cmd.Info.Operators, c.Operators)
 	objects.Set(&cmd.Info.ExactCase, c.ExactCase)
+	objects.Set(&cmd.Info.Files, c.Files)
+	objects.SetLower(&cmd.Info.Unreadable, c.Unreadable)
+	if cmd.Info.Unreadable == event.UnreadableAllow {
+		cmd.Info.Unreadable = ""
+	}
+	if c.Unreadable != nil && cmd.Info.Unreadable != "" && !cmd.Info.Files {
+		return nil, chat.Refuse(chat.CodeInvalid,
+			"only a policy that checks files has an action for unreadable files: add --files (files=true)").
+			InField("unreadable")
+	}
 	if c.Notice != nil {
 		cmd.Info.Notice = strings.Join(strings.Fields(*c.Notice), " ")
 	}

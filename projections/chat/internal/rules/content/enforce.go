@@ -140,14 +140,19 @@ func (d Decider) checksOf(e *event.Draft) ([]check, error) {
 			continue
 		}
 		compiled := d.Env.Lexicons.ByRevision[policy.Revision]
-		if compiled == nil { // the reason would quote a term to the author
-			return nil, refusal.Refuse(refusal.CodeInternal,
-				"this version cannot apply the content policy of event %d; a compliance officer must set it again",
-				policy.Revision)
+		if compiled == nil {
+			return nil, cannotApply(&policy)
 		}
 		checks = append(checks, check{policy, lexicon.Search{Lexicon: compiled}})
 	}
 	return checks, nil
+}
+
+// cannotApply gives no reason, because that would quote a term to the author.
+func cannotApply(policy *oversight.ContentPolicy) error {
+	return refusal.Refuse(refusal.CodeInternal,
+		"this version cannot apply the content policy of event %d; a compliance officer must set it again",
+		policy.Revision)
 }
 
 // loadLexicons gets the lexicon of each policy in force, or nil for an invalid one. It does not ask which policies

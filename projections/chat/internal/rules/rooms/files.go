@@ -9,6 +9,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"parley/internal/rules/chatcmd"
 	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/log/wire"
@@ -27,6 +28,8 @@ type UploadFile struct {
 	Width     uint64       `wire:"6"` // of a picture, in pixels
 	Height    uint64       `wire:"7"`
 	Scanner   string       `wire:"8"` // that found no virus
+
+	Screening chatcmd.UploadScreening `wire:"9"` // see State.ScreenUpload
 }
 
 // ImportFile records a file of an export file, under the id that it had in the exported pool. A majority of the nodes has its content.
